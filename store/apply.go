@@ -74,6 +74,7 @@ func (s *Store) stage(entries []Entry, results []Result) error {
 		if results[i], err = t.applyEntry(&entries[i]); err != nil {
 			return rollback(t.tx, err)
 		}
+		s.begins.applied(&entries[i], results[i])
 	}
 	if t.err != nil {
 		return rollback(t.tx, t.err)

@@ -172,6 +172,7 @@ func receive(r io.Reader, path string) error {
 // swap puts a loaded file in the place of the current one and closes that when its readers are
 // done.
 func (s *Store) swap(l *loaded) error {
+	s.begins.setLeader("") // the snapshot may include a Lead
 	s.mu.Lock()
 	old := s.file
 	s.machine, s.file, s.view = l.machine, l.file, l.view

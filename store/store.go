@@ -72,6 +72,8 @@ type Store struct {
 	closed   bool                  // guarded by mu
 
 	registryVersion uint64 // guarded by mu
+
+	begins beginWatches
 }
 
 // A file is an open bbolt file with its readers. A Restore puts another in its place.

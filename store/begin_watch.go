@@ -1,0 +1,81 @@
+package store
+
+import "sync"
+
+// A BeginWatch gives a node the result of its own Begin if the proposal ended without one. That happens when the node
+// loses leadership while the Begin is in the log: the next leader may still commit it.
+//
+// A Begin does not name its node. But only leaders propose one, and each leader commits a Lead first. So a Begin is the
+// watched one if it has the same octets and the last Lead before it names the watching node.
+//
+// Watches are in this process's memory and do not affect the state.
+type BeginWatch struct {
+	all    *beginWatches
+	key    beginKey
+	result *BeginResult // guarded by all.mu
+}
+
+// A beginKey is the node that proposes a Begin, and the encoded Begin without its envelope.
+type beginKey struct{ node, body string }
+
+// beginWatches holds the watches of a store.
+type beginWatches struct {
+	mu      sync.Mutex
+	leader  string                   // guarded by mu; the node of the last Lead; "" = not known
+	waiting map[beginKey]*BeginWatch // guarded by mu
+}
+
+// WatchBegin starts a watch, which the caller must stop. A node must call it before each Begin that it proposes: the
+// new watch replaces an earlier one of an equal Begin, which would otherwise get the wrong result.
+func WatchBegin(s *Store, node string, cmd *Begin) *BeginWatch {
+	all := &s.begins
+	w := &BeginWatch{all: all, key: beginKey{node, string(Encode(0, cmd)[envelopeSize:])}}
+	all.mu.Lock()
+	defer all.mu.Unlock()
+	if all.waiting == nil {
+		all.waiting = make(map[beginKey]*BeginWatch)
+	}
+	all.waiting[w.key] = w
+	return w
+}
+
+// Result returns the result of the Begin, or nil if this store has not applied it. A Begin whose effect arrived in a
+// snapshot has no result.
+func (w *BeginWatch) Result() *BeginResult {
+	w.all.mu.Lock()
+	defer w.all.mu.Unlock()
+	return w.result
+}
+
+// Stop ends the watch. Result does not change afterwards.
+func (w *BeginWatch) Stop() {
+	w.all.mu.Lock()
+	defer w.all.mu.Unlock()
+	if w.all.waiting[w.key] == w {
+		delete(w.all.waiting, w.key)
+	}
+}
+
+// applied is called for each entry that the store has applied, in the order of the log.
+func (all *beginWatches) applied(e *Entry, r Result) {
+	switch r := r.(type) {
+	case *BeginResult:
+		all.mu.Lock()
+		defer all.mu.Unlock()
+		if w := all.waiting[beginKey{all.leader, string(e.Command[envelopeSize:])}]; w != nil {
+			w.result = r
+			delete(all.waiting, w.key)
+		}
+	case None:
+		_, cmd, _ := Decode(e.Command) // fails only for an entry without a command
+		if lead, ok := cmd.(*Lead); ok {
+			all.setLeader(lead.Node)
+		}
+	}
+}
+
+func (all *beginWatches) setLeader(node string) {
+	all.mu.Lock()
+	defer all.mu.Unlock()
+	all.leader = node
+}
