@@ -58,9 +58,11 @@ type crossing struct {
 	by     time.Time // when it must have been written; zero = whenever
 	now    func() time.Time
 
-	conn    net.Conn    // touched by the trace's functions, one after the other
-	begun   atomic.Bool // a connection was got in time: from then on the request may be written
-	refused atomic.Bool // one was got too late, and closed
+	mu      sync.Mutex
+	conn    net.Conn // guarded by mu
+	begun   bool     // guarded by mu; the headers were begun in time, so the API may get the request
+	refused bool     // guarded by mu; the connection was closed because it was too late
+	judged  bool     // guarded by mu; the call has its result, so the request must not begin any more
 }
 
 // cross begins a crossing, which end ends.
@@ -77,28 +79,41 @@ func (x *crossing) headers() map[string]*string {
 }
 
 func (x *crossing) trace() *httptrace.ClientTrace {
-	return &httptrace.ClientTrace{GotConn: x.gotConn, WroteRequest: x.wroteRequest}
+	return &httptrace.ClientTrace{GotConn: x.gotConn, WroteHeaderField: x.wroteHeaderField, WroteRequest: x.wroteRequest}
 }
 
 // gotConn looks at the clock again: dialling may have taken long. The write deadline is for a process that is frozen
 // after this: its timers are looked at before its goroutines.
 func (x *crossing) gotConn(info httptrace.GotConnInfo) {
+	x.mu.Lock()
+	defer x.mu.Unlock()
 	x.conn = info.Conn
-	if x.by.IsZero() {
-		x.begun.Store(true)
-		return
+	if x.admitLocked() && !x.by.IsZero() {
+		_ = x.conn.SetWriteDeadline(x.by)
 	}
-	if past(x.by, x.now()) {
-		x.refused.Store(true)
-		_ = info.Conn.Close() // nothing else keeps the transport from writing
-		return
+}
+
+// wroteHeaderField makes the last check, at the first header. It runs in the goroutine that writes the request, which
+// may start long after gotConn. The API cannot execute a request whose headers are incomplete.
+func (x *crossing) wroteHeaderField(string, []string) {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	x.begun = x.begun || x.admitLocked()
+}
+
+// admitLocked reports whether the request may still be written. If not, it closes the connection. x.mu is held.
+func (x *crossing) admitLocked() bool {
+	if x.refused || x.judged || !x.by.IsZero() && past(x.by, x.now()) {
+		x.refused = true
+		_ = x.conn.Close() // nothing else keeps the transport from writing
 	}
-	_ = info.Conn.SetWriteDeadline(x.by)
-	x.begun.Store(true)
+	return !x.refused
 }
 
 // wroteRequest leaves the connection as it was for the next call.
 func (x *crossing) wroteRequest(httptrace.WroteRequestInfo) {
+	x.mu.Lock()
+	defer x.mu.Unlock()
 	if x.conn != nil && !x.by.IsZero() {
 		_ = x.conn.SetWriteDeadline(time.Time{})
 	}
@@ -106,10 +121,13 @@ func (x *crossing) wroteRequest(httptrace.WroteRequestInfo) {
 
 // judge corrects what the SDK made of a call that surely was not written.
 func (x *crossing) judge(f failure) failure {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	x.judged = true
 	switch {
-	case x.begun.Load():
+	case x.begun:
 		return f
-	case x.refused.Load():
+	case x.refused:
 		return failure{code: codeTooLate, detail: "the connection took too long"}
 	case f.code == codeTimeout || f.code == codeConnectionLost:
 		return failure{code: codeUnreachable, detail: "no connection"}

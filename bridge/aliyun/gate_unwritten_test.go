@@ -1,0 +1,45 @@
+package aliyun
+
+import (
+	"net/http"
+	"net/http/httptrace"
+	"sync/atomic"
+	"testing"
+	"time"
+)
+
+// A call that has its connection and ends before its request is written is not uncertain, and is never written.
+func TestFrozenWithAConnection(t *testing.T) {
+	for name, timedOut := range map[string]bool{"the deadline has passed": false, "the call has timed out": true} {
+		t.Run(name, func(t *testing.T) {
+			var served, ahead atomic.Int64
+			server := serve(t, func(http.ResponseWriter, *http.Request) { served.Add(1) })
+			x := cross(time.Now().Add(time.Hour), func() time.Time { return time.Now().Add(time.Duration(ahead.Load())) })
+			defer x.end()
+			var got failure
+			ctx := httptrace.WithClientTrace(t.Context(), &httptrace.ClientTrace{
+				GotConn: func(httptrace.GotConnInfo) { // runs after the crossing's hook
+					if timedOut {
+						got = x.judge(failure{code: codeTimeout})
+					} else {
+						ahead.Store(int64(2 * time.Hour))
+					}
+				},
+			})
+			req, err := http.NewRequestWithContext(httptrace.WithClientTrace(ctx, x.trace()), http.MethodPost, server.URL, nil)
+			if err != nil {
+				t.Fatal(err)
+			}
+			if resp, err := server.Client().Do(req); err == nil {
+				resp.Body.Close()
+			}
+			want := codeUnreachable
+			if !timedOut {
+				got, want = x.judge(failure{code: codeConnectionLost}), codeTooLate
+			}
+			if got.code != want || served.Load() != 0 {
+				t.Errorf("%s after %d requests, want %s after none", got.code, served.Load(), want)
+			}
+		})
+	}
+}
