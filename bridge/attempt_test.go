@@ -24,7 +24,7 @@ func first[C store.Command](what fate, times int32) func(store.Command) fate {
 }
 
 // TestNoCallWithoutGrantedBegin: the API is called only for what a Begin granted. One whose outcome
-// is unknown grants nothing; if it happened, its attempts are resolved by a query (promise 3).
+// is unknown grants nothing; if it happened, its attempts are withdrawn and begun again (promise 3).
 func TestNoCallWithoutGrantedBegin(t *testing.T) {
 	for name, what := range map[string]fate{"refused": refused, "fails": lost, "fails but happened": hidden} {
 		t.Run(name, func(t *testing.T) {
@@ -32,21 +32,16 @@ func TestNoCallWithoutGrantedBegin(t *testing.T) {
 				r.node.Decide(first[*store.Begin](what, 1))
 				n := r.bind("any", smpp.Transmitter).accepted("hello")
 				pass(10 * time.Second)
-				if what != hidden {
-					if got := len(r.api.called()); got != 1 {
-						t.Errorf("%d calls, want 1", got)
-					}
-					return
+				st, tries := r.status(n), uint8(1)
+				if what == hidden {
+					tries = 2
 				}
-				if got := len(r.api.called()); got != 0 {
-					t.Errorf("%d calls under a Begin whose outcome was unknown", got)
+				calls := r.api.called()
+				if len(calls) != 1 || st.Tries != tries {
+					t.Fatalf("%d calls in %d attempts, want 1 in %d", len(calls), st.Tries, tries)
 				}
-				r.jump(20, 30*time.Second) // it is asked for, not known, and sent
-				if got := len(r.api.called()); got != 1 || r.api.asked() == 0 {
-					t.Errorf("%d calls after %d queries, want 1 after some", got, r.api.asked())
-				}
-				if st := r.status(n); st.Tries != 2 {
-					t.Errorf("attempts %d, want 2", st.Tries)
+				if want := r.state.Store.OutID(st.Attempt); calls[0].OutID != want {
+					t.Errorf("call %s, want that of the last attempt, %s", calls[0].OutID, want)
 				}
 			})
 		})
@@ -231,8 +226,7 @@ func TestOutcomeIsOfferedUntilRecorded(t *testing.T) {
 	})
 }
 
-// TestSilentAttemptBecomesUncertain: a Begin that happened and of which the leader knows nothing is
-// resolved like any uncertain attempt; a message without a report ends after 72 h.
+// TestSilentAttemptBecomesUncertain: a message without a report ends as unknown after 72 h.
 func TestSilentAttemptBecomesUncertain(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		n := r.bind("any", smpp.Transmitter).accepted("hello")

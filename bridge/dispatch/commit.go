@@ -2,6 +2,7 @@ package dispatch
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"math"
 	"time"
@@ -23,16 +24,22 @@ const (
 // they become uncertain at their CallBy, and are resolved before anything is sent again.
 func (l *leadership) begin(ctx context.Context, dr *draft) (time.Duration, error) {
 	cmd := l.command(dr.calls)
+	watch := store.WatchBegin(l.node.Store, l.node.ID, cmd)
 	before := time.Now().Add(beginWithin) // a monotonic reading, so not of the node's clock
 	res, err := l.node.Cluster.Propose(ctx, cmd)
 	if after := time.Now().Add(callWithin); after.Before(before) {
 		before = after
 	}
+	if err == nil || errors.Is(err, store.ErrNotProposed) {
+		watch.Stop()
+	} else {
+		l.withdraw(ctx, watch)
+	}
 	begun, ok := res.(*store.BeginResult)
 	if err == nil && (!ok || len(begun.Attempts) != len(dr.calls)) {
 		err = fmt.Errorf("result %T", res)
 	}
-	if err != nil { // nothing was called; attempts that were committed after all become uncertain
+	if err != nil {
 		l.abandon(dr.calls)
 		return 0, fmt.Errorf("begin %d attempts: %w", len(dr.calls), err)
 	}

@@ -39,7 +39,7 @@ func (r *recorder) run(ctx context.Context) {
 
 // record commits the outcomes of a batch. It repeats the command until it is committed, because an outcome may be
 // the only trace of an SMS that was sent. If that takes too long, or this process crashes, the attempts become
-// uncertain and the API is asked about them.
+// uncertain and the API is asked about them. A process that lives on keeps trying in the background.
 func (r *recorder) record(ctx context.Context, batch []endedCall) {
 	ctx, cancel := context.WithTimeout(ctx, callMargin) // by then the attempts are uncertain anyway
 	defer cancel()
@@ -53,6 +53,7 @@ func (r *recorder) record(ctx context.Context, batch []endedCall) {
 	}
 	if _, err := r.node.Commit(ctx, cmd); err != nil {
 		r.node.Log.Error("outcomes not recorded; their attempts become uncertain", "count", len(batch), "err", err)
+		r.recordLater(cmd.Outcomes)
 		return
 	}
 	r.noteRetries(batch)

@@ -1,0 +1,89 @@
+package dispatch
+
+import (
+	"context"
+	"fmt"
+
+	"smppbridge/bridge/state"
+	"smppbridge/store"
+)
+
+// errCodeNotCalled is the err of a message whose call was not made.
+const errCodeNotCalled = "098"
+
+// withdraw handles a Begin whose proposal ended without a result. Only this node knows that none of its calls was made.
+// If the Begin is committed after all, withdraw records that, so that the messages are sent and do not stay uncertain.
+//
+// It waits for a short time even if ctx has ended, because the process may be stopping. Then it goes on in the
+// background, also after this leadership has ended.
+func (l *leadership) withdraw(ctx context.Context, watch *store.BeginWatch) {
+	node := l.node
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), state.ShutdownGrace)
+	defer cancel()
+	step := func(ctx context.Context) error { return recordNotCalled(ctx, node, watch) }
+	if step(ctx) != nil {
+		retryInBackground(node, step)
+	}
+}
+
+// recordNotCalled finds out which attempts the watched Begin has begun, and commits that they were not executed.
+func recordNotCalled(ctx context.Context, node *state.Node, watch *store.BeginWatch) error {
+	if watch.Result() == nil {
+		// The empty command is a barrier: the Begin is committed before it, or never.
+		if _, err := node.Commit(ctx, &store.Finish{}); err != nil {
+			return fmt.Errorf("wait for the result of a Begin: %w", err)
+		}
+		if err := node.CatchUp(ctx); err != nil {
+			return err
+		}
+	}
+	watch.Stop()
+	begun := watch.Result()
+	if begun == nil {
+		return nil
+	}
+	var outcomes []store.Outcome
+	for _, a := range begun.Attempts {
+		if a.ID != 0 {
+			outcomes = append(outcomes, store.Outcome{Attempt: a.ID, Kind: store.OutcomeRetry, Err: errCodeNotCalled})
+		}
+	}
+	if err := finishLate(ctx, node, outcomes); err != nil {
+		return err
+	}
+	node.Log.InfoContext(ctx, "attempts withdrawn; their calls were not made", "count", len(outcomes))
+	return nil
+}
+
+// recordLater commits outcomes as soon as this node reaches a leader again.
+func (r *recorder) recordLater(outcomes []store.Outcome) {
+	retryInBackground(r.node, func(ctx context.Context) error { return finishLate(ctx, r.node, outcomes) })
+}
+
+// finishLate proposes outcomes once. They do not change messages that have ended or have a later attempt. Due times
+// in the past become the present, because the leader seldom reads the older part of a backlog again.
+func finishLate(ctx context.Context, node *state.Node, outcomes []store.Outcome) error {
+	cmd := &store.Finish{}
+	now := node.Clock().UnixMilli()
+	for _, o := range outcomes {
+		o.DueAt = max(o.DueAt, now)
+		cmd.Outcomes = append(cmd.Outcomes, o)
+	}
+	if _, err := node.Cluster.Propose(ctx, cmd); err != nil {
+		return fmt.Errorf("record %d outcomes: %w", len(outcomes), err)
+	}
+	return nil
+}
+
+// retryInBackground repeats step until it succeeds or the node stops. These tasks do not pile up: a node that cannot
+// commit loses leadership, and begins no more attempts.
+func retryInBackground(node *state.Node, step func(context.Context) error) {
+	node.Go(func(ctx context.Context) {
+		for err := step(ctx); err != nil; err = step(ctx) {
+			if !state.Sleep(ctx, state.MaxProposePause) {
+				node.Log.Error("outcomes not recorded; their attempts stay uncertain", "err", err)
+				return
+			}
+		}
+	})
+}

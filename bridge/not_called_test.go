@@ -1,0 +1,148 @@
+package bridge
+
+import (
+	"context"
+	"fmt"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"smppbridge/bridge/provider"
+	"smppbridge/bridge/state"
+	"smppbridge/bridge/statetest"
+	"smppbridge/smpp"
+	"smppbridge/store"
+)
+
+const unsentCode = "您的验证码是123456。"
+
+// unansweredBegin is the cluster of a node whose first Begin gets no result before leadership ends.
+type unansweredBegin struct {
+	state.Cluster
+	committed bool // the Begin is committed at once
+	delayed   bool // the Begin is committed just before the node's next command
+
+	used    atomic.Bool
+	mu      sync.Mutex
+	pending store.Command // guarded by mu
+}
+
+func (u *unansweredBegin) install(c *Config) {
+	if c.NodeID == "n1" {
+		u.Cluster, c.Cluster = c.Cluster, u
+	}
+}
+
+func (u *unansweredBegin) Propose(ctx context.Context, cmd store.Command) (store.Result, error) {
+	if _, ok := cmd.(*store.Begin); !ok || u.used.Swap(true) {
+		if begin := u.swapPending(nil); begin != nil {
+			_, _ = u.Cluster.Propose(context.WithoutCancel(ctx), begin)
+		}
+		return u.Cluster.Propose(ctx, cmd)
+	}
+	if u.committed {
+		_, _ = u.Cluster.Propose(ctx, cmd)
+	}
+	<-ctx.Done()
+	if u.delayed {
+		u.swapPending(cmd)
+	}
+	return nil, statetest.ErrOutcomeUnknown
+}
+
+func (u *unansweredBegin) swapPending(cmd store.Command) store.Command {
+	u.mu.Lock()
+	defer u.mu.Unlock()
+	cmd, u.pending = u.pending, cmd
+	return cmd
+}
+
+// leaderLosses are the ways in which n1 loses leadership. After each of them it is in touch with a leader.
+func leaderLosses() map[string]func(*fleet) {
+	away := func(d time.Duration, what fate) func(*fleet) {
+		return func(f *fleet) {
+			f.at(1).cut(what)
+			f.lead(f.at(2))
+			pass(d)
+			f.at(1).heal()
+		}
+	}
+	return map[string]func(*fleet){
+		"handover":          func(f *fleet) { f.lead(f.at(2)) },
+		"away for 4s":       away(4*time.Second, lost),
+		"away for a minute": away(time.Minute, refused),
+		"elected again":     func(f *fleet) { f.lead(nil); pass(30 * time.Second); f.lead(f.at(1)) },
+		"two more leaders": func(f *fleet) {
+			f.at(1).cut(lost)
+			f.lead(f.at(3))
+			pass(time.Second)
+			away(15*time.Second, lost)(f)
+		},
+	}
+}
+
+// A code is called for exactly once, whether or not the old leader's Begin was committed. The answer to that call is
+// lost, so the old leader would cause a second SMS if it took the new attempt for its own.
+func TestCodeOfAnUnansweredBeginIsSentOnce(t *testing.T) {
+	for name, lose := range leaderLosses() {
+		for _, committed := range []bool{true, false} {
+			t.Run(fmt.Sprintf("%s, committed %v", name, committed), func(t *testing.T) {
+				u := &unansweredBegin{committed: committed}
+				inFleet(t, 3, func(t *testing.T, f *fleet) {
+					f.api.send = func(provider.Call) provider.Answer { return provider.Answer{Kind: store.OutcomeUncertain} }
+					f.at(2).bind("otp", smpp.Transmitter).accepted(unsentCode)
+					pass(0) // no time passes, so the next leader's Begin has the same octets
+					lose(f)
+					for _, wait := range []time.Duration{time.Second, 30 * time.Second} {
+						pass(wait)
+						if got := len(f.api.called()); got != 1 {
+							t.Fatalf("%d calls after %v, want 1", got, wait)
+						}
+					}
+				}, u.install)
+			})
+		}
+	}
+}
+
+// A node that stops during a Begin leaves the code ready to be sent by the next process.
+func TestStopWithdrawsAnUnansweredBegin(t *testing.T) {
+	for name, u := range map[string]*unansweredBegin{"committed": {committed: true}, "delayed": {delayed: true}} {
+		t.Run(name, func(t *testing.T) {
+			inRig(t, func(t *testing.T, r *rig) {
+				n := r.bind("otp", smpp.Transmitter).accepted(unsentCode)
+				pass(0)
+				r.stopRun()
+				if st, calls := r.status(n), len(r.api.called()); st.State != store.StateRetry || calls != 0 {
+					t.Errorf("message is %v after %d calls, want retry after none", st.State, calls)
+				}
+			}, u.install)
+		})
+	}
+}
+
+// The old leader could not connect to the API. It tells the next leader, however long it has none.
+func TestCallNotMadeReachesTheNextLeader(t *testing.T) {
+	for name, lose := range leaderLosses() {
+		t.Run(name, func(t *testing.T) {
+			inFleet(t, 3, func(t *testing.T, f *fleet) {
+				var tries atomic.Int32
+				f.api.send = func(provider.Call) provider.Answer {
+					if tries.Add(1) > 1 {
+						return provider.Answer{Kind: store.OutcomeAccepted, BizID: "biz^1"}
+					}
+					time.Sleep(time.Second) // in fake time
+					return provider.Answer{Kind: store.OutcomeRetry, Code: "unreachable", Outage: true}
+				}
+				n := f.at(2).bind("otp", smpp.Transmitter).accepted(unsentCode)
+				pass(0)
+				lose(f)
+				pass(5 * time.Second)
+				if st := f.at(2).status(n); st.State != store.StateSent || tries.Load() != 2 {
+					t.Errorf("message is %v after %d attempts, want sent after 2", st.State, tries.Load())
+				}
+			})
+		})
+	}
+}
