@@ -40,7 +40,7 @@
 // records of its sessions again, which the leader may have given away.
 //
 // A node that loses leadership begins no calls. Calls under way end by their own timeouts, and the next leader commits
-// their outcomes.
+// their outcomes. The node also tells the next leader which attempts it has begun without making their calls.
 //
 // # What a crash leaves
 //
