@@ -39,7 +39,11 @@ func TestExamplePolicyIsValid(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if want := BuiltinClasses(); !reflect.DeepEqual(normal(t, p.Classes), normal(t, want)) {
+	want := BuiltinClasses()
+	promotion := want[ClassPromotion]
+	promotion.Hours = "08:00-20:00"
+	want[ClassPromotion] = promotion
+	if !reflect.DeepEqual(normal(t, p.Classes), normal(t, want)) {
 		t.Errorf("classes: got %+v\nwant the built-in %+v", p.Classes, want)
 	}
 	n := DefaultNode()

@@ -1,6 +1,7 @@
 package configs
 
 import (
+	"cmp"
 	"fmt"
 	"strconv"
 	"strings"
@@ -64,3 +65,39 @@ func (h Hours) Wait(now time.Time) time.Duration {
 	}
 	return (h.From - at + day) % day
 }
+
+// pause returns how long the part of a day outside the hours is.
+func (h Hours) pause() time.Duration { return (h.From - h.To + day) % day }
+
+// FirstPause returns the length of the first period outside the hours that a message meets within d after start. Of a
+// period that has begun, it returns the rest.
+func (h Hours) FirstPause(start time.Time, d time.Duration) time.Duration {
+	if wait := h.Wait(start); wait > 0 {
+		return wait
+	}
+	if outside := (Hours{From: h.To, To: h.From}); outside.Wait(start) < d {
+		return h.pause()
+	}
+	return 0
+}
+
+// within reports whether h is a part of outer, which must not go past midnight.
+func (h Hours) within(outer Hours) bool {
+	return outer.From <= h.From && h.From < h.To && h.To <= outer.To
+}
+
+// PromotionHours returns the hours in which Alibaba Cloud takes promotions for the Chinese mainland.
+func PromotionHours() Hours { return Hours{From: 8 * time.Hour, To: 20 * time.Hour} }
+
+// IsPromotion reports whether [PromotionHours] apply to a template. A promotion has the class promotion, or it has a
+// class of the operator's own and ends with the opt-out notice that Alibaba Cloud requires of promotions.
+func (p *Policy) IsPromotion(t *Template) bool {
+	if t.Class == ClassOTP || t.Class == ClassNotice || cmp.Or(t.Numbers, p.Classes[t.Class].Numbers) == NumbersInternational {
+		return false
+	}
+	return t.Class == ClassPromotion || strings.HasSuffix(strings.TrimRight(t.Text, "。. "), "拒收请回复R")
+}
+
+// ExtendsValidity reports whether messages of the class stay valid while they wait for the sending hours. Urgent ones
+// never do: a one-time code from the evening is useless in the morning.
+func (c *Class) ExtendsValidity() bool { return !c.Urgent && c.OffHours != OffHoursCount }

@@ -40,3 +40,21 @@ func TestHours(t *testing.T) {
 		}
 	}
 }
+
+func TestFirstPause(t *testing.T) {
+	midnight := time.Date(2026, 3, 1, 0, 0, 0, 0, time.FixedZone("", 8*3600))
+	for _, tt := range []struct {
+		hours                 string
+		start, validity, want time.Duration // in hours
+	}{
+		{"", 3, 48, 0}, {"00:00-24:00", 3, 48, 0},
+		{"08:00-20:00", 8, 12, 0}, {"08:00-20:00", 9, 12, 12}, {"08:00-20:00", 20, 1, 12}, {"08:00-20:00", 7, 72, 1},
+		{"22:00-06:00", 23, 7, 0}, {"22:00-06:00", 23, 8, 16}, {"22:00-06:00", 12, 1, 10},
+		{"08:00-24:00", 22, 1, 0}, {"08:00-24:00", 22, 3, 8}, {"00:00-06:00", 0, 6, 0}, {"00:00-06:00", 5, 2, 18},
+	} {
+		h, err := ParseHours(tt.hours)
+		if got := h.FirstPause(midnight.Add(tt.start*time.Hour), tt.validity*time.Hour); err != nil || got != tt.want*time.Hour {
+			t.Errorf("%q at %d:00 for %d h: got %v, %v; want %d h", tt.hours, tt.start, tt.validity, got, err, tt.want)
+		}
+	}
+}

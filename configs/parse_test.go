@@ -230,7 +230,8 @@ func TestParsePolicyDefaults(t *testing.T) {
 		Sync: Sync{Every: Duration(10 * time.Minute)},
 	}
 	want.Classes["own"] = Class{Validity: Duration(24 * time.Hour), OnUncertain: "resend", ResendAfter: Duration(5 * time.Minute), PhoneLimitBy: "sign",
-		Batch: 1, BatchWithin: Duration(50 * time.Millisecond), Numbers: "mainland", OnWithdrawn: "park"}
+		Batch: 1, BatchWithin: Duration(50 * time.Millisecond), Numbers: "mainland", OnWithdrawn: "park",
+		OffHours: "extend", OnLimit: "end"}
 	if !reflect.DeepEqual(*p, want) {
 		t.Errorf("got %+v\nwant %+v", *p, want)
 	}

@@ -119,7 +119,9 @@ type Class struct {
 	PhoneLimitBy string       `yaml:"phone_limit_by"` // what is counted together: sign (default), or template (signature and template)
 	Batch        int          `yaml:"batch"`          // most messages of one call, 1 to 100; default 1
 	BatchWithin  Duration     `yaml:"batch_within"`   // how long a message waits for others while such a call is under way; default 50ms
-	Hours        string       `yaml:"hours"`          // when it may be sent, such as "08:00-21:00" (UTC+8); empty = always
+	Hours        string       `yaml:"hours"`          // when it may be sent, such as "08:00-20:00" (UTC+8); empty = always
+	OffHours     string       `yaml:"off_hours"`      // the wait for the next hours: extend (default) the validity by it, or count it
+	OnLimit      string       `yaml:"on_limit"`       // when a phone's limit or the hours outlast the validity: end (default) at once, or wait until it expires
 	Numbers      string       `yaml:"numbers"`        // what it is sent to: mainland (default; of the class international: international), international, or any
 	OnWithdrawn  string       `yaml:"on_withdrawn"`   // when no Alibaba Cloud account has template and signature: park (default): accepted, and waits; or refuse
 	Cost         float64      `yaml:"cost"`           // of one segment, in any currency; 0 = not counted

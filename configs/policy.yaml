@@ -177,7 +177,7 @@ templates:
       date: {kind: time}
 
 # by name; the built-in four are there unless overridden
-# These are the built-in four as they are: leave them out, change single keys, or add classes.
+# These are the built-in four, with hours added for promotions. Change single keys, or add classes.
 classes:
   # One-time codes: worthless when late, harmful when doubled.
   otp:
@@ -204,8 +204,14 @@ classes:
     batch: 1
     # how long a message waits for others while such a call is under way; default 50ms
     batch_within: 50ms
-    # when it may be sent, such as "08:00-21:00" (UTC+8); empty = always
+    # when it may be sent, such as "08:00-20:00" (UTC+8); empty = always
     hours: ""
+    # the wait for the next hours: extend (default) the validity by it, or count it
+    # (Only the first such wait extends it, and never in an urgent class. An account's validity and the ESME's
+    # validity_period are not extended. With count, the API's refusal of a promotion at night is final.)
+    off_hours: extend
+    # when a phone's limit or the hours outlast the validity: end (default) at once, or wait until it expires
+    on_limit: end
     # what it is sent to: mainland (default; of the class international: international), international, or any
     # (A number that it is not sent to is refused with ESME_RINVDSTADR.)
     numbers: mainland
@@ -222,6 +228,8 @@ classes:
     phone_limit_by: template
     batch: 100
   promotion:
+    # Alibaba Cloud takes promotions only in these hours. The built-in class has no hours, so keep this key.
+    hours: "08:00-20:00"
     validity: 12h
     on_uncertain: resend
     resend_after: 5m

@@ -100,6 +100,8 @@ func (c *policyCheck) checkClass(key, name string) {
 	c.between(key+".batch", class.Batch, 1, MaxBatch)
 	c.lasting(key+".batch_within", class.BatchWithin, Duration(time.Millisecond), Duration(10*time.Second))
 	c.oneOf(key+".numbers", class.Numbers, NumbersMainland, NumbersInternational, NumbersAny)
+	c.oneOf(key+".off_hours", class.OffHours, OffHoursExtend, OffHoursCount)
+	c.oneOf(key+".on_limit", class.OnLimit, LimitEnd, LimitWait)
 	c.oneOf(key+".on_withdrawn", class.OnWithdrawn, WithdrawnPark, WithdrawnRefuse)
 	if !(class.Cost >= 0 && class.Cost <= maxCost) {
 		c.addf(key+".cost", "%v is out of range; allowed: 0 to %d", class.Cost, maxCost)

@@ -78,6 +78,18 @@ const (
 	WithdrawnRefuse = "refuse" // they are not accepted; those that were wait
 )
 
+// The values of a class's off_hours.
+const (
+	OffHoursExtend = "extend" // the validity is extended by the wait for the next hours
+	OffHoursCount  = "count"  // the wait uses up the validity, and the refusal of a promotion at night is final
+)
+
+// The values of a class's on_limit.
+const (
+	LimitEnd  = "end"  // a message that cannot be sent within its validity ends at once
+	LimitWait = "wait" // it waits until it expires
+)
+
 // BuiltinClasses returns the classes that every policy has. The frequency limits are those that Alibaba Cloud
 // applies to a phone by default: one-time codes 1 a minute, 5 an hour, 10 a day per signature; others 50 a day per
 // signature and template; none abroad.
@@ -89,20 +101,24 @@ func BuiltinClasses() map[string]Class {
 			Validity: fiveMinutes, OnUncertain: "report", ResendAfter: fiveMinutes, Urgent: true,
 			PhoneLimits:  []PhoneLimit{{Per: "minute", Limit: 1}, {Per: "hour", Limit: 5}, {Per: "day", Limit: 10}},
 			PhoneLimitBy: "sign", Batch: 1, BatchWithin: gather, Numbers: NumbersMainland, OnWithdrawn: WithdrawnPark,
+			OffHours: OffHoursExtend, OnLimit: LimitEnd,
 		},
 		ClassNotice: {
 			Validity: Duration(24 * time.Hour), OnUncertain: "resend", ResendAfter: fiveMinutes,
 			PhoneLimits: fifty(), PhoneLimitBy: "template", Batch: MaxBatch, BatchWithin: gather, Numbers: NumbersMainland,
 			OnWithdrawn: WithdrawnPark,
+			OffHours:    OffHoursExtend, OnLimit: LimitEnd,
 		},
 		ClassPromotion: {
 			Validity: Duration(12 * time.Hour), OnUncertain: "resend", ResendAfter: fiveMinutes,
 			PhoneLimits: fifty(), PhoneLimitBy: "template", Batch: MaxBatch, BatchWithin: gather, Numbers: NumbersMainland,
 			OnWithdrawn: WithdrawnPark,
+			OffHours:    OffHoursExtend, OnLimit: LimitEnd,
 		},
 		ClassInternational: {
 			Validity: Duration(24 * time.Hour), OnUncertain: "resend", ResendAfter: fiveMinutes,
 			PhoneLimitBy: "sign", Batch: 1, BatchWithin: gather, Numbers: NumbersInternational, OnWithdrawn: WithdrawnPark,
+			OffHours: OffHoursExtend, OnLimit: LimitEnd,
 		},
 	}
 }
@@ -147,6 +163,8 @@ func (c *Class) setDefaults() {
 	c.Batch = cmp.Or(c.Batch, 1)
 	c.BatchWithin = cmp.Or(c.BatchWithin, Duration(defaultBatchWithin))
 	c.Numbers = cmp.Or(c.Numbers, NumbersMainland)
+	c.OffHours = cmp.Or(c.OffHours, OffHoursExtend)
+	c.OnLimit = cmp.Or(c.OnLimit, LimitEnd)
 	c.OnWithdrawn = cmp.Or(c.OnWithdrawn, WithdrawnPark)
 }
 

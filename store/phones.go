@@ -1,7 +1,9 @@
 package store
 
 import (
+	"cmp"
 	"encoding/binary"
+	"slices"
 	"strings"
 )
 
@@ -46,6 +48,20 @@ func (p *phone) room(c *Charge, now int64) int64 {
 		}))
 	}
 	return t
+}
+
+// BlockingRules returns, for each charge on a phone, the rule that has room last. Each charge must have a rule. It
+// waits for a running Apply or Commit.
+func (s *Store) BlockingRules(charges []Charge) []Rule {
+	s.turn.Lock()
+	defer s.turn.Unlock()
+	rules := make([]Rule, len(charges))
+	for i, c := range charges {
+		p := cmp.Or(s.machine.phones[c.Key], &phone{})
+		room := func(r Rule) int64 { return p.room(&Charge{Amount: c.Amount, Rules: []Rule{r}}, s.machine.meta.clock) }
+		rules[i] = slices.MaxFunc(c.Rules, func(a, b Rule) int { return cmp.Compare(room(a), room(b)) })
+	}
+	return rules
 }
 
 func (p *phone) add(t *txn, c *Charge) {

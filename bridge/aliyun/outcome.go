@@ -97,7 +97,7 @@ func (t *Table) answer(e ended, now time.Time) provider.Answer {
 	case classUncertain:
 		a.Kind = store.OutcomeUncertain
 	case classPhone:
-		a.Kind, a.After = store.OutcomeRetry, untilWindow(r.code, now)
+		a.Kind, a.After, a.LimitEnding = store.OutcomeRetry, untilWindow(r.code, now), r.ending
 	case classAccount:
 		a.Kind, a.Account = store.OutcomeRetry, true
 	case classRetry, classThrottle:

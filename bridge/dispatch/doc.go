@@ -23,6 +23,7 @@
 //	send.go          makes the call, in a goroutine of its own
 //	feedback.go      learns from the answer: circuit.go opens or closes, rate.go slows the route down
 //	failover.go      decides when a message that was not sent is sent again, and whether by another route at once
+//	limits.go        ends messages that a limit outlasts, and keeps refused promotions for the morning
 //	record.go        commits Finish with the outcomes
 //
 // route_state.go holds what the leader knows of the routes. expire.go ends messages that expire while they wait.

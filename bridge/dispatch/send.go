@@ -61,8 +61,9 @@ func (l *leadership) logAnswer(ctx context.Context, c *call, id store.AttemptID,
 // outcome makes an Outcome of an answer, with the time of the next step: to send again, or to ask the API about
 // the call.
 func (l *leadership) outcome(c *call, id store.AttemptID, a *provider.Answer) store.Outcome {
-	o := store.Outcome{Attempt: id, Kind: a.Kind, BizID: a.BizID, Ending: a.Ending, Err: a.Err, Code: a.StoredCode()}
 	now := l.node.Now()
+	c.waitOrEnd(a, now)
+	o := store.Outcome{Attempt: id, Kind: a.Kind, BizID: a.BizID, Ending: a.Ending, Err: a.Err, Code: a.StoredCode()}
 	if a.Kind == store.OutcomeRetry {
 		o.DueAt = now.Add(l.routes.retryAfter(c, a)).UnixMilli()
 		return o

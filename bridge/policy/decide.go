@@ -92,8 +92,11 @@ func (c *Current) MaySend(p *Policy, m *store.Message, s *store.Status, now time
 	if err != nil {
 		return nil, RouteChoice{}, &End{store.EndRejected, planErrCode(err)}
 	}
-	if t.joinedTooLate(m, s, now) {
+	switch v := t.ValidityOf(m, s); {
+	case v.over(now):
 		return nil, RouteChoice{}, expired(s)
+	case v.EndsByLimit(now): // its hours begin too late
+		return nil, RouteChoice{}, &End{store.EndRejected, cmp.Or(s.Err, errCodeHours)}
 	}
 	// The number may have opted out since the message was accepted, and a joined message has no
 	// class before.
@@ -107,13 +110,6 @@ func (c *Current) MaySend(p *Policy, m *store.Message, s *store.Status, now time
 // expired ends a message after its validity. If there was an attempt, the receipt says why the last
 // one failed.
 func expired(s *store.Status) *End { return &End{store.EndExpired, cmp.Or(s.Err, ErrCodeExpired)} }
-
-// joinedTooLate reports whether a joined message is older than its class allows. This was not
-// checked before: the parts had no template and so no class.
-func (t *Template) joinedTooLate(m *store.Message, s *store.Status, now time.Time) bool {
-	v := t.ClassRules.Validity.Std()
-	return len(m.Parts) > 0 && v > 0 && now.Sub(store.FromMillis(s.AcceptedAt)) >= v
-}
 
 // Why the policy has no template or no route for a message.
 var (

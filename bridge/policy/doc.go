@@ -25,7 +25,8 @@
 //	pauses.go        Has an operator paused the account?
 //	fields.go        Does a field ask for something that an SMS of the API cannot have?
 //	vendor_tlvs.go   Does the ESME name the template, the parameters or the signature itself?
-//	message.go       Which template does the text match? Until when is the message worth sending?
+//	message.go       Which template does the text match?
+//	validity.go      Until when is the message worth sending? Can it wait for the end of a limit?
 //	missing.go       Does an Alibaba Cloud account have this template and signature?
 //	phone.go         What is the number in the form of the API?
 //	template.go      May the template be sent to this number?

@@ -68,7 +68,7 @@ func (a *Account) fillContent(msg *store.Message, m *smpp.SubmitSM, now time.Tim
 		PolicyVersion:      a.Version,
 		Shape:              a.Shape,
 	}
-	validity, err := a.fillText(msg, m, named)
+	t, err := a.fillText(msg, m, named)
 	if err != nil {
 		return err
 	}
@@ -76,29 +76,21 @@ func (a *Account) fillContent(msg *store.Message, m *smpp.SubmitSM, now time.Tim
 	if msg.Echo, err = echoedTLVs(m.TLVs); err != nil {
 		return err
 	}
-	return setTimes(msg, m, now, validity)
+	return a.setTimes(msg, m, now, t)
 }
 
 // fillText sets what follows from the text: the template with its parameters, or the part of a long
-// message. It returns how long the message is worth sending; 0 is without limit.
-func (a *Account) fillText(msg *store.Message, m *smpp.SubmitSM, n namedContent) (time.Duration, error) {
+// message. It returns the template, or nil for a part.
+func (a *Account) fillText(msg *store.Message, m *smpp.SubmitSM, n namedContent) (*Template, error) {
 	concat, payload, part, err := m.Segment()
 	if err != nil {
-		return 0, err
+		return nil, err
 	}
-	validity := a.Validity.Std()
 	if part { // its template, and so the validity of its class, is not known yet
 		msg.Segment = store.Segment{Ref: concat.Ref, Total: concat.Total, Seq: concat.Seq}
-		return validity, a.fillPart(msg, payload, n)
+		return nil, a.fillPart(msg, payload, n)
 	}
-	t, err := a.fillWhole(msg, payload, n)
-	if err != nil {
-		return 0, err
-	}
-	if v := t.ClassRules.Validity.Std(); validity == 0 || v > 0 && v < validity {
-		validity = v
-	}
-	return validity, nil
+	return a.fillWhole(msg, payload, n)
 }
 
 // fillDestination sets the destination of msg, and what depends on it: the number that the API
@@ -195,7 +187,7 @@ func (a *Account) findTemplate(text string, n namedContent) (template.Match, err
 
 // setTimes sets when msg may be sent, and until when it is worth sending. The ESME can shorten the
 // validity that class and account give, but not lengthen it: an old one-time code does harm.
-func setTimes(msg *store.Message, m *smpp.SubmitSM, now time.Time, validity time.Duration) error {
+func (a *Account) setTimes(msg *store.Message, m *smpp.SubmitSM, now time.Time, t *Template) error {
 	start, err := sendTime(m, now)
 	if err != nil {
 		return err
@@ -205,9 +197,7 @@ func setTimes(msg *store.Message, m *smpp.SubmitSM, now time.Time, validity time
 	} else {
 		msg.SendAt = start.UnixMilli()
 	}
-	if validity > 0 {
-		msg.Expires = start.Add(validity).UnixMilli()
-	}
+	msg.Expires = a.expires(t, start)
 	until, err := m.Expiry(now)
 	switch {
 	case err != nil:

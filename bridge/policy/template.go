@@ -19,6 +19,7 @@ type Template struct {
 	AllowedNumbers AllowedNumbers // which numbers it may be sent to
 	PhoneLimits    []store.Rule   // how many messages one phone may get; empty = no limit
 	hours          configs.Hours  // when it may be sent
+	promotion      bool           // whether Alibaba Cloud refuses it at night
 }
 
 // edgeGuard widens the count near the edge of a clock window, in ms. A call made within this time
@@ -120,7 +121,8 @@ func (p *Policy) addTemplates(doc *configs.Policy) error {
 		if err != nil {
 			return fmt.Errorf("class %s: %w", t.Class, err)
 		}
-		a := &Template{Template: t, ClassRules: class, AllowedNumbers: allowedNumbers(&t, &class), hours: hours}
+		a := &Template{Template: t, ClassRules: class, AllowedNumbers: allowedNumbers(&t, &class), hours: hours,
+			promotion: doc.IsPromotion(&t)}
 		if t.PhoneLimit == nil || *t.PhoneLimit {
 			a.PhoneLimits = phoneRules(class)
 		}

@@ -57,6 +57,9 @@ type Answer struct {
 	// Account is true for faults of the account or route (arrears, keys, permission) and not of the
 	// message. The route is then stopped for a while, and its messages are retried.
 	Account bool
+	// LimitEnding is set with OutcomeRetry if a limit refuses the message until After has passed. A
+	// message that expires before then ends at once, with this ending.
+	LimitEnding store.Ending
 	// Throttled is true when the account's calls per second are used up. The route then slows down.
 	Throttled bool
 	// Outage is true when the route may be down: no connection, no answer, a 5xx, or an answer that

@@ -66,7 +66,7 @@ func TestDailyQuotaHolds(t *testing.T) {
 }
 
 // TestPhoneWindowHolds: two one-time codes to one phone are not sent within one clock minute, also
-// not by a restarted node; the second waits, and expires if it is not worth waiting (promise 5).
+// not by a restarted node; the second ends at once if its validity is too short to wait (promise 5).
 func TestPhoneWindowHolds(t *testing.T) {
 	s := startSystem(t)
 	awayFromMinuteEdge(t)
@@ -75,8 +75,8 @@ func TestPhoneWindowHolds(t *testing.T) {
 	want(t, "first", c.receipt(c.mustSubmit(phone, text)).State, smpp.StateDelivered)
 	s.restart()
 	c = s.bind("otp", smpp.Transceiver)
-	id := c.mustSubmit(phone, text, func(m *smpp.SubmitSM) { m.ValidityPeriod = "000000000002000R" }) // 2 s
-	want(t, "second", c.receipt(id).State, smpp.StateExpired)
+	id := c.mustSubmit(phone, text, func(m *smpp.SubmitSM) { m.ValidityPeriod = "000000000005000R" }) // 5 s
+	want(t, "second", c.receipt(id).State, smpp.StateRejected)
 	other := c.mustSubmit("13912345679", text)
 	want(t, "another phone", c.receipt(other).State, smpp.StateDelivered)
 	want(t, "executed", s.executed(phone), 1)

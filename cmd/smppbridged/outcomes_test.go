@@ -158,7 +158,9 @@ func (w *walk) validity(m *smpp.SubmitSM) {
 // waitsFor is the validity of the second message: only one that is called again and again has to expire.
 func (w *walk) waitsFor() string {
 	switch w.fate {
-	case fateAgain, fatePhone:
+	case fatePhone:
+		return calledOnce
+	case fateAgain:
 		return soonOver
 	case fateUncertain:
 		return ackIsOver
@@ -207,7 +209,7 @@ func (w *walk) check(t *testing.T, s *system) {
 
 // wantStatus is the answer to the ESME that waits: of a message that was retried until it expired, that it has.
 func (w *walk) wantStatus() smpp.Status {
-	if w.fate == fateAgain || w.fate == fatePhone {
+	if w.fate == fateAgain {
 		return smpp.StatusInvExpiry
 	}
 	return w.stat
@@ -216,7 +218,7 @@ func (w *walk) wantStatus() smpp.Status {
 // wantStored is what becomes of the message whose first call the fault befell.
 func (w *walk) wantStored() (state smpp.MessageState, err string, sent int) {
 	switch {
-	case w.fate == fateEnded:
+	case w.fate == fateEnded, w.fate == fatePhone:
 		return smpp.StateRejected, w.err, 0
 	case !w.lasts():
 		return smpp.StateExpired, w.err, 0

@@ -50,13 +50,20 @@ func checkConfig(cmd *cobra.Command, path string) error {
 			if err := n.CheckPolicy(p); err != nil {
 				return fmt.Errorf("%s does not fit %s: %w", policy, path, err)
 			}
+			for _, w := range p.Warnings() {
+				warnings = append(warnings, policy+": "+w)
+			}
 		}
 	}
+	printWarnings(cmd, warnings)
+	_, err = fmt.Fprintln(cmd.OutOrStdout(), path+": ok")
+	return err
+}
+
+func printWarnings(cmd *cobra.Command, warnings []string) {
 	for _, w := range warnings {
 		fmt.Fprintln(cmd.ErrOrStderr(), "smppctl: warning:", w)
 	}
-	_, err = fmt.Fprintln(cmd.OutOrStdout(), path+": ok")
-	return err
 }
 
 func newPolicy() *cobra.Command {
@@ -70,6 +77,7 @@ func newPolicy() *cobra.Command {
 			if err != nil {
 				return err
 			}
+			printWarnings(cmd, p.Warnings())
 			_, err = fmt.Fprintf(cmd.OutOrStdout(), "%s: ok: %d accounts, %d signatures, %d templates, %d routes\n",
 				args[0], len(p.Accounts), len(p.Signatures), len(p.Templates), len(p.Routes))
 			return err

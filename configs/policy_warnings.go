@@ -1,0 +1,38 @@
+package configs
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+)
+
+// Warnings returns the settings of a valid policy that are probably mistakes, one line each.
+func (p *Policy) Warnings() []string {
+	promotions := map[string]bool{}
+	classOf := make(map[string]string, len(p.Templates))
+	for i := range p.Templates {
+		t := &p.Templates[i]
+		classOf[t.Code] = t.Class
+		promotions[t.Class] = promotions[t.Class] || p.IsPromotion(t)
+	}
+	var w []string
+	for _, name := range slices.Sorted(maps.Keys(promotions)) { // all classes that have a template
+		class := p.Classes[name]
+		hours, _ := ParseHours(class.Hours) // the policy is valid
+		if promotions[name] && !hours.within(PromotionHours()) {
+			w = append(w, fmt.Sprintf(`classes.%s.hours: Alibaba Cloud takes promotions only from 8:00 to 20:00 (UTC+8); set hours: "08:00-20:00", or a part of these hours`, name))
+		}
+		const tooShort = "%s.validity: %v is too short to wait for the hours %s of class %s; messages submitted outside them may end unsent"
+		if !class.ExtendsValidity() && class.Validity.Std() <= hours.pause() {
+			w = append(w, fmt.Sprintf(tooShort, "classes."+name, class.Validity, class.Hours, name))
+		}
+		inClass := func(code string) bool { return classOf[code] == name }
+		for i := range p.Accounts {
+			a := &p.Accounts[i]
+			if a.Validity > 0 && a.Validity.Std() <= hours.pause() && (len(a.Templates) == 0 || slices.ContainsFunc(a.Templates, inClass)) {
+				w = append(w, fmt.Sprintf(tooShort, fmt.Sprintf("accounts[%d]", i), a.Validity, class.Hours, name))
+			}
+		}
+	}
+	return w
+}
