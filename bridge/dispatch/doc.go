@@ -25,6 +25,7 @@
 //	failover.go      decides when a message that was not sent is sent again, and whether by another route at once
 //	limits.go        ends messages that a limit outlasts, and keeps refused promotions for the morning
 //	record.go        commits Finish with the outcomes
+//	late_outcome.go  withdraws the attempts of a Begin without a result, and commits outcomes that found no leader
 //
 // route_state.go holds what the leader knows of the routes. expire.go ends messages that expire while they wait.
 // original.go and segments.go prepare the text for routes that send texts, and the number of segments that are billed.
@@ -34,7 +35,8 @@
 //
 //   - No call is made before its Begin is committed, nor long after. So the next leader knows each call that may have
 //     been made, and sends no such message again before it has asked the API about it.
-//   - A message whose call surely did not happen is sent again until it expires.
+//   - A message whose call surely did not happen is sent again until it expires. A node that has lost leadership
+//     reports such calls to the next leader.
 //   - A route that is slow, full or down does not delay messages that can use another one.
 //   - A backlog of one account or lane does not stop the others: accounts take turns, and each lower lane gets at least
 //     an eighth of the calls.
