@@ -113,6 +113,10 @@ func (t *txn) purgeAttempts(before int64, looks int) (more bool) {
 	for _, id := range gone {
 		t.del(bktAttempts, key8(uint64(id)))
 	}
+	t.view.oldestAttempt = AttemptID(t.meta.nextAttempt + 1)
+	if k, _ := c.First(); k != nil {
+		t.view.oldestAttempt = AttemptID(binary.BigEndian.Uint64(k))
+	}
 	return more
 }
 

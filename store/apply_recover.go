@@ -131,6 +131,7 @@ func (t *txn) hold(n Number, dueAt int64) {
 		next.Attempt = AttemptID(t.meta.nextAttempt)
 		a := attemptRecord{epoch: t.meta.epoch, begun: was.AcceptedAt, members: []memberRecord{{number: n, phone: m.Phone}}}
 		t.put(bktAttempts, key8(t.meta.nextAttempt), a.encode(t.arena.empty(64)))
+		t.view.begun(next.Attempt, &a)
 	}
 	t.move(n, &was, next)
 }

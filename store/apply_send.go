@@ -37,6 +37,7 @@ func (t *txn) beginAttempt(a *BeginAttempt, sets []chargeSet) BegunAttempt {
 		}
 		t.meta.nextAttempt = uint64(id)
 		t.put(bktAttempts, key8(uint64(id)), record.encode(nil))
+		t.view.begun(id, &record)
 		begun.ID, begun.OutID = id, outID(t.cluster, record.epoch, id)
 	}
 	return begun

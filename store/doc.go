@@ -55,7 +55,8 @@
 // in memory. Nothing in Apply depends on a record.
 //
 // An Incoming puts messages from phones into outboxes, among the receipts and in order with them: what waits for an
-// account goes one way. One that comes again within its KeepFor is not taken.
+// account goes one way. One that comes again within its KeepFor is not taken. Messages without an account wait in the
+// outbox of NoOwner. SentTo finds the messages that a reply may answer (phone_index.go).
 //
 // What was sent is counted by day of UTC+8, route and template (DayCount): by the day of the attempt that sent it, once for
 // each attempt (Status.Booked), whether its answer, a query or its report told.

@@ -16,6 +16,7 @@ type Figures struct {
 	Outbox       int   // receipts that wait
 	Incoming     int   // incoming messages that wait
 	OldestOutbox int64 // QueuedAt of the one of either that waits longest; 0 = none
+	Unowned      int   // incoming messages of NoOwner; the three figures above leave them out
 	Orphans      int
 	OpenAttempts int // calls with a BizID of which messages are open
 	Binds        int
@@ -39,8 +40,9 @@ func (s *Store) Figures() Figures {
 	for _, n := range v.outbox {
 		f.Outbox += n
 	}
-	f.Incoming = v.incoming
-	f.Outbox -= f.Incoming
+	f.Unowned = v.outbox[NoOwner]
+	f.Incoming = v.incoming - f.Unowned
+	f.Outbox -= v.incoming
 	s.mu.RUnlock()
 	err := s.read(func(tx *bolt.Tx) error {
 		f.FileSize = tx.Size()
@@ -65,6 +67,9 @@ func oldestReceipt(tx *bolt.Tx, accounts []string) (int64, error) {
 	var oldest int64
 	c := bktOutbox.find(tx).Cursor()
 	for _, account := range accounts {
+		if account == NoOwner {
+			continue
+		}
 		prefix := named(account, 0)
 		k, raw := c.Seek(prefix)
 		if !bytes.HasPrefix(k, prefix) {

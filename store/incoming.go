@@ -2,6 +2,9 @@ package store
 
 import "encoding/binary"
 
+// NoOwner names the outbox of the incoming messages that no account owns. Operators read it, and no ESME does.
+const NoOwner = ""
+
 // A heardMessage is the newest incoming message with a digest: its entry's seq. From until on it counts no more,
 // forgotten or not, so that the time of forgetting decides nothing.
 type heardMessage struct {

@@ -227,16 +227,22 @@ func (l *loaded) loadRecent(_ *bolt.Tx, k, v []byte) error {
 	return nil
 }
 
-// loadAttempt brings an attempt into the index by BizID if messages of it are open.
+// loadAttempt brings an attempt into the index by phone, and into the index by BizID if messages of it are open.
 func (l *loaded) loadAttempt(tx *bolt.Tx, k, v []byte) error {
 	a, err := decodeAttempt(v)
-	if err != nil || a.bizID == "" {
+	if err != nil {
 		return err
+	}
+	id, open := AttemptID(binary.BigEndian.Uint64(k)), 0
+	for i := range a.members {
+		l.view.phones.add(phoneEntry{id, phoneHash(a.members[i].phone)})
+	}
+	if a.bizID == "" {
+		return nil
 	}
 	if l.states == nil {
 		l.states = bktStates.find(tx).Cursor()
 	}
-	id, open := AttemptID(binary.BigEndian.Uint64(k)), 0
 	for i := range a.members {
 		n := key8(uint64(a.members[i].number))
 		found, raw := l.states.Seek(n)

@@ -21,6 +21,7 @@ type view struct {
 	orphans       map[string][]uint64 // by BizID, ascending
 	due           dueCounts
 	registry      registry
+	phones        phoneIndex
 }
 
 // A bizEntry is an attempt in the index by BizID.
@@ -42,6 +43,8 @@ type changes struct {
 	orphans       []orphanChange
 	due           dueCounts // differences
 	records       []Record  // without a value: gone
+	phones        []phoneEntry
+	oldestAttempt AttemptID // all attempts before it are purged; 0 = not known
 	topics        uint16    // bits by Topic
 }
 
@@ -169,6 +172,7 @@ func (s *Store) publish(c *changes) {
 		v.changeOrphan(o)
 	}
 	v.due.merge(&c.due)
+	v.phones.change(c)
 	for i := range c.records {
 		v.registry.change(&c.records[i])
 		s.registryVersion++

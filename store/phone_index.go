@@ -1,0 +1,174 @@
+package store
+
+import (
+	"bytes"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"slices"
+
+	bolt "go.etcd.io/bbolt"
+)
+
+// The size of a phoneBlock. With 16 bits for each phone, about one block in 1,700 is read in vain.
+const (
+	blockPhones = 4096
+	blockBits   = 16 * blockPhones
+	blockProbes = 8
+)
+
+// A phoneIndex finds the attempts that were made for a phone. It has a Bloom filter for each run of attempts, oldest
+// first, and takes two octets of memory for each message. An index in the file would cost a random write for each.
+type phoneIndex []*phoneBlock
+
+// A phoneBlock is the Bloom filter of the phones of some attempts. Only the last block of an index changes.
+type phoneBlock struct {
+	attemptRange
+	phones int
+	bits   *[blockBits / 8]byte
+}
+
+// An attemptRange is the attempts from first to last.
+type attemptRange struct{ first, last AttemptID }
+
+// A phoneEntry is a phone of an attempt, as it enters the index.
+type phoneEntry struct {
+	attempt AttemptID
+	hash    uint64
+}
+
+func phoneHash(phone string) uint64 { return fold(0, []byte(phone)) }
+
+// phoneBit returns the place of the i-th bit of a phone in a filter.
+func phoneBit(hash, i uint64) (octet uint64, mask byte) {
+	bit := (hash + i*(hash>>32|1)) % blockBits
+	return bit / 8, 1 << (bit % 8)
+}
+
+// begun tells the index of a new attempt.
+func (c *changes) begun(id AttemptID, a *attemptRecord) {
+	for i := range a.members {
+		c.phones = append(c.phones, phoneEntry{id, phoneHash(a.members[i].phone)})
+	}
+}
+
+// add takes entries in ascending order of attempts. All phones of an attempt enter the same block.
+func (x *phoneIndex) add(e phoneEntry) {
+	if n := len(*x); n == 0 || (*x)[n-1].phones >= blockPhones && (*x)[n-1].last != e.attempt {
+		*x = append(*x, &phoneBlock{attemptRange: attemptRange{first: e.attempt}, bits: new([blockBits / 8]byte)})
+	}
+	b := (*x)[len(*x)-1]
+	b.last = e.attempt
+	b.phones++
+	for i := range uint64(blockProbes) {
+		octet, mask := phoneBit(e.hash, i)
+		b.bits[octet] |= mask
+	}
+}
+
+// change adds the attempts that an Apply has begun, and drops the blocks whose attempts it has purged.
+func (x *phoneIndex) change(c *changes) {
+	for _, e := range c.phones {
+		x.add(e)
+	}
+	gone := 0
+	for gone < len(*x) && (*x)[gone].last < c.oldestAttempt {
+		gone++
+	}
+	if gone > 0 {
+		*x = slices.Clone((*x)[gone:]) // readers may still hold the old slice
+	}
+}
+
+// ranges returns the attempts that may have a phone, newest first.
+func (x phoneIndex) ranges(hash uint64) (found []attemptRange) {
+	for _, b := range slices.Backward(x) {
+		if b.mayHave(hash) {
+			found = append(found, b.attemptRange)
+		}
+	}
+	return found
+}
+
+func (b *phoneBlock) mayHave(hash uint64) bool {
+	for i := range uint64(blockProbes) {
+		if octet, mask := phoneBit(hash, i); b.bits[octet]&mask == 0 {
+			return false
+		}
+	}
+	return true
+}
+
+// A SentMessage is a message that has reached its phone, or may have.
+type SentMessage struct {
+	Message  Message
+	Route    string
+	Template string // TemplateCode of the call; a joined message has none of its own
+	At       int64  // Unix ms at which the call began
+}
+
+// SentTo returns the last messages that were sent to a phone and have not failed, newest first, at most limit. It finds
+// a message until the message is purged.
+func (s *Store) SentTo(phone string, limit int) (sent []SentMessage, err error) {
+	hash := phoneHash(phone)
+	s.mu.RLock()
+	full := s.view.phones[:max(len(s.view.phones)-1, 0)] // these blocks do not change, so they need no lock
+	ranges := s.view.phones[len(full):].ranges(hash)
+	s.mu.RUnlock()
+	for _, r := range append(ranges, full.ranges(hash)...) {
+		err := s.read(func(tx *bolt.Tx) error {
+			more, err := r.sentTo(tx, phone, limit-len(sent))
+			sent = append(sent, more...)
+			return err
+		})
+		if err != nil {
+			return nil, fmt.Errorf("messages to a phone: %w", err)
+		}
+		if len(sent) >= limit {
+			break
+		}
+	}
+	return sent, nil
+}
+
+// sentTo is SentTo for the attempts of r.
+func (r attemptRange) sentTo(tx *bolt.Tx, phone string, limit int) (sent []SentMessage, err error) {
+	c, digits := bktAttempts.find(tx).Cursor(), []byte(phone)
+	k, raw := c.Seek(key8(uint64(r.last)))
+	if k == nil {
+		k, raw = c.Last()
+	}
+	for ; k != nil && len(sent) < limit; k, raw = c.Prev() {
+		id := AttemptID(binary.BigEndian.Uint64(k))
+		if id < r.first {
+			break
+		}
+		if id > r.last || !bytes.Contains(raw, digits) {
+			continue
+		}
+		a, err := decodeAttempt(raw)
+		if err != nil {
+			return nil, err
+		}
+		i := slices.IndexFunc(a.members, func(m memberRecord) bool { return m.phone == phone })
+		if i < 0 {
+			continue
+		}
+		switch m, st, err := readMessages(tx).read(a.members[i].number); {
+		case errors.Is(err, ErrNotFound): // it was purged before its attempt
+		case err != nil:
+			return nil, err
+		case st.Attempt == id && st.mayHaveArrived():
+			sent = append(sent, SentMessage{Message: m, Route: a.route, Template: a.template, At: a.begun})
+		}
+	}
+	return sent, nil
+}
+
+// mayHaveArrived reports whether the phone may have the message.
+func (s *Status) mayHaveArrived() bool {
+	if s.State == StateFinal {
+		return s.Ending == EndDelivered || s.Ending == EndUnknown
+	}
+	return s.State == StateSending || s.State == StateSent || s.State == StateUncertain
+}

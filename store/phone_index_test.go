@@ -1,0 +1,61 @@
+package store
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+)
+
+// TestSentTo: the messages to a phone are found across blocks and after a restart, newest first and without failed
+// ones. A purge frees the index.
+func TestSentTo(t *testing.T) {
+	h := newest(t)
+	var calls []AttemptID
+	for i := range 10 { // each call is for the same 1,000 phones
+		calls = append(calls, h.begin(h.accept(slices.Repeat([]Message{message(fmt.Sprint(i))}, 1000)...)...).ID)
+	}
+	reject := func(id AttemptID) { h.finish(Outcome{Attempt: id, Kind: OutcomeRejected, Ending: EndRejected}) }
+	want := func(phone string, limit int, accounts string) {
+		t.Helper()
+		sent, err := h.SentTo(phone, limit)
+		got := ""
+		for _, s := range sent {
+			got += s.Message.Account
+		}
+		if err != nil || got != accounts {
+			t.Errorf("%s, limit %d: got accounts %q, %v; want %q", phone, limit, got, err, accounts)
+		}
+	}
+	reject(calls[2])
+	h.finish(Outcome{Attempt: calls[8], Kind: OutcomeRetry, DueAt: h.now})
+	for range 2 {
+		want("13800000000", 100, "97654310")
+		want("13800000999", 5, "97654")
+		want("13800001000", 100, "")
+		want("1380000000", 100, "")
+		h.restart()
+	}
+	before := len(h.view.phones)
+	for _, id := range calls[:6] {
+		reject(id)
+	}
+	h.now += 1000
+	h.apply(&Purge{Before: h.now})
+	want("13800000500", 100, "976")
+	if after := len(h.view.phones); before != 2 || after != 1 {
+		t.Errorf("%d blocks before the purge and %d after it, want 2 and 1", before, after)
+	}
+}
+
+// BenchmarkPhoneIndex looks for unknown phones among 10,000,000 messages.
+func BenchmarkPhoneIndex(b *testing.B) {
+	var x phoneIndex
+	for i := range 10_000_000 {
+		x.add(phoneEntry{AttemptID(i), phoneHash(fmt.Sprint(13800000000 + i))})
+	}
+	blocks := 0
+	for i := 0; b.Loop(); i++ {
+		blocks += len(x.ranges(phoneHash(fmt.Sprint(13900000000 + i))))
+	}
+	b.ReportMetric(float64(blocks)/float64(b.N), "blocks/op")
+}
