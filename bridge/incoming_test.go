@@ -215,7 +215,7 @@ func TestIncomingOfNobody(t *testing.T) {
 			t.Errorf("%d wait, want 1", got)
 		}
 		page := metricsPage(t, reg)
-		for _, want := range []string{`incoming_total{result="nobody"} 1`, `incoming_total{result="bad"} 4`, `incoming_total{result="taken"} 1`} {
+		for _, want := range []string{`incoming_total{result="nobody"} 3`, `incoming_total{result="bad"} 2`, `incoming_total{result="taken"} 1`} {
 			if !strings.Contains(page, "smppbridge_bridge_"+want+"\n") {
 				t.Errorf("not in the metrics: %s", want)
 			}

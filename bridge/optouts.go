@@ -4,10 +4,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
 	"smppbridge/bridge/policy"
+	"smppbridge/store"
 )
 
 // ErrNoAccount is returned for a system_id that the policy does not have.
@@ -32,30 +34,53 @@ type OptOut struct {
 const optOutReadSize = 1000
 
 // OptOuts returns the opt-outs of an account, sorted by number: at most limit of them, beginning after the number
-// after. next is the value of after for the next call; "" = there are no more.
+// after. next is the value of after for the next call; "" = there are no more. The list includes the opt-outs of
+// [policy.AllAccounts] that count for the account.
 func (b *Bridge) OptOuts(account, after string, limit int) (list []OptOut, next string, err error) {
+	list, err = readOptOuts(b.state.Store, account, after, limit+1, func(string) bool { return true })
+	if err != nil {
+		return nil, "", err
+	}
+	if a := b.policy.Load().Accounts[account]; a != nil && a.HeedsOptOuts() {
+		counts := func(phone string) bool { return b.policy.SharedOptOut(account, phone) }
+		shared, err := readOptOuts(b.state.Store, policy.AllAccounts, after, limit+1, counts)
+		if err != nil {
+			return nil, "", err
+		}
+		list = append(list, shared...)
+		slices.SortStableFunc(list, func(x, y OptOut) int { return strings.Compare(x.Phone, y.Phone) })
+		list = slices.CompactFunc(list, func(x, y OptOut) bool { return x.Phone == y.Phone })
+	}
+	switch {
+	case len(list) <= limit:
+		return list, "", nil
+	case limit <= 0:
+		return nil, after, nil
+	}
+	return list[:limit], list[limit-1].Phone, nil
+}
+
+// readOptOuts reads up to limit opt-outs of an account after the number after. It skips those that do not count.
+func readOptOuts(st *store.Store, account, after string, limit int, counts func(phone string) bool) ([]OptOut, error) {
+	var list []OptOut
 	prefix := policy.OptOutKey(account, "")
 	for {
-		records, err := b.state.Store.Records(policy.SpaceOptOut, prefix+after, min(optOutReadSize, limit+1))
+		records, err := st.Records(policy.SpaceOptOut, prefix+after, min(optOutReadSize, limit+1))
 		if err != nil {
-			return nil, "", fmt.Errorf("read opt-outs: %w", err)
+			return nil, fmt.Errorf("read opt-outs: %w", err)
 		}
 		if len(records) == 0 {
-			return list, "", nil
+			return list, nil
 		}
 		for i := range records {
 			phone, ok := strings.CutPrefix(records[i].Key, prefix)
-			switch out, since, by := policy.ParseOptOutChoice(records[i].Value); {
-			case !ok: // the records of the next account begin
-				return list, "", nil
-			case out && len(list) == limit:
-				return list, after, nil
-			case out:
-				list = append(list, OptOut{Phone: phone, Since: since, By: by})
-				after = phone
-			default: // opted in again
-				after = phone
+			if !ok || len(list) == limit { // !ok: the records of the next account begin
+				return list, nil
 			}
+			if out, since, by := policy.ParseOptOutChoice(records[i].Value); out && counts(phone) {
+				list = append(list, OptOut{Phone: phone, Since: since, By: by})
+			}
+			after = phone
 		}
 	}
 }

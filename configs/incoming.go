@@ -12,10 +12,12 @@ import (
 
 // Incoming says which incoming messages (MO) are an account's, and how it gets them.
 type Incoming struct {
-	// numbers whose incoming messages are its own; with a trailing * all that begin so; empty = those that answer a signature which no other account may use
+	// numbers whose incoming messages are its own; with a trailing * all that begin so; empty = only replies to its messages
 	DestCodes []string `yaml:"dest_codes"`
 	Long      string   `yaml:"long"` // a text too long for one deliver_sm: parts (default), or payload: in message_payload
 	Keep      Duration `yaml:"keep"` // how long one waits for a receiver; default 72h
+	// get no incoming message merely for having sent the last message to its phone; opt-outs still count
+	IgnoreReplies bool `yaml:"ignore_replies"`
 }
 
 // OptOut says what an account's subscribers write to get no more of it, and what they get no more.

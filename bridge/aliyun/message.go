@@ -1,6 +1,9 @@
 package aliyun
 
 import (
+	"strconv"
+	"strings"
+
 	"smppbridge/bridge/provider"
 )
 
@@ -21,16 +24,29 @@ type pushedMessage struct {
 	SequenceID looseString `json:"sequence_id"` // a number in some documents, a string in others
 }
 
-// usable reports whether m is a message of somebody's to somebody.
+// usable reports whether m is an incoming message. A phone number alone is none: delivery reports have one too.
 func (m *pushedMessage) usable() bool {
-	return m.Phone != "" && len(m.Phone) <= maxPhone && m.DestCode != "" && len(m.DestCode) <= maxDestCode &&
+	if m.DestCode == "" && m.Content == "" && m.SequenceID == "" {
+		return false
+	}
+	return m.Phone != "" && len(m.Phone) <= maxPhone && len(m.DestCode) <= maxDestCode &&
 		len(m.SequenceID) <= maxSequenceID && len(m.Content) <= maxContent
 }
 
 // incoming is m in the bridge's terms.
 func (m *pushedMessage) incoming() provider.IncomingMessage {
 	return provider.IncomingMessage{
-		Phone: bareNumber(string(m.Phone)), DestCode: string(m.DestCode), SignName: string(m.SignName), Text: m.Content,
-		SentAt: parseTime(string(m.SendTime)), ID: string(m.SequenceID),
+		Phone: bareNumber(string(m.Phone)), DestCode: string(m.DestCode), Text: m.Content,
+		SignName: strings.Trim(string(m.SignName), "【】[]"),
+		SentAt:   parseTime(string(m.SendTime)), ID: plainSequenceID(string(m.SequenceID)),
 	}
+}
+
+// plainSequenceID writes a sequence_id without exponent or ".0". A push has it as a string and the queue as a Double,
+// and a message that comes both ways must be recognised.
+func plainSequenceID(id string) string {
+	if f, err := strconv.ParseFloat(id, 64); err == nil && strings.Contains(id, ".") {
+		return strconv.FormatFloat(f, 'f', -1, 64)
+	}
+	return id
 }

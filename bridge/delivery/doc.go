@@ -21,7 +21,8 @@
 //	outbox.go    removes answered entries from the outbox, many with one command
 //
 // A message from a phone enters the outbox in incoming.go, and goes the same way from there. It has no submit_sm_resp to
-// wait for. expired.go removes entries that have waited for too long.
+// wait for. expired.go removes entries that have waited for too long. A message that no account owns stays in an
+// outbox without a mailbox for 72 hours.
 //
 // # Promises
 //

@@ -34,6 +34,9 @@ func (c *Courier) DropExpired(ctx context.Context) error {
 		if _, err := c.node.Cluster.Propose(ctx, &store.Delivered{Account: account, Seqs: old}); err != nil {
 			return fmt.Errorf("drop %d receipts: %w", len(old), err)
 		}
+		if account == store.NoOwner {
+			continue // these messages were counted when they came, and no ESME has missed them
+		}
 		c.metrics.receipts.WithLabelValues("expired").Add(float64(receipts))
 		c.metrics.deliveries.WithLabelValues("expired").Add(float64(len(old) - receipts))
 	}

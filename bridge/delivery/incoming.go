@@ -23,7 +23,8 @@ const (
 
 var errPolicyBehind = errors.New("the policy is not in force on this node yet")
 
-// Incoming commits incoming messages to the outboxes of the accounts that own them. It implements provider.Inbox.
+// Incoming commits incoming messages to the outboxes of the accounts that own them, and the others to the outbox of
+// [store.NoOwner]. It implements provider.Inbox.
 func (c *Courier) Incoming(ctx context.Context, messages []provider.IncomingMessage) error {
 	pol, err := c.policyOf(ctx, messages)
 	if err != nil {
@@ -33,21 +34,17 @@ func (c *Courier) Incoming(ctx context.Context, messages []provider.IncomingMess
 	var choices []policy.OptOutChoice
 	for i := range messages {
 		m := &messages[i]
-		if len(m.DestCode) == 0 || len(m.DestCode) > maxIncomingAddr || len(m.Text) > maxIncomingText || !isNumber(provider.BareNumber(m.Phone)) {
+		if len(m.Text) > maxIncomingText || !isNumber(provider.BareNumber(m.Phone)) {
 			c.metrics.countIncoming(incomingBad, 1)
 			c.node.Log.WarnContext(ctx, "incoming message cannot be delivered by SMPP, dropped", "octets", len(m.Text))
 			continue
 		}
-		a := pol.IncomingOwners.Find(m.DestCode, m.SignName)
-		if a == nil {
-			c.metrics.countIncoming(incomingNobody, 1)
-			c.node.Log.WarnContext(ctx, "incoming message is no account's, dropped", "dest_code", m.DestCode, "phone", provider.MaskNumber(m.Phone))
-			continue
+		to, err := c.policy.Assign(pol, m, saidAt(m, c.node.Now()))
+		if err != nil {
+			return fmt.Errorf("find the owner of an incoming message: %w", err)
 		}
-		cmd.Items = append(cmd.Items, incomingItem(a, m))
-		if out, says := a.OptOutRule.Match(m.Text); says {
-			choices = append(choices, policy.OptOutChoice{Key: policy.OptOutKey(a.SystemID, provider.BareNumber(m.Phone)), Out: out, At: saidAt(m, c.node.Now())})
-		}
+		cmd.Items = append(cmd.Items, incomingItem(&to, m))
+		choices = append(choices, to.Choices...)
 	}
 	if len(cmd.Items) == 0 {
 		return nil
@@ -60,8 +57,8 @@ func (c *Courier) Incoming(ctx context.Context, messages []provider.IncomingMess
 	return c.commitIncoming(ctx, cmd)
 }
 
-// policyOf returns the policy that decides which account owns each message. If a message has no owner, that policy is
-// certainly the newest one, because a newer policy may have an owner for it.
+// policyOf returns the policy that decides which account owns each message. If the policy names no owner for a
+// message, this node first catches up: a newer policy may name one, and the message may answer one that was just sent.
 func (c *Courier) policyOf(ctx context.Context, messages []provider.IncomingMessage) (*policy.Policy, error) {
 	pol, ok := c.policy.LoadLatest()
 	for i := range messages {
@@ -92,24 +89,35 @@ func (c *Courier) commitIncoming(ctx context.Context, cmd *store.Incoming) error
 	if !ok || len(r.Taken) != len(cmd.Items) {
 		return fmt.Errorf("commit %d incoming messages: result %T", len(cmd.Items), res)
 	}
-	for _, taken := range r.Taken {
-		if taken {
-			c.metrics.countIncoming(incomingTaken, 1)
-		} else {
+	for i, taken := range r.Taken {
+		switch it := &cmd.Items[i]; {
+		case !taken:
 			c.metrics.countIncoming(incomingRepeated, 1)
+		case it.Account == store.NoOwner:
+			c.metrics.countIncoming(incomingNobody, 1)
+			c.node.Log.WarnContext(ctx, "incoming message is no account's, kept for smppctl incoming",
+				"dest_code", it.Dest.Addr, "phone", provider.MaskNumber(it.Source.Addr))
+		default:
+			c.metrics.countIncoming(incomingTaken, 1)
 		}
 	}
 	return nil
 }
 
-// incomingItem converts an incoming message into an entry of a's outbox. The mailbox makes the deliver_sm from that
+// incomingItem converts an incoming message into an entry of an outbox. The mailbox makes the deliver_sm from that
 // (incoming_sm.go).
-func incomingItem(a *policy.Account, m *provider.IncomingMessage) store.IncomingItem {
+func incomingItem(to *policy.Assignment, m *provider.IncomingMessage) store.IncomingItem {
 	it := store.IncomingItem{
-		Account: a.SystemID, Digest: incomingDigest(m), KeepFor: repeatedWithin.Milliseconds(),
-		Source: addressFor(a, provider.BareNumber(m.Phone)),
+		Account: store.NoOwner, Digest: incomingDigest(m), KeepFor: repeatedWithin.Milliseconds(),
+		Source: store.Address{Addr: provider.BareNumber(m.Phone)},
 		Dest:   store.Address{Addr: m.DestCode},
 		Text:   encodable(m.Text),
+	}
+	if a := to.Owner; a != nil {
+		it.Account, it.Source = a.SystemID, addressFor(a, it.Source.Addr)
+		if m.DestCode == "" || len(m.DestCode) > maxIncomingAddr {
+			it.Dest = to.Source
+		}
 	}
 	if !m.SentAt.IsZero() {
 		it.At = m.SentAt.UnixMilli()

@@ -9,9 +9,9 @@ import (
 
 // Results of an incoming message that a source has offered.
 const (
-	incomingTaken    = "taken"    // it is in an outbox
+	incomingTaken    = "taken"    // it is in its account's outbox
 	incomingRepeated = "repeated" // it was offered before
-	incomingNobody   = "nobody"   // no account owns it
+	incomingNobody   = "nobody"   // no account owns it; it is kept for operators
 	incomingBad      = "bad"      // no deliver_sm can carry it
 )
 

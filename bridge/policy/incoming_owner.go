@@ -1,6 +1,7 @@
 package policy
 
 import (
+	"fmt"
 	"strings"
 
 	"smppbridge/configs"
@@ -11,13 +12,19 @@ type IncomingOwners struct {
 	byNumber    map[string]*Account // by a whole dest_code
 	byPrefix    map[string]*Account // by the first digits, for a dest_code that ends with "*"
 	bySignature map[string]*Account // by signature; nil = several accounts may use it
+	rules       []*OptOutRule       // one for each set of opt-out words that accounts have
 }
 
 // newIncomingOwners compiles the incoming sections of all accounts.
 func newIncomingOwners(p *Policy, doc *configs.Policy) IncomingOwners {
 	in := IncomingOwners{byNumber: map[string]*Account{}, byPrefix: map[string]*Account{}, bySignature: map[string]*Account{}}
+	seen := map[string]bool{}
 	for i := range doc.Accounts {
 		a := p.Accounts[doc.Accounts[i].SystemID]
+		if words := fmt.Sprintf("%q%q", a.OptOut.Words, a.OptOut.In); a.HeedsOptOuts() && !seen[words] {
+			seen[words] = true
+			in.rules = append(in.rules, &a.OptOutRule)
+		}
 		for _, code := range a.Incoming.DestCodes {
 			if begin, ok := strings.CutSuffix(code, "*"); ok {
 				in.byPrefix[begin] = a
@@ -55,4 +62,13 @@ func (in *IncomingOwners) Find(dest, sign string) *Account {
 		}
 	}
 	return in.bySignature[sign]
+}
+
+// matchAny is [OptOutRule.Match] with the words of all accounts. If accounts disagree, the text opts out.
+func (in *IncomingOwners) matchAny(text string) (out, says bool) {
+	for _, rule := range in.rules {
+		o, s := rule.Match(text)
+		out, says = out || s && o, says || s
+	}
+	return out, says
 }

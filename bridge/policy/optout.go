@@ -87,11 +87,7 @@ func OptOutKey(account, phone string) string { return account + "\x00" + phone }
 // checkOptOut refuses a message whose number has opted out of its class. The status is
 // ESME_RINVDSTADR: no client tries again after it.
 func (c *Current) checkOptOut(a *Account, class, phone string) error {
-	if !a.OptOutRule.classes[class] {
-		return nil
-	}
-	r, ok := c.node.Store.Record(SpaceOptOut, OptOutKey(a.SystemID, phone))
-	if !ok || !isOut(r.Value) {
+	if !a.OptOutRule.classes[class] || !c.optedOut(a.SystemID, class, phone) {
 		return nil
 	}
 	c.metrics.optRefused.Inc()
@@ -145,12 +141,7 @@ func (c *Current) CommitOptOuts(ctx context.Context, choices []OptOutChoice) (ch
 	cmd := &store.Put{}
 	for i := range choices {
 		x := &choices[i]
-		if last[x.Key] != i {
-			continue
-		}
-		r, ok := c.node.Store.Record(SpaceOptOut, x.Key)
-		was, at, _ := ParseOptOutChoice(r.Value)
-		if ok && (at.After(x.At) || was == x.Out) || !ok && !x.Out && x.By == ChosenByOperator {
+		if last[x.Key] != i || !c.needsRecord(x) {
 			continue
 		}
 		cmd.Items = append(cmd.Items, store.PutItem{Space: SpaceOptOut, Key: x.Key, Value: x.value()})

@@ -29,7 +29,7 @@ type Reporter interface {
 // SmsUp at Alibaba Cloud), as its source delivered it.
 type IncomingMessage struct {
 	Phone    string    // who sent it, as the source spells it
-	DestCode string    // the number that it was sent to, extension included
+	DestCode string    // the number that it was sent to, extension included; "" = the source does not say
 	SignName string    // of the SMS that it answers, where the source says so
 	Text     string    // the whole text; not for logs
 	SentAt   time.Time // by the source; zero = it does not say
@@ -38,7 +38,7 @@ type IncomingMessage struct {
 
 // An Inbox takes incoming messages. *Bridge implements it.
 type Inbox interface {
-	// Incoming returns once the messages are committed, or certainly belong to no account. After an
+	// Incoming returns once the messages are committed, with or without an owner. After an
 	// error some may be missing: the source must deliver all of them again. Those that were
 	// committed are recognised.
 	Incoming(ctx context.Context, messages []IncomingMessage) error

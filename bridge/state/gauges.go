@@ -13,7 +13,7 @@ type gauges struct {
 	st  *store.Store
 	now func() time.Time
 
-	messages, oldest, uncertain, outbox, outboxOldest, incoming, binds *prometheus.Desc
+	messages, oldest, uncertain, outbox, outboxOldest, incoming, unowned, binds *prometheus.Desc
 }
 
 func newGauges(st *store.Store, now func() time.Time) *gauges {
@@ -28,6 +28,7 @@ func newGauges(st *store.Store, now func() time.Time) *gauges {
 		outbox:       desc("outbox_receipts", "Receipts waiting to be delivered."),
 		outboxOldest: desc("outbox_oldest_seconds", "Age of the oldest receipt or incoming message waiting."),
 		incoming:     desc("incoming_waiting", "Incoming messages waiting to be delivered."),
+		unowned:      desc("incoming_unowned", "Incoming messages that are kept because no account owns them."),
 		binds:        desc("binds", "Bound sessions on all nodes."),
 	}
 }
@@ -50,6 +51,7 @@ func (f *gauges) Collect(ch chan<- prometheus.Metric) {
 	gauge(f.outbox, float64(g.Outbox))
 	gauge(f.outboxOldest, age(now, g.OldestOutbox))
 	gauge(f.incoming, float64(g.Incoming))
+	gauge(f.unowned, float64(g.Unowned))
 	gauge(f.binds, float64(g.Binds))
 }
 

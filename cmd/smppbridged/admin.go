@@ -38,6 +38,7 @@ func (n *node) startAdmin(context.Context) error {
 	n.handleTrace(mux)
 	n.handleCluster(mux)
 	n.handleOptOuts(mux)
+	mux.HandleFunc("GET /v1/incoming", n.started(n.incoming))
 	mux.HandleFunc("/debug/pprof/", pprof.Index)
 	mux.HandleFunc("/debug/pprof/profile", pprof.Profile)
 	mux.HandleFunc("/debug/pprof/trace", pprof.Trace)

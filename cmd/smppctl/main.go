@@ -58,7 +58,7 @@ func newRoot() *cobra.Command {
 		SilenceErrors: true,
 	}
 	root.AddCommand(newHashPassword(), newConfig(), newPolicy(), newTemplate(), newSend(), newWhere(), newStatus(), newRoutes(), newUncertain(), newPause(), newResume(), newBrakes(), newCancel(),
-		newOutcomes(), newTrace(), newReconcile(), newOptOut(), newCluster(), newVersion())
+		newOutcomes(), newTrace(), newReconcile(), newOptOut(), newIncoming(), newCluster(), newVersion())
 	return root
 }
 

@@ -1,0 +1,187 @@
+package bridge
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"smppbridge/bridge/provider"
+	"smppbridge/smpp"
+	"smppbridge/store"
+)
+
+// replyPolicy has no dest_codes, and every account may use every signature.
+const replyPolicy = `
+signatures: [测试, 商店]
+templates:
+  - {code: SMS_1, class: otp, text: "验证码${code}。", phone_limit: false, vars: {code: {kind: digits}}}
+  - {code: SMS_3, class: promotion, text: "特价${item}。拒收请回复R", phone_limit: false, vars: {item: {kind: free, max: 500}}}
+routes:
+  - {name: main, kind: dysmsapi, endpoint: "127.0.0.1:1", workers: 4, qps: 1000}
+accounts:
+  - {system_id: bank, password_hash: "HASH", sign_name: 测试}
+  - {system_id: shop, password_hash: "HASH", sign_name: 商店}
+  - {system_id: old, password_hash: "HASH", sign_name: 测试, incoming: {ignore_replies: true}}
+  - {system_id: dry, password_hash: "HASH", sign_name: 测试, dry_run: true}
+  - {system_id: strict, password_hash: "HASH", sign_name: 测试, opt_out: {classes: [promotion, otp]}}
+`
+
+const loginCode = "验证码123456。"
+
+func inReplyRig(t *testing.T, f func(*testing.T, *rig), change ...func(*Config)) {
+	t.Helper()
+	inIncomingRig(t, func(t *testing.T, r *rig) {
+		r.putPolicy(replyPolicy)
+		pass(time.Second)
+		f(t, r)
+	}, append(change, func(c *Config) { c.Session.EnquireLink = 1000 * time.Hour })...)
+}
+
+// reply is a message from upPhone with a dest_code that Alibaba Cloud has made.
+func (r *rig) reply(text string) provider.IncomingMessage {
+	return provider.IncomingMessage{Phone: upPhone, DestCode: "2493559", Text: text, SentAt: r.node.Now()}
+}
+
+// sendsToPhone has an account send a kind of message to upPhone, without a receipt.
+func (r *rig) sendsToPhone(account, kind string) {
+	e := r.bind(account, smpp.Transmitter)
+	to := func(m *smpp.SubmitSM) {
+		m.SourceAddr, m.DestinationAddr, m.RegisteredDelivery = "95500", "+86"+upPhone, 0
+	}
+	switch kind {
+	case "code":
+		e.delivered(loginCode, to)
+	case "advert":
+		e.delivered(advert, to)
+	case "failed":
+		n := e.accepted(advert, to)
+		pass(time.Second)
+		r.reportFailure(n, "001")
+	case "long":
+		for i, text := range strings.SplitAfter(advert, "。") {
+			e.accepted(text, to, func(m *smpp.SubmitSM) {
+				m.ESMClass = smpp.ESMClassUDHI
+				m.ShortMessage = string(smpp.Concat{Ref: 7, Total: 2, Seq: uint8(i + 1)}.AppendUDH(nil)) + m.ShortMessage
+			})
+		}
+	}
+	pass(time.Second)
+}
+
+// wantOptedOut checks which of the accounts bank, shop and old list upPhone, and that just these refuse a promotion.
+func (r *rig) wantOptedOut(want string) {
+	r.t.Helper()
+	for _, account := range []string{"bank", "shop", "old"} {
+		list, _, err := r.OptOuts(account, "", 10)
+		out := strings.Contains(want, account)
+		if err != nil || len(list) > 1 || (len(list) == 1) != out {
+			r.t.Fatalf("%s lists %d opt-outs, %v; want opt-outs of %q", account, len(list), err, want)
+		}
+		if e := r.bind(account, smpp.Transmitter); out {
+			e.refused(advert, upPhone)
+		} else {
+			e.accepted(advert, toPhone(upPhone))
+		}
+	}
+}
+
+// TestReplyFindsItsAccount: the messages that were sent to the phone, three hours apart, decide which account gets a
+// reply and which accounts it opts out of.
+func TestReplyFindsItsAccount(t *testing.T) {
+	const all = "bank shop old"
+	for _, tt := range []struct {
+		name, sent, text, sign string
+		late                   time.Duration
+		owner, out             string
+	}{
+		{name: "opt-out", sent: "shop:advert", text: "R", owner: "shop", out: "shop"},
+		{name: "a code in between", sent: "shop:advert bank:code", text: "R", owner: "shop", out: "shop"},
+		{name: "a promotion in parts", sent: "shop:long bank:code", text: "TD", owner: "shop", out: "shop"},
+		{name: "other text", sent: "shop:advert bank:code", text: "回复内容", owner: "bank"},
+		{name: "late push", sent: "shop:advert bank:code", text: "回复内容", late: 4 * time.Hour, owner: "shop"},
+		{name: "wrong clock", sent: "shop:advert", text: "R", late: 8 * time.Hour, owner: "shop", out: "shop"},
+		{name: "two promotions", sent: "shop:advert bank:advert", text: "R", owner: "bank", out: "bank shop"},
+		{name: "signature", sent: "shop:advert bank:advert", text: "R", sign: "商店", owner: "shop", out: "shop"},
+		{name: "never arrived", sent: "shop:advert bank:failed dry:advert", text: "R", owner: "shop", out: "shop"},
+		{name: "ignore_replies", sent: "bank:code old:advert", text: "R", owner: store.NoOwner, out: "old"},
+		{name: "no promotion known", sent: "bank:code", text: "R", owner: "bank", out: all},
+		{name: "nothing known", text: "退订", owner: store.NoOwner, out: all},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			inReplyRig(t, func(t *testing.T, r *rig) {
+				for step := range strings.FieldsSeq(tt.sent) {
+					account, kind, _ := strings.Cut(step, ":")
+					r.sendsToPhone(account, kind)
+					r.jump(1, 3*time.Hour)
+				}
+				m := r.reply(tt.text)
+				m.SignName, m.SentAt = tt.sign, m.SentAt.Add(-tt.late)
+				r.comes(m)
+				if got := r.state.Store.OutboxAccounts(); len(got) != 1 || got[0] != tt.owner {
+					t.Errorf("the reply waits for %q, want %q", got, tt.owner)
+				}
+				r.wantOptedOut(tt.out)
+			})
+		})
+	}
+}
+
+// TestReplyWithoutDestCode: it is delivered to the source_addr of the message that it answers.
+func TestReplyWithoutDestCode(t *testing.T) {
+	inReplyRig(t, func(t *testing.T, r *rig) {
+		r.sendsToPhone("shop", "advert")
+		m := r.reply("R")
+		m.DestCode = ""
+		r.comes(m)
+		if _, got := r.bind("shop", smpp.Receiver).incoming(); got.DestinationAddr != "95500" {
+			t.Errorf("delivered to %q, want 95500", got.DestinationAddr)
+		}
+		r.wantOptedOut("shop")
+	})
+}
+
+// TestOptOutWithoutOwner: it stops no code, and the latest choice of the phone or an operator counts.
+func TestOptOutWithoutOwner(t *testing.T) {
+	inReplyRig(t, func(t *testing.T, r *rig) {
+		r.Pause() // nothing is sent, so no reply finds an owner
+		for range 2 {
+			m := r.reply("R")
+			r.comes(m)
+			r.bind("strict", smpp.Transmitter).accepted(loginCode, toPhone(upPhone))
+			pass(time.Second)
+			if n, err := r.SetOptOuts(t.Context(), "shop", []string{upPhone}, false); n != 1 || err != nil {
+				t.Errorf("an operator removed %d numbers, %v; want 1", n, err)
+			}
+			pass(time.Second)
+			r.comes(m) // the source repeats it
+			r.wantOptedOut("bank old")
+		}
+		r.comes(r.reply("START"))
+		r.wantOptedOut("")
+	})
+}
+
+// TestIncomingWithoutOwnerIsKept: it is kept for 72 hours and counted once, but not as a backlog of any ESME.
+func TestIncomingWithoutOwnerIsKept(t *testing.T) {
+	reg := prometheus.NewRegistry()
+	inReplyRig(t, func(t *testing.T, r *rig) {
+		want := func(lines ...string) {
+			t.Helper()
+			pass(20 * time.Second)
+			for _, line := range lines {
+				if !strings.Contains(metricsPage(t, reg), "smppbridge_bridge_"+line+"\n") {
+					t.Errorf("not in the metrics: %s", line)
+				}
+			}
+		}
+		m, bare := r.reply("回复内容"), r.reply("hello")
+		bare.DestCode = ""
+		r.comes(m, bare, m)
+		r.jump(1, 71*time.Hour)
+		want(`incoming_unowned 2`, `incoming_total{result="nobody"} 2`, `incoming_waiting 0`, `outbox_oldest_seconds 0`)
+		r.jump(1, time.Hour)
+		want(`incoming_unowned 0`, `incoming_deliveries_total{result="expired"} 0`)
+	}, func(c *Config) { c.Registerer = reg })
+}

@@ -1,0 +1,107 @@
+package policy
+
+import (
+	"slices"
+	"time"
+
+	"smppbridge/bridge/provider"
+	"smppbridge/configs"
+	"smppbridge/store"
+)
+
+const (
+	// replyLookBack is how many of the last messages to a phone a reply is compared with.
+	replyLookBack = 200
+	// replySkew allows for the source's clock, which counts whole seconds and may be behind ours.
+	replySkew = 5 * time.Second
+)
+
+// An Assignment says what becomes of an incoming message.
+type Assignment struct {
+	Owner   *Account       // gets it as a deliver_sm; nil = no account does
+	Source  store.Address  // source_addr of the message that it answers, if that message decided the owner
+	Choices []OptOutChoice // the opt-outs or opt-ins that its text makes
+}
+
+// Assign finds the owner of a message that a phone sent at a time, and the accounts that it opts out of or in to.
+//
+// The dest_code or the signature decides if it names an account ([IncomingOwners.Find]). Otherwise the message answers
+// the last one that was sent to the phone. An opt-out word answers the last message that it can stop, and counts for
+// every account that has sent such a message. If no account has, it counts for [AllAccounts].
+func (c *Current) Assign(p *Policy, m *provider.IncomingMessage, at time.Time) (to Assignment, err error) {
+	phone := provider.BareNumber(m.Phone)
+	choose := func(account string, out bool) {
+		to.Choices = append(to.Choices, OptOutChoice{Key: OptOutKey(account, phone), Out: out, At: at})
+	}
+	if to.Owner = p.IncomingOwners.Find(m.DestCode, m.SignName); to.Owner != nil {
+		if out, says := to.Owner.OptOutRule.Match(m.Text); says {
+			choose(to.Owner.SystemID, out)
+		}
+		return to, nil
+	}
+	sent, err := c.node.Store.SentTo(phone, replyLookBack)
+	if err != nil {
+		return to, err
+	}
+	to.reply(p, answerable(sent, m.SignName, at), m.Text, choose)
+	return to, nil
+}
+
+// reply assigns a text that answers one of the messages in sent. It calls choose for each opt-out and opt-in.
+func (to *Assignment) reply(p *Policy, sent []store.SentMessage, text string, choose func(account string, out bool)) {
+	found := false
+	for i := range sent {
+		a := p.Accounts[sent[i].Message.Account]
+		if a == nil || !a.OptOutRule.classes[p.classOfSent(&sent[i])] {
+			continue
+		}
+		switch out, says := a.OptOutRule.Match(text); {
+		case says && !found:
+			found = true
+			to.answers(p, &sent[i])
+			choose(a.SystemID, out)
+		case says && out: // an opt-in is consent for one account only
+			choose(a.SystemID, out)
+		}
+	}
+	if found {
+		return
+	}
+	if len(sent) > 0 {
+		to.answers(p, &sent[0])
+	}
+	if out, says := p.IncomingOwners.matchAny(text); says {
+		choose(AllAccounts, out)
+	}
+	if to.Owner != nil {
+		if out, says := to.Owner.OptOutRule.Match(text); says && !out {
+			choose(to.Owner.SystemID, out)
+		}
+	}
+}
+
+// answers gives the reply to the sender of s. If that account is gone or ignores replies, the reply has no owner: it
+// was not written for any other account.
+func (to *Assignment) answers(p *Policy, s *store.SentMessage) {
+	if a := p.Accounts[s.Message.Account]; a != nil && !a.Incoming.IgnoreReplies {
+		to.Owner, to.Source = a, s.Message.Source
+	}
+}
+
+// answerable returns the messages that a reply may answer, newest first. sign is the reply's signature, if it has one.
+// A source may deliver a reply late, so messages sent after it count only if there are no others.
+func answerable(sent []store.SentMessage, sign string, at time.Time) []store.SentMessage {
+	sent = slices.DeleteFunc(sent, func(s store.SentMessage) bool {
+		return s.Route == configs.RouteDryRun || sign != "" && s.Message.SignName != "" && s.Message.SignName != sign
+	})
+	before := slices.IndexFunc(sent, func(s store.SentMessage) bool { return s.At <= at.Add(replySkew).UnixMilli() })
+	return sent[max(before, 0):]
+}
+
+// classOfSent returns the class of a message. A joined message got its template only when it was sent.
+func (p *Policy) classOfSent(s *store.SentMessage) string {
+	if t := p.Templates[s.Template]; t != nil {
+		return t.Class
+	}
+	return s.Message.Class
+}

@@ -1,0 +1,49 @@
+package policy
+
+import (
+	"strings"
+
+	"smppbridge/configs"
+)
+
+// AllAccounts stands for the account in the record of an opt-out whose account is not known. Such a shared opt-out
+// counts for every account until the number or an operator opts in to that account. It never stops one-time codes.
+const AllAccounts = ""
+
+// HeedsOptOuts reports whether an opt-out stops any messages of the account.
+func (a *Account) HeedsOptOuts() bool { return len(a.OptOutRule.classes) > 0 }
+
+// optedOut reports whether a number has opted out of a class that the account's opt-outs cover.
+func (c *Current) optedOut(account, class, phone string) bool {
+	if r, _ := c.node.Store.Record(SpaceOptOut, OptOutKey(account, phone)); isOut(r.Value) {
+		return true
+	}
+	return class != configs.ClassOTP && c.SharedOptOut(account, phone)
+}
+
+// SharedOptOut reports whether a number has opted out of [AllAccounts], and has made no choice for the account since.
+func (c *Current) SharedOptOut(account, phone string) bool {
+	shared, _ := c.node.Store.Record(SpaceOptOut, OptOutKey(AllAccounts, phone))
+	if !isOut(shared.Value) {
+		return false
+	}
+	own, ok := c.node.Store.Record(SpaceOptOut, OptOutKey(account, phone))
+	_, sharedAt, _ := ParseOptOutChoice(shared.Value)
+	_, ownAt, _ := ParseOptOutChoice(own.Value)
+	return !ok || ownAt.Before(sharedAt)
+}
+
+// needsRecord reports whether a choice changes anything.
+func (c *Current) needsRecord(x *OptOutChoice) bool {
+	account, phone, _ := strings.Cut(x.Key, "\x00")
+	r, ok := c.node.Store.Record(SpaceOptOut, x.Key)
+	switch was, at, _ := ParseOptOutChoice(r.Value); {
+	case ok && at.After(x.At):
+		return false
+	case account == AllAccounts, !x.Out && c.SharedOptOut(account, phone):
+		return true // the later of the shared record and the account's record counts, so a new time is a change
+	case ok:
+		return was != x.Out
+	}
+	return x.Out || x.By != ChosenByOperator
+}

@@ -1,0 +1,19 @@
+package adminapi
+
+import "time"
+
+// Incoming is the answer of GET /v1/incoming: the incoming messages that no account owns, oldest first.
+type Incoming struct {
+	Total    int               `json:"total"` // on all pages
+	Messages []IncomingMessage `json:"messages"`
+}
+
+// An IncomingMessage is a message from a phone.
+type IncomingMessage struct {
+	Seq        uint64    `json:"seq"` // the value of after for the next page
+	ReceivedAt time.Time `json:"received_at"`
+	Phone      string    `json:"phone"` // masked without full=true
+	DestCode   string    `json:"dest_code"`
+	Characters int       `json:"characters"`
+	Text       string    `json:"text,omitempty"` // only with full=true
+}

@@ -1,0 +1,46 @@
+package main
+
+import (
+	"cmp"
+	"errors"
+	"net/http"
+	"strconv"
+	"unicode/utf8"
+
+	"smppbridge/bridge/provider"
+	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/store"
+)
+
+const maxIncomingPage = 1000
+
+var errIncomingPage = errors.New("limit must be a number from 1 to 1000, and after the seq of a message")
+
+// incoming lists the incoming messages that no account owns: ?limit at most, behind ?after. With ?full=true it shows
+// whole numbers and texts.
+func (n *node) incoming(w http.ResponseWriter, r *http.Request) {
+	q := r.URL.Query()
+	limit, errLimit := strconv.Atoi(cmp.Or(q.Get("limit"), "100"))
+	after, errAfter := strconv.ParseUint(cmp.Or(q.Get("after"), "0"), 10, 64)
+	if errLimit != nil || errAfter != nil || limit < 1 || limit > maxIncomingPage {
+		writeError(w, http.StatusBadRequest, errIncomingPage)
+		return
+	}
+	list, err := n.store.Outbox(store.NoOwner, after, limit)
+	if err != nil {
+		writeError(w, http.StatusServiceUnavailable, err)
+		return
+	}
+	doc := adminapi.Incoming{Total: n.store.Figures().Unowned, Messages: make([]adminapi.IncomingMessage, len(list))}
+	for i := range list {
+		m := &list[i]
+		doc.Messages[i] = adminapi.IncomingMessage{
+			Seq: m.Seq, ReceivedAt: store.FromMillis(m.QueuedAt).UTC(), Phone: provider.MaskNumber(m.Source.Addr),
+			DestCode: m.Dest.Addr, Characters: utf8.RuneCountInString(m.Text),
+		}
+		if q.Get("full") == "true" {
+			doc.Messages[i].Phone, doc.Messages[i].Text = m.Source.Addr, m.Text
+		}
+	}
+	writeJSON(w, http.StatusOK, doc)
+}

@@ -1,0 +1,73 @@
+package main
+
+import (
+	"bytes"
+	"fmt"
+	"testing"
+
+	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/smpp"
+)
+
+// pushUp pushes incoming messages to the node.
+func (s *system) pushUp(elements string) {
+	s.t.Helper()
+	url := "http://" + s.callbackAddr.String() + "/callback/" + callbackSecret + "/smsup"
+	s.eventually("the push is taken", func() bool {
+		status, _ := request(s.t, "POST", url, "["+elements+"]")
+		return status == 200
+	})
+}
+
+// TestDocumentedReplyOptsOut: Alibaba Cloud's payload finds its account without dest_codes, also after a restart and
+// after another account has sent a code.
+func TestDocumentedReplyOptsOut(t *testing.T) {
+	const payload = `{"phone_number":%q,"send_time":"2017-09-01 00:00:00","content":"R","dest_code":"1234","sequence_id":%s}`
+	for _, source := range []string{"push", "queue"} {
+		t.Run(source, func(t *testing.T) {
+			sim, addr := newQueueSimulator(t)
+			s := newSystem(t, sim, addr, readsQueues(addr), func(o *options) { // notices are sent at any time of day
+				o.Policy = bytes.Replace(o.Policy, []byte("system_id: test,"), []byte("system_id: test, opt_out: {classes: [notice]},"), 1)
+			})
+			s.start()
+			s.endWithTest()
+			c, otp := s.bind("test", smpp.Transceiver), s.bind("otp", smpp.Transceiver)
+			c.receipt(c.mustSubmit(phone, "hello"))
+			otp.receipt(otp.mustSubmit(phone, "您的验证码是123456，5分钟内有效，请勿泄露。"))
+			s.hangUp()
+			s.restart()
+			if source == "push" {
+				s.pushUp(fmt.Sprintf(payload, phone, `"1234567890"`))
+			} else if err := sim.Enqueue(upQueue, fmt.Appendf(nil, payload, phone, "1.23456789E9")); err != nil {
+				t.Fatal(err)
+			}
+			c = s.bind("test", smpp.Transceiver)
+			_, dest, text := c.hears()
+			want(t, "the reply", dest+" "+text, "1234 R")
+			st, _ := c.submit(phone, "hello again")
+			want(t, "the answer to the next message", st, smpp.StatusInvDstAdr)
+		})
+	}
+}
+
+// TestIncomingList: messages without an owner survive a restart. Numbers and texts are shown only on request.
+func TestIncomingList(t *testing.T) {
+	s := startSystem(t)
+	s.pushUp(fmt.Sprintf(`{"phone_number":%q,"content":"hi","dest_code":"1234"},{"phone_number":%[1]q,"content":%q}`, phone, incomingText))
+	s.restart()
+	one := func(query, row string) uint64 {
+		t.Helper()
+		var a adminapi.Incoming
+		if st := s.decoded("GET", "/v1/incoming?"+query, "", &a); st != 200 || a.Total != 2 || len(a.Messages) != 1 {
+			t.Fatalf("%s: got %d %+v, want one message of two", query, st, a)
+		}
+		m := a.Messages[0]
+		want(t, query, fmt.Sprintf("%s,%s,%d,%s", m.Phone, m.DestCode, m.Characters, m.Text), row)
+		return m.Seq
+	}
+	first := one("limit=1", "139****5678,1234,2,")
+	one(fmt.Sprint("full=true&after=", first), phone+",,6,"+incomingText)
+	for _, query := range []string{"limit=0", "limit=1001", "limit=x", "after=-1"} {
+		want(t, query, s.decoded("GET", "/v1/incoming?"+query, "", new(any)), 400)
+	}
+}

@@ -1,0 +1,93 @@
+package main
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"strconv"
+	"strings"
+	"text/tabwriter"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"smppbridge/cmd/internal/adminapi"
+)
+
+// incomingPage is how many messages one request asks for.
+const incomingPage = 100
+
+func newIncoming() *cobra.Command {
+	var node adminapi.Client
+	var limit int
+	var full, asJSON bool
+	cmd := &cobra.Command{
+		Use:   "incoming",
+		Short: "Print the messages from phones that no account owns",
+		Long: `Print the messages from phones that no account owns, oldest first. They are kept for 72 hours. Times are UTC.
+An opt-out among them is already in force: see "smppctl optout list".`,
+		Args: cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			if limit < 1 {
+				return errors.New("--limit must be 1 or more")
+			}
+			a, err := askIncoming(cmd.Context(), node, limit, full)
+			if err != nil {
+				return err
+			}
+			if asJSON {
+				return json.NewEncoder(cmd.OutOrStdout()).Encode(a)
+			}
+			return printIncoming(cmd.OutOrStdout(), &a, full)
+		},
+	}
+	httpFlag(cmd, &node)
+	cmd.Flags().IntVar(&limit, "limit", 1000, "print at most this many messages")
+	cmd.Flags().BoolVar(&full, "full", false, "print whole numbers and texts")
+	cmd.Flags().BoolVar(&asJSON, "json", false, "print JSON")
+	return cmd
+}
+
+// askIncoming reads up to limit messages, page by page.
+func askIncoming(ctx context.Context, node adminapi.Client, limit int, full bool) (adminapi.Incoming, error) {
+	all := adminapi.Incoming{Messages: []adminapi.IncomingMessage{}}
+	for after := uint64(0); len(all.Messages) < limit; {
+		var page adminapi.Incoming
+		most := min(limit-len(all.Messages), incomingPage)
+		path := fmt.Sprintf("/v1/incoming?after=%d&limit=%d&full=%t", after, most, full)
+		if err := node.Ask(ctx, http.MethodGet, path, nil, &page); err != nil {
+			return all, err
+		}
+		all.Total, all.Messages = page.Total, append(all.Messages, page.Messages...)
+		if len(page.Messages) < most {
+			break
+		}
+		after = page.Messages[len(page.Messages)-1].Seq
+	}
+	return all, nil
+}
+
+// printIncoming writes a table. Strangers wrote the messages, so control characters are escaped.
+func printIncoming(out io.Writer, a *adminapi.Incoming, full bool) error {
+	if len(a.Messages) == 0 {
+		_, err := fmt.Fprintln(out, "none")
+		return err
+	}
+	table := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
+	fmt.Fprintln(table, "RECEIVED\tPHONE\tDEST_CODE\tTEXT")
+	for _, m := range a.Messages {
+		text := fmt.Sprintf("(length %d)", m.Characters)
+		if full {
+			text = strconv.Quote(m.Text)
+		}
+		dest := strings.Trim(strconv.Quote(or(m.DestCode, "-")), `"`)
+		fmt.Fprintf(table, "%s\t%s\t%s\t%s\n", m.ReceivedAt.UTC().Format(time.DateTime), m.Phone, dest, text)
+	}
+	if more := a.Total - len(a.Messages); more > 0 {
+		fmt.Fprintf(table, "and %d more\n", more)
+	}
+	return table.Flush()
+}

@@ -1,0 +1,40 @@
+package main
+
+import (
+	"encoding/json"
+	"net/http"
+	"net/http/httptest"
+	"strconv"
+	"strings"
+	"testing"
+
+	"smppbridge/cmd/internal/adminapi"
+)
+
+// TestIncoming: the command reads all pages, and a text cannot control the terminal.
+func TestIncoming(t *testing.T) {
+	srv := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		after, _ := strconv.Atoi(r.FormValue("after"))
+		limit, _ := strconv.Atoi(r.FormValue("limit"))
+		a := adminapi.Incoming{Total: 250}
+		for seq := after + 1; seq <= min(after+limit, a.Total); seq++ {
+			m := adminapi.IncomingMessage{Seq: uint64(seq), Phone: "139****0001", DestCode: strconv.Itoa(seq), Characters: 6}
+			if r.FormValue("full") == "true" {
+				m.Text = "好\x1b[2J\n"
+			}
+			a.Messages = append(a.Messages, m)
+		}
+		_ = json.NewEncoder(w).Encode(a)
+	}))
+	defer srv.Close()
+	for args, end := range map[string]string{
+		"":                 "139****0001  250        (length 6)\n",
+		"--limit 1 --full": `"好\x1b[2J\n"` + "\nand 249 more\n",
+		"--limit 2 --json": `"dest_code":"2","characters":6}]}` + "\n",
+	} {
+		out, err := runCommand(t, "", append([]string{"incoming", "--http", srv.URL}, strings.Fields(args)...)...)
+		if err != nil || !strings.HasSuffix(out, end) {
+			t.Errorf("incoming %s: got %v\n%s\nwant the end %s", args, err, out, end)
+		}
+	}
+}
