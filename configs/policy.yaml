@@ -103,14 +103,16 @@ accounts:
 
     # incoming messages (MO), which become deliver_sm
     incoming:
-      # numbers whose incoming messages are its own; with a trailing * all that begin so; empty = those that answer a
-      # signature which no other account may use
+      # numbers whose incoming messages are its own; with a trailing * all that begin so; empty = only replies to its
+      # messages
       # (Such as ["10690000", "106900001*"]. Where several fit, the longest one counts.)
       dest_codes: []
       # a text too long for one deliver_sm: parts (default), or payload: in message_payload
       long: parts
       # how long one waits for a receiver; default 72h
       keep: 72h
+      # get no incoming message merely for having sent the last message to its phone; opt-outs still count
+      ignore_replies: false
 
     # who gets no more of what, by what they write
     opt_out:

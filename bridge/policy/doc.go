@@ -39,7 +39,8 @@
 //
 // The other files: policy.go and account.go compile the document, current.go puts each new version
 // into force, bind.go says who may bind, and incoming_owner.go says which account gets a message
-// from a phone.
+// from a phone. incoming_reply.go finds that account by the messages sent to the phone, and
+// optout_shared.go has the opt-outs whose account is not known.
 //
 // # To add a rule
 //
