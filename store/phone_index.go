@@ -82,8 +82,8 @@ func (x *phoneIndex) change(c *changes) {
 
 // ranges returns the attempts that may have a phone, newest first.
 func (x phoneIndex) ranges(hash uint64) (found []attemptRange) {
-	for _, b := range slices.Backward(x) {
-		if b.mayHave(hash) {
+	for i := len(x) - 1; i >= 0; i-- {
+		if b := x[i]; b.mayHave(hash) {
 			found = append(found, b.attemptRange)
 		}
 	}
