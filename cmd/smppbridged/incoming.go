@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"unicode/utf8"
 
-	"smppbridge/bridge/provider"
+	"smppbridge/bridge"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/store"
 )
@@ -35,7 +35,7 @@ func (n *node) incoming(w http.ResponseWriter, r *http.Request) {
 	for i := range list {
 		m := &list[i]
 		doc.Messages[i] = adminapi.IncomingMessage{
-			Seq: m.Seq, ReceivedAt: store.FromMillis(m.QueuedAt).UTC(), Phone: provider.MaskNumber(m.Source.Addr),
+			Seq: m.Seq, ReceivedAt: store.FromMillis(m.QueuedAt).UTC(), Phone: bridge.MaskNumber(m.Source.Addr),
 			DestCode: m.Dest.Addr, Characters: utf8.RuneCountInString(m.Text),
 		}
 		if q.Get("full") == "true" {
