@@ -102,7 +102,7 @@ func New(cfg Config) (*Bridge, error) {
 	b.sessions = session.NewRegistry(b.state, b.policy, cfg.Session, cfg.Registerer)
 	b.acceptor = accept.NewAcceptor(accept.Options{Node: b.state, Policy: b.policy, Sessions: b.sessions, StatusOf: cfg.StatusOf,
 		QueueOctets: cfg.QueueOctets, Registerer: cfg.Registerer})
-	b.operations = newOperations(b)
+	b.operations = newOperations(b.state, b.policy)
 	b.courier = delivery.NewCourier(b.state, b.policy, b.sessions, cfg.Session.ResponseTimeout, cfg.Registerer)
 	b.sessions.DeliverTo(b.courier)
 	b.outcomes = outcome.NewOutcomes(outcome.Options{Node: b.state, Policy: b.policy, Sender: b.cfg.Sender, Retention: cfg.Retention,

@@ -24,15 +24,15 @@ const errCodeDeleted = "000"
 // cancelSM carries out a cancel_sm (SMPP 3.4, 4.9), for one message_id or for all waiting messages between two
 // addresses. Commands name the message's revision, so either the cancellation or the dispatcher gets the message, never
 // both.
-func (b *Bridge) cancelSM(ctx context.Context, account string, c *smpp.CancelSM) error {
+func (o *operations) cancelSM(ctx context.Context, account string, c *smpp.CancelSM) error {
 	if c.MessageID == "" {
-		return b.cancelBetween(ctx, account, c)
+		return o.cancelBetween(ctx, account, c)
 	}
-	found, err := b.findOwn(account, c.MessageID, c.SourceAddr)
+	found, err := o.findOwn(account, c.MessageID, c.SourceAddr)
 	if err != nil {
 		return err
 	}
-	match := b.cancelMatcher(account, c)
+	match := o.cancelMatcher(account, c)
 	var numbers []store.Number
 	for i := range found.messages {
 		if m := &found.messages[i]; match(&m.Message) {
@@ -42,14 +42,14 @@ func (b *Bridge) cancelSM(ctx context.Context, account string, c *smpp.CancelSM)
 	if len(numbers) == 0 {
 		return &smpp.StatusError{Status: smpp.StatusInvMsgID, Err: errNoSuchMessage}
 	}
-	return b.cancel(ctx, numbers)
+	return o.cancel(ctx, numbers)
 }
 
 // cancelMatcher returns a function that reports whether a message has the service_type and destination of c. Fields
 // that c leaves empty match all messages.
-func (b *Bridge) cancelMatcher(account string, c *smpp.CancelSM) func(*store.Message) bool {
+func (o *operations) cancelMatcher(account string, c *smpp.CancelSM) func(*store.Message) bool {
 	phone := c.DestinationAddr
-	if a := b.policy.Load().Accounts[account]; a != nil {
+	if a := o.policy.Load().Accounts[account]; a != nil {
 		if p, err := policy.NormalizePhone(c.DestinationAddr, c.DestAddrTON, a.CountryCode); err == nil {
 			phone = p
 		}
@@ -62,15 +62,15 @@ func (b *Bridge) cancelMatcher(account string, c *smpp.CancelSM) func(*store.Mes
 
 // cancelBetween cancels the account's waiting messages between two addresses. The request must have both (SMPP 3.4,
 // 4.9.1). An empty source_addr matches only messages that were submitted without one.
-func (b *Bridge) cancelBetween(ctx context.Context, account string, c *smpp.CancelSM) error {
+func (o *operations) cancelBetween(ctx context.Context, account string, c *smpp.CancelSM) error {
 	if c.DestinationAddr == "" {
 		return &smpp.StatusError{Status: smpp.StatusInvDstAdr, Err: errNoSuchMessage}
 	}
-	match := b.cancelMatcher(account, c)
+	match := o.cancelMatcher(account, c)
 	var numbers []store.Number
 	var at store.WaitCursor
 	for more := true; more; {
-		items, next, rest, err := b.state.Store.Waiting(account, at, cancelReadSize, func(m *store.Message) bool {
+		items, next, rest, err := o.state.Store.Waiting(account, at, cancelReadSize, func(m *store.Message) bool {
 			return m.Source.Addr == c.SourceAddr && match(m)
 		})
 		if err != nil {
@@ -87,7 +87,7 @@ func (b *Bridge) cancelBetween(ctx context.Context, account string, c *smpp.Canc
 	if len(numbers) == 0 {
 		return &smpp.StatusError{Status: smpp.StatusCancelFail, Err: errNoSuchMessage}
 	}
-	return b.cancel(ctx, numbers)
+	return o.cancel(ctx, numbers)
 }
 
 // cancel cancels messages that wait to be sent. It returns nil if all of them are cancelled now, by this call or an
@@ -96,10 +96,10 @@ func (b *Bridge) cancelBetween(ctx context.Context, account string, c *smpp.Canc
 //
 // If the outcome of a commit is unknown, cancel looks the messages up once more. If some still wait, it returns the
 // error of the commit, which may yet cancel them.
-func (b *Bridge) cancel(ctx context.Context, numbers []store.Number) error {
+func (o *operations) cancel(ctx context.Context, numbers []store.Number) error {
 	var unknown error
 	for range cancelTries {
-		items, late, err := b.cancelItems(numbers)
+		items, late, err := o.cancelItems(numbers)
 		switch {
 		case err != nil:
 			return err
@@ -111,14 +111,14 @@ func (b *Bridge) cancel(ctx context.Context, numbers []store.Number) error {
 			return errCancelLate()
 		}
 		var done int
-		done, unknown = b.commitCancel(ctx, items)
+		done, unknown = o.commitCancel(ctx, items)
 		switch {
 		case done == len(items) && late:
 			return errCancelLate()
 		case done == len(items):
 			return nil
 		}
-		if err := b.state.CatchUpAfter(ctx); err != nil {
+		if err := o.state.CatchUpAfter(ctx); err != nil {
 			return errors.Join(unknown, err)
 		}
 	}
@@ -129,9 +129,9 @@ func errCancelLate() error { return &smpp.StatusError{Status: smpp.StatusCancelF
 
 // commitCancel commits the end of messages. It returns how many are certainly cancelled by it. The items name
 // revisions: one that is repeated, or comes after the dispatcher's Begin, changes nothing.
-func (b *Bridge) commitCancel(ctx context.Context, items []store.CloseItem) (done int, err error) {
+func (o *operations) commitCancel(ctx context.Context, items []store.CloseItem) (done int, err error) {
 	for batch := range slices.Chunk(items, cancelBatchSize) {
-		res, err := b.state.Commit(ctx, &store.Close{Items: batch})
+		res, err := o.state.Commit(ctx, &store.Close{Items: batch})
 		if err != nil {
 			return done, fmt.Errorf("cancel %d messages: %w", len(batch), err)
 		}
@@ -149,10 +149,10 @@ func cancelItem(n store.Number, revision uint32) store.CloseItem {
 
 // cancelItems returns the items that cancel messages. late is true if some can no longer be cancelled. For a part of a
 // long message the item is the whole message, because a text cannot be sent without one of its parts.
-func (b *Bridge) cancelItems(numbers []store.Number) (items []store.CloseItem, late bool, err error) {
+func (o *operations) cancelItems(numbers []store.Number) (items []store.CloseItem, late bool, err error) {
 	seen := make(map[store.Number]bool, len(numbers))
 	for _, n := range numbers {
-		m, err := b.lookupWhole(n)
+		m, err := o.lookupWhole(n)
 		if errors.Is(err, store.ErrNotFound) {
 			late = true
 			continue

@@ -71,7 +71,7 @@ func (b *Bridge) cancelMatching(ctx context.Context, account string, match func(
 		}
 		selected += len(items)
 		if !dry {
-			n, err := b.commitCancel(ctx, items)
+			n, err := b.operations.commitCancel(ctx, items)
 			cancelled += n
 			if err != nil {
 				return selected, cancelled, err

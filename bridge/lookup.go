@@ -16,8 +16,8 @@ type storedMessage struct {
 	status store.Status
 }
 
-func (b *Bridge) lookup(n store.Number) (storedMessage, error) {
-	m, st, err := b.state.Store.Lookup(n)
+func (o *operations) lookup(n store.Number) (storedMessage, error) {
+	m, st, err := o.state.Store.Lookup(n)
 	return storedMessage{n, m, st}, err
 }
 
@@ -34,16 +34,16 @@ type submitted struct {
 // findOwn finds an account's messages by message_id and source address. SMPP requires the address as a check. Here the
 // account already keeps others out, so findOwn also accepts a request without the address, or with another type of
 // number. If there is no such message, the error is a *smpp.StatusError with ESME_RINVMSGID.
-func (b *Bridge) findOwn(account, messageID, source string) (submitted, error) {
+func (o *operations) findOwn(account, messageID, source string) (submitted, error) {
 	for _, shape := range allShapes {
-		n, err := b.state.Store.ByMessageID(account, shape, messageID)
+		n, err := o.state.Store.ByMessageID(account, shape, messageID)
 		if errors.Is(err, store.ErrNotFound) {
 			continue
 		}
 		if err != nil {
 			return submitted{}, fmt.Errorf("look up a message_id: %w", err)
 		}
-		messages, err := b.lookupGroup(n)
+		messages, err := o.lookupGroup(n)
 		if err != nil {
 			return submitted{}, err
 		}
@@ -56,8 +56,8 @@ func (b *Bridge) findOwn(account, messageID, source string) (submitted, error) {
 
 // lookupGroup returns the messages of the submit_multi whose message_id is n, or message n if it was submitted alone.
 // Messages that are purged already are left out.
-func (b *Bridge) lookupGroup(n store.Number) ([]storedMessage, error) {
-	numbers, err := b.state.Store.Group(n)
+func (o *operations) lookupGroup(n store.Number) ([]storedMessage, error) {
+	numbers, err := o.state.Store.Group(n)
 	if err != nil {
 		return nil, fmt.Errorf("look up group %s: %w", n, err)
 	}
@@ -66,7 +66,7 @@ func (b *Bridge) lookupGroup(n store.Number) ([]storedMessage, error) {
 	}
 	messages := make([]storedMessage, 0, len(numbers))
 	for _, n := range numbers {
-		m, err := b.lookup(n)
+		m, err := o.lookup(n)
 		switch {
 		case err == nil:
 			messages = append(messages, m)
@@ -79,15 +79,15 @@ func (b *Bridge) lookupGroup(n store.Number) ([]storedMessage, error) {
 
 // findNewest finds a message by its message_id alone. Messages of different accounts can have the same message_id, in
 // different forms: then it returns the newest.
-func (b *Bridge) findNewest(messageID string) (newest storedMessage, err error) {
-	latest, valid := b.state.Store.LastNumber(), false
+func (o *operations) findNewest(messageID string) (newest storedMessage, err error) {
+	latest, valid := o.state.Store.LastNumber(), false
 	for _, shape := range allShapes {
 		n, err := shape.Parse(messageID, latest)
 		if err != nil {
 			continue
 		}
 		valid = true
-		m, err := b.lookup(n)
+		m, err := o.lookup(n)
 		if err != nil && !errors.Is(err, store.ErrNotFound) {
 			return storedMessage{}, fmt.Errorf("message_id: %w", err)
 		}
@@ -106,22 +106,22 @@ func (b *Bridge) findNewest(messageID string) (newest storedMessage, err error) 
 
 // lookupWhole returns the message that is sent or cancelled in place of message n. For a part of a long message this is
 // the joined message, or the set's first part while others are missing. For all other messages it is n itself.
-func (b *Bridge) lookupWhole(n store.Number) (storedMessage, error) {
-	m, err := b.lookup(n)
+func (o *operations) lookupWhole(n store.Number) (storedMessage, error) {
+	m, err := o.lookup(n)
 	if err != nil {
 		return m, err
 	}
 	switch m.status.State {
 	case store.StateJoined:
-		return b.lookup(m.status.Whole)
+		return o.lookup(m.status.Whole)
 	case store.StatePart:
-		first, err := b.state.Store.SetOf(n)
+		first, err := o.state.Store.SetOf(n)
 		if err == nil {
-			return b.lookup(first)
+			return o.lookup(first)
 		}
 		// The parts may have been joined between the two look-ups.
-		if m, err = b.lookup(n); err == nil && m.status.State == store.StateJoined {
-			return b.lookup(m.status.Whole)
+		if m, err = o.lookup(n); err == nil && m.status.State == store.StateJoined {
+			return o.lookup(m.status.Whole)
 		}
 		return m, err
 	}

@@ -5,7 +5,9 @@ import (
 	"errors"
 	"strings"
 
+	"smppbridge/bridge/policy"
 	"smppbridge/bridge/session"
+	"smppbridge/bridge/state"
 	"smppbridge/smpp"
 )
 
@@ -30,18 +32,20 @@ var (
 // operations carries out query_sm, cancel_sm and replace_sm. They read the store's file and wait for commits, which the
 // goroutine that reads a session must not do.
 type operations struct {
-	b       *Bridge
+	state   *state.Node
+	policy  *policy.Current
 	workers *workers
 	scans   *workers      // one at a time: a cancel_sm without message_id reads all waiting messages of its account
 	ended   chan struct{} // closed when the node stops
 }
 
-func newOperations(b *Bridge) *operations {
+func newOperations(node *state.Node, current *policy.Current) *operations {
 	ended := make(chan struct{})
 	return &operations{
-		b:       b,
-		workers: newWorkers(b.state, operationWorkers, operationsUnderWay, ended),
-		scans:   newWorkers(b.state, 1, 1, ended),
+		state:   node,
+		policy:  current,
+		workers: newWorkers(node, operationWorkers, operationsUnderWay, ended),
+		scans:   newWorkers(node, 1, 1, ended),
 		ended:   ended,
 	}
 }
@@ -74,7 +78,7 @@ func (o *operations) do(w *workers, s *session.Session, op operation) {
 		r := op.request
 		switch {
 		case err != nil:
-			o.b.state.Log.DebugContext(ctx, "operation refused", "system_id", s.Account, "command", r.Command.String(), "err", err)
+			o.state.Log.DebugContext(ctx, "operation refused", "system_id", s.Account, "command", r.Command.String(), "err", err)
 			s.Respond(r, smpp.StatusOf(err, smpp.StatusSysErr), "", 0)
 		case pdu != nil:
 			s.RespondPDU(r, smpp.StatusOK, pdu, 0)
@@ -101,7 +105,7 @@ func (b *Bridge) Handle(s *smpp.Session, r smpp.Request, p smpp.PDU) {
 	case *smpp.QuerySM:
 		detach(&p.MessageID, &p.SourceAddr)
 		o.do(o.workers, sess, operation{request: r,
-			run: func(context.Context) (smpp.PDU, error) { return b.querySM(sess.Account, p) }})
+			run: func(context.Context) (smpp.PDU, error) { return o.querySM(sess.Account, p) }})
 	case *smpp.CancelSM:
 		detach(&p.ServiceType, &p.MessageID, &p.SourceAddr, &p.DestinationAddr)
 		w := o.workers
@@ -109,11 +113,11 @@ func (b *Bridge) Handle(s *smpp.Session, r smpp.Request, p smpp.PDU) {
 			w = o.scans
 		}
 		o.do(w, sess, operation{request: r, changes: p.MessageID,
-			run: func(ctx context.Context) (smpp.PDU, error) { return nil, b.cancelSM(ctx, sess.Account, p) }})
+			run: func(ctx context.Context) (smpp.PDU, error) { return nil, o.cancelSM(ctx, sess.Account, p) }})
 	case *smpp.ReplaceSM:
 		detach(&p.MessageID, &p.SourceAddr, &p.ScheduleDeliveryTime, &p.ValidityPeriod, &p.ShortMessage, (*string)(&p.TLVs))
 		o.do(o.workers, sess, operation{request: r, changes: p.MessageID, octets: len(p.ShortMessage) + len(p.TLVs),
-			run: func(ctx context.Context) (smpp.PDU, error) { return nil, b.replaceSM(ctx, sess.Account, p) }})
+			run: func(ctx context.Context) (smpp.PDU, error) { return nil, o.replaceSM(ctx, sess.Account, p) }})
 	default:
 		s.Respond(r, smpp.StatusInvCmdID, "", 0)
 	}

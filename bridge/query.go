@@ -10,8 +10,8 @@ import (
 
 // querySM answers a query_sm (SMPP 3.4, 4.8). The message_id of a submit_multi stands for all its destinations: its
 // state is ENROUTE until all of them are final. The caller makes sure that this node's store has caught up.
-func (b *Bridge) querySM(account string, q *smpp.QuerySM) (smpp.PDU, error) {
-	found, err := b.findOwn(account, q.MessageID, q.SourceAddr)
+func (o *operations) querySM(account string, q *smpp.QuerySM) (smpp.PDU, error) {
+	found, err := o.findOwn(account, q.MessageID, q.SourceAddr)
 	if err != nil {
 		return nil, err
 	}

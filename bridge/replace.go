@@ -16,8 +16,8 @@ const replaceTries = 5
 
 // replaceSM carries out a replace_sm (SMPP 3.4, 4.10). It changes text, times and registered_delivery of a message that
 // still waits to be sent. The policy in force decides about the new text, as about a new message.
-func (b *Bridge) replaceSM(ctx context.Context, account string, r *smpp.ReplaceSM) error {
-	found, err := b.findOwn(account, r.MessageID, r.SourceAddr)
+func (o *operations) replaceSM(ctx context.Context, account string, r *smpp.ReplaceSM) error {
+	found, err := o.findOwn(account, r.MessageID, r.SourceAddr)
 	if err != nil {
 		return err
 	}
@@ -27,16 +27,16 @@ func (b *Bridge) replaceSM(ctx context.Context, account string, r *smpp.ReplaceS
 	}
 	var proposed store.Message
 	for range replaceTries {
-		done, err := b.replaceOnce(ctx, &m, r, &proposed)
+		done, err := o.replaceOnce(ctx, &m, r, &proposed)
 		if _, refused := errors.AsType[*smpp.StatusError](err); done || refused {
 			return err
 		}
 		// Either the outcome of the commit is unknown, or something was committed before it: a command of the
 		// dispatcher, another replace_sm, or a new policy.
-		if e := errors.Join(b.state.CatchUpAfter(ctx), b.policy.Reload()); e != nil {
+		if e := errors.Join(o.state.CatchUpAfter(ctx), o.policy.Reload()); e != nil {
 			return errors.Join(err, e)
 		}
-		now, e := b.lookup(m.number)
+		now, e := o.lookup(m.number)
 		switch {
 		case e != nil:
 			return errReplaceLate()
@@ -64,18 +64,18 @@ func (m *storedMessage) isReplacedBy(r *store.Message) bool {
 
 // replaceOnce proposes the replacement of m at its revision, and stores it in proposed. done is false if m or the
 // policy changed before the commit.
-func (b *Bridge) replaceOnce(ctx context.Context, m *storedMessage, r *smpp.ReplaceSM, proposed *store.Message) (done bool, err error) {
+func (o *operations) replaceOnce(ctx context.Context, m *storedMessage, r *smpp.ReplaceSM, proposed *store.Message) (done bool, err error) {
 	if !m.status.Action.Sends() {
 		return false, errReplaceLate()
 	}
-	acct := b.policy.Load().Accounts[m.Account]
+	acct := o.policy.Load().Accounts[m.Account]
 	if acct == nil {
 		return false, &smpp.StatusError{Status: smpp.StatusReplaceFail, Err: policy.ErrUnknownAccount}
 	}
-	if *proposed, err = replacement(acct, m, r, b.state.Now()); err != nil {
+	if *proposed, err = replacement(acct, m, r, o.state.Now()); err != nil {
 		return false, err
 	}
-	res, err := b.state.Commit(ctx, &store.Replace{Number: m.number, Revision: m.status.Revision, Message: *proposed})
+	res, err := o.state.Commit(ctx, &store.Replace{Number: m.number, Revision: m.status.Revision, Message: *proposed})
 	if err != nil {
 		return false, fmt.Errorf("replace message %s: %w", m.number, err)
 	}

@@ -58,7 +58,7 @@ func (b *Bridge) Where(ctx context.Context, messageID string) (Where, error) {
 	defer cancel()
 	behind := b.state.Cluster.Sync(syncing)
 	asOf := store.FromMillis(b.state.Store.Clock())
-	found, err := b.findNewest(messageID)
+	found, err := b.operations.findNewest(messageID)
 	switch {
 	case behind != nil && errors.Is(err, store.ErrNotFound):
 		return Where{}, fmt.Errorf("message_id: %w: %w", errLeaderUnreachable, behind)
