@@ -8,6 +8,9 @@ BIN = bin
 PROGRAMS = smppbridged smppctl smppload aliyunsim
 # The race detector's slowest packages need minutes on two cores.
 TESTFLAGS ?= -timeout 15m
+# The commit that cluster-test upgrades from. It is empty in a copy without that history: then no upgrade is played.
+RELEASED ?= $(shell git rev-parse --quiet --verify --short 'bb5631d^{commit}' 2>/dev/null)
+RELEASED_DAEMON = $(RELEASED:%=$(BIN)/smppbridged-%)
 
 .PHONY: build test race check fmt vet staticcheck imports demo run interop cluster-test bench fuzz clean
 
@@ -23,8 +26,12 @@ interop: build
 	$(GO) run ./cmd/interop --daemon $(BIN)/smppbridged $(INTEROPFLAGS)
 
 # kill -9, power loss, frozen processes, partitions, loss, full disks, changes of members: CLUSTERTESTFLAGS="--rounds 2"
-cluster-test: build
-	$(GO) run ./cmd/clustertest --daemon $(BIN)/smppbridged --ctl $(BIN)/smppctl $(CLUSTERTESTFLAGS)
+cluster-test: build $(RELEASED_DAEMON)
+	$(GO) run ./cmd/clustertest --daemon $(BIN)/smppbridged --ctl $(BIN)/smppctl --released '$(RELEASED_DAEMON)' $(CLUSTERTESTFLAGS)
+
+$(BIN)/smppbridged-%:
+	dir=$$(mktemp -d) && trap 'rm -rf "$$dir"' EXIT && git archive $* | tar -x -C "$$dir" \
+		&& $(GO) build -C "$$dir" -trimpath -o $(abspath $@) ./cmd/smppbridged
 
 run: build
 	$(BIN)/smppbridged dev

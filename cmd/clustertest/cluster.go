@@ -81,13 +81,14 @@ func (l *lab) wait() {
 // A cluster is nodes that are one system.
 type cluster struct {
 	lab   *lab
+	bin   programs // of the nodes that are added
 	dir   string
 	nodes []*node
 }
 
 // newCluster starts a cluster of that many nodes on empty disks.
-func (l *lab) newCluster(ctx context.Context, name string, size int) (*cluster, error) {
-	c := &cluster{lab: l, dir: filepath.Join(l.dir, name)}
+func (l *lab) newCluster(ctx context.Context, bin programs, name string, size int) (*cluster, error) {
+	c := &cluster{lab: l, bin: bin, dir: filepath.Join(l.dir, name)}
 	if err := os.MkdirAll(c.dir, 0o700); err != nil {
 		return nil, err
 	}
@@ -107,7 +108,7 @@ func (l *lab) newCluster(ctx context.Context, name string, size int) (*cluster, 
 
 // add starts a node and makes it a member.
 func (c *cluster) add(ctx context.Context, index int) (*node, error) {
-	n, err := newNode(ctx, c.lab.bin, c.dir, index, c.lab.spaces[index])
+	n, err := newNode(ctx, c.bin, c.dir, index, c.lab.spaces[index])
 	if err != nil {
 		return nil, err
 	}

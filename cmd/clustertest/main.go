@@ -17,17 +17,18 @@ import (
 // options are the command line.
 type options struct {
 	programs
-	install bool
-	maybe   bool // where it cannot be run, say so and succeed
-	nodes   int
-	rounds  int
-	only    string // regular expression; empty = all
-	skip    string // likewise; empty = none
-	long    bool
-	mix     time.Duration
-	load    float64
-	seed    uint64
-	keep    string
+	released string // the daemon of a released version; empty = no upgrade is played
+	install  bool
+	maybe    bool // where it cannot be run, say so and succeed
+	nodes    int
+	rounds   int
+	only     string // regular expression; empty = all
+	skip     string // likewise; empty = none
+	long     bool
+	mix      time.Duration
+	load     float64
+	seed     uint64
+	keep     string
 }
 
 // Exit codes.
@@ -68,6 +69,7 @@ func parse() options {
 	var o options
 	flag.StringVar(&o.daemon, "daemon", "bin/smppbridged", "the daemon's binary")
 	flag.StringVar(&o.ctl, "ctl", "bin/smppctl", "the operator's tool")
+	flag.StringVar(&o.released, "released", "", "the daemon of a released version, for the scene \"rolling upgrade\"")
 	flag.BoolVar(&o.install, "install", false, "install what is missing from Debian (needs root)")
 	flag.BoolVar(&o.maybe, "optional", false, "succeed, saying so, where namespaces and disks cannot be made")
 	flag.IntVar(&o.nodes, "nodes", 3, "nodes of the cluster")

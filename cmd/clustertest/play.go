@@ -71,7 +71,7 @@ func chosen(o options) ([]scene, error) {
 	var list []scene
 	for _, s := range scenes() {
 		if s.nodes <= o.nodes && (o.long || !s.long) && (s.core || o.rounds >= fewRounds || o.only != "") && only.MatchString(s.name) &&
-			(o.skip == "" || !skip.MatchString(s.name)) {
+			(o.skip == "" || !skip.MatchString(s.name)) && (!s.upgrade || o.released != "") {
 			list = append(list, s)
 		}
 	}
@@ -89,7 +89,7 @@ func (p *player) scene(ctx context.Context, s scene) error {
 		rounds = 1
 	}
 	for i := range rounds {
-		if err := p.need(ctx); err != nil {
+		if err := p.need(ctx, s); err != nil {
 			return err
 		}
 		r := &round{cluster: p.cluster, book: p.book, random: p.random, span: p.options.mix}
@@ -118,13 +118,18 @@ func (p *player) late() int {
 	return t.doubled + t.ghosts
 }
 
-// need makes a cluster if there is none.
-func (p *player) need(ctx context.Context) error {
+// need makes a cluster for a round of s, unless the last round's will do.
+func (p *player) need(ctx context.Context, s scene) error {
+	bin := p.options.programs
+	if s.upgrade {
+		p.drop(ctx)
+		bin.daemon = p.options.released
+	}
 	if p.cluster != nil {
 		return nil
 	}
 	p.clusters++
-	c, err := p.lab.newCluster(ctx, fmt.Sprintf("cluster%d", p.clusters), p.options.nodes)
+	c, err := p.lab.newCluster(ctx, bin, fmt.Sprintf("cluster%d", p.clusters), p.options.nodes)
 	if err != nil {
 		return fmt.Errorf("make a cluster: %w", err)
 	}

@@ -109,6 +109,13 @@ func (p *process) kill() {
 	}
 }
 
+// install sets the program of the next start.
+func (p *process) install(program string) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.args[0] = program
+}
+
 // freeze stops the program where it is; thaw lets it go on.
 func (p *process) freeze() { p.signal(syscall.SIGSTOP, false) }
 func (p *process) thaw()   { p.signal(syscall.SIGCONT, false) }

@@ -42,13 +42,14 @@ type round struct {
 
 // A scene is a kind of fault.
 type scene struct {
-	name  string
-	nodes int  // that it needs
-	core  bool // is also played where there is time for few
-	long  bool // takes more than some seconds a round
-	quiet bool // ESMEs of nodes that are not hurt must notice nothing
-	mixed bool // with traffic of its own, once, and to be drained for long: see mix.go
-	play  func(ctx context.Context, r *round) error
+	name    string
+	nodes   int  // that it needs
+	core    bool // is also played where there is time for few
+	long    bool // takes more than some seconds a round
+	quiet   bool // ESMEs of nodes that are not hurt must notice nothing
+	mixed   bool // with traffic of its own, once, and to be drained for long: see mix.go
+	upgrade bool // each round begins with a new cluster of the released daemon
+	play    func(ctx context.Context, r *round) error
 }
 
 // strike notes that nodes are being hurt from now on, and that this is when the fault begins.
