@@ -14,6 +14,7 @@
 //   - find.go: asks the API whether an uncertain call was executed after all.
 //   - catalog.go: the templates and signatures that an account has, and what the auditors said.
 //   - push.go and report.go: delivery reports as they are pushed to us, and what their codes mean.
+//     push_kinds.go tells reports, incoming messages and audit results apart.
 //   - queue.go: the same from a message queue, where an account has its reports and incoming messages there. queue_read.go
 //     receives, hands over and deletes; queue_client.go speaks to the message service, with the keys that queue_token.go fetches.
 //   - credentials.go, keyfile.go, chain.go: where AccessKeys come from. credentials_temporary.go keeps

@@ -65,7 +65,7 @@ func (m *callMetrics) observe(route string, took time.Duration) {
 
 // Results of a pushed report, for its counter.
 const (
-	reportTaken     = "taken"     // committed
+	reportTaken     = "taken"     // committed or spooled
 	reportPending   = "pending"   // says that nothing is final yet
 	reportBad       = "bad"       // an element that is not a report
 	reportRefused   = "refused"   // could not be committed; Alibaba Cloud is told to come again
@@ -73,17 +73,28 @@ const (
 	reportMalformed = "malformed" // a request whose body is no list of reports
 )
 
-// newPushMetrics registers the push handler's counters, of reports and of incoming messages; reg may be nil.
-func newPushMetrics(reg prometheus.Registerer) (reports, messages *prometheus.CounterVec, err error) {
-	reports = prometheus.NewCounterVec(prometheus.CounterOpts{
+// pushMetrics counts and times the requests at the callback URLs.
+type pushMetrics struct {
+	reports, messages *prometheus.CounterVec
+	seconds           prometheus.Histogram
+}
+
+// newPushMetrics registers the push handler's metrics; reg may be nil.
+func newPushMetrics(reg prometheus.Registerer) (*pushMetrics, error) {
+	reports := prometheus.NewCounterVec(prometheus.CounterOpts{
 		Name: "smppbridge_aliyun_reports_total",
 		Help: "Pushed delivery reports by result; requests, where there was nothing to count in them.",
 	}, []string{"result"})
-	messages = prometheus.NewCounterVec(prometheus.CounterOpts{
+	messages := prometheus.NewCounterVec(prometheus.CounterOpts{
 		Name: "smppbridge_aliyun_incoming_total",
 		Help: "Pushed incoming messages by result; requests, where there was nothing to count in them.",
 	}, []string{"result"})
-	err = errors.Join(register(reg, &reports), register(reg, &messages))
+	seconds := prometheus.NewHistogram(prometheus.HistogramOpts{
+		Name:    "smppbridge_aliyun_callback_seconds",
+		Help:    "Time to answer a push or a check of the callback URL. Alibaba Cloud waits 0.7 seconds.",
+		Buckets: []float64{.005, .01, .025, .05, .1, .2, .35, .5, .7, 1, 2.5},
+	})
+	err := errors.Join(register(reg, &reports), register(reg, &messages), register(reg, &seconds))
 	for _, result := range []string{
 		reportTaken, reportPending, reportBad, reportRefused, reportForbidden, reportMalformed,
 	} {
@@ -92,7 +103,16 @@ func newPushMetrics(reg prometheus.Registerer) (reports, messages *prometheus.Co
 	for _, result := range []string{reportTaken, reportBad, reportRefused, reportMalformed} {
 		messages.WithLabelValues(result)
 	}
-	return reports, messages, err
+	return &pushMetrics{reports: reports, messages: messages, seconds: seconds}, err
+}
+
+// countCommit counts n elements by the result of their commit.
+func countCommit(c *prometheus.CounterVec, n int, err error) {
+	result := reportTaken
+	if err != nil {
+		result = reportRefused
+	}
+	c.WithLabelValues(result).Add(float64(n))
 }
 
 // register registers *c, or replaces it with the like that is registered already.

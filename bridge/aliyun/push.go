@@ -12,6 +12,7 @@ import (
 	"net/http"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -23,16 +24,19 @@ const (
 	maxPushBody = 4 << 20
 	// pushTaken is the answer that Alibaba Cloud documents. It checks that code is a number.
 	pushTaken = `{"code":0,"msg":"接收成功"}`
-	maxOutID  = 256
-	maxPhone  = 32
+	// checkPassed is the answer that it documents for the check of a URL.
+	checkPassed = `{"code":0,"msg":"成功"}`
+	maxOutID    = 256
+	maxPhone    = 32
 )
 
-// PushHandler takes the delivery reports that Alibaba Cloud pushes to
-// POST /callback/{secret}/smsreport, and the incoming messages that it pushes to …/smsup. All reports
-// of a request become one call of s.Report, all messages one of s.Incoming, and the request is answered
-// with 200 only after that has returned nil; otherwise with 503, upon which Alibaba Cloud comes again
-// after 1, 5 and 10 minutes (with messages for some hours) and then gives up. Pushes are not
-// signed: whoever knows the secret can report, so it must be long, and the listener behind TLS.
+// PushHandler serves the callback URLs /callback/{secret}/smsreport and …/smsup. Both take every kind of push, and
+// answer the GET by which Alibaba Cloud checks a URL. All reports of a request become one call of s.Report, and all
+// incoming messages one call of s.Incoming; the two may run concurrently. The answer is 200 only after both have
+// returned nil, and 503 otherwise. Alibaba Cloud waits 700 ms for it, which package spool ensures. It repeats a
+// failed push after 1, 5 and 10 minutes.
+//
+// Pushes are not signed, so the secret must be long, and the listener behind TLS.
 // Without the secret everything is answered with 404 and the connection closed.
 //
 // An empty secret matches nothing. log and reg may be nil. Time-outs on slow requests are the
@@ -41,46 +45,55 @@ func PushHandler(s provider.Sink, secret string, log *slog.Logger, reg prometheu
 	if log == nil {
 		log = slog.New(slog.DiscardHandler)
 	}
-	reports, messages, err := newPushMetrics(reg)
+	metrics, err := newPushMetrics(reg)
 	if err != nil {
 		log.Error("push metrics are not registered", "err", err)
 	}
 	return &push{
 		sink: s, enabled: secret != "", secret: sha256.Sum256([]byte(secret)),
-		log: log, reports: reports, messages: messages, now: time.Now,
+		log: log, metrics: metrics, now: time.Now,
 	}
 }
 
 type push struct {
-	sink     provider.Sink
-	enabled  bool
-	secret   [sha256.Size]byte // hashed, so that comparing takes the same time for any length
-	log      *slog.Logger
-	reports  *prometheus.CounterVec
-	messages *prometheus.CounterVec
-	now      func() time.Time
+	sink    provider.Sink
+	enabled bool
+	secret  [sha256.Size]byte // hashed, so that comparing takes the same time for any length
+	log     *slog.Logger
+	metrics *pushMetrics
+	now     func() time.Time
 }
 
 // ServeHTTP implements http.Handler.
 func (p *push) ServeHTTP(w http.ResponseWriter, req *http.Request) {
 	what, ok := p.authorize(req.URL.Path)
 	if !ok {
-		p.count(reportForbidden, 1)
+		p.metrics.reports.WithLabelValues(reportForbidden).Inc()
 		w.Header().Set("Connection", "close")
 		http.Error(w, "not found", http.StatusNotFound)
 		return
 	}
-	switch {
-	case what != "smsreport" && what != "smsup":
+	if what != "smsreport" && what != "smsup" {
 		http.Error(w, "not found", http.StatusNotFound)
+		return
+	}
+	defer prometheus.NewTimer(p.metrics.seconds).ObserveDuration()
+	switch {
+	case req.Method == http.MethodGet || req.Method == http.MethodHead:
+		acknowledge(w, checkPassed)
 	case req.Method != http.MethodPost:
-		w.Header().Set("Allow", http.MethodPost)
+		w.Header().Set("Allow", "GET, HEAD, POST")
 		http.Error(w, "POST a JSON array", http.StatusMethodNotAllowed)
 	case what == "smsup":
-		p.takeIncoming(w, req)
+		p.take(w, req, p.metrics.messages)
 	default:
-		p.takeReports(w, req)
+		p.take(w, req, p.metrics.reports)
 	}
+}
+
+func acknowledge(w http.ResponseWriter, answer string) {
+	w.Header().Set("Content-Type", "application/json;charset=utf-8")
+	_, _ = io.WriteString(w, answer)
 }
 
 // authorize returns what follows the secret in the path, if the secret is right.
@@ -92,67 +105,80 @@ func (p *push) authorize(path string) (what string, ok bool) {
 	return what, found && match && p.enabled
 }
 
-// takeReports answers one push.
-func (p *push) takeReports(w http.ResponseWriter, req *http.Request) {
-	elements, status := readElements[pushedReport](w, req)
+// take answers one push. Input of no known kind is counted in ofPath, the counter that the path names.
+func (p *push) take(w http.ResponseWriter, req *http.Request, ofPath *prometheus.CounterVec) {
+	ctx := req.Context()
+	d, status := p.read(w, req)
 	if status != http.StatusOK {
-		p.count(reportMalformed, 1)
-		p.log.WarnContext(req.Context(), "pushed reports unreadable", "status", status)
+		ofPath.WithLabelValues(reportMalformed).Inc()
+		p.log.WarnContext(ctx, "push unreadable", "status", status)
 		http.Error(w, http.StatusText(status), status)
 		return
 	}
-	reports, pending, bad := p.decode(elements)
-	p.count(reportPending, pending)
-	p.count(reportBad, bad)
-	if bad > 0 {
-		// They would be as bad when they come again.
-		p.log.WarnContext(req.Context(), "pushed reports skipped", "bad", bad, "of", len(elements))
+	p.metrics.reports.WithLabelValues(reportPending).Add(float64(d.pending))
+	if d.audits > 0 {
+		p.log.InfoContext(ctx, "pushed audit results ignored: the next sync of the catalog reads them", "count", d.audits)
 	}
-	if bad > 0 && bad == len(elements) {
-		http.Error(w, "no report understood", http.StatusBadRequest)
-		return
+	if d.bad > 0 { // they would be as bad in a repeated push
+		ofPath.WithLabelValues(reportBad).Add(float64(d.bad))
+		p.log.WarnContext(ctx, "pushed elements skipped", "bad", d.bad, "of", d.elements)
+		if d.bad == d.elements {
+			http.Error(w, "no element understood", http.StatusBadRequest)
+			return
+		}
 	}
-	if err := p.report(req.Context(), reports); err != nil {
-		p.count(reportRefused, len(reports))
-		p.log.WarnContext(req.Context(), "pushed reports not committed", "reports", len(reports), "err", err)
+	if err := p.commit(ctx, &d); err != nil {
+		p.log.WarnContext(ctx, "push not committed", "reports", len(d.reports), "messages", len(d.messages), "err", err)
 		http.Error(w, "come again", http.StatusServiceUnavailable)
 		return
 	}
-	p.count(reportTaken, len(reports))
-	w.Header().Set("Content-Type", "application/json;charset=utf-8")
-	_, _ = io.WriteString(w, pushTaken)
+	acknowledge(w, pushTaken)
 }
 
-// report hands the reports over, if there are any.
-func (p *push) report(ctx context.Context, reports []provider.IncomingReport) error {
-	if len(reports) == 0 {
-		return nil
+// commit hands reports and messages to the sink concurrently, so that their waits do not add up.
+func (p *push) commit(ctx context.Context, d *decodedPush) error {
+	var wg sync.WaitGroup
+	var reportsErr, messagesErr error
+	if len(d.messages) > 0 {
+		wg.Go(func() { messagesErr = p.sink.Incoming(ctx, d.messages) })
 	}
-	return p.sink.Report(ctx, reports)
+	if len(d.reports) > 0 {
+		reportsErr = p.sink.Report(ctx, d.reports)
+	}
+	wg.Wait()
+	countCommit(p.metrics.reports, len(d.reports), reportsErr)
+	countCommit(p.metrics.messages, len(d.messages), messagesErr)
+	return errors.Join(reportsErr, messagesErr)
 }
 
-func (p *push) count(result string, n int) { p.reports.WithLabelValues(result).Add(float64(n)) }
-
-// readElements reads the body: an array, or a single element as the message queue spells it. What is no T is a zero
-// T. The status is what to answer when there is nothing to work with.
-func readElements[T any](w http.ResponseWriter, req *http.Request) (elements []T, status int) {
+// read decodes the body: an array, or a single element as the message queue spells it. Any status but 200 is the answer.
+func (p *push) read(w http.ResponseWriter, req *http.Request) (d decodedPush, status int) {
 	body, err := io.ReadAll(http.MaxBytesReader(w, req.Body, maxPushBody))
 	if tooLarge := new(http.MaxBytesError); errors.As(err, &tooLarge) {
-		return nil, http.StatusRequestEntityTooLarge
+		return d, http.StatusRequestEntityTooLarge
 	}
 	if err != nil {
-		return nil, http.StatusBadRequest
+		return d, http.StatusBadRequest
 	}
 	body = bytes.TrimSpace(body)
 	if len(body) > 0 && body[0] == '{' && json.Valid(body) {
 		body = slices.Concat([]byte("["), body, []byte("]"))
 	}
+	d, ok := decodePush(body, p.now)
+	if !ok {
+		return d, http.StatusBadRequest
+	}
+	return d, http.StatusOK
+}
+
+// decodeElements decodes a JSON array. An element that is no T becomes a zero T.
+func decodeElements[T any](body []byte) (elements []T, ok bool) {
 	if json.Unmarshal(body, &elements) == nil {
-		return elements, http.StatusOK
+		return elements, true
 	}
 	var each []json.RawMessage // one of them is bad, or all is
 	if err := json.Unmarshal(body, &each); err != nil {
-		return nil, http.StatusBadRequest
+		return nil, false
 	}
 	elements = make([]T, len(each))
 	for i, raw := range each {
@@ -160,26 +186,7 @@ func readElements[T any](w http.ResponseWriter, req *http.Request) (elements []T
 			elements[i] = *new(T)
 		}
 	}
-	return elements, http.StatusOK
-}
-
-// decode turns elements into reports, and counts those that say nothing final and those that are
-// no reports.
-func (p *push) decode(elements []pushedReport) (reports []provider.IncomingReport, pending, bad int) {
-	reports = make([]provider.IncomingReport, 0, len(elements))
-	for i := range elements {
-		if !elements[i].usable() {
-			bad++
-			continue
-		}
-		report := elements[i].incoming(p.now)
-		if report.Ending == 0 {
-			pending++
-			continue
-		}
-		reports = append(reports, report)
-	}
-	return reports, pending, bad
+	return elements, true
 }
 
 // pushedReport is one element of a push. Fields that are not needed are not read, whatever their

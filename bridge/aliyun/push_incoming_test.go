@@ -73,11 +73,11 @@ func TestPushIncomingRefused(t *testing.T) {
 	}{
 		{"not committed", post(upPath, good), errors.New("no leader"), 503, 1},
 		{"wrong secret", post("/callback/wrong-horse-battery-staple/smsup", good), nil, 404, 0},
-		{"GET", httptest.NewRequest(http.MethodGet, upPath, nil), nil, 405, 0},
+		{"PUT", httptest.NewRequest(http.MethodPut, upPath, nil), nil, 405, 0},
 		{"not JSON", post(upPath, "content=x"), nil, 400, 0},
 		{"too large", post(upPath, "["+strings.Repeat(" ", maxPushBody)+"]"), nil, 413, 0},
 		{"nothing understood", post(upPath, `[{"phone_number":"13800001111"},1]`), nil, 400, 0},
-		{"a report", post(upPath, `[{"phone_number":"13800001111","out_id":"x","success":true}]`), nil, 400, 0},
+		{"a report", post(upPath, `[{"phone_number":"13800001111","out_id":"x","success":true}]`), nil, 200, 0},
 		{"longer than any text", post(upPath, `[{"phone_number":"1","dest_code":"1","content":"`+strings.Repeat("x", maxContent+1)+`"}]`), nil, 400, 0},
 		{"nothing at all", post(upPath, `[]`), nil, 200, 0},
 	}

@@ -164,7 +164,7 @@ func TestPushRefused(t *testing.T) {
 		{"another path", post("/x/"+pushSecret+"/smsreport", good), nil, 404, 0},
 		{"what is unknown", post("/callback/"+pushSecret+"/other", good), nil, 404, 0},
 		{"longer path", post(reportPath+"/x", good), nil, 404, 0},
-		{"GET", httptest.NewRequest(http.MethodGet, reportPath, nil), nil, 405, 0},
+		{"PUT", httptest.NewRequest(http.MethodPut, reportPath, nil), nil, 405, 0},
 		{"GET with a wrong secret", httptest.NewRequest(http.MethodGet, "/callback/x/smsreport", nil), nil, 404, 0},
 		{"incoming messages, wrong secret", post("/callback/x/smsup", `[]`), nil, 404, 0},
 		{"empty", post(reportPath, ""), nil, 400, 0},

@@ -21,6 +21,7 @@ func startSim(t *testing.T, change func(*aliyunsim.Config), rpcV1 bool) (*aliyun
 	t.Helper()
 	cfg := aliyunsim.DevConfig()
 	cfg.Reports.Delay, cfg.Reports.Window = time.Millisecond, time.Millisecond
+	cfg.Reports.Timeout, cfg.Incoming.Timeout = time.Minute, time.Minute // a busy machine may need more than 700 ms
 	if change != nil {
 		change(&cfg)
 	}
@@ -233,6 +234,7 @@ func TestSimulatorReports(t *testing.T) {
 	t.Cleanup(hook.Close)
 	_, client := startSim(t, func(c *aliyunsim.Config) {
 		c.ReportURL = hook.URL + "/callback/" + secret + "/smsreport"
+		c.SkipURLCheck = true // the hook refuses the first request, which must be a push
 		c.Reports.Retries = []time.Duration{time.Millisecond}
 		c.Outcomes = map[string]aliyunsim.Outcome{"2222": {ErrCode: "MOBILE_NOT_ON_SERVICE"}}
 	}, false)

@@ -39,6 +39,8 @@ type options struct {
 	seed        uint64
 	latency     time.Duration
 	reportDelay time.Duration
+	pushTimeout time.Duration
+	noURLCheck  bool
 	qps         int
 	ledgerLimit int
 	noLimits    bool
@@ -67,6 +69,8 @@ func command() *cobra.Command {
 	f.Uint64Var(&o.seed, "seed", 0, "seed of the faults' choices")
 	f.DurationVar(&o.latency, "latency", 0, "time that every send takes")
 	f.DurationVar(&o.reportDelay, "report-delay", 300*time.Millisecond, "time from a send to its report")
+	f.DurationVar(&o.pushTimeout, "push-timeout", aliyunsim.PushTimeout, "time that a push or the check of its URL waits for the answer")
+	f.BoolVar(&o.noURLCheck, "no-url-check", false, "push without checking the URL by GET first")
 	f.IntVar(&o.qps, "qps", -1, "calls a second to each API and account (negative: no limit, 0: Alibaba's quotas)")
 	f.IntVar(&o.ledgerLimit, "ledger-limit", 1<<20, "messages that the ledger remembers (0: all)")
 	f.BoolVar(&o.noLimits, "no-limits", false, "no frequency limits per phone number")
@@ -125,6 +129,7 @@ func (o options) config() (aliyunsim.Config, error) {
 		cfg.Accounts, cfg.Outcomes = r.Accounts, r.Outcomes
 	}
 	cfg.ReportURL, cfg.Reports.Delay, cfg.IncomingURL = o.reportURL, o.reportDelay, o.incomingURL
+	cfg.Reports.Timeout, cfg.Incoming.Timeout, cfg.SkipURLCheck = o.pushTimeout, o.pushTimeout, o.noURLCheck
 	cfg.Seed, cfg.TLS, cfg.LedgerLimit, cfg.Limits.Off = o.seed, o.tls, o.ledgerLimit, o.noLimits
 	if cfg.QPS = map[string]int{"*": o.qps}; o.qps == 0 {
 		cfg.QPS = nil

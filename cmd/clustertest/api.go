@@ -57,6 +57,7 @@ func newAPI(ctx context.Context, o options) (*api, error) {
 	cfg.Seed = o.seed
 	cfg.ReportURL = "http://callbacks/callback/" + callbackSecret + "/smsreport"
 	cfg.Transport = a.balancer
+	cfg.SkipURLCheck = true // the balancer takes only POSTs
 	// A connection that rests is closed: many calls begin with a dial, and a node can be frozen in it.
 	cfg.IdleTimeout = 300 * time.Millisecond
 	cfg.Reports = aliyunsim.ReportConfig{

@@ -143,6 +143,8 @@ type simulator struct {
 func startSimulator(ctx context.Context, listen string, log *slog.Logger) (*simulator, error) {
 	cfg := aliyunsim.DevConfig()
 	cfg.Log = log
+	// The simulator shares its processors with the node and the load. A missed push would delay receipts by a minute.
+	cfg.Reports.Timeout, cfg.Incoming.Timeout = 5*time.Second, 5*time.Second
 	srv, err := aliyunsim.New(cfg)
 	if err != nil {
 		return nil, err

@@ -78,6 +78,7 @@ func newSimulator(t *testing.T) (*aliyunsim.Server, string) {
 	cfg := aliyunsim.DevConfig()
 	cfg.Reports = aliyunsim.ReportConfig{Delay: 20 * time.Millisecond, Window: 5 * time.Millisecond,
 		Retries: retryEvery(50*time.Millisecond, 1000)}
+	cfg.Incoming.Retries = cfg.Reports.Retries // a busy machine may miss the 700 ms
 	sim, err := aliyunsim.New(cfg)
 	if err != nil {
 		t.Fatal(err)

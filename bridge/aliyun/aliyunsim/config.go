@@ -20,6 +20,8 @@ type Config struct {
 	IncomingURL string
 	// Incoming says how they are pushed.
 	Incoming IncomingConfig
+	// SkipURLCheck pushes to callback URLs without the GET that checks them.
+	SkipURLCheck bool
 	// Outcomes scripts what becomes of a message by the last digits of its phone number;
 	// the longest matching suffix wins. Without one a message is DELIVERED.
 	Outcomes map[string]Outcome
@@ -174,7 +176,7 @@ type ReportConfig struct {
 	Jitter  time.Duration // a random part on top of Delay
 	Batch   int           // reports to one POST at most; 0 means 100
 	Window  time.Duration // how long a batch waits for more; 0 means 50 ms
-	Timeout time.Duration // of one POST; 0 means 5 s
+	Timeout time.Duration // of one POST; 0 means PushTimeout
 	Workers int           // POSTs at a time; 0 means 4
 	// Retries are the pauses before a refused batch is pushed again; nil means 1, 5 and 10 minutes. After
 	// the last one the batch is dropped.
@@ -219,13 +221,13 @@ func (r ReportConfig) withDefaults() ReportConfig {
 		r.Window = 50 * time.Millisecond
 	}
 	if r.Timeout == 0 {
-		r.Timeout = 5 * time.Second
+		r.Timeout = PushTimeout
 	}
 	if r.Workers == 0 {
 		r.Workers = 4
 	}
 	if r.Retries == nil {
-		r.Retries = []time.Duration{time.Minute, 5 * time.Minute, 10 * time.Minute}
+		r.Retries = pushRetries()
 	}
 	return r
 }

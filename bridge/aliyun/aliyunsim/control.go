@@ -47,15 +47,7 @@ func (s *Server) controlHandler() http.Handler {
 	})
 	mux.HandleFunc("GET /sim/queues", func(w http.ResponseWriter, _ *http.Request) { writeJSON(w, s.Queues()) })
 	mux.HandleFunc("POST /sim/queues/{queue}", s.putMessage)
-	mux.HandleFunc("PUT /sim/reports/url", func(w http.ResponseWriter, r *http.Request) {
-		var body struct {
-			URL string `json:"url"`
-		}
-		if decodeStrictly(w, r, &body) {
-			s.SetReportURL(body.URL)
-			w.WriteHeader(http.StatusNoContent)
-		}
-	})
+	mux.HandleFunc("PUT /sim/reports/url", s.pusher.putURL)
 	s.handleIncoming(mux)
 	return mux
 }

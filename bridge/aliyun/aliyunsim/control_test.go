@@ -8,6 +8,7 @@ import (
 	"net/http/httptest"
 	"strings"
 	"testing"
+	"time"
 )
 
 // ask makes a request to a control endpoint and decodes its answer into v, if there is one.
@@ -104,8 +105,10 @@ func TestControlLedger(t *testing.T) {
 }
 
 func TestControlReports(t *testing.T) {
-	s := newServer(t, nil)
-	if status := ask(t, s, "PUT /sim/reports/url", `{"url":"http://127.0.0.1:9/"}`, nil); status != http.StatusNoContent || !s.pusher.enabled() {
+	s := newServer(t, func(c *Config) { c.Reports.Timeout = time.Minute })
+	absent := httptest.NewServer(nil) // a node that has not started yet
+	absent.Close()
+	if status := ask(t, s, "PUT /sim/reports/url", `{"url":"`+absent.URL+`"}`, nil); status != http.StatusNoContent || !s.pusher.enabled() {
 		t.Errorf("PUT url: %d", status)
 	}
 	if err := s.SetFaults(Faults{{Kind: FaultReportWithhold}}); err != nil {

@@ -13,6 +13,11 @@
 // checks and business errors (HTTP status 200), the limits per phone number in clock minutes, clock hours and
 // rolling days, one BizId to a call, and reports pushed in batches and retried when they are refused.
 //
+// The callback URLs: a URL gets pushes only after it has answered a GET with code 0. The check and each push wait
+// 700 ms. A failed push of reports or incoming messages is repeated after 1, 5 and 10 minutes, and then dropped. The
+// PUT endpoints below refuse a URL that fails the check. Unlike Alibaba Cloud, the Server can be given a URL before
+// its node runs. It then checks before the first push, and a failed check counts as a failed push.
+//
 // The message queues of reports and incoming messages: QueryTokenForMnsQueue of Dybaseapi, and of the message service
 // (2015-06-06) the requests that receive and delete several messages, with their signature, long polls, and messages that
 // come again when they are not deleted in time. An account with a ReportQueue has its reports there.
@@ -33,7 +38,7 @@
 //     its whole canonical request, the worst case for a client that logs it;
 //   - the scope of nonces (here all accounts together) and of out-of-range query values (isv.INVALID_PARAMETERS);
 //   - the order of QuerySendDetails' rows (youngest first) and when they appear (Config.DetailLag);
-//   - the timeout and size of a push (ReportConfig);
+//   - the size of a push (ReportConfig);
 //   - what keys for a queue get when they have expired, and what somebody else's queue gets (isp.RAM_PERMISSION_DENY).
 //
 // # Control

@@ -8,16 +8,18 @@ import (
 	"slices"
 	"strconv"
 	"sync"
-	"sync/atomic"
 	"time"
 )
+
+// ownDestCode stands for the number that Alibaba Cloud makes. It is unrelated to any SmsUpExtendCode.
+const ownDestCode = "7310482"
 
 // An SmsUp is a text that a phone sends to one of the API's numbers (MO).
 type SmsUp struct {
 	Phone    string `json:"phone_number"`
 	Content  string `json:"content"`
-	DestCode string `json:"dest_code"`
-	SignName string `json:"sign_name,omitempty"` // of the SMS that it answers
+	DestCode string `json:"dest_code"`           // empty means a number that the Server makes, as Alibaba Cloud does
+	SignName string `json:"sign_name,omitempty"` // not in the documented payload; pushed only if it is set
 	SendTime string `json:"send_time,omitempty"` // as the API spells times; empty means now
 	// SequenceID is given out where it is 0. One that is named twice is the API offering the same message again.
 	SequenceID int64 `json:"sequence_id,omitempty"`
@@ -30,9 +32,9 @@ type SmsUp struct {
 // IncomingConfig says how incoming messages are pushed.
 type IncomingConfig struct {
 	Batch   int           // messages to one POST at most; 0 means 100
-	Timeout time.Duration // of one POST; 0 means 5 s
-	// Retries are the pauses before refused messages are pushed again; nil means 1, 5, 10 and 30 minutes and then five
-	// times an hour. After the last one they are dropped.
+	Timeout time.Duration // of one POST; 0 means PushTimeout
+	// Retries are the pauses before refused messages are pushed again; nil means 1, 5 and 10 minutes.
+	// After the last one they are dropped.
 	Retries []time.Duration
 }
 
@@ -41,23 +43,21 @@ func (c IncomingConfig) withDefaults() IncomingConfig {
 		c.Batch = 100
 	}
 	if c.Timeout == 0 {
-		c.Timeout = 5 * time.Second
+		c.Timeout = PushTimeout
 	}
 	if c.Retries == nil {
-		c.Retries = []time.Duration{time.Minute, 5 * time.Minute, 10 * time.Minute, 30 * time.Minute,
-			time.Hour, time.Hour, time.Hour, time.Hour, time.Hour}
+		c.Retries = pushRetries()
 	}
 	return c
 }
 
 // An ups holds the incoming messages and pushes them: run, one POST after the other.
 type ups struct {
-	cfg    IncomingConfig
-	client *http.Client
-	now    func() time.Time
-	log    *slog.Logger
-	url    atomic.Pointer[string]
-	wake   chan struct{} // run has something new
+	*callback
+	cfg  IncomingConfig
+	now  func() time.Time
+	log  *slog.Logger
+	wake chan struct{} // run has something new
 
 	mu    sync.Mutex
 	list  []*SmsUp       // guarded by mu; all there ever were, states and all
@@ -72,14 +72,8 @@ type upBatch struct {
 }
 
 func newUps(cfg Config) *ups {
-	transport := cfg.Transport
-	if transport == nil {
-		transport = &http.Transport{}
-	}
-	u := &ups{cfg: cfg.Incoming, now: cfg.Now, log: cfg.Log, wake: make(chan struct{}, 1), next: 1,
-		client: &http.Client{Transport: transport, Timeout: cfg.Incoming.Timeout}}
-	u.url.Store(&cfg.IncomingURL)
-	return u
+	return &ups{cfg: cfg.Incoming, now: cfg.Now, log: cfg.Log, wake: make(chan struct{}, 1), next: 1,
+		callback: newCallback(cfg, cfg.IncomingURL, cfg.Incoming.Timeout)}
 }
 
 // add takes messages in and has them pushed, but for those that enqueue takes.
@@ -90,6 +84,9 @@ func (u *ups) add(list []SmsUp, enqueue func(queue string, body []byte) error) (
 	for i := range list {
 		m := list[i]
 		m.State = StatePending
+		if m.DestCode == "" {
+			m.DestCode = ownDestCode
+		}
 		if m.SendTime == "" {
 			m.SendTime = beijing(u.now()).Format(timeFormat)
 		}
@@ -163,7 +160,7 @@ func (u *ups) push(ctx context.Context, b upBatch) {
 	if url == "" {
 		state = StateNone
 	} else {
-		err = postJSON(ctx, u.client, url, body)
+		err = u.deliver(ctx, url, body)
 	}
 	u.mu.Lock()
 	defer u.mu.Unlock()
@@ -196,7 +193,7 @@ func appendUps(b []byte, list []*SmsUp) []byte {
 	return append(b, ']')
 }
 
-// appendJSON appends m as the API spells it, in pushes and queues alike.
+// appendJSON appends m as the API spells it. sequence_id is a string in a push, and a number in a queue.
 func (m *SmsUp) appendJSON(b []byte) []byte {
 	b = appendJSON(append(b, `{"phone_number":`...), m.Phone)
 	b = appendJSON(append(b, `,"send_time":`...), m.SendTime)
@@ -205,17 +202,21 @@ func (m *SmsUp) appendJSON(b []byte) []byte {
 		b = appendJSON(append(b, `,"sign_name":`...), m.SignName)
 	}
 	b = appendJSON(append(b, `,"dest_code":`...), m.DestCode)
-	b = strconv.AppendInt(append(b, `,"sequence_id":`...), m.SequenceID, 10)
+	id := strconv.FormatInt(m.SequenceID, 10)
+	if m.Queue == "" {
+		id = strconv.Quote(id)
+	}
+	b = append(append(b, `,"sequence_id":`...), id...)
 	return append(b, '}')
 }
 
-var errNoUp = errors.New("an incoming message has a phone_number and a dest_code")
+var errNoUp = errors.New("an incoming message has a phone_number")
 
 // Receive plays phones that send texts to the API's numbers, and returns these as they are pushed or queued. An error says
 // what is wrong with one of them; those behind it are not taken.
 func (s *Server) Receive(list ...SmsUp) ([]SmsUp, error) {
 	for i := range list {
-		if list[i].Phone == "" || list[i].DestCode == "" {
+		if list[i].Phone == "" {
 			return nil, errNoUp
 		}
 	}
@@ -230,7 +231,7 @@ func (s *Server) Incoming() []SmsUp {
 }
 
 // SetIncomingURL changes where incoming messages are pushed; "" stops pushing.
-func (s *Server) SetIncomingURL(url string) { s.ups.url.Store(&url) }
+func (s *Server) SetIncomingURL(url string) { s.ups.setURL(url) }
 
 // handleIncoming adds the control endpoints.
 func (s *Server) handleIncoming(mux *http.ServeMux) {
@@ -247,13 +248,5 @@ func (s *Server) handleIncoming(mux *http.ServeMux) {
 		}
 		writeJSON(w, list)
 	})
-	mux.HandleFunc("PUT /sim/incoming/url", func(w http.ResponseWriter, r *http.Request) {
-		var body struct {
-			URL string `json:"url"`
-		}
-		if decodeStrictly(w, r, &body) {
-			s.SetIncomingURL(body.URL)
-			w.WriteHeader(http.StatusNoContent)
-		}
-	})
+	mux.HandleFunc("PUT /sim/incoming/url", s.ups.putURL)
 }

@@ -25,7 +25,7 @@ func upStates(s *Server) string {
 	return strings.Join(out, ",")
 }
 
-// TestIncomingFields: what is pushed is spelt as the API spells it, field by field; sequence_id is a number.
+// TestIncomingFields: what is pushed is spelt as the API spells it, field by field; sequence_id is a string.
 func TestIncomingFields(t *testing.T) {
 	pushingUps(t, func(c *Config) { c.Now = newClock().now }, func(t *testing.T, s *Server, r *receiver) {
 		got, err := s.Receive(SmsUp{Phone: "13900000001", Content: "退订 \"R\"", DestCode: "10690000", SignName: "速通银行"},
@@ -39,7 +39,7 @@ func TestIncomingFields(t *testing.T) {
 			t.Fatalf("got %+v, want one push of two", pushes)
 		}
 		want := map[string]any{"phone_number": "13900000001", "content": "退订 \"R\"", "dest_code": "10690000",
-			"sign_name": "速通银行", "send_time": "2025-11-21 10:00:30", "sequence_id": 1.0}
+			"sign_name": "速通银行", "send_time": "2025-11-21 10:00:30", "sequence_id": "1"}
 		first := pushes[0].reports[0]
 		for name, value := range want {
 			if first[name] != value {
@@ -58,7 +58,7 @@ func TestIncomingFields(t *testing.T) {
 	})
 }
 
-// TestIncomingRetries: what is refused comes again after 1, 5, 10 and 30 minutes and then hourly, ten times in all.
+// TestIncomingRetries: a refused push is repeated after 1, 5 and 10 minutes, and then never.
 func TestIncomingRetries(t *testing.T) {
 	pushingUps(t, nil, func(t *testing.T, s *Server, r *receiver) {
 		r.set(func(try int) (*http.Response, error) {
@@ -70,7 +70,7 @@ func TestIncomingRetries(t *testing.T) {
 		if _, err := s.Receive(SmsUp{Phone: "13900000001", Content: "1", DestCode: "1069"}); err != nil {
 			t.Fatal(err)
 		}
-		pass(5 * time.Hour)
+		pass(15 * time.Minute)
 		if got := upStates(s); got != "pending" {
 			t.Errorf("state %s before the last try", got)
 		}
@@ -79,7 +79,7 @@ func TestIncomingRetries(t *testing.T) {
 		for _, p := range r.got() {
 			when = append(when, p.after.String())
 		}
-		const want = "0s 1m0s 6m0s 16m0s 46m0s 1h46m0s 2h46m0s 3h46m0s 4h46m0s 5h46m0s"
+		const want = "0s 1m0s 6m0s 16m0s"
 		if got := strings.Join(when, " "); got != want {
 			t.Errorf("tries at %s, want %s", got, want)
 		}
@@ -114,7 +114,7 @@ func TestIncomingControl(t *testing.T) {
 		if st := ask(t, s, "GET /sim/incoming", "", &all); st != 200 || len(all) != 3 || all[1]["state"] != "pushed" || all[1]["sequence_id"] != 7.0 {
 			t.Errorf("status %d, %v", st, all)
 		}
-		for _, bad := range []string{`[{"phone_number":"1"}]`, `[{"dest_code":"1"}]`, `{}`, `[{"x":1}]`} {
+		for _, bad := range []string{`[{"dest_code":"1"}]`, `{}`, `[{"x":1}]`} {
 			if st := ask(t, s, "POST /sim/incoming", bad, nil); st != http.StatusBadRequest {
 				t.Errorf("%s: status %d", bad, st)
 			}

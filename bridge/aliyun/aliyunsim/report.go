@@ -1,14 +1,8 @@
 package aliyunsim
 
 import (
-	"bytes"
 	"context"
-	"encoding/json"
-	"errors"
-	"fmt"
-	"io"
 	"log/slog"
-	"net/http"
 	"strconv"
 	"sync"
 	"sync/atomic"
@@ -37,11 +31,10 @@ type batch struct {
 // A pusher pushes reports when their time has come. One goroutine, run, watches the time and gathers batches;
 // a few workers post them. A refused batch comes back to run's queue.
 type pusher struct {
+	*callback
 	cfg    ReportConfig
-	client *http.Client
 	ledger *ledger
 	log    *slog.Logger
-	url    atomic.Pointer[string]
 	wake   chan struct{} // run has a new first time to wait for
 	// enqueue puts a report into its account's queue; false: it has none.
 	enqueue func(report) bool
@@ -56,17 +49,9 @@ type pusher struct {
 type pushCounts struct{ pushed, posts, failed, retried, lost atomic.Int64 }
 
 func newPusher(cfg Config, l *ledger) *pusher {
-	transport := cfg.Transport
-	if transport == nil {
-		transport = &http.Transport{MaxIdleConnsPerHost: cfg.Reports.Workers}
-	}
-	p := &pusher{cfg: cfg.Reports, ledger: l, log: cfg.Log, wake: make(chan struct{}, 1),
-		client: &http.Client{Transport: transport, Timeout: cfg.Reports.Timeout}}
-	p.setURL(cfg.ReportURL)
-	return p
+	return &pusher{cfg: cfg.Reports, ledger: l, log: cfg.Log, wake: make(chan struct{}, 1),
+		callback: newCallback(cfg, cfg.ReportURL, cfg.Reports.Timeout)}
 }
-
-func (p *pusher) setURL(url string) { p.url.Store(&url) }
 
 // enabled reports whether there is somebody to push to.
 func (p *pusher) enabled() bool { return *p.url.Load() != "" }
@@ -220,7 +205,7 @@ func (p *pusher) post(ctx context.Context, b batch) {
 		return
 	}
 	p.counts.posts.Add(1)
-	err := postJSON(ctx, p.client, url, appendReports(nil, b.reports))
+	err := p.deliver(ctx, url, appendReports(nil, b.reports))
 	switch {
 	case err == nil:
 		p.counts.pushed.Add(int64(len(b.reports)))
@@ -247,40 +232,6 @@ func (p *pusher) mark(b batch, state State) {
 	for i := range b.reports {
 		p.ledger.setState(b.reports[i].seq, state)
 	}
-}
-
-var errRefused = errors.New("push refused")
-
-// postJSON pushes once. Taken means HTTP status 200 and a JSON body whose code is a number. The URL,
-// which holds a secret, is in no error.
-func postJSON(ctx context.Context, client *http.Client, url string, pushed []byte) error {
-	req, err := http.NewRequestWithContext(ctx, http.MethodPost, url, bytes.NewReader(pushed))
-	if err != nil {
-		return fmt.Errorf("%w: the URL cannot be parsed", errRefused)
-	}
-	req.Header.Set("Content-Type", "application/json;charset=UTF-8")
-	res, err := client.Do(req)
-	if err != nil {
-		if inner := errors.Unwrap(err); inner != nil { // *url.Error names the URL
-			err = inner
-		}
-		return err
-	}
-	defer func() { _ = res.Body.Close() }()
-	body, err := io.ReadAll(io.LimitReader(res.Body, 1<<16))
-	if err != nil {
-		return err
-	}
-	if res.StatusCode != http.StatusOK {
-		return fmt.Errorf("%w: HTTP status %d", errRefused, res.StatusCode)
-	}
-	var answer struct {
-		Code *float64 `json:"code"`
-	}
-	if err := json.Unmarshal(body, &answer); err != nil || answer.Code == nil {
-		return fmt.Errorf("%w: code is not a number", errRefused)
-	}
-	return nil
 }
 
 // appendReports appends the JSON array that the API pushes.

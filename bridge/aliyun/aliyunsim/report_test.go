@@ -48,6 +48,9 @@ func respond(status int, body string) (*http.Response, error) {
 }
 
 func (r *receiver) RoundTrip(req *http.Request) (*http.Response, error) {
+	if req.Method == http.MethodGet {
+		return respond(200, `{"code":0,"msg":"成功"}`)
+	}
 	if got := req.Header.Get("Content-Type"); got != "application/json;charset=UTF-8" || req.Method != http.MethodPost {
 		r.t.Errorf("%s with content type %q", req.Method, got)
 	}
@@ -254,17 +257,17 @@ func TestReportPushTimeout(t *testing.T) {
 	pushing(t, nil, func(t *testing.T, s *Server, r *receiver) {
 		r.set(nil, true)
 		sendTo(t, s, 1)
-		pass(4 * time.Second)
+		pass(time.Second)
 		if n := s.Counters().Reports; n.Failed != 0 || n.Posts != 1 {
-			t.Errorf("after 4 s: %+v", n)
+			t.Errorf("after 1 s: %+v", n)
 		}
-		pass(2 * time.Second)
+		pass(100 * time.Millisecond)
 		if n := s.Counters().Reports; n.Failed != 1 || n.Retried != 1 || n.Pending != 1 {
-			t.Errorf("after 6 s: %+v", n)
+			t.Errorf("after 1.1 s: %+v", n)
 		}
 		r.set(nil, false)
 		pass(time.Minute)
-		if got, want := r.seen(), "1m5.35s 1"; got != want {
+		if got, want := r.seen(), "1m1.05s 1"; got != want {
 			t.Errorf("got %s, want %s", got, want)
 		}
 	})

@@ -1,0 +1,77 @@
+package aliyunsim
+
+import (
+	"net/http"
+	"sync/atomic"
+	"testing"
+	"time"
+)
+
+type transportFunc func(*http.Request) (*http.Response, error)
+
+func (f transportFunc) RoundTrip(req *http.Request) (*http.Response, error) { return f(req) }
+
+// TestURLCheck: only a URL that answers a GET with code 0 within 700 ms is accepted and gets pushes.
+func TestURLCheck(t *testing.T) {
+	for _, tt := range []struct {
+		after  time.Duration
+		status int
+		body   string
+		passes bool
+	}{
+		{699 * time.Millisecond, 200, `{"code":0,"msg":"成功"}`, true},
+		{701 * time.Millisecond, 200, `{"code":0,"msg":"成功"}`, false},
+		{0, 405, `{"code":0}`, false},
+		{0, 200, `{"code":1}`, false},
+		{0, 200, `ok`, false},
+	} {
+		var posts atomic.Int32
+		transport := transportFunc(func(req *http.Request) (*http.Response, error) {
+			if req.Method == http.MethodPost {
+				posts.Add(1)
+				return respond(200, `{"code":0}`)
+			}
+			select {
+			case <-time.After(tt.after):
+				return respond(tt.status, tt.body)
+			case <-req.Context().Done():
+				return nil, req.Context().Err()
+			}
+		})
+		pushing(t, func(c *Config) { c.Transport, c.IncomingURL = transport, c.ReportURL }, func(t *testing.T, s *Server, _ *receiver) {
+			sendTo(t, s, 1)
+			if _, err := s.Receive(SmsUp{Phone: "13900000001", DestCode: "1234"}); err != nil {
+				t.Fatal(err)
+			}
+			pass(time.Hour)
+			wantPosts, wantStatus := int32(0), http.StatusBadRequest
+			if tt.passes {
+				wantPosts, wantStatus = 2, http.StatusNoContent
+			}
+			if posts.Load() != wantPosts {
+				t.Errorf("%+v: %d pushes, want %d", tt, posts.Load(), wantPosts)
+			}
+			for _, request := range []string{"PUT /sim/reports/url", "PUT /sim/incoming/url"} {
+				if got := ask(t, s, request, `{"url":"http://bridge.test/new"}`, nil); got != wantStatus {
+					t.Errorf("%+v: %s answered %d, want %d", tt, request, got, wantStatus)
+				}
+			}
+		})
+	}
+}
+
+// TestIncomingTimeout: a push is given up after 700 ms. The Server makes the dest_code if the message has none.
+func TestIncomingTimeout(t *testing.T) {
+	pushingUps(t, nil, func(t *testing.T, s *Server, r *receiver) {
+		r.set(nil, true)
+		if _, err := s.Receive(SmsUp{Phone: "13900000001", Content: "R"}); err != nil {
+			t.Error(err)
+		}
+		pass(time.Second)
+		r.set(nil, false)
+		pass(time.Hour)
+		if got, want := r.seen(), "1m0.7s 1"; got != want || r.got()[0].reports[0]["dest_code"] == "" {
+			t.Errorf("got %s, want %s with a dest_code", got, want)
+		}
+	})
+}

@@ -1,0 +1,124 @@
+package aliyun
+
+import (
+	"time"
+
+	"smppbridge/bridge/provider"
+)
+
+// An account has one callback URL, and a push does not name its kind. So the fields of each element decide.
+
+// A pushedElement is read as a report, which most elements are. The other fields show that it is of another kind.
+type pushedElement struct {
+	pushedReport
+	Content      present `json:"content"`
+	DestCode     present `json:"dest_code"`
+	SequenceID   present `json:"sequence_id"`
+	To           present `json:"To"`
+	SignName     present `json:"sign_name"`
+	TemplateCode present `json:"template_code"`
+}
+
+// present is true if an object has the field, whatever its value.
+type present bool
+
+// UnmarshalJSON implements json.Unmarshaler.
+func (p *present) UnmarshalJSON([]byte) error {
+	*p = true
+	return nil
+}
+
+// isMessage reports whether e is an incoming message (SmsUp).
+func (e *pushedElement) isMessage() bool {
+	isReport := e.usable() && (e.Success != "" || e.ErrCode != "")
+	return !isReport && bool(e.Content || e.DestCode || e.SequenceID)
+}
+
+// isAudit reports whether e is the result of an audit (SignSmsReport, TemplateSmsReport). Their fields are not
+// verified, so any element counts that names a signature or a template and no phone.
+func (e *pushedElement) isAudit() bool { return e.Phone == "" && bool(e.SignName || e.TemplateCode) }
+
+// A decodedPush has the elements of one push by kind.
+type decodedPush struct {
+	reports  []provider.IncomingReport
+	messages []provider.IncomingMessage
+	elements int
+	pending  int // reports that are not final
+	audits   int
+	bad      int // elements that were not understood
+}
+
+// decodePush sorts the elements of a JSON array. It reads the array a second time only if it has other kinds than
+// domestic reports. ok is false if body is no array.
+func decodePush(body []byte, now func() time.Time) (d decodedPush, ok bool) {
+	elements, ok := decodeElements[pushedElement](body)
+	d = decodedPush{elements: len(elements), reports: make([]provider.IncomingReport, 0, len(elements))}
+	var messages, international []int
+	for i := range elements {
+		switch e := &elements[i]; {
+		case e.isMessage():
+			messages = append(messages, i)
+		case e.usable():
+			d.addReport(&e.pushedReport, now)
+		case bool(e.To):
+			international = append(international, i)
+		case e.isAudit():
+			d.audits++
+		default:
+			d.bad++
+		}
+	}
+	for _, r := range elementsAt[internationalReport](body, international) {
+		d.addReport(r.domestic(), now)
+	}
+	d.messages = decodeIncoming(elementsAt[pushedMessage](body, messages))
+	d.bad += len(messages) - len(d.messages)
+	return d, ok
+}
+
+func (d *decodedPush) addReport(r *pushedReport, now func() time.Time) {
+	if !r.usable() {
+		d.bad++
+	} else if report := r.incoming(now); report.Ending == 0 {
+		d.pending++
+	} else {
+		d.reports = append(d.reports, report)
+	}
+}
+
+// elementsAt decodes some elements of a valid JSON array.
+func elementsAt[T any](body []byte, indexes []int) (picked []T) {
+	if len(indexes) == 0 {
+		return nil
+	}
+	all, _ := decodeElements[T](body)
+	for _, i := range indexes {
+		picked = append(picked, all[i])
+	}
+	return picked
+}
+
+// An internationalReport is the form of a report that Alibaba Cloud documents for numbers abroad.
+type internationalReport struct {
+	To, Status, MessageID, ErrorCode, ReceiveDate looseString
+}
+
+// domestic converts r to the domestic form. It is not verified that MessageId is the BizId of SendSms. If it is not,
+// the report matches no message, and QuerySendDetails ends the message.
+func (r *internationalReport) domestic() *pushedReport {
+	d := &pushedReport{Phone: r.To, BizID: r.MessageID, ReportTime: r.ReceiveDate}
+	if at, err := time.Parse("Mon, 2 Jan 2006 15:04:05 -0700", string(r.ReceiveDate)); err == nil {
+		d.ReportTime = looseString(at.Format(time.RFC3339))
+	}
+	switch r.Status {
+	case "1":
+		d.ErrCode = "DELIVERED"
+	case "2":
+		d.Success, d.ErrCode = "false", r.ErrorCode
+	case "6":
+		d.ErrCode = "EXPIRED"
+	default: // not final
+		d.ErrCode = "REQUEST_SUCCESS"
+	}
+	return d
+}

@@ -1,0 +1,90 @@
+package aliyun
+
+import (
+	"errors"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"smppbridge/store"
+)
+
+// The check of the URL needs no leader.
+func TestPushURLCheck(t *testing.T) {
+	for _, path := range []string{reportPath, upPath, reportPath + "?check=1"} {
+		w := pushTo(t, &reporter{err: errors.New("no leader")}, nil, httptest.NewRequest(http.MethodGet, path, nil))
+		if w.Code != http.StatusOK || w.Body.String() != `{"code":0,"msg":"成功"}` {
+			t.Errorf("GET %s: %d %s", path, w.Code, w.Body)
+		}
+	}
+}
+
+func TestPushEveryKindAtEitherPath(t *testing.T) {
+	const (
+		report   = `{"phone_number":"13800001111","success":true,"err_code":"DELIVERED","biz_id":"1^0"}`
+		message  = `{"phone_number":"13800001111","content":"R","dest_code":"1234","sequence_id":"9"}`
+		abroad   = `{"To":"85261234567","Status":"1","MessageId":"123"}`
+		template = `{"template_code":"SMS_1","template_status":"approved"}`
+		sign     = `{"sign_name":"x","sign_status":"rejected"}`
+	)
+	for _, tt := range []struct {
+		elements          string
+		reports, messages int
+	}{
+		{report, 1, 0}, {message, 0, 1}, {abroad, 1, 0}, {template, 0, 0}, {sign, 0, 0},
+		{`{"content":"x",` + report[1:], 1, 0},
+		{`{"biz_id":"1^0",` + message[1:], 0, 1},
+		{strings.Join([]string{message, report, "7", sign, abroad, message}, ","), 2, 2},
+	} {
+		for _, path := range []string{reportPath, upPath} {
+			r := &reporter{}
+			w := pushTo(t, r, nil, post(path, "["+tt.elements+"]"))
+			reports, messages := len(slices.Concat(r.calls...)), len(slices.Concat(r.messages...))
+			if w.Code != http.StatusOK || reports != tt.reports || messages != tt.messages {
+				t.Errorf("%s at %s: status %d, %d reports, %d messages; want %d, %d", tt.elements, path, w.Code, reports, messages, tt.reports, tt.messages)
+			}
+		}
+	}
+}
+
+func TestPushInternationalReport(t *testing.T) {
+	for status, want := range map[int]store.Ending{1: store.EndDelivered, 2: store.EndUndeliverable, 6: store.EndExpired, 3: 0} {
+		r := &reporter{}
+		w := pushTo(t, r, nil, post(reportPath, fmt.Sprintf(
+			`[{"To":"85261234567","Status":"%d","MessageId":"123","ErrorCode":"x","ReceiveDate":"Thu, 25 Nov 2021 10:25:00 +0800"}]`, status)))
+		if w.Code != http.StatusOK || (len(r.calls) == 0) != (want == 0) {
+			t.Fatalf("status %d: answer %d, reports %+v", status, w.Code, r.calls)
+		}
+		for _, got := range slices.Concat(r.calls...) {
+			if got.Ending != want || got.BizID != "123" || got.Phone != "85261234567" || !got.DoneAt.Equal(time.Date(2021, 11, 25, 10, 25, 0, 0, beijing)) {
+				t.Errorf("status %d: got %+v, want ending %v", status, got, want)
+			}
+		}
+	}
+}
+
+// Checks and pushes are timed, whatever their result. Requests without the secret are not.
+func TestPushResponseTime(t *testing.T) {
+	reg := prometheus.NewRegistry()
+	for _, req := range []*http.Request{
+		httptest.NewRequest(http.MethodGet, upPath, nil), post(reportPath, "[]"), post(upPath, "x"), post("/callback/x/smsup", "[]"),
+	} {
+		pushTo(t, &reporter{}, reg, req)
+	}
+	families, err := reg.Gather()
+	var timed uint64
+	for _, f := range families {
+		if f.GetName() == "smppbridge_aliyun_callback_seconds" {
+			timed = f.GetMetric()[0].GetHistogram().GetSampleCount()
+		}
+	}
+	if err != nil || timed != 3 {
+		t.Errorf("%d requests timed, %v; want 3", timed, err)
+	}
+}
