@@ -125,7 +125,12 @@ type Class struct {
 	Numbers      string       `yaml:"numbers"`        // what it is sent to: mainland (default; of the class international: international), international, or any
 	OnWithdrawn  string       `yaml:"on_withdrawn"`   // when no Alibaba Cloud account has template and signature: park (default): accepted, and waits; or refuse
 	Cost         float64      `yaml:"cost"`           // of one segment, in any currency; 0 = not counted
+
+	WaitAfterRefusal bool `yaml:"wait_after_refusal"` // the members of a refused batch always wait for resend_after; default false
 }
+
+// ResendsRefusedBatch reports whether the unsent members of a refused batch may be sent again before resend_after.
+func (c Class) ResendsRefusedBatch() bool { return c.OnUncertain == "resend" && !c.WaitAfterRefusal }
 
 // A PhoneLimit is one frequency rule per phone, as Alibaba Cloud counts it: minutes and hours are
 // clock windows of UTC+8, a day is the last 24 hours.

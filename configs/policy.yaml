@@ -206,6 +206,9 @@ classes:
     batch: 1
     # how long a message waits for others while such a call is under way; default 50ms
     batch_within: 50ms
+    # the members of a refused batch always wait for resend_after; default false
+    # (With false and on_uncertain: resend, they are sent again as soon as the API shows that they were not sent.)
+    wait_after_refusal: false
     # when it may be sent, such as "08:00-20:00" (UTC+8); empty = always
     hours: ""
     # the wait for the next hours: extend (default) the validity by it, or count it

@@ -96,6 +96,7 @@ func (pl *planner) fillCall(dr *draft, q *backlog, i int, r *policy.Route) (*cal
 		}
 		return nil, nil
 	}
+	pl.splitReference(c, q, taken)
 	return c, nil
 }
 

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"smppbridge/bridge/outcome"
 	"smppbridge/bridge/policy"
 	"smppbridge/bridge/state"
 	"smppbridge/store"
@@ -22,6 +23,7 @@ type planner struct {
 	node    *state.Node
 	current *policy.Current
 	routes  *routeStates
+	results *outcome.Outcomes
 	share   fairShare
 	inForce *policy.Policy // in the last round
 	pauses  *policy.Pauses // in the last round

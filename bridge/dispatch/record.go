@@ -47,6 +47,12 @@ func (r *recorder) record(ctx context.Context, batch []endedCall) {
 	var bizIDs []string
 	for i := range batch {
 		cmd.Outcomes[i] = batch[i].outcome
+		switch o := &cmd.Outcomes[i]; {
+		case o.Kind == store.OutcomeAccepted:
+			r.results.NoteAccepted(batch[i].call.route.Name, o.Attempt)
+		case o.Kind == store.OutcomeUncertain && o.Alone: // the API has refused the batch, so the call is surely over
+			o.DueAt = r.node.Now().Add(outcome.FirstBatchQuery).UnixMilli()
+		}
 		if id := batch[i].outcome.BizID; id != "" {
 			bizIDs = append(bizIDs, id)
 		}

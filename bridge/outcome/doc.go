@@ -17,6 +17,8 @@
 //
 //	poll.go            asks the API about accepted messages that have had no report for too long
 //	resolve.go         asks the API about uncertain calls, and decides whether the message is sent again
+//	refused_batch.go   finds out within seconds which members of a refused batch were not sent
+//	reference_call.go  checks with an accepted call that the API's lists have reached the time of such a batch
 //	late_answer.go     records the answer to an uncertain call that arrives after all
 //	after_recovery.go  resolves messages that a lost node may have sent before the cluster was recovered
 //	query_budget.go    limits how often each route is asked, and skips routes that do not answer
@@ -29,6 +31,7 @@
 //
 //   - An uncertain message is sent again only if the API answers that it does not know the call, and not before
 //     resend_after of the message's class has passed. Classes with on_uncertain: report are never sent again.
+//   - Members of a refused batch are sent again sooner, but only with evidence that the API does not just list them late.
 //   - A message that may have been sent, and cannot be asked about, ends as unknown (err 099). It is not sent again.
 //   - A report that comes before the answer to its call is kept for 72 hours, and matched when the answer is there.
 //   - Repeating a report or a query does no harm. Commands name attempts and revisions, so a result that comes too late

@@ -42,6 +42,8 @@ type Outcomes struct {
 	expire    func(ctx context.Context) error
 	queries   *queryBudget
 	metrics   *outcomeMetrics
+
+	references referenceCalls
 }
 
 // NewOutcomes makes Outcomes. Every node takes reports and late answers; the leader runs Lead as well.
@@ -49,6 +51,7 @@ func NewOutcomes(o Options) *Outcomes {
 	return &Outcomes{
 		node: o.Node, policy: o.Policy, sender: o.Sender, retention: o.Retention, expire: o.Expire,
 		queries: newQueries(o.Node.Steady), metrics: newOutcomeMetrics(o.Registerer),
+		references: referenceCalls{routes: make(map[string]referenceCall)},
 	}
 }
 

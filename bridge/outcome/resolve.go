@@ -35,8 +35,10 @@ func (o *Outcomes) resolve(ctx context.Context) error {
 	defer stop()
 	timer := time.NewTicker(state.IdleScanInterval)
 	defer timer.Stop()
+	batches := make(refusedBatches)
 	for {
-		more, err := o.resolveOnce(ctx)
+		batches.forgetDone(o.node.Steady())
+		more, err := o.resolveOnce(ctx, batches)
 		if err != nil && ctx.Err() == nil {
 			o.node.Log.WarnContext(ctx, "resolve uncertain attempts", "err", err)
 		}
@@ -62,7 +64,7 @@ type findings struct {
 	ending  []store.CloseItem
 }
 
-func (o *Outcomes) resolveOnce(ctx context.Context) (more bool, err error) {
+func (o *Outcomes) resolveOnce(ctx context.Context, batches refusedBatches) (more bool, err error) {
 	items, err := o.node.Store.Due(store.ActionResolve, o.node.Clock().UnixMilli(), findMost)
 	if err != nil || len(items) == 0 {
 		return false, err
@@ -74,8 +76,15 @@ func (o *Outcomes) resolveOnce(ctx context.Context) (more bool, err error) {
 	f := findings{policy: pol}
 	g, gctx := errgroup.WithContext(ctx)
 	g.SetLimit(findParallel)
+	begun := make(map[*refusedBatch]bool)
 	for i := range items {
-		g.Go(func() error { return o.resolveOne(gctx, &items[i], &f) })
+		switch b := o.refusedBatchOf(&items[i], pol, batches); {
+		case b == nil:
+			g.Go(func() error { return o.resolveOne(gctx, &items[i], &f) })
+		case !begun[b]:
+			begun[b] = true
+			g.Go(func() error { return o.resolveBatch(gctx, b, &f) })
+		}
 	}
 	if err := g.Wait(); err != nil {
 		return false, err
@@ -96,34 +105,42 @@ func (o *Outcomes) resolveOne(ctx context.Context, it *store.DueItem, f *finding
 	if it.Status.Held {
 		return o.decideHeld(ctx, it, &a, f)
 	}
-	begun := store.FromMillis(a.Begun)
-	found, err := o.ask(ctx, f.policy, &a, it.Message.Phone)
-	if ctx.Err() != nil {
+	q := query{DueItem: it}
+	if q.found, q.err = o.ask(ctx, f.policy, &a, it.Message.Phone); ctx.Err() != nil {
 		return ctx.Err()
 	}
-	if errors.Is(err, provider.ErrCannotAsk) {
-		f.mu.Lock()
-		defer f.mu.Unlock()
-		o.decideUnaskable(it, o.node.Age(begun), f)
-		return nil
-	}
-	if err != nil && !errors.Is(err, errSilent) {
-		o.node.Log.InfoContext(ctx, "query of an uncertain attempt", "message_id", it.Number.String(), "err", err)
-	}
-	age := o.node.Age(begun)
-	item := store.FoundItem{Number: it.Number, Revision: it.Status.Revision}
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	switch {
-	case err == nil && found.Known && found.Final:
-		f.reports = append(f.reports, reportFound(it, &a, found))
-	case err == nil && found.Known && a.BizID != "":
-		item.Sent, item.DueAt = true, o.node.Now().Add(NextPoll(age)).UnixMilli()
-		f.found = append(f.found, item)
-	default:
-		o.decideOpen(it, age, reply{err == nil, found.Known}, f)
-	}
+	o.decide(ctx, &q, &a, f)
 	return nil
+}
+
+// A query is an uncertain message with the API's answer about it.
+type query struct {
+	*store.DueItem
+	found provider.Found
+	err   error
+}
+
+// decide notes what happens to a message of attempt a after its query. f.mu is held.
+func (o *Outcomes) decide(ctx context.Context, q *query, a *store.Attempt, f *findings) {
+	age := o.node.Age(store.FromMillis(a.Begun))
+	if errors.Is(q.err, provider.ErrCannotAsk) {
+		o.decideUnaskable(q.DueItem, age, f)
+		return
+	}
+	if q.err != nil && !errors.Is(q.err, errSilent) {
+		o.node.Log.InfoContext(ctx, "query of an uncertain attempt", "message_id", q.Number.String(), "err", q.err)
+	}
+	switch {
+	case q.err == nil && q.found.Known && q.found.Final:
+		f.reports = append(f.reports, reportFound(q.DueItem, a, q.found))
+	case q.err == nil && q.found.Known && a.BizID != "":
+		f.found = append(f.found, store.FoundItem{
+			Number: q.Number, Revision: q.Status.Revision, Sent: true, DueAt: o.node.Now().Add(NextPoll(age)).UnixMilli()})
+	default:
+		o.decideOpen(q.DueItem, age, reply{q.err == nil, q.found.Known}, f)
+	}
 }
 
 // ask asks a route about one of its calls. It does not ask a route that has not answered lately, or whose name stands

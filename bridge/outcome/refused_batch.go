@@ -1,0 +1,186 @@
+package outcome
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"smppbridge/bridge/policy"
+	"smppbridge/store"
+)
+
+// The API can refuse a batch because of one member. It does not name that member, and it may have sent the others.
+// The call is over, so a member that the API does not list was either not sent, or is listed late. Two patterns tell
+// these cases apart:
+//
+//   - All members but one were sent. The missing member is the refused one.
+//   - No member is listed or reported, but a reference call is listed. The API refused the whole batch.
+//
+// If the pattern still holds after a margin, the missing members are sent again, each in its own call. A refused member
+// then gets its own error. Without a pattern the members wait for resend_after, like other uncertain messages.
+const (
+	// FirstBatchQuery is how long after its refusal the API is first asked about a batch.
+	FirstBatchQuery = 2 * time.Second
+
+	batchMargin   = 4 * time.Second // the shortest margin; a slow API gets half of its delay
+	batchParallel = 32              // queries at a time for one batch
+	batchesMost   = 4096            // batches that are followed at a time; others wait for resend_after
+)
+
+// A batchPattern explains why members of a refused batch are missing in the API's lists.
+type batchPattern uint8
+
+const (
+	patternNone batchPattern = iota
+	patternOneRefused
+	patternAllRefused
+)
+
+// A refusedBatch is the leader's knowledge of a refused call for several messages. A new leader begins without it,
+// which costs only time.
+type refusedBatch struct {
+	attempt   store.Attempt
+	answered  time.Time       // by the state's clock; the API's answer came no later
+	forgetAt  time.Time       // by the steady clock
+	reference store.AttemptID // 0 = none yet
+	pattern   batchPattern
+	confirmAt time.Time // by the steady clock: the end of the pattern's margin
+	released  bool      // members were released to be sent again
+}
+
+// refusedBatches are the batches that are being resolved. Only the goroutine of resolve uses the map.
+type refusedBatches map[store.AttemptID]*refusedBatch
+
+// forgetDone forgets the batches that were released, or whose resend_after has passed.
+func (all refusedBatches) forgetDone(now time.Time) {
+	maps.DeleteFunc(all, func(_ store.AttemptID, b *refusedBatch) bool { return b.released || !now.Before(b.forgetAt) })
+}
+
+// refusedBatchOf returns the refused batch of an uncertain message, or nil if the message is resolved by itself.
+func (o *Outcomes) refusedBatchOf(it *store.DueItem, pol *policy.Policy, all refusedBatches) *refusedBatch {
+	class := pol.ClassOf(it.Message)
+	if !it.Status.Alone || it.Status.Held || !class.ResendsRefusedBatch() {
+		return nil
+	}
+	if b := all[it.Status.Attempt]; b != nil || len(all) >= batchesMost {
+		return b
+	}
+	// A message with Alone joins no batch. So if its last call was a batch, the refusal of that batch has set Alone.
+	a, err := o.node.Store.Attempt(it.Status.Attempt)
+	if err != nil || len(a.Members) == 1 { // resolveOne reports the error
+		return nil
+	}
+	left := class.ResendAfter.Std() - o.node.Age(store.FromMillis(a.Begun))
+	if left <= 0 {
+		return nil
+	}
+	all[a.ID] = &refusedBatch{attempt: a, answered: store.FromMillis(it.Status.ChangedAt), forgetAt: o.node.Steady().Add(left)}
+	return all[a.ID]
+}
+
+// resolveBatch asks about all uncertain members of a batch, and decides what happens to them.
+func (o *Outcomes) resolveBatch(ctx context.Context, b *refusedBatch, f *findings) error {
+	asked := o.node.Steady()
+	queries, count, err := o.askMembers(ctx, f.policy, &b.attempt)
+	if err != nil {
+		return err
+	}
+	if p := count.pattern(len(b.attempt.Members)); p != b.pattern {
+		o.beginMargin(ctx, f.policy, b, p)
+	}
+	b.released = b.pattern != patternNone && !asked.Before(b.confirmAt)
+	wait := max(0, min(b.confirmAt.Sub(o.node.Steady()), b.forgetAt.Sub(o.node.Steady())))
+	due := o.node.Now().Add(wait).UnixMilli()
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	for i := range queries {
+		q := &queries[i]
+		if b.pattern == patternNone || q.err != nil || q.found.Known || !f.policy.ClassOf(q.Message).ResendsRefusedBatch() {
+			o.decide(ctx, q, &b.attempt, f)
+			continue
+		}
+		f.found = append(f.found, store.FoundItem{Number: q.Number, Revision: q.Status.Revision, Retry: b.released, DueAt: due})
+	}
+	return ctx.Err()
+}
+
+// beginMargin notes a new pattern, and when it can be confirmed.
+func (o *Outcomes) beginMargin(ctx context.Context, pol *policy.Policy, b *refusedBatch, p batchPattern) {
+	listed, ok := store.FromMillis(b.attempt.Begun), true // the begin of a call that the API shows
+	if p == patternAllRefused {
+		listed, ok = o.listedReference(ctx, pol, b)
+	}
+	if !ok {
+		b.pattern = patternNone
+		return
+	}
+	behind := max(0, b.answered.Sub(listed)) // a member may have been sent this much later than the listed call
+	b.pattern, b.confirmAt = p, o.node.Steady().Add(behind+max(batchMargin, o.node.Age(listed)/2))
+}
+
+// askMembers queries the uncertain members of a batch, and counts all members.
+func (o *Outcomes) askMembers(ctx context.Context, pol *policy.Policy, a *store.Attempt) (queries []query, count memberCount, err error) {
+	for _, member := range a.Members {
+		m, st, err := o.node.Store.Lookup(member.Number)
+		switch {
+		case errors.Is(err, store.ErrNotFound): // it has ended, and was purged
+			count.addKnown(store.EndUnknown)
+		case err != nil:
+			return nil, count, fmt.Errorf("member of attempt %d: %w", a.ID, err)
+		case st.Attempt != a.ID || st.State == store.StateRetry: // an earlier round has released it
+			count.missing++
+		case st.State == store.StateUncertain && !st.Held:
+			queries = append(queries, query{DueItem: &store.DueItem{Number: member.Number, Message: m, Status: st}})
+		default:
+			count.addKnown(st.Ending)
+		}
+	}
+	var g errgroup.Group
+	g.SetLimit(batchParallel)
+	for i := range queries {
+		q := &queries[i]
+		g.Go(func() error {
+			q.found, q.err = o.ask(ctx, pol, a, q.Message.Phone)
+			return ctx.Err()
+		})
+	}
+	err = g.Wait()
+	for _, q := range queries {
+		if q.err == nil && q.found.Known {
+			count.addKnown(q.found.Ending)
+		} else if q.err == nil {
+			count.missing++
+		}
+	}
+	return queries, count, err
+}
+
+// A memberCount counts the members of a refused batch. Members whose query failed are not counted.
+type memberCount struct {
+	known   int // listed, reported or ended
+	sent    int // known, and surely not the reason for the refusal
+	missing int // the API has answered that it does not list them
+}
+
+// addKnown counts a known member. Its ending is 0 while it is on its way. A rejected member does not count as sent,
+// because the API may list the refused member as rejected.
+func (c *memberCount) addKnown(e store.Ending) {
+	c.known++
+	if e == 0 || e == store.EndDelivered || e == store.EndUndeliverable {
+		c.sent++
+	}
+}
+
+func (c *memberCount) pattern(members int) batchPattern {
+	switch {
+	case c.sent == members-1:
+		return patternOneRefused
+	case c.known == 0 && c.missing > members/2: // a few failed queries do not hold up the others
+		return patternAllRefused
+	}
+	return patternNone
+}

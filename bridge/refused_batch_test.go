@@ -1,0 +1,184 @@
+package bridge
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strconv"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"smppbridge/bridge/provider"
+	"smppbridge/smpp"
+	"smppbridge/store"
+)
+
+// A refusal describes an API with blacklisted phones. Phones are numbered as by the function to.
+type refusal struct {
+	messages  int
+	class     string                        // further keys of the messages' class
+	sendsRest bool                          // it sends the other members of a refused batch
+	refuses   func(phone int) bool          // nil = one in every hundred
+	lag       func(phone int) time.Duration // until a sent message is listed; nil = at once
+	noAnswer  func(phone int) bool          // queries about this phone fail; nil = none does
+}
+
+// refusingAPI plays a refusal. Each request takes 30 ms, and no report is pushed.
+type refusingAPI struct {
+	provider.Sender
+	refusal
+	now func() time.Time
+
+	mu   sync.Mutex
+	sent map[int]map[string]time.Time // guarded by mu; by phone and OutId
+}
+
+func phoneIndex(phone string) int {
+	i, _ := strconv.Atoi(phone[len(phone)-8:])
+	return i
+}
+
+func (a *refusingAPI) Send(_ context.Context, c provider.Call) provider.Answer {
+	time.Sleep(30 * time.Millisecond) // of fake time
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	answer := goesWell(c)
+	for _, to := range c.Recipients {
+		if a.refuses(phoneIndex(to.Phone)) {
+			answer = provider.Answer{Kind: store.OutcomeRejected, Ending: store.EndRejected, Err: "043", Whole: len(c.Recipients) == 1}
+		}
+	}
+	for _, to := range c.Recipients {
+		if i := phoneIndex(to.Phone); !a.refuses(i) && (a.sendsRest || answer.Kind == store.OutcomeAccepted) {
+			if a.sent[i] == nil {
+				a.sent[i] = make(map[string]time.Time)
+			}
+			a.sent[i][c.OutID] = a.now()
+		}
+	}
+	return answer
+}
+
+func (a *refusingAPI) Find(_ context.Context, _, outID, phone string, _ time.Time) (provider.Found, error) {
+	time.Sleep(30 * time.Millisecond) // of fake time
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	i := phoneIndex(phone)
+	if a.noAnswer != nil && a.noAnswer(i) {
+		return provider.Found{}, errors.New("throttled")
+	}
+	at, ok := a.sent[i][outID]
+	if !ok || a.lag != nil && a.now().Sub(at) < a.lag(i) {
+		return provider.Found{}, nil
+	}
+	return provider.Found{Known: true, Final: true, Ending: store.EndDelivered, Err: "000", DoneAt: at}, nil
+}
+
+// play sends the messages as one backlog and runs f. check compares how many phones have an SMS, and how many messages
+// have the blacklist's error. It also fails if a phone has two SMS.
+func (c refusal) play(t *testing.T, f func(r *rig, check func(sent, rejected int))) {
+	t.Helper()
+	if c.refuses == nil {
+		c.refuses = func(i int) bool { return i%100 == 7 }
+	}
+	a := &refusingAPI{refusal: c, sent: make(map[int]map[string]time.Time)}
+	inWays(t, func(t *testing.T, r *rig) {
+		r.putPolicy(strings.NewReplacer("batch: 10}", "batch: 100"+c.class+"}", "workers: 4,", "workers: 64,").Replace(waysPolicy))
+		pass(time.Second)
+		e := r.bind("main", smpp.Transmitter)
+		var numbers []store.Number
+		for i := range c.messages {
+			numbers = append(numbers, e.accepted("批hello", to(i)))
+		}
+		r.Resume()
+		f(r, func(wantSent, wantRejected int) {
+			t.Helper()
+			a.mu.Lock()
+			defer a.mu.Unlock()
+			twice, rejected := 0, 0
+			for i, n := range numbers {
+				if len(a.sent[i]) > 1 {
+					twice++
+				}
+				if r.status(n).Err == "043" {
+					rejected++
+				}
+			}
+			if len(a.sent) != wantSent || rejected != wantRejected || twice > 0 {
+				t.Errorf("%d sent, %d rejected, %d sent twice; want %d, %d, 0", len(a.sent), rejected, twice, wantSent, wantRejected)
+			}
+		})
+	}, func(cfg *Config) { a.Sender, a.now, cfg.Sender = cfg.Sender, cfg.Steady, a })
+}
+
+func lagOf(d time.Duration) func(int) time.Duration { return func(int) time.Duration { return d } }
+
+func TestRefusedBatchTakesSeconds(t *testing.T) {
+	for name, c := range map[string]refusal{
+		"every batch":         {messages: 1000},
+		"the first message":   {messages: 200, refuses: func(i int) bool { return i%100 == 0 }},
+		"listed after 3 secs": {messages: 100, lag: lagOf(3 * time.Second)},
+	} {
+		for _, c.sendsRest = range []bool{false, true} {
+			t.Run(fmt.Sprintf("%s/rest sent %v", name, c.sendsRest), func(t *testing.T) {
+				c.play(t, func(_ *rig, check func(int, int)) {
+					pass(15 * time.Second)
+					check(c.messages*99/100, c.messages/100)
+				})
+			})
+		}
+	}
+}
+
+func TestRefusedBatchListedLateIsSentOnce(t *testing.T) {
+	for name, lag := range map[string]func(int) time.Duration{
+		"all by 20 s":              lagOf(20 * time.Second),
+		"all by 4 min":             lagOf(4 * time.Minute),
+		"each later than the last": func(i int) time.Duration { return time.Duration(i) * 2 * time.Second },
+		"only the last":            func(i int) time.Duration { return time.Duration(i/19) * 4 * time.Minute },
+		"all but the reference":    func(i int) time.Duration { return time.Duration(min(i, 1)) * 5 * time.Second },
+	} {
+		for _, rest := range []bool{false, true} {
+			t.Run(fmt.Sprintf("%s/rest sent %v", name, rest), func(t *testing.T) {
+				refusal{messages: 20, sendsRest: rest, lag: lag}.play(t, func(r *rig, check func(int, int)) {
+					pass(30 * time.Second)
+					r.jump(30, 10*time.Second)
+					check(19, 1)
+				})
+			})
+		}
+	}
+}
+
+func TestRefusedBatchWithFailingQueries(t *testing.T) {
+	refusal{messages: 20, noAnswer: func(i int) bool { return i == 3 }}.play(t, func(_ *rig, check func(int, int)) {
+		pass(15 * time.Second)
+		check(18, 1)
+	})
+}
+
+// TestRefusedBatchWaitsForAReference: a small batch on an idle route is resolved after the next accepted call.
+func TestRefusedBatchWaitsForAReference(t *testing.T) {
+	refusal{messages: 8}.play(t, func(r *rig, check func(int, int)) {
+		pass(12 * time.Second)
+		check(0, 0)
+		r.bind("any", smpp.Transmitter).accepted("知hello", to(50))
+		pass(10 * time.Second)
+		check(7+1, 1)
+	})
+}
+
+func TestRefusedBatchFollowsItsClass(t *testing.T) {
+	for class, want := range map[string][2]int{", wait_after_refusal: true": {19, 1}, ", on_uncertain: report": {0, 0}} {
+		refusal{messages: 20, class: class}.play(t, func(r *rig, check func(int, int)) {
+			pass(time.Second)
+			r.bind("any", smpp.Transmitter).accepted("知hello", to(50)) // a reference call
+			r.jump(8, 30*time.Second)
+			check(1, 0)
+			r.jump(4, 30*time.Second)
+			check(1+want[0], want[1])
+		})
+	}
+}

@@ -1,0 +1,66 @@
+package main
+
+import (
+	"bytes"
+	"fmt"
+	"testing"
+	"time"
+
+	"smppbridge/bridge/aliyun/aliyunsim"
+	"smppbridge/smpp"
+)
+
+// TestOneRefusedNumberInEveryHundred sends a backlog of 1,000 notices to the simulator. resend_after is an hour, so no
+// message may wait for it. With -v the test prints how long the messages took.
+func TestOneRefusedNumberInEveryHundred(t *testing.T) {
+	for _, c := range []struct{ sendsRest, pushes bool }{{false, true}, {false, false}, {true, true}, {true, false}} {
+		t.Run(fmt.Sprintf("%+v", c), func(t *testing.T) {
+			t.Parallel()
+			s := startWithBlacklist(t, c.sendsRest)
+			if !c.pushes {
+				s.sim.SetReportURL("")
+			}
+			client := s.bind("test", smpp.Transceiver)
+			s.bridge.Pause()
+			ids := make([]string, 1000)
+			for i := range ids {
+				ids[i] = client.mustSubmit(fmt.Sprintf("86139%08d", i), "private")
+			}
+			began := time.Now()
+			s.bridge.Resume()
+			for i, id := range ids {
+				if i%100 == 57 {
+					want(t, "err", client.receipt(id).Err, "043")
+				} else if c.pushes {
+					want(t, "stat", client.receipt(id).State, smpp.StateDelivered)
+				}
+			}
+			s.eventually("990 are sent", func() bool { return len(s.sim.Ledger()) >= 990 })
+			t.Logf("990 sent and 10 rejected after %.1f s", time.Since(began).Seconds())
+			phones := make(map[string]bool)
+			for _, e := range s.sim.Ledger() {
+				phones[e.Phone] = true
+			}
+			want(t, "phones", len(phones), 990)
+			want(t, "executed", len(s.sim.Ledger()), 990)
+		})
+	}
+}
+
+// startWithBlacklist starts a node whose API refuses numbers that end in 57.
+func startWithBlacklist(t *testing.T, sendsRest bool) *system {
+	t.Helper()
+	cfg := aliyunsim.DevConfig()
+	cfg.Partial, cfg.Outcomes = sendsRest, map[string]aliyunsim.Outcome{"57": {Code: "isv.BLACK_KEY_CONTROL_LIMIT"}}
+	cfg.Reports.Retries = retryEvery(50*time.Millisecond, 1000)
+	sim, err := aliyunsim.New(cfg)
+	if err != nil {
+		t.Fatal(err)
+	}
+	s := newSystem(t, sim, serveSimulator(t, sim), func(o *options) {
+		o.Policy = bytes.ReplaceAll(o.Policy, []byte("resend_after: 1s"), []byte("resend_after: 1h"))
+	})
+	s.start()
+	s.endWithTest()
+	return s
+}
