@@ -130,8 +130,8 @@ func TestBatchScope(t *testing.T) {
 		whole  bool
 	}
 	scopes := []scope{
-		{200, "OK", true}, {200, "isp.SYSTEM_ERROR", true}, {200, "isv.AMOUNT_NOT_ENOUGH", true},
-		{200, "isv.DAY_LIMIT_CONTROL", true}, {200, "isv.MOBILE_COUNT_OVER_LIMIT", true},
+		{200, "OK", true}, {200, "isp.SYSTEM_ERROR", true}, {200, "isv.AMOUNT_NOT_ENOUGH", false},
+		{200, "isv.DAY_LIMIT_CONTROL", false}, {200, "isv.MOBILE_COUNT_OVER_LIMIT", true},
 		{200, "isv.MOBILE_NUMBER_ILLEGAL", false}, {200, "isv.BLACK_KEY_CONTROL_LIMIT", false},
 		{200, "isv.SMS_SIGNATURE_ILLEGAL", false}, {200, "isv.SMS_TEMPLATE_ILLEGAL", false},
 		{200, "isv.PARAM_LENGTH_LIMIT", false}, {200, "isv.INVALID_PARAMETERS", false}, {200, "SIGNATURE_BLACKLIST", false},

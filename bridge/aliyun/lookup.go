@@ -129,7 +129,8 @@ func (t *Table) whole(r row, status int) bool {
 	return false
 }
 
-// mayBeOfOne reports whether one recipient of several may be the reason of an answer with r's code.
+// mayBeOfOne reports whether one recipient of several may be the reason of an answer with r's code. Business
+// codes (isv.) that blame the account are included: a balance or a permission can be lacking for some numbers only.
 func (r row) mayBeOfOne() bool {
-	return (r.class == classPermanent || r.class == classPhone) && r.code != codeCountOver
+	return (r.class == classPermanent || r.class == classPhone || strings.HasPrefix(r.code, "isv.")) && r.code != codeCountOver
 }

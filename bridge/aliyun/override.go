@@ -107,14 +107,14 @@ func override(code string, o Outcome) (row, error) {
 
 // keepScopes has each code mean as many recipients of a call as it did: a policy says what to do
 // about a code, not whom the API means by it. A new code may be about one, unless its class is
-// about none.
+// about none and it is no business code.
 func (t *Table) keepScopes(lists ...[]row) {
 	for _, list := range lists {
 		for _, r := range list {
 			if known, ok := builtin.ofOne[r.code]; ok {
 				t.ofOne[r.code] = known
 			} else {
-				t.ofOne[r.code] = r.class == classPermanent || r.class == classPhone || r.class == classRetry
+				t.ofOne[r.code] = r.mayBeOfOne() || r.class == classRetry
 			}
 		}
 	}

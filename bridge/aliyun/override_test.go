@@ -83,10 +83,11 @@ func TestOutcomesOfThePolicy(t *testing.T) {
 func TestPolicyKeepsTheScope(t *testing.T) {
 	table := newTable(t, map[string]Outcome{
 		"isv.MOBILE_NUMBER_ILLEGAL": {Class: "retry"}, "isv.NEW": {Class: "retry"}, "isv.PLACE": {Class: "account"},
-		"isv.AMOUNT_NOT_ENOUGH": {Class: "retry"},
+		"isv.AMOUNT_NOT_ENOUGH": {Class: "retry"}, "PLACE": {Class: "account"}, "isp.RAM_PERMISSION_DENY": {Class: "retry"},
 	})
 	for code, whole := range map[string]bool{
-		"isv.MOBILE_NUMBER_ILLEGAL": false, "isv.NEW": false, "isv.PLACE": true, "isv.AMOUNT_NOT_ENOUGH": true,
+		"isv.MOBILE_NUMBER_ILLEGAL": false, "isv.NEW": false, "isv.PLACE": false, "isv.AMOUNT_NOT_ENOUGH": false,
+		"PLACE": true, "isp.RAM_PERMISSION_DENY": true,
 	} {
 		c := newClient(t, nil, plainRoute(t, serve(t, respond(200, business(code, ""))).URL))
 		c.SetOutcomes(table)

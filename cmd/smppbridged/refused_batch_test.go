@@ -13,6 +13,7 @@ import (
 // TestOneRefusedNumberInEveryHundred sends a backlog of 1,000 notices to the simulator. resend_after is an hour, so no
 // message may wait for it. With -v the test prints how long the messages took.
 func TestOneRefusedNumberInEveryHundred(t *testing.T) {
+	t.Parallel()
 	for _, c := range []struct{ sendsRest, pushes bool }{{false, true}, {false, false}, {true, true}, {true, false}} {
 		t.Run(fmt.Sprintf("%+v", c), func(t *testing.T) {
 			t.Parallel()

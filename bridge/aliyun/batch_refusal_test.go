@@ -1,0 +1,24 @@
+package aliyun
+
+import (
+	"strings"
+	"testing"
+	"time"
+)
+
+// TestNoBusinessRefusalHoldsForAWholeBatch: the service may have sent the other members, so a retry of the whole batch
+// would double them.
+func TestNoBusinessRefusalHoldsForAWholeBatch(t *testing.T) {
+	table, err := NewTable(map[string]Outcome{"isv.NEW_QUOTA": {Class: "account"}, "isv.NEW_RATE": {Class: "throttle"}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, line := range table.Lines() {
+		if !strings.HasPrefix(line.Code, "isv.") || line.Code == codeCountOver {
+			continue
+		}
+		if table.answer(ended{recipients: 2, failure: failure{code: line.Code}}, time.Time{}).Whole {
+			t.Errorf("%s counts as an answer about all members", line.Code)
+		}
+	}
+}
