@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"slices"
 
-	"smppbridge/bridge/policy"
 	"smppbridge/smpp"
 	"smppbridge/store"
 )
@@ -48,15 +47,10 @@ func (o *operations) cancelSM(ctx context.Context, account string, c *smpp.Cance
 // cancelMatcher returns a function that reports whether a message has the service_type and destination of c. Fields
 // that c leaves empty match all messages.
 func (o *operations) cancelMatcher(account string, c *smpp.CancelSM) func(*store.Message) bool {
-	phone := c.DestinationAddr
-	if a := o.policy.Load().Accounts[account]; a != nil {
-		if p, err := policy.NormalizePhone(c.DestinationAddr, c.DestAddrTON, a.CountryCode); err == nil {
-			phone = p
-		}
-	}
+	a, to := o.policy.Load().Accounts[account], store.Address{TON: c.DestAddrTON, Addr: c.DestinationAddr}
 	return func(m *store.Message) bool {
 		return (c.ServiceType == "" || c.ServiceType == m.ServiceType) &&
-			(c.DestinationAddr == "" || c.DestinationAddr == m.Dest.Addr || phone == m.Phone)
+			(to.Addr == "" || a == nil && to.Addr == m.Dest.Addr || a != nil && a.IsRecipient(to, m))
 	}
 }
 

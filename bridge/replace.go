@@ -94,8 +94,8 @@ func replacement(a *policy.Account, m *storedMessage, r *smpp.ReplaceSM, now tim
 	msg, err := a.NewMessage(&smpp.SubmitSM{
 		ServiceType:   m.ServiceType,
 		SourceAddrTON: m.Source.TON, SourceAddrNPI: m.Source.NPI, SourceAddr: m.Source.Addr,
-		DestAddrTON: m.Dest.TON, DestAddrNPI: m.Dest.NPI, DestinationAddr: m.Dest.Addr,
-		ESMClass: m.ESMClass &^ smpp.ESMClassUDHI, ProtocolID: m.ProtocolID, PriorityFlag: m.Priority,
+		DestinationAddr: "+" + a.InternationalNumber(&m.Message), // the account's reading of TON 1 may have changed
+		ESMClass:        m.ESMClass &^ smpp.ESMClassUDHI, ProtocolID: m.ProtocolID, PriorityFlag: m.Priority,
 		ScheduleDeliveryTime: r.ScheduleDeliveryTime, ValidityPeriod: r.ValidityPeriod,
 		RegisteredDelivery: r.RegisteredDelivery, DataCoding: m.DataCoding,
 		SMDefaultMsgID: r.SMDefaultMsgID, ShortMessage: r.ShortMessage, TLVs: r.TLVs,

@@ -8,6 +8,12 @@ import (
 	"time"
 )
 
+// The values of an account's ton_1.
+const (
+	TON1National      = "national"      // the client sets TON 1 also on numbers without a country code
+	TON1International = "international" // a number with TON 1 begins with its country code
+)
+
 func (c *policyCheck) checkAccount(key string, a *Account) {
 	c.systemID(key+".system_id", a.SystemID)
 	switch err := checkHash(a.PasswordHash); {
@@ -27,6 +33,9 @@ func (c *policyCheck) checkAccount(key string, a *Account) {
 	c.checkOptOut(key+".opt_out", &a.OptOut)
 	if !countryShape.MatchString(a.CountryCode) {
 		c.addf(key+".country_code", "%s is not a country code; allowed: 1 to 3 digits without + or leading 0", quote(a.CountryCode))
+	}
+	if a.TON1 != "" {
+		c.oneOf(key+".ton_1", a.TON1, TON1National, TON1International)
 	}
 	if a.Validity != 0 {
 		c.lasting(key+".validity", a.Validity, Duration(10*time.Second), Duration(7*24*time.Hour))

@@ -25,6 +25,7 @@ type OptOut struct {
 	Enabled *bool    `yaml:"enabled"` // heed the list of those who opted out, and what incoming messages say; default true
 	Words   []string `yaml:"words"`   // incoming texts that opt out, in any case; default R, TD, T, 退订, STOP
 	In      []string `yaml:"in"`      // incoming texts that opt in again; default START
+	Exact   bool     `yaml:"exact"`   // only a bare word counts, and no reply such as 回T退订, 拒收 or "Stop, thanks"
 	Classes []string `yaml:"classes"` // what is not sent to who opted out; default promotion
 }
 

@@ -48,6 +48,7 @@ type Account struct {
 
 	DefaultAlphabet string   `yaml:"default_alphabet"` // what data_coding 0 means: gsm (default), ascii, latin1, utf8, gbk
 	CountryCode     string   `yaml:"country_code"`     // of numbers without one; default "86"
+	TON1            string   `yaml:"ton_1"`            // whether a destination with TON 1 has a country code: international (always), national (TON 1 is ignored); empty = learnt from the account's numbers
 	Validity        Duration `yaml:"validity"`         // longest validity; 0 = the class's
 	KeepTexts       bool     `yaml:"keep_texts"`       // do not erase texts when a message is final
 

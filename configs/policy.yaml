@@ -73,6 +73,9 @@ accounts:
     default_alphabet: gsm
     # of numbers without one; default "86"
     country_code: "86"
+    # whether a destination with TON 1 has a country code: international (always), national (TON 1 is ignored);
+    # empty = learnt from the account's numbers
+    ton_1: ""
     # longest validity; 0 = the class's
     validity: 0s
     # do not erase texts when a message is final
@@ -122,6 +125,8 @@ accounts:
       words: [R, TD, T, 退订, STOP]
       # incoming texts that opt in again; default START
       in: [START]
+      # only a bare word counts, and no reply such as 回T退订, 拒收 or "Stop, thanks"
+      exact: false
       # what is not sent to who opted out; default promotion
       classes: [promotion]
 

@@ -72,6 +72,9 @@ func (a *Acceptor) decideMulti(sub *submission) bool {
 	n := len(m.pdu.Destinations)
 	m.messages, m.destinations, m.statuses = make([]store.Message, 0, n), make([]int, 0, n), make([]smpp.Status, n)
 	m.caps = make([]uint64, 0, n)
+	for _, d := range m.pdu.Destinations { // a later destination can show how to read an earlier one
+		acct.LearnTON(store.Address{TON: d.TON, Addr: d.Addr}, content.TemplateCode)
+	}
 	seen := make(map[string]bool, n)
 	for i := range m.pdu.Destinations {
 		msg := content

@@ -19,6 +19,7 @@ type Account struct {
 	Alphabet   smpp.Alphabet // what data_coding 0 means
 	Shape      store.Shape   // how its message_ids are written
 	OptOutRule OptOutRule    // its opt-out words, and the classes that respect them
+	evidence   *tonEvidence  // how its clients use TON 1
 
 	// What a message is matched with.
 	TemplateSet    *template.Set        // all templates of the policy

@@ -62,7 +62,11 @@ type unusablePolicy struct {
 // NewCurrent makes a Current without a policy. Call [Current.Reload] and [Current.LoadPauses]
 // before it is used.
 func NewCurrent(node *state.Node, hooks Hooks, reg prometheus.Registerer) *Current {
-	return &Current{node: node, hooks: hooks, metrics: newPolicyMetrics(reg), Changed: make(chan struct{}, 1)}
+	c := &Current{node: node, hooks: hooks, metrics: newPolicyMetrics(reg), Changed: make(chan struct{}, 1)}
+	if reg != nil {
+		reg.MustRegister(newTONGauge(c))
+	}
+	return c
 }
 
 // Load returns the policy in force on this node. Its Version is 0 until there is one.
@@ -160,6 +164,7 @@ func (c *Current) load(p *store.Policy) error {
 // activate puts p into force, with the missing templates and signatures. The caller holds c.loadMu.
 func (c *Current) activate(p *Policy, missing map[string]*Missing) {
 	p.setMissing(missing)
+	c.attachEvidence(p)
 	c.metrics.initCaps(p)
 	c.inForce.Store(p)
 	c.hooks.After(p)

@@ -29,10 +29,11 @@
 //	validity.go      Until when is the message worth sending? Can it wait for the end of a limit?
 //	missing.go       Does an Alibaba Cloud account have this template and signature?
 //	phone.go         What is the number in the form of the API?
+//	ton.go           Does a number with TON 1 have a country code? ton_evidence.go learns this.
 //	template.go      May the template be sent to this number?
 //	dedupe.go        By which digest is a repeated submit_sm found?
 //	pauses.go        Has an operator paused the template?
-//	optout.go        Has the number opted out of such messages?
+//	optout.go        Has the number opted out of such messages? optout_reply.go reads replies.
 //	limits.go        Which caps count the message?
 //
 // When the message is due, routes.go adds by which routes it may go, and at which hours.

@@ -97,8 +97,9 @@ func (a *Account) fillText(msg *store.Message, m *smpp.SubmitSM, n namedContent)
 // gets, and the digest by which repeated messages are found.
 func (a *Account) fillDestination(msg *store.Message, to store.Address, scheduled string) (err error) {
 	msg.Dest = to
+	a.LearnTON(to, msg.TemplateCode)
 	var mainland bool
-	if msg.Phone, mainland, err = readPhone(to.Addr, to.TON, a.CountryCode); err != nil {
+	if msg.Phone, mainland, err = a.readAddress(to); err != nil {
 		return err
 	}
 	if t := a.templateByCode[msg.TemplateCode]; t != nil { // nil: the template of a part may not be known yet

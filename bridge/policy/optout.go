@@ -40,6 +40,7 @@ const (
 type OptOutRule struct {
 	words   map[string]bool // by word; true = opts out, false = opts in again
 	classes map[string]bool // classes that a number which opted out no longer gets
+	out, in phrases         // the words as they are found in longer replies; empty with exact: true
 }
 
 // newOptOutRule compiles an account's opt_out section.
@@ -53,6 +54,9 @@ func newOptOutRule(c *configs.OptOut) (o OptOutRule) {
 	}
 	for _, w := range c.Words {
 		o.words[normalizeWord(w)] = true
+	}
+	if !c.Exact {
+		o.out, o.in = phrasesOf(c.Words...).withSynonyms(), phrasesOf(c.In...)
 	}
 	o.classes = setOf(c.Classes)
 	return o
@@ -71,14 +75,17 @@ func normalizeWord(text string) string {
 	return strings.TrimFunc(narrow, func(r rune) bool { return unicode.IsSpace(r) || unicode.IsPunct(r) })
 }
 
-// Match reports whether a text from a phone is one of the account's opt-out or opt-in words. out is
-// true for an opt-out.
+// Match reports whether a text from a phone is one of the account's opt-out or opt-in words, alone or
+// in a short reply (optout_reply.go). out is true for an opt-out.
 func (o *OptOutRule) Match(text string) (out, says bool) {
 	if len(text) > 256 { // a word has far fewer
 		return false, false
 	}
-	out, says = o.words[normalizeWord(text)]
-	return out, says
+	if out, says = o.words[normalizeWord(text)]; says {
+		return out, true
+	}
+	out = o.out.makeUp(text)
+	return out, out || o.in.makeUp(text)
 }
 
 // OptOutKey returns the key of a number's record: the account, a NUL and the number.

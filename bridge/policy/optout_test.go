@@ -14,7 +14,7 @@ func TestOptOutWords(t *testing.T) {
 	for text, want := range map[string][2]bool{
 		"R": {true, true}, "r": {true, true}, " r。\n": {true, true}, "Ｒ": {true, true}, "ｔｄ": {true, true}, "“退订”！": {true, true},
 		"START": {false, true}, "start.": {false, true},
-		"": {}, "RR": {}, "R R": {}, "我要退订": {}, "T": {}, "。": {}, strings.Repeat(" ", 300) + "R": {},
+		"": {}, "RR": {}, "R R": {}, "我不要退订": {}, "T": {}, "。": {}, strings.Repeat(" ", 300) + "R": {},
 	} {
 		if out, says := o.Match(text); out != want[0] || says != want[1] {
 			t.Errorf("%q: %v %v, want %v", text, out, says, want)

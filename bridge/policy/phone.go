@@ -6,7 +6,6 @@ import (
 
 	"smppbridge/bridge/provider"
 	"smppbridge/smpp"
-	"smppbridge/store"
 )
 
 // errBadNumber refuses a destination that is not a mobile number. Errors never contain the number.
@@ -18,7 +17,8 @@ const TONInternational = 1
 
 // NormalizePhone turns a submitted destination into the form that the API takes and reports. This
 // is 11 digits for mainland China, and country code and number without "+" for all other countries.
-// A number without a country code gets countryCode.
+// A number without a country code gets countryCode. A North American number can have the form of a
+// mainland one: ton.go tells them apart.
 func NormalizePhone(addr string, ton uint8, countryCode string) (string, error) {
 	phone, _, err := readPhone(addr, ton, countryCode)
 	return phone, err
@@ -43,6 +43,7 @@ func readPhone(addr string, ton uint8, countryCode string) (phone string, mainla
 		return rest, true, nil
 	}
 	// Old clients set TON international even on mainland numbers without a country code.
+	// Account.readAddress corrects this for the other clients.
 	if provider.IsMainlandMobile(digits) && !plus && countryCode == "86" {
 		return digits, true, nil
 	}
@@ -78,17 +79,6 @@ func stripSeparators(addr string) (digits string, plus, ok bool) {
 		}
 	}
 	return b.String(), plus, b.Len() > 0
-}
-
-// InternationalNumber returns a message's number with its country code. The API's form of a
-// mainland number lacks the code, and numbers of some other countries look the same, so the
-// submitted address decides.
-func (a *Account) InternationalNumber(m *store.Message) string {
-	_, mainland, err := readPhone(m.Dest.Addr, m.Dest.TON, a.CountryCode)
-	if err != nil || !mainland { // an error is not expected: the address was readable when the message was accepted
-		return m.Phone
-	}
-	return "86" + m.Phone
 }
 
 // A numberPlan gives the length of a country's mobile numbers, without the country code and without

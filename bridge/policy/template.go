@@ -83,7 +83,10 @@ func (n AllowedNumbers) check(phone string, mainland bool) error {
 // were accepted. If the account's settings have changed so that the address can no longer be read,
 // the number stays as it was accepted.
 func (a *Account) checkNumber(t *Template, m *store.Message) error {
-	_, mainland, err := readPhone(m.Dest.Addr, m.Dest.TON, a.CountryCode)
+	_, mainland, err := a.readAddress(m.Dest)
+	if errors.Is(err, errMixedTON) {
+		return err
+	}
 	if err != nil {
 		return nil
 	}
@@ -93,7 +96,7 @@ func (a *Account) checkNumber(t *Template, m *store.Message) error {
 // planErrCode returns the err of the receipt for a message that [Policy.TemplateAndRoutes] has
 // refused.
 func planErrCode(err error) string {
-	if errors.Is(err, errNumberNotAllowed) || errors.Is(err, errAmbiguous) {
+	if errors.Is(err, errNumberNotAllowed) || errors.Is(err, errAmbiguous) || errors.Is(err, errMixedTON) {
 		return errCodeNumbers
 	}
 	return errCodeNoTemplate

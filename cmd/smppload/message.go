@@ -21,7 +21,7 @@ const (
 // The numbering of all destinations: unknown type would do, but a receipt must bear
 // them as they were submitted, and zeros would hide one that does not.
 const (
-	destTON = 1 // international (SMPP 3.4, 5.2.5)
+	destTON = 2 // national: the numbers have no country code (SMPP 3.4, 5.2.5)
 	destNPI = 1 // ISDN (SMPP 3.4, 5.2.6)
 )
 

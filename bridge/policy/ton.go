@@ -1,0 +1,111 @@
+package policy
+
+import (
+	"errors"
+	"strings"
+
+	"smppbridge/bridge/provider"
+	"smppbridge/configs"
+	"smppbridge/smpp"
+	"smppbridge/store"
+)
+
+// TON 1 says that an address begins with its country code. Kannel relies on this and removes the
+// "+", so 13105550123 is a phone in California. Other clients set TON 1 on every address, and mean
+// a phone in mainland China by the same digits. The account's key ton_1 tells the two kinds apart.
+// Without the key, the account's other addresses do: see ton_evidence.go.
+
+// errMixedTON refuses an ambiguous address of an account that uses TON 1 in both ways.
+var errMixedTON = errors.New("destination with TON 1 may be in mainland China or North America, and the account has no ton_1")
+
+// A tonForm is what an address shows about its sender's use of TON 1. Forms combine to a set.
+type tonForm uint32
+
+const (
+	formNational      tonForm = 1 << iota // a mainland number without 86 that no other country can have
+	formInternational                     // a mainland number with 86
+	formAmbiguous                         // a mainland number without 86, or a North American one with its 1
+
+	formsMixed = formNational | formInternational
+)
+
+// formOf returns the form of an address, or 0 if the address shows nothing. Both kinds of clients
+// send addresses with "+" or "00", and numbers of other countries with their country code.
+func (a *Account) formOf(to store.Address) tonForm {
+	if to.TON != TONInternational || a.CountryCode != "86" {
+		return 0
+	}
+	digits, plus, ok := stripSeparators(to.Addr)
+	local, hasCode := strings.CutPrefix(digits, "86")
+	switch {
+	case !ok || plus || !provider.IsMainlandMobile(local):
+		return 0
+	case hasCode:
+		return formInternational
+	case fitsNorthAmerica(local):
+		return formAmbiguous
+	}
+	return formNational
+}
+
+// fitsNorthAmerica reports whether a mainland mobile number is also a possible number of the North
+// American Numbering Plan. It uses the plan's rules and no list of area codes: a list would grow
+// old, and messages for a new area code would go to China.
+func fitsNorthAmerica(digits string) bool {
+	area, exchange := digits[1:4], digits[4:7]
+	reserved := area[1] == '9' || area[1:] == "11" || area[:2] == "37" || area[:2] == "96"
+	return !reserved && exchange[0] >= '2'
+}
+
+// readAddress is like readPhone, but reads TON 1 as the account uses it. If the account has neither
+// the key nor any evidence, an ambiguous address means what the standard says. Only a template of
+// the international type is sent to such a number: see [AllowedNumbers.check].
+func (a *Account) readAddress(to store.Address) (phone string, mainland bool, err error) {
+	abroad := false
+	switch form := a.formOf(to); {
+	case a.TON1 == configs.TON1National:
+		to.TON = 0
+	case a.TON1 == configs.TON1International:
+		abroad = form == formNational || form == formAmbiguous
+	case form == formAmbiguous:
+		shown := a.evidence.shown()
+		if shown == formsMixed {
+			return "", false, &smpp.StatusError{Status: smpp.StatusInvDstAdr, Err: errMixedTON}
+		}
+		abroad = shown != formNational
+	}
+	phone, mainland, err = readPhone(to.Addr, to.TON, a.CountryCode)
+	return phone, mainland && !abroad, err
+}
+
+// isMainland reports whether an accepted message is for mainland China. The account's reading of
+// TON 1 may have changed since the message was accepted. Its template shows the reading of that
+// time, because no template allows both readings.
+func (a *Account) isMainland(m *store.Message) bool {
+	if t := a.templateByCode[m.TemplateCode]; t != nil && a.formOf(m.Dest)&(formNational|formAmbiguous) != 0 {
+		return t.AllowedNumbers != numbersInternational
+	}
+	_, mainland, _ := a.readAddress(m.Dest) // an unreadable address keeps the number as it was accepted
+	return mainland
+}
+
+// InternationalNumber returns a message's number with its country code. The API's form of a
+// mainland number lacks the code.
+func (a *Account) InternationalNumber(m *store.Message) string {
+	if a.isMainland(m) {
+		return "86" + m.Phone
+	}
+	return m.Phone
+}
+
+// IsRecipient reports whether an address names the recipient of a message, in any spelling.
+func (a *Account) IsRecipient(to store.Address, m *store.Message) bool {
+	if to.Addr == m.Dest.Addr && to.TON == m.Dest.TON {
+		return true
+	}
+	phone, mainland, err := a.readAddress(to)
+	if err == nil && phone == m.Phone {
+		return mainland == a.isMainland(m)
+	}
+	return to.Addr == m.Dest.Addr && !errors.Is(err, errMixedTON)
+}

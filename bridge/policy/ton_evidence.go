@@ -1,0 +1,164 @@
+package policy
+
+import (
+	"context"
+	"sync/atomic"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"smppbridge/bridge/state"
+	"smppbridge/store"
+)
+
+// The registry's spaces for accounts that have sent an address of formNational or
+// formInternational. The key is the system_id. Each form has its own record, so that two nodes
+// never overwrite each other's evidence.
+const (
+	spaceTONNational      = "ton1-national"
+	spaceTONInternational = "ton1-international"
+)
+
+// recallMessages is the number of stored messages that a starting node reads for evidence.
+const recallMessages = 20_000
+
+// A tonEvidence holds the forms of addresses that an account has sent with TON 1. Evidence counts
+// on this node at once. It is committed in the background, for other nodes and for restarts.
+// Accounts of a policy that is not in force have nil.
+type tonEvidence struct {
+	node    *state.Node
+	account string
+	seen    atomic.Uint32 // the set of tonForms that this process has seen
+	warned  atomic.Uint32 // bit n: the log has a warning for shown() == n
+}
+
+// attachEvidence passes the evidence of the policy in force on to the accounts of p. The caller
+// holds c.loadMu.
+func (c *Current) attachEvidence(p *Policy) {
+	old := c.Load()
+	for id, a := range p.Accounts {
+		if old != nil && old.Accounts[id] != nil {
+			a.evidence = old.Accounts[id].evidence
+		} else {
+			a.evidence = &tonEvidence{node: c.node, account: id}
+		}
+	}
+	if old == nil {
+		c.recallEvidence(p)
+	}
+}
+
+// recallEvidence learns from the newest stored messages. The first release recorded no evidence,
+// and a crash can come before the record. Clients must not be refused for that.
+func (c *Current) recallEvidence(p *Policy) {
+	last := c.node.Store.LastNumber()
+	for n := last; n > 0 && last-n < recallMessages; n-- {
+		m, _, err := c.node.Store.Lookup(n)
+		if a := p.Accounts[m.Account]; err == nil && a != nil && a.formOf(m.Dest) != formAmbiguous {
+			a.LearnTON(m.Dest, m.TemplateCode)
+		}
+	}
+}
+
+// LearnTON notes what a submitted destination shows about the account's use of TON 1. It does
+// nothing for an account with the key ton_1.
+func (a *Account) LearnTON(to store.Address, templateCode string) {
+	if a.TON1 != "" || a.evidence == nil {
+		return
+	}
+	form := a.formOf(to)
+	if form == 0 {
+		return
+	}
+	if t := a.templateByCode[templateCode]; form == formNational && t != nil && t.AllowedNumbers == numbersInternational {
+		return // with this template it is a mistyped North American number
+	}
+	a.evidence.add(form)
+}
+
+// add notes a form. It warns once if the evidence is missing, and once if it is mixed.
+func (e *tonEvidence) add(form tonForm) {
+	if setOnce(&e.seen, uint32(form)) {
+		e.commit(form)
+	} else if form != formAmbiguous {
+		return
+	}
+	if shown := e.shown(); e.isAmbiguous(shown) && setOnce(&e.warned, 1<<shown) {
+		reason := "no number has shown yet how the account uses TON 1"
+		if shown == formsMixed {
+			reason = "the account sends mainland numbers with and without 86"
+		}
+		e.node.Log.Warn("numbers with TON 1 are ambiguous; set the account's ton_1", "system_id", e.account, "reason", reason)
+	}
+}
+
+// setOnce sets a bit, and reports whether this call changed it.
+func setOnce(set *atomic.Uint32, bit uint32) bool {
+	return set.Load()&bit == 0 && set.Or(bit)&bit == 0
+}
+
+// commit records a form for all nodes, if the form is evidence and has no record yet.
+func (e *tonEvidence) commit(form tonForm) {
+	if form == formAmbiguous || e.recorded()&form != 0 {
+		return
+	}
+	it := store.PutItem{Space: spaceTONNational, Key: e.account, Value: []byte("seen")}
+	if form == formInternational {
+		it.Space = spaceTONInternational
+	}
+	e.node.Go(func(ctx context.Context) {
+		if _, err := e.node.PutRecord(ctx, it); err != nil { // it retries until the node stops
+			e.node.Log.WarnContext(ctx, "use of TON 1 not recorded", "system_id", e.account, "err", err)
+		}
+	})
+}
+
+// recorded returns the forms that have a record.
+func (e *tonEvidence) recorded() (forms tonForm) {
+	if _, ok := e.node.Store.Record(spaceTONNational, e.account); ok {
+		forms |= formNational
+	}
+	if _, ok := e.node.Store.Record(spaceTONInternational, e.account); ok {
+		forms |= formInternational
+	}
+	return forms
+}
+
+// shown returns the evidence of all nodes: formNational, formInternational, both or none.
+func (e *tonEvidence) shown() tonForm {
+	if e == nil {
+		return 0
+	}
+	return tonForm(e.seen.Load())&formsMixed | e.recorded()
+}
+
+// isAmbiguous reports whether the evidence is mixed, or is missing although an address needed it.
+func (e *tonEvidence) isAmbiguous(shown tonForm) bool {
+	return shown == formsMixed || shown == 0 && tonForm(e.seen.Load())&formAmbiguous != 0
+}
+
+// A tonGauge has a series for each account that needs the key ton_1.
+type tonGauge struct {
+	current *Current
+	desc    *prometheus.Desc
+}
+
+func newTONGauge(c *Current) tonGauge {
+	return tonGauge{c, prometheus.NewDesc("smppbridge_bridge_ton_ambiguous",
+		"1 for an account without ton_1 whose numbers with TON 1 are ambiguous.", []string{"account"}, nil)}
+}
+
+// Describe implements prometheus.Collector.
+func (g tonGauge) Describe(ch chan<- *prometheus.Desc) { ch <- g.desc }
+
+// Collect implements prometheus.Collector.
+func (g tonGauge) Collect(ch chan<- prometheus.Metric) {
+	p := g.current.Load()
+	if p == nil {
+		return
+	}
+	for id, a := range p.Accounts {
+		if a.TON1 == "" && a.CountryCode == "86" && a.evidence.isAmbiguous(a.evidence.shown()) {
+			ch <- prometheus.MustNewConstMetric(g.desc, prometheus.GaugeValue, 1, id)
+		}
+	}
+}

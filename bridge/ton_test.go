@@ -1,0 +1,157 @@
+package bridge
+
+import (
+	"bytes"
+	"log/slog"
+	"strings"
+	"testing"
+	"time"
+
+	"smppbridge/smpp"
+	"smppbridge/store"
+)
+
+// Destinations that tests send with TON 1.
+const (
+	twoCountries = "13105550123" // a phone in California, and one in mainland China
+	onlyMainland = "13800138000"
+	with86       = "8613800138000"
+)
+
+// tonPolicy returns numbersPolicy with a value of ton_1 for the account "any".
+func tonPolicy(value string) string {
+	return strings.Replace(numbersPolicy, "system_id: any,", `system_id: any, ton_1: "`+value+`",`, 1)
+}
+
+// reaches checks where an address with TON 1 leads: "mainland", "abroad" or "" for nowhere.
+func (e *esme) reaches(t *testing.T, addr, want string) {
+	t.Helper()
+	for _, m := range [][2]string{{"家x", "mainland"}, {"哪x", "mainland"}, {"to x", "abroad"}} {
+		status := smpp.StatusInvDstAdr
+		if m[1] == want {
+			status = smpp.StatusOK
+		}
+		if got := e.statusOf(m[0], number(addr)); got != status {
+			t.Errorf("%q to %s: %v, want %v", m[0], addr, got, status)
+		}
+	}
+}
+
+func TestTON1FollowsKeyOrEvidence(t *testing.T) {
+	for _, tt := range []struct {
+		name, key string
+		before    []string
+		want      string
+		alerts    int
+	}{
+		{"no evidence", "", nil, "abroad", 1},
+		{"addresses that show nothing", "", []string{"+" + with86, "00" + with86, "85291234567", "+" + onlyMainland}, "abroad", 1},
+		{"with 86", "", []string{with86}, "abroad", 0},
+		{"impossible exchange", "", []string{onlyMainland}, "mainland", 0},
+		{"impossible area code", "", []string{"139 1234 5678", "85291234567"}, "mainland", 0},
+		{"mixed", "", []string{with86, onlyMainland}, "", 1},
+		{"national", "national", []string{with86}, "mainland", 0},
+		{"international", "international", []string{onlyMainland}, "abroad", 0},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			var log bytes.Buffer
+			inRig(t, func(t *testing.T, r *rig) {
+				r.putPolicy(tonPolicy(tt.key))
+				pass(time.Second)
+				e := r.bind("any", smpp.Transmitter)
+				for _, addr := range tt.before {
+					e.statusOf("哪x", number(addr))
+				}
+				for _, addr := range []string{twoCountries, "1 (604) 555-0199", "18765550100"} {
+					e.reaches(t, addr, tt.want)
+				}
+				e.reaches(t, "+"+twoCountries, "abroad")
+				e.reaches(t, "+86"+twoCountries, "mainland")
+				if got := r.metric("ton_ambiguous", "account=any"); got != float64(tt.alerts) {
+					t.Errorf("gauge %v, want %d", got, tt.alerts)
+				}
+				r.putPolicy(tonPolicy("national"))
+				pass(time.Second)
+				if r.metric("ton_ambiguous") != 0 {
+					t.Error("the key does not end the alert")
+				}
+			}, func(c *Config) { c.Log = slog.New(slog.NewTextHandler(&log, nil)) })
+			if got := log.String(); strings.Count(got, `ton_1" system_id=any`) != tt.alerts || strings.Contains(got, twoCountries) {
+				t.Errorf("want %d warnings and no number in the log:\n%s", tt.alerts, got)
+			}
+		})
+	}
+}
+
+func TestTON1EvidenceIsSharedAndKept(t *testing.T) {
+	inFleet(t, 3, func(t *testing.T, f *fleet) {
+		f.putPolicy(numbersPolicy + `  - {system_id: other, password_hash: "HASH", sign_name: 测试}`)
+		pass(time.Second)
+		before := proposals[*store.Put](f) // the names of routes are records too
+		bind := func(node int) *esme { return f.at(node).bind("any", smpp.Transmitter) }
+		bind(2).reaches(t, onlyMainland, "mainland")
+		pass(time.Second)
+		bind(3).reaches(t, twoCountries, "mainland")
+		f.at(3).bind("other", smpp.Transmitter).reaches(t, twoCountries, "abroad")
+		bind(3).statusOf("to x", number(with86)) // it is refused, so only the record has this evidence
+		pass(time.Second)
+		f.at(3).crash()
+		f.at(3).start()
+		pass(time.Second)
+		bind(3).reaches(t, twoCountries, "")
+		bind(1).reaches(t, twoCountries, "")
+		if n := proposals[*store.Put](f) - before; n != 2 {
+			t.Errorf("%d records proposed, want one for each form", n)
+		}
+	})
+}
+
+// TestTON1EvidenceFromStoredMessages: the state has messages and no record, as after an upgrade.
+func TestTON1EvidenceFromStoredMessages(t *testing.T) {
+	inFleet(t, 3, func(t *testing.T, f *fleet) {
+		f.putPolicy(tonPolicy("national"))
+		pass(time.Second)
+		f.at(1).bind("any", smpp.Transmitter).accepted("家x", number(onlyMainland))
+		f.putPolicy(numbersPolicy)
+		pass(time.Second)
+		f.at(2).crash()
+		f.at(2).start()
+		pass(time.Second)
+		f.at(2).bind("any", smpp.Transmitter).reaches(t, twoCountries, "mainland")
+	})
+}
+
+func TestTON1InEveryPDU(t *testing.T) {
+	inRig(t, func(t *testing.T, r *rig) {
+		r.putPolicy(numbersPolicy)
+		pass(time.Second)
+		e := r.bind("any", smpp.Transmitter)
+		e.statusOf("to x", number("13100550123")) // a mistyped number is no evidence
+		text := submitSM("家x")
+		e.refuses("data_sm", &smpp.DataSM{DestAddrTON: 1, DestinationAddr: twoCountries, DataCoding: text.DataCoding,
+			TLVs: smpp.TLVs("\x04\x24\x00\x04" + text.ShortMessage)}, smpp.StatusInvDstAdr)
+		if st, _ := e.multi(submitMulti("家x", twoCountries)); st != smpp.StatusInvDstAdr {
+			t.Errorf("submit_multi: %v", st)
+		}
+		e.accepted("", raw(8, submitSM("家").ShortMessage), udh8(7, 2, 1), number(twoCountries))
+		e.accepted("", raw(8, submitSM("x").ShortMessage), udh8(7, 2, 2), number(twoCountries))
+		pass(2 * time.Second)
+		if n := len(r.api.called()); n != 0 {
+			t.Errorf("%d calls to the mainland", n)
+		}
+
+		abroad := e.accepted("to x", number(twoCountries), inAnHour)
+		home := e.accepted("家x", number("+86"+twoCountries), inAnHour)
+		if st, resp := e.multi(submitMulti("家x", twoCountries, onlyMainland)); st != smpp.StatusOK || len(resp.Failed) != 0 {
+			t.Errorf("submit_multi with evidence in its last destination: %v %s", st, failures(resp))
+		}
+		// The account's reading has changed. The waiting message keeps its recipient.
+		m, _, _ := r.state.Store.Lookup(abroad)
+		e.refuses("replace_sm", &smpp.ReplaceSM{MessageID: abroad.String(), SourceAddr: m.Source.Addr, ShortMessage: text.ShortMessage}, smpp.StatusInvDstAdr)
+		e.ask(&smpp.CancelSM{SourceAddr: m.Source.Addr, DestinationAddr: "+" + twoCountries})
+		pass(time.Second)
+		if a, h := r.status(abroad).Ending, r.status(home).Ending; a != store.EndDeleted || h != 0 {
+			t.Errorf("cancel_sm for California: ending %v there and %v on the mainland", a, h)
+		}
+	})
+}

@@ -1,0 +1,7 @@
+# want: accounts[0].ton_1: "mainland"
+accounts:
+  - system_id: bank
+    password_hash: $argon2id$v=19$m=19456,t=2,p=1$TUmwdKYoly25RRHpGqe0wA$cXHxpbfW2HEob3kXQPqQs3XahwkVpoKcE9uC4GHkM3A
+    ton_1: mainland
+routes:
+  - name: main
