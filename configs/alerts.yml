@@ -363,6 +363,13 @@ groups:
           summary: Messages wait because an account, a template or a route is stopped for an hour.
           runbook: README.md#braked
 
+      - alert: SmppbridgeNumbersAmbiguous
+        expr: max by (account) (smppbridge_bridge_ton_ambiguous) > 0
+        labels: {severity: page}
+        annotations:
+          summary: "Numbers with TON 1 of {{ $labels.account }} may be in China or in North America. Set its ton_1."
+          runbook: README.md#numbers-ambiguous
+
       - alert: SmppbridgeCapReached
         expr: sum by (cap) (increase(smppbridge_bridge_caps_refused_total[5m])) > 0
         labels: {severity: page}
