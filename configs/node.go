@@ -82,6 +82,9 @@ type Callback struct {
 	SecretFile string `yaml:"secret_file"`
 	// addresses and networks (CIDR) that may push; behind a proxy its own; empty = any
 	From []string `yaml:"from"`
+	// acknowledge a push whose commit is slow once a majority of the nodes has it on disk; false = only after the
+	// commit, however long that takes; default true
+	Spool bool `yaml:"spool"`
 }
 
 // Cluster is Raft's side.
@@ -163,7 +166,7 @@ func DefaultNode() Node {
 			WriteTimeout:         Duration(10 * time.Second),
 		},
 		HTTP:      HTTP{Listen: "127.0.0.1:9775"},
-		Callback:  Callback{Listen: "127.0.0.1:9776"},
+		Callback:  Callback{Listen: "127.0.0.1:9776", Spool: true},
 		Cluster:   Cluster{Listen: "127.0.0.1:7775", Bootstrap: true},
 		Policy:    NodePolicy{File: "policy.yaml"},
 		Log:       Log{Level: "info", Format: "json"},

@@ -59,7 +59,7 @@ http:
   # no password guards it: keep it on loopback; default 127.0.0.1:9775
   listen: 127.0.0.1:9775
 
-# The listener that Alibaba Cloud pushes delivery reports to: the address to give there is
+# The listener that Alibaba Cloud pushes reports and incoming messages to: the address to give there is
 # https://YOUR-PROXY/callback/SECRET/smsreport. One of secret and secret_file is needed, for example
 #   (umask 077; openssl rand -hex 24 > callback_secret)
 callback:
@@ -72,6 +72,9 @@ callback:
   secret_file: callback_secret
   # addresses and networks (CIDR) that may push; behind a proxy its own; empty = any
   from: []
+  # acknowledge a push whose commit is slow once a majority of the nodes has it on disk; false = only after the
+  # commit, however long that takes; default true
+  spool: true
 
 # Raft's side. One node is a cluster of one; the README's "run a cluster" says how three become one system.
 cluster:

@@ -13,7 +13,6 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
-	"smppbridge/bridge/aliyun"
 	"smppbridge/store"
 )
 
@@ -47,24 +46,6 @@ func (n *node) startAdmin(context.Context) error {
 	n.httpAddr = addr
 	return err
 }
-
-// startCallback serves the paths that Alibaba Cloud pushes reports to.
-func (n *node) startCallback(context.Context) error {
-	if n.opts.Callback.Listen == "" {
-		return nil
-	}
-	h, err := guardCallback(n.opts.Callback.From, aliyun.PushHandler(n.bridge, n.opts.CallbackSecret, n.log, n.registry))
-	if err != nil {
-		return err
-	}
-	// A body that trickles in must not hold a connection; a profile of the admin listener may take long.
-	addr, err := n.serveHTTP("callback HTTP", n.opts.Callback.Listen, &http.Server{Handler: h, ReadTimeout: callbackRead})
-	n.callbackAddr = addr
-	return err
-}
-
-// callbackRead is how long a report may take to arrive.
-const callbackRead = 15 * time.Second
 
 func (n *node) serveHTTP(name, listen string, srv *http.Server) (net.Addr, error) {
 	l, err := net.Listen("tcp", listen)

@@ -1,0 +1,134 @@
+package spool
+
+import (
+	"errors"
+	"io/fs"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"sync"
+	"time"
+
+	"smppbridge/store"
+)
+
+const (
+	maxBytes  = 64 << 20 // of all files together
+	blockSize = 4 << 10  // the least that a file counts for, which also bounds the number of files
+	extension = ".json"
+)
+
+var (
+	errFull   = errors.New("the spool is full")
+	errClosed = errors.New("the node is stopping")
+)
+
+// files is the directory of a Spool.
+type files struct {
+	dir    string
+	writes sync.WaitGroup
+
+	mu     sync.Mutex
+	sizes  map[string]int64 // guarded by mu; the complete files by path
+	used   int64            // guarded by mu; includes the writes under way
+	closed bool             // guarded by mu
+}
+
+func openFiles(dir string) (*files, error) {
+	if err := os.MkdirAll(dir, 0o700); err != nil {
+		return nil, err
+	}
+	entries, err := os.ReadDir(dir)
+	if err != nil {
+		return nil, err
+	}
+	f := &files{dir: dir, sizes: map[string]int64{}}
+	for _, e := range entries {
+		if e.IsDir() || filepath.Ext(e.Name()) != extension {
+			continue
+		}
+		info, err := e.Info()
+		if err != nil {
+			return nil, err
+		}
+		size := max(info.Size(), blockSize)
+		f.sizes[filepath.Join(dir, e.Name())] = size
+		f.used += size
+	}
+	return f, store.SyncDir(filepath.Dir(dir))
+}
+
+// add writes one file durably.
+func (f *files) add(content []byte) error {
+	size := max(int64(len(content)), blockSize)
+	if err := f.reserve(size); err != nil {
+		return err
+	}
+	defer f.writes.Done()
+	path, err := f.write(content)
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if err != nil {
+		f.used -= size
+		return err
+	}
+	f.sizes[path] = size
+	return nil
+}
+
+// reserve registers a write if there is room for it.
+func (f *files) reserve(size int64) error {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	switch {
+	case f.closed:
+		return errClosed
+	case f.used+size > maxBytes:
+		return errFull
+	}
+	f.used += size
+	f.writes.Add(1)
+	return nil
+}
+
+// write makes a new file. A crash here leaves an incomplete file, which counted for no majority. Replay deletes it.
+func (f *files) write(content []byte) (path string, err error) {
+	file, err := os.CreateTemp(f.dir, strconv.FormatInt(time.Now().UnixNano(), 10)+"-*"+extension)
+	if err != nil {
+		return "", err
+	}
+	_, err = file.Write(content)
+	if err = errors.Join(err, file.Sync(), file.Close(), store.SyncDir(f.dir)); err != nil {
+		return "", errors.Join(err, os.Remove(file.Name()))
+	}
+	return file.Name(), nil
+}
+
+// list returns the paths of the files, oldest first.
+func (f *files) list() []string {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	return slices.Sorted(maps.Keys(f.sizes))
+}
+
+// remove deletes a file. A crash may bring it back; then its push is recognised as a repetition.
+func (f *files) remove(path string) error {
+	if err := os.Remove(path); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.used -= f.sizes[path]
+	delete(f.sizes, path)
+	return nil
+}
+
+// close refuses further writes, and waits for those under way.
+func (f *files) close() {
+	f.mu.Lock()
+	f.closed = true
+	f.mu.Unlock()
+	f.writes.Wait()
+}

@@ -1,0 +1,93 @@
+package spool
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"io/fs"
+	"os"
+	"slices"
+	"sync"
+	"time"
+)
+
+const (
+	replayAtOnce = 16                     // files; their commits share a write of the Raft log
+	replayWithin = 10 * time.Second       // one try to commit a file
+	replayPause  = 200 * time.Millisecond // after a failure
+	// staleAfter is how long the store recognises a repeated incoming message.
+	staleAfter = 72 * time.Hour
+)
+
+// Run commits the files until ctx ends. A file that cannot be committed does not keep the others back. The Spool stores
+// nothing after Run has returned.
+func (s *Spool) Run(ctx context.Context) {
+	defer s.files.close()
+	warned := false
+	for ctx.Err() == nil {
+		paths := s.files.list()
+		if len(paths) == 0 {
+			warned = false
+			select {
+			case <-s.wake:
+			case <-ctx.Done():
+			}
+		}
+		for group := range slices.Chunk(paths, replayAtOnce) {
+			err := s.replayGroup(ctx, group)
+			if err == nil {
+				continue
+			}
+			select {
+			case <-time.After(replayPause):
+			case <-ctx.Done():
+				return
+			}
+			if !warned {
+				s.cfg.Log.WarnContext(ctx, "spooled pushes are not committed yet", "pushes", len(paths), "err", err)
+				warned = true
+			}
+		}
+	}
+}
+
+// replayGroup replays files concurrently, and returns the first error.
+func (s *Spool) replayGroup(ctx context.Context, paths []string) error {
+	ctx, cancel := context.WithTimeout(ctx, replayWithin)
+	defer cancel()
+	errs := make([]error, len(paths))
+	var wg sync.WaitGroup
+	for i, path := range paths {
+		wg.Go(func() { errs[i] = s.replay(ctx, path) })
+	}
+	wg.Wait()
+	return cmp.Or(errs...)
+}
+
+// replay commits one file and deletes it.
+func (s *Spool) replay(ctx context.Context, path string) error {
+	encoded, err := os.ReadFile(path)
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return err
+	}
+	var p push
+	switch {
+	case json.Unmarshal(encoded, &p) != nil:
+		s.cfg.Log.WarnContext(ctx, "spooled push is incomplete, deleted", "file", path)
+	case s.stale(path):
+		s.cfg.Log.WarnContext(ctx, "spooled push is older than 72 hours, deleted", "file", path)
+	default:
+		if err := s.commit(ctx, p); err != nil {
+			return err
+		}
+	}
+	return s.files.remove(path)
+}
+
+// stale reports whether committing a file could deliver its messages a second time: other nodes had copies, and the
+// store has forgotten those. A single node has the only copy, which is never stale.
+func (s *Spool) stale(path string) bool {
+	info, err := os.Stat(path)
+	return err == nil && time.Since(info.ModTime()) > staleAfter && len(s.cfg.Voters()) > 1
+}

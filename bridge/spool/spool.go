@@ -1,0 +1,143 @@
+package spool
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"log/slog"
+	"time"
+
+	"smppbridge/bridge/provider"
+)
+
+const (
+	spoolAfter   = 200 * time.Millisecond // how long a push waits for its commit alone
+	answerWithin = 600 * time.Millisecond // leaves 100 ms of Alibaba Cloud's 700 for the network
+)
+
+var errNoMajority = errors.New("no majority of the voters has stored a copy")
+
+// Config has the parts that a Spool works with. All are required.
+type Config struct {
+	Dir    string // created if it is missing
+	NodeID string
+	Sink   provider.Sink   // commits pushes
+	Voters func() []string // the ids of the cluster's voters
+	// Copy calls [Spool.Keep] on another node.
+	Copy func(ctx context.Context, node string, encoded []byte) error
+	Log  *slog.Logger
+}
+
+// A Spool is a provider.Sink that answers in time. When it returns nil, the push is committed or will be.
+type Spool struct {
+	cfg   Config
+	files *files
+	wake  chan struct{} // capacity 1: there is a new file
+}
+
+// A push has either reports or messages. Its JSON is the format of the files and of the copies between nodes.
+type push struct {
+	Reports  []provider.IncomingReport  `json:"reports,omitempty"`
+	Messages []provider.IncomingMessage `json:"messages,omitempty"`
+}
+
+// Open returns a Spool with the files that an earlier run has left. [Spool.Run] commits them.
+func Open(cfg Config) (*Spool, error) {
+	f, err := openFiles(cfg.Dir)
+	if err != nil {
+		return nil, fmt.Errorf("open the spool: %w", err)
+	}
+	return &Spool{cfg: cfg, files: f, wake: make(chan struct{}, 1)}, nil
+}
+
+// Report implements provider.Reporter.
+func (s *Spool) Report(ctx context.Context, reports []provider.IncomingReport) error {
+	return s.take(ctx, push{Reports: reports})
+}
+
+// Incoming implements provider.Inbox.
+func (s *Spool) Incoming(ctx context.Context, messages []provider.IncomingMessage) error {
+	return s.take(ctx, push{Messages: messages})
+}
+
+// take returns nil as soon as p is committed or stored by a majority. It goes on if the sender hangs up, because the
+// sender may not repeat the push.
+func (s *Spool) take(ctx context.Context, p push) error {
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), answerWithin)
+	defer cancel()
+	results, running := make(chan error, 2), 2
+	go func() { results <- s.commit(ctx, p) }() // ends with ctx
+	var failures error
+	select {
+	case failures = <-results:
+		if failures == nil {
+			return nil
+		}
+		running--
+	case <-time.After(spoolAfter):
+	}
+	go func() { results <- s.replicate(ctx, p) }() // ends with ctx and this node's write
+	for range running {
+		select {
+		case err := <-results:
+			if err == nil {
+				return nil
+			}
+			failures = errors.Join(failures, err)
+		case <-ctx.Done():
+			return errors.Join(failures, ctx.Err())
+		}
+	}
+	return failures
+}
+
+func (s *Spool) commit(ctx context.Context, p push) error {
+	if len(p.Reports) > 0 {
+		return s.cfg.Sink.Report(ctx, p.Reports)
+	}
+	return s.cfg.Sink.Incoming(ctx, p.Messages)
+}
+
+// replicate offers p to all voters, and returns nil when a majority has it on disk.
+func (s *Spool) replicate(ctx context.Context, p push) error {
+	encoded, err := json.Marshal(p)
+	if err != nil {
+		return fmt.Errorf("encode a push: %w", err)
+	}
+	voters := s.cfg.Voters()
+	results := make(chan error, len(voters))
+	for _, node := range voters {
+		go func() { // ends with the write, or with ctx
+			if node == s.cfg.NodeID {
+				results <- s.Keep(encoded)
+			} else {
+				results <- s.cfg.Copy(ctx, node, encoded)
+			}
+		}()
+	}
+	stored, failures := 0, errNoMajority
+	for range voters {
+		if err := <-results; err != nil {
+			failures = errors.Join(failures, err)
+		} else if stored++; stored > len(voters)/2 {
+			return nil
+		}
+	}
+	return failures
+}
+
+// Keep returns when an encoded push is on this node's disk.
+func (s *Spool) Keep(encoded []byte) error {
+	if err := s.files.add(encoded); err != nil {
+		return fmt.Errorf("spool a push: %w", err)
+	}
+	select {
+	case s.wake <- struct{}{}:
+	default:
+	}
+	return nil
+}
+
+// Len returns the number of pushes that wait on this node's disk.
+func (s *Spool) Len() int { return len(s.files.list()) }

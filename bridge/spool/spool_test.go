@@ -1,0 +1,188 @@
+package spool
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"os"
+	"path/filepath"
+	"slices"
+	"sync"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"smppbridge/bridge/provider"
+	"smppbridge/store"
+)
+
+var (
+	sentAt   = time.Date(2026, 3, 5, 1, 2, 3, 0, time.UTC)
+	messages = []provider.IncomingMessage{{Phone: "13800001111", DestCode: "1234", Text: " 退订\n", SentAt: sentAt, ID: "7"}}
+	reports  = []provider.IncomingReport{{OutID: "o", BizID: "1^0", Phone: "13800001111", Ending: store.EndExpired, Err: "117", DoneAt: sentAt}}
+)
+
+// A link is how a call to another node ends.
+type link func(context.Context) error
+
+func works(context.Context) error     { return nil }
+func refuses(context.Context) error   { return errors.New("refused") }
+func hangs(ctx context.Context) error { <-ctx.Done(); return ctx.Err() }
+func slow(context.Context) error      { time.Sleep(400 * time.Millisecond); return nil }
+
+// A recorder notes the pushes that have passed its link to the leader.
+type recorder struct {
+	link link
+	mu   sync.Mutex
+	got  push // guarded by mu
+}
+
+func (r *recorder) Report(ctx context.Context, list []provider.IncomingReport) error {
+	return r.note(ctx, push{Reports: list})
+}
+
+func (r *recorder) Incoming(ctx context.Context, list []provider.IncomingMessage) error {
+	return r.note(ctx, push{Messages: list})
+}
+
+func (r *recorder) note(ctx context.Context, p push) error {
+	if err := r.link(ctx); err != nil {
+		return err
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.got = push{append(r.got.Reports, p.Reports...), append(r.got.Messages, p.Messages...)}
+	return nil
+}
+
+// open returns the Spool of a node that has one link to each other voter.
+func open(t *testing.T, dir string, sink provider.Sink, peers ...link) *Spool {
+	t.Helper()
+	voters := []string{"n1", "n2", "n3", "n4", "n5"}[:1+len(peers)]
+	s, err := Open(Config{
+		Dir: dir, NodeID: "n1", Sink: sink, Log: slog.New(slog.DiscardHandler),
+		Voters: func() []string { return voters },
+		Copy: func(ctx context.Context, node string, _ []byte) error {
+			return peers[slices.Index(voters, node)-1](ctx)
+		},
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	return s
+}
+
+func runFor(t *testing.T, s *Spool, d time.Duration) {
+	ctx, cancel := context.WithTimeout(t.Context(), d)
+	defer cancel()
+	s.Run(ctx)
+}
+
+// A push is answered in time, and is acknowledged only if it is committed or a majority has it.
+func TestAnswerWithin700ms(t *testing.T) {
+	for _, tt := range []struct {
+		name         string
+		leader       link
+		peers        []link
+		diskFails    bool
+		acknowledged bool
+		files        int
+	}{
+		{"healthy", works, []link{works, works}, false, true, 0},
+		{"leader frozen", hangs, []link{hangs, works}, false, true, 1},
+		{"leader killed", refuses, []link{refuses, works}, false, true, 1},
+		{"single node", hangs, nil, false, true, 1},
+		{"cut off", hangs, []link{hangs, hangs}, false, false, 1},
+		{"two of four", hangs, []link{works, hangs, refuses}, false, false, 1},
+		{"peers of the first release", refuses, []link{refuses, refuses}, false, false, 1},
+		{"slow commit without copies", slow, []link{refuses, refuses}, false, true, 1},
+		{"disk fails, one copy", hangs, []link{works, refuses}, true, false, 0},
+		{"disk fails, two copies", hangs, []link{works, works}, true, true, 0},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				s := open(t, t.TempDir(), &recorder{link: tt.leader}, tt.peers...)
+				if tt.diskFails {
+					if err := os.Remove(s.cfg.Dir); err != nil {
+						t.Fatal(err)
+					}
+				}
+				ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+				defer cancel()
+				began := time.Now()
+				err := s.Incoming(ctx, messages)
+				synctest.Wait()
+				if took := time.Since(began); took >= 700*time.Millisecond || (err == nil) != tt.acknowledged || s.Len() != tt.files {
+					t.Errorf("after %v: %v, %d files; want acknowledged %v, %d files", took, err, s.Len(), tt.acknowledged, tt.files)
+				}
+			})
+		})
+	}
+}
+
+// Acknowledged pushes outlive failed commits, a restart and a file that a crash has cut short.
+func TestReplayAfterRestart(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		dir := t.TempDir()
+		s := open(t, dir, &recorder{link: refuses})
+		torn := os.WriteFile(filepath.Join(dir, "1-1.json"), []byte(`{"messages":[{"Ph`), 0o600)
+		if err := errors.Join(torn, s.Incoming(t.Context(), messages), s.Report(t.Context(), reports)); err != nil {
+			t.Fatal(err)
+		}
+		runFor(t, s, time.Second)
+		elected := time.Now().Add(time.Second)
+		sink := &recorder{link: func(ctx context.Context) error {
+			if time.Now().Before(elected) {
+				return hangs(ctx)
+			}
+			return nil
+		}}
+		runFor(t, open(t, dir, sink), time.Minute)
+		if !slices.Equal(sink.got.Messages, messages) || !slices.Equal(sink.got.Reports, reports) {
+			t.Errorf("committed %+v, want %+v and %+v", sink.got, reports, messages)
+		}
+		if left, err := os.ReadDir(dir); err != nil || len(left) != 0 {
+			t.Errorf("%d files are left, %v", len(left), err)
+		}
+	})
+}
+
+// A member that returns after days does not deliver its copies again. A single node has the only copy and delivers it.
+func TestOldFiles(t *testing.T) {
+	for _, tt := range []struct {
+		age   time.Duration
+		peers []link
+		want  int
+	}{{71 * time.Hour, []link{works}, 1}, {73 * time.Hour, []link{works}, 0}, {73 * time.Hour, nil, 1}} {
+		synctest.Test(t, func(t *testing.T) {
+			sink := &recorder{link: works}
+			s := open(t, t.TempDir(), sink, tt.peers...)
+			if err := s.Keep([]byte(`{"messages":[{"Phone":"13800001111","Text":"R"}]}`)); err != nil {
+				t.Fatal(err)
+			}
+			if err := os.Chtimes(s.files.list()[0], time.Time{}, time.Now().Add(-tt.age)); err != nil {
+				t.Fatal(err)
+			}
+			runFor(t, s, time.Second)
+			if got := len(sink.got.Messages); got != tt.want || s.Len() != 0 {
+				t.Errorf("%v old, %d peers: %d committed, %d left; want %d, 0", tt.age, len(tt.peers), got, s.Len(), tt.want)
+			}
+		})
+	}
+}
+
+func TestFullSpoolRefuses(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		large := filepath.Join(t.TempDir(), "1-1.json")
+		if err := errors.Join(os.WriteFile(large, nil, 0o600), os.Truncate(large, maxBytes)); err != nil {
+			t.Fatal(err)
+		}
+		s := open(t, filepath.Dir(large), &recorder{link: refuses})
+		if err := s.Report(t.Context(), reports); !errors.Is(err, errFull) {
+			t.Errorf("got %v, want %v", err, errFull)
+		}
+		if err := errors.Join(s.files.remove(large), s.Report(t.Context(), reports)); err != nil {
+			t.Errorf("with room again: %v", err)
+		}
+	})
+}

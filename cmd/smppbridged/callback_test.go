@@ -1,0 +1,55 @@
+package main
+
+import (
+	"net/http"
+	"os"
+	"path/filepath"
+	"testing"
+)
+
+func (s *system) spooled() int {
+	s.t.Helper()
+	files, err := os.ReadDir(s.spoolConfig().Dir)
+	if err != nil {
+		s.t.Fatal(err)
+	}
+	return len(files)
+}
+
+// A node without a majority passes the check of the URL and acknowledges no push. The message arrives when the majority
+// is back. The repeated push and a copy from another node do not deliver it again.
+func TestCallbackWithoutLeader(t *testing.T) {
+	const (
+		path = "/callback/" + callbackSecret + "/smsreport"
+		up   = `[{"phone_number":"` + phone + `","content":"` + incomingText +
+			`","dest_code":"1069","send_time":"2026-11-21 10:00:00","sequence_id":"7"}]`
+	)
+	f := startThree(t, ownsNumbers)
+	returns, stays := f.nodes[0], f.nodes[1]
+	f.nodes[2].stop()
+	returns.stop()
+	stays.eventually("no leader", func() bool { return stays.cluster.LeaderID() == "" })
+	code, _ := request(t, http.MethodGet, "http://"+stays.callbackAddr.String()+path, "")
+	want(t, "check", code, http.StatusOK)
+	code, _ = request(t, http.MethodPost, "http://"+stays.callbackAddr.String()+path, up)
+	want(t, "push", code, http.StatusServiceUnavailable)
+	var encoded []byte
+	stays.eventually("the push is spooled", func() bool {
+		files, _ := filepath.Glob(filepath.Join(stays.spoolConfig().Dir, "*"))
+		for _, file := range files {
+			encoded, _ = os.ReadFile(file)
+		}
+		return len(encoded) > 0
+	})
+
+	returns.start()
+	stays.eventually("the message is committed", func() bool { return stays.store.Figures().Incoming == 1 })
+	stays.eventually("the other node takes a copy", func() bool {
+		return stays.spoolConfig().Copy(t.Context(), returns.opts.NodeID, encoded) == nil
+	})
+	code, _ = returns.push(path, up)
+	want(t, "repeated push", code, http.StatusOK)
+	stays.eventually("the spools are empty", func() bool { return stays.spooled()+returns.spooled() == 0 })
+	stays.eventually("the store has all commits", func() bool { return stays.cluster.Sync(t.Context()) == nil })
+	want(t, "incoming messages", int(stays.store.Figures().Incoming), 1)
+}
