@@ -74,8 +74,8 @@ func TestAccountFaultMovesToAnotherAccount(t *testing.T) {
 				t.Errorf("message %s is %v, want sent by the other account", n, st.State)
 			}
 		}
-		if a1, a2 := r.callsOn("a1"), r.callsOn("a2"); a1 == 0 || a1 > 4 || a2 != 0 {
-			t.Errorf("%d calls on the route of the account and %d on its other one, want those under way at once and 0", a1, a2)
+		if a1, a2 := r.callsOn("a1"), r.callsOn("a2"); a1 == 0 || a1 > 8 || a2 != 0 {
+			t.Errorf("%d calls on the route of the account and %d on its other one, want five with those under way, and 0", a1, a2)
 		}
 		for _, route := range []string{"a1", "a2"} {
 			if got := r.circuitOf(route); got != "open" {

@@ -94,21 +94,21 @@ func TestRestDoublesOncePerRest(t *testing.T) {
 		var good atomic.Bool
 		r.api.send = func(provider.Call) provider.Answer {
 			if !good.Load() {
-				return provider.Answer{Kind: store.OutcomeRetry, Account: true, After: time.Second}
+				return provider.Answer{Kind: store.OutcomeRetry, Account: true, Err: "045", After: time.Second, Whole: true}
 			}
 			return provider.Answer{Kind: store.OutcomeAccepted, BizID: "biz^1"}
 		}
 		e := r.bind("any", smpp.Transmitter)
 		r.Pause()
 		for i := range 8 {
-			e.accepted(fmt.Sprintf("hello %d", i))
+			e.accepted(fmt.Sprintf("hello %d", i), to(i))
 		}
 		r.Resume()
 		pass(3 * time.Second)
 		good.Store(true)
 		pass(10 * time.Second)
 		if r.status(1).State != store.StateSent {
-			t.Errorf("ten seconds after one burst of four faults the route still rests")
+			t.Errorf("ten seconds after one burst of faults the route still rests")
 		}
 	})
 }

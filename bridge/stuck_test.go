@@ -140,7 +140,7 @@ func TestProbeIsFoundBehindOthers(t *testing.T) {
 }
 
 // TestLateAccountFaultMovesToAnotherAccount: a call that was under way when its route's circuit opened tells that the account is
-// out of money. Its message does not go by the account's other route, nor does any other.
+// out of money. Its message does not go by the account's other route. That route stays in use for other messages.
 func TestLateAccountFaultMovesToAnotherAccount(t *testing.T) {
 	inWays(t, func(t *testing.T, r *rig) {
 		late, answer := r.gate()
@@ -169,8 +169,8 @@ func TestLateAccountFaultMovesToAnotherAccount(t *testing.T) {
 		if got := r.callsOn("a2") - before; got != 0 {
 			t.Errorf("%d calls on another route of the account", got)
 		}
-		if st := r.status(n); st.State != store.StateSent || r.circuitOf("a2") != "open" {
-			t.Errorf("the message is %v, want sent by the other account; a2 is %s, want open", st.State, r.circuitOf("a2"))
+		if st := r.status(n); st.State != store.StateSent || r.circuitOf("a2") != "closed" {
+			t.Errorf("the message is %v, want sent by the other account; a2 is %s, want closed", st.State, r.circuitOf("a2"))
 		}
 	})
 }

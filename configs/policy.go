@@ -159,6 +159,8 @@ type Route struct {
 	Signatures []string `yaml:"signatures"` // SignNames that its account has; empty = all
 	OnlyNamed  bool     `yaml:"only_named"` // used only by accounts that name it
 
+	RestAtOnce bool `yaml:"rest_at_once"` // one refusal that blames the account stops all messages on the account's routes
+
 	SMPP RouteSMPP `yaml:"smpp"` // for kind smpp: how it speaks
 }
 

@@ -100,11 +100,17 @@ func (t *Table) answer(e ended, now time.Time) provider.Answer {
 		a.Kind, a.After, a.LimitEnding = store.OutcomeRetry, untilWindow(r.code, now), r.ending
 	case classAccount:
 		a.Kind, a.Account = store.OutcomeRetry, true
+		a.BatchDenied = e.recipients > 1 && lacksPermission(e.code)
 	case classRetry, classThrottle:
 		a.Kind = store.OutcomeRetry
 	}
 	a.Cause = &callError{action: e.action, code: r.code, status: e.status, detail: e.detail}
 	return a
+}
+
+// lacksPermission reports whether code says that the RAM policy of the keys does not allow the action.
+func lacksPermission(code string) bool {
+	return code == "isp.RAM_PERMISSION_DENY" || strings.HasPrefix(code, "Forbidden") || strings.HasPrefix(code, "NoPermission")
 }
 
 // outage reports whether an answer speaks against the route that it came over, or did not come over.

@@ -22,7 +22,7 @@ const (
 // thousand messages for a route with an open circuit cost nothing, and do not delay messages for other routes.
 //
 // The backlog remembers two kinds of places in the order of due times: readTo, up to which everything was read
-// once, and for each choice of routes the first message that waits for it.
+// once, and for each group the first message that waits for its routes.
 //
 // A message may become due at a time before readTo: its command was stamped earlier and applied later than those
 // of messages that were read, or its call has failed and it goes by another route at once. Therefore readTo moves
@@ -34,9 +34,9 @@ type backlog struct {
 	lastTurn uint64 // see fairShare.turn
 
 	readTo    store.DueCursor
-	waiting   map[policy.RouteChoice]store.DueCursor // the place before the first message that waits for these routes
-	rewound   time.Time                              // when the last moments were read again
-	refreshed time.Time                              // when all was read again
+	waiting   map[group]store.DueCursor // the place before the first message that waits for these routes
+	rewound   time.Time                 // when the last moments were read again
+	refreshed time.Time                 // when all was read again
 
 	// During one round:
 	ready   []plannedMessage // messages that may be sent
@@ -48,7 +48,7 @@ type backlog struct {
 
 // A source is a place from which a round reads a backlog.
 type source struct {
-	routes *policy.RouteChoice // only messages for these routes, read before and waiting; nil = new messages, from readTo on
+	routes *group // only messages for these routes, read before and waiting; nil = new messages, from readTo on
 	at     store.DueCursor
 }
 
@@ -63,8 +63,8 @@ func less(a, b store.DueCursor) bool { return a.At < b.At || a.At == b.At && a.N
 // putBack notes that a message that was read still waits for its routes.
 func (q *backlog) putBack(p *plannedMessage) {
 	at := before(&p.DueItem)
-	if old, waits := q.waiting[p.routes]; !waits || less(at, old) {
-		q.waiting[p.routes] = at
+	if old, waits := q.waiting[p.group()]; !waits || less(at, old) {
+		q.waiting[p.group()] = at
 	}
 }
 
@@ -173,11 +173,12 @@ func (pl *planner) classify(dr *draft, q *backlog, s *source, items []store.DueI
 			continue
 		}
 		p, end, ok := examine(pl.current, dr.policy, it, dr.now)
+		p.refused = pl.routes.wasRefused(&it.Status)
 		switch {
 		case !ok:
 			dr.seen[it.Number] = true
 			dr.closing = append(dr.closing, end)
-		case s.routes == nil || *s.routes == p.routes: // messages for other routes have a source of their own, or no room
+		case s.routes == nil || *s.routes == p.group(): // messages for other routes have a source of their own, or no room
 			dr.seen[it.Number] = true
 			p.from = q
 			q.ready = append(q.ready, p)

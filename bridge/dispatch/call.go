@@ -65,7 +65,7 @@ func (pl *planner) fillCall(dr *draft, q *backlog, i int, r *policy.Route) (*cal
 	first := q.ready[i] // a copy, because q.ready grows
 	most := min(first.batchSize(), beginMost-dr.members)
 	c := newCall(&q.ready[i], r)
-	if most <= 1 || r.TakesTexts() {
+	if most <= 1 || !pl.routes.takesBatches(r, &first) {
 		return c, nil
 	}
 	c.members = slices.Grow(c.members, min(most, len(q.ready)-i)-1) // neighbours are likely to share the call
@@ -83,7 +83,7 @@ func (pl *planner) fillCall(dr *draft, q *backlog, i int, r *policy.Route) (*cal
 		}
 		p := &q.ready[at]
 		phone := provider.BareNumber(p.Message.Phone)
-		if p.state == notTried && p.template == first.template && p.routes == first.routes && !p.Status.Alone && !phones[phone] &&
+		if p.state == notTried && p.template == first.template && p.group() == first.group() && !p.Status.Alone && !phones[phone] &&
 			!pl.routes.hasFailed(p.Number, r) {
 			phones[phone], p.state = true, inCall
 			c.members = append(c.members, *p)

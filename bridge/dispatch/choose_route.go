@@ -6,42 +6,73 @@ import (
 	"time"
 
 	"smppbridge/bridge/policy"
+	"smppbridge/bridge/provider"
 )
 
-// healthy yields the routes that a message may use now, whether or not they have room. Of the usable routes on
-// which the message has not just failed, these are the ones of the best priority. If it has failed on all usable
-// routes, it may use them again. s.mu is held.
-func (s *routeStates) healthy(w policy.RouteChoice, failed []string) iter.Seq2[*policy.Route, *routeState] {
-	fresh := func(r *policy.Route) bool { return !slices.Contains(failed, r.Name) }
-	priority, found := 0, false
-	for r := range w.All() {
-		if s.get(r).usable() && fresh(r) {
-			priority, found = r.Priority, true
-			break
-		}
+// A group stands for messages that can use the same routes at the same times.
+type group struct {
+	policy.RouteChoice
+	refused bool // their last attempt was refused
+	abroad  bool
+}
+
+func (p *plannedMessage) group() group {
+	return group{RouteChoice: p.routes, refused: p.refused, abroad: !provider.IsMainlandMobile(p.Message.Phone)}
+}
+
+// The ranks of a route for a message, the best first.
+const (
+	rankClosed = iota
+	rankExempt // the circuit is not closed, but the message is exempt
+	rankFailed // the message has just failed on the route
+	rankUnusable
+)
+
+// rank returns how well a route suits a message. s.mu is held.
+func (s *routeStates) rank(r *policy.Route, w group, failed []string) int {
+	switch x := s.get(r); {
+	case x.paused || !x.circuit.closed() && !x.circuit.exempt.covers(w):
+		return rankUnusable
+	case slices.Contains(failed, r.Name):
+		return rankFailed
+	case !x.circuit.closed():
+		return rankExempt
 	}
-	if !found && len(failed) > 0 {
-		return s.healthy(w, nil)
+	return rankClosed
+}
+
+// healthy yields the routes that a message may use now, whether or not they have room: among the routes of the best
+// rank, those of the best priority. s.mu is held.
+func (s *routeStates) healthy(w group, failed []string) iter.Seq2[*policy.Route, *routeState] {
+	best, priority := rankUnusable, 0
+	for r := range w.All() {
+		if rank := s.rank(r, w, failed); rank < best {
+			best, priority = rank, r.Priority
+		}
 	}
 	return func(yield func(*policy.Route, *routeState) bool) {
 		for r := range w.All() {
-			x := s.get(r)
-			if found && r.Priority == priority && x.usable() && fresh(r) && !yield(r, x) {
+			if best != rankUnusable && r.Priority == priority && s.rank(r, w, failed) == best && !yield(r, s.get(r)) {
 				return
 			}
 		}
 	}
 }
 
-// hasRoom reports whether a message with this choice of routes could be sent now.
-func (s *routeStates) hasRoom(w policy.RouteChoice, now time.Time) bool {
+// paced reports whether refused messages must wait for their turn on a route. s.mu is held.
+func (s *routeStates) paced(x *routeState, w group) bool {
+	return w.refused && s.node.Steady().Before(x.refusedUntil)
+}
+
+// hasRoom reports whether a message of a group could be sent now.
+func (s *routeStates) hasRoom(w group, now time.Time) bool {
 	if w.MustWait(now) {
 		return false
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for r, x := range s.healthy(w, nil) {
-		if x.room(r, now) > 0 {
+		if x.room(r, now) > 0 && !s.paced(x, w) {
 			return true
 		}
 	}
@@ -54,7 +85,7 @@ func (s *routeStates) accountHasRoom(a *policy.Account, now time.Time) bool {
 	defer s.mu.Unlock()
 	return slices.ContainsFunc(a.AllowedRoutes, func(r *policy.Route) bool {
 		x := s.get(r)
-		return (x.circuit.closed() || x.circuit.wantsProbe()) && !x.paused && x.room(r, now) > 0
+		return (x.circuit.closed() || x.circuit.wantsProbe() || x.circuit.exempt != exemptNone) && !x.paused && x.room(r, now) > 0
 	})
 }
 
@@ -66,21 +97,21 @@ func (s *routeStates) choose(p *plannedMessage, now time.Time) *policy.Route {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	failed := s.failed[p.Number]
-	best := s.withMostCredit(s.healthy(p.routes, failed), now)
+	best := s.withMostCredit(p.group(), failed, now)
 	if best == nil && len(failed) > 0 { // better to fail there again and back off than to wait for a route that stays full
-		best = s.withMostCredit(s.healthy(p.routes, nil), now)
+		best = s.withMostCredit(p.group(), nil, now)
 	}
 	return best
 }
 
 // withMostCredit chooses between routes by smooth weighted round-robin: each route with room gains its weight in
 // credit, and the one with the most credit is chosen and pays the sum of these weights. s.mu is held.
-func (s *routeStates) withMostCredit(routes iter.Seq2[*policy.Route, *routeState], now time.Time) *policy.Route {
+func (s *routeStates) withMostCredit(w group, failed []string, now time.Time) *policy.Route {
 	var best *policy.Route
 	var pays *routeState
 	total := 0
-	for r, x := range routes {
-		if x.room(r, now) == 0 {
+	for r, x := range s.healthy(w, failed) {
+		if x.room(r, now) == 0 || s.paced(x, w) {
 			continue
 		}
 		x.credit += r.Weight

@@ -18,14 +18,28 @@ type circuitState uint8
 
 const (
 	circuitClosed   circuitState = iota // all
-	circuitOpen                         // none, for some time
-	circuitHalfOpen                     // one at a time, as a probe
+	circuitOpen                         // only exempt ones, for some time
+	circuitHalfOpen                     // exempt ones, and one at a time as a probe
 )
 
 // circuitNames are the states in metrics, logs and answers to operators.
 var circuitNames = [...]string{circuitClosed: "closed", circuitOpen: "open", circuitHalfOpen: "half-open"}
 
 func (s circuitState) String() string { return circuitNames[s] }
+
+// An exemption says which messages may use a route whose circuit is not closed, if they have no other route. The
+// failures that opened the circuit do not show that these messages would fail.
+type exemption uint8
+
+const (
+	exemptNone      exemption = iota
+	exemptMainland            // only calls abroad got no answer
+	exemptUnrefused           // refusals opened the circuit; each message gets its own answer, because a refusal loses nothing
+)
+
+func (e exemption) covers(g group) bool {
+	return !g.refused && (e == exemptUnrefused || e == exemptMainland && !g.abroad)
+}
 
 // circuit is the circuit breaker of one route. sony/gobreaker counts just as well. But it cannot be opened because
 // of an answer on another route of the same account, stay open longer each time, or let its user choose the probe.
@@ -38,6 +52,7 @@ type circuit struct {
 	successes int           // circuitHalfOpen: successful probes in a row
 	probing   bool          // circuitHalfOpen: a probe is under way
 	code      string        // the API's code for the failure that opened it
+	exempt    exemption     // exemptNone while it is closed
 
 	// generation grows with each change of the state. Many of the calls that are under way when a circuit opens
 	// fail, too. They say nothing new, and must not keep the circuit open for longer: a call of an old generation
@@ -99,12 +114,24 @@ func (c *circuit) success(turn uint64, now time.Time) bool {
 	if c.successes++; c.successes < circuitSuccesses {
 		return false
 	}
-	c.openFor, c.code = 0, ""
-	c.become(circuitClosed, now)
+	c.close(now)
 	return true
 }
 
-// noResult counts a call that was not made, or says nothing about the route. A half-open circuit opens again, for
+func (c *circuit) close(now time.Time) {
+	c.openFor, c.code, c.exempt = 0, "", exemptNone
+	c.become(circuitClosed, now)
+}
+
+// skip ignores a call that was surely not executed and says nothing about the route. If the call was the probe, another
+// message takes its place.
+func (c *circuit) skip(ended *call) {
+	if ended.probe && ended.generation == c.generation {
+		c.probing = false
+	}
+}
+
+// noResult counts an uncertain call that says nothing about the route. A half-open circuit opens again, for
 // as long as the last time: the next probe costs another message.
 func (c *circuit) noResult(turn uint64, now time.Time) bool {
 	if turn != c.generation || c.state != circuitHalfOpen {

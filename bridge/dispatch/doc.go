@@ -23,6 +23,8 @@
 //	commit.go        commits Begin, in which the store checks the limits of routes and phones
 //	send.go          makes the call, in a goroutine of its own
 //	feedback.go      learns from the answer: circuit.go opens or closes, rate.go slows the route down
+//	refusal.go       decides whether refusals are about some messages or about the whole account
+//	one_by_one.go    splits refused batches, and stops batches on a route whose keys may not send them
 //	failover.go      decides when a message that was not sent is sent again, and whether by another route at once
 //	limits.go        ends messages that a limit outlasts, and keeps refused promotions for the morning
 //	record.go        commits Finish with the outcomes
@@ -39,6 +41,7 @@
 //   - A message whose call surely did not happen is sent again until it expires. A node that has lost leadership
 //     reports such calls to the next leader.
 //   - A route that is slow, full or down does not delay messages that can use another one.
+//   - Refusals of other messages do not hold a message back, unless the route has rest_at_once.
 //   - A backlog of one account or lane does not stop the others: accounts take turns, and each lower lane gets at least
 //     an eighth of the calls.
 //
@@ -51,7 +54,7 @@
 //     10 s after that, the attempt is uncertain.
 //   - Pauses between attempts grow from 1 s to 1 minute.
 //   - 5 failures in a row open a route's circuit: for 5 s, then twice as long each time, up to 1 minute. 2 successful
-//     probes in a row close it.
+//     probes in a row close it. If refusals opened it, 1 accepted call closes it.
 //   - Circuits, rates and backlogs are in the leader's memory. A new leader starts without them.
 //
 // # A new kind of route

@@ -17,13 +17,24 @@ const (
 	failedMost = 10_000      // messages whose failed routes are remembered
 )
 
+// planRetry sets when and how the messages of a call are sent again that was surely not executed.
+func (s *routeStates) planRetry(o *store.Outcome, c *call, a *provider.Answer, now time.Time) {
+	o.Alone = c.mustSplit(a)
+	if o.Alone && isRefusal(a) {
+		// No message of the batch counts as refused before it has had an answer of its own.
+		o.Err, o.DueAt = "", now.Add(a.After).UnixMilli()
+		return
+	}
+	o.DueAt = now.Add(s.retryAfter(c, a)).UnixMilli()
+}
+
 // retryAfter returns how long the messages of a call wait that was surely not executed. If the route is to blame
 // they go by another route at once, provided there is one on which they have not failed since they last waited.
 func (s *routeStates) retryAfter(c *call, a *provider.Answer) time.Duration {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if a.Account || a.Outage {
-		if s.moveToOtherRoute(c) {
+		if s.moveToOtherRoute(c, a) {
 			return 0
 		}
 	}
@@ -50,16 +61,19 @@ func (s *routeStates) forgetFailuresLocked(c *call) {
 }
 
 // moveToOtherRoute reports whether each message of a failed call has another healthy route. If so, it remembers
-// that they failed on this one. s.mu is held.
-func (s *routeStates) moveToOtherRoute(c *call) bool {
+// that they failed on the routes that the answer blames. s.mu is held.
+func (s *routeStates) moveToOtherRoute(c *call, a *provider.Answer) bool {
+	blamed := s.blamed(c, a)
 	for i := range c.members {
 		before := s.failed[c.members[i].Number]
 		if slices.Contains(before, c.route.Name) { // it was sent there again because the other routes had no room
 			return false
 		}
-		failed := append(before, c.route.Name)
+		failed := slices.Concat(before, blamed)
+		w := c.members[i].group()
+		w.refused = isRefusal(a)
 		other := false
-		for r := range s.healthy(c.members[i].routes, failed) {
+		for r := range s.healthy(w, failed) {
 			other = other || !slices.Contains(failed, r.Name)
 		}
 		if !other {
@@ -71,7 +85,7 @@ func (s *routeStates) moveToOtherRoute(c *call) bool {
 	}
 	for i := range c.members {
 		n := c.members[i].Number
-		s.failed[n] = append(s.failed[n], c.route.Name)
+		s.failed[n] = append(s.failed[n], blamed...)
 	}
 	return true
 }

@@ -48,7 +48,7 @@ func (pl *planner) prepare(dr *draft) {
 			}
 			q := pl.share.backlogs[i][a.Account]
 			if q == nil {
-				q = &backlog{name: a.Account, lane: lane, waiting: make(map[policy.RouteChoice]store.DueCursor)}
+				q = &backlog{name: a.Account, lane: lane, waiting: make(map[group]store.DueCursor)}
 				pl.share.backlogs[i][a.Account] = q
 			}
 			q.startRound(pl, dr.policy.Accounts[a.Account], dr.now)

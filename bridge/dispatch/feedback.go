@@ -1,6 +1,7 @@
 package dispatch
 
 import (
+	"slices"
 	"time"
 
 	"smppbridge/bridge/provider"
@@ -12,40 +13,58 @@ func (s *routeStates) learn(c *call, a *provider.Answer) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	x, now := s.states[c.route.Name], s.node.Steady()
-	changed := false
-	switch {
-	case a.Account:
-		s.tripAccount(c, now, a.Code)
-		return
-	case a.Outage:
-		changed = x.circuit.failure(c.generation, now, a.Code)
-	case a.Throttled:
-		x.rate.halve(c.route.QPS, now)
-		changed = x.circuit.success(c.generation, now)
-	case a.Kind == store.OutcomeAccepted || a.Kind == store.OutcomeRejected:
-		changed = x.circuit.success(c.generation, now)
-	default:
-		changed = x.circuit.noResult(c.generation, now)
+	s.learnBatchDenial(&x.batchDenial, c, a, now)
+	if a.Kind == store.OutcomeAccepted {
+		delete(x.singly, c.key.template)
 	}
-	if changed {
+	if a.Throttled && !c.repeats(a) { // a message slows the route down only once
+		x.rate.halve(c.route.QPS, now)
+	}
+	switch {
+	case isRefusal(a):
+		s.learnRefusal(x, c, a, now)
+	case c.generation != x.circuit.generation:
+	case a.Outage:
+		s.learnOutage(x, c, a, now)
+	case a.Throttled || a.Kind == store.OutcomeAccepted || a.Kind == store.OutcomeRejected:
+		s.learnSuccess(x, c, a, now)
+	case a.Kind == store.OutcomeRetry:
+		x.circuit.skip(c)
+	case c.probe && x.circuit.noResult(c.generation, now):
 		s.logCircuit(c.route.Name, x)
 	}
 }
 
-// tripAccount opens the circuits of all routes of one Alibaba Cloud account. A fault of the account, such as
-// arrears, affects each of them, and its messages must not be tried on the next one. A circuit that has changed
-// since the call was planned is left alone. s.mu is held.
-func (s *routeStates) tripAccount(c *call, now time.Time, why string) {
-	for name, r := range s.current.Load().Routes {
-		x := s.get(r)
-		if r.Account == c.route.Account && name != c.route.Name && !x.circuit.since.After(c.drafted) && x.circuit.trip(now, why) {
-			s.logCircuit(name, x)
-		}
-	}
-	// The policy may no longer have this route, but its circuit must not stay half-open.
-	x := s.states[c.route.Name]
-	if x.circuit.generation == c.generation && x.circuit.trip(now, why) {
+// learnSuccess counts a call that shows that the route works. s.mu is held.
+func (s *routeStates) learnSuccess(x *routeState, c *call, a *provider.Answer, now time.Time) {
+	x.outages, x.refusals = nil, nil
+	switch {
+	case x.circuit.exempt == exemptUnrefused && a.Kind == store.OutcomeAccepted: // the refusals do not hold for all messages
+		x.circuit.close(now)
 		s.logCircuit(c.route.Name, x)
+	case (c.probe || x.circuit.closed()) && x.circuit.success(c.generation, now):
+		s.logCircuit(c.route.Name, x)
+	}
+}
+
+// learnOutage counts a call that got no usable answer. If the request was written, its message may be the reason, so
+// each phone counts only once. A call without a connection always counts. s.mu is held.
+func (s *routeStates) learnOutage(x *routeState, c *call, a *provider.Answer, now time.Time) {
+	p, written := &c.members[0], a.Kind != store.OutcomeRetry
+	counts := x.outages.add(p.Message.Phone) || !written
+	closed := x.circuit.closed()
+	if (c.probe || closed && counts) && x.circuit.failure(c.generation, now, a.Code) {
+		s.logCircuit(c.route.Name, x)
+	}
+	switch exempt := &x.circuit.exempt; {
+	case x.circuit.closed():
+	case !written, *exempt == exemptMainland && !p.group().abroad:
+		*exempt = exemptNone
+	case closed, *exempt == exemptUnrefused && x.outages.full():
+		*exempt = exemptMainland
+		if slices.ContainsFunc(x.outages, provider.IsMainlandMobile) {
+			*exempt = exemptNone
+		}
 	}
 }
 

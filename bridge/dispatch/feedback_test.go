@@ -11,12 +11,15 @@ import (
 // TestOldAccountFault: the answer to a call says nothing about a circuit that has changed since the call began.
 func TestOldAccountFault(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
-		r.accept("main", "知hello", 1)
-		c := r.drafted(64).calls[0]
+		r.accept("main", "知hello", circuitFailures)
+		r.current.Load().Routes["a1"].Workers = circuitFailures
+		calls := r.drafted(64).calls
 		pass(time.Second)
 		other := r.trip("a2")
 		other.tryHalfOpen(other.until)
-		r.routes.learn(c, &provider.Answer{Kind: store.OutcomeRetry, Account: true, Code: "isv.AMOUNT_NOT_ENOUGH"})
+		for _, c := range calls {
+			r.routes.learn(c, &provider.Answer{Kind: store.OutcomeRetry, Account: true, Code: "isv.AMOUNT_NOT_ENOUGH"})
+		}
 		if a1 := r.routes.states["a1"].circuit.state; a1 != circuitOpen || other.state != circuitHalfOpen {
 			t.Errorf("its own route is %v, want open; the one that was tried again meanwhile %v, want half-open", a1, other.state)
 		}

@@ -57,7 +57,8 @@ type plannedMessage struct {
 	routes   policy.RouteChoice
 	from     *backlog // in which it waits if it is not sent
 	state    roundState
-	size     int // in segments; set when its call begins
+	refused  bool // see routeStates.wasRefused
+	size     int  // in segments; set when its call begins
 }
 
 // roundState says what a round has done with a message.

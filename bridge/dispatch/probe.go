@@ -1,6 +1,7 @@
 package dispatch
 
 import (
+	"cmp"
 	"maps"
 	"slices"
 	"time"
@@ -51,8 +52,11 @@ func (s *routeStates) wantsProbe(r *policy.Route, now time.Time) bool {
 // probeCandidate returns the message to probe a route with, or nil if there is none. It prefers a message of a
 // class with batches, then any that is not urgent. An urgent one, such as a one-time code, comes last, and not at
 // all for some time if it has another route.
+//
+// If only refused messages wait, one of them is retried in place of a probe, or they would wait for ever. Another
+// refusal of it does not count against the route.
 func (pl *planner) probeCandidate(dr *draft, r *policy.Route) (*plannedMessage, error) {
-	var second *plannedMessage
+	var second, retry *plannedMessage
 	turn := pl.routes.searchTurn(r)
 	for i := len(Lanes) - 1; i >= 0; i-- {
 		for _, q := range dr.using(i, r, turn) {
@@ -65,8 +69,12 @@ func (pl *planner) probeCandidate(dr *draft, r *policy.Route) (*plannedMessage, 
 				if !ok || dr.seen[p.Number] || !p.routes.Includes(r.Name) || p.routes.MustWait(dr.now) {
 					continue
 				}
-				p.from = q
+				p.from, p.refused = q, pl.routes.wasRefused(&p.Status)
 				switch urgent := q.lane == store.ActionUrgent; {
+				case p.refused:
+					if retry == nil && pl.routes.mayProbe(&p, r) {
+						retry = &p
+					}
 				case !urgent && p.batchSize() > 1:
 					return &p, nil
 				case second == nil && (!urgent || pl.routes.mayProbe(&p, r)):
@@ -75,7 +83,7 @@ func (pl *planner) probeCandidate(dr *draft, r *policy.Route) (*plannedMessage, 
 			}
 		}
 	}
-	return second, nil
+	return cmp.Or(second, retry), nil
 }
 
 // searchTurn returns how many searches for a probe of r there were. Each search begins with the backlogs after
@@ -106,7 +114,7 @@ func (dr *draft) using(lane int, r *policy.Route, turn int) []*backlog {
 // waitsFor returns the place from which to read for messages that may go by a route.
 func (q *backlog) waitsFor(r *policy.Route) store.DueCursor {
 	first, found := q.readTo, false // messages after readTo were not read yet
-	consider := func(w policy.RouteChoice, at store.DueCursor) {
+	consider := func(w group, at store.DueCursor) {
 		if w.Includes(r.Name) && (!found || less(at, first)) {
 			first, found = at, true
 		}
@@ -122,13 +130,16 @@ func (q *backlog) waitsFor(r *policy.Route) store.DueCursor {
 	return first
 }
 
-// mayProbe reports whether an urgent message may probe a route: it has no other healthy route, or the circuit has
-// been half-open for long because no other message was found.
+// mayProbe reports whether an urgent or refused message may try a half-open route: it has no route with a closed
+// circuit, or the circuit has been half-open for long because no other message was found.
 func (s *routeStates) mayProbe(p *plannedMessage, r *policy.Route) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	for range s.healthy(p.routes, nil) {
-		return s.node.Steady().Sub(s.get(r).circuit.since) >= probePatience
+	if s.paced(s.get(r), p.group()) {
+		return false
+	}
+	for _, x := range s.healthy(p.group(), nil) {
+		return !x.usable() || s.node.Steady().Sub(s.get(r).circuit.since) >= probePatience
 	}
 	return true
 }

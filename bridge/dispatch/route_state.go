@@ -22,6 +22,13 @@ type routeState struct {
 	pace      int       // calls that a round may begin; 0 = as many as there are workers
 	drafted   int       // calls planned in this round
 	searches  int       // for a message to probe it with
+
+	outages      streak // calls without a usable answer
+	refusals     streak // calls that were refused with refusalCode
+	refusalCode  string
+	refusedUntil time.Time // no refused message is retried before
+	batchDenial  batchDenial
+	singly       map[string]bool // templates that have had a batch refused, and no call accepted since
 }
 
 // routeStates is what the leader knows of all routes. Rounds and the goroutines of calls share it.
@@ -35,6 +42,8 @@ type routeStates struct {
 	running int                       // guarded by mu; calls on all routes
 	batches map[batchKey]int          // guarded by mu; calls under way, by what their messages have in common
 	failed  map[store.Number][]string // guarded by mu; the routes on which messages have just failed
+
+	refusalErrs map[string]bool // guarded by mu; the errs that refusals have had, a closed set
 }
 
 func newRouteStates(node *state.Node, current *policy.Current) *routeStates {
@@ -44,6 +53,8 @@ func newRouteStates(node *state.Node, current *policy.Current) *routeStates {
 		states:  make(map[string]*routeState),
 		batches: make(map[batchKey]int),
 		failed:  make(map[store.Number][]string),
+
+		refusalErrs: make(map[string]bool),
 	}
 }
 
@@ -51,7 +62,7 @@ func newRouteStates(node *state.Node, current *policy.Current) *routeStates {
 func (s *routeStates) get(r *policy.Route) *routeState {
 	x := s.states[r.Name]
 	if x == nil {
-		x = &routeState{circuit: circuit{since: s.node.Steady()}}
+		x = &routeState{circuit: circuit{since: s.node.Steady()}, singly: make(map[string]bool)}
 		s.states[r.Name] = x
 	}
 	return x
@@ -93,7 +104,7 @@ func (s *routeStates) startRound(pol *policy.Policy, paused *policy.Pauses) (c c
 		if x.circuit.tryHalfOpen(steady) {
 			s.logCircuit(r.Name, x)
 		}
-		if x.circuit.state != circuitOpen && !x.paused {
+		if (x.circuit.state != circuitOpen || x.circuit.exempt != exemptNone) && !x.paused {
 			c.room += x.room(r, now)
 		}
 		if x.circuit.wantsProbe() && !x.paused && x.room(r, now) > 0 {
@@ -116,7 +127,7 @@ func (s *routeStates) dropRemoved(pol *policy.Policy) {
 }
 
 // untilRoom returns how long it takes until a route has room again if no call ends before: its rate limit allows a
-// call, or its circuit becomes half-open. It is at most state.IdleScanInterval.
+// call, a refused message may be retried, or its circuit becomes half-open. It is at most state.IdleScanInterval.
 func (s *routeStates) untilRoom() time.Duration {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -124,6 +135,9 @@ func (s *routeStates) untilRoom() time.Duration {
 	wait := state.IdleScanInterval
 	for _, x := range s.states {
 		if left := x.paceUntil.Sub(now); left > 0 {
+			wait = min(wait, left)
+		}
+		if left := x.refusedUntil.Sub(steady); left > 0 {
 			wait = min(wait, left)
 		}
 		if left := x.circuit.until.Sub(steady); x.circuit.state == circuitOpen && left > 0 {
@@ -176,13 +190,9 @@ func (s *routeStates) release(c *call) {
 
 // abandon frees the worker of a call that was not begun. If it was a probe, the next round plans another one.
 func (s *routeStates) abandon(c *call) {
-	if c.probe {
-		s.mu.Lock()
-		if x := s.states[c.route.Name]; x.circuit.generation == c.generation {
-			x.circuit.probing = false
-		}
-		s.mu.Unlock()
-	}
+	s.mu.Lock()
+	s.states[c.route.Name].circuit.skip(c)
+	s.mu.Unlock()
 	s.release(c)
 }
 

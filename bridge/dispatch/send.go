@@ -40,7 +40,7 @@ func (l *leadership) send(ctx context.Context, c *call, a store.BegunAttempt, be
 	l.logAnswer(ctx, c, a.ID, &answer)
 	l.routes.learn(c, &answer)
 	o := l.outcome(c, a.ID, &answer)
-	o.Alone = alone
+	o.Alone = o.Alone || alone
 	l.recorder.outcomes <- endedCall{outcome: o, call: c}
 	l.routes.release(c)
 }
@@ -65,7 +65,7 @@ func (l *leadership) outcome(c *call, id store.AttemptID, a *provider.Answer) st
 	c.waitOrEnd(a, now)
 	o := store.Outcome{Attempt: id, Kind: a.Kind, BizID: a.BizID, Ending: a.Ending, Err: a.Err, Code: a.StoredCode()}
 	if a.Kind == store.OutcomeRetry {
-		o.DueAt = now.Add(l.routes.retryAfter(c, a)).UnixMilli()
+		l.routes.planRetry(&o, c, a, now)
 		return o
 	}
 	l.routes.forgetFailures(c)

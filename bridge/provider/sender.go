@@ -54,17 +54,23 @@ type Answer struct {
 	Said   string        // OutcomeRejected: the API's code where Code has another word for it; "" = Code
 	Err    string        // OutcomeRejected, and OutcomeRetry that ran out of validity: the receipt's err, 3 characters
 	After  time.Duration // OutcomeRetry: not before this; 0 = back off as usual
-	// Account is true for faults of the account or route (arrears, keys, permission) and not of the
-	// message. The route is then stopped for a while, and its messages are retried.
+	// Account is true when the answer blames the account (arrears, keys, permission). It may still
+	// hold for this message only. The message is retried, if possible by another account.
 	Account bool
 	// LimitEnding is set with OutcomeRetry if a limit refuses the message until After has passed. A
 	// message that expires before then ends at once, with this ending.
 	LimitEnding store.Ending
+	// BatchDenied is true, with Account, when a call for several recipients lacked a permission.
+	// Calls for one recipient may still be allowed.
+	BatchDenied bool
 	// Throttled is true when the account's calls per second are used up. The route then slows down.
 	Throttled bool
 	// Outage is true when the route may be down: no connection, no answer, a 5xx, or an answer that
 	// cannot be read.
 	Outage bool
+	// Declined is true, with Outage and OutcomeRetry, when the provider has read the message and
+	// answered with a fault of its own. The fault may hold for this message only.
+	Declined bool
 	// Whole is true when the answer holds for all recipients of the call. It is false when it may
 	// be about one recipient that the API does not name: after such an answer to a call for several
 	// recipients, the outcome of each is unknown, whatever the Kind. An answer to a call for one

@@ -80,8 +80,8 @@ var statuses = map[smpp.Status]provider.Answer{
 	smpp.StatusThrottled: retry("", errThrottled, provider.Answer{Throttled: true}),
 	smpp.StatusMsgQFul:   retry("", errThrottled, provider.Answer{Throttled: true}),
 
-	smpp.StatusSysErr:    retry("", errSystem, provider.Answer{Outage: true}),
-	smpp.StatusXTAppn:    retry("", errSystem, provider.Answer{Outage: true}),
+	smpp.StatusSysErr:    retry("", errSystem, provider.Answer{Outage: true, Declined: true}),
+	smpp.StatusXTAppn:    retry("", errSystem, provider.Answer{Outage: true, Declined: true}),
 	smpp.StatusInvBndSts: retry("", errSystem, provider.Answer{Outage: true}),
 
 	smpp.StatusBindFail:      retry("", errPermission, provider.Answer{Account: true}),

@@ -1,0 +1,82 @@
+package dispatch
+
+import (
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"testing"
+	"time"
+
+	"smppbridge/bridge/aliyun"
+	"smppbridge/bridge/provider"
+	"smppbridge/store"
+)
+
+// apiAnswer returns the real client's answer when the API gives a code to a call for some recipients.
+func apiAnswer(t *testing.T, code string, status, recipients int) provider.Answer {
+	t.Helper()
+	api := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		w.WriteHeader(status)
+		fmt.Fprintf(w, `{"Code":%q,"BizId":"1^0"}`, code)
+	}))
+	defer api.Close()
+	keys, err := aliyun.Static("key", "secret", "")
+	if err != nil {
+		t.Fatal(err)
+	}
+	client, err := aliyun.New(aliyun.Config{Routes: []aliyun.Route{{
+		Name: "a1", Endpoint: api.Listener.Addr().String(), Plain: true, Credentials: keys, Workers: 1, Timeout: time.Minute,
+	}}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	c := provider.Call{OutID: "1", Route: "a1", Template: "SMS_2"}
+	for i := range recipients {
+		c.Recipients = append(c.Recipients, provider.Recipient{Phone: fmt.Sprintf("139%08d", i), SignName: "测试", Params: "{}"})
+	}
+	return client.Send(t.Context(), c)
+}
+
+// answerOfLine returns the answer for a line of `smppctl outcomes`. The client's own codes cannot come from an API, so
+// their answers are made from the line.
+func answerOfLine(t *testing.T, line aliyun.Line) provider.Answer {
+	t.Helper()
+	code := strings.TrimSuffix(line.Code, "*")
+	if a := apiAnswer(t, code, http.StatusOK, 1); a.Code == code {
+		return a
+	}
+	a := provider.Answer{Kind: store.OutcomeRetry, Code: code, Err: line.Err, Whole: true,
+		Account: line.Class == "account", Outage: code == "unreachable" || code == "tls"}
+	switch line.Class {
+	case "uncertain":
+		a.Kind, a.Outage = store.OutcomeUncertain, true
+	case "permanent":
+		a.Kind, a.Ending = store.OutcomeRejected, store.EndRejected
+	}
+	return a
+}
+
+// TestEveryCodeForOneMessage: other messages are sent at once, whatever the API keeps answering for one phone.
+func TestEveryCodeForOneMessage(t *testing.T) {
+	table, err := aliyun.NewTable(nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, line := range table.Lines() {
+		answer := answerOfLine(t, line)
+		inRefusingRig(t, line.Code, refusalPolicy, func(t *testing.T, r *refusingRig) {
+			r.fail(answer, callsTo("137"))
+			r.acceptWithPrefix("137", "知hello", 1)
+			for _, idle := range []time.Duration{atOnce, 10 * time.Second, time.Minute} {
+				pass(idle)
+				r.wantSent(atOnce, r.accept("main", "知hello", 3)...)
+				r.wantRest("a1", false)
+				r.wantRest("a2", false)
+			}
+			if r.failed == 0 {
+				t.Error("the code was never played")
+			}
+		})
+	}
+}

@@ -1,0 +1,62 @@
+package dispatch
+
+import (
+	"slices"
+	"time"
+
+	"smppbridge/bridge/policy"
+	"smppbridge/bridge/provider"
+	"smppbridge/store"
+)
+
+// batchDeniedFor is how long a route sends no batches after its keys were denied one.
+const batchDeniedFor = 10 * time.Minute
+
+// A batchDenial records that the keys of a route were denied a batch.
+type batchDenial struct {
+	until     time.Time
+	code      string
+	confirmed bool // a call for one message was accepted since
+}
+
+// learnBatchDenial finds out whether the keys of a route may send single messages but no batches. s.mu is held.
+func (s *routeStates) learnBatchDenial(d *batchDenial, c *call, a *provider.Answer, now time.Time) {
+	switch denied := now.Before(d.until); {
+	case len(c.members) > 1:
+		if a.BatchDenied && !denied {
+			*d = batchDenial{until: now.Add(batchDeniedFor), code: a.Code}
+		}
+	case !denied || d.confirmed:
+	case a.Kind == store.OutcomeAccepted:
+		d.confirmed = true
+		s.node.Log.Warn("the keys may not call SendBatchSms, so messages are sent one by one; allow dysms:SendBatchSms in their RAM policy",
+			"route", c.route.Name, "code", d.code, "next_try_in", batchDeniedFor)
+	case a.Code == d.code: // single messages are denied, too
+		*d = batchDenial{}
+	}
+}
+
+// takesBatches reports whether a message may share a call by the route now.
+func (s *routeStates) takesBatches(r *policy.Route, p *plannedMessage) bool {
+	if r.TakesTexts() || p.refused && !r.RestAtOnce {
+		return false
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	x := s.get(r)
+	return x.circuit.closed() && !x.singly[p.template.Code] && !s.node.Steady().Before(x.batchDenial.until)
+}
+
+// mustSplit reports whether one message may be the reason why a batch was not sent: the batch was refused, or it has
+// failed twice in the same way. An outage or throttling splits no batch, because more calls would make it worse.
+func (c *call) mustSplit(a *provider.Answer) bool {
+	if len(c.members) == 1 || a.Outage || a.Throttled || c.restsAtOnce(a) {
+		return false
+	}
+	return isRefusal(a) || c.repeats(a)
+}
+
+// repeats reports whether a message of the call got the same err in its last attempt.
+func (c *call) repeats(a *provider.Answer) bool {
+	return a.Err != "" && slices.ContainsFunc(c.members, func(p plannedMessage) bool { return p.Status.Err == a.Err })
+}

@@ -1,0 +1,116 @@
+package dispatch
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"log/slog"
+	"slices"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"smppbridge/bridge/provider"
+	"smppbridge/store"
+)
+
+// A refusingRig is a rig that does its rounds by itself, against an API that fails chosen calls.
+type refusingRig struct {
+	*rig
+	log bytes.Buffer
+
+	answer provider.Answer          // guarded by mu
+	fails  func(provider.Call) bool // guarded by mu
+	failed int                      // guarded by mu; calls that got the answer
+}
+
+// refusalPolicy is rigPolicy with a long validity, and with an account that may use a1, a2 and b1.
+var refusalPolicy = strings.Replace(rigPolicy, "validity: 1m", "validity: 1h", 1) +
+	`  - {system_id: any, password_hash: "HASH", sign_name: 测试}`
+
+// inRefusingRig runs f as a subtest, in fake time.
+func inRefusingRig(t *testing.T, name, doc string, f func(*testing.T, *refusingRig)) {
+	t.Helper()
+	t.Run(name, func(t *testing.T) {
+		synctest.Test(t, func(t *testing.T) {
+			r := &refusingRig{rig: newRig(t, doc)}
+			r.sender, r.node.Log = r, slog.New(slog.NewTextHandler(&r.log, nil))
+			ended := make(chan error)
+			go func() { ended <- r.run(t.Context()) }()
+			t.Cleanup(func() { <-ended })
+			f(t, r)
+		})
+	})
+}
+
+// Send implements provider.Sender.
+func (r *refusingRig) Send(ctx context.Context, c provider.Call) provider.Answer {
+	r.mu.Lock()
+	if r.fails != nil && r.fails(c) {
+		defer r.mu.Unlock()
+		r.failed++
+		return r.answer
+	}
+	r.mu.Unlock()
+	return r.rig.Send(ctx, c)
+}
+
+// fail makes the API give an answer to some calls, and accept the others.
+func (r *refusingRig) fail(a provider.Answer, calls func(provider.Call) bool) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.answer, r.fails = a, calls
+}
+
+func allCalls(provider.Call) bool { return true }
+
+func noCalls(provider.Call) bool { return false }
+
+// callsTo chooses the calls that have a phone with the prefix.
+func callsTo(prefix string) func(provider.Call) bool {
+	return func(c provider.Call) bool {
+		return slices.ContainsFunc(c.Recipients, func(to provider.Recipient) bool { return strings.HasPrefix(to.Phone, prefix) })
+	}
+}
+
+// acceptWithPrefix has n messages of the account main accepted, each to its own phone with the prefix.
+func (r *refusingRig) acceptWithPrefix(prefix, text string, n int) []store.Number {
+	messages := make([]store.Submission, n)
+	for i := range messages {
+		messages[i] = r.submission("main", text, i)
+		messages[i].Message.Phone = fmt.Sprintf("%s%08d", prefix, i)
+	}
+	return r.commit(messages)
+}
+
+// atOnce is shorter than any back-off.
+const atOnce = 300 * time.Millisecond
+
+func (r *refusingRig) wantSent(within time.Duration, numbers ...store.Number) {
+	r.t.Helper()
+	pass(within)
+	for _, n := range numbers {
+		if st := r.status(n); st.State != store.StateSent {
+			r.t.Fatalf("after %v message %s is %v, want sent", within, n, st.State)
+		}
+	}
+}
+
+func (r *refusingRig) wantRest(route string, want bool) {
+	r.t.Helper()
+	r.routes.mu.Lock()
+	defer r.routes.mu.Unlock()
+	if got := !r.routes.states[route].circuit.closed(); got != want {
+		r.t.Fatalf("route %s rests: %v, want %v", route, got, want)
+	}
+}
+
+func (r *refusingRig) wantFailedAtMost(most int) {
+	r.t.Helper()
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.failed > most {
+		r.t.Errorf("%d calls failed, want at most %d", r.failed, most)
+	}
+}

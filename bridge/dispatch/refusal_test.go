@@ -1,0 +1,238 @@
+package dispatch
+
+import (
+	"net/http"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"smppbridge/bridge/provider"
+	"smppbridge/store"
+)
+
+var (
+	noCredit     = provider.Answer{Kind: store.OutcomeRetry, Account: true, Code: "isv.AMOUNT_NOT_ENOUGH", Err: "045", Whole: true}
+	centreError  = provider.Answer{Kind: store.OutcomeRetry, Outage: true, Declined: true, Code: "ESME_RSYSERR", Err: "021", Whole: true}
+	serverError  = provider.Answer{Kind: store.OutcomeUncertain, Outage: true, Code: "server_error", Err: "021", Whole: true}
+	noConnection = provider.Answer{Kind: store.OutcomeRetry, Outage: true, Code: "unreachable", Err: "097", Whole: true}
+	nonceUsed    = provider.Answer{Kind: store.OutcomeRetry, Code: "SignatureNonceUsed", Err: "062", Whole: true}
+)
+
+// TestManyRefusedPhones: 40 phones fail in the same way, and messages to other phones are sent at once.
+func TestManyRefusedPhones(t *testing.T) {
+	for _, tt := range []struct {
+		name, prefix, text string
+		answer             provider.Answer
+		rests              bool
+	}{
+		{"abroad", "852", "知hello", noCredit, false},
+		{"abroad in batches", "852", "批hello", noCredit, false},
+		{"abroad by a message centre", "852", "知hello", centreError, false},
+		{"abroad with 5xx", "852", "知hello", serverError, true},
+		{"mainland", "137", "知hello", noCredit, true},
+		{"mainland in batches", "137", "批hello", noCredit, true},
+		{"mainland by a message centre", "137", "知hello", centreError, true},
+	} {
+		inRefusingRig(t, tt.name, refusalPolicy, func(_ *testing.T, r *refusingRig) {
+			r.fail(tt.answer, callsTo(tt.prefix))
+			r.acceptWithPrefix(tt.prefix, tt.text, 40)
+			pass(time.Second)
+			r.wantRest("a1", tt.rests)
+			for range 8 {
+				r.wantSent(atOnce, r.accept("main", "知hello", 5)...)
+				pass(7 * time.Second)
+			}
+		})
+	}
+}
+
+// TestOnePhoneOpensNoCircuit: many messages to one phone count as one.
+func TestOnePhoneOpensNoCircuit(t *testing.T) {
+	for _, a := range []provider.Answer{noCredit, centreError, serverError} {
+		inRefusingRig(t, a.Code, refusalPolicy, func(_ *testing.T, r *refusingRig) {
+			r.fail(a, allCalls)
+			for range 10 {
+				r.acceptTo("main", "知hello", 1)
+				pass(time.Second)
+				r.wantRest("a1", false)
+			}
+		})
+	}
+}
+
+// TestRefusedPhoneLeavesItsBatch: the other messages of a batch do not fail with it for ever.
+func TestRefusedPhoneLeavesItsBatch(t *testing.T) {
+	for a, within := range map[provider.Answer]time.Duration{noCredit: atOnce, nonceUsed: 4 * time.Second} {
+		inRefusingRig(t, a.Code, refusalPolicy, func(t *testing.T, r *refusingRig) {
+			r.fail(a, callsTo("13900000000"))
+			r.wantSent(within, r.accept("main", "批hello", 10)[1:]...)
+			if len(r.sent) != 9 {
+				t.Errorf("%d calls were accepted, want 9", len(r.sent))
+			}
+		})
+	}
+}
+
+// TestRefusedAccountRestsAndRecovers: an account without credit gets few calls. It recovers without a new message,
+// although the oldest messages stay refused.
+func TestRefusedAccountRestsAndRecovers(t *testing.T) {
+	inRefusingRig(t, "no credit", refusalPolicy, func(_ *testing.T, r *refusingRig) {
+		r.fail(noCredit, allCalls)
+		r.acceptWithPrefix("137", "知hello", 10)
+		pass(time.Second)
+		waiting := r.accept("main", "知hello", 100)
+		pass(2 * time.Minute)
+		r.wantRest("a1", true)
+		r.wantRest("a2", true)
+		r.wantRest("b1", false)
+		r.wantFailedAtMost(110 + 120) // each message once, and one retry a second
+		r.fail(noCredit, callsTo("137"))
+		r.wantSent(20*time.Second, waiting...)
+		r.wantRest("a1", false)
+	})
+}
+
+// TestSingleMessageOutlastsAFault: the only waiting message takes another route, or is sent when its route works again.
+func TestSingleMessageOutlastsAFault(t *testing.T) {
+	for a, next := range map[provider.Answer]string{noCredit: "b1", centreError: "a2", noConnection: "a2"} {
+		inRefusingRig(t, a.Code, refusalPolicy, func(t *testing.T, r *refusingRig) {
+			r.fail(a, func(c provider.Call) bool { return c.Route == "a1" })
+			r.wantSent(atOnce, r.acceptTo("any", "知hello", 1))
+			if got := r.sent[0].Route; got != next {
+				t.Errorf("the message went by %s, want %s", got, next)
+			}
+			n := r.acceptTo("main", "知hello", 1)
+			pass(3 * time.Minute)
+			r.wantRest("a1", a == noConnection)
+			r.fail(a, noCalls)
+			r.wantSent(62*time.Second, n)
+		})
+	}
+}
+
+// TestOutageAbroadAndOnTheMainland: the circuit stops mainland messages, too, as soon as one of them has failed.
+func TestOutageAbroadAndOnTheMainland(t *testing.T) {
+	inRefusingRig(t, "5xx", refusalPolicy, func(_ *testing.T, r *refusingRig) {
+		r.fail(serverError, allCalls)
+		r.acceptWithPrefix("852", "知hello", 5)
+		for i := range 10 {
+			pass(atOnce)
+			r.acceptTo("main", "知hello", i)
+		}
+		r.wantFailedAtMost(6)
+	})
+}
+
+// TestRefusedMessageIsNotTheProbe: a new message probes the route, although a refused one has waited longer.
+func TestRefusedMessageIsNotTheProbe(t *testing.T) {
+	inRefusingRig(t, "after an outage", refusalPolicy, func(_ *testing.T, r *refusingRig) {
+		r.fail(noCredit, callsTo("137"))
+		r.acceptWithPrefix("137", "批hello", 1)
+		pass(atOnce)
+		r.trip("a1")
+		pass(2 * time.Second)
+		r.fail(noConnection, func(c provider.Call) bool { return len(r.sent) == 0 && callsTo("137")(c) })
+		r.wantSent(4*time.Second, r.accept("main", "知hello", 3)...)
+	})
+}
+
+// TestPostponedProbeIsReplaced: an answer about the probe's own message does not open the circuit again.
+func TestPostponedProbeIsReplaced(t *testing.T) {
+	inRefusingRig(t, "retry", refusalPolicy, func(_ *testing.T, r *refusingRig) {
+		r.trip("a1")
+		r.fail(nonceUsed, callsTo("13900000000"))
+		r.wantSent(circuitFirst+atOnce, r.accept("main", "知hello", 4)[1:]...)
+	})
+}
+
+// TestRetriesLeaveTheRateToOthers: retries of refused messages neither use up a route's qps nor lower it again.
+func TestRetriesLeaveTheRateToOthers(t *testing.T) {
+	inRefusingRig(t, "refused", strings.ReplaceAll(refusalPolicy, "qps: 1000", "qps: 20"), func(_ *testing.T, r *refusingRig) {
+		r.fail(noCredit, callsTo("852"))
+		r.acceptWithPrefix("852", "知hello", 200)
+		pass(15 * time.Second)
+		r.wantSent(atOnce, r.acceptTo("main", "知hello", 1))
+	})
+	inRefusingRig(t, "throttled", refusalPolicy, func(t *testing.T, r *refusingRig) {
+		r.fail(provider.Answer{Kind: store.OutcomeRetry, Throttled: true, Err: "096", Whole: true}, allCalls)
+		r.acceptTo("main", "知hello", 1)
+		pass(7 * time.Second)
+		if got := r.routes.states["a1"].rate.now(1000, r.node.Steady()); got != 1000 {
+			t.Errorf("the rate is %v, want 1000", got)
+		}
+	})
+}
+
+// TestRestAtOnce: with rest_at_once, one refusal stops all messages on the routes of the account.
+func TestRestAtOnce(t *testing.T) {
+	doc := strings.Replace(refusalPolicy, "name: a1,", "name: a1, rest_at_once: true,", 1)
+	inRefusingRig(t, "no credit", doc, func(_ *testing.T, r *refusingRig) {
+		r.fail(noCredit, allCalls)
+		first := r.acceptTo("main", "知hello", 1)
+		pass(time.Second)
+		second := r.acceptTo("main", "知hello", 2)
+		pass(time.Second)
+		r.wantRest("a2", true)
+		r.wantFailedAtMost(1)
+		r.fail(noCredit, noCalls)
+		r.wantSent(circuitFirst, first, second)
+	})
+}
+
+// TestKeysWithoutBatches: messages are sent one by one, the log says so once, and batches return with the permission.
+func TestKeysWithoutBatches(t *testing.T) {
+	const line = "may not call SendBatchSms"
+	batches := func(c provider.Call) bool { return len(c.Recipients) > 1 }
+	for code, status := range map[string]int{
+		"isp.RAM_PERMISSION_DENY": http.StatusOK, "Forbidden.RAM": http.StatusForbidden, "NoPermission": http.StatusForbidden,
+	} {
+		denied := apiAnswer(t, code, status, 2)
+		inRefusingRig(t, code, refusalPolicy, func(t *testing.T, r *refusingRig) {
+			r.fail(denied, batches)
+			for range 3 {
+				r.wantSent(atOnce, r.accept("main", "批hello", 50)...)
+			}
+			r.wantFailedAtMost(4) // one call of each worker
+			if got := strings.Count(r.log.String(), line); got != 1 || len(r.sent) != 150 {
+				t.Errorf("%d calls and %d log lines, want 150 and 1", len(r.sent), got)
+			}
+			r.fail(denied, noCalls)
+			pass(10 * time.Minute)
+			r.wantSent(atOnce, r.accept("main", "批hello", 10)...)
+			if !slices.ContainsFunc(r.sent, batches) {
+				t.Error("no batch was sent after the permission was given")
+			}
+		})
+		inRefusingRig(t, code+" for all calls", refusalPolicy, func(t *testing.T, r *refusingRig) {
+			r.fail(denied, allCalls)
+			waiting := r.accept("main", "批hello", 10)
+			pass(time.Second)
+			r.wantRest("a1", true)
+			r.fail(denied, noCalls)
+			r.wantSent(circuitFirst, waiting...)
+			if strings.Contains(r.log.String(), line) {
+				t.Error("the log blames SendBatchSms, but SendSms was denied, too")
+			}
+		})
+	}
+}
+
+// TestRefusedBatchStopsBatches: a refused batch may have been sent in part, so its messages are uncertain. An account
+// without credit must not make a whole backlog uncertain.
+func TestRefusedBatchStopsBatches(t *testing.T) {
+	inRefusingRig(t, "no credit", refusalPolicy, func(t *testing.T, r *refusingRig) {
+		partly := noCredit
+		partly.Whole = false
+		r.fail(partly, allCalls)
+		waiting := r.accept("main", "批hello", 100)[40:] // each of the 4 workers has begun a batch
+		pass(time.Second)
+		r.wantRest("a1", true)
+		r.fail(partly, noCalls)
+		r.wantSent(circuitFirst, waiting...)
+		r.wantSent(atOnce, r.accept("main", "批hello", 10)...)
+		if got := len(r.sent[len(r.sent)-1].Recipients); got != 10 {
+			t.Errorf("the last call has %d messages, want a batch of 10", got)
+		}
+	})
+}
