@@ -279,7 +279,7 @@ routes:
     # of one call; default 5s
     timeout: 5s
     # the Alibaba Cloud account it belongs to, by any name; empty = the name of its credentials
-    # (What is wrong with an account, such as arrears, is so on all its routes: they rest together. A route that gets another
+    # (The routes of an account rest together when it refuses different phones, as in arrears. A route that gets another
     # account or kind keeps its old name only at the cost of what is uncertain then: nobody can be asked about it.)
     account: ""
     # routes with the lowest one that are well are used; default 0
@@ -292,6 +292,8 @@ routes:
     signatures: []
     # used only by accounts that name it
     only_named: false
+    # one refusal that blames the account stops all messages on the account's routes
+    rest_at_once: false
     # for kind smpp: how it speaks
     smpp:
       # default false; its certificate must be of the endpoint's name
@@ -392,7 +394,7 @@ reconcile: "10:00"
 
 # what codes of the API mean, by code (isp. with its point: all that begin so); empty = what `smppctl outcomes` prints
 # Retry, throttle, account and phone are for what was surely not sent: it is tried again after a while, with the route
-# slowed down, with the account's routes at rest, in the phone's next hour. Permanent ends the message, uncertain asks
+# slowed down, by another account if possible, in the phone's next hour. Permanent ends the message, uncertain asks
 # the API whether it was sent. Codes that share an err share the status of the first.
 outcomes:
   isv.SMS_SIGNATURE_SCENE_ILLEGAL:

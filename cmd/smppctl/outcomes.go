@@ -22,7 +22,7 @@ outcomes before it. A code that ends in * stands for all that begin so and have 
 words in lower case are ours, for calls that the API did not answer.
 
 CLASS says what becomes of the message. retry, throttle, account, phone: it was surely not sent and is tried again, after a
-while, with the route slowed down, with the account's routes at rest, in the phone's next window. permanent: it ends with
+while, with the route slowed down, by another account if possible, in the phone's next window. permanent: it ends with
 STAT and ERR in its receipt. uncertain: it may have been sent, and the API is asked. STATUS is what an ESME gets that waits
 for the API's answer (ack: submitted); codes that share an ERR share the first one's.`,
 		Args: cobra.NoArgs,
