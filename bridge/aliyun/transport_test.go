@@ -104,7 +104,9 @@ func TestTransportFailures(t *testing.T) {
 		// The SDK's error is that of a connection lost after the request.
 		{"closed during the TLS handshake", secure(raw(func(conn net.Conn) { _ = conn.Close() })), store.OutcomeRetry, "unreachable"},
 
-		{"closed before reading", at(raw(func(conn net.Conn) { _ = conn.Close() })), store.OutcomeUncertain, "connection_lost"},
+		// The server waits for a byte. An earlier close may come before the request begins, and then the call is retried.
+		{"closed after the first byte", at(raw(func(conn net.Conn) { _, _ = conn.Read(make([]byte, 1)); _ = conn.Close() })),
+			store.OutcomeUncertain, "connection_lost"},
 		{"reset after the first byte", at(raw(func(conn net.Conn) { _, _ = conn.Read(make([]byte, 1)); reset(conn) })),
 			store.OutcomeUncertain, "connection_lost"},
 		{"closed after reading", at(raw(write(""))), store.OutcomeUncertain, "connection_lost"},
