@@ -290,6 +290,22 @@ groups:
           summary: Messages are sent and no delivery report comes back.
           runbook: README.md#no-reports
 
+      - alert: SmppbridgeCallbackSlow
+        expr: histogram_quantile(0.99, sum by (instance, le) (rate(smppbridge_aliyun_callback_seconds_bucket[5m]))) > 0.5
+        for: 5m
+        labels: {severity: warn}
+        annotations:
+          summary: "{{ $labels.instance }} needs more than 500 ms to answer pushes. Alibaba Cloud waits 700 ms."
+          runbook: README.md#callback-slow
+
+      - alert: SmppbridgePushesNotCommitted
+        expr: smppbridge_spool_pushes > 0
+        for: 5m
+        labels: {severity: warn}
+        annotations:
+          summary: "{{ $value }} pushes wait on the disk of {{ $labels.instance }}."
+          runbook: README.md#pushes-not-committed
+
       - alert: SmppbridgeCallbackRefused
         expr: sum(increase(smppbridge_aliyun_reports_total{result=~"forbidden|malformed"}[15m])) > 0
         labels: {severity: warn}
