@@ -52,6 +52,8 @@ type Account struct {
 	Validity        Duration `yaml:"validity"`         // longest validity; 0 = the class's
 	KeepTexts       bool     `yaml:"keep_texts"`       // do not erase texts when a message is final
 
+	PartsTimeout Duration `yaml:"parts_timeout"` // an incomplete long text fails this long after its last accepted part; 0 = 5m
+
 	Ack       string   `yaml:"ack"`           // when submit_sm_resp is written: stored (default), or submitted: after the API's answer
 	AckWithin Duration `yaml:"ack_within"`    // with ack submitted: how long submit_sm_resp waits for that answer; default 5s
 	Dedupe    Duration `yaml:"dedupe"`        // the same message again within this time gets the first one's message_id; 0 = off

@@ -80,6 +80,8 @@ accounts:
     validity: 0s
     # do not erase texts when a message is final
     keep_texts: false
+    # an incomplete long text fails this long after its last accepted part; 0 = 5m
+    parts_timeout: 0s
 
     # when submit_sm_resp is written: stored (default), or submitted: after the API's answer
     ack: stored

@@ -70,6 +70,13 @@ func (t *txn) acceptMessage(raw []byte, v *messageView, set *chargeSet, counted 
 	if v.policy != 0 && v.policy != t.meta.policy {
 		return AcceptItem{Code: AcceptStalePolicy}
 	}
+	if v.partsTimeout > 0 && v.concatenated() {
+		part := partSubmission{t: t, raw: raw, view: *v, charges: set, counted: counted}
+		return part.apply()
+	}
+	if v.refusedPart != 0 {
+		return AcceptItem{Code: AcceptOverLimit}
+	}
 	if v.digest != nil {
 		if first := t.duplicate(v); first != 0 {
 			return AcceptItem{Code: AcceptDuplicate, Number: first}

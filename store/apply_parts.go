@@ -7,8 +7,10 @@ import (
 	"strings"
 )
 
-// keptParts is how long the parts of a set that does not complete wait when they do not expire
-// before, in ms.
+// PartsVersion is the cluster version that must be in force before a message may have a PartsTimeout.
+const PartsVersion = 4
+
+// keptParts is how long an incomplete set waits if its parts have no PartsTimeout and no validity, in ms.
 const keptParts = 24 * 3600 * 1000
 
 // A set of parts is a record of the bucket parts: for each part its number in 8 octets, 0 while
@@ -37,7 +39,7 @@ func (s partSet) numbers() []Number {
 	return numbers
 }
 
-// acceptPart records part n and joins its set when it was the last that lacked. Only the newest
+// acceptPart records part n, which has no PartsTimeout; parts_accept.go has the others. Only the newest
 // set of a reference is open to it, and a part whose place is taken begins a new one: clients
 // use a reference again soon.
 func (t *txn) acceptPart(n Number, raw []byte, v *messageView, counted bool) {
@@ -57,23 +59,36 @@ func (t *txn) acceptPart(n Number, raw []byte, v *messageView, counted bool) {
 	}
 	set.set(m.Segment.Seq, n)
 	t.create(n, m.Account, status)
+	t.keepOrJoin(key, set)
+}
+
+// keepOrJoin stores a set, or joins it if it is complete.
+func (t *txn) keepOrJoin(key []byte, set partSet) (joined bool) {
 	if numbers := set.numbers(); len(numbers) == set.total() {
 		t.del(bktParts, key)
 		t.join(numbers)
-		return
+		return true
 	}
 	t.put(bktParts, key, set)
+	return false
 }
 
 // newestSet returns the newest set that m could belong to, as a copy; nil when there is none.
 func (t *txn) newestSet(m *Message) (key []byte, set partSet) {
 	last := partsKey(m, 1<<64-1)
 	c := t.bucket(bktParts).Cursor()
+	if k, _ := c.Seek(last[:len(last)-8]); !bytes.HasPrefix(k, last[:len(last)-8]) {
+		return nil, nil
+	}
 	var v []byte
 	k, _ := c.Seek(last) // no set has this number, so this is behind them all
 	if k == nil {
 		k, v = c.Last()
 	} else {
+		k, v = c.Prev()
+	}
+	// Prev stops at each page that this transaction has emptied, and nodes differ in their pages.
+	for k == nil && t.meta.clusterVersion >= PartsVersion {
 		k, v = c.Prev()
 	}
 	if len(k) != len(last) || !bytes.Equal(k[:len(k)-8], last[:len(k)-8]) {
@@ -107,7 +122,7 @@ func (t *txn) join(numbers []Number) {
 			m.Expires = part.Expires
 		}
 	}
-	m.Text, m.Wants, m.Segment, m.Parts = text.String(), 0, Segment{}, numbers
+	m.Text, m.Wants, m.Segment, m.PartsTimeout, m.Parts = text.String(), 0, Segment{}, 0, numbers
 	m.OneReceipt, m.Grouped, m.AnswerBy, m.Digest, m.DedupeFor, m.Echo = false, false, 0, [16]byte{}, 0, "" // the parts'
 	whole := t.number(m.Shape)
 	t.put(bktMessages, key8(uint64(whole)), appendMessage(nil, &m))

@@ -45,6 +45,9 @@
 // A message that was refused, or is a duplicate, is of no group. The parts of a long text are
 // grouped part by part. A group keeps its head's number when the head is deleted.
 //
+// Clients reuse the reference of a long text. So each reference has a history of its accepted and refused parts, by
+// which parts_match.go finds the text of the next part. parts_accept.go applies the window and the timeout.
+//
 // A message with a Digest is not accepted while another one with it counts: the answer is the other
 // one's number, nothing is charged and nothing stored. It counts for DedupeFor from its acceptance,
 // by the state clock, or until it fails or is replaced.
@@ -93,7 +96,7 @@
 //	attempts  attempt → route, BizID, members and what their phones were charged
 //	sends     time, seq → a charge on a phone, for 25 h
 //	due       action, account if the action sends, time, number → nothing: a message has one entry or none
-//	parts     account, addresses, reference, total, set → the numbers of the parts
+//	parts     account, addresses, reference, total, set → the numbers of the parts; also histories (parts_history.go)
 //	outbox    account, seq → receipt or incoming message
 //	orphans   id → report that matched nothing yet, for 72 h
 //	meters    key → counts and levels

@@ -34,21 +34,23 @@ func (s *Store) SetOf(part Number) (first Number, err error) {
 	return first, err
 }
 
-// setOf returns the first part of the set that a waiting part m is in: the newest of its reference
-// that was begun with it or before, for that was the one open to it. 0 when there is none.
+// setOf returns the first part of the set that a waiting part m is in; 0 when there is none. The set was begun with
+// that part or before it.
 func setOf(c *bolt.Cursor, m *Message, part Number) Number {
 	key := partsKey(m, part)
-	k, _ := c.Seek(key)
+	k, v := c.Seek(key)
 	switch {
 	case k == nil:
-		k, _ = c.Last()
+		k, v = c.Last()
 	case !bytes.Equal(k, key):
-		k, _ = c.Prev()
+		k, v = c.Prev()
 	}
-	if len(k) != len(key) || !bytes.HasPrefix(k, key[:len(key)-8]) {
-		return 0
+	for ; len(k) == len(key) && bytes.HasPrefix(k, key[:len(key)-8]); k, v = c.Prev() {
+		if set := partSet(v); set.total() == int(m.Segment.Total) && set.number(m.Segment.Seq) == part {
+			return setNumber(k)
+		}
 	}
-	return setNumber(k)
+	return 0
 }
 
 // ByMessageID returns the newest message of an account whose message_id is spelt id in a shape. It

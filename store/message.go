@@ -101,6 +101,13 @@ type Message struct {
 	Segment Segment  // of a part
 	Parts   []Number // of a joined message: the parts it was made of, in order of Seq
 
+	// PartsTimeout is how long the set of a part waits after its last accepted part, in ms. It needs PartsVersion.
+	// A part without it joins the newest set of its reference, which waits for 24 hours.
+	PartsTimeout int64
+	// RefusedPart, if it is not zero, is the PartDigest of a part with a PartsTimeout that its node has refused. Accept
+	// only notes that no other part can take its place. Its AcceptItem has no meaning.
+	RefusedPart uint64
+
 	// Code is what the API said when the message became final: DELIVERED, MK:0001, isv.… It is not part of what
 	// was accepted: Accept and Replace leave it out.
 	Code string

@@ -80,6 +80,9 @@ func fill(rnd *rand.Rand, v reflect.Value) {
 	switch v.Kind() {
 	case reflect.Struct:
 		for i := range v.NumField() {
+			if name := v.Type().Field(i).Name; name == "PartsTimeout" || name == "RefusedPart" {
+				continue // the golden files hold messages of the first release
+			}
 			f := v.Field(i)
 			fill(rnd, f)
 			if v.Type().Field(i).Name == "Err" && f.Len() > maxErr {

@@ -36,6 +36,8 @@ type Acceptor struct {
 	metrics  *acceptMetrics
 	batcher  *batcher
 	acks     *acks
+
+	unreported unreported
 }
 
 // NewAcceptor makes an Acceptor. Sessions may submit once its Run is going.
@@ -72,6 +74,8 @@ func (a *Acceptor) SubmitSM(s *smpp.Session, r smpp.Request, m *smpp.SubmitSM) {
 func (a *Acceptor) take(sub *submission) {
 	if a.decideSubmission(sub) {
 		a.batcher.add(sub)
+	} else if parts := a.refusedParts(sub); parts != nil { // through the queue, which keeps the order of the session's parts
+		a.batcher.add(&submission{session: sub.session, at: sub.at, refused: parts})
 	}
 }
 
@@ -93,6 +97,7 @@ func (a *Acceptor) decideSubmission(sub *submission) bool {
 		return false
 	}
 	sub.caps = caps
+	a.setPartsTimeout(&sub.message, acct)
 	return true
 }
 
@@ -125,7 +130,7 @@ func (a *Acceptor) decideAgain(s *submission) {
 	a.awaitNewerPolicy(s)
 	if err := a.policy.Reload(); err != nil || a.policy.Load().Version == s.account.Version {
 		a.node.Log.Debug("policy of the state not in force here", "version", s.account.Version, "err", err) // for each submission; the reason is logged once elsewhere
-		a.refuse(s, &smpp.StatusError{Status: smpp.StatusSysErr, Err: err})
+		a.refuseUncommitted(s, smpp.StatusSysErr, err)
 		return
 	}
 	s.session.DropMark(s.message.Origin.Mark) // it gets another
@@ -133,6 +138,8 @@ func (a *Acceptor) decideAgain(s *submission) {
 		s.countOctets()
 		a.batcher.queue.addAgain(s)
 		state.Signal(a.batcher.wake)
+	} else {
+		a.unreported.add(a.refusedParts(s), s.at)
 	}
 }
 

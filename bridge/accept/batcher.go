@@ -82,7 +82,7 @@ func (q *batcher) add(s *submission) {
 	case errors.Is(err, session.ErrStopping):
 		s.session.Close(err)
 	case err != nil:
-		q.acceptor.refuse(s, &smpp.StatusError{Status: smpp.StatusMsgQFul, Err: err})
+		q.acceptor.refuseUncommitted(s, smpp.StatusMsgQFul, err)
 	default:
 		state.Signal(q.wake)
 	}
@@ -111,7 +111,7 @@ func (q *batcher) run(ctx context.Context) error {
 			<-q.slots
 			continue
 		}
-		q.startGroup(ctx, group)
+		q.startGroup(ctx, q.acceptor.unreported.prependTo(group, q.acceptor.node.Now()))
 	}
 }
 
@@ -160,7 +160,7 @@ func (q *batcher) refuseLate(late []*submission) {
 	}
 	q.acceptor.node.Log.Warn("messages refused: nothing was committed in time", "count", len(late))
 	for _, s := range late {
-		q.acceptor.refuse(s, &smpp.StatusError{Status: smpp.StatusSysErr, Err: errStalled})
+		q.acceptor.refuseUncommitted(s, smpp.StatusSysErr, errStalled)
 	}
 	q.queue.release(octetsOf(late))
 }
@@ -239,6 +239,12 @@ func (q *batcher) command(group []*submission) *store.Accept {
 	}
 	sets := make(map[chargeKey]int, 4)
 	for _, s := range group {
+		if s.refused != nil {
+			for _, m := range s.refused {
+				cmd.Messages = append(cmd.Messages, store.Submission{Message: m, Charges: -1})
+			}
+			continue
+		}
 		s.message.Origin = store.Origin{
 			Node:        q.acceptor.node.ID,
 			Incarnation: q.acceptor.node.Incarnation.Load(),
@@ -308,6 +314,10 @@ func (q *batcher) answerGroup(group []*submission, res *store.AcceptResult, err 
 		// The messages may be accepted. After an error an ESME would submit them again, so it gets no answer at all.
 		q.acceptor.node.Log.Error("accept unsettled, closing sessions", "err", err)
 		for _, s := range group {
+			if s.refused != nil {
+				q.acceptor.unreported.add(s.refused, s.at)
+				continue
+			}
 			q.acceptor.metrics.unsettled.Inc()
 			s.session.Close(err)
 		}
@@ -319,7 +329,7 @@ func (q *batcher) answerGroup(group []*submission, res *store.AcceptResult, err 
 			status = smpp.StatusMsgQFul
 		}
 		for _, s := range group {
-			q.acceptor.refuse(s, &smpp.StatusError{Status: status, Err: err})
+			q.acceptor.refuseUncommitted(s, status, err)
 		}
 		return
 	}
@@ -329,7 +339,7 @@ func (q *batcher) answerGroup(group []*submission, res *store.AcceptResult, err 
 		n := s.messages()
 		if s.multi != nil {
 			q.acceptor.answerMulti(s, items[:n], now)
-		} else {
+		} else if s.refused == nil {
 			q.answerOne(s, items[0], now)
 		}
 		items = items[n:]

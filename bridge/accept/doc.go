@@ -17,7 +17,7 @@
 //	ack.go         for accounts with ack: submitted, waits for the API's answer before it responds
 //
 // multi.go is the part that is special to submit_multi: each destination becomes a message of its own. metrics.go counts
-// the answers.
+// the answers. parts.go reports refused parts of long texts to the store.
 //
 // # Promises
 //

@@ -69,6 +69,7 @@ func (a *Acceptor) decideMulti(sub *submission) bool {
 		a.refuse(sub, err)
 		return false
 	}
+	a.setPartsTimeout(&content, acct)
 	n := len(m.pdu.Destinations)
 	m.messages, m.destinations, m.statuses = make([]store.Message, 0, n), make([]int, 0, n), make([]smpp.Status, n)
 	m.caps = make([]uint64, 0, n)

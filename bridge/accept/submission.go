@@ -20,6 +20,9 @@ type submission struct {
 	caps    uint64 // the policy's caps that count message
 	multi   *multi // for a submit_multi, with its messages; else nil
 	octets  int64  // the memory that it counts for in the queue
+
+	// refused is set instead of a request and its message: it only reports refused parts to the store (parts.go).
+	refused []store.Message
 }
 
 // submissionOctets is the memory of a submission without its texts.
@@ -28,7 +31,7 @@ const submissionOctets = 1024
 // countOctets sets s.octets. It is called after each decision.
 func (s *submission) countOctets() {
 	texts := len(s.pdu.ShortMessage) + len(s.pdu.TLVs) + len(s.message.Text) + len(s.message.Params)
-	s.octets = int64(submissionOctets + texts)
+	s.octets = int64(submissionOctets*(1+len(s.refused)) + texts)
 	if s.multi != nil {
 		s.octets += s.multi.octets()
 	}
@@ -46,7 +49,7 @@ func (s *submission) messages() int {
 	if s.multi != nil {
 		return len(s.multi.messages)
 	}
-	return 1
+	return max(1, len(s.refused))
 }
 
 // encodedSize returns about how many octets s adds to an Accept.
@@ -54,7 +57,7 @@ func (s *submission) encodedSize() int {
 	if s.multi != nil {
 		return s.multi.encodedSize()
 	}
-	return 200 + len(s.message.Text) + len(s.message.Params)
+	return 200*s.messages() + len(s.message.Text) + len(s.message.Params)
 }
 
 // octetsOf returns how much memory the submissions count for in the queue.

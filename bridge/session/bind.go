@@ -77,6 +77,7 @@ func (r *Registry) checkPassword(ctx context.Context, acct *policy.Account, pass
 // add records the bind of s and adds s to the sessions of this node.
 func (r *Registry) add(ctx context.Context, acct *policy.Account, s *smpp.Session) error {
 	sess := &Session{Session: s, Account: acct.SystemID, bindLock: make(chan struct{}, 1), released: make(chan struct{})}
+	sess.boundAt = r.node.Clock().UnixMilli()
 	if err := r.records.open(ctx, sess, r.bindOpen(acct, sess)); err != nil {
 		return fmt.Errorf("open bind: %w", err)
 	}
@@ -93,7 +94,7 @@ func (r *Registry) bindOpen(acct *policy.Account, s *Session) *store.BindOpen {
 	return &store.BindOpen{
 		Bind: store.Bind{
 			Node: r.node.ID, Incarnation: r.node.Incarnation.Load(), Session: s.ID(),
-			Account: acct.SystemID, Receives: s.CanReceive(),
+			Account: acct.SystemID, Receives: s.CanReceive(), Since: s.boundAt,
 		},
 		Limit: uint32(acct.Binds),
 	}

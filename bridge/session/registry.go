@@ -28,6 +28,7 @@ type Session struct {
 	evicted  bool          // guarded by bindRecords.mu; its record was lost and the account is at its limit: it is being unbound
 	released chan struct{} // closed when its bind record has been removed
 	answered answerMarks
+	boundAt  int64 // Unix ms
 }
 
 // Receivers deliver receipts and incoming messages to the sessions that can receive.

@@ -1,0 +1,129 @@
+package store
+
+// A messageView is the part of a message that Apply reads. Its octets are the record's.
+type messageView struct {
+	flags     uint32
+	policy    uint64
+	account   []byte
+	segment   Segment
+	sendAt    int64
+	expires   int64
+	answerBy  int64
+	digest    []byte // nil: none
+	dedupeFor int64
+	texts     int // offset of Params and Text
+
+	partsTimeout int64
+	refusedPart  uint64
+}
+
+// send is how the message is to be sent: before others, or in its turn.
+func (v *messageView) send() Action {
+	switch {
+	case v.flags&flagUrgent != 0:
+		return ActionUrgent
+	case v.flags&flagPrefer != 0:
+		return ActionPrefer
+	}
+	return ActionSend
+}
+
+func (v *messageView) shape() Shape { return Shape(v.flags & flagShape >> shapeShift) }
+
+// concatenated reports whether the message is a part. A part number outside its set cannot be
+// joined; such a message stands alone.
+func (v *messageView) concatenated() bool {
+	return v.segment.Total > 1 && v.segment.Seq >= 1 && v.segment.Seq <= v.segment.Total
+}
+
+// view reads the first part of a message.
+func (d *decoder) view() messageView {
+	var v messageView
+	v.flags = d.flags()
+	v.policy = d.uvarint()
+	v.account = d.octets(maxString)
+	if v.flags&hasSegment != 0 {
+		v.segment = Segment{Ref: d.uint16(), Total: d.octet(), Seq: d.octet()}
+		if v.segment == (Segment{}) {
+			d.fail("segment")
+		}
+	}
+	if v.flags&hasSendAt != 0 {
+		v.sendAt = d.someTime()
+	}
+	if v.flags&hasExpires != 0 {
+		v.expires = d.someTime()
+	}
+	if v.flags&hasAnswerBy != 0 {
+		v.answerBy = d.someTime()
+	}
+	if v.flags&hasDigest != 0 {
+		var digest [16]byte
+		v.digest = d.take(len(digest))
+		if copy(digest[:], v.digest); digest == ([16]byte{}) {
+			d.fail("digest")
+		}
+		v.dedupeFor = d.time()
+	}
+	if v.flags&hasPartsTimeout != 0 {
+		v.partsTimeout, v.refusedPart = d.someTime(), d.uvarint()
+	}
+	v.texts = d.off
+	return v
+}
+
+// someTime reads a time that is only written when it is not 0.
+func (d *decoder) someTime() int64 {
+	t := d.time()
+	if t == 0 {
+		d.fail("time")
+	}
+	return t
+}
+
+// skipTexts passes over Params and Text.
+func (d *decoder) skipTexts(flags uint32) {
+	if flags&hasTexts == 0 {
+		return
+	}
+	if len(d.octets(maxSubmitted))+len(d.octets(maxText)) == 0 {
+		d.fail("texts")
+	}
+}
+
+// viewMessage reads the first part of the message b, as it is accepted, and checks all of it.
+func viewMessage(b []byte) (messageView, error) {
+	d := decoder{b: b}
+	v := d.view()
+	d.skipTexts(v.flags)
+	d.skip(maxString) // node
+	d.uvarint()
+	d.uvarint()
+	d.uvarint()
+	d.take(2)
+	d.skip(maxString) // source
+	d.take(2)
+	d.skip(maxString) // destination
+	d.skip(maxString) // service type
+	d.take(5)
+	d.skip(maxString) // phone
+	d.skip(maxString) // class
+	d.skip(maxString) // signature
+	d.skip(maxString) // template
+	if v.flags&hasEcho != 0 && len(d.octets(maxString)) == 0 {
+		d.fail("echo")
+	}
+	if v.flags&hasParts != 0 {
+		n := d.count(1)
+		if n == 0 {
+			d.fail("parts")
+		}
+		for range n {
+			d.uvarint()
+		}
+	}
+	if v.flags&hasCode != 0 {
+		d.fail("code")
+	}
+	return v, d.end()
+}

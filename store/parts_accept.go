@@ -1,0 +1,150 @@
+package store
+
+import (
+	"bytes"
+	"math"
+	"slices"
+)
+
+// Refused parts are outside the limits of their account. So this rate bounds the histories that they begin.
+const (
+	refusalsPerSecond = 500
+	refusalsBurst     = 100_000
+)
+
+// A partSubmission is a part with a PartsTimeout while its Accept is applied.
+type partSubmission struct {
+	t       *txn
+	raw     []byte
+	view    messageView
+	message Message
+	charges *chargeSet // nil = none
+	counted bool
+}
+
+// apply finds the part's text, accepts or refuses the part, and notes either in the history.
+func (s *partSubmission) apply() AcceptItem {
+	t := s.t
+	var err error
+	if s.message, err = decodeMessage(s.raw); err != nil {
+		t.fail(err)
+		return AcceptItem{}
+	}
+	dropHistories(t, 2) // more than a part adds
+	h, p := loadHistory(t, &s.message), newArrival(t, &s.message, t.at)
+	i, duplicateOf := s.findText(h, p)
+	x := &h.texts[i]
+	var item AcceptItem
+	var n Number
+	switch seen := x.part(p.seq); {
+	case seen != nil && seen.number != 0:
+		item, n = AcceptItem{Code: AcceptDuplicate, Number: t.head(seen.number)}, seen.number
+	case s.message.RefusedPart != 0:
+		item.Code = AcceptOverLimit
+	case duplicateOf != 0 && x.set == 0: // else a new text needs it, and only ends like an earlier one
+		item = AcceptItem{Code: AcceptDuplicate, Number: duplicateOf}
+	default:
+		item = s.admit(x)
+		n = item.Number
+	}
+	if x.add(p, n); n != 0 || h.until != 0 || s.mayNoteRefusal() {
+		h.save(t, i, p.timeout)
+	}
+	return item
+}
+
+// findText returns the index of the part's text, and the message that the part duplicates by its Digest, if any.
+func (s *partSubmission) findText(h *partsHistory, p *arrival) (i int, duplicateOf Number) {
+	if s.view.digest != nil {
+		duplicateOf = s.t.duplicate(&s.view)
+	}
+	if duplicateOf != 0 && h.newest(p, p.fits) < 0 && h.newest(p, p.repeatsRefused) < 0 {
+		i = h.newest(p, func(x *longText) bool {
+			seen := x.part(p.seq)
+			return x.set != 0 && seen != nil && s.t.head(seen.number) == duplicateOf
+		})
+		if i >= 0 {
+			return i, duplicateOf
+		}
+	}
+	return h.match(p), duplicateOf
+}
+
+// admit charges the part and adds it to the set of its text.
+func (s *partSubmission) admit(x *longText) AcceptItem {
+	t, m := s.t, &s.message
+	if s.charges != nil {
+		if limit, _ := s.limits(x).room(t.at); limit >= 0 {
+			return AcceptItem{Code: AcceptOverLimit, Limit: uint8(limit)}
+		}
+		s.charges.add(t)
+	}
+	n := t.number(m.Shape)
+	t.put(bktMessages, key8(uint64(n)), s.raw)
+	if s.view.digest != nil {
+		t.note(n, &s.view)
+	}
+	status := Status{State: StatePart, Counted: s.counted}
+	set := partSet(bytes.Clone(t.get(bktParts, partsKey(m, x.set))))
+	if set == nil || set.number(m.Segment.Seq) != 0 {
+		x.set, set = n, make(partSet, 8*int(m.Segment.Total))
+		status.Action, status.DueAt = ActionParts, s.deadline(m.Expires)
+	}
+	set.set(m.Segment.Seq, n)
+	t.create(n, m.Account, status)
+	if x.joined = t.keepOrJoin(partsKey(m, x.set), set); x.joined {
+		x.set = 0
+	} else if x.set != n {
+		was, _ := t.status(x.set)
+		_, first := t.message(x.set)
+		next := was
+		next.DueAt = s.deadline(first.expires)
+		t.move(x.set, &was, next)
+	}
+	return AcceptItem{Code: AcceptOK, Number: n}
+}
+
+// deadline returns when a set fails if no more parts are accepted.
+func (s *partSubmission) deadline(expires int64) int64 {
+	if expires == 0 {
+		expires = maxTime
+	}
+	return min(s.t.at+s.message.PartsTimeout, expires)
+}
+
+// limits returns the part's charges with the window that applies to it.
+//
+// The window does not refuse the rest of a started text: its parts can only leave the window together. A text that has
+// lost a part to a refusal may never be completed, so its other parts can only use the first half of the window. They
+// can use all of it when the client repeats them.
+func (s *partSubmission) limits(x *longText) *chargeSet {
+	damaged := x.part(s.message.Segment.Seq) == nil && slices.ContainsFunc(x.parts, func(p seenPart) bool { return p.refused })
+	if x.set == 0 && !damaged {
+		return s.charges
+	}
+	charges := slices.Clone(s.charges.charges)
+	for i, c := range s.charges.charges {
+		charges[i].Rules = slices.Clone(c.Rules)
+		for j := range c.Rules {
+			switch r := &charges[i].Rules[j]; {
+			case r.Kind != RuleLevel:
+			case x.set != 0:
+				r.Limit = math.MaxUint32
+			default:
+				r.Limit = min(r.Limit, r.Limit/2+1)
+			}
+		}
+	}
+	return &chargeSet{charges: charges, counters: s.charges.counters}
+}
+
+// mayNoteRefusal charges the account for a history that a refused part begins.
+func (s *partSubmission) mayNoteRefusal() bool {
+	c := Charge{Amount: 1, Rules: []Rule{{Kind: RuleBucket, Limit: refusalsPerSecond, Period: 1000, Burst: refusalsBurst}}}
+	m := s.t.meter("refused-parts/" + s.message.Account)
+	if m.room(&c, s.t.at) > s.t.at {
+		return false
+	}
+	m.add(s.t, &c)
+	return true
+}

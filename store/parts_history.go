@@ -1,0 +1,190 @@
+package store
+
+import (
+	"encoding/binary"
+	"slices"
+)
+
+// The bucket parts has two more kinds of keys beside those of sets. No account's name begins like them.
+const (
+	historyPrefix = "\xff\xff\xffh" // account, addresses, reference, total → history
+	expiryPrefix  = "\xff\xff\xffx" // partsHistory.until, the history's key → nothing
+)
+
+const (
+	maxHistoryParts = 512           // a history with more parts forgets its oldest texts
+	keptHistory     = 5 * 60 * 1000 // ms after its last part; longer while a set waits
+)
+
+// A partsHistory is what clients have lately submitted under one reference: the texts with their accepted and refused
+// parts. It decides which text the next part belongs to (parts_match.go). It holds digests, not the parts' octets.
+type partsHistory struct {
+	key   []byte
+	until int64      // when it is forgotten; 0 = it is not stored
+	texts []longText // in the order of their last parts
+}
+
+// A longText is one text of a history.
+type longText struct {
+	set   Number // of its accepted parts while they wait; else 0
+	parts []seenPart
+
+	// The last part that was submitted, whether accepted or not.
+	lastAt   int64
+	lastFrom sessionKey
+	lastSeq  uint8
+	repeated bool // it had been submitted before
+
+	unordered bool // a part first came before one with a lower Seq
+	spread    bool // the parts came over several sessions
+	abandoned bool // its client has gone on to another text
+	joined    bool
+}
+
+// A seenPart takes a place in a text. Only a part with the same digest can have that place.
+type seenPart struct {
+	seq     uint8
+	digest  uint64 // 0 = no part can
+	number  Number // 0 = not accepted
+	refused bool
+}
+
+// PartDigest returns the digest by which a repeated part is recognised. It is never 0.
+func PartDigest(octets string) uint64 {
+	sum := uint64(14695981039346656037) // FNV-1a; only parts of one account and reference are compared
+	for i := range len(octets) {
+		sum = (sum ^ uint64(octets[i])) * 1099511628211
+	}
+	return max(sum, 1)
+}
+
+// part returns the part at a place; nil if the place is free.
+func (x *longText) part(seq uint8) *seenPart {
+	for i := range x.parts {
+		if x.parts[i].seq == seq {
+			return &x.parts[i]
+		}
+	}
+	return nil
+}
+
+func (h *partsHistory) walk(c *codec) {
+	c.time(&h.until)
+	for i := range length(c, &h.texts, 12) {
+		x := &h.texts[i]
+		c.number(&x.set)
+		c.time(&x.lastAt)
+		c.string(&x.lastFrom.node, maxString)
+		c.uint64(&x.lastFrom.incarnation)
+		c.uint64(&x.lastFrom.session)
+		c.octet(&x.lastSeq)
+		for _, flag := range [...]*bool{&x.repeated, &x.unordered, &x.spread, &x.abandoned, &x.joined} {
+			c.bool(flag)
+		}
+		for j := range length(c, &x.parts, 4) {
+			p := &x.parts[j]
+			c.octet(&p.seq)
+			c.uint64(&p.digest)
+			c.number(&p.number)
+			c.bool(&p.refused)
+		}
+	}
+}
+
+func (h *partsHistory) expiryKey() []byte {
+	return slices.Concat([]byte(expiryPrefix), key8(uint64(h.until)), h.key)
+}
+
+// loadHistory reads the history of m's reference, and brings it up to date with the sets.
+func loadHistory(t *txn, m *Message) *partsHistory {
+	key := partsKey(m, 0)
+	h := &partsHistory{key: append([]byte(historyPrefix), key[:len(key)-8]...)}
+	if raw := t.get(bktParts, h.key); raw != nil {
+		c := reader(raw)
+		h.walk(&c)
+		t.fail(c.in.end())
+	}
+	h.texts = slices.DeleteFunc(h.texts, func(x longText) bool { return t.at-x.lastAt >= m.PartsTimeout })
+	for i := range h.texts {
+		if x := &h.texts[i]; x.set != 0 && t.get(bktParts, partsKey(m, x.set)) == nil { // expired or cancelled
+			x.set = 0
+			for j := range x.parts {
+				x.parts[j].number = 0
+			}
+		}
+	}
+	h.adoptSet(t, m)
+	return h
+}
+
+// adoptSet adds the parts of the newest set that were accepted without a history, before cluster version 4. So a
+// text that is under way during an upgrade can be completed.
+func (h *partsHistory) adoptSet(t *txn, m *Message) {
+	key, set := t.newestSet(m)
+	if set == nil {
+		return
+	}
+	i := slices.IndexFunc(h.texts, func(x longText) bool { return x.set == setNumber(key) })
+	numbers := set.numbers()
+	slices.Sort(numbers)
+	for _, n := range numbers {
+		if i >= 0 && slices.ContainsFunc(h.texts[i].parts, func(p seenPart) bool { return p.number == n }) {
+			continue
+		}
+		part, err := decodeMessage(t.get(bktMessages, key8(uint64(n))))
+		if t.fail(err); err != nil || part.PartsTimeout > 0 {
+			return
+		}
+		if i < 0 {
+			i, h.texts = len(h.texts), append(h.texts, longText{set: setNumber(key)})
+		}
+		status, _ := t.status(n)
+		h.texts[i].add(newArrival(t, &part, status.AcceptedAt), n)
+	}
+}
+
+// save stores the history after a part was added to text i.
+func (h *partsHistory) save(t *txn, i int, timeout int64) {
+	last := h.texts[i]
+	h.texts = slices.DeleteFunc(slices.Delete(h.texts, i, i+1), func(x longText) bool {
+		_, bound := t.sessions[x.lastFrom]
+		return last.joined && x.joined && (x.lastFrom == last.lastFrom || !bound) // one for each session is enough
+	})
+	h.texts = append(h.texts, last)
+	kept, parts := int64(keptHistory), 0
+	for j := len(h.texts) - 1; j >= 0; j-- {
+		x := &h.texts[j]
+		if parts += len(x.parts); parts > maxHistoryParts {
+			h.texts = h.texts[j+1:]
+			break
+		}
+		if x.set != 0 {
+			kept = timeout
+		}
+	}
+	if until := min(t.at+kept, maxTime); until != h.until {
+		t.del(bktParts, h.expiryKey())
+		h.until = until
+		t.put(bktParts, h.expiryKey(), nil)
+	}
+	c := codec{writes: true}
+	h.walk(&c)
+	t.put(bktParts, h.key, c.out)
+}
+
+// dropHistories deletes up to looks histories whose time is over.
+func dropHistories(t *txn, looks int) (more bool) {
+	var keys [][]byte
+	c := t.bucket(bktParts).Cursor()
+	for k, _ := c.Seek([]byte(expiryPrefix)); k != nil && len(keys) < looks; k, _ = c.Next() {
+		if int64(binary.BigEndian.Uint64(k[len(expiryPrefix):])) > t.at {
+			break
+		}
+		keys = append(keys, k)
+	}
+	for _, k := range keys {
+		t.del(bktParts, k[len(expiryPrefix)+8:])
+		t.del(bktParts, k)
+	}
+	return len(keys) == looks
+}

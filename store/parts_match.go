@@ -1,0 +1,185 @@
+package store
+
+import (
+	"slices"
+)
+
+// This file decides which text a part belongs to. The reference alone cannot: many clients use the same one for every
+// text. In doubt a part begins a new text, because a text that fails with a receipt does less harm than a wrong one.
+
+// How long a text takes a part that it has not seen, in fractions of Message.PartsTimeout after its last part.
+const (
+	inOrderFraction    = 5  // 1 minute of 5: enough for a client to reconnect
+	outOfOrderFraction = 30 // 10 s of 5 minutes: parts only overtake each other while both are under way
+)
+
+// backToBack is the time in ms within which a client that does not pause submits its next part.
+const backToBack = 1000
+
+// An arrival is a part that is being submitted.
+type arrival struct {
+	seq     uint8
+	digest  uint64
+	at      int64
+	from    sessionKey
+	timeout int64
+	binds   []Bind // of its account
+}
+
+func newArrival(t *txn, m *Message, at int64) *arrival {
+	p := &arrival{
+		seq: m.Segment.Seq, digest: m.RefusedPart, at: at, timeout: m.PartsTimeout, binds: t.binds[m.Account],
+		from: sessionKey{m.Origin.Node, m.Origin.Incarnation, m.Origin.Session},
+	}
+	if p.digest == 0 {
+		p.digest = PartDigest(m.Text)
+	}
+	return p
+}
+
+// match returns the index of p's text, and adds a text if p begins one. If the text has an accepted part at p's place,
+// p is a copy of it.
+func (h *partsHistory) match(p *arrival) int {
+	open := h.newest(p, p.fits)
+	repeat := h.newest(p, p.repeatsRefused)
+	switch {
+	case repeat >= 0 && (open < repeat || !h.continues(p, &h.texts[open], &h.texts[repeat])):
+		return repeat
+	case open >= 0:
+		return open
+	}
+	if i := h.newest(p, p.repeatsAccepted); i >= 0 {
+		return i
+	}
+	var begun longText
+	if i := h.newest(p, p.followsRepeat); i >= 0 && !h.texts[i].spread {
+		// The parts before p only looked like repetitions: two texts begin alike.
+		x := &h.texts[i]
+		if !slices.ContainsFunc(x.parts, func(s seenPart) bool { return s.seq >= p.seq && s.number != 0 }) {
+			x.parts = x.before(p.seq)
+			return i
+		}
+		begun.parts = x.before(p.seq)
+		for j, s := range begun.parts {
+			if s.number != 0 { // the other text has it, and the client will not submit it again
+				begun.parts[j] = seenPart{seq: s.seq}
+			}
+		}
+	} else if i := h.newest(p, p.repeatsJoined); i >= 0 {
+		for _, s := range h.texts[i].before(p.seq) {
+			begun.parts = append(begun.parts, seenPart{seq: s.seq, digest: s.digest})
+		}
+	}
+	for i := range h.texts {
+		x := &h.texts[i]
+		x.abandoned = x.abandoned || x.lastFrom == p.from || p.reconnected(x)
+	}
+	h.texts = append(h.texts, begun)
+	return len(h.texts) - 1
+}
+
+// newest returns the newest text of p's session that passes a test, else the newest of any session, else -1.
+func (h *partsHistory) newest(p *arrival, test func(*longText) bool) int {
+	found := -1
+	for i := len(h.texts) - 1; i >= 0; i-- {
+		switch x := &h.texts[i]; {
+		case !test(x):
+		case x.lastFrom == p.from:
+			return i
+		case found < 0:
+			found = i
+		}
+	}
+	return found
+}
+
+// fits reports whether x has a place for p, and p comes soon enough to take it.
+func (p *arrival) fits(x *longText) bool {
+	if s := x.part(p.seq); x.abandoned || s != nil && (s.number != 0 || s.digest != p.digest) {
+		return false
+	}
+	if p.seq == 1 && p.reconnected(x) { // a client that was restarted begins with a new text
+		return false
+	}
+	if p.seq > 1 && x.part(p.seq-1) != nil {
+		return p.within(x, inOrderFraction)
+	}
+	return p.within(x, outOfOrderFraction)
+}
+
+// repeatsRefused reports whether x has lost a part with p's octets to a refusal.
+func (p *arrival) repeatsRefused(x *longText) bool {
+	s := x.part(p.seq)
+	return s != nil && s.refused && s.digest == p.digest
+}
+
+// continues reports whether p belongs to x although it equals a refused part of an older text.
+func (h *partsHistory) continues(p *arrival, x, older *longText) bool {
+	differs := func(s seenPart) bool {
+		o := older.part(s.seq)
+		return o == nil || o.digest != s.digest
+	}
+	if !slices.ContainsFunc(x.parts, differs) { // the client submits the whole text again
+		return true
+	}
+	// Either the client's texts end alike, or it repeats the part in the middle of x. A third text shows which.
+	if i := h.newest(p, func(y *longText) bool { return y != x && y != older && y.part(p.seq) != nil }); i >= 0 {
+		return h.texts[i].part(p.seq).digest == p.digest
+	}
+	return p.follows(x) && p.at-x.lastAt < backToBack && !older.spread && !older.unordered
+}
+
+// repeatsAccepted reports whether p is a copy of an accepted part of x. Its client has missed the response, or submits
+// the whole text again. A first part is never a copy, because texts often begin alike.
+func (p *arrival) repeatsAccepted(x *longText) bool {
+	if !p.equalsAccepted(x) || x.abandoned || !p.within(x, inOrderFraction) {
+		return false
+	}
+	return !x.joined || p.followsRepeat(x) || p.reconnected(x)
+}
+
+// repeatsJoined reports whether a session that submits in order repeats a later part of its last text. Such a part
+// must not be joined to the session's next text.
+func (p *arrival) repeatsJoined(x *longText) bool {
+	return x.joined && !x.spread && x.lastFrom == p.from && p.equalsAccepted(x)
+}
+
+func (p *arrival) equalsAccepted(x *longText) bool {
+	s := x.part(p.seq)
+	return p.seq > 1 && !x.unordered && s != nil && s.number != 0 && s.digest == p.digest
+}
+
+// followsRepeat reports whether p comes right after a repeated part of x, from a client that submits in order.
+func (p *arrival) followsRepeat(x *longText) bool {
+	return x.repeated && !x.unordered && !x.abandoned && p.follows(x) && p.within(x, outOfOrderFraction)
+}
+
+func (p *arrival) follows(x *longText) bool { return x.lastFrom == p.from && x.lastSeq+1 == p.seq }
+
+func (p *arrival) within(x *longText, fraction int64) bool { return p.at-x.lastAt < p.timeout/fraction }
+
+// reconnected reports whether the session of x's last part has ended, and p's session was bound after that part.
+func (p *arrival) reconnected(x *longText) bool {
+	_, bound := findBind(p.binds, x.lastFrom)
+	i, found := findBind(p.binds, p.from)
+	return !bound && found && p.binds[i].Since >= x.lastAt
+}
+
+// before returns a copy of the parts before a place.
+func (x *longText) before(seq uint8) []seenPart {
+	return slices.DeleteFunc(slices.Clone(x.parts), func(s seenPart) bool { return s.seq >= seq })
+}
+
+// add notes that p was accepted as message n, or refused if n is 0.
+func (x *longText) add(p *arrival, n Number) {
+	seen := seenPart{seq: p.seq, digest: p.digest, number: n, refused: n == 0}
+	s := x.part(p.seq)
+	if x.repeated = s != nil; x.repeated {
+		*s = seen
+	} else {
+		x.parts = append(x.parts, seen)
+		x.unordered = x.unordered || int(p.seq) != len(x.parts)
+	}
+	x.spread = x.spread || x.lastSeq != 0 && x.lastFrom != p.from
+	x.lastAt, x.lastFrom, x.lastSeq, x.abandoned = p.at, p.from, p.seq, false
+}

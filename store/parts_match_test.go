@@ -1,0 +1,185 @@
+package store
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"reflect"
+	"slices"
+	"testing"
+
+	bolt "go.etcd.io/bbolt"
+)
+
+func timedPart(ref uint16, total, seq uint8, text string) Message {
+	m := part(ref, total, seq, text)
+	m.PartsTimeout = 300_000
+	return m
+}
+
+func refusedPart(m Message) Message {
+	m.RefusedPart, m.Text = PartDigest(m.Text), ""
+	return m
+}
+
+// offer submits a message to an account with a window, and reports whether it is accepted.
+func (h *harness) offer(m Message, window uint32) bool {
+	open := [][]Charge{{{Key: OpenKey("shop"), Amount: 1, Rules: []Rule{{Kind: RuleLevel, Limit: window}}}}}
+	return h.apply(&Accept{Charges: open, Messages: []Submission{{Message: m}}}).(*AcceptResult).Items[0].Code == AcceptOK
+}
+
+// endJoined ends the joined messages, and returns their texts.
+func (h *harness) endJoined() (texts []string) {
+	items, err := h.due(ActionSend, "shop", maxTime, 1000)
+	if err != nil {
+		h.t.Fatal(err)
+	}
+	for _, it := range items {
+		texts = append(texts, it.Message.Text)
+		h.apply(&Close{Items: []CloseItem{{Number: it.Number, Revision: it.Status.Revision, Ending: EndDeleted}}})
+	}
+	return texts
+}
+
+// wantNoPartsAfter checks that no set, history or place in the window is left after some ms.
+func (h *harness) wantNoPartsAfter(ms int64) {
+	h.t.Helper()
+	h.now += ms
+	items, err := h.Due(ActionParts, h.now, 1000)
+	if err != nil {
+		h.t.Fatal(err)
+	}
+	for _, it := range items {
+		h.apply(&Close{Items: []CloseItem{{Number: it.Number, Revision: it.Status.Revision, Ending: EndExpired}}})
+	}
+	h.apply(&Purge{})
+	var left int
+	if err := h.read(func(tx *bolt.Tx) error { left = bktParts.find(tx).Stats().KeyN; return nil }); err != nil || left > 0 {
+		h.t.Errorf("%d records of parts are left, %v", left, err)
+	}
+	if !h.offer(message("shop"), 1) {
+		h.t.Error("the window is not empty")
+	}
+}
+
+// TestRandomParts submits texts with one reference, in any order of parts and over three nodes. Parts are refused, and
+// most are repeated later. Exactly those texts are joined whose parts were all accepted.
+func TestRandomParts(t *testing.T) {
+	for seed := range uint64(20) {
+		h, rnd := newHarness(t), rand.New(rand.NewPCG(seed, 14))
+		var got, want []string
+		var again []func()
+		for i := range 30 {
+			total, whole, accepted := 2+rnd.IntN(3), "", 0
+			for j := range total {
+				whole += fmt.Sprintf("%02d.%d ", i, j)
+			}
+			var submit func(j int)
+			submit = func(j int) {
+				m := timedPart(7, uint8(total), uint8(j+1), whole[5*j:5*j+5])
+				m.Origin.Node = fmt.Sprint("n", rnd.IntN(3))
+				if h.now += rnd.Int64N(1000); rnd.IntN(4) == 0 {
+					m = refusedPart(m)
+				}
+				if h.offer(m, 20) {
+					if accepted++; accepted == total {
+						want = append(want, whole)
+					}
+				} else if rnd.IntN(5) > 0 {
+					again = append(again, func() { submit(j) })
+				}
+			}
+			for _, j := range rnd.Perm(total) {
+				submit(j)
+				if k := rnd.IntN(len(again) + 3); k < len(again) {
+					repeat := again[k]
+					again = slices.Delete(again, k, k+1)
+					repeat()
+				}
+			}
+			if got = append(got, h.endJoined()...); rnd.IntN(10) == 0 {
+				h.restart()
+			}
+		}
+		if !slices.Equal(got, want) || len(want) == 0 {
+			t.Fatalf("seed %d:\n got %q\nwant %q", seed, got, want)
+		}
+		h.wantNoPartsAfter(300_000)
+	}
+}
+
+func TestLeftoverPartsLeaveRoomInTheWindow(t *testing.T) {
+	h := newHarness(t)
+	for ref := range uint16(20) {
+		h.offer(refusedPart(timedPart(ref, 2, 1, "a1")), 10)
+		h.offer(timedPart(ref, 2, 2, "a2"), 10)
+	}
+	if !h.offer(message("shop"), 10) {
+		t.Error("leftover parts fill the window")
+	}
+	if !h.offer(timedPart(19, 2, 2, "a2"), 10) || !h.offer(timedPart(19, 2, 1, "a1"), 10) {
+		t.Error("a repeated text is refused")
+	}
+}
+
+// TestSetsOfVersion3: a set from before an upgrade can be completed, takes no later text, and ends.
+func TestSetsOfVersion3(t *testing.T) {
+	h := newHarness(t)
+	h.apply(&Raise{Version: 3})
+	h.accept(part(1, 4, 1, "a1"), part(2, 2, 2, "b2"))
+	h.restart()
+	h.apply(&Raise{Version: PartsVersion})
+	h.now += 20_000
+	h.accept(timedPart(1, 4, 2, "a2"), part(1, 4, 3, "a3"), timedPart(1, 4, 4, "a4")) // one node learns of the version late
+	h.accept(timedPart(2, 2, 1, "c1"), timedPart(2, 2, 2, "c2"))
+	if got := h.endJoined(); !slices.Equal(got, []string{"a1a2a3a4", "c1c2"}) {
+		t.Errorf("joined %q", got)
+	}
+	h.wantNoPartsAfter(keptParts)
+}
+
+func TestSetOfARepeatedPart(t *testing.T) {
+	h := newHarness(t)
+	first := h.accept(timedPart(1, 3, 2, "a2"))[0]
+	h.offer(refusedPart(timedPart(1, 3, 1, "a1")), 10)
+	repeated := h.accept(timedPart(1, 3, 1, "b1"), timedPart(1, 3, 1, "a1"))[1]
+	if got, err := h.SetOf(repeated); got != first {
+		t.Errorf("the part is in set %s, %v, want %s", got, err, first)
+	}
+}
+
+func TestHistoryIsBounded(t *testing.T) {
+	h := newHarness(t)
+	c := &Accept{}
+	for i := range 2 * maxHistoryParts {
+		c.Messages = append(c.Messages, Submission{Message: refusedPart(timedPart(1, 2, 1, fmt.Sprint(i))), Charges: -1})
+	}
+	if _, back, err := Decode(Encode(t0, c)); err != nil || !reflect.DeepEqual(back, c) {
+		t.Errorf("refused parts do not survive their encoding: %v", err)
+	}
+	h.apply(c)
+	var stored partsHistory
+	err := h.read(func(tx *bolt.Tx) error {
+		_, raw := bktParts.find(tx).Cursor().Seek([]byte(historyPrefix))
+		in := reader(raw)
+		stored.walk(&in)
+		return in.in.end()
+	})
+	if err != nil || len(stored.texts) != maxHistoryParts || h.LastNumber() != 0 {
+		t.Errorf("%d texts and %d messages, %v, want %d and none", len(stored.texts), h.LastNumber(), err, maxHistoryParts)
+	}
+}
+
+// TestNewestSetBeforeEmptiedPages: a set is found although the same transaction has deleted pages of sets behind it.
+func TestNewestSetBeforeEmptiedPages(t *testing.T) {
+	h := newHarness(t)
+	h.apply(&Raise{Version: PartsVersion})
+	var firsts, seconds []Message
+	for ref := range uint16(300) {
+		firsts, seconds = append(firsts, part(ref, 2, 1, "a")), append(seconds, part(ref, 2, 2, "b"))
+	}
+	h.accept(append(firsts, part(999, 2, 1, "a"))...)
+	slices.Reverse(seconds)
+	for _, n := range h.accept(seconds...) {
+		h.want(n, StateJoined, 0)
+	}
+}
