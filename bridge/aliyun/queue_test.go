@@ -211,7 +211,7 @@ func TestQueueBodies(t *testing.T) {
 		{"pending", queueOfReports, code(`{"phone_number":"1","out_id":"x","err_code":"REQUEST_SUCCESS"}`), bodyPending},
 		{"good", queueOfReports, code(` {"phone_number":"1","out_id":"x","success":true} `), bodyGood},
 		{"from nobody", queueOfIncoming, code(`{"dest_code":"1","content":"x"}`), bodyBad},
-		{"to nobody", queueOfIncoming, code(`{"phone_number":"1","content":"x"}`), bodyBad},
+		{"no dest_code", queueOfIncoming, code(`{"phone_number":"1","content":"x"}`), bodyGood},
 		{"content that is no text", queueOfIncoming, code(`{"phone_number":"1","dest_code":"1","content":{}}`), bodyBad},
 		{"incoming", queueOfIncoming, code(`{"phone_number":"1","dest_code":"1","content":""}`), bodyGood},
 	} {
