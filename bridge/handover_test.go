@@ -8,10 +8,10 @@ import (
 // TestNewOwnerThatLags: what was in flight elsewhere was answered and removed, and the new owner, which has been told that
 // nothing is in flight, has not applied that yet. It does not deliver it again (promise 4).
 func TestNewOwnerThatLags(t *testing.T) {
-	inLedger(t, 2, func(t *testing.T, f *fleet, l *ledger) {
+	inLedger(t, 3, func(t *testing.T, f *fleet, l *ledger) {
 		const n = 20
 		l.terminal(f.at(1), "any", answersAfter(2*time.Second))
-		l.submitted(f.at(1), "any", n)
+		l.submitted(f.at(3), "any", n)
 		l.terminal(f.at(2), "any", takesAll)
 		pass(100 * time.Millisecond)
 		f.at(2).hold()

@@ -34,7 +34,7 @@ func answersAfter(after time.Duration) func(string) (time.Duration, smpp.Status,
 // TestNewBindMovesNothingInFlight: what is in flight when a receiver binds to another node is answered where it is. What
 // is not answered there in time is delivered by its new owner (promise 4).
 func TestNewBindMovesNothingInFlight(t *testing.T) {
-	inLedger(t, 2, func(t *testing.T, f *fleet, l *ledger) {
+	inLedger(t, 3, func(t *testing.T, f *fleet, l *ledger) {
 		const n = 40
 		answers := func(id string) (time.Duration, smpp.Status, bool) {
 			if id < store.Number(n/2).String() {
@@ -43,7 +43,7 @@ func TestNewBindMovesNothingInFlight(t *testing.T) {
 			return takesNothing(id)
 		}
 		l.terminal(f.at(1), "any", answers)
-		l.submitted(f.at(1), "any", n)
+		l.submitted(f.at(3), "any", n)
 		if got := l.at(f.at(1)); got != n {
 			t.Fatalf("%d delivered by n1, want all %d", got, n)
 		}
@@ -76,10 +76,10 @@ func TestNewBindMovesNothingInFlight(t *testing.T) {
 // TestNewOwnerWaitsForOneThatLags: the node that delivered so far does not know of the new bind yet, and begins to deliver
 // what is the new one's (promise 4).
 func TestNewOwnerWaitsForOneThatLags(t *testing.T) {
-	inLedger(t, 2, func(t *testing.T, f *fleet, l *ledger) {
+	inLedger(t, 3, func(t *testing.T, f *fleet, l *ledger) {
 		slow := l.terminal(f.at(1), "one", answersAfter(300*time.Millisecond)) // one at a time
 		_ = slow
-		l.submitted(f.at(1), "one", 20)
+		l.submitted(f.at(3), "one", 20)
 		f.lead(f.at(2))
 		f.at(1).hold()
 		l.terminal(f.at(2), "one", takesAll)
@@ -103,10 +103,10 @@ func TestNewOwnerWaitsForOneThatLags(t *testing.T) {
 // TestBindGoesBehindItsAnswers: an ESME answers and unbinds, before the answers are committed. The node that owns its
 // receipts next does not deliver them again, nor does a session that binds again at once (promise 4).
 func TestBindGoesBehindItsAnswers(t *testing.T) {
-	inLedger(t, 2, func(t *testing.T, f *fleet, l *ledger) {
+	inLedger(t, 3, func(t *testing.T, f *fleet, l *ledger) {
 		const n = 20
 		first := l.terminal(f.at(1), "any", answersAfter(2*time.Second))
-		l.submitted(f.at(1), "any", n)
+		l.submitted(f.at(3), "any", n)
 		l.terminal(f.at(2), "any", takesAll)
 		f.decide(func(_ *member, c store.Command) fate {
 			if _, ok := c.(*store.Delivered); ok {

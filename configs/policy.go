@@ -88,6 +88,8 @@ type Receipt struct {
 	TLVs *bool `yaml:"tlvs"` // all optional parameters, receipted_message_id and message_state among them; default true
 	// of a long message in parts: each (default), a receipt for each part that asked for one; or last, one with the last part's id
 	Parts string `yaml:"parts"`
+	// receipts take turns over all binds and nodes, instead of going to the bind that submitted
+	AnyBind bool `yaml:"any_bind"`
 }
 
 // A Template is an approved template.

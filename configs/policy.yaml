@@ -105,6 +105,8 @@ accounts:
       # of a long message in parts: each (default), a receipt for each part that asked for one; or last, one with
       # the last part's id
       parts: each
+      # receipts take turns over all binds and nodes, instead of going to the bind that submitted
+      any_bind: false
 
     # incoming messages (MO), which become deliver_sm
     incoming:

@@ -84,10 +84,17 @@ func after(prefix []byte) []byte {
 	return k
 }
 
+// SubmitterVersion is the cluster version from which a receipt belongs to the node that accepted its message, and a
+// BindOpen can change Bind.Receives.
+const SubmitterVersion = 4
+
 // bindOpen applies a BindOpen. A bind that is there already counts once.
 func (t *txn) bindOpen(c *BindOpen) *BindResult {
 	key := c.Bind.key()
 	if account, ok := t.sessions[key]; ok {
+		if account == c.Bind.Account && t.meta.clusterVersion >= SubmitterVersion {
+			t.setReceives(account, key, c.Bind.Receives)
+		}
 		return &BindResult{OK: account == c.Bind.Account, Binds: len(t.binds[c.Bind.Account])}
 	}
 	binds := t.binds[c.Bind.Account]
@@ -99,6 +106,16 @@ func (t *txn) bindOpen(c *BindOpen) *BindResult {
 	t.machine.addBind(c.Bind)
 	t.view.bound(c.Bind.Account)
 	return &BindResult{OK: true, Binds: len(binds) + 1}
+}
+
+// setReceives changes Receives of a bind that exists.
+func (t *txn) setReceives(account string, key sessionKey, receives bool) {
+	i, _ := findBind(t.binds[account], key)
+	if v := &t.binds[account][i]; v.Receives != receives {
+		v.Receives = receives
+		t.put(bktBinds, bindKey(key), appendBind(nil, v))
+		t.view.bound(account)
+	}
 }
 
 // addBind puts a bind in its place in memory. Its strings are copied: they are part of a log

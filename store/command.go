@@ -189,6 +189,7 @@ type NodeUp struct {
 }
 
 // BindOpen records a bind, if the account has fewer than Limit on all nodes. Result: BindResult.
+// From SubmitterVersion on, it updates Receives of a bind that is recorded already.
 type BindOpen struct {
 	Bind  Bind
 	Limit uint32 // 0 = none

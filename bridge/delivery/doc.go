@@ -11,13 +11,15 @@
 // The store puts a receipt into the account's outbox with the command that ends the message. Then:
 //
 //	courier.go   wakes the account's mailbox, on each node that has had a receiver of the account
-//	owner.go     decides which of these nodes owns the receipt, by a hash of node and message number
+//	owner.go     decides which of these nodes owns the receipt: the one that accepted the message, else one by a hash
 //	handover.go  waits, after a bind has come, until no other node is still delivering what this node owns now
 //	outbox.go    reads this node's entries from the outbox
 //	answered.go  waits until the submit_sm_resp of the message is written, and asks the node that has its session
 //	mailbox.go   holds entries until they may go; handles deliver_sm_resp, and tries again later if necessary
 //	forms.go     chooses how the deliver_sm looks, by the account's policy: receipt.go, or incoming_sm.go for MO
-//	receiver.go  chooses a bind with room in its window, in turn; binds that do not answer come last
+//	submitter.go ranks the binds: the one that submitted, those of the same client, others, those that do not answer
+//	receiver.go  sends it to a bind of the best rank, in turn
+//	suspend.go   leaves the entries to other nodes while no receiver of this node answers
 //	outbox.go    removes answered entries from the outbox, many with one command
 //
 // A message from a phone enters the outbox in incoming.go, and goes the same way from there. It has no submit_sm_resp to
@@ -26,8 +28,8 @@
 //
 // # Promises
 //
-//   - A receipt is delivered at least once, to any receiver of its account on any node, and not before the
-//     submit_sm_resp was written.
+//   - A receipt is delivered at least once, and not before the submit_sm_resp was written. It goes to the bind that
+//     submitted while that bind is there and answers, else to any receiver of its account on any node.
 //   - It is delivered once if the deliver_sm_resp arrives in time and its removal from the outbox is committed before the
 //     node dies. So nodes hand over before they deliver, a bind leaves the state after its answers (Settled), and a node
 //     that does not hear from the leader begins no deliver_sm.
@@ -42,5 +44,5 @@
 // 5 minutes. Any other error ends the entry. If a bind is lost, another one gets the entry at once.
 //
 // Everything but the outbox is in memory. Each mailbox has one goroutine, which runs until the Courier stops, and holds
-// 4096 entries at most.
+// about 4096 entries at most, or twice as many when it reads past one bind's backlog.
 package delivery

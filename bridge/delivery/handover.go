@@ -237,7 +237,7 @@ func (c *Courier) answerInFlight(ctx context.Context, _ string, request []byte) 
 func (m *mailbox) inFlightOfOthers() []uint64 {
 	var seqs []uint64
 	for seq, p := range m.known {
-		if p.stage != waiting && owner(m.ownership.nodes, ownKey(&p.Receipt)) != m.ownership.self {
+		if p.stage != waiting && m.ownership.ownerOf(&p.Receipt) != m.ownership.self {
 			seqs = append(seqs, seq)
 		}
 	}

@@ -16,6 +16,7 @@ import (
 
 	"smppbridge/bridge/policy"
 	"smppbridge/bridge/session"
+	"smppbridge/bridge/state"
 	"smppbridge/bridge/statetest"
 	"smppbridge/configs"
 	"smppbridge/smpp"
@@ -43,12 +44,16 @@ accounts:
 // newCourier makes a Courier on a new store, under rigPolicy. The registry has its sessions.
 func newCourier(t testing.TB) (*Courier, *session.Registry) {
 	t.Helper()
+	return newCourierOn(t, statetest.NewNode(t))
+}
+
+func newCourierOn(t testing.TB, node *state.Node) (*Courier, *session.Registry) {
+	t.Helper()
 	hash, err := argon2id.CreateHash(rigPassword,
 		&argon2id.Params{Memory: 8 << 10, Iterations: 1, Parallelism: 1, SaltLength: 16, KeyLength: 32})
 	if err != nil {
 		t.Fatal(err)
 	}
-	node := statetest.NewNode(t)
 	put := &store.PutPolicy{Doc: []byte(strings.ReplaceAll(rigPolicy, "HASH", hash))}
 	if res, err := node.Cluster.Propose(t.Context(), put); err != nil || !res.(*store.PolicyResult).OK {
 		t.Fatalf("put policy: %v %v", res, err)
@@ -86,8 +91,14 @@ func (backend) Handle(*smpp.Session, smpp.Request, smpp.PDU) {}
 // inRig runs f with a rig, in fake time: waiting costs nothing.
 func inRig(t *testing.T, f func(*testing.T, *rig)) {
 	t.Helper()
+	inRigAt(t, store.Version, f)
+}
+
+// inRigAt is inRig at a cluster version.
+func inRigAt(t *testing.T, version uint64, f func(*testing.T, *rig)) {
+	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
-		c, sessions := newCourier(t)
+		c, sessions := newCourierOn(t, statetest.NewNodeAt(t, version))
 		r := &rig{Courier: c, t: t, cluster: c.node.Cluster.(*statetest.Cluster), listener: smpptest.NewListener()}
 		ctx, cancel := context.WithCancel(t.Context())
 		var running, serving sync.WaitGroup
@@ -146,9 +157,18 @@ func (r *rig) bindElsewhere(node, account string, id uint64) store.Bind {
 // process of this node.
 func (r *rig) queue(account string, n int) {
 	r.t.Helper()
+	r.queueFrom(store.Origin{Node: r.node.ID}, account, n)
+	if got := len(r.outbox(account)); got != n {
+		r.t.Fatalf("%d receipts in the outbox, want %d", got, n)
+	}
+}
+
+// queueFrom does the same for the messages of one session.
+func (r *rig) queueFrom(from store.Origin, account string, n int) {
+	r.t.Helper()
 	accept, end := &store.Accept{}, &store.Close{}
 	m := store.Message{
-		Account: account, Origin: store.Origin{Node: r.node.ID}, Wants: store.WantsFailure,
+		Account: account, Origin: from, Wants: store.WantsFailure,
 		Source: store.Address{Addr: "1069"}, Dest: store.Address{Addr: upPhone}, Phone: upPhone,
 	}
 	for range n {
@@ -162,9 +182,6 @@ func (r *rig) queue(account string, n int) {
 		end.Items = append(end.Items, store.CloseItem{Number: it.Number, Revision: st.Revision, Ending: store.EndUndeliverable, Err: "001"})
 	}
 	r.apply(end)
-	if got := len(r.outbox(account)); got != n {
-		r.t.Fatalf("%d receipts in the outbox, want %d", got, n)
-	}
 }
 
 // outbox lists the Seqs of an account's outbox, as this node's store has it.

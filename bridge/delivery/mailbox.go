@@ -42,16 +42,19 @@ type mailbox struct {
 	inFlightQueries []inFlightQuery  // guarded by mu; not answered yet
 
 	// Only run's goroutine uses what follows.
-	ownership     ownership
-	ownsFromIndex uint64              // index of Raft's log at which this node began to own entries: other nodes must have applied it
-	known         map[uint64]*pending // by Seq; entries that are held, in flight, or answered and still in the outbox
-	held          []*pending          // entries that wait to be delivered, in order
-	inFlight      int                 // deliver_sm without a response
-	nextReceiver  int                 // where offer begins
-	reading       readPosition
-	rereadOutbox  bool // the outbox must be read from its beginning
-	tookOver      bool // the reason is that this node owns other nodes' entries now
-	removal       removal
+	ownership      ownership
+	ownsFromIndex  uint64              // index of Raft's log at which this node began to own entries: other nodes must have applied it
+	known          map[uint64]*pending // by Seq; entries that are held, in flight, or answered and still in the outbox
+	held           []*pending          // entries that wait to be delivered, in order
+	inFlight       int                 // deliver_sm without a response
+	nextReceiver   int                 // where offer begins
+	toSubmitter    bool                // receipts go to the bind that submitted
+	suspendedUntil time.Time           // zero = not suspended (suspend.go)
+	round          uint64              // counts the calls of sendHeld
+	reading        readPosition
+	rereadOutbox   bool // the outbox must be read from its beginning
+	tookOver       bool // the reason is that this node owns other nodes' entries now
+	removal        removal
 }
 
 // pending is an entry of the outbox that this mailbox has to deliver.
@@ -62,6 +65,7 @@ type pending struct {
 	notBefore       time.Time // earliest time of the next attempt
 	epoch           uint64    // ownership.epoch when it was last seen in the outbox
 	responseWritten bool      // its submit_sm_resp is written, or there is none
+	submitter       submitter
 
 	// Of an incoming message in parts:
 	part     int       // how many have been accepted
@@ -139,10 +143,10 @@ func (m *mailbox) deliverOnce(ctx context.Context) time.Duration {
 	receivers, touch := m.updateOwnership()
 	m.answerInFlightQueries()
 	wait := m.askForHandovers(m.courier.node.Now())
-	if m.readOutbox(ctx) {
+	if m.readOutbox(ctx) || m.toSubmitter && len(receivers) > 1 && m.readAhead() {
 		wait = 0
 	}
-	if touch {
+	if touch && !m.suspended(receivers) {
 		wait = min(wait, m.sendHeld(receivers, began))
 	}
 	m.forgetRemoved()
@@ -190,6 +194,14 @@ func (m *mailbox) hold(p *pending) {
 	m.held = append(m.held, p)
 }
 
+// sortHeld restores the order of the outbox.
+func (m *mailbox) sortHeld() {
+	if m.reading.unordered {
+		slices.SortFunc(m.held, bySeq)
+		m.reading.unordered = false
+	}
+}
+
 // finish marks an entry as answered, so that it is removed from the outbox.
 func (m *mailbox) finish(p *pending) {
 	p.stage = answered
@@ -228,6 +240,7 @@ func (m *mailbox) updateOwnership() (receivers []*receiver, touch bool) {
 	m.mu.Unlock()
 	now, o := m.courier.node.Now(), &m.ownership
 	touch = m.courier.node.Cluster.InTouch()
+	m.updateRule()
 	if o.update(m.courier.node.Store.Binds(m.account)) {
 		m.rereadOutbox, m.tookOver = true, true
 	}
@@ -280,13 +293,11 @@ func (m *mailbox) addResponse(d deliverResult) {
 	state.Signal(m.wake)
 }
 
-// sendHeld gives entries that are ready to the receivers, in order, round robin. It returns when to look again.
+// sendHeld gives entries that are ready to the receivers, in order. It returns when to look again.
 func (m *mailbox) sendHeld(receivers []*receiver, began time.Time) time.Duration {
 	form := m.forms()
-	if m.reading.unordered {
-		slices.SortFunc(m.held, bySeq)
-		m.reading.unordered = false
-	}
+	m.round++
+	m.sortHeld()
 	now, wait := m.courier.node.Now(), courierIdle
 	waits := 0
 	rest := m.held[:0]
@@ -300,7 +311,7 @@ func (m *mailbox) sendHeld(receivers []*receiver, began time.Time) time.Duration
 		case notOurs:
 			delete(m.known, p.Seq)
 			continue
-		case retryLater:
+		case retryLater, awaitRoom:
 			rest = append(rest, p)
 			continue
 		case awaitResponse:
@@ -336,6 +347,7 @@ const (
 	deliverNow    decision = iota
 	retryLater             // the pause after the last attempt is not over
 	awaitResponse          // a session of this node has not written the submit_sm_resp yet
+	awaitRoom              // the bind that submitted has a full window: a response will wake the mailbox
 	awaitNode              // another node has to answer a question first
 	notOurs                // another node owns it, or it has left the outbox, or will soon
 )
@@ -343,7 +355,9 @@ const (
 // decide says whether p may be delivered now, and if not, what it waits for.
 func (m *mailbox) decide(p *pending, now time.Time) decision {
 	switch {
-	case !m.ownership.owns(ownKey(&p.Receipt)):
+	case m.toSubmitter && p.submitter.windowFull(m.round):
+		return awaitRoom
+	case !m.ownership.owns(&p.Receipt):
 		return notOurs
 	case now.Sub(store.FromMillis(p.QueuedAt)) > m.courier.keepFor(&p.Receipt): // DropExpired removes it
 		return notOurs

@@ -20,6 +20,7 @@ const (
 // read again only when a node has lost its last receiver.
 type readPosition struct {
 	cursor          uint64    // entries up to here were read
+	ahead           uint64    // readAhead has read up to here
 	top             uint64    // the last entry ever read
 	began           time.Time // when reading began at the beginning
 	readCount       int       // entries read since then
@@ -47,6 +48,7 @@ func (m *mailbox) readOutbox(ctx context.Context) (more bool) {
 			return false
 		}
 		for i := range list {
+			m.reading.cursor = list[i].Seq
 			m.addEntry(&list[i])
 		}
 		m.reading.readCount += len(list)
@@ -58,23 +60,47 @@ func (m *mailbox) readOutbox(ctx context.Context) (more bool) {
 	return false
 }
 
+// readAhead reads on when the mailbox is full, so that a slow bind's backlog does not delay the receipts of other binds.
+// It skips the entries of sessions that have many waiting; readOutbox comes to them later. more is as for readOutbox.
+func (m *mailbox) readAhead() (more bool) {
+	if n := m.inFlight + len(m.held); n < mailboxHeld || n >= 2*mailboxHeld || m.ownership.phase != owning {
+		return false
+	}
+	r := &m.reading
+	list, err := m.courier.node.Store.Outbox(m.account, max(r.ahead, r.cursor), mailboxRead)
+	if err != nil || len(list) == 0 { // readOutbox logs errors
+		return false
+	}
+	held := make(map[uint64]int) // by session
+	for _, p := range m.held {
+		held[p.Origin.Session]++
+	}
+	for i := range list {
+		e := &list[i]
+		r.ahead = e.Seq
+		if held[e.Origin.Session] < mailboxHeld/4 {
+			m.addEntry(e)
+		}
+	}
+	return len(list) == mailboxRead
+}
+
 // rewind begins to read from the beginning if rereadOutbox asks for it. The longer the outbox, the longer the pause
 // before it is read again: nodes may come and go often.
 func (m *mailbox) rewind() {
 	r := &m.reading
 	if now := time.Now(); m.rereadOutbox && now.Sub(r.began) >= time.Duration(r.readCount)*readAgain {
 		m.rereadOutbox = false
-		r.cursor, r.readCount, r.began = 0, 0, now
+		r.cursor, r.ahead, r.readCount, r.began = 0, 0, 0, now
 	}
 }
 
 // addEntry holds an entry of the outbox if this node owns it.
 func (m *mailbox) addEntry(e *store.Receipt) {
 	r := &m.reading
-	r.cursor = e.Seq
 	old := e.Seq <= r.top || e.QueuedAt <= m.ownership.since // another node may have owned it when it was read or queued
 	r.top = max(r.top, e.Seq)
-	if !m.ownership.owns(ownKey(e)) || m.known[e.Seq] != nil {
+	if !m.ownership.owns(e) || m.known[e.Seq] != nil {
 		return
 	}
 	if old && m.tookOver {

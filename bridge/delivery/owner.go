@@ -30,7 +30,7 @@ func candidates(binds []store.Bind) []candidate {
 	return list
 }
 
-// owner returns the node that delivers the receipt of message n: the one with the highest weight (rendezvous hashing).
+// owner returns the node with the highest weight for message n (rendezvous hashing).
 // When a node comes or goes, only its own share of the receipts moves. Without candidates the result is empty.
 func owner(list []candidate, n store.Number) string {
 	var best string
@@ -81,6 +81,7 @@ type ownership struct {
 	self       string
 	binds      []store.Bind // as last read from the store
 	nodes      []candidate  // those with a receiver among binds
+	byOrigin   bool         // a receipt belongs to the node that accepted its message, if that node is among nodes
 	phase      phase
 	generation uint64             // grows when this node stops owning: answers to earlier questions are ignored then
 	since      int64              // the state's clock when this node began to own: entries queued later have always been its own
@@ -89,9 +90,18 @@ type ownership struct {
 	epoch      uint64             // grows when another node may have owned, and delivered, an entry that this node owns now
 }
 
-// owns reports whether this node delivers the receipt of message n.
-func (o *ownership) owns(n store.Number) bool {
-	return o.phase == owning && (len(o.nodes) == 1 || owner(o.nodes, n) == o.self)
+// ownerOf returns the node that delivers r. A node gains entries only when it gets its first receiver, or when another
+// node loses its last one. Handovers rely on that.
+func (o *ownership) ownerOf(r *store.Receipt) string {
+	if o.byOrigin && has(o.nodes, r.Origin.Node) {
+		return r.Origin.Node
+	}
+	return owner(o.nodes, ownKey(r))
+}
+
+// owns reports whether this node delivers r.
+func (o *ownership) owns(r *store.Receipt) bool {
+	return o.phase == owning && (len(o.nodes) == 1 || o.ownerOf(r) == o.self)
 }
 
 // leave ends the ownership: this node has no receiver, or may not know what other nodes deliver.
@@ -125,6 +135,19 @@ func (o *ownership) update(binds []store.Bind) (gone bool) {
 	}
 	o.handovers = slices.DeleteFunc(o.handovers, func(h *pendingHandover) bool { return !has(o.nodes, h.node) })
 	return gone
+}
+
+// updateRule reads where the account's receipts go. If the rule for nodes changes, entries change their owners, so this
+// node begins again with a handover. All nodes must use one rule, and those of earlier versions know only the hash.
+func (m *mailbox) updateRule() {
+	a := m.courier.policy.Load().Accounts[m.account]
+	m.toSubmitter = a == nil || !a.Receipt.AnyBind
+	byOrigin := m.toSubmitter && m.courier.node.Store.ClusterVersion() >= store.SubmitterVersion
+	if o := &m.ownership; o.byOrigin != byOrigin {
+		o.byOrigin = byOrigin
+		o.leave()
+		m.dropHeld()
+	}
 }
 
 func has(list []candidate, node string) bool {

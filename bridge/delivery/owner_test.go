@@ -46,8 +46,8 @@ func TestBacklogOfOthersCostsNothing(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		const n = 300
 		there := r.bindElsewhere("n2", "any", 1)
-		r.queue("any", n)
-		var inFlight atomic.Pointer[[]uint64] // at n2, which has had the only receiver so far
+		r.queueFrom(store.Origin{Node: "n3", Incarnation: 1}, "any", n) // n3 has no receiver
+		var inFlight atomic.Pointer[[]uint64]                           // at n2, which has had the only receiver so far
 		all := r.outbox("any")
 		inFlight.Store(&all)
 		r.cluster.PlayOthers(func(string, string, []byte) ([]byte, error) { return inFlightAnswer(*inFlight.Load()), nil })

@@ -2,6 +2,7 @@ package delivery
 
 import (
 	"errors"
+	"slices"
 
 	"smppbridge/bridge/session"
 	"smppbridge/smpp"
@@ -14,8 +15,9 @@ const silentMost = 3
 // A receiver is a session that takes receipts. Only the mailbox's goroutine uses the counts.
 type receiver struct {
 	*session.Session
-	inFlight int // deliver_sm without a response
-	silent   int // deliver_sm in a row that were not answered in time
+	inFlight int    // deliver_sm without a response
+	silent   int    // deliver_sm in a row that were not answered in time
+	fullIn   uint64 // the last mailbox.round in which it had no room
 }
 
 // suspect reports whether the receiver seems not to answer. Its ESME may be stuck while the connection is alive: each
@@ -40,44 +42,66 @@ const (
 	taken   offerResult = iota
 	full                // no receiver has room: a response will wake the mailbox
 	blocked             // a receiver has no room although it has nothing to answer: it does not read
-	busy                // the receiver of the first parts has no room
+	busy                // the receivers that this entry waits for have no room; others may have
 )
 
-// offer gives p to a receiver that has room. Receivers that answer have their turn first, then those that do not.
+// offer gives p to a receiver that has room. A receipt goes to the bind that submitted, else to a bind of the same
+// client, and waits if these answer but have no room. Otherwise receivers take turns, and those that do not answer come last.
 func (m *mailbox) offer(receivers []*receiver, form forms, p *pending) offerResult {
-	how, bound := full, p.pinned(receivers)
-	if bound {
-		how = busy
+	if p.pinned(receivers) {
+		if m.send(p.receiver, form, p) {
+			return taken
+		}
+		return busy
 	}
-	var pdu *smpp.DeliverSM
-	var made forms
-	for _, suspects := range [...]bool{false, true} {
-		for range receivers {
-			m.nextReceiver = (m.nextReceiver + 1) % len(receivers)
-			to := receivers[m.nextReceiver]
-			if to.suspect() != suspects || suspects && to.inFlight > 0 || bound && to != p.receiver {
+	from := m.submitterOf(p, receivers)
+	for want := sameBind; want <= silentBind; want++ {
+		wait := false
+		for i := range receivers {
+			at := (m.nextReceiver + 1 + i) % len(receivers)
+			to := receivers[at]
+			if from.rank(to, p.tries) != want || to.suspect() && to.inFlight > 0 {
 				continue
 			}
-			if f := form.forVersion(to.InterfaceVersion()); pdu == nil || f != made {
-				pdu, made = f.deliverSM(p), f
-			}
-			err := to.DeliverSM(pdu, func(st smpp.Status, err error) {
-				m.addResponse(deliverResult{p, to, st, err})
-			})
-			var se *smpp.StatusError
-			switch {
-			case err == nil:
-				to.inFlight++
-				m.inFlight++
-				p.stage = unanswered
+			if m.send(to, form, p) {
+				m.nextReceiver = at
 				return taken
-			case errors.As(err, &se): // it does not fit into a deliver_sm, whichever receiver gets it
-				m.discard(p, se.Status)
-				return taken
-			case errors.Is(err, smpp.ErrWindowFull) && to.inFlight == 0 && !bound:
-				how = blocked
 			}
+			wait = wait || want < otherBind && to.fullIn == m.round && !to.suspect()
+		}
+		if wait {
+			if slices.ContainsFunc(receivers, func(r *receiver) bool { return r.fullIn != m.round }) {
+				return busy
+			}
+			break
 		}
 	}
-	return how
+	if slices.ContainsFunc(receivers, func(r *receiver) bool { return r.fullIn == m.round && r.inFlight == 0 }) {
+		return blocked
+	}
+	return full
+}
+
+// send begins the deliver_sm of p. It returns false if the receiver has no room, or is closing.
+func (m *mailbox) send(to *receiver, form forms, p *pending) bool {
+	if to.fullIn == m.round {
+		return false
+	}
+	err := to.DeliverSM(form.forVersion(to.InterfaceVersion()).deliverSM(p), func(st smpp.Status, err error) {
+		m.addResponse(deliverResult{p, to, st, err})
+	})
+	var se *smpp.StatusError
+	switch {
+	case err == nil:
+		to.inFlight++
+		m.inFlight++
+		p.stage = unanswered
+		return true
+	case errors.As(err, &se): // it does not fit into a deliver_sm, whichever receiver gets it
+		m.discard(p, se.Status)
+		return true
+	case errors.Is(err, smpp.ErrWindowFull):
+		to.fullIn = m.round
+	}
+	return false
 }

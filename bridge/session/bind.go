@@ -16,7 +16,7 @@ func (r *Registry) Bind(ctx context.Context, s *smpp.Session, req *smpp.Bind) (s
 	peer := policy.NewPeer(s)
 	acct, err := r.authenticate(ctx, peer, req)
 	if err == nil {
-		err = r.add(ctx, acct, s)
+		err = r.add(ctx, acct, s, Client{peer.Addr, req.SystemType, req.Type == smpp.Transceiver})
 	}
 	if err != nil {
 		k := refusalKind{network: peer.Network(), reason: policy.RefusalReason(err)}
@@ -75,8 +75,8 @@ func (r *Registry) checkPassword(ctx context.Context, acct *policy.Account, pass
 }
 
 // add records the bind of s and adds s to the sessions of this node.
-func (r *Registry) add(ctx context.Context, acct *policy.Account, s *smpp.Session) error {
-	sess := &Session{Session: s, Account: acct.SystemID, bindLock: make(chan struct{}, 1), released: make(chan struct{})}
+func (r *Registry) add(ctx context.Context, acct *policy.Account, s *smpp.Session, client Client) error {
+	sess := &Session{Session: s, Account: acct.SystemID, Client: client, bindLock: make(chan struct{}, 1), released: make(chan struct{})}
 	sess.boundAt = r.node.Clock().UnixMilli()
 	if err := r.records.open(ctx, sess, r.bindOpen(acct, sess)); err != nil {
 		return fmt.Errorf("open bind: %w", err)
@@ -94,7 +94,7 @@ func (r *Registry) bindOpen(acct *policy.Account, s *Session) *store.BindOpen {
 	return &store.BindOpen{
 		Bind: store.Bind{
 			Node: r.node.ID, Incarnation: r.node.Incarnation.Load(), Session: s.ID(),
-			Account: acct.SystemID, Receives: s.CanReceive(), Since: s.boundAt,
+			Account: acct.SystemID, Receives: s.receives(), Since: s.boundAt,
 		},
 		Limit: uint32(acct.Binds),
 	}

@@ -11,6 +11,7 @@
 //	records.go      commits a bind record to the replicated state; at the bind limit it waits for one to be removed
 //	probe.go        meanwhile finds the account's dead sessions, on all nodes, and closes them
 //	registry.go     adds the session to this node's, which get receipts, and removes it when it ends
+//	client.go       remembers which program a session belongs to, so that its receipts find that program
 //	refusal_log.go  logs refused binds, a line a minute for each kind; metrics.go counts them
 //
 // Two files are about sessions that are bound. answered.go knows which submit_sm_resp have been written: no receipt may be

@@ -57,7 +57,7 @@ func (r *Registry) keepBinds(ctx context.Context) error {
 
 // correct compares sessions and records once, and corrects what differs.
 func (b *bindRecords) correct(ctx context.Context) {
-	if lost, orphans := b.compare(); len(lost)+len(orphans) == 0 {
+	if lost, outdated, orphans := b.compare(); len(lost)+len(outdated)+len(orphans) == 0 {
 		return
 	}
 	syncing, cancel := context.WithTimeout(ctx, state.CatchUpTimeout)
@@ -65,14 +65,17 @@ func (b *bindRecords) correct(ctx context.Context) {
 	if err := b.node.Cluster.Sync(syncing); err != nil {
 		return // this node is cut off and cannot know the records: its sessions stay
 	}
-	lost, orphans := b.compare()
+	lost, outdated, orphans := b.compare()
 	if len(lost) > 0 {
 		b.node.Log.WarnContext(ctx, "sessions have lost their places: asking for new ones", "sessions", len(lost))
 	}
 	var g errgroup.Group
 	g.SetLimit(rebindAtOnce)
 	for _, s := range lost {
-		g.Go(func() error { b.rebind(ctx, s); return nil })
+		g.Go(func() error { b.rebind(ctx, s, true); return nil })
+	}
+	for _, s := range outdated {
+		g.Go(func() error { b.rebind(ctx, s, false); return nil })
 	}
 	for _, v := range orphans {
 		g.Go(func() error { b.removeOrphan(ctx, v); return nil })
@@ -80,9 +83,10 @@ func (b *bindRecords) correct(ctx context.Context) {
 	_ = g.Wait()
 }
 
-// compare returns the sessions that have lost their records, and the orphans: records without a session. It reads the
-// store before the sessions, because a session is tracked for at least as long as it may have a record.
-func (b *bindRecords) compare() (lost []*Session, orphans []store.Bind) {
+// compare returns the sessions that have lost their records, those whose records are outdated (SuspendReceiving), and
+// the orphans: records without a session. It reads the store before the sessions, because a session is
+// tracked for at least as long as it may have a record.
+func (b *bindRecords) compare() (lost, outdated []*Session, orphans []store.Bind) {
 	own := b.node.Incarnation.Load()
 	recorded := make(map[uint64]store.Bind)
 	for _, v := range b.node.Store.NodeBinds(b.node.ID) {
@@ -94,8 +98,10 @@ func (b *bindRecords) compare() (lost []*Session, orphans []store.Bind) {
 	defer b.mu.Unlock()
 	for _, a := range b.accounts {
 		for s := range a.bound {
-			if _, ok := recorded[s.ID()]; !ok && !s.evicted {
+			if v, ok := recorded[s.ID()]; !ok && !s.evicted {
 				lost = append(lost, s)
+			} else if ok && v.Receives != s.receives() {
+				outdated = append(outdated, s)
 			}
 		}
 	}
@@ -104,11 +110,11 @@ func (b *bindRecords) compare() (lost []*Session, orphans []store.Bind) {
 			orphans = append(orphans, v)
 		}
 	}
-	return lost, orphans
+	return lost, outdated, orphans
 }
 
-// rebind records a session again that has lost its record. If the account is at its limit, the session is unbound.
-func (b *bindRecords) rebind(ctx context.Context, s *Session) {
+// rebind records a session again whose record is lost or outdated. If the account is at its limit, the session is unbound.
+func (b *bindRecords) rebind(ctx context.Context, s *Session, lost bool) {
 	s.bindLock <- struct{}{} // if the session ends meanwhile, its BindClose is proposed after this BindOpen
 	defer func() { <-s.bindLock }()
 	acct := b.registry.policy.Load().Accounts[s.Account]
@@ -122,6 +128,8 @@ func (b *bindRecords) rebind(ctx context.Context, s *Session) {
 	switch {
 	case err != nil || !ok:
 		return // the next comparison decides again
+	case r.OK && !lost:
+		return
 	case r.OK:
 		b.registry.metrics.rebinds.WithLabelValues(rebindKept).Inc()
 		return

@@ -33,6 +33,7 @@ type bindRecords struct {
 // accountBinds are the binds of one account on this node. They are guarded by bindRecords.mu.
 type accountBinds struct {
 	bound    map[*Session]struct{} // sessions that have a record
+	ended    []endedSession        // the last clientsKept, oldest first
 	opening  int                   // BindOpens that are being proposed
 	changed  chan struct{}         // closed, and replaced, when the account may be below its limit again
 	ownProbe probeRound            // of the sessions on this node
@@ -178,6 +179,7 @@ func (b *bindRecords) release(s *Session) {
 		return // another call has removed it, or is about to
 	}
 	delete(a.bound, s)
+	a.rememberLocked(s)
 	b.node.Go(func(ctx context.Context) {
 		_ = b.registry.receivers.Settled(ctx, s) // or another node would repeat receipts that this session has answered
 		s.bindLock <- struct{}{}                 // a BindOpen of rebind must not be applied after the BindClose

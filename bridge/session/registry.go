@@ -5,6 +5,7 @@ import (
 	"errors"
 	"runtime"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -23,13 +24,23 @@ var ErrStopping = errors.New("bridge is stopping")
 type Session struct {
 	*smpp.Session
 	Account string
+	Client  Client
 
 	bindLock chan struct{} // capacity 1: held while the bind is recorded again, or its record removed
 	evicted  bool          // guarded by bindRecords.mu; its record was lost and the account is at its limit: it is being unbound
 	released chan struct{} // closed when its bind record has been removed
 	answered answerMarks
 	boundAt  int64 // Unix ms
+
+	suspended atomic.Bool
 }
+
+// SuspendReceiving sets whether the bind record hides that the session can receive. The record follows with the next
+// comparison (rebind.go). It needs store.SubmitterVersion.
+func (s *Session) SuspendReceiving(on bool) { s.suspended.Store(on) }
+
+// receives returns what the bind record should say.
+func (s *Session) receives() bool { return s.CanReceive() && !s.suspended.Load() }
 
 // Receivers deliver receipts and incoming messages to the sessions that can receive.
 type Receivers interface {

@@ -65,8 +65,14 @@ func OpenStore(t testing.TB) *store.Store {
 // NewNode makes a node on a new store, which is closed when the test ends. Its tasks run until then.
 func NewNode(t testing.TB) *state.Node {
 	t.Helper()
+	return NewNodeAt(t, store.Version)
+}
+
+// NewNodeAt is NewNode at a cluster version.
+func NewNodeAt(t testing.TB, version uint64) *state.Node {
+	t.Helper()
 	c := &Cluster{Store: OpenStore(t)}
-	if _, err := c.Apply(&store.Raise{Version: store.Version}); err != nil {
+	if _, err := c.Apply(&store.Raise{Version: version}); err != nil {
 		t.Fatal(err)
 	}
 	n := state.NewNode(state.Options{ID: "n1", Log: slog.New(slog.DiscardHandler), Now: c.Now, Steady: c.Steady, Store: c.Store, Cluster: c})

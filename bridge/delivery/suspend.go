@@ -1,0 +1,44 @@
+package delivery
+
+import (
+	"slices"
+	"time"
+)
+
+// suspendFor is how long a node whose receivers do not answer leaves its entries to other nodes before it tries again.
+const suspendFor = time.Minute
+
+// suspended reports whether this node must begin no deliver_sm, because none of its receivers answers and another node
+// has receivers. When nothing is in flight any more, the bind records are changed to say that these sessions do not
+// receive. Other nodes then own the entries, as if the sessions had ended.
+func (m *mailbox) suspended(receivers []*receiver) bool {
+	o, now := &m.ownership, time.Now()
+	answering := slices.ContainsFunc(receivers, func(r *receiver) bool { return !r.suspect() })
+	others := slices.ContainsFunc(o.nodes, func(c candidate) bool { return c.node != o.self })
+	wanted := o.byOrigin && len(receivers) > 0 && !answering && others
+	switch {
+	case !m.suspendedUntil.IsZero():
+		if !wanted || now.After(m.suspendedUntil) {
+			m.resume(receivers)
+		}
+		return true
+	case wanted && m.inFlight == 0 && m.removal.underWay == nil && len(m.removal.done) == 0:
+		m.suspendedUntil = now.Add(suspendFor)
+		m.courier.node.Log.Info("receivers do not answer: other nodes deliver", "system_id", m.account)
+		for _, r := range receivers {
+			r.SuspendReceiving(true)
+		}
+	}
+	return wanted
+}
+
+// resume ends a suspension, with a handover. One more time-out makes a receiver suspect again.
+func (m *mailbox) resume(receivers []*receiver) {
+	m.suspendedUntil = time.Time{}
+	for _, r := range receivers {
+		r.SuspendReceiving(false)
+		r.silent = min(r.silent, silentMost-1)
+	}
+	m.ownership.leave()
+	m.dropHeld()
+}

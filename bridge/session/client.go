@@ -1,0 +1,52 @@
+package session
+
+import (
+	"net/netip"
+
+	"smppbridge/store"
+)
+
+// clientsKept is for how many ended sessions of an account the Client is remembered.
+const clientsKept = 256
+
+// A Client identifies the program behind a session, as far as a bind shows it. A transmitter and its receiver have the
+// same Client, and so have a session and the one that replaces it after a reconnect.
+type Client struct {
+	addr        netip.Addr
+	systemType  string
+	transceiver bool
+}
+
+// An endedSession is remembered because receipts of its messages may still come.
+type endedSession struct {
+	id     uint64
+	client Client
+}
+
+// ClientOf returns the Client of the session that submitted a message of the account. ok is false if the session
+// belonged to another process, or is forgotten.
+func (r *Registry) ClientOf(account string, o store.Origin) (c Client, ok bool) {
+	if o.Node != r.node.ID || o.Incarnation != r.node.Incarnation.Load() {
+		return Client{}, false
+	}
+	b := r.records
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	if s := b.sessions[o.Session]; s != nil {
+		return s.Client, true
+	}
+	for _, e := range b.accountLocked(account).ended {
+		if e.id == o.Session {
+			return e.client, true
+		}
+	}
+	return Client{}, false
+}
+
+// rememberLocked keeps the Client of a session that has ended.
+func (a *accountBinds) rememberLocked(s *Session) {
+	if len(a.ended) == clientsKept {
+		a.ended = a.ended[1:]
+	}
+	a.ended = append(a.ended, endedSession{s.ID(), s.Client})
+}

@@ -1,0 +1,142 @@
+package bridge
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"smppbridge/smpp"
+	"smppbridge/store"
+)
+
+// bindAs binds with a system_type.
+func (r *rig) bindAs(account, systemType string, typ smpp.BindType) *esme {
+	r.t.Helper()
+	e := r.dial()
+	e.Send(&smpp.Bind{Type: typ, SystemID: account, Password: rigPassword, SystemType: systemType, InterfaceVersion: 0x34})
+	if h, _ := e.Next(); h.Status != smpp.StatusOK {
+		r.t.Fatalf("bind answered %v", h.Status)
+	}
+	return e
+}
+
+// sentMany submits n messages and waits until they are sent.
+func (e *esme) sentMany(n int) (list []store.Number) {
+	for i := range n {
+		list = append(list, e.accepted(fmt.Sprint("hello ", i)))
+	}
+	pass(time.Second)
+	return list
+}
+
+func (r *rig) reportEach(list []store.Number) {
+	for _, n := range list {
+		r.report(n)
+	}
+}
+
+// takesExactly answers the receipts of these messages. They must come in order, and without a time-out on another bind.
+func (e *esme) takesExactly(list []store.Number) {
+	e.r.t.Helper()
+	began := time.Now() // in a bubble
+	for _, n := range list {
+		if got := e.take(smpp.StatusOK).MessageID; got != n.String() || time.Since(began) > 5*time.Second {
+			e.r.t.Fatalf("receipt of %s after %v, want that of %s at once", got, time.Since(began), n)
+		}
+	}
+}
+
+// TestReceiptGoesToItsBind: receipts wait for their bind's window, and do not delay those of other binds.
+func TestReceiptGoesToItsBind(t *testing.T) {
+	for _, nodes := range [][2]int{{1, 1}, {2, 3}} {
+		t.Run(fmt.Sprint(nodes), func(t *testing.T) {
+			inFleet(t, nodes[1], func(t *testing.T, f *fleet) {
+				a, b := f.at(nodes[0]).bind("one", smpp.Transceiver), f.at(nodes[1]).bind("one", smpp.Transceiver)
+				ofA, ofB := a.sentMany(8), b.sentMany(8)
+				f.at(1).reportEach(ofA)
+				f.at(1).reportEach(ofB)
+				b.takesExactly(ofB)
+				a.takesExactly(ofA)
+			})
+		})
+	}
+}
+
+// TestReceiptGoesToItsClient: a transmitter's receipts go to its receiver, and those of a lost session to its successor.
+func TestReceiptGoesToItsClient(t *testing.T) {
+	for from, to := range map[smpp.BindType]smpp.BindType{smpp.Transmitter: smpp.Receiver, smpp.Transceiver: smpp.Transceiver} {
+		t.Run(fmt.Sprint(from), func(t *testing.T) {
+			inRig(t, func(t *testing.T, r *rig) {
+				r.bindAs("one", "shop", to)
+				e := r.bindAs("one", "bank", from)
+				list := e.sentMany(6)
+				if from == to {
+					e.Close()
+					pass(time.Second)
+				}
+				e = r.bindAs("one", "bank", to)
+				r.reportEach(list)
+				e.takesExactly(list)
+			})
+		})
+	}
+}
+
+// TestReceiptsOfPartsGoToTheirBinds: the parts of a long text come over two binds.
+func TestReceiptsOfPartsGoToTheirBinds(t *testing.T) {
+	inRig(t, func(t *testing.T, r *rig) {
+		a, b := r.bind("any", smpp.Transceiver), r.bind("any", smpp.Transceiver)
+		var parts []store.Number
+		for i, e := range []*esme{a, a, b, b} {
+			parts = append(parts, e.accepted("hello", func(m *smpp.SubmitSM) {
+				m.ESMClass = smpp.ESMClassUDHI
+				m.ShortMessage = string(smpp.Concat{Ref: 7, Total: 4, Seq: uint8(i + 1)}.AppendUDH(nil)) + m.ShortMessage
+			}))
+		}
+		pass(time.Second)
+		r.report(r.status(parts[0]).Whole)
+		a.takesExactly(parts[:2])
+		b.takesExactly(parts[2:])
+	})
+}
+
+// TestReceiptsLeaveASilentBind: another bind gets them, on any node. The bind gets its receipts when it answers again.
+func TestReceiptsLeaveASilentBind(t *testing.T) {
+	for _, node := range []int{1, 3} {
+		t.Run(fmt.Sprint(node), func(t *testing.T) {
+			inLedger(t, node, func(t *testing.T, f *fleet, l *ledger) {
+				const n = 6
+				e := f.at(1).bind("any", smpp.Transceiver)
+				l.terminal(f.at(node), "any", takesAll)
+				f.at(1).reportEach(e.sentMany(n))
+				for range n {
+					e.receipt()
+				}
+				pass(90 * time.Second)
+				l.once(n)
+				for range n {
+					e.takesExactly([]store.Number{e.delivered("hello")})
+				}
+			}, func(c *Config) { c.Session.EnquireLink = time.Hour })
+		})
+	}
+}
+
+// TestAnyBindTakesTurns: receipt.any_bind spreads receipts over nodes and binds, also over those that are bound already.
+func TestAnyBindTakesTurns(t *testing.T) {
+	inLedger(t, 2, func(t *testing.T, f *fleet, l *ledger) {
+		const n = 40
+		e := f.at(1).bind("any", smpp.Transceiver)
+		l.terminal(f.at(1), "any", takesAll)
+		l.terminal(f.at(2), "any", takesAll)
+		list := e.sentMany(n)
+		f.putPolicy(strings.Replace(promisePolicy, "system_id: any,", "system_id: any, receipt: {any_bind: true},", 1))
+		pass(time.Second)
+		f.at(1).reportEach(list)
+		pass(time.Second)
+		if here, there := l.at(f.at(1)), l.at(f.at(2)); here < n/8 || there < n/4 {
+			t.Errorf("other binds got %d and %d of %d receipts, want a quarter and a half", here, there, n)
+		}
+	})
+}
