@@ -2,6 +2,7 @@ package smpp
 
 import (
 	"crypto/tls"
+	"errors"
 	"net"
 	"net/netip"
 )
@@ -93,7 +94,7 @@ func headerOf(conn net.Conn) *proxyConn {
 func (s *Session) open() bool {
 	if p := headerOf(s.conn); p != nil {
 		if err := p.readHeader(); err != nil {
-			s.finish(endOfHeader(err), err)
+			s.finish(endProxy, err)
 			return false
 		}
 		if err := s.srv.located(s); err != nil {
@@ -103,6 +104,10 @@ func (s *Session) open() bool {
 	}
 	if t, ok := s.conn.(*tls.Conn); ok {
 		if err := t.Handshake(); err != nil {
+			var record tls.RecordHeaderError
+			if errors.As(err, &record) {
+				s.srv.unlisted.warn(s.log, s.conn, record.RecordHeader[:4])
+			}
 			s.finish(endTLS, err)
 			return false
 		}

@@ -16,15 +16,15 @@ const maxProxyHeader = 4 << 10
 
 // Why a connection from a load balancer ends before SMPP.
 var (
-	errNoHeader    = errors.New("no PROXY header from a load balancer that has to send one")
-	errNotTCP      = errors.New("a PROXY header for something that is not TCP")
-	errHealthCheck = errors.New("the load balancer's own connection")
+	errNoHeader = errors.New("no PROXY header from a load balancer that has to send one")
+	errNotTCP   = errors.New("a PROXY header for something that is not TCP")
 )
 
 // A proxyConn is a connection from a load balancer that is trusted to tell whose it is.
 type proxyConn struct {
 	net.Conn
 	required bool
+	local    bool                        // the header was LOCAL or UNKNOWN, so the connection keeps its address; the reader's alone
 	rest     []byte                      // what was read behind the header and not returned yet; the reader's alone
 	client   atomic.Pointer[net.TCPAddr] // nil until the header has been read, or without one
 }
@@ -45,7 +45,7 @@ func (c *proxyConn) readHeader() error {
 	case err != nil:
 		return fmt.Errorf("read PROXY header: %w", err)
 	case h.Command.IsLocal():
-		return errHealthCheck
+		c.local = true
 	default:
 		client, ok := h.SourceAddr.(*net.TCPAddr)
 		if !ok {
@@ -59,14 +59,6 @@ func (c *proxyConn) readHeader() error {
 		return err
 	}
 	return nil
-}
-
-// endOfHeader says how a connection counts whose header was not one to go on with.
-func endOfHeader(err error) endReason {
-	if errors.Is(err, errHealthCheck) {
-		return endHealthCheck
-	}
-	return endProxy
 }
 
 func (c *proxyConn) Read(p []byte) (int, error) {

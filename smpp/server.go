@@ -56,6 +56,8 @@ type Server struct {
 	lastID  atomic.Uint64
 	tracer  atomic.Pointer[Tracer]
 
+	unlisted unlistedProxies
+
 	share    atomic.Int64 // octets that one session may have waiting to be written
 	buffered atomic.Int64 // octets that all sessions held at their last tick
 

@@ -34,7 +34,7 @@ const (
 	stateOpen      state = iota // connected, no bind yet
 	stateBinding                // Backend.Bind is deciding
 	stateBound                  //
-	stateUnbinding              // the ESME sent unbind; submits in flight are still answered
+	stateUnbinding              // the ESME sent unbind or closed its sending side; submits in flight are still answered
 	stateClosing                // what is queued is written, nothing else is done
 	stateClosed                 // the connection is closed
 )

@@ -2,7 +2,10 @@ package smpp
 
 import (
 	"context"
+	"encoding/binary"
 	"errors"
+	"io"
+	"net"
 )
 
 // maxUnboundPDU is the longest PDU taken before a bind: any bind request fits.
@@ -77,6 +80,11 @@ func (s *Session) mayHandle() bool {
 
 // readFailed ends the session after a read that brought no PDU.
 func (s *Session) readFailed(h *Header, err error) {
+	if mayBeHalfClosed(s.raw, err) {
+		s.awaitAnswers()
+		s.finish(endPeerClosed, err)
+		return
+	}
 	if !errors.Is(err, ErrFrame) {
 		s.cutUnlessClosing(err)
 		return
@@ -85,8 +93,16 @@ func (s *Session) readFailed(h *Header, err error) {
 	// but garbles a length is told (SMPP 3.4, 4.3).
 	if h.Length < notSMPP || !s.isOpen() {
 		s.respond(GenericNackID, StatusInvCmdLen, h.Sequence)
+	} else {
+		s.srv.unlisted.warn(s.log, s.conn, binary.BigEndian.AppendUint32(nil, h.Length))
 	}
 	s.finish(endProtocol, err)
+}
+
+// mayBeHalfClosed reports whether the ESME may still read after a read from conn failed with err.
+func mayBeHalfClosed(conn net.Conn, err error) bool {
+	_, can := conn.(interface{ CloseWrite() error })
+	return can && (errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF))
 }
 
 // cutUnlessClosing keeps the writer going when it was finish that ended the read.
@@ -119,6 +135,9 @@ func (s *Session) awaitAnswers() {
 		return // it has ended meanwhile
 	}
 	s.state = stateUnbinding
+	s.mu.Unlock()
+	s.failPending() // no response is read any more, so receipts can go to another bind at once
+	s.mu.Lock()
 	s.wakeAt = 0
 	for s.inflight > 0 && s.state == stateUnbinding && !s.timers.unbindOver {
 		s.room.Wait()

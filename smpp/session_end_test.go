@@ -1,0 +1,86 @@
+package smpp_test
+
+import (
+	"io"
+	"net"
+	"strings"
+	"testing"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"smppbridge/smpp"
+	"smppbridge/smpp/smpptest"
+)
+
+// TestHalfClosedClientIsAnswered: the backend answers only after the session has read the end of the input.
+func TestHalfClosedClientIsAnswered(t *testing.T) {
+	for _, name := range []string{"plain", "plain, cut PDU", "TLS", "TLS, FIN only"} {
+		t.Run(name, func(t *testing.T) {
+			l, err := net.Listen("tcp", "127.0.0.1:0")
+			if err != nil {
+				t.Fatal(err)
+			}
+			raw := smpptest.Dial(t, l.Addr().String()).Conn()
+			conn, tr, b := raw, smpp.Transport{}, newBackend()
+			if strings.HasPrefix(name, "TLS") {
+				ours := newAuthority(t)
+				conn, tr.TLS = ours.client(raw, "bank", false), load(t, ours.files(t, "centre")).Config()
+			}
+			b.hold = true
+			t.Cleanup(serve(t, smpp.NewServer(smpp.Config{}, b), smpp.NewListener(l, tr)))
+			e := smpptest.New(t, conn)
+			e.MustBind(smpp.Transceiver, "eager", "secret")
+			e.Expect(smpp.DeliverSMID)
+			e.Send(hello)
+			e.Send(hello)
+			switch name {
+			case "plain, cut PDU":
+				e.SendRaw([]byte{0, 0, 0, 40, 0})
+			case "TLS, FIN only":
+				conn = raw
+			}
+			if err := conn.(interface{ CloseWrite() error }).CloseWrite(); err != nil {
+				t.Fatal(err)
+			}
+			<-b.results // the deliver_sm fails at the end of the input
+			if err := b.answer(2); err != nil {
+				t.Fatal(err)
+			}
+			e.Expect(smpp.SubmitSMRespID)
+			e.Expect(smpp.SubmitSMRespID)
+			e.ExpectClosed()
+		})
+	}
+}
+
+// TestUnlistedBalancerIsLoggedOnce covers both header versions on both kinds of port.
+func TestUnlistedBalancerIsLoggedOnce(t *testing.T) {
+	for _, tr := range []smpp.Transport{{}, {TLS: load(t, newAuthority(t).files(t, "centre")).Config()}} {
+		for header, want := range map[string]int{"PROXY UNKNOWN\r\n": 1, v2TCP4: 1, "GET / HTTP/1.1\r\n": 0} {
+			var log logged
+			_, addr := through(t, smpp.Config{Log: log.logger()}, tr)
+			for range 3 {
+				e := smpptest.Dial(t, addr)
+				e.SendRaw([]byte(header))
+				_, _ = io.Copy(io.Discard, e.Conn())
+				e.Close()
+			}
+			if got := strings.Count(log.String(), `smpp.proxy.from" remote=127.0.0.1`); got != want {
+				t.Errorf("%q, TLS %v: got %d warnings, want %d", header, tr.TLS != nil, got, want)
+			}
+		}
+	}
+}
+
+func TestHealthCheckIsAnsweredAndCounted(t *testing.T) {
+	reg := prometheus.NewRegistry()
+	_, addr := through(t, smpp.Config{Registerer: reg}, smpp.Transport{Proxy: fromLoopback})
+	e := smpptest.Dial(t, addr)
+	e.SendRaw([]byte("PROXY UNKNOWN\r\n"))
+	e.Send(&smpp.EnquireLink{})
+	e.Expect(smpp.EnquireLinkRespID)
+	e.Close()
+	if err := checkMetric(reg, "smppbridge_smpp_session_ends_total{reason=health_check}", "1"); err != nil {
+		t.Error(err)
+	}
+}
