@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"smppbridge/bridge/policy"
+	"smppbridge/bridge/state"
 	"smppbridge/smpp"
 	"smppbridge/store"
 )
@@ -47,31 +48,59 @@ func (r *Registry) authenticate(ctx context.Context, peer *policy.Peer, req *smp
 	}
 	from := source{account: acct.SystemID, network: peer.Network()}
 	trusted := r.lockout.trusts(from) || acct.Access.ListsAddress(peer.Addr)
-	if !trusted && r.lockout.addressLocked(from.network) {
-		return acct, policy.RefusedAddressLocked
-	}
 	if err := acct.Access.Check(peer); err != nil {
+		if !trusted && r.lockout.addressLocked(from.network) {
+			return acct, policy.RefusedAddressLocked
+		}
 		return acct, err
 	}
-	return acct, r.checkPassword(ctx, acct, req.Password, from, trusted)
+	a := attempt{hash: acct.PasswordHash, password: req.Password, trusted: trusted}
+	a.allowed = func() error { return r.lockout.check(from, trusted) }
+	err := r.checkPassword(ctx, from, a)
+	if errors.Is(err, policy.RefusedPairLocked) || errors.Is(err, policy.RefusedAddressLocked) {
+		err = r.checkInTurn(ctx, from, a, err)
+	}
+	return acct, err
 }
 
-// checkPassword verifies a password unless its source is locked out. trusted says that the account trusts the address.
-func (r *Registry) checkPassword(ctx context.Context, acct *policy.Account, password string, from source, trusted bool) error {
-	allowed := func() error { return r.lockout.check(from, trusted) }
-	if !trusted || !r.passwords.known(acct.PasswordHash, password) {
-		if err := allowed(); err != nil {
-			return err
-		}
+// checkPassword verifies a password if the attempt is allowed, and counts the result. A repeated wrong password is no
+// guess: it is refused at once and is not counted.
+func (r *Registry) checkPassword(ctx context.Context, from source, a attempt) error {
+	if right, ok := r.passwords.recall(a.hash, r.passwords.digest(a.hash, a.password)); ok && !right {
+		return policy.RefusedPassword
 	}
-	fresh, err := r.passwords.verify(ctx, attempt{hash: acct.PasswordHash, password: password, trusted: trusted, allowed: allowed})
+	if err := a.allowed(); err != nil {
+		return err
+	}
+	fresh, err := r.passwords.verify(ctx, a)
 	switch {
 	case err == nil:
 		r.lockout.succeeded(from)
-	case errors.Is(err, policy.RefusedPassword):
-		r.lockout.failed(from, trusted, fresh)
+	case fresh:
+		r.lockout.failed(from, a.trusted)
 	}
 	return err
+}
+
+// checkInTurn verifies a password from a locked source when its turn comes. If no turn is free, it accepts only a
+// remembered password from a trusted address, and returns locked for all others. Right passwords wait as long as wrong
+// ones, because a quick answer would let a guesser test passwords without waiting.
+func (r *Registry) checkInTurn(ctx context.Context, from source, a attempt, locked error) error {
+	wait, ok := r.lockout.takeTurn(from)
+	if wait > 0 && !state.Sleep(ctx, wait) {
+		return locked
+	}
+	a.trusted = a.trusted || r.lockout.trusts(from)
+	if !ok && !(a.trusted && r.passwords.known(a.hash, a.password)) {
+		return locked
+	}
+	a.allowed = func() error {
+		if err := r.lockout.check(from, a.trusted); errors.Is(err, policy.RefusedAccountLocked) {
+			return err
+		}
+		return nil
+	}
+	return r.checkPassword(ctx, from, a)
 }
 
 // add records the bind of s and adds s to the sessions of this node.

@@ -184,8 +184,8 @@ func (r *rig) hold(passed <-chan struct{}) {
 // TestDoorMetrics: the metrics of refused binds and lockouts are well formed, and exist from the start.
 func TestDoorMetrics(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
-		for range 5 {
-			r.from("192.0.2.7").Bind(smpp.Receiver, "any", "wrong")
+		for i := range 5 {
+			r.from("192.0.2.7").Bind(smpp.Receiver, "any", wrongPassword(i))
 		}
 		problems, err := testutil.GatherAndLint(r.gatherer)
 		if err != nil || len(problems) > 0 {
@@ -230,8 +230,7 @@ func TestRefusedBindsAreLoggedOnce(t *testing.T) {
 		}
 		for _, want := range []string{
 			`"account's bind refused" system_id=near remote=192.0.2.7 reason=password err=`,
-			`"account's bind refused" system_id=near remote=192.0.2.7 reason=password more=4`,
-			`"account's bind refused" system_id=near remote=192.0.2.7 reason=pair_locked more=24`,
+			`"account's bind refused" system_id=near remote=192.0.2.7 reason=password more=29`,
 			`"account's bind refused" system_id=near remote=198.51.100.7 reason=address more=29`,
 			`"unknown account's bind refused" remote=198.51.100.8 reason=unknown_account more=19`,
 			`"unknown account's bind refused" remote=198.51.100.8 reason=address_locked more=9`,
@@ -240,8 +239,8 @@ func TestRefusedBindsAreLoggedOnce(t *testing.T) {
 				t.Errorf("not logged: %s", want)
 			}
 		}
-		if len(lines) != 10 {
-			t.Errorf("%d lines, want 10:\n%s", len(lines), strings.Join(lines, "\n"))
+		if len(lines) != 8 {
+			t.Errorf("%d lines, want 8:\n%s", len(lines), strings.Join(lines, "\n"))
 		}
 	})
 }

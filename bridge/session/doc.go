@@ -6,7 +6,7 @@
 // # How a bind travels
 //
 //	bind.go         Bind makes the checks, cheap ones first: account, address, bind type, TLS, password, bind limit
-//	lockout.go      refuses addresses and accounts with too many wrong passwords, before anything is hashed
+//	lockout.go      limits the rate of guesses for addresses and accounts with too many wrong passwords
 //	password.go     verifies the password, a few at a time, and remembers the result
 //	records.go      commits a bind record to the replicated state; at the bind limit it waits for one to be removed
 //	probe.go        meanwhile finds the account's dead sessions, on all nodes, and closes them
@@ -24,6 +24,7 @@
 //     off keeps its sessions, so for a while an account can have more sessions than records.
 //   - An ESME whose sessions died without a word is bound again within about two seconds. A session that answers an
 //     enquire_link within a second is never closed for another bind.
+//   - A client that repeats a wrong password, or guesses on one connection at a time, keeps no right password out.
 //   - Guessing never locks owners out of an address from which they have bound to this node with the same password, in the
 //     last 30 days and since the node started.
 //
@@ -32,6 +33,6 @@
 // Bind records are replicated. They go when the session ends, when the node starts again, or when the leader has not
 // heard of the node for a while. All else is in memory, and a restart forgets it: sessions, verified passwords, and
 // lockouts. Lockouts are each node's own, so an attacker has as many tries as there are nodes. The first lock of a source
-// lasts a second, and each further guess doubles it, up to five minutes. An account under attack from many addresses is
+// lasts a second, and a guess after it doubles it, up to five minutes. An account under attack from many addresses is
 // locked for one to ten minutes, at addresses that it has not bound from.
 package session

@@ -13,48 +13,40 @@ import (
 	"smppbridge/smpp"
 )
 
-// TestGuessingIsSlowedDown: after five wrong passwords an account is locked out at that address, and each further one
-// doubles the time. Binds that are refused meanwhile are not hashed. Other accounts and addresses may bind.
+// TestGuessingIsSlowedDown: a guesser gets about one try a turn. Right passwords from its address get in, although the node
+// has never seen them.
 func TestGuessingIsSlowedDown(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
+		began := time.Now()
+		for i := range 70 {
+			r.bindFrom("192.0.2.7", "any", wrongPassword(i))
+		}
+		if took := time.Since(began); took < 50*turnEvery {
+			t.Errorf("70 guesses took %v, want at least 50 turns", took)
+		}
+		for _, account := range []string{"two", "any"} {
+			if got := r.bindFrom("192.0.2.7", account, rigPassword); got != smpp.StatusOK {
+				t.Errorf("%s: got %v, want ESME_ROK", account, got)
+			}
+		}
+	})
+}
+
+// TestParallelGuessesShareTheTurns: more connections buy no more hashes, and a known owner gets in without a turn.
+func TestParallelGuessesShareTheTurns(t *testing.T) {
+	inRig(t, func(t *testing.T, r *rig) {
+		r.bindFrom("192.0.2.7", "any", rigPassword)
 		hashed := r.countHashes()
-		n := 0
-		guess := func() smpp.Status { n++; return r.bindFrom("192.0.2.7", "any", wrongPassword(n)) }
-		for range 5 {
-			if got := guess(); got != smpp.StatusInvPaswd {
-				t.Fatalf("guess %d answered %v, want ESME_RINVPASWD", n, got)
-			}
+		for i := range 15 {
+			r.from("192.0.2.7").Send(&smpp.Bind{Type: smpp.Receiver, SystemID: "any", Password: wrongPassword(i)})
+			synctest.Wait()
 		}
-		for wait := time.Second; ; wait = min(2*wait, 5*time.Minute) {
-			before := hashed()
-			pass(wait - 100*time.Millisecond)
-			if got := guess(); got != smpp.StatusBindFail || hashed() != before {
-				t.Fatalf("shortly before %v are over: got %v and %d hashes, want ESME_RBINDFAIL and none", wait, got, hashed()-before)
-			}
-			if got := r.bindFrom("192.0.2.7", "any", rigPassword); got != smpp.StatusBindFail {
-				t.Fatalf("the right password, locked out: got %v, want ESME_RBINDFAIL", got)
-			}
-			pass(100 * time.Millisecond)
-			if got := guess(); got != smpp.StatusInvPaswd {
-				t.Fatalf("after %v: got %v, want ESME_RINVPASWD", wait, got)
-			}
-			if wait == 5*time.Minute {
-				break
-			}
-		}
-		for _, other := range []struct{ from, account string }{{"192.0.2.8", "any"}, {"192.0.2.7", "two"}} {
-			if got := r.bindFrom(other.from, other.account, rigPassword); got != smpp.StatusOK {
-				t.Errorf("%s from %s: got %v, want ESME_ROK", other.account, other.from, got)
-			}
-		}
-		pass(5 * time.Minute)
 		if got := r.bindFrom("192.0.2.7", "any", rigPassword); got != smpp.StatusOK {
-			t.Errorf("the right password when the time is over: got %v, want ESME_ROK", got)
+			t.Errorf("the owner: got %v, want ESME_ROK", got)
 		}
-		for range 4 {
-			if got := guess(); got != smpp.StatusInvPaswd {
-				t.Errorf("a success did not clear the count: got %v, want ESME_RINVPASWD", got)
-			}
+		pass(time.Minute)
+		if got := hashed(); got != 8 {
+			t.Errorf("got %d hashes, want 5 before the lock and 3 in turns", got)
 		}
 	})
 }
@@ -68,7 +60,7 @@ func TestSameWrongPasswordIsNotLongerEachTime(t *testing.T) {
 			r.bindFrom("192.0.2.7", "any", "old")
 			pass(500 * time.Millisecond)
 		}
-		pass(time.Second)
+		r.bindFrom("192.0.2.7", "any", "old")
 		if got := r.bindFrom("192.0.2.7", "any", rigPassword); got != smpp.StatusOK {
 			t.Errorf("got %v, want ESME_ROK", got)
 		}
@@ -161,8 +153,8 @@ func TestOwnerBehindTheAttackersAddress(t *testing.T) {
 		if got := r.refusals("address_locked"); got == 0 {
 			t.Fatal("the address was never locked out: the test shows nothing")
 		}
-		if got := r.bindFrom(nat, "two", rigPassword); got != smpp.StatusBindFail {
-			t.Errorf("another account, that never bound from there: got %v, want ESME_RBINDFAIL", got)
+		if got := r.bindFrom(nat, "two", rigPassword); got != smpp.StatusOK {
+			t.Errorf("another account, that never bound from there: got %v, want ESME_ROK", got)
 		}
 		if got := r.bindFrom(nat, "any", rigPassword); got != smpp.StatusOK {
 			t.Errorf("the owner: got %v, want ESME_ROK", got)
@@ -184,9 +176,9 @@ func TestAddressIsLockedOut(t *testing.T) {
 						t.Fatalf("bind %d answered %v, want ESME_RINVSYSID", i, got)
 					}
 				}
-				for _, account := range []string{"any", "nobody"} {
-					if got := r.bindFrom(at(20), account, rigPassword); got != smpp.StatusBindFail {
-						t.Errorf("%s from there: got %v, want ESME_RBINDFAIL", account, got)
+				for account, want := range map[string]smpp.Status{"any": smpp.StatusOK, "nobody": smpp.StatusBindFail} {
+					if got := r.bindFrom(at(20), account, rigPassword); got != want {
+						t.Errorf("%s from there: got %v, want %v", account, got, want)
 					}
 				}
 				if got := r.bindFrom(addrs.other, "any", rigPassword); got != smpp.StatusOK {

@@ -9,13 +9,12 @@ import (
 )
 
 // A lockout slows down password guessing. It counts wrong passwords on this node, in memory, in three ways: for an account
-// at one address, for an address whatever the account, and for an account over all addresses. While a lock holds, binds are
-// refused at once, without hashing the password, and do not lengthen the lock.
+// at one address, for an address whatever the account, and for an account over all addresses. Under the first two locks,
+// passwords are verified in turns, one every turnEvery, so a right password from the same address still gets in. Under the
+// lock of an account, binds are refused without hashing. One address alone has too few turns to cause that lock.
 //
-// A lockout never keeps owners out of addresses that work for them. An account trusts an address if it has bound from there
-// before, or if its policy lists that very address. For a trusted address the locks of the address and of the account do
-// not hold. The lock of the account at that address does, but not for a right password that this node has verified before:
-// an attacker behind the same NAT cannot keep the owner out by guessing.
+// An account trusts an address if it has bound from there, or if its policy lists that very address. For a trusted address
+// the locks of the address and of the account do not hold.
 type lockout struct {
 	now func() time.Time
 
@@ -33,6 +32,8 @@ type source struct {
 }
 
 const (
+	turnEvery   = 2 * time.Second     // between two verifications under one lock
+	maxTurnWait = 2 * turnEvery       // short enough for the bind time-outs of clients
 	wrongWithin = time.Minute         // how long a wrong password counts towards the first lock
 	trustedFor  = 30 * 24 * time.Hour // after the last bind from an address
 	maxTrusted  = 64                  // addresses of an account; the one that bound least recently is forgotten
@@ -70,16 +71,35 @@ func (l *lockout) check(s source, trusted bool) error {
 	defer l.mu.Unlock()
 	now := l.now()
 	switch {
+	case !trusted && l.accounts.locked(s.account, now):
+		return policy.RefusedAccountLocked
 	case l.pairs.locked(s, now):
 		return policy.RefusedPairLocked
-	case trusted:
-		return nil
-	case l.addresses.locked(s.network, now):
+	case !trusted && l.addresses.locked(s.network, now):
 		return policy.RefusedAddressLocked
-	case l.accounts.locked(s.account, now):
-		return policy.RefusedAccountLocked
 	}
 	return nil
+}
+
+// takeTurn reserves the next verification for a locked source and returns the time until then. If no turn is free within
+// maxTurnWait, it returns that time and false. An account that is locked at the address has turns of its own, so that
+// other accounts do not wait behind it.
+func (l *lockout) takeTurn(s source) (wait time.Duration, ok bool) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	now := l.now()
+	e := l.addresses.byKey[s.network]
+	if l.pairs.locked(s, now) {
+		e = l.pairs.byKey[s]
+	}
+	if e == nil { // the lock has just ended
+		return 0, true
+	}
+	if wait = max(e.turn.Sub(now), 0); wait > maxTurnWait {
+		return maxTurnWait, false
+	}
+	e.turn = now.Add(wait + turnEvery)
+	return wait, true
 }
 
 // succeeded ends the lock of s, which has sent the right password, and makes its address a trusted one.
@@ -109,15 +129,14 @@ func earliest(known map[netip.Prefix]time.Time) (first netip.Prefix) {
 	return first
 }
 
-// failed counts a wrong password from s. fresh says that it was not sent before: a client that repeats one wrong password
-// does not guess, and its lock does not get longer each time.
-func (l *lockout) failed(s source, trusted, fresh bool) {
+// failed counts a new wrong password from s.
+func (l *lockout) failed(s source, trusted bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	now := l.now()
-	l.pairs.add(s, now, fresh)
-	l.addresses.add(s.network, now, fresh)
-	if !trusted && fresh {
+	l.pairs.add(s, now, true)
+	l.addresses.add(s.network, now, true)
+	if !trusted {
 		l.accounts.add(s.account, now, true)
 	}
 }
@@ -175,6 +194,7 @@ type tally struct {
 	wrong int           // wrong passwords since then; not used after the first lock
 	wait  time.Duration // length of the last lock; 0 = there was none
 	until time.Time     // end of the last lock
+	turn  time.Time     // the next free turn
 }
 
 func newTallies[K comparable](limit int, first, last time.Duration) tallies[K] {
@@ -196,7 +216,7 @@ func (t *tallies[K]) add(k K, now time.Time, fresh bool) {
 	}
 	e.wrong++
 	switch {
-	case now.Before(e.until): // this password was being verified when the lock began
+	case now.Before(e.until): // a guess during a lock does not lengthen it
 	case e.wait > 0 && fresh:
 		e.wait = min(2*e.wait, t.last)
 		e.until = now.Add(e.wait)

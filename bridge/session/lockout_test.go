@@ -19,7 +19,7 @@ func TestLockoutIsBounded(t *testing.T) {
 	}
 	for i := range 3 * maxTallies {
 		now = now.Add(time.Millisecond)
-		l.failed(source{"any", network(i)}, false, true)
+		l.failed(source{"any", network(i)}, false)
 		l.succeeded(source{"owner", network(i)})
 	}
 	if len(l.pairs.byKey) > maxTallies || len(l.addresses.byKey) > maxTallies || len(l.trusted["owner"]) > maxTrusted {
