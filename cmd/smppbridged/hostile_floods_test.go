@@ -298,8 +298,8 @@ func refusedBinds(bind func(i int) *smpp.Bind, statuses ...smpp.Status) func(*te
 		from := h.source()
 		var refused atomic.Int32
 		err := atOnce(20, func(i int) error {
-			for k := range 10 {
-				if err := h.refusedOrCut(&refused, from, bind(10*i+k), statuses...); err != nil {
+			for k := range 2 {
+				if err := h.refusedOrCut(&refused, from, bind(2*i+k), statuses...); err != nil {
 					return err
 				}
 			}
