@@ -38,6 +38,11 @@ func (b *Bridge) Report(ctx context.Context, reports []provider.IncomingReport) 
 	return b.outcomes.Report(ctx, reports)
 }
 
+// Matches reports whether r has the id of a message to its phone. It implements provider.ReportMatcher.
+func (b *Bridge) Matches(ctx context.Context, r provider.IncomingReport) bool {
+	return b.outcomes.Matches(ctx, r)
+}
+
 // Settle commits an answer that came after Send had reported the call as uncertain. It implements Settler.
 func (b *Bridge) Settle(ctx context.Context, outID string, a provider.Answer) error {
 	return b.outcomes.Settle(ctx, outID, a)

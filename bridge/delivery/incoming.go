@@ -17,7 +17,6 @@ import (
 // Limits of incoming messages.
 const (
 	repeatedWithin  = 72 * time.Hour // how long a repeated message is recognised: no source repeats one later
-	maxIncomingText = 16 << 10       // octets; these are at most 255 parts in any alphabet
 	maxIncomingAddr = 20             // SMPP 3.4, 5.2.8
 )
 
@@ -34,7 +33,7 @@ func (c *Courier) Incoming(ctx context.Context, messages []provider.IncomingMess
 	var choices []policy.OptOutChoice
 	for i := range messages {
 		m := &messages[i]
-		if len(m.Text) > maxIncomingText || !isNumber(provider.BareNumber(m.Phone)) {
+		if !m.Deliverable() {
 			c.metrics.countIncoming(incomingBad, 1)
 			c.node.Log.WarnContext(ctx, "incoming message cannot be delivered by SMPP, dropped", "octets", len(m.Text))
 			continue
@@ -138,11 +137,6 @@ func addressFor(a *policy.Account, bare string) store.Address {
 		bare = "86" + bare
 	}
 	return store.Address{TON: policy.TONInternational, NPI: npiISDN, Addr: bare}
-}
-
-// isNumber reports whether s has digits only, and leaves room in an address for a country code.
-func isNumber(s string) bool {
-	return s != "" && len(s) <= maxIncomingAddr-2 && strings.Trim(s, "0123456789") == ""
 }
 
 // encodable replaces what no alphabet of SMPP can carry: octets that are not UTF-8, and the two characters that look

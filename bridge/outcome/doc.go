@@ -9,6 +9,7 @@
 // # How a report travels
 //
 //	report.go          finds the message of a report, by the call's OutId or BizId, and commits the report
+//	receipt_id.go      matches a message centre's receipt whose id is spelt differently
 //	early_report.go    matches reports that were committed before the answer to their call
 //
 // The store then ends the message, and puts its receipt into the outbox (package delivery).

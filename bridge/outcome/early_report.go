@@ -27,8 +27,12 @@ const (
 // adoptEarly matches early reports with their messages while this node leads.
 func (o *Outcomes) adoptEarly(ctx context.Context) error {
 	seen, n := uint64(0), 0 // a new leader begins with the oldest one
+	var marks [3]uint64     // seen at the last looks at all reports, oldest first
 	return state.Every(ctx, earlyEvery, nil, func() {
 		n++
+		if n%earlyAll == 0 { // Adopt misses ids in another spelling, so recent reports are read again
+			seen, marks = marks[0], [3]uint64{marks[1], marks[2], seen}
+		}
 		var err error
 		if seen, err = o.adoptNew(ctx, seen); err == nil && n%earlyAll == 0 {
 			err = o.Adopt(ctx, o.node.Store.OrphansAnswered())
@@ -49,7 +53,7 @@ func (o *Outcomes) adoptNew(ctx context.Context, seen uint64) (uint64, error) {
 		last := list[len(list)-1].Orphan
 		cmd := &store.Report{}
 		for _, r := range list {
-			if r.Attempt, r.Number = o.find(r.OutID, r.BizID, r.Phone); r.Number != 0 {
+			if r.Attempt, r.Number = o.find(&r); r.Number != 0 {
 				cmd.Reports = append(cmd.Reports, r)
 			}
 		}

@@ -1,6 +1,7 @@
 package outcome
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 
@@ -20,7 +21,8 @@ func (o *Outcomes) Report(ctx context.Context, reports []provider.IncomingReport
 			continue
 		}
 		d := store.DeliveryReport{
-			OutID: r.OutID, BizID: r.BizID, Phone: r.Phone,
+			// A message centre has no OutId, so a kept receipt has its second id in that field.
+			OutID: cmp.Or(r.OutID, r.OtherBizID), BizID: r.BizID, Phone: r.Phone,
 			Ending: r.Ending, Err: r.Err, Code: r.Code, DoneAt: r.DoneAt.UnixMilli(),
 		}
 		a, ok := known[r.OutID]
@@ -51,7 +53,7 @@ func (o *Outcomes) findAgain(ctx context.Context, cmd *store.Report) {
 	}
 	for i := range cmd.Reports {
 		if d := &cmd.Reports[i]; d.Number == 0 {
-			d.Attempt, d.Number = o.find(d.OutID, d.BizID, d.Phone)
+			d.Attempt, d.Number = o.find(d)
 		}
 	}
 }
@@ -82,7 +84,7 @@ func (o *Outcomes) CommitReports(ctx context.Context, cmd *store.Report) error {
 		if c != store.ReportOrphaned || d.BizID == "" {
 			continue
 		}
-		if _, n := o.find(d.OutID, d.BizID, d.Phone); n != 0 {
+		if _, n := o.find(d); n != 0 {
 			again = append(again, d.BizID)
 		}
 	}
@@ -91,12 +93,17 @@ func (o *Outcomes) CommitReports(ctx context.Context, cmd *store.Report) error {
 
 // find returns the message that a report is about: by the OutId of its call, else by the BizId. Zeros mean that it is
 // not known yet. Apply verifies the result.
-func (o *Outcomes) find(outID, bizID, phone string) (store.AttemptID, store.Number) {
-	a, ok := o.attemptOf(outID, bizID)
-	if !ok {
-		return 0, 0
+func (o *Outcomes) find(d *store.DeliveryReport) (store.AttemptID, store.Number) {
+	a, _ := o.attemptOf(d.OutID, d.BizID)
+	if id, n := memberOf(&a, d.Phone); n != 0 {
+		return id, n
 	}
-	return memberOf(&a, phone)
+	if d.Phone == "" {
+		a = o.attemptByPadding(d)
+	} else {
+		a, _ = o.attemptByPhone(d)
+	}
+	return memberOf(&a, d.Phone)
 }
 
 func (o *Outcomes) attemptOf(outID, bizID string) (store.Attempt, bool) {
@@ -127,7 +134,7 @@ func (o *Outcomes) Adopt(ctx context.Context, bizIDs []string) error {
 			return fmt.Errorf("read early reports: %w", err)
 		}
 		for _, r := range orphans {
-			if r.Attempt, r.Number = o.find(r.OutID, r.BizID, r.Phone); r.Number != 0 {
+			if r.Attempt, r.Number = o.find(&r); r.Number != 0 {
 				cmd.Reports = append(cmd.Reports, r)
 			}
 		}

@@ -2,6 +2,7 @@ package provider
 
 import (
 	"context"
+	"strings"
 	"time"
 
 	"smppbridge/store"
@@ -16,6 +17,14 @@ type IncomingReport struct {
 	Err    string       // 3 characters
 	Code   string       // what the API calls that: DELIVERED, MK:0001; printable ASCII, 64 octets at most
 	DoneAt time.Time
+
+	OtherBizID string `json:",omitempty"` // the second id of a message centre's receipt that has two
+}
+
+// A ReportMatcher tells receipts from texts that only look like one. *Bridge implements it.
+type ReportMatcher interface {
+	// Matches reports whether r has the id of a message to r.Phone. It waits for calls under way until ctx ends.
+	Matches(ctx context.Context, r IncomingReport) bool
 }
 
 // A Reporter takes delivery reports. *Bridge implements it.
@@ -34,6 +43,18 @@ type IncomingMessage struct {
 	Text     string    // the whole text; not for logs
 	SentAt   time.Time // by the source; zero = it does not say
 	ID       string    // the source's own (sequence_id); "" = none
+}
+
+// Limits of incoming messages.
+const (
+	maxIncomingText  = 16 << 10 // octets; these are at most 255 parts in any alphabet
+	maxIncomingPhone = 18       // digits; an SMPP address then has room for a country code
+)
+
+// Deliverable reports whether an Inbox can take m: the sender is a number, and the text is not too long.
+func (m *IncomingMessage) Deliverable() bool {
+	phone := BareNumber(m.Phone)
+	return len(m.Text) <= maxIncomingText && phone != "" && len(phone) <= maxIncomingPhone && strings.Trim(phone, "0123456789") == ""
 }
 
 // An Inbox takes incoming messages. *Bridge implements it.

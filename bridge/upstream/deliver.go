@@ -33,45 +33,67 @@ type delivery struct {
 	answer   provider.Answer
 }
 
-// delivered takes a deliver_sm. One that nobody will ever read better is answered as if it were taken, so that the centre
-// does not repeat it for ever; one for which there is no room comes again.
-func (l *link) delivered(h smpp.Header, m *smpp.DeliverSM) error {
-	d := delivery{header: h}
-	var ok bool
-	if isReceipt(m) {
+// delivered takes a deliver_sm or data_sm. An unreadable one is refused for good. If there is no room, it comes again.
+func (l *link) delivered(h smpp.Header, body []byte) error {
+	m, err := smpp.DecodeDelivery(h, body)
+	d, ok := delivery{header: h, kind: kindUnreadable}, false
+	switch {
+	case m == nil:
+	case isReceipt(m): // it may be complete without a parameter that was cut off
 		d.kind = kindReceipt
 		d.report, ok = l.r.readReceipt(m)
-	} else {
+	case err == nil:
 		d.kind = kindIncoming
-		d.incoming, ok = l.r.readIncoming(m)
+		if appendixB(m)["done date"] != "" { // recognise decides whether it is a receipt
+			d.report, _ = l.r.readReceipt(m)
+		}
+		if d.incoming, ok = l.r.readIncoming(m); !ok && d.report.BizID != "" {
+			d.kind, ok = kindUnreadable, true
+		}
 	}
 	if !ok {
-		l.r.c.metrics.delivery(l.r.Name, kindUnreadable, true)
-		l.r.c.log.Warn("deliver_sm not understood", "route", l.r.Name, "kind", d.kind, "octets", h.Length)
-		return l.respond(h, smpp.StatusOK, new(smpp.DeliverSMResp))
+		st := smpp.StatusXPAppn
+		if err != nil {
+			st = smpp.StatusOf(err, st)
+		}
+		return l.unreadable(&d, st)
 	}
 	select {
 	case l.deliveries <- d:
 		return nil
 	default:
-		l.r.c.metrics.delivery(l.r.Name, d.kind, false)
-		return l.respond(h, smpp.StatusMsgQFul, new(smpp.DeliverSMResp))
+		return l.answer(&d, smpp.StatusMsgQFul)
 	}
 }
 
-// readIncoming reads a text that a phone has sent. A part of a longer text is a text of its own: a centre may not send the
-// next part before this one is answered, and it is answered when it is committed. It is dated by us, so that somebody may
-// write the same twice.
-func (r *route) readIncoming(m *smpp.DeliverSM) (provider.IncomingMessage, bool) {
-	_, payload, _, err := (*smpp.SubmitSM)(m).Segment()
-	if err != nil {
-		return provider.IncomingMessage{}, false
+// unreadable logs, counts and refuses a delivery.
+func (l *link) unreadable(d *delivery, st smpp.Status) error {
+	l.r.c.log.Warn("deliver_sm not understood", "route", l.r.Name, "kind", d.kind, "octets", d.header.Length, "status", st)
+	d.kind = kindUnreadable
+	return l.answer(d, st)
+}
+
+// answer counts a delivery and writes its response.
+func (l *link) answer(d *delivery, st smpp.Status) error {
+	l.r.c.metrics.delivery(l.r.Name, d.kind, st == smpp.StatusOK)
+	id, _ := d.header.ID.Response()
+	return l.respond(d.header, st, smpp.NewPDU(id))
+}
+
+// recognise finds the receipts that the centre did not mark as such. A phone can write the same text, so it counts as a
+// receipt only if it has the id of a message to that very phone.
+func recognise(ctx context.Context, sink Sink, batch []delivery) {
+	matcher, ok := sink.(provider.ReportMatcher)
+	if !ok {
+		return
 	}
-	text, err := smpp.DecodeText(m.DataCoding, r.alphabet, payload)
-	if err != nil {
-		return provider.IncomingMessage{}, false
+	ctx, cancel := context.WithTimeout(ctx, commitWithin/2)
+	defer cancel()
+	for i := range batch {
+		if d := &batch[i]; d.kind != kindReceipt && d.report.BizID != "" && matcher.Matches(ctx, d.report) {
+			d.kind = kindReceipt
+		}
 	}
-	return provider.IncomingMessage{Phone: m.SourceAddr, DestCode: m.DestinationAddr, Text: text, SentAt: r.c.cfg.Now()}, true
 }
 
 // deliver commits what was delivered, many together, and answers it, until deliveries is closed.
@@ -96,6 +118,9 @@ func (l *link) deliver(ctx context.Context) {
 func (l *link) commit(ctx context.Context, batch []delivery) {
 	ctx, cancel := context.WithTimeout(ctx, commitWithin)
 	defer cancel()
+	sink := *l.r.c.sink.Load()
+	l.settle(ctx, sink, batch)
+	recognise(ctx, sink, batch)
 	var reports []provider.IncomingReport
 	var incoming []provider.IncomingMessage
 	for i := range batch {
@@ -106,8 +131,6 @@ func (l *link) commit(ctx context.Context, batch []delivery) {
 			incoming = append(incoming, batch[i].incoming)
 		}
 	}
-	sink := *l.r.c.sink.Load()
-	l.settle(ctx, sink, batch)
 	failed := make(map[string]error, 2)
 	if len(reports) > 0 {
 		failed[kindReceipt] = sink.Report(ctx, reports)
@@ -121,16 +144,16 @@ func (l *link) commit(ctx context.Context, batch []delivery) {
 		}
 	}
 	for i := range batch {
-		d, st := &batch[i], smpp.StatusOK
-		if d.kind == kindLate {
-			continue
-		}
-		if failed[d.kind] != nil {
-			st = smpp.StatusXTAppn
-		}
-		l.r.c.metrics.delivery(l.r.Name, d.kind, st == smpp.StatusOK)
 		// An error ends the link, and the centre sends again what was not answered.
-		_ = l.respond(d.header, st, new(smpp.DeliverSMResp))
+		switch d := &batch[i]; {
+		case d.kind == kindLate:
+		case d.kind == kindUnreadable:
+			_ = l.unreadable(d, smpp.StatusXPAppn)
+		case failed[d.kind] != nil:
+			_ = l.answer(d, smpp.StatusXTAppn)
+		default:
+			_ = l.answer(d, smpp.StatusOK)
+		}
 	}
 }
 

@@ -42,7 +42,7 @@ func TestReceipts(t *testing.T) {
 		{"parameters alone", smpp.DeliverSM{TLVs: tlv("0A1b", 5).With(smpp.TagNetworkErrorCode, "\x03\x00\x22")}, "",
 			provider.IncomingReport{BizID: "acct/0A1b", Ending: store.EndUndeliverable, Err: "034"}},
 		{"parameters are preferred", smpp.DeliverSM{ShortMessage: receiptOf("DELIVRD", "000"), TLVs: tlv("99", 8)}, "",
-			provider.IncomingReport{BizID: "acct/99", Ending: store.EndRejected, Err: "199", Code: "DELIVRD:000"}},
+			provider.IncomingReport{BizID: "acct/99", OtherBizID: "acct/0A1b", Ending: store.EndRejected, Err: "199", Code: "DELIVRD:000"}},
 		{"on its way", smpp.DeliverSM{ShortMessage: receiptOf("ENROUTE", "000")}, "",
 			provider.IncomingReport{BizID: "acct/0A1b", Err: "000", Code: "ENROUTE:000"}},
 		{"accepted there", smpp.DeliverSM{ShortMessage: receiptOf("ACCEPTD", "000")}, "",
@@ -125,7 +125,7 @@ func TestAnsweredAfterCommit(t *testing.T) {
 		{"receipt, no majority", &smpp.DeliverSM{ESMClass: smpp.ESMClassReceipt, ShortMessage: receiptOf("DELIVRD", "000")},
 			errors.New("not committed"), smpp.StatusXTAppn},
 		{"incoming", &smpp.DeliverSM{ShortMessage: testText, SourceAddr: testPhone, DestinationAddr: "10690001"}, nil, smpp.StatusOK},
-		{"incoming, no majority", &smpp.DeliverSM{ShortMessage: testText}, errors.New("not committed"), smpp.StatusXTAppn},
+		{"incoming, no majority", &smpp.DeliverSM{ShortMessage: testText, SourceAddr: testPhone}, errors.New("not committed"), smpp.StatusXTAppn},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			inRig(t, func(t *testing.T, r *rig) {
@@ -170,7 +170,7 @@ func TestIncoming(t *testing.T) {
 			r.centre.last().send(smpp.StatusOK, uint32(i+1), m)
 			pass(time.Second)
 		}
-		want := []string{"TD", "退订", "退订"}
+		want := []string{"TD", "退订", "(1/2) 退订"}
 		if len(r.sink.incoming) != len(want) {
 			t.Fatalf("%d incoming messages, want %d", len(r.sink.incoming), len(want))
 		}
@@ -185,25 +185,27 @@ func TestIncoming(t *testing.T) {
 	})
 }
 
-// TestUnreadable: what will never be understood is not asked for again and again.
+// TestUnreadable: an unreadable deliver_sm is refused for good.
 func TestUnreadable(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		pass(time.Second)
 		for i, m := range []*smpp.DeliverSM{
 			{ESMClass: smpp.ESMClassReceipt, ShortMessage: "nothing to be read"},
 			{ESMClass: smpp.ESMClassUDHI, ShortMessage: "\x40"},
-			{DataCoding: 0x04, ShortMessage: "\x00\x01"},
+			{ESMClass: smpp.ESMClassReceipt, ShortMessage: "id:1 stat:NEWWORD"},
+			{SourceAddr: "BANK", ShortMessage: "hello"},
+			{SourceAddr: testPhone, DataCoding: 0x04, ShortMessage: "\x00\x01"},
 		} {
 			r.centre.last().send(smpp.StatusOK, uint32(i+1), m)
 		}
 		pass(time.Second)
 		got := r.centre.answered()
-		if len(got) != 3 {
-			t.Fatalf("%d answers, want 3", len(got))
+		if len(got) != 5 {
+			t.Fatalf("%d answers, want 5", len(got))
 		}
 		for _, h := range got {
-			if h.Status != smpp.StatusOK {
-				t.Errorf("%d was answered %s, want ESME_ROK", h.Sequence, h.Status)
+			if h.Status != smpp.StatusXPAppn {
+				t.Errorf("%d was answered %s, want ESME_RX_P_APPN", h.Sequence, h.Status)
 			}
 		}
 		if n := len(r.sink.reports) + len(r.sink.incoming); n != 0 {

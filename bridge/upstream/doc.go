@@ -9,6 +9,7 @@
 //   - exchange.go: a request and its answer, also one that comes late; link.go: the connection under them.
 //   - outcome.go: the one table that says what a status means.
 //   - deliver.go: deliver_sm, answered when what it says is committed; receipt.go: what receipts say.
+//   - incoming.go: texts from phones, and their parts.
 //
 // # Outcomes
 //

@@ -149,15 +149,16 @@ func (l *link) answered(h smpp.Header, body []byte) {
 
 // request answers what the centre asks. The error says why the connection is to be closed.
 func (l *link) request(h smpp.Header, body []byte) error {
+	if h.ID == smpp.DeliverSMID || h.ID == smpp.DataSMID {
+		return l.delivered(h, body)
+	}
 	p, err := smpp.Decode(h, body)
 	if err != nil {
 		return l.refuse(h, smpp.StatusOf(err, smpp.StatusSysErr))
 	}
-	switch p := p.(type) {
+	switch p.(type) {
 	case *smpp.EnquireLink:
 		return l.respond(h, smpp.StatusOK, new(smpp.EnquireLinkResp))
-	case *smpp.DeliverSM:
-		return l.delivered(h, p)
 	case *smpp.Unbind:
 		l.leave()
 		return l.respond(h, smpp.StatusOK, new(smpp.UnbindResp))

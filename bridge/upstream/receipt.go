@@ -3,6 +3,7 @@ package upstream
 import (
 	"encoding/binary"
 	"fmt"
+	"regexp"
 	"strconv"
 	"strings"
 
@@ -17,6 +18,8 @@ const (
 	typeMask    byte = 0x3C
 	typeInterim byte = 0x20 // an intermediate notification
 )
+
+const maxID = 128 // octets of a message_id: twice the limit of SMPP 3.4
 
 const codeMost = 64 // octets of a report's Code
 
@@ -33,31 +36,40 @@ func isReceipt(m *smpp.DeliverSM) bool {
 }
 
 // readReceipt reads a receipt: its parameters, and what they leave out from its text (SMPP 3.4, Appendix B). It is false for
-// one that names no message. Its times are not read: nobody knows the zone of a centre's clock.
+// one that names no message or no known state. Its times are not read: nobody knows the zone of a centre's clock.
 func (r *route) readReceipt(m *smpp.DeliverSM) (report provider.IncomingReport, ok bool) {
 	fields := appendixB(m)
+	report = provider.IncomingReport{Phone: phoneOf(m.SourceAddr), DoneAt: r.c.cfg.Now()}
 	id, _ := m.TLVs.Get(smpp.TagReceiptedMessageID)
-	if id = strings.TrimRight(id, "\x00"); id == "" {
-		id = fields["id"]
-	}
-	if id == "" {
-		return report, false
-	}
-	report = provider.IncomingReport{
-		BizID:  r.bizID(id, r.receiptBase()),
-		Phone:  phoneOf(m.SourceAddr),
-		Ending: endingOf(fields["stat"]),
-		DoneAt: r.c.cfg.Now(),
-	}
-	if state, there := m.TLVs.Get(smpp.TagMessageState); there && len(state) == 1 {
-		report.Ending = endings[smpp.MessageState(state[0])]
+	report.BizID, report.OtherBizID = r.receiptIDs(strings.TrimRight(id, "\x00"), fields["id"])
+	report.Ending, ok = endingOf(fields["stat"])
+	if v, _ := m.TLVs.Get(smpp.TagMessageState); len(v) == 1 {
+		if state := smpp.MessageState(v[0]); state >= smpp.StateEnroute && state <= smpp.StateRejected {
+			report.Ending, ok = endings[state], true
+		}
 	}
 	if m.ESMClass&typeMask == typeInterim {
-		report.Ending = 0
+		report.Ending, ok = 0, true
+	}
+	if !ok || report.BizID == "" {
+		return provider.IncomingReport{}, false
 	}
 	report.Err = errOf(m, fields["err"], report.Ending)
 	report.Code = codeText(fields["stat"], fields["err"])
 	return report, true
+}
+
+// receiptIDs returns the ids in a receipt's parameter and text. The second is empty unless they differ.
+func (r *route) receiptIDs(param, text string) (first, second string) {
+	if len(param) > maxID || len(text) > maxID {
+		return "", ""
+	}
+	first, second = r.bizID(param, r.receiptBase()), r.bizID(text, r.receiptBase())
+	// A centre that changes the base in the text often keeps the base of its answer in the parameter.
+	if first == "" || first == second || r.bizID(param, r.answerBase()) == second {
+		return second, ""
+	}
+	return first, second
 }
 
 // codeText is what the centre calls the end of a message, such as UNDELIV:034.
@@ -71,8 +83,8 @@ func codeText(stat, err string) string {
 	return printable(stat)
 }
 
-// receiptFields are what a receipt's text tells, each up to the next space.
-var receiptFields = []string{"id", "stat", "err"}
+// receiptField matches a field of a receipt's text.
+var receiptField = regexp.MustCompile(`(?i)(?:^|[\s,;])(id|done[ _]date|stat|err|text):([^\s,;\x00]*)`)
 
 // appendixB reads the fields of a receipt's text. Centres differ in their order and in which there are.
 func appendixB(m *smpp.DeliverSM) map[string]string {
@@ -80,24 +92,18 @@ func appendixB(m *smpp.DeliverSM) map[string]string {
 	if payload, ok := m.TLVs.Get(smpp.TagMessagePayload); ok && text == "" {
 		text = payload
 	}
-	lower := strings.ToLower(text)
-	if len(lower) != len(text) { // it is no ASCII
-		return nil
+	if strings.HasPrefix(text, "\x00") { // UCS-2; the fields are ASCII
+		text = strings.ReplaceAll(text, "\x00", "")
 	}
-	if n := strings.Index(lower, " text:"); n >= 0 { // what follows is the sender's
-		lower = lower[:n]
-	}
-	fields := make(map[string]string, len(receiptFields))
-	for _, name := range receiptFields {
-		n := strings.Index(" "+lower, " "+name+":")
-		if n < 0 {
-			continue
+	fields := make(map[string]string)
+	for _, match := range receiptField.FindAllStringSubmatch(text, -1) {
+		name := strings.ReplaceAll(strings.ToLower(match[1]), "_", " ")
+		if name == "text" { // the rest is the sender's text, in any alphabet
+			break
 		}
-		value := text[n+len(name)+1 : len(lower)]
-		if end := strings.IndexByte(value, ' '); end >= 0 {
-			value = value[:end]
+		if fields[name] == "" {
+			fields[name] = match[2]
 		}
-		fields[name] = value
 	}
 	return fields
 }
@@ -112,14 +118,31 @@ var endings = map[smpp.MessageState]store.Ending{
 	smpp.StateRejected:      store.EndRejected,
 }
 
-// endingOf reads a receipt's stat; 0 where it is none of the standard's, or not final.
-func endingOf(stat string) store.Ending {
-	for state, ending := range endings {
-		if strings.EqualFold(state.String(), stat) {
-			return ending
-		}
+// operatorFailure matches the failure codes of Chinese operators, such as MK:0001.
+var operatorFailure = regexp.MustCompile(`^[A-Z]{2}:\d{4}$`)
+
+// endingOf reads a receipt's stat. The ending is 0 if the state is not final.
+func endingOf(stat string) (ending store.Ending, known bool) {
+	switch strings.ToUpper(stat) {
+	case "DELIVRD", "DELIVERED":
+		return store.EndDelivered, true
+	case "UNDELIV", "UNDELIVERABLE", "UNDELIVERED", "FAILED":
+		return store.EndUndeliverable, true
+	case "REJECTD", "REJECTED":
+		return store.EndRejected, true
+	case "EXPIRED":
+		return store.EndExpired, true
+	case "DELETED":
+		return store.EndDeleted, true
+	case "UNKNOWN":
+		return store.EndUnknown, true
+	case "ENROUTE", "ACCEPTD", "ACCEPTED", "ACKED", "BUFFRED", "BUFFERED", "SCHEDULED":
+		return 0, true
 	}
-	return 0
+	if operatorFailure.MatchString(stat) {
+		return store.EndUndeliverable, true
+	}
+	return 0, false
 }
 
 // errOf is the err of a receipt: three characters, from its text or from network_error_code (SMPP 3.4, 5.3.2.31).

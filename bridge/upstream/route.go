@@ -40,7 +40,8 @@ type route struct {
 	c        *Client
 	alphabet smpp.Alphabet
 	pacer    pacer
-	tried    chan struct{} // closed when the first bind has succeeded or failed
+	tails    map[partKey]string // octets of characters that were cut between parts; only the reader of the link uses it
+	tried    chan struct{}      // closed when the first bind has succeeded or failed
 
 	mu     sync.Mutex
 	known  bool   // guarded by mu; tried is closed

@@ -1,0 +1,91 @@
+package outcome
+
+import (
+	"context"
+	"strings"
+	"time"
+
+	"smppbridge/bridge/provider"
+	"smppbridge/store"
+)
+
+const (
+	maxPaddedID     = 32               // characters
+	receiptLookBack = 64               // messages to a phone whose ids are compared with a receipt's
+	answerExpected  = 10 * time.Second // a receipt may overtake the answer to a call that began so recently
+	matchEvery      = 20 * time.Millisecond
+)
+
+// Matches implements provider.ReportMatcher.
+func (o *Outcomes) Matches(ctx context.Context, r provider.IncomingReport) bool {
+	d := store.DeliveryReport{BizID: r.BizID, Phone: r.Phone, DoneAt: r.DoneAt.UnixMilli()}
+	for {
+		if a, wait := o.attemptByPhone(&d); !wait {
+			return a.ID != 0
+		}
+		select {
+		case <-ctx.Done():
+			return false
+		case <-time.After(matchEvery):
+		}
+	}
+}
+
+// attemptByPhone finds the call of a message centre's receipt among the last calls to its phone. The exact id wins, also
+// if its message has ended, so that a repeated receipt ends no other message. Then comes the id in another spelling, then
+// the second id; either must fit one call only. wait is true while an outstanding answer may bring the exact id.
+func (o *Outcomes) attemptByPhone(d *store.DeliveryReport) (found store.Attempt, wait bool) {
+	id, other := foldID(d.BizID), foldID(d.OutID)
+	if id == "" || d.Phone == "" {
+		return found, false
+	}
+	sent, err := o.node.Store.AttemptsTo(provider.BareNumber(d.Phone), receiptLookBack)
+	if err != nil {
+		return found, true
+	}
+	byID := make(map[string][]store.Attempt)
+	for _, attempt := range sent {
+		switch a, err := o.node.Store.Attempt(attempt); {
+		case err != nil || a.Begun > d.DoneAt: // the call was purged, or is younger than the receipt
+		case a.BizID == d.BizID:
+			return a, false
+		case a.BizID == "":
+			wait = wait || o.node.Now().Sub(time.UnixMilli(a.Begun)) < answerExpected
+		default:
+			byID[foldID(a.BizID)] = append(byID[foldID(a.BizID)], a)
+		}
+	}
+	fits := byID[id]
+	if len(fits) == 0 && other != "" {
+		fits = byID[other]
+	}
+	if wait || len(fits) != 1 {
+		return found, wait
+	}
+	return fits[0], false
+}
+
+// attemptByPadding finds the one open call whose id differs from a receipt's in leading zeros only. It serves receipts
+// without a phone. Their letter case must be right, because some centres tell ids apart by it.
+func (o *Outcomes) attemptByPadding(d *store.DeliveryReport) (found store.Attempt) {
+	n := strings.LastIndexByte(d.BizID, '/') + 1
+	for id := strings.TrimLeft(d.BizID[n:], "0"); n > 0 && len(id) <= maxPaddedID; id = "0" + id {
+		if a, err := o.node.Store.AttemptByBizID(d.BizID[:n] + id); err == nil && a.Begun <= d.DoneAt {
+			if found.ID != 0 {
+				return store.Attempt{}
+			}
+			found = a
+		}
+	}
+	return found
+}
+
+// foldID writes a message centre's BizID, "account/message_id", without leading zeros and capitals in the message_id.
+// It returns "" for other BizIDs.
+func foldID(bizID string) string {
+	n := strings.LastIndexByte(bizID, '/') + 1
+	if n == 0 {
+		return ""
+	}
+	return bizID[:n] + strings.ToLower(strings.TrimLeft(bizID[n:], "0"))
+}

@@ -1,0 +1,83 @@
+package upstream
+
+import (
+	"context"
+	"slices"
+	"testing"
+	"time"
+
+	"smppbridge/bridge/provider"
+	"smppbridge/smpp"
+	"smppbridge/store"
+)
+
+// Matches knows one message, to testPhone.
+func (s *sink) Matches(_ context.Context, r provider.IncomingReport) bool {
+	return r.BizID == "acct/0A1b" && r.Phone == testPhone
+}
+
+// TestReceiptDialects: each of these receipts ends its message.
+func TestReceiptDialects(t *testing.T) {
+	text := func(s string, tlvs smpp.TLVs) smpp.PDU {
+		return &smpp.DeliverSM{ESMClass: 4, ShortMessage: s, TLVs: tlvs}
+	}
+	plain, none := receiptOf("UNDELIV", "001"), smpp.TLVs("")
+	for name, p := range map[string]smpp.PDU{
+		"GBK":             text(plain+"\xc4\xfa\xb5", ""),
+		"FAILED":          text(receiptOf("failed", "001"), ""),
+		"operator's code": text(receiptOf("MK:0001", "001"), ""),
+		"NUL at the end":  text("id:0A1b stat:UNDELIVERABLE\x00", ""),
+		"cut value":       text(plain, "\x00\x1e\x00\x050A"),
+		"cut tag":         text("id:0A1b", none.WithByte(smpp.TagMessageState, 5)+"\x04"),
+		"data_sm":         &smpp.DataSM{ESMClass: 4, TLVs: none.With(smpp.TagMessagePayload, plain)},
+		"esm_class 0":     &smpp.DeliverSM{SourceAddr: testPhone, ShortMessage: plain + "\xc4\xfa"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			inRig(t, func(t *testing.T, r *rig) {
+				pass(time.Second)
+				r.centre.last().send(smpp.StatusOK, 1, p)
+				pass(time.Second)
+				if got := r.sink.reports; len(got) != 1 || got[0].BizID != "acct/0A1b" || got[0].Ending != store.EndUndeliverable {
+					t.Errorf("got %+v, want 0A1b undeliverable", got)
+				}
+			})
+		})
+	}
+}
+
+// TestIncomingDialects: each text is committed at once, and none is taken for a receipt.
+func TestIncomingDialects(t *testing.T) {
+	part := func(seq, coding byte, s string) smpp.DeliverSM {
+		return smpp.DeliverSM{ESMClass: smpp.ESMClassUDHI, DataCoding: coding,
+			ShortMessage: string(smpp.Concat{Ref: 7, Total: 2, Seq: seq}.AppendUDH(nil)) + s}
+	}
+	const otherID, short = "id:9 done date:2601021505 stat:DELIVRD", "id:0A1b stat:DELIVRD"
+	for name, tt := range map[string]struct {
+		in   []smpp.DeliverSM
+		want []string
+	}{
+		"UTF-8":             {[]smpp.DeliverSM{{ShortMessage: "退订"}}, []string{"退订"}},
+		"cut emoji":         {[]smpp.DeliverSM{part(1, 8, "\x00a\xd8\x3d"), part(2, 8, "\xde\x00\x00b")}, []string{"(1/2) a", "(2/2) 😀b"}},
+		"cut UTF-8":         {[]smpp.DeliverSM{part(1, 0, "退订"[:4]), part(2, 0, "退订"[4:])}, []string{"(1/2) 退", "(2/2) 订"}},
+		"second half alone": {[]smpp.DeliverSM{part(2, 8, "\xde\x00\x00b")}, []string{"(2/2) \uFFFDb"}},
+		"like a receipt":    {[]smpp.DeliverSM{{ShortMessage: otherID}, {ShortMessage: short}}, []string{otherID, short}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			inRig(t, func(t *testing.T, r *rig) {
+				pass(time.Second)
+				for _, m := range tt.in {
+					m.SourceAddr = testPhone
+					r.centre.last().send(smpp.StatusOK, 1, &m)
+					pass(time.Second)
+				}
+				var got []string
+				for _, m := range r.sink.incoming {
+					got = append(got, m.Text)
+				}
+				if !slices.Equal(got, tt.want) {
+					t.Errorf("got %q, want %q", got, tt.want)
+				}
+			})
+		})
+	}
+}

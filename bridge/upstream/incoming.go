@@ -1,0 +1,90 @@
+package upstream
+
+import (
+	"fmt"
+	"unicode/utf8"
+
+	"smppbridge/bridge/provider"
+	"smppbridge/smpp"
+)
+
+const (
+	maxTail  = 3    // octets of a character on one side of a cut
+	maxTails = 4096 // cut characters that a route remembers
+)
+
+// partKey identifies a part of a long text.
+type partKey struct {
+	source, dest string
+	place        smpp.Concat
+}
+
+// readIncoming reads a text that a phone has sent. A part of a long text becomes a message with a mark such as "(1/2) ":
+// a centre may wait for the response before it sends the next part, and the response follows the commit. The message
+// gets our time, so that a phone can send the same text twice.
+func (r *route) readIncoming(m *smpp.DeliverSM) (provider.IncomingMessage, bool) {
+	in := provider.IncomingMessage{Phone: m.SourceAddr, DestCode: m.DestinationAddr, SentAt: r.c.cfg.Now()}
+	place, octets, isPart, err := (*smpp.SubmitSM)(m).Segment()
+	if err != nil {
+		return in, false
+	}
+	var ok bool
+	if isPart {
+		in.Text, ok = r.decodePart(partKey{m.SourceAddr, m.DestinationAddr, place}, m.DataCoding, octets)
+		in.Text = fmt.Sprintf("(%d/%d) %s", place.Seq, place.Total, in.Text)
+	} else {
+		in.Text, ok = r.decode(m.DataCoding, octets)
+	}
+	return in, ok && in.Deliverable()
+}
+
+// decode reads a text. With data_coding 0, a text that is not in the route's alphabet may be UTF-8.
+func (r *route) decode(coding byte, octets string) (string, bool) {
+	if text, err := smpp.DecodeText(coding, r.alphabet, octets); err == nil {
+		return text, true
+	}
+	return octets, coding == smpp.DataCodingDefault && utf8.ValidString(octets)
+}
+
+// decodePart reads a part. A character that is cut at its end moves to the next part. If the first half of a character
+// is missing, as after a restart, the character becomes U+FFFD.
+func (r *route) decodePart(key partKey, coding byte, octets string) (string, bool) {
+	octets = r.tails[key] + octets // the entry stays, because the centre may repeat this part
+	step, heads, tails := 1, maxTail, maxTail
+	if coding == smpp.DataCodingUCS2 {
+		step = 2
+	}
+	switch key.place.Seq {
+	case 1:
+		heads = 0
+	case key.place.Total:
+		tails = 0
+	}
+	key.place.Seq++
+	for head := 0; head <= heads; head += step {
+		for end := len(octets); end >= max(head, len(octets)-tails); end-- {
+			text, ok := r.decode(coding, octets[head:end])
+			if !ok {
+				continue
+			}
+			if head > 0 {
+				text = "\uFFFD" + text
+			}
+			r.keepTail(key, octets[end:])
+			return text, true
+		}
+	}
+	return "", false
+}
+
+// keepTail remembers the octets that belong in front of the part next.
+func (r *route) keepTail(next partKey, tail string) {
+	if tail == "" {
+		delete(r.tails, next)
+		return
+	}
+	if r.tails == nil || len(r.tails) >= maxTails {
+		r.tails = make(map[partKey]string)
+	}
+	r.tails[next] = tail
+}

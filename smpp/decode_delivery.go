@@ -1,0 +1,31 @@
+package smpp
+
+// DecodeDelivery decodes a message centre's deliver_sm or data_sm. If only the last optional parameter is cut off, it
+// returns the message without that parameter together with the error. After other errors the message is nil.
+func DecodeDelivery(h Header, body []byte) (*DeliverSM, error) {
+	p, err := Decode(h, body)
+	if err != nil && StatusOf(err, StatusSysErr) == StatusInvOptParStream {
+		p = NewPDU(h.ID)
+		_ = p.decode(string(body)) // it fails again, after it has read the mandatory fields
+		end := min(len(p.AppendBody(nil)), len(body))
+		for tag, value := range TLVs(body[end:]).All() {
+			whole := string(TLVs("").With(tag, value))
+			if string(body[end:end+len(whole)]) != whole {
+				break
+			}
+			end += len(whole)
+		}
+		p, _ = Decode(h, body[:end])
+	}
+	switch p := p.(type) {
+	case *DeliverSM:
+		return p, err
+	case *DataSM:
+		m, bad := p.Submit()
+		if bad != nil {
+			return nil, bad
+		}
+		return (*DeliverSM)(&m), err
+	}
+	return nil, firstError(err, statusErrorf(StatusInvCmdID, "%s is no delivery", h.ID))
+}
