@@ -14,6 +14,8 @@ import (
 // replaceTries is how often a message is looked up again that changed before the commit.
 const replaceTries = 5
 
+var errReplacedByPart = errors.New("the new text is only a part of a long message")
+
 // replaceSM carries out a replace_sm (SMPP 3.4, 4.10). It changes text, times and registered_delivery of a message that
 // still waits to be sent. The policy in force decides about the new text, as about a new message.
 func (o *operations) replaceSM(ctx context.Context, account string, r *smpp.ReplaceSM) error {
@@ -102,6 +104,9 @@ func replacement(a *policy.Account, m *storedMessage, r *smpp.ReplaceSM, now tim
 	}, now)
 	if err != nil {
 		return store.Message{}, err
+	}
+	if msg.Segment.Total > 1 {
+		return store.Message{}, &smpp.StatusError{Status: smpp.StatusReplaceFail, Err: errReplacedByPart}
 	}
 	if r.ScheduleDeliveryTime == "" {
 		msg.SendAt = m.SendAt

@@ -88,15 +88,23 @@ func (t TLVs) sar() (Concat, error) {
 	return c, nil
 }
 
-// Segment returns what m carries: the octets of its text, from short_message or
+// Segment is [SubmitSM.SegmentIn] for a peer whose data_coding 0 is GSM's alphabet.
+func (m *SubmitSM) Segment() (c Concat, payload string, ok bool, err error) {
+	return m.SegmentIn(AlphabetGSM7)
+}
+
+// SegmentIn returns what m carries: the octets of its text, from short_message or
 // message_payload and without a user data header, and its place in a longer text.
 // ok is false for a message that is whole: without a place, or the only part. A
 // user data header is preferred to the sar_ parameters where both are given.
+// A concatenation header is also read without the UDHI bit. NULs that end the text are
+// dropped, unless they can mean "@". zero is the alphabet of data_coding 0.
 //
 // The error is a *StatusError: ESME_ROPTPARNOTALLWD if there is text in both
 // short_message and message_payload, otherwise ParseUDH's or the status of a wrong
-// optional parameter.
-func (m *SubmitSM) Segment() (c Concat, payload string, ok bool, err error) {
+// optional parameter. A text that needs a national language table gets ESME_RINVDCS.
+// Only this error comes with the other results, so that the caller knows the refused part.
+func (m *SubmitSM) SegmentIn(zero Alphabet) (c Concat, payload string, ok bool, err error) {
 	payload = m.ShortMessage
 	if long, has := m.TLVs.Get(TagMessagePayload); has && long != "" {
 		if payload != "" {
@@ -104,12 +112,17 @@ func (m *SubmitSM) Segment() (c Concat, payload string, ok bool, err error) {
 		}
 		payload = long
 	}
-	c, payload, err = ParseUDH(m.ESMClass, payload)
+	esmClass := m.ESMClass
+	if beginsWithHeader(payload) {
+		esmClass |= ESMClassUDHI
+	}
+	c, text, err := ParseUDH(esmClass, payload)
 	if err == nil && c.Total == 0 {
 		c, err = m.TLVs.sar()
 	}
 	if err != nil {
 		return Concat{}, "", false, err
 	}
-	return c, payload, c.Total > 1, nil
+	header := payload[:len(payload)-len(text)]
+	return c, trimTerminator(m.DataCoding, zero, text), c.Total > 1, checkLanguage(m.DataCoding, header, text)
 }

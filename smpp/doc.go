@@ -17,6 +17,7 @@
 //	session_write.go        the writer: everything gathered goes out in one write
 //	session_tick.go         all timers of all sessions, in one goroutine
 //	buffers.go              what all sessions together may hold
+//	concat.go, user_data.go the header before a text, and the NUL behind it
 //	text.go, text_*.go      alphabets: one file each, and which data_coding means which
 //
 // # How a session runs

@@ -38,8 +38,11 @@ func (a *Acceptor) refusedParts(s *submission) []store.Message {
 	if s.multi != nil {
 		pdu = &s.multi.pdu.Message
 	}
-	concat, payload, part, err := pdu.Segment()
-	if err != nil || !part || s.account == nil || !a.tracksParts() {
+	if s.account == nil || !a.tracksParts() {
+		return nil
+	}
+	concat, payload, part, _ := pdu.SegmentIn(s.account.Alphabet) // the error may be the reason for the refusal
+	if !part {
 		return nil
 	}
 	m := store.Message{ // with copies of the addresses, which would keep the whole PDU in memory

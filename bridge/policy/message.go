@@ -82,7 +82,7 @@ func (a *Account) fillContent(msg *store.Message, m *smpp.SubmitSM, now time.Tim
 // fillText sets what follows from the text: the template with its parameters, or the part of a long
 // message. It returns the template, or nil for a part.
 func (a *Account) fillText(msg *store.Message, m *smpp.SubmitSM, n namedContent) (*Template, error) {
-	concat, payload, part, err := m.Segment()
+	concat, payload, part, err := m.SegmentIn(a.Alphabet)
 	if err != nil {
 		return nil, err
 	}

@@ -1,0 +1,83 @@
+package smpp
+
+import (
+	"iter"
+	"strings"
+)
+
+// Information elements that select a national language table (3GPP TS 23.040, 9.2.3.24.15 and 16).
+const (
+	ieSingleShift  = 0x24 // replaces the extension table
+	ieLockingShift = 0x25 // replaces the main table
+)
+
+// headerElements yields the id and value of each element in header, which has no length octet.
+// It stops at an element that is cut off.
+func headerElements(header string) iter.Seq2[byte, string] {
+	return func(yield func(byte, string) bool) {
+		for rest := header; len(rest) >= 2; {
+			end := 2 + int(rest[1])
+			if end > len(rest) || !yield(rest[0], rest[2:end]) {
+				return
+			}
+			rest = rest[end:]
+		}
+	}
+}
+
+// beginsWithHeader recognises a user data header without the UDHI bit. Some clients forget the bit,
+// and replace_sm has no esm_class. The test is strict, so that texts do not pass it: the header is
+// shorter than 32 octets, its elements fill it exactly, and one of them names a part or a language.
+func beginsWithHeader(octets string) bool {
+	if octets == "" || octets[0] >= 32 || int(octets[0]) >= len(octets) {
+		return false
+	}
+	left, known := int(octets[0]), false
+	for id, value := range headerElements(octets[1 : 1+left]) {
+		left -= 2 + len(value)
+		switch {
+		case id == ieConcat8 && len(value) == 3,
+			id == ieConcat16 && len(value) == 4,
+			(id == ieSingleShift || id == ieLockingShift) && len(value) == 1:
+			known = true
+		}
+	}
+	return known && left == 0
+}
+
+// checkLanguage refuses a text that needs a national language table, because the default tables
+// would give other letters. header includes its length octet. The tables apply only to septets,
+// which clients also send as data_coding 1.
+func checkLanguage(dataCoding byte, header, text string) error {
+	if header == "" {
+		return nil
+	}
+	if a, err := alphabetOf(dataCoding, AlphabetGSM7); err != nil || a != AlphabetGSM7 && a != AlphabetASCII {
+		return nil
+	}
+	const defaultTable, escape = "\x00", "\x1B"
+	for id, language := range headerElements(header[1:]) {
+		needed := id == ieLockingShift || id == ieSingleShift && strings.Contains(text, escape)
+		if needed && language != defaultTable {
+			return statusErrorf(StatusInvDCS, "national language tables are not supported; send the text as UCS-2")
+		}
+	}
+	return nil
+}
+
+// trimTerminator drops the NULs at the end of a text: some clients count the terminator of a C string.
+// In GSM's alphabet 0x00 is "@" and stays. It also stays in ASCII: see decodeASCII.
+func trimTerminator(dataCoding byte, zero Alphabet, octets string) string {
+	if !strings.HasSuffix(octets, "\x00") {
+		return octets
+	}
+	a, err := alphabetOf(dataCoding, zero)
+	if err != nil || a == AlphabetGSM7 || a == AlphabetASCII {
+		return octets
+	}
+	end := len(strings.TrimRight(octets, "\x00"))
+	if a == AlphabetUCS2 {
+		end += end % 2 // the last character may end in 0x00
+	}
+	return octets[:end]
+}
