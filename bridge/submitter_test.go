@@ -113,8 +113,9 @@ func TestReceiptsLeaveASilentBind(t *testing.T) {
 				for range n {
 					e.receipt()
 				}
-				pass(90 * time.Second)
+				pass(smpp.DefaultResponseTimeout + 3*time.Second)
 				l.once(n)
+				pass(70 * time.Second) // the node tries again
 				for range n {
 					e.takesExactly([]store.Number{e.delivered("hello")})
 				}
