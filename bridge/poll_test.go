@@ -172,7 +172,7 @@ func TestPollIsNotEarly(t *testing.T) {
 		}
 		_, p := r.bind("any", smpp.Receiver).Expect(smpp.DeliverSMID)
 		m := p.(*smpp.DeliverSM)
-		if code, _ := m.TLVs.Get(0x1403); code != "MOBILE_NOT_ON_SERVICE" || !strings.HasSuffix(m.ShortMessage, " err:101 text:MOBILE_NOT_ON_SERVIC") {
+		if code, _ := m.TLVs.Get(0x1403); code != "" || !strings.HasSuffix(m.ShortMessage, " err:101 text:MOBILE_NOT_ON_SERVIC") {
 			t.Errorf("receipt %q with code %q", m.ShortMessage, code)
 		}
 	})

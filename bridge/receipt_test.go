@@ -8,20 +8,6 @@ import (
 	"smppbridge/smpp"
 )
 
-// TestReceiptTextForOldClients: a client of SMPP 3.3 gets no optional parameters. So its receipts have a text, whatever
-// the policy says.
-func TestReceiptTextForOldClients(t *testing.T) {
-	inRig(t, func(t *testing.T, r *rig) {
-		e := r.dial()
-		e.Send(&smpp.Bind{Type: smpp.Transceiver, SystemID: "tlvs", Password: rigPassword, InterfaceVersion: 0x33})
-		e.Expect(smpp.BindTransceiverRespID)
-		n := e.delivered("hello")
-		if _, got, _ := e.receipt(); got.MessageID != n.String() {
-			t.Errorf("receipt of %q, want %s", got.MessageID, n)
-		}
-	})
-}
-
 // TestReceiptSwitches: each account has its receipts as its policy says, also when it changed since the
 // message was accepted; the message_id stays as it was in the submit_sm_resp.
 func TestReceiptSwitches(t *testing.T) {

@@ -108,6 +108,9 @@ func (c *policyCheck) checkQuirks(key string, a *Account) {
 	c.oneOf(key+".message_id", a.MessageID, "hex10", "hex8", "dec10")
 	c.oneOf(key+".error_body", a.ErrorBody, "usual", "none", "empty")
 	c.oneOf(key+".receipt.parts", a.Receipt.Parts, "each", "last")
+	if _, err := a.Receipt.Location(); err != nil {
+		c.addf(key+".receipt.time_zone", "%v", err)
+	}
 }
 
 // checkDefaultMsgIDs checks which templates an account names by sm_default_msg_id. 0 and 255 are not

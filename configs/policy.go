@@ -44,7 +44,7 @@ type Account struct {
 	DryRun bool `yaml:"dry_run"` // everything but the call of the API: nobody gets an SMS, and receipts say that it was delivered
 
 	DefaultMsgIDs map[string]string `yaml:"default_msg_ids"` // sm_default_msg_id (1 to 254) to TemplateCode; empty = none
-	VendorTLVs    bool              `yaml:"vendor_tlvs"`     // optional parameters 0x1400 TemplateCode, 0x1401 its parameters (JSON), 0x1402 SignName
+	VendorTLVs    bool              `yaml:"vendor_tlvs"`     // optional parameters 0x1400 TemplateCode, 0x1401 its parameters (JSON), 0x1402 SignName; in receipts 0x1403, the API's code
 
 	DefaultAlphabet string   `yaml:"default_alphabet"` // what data_coding 0 means: gsm (default), ascii, latin1, utf8, gbk
 	CountryCode     string   `yaml:"country_code"`     // of numbers without one; default "86"
@@ -61,6 +61,8 @@ type Account struct {
 	MessageID string   `yaml:"message_id"`    // spelling: hex10 (default), hex8, dec10
 	ErrorBody string   `yaml:"error_body"`    // behind the header of a response with an error: usual (default), none, empty
 	Receipt   Receipt  `yaml:"receipt"`
+	// binds below interface_version 0x34 get hex10 message_ids and sc_interface_version, and 0x00 counts as 0x34
+	LaxVersion bool `yaml:"lax_version"`
 
 	Incoming Incoming `yaml:"incoming"` // incoming messages (MO), which become deliver_sm
 	OptOut   OptOut   `yaml:"opt_out"`  // who gets no more of what, by what they write
@@ -88,6 +90,8 @@ type Receipt struct {
 	TLVs *bool `yaml:"tlvs"` // all optional parameters, receipted_message_id and message_state among them; default true
 	// of a long message in parts: each (default), a receipt for each part that asked for one; or last, one with the last part's id
 	Parts string `yaml:"parts"`
+	// of the dates in the text: an offset ("+05:30"), a name (UTC, Europe/Berlin) or Local, the node's; empty = UTC+8
+	TimeZone string `yaml:"time_zone"`
 	// receipts take turns over all binds and nodes, instead of going to the bind that submitted
 	AnyBind bool `yaml:"any_bind"`
 }

@@ -66,7 +66,7 @@ accounts:
 
     # sm_default_msg_id (1 to 254) to TemplateCode; empty = none
     default_msg_ids: {1: SMS_271530001}
-    # optional parameters 0x1400 TemplateCode, 0x1401 its parameters (JSON), 0x1402 SignName
+    # optional parameters 0x1400 TemplateCode, 0x1401 its parameters (JSON), 0x1402 SignName; in receipts 0x1403, the API's code
     vendor_tlvs: false
 
     # what data_coding 0 means: gsm (default), ascii, latin1, utf8, gbk
@@ -95,6 +95,8 @@ accounts:
     message_id: hex10
     # behind the header of a response with an error: usual (default), none, empty
     error_body: usual
+    # binds below interface_version 0x34 get hex10 message_ids and sc_interface_version, and 0x00 counts as 0x34
+    lax_version: false
 
     # What this account's delivery receipts look like. One of the two must be on.
     receipt:
@@ -105,6 +107,8 @@ accounts:
       # of a long message in parts: each (default), a receipt for each part that asked for one; or last, one with
       # the last part's id
       parts: each
+      # of the dates in the text: an offset ("+05:30"), a name (UTC, Europe/Berlin) or Local, the node's; empty = UTC+8
+      time_zone: ""
       # receipts take turns over all binds and nodes, instead of going to the bind that submitted
       any_bind: false
 

@@ -44,7 +44,9 @@ func (s *Session) startBinding() bool {
 func (s *Session) finishBind(seq uint32, resp *BindResp, opts Options) {
 	s.frames.SetMax(MaxPDU)
 	resp.SystemID = opts.SystemID
-	resp.TLVs = resp.TLVs.WithByte(TagSCInterfaceVersion, interfaceVersion)
+	if s.lax || !s.Speaks33() {
+		resp.TLVs = resp.TLVs.WithByte(TagSCInterfaceVersion, interfaceVersion)
+	}
 	s.mu.Lock()
 	s.bound = true
 	draining, ended := s.draining, s.state >= stateClosing

@@ -32,7 +32,7 @@ func (s *Session) Respond(r Request, st Status, messageID string, mark uint64) {
 // RespondPDU is Respond for the responses that have a body of their own: those of
 // submit_multi, query_sm, cancel_sm and replace_sm.
 func (s *Session) RespondPDU(r Request, st Status, p PDU, mark uint64) {
-	if s.speaks33() {
+	if s.Speaks33() {
 		p = withoutTLVs(p)
 	}
 	s.sent(p.CommandID(), st, r.Sequence)
@@ -88,11 +88,13 @@ func (s *Session) congestionLocked() byte {
 	return byte(min(max(load, 0), 100))
 }
 
-// speaks33 reports whether the ESME bound as one of SMPP 3.3 or before, which knows no
-// optional parameters and is sent none but sc_interface_version, behind a bind_resp that
-// such clients read no further than the system_id (SMPP 3.4, 3.4). An interface_version
-// of 0 is a field left out, and taken for 3.4.
-func (s *Session) speaks33() bool { return s.version >= 0x01 && s.version <= 0x33 }
+// Speaks33 reports whether the ESME bound with an interface_version below 0x34. Such an
+// ESME is sent no optional parameters (SMPP 5.0, 2.11.2).
+func (s *Session) Speaks33() bool { return s.version < interfaceVersion && (s.version != 0 || !s.lax) }
+
+// RelaxVersion makes the session take interface_version 0 for 3.4, and send
+// sc_interface_version to every ESME. Only Backend.Bind may call it, before it shares s.
+func (s *Session) RelaxVersion() { s.lax = true }
 
 // speaks5 reports whether the ESME bound as one of SMPP 5.0 or later.
 func (s *Session) speaks5() bool { return s.version >= 0x50 }
@@ -114,7 +116,7 @@ func withoutTLVs(p PDU) PDU {
 // is left out, but the text moves to where there is room for it. The error is a
 // *StatusError.
 func (s *Session) deliverable(m *DeliverSM) (*DeliverSM, error) {
-	if s.speaks33() && m.TLVs != "" {
+	if s.Speaks33() && m.TLVs != "" {
 		plain := *m
 		plain.TLVs = ""
 		if payload, ok := m.TLVs.Get(TagMessagePayload); ok && m.ShortMessage == "" {

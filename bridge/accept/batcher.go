@@ -352,6 +352,7 @@ func (q *batcher) answerOne(s *submission, item store.AcceptItem, now time.Time)
 	case store.AcceptOK, store.AcceptDuplicate:
 		if item.Code == store.AcceptDuplicate {
 			q.acceptor.metrics.duplicate(s.account.SystemID)
+			q.acceptor.keepFirstShape(s, item.Number)
 		}
 		if s.message.AnswerBy != 0 { // ack: submitted
 			q.acceptor.acks.await(s, item.Number)

@@ -69,6 +69,8 @@ func (a *Acceptor) decideMulti(sub *submission) bool {
 		a.refuse(sub, err)
 		return false
 	}
+	content.Shape = acct.ShapeFor(sub.session.Speaks33())
+	sub.message.Shape = content.Shape
 	a.setPartsTimeout(&content, acct)
 	n := len(m.pdu.Destinations)
 	m.messages, m.destinations, m.statuses = make([]store.Message, 0, n), make([]int, 0, n), make([]smpp.Status, n)
@@ -135,12 +137,13 @@ func (a *Acceptor) answerMulti(sub *submission, items []store.AcceptItem, now ti
 	}
 	if id == 0 {
 		id = repeated
+		a.keepFirstShape(sub, id)
 	}
 	if id == 0 {
 		a.refuseMulti(sub)
 		return
 	}
-	resp := &smpp.SubmitMultiResp{MessageID: sub.account.Shape.Spell(id), Failed: a.failed(sub)}
+	resp := &smpp.SubmitMultiResp{MessageID: sub.message.Shape.Spell(id), Failed: a.failed(sub)}
 	sub.session.Answer(func(wire uint64) {
 		sub.session.RespondPDU(sub.request, smpp.StatusOK, resp, wire)
 	}, sub.message.Origin.Mark)

@@ -17,14 +17,18 @@ type forms struct {
 // forms returns the account's forms by the policy in force. An account that the policy no longer has gets the default.
 func (m *mailbox) forms() forms {
 	if a := m.courier.policy.Load().Accounts[m.account]; a != nil {
-		return forms{receipt: newReceiptForm(a.Receipt), incoming: incomingForm{alphabet: a.Alphabet, payload: a.Incoming.Long == longPayload}}
+		return forms{receipt: newReceiptForm(a), incoming: incomingForm{alphabet: a.Alphabet, payload: a.Incoming.Long == longPayload}}
 	}
 	return forms{receipt: receiptForm{text: true, tlvs: true}}
 }
 
-// forVersion returns the forms for a session that was bound with an interface_version.
-func (f forms) forVersion(version byte) forms {
-	return forms{receipt: f.receipt.forVersion(version), incoming: f.incoming.forVersion(version)}
+// forSession returns the forms for a session. A client of SMPP 3.3 gets no optional parameters (package smpp removes
+// them), so its receipts must have a text, and its long messages come in parts.
+func (f forms) forSession(speaks33 bool) forms {
+	if speaks33 {
+		f.receipt.text, f.incoming.payload = true, false
+	}
+	return f
 }
 
 // deliverSM makes the next deliver_sm of p. For an incoming message in parts that is the next part.

@@ -14,15 +14,6 @@ type incomingForm struct {
 	payload  bool          // a text that is too long for one SMS comes in message_payload, not in parts
 }
 
-// forVersion returns the form for a session that was bound with an interface_version: clients of SMPP 3.3 know no
-// optional parameters.
-func (f incomingForm) forVersion(version byte) incomingForm {
-	if version != 0 && version < 0x34 {
-		f.payload = false
-	}
-	return f
-}
-
 // deliverSM makes the deliver_sm of an incoming message. If the text needs several, it makes part n, counted from 0,
 // and of is the number of parts. The reference number of the parts comes from the entry's place in the outbox, so that
 // it is the same in every attempt.

@@ -1,10 +1,12 @@
 package delivery
 
 import (
+	"cmp"
 	"strconv"
 	"strings"
 	"time"
 
+	"smppbridge/bridge/policy"
 	"smppbridge/configs"
 	"smppbridge/smpp"
 	"smppbridge/store"
@@ -12,33 +14,32 @@ import (
 
 // receiptForm says how an account wants its receipts. Many clients read only the text and some only the TLVs, so the
 // default is both.
-type receiptForm struct{ text, tlvs bool }
-
-func newReceiptForm(c configs.Receipt) receiptForm {
-	return receiptForm{
-		text: c.Text == nil || *c.Text,
-		tlvs: c.TLVs == nil || *c.TLVs,
-	}
+type receiptForm struct {
+	text, tlvs bool
+	vendor     bool           // tagCode is among the TLVs; some clients crash at a tag that they do not know
+	zone       *time.Location // of the dates in the text; nil = UTC+8
 }
 
-// forVersion returns the form for a session that was bound with an interface_version. A client of SMPP 3.3 gets no
-// optional parameters (package smpp removes them), so its receipt must have a text.
-func (f receiptForm) forVersion(version byte) receiptForm {
-	if version != 0 && version < 0x34 {
-		f.text = true
+func newReceiptForm(a *policy.Account) receiptForm {
+	c := a.Receipt
+	return receiptForm{
+		text:   c.Text == nil || *c.Text,
+		tlvs:   c.TLVs == nil || *c.TLVs,
+		vendor: a.VendorTLVs,
+		zone:   a.ReceiptZone,
 	}
-	return f
 }
 
 // deliverSM makes the deliver_sm of a receipt. The addresses are those of the submit_sm, swapped. The message_id is
 // written as in the submit_sm_resp, even if the policy has changed since. The text of the message is not repeated: it
 // has been erased.
 func (f receiptForm) deliverSM(r *store.Receipt) *smpp.DeliverSM {
+	zone := cmp.Or(f.zone, configs.ChinaTime)
 	receipt := smpp.Receipt{
 		MessageID:  r.Shape.Spell(r.Number),
 		Sub:        1,
-		SubmitDate: time.UnixMilli(r.AcceptedAt),
-		DoneDate:   time.UnixMilli(r.DoneAt),
+		SubmitDate: time.UnixMilli(r.AcceptedAt).In(zone),
+		DoneDate:   time.UnixMilli(r.DoneAt).In(zone),
 		State:      smpp.MessageState(r.Ending),
 		Err:        r.Err,
 	}
@@ -65,7 +66,7 @@ func (f receiptForm) deliverSM(r *store.Receipt) *smpp.DeliverSM {
 		if code, ok := networkError(r); ok {
 			m.TLVs = m.TLVs.With(smpp.TagNetworkErrorCode, code)
 		}
-		if r.Code != "" {
+		if f.vendor && r.Code != "" {
 			m.TLVs = m.TLVs.With(tagCode, r.Code)
 		}
 		m.TLVs += smpp.TLVs(r.Echo)

@@ -16,14 +16,14 @@ func failed() store.Receipt {
 		Source: store.Address{TON: 5, NPI: 0, Addr: "BANK"}, Dest: store.Address{TON: 1, NPI: 1, Addr: "+8613800138000"},
 		ServiceType: "CMT", DataCoding: 8, ESMClass: 0x40,
 		Ending: store.EndUndeliverable, Err: "101",
-		AcceptedAt: time.Date(2026, 1, 2, 3, 4, 0, 0, time.Local).UnixMilli(),
-		DoneAt:     time.Date(2026, 1, 2, 3, 5, 0, 0, time.Local).UnixMilli(),
+		AcceptedAt: time.Date(2026, 1, 2, 3-8, 4, 0, 0, time.UTC).UnixMilli(),
+		DoneAt:     time.Date(2026, 1, 2, 3-8, 5, 0, 0, time.UTC).UnixMilli(),
 	}
 }
 
 // TestReceiptForm: what a receipt looks like under an account's switches and for a version of SMPP.
 func TestReceiptForm(t *testing.T) {
-	both := receiptForm{text: true, tlvs: true}
+	both := receiptForm{text: true, tlvs: true, vendor: true}
 	const text = "id:%s sub:001 dlvrd:%s submit date:2601020304 done date:2601020305 stat:%s err:%s text:"
 	spell := func(id, dlvrd, stat, err string) string {
 		return strings.NewReplacer("id:%s", "id:"+id, "dlvrd:%s", "dlvrd:"+dlvrd, "stat:%s", "stat:"+stat, "err:%s", "err:"+err).Replace(text)
@@ -86,15 +86,5 @@ func TestReceiptForm(t *testing.T) {
 				t.Error(err)
 			}
 		})
-	}
-}
-
-// TestReceiptTextForOldClients: a client of SMPP 3.3 gets no optional parameters. So its receipts have a text, whatever
-// the policy says.
-func TestReceiptTextForOldClients(t *testing.T) {
-	for version, text := range map[byte]bool{0x33: true, 0x01: true, 0x00: false, 0x34: false, 0x50: false} {
-		if got := (receiptForm{tlvs: true}).forVersion(version).text; got != text {
-			t.Errorf("interface_version %#x: text %v, want %v", version, got, text)
-		}
 	}
 }

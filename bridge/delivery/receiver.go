@@ -87,7 +87,7 @@ func (m *mailbox) send(to *receiver, form forms, p *pending) bool {
 	if to.fullIn == m.round {
 		return false
 	}
-	err := to.DeliverSM(form.forVersion(to.InterfaceVersion()).deliverSM(p), func(st smpp.Status, err error) {
+	err := to.DeliverSM(form.forSession(to.Speaks33()).deliverSM(p), func(st smpp.Status, err error) {
 		m.addResponse(deliverResult{p, to, st, err})
 	})
 	var se *smpp.StatusError

@@ -3,6 +3,7 @@ package policy
 import (
 	"fmt"
 	"strconv"
+	"time"
 
 	"smppbridge/bridge/template"
 	"smppbridge/configs"
@@ -20,6 +21,8 @@ type Account struct {
 	Shape      store.Shape   // how its message_ids are written
 	OptOutRule OptOutRule    // its opt-out words, and the classes that respect them
 	evidence   *tonEvidence  // how its clients use TON 1
+
+	ReceiptZone *time.Location // of the dates in its receipts
 
 	// What a message is matched with.
 	TemplateSet    *template.Set        // all templates of the policy
@@ -85,6 +88,9 @@ func (p *Policy) newAccount(c *configs.Account, doc *configs.Policy) (a *Account
 		maxText:        p.maxText,
 		caps:           accountCaps{all: p.caps}.forAccount(c.SystemID),
 	}
+	if a.ReceiptZone, err = c.Receipt.Location(); err != nil {
+		return nil, fmt.Errorf("receipt.time_zone: %w", err)
+	}
 	if a.Access, err = newAccess(&c.Bind); err != nil {
 		return nil, err
 	}
@@ -100,6 +106,15 @@ func (p *Policy) newAccount(c *configs.Account, doc *configs.Policy) (a *Account
 	a.AllowedRoutes = p.routesOf(c, doc)
 	a.addCharges()
 	return a, a.nameDefaults()
+}
+
+// ShapeFor returns the form of message_ids on a bind. SMPP 3.3 has room for 8 characters. An account with dec10 keeps
+// that form, because its clients cannot read hexadecimal ids.
+func (a *Account) ShapeFor(speaks33 bool) store.Shape {
+	if speaks33 && !a.LaxVersion && a.Shape == store.ShapeHex10 {
+		return store.ShapeHex8
+	}
+	return a.Shape
 }
 
 // nameDefaults compiles the table of sm_default_msg_id.

@@ -105,6 +105,9 @@ func (r *Registry) checkInTurn(ctx context.Context, from source, a attempt, lock
 
 // add records the bind of s and adds s to the sessions of this node.
 func (r *Registry) add(ctx context.Context, acct *policy.Account, s *smpp.Session, client Client) error {
+	if acct.LaxVersion {
+		s.RelaxVersion()
+	}
 	sess := &Session{Session: s, Account: acct.SystemID, Client: client, bindLock: make(chan struct{}, 1), released: make(chan struct{})}
 	sess.boundAt = r.node.Clock().UnixMilli()
 	if err := r.records.open(ctx, sess, r.bindOpen(acct, sess)); err != nil {

@@ -120,6 +120,9 @@ func (p *player) send(words []string, rest string) error {
 		return err
 	}
 	pdu := smpp.NewPDU(id)
+	if bind, ok := pdu.(*smpp.Bind); ok {
+		bind.InterfaceVersion = 0x34 // unless the line names another
+	}
 	h := smpp.Header{ID: id, Sequence: p.nextSeq(id)}
 	for _, word := range words {
 		name, value, _ := strings.Cut(word, "=")
