@@ -4,18 +4,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"net"
 	"net/http"
 	"net/url"
 	"os"
 	"os/exec"
-	"path/filepath"
 	"strconv"
 	"strings"
-	"sync"
-	"syscall"
-	"text/template"
 	"time"
 )
 
@@ -45,7 +40,7 @@ func (k kannel) play(ctx context.Context, j job, emit func(event)) error {
 	if err := freePorts(&r.Admin, &r.Boxes, &r.SendSMS); err != nil {
 		return err
 	}
-	conf, err := r.configure()
+	conf, err := render("kannel.conf", dir, r)
 	if err != nil {
 		return err
 	}
@@ -54,12 +49,12 @@ func (k kannel) play(ctx context.Context, j job, emit func(event)) error {
 		return err
 	}
 	defer stop()
-	bearer, err := startBox(ctx, k.tools.bearerbox, conf, r.Boxes)
+	bearer, err := startServer(ctx, exec.CommandContext(ctx, k.tools.bearerbox, "-v", "4", conf), r.Boxes)
 	if err != nil {
 		return err
 	}
 	defer bearer.stop()
-	sms, err := startBox(ctx, k.tools.smsbox, conf, r.SendSMS)
+	sms, err := startServer(ctx, exec.CommandContext(ctx, k.tools.smsbox, "-v", "4", conf), r.SendSMS)
 	if err != nil {
 		return err
 	}
@@ -78,42 +73,22 @@ func (r *kannelRun) work(ctx context.Context) error {
 	for range r.Job.Binds {
 		r.events.add(event{Event: eventBind})
 	}
-	for _, m := range r.Job.Messages {
-		if err := r.send(ctx, m); err != nil {
+	for i, m := range r.Job.Messages {
+		connection := i * len(r.Job.Binds) / len(r.Job.Messages)
+		if err := r.send(ctx, m, r.SMSCID(connection)); err != nil {
 			return fmt.Errorf("%s: %w", m.Name, err)
 		}
 	}
 	return r.answered(ctx)
 }
 
-// freePorts asks the kernel for ports, for a program that cannot.
-func freePorts(ports ...*int) error {
-	for _, p := range ports {
-		l, err := net.Listen("tcp", "127.0.0.1:0")
-		if err != nil {
-			return err
-		}
-		defer l.Close()
-		*p = l.Addr().(*net.TCPAddr).Port
+// SMSCID returns the smsc-id of the i-th connection. Kannel knows a receipt only under the smsc-id that submitted.
+// So a receiver shares the id of its transmitter, and each further transceiver has its own.
+func (r *kannelRun) SMSCID(i int) string {
+	if i == 0 || r.Job.Binds[i] == "receiver" {
+		return "bridge"
 	}
-	return nil
-}
-
-func (r *kannelRun) configure() (path string, err error) {
-	text, err := files.ReadFile("clients/kannel.conf")
-	if err != nil {
-		return "", err
-	}
-	t, err := template.New("kannel.conf").Parse(string(text))
-	if err != nil {
-		return "", err
-	}
-	path = filepath.Join(r.Dir, "kannel.conf")
-	f, err := os.OpenFile(path, os.O_CREATE|os.O_WRONLY, 0o600)
-	if err != nil {
-		return "", err
-	}
-	return path, errors.Join(t.Execute(f, r), f.Close())
+	return "bridge" + strconv.Itoa(i+1)
 }
 
 // listen starts the server that Kannel calls with delivery reports.
@@ -171,10 +146,10 @@ func (r *kannelRun) online(ctx context.Context) error {
 }
 
 // send hands a message to smsbox.
-func (r *kannelRun) send(ctx context.Context, m message) error {
+func (r *kannelRun) send(ctx context.Context, m message, smscID string) error {
 	q := url.Values{
 		"username": {"interop"}, "password": {"interop"}, "from": {r.Job.Source}, "to": {m.To},
-		"charset": {"UTF-8"}, "text": {m.Text}, "coding": {"0"},
+		"charset": {"UTF-8"}, "text": {m.Text}, "coding": {"0"}, "smsc": {smscID},
 		"dlr-mask": {strconv.Itoa(dlrEverything)},
 		"dlr-url":  {r.callback + "?name=" + url.QueryEscape(m.Name) + "&" + dlrParameters},
 		// A TLV that other vendors give a meaning, and this account none.
@@ -197,89 +172,4 @@ func (r *kannelRun) answered(ctx context.Context) error {
 		return fmt.Errorf("%d of %d messages answered: %w", r.events.answers(), len(r.Job.Messages), err)
 	}
 	return r.events.receipts(ctx)
-}
-
-// box is one of Kannel's programs.
-type box struct {
-	cmd    *exec.Cmd
-	ended  chan struct{} // closed when it has ended, err being how
-	err    error
-	ending sync.Once
-}
-
-// startBox starts a program of Kannel's and waits until it listens.
-func startBox(ctx context.Context, path, conf string, port int) (*box, error) {
-	b := &box{cmd: exec.CommandContext(ctx, path, "-v", "4", conf), ended: make(chan struct{})}
-	if err := b.cmd.Start(); err != nil {
-		return nil, err
-	}
-	go func() { // ends with the program
-		defer close(b.ended)
-		b.err = b.cmd.Wait()
-	}()
-	up := false
-	err := poll(ctx, func() bool {
-		c, err := net.Dial("tcp", fmt.Sprintf("127.0.0.1:%d", port))
-		if up = err == nil; up {
-			c.Close()
-		}
-		select {
-		case <-b.ended:
-			return true
-		default:
-			return up
-		}
-	})
-	if err == nil && up {
-		return b, nil
-	}
-	return nil, fmt.Errorf("%s does not listen; why is in its log (--keep): %w", filepath.Base(path), errors.Join(err, b.stop()))
-}
-
-// stop ends it as its init script would; bearerbox unbinds.
-func (b *box) stop() error {
-	b.ending.Do(func() { _ = b.cmd.Process.Signal(syscall.SIGTERM) }) // an error is what Wait returned
-	<-b.ended
-	return b.err
-}
-
-// poll asks until it is so.
-func poll(ctx context.Context, is func() bool) error {
-	tick := time.NewTicker(50 * time.Millisecond)
-	defer tick.Stop()
-	for !is() {
-		select {
-		case <-tick.C:
-		case <-ctx.Done():
-			return ctx.Err()
-		}
-	}
-	return nil
-}
-
-// get returns the body of a page, unless it is refused.
-func get(ctx context.Context, page string) (string, error) {
-	req, err := http.NewRequestWithContext(ctx, http.MethodGet, page, nil)
-	if err != nil {
-		return "", err
-	}
-	resp, err := http.DefaultClient.Do(req)
-	if err != nil {
-		return "", redact(err)
-	}
-	defer resp.Body.Close()
-	body, err := io.ReadAll(io.LimitReader(resp.Body, 1<<20))
-	if err == nil && resp.StatusCode >= http.StatusBadRequest {
-		err = fmt.Errorf("HTTP status %d", resp.StatusCode)
-	}
-	return string(body), err
-}
-
-// redact takes the URL, which holds a text, from an error.
-func redact(err error) error {
-	var u *url.Error
-	if errors.As(err, &u) {
-		return u.Err
-	}
-	return err
 }

@@ -3,6 +3,8 @@
 // coding it has, flash texts, a text in message_payload, texts in parts and one that must be refused, and must
 // get the receipt of each; what the simulator of the API was asked to send must be what was submitted. The scripted
 // ones also do the operations besides submit_sm. All of it is captured, and tshark must dissect every octet of it.
+// Kannel also runs with two smsc-ids, and python-smpplib runs if it is installed. HAProxy checks the health of a
+// second node with PROXY headers.
 //
 //	go run ./cmd/interop --daemon bin/smppbridged            what it needs is there
 //	go run ./cmd/interop --daemon bin/smppbridged --install  install it first (Debian, root)
@@ -82,6 +84,9 @@ func interop(ctx context.Context, o options) error {
 	tools, err := findTools(ctx, o.cache)
 	if err != nil {
 		return fmt.Errorf("%w: %w", errNoPlace, err)
+	}
+	if tools.python == "" {
+		fmt.Printf("skip  %-40s not installed: pip install %s\n", "python-smpplib", smpplibRequirement)
 	}
 	ctx, cancel := context.WithTimeout(ctx, runLimit)
 	defer cancel()

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 )
@@ -40,6 +41,12 @@ func run(ctx context.Context, o options, t tools) (err error) {
 			records = append(records, r.play(ctx, cl, d, i))
 		}
 	}
+	if strings.Contains(haproxyName, o.only) {
+		r.check(haproxyName, "ran", r.playHAProxy(ctx, t, d, dir))
+		if len(records) == 0 {
+			return r.verdict() // its node is not captured
+		}
+	}
 	if len(records) == 0 {
 		return fmt.Errorf("no client's name contains %q", o.only)
 	}
@@ -65,7 +72,7 @@ func runDirectory(keep string) (dir string, cleanup func(), err error) {
 // A client is an ESME of others, bound in one way.
 type client struct {
 	name  string
-	binds []string          // transmitter and receiver, or transceiver; the first submits
+	binds []string          // transmitter and receiver, or transceivers
 	skips map[string]string // messages it cannot send, by name, and why
 	// coarse is a client that shows a message, not its parts and not its bind_resp.
 	coarse   bool
@@ -87,18 +94,27 @@ func clients(t tools, dir string) []client {
 		"auto": noDetection, "auto GSM": noDetection, "flash": noClasses, "flash UCS-2": noClasses,
 	}
 	k, node, perl := kannel{tools: t, dir: dir}, scripted(t.node, "npm_smpp.js", dir, t.nodePath()), scripted(t.perl, "net_smpp.pl", dir, "")
-	return []client{
+	list := []client{
 		{name: "Kannel transceiver", binds: trx, version: "34", skips: kannelSkips, coarse: true, play: k.play},
+		{name: "Kannel with two smsc-ids", binds: slices.Repeat(trx, 2), version: "34", skips: kannelSkips, coarse: true, play: k.play},
 		{name: "Kannel 3.3 transmitter and receiver", binds: pair, version: "33", skips: kannelSkips, coarse: true, play: k.play},
 		{name: "npm smpp transceiver", binds: trx, operates: true, play: node},
 		{name: "npm smpp transmitter and receiver", binds: pair, operates: true, play: node},
 		{name: "Net::SMPP transceiver", binds: trx, version: "34", skips: perlSkips, operates: true, play: perl},
+		{name: "Net::SMPP 3.3 transmitter and receiver", binds: pair, version: "33", skips: perlSkips, operates: true, play: perl},
 		{name: "Net::SMPP 5.0 transmitter and receiver", binds: pair, version: "50", skips: perlSkips, operates: true, play: perl},
 		{name: "gosmpp transceiver", binds: trx, skips: goSkips, play: playGosmpp},
 		{name: "gosmpp transmitter and receiver", binds: pair, skips: goSkips, play: playGosmpp},
 		{name: "go-smpp transceiver", binds: trx, skips: goSkips, play: playGoSMPP},
 		{name: "go-smpp transmitter and receiver", binds: pair, skips: goSkips, play: playGoSMPP},
 	}
+	if t.python != "" {
+		list = append(list, client{
+			name: "python-smpplib transceiver", binds: trx, skips: map[string]string{"GSM": "its GSM table lacks §"},
+			play: scripted(t.python, "python_smpplib.py", dir, ""),
+		})
+	}
+	return list
 }
 
 // Why several clients leave something out.

@@ -14,6 +14,8 @@ import (
 type tools struct {
 	bearerbox, smsbox string // Kannel
 	node, perl        string
+	python            string // empty if it lacks smpplib
+	haproxy           string
 	dumpcap, tshark   string
 	cache             string // holds npm's package
 }
@@ -23,7 +25,7 @@ func (t tools) nodePath() string { return "NODE_PATH=" + filepath.Join(t.cache, 
 
 // findTools finds everything, or says all that is missing.
 func findTools(ctx context.Context, cache string) (tools, error) {
-	t := tools{cache: cache}
+	t := tools{cache: cache, python: findSMPPLib(ctx)}
 	var missing []string
 	for _, p := range []struct {
 		path         *string
@@ -32,6 +34,7 @@ func findTools(ctx context.Context, cache string) (tools, error) {
 	}{
 		{&t.bearerbox, "bearerbox", "kannel", "", ""},
 		{&t.smsbox, "smsbox", "kannel", "", ""},
+		{&t.haproxy, "haproxy", "haproxy", "", ""},
 		{&t.node, "node", "nodejs", "", ""},
 		{&t.perl, "perl", "libnet-smpp-perl", "-MNet::SMPP -MJSON::PP -MEncode::GSM0338 -e print(42)", "42"},
 		{&t.dumpcap, "dumpcap", "tshark", "", ""},
@@ -56,6 +59,17 @@ func findTools(ctx context.Context, cache string) (tools, error) {
 		return t, fmt.Errorf("missing: %s; --install installs them (Debian, root)", strings.Join(missing, ", "))
 	}
 	return t, nil
+}
+
+// smpplibRequirement names the tested version of python-smpplib. Debian has no package of it, so it is optional.
+const smpplibRequirement = "smpplib==2.2.4"
+
+// findSMPPLib returns the Python that can import smpplib, or "".
+func findSMPPLib(ctx context.Context) string {
+	if exec.CommandContext(ctx, "python3", "-c", "import smpplib").Run() != nil {
+		return ""
+	}
+	return "python3"
 }
 
 // lookPath also looks where daemons are, which is not on everybody's path.

@@ -152,6 +152,8 @@ func (w *wire) check(r *report, records []record) {
 	r.check(who, "every request answered once, nothing else answered", w.checkAnswers())
 	r.check(who, "every message as its client was asked to send it", w.checkMessages(records))
 	r.check(who, "every receipt asked for delivered after its submit_sm_resp, with its id", w.checkReceipts())
+	r.check(who, "only standard optional parameters", w.checkStandardTLVs())
+	r.check(who, "SMPP 3.3 gets no optional parameters, and short message_ids", w.checkOldVersions())
 }
 
 // joined makes an error of complaints, the first few by name.

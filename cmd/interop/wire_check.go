@@ -182,3 +182,35 @@ func (p *wirePDU) receipt(version int64) (id string, err error) {
 	}
 	return f[1], nil
 }
+
+// checkStandardTLVs wants no vendor's optional parameter from the daemon. python-smpplib crashes at one.
+func (w *wire) checkStandardTLVs() error {
+	for _, p := range w.pdus {
+		if _, vendor := p.fields["smpp.vendor_op"]; vendor && p.ours {
+			return fmt.Errorf("frame %d: a vendor's optional parameter", p.frame)
+		}
+	}
+	return nil
+}
+
+// checkOldVersions wants no optional parameters and only short message_ids for clients before SMPP 3.4.
+func (w *wire) checkOldVersions() error {
+	const longestID = 8
+	old := map[int64]bool{} // by connection
+	for _, p := range w.pdus {
+		switch p.command() {
+		case bindReceiver, bindTransmitter, bindTransceiver:
+			old[p.stream] = p.number("smpp.interface_version") < 0x34
+		}
+		if !p.ours || !old[p.stream] {
+			continue
+		}
+		if _, has := p.fields["smpp.opt_params"]; has {
+			return fmt.Errorf("frame %d: optional parameters", p.frame)
+		}
+		if id := p.text("smpp.message_id"); len(id) > longestID {
+			return fmt.Errorf("frame %d: message_id %s has more than %d characters", p.frame, id, longestID)
+		}
+	}
+	return nil
+}

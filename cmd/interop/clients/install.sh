@@ -8,6 +8,7 @@ need=()
 [ -x /usr/sbin/bearerbox ] || command -v bearerbox >/dev/null || need+=(kannel)
 perl -MNet::SMPP -e 1 2>/dev/null || need+=(libnet-smpp-perl)
 perl -MEncode::GSM0338 -MJSON::PP -e 1 2>/dev/null || need+=(perl)
+[ -x /usr/sbin/haproxy ] || command -v haproxy >/dev/null || need+=(haproxy)
 command -v node >/dev/null || need+=(nodejs)
 command -v npm >/dev/null || need+=(npm)
 command -v tshark >/dev/null && command -v dumpcap >/dev/null || need+=(tshark)
@@ -17,7 +18,7 @@ if [ ${#need[@]} -gt 0 ]; then
 		echo "only root can install: ${need[*]}" >&2
 		exit 1
 	fi
-	# Kannel's package would start a gateway of its own.
+	# The packages of Kannel and HAProxy would start services.
 	if [ ! -e /usr/sbin/policy-rc.d ]; then
 		trap 'rm -f /usr/sbin/policy-rc.d' EXIT
 		printf '#!/bin/sh\nexit 101\n' >/usr/sbin/policy-rc.d
@@ -28,6 +29,10 @@ if [ ${#need[@]} -gt 0 ]; then
 	[ -z "${CI:-}" ] || export DPKG_FORCE=unsafe-io
 	apt-get update -q
 	apt-get install -qy --no-install-recommends "${need[@]}" </dev/null
+	# Nor should these services start at the next boot.
+	for package in "${need[@]}"; do
+		case $package in kannel | haproxy) update-rc.d "$package" disable ;; esac
+	done
 fi
 
 # The lock file names each package's hash; none of them needs to run anything to be installed.

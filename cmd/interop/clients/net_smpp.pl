@@ -31,6 +31,7 @@ sub receipt {
     my ($smpp, $pdu) = @_;
     $smpp->deliver_sm_resp(seq => $pdu->{seq}, message_id => '');
     (my $id = $pdu->{receipted_message_id} // '') =~ s/\0$//;
+    ($id) = $pdu->{short_message} =~ /^id:(\S+)/ if hex($job->{version}) < 0x34;    # no optional parameters
     my $state = $pdu->{message_state};
     say_event(event => 'receipt', esm_class => $pdu->{esm_class}, source => $pdu->{source_addr},
         dest => $pdu->{destination_addr}, text => $pdu->{short_message}, tlv_id => $id,

@@ -1,0 +1,130 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"net/http"
+	"net/url"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"sync"
+	"syscall"
+	"text/template"
+	"time"
+)
+
+// A server is a running program that listens on a port.
+type server struct {
+	cmd    *exec.Cmd
+	ended  chan struct{} // closed when it has ended, err being how
+	err    error
+	ending sync.Once
+}
+
+// startServer starts a program and waits until it listens.
+func startServer(ctx context.Context, cmd *exec.Cmd, port int) (*server, error) {
+	s := &server{cmd: cmd, ended: make(chan struct{})}
+	if err := s.cmd.Start(); err != nil {
+		return nil, err
+	}
+	go func() { // ends with the program
+		defer close(s.ended)
+		s.err = s.cmd.Wait()
+	}()
+	up := false
+	err := poll(ctx, func() bool {
+		c, err := net.Dial("tcp", fmt.Sprintf("127.0.0.1:%d", port))
+		if up = err == nil; up {
+			c.Close()
+		}
+		select {
+		case <-s.ended:
+			return true
+		default:
+			return up
+		}
+	})
+	if err == nil && up {
+		return s, nil
+	}
+	return nil, fmt.Errorf("%s does not listen; why is in its log (--keep): %w", filepath.Base(cmd.Path), errors.Join(err, s.stop()))
+}
+
+// stop ends it as its init script would; bearerbox unbinds.
+func (s *server) stop() error {
+	s.ending.Do(func() { _ = s.cmd.Process.Signal(syscall.SIGTERM) }) // an error is what Wait returned
+	<-s.ended
+	return s.err
+}
+
+// poll asks until it is so.
+func poll(ctx context.Context, is func() bool) error {
+	tick := time.NewTicker(50 * time.Millisecond)
+	defer tick.Stop()
+	for !is() {
+		select {
+		case <-tick.C:
+		case <-ctx.Done():
+			return ctx.Err()
+		}
+	}
+	return nil
+}
+
+// get returns the body of a page, unless it is refused.
+func get(ctx context.Context, page string) (string, error) {
+	req, err := http.NewRequestWithContext(ctx, http.MethodGet, page, nil)
+	if err != nil {
+		return "", err
+	}
+	resp, err := http.DefaultClient.Do(req)
+	if err != nil {
+		return "", redact(err)
+	}
+	defer resp.Body.Close()
+	body, err := io.ReadAll(io.LimitReader(resp.Body, 1<<20))
+	if err == nil && resp.StatusCode >= http.StatusBadRequest {
+		err = fmt.Errorf("HTTP status %d", resp.StatusCode)
+	}
+	return string(body), err
+}
+
+// redact takes the URL, which holds a text, from an error.
+func redact(err error) error {
+	var u *url.Error
+	if errors.As(err, &u) {
+		return u.Err
+	}
+	return err
+}
+
+// freePorts asks the kernel for ports, for a program that cannot.
+func freePorts(ports ...*int) error {
+	for _, p := range ports {
+		l, err := net.Listen("tcp", "127.0.0.1:0")
+		if err != nil {
+			return err
+		}
+		defer l.Close()
+		*p = l.Addr().(*net.TCPAddr).Port
+	}
+	return nil
+}
+
+// render fills a template of clients/ with values, writes it into dir and returns its path.
+func render(name, dir string, values any) (path string, err error) {
+	t, err := template.ParseFS(files, "clients/"+name)
+	if err != nil {
+		return "", err
+	}
+	path = filepath.Join(dir, name)
+	f, err := os.OpenFile(path, os.O_CREATE|os.O_WRONLY, 0o600)
+	if err != nil {
+		return "", err
+	}
+	return path, errors.Join(t.Execute(f, values), f.Close())
+}
