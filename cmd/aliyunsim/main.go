@@ -36,6 +36,7 @@ type options struct {
 	incomingURL string
 	key, secret string
 	registry    string
+	nightCode   string
 	seed        uint64
 	latency     time.Duration
 	reportDelay time.Duration
@@ -66,6 +67,7 @@ func command() *cobra.Command {
 	f.StringVar(&o.key, "key", "sim-key", "AccessKey id of the built-in account")
 	f.StringVar(&o.secret, "secret", "sim-secret", "AccessKey secret of the built-in account")
 	f.StringVar(&o.registry, "registry", "", "JSON file with accounts and outcomes in place of the built-in account")
+	f.StringVar(&o.nightCode, "night-code", "", "code that refuses promotions from 20:00 to 8:00, UTC+8 (none: they are taken)")
 	f.Uint64Var(&o.seed, "seed", 0, "seed of the faults' choices")
 	f.DurationVar(&o.latency, "latency", 0, "time that every send takes")
 	f.DurationVar(&o.reportDelay, "report-delay", 300*time.Millisecond, "time from a send to its report")
@@ -131,6 +133,7 @@ func (o options) config() (aliyunsim.Config, error) {
 	cfg.ReportURL, cfg.Reports.Delay, cfg.IncomingURL = o.reportURL, o.reportDelay, o.incomingURL
 	cfg.Reports.Timeout, cfg.Incoming.Timeout, cfg.SkipURLCheck = o.pushTimeout, o.pushTimeout, o.noURLCheck
 	cfg.Seed, cfg.TLS, cfg.LedgerLimit, cfg.Limits.Off = o.seed, o.tls, o.ledgerLimit, o.noLimits
+	cfg.NightCode = o.nightCode
 	if cfg.QPS = map[string]int{"*": o.qps}; o.qps == 0 {
 		cfg.QPS = nil
 	}

@@ -34,6 +34,9 @@ type Config struct {
 	// Partial makes a call of which one number is refused execute the others before it answers with
 	// the error. Which of the two Dysmsapi does is unknown; by default nothing of such a call is executed.
 	Partial bool
+
+	// NightCode is the Code that refuses a promotion from 20:00 to 8:00 (UTC+8). Empty: promotions are taken at any time.
+	NightCode string
 	// DetailLag is how long an executed message stays invisible to QuerySendDetails.
 	DetailLag time.Duration
 	// LedgerLimit is how many executed messages are remembered; 0 means all of them.

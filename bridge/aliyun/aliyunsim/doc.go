@@ -32,6 +32,7 @@
 //
 //   - the order of the service's checks, and the Message texts but for those of the frequency limits: match codes;
 //   - whether one bad number refuses the whole of a call for several (it does unless Config.Partial is set);
+//   - the Code for a promotion at night (Config.NightCode);
 //   - what a number abroad gets for a domestic template (isv.MOBILE_NUMBER_ILLEGAL), and how texts are searched
 //     for URLs and traditional characters;
 //   - the codes about temporary credentials, and what an ACS3 request gets echoed with SignatureDoesNotMatch: here

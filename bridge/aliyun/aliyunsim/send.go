@@ -160,6 +160,8 @@ func (s *Server) check(a *account, m message) (checked, *apiError) {
 		return out, businessError("isv.DOMESTIC_NUMBER_NOT_SUPPORTED", "国际/港澳台消息模板不支持发送境内号码")
 	case !p.mainland() && t.Type != TypeInternational: // unverified which code this has
 		return out, businessError("isv.MOBILE_NUMBER_ILLEGAL", "非法手机号")
+	case t.Type == TypePromotion && s.cfg.NightCode != "" && s.now().UTC().Hour() >= 12: // 20:00 to 8:00 in UTC+8
+		return out, businessError(s.cfg.NightCode, messageOf(s.cfg.NightCode))
 	case !extendCode(m.extend):
 		return out, businessError("isv.EXTEND_CODE_ERROR", "扩展码使用错误，相同的扩展码不可用于多个签名")
 	}
