@@ -22,7 +22,7 @@ routes:
   - {name: main, kind: dysmsapi, endpoint: "127.0.0.1:1", workers: 4, qps: 1000}
 accounts:
   - {system_id: bank, password_hash: "HASH", sign_name: 测试}
-  - {system_id: shop, password_hash: "HASH", sign_name: 商店}
+  - {system_id: shop, password_hash: "HASH", sign_name: 商店, opt_out: {words: [R, TD, "0"], in: [START, "1"]}}
   - {system_id: old, password_hash: "HASH", sign_name: 测试, incoming: {ignore_replies: true}}
   - {system_id: dry, password_hash: "HASH", sign_name: 测试, dry_run: true}
   - {system_id: strict, password_hash: "HASH", sign_name: 测试, opt_out: {classes: [promotion, otp]}}
@@ -107,6 +107,8 @@ func TestReplyFindsItsAccount(t *testing.T) {
 		{name: "never arrived", sent: "shop:advert bank:failed dry:advert", text: "R", owner: "shop", out: "shop"},
 		{name: "ignore_replies", sent: "bank:code old:advert", text: "R", owner: store.NoOwner, out: "old"},
 		{name: "no promotion known", sent: "bank:code", text: "R", owner: "bank", out: all},
+		{name: "one account's word", text: "0", owner: store.NoOwner, out: "shop"},
+		{name: "another account's word", sent: "bank:code", text: "0", owner: "bank", out: "shop"},
 		{name: "nothing known", text: "退订", owner: store.NoOwner, out: all},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
@@ -158,6 +160,8 @@ func TestOptOutWithoutOwner(t *testing.T) {
 			r.comes(m) // the source repeats it
 			r.wantOptedOut("bank old")
 		}
+		r.comes(r.reply("1")) // only shop has this word
+		r.wantOptedOut("bank old")
 		r.comes(r.reply("START"))
 		r.wantOptedOut("")
 	})

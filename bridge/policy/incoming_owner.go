@@ -9,21 +9,21 @@ import (
 
 // IncomingOwners says which account owns an incoming message.
 type IncomingOwners struct {
-	byNumber    map[string]*Account // by a whole dest_code
-	byPrefix    map[string]*Account // by the first digits, for a dest_code that ends with "*"
-	bySignature map[string]*Account // by signature; nil = several accounts may use it
-	rules       []*OptOutRule       // one for each set of opt-out words that accounts have
+	byNumber    map[string]*Account   // by a whole dest_code
+	byPrefix    map[string]*Account   // by the first digits, for a dest_code that ends with "*"
+	bySignature map[string]*Account   // by signature; nil = several accounts may use it
+	byWords     map[string][]*Account // accounts that heed opt-outs, grouped by their words
 }
 
 // newIncomingOwners compiles the incoming sections of all accounts.
 func newIncomingOwners(p *Policy, doc *configs.Policy) IncomingOwners {
 	in := IncomingOwners{byNumber: map[string]*Account{}, byPrefix: map[string]*Account{}, bySignature: map[string]*Account{}}
-	seen := map[string]bool{}
+	in.byWords = map[string][]*Account{}
 	for i := range doc.Accounts {
 		a := p.Accounts[doc.Accounts[i].SystemID]
-		if words := fmt.Sprintf("%q%q", a.OptOut.Words, a.OptOut.In); a.HeedsOptOuts() && !seen[words] {
-			seen[words] = true
-			in.rules = append(in.rules, &a.OptOutRule)
+		if a.HeedsOptOuts() {
+			words := fmt.Sprintf("%q%q%t", a.OptOut.Words, a.OptOut.In, a.OptOut.Exact)
+			in.byWords[words] = append(in.byWords[words], a)
 		}
 		for _, code := range a.Incoming.DestCodes {
 			if begin, ok := strings.CutSuffix(code, "*"); ok {
@@ -64,11 +64,21 @@ func (in *IncomingOwners) Find(dest, sign string) *Account {
 	return in.bySignature[sign]
 }
 
-// matchAny is [OptOutRule.Match] with the words of all accounts. If accounts disagree, the text opts out.
-func (in *IncomingOwners) matchAny(text string) (out, says bool) {
-	for _, rule := range in.rules {
-		o, s := rule.Match(text)
-		out, says = out || s && o, says || s
+// commonWords have the same meaning for every sender.
+var commonWords = newOptOutRule(&configs.OptOut{Words: []string{"R", "TD", "T", "退订", "STOP"}, In: []string{"START"}})
+
+// chooseUnowned calls choose for a text that answers no known promotion. A common word counts for [AllAccounts]. Any
+// other word opts out of the accounts that have it, and opts in to none.
+func (in *IncomingOwners) chooseUnowned(text string, choose func(account string, out bool)) {
+	commonOut, common := commonWords.Match(text)
+	for _, accounts := range in.byWords {
+		switch out, says := accounts[0].OptOutRule.Match(text); {
+		case says && common && out == commonOut:
+			choose(AllAccounts, out)
+		case says && out:
+			for _, a := range accounts {
+				choose(a.SystemID, out)
+			}
+		}
 	}
-	return out, says
 }

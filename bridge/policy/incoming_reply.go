@@ -27,7 +27,7 @@ type Assignment struct {
 //
 // The dest_code or the signature decides if it names an account ([IncomingOwners.Find]). Otherwise the message answers
 // the last one that was sent to the phone. An opt-out word answers the last message that it can stop, and counts for
-// every account that has sent such a message. If no account has, it counts for [AllAccounts].
+// every account that has sent such a message. If no account has, a common word counts for [AllAccounts].
 func (c *Current) Assign(p *Policy, m *provider.IncomingMessage, at time.Time) (to Assignment, err error) {
 	phone := provider.BareNumber(m.Phone)
 	choose := func(account string, out bool) {
@@ -70,9 +70,7 @@ func (to *Assignment) reply(p *Policy, sent []store.SentMessage, text string, ch
 	if len(sent) > 0 {
 		to.answers(p, &sent[0])
 	}
-	if out, says := p.IncomingOwners.matchAny(text); says {
-		choose(AllAccounts, out)
-	}
+	p.IncomingOwners.chooseUnowned(text, choose)
 	if to.Owner != nil {
 		if out, says := to.Owner.OptOutRule.Match(text); says && !out {
 			choose(to.Owner.SystemID, out)
