@@ -155,3 +155,51 @@ func TestTON1InEveryPDU(t *testing.T) {
 		}
 	})
 }
+
+func TestStrayNumberDoesNotStopAnAccount(t *testing.T) {
+	for want, numbers := range map[string][2]string{"mainland": {onlyMainland, with86}, "abroad": {with86, onlyMainland}} {
+		inRig(t, func(t *testing.T, r *rig) {
+			r.putPolicy(numbersPolicy)
+			pass(time.Second)
+			e, usual, stray := r.bind("any", smpp.Transmitter), numbers[0], numbers[1]
+			for _, step := range []struct {
+				addr  string
+				times int
+				want  string
+			}{{usual, 300, want}, {stray, 3, want}, {stray, 1, ""}, {usual, 49, ""}, {usual, 1, want}} {
+				for range step.times {
+					e.accepted("家x", number(step.addr), inAnHour)
+				}
+				e.reaches(t, twoCountries, step.want)
+			}
+			if r.metric("ton_ambiguous", "account=any") != 1 {
+				t.Error("no alert names the account")
+			}
+		})
+	}
+}
+
+func TestSameDigitsInTwoCountriesHaveSeparateLimits(t *testing.T) {
+	inRig(t, func(t *testing.T, r *rig) {
+		r.putPolicy(`
+signatures: [测试]
+classes: {own: {phone_limits: [{per: day, limit: 1}]}}
+templates:
+  - {code: SMS_1, class: own, text: "家${content}"}
+  - {code: SMS_2, class: own, text: "to ${content}", numbers: international}
+routes: [{name: main, endpoint: "127.0.0.1:1"}]
+accounts: [{system_id: any, password_hash: "HASH", sign_name: 测试}]
+caps: [{name: us, prefix: "+1", per: day, limit: 1}, {name: cn, prefix: "+86131", per: day, limit: 2}]
+`)
+		pass(time.Second)
+		e := r.bind("any", smpp.Transmitter)
+		abroad, home := e.accepted("to x", number(twoCountries)), e.accepted("家x", number("+86"+twoCountries))
+		pass(time.Second)
+		r.wantAfter(abroad, 0, "sent")
+		r.wantAfter(home, 0, "sent")
+		if got := e.statusOf("to x", number("+14155550123")); got != smpp.StatusThrottled {
+			t.Errorf("over the cap of +1: %v", got)
+		}
+		e.accepted("家x", number("+8613100000000"))
+	})
+}

@@ -36,7 +36,7 @@ func (c *Current) MaySubmit(a *Account, msg *store.Message, m *smpp.SubmitSM, no
 	if err = c.checkOptOut(a, msg.Class, msg.Phone); err != nil {
 		return 0, err
 	}
-	return a.caps.counting(msg), nil
+	return a.capsOf(msg), nil
 }
 
 // MaySubmitMulti decides a submit_multi apart from its destinations, and fills content.
@@ -70,7 +70,7 @@ func (c *Current) MaySubmitTo(a *Account, msg *store.Message, to store.Address, 
 	if err = c.checkOptOut(a, msg.Class, msg.Phone); err != nil {
 		return 0, err
 	}
-	return a.caps.counting(msg), nil
+	return a.capsOf(msg), nil
 }
 
 // An End says how a message ends that may not be sent.

@@ -92,12 +92,16 @@ func (c accountCaps) forAccount(account string) accountCaps {
 	return c
 }
 
-// counting returns the set of caps that count a message: bit i stands for c.all[i]. A cap of
+// capsOf returns the set of caps that count a message: bit i stands for a.caps.all[i]. A cap of
 // a single template does not count the parts of a long message whose template is not known yet.
-func (c accountCaps) counting(m *store.Message) (set uint64) {
-	for _, i := range c.own {
-		x := &c.all[i]
-		if (x.Template == "" || x.Template == m.TemplateCode) && hasPrefix(m.Phone, x.digits) {
+func (a *Account) capsOf(m *store.Message) (set uint64) {
+	phone := m.Phone
+	if len(a.caps.own) > 0 && !a.isMainland(m) {
+		phone = "+" + phone
+	}
+	for _, i := range a.caps.own {
+		x := &a.caps.all[i]
+		if (x.Template == "" || x.Template == m.TemplateCode) && hasPrefix(phone, x.digits) {
 			set |= 1 << i
 		}
 	}
@@ -105,10 +109,10 @@ func (c accountCaps) counting(m *store.Message) (set uint64) {
 }
 
 // hasPrefix reports whether a number begins with digits. digits begin with the country code, which
-// the API's form of a mainland number lacks.
+// the API's form of a mainland number lacks. A number with "+" is no mainland number.
 func hasPrefix(phone, digits string) bool {
 	if digits == "" || !provider.IsMainlandMobile(phone) {
-		return strings.HasPrefix(phone, digits)
+		return strings.HasPrefix(strings.TrimPrefix(phone, "+"), digits)
 	}
 	if rest, ok := strings.CutPrefix(digits, "86"); ok {
 		return strings.HasPrefix(phone, rest)

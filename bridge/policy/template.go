@@ -84,8 +84,9 @@ func (n AllowedNumbers) check(phone string, mainland bool) error {
 // the number stays as it was accepted.
 func (a *Account) checkNumber(t *Template, m *store.Message) error {
 	_, mainland, err := a.readAddress(m.Dest)
-	if errors.Is(err, errMixedTON) {
-		return err
+	if a.TON1 == "" && a.formOf(m.Dest) == formAmbiguous && a.evidence.shown() == formsMixed {
+		// The node that accepted the parts may have another reading than this node.
+		return &smpp.StatusError{Status: smpp.StatusInvDstAdr, Err: errMixedTON}
 	}
 	if err != nil {
 		return nil
@@ -166,6 +167,7 @@ func phoneRules(c configs.Class) []store.Rule {
 // signature, so all templates of a signature count together; a class may have each template counted
 // by itself.
 func (t *Template) PhoneKey(sign, phone string) string {
+	phone = t.DistinctNumber(phone)
 	if t.ClassRules.PhoneLimitBy == "template" {
 		return store.PhoneKeyPrefix + phone + "/" + sign + "/" + t.Code
 	}

@@ -68,7 +68,7 @@ func (a *Account) readAddress(to store.Address) (phone string, mainland bool, er
 	case a.TON1 == configs.TON1International:
 		abroad = form == formNational || form == formAmbiguous
 	case form == formAmbiguous:
-		shown := a.evidence.shown()
+		shown := a.evidence.reading()
 		if shown == formsMixed {
 			return "", false, &smpp.StatusError{Status: smpp.StatusInvDstAdr, Err: errMixedTON}
 		}
@@ -108,4 +108,13 @@ func (a *Account) IsRecipient(to store.Address, m *store.Message) bool {
 		return mainland == a.isMainland(m)
 	}
 	return to.Addr == m.Dest.Addr && !errors.Is(err, errMixedTON)
+}
+
+// DistinctNumber returns the number of a message with this template. A North American number that
+// looks like a mainland one gets a "+".
+func (t *Template) DistinctNumber(phone string) string {
+	if t.AllowedNumbers == numbersInternational && provider.IsMainlandMobile(phone) {
+		return "+" + phone
+	}
+	return phone
 }

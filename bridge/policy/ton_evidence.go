@@ -21,6 +21,14 @@ const (
 // recallMessages is the number of stored messages that a starting node reads for evidence.
 const recallMessages = 20_000
 
+// People type their own numbers, so a client can send a stray address of the other form. The usual
+// form gains 1 for each address and loses strayWeight for a stray one. It decides while its lead is
+// at least strayWeight. The lead is bounded, so that a new kind of client ends it within 4 addresses.
+const (
+	strayWeight = 50
+	leadMost    = 4 * strayWeight
+)
+
 // A tonEvidence holds the forms of addresses that an account has sent with TON 1. Evidence counts
 // on this node at once. It is committed in the background, for other nodes and for restarts.
 // Accounts of a policy that is not in force have nil.
@@ -28,6 +36,7 @@ type tonEvidence struct {
 	node    *state.Node
 	account string
 	seen    atomic.Uint32 // the set of tonForms that this process has seen
+	lead    atomic.Int32  // on this node: positive for formNational, negative for formInternational
 	warned  atomic.Uint32 // bit n: the log has a warning for shown() == n
 }
 
@@ -51,7 +60,7 @@ func (c *Current) attachEvidence(p *Policy) {
 // and a crash can come before the record. Clients must not be refused for that.
 func (c *Current) recallEvidence(p *Policy) {
 	last := c.node.Store.LastNumber()
-	for n := last; n > 0 && last-n < recallMessages; n-- {
+	for n := last - min(last, recallMessages) + 1; n <= last; n++ {
 		m, _, err := c.node.Store.Lookup(n)
 		if a := p.Accounts[m.Account]; err == nil && a != nil && a.formOf(m.Dest) != formAmbiguous {
 			a.LearnTON(m.Dest, m.TemplateCode)
@@ -77,6 +86,12 @@ func (a *Account) LearnTON(to store.Address, templateCode string) {
 
 // add notes a form. It warns once if the evidence is missing, and once if it is mixed.
 func (e *tonEvidence) add(form tonForm) {
+	switch form {
+	case formNational:
+		e.weigh(1)
+	case formInternational:
+		e.weigh(-1)
+	}
 	if setOnce(&e.seen, uint32(form)) {
 		e.commit(form)
 	} else if form != formAmbiguous {
@@ -89,6 +104,33 @@ func (e *tonEvidence) add(form tonForm) {
 		}
 		e.node.Log.Warn("numbers with TON 1 are ambiguous; set the account's ton_1", "system_id", e.account, "reason", reason)
 	}
+}
+
+// weigh moves the lead towards the form with this sign.
+func (e *tonEvidence) weigh(sign int32) {
+	for {
+		old := e.lead.Load()
+		own := min(old*sign+1, leadMost)
+		if old*sign < 0 {
+			own = min(old*sign+strayWeight, 0)
+		}
+		if own*sign == old || e.lead.CompareAndSwap(old, own*sign) {
+			return
+		}
+	}
+}
+
+// reading is shown without stray addresses.
+func (e *tonEvidence) reading() tonForm {
+	shown := e.shown()
+	switch {
+	case shown != formsMixed:
+	case e.lead.Load() >= strayWeight:
+		return formNational
+	case e.lead.Load() <= -strayWeight:
+		return formInternational
+	}
+	return shown
 }
 
 // setOnce sets a bit, and reports whether this call changed it.
