@@ -19,6 +19,8 @@ import (
 type refusal struct {
 	messages  int
 	class     string                        // further keys of the messages' class
+	route     string                        // further keys of the routes
+	arrears   bool                          // its refusals blame the account, and do not hold on the route b1
 	sendsRest bool                          // it sends the other members of a refused batch
 	refuses   func(phone int) bool          // nil = one in every hundred
 	lag       func(phone int) time.Duration // until a sent message is listed; nil = at once
@@ -45,13 +47,17 @@ func (a *refusingAPI) Send(_ context.Context, c provider.Call) provider.Answer {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	answer := goesWell(c)
+	refuses := func(i int) bool { return a.refuses(i) && (!a.arrears || c.Route != "b1") }
 	for _, to := range c.Recipients {
-		if a.refuses(phoneIndex(to.Phone)) {
+		if refuses(phoneIndex(to.Phone)) {
 			answer = provider.Answer{Kind: store.OutcomeRejected, Ending: store.EndRejected, Err: "043", Whole: len(c.Recipients) == 1}
+			if a.arrears {
+				answer = provider.Answer{Kind: store.OutcomeRetry, Account: true, Code: "isv.AMOUNT_NOT_ENOUGH", Err: "045", Whole: answer.Whole}
+			}
 		}
 	}
 	for _, to := range c.Recipients {
-		if i := phoneIndex(to.Phone); !a.refuses(i) && (a.sendsRest || answer.Kind == store.OutcomeAccepted) {
+		if i := phoneIndex(to.Phone); !refuses(i) && (a.sendsRest || answer.Kind == store.OutcomeAccepted) {
 			if a.sent[i] == nil {
 				a.sent[i] = make(map[string]time.Time)
 			}
@@ -85,9 +91,9 @@ func (c refusal) play(t *testing.T, f func(r *rig, check func(sent, rejected int
 	}
 	a := &refusingAPI{refusal: c, sent: make(map[int]map[string]time.Time)}
 	inWays(t, func(t *testing.T, r *rig) {
-		r.putPolicy(strings.NewReplacer("batch: 10}", "batch: 100"+c.class+"}", "workers: 4,", "workers: 64,").Replace(waysPolicy))
+		r.putPolicy(strings.NewReplacer("batch: 10}", "batch: 100"+c.class+"}", "workers: 4,", "workers: 64,"+c.route).Replace(waysPolicy))
 		pass(time.Second)
-		e := r.bind("main", smpp.Transmitter)
+		e := r.bind("any", smpp.Transmitter)
 		var numbers []store.Number
 		for i := range c.messages {
 			numbers = append(numbers, e.accepted("批hello", to(i)))
@@ -181,4 +187,46 @@ func TestRefusedBatchFollowsItsClass(t *testing.T) {
 			check(1+want[0], want[1])
 		})
 	}
+}
+
+// TestBatchesLeaveAnAccountInArrears: the route accepts no call, so there is no reference call.
+func TestBatchesLeaveAnAccountInArrears(t *testing.T) {
+	for route, within := range map[string]time.Duration{"": 15 * time.Second, " rest_at_once: true,": time.Second} {
+		refusal{messages: 150, arrears: true, route: route, refuses: func(int) bool { return true }}.play(t, func(_ *rig, check func(int, int)) {
+			pass(within)
+			check(150, 0)
+		})
+	}
+}
+
+// TestAccountRefusalOfSomeMembers: the code blames the account, but holds for a few phones only.
+func TestAccountRefusalOfSomeMembers(t *testing.T) {
+	for name, c := range map[string]refusal{
+		"small batch, listed late": {messages: 8, lag: lagOf(4 * time.Minute)},
+		"large batch, listed late": {messages: 20, lag: lagOf(4 * time.Minute)},
+		"the first message too":    {messages: 20, lag: lagOf(9 * time.Second), refuses: func(i int) bool { return i%10 == 0 }},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c.arrears, c.sendsRest = true, true
+			c.play(t, func(r *rig, check func(int, int)) {
+				pass(30 * time.Second)
+				r.jump(30, 10*time.Second)
+				check(c.messages, 0)
+			})
+		})
+	}
+	refusal{messages: 20, arrears: true}.play(t, func(_ *rig, check func(int, int)) {
+		pass(15 * time.Second)
+		check(20, 0)
+	})
+}
+
+// TestTwoRefusedNumbersInOneBatch: only the two wait, because one of them might be sent and listed late.
+func TestTwoRefusedNumbersInOneBatch(t *testing.T) {
+	refusal{messages: 20, sendsRest: true, refuses: func(i int) bool { return i%10 == 7 }}.play(t, func(r *rig, check func(int, int)) {
+		pass(15 * time.Second)
+		check(18, 0)
+		r.jump(11, 30*time.Second)
+		check(18, 2)
+	})
 }

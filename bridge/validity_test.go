@@ -171,3 +171,47 @@ func TestValidityReachesTheNextHours(t *testing.T) {
 		r.wantAfter(n, 15*time.Hour, "sent")
 	})
 }
+
+// TestWaitingMessagesUseUpTheNextDay: after a storm of alarms, only as many wait as the phone has room for.
+func TestWaitingMessagesUseUpTheNextDay(t *testing.T) {
+	inClass(t, "storm", "phone_limits: [{per: day, limit: 2}]", 12*time.Hour, func(t *testing.T, r *rig, submit submitText) {
+		r.wantAfter(submit("知"), 0, "sent")
+		r.jump(1, 3*time.Hour)
+		r.wantAfter(submit("知"), 0, "sent")
+		first := submit("知")
+		r.wantAfter(submit("知"), 0, "rejected 040") // the second place is free too late
+		r.jump(1, time.Hour)
+		second := submit("知")
+		r.wantAfter(submit("知"), 0, "rejected 040")
+		r.jump(1, 21*time.Hour)
+		r.wantAfter(first, 0, "sent")
+		r.wantAfter(second, 0, "waits")
+		r.jump(1, 2*time.Hour+time.Minute)
+		r.wantAfter(second, 0, "sent")
+	})
+}
+
+func TestBatchRefusedAtNightIsSentInTheMorning(t *testing.T) {
+	inClass(t, "batch", "", 22*time.Hour, func(t *testing.T, r *rig, submit submitText) {
+		morning := r.node.Now().Add(10*time.Hour - time.Minute)
+		r.api.mu.Lock()
+		r.api.send = func(c provider.Call) provider.Answer {
+			if r.node.Now().After(morning) {
+				return goesWell(c)
+			}
+			return provider.Answer{Kind: store.OutcomeRejected, Ending: store.EndRejected, Code: "other", Err: "199", Whole: len(c.Recipients) == 1}
+		}
+		r.api.mu.Unlock()
+		r.Pause()
+		numbers := []store.Number{submit("推", to(1)), submit("推", to(2)), submit("推", to(3))}
+		r.Resume()
+		pass(2 * time.Second)
+		r.wantAfter(numbers[0], 0, store.StateUncertain.String())
+		r.jump(7, time.Minute)
+		r.wantAfter(numbers[0], 0, "waits")
+		r.jump(1, 10*time.Hour)
+		for _, n := range numbers {
+			r.wantAfter(n, 0, "sent")
+		}
+	})
+}

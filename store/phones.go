@@ -64,6 +64,20 @@ func (s *Store) BlockingRules(charges []Charge) []Rule {
 	return rules
 }
 
+// RoomBehind returns when a charge on a phone fits, in Unix ms, if a number of equal charges go first. It waits for a
+// running Apply or Commit.
+func RoomBehind(s *Store, c Charge, ahead int) int64 {
+	s.turn.Lock()
+	p := phone{charges: slices.Clone(cmp.Or(s.machine.phones[c.Key], &phone{}).charges)}
+	at := s.machine.meta.clock
+	s.turn.Unlock()
+	for at = p.room(&c, at); ahead > 0 && at < never; ahead-- {
+		p.charges = append(p.charges, spent{at: at, amount: c.Amount})
+		at = p.room(&c, at)
+	}
+	return at
+}
+
 func (p *phone) add(t *txn, c *Charge) {
 	t.meta.nextSend++
 	s := spent{at: t.at, seq: t.meta.nextSend, amount: c.Amount}

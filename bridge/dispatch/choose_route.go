@@ -17,8 +17,13 @@ type group struct {
 }
 
 func (p *plannedMessage) group() group {
-	return group{RouteChoice: p.routes, refused: p.refused, abroad: !provider.IsMainlandMobile(p.Message.Phone)}
+	return group{RouteChoice: p.routes, refused: p.refused, abroad: p.abroad()}
 }
+
+// phone returns the message's number in a form that no other country shares.
+func (p *plannedMessage) phone() string { return p.template.DistinctNumber(p.Message.Phone) }
+
+func (p *plannedMessage) abroad() bool { return !provider.IsMainlandMobile(p.phone()) }
 
 // The ranks of a route for a message, the best first.
 const (

@@ -44,7 +44,7 @@ func (l *leadership) begin(ctx context.Context, dr *draft) (time.Duration, error
 		return 0, fmt.Errorf("begin %d attempts: %w", len(dr.calls), err)
 	}
 	l.updatePace(dr.calls, begun.Attempts)
-	over := overPhoneLimit(dr.calls, begun.Attempts, dr.now)
+	waiting := postponed(dr.calls, begun.Attempts)
 	wait := faultRest // if nothing was granted: the clock that stamps commands is behind
 	for i := range begun.Attempts {
 		a, c := begun.Attempts[i], dr.calls[i]
@@ -61,7 +61,7 @@ func (l *leadership) begin(ctx context.Context, dr *draft) (time.Duration, error
 		l.cpuLimit.started++
 		go l.send(ctx, c, a, before) // bounded by the route's workers
 	}
-	return wait, l.endOverLimit(ctx, over)
+	return wait, l.endOverLimit(ctx, waiting, dr.now)
 }
 
 // command makes the Begin of a draft's calls.

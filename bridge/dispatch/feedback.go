@@ -51,14 +51,14 @@ func (s *routeStates) learnSuccess(x *routeState, c *call, a *provider.Answer, n
 // each phone counts only once. A call without a connection always counts. s.mu is held.
 func (s *routeStates) learnOutage(x *routeState, c *call, a *provider.Answer, now time.Time) {
 	p, written := &c.members[0], a.Kind != store.OutcomeRetry
-	counts := x.outages.add(p.Message.Phone) || !written
+	counts := x.outages.add(p.phone()) || !written
 	closed := x.circuit.closed()
 	if (c.probe || closed && counts) && x.circuit.failure(c.generation, now, a.Code) {
 		s.logCircuit(c.route.Name, x)
 	}
 	switch exempt := &x.circuit.exempt; {
 	case x.circuit.closed():
-	case !written, *exempt == exemptMainland && !p.group().abroad:
+	case !written, *exempt == exemptMainland && !p.abroad():
 		*exempt = exemptNone
 	case closed, *exempt == exemptUnrefused && x.outages.full():
 		*exempt = exemptMainland

@@ -34,6 +34,7 @@ type leadership struct {
 	// Touched by loop only.
 	planner  *planner
 	cpuLimit *cpuLimit
+	queues   phoneQueues
 }
 
 func newLeadership(d *Dispatcher) *leadership {
@@ -44,6 +45,7 @@ func newLeadership(d *Dispatcher) *leadership {
 		recorder: &recorder{node: d.node, results: d.outcomes, routes: routes, outcomes: make(chan endedCall, finishMost)},
 		planner:  &planner{node: d.node, current: d.policy, routes: routes, results: d.outcomes},
 		cpuLimit: newCPULimit(),
+		queues:   make(phoneQueues),
 	}
 }
 

@@ -2,6 +2,7 @@ package dispatch
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"smppbridge/bridge/policy"
@@ -14,21 +15,58 @@ func (p *plannedMessage) validity() policy.Validity {
 	return p.template.ValidityOf(&p.Message, &p.Status)
 }
 
-// overPhoneLimit returns the messages of a Begin that a limit of their phone has postponed beyond their validity.
-func overPhoneLimit(calls []*call, begun []store.BegunAttempt, now time.Time) (over []plannedMessage) {
+// postponed returns the messages of a Begin that a limit of their phone has postponed, with their new due times.
+func postponed(calls []*call, begun []store.BegunAttempt) (list []plannedMessage) {
 	for i, c := range calls {
 		for j, b := range begun[i].Members {
-			if p := &c.members[j]; b.DueAt != 0 && p.validity().EndsByPhoneLimit(store.FromMillis(b.DueAt), now) {
-				over = append(over, *p)
+			if b.DueAt != 0 {
+				list = append(list, c.members[j])
+				list[len(list)-1].DueAt = b.DueAt
 			}
 		}
 	}
-	return over
+	return list
 }
 
-// endOverLimit ends the messages that overPhoneLimit has found, each with the err of its limit. After a failure or a
-// crash they stay postponed, and end with their validity at the latest.
-func (l *leadership) endOverLimit(ctx context.Context, over []plannedMessage) error {
+// The bounds of phoneQueues.
+const (
+	queuesMost = 4096 // phones
+	queueMost  = 100  // messages of one phone
+)
+
+// phoneQueues has the messages that wait for the daily limit of each phone. A new leader begins without them. A
+// forgotten message costs only time: later messages get their error when their turn has come.
+type phoneQueues map[string][]store.Number
+
+// admit reports whether a postponed message can be sent in time, after the older messages that wait for its phone.
+func (all phoneQueues) admit(st *store.Store, p *plannedMessage, now time.Time) bool {
+	free := store.FromMillis(p.DueAt)
+	if ends := p.validity().EndsByPhoneLimit(free, now); ends || free.Sub(now) <= time.Hour {
+		return !ends
+	}
+	charge := p.phoneCharges()[0]
+	key := charge.Key + "/" + p.template.Class // another class may be sent first
+	if all[key] == nil && len(all) >= queuesMost {
+		clear(all)
+	}
+	all[key] = slices.DeleteFunc(all[key], func(n store.Number) bool {
+		_, status, err := st.Lookup(n)
+		return n == p.Number || err != nil || !status.Action.Sends()
+	})
+	ahead, _ := slices.BinarySearch(all[key], p.Number)
+	if ahead > 0 && p.validity().EndsByPhoneLimit(store.FromMillis(store.RoomBehind(st, charge, ahead)), now) {
+		return false
+	}
+	if len(all[key]) < queueMost {
+		all[key] = slices.Insert(all[key], ahead, p.Number)
+	}
+	return true
+}
+
+// endOverLimit ends the postponed messages that cannot be sent in time, each with the err of its limit. After a failure
+// or a crash they stay postponed, and end with their validity at the latest.
+func (l *leadership) endOverLimit(ctx context.Context, waiting []plannedMessage, now time.Time) error {
+	over := slices.DeleteFunc(waiting, func(p plannedMessage) bool { return l.queues.admit(l.node.Store, &p, now) })
 	if len(over) == 0 {
 		return nil
 	}
@@ -61,7 +99,7 @@ func (c *call) waitOrEnd(a *provider.Answer, now time.Time) {
 	case a.Kind == store.OutcomeRejected && !c.route.TakesTexts():
 		for i := range c.members {
 			p := &c.members[i]
-			if wait := p.validity().UntilMorning(a, now); wait > 0 && provider.IsMainlandMobile(p.Message.Phone) {
+			if wait := p.validity().UntilMorning(a, now); wait > 0 && !p.abroad() {
 				a.Kind, a.Ending, a.After = store.OutcomeRetry, 0, wait
 				return
 			}

@@ -63,7 +63,7 @@ func (s *routeStates) learnRefusal(x *routeState, c *call, a *provider.Answer, n
 	case c.generation != x.circuit.generation:
 	case c.probe && x.circuit.exempt != exemptUnrefused: // an outage opened the circuit, and the provider answers again
 		s.learnSuccess(x, c, a, now)
-	case p.refused || len(c.members) > 1 || p.group().abroad:
+	case p.refused || len(c.members) > 1 || p.abroad():
 		x.circuit.skip(c)
 	case c.probe:
 		s.rest(c, a, now, exemptUnrefused)

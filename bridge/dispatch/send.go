@@ -27,7 +27,7 @@ func (l *leadership) send(ctx context.Context, c *call, a store.BegunAttempt, be
 		}
 	}
 	answer := l.sender.Send(ctx, req)
-	alone := len(c.members) > 1 && !answer.Whole && answer.Kind != store.OutcomeAccepted
+	alone := len(c.members) > 1 && !answer.Whole && answer.Kind != store.OutcomeAccepted && !c.restsAtOnce(&answer)
 	if alone {
 		// The answer may be about one recipient that the API does not name, and the others may have got their SMS. So the
 		// messages are resolved one by one, and each that was not sent is sent again in a call of its own.
@@ -39,6 +39,10 @@ func (l *leadership) send(ctx context.Context, c *call, a store.BegunAttempt, be
 	}
 	l.logAnswer(ctx, c, a.ID, &answer)
 	l.routes.learn(c, &answer)
+	if p := &c.members[0]; answer.Account && !p.refused {
+		why := outcome.AccountRefusal{Route: c.route.Name, Code: answer.Code, Abroad: p.abroad()}
+		l.recorder.results.NoteAccountRefusal(why, a.ID, len(c.members))
+	}
 	o := l.outcome(c, a.ID, &answer)
 	o.Alone = o.Alone || alone
 	l.recorder.outcomes <- endedCall{outcome: o, call: c}

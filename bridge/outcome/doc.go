@@ -20,6 +20,7 @@
 //	resolve.go         asks the API about uncertain calls, and decides whether the message is sent again
 //	refused_batch.go   finds out within seconds which members of a refused batch were not sent
 //	reference_call.go  checks with an accepted call that the API's lists have reached the time of such a batch
+//	account_refusal.go checks with a refused message that the API refuses the whole account of such a batch
 //	late_answer.go     records the answer to an uncertain call that arrives after all
 //	after_recovery.go  resolves messages that a lost node may have sent before the cluster was recovered
 //	query_budget.go    limits how often each route is asked, and skips routes that do not answer

@@ -44,6 +44,7 @@ type Outcomes struct {
 	metrics   *outcomeMetrics
 
 	references referenceCalls
+	refusals   accountRefusals
 }
 
 // NewOutcomes makes Outcomes. Every node takes reports and late answers; the leader runs Lead as well.

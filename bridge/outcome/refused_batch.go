@@ -18,7 +18,8 @@ import (
 // these cases apart:
 //
 //   - All members but one were sent. The missing member is the refused one.
-//   - No member is listed or reported, but a reference call is listed. The API refused the whole batch.
+//   - No member is listed or reported, but a reference call is listed. The API refused the whole batch. An account in
+//     arrears has no reference call. There, a single message with the same refusal takes its place.
 //
 // If the pattern still holds after a margin, the missing members are sent again, each in its own call. A refused member
 // then gets its own error. Without a pattern the members wait for resend_after, like other uncertain messages.
@@ -113,6 +114,10 @@ func (o *Outcomes) beginMargin(ctx context.Context, pol *policy.Policy, b *refus
 	listed, ok := store.FromMillis(b.attempt.Begun), true // the begin of a call that the API shows
 	if p == patternAllRefused {
 		listed, ok = o.listedReference(ctx, pol, b)
+	}
+	if !ok && b.reference == 0 && o.refusals.confirmed(&b.attempt) {
+		b.pattern, b.confirmAt = p, o.node.Steady().Add(accountMargin)
+		return
 	}
 	if !ok {
 		b.pattern = patternNone

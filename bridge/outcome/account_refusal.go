@@ -1,0 +1,48 @@
+package outcome
+
+import (
+	"sync"
+	"time"
+
+	"smppbridge/store"
+)
+
+// accountMargin is the margin of a batch whose whole account is refused. It is long enough for the first reports,
+// because no reference call measures the delay of the API's lists.
+const accountMargin = 10 * time.Second
+
+// An AccountRefusal is an answer that blames the account, such as arrears. It may hold for some numbers only.
+type AccountRefusal struct {
+	Route, Code string
+	Abroad      bool // an account has separate credit and permissions for numbers abroad
+}
+
+// accountRefusals has the latest of these answers. Forgetting them costs only time.
+type accountRefusals struct {
+	mu      sync.Mutex
+	batches map[store.AttemptID]AccountRefusal // guarded by mu
+	singles map[AccountRefusal]time.Time       // guarded by mu; when a call for one message last got the answer
+}
+
+// NoteAccountRefusal notes the refusal of a call whose messages were not refused before.
+func (o *Outcomes) NoteAccountRefusal(why AccountRefusal, id store.AttemptID, members int) {
+	r := &o.refusals
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.batches == nil || len(r.batches)+len(r.singles) >= batchesMost {
+		r.batches, r.singles = make(map[store.AttemptID]AccountRefusal), make(map[AccountRefusal]time.Time)
+	}
+	if members > 1 {
+		r.batches[id] = why
+	} else {
+		r.singles[why] = o.node.Clock()
+	}
+}
+
+// confirmed reports whether a single message got the same refusal as a batch, at about the same time or later.
+func (r *accountRefusals) confirmed(batch *store.Attempt) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	why, ok := r.batches[batch.ID]
+	return ok && r.singles[why].After(store.FromMillis(batch.Begun).Add(-referenceLead))
+}
