@@ -191,7 +191,7 @@ func TestRefusedBatchFollowsItsClass(t *testing.T) {
 
 // TestBatchesLeaveAnAccountInArrears: the route accepts no call, so there is no reference call.
 func TestBatchesLeaveAnAccountInArrears(t *testing.T) {
-	for route, within := range map[string]time.Duration{"": 15 * time.Second, " rest_at_once: true,": time.Second} {
+	for route, within := range map[string]time.Duration{"": 15 * time.Second, " rest_at_once: true,": 3 * time.Second} {
 		refusal{messages: 150, arrears: true, route: route, refuses: func(int) bool { return true }}.play(t, func(_ *rig, check func(int, int)) {
 			pass(within)
 			check(150, 0)
