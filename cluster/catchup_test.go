@@ -11,6 +11,7 @@ import (
 // TestCatchUpUnderLoad: while the file is on its way to a node that was away, far more is added to the log than it is kept for.
 // The log is held all the same, the node comes level under load, and the log is cut again.
 func TestCatchUpUnderLoad(t *testing.T) {
+	t.Parallel()
 	const limit = 512 << 10
 	grown := make(chan struct{}) // closed when the log is far longer than it is kept for, however slow the load
 	goOn := sync.OnceFunc(func() { close(grown) })

@@ -203,6 +203,7 @@ func TestLeaderWorkMovesWithLeadership(t *testing.T) {
 // TestFollowerThatWasAwayGetsTheFile: the log was cut meanwhile, so it is sent a snapshot, which no
 // node ever wrote; then it follows the log again, and starts from its own file.
 func TestFollowerThatWasAwayGetsTheFile(t *testing.T) {
+	t.Parallel()
 	c := clustertest.New(t, 3, func(cfg *cluster.Config) { cfg.SegmentBytes, cfg.MaxLogBytes = 64<<10, 512<<10 })
 	away := (c.Leader() + 1) % 3
 	filler := strings.Repeat("x", 16<<10)

@@ -18,6 +18,7 @@ func stamped(index uint64, cmd store.Command) *raft.Log {
 // TestAcceptIsAnsweredBeforeTheCommit: its result is told when readers do not see it yet; that of any other
 // command that is awaited when they do, with all before it.
 func TestAcceptIsAnsweredBeforeTheCommit(t *testing.T) {
+	t.Parallel()
 	s := newSite(t, nil)
 	s.openStore()
 	f := newFSM(s.store, raftlog.NewFault(nil), func(string) {})
@@ -63,6 +64,7 @@ func TestAcceptIsAnsweredBeforeTheCommit(t *testing.T) {
 // TestProposalsAreSeenWhenAnswered: whoever proposed anything but an Accept reads it in the store of the node that
 // leads, without a Sync.
 func TestProposalsAreSeenWhenAnswered(t *testing.T) {
+	t.Parallel()
 	s := newSite(t, nil)
 	s.start()
 	ctx, cancel := context.WithTimeout(context.Background(), patience)
@@ -97,6 +99,7 @@ func TestProposalsAreSeenWhenAnswered(t *testing.T) {
 
 // TestAcceptIsSeenSoon: nothing else moves the store, and nobody waits for it.
 func TestAcceptIsSeenSoon(t *testing.T) {
+	t.Parallel()
 	s := newSite(t, nil)
 	s.start()
 	ctx, cancel := context.WithTimeout(context.Background(), patience)
@@ -112,6 +115,7 @@ func TestAcceptIsSeenSoon(t *testing.T) {
 
 // TestShutdownCommits: what was answered is in the file when the node has stopped.
 func TestShutdownCommits(t *testing.T) {
+	t.Parallel()
 	s := newSite(t, nil)
 	s.start()
 	ctx, cancel := context.WithTimeout(context.Background(), patience)

@@ -5,6 +5,7 @@ import "testing"
 // TestLogIsBounded: far more is written than MaxLogBytes, and the files stay below it. Afterwards
 // the node starts as before.
 func TestLogIsBounded(t *testing.T) {
+	t.Parallel()
 	s := newSite(t, func(c *Config) { c.SegmentBytes, c.MaxLogBytes = 64<<10, 1<<20 })
 	s.start()
 	const n, size = 300, 32 << 10

@@ -45,6 +45,7 @@ func onDisk(id, dir string, minFree int64) func(*cluster.Config) {
 // and why; the others go on, nothing acknowledged is lost, and with
 // more space the node goes on with what it has.
 func TestFullDiskEndsOneNode(t *testing.T) {
+	t.Parallel()
 	for _, role := range []string{"follower", "leader"} {
 		t.Run(role, func(t *testing.T) {
 			dir := smallDisk(t, 4<<20)
@@ -83,6 +84,7 @@ func TestFullDiskEndsOneNode(t *testing.T) {
 
 // TestSnapshotThatDoesNotFit ends the node that is sent it, once.
 func TestSnapshotThatDoesNotFit(t *testing.T) {
+	t.Parallel()
 	dir := smallDisk(t, 1<<20)
 	tune := onDisk("n3", dir, 1)
 	c := clustertest.New(t, 2, func(cfg *cluster.Config) { tune(cfg); cfg.MaxLogBytes = 512 << 10 })
@@ -108,6 +110,7 @@ func TestSnapshotThatDoesNotFit(t *testing.T) {
 // TestLowDiskHandsOver: a leader whose disk is nearly full gives the lead to a node that has space, and does not get it
 // back.
 func TestLowDiskHandsOver(t *testing.T) {
+	t.Parallel()
 	const low = 90 << 20 // what is written until the next look at the disk fits into it
 	small := onDisk("n1", smallDisk(t, 96<<20), low)
 	c := led(t, func(cfg *cluster.Config) { steady(cfg); small(cfg) })

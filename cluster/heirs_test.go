@@ -64,6 +64,7 @@ func TestUnfitNodesAreNotHandedTheLead(t *testing.T) {
 
 // TestTheMostUpToDateIsHandedTheLead: the others would first have to be sent what it has.
 func TestTheMostUpToDateIsHandedTheLead(t *testing.T) {
+	t.Parallel()
 	for _, best := range []int{1, 2} {
 		t.Run(fmt.Sprintf("n%d", best+1), func(t *testing.T) {
 			t.Parallel()

@@ -3,6 +3,7 @@ package cluster
 import (
 	"context"
 	"errors"
+	"flag"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -15,6 +16,8 @@ import (
 	"smppbridge/store"
 )
 
+// TestMain runs the tests, or a child process of one. A test that starts a process must not call t.Parallel: until its exec,
+// the child holds the directory locks and ports of all other tests.
 func TestMain(m *testing.M) {
 	if dir := os.Getenv(childDir); dir != "" {
 		os.Exit(child(dir, os.Stdin, os.Stdout))
@@ -25,6 +28,8 @@ func TestMain(m *testing.M) {
 	if dir := os.Getenv(installDir); dir != "" {
 		os.Exit(installChild(dir, os.Getenv(installAddr), os.Getenv(installAt), os.Stdout))
 	}
+	// These tests mostly wait, so more of them run at once than a small machine has cores. -parallel overrides this.
+	_ = flag.Set("test.parallel", "12")
 	goleak.VerifyTestMain(m)
 }
 

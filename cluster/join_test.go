@@ -15,6 +15,7 @@ import (
 // history of its own. With it, it would be a voter that holds other messages under the same numbers; whether it leads its
 // cluster at the moment does not matter.
 func TestFounderIsNotJoined(t *testing.T) {
+	t.Parallel()
 	for _, leads := range []bool{true, false} {
 		found := func(id string) *site {
 			s := newSite(t, func(c *Config) { c.NodeID, c.ClusterID = id, "sms" })
@@ -40,6 +41,7 @@ func TestFounderIsNotJoined(t *testing.T) {
 // TestNobodyIsPromotedDuringAChange: promoting reads who is a member and then asks Raft, one after the other. In between
 // a node that is being removed would come back, with a vote.
 func TestNobodyIsPromotedDuringAChange(t *testing.T) {
+	t.Parallel()
 	s := newSite(t, func(c *Config) { c.PulseInterval = time.Hour })
 	s.start()
 	s.ready()

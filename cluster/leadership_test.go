@@ -9,6 +9,7 @@ import (
 // TestLeadCommitsLeadBeforeWork: attempts that an earlier leader left open are uncertain before the
 // new one does anything.
 func TestLeadCommitsLeadBeforeWork(t *testing.T) {
+	t.Parallel()
 	s := newSite(t, nil)
 	s.start()
 	before, _ := s.store.Applied()
@@ -33,6 +34,7 @@ func TestLeadCommitsLeadBeforeWork(t *testing.T) {
 }
 
 func TestLeadReturnsWorksError(t *testing.T) {
+	t.Parallel()
 	s := newSite(t, nil)
 	s.start()
 	broken := errors.New("broken")
@@ -43,6 +45,7 @@ func TestLeadReturnsWorksError(t *testing.T) {
 }
 
 func TestLeadEndsWithTheNode(t *testing.T) {
+	t.Parallel()
 	s := newSite(t, nil)
 	s.start()
 	began := make(chan struct{})

@@ -241,6 +241,7 @@ const calls = "calls"
 
 // TestHistoriesOfLimits: the model takes what a budget can answer, and nothing else.
 func TestHistoriesOfLimits(t *testing.T) {
+	t.Parallel()
 	tests := []struct {
 		name, budget, history string
 		want                  bool

@@ -243,6 +243,7 @@ func TestClusterGrowsAndReplacesUnderLoad(t *testing.T) {
 }
 
 func TestJoinRefuses(t *testing.T) {
+	t.Parallel()
 	c := clustertest.New(t, 1, quick)
 	c.Leader()
 	spare, foreign := c.Add(), clustertest.New(t, 1, quick)

@@ -18,6 +18,7 @@ import (
 const short = 300 * time.Millisecond
 
 func TestNodesAskEachOther(t *testing.T) {
+	t.Parallel()
 	c := clustertest.New(t, 3, nil)
 	for i := range 3 {
 		c.Node(i).Answer("echo", func(_ context.Context, from string, request []byte) ([]byte, error) {
@@ -67,6 +68,7 @@ func TestNodesAskEachOther(t *testing.T) {
 // TestWhoAsksCanLeave: the handler learns that nobody waits any more, and those who ask for more than is
 // answered at a time wait for their turn.
 func TestWhoAsksCanLeave(t *testing.T) {
+	t.Parallel()
 	c := clustertest.New(t, 3, nil)
 	began, ended := make(chan struct{}, 600), make(chan error, 600)
 	c.Node(1).Answer("wait", func(ctx context.Context, _ string, _ []byte) ([]byte, error) {

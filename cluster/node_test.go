@@ -18,6 +18,7 @@ import (
 )
 
 func TestProposeReturnsAppliesResult(t *testing.T) {
+	t.Parallel()
 	s := newSite(t, nil)
 	s.start()
 	first := s.accept(1, "one")
@@ -35,6 +36,7 @@ func TestProposeReturnsAppliesResult(t *testing.T) {
 }
 
 func TestStampsAscend(t *testing.T) {
+	t.Parallel()
 	var clock atomic.Int64
 	clock.Store(2_000_000_000_000)
 	s := newSite(t, func(c *Config) { c.Now = func() time.Time { return time.UnixMilli(clock.Load()) } })
@@ -53,6 +55,7 @@ func TestStampsAscend(t *testing.T) {
 
 // TestFirstAcceptIsQuick: a node alone does not wait for a leader that cannot exist.
 func TestFirstAcceptIsQuick(t *testing.T) {
+	t.Parallel()
 	s := newSite(t, func(c *Config) { c.HeartbeatTimeout, c.ElectionTimeout = patience/2, patience/2 })
 	begin := time.Now()
 	s.start()
@@ -70,6 +73,7 @@ func TestFirstAcceptIsQuick(t *testing.T) {
 }
 
 func TestRestartKeepsStateAndAppliesNothingAgain(t *testing.T) {
+	t.Parallel()
 	addr := freeAddr(t) // with another one at the restart, the leader would write it down
 	s := newSite(t, func(c *Config) { c.Addr = addr })
 	s.start()
@@ -90,6 +94,7 @@ func TestRestartKeepsStateAndAppliesNothingAgain(t *testing.T) {
 
 // TestOlderFileCatchesUpFromTheLog: power was lost after the log was synced, before the file was.
 func TestOlderFileCatchesUpFromTheLog(t *testing.T) {
+	t.Parallel()
 	s := newSite(t, nil)
 	s.start()
 	s.accepts(1, 10)
@@ -109,6 +114,7 @@ func TestOlderFileCatchesUpFromTheLog(t *testing.T) {
 
 // TestLogThatEndsBelowTheFileIsEmptied: a crash between installing a snapshot and cutting the log.
 func TestLogThatEndsBelowTheFileIsEmptied(t *testing.T) {
+	t.Parallel()
 	s := newSite(t, nil)
 	s.start()
 	s.accepts(1, 20)
@@ -129,6 +135,7 @@ func TestLogThatEndsBelowTheFileIsEmptied(t *testing.T) {
 
 // TestLogOfAnotherHistoryIsEmptied: the entry at the file's index has another term.
 func TestLogOfAnotherHistoryIsEmptied(t *testing.T) {
+	t.Parallel()
 	s := newSite(t, nil)
 	s.start()
 	s.accepts(1, 20)
@@ -149,6 +156,7 @@ func TestLogOfAnotherHistoryIsEmptied(t *testing.T) {
 }
 
 func TestStartRefusesWhatDoesNotBelongTogether(t *testing.T) {
+	t.Parallel()
 	tests := []struct {
 		name   string
 		damage func(t *testing.T, s *site, old []byte, index uint64)
@@ -190,6 +198,7 @@ func TestStartRefusesWhatDoesNotBelongTogether(t *testing.T) {
 
 // TestLogAloneRebuildsTheFile: the file is lost, the log is whole.
 func TestLogAloneRebuildsTheFile(t *testing.T) {
+	t.Parallel()
 	s := newSite(t, nil)
 	s.start()
 	s.accepts(1, 20)
@@ -203,6 +212,7 @@ func TestLogAloneRebuildsTheFile(t *testing.T) {
 
 // TestInterruptedBootstrapIsRepeated: Raft writes a term before the first configuration.
 func TestInterruptedBootstrapIsRepeated(t *testing.T) {
+	t.Parallel()
 	s := newSite(t, nil)
 	if err := os.MkdirAll(s.config().walDir(), 0o700); err != nil {
 		t.Fatal(err)
@@ -213,6 +223,7 @@ func TestInterruptedBootstrapIsRepeated(t *testing.T) {
 }
 
 func TestNodeWithoutBootstrapWaitsToBeJoined(t *testing.T) {
+	t.Parallel()
 	s := newSite(t, func(c *Config) { c.Bootstrap = false })
 	if err := s.try(); err != nil {
 		t.Fatal(err)
@@ -227,6 +238,7 @@ func TestNodeWithoutBootstrapWaitsToBeJoined(t *testing.T) {
 }
 
 func TestChangedAddressIsWrittenDown(t *testing.T) {
+	t.Parallel()
 	s := newSite(t, nil) // port 0: another one at each start
 	s.start()
 	was := s.node.Addr()
@@ -244,6 +256,7 @@ func TestChangedAddressIsWrittenDown(t *testing.T) {
 }
 
 func TestDirectoryIsForOneProcess(t *testing.T) {
+	t.Parallel()
 	s := newSite(t, nil)
 	s.start()
 	_, err := Start(s.config(), s.store)
@@ -253,6 +266,7 @@ func TestDirectoryIsForOneProcess(t *testing.T) {
 }
 
 func TestShutdownRefusesProposals(t *testing.T) {
+	t.Parallel()
 	s := newSite(t, nil)
 	s.start()
 	ctx, cancel := context.WithTimeout(context.Background(), patience)

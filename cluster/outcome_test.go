@@ -72,6 +72,7 @@ func TestOutcomesTravel(t *testing.T) {
 // TestForeignCommandsAreChecked: what another node wants proposed and would stop every node, or is not its
 // to propose, is refused and not in the log.
 func TestForeignCommandsAreChecked(t *testing.T) {
+	t.Parallel()
 	s := newSite(t, nil)
 	s.start()
 	eventually(t, "the cluster version", func() bool { return s.store.ClusterVersion() == store.Version })
@@ -181,6 +182,7 @@ func TestProgressWakes(t *testing.T) {
 
 // TestSyncPassesRaftsOwnEntries: the log ends with entries that the store never sees.
 func TestSyncPassesRaftsOwnEntries(t *testing.T) {
+	t.Parallel()
 	s := newSite(t, nil)
 	s.start()
 	s.accept(1, "one")

@@ -11,6 +11,7 @@ import (
 
 // TestWhoMayJoin: a node is added only if what it says of itself fits.
 func TestWhoMayJoin(t *testing.T) {
+	t.Parallel()
 	s := newSite(t, nil)
 	s.start()
 	eventually(t, "the cluster version", func() bool { return s.store.ClusterVersion() == store.Version })

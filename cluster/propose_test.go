@@ -68,6 +68,7 @@ func TestOutcomesAreSureOrUnknown(t *testing.T) {
 }
 
 func TestBacklogRefusesAcceptsFirst(t *testing.T) {
+	t.Parallel()
 	s := newSite(t, func(c *Config) { c.MaxWaiting, c.MaxWaitingBytes = 4, 1000 })
 	s.start()
 	eventually(t, "nothing of the new leader's own to wait", func() bool {
@@ -118,6 +119,7 @@ func (s *site) withFullDisk(what func() error) (err error) {
 }
 
 func TestFullDiskRefusesAccepts(t *testing.T) {
+	t.Parallel()
 	s := newSite(t, nil)
 	s.start()
 	err := s.withFullDisk(func() error { _, err := propose(context.Background(), s.node, 1, "one"); return err })
@@ -136,6 +138,7 @@ func TestFullDiskRefusesAccepts(t *testing.T) {
 }
 
 func TestTooLargeIsNotProposed(t *testing.T) {
+	t.Parallel()
 	s := newSite(t, nil)
 	s.start()
 	_, err := s.node.Propose(context.Background(), &store.PutPolicy{Doc: make([]byte, maxCommandBytes)})
@@ -145,6 +148,7 @@ func TestTooLargeIsNotProposed(t *testing.T) {
 }
 
 func TestEndedContextIsNotProposed(t *testing.T) {
+	t.Parallel()
 	s := newSite(t, nil)
 	s.start()
 	ctx, cancel := context.WithCancel(context.Background())
@@ -161,6 +165,7 @@ func TestEndedContextIsNotProposed(t *testing.T) {
 // TestAbandonedProposalIsUnknown: the proposer gives up while the entry is under way. The token
 // settles it.
 func TestAbandonedProposalIsUnknown(t *testing.T) {
+	t.Parallel()
 	s := newSite(t, nil)
 	s.start()
 	eventually(t, "the leader to have done what it begins with", func() bool { // that is a round, too
@@ -230,6 +235,7 @@ func TestStamp(t *testing.T) {
 
 // TestConcurrentProposals: results reach their proposers, and many share a sync.
 func TestConcurrentProposals(t *testing.T) {
+	t.Parallel()
 	s := newSite(t, nil)
 	s.start()
 	const lanes, each = 16, 20
@@ -306,6 +312,7 @@ func TestTermThatCannotBeWritten(t *testing.T) {
 // TestApplyErrorIsFatal: an entry that the store does not understand stops the node before it
 // diverges; nothing after it is applied.
 func TestApplyErrorIsFatal(t *testing.T) {
+	t.Parallel()
 	s := newSite(t, nil)
 	s.start()
 	s.accept(1, "one")

@@ -12,6 +12,7 @@ import (
 // TestReaperHasToHaveListened: a leader that is new, or was stopped for a while, has not heard of anybody,
 // which says nothing about them.
 func TestReaperHasToHaveListened(t *testing.T) {
+	t.Parallel()
 	s := newSite(t, func(c *Config) { c.ReapAfter = time.Hour })
 	s.start()
 	eventually(t, "the cluster version", func() bool { return s.store.ClusterVersion() == store.Version })
@@ -47,6 +48,7 @@ func TestReaperHasToHaveListened(t *testing.T) {
 
 // TestEarlierProgramDoesNotStart on a file that only a later one may go on with.
 func TestEarlierProgramDoesNotStart(t *testing.T) {
+	t.Parallel()
 	version := uint64(store.Version)
 	s := newSite(t, func(c *Config) { c.Version = version })
 	s.start()

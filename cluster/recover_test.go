@@ -73,6 +73,7 @@ func (s *site) recovers() (RecoverReport, error) {
 // TestRecover: all that the log has is applied, the node is a cluster of itself in the next epoch, and what may have been
 // sent is uncertain.
 func TestRecover(t *testing.T) {
+	t.Parallel()
 	s := newSite(t, nil)
 	acked := widow(t, s)
 	s.openStore()
@@ -178,6 +179,7 @@ func TestRecoverKilledAtEachStep(t *testing.T) {
 
 // TestRecoverOfBackup: a file without a log.
 func TestRecoverOfBackup(t *testing.T) {
+	t.Parallel()
 	s := newSite(t, nil)
 	s.start()
 	s.accepts(1, 20)
@@ -214,6 +216,7 @@ func TestRecoverOfBackup(t *testing.T) {
 // TestRecoverOfADivergedNode: its log says that most had another state. It is refused with a way out, and what it has can
 // be recovered without the log.
 func TestRecoverOfADivergedNode(t *testing.T) {
+	t.Parallel()
 	s := newSite(t, nil)
 	s.start()
 	eventually(t, "the cluster version", func() bool { return s.store.ClusterVersion() == store.Version })
@@ -265,6 +268,7 @@ func saveSnapshot(t *testing.T, st *store.Store, to string) {
 
 // TestRecoverRefuses what cannot be meant.
 func TestRecoverRefuses(t *testing.T) {
+	t.Parallel()
 	t.Run("nothing there", func(t *testing.T) {
 		if _, err := newSite(t, nil).recovers(); !errors.Is(err, ErrNothingToRecover) {
 			t.Errorf("%v, want ErrNothingToRecover", err)

@@ -17,6 +17,7 @@ import (
 // TestFileIsTheSnapshot: what is streamed is the state of one moment, under the index it holds, while
 // Apply goes on; another store takes it in.
 func TestFileIsTheSnapshot(t *testing.T) {
+	t.Parallel()
 	s := newSite(t, nil)
 	s.start()
 	s.accepts(1, 30)
@@ -85,6 +86,7 @@ func install(f *fsm, dir string, meta *raft.SnapshotMeta, src io.Reader) error {
 
 // TestOlderSnapshotIsRefused: the applied index is never lowered.
 func TestOlderSnapshotIsRefused(t *testing.T) {
+	t.Parallel()
 	s := newSite(t, nil)
 	s.start()
 	s.accepts(1, 5)
@@ -118,6 +120,7 @@ func TestOlderSnapshotIsRefused(t *testing.T) {
 // TestSameSnapshotIsConfirmed: a node that has died after it had installed a snapshot is sent it again. It confirms it,
 // keeps the log that goes on after it, and installs nothing.
 func TestSameSnapshotIsConfirmed(t *testing.T) {
+	t.Parallel()
 	s := newSite(t, nil)
 	s.start()
 	s.accepts(1, 5)
@@ -153,6 +156,7 @@ func TestSameSnapshotIsConfirmed(t *testing.T) {
 
 // TestOwnFileRestoresToItself: Raft may restore the snapshot that the file is.
 func TestOwnFileRestoresToItself(t *testing.T) {
+	t.Parallel()
 	s := newSite(t, nil)
 	s.start()
 	s.accepts(1, 5)
@@ -175,6 +179,7 @@ func TestOwnFileRestoresToItself(t *testing.T) {
 
 // TestDamagedSnapshotIsFatal: what was received is not a file of the store's.
 func TestDamagedSnapshotIsFatal(t *testing.T) {
+	t.Parallel()
 	s := newSite(t, nil)
 	s.start()
 	s.accepts(1, 5)
@@ -201,6 +206,7 @@ func TestDamagedSnapshotIsFatal(t *testing.T) {
 }
 
 func TestEmptySnapshotIsRefused(t *testing.T) {
+	t.Parallel()
 	s := newSite(t, nil)
 	s.openStore()
 	snaps, err := newSnapshotStore(s.store, filepath.Join(s.dir, "received"))
@@ -224,6 +230,7 @@ func TestEmptySnapshotIsRefused(t *testing.T) {
 
 // TestReceivedLeftoversAreRemoved: a crash while a snapshot came in.
 func TestReceivedLeftoversAreRemoved(t *testing.T) {
+	t.Parallel()
 	s := newSite(t, nil)
 	dir := s.config().receivedDir()
 	if err := os.MkdirAll(dir, 0o700); err != nil {

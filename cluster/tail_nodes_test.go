@@ -74,6 +74,7 @@ const commitNotices = 200 * time.Millisecond
 // TestLeadersDiskIsWaitedFor: the followers have a leader's entries before its own disk has, but it answers nothing and
 // tells nobody that they are committed before; its disk and theirs make the majority.
 func TestLeadersDiskIsWaitedFor(t *testing.T) {
+	t.Parallel()
 	c, disks, leader, a, b := withSlowDisks(t, steady)
 	before := c.Node(leader).Figures()
 	release := disks[leader].hold()
@@ -106,6 +107,7 @@ func TestLeadersDiskIsWaitedFor(t *testing.T) {
 // TestFollowersDiskIsWaitedFor: with one follower away, the other's disk makes the majority with the leader's, not that it
 // has been sent the entry.
 func TestFollowersDiskIsWaitedFor(t *testing.T) {
+	t.Parallel()
 	c, disks, leader, a, b := withSlowDisks(t, steady)
 	before := c.Node(leader).Figures()
 	c.Isolate(b, clustertest.Reset)
@@ -133,6 +135,7 @@ func TestFollowersDiskIsWaitedFor(t *testing.T) {
 // TestLeaderLosesItsTail: a leader ends before its disk has an entry that one follower has. The two that do not have it go
 // on without: the follower has not acted on it, and takes it back.
 func TestLeaderLosesItsTail(t *testing.T) {
+	t.Parallel()
 	c, disks, leader, a, b := withSlowDisks(t, quick)
 	before := c.Node(leader).Figures()
 	c.Isolate(b, clustertest.Reset)

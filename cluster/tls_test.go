@@ -250,6 +250,7 @@ func acceptAtLeader(t *testing.T, node *cluster.Node) (accepted *int, stop func(
 
 // TestTLSIsBothOrNone: with it a node may be anywhere, and half of it is a fault.
 func TestTLSIsBothOrNone(t *testing.T) {
+	t.Parallel()
 	creds := newCredentials(t, newAuthority(t))
 	server, client := creds.peers["n1"].Server(), creds.peers["n1"].Client()
 	const half, open = "TLS in one direction alone", "not encrypted"

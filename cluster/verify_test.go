@@ -13,6 +13,7 @@ import (
 // TestMajorityOfAMark is the table of what is named after a Mark, as this node, the leader of three, has
 // noted one hash and the others, 0 of them not yet, another or the same.
 func TestMajorityOfAMark(t *testing.T) {
+	t.Parallel()
 	tests := []struct {
 		name             string
 		second, third    int // hashes: 0 none yet, 1 this node's, 2 and 3 others

@@ -29,6 +29,7 @@ func TestRefusalsKeepTheirNumbers(t *testing.T) {
 // TestWhoseCommands: of each command it is decided whether only a leader may propose it, and those are taken from no other
 // node.
 func TestWhoseCommands(t *testing.T) {
+	t.Parallel()
 	everyones := []store.Command{
 		&store.Accept{}, &store.Finish{}, &store.Report{}, &store.Close{}, &store.Delivered{}, &store.NodeUp{}, &store.BindOpen{},
 		&store.BindClose{}, &store.PutPolicy{}, &store.Purge{}, &store.Found{}, &store.Replace{},
@@ -65,6 +66,7 @@ func TestWhoseCommands(t *testing.T) {
 // TestRepeatedOrderIsDone: whoever has asked the leader to remove a node, and has not heard what came of it, asks again: that
 // the node is no member then is what was wanted. When first asked for it is an error.
 func TestRepeatedOrderIsDone(t *testing.T) {
+	t.Parallel()
 	tests := []struct {
 		name    string
 		answers []byte
@@ -96,6 +98,7 @@ func TestRepeatedOrderIsDone(t *testing.T) {
 
 // TestFullDiskOfTheLeader: what is new is refused by the leader that has no room for it, whoever wants it proposed.
 func TestFullDiskOfTheLeader(t *testing.T) {
+	t.Parallel()
 	s := newSite(t, nil)
 	s.start()
 	for _, test := range []struct {

@@ -74,7 +74,7 @@ func New(t testing.TB, n int, tune func(*cluster.Config)) *Cluster {
 // settle gives the next node an id, an address and a directory, and returns its index.
 func (c *Cluster) settle() int {
 	c.t.Helper()
-	l, err := net.Listen("tcp", host+":0")
+	l, err := listenAtNewPort()
 	if err != nil {
 		c.t.Fatal(err)
 	}
@@ -82,6 +82,23 @@ func (c *Cluster) settle() int {
 	c.peers = append(c.peers, cluster.Peer{ID: fmt.Sprintf("n%d", i+1), Addr: l.Addr().String()})
 	c.nodes = append(c.nodes, &member{dir: filepath.Join(c.t.TempDir(), c.peers[i].ID), net: c.net.network(i, l)})
 	return i
+}
+
+// usedAddrs has the addresses of all nodes of this process as its keys.
+var usedAddrs sync.Map
+
+// listenAtNewPort skips the ports of other nodes: a node of a parallel test may be down, and needs its port to restart.
+func listenAtNewPort() (l net.Listener, err error) {
+	for try := 0; ; try++ {
+		if l, err = net.Listen("tcp", host+":0"); err != nil {
+			return nil, err
+		}
+		// A long run with -count uses all ports.
+		if _, used := usedAddrs.LoadOrStore(l.Addr().String(), nil); !used || try == 100 {
+			return l, nil
+		}
+		_ = l.Close()
+	}
 }
 
 // Add starts a further node, which waits to be joined, and returns its index.

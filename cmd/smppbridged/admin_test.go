@@ -73,6 +73,7 @@ func decoded[T any](s *system, path string) (v T) {
 
 // TestReadyOnlyWhenReady: alive from the first moment to the last, ready only between start and stop.
 func TestReadyOnlyWhenReady(t *testing.T) {
+	t.Parallel()
 	s := startSystem(t, func(o *options) { // testStopping looks at a drain at its leisure
 		o.DrainTime, o.SMPP.ResponseTimeout = configs.Duration(time.Minute), configs.Duration(time.Minute)
 	})
@@ -146,6 +147,7 @@ type statusDoc struct {
 
 // TestStatusPauseResume: a paused node accepts and sends nothing, and says so.
 func TestStatusPauseResume(t *testing.T) {
+	t.Parallel()
 	s := startSystem(t)
 	c := s.bind("test", smpp.Transceiver)
 	code, _ := s.admin(http.MethodGet, "/v1/pause")
@@ -183,6 +185,7 @@ func TestStatusPauseResume(t *testing.T) {
 // TestWhereIsMySMS: /v1/messages/{id} shows what became of a message, not to whom it went in full,
 // nor what it said.
 func TestWhereIsMySMS(t *testing.T) {
+	t.Parallel()
 	s := startSystem(t, func(o *options) { o.Paused = true })
 	c := s.bind("test", smpp.Transceiver)
 	began := time.Now().Truncate(time.Millisecond)
@@ -234,6 +237,7 @@ func TestWhereIsMySMS(t *testing.T) {
 
 // TestPushedReport: a report with the right secret ends its message; nothing else does anything.
 func TestPushedReport(t *testing.T) {
+	t.Parallel()
 	s := startSystem(t)
 	s.fault(aliyunsim.Fault{Kind: aliyunsim.FaultReportWithhold})
 	c := s.bind("test", smpp.Transceiver)
@@ -283,6 +287,7 @@ func TestPushedReport(t *testing.T) {
 // TestMetrics: those that the alerts and the README name are there, in good form, and nothing that
 // an ESME or the API says becomes a label: a series for each phone number would end in a full memory.
 func TestMetrics(t *testing.T) {
+	t.Parallel()
 	s := startSystem(t)
 	s.hostileTraffic(1)
 	problems, err := testutil.GatherAndLint(s.registry)

@@ -52,6 +52,7 @@ func newBystander(s *system) *bystander {
 // TestBadInputGetsItsStatus plays testdata/bad_input: each fault gets the status that the standard
 // names, and a healthy session beside it does not notice (promise 6).
 func TestBadInputGetsItsStatus(t *testing.T) {
+	t.Parallel()
 	s := startSystem(t)
 	healthy := newBystander(s)
 	files, err := filepath.Glob("testdata/bad_input/*.txt")
@@ -158,6 +159,7 @@ func udh(sm string) func(*smpp.SubmitSM) {
 // TestBadSubmitEndsNoSession: a message that cannot be gets its status and no message_id; the session
 // goes on, others beside it too, and nothing of it reaches the API.
 func TestBadSubmitEndsNoSession(t *testing.T) {
+	t.Parallel()
 	s := startSystem(t)
 	healthy := newBystander(s)
 	c := s.bind("test", smpp.Transmitter)
@@ -180,6 +182,7 @@ func TestBadSubmitEndsNoSession(t *testing.T) {
 // TestNoiseBesideTraffic: many connections that send noise, some of it nearly right, cost a healthy
 // session nothing but time, and leave nothing behind.
 func TestNoiseBesideTraffic(t *testing.T) {
+	t.Parallel()
 	s := startSystem(t)
 	healthy := newBystander(s)
 	seed := rand.Uint64()

@@ -30,6 +30,7 @@ func (s *system) asked(method, path, body string, want int, into any) {
 
 // TestBrakesAnswer: what is stopped waits, is listed, can be counted and cancelled, and goes on, also over a restart.
 func TestBrakesAnswer(t *testing.T) {
+	t.Parallel()
 	s := startSystem(t)
 	s.asked(http.MethodPost, "/v1/brakes", `{"kind":"account","name":"test","reason":"trial","by":"ops"}`, http.StatusOK, nil)
 	c := s.bind("test", smpp.Transceiver)
@@ -80,6 +81,7 @@ func TestBrakesAnswer(t *testing.T) {
 
 // TestUncertainAnswer: /v1/uncertain lists what nobody knows of.
 func TestUncertainAnswer(t *testing.T) {
+	t.Parallel()
 	s := startSystem(t)
 	var doc adminapi.Uncertain
 	s.asked(http.MethodGet, "/v1/uncertain", "", http.StatusOK, &doc)
@@ -101,6 +103,7 @@ func TestUncertainAnswer(t *testing.T) {
 
 // TestBrakeOnThreeNodes: what one node is told holds on all of them within a second, and when another one leads.
 func TestBrakeOnThreeNodes(t *testing.T) {
+	t.Parallel()
 	if testing.Short() {
 		t.Skip("three nodes")
 	}

@@ -19,6 +19,7 @@ func (s *system) spooled() int {
 // A node without a majority passes the check of the URL and acknowledges no push. The message arrives when the majority
 // is back. The repeated push and a copy from another node do not deliver it again.
 func TestCallbackWithoutLeader(t *testing.T) {
+	t.Parallel()
 	const (
 		path = "/callback/" + callbackSecret + "/smsreport"
 		up   = `[{"phone_number":"` + phone + `","content":"` + incomingText +

@@ -14,6 +14,7 @@ import (
 // TestCatalogOfANode: a node asks the API what its account has, says so, and does not send what was withdrawn there; other
 // templates go on.
 func TestCatalogOfANode(t *testing.T) {
+	t.Parallel()
 	sim, addr := newSimulator(t)
 	account := aliyunsim.DevConfig().Accounts[0].Name
 	if err := sim.SetAudit(aliyunsim.Audit{Account: account, Template: "SMS_100000001", Status: aliyunsim.StatusCancel}); err != nil {

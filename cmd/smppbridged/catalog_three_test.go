@@ -40,6 +40,7 @@ func twoToWithdraw(t *testing.T) func(*options) {
 // TestCatalogOfThreeNodes: what is withdrawn at the account is heeded by the sessions of all nodes, though one of them has
 // asked the account; also when another one leads, and by a node that starts, when none can ask.
 func TestCatalogOfThreeNodes(t *testing.T) {
+	t.Parallel()
 	sim, addr := newSimulator(t)
 	unlisted := aliyunsim.Faults{{Kind: aliyunsim.FaultError500, Action: "QuerySmsTemplateList"}}
 	if err := sim.SetFaults(unlisted); err != nil {

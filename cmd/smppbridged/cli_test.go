@@ -29,6 +29,7 @@ const patience = time.Minute
 // TestCommandLine runs testdata/cli/*.txtar against the program as it is built: what it prints, what
 // it exits with, and what signals do to it.
 func TestCommandLine(t *testing.T) {
+	t.Parallel()
 	bin := filepath.Dir(buildDaemon(t))
 	testscript.Run(t, testscript.Params{
 		Dir: "testdata/cli",
@@ -66,6 +67,8 @@ func scriptExits(ts *testscript.TestScript, neg bool, args []string) {
 
 // scriptAddr is `addr VARIABLE...`: each gets a loopback address that was free a moment ago.
 func scriptAddr(ts *testscript.TestScript, _ bool, args []string) {
+	syscall.ForkLock.RLock() // see freeAddr
+	defer syscall.ForkLock.RUnlock()
 	for _, name := range args {
 		l, err := listenLow()
 		ts.Check(err)
@@ -159,6 +162,7 @@ func pause() { <-time.After(5 * time.Millisecond) }
 // TestFaultyFiles: each of the configurations that must fail does so in the program too: with exit
 // code 2, and a message that names file, line and key.
 func TestFaultyFiles(t *testing.T) {
+	t.Parallel()
 	binary := buildDaemon(t)
 	files, err := filepath.Glob("../../configs/testdata/bad/*.yaml")
 	if err != nil || len(files) < 50 {
@@ -214,16 +218,6 @@ func checkFaults(t *testing.T, file, said, name string) {
 	if n == 0 {
 		t.Error("the file does not say what is wrong with it")
 	}
-}
-
-// buildDaemon builds the program as users get it and returns its path.
-func buildDaemon(t *testing.T) string {
-	t.Helper()
-	binary := filepath.Join(t.TempDir(), "smppbridged")
-	if out, err := exec.Command("go", "build", "-o", binary, ".").CombinedOutput(); err != nil {
-		t.Fatalf("build: %v\n%s", err, out)
-	}
-	return binary
 }
 
 // devProcess is a running `smppbridged dev`, and where its first lines say that it listens.

@@ -22,6 +22,10 @@ func (n *node) startCluster(context.Context) error {
 		Log:       n.log,
 		Now:       n.opts.Now,
 		Fatal:     func(err error) { n.fail("cluster", err) },
+
+		HeartbeatTimeout:   n.opts.RaftTimeout,
+		ElectionTimeout:    n.opts.RaftTimeout,
+		LeaderLeaseTimeout: n.opts.RaftTimeout,
 	}
 	if c.Advertise != "" {
 		cfg.Addr, cfg.Listen = c.Advertise, c.Listen

@@ -10,6 +10,7 @@ import (
 // TestClusterPortSpeaksTLS: the certificates of the configuration are those of the cluster port, and who has none is
 // turned away.
 func TestClusterPortSpeaksTLS(t *testing.T) {
+	t.Parallel()
 	dir, ca := t.TempDir(), newClusterCA(t)
 	s := startSystem(t, func(o *options) { o.Cluster.TLS = clusterFiles(t, dir, ca, time.Hour) })
 	c, err := tls.Dial("tcp", s.cluster.Addr(), &tls.Config{InsecureSkipVerify: true})
@@ -30,6 +31,7 @@ func TestClusterPortSpeaksTLS(t *testing.T) {
 
 // TestClusterIDIsTheConfigurations: the operator's name for a new cluster is the one in its log and its OutIds.
 func TestClusterIDIsTheConfigurations(t *testing.T) {
+	t.Parallel()
 	s := startSystem(t, func(o *options) { o.Cluster.ClusterID = "lhr7" })
 	want(t, "cluster_id", s.store.ClusterID(), "lhr7")
 }

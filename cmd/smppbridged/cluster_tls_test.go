@@ -49,6 +49,7 @@ const peerExpiryMetric = "smppbridge_cluster_certificate_expiry_timestamp_second
 // TestClusterCertificates: the files that the configuration names are used, their end is a metric, and a SIGHUP has
 // them read again.
 func TestClusterCertificates(t *testing.T) {
+	t.Parallel()
 	dir, ca := t.TempDir(), newClusterCA(t)
 	s := startSystem(t, func(o *options) { o.Cluster.TLS = clusterFiles(t, dir, ca, time.Hour) })
 	endsIn := func() time.Duration { return time.Until(time.Unix(int64(s.gauge(peerExpiryMetric)), 0)) }
@@ -75,6 +76,7 @@ func TestClusterCertificates(t *testing.T) {
 
 // TestNoClusterCertificates: without files nodes speak plainly, and the metric says that nothing expires.
 func TestNoClusterCertificates(t *testing.T) {
+	t.Parallel()
 	s := startSystem(t)
 	if got := s.gauge(peerExpiryMetric); got != 0 {
 		t.Errorf("%s is %v, want 0", peerExpiryMetric, got)
@@ -83,6 +85,7 @@ func TestNoClusterCertificates(t *testing.T) {
 
 // TestClusterTLSReachesTheCluster in both directions, with the names that are allowed; a fault names the key.
 func TestClusterTLSReachesTheCluster(t *testing.T) {
+	t.Parallel()
 	files := clusterFiles(t, t.TempDir(), newClusterCA(t), time.Hour)
 	for _, tt := range []struct {
 		name   string

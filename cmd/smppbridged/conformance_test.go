@@ -47,6 +47,7 @@ func startConforming(t *testing.T) *system {
 // TestConformance plays every dialogue of smpp/testdata/node. README's table of conformance has a row
 // for each, and a row for everything there is (TestConformanceTable).
 func TestConformance(t *testing.T) {
+	t.Parallel()
 	s := startConforming(t)
 	files, err := filepath.Glob(filepath.Join(nodeDialogues, "*.txt"))
 	if err != nil || len(files) == 0 {

@@ -13,6 +13,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"syscall"
 	"testing"
 	"time"
 
@@ -39,6 +40,7 @@ accounts:
 // on the same data. Nothing accepted may be lost, nothing sent twice, no refused message sent, and
 // every receipt that was asked for must arrive (promises 1, 2, 3 and 4).
 func TestKilledAtRandomMoments(t *testing.T) {
+	t.Parallel()
 	rounds := 100
 	if testing.Short() {
 		rounds = 10
@@ -88,10 +90,7 @@ type crash struct {
 func newCrash(t *testing.T) *crash {
 	t.Helper()
 	dir := t.TempDir()
-	c := &crash{binary: filepath.Join(dir, "smppbridged"), config: filepath.Join(dir, "node.yaml")}
-	if out, err := exec.Command("go", "build", "-o", c.binary, ".").CombinedOutput(); err != nil {
-		t.Fatalf("build: %v\n%s", err, out)
-	}
+	c := &crash{binary: buildDaemon(t), config: filepath.Join(dir, "node.yaml")}
 	cfg := aliyunsim.DevConfig()
 	cfg.Reports = aliyunsim.ReportConfig{
 		Delay: 50 * time.Millisecond, Jitter: 200 * time.Millisecond, Window: 10 * time.Millisecond,
@@ -275,6 +274,8 @@ func write(t *testing.T, path, text string) {
 // freeAddr returns a loopback address that was free a moment ago.
 func freeAddr(t *testing.T) string {
 	t.Helper()
+	syscall.ForkLock.RLock() // a process that another test starts would hold the port until its exec
+	defer syscall.ForkLock.RUnlock()
 	l, err := listenLow()
 	if err != nil {
 		t.Fatal(err)

@@ -60,6 +60,7 @@ func loadCredentials(t *testing.T, config string) map[string]configs.Credential 
 // TestStartsWithoutSTS: a node whose keys nobody gives starts and accepts messages all the same, and
 // sends them when there are keys. No key is in its log, which the end of the test looks at.
 func TestStartsWithoutSTS(t *testing.T) {
+	t.Parallel()
 	cfg := aliyunsim.DevConfig()
 	cfg.Accounts[0].Keys = []aliyunsim.Key{stsSession}
 	cfg.Reports = aliyunsim.ReportConfig{Delay: 20 * time.Millisecond, Window: 5 * time.Millisecond, Retries: retryEvery(50*time.Millisecond, 1000)}

@@ -22,6 +22,7 @@ const devPassword = "secret"
 // TestForeignClients has the clients of others do with the built `smppbridged dev` what a newcomer
 // would.
 func TestForeignClients(t *testing.T) {
+	t.Parallel()
 	d := startDev(t, buildDaemon(t), "--log-level", "debug")
 	f := &foreign{d: d}
 	for name, bind := range map[string]func(*testing.T, string) foreignESME{

@@ -9,6 +9,7 @@ import (
 // TestAdminGuard: what a browser sends for a page of another site changes nothing, and a page that has this address under a
 // name of its own reads nothing; smppctl, curl, probes and scrapers are served.
 func TestAdminGuard(t *testing.T) {
+	t.Parallel()
 	s := startSystem(t)
 	addr := s.httpAddr.String()
 	_, port, _ := strings.Cut(addr, ":")
@@ -88,6 +89,7 @@ func TestCallbackFrom(t *testing.T) {
 
 // TestPprof: profiles are there, on the admin listener only; the command line is not shown.
 func TestPprof(t *testing.T) {
+	t.Parallel()
 	s := startSystem(t)
 	for path, match := range map[string]string{
 		"/debug/pprof/":                   "goroutine",

@@ -13,12 +13,14 @@ import (
 func slowCases() []hostileCase {
 	bind := withBody(smpp.BindTransceiverID, 1, string(repeat(900, []byte("x")))) // ten octets a second do not end it
 	return []hostileCase{
-		{"binds that do not end", trickle("plain", bind)},
-		{"hellos that do not end", trickle("TLS", []byte("\x16\x03\x01\x02\x00\x01\x00\x01\xFC\x03\x03"+string(repeat(500, []byte("x")))))},
+		together("until the timeout",
+			hostileCase{"binds that do not end", trickle("plain", bind)},
+			hostileCase{"hellos that do not end", trickle("TLS", []byte("\x16\x03\x01\x02\x00\x01\x00\x01\xFC\x03\x03"+string(repeat(500, []byte("x")))))},
+			hostileCase{"no answer to enquire_link", silent},
+		),
 		{"60 KiB of a PDU that does not end", unfinished},
 		{"receipts that are not read", unreadReceipts},
 		{"answers read octet by octet", readSlowly},
-		{"no answer to enquire_link", silent},
 		{"drops to a stop inside a window", stalled},
 	}
 }

@@ -16,6 +16,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"syscall"
 	"testing"
@@ -81,6 +82,17 @@ type hostileCase struct {
 	run  func(t *testing.T, h *hostile)
 }
 
+// together plays cases at the same time. It is for cases that only wait for a timeout of the node.
+func together(name string, cases ...hostileCase) hostileCase {
+	return hostileCase{name, func(t *testing.T, h *hostile) {
+		var running sync.WaitGroup
+		for _, c := range cases {
+			running.Go(func() { t.Run(c.name, func(t *testing.T) { c.run(t, h) }) })
+		}
+		running.Wait()
+	}}
+}
+
 // What the suite promises of the healthy session and of the node's memory.
 const (
 	answeredWithin = 100 * time.Millisecond // the 99th percentile of submit_sm_resp, with -judge
@@ -99,6 +111,9 @@ var judge = flag.Bool("judge", false, "TestHostile: hold the healthy session's 9
 // judged with -judge) and gets all its receipts, the node's memory stays bounded, and nothing of what was sent is in the
 // log (promises 6 and 7).
 func TestHostile(t *testing.T) {
+	if !*judge {
+		t.Parallel()
+	}
 	h := startHostile(t)
 	h.pulse, h.machine = startPulse(t, h.addr), watchMachine(t, t.TempDir())
 	quiet := h.quiet(t)
@@ -227,10 +242,7 @@ func startHostile(t *testing.T) *hostile {
 	t.Helper()
 	h := &hostile{dir: t.TempDir(), logs: new(logBuffer), addr: freeAddr(t), tls: freeAddr(t), http: freeAddr(t)}
 	h.home = h.source()
-	binary := filepath.Join(h.dir, "smppbridged")
-	if out, err := exec.Command("go", "build", "-o", binary, ".").CombinedOutput(); err != nil {
-		t.Fatalf("build: %v\n%s", err, out)
-	}
+	binary := buildDaemon(t)
 	cfg := aliyunsim.DevConfig()
 	cfg.Reports = aliyunsim.ReportConfig{Delay: 20 * time.Millisecond, Window: 10 * time.Millisecond,
 		Retries: retryEvery(100*time.Millisecond, 1000)}

@@ -22,6 +22,7 @@ func (s *system) pushUp(elements string) {
 // TestDocumentedReplyOptsOut: Alibaba Cloud's payload finds its account without dest_codes, also after a restart and
 // after another account has sent a code.
 func TestDocumentedReplyOptsOut(t *testing.T) {
+	t.Parallel()
 	const payload = `{"phone_number":%q,"send_time":"2017-09-01 00:00:00","content":"R","dest_code":"1234","sequence_id":%s}`
 	for _, source := range []string{"push", "queue"} {
 		t.Run(source, func(t *testing.T) {
@@ -52,6 +53,7 @@ func TestDocumentedReplyOptsOut(t *testing.T) {
 
 // TestIncomingList: messages without an owner survive a restart. Numbers and texts are shown only on request.
 func TestIncomingList(t *testing.T) {
+	t.Parallel()
 	s := startSystem(t)
 	s.pushUp(fmt.Sprintf(`{"phone_number":%q,"content":"hi","dest_code":"1234"},{"phone_number":%[1]q,"content":%q}`, phone, incomingText))
 	s.restart()

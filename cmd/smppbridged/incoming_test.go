@@ -48,6 +48,7 @@ func ownsNumbers(o *options) {
 // TestIncomingMessages: a text that a phone sends reaches the account's ESME, also when the node was away when it was sent, or
 // the ESME; what the API pushes twice comes once.
 func TestIncomingMessages(t *testing.T) {
+	t.Parallel()
 	s := startSystem(t, ownsNumbers)
 	s.sim.SetIncomingURL("http://" + s.callbackAddr.String() + "/callback/" + callbackSecret + "/smsup")
 	up := aliyunsim.SmsUp{Phone: phone, Content: incomingText, DestCode: "106900001", SequenceID: 7, SendTime: "2026-11-21 10:00:00"}
@@ -75,6 +76,7 @@ func TestIncomingMessages(t *testing.T) {
 // TestOptOuts: who answers R is refused from then on; an operator sees the number masked, and whole when he asks for it, and
 // takes it back.
 func TestOptOuts(t *testing.T) {
+	t.Parallel()
 	s := startSystem(t, ownsNumbers)
 	s.sim.SetIncomingURL("http://" + s.callbackAddr.String() + "/callback/" + callbackSecret + "/smsup")
 	c := s.bind("test", smpp.Transceiver)

@@ -9,6 +9,7 @@ import (
 
 // TestRateHolds: a burst is accepted, what is above it is throttled, also after a restart (promise 5).
 func TestRateHolds(t *testing.T) {
+	t.Parallel()
 	s := startSystem(t)
 	count := func() (ok int) {
 		c := s.bind("slow", smpp.Transceiver)
@@ -32,6 +33,7 @@ func TestRateHolds(t *testing.T) {
 // TestOpenWindowHolds: an account with three open messages is told that its queue is full, until
 // one of them is final (promise 5).
 func TestOpenWindowHolds(t *testing.T) {
+	t.Parallel()
 	s := startSystem(t, func(o *options) { o.Paused = true })
 	c := s.bind("narrow", smpp.Transceiver)
 	var ids []string
@@ -53,6 +55,7 @@ func TestOpenWindowHolds(t *testing.T) {
 
 // TestDailyQuotaHolds: also across a restart (promise 5).
 func TestDailyQuotaHolds(t *testing.T) {
+	t.Parallel()
 	s := startSystem(t)
 	awayFromDayEdge(t)
 	c := s.bind("quota", smpp.Transceiver)
@@ -68,6 +71,7 @@ func TestDailyQuotaHolds(t *testing.T) {
 // TestPhoneWindowHolds: two one-time codes to one phone are not sent within one clock minute, also
 // not by a restarted node; the second ends at once if its validity is too short to wait (promise 5).
 func TestPhoneWindowHolds(t *testing.T) {
+	t.Parallel()
 	s := startSystem(t)
 	awayFromMinuteEdge(t)
 	c := s.bind("otp", smpp.Transceiver)

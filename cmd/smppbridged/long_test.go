@@ -8,6 +8,7 @@ import (
 
 // TestLongMessage: parts that come over two binds are sent as one, and each gets its receipt.
 func TestLongMessage(t *testing.T) {
+	t.Parallel()
 	s := startSystem(t)
 	a, b := s.bind("test", smpp.Transceiver), s.bind("test", smpp.Transmitter)
 	part := func(c *client, seq byte, text string) string {
@@ -32,6 +33,7 @@ func TestLongMessage(t *testing.T) {
 
 // TestIncompleteLongMessage: parts whose others never come expire, each with its receipt.
 func TestIncompleteLongMessage(t *testing.T) {
+	t.Parallel()
 	s := startSystem(t)
 	c := s.bind("test", smpp.Transceiver)
 	var ids []string
@@ -49,6 +51,7 @@ func TestIncompleteLongMessage(t *testing.T) {
 
 // TestUnreadableLongMessage: a long message that no template matches once it is whole is rejected.
 func TestUnreadableLongMessage(t *testing.T) {
+	t.Parallel()
 	s := startSystem(t)
 	c := s.bind("otp", smpp.Transceiver)
 	var ids []string

@@ -40,6 +40,7 @@ type options struct {
 	TLS            *tls.Config                      // of the TLS listener; nil: from its files
 	Log            *slog.Logger
 	Now            func() time.Time // the clock of the node; nil: time.Now
+	RaftTimeout    time.Duration    // for heartbeats, elections and the leader's lease; 0: the defaults of package cluster
 }
 
 // node is a running node.

@@ -153,6 +153,7 @@ func (s *stream) send() (to string) {
 // TestOutageOfARoute: while an endpoint is away messages go by the next one within seconds, on a whole node, whatever the
 // outage is like; and come back to it after it is well. Each is sent once and has its receipt (done when 4).
 func TestOutageOfARoute(t *testing.T) {
+	t.Parallel()
 	for _, kind := range []aliyunsim.OutageKind{aliyunsim.OutageRefuse, aliyunsim.OutageBlackHole, aliyunsim.OutageError500,
 		aliyunsim.OutageHTML502, aliyunsim.OutageEmpty503} {
 		t.Run(string(kind), func(t *testing.T) {
@@ -225,6 +226,7 @@ func (r *roads) returns(s *stream) {
 // TestAccountErrorOnARoute: what is wrong with an account is not tried on another of its routes: its messages go by another
 // account's (done when 4).
 func TestAccountErrorOnARoute(t *testing.T) {
+	t.Parallel()
 	r := startRoads(t, true)
 	s := &stream{client: r.bind("test", smpp.Transceiver)}
 	for i := range 20 {

@@ -40,6 +40,7 @@ type walk struct {
 // TestEveryOutcome walks every code of the API and every way in which a call can go without an answer through a
 // node. Each message ends as the code says, its ESME is told so, and it was sent once or not at all.
 func TestEveryOutcome(t *testing.T) {
+	t.Parallel()
 	for name, cases := range map[string][]apiCase{
 		"service": serviceCases(), "gateway": gatewayCases(), "silence": silentCases(closedAddress(t)),
 	} {
@@ -228,6 +229,7 @@ func (w *walk) wantStored() (state smpp.MessageState, err string, sent int) {
 
 // TestOutcomesInForce: the policy's outcomes decide what an ESME is told, and /v1/outcomes shows them.
 func TestOutcomesInForce(t *testing.T) {
+	t.Parallel()
 	s := startSystem(t, func(o *options) {
 		o.Policy = append(o.Policy, `
 outcomes:

@@ -13,6 +13,7 @@ import (
 // TestRouteMovedToAnotherAccount: a message whose answer was lost is not sent by the account that its route has been given
 // meanwhile, which does not know it (promise 3): its ESME is told that nobody knows. The next one is.
 func TestRouteMovedToAnotherAccount(t *testing.T) {
+	t.Parallel()
 	sim, addr := newSimulator(t)
 	other, otherAddr := newSimulator(t)
 	s := newSystem(t, sim, addr)

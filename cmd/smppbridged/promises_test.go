@@ -31,6 +31,7 @@ func want(t *testing.T, what string, got, want any) {
 
 // TestReceiptSpellsTheSameID is the main job: text in, SMS out, receipt back.
 func TestReceiptSpellsTheSameID(t *testing.T) {
+	t.Parallel()
 	s := startSystem(t)
 	c := s.bind("test", smpp.Transceiver)
 	for _, text := range []string{"private hello @{}", "Grüße, private €", "您的验证码在哪里？"} {
@@ -54,6 +55,7 @@ func TestReceiptSpellsTheSameID(t *testing.T) {
 // TestAnswerLostIsOneSMS: the API executes a call and drops the answer. The message is not sent
 // again, whether its report comes or it has to be asked for (promise 3).
 func TestAnswerLostIsOneSMS(t *testing.T) {
+	t.Parallel()
 	for _, withheld := range []bool{false, true} {
 		t.Run(fmt.Sprintf("report withheld %v", withheld), func(t *testing.T) {
 			s := startSystem(t)
@@ -73,6 +75,7 @@ func TestAnswerLostIsOneSMS(t *testing.T) {
 // TestNotExecutedIsSentAgain: the connection breaks before the API does anything. A notice is sent
 // again after the API said that it does not know the call (promise 3).
 func TestNotExecutedIsSentAgain(t *testing.T) {
+	t.Parallel()
 	s := startSystem(t)
 	s.fault(aliyunsim.Fault{Kind: aliyunsim.FaultDrop, Count: 1})
 	c := s.bind("test", smpp.Transceiver)
@@ -89,6 +92,7 @@ func TestNotExecutedIsSentAgain(t *testing.T) {
 // TestUncertainCodeIsReported: a one-time code of which nothing is known is not sent again; its
 // ESME is told that its fate is unknown (promise 3).
 func TestUncertainCodeIsReported(t *testing.T) {
+	t.Parallel()
 	s := startSystem(t)
 	s.fault(aliyunsim.Fault{Kind: aliyunsim.FaultDrop})
 	c := s.bind("otp", smpp.Transceiver)
@@ -106,6 +110,7 @@ func TestUncertainCodeIsReported(t *testing.T) {
 
 // TestSureFailuresAreRetried: what surely was not executed is tried again, also for a one-time code.
 func TestSureFailuresAreRetried(t *testing.T) {
+	t.Parallel()
 	s := startSystem(t)
 	s.fault(aliyunsim.Fault{Kind: aliyunsim.FaultThrottle, Count: 2})
 	c := s.bind("otp", smpp.Transceiver)
@@ -116,6 +121,7 @@ func TestSureFailuresAreRetried(t *testing.T) {
 
 // TestRefusalIsReported: a business error of the API is final and reaches the ESME as a receipt.
 func TestRefusalIsReported(t *testing.T) {
+	t.Parallel()
 	s := startSystem(t)
 	s.fault(aliyunsim.Fault{Kind: aliyunsim.FaultBusiness, Code: "isv.BLACK_KEY_CONTROL_LIMIT"})
 	c := s.bind("test", smpp.Transceiver)
@@ -127,6 +133,7 @@ func TestRefusalIsReported(t *testing.T) {
 // TestReceiptWaitsForTheESME: a receipt is kept while its ESME is away, also across a restart, and
 // goes to any receiver of the account (promise 4).
 func TestReceiptWaitsForTheESME(t *testing.T) {
+	t.Parallel()
 	s := startSystem(t)
 	c := s.bind("test", smpp.Transmitter)
 	id := c.mustSubmit(phone, "private")
@@ -141,6 +148,7 @@ func TestReceiptWaitsForTheESME(t *testing.T) {
 // TestUnansweredReceiptIsDeliveredAgain: a receipt counts as delivered when it was answered, not
 // when it was written (promise 4).
 func TestUnansweredReceiptIsDeliveredAgain(t *testing.T) {
+	t.Parallel()
 	s := startSystem(t)
 	c := s.bind("test", smpp.Transceiver)
 	id := c.mustSubmit(phone, "private")
@@ -156,6 +164,7 @@ func TestUnansweredReceiptIsDeliveredAgain(t *testing.T) {
 
 // TestRefusedReceipt: a temporary refusal is tried again, a permanent one is not.
 func TestRefusedReceipt(t *testing.T) {
+	t.Parallel()
 	s := startSystem(t)
 	c := s.bind("test", smpp.Transceiver)
 	id := c.mustSubmit(phone, "private")
@@ -185,6 +194,7 @@ func TestRefusedReceipt(t *testing.T) {
 // ESME before the submit_sm_resp with its message_id (promise 4). Reports without an OutId, which
 // match nothing until the answer is there, are not lost.
 func TestReceiptAfterResponse(t *testing.T) {
+	t.Parallel()
 	for _, kinds := range [][]aliyunsim.FaultKind{
 		{aliyunsim.FaultReportEarly},
 		{aliyunsim.FaultReportEarly, aliyunsim.FaultReportNoOutID},
@@ -222,6 +232,7 @@ func TestReceiptAfterResponse(t *testing.T) {
 
 // TestExpiredIsNotSent: a message whose validity is over is reported as expired, not sent.
 func TestExpiredIsNotSent(t *testing.T) {
+	t.Parallel()
 	s := startSystem(t, func(o *options) { o.Paused = true })
 	c := s.bind("test", smpp.Transceiver)
 	id := c.mustSubmit(phone, "private", func(m *smpp.SubmitSM) { m.ValidityPeriod = "000000000001000R" })
@@ -233,6 +244,7 @@ func TestExpiredIsNotSent(t *testing.T) {
 
 // TestNothingAcceptedIsLostByARestart: what was accepted and not sent is sent by the next process.
 func TestNothingAcceptedIsLostByARestart(t *testing.T) {
+	t.Parallel()
 	s := startSystem(t, func(o *options) { o.Paused = true })
 	c := s.bind("test", smpp.Transceiver)
 	var ids []string
@@ -251,6 +263,7 @@ func TestNothingAcceptedIsLostByARestart(t *testing.T) {
 // TestSwappedCredentialsAreNotLogged: a client that sends its password as its system_id, or a
 // number, finds neither in our log (promise 7; every test's log is searched when it ends).
 func TestSwappedCredentialsAreNotLogged(t *testing.T) {
+	t.Parallel()
 	s := startSystem(t)
 	for _, id := range []string{password, phone} {
 		c := smpptest.Dial(t, s.smppAddr.String())
@@ -266,6 +279,7 @@ func TestSwappedCredentialsAreNotLogged(t *testing.T) {
 
 // TestTextIsErased: a final message has no text in the store (promise 7).
 func TestTextIsErased(t *testing.T) {
+	t.Parallel()
 	s := startSystem(t)
 	c := s.bind("test", smpp.Transceiver)
 	id := c.mustSubmit(phone, "private")
@@ -285,6 +299,7 @@ func TestTextIsErased(t *testing.T) {
 
 // TestNoReceiptUnlessAsked: registered_delivery decides.
 func TestNoReceiptUnlessAsked(t *testing.T) {
+	t.Parallel()
 	s := startSystem(t)
 	c := s.bind("test", smpp.Transceiver)
 	ask := func(rd byte) func(*smpp.SubmitSM) {
@@ -303,6 +318,7 @@ func TestNoReceiptUnlessAsked(t *testing.T) {
 
 // TestDrain: what is in flight is answered, sessions are unbound, and then the node stops.
 func TestDrain(t *testing.T) {
+	t.Parallel()
 	s := startSystem(t, func(o *options) { o.DrainTime = configs.Duration(patience) })
 	c := s.bind("test", smpp.Transceiver)
 	const n = 50
@@ -339,6 +355,7 @@ func TestDrain(t *testing.T) {
 // TestNewDataHasItsOwnOutIDs: reports of a system whose data was thrown away must not name the calls
 // of its successor; a restart on the same data keeps the ids.
 func TestNewDataHasItsOwnOutIDs(t *testing.T) {
+	t.Parallel()
 	s := startSystem(t)
 	before := s.store.OutID(1)
 	s.restart()

@@ -70,6 +70,7 @@ func (c *client) readAll() {
 // TestReceiptsFromTheQueue: reports that lie in the account's message queue become receipts, also those that were put there
 // while the node was away, and nothing is left in the queue.
 func TestReceiptsFromTheQueue(t *testing.T) {
+	t.Parallel()
 	sim, addr := newQueueSimulator(t,
 		aliyunsim.Fault{Kind: aliyunsim.FaultReportDuplicate, Probability: 0.3},
 		aliyunsim.Fault{Kind: aliyunsim.FaultReset, Action: "BatchDeleteMessage", Probability: 0.3},
@@ -96,6 +97,7 @@ func TestReceiptsFromTheQueue(t *testing.T) {
 // that owns its dest_code and at no other, once, also where the queue has it twice or the node was away. What is nobody's, or
 // nothing at all, holds nobody up.
 func TestIncomingFromTheQueue(t *testing.T) {
+	t.Parallel()
 	sim, addr := newQueueSimulator(t, aliyunsim.Fault{Kind: aliyunsim.FaultReset, Action: "BatchDeleteMessage", Probability: 0.3})
 	s := newSystem(t, sim, addr, readsQueues(addr), ownsNumbers, func(o *options) {
 		o.Policy = bytes.Replace(o.Policy, []byte("system_id: otp,"), []byte(`system_id: otp, incoming: {dest_codes: ["10690077"]},`), 1)

@@ -21,6 +21,7 @@ type moving struct {
 // after a handover and after a stop: nothing is lost, and what was committed and not deleted by the one before comes to the
 // ESME once.
 func TestQueuesMoveWithTheLeader(t *testing.T) {
+	t.Parallel()
 	sim, addr := newQueueSimulator(t)
 	f := prepareThreeAt(t, sim, addr, readsQueues(addr), ownsNumbers)
 	f.start()

@@ -14,6 +14,7 @@ import (
 
 // TestReconcileAnswers: what was sent today is counted by route and template, and agrees with what the API counts.
 func TestReconcileAnswers(t *testing.T) {
+	t.Parallel()
 	s := startSystem(t)
 	c := s.bind("test", smpp.Transceiver)
 	for i := range 3 {
@@ -62,6 +63,7 @@ func TestReconcileAnswers(t *testing.T) {
 
 // TestReconcileDaily: a node whose policy has a time of day compares the day before by itself, and says so.
 func TestReconcileDaily(t *testing.T) {
+	t.Parallel()
 	s := startSystem(t, func(o *options) {
 		o.Policy = append(o.Policy, "\nreconcile: \"00:00\"\n"...)
 	})

@@ -54,6 +54,7 @@ func (s *system) refuses(code int, says string, args ...string) {
 // accepted. It is recovered: what they have sent is found by asking the API and not sent again, what they have not is
 // sent, and all receipts come. The others join again with nothing.
 func TestLostMajorityIsNotSentTwice(t *testing.T) {
+	t.Parallel()
 	f := startThree(t, singly)
 	leader, left := f.leader()
 	leader.asksAll("/v1/pause")
@@ -130,6 +131,7 @@ func (s *system) backUp() string {
 
 // TestBackupAndBack: what was accepted before the backup is there, nothing is sent twice, and the data that were there are kept.
 func TestBackupAndBack(t *testing.T) {
+	t.Parallel()
 	s := startSystem(t, func(o *options) { o.HTTP.Listen = freeAddr(t) })
 	c := s.bind("test", smpp.Transceiver)
 	before := c.mustSubmit("13900000001", "private before")
@@ -182,6 +184,7 @@ func TestBackupAndBack(t *testing.T) {
 // TestBackupCutShort: a crash between the steps of a recovery from a backup leaves a node that does not start, rather than one
 // that begins a cluster of its own, and a recovery that can be repeated.
 func TestBackupCutShort(t *testing.T) {
+	t.Parallel()
 	from := startSystem(t, func(o *options) { o.HTTP.Listen = freeAddr(t) })
 	c := from.bind("test", smpp.Transceiver)
 	id := c.mustSubmit("13900000001", "private before")

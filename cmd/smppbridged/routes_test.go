@@ -9,6 +9,7 @@ import (
 
 // TestRoutesAnswer: /v1/routes says how the routes of the policy stand.
 func TestRoutesAnswer(t *testing.T) {
+	t.Parallel()
 	s := startSystem(t)
 	s.eventually("the leader dispatches", func() bool { _, ok := s.bridge.Routes(); return ok })
 	doc := decoded[adminapi.Routes](s, "/v1/routes")

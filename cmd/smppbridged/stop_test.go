@@ -23,6 +23,7 @@ import (
 // TestStopIsBounded: all steps of stopping a node, but for the drain that the configuration bounds, take no longer than
 // the unit's TimeoutStopSec leaves for them, even if each of them hangs.
 func TestStopIsBounded(t *testing.T) {
+	t.Parallel()
 	s := startSystem(t)
 	var sum time.Duration
 	var names []string
@@ -99,6 +100,7 @@ func TestSecondSignalHastens(t *testing.T) {
 
 // TestFaultEndsSoon: a node that cannot go on does not wait for its sessions as one that is stopped in order does.
 func TestFaultEndsSoon(t *testing.T) {
+	t.Parallel()
 	s := startSystem(t, verySlow)
 	c := s.bind("test", smpp.Transceiver)
 	s.fail("cluster", store.ErrDiverged)

@@ -143,6 +143,7 @@ func (s *system) attend(n *node) {
 	s.end = sync.OnceFunc(func() {
 		cancel()
 		<-s.done
+		awaitForks()
 		if s.err != nil {
 			s.t.Errorf("the end of node %s: %v", s.opts.NodeID, s.err)
 		}

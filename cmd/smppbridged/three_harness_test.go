@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"smppbridge/bridge/aliyun/aliyunsim"
 	"smppbridge/cmd/internal/adminapi"
@@ -38,6 +39,7 @@ func prepareThreeAt(t *testing.T, sim *aliyunsim.Server, addr string, change ...
 		// Others are told the name, though the node listens at the number.
 		s.opts.Cluster.Advertise = strings.Replace(s.opts.Cluster.Listen, "127.0.0.1", "localhost", 1)
 		s.opts.Cluster.Bootstrap = i == 0
+		s.opts.RaftTimeout = 2 * time.Second // a busy machine must not depose the leader
 		s.endWithTest()
 		f.nodes = append(f.nodes, s)
 	}

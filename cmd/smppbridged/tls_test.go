@@ -74,6 +74,7 @@ func (s *system) bindTLS(account string, cert *x509.Certificate) (*client, error
 // TestBothListeners: an account is one over both, and the certificate is the one in the
 // files when the node was last told to look.
 func TestBothListeners(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	change, cert := withTLS(t, dir)
 	s := startSystem(t, change)
@@ -112,6 +113,7 @@ func TestBothListeners(t *testing.T) {
 }
 
 func TestTLSListenerAlone(t *testing.T) {
+	t.Parallel()
 	change, cert := withTLS(t, t.TempDir())
 	s := startSystem(t, change, func(o *options) { o.SMPP.Listen = "" })
 	if s.smppAddr != nil {
@@ -129,6 +131,7 @@ func TestTLSListenerAlone(t *testing.T) {
 
 // TestListenersThatCannotBe: what is wrong is named, and the other listener is closed again.
 func TestListenersThatCannotBe(t *testing.T) {
+	t.Parallel()
 	busy, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
@@ -169,6 +172,7 @@ func TestListenersThatCannotBe(t *testing.T) {
 
 // TestPROXYHeadersOfALoadBalancer reach the account's side: the log names the ESME.
 func TestPROXYHeadersOfALoadBalancer(t *testing.T) {
+	t.Parallel()
 	change, _ := withTLS(t, t.TempDir())
 	s := startSystem(t, change, func(o *options) { o.SMPP.Proxy = configs.Proxy{From: []string{"127.0.0.1"}} })
 	for i, addr := range []net.Addr{s.smppAddr, s.smppTLSAddr} {
@@ -191,6 +195,7 @@ func TestPROXYHeadersOfALoadBalancer(t *testing.T) {
 
 // TestDevOverTLS: the certificate is the one whose fingerprint was printed.
 func TestDevOverTLS(t *testing.T) {
+	t.Parallel()
 	d := startDev(t, buildDaemon(t), "--tls", "127.0.0.1:0")
 	line := regexp.MustCompile(`(?m)^SMPP/TLS\s+(127\.0\.0\.1:\d+)\s+\(certificate with SHA-256 ([0-9A-F:]{95})\)$`)
 	m := line.FindStringSubmatch(strings.Join(d.printed, "\n"))

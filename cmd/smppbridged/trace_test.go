@@ -31,6 +31,7 @@ func (s *system) trace(method, path, body string, want int) (st smpptrace.Status
 // TestTraceOfAnAccount: from its start to its file, which is masked and the owner's; the log and the answers are
 // masked too.
 func TestTraceOfAnAccount(t *testing.T) {
+	t.Parallel()
 	s := startSystem(t)
 	c := s.bind("test", smpp.Transceiver)
 	s.trace(http.MethodGet, "/v1/trace", "", http.StatusNotFound)
@@ -95,6 +96,7 @@ func TestTraceOfAnAccount(t *testing.T) {
 
 // TestTraceRequests: what cannot be traced is said, and what was sent is not repeated.
 func TestTraceRequests(t *testing.T) {
+	t.Parallel()
 	s := startSystem(t)
 	for name, body := range map[string]string{
 		"nothing": "", "no JSON": "private", "no filter": "{}", "unknown key": `{"system_id":"test","private":1}`,
@@ -112,6 +114,7 @@ func TestTraceRequests(t *testing.T) {
 
 // TestUnmaskedTraceIsWarnedOf, and texts and numbers are still in no log.
 func TestUnmaskedTraceIsWarnedOf(t *testing.T) {
+	t.Parallel()
 	s := startSystem(t)
 	st, _ := s.trace(http.MethodPost, "/v1/trace", `{"system_id":"test","seconds":600,"unmasked":true}`, http.StatusAccepted)
 	c := s.bind("test", smpp.Transceiver)

@@ -61,6 +61,7 @@ func startChain(t *testing.T, account string, secure bool, long string) *chain {
 // TestByAnotherCentre: an ESME's text goes by another message centre to the phone, and its receipt comes back with our
 // message_id.
 func TestByAnotherCentre(t *testing.T) {
+	t.Parallel()
 	for _, tt := range []struct {
 		secure bool
 		long   string
@@ -103,6 +104,7 @@ func withPayload(t *testing.T, text string) func(*smpp.SubmitSM) {
 // TestCentreIsAway: while the message centre is away messages go by the next route, those that may go by no other wait, and
 // all of it comes back after it.
 func TestCentreIsAway(t *testing.T) {
+	t.Parallel()
 	c := startChain(t, "test", false, configs.LongParts)
 	e, only := c.node.bind("test", smpp.Transceiver), c.node.bind("bound", smpp.Transceiver)
 	want(t, "before", e.receipt(e.mustSubmit("13912345678", "one")).State, smpp.StateDelivered)
@@ -127,6 +129,7 @@ func TestCentreIsAway(t *testing.T) {
 
 // TestCentreRefuses: what the message centre says of a message is its end.
 func TestCentreRefuses(t *testing.T) {
+	t.Parallel()
 	c := startChain(t, "otp", false, configs.LongParts)
 	e := c.node.bind("test", smpp.Transceiver)
 	id := e.mustSubmit("13912345678", "private hello") // the account at the message centre sends codes only
@@ -138,6 +141,7 @@ func TestCentreRefuses(t *testing.T) {
 
 // TestBindsWithTheLeader: of three nodes only the one that leads is bound, and receipts of what another one sent come by it.
 func TestBindsWithTheLeader(t *testing.T) {
+	t.Parallel()
 	change, _ := withTLS(t, t.TempDir())
 	centre := startSystem(t, change)
 	file := filepath.Join(t.TempDir(), "login")

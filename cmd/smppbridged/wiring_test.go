@@ -56,6 +56,7 @@ func (s *system) from(addr string) net.Conn {
 
 // TestNodeLimitsConnections: smpp.max_sessions, max_unbound and max_unbound_per_address.
 func TestNodeLimitsConnections(t *testing.T) {
+	t.Parallel()
 	s := startSystem(t, func(o *options) {
 		o.SMPP.MaxSessions, o.SMPP.MaxUnbound, o.SMPP.MaxUnboundPerAddress = 4, 3, 2
 	})
@@ -85,6 +86,7 @@ func TestNodeLimitsConnections(t *testing.T) {
 
 // TestNodeBoundsWhatSessionsHold: smpp.max_buffered is in MiB.
 func TestNodeBoundsWhatSessionsHold(t *testing.T) {
+	t.Parallel()
 	s := startSystem(t, func(o *options) { o.SMPP.MaxBuffered = 1 })
 	begun := make([]byte, smpp.MaxPDU-1) // all but the last octet of a PDU
 	copy(begun, smpp.AppendHeader(nil, smpp.EnquireLinkID, smpp.StatusOK, 5))
@@ -104,6 +106,7 @@ func TestNodeBoundsWhatSessionsHold(t *testing.T) {
 
 // TestNodeSetsTimers: smpp.bind_timeout, enquire_link, response_timeout and write_timeout.
 func TestNodeSetsTimers(t *testing.T) {
+	t.Parallel()
 	const short = configs.Duration(200 * time.Millisecond)
 	const most = 9 * time.Second // without one of them it would take ten, at least
 	for _, tt := range []struct {
@@ -156,6 +159,7 @@ func (s *system) neverRead() (silent time.Time) {
 
 // TestNodeTellsOfItself: smpp.system_id, and to clients of SMPP 5.0 how busy the node is.
 func TestNodeTellsOfItself(t *testing.T) {
+	t.Parallel()
 	s := startSystem(t, func(o *options) { o.SMPP.SystemID = "centre-7" })
 	e := smpptest.New(t, s.from("127.0.0.1"))
 	e.Send(&smpp.Bind{Type: smpp.Transmitter, SystemID: "test", Password: password, InterfaceVersion: 0x50})
@@ -173,6 +177,7 @@ func TestNodeTellsOfItself(t *testing.T) {
 
 // TestNodeRequiresPROXYHeaders: smpp.proxy.required.
 func TestNodeRequiresPROXYHeaders(t *testing.T) {
+	t.Parallel()
 	s := startSystem(t, func(o *options) { o.SMPP.Proxy = configs.Proxy{From: []string{"127.0.0.1"}, Required: true} })
 	e := smpptest.New(t, s.from("127.0.0.1"))
 	e.Send(&smpp.EnquireLink{})
@@ -213,6 +218,7 @@ const certifiedAccount = `
 // TestNodeAsksForCertificates: smpp.tls.client_ca, clients and minimum; an account that is bound to a certificate
 // binds with it.
 func TestNodeAsksForCertificates(t *testing.T) {
+	t.Parallel()
 	dir := t.TempDir()
 	own := writeClient(t, filepath.Join(dir, "ca"), "core.bank.example")
 	foreign := writeClient(t, filepath.Join(dir, "other"), "core.bank.example")
@@ -296,6 +302,7 @@ func TestNodeFollowsCertificates(t *testing.T) {
 // TestNodeHasOneClock: validity begins by the clock that decides about its end. By another, this one-time code
 // would be too old before it is sent.
 func TestNodeHasOneClock(t *testing.T) {
+	t.Parallel()
 	s := startSystem(t, func(o *options) {
 		o.Now = func() time.Time { return time.Now().Add(2 * time.Hour) }
 	})

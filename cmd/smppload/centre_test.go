@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/tls"
 	"errors"
+	"flag"
 	"fmt"
 	"net"
 	"slices"
@@ -16,7 +17,11 @@ import (
 	"smppbridge/smpp"
 )
 
-func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
+func TestMain(m *testing.M) {
+	// These tests mostly wait, so more of them run at once than a small machine has cores. -parallel overrides this.
+	_ = flag.Set("test.parallel", "6")
+	goleak.VerifyTestMain(m)
+}
 
 // A centre is a message centre for tests: it answers each submit_sm at once, and
 // sends its receipts on the session that submitted, or on any receiver if that one is a

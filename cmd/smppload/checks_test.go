@@ -21,6 +21,7 @@ func every(v verdict) func(int) verdict {
 // TestEachFaultOfAReceiptIsCounted has one fault in 20 of 2,000 receipts, and looks
 // that it is seen in its counter and in no other.
 func TestEachFaultOfAReceiptIsCounted(t *testing.T) {
+	t.Parallel()
 	tests := []struct {
 		name  string
 		fault verdict

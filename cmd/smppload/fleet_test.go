@@ -44,6 +44,7 @@ func TestEveryReceiptIsMatched(t *testing.T) {
 }
 
 func TestWhatGoesWrongIsCounted(t *testing.T) {
+	t.Parallel()
 	c := &centre{password: "secret", judge: func(n int) verdict {
 		switch n % 100 {
 		case 0:
@@ -231,6 +232,7 @@ func TestInterruptEndsTheWaitForReceipts(t *testing.T) {
 }
 
 func TestSilentServerEndsTheRun(t *testing.T) {
+	t.Parallel()
 	c := &centre{password: "secret", judge: func(n int) verdict { return verdict{silent: n > 100} }}
 	o := optionsFor(c.serve(t))
 	o.patience = 3 * time.Second // more than the machine may stand still

@@ -105,6 +105,7 @@ func TestReceiptAfterABreakMayComeTwice(t *testing.T) {
 }
 
 func TestReconnectAfterUnbind(t *testing.T) {
+	t.Parallel()
 	// Nobody listens where the server was: the fleet gives up when its patience ends.
 	c, drained := &centre{password: "secret"}, make(chan error, 1)
 	c.judge = func(n int) verdict {
