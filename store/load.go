@@ -30,7 +30,7 @@ func (s *Store) load(path string) (*loaded, error) {
 		return nil, err
 	}
 	l := &loaded{
-		file: &file{db: db},
+		file: &file{db: db, pageSize: db.Info().PageSize},
 		machine: &machine{
 			meters: map[string]*meter{}, phones: map[string]*phone{}, nodes: map[string]uint64{},
 			binds: map[string][]Bind{}, sessions: map[sessionKey]string{}, recent: map[string]map[digest]recentMessage{},

@@ -78,8 +78,9 @@ type Store struct {
 
 // A file is an open bbolt file with its readers. A Restore puts another in its place.
 type file struct {
-	db      *bolt.DB
-	readers sync.WaitGroup // added to under Store.mu while the file is the current one
+	pageSize int
+	db       *bolt.DB
+	readers  sync.WaitGroup // added to under Store.mu while the file is the current one
 }
 
 // close waits for the readers, then closes the file.

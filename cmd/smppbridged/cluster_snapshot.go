@@ -18,7 +18,7 @@ const chunkWithin = 30 * time.Second
 
 var errStopping = errors.New("the node stops")
 
-// clusterSnapshot answers with the state file, as it is at one moment: a backup, while everything goes on. It has all
+// clusterSnapshot answers with a backup: the state file as it is at one moment, with checksums. It has all
 // that was committed when it was asked for; a node that cannot be sure of that says so in a header, and sends what it has.
 func (n *node) clusterSnapshot(w http.ResponseWriter, r *http.Request) {
 	if !n.snapshots.TryLock() {
@@ -37,7 +37,7 @@ func (n *node) clusterSnapshot(w http.ResponseWriter, r *http.Request) {
 	defer snap.Close()
 	h := w.Header()
 	h.Set("Content-Type", "application/octet-stream")
-	h.Set("Content-Length", strconv.FormatInt(snap.Size, 10))
+	h.Set("Content-Length", strconv.FormatInt(snap.BackupSize(), 10))
 	h.Set(adminapi.HeaderIndex, strconv.FormatUint(snap.Index, 10))
 	if stale != nil {
 		h.Set(adminapi.HeaderStale, stale.Error())
@@ -46,7 +46,7 @@ func (n *node) clusterSnapshot(w http.ResponseWriter, r *http.Request) {
 		n.log.WarnContext(r.Context(), "snapshot not sent", "err", err)
 		panic(http.ErrAbortHandler) // the client is to see that it has not got all of it
 	}
-	n.log.InfoContext(r.Context(), "snapshot sent", "index", snap.Index, "octets", snap.Size)
+	n.log.InfoContext(r.Context(), "snapshot sent", "index", snap.Index, "octets", snap.BackupSize())
 }
 
 // sendSnapshot writes the snapshot for as long as the client reads and the node does not stop: closing the state file
@@ -62,7 +62,7 @@ func (n *node) sendSnapshot(w http.ResponseWriter, snap *store.Snapshot) error {
 		case <-ctx.Done():
 		}
 	}()
-	_, err := snap.WriteTo(patientWriter{w, rc, n.ending})
+	err := snap.WriteBackup(patientWriter{w, rc, n.ending})
 	if err != nil {
 		return fmt.Errorf("send snapshot: %w", err)
 	}

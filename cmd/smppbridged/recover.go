@@ -39,7 +39,7 @@ emptied and joined to this one. Of several nodes that are left, take the one tha
 recover no other: two that are recovered are two clusters, which refuse each other.
 
 Messages that the lost nodes may have sent are looked up before they are sent again. What was accepted and is on no disk that
-is left is lost.
+is left is lost. A damaged or truncated backup is refused. A backup without checksums is accepted with a warning.
 
 Without --yes nothing is changed. It exits with 0 when the node can be started, 65 when the data are not fit for it, 78 when
 nothing was to be done or changed.`,
@@ -240,11 +240,17 @@ func (r *recoverer) moveAside() error {
 	return store.SyncDir(r.cfg.DataDir)
 }
 
-// prepare makes state file and log of the new epoch in folder. The backup is copied, and looked at page by page.
+// prepare makes state file and log of the new epoch in folder. The backup is copied, and the copy is checked.
 func (r *recoverer) prepare(folder string) error {
 	part := filepath.Join(folder, "backup")
 	if err := copyFile(part, r.backup); err != nil {
 		return fmt.Errorf("copy the backup: %w", err)
+	}
+	switch err := store.UnpackBackup(part); {
+	case errors.Is(err, store.ErrNoChecksum):
+		r.log.Warn("the backup has no checksum, so a changed number or text would not be noticed", "file", r.backup)
+	case err != nil:
+		return fmt.Errorf("%w: %s: %w", errBadData, r.backup, err)
 	}
 	st, err := store.Open(filepath.Join(folder, stateName), store.Options{Log: r.log})
 	if err != nil {

@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/store"
 )
 
 func newClusterSnapshot() *cobra.Command {
@@ -48,7 +49,7 @@ func saveSnapshot(cmd *cobra.Command, node adminapi.Client, name string) error {
 	return err
 }
 
-// writeNew writes all of r beside name and moves it there when it is on disk.
+// writeNew writes a backup beside name, and moves it there when it is checked and on disk.
 func writeNew(name string, r io.Reader) (size int64, err error) {
 	temp, err := os.CreateTemp(filepath.Dir(name), filepath.Base(name)+".part-*") // mode 0600
 	if err != nil {
@@ -56,6 +57,12 @@ func writeNew(name string, r io.Reader) (size int64, err error) {
 	}
 	defer os.Remove(temp.Name()) // unless it was moved
 	size, err = io.Copy(temp, r)
+	if err == nil {
+		err = store.CheckBackup(temp, size)
+	}
+	if errors.Is(err, store.ErrNoChecksum) { // the node runs the first release
+		err = nil
+	}
 	if err := errors.Join(err, temp.Sync(), temp.Close()); err != nil {
 		return 0, err
 	}

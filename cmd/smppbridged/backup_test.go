@@ -1,0 +1,76 @@
+package main
+
+import (
+	"bytes"
+	"fmt"
+	"net/http"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"smppbridge/smpp"
+	"smppbridge/store"
+)
+
+// TestDamagedBackupIsRefused: recover names the place of any damage, and leaves the data directory empty.
+func TestDamagedBackupIsRefused(t *testing.T) {
+	from := startSystem(t, func(o *options) { o.HTTP.Listen = freeAddr(t) })
+	from.ask(http.MethodPost, "/v1/pause", "")
+	c := from.bind("test", smpp.Transceiver)
+	for i := range 150 {
+		c.mustSubmit(fmt.Sprint(13900000000+i), "private waiting")
+	}
+	backup := from.backUp()
+	sound, err := os.ReadFile(backup)
+	if err != nil {
+		t.Fatal(err)
+	}
+	flipped := func(places ...int) []byte {
+		b := bytes.Clone(sound)
+		for _, at := range places {
+			b[at] ^= 1
+		}
+		return b
+	}
+	page, digit := os.Getpagesize(), bytes.LastIndex(sound, []byte("13900000149"))+10
+	s := newSystem(t, from.sim, "127.0.0.1:1")
+	for _, tt := range []struct {
+		name   string
+		octets []byte
+		says   string
+	}{
+		{"phone number", flipped(digit), fmt.Sprintf("damaged within octets %d to", digit&^0xffff)},
+		{"one label", flipped(130), "damaged within octets 0 to"},
+		{"both labels", flipped(130, page+130), "damaged within octets 128 to"},
+		{"first page zeroed", append(make([]byte, page), sound[page:]...), "damaged within octets 0 to"},
+		{"checksum", flipped(len(sound) - 5), "hold its checksums"},
+		{"last octet missing", sound[:len(sound)-1], fmt.Sprintf("ends after %d octets", len(sound)-1)},
+		{"all checksums missing", sound[:len(sound)/page*page], "cut short"},
+		{"empty", nil, "cut short"},
+		{"appended", append(bytes.Clone(sound), '\n'), "too long"},
+	} {
+		file := filepath.Join(t.TempDir(), tt.name)
+		write(t, file, string(tt.octets))
+		s.opts.DataDir = t.TempDir()
+		s.refuses(exitData, tt.says, "--backup", file, "--yes")
+		if left, err := os.ReadDir(s.opts.DataDir); err != nil || len(left) > 0 {
+			t.Errorf("%s: the data directory has %v, %v", tt.name, left, err)
+		}
+	}
+	for at := 0; at < len(sound); at += 61 {
+		if store.CheckBackup(bytes.NewReader(flipped(at)), int64(len(sound))) == nil {
+			t.Errorf("a changed bit in octet %d was not noticed", at)
+		}
+	}
+
+	s.opts.DataDir = t.TempDir()
+	if out := s.mustRecover("--backup", backup); strings.Contains(out, "no checksum") {
+		t.Errorf("recover warns of a sound backup:\n%s", out)
+	}
+	plain := filepath.Join(s.opts.DataDir, stateName) // like a backup of the first release
+	s.opts.DataDir = t.TempDir()
+	if out := s.mustRecover("--backup", plain); !strings.Contains(out, "no checksum") {
+		t.Errorf("recover does not warn of a backup without checksums:\n%s", out)
+	}
+}

@@ -1,0 +1,189 @@
+package store
+
+import (
+	"bytes"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"hash/crc32"
+	"io"
+	"os"
+)
+
+// A backup is a state file with two additions that bbolt ignores, so it also opens as a state file:
+//
+//   - Both meta pages have a label in their unused space: backupMagic, the state's size in 8 octets, the page size in
+//     4, and the CRC-32 of these. So a backup that has lost its end, or one label, is still known to need checksums.
+//   - The state is followed by the CRC-32 of each backupBlock, and by the CRC-32 of that list.
+const (
+	backupMagic = "smppbridge backup 1\n"
+	backupBlock = 64 << 10
+	labelOffset = 128 // in a meta page, of which bbolt uses 80 octets
+	labelSize   = len(backupMagic) + 8 + 4 + crc32.Size
+)
+
+// ErrNoChecksum is returned for a file without checksums: a backup of the first release, or a copy of a state file.
+var ErrNoChecksum = errors.New("the backup has no checksum")
+
+// A backupLabel says where the parts of a backup are.
+type backupLabel struct{ stateSize, pageSize int64 }
+
+func (l backupLabel) encode() []byte {
+	b := binary.BigEndian.AppendUint64([]byte(backupMagic), uint64(l.stateSize))
+	b = binary.BigEndian.AppendUint32(b, uint32(l.pageSize))
+	return appendChecksum(b, b)
+}
+
+func (l backupLabel) offsets() []int64 { return []int64{labelOffset, l.pageSize + labelOffset} }
+
+func (l backupLabel) fileSize() int64 {
+	blocks := (l.stateSize + backupBlock - 1) / backupBlock
+	return l.stateSize + (blocks+1)*crc32.Size
+}
+
+func appendChecksum(b, of []byte) []byte {
+	return binary.BigEndian.AppendUint32(b, crc32.ChecksumIEEE(of))
+}
+
+// endsWithChecksum reports whether the last octets of b are the checksum of the others.
+func endsWithChecksum(b []byte) bool {
+	end := len(b) - crc32.Size
+	return binary.BigEndian.Uint32(b[end:]) == crc32.ChecksumIEEE(b[:end])
+}
+
+// BackupSize returns how many octets WriteBackup writes.
+func (n *Snapshot) BackupSize() int64 { return backupLabel{stateSize: n.Size}.fileSize() }
+
+// WriteBackup writes the snapshot with checksums.
+func (n *Snapshot) WriteBackup(w io.Writer) error {
+	if n.tx == nil {
+		return fmt.Errorf("write backup: %w", ErrClosed)
+	}
+	b := &backupWriter{w: w, label: backupLabel{n.Size, int64(n.file.pageSize)}}
+	if _, err := n.WriteTo(b); err != nil {
+		return err
+	}
+	_, err := w.Write(appendChecksum(b.sums, b.sums))
+	return err
+}
+
+// A backupWriter passes a state file on block by block. It adds the labels and collects the checksums.
+type backupWriter struct {
+	w      io.Writer
+	label  backupLabel
+	offset int64 // of block in the file
+	block  []byte
+	sums   []byte
+}
+
+func (b *backupWriter) Write(p []byte) (n int, err error) {
+	for n < len(p) && err == nil {
+		part := min(len(p)-n, backupBlock-len(b.block))
+		b.block = append(b.block, p[n:n+part]...)
+		n += part
+		if len(b.block) == backupBlock || b.offset+int64(len(b.block)) == b.label.stateSize {
+			err = b.flush()
+		}
+	}
+	return n, err
+}
+
+func (b *backupWriter) flush() error {
+	for _, at := range b.label.offsets() {
+		if at -= b.offset; at >= 0 && at < int64(len(b.block)) {
+			copy(b.block[at:], b.label.encode())
+		}
+	}
+	b.sums = appendChecksum(b.sums, b.block)
+	_, err := b.w.Write(b.block)
+	b.offset, b.block = b.offset+int64(len(b.block)), b.block[:0]
+	return err
+}
+
+// CheckBackup compares a backup of size octets with its checksums. The error names the first damaged place, or is
+// ErrNoChecksum.
+func CheckBackup(r io.ReaderAt, size int64) error {
+	l, err := readLabel(r)
+	if err != nil {
+		return err
+	}
+	return l.check(r, size)
+}
+
+// UnpackBackup checks the backup at path like CheckBackup, and turns it into a plain state file for RestoreFile.
+// With ErrNoChecksum the file is left as it is.
+func UnpackBackup(path string) (err error) {
+	f, err := os.OpenFile(path, os.O_RDWR, 0)
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, f.Close()) }()
+	size, err := f.Seek(0, io.SeekEnd)
+	if err != nil {
+		return err
+	}
+	if size < int64(labelOffset+labelSize) {
+		return fmt.Errorf("the backup is cut short: it ends after %d octets", size)
+	}
+	l, err := readLabel(f)
+	if err != nil {
+		return err
+	}
+	if err := l.check(f, size); err != nil {
+		return err
+	}
+	for _, at := range l.offsets() {
+		if _, err := f.WriteAt(make([]byte, labelSize), at); err != nil {
+			return err
+		}
+	}
+	return f.Truncate(l.stateSize)
+}
+
+// readLabel returns the first sound label. A file without checksums has zeros in place of the first one.
+func readLabel(r io.ReaderAt) (backupLabel, error) {
+	missing := ErrNoChecksum
+	for _, at := range (backupLabel{pageSize: int64(os.Getpagesize())}).offsets() {
+		b := make([]byte, labelSize)
+		if _, err := r.ReadAt(b, at); err != nil && !errors.Is(err, io.EOF) {
+			return backupLabel{}, err
+		}
+		if rest, ok := bytes.CutPrefix(b, []byte(backupMagic)); ok && endsWithChecksum(b) {
+			l := backupLabel{int64(binary.BigEndian.Uint64(rest)), int64(binary.BigEndian.Uint32(rest[8:]))}
+			if l.stateSize > 0 {
+				return l, nil
+			}
+		}
+		if at == labelOffset && !bytes.Equal(b, make([]byte, labelSize)) {
+			missing = fmt.Errorf("the file is no backup, or is damaged within octets %d to %d", at, at+int64(labelSize)-1)
+		}
+	}
+	return backupLabel{}, missing
+}
+
+func (l backupLabel) check(r io.ReaderAt, size int64) error {
+	switch want := l.fileSize(); {
+	case size < want:
+		return fmt.Errorf("the backup is cut short: it ends after %d octets of %d", size, want)
+	case size > want:
+		return fmt.Errorf("the backup is too long: it has %d octets and should end after %d", size, want)
+	}
+	sums := make([]byte, size-l.stateSize)
+	if _, err := r.ReadAt(sums, l.stateSize); err != nil {
+		return fmt.Errorf("read the backup's checksums: %w", err)
+	}
+	if !endsWithChecksum(sums) {
+		return fmt.Errorf("the backup is damaged within octets %d to %d, which hold its checksums", l.stateSize, size-1)
+	}
+	block := make([]byte, backupBlock)
+	for at := int64(0); at < l.stateSize; at, sums = at+backupBlock, sums[crc32.Size:] {
+		block = block[:min(backupBlock, l.stateSize-at)]
+		if _, err := r.ReadAt(block, at); err != nil {
+			return fmt.Errorf("read the backup at octet %d: %w", at, err)
+		}
+		if crc32.ChecksumIEEE(block) != binary.BigEndian.Uint32(sums) {
+			return fmt.Errorf("the backup is damaged within octets %d to %d: their checksum differs", at, at+int64(len(block))-1)
+		}
+	}
+	return nil
+}
