@@ -21,6 +21,8 @@ func (n *Node) govern(r *leaderTerm) {
 	reaper := &reaper{node: n, awake: time.Now(), turn: time.Now()}
 	auditor := &auditor{node: n}
 	duties := []duty{
+		{"address", n.reach.announce},
+		{"reach", n.reach.guard},
 		{"clock", n.guardClock},
 		{"disk", n.guardDisk},
 		{"promote", n.promote},

@@ -213,7 +213,6 @@ func (n *Node) establish(r *leaderTerm) {
 		}
 	}
 	close(r.ready)
-	n.announceAddr(r)
 	n.govern(r)
 }
 
@@ -291,22 +290,4 @@ func (n *Node) termContext(parent context.Context, r *leaderTerm) (context.Conte
 		}
 	}()
 	return ctx, cancel
-}
-
-// announceAddr writes this node's address into Raft's configuration if it has changed, so that other nodes find it.
-func (n *Node) announceAddr(r *leaderTerm) {
-	for _, s := range n.raft.GetConfiguration().Configuration().Servers {
-		own := s.ID == raft.ServerID(n.cfg.NodeID)
-		if !own || s.Address == n.trans.LocalAddr() || s.Suffrage != raft.Voter {
-			continue
-		}
-		err := n.queue.do(r, func() raft.Future {
-			return n.raft.AddVoter(s.ID, n.trans.LocalAddr(), 0, n.cfg.EnqueueTimeout)
-		})
-		if err != nil {
-			n.log.Warn("new address not in raft's configuration", "err", err)
-			return
-		}
-		n.log.Info("address changed", "node", n.cfg.NodeID, "addr", n.trans.LocalAddr(), "was", s.Address)
-	}
 }

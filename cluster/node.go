@@ -36,6 +36,7 @@ type Node struct {
 	raft  *raft.Raft
 	queue *queue
 	lead  *leadership
+	reach *reachability
 
 	// running is the same as raft, for functions that may be called before raft is set. It is nil until then.
 	running atomic.Pointer[raft.Raft]
@@ -81,6 +82,7 @@ func Start(cfg Config, st *store.Store) (*Node, error) {
 	n.fsm = newFSM(st, n.fault, cfg.step)
 	n.fsm.decided = n.queue.decided
 	n.queue.lead = n.lead
+	n.reach = &reachability{node: n}
 	n.queue.members = func() int { return len(n.servers()) }
 	if err := n.start(); err != nil {
 		n.close()
@@ -254,12 +256,15 @@ func (n *Node) run(notices <-chan bool) {
 	n.mesh.Handle(subjectTerm, n.answerTerm)
 	n.mesh.Handle(subjectIndex, n.answerIndex)
 	n.mesh.Handle(subjectLease, n.answerLease)
+	n.mesh.Handle(subjectReach, n.reach.answer)
+	n.mesh.Handle(subjectLeave, n.answerLeave)
 	ctx, cancel := context.WithCancel(context.Background())
 	n.wg.Go(func() { <-n.stop; cancel() })
 	n.wg.Go(func() { n.mesh.Run(ctx) })
 	n.wg.Go(func() { n.watchLeaders(n.stop) })
 	n.wg.Go(func() { n.syncLoop(ctx) })
 	n.wg.Go(func() { n.keepTouch(ctx) })
+	n.wg.Go(func() { n.reach.run(ctx) })
 	n.wg.Go(func() { n.watchLeadership(notices, n.stop) })
 	n.wg.Go(func() { n.compactLoop(n.stop) })
 	n.wg.Go(func() { n.fsm.commitLoop(n.stop) })
@@ -353,9 +358,9 @@ func (n *Node) whyNotFollowing() error {
 	case !member:
 		return fmt.Errorf("node %s is not a member of the cluster, which has %d", n.cfg.NodeID, len(servers))
 	case leader == "":
-		return errors.New("no node leads")
+		return n.reach.explain(errors.New("no node leads"))
 	case !n.InTouch():
-		return fmt.Errorf("%s leads, but does not answer this node", leader)
+		return n.reach.explain(fmt.Errorf("%s leads, but does not answer this node", leader))
 	}
 	return n.queue.room(true)
 }

@@ -57,7 +57,10 @@ func (n *Node) handOver(ctx context.Context, id string) error {
 // yield hands leadership over in a duty of the leader. Its context must not end with the term, as that of the duty
 // does: a successful transfer ends the term, and would look like a failure. It ends when the node stops, because Raft
 // 1.7.3 does not answer a transfer that comes after that.
-func (n *Node) yield(r *leaderTerm) error {
+func (n *Node) yield(r *leaderTerm) error { return n.yieldTo(r, "") }
+
+// yieldTo is yield to the voter id.
+func (n *Node) yieldTo(r *leaderTerm, id string) error {
 	ctx, cancel := context.WithCancel(context.Background())
 	defer cancel()
 	go func() { // ends with ctx
@@ -70,7 +73,7 @@ func (n *Node) yield(r *leaderTerm) error {
 	if n.lead.current() != r {
 		return ErrNotLeader
 	}
-	return n.handOver(ctx, "")
+	return n.handOver(ctx, id)
 }
 
 // successors returns the voters that can lead, the most up-to-date one first. With an id, it considers only that node.
@@ -92,7 +95,7 @@ func (n *Node) successors(ctx context.Context, id string) ([]raft.Server, error)
 	var errs []error
 	applied := make(map[raft.ServerID]uint64) // by these answers, because the answer to an earlier question may come later
 	for i, s := range others {
-		switch p := asked[i]; {
+		switch p, objection := asked[i], n.reach.objection(string(s.ID)); {
 		case p.heard.IsZero():
 			errs = append(errs, fmt.Errorf("%s does not answer", s.ID))
 		case p.pulse.applied+maxBehind < own:
@@ -101,6 +104,8 @@ func (n *Node) successors(ctx context.Context, id string) ([]raft.Server, error)
 			errs = append(errs, fmt.Errorf("the disk of %s is nearly full", s.ID))
 		case !n.clockAgrees(p, view):
 			errs = append(errs, fmt.Errorf("the clock of %s is off", s.ID))
+		case objection != "":
+			errs = append(errs, errors.New(objection))
 		default:
 			fit = append(fit, s)
 			applied[s.ID] = p.pulse.applied
@@ -116,8 +121,7 @@ func (n *Node) successors(ctx context.Context, id string) ([]raft.Server, error)
 // successorDelay is how long the other voters have after the first answer.
 const successorDelay = 200 * time.Millisecond
 
-// askSuccessors asks voters for their pulses. It returns the zero value for a voter that does not answer. Questions are
-// repeated, because there may be no connection yet to a node that has just come back.
+// askSuccessors asks voters for their pulses. It returns the zero value for a voter that does not answer.
 func (n *Node) askSuccessors(ctx context.Context, voters []raft.Server) []peerState {
 	ctx, cancel := context.WithTimeout(ctx, transferTry)
 	defer cancel()
@@ -125,18 +129,25 @@ func (n *Node) askSuccessors(ctx context.Context, voters []raft.Server) []peerSt
 	var wg sync.WaitGroup
 	for i, s := range voters {
 		wg.Go(func() {
-			p, err := n.askPulse(ctx, string(s.ID))
-			for err != nil {
-				if !pause(ctx, retryPause) {
-					return
-				}
-				p, err = n.askPulse(ctx, string(s.ID))
+			if asked[i] = n.awaitPulse(ctx, string(s.ID)); !asked[i].heard.IsZero() {
+				time.AfterFunc(successorDelay, cancel)
 			}
-			asked[i] = p
-			n.peers.done(string(s.ID), &p)
-			time.AfterFunc(successorDelay, cancel)
 		})
 	}
 	wg.Wait()
 	return asked
+}
+
+// awaitPulse asks a member for its pulse until it answers, because there may be no connection yet to a node that has
+// just come back. It returns the zero value if ctx ends first.
+func (n *Node) awaitPulse(ctx context.Context, id string) peerState {
+	for {
+		if p, err := n.askPulse(ctx, id); err == nil {
+			n.peers.done(id, &p)
+			return p
+		}
+		if !pause(ctx, retryPause) {
+			return peerState{}
+		}
+	}
 }

@@ -32,15 +32,21 @@ func (b *addressBook) ServerAddr(id raft.ServerID) (raft.ServerAddress, error) {
 	return "", fmt.Errorf("no address of node %s", id)
 }
 
+// AddrOf returns the address at which this node dials another one, or "" if it knows none.
+func (m *Mesh) AddrOf(node string) string {
+	addr, _ := m.book.ServerAddr(raft.ServerID(node))
+	return string(addr)
+}
+
 // nodeAt returns the node that Raft means when it dials addr, or "" if that is not known.
 func (b *addressBook) nodeAt(addr string) string {
-	if addr == b.port.Addr().String() {
-		return string(b.self)
-	}
 	for _, s := range b.servers() { // before the peers: one of them may have moved, and another node has its address now
-		if at, err := b.ServerAddr(s.ID); err == nil && string(at) == addr {
+		if at, err := b.ServerAddr(s.ID); err == nil && s.ID != b.self && string(at) == addr {
 			return string(s.ID)
 		}
+	}
+	if addr == b.port.Addr().String() { // after the members: this node may advertise the address of one by mistake
+		return string(b.self)
 	}
 	for id, at := range b.peers {
 		if string(at) == addr {

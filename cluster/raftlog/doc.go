@@ -20,7 +20,7 @@
 //   - stable.go: Where are the term and the votes of the node?
 //   - walrepair.go: How does a log recover from a crash between two segments?
 //   - fault.go: What happens after a write has failed?
-//   - logger.go: How do the Raft libraries log?
+//   - logger.go, logger_repeats.go: How do the Raft libraries log, and how often?
 //
 // # Rules and bounds
 //

@@ -13,7 +13,8 @@ import (
 )
 
 // NewLogger returns a logger for the Raft libraries that writes to log. Their level Info becomes Debug: the node itself
-// logs each event that matters to an operator, in one line.
+// logs each event that matters to an operator, in one line. A warning or an error that recurs within a minute becomes
+// Debug, too.
 func NewLogger(log *slog.Logger) hclog.Logger {
 	l := hclog.NewInterceptLogger(&hclog.LoggerOptions{Output: io.Discard, Level: hclog.Off})
 	l.RegisterSink(&slogSink{log: log})
@@ -21,7 +22,10 @@ func NewLogger(log *slog.Logger) hclog.Logger {
 }
 
 // A slogSink writes the lines of the Raft libraries to a slog.Logger.
-type slogSink struct{ log *slog.Logger }
+type slogSink struct {
+	log     *slog.Logger
+	repeats repeats
+}
 
 // Accept implements hclog.SinkAdapter.
 func (s *slogSink) Accept(_ string, level hclog.Level, msg string, args ...any) {
@@ -36,6 +40,13 @@ func (s *slogSink) Accept(_ string, level hclog.Level, msg string, args ...any) 
 		}
 	case hclog.Trace:
 		to = slog.LevelDebug - 4
+	}
+	if to >= slog.LevelWarn {
+		if suppressed, due := s.repeats.allow(msg, args); !due {
+			to = slog.LevelDebug
+		} else if suppressed > 0 {
+			args = append([]any{"suppressed", suppressed}, args...)
+		}
 	}
 	ctx := context.Background()
 	if !s.log.Enabled(ctx, to) {

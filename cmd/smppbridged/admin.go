@@ -87,7 +87,11 @@ func (n *node) readyz(w http.ResponseWriter, _ *http.Request) {
 		writeJSON(w, http.StatusServiceUnavailable, map[string]string{"status": "not ready", "error": err.Error()})
 		return
 	}
-	writeJSON(w, http.StatusOK, map[string]string{"status": "ready"})
+	answer := map[string]string{"status": "ready"}
+	if err := n.cluster.AddressFault(); err != nil {
+		answer["warning"] = err.Error()
+	}
+	writeJSON(w, http.StatusOK, answer)
 }
 
 func (n *node) ready() error {

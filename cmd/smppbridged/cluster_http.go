@@ -134,6 +134,7 @@ func (n *node) clusterTransfer(w http.ResponseWriter, r *http.Request) {
 }
 
 // clusterLeave has this node drain its sessions, leave the cluster and end. It answers when it has left, or could not.
+// It asks the leader first, because a drain cannot be undone.
 func (n *node) clusterLeave(w http.ResponseWriter, r *http.Request) {
 	if n.alone() {
 		writeError(w, http.StatusConflict, errAlone)
@@ -141,6 +142,13 @@ func (n *node) clusterLeave(w http.ResponseWriter, r *http.Request) {
 	}
 	if err := n.ready(); err != nil {
 		writeError(w, http.StatusServiceUnavailable, fmt.Errorf("this node cannot leave in order now: %w", err))
+		return
+	}
+	ctx, cancel := context.WithTimeout(r.Context(), membersWithin)
+	defer cancel()
+	if err := n.cluster.CheckLeave(ctx); err != nil {
+		n.log.WarnContext(ctx, "members not changed", "path", r.URL.Path, "member", n.opts.NodeID, "err", err)
+		writeError(w, clusterCode(err), err)
 		return
 	}
 	n.log.InfoContext(r.Context(), "asked to leave the cluster")

@@ -174,7 +174,7 @@ func newClusterLeave() *cobra.Command {
 		Short: "Have the node asked drain its sessions, leave its cluster for good, and end",
 		Long: `Have the node at --http hand over leadership, answer and unbind its ESMEs, leave its cluster, and end with exit code 0. To stop a
 node for a while, stop it: a member that is away is waited for, and catches up. Empty data_dir before a node that
-left is joined again.`,
+left is joined again. The node asks the leader first: if the others would have no majority, nothing changes.`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			ctx, cancel := context.WithTimeout(cmd.Context(), leaveWithin)

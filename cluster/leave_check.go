@@ -1,0 +1,80 @@
+package cluster
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/hashicorp/raft"
+)
+
+// subjectLeave is the subject of requests to the leader whether the asking node may leave. The answer is the reason
+// against it, or empty.
+const subjectLeave = "leave"
+
+// CheckLeave returns nil if Leave would succeed now. It changes nothing, so a node can ask before it closes its
+// sessions. The error wraps ErrRefused if the cluster cannot work without this node.
+func (n *Node) CheckLeave(ctx context.Context) error {
+	judge := n.LeaderID()
+	if judge == "" {
+		return fmt.Errorf("leave: %w", errNoLeader)
+	}
+	if n.peers.get(judge).pulse.version < reachVersion { // this node leads, or the leader does not know the request
+		judge = n.cfg.NodeID
+	}
+	reason, err := n.Ask(ctx, judge, subjectLeave, nil)
+	if err != nil {
+		return fmt.Errorf("leave: %w", err)
+	}
+	if len(reason) > 0 {
+		return fmt.Errorf("leave: %w", refused("%s", reason))
+	}
+	return nil
+}
+
+// answerLeave is the Handler of subjectLeave.
+func (n *Node) answerLeave(ctx context.Context, from string, _ []byte) ([]byte, error) {
+	err := n.checkRemainingVoters(ctx, from)
+	if err == nil && from == n.cfg.NodeID && n.IsLeader() {
+		_, err = n.successors(ctx, "")
+	}
+	if errors.Is(err, ErrRefused) && ctx.Err() == nil {
+		return []byte(strings.TrimPrefix(err.Error(), ErrRefused.Error()+": ")), nil
+	}
+	return nil, err
+}
+
+// checkRemainingVoters refuses unless a majority of the voters other than id answers. It asks them anew, because the
+// last pulses do not show a node that has just died.
+func (n *Node) checkRemainingVoters(ctx context.Context, id string) error {
+	ctx, cancel := context.WithTimeout(ctx, probeTimeout)
+	defer cancel()
+	var voters []string
+	for _, s := range n.servers() {
+		if s.Suffrage == raft.Voter && string(s.ID) != id {
+			voters = append(voters, string(s.ID))
+		}
+	}
+	if len(voters) == 0 {
+		return refused("%s is the last voter: without it there is no cluster", id)
+	}
+	silent := make([]string, len(voters))
+	var wg sync.WaitGroup
+	for i, voter := range voters {
+		wg.Go(func() {
+			if voter != n.cfg.NodeID && n.awaitPulse(ctx, voter).heard.IsZero() {
+				silent[i] = voter
+			}
+		})
+	}
+	wg.Wait()
+	silent = slices.DeleteFunc(silent, func(voter string) bool { return voter == "" })
+	if alive := len(voters) - len(silent); alive <= len(voters)/2 {
+		return refused("of the %d voters that would be left only %d answer: start or remove %s first",
+			len(voters), alive, strings.Join(silent, ", "))
+	}
+	return nil
+}

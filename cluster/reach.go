@@ -1,0 +1,196 @@
+package cluster
+
+import (
+	"context"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"sync"
+	"time"
+
+	"smppbridge/cluster/mesh"
+)
+
+// subjectReach is the subject of requests to dial the asking node back. The request is that node's advertised address.
+const subjectReach = "reach"
+
+// reachVersion is the lowest Config.Version of a node that answers subjectReach and subjectLeave.
+const reachVersion = 4
+
+// A dialBack is the answer to subjectReach. An empty error text means that the asking node has answered there.
+type dialBack struct {
+	addr          string // the address that the answering node uses for the asking node
+	addrErr       string
+	advertisedErr string // for the address in the request
+
+	links   uint64 // with how many voters the answering node is connected in both directions
+	blocked string // why a voter cannot reach the answering node; "" = no voter says so
+}
+
+func (d dialBack) encode() []byte {
+	b := binary.AppendUvarint(nil, d.links)
+	for _, s := range []string{d.addr, d.addrErr, d.advertisedErr, d.blocked} {
+		b = appendField(b, s)
+	}
+	return b
+}
+
+func decodeDialBack(b []byte) (dialBack, error) {
+	f := fields{b: b}
+	d := dialBack{links: f.number(), addr: f.text(), addrErr: f.text(), advertisedErr: f.text(), blocked: f.text()}
+	if !f.end() {
+		return dialBack{}, fmt.Errorf("answer about reachability: %w", errFields)
+	}
+	return d, nil
+}
+
+// A link is the state of both directions between this node and another voter.
+type link struct {
+	node     string
+	err      error // why the voter has not answered; dialBack is empty then
+	dialBack       // its answer
+
+	since  time.Time // since when the same directions work or fail
+	steady bool      // that is longer than Node.fresh, so a failure is more than a restart
+}
+
+func (l link) failures() [3]bool {
+	return [3]bool{l.err != nil, l.addrErr != "", l.advertisedErr != ""}
+}
+
+// reachability checks whether the other voters can connect to this node. Raft does not: a leader dials its followers,
+// so it can lead while no follower can forward a command to it.
+type reachability struct {
+	node   *Node
+	logged map[string]time.Time // when each present fault was last logged; only run uses it
+
+	mu   sync.Mutex
+	last []link // guarded by mu; replaced, never changed
+}
+
+// run checks the links every Config.PulseInterval until ctx ends.
+func (r *reachability) run(ctx context.Context) {
+	for pause(ctx, r.node.cfg.PulseInterval) {
+		others, _ := r.node.otherVoters()
+		links := make([]link, len(others))
+		var wg sync.WaitGroup
+		for i, s := range others {
+			wg.Go(func() { links[i] = r.check(ctx, string(s.ID)) })
+		}
+		wg.Wait()
+		if ctx.Err() != nil {
+			return
+		}
+		r.mu.Lock()
+		r.last = links
+		r.mu.Unlock()
+		r.logFaults()
+	}
+}
+
+func (r *reachability) check(ctx context.Context, id string) link {
+	l := link{node: id, since: time.Now()}
+	l.dialBack, l.err = r.ask(ctx, id)
+	if old, ok := r.link(id); ok && old.failures() == l.failures() {
+		l.since, l.steady = old.since, time.Since(old.since) >= r.node.fresh()
+	}
+	return l
+}
+
+// ask asks a voter to dial back. For a voter of an older version, this node tries a new advertised address itself.
+func (r *reachability) ask(ctx context.Context, id string) (dialBack, error) {
+	n := r.node
+	ctx, cancel := context.WithTimeout(ctx, 3*probeTimeout)
+	defer cancel()
+	if p := n.peers.get(id); p.heardWithin(n.fresh()) && p.pulse.version < reachVersion {
+		var d dialBack
+		if _, moved := r.moved(); moved {
+			d.advertisedErr = r.dial(ctx, n.cfg.NodeID, n.Addr())
+		}
+		return d, nil
+	}
+	answer, err := n.Ask(ctx, id, subjectReach, []byte(n.Addr()))
+	if err != nil {
+		return dialBack{}, err
+	}
+	return decodeDialBack(answer)
+}
+
+// answer is the Handler of subjectReach. It opens no connection while pulses arrive from the advertised address.
+func (r *reachability) answer(ctx context.Context, from string, request []byte) ([]byte, error) {
+	n := r.node
+	if _, member := n.server(from); !member {
+		return nil, errAbsent
+	}
+	if len(request) > maxField {
+		return nil, errFields
+	}
+	d := dialBack{addr: n.mesh.AddrOf(from), links: r.workingLinks()}
+	if l, ok := r.blockedLink(); ok {
+		d.blocked = fmt.Sprintf("%s cannot reach %s at %s", l.node, n.cfg.NodeID, l.addr)
+	}
+	if !n.peers.get(from).heardWithin(2 * n.cfg.PulseInterval) {
+		d.addrErr = r.dial(ctx, from, d.addr)
+	}
+	d.advertisedErr = d.addrErr
+	if advertised := string(request); advertised != d.addr {
+		d.advertisedErr = r.dial(ctx, from, advertised)
+	}
+	return d.encode(), nil
+}
+
+// dial returns why the node id does not answer at addr, or "" if it answers.
+func (r *reachability) dial(ctx context.Context, id, addr string) string {
+	if err := checkAddr(addr, r.node.cfg.anyHost()); err != nil {
+		return err.Error()
+	}
+	ctx, cancel := context.WithTimeout(ctx, probeTimeout)
+	defer cancel()
+	if _, err := r.node.mesh.AskAt(ctx, id, addr, subjectPulse, nil); err != nil {
+		return dialFailure(err)
+	}
+	return ""
+}
+
+func (r *reachability) links() []link {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.last
+}
+
+func (r *reachability) find(match func(link) bool) (link, bool) {
+	for _, l := range r.links() {
+		if match(l) {
+			return l, true
+		}
+	}
+	return link{}, false
+}
+
+func (r *reachability) link(id string) (link, bool) {
+	return r.find(func(l link) bool { return l.node == id })
+}
+
+// blockedLink returns a link to a voter that answers, but cannot reach this node.
+func (r *reachability) blockedLink() (link, bool) {
+	return r.find(func(l link) bool { return l.steady && l.addrErr != "" })
+}
+
+// undialled reports whether this node cannot connect to the voter.
+func (l link) undialled() bool { return errors.Is(l.err, mesh.ErrNotSent) }
+
+// workingLinks counts the voters that this node is connected with in both directions.
+func (r *reachability) workingLinks() (count uint64) {
+	for _, l := range r.links() {
+		if l.err == nil && l.addrErr == "" {
+			count++
+		}
+	}
+	return count
+}
+
+// moved returns this node's address in Raft's configuration, and whether the node advertises another one.
+func (r *reachability) moved() (recorded string, moved bool) {
+	s, member := r.node.server(r.node.cfg.NodeID)
+	return string(s.Address), member && string(s.Address) != r.node.Addr()
+}

@@ -1,0 +1,76 @@
+package cluster
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/hashicorp/raft"
+)
+
+// announce is a duty of the leader: it writes its changed address into Raft's configuration. A majority must have
+// reached it there, and no voter may have failed: a mistyped address must not replace one that works.
+func (r *reachability) announce(_ context.Context, term *leaderTerm) error {
+	n := r.node
+	was, moved := r.moved()
+	if !moved {
+		return nil
+	}
+	reached := 1
+	for _, l := range r.links() {
+		if l.advertisedErr != "" {
+			return nil
+		}
+		if l.err == nil {
+			reached++
+		}
+	}
+	if _, quorum := n.otherVoters(); reached < quorum {
+		return nil
+	}
+	err := n.queue.do(term, func() raft.Future {
+		return n.raft.AddVoter(raft.ServerID(n.cfg.NodeID), n.trans.LocalAddr(), 0, n.cfg.EnqueueTimeout)
+	})
+	if err != nil {
+		return err
+	}
+	n.log.Info("address changed", "node", n.cfg.NodeID, "addr", n.Addr(), "was", was)
+	return nil
+}
+
+// guard is a duty of the leader: if a voter cannot reach it, it hands over to the voter with the most working links.
+// That voter needs more links than this node, so leadership cannot go back and forth, and enough to win the election.
+// Without such a voter this node goes on to lead, and serves at least its own clients.
+func (r *reachability) guard(_ context.Context, term *leaderTerm) error {
+	n := r.node
+	blocked, ok := r.blockedLink()
+	if !ok {
+		return nil
+	}
+	_, quorum := n.otherVoters()
+	needed := max(r.workingLinks()+1, uint64(quorum-1))
+	best := slices.SortedFunc(slices.Values(r.links()), func(a, b link) int { return cmp.Compare(b.links, a.links) })
+	for _, l := range best {
+		if l.links < needed {
+			break
+		}
+		err := n.yieldTo(term, l.node)
+		if errors.Is(err, ErrRefused) { // that voter cannot lead for another reason
+			continue
+		}
+		if err == nil {
+			n.log.Error("leadership handed over because a member cannot reach this node", "member", blocked.node, "addr", blocked.addr)
+		}
+		return err
+	}
+	return nil
+}
+
+// objection returns why fewer voters could work with the leader id than with this node, or "" if that is not so.
+func (r *reachability) objection(id string) string {
+	if l, ok := r.link(id); ok && l.links < r.workingLinks() {
+		return l.blocked
+	}
+	return ""
+}

@@ -1,0 +1,208 @@
+package cluster_test
+
+import (
+	"errors"
+	"fmt"
+	"log/slog"
+	"net"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"smppbridge/cluster"
+	"smppbridge/cluster/clustertest"
+)
+
+// A reachRig is three nodes whose dials can fail in one direction. It resolves names itself.
+type reachRig struct {
+	*clustertest.Cluster
+	t         *testing.T
+	advertise map[string]string // by node id, for the next start
+
+	mu     sync.Mutex
+	names  map[string]string        // guarded by mu; the real address of a name
+	broken map[[2]string]bool       // guarded by mu; by dialling node and address
+	conns  map[[2]string][]net.Conn // guarded by mu; the same
+	log    strings.Builder          // guarded by mu
+}
+
+func newReachRig(t *testing.T, version uint64) *reachRig {
+	t.Parallel()
+	r := &reachRig{t: t, advertise: map[string]string{}, names: map[string]string{},
+		broken: map[[2]string]bool{}, conns: map[[2]string][]net.Conn{}}
+	r.Cluster = clustertest.New(t, 1, func(cfg *cluster.Config) {
+		id, dial := cfg.NodeID, cfg.Dial
+		cfg.Peers, cfg.Insecure, cfg.Version = nil, true, version
+		cfg.PulseInterval, cfg.ReapAfter = 100*time.Millisecond, time.Second
+		cfg.Log = slog.New(slog.NewTextHandler(r, nil))
+		if addr := r.advertise[id]; addr != "" {
+			cfg.Addr, cfg.Listen = addr, cfg.Addr
+		}
+		cfg.Dial = func(addr string, timeout time.Duration) (net.Conn, error) {
+			r.mu.Lock()
+			defer r.mu.Unlock()
+			key := [2]string{id, addr}
+			if resolved, ok := r.names[addr]; ok {
+				addr = resolved
+			}
+			if r.broken[key] || !strings.HasPrefix(addr, "127.") {
+				host, _, _ := net.SplitHostPort(key[1])
+				return nil, &net.DNSError{Name: host, Err: "no such host"}
+			}
+			conn, err := dial(addr, timeout)
+			if err == nil {
+				r.conns[key] = append(r.conns[key], conn)
+			}
+			return conn, err
+		}
+	})
+	r.Leader()
+	for range 2 {
+		p := r.Peer(r.Add())
+		r.Eventually("the join", func() bool { return r.Node(0).Join(t.Context(), p.ID, p.Addr) == nil })
+	}
+	for i := range 3 {
+		r.Eventually("three voters", func() bool { f := r.Node(i).Figures(); return f.Voters == 3 && f.Heard == 3 })
+	}
+	return r
+}
+
+func (r *reachRig) Write(b []byte) (int, error) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.log.Write(b)
+}
+
+// block makes the dials of the nodes from to node to fail, and closes their connections.
+func (r *reachRig) block(to int, from ...int) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for _, i := range from {
+		key := [2]string{r.Peer(i).ID, r.Peer(to).Addr}
+		r.broken[key] = true
+		for _, conn := range r.conns[key] {
+			_ = conn.Close()
+		}
+	}
+}
+
+// restartAs restarts n3 with another advertised address, which leads to it if works is true.
+func (r *reachRig) restartAs(addr string, works bool) {
+	r.Stop(2)
+	r.advertise["n3"] = addr
+	if works {
+		r.mu.Lock()
+		r.names[addr] = r.Peer(2).Addr
+		r.mu.Unlock()
+	}
+	r.Start(2)
+}
+
+func (r *reachRig) elect(i int) {
+	r.t.Helper()
+	r.Eventually("the transfer", func() bool {
+		return r.Node(i).IsLeader() || r.Node(r.Leader()).Transfer(r.t.Context(), r.Peer(i).ID) == nil && r.Node(i).IsLeader()
+	})
+}
+
+func (r *reachRig) awaitText(get func() error, text string) {
+	r.t.Helper()
+	r.Eventually("an error with: "+text, func() bool { return strings.Contains(fmt.Sprint(get()), text) })
+}
+
+func (r *reachRig) awaitLog(text string) {
+	r.t.Helper()
+	r.Eventually("a log line with: "+text, func() bool {
+		r.mu.Lock()
+		defer r.mu.Unlock()
+		return strings.Contains(r.log.String(), text)
+	})
+}
+
+func TestMistypedAddressIsNotAnnounced(t *testing.T) {
+	for name, version := range map[string]uint64{"unknown name": 0, "older members": 3, "address of n1": 0} {
+		t.Run(name, func(t *testing.T) {
+			r := newReachRig(t, version)
+			addr := "typo.invalid:7775"
+			if name == "address of n1" {
+				addr = r.Peer(0).Addr
+			}
+			r.restartAs(addr, false)
+			r.elect(2)
+			r.awaitText(r.Node(2).AddressFault, "cannot reach this node at "+addr)
+			r.awaitLog("cannot reach this node at " + addr)
+			if got, want := r.Node(2).Members()[2].Addr, r.Peer(2).Addr; got != want {
+				t.Fatalf("the cluster knows n3 at %s, want %s", got, want)
+			}
+			r.LeaderOf(0, 1, 2)
+		})
+	}
+}
+
+func TestWorkingAddressIsAnnounced(t *testing.T) {
+	for _, version := range []uint64{0, 3} {
+		t.Run(fmt.Sprint(version), func(t *testing.T) {
+			r := newReachRig(t, version)
+			r.restartAs("new.invalid:7775", true)
+			r.Eventually("the new address", func() bool { r.elect(2); return r.Node(0).Members()[2].Addr == "new.invalid:7775" })
+		})
+	}
+}
+
+func TestUnreachableLeaderHandsOver(t *testing.T) {
+	r := newReachRig(t, 0)
+	r.elect(2)
+	r.block(2, 0, 1)
+	r.LeaderOf(0, 1)
+	r.awaitText(r.Node(2).Ready, "cannot reach this node at "+r.Peer(2).Addr)
+}
+
+func TestUnreachableForOneMember(t *testing.T) {
+	r := newReachRig(t, 0)
+	r.elect(2)
+	r.block(2, 0)
+	r.Eventually("n2, which is connected with both others, leads", r.Node(1).IsLeader)
+	r.LeaderOf(0, 1, 2)
+	r.awaitText(r.Node(2).AddressFault, "n1 cannot reach this node at "+r.Peer(2).Addr+" (it cannot resolve the name")
+	r.awaitLog("member=n3 addr=" + r.Peer(2).Addr + ` err="it cannot resolve the name`)
+	r.awaitText(func() error { return r.Node(1).Transfer(t.Context(), "n3") }, "n1 cannot reach n3")
+}
+
+func TestUnreachableLeaderStaysWithoutSuccessor(t *testing.T) {
+	r := newReachRig(t, 0)
+	r.elect(2)
+	r.Stop(1)
+	r.block(2, 0)
+	r.awaitText(r.Node(2).AddressFault, "n1 cannot reach this node")
+	r.awaitText(r.Node(0).Ready, "this node cannot reach n3 at "+r.Peer(2).Addr)
+	r.LeaderOf(2)
+}
+
+func TestMovedNodeAsksForAJoin(t *testing.T) {
+	r := newReachRig(t, 0)
+	r.block(2, 0, 1)
+	r.restartAs("new.invalid:7775", true)
+	r.awaitText(r.Node(2).Ready, "smppctl cluster join n3 new.invalid:7775")
+	r.awaitLog("must be joined again")
+	r.Eventually("the join", func() bool { return r.Node(0).Join(t.Context(), "n3", "new.invalid:7775") == nil })
+	r.Eventually("n3 works", func() bool { return r.Node(2).Ready() == nil && r.Node(2).AddressFault() == nil })
+}
+
+func TestCheckLeaveSeesARecentDeath(t *testing.T) {
+	for _, version := range []uint64{0, 3} {
+		for asker := range 2 { // the leader and a follower
+			t.Run(fmt.Sprint(version, asker), func(t *testing.T) {
+				r := newReachRig(t, version)
+				check := func() error { return r.Node(asker).CheckLeave(t.Context()) }
+				r.Eventually("consent while all live", func() bool { return check() == nil })
+				r.Crash(2)
+				var err error
+				r.Eventually("a decision", func() bool { err = check(); return err == nil || errors.Is(err, cluster.ErrRefused) })
+				if !strings.Contains(fmt.Sprint(err), "n3 first") {
+					t.Errorf("got %v, want a refusal that names n3", err)
+				}
+			})
+		}
+	}
+}

@@ -1,0 +1,38 @@
+package main
+
+import (
+	"net/http"
+	"strings"
+	"testing"
+
+	"smppbridge/smpp"
+)
+
+func TestRefusedLeaveChangesNothing(t *testing.T) {
+	f := startThree(t)
+	f.nodes[2].stop()
+	s := f.nodes[1]
+	c := s.bind("test", smpp.Transmitter)
+	var code int
+	var body string
+	s.eventually("a decision", func() bool {
+		code, body = s.ask(http.MethodPost, "/v1/cluster/leave", "{}")
+		return code != http.StatusServiceUnavailable
+	})
+	if code != http.StatusConflict || s.draining.Load() {
+		t.Fatalf("leave: %d %s, draining %v; want 409 and no drain", code, body, s.draining.Load())
+	}
+	c.mustSubmit(phone, "private")
+}
+
+func TestReadyzNamesAWrongAddress(t *testing.T) {
+	f := startThree(t)
+	s := f.nodes[2]
+	s.stop()
+	s.opts.Cluster.Advertise = f.nodes[1].opts.Cluster.Listen
+	f.started(s, s.startLater())
+	s.eventually("a warning with the address", func() bool {
+		code, body := s.ask(http.MethodGet, "/readyz", "")
+		return code == http.StatusOK && strings.Contains(body, "cannot reach this node at "+s.opts.Cluster.Advertise)
+	})
+}
