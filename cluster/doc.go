@@ -34,6 +34,8 @@
 //   - leadership.go: What does a new leader do before it takes commands, and how does its work end (Lead)?
 //   - verify_leader.go: How does a leader know that it still leads? transfer.go: Who leads next?
 //   - govern.go: What does a leader do for the cluster? disk.go, reap.go, upgrade.go and verify.go: its duties
+//   - reach.go: Can the other voters connect to this node? reach_leader.go, reach_explain.go: What if they cannot?
+//   - leave_check.go: Can the cluster work without a node that wants to leave?
 //   - clock.go: Which time do commands get, and what if a node's clock is wrong?
 //
 // Members:
