@@ -101,8 +101,14 @@ type rig struct {
 // bridge's configuration.
 func inRig(t *testing.T, f func(*testing.T, *rig), change ...func(*Config)) {
 	t.Helper()
+	inRigAt(t, store.Version, f, change...)
+}
+
+// inRigAt is inRig at a cluster version.
+func inRigAt(t *testing.T, version uint64, f func(*testing.T, *rig), change ...func(*Config)) {
+	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
-		r := newRig(t, change)
+		r := newRig(t, version, change)
 		ctx, cancel := context.WithCancel(context.Background())
 		running := &r.stopped
 		running.Go(func() {
@@ -152,14 +158,14 @@ func (r *rig) gate() (passed <-chan struct{}, open func()) {
 	return c, open
 }
 
-func newRig(t *testing.T, change []func(*Config)) *rig {
+func newRig(t *testing.T, version uint64, change []func(*Config)) *rig {
 	t.Helper()
 	st, err := store.Open(filepath.Join(t.TempDir(), "state"), store.Options{ClusterID: "sms", NoSync: true, MmapSize: 1 << 24})
 	if err != nil {
 		t.Fatal(err)
 	}
 	r := &rig{t: t, node: &statetest.Cluster{Store: st}, api: new(api), logs: new(logs), listener: smpptest.NewListener()}
-	if _, err := r.node.Apply(&store.Raise{Version: store.Version}); err != nil {
+	if _, err := r.node.Apply(&store.Raise{Version: version}); err != nil {
 		t.Fatal(err)
 	}
 	r.putPolicy(promisePolicy)

@@ -5,7 +5,9 @@ import (
 	"testing"
 	"time"
 
+	"smppbridge/bridge/provider"
 	"smppbridge/smpp"
+	"smppbridge/store"
 )
 
 // setKeysOfAny adds keys to the account "any".
@@ -73,6 +75,155 @@ func TestReceiptTimeZone(t *testing.T) {
 			_, p := e.Expect(smpp.DeliverSMID)
 			if text := p.(*smpp.DeliverSM).ShortMessage; strings.Count(text, "date:"+date) != 2 {
 				t.Errorf("time_zone %q: %q, want the dates %s", zone, text, date)
+			}
+		})
+	}
+}
+
+// bindVersion binds e to the account "any" with an interface_version.
+func bindVersion(e *esme, typ smpp.BindType, version byte) *esme {
+	e.refuses("bind", &smpp.Bind{Type: typ, SystemID: "any", Password: rigPassword, InterfaceVersion: version}, smpp.StatusOK)
+	return e
+}
+
+// expectReceiptOf reads and accepts a receipt, which must name id.
+func expectReceiptOf(t *testing.T, e *esme, id string) *smpp.DeliverSM {
+	t.Helper()
+	h, p := e.Expect(smpp.DeliverSMID)
+	e.Respond(h.Sequence, smpp.StatusOK, &smpp.DeliverSMResp{})
+	m := p.(*smpp.DeliverSM)
+	inTLV, ok := m.TLVs.Get(smpp.TagReceiptedMessageID)
+	if !strings.HasPrefix(m.ShortMessage, "id:"+id+" ") || ok && inTLV != id+"\x00" {
+		t.Errorf("receipt %q with receipted_message_id %q, want %s", m.ShortMessage, inTLV, id)
+	}
+	return m
+}
+
+// TestOldBindsReplaceAndCancel: a short message_id stays valid after replace_sm, also one from a bind of SMPP 3.4.
+func TestOldBindsReplaceAndCancel(t *testing.T) {
+	for _, version := range []byte{0, 0x33} {
+		inRig(t, func(t *testing.T, r *rig) {
+			e := bindVersion(r.dial(), smpp.Transmitter, version)
+			e.submit("hello", inAnHour)
+			const id = "00000001"
+			if _, p := e.Expect(smpp.SubmitSMRespID); p.(*smpp.SubmitSMResp).MessageID != id {
+				t.Fatalf("version %#x: %+v, want %s", version, p, id)
+			}
+			for _, by := range []*esme{e, r.bind("any", smpp.Transmitter)} {
+				by.refuses("replace_sm", &smpp.ReplaceSM{MessageID: id, ShortMessage: submitSM("hello again").ShortMessage, RegisteredDelivery: 1}, smpp.StatusOK)
+			}
+			e.refuses("cancel_sm", &smpp.CancelSM{MessageID: id}, smpp.StatusOK)
+			expectReceiptOf(t, bindVersion(r.dial(), smpp.Receiver, version), id)
+		})
+	}
+}
+
+// TestOldBindsSubmitMulti: the short message_id of a submit_multi stands for all its messages.
+func TestOldBindsSubmitMulti(t *testing.T) {
+	inRig(t, func(t *testing.T, r *rig) {
+		e := bindVersion(r.dial(), smpp.Transmitter, 0x33)
+		m := submitMulti("hello", "13900000001", "13900000002")
+		m.Message.ScheduleDeliveryTime, m.Message.RegisteredDelivery = "000000010000000R", 1
+		st, resp := e.multi(m)
+		if st != smpp.StatusOK || len(resp.MessageID) != 8 {
+			t.Fatalf("%v, %+v, want a message_id of 8 characters", st, resp)
+		}
+		e.refuses("cancel_sm", &smpp.CancelSM{MessageID: resp.MessageID}, smpp.StatusOK)
+		receiver := bindVersion(r.dial(), smpp.Receiver, 0x33)
+		for range m.Destinations {
+			expectReceiptOf(t, receiver, resp.MessageID)
+		}
+	})
+}
+
+// TestReceiptOnAnotherVersion: the submitting bind decides the message_id, the receiving bind the optional parameters.
+func TestReceiptOnAnotherVersion(t *testing.T) {
+	for from, to := range map[byte]byte{0x33: 0x34, 0: 0x50, 0x34: 0, 0x50: 0x33} {
+		inRig(t, func(t *testing.T, r *rig) {
+			id := submitForID(bindVersion(r.dial(), smpp.Transmitter, from))
+			pass(time.Second)
+			r.report(1)
+			if m := expectReceiptOf(t, bindVersion(r.dial(), smpp.Receiver, to), id); (m.TLVs != "") != (to >= 0x34) {
+				t.Errorf("from %#x to %#x: TLVs %q", from, to, m.TLVs)
+			}
+		})
+	}
+}
+
+// TestDuplicateOnLaggingFollower: duplicates get the first message_id from a node that has yet to apply the first
+// message. A new message does not wait behind them.
+func TestDuplicateOnLaggingFollower(t *testing.T) {
+	for first, second := range map[byte]byte{0x33: 0x34, 0x34: 0} {
+		inFleet(t, 3, func(t *testing.T, f *fleet) {
+			f.putPolicy(strings.Replace(promisePolicy, "system_id: any,", "system_id: any, dedupe: 60s,", 1))
+			pass(time.Second)
+			a, b := bindVersion(f.at(1).dial(), smpp.Transmitter, first), bindVersion(f.at(3).dial(), smpp.Transmitter, second)
+			f.at(3).hold()
+			id, multi := submitForID(a), submitMulti("hello all", "13900000001", "13900000002")
+			_, resp := a.multi(multi)
+			want := map[uint32]string{b.submit("hello"): id, b.Send(multi): resp.MessageID}
+			fresh := b.submit("hello again")
+			for range 3 {
+				h, p := b.Next()
+				if h.Sequence == fresh {
+					f.at(3).release()
+					continue
+				}
+				var got string
+				switch p := p.(type) {
+				case *smpp.SubmitSMResp:
+					got = p.MessageID
+				case *smpp.SubmitMultiResp:
+					got = p.MessageID
+				}
+				if got != want[h.Sequence] {
+					t.Errorf("%#x, then %#x: %v has the id %q, want %q", first, second, h.ID, got, want[h.Sequence])
+				}
+			}
+			f.at(3).hold()
+			b.submit("hello at last")
+			b.submit("hello at last")
+			for range 2 {
+				if h, _ := b.Expect(smpp.SubmitSMRespID); h.Status != smpp.StatusOK {
+					t.Errorf("a node that stays behind answers %v", h.Status)
+				}
+			}
+			f.at(3).release()
+		})
+	}
+}
+
+// TestDefaultsDuringUpgrade: clients see the first release's behaviour until the cluster version rises, and after that
+// if their account has the keys.
+func TestDefaultsDuringUpgrade(t *testing.T) {
+	for _, tt := range []struct {
+		version      uint64
+		keys         string
+		firstRelease bool
+	}{
+		{store.FirstReleaseVersion, "binds: 5", true},
+		{store.Version, "binds: 5", false},
+		{store.Version, "lax_version: true, vendor_tlvs: true, receipt: {time_zone: Local}", true},
+	} {
+		inRigAt(t, tt.version, func(t *testing.T, r *rig) {
+			r.api.send = func(provider.Call) provider.Answer {
+				return provider.Answer{Kind: store.OutcomeRejected, Ending: store.EndUndeliverable, Err: "027", Code: "isv.X"}
+			}
+			setKeysOfAny(r, tt.keys)
+			date := time.Now().UTC().Add(8 * time.Hour)
+			if tt.firstRelease {
+				date = time.Now()
+			}
+			id := submitForID(bindVersion(r.dial(), smpp.Transmitter, 0))
+			if (len(id) == 10) != tt.firstRelease {
+				t.Errorf("%+v: message_id %q", tt, id)
+			}
+			m := expectReceiptOf(t, r.bind("any", smpp.Receiver), id)
+			if _, vendor := m.TLVs.Get(0x1403); vendor != tt.firstRelease {
+				t.Errorf("%+v: has 0x1403: %v", tt, vendor)
+			}
+			if want := date.Format("submit date:0601021504"); !strings.Contains(m.ShortMessage, want) {
+				t.Errorf("%+v: %q, want %s", tt, m.ShortMessage, want)
 			}
 		})
 	}

@@ -95,6 +95,8 @@ type Cluster struct {
 	Bootstrap bool       `yaml:"bootstrap"`  // begin a new system when there is no data; false: wait to be joined to one; default true
 	TLS       ClusterTLS `yaml:"tls"`        // mutual, between nodes; empty = plain
 	Insecure  bool       `yaml:"insecure"`   // plain on an address that is not loopback: whoever reaches it can read and write the state; default false
+
+	HoldVersion bool `yaml:"hold_version"` // keep the cluster version from rising, until the policy is ready for an upgrade; default false
 }
 
 // ClusterTLS are the files of TLS between nodes: PEM, relative to this file, or $CREDENTIALS_DIRECTORY/name; read

@@ -99,6 +99,8 @@ cluster:
     names: []
   # plain on an address that is not loopback: whoever reaches it can read and write the state; default false
   insecure: false
+  # keep the cluster version from rising, until the policy is ready for an upgrade; default false
+  hold_version: false
 
 # The policy file.
 policy:

@@ -55,7 +55,7 @@ type Session struct {
 	systemID string
 	bindType BindType
 	version  byte // interface_version
-	lax      bool // see RelaxVersion
+	strict   bool // see EnforceVersion
 
 	frames     *Reader       // the reader's alone
 	submit     SubmitSM      // the reader's alone; lent to Backend.SubmitSM

@@ -44,7 +44,7 @@ func (s *Session) startBinding() bool {
 func (s *Session) finishBind(seq uint32, resp *BindResp, opts Options) {
 	s.frames.SetMax(MaxPDU)
 	resp.SystemID = opts.SystemID
-	if s.lax || !s.Speaks33() {
+	if !s.strict || !s.Speaks33() {
 		resp.TLVs = resp.TLVs.WithByte(TagSCInterfaceVersion, interfaceVersion)
 	}
 	s.mu.Lock()

@@ -89,12 +89,16 @@ func (s *Session) congestionLocked() byte {
 }
 
 // Speaks33 reports whether the ESME bound with an interface_version below 0x34. Such an
-// ESME is sent no optional parameters (SMPP 5.0, 2.11.2).
-func (s *Session) Speaks33() bool { return s.version < interfaceVersion && (s.version != 0 || !s.lax) }
+// ESME is sent no optional parameters but sc_interface_version. Version 0 counts as 3.4.
+// EnforceVersion removes both exceptions.
+func (s *Session) Speaks33() bool {
+	return s.version < interfaceVersion && (s.version != 0 || s.strict)
+}
 
-// RelaxVersion makes the session take interface_version 0 for 3.4, and send
-// sc_interface_version to every ESME. Only Backend.Bind may call it, before it shares s.
-func (s *Session) RelaxVersion() { s.lax = true }
+// EnforceVersion makes the session send no optional parameters at all if its
+// interface_version is below 0x34, also if it is 0 (SMPP 5.0, 2.11.2). Only Backend.Bind may
+// call it, before it shares s.
+func (s *Session) EnforceVersion() { s.strict = true }
 
 // speaks5 reports whether the ESME bound as one of SMPP 5.0 or later.
 func (s *Session) speaks5() bool { return s.version >= 0x50 }

@@ -10,6 +10,9 @@ import (
 // programs never differ in what a command does. The first release has version 3.
 const Version = 4
 
+// FirstReleaseVersion is the cluster version of the first release.
+const FirstReleaseVersion = 3
+
 // firstVersion is the cluster version of a new file: what every program since has been able to apply.
 const firstVersion = 1
 

@@ -10,7 +10,6 @@ import (
 	"smppbridge/bridge/session"
 	"smppbridge/bridge/state"
 	"smppbridge/smpp"
-	"smppbridge/store"
 )
 
 // Options are the parts that an Acceptor is made of.
@@ -98,17 +97,9 @@ func (a *Acceptor) decideSubmission(sub *submission) bool {
 		return false
 	}
 	sub.caps = caps
-	sub.message.Shape = acct.ShapeFor(sub.session.Speaks33())
+	sub.message.Shape = acct.ShapeFor(sub.session.ShortIDs)
 	a.setPartsTimeout(&sub.message, acct)
 	return true
-}
-
-// keepFirstShape gives a repeated submission the form of message_id that message n has, because the receipt names that
-// id. The two may have come over binds of different versions. If this node has not applied n yet, sub keeps its form.
-func (a *Acceptor) keepFirstShape(sub *submission, n store.Number) {
-	if first, _, err := a.node.Store.Lookup(n); err == nil {
-		sub.message.Shape = first.Shape
-	}
 }
 
 // refuse answers a submission with an error. The message is not in the store, or it ended there without an SMS

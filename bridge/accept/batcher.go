@@ -307,69 +307,6 @@ func (q *batcher) propose(ctx context.Context, cmd *store.Accept) (*store.Accept
 	}
 }
 
-// answerGroup answers the submissions of a group by the result of its Accept.
-func (q *batcher) answerGroup(group []*submission, res *store.AcceptResult, err error) {
-	switch {
-	case errors.Is(err, errUnsettled):
-		// The messages may be accepted. After an error an ESME would submit them again, so it gets no answer at all.
-		q.acceptor.node.Log.Error("accept unsettled, closing sessions", "err", err)
-		for _, s := range group {
-			if s.refused != nil {
-				q.acceptor.unreported.add(s.refused, s.at)
-				continue
-			}
-			q.acceptor.metrics.unsettled.Inc()
-			s.session.Close(err)
-		}
-		return
-	case err != nil:
-		q.acceptor.node.Log.Warn("messages refused: nothing can be committed", "err", err)
-		status := smpp.StatusSysErr
-		if errors.Is(err, store.ErrFull) {
-			status = smpp.StatusMsgQFul
-		}
-		for _, s := range group {
-			q.acceptor.refuseUncommitted(s, status, err)
-		}
-		return
-	}
-	now := q.acceptor.node.Now()
-	items := res.Items
-	for _, s := range group {
-		n := s.messages()
-		if s.multi != nil {
-			q.acceptor.answerMulti(s, items[:n], now)
-		} else if s.refused == nil {
-			q.answerOne(s, items[0], now)
-		}
-		items = items[n:]
-	}
-}
-
-// answerOne answers a submit_sm or data_sm by its item of the result.
-func (q *batcher) answerOne(s *submission, item store.AcceptItem, now time.Time) {
-	switch item.Code {
-	case store.AcceptOK, store.AcceptDuplicate:
-		if item.Code == store.AcceptDuplicate {
-			q.acceptor.metrics.duplicate(s.account.SystemID)
-			q.acceptor.keepFirstShape(s, item.Number)
-		}
-		if s.message.AnswerBy != 0 { // ack: submitted
-			q.acceptor.acks.await(s, item.Number)
-			return
-		}
-		q.acceptor.metrics.accepted(s.account.SystemID, now.Sub(s.at))
-		s.accepted(s.message.Shape.Spell(item.Number))
-	case store.AcceptOverLimit:
-		q.acceptor.refuse(s, q.acceptor.policy.OverLimitError(s.account, s.caps, item.Limit))
-	case store.AcceptStalePolicy:
-		q.acceptor.decideAgain(s)
-	default: // AcceptTokenGone
-		s.session.Close(errUnsettled)
-		state.Signal(q.acceptor.node.Superseded)
-	}
-}
-
 // errUnsettled closes sessions whose submissions may have been accepted. They must get neither ESME_ROK nor an
 // error.
 var errUnsettled = errors.New("outcome of the proposal stayed unknown")

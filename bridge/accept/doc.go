@@ -13,7 +13,8 @@
 //	submission.go  holds the message, its session and its request until the answer
 //	queue.go       bounds the memory of all submissions: while it is full, sessions are not read
 //	fair_queue.go  chooses the next group, in turn from all sessions
-//	batcher.go     commits the group with one Accept command, and writes its responses
+//	batcher.go     commits the group with one Accept command
+//	answer.go      writes its responses
 //	ack.go         for accounts with ack: submitted, waits for the API's answer before it responds
 //
 // multi.go is the part that is special to submit_multi: each destination becomes a message of its own. metrics.go counts
@@ -34,6 +35,7 @@
 //
 //   - A submission waits up to 8 s for its commit (state.AcceptTimeout). Then it is refused, or its session is closed.
 //   - With ack: submitted, the response also waits for the API's answer, until the account's ack_within after the submit.
+//   - On a follower, the response to a duplicate waits up to 2 s until the node has applied the first message.
 //   - A small group waits up to 2 ms for more submissions while another group is in flight. At most two are.
 //   - Submissions are in memory only, 64 MiB by default.
 package accept

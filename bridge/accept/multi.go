@@ -69,7 +69,7 @@ func (a *Acceptor) decideMulti(sub *submission) bool {
 		a.refuse(sub, err)
 		return false
 	}
-	content.Shape = acct.ShapeFor(sub.session.Speaks33())
+	content.Shape = acct.ShapeFor(sub.session.ShortIDs)
 	sub.message.Shape = content.Shape
 	a.setPartsTimeout(&content, acct)
 	n := len(m.pdu.Destinations)
@@ -135,7 +135,7 @@ func (a *Acceptor) answerMulti(sub *submission, items []store.AcceptItem, now ti
 			sub.multi.statuses[sub.multi.destinations[i]] = a.policy.OverLimitError(sub.account, sub.multi.caps[i], item.Limit).Status
 		}
 	}
-	if id == 0 {
+	if id == 0 && repeated != 0 {
 		id = repeated
 		a.keepFirstShape(sub, id)
 	}

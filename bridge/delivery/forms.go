@@ -17,7 +17,8 @@ type forms struct {
 // forms returns the account's forms by the policy in force. An account that the policy no longer has gets the default.
 func (m *mailbox) forms() forms {
 	if a := m.courier.policy.Load().Accounts[m.account]; a != nil {
-		return forms{receipt: newReceiptForm(a), incoming: incomingForm{alphabet: a.Alphabet, payload: a.Incoming.Long == longPayload}}
+		receipt := newReceiptForm(a, m.courier.node.Upgrading())
+		return forms{receipt: receipt, incoming: incomingForm{alphabet: a.Alphabet, payload: a.Incoming.Long == longPayload}}
 	}
 	return forms{receipt: receiptForm{text: true, tlvs: true}}
 }

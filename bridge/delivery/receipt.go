@@ -20,14 +20,20 @@ type receiptForm struct {
 	zone       *time.Location // of the dates in the text; nil = UTC+8
 }
 
-func newReceiptForm(a *policy.Account) receiptForm {
+// newReceiptForm returns an account's form. During an upgrade the defaults are those of the first release, so that all
+// nodes send the same receipts.
+func newReceiptForm(a *policy.Account, upgrading bool) receiptForm {
 	c := a.Receipt
-	return receiptForm{
+	f := receiptForm{
 		text:   c.Text == nil || *c.Text,
 		tlvs:   c.TLVs == nil || *c.TLVs,
-		vendor: a.VendorTLVs,
+		vendor: a.VendorTLVs || upgrading,
 		zone:   a.ReceiptZone,
 	}
+	if upgrading && c.TimeZone == "" {
+		f.zone = time.Local
+	}
+	return f
 }
 
 // deliverSM makes the deliver_sm of a receipt. The addresses are those of the submit_sm, swapped. The message_id is

@@ -110,8 +110,8 @@ func (p *Policy) newAccount(c *configs.Account, doc *configs.Policy) (a *Account
 
 // ShapeFor returns the form of message_ids on a bind. SMPP 3.3 has room for 8 characters. An account with dec10 keeps
 // that form, because its clients cannot read hexadecimal ids.
-func (a *Account) ShapeFor(speaks33 bool) store.Shape {
-	if speaks33 && !a.LaxVersion && a.Shape == store.ShapeHex10 {
+func (a *Account) ShapeFor(short bool) store.Shape {
+	if short && a.Shape == store.ShapeHex10 {
 		return store.ShapeHex8
 	}
 	return a.Shape

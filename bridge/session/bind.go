@@ -105,10 +105,8 @@ func (r *Registry) checkInTurn(ctx context.Context, from source, a attempt, lock
 
 // add records the bind of s and adds s to the sessions of this node.
 func (r *Registry) add(ctx context.Context, acct *policy.Account, s *smpp.Session, client Client) error {
-	if acct.LaxVersion {
-		s.RelaxVersion()
-	}
 	sess := &Session{Session: s, Account: acct.SystemID, Client: client, bindLock: make(chan struct{}, 1), released: make(chan struct{})}
+	r.fitVersion(acct, sess)
 	sess.boundAt = r.node.Clock().UnixMilli()
 	if err := r.records.open(ctx, sess, r.bindOpen(acct, sess)); err != nil {
 		return fmt.Errorf("open bind: %w", err)
@@ -119,6 +117,19 @@ func (r *Registry) add(ctx context.Context, acct *policy.Account, s *smpp.Sessio
 	}
 	r.recheck(sess) // a new policy may have come into force since authenticate
 	return nil
+}
+
+// fitVersion decides whether s is served within the limits of SMPP 3.3. The decision holds until the session ends.
+func (r *Registry) fitVersion(acct *policy.Account, s *Session) {
+	if s.InterfaceVersion() >= 0x34 || acct.LaxVersion {
+		return
+	}
+	if r.node.Upgrading() {
+		r.node.Log.Info("client may need lax_version after the upgrade", "system_id", acct.SystemID, "version", fmt.Sprintf("%#02x", s.InterfaceVersion()))
+		return
+	}
+	s.EnforceVersion()
+	s.ShortIDs = true
 }
 
 // bindOpen returns the command that records the bind of s, within the limit of its account.

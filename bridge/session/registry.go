@@ -23,8 +23,9 @@ var ErrStopping = errors.New("bridge is stopping")
 // Session is a bound SMPP session, with the state that the bridge keeps for it.
 type Session struct {
 	*smpp.Session
-	Account string
-	Client  Client
+	Account  string
+	Client   Client
+	ShortIDs bool // the client has room for message_ids of 8 characters only
 
 	bindLock chan struct{} // capacity 1: held while the bind is recorded again, or its record removed
 	evicted  bool          // guarded by bindRecords.mu; its record was lost and the account is at its limit: it is being unbound

@@ -200,6 +200,10 @@ func (n *Node) PutRecord(ctx context.Context, it store.PutItem) (changed bool, e
 	return r.Changed[0], nil
 }
 
+// Upgrading reports whether the cluster is still at the version of the first release. Its policy may
+// not have the keys yet that keep that release's behaviour. A new cluster skips this version.
+func (n *Node) Upgrading() bool { return n.Store.ClusterVersion() == store.FirstReleaseVersion }
+
 // Clock returns the time by which messages become due: the state's clock, or Now if that is later.
 // So this time does not run backwards when this node's clock is set back.
 func (n *Node) Clock() time.Time {

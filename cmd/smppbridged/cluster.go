@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 
 	"smppbridge/cluster"
+	"smppbridge/store"
 )
 
 // startCluster opens the cluster port and Raft's log. With data, or to bootstrap, the node takes part from here on.
@@ -29,6 +30,9 @@ func (n *node) startCluster(context.Context) error {
 	}
 	if c.Advertise != "" {
 		cfg.Addr, cfg.Listen = c.Advertise, c.Listen
+	}
+	if c.HoldVersion {
+		cfg.Version = max(n.store.ClusterVersion(), store.FirstReleaseVersion)
 	}
 	if err := n.clusterTLS(&cfg); err != nil {
 		return err

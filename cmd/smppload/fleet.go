@@ -1,7 +1,6 @@
 package main
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -124,7 +123,7 @@ func newFleet(o fleetOptions) (*fleet, error) {
 	r := &run{
 		dialer: d, texts: t, schedule: o.schedule, window: o.window, ledger: newLedger(c, s),
 		reconnect: o.reconnect, resubmit: o.resubmit, backoff: o.backoff,
-		request: smpp.Bind{SystemID: o.systemID, Password: o.password, InterfaceVersion: cmp.Or(o.version, 0x34)},
+		request: smpp.Bind{SystemID: o.systemID, Password: o.password, InterfaceVersion: o.version},
 	}
 	if err := r.request.Check(); err != nil {
 		return nil, err

@@ -1,0 +1,134 @@
+package accept
+
+import (
+	"context"
+	"errors"
+	"time"
+
+	"smppbridge/bridge/state"
+	"smppbridge/smpp"
+	"smppbridge/store"
+)
+
+// answerGroup answers the submissions of a group by the result of its Accept.
+func (q *batcher) answerGroup(group []*submission, res *store.AcceptResult, err error) {
+	switch {
+	case errors.Is(err, errUnsettled):
+		// The messages may be accepted. After an error an ESME would submit them again, so it gets no answer at all.
+		q.acceptor.node.Log.Error("accept unsettled, closing sessions", "err", err)
+		for _, s := range group {
+			if s.refused != nil {
+				q.acceptor.unreported.add(s.refused, s.at)
+				continue
+			}
+			q.acceptor.metrics.unsettled.Inc()
+			s.session.Close(err)
+		}
+		return
+	case err != nil:
+		q.acceptor.node.Log.Warn("messages refused: nothing can be committed", "err", err)
+		status := smpp.StatusSysErr
+		if errors.Is(err, store.ErrFull) {
+			status = smpp.StatusMsgQFul
+		}
+		for _, s := range group {
+			q.acceptor.refuseUncommitted(s, status, err)
+		}
+		return
+	}
+	now := q.acceptor.node.Now()
+	items := res.Items
+	var early []earlyDuplicate
+	for _, s := range group {
+		n := s.messages()
+		switch {
+		case s.refused != nil:
+		case q.acceptor.repeatsUnapplied(items[:n]):
+			early = append(early, earlyDuplicate{s, items[:n]})
+		default:
+			q.answerItems(s, items[:n], now)
+		}
+		items = items[n:]
+	}
+	if early != nil {
+		q.answerAfterCatchUp(early)
+	}
+}
+
+// answerItems answers a submission by its items of the result.
+func (q *batcher) answerItems(s *submission, items []store.AcceptItem, now time.Time) {
+	if s.multi != nil {
+		q.acceptor.answerMulti(s, items, now)
+		return
+	}
+	q.answerOne(s, items[0], now)
+}
+
+// answerOne answers a submit_sm or data_sm by its item of the result.
+func (q *batcher) answerOne(s *submission, item store.AcceptItem, now time.Time) {
+	switch item.Code {
+	case store.AcceptOK, store.AcceptDuplicate:
+		if item.Code == store.AcceptDuplicate {
+			q.acceptor.metrics.duplicate(s.account.SystemID)
+			q.acceptor.keepFirstShape(s, item.Number)
+		}
+		if s.message.AnswerBy != 0 { // ack: submitted
+			q.acceptor.acks.await(s, item.Number)
+			return
+		}
+		q.acceptor.metrics.accepted(s.account.SystemID, now.Sub(s.at))
+		s.accepted(s.message.Shape.Spell(item.Number))
+	case store.AcceptOverLimit:
+		q.acceptor.refuse(s, q.acceptor.policy.OverLimitError(s.account, s.caps, item.Limit))
+	case store.AcceptStalePolicy:
+		q.acceptor.decideAgain(s)
+	default: // AcceptTokenGone
+		s.session.Close(errUnsettled)
+		state.Signal(q.acceptor.node.Superseded)
+	}
+}
+
+// keepFirstShape gives a repeated submission the form of message_id that message n has, because the receipt names that
+// id. The two may have come over binds of different versions. If this node does not have n, sub keeps its form.
+func (a *Acceptor) keepFirstShape(sub *submission, n store.Number) {
+	if first, _, err := a.node.Store.Lookup(n); err == nil {
+		sub.message.Shape = first.Shape
+	}
+}
+
+// An earlyDuplicate repeats a message that this node, a follower, has not applied yet.
+type earlyDuplicate struct {
+	sub   *submission
+	items []store.AcceptItem
+}
+
+// duplicatePatience is how long an earlyDuplicate waits for the message that it repeats.
+const duplicatePatience = 2 * time.Second
+
+// repeatsUnapplied reports whether a submission with these items gets the message_id of an earlier message that this
+// node has not applied yet. Only duplicates touch the store.
+func (a *Acceptor) repeatsUnapplied(items []store.AcceptItem) bool {
+	var first store.Number
+	for _, item := range items {
+		if item.Code == store.AcceptOK {
+			return false
+		}
+		if item.Code == store.AcceptDuplicate && first == 0 {
+			first = item.Number
+		}
+	}
+	return first != 0 && first > a.node.Store.LastNumber()
+}
+
+// answerAfterCatchUp answers duplicates when keepFirstShape can find their messages. Other submissions do not wait.
+func (q *batcher) answerAfterCatchUp(early []earlyDuplicate) {
+	node := q.acceptor.node
+	node.Go(func(ctx context.Context) {
+		ctx, cancel := context.WithTimeout(ctx, duplicatePatience)
+		defer cancel()
+		_ = node.CatchUp(ctx) // the messages are accepted, so they get ESME_ROK even if this node stays behind
+		for _, d := range early {
+			q.answerItems(d.sub, d.items, node.Now())
+		}
+	})
+}
