@@ -164,26 +164,22 @@ func (n *Node) join(ctx context.Context, id, addr string) error {
 	if err := checkAddr(addr, n.cfg.anyHost()); err != nil {
 		return refused("%w", err)
 	}
-	was, member := n.server(id)
-	if member && string(was.Address) == addr {
-		return nil
-	}
 	for _, s := range n.servers() {
 		if string(s.Address) == addr && string(s.ID) != id {
 			return refused("%s is the address of %s, which is a member: remove that first", addr, s.ID)
 		}
 	}
+	if was, member := n.server(id); member {
+		return n.standing.rejoin(ctx, was, addr)
+	}
 	if err := n.probe(ctx, id, addr); err != nil {
 		return err
 	}
-	add := n.raft.AddNonvoter
-	if member && was.Suffrage == raft.Voter {
-		add = n.raft.AddVoter
-	}
-	if err := n.await(ctx, add(raft.ServerID(id), raft.ServerAddress(addr), 0, n.cfg.EnqueueTimeout)); err != nil {
+	n.peers.done(id, &peerState{}) // a pulse from before its removal must not earn it a vote
+	if err := n.await(ctx, n.raft.AddNonvoter(raft.ServerID(id), raft.ServerAddress(addr), 0, n.cfg.EnqueueTimeout)); err != nil {
 		return err
 	}
-	n.log.Info("node joined", "node", id, "addr", addr, "was", string(was.Address))
+	n.log.Info("node joined", "node", id, "addr", addr)
 	n.peers.hurry()
 	return nil
 }
@@ -253,7 +249,7 @@ func (n *Node) remove(ctx context.Context, r *leaderTerm, id string) error {
 func (n *Node) checkRemoval(id string) error {
 	left, alive := 0, 0
 	for _, m := range n.Members() {
-		if !m.Voter || m.ID == id {
+		if s, _ := n.server(m.ID); s.Suffrage != raft.Voter || m.ID == id { // Raft also counts a voter that is cut off
 			continue
 		}
 		left++

@@ -41,6 +41,7 @@
 // Members:
 //
 //   - members.go, change.go: How do nodes join and leave? pulse.go: What do they know of each other?
+//   - standing.go, admission.go, vote_gate.go: What if a node has lost data? rejoin.go: How does it come back, or move?
 //   - ask.go: How do other packages send requests to another node?
 //
 // Disk:

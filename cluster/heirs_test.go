@@ -21,9 +21,9 @@ func TestUnfitNodesAreNotHandedTheLead(t *testing.T) {
 		pulse      func(p *cluster.Pulse)
 	}{
 		{"far behind", "behind", func(p *cluster.Pulse) { p.Applied = 1 }},
-		{"its disk is nearly full", "disk", func(p *cluster.Pulse) { p.Full = true; p.Applied += 1000 }},
-		{"its clock is off", "clock", func(p *cluster.Pulse) { p.Clock += int64(time.Hour); p.Applied += 1000 }},
-		{"its clock is off the other way", "clock", func(p *cluster.Pulse) { p.Clock -= int64(time.Hour); p.Applied += 1000 }},
+		{"its disk is nearly full", "disk", func(p *cluster.Pulse) { p.Full = true }},
+		{"its clock is off", "clock", func(p *cluster.Pulse) { p.Clock += int64(time.Hour) }},
+		{"its clock is off the other way", "clock", func(p *cluster.Pulse) { p.Clock -= int64(time.Hour) }},
 	}
 	t.Parallel()
 	c := led(t, firstLeads)
@@ -48,7 +48,7 @@ func TestUnfitNodesAreNotHandedTheLead(t *testing.T) {
 		if c.Node(1).IsLeader() || c.Node(2).IsLeader() {
 			t.Fatalf("%s: a node leads that is not fit", test.name)
 		}
-		c.Node(2).AnswerPulse(func(*cluster.Pulse) {})
+		c.Node(2).AnswerPulse(func(p *cluster.Pulse) { p.Applied -= 500 })
 		if err := first.StepDown(patient(t)); err != nil {
 			t.Fatal(err)
 		}
@@ -71,7 +71,8 @@ func TestTheMostUpToDateIsHandedTheLead(t *testing.T) {
 			c := led(t, firstLeads)
 			first := c.Node(c.Leader())
 			awaitHeard(t, first)
-			c.Node(best).AnswerPulse(func(p *cluster.Pulse) { p.Applied += 500 })
+			c.Agree()
+			c.Node(3 - best).AnswerPulse(func(p *cluster.Pulse) { p.Applied = 0 })
 			c.Eventually(c.Peer(best).ID+" to be handed the lead", func() bool {
 				if err := first.StepDown(patient(t)); err != nil {
 					t.Fatal(err)

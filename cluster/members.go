@@ -41,6 +41,8 @@ type membership struct {
 	peers *peerStates
 	clock *steadyClock
 
+	standing *standing // set when the log is open
+
 	left    atomic.Bool // Leave has succeeded
 	removed atomic.Bool // the leader says that this node is no member
 
@@ -62,8 +64,8 @@ func newMembership(n *Node) *membership {
 	}
 }
 
-// gone returns an error if this node knows that it has left the cluster or was removed. A node that was away when it
-// was removed learns that from the leader. Until then it disturbs no election, because Raft asks for votes before it
+// gone returns an error if this node knows that it has left the cluster, was removed or is outdated. A node that was away
+// when it was removed learns that from the leader. Until then it disturbs no election, because Raft asks for votes before it
 // raises the term.
 func (n *Node) gone() error {
 	_, member := n.server(n.cfg.NodeID)
@@ -72,6 +74,8 @@ func (n *Node) gone() error {
 		return ErrLeft
 	case n.removed.Load():
 		return ErrRemoved
+	case n.standing.get().Outdated:
+		return ErrOutdated
 	}
 	return nil
 }
@@ -82,6 +86,7 @@ func (n *Node) Members() []Member {
 	var ms []Member
 	for _, s := range n.servers() {
 		m := Member{ID: string(s.ID), Addr: string(s.Address), Voter: s.Suffrage == raft.Voter, Heard: -1}
+		m.Voter = m.Voter && n.standing.of(m.ID) == dataIntact
 		m.Leader = m.ID == leader
 		if m.ID == n.cfg.NodeID {
 			m.Heard, m.Version = 0, n.cfg.Version
@@ -115,7 +120,8 @@ func (n *Node) memberFigures(f *Figures) {
 // without Bootstrap. Join returns when the first step is committed; Members shows the second. It may be called on any
 // member.
 //
-// If the node is already a member at that address, nothing changes. A member with another address gets this one. Join
+// If the node is already a member at that address, nothing changes, unless it has lost data: then it loses its vote until
+// it has caught up. A member with another address gets this one, unless it still runs at the old one. Join
 // is refused if the node at addr has another id, belongs to another cluster, cannot apply what this cluster's version
 // allows, or does not answer.
 func (n *Node) Join(ctx context.Context, id, addr string) error {

@@ -114,7 +114,8 @@ func (n *Node) start() (err error) {
 	if n.cache, err = raft.NewLogCache(2*maxAppendEntries, n.wal); err != nil {
 		return err
 	}
-	if n.raft, err = raft.NewRaft(conf, n.fsm, n.cache, n.wal.StableStore(), n.snaps, n.transport()); err != nil {
+	stable := gatedStable{n.wal.StableStore(), n.standing}
+	if n.raft, err = raft.NewRaft(conf, n.fsm, n.cache, stable, n.snaps, n.transport()); err != nil {
 		return fmt.Errorf("raft: %w", err)
 	}
 	n.queue.raft = n.raft
@@ -146,6 +147,9 @@ func (n *Node) openDisk() (held state, err error) {
 	if held, err = checkState(n.wal, n.store.Applied, n.log); err != nil {
 		return held, err
 	}
+	if n.standing, err = loadStanding(n, held); err != nil {
+		return held, err
+	}
 	if n.snaps, err = newSnapshotStore(n.store, n.cfg.receivedDir()); err != nil {
 		return held, err
 	}
@@ -164,7 +168,7 @@ func (n *Node) openPort(logger hclog.Logger) (err error) {
 		peers[raft.ServerID(p.ID)] = raft.ServerAddress(p.Addr)
 	}
 	n.mesh, err = mesh.Listen(mesh.Options{
-		Node: n.cfg.NodeID, Self: n.identity,
+		Node: n.cfg.NodeID, Self: n.identity, Admission: n.standing,
 		Addr: n.cfg.Addr, Listen: n.cfg.Listen, Listener: n.cfg.Listener,
 		Dial: n.cfg.Dial, ServerTLS: n.cfg.ServerTLS, ClientTLS: n.cfg.ClientTLS,
 		Peers: peers, Servers: n.servers,
@@ -180,7 +184,10 @@ func (n *Node) openPort(logger hclog.Logger) (err error) {
 
 // transport returns Raft's transport.
 func (n *Node) transport() raft.Transport {
-	return raftTransport{n.trans, newUnreachablePeers(n.retryAbandoned), n.wal.Synced, n.raftState}
+	inner := raftTransport{n.trans, newUnreachablePeers(n.retryAbandoned), n.wal.Synced, n.raftState}
+	gate := voteGate{inner, n.standing, make(chan raft.RPC)}
+	n.wg.Go(func() { gate.pass(n.stop) })
+	return gate
 }
 
 // replicates reports whether this node leads and has followers. If in doubt it must return false: a follower's entries
@@ -216,34 +223,6 @@ func (n *Node) raftConfig() *raft.Config {
 	return conf
 }
 
-// bootstrap writes the first configuration, if this node begins a cluster and has never been in one. Raft writes term 1
-// first, and then the entry. After a crash between the two, the node has term 1 and an empty log, and bootstrap starts
-// again. No member of a cluster can be in that state, because the first election is for term 2.
-func (n *Node) bootstrap(conf *raft.Config, s state) error {
-	cut := s.term == 1 && s.last == 0 && s.applied == 0
-	if !n.cfg.Bootstrap || !s.fresh() && !cut {
-		return nil
-	}
-	if cut {
-		if err := n.wal.SetUint64([]byte(currentTermKey), 0); err != nil {
-			return err
-		}
-	}
-	servers := []raft.Server{{ID: conf.LocalID, Address: n.trans.LocalAddr()}}
-	if len(n.cfg.Peers) > 0 {
-		servers = servers[:0]
-		for _, p := range n.cfg.Peers {
-			servers = append(servers, raft.Server{ID: raft.ServerID(p.ID), Address: raft.ServerAddress(p.Addr)})
-		}
-	}
-	err := raft.BootstrapCluster(conf, n.wal, n.wal, n.snaps, n.trans, raft.Configuration{Servers: servers})
-	if err != nil {
-		return fmt.Errorf("bootstrap: %w", err)
-	}
-	n.log.Info("cluster bootstrapped", "node", n.cfg.NodeID, "voters", len(servers))
-	return nil
-}
-
 // faultGrace is how long Raft runs on after a fault, to answer the commands that it has. When Raft 1.7.3 is stopped, it
 // leaves commands without an answer that it was about to apply.
 const faultGrace = 250 * time.Millisecond
@@ -260,6 +239,7 @@ func (n *Node) run(notices <-chan bool) {
 	n.mesh.Handle(subjectLeave, n.answerLeave)
 	ctx, cancel := context.WithCancel(context.Background())
 	n.wg.Go(func() { <-n.stop; cancel() })
+	n.standing.start(ctx)
 	n.wg.Go(func() { n.mesh.Run(ctx) })
 	n.wg.Go(func() { n.watchLeaders(n.stop) })
 	n.wg.Go(func() { n.syncLoop(ctx) })

@@ -89,6 +89,34 @@ func readState(l *raftlog.Log, applied func() (index, term uint64)) (s state, er
 	return s, nil
 }
 
+// bootstrap writes the first configuration, if this node begins a cluster and has never been in one. Raft writes term 1
+// first, and then the entry. After a crash between the two, the node has term 1 and an empty log, and bootstrap starts
+// again. No member of a cluster can be in that state, because the first election is for term 2.
+func (n *Node) bootstrap(conf *raft.Config, s state) error {
+	cut := s.term == 1 && s.last == 0 && s.applied == 0
+	if !n.cfg.Bootstrap || !s.fresh() && !cut {
+		return nil
+	}
+	if cut {
+		if err := n.wal.SetUint64([]byte(currentTermKey), 0); err != nil {
+			return err
+		}
+	}
+	servers := []raft.Server{{ID: conf.LocalID, Address: n.trans.LocalAddr()}}
+	if len(n.cfg.Peers) > 0 {
+		servers = servers[:0]
+		for _, p := range n.cfg.Peers {
+			servers = append(servers, raft.Server{ID: raft.ServerID(p.ID), Address: raft.ServerAddress(p.Addr)})
+		}
+	}
+	err := raft.BootstrapCluster(conf, n.wal, n.wal, n.snaps, n.trans, raft.Configuration{Servers: servers})
+	if err != nil {
+		return fmt.Errorf("bootstrap: %w", err)
+	}
+	n.log.Info("cluster bootstrapped", "node", n.cfg.NodeID, "voters", len(servers))
+	return nil
+}
+
 // errInUse is returned when another process uses the directory. raft-wal would wait for it forever.
 var errInUse = errors.New("another process uses this directory")
 

@@ -190,6 +190,9 @@ func (r *recovery) carryOut() error {
 	if err := r.wal.SetUint64([]byte(currentTermKey), r.report.Term); err != nil {
 		return err
 	}
+	if err := r.wal.Set([]byte(standingKey), nil); err != nil { // it describes the old cluster
+		return err
+	}
 	r.cfg.step(stepTerm)
 	if err := r.beginEpoch(); err != nil {
 		return err

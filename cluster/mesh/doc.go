@@ -21,6 +21,7 @@
 //   - transport.go: How does the cluster port accept and dial connections?
 //   - addresses.go: Where is a node?
 //   - hello.go: Which nodes may talk to each other?
+//   - admission.go: How does a node refuse a member of its own cluster?
 //   - recheck.go: What if a node joins a cluster after its hello?
 //
 // # Rules and bounds

@@ -18,7 +18,8 @@ import (
 //	hello   kind (1)   format (1)  node (1+n)  cluster id (1+n)  epoch (8)  lineage (16)  wanted node (1+n)
 //	answer  status (1)             node (1+n)  cluster id (1+n)  epoch (8)  lineage (16)
 //
-// The kind says what the connection carries. If the port has TLS, the hello is encrypted, too.
+// The kind says what the connection carries, and whether notes follow (admission.go). If the port has TLS, the hello
+// is encrypted, too.
 const (
 	streamRaft byte = 'R'
 	streamMesh byte = 'M'
@@ -201,7 +202,7 @@ func answerHello(c io.ReadWriter, self Identity) (kind byte, peer Identity, err 
 	if kind == tlsHandshake {
 		return answer(helloPlain, fmt.Errorf("%w: TLS is spoken to this node's plain cluster port", ErrForeign))
 	}
-	if kind != streamRaft && kind != streamMesh || head[1] != helloFormat {
+	if kind != streamRaft && kind != streamMesh && !hasNotes(kind) || head[1] != helloFormat {
 		return answer(helloUnknown, fmt.Errorf("%w: no hello, or one of another version of the program", ErrForeign))
 	}
 	if peer, err = readIdentity(c); err != nil {

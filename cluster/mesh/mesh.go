@@ -39,6 +39,8 @@ type Options struct {
 	Node string          // this node's id
 	Self func() Identity // this node's identity now, for its hellos
 
+	Admission Admission // decides about connections after their hello; nil admits all
+
 	Addr     string       // the cluster port, as the other nodes dial it
 	Listen   string       // where this node listens; "" = Addr
 	Listener net.Listener // replaces listening there; may be nil

@@ -143,15 +143,15 @@ func (p *peer) dial() {
 }
 
 func (p *peer) open() (*yamux.Session, string, error) {
-	addr := p.at
+	addr, kind := p.at, notedProbe
 	if addr == "" {
 		at, err := p.mesh.book.ServerAddr(raft.ServerID(p.id))
 		if err != nil {
 			return nil, "", err
 		}
-		addr = string(at)
+		addr, kind = string(at), notedMesh
 	}
-	conn, err := p.mesh.port.connect(streamMesh, addr, p.id, dialTimeout)
+	conn, err := p.mesh.port.connect(kind, addr, p.id, dialTimeout)
 	if err != nil {
 		return nil, addr, err
 	}

@@ -116,16 +116,19 @@ func (p *port) receive(c net.Conn) {
 		conn.Conn = tls.Server(c, p.opts.ServerTLS)
 	}
 	kind, peer, err := answerHello(conn, p.opts.Self())
+	admitted := err == nil && p.admit(conn, kind, Link{Node: peer.Node}) == nil // the Admission logs its refusals
 	p.identified(conn, peer)
 	if err != nil {
 		p.logRefusal("refused a connection to the cluster port", c.RemoteAddr(), err)
+	}
+	if !admitted {
 		conn.Close()
 		return
 	}
 	_ = conn.SetDeadline(time.Time{})
 	var to chan *portConn
 	toRaft := p.raft
-	if kind == streamMesh {
+	if kind != streamRaft && kind != notedRaft {
 		to, toRaft = p.mesh, nil
 	}
 	select {
@@ -162,7 +165,7 @@ func (p *port) Accept() (net.Conn, error) {
 // Dial implements raft.StreamLayer. Raft's messages do not name the node that they are for. So the hello asks for the
 // node that should be at addr: if another node answered, the entries that it writes would count for two nodes.
 func (p *port) Dial(addr raft.ServerAddress, timeout time.Duration) (net.Conn, error) {
-	conn, err := p.connect(streamRaft, string(addr), p.nodeAt(string(addr)), timeout)
+	conn, err := p.connect(notedRaft, string(addr), p.nodeAt(string(addr)), timeout)
 	if err != nil {
 		return nil, err // not a *portConn that is nil
 	}
@@ -184,7 +187,11 @@ func (p *port) connect(kind byte, addr, seeks string, timeout time.Duration) (*p
 	if p.opts.ClientTLS != nil {
 		conn.Conn = tls.Client(c, clientTLS(p.opts.ClientTLS, addr))
 	}
+	kind = p.helloKind(kind)
 	peer, err := sendHello(conn, kind, p.opts.Self(), seeks)
+	if err == nil {
+		err = p.admit(conn, kind, Link{Node: peer.Node, Dialled: true})
+	}
 	if err != nil {
 		err = fmt.Errorf("greet %s: %w", addr, err)
 		if errors.Is(err, ErrForeign) {
@@ -301,9 +308,10 @@ func limitSilence(c net.Conn) {
 // A portConn is a connection of a port, which can close it.
 type portConn struct {
 	net.Conn
-	tcp  net.Conn // under TLS; Conn itself without it
-	port *port
-	peer Identity // the node at the other end, by its hello; written under port.mu before the connection is passed on
+	tcp   net.Conn // under TLS; Conn itself without it
+	port  *port
+	probe bool     // it carries the request of an AskAt; written before peer
+	peer  Identity // the node at the other end, by its hello; written under port.mu before the connection is passed on
 }
 
 // Close implements net.Conn. It closes the TCP connection without TLS's close_notify, which could wait for a peer that

@@ -53,7 +53,8 @@ func newClusterJoin() *cobra.Command {
 cluster.advertise (or cluster.listen). It is sent all that the cluster has and gets a vote when it has caught up; this
 command waits for that. Ctrl-C ends the waiting, not the joining.
 
-A member that has moved is joined again, under its new address.`,
+A member that has moved is joined again, under its new address. This is refused while a node with its node_id runs at
+the old address. A member that was emptied is joined again, too: until then it has no vote.`,
 		Args: cobra.ExactArgs(2),
 		RunE: func(cmd *cobra.Command, args []string) error { return runJoin(cmd, f, args[0], args[1]) },
 	}

@@ -1,0 +1,152 @@
+package cluster
+
+import (
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/hashicorp/raft"
+
+	"smppbridge/cluster/mesh"
+)
+
+// notesSince is the cluster version from which all members understand notes.
+const notesSince = 4
+
+// A note is exchanged on each new connection. Each node judges only itself by it: the other node may have gained entries
+// since it wrote its note.
+type note struct {
+	sender condition
+	seen   uint64   // the highest applied index that the receiver has reported to the sender
+	floor  position // not zero: the sender leads, and admits the receiver
+}
+
+func (t note) encode() []byte {
+	b := []byte{byte(t.sender)}
+	for _, v := range []uint64{t.seen, t.floor.Index, t.floor.Term} {
+		b = binary.AppendUvarint(b, v)
+	}
+	return b
+}
+
+// decodeNote ignores further octets, so that later versions can add fields.
+func decodeNote(b []byte) (note, error) {
+	f := fields{b: b}
+	t := note{sender: condition(f.octet()), seen: f.number(), floor: position{f.number(), f.number()}}
+	if f.bad {
+		return note{}, fmt.Errorf("note of %d octets: %w", len(b), errFields)
+	}
+	return t, nil
+}
+
+var errNotJoined = errors.New("this node has no data, and waits to be joined")
+
+// UsesNotes implements mesh.Admission.
+func (s *standing) UsesNotes() bool { return s.node.store.ClusterVersion() >= notesSince }
+
+// Note implements mesh.Admission.
+func (s *standing) Note(l mesh.Link) []byte {
+	t := note{sender: s.own(), seen: s.seen(l.Node)}
+	if l.Dialled && !l.Probe { // only the node at the member's address is admitted
+		t.floor = s.floorFor(l.Node)
+	}
+	return t.encode()
+}
+
+// floorFor returns the floor for a member, if this node leads and it is committed that the member has no vote.
+func (s *standing) floorFor(id string) (floor position) {
+	n := s.node
+	if m, ok := n.server(id); !ok || m.Suffrage == raft.Voter || n.readyTerm() == nil || !n.InTouch() {
+		return floor
+	}
+	_, octets := n.store.Configuration()
+	committed, err := decodeConfiguration(octets)
+	votes := func(m raft.Server) bool { return string(m.ID) == id && m.Suffrage == raft.Voter }
+	if err == nil && !slices.ContainsFunc(committed.Servers, votes) {
+		floor.Index, floor.Term = n.store.Applied()
+	}
+	return floor
+}
+
+// Admit implements mesh.Admission. It refuses a connection if one of the two nodes has lost data. Probes pass, because a
+// join needs them.
+func (s *standing) Admit(l mesh.Link, octets []byte) error {
+	if len(octets) == 0 {
+		if s.own() == dataOutdated {
+			return ErrOutdated
+		}
+		return nil // for an empty node, see voteGate.refuses
+	}
+	t, err := decodeNote(octets)
+	if err != nil {
+		return err
+	}
+	if err := s.heed(l, t); err != nil || l.Probe {
+		return err
+	}
+	return errors.Join(s.checkOwn(l, t), s.checkOther(l, t.sender))
+}
+
+// heed changes this node's condition by another node's note.
+func (s *standing) heed(l mesh.Link, t note) error {
+	n := s.node
+	own, last := s.own(), s.lastIndex()
+	if t.floor.Index > 0 {
+		return s.update(func(r *standingRecord) { r.Outdated, r.Floor = false, t.floor })
+	}
+	if own != dataIntact || t.seen <= last {
+		return nil
+	}
+	if err := s.update(func(r *standingRecord) { r.Outdated = true }); err != nil {
+		return err
+	}
+	n.log.Error("this node has lost entries that it had confirmed", "node", n.cfg.NodeID, "index", last,
+		"peer", l.Node, "peer_saw_index", t.seen, "err", ErrOutdated)
+	if n.running.Load() != nil { // otherwise start does it
+		s.cutOff()
+	}
+	return nil
+}
+
+// cutOff ends the connections of an outdated node. A node that leads alone needs none, so it is stopped.
+func (s *standing) cutOff() {
+	n := s.node
+	n.mesh.Hangup("", ErrOutdated)
+	if n.ownPulse().alone {
+		_ = n.fault.Fail(fmt.Errorf("%w; the copy is from before the other nodes joined: empty the data directory", ErrOutdated))
+	}
+}
+
+func (s *standing) checkOwn(l mesh.Link, t note) error {
+	switch s.own() {
+	case dataEmpty:
+		if t.seen > 0 {
+			s.warn("this node is a member, but has no data: it has no vote until it is joined again", s.node.cfg.NodeID, "peer", l.Node)
+		}
+		return errNotJoined
+	case dataOutdated:
+		s.warn("this node is cut off", s.node.cfg.NodeID, "err", ErrOutdated)
+		return ErrOutdated
+	}
+	return nil
+}
+
+func (s *standing) checkOther(l mesh.Link, c condition) error {
+	if l.Dialled {
+		s.mu.Lock()
+		s.others[l.Node] = c
+		s.mu.Unlock()
+	}
+	if c == dataIntact {
+		return nil
+	}
+	err := fmt.Errorf("node %s has an old copy of its data, or is a second node with this node_id", l.Node)
+	if c == dataEmpty {
+		err = fmt.Errorf("node %s has no data: join it again", l.Node)
+	}
+	if m, ok := s.node.server(l.Node); ok && m.Suffrage == raft.Voter {
+		s.warn("a node that has lost data is cut off", l.Node, "addr", string(m.Address), "remote", l.Remote, "err", err)
+	}
+	return err
+}

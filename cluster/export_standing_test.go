@@ -1,0 +1,13 @@
+package cluster
+
+import "github.com/hashicorp/raft"
+
+// AskVote asks another node for its vote in a much later term, for a log that ends at index and term.
+func (n *Node) AskVote(p Peer, index, term uint64) (granted bool) {
+	req := &raft.RequestVoteRequest{
+		RPCHeader: raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax, ID: []byte(n.cfg.NodeID), Addr: []byte("candidate")},
+		Term:      n.raft.CurrentTerm() + 100, LastLogIndex: index, LastLogTerm: term, LeadershipTransfer: true,
+	}
+	var resp raft.RequestVoteResponse
+	return n.trans.RequestVote(raft.ServerID(p.ID), raft.ServerAddress(p.Addr), req, &resp) == nil && resp.Granted
+}

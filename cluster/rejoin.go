@@ -1,0 +1,188 @@
+package cluster
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/hashicorp/raft"
+)
+
+const (
+	subjectInstance  = "instance"  // asks which process answers at an address
+	subjectDuplicate = "duplicate" // tells a node that its id is in use at two addresses
+)
+
+// An instance is one process of a node.
+type instance struct {
+	data condition
+	run  string // "" = no answer, or a program that does not know subjectInstance
+}
+
+// answerInstance is the Handler of subjectInstance.
+func (s *standing) answerInstance(context.Context, string, []byte) ([]byte, error) {
+	return appendField([]byte{byte(s.own())}, s.run), nil
+}
+
+// askAt sends one request to the node id at addr.
+func (s *standing) askAt(ctx context.Context, id, addr, subject string, request []byte) ([]byte, error) {
+	ctx, cancel := context.WithTimeout(ctx, probeTimeout)
+	defer cancel()
+	return s.node.mesh.AskAt(ctx, id, addr, subject, request)
+}
+
+// instanceAt returns the process of node id at addr, or the zero value.
+func (s *standing) instanceAt(ctx context.Context, id, addr string) instance {
+	answer, err := s.askAt(ctx, id, addr, subjectInstance, nil)
+	if err != nil {
+		return instance{}
+	}
+	f := fields{b: answer}
+	return instance{data: condition(f.octet()), run: f.text()}
+}
+
+var errMoved = errors.New("the node was joined at another address")
+
+// rejoin joins a node that is a member already. It may have moved, or lost data, or both.
+func (s *standing) rejoin(ctx context.Context, was raft.Server, addr string) error {
+	n, id, moved := s.node, string(was.ID), string(was.Address) != addr
+	if !moved && id == n.cfg.NodeID {
+		return nil
+	}
+	unfit := n.probe(ctx, id, addr)
+	joiner := s.instanceAt(ctx, id, addr)
+	if !moved && joiner.data == dataIntact && (unfit == nil || joiner.run != "") {
+		return nil
+	}
+	if unfit != nil {
+		return unfit
+	}
+	if moved {
+		if err := s.refuseDuplicate(ctx, was, addr, joiner); err != nil {
+			return err
+		}
+	}
+	if joiner.data != dataIntact && was.Suffrage == raft.Voter {
+		if err := s.demote(ctx, id); err != nil {
+			return err
+		}
+	}
+	if moved { // AddNonvoter changes only the address of a voter
+		if err := n.await(ctx, n.raft.AddNonvoter(was.ID, raft.ServerAddress(addr), 0, n.cfg.EnqueueTimeout)); err != nil {
+			return err
+		}
+		n.mesh.Hangup(id, errMoved) // Raft would go on to send entries to the old address
+	}
+	n.log.Info("node joined", "node", id, "addr", addr, "was", string(was.Address))
+	n.peers.hurry()
+	return nil
+}
+
+// demote takes the vote from a member that has lost data. The next connection admits it, and promote gives the vote back
+// when it has caught up.
+func (s *standing) demote(ctx context.Context, id string) error {
+	n := s.node
+	if _, err := n.verifyLeader(ctx); err != nil { // the others must be a majority without it
+		return err
+	}
+	n.peers.done(id, &peerState{}) // its last pulse describes the lost data
+	if err := n.await(ctx, n.raft.DemoteVoter(raft.ServerID(id), 0, n.cfg.EnqueueTimeout)); err != nil {
+		return err
+	}
+	n.log.Warn("node has lost data: it has no vote until it has caught up", "node", id)
+	return nil
+}
+
+// refuseDuplicate refuses to move a member while another process with its id answers at its present address. Two programs
+// that do not know subjectInstance cannot be told apart: then rejoin cuts the first one off.
+func (s *standing) refuseDuplicate(ctx context.Context, was raft.Server, addr string, joiner instance) error {
+	id, old := string(was.ID), string(was.Address)
+	first := instance{run: s.run}
+	if id != s.node.cfg.NodeID {
+		if _, err := s.askAt(ctx, id, old, subjectPulse, nil); err != nil {
+			return ctx.Err()
+		}
+		first = s.instanceAt(ctx, id, old)
+	}
+	if first.run == joiner.run { // one process has both addresses
+		return nil
+	}
+	s.logDuplicate(id, old, addr)
+	for _, at := range []string{old, addr} {
+		_, _ = s.askAt(ctx, id, at, subjectDuplicate, appendField(appendField(nil, old), addr)) // only for their logs
+	}
+	return refused("node %s still runs at %s, and the node at %s is a second one with this id: "+
+		"stop the first one, or give the second one an empty data directory and its own node_id", id, old, addr)
+}
+
+// answerDuplicate is the Handler of subjectDuplicate.
+func (s *standing) answerDuplicate(_ context.Context, _ string, request []byte) ([]byte, error) {
+	f := fields{b: request}
+	first, second := f.text(), f.text()
+	if !f.end() {
+		return nil, fmt.Errorf("duplicate node: %w", errFields)
+	}
+	s.logDuplicate(s.node.cfg.NodeID, first, second)
+	return nil, nil
+}
+
+func (s *standing) logDuplicate(id, first, second string) {
+	s.warn("two nodes have the same node_id: the second one is refused", id, "addr", first, "second_addr", second)
+}
+
+// rejoinLoop runs until ctx ends. A leader joins outdated members again. A node without a leader exchanges new notes with the
+// members, because a copy of it may have taken its place since its connections were opened.
+func (s *standing) rejoinLoop(ctx context.Context) {
+	n := s.node
+	tick := time.NewTicker(n.cfg.PulseInterval)
+	defer tick.Stop()
+	for {
+		select {
+		case <-tick.C:
+		case <-ctx.Done():
+			return
+		}
+		others, _ := n.otherVoters()
+		for _, m := range others {
+			switch id := string(m.ID); {
+			case n.readyTerm() != nil && s.of(id) == dataOutdated:
+				s.rejoinOutdated(ctx, id)
+			case n.LeaderID() == "" && s.own() == dataIntact && s.UsesNotes() && n.peers.get(id).heardWithin(n.fresh()):
+				s.instanceAt(ctx, id, string(m.Address))
+			}
+		}
+	}
+}
+
+func (s *standing) rejoinOutdated(ctx context.Context, id string) {
+	n := s.node
+	select {
+	case n.changing <- struct{}{}:
+		defer func() { <-n.changing }()
+	default:
+		return
+	}
+	m, member := n.server(id)
+	if !member {
+		return
+	}
+	s.mu.Lock()
+	delete(s.others, id) // one attempt for each refused connection: the node may be down meanwhile
+	s.mu.Unlock()
+	if err := s.rejoin(ctx, m, string(m.Address)); err != nil && ctx.Err() == nil {
+		s.warn("node with an old copy of its data not joined again", id, "err", err)
+	}
+}
+
+// start answers the other nodes and starts the goroutines, which end with ctx.
+func (s *standing) start(ctx context.Context) {
+	n := s.node
+	n.Answer(subjectInstance, s.answerInstance)
+	n.Answer(subjectDuplicate, s.answerDuplicate)
+	if s.own() == dataOutdated {
+		s.cutOff()
+	}
+	n.wg.Go(func() { s.recordLoop(ctx.Done()) })
+	n.wg.Go(func() { s.rejoinLoop(ctx) })
+}

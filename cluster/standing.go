@@ -1,0 +1,205 @@
+package cluster
+
+import (
+	"crypto/rand"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"maps"
+	"sync"
+	"time"
+)
+
+// Raft is safe only if each voter keeps the entries that it has confirmed and the votes that it has given. Three rules
+// protect the cluster from a node that has lost them:
+//
+//  1. Each node records how far the other members have come, and tells them on each new connection (admission.go). A node
+//     that has less is outdated. An outdated or empty node is cut off, so it counts in no majority.
+//  2. A leader admits such a node only after the others have committed that it has no vote (rejoin.go).
+//  3. The leader gives the node a floor: a committed entry that is later than all entries that the node has confirmed as a
+//     voter. The node votes only for logs that reach the floor (vote_gate.go).
+
+// ErrOutdated is returned by Ready if another member knows that this node's id had more entries than this node has.
+var ErrOutdated = errors.New("this node's data are an old copy, or a second node runs under its node_id: it has no vote until " +
+	"it is joined again; stop it if it is a second node; if the others have no majority without it, start them or use recover")
+
+// ErrOtherNode is wrapped by Start's error if the directory belongs to a node with another id.
+var ErrOtherNode = errors.New("the data directory belongs to another node")
+
+// A condition says whether a node's data can be trusted. The numbers are part of the protocol.
+type condition byte
+
+const (
+	dataIntact   condition = 0
+	dataEmpty    condition = 1 // the node has no entries, and no leader has admitted it
+	dataOutdated condition = 2
+)
+
+// A position names an entry of the log.
+type position struct {
+	Index uint64 `json:"index"`
+	Term  uint64 `json:"term"`
+}
+
+// before orders the ends of two logs as Raft's elections do.
+func (p position) before(q position) bool {
+	return p.Term < q.Term || p.Term == q.Term && p.Index < q.Index
+}
+
+// standingKey is the key of the standingRecord in Raft's stable store.
+const standingKey = "Standing"
+
+// A standingRecord is the part of a standing that is on disk. It is not replicated.
+type standingRecord struct {
+	Owner    string            `json:"owner"` // the id under which these data are a member
+	Outdated bool              `json:"outdated"`
+	Floor    position          `json:"floor"`
+	Seen     map[string]uint64 `json:"seen"` // by member: the highest applied index that it has reported
+}
+
+// A standing knows whether this node and the other members still have their data.
+type standing struct {
+	node *Node
+	run  string // random: tells this process from another one with the same node id
+
+	saving sync.Mutex // one update at a time; readers do not wait for the disk
+
+	mu     sync.Mutex
+	record standingRecord       // guarded by mu; Seen is replaced, never changed
+	others map[string]condition // guarded by mu; by member, when this node last dialled it
+	logged map[string]time.Time // guarded by mu; the warnings of the last minute
+}
+
+// loadStanding reads the node's record. held is the state of its disk.
+func loadStanding(n *Node, held state) (*standing, error) {
+	s := &standing{node: n, run: rand.Text(), others: make(map[string]condition), logged: make(map[string]time.Time)}
+	octets, err := n.wal.Get([]byte(standingKey))
+	if err != nil {
+		return nil, fmt.Errorf("raft's stable store: %w", err)
+	}
+	if len(octets) == 0 {
+		return s, nil
+	}
+	if held.last == 0 && held.applied == 0 { // the record is about entries that are gone
+		return s, n.wal.Set([]byte(standingKey), nil)
+	}
+	if err := json.Unmarshal(octets, &s.record); err != nil {
+		return nil, fmt.Errorf("raft's stable store, key %s: %w", standingKey, err)
+	}
+	if owner := s.record.Owner; owner != "" && owner != n.cfg.NodeID {
+		return nil, fmt.Errorf("%w, %s: correct node_id or data_dir, or empty the directory and join this node", ErrOtherNode, owner)
+	}
+	return s, nil
+}
+
+func (s *standing) get() standingRecord {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.record
+}
+
+// update changes the record, first on disk. An error of the disk also ends the node.
+func (s *standing) update(change func(*standingRecord)) error {
+	s.saving.Lock()
+	defer s.saving.Unlock()
+	old := s.get()
+	r := old
+	change(&r)
+	if r.Owner == old.Owner && r.Outdated == old.Outdated && r.Floor == old.Floor && maps.Equal(r.Seen, old.Seen) {
+		return nil
+	}
+	octets, err := json.Marshal(r)
+	if err != nil {
+		return err
+	}
+	if err := s.node.wal.Set([]byte(standingKey), octets); err != nil {
+		return err
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.record = r
+	return nil
+}
+
+// lastIndex returns the index up to which this node's votes protect the log. No crash lowers it below an applied index that
+// the node has reported.
+func (s *standing) lastIndex() uint64 {
+	last, _ := s.node.wal.LastIndex() // fails only after the log is closed
+	applied, _ := s.node.store.Applied()
+	return max(last, applied, s.get().Floor.Index)
+}
+
+// own returns the condition of this node.
+func (s *standing) own() condition {
+	switch {
+	case s.get().Outdated:
+		return dataOutdated
+	case s.lastIndex() == 0:
+		return dataEmpty
+	}
+	return dataIntact
+}
+
+// of returns the last known condition of a member.
+func (s *standing) of(id string) condition {
+	if id == s.node.cfg.NodeID {
+		return s.own()
+	}
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.others[id]
+}
+
+// seen returns the highest applied index that a member has reported to this node.
+func (s *standing) seen(id string) uint64 {
+	return max(s.get().Seen[id], s.node.peers.get(id).pulse.applied)
+}
+
+// recordLoop saves the members' progress every Config.PulseInterval, and once more when stop is closed.
+func (s *standing) recordLoop(stop <-chan struct{}) {
+	tick := time.NewTicker(s.node.cfg.PulseInterval)
+	defer tick.Stop()
+	for {
+		s.recordMembers()
+		select {
+		case <-tick.C:
+		case <-stop:
+			s.recordMembers()
+			return
+		}
+	}
+}
+
+func (s *standing) recordMembers() {
+	seen, member := make(map[string]uint64), false
+	for _, m := range s.node.servers() {
+		if id := string(m.ID); id == s.node.cfg.NodeID {
+			member = true
+		} else {
+			seen[id] = s.seen(id)
+		}
+	}
+	_ = s.update(func(r *standingRecord) { // the error is in the node's Fault
+		r.Seen = seen
+		if member {
+			r.Owner = s.node.cfg.NodeID
+		}
+	})
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	maps.DeleteFunc(s.others, func(id string, _ condition) bool { _, ok := seen[id]; return !ok })
+	maps.DeleteFunc(s.logged, func(_ string, at time.Time) bool { return time.Since(at) > time.Minute })
+}
+
+// warn logs a line about a member or this node, once a minute.
+func (s *standing) warn(msg, id string, args ...any) {
+	s.mu.Lock()
+	_, repeated := s.logged[msg+id]
+	if !repeated {
+		s.logged[msg+id] = time.Now()
+	}
+	s.mu.Unlock()
+	if !repeated {
+		s.node.log.Warn(msg, append([]any{"node", id}, args...)...)
+	}
+}

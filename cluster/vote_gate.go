@@ -1,0 +1,99 @@
+package cluster
+
+import (
+	"errors"
+
+	"github.com/hashicorp/raft"
+)
+
+// mayVoteFor reports whether this node may vote for a node whose log ends at last.
+func (s *standing) mayVoteFor(last position) bool {
+	return s.own() == dataIntact && !last.before(s.get().Floor)
+}
+
+// A voteGate is Raft's transport without the requests for votes that this node must not grant. Raft alone lets a node
+// without a configuration vote for any candidate.
+type voteGate struct {
+	raftTransport
+	standing *standing
+	passed   chan raft.RPC
+}
+
+// Consumer implements raft.Transport.
+func (g voteGate) Consumer() <-chan raft.RPC { return g.passed }
+
+// pass hands requests to Raft until stop is closed.
+func (g voteGate) pass(stop <-chan struct{}) {
+	for {
+		select {
+		case rpc := <-g.raftTransport.Consumer():
+			if g.refuses(rpc) {
+				continue
+			}
+			select {
+			case g.passed <- rpc:
+			case <-stop:
+				return
+			}
+		case <-stop:
+			return
+		}
+	}
+}
+
+// refuses answers a request that Raft must not get, and reports whether it has done so.
+func (g voteGate) refuses(rpc raft.RPC) bool {
+	s := g.standing
+	switch req := rpc.Command.(type) {
+	case *raft.RequestPreVoteRequest:
+		if !s.mayVoteFor(position{req.LastLogIndex, req.LastLogTerm}) {
+			rpc.Respond(&raft.RequestPreVoteResponse{Term: req.Term}, nil)
+			return true
+		}
+	case *raft.RequestVoteRequest:
+		if !s.mayVoteFor(position{req.LastLogIndex, req.LastLogTerm}) {
+			rpc.Respond(&raft.RequestVoteResponse{Term: req.Term}, nil)
+			return true
+		}
+	case *raft.AppendEntriesRequest:
+		// Below cluster version 4 a leader gives no floor. Its first request names the end of the log that it expects here.
+		if s.own() == dataEmpty {
+			if err := s.update(func(r *standingRecord) { r.Floor = position{req.PrevLogEntry, req.PrevLogTerm} }); err != nil {
+				rpc.Respond(nil, err)
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// lastVoteKey is where Raft keeps the address of the candidate that it has voted for.
+const lastVoteKey = "LastVoteCand"
+
+var errNoOwnVote = errors.New("this node has lost data, and does not lead before it has caught up")
+
+// A gatedStable is Raft's stable store. It refuses this node's vote for itself by the rule for all other votes, and Raft
+// then gives the election up. A node that catches up passes old configurations, and may be the only voter in one of them.
+type gatedStable struct {
+	raft.StableStore
+	standing *standing
+}
+
+// Set implements raft.StableStore.
+func (g gatedStable) Set(key, value []byte) error {
+	s := g.standing
+	if string(key) == lastVoteKey && string(value) == s.node.Addr() && !s.mayVoteFor(s.logEnd()) {
+		return errNoOwnVote
+	}
+	return g.StableStore.Set(key, value)
+}
+
+// logEnd returns the last entry of the log, or that of the store's file if the log has no later one.
+func (s *standing) logEnd() (end position) {
+	end.Index, end.Term = s.node.store.Applied()
+	var e raft.Log
+	if last, err := s.node.wal.LastIndex(); err == nil && last > end.Index && s.node.wal.GetLog(last, &e) == nil {
+		return position{e.Index, e.Term}
+	}
+	return end
+}

@@ -1,0 +1,46 @@
+package cluster
+
+import (
+	"errors"
+	"testing"
+
+	"github.com/hashicorp/raft"
+)
+
+func TestDirectoryOfAnotherNodeIsRefused(t *testing.T) {
+	t.Parallel()
+	s := newSite(t, nil)
+	s.start()
+	s.stop()
+	s.tune = func(c *Config) { c.NodeID = "n2" }
+	if err := s.try(); !errors.Is(err, ErrOtherNode) {
+		t.Fatalf("start under another id: %v, want ErrOtherNode", err)
+	}
+	s.tune = nil
+	s.start()
+}
+
+// TestNoVoteBelowTheFloor: an emptied founder catches up, and is restarted when its log names it as the only voter.
+func TestNoVoteBelowTheFloor(t *testing.T) {
+	t.Parallel()
+	s := newSite(t, nil)
+	s.start()
+	if err := s.node.standing.update(func(r *standingRecord) { r.Floor = position{500, 7} }); err != nil {
+		t.Fatal(err)
+	}
+	term := s.node.raft.CurrentTerm()
+	s.stop()
+	if err := s.try(); err != nil {
+		t.Fatal(err)
+	}
+	n := s.node
+	eventually(t, "an election to end", func() bool { return n.raft.State() == raft.Leader || n.raft.CurrentTerm() > term+1 })
+	if n.raft.State() == raft.Leader {
+		t.Fatal("the node has elected itself")
+	}
+	for last, want := range map[position]bool{{499, 7}: false, {900, 6}: false, {500, 7}: true, {501, 8}: true} {
+		if got := n.AskVote(Peer{"n1", n.Addr()}, last.Index, last.Term); got != want {
+			t.Errorf("vote for a log that ends at %+v: %t, want %t", last, got, want)
+		}
+	}
+}
