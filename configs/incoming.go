@@ -18,6 +18,8 @@ type Incoming struct {
 	Keep      Duration `yaml:"keep"` // how long one waits for a receiver; default 72h
 	// get no incoming message merely for having sent the last message to its phone; opt-outs still count
 	IgnoreReplies bool `yaml:"ignore_replies"`
+	// a text with one of €[]{}\^|~ comes as data_coding 0 with GSM's escape, not as UCS-2
+	GSMEscape bool `yaml:"gsm_escape"`
 }
 
 // OptOut says what an account's subscribers write to get no more of it, and what they get no more.

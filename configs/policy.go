@@ -15,6 +15,9 @@ type Policy struct {
 	Sync              Sync `yaml:"sync"`               // templates and signatures as the Alibaba Cloud accounts have them
 	RefuseTraditional bool `yaml:"refuse_traditional"` // refuse traditional Chinese characters in variables; it is not known which of them the API refuses
 
+	// a password lockout refuses binds at once, also right passwords that are new at the address
+	StrictLockout bool `yaml:"strict_lockout"`
+
 	Reconcile string `yaml:"reconcile"` // from when on each day (UTC+8) the day before is compared with the Alibaba Cloud accounts' own counts; empty = never
 
 	Outcomes map[string]Outcome `yaml:"outcomes"` // what codes of the API mean, by code (isp. with its point: all that begin so); empty = what `smppctl outcomes` prints
@@ -195,6 +198,8 @@ type RouteSMPP struct {
 	Signature   string   `yaml:"signature"`    // as_is (default), or front: a text without one gets its message's in front, in 【】
 	// how receipts spell the message_id of a submit_sm_resp: same (default), decimal: one that was hexadecimal in decimal, or hex: the other way round
 	ReceiptIDs string `yaml:"receipt_ids"`
+	// the parts of a long incoming text are forwarded without a mark such as "(1/2) "
+	UnmarkedParts bool `yaml:"unmarked_parts"`
 }
 
 // A Cap is the most messages that are accepted in a minute, an hour or a day of UTC+8, over all that it is about: against SMS

@@ -124,6 +124,8 @@ accounts:
       keep: 72h
       # get no incoming message merely for having sent the last message to its phone; opt-outs still count
       ignore_replies: false
+      # a text with one of €[]{}\^|~ comes as data_coding 0 with GSM's escape, not as UCS-2
+      gsm_escape: false
 
     # who gets no more of what, by what they write
     opt_out:
@@ -321,6 +323,8 @@ routes:
       # how receipts spell the message_id of a submit_sm_resp: same (default), decimal: one that was hexadecimal in
       # decimal, or hex: the other way round
       receipt_ids: same
+      # the parts of a long incoming text are forwarded without a mark such as "(1/2) "
+      unmarked_parts: false
 
   # A second Alibaba Cloud account, used while nothing else is well.
   # - name: spare
@@ -395,6 +399,9 @@ queues:
     plain: false
     # requests that wait at each queue; default 8
     receivers: 8
+
+# a password lockout refuses binds at once, also right passwords that are new at the address
+strict_lockout: false
 
 # from when on each day (UTC+8) the day before is compared with the Alibaba Cloud accounts' own counts; empty = never
 # It needs the permission for QuerySendStatistics. A difference is a metric and a log line; `smppctl reconcile` shows it.
