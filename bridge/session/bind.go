@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"time"
 
 	"smppbridge/bridge/policy"
 	"smppbridge/bridge/state"
@@ -38,29 +39,45 @@ func (r *Registry) authenticate(ctx context.Context, peer *policy.Peer, req *smp
 	if pol.Version == 0 {
 		return nil, policy.RefusedNoPolicy
 	}
-	acct := pol.Accounts[req.SystemID]
-	if acct == nil {
-		if r.lockout.addressLocked(peer.Network()) {
-			return nil, policy.RefusedAddressLocked
-		}
+	acct, began := pol.Accounts[req.SystemID], time.Now()
+	locked := r.lockout.addressLocked(peer.Network())
+	var err error
+	switch {
+	case acct != nil:
+		err = r.checkAccount(ctx, peer, acct, req.Password, pol.Doc.StrictLockout)
+	case locked:
+		err = policy.RefusedAddressLocked
+	default:
 		r.lockout.unknownAccount(peer.Network())
-		return nil, policy.RefusedUnknown
+		err = policy.RefusedUnknown
 	}
-	from := source{account: acct.SystemID, network: peer.Network()}
-	trusted := r.lockout.trusts(from) || acct.Access.ListsAddress(peer.Addr)
-	if err := acct.Access.Check(peer); err != nil {
-		if !trusted && r.lockout.addressLocked(from.network) {
-			return acct, policy.RefusedAddressLocked
-		}
-		return acct, err
-	}
-	a := attempt{hash: acct.PasswordHash, password: req.Password, trusted: trusted}
-	a.allowed = func() error { return r.lockout.check(from, trusted) }
-	err := r.checkPassword(ctx, from, a)
-	if errors.Is(err, policy.RefusedPairLocked) || errors.Is(err, policy.RefusedAddressLocked) {
-		err = r.checkInTurn(ctx, from, a, err)
+	if err != nil && locked && !pol.Doc.StrictLockout { // neither status nor time may show whether the system_id exists
+		state.Sleep(ctx, refuseAfter-time.Since(began))
+		err = &smpp.StatusError{Status: smpp.StatusBindFail, Err: err}
 	}
 	return acct, err
+}
+
+// checkAccount checks the peer and its password. If strict is set, a locked source gets no turns.
+func (r *Registry) checkAccount(ctx context.Context, peer *policy.Peer, acct *policy.Account, password string, strict bool) error {
+	from := source{account: acct.SystemID, network: peer.Network()}
+	trusted := r.lockout.trusts(from) || acct.Access.ListsAddress(peer.Addr)
+	if strict && !trusted && r.lockout.addressLocked(from.network) {
+		return policy.RefusedAddressLocked
+	}
+	if err := acct.Access.Check(peer); err != nil {
+		return err
+	}
+	a := attempt{hash: acct.PasswordHash, password: password, trusted: trusted}
+	a.allowed = func() error { return r.lockout.check(from, trusted) }
+	switch err := r.checkPassword(ctx, from, a); {
+	case !errors.Is(err, policy.RefusedPairLocked) && !errors.Is(err, policy.RefusedAddressLocked):
+		return err
+	case strict:
+		return r.checkRemembered(from, a, err)
+	default:
+		return r.checkInTurn(ctx, from, a, err)
+	}
 }
 
 // checkPassword verifies a password if the attempt is allowed, and counts the result. A repeated wrong password is no
@@ -82,25 +99,41 @@ func (r *Registry) checkPassword(ctx context.Context, from source, a attempt) er
 	return err
 }
 
-// checkInTurn verifies a password from a locked source when its turn comes. If no turn is free, it accepts only a
-// remembered password from a trusted address, and returns locked for all others. Right passwords wait as long as wrong
-// ones, because a quick answer would let a guesser test passwords without waiting.
-func (r *Registry) checkInTurn(ctx context.Context, from source, a attempt, locked error) error {
-	wait, ok := r.lockout.takeTurn(from)
-	if wait > 0 && !state.Sleep(ctx, wait) {
-		return locked
-	}
-	a.trusted = a.trusted || r.lockout.trusts(from)
-	if !ok && !(a.trusted && r.passwords.known(a.hash, a.password)) {
-		return locked
-	}
+// checkInTurn verifies a password from a locked source when its turn comes. A right password gives the turn back. A
+// refusal is delayed beyond the next turn, so that a guesser with one connection leaves that turn to other clients.
+func (r *Registry) checkInTurn(ctx context.Context, from source, a attempt, locked error) (err error) {
+	began := time.Now()
 	a.allowed = func() error {
 		if err := r.lockout.check(from, a.trusted); errors.Is(err, policy.RefusedAccountLocked) {
 			return err
 		}
 		return nil
 	}
-	return r.checkPassword(ctx, from, a)
+	turn := r.lockout.takeTurn(from)
+	for turn == nil && time.Since(began) < maxTurnWait {
+		if !state.Sleep(ctx, turnPoll) {
+			return locked
+		}
+		turn = r.lockout.takeTurn(from)
+	}
+	if turn == nil { // only after the wait: a quick answer would let a guesser test passwords without waiting
+		err = r.checkRemembered(from, a, locked)
+	} else if err = r.checkPassword(ctx, from, a); err == nil {
+		r.lockout.returnTurn(turn)
+	}
+	if err != nil {
+		state.Sleep(ctx, refuseAfter-time.Since(began))
+	}
+	return err
+}
+
+// checkRemembered accepts a remembered right password from a trusted address. It returns locked for all others.
+func (r *Registry) checkRemembered(from source, a attempt, locked error) error {
+	if trusted := a.trusted || r.lockout.trusts(from); !trusted || !r.passwords.known(a.hash, a.password) {
+		return locked
+	}
+	r.lockout.succeeded(from)
+	return nil
 }
 
 // add records the bind of s and adds s to the sessions of this node.

@@ -232,8 +232,8 @@ func TestRefusedBindsAreLoggedOnce(t *testing.T) {
 			`"account's bind refused" system_id=near remote=192.0.2.7 reason=password err=`,
 			`"account's bind refused" system_id=near remote=192.0.2.7 reason=password more=29`,
 			`"account's bind refused" system_id=near remote=198.51.100.7 reason=address more=29`,
-			`"unknown account's bind refused" remote=198.51.100.8 reason=unknown_account more=19`,
-			`"unknown account's bind refused" remote=198.51.100.8 reason=address_locked more=9`,
+			`"unknown account's bind refused" remote=198.51.100.8 reason=unknown_account more=24`,
+			`"unknown account's bind refused" remote=198.51.100.8 reason=address_locked more=4`,
 		} {
 			if !strings.Contains(strings.Join(lines, "\n"), want) {
 				t.Errorf("not logged: %s", want)

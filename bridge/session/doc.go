@@ -24,7 +24,8 @@
 //     off keeps its sessions, so for a while an account can have more sessions than records.
 //   - An ESME whose sessions died without a word is bound again within about two seconds. A session that answers an
 //     enquire_link within a second is never closed for another bind.
-//   - A client that repeats a wrong password, or guesses on one connection at a time, keeps no right password out.
+//   - A client that repeats a wrong password, or guesses on one connection at a time, keeps no right password out,
+//     unless the policy has strict_lockout. A locked address cannot tell which system_ids exist.
 //   - Guessing never locks owners out of an address from which they have bound to this node with the same password, in the
 //     last 30 days and since the node started.
 //

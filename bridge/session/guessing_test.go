@@ -45,8 +45,8 @@ func TestParallelGuessesShareTheTurns(t *testing.T) {
 			t.Errorf("the owner: got %v, want ESME_ROK", got)
 		}
 		pass(time.Minute)
-		if got := hashed(); got != 8 {
-			t.Errorf("got %d hashes, want 5 before the lock and 3 in turns", got)
+		if got := hashed(); got > 8 {
+			t.Errorf("got %d hashes, want 5 before the lock and at most 3 in turns", got)
 		}
 	})
 }
@@ -147,10 +147,10 @@ func TestOwnerBehindTheAttackersAddress(t *testing.T) {
 			pass(time.Second)
 		}
 		for i := range 20 {
-			r.bindFrom(nat, "quirks", wrongPassword(100+i))
-			r.bindFrom(nat, fmt.Sprintf("nobody%d", i), "x")
+			r.from(nat).Send(&smpp.Bind{Type: smpp.Receiver, SystemID: fmt.Sprint("nobody", i)})
+			synctest.Wait()
 		}
-		if got := r.refusals("address_locked"); got == 0 {
+		if r.lockout.counts()["address"]() == 0 {
 			t.Fatal("the address was never locked out: the test shows nothing")
 		}
 		if got := r.bindFrom(nat, "two", rigPassword); got != smpp.StatusOK {

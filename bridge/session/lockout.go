@@ -10,7 +10,7 @@ import (
 
 // A lockout slows down password guessing. It counts wrong passwords on this node, in memory, in three ways: for an account
 // at one address, for an address whatever the account, and for an account over all addresses. Under the first two locks,
-// passwords are verified in turns, one every turnEvery, so a right password from the same address still gets in. Under the
+// passwords are verified in turns, one wrong one every turnEvery, so a right password still gets in. Under the
 // lock of an account, binds are refused without hashing. One address alone has too few turns to cause that lock.
 //
 // An account trusts an address if it has bound from there, or if its policy lists that very address. For a trusted address
@@ -32,12 +32,14 @@ type source struct {
 }
 
 const (
-	turnEvery   = 2 * time.Second     // between two verifications under one lock
-	maxTurnWait = 2 * turnEvery       // short enough for the bind time-outs of clients
-	wrongWithin = time.Minute         // how long a wrong password counts towards the first lock
-	trustedFor  = 30 * 24 * time.Hour // after the last bind from an address
-	maxTrusted  = 64                  // addresses of an account; the one that bound least recently is forgotten
-	maxTallies  = 10_000              // of each kind
+	turnEvery   = 4 * time.Second         // between two wrong passwords under one lock
+	maxTurnWait = 4500 * time.Millisecond // some clients wait only 5 s for a bind_resp
+	turnPoll    = 50 * time.Millisecond   // between two tries to take a turn
+	refuseAfter = 5 * time.Second         // the time of a refusal under a lock: maxTurnWait and a verification
+	wrongWithin = time.Minute             // how long a wrong password counts towards the first lock
+	trustedFor  = 30 * 24 * time.Hour     // after the last bind from an address
+	maxTrusted  = 64                      // addresses of an account; the one that bound least recently is forgotten
+	maxTallies  = 10_000                  // of each kind
 )
 
 func newLockout(now func() time.Time) *lockout {
@@ -81,25 +83,31 @@ func (l *lockout) check(s source, trusted bool) error {
 	return nil
 }
 
-// takeTurn reserves the next verification for a locked source and returns the time until then. If no turn is free within
-// maxTurnWait, it returns that time and false. An account that is locked at the address has turns of its own, so that
-// other accounts do not wait behind it.
-func (l *lockout) takeTurn(s source) (wait time.Duration, ok bool) {
+// takeTurn reserves a verification for a locked source. It returns the tally whose turn it took, or nil if the turn is not
+// free. An account that has been locked at the address has turns of its own, so that other accounts do not wait behind it.
+func (l *lockout) takeTurn(s source) *tally {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	now := l.now()
-	e := l.addresses.byKey[s.network]
-	if l.pairs.locked(s, now) {
-		e = l.pairs.byKey[s]
+	e := l.pairs.byKey[s]
+	if e == nil || e.wait == 0 {
+		e = l.addresses.byKey[s.network]
 	}
-	if e == nil { // the lock has just ended
-		return 0, true
+	if e == nil { // the lock is forgotten
+		e = new(tally)
 	}
-	if wait = max(e.turn.Sub(now), 0); wait > maxTurnWait {
-		return maxTurnWait, false
+	if wait := e.turn.Sub(now); wait > 0 && wait <= turnEvery { // a longer wait means that the clock was set back
+		return nil
 	}
-	e.turn = now.Add(wait + turnEvery)
-	return wait, true
+	e.turn = now.Add(turnEvery)
+	return e
+}
+
+// returnTurn frees the turn that a right password has taken.
+func (l *lockout) returnTurn(e *tally) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	e.turn = time.Time{}
 }
 
 // succeeded ends the lock of s, which has sent the right password, and makes its address a trusted one.
