@@ -1,6 +1,7 @@
 package bridge
 
 import (
+	"fmt"
 	"testing"
 	"time"
 
@@ -12,18 +13,20 @@ import (
 // TestCentreReceiptIDs: a receipt ends its own message and no other, also when it is repeated.
 func TestCentreReceiptIDs(t *testing.T) {
 	const phone = "13800138000"
-	ids := []string{"c/007Fa", "c/aB", "c/Ab"}
+	ids := []string{"c/007Fa", "c/aB", "c/Ab", "c/0012ABCDEF"}
 	for name, tt := range map[string]struct {
 		id, other, phone, ends string
 		matches                bool
 	}{
-		"zeros and case": {"c/7fA", "", phone, "c/007Fa", true},
-		"no phone":       {"c/07Fa", "", "", "c/007Fa", false},
-		"exact":          {"c/aB", "c/Ab", phone, "c/aB", true},
-		"second id":      {"c/x", "c/7fa", phone, "c/007Fa", false},
-		"ambiguous":      {"c/ab", "", phone, "", false},
-		"other phone":    {"c/aB", "", "13800138999", "", false},
-		"other centre":   {"d/7fa", "", phone, "", false},
+		"zeros and case":   {"c/7fA", "", phone, "c/007Fa", true},
+		"long hex":         {"c/12abcdef", "", phone, "c/0012ABCDEF", true},
+		"hex, wrong phone": {"c/12abcdef", "", "13800138999", "", false},
+		"no phone":         {"c/07Fa", "", "", "c/007Fa", false},
+		"exact":            {"c/aB", "c/Ab", phone, "c/aB", true},
+		"second id":        {"c/x", "c/7fa", phone, "c/007Fa", false},
+		"ambiguous":        {"c/ab", "", phone, "", false},
+		"other phone":      {"c/aB", "", "13800138999", "", false},
+		"other centre":     {"d/7fa", "", phone, "", false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			inRig(t, func(t *testing.T, r *rig) {
@@ -48,6 +51,41 @@ func TestCentreReceiptIDs(t *testing.T) {
 				for id, n := range numbers {
 					if st := r.status(n).State; (st == store.StateFinal) != (id == tt.ends) {
 						t.Errorf("%s is %v; want only %q to end", id, st, tt.ends)
+					}
+				}
+			})
+		})
+	}
+}
+
+// TestLooseReceiptFindsItsMessage: an id in another spelling ends the first message to a phone, and only that one.
+func TestLooseReceiptFindsItsMessage(t *testing.T) {
+	for name, tt := range map[string]struct {
+		messages int
+		answerIn time.Duration
+	}{
+		"before the answer":       {1, 3 * time.Second},
+		"behind many other calls": {70, 0},
+	} {
+		t.Run(name, func(t *testing.T) {
+			inRig(t, func(t *testing.T, r *rig) {
+				r.api.send = func(provider.Call) provider.Answer {
+					time.Sleep(tt.answerIn)
+					return provider.Answer{Kind: store.OutcomeAccepted, BizID: fmt.Sprint("c/00AB", len(r.api.called()))}
+				}
+				e, numbers := r.bind("any", smpp.Transmitter), make([]store.Number, tt.messages)
+				for i := range numbers {
+					numbers[i] = e.accepted(fmt.Sprint("hello ", i))
+					pass(time.Second)
+				}
+				in := provider.IncomingReport{BizID: "c/ab1", Phone: "13800138000", Ending: store.EndUndeliverable, Err: "001", DoneAt: r.node.Now()}
+				if err := r.Report(t.Context(), []provider.IncomingReport{in}); err != nil {
+					t.Fatal(err)
+				}
+				pass(15 * time.Second)
+				for i, n := range numbers {
+					if st := r.status(n); (st.Ending == store.EndUndeliverable) != (i == 0) {
+						t.Errorf("message %d is %v, %v; want only message 0 to fail", i, st.State, st.Ending)
 					}
 				}
 			})

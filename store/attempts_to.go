@@ -2,6 +2,7 @@ package store
 
 import (
 	"bytes"
+	"encoding/binary"
 	"fmt"
 	"slices"
 
@@ -18,11 +19,18 @@ func (s *Store) AttemptsTo(phone string, limit int) (ids []AttemptID, err error)
 	s.mu.RUnlock()
 	ranges = append(ranges, full.ranges(hash)...)
 	err = s.read(func(tx *bolt.Tx) error {
-		attempts := bktAttempts.find(tx)
+		c := bktAttempts.find(tx).Cursor()
 		for _, r := range ranges {
-			for id := r.last; id >= max(r.first, 1) && len(ids) < limit; id-- {
-				raw := attempts.Get(key8(uint64(id)))
-				if !bytes.Contains(raw, digits) {
+			k, raw := c.Seek(key8(uint64(r.last)))
+			if k == nil {
+				k, raw = c.Last()
+			}
+			for ; k != nil && len(ids) < limit; k, raw = c.Prev() {
+				id := AttemptID(binary.BigEndian.Uint64(k))
+				if id < r.first {
+					break
+				}
+				if id > r.last || !bytes.Contains(raw, digits) {
 					continue
 				}
 				a, err := decodeAttempt(raw)

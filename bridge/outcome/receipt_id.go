@@ -2,6 +2,8 @@ package outcome
 
 import (
 	"context"
+	"path"
+	"regexp"
 	"strings"
 	"time"
 
@@ -10,11 +12,14 @@ import (
 )
 
 const (
-	maxPaddedID     = 32               // characters
+	maxPaddedID     = 64               // characters
 	receiptLookBack = 64               // messages to a phone whose ids are compared with a receipt's
 	answerExpected  = 10 * time.Second // a receipt may overtake the answer to a call that began so recently
 	matchEvery      = 20 * time.Millisecond
 )
+
+// numericID matches a folded BizID that is a decimal number, a long hexadecimal one or a UUID. All its spellings mean one message.
+var numericID = regexp.MustCompile(`/(\d+|[\da-f-]{6,})$`)
 
 // Matches implements provider.ReportMatcher.
 func (o *Outcomes) Matches(ctx context.Context, r provider.IncomingReport) bool {
@@ -39,6 +44,11 @@ func (o *Outcomes) attemptByPhone(d *store.DeliveryReport) (found store.Attempt,
 	if id == "" || d.Phone == "" {
 		return found, false
 	}
+	if numericID.MatchString(id) { // the index is much faster than the search below
+		if fits := o.openAttempts(d, d.BizID); len(fits) == 1 {
+			return fits[0], false
+		}
+	}
 	sent, err := o.node.Store.AttemptsTo(provider.BareNumber(d.Phone), receiptLookBack)
 	if err != nil {
 		return found, true
@@ -59,10 +69,28 @@ func (o *Outcomes) attemptByPhone(d *store.DeliveryReport) (found store.Attempt,
 	if len(fits) == 0 && other != "" {
 		fits = byID[other]
 	}
+	if len(fits) == 0 && !wait && len(sent) == receiptLookBack {
+		fits = o.openAttempts(d, d.BizID, d.OutID)
+	}
 	if wait || len(fits) != 1 {
 		return found, wait
 	}
 	return fits[0], false
+}
+
+// openAttempts finds an open call of any age to a receipt's phone, in the index of ids. It tries each id as it is, then in
+// lower case, then in capitals.
+func (o *Outcomes) openAttempts(d *store.DeliveryReport, bizIDs ...string) []store.Attempt {
+	for _, bizID := range bizIDs {
+		account, id := path.Split(bizID)
+		for _, spelling := range []string{id, strings.ToLower(id), strings.ToUpper(id)} {
+			a := o.attemptByPadding(&store.DeliveryReport{BizID: account + spelling, DoneAt: d.DoneAt})
+			if _, n := memberOf(&a, d.Phone); n != 0 {
+				return []store.Attempt{a}
+			}
+		}
+	}
+	return nil
 }
 
 // attemptByPadding finds the one open call whose id differs from a receipt's in leading zeros only. It serves receipts
