@@ -237,3 +237,17 @@ func TestOptOutList(t *testing.T) {
 		r.bind("shop", smpp.Transmitter).accepted(advert, toPhone("13900000099"))
 	})
 }
+
+// TestPartIsNoOptOut: a part of a long text is delivered, and is not read as a word by itself.
+func TestPartIsNoOptOut(t *testing.T) {
+	inIncomingRig(t, func(t *testing.T, r *rig) {
+		hears, e := r.bind("shop", smpp.Receiver), r.bind("shop", smpp.Transmitter)
+		for _, text := range []string{"(2/2) R", "R"} {
+			r.comes(shopUp(text, func(m *provider.IncomingMessage) { m.Part = true }))
+			if got := hears.hears(smpp.StatusOK); got != text {
+				t.Errorf("the account heard %q, want %q", got, text)
+			}
+		}
+		e.accepted(advert, toPhone(upPhone))
+	})
+}

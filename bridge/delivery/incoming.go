@@ -38,7 +38,11 @@ func (c *Courier) Incoming(ctx context.Context, messages []provider.IncomingMess
 			c.node.Log.WarnContext(ctx, "incoming message cannot be delivered by SMPP, dropped", "octets", len(m.Text))
 			continue
 		}
-		to, err := c.policy.Assign(pol, m, saidAt(m, c.node.Now()))
+		reply := *m
+		if m.Part { // the last part of "... please do not stop" may be "stop"
+			reply.Text = ""
+		}
+		to, err := c.policy.Assign(pol, &reply, saidAt(m, c.node.Now()))
 		if err != nil {
 			return fmt.Errorf("find the owner of an incoming message: %w", err)
 		}

@@ -30,10 +30,10 @@ func TestIncomingParts(t *testing.T) {
 		{"Latin-1", strings.Repeat("é", 141), smpp.AlphabetLatin1, 2, 0},
 		{"UTF-8", strings.Repeat("好", 47), smpp.AlphabetUTF8, 2, 0},
 		{"GBK", strings.Repeat("好", 71), smpp.AlphabetGBK, 2, 0},
-		{"as long as may be", "好" + strings.Repeat("a", maxIncomingText-3), smpp.AlphabetGSM7, 245, 8},
+		{"as long as may be", "好" + strings.Repeat("a", 16<<10-3), smpp.AlphabetGSM7, 245, 8},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
-			f := incomingForm{alphabet: tt.alphabet}
+			f := incomingForm{alphabet: tt.alphabet, escape: true}
 			r := &store.Receipt{Incoming: true, Seq: 0x1234, Text: tt.text}
 			var joined strings.Builder
 			for i := range tt.parts {
@@ -58,5 +58,22 @@ func TestIncomingParts(t *testing.T) {
 				t.Error("the joined parts are another text")
 			}
 		})
+	}
+}
+
+// TestIncomingAvoidsEscape: only a text that needs GSM's escape changes to UCS-2.
+func TestIncomingAvoidsEscape(t *testing.T) {
+	for _, tt := range []struct {
+		text     string
+		alphabet smpp.Alphabet
+		coding   byte
+	}{
+		{"50€", smpp.AlphabetGSM7, 8}, {"[ok] ~", smpp.AlphabetGSM7, 8}, {"(ok)", smpp.AlphabetGSM7, 0},
+		{"[ok]\x1b", smpp.AlphabetLatin1, 0}, {"50€", smpp.AlphabetUTF8, 0},
+	} {
+		m, _ := incomingForm{alphabet: tt.alphabet}.deliverSM(&store.Receipt{Text: tt.text}, 0)
+		if got, _ := smpp.DecodeText(m.DataCoding, tt.alphabet, m.ShortMessage); got != tt.text || m.DataCoding != tt.coding {
+			t.Errorf("got %q as data_coding %d, want %q as %d", got, m.DataCoding, tt.text, tt.coding)
+		}
 	}
 }

@@ -1,6 +1,8 @@
 package delivery
 
 import (
+	"strings"
+
 	"smppbridge/smpp"
 	"smppbridge/store"
 )
@@ -12,6 +14,7 @@ const longPayload = "payload"
 type incomingForm struct {
 	alphabet smpp.Alphabet // of data_coding 0
 	payload  bool          // a text that is too long for one SMS comes in message_payload, not in parts
+	escape   bool          // GSM's escape may be used
 }
 
 // deliverSM makes the deliver_sm of an incoming message. If the text needs several, it makes part n, counted from 0,
@@ -26,7 +29,7 @@ func (f incomingForm) deliverSM(r *store.Receipt, n int) (m *smpp.DeliverSM, of 
 		DestAddrTON:     r.Dest.TON,
 		DestAddrNPI:     r.Dest.NPI,
 		DestinationAddr: r.Dest.Addr,
-		DataCoding:      smpp.ChooseDataCoding(f.alphabet, r.Text),
+		DataCoding:      f.dataCoding(r.Text),
 	}
 	text, _ := smpp.EncodeText(m.DataCoding, f.alphabet, r.Text) // no error: encodable has replaced what cannot be encoded
 	alone, size := smpp.SMSSize(m.DataCoding, f.alphabet, false)
@@ -44,4 +47,14 @@ func (f incomingForm) deliverSM(r *store.Receipt, n int) (m *smpp.DeliverSM, of 
 	m.ESMClass = smpp.ESMClassUDHI
 	m.ShortMessage = string(place.AppendUDH(nil)) + parts[n]
 	return m, len(parts)
+}
+
+// dataCoding chooses the data_coding of a text. It avoids GSM's escape, because many clients read data_coding 0 as
+// ASCII or Latin-1.
+func (f incomingForm) dataCoding(text string) byte {
+	octets, err := smpp.EncodeText(smpp.DataCodingDefault, f.alphabet, text)
+	if err != nil || f.alphabet == smpp.AlphabetGSM7 && !f.escape && strings.Contains(octets, "\x1B") {
+		return smpp.DataCodingUCS2
+	}
+	return smpp.DataCodingDefault
 }

@@ -43,6 +43,8 @@ type IncomingMessage struct {
 	Text     string    // the whole text; not for logs
 	SentAt   time.Time // by the source; zero = it does not say
 	ID       string    // the source's own (sequence_id); "" = none
+
+	Part bool `json:",omitempty"` // Text is one part of a long text, so it is no opt-out or opt-in
 }
 
 // Limits of incoming messages.

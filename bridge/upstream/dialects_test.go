@@ -3,8 +3,11 @@ package upstream
 import (
 	"context"
 	"slices"
+	"strings"
 	"testing"
 	"time"
+
+	"github.com/prometheus/client_golang/prometheus/testutil"
 
 	"smppbridge/bridge/provider"
 	"smppbridge/smpp"
@@ -80,4 +83,55 @@ func TestIncomingDialects(t *testing.T) {
 			})
 		})
 	}
+}
+
+// TestUnmarkedParts: without marks, the inbox still learns that these are parts, and can tell equal ones apart.
+func TestUnmarkedParts(t *testing.T) {
+	inRig(t, func(t *testing.T, r *rig) {
+		pass(time.Second)
+		for seq := range byte(2) {
+			r.centre.last().send(smpp.StatusOK, 1, &smpp.DeliverSM{SourceAddr: testPhone, ESMClass: smpp.ESMClassUDHI,
+				ShortMessage: string(smpp.Concat{Ref: 7, Total: 2, Seq: seq + 1}.AppendUDH(nil)) + "stop"})
+		}
+		pass(time.Second)
+		if got := r.sink.incoming; len(got) != 2 || got[1].Text != "stop" || !got[1].Part || got[0].ID == got[1].ID {
+			t.Errorf("got %+v, want two bare parts with different IDs", got)
+		}
+	}, func(r *Route) { r.SMPP.UnmarkedParts = true })
+}
+
+// TestReceiptAddresses: the phone is found although the centre has not swapped the addresses.
+func TestReceiptAddresses(t *testing.T) {
+	for _, pair := range [][2]string{{testPhone, "10690000"}, {"10690000", testPhone}, {"+8610690000123", testPhone}, {"4930123456", testPhone}} {
+		inRig(t, func(t *testing.T, r *rig) {
+			pass(time.Second)
+			r.centre.last().send(smpp.StatusOK, 1,
+				&smpp.DeliverSM{ESMClass: 4, SourceAddr: pair[0], DestinationAddr: pair[1], ShortMessage: receiptOf("DELIVRD", "000")})
+			pass(time.Second)
+			if got := r.sink.reports; len(got) != 1 || got[0].Phone != testPhone {
+				t.Errorf("%v: got %+v, want a report about %s", pair, got, testPhone)
+			}
+		}, func(r *Route) { r.SMPP.SourceAddr = "+4930123456" })
+	}
+}
+
+// TestUnreadableIsLoggedAndCounted also covers the unmarked receipt that is refused only after a search for its id.
+func TestUnreadableIsLoggedAndCounted(t *testing.T) {
+	inRig(t, func(t *testing.T, r *rig) {
+		pass(time.Second)
+		for _, m := range []*smpp.DeliverSM{
+			{ESMClass: 4, ShortMessage: receiptOf("PERHAPS", "000") + testText},
+			{ESMClass: 4, ShortMessage: "stat:DELIVRD"},
+			{ShortMessage: "id:9 done date:2601021505 stat:DELIVRD text:\xc4\xfa"},
+		} {
+			m.SourceAddr = testPhone
+			r.centre.last().send(smpp.StatusOK, 1, m)
+			pass(time.Second)
+		}
+		counted := testutil.ToFloat64(r.metrics.deliveries.WithLabelValues("up", kindUnreadable, "false"))
+		r.stop()
+		if logged := strings.Count(r.logs.String(), `"deliver_sm not understood" route=up`); logged != 3 || counted != 3 {
+			t.Errorf("%d logged and %v counted as refused, want 3 each", logged, counted)
+		}
+	})
 }

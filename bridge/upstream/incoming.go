@@ -24,14 +24,17 @@ type partKey struct {
 // gets our time, so that a phone can send the same text twice.
 func (r *route) readIncoming(m *smpp.DeliverSM) (provider.IncomingMessage, bool) {
 	in := provider.IncomingMessage{Phone: m.SourceAddr, DestCode: m.DestinationAddr, SentAt: r.c.cfg.Now()}
-	place, octets, isPart, err := (*smpp.SubmitSM)(m).Segment()
+	place, octets, isPart, err := (*smpp.SubmitSM)(m).SegmentIn(r.alphabet)
 	if err != nil {
 		return in, false
 	}
 	var ok bool
 	if isPart {
 		in.Text, ok = r.decodePart(partKey{m.SourceAddr, m.DestinationAddr, place}, m.DataCoding, octets)
-		in.Text = fmt.Sprintf("(%d/%d) %s", place.Seq, place.Total, in.Text)
+		in.Part, in.ID = true, fmt.Sprintf("%d/%d", place.Ref, place.Seq) // parts with equal texts are no repetitions
+		if !r.SMPP.UnmarkedParts {
+			in.Text = fmt.Sprintf("(%d/%d) %s", place.Seq, place.Total, in.Text)
+		}
 	} else {
 		in.Text, ok = r.decode(m.DataCoding, octets)
 	}

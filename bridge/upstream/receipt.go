@@ -39,7 +39,7 @@ func isReceipt(m *smpp.DeliverSM) bool {
 // one that names no message or no known state. Its times are not read: nobody knows the zone of a centre's clock.
 func (r *route) readReceipt(m *smpp.DeliverSM) (report provider.IncomingReport, ok bool) {
 	fields := appendixB(m)
-	report = provider.IncomingReport{Phone: phoneOf(m.SourceAddr), DoneAt: r.c.cfg.Now()}
+	report = provider.IncomingReport{Phone: r.receiptPhone(m), DoneAt: r.c.cfg.Now()}
 	id, _ := m.TLVs.Get(smpp.TagReceiptedMessageID)
 	report.BizID, report.OtherBizID = r.receiptIDs(strings.TrimRight(id, "\x00"), fields["id"])
 	report.Ending, ok = endingOf(fields["stat"])
@@ -170,7 +170,17 @@ func isErr(s string) bool {
 	return len(s) == 3 && s != "000"
 }
 
-// phoneOf is the number that a receipt is about; empty where its source_addr is none.
+// receiptPhone returns the number that a receipt is about. Some centres do not swap the addresses of the submit_sm. Then
+// source_addr is our sender: the route's, or a Chinese service number, which begins with 106.
+func (r *route) receiptPhone(m *smpp.DeliverSM) string {
+	source := phoneOf(m.SourceAddr)
+	if strings.HasPrefix(strings.TrimPrefix(source, "86"), "106") || source != "" && source == phoneOf(r.SMPP.SourceAddr) {
+		return phoneOf(m.DestinationAddr)
+	}
+	return source
+}
+
+// phoneOf returns the digits of an address, or "" if it is no phone number.
 func phoneOf(addr string) string {
 	addr = strings.TrimPrefix(addr, "+")
 	if len(addr) < 7 || strings.Trim(addr, "0123456789") != "" {
