@@ -22,6 +22,8 @@ type Client struct {
 	now     func() time.Time
 	metrics *callMetrics
 
+	uniqueOutIDs bool
+
 	table  atomic.Pointer[Table]
 	mu     sync.Mutex // one SetRoutes or SetOutcomes at a time
 	routes atomic.Pointer[map[string]*route]
@@ -31,6 +33,9 @@ var _ provider.Sender = (*Client)(nil)
 
 // Config is what New needs.
 type Config struct {
+	// UniqueOutIDs says that no earlier cluster had the same id. Then Find ignores the time at which a call is listed.
+	UniqueOutIDs bool
+
 	Routes     []Route
 	Log        *slog.Logger          // nil: no log
 	Registerer prometheus.Registerer // nil: no metrics
@@ -44,7 +49,7 @@ func New(cfg Config) (*Client, error) {
 		return nil, err
 	}
 	watchCrossings()
-	c := &Client{log: cfg.Log, now: cfg.Now}
+	c := &Client{log: cfg.Log, now: cfg.Now, uniqueOutIDs: cfg.UniqueOutIDs}
 	c.table.Store(builtin)
 	if c.log == nil {
 		c.log = slog.New(slog.DiscardHandler)

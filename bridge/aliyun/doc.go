@@ -12,6 +12,7 @@
 //     uncertain. Whoever learns a new code of the API adds a line there, or, without a new version,
 //     to the policy's outcomes (override.go). lookup.go reads it, outcome.go makes the Answer.
 //   - find.go: asks the API whether an uncertain call was executed after all.
+//   - send_days.go: chooses the days to search, also if a clock was wrong.
 //   - catalog.go: the templates and signatures that an account has, and what the auditors said.
 //   - push.go and report.go: delivery reports as they are pushed to us, and what their codes mean.
 //     push_kinds.go tells reports, incoming messages and audit results apart.

@@ -22,11 +22,6 @@ const (
 	queryAction  = "QuerySendDetails"
 	findPageSize = 50 // the API's maximum
 	maxFindPages = 100
-	// nearMidnight is how far the call's day, as the API counts it, may be from that of our Begin:
-	// the call's own duration, delays inside the API, clocks.
-	nearMidnight = 10 * time.Minute
-	// clockApart is how far the API's clock may be ahead of ours.
-	clockApart = time.Minute
 )
 
 // Values of SendStatus.
@@ -43,6 +38,7 @@ type sendDetail = dysms.QuerySendDetailsResponseBodySmsSendDetailDTOsSmsSendDeta
 
 // Find asks the API (QuerySendDetails) whether it executed the call with outID for phone. It looks
 // at the day of UTC+8 on which the call was begun, and at the neighbouring one around midnight.
+// If begun is zero or in the future, it looks at all days that the API lists.
 // Known is false only if the API showed all of these days' messages to the phone, and none was
 // ours. How soon after a call the API shows it is not documented: a call that is not known yet may
 // be known later.
@@ -52,7 +48,11 @@ func (c *Client) Find(ctx context.Context, routeName, outID, phone string, begun
 		c.metrics.finds.WithLabelValues(codeOther, findError).Inc()
 		return provider.Found{}, &callError{action: queryAction, code: codeNoRoute}
 	}
-	detail, err := r.find(ctx, phone, wanted{outID, begun}, c.now())
+	call, now := wanted{outID: outID}, c.now()
+	if !c.uniqueOutIDs && !undated(begun, now) {
+		call.after = begun.Add(-listedWithin)
+	}
+	detail, err := r.find(ctx, phone, call, sendDays(begun, now))
 	result := findUnknown
 	switch {
 	case err != nil:
@@ -68,8 +68,8 @@ func (c *Client) Find(ctx context.Context, routeName, outID, phone string, begun
 }
 
 // find searches all days that the call can be on; nil without an error means that it is on none.
-func (r *route) find(ctx context.Context, phone string, call wanted, now time.Time) (*sendDetail, error) {
-	for _, day := range sendDays(call.begun, now) {
+func (r *route) find(ctx context.Context, phone string, call wanted, days []sendDay) (*sendDetail, error) {
+	for _, day := range days {
 		detail, err := r.findOn(ctx, day, bareNumber(phone), call.matches)
 		if detail != nil || err != nil {
 			return detail, err
@@ -81,27 +81,29 @@ func (r *route) find(ctx context.Context, phone string, call wanted, now time.Ti
 // wanted is the call that is looked for.
 type wanted struct {
 	outID string
-	begun time.Time
+	after time.Time // earlier rows are of a cluster with the same id whose data was deleted; zero = no limit
 }
 
-// matches reports whether a row is of that call. One that was sent well before the call was begun has
-// the same OutId by accident: of a system whose data was thrown away.
+// matches reports whether a row is of that call.
 func (w wanted) matches(row *sendDetail) bool {
 	if row == nil || tea.StringValue(row.OutId) != w.outID {
 		return false
 	}
 	sent := parseTime(tea.StringValue(row.SendDate))
-	return sent.IsZero() || sent.After(w.begun.Add(-nearMidnight))
+	return sent.IsZero() || sent.After(w.after)
 }
 
 // findOn searches one day, page by page, for the first row that matches.
-func (r *route) findOn(ctx context.Context, day, phone string, matches func(*sendDetail) bool) (*sendDetail, error) {
+func (r *route) findOn(ctx context.Context, day sendDay, phone string, matches func(*sendDetail) bool) (*sendDetail, error) {
 	seen := 0
 	for number := int64(1); number <= maxFindPages; number++ {
 		if err := ctx.Err(); err != nil {
 			return nil, err
 		}
-		page, err := r.queryDetails(phone, day, number)
+		page, err := r.queryDetails(phone, day.date, number)
+		if number == 1 && day.notBegun(err) {
+			return nil, nil
+		}
 		if err != nil {
 			return nil, err
 		}
@@ -120,26 +122,6 @@ func (r *route) findOn(ctx context.Context, day, phone string, matches func(*sen
 		}
 	}
 	return nil, errTooManyPages
-}
-
-// sendDays are the SendDates to look at, that of begun first. One that has not come yet has nothing, and may be refused.
-func sendDays(begun, now time.Time) []string {
-	day := func(t time.Time) string { return t.In(beijing).Format("20060102") }
-	days := []string{day(begun)}
-	for _, near := range []time.Time{begun.Add(-nearMidnight), soonest(begun.Add(nearMidnight), now.Add(clockApart))} {
-		if other := day(near); other != days[0] {
-			days = append(days, other)
-		}
-	}
-	return days
-}
-
-// soonest is the earlier of two times.
-func soonest(a, b time.Time) time.Time {
-	if b.Before(a) {
-		return b
-	}
-	return a
 }
 
 // A detailPage is one page of what was sent to a phone on a day, and how much there is in all.

@@ -9,11 +9,9 @@ import (
 	"smppbridge/bridge/provider"
 )
 
-// queryReach is how far back QuerySendDetails looks: 30 days, today among them.
-const queryReach = 29 * 24 * time.Hour
-
 // Sent asks the API (QuerySendDetails) for all that it sent to phone from one time to another, by whatever call; a zero to
 // is now. What is older than the API shows is left out. Without an error the list is whole.
+// A from in the future comes from a wrong clock, and sets no limit.
 func (c *Client) Sent(ctx context.Context, routeName, phone string, from, to time.Time) ([]provider.SentSMS, error) {
 	r := c.route(routeName)
 	if r == nil {
@@ -24,11 +22,11 @@ func (c *Client) Sent(ctx context.Context, routeName, phone string, from, to tim
 	if to.IsZero() {
 		to = now
 	}
-	first := from.Add(-nearMidnight)
-	if oldest := now.Add(-queryReach); first.Before(oldest) {
+	first := from.Add(-listedWithin)
+	if oldest := now.Add(-queryReach); first.Before(oldest) || undated(from, now) {
 		first = oldest
 	}
-	sent, err := r.sent(ctx, phone, first, soonest(to.Add(nearMidnight), now.Add(clockApart)))
+	sent, err := r.sent(ctx, phone, first, daysBetween(first, to.Add(listedWithin), now))
 	result := findUnknown
 	switch {
 	case err != nil:
@@ -40,9 +38,9 @@ func (c *Client) Sent(ctx context.Context, routeName, phone string, from, to tim
 	return sent, err
 }
 
-func (r *route) sent(ctx context.Context, phone string, first, last time.Time) ([]provider.SentSMS, error) {
+func (r *route) sent(ctx context.Context, phone string, first time.Time, days []sendDay) ([]provider.SentSMS, error) {
 	var sent []provider.SentSMS
-	for _, day := range daysBetween(first, last) {
+	for _, day := range days {
 		_, err := r.findOn(ctx, day, bareNumber(phone), func(row *sendDetail) bool {
 			if row == nil {
 				return false
@@ -61,14 +59,4 @@ func (r *route) sent(ctx context.Context, phone string, first, last time.Time) (
 		}
 	}
 	return sent, nil
-}
-
-// daysBetween are the SendDates of the days of UTC+8 from first to last.
-func daysBetween(first, last time.Time) []string {
-	var days []string
-	y, m, d := first.In(beijing).Date()
-	for day := time.Date(y, m, d, 0, 0, 0, 0, beijing); !day.After(last); day = day.AddDate(0, 0, 1) {
-		days = append(days, day.Format("20060102"))
-	}
-	return days
 }

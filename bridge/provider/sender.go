@@ -100,7 +100,7 @@ type Sender interface {
 	// has given up. If ctx ends while the request is being written, the answer is uncertain.
 	Send(ctx context.Context, c Call) Answer
 	// Find asks whether the API executed the call with this OutID for this phone. The call was
-	// begun at begun.
+	// begun at begun, which is zero if that time is not known.
 	Find(ctx context.Context, route, outID, phone string, begun time.Time) (Found, error)
 	// Sent lists all messages that the route's account sent to a phone between two times, whoever
 	// made the calls. A zero to means now. The list may include messages sent a little earlier or

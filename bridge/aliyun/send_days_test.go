@@ -1,0 +1,67 @@
+package aliyun_test
+
+import (
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"smppbridge/bridge/aliyun"
+	"smppbridge/bridge/aliyun/aliyunsim"
+	"smppbridge/store"
+)
+
+// With a wrong clock an executed call is found, and the search for another call ends without an error.
+func TestFindWithWrongClock(t *testing.T) {
+	midnight := time.Date(2026, 12, 31, 16, 0, 0, 0, time.UTC) // of UTC+8
+	const minute, hour = time.Minute, time.Hour
+	for _, tt := range []struct {
+		name           string
+		sent, later    time.Duration // the call after midnight, the query after the call
+		machine, state time.Duration // how far these clocks are ahead
+		unique         bool
+	}{
+		{"12 minutes ahead", 12 * hour, 5 * minute, 12 * minute, 12 * minute, false},
+		{"ahead, already in the next day", -3 * minute, minute, 14 * minute, 14 * minute, false},
+		{"behind, still in the previous day", minute, 5 * minute, -14 * minute, -14 * minute, false},
+		{"state an hour ahead", 12 * hour, 5 * minute, 0, hour, false},
+		{"state in the next day", -2 * hour, 5 * minute, 0, 8 * hour, false},
+		{"state ten years ahead", 12 * hour, 96 * hour, 0, 87600 * hour, false},
+		{"the wrong time has passed", 12 * hour, 6 * hour, 0, hour, true},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			var passed atomic.Int64
+			now := func() time.Time { return midnight.Add(tt.sent + time.Duration(passed.Load())) }
+			_, addr := simOn(t, func(c *aliyunsim.Config) { c.Now, c.AnyTime = now, true })
+			keys, err := aliyun.Static("sim-key", "sim-secret", "")
+			if err != nil {
+				t.Fatal(err)
+			}
+			client, err := aliyun.New(aliyun.Config{
+				Now: func() time.Time { return now().Add(tt.machine) }, UniqueOutIDs: tt.unique,
+				Routes: []aliyun.Route{{Name: "main", Endpoint: addr, Plain: true, Credentials: keys}},
+			})
+			if err != nil {
+				t.Fatal(err)
+			}
+			call, begun := simCall(0), now().Add(tt.state)
+			if a := client.Send(t.Context(), call); a.Kind != store.OutcomeAccepted {
+				t.Fatalf("send: %+v", a)
+			}
+			passed.Store(int64(tt.later))
+			phone := call.Recipients[0].Phone
+			for _, at := range []time.Time{begun, {}} {
+				for outID, want := range map[string]bool{call.OutID: true, "sb-1-ff": false} {
+					if got, err := client.Find(t.Context(), "main", outID, phone, at); err != nil || got.Known != want {
+						t.Errorf("%s begun at %v: known %v, %v; want %v", outID, at, got.Known, err, want)
+					}
+				}
+			}
+			if tt.unique {
+				return // Sent selects by time alone
+			}
+			if sent, err := client.Sent(t.Context(), "main", phone, begun, begun); err != nil || len(sent) != 1 {
+				t.Errorf("%d listed, %v; want 1", len(sent), err)
+			}
+		})
+	}
+}
