@@ -48,6 +48,12 @@ func (c *Credentials) login() (login, error) {
 	return l, nil
 }
 
+// Authorities returns the path and the content of ca_file. The content is empty without a readable file.
+func (c *Credentials) Authorities() (path string, content []byte) {
+	text, _ := credfile.Read(c.ca, maxFile) // the next bind reports the error
+	return c.ca, []byte(text)
+}
+
 // roots are nil for the system's.
 func (c *Credentials) roots() (*x509.CertPool, error) {
 	if c.ca == "" {

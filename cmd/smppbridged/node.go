@@ -79,6 +79,7 @@ type node struct {
 
 	certificates *certs.Server // nil without a TLS listener that has files
 	peers        *certs.Peers  // nil without TLS between nodes
+	expiry       expiryWatch
 
 	smppAddr, smppTLSAddr, httpAddr, callbackAddr net.Addr // nil: no such listener
 }
@@ -113,6 +114,7 @@ func start(ctx context.Context, opts options) (*node, error) {
 		{"bridge", n.startBridge},
 		{"callback HTTP", n.startCallback},
 		{"SMPP", n.startSMPP},
+		{"certificate expiry", n.watchExpiry},
 		{"trace", n.startTracer},
 	} {
 		if err := part.start(ctx); err != nil {

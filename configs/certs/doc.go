@@ -7,5 +7,7 @@
 // writing of a new certificate and of its key the two do not fit. Only new handshakes use what was read;
 // connections that are open keep what they began with.
 //
+// Expiring names the certificates that need renewal.
+//
 // No error or log entry of this package repeats a key.
 package certs

@@ -41,8 +41,9 @@ type follower struct {
 	ends  func() time.Time          // of what is in use
 	log   *slog.Logger
 
-	mu   sync.Mutex
-	seen [sha256.Size]byte // guarded by mu; of what was last read, good or not
+	mu    sync.Mutex
+	seen  [sha256.Size]byte // guarded by mu; of what was last read, good or not
+	inUse [][]byte          // guarded by mu; the contents that were last taken into use
 }
 
 // NotAfter is when what is in use expires.
@@ -80,6 +81,8 @@ func (f *follower) Reload() (changed bool, err error) {
 	if fault == nil {
 		if fault = f.use(pems); fault != nil {
 			is[0] ^= 1 // not the same as in use; the fault's text may have the time in it
+		} else {
+			f.inUse = pems
 		}
 	}
 	changed = is != f.seen

@@ -1,0 +1,85 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"slices"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"smppbridge/configs/certs"
+)
+
+const (
+	expiryCheckEvery = 10 * time.Second
+	expiryLogEvery   = 24 * time.Hour
+)
+
+// An expiryWatch knows which of a node's certificates expire soon.
+type expiryWatch struct {
+	current atomic.Pointer[[]string]
+	logged  time.Time // only check uses it
+}
+
+// watchExpiry checks the certificates until the node stops.
+func (n *node) watchExpiry(context.Context) error {
+	n.expiry.check(n)
+	go func() { // ends when the node begins to stop
+		for {
+			select {
+			case <-time.After(expiryCheckEvery):
+				n.expiry.check(n)
+			case <-n.ending:
+				return
+			}
+		}
+	}()
+	return nil
+}
+
+// check logs the warnings when they change, and once a day.
+func (w *expiryWatch) check(n *node) {
+	now := time.Now() // TLS goes by the machine's clock
+	warnings := expiringCertificates(n, now)
+	if slices.Equal(warnings, w.warnings()) && now.Sub(w.logged) < expiryLogEvery {
+		return
+	}
+	for _, warning := range warnings {
+		n.log.Warn("certificate needs renewal", "err", warning)
+	}
+	w.logged = now
+	w.current.Store(&warnings)
+}
+
+// warnings returns the result of the last check.
+func (w *expiryWatch) warnings() []string {
+	if list := w.current.Load(); list != nil {
+		return *list
+	}
+	return nil
+}
+
+// fault returns the warnings as one error, or nil if there are none.
+func (w *expiryWatch) fault() error {
+	if warnings := w.warnings(); len(warnings) > 0 {
+		return errors.New(strings.Join(warnings, "; "))
+	}
+	return nil
+}
+
+func expiringCertificates(n *node, now time.Time) []string {
+	var warnings []string
+	if n.certificates != nil {
+		warnings = n.certificates.Expiring(now)
+	}
+	if n.peers != nil {
+		warnings = append(warnings, n.peers.Expiring(now)...)
+	}
+	for _, login := range n.opts.Logins {
+		path, content := login.Authorities()
+		warnings = append(warnings, certs.Expiring(path, content, now)...)
+	}
+	slices.Sort(warnings)
+	return slices.Compact(warnings)
+}

@@ -1,0 +1,71 @@
+package main
+
+import (
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"smppbridge/bridge/upstream"
+	"smppbridge/configs"
+	"smppbridge/configs/certs"
+)
+
+// writeLasting writes the files name.pem, name.key and name.ca, with certificates that last for some days.
+func writeLasting(t *testing.T, name string, days int) {
+	t.Helper()
+	lasts := time.Duration(days) * 24 * time.Hour
+	ca, err := certs.NewAuthority(time.Now(), lasts+time.Hour)
+	if err != nil {
+		t.Fatal(err)
+	}
+	root, err := ca.Pair()
+	if err != nil {
+		t.Fatal(err)
+	}
+	pair, err := ca.Issue("n1", []string{"localhost"}, time.Now(), lasts)
+	if err != nil {
+		t.Fatal(err)
+	}
+	write(t, name+".ca", string(root.Cert))
+	write(t, name+".pem", string(pair.Cert))
+	write(t, name+".key", string(pair.Key))
+}
+
+func TestExpiringCertificatesAreNamed(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	in := func(name string) string { return filepath.Join(dir, name) }
+	for _, name := range []string{"smpp", "peer", "centre"} {
+		writeLasting(t, in(name), 9)
+	}
+	write(t, in("login"), "id\nword\n")
+	login, err := upstream.FromFile(in("login"), in("centre.ca"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	s := startSystem(t, func(o *options) {
+		o.SMPP.TLS = configs.SMPPTLS{Listen: "127.0.0.1:0", CertFile: in("smpp.pem"), KeyFile: in("smpp.key"), ClientCA: in("smpp.ca")}
+		o.Cluster.TLS = configs.ClusterTLS{CertFile: in("peer.pem"), KeyFile: in("peer.key"), CAFile: in("peer.ca")}
+		o.Logins = map[string]*upstream.Credentials{"centre": login}
+	})
+	s.eventually("readiness", func() bool { return s.ready() == nil })
+	answer := decoded[map[string]string](s, "/readyz")
+	for _, file := range []string{"smpp.pem", "smpp.ca", "peer.pem", "peer.ca", "centre.ca"} {
+		want := in(file) + " expires at"
+		if answer["status"] != "ready" || !strings.Contains(answer["warning"], want) {
+			t.Errorf("/readyz says %v, want ready and %q", answer, want)
+		}
+		if !strings.Contains(s.logs.String(), want) {
+			t.Errorf("the log lacks %q", want)
+		}
+	}
+	writeLasting(t, in("smpp"), 90)
+	if _, err := s.certificates.Reload(); err != nil {
+		t.Fatal(err)
+	}
+	got := strings.Join(expiringCertificates(s.node, time.Now().AddDate(0, 0, 10)), "\n")
+	if strings.Contains(got, in("smpp")) || !strings.Contains(got, in("peer.pem")+" expired at") {
+		t.Errorf("ten days after the renewal of the SMPP certificates alone:\n%s", got)
+	}
+}

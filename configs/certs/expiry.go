@@ -1,0 +1,49 @@
+package certs
+
+import (
+	"crypto/x509"
+	"encoding/pem"
+	"fmt"
+	"slices"
+	"time"
+)
+
+const (
+	warnBefore = 30 * 24 * time.Hour
+	maxNamed   = 5 // certificates of one file: a bundle of authorities may have many that have expired
+)
+
+// Expiring returns a sentence for each certificate in use that has expired, or expires within 30 days of now. Chains
+// and authorities are included.
+func (f *follower) Expiring(now time.Time) []string {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	var warnings []string
+	for i, content := range f.inUse {
+		if i != keyFile {
+			warnings = append(warnings, Expiring(f.files[i].path, content, now)...)
+		}
+	}
+	return warnings
+}
+
+// Expiring returns a sentence for each certificate of a PEM file that has expired, or expires within 30 days of now.
+func Expiring(path string, content []byte, now time.Time) []string {
+	var ending []*x509.Certificate
+	for block, rest := pem.Decode(content); block != nil; block, rest = pem.Decode(rest) {
+		if cert, err := x509.ParseCertificate(block.Bytes); err == nil && cert.NotAfter.Sub(now) < warnBefore {
+			ending = append(ending, cert)
+		}
+	}
+	slices.SortStableFunc(ending, func(a, b *x509.Certificate) int { return b.NotAfter.Compare(a.NotAfter) })
+	var warnings []string
+	for _, cert := range ending[:min(len(ending), maxNamed)] {
+		verb := "expires"
+		if now.After(cert.NotAfter) {
+			verb = "expired"
+		}
+		warnings = append(warnings, fmt.Sprintf("certificate %.64q in %s %s at %s",
+			cert.Subject.CommonName, path, verb, cert.NotAfter.UTC().Format(time.RFC3339)))
+	}
+	return warnings
+}
