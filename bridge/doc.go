@@ -24,6 +24,7 @@
 //	where.go        operators ask for one message; uncertain.go lists those that may or may not have been sent
 //	cancel_many.go  operators cancel all waiting messages of an account, a template, a route or a class
 //	pauses.go       operators pause an account, a template or a route; optouts.go changes lists of opt-outs
+//	uptime.go       tells the spool how long the cluster has run
 //	released.go     names that have moved to other packages, and still work here
 //
 // policy_handover.go gives leadership to another node if this one cannot use the policy.

@@ -3,6 +3,7 @@ package delivery
 import (
 	"context"
 	"fmt"
+	"time"
 
 	"smppbridge/store"
 )
@@ -11,8 +12,9 @@ import (
 const expireMost = 1000
 
 // DropExpired removes receipts and incoming messages that have waited in their outbox for too long (keepFor). The
-// leader calls it. Mailboxes do not remove such entries, they only stop delivering them.
+// leader calls it. Only the time in which the cluster ran counts.
 func (c *Courier) DropExpired(ctx context.Context) error {
+	uptime := c.node.Uptime()
 	for _, account := range c.node.Store.OutboxAccounts() {
 		list, err := c.node.Store.Outbox(account, 0, expireMost)
 		if err != nil {
@@ -21,7 +23,7 @@ func (c *Courier) DropExpired(ctx context.Context) error {
 		var old []uint64
 		receipts := 0
 		for i := range list {
-			if r := &list[i]; c.node.Age(store.FromMillis(r.QueuedAt)) > c.keepFor(r) {
+			if r := &list[i]; uptime.Since(r.QueuedAt) > c.keepFor(r) {
 				old = append(old, r.Seq)
 				if !r.Incoming {
 					receipts++
@@ -37,8 +39,20 @@ func (c *Courier) DropExpired(ctx context.Context) error {
 		if account == store.NoOwner {
 			continue // these messages were counted when they came, and no ESME has missed them
 		}
+		c.node.Log.WarnContext(ctx, "receipts or incoming messages were not fetched in time, dropped",
+			"system_id", account, "count", len(old))
 		c.metrics.receipts.WithLabelValues("expired").Add(float64(receipts))
 		c.metrics.deliveries.WithLabelValues("expired").Add(float64(len(old) - receipts))
 	}
 	return nil
+}
+
+// dropped reports whether DropExpired has removed an entry that a mailbox still holds. Only the leader judges ages, so
+// an entry that looks too old is looked up.
+func (c *Courier) dropped(r *store.Receipt, now time.Time) bool {
+	if now.Sub(store.FromMillis(r.QueuedAt)) <= c.keepFor(r) {
+		return false
+	}
+	next, err := c.node.Store.Outbox(r.Account, r.Seq-1, 1)
+	return err == nil && (len(next) == 0 || next[0].Seq != r.Seq)
 }

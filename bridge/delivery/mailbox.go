@@ -359,7 +359,7 @@ func (m *mailbox) decide(p *pending, now time.Time) decision {
 		return awaitRoom
 	case !m.ownership.owns(&p.Receipt):
 		return notOurs
-	case now.Sub(store.FromMillis(p.QueuedAt)) > m.courier.keepFor(&p.Receipt): // DropExpired removes it
+	case m.courier.dropped(&p.Receipt, now):
 		return notOurs
 	case now.Before(p.notBefore):
 		return retryLater

@@ -35,6 +35,9 @@ func (o *Outcomes) decideHeld(ctx context.Context, it *store.DueItem, a *store.A
 		o.node.Log.InfoContext(ctx, "query of a held message", "message_id", it.Number.String(), "err", err)
 	}
 	age := o.node.Age(store.FromMillis(recovered))
+	if err != nil && !unasked {
+		age = o.waited(recovered)
+	}
 	item := store.FoundItem{Number: it.Number, Revision: it.Status.Revision}
 	f.mu.Lock()
 	defer f.mu.Unlock()

@@ -23,6 +23,7 @@
 //	account_refusal.go checks with a refused message that the API refuses the whole account of such a batch
 //	late_answer.go     records the answer to an uncertain call that arrives after all
 //	after_recovery.go  resolves messages that a lost node may have sent before the cluster was recovered
+//	call_time.go       decides whether a call's stored time is reliable, and leaves outages out of its age
 //	query_budget.go    limits how often each route is asked, and skips routes that do not answer
 //	route_names.go     records which account a route's name stands for: only that account knows the route's calls
 //	reap.go            ends what has waited for too long, and purges old messages
@@ -43,5 +44,6 @@
 //
 // The API is asked about an uncertain call after 5, 15, 45 and 120 seconds, and then every two minutes. It is asked about
 // a missing report after 2 and 10 minutes, and after 1, 6, 24 and 48 hours. After 72 hours a message without a result
-// ends as unknown. Final messages are purged after Options.Retention.
+// ends as unknown. If the cluster was off for a part of that time, the API is asked first.
+// Final messages are purged after Options.Retention.
 package outcome

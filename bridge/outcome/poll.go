@@ -73,6 +73,7 @@ type unreported struct {
 	store.DueItem
 	attempt store.Attempt
 	age     time.Duration
+	waited  time.Duration // the age without outages
 }
 
 // A queryKey names the messages that one query is used for.
@@ -132,16 +133,14 @@ func (p *poller) addToGroup(r *pollRound, it *store.DueItem) error {
 	if err != nil {
 		return fmt.Errorf("attempt %d of message %s: %w", it.Status.Attempt, it.Number, err)
 	}
-	u := unreported{*it, a, p.outcomes.node.Age(store.FromMillis(a.Begun))}
-	if u.age >= reportWithin {
-		p.outcomes.metrics.unreported(u.age)
-		r.ending = append(r.ending, store.CloseItem{
-			Number: it.Number, Revision: it.Status.Revision, Ending: store.EndUnknown, Err: errCodeUncertain})
+	u := unreported{*it, a, p.outcomes.node.Age(store.FromMillis(a.Begun)), p.outcomes.waited(a.Begun)}
+	if u.waited >= reportWithin {
+		p.endUnknown(r, &u)
 		return nil
 	}
 	key := queryKey{route: a.Route, phone: it.Message.Phone, day: (a.Begun + policy.ChinaOffsetMillis) / queryDay.Milliseconds()}
-	if a.Route == configs.RouteDryRun {
-		key.single = it.Number // this route has no lists
+	if a.Route == configs.RouteDryRun || p.outcomes.callTime(&a).IsZero() {
+		key.single = it.Number // the route has no lists, or the call's day is not known
 	}
 	if len(r.groups[key]) == 0 {
 		r.order = append(r.order, key)
@@ -150,6 +149,13 @@ func (p *poller) addToGroup(r *pollRound, it *store.DueItem) error {
 		r.groups[key] = append(r.groups[key], u)
 	}
 	return nil
+}
+
+// endUnknown gives a message up.
+func (p *poller) endUnknown(r *pollRound, u *unreported) {
+	p.outcomes.metrics.unreported(reportWithin)
+	r.ending = append(r.ending, store.CloseItem{
+		Number: u.Number, Revision: u.Status.Revision, Ending: store.EndUnknown, Err: errCodeUncertain})
 }
 
 // askGroups makes a query for each group, as far as the budgets of the routes allow. It skips routes that do not
@@ -192,7 +198,7 @@ func (p *poller) find(ctx context.Context, key queryKey, group []unreported) (ma
 	first, last := group[0].attempt.Begun, group[0].attempt.Begun
 	if len(group) == 1 {
 		a := &group[0].attempt
-		found, err := p.outcomes.sender.Find(ctx, a.Route, a.OutID, key.phone, store.FromMillis(a.Begun))
+		found, err := p.outcomes.sender.Find(ctx, a.Route, a.OutID, key.phone, p.outcomes.callTime(a))
 		return map[string]provider.Found{a.OutID: found}, err
 	}
 	for i := range group {
@@ -215,14 +221,17 @@ func (p *poller) decide(r *pollRound, u *unreported, found provider.Found, err e
 	wait := NextPoll(u.age)
 	switch {
 	case errors.Is(err, provider.ErrCannotAsk): // only a report can tell
-		wait = reportWithin - u.age
+		wait = reportWithin - u.waited
 	case err != nil:
 		p.outcomes.metrics.polled(pollFailed)
-		wait = min(wait, retryPoll(u.age))
+		wait = min(NextPoll(u.waited), retryPoll(u.waited))
 	case found.Final:
 		p.outcomes.metrics.polled(pollEnded)
 		p.outcomes.metrics.unreported(u.age)
 		r.reports = append(r.reports, reportFound(&u.DueItem, &u.attempt, found))
+		return
+	case u.age >= reportWithin:
+		p.endUnknown(r, u)
 		return
 	case found.Known:
 		p.outcomes.metrics.polled(pollWaiting)

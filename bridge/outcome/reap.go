@@ -22,12 +22,13 @@ const (
 // reap handles what has waited for too long, while this node leads. Calls without a recorded outcome become uncertain,
 // long messages without all their parts expire, and old final messages are purged.
 func (o *Outcomes) reap(ctx context.Context) error {
-	purged := o.node.Now()
+	o.node.Uptime() // the measurement begins with the leadership
+	purged := o.node.Steady()
 	return state.Every(ctx, reapEvery, nil, func() {
 		if err := o.reapOnce(ctx); err != nil && ctx.Err() == nil {
 			o.node.Log.WarnContext(ctx, "end what has waited too long", "err", err)
 		}
-		if now := o.node.Now(); now.Sub(purged) >= purgeEvery {
+		if now := o.node.Steady(); now.Sub(purged) >= purgeEvery {
 			purged = now
 			o.purgeAll(ctx)
 		}
@@ -37,6 +38,9 @@ func (o *Outcomes) reap(ctx context.Context) error {
 // purgeAll deletes what is too old, one command after another: receipts that were not fetched in time, and messages
 // that have been final for the retention.
 func (o *Outcomes) purgeAll(ctx context.Context) {
+	if err := o.node.SaveUptime(ctx); err != nil && ctx.Err() == nil {
+		o.node.Log.WarnContext(ctx, "record the uptime", "err", err)
+	}
 	if err := o.expire(ctx); err != nil && ctx.Err() == nil {
 		o.node.Log.WarnContext(ctx, "drop old receipts", "err", err)
 	}

@@ -129,6 +129,9 @@ func (o *Outcomes) decide(ctx context.Context, q *query, a *store.Attempt, f *fi
 		o.decideUnaskable(q.DueItem, age, f)
 		return
 	}
+	if q.err != nil {
+		age = o.waited(a.Begun)
+	}
 	if q.err != nil && !errors.Is(q.err, errSilent) {
 		o.node.Log.InfoContext(ctx, "query of an uncertain attempt", "message_id", q.Number.String(), "err", q.err)
 	}
@@ -154,7 +157,7 @@ func (o *Outcomes) ask(ctx context.Context, pol *policy.Policy, a *store.Attempt
 	}
 	o.queries.spend(a.Route, queryQPS(pol, a.Route))
 	began := o.node.Steady()
-	found, err := o.sender.Find(ctx, a.Route, a.OutID, phone, store.FromMillis(a.Begun))
+	found, err := o.sender.Find(ctx, a.Route, a.OutID, phone, o.callTime(a))
 	if ctx.Err() == nil {
 		o.queries.noteResult(a.Route, err, o.node.Steady().Sub(began))
 	}

@@ -18,6 +18,9 @@ const (
 	replayPause  = 200 * time.Millisecond // after a failure
 	// staleAfter is how long the store recognises a repeated incoming message.
 	staleAfter = 72 * time.Hour
+	// replayedWithin is how long a cluster must have run for another member to have committed its copy of a file. Every
+	// majority has a member with a copy.
+	replayedWithin = time.Hour
 )
 
 // Run commits the files until ctx ends. A file that cannot be committed does not keep the others back. The Spool stores
@@ -71,11 +74,15 @@ func (s *Spool) replay(ctx context.Context, path string) error {
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err
 	}
+	stale, err := s.stale(ctx, path)
+	if err != nil {
+		return err
+	}
 	var p push
 	switch {
 	case json.Unmarshal(encoded, &p) != nil:
 		s.cfg.Log.WarnContext(ctx, "spooled push is incomplete, deleted", "file", path)
-	case s.stale(path):
+	case stale:
 		s.cfg.Log.WarnContext(ctx, "spooled push is older than 72 hours, deleted", "file", path)
 	default:
 		if err := s.commit(ctx, p); err != nil {
@@ -85,9 +92,13 @@ func (s *Spool) replay(ctx context.Context, path string) error {
 	return s.files.remove(path)
 }
 
-// stale reports whether committing a file could deliver its messages a second time: other nodes had copies, and the
-// store has forgotten those. A single node has the only copy, which is never stale.
-func (s *Spool) stale(path string) bool {
+// stale reports whether committing a file would deliver its messages a second time: other nodes have committed their
+// copies, and the store has forgotten those. A single node has the only copy, which is never stale.
+func (s *Spool) stale(ctx context.Context, path string) (bool, error) {
 	info, err := os.Stat(path)
-	return err == nil && time.Since(info.ModTime()) > staleAfter && len(s.cfg.Voters()) > 1
+	if err != nil || time.Since(info.ModTime()) <= staleAfter || len(s.cfg.Voters()) <= 1 {
+		return false, nil
+	}
+	ran, err := s.cfg.RanSince(ctx, info.ModTime())
+	return ran > replayedWithin, err
 }

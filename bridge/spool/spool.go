@@ -26,7 +26,9 @@ type Config struct {
 	Voters func() []string // the ids of the cluster's voters
 	// Copy calls [Spool.Keep] on another node.
 	Copy func(ctx context.Context, node string, encoded []byte) error
-	Log  *slog.Logger
+	// RanSince returns how long the cluster has had a leader since a time.
+	RanSince func(context.Context, time.Time) (time.Duration, error)
+	Log      *slog.Logger
 }
 
 // A Spool is a provider.Sink that answers in time. When it returns nil, the push is committed or will be.

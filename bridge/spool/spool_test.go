@@ -61,7 +61,8 @@ func open(t *testing.T, dir string, sink provider.Sink, peers ...link) *Spool {
 	voters := []string{"n1", "n2", "n3", "n4", "n5"}[:1+len(peers)]
 	s, err := Open(Config{
 		Dir: dir, NodeID: "n1", Sink: sink, Log: slog.New(slog.DiscardHandler),
-		Voters: func() []string { return voters },
+		RanSince: func(_ context.Context, at time.Time) (time.Duration, error) { return time.Since(at), nil },
+		Voters:   func() []string { return voters },
 		Copy: func(ctx context.Context, node string, _ []byte) error {
 			return peers[slices.Index(voters, node)-1](ctx)
 		},
@@ -169,6 +170,31 @@ func TestOldFiles(t *testing.T) {
 			}
 		})
 	}
+}
+
+// No member could commit its copy while the whole cluster was off. The file also outlasts the wait for a leader.
+func TestFilesOutlastOutage(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		sink := &recorder{link: works}
+		s := open(t, t.TempDir(), sink, works, works)
+		elected := time.Now().Add(time.Second)
+		s.cfg.RanSince = func(ctx context.Context, _ time.Time) (time.Duration, error) {
+			if time.Now().Before(elected) {
+				return 0, refuses(ctx)
+			}
+			return time.Minute, nil
+		}
+		if err := s.Keep([]byte(`{"messages":[{"Phone":"13800001111","Text":"R"}]}`)); err != nil {
+			t.Fatal(err)
+		}
+		if err := os.Chtimes(s.files.list()[0], time.Time{}, time.Now().AddDate(0, 0, -9)); err != nil {
+			t.Fatal(err)
+		}
+		runFor(t, s, time.Minute)
+		if got := len(sink.got.Messages); got != 1 {
+			t.Errorf("%d messages committed, want 1", got)
+		}
+	})
 }
 
 func TestFullSpoolRefuses(t *testing.T) {

@@ -25,4 +25,7 @@
 //     never set.
 //   - time.Now is for deadlines of network calls, and for code that must notice that the process
 //     was frozen for a while. Tests replace the four clocks above, but not this one.
+//
+// Node.Uptime (uptime.go) says how long the cluster has run since a time. Receipts expire by it, so
+// that days without power do not count. The leader keeps it in a record of the registry.
 package state

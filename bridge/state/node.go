@@ -90,6 +90,7 @@ type Node struct {
 	Store   *store.Store
 	Cluster Cluster
 	jumps   *clockJumps
+	uptime  uptimeMeter
 
 	Incarnation atomic.Uint64 // the number of this process among those of this node; 0 until Announce has returned
 	Superseded  chan struct{} // capacity 1; signals that another process has announced itself as this node

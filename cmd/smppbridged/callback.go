@@ -70,6 +70,7 @@ func (n *node) startSpool() (*spool.Spool, error) {
 func (n *node) spoolConfig() spool.Config {
 	return spool.Config{
 		Dir: filepath.Join(n.opts.DataDir, "spool"), NodeID: n.opts.NodeID, Sink: n.bridge, Log: n.log,
+		RanSince: n.bridge.RanSince,
 		Voters: func() (ids []string) {
 			for _, m := range n.cluster.Members() {
 				if m.Voter {

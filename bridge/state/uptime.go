@@ -1,0 +1,119 @@
+package state
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+
+	"smppbridge/store"
+)
+
+const (
+	uptimeSpace, uptimeKey = "uptime", "cluster" // of the record in the registry
+
+	saveUptimeEvery = time.Minute // a change of leaders counts up to this much uptime as an outage
+	leaderStalled   = time.Minute // a longer pause between two measurements is an outage
+	minOutage       = time.Second
+	minSetBack      = time.Minute // a smaller step back does not make stored times unreliable
+	maxOutages      = 64          // older ones are merged
+)
+
+// An Uptime says when the cluster ran, which means that it had a working leader. Times are Unix ms of the state's
+// clock. A leap forward counts as an outage, and so does all time before the first record.
+type Uptime struct {
+	Until   int64    `json:"until"`   // the last measurement
+	Outages []Outage `json:"outages"` // oldest first
+	// DatedFrom is when the record began, or the clock was last put back. Earlier times in the state may be wrong.
+	DatedFrom int64 `json:"dated_from"`
+}
+
+// An Outage is a period in which the cluster did not run.
+type Outage struct {
+	From int64 `json:"from"`
+	To   int64 `json:"to"`
+}
+
+// Since returns how long the cluster has run since a time.
+func (u Uptime) Since(at int64) time.Duration {
+	ran := u.Until - at
+	for _, o := range u.Outages {
+		ran -= max(o.To-max(o.From, at), 0)
+	}
+	return time.Duration(max(ran, 0)) * time.Millisecond
+}
+
+// advance returns u at the time now. The cluster has run for ran since the last measurement.
+func (u Uptime) advance(now int64, ran time.Duration) Uptime {
+	if u.Until == 0 {
+		u.DatedFrom = now
+	}
+	if now < u.Until-minSetBack.Milliseconds() {
+		u.DatedFrom = now + 1
+		u.Outages = slices.Clone(u.Outages)
+		for i, o := range u.Outages {
+			u.Outages[i] = Outage{From: min(o.From, now), To: min(o.To, now)}
+		}
+	}
+	if from := u.Until + ran.Milliseconds(); now-from >= minOutage.Milliseconds() {
+		u.Outages = append(slices.Clone(u.Outages), Outage{From: from, To: now})
+		if first := u.Outages[0]; len(u.Outages) > maxOutages {
+			u.Outages = u.Outages[1:]
+			u.Outages[0].From -= first.To - first.From // nothing becomes older by this
+		}
+	}
+	u.Until = now
+	return u
+}
+
+// An uptimeMeter has the leader's last measurement.
+type uptimeMeter struct {
+	mu      sync.Mutex // guards the fields below
+	last    Uptime
+	steady  time.Time // Node.Steady at that measurement
+	expires time.Time // by the timers' clock; afterwards this node has not led without a pause
+}
+
+// StoredUptime returns the record in this node's store. Without a readable record no time counts as uptime.
+func (n *Node) StoredUptime() Uptime {
+	var u Uptime
+	if r, ok := n.Store.Record(uptimeSpace, uptimeKey); !ok || json.Unmarshal(r.Value, &u) != nil {
+		return Uptime{}
+	}
+	return u
+}
+
+// Uptime measures the uptime until now. Only the leader may call it.
+func (n *Node) Uptime() Uptime {
+	m := &n.uptime
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	now, steady := n.Clock().UnixMilli(), n.Steady()
+	if time.Now().Before(m.expires) {
+		m.last = m.last.advance(now, steady.Sub(m.steady))
+	} else {
+		m.last = n.StoredUptime().advance(now, 0)
+	}
+	m.steady, m.expires = steady, time.Now().Add(leaderStalled)
+	return m.last
+}
+
+// SaveUptime measures the uptime, and commits it if the record is out of date. The leader calls it every few seconds.
+func (n *Node) SaveUptime(ctx context.Context) error {
+	u := n.Uptime()
+	if age := u.Until - n.StoredUptime().Until; max(age, -age) < saveUptimeEvery.Milliseconds() {
+		return nil
+	}
+	value, err := json.Marshal(u)
+	if err != nil {
+		return fmt.Errorf("encode the uptime: %w", err)
+	}
+	cmd := &store.Put{Items: []store.PutItem{{Space: uptimeSpace, Key: uptimeKey, Value: value}}}
+	if n.Store.ClusterVersion() < store.Since(cmd) {
+		return nil
+	}
+	_, err = n.Cluster.Propose(ctx, cmd)
+	return err
+}

@@ -1,0 +1,134 @@
+package bridge
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"smppbridge/bridge/provider"
+	"smppbridge/smpp"
+	"smppbridge/store"
+)
+
+const fourDays = 96 * time.Hour
+
+// afterOutage runs f with a new bridge on the same store, after the machine was off. With released, the store has no
+// record of the uptime, like one of the first release.
+func (r *rig) afterOutage(released bool, f func()) {
+	r.stopRun()
+	if released {
+		if _, err := r.node.Apply(&store.Put{Items: []store.PutItem{{Space: "uptime", Key: "cluster"}}}); err != nil {
+			r.t.Fatal(err)
+		}
+	}
+	r.node.Ahead.Add(int64(fourDays))
+	cfg := r.cfg
+	cfg.Registerer = nil
+	b, err := New(cfg)
+	if err != nil {
+		r.t.Fatal(err)
+	}
+	ctx, cancel := context.WithCancel(context.Background())
+	r.stopped.Go(func() { _ = b.Run(ctx) })
+	defer r.stopped.Wait()
+	defer cancel()
+	pass(time.Minute)
+	f()
+}
+
+// leaveReceipt puts a receipt into an outbox that has no receiver.
+func (r *rig) leaveReceipt() {
+	r.api.find = func(string) (provider.Found, error) { return listedAsDelivered() }
+	r.bind("any", smpp.Transmitter).accepted("hello")
+	pass(3 * time.Minute)
+}
+
+func listedAsDelivered() (provider.Found, error) {
+	return provider.Found{Known: true, Final: true, Ending: store.EndDelivered, Err: "000"}, nil
+}
+
+// A receipt and an incoming message are kept for 72 hours of uptime, which add up over restarts.
+func TestOutboxOutlastsOutages(t *testing.T) {
+	for _, released := range []bool{false, true} {
+		inRig(t, func(t *testing.T, r *rig) {
+			r.leaveReceipt()
+			if err := r.Incoming(t.Context(), []provider.IncomingMessage{{Phone: "13700001111", Text: "R", ID: "1"}}); err != nil {
+				t.Fatal(err)
+			}
+			for i, want := range []int{2, 2, 0} {
+				r.afterOutage(released && i == 0, func() {
+					r.jump(1, 25*time.Hour)
+					pass(time.Minute)
+					if got := len(r.state.Store.OutboxAccounts()); got != want {
+						t.Errorf("released %v: %d outboxes after %d h of uptime, want %d", released, got, 25*(i+1), want)
+					}
+				})
+			}
+		})
+	}
+}
+
+func TestReceiptIsDeliveredAfterLeap(t *testing.T) {
+	inRig(t, func(t *testing.T, r *rig) {
+		r.leaveReceipt()
+		r.node.Ahead.Add(int64(fourDays))
+		pass(time.Minute)
+		r.bind("any", smpp.Receiver).Expect(smpp.DeliverSMID)
+	})
+}
+
+// After an outage a message waits for the API's answer, also if the network comes up late.
+func TestAPIIsAskedAfterOutage(t *testing.T) {
+	for _, answer := range []provider.Answer{{Kind: store.OutcomeAccepted, BizID: "biz^1"}, {Kind: store.OutcomeUncertain}} {
+		for _, released := range []bool{false, true} {
+			t.Run(fmt.Sprint(answer.Kind, released), func(t *testing.T) {
+				inRig(t, func(t *testing.T, r *rig) {
+					var online atomic.Bool
+					r.api.send = func(provider.Call) provider.Answer { return answer }
+					r.api.find = func(string) (provider.Found, error) {
+						if !online.Load() {
+							return provider.Found{}, errors.New("no network")
+						}
+						return listedAsDelivered()
+					}
+					n := r.bind("any", smpp.Transmitter).accepted("hello")
+					pass(20 * time.Second)
+					r.afterOutage(released, func() {
+						online.Store(true)
+						pass(2 * time.Minute)
+						if st := r.status(n); st.Ending != store.EndDelivered || len(r.api.called()) != 1 {
+							t.Errorf("ending %v after %d calls, want delivered after one", st.Ending, len(r.api.called()))
+						}
+					})
+				})
+			})
+		}
+	}
+}
+
+// An otherDayAPI lists calls on another day than their stored one, so only a search of all days finds them.
+type otherDayAPI struct{ *api }
+
+func (otherDayAPI) Find(_ context.Context, _, _, _ string, begun time.Time) (provider.Found, error) {
+	if begun.IsZero() {
+		return listedAsDelivered()
+	}
+	return provider.Found{}, nil
+}
+
+// The first release did not check its clock, so the times of its calls may be wrong.
+func TestCallOfFirstReleaseIsSearchedOnAllDays(t *testing.T) {
+	inRig(t, func(t *testing.T, r *rig) {
+		r.api.send = func(provider.Call) provider.Answer { return provider.Answer{Kind: store.OutcomeUncertain} }
+		n := r.bind("any", smpp.Transmitter).accepted("hello")
+		pass(time.Second)
+		r.afterOutage(true, func() {
+			if st := r.status(n); st.Ending != store.EndDelivered {
+				t.Errorf("%v with ending %v, want it delivered", st.State, st.Ending)
+			}
+		})
+	}, func(c *Config) { c.Sender = otherDayAPI{c.Sender.(*api)} })
+}
