@@ -18,15 +18,18 @@ func TestCentreReceiptIDs(t *testing.T) {
 		id, other, phone, ends string
 		matches                bool
 	}{
-		"zeros and case":   {"c/7fA", "", phone, "c/007Fa", true},
-		"long hex":         {"c/12abcdef", "", phone, "c/0012ABCDEF", true},
-		"hex, wrong phone": {"c/12abcdef", "", "13800138999", "", false},
-		"no phone":         {"c/07Fa", "", "", "c/007Fa", false},
-		"exact":            {"c/aB", "c/Ab", phone, "c/aB", true},
-		"second id":        {"c/x", "c/7fa", phone, "c/007Fa", false},
-		"ambiguous":        {"c/ab", "", phone, "", false},
-		"other phone":      {"c/aB", "", "13800138999", "", false},
-		"other centre":     {"d/7fa", "", phone, "", false},
+		"zeros and case":    {"c/7fA", "", phone, "c/007Fa", true},
+		"long hex":          {"c/12abcdef", "", phone, "c/0012ABCDEF", true},
+		"hex, wrong phone":  {"c/12abcdef", "", "13800138999", "", false},
+		"no phone, case":    {"c/12abcdef", "", "", "c/0012ABCDEF", false},
+		"no phone, two ids": {"c/x-1", "c/7Fa", "", "c/007Fa", false},
+		"no phone, numbers": {"c/2042", "c/7Fa", "", "", false},
+		"no phone":          {"c/07Fa", "", "", "c/007Fa", false},
+		"exact":             {"c/aB", "c/Ab", phone, "c/aB", true},
+		"second id":         {"c/x", "c/7fa", phone, "c/007Fa", false},
+		"ambiguous":         {"c/ab", "", phone, "", false},
+		"other phone":       {"c/aB", "", "13800138999", "", false},
+		"other centre":      {"d/7fa", "", phone, "", false},
 	} {
 		t.Run(name, func(t *testing.T) {
 			inRig(t, func(t *testing.T, r *rig) {

@@ -18,7 +18,8 @@ type forms struct {
 func (m *mailbox) forms() forms {
 	if a := m.courier.policy.Load().Accounts[m.account]; a != nil {
 		receipt := newReceiptForm(a, m.courier.node.Upgrading())
-		return forms{receipt: receipt, incoming: incomingForm{alphabet: a.Alphabet, payload: a.Incoming.Long == longPayload, escape: a.Incoming.GSMEscape}}
+		escape := a.Incoming.GSMEscape || m.courier.node.Upgrading()
+		return forms{receipt: receipt, incoming: incomingForm{alphabet: a.Alphabet, payload: a.Incoming.Long == longPayload, escape: escape}}
 	}
 	return forms{receipt: receiptForm{text: true, tlvs: true}}
 }

@@ -93,8 +93,32 @@ func (o *Outcomes) openAttempts(d *store.DeliveryReport, bizIDs ...string) []sto
 	return nil
 }
 
-// attemptByPadding finds the one open call whose id differs from a receipt's in leading zeros only. It serves receipts
-// without a phone. Their letter case must be right, because some centres tell ids apart by it.
+// attemptWithoutPhone finds the open call of a receipt that names no phone. Letter case may differ only in a numeric id,
+// because some centres tell other ids apart by it. The second id counts only if it cannot be the first in another base:
+// with such a pair, a repeated receipt could end another message.
+func (o *Outcomes) attemptWithoutPhone(d *store.DeliveryReport) store.Attempt {
+	ids := []string{d.BizID}
+	if d.OutID != "" && !(isNumber(d.BizID) && isNumber(d.OutID)) {
+		ids = append(ids, d.OutID)
+	}
+	for _, id := range ids {
+		if numericID.MatchString(foldID(id)) {
+			if fits := o.openAttempts(d, id); len(fits) == 1 {
+				return fits[0]
+			}
+		} else if a := o.attemptByPadding(&store.DeliveryReport{BizID: id, DoneAt: d.DoneAt}); a.ID != 0 {
+			return a
+		}
+	}
+	return store.Attempt{}
+}
+
+// isNumber reports whether the message_id in a BizID has only decimal or hexadecimal digits.
+func isNumber(bizID string) bool {
+	return strings.Trim(path.Base(bizID), "0123456789abcdefABCDEF") == ""
+}
+
+// attemptByPadding finds the one open call whose id differs from a receipt's in leading zeros only.
 func (o *Outcomes) attemptByPadding(d *store.DeliveryReport) (found store.Attempt) {
 	n := strings.LastIndexByte(d.BizID, '/') + 1
 	for id := strings.TrimLeft(d.BizID[n:], "0"); n > 0 && len(id) <= maxPaddedID; id = "0" + id {

@@ -99,7 +99,7 @@ func (o *Outcomes) find(d *store.DeliveryReport) (store.AttemptID, store.Number)
 		return id, n
 	}
 	if d.Phone == "" {
-		a = o.attemptByPadding(d)
+		a = o.attemptWithoutPhone(d)
 	} else {
 		a, _ = o.attemptByPhone(d)
 	}

@@ -44,11 +44,12 @@ func (l *link) delivered(h smpp.Header, body []byte) error {
 		d.report, ok = l.r.readReceipt(m)
 	case err == nil:
 		d.kind = kindIncoming
-		if appendixB(m)["done date"] != "" { // recognise decides whether it is a receipt
-			d.report, _ = l.r.readReceipt(m)
-		}
+		d.report, _ = l.r.readReceipt(m) // recognise decides whether it is a receipt
 		if d.incoming, ok = l.r.readIncoming(m); !ok && d.report.BizID != "" {
 			d.kind, ok = kindUnreadable, true
+			if m.SourceAddr == "" { // no phone has written it
+				d.kind = kindReceipt
+			}
 		}
 	}
 	if !ok {

@@ -26,14 +26,18 @@ func TestReceiptDialects(t *testing.T) {
 	}
 	plain, none := receiptOf("UNDELIV", "001"), smpp.TLVs("")
 	for name, p := range map[string]smpp.PDU{
-		"GBK":             text(plain+"\xc4\xfa\xb5", ""),
-		"FAILED":          text(receiptOf("failed", "001"), ""),
-		"operator's code": text(receiptOf("MK:0001", "001"), ""),
-		"NUL at the end":  text("id:0A1b stat:UNDELIVERABLE\x00", ""),
-		"cut value":       text(plain, "\x00\x1e\x00\x050A"),
-		"cut tag":         text("id:0A1b", none.WithByte(smpp.TagMessageState, 5)+"\x04"),
-		"data_sm":         &smpp.DataSM{ESMClass: 4, TLVs: none.With(smpp.TagMessagePayload, plain)},
-		"esm_class 0":     &smpp.DeliverSM{SourceAddr: testPhone, ShortMessage: plain + "\xc4\xfa"},
+		"GBK":              text(plain+"\xc4\xfa\xb5", ""),
+		"FAILED":           text(receiptOf("failed", "001"), ""),
+		"operator's code":  text(receiptOf("MK:0001", "001"), ""),
+		"NUL at the end":   text("id:0A1b stat:UNDELIVERABLE\x00", ""),
+		"cut value":        text(plain, "\x00\x1e\x00\x050A"),
+		"spaces":           text("id: 0A1b stat: UNDELIV err: text:x", ""),
+		"esm_class 8":      &smpp.DeliverSM{ESMClass: 8, TLVs: none.With(smpp.TagReceiptedMessageID, "0A1b\x00").WithByte(smpp.TagMessageState, 5)},
+		"no date, no mark": &smpp.DeliverSM{SourceAddr: testPhone, ShortMessage: "id:0A1b stat:UNDELIV"},
+		"no sender":        &smpp.DeliverSM{ShortMessage: plain},
+		"cut tag":          text("id:0A1b", none.WithByte(smpp.TagMessageState, 5)+"\x04"),
+		"data_sm":          &smpp.DataSM{ESMClass: 4, TLVs: none.With(smpp.TagMessagePayload, plain)},
+		"esm_class 0":      &smpp.DeliverSM{SourceAddr: testPhone, ShortMessage: plain + "\xc4\xfa"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			inRig(t, func(t *testing.T, r *rig) {
@@ -54,12 +58,13 @@ func TestIncomingDialects(t *testing.T) {
 		return smpp.DeliverSM{ESMClass: smpp.ESMClassUDHI, DataCoding: coding,
 			ShortMessage: string(smpp.Concat{Ref: 7, Total: 2, Seq: seq}.AppendUDH(nil)) + s}
 	}
-	const otherID, short = "id:9 done date:2601021505 stat:DELIVRD", "id:0A1b stat:DELIVRD"
+	const otherID, short = "id:9 done date:2601021505 stat:DELIVRD", "id:0A1b stat:unclear"
 	for name, tt := range map[string]struct {
 		in   []smpp.DeliverSM
 		want []string
 	}{
 		"UTF-8":             {[]smpp.DeliverSM{{ShortMessage: "退订"}}, []string{"退订"}},
+		"UTF-8 with a NUL":  {[]smpp.DeliverSM{{ShortMessage: "退订\x00"}}, []string{"退订"}},
 		"cut emoji":         {[]smpp.DeliverSM{part(1, 8, "\x00a\xd8\x3d"), part(2, 8, "\xde\x00\x00b")}, []string{"(1/2) a", "(2/2) 😀b"}},
 		"cut UTF-8":         {[]smpp.DeliverSM{part(1, 0, "退订"[:4]), part(2, 0, "退订"[4:])}, []string{"(1/2) 退", "(2/2) 订"}},
 		"second half alone": {[]smpp.DeliverSM{part(2, 8, "\xde\x00\x00b")}, []string{"(2/2) \uFFFDb"}},

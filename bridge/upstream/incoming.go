@@ -2,6 +2,7 @@ package upstream
 
 import (
 	"fmt"
+	"strings"
 	"unicode/utf8"
 
 	"smppbridge/bridge/provider"
@@ -46,7 +47,7 @@ func (r *route) decode(coding byte, octets string) (string, bool) {
 	if text, err := smpp.DecodeText(coding, r.alphabet, octets); err == nil {
 		return text, true
 	}
-	return octets, coding == smpp.DataCodingDefault && utf8.ValidString(octets)
+	return strings.TrimRight(octets, "\x00"), coding == smpp.DataCodingDefault && utf8.ValidString(octets)
 }
 
 // decodePart reads a part. A character that is cut at its end moves to the next part. If the first half of a character

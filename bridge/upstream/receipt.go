@@ -16,6 +16,7 @@ import (
 // Types of a deliver_sm, in its esm_class (SMPP 3.4, 5.2.12).
 const (
 	typeMask    byte = 0x3C
+	typeAck     byte = 0x08 // a delivery acknowledgement; some centres mark receipts so
 	typeInterim byte = 0x20 // an intermediate notification
 )
 
@@ -28,7 +29,7 @@ func isReceipt(m *smpp.DeliverSM) bool {
 	switch m.ESMClass & typeMask {
 	case smpp.ESMClassReceipt, typeInterim:
 		return true
-	case 0:
+	case 0, typeAck:
 		_, ok := m.TLVs.Get(smpp.TagReceiptedMessageID)
 		return ok
 	}
@@ -84,7 +85,10 @@ func codeText(stat, err string) string {
 }
 
 // receiptField matches a field of a receipt's text.
-var receiptField = regexp.MustCompile(`(?i)(?:^|[\s,;])(id|done[ _]date|stat|err|text):([^\s,;\x00]*)`)
+var receiptField = regexp.MustCompile(`(?i)(?:^|[\s,;])(id|stat|err|text):([^\s,;\x00]*)`)
+
+// spacedField matches an id or a state that has spaces behind its colon. The next field is no value, because it has a colon.
+var spacedField = regexp.MustCompile(`(?i)\b(id:|stat:) +([\w-]+(?:[\s\x00]|$))`)
 
 // appendixB reads the fields of a receipt's text. Centres differ in their order and in which there are.
 func appendixB(m *smpp.DeliverSM) map[string]string {
@@ -95,9 +99,10 @@ func appendixB(m *smpp.DeliverSM) map[string]string {
 	if strings.HasPrefix(text, "\x00") { // UCS-2; the fields are ASCII
 		text = strings.ReplaceAll(text, "\x00", "")
 	}
+	text = spacedField.ReplaceAllString(strings.ReplaceAll(text, " date:", "_date:"), "$1$2")
 	fields := make(map[string]string)
 	for _, match := range receiptField.FindAllStringSubmatch(text, -1) {
-		name := strings.ReplaceAll(strings.ToLower(match[1]), "_", " ")
+		name := strings.ToLower(match[1])
 		if name == "text" { // the rest is the sender's text, in any alphabet
 			break
 		}

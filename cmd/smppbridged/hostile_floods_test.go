@@ -292,7 +292,7 @@ func (h *hostile) refusedBind(from net.IP, b *smpp.Bind, statuses ...smpp.Status
 	return a.ends()
 }
 
-// refusedBinds are 200 of them from one address, twenty at a time.
+// refusedBinds are 40 of them from one address, twenty at a time.
 func refusedBinds(bind func(i int) *smpp.Bind, statuses ...smpp.Status) func(*testing.T, *hostile) {
 	return func(t *testing.T, h *hostile) {
 		from := h.source()
