@@ -2,6 +2,7 @@ package bridge
 
 import (
 	"fmt"
+	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -120,11 +121,11 @@ func TestHugePartIsRefused(t *testing.T) {
 		const total = 255
 		for seq := 1; seq <= total; seq++ {
 			m := submitSM("")
-			m.TLVs = m.TLVs.With(smpp.TagMessagePayload, string(make([]byte, 60000)))
+			m.TLVs = m.TLVs.With(smpp.TagMessagePayload, strings.Repeat("\x00a", 30000))
 			m.TLVs = m.TLVs.With(smpp.TagSARMsgRefNum, "\x00\x07").With(smpp.TagSARTotalSegments, "\xff").With(smpp.TagSARSegmentSeqnum, string([]byte{byte(seq)}))
 			e.Send(m)
-			if h, _ := e.Expect(smpp.SubmitSMRespID); h.Status == smpp.StatusOK && seq == total {
-				t.Errorf("a part of 60,000 octets was accepted")
+			if h, _ := e.Expect(smpp.SubmitSMRespID); h.Status != smpp.StatusInvMsgLen {
+				t.Fatalf("part %d of 60,000 octets: got %v, want ESME_RINVMSGLEN", seq, h.Status)
 			}
 		}
 	})

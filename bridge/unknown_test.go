@@ -182,6 +182,7 @@ func TestAnsweredOnceGoneIsNotAnError(t *testing.T) {
 		}
 		e.submit("hello")
 		expectClosedUnanswered(t, e)
+		pass(0) // the session closes first; Run must end by itself before the rig cancels it
 	})
 }
 
