@@ -41,6 +41,7 @@ type Account struct {
 	Templates        []string `yaml:"templates"`         // TemplateCodes it may use; empty = all
 	Signatures       []string `yaml:"signatures"`        // SignNames it may use; empty = all
 	FallbackTemplate string   `yaml:"fallback_template"` // TemplateCode with one variable that takes a text no template matches; empty = refuse
+	FallbackAnyText  bool     `yaml:"fallback_any_text"` // the fallback template also takes texts that resemble promotions and one-time codes
 	Route            string   `yaml:"route"`             // the one route it goes by; empty = see routes
 	Routes           []string `yaml:"routes"`            // routes it goes by; empty = all but those with only_named
 

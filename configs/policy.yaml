@@ -56,6 +56,8 @@ accounts:
     signatures: [速通银行]
     # TemplateCode with one variable that takes a text no template matches; empty = refuse
     fallback_template: ""
+    # the fallback template also takes texts that resemble promotions and one-time codes
+    fallback_any_text: false
     # the one route it goes by; empty = see routes
     route: ""
     # routes it goes by; empty = all but those with only_named

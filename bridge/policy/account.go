@@ -102,6 +102,7 @@ func (p *Policy) newAccount(c *configs.Account, doc *configs.Policy) (a *Account
 	}
 	if c.FallbackTemplate != "" {
 		a.fallback = p.Templates[c.FallbackTemplate]
+		a.matchOptions.Fallback = c.FallbackTemplate
 	}
 	a.AllowedRoutes = p.routesOf(c, doc)
 	a.addCharges()

@@ -26,6 +26,7 @@
 //	fields.go        Does a field ask for something that an SMS of the API cannot have?
 //	vendor_tlvs.go   Does the ESME name the template, the parameters or the signature itself?
 //	message.go       Which template does the text match?
+//	fallback.go      If it matches none, may the fallback template take it?
 //	validity.go      Until when is the message worth sending? Can it wait for the end of a limit?
 //	missing.go       Does an Alibaba Cloud account have this template and signature?
 //	phone.go         What is the number in the form of the API?

@@ -179,11 +179,7 @@ func (a *Account) findTemplate(text string, n namedContent) (template.Match, err
 	if n.code != "" {
 		return a.TemplateSet.Named(n.code, text, opts)
 	}
-	match, err := a.TemplateSet.Match(text, opts)
-	if err != nil && a.fallback != nil {
-		return a.TemplateSet.Fill(a.fallback.Code, text, opts)
-	}
-	return match, err
+	return a.matchOrFallBack(text, opts)
 }
 
 // setTimes sets when msg may be sent, and until when it is worth sending. The ESME can shorten the

@@ -79,6 +79,16 @@ func BenchmarkMatch(b *testing.B) {
 		hits, misses := texts(templates)
 		set := mustNew(b, templates)
 		b.Run(fmt.Sprintf("templates=%d/hit", n), func(b *testing.B) { runMatch(b, set, hits, true) })
+		var respelled []string
+		for _, text := range hits {
+			respelled = append(respelled, strings.ReplaceAll(text, "，", ", "))
+		}
+		b.Run(fmt.Sprintf("templates=%d/respelled", n), func(b *testing.B) { runMatch(b, set, respelled, true) })
+		b.Run(fmt.Sprintf("templates=%d/nearest", n), func(b *testing.B) {
+			for i := 0; b.Loop(); i++ {
+				set.Nearest(misses[i%len(misses)], Options{})
+			}
+		})
 		b.Run(fmt.Sprintf("templates=%d/miss", n), func(b *testing.B) { runMatch(b, set, misses, false) })
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 	"unicode/utf8"
@@ -38,28 +39,38 @@ func (s *Set) Explain(text string, opts Options, n int) Explanation {
 	if errors.Is(e.Err, ErrForeignSubset) {
 		return e
 	}
-	e.SignName, e.Body, _ = s.sign(text, opts)
-
-	type near struct {
-		Candidate
-		rank     int
-		distance float64
+	r := s.read(text, opts.Allowed, 0)
+	if miss, _ := errors.AsType[*NoMatch](e.Err); miss == nil || miss.Reason != UnknownSignature {
+		e.SignName, _ = s.signName(r, opts)
 	}
-	all := make([]near, len(s.byRank))
-	for rank, i := range s.byRank {
+	e.Body = r.body
+	normal := normalize(r.body, new(scratch))
+	normal.cutEnding()
+	for _, i := range s.byLikeness(r.body, e.Match)[:min(max(n, 0), len(s.byRank))] {
 		t := &s.templates[i]
-		all[rank] = near{
-			Candidate{t.Code, t.Text, s.why(t, int32(rank), e.Body, opts.Allowed)},
-			rank, t.pattern.distance(e.Body),
+		c := Candidate{Code: t.Code, Template: t.Text}
+		if e.Match == nil || e.Match.Code != t.Code {
+			c.Why = s.why(t, &normal, opts.Allowed)
 		}
-	}
-	slices.SortFunc(all, func(a, b near) int {
-		return cmp.Or(cmp.Compare(a.distance, b.distance), cmp.Compare(a.rank, b.rank))
-	})
-	for _, c := range all[:min(max(n, 0), len(all))] {
-		e.Candidates = append(e.Candidates, c.Candidate)
+		e.Candidates = append(e.Candidates, c)
 	}
 	return e
+}
+
+// byLikeness returns the indexes of all templates: the one that matched, if any, and then the nearest first.
+func (s *Set) byLikeness(body string, match *Match) []int32 {
+	scores := make([]float64, len(s.templates))
+	s.words().compare(body, new(scratch), func(p *pattern, l likeness) {
+		for _, rank := range p.ranks {
+			scores[s.byRank[rank]] = l.score()
+		}
+	})
+	if match != nil {
+		scores[match.Index] = math.Inf(1)
+	}
+	order := slices.Clone(s.byRank)
+	slices.SortStableFunc(order, func(a, b int32) int { return cmp.Compare(scores[b], scores[a]) })
+	return order
 }
 
 // String tells it in a few lines.
@@ -86,71 +97,61 @@ func (e Explanation) String() string {
 	return b.String()
 }
 
-// distance is the part of the pattern's literal characters that the text lacks,
-// from 0 to 1. Literals count where they stand in order; of the first and the last, what of
-// them is there counts.
-func (p *pattern) distance(text string) float64 {
-	if p.chars == 0 {
-		return 0
-	}
-	prefix, suffix := common(text, p.prefix()), ""
-	if len(p.rules) > 0 {
-		suffix = reverse(common(reverse(text[len(prefix):]), reverse(p.suffix())))
-	}
-	found := utf8.RuneCountInString(prefix) + utf8.RuneCountInString(suffix)
-	rest := text[len(prefix) : len(text)-len(suffix)]
-	for i := 1; i < len(p.rules); i++ {
-		if at := strings.Index(rest, p.literals[i]); at >= 0 {
-			found += utf8.RuneCountInString(p.literals[i])
-			rest = rest[at+len(p.literals[i]):]
-		}
-	}
-	return 1 - float64(min(found, p.chars))/float64(p.chars)
-}
-
-// why says why a template does not match text, or nothing when it does.
-func (s *Set) why(t *compiled, rank int32, text string, allowed *Subset) string {
-	if allowed.first([]int32{rank}, rank+1) < 0 {
+// why says why a template does not match a text, or nothing when it does.
+func (s *Set) why(t *compiled, n *normalText, allowed *Subset) string {
+	if allowed.first([]int32{t.rank}, t.rank+1) < 0 {
 		return "the account may not use it"
 	}
 	p := t.pattern
-	var ends splits
-	if !p.fits(text, &ends) {
-		return p.whyLiterals(t.names, text)
-	}
-	if bad := p.check(text, &ends); bad >= 0 && (len(p.rules) == 1 || !p.backtrack(text, &ends, new(scratch))) {
-		return fmt.Sprintf("%s = %q: %s", t.names[bad], p.value(text, &ends, bad), p.rules[bad].why(p.value(text, &ends, bad)))
-	}
-	if bad := s.forbidden(p, text, &ends); bad >= 0 {
-		what := "a URL or an IP address"
-		if v := p.value(text, &ends, bad); !p.rules[bad].hasURL(v) {
-			what = "traditional Chinese characters"
+	var found values
+	_, bad := s.split(p, n.raw, &found)
+	if bad != fitsAll {
+		if _, variable := s.splitNormal(p.normal, n, &found); variable != fitsNothing {
+			bad = variable
 		}
-		return fmt.Sprintf("%s = %q: holds %s, which the API takes in no variable", t.names[bad], p.value(text, &ends, bad), what)
 	}
-	return ""
+	switch bad {
+	case fitsAll:
+		return ""
+	case fitsNothing:
+		return p.normal.whyLiterals(t.names, n)
+	}
+	rule, v := p.rules[bad], found[bad]
+	switch {
+	case !rule.acceptsAnyWidth(v):
+		return fmt.Sprintf("%s = %q: %s", t.names[bad], v, rule.why(v))
+	case rule.hasURL(v):
+		return fmt.Sprintf("%s = %q: holds a URL or an IP address, which the API takes in no variable", t.names[bad], v)
+	}
+	return fmt.Sprintf("%s = %q: holds traditional Chinese characters, which the API takes in no variable", t.names[bad], v)
 }
 
-// whyLiterals says which literal is not where it should be.
-func (p *pattern) whyLiterals(names []string, text string) string {
-	prefix := p.prefix()
-	if same := common(text, prefix); same != prefix || len(p.rules) == 0 {
-		same = whole(same)
-		return fmt.Sprintf("from character %d on it has %s, the text %s", utf8.RuneCountInString(same)+1,
-			excerpt(prefix[len(same):], "nothing"), excerpt(text[len(same):], "nothing"))
+// whyLiterals names the first difference between a pattern and a text, both in the normal form.
+func (p *pattern) whyLiterals(names []string, n *normalText) string {
+	prefix, written := p.prefix(), p.exact.literals
+	if same := common(n.text, prefix); same != prefix || len(p.rules) == 0 && same != n.text {
+		first := normalize(written[0], new(scratch))
+		at := len(whole(common(n.text, first.text)))
+		inText, inTemplate := n.offsets[at], first.offsets[at]
+		return fmt.Sprintf("from character %d on it has %s, the text %s", utf8.RuneCountInString(n.raw[:inText])+1,
+			excerpt(written[0][inTemplate:], "nothing"), excerpt(n.raw[inText:], "nothing"))
 	}
-	if !strings.HasSuffix(text[len(prefix):], p.suffix()) {
-		return fmt.Sprintf("the text does not end with %q after ${%s}", p.suffix(), names[len(names)-1])
-	}
-	rest := text[len(prefix) : len(text)-len(p.suffix())]
+	rest := n.text[len(prefix):]
 	for i := 1; i < len(p.rules); i++ {
-		at := strings.Index(rest, p.literals[i])
-		if at < 0 {
-			return fmt.Sprintf("%q does not follow ${%s}", p.literals[i], names[i-1])
+		var found bool
+		if _, rest, found = strings.Cut(rest, p.literals[i]); !found {
+			return fmt.Sprintf("%q does not follow ${%s}", written[i], names[i-1])
 		}
-		rest = rest[at+len(p.literals[i]):]
 	}
-	return ""
+	switch {
+	case !strings.HasSuffix(rest, p.suffix()):
+		return fmt.Sprintf("the text does not end with %q after ${%s}", p.exact.suffix(), names[len(names)-1])
+	case p.optOut && !n.optOut:
+		return "the text lacks the template's opt-out notice"
+	case n.optOut && !p.optOut:
+		return "the text ends with an opt-out notice, and the template does not"
+	}
+	return "the text does not show where its values begin and end"
 }
 
 // why says what is wrong with a value.

@@ -1,9 +1,12 @@
 package template
 
+import "errors"
+
 // Fill puts a whole text into the one variable of the template named code: what an account's
 // fallback template is for. The signature is found as in Match. The error is a *NoMatch.
 func (s *Set) Fill(code, text string, opts Options) (Match, error) {
-	sign, rest, miss := s.sign(text, opts)
+	r := s.read(text, opts.Allowed, 0)
+	sign, miss := s.signName(r, opts)
 	if miss != nil {
 		return Match{}, miss
 	}
@@ -11,9 +14,9 @@ func (s *Set) Fill(code, text string, opts Options) (Match, error) {
 	if !ok || len(s.templates[i].names) != 1 {
 		return Match{}, &NoMatch{Reason: UnknownTemplate, Code: code}
 	}
-	params, err := s.Params(code, map[string]string{s.templates[i].names[0]: rest})
-	if err != nil {
-		return Match{}, err
+	params, err := s.Params(code, map[string]string{s.templates[i].names[0]: r.body})
+	if errors.As(err, &miss) {
+		return Match{}, r.blame(miss)
 	}
 	return Match{SignName: sign, Code: code, Params: params, Index: int(i)}, nil
 }

@@ -6,6 +6,9 @@ import "errors"
 type Options struct {
 	Sign    string  // the signature of a text that carries none
 	Allowed *Subset // what the account may use; nil: everything in the set
+	// Fallback is the code of the account's fallback template. A more specific template wins against it even if
+	// that template matches only in the normal form.
+	Fallback string
 }
 
 // A Match is what the API takes instead of a text.
@@ -29,30 +32,40 @@ func (s *Set) Match(text string, opts Options) (Match, error) {
 	if !opts.Allowed.of(s) {
 		return Match{}, ErrForeignSubset
 	}
-	sign, body, miss := s.sign(text, opts)
+	match, miss := s.match(text, opts, nil)
 	if miss != nil {
 		return Match{}, miss
 	}
-	m := search{set: s, text: body, allowed: opts.Allowed, best: int32(len(s.byRank)), refused: int32(len(s.byRank))}
-	m.visit(&s.index)
-	m.release()
-	if m.best == int32(len(s.byRank)) {
-		return Match{}, m.miss()
-	}
-	i := s.byRank[m.best]
-	t := &s.templates[i]
-	return Match{SignName: sign, Code: t.Code, Params: t.params(body, &m.bestEnds), Index: int(i)}, nil
+	return match, nil
 }
 
-// A search is one text on its way through the index.
-type search struct {
-	set     *Set
-	text    string // without its signature
-	allowed *Subset
+// match compares a text with the allowed templates, or with only one if that is not nil.
+//
+// In "收款行（速通银行）" the brackets may be the template's. So a text is also tried with its doubtful signatures in place.
+// That reading wins if it finds a more specific template, and that template has brackets there.
+func (s *Set) match(text string, opts Options, only *compiled) (Match, *NoMatch) {
+	r := s.read(text, opts.Allowed, 0)
+	m := search{set: s, allowed: opts.Allowed, only: only, best: int32(len(s.byRank)), refused: int32(len(s.byRank))}
+	defer m.release()
+	match, miss := m.run(r, opts)
+	for m.brackets = r.doubtful; m.brackets != 0; m.brackets = (m.brackets - 1) & r.doubtful {
+		if better, worse := m.run(s.read(text, opts.Allowed, m.brackets), opts); worse == nil {
+			match, miss = better, nil
+		}
+	}
+	return match, miss
+}
 
-	best     int32  // rank of the best template so far; the number of templates when there is none
-	bestEnds splits // where its values end
-	ends     splits // of the candidate being tried
+// A search is one text on its way through the indexes.
+type search struct {
+	set      *Set
+	text     string // without its signature; in the second pass in the normal form
+	allowed  *Subset
+	only     *compiled // the template that the client named, or nil
+	brackets sides     // the ends at which a template must have a bracket
+
+	best       int32 // rank of the best template so far; the number of templates when there is none
+	bestValues values
 
 	refused  int32 // rank of the most specific template that came close, like best
 	reason   Reason
@@ -61,19 +74,58 @@ type search struct {
 	scratch *scratch // nil until it is needed
 }
 
-// splits are the offsets in the text at which a template's values end.
-type splits [maxVariables]int32
+// run looks for a template that is more specific than the best so far: first exactly, then in the normal form.
+func (m *search) run(r reading, opts Options) (Match, *NoMatch) {
+	s, before := m.set, m.best
+	sign, miss := s.signName(r, opts)
+	if miss != nil {
+		return Match{}, miss
+	}
+	exact, normal := &s.index, &s.normalIndex
+	if t := m.only; t != nil {
+		exact, normal = &bucket{patterns: []*pattern{t.pattern}}, &bucket{patterns: []*pattern{t.pattern.normal}}
+	}
+	m.text = r.body
+	m.visit(exact)
+	if m.best == before || s.templates[s.byRank[m.best]].Code == opts.Fallback {
+		work := m.work()
+		work.text = normalize(r.body, work)
+		work.text.cutEnding()
+		m.text = work.text.text
+		m.visit(normal)
+	}
+	if m.best == before {
+		return Match{}, m.miss(r)
+	}
+	i := s.byRank[m.best]
+	t := &s.templates[i]
+	return Match{SignName: sign, Code: t.Code, Params: t.params(&m.bestValues), Index: int(i)}, nil
+}
 
 // try compares the text with one candidate.
 func (m *search) try(p *pattern) {
 	rank := m.allowed.first(p.ranks, m.best)
-	if rank < 0 {
+	if m.only != nil {
+		rank = m.only.rank
+	}
+	if rank < 0 || rank >= m.best || m.brackets != 0 && !p.hasBrackets(m.brackets) {
 		return
 	}
-	switch reason, variable := m.set.split(p, m.text, &m.ends); variable {
+	var (
+		found    values
+		reason   Reason
+		variable int
+	)
+	if p == p.normal {
+		reason, variable = m.set.splitNormal(p, &m.scratch.text, &found)
+	} else {
+		reason, variable = m.set.split(p, m.text, &found)
+	}
+	switch variable {
 	case fitsNothing:
 	case fitsAll:
-		m.best, m.bestEnds = rank, m.ends
+		m.best = rank
+		copy(m.bestValues[:], found[:len(p.rules)])
 	default:
 		m.refuse(rank, reason, variable)
 	}
@@ -87,23 +139,32 @@ func (m *search) refuse(rank int32, reason Reason, variable int) {
 }
 
 // miss is the error of a search that found nothing.
-func (m *search) miss() *NoMatch {
+func (m *search) miss(r reading) *NoMatch {
 	if m.refused == int32(len(m.set.byRank)) {
-		return &NoMatch{Reason: NoTemplate}
+		return r.blame(&NoMatch{Reason: NoTemplate})
 	}
 	t := &m.set.templates[m.set.byRank[m.refused]]
-	return &NoMatch{Reason: m.reason, Code: t.Code, Variable: t.names[m.variable]}
+	miss := &NoMatch{Reason: m.reason, Code: t.Code, Variable: t.names[m.variable]}
+	if t.pattern.hasBrackets(r.label) {
+		return miss
+	}
+	return r.blame(miss)
 }
 
-// A scratch is memory that a search needs only for backtracking and for sets that
+// A scratch is memory that a search needs only for the normal form, for backtracking and for sets that
 // are told apart by their middle.
 type scratch struct {
-	seen    []uint64 // bit sets of trie nodes, one upon another
-	offsets []int32  // of the characters between prefix and suffix
-	next    []int32  // by variable and position: the first end of a value from there on
-	starts  []bool   // by position: whether a value of the variable can begin there
-	found   []bool   // by position: whether a literal begins there
-	borders []int32  // by octet of a literal
+	seen    []uint64   // bit sets of trie nodes, one upon another
+	offsets []int32    // of the characters between prefix and suffix
+	next    []int32    // by variable and position: the first end of a value from there on
+	starts  []bool     // by position: whether a value of the variable can begin there
+	found   []bool     // by position: whether a literal begins there
+	borders []int32    // by octet of a literal
+	text    normalText // of the second pass
+	normal  []byte     // the octets of a normal form while it is made
+	origins []int32    // by octet of normal
+	pairs   []uint64   // the text's pairs of words
+	shared  []int32    // by pattern: how many of these pairs it has
 }
 
 // work returns the search's scratch memory.

@@ -195,7 +195,7 @@ func TestSubset(t *testing.T) {
 		{"the second of two alike", subset([]string{"B", "C"}, nil), "您好1", `阿里云 B {"b":"1"}`},
 		{"the least specific", subset([]string{"C"}, nil), "您好1", `阿里云 C {"c":"您好1"}`},
 		{"none", subset([]string{}, nil), "您好1", `no_template`},
-		{"refused by what is not allowed", subset([]string{"D"}, nil), "您好1", `no_template`},
+		{"refused by what is not allowed", subset([]string{"D"}, nil), "您1", `no_template`},
 		{"signature", subset(nil, []string{"速通银行"}), "您好1【速通银行】", `速通银行 A {"a":"1"}`},
 		{"signature not allowed", subset(nil, []string{"速通银行"}), "【阿里云】您好1", `signature_not_allowed`},
 		{"default signature not allowed", subset(nil, []string{}), "您好1", `signature_not_allowed`},
@@ -304,6 +304,17 @@ func checkOwnText(t *testing.T, set *Set, own Template, r *rand.Rand) {
 	}
 }
 
+// poolKeeps is false under the race detector, where a sync.Pool drops items at random.
+func poolKeeps() bool {
+	var pool sync.Pool
+	for range 100 {
+		if pool.Put(new(int)); pool.Get() == nil {
+			return false
+		}
+	}
+	return true
+}
+
 func TestMatchAllocates(t *testing.T) {
 	templates := variety(1000)
 	set := mustNew(t, templates)
@@ -311,8 +322,8 @@ func TestMatchAllocates(t *testing.T) {
 	if n := testing.AllocsPerRun(100, func() { _, _ = set.Match(hits[1], Options{}) }); n > 1 {
 		t.Errorf("a hit allocates %v times, want only its parameters", n)
 	}
-	if n := testing.AllocsPerRun(100, func() { _, _ = set.Match(misses[1], Options{}) }); n > 1 {
-		t.Errorf("a miss allocates %v times, want only its error", n)
+	if n := testing.AllocsPerRun(100, func() { _, _ = set.Match(misses[1], Options{}) }); n > 2 && poolKeeps() {
+		t.Errorf("a miss allocates %v times, want only the normal form and its error", n)
 	}
 }
 

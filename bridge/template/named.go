@@ -20,85 +20,24 @@ func (s *Set) Named(code, text string, opts Options) (Match, error) {
 		return Match{}, &NoMatch{Reason: UnknownTemplate}
 	}
 	t := &s.templates[i]
-	sign, body, miss := s.sign(text, opts)
-	if miss != nil {
-		return Match{}, miss
-	}
-	match := Match{SignName: sign, Code: t.Code, Index: int(i)}
-	if body == "" && len(t.names) == 0 {
-		match.Params = t.params("", nil)
-		return match, nil
-	}
-	var ends splits
-	reason, variable := s.split(t.pattern, body, &ends)
+	match, miss := s.match(text, opts, t)
 	switch {
-	case variable == fitsAll:
-		match.Params = t.params(body, &ends)
+	case miss == nil:
 		return match, nil
 	case len(t.names) == 1: // if it is not the whole text, it is the value
-		params, err := s.Params(code, map[string]string{t.names[0]: body})
-		if err != nil {
-			return Match{}, err
-		}
-		match.Params = params
-		return match, nil
-	case variable == fitsNothing:
-		return Match{}, &NoMatch{Reason: NoTemplate, Code: t.Code}
+		return s.Fill(code, text, opts)
+	case miss.Reason != NoTemplate:
+		return Match{}, miss
 	}
-	return Match{}, &NoMatch{Reason: reason, Code: t.Code, Variable: t.names[variable]}
-}
-
-// What split says instead of a variable.
-const (
-	fitsAll     = -1
-	fitsNothing = -2 // the literals are not the text's
-)
-
-// split finds the values of one pattern in a text, or the first variable that refuses its value.
-func (s *Set) split(p *pattern, text string, ends *splits) (reason Reason, variable int) {
-	if !p.fits(text, ends) {
-		return NoTemplate, fitsNothing
+	if r := s.read(text, opts.Allowed, 0); r.body == "" && len(t.names) == 0 {
+		sign, _ := s.signName(r, opts) // match has checked it
+		return Match{SignName: sign, Code: t.Code, Params: t.params(nil), Index: int(i)}, nil
 	}
-	if bad := p.check(text, ends); bad >= 0 && (len(p.rules) == 1 || !s.backtrack(p, text, ends)) {
-		if p.rules[bad].badCharacter(p.value(text, ends, bad)) {
-			return BadCharacter, bad
-		}
-		return VariableRefused, bad
-	}
-	// A URL or a traditional character never moves a split: it is looked for in the values that kinds and
-	// lengths have chosen.
-	if bad := s.forbidden(p, text, ends); bad >= 0 {
-		return BadCharacter, bad
-	}
-	return NoTemplate, fitsAll
-}
-
-// forbidden returns the first variable whose value holds what the API takes in none, or -1.
-func (s *Set) forbidden(p *pattern, text string, ends *splits) int {
-	if !s.anyCharacter {
-		if bad := p.url(text, ends); bad >= 0 {
-			return bad
-		}
-	}
-	if !s.simplifiedOnly {
-		return -1
-	}
-	for i, rule := range p.rules {
-		if rule.hasTraditional(p.value(text, ends, i)) {
-			return i
-		}
-	}
-	return -1
-}
-
-func (s *Set) backtrack(p *pattern, text string, ends *splits) bool {
-	work := s.scratch.Get().(*scratch)
-	defer s.scratch.Put(work)
-	return p.backtrack(text, ends, work)
+	return Match{}, &NoMatch{Reason: NoTemplate, Code: t.Code}
 }
 
 // LongestText is a bound, in octets of UTF-8, on the texts that Match, Named and Fill can take: the
-// longest template with the longest values and signature, and some white space around them. A longer
+// longest template with the longest values, two signatures and some white space. A longer
 // text need not be looked at.
 func (s *Set) LongestText() int {
 	const aroundIt = 256 // white space that is trimmed
@@ -108,14 +47,11 @@ func (s *Set) LongestText() int {
 	}
 	for i := range s.templates {
 		p := s.templates[i].pattern
-		n := 0
-		for _, literal := range p.literals {
-			n += len(literal)
-		}
+		n := p.chars * utf8.UTFMax // a client may write the literals in full width
 		for _, rule := range p.rules {
 			n += rule.Max * utf8.UTFMax
 		}
 		body = max(body, n)
 	}
-	return sign + body + aroundIt
+	return 2*sign + body + aroundIt
 }

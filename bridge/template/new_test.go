@@ -35,7 +35,7 @@ func TestNewFaults(t *testing.T) {
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			tt.t.Code = "SMS_7"
-			_, err := New([]Template{tt.t}, nil)
+			_, err := New([]Template{tt.t}, []string{"阿里云"})
 			if err == nil || !strings.HasPrefix(err.Error(), "template SMS_7: ") || !strings.Contains(err.Error(), tt.want) {
 				t.Errorf("New(%q) = %v, want template SMS_7: …%s…", tt.t.Text, err, tt.want)
 			}

@@ -94,8 +94,8 @@ func (s *Set) overlap(a, b *compiled, chains map[*pattern][2]*chain) (o Overlap,
 
 // takes reports whether a pattern takes a text.
 func (s *Set) takes(p *pattern, text string) bool {
-	var ends splits
-	_, variable := s.split(p, text, &ends)
+	var found values
+	_, variable := s.split(p, text, &found)
 	return variable == fitsAll
 }
 

@@ -15,6 +15,9 @@ func (s *Set) Params(code string, values map[string]string) (string, error) {
 	for i, name := range t.names {
 		v, ok := values[name]
 		rule := t.pattern.rules[i]
+		if number := rule.national(v); rule.accepts(number) {
+			v = number
+		}
 		switch {
 		case !ok:
 			return "", &NoMatch{Reason: MissingVariable, Code: t.Code, Variable: name}
@@ -33,16 +36,16 @@ func (s *Set) Params(code string, values map[string]string) (string, error) {
 }
 
 // params builds TemplateParam from the values of a split.
-func (t *compiled) params(text string, ends *splits) string {
+func (t *compiled) params(v *values) string {
 	size := len(`"}`)
 	for i, key := range t.keys {
-		size += len(key) + len(t.pattern.value(text, ends, i))
+		size += len(key) + len(v[i])
 	}
 	var b strings.Builder
 	b.Grow(size)
 	for i, key := range t.keys {
 		b.WriteString(key)
-		writeEscaped(&b, t.pattern.value(text, ends, i))
+		writeEscaped(&b, v[i])
 	}
 	return closeParams(&b)
 }

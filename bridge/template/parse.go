@@ -20,8 +20,6 @@ func parse(text string) (literals, names []string, err error) {
 		return nil, nil, errors.New("text is empty")
 	case !utf8.ValidString(text):
 		return nil, nil, errors.New("text is not UTF-8")
-	case strings.HasPrefix(text, openBracket) || strings.HasSuffix(text, closeBracket):
-		return nil, nil, errors.New("text carries a signature 【…】: a signature is sent apart, so this would never match")
 	}
 	for {
 		literal, rest, found := strings.Cut(text, "${")

@@ -10,10 +10,19 @@ import (
 type pattern struct {
 	literals []string // one more than rules
 	rules    []VarRule
-	chars    int     // characters in the literals
-	best     int32   // ranks[0], where a search that passes by finds it
-	ranks    []int32 // of the templates with this pattern, ascending
+	chars    int      // characters in the literals
+	best     int32    // ranks[0], where a search that passes by finds it
+	ranks    []int32  // of the templates with this pattern, ascending
+	normal   *pattern // the same pattern in the normal form, which may be this one
+
+	// Only a pattern in the normal form has these:
+	exact     *pattern
+	spellings []spelling // by literal
+	optOut    bool       // the template ends with an opt-out notice
 }
+
+// splits are the offsets in the text at which a template's values end.
+type splits [maxVariables]int32
 
 func newPattern(literals []string, rules []VarRule) *pattern {
 	p := &pattern{literals: literals, rules: rules}
@@ -35,6 +44,40 @@ func (p *pattern) suffix() string {
 		return ""
 	}
 	return p.literals[len(p.rules)]
+}
+
+// hasBrackets reports whether the fixed part has a bracket at each of these ends.
+func (p *pattern) hasBrackets(want sides) bool {
+	literals := p.normal.literals
+	return (bracketSides(literals[0])&front|bracketSides(literals[len(p.rules)])&back)&want == want
+}
+
+// The results of split that name no variable.
+const (
+	fitsAll     = -1
+	fitsNothing = -2 // the literals are not the text's
+)
+
+// split finds the values of one pattern in a text, or the first variable that refuses its value. That value is in out.
+func (s *Set) split(p *pattern, text string, out *values) (reason Reason, variable int) {
+	var ends splits
+	if !p.fits(text, &ends) {
+		return NoTemplate, fitsNothing
+	}
+	if bad := p.check(text, &ends); bad >= 0 && (len(p.rules) == 1 || !s.backtrack(p, text, &ends)) {
+		out[bad] = p.value(text, &ends, bad)
+		return p.rules[bad].refusal(out[bad]), bad
+	}
+	for i := range p.rules {
+		out[i] = p.tidy(i, p.value(text, &ends, i))
+	}
+	return s.checkContent(p, out)
+}
+
+func (s *Set) backtrack(p *pattern, text string, ends *splits) bool {
+	work := s.scratch.Get().(*scratch)
+	defer s.scratch.Put(work)
+	return p.backtrack(text, ends, work)
 }
 
 // fits reports whether text is made of the pattern's literals, in order, whatever
@@ -64,19 +107,6 @@ func (p *pattern) fits(text string, ends *splits) bool {
 func (p *pattern) check(text string, ends *splits) int {
 	for i, rule := range p.rules {
 		if !rule.accepts(p.value(text, ends, i)) {
-			return i
-		}
-	}
-	return -1
-}
-
-// url returns the first variable whose value holds a URL, or -1.
-func (p *pattern) url(text string, ends *splits) int {
-	if strings.IndexByte(text, '.') < 0 && strings.IndexByte(text, ':') < 0 {
-		return -1
-	}
-	for i, rule := range p.rules {
-		if rule.hasURL(p.value(text, ends, i)) {
 			return i
 		}
 	}

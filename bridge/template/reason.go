@@ -27,13 +27,16 @@ const (
 	MissingVariable
 	// UnknownVariable: a template was named with a value for a variable that it does not have.
 	UnknownVariable
+	// FallbackRefused: no template takes the text, and it resembles a promotion or a one-time code, which the account's
+	// fallback template must not send.
+	FallbackRefused
 
 	reasons // how many there are
 )
 
 var reasonNames = [reasons]string{
 	"no_template", "variable_refused", "bad_character", "no_signature", "unknown_signature",
-	"signature_not_allowed", "unknown_template", "missing_variable", "unknown_variable",
+	"signature_not_allowed", "unknown_template", "missing_variable", "unknown_variable", "fallback_refused",
 }
 
 // String returns the reason in the form of a metric's label.

@@ -225,8 +225,8 @@ func TestMatchAsReference(t *testing.T) {
 // that are made from its templates and for another, and puts what it matched
 // together again.
 func checkSet(t *testing.T, data []byte, text string) {
-	if len(text) > 40 || strings.Contains(text, openBracket) || strings.Contains(text, closeBracket) {
-		return
+	if len(text) > 40 || strings.ContainsAny(text, "【】[［(（8") || strings.ContainsFunc(text, isBlank) {
+		return // Match removes signatures, blanks and the country code 86
 	}
 	c := choices(data)
 	var templates []Template
@@ -245,6 +245,7 @@ func checkSet(t *testing.T, data []byte, text string) {
 	if err != nil {
 		t.Fatalf("New of templates that compile alone: %v", err)
 	}
+	set.normalIndex = bucket{} // the reference knows only exact matches; tolerant_test.go has the others
 	ref := newReference(templates)
 	compare(t, set, ref, strings.TrimSpace(text), allowed)
 	for _, one := range templates {

@@ -5,56 +5,134 @@ import (
 	"unicode/utf8"
 )
 
-// The brackets of a signature. No others are: [..] is plain text.
+// The brackets in which the API writes a signature.
 const (
 	openBracket  = "【"
 	closeBracket = "】"
 )
 
-// signature takes the signature off the text and returns its number in the set
-// with the rest of the text, trimmed. A text may carry one at either end; the
-// first end whose name is known counts, and what stands at the other end then
-// stays in the text. known is false when there are signatures and none is known.
-// number is -1 when there is none.
-func (s *Set) signature(text string) (number int32, rest string, known bool) {
-	text = trim(text)
-	found := false
-	if after, ok := strings.CutPrefix(text, openBracket); ok {
-		if name, rest, ok := strings.Cut(after, closeBracket); ok {
-			if n, ok := s.signs[name]; ok {
-				return n, trim(rest), true
-			}
-			found = true
-		}
-	}
-	if before, ok := strings.CutSuffix(text, closeBracket); ok {
-		if i := strings.LastIndex(before, openBracket); i >= 0 {
-			if n, ok := s.signs[before[i+len(openBracket):]]; ok {
-				return n, trim(before[:i]), true
-			}
-			found = true
-		}
-	}
-	return -1, text, !found
+// A bracketPair may enclose a signature.
+type bracketPair struct {
+	open, close string
+	round       bool // round brackets often hold a remark, such as the name of a payee's bank
 }
 
-// sign decides what signature a text is sent under and returns the text without it.
-func (s *Set) sign(text string, opts Options) (name, rest string, err *NoMatch) {
-	n, rest, known := s.signature(text)
-	if n < 0 && known { // the text carries none
+// signatureBrackets are the pairs that clients use. The API's pair is the first.
+var signatureBrackets = [...]bracketPair{{openBracket, closeBracket, false}, {"[", "]", false}, {"［", "］", false},
+	{"（", "）", true}, {"(", ")", true}}
+
+// sides is a set of the two ends of a text.
+type sides uint8
+
+const (
+	front sides = 1 << iota
+	back
+)
+
+// cut returns the name that stands in these brackets at one end of a text, and the rest of the text.
+func (b *bracketPair) cut(text string, side sides) (name, rest string, ok bool) {
+	if side == front {
+		if text, ok = strings.CutPrefix(text, b.open); ok {
+			name, rest, ok = strings.Cut(text, b.close)
+			return trim(name), trim(rest), ok
+		}
+	} else if text, ok = strings.CutSuffix(text, b.close); ok {
+		if i := strings.LastIndex(text, b.open); i >= 0 {
+			return trim(text[i+len(b.open):]), trim(text[:i]), true
+		}
+	}
+	return "", "", false
+}
+
+// A reading is a text with its signatures removed.
+type reading struct {
+	body     string
+	sign     int32 // number of the signature in the set, or -1 if the text has none
+	label    sides // the ends with a name in 【】 that is no signature; it stays in body
+	doubtful sides // the ends at which the removed brackets could also belong to a template
+}
+
+// read removes the signatures from both ends of a text. The first one in 【】 counts, or else the first one in other
+// brackets. At the ends in keep, it removes only the former.
+func (s *Set) read(text string, allowed *Subset, keep sides) reading {
+	r := reading{body: trim(strings.TrimPrefix(text, "\uFEFF")), sign: -1}
+	for side := front; side <= back && r.sign < 0; side++ {
+		if name, rest, ok := signatureBrackets[0].cut(r.body, side); ok {
+			if n, known := s.signs[name]; known {
+				r.sign, r.body = n, rest
+			} else {
+				r.label |= side
+			}
+		}
+	}
+	for side := front; side <= back; side++ {
+		for keep&side == 0 && s.cutSignature(&r, side, allowed) {
+			r.doubtful |= side
+		}
+	}
+	return r
+}
+
+// cutSignature removes one signature from an end of the body, and reports whether there was one. A full stop may follow
+// a signature. A name in round brackets counts only at the very end, and only if the text can be sent under it.
+func (s *Set) cutSignature(r *reading, side sides, allowed *Subset) bool {
+	text := r.body
+	if side == back {
+		text = strings.TrimSuffix(strings.TrimSuffix(text, "。"), ".")
+	}
+	if bracketSides(text)&side == 0 {
+		return false
+	}
+	for _, b := range signatureBrackets {
+		name, rest, ok := b.cut(text, side)
+		n, known := s.signs[name]
+		if !ok || !known || b.round && (text != r.body || !allowed.hasSign(n) || r.sign >= 0 && r.sign != n) {
+			continue
+		}
+		if r.body = rest; r.sign < 0 {
+			r.sign = n
+		}
+		return true
+	}
+	return false
+}
+
+// bracketSides returns the ends of a text that have a bracket of any kind.
+func bracketSides(text string) (found sides) {
+	if c, _ := utf8.DecodeRuneInString(text); fold(c) == '(' {
+		found |= front
+	}
+	if c, _ := utf8.DecodeLastRuneInString(text); fold(c) == ')' {
+		found |= back
+	}
+	return found
+}
+
+// signName returns the signature that a text is sent under.
+func (s *Set) signName(r reading, opts Options) (string, *NoMatch) {
+	n, known := r.sign, true
+	if n < 0 {
 		if opts.Sign == "" {
-			return "", rest, &NoMatch{Reason: NoSignature}
+			return "", r.blame(&NoMatch{Reason: NoSignature})
 		}
 		n, known = s.signs[opts.Sign]
 	}
 	switch {
 	case !known:
-		return "", rest, &NoMatch{Reason: UnknownSignature}
+		return "", &NoMatch{Reason: UnknownSignature}
 	case !opts.Allowed.hasSign(n):
-		return "", rest, &NoMatch{Reason: SignatureNotAllowed}
+		return "", &NoMatch{Reason: SignatureNotAllowed}
 	}
 	// The set's own string, so that a match does not keep the text alive.
-	return s.signNames[n], rest, nil
+	return s.signNames[n], nil
+}
+
+// blame returns the error for a refused text. A label that no template takes is probably a signature that the set lacks.
+func (r reading) blame(miss *NoMatch) *NoMatch {
+	if r.label != 0 && r.sign < 0 {
+		return &NoMatch{Reason: UnknownSignature}
+	}
+	return miss
 }
 
 // trim is strings.TrimSpace, which is slow at a text that ends with a Chinese

@@ -20,13 +20,15 @@ type Template struct {
 // A Set is a compiled set of templates and signatures. It does not change and is
 // safe for concurrent use.
 type Set struct {
-	templates []compiled       // in the order New was given
-	byCode    map[string]int32 // index in templates
-	byRank    []int32          // index in templates, the most specific first
-	signs     map[string]int32 // number of a signature in signNames
-	signNames []string
-	index     bucket
-	scratch   sync.Pool // of *scratch
+	templates   []compiled       // in the order New was given
+	byCode      map[string]int32 // index in templates
+	byRank      []int32          // index in templates, the most specific first
+	signs       map[string]int32 // number of a signature in signNames
+	signNames   []string
+	index       bucket
+	normalIndex bucket            // of the patterns in the normal form
+	words       func() *wordIndex // built at the first call
+	scratch     sync.Pool         // of *scratch
 
 	anyCharacter, simplifiedOnly bool
 }
@@ -35,6 +37,7 @@ type Set struct {
 type compiled struct {
 	Template
 	pattern *pattern
+	rank    int32    // index in byRank
 	names   []string // of the variables, in the text's order
 	keys    []string // what precedes each value in TemplateParam: {"a":" and then ","b":"
 }
@@ -78,8 +81,20 @@ func New(templates []Template, signatures []string, options ...SetOption) (*Set,
 		return nil, errors.Join(faults...)
 	}
 	s.rank()
-	s.index = newIndex(s.patterns())
+	s.buildIndexes()
 	return s, nil
+}
+
+// buildIndexes indexes the patterns as they are written and in the normal form.
+func (s *Set) buildIndexes() {
+	exact, work := s.patterns(), new(scratch)
+	normal := make([]*pattern, len(exact))
+	for i, p := range exact {
+		p.normal = p.normalForm(work)
+		normal[i] = p.normal
+	}
+	s.index, s.normalIndex = newIndex(exact), newIndex(normal)
+	s.words = sync.OnceValue(func() *wordIndex { return newWordIndex(exact) })
 }
 
 // addSignature adds one signature. Naming one twice is harmless.
@@ -101,6 +116,9 @@ func (s *Set) addTemplate(t Template) error {
 		faults = append(faults, errors.New("code is empty"))
 	} else if _, ok := s.byCode[t.Code]; ok {
 		faults = append(faults, errors.New("code is used twice"))
+	}
+	if s.read(t.Text, nil, front|back).sign >= 0 {
+		faults = append(faults, errors.New("text carries a signature 【…】: a signature is sent apart, so this would never match"))
 	}
 	literals, names, err := parse(t.Text)
 	if err != nil {
@@ -152,6 +170,7 @@ func (s *Set) patterns() []*pattern {
 	byKey := make(map[string]*pattern, len(s.templates))
 	for rank, i := range s.byRank {
 		t := &s.templates[i]
+		t.rank = int32(rank)
 		key := t.pattern.key()
 		if p, ok := byKey[key]; ok {
 			t.pattern = p

@@ -36,10 +36,10 @@ func TestMatch(t *testing.T) {
 		{"signature at the end", "您的验证码是1234，5分钟内有效。【速通银行】", `速通银行 OTP {"code":"1234"}`},
 		{"spaces around text and signature", " \t【阿里云】 系统维护中。\r\n", `阿里云 FIXED {}`},
 		{"default signature", "系统维护中。", `速通银行 FIXED {}`},
-		{"first of two signatures", "【阿里云】系统维护中。【速通银行】", `no_template`},
+		{"first of two signatures", "【阿里云】系统维护中。【速通银行】", `阿里云 FIXED {}`},
 		{"second when the first is unknown", "【x】退订【速通银行】", `bad_character: template SHORT, variable x`},
 		{"unknown signature", "【别家】系统维护中。", `unknown_signature`},
-		{"square brackets are text", "[阿里云]系统维护中。", `no_template`},
+		{"square brackets", "[阿里云]系统维护中。", `阿里云 FIXED {}`},
 		{"a bracket that does not close is text", "【阿里云系统维护中。", `no_template`},
 		{"only a signature", "【阿里云】", `no_template`},
 		{"empty", "", `no_template`},
@@ -54,7 +54,7 @@ func TestMatch(t *testing.T) {
 		{"characters count, not octets", "一二三四五退订", `速通银行 SHORT {"x":"一二三四五"}`},
 		{"emoji", "你好😀退订", `bad_character: template SHORT, variable x`},
 		{"octets that are not UTF-8", "a\xffb退订", `variable_refused: template SHORT, variable x`},
-		{"full width is not folded", "系统维护中｡", `no_template`},
+		{"half-width full stop", "系统维护中｡", `速通银行 FIXED {}`},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {

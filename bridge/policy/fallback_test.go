@@ -1,0 +1,59 @@
+package policy
+
+import (
+	"errors"
+	"testing"
+
+	"smppbridge/bridge/template"
+)
+
+const fallbackPolicy = `
+signatures: [测试]
+templates:
+  - {code: SMS_1, class: otp, text: "您正在修改支付密码，请输入${code}完成确认。", vars: {code: {kind: digits, min: 4, max: 6}}}
+  - {code: SMS_2, class: promotion, text: "您有一张${amount}元优惠券，快来使用吧！拒收请回复R"}
+  - {code: SMS_3, class: notice, text: "您有一张${amount}元账单，请及时缴费。"}
+  - {code: SMS_4, class: notice, text: "${content}", vars: {content: {kind: free}}}
+  - {code: SMS_5, class: promotion, text: "会员您好：${content}", vars: {content: {kind: free}}}
+routes:
+  - {name: main, kind: dysmsapi, endpoint: "127.0.0.1:1"}
+accounts:
+  - {system_id: all, password_hash: "HASH", sign_name: 测试, fallback_template: SMS_4}
+  - {system_id: listed, password_hash: "HASH", sign_name: 测试, fallback_template: SMS_4, templates: [SMS_1, SMS_2, SMS_3]}
+  - {system_id: notices, password_hash: "HASH", sign_name: 测试, fallback_template: SMS_4, templates: [SMS_3]}
+  - {system_id: adverts, password_hash: "HASH", sign_name: 测试, fallback_template: SMS_5, templates: [SMS_2]}
+  - {system_id: lax, password_hash: "HASH", sign_name: 测试, fallback_template: SMS_4, fallback_any_text: true}
+`
+
+// checkVerdicts checks the code of each text's template, or the reason of its refusal.
+func checkVerdicts(t *testing.T, account, want string, texts ...string) {
+	t.Helper()
+	a := compile1(t, fallbackPolicy, account)
+	for _, text := range texts {
+		match, err := a.findTemplate(text, namedContent{})
+		got := match.Code
+		if miss, ok := errors.AsType[*template.NoMatch](err); ok {
+			got = miss.Reason.String()
+		}
+		if got != want {
+			t.Errorf("%s sends %q: got %s, want %s", account, text, got, want)
+		}
+	}
+}
+
+func TestFallbackIsNoWayAroundRules(t *testing.T) {
+	promotions := []string{"您有两张50元优惠券，快来用吧", "全场五折，今晚截止。回复TD退订", "全场五折（退订回T）【测试】"}
+	codes := []string{"您正在修改支付密码，请输入12345678完成确认。", "您正在重置支付密码，输入4711完成确认", "验证码：4711",
+		"动态密码为A7K2，切勿告知他人", "471100是您的登录验证码", "Your verification code is 471100.", "口令４７１１，5分钟内有效。"}
+	for _, account := range []string{"all", "listed"} {
+		checkVerdicts(t, account, "SMS_2", "您有一张50元优惠券,快来使用吧!拒收请回复R", "您有一张50元优惠券，快来使用吧！退订回T")
+		checkVerdicts(t, account, "SMS_1", "您正在修改支付密码, 请输入4711完成确认")
+		checkVerdicts(t, account, "fallback_refused", append(codes, promotions...)...)
+		checkVerdicts(t, account, "SMS_4", "您有一张50元账单，请尽快缴费。", "磁盘db01已满", "【告警】端口8080无响应", "您已成功退订",
+			"请勿向任何人透露验证码，客服电话95000。", "您的验证码输入错误次数过多", "job 4711 ended with exit code 2")
+	}
+	checkVerdicts(t, "notices", "fallback_refused", promotions...)
+	checkVerdicts(t, "adverts", "SMS_5", promotions...)
+	checkVerdicts(t, "adverts", "fallback_refused", codes...)
+	checkVerdicts(t, "lax", "SMS_4", append(codes, promotions...)...)
+}

@@ -1,0 +1,130 @@
+package template
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+	"unicode"
+)
+
+// A Resemblance describes a text that no template takes. It holds nothing of the text, so it may be logged.
+type Resemblance struct {
+	Code        string // of the nearest template; empty if no template shares two consecutive words with the text
+	Close       bool   // the text has at least half of that template's wording
+	OptOut      bool   // the text ends with an opt-out notice, as promotions do
+	HasCode     bool   // the text has a number that could be a one-time code
+	OneTimeCode bool   // the text also calls it so, or ends as such texts do
+}
+
+// The marks of a one-time code, in a text with half-width characters.
+var (
+	codeValue = regexp.MustCompile(`\b(\d{4,8}|\d{3} \d{3})\b|[码是为:] ?[[:alnum:]]{4,8}\b`)
+	codeWords = regexp.MustCompile(`(验证码|校验码|注册码|动态码|动态密码|动态口令|(?i:verification code|security code|one-time (code|password)|\bOTP\b))` +
+		`(是|为| is)?[ :(\[【"“]*([[:alnum:]]{0,7}\d|[A-Z]{4,6}\b)` + // the word, then the code
+		`|\d{4}[ ,)\]】]*(是|为|\(|is )[^,。]{0,20}(验证码|校验码|注册码|动态码|动态密码|(?i:code))` + // the code, then the word
+		`|(分钟|秒)内?有效([,。 ]*[请切]勿[^,。]{0,10})?[.。!]*$`)
+)
+
+// Nearest finds the template in opts.Allowed whose wording is most like the text's, leaving out opts.Fallback. Its time
+// grows with the number of templates that share words with the text.
+func (s *Set) Nearest(text string, opts Options) (r Resemblance) {
+	if !opts.Allowed.of(s) {
+		return r
+	}
+	work := s.scratch.Get().(*scratch)
+	defer s.scratch.Put(work)
+	body := s.read(text, opts.Allowed, 0).body
+	best := 0.0
+	s.words().compare(body, work, func(p *pattern, l likeness) {
+		if l.score() <= best {
+			return
+		}
+		if rank := opts.Allowed.first(p.ranks, int32(len(s.byRank))); rank >= 0 && s.templates[s.byRank[rank]].Code != opts.Fallback {
+			best, r.Code, r.Close = l.score(), s.templates[s.byRank[rank]].Code, l.close()
+		}
+	})
+	n := normalize(body, work)
+	n.cutEnding()
+	body = strings.Map(halfWidth, body)
+	r.OptOut, r.HasCode = n.optOut, codeValue.MatchString(body)
+	r.OneTimeCode = r.HasCode && codeWords.MatchString(body)
+	return r
+}
+
+// A wordIndex finds patterns by pairs of consecutive words. Each Chinese character counts as a word.
+type wordIndex struct {
+	patterns []*pattern         // by rank
+	sizes    []int              // by pattern: how many distinct pairs it has
+	byPair   map[uint64][]int32 // indexes in patterns
+}
+
+func newWordIndex(patterns []*pattern) *wordIndex {
+	x := &wordIndex{patterns: patterns, sizes: make([]int, len(patterns)), byPair: make(map[uint64][]int32)}
+	for i, p := range patterns {
+		var pairs []uint64
+		for _, literal := range p.normal.spellings { // without the opt-out notice, which all promotions share
+			pairs = addPairs(pairs, literal.text)
+		}
+		x.sizes[i] = len(pairs)
+		for _, pair := range pairs {
+			x.byPair[pair] = append(x.byPair[pair], int32(i))
+		}
+	}
+	return x
+}
+
+// addPairs adds a hash of each two consecutive words of text to a sorted set. It ignores digits, punctuation and case.
+func addPairs(pairs []uint64, text string) []uint64 {
+	var previous, word uint32
+	endWord := func() {
+		if word == 0 {
+			return
+		}
+		if previous != 0 {
+			pairs = append(pairs, uint64(previous)<<32|uint64(word))
+		}
+		previous, word = word, 0
+	}
+	for _, c := range text {
+		switch {
+		case isChinese(c):
+			endWord()
+			word = uint32(c)
+			endWord()
+		case unicode.IsLetter(c):
+			word = word*65599 + uint32(unicode.ToLower(halfWidth(c)))
+		default:
+			endWord()
+		}
+	}
+	endWord()
+	slices.Sort(pairs)
+	return slices.Compact(pairs)
+}
+
+// compare calls visit for each pattern that shares a pair with the text, the most specific first.
+func (x *wordIndex) compare(text string, work *scratch, visit func(*pattern, likeness)) {
+	work.pairs = addPairs(work.pairs[:0], text)
+	work.shared = resize(work.shared, len(x.patterns))
+	clear(work.shared)
+	for _, pair := range work.pairs {
+		for _, i := range x.byPair[pair] {
+			work.shared[i]++
+		}
+	}
+	for i, shared := range work.shared {
+		if shared > 0 {
+			visit(x.patterns[i], likeness{shared: int(shared), template: x.sizes[i], text: len(work.pairs)})
+		}
+	}
+}
+
+// A likeness counts the pairs of words in a template, in a text, and in both.
+type likeness struct{ shared, template, text int }
+
+// score is the Dice coefficient, from 0 to 1.
+func (l likeness) score() float64 { return 2 * float64(l.shared) / float64(l.template+l.text) }
+
+// close reports whether the text has half of the template's pairs. They must be a quarter of its own, so that a short
+// template is not close to every long text with the same greeting.
+func (l likeness) close() bool { return 2*l.shared >= l.template && 4*l.shared >= l.text }

@@ -1,0 +1,166 @@
+package template
+
+import (
+	"regexp"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+)
+
+// A normalText is a text in the normal form, in which all spellings of a template's fixed part are equal.
+type normalText struct {
+	raw     string  // as the client wrote it
+	text    string  // the normal form
+	offsets []int32 // for each octet of text, where its character begins in raw
+	optOut  bool    // cutEnding has removed an opt-out notice
+}
+
+// normalize removes blanks and folds all other characters. The result uses the memory of work.
+func normalize(raw string, work *scratch) normalText {
+	text, offsets := work.normal[:0], work.origins[:0]
+	for i := 0; i < len(raw); {
+		if i+2 < len(raw) && isHan(raw[i], raw[i+1], raw[i+2]) {
+			text, offsets = append(text, raw[i], raw[i+1], raw[i+2]), append(offsets, int32(i), int32(i), int32(i))
+			i += 3
+			continue
+		}
+		c, size := utf8.DecodeRuneInString(raw[i:])
+		if !isBlank(c) {
+			text = utf8.AppendRune(text, fold(c))
+		}
+		for len(offsets) < len(text) {
+			offsets = append(offsets, int32(i))
+		}
+		i += size
+	}
+	work.normal, work.origins = text, append(offsets, int32(len(raw)))
+	return normalText{raw: raw, text: string(text), offsets: work.origins}
+}
+
+// isBlank reports whether c is white space, a zero-width space or a byte order mark.
+func isBlank(c rune) bool { return unicode.IsSpace(c) || c == '\u200B' || c == '\uFEFF' }
+
+// halfWidth returns the ASCII form of a full-width character, and any other character unchanged.
+func halfWidth(c rune) rune {
+	switch {
+	case '！' <= c && c <= '～':
+		return c - '！' + '!'
+	case c == '\u3000':
+		return ' '
+	}
+	return c
+}
+
+// fold returns the character that stands for c in the normal form.
+func fold(c rune) rune {
+	switch c = halfWidth(c); c {
+	case '。', '｡':
+		return '.'
+	case '、', '､':
+		return ','
+	case '[', '{', '<', '【', '〔', '〖', '《', '〈':
+		return '('
+	case ']', '}', '>', '】', '〕', '〗', '》', '〉':
+		return ')'
+	case '\'', '“', '”', '‘', '’', '「', '」', '『', '』', '｢', '｣':
+		return '"'
+	case '—', '–', '−':
+		return '-'
+	case '〜':
+		return '~'
+	case '•', '・':
+		return '·'
+	case '￥':
+		return '¥'
+	}
+	return c
+}
+
+// optOutNotice matches the usual last words of a promotion in the normal form: 拒收请回复R, 退订回T, 回复TD退订.
+var optOutNotice = func() *regexp.Regexp {
+	const (
+		leave = `(退订|退訂|拒收)`
+		reply = `请?(回复|回覆|回|发送):?`
+		word  = `["(]?(?i:TD|QX|T|R|N)[")]?`
+	)
+	return regexp.MustCompile(`\(?((如需|若需)?` + leave + `,?(` + reply + `)?` + word +
+		`|(` + reply + word + `|TD)(即?可)?` + leave + `)\.?\)?!?$`)
+}()
+
+// longestNotice bounds a match of optOutNotice, in octets.
+const longestNotice = 36
+
+// cutEnding removes the full stops at the end, and an opt-out notice with the punctuation before it.
+func (n *normalText) cutEnding() {
+	n.text = strings.TrimRight(n.text, ".")
+	from := max(0, len(n.text)-longestNotice)
+	tail := n.text[from:]
+	if !strings.Contains(tail, "退") && !strings.Contains(tail, "拒") {
+		return
+	}
+	if at := optOutNotice.FindStringIndex(tail); at != nil {
+		n.text, n.optOut = strings.TrimRight(n.text[:from+at[0]], ".,;!"), true
+	}
+}
+
+// endBefore returns where the character before text[at] ends in raw.
+func (n *normalText) endBefore(at int) int {
+	if at == 0 {
+		return 0
+	}
+	begin := int(n.offsets[at-1])
+	_, size := utf8.DecodeRuneInString(n.raw[begin:])
+	return begin + size
+}
+
+// original returns text[from:to] as the client wrote it, without blanks around it.
+func (n *normalText) original(from, to int) string {
+	if from == to {
+		return ""
+	}
+	return n.raw[n.offsets[from]:n.endBefore(to)]
+}
+
+// A gap is the kind of white space between two characters.
+type gap uint8
+
+const (
+	noGap gap = iota
+	blankGap
+	lineBreak
+)
+
+// gapAt returns the white space that the client wrote before text[at].
+func (n *normalText) gapAt(at int) gap {
+	switch blanks := n.raw[n.endBefore(at):n.offsets[at]]; {
+	case blanks == "":
+		return noGap
+	case strings.ContainsAny(blanks, "\r\n"):
+		return lineBreak
+	}
+	return blankGap
+}
+
+// A spelling records how a template writes one of its literals.
+type spelling struct {
+	text          string // without blanks around it
+	before, after gap
+}
+
+// normalForm returns the pattern with its literals in the normal form.
+func (p *pattern) normalForm(work *scratch) *pattern {
+	literals, spellings := make([]string, len(p.literals)), make([]spelling, len(p.literals))
+	var n normalText
+	for i, literal := range p.literals {
+		n = normalize(literal, work)
+		if i == len(p.rules) {
+			n.cutEnding()
+		}
+		literals[i] = n.text
+		spellings[i] = spelling{n.original(0, len(n.text)), n.gapAt(0), n.gapAt(len(n.text))}
+	}
+	normal := newPattern(literals, p.rules)
+	normal.best, normal.ranks = p.best, p.ranks
+	normal.exact, normal.normal, normal.spellings, normal.optOut = p, normal, spellings, n.optOut
+	return normal
+}

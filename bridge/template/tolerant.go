@@ -1,0 +1,178 @@
+package template
+
+import (
+	"math"
+	"strings"
+	"unicode/utf8"
+)
+
+// The normal form has more splits than the text: in "1,000，x" both commas are equal. Each split gets a cost, and the
+// cheapest wins. Among equals, the one with the shortest first values wins.
+const (
+	costSpelling  = 1 // a literal, or the white space at one of its ends, differs from the template's
+	costBrackets  = 3 // a value has brackets without a partner
+	costInNumber  = 3 // a literal begins with punctuation that stands between two digits
+	costForbidden = math.MaxInt32 / 4
+)
+
+// splitBudget bounds the work for one text and one template, in octets of values that are checked. Ordinary texts need
+// a few hundred. A text that needs more does not match in the normal form.
+const splitBudget = 1 << 16
+
+// A splitter finds the values of one pattern in a text, both in the normal form.
+type splitter struct {
+	*normalText
+	pattern *pattern
+	limit   int // where the pattern's suffix begins
+	budget  int
+
+	values, best values
+	bestCost     int
+
+	refused      int // the last variable that refused a value, or fitsNothing
+	refusedValue string
+}
+
+// splitNormal is split for the normal form. If a variable refuses its value, that value is in out.
+func (s *Set) splitNormal(p *pattern, n *normalText, out *values) (reason Reason, variable int) {
+	var ends splits
+	if p.optOut != n.optOut || n.text == "" || !p.fits(n.text, &ends) {
+		return NoTemplate, fitsNothing
+	}
+	if len(p.rules) == 0 {
+		return NoTemplate, fitsAll
+	}
+	sp := splitter{normalText: n, pattern: p, limit: len(n.text) - len(p.suffix()), budget: splitBudget,
+		bestCost: costForbidden, refused: fitsNothing}
+	if sp.literalCost(0, 0) >= costForbidden || sp.literalCost(len(p.rules), sp.limit) >= costForbidden {
+		return NoTemplate, fitsNothing
+	}
+	sp.place(0, len(p.prefix()), 0)
+	switch {
+	case sp.budget < 0, sp.bestCost == costForbidden && sp.refused == fitsNothing:
+		return NoTemplate, fitsNothing
+	case sp.bestCost == costForbidden:
+		out[sp.refused] = sp.refusedValue
+		return p.rules[sp.refused].refusal(sp.refusedValue), sp.refused
+	}
+	*out = sp.best
+	return s.checkContent(p, out)
+}
+
+// place tries each end of the value of variable i, which begins at from. cost is the cost of the split so far.
+func (sp *splitter) place(i, from, cost int) {
+	p := sp.pattern
+	if i == len(p.rules)-1 {
+		if cost += sp.take(i, sp.lastValue(from)); cost < sp.bestCost {
+			sp.best, sp.bestCost = sp.values, cost
+		}
+		return
+	}
+	literal := p.literals[i+1]
+	for at := from; at <= sp.limit && cost < sp.bestCost && sp.budget >= 0; at++ {
+		skip := strings.Index(sp.text[at:sp.limit], literal)
+		if skip < 0 {
+			return
+		}
+		if at += skip; at < len(sp.text) && !utf8.RuneStart(sp.text[at]) {
+			continue // an empty literal is found inside characters too
+		}
+		sp.budget--
+		if sum := cost + sp.literalCost(i+1, at); sum < sp.bestCost {
+			if sum += sp.take(i, sp.original(from, at)); sum < sp.bestCost {
+				sp.place(i+1, at+len(literal), sum)
+			}
+			if at-from > p.rules[i].Max*utf8.UTFMax {
+				return
+			}
+		}
+	}
+}
+
+// lastValue returns the value of the last variable. If no words follow it, a full stop may be the value's own: "Ltd.".
+func (sp *splitter) lastValue(from int) string {
+	p := sp.pattern
+	bare := sp.original(from, sp.limit)
+	if p.suffix() != "" || p.optOut {
+		return bare
+	}
+	v := strings.TrimRightFunc(sp.raw[sp.offsets[from]:], isBlank)
+	if v != bare && p.exact.suffix() != "" { // the last full stop is the template's
+		_, size := utf8.DecodeLastRuneInString(v)
+		v = cutSecondStop(strings.TrimRightFunc(v[:len(v)-size], isBlank), v[len(v)-size:])
+	}
+	if !p.rules[len(p.rules)-1].acceptsAnyWidth(v) {
+		return bare
+	}
+	return v
+}
+
+// take makes v the value of variable i, and returns its cost.
+func (sp *splitter) take(i int, v string) int {
+	sp.budget -= len(v)
+	rule := sp.pattern.rules[i]
+	if v = rule.national(v); !rule.acceptsAnyWidth(v) {
+		if i > sp.refused {
+			sp.refused, sp.refusedValue = i, v
+		}
+		return costForbidden
+	}
+	sp.values[i] = v
+	if !balanced(v) {
+		return costBrackets
+	}
+	return 0
+}
+
+// literalCost returns the cost of reading literal i at a place of the text.
+func (sp *splitter) literalCost(i, at int) (cost int) {
+	want, end := sp.pattern.spellings[i], at+len(sp.pattern.literals[i])
+	between := 0 < i && i < len(sp.pattern.rules)
+	if between && at == end && want.before != noGap && sp.gapAt(at) == noGap {
+		return costForbidden // only white space separates these two values
+	}
+	if sp.original(at, end) != want.text {
+		cost += costSpelling
+	}
+	if at > 0 && at < end && at+1 < len(sp.text) && inNumber(sp.original(at-1, at+2)) {
+		cost += costInNumber
+	}
+	return min(cost+sp.gapCost(at, want.before)+sp.gapCost(end, want.after), costForbidden)
+}
+
+// gapCost compares the white space at one end of a literal. A blank of the template never cuts a word or a number.
+func (sp *splitter) gapCost(at int, want gap) int {
+	switch got := sp.gapAt(at); {
+	case got == want || at == 0 || at == len(sp.text):
+		return 0
+	case got == noGap && oneWord(sp.text[at-1], sp.text[at]):
+		return costForbidden
+	}
+	return costSpelling
+}
+
+// oneWord reports whether two characters are both ASCII letters or both digits.
+func oneWord(a, b byte) bool {
+	return isLetter(a) && isLetter(b) || Digits.hasASCII(a) && Digits.hasASCII(b)
+}
+
+// inNumber reports whether s is a separator between two digits, as in 1,000 or 10:30.
+func inNumber(s string) bool {
+	return len(s) == 3 && Digits.hasASCII(s[0]) && strings.IndexByte(",.:", s[1]) >= 0 && Digits.hasASCII(s[2])
+}
+
+// balanced reports whether each bracket of v has a partner.
+func balanced(v string) bool {
+	depth := 0
+	for _, c := range v {
+		switch fold(c) {
+		case '(':
+			depth++
+		case ')':
+			if depth--; depth < 0 {
+				return false
+			}
+		}
+	}
+	return depth == 0
+}

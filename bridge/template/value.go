@@ -1,0 +1,89 @@
+package template
+
+import (
+	"slices"
+	"strings"
+	"unicode"
+)
+
+// values are the values of a template's variables, in the order of its text.
+type values [maxVariables]string
+
+// tidy removes from a value of an exact match the characters that belong to the spelling of the fixed part: blanks
+// around it, and a doubled full stop at the end of the text. A value that its rule would then refuse stays as it is.
+func (p *pattern) tidy(i int, v string) string {
+	clean := v
+	if i == len(p.rules)-1 && (p.suffix() == "。" || p.suffix() == ".") {
+		clean = cutSecondStop(clean, p.suffix())
+	}
+	if trimmed := trim(clean); len(trimmed) < len(clean) && !p.needsBlanks(i) {
+		clean = trimmed
+	}
+	if clean = p.rules[i].national(clean); len(clean) == len(v) || !p.rules[i].accepts(clean) {
+		return v
+	}
+	return clean
+}
+
+// needsBlanks reports whether blanks around value i separate it from another value, or from a word of a template that
+// is not Chinese: "Dear${name}".
+func (p *pattern) needsBlanks(i int) bool {
+	before, after := p.literals[i], p.literals[i+1]
+	if before == "" && i > 0 || after == "" && i < len(p.rules)-1 {
+		return true
+	}
+	atWord := before != "" && isLetter(before[len(before)-1]) || after != "" && isLetter(after[0])
+	return atWord && !slices.ContainsFunc(p.literals, func(s string) bool { return strings.ContainsFunc(s, isChinese) })
+}
+
+func isChinese(c rune) bool { return unicode.Is(unicode.Han, c) }
+
+// cutSecondStop removes a full stop from the end of a value that the same stop follows. It keeps an ellipsis, and a
+// value that is nothing but the stop.
+func cutSecondStop(v, stop string) string {
+	if rest, ok := strings.CutSuffix(v, stop); ok && rest != "" && !strings.HasSuffix(rest, stop) {
+		return strings.TrimRightFunc(rest, isBlank)
+	}
+	return v
+}
+
+// national returns a phone number as the API takes it: without blanks, and a mainland mobile number without its country
+// code. It leaves values of other kinds unchanged.
+func (r VarRule) national(v string) string {
+	if r.Kind != Phone {
+		return v
+	}
+	v = strings.Join(strings.Fields(v), "")
+	for _, country := range [...]string{"+86", "0086", "(+86)", "86"} {
+		if number, ok := strings.CutPrefix(strings.Map(halfWidth, v), country); ok {
+			if number = strings.ReplaceAll(number, "-", ""); len(number) == 11 && number[0] == '1' {
+				return number
+			}
+		}
+	}
+	return v
+}
+
+// acceptsAnyWidth is accepts for a value whose letters, digits and punctuation may be full-width.
+func (r VarRule) acceptsAnyWidth(v string) bool {
+	return r.accepts(v) || !strings.ContainsRune(v, unicode.ReplacementChar) && r.accepts(strings.Map(halfWidth, v))
+}
+
+// refusal returns the reason for a value that the rule does not accept.
+func (r VarRule) refusal(v string) Reason {
+	if r.badCharacter(v) {
+		return BadCharacter
+	}
+	return VariableRefused
+}
+
+// checkContent returns the first variable whose value holds a URL or a traditional character, or fitsAll. These never
+// move a split: they are looked for in the values that kinds and lengths have chosen.
+func (s *Set) checkContent(p *pattern, v *values) (reason Reason, variable int) {
+	for i, rule := range p.rules {
+		if s.hasForbidden(rule, v[i]) {
+			return BadCharacter, i
+		}
+	}
+	return NoTemplate, fitsAll
+}
