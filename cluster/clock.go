@@ -31,8 +31,8 @@ const (
 // errClockOff keeps a new leader from taking commands.
 var errClockOff = errors.New("this node's clock is off: a majority of the voters agrees on another time")
 
-// A steadyClock gives commands their time. The time in the state never goes back, so a single command with tomorrow's
-// date would do lasting harm. Therefore
+// A steadyClock gives commands their time. Its wall clock is the node's checkedClock. The time in the state goes back
+// only by a store.Rewind. Therefore
 //
 //   - it shows the wall clock's time in general
 //   - if the wall clock jumps and a majority of the voters disagrees with it, the steadyClock goes on by the monotonic
@@ -85,20 +85,22 @@ func (c *steadyClock) now() time.Time {
 
 // Now returns the time by which this node decides what is due. It is the clock that gives commands their time, so a
 // jump of the wall clock does not matter if a majority disagrees with it.
-func (n *Node) Now() time.Time { return n.clock.now() }
+func (n *Node) Now() time.Time { return withMonotonic(n.clock.now()) }
 
 // A clockView is how this node's clock compares with those of the other voters.
 type clockView struct {
 	offset   time.Duration // how far this node's clock is ahead of the others' median
 	known    bool          // at least one other clock is known
 	outvoted bool          // a majority of all voters agrees on another time
+	agreed   bool          // a majority of all voters, with this node, agrees with this node's clock
 }
 
 // lookAtClocks compares this node's clock with those of the other voters. With an even number of others there are two
 // medians, and the one nearer to this node's clock counts.
 //
 // A clock is outvoted only if a majority of all voters agrees on another time. With fewer it is not known whose clock
-// is wrong, and two nodes would hand leadership to each other again and again.
+// is wrong, and two nodes would hand leadership to each other again and again. A majority that the SMS API contradicts
+// does not count.
 func (n *Node) lookAtClocks() clockView {
 	others, quorum := n.otherVoters()
 	now, wall := time.Now(), n.cfg.Now()
@@ -108,7 +110,11 @@ func (n *Node) lookAtClocks() clockView {
 			ahead = append(ahead, p.clockAt(now).Sub(wall))
 		}
 	}
-	return compareClocks(ahead, quorum)
+	view := compareClocks(ahead, quorum)
+	if s := n.checked.status(); s.apiKnown && view.offset.Abs() > maxLeap && (view.offset-s.aheadOfAPI).Abs() > maxLeap {
+		view.outvoted = false
+	}
+	return view
 }
 
 // compareClocks is lookAtClocks for clocks that are ahead of this node's by the durations in ahead.
@@ -127,17 +133,22 @@ func compareClocks(ahead []time.Duration, quorum int) clockView {
 			agree++
 		}
 	}
-	return clockView{offset: -median, known: true, outvoted: median.Abs() > maxClockOff && agree >= quorum}
+	off := median.Abs() > maxClockOff
+	return clockView{offset: -median, known: true, outvoted: off && agree >= quorum, agreed: !off && agree+1 >= quorum}
 }
 
 func (n *Node) outvoted() bool { return n.lookAtClocks().outvoted }
 
-// clockAgrees reports whether a voter's clock is near the median. It returns true if that is not known.
+// clockAgrees reports whether a voter's clock is near the median, or near the API's if this node uses that. It returns
+// true if the voter's clock is not known.
 func (n *Node) clockAgrees(p peerState, view clockView) bool {
 	if !view.known || !p.heardWithin(clockFresh) {
 		return true
 	}
 	ahead := p.clockAt(time.Now()).Sub(n.cfg.Now())
+	if s := n.checked.status(); s.source == sourceAPI && (ahead+s.ahead).Abs() <= maxClockOff {
+		return true
+	}
 	return (ahead + view.offset).Abs() <= maxClockOff
 }
 
@@ -188,10 +199,25 @@ func (n *Node) clocksTried() bool {
 // guardClock is a duty of the leader: it hands over if its clock is outvoted.
 func (n *Node) guardClock(_ context.Context, r *leaderTerm) error {
 	if !n.outvoted() {
-		return nil
+		return n.yieldToRightClock(r)
 	}
 	if err := n.yield(r); err != nil {
 		return fmt.Errorf("%w: %w", errClockOff, err)
+	}
+	return nil
+}
+
+// yieldToRightClock hands over if the API contradicts this node's clock and agrees with another voter's.
+func (n *Node) yieldToRightClock(r *leaderTerm) error {
+	if n.checked.status().source != sourceAPI {
+		return nil
+	}
+	others, _ := n.otherVoters()
+	for _, s := range others {
+		p := n.peers.get(string(s.ID))
+		if p.heardWithin(n.fresh()) && p.clockAt(time.Now()).Sub(n.checked.now()).Abs() <= maxClockOff {
+			return n.yieldTo(r, string(s.ID))
+		}
 	}
 	return nil
 }

@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"context"
 	"crypto/tls"
 	"errors"
 	"fmt"
@@ -129,6 +130,11 @@ type Config struct {
 
 	// Now is the clock that stamps commands.
 	Now func() time.Time
+
+	// APITime asks the SMS API for its time, while Lead runs. Its error wraps errors.ErrUnsupported if there is no API to
+	// ask. Synchronized reports whether NTP vouches for Now. Both may be nil.
+	APITime      func(context.Context) (time.Time, error)
+	Synchronized func() bool
 
 	// Listener takes the place of listening on Addr, and Dial of dialling peers: for sockets handed
 	// in and for tests. Both may be nil.

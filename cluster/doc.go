@@ -36,7 +36,8 @@
 //   - govern.go: What does a leader do for the cluster? disk.go, reap.go, upgrade.go and verify.go: its duties
 //   - reach.go: Can the other voters connect to this node? reach_leader.go, reach_explain.go: What if they cannot?
 //   - leave_check.go: Can the cluster work without a node that wants to leave?
-//   - clock.go: Which time do commands get, and what if a node's clock is wrong?
+//   - clock.go, stamp.go, clock_monotonic.go: Which time do commands get, and how do the nodes' clocks compare?
+//   - clock_check.go: When is a leap believed? clock_watch.go: Who is asked, and when is the state's time put back?
 //
 // Members:
 //
@@ -54,8 +55,8 @@
 //
 // # Rules that hold everywhere
 //
-// Only the leader gives commands their time, and times never go back: a new leader takes no command before it has
-// applied everything that earlier leaders have committed.
+// Only the leader gives commands their time, and times go back only by a store.Rewind: a new leader takes no command
+// before it has applied everything that earlier leaders have committed.
 //
 // A follower never passes a forwarded command on, so a command cannot run in circles. Commands that only a leader may
 // issue (Begin, Lead, NodeDown and others) are never forwarded: the next leader would carry out an outdated decision.

@@ -42,6 +42,7 @@ type Figures struct {
 	Members        int           // gauge: of Raft's configuration
 	Voters         int           // gauge: of them
 	Heard          int           // gauge: members that answered lately, this node among them
+	ClockWrong     bool          // gauge: Node.ClockFault names a fault
 	ClockOffset    time.Duration // gauge: by how much this node's clock is ahead of the other voters'
 	Diverged       int64         // gauge: members whose state differed at the last comparison; on the leader
 	Undecided      uint64        // comparisons in which no majority agreed

@@ -25,7 +25,8 @@ var errLeaderChanged = errors.New("another node leads now")
 // runs.
 func leaderOnly(cmd store.Command) bool {
 	switch cmd.(type) {
-	case *store.Begin, *store.Lead, *store.Genesis, *store.NodeDown, *store.Raise, *store.Mark, *store.Verify, *store.Recover:
+	case *store.Begin, *store.Lead, *store.Genesis, *store.NodeDown, *store.Raise, *store.Mark, *store.Verify, *store.Recover,
+		*store.Rewind:
 		return true
 	}
 	return false

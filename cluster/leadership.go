@@ -109,12 +109,20 @@ func (l *leadership) wait(ctx context.Context, stop <-chan struct{}) *leaderTerm
 // open as uncertain. Then Lead calls work, with a context that ends with leadership. Lead never runs work twice at a
 // time.
 //
+// Lead also checks this node's clock. A leap of the clock ends work like a loss of leadership, and work begins again
+// when the time is known.
+//
 // Late proposals of an earlier leader's work fail, or are treated like those of any other node.
 //
 // Lead returns nil when ctx ends or the node is shut down. It returns the error of work if work fails while this node
 // leads. If work returns nil, it is called again after the next election that this node wins.
 func (n *Node) Lead(ctx context.Context, work func(ctx context.Context) error) error {
-	for {
+	ctx, cancel := context.WithCancel(ctx)
+	var wg sync.WaitGroup
+	defer wg.Wait()
+	defer cancel()
+	wg.Go(func() { (&clockWatch{node: n, asked: time.Now()}).run(ctx) })
+	for ctx.Err() == nil {
 		r := n.lead.wait(ctx, n.queue.stopping)
 		if r == nil {
 			return nil
@@ -123,6 +131,7 @@ func (n *Node) Lead(ctx context.Context, work func(ctx context.Context) error) e
 			return fmt.Errorf("leader's work: %w", err)
 		}
 	}
+	return nil
 }
 
 func (n *Node) leadOnce(outer context.Context, r *leaderTerm, work func(ctx context.Context) error) error {
@@ -137,6 +146,9 @@ func (n *Node) leadOnce(outer context.Context, r *leaderTerm, work func(ctx cont
 		case <-ctx.Done():
 		}
 	})
+	if !n.awaitTime(ctx, r, cancel) {
+		return nil
+	}
 	for {
 		_, err := n.Propose(ctx, &store.Lead{Node: n.cfg.NodeID, DueAt: n.resolveAt()})
 		if err == nil {
@@ -150,6 +162,9 @@ func (n *Node) leadOnce(outer context.Context, r *leaderTerm, work func(ctx cont
 		if !pause(ctx, retryPause) {
 			return nil
 		}
+	}
+	if n.mustRewind() { // a command before the Lead had a wrong time
+		return nil
 	}
 	n.log.InfoContext(ctx, "leading", "node", n.cfg.NodeID, "term", n.raft.CurrentTerm())
 	err := work(ctx)

@@ -41,6 +41,9 @@ type membership struct {
 	peers *peerStates
 	clock *steadyClock
 
+	checked     *checkedClock
+	dateDiffers atomic.Bool // an answer of the SMS API had another time than the wall clock
+
 	standing *standing // set when the log is open
 
 	left    atomic.Bool // Leave has succeeded
@@ -57,9 +60,13 @@ type membership struct {
 }
 
 func newMembership(n *Node) *membership {
+	start := time.Now()
+	checked := newCheckedClock(n.cfg.Now, func() time.Duration { return time.Since(start) }, n.store.Clock())
+	outvoted := func() bool { return checked.status().source == "" && n.outvoted() }
 	return &membership{
+		checked:  checked,
 		peers:    newPeerStates(),
-		clock:    &steadyClock{wall: n.cfg.Now, outvoted: n.outvoted, leading: n.IsLeader},
+		clock:    &steadyClock{wall: checked.now, outvoted: outvoted, leading: n.IsLeader},
 		changing: make(chan struct{}, 1),
 	}
 }
@@ -112,6 +119,7 @@ func (n *Node) memberFigures(f *Figures) {
 			f.Heard++
 		}
 	}
+	f.ClockWrong = n.ClockFault() != nil
 	f.ClockOffset = time.Duration(n.clockOffset.Load())
 	f.Diverged, f.Undecided, f.Reaped = n.diverged.Load(), n.undecided.Load(), n.reaped.Load()
 }

@@ -2,7 +2,6 @@ package cluster
 
 import (
 	"context"
-	"encoding/binary"
 	"errors"
 	"fmt"
 	"slices"
@@ -53,7 +52,7 @@ type queue struct {
 	stopping  chan struct{}    // closed by stop
 	delivered chan struct{}    // closed when deliverOutcomes has ended
 	returned  chan struct{}    // closed when the queue is closed and forwarding is 0
-	last      int64            // the last stamp; only pump uses it
+	stamps    stamper          // only pump uses it
 	rounded   time.Time        // when the last round was handed to Raft; only pump uses it
 
 	waiting      atomic.Int64 // proposals without an outcome
@@ -309,8 +308,7 @@ func (q *queue) handToRaft(p *proposal) {
 		p.future = p.call()
 		return
 	}
-	q.last = max(q.last, q.store.Clock(), q.cfg.Now().UnixMilli())
-	stamp(p.octets, q.last)
+	q.stamps.stamp(p, q.store, q.cfg.Now())
 	q.handedMu.Lock()
 	q.handed[&p.octets[0]] = p
 	q.handedMu.Unlock()
@@ -345,14 +343,6 @@ func (q *queue) take(octets []byte) *proposal {
 	p := q.handed[&octets[0]]
 	delete(q.handed, &octets[0])
 	return p
-}
-
-// stampAt is the offset of the time in an encoded command, after its format and its kind.
-const stampAt = 2
-
-// stamp writes the leader's time into an encoded command.
-func stamp(octets []byte, at int64) {
-	binary.BigEndian.PutUint64(octets[stampAt:], uint64(at))
 }
 
 // deliverOutcomes waits for each proposal in the order of the log and delivers its outcome. It ends when pump has ended

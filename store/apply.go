@@ -206,6 +206,8 @@ func (t *txn) applyNodeCommand(index uint64, c Command) (Result, error) {
 		return t.mark(index), nil
 	case *Verify:
 		return t.verify(c)
+	case *Rewind:
+		return applyRewind(t, c), nil
 	case *Recover:
 		return t.recover(c), nil
 	}

@@ -187,7 +187,8 @@ func TestVersionGates(t *testing.T) {
 			t.Errorf("%T at version 1 changed the file", c)
 		}
 		want2 := c.kind() >= KindNodeDown && c.kind() <= KindRecover && c.kind() != KindRaise
-		if want2 && Since(c) != 2 || c.kind() > KindRecover && Since(c) != 3 {
+		want3 := c.kind() == KindPut || c.kind() == KindIncoming
+		if want2 && Since(c) != 2 || want3 && Since(c) != 3 || c.kind() > KindIncoming && Since(c) != 4 {
 			t.Errorf("%T needs version %d", c, Since(c))
 		}
 	}

@@ -28,6 +28,7 @@ const (
 	KindRecover   Kind = 20
 	KindPut       Kind = 21
 	KindIncoming  Kind = 22
+	KindRewind    Kind = 23
 )
 
 // A Command is one entry of Raft's log. Its time is not in it: the leader stamps the envelope

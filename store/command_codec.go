@@ -35,6 +35,7 @@ var newCommand = [...]func() Command{
 	KindRecover:   func() Command { return &Recover{} },
 	KindPut:       func() Command { return &Put{} },
 	KindIncoming:  func() Command { return &Incoming{} },
+	KindRewind:    func() Command { return &Rewind{} },
 }
 
 // Encode makes the octets of a log entry. at is the leader's time in Unix ms.

@@ -74,6 +74,9 @@
 // The cluster version says which commands, and which changes of what they do, all members understand. It
 // rises by Raise and never falls. A file of a version that this program does not know is not opened.
 //
+// The state's clock is the latest time of an entry. Only Rewind puts it back, and corrects the times that a wrong clock
+// has left in the state (rewind.go, rewind_limits.go).
+//
 // Each entry is added to a rolling hash (hash.go). Mark has every node note it, Verify names what most of
 // them noted; a node that noted something else stops.
 //

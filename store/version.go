@@ -33,6 +33,8 @@ func since(k Kind) uint64 {
 		return 2
 	case KindPut, KindIncoming:
 		return 3
+	case KindRewind:
+		return 4
 	}
 	return firstVersion
 }

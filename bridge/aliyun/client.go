@@ -20,6 +20,7 @@ import (
 type Client struct {
 	log     *slog.Logger
 	now     func() time.Time
+	dated   func(time.Time)
 	metrics *callMetrics
 
 	uniqueOutIDs bool
@@ -40,6 +41,7 @@ type Config struct {
 	Log        *slog.Logger          // nil: no log
 	Registerer prometheus.Registerer // nil: no metrics
 	Now        func() time.Time      // nil: time.Now
+	Dated      func(time.Time)       // gets the Date header of each answer to Send; may be nil
 }
 
 // New makes a Client. It fails when a route is not usable as configured, or when the environment
@@ -49,7 +51,7 @@ func New(cfg Config) (*Client, error) {
 		return nil, err
 	}
 	watchCrossings()
-	c := &Client{log: cfg.Log, now: cfg.Now, uniqueOutIDs: cfg.UniqueOutIDs}
+	c := &Client{log: cfg.Log, now: cfg.Now, dated: cfg.Dated, uniqueOutIDs: cfg.UniqueOutIDs}
 	c.table.Store(builtin)
 	if c.log == nil {
 		c.log = slog.New(slog.DiscardHandler)
@@ -138,6 +140,7 @@ func (c *Client) cross(r *route, sdk *dysms.Client, keys Keys, q request) (failu
 		by = by.Add(r.ConnectTimeout)
 	}
 	x := cross(by, c.now)
+	x.dated = c.dated
 	defer x.end()
 	sdk.SetRpcHeaders(x.headers())
 	f, bizID := r.call(sdk, keys, q)

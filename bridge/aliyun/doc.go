@@ -48,4 +48,6 @@
 //
 // The SDK cannot be cancelled. A call that outlives its context is waited for, at most for the
 // route's Timeout. It reads answers without a limit on their size; the endpoint is trusted that far.
+//
+// date.go reads the API's time from Date headers, so that a node can check its clock.
 package aliyun

@@ -33,22 +33,27 @@ var (
 var watchCrossings = sync.OnceFunc(func() {
 	inner := hookDo
 	hookDo = func(do func(*http.Request) (*http.Response, error)) func(*http.Request) (*http.Response, error) {
-		return inner(func(req *http.Request) (*http.Response, error) { return do(watch(req)) })
+		return inner(func(req *http.Request) (*http.Response, error) {
+			req, x := watch(req)
+			resp, err := do(req)
+			x.noteDate(resp)
+			return resp, err
+		})
 	}
 })
 
-// watch returns req with its crossing's trace, without the header that named it.
-func watch(req *http.Request) *http.Request {
+// watch returns req with its crossing's trace, without the header that named it, and the crossing or nil.
+func watch(req *http.Request) (*http.Request, *crossing) {
 	number := req.Header[crossingHeader]
 	if len(number) != 1 {
-		return req
+		return req, nil
 	}
 	delete(req.Header, crossingHeader)
 	x, ok := crossings.Load(number[0])
 	if !ok {
-		return req
+		return req, nil
 	}
-	return req.WithContext(httptrace.WithClientTrace(req.Context(), x.(*crossing).trace()))
+	return req.WithContext(httptrace.WithClientTrace(req.Context(), x.(*crossing).trace())), x.(*crossing)
 }
 
 // A crossing is a call between our last look at the clock and the socket. A process that is frozen there, while it
@@ -57,6 +62,7 @@ type crossing struct {
 	number string
 	by     time.Time // when it must have been written; zero = whenever
 	now    func() time.Time
+	dated  func(time.Time) // Config.Dated
 
 	mu      sync.Mutex
 	conn    net.Conn // guarded by mu

@@ -240,6 +240,7 @@ func (m *mailbox) updateOwnership() (receivers []*receiver, touch bool) {
 	m.mu.Unlock()
 	now, o := m.courier.node.Now(), &m.ownership
 	touch = m.courier.node.Cluster.InTouch()
+	o.since = min(o.since, m.courier.node.Store.Clock()) // the state's clock may have been put back
 	m.updateRule()
 	if o.update(m.courier.node.Store.Binds(m.account)) {
 		m.rereadOutbox, m.tookOver = true, true

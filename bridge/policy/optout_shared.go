@@ -2,8 +2,10 @@ package policy
 
 import (
 	"strings"
+	"time"
 
 	"smppbridge/configs"
+	"smppbridge/store"
 )
 
 // AllAccounts stands for the account in the record of an opt-out whose account is not known. Such a shared opt-out
@@ -28,22 +30,30 @@ func (c *Current) SharedOptOut(account, phone string) bool {
 		return false
 	}
 	own, ok := c.node.Store.Record(SpaceOptOut, OptOutKey(account, phone))
-	_, sharedAt, _ := ParseOptOutChoice(shared.Value)
-	_, ownAt, _ := ParseOptOutChoice(own.Value)
-	return !ok || ownAt.Before(sharedAt)
+	return !ok || chosenAt(own).Before(chosenAt(shared))
+}
+
+// chosenAt returns the time of a record's choice. A choice cannot be much later than its record. If it is, a wrong clock
+// has dated it, and the record's time counts, which store.Rewind corrects.
+func chosenAt(r store.Record) time.Time {
+	_, at, _ := ParseOptOutChoice(r.Value)
+	if put := store.FromMillis(r.At); at.Sub(put) > time.Minute {
+		return put
+	}
+	return at
 }
 
 // needsRecord reports whether a choice changes anything.
 func (c *Current) needsRecord(x *OptOutChoice) bool {
 	account, phone, _ := strings.Cut(x.Key, "\x00")
 	r, ok := c.node.Store.Record(SpaceOptOut, x.Key)
-	switch was, at, _ := ParseOptOutChoice(r.Value); {
-	case ok && at.After(x.At):
+	switch {
+	case ok && chosenAt(r).After(x.At):
 		return false
 	case account == AllAccounts, !x.Out && c.SharedOptOut(account, phone):
 		return true // the later of the shared record and the account's record counts, so a new time is a change
 	case ok:
-		return was != x.Out
+		return isOut(r.Value) != x.Out
 	}
 	return x.Out || x.By != ChosenByOperator
 }

@@ -33,8 +33,9 @@ type clockJump struct {
 
 // Limits of clockJumps.
 const (
-	minJump  = 250 * time.Millisecond // smaller differences are no jump: two clocks cannot be read at the same moment
-	maxJumps = 32                     // jumps that are told apart; more are merged
+	minJump   = 250 * time.Millisecond // smaller differences are no jump: two clocks cannot be read at the same moment
+	minRewind = 2 * time.Minute        // a smaller step back only makes everything seem younger, which is safe
+	maxJumps  = 32                     // jumps that are told apart; more are merged
 )
 
 // newClockJumps makes a clockJumps for the state's clock and a clock that is never set.
@@ -69,9 +70,24 @@ func (a *clockJumps) checkLocked() {
 	if by := shown.Sub(until); by > minJump {
 		a.jumps = append(a.jumps, clockJump{until: until, by: by})
 	}
+	if back := until.Sub(shown); back > minRewind {
+		a.takeBackLocked(back, shown)
+	}
 	if len(a.jumps) > maxJumps {
 		a.jumps[1].by += a.jumps[0].by // something that began between these two now seems younger than it is, which is safe
 		a.jumps = a.jumps[1:]
 	}
 	a.lastClock, a.lastSteady = shown, before
+}
+
+// takeBackLocked undoes the latest jumps after the clock was put back to now. The caller holds a.mu.
+func (a *clockJumps) takeBackLocked(back time.Duration, now time.Time) {
+	for i := len(a.jumps) - 1; i >= 0; i-- {
+		j := &a.jumps[i]
+		undone := min(j.by, back)
+		j.by, back = j.by-undone, back-undone
+		if j.until.After(now) {
+			j.until = now
+		}
+	}
 }

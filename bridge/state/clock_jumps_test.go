@@ -50,3 +50,16 @@ func TestMergedClockJumps(t *testing.T) {
 		t.Errorf("%v with %d jumps, want %v with %d", got, len(a.jumps), want, maxJumps)
 	}
 }
+
+// TestAgeAfterAJumpIsTakenBack: the jump is no longer left out, or an uncertain call would stay young for hours.
+func TestAgeAfterAJumpIsTakenBack(t *testing.T) {
+	begun := time.Unix(1_800_000_000, 0)
+	now, lead := begun, time.Duration(0)
+	a := newClockJumps(func() time.Time { return now.Add(lead) }, func() time.Time { return now })
+	for _, lead = range []time.Duration{time.Hour, 8 * time.Hour, 0, 0} {
+		now = now.Add(time.Minute)
+		if got, want := a.since(begun), now.Sub(begun); got != want {
+			t.Errorf("lead %v: age %v, want %v", lead, got, want)
+		}
+	}
+}

@@ -14,10 +14,11 @@
 //
 // There are five sources of time, each for one purpose:
 //
-//   - Node.Now is the wall clock. The leader stamps commands with it.
+//   - Node.Now is the wall clock, or a better time if that is wrong. The leader stamps commands
+//     with it.
 //   - Node.Clock says whether a message is due. It is the later of Now and the state's clock, which
 //     is the latest time in any applied command. So it does not run backwards when the wall clock
-//     is set back.
+//     is set back, until the leader commits a store.Rewind. The leader's work restarts then.
 //   - Node.Age says how long ago something in the state began, such as a call to the SMS API. It
 //     leaves out jumps of the clock. Otherwise a jump would make a running call look finished, and
 //     its message could be sent twice.

@@ -39,8 +39,8 @@
 // The scene mix has no node hurt: the API does for --mix (a minute) all that it can do to its users, at once, under traffic
 // of all classes by two routes (mix.go). It is played once, whatever --rounds says.
 //
-// Clocks are not moved: time namespaces do not have the clock that matters, and what replaces libc's reaches no Go
-// program. cluster's own tests do that.
+// Time namespaces do not cover the wall clock. So the scene "wrong clock" gives the daemon an offset through its
+// environment (scenes_clock.go).
 //
 // Read round.go first, then scenes.go (the faults), traffic.go and session.go (the ESMEs), verdict.go.
 package main

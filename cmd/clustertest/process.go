@@ -26,6 +26,7 @@ type process struct {
 	mu      sync.Mutex
 	cmd     *exec.Cmd     // guarded by mu; nil while none runs
 	exited  chan struct{} // guarded by mu; closed when cmd has ended
+	env     []string      // guarded by mu; added to our environment
 	wanted  bool          // guarded by mu; should run
 	asked   bool          // guarded by mu; cmd's end is our doing
 	endings []ending      // guarded by mu; that were not
@@ -49,8 +50,16 @@ func (p *process) start() error {
 	return p.startLocked()
 }
 
+// setEnv sets the additional environment of the next starts.
+func (p *process) setEnv(env ...string) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.env = env
+}
+
 func (p *process) startLocked() error {
 	cmd := exec.Command(p.args[0], p.args[1:]...)
+	cmd.Env = append(os.Environ(), p.env...)
 	cmd.Stdout, cmd.Stderr = p.log, p.log
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true} // an interrupt is ours alone
 	if err := p.launch(cmd); err != nil {

@@ -88,7 +88,7 @@ func (n *node) readyz(w http.ResponseWriter, _ *http.Request) {
 		return
 	}
 	answer := map[string]string{"status": "ready"}
-	if err := errors.Join(n.cluster.AddressFault(), n.expiry.fault()); err != nil {
+	if err := errors.Join(n.cluster.AddressFault(), n.cluster.ClockFault(), n.expiry.fault()); err != nil {
 		answer["warning"] = err.Error()
 	}
 	writeJSON(w, http.StatusOK, answer)

@@ -21,7 +21,6 @@ func (n *node) startCluster(context.Context) error {
 		ClusterID: c.ClusterID,
 		Insecure:  c.Insecure,
 		Log:       n.log,
-		Now:       n.opts.Now,
 		Fatal:     func(err error) { n.fail("cluster", err) },
 
 		HeartbeatTimeout:   n.opts.RaftTimeout,
@@ -33,6 +32,9 @@ func (n *node) startCluster(context.Context) error {
 	}
 	if c.HoldVersion {
 		cfg.Version = max(n.store.ClusterVersion(), store.FirstReleaseVersion)
+	}
+	if err := n.clockSources(&cfg); err != nil {
+		return err
 	}
 	if err := n.clusterTLS(&cfg); err != nil {
 		return err

@@ -36,6 +36,7 @@ var figureHelp = map[string]string{
 
 	"cluster_snapshots_received_total": "Snapshots that replaced this node's state.",
 	"cluster_forwarded_total":          "Commands that another node was asked to propose.",
+	"cluster_clock_wrong":              "1 if this node's clock or the state's time is wrong or in doubt; /readyz says how.",
 	"cluster_clock_offset_seconds":     "By how much this node's clock is ahead of the other voters'.",
 	"cluster_diverged_members":         "Members whose state differed from the majority's at the last comparison; on the leader.",
 	"cluster_undecided_total":          "Comparisons of states in which no majority agreed; on the leader.",
@@ -89,6 +90,7 @@ func (f *figures) Collect(ch chan<- prometheus.Metric) {
 	gauge("cluster_log_bytes", float64(c.LogBytes))
 	gauge("cluster_disk_free_bytes", float64(c.DiskFree))
 	gauge("cluster_waiting_proposals", float64(c.Waiting))
+	gauge("cluster_clock_wrong", bit(c.ClockWrong))
 	gauge("cluster_clock_offset_seconds", c.ClockOffset.Seconds())
 	gauge("cluster_diverged_members", float64(c.Diverged))
 	gauge("cluster_version", float64(f.store.ClusterVersion()))

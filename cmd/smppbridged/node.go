@@ -113,6 +113,7 @@ func start(ctx context.Context, opts options) (*node, error) {
 		{"pause", n.inheritPause},
 		{"bridge", n.startBridge},
 		{"callback HTTP", n.startCallback},
+		{"clock", n.awaitClock},
 		{"SMPP", n.startSMPP},
 		{"certificate expiry", n.watchExpiry},
 		{"trace", n.startTracer},

@@ -60,7 +60,8 @@ func logins(cfg map[string]configs.Credential) (map[string]*upstream.Credentials
 
 // startSender makes the clients of both kinds of routes, without routes, and the reader of queues, without queues.
 func (n *node) startSender(context.Context) (err error) {
-	if n.sender, err = aliyun.New(aliyun.Config{UniqueOutIDs: n.opts.Cluster.ClusterID == "", Log: n.log, Registerer: n.registry}); err != nil {
+	cfg := aliyun.Config{UniqueOutIDs: n.opts.Cluster.ClusterID == "", Log: n.log, Registerer: n.registry, Dated: n.cluster.NoteAPIDate}
+	if n.sender, err = aliyun.New(cfg); err != nil {
 		return err
 	}
 	if n.queues, err = aliyun.NewQueues(n.log, n.registry); err != nil {

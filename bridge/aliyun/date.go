@@ -1,0 +1,81 @@
+package aliyun
+
+import (
+	"context"
+	"crypto/tls"
+	"crypto/x509"
+	"errors"
+	"fmt"
+	"net/http"
+	"time"
+)
+
+// Time returns the API's time, by the Date header of the first endpoint that answers. The request is an unsigned HEAD,
+// so it needs no permission and no right clock. Without routes the error wraps errors.ErrUnsupported.
+func (c *Client) Time(ctx context.Context) (time.Time, error) {
+	err := errors.ErrUnsupported
+	asked := map[string]bool{}
+	for _, r := range *c.routes.Load() {
+		if asked[r.Endpoint] {
+			continue
+		}
+		asked[r.Endpoint] = true
+		var now time.Time
+		if now, err = r.date(ctx, &tls.Config{MinVersion: tls.VersionTLS12, Time: c.now}); err == nil {
+			return now, nil
+		}
+	}
+	return time.Time{}, fmt.Errorf("aliyun: ask for the time: %w", err)
+}
+
+// date asks the route's endpoint for its time. By a clock that is months off, the endpoint's certificate is not valid.
+// Then the certificate is verified for the start of its validity, and the answer must lie within that validity.
+func (r *route) date(ctx context.Context, conf *tls.Config) (time.Time, error) {
+	now, err := r.head(ctx, conf)
+	var invalid x509.CertificateInvalidError
+	if !errors.As(err, &invalid) || invalid.Reason != x509.Expired {
+		return now, err
+	}
+	conf = conf.Clone()
+	conf.Time = func() time.Time { return invalid.Cert.NotBefore }
+	if now, err = r.head(ctx, conf); err == nil && (now.Before(invalid.Cert.NotBefore) || now.After(invalid.Cert.NotAfter)) {
+		return time.Time{}, invalid
+	}
+	return now, err
+}
+
+func (r *route) head(ctx context.Context, conf *tls.Config) (time.Time, error) {
+	ctx, cancel := context.WithTimeout(ctx, r.Timeout)
+	defer cancel()
+	req, err := http.NewRequestWithContext(ctx, http.MethodHead, r.scheme()+"://"+r.Endpoint+"/", nil)
+	if err != nil {
+		return time.Time{}, err
+	}
+	req.Header.Set("Cache-Control", "no-cache")
+	transport := &http.Transport{Proxy: http.ProxyFromEnvironment, TLSClientConfig: conf, DisableKeepAlives: true}
+	resp, err := transport.RoundTrip(req)
+	if err != nil {
+		return time.Time{}, err
+	}
+	defer resp.Body.Close()
+	return dateOf(resp)
+}
+
+// dateOf returns the middle of the second that an answer's Date header names.
+func dateOf(resp *http.Response) (time.Time, error) {
+	date, err := http.ParseTime(resp.Header.Get("Date"))
+	if err != nil {
+		return time.Time{}, errors.New("the answer has no valid Date header")
+	}
+	return date.Add(time.Second / 2), nil
+}
+
+// noteDate passes on the date of a call's answer. x and resp may be nil.
+func (x *crossing) noteDate(resp *http.Response) {
+	if x == nil || x.dated == nil || resp == nil {
+		return
+	}
+	if date, err := dateOf(resp); err == nil {
+		x.dated(date)
+	}
+}

@@ -1,0 +1,257 @@
+package cluster
+
+import (
+	"context"
+	"fmt"
+	"sync"
+	"time"
+)
+
+const (
+	// maxLeap is how far the wall clock may leap, or differ from the API's clock, without consequences.
+	maxLeap = time.Minute
+
+	// maxDowntime is how far the wall clock may be ahead of the stored time at a start without being doubted.
+	maxDowntime = 5 * time.Minute
+
+	// How long a leap is doubted if no other source knows the time. Nothing is sent after a leap forward, so that wait is
+	// short.
+	forwardPatience  = time.Minute
+	backwardPatience = 5 * time.Minute
+
+	// firstYear is the earliest year that a right clock can show. A clock with an empty battery shows an earlier one.
+	firstYear = 2026
+)
+
+// The sources of the time that replace a wrong wall clock.
+const (
+	sourceAPI    = "the SMS API"
+	sourceVoters = "the other nodes"
+)
+
+// A checkedClock is the wall clock, checked against other sources.
+//
+// It doubts the wall clock when that leaps against the monotonic clock. The monotonic clock cannot decide, because it
+// stands still in a suspended machine. So the new time is shown, but the leader's work stops until judge has evidence.
+// If the wall clock proves wrong, the checkedClock shows the source's time, continued by the monotonic clock.
+//
+// Clocks are compared by their origins. A clock's origin is its time minus the uptime, so it changes only in a leap.
+type checkedClock struct {
+	wall   func() time.Time
+	uptime func() time.Duration // the monotonic clock
+	wake   chan struct{}        // capacity 1; asks for evidence
+
+	mu        sync.Mutex         // guards the fields below
+	origin    time.Time          // of the wall clock
+	believed  time.Time          // the origin of the time that was last free of doubt
+	api       time.Time          // the origin of the API's clock; zero = not known since the last leap
+	source    string             // whose time is shown; "" = the wall clock's
+	confirmed bool               // the API or NTP has agreed with the wall clock since its last leap
+	leaps     int                // so far
+	doubt     *clockDoubt        // nil = none
+	sureUntil time.Duration      // the uptime until which the last verdict justifies a Rewind
+	stopWork  context.CancelFunc // ends the leader's work
+}
+
+// A clockDoubt is a change of the time that waits for evidence.
+type clockDoubt struct {
+	since   time.Duration // uptime
+	forward bool
+	atStart bool // the node may simply have been off
+	asked   bool // the sources were asked, and none knew the time
+}
+
+// clockEvidence is what other sources say about the time.
+type clockEvidence struct {
+	leaps        int       // checkedClock.leaps before they were asked
+	api          time.Time // the origin of the API's clock; zero = no answer
+	noAPI        bool      // there is no API to ask
+	synchronized bool      // by NTP
+	voters       clockView
+}
+
+// newCheckedClock makes a clock for a node whose state has the time stored, in Unix ms.
+func newCheckedClock(wall func() time.Time, uptime func() time.Duration, stored int64) *checkedClock {
+	c := &checkedClock{wall: wall, uptime: uptime, wake: make(chan struct{}, 1), stopWork: func() {}}
+	c.origin = c.originOf(wall())
+	c.believed = c.origin
+	last := c.originOf(time.UnixMilli(stored))
+	if gap := c.origin.Sub(last); stored != 0 && (gap > maxDowntime || gap < -maxLeap) {
+		c.believed, c.doubt = last, &clockDoubt{since: uptime(), forward: gap > 0, atStart: true}
+	}
+	return c
+}
+
+func (c *checkedClock) originOf(now time.Time) time.Time { return now.Round(0).Add(-c.uptime()) }
+
+func withinLeap(a, b time.Time) bool { return a.Sub(b).Abs() <= maxLeap }
+
+func (c *checkedClock) now() time.Time {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.nowLocked()
+}
+
+// nowLocked ends the leader's work before it returns a time that has leapt. So that work commits no decision by it.
+func (c *checkedClock) nowLocked() time.Time {
+	wall, was := c.wall(), c.origin
+	c.origin = c.originOf(wall)
+	if !withinLeap(c.origin, was) {
+		c.leaps, c.api, c.confirmed = c.leaps+1, time.Time{}, false
+		c.doubt = &clockDoubt{since: c.uptime(), forward: c.origin.After(c.believed)}
+		c.stopWork()
+		if withinLeap(c.origin, c.believed) { // it has leapt back
+			c.settleLocked(c.origin, "")
+		}
+		c.hurry()
+	}
+	if c.source != "" {
+		return c.believed.Add(c.uptime())
+	}
+	if c.doubt == nil {
+		c.believed = c.origin
+	}
+	return wall
+}
+
+func (c *checkedClock) hurry() {
+	select {
+	case c.wake <- struct{}{}:
+	default:
+	}
+}
+
+func (c *checkedClock) settleLocked(origin time.Time, source string) {
+	if !withinLeap(origin, c.believed) {
+		c.stopWork()
+	}
+	if source != "" && origin.Sub(c.believed).Abs() <= time.Second { // a source is not more exact
+		origin = c.believed
+	}
+	c.believed, c.source, c.doubt, c.sureUntil = origin, source, nil, c.uptime()+maxLeap
+}
+
+// judge decides which time is right. The API cannot overrule a confirmed wall clock that has not leapt since: then it is
+// the API's clock that has leapt.
+func (c *checkedClock) judge(e clockEvidence) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.nowLocked(); e.leaps != c.leaps {
+		return
+	}
+	answered := !e.api.IsZero()
+	outvoted := e.voters.outvoted && e.voters.offset.Abs() > maxLeap
+	if answered || e.noAPI {
+		c.api = e.api
+	}
+	switch {
+	case answered && withinLeap(e.api, c.origin), e.synchronized && !outvoted:
+		c.confirmed = true
+		c.settleLocked(c.origin, "")
+	case answered && (!c.confirmed || c.doubt != nil):
+		c.confirmed = false
+		c.settleLocked(e.api, sourceAPI)
+	case c.source == sourceAPI && c.doubt == nil: // it stays until the API answers again
+	case outvoted:
+		c.settleLocked(c.origin.Add(-e.voters.offset), sourceVoters)
+	case c.doubt != nil:
+		c.judgeAloneLocked(e)
+	case c.source == sourceVoters && (e.voters.agreed || withinLeap(c.origin, c.believed)):
+		c.settleLocked(c.origin, "")
+	}
+}
+
+// judgeAloneLocked ends a doubt about which neither the API nor NTP says anything.
+func (c *checkedClock) judgeAloneLocked(e clockEvidence) {
+	d := c.doubt
+	d.asked = true
+	waited := c.uptime() - d.since
+	switch {
+	case d.forward && (e.voters.agreed || waited >= forwardPatience || d.atStart && e.noAPI),
+		waited >= backwardPatience && c.origin.Year() >= firstYear:
+		c.settleLocked(c.origin, "")
+	}
+}
+
+// sure reports whether a recent verdict supports the time. If not, the time is in doubt from here on.
+func (c *checkedClock) sure() bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.nowLocked(); c.doubt == nil && c.uptime() >= c.sureUntil {
+		c.doubt = &clockDoubt{since: c.uptime()}
+		c.hurry()
+	}
+	return c.doubt == nil
+}
+
+// admit reports whether the leader's work may begin. stop is called when it must end. After an undecided leap back the
+// work goes on by the state's time.
+func (c *checkedClock) admit(stop context.CancelFunc) bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.nowLocked(); c.doubt != nil && (c.doubt.forward || !c.doubt.asked) {
+		return false
+	}
+	c.stopWork = stop
+	return true
+}
+
+// interrupt ends the leader's work.
+func (c *checkedClock) interrupt() {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.stopWork()
+}
+
+// hint takes the date of an answer that may have been delayed. Such a date can confirm the wall clock. hint returns true
+// if it differs instead.
+func (c *checkedClock) hint(date time.Time) (differs bool) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	agrees := withinLeap(c.originOf(date), c.origin)
+	c.confirmed = c.confirmed || agrees && c.doubt == nil && c.source == ""
+	return !agrees
+}
+
+// A clockStatus is what a checkedClock knows at one moment.
+type clockStatus struct {
+	leaps      int
+	doubted    bool
+	unasked    bool // the sources have not been asked about the doubt
+	source     string
+	ahead      time.Duration // how far the wall clock is ahead of the believed time
+	apiKnown   bool
+	aheadOfAPI time.Duration
+}
+
+func (c *checkedClock) status() clockStatus {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.nowLocked()
+	s := clockStatus{leaps: c.leaps, doubted: c.doubt != nil, source: c.source, ahead: c.origin.Sub(c.believed)}
+	s.unasked = s.doubted && !c.doubt.asked
+	if !c.api.IsZero() {
+		s.apiKnown, s.aheadOfAPI = true, c.origin.Sub(c.api)
+	}
+	return s
+}
+
+// fault says what is wrong with the wall clock.
+func (s clockStatus) fault() error {
+	switch {
+	case s.doubted && s.ahead.Abs() > maxLeap:
+		return fmt.Errorf("this node's clock is %s the last known time, and no other source confirms it yet", aheadOf(s.ahead))
+	case s.source != "":
+		return fmt.Errorf("this node's clock is %s %s, whose time the node uses instead", aheadOf(s.ahead), s.source)
+	case s.aheadOfAPI.Abs() > maxLeap:
+		return fmt.Errorf("this node's clock is %s %s", aheadOf(s.aheadOfAPI), sourceAPI)
+	}
+	return nil
+}
+
+func aheadOf(d time.Duration) string {
+	if d < 0 {
+		return d.Abs().Round(time.Second).String() + " behind"
+	}
+	return d.Round(time.Second).String() + " ahead of"
+}

@@ -1,0 +1,181 @@
+package cluster
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"smppbridge/store"
+)
+
+const (
+	// apiTimeout bounds a request for the API's time, and so the error of its answer.
+	apiTimeout = 10 * time.Second
+
+	// How often the API is asked for its time, in pulse intervals.
+	askWhenWrong = 5
+	askWhenRight = 600
+)
+
+// NoteAPIDate takes the Date header of an answer of the SMS API. If it differs from the wall clock, the node soon
+// calls Config.APITime.
+func (n *Node) NoteAPIDate(date time.Time) {
+	if n.checked.hint(date) {
+		n.dateDiffers.Store(true)
+	}
+}
+
+// ClockFault says what is wrong with this node's clock or with the state's time. It returns nil if nothing is.
+func (n *Node) ClockFault() error {
+	if err := n.checked.status().fault(); err != nil {
+		return err
+	}
+	if view := n.lookAtClocks(); view.outvoted {
+		return fmt.Errorf("this node's clock is %s %s", aheadOf(view.offset), sourceVoters)
+	}
+	if lead := n.stateLead(); lead > maxLeap {
+		return fmt.Errorf("the time of the stored state is %s this node's clock", aheadOf(lead))
+	}
+	return nil
+}
+
+// AwaitClock waits until the sources were asked about a doubted clock, or ctx ends. Lead must run.
+func (n *Node) AwaitClock(ctx context.Context) {
+	for n.checked.status().unasked {
+		if !pause(ctx, retryPause) {
+			return
+		}
+	}
+}
+
+// stateLead returns how far the state's clock is ahead of this node's time.
+func (n *Node) stateLead() time.Duration {
+	return store.FromMillis(n.store.Clock()).Sub(n.checked.now())
+}
+
+// A clockWatch gathers evidence for a node's checkedClock, and logs its faults.
+type clockWatch struct {
+	node    *Node
+	asked   time.Time // when the API was last asked
+	alarmed time.Time // when a fault was last logged; zero = there is none
+	leaps   int       // that were logged
+}
+
+// run works until ctx ends.
+func (w *clockWatch) run(ctx context.Context) {
+	n := w.node
+	tick := time.NewTicker(n.cfg.PulseInterval)
+	defer tick.Stop()
+	for {
+		n.checked.judge(w.gather(ctx))
+		if n.IsLeader() && n.mustRewind() {
+			n.checked.interrupt()
+		}
+		w.log()
+		select {
+		case <-tick.C:
+		case <-n.checked.wake:
+		case <-ctx.Done():
+			return
+		}
+	}
+}
+
+func (w *clockWatch) gather(ctx context.Context) clockEvidence {
+	n := w.node
+	s := n.checked.status()
+	e := clockEvidence{leaps: s.leaps, synchronized: n.cfg.Synchronized != nil && n.cfg.Synchronized()}
+	e.voters = n.lookAtClocks()
+	far := e.voters.offset.Abs() > maxLeap
+	every := askWhenRight * n.cfg.PulseInterval
+	switch {
+	case s.doubted && e.synchronized && !far:
+		return e
+	case s.unasked, far && e.voters.outvoted && s.source == "":
+		every = 0
+	case s.doubted, s.fault() != nil, far, n.dateDiffers.Load():
+		every = askWhenWrong * n.cfg.PulseInterval
+	}
+	if time.Since(w.asked) >= every {
+		n.dateDiffers.Store(false)
+		e.api, e.noAPI = w.askAPI(ctx)
+		w.asked = time.Now()
+	}
+	return e
+}
+
+// askAPI returns the origin of the API's clock, or zero. none is true if there is no API.
+func (w *clockWatch) askAPI(ctx context.Context) (origin time.Time, none bool) {
+	n := w.node
+	if n.cfg.APITime == nil {
+		return time.Time{}, true
+	}
+	ctx, cancel := context.WithTimeout(ctx, apiTimeout)
+	defer cancel()
+	began := time.Now()
+	now, err := n.cfg.APITime(ctx)
+	origin = n.checked.originOf(now)
+	if err != nil || time.Since(began) > apiTimeout { // the process may have been frozen
+		n.log.DebugContext(ctx, "time of the SMS API not known", "err", err)
+		return time.Time{}, errors.Is(err, errors.ErrUnsupported)
+	}
+	return origin, false
+}
+
+func (w *clockWatch) log() {
+	n := w.node
+	if leaps := n.checked.status().leaps; leaps != w.leaps {
+		w.leaps = leaps
+		n.log.Warn("this node's clock has leapt", "node", n.cfg.NodeID)
+	}
+	switch err := n.ClockFault(); {
+	case err == nil && !w.alarmed.IsZero():
+		w.alarmed = time.Time{}
+		n.log.Info("clock is right again", "node", n.cfg.NodeID)
+	case err != nil && time.Since(w.alarmed) >= clockAlarm:
+		w.alarmed = time.Now()
+		n.log.Error("clock is wrong", "node", n.cfg.NodeID, "err", err)
+	}
+}
+
+// mustRewind reports whether the state's clock is surely ahead, and can be put back.
+func (n *Node) mustRewind() bool {
+	return n.stateLead() > maxLeap && n.store.ClusterVersion() >= store.Since(&store.Rewind{}) && n.checked.sure()
+}
+
+// awaitTime waits until the leader's work may begin, and puts the state's clock back if it is ahead. That work does not
+// run meanwhile, so it keeps no time from before a Rewind. stop must end ctx. awaitTime returns false if ctx has ended.
+func (n *Node) awaitTime(ctx context.Context, r *leaderTerm, stop context.CancelFunc) bool {
+	if n.stateLead() > maxLeap {
+		_ = n.raise(ctx, r) // a Rewind needs the cluster version; the leader's duties repeat this
+	}
+	for {
+		if n.mustRewind() {
+			n.rewind(r)
+		} else if n.checked.admit(stop) {
+			break
+		}
+		if !pause(ctx, retryPause) {
+			return false
+		}
+	}
+	if !withinLeap(n.clock.now().Round(0), n.checked.now()) { // it has kept a time that proved wrong
+		n.clock.reset(store.FromMillis(n.store.Clock()))
+	}
+	return ctx.Err() == nil
+}
+
+// rewind commits a Rewind. If that fails, the state is still ahead, and awaitTime tries again.
+func (n *Node) rewind(r *leaderTerm) {
+	lead, to := n.stateLead(), n.checked.now()
+	if !n.checked.sure() { // the clock has just leapt again
+		return
+	}
+	n.clock.reset(time.Time{})
+	if _, err := n.commit(r, &store.Rewind{To: to.UnixMilli()}); err != nil {
+		n.log.Warn("time of the state not put back", "err", err)
+		return
+	}
+	n.log.Warn("time of the state put back", "node", n.cfg.NodeID, "ahead_ms", lead.Milliseconds())
+}

@@ -1,0 +1,51 @@
+//go:build linux
+
+package main
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+	"time"
+)
+
+// wrongClock restarts a node with a clock that is hours or years off. The node must say so, serve its ESMEs by the
+// right time, and not take over leadership.
+func wrongClock(ctx context.Context, r *round, n *node) error {
+	offsets := []string{"8h", "-8h", "87600h", "-87600h"}
+	if err := restartWithClock(ctx, r, n, offsets[r.random.IntN(len(offsets))]); err != nil {
+		return err
+	}
+	within, cancel := context.WithTimeout(ctx, patience)
+	defer cancel()
+	if err := until(within, func() error {
+		answer, err := n.get(within, "/readyz")
+		if err == nil && !bytes.Contains(answer, []byte("clock")) {
+			return fmt.Errorf("%s: /readyz does not name the clock: %s", n.id, answer)
+		}
+		return err
+	}); err != nil {
+		return err
+	}
+	if err := pause(ctx, 3*time.Second); err != nil {
+		return err
+	}
+	if n.smppctl(ctx, "cluster", "transfer", n.id) == nil {
+		return fmt.Errorf("%s leads with a wrong clock", n.id)
+	}
+	return restartWithClock(ctx, r, n, "")
+}
+
+// restartWithClock restarts a node with an offset of its clock; "" = none.
+func restartWithClock(ctx context.Context, r *round, n *node, offset string) error {
+	r.strike(n)
+	defer r.heal(n)
+	if err := n.proc.terminate(ctx, stopWithin); err != nil {
+		return err
+	}
+	n.proc.setEnv("SMPPBRIDGE_TEST_CLOCK_OFFSET=" + offset)
+	if err := n.proc.start(); err != nil {
+		return err
+	}
+	return r.cluster.awaitReady(ctx, n)
+}

@@ -1,0 +1,247 @@
+package main
+
+import (
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"smppbridge/bridge/aliyun/aliyunsim"
+	"smppbridge/bridge/provider"
+	"smppbridge/smpp"
+	"smppbridge/store"
+)
+
+const tenYears = 10 * 365 * 24 * time.Hour
+
+// A settableClock runs at an offset from the machine's clock.
+type settableClock struct{ offset atomic.Int64 }
+
+func (c *settableClock) set(d time.Duration) { c.offset.Store(int64(d)) }
+func (c *settableClock) now() time.Time      { return time.Now().Add(time.Duration(c.offset.Load())) }
+func (c *settableClock) option(o *options)   { o.Now = c.now }
+
+// A datedAPI is the simulator with Date headers from a clock of its own. It can hold a call back.
+type datedAPI struct {
+	settableClock
+	sim  *aliyunsim.Server
+	addr string
+	hold chan func() // the next SendSms runs a function from here first
+}
+
+func newDatedAPI(t *testing.T) *datedAPI {
+	a := &datedAPI{hold: make(chan func(), 1)}
+	a.sim, _ = newSimulator(t)
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if r.Header.Get("X-Acs-Action") == "SendSms" {
+			select {
+			case f := <-a.hold:
+				f()
+			default:
+			}
+		}
+		w.Header().Set("Date", a.now().UTC().Format(http.TimeFormat))
+		a.sim.Handler().ServeHTTP(w, r)
+	}))
+	t.Cleanup(server.Close)
+	a.addr = server.Listener.Addr().String()
+	return a
+}
+
+func (a *datedAPI) startNode(t *testing.T, change ...func(*options)) *system {
+	s := newSystem(t, a.sim, a.addr, change...)
+	s.start()
+	s.endWithTest()
+	return s
+}
+
+func awaitClockWarning(s *system, text string) {
+	s.t.Helper()
+	s.eventually("a warning in /readyz and the log: "+text, func() bool {
+		w := httptest.NewRecorder()
+		s.readyz(w, httptest.NewRequest(http.MethodGet, "/readyz", nil))
+		return strings.Contains(w.Body.String(), text) && s.cluster.Figures().ClockWrong && strings.Contains(s.logs.String(), "clock is wrong")
+	})
+}
+
+func awaitRightTime(s *system) {
+	s.t.Helper()
+	s.eventually("the right time in node and state", func() bool {
+		return time.Since(s.cluster.Now().Round(0)).Abs() < time.Minute && time.Until(store.FromMillis(s.store.Clock())) < time.Minute
+	})
+}
+
+func wantDeliveredOnce(s *system, c *client, ids map[string]string) {
+	s.t.Helper()
+	for to, id := range ids {
+		if r := c.receipt(id); !strings.Contains(string(r.pdu.ShortMessage), "stat:DELIVRD") || s.executed(to) != 1 {
+			s.t.Errorf("%s: %d SMS, receipt %s", to, s.executed(to), r.pdu.ShortMessage)
+		}
+	}
+}
+
+func scheduledIn(d time.Duration) func(*smpp.SubmitSM) {
+	return func(m *smpp.SubmitSM) { m.ScheduleDeliveryTime = smpp.FormatTime(time.Now().Add(d)) }
+}
+
+// playLeap lets a clock leap while messages are reported, scheduled, in flight and waiting. s leads at first.
+func playLeap(s *system, api *datedAPI, clock *settableClock, leap time.Duration) {
+	c := s.bind("test", smpp.Transmitter)
+	ids := map[string]string{}
+	submit := func(to string) { ids[to] = c.mustSubmit(to, "hello") }
+	submit("13900139001")
+	s.eventually("the report", func() bool { return s.state(ids["13900139001"]) == store.StateFinal })
+	scheduled := c.mustSubmit("13900139002", "hello", scheduledIn(6*time.Hour))
+	called, leapt := make(chan struct{}), make(chan struct{})
+	api.hold <- func() { close(called); <-leapt }
+	submit("13900139003")
+	soon(s.t, called, "the call")
+	s.bridge.Pause()
+	submit("13900139004")
+	clock.set(leap)
+	s.bridge.Resume()
+	close(leapt)
+	if leap.Abs() > time.Minute {
+		awaitClockWarning(s, "the SMS API")
+	}
+	awaitRightTime(s)
+	submit("13900139005")
+	wantDeliveredOnce(s, s.bind("test", smpp.Receiver), ids)
+	if got := s.state(scheduled); got != store.StateAccepted {
+		s.t.Errorf("the scheduled message is %v, want it to wait", got)
+	}
+}
+
+func TestClockLeapOnOneNode(t *testing.T) {
+	t.Parallel()
+	for _, leap := range []time.Duration{5 * time.Second, -5 * time.Second, 12 * time.Minute, 8 * time.Hour, -8 * time.Hour, tenYears, -tenYears} {
+		t.Run(leap.String(), func(t *testing.T) {
+			t.Parallel()
+			api, clock := newDatedAPI(t), new(settableClock)
+			s := api.startNode(t, clock.option)
+			playLeap(s, api, clock, leap)
+			clock.set(0)
+			s.eventually("the end of the warning", func() bool { return s.cluster.ClockFault() == nil })
+		})
+	}
+}
+
+// TestClockLeapOnThreeNodes: a node with a right clock leads, also if the wrong clocks are the majority.
+func TestClockLeapOnThreeNodes(t *testing.T) {
+	t.Parallel()
+	for wrong, leap := range map[int]time.Duration{1: -tenYears, 2: 8 * time.Hour, 3: tenYears} {
+		t.Run(fmt.Sprint(wrong, " by ", leap), func(t *testing.T) {
+			t.Parallel()
+			api, clock := newDatedAPI(t), new(settableClock)
+			f := prepareThreeAt(t, api.sim, api.addr)
+			for _, s := range f.nodes[:wrong] {
+				clock.option(&s.opts)
+			}
+			f.start()
+			playLeap(f.nodes[0], api, clock, leap)
+			f.nodes[0].eventually("a leader with a right clock", func() bool { return wrong == 3 || f.awaitLeader().opts.Now == nil })
+		})
+	}
+}
+
+// TestClockOfTheStateRecovers: the state was written at the cluster version of the first release, by a clock far ahead.
+func TestClockOfTheStateRecovers(t *testing.T) {
+	t.Parallel()
+	for _, lead := range []time.Duration{8 * time.Hour, tenYears} {
+		t.Run(lead.String(), func(t *testing.T) {
+			t.Parallel()
+			api := newDatedAPI(t)
+			api.set(lead)
+			s := api.startNode(t, api.option, func(o *options) { o.Cluster.HoldVersion = true })
+			c := s.bind("test", smpp.Transmitter)
+			ids := map[string]string{"13900139001": c.mustSubmit("13900139001", "reported")}
+			s.eventually("the report", func() bool { return s.state(ids["13900139001"]) == store.StateFinal })
+			s.bridge.Pause()
+			ids["13900139002"] = c.mustSubmit("13900139002", "waits")
+			for _, out := range []bool{true, false} {
+				if _, err := s.bridge.SetOptOuts(t.Context(), "test", []string{"13900139001"}, out); err != nil {
+					t.Fatal(err)
+				}
+			}
+			s.hangUp()
+			s.stop()
+			api.set(0)
+			s.opts.Cluster.HoldVersion = false
+			s.start()
+			awaitRightTime(s)
+			c = s.bind("test", smpp.Transceiver)
+			scheduled := c.mustSubmit("13900139003", "later", scheduledIn(6*time.Hour))
+			ids["13900139004"] = c.mustSubmit("13900139004", "fresh", func(m *smpp.SubmitSM) {
+				m.ValidityPeriod = smpp.FormatTime(time.Now().Add(time.Hour))
+			})
+			wantDeliveredOnce(s, c, ids)
+			if got := s.state(scheduled); got != store.StateAccepted {
+				t.Errorf("the scheduled message is %v, want it to wait", got)
+			}
+			if err := s.bridge.Incoming(t.Context(), []provider.IncomingMessage{{Phone: "13900139001", Text: "TD", SentAt: time.Now()}}); err != nil {
+				t.Fatal(err)
+			}
+			if list, _, err := s.bridge.OptOuts("test", "", 10); len(list) != 1 {
+				t.Errorf("opt-outs: %v, %v; want the one that came after the operator's opt-in", list, err)
+			}
+		})
+	}
+}
+
+// TestClockIsPutBackWhileRunning: no source has contradicted the wrong time, so the state has it.
+func TestClockIsPutBackWhileRunning(t *testing.T) {
+	t.Parallel()
+	api := newDatedAPI(t)
+	api.set(8 * time.Hour)
+	s := api.startNode(t, api.option)
+	c := s.bind("test", smpp.Transceiver)
+	c.receipt(c.mustSubmit("13900139001", "hello"))
+	api.set(0)
+	awaitRightTime(s)
+	scheduled := c.mustSubmit("13900139002", "hello", scheduledIn(6*time.Hour))
+	wantDeliveredOnce(s, c, map[string]string{"13900139003": c.mustSubmit("13900139003", "hello")})
+	if got := s.state(scheduled); got != store.StateAccepted {
+		t.Errorf("the scheduled message is %v, want it to wait", got)
+	}
+}
+
+// TestClockOfASuspendedMachine has leapt rightly, so a message that has expired meanwhile is not sent.
+func TestClockOfASuspendedMachine(t *testing.T) {
+	t.Parallel()
+	api := newDatedAPI(t)
+	s := api.startNode(t, api.option)
+	c := s.bind("test", smpp.Transceiver)
+	old := c.mustSubmit("13900139001", "hello", scheduledIn(time.Hour))
+	due := c.mustSubmit("13900139002", "hello", scheduledIn(3*time.Hour))
+	api.set(3 * time.Hour)
+	wantDeliveredOnce(s, c, map[string]string{"13900139002": due, "13900139003": c.mustSubmit("13900139003", "hello")})
+	if r := c.receipt(old); !strings.Contains(string(r.pdu.ShortMessage), "stat:EXPIRED") {
+		t.Errorf("receipt %s, want EXPIRED", r.pdu.ShortMessage)
+	}
+}
+
+func TestClockWrongAtAStart(t *testing.T) {
+	t.Parallel()
+	api, clock := newDatedAPI(t), new(settableClock)
+	clock.set(12 * time.Minute) // at the first start, only the answers to calls show this
+	s := api.startNode(t, clock.option)
+	c := s.bind("test", smpp.Transceiver)
+	scheduled := c.mustSubmit("13900139001", "hello", scheduledIn(6*time.Hour))
+	c.receipt(c.mustSubmit("13900139002", "hello"))
+	awaitClockWarning(s, "ahead of the SMS API")
+	for to, offset := range map[string]time.Duration{"13900139003": 8 * time.Hour, "13900139004": -tenYears} {
+		awaitRightTime(s)
+		s.hangUp()
+		s.stop()
+		clock.set(offset)
+		s.start()
+		c = s.bind("test", smpp.Transceiver)
+		wantDeliveredOnce(s, c, map[string]string{to: c.mustSubmit(to, "hello")})
+		if got := s.state(scheduled); got != store.StateAccepted {
+			t.Errorf("offset %v: the scheduled message is %v, want it to wait", offset, got)
+		}
+	}
+}

@@ -1,0 +1,22 @@
+package main
+
+import (
+	"os"
+	"time"
+
+	"golang.org/x/sys/unix"
+)
+
+// timesyncFile is touched by systemd-timesyncd whenever it has synchronised the clock.
+const timesyncFile = "/run/systemd/timesync/synchronized"
+
+// ntpSynchronized reports whether NTP vouches for the machine's clock. The kernel withdraws that when the clock is set.
+func ntpSynchronized() bool {
+	var status unix.Timex // without Modes the call only reads
+	if state, err := unix.Adjtimex(&status); err == nil {
+		return state != unix.TIME_ERROR
+	}
+	// systemd's ProtectClock forbids the call.
+	info, err := os.Stat(timesyncFile)
+	return err == nil && time.Since(info.ModTime()).Abs() < 30*time.Second
+}

@@ -1,0 +1,159 @@
+package store
+
+import (
+	"bytes"
+	"encoding/binary"
+)
+
+// Rewind puts the state's clock back to To, after a wrong clock has stamped commands. No other command lowers it.
+//
+// The true time of an event that is dated after To is not known. It is dated To, so that nothing seems older than it
+// is, and its deadlines move with it.
+type Rewind struct{ To int64 }
+
+func (*Rewind) kind() Kind      { return KindRewind }
+func (m *Rewind) walk(c *codec) { c.time(&m.To) }
+
+const (
+	// rewindGrace is the least validity that Rewind leaves to a message, in ms.
+	rewindGrace = 60_000
+
+	// farAhead is a lead of the state's clock, in ms, beyond which no ESME with a right clock schedules a message.
+	farAhead = 31 * 24 * 3600 * 1000
+)
+
+// A rewinder applies a Rewind. The time of its transaction is the new time.
+type rewinder struct {
+	*txn
+	from int64 // the old time
+}
+
+func applyRewind(t *txn, c *Rewind) None {
+	if c.To >= t.at || c.To <= 0 {
+		return None{}
+	}
+	r := rewinder{txn: t, from: t.at}
+	t.at, t.meta.clock = c.To, c.To
+	r.redateLimits() // it needs the old times of the messages
+	r.each(bktStates, "", r.redateStatus)
+	r.each(bktAttempts, "", r.redateAttempt)
+	r.each(bktOutbox, "", r.redateReceipt)
+	r.each(bktOrphans, "", r.redateOrphan)
+	r.each(bktRegistry, "", r.redateRecord)
+	r.each(bktParts, historyPrefix, r.redateHistory)
+	r.each(bktMeta, metaEpoch, r.redateEpoch)
+	return None{}
+}
+
+// each calls f for the entries whose keys begin with prefix. f may change its entry, or move it to a lower key.
+func (r rewinder) each(id bucketID, prefix string, f func(k, v []byte)) {
+	c := r.bucket(id).Cursor()
+	var next []byte
+	for k, v := c.Seek([]byte(prefix)); k != nil && bytes.HasPrefix(k, []byte(prefix)) && r.err == nil; k, v = c.Seek(next) {
+		next = append(append(next[:0], k...), 0)
+		f(k, v)
+	}
+}
+
+// deadline moves a deadline back by lead. A node with a right clock may have set it, so some time is always left.
+func (r rewinder) deadline(at, lead int64) int64 {
+	if at <= r.at+lead { // the wrong clock cannot have set it
+		return at
+	}
+	return min(at, max(at-lead, r.at+rewindGrace))
+}
+
+func (r rewinder) redateStatus(k, raw []byte) {
+	was, err := decodeStatus(raw)
+	if r.fail(err); was.ChangedAt <= r.at {
+		return
+	}
+	n, next := Number(binary.BigEndian.Uint64(k)), was
+	if was.AcceptedAt > r.at && was.State != StateFinal {
+		r.redateMessage(n, was.AcceptedAt-r.at)
+	}
+	next.AcceptedAt, next.DoneAt = min(was.AcceptedAt, r.at), min(was.DoneAt, r.at)
+	switch lead := was.ChangedAt - r.at; {
+	case was.Action.Sends(): // the leader decides again whether it must wait
+		_, v := r.message(n)
+		next.DueAt = sendDue(r.at, &v)
+	case was.Action == ActionParts:
+		next.DueAt = r.deadline(was.DueAt, lead)
+	default:
+		next.DueAt = max(was.DueAt-lead, r.at)
+	}
+	r.move(n, &was, next)
+}
+
+// redateMessage moves the deadlines of a message whose acceptance moves back by lead. A schedule may be an absolute
+// time of the ESME, and a message must not be sent early. So a schedule stays, unless only the wrong clock explains it.
+func (r rewinder) redateMessage(n Number, lead int64) {
+	raw, _ := r.message(n)
+	m, err := decodeMessage(raw)
+	if r.fail(err); err != nil || m.SendAt != 0 && lead < farAhead {
+		return
+	}
+	m.SendAt, m.Expires = r.deadline(m.SendAt, lead), r.deadline(m.Expires, lead)
+	if m.AnswerBy > r.at+lead {
+		m.AnswerBy -= lead
+	}
+	r.put(bktMessages, key8(uint64(n)), appendMessage(nil, &m))
+}
+
+func (r rewinder) redateAttempt(k, raw []byte) {
+	a, err := decodeAttempt(raw)
+	if r.fail(err); a.begun > r.at {
+		a.begun = r.at
+		r.put(bktAttempts, k, a.encode(nil))
+	}
+}
+
+func (r rewinder) redateReceipt(k, raw []byte) {
+	e, err := decodeReceipt("", 0, raw)
+	if r.fail(err); e.QueuedAt > r.at {
+		e.AcceptedAt, e.DoneAt, e.QueuedAt = min(e.AcceptedAt, r.at), min(e.DoneAt, r.at), r.at
+		r.put(bktOutbox, k, appendReceipt(nil, &e))
+	}
+}
+
+func (r rewinder) redateOrphan(k, raw []byte) {
+	report, at, err := decodeOrphan(raw)
+	if r.fail(err); at > r.at {
+		r.put(bktOrphans, k, appendOrphan(nil, &report, r.at))
+	}
+}
+
+func (r rewinder) redateRecord(k, raw []byte) {
+	record, err := decodeRecord(k, raw)
+	if r.fail(err); record.At > r.at {
+		record.At = r.at
+		r.put(bktRegistry, k, appendRecord(nil, r.at, record.Value))
+		r.view.record(record)
+	}
+}
+
+func (r rewinder) redateHistory(k, raw []byte) {
+	h, in := partsHistory{key: k}, reader(raw)
+	h.walk(&in)
+	r.fail(in.in.end())
+	var lead int64
+	for i := range h.texts {
+		x := &h.texts[i]
+		lead, x.lastAt = max(lead, x.lastAt-r.at), min(x.lastAt, r.at)
+	}
+	if lead == 0 {
+		return
+	}
+	r.del(bktParts, h.expiryKey())
+	h.until = r.deadline(h.until, lead)
+	r.put(bktParts, h.expiryKey(), nil)
+	out := codec{writes: true}
+	h.walk(&out)
+	r.put(bktParts, k, out.out)
+}
+
+func (r rewinder) redateEpoch(k, raw []byte) {
+	if len(raw) == 16 && int64(binary.BigEndian.Uint64(raw[8:])) > r.at {
+		r.put(bktMeta, k, append(cloneOctets(raw[:8]), key8(uint64(r.at))...))
+	}
+}

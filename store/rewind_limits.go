@@ -1,0 +1,89 @@
+package store
+
+import "encoding/binary"
+
+// redateLimits is the part of a Rewind for everything that counts messages. The memory of phones and digests is rebuilt
+// from the file: nodes may have forgotten different entries, and those could count again at the new time.
+func (r rewinder) redateLimits() {
+	r.flushMeters()
+	r.each(bktMeters, "", r.redateMeter)
+	r.flushDays()
+	r.each(bktDays, "", r.redateDay)
+	clear(r.recent)
+	r.each(bktRecent, "", r.redateDigest)
+	r.each(bktSends, "", r.redateSend)
+	clear(r.phones)
+	l := loaded{machine: r.machine}
+	r.each(bktSends, "", func(k, v []byte) { r.fail(l.loadSend(nil, k, v)) })
+}
+
+func (r rewinder) redateMeter(k, _ []byte) {
+	m := r.meter(string(k))
+	for i := range m.rules {
+		x := &m.rules[i]
+		x.bucket.at = min(x.bucket.at, r.at)
+		now := spent{at: r.at}
+		if x.kind == RuleWindow {
+			now.at = x.rule.window(r.at)
+		}
+		for n := len(x.counts); n > 0 && x.counts[n-1].at >= now.at; n-- {
+			now.amount += x.counts[n-1].amount
+			x.counts = x.counts[:n-1]
+		}
+		if now.amount > 0 {
+			x.counts = append(x.counts, now)
+		}
+	}
+	r.touch(m)
+}
+
+// redateDay adds the counts of a later day to today's, because their attempts are dated today.
+func (r rewinder) redateDay(k, raw []byte) {
+	later, err := decodeDay(k, raw)
+	if r.fail(err); later.Day <= dayName(r.at) {
+		return
+	}
+	today := r.day(&attemptRecord{begun: r.at, route: later.Route, template: later.Template})
+	for i, n := range today.numbers() {
+		*n += *later.numbers()[i]
+	}
+	key, err := later.key()
+	r.fail(err)
+	delete(r.days, key)
+	r.del(bktDays, k)
+}
+
+// redateDigest moves a digest with the acceptance of its message. Of two entries with one digest the later one stays.
+func (r rewinder) redateDigest(k, raw []byte) {
+	d := decoder{b: raw}
+	dig, account := d.recent()
+	r.fail(d.end())
+	until, n := parsePlace(k)
+	if s, ok := r.status(n); !ok || s.AcceptedAt > r.at {
+		r.del(bktRecent, k)
+		if !ok || until <= r.from {
+			return
+		}
+		until -= s.AcceptedAt - r.at
+		r.put(bktRecent, recentKey(until, n), cloneOctets(raw))
+	}
+	if earlier, ok := r.recent[string(account)][dig]; ok {
+		r.del(bktRecent, recentKey(earlier.until, earlier.number))
+	}
+	r.setRecent(account, dig, recentMessage{number: n, until: until})
+}
+
+// redateSend moves a charge on a phone. It keeps its age, so that the charges of a day do not fill one hour's limit.
+// A charge whose call may be under way is dated like its attempt, so that it can be given back.
+func (r rewinder) redateSend(k, raw []byte) {
+	at := int64(binary.BigEndian.Uint64(k))
+	if at <= r.at {
+		return
+	}
+	to := r.at
+	if age := r.from - at; age > rewindGrace {
+		to = max(to-age, 0)
+	}
+	r.del(bktSends, k)
+	r.put(bktSends, sendKey(to, binary.BigEndian.Uint64(k[8:])), cloneOctets(raw))
+}

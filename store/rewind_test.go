@@ -1,0 +1,82 @@
+package store
+
+import (
+	"math/rand/v2"
+	"reflect"
+	"testing"
+)
+
+func TestRewindMovesDeadlines(t *testing.T) {
+	const hour = 3600_000
+	for _, lead := range []int64{8 * hour, 87600 * hour} {
+		h := newNamed(t)
+		h.apply(&Raise{Version: Version})
+		timed := func(sendAt, expires int64) Message {
+			m := message("a")
+			m.SendAt, m.Expires = sendAt, expires
+			return m
+		}
+		before := h.accept(timed(t0+hour, t0+2*hour))[0]
+		h.now += lead
+		n := h.accept(timed(0, h.now+hour), timed(0, t0+hour), timed(h.now+hour, 0), message("a"), message("a"))
+		h.begin(n[3])
+		h.report(DeliveryReport{Number: n[4], Attempt: h.begin(n[4]).ID, Ending: EndDelivered})
+		limited := &Accept{Messages: []Submission{{Message: message("a")}}, Charges: [][]Charge{{{Key: "k", Amount: 1, Rules: []Rule{
+			{Kind: RuleBucket, Limit: 1, Burst: 1, Period: hour}, {Kind: RuleRolling, Limit: 1, Period: hour}, {Kind: RuleWindow, Limit: 1, Period: hour},
+		}}, {Key: PhoneKeyPrefix + "1", Amount: 1, Rules: []Rule{{Kind: RuleRolling, Limit: 1, Period: hour}}}}}}
+		h.apply(limited)
+		h.apply(&Rewind{To: t0})
+		schedule := t0 + hour
+		if lead < farAhead {
+			schedule += lead
+		}
+		for number, want := range map[Number][2]int64{
+			before: {t0 + hour, t0 + 2*hour}, n[0]: {t0, t0 + hour}, n[1]: {t0, t0 + hour}, n[2]: {schedule, 0}, n[3]: {t0 + 30_000, 0},
+		} {
+			if m, s, err := h.Lookup(number); err != nil || [2]int64{s.DueAt, m.Expires} != want {
+				t.Errorf("lead %d, message %s: due at %d, expires at %d, %v; want %d", lead, number, s.DueAt, m.Expires, err, want)
+			}
+		}
+		if r := h.outbox("a")[0]; h.Clock() != t0 || r.QueuedAt != t0 || r.DoneAt != t0 {
+			t.Errorf("lead %d: clock %d, receipt %+v", lead, h.Clock(), r)
+		}
+		if days, err := h.Days("0", "9"); len(days) != 1 || days[0].Day != dayName(t0) || days[0].Delivered != 1 {
+			t.Errorf("lead %d: days %+v, %v", lead, days, err)
+		}
+		for _, h.now = range []int64{t0, t0 + 2*hour} {
+			if ok := h.apply(limited).(*AcceptResult).Items[0].Code == AcceptOK; ok != (h.now > t0) {
+				t.Errorf("lead %d: after %d ms the limits have room: %t", lead, h.now-t0, ok)
+			}
+		}
+	}
+}
+
+// TestRewindIsTheSameOnAllNodes, also on one that restarts often, and on one that applies all entries at once.
+func TestRewindIsTheSameOnAllNodes(t *testing.T) {
+	for seed := range uint64(8) {
+		h, restarted, batched := newHarness(t), newHarness(t), newHarness(t)
+		d := &driver{h: h, rnd: rand.New(rand.NewPCG(seed, 9)), inc: 1}
+		var log []Entry
+		apply := func(c Command) {
+			restarted.now = h.now
+			if got, want := restarted.apply(c), h.apply(c); !reflect.DeepEqual(got, want) {
+				t.Fatalf("seed %d: %T: got %+v, want %+v", seed, c, got, want)
+			}
+			log = append(log, Entry{Index: h.index, Term: 1, Command: Encode(h.now, c)})
+		}
+		apply(&Raise{Version: Version})
+		for range 400 {
+			apply(d.next())
+			if d.chance(5) {
+				h.now += (d.rnd.Int64N(2)*2 - 1) << d.rnd.IntN(36)
+				apply(&Rewind{To: h.now})
+			}
+			if d.chance(10) {
+				restarted.restart()
+			}
+		}
+		if _, err := batched.Apply(log); err != nil || h.sum() != restarted.sum() || h.sum() != batched.sum() {
+			t.Fatalf("seed %d: the files differ: %v", seed, err)
+		}
+	}
+}
