@@ -53,6 +53,14 @@ groups:
           summary: The clock of {{ $labels.instance }} is off by {{ $value }} s; from 2 s on the node does not lead.
           runbook: README.md#clock-off
 
+      - alert: SmppbridgeClockWrong
+        expr: smppbridge_cluster_clock_wrong == 1
+        for: 2m
+        labels: {severity: warn}
+        annotations:
+          summary: The clock of {{ $labels.instance }} or the time in its state is wrong; /readyz says how.
+          runbook: README.md#clock-wrong
+
       - alert: SmppbridgeStatesDiffer
         expr: max(smppbridge_cluster_diverged_members) > 0 or sum(increase(smppbridge_cluster_undecided_total[1h])) > 0
         labels: {severity: page}
