@@ -11,6 +11,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"strings"
 	"sync"
 	"time"
 )
@@ -50,9 +51,9 @@ func newLab(ctx context.Context, o options, dir string) (*lab, error) {
 		return nil, err
 	}
 	l.fabric.attach(ctx, outside, esmeIP(), apiIP())
-	certs := []string{"cluster", "certs", "--dir", filepath.Join(dir, certsDir)}
+	var ids []string
 	for i := range o.nodes + 1 { // one more, for a node that joins
-		certs = append(certs, fmt.Sprintf("n%d=%s", i+1, nodeIP(i)))
+		ids = append(ids, fmt.Sprintf("n%d", i+1))
 		ns, err := newNamespace(nodeIP(i))
 		if err != nil {
 			return nil, err
@@ -60,8 +61,8 @@ func newLab(ctx context.Context, o options, dir string) (*lab, error) {
 		l.fabric.attach(ctx, ns.tun, nodeIP(i))
 		l.spaces = append(l.spaces, ns)
 	}
-	if out, err := exec.CommandContext(ctx, o.ctl, certs...).CombinedOutput(); err != nil {
-		return nil, fmt.Errorf("smppctl cluster certs: %w: %s", err, bytes.TrimSpace(out))
+	if err := l.certify(ctx, ids...); err != nil {
+		return nil, err
 	}
 	l.api, err = newAPI(ctx, o)
 	if err != nil {
@@ -69,6 +70,22 @@ func newLab(ctx context.Context, o options, dir string) (*lab, error) {
 	}
 	go func() { l.probed <- l.probe.run(ctx, dir) }() // ends with ctx
 	return l, os.WriteFile(filepath.Join(dir, "policy.yaml"), []byte(l.api.policy()), 0o600)
+}
+
+// certify makes certificates for node ids. Each is valid on all hosts, so that nodes can move.
+func (l *lab) certify(ctx context.Context, ids ...string) error {
+	var hosts []string
+	for i := range l.spaces {
+		hosts = append(hosts, nodeIP(i).String())
+	}
+	args := []string{"cluster", "certs", "--renew", "--dir", filepath.Join(l.dir, certsDir)}
+	for _, id := range ids {
+		args = append(args, id+"="+strings.Join(hosts, ","))
+	}
+	if out, err := exec.CommandContext(ctx, l.bin.ctl, args...).CombinedOutput(); err != nil {
+		return fmt.Errorf("smppctl cluster certs: %w: %s", err, bytes.TrimSpace(out))
+	}
+	return nil
 }
 
 // wait returns when everything that runs in the lab has ended, which it does with its ctx.
@@ -133,7 +150,7 @@ func (c *cluster) joinAt(ctx context.Context, member, n *node) error {
 	ctx, cancel := context.WithTimeout(ctx, joinWithin)
 	defer cancel()
 	return until(ctx, func() error {
-		return member.smppctl(ctx, "cluster", "join", n.id, net.JoinHostPort(n.ip.String(), clusterPort))
+		return member.smppctl(ctx, "cluster", "join", n.id, n.clusterAddr())
 	})
 }
 

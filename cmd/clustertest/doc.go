@@ -42,5 +42,10 @@
 // Time namespaces do not cover the wall clock. So the scene "wrong clock" gives the daemon an offset through its
 // environment (scenes_clock.go).
 //
+// The scene "random operations" replaces, empties, copies, moves and restores nodes as the README describes (operator.go,
+// operator_steps.go). It plays each kind of step --rounds times, in random order, on one cluster, and compares the ledgers at
+// the end. It prints its steps. --seed repeats the steps, but not their timing. The log of host 2 is n2.log, whichever node
+// runs there.
+//
 // Read round.go first, then scenes.go (the faults), traffic.go and session.go (the ESMEs), verdict.go.
 package main

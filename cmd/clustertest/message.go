@@ -52,6 +52,8 @@ type receipt struct {
 	state   smpp.MessageState
 	at      time.Time
 	session *session
+
+	restores int // of the cluster, before this receipt
 }
 
 // whole reports whether all parts were accepted.
@@ -75,6 +77,7 @@ type book struct {
 	byKey    map[string]*message  // guarded by mu
 	byID     map[string]*part     // guarded by mu
 	stray    map[string][]receipt // guarded by mu; by an id that no answer has named (yet)
+	restores int                  // guarded by mu
 	open     int                  // guarded by mu; parts without answer
 	oks      []okay               // guarded by mu
 	stall    time.Duration        // guarded by mu; for how long the machine stood still in the round
@@ -109,6 +112,13 @@ func (b *book) stalled(d time.Duration) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.stall = d
+}
+
+// restored notes that the cluster goes on with an older state.
+func (b *book) restored() {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.restores++
 }
 
 // compose enters a new message.
@@ -161,6 +171,7 @@ func (b *book) abandoned(p *part) {
 func (b *book) received(r receipt) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
+	r.restores = b.restores
 	if p := b.byID[r.id]; p != nil {
 		p.receipts = append(p.receipts, r)
 		return

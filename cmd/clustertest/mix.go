@@ -57,10 +57,10 @@ func (t *traffic) advert(account string) func() (*part, *smpp.SubmitSM) {
 // mix has the API do all at once what it can do to its users, for as long as the command line says.
 func mix(ctx context.Context, r *round) error {
 	a := r.cluster.lab.api
-	over := time.Now().Add(r.span)
+	over := time.Now().Add(r.options.mix)
 	var err error
 	for err == nil && time.Now().Before(over) {
-		if err = a.misbehave(r.random, r.span > mixShort); err == nil {
+		if err = a.misbehave(r.random, r.options.mix > mixShort); err == nil {
 			err = pause(ctx, mixTurnLeast+rand.N(mixTurnMost-mixTurnLeast))
 		}
 	}

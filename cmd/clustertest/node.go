@@ -71,6 +71,16 @@ func newNode(ctx context.Context, bin programs, dir string, index int, ns *names
 
 func (n *node) configFile() string { return filepath.Join(n.home, "node.yaml") }
 
+func (n *node) dataDir() string { return filepath.Join(n.disk.dir, "data") }
+
+func (n *node) clusterAddr() string { return net.JoinHostPort(n.ip.String(), clusterPort) }
+
+// rename gives a stopped node another id. Its log keeps its file name.
+func (n *node) rename(id string) error {
+	n.id = id
+	return n.configure()
+}
+
 // configure writes the node's configuration.
 func (n *node) configure() error { return os.WriteFile(n.configFile(), []byte(n.config()), 0o600) }
 
@@ -93,7 +103,7 @@ policy: {file: "%s"}
 credentials: {default: {source: file, file: "%[12]s"}, second: {source: file, file: "%[13]s"}}
 drain_time: 5s
 log: {level: info, format: text}
-`, n.id, filepath.Join(n.disk.dir, "data"), at(smppPort), adminAddr, at(callbackPort), callbackSecret,
+`, n.id, n.dataDir(), at(smppPort), adminAddr, at(callbackPort), callbackSecret,
 		at(clusterPort), n.founds, filepath.Join(certs, n.id), filepath.Join(certs, "ca.crt"), policy, filepath.Join(n.home, "key"), filepath.Join(n.home, "second"))
 }
 
@@ -137,12 +147,13 @@ func (n *node) smppctl(ctx context.Context, args ...string) error {
 // wipe empties the disk of a node that does not run. It will wait to be joined.
 func (n *node) wipe() error {
 	n.founds = false
-	return errors.Join(n.configure(), os.RemoveAll(filepath.Join(n.disk.dir, "data")))
+	return errors.Join(n.configure(), os.RemoveAll(n.dataDir()))
 }
 
 // recover makes of the data of a node that does not run a cluster of that node alone.
-func (n *node) recover(ctx context.Context) error {
-	out, err := exec.CommandContext(ctx, n.proc.args[0], "recover", "--config", n.configFile(), "--yes").CombinedOutput()
+func (n *node) recover(ctx context.Context, flags ...string) error {
+	args := append([]string{"recover", "--config", n.configFile(), "--yes"}, flags...)
+	out, err := exec.CommandContext(ctx, n.proc.args[0], args...).CombinedOutput()
 	if err != nil {
 		return fmt.Errorf("%s: recover: %w: %s", n.id, err, bytes.TrimSpace(out))
 	}

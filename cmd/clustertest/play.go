@@ -85,14 +85,14 @@ func chosen(o options) ([]scene, error) {
 func (p *player) scene(ctx context.Context, s scene) error {
 	row := p.report.row(s)
 	rounds := p.options.rounds
-	if s.mixed {
+	if s.mixed || s.moves {
 		rounds = 1
 	}
 	for i := range rounds {
 		if err := p.need(ctx, s); err != nil {
 			return err
 		}
-		r := &round{cluster: p.cluster, book: p.book, random: p.random, span: p.options.mix}
+		r := &round{cluster: p.cluster, book: p.book, random: p.random, options: p.options}
 		t, err := r.play(ctx, s, p.options.load)
 		if ctx.Err() != nil {
 			return ctx.Err()
@@ -106,6 +106,9 @@ func (p *player) scene(ctx context.Context, s scene) error {
 		}
 	}
 	row.close(p.late())
+	if s.moves {
+		p.drop(ctx)
+	}
 	return nil
 }
 

@@ -29,7 +29,7 @@ type round struct {
 	book    *book
 	traffic *traffic
 	random  *rand.Rand
-	span    time.Duration // of a scene that lasts as long as the command line says
+	options options
 	number  int
 
 	hurt     []disturbance
@@ -49,6 +49,7 @@ type scene struct {
 	quiet   bool // ESMEs of nodes that are not hurt must notice nothing
 	mixed   bool // with traffic of its own, once, and to be drained for long: see mix.go
 	upgrade bool // each round begins with a new cluster of the released daemon
+	moves   bool // nodes change ids and hosts: it is played once, and its cluster is not used again
 	play    func(ctx context.Context, r *round) error
 }
 

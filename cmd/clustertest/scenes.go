@@ -53,6 +53,7 @@ func scenes() []scene {
 		{name: "replace a dead node", nodes: 3, quiet: true, play: replace},
 		{name: "majority lost", core: true, nodes: 3, play: loseMajority},
 		{name: "majority lost, two recovered", nodes: 3, play: recoverTwo},
+		{name: "random operations", nodes: 3, moves: true, play: operate},
 	}
 }
 

@@ -7,7 +7,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net"
 	"strings"
 	"time"
 
@@ -190,7 +189,7 @@ func recoverTwo(ctx context.Context, r *round) error {
 
 // refuses asks a node to join one that was recovered apart from it.
 func refuses(ctx context.Context, member, n *node) error {
-	err := member.smppctl(ctx, "cluster", "join", n.id, net.JoinHostPort(n.ip.String(), clusterPort))
+	err := member.smppctl(ctx, "cluster", "join", n.id, n.clusterAddr())
 	if err == nil || !strings.Contains(err.Error(), "each was recovered by itself") {
 		return fmt.Errorf("%s joins %s, which has another history: %w", member.id, n.id, cmp.Or(err, errors.New("done")))
 	}

@@ -5,6 +5,8 @@ package main
 import (
 	"context"
 	"fmt"
+	"net"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -71,6 +73,10 @@ func startTraffic(ctx context.Context, c *cluster, b *book, s scene, load float6
 	if s.mixed {
 		t.longs.account, t.capped.account, t.capped.text = "mix-long", "mix-capped", "支付码%s，请勿转发。"
 		fleet = t.mixFleet
+	}
+	if s.moves {
+		t.addrs = append(t.addrs, net.JoinHostPort(nodeIP(len(c.nodes)).String(), smppPort))
+		fleet = t.operatorFleet
 	}
 	for home := range c.nodes {
 		for _, e := range fleet(home) {
@@ -217,6 +223,20 @@ func (e *esme) run(ctx context.Context) {
 
 // stop ends submitting; receipts are still taken.
 func (t *traffic) stop() { t.stopped.Store(true) }
+
+// resume undoes stop.
+func (t *traffic) resume() { t.stopped.Store(false) }
+
+// answered reports whether no session waits for a submit_sm_resp. After stop, a true result stays true.
+func (t *traffic) answered() bool {
+	t.sessions.mu.Lock()
+	defer t.sessions.mu.Unlock()
+	return !slices.ContainsFunc(t.sessions.list, func(s *session) bool {
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		return len(s.pending) > 0
+	})
+}
 
 // close unbinds all ESMEs.
 func (t *traffic) close() {

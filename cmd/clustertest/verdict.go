@@ -201,9 +201,9 @@ func (t *tally) receipts(p *part, hurt []disturbance) {
 			t.early++
 			t.example(fmt.Sprintf("receipt on n%d, %s before the answer", r.session.node+1, ahead), p)
 		}
-		if r.phone != p.of.phone || r.state != p.receipts[0].state {
+		if r.phone != p.of.phone || !agree(p.receipts[0], r) {
 			t.wrong++
-			t.example("wrong receipt", p)
+			t.example(fmt.Sprintf("wrong receipt: %v, the first says %v", r.state, p.receipts[0].state), p)
 		}
 		if i == 0 {
 			continue
@@ -216,6 +216,13 @@ func (t *tally) receipts(p *part, hurt []disturbance) {
 		t.example(fmt.Sprintf("extra receipt on n%d at %s, first on n%d at %s", r.session.node+1, clock(r.at),
 			p.receipts[0].session.node+1, clock(p.receipts[0].at)), p)
 	}
+}
+
+// agree reports whether two receipts of a message fit together. A restore forgets that a message has expired, and the
+// cluster cannot prove that it was never sent.
+func agree(first, later receipt) bool {
+	return later.state == first.state ||
+		later.restores > first.restores && first.state == smpp.StateExpired && later.state == smpp.StateUnknown
 }
 
 // excused reports whether one of the deliveries can have gone unrecorded.

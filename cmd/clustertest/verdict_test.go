@@ -83,6 +83,14 @@ func (s *story) good(on *session) *message {
 	return m
 }
 
+// expiredThenUnknown enters a message with two different receipts.
+func (s *story) expiredThenUnknown(between func()) {
+	m := s.ok(s.submit("otp", s.session(0, 0), 0, 1), 10)
+	s.receipt(m, s.session(0, 600), 500, smpp.StateExpired)
+	between()
+	s.receipt(m, s.session(1, 0), 900, smpp.StateUnknown)
+}
+
 // verdicts are what may be found, and how it comes about.
 var verdicts = []struct {
 	name string
@@ -98,6 +106,10 @@ var verdicts = []struct {
 		m := s.ok(s.submit("notice", s.session(0, 0), 0, 1), 10)
 		s.receipt(m, s.session(0, 0), 500, smpp.StateExpired)
 	}, func(t *tally) int { return t.accepted }, false},
+	{"expired, and unknown after a restore", func(s *story) { s.expiredThenUnknown(s.book.restored) },
+		func(t *tally) int { return t.extraAllowed }, false},
+	{"expired, and unknown without a restore", func(s *story) { s.expiredThenUnknown(func() {}) },
+		func(t *tally) int { return t.wrong }, true},
 	{"doubled", func(s *story) { s.execute(s.good(s.session(0, 0))) }, func(t *tally) int { return t.doubled }, true},
 	{"ghost", func(s *story) {
 		m := s.submit("rated", s.session(0, 0), 0, 1)

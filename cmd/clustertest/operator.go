@@ -1,0 +1,209 @@
+//go:build linux
+
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"math/rand/v2"
+	"os"
+	"os/exec"
+	"slices"
+	"time"
+)
+
+// An operator changes and repairs a cluster in random order. Here a node is a host: ids and data move between hosts.
+// Between two steps all members vote and are ready, and the spare host is empty and off.
+type operator struct {
+	*round
+	choices *rand.Rand // only for this scene, so that a seed gives the same steps with any --only
+	spare   *node
+	ids     int // node ids that are used up
+}
+
+// operate plays each kind of step once for each of --rounds, on one cluster.
+func operate(ctx context.Context, r *round) error {
+	c, size := r.cluster, len(r.cluster.nodes)
+	spare, err := newNode(ctx, c.bin, c.dir, size, c.lab.spaces[size])
+	if err != nil {
+		return err
+	}
+	o := &operator{round: r, choices: rand.New(rand.NewPCG(r.options.seed, 0)), spare: spare, ids: size}
+	defer func() {
+		o.spare.close(ctx)
+		_ = os.Remove(o.spare.disk.image)
+	}()
+	hosts := append(slices.Clone(c.nodes), spare)
+	r.strike(hosts...)
+	c.lab.api.pushTo(hosts)
+	fmt.Printf("      to repeat these steps: --only operations --rounds %d --seed %d\n", r.options.rounds, r.options.seed)
+	for i, s := range shuffled(o.choices, slices.Repeat(steps(), r.options.rounds)) {
+		n := c.nodes[o.choices.IntN(size)]
+		fmt.Printf("      %s  step %d, %s on host %d: %s\n", clock(time.Now()), i+1, n.id, n.index+1, s.name)
+		if err := inOrder(ctx, func(ctx context.Context) error { return s.play(o, ctx, n) }, o.awaitVoters, o.awaitTraffic); err != nil {
+			c.dump(ctx)
+			return fmt.Errorf("step %d, %s: %w", i+1, s.name, err)
+		}
+	}
+	return nil
+}
+
+func shuffled[T any](random *rand.Rand, list []T) []T {
+	random.Shuffle(len(list), func(i, j int) { list[i], list[j] = list[j], list[i] })
+	return list
+}
+
+// An action is a part of a step.
+type action = func(context.Context) error
+
+// inOrder runs actions until one fails.
+func inOrder(ctx context.Context, actions ...action) error {
+	for _, a := range actions {
+		if err := a(ctx); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// each returns an action that calls f for each node.
+func each(nodes []*node, f func(context.Context, *node) error) action {
+	return func(ctx context.Context) (err error) {
+		for _, n := range nodes {
+			err = errors.Join(err, f(ctx, n))
+		}
+		return err
+	}
+}
+
+// eventually repeats f until it succeeds, for at most patience.
+func eventually(ctx context.Context, f func() error) error {
+	ctx, cancel := context.WithTimeout(ctx, patience)
+	defer cancel()
+	return until(ctx, f)
+}
+
+func start(nodes ...*node) action {
+	return each(nodes, func(_ context.Context, n *node) error { return n.proc.start() })
+}
+
+func terminate(nodes ...*node) action {
+	return each(nodes, func(ctx context.Context, n *node) error { return n.proc.terminate(ctx, stopWithin) })
+}
+
+func kill(nodes ...*node) action {
+	return each(nodes, func(_ context.Context, n *node) error { n.proc.kill(); return nil })
+}
+
+// cutPower ends nodes, and drops the writes that they have not synced.
+func cutPower(nodes ...*node) action {
+	return each(nodes, func(ctx context.Context, n *node) error { return errors.Join(unplug(n), n.disk.powerOn(ctx)) })
+}
+
+func empty(nodes ...*node) action {
+	return each(nodes, func(_ context.Context, n *node) error { return n.wipe() })
+}
+
+// keepCopy copies the data directories of stopped nodes, and putBack restores these copies.
+func keepCopy(nodes ...*node) action {
+	return each(nodes, func(ctx context.Context, n *node) error { return copyDir(ctx, n.dataDir(), n.dataDir()+".old") })
+}
+
+func putBack(nodes ...*node) action {
+	return each(nodes, func(ctx context.Context, n *node) error { return copyDir(ctx, n.dataDir()+".old", n.dataDir()) })
+}
+
+// copyDir replaces the directory to. It syncs the copy, because a later step may cut the power.
+func copyDir(ctx context.Context, from, to string) error {
+	if err := os.RemoveAll(to); err != nil {
+		return err
+	}
+	for _, args := range [][]string{{"cp", "-a", "--sparse=always", from, to}, {"sync", "--file-system", to}} {
+		if out, err := exec.CommandContext(ctx, args[0], args[1:]...).CombinedOutput(); err != nil {
+			return fmt.Errorf("%v: %w: %s", args, err, out)
+		}
+	}
+	return nil
+}
+
+// clone gives a host the id and the data of a stopped node.
+func clone(from, to *node) action {
+	return func(ctx context.Context) error {
+		return errors.Join(to.rename(from.id), copyDir(ctx, from.dataDir(), to.dataDir()))
+	}
+}
+
+// stop ends a node by SIGTERM, kill -9 or a power cut.
+func (o *operator) stop(n *node) action {
+	return []action{terminate(n), kill(n), cutPower(n)}[o.choices.IntN(3)]
+}
+
+// others returns the other members in random order.
+func (o *operator) others(n *node) []*node { return shuffled(o.choices, without(o.cluster.nodes, n)) }
+
+// join runs smppctl cluster join at member until it succeeds.
+func (o *operator) join(member *node, nodes ...*node) action {
+	return each(nodes, func(ctx context.Context, n *node) error { return o.cluster.joinAt(ctx, member, n) })
+}
+
+// remove runs smppctl cluster remove at member until n is no member.
+func remove(member, n *node) action {
+	return func(ctx context.Context) error {
+		return eventually(ctx, func() error {
+			if s, err := member.clusterStatus(ctx); err != nil || s.Member(n.id) == nil {
+				return err
+			}
+			return member.smppctl(ctx, "cluster", "remove", n.id)
+		})
+	}
+}
+
+// swap counts the spare host as a member, and makes the stopped host n the spare one.
+func (o *operator) swap(n *node) action {
+	return func(context.Context) error {
+		o.cluster.nodes[slices.Index(o.cluster.nodes, n)], o.spare = o.spare, n
+		return n.wipe()
+	}
+}
+
+// awaitVoters waits until each member is ready and lists exactly the expected voters, at their addresses.
+func (o *operator) awaitVoters(ctx context.Context) error {
+	nodes := o.cluster.nodes
+	check := each(nodes, func(ctx context.Context, n *node) error {
+		s, err := n.clusterStatus(ctx)
+		if err != nil {
+			return err
+		}
+		for _, want := range nodes {
+			if m := s.Member(want.id); m == nil || !m.Voter || m.Addr != want.clusterAddr() || len(s.Members) != len(nodes) {
+				return fmt.Errorf("%s lists %+v, want %d voters with %s at %s", n.id, s.Members, len(nodes), want.id, want.clusterAddr())
+			}
+		}
+		return n.ready(ctx)
+	})
+	return eventually(ctx, func() error { return check(ctx) })
+}
+
+// awaitTraffic waits until the cluster has accepted some more messages.
+func (o *operator) awaitTraffic(ctx context.Context) error {
+	began := time.Now()
+	return eventually(ctx, func() error {
+		got := 0
+		for host := range o.cluster.lab.spaces {
+			got += o.book.since(began, host)
+		}
+		if got < flowCount*len(o.cluster.nodes) {
+			return fmt.Errorf("the cluster has accepted only %d messages", got)
+		}
+		return nil
+	})
+}
+
+// operatorFleet returns the ESMEs of one node that send notices and codes. The other accounts do not fit a restore: it puts
+// the counters of limits back, and may outlast a short validity.
+func (t *traffic) operatorFleet(home int) []*esme {
+	return slices.DeleteFunc(t.fleet(home), func(e *esme) bool {
+		return !slices.Contains([]string{"notice", "pair", "otp"}, e.account)
+	})
+}

@@ -1,0 +1,218 @@
+//go:build linux
+
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strconv"
+	"time"
+)
+
+// A step is a procedure of the README's "Change and repair", or a mistake and its repair. It gets a random member.
+type step struct {
+	name string
+	play func(*operator, context.Context, *node) error
+}
+
+func steps() []step {
+	return []step{
+		{"replace it with a new id", (*operator).replaceNode},
+		{"empty it and join it again", (*operator).emptyNode},
+		{"move it to another host", (*operator).moveNode},
+		{"start a copy beside it", (*operator).copyNode},
+		{"start an old copy of it", (*operator).revertNode},
+		{"lose its disk while the others are behind or off", (*operator).loseDisk},
+		{"lose it and recover another node", (*operator).recoverSurvivor},
+		{"lose all nodes and recover its backup", (*operator).restoreBackup},
+		{"restore old copies of all nodes and recover", (*operator).restoreCopies},
+	}
+}
+
+// replaceNode joins a new node. The old one leaves afterwards, or it is dead already and is removed.
+func (o *operator) replaceNode(ctx context.Context, n *node) error {
+	o.ids++
+	member, fresh, id := o.others(n)[0], o.spare, fmt.Sprintf("n%d", o.ids)
+	if err := errors.Join(o.cluster.lab.certify(ctx, id), fresh.rename(id)); err != nil {
+		return err
+	}
+	if o.choices.IntN(2) == 0 {
+		return inOrder(ctx, o.stop(n), start(fresh), o.join(member, fresh), remove(member, n), o.swap(n))
+	}
+	leave := func(ctx context.Context) error {
+		n.proc.expectEnd()
+		return eventually(ctx, func() error { return n.smppctl(ctx, "cluster", "leave") })
+	}
+	return inOrder(ctx, start(fresh), o.join(member, fresh), leave, kill(n), o.swap(n))
+}
+
+// emptyNode joins an empty node under a member's id: after a removal, without one, or on another host.
+func (o *operator) emptyNode(ctx context.Context, n *node) error {
+	member, fresh := o.others(n)[0], o.spare
+	switch o.choices.IntN(3) {
+	case 0:
+		return inOrder(ctx, o.stop(n), remove(member, n), empty(n), start(n), o.join(member, n))
+	case 1:
+		return inOrder(ctx, o.stop(n), empty(n), start(n), o.join(member, n))
+	}
+	if err := fresh.rename(n.id); err != nil {
+		return err
+	}
+	return inOrder(ctx, o.stop(n), start(fresh), o.join(member, fresh), o.swap(n))
+}
+
+func (o *operator) moveNode(ctx context.Context, n *node) error {
+	return inOrder(ctx, o.stop(n), clone(n, o.spare), start(o.spare), o.join(o.others(n)[0], o.spare), o.swap(n))
+}
+
+// copyNode tries to join a copy while the original runs. Then one of the two is stopped for good.
+func (o *operator) copyNode(ctx context.Context, n *node) error {
+	member, second := o.others(n)[0], o.spare
+	refused := func(ctx context.Context) error {
+		if member.smppctl(ctx, "cluster", "join", n.id, second.clusterAddr()) == nil {
+			return fmt.Errorf("a copy of %s was joined beside the original", n.id)
+		}
+		return nil
+	}
+	err := inOrder(ctx, o.stop(n), clone(n, second), start(n), o.awaitVoters, start(second), awaitRunning(second), refused, o.awaitTraffic)
+	if err != nil {
+		return err
+	}
+	if o.choices.IntN(2) == 0 {
+		return inOrder(ctx, kill(second), empty(second))
+	}
+	return inOrder(ctx, o.stop(n), o.join(member, second), o.swap(n))
+}
+
+// awaitRunning waits until the nodes answer at their admin listeners.
+func awaitRunning(nodes ...*node) action {
+	return each(nodes, func(ctx context.Context, n *node) error {
+		return eventually(ctx, func() error { _, err := n.clusterStatus(ctx); return err })
+	})
+}
+
+func (o *operator) revertNode(ctx context.Context, n *node) error {
+	return inOrder(ctx, o.stop(n), keepCopy(n), start(n), o.awaitVoters, o.awaitTraffic,
+		o.stop(n), putBack(n), start(n), o.join(o.others(n)[0], n))
+}
+
+// electionTime is the time that nodes get for a wrong election. A slow machine can hide the fault, but not cause it.
+const electionTime = 4 * time.Second
+
+// loseDisk has a bare majority accept messages and stop. n returns empty, together with the nodes that lack the messages.
+// They must wait for a node that has them.
+func (o *operator) loseDisk(ctx context.Context, n *node) error {
+	others := o.others(n)
+	behind, current := others[:len(others)/2], others[len(others)/2:]
+	noLeader := func(ctx context.Context) error {
+		ctx, cancel := context.WithTimeout(ctx, electionTime)
+		defer cancel()
+		if leader, err := o.cluster.leader(ctx, current...); err == nil {
+			return fmt.Errorf("%s leads, although it lacks accepted messages", leader.id)
+		}
+		return nil
+	}
+	return inOrder(ctx, kill(behind...), o.awaitTraffic, o.awaitTraffic, kill(n), cutPower(current...), empty(n),
+		start(n), start(behind...), awaitRunning(n), awaitRunning(behind...), noLeader, start(current...), o.join(behind[0], n))
+}
+
+// recoverSurvivor loses only one disk, so each accepted message is on a disk that is left.
+func (o *operator) recoverSurvivor(ctx context.Context, n *node) error {
+	return inOrder(ctx, kill(o.cluster.nodes...), empty(n), o.recoverNewest(o.others(n)))
+}
+
+func (o *operator) restoreBackup(ctx context.Context, n *node) error {
+	all, host, file := o.cluster.nodes, o.others(n)[0], filepath.Join(o.cluster.dir, "backup")
+	defer func() { _ = os.Remove(file) }()
+	backUp := func(ctx context.Context) error {
+		return eventually(ctx, func() error { return n.smppctl(ctx, "cluster", "snapshot", file) })
+	}
+	return inOrder(ctx, o.buildBacklog, backUp, o.sendSome(post("/v1/resume", n)), empty(all...), o.recoverAt(host, "--backup", file))
+}
+
+func (o *operator) restoreCopies(ctx context.Context, _ *node) error {
+	all := o.cluster.nodes
+	return inOrder(ctx, o.buildBacklog, kill(all...), keepCopy(all...), o.sendSome(start(all...)), putBack(all...), o.recoverNewest(all))
+}
+
+// buildBacklog pauses sending, lets messages gather, and stops the submits. A restore may lose messages that are accepted
+// after the backup, so the ESMEs submit nothing until sendSome has ended the cluster.
+func (o *operator) buildBacklog(ctx context.Context) error {
+	if err := inOrder(ctx, post("/v1/pause", o.cluster.nodes[0]), o.awaitTraffic, o.awaitTraffic); err != nil {
+		return err
+	}
+	o.traffic.stop()
+	return eventually(ctx, func() error {
+		if !o.traffic.answered() {
+			return errors.New("a submit_sm has no answer")
+		}
+		return nil
+	})
+}
+
+// sendSome runs resume, and kills all nodes as soon as a part of the backlog is sent. The backup does not know which part.
+func (o *operator) sendSome(resume action) action {
+	return func(ctx context.Context) error {
+		defer o.traffic.resume()
+		api := o.cluster.lab.api
+		mark := api.mark()
+		sent := func(ctx context.Context) error {
+			return eventually(ctx, func() error {
+				if api.mark() == mark {
+					return errors.New("no message of the backlog was sent")
+				}
+				return nil
+			})
+		}
+		return inOrder(ctx, resume, sent, kill(o.cluster.nodes...))
+	}
+}
+
+func post(path string, nodes ...*node) action {
+	return each(nodes, func(ctx context.Context, n *node) error {
+		return eventually(ctx, func() error { return n.admin.Ask(ctx, http.MethodPost, path, nil, &struct{}{}) })
+	})
+}
+
+// lastEntry matches the output of recover. The released daemon prints no term.
+var lastEntry = regexp.MustCompile(`(?m)^(?:term +(\d+)\n)?index +(\d+)`)
+
+// recoverNewest recovers the node for which recover prints the highest term, and then the highest index.
+func (o *operator) recoverNewest(nodes []*node) action {
+	return func(ctx context.Context) error {
+		best, highest := nodes[0], []int{0, 0}
+		for _, n := range nodes {
+			// Without --yes the exit code is never 0.
+			out, err := exec.CommandContext(ctx, o.cluster.bin.daemon, "recover", "--config", n.configFile()).CombinedOutput()
+			m := lastEntry.FindSubmatch(out)
+			if m == nil {
+				return fmt.Errorf("%s: recover prints no index: %w: %s", n.id, err, out)
+			}
+			term, _ := strconv.Atoi(string(m[1]))
+			index, _ := strconv.Atoi(string(m[2]))
+			if last := []int{term, index}; slices.Compare(last, highest) > 0 {
+				best, highest = n, last
+			}
+		}
+		return o.recoverAt(best)(ctx)
+	}
+}
+
+// recoverAt recovers n, and empties and joins the other members.
+func (o *operator) recoverAt(n *node, flags ...string) action {
+	return func(ctx context.Context) error {
+		if err := n.recover(ctx, flags...); err != nil {
+			return err
+		}
+		o.book.restored()
+		others := without(o.cluster.nodes, n)
+		return inOrder(ctx, start(n), empty(others...), start(others...), o.join(n, others...))
+	}
+}
