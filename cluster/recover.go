@@ -23,6 +23,7 @@ type RecoverReport struct {
 	Members   []string // of the old cluster
 	Applied   uint64   // index in the file
 	LogLast   uint64   // index of the last entry of the log; 0 = it is empty
+	LastTerm  uint64   // of the last entry; compare nodes by it first, because a longer log may lack committed entries
 	Replayed  int      // entries of the log that the file did not have
 	Clock     int64    // time of the last entry applied, Unix ms
 
@@ -108,7 +109,8 @@ func (r *recovery) look() (err error) {
 	rep.Index = max(s.applied, s.last) + 1
 	rep.Term = max(s.term, s.appliedTerm) + 1 // so that no entry of the old epoch has the index and term of a new one
 	rep.Epoch = r.store.Epoch() + 1
-	if err := r.eachEntry(func(*raft.Log) error { rep.Replayed++; return nil }); err != nil {
+	rep.LastTerm = s.appliedTerm
+	if err := r.eachEntry(func(e *raft.Log) error { rep.Replayed++; rep.LastTerm = e.Term; return nil }); err != nil {
 		return err
 	}
 	rep.Clock = r.store.Clock()

@@ -36,7 +36,8 @@ func newRecover() *cobra.Command {
 		Long: `Make of this node's data, or of a backup that smppctl cluster snapshot wrote, a cluster of this node alone, in a new epoch.
 Only for when a majority of the nodes is lost for good: none of the others may ever run again with the data it has. They are
 emptied and joined to this one. Of several nodes that are left, take the one that has most ("index" of what recover prints), and
-recover no other: two that are recovered are two clusters, which refuse each other.
+recover no other: two that are recovered are two clusters, which refuse each other. If the nodes print different values
+of "term", choose only among those with the highest one: a longer log of an earlier term may lack accepted messages.
 
 Messages that the lost nodes may have sent are looked up before they are sent again. What was accepted and is on no disk that
 is left is lost. A damaged or truncated backup is refused. A backup without checksums is accepted with a warning.
@@ -142,6 +143,7 @@ func (r *recoverer) begin(st *store.Store, dir string) error {
 func (r *recoverer) print(p *cluster.RecoverReport) {
 	fmt.Fprintf(r.out, "data        %s, of node %s\n", cmp.Or(r.backup, r.cfg.DataDir), r.cfg.NodeID)
 	fmt.Fprintf(r.out, "cluster     %s, epoch %d, of %s\n", cmp.Or(p.ClusterID, "without a name"), p.Epoch-1, strings.Join(p.Members, " "))
+	fmt.Fprintf(r.out, "term        %d\n", p.LastTerm)
 	fmt.Fprintf(r.out, "index       %d, of %s\n", p.Index-1, store.FromMillis(p.Clock).UTC().Format(time.RFC3339))
 	if !p.Backup {
 		fmt.Fprintf(r.out, "            %d of the file, %d of the log\n", p.Applied, p.Replayed)

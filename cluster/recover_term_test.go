@@ -1,0 +1,26 @@
+package cluster
+
+import (
+	"errors"
+	"testing"
+
+	"github.com/hashicorp/raft"
+)
+
+// The plan names the term of the log's last entry. The file may have an earlier term, and elections raise the node's own.
+func TestPlanNamesTheTermOfTheLastEntry(t *testing.T) {
+	t.Parallel()
+	s := newSite(t, nil)
+	widow(t, s)
+	wal := reopenLog(t, s)
+	last, err := wal.LastIndex()
+	if err := errors.Join(err, wal.SetUint64([]byte(currentTermKey), 90),
+		wal.StoreLog(&raft.Log{Index: last + 1, Term: 70, Type: raft.LogNoop}), wal.Close()); err != nil {
+		t.Fatal(err)
+	}
+	s.openStore()
+	plan, err := PlanRecovery(s.config(), s.store)
+	if err := errors.Join(err, s.store.Close()); err != nil || plan.LastTerm != 70 {
+		t.Errorf("got last term %d, %v; want 70", plan.LastTerm, err)
+	}
+}
