@@ -4,12 +4,10 @@ import (
 	"context"
 	"fmt"
 	"maps"
-	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
 
-	"smppbridge/bridge/provider"
 	"smppbridge/bridge/state"
 	"smppbridge/configs"
 	"smppbridge/store"
@@ -191,41 +189,7 @@ func (c *Current) RecheckMissing() (done bool, err error) {
 	if err != nil {
 		return false, err
 	}
-	c.logMissing(cur.Missing, now)
 	c.activate(next, now)
+	next.logMissing(c.node.Log, cur.Missing)
 	return true, nil
-}
-
-// logMissing logs which templates and signatures can no longer be sent, and which can be sent
-// again.
-func (c *Current) logMissing(before, now map[string]*Missing) {
-	none := &Missing{}
-	for _, account := range slices.Sorted(maps.Keys(now)) {
-		old := before[account]
-		if old == nil {
-			old = none
-		}
-		c.logStates("template", account, old.Templates, now[account].Templates)
-		c.logStates("signature", account, old.Signatures, now[account].Signatures)
-	}
-	for _, account := range slices.Sorted(maps.Keys(before)) {
-		if now[account] == nil {
-			c.logStates("template", account, before[account].Templates, nil)
-			c.logStates("signature", account, before[account].Signatures, nil)
-		}
-	}
-}
-
-// logStates logs the changes of one account's templates, or of its signatures.
-func (c *Current) logStates(kind, account string, before, now map[string]provider.AuditState) {
-	for _, name := range slices.Sorted(maps.Keys(now)) {
-		if state := now[name]; before[name] != state {
-			c.node.Log.Warn(kind+" cannot be sent", kind, name, "account", account, "state", string(state))
-		}
-	}
-	for _, name := range slices.Sorted(maps.Keys(before)) {
-		if now[name] == "" {
-			c.node.Log.Info(kind+" can be sent again", kind, name, "account", account)
-		}
-	}
 }

@@ -1,7 +1,9 @@
 package policy
 
 import (
+	"cmp"
 	"errors"
+	"log/slog"
 	"maps"
 	"slices"
 
@@ -73,30 +75,67 @@ func (p *Policy) CountUnsendable() (templates, signatures int) {
 	if p == nil || len(p.Missing) == 0 {
 		return 0, 0
 	}
-	stuck := func(offers, has func(*Route) bool) bool {
-		offered := false
-		for _, r := range p.Routes {
-			switch {
-			case !offers(r) || r.Kind == configs.RouteDryRun:
-			case has(r):
-				return false
-			default:
-				offered = true
-			}
-		}
-		return offered
-	}
 	for code := range p.Templates {
-		if stuck(func(r *Route) bool { return r.templates == nil || r.templates[code] },
-			func(r *Route) bool { return r.missing == nil || r.missing.Templates[code] == "" }) {
+		if p.templateUnsendable(code) {
 			templates++
 		}
 	}
 	for _, sign := range p.Doc.Signatures {
-		if stuck(func(r *Route) bool { return r.signatures == nil || r.signatures[sign] },
-			func(r *Route) bool { return r.missing == nil || r.missing.Signatures[sign] == "" }) {
+		if p.signatureUnsendable(sign) {
 			signatures++
 		}
 	}
 	return templates, signatures
+}
+
+func (p *Policy) templateUnsendable(code string) bool {
+	return p.unsendable(func(r *Route) bool { return r.templates == nil || r.templates[code] },
+		func(r *Route) bool { return r.missing == nil || r.missing.Templates[code] == "" })
+}
+
+func (p *Policy) signatureUnsendable(sign string) bool {
+	return p.unsendable(func(r *Route) bool { return r.signatures == nil || r.signatures[sign] },
+		func(r *Route) bool { return r.missing == nil || r.missing.Signatures[sign] == "" })
+}
+
+// unsendable reports whether routes offer a template or signature, and none of them has it.
+func (p *Policy) unsendable(offers, has func(*Route) bool) bool {
+	offered := false
+	for _, r := range p.Routes {
+		switch {
+		case !offers(r) || r.Kind == configs.RouteDryRun:
+		case has(r):
+			return false
+		default:
+			offered = true
+		}
+	}
+	return offered
+}
+
+// logMissing logs the templates and signatures that each Alibaba Cloud account has lost or regained.
+func (p *Policy) logMissing(log *slog.Logger, before map[string]*Missing) {
+	accounts := slices.AppendSeq(slices.Collect(maps.Keys(before)), maps.Keys(p.Missing))
+	slices.Sort(accounts)
+	for _, account := range slices.Compact(accounts) {
+		old, now := cmp.Or(before[account], &Missing{}), cmp.Or(p.Missing[account], &Missing{})
+		changes := func(kind string, old, now map[string]provider.AuditState, unsendable func(string) bool) {
+			for _, name := range slices.Sorted(maps.Keys(now)) {
+				switch state := now[name]; {
+				case state == old[name]:
+				case unsendable(name):
+					log.Warn(kind+" cannot be sent", kind, name, "account", account, "state", string(state))
+				default:
+					log.Info(kind+" not available in one account", kind, name, "account", account, "state", string(state))
+				}
+			}
+			for _, name := range slices.Sorted(maps.Keys(old)) {
+				if now[name] == "" && !unsendable(name) {
+					log.Info(kind+" can be sent again", kind, name, "account", account)
+				}
+			}
+		}
+		changes("template", old.Templates, now.Templates, p.templateUnsendable)
+		changes("signature", old.Signatures, now.Signatures, p.signatureUnsendable)
+	}
 }
