@@ -5,6 +5,7 @@ import (
 
 	"smppbridge/bridge/catalog"
 	"smppbridge/bridge/dispatch"
+	"smppbridge/bridge/policy"
 	"smppbridge/bridge/provider"
 	"smppbridge/smpp"
 )
@@ -54,6 +55,11 @@ func (b *Bridge) Routes() (list []dispatch.RouteStatus, ok bool) { return b.disp
 // Catalogs returns what this node knows of the templates and signatures of the policy's Alibaba Cloud accounts, sorted
 // by account.
 func (b *Bridge) Catalogs() []catalog.Status { return b.catalogs.List(b.policy.Load()) }
+
+// Explainer explains the texts of an account by the policy in force: see [policy.Policy.Explainer].
+func (b *Bridge) Explainer(account, sign string) (*policy.Explainer, error) {
+	return b.policy.Load().Explainer(account, sign)
+}
 
 // Announce tells the cluster that this node has started again, so that binds and tokens of its earlier process are
 // void. It returns when that is committed, or ctx ends.

@@ -75,6 +75,7 @@ func (o *operations) replaceOnce(ctx context.Context, m *storedMessage, r *smpp.
 		return false, &smpp.StatusError{Status: smpp.StatusReplaceFail, Err: policy.ErrUnknownAccount}
 	}
 	if *proposed, err = replacement(acct, m, r, o.state.Now()); err != nil {
+		o.policy.ReportRefusedText(m.Account, err)
 		return false, err
 	}
 	res, err := o.state.Commit(ctx, &store.Replace{Number: m.number, Revision: m.status.Revision, Message: *proposed})

@@ -107,7 +107,8 @@ func (a *Acceptor) decideSubmission(sub *submission) bool {
 func (a *Acceptor) refuse(sub *submission, err error) {
 	status := smpp.StatusOf(err, smpp.StatusSysErr)
 	sub.session.DropMark(sub.message.Origin.Mark)
-	a.metrics.refused(sub.session.Account, status, err)
+	a.metrics.refused(sub.session.Account, status)
+	a.policy.ReportRefusedText(sub.session.Account, err)
 	a.node.Log.Debug("submit refused", "system_id", sub.session.Account, "status", status.String(), "err", err)
 	sub.session.Respond(sub.request, status, "", 0)
 }

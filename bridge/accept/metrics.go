@@ -1,7 +1,6 @@
 package accept
 
 import (
-	"errors"
 	"sync"
 	"time"
 
@@ -9,7 +8,6 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promauto"
 
 	"smppbridge/bridge/policy"
-	"smppbridge/bridge/template"
 	"smppbridge/smpp"
 )
 
@@ -18,7 +16,6 @@ import (
 type acceptMetrics struct {
 	submits    *prometheus.CounterVec
 	duplicates *prometheus.CounterVec
-	unmatched  *prometheus.CounterVec
 	unsettled  prometheus.Counter
 	latency    prometheus.Histogram
 
@@ -35,9 +32,6 @@ func newAcceptMetrics(reg prometheus.Registerer) *acceptMetrics {
 		duplicates: f.NewCounterVec(prometheus.CounterOpts{
 			Name: "smppbridge_bridge_duplicates_total",
 			Help: "Submits answered with the message_id of an earlier one that was the same, by account."}, []string{"account"}),
-		unmatched: f.NewCounterVec(prometheus.CounterOpts{
-			Name: "smppbridge_bridge_unmatched_total",
-			Help: "Submits refused for their text, by why no template takes it."}, []string{"account", "reason"}),
 		unsettled: f.NewCounter(prometheus.CounterOpts{
 			Name: "smppbridge_bridge_unsettled_total",
 			Help: "submit_sm left unanswered, with their session closed, because the outcome of their commit stayed unknown."}),
@@ -53,9 +47,6 @@ func (m *acceptMetrics) start(p *policy.Policy) {
 	for name := range p.Accounts {
 		m.submits.WithLabelValues(name, smpp.StatusOK.String())
 		m.duplicates.WithLabelValues(name)
-		for _, r := range template.Reasons() {
-			m.unmatched.WithLabelValues(name, r.String())
-		}
 	}
 }
 
@@ -80,13 +71,9 @@ func (m *acceptMetrics) countOK(account string) {
 
 func (m *acceptMetrics) duplicate(account string) { m.duplicates.WithLabelValues(account).Inc() }
 
-// refused counts a refused submit by its status. If no template fits its text, it also counts why.
-func (m *acceptMetrics) refused(account string, status smpp.Status, err error) {
+// refused counts a refused submit by its status.
+func (m *acceptMetrics) refused(account string, status smpp.Status) {
 	m.submits.WithLabelValues(account, status.String()).Inc()
-	var miss *template.NoMatch
-	if errors.As(err, &miss) {
-		m.unmatched.WithLabelValues(account, miss.Reason.String()).Inc()
-	}
 }
 
 // ackMetrics count submits that wait for the API's answer.

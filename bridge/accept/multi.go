@@ -155,7 +155,7 @@ func (a *Acceptor) failed(sub *submission) (list []smpp.Unsuccess) {
 		if st == smpp.StatusOK {
 			continue
 		}
-		a.metrics.refused(sub.session.Account, st, nil)
+		a.metrics.refused(sub.session.Account, st)
 		d := &sub.multi.pdu.Destinations[i]
 		u := smpp.Unsuccess{TON: d.TON, NPI: d.NPI, Addr: d.Addr, Status: st}
 		if d.List != "" {

@@ -40,6 +40,8 @@ type Current struct {
 	metrics *policyMetrics
 	Changed chan struct{} // capacity 1; tells the dispatcher that the policy or the pauses have changed
 
+	refusals refusalLimiters
+
 	inForce  atomic.Pointer[Policy]
 	unusable atomic.Pointer[unusablePolicy] // nil = the last policy tried was usable
 	loadMu   sync.Mutex                     // held while a policy is loaded
@@ -163,7 +165,8 @@ func (c *Current) load(p *store.Policy) error {
 func (c *Current) activate(p *Policy, missing map[string]*Missing) {
 	p.setMissing(missing)
 	c.attachEvidence(p)
-	c.metrics.initCaps(p)
+	c.metrics.start(p)
+	c.refusals.forgetRemoved(p)
 	c.inForce.Store(p)
 	c.hooks.After(p)
 	state.Signal(c.Changed)

@@ -90,6 +90,7 @@ func (c *Current) MaySend(p *Policy, m *store.Message, s *store.Status, now time
 	}
 	t, routes, err := p.TemplateAndRoutes(m)
 	if err != nil {
+		c.ReportRefusedText(m.Account, err)
 		return nil, RouteChoice{}, &End{store.EndRejected, planErrCode(err)}
 	}
 	switch v := t.ValidityOf(m, s); {

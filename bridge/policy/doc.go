@@ -44,6 +44,9 @@
 // from a phone. incoming_reply.go finds that account by the messages sent to the phone, and
 // optout_shared.go has the opt-outs whose account is not known.
 //
+// refused_texts.go counts and logs the texts that no template takes. explain.go gives operators the
+// verdict on a text, for smppctl and the admin API.
+//
 // # To add a rule
 //
 //  1. Add its key to the document in package configs, with a default that changes nothing.

@@ -154,11 +154,11 @@ func (a *Account) fillFromText(msg *store.Message, text string, n namedContent) 
 	case text == "" && n.code == "":
 		return nil, &smpp.StatusError{Status: smpp.StatusInvDftMsgID, Err: errNoText}
 	case len(text) > a.maxText:
-		return nil, &smpp.StatusError{Status: smpp.StatusInvMsgLen, Err: errLongText}
+		return nil, &smpp.StatusError{Status: smpp.StatusInvMsgLen, Err: a.refuseText(errLongText, text, n.code)}
 	}
 	match, err := a.findTemplate(text, n)
 	if err != nil {
-		return nil, &smpp.StatusError{Status: smpp.StatusInvDftMsgID, Err: err}
+		return nil, &smpp.StatusError{Status: smpp.StatusInvDftMsgID, Err: a.refuseText(err, text, n.code)}
 	}
 	if n.sign != "" && match.SignName != n.sign {
 		return nil, &smpp.StatusError{Status: smpp.StatusInvOptParamVal, Err: errOtherSign}

@@ -3,10 +3,13 @@ package policy
 import (
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promauto"
+
+	"smppbridge/bridge/template"
 )
 
 // policyMetrics count refused messages and opt-outs.
 type policyMetrics struct {
+	unmatched  *prometheus.CounterVec
 	capped     *prometheus.CounterVec
 	paused     *prometheus.CounterVec
 	choices    *prometheus.CounterVec
@@ -16,6 +19,9 @@ type policyMetrics struct {
 func newPolicyMetrics(reg prometheus.Registerer) *policyMetrics {
 	f := promauto.With(reg)
 	m := &policyMetrics{
+		unmatched: f.NewCounterVec(prometheus.CounterOpts{
+			Name: "smppbridge_bridge_unmatched_total",
+			Help: "Texts refused, also long ones after their parts were joined, by why no template takes them."}, []string{"account", "reason"}),
 		capped: f.NewCounterVec(prometheus.CounterOpts{
 			Name: "smppbridge_bridge_caps_refused_total",
 			Help: "Messages refused because a cap of the policy was reached."}, []string{"cap"}),
@@ -39,8 +45,13 @@ func newPolicyMetrics(reg prometheus.Registerer) *policyMetrics {
 	return m
 }
 
-// initCaps starts the counter of each cap at 0.
-func (m *policyMetrics) initCaps(p *Policy) {
+// start creates the counters of a policy's accounts and caps, so that they begin at 0.
+func (m *policyMetrics) start(p *Policy) {
+	for name := range p.Accounts {
+		for _, r := range template.Reasons() {
+			m.unmatched.WithLabelValues(name, r.String())
+		}
+	}
 	for i := range p.caps {
 		m.capped.WithLabelValues(p.caps[i].Name)
 	}

@@ -50,11 +50,23 @@ func (s *Set) Explain(text string, opts Options, n int) Explanation {
 		t := &s.templates[i]
 		c := Candidate{Code: t.Code, Template: t.Text}
 		if e.Match == nil || e.Match.Code != t.Code {
-			c.Why = s.why(t, &normal, opts.Allowed)
+			c.Why = s.why(t, &normal, opts.Allowed, func(part string) string { return part })
 		}
 		e.Candidates = append(e.Candidates, c)
 	}
 	return e
+}
+
+// Difference names the first difference between a text and the template with this code. It is empty if there is none.
+// Unlike an Explanation, it has parts of the text only as their [Shape].
+func (s *Set) Difference(code, text string, opts Options) string {
+	i, ok := s.byCode[code]
+	if !ok || !opts.Allowed.of(s) {
+		return "the template is not known"
+	}
+	normal := normalize(s.read(text, opts.Allowed, 0).body, new(scratch))
+	normal.cutEnding()
+	return s.why(&s.templates[i], &normal, nil, Shape)
 }
 
 // byLikeness returns the indexes of all templates: the one that matched, if any, and then the nearest first.
@@ -97,8 +109,9 @@ func (e Explanation) String() string {
 	return b.String()
 }
 
-// why says why a template does not match a text, or nothing when it does.
-func (s *Set) why(t *compiled, n *normalText, allowed *Subset) string {
+// why says why a template does not match a text, or nothing when it does. Each quoted part of the text passes
+// through show.
+func (s *Set) why(t *compiled, n *normalText, allowed *Subset, show func(string) string) string {
 	if allowed.first([]int32{t.rank}, t.rank+1) < 0 {
 		return "the account may not use it"
 	}
@@ -114,27 +127,27 @@ func (s *Set) why(t *compiled, n *normalText, allowed *Subset) string {
 	case fitsAll:
 		return ""
 	case fitsNothing:
-		return p.normal.whyLiterals(t.names, n)
+		return p.normal.whyLiterals(t.names, n, show)
 	}
 	rule, v := p.rules[bad], found[bad]
 	switch {
 	case !rule.acceptsAnyWidth(v):
-		return fmt.Sprintf("%s = %q: %s", t.names[bad], v, rule.why(v))
+		return fmt.Sprintf("%s = %q: %s", t.names[bad], show(v), rule.why(v, show))
 	case rule.hasURL(v):
-		return fmt.Sprintf("%s = %q: holds a URL or an IP address, which the API takes in no variable", t.names[bad], v)
+		return fmt.Sprintf("%s = %q: holds a URL or an IP address, which the API takes in no variable", t.names[bad], show(v))
 	}
-	return fmt.Sprintf("%s = %q: holds traditional Chinese characters, which the API takes in no variable", t.names[bad], v)
+	return fmt.Sprintf("%s = %q: holds traditional Chinese characters, which the API takes in no variable", t.names[bad], show(v))
 }
 
 // whyLiterals names the first difference between a pattern and a text, both in the normal form.
-func (p *pattern) whyLiterals(names []string, n *normalText) string {
+func (p *pattern) whyLiterals(names []string, n *normalText, show func(string) string) string {
 	prefix, written := p.prefix(), p.exact.literals
 	if same := common(n.text, prefix); same != prefix || len(p.rules) == 0 && same != n.text {
 		first := normalize(written[0], new(scratch))
 		at := len(whole(common(n.text, first.text)))
 		inText, inTemplate := n.offsets[at], first.offsets[at]
 		return fmt.Sprintf("from character %d on it has %s, the text %s", utf8.RuneCountInString(n.raw[:inText])+1,
-			excerpt(written[0][inTemplate:], "nothing"), excerpt(n.raw[inText:], "nothing"))
+			excerpt(written[0][inTemplate:], "nothing"), excerpt(show(n.raw[inText:]), "nothing"))
 	}
 	rest := n.text[len(prefix):]
 	for i := 1; i < len(p.rules); i++ {
@@ -155,14 +168,14 @@ func (p *pattern) whyLiterals(names []string, n *normalText) string {
 }
 
 // why says what is wrong with a value.
-func (r VarRule) why(v string) string {
+func (r VarRule) why(v string, show func(string) string) string {
 	for i := 0; i < len(v); {
 		c, size := utf8.DecodeRuneInString(v[i:])
 		if r.Kind == Any && refusedRune(c) {
 			return fmt.Sprintf("the API takes %q in no variable", c)
 		}
 		if !r.Kind.has(c, size) {
-			return fmt.Sprintf("%q is not of kind %s", v[i:i+size], r.Kind)
+			return fmt.Sprintf("%q is not of kind %s", cmp.Or(show(v[i:i+size]), " "), r.Kind)
 		}
 		i += size
 	}

@@ -30,6 +30,7 @@ func (n *node) startAdmin(context.Context) error {
 	mux.HandleFunc("GET /v1/outcomes", n.started(n.outcomes))
 	mux.HandleFunc("GET /v1/routes", n.started(n.routes))
 	mux.HandleFunc("GET /v1/catalog", n.started(n.catalog))
+	mux.HandleFunc("POST /v1/explain", n.started(n.explain))
 	mux.HandleFunc("POST /v1/pause", n.started(n.setPause(pauseOn)))
 	mux.HandleFunc("POST /v1/resume", n.started(n.setPause(pauseOff)))
 	n.handleBrakes(mux)

@@ -14,6 +14,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"smppbridge/bridge/policy"
 	"smppbridge/bridge/template"
 )
 
@@ -29,10 +30,10 @@ func newCoverage() *cobra.Command {
 	var f coverageFlags
 	cmd := &cobra.Command{
 		Use:   "coverage --policy FILE TEXTS",
-		Short: "Say how many of a file of real texts the templates take, and what the others look like",
-		Long: `Match a file of texts, one a line ("-" is standard input), and count which templates take them. Texts that none takes are counted
-by what they look like, without what they say: digits are 9, letters a, Chinese characters 字, each run of them one. --show prints
-a text for each, as it is: for your own eyes.
+		Short: "Say how many of a file of real texts the templates take, and how the others differ from them",
+		Long: `Match a file of texts, one a line ("-" is standard input), and count which templates take them. Refused texts are listed with the
+reason, the nearest template and the first difference. They appear only as shapes, which hide their content: a run of digits is 9,
+of letters a, of Chinese characters 字. --show also prints one real text of each group.
 
 It exits with 1 if fewer than --least percent are taken.`,
 		Args: cobra.ExactArgs(1),
@@ -51,18 +52,11 @@ It exits with 1 if fewer than --least percent are taken.`,
 var errCoverage = errors.New("fewer texts are taken than --least")
 
 func runCoverage(cmd *cobra.Command, f coverageFlags, path string) error {
-	p, err := loadPolicy(f.policy)
+	x, err := f.loadExplainer()
 	if err != nil {
 		return err
 	}
-	set, err := compile(p)
-	if err != nil {
-		return err
-	}
-	c := &coverage{set: set, taken: map[string]int{}, missed: map[missKey]*miss{}}
-	if c.opts, c.fallback, err = f.options(p, set); err != nil {
-		return err
-	}
+	c := &coverage{explainer: x, taken: map[string]int{}, missed: map[missKey]*miss{}}
 	in := cmd.InOrStdin()
 	if path != "-" {
 		file, err := os.Open(path)
@@ -86,17 +80,18 @@ func runCoverage(cmd *cobra.Command, f coverageFlags, path string) error {
 
 // coverage counts what becomes of texts.
 type coverage struct {
-	set      *template.Set
-	opts     template.Options
-	fallback string // TemplateCode; empty: none
+	explainer *policy.Explainer
 
 	total, misses int
 	taken         map[string]int // by template
 	missed        map[missKey]*miss
 }
 
-// missKey is what texts have in common that no template takes: what they look like, and why.
-type missKey struct{ shape, why string }
+// missKey groups refused texts. It holds nothing of their content.
+type missKey struct {
+	shape, why string
+	nearest    string // the nearest template and the first difference; empty if no template is near
+}
 
 type miss struct {
 	missKey
@@ -134,19 +129,20 @@ func scanNull(data []byte, end bool) (advance int, token []byte, err error) {
 
 func (c *coverage) count(text string) {
 	c.total++
-	m, err := c.set.Match(text, c.opts)
-	if err == nil {
-		c.taken[m.Code]++
+	v := c.explainer.Decide(text)
+	if m := v.Match; m != nil {
+		name := m.Template
+		if m.Fallback {
+			name += " (fallback)"
+		}
+		c.taken[name]++
 		return
 	}
-	if c.fallback != "" {
-		if m, other := c.set.Fill(c.fallback, text, c.opts); other == nil {
-			c.taken[m.Code+" (fallback)"]++
-			return
-		}
-	}
 	c.misses++
-	key := missKey{template.Shape(text), err.Error()} // which holds nothing of the text
+	key := missKey{shape: template.Shape(text), why: v.Why}
+	if code := cmp.Or(v.Refusal.Nearest, v.Refusal.Template); code != "" {
+		key.nearest = code + ": " + or(c.explainer.Difference(code, text), "the wording and the values fit")
+	}
 	if c.missed[key] == nil {
 		c.missed[key] = &miss{missKey: key, example: text}
 	}
@@ -170,13 +166,17 @@ func (c *coverage) print(out io.Writer, f coverageFlags) error {
 		list = append(list, m)
 	}
 	slices.SortFunc(list, func(a, b *miss) int {
-		return cmp.Or(cmp.Compare(b.count, a.count), strings.Compare(a.shape, b.shape), strings.Compare(a.why, b.why))
+		return cmp.Or(cmp.Compare(b.count, a.count), strings.Compare(a.shape, b.shape), strings.Compare(a.why, b.why),
+			strings.Compare(a.nearest, b.nearest))
 	})
 	if len(list) > 0 {
 		fmt.Fprintln(table, "NOT TAKEN\tSHARE\tWHY\tSHAPE")
 	}
 	for _, m := range list[:min(len(list), max(f.shapes, 0))] {
 		fmt.Fprintf(table, "%d\t%s\t%s\t%s\n", m.count, share(m.count), m.why, m.shape)
+		if m.nearest != "" {
+			fmt.Fprintf(table, "\t\t\tnearest %s\n", m.nearest)
+		}
 		if f.show {
 			fmt.Fprintf(table, "\t\t\t%q\n", m.example)
 		}

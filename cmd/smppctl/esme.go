@@ -22,6 +22,8 @@ type esme struct {
 	tc       *gosmpp.Transceiver
 	receipts chan receipt
 	lost     chan error // has one error once the connection is gone
+
+	textRefused bool // await saw a receipt that may refuse the text
 }
 
 // responseWithin is how long a submit_sm_resp may take: an answer that comes late is still the answer.

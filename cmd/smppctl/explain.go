@@ -1,18 +1,25 @@
 package main
 
 import (
+	"context"
 	"errors"
 	"fmt"
-	"slices"
+	"io"
+	"net/http"
+	"strings"
+	"unicode"
+	"unicode/utf16"
 
 	"github.com/spf13/cobra"
 
-	"smppbridge/bridge/template"
+	"smppbridge/bridge/policy"
+	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/configs"
 )
 
 // explainFlags are the flags of template explain.
 type explainFlags struct {
+	node                  adminapi.Client
 	policy, sign, account string
 	candidates            int
 }
@@ -20,15 +27,21 @@ type explainFlags struct {
 func newExplain() *cobra.Command {
 	var f explainFlags
 	explain := &cobra.Command{
-		Use:   "explain --policy FILE TEXT",
+		Use:   "explain [--policy FILE] [--account ID] TEXT",
 		Short: "Say what becomes of a text: its signature, template and parameters, or why there is none",
-		Args:  cobra.ExactArgs(1),
-		RunE:  func(cmd *cobra.Command, args []string) error { return runExplain(cmd, f, args[0]) },
+		Long: `Say what becomes of a text: its signature, template and parameters, or why it is refused and how it differs from the
+nearest templates. The running node answers, unless --policy names a file. Nothing is sent.
+
+It exits with 1 if the text would be refused.`,
+		Args: cobra.ExactArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error { return runExplain(cmd, f, args[0]) },
 	}
 	explain.Flags().StringVar(&f.sign, "sign", "", "SignName of a text that carries none")
 	explain.Flags().StringVar(&f.account, "account", "", "system_id whose templates, signatures and sign_name count")
-	explain.Flags().IntVar(&f.candidates, "candidates", 3, "how many of the nearest templates to show")
-	policyFlag(explain, &f.policy)
+	explain.Flags().IntVar(&f.candidates, "candidates", adminapi.DefaultCandidates, "how many of the nearest templates to show")
+	explain.Flags().StringVar(&f.policy, "policy", "", "the policy file; default: ask the running node")
+	httpFlag(explain, &f.node)
+	explain.MarkFlagsMutuallyExclusive("policy", "http")
 	return explain
 }
 
@@ -43,51 +56,83 @@ var errNoMatch = errors.New("no template takes the text")
 
 // runExplain returns errNoMatch if an ESME would be refused.
 func runExplain(cmd *cobra.Command, f explainFlags, text string) error {
-	p, err := configs.LoadPolicy(f.policy)
+	e, err := f.explain(cmd.Context(), text)
 	if err != nil {
 		return err
 	}
-	set, err := compile(p)
-	if err != nil {
+	if err := printExplanation(cmd.OutOrStdout(), &e); err != nil || e.Match != nil {
 		return err
 	}
-	opts, fallback, err := f.options(p, set)
+	if e.FallbackTemplate != "" {
+		return fmt.Errorf("%w, nor does the account's fallback template: %s", errNoMatch, escapeInvisible(e.Why))
+	}
+	return errNoMatch
+}
+
+// explain uses the policy file if there is one, and asks the node otherwise.
+func (f explainFlags) explain(ctx context.Context, text string) (e adminapi.Explanation, err error) {
+	if f.policy == "" {
+		req := adminapi.ExplainRequest{Text: text, Account: f.account, SignName: f.sign, Candidates: f.candidates}
+		err = f.node.Ask(ctx, http.MethodPost, "/v1/explain", req, &e)
+		return e, err
+	}
+	x, err := f.loadExplainer()
 	if err != nil {
-		return err
+		return e, err
 	}
-	e := set.Explain(text, opts, f.candidates)
-	fmt.Fprint(cmd.OutOrStdout(), e)
-	if e.Match != nil {
-		return nil
-	}
-	if fallback == "" {
-		return errNoMatch
-	}
-	match, err := set.Fill(fallback, text, opts)
+	return x.Explain(text, f.candidates), nil
+}
+
+// loadExplainer compiles the policy file as a node does.
+func (f explainFlags) loadExplainer() (*policy.Explainer, error) {
+	doc, err := configs.LoadPolicy(f.policy)
 	if err != nil {
-		return fmt.Errorf("%w, nor does the account's fallback template: %w", errNoMatch, err)
+		return nil, err
 	}
-	_, err = fmt.Fprintf(cmd.OutOrStdout(), "fallback: template %s, signature %s, parameters %s\n", match.Code, match.SignName, match.Params)
+	x, err := policy.NewExplainer(doc, f.account, f.sign)
+	switch {
+	case errors.Is(err, policy.ErrUnknownAccount):
+		return nil, fmt.Errorf("%s has no account %q", f.policy, f.account)
+	case err != nil:
+		return nil, fmt.Errorf("%s: %w", f.policy, err)
+	}
+	return x, nil
+}
+
+// printExplanation writes an explanation. Scripts read its first line.
+func printExplanation(out io.Writer, e *adminapi.Explanation) error {
+	var b strings.Builder
+	line := func(format string, args ...any) { b.WriteString(escapeInvisible(fmt.Sprintf(format, args...)) + "\n") }
+	m := e.Match
+	if m != nil && !m.Fallback {
+		line("match: template %s, signature %s, parameters %s", m.Template, m.SignName, m.Params)
+	} else {
+		line("no match: %s", e.Why)
+	}
+	line("signature: %s", or(e.SignName, "(none)"))
+	line("text: %q", e.Text)
+	for _, c := range e.Candidates {
+		line("- %s %q: %s", c.Template, c.Text, or(c.Difference, "matches"))
+	}
+	if m != nil && m.Fallback {
+		line("fallback: template %s, signature %s, parameters %s", m.Template, m.SignName, m.Params)
+	}
+	_, err := io.WriteString(out, b.String())
 	return err
 }
 
-// options returns what a message of the account, if one is named, is matched with, and its fallback template.
-func (f explainFlags) options(p *configs.Policy, set *template.Set) (template.Options, string, error) {
-	opts := template.Options{Sign: f.sign}
-	if f.account == "" {
-		return opts, "", nil
+// escapeInvisible escapes the characters that could control a terminal. It writes them as JSON does, so that parameters
+// stay valid JSON.
+func escapeInvisible(s string) string {
+	var b strings.Builder
+	for _, c := range s {
+		if unicode.IsGraphic(c) {
+			b.WriteRune(c)
+			continue
+		}
+		for _, unit := range utf16.AppendRune(nil, c) {
+			fmt.Fprintf(&b, `\u%04x`, unit)
+		}
 	}
-	i := slices.IndexFunc(p.Accounts, func(a configs.Account) bool { return a.SystemID == f.account })
-	if i < 0 {
-		return opts, "", fmt.Errorf("%s has no account %q", f.policy, f.account)
-	}
-	a := p.Accounts[i]
-	if opts.Sign == "" {
-		opts.Sign = a.SignName
-	}
-	var err error
-	if opts.Allowed, err = set.Subset(a.Templates, a.Signatures); err != nil {
-		return opts, "", fmt.Errorf("account %s: %w", f.account, err)
-	}
-	return opts, a.FallbackTemplate, nil
+	return b.String()
 }

@@ -4,7 +4,7 @@
 //	smppctl hash-password < password
 //	smppctl config check smppbridged.yaml
 //	smppctl policy check policy.yaml
-//	smppctl template explain --policy policy.yaml --account bank-otp 'TEXT'
+//	smppctl template explain --account bank-otp 'TEXT'
 //	smppctl template lint --policy policy.yaml
 //	smppctl template coverage --policy policy.yaml --account bank-otp texts.txt
 //	smppctl template list

@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
+
+	"smppbridge/cmd/internal/adminapi"
 )
 
 // sendFlags are the flags of send.
@@ -17,6 +19,7 @@ type sendFlags struct {
 	addr, systemID, passwordFile string
 	from, to, text, ucs2         string
 	wait                         time.Duration
+	node                         adminapi.Client
 }
 
 // passwordEnv is where send finds the password unless a file is named.
@@ -30,6 +33,7 @@ func newSend() *cobra.Command {
 		Long: `Send one message as an ESME and wait for its receipt: bind as a transceiver, submit the text, in parts
 if it is long, print each submit_sm_resp and deliver_sm, unbind. The exit code is 0 only if every
 part was delivered (DELIVRD); with --wait 0s no receipt is asked for and acceptance is enough.
+If the text is refused, the node's admin listener (--http) is asked why.
 
 A receipt goes to any bind of its account: on an account that is in use, receipts of other messages may
 come here and are then gone for its ESME. Give this command an account of its own.
@@ -47,6 +51,7 @@ The password is taken from ` + passwordEnv + ` or from --password-file, never fr
 	flags.StringVar(&f.text, "text", "", "the text")
 	flags.StringVar(&f.ucs2, "ucs2", "auto", "send UCS-2: auto (if GSM 7-bit has not all characters), always, never")
 	flags.DurationVar(&f.wait, "wait", time.Minute, "how long to wait for answers and receipts; 0s: ask for no receipt")
+	httpFlag(cmd, &f.node)
 	for _, name := range []string{"system-id", "to", "text"} {
 		must(cmd.MarkFlagRequired(name))
 	}
@@ -77,16 +82,16 @@ func runSend(cmd *cobra.Command, f sendFlags) error {
 	defer context.AfterFunc(ctx, e.close)() // nothing in go-smpp's Submit ends with ctx
 	fmt.Fprintf(out, "bound to %s as %s\n", f.addr, f.systemID)
 	ids, err := e.submit(out, message)
-	switch {
-	case err != nil && ctx.Err() != nil:
+	if err != nil && ctx.Err() != nil {
 		return fmt.Errorf("wait for submit_sm_resp: %w", ctx.Err())
-	case err != nil:
-		return err
 	}
-	if f.wait == 0 {
-		return nil
+	if err == nil && f.wait != 0 {
+		err = e.await(ctx, out, ids)
 	}
-	return e.await(ctx, out, ids)
+	if refusesText(err) || e.textRefused {
+		explainRefusal(cmd, f)
+	}
+	return err
 }
 
 // password returns the password, without the line break an editor leaves.
@@ -137,6 +142,7 @@ func (e *esme) await(ctx context.Context, out io.Writer, ids []string) error {
 			delete(open, r.id)
 			if r.stat != statDelivered {
 				bad = append(bad, r.stat)
+				e.textRefused = e.textRefused || r.refusesText()
 			}
 		}
 	}

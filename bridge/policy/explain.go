@@ -1,0 +1,136 @@
+package policy
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+
+	"smppbridge/bridge/template"
+	"smppbridge/configs"
+	"smppbridge/smpp"
+	"smppbridge/store"
+)
+
+// An Explainer tells operators what becomes of an account's texts. It calls the code that decides a submit_sm, but
+// sends, counts and logs nothing.
+type Explainer struct{ account Account }
+
+// A Verdict has either the match of a text or its refusal.
+type Verdict struct {
+	Match   *TextMatch   `json:"match,omitempty"`
+	Refusal *TextRefusal `json:"refusal,omitempty"`
+	// Why says why the text is refused, or why it needs the fallback template. It holds nothing of the text.
+	Why string `json:"why,omitempty"`
+}
+
+// A TextMatch is what the API gets instead of a text.
+type TextMatch struct {
+	Template string `json:"template_code"`
+	SignName string `json:"sign_name"`
+	Params   string `json:"params"`             // TemplateParam, a JSON object
+	Fallback bool   `json:"fallback,omitempty"` // no template matches, and the fallback template takes the whole text
+}
+
+// An Explanation is a verdict with the nearest templates. It holds the text, so it must not be logged.
+type Explanation struct {
+	Verdict
+	SignName         string      `json:"sign_name,omitempty"`
+	Text             string      `json:"text"`                        // without its signature
+	FallbackTemplate string      `json:"fallback_template,omitempty"` // of the account
+	Candidates       []Candidate `json:"candidates,omitempty"`        // the nearest first
+}
+
+// A Candidate is a template that is near to a text.
+type Candidate struct {
+	Template   string `json:"template_code"`
+	Text       string `json:"text"`                 // of the template
+	Difference string `json:"difference,omitempty"` // the first one; empty if the wording and the values fit
+}
+
+// NewExplainer is [Policy.Explainer] for a valid document that need not be in force.
+func NewExplainer(doc *configs.Policy, account, sign string) (*Explainer, error) {
+	p, err := compile(0, doc)
+	if err != nil {
+		return nil, err
+	}
+	return p.Explainer(account, sign)
+}
+
+// Explainer returns the Explainer of an account, or ErrUnknownAccount. With an empty account all templates and
+// signatures count. A sign that is not empty replaces the account's sign_name.
+func (p *Policy) Explainer(account, sign string) (*Explainer, error) {
+	a := p.Accounts[account]
+	switch {
+	case p.Doc == nil:
+		return nil, errors.New("no policy is in force")
+	case account == "":
+		a = &Account{TemplateSet: p.templateSet, templateByCode: p.Templates, maxText: p.maxText}
+	case a == nil:
+		return nil, ErrUnknownAccount
+	}
+	x := &Explainer{account: *a}
+	x.account.matchOptions.Sign = cmp.Or(sign, a.SignName)
+	return x, nil
+}
+
+// Decide returns the verdict on a text. Pauses, limits and the rules about numbers play no part.
+func (x *Explainer) Decide(text string) Verdict {
+	a := &x.account
+	var msg store.Message
+	t, err := a.fillFromText(&msg, text, namedContent{})
+	if err != nil {
+		return refusedVerdict(err)
+	}
+	if a.checkWithdrawn(t, msg.SignName) != nil {
+		return Verdict{Refusal: &TextRefusal{Reason: "withdrawn", Template: t.Code},
+			Why: fmt.Sprintf("withdrawn: no Alibaba Cloud account of the routes has template %s with signature %s", t.Code, msg.SignName)}
+	}
+	v := Verdict{Match: &TextMatch{Template: t.Code, SignName: msg.SignName, Params: msg.Params}}
+	if t == a.fallback { // it may also have matched like any other template
+		if _, err := a.TemplateSet.Match(text, a.matchOptions); err != nil {
+			v.Match.Fallback, v.Why = true, err.Error()
+		}
+	}
+	return v
+}
+
+func refusedVerdict(err error) Verdict {
+	r, addNearest := refusalOf(err)
+	if addNearest != nil {
+		addNearest(&r)
+	}
+	if status, ok := errors.AsType[*smpp.StatusError](err); ok {
+		err = status.Err
+	}
+	return Verdict{Refusal: &r, Why: err.Error()}
+}
+
+// Explain returns the verdict on a text with the n nearest templates. It compares all templates and is not fast.
+func (x *Explainer) Explain(text string, n int) Explanation {
+	a := &x.account
+	found := a.TemplateSet.Explain(text, a.matchOptions, n)
+	e := Explanation{Verdict: x.Decide(text), SignName: found.SignName, Text: found.Body, FallbackTemplate: a.FallbackTemplate}
+	for _, c := range found.Candidates {
+		if c.Code == a.FallbackTemplate && e.Why != "" {
+			c.Why = fallbackRemark(e.Refusal)
+		}
+		e.Candidates = append(e.Candidates, Candidate{Template: c.Code, Text: c.Template, Difference: c.Why})
+	}
+	return e
+}
+
+// fallbackRemark stands for the difference from the fallback template, whose wording a text need not have.
+func fallbackRemark(r *TextRefusal) string {
+	switch {
+	case r == nil:
+		return "the fallback template takes the whole text"
+	case r.Reason == template.FallbackRefused.String():
+		return "the fallback template takes no text that resembles a promotion or a one-time code"
+	}
+	return "the fallback template refuses the text: " + r.Reason
+}
+
+// Difference returns the first difference between a template and a text. Parts of the text appear only as shapes.
+func (x *Explainer) Difference(code, text string) string {
+	return x.account.TemplateSet.Difference(code, text, x.account.matchOptions)
+}

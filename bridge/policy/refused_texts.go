@@ -1,0 +1,148 @@
+package policy
+
+import (
+	"errors"
+	"maps"
+	"sync"
+	"time"
+
+	"smppbridge/bridge/template"
+)
+
+// Limits of the log of refused texts, for each account. The metric counts every refusal.
+const (
+	refusalLogInterval   = time.Minute // between two equal lines
+	maxRefusalLines      = 100         // different lines in that time
+	maxSearchesPerSecond = 100         // for the nearest template, which costs far more than a match
+)
+
+// A TextRefusal says why a text was refused. It holds nothing of the text, so it may be logged.
+type TextRefusal struct {
+	Reason   string `json:"reason"`                  // a template.Reason, no_text, too_long or withdrawn
+	Template string `json:"template_code,omitempty"` // the nearest template, if any is near
+	Variable string `json:"variable,omitempty"`      // the variable of that template whose value was refused
+	// Nearest is the nearest other template if Template is the fallback template, which is tried for every text.
+	Nearest string `json:"nearest,omitempty"`
+}
+
+// A textError is the error of a refused text. It puts off the search for the nearest template until that is needed.
+type textError struct {
+	error
+	addNearest func(*TextRefusal)
+}
+
+func (e *textError) Unwrap() error { return e.error }
+
+// refuseText wraps the reason for a refusal in a textError, unless it names the nearest template already.
+func (a *Account) refuseText(err error, text, namedCode string) error {
+	if miss, ok := errors.AsType[*template.NoMatch](err); ok && miss.Code != "" && miss.Code != a.FallbackTemplate {
+		return err
+	}
+	return &textError{err, func(r *TextRefusal) {
+		code := namedCode
+		if code == "" {
+			code = a.TemplateSet.Nearest(text[:min(len(text), a.maxText)], a.matchOptions).Code
+		}
+		if r.Template == "" {
+			r.Template = code
+		} else {
+			r.Nearest = code
+		}
+	}}
+}
+
+// refusalOf reads an error. Reason is empty if the error is not about a text. addNearest is nil if r is complete.
+func refusalOf(err error) (r TextRefusal, addNearest func(*TextRefusal)) {
+	switch miss, ok := errors.AsType[*template.NoMatch](err); {
+	case ok:
+		r = TextRefusal{Reason: miss.Reason.String(), Template: miss.Code, Variable: miss.Variable}
+	case errors.Is(err, errNoText):
+		r.Reason = "no_text"
+	case errors.Is(err, errLongText):
+		r.Reason = "too_long"
+	}
+	if e, ok := errors.AsType[*textError](err); ok {
+		addNearest = e.addNearest
+	}
+	return r, addNearest
+}
+
+// ReportRefusedText counts and logs the refusal of a text. It ignores errors that are not about a text.
+func (c *Current) ReportRefusedText(account string, err error) {
+	r, addNearest := refusalOf(err)
+	if r.Reason == "" {
+		return
+	}
+	c.metrics.unmatched.WithLabelValues(account, r.Reason).Inc()
+	limiter, now := c.refusals.of(account), c.node.Steady()
+	if addNearest != nil {
+		if !limiter.maySearch(now) {
+			return
+		}
+		addNearest(&r)
+	}
+	if !limiter.mayLog(r, now) {
+		return
+	}
+	fields := []any{"system_id", account, "reason", r.Reason, "template_code", r.Template, "variable", r.Variable}
+	if r.Nearest != "" {
+		fields = append(fields, "nearest", r.Nearest)
+	}
+	c.node.Log.Warn("text refused", fields...)
+}
+
+// refusalLimiters has a *refusalLimiter for each system_id with a refused text, so that one account hides no other.
+type refusalLimiters struct{ byAccount sync.Map }
+
+func (all *refusalLimiters) of(account string) *refusalLimiter {
+	l, ok := all.byAccount.Load(account)
+	if !ok {
+		l, _ = all.byAccount.LoadOrStore(account, &refusalLimiter{logged: map[TextRefusal]time.Time{}})
+	}
+	return l.(*refusalLimiter)
+}
+
+// forgetRemoved drops the limiters of accounts that p does not have.
+func (all *refusalLimiters) forgetRemoved(p *Policy) {
+	for account := range all.byAccount.Range {
+		if p.Accounts[account.(string)] == nil {
+			all.byAccount.Delete(account)
+		}
+	}
+}
+
+// A refusalLimiter bounds the log lines and the searches that the refused texts of one account cause.
+type refusalLimiter struct {
+	mu       sync.Mutex                // guards all fields
+	logged   map[TextRefusal]time.Time // the lines of the last refusalLogInterval
+	second   time.Time                 // when the current second began
+	searches int                       // in that second
+}
+
+func (l *refusalLimiter) maySearch(now time.Time) bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.advance(now)
+	l.searches++
+	return l.searches <= maxSearchesPerSecond
+}
+
+func (l *refusalLimiter) mayLog(r TextRefusal, now time.Time) bool {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.advance(now)
+	if _, recent := l.logged[r]; recent || len(l.logged) >= maxRefusalLines {
+		return false
+	}
+	l.logged[r] = now
+	return true
+}
+
+// advance renews the searches and forgets old lines, once a second. The caller holds l.mu.
+func (l *refusalLimiter) advance(now time.Time) {
+	if now.Sub(l.second) < time.Second {
+		return
+	}
+	l.second, l.searches = now, 0
+	maps.DeleteFunc(l.logged, func(_ TextRefusal, at time.Time) bool { return now.Sub(at) >= refusalLogInterval })
+}

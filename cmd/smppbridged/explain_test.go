@@ -1,0 +1,46 @@
+package main
+
+import (
+	"net/http"
+	"strings"
+	"testing"
+
+	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/smpp"
+)
+
+func TestExplainAgreesWithSubmit(t *testing.T) {
+	t.Parallel()
+	s := startSystem(t)
+	c, node := s.bind("otp", smpp.Transmitter), adminapi.Client{Addr: s.httpAddr.String()}
+	for text, reason := range map[string]string{
+		"您的验证码是471100，5分钟内有效，请勿泄露。": "",
+		"您的验证码是47x，5分钟内有效，请勿泄露。":    "variable_refused",
+		"您的验证码为471100，5分钟内有效，请勿泄露。": "no_template",
+	} {
+		var e adminapi.Explanation
+		if err := node.Post(t.Context(), "/v1/explain", map[string]string{"account": "otp", "text": text}, &e); err != nil {
+			t.Fatal(err)
+		}
+		if status, _ := c.submit(phone, text); (status == smpp.StatusOK) != (e.Match != nil) || (reason == "") != (e.Refusal == nil) {
+			t.Fatalf("%q: submit_sm got %v, and the explanation is %+v", text, status, e)
+		}
+		if r := e.Refusal; r != nil && (r.Reason != reason || r.Template != "SMS_100000001" || e.Candidates[0].Difference == "") {
+			t.Errorf("%q: got %+v and %+v, want %s with the nearest template and a difference", text, r, e.Candidates, reason)
+		}
+	}
+	for i, tt := range []struct {
+		body any
+		want int
+	}{
+		{adminapi.ExplainRequest{Account: "nobody", Text: "private"}, http.StatusNotFound},
+		{adminapi.ExplainRequest{Text: strings.Repeat("private", 10000)}, http.StatusBadRequest},
+		{map[string]string{"private": "x"}, http.StatusBadRequest},
+		{nil, http.StatusBadRequest},
+	} {
+		err := node.Post(t.Context(), "/v1/explain", tt.body, new(adminapi.Explanation))
+		if err == nil || !strings.Contains(err.Error(), http.StatusText(tt.want)) || strings.Contains(err.Error(), "private") {
+			t.Errorf("request %d: got %v, want %d without the text", i, err, tt.want)
+		}
+	}
+}

@@ -1,0 +1,50 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"net"
+
+	"github.com/fiorix/go-smpp/smpp/pdu"
+	"github.com/spf13/cobra"
+
+	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/smpp"
+)
+
+// refusesText reports whether the node may have refused a submit_sm for its text.
+func refusesText(err error) bool {
+	status, _ := errors.AsType[pdu.Status](err)
+	return smpp.Status(status) == smpp.StatusInvDftMsgID || smpp.Status(status) == smpp.StatusInvMsgLen
+}
+
+// refusesText reports whether the message may have ended for its text. A long text is matched after its parts were
+// accepted, so only the receipt shows the refusal. A receipt without a text has no err.
+func (r receipt) refusesText() bool { return r.err == "031" || r.err == "" && r.stat == "REJECTD" }
+
+// explainRefusal asks the node why it refuses the text, and prints the answer. It does not change the result of send.
+func explainRefusal(cmd *cobra.Command, f sendFlags) {
+	if !cmd.Flags().Changed("http") && !isLocal(f.addr) { // a node on this machine may have another policy
+		cmd.PrintErrln("no explanation: name the node's admin listener with --http, or run smppctl template explain on its machine")
+		return
+	}
+	ask := explainFlags{node: f.node, account: f.systemID, candidates: adminapi.DefaultCandidates}
+	e, err := ask.explain(cmd.Context(), f.text)
+	switch {
+	case err != nil:
+	case e.Match != nil:
+		err = fmt.Errorf("the node at %s finds template %s for this text", f.node.Addr, e.Match.Template)
+	default:
+		err = printExplanation(cmd.OutOrStdout(), &e)
+	}
+	if err != nil {
+		cmd.PrintErrln("no explanation:", escapeInvisible(err.Error()))
+	}
+}
+
+// isLocal reports whether host:port is surely on this machine.
+func isLocal(addr string) bool {
+	host, _, _ := net.SplitHostPort(addr) // send has connected to it
+	ip := net.ParseIP(host)
+	return host == "" || host == "localhost" || ip.IsLoopback() || ip.IsUnspecified()
+}
