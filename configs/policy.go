@@ -112,7 +112,7 @@ type Template struct {
 
 // A VarRule limits the value of a template variable.
 type VarRule struct {
-	Kind string `yaml:"kind"` // any (default), digits, alnum, number, time, phone, name, free
+	Kind string `yaml:"kind"` // any (default), digits, alnum, number, time, phone, name, free, or an attribute of Alibaba Cloud
 	Min  int    `yaml:"min"`  // characters; default 1
 	Max  int    `yaml:"max"`  // characters; default 35, and 1000 for free
 }

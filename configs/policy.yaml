@@ -168,7 +168,37 @@ templates:
     # by the variable's name; a variable without a rule has the defaults
     vars:
       code:
-        # any (default), digits, alnum, number, time, phone, name, free
+        # any (default), digits, alnum, number, time, phone, name, free, or an attribute of Alibaba Cloud
+        #
+        #   kind    takes                                        stands for the attributes
+        #   any     all but emoji, 【】, web and IP addresses    others, address, user_nick, unit_name, email_address,
+        #                                                        license_plate_number, pick_up_code
+        #   digits  0 to 9                                       numberCaptcha, verifyTime
+        #   alnum   ASCII letters and digits                     characterWithNumber2, other_number2, tracking_number, link_param
+        #   number  digits and . , + -                           money
+        #   time    a date or a time, in digits or Chinese       time
+        #   phone   digits and + -; +86 138… is sent as 138…     phone_number2
+        #   name    letters of any script, blanks and · . - '    name, which takes 2 to 5 Chinese characters: set min and max
+        #   free    everything, unchecked                        none
+        #
+        # These general kinds may take values that the API refuses. Write the attribute of the approved template instead,
+        # and such values are refused at the submit. An attribute has its own lengths; min and max can only narrow them.
+        #
+        #   numberCaptcha         4 to 6 digits
+        #   characterWithNumber2  4 to 6 letters and digits
+        #   verifyTime            1 or 2 digits
+        #   money                 as number; whether the API takes thousands separators is not documented
+        #   phone_number2         5 to 13 digits, with hyphens up to 15 characters; +86 138… is sent as 138…
+        #   other_number2         up to 35 letters and digits, no hyphen
+        #   tracking_number       8 to 16 digits, or a letter and 7 to 15 letters and digits
+        #   pick_up_code          4 to 8 of digits, - and _
+        #   link_param            up to 8 letters and digits
+        #   email_address         an e-mail address of 7 to 30 characters
+        #   unit_name             up to 20 Chinese characters and （）
+        #   user_nick             as any, up to 20
+        #   address               as any, up to 30
+        #   license_plate_number  as any, up to 10
+        #   others                as any; the API may also refuse phone numbers and contacts at QQ or WeChat
         kind: digits
         # characters; default 1
         min: 4

@@ -141,11 +141,16 @@ func (c *policyCheck) checkTemplate(key string, t *Template) {
 		if _, ok := names[name]; !ok && !c.faulty[key+".text"] {
 			c.addf(at, "the text has no variable of this name; its variables: %s", strings.Join(sortedKeys(names), ", "))
 		}
-		c.oneOf(at+".kind", rule.Kind, "any", "digits", "alnum", "number", "time", "phone", "name", "free")
+		c.oneOf(at+".kind", rule.Kind, varKinds...)
 		c.between(at+".max", rule.Max, 1, varFreeMax)
 		c.between(at+".min", rule.Min, 1, max(1, rule.Max))
 	}
 }
+
+// varKinds are the general kinds of variables, followed by Alibaba Cloud's attributes.
+var varKinds = []string{"any", "digits", "alnum", "number", "time", "phone", "name", "free",
+	"numberCaptcha", "characterWithNumber2", "verifyTime", "money", "phone_number2", "other_number2", "user_nick", "unit_name",
+	"address", "license_plate_number", "tracking_number", "pick_up_code", "email_address", "link_param", "others"}
 
 // checkText checks a template's text and returns its variables. Whether a text can be matched without doubt is
 // decided where it is compiled.
@@ -156,7 +161,7 @@ func (c *policyCheck) checkText(key, text string) map[string]bool {
 		c.addf(key, "is missing; allowed: the approved content with its ${variables}")
 	case n > 500:
 		c.addf(key, "has %d characters; allowed: 500", n)
-	case strings.HasPrefix(trimmed, "【") || strings.HasSuffix(trimmed, "】"):
+	case c.carriesSignature(trimmed):
 		c.addf(key, "carries a signature 【…】; allowed: the content alone, signatures are listed apart")
 	}
 	names, err := variables(text)
@@ -164,6 +169,20 @@ func (c *policyCheck) checkText(key, text string) map[string]bool {
 		c.addf(key, "%v", err)
 	}
 	return names
+}
+
+// carriesSignature reports whether a text begins or ends with a signature of the policy. Any other name in 【】 is a
+// label, unless the policy lists no signatures to compare it with.
+func (c *policyCheck) carriesSignature(text string) bool {
+	if len(c.signatures) == 0 {
+		return strings.HasPrefix(text, "【") || strings.HasSuffix(text, "】")
+	}
+	for name := range c.signatures {
+		if sign := "【" + name + "】"; strings.HasPrefix(text, sign) || strings.HasSuffix(text, sign) {
+			return true
+		}
+	}
+	return false
 }
 
 // variables returns the names of the ${variables} in a template's text.

@@ -113,11 +113,11 @@ func (p *Policy) addTemplates(doc *configs.Policy) error {
 	for _, t := range doc.Templates {
 		rules := make(map[string]template.VarRule, len(t.Vars))
 		for name, v := range t.Vars {
-			kind, err := template.ParseKind(v.Kind)
+			rule, err := template.ParseRule(v.Kind, v.Min, v.Max)
 			if err != nil {
 				return fmt.Errorf("template %s: variable %s: %w", t.Code, name, err)
 			}
-			rules[name] = template.VarRule{Kind: kind, Min: v.Min, Max: v.Max}
+			rules[name] = rule
 		}
 		list = append(list, template.Template{Code: t.Code, Text: t.Text, Vars: rules})
 		class := doc.Classes[t.Class]

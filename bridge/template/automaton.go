@@ -183,7 +183,7 @@ func newSampler(a, b *chain) *sampler {
 	}
 	seen := map[uint16]bool{}
 	var typical []rune // those first that make no URL with their neighbours
-	for _, c := range "7xX中年é°-+,~():'/T🙂、·•— .\t!Z1一甲乙丙０8y日月 \u00a0" {
+	for _, c := range "7xX中年é°-+,~():'/_@T🙂、·•— .\t!Z1一甲乙丙０8y日月 \u00a0" {
 		sign := kindsOf(c)
 		if !literal[c] && !seen[sign] {
 			seen[sign] = true

@@ -1,6 +1,11 @@
 package template
 
-import "strings"
+import (
+	"slices"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+)
 
 // hasURL reports whether v holds a URL or an IP address, which the API takes in no
 // variable (isv.PARAM_NOT_SUPPORT_URL). A Free variable is not looked into, and
@@ -10,12 +15,42 @@ func (r VarRule) hasURL(v string) bool {
 	case Free, Digits, Alnum, Phone:
 		return false
 	}
-	for i := range len(v) {
+	return HasURL(v)
+}
+
+// HasURL reports whether v holds a web address or an IP address. An e-mail address is neither.
+func HasURL(v string) bool {
+	for i := 0; i < len(v); i++ {
 		if (v[i] == '.' || v[i] == ':') && urlAt(v, i) {
-			return true
+			end, ok := emailAround(v, i)
+			if !ok {
+				return true
+			}
+			i = end - 1
 		}
 	}
 	return false
+}
+
+// emailAround returns the end of the e-mail address that v[i] belongs to. With a path or a query it is a URL.
+func emailAround(v string, i int) (end int, ok bool) {
+	start, end := i, i
+	for start > 0 && emailAddress.hasASCII(v[start-1]) {
+		start--
+	}
+	for end < len(v) && emailAddress.hasASCII(v[end]) {
+		end++
+	}
+	if end == i || end+1 < len(v) && strings.IndexByte("/?:", v[end]) >= 0 && Alnum.hasASCII(v[end+1]) {
+		return 0, false
+	}
+	return end, isEmail(strings.TrimRight(v[start:end], "."))
+}
+
+// isEmail reports whether v is a name, one @ and a domain that ends with a letter.
+func isEmail(v string) bool {
+	name, domain, _ := strings.Cut(v, "@")
+	return name != "" && strings.IndexByte(domain, '.') > 0 && !strings.Contains(domain, "@") && isLetter(domain[len(domain)-1])
 }
 
 // badCharacter reports whether v is refused, or would be, for a character that the
@@ -51,7 +86,7 @@ func refusedRune(c rune) bool {
 
 // urlAt reports whether the dot or colon at v[i] belongs to a URL, a host name or
 // an IP address: "://", "www.", four numbers joined by dots, a name under one of the
-// common domains, or any name with a path behind it, as short links have. What the
+// common domains, or a short link. What the
 // API itself takes for a URL is not documented; this is what people send.
 func urlAt(v string, i int) bool {
 	if v[i] == ':' {
@@ -69,10 +104,32 @@ func urlAt(v string, i int) bool {
 		label++
 	}
 	if label >= 2 {
-		return label < len(rest) && rest[label] == '/' || commonDomain(rest[:label])
+		return endsHost(rest[:label], rest[label:])
 	}
 	return Digits.hasASCII(v[i-1]) && threeNumbers(rest)
 }
+
+// endsHost reports whether the letters after a dot are the top-level domain of a link. Brands and abbreviations have
+// dots and slashes too (A.O.Brook/X1, T.TEST/结核感染, No.CN2026), but they are written with capitals.
+func endsHost(label, after string) bool {
+	small := !strings.ContainsFunc(label, unicode.IsUpper)
+	if commonDomain(label) {
+		return small || after == "" || !Digits.hasASCII(after[0]) || strings.EqualFold(label, "com")
+	}
+	path, ok := strings.CutPrefix(after, "/")
+	switch {
+	case !ok:
+		return false
+	case slices.ContainsFunc(linkDomains, func(d string) bool { return strings.EqualFold(d, label) }):
+		return true
+	case path != "" && path[0] >= utf8.RuneSelf:
+		return small && len(label) == 2
+	}
+	return small || len(label) == 2 && !strings.ContainsFunc(label, unicode.IsLower) // two letters are a country's domain
+}
+
+// linkDomains are the top-level domains that make a link in any spelling if a slash follows.
+var linkDomains = strings.Fields("app asia biz cc click cloud club dev edu fun gov icu ink io link live ly mobi online run shop site store tech win work xin")
 
 // commonDomain reports whether s is a domain that legacy senders' links end in.
 func commonDomain(s string) bool {

@@ -41,4 +41,9 @@
 //
 // For a text that no template takes, [Set.Nearest] names the most similar template
 // (nearest.go), and [Set.Explain] shows the first difference (explain.go).
+//
+// # Alibaba Cloud's rules
+//
+// A variable has a general kind (kind.go) or one of the API's attributes (attribute.go).
+// [Set.Lint] compares a template's wording with the rules of the audit (lint.go).
 package template

@@ -133,6 +133,8 @@ func (s *Set) why(t *compiled, n *normalText, allowed *Subset, show func(string)
 	switch {
 	case !rule.acceptsAnyWidth(v):
 		return fmt.Sprintf("%s = %q: %s", t.names[bad], show(v), rule.why(v, show))
+	case rule.Kind.formFault(v) != "":
+		return fmt.Sprintf("%s = %q: %s", t.names[bad], show(v), rule.Kind.formFault(v))
 	case rule.hasURL(v):
 		return fmt.Sprintf("%s = %q: holds a URL or an IP address, which the API takes in no variable", t.names[bad], show(v))
 	}

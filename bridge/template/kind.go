@@ -9,9 +9,8 @@ import (
 
 // A Kind is the set of characters a variable's value may consist of.
 //
-// The sets follow the variable attributes of Dysmsapi's templates and are a
-// little wider where its documentation and its practice differ: a value refused
-// here is never sent, one refused there comes back with a clear error.
+// Each general kind covers several variable attributes of Dysmsapi's templates, and may be wider than they are.
+// [ParseRule] gives the rule of one attribute.
 type Kind uint8
 
 // The kinds. The comment names the template attributes that map to each.
@@ -25,7 +24,15 @@ const (
 	Name               // letters of any script, spaces, · . - ' (name)
 	Free               // any text at all; what the API refuses is not looked for
 
-	kinds // how many there are
+	// These kinds belong to one attribute each.
+	nationalPhone  // the characters of Phone, because +86 is removed after the split
+	trackingNumber // the characters of Alnum
+	unitName       // Chinese characters and （）
+	pickUpCode     // digits - _
+	emailAddress   // ASCII letters, digits and @ . _ + -
+
+	kinds        // how many there are
+	generalKinds = Free + 1
 )
 
 // Lengths of a value, in characters.
@@ -48,29 +55,8 @@ type VarRule struct {
 func DefaultRule() VarRule { return VarRule{Kind: Any, Min: defaultMin, Max: defaultMax} }
 
 // kindNames are the names a policy file uses, by kind.
-var kindNames = [kinds]string{"any", "digits", "alnum", "number", "time", "phone", "name", "free"}
-
-// attributes are the variable attributes Dysmsapi gives templates, with the
-// lengths it documents.
-var attributes = map[string]VarRule{
-	"numberCaptcha":        {Digits, 4, 6},
-	"characterWithNumber2": {Alnum, 4, 6},
-	"verifyTime":           {Digits, 1, 2},
-	"other_number2":        {Alnum, 1, 35},
-	"tracking_number":      {Alnum, 1, 35},
-	"link_param":           {Alnum, 1, 35},
-	"phone_number2":        {Phone, 1, 15},
-	"money":                {Number, 1, 35},
-	"time":                 {Time, 1, 35},
-	"name":                 {Name, 1, 35},
-	"user_nick":            {Any, 1, 35},
-	"unit_name":            {Any, 1, 35},
-	"address":              {Any, 1, 35},
-	"license_plate_number": {Any, 1, 35},
-	"pick_up_code":         {Any, 1, 35},
-	"email_address":        {Any, 1, 35},
-	"others":               {Any, 1, 35},
-}
+var kindNames = [kinds]string{"any", "digits", "alnum", "number", "time", "phone", "name", "free",
+	"phone_number2", "tracking_number", "unit_name", "pick_up_code", "email_address"}
 
 // String returns the kind's name as [ParseKind] reads it.
 func (k Kind) String() string {
@@ -92,15 +78,7 @@ func ParseKind(s string) (Kind, error) {
 		return r.Kind, nil
 	}
 	return Any, fmt.Errorf("unknown kind %q (one of %s, or an attribute such as numberCaptcha)",
-		s, strings.Join(kindNames[:], ", "))
-}
-
-// AttributeRule returns the kind and the lengths that Dysmsapi gives a variable
-// attribute, such as 4 to 6 digits for "numberCaptcha". It is false for an
-// attribute it does not know.
-func AttributeRule(attribute string) (VarRule, bool) {
-	r, ok := attributes[attribute]
-	return r, ok
+		s, strings.Join(kindNames[:generalKinds], ", "))
 }
 
 // normal fills in the defaults and reports a rule that no value can meet.
@@ -162,7 +140,7 @@ func isHan(a, b, c byte) bool {
 
 // asciiKinds has bit k set at c when kind k holds the ASCII character c.
 // Beyond ASCII it is empty, so that any octet may be looked up.
-var asciiKinds = func() (table [256]uint8) {
+var asciiKinds = func() (table [256]uint16) {
 	const (
 		digits  = "0123456789"
 		letters = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
@@ -177,6 +155,11 @@ var asciiKinds = func() (table [256]uint8) {
 		Time:   digits + "-/:.,~() TZ",
 		Phone:  digits + "+-",
 		Name:   letters + " .-'",
+
+		nationalPhone:  digits + "+-",
+		trackingNumber: digits + letters,
+		pickUpCode:     digits + "-_",
+		emailAddress:   digits + letters + "@._+-",
 	} {
 		for _, c := range []byte(set) {
 			table[c] |= 1 << kind
@@ -217,6 +200,8 @@ func (k Kind) hasWide(c rune, size int) bool {
 		return 0x4E00 <= c && c <= 0x9FFF || c == '·' || c == '•' || unicode.IsLetter(c)
 	case k == Time:
 		return wideTime(c)
+	case k == unitName:
+		return unicode.Is(unicode.Han, c) || c == '（' || c == '）'
 	}
 	return false
 }
@@ -228,6 +213,9 @@ func (k Kind) has(c rune, size int) bool {
 	}
 	return k.hasWide(c, size)
 }
+
+// isPhone reports whether values of the kind are phone numbers.
+func (k Kind) isPhone() bool { return k == Phone || k == nationalPhone }
 
 // disjoint reports whether no character is of both kinds.
 func (k Kind) disjoint(other Kind) bool {
@@ -246,7 +234,7 @@ func (k Kind) disjoint(other Kind) bool {
 // that do share some.
 func (k Kind) wide() bool {
 	switch k {
-	case Any, Free, Name, Time:
+	case Any, Free, Name, Time, unitName:
 		return true
 	}
 	return false

@@ -99,8 +99,12 @@ func (s *Set) takes(p *pattern, text string) bool {
 	return variable == fitsAll
 }
 
-// spares reports whether a refuses texts of b that kinds and lengths would let it take: those with URLs.
+// spares reports whether a refuses texts of b that kinds and lengths would let it take: those with URLs, and values
+// that lack the form of an attribute.
 func (s *Set) spares(a, b *pattern) bool {
+	if !slices.Equal(a.rules, b.rules) && slices.ContainsFunc(a.rules, func(r VarRule) bool { return r.Kind.hasForm() }) {
+		return true
+	}
 	free := func(r VarRule) bool { return r.Kind == Free }
 	return !s.anyCharacter && slices.ContainsFunc(b.rules, free) && !slices.ContainsFunc(a.rules, free)
 }

@@ -164,7 +164,7 @@ func (c *choices) template(code string, alike bool) Template {
 	}
 	for i := range c.pick(5) {
 		name := string(rune('p' + i))
-		rule := VarRule{Kind: Kind(c.pick(int(kinds))), Min: c.pick(3), Max: 3 + c.pick(4)}
+		rule := VarRule{Kind: Kind(c.pick(int(generalKinds))), Min: c.pick(3), Max: 3 + c.pick(4)}
 		t.Vars[name] = rule
 		t.Text += "${" + name + "}" + c.from(3, "a", "b", "验", "，", "1", "ab")
 	}

@@ -19,7 +19,7 @@ func traditional(c rune) bool {
 // hasTraditional reports whether v holds a traditional character. A Free variable is not looked into, and only some kinds
 // have Chinese characters.
 func (r VarRule) hasTraditional(v string) bool {
-	return (r.Kind == Any || r.Kind == Name) && strings.ContainsFunc(v, traditional)
+	return (r.Kind == Any || r.Kind == Name || r.Kind == unitName) && strings.ContainsFunc(v, traditional)
 }
 
 // hasForbidden reports whether v holds what the API takes in no variable, and what rules out no split of a text.

@@ -50,7 +50,7 @@ func cutSecondStop(v, stop string) string {
 // national returns a phone number as the API takes it: without blanks, and a mainland mobile number without its country
 // code. It leaves values of other kinds unchanged.
 func (r VarRule) national(v string) string {
-	if r.Kind != Phone {
+	if !r.Kind.isPhone() {
 		return v
 	}
 	v = strings.Join(strings.Fields(v), "")
@@ -77,12 +77,15 @@ func (r VarRule) refusal(v string) Reason {
 	return VariableRefused
 }
 
-// checkContent returns the first variable whose value holds a URL or a traditional character, or fitsAll. These never
-// move a split: they are looked for in the values that kinds and lengths have chosen.
+// checkContent returns the first variable whose value holds a URL or a traditional character or lacks the form of its
+// attribute, or fitsAll. These never move a split: they are looked for in the values that kinds and lengths have chosen.
 func (s *Set) checkContent(p *pattern, v *values) (reason Reason, variable int) {
 	for i, rule := range p.rules {
 		if s.hasForbidden(rule, v[i]) {
 			return BadCharacter, i
+		}
+		if rule.Kind.hasForm() && rule.Kind.formFault(v[i]) != "" {
+			return VariableRefused, i
 		}
 	}
 	return NoTemplate, fitsAll

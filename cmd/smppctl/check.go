@@ -104,11 +104,11 @@ func compile(p *configs.Policy) (*template.Set, error) {
 	for _, t := range p.Templates {
 		rules := make(map[string]template.VarRule, len(t.Vars))
 		for name, v := range t.Vars {
-			kind, err := template.ParseKind(v.Kind)
+			rule, err := template.ParseRule(v.Kind, v.Min, v.Max)
 			if err != nil {
 				return nil, fmt.Errorf("template %s: variable %s: %w", t.Code, name, err)
 			}
-			rules[name] = template.VarRule{Kind: kind, Min: v.Min, Max: v.Max}
+			rules[name] = rule
 		}
 		list = append(list, template.Template{Code: t.Code, Text: t.Text, Vars: rules})
 	}

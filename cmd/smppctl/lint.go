@@ -19,7 +19,7 @@ import (
 // lintFlags are the flags of template lint.
 type lintFlags struct {
 	policy, catalog string
-	ask             bool
+	ask, auditRules bool
 	node            adminapi.Client
 }
 
@@ -33,6 +33,11 @@ codes tell apart, one whose texts another one takes, variables that nothing stan
 people opt out of it, texts that are too long. A note is of what may well be meant. Overlaps count between templates that one
 account may use both.
 
+The rules of Alibaba Cloud's audit are applied too. Warnings: brackets, marks and traditional characters; nothing but variables;
+a one-time code without its word or without exactly one variable; an opt-out notice, link or contact that the class may not have;
+malformed signatures; typographic quotes; {x} without $; templates that differ only in punctuation. Notes: little fixed text,
+words of refused subjects, links and phone numbers that carriers may stop. --audit-rules=false leaves these out.
+
 With --catalog or --ask the templates are compared with those that the Alibaba Cloud accounts have, too: from a file with what
 ` + "`smppctl template list --json`" + ` printed, or from the node at --http.
 
@@ -43,6 +48,7 @@ It exits with 1 if there is a warning.`,
 	policyFlag(cmd, &f.policy)
 	cmd.Flags().StringVar(&f.catalog, "catalog", "", "a file with what the accounts have, as `smppctl template list --json` prints it")
 	cmd.Flags().BoolVar(&f.ask, "ask", false, "ask the node at --http what the accounts have")
+	cmd.Flags().BoolVar(&f.auditRules, "audit-rules", true, "check the wording against the rules of Alibaba Cloud's audit")
 	httpFlag(cmd, &f.node)
 	return cmd
 }
@@ -58,7 +64,7 @@ func runLint(cmd *cobra.Command, f lintFlags) error {
 	if err != nil {
 		return err
 	}
-	l := &linter{policy: p, set: set}
+	l := &linter{policy: p, set: set, auditRules: f.auditRules}
 	l.lint()
 	catalogs, err := f.catalogs(cmd)
 	if err != nil {
@@ -91,9 +97,10 @@ type finding struct {
 
 // A linter looks for what is doubtful in a policy's templates.
 type linter struct {
-	policy   *configs.Policy
-	set      *template.Set
-	findings []finding
+	policy     *configs.Policy
+	set        *template.Set
+	auditRules bool
+	findings   []finding
 }
 
 func (l *linter) warn(name, format string, args ...any) {
@@ -143,6 +150,9 @@ func (l *linter) lint() {
 		l.lengths(t)
 		l.wording(t)
 		l.users(t)
+	}
+	if l.auditRules {
+		l.audit()
 	}
 }
 
@@ -226,11 +236,12 @@ func (l *linter) wording(t *configs.Template) {
 			l.warn(t.Code, "is a promotion and does not end with %s", optOut)
 		}
 	case configs.ClassOTP:
-		if len(names) != 1 {
+		if len(names) != 1 && !l.auditRules { // the audit has its own finding
 			l.note(t.Code, "is a one-time code with %d variables: the API's have one", len(names))
 		}
+		compiled, _ := l.set.Lookup(t.Code) // has the lengths of attributes
 		for _, name := range names {
-			if r := t.Vars[name]; len(names) == 1 && (r.Min < 4 || r.Max == 0 || r.Max > 6) {
+			if r := compiled.Vars[name]; len(names) == 1 && (r.Min < 4 || r.Max == 0 || r.Max > 6) {
 				l.note(t.Code, "${%s} may have other lengths than 4 to 6: the API takes no others for codes", name)
 			}
 		}

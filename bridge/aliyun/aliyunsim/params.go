@@ -4,6 +4,8 @@ import (
 	"encoding/json"
 	"strings"
 	"unicode/utf8"
+
+	matcher "smppbridge/bridge/template"
 )
 
 // parseParams decodes a JSON object of which every value is a string, which is all that a TemplateParam may be.
@@ -119,7 +121,7 @@ func (v *variable) check(value string, n int) *apiError {
 		return nil
 	}
 	switch {
-	case hasURL(value):
+	case matcher.HasURL(value): // Alibaba Cloud's rule is not published, so the bridge's estimate is used
 		return businessError("isv.PARAM_NOT_SUPPORT_URL", "变量不支持传入URL")
 	case strings.ContainsFunc(value, unsupportedRune):
 		return unsupported()
@@ -156,16 +158,6 @@ func inAttribute(attribute, value string) bool {
 		return true
 	}
 	return strings.Trim(value, allowed) == ""
-}
-
-// hasURL recognises addresses by what links in spam begin with. Alibaba's rule is not published.
-func hasURL(value string) bool {
-	for _, mark := range []string{"://", "www.", "WWW."} {
-		if strings.Contains(value, mark) {
-			return true
-		}
-	}
-	return false
 }
 
 // emoji recognises the pictographs, their joiners and variation selectors.

@@ -1,0 +1,80 @@
+package template
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+)
+
+// attributes are the variable attributes of Dysmsapi's templates. Those of one-time codes, times and phone numbers
+// are documented. The other limits are known from the API's users.
+var attributes = map[string]VarRule{
+	"numberCaptcha":        {Digits, 4, 6},
+	"characterWithNumber2": {Alnum, 4, 6},
+	"verifyTime":           {Digits, 1, 2},
+	"other_number2":        {Alnum, 1, 35},
+	"tracking_number":      {trackingNumber, 8, 16},
+	"link_param":           {Alnum, 1, 8},
+	"phone_number2":        {nationalPhone, 5, 15},
+	"money":                {Number, 1, 35},
+	"time":                 {Time, 1, 35},
+	"name":                 {Name, 2, 5},
+	"user_nick":            {Any, 1, 20},
+	"unit_name":            {unitName, 1, 20},
+	"address":              {Any, 1, 30},
+	"license_plate_number": {Any, 1, 10},
+	"pick_up_code":         {pickUpCode, 4, 8},
+	"email_address":        {emailAddress, 7, 30},
+	"others":               {Any, 1, 35},
+}
+
+// AttributeRule returns the kind and the lengths that Dysmsapi gives a variable
+// attribute, such as 4 to 6 digits for "numberCaptcha". It is false for an
+// attribute it does not know.
+func AttributeRule(attribute string) (VarRule, bool) {
+	r, ok := attributes[attribute]
+	return r, ok
+}
+
+// ParseRule returns the rule for a variable of a policy. An attribute replaces the default lengths, 1 and 35, with its
+// own; other lengths must lie within the attribute's. "name" and "time" mean the general kinds.
+func ParseRule(kind string, least, most int) (VarRule, error) {
+	limits, ok := attributes[kind]
+	if !ok || slices.Contains(kindNames[:generalKinds], kind) {
+		k, err := ParseKind(kind)
+		return VarRule{Kind: k, Min: least, Max: most}, err
+	}
+	r := limits
+	if least != 0 && least != defaultMin {
+		r.Min = least
+	}
+	if most != 0 && most != defaultMax {
+		r.Max = most
+	}
+	if r.Min < limits.Min || r.Max > limits.Max || r.Min > r.Max {
+		return r, fmt.Errorf("%s takes %d to %d characters: keep min and max within them, or use a general kind", kind, limits.Min, limits.Max)
+	}
+	return r, nil
+}
+
+// hasForm reports whether the kind asks more of a value than its characters and its length.
+func (k Kind) hasForm() bool { return k == nationalPhone || k == trackingNumber || k == emailAddress }
+
+// formFault says why v lacks the form of its attribute, or returns "". Like a URL, a wrong form never moves a split.
+func (k Kind) formFault(v string) string {
+	switch k {
+	case nationalPhone:
+		if digits := len(v) - strings.Count(v, "-"); digits < 5 || digits > 13 || strings.Trim(v, "0123456789-") != "" {
+			return "phone_number2 takes 5 to 13 digits, and hyphens"
+		}
+	case trackingNumber:
+		if strings.Trim(v, "0123456789") != "" && !isLetter(v[0]) {
+			return "a tracking_number with letters must begin with a letter"
+		}
+	case emailAddress:
+		if !isEmail(v) {
+			return "is not an e-mail address"
+		}
+	}
+	return ""
+}

@@ -1,0 +1,277 @@
+package template
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+)
+
+// A Purpose is the type under which Alibaba Cloud audits a template.
+type Purpose uint8
+
+// The purposes.
+const (
+	ForNotice Purpose = iota
+	ForCode
+	ForPromotion
+	ForAbroad // the rules for mainland China do not apply
+)
+
+// A Finding is one objection to a template or a signature.
+type Finding struct {
+	Warning bool   // a rule is broken, or the text is probably mistyped; otherwise an auditor or a carrier decides
+	Text    string // a sentence whose subject, the template or signature, is left out
+}
+
+// The limits and words of the audit. Alibaba Cloud changes them without notice, so they never refuse a policy.
+const (
+	leastFixedPercent = 40
+	mostContacts      = 2
+	refusedMarks      = "「」•㎡²³"
+	typographicQuotes = "“”‘’„‟"
+)
+
+var (
+	auditCode      = regexp.MustCompile(`验证码|注册码|校验码|动态码|动态密码`)
+	auditBareCode  = regexp.MustCompile(`^(您好|尊敬的[用客]户)?[您你]?的?(短信|手机)?(` + auditCode.String() + `)[是为]?$`)
+	auditOptOut    = regexp.MustCompile(`(?i)(拒收|退订)请?回复? ?[a-z]+|回复? ?[a-z]+ ?(退订|拒收)`)
+	auditMessenger = regexp.MustCompile(`(?i)(QQ|微信|WeChat)([号群]|[:： ]*[0-9]{5}|[:：])|(加|客服|联系)(QQ|微信)`)
+	auditAdvert    = regexp.MustCompile(`优惠|促销|特价|特惠|折扣|[0-9]折|秒杀|抢购|满减|(生日|节日?|新年|新春|元旦|中秋|国庆)快乐`)
+	auditPromotion = regexp.MustCompile(`理财|基金|保险|信用卡|游戏|交友|婚恋`)
+	auditSubject   = regexp.MustCompile(`贷款|借款|催收|催款|投资|股票|彩票|抽奖|中奖|赌博|博彩|医美|整形|招聘|兼职|培训|房产|楼盘|` +
+		`问卷|调研|积分兑换|[加进入]群|移动|联通|电信|营业厅|\b[45]G\b|POS机|装修|移民`)
+	auditDigits   = regexp.MustCompile(`(?:400|800|1[3-9]\d) \d{3,4} \d{4}\b|\d+(?:-\d+)*`)
+	auditMobile   = regexp.MustCompile(`^(86|0086)?1[3-9]\d{9}$`)
+	auditLandline = regexp.MustCompile(`^(0[1-9]\d{8,10}|[48]00\d{7}|9[56]\d{3,6})$`)
+	auditMistyped = regexp.MustCompile(`[$＄]?[{｛]+ *[\p{L}\d_]+ *[}｝]+|\$\(\w+\)`)
+	auditHostOpen = regexp.MustCompile(`(?i)(://|www\.)[a-z0-9.-]*$`)
+)
+
+// An audit collects the findings for one template.
+type audit struct {
+	*compiled
+	fixed    string // the text with a line break in place of each variable
+	findings []Finding
+}
+
+func (a *audit) warn(format string, args ...any) {
+	a.findings = append(a.findings, Finding{true, fmt.Sprintf(format, args...)})
+}
+
+func (a *audit) note(format string, args ...any) {
+	a.findings = append(a.findings, Finding{false, fmt.Sprintf(format, args...)})
+}
+
+// Lint compares the wording of a template with the rules of Alibaba Cloud's audit. Lengths and adjacent variables
+// are reported by [Set.Lengths] and [Set.Neighbours].
+func (s *Set) Lint(code string, purpose Purpose) []Finding {
+	i, ok := s.byCode[code]
+	if !ok {
+		return nil
+	}
+	a := audit{compiled: &s.templates[i], fixed: strings.Join(s.templates[i].pattern.literals, "\n")}
+	a.checkTyping()
+	if purpose == ForAbroad {
+		return a.findings
+	}
+	a.checkCharacters()
+	a.checkFixedShare()
+	a.checkLinks(purpose)
+	a.checkContacts(purpose)
+	a.checkSubjects(purpose)
+	if purpose == ForCode {
+		a.checkCode()
+	}
+	return a.findings
+}
+
+// checkTyping finds the traces of word processors and of other providers' notations.
+func (a *audit) checkTyping() {
+	for _, found := range auditMistyped.FindAllString(a.fixed, -1) {
+		a.warn("has %q, which is fixed text: a variable is written ${%s}", found, strings.Trim(found, "$＄{｛}｝() "))
+	}
+	if found := distinctRunes(a.fixed, func(c rune) bool { return strings.ContainsRune(typographicQuotes, c) }); found != "" {
+		a.warn("has the typographic quotes %s: check that the approved text has them; they are no quotes in YAML", found)
+	}
+	for _, name := range a.names {
+		if !isLetter(name[0]) {
+			a.warn("has ${%s}: the name of a variable must begin with a letter", name)
+		}
+	}
+}
+
+func (a *audit) checkCharacters() {
+	if strings.ContainsAny(a.fixed, "【】") {
+		a.warn("has 【】: Alibaba Cloud keeps these brackets for the signature")
+	}
+	text := []rune(strings.TrimSpace(a.Text))
+	if strings.ContainsAny(string(text[0])+string(text[len(text)-1]), "[]［］") {
+		a.warn("begins or ends with [ ]: Alibaba Cloud reads that as a signature")
+	}
+	if found := distinctRunes(a.fixed, refusedMark); found != "" {
+		a.warn("has the marks %q, which Alibaba Cloud refuses", found)
+	}
+	if found := distinctRunes(a.fixed, traditional); found != "" {
+		a.warn("has the traditional characters %s, which Alibaba Cloud refuses", found)
+	}
+}
+
+// refusedMark reports whether c is an ornament that the fixed text may not have.
+func refusedMark(c rune) bool {
+	return refusedRune(c) && c != '【' && c != '】' || strings.ContainsRune(refusedMarks, c) ||
+		0x2190 <= c && c <= 0x21FF || // arrows
+		0x2460 <= c && c <= 0x25FF // numbers in circles, lines and geometric shapes
+}
+
+// checkFixedShare compares the fixed text with the whole. A value counts with a typical length within its rule.
+func (a *audit) checkFixedShare() {
+	const typicalValue = 6
+	total := a.pattern.chars
+	for _, r := range a.pattern.rules {
+		if r.Kind == Free {
+			total += min(r.Max, defaultMax)
+		} else {
+			total += min(max(r.Min, typicalValue), r.Max)
+		}
+	}
+	switch percent := 100 * a.pattern.chars / total; {
+	case len(a.names) > 0 && wordsOnly(a.fixed) == "":
+		a.warn("has nothing but variables: the fixed text must say what the message is about")
+	case percent < leastFixedPercent:
+		a.note("has little fixed text, about %d%% of a message: an auditor may refuse less than %d%%", percent, leastFixedPercent)
+	}
+}
+
+func (a *audit) checkLinks(purpose Purpose) {
+	switch {
+	case !HasURL(a.fixed):
+	case purpose == ForCode:
+		a.warn("has a link, which a one-time code may not have")
+	case slices.ContainsFunc(a.pattern.literals[:len(a.names)], auditHostOpen.MatchString):
+		a.warn("has a variable in the host name of a link: a variable may only be the end of the path")
+	default:
+		a.note("has a link: carriers may stop the message unless the domain is declared")
+	}
+}
+
+func (a *audit) checkContacts(purpose Purpose) {
+	mobiles, contacts := 0, 0
+	for _, digits := range auditDigits.FindAllString(a.fixed, -1) {
+		switch digits = wordsOnly(digits); {
+		case auditMobile.MatchString(digits):
+			mobiles++
+		case auditLandline.MatchString(digits):
+			contacts++
+		}
+	}
+	for _, r := range a.pattern.rules {
+		if r.Kind.isPhone() {
+			contacts++
+		}
+	}
+	switch {
+	case mobiles > 0:
+		a.warn("has a mobile number, which the fixed text may not have")
+	case contacts > 0 && purpose == ForCode:
+		a.warn("has a phone number, which a one-time code may not have")
+	case contacts > mostContacts:
+		a.warn("has %d phone numbers: Alibaba Cloud takes %d", contacts, mostContacts)
+	case contacts > 0:
+		a.note("has a phone number: carriers may stop the message unless the number is declared")
+	}
+	if auditMessenger.MatchString(a.fixed) {
+		a.warn("has a contact at QQ or WeChat, which Alibaba Cloud refuses")
+	}
+}
+
+func (a *audit) checkSubjects(purpose Purpose) {
+	mention := func(words *regexp.Regexp, why string) {
+		if found := words.FindAllString(a.fixed, -1); found != nil {
+			slices.Sort(found)
+			a.note("mentions %s: %s", strings.Join(slices.Compact(found), ", "), why)
+		}
+	}
+	mention(auditSubject, "Alibaba Cloud may refuse this subject")
+	if purpose == ForPromotion {
+		mention(auditPromotion, "Alibaba Cloud refuses promotions for finance, games and dating")
+		return
+	}
+	mention(auditAdvert, "advertising and greetings belong in a promotion")
+	if found := auditOptOut.FindString(a.fixed); found != "" {
+		a.warn("has the opt-out notice %s, which only a promotion may have", found)
+	}
+}
+
+func (a *audit) checkCode() {
+	// Alibaba Cloud's own preset has the minutes of validity as a second variable.
+	preset := len(a.names) == 2 && (a.pattern.rules[1] == attributes["verifyTime"] || strings.HasPrefix(a.pattern.suffix(), "分钟"))
+	switch {
+	case preset:
+		a.note("is a one-time code with 2 variables: only Alibaba Cloud's preset may have the minutes as a variable")
+	case len(a.names) != 1:
+		a.warn("is a one-time code with %d variables: the API's have one", len(a.names))
+	}
+	switch {
+	case !auditCode.MatchString(a.fixed):
+		a.warn("is a one-time code without any of the words %s", strings.ReplaceAll(auditCode.String(), "|", ", "))
+	case auditBareCode.MatchString(wordsOnly(a.fixed)):
+		a.note("names no platform, purpose or expiry: an auditor may refuse such a one-time code")
+	}
+}
+
+var (
+	signatureForm    = regexp.MustCompile(`^[\p{Han}A-Za-z0-9]*$`)
+	signatureNeutral = regexp.MustCompile(`(?i)测试|(^|[^a-z])test($|[^a-z])|^(客服|客户|系统|短信|温馨|通知|提示|提醒|验证码)+$`)
+)
+
+// LintSignature compares a SignName with the rules of Alibaba Cloud's audit.
+func LintSignature(name string) []Finding {
+	var a audit
+	if n := utf8.RuneCountInString(name); n < 2 || n > 12 {
+		a.warn("is a signature of length %d: Alibaba Cloud takes 2 to 12 characters", n)
+	}
+	if !signatureForm.MatchString(name) {
+		a.warn("is a signature with blanks or marks: Alibaba Cloud takes Chinese characters, letters and digits")
+	}
+	if signatureNeutral.MatchString(name) {
+		a.note("looks like a test signature or a generic one: a signature must name a company or a trademark")
+	}
+	return a.findings
+}
+
+// Variants returns the pairs of templates, by code, whose fixed texts differ only in punctuation and white space.
+func (s *Set) Variants() (pairs [][2]string) {
+	first := map[string]*compiled{}
+	for i := range s.templates {
+		t := &s.templates[i]
+		var key strings.Builder
+		for _, literal := range t.pattern.literals {
+			key.WriteString(wordsOnly(literal) + "$")
+		}
+		if other, ok := first[key.String()]; !ok {
+			first[key.String()] = t
+		} else if !slices.Equal(other.pattern.literals, t.pattern.literals) {
+			pairs = append(pairs, [2]string{other.Code, t.Code})
+		}
+	}
+	return pairs
+}
+
+// wordsOnly returns the letters and digits of s.
+func wordsOnly(s string) string {
+	return strings.Join(strings.FieldsFunc(s, func(c rune) bool { return !unicode.IsLetter(c) && !unicode.IsDigit(c) }), "")
+}
+
+// distinctRunes returns the characters of s that meet a condition, each once.
+func distinctRunes(s string, meets func(rune) bool) string {
+	var found []rune
+	for _, c := range s {
+		if meets(c) && !slices.Contains(found, c) {
+			found = append(found, c)
+		}
+	}
+	return string(found)
+}

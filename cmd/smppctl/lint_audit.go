@@ -1,0 +1,54 @@
+package main
+
+import (
+	"cmp"
+	"slices"
+
+	"smppbridge/bridge/template"
+	"smppbridge/configs"
+)
+
+// audit applies the rules of Alibaba Cloud's audit to the templates that a route sends through its API.
+func (l *linter) audit() {
+	mainland := false
+	for i := range l.policy.Templates {
+		t := &l.policy.Templates[i]
+		if !slices.ContainsFunc(l.policy.Routes, func(r configs.Route) bool {
+			return r.Kind == configs.KindDysmsapi && (len(r.Templates) == 0 || slices.Contains(r.Templates, t.Code))
+		}) {
+			continue
+		}
+		purpose := l.purpose(t)
+		mainland = mainland || purpose != template.ForAbroad
+		l.add(t.Code, l.set.Lint(t.Code, purpose))
+	}
+	for _, pair := range l.set.Variants() {
+		if len(l.policy.Accounts) == 0 || len(l.both(pair[0], pair[1])) > 0 {
+			l.warn(pair[1], "differs from %s only in punctuation or white space", pair[0])
+		}
+	}
+	if mainland {
+		for _, name := range l.policy.Signatures {
+			l.add(name, template.LintSignature(name))
+		}
+	}
+}
+
+// purpose returns the type under which Alibaba Cloud audits a template.
+func (l *linter) purpose(t *configs.Template) template.Purpose {
+	switch {
+	case cmp.Or(t.Numbers, l.policy.Classes[t.Class].Numbers) == configs.NumbersInternational:
+		return template.ForAbroad
+	case t.Class == configs.ClassOTP:
+		return template.ForCode
+	case l.policy.IsPromotion(t):
+		return template.ForPromotion
+	}
+	return template.ForNotice
+}
+
+func (l *linter) add(name string, findings []template.Finding) {
+	for _, f := range findings {
+		l.findings = append(l.findings, finding{name, f.Warning, f.Text})
+	}
+}
