@@ -150,6 +150,9 @@ func (b *Bridge) Run(ctx context.Context) error {
 
 // lead does the leader's work until ctx ends. The cluster calls it after it has committed the Lead command.
 func (b *Bridge) lead(ctx context.Context) error {
+	if err := b.outcomes.PrepareLead(ctx); err != nil {
+		return err
+	}
 	g, ctx := errgroup.WithContext(ctx)
 	g.Go(func() error { return b.dispatcher.Lead(ctx) })
 	g.Go(func() error { return b.outcomes.Lead(ctx) })

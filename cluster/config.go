@@ -109,6 +109,9 @@ type Config struct {
 	// last leader are first looked into. It leaves a late Finish time to come in.
 	ResolveDelay time.Duration
 
+	// Restored tells Recover that the data are an old copy. Then it also recovers a cluster of one node.
+	Restored bool
+
 	// ReapAfter is how long the leader hears nothing of a node before it removes the node's binds.
 	ReapAfter time.Duration
 

@@ -159,8 +159,9 @@ func (r *recovery) check() error {
 	switch {
 	case !member:
 		return fmt.Errorf("the data are of a cluster of %q, of which node %s is none: is node_id right?", r.report.Members, r.cfg.NodeID)
-	case len(r.report.Members) == 1:
-		return fmt.Errorf("%w: the cluster has no other node than %s, in epoch %d: start it", ErrNothingToRecover, r.cfg.NodeID, r.store.Epoch())
+	case len(r.report.Members) == 1 && !r.cfg.Restored:
+		return fmt.Errorf("%w: the cluster has no other node than %s, in epoch %d: start it, or use --restored if the data are an old copy",
+			ErrNothingToRecover, r.cfg.NodeID, r.store.Epoch())
 	}
 	return nil
 }

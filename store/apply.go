@@ -210,6 +210,10 @@ func (t *txn) applyNodeCommand(index uint64, c Command) (Result, error) {
 		return applyRewind(t, c), nil
 	case *Recover:
 		return t.recover(c), nil
+	case *Skip:
+		return t.skip(), nil
+	case *Hold:
+		return t.holdOld(c), nil
 	}
 	return nil, fmt.Errorf("command of kind %d is not applied: %w", c.kind(), errCodec)
 }

@@ -28,19 +28,26 @@ func epochKey(epoch uint64) []byte {
 	return binary.BigEndian.AppendUint64([]byte(metaEpoch), epoch)
 }
 
-// Recovered returns the time of the last Recover; 0 if there was none.
+// Recovered returns the time of the last Recover or Hold; 0 if there was none.
 func (s *Store) Recovered() (at int64, err error) {
 	err = s.read(func(tx *bolt.Tx) error {
 		h, err := readHeader(tx)
+		if err != nil {
+			return err
+		}
 		if v := bktMeta.find(tx).Get(epochKey(h.meta.epoch - 1)); len(v) == 16 {
 			at = int64(binary.BigEndian.Uint64(v[8:]))
+		}
+		gaps, err := readGaps(bktMeta.find(tx))
+		for _, g := range gaps {
+			at = max(at, g.heldAt)
 		}
 		return err
 	})
 	return at, err
 }
 
-// LostOutID reports whether an OutId is of a call of this cluster that is not known here: of an epoch
+// LostOutID reports whether an OutId is of a call of this cluster that is not known here: skipped, or of an epoch
 // that a Recover ended, and later than all that was known of it. A message with Status.Held may have been
 // sent by it.
 func (s *Store) LostOutID(outID string) (lost bool, err error) {
@@ -51,8 +58,9 @@ func (s *Store) LostOutID(outID string) (lost bool, err error) {
 	err = s.read(func(tx *bolt.Tx) error {
 		b := bktMeta.find(tx)
 		v := b.Get(epochKey(epoch))
-		lost = string(b.Get([]byte(metaCluster))) == cluster && len(v) == 16 && uint64(id) > binary.BigEndian.Uint64(v)
-		return nil
+		g, err := findGap(b, id)
+		lost = string(b.Get([]byte(metaCluster))) == cluster && (g != nil || len(v) == 16 && uint64(id) > binary.BigEndian.Uint64(v))
+		return err
 	})
 	return lost, err
 }

@@ -29,6 +29,8 @@ const (
 	KindPut       Kind = 21
 	KindIncoming  Kind = 22
 	KindRewind    Kind = 23
+	KindSkip      Kind = 24
+	KindHold      Kind = 25
 )
 
 // A Command is one entry of Raft's log. Its time is not in it: the leader stamps the envelope

@@ -36,6 +36,8 @@ var newCommand = [...]func() Command{
 	KindPut:       func() Command { return &Put{} },
 	KindIncoming:  func() Command { return &Incoming{} },
 	KindRewind:    func() Command { return &Rewind{} },
+	KindSkip:      func() Command { return &Skip{} },
+	KindHold:      func() Command { return &Hold{} },
 }
 
 // Encode makes the octets of a log entry. at is the leader's time in Unix ms.

@@ -86,12 +86,15 @@
 // resolves looks for it among all that was sent to the phone. A message that was never begun here gets an
 // attempt of the new epoch without a route, under which its report can be applied.
 //
+// An old copy of the state may be started without a Recover. Skip keeps its OutIds apart from those of the
+// later copy, and Hold holds its messages once the API has shown a skipped OutId (old_state.go).
+//
 // Genesis and Recover carry a Lineage, drawn by who proposes them. Two files of one cluster id and epoch are
 // of one history only if they have it in common: a snapshot of another lineage is not taken over.
 //
 // # The file
 //
-//	meta      the applied index, counters, cursors, Raft's configuration, schema, cluster id, lineage, where epochs ended
+//	meta      the applied index, counters, cursors, Raft's configuration, schema, cluster id, lineage, where epochs ended, skipped attempts
 //	tokens    node, incarnation, seq → result of an Accept, while its node may ask again
 //	nodes     node → its incarnation
 //	messages  number → the message as it was accepted (message_codec.go)
@@ -129,7 +132,7 @@
 // commit leaves the state before, and Raft hands in the entries again; after it, they are
 // skipped. With NoSync this does not hold. A snapshot is the file as a read transaction sees it;
 // a received one is complete and synced before it is renamed into place (snapshot.go), also where it is
-// not copied on the way (RestoreFile). bbolt's
+// not copied on the way (RestoreFile). A backup is a snapshot with checksums (backup.go). bbolt's
 // freelist is not stored but rebuilt at Open.
 //
 // An erased text is gone from every record. Its octets stay in a free page of the file until

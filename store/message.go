@@ -186,8 +186,7 @@ type Status struct {
 	// sent: it is not refused and has its receipt.
 	Refused bool
 
-	// Held: uncertain since a Recover. Attempts that are not known here may have sent it: those of earlier
-	// epochs, above the last that was known then.
+	// Held: uncertain since a Recover or a Hold. Attempts that are not known here may have sent it (Store.LostOutID).
 	Held bool
 
 	// Alone: a call for several messages failed for what may have been another one's fault. It is sent

@@ -18,6 +18,7 @@ const (
 	metaState         = "state"         // the record meta
 	metaConfiguration = "configuration" // Raft's last one
 	metaEpoch         = "epoch"         // and an epoch that has ended, in 8 octets: its last attempt, the time
+	metaGap           = "gap"           // and the last attempt of a Skip, in 8 octets: the record gap
 )
 
 // actionCount and stateCount are the sizes of tables by Action and State.

@@ -12,7 +12,7 @@ func allCommands() []Command {
 		&Accept{}, &Begin{}, &Finish{}, &Report{}, &Close{}, &Delivered{}, &NodeUp{}, &BindOpen{}, &BindClose{}, &Lead{},
 		&PutPolicy{}, &Purge{}, &Found{}, &Replace{},
 		&Genesis{}, &NodeDown{}, &Raise{}, &Mark{}, &Verify{}, &Recover{}, &Put{}, &Incoming{},
-		&Rewind{},
+		&Rewind{}, &Skip{}, &Hold{},
 	}
 }
 

@@ -33,7 +33,7 @@ func since(k Kind) uint64 {
 		return 2
 	case KindPut, KindIncoming:
 		return 3
-	case KindRewind:
+	case KindRewind, KindSkip, KindHold:
 		return 4
 	}
 	return firstVersion

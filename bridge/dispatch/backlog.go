@@ -142,6 +142,9 @@ func (pl *planner) read(dr *draft, q *backlog, limit int) (bool, error) {
 			return false, nil
 		}
 		limit = min(limit, readMost, backlogReads-q.reads)
+		if s.at.At < pl.unchecked { // new messages must not wait until the unchecked ones are read
+			s.at = store.DueCursor{At: pl.unchecked}
+		}
 		items, next, err := pl.node.Store.DueOf(q.lane, q.name, s.at, dr.now.UnixMilli(), limit)
 		if err != nil {
 			return false, err
@@ -169,7 +172,7 @@ func (pl *planner) read(dr *draft, q *backlog, limit int) (bool, error) {
 func (pl *planner) classify(dr *draft, q *backlog, s *source, items []store.DueItem) (found bool) {
 	for i := range items {
 		it := &items[i]
-		if dr.seen[it.Number] {
+		if dr.seen[it.Number] || it.Status.AcceptedAt < pl.unchecked {
 			continue
 		}
 		p, end, ok := examine(pl.current, dr.policy, it, dr.now)

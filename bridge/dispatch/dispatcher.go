@@ -48,7 +48,7 @@ func (d *Dispatcher) Lead(ctx context.Context) error {
 	l := newLeadership(d)
 	d.leading.Store(l)
 	defer d.leading.Store(nil)
-	s := &expirer{node: d.node, current: d.policy, paused: &d.paused}
+	s := &expirer{node: d.node, current: d.policy, results: d.outcomes, paused: &d.paused}
 	g, ctx := errgroup.WithContext(ctx)
 	g.Go(func() error { return l.run(ctx) })
 	g.Go(func() error { return s.run(ctx) })

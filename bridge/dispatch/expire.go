@@ -6,6 +6,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"smppbridge/bridge/outcome"
 	"smppbridge/bridge/policy"
 	"smppbridge/bridge/state"
 	"smppbridge/store"
@@ -22,6 +23,7 @@ const (
 type expirer struct {
 	node    *state.Node
 	current *policy.Current
+	results *outcome.Outcomes
 	paused  *atomic.Bool // see Dispatcher.Pause
 
 	lane    int
@@ -34,7 +36,7 @@ func (s *expirer) run(ctx context.Context) error {
 	tick := time.NewTicker(expireEvery)
 	defer tick.Stop()
 	for {
-		if !s.paused.Load() {
+		if !s.paused.Load() && s.results.UncheckedBefore() == 0 {
 			if err := s.round(ctx); err != nil && ctx.Err() == nil {
 				s.node.Log.WarnContext(ctx, "end expired messages", "err", err)
 			}

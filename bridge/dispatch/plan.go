@@ -27,14 +27,18 @@ type planner struct {
 	share   fairShare
 	inForce *policy.Policy // in the last round
 	pauses  *policy.Pauses // in the last round
+
+	unchecked int64 // outcome.Outcomes.UncheckedBefore in the last round
 }
 
-// usePolicy forgets the backlogs when the policy or a pause has changed. All due messages are then read again.
+// usePolicy forgets the backlogs when the policy or a pause has changed, or the check for an old state has ended.
+// All due messages are then read again.
 func (pl *planner) usePolicy(pol *policy.Policy, now *policy.Pauses) {
-	if pl.inForce == pol && pl.pauses == now {
+	unchecked := pl.results.UncheckedBefore()
+	if pl.inForce == pol && pl.pauses == now && pl.unchecked == unchecked {
 		return
 	}
-	pl.inForce, pl.pauses = pol, now
+	pl.inForce, pl.pauses, pl.unchecked = pol, now, unchecked
 	pl.share.backlogs = [len(Lanes)]map[string]*backlog{}
 	pl.routes.dropRemoved(pol)
 }

@@ -15,7 +15,7 @@ import (
 	"smppbridge/store"
 )
 
-// decideHeld decides about a message that a recovery of the cluster holds back (store.Recover). A lost node may have
+// decideHeld decides about a message that a store.Recover or a store.Hold holds back. A lost node may have
 // sent it with a call that the recovered state does not have. So decideHeld asks for every SMS to the phone since the
 // message was accepted, on every route. An SMS with a lost OutId counts as this message if it has the same template and
 // parameters. Two messages that are alike in this cannot be told apart: one SMS then counts for both.

@@ -24,6 +24,7 @@
 //	late_answer.go     records the answer to an uncertain call that arrives after all
 //	after_recovery.go  resolves messages that a lost node may have sent before the cluster was recovered
 //	call_time.go       decides whether a call's stored time is reliable, and leaves outages out of its age
+//	old_state.go       checks after a start whether the state is an old copy, whose waiting messages were sent
 //	query_budget.go    limits how often each route is asked, and skips routes that do not answer
 //	route_names.go     records which account a route's name stands for: only that account knows the route's calls
 //	reap.go            ends what has waited for too long, and purges old messages

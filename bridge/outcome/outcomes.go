@@ -44,6 +44,7 @@ type Outcomes struct {
 	metrics   *outcomeMetrics
 
 	references referenceCalls
+	check      stateCheck
 	refusals   accountRefusals
 }
 
@@ -52,16 +53,17 @@ func NewOutcomes(o Options) *Outcomes {
 	return &Outcomes{
 		node: o.Node, policy: o.Policy, sender: o.Sender, retention: o.Retention, expire: o.Expire,
 		queries: newQueries(o.Node.Steady), metrics: newOutcomeMetrics(o.Registerer),
+		check:      stateCheck{started: o.Node.Now().UnixMilli()},
 		references: referenceCalls{routes: make(map[string]referenceCall)},
 	}
 }
 
 // Lead does the leader's part of the work until ctx ends: it resolves uncertain calls, asks for missing reports,
 // matches early reports, ends messages that have waited for too long, purges old ones, and records what the routes'
-// names stand for.
+// names stand for. It also finishes the check that PrepareLead began.
 func (o *Outcomes) Lead(ctx context.Context) error {
 	g, ctx := errgroup.WithContext(ctx)
-	for _, work := range []func(context.Context) error{o.resolve, o.poll, o.reap, o.adoptEarly, o.recordRoutes} {
+	for _, work := range []func(context.Context) error{o.resolve, o.poll, o.reap, o.adoptEarly, o.recordRoutes, o.checkState} {
 		g.Go(func() error { return work(ctx) })
 	}
 	return g.Wait()

@@ -34,7 +34,8 @@ func newRecover() *cobra.Command {
 		Use:   "recover --config FILE [--backup FILE]",
 		Short: "Begin anew with one node's data, or with a backup, after a majority is lost for good",
 		Long: `Make of this node's data, or of a backup that smppctl cluster snapshot wrote, a cluster of this node alone, in a new epoch.
-Only for when a majority of the nodes is lost for good: none of the others may ever run again with the data it has. They are
+Use it when a majority of the nodes is lost for good, or with --restored when all data were put back from an old copy.
+None of the others may ever run again with the data it has. They are
 emptied and joined to this one. Of several nodes that are left, take the one that has most ("index" of what recover prints), and
 recover no other: two that are recovered are two clusters, which refuse each other. If the nodes print different values
 of "term", choose only among those with the highest one: a longer log of an earlier term may lack accepted messages.
@@ -58,6 +59,7 @@ nothing was to be done or changed.`,
 	cmd.Flags().StringVar(&file, "config", "/etc/smppbridge/smppbridged.yaml", "node configuration")
 	cmd.Flags().StringVar(&r.backup, "backup", "", "begin with this file instead of the node's data")
 	cmd.Flags().BoolVar(&r.replace, "replace", false, "with --backup: move data that are there aside")
+	cmd.Flags().BoolVar(&r.restored, "restored", false, "the node's data are an old copy, such as a restored volume: recover a single node too")
 	cmd.Flags().BoolVar(&r.yes, "yes", false, "do it")
 	return cmd
 }
@@ -75,12 +77,13 @@ func recoverError(err error) error {
 
 // A recoverer carries out one recover.
 type recoverer struct {
-	cfg     *configs.Node
-	backup  string
-	replace bool
-	yes     bool
-	out     io.Writer
-	log     *slog.Logger
+	cfg      *configs.Node
+	backup   string
+	replace  bool
+	restored bool
+	yes      bool
+	out      io.Writer
+	log      *slog.Logger
 }
 
 func (r *recoverer) path(names ...string) string {
@@ -119,6 +122,7 @@ func (r *recoverer) begin(st *store.Store, dir string) error {
 		NodeID:   r.cfg.NodeID,
 		Dir:      dir,
 		Addr:     cmp.Or(r.cfg.Cluster.Advertise, r.cfg.Cluster.Listen),
+		Restored: r.restored,
 		Insecure: true, // nothing goes over the network
 		Log:      r.log,
 	}

@@ -1,0 +1,116 @@
+package bridge
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"testing"
+	"time"
+
+	"smppbridge/bridge/provider"
+	"smppbridge/bridge/statetest"
+	"smppbridge/smpp"
+	"smppbridge/store"
+)
+
+// A listingAPI answers Sent by phone.
+type listingAPI struct {
+	*api
+	list func(phone string) ([]provider.SentSMS, error)
+}
+
+// Sent implements Sender.
+func (a listingAPI) Sent(_ context.Context, _, phone string, _, _ time.Time) ([]provider.SentSMS, error) {
+	return a.list(phone)
+}
+
+// startedOn makes a rig start on a state in which count messages have waited for two minutes.
+func startedOn(t *testing.T, count int, list func(string) ([]provider.SentSMS, error)) func(*Config) {
+	var m store.Message
+	inRig(t, func(t *testing.T, r *rig) {
+		m, _, _ = r.state.Store.Lookup(r.bind("any", smpp.Transmitter).accepted("hello"))
+	}, func(c *Config) { c.Paused = true })
+	return func(c *Config) {
+		accept := &store.Accept{Token: store.Token{Node: "n0", Incarnation: 1, Seq: 1}}
+		for i := range count {
+			m.Phone = fmt.Sprint(13700000000 + i)
+			accept.Messages = append(accept.Messages, store.Submission{Message: m, Charges: -1})
+		}
+		for _, cmd := range []store.Command{&store.NodeUp{Node: "n0", Incarnation: 1}, accept} {
+			if _, err := c.Cluster.(*statetest.Cluster).Apply(cmd); err != nil {
+				t.Error(err)
+			}
+		}
+		time.Sleep(2 * time.Minute)
+		c.Sender = listingAPI{c.Sender.(*api), list}
+	}
+}
+
+// TestRestartDelaysLittle: new messages never wait for the check for an old state, also behind a backlog. The backlog
+// waits for one query, and not for long if the API is silent.
+func TestRestartDelaysLittle(t *testing.T) {
+	for _, tt := range []struct {
+		name         string
+		takes, waits time.Duration
+		err          error
+	}{
+		{"answered", 200 * time.Millisecond, 200 * time.Millisecond, nil},
+		{"keys may not query", 200 * time.Millisecond, 200 * time.Millisecond, errors.New("isp.RAM_PERMISSION_DENY")},
+		{"cannot be asked", 200 * time.Millisecond, 200 * time.Millisecond, provider.ErrCannotAsk},
+		{"silent", 10 * time.Second, 4 * time.Second, errors.New("no answer")},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			inRig(t, func(t *testing.T, r *rig) {
+				pass(time.Millisecond)
+				code := r.bind("otp", smpp.Transmitter).accepted("您的验证码是4711。")
+				notice := r.bind("any", smpp.Transmitter).accepted("hello")
+				pass(50 * time.Millisecond)
+				if c, n, old := r.status(code).State, r.status(notice).State, r.status(1).State; c != store.StateSent || n != store.StateSent || old != store.StateAccepted {
+					t.Errorf("during the check: code %v, notice %v, backlog %v; want sent, sent, accepted", c, n, old)
+				}
+				if code < 120_000 {
+					t.Errorf("the first new message has number %d, which a later copy of the state may have given", code)
+				}
+				pass(tt.waits)
+				if got := r.status(1).State; got != store.StateSent {
+					t.Errorf("after %v the backlog is %v, want sent", tt.waits, got)
+				}
+			}, startedOn(t, 1100, func(string) ([]provider.SentSMS, error) {
+				time.Sleep(tt.takes)
+				return nil, tt.err
+			}))
+		})
+	}
+}
+
+// TestOldStateSendsTheRest: a skipped OutId holds the backlog, and the messages that the API does not know are sent
+// later. Other systems' calls hold nothing.
+func TestOldStateSendsTheRest(t *testing.T) {
+	for _, tt := range []struct {
+		name, outID, content string
+		soon, last           store.State // of the first message, and of the one that the API lists
+	}{
+		{"old state", "sms-1-7", "hello", store.StateUncertain, store.StateFinal},
+		{"another cluster", "abc-1-7", "hello", store.StateSent, store.StateSent},
+		{"another text", "sms-1-7", "bye", store.StateSent, store.StateSent},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			inRig(t, func(t *testing.T, r *rig) {
+				r.jump(24, 10*time.Second)
+				if first, last := r.status(1).State, r.status(30).State; first != tt.soon || last != tt.last {
+					t.Errorf("after 4 minutes: %v and %v, want %v and %v", first, last, tt.soon, tt.last)
+				}
+				r.jump(12, 10*time.Second)
+				if st := r.status(1); st.State != store.StateSent || st.Tries != 1 {
+					t.Errorf("after 6 minutes: %v after %d calls, want sent after one", st.State, st.Tries)
+				}
+			}, startedOn(t, 30, func(phone string) ([]provider.SentSMS, error) {
+				if phone != "13700000029" {
+					return nil, nil
+				}
+				found := provider.Found{Known: true, Final: true, Ending: store.EndDelivered, Err: "000", DoneAt: time.Now()}
+				return []provider.SentSMS{{OutID: tt.outID, Template: "SMS_2", Content: tt.content, Found: found}}, nil
+			}))
+		})
+	}
+}

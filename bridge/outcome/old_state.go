@@ -1,0 +1,194 @@
+package outcome
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"smppbridge/bridge/policy"
+	"smppbridge/bridge/provider"
+	"smppbridge/bridge/state"
+	"smppbridge/store"
+)
+
+// The bounds of the check for an old state.
+const (
+	checkWait    = 3 * time.Second // messages wait no longer for it
+	checkSample  = 16              // messages that are asked about, or one of each queue if there are more queues
+	checkQueues  = 64
+	checkDepth   = 1024 // messages that are read to choose the sample
+	checkRounds  = 10   // if queries fail
+	checkRetryIn = 5 * time.Second
+)
+
+// A stateCheck finds out whether this process was started on an old copy of the state, such as a restored volume. The
+// waiting messages of such a copy may have been sent. So the leader asks the API about a sample of them. If one was sent
+// with an OutId that the state has skipped (store.Skip), all are held and resolved as after a recovery (store.Hold).
+//
+// Only messages from before the start of the process are in doubt. So a failover to a running node delays no new message.
+type stateCheck struct {
+	started int64                     // of this process, Unix ms
+	skipped atomic.Bool               // this process has committed its Skip
+	done    atomic.Bool               // the check has ended
+	holding atomic.Bool               // a Hold is being committed
+	until   atomic.Pointer[time.Time] // by the steady clock: messages in doubt wait until then; nil = they do not wait
+}
+
+// UncheckedBefore returns a time in Unix ms, or 0. Messages that were accepted before it must not be sent or ended yet.
+func (o *Outcomes) UncheckedBefore() int64 {
+	if until := o.check.until.Load(); o.check.holding.Load() || until != nil && o.node.Steady().Before(*until) {
+		return o.check.started
+	}
+	return 0
+}
+
+// PrepareLead begins the check for an old state. The leader calls it before it sends anything; Lead does the rest.
+func (o *Outcomes) PrepareLead(ctx context.Context) error {
+	c, skip := &o.check, &store.Skip{}
+	if o.node.Store.LastNumber() == 0 || o.node.Store.ClusterVersion() < store.Since(skip) {
+		c.done.Store(true)
+	}
+	if c.done.Load() {
+		return nil
+	}
+	if !c.skipped.Load() {
+		if _, err := o.node.Commit(ctx, skip); err != nil {
+			return ctx.Err() // Commit fails only when ctx has ended
+		}
+		c.skipped.Store(true)
+	}
+	until := o.node.Steady().Add(checkWait)
+	c.until.Store(&until)
+	return nil
+}
+
+// checkState asks until the API has answered, for checkRounds at most. Messages wait for the first round only.
+func (o *Outcomes) checkState(ctx context.Context) error {
+	for round := 1; !o.check.done.Load(); round++ {
+		err := o.checkOnce(ctx)
+		if ctx.Err() != nil {
+			break
+		}
+		if o.check.until.Swap(nil) != nil {
+			state.Signal(o.policy.Changed) // wakes the dispatcher
+		}
+		if err != nil && round == 1 {
+			o.node.Log.WarnContext(ctx, "cannot check whether the state is a restored copy: waiting messages are sent", "err", err)
+		}
+		if err == nil || round == checkRounds {
+			o.check.done.Store(true)
+		} else if !state.Sleep(ctx, checkRetryIn) {
+			break
+		}
+	}
+	return nil
+}
+
+// checkOnce asks all routes at the same time, so that a silent route does not hide what another one knows.
+func (o *Outcomes) checkOnce(ctx context.Context) error {
+	sample, err := o.sampleWaiting()
+	if err != nil || len(sample) == 0 {
+		return err
+	}
+	pol := o.policy.Load()
+	var routes errgroup.Group
+	var once sync.Once
+	for _, route := range slices.Sorted(maps.Keys(pol.Routes)) {
+		routes.Go(func() error {
+			return o.askSample(ctx, pol, route, sample, func(id store.AttemptID) {
+				once.Do(func() { o.holdOld(ctx, id) })
+			})
+		})
+	}
+	return routes.Wait()
+}
+
+// askSample asks a route about the messages that may use it, and calls found for each one that was sent by a skipped
+// attempt. A failed query does not stop the others: it may have failed because of its phone number.
+func (o *Outcomes) askSample(ctx context.Context, pol *policy.Policy, route string, sample []store.DueItem, found func(store.AttemptID)) error {
+	var g errgroup.Group
+	g.SetLimit(checkSample)
+	for i := range sample {
+		m, since := sample[i].Message, store.FromMillis(sample[i].Status.AcceptedAt)
+		acct := pol.Accounts[m.Account]
+		if acct == nil || !acct.MayUseRoute(route) || ctx.Err() != nil {
+			continue
+		}
+		if m.TemplateCode == "" {
+			_, _ = acct.MatchJoined(&m) // a message without a match was sent by no node
+		}
+		g.Go(func() error {
+			o.queries.spend(route, queryQPS(pol, route))
+			sent, err := o.sender.Sent(ctx, route, m.Phone, since, time.Time{})
+			if err != nil && !errors.Is(err, provider.ErrCannotAsk) {
+				return fmt.Errorf("route %s: %w", route, err)
+			}
+			for j := range sent {
+				switch id, err := store.SkippedAttempt(o.node.Store, sent[j].OutID); {
+				case err != nil:
+					return err
+				case id != 0 && carries(&sent[j], &m):
+					found(id)
+				}
+			}
+			return nil
+		})
+	}
+	return g.Wait()
+}
+
+// holdOld commits the Hold. If leadership ends first, the next leader finds the same proof.
+func (o *Outcomes) holdOld(ctx context.Context, id store.AttemptID) {
+	o.check.holding.Store(true)
+	defer o.check.holding.Store(false)
+	o.node.Log.ErrorContext(ctx, "the state is an old copy: the API knows a later call; waiting messages are looked up "+
+		"before they are sent, and messages accepted after the copy are lost", "attempt", uint64(id))
+	_, _ = o.node.Commit(ctx, &store.Hold{Attempt: id}) // fails only when ctx has ended
+}
+
+// sampleWaiting chooses due messages from before the start of this process. Each account's queue in each lane gets the
+// same share, and so do the uncertain messages.
+func (o *Outcomes) sampleWaiting() (sample []store.DueItem, err error) {
+	type queue struct {
+		action  store.Action
+		account string
+	}
+	queues := []queue{{action: store.ActionResolve}}
+	for _, a := range []store.Action{store.ActionUrgent, store.ActionPrefer, store.ActionSend} {
+		for _, due := range o.node.Store.DueAccounts(a) {
+			queues = append(queues, queue{a, due.Account})
+		}
+	}
+	queues = spread(queues, checkQueues)
+	until := o.node.Clock().Add(time.Minute).UnixMilli() // includes the attempts that Lead has made uncertain
+	for _, q := range queues {
+		items, _, err := o.node.Store.DueOf(q.action, q.account, store.DueCursor{}, until, checkDepth/len(queues))
+		if err != nil {
+			return nil, err
+		}
+		items = slices.DeleteFunc(items, func(it store.DueItem) bool { return it.Status.Held || it.Status.AcceptedAt >= o.check.started })
+		sample = append(sample, spread(items, max(1, checkSample/len(queues)))...)
+	}
+	return sample, nil
+}
+
+// spread chooses n elements of a list. Half are from its front, which is sent first. The others are evenly spaced,
+// because the front may have been held up, for example by a pause.
+func spread[T any](list []T, n int) []T {
+	if len(list) <= n {
+		return list
+	}
+	front := (n + 1) / 2
+	chosen, rest := slices.Clone(list[:front]), list[front:]
+	for i := 1; i <= n-front; i++ {
+		chosen = append(chosen, rest[i*len(rest)/(n-front)-1])
+	}
+	return chosen
+}

@@ -1,0 +1,96 @@
+package main
+
+import (
+	"fmt"
+	"net/http"
+	"os"
+	"slices"
+	"sync"
+	"testing"
+
+	"smppbridge/smpp"
+	"smppbridge/store"
+)
+
+// startAll starts stopped nodes together.
+func startAll(t *testing.T, nodes []*system) {
+	var started []<-chan result
+	for _, s := range nodes {
+		started = append(started, s.startLater())
+	}
+	for i, s := range nodes {
+		(&fleet3{t: t}).started(s, started[i])
+	}
+}
+
+func stopAll(nodes []*system) {
+	var stopped sync.WaitGroup
+	for _, s := range nodes {
+		s.hangUp()
+		stopped.Go(s.stop)
+	}
+	stopped.Wait()
+}
+
+// TestOldStateSendsNothingTwice: the data directories are copied while messages wait, and put back after those were
+// sent. No SMS is sent again, all receipts come, and no message_id or OutId is used twice.
+func TestOldStateSendsNothingTwice(t *testing.T) {
+	one := func(t *testing.T) []*system {
+		return []*system{startSystem(t, singly, func(o *options) { o.HTTP.Listen = freeAddr(t) })}
+	}
+	t.Run("one node", func(t *testing.T) { testOldState(t, one(t), func() {}) })
+	t.Run("three nodes", func(t *testing.T) { testOldState(t, startThree(t, singly).nodes[:], func() {}) })
+	t.Run("recovered", func(t *testing.T) {
+		nodes := one(t)
+		testOldState(t, nodes, func() {
+			nodes[0].refuses(exitUsage, "--restored", "--yes")
+			nodes[0].mustRecover("--restored")
+		})
+	})
+}
+
+func testOldState(t *testing.T, nodes []*system, beforeStart func()) {
+	const waiting = 40
+	s := nodes[0]
+	s.eventually("the version has risen", func() bool { return s.store.ClusterVersion() == store.Version })
+	s.eventually("all are paused", func() bool { code, _ := s.ask(http.MethodPost, "/v1/pause", ""); return code == http.StatusOK })
+	c := s.bind("test", smpp.Transmitter)
+	var ids, copies []string
+	for i := range waiting {
+		ids = append(ids, c.mustSubmit(fmt.Sprint(13900000000+i), "private waiting"))
+	}
+	stopAll(nodes)
+	for i, n := range nodes {
+		copies = append(copies, t.TempDir())
+		if err := os.CopyFS(copies[i], os.DirFS(n.opts.DataDir)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	run := func(to string) (id string) {
+		startAll(t, nodes)
+		c := s.bind("test", smpp.Transceiver)
+		for _, id := range ids {
+			want(t, "stat", c.receipt(id).State, smpp.StateDelivered)
+		}
+		id = c.mustSubmit(to, "private new")
+		want(t, "stat", c.receipt(id).State, smpp.StateDelivered)
+		return id
+	}
+	lost := run("13800000001")
+	stopAll(nodes)
+	for i, n := range nodes {
+		n.opts.DataDir = copies[i]
+	}
+	beforeStart()
+	if id := run("13800000002"); id == lost {
+		t.Errorf("message_id %s was given twice", id)
+	}
+	stopAll(nodes)
+	var outIDs []string
+	for _, e := range s.sim.Ledger() {
+		outIDs = append(outIDs, e.OutID)
+	}
+	want(t, "SMS", len(outIDs), waiting+2)
+	slices.Sort(outIDs)
+	want(t, "different OutIds", len(slices.Compact(outIDs)), len(outIDs))
+}

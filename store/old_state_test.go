@@ -1,0 +1,42 @@
+package store
+
+import "testing"
+
+// TestCopiesSkipApart: a copy that starts later skips the attempts of one that started earlier, also soon after another
+// Skip. Such an attempt is proof of an old state until its Hold, and a repeated Hold changes nothing.
+func TestCopiesSkipApart(t *testing.T) {
+	startedAfter := func(ms int64) *harness {
+		h := newHarness(t)
+		h.apply(&Raise{Version: Version})
+		h.apply(&Skip{})
+		h.now += ms
+		h.apply(&Skip{})
+		return h
+	}
+	lost, h := AttemptID(startedAfter(1000).machine.meta.nextAttempt+1), startedAfter(2000)
+	own := AttemptID(h.machine.meta.nextAttempt + 1)
+	check := func(id, wantSkipped AttemptID, wantLost bool) {
+		t.Helper()
+		if got, err := SkippedAttempt(h.Store, h.OutID(id)); err != nil || got != wantSkipped {
+			t.Errorf("SkippedAttempt of %d: %d, %v, want %d", id, got, err, wantSkipped)
+		}
+		if got, err := h.LostOutID(h.OutID(id)); err != nil || got != wantLost {
+			t.Errorf("LostOutID of %d: %v, %v, want %v", id, got, err, wantLost)
+		}
+	}
+	check(lost, lost, true)
+	check(own, 0, false)
+
+	before := h.LastNumber()
+	for _, id := range []AttemptID{own, lost, lost} {
+		h.apply(&Hold{Attempt: id})
+	}
+	if got := h.LastNumber() - before; got != holdNumberSkip {
+		t.Errorf("%d message numbers were skipped, want %d", got, holdNumberSkip)
+	}
+	check(lost, 0, true)
+
+	h.now += 2 * gapKept
+	h.apply(&Skip{})
+	check(lost, 0, false)
+}
