@@ -227,7 +227,7 @@ func (n *Node) remove(ctx context.Context, r *leaderTerm, id string) error {
 		return fmt.Errorf("%w: %s", errAbsent, id)
 	}
 	if s.Suffrage == raft.Voter {
-		if err := n.checkRemoval(id); err != nil {
+		if err := n.checkRemainingVoters(ctx, id); err != nil {
 			return err
 		}
 	}
@@ -242,28 +242,6 @@ func (n *Node) remove(ctx context.Context, r *leaderTerm, id string) error {
 	}
 	n.log.Info("node removed", "node", id, "addr", string(s.Address))
 	return n.dropBinds(r, id)
-}
-
-// checkRemoval refuses to remove a voter if no majority of the others answers. Raft needs a majority of the new
-// configuration to commit the removal, so the cluster would stop.
-func (n *Node) checkRemoval(id string) error {
-	left, alive := 0, 0
-	for _, m := range n.Members() {
-		if s, _ := n.server(m.ID); s.Suffrage != raft.Voter || m.ID == id { // Raft also counts a voter that is cut off
-			continue
-		}
-		left++
-		if m.Heard >= 0 && m.Heard <= n.fresh() {
-			alive++
-		}
-	}
-	switch {
-	case left == 0:
-		return refused("%s is the last voter: without it there is no cluster", id)
-	case alive < left/2+1:
-		return refused("of the %d voters that would be left only %d answer: remove those that are dead first", left, alive)
-	}
-	return nil
 }
 
 // await waits for Raft's answer, which comes at the latest when this node loses leadership or stops. If ctx ends first,

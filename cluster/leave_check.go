@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 
 	"github.com/hashicorp/raft"
 )
@@ -48,9 +49,9 @@ func (n *Node) answerLeave(ctx context.Context, from string, _ []byte) ([]byte, 
 }
 
 // checkRemainingVoters refuses unless a majority of the voters other than id answers. It asks them anew, because the
-// last pulses do not show a node that has just died.
+// last pulses do not show a node that has just died. Raft needs that majority to commit the removal.
 func (n *Node) checkRemainingVoters(ctx context.Context, id string) error {
-	ctx, cancel := context.WithTimeout(ctx, probeTimeout)
+	probe, cancel := context.WithTimeout(ctx, probeTimeout)
 	defer cancel()
 	var voters []string
 	for _, s := range n.servers() {
@@ -62,15 +63,21 @@ func (n *Node) checkRemainingVoters(ctx context.Context, id string) error {
 		return refused("%s is the last voter: without it there is no cluster", id)
 	}
 	silent := make([]string, len(voters))
+	var answers atomic.Int32
 	var wg sync.WaitGroup
 	for i, voter := range voters {
 		wg.Go(func() {
-			if voter != n.cfg.NodeID && n.awaitPulse(ctx, voter).heard.IsZero() {
+			if voter != n.cfg.NodeID && n.awaitPulse(probe, voter).heard.IsZero() {
 				silent[i] = voter
+			} else if int(answers.Add(1)) > len(voters)/2 {
+				cancel() // a dead voter must not delay the decision
 			}
 		})
 	}
 	wg.Wait()
+	if ctx.Err() != nil {
+		return ctx.Err()
+	}
 	silent = slices.DeleteFunc(silent, func(voter string) bool { return voter == "" })
 	if alive := len(voters) - len(silent); alive <= len(voters)/2 {
 		return refused("of the %d voters that would be left only %d answer: start or remove %s first",

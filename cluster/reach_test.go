@@ -1,6 +1,7 @@
 package cluster_test
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -205,4 +206,16 @@ func TestCheckLeaveSeesARecentDeath(t *testing.T) {
 			})
 		}
 	}
+}
+
+func TestRemoveSeesARecentDeath(t *testing.T) {
+	r := newReachRig(t, 0)
+	r.Eventually("all answer", func() bool { return r.Node(1).CheckLeave(t.Context()) == nil })
+	r.Crash(2)
+	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	defer cancel()
+	if err := r.Node(0).Remove(ctx, "n2"); !errors.Is(err, cluster.ErrRefused) || !strings.Contains(err.Error(), "n3 first") {
+		t.Fatalf("got %v, want a refusal that names n3", err)
+	}
+	r.Eventually("the removal of the dead node", func() bool { return r.Node(0).Remove(ctx, "n3") == nil })
 }
