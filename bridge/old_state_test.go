@@ -83,6 +83,25 @@ func TestRestartDelaysLittle(t *testing.T) {
 	}
 }
 
+// TestMessagesBeforeASkipAreRead: a starting node finds the evidence about TON 1 in messages before skipped numbers.
+func TestMessagesBeforeASkipAreRead(t *testing.T) {
+	inFleet(t, 3, func(t *testing.T, f *fleet) {
+		f.putPolicy(tonPolicy("national"))
+		pass(time.Second)
+		f.at(1).bind("any", smpp.Transmitter).accepted("家x", number(onlyMainland))
+		f.putPolicy(numbersPolicy)
+		pass(61 * time.Second)
+		if _, err := f.at(1).state.Commit(t.Context(), &store.Skip{}); err != nil {
+			t.Fatal(err)
+		}
+		pass(time.Second)
+		f.at(2).crash()
+		f.at(2).start()
+		pass(time.Second)
+		f.at(2).bind("any", smpp.Transmitter).reaches(t, twoCountries, "mainland")
+	})
+}
+
 // TestOldStateSendsTheRest: a skipped OutId holds the backlog, and the messages that the API does not know are sent
 // later. Other systems' calls hold nothing.
 func TestOldStateSendsTheRest(t *testing.T) {

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"encoding/binary"
 	"fmt"
+	"slices"
 
 	bolt "go.etcd.io/bbolt"
 )
@@ -13,6 +14,20 @@ func (s *Store) LastNumber() Number {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
 	return Number(s.view.meta.nextNumber)
+}
+
+// NewestNumbers returns the numbers of the newest stored messages in ascending order, at most limit. Numbers are not
+// consecutive: Skip, Hold and Recover leave some out.
+func NewestNumbers(s *Store, limit int) (numbers []Number, err error) {
+	err = s.read(func(tx *bolt.Tx) error {
+		c := bktStates.find(tx).Cursor()
+		for k, _ := c.Last(); k != nil && len(numbers) < limit; k, _ = c.Prev() {
+			numbers = append(numbers, Number(binary.BigEndian.Uint64(k)))
+		}
+		return nil
+	})
+	slices.Reverse(numbers)
+	return numbers, err
 }
 
 // SetOf returns the first part of the set of a part that waits for others: the one that a Close of

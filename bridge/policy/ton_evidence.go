@@ -59,8 +59,11 @@ func (c *Current) attachEvidence(p *Policy) {
 // recallEvidence learns from the newest stored messages. The first release recorded no evidence,
 // and a crash can come before the record. Clients must not be refused for that.
 func (c *Current) recallEvidence(p *Policy) {
-	last := c.node.Store.LastNumber()
-	for n := last - min(last, recallMessages) + 1; n <= last; n++ {
+	numbers, err := store.NewestNumbers(c.node.Store, recallMessages)
+	if err != nil {
+		c.node.Log.Warn("read stored messages for their use of TON 1", "err", err)
+	}
+	for _, n := range numbers {
 		m, _, err := c.node.Store.Lookup(n)
 		if a := p.Accounts[m.Account]; err == nil && a != nil && a.formOf(m.Dest) != formAmbiguous {
 			a.LearnTON(m.Dest, m.TemplateCode)
