@@ -15,6 +15,8 @@ type driver struct {
 	seq  uint64 // of tokens
 	inc  uint64
 	last *Accept // to be repeated
+
+	skips *modelSkips // nil = no Skip and no Hold
 }
 
 func (d *driver) pick(n int) int          { return d.rnd.IntN(n) }
@@ -23,6 +25,10 @@ func (d *driver) chance(percent int) bool { return d.rnd.IntN(100) < percent }
 // number picks a message, a late one more often.
 func (d *driver) number() Number {
 	next := int(d.h.Figures().NextNumber)
+	if d.skips != nil && next > 1 {
+		given := outside[Number](d.skips.skippedNumbers, uint64(next-1))
+		return given[len(given)-1-d.pick(1+d.pick(len(given)))]
+	}
 	return Number(max(1, next-1-d.pick(1+d.pick(next))))
 }
 
@@ -41,6 +47,10 @@ func (d *driver) revision(n Number) uint32 {
 }
 
 func (d *driver) attempt() AttemptID {
+	if d.skips != nil {
+		given := outside[AttemptID](d.skips.skippedAttempts, d.h.machine.meta.nextAttempt+1)
+		return given[d.pick(len(given))]
+	}
 	return AttemptID(1 + d.pick(1+int(d.h.machine.meta.nextAttempt)))
 }
 func (d *driver) ending() Ending {
@@ -57,6 +67,9 @@ func (d *driver) next() Command {
 	}
 	if d.chance(1) {
 		d.h.now += []int64{6, 24, 24 * 30}[d.pick(3)] * 3600_000
+	}
+	if d.skips != nil && d.h.ClusterVersion() >= 4 && d.chance(6) {
+		return d.skipOrHold()
 	}
 	if d.h.ClusterVersion() >= 3 && d.chance(10) {
 		if d.chance(50) {

@@ -18,7 +18,7 @@ func TestInvariants(t *testing.T) {
 	}
 	for seed := range uint64(seeds) {
 		h, m := newHarness(t), newModel()
-		d := &driver{h: h, rnd: rand.New(rand.NewPCG(seed, 5)), inc: 1}
+		d := &driver{h: h, rnd: rand.New(rand.NewPCG(seed, 5)), inc: 1, skips: &m.modelSkips}
 		before := map[Number]Status{}
 		if raise := (&Raise{Version: Version}); seed%2 == 1 {
 			h.apply(raise)
@@ -52,7 +52,7 @@ func TestInvariants(t *testing.T) {
 
 // compare holds all that a reader can see against the model.
 func (m *model) compare(h *harness) error {
-	for n := Number(1); n <= Number(m.numbers); n++ {
+	for _, n := range m.givenNumbers() {
 		msg, st, err := h.Lookup(n)
 		x := m.messages[n]
 		if x == nil {
@@ -73,7 +73,7 @@ func (m *model) compare(h *harness) error {
 	}
 	for _, check := range []func(*harness) error{
 		m.compareDue, m.compareOutbox, m.compareAttempts, m.compareFigures, m.compareGroups, m.compareWaiting, m.compareRecent,
-		m.compareDueOf, m.compareUncertain, m.compareRegistry, m.compareHeard, m.compareDays,
+		m.compareDueOf, m.compareUncertain, m.compareRegistry, m.compareHeard, m.compareDays, m.compareGaps,
 	} {
 		if err := check(h); err != nil {
 			return err
@@ -152,7 +152,7 @@ func (m *model) compareOutbox(h *harness) error {
 // compareAttempts: what is open is found by its BizID, and nothing else is.
 func (m *model) compareAttempts(h *harness) error {
 	open := 0
-	for id := AttemptID(1); id <= AttemptID(m.attemptIDs); id++ {
+	for _, id := range outside[AttemptID](m.skippedAttempts, m.attemptIDs) {
 		a, err := h.Attempt(id)
 		x := m.attempts[id]
 		if x == nil {
@@ -257,8 +257,8 @@ func checkProgress(t *testing.T, n Number, was, is *Status, c Command) {
 	if _, replaced := c.(*Replace); replaced && (is.State != was.State || is.Attempt != was.Attempt) {
 		bad("a Replace moved more than the message")
 	}
-	if _, recovered := c.(*Recover); is.Held != was.Held && is.Held != recovered || is.Held && is.State != StateUncertain {
-		bad("only a Recover holds, and only what is uncertain")
+	if holds := c.kind() == KindRecover || c.kind() == KindHold; is.Held != was.Held && is.Held != holds || is.Held && is.State != StateUncertain {
+		bad("only a Recover or a Hold holds, and only what is uncertain")
 	}
 	if was.Alone && !is.Alone || is.Alone && !was.Alone && is.State != StateRetry && is.State != StateUncertain {
 		bad("who goes alone does so for good, from a failed call on")

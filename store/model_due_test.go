@@ -96,7 +96,7 @@ func (m *model) compareUncertain(h *harness) error {
 		}
 	}
 	var want []Number
-	for n := Number(1); n <= Number(m.numbers); n++ {
+	for _, n := range m.givenNumbers() {
 		if x := m.messages[n]; x != nil && x.State == StateUncertain {
 			want = append(want, n)
 		}

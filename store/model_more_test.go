@@ -57,9 +57,10 @@ func (m *model) compareGroups(h *harness) error {
 	if last := h.LastNumber(); last != Number(m.numbers) {
 		return fmt.Errorf("last number %s, want %s", last, Number(m.numbers))
 	}
-	for head := Number(1); head <= Number(m.numbers); head++ {
+	given := m.givenNumbers()
+	for i, head := range given {
 		var want []Number
-		for n := head; n <= Number(m.numbers); n++ {
+		for _, n := range given[i:] {
 			if m.heads[n] == head && m.messages[n] != nil {
 				want = append(want, n)
 			}
@@ -153,12 +154,18 @@ func (m *model) recover(c *Recover) {
 	clear(m.binds)
 	clear(m.results)
 	clear(m.lowest)
-	for n := Number(1); n <= Number(m.numbers); n++ {
+	m.recoveredAt = m.now
+	m.hold(c.DueAt, func(Number, State) bool { return true })
+}
+
+// hold holds the chosen messages, unless they cannot have been sent.
+func (m *model) hold(dueAt int64, chosen func(Number, State) bool) {
+	for _, n := range m.givenNumbers() {
 		x := m.messages[n]
-		if x == nil || x.State == StateFinal || x.State == StatePart || x.State == StateJoined || x.SendAt > m.now+60_000 {
+		if x == nil || x.State == StateFinal || x.State == StatePart || x.State == StateJoined || x.SendAt > m.now+60_000 || !chosen(n, x.State) {
 			continue
 		}
-		m.set(n, StateUncertain, ActionResolve, c.DueAt)
+		m.set(n, StateUncertain, ActionResolve, dueAt)
 		x.Held = true
 		if x.Attempt == 0 {
 			m.attemptIDs++

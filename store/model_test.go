@@ -35,6 +35,8 @@ type model struct {
 	incoming    map[uint64]modelIncoming
 	heard       map[[16]byte]int64 // until when
 	days        map[[3]string]*DayCount
+
+	modelSkips
 }
 
 // A modelContent is what makes two messages duplicates; a modelFirst the one that was first.
@@ -131,6 +133,10 @@ func (m *model) apply(now int64, c Command) Result {
 			}
 		}
 		return None{}
+	case *Skip:
+		return m.skip()
+	case *Hold:
+		return m.holdOld(c)
 	case *Purge:
 		return m.purge(c)
 	case *Replace:

@@ -40,3 +40,23 @@ func TestCopiesSkipApart(t *testing.T) {
 	h.apply(&Skip{})
 	check(lost, 0, false)
 }
+
+// TestShortIDsSurviveASkip: messages on both sides of a Skip are found by their ids, also if the ids wrap within it.
+func TestShortIDsSurviveASkip(t *testing.T) {
+	for _, shape := range []Shape{ShapeHex8, ShapeDec10} {
+		h := newHarness(t)
+		h.apply(&Raise{Version: Version})
+		h.machine.meta.nextNumber = shape.modulus() - 10
+		m := message("shop")
+		m.Shape = shape
+		before := h.accept(m)[0]
+		h.now += 24 * 3600_000
+		h.apply(&Skip{})
+		h.accept(m)
+		for _, n := range []Number{before, before + mostNumberSkip + 1} {
+			if got, err := h.ByMessageID("shop", shape, shape.Spell(n)); err != nil || got != n {
+				t.Errorf("message_id %s: %v, %v, want %v", shape.Spell(n), got, err, n)
+			}
+		}
+	}
+}
