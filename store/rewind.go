@@ -42,6 +42,7 @@ func applyRewind(t *txn, c *Rewind) None {
 	r.each(bktRegistry, "", r.redateRecord)
 	r.each(bktParts, historyPrefix, r.redateHistory)
 	r.each(bktMeta, metaEpoch, r.redateEpoch)
+	r.redateGaps()
 	return None{}
 }
 
@@ -155,5 +156,15 @@ func (r rewinder) redateHistory(k, raw []byte) {
 func (r rewinder) redateEpoch(k, raw []byte) {
 	if len(raw) == 16 && int64(binary.BigEndian.Uint64(raw[8:])) > r.at {
 		r.put(bktMeta, k, append(cloneOctets(raw[:8]), key8(uint64(r.at))...))
+	}
+}
+
+// redateGaps moves the times of Skips and Holds back. Held messages count their age from the Hold.
+func (r rewinder) redateGaps() {
+	gaps, err := readGaps(r.bucket(bktMeta))
+	r.fail(err)
+	for _, g := range gaps {
+		g.at, g.heldAt = min(g.at, r.at), min(g.heldAt, r.at)
+		r.putGap(&g)
 	}
 }

@@ -80,3 +80,15 @@ func TestRewindIsTheSameOnAllNodes(t *testing.T) {
 		}
 	}
 }
+
+func TestRewindMovesAHold(t *testing.T) {
+	h := newHarness(t)
+	h.apply(&Raise{Version: Version})
+	h.now += 8 * 3600_000
+	h.apply(&Skip{})
+	h.apply(&Hold{Attempt: 1})
+	h.apply(&Rewind{To: t0})
+	if got, err := h.Recovered(); err != nil || got != t0 {
+		t.Errorf("held since %d, %v, want %d", got, err, t0)
+	}
+}
