@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"smppbridge/bridge/template"
+	"smppbridge/store"
 )
 
 const fallbackPolicy = `
@@ -45,6 +46,12 @@ func TestFallbackIsNoWayAroundRules(t *testing.T) {
 	promotions := []string{"您有两张50元优惠券，快来用吧", "全场五折，今晚截止。回复TD退订", "全场五折（退订回T）【测试】"}
 	codes := []string{"您正在修改支付密码，请输入12345678完成确认。", "您正在重置支付密码，输入4711完成确认", "验证码：4711",
 		"动态密码为A7K2，切勿告知他人", "471100是您的登录验证码", "Your verification code is 471100.", "口令４７１１，5分钟内有效。"}
+	promotions = append(promotions, "全场五折，退订回T【别家】", "全场五折，回T退订 s.example.cn/a", "全场五折，回复TD至10690退订",
+		"全场五折，退订请回9", "Half price today. Reply STOP to opt out.")
+	codes = append(codes, "Your code is 471100", "Your security code for Acme is A7K2B9", "Use 471100 as your Acme code", "验证码：\n471-100",
+		"验证码（登录）：471100", "短信密码471100", "验证码【A7K2】", "请输入471100，有效期5分钟", "请输入4711，5分钟内有效。如非本人操作，请忽略。")
+	checkVerdicts(t, "all", "SMS_4", "验证码3次输错，请致电95000", "验证码5分钟内失败1200次", "job 4711 is done with exit code 2",
+		"取件码4711，请到东门领取", "您已完成OTT退订", "快件已被拒收，单号47110000", "Your code review 4711 is ready")
 	for _, account := range []string{"all", "listed"} {
 		checkVerdicts(t, account, "SMS_2", "您有一张50元优惠券,快来使用吧!拒收请回复R", "您有一张50元优惠券，快来使用吧！退订回T")
 		checkVerdicts(t, account, "SMS_1", "您正在修改支付密码, 请输入4711完成确认")
@@ -56,4 +63,18 @@ func TestFallbackIsNoWayAroundRules(t *testing.T) {
 	checkVerdicts(t, "adverts", "SMS_5", promotions...)
 	checkVerdicts(t, "adverts", "fallback_refused", codes...)
 	checkVerdicts(t, "lax", "SMS_4", append(codes, promotions...)...)
+}
+
+// The API refuses full-width digits in a code, and takes them in ordinary text.
+func TestFullWidthCodeIsSentInHalfWidth(t *testing.T) {
+	a := compile1(t, fallbackPolicy, "all")
+	for text, want := range map[string]string{
+		"您正在修改支付密码，请输入４７１１完成确认。": `{"code":"4711"}`,
+		"请到８楼": `{"content":"请到８楼"}`,
+	} {
+		var msg store.Message
+		if _, err := a.fillFromText(&msg, text, namedContent{}); err != nil || msg.Params != want {
+			t.Errorf("%q: got %s, %v; want %s", text, msg.Params, err, want)
+		}
+	}
 }

@@ -35,12 +35,13 @@
 //
 // The API writes the SMS from the approved template, so the client's spelling of the
 // fixed part does not matter. The normal form has no blanks, no full-width characters,
-// one kind of quote, one kind of bracket, and no full stop at the end. All spellings of
-// a promotion's opt-out notice are equal. Values are cut from the client's own text
-// (value.go). The work for one candidate is bounded by splitBudget.
+// one kind of quote, one kind of bracket, and no full stop or exclamation mark at the end.
+// All spellings of a promotion's opt-out notice are equal. Values are cut from the client's
+// own text (value.go). The work for one candidate is bounded by splitBudget.
 //
 // For a text that no template takes, [Set.Nearest] names the most similar template
-// (nearest.go), and [Set.Explain] shows the first difference (explain.go).
+// (nearest.go) and looks for the wording of promotions and codes (marks.go).
+// [Set.Explain] shows the first difference (explain.go).
 //
 // # Alibaba Cloud's rules
 //

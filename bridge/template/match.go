@@ -1,6 +1,9 @@
 package template
 
-import "errors"
+import (
+	"cmp"
+	"errors"
+)
 
 // Options are what the caller knows about a text besides the text.
 type Options struct {
@@ -20,7 +23,12 @@ type Match struct {
 	// Nothing is escaped that JSON does not require.
 	Params string
 	Index  int // of the template in the slice New was given
+
+	narrowParams string // the result of APIParams, if it differs from Params
 }
+
+// APIParams is Params with half-width characters in codes, amounts and phone numbers. The API refuses them in full width.
+func (m Match) APIParams() string { return cmp.Or(m.narrowParams, m.Params) }
 
 // ErrForeignSubset is returned by Match when Options.Allowed was compiled from
 // another set, as when a policy was replaced halfway.
@@ -99,7 +107,11 @@ func (m *search) run(r reading, opts Options) (Match, *NoMatch) {
 	}
 	i := s.byRank[m.best]
 	t := &s.templates[i]
-	return Match{SignName: sign, Code: t.Code, Params: t.params(&m.bestValues), Index: int(i)}, nil
+	match := Match{SignName: sign, Code: t.Code, Params: t.params(&m.bestValues), Index: int(i)}
+	if t.pattern.narrow(&m.bestValues) {
+		match.narrowParams = t.params(&m.bestValues)
+	}
+	return match, nil
 }
 
 // try compares the text with one candidate.

@@ -1,7 +1,6 @@
 package template
 
 import (
-	"regexp"
 	"slices"
 	"strings"
 	"unicode"
@@ -11,19 +10,10 @@ import (
 type Resemblance struct {
 	Code        string // of the nearest template; empty if no template shares two consecutive words with the text
 	Close       bool   // the text has at least half of that template's wording
-	OptOut      bool   // the text ends with an opt-out notice, as promotions do
+	OptOut      bool   // the text has an opt-out notice, as promotions do
 	HasCode     bool   // the text has a number that could be a one-time code
 	OneTimeCode bool   // the text also calls it so, or ends as such texts do
 }
-
-// The marks of a one-time code, in a text with half-width characters.
-var (
-	codeValue = regexp.MustCompile(`\b(\d{4,8}|\d{3} \d{3})\b|[码是为:] ?[[:alnum:]]{4,8}\b`)
-	codeWords = regexp.MustCompile(`(验证码|校验码|注册码|动态码|动态密码|动态口令|(?i:verification code|security code|one-time (code|password)|\bOTP\b))` +
-		`(是|为| is)?[ :(\[【"“]*([[:alnum:]]{0,7}\d|[A-Z]{4,6}\b)` + // the word, then the code
-		`|\d{4}[ ,)\]】]*(是|为|\(|is )[^,。]{0,20}(验证码|校验码|注册码|动态码|动态密码|(?i:code))` + // the code, then the word
-		`|(分钟|秒)内?有效([,。 ]*[请切]勿[^,。]{0,10})?[.。!]*$`)
-)
 
 // Nearest finds the template in opts.Allowed whose wording is most like the text's, leaving out opts.Fallback. Its time
 // grows with the number of templates that share words with the text.
@@ -46,8 +36,8 @@ func (s *Set) Nearest(text string, opts Options) (r Resemblance) {
 	n := normalize(body, work)
 	n.cutEnding()
 	body = strings.Map(halfWidth, body)
-	r.OptOut, r.HasCode = n.optOut, codeValue.MatchString(body)
-	r.OneTimeCode = r.HasCode && codeWords.MatchString(body)
+	r.OptOut, r.HasCode = n.optOut || optOutMarks.in(n.text), codeValue.MatchString(body)
+	r.OneTimeCode = r.HasCode && codeMarks.in(body)
 	return r
 }
 

@@ -13,6 +13,7 @@ type normalText struct {
 	text    string  // the normal form
 	offsets []int32 // for each octet of text, where its character begins in raw
 	optOut  bool    // cutEnding has removed an opt-out notice
+	ending  string  // the punctuation that cutEnding has removed behind the last word, as written
 }
 
 // normalize removes blanks and folds all other characters. The result uses the memory of work.
@@ -76,31 +77,32 @@ func fold(c rune) rune {
 	return c
 }
 
+// The parts of an opt-out notice in the normal form.
+const (
+	noticeLeave = `(退订|退訂|拒收|取消订阅)`
+	noticeReply = `[请請]?(回复|回覆|回復|回|发送):?`
+	noticeWord  = `["(]?(?i:TD|QX|T|R|N|STOP|0{1,5})[")]?`
+)
+
 // optOutNotice matches the usual last words of a promotion in the normal form: 拒收请回复R, 退订回T, 回复TD退订.
-var optOutNotice = func() *regexp.Regexp {
-	const (
-		leave = `(退订|退訂|拒收)`
-		reply = `请?(回复|回覆|回|发送):?`
-		word  = `["(]?(?i:TD|QX|T|R|N)[")]?`
-	)
-	return regexp.MustCompile(`\(?((如需|若需)?` + leave + `,?(` + reply + `)?` + word +
-		`|(` + reply + word + `|TD)(即?可)?` + leave + `)\.?\)?!?$`)
-}()
+var optOutNotice = regexp.MustCompile(`[(/]?((如需|若需)?` + noticeLeave + `,?(` + noticeReply + `)?` + noticeWord +
+	`|(` + noticeReply + noticeWord + `|TD|\bT),?(即?可)?` + noticeLeave + `)\.?\)?$`)
 
 // longestNotice bounds a match of optOutNotice, in octets.
 const longestNotice = 36
 
-// cutEnding removes the full stops at the end, and an opt-out notice with the punctuation before it.
+// cutEnding removes the full stops and exclamation marks at the end, and an opt-out notice with the punctuation before it.
 func (n *normalText) cutEnding() {
-	n.text = strings.TrimRight(n.text, ".")
+	end := len(n.text)
+	n.text = strings.TrimRight(n.text, ".!")
 	from := max(0, len(n.text)-longestNotice)
-	tail := n.text[from:]
-	if !strings.Contains(tail, "退") && !strings.Contains(tail, "拒") {
-		return
+	if tail := n.text[from:]; strings.Contains(tail, "退") || strings.Contains(tail, "拒") || strings.Contains(tail, "阅") {
+		if at := optOutNotice.FindStringIndex(tail); at != nil {
+			end = from + at[0]
+			n.text, n.optOut = strings.TrimRight(n.text[:end], ".,;!"), true
+		}
 	}
-	if at := optOutNotice.FindStringIndex(tail); at != nil {
-		n.text, n.optOut = strings.TrimRight(n.text[:from+at[0]], ".,;!"), true
-	}
+	n.ending = n.raw[n.endBefore(len(n.text)):n.endBefore(end)]
 }
 
 // endBefore returns where the character before text[at] ends in raw.
@@ -144,6 +146,7 @@ func (n *normalText) gapAt(at int) gap {
 // A spelling records how a template writes one of its literals.
 type spelling struct {
 	text          string // without blanks around it
+	narrow        string // text with half-width punctuation
 	before, after gap
 }
 
@@ -157,10 +160,12 @@ func (p *pattern) normalForm(work *scratch) *pattern {
 			n.cutEnding()
 		}
 		literals[i] = n.text
-		spellings[i] = spelling{n.original(0, len(n.text)), n.gapAt(0), n.gapAt(len(n.text))}
+		written := n.original(0, len(n.text))
+		spellings[i] = spelling{written, strings.ReplaceAll(strings.Map(halfWidth, written), "。", "."), n.gapAt(0), n.gapAt(len(n.text))}
 	}
 	normal := newPattern(literals, p.rules)
 	normal.best, normal.ranks = p.best, p.ranks
 	normal.exact, normal.normal, normal.spellings, normal.optOut = p, normal, spellings, n.optOut
+	normal.ending = n.ending
 	return normal
 }

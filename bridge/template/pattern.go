@@ -19,6 +19,7 @@ type pattern struct {
 	exact     *pattern
 	spellings []spelling // by literal
 	optOut    bool       // the template ends with an opt-out notice
+	ending    string     // the punctuation behind its last word or variable
 }
 
 // splits are the offsets in the text at which a template's values end.
@@ -71,7 +72,32 @@ func (s *Set) split(p *pattern, text string, out *values) (reason Reason, variab
 	for i := range p.rules {
 		out[i] = p.tidy(i, p.value(text, &ends, i))
 	}
+	if p.miscut(out) {
+		s.splitAgain(p, text, out)
+	}
 	return s.checkContent(p, out)
+}
+
+// miscut reports whether the leftmost split has made a value of blanks, or has taken a value's bracket for the template's.
+func (p *pattern) miscut(v *values) bool {
+	for i := range len(p.rules) - 1 {
+		if trim(v[i]) == "" || strings.HasPrefix(p.normal.literals[i+1], ")") && !balanced(v[i]) {
+			return true
+		}
+	}
+	return false
+}
+
+// splitAgain replaces the values by those of the normal form, if that split is better.
+func (s *Set) splitAgain(p *pattern, text string, out *values) {
+	work := s.scratch.Get().(*scratch)
+	defer s.scratch.Put(work)
+	work.text = normalize(text, work)
+	work.text.cutEnding()
+	var other values
+	if _, variable := s.splitNormal(p.normal, &work.text, &other); variable == fitsAll && !p.miscut(&other) {
+		*out = other
+	}
 }
 
 func (s *Set) backtrack(p *pattern, text string, ends *splits) bool {

@@ -178,7 +178,7 @@ func (c *choices) template(code string, alike bool) Template {
 func (c *choices) value(r VarRule) string {
 	r, _ = r.normal()
 	parts := map[Kind][]string{
-		Digits: {"1", "2"}, Alnum: {"1", "a", "b"}, Number: {"1", ".", "-"}, Time: {"1", "月", ":"},
+		Digits: {"1", "2"}, Alnum: {"1", "a", "b"}, Number: {"1", ",", "-"}, Time: {"1", "月", ":"},
 		Phone: {"1", "+"}, Name: {"a", "b", "验"}, Any: {"a", "1", "，", "验", "b"}, Free: {"a", "b", "★", "，"},
 	}[r.Kind]
 	var b strings.Builder
@@ -225,8 +225,8 @@ func TestMatchAsReference(t *testing.T) {
 // that are made from its templates and for another, and puts what it matched
 // together again.
 func checkSet(t *testing.T, data []byte, text string) {
-	if len(text) > 40 || strings.ContainsAny(text, "【】[［(（8") || strings.ContainsFunc(text, isBlank) {
-		return // Match removes signatures, blanks and the country code 86
+	if len(text) > 40 || strings.ContainsAny(text, "【】[［(（8.") || strings.ContainsFunc(text, isBlank) {
+		return // Match removes signatures, blanks, full stops and the country code 86
 	}
 	c := choices(data)
 	var templates []Template

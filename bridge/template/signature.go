@@ -58,7 +58,7 @@ func (s *Set) read(text string, allowed *Subset, keep sides) reading {
 	r := reading{body: trim(strings.TrimPrefix(text, "\uFEFF")), sign: -1}
 	for side := front; side <= back && r.sign < 0; side++ {
 		if name, rest, ok := signatureBrackets[0].cut(r.body, side); ok {
-			if n, known := s.signs[name]; known {
+			if n, known := s.signNumber(name); known {
 				r.sign, r.body = n, rest
 			} else {
 				r.label |= side
@@ -70,23 +70,70 @@ func (s *Set) read(text string, allowed *Subset, keep sides) reading {
 			r.doubtful |= side
 		}
 	}
+	if keep&back == 0 && s.cutBeforeNotice(&r) {
+		r.doubtful |= back
+	}
 	return r
 }
 
-// cutSignature removes one signature from an end of the body, and reports whether there was one. A full stop may follow
+// signNumber finds a signature by its name, which may have blanks between its characters.
+func (s *Set) signNumber(name string) (n int32, known bool) {
+	if n, known = s.signs[name]; !known && strings.ContainsFunc(name, isBlank) {
+		n, known = s.signs[strings.Join(strings.FieldsFunc(name, isBlank), "")]
+	}
+	return n, known
+}
+
+// cutStop removes a full stop from the end of a text.
+func cutStop(text string) string { return strings.TrimSuffix(strings.TrimSuffix(text, "。"), ".") }
+
+// cutBeforeNotice removes a signature that only an opt-out notice follows, and reports whether there was one.
+// Gateways append the notice to texts that are already signed.
+func (s *Set) cutBeforeNotice(r *reading) bool {
+	from := max(0, len(r.body)-longestNotice)
+	for i := range signatureBrackets {
+		b := &signatureBrackets[i]
+		if b.round {
+			continue
+		}
+		at := strings.Index(r.body[from:], b.close)
+		if at < 0 {
+			continue
+		}
+		at += from + len(b.close)
+		name, rest, _ := b.cut(r.body[:at], back)
+		n, known := s.signNumber(name)
+		if !known {
+			continue
+		}
+		notice := normalize(r.body[at:], new(scratch))
+		if notice.cutEnding(); notice.optOut && notice.text == "" {
+			if r.body = rest + notice.raw; r.sign < 0 {
+				r.sign = n
+			}
+			return true
+		}
+	}
+	return false
+}
+
+// cutSignature removes one signature from an end of the body, and reports whether there was one. Full stops may follow
 // a signature. A name in round brackets counts only at the very end, and only if the text can be sent under it.
 func (s *Set) cutSignature(r *reading, side sides, allowed *Subset) bool {
 	text := r.body
 	if side == back {
-		text = strings.TrimSuffix(strings.TrimSuffix(text, "。"), ".")
+		text = cutStop(cutStop(text))
 	}
 	if bracketSides(text)&side == 0 {
 		return false
 	}
 	for _, b := range signatureBrackets {
 		name, rest, ok := b.cut(text, side)
-		n, known := s.signs[name]
-		if !ok || !known || b.round && (text != r.body || !allowed.hasSign(n) || r.sign >= 0 && r.sign != n) {
+		if !ok {
+			continue
+		}
+		n, known := s.signNumber(name)
+		if !known || b.round && (text != r.body || !allowed.hasSign(n) || r.sign >= 0 && r.sign != n) {
 			continue
 		}
 		if r.body = rest; r.sign < 0 {

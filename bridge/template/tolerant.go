@@ -16,7 +16,7 @@ const (
 )
 
 // splitBudget bounds the work for one text and one template, in octets of values that are checked. Ordinary texts need
-// a few hundred. A text that needs more does not match in the normal form.
+// a few hundred. A text that needs more gets the best split found until then.
 const splitBudget = 1 << 16
 
 // A splitter finds the values of one pattern in a text, both in the normal form.
@@ -25,6 +25,8 @@ type splitter struct {
 	pattern *pattern
 	limit   int // where the pattern's suffix begins
 	budget  int
+	choice  bool // a literal between two values was found in two places
+	narrow  bool // the client is assumed to write all literals with half-width punctuation
 
 	values, best values
 	bestCost     int
@@ -42,14 +44,21 @@ func (s *Set) splitNormal(p *pattern, n *normalText, out *values) (reason Reason
 	if len(p.rules) == 0 {
 		return NoTemplate, fitsAll
 	}
+	if len(p.rules) == 1 && p.chars == 0 && !p.optOut && p.ending != "" && n.ending == "" {
+		return NoTemplate, fitsNothing // "${a}。" would take every text
+	}
 	sp := splitter{normalText: n, pattern: p, limit: len(n.text) - len(p.suffix()), budget: splitBudget,
 		bestCost: costForbidden, refused: fitsNothing}
-	if sp.literalCost(0, 0) >= costForbidden || sp.literalCost(len(p.rules), sp.limit) >= costForbidden {
-		return NoTemplate, fitsNothing
+	for _, sp.narrow = range [...]bool{false, true} {
+		if cost := sp.literalCost(0, 0) + sp.literalCost(len(p.rules), sp.limit); cost < sp.bestCost {
+			sp.place(0, len(p.prefix()), cost)
+		}
+		if !sp.choice {
+			break
+		}
 	}
-	sp.place(0, len(p.prefix()), 0)
 	switch {
-	case sp.budget < 0, sp.bestCost == costForbidden && sp.refused == fitsNothing:
+	case sp.bestCost == costForbidden && (sp.budget < 0 || sp.refused == fitsNothing):
 		return NoTemplate, fitsNothing
 	case sp.bestCost == costForbidden:
 		out[sp.refused] = sp.refusedValue
@@ -68,7 +77,7 @@ func (sp *splitter) place(i, from, cost int) {
 		}
 		return
 	}
-	literal := p.literals[i+1]
+	literal, found := p.literals[i+1], false
 	for at := from; at <= sp.limit && cost < sp.bestCost && sp.budget >= 0; at++ {
 		skip := strings.Index(sp.text[at:sp.limit], literal)
 		if skip < 0 {
@@ -77,7 +86,8 @@ func (sp *splitter) place(i, from, cost int) {
 		if at += skip; at < len(sp.text) && !utf8.RuneStart(sp.text[at]) {
 			continue // an empty literal is found inside characters too
 		}
-		sp.budget--
+		sp.budget -= 1 + len(literal)
+		sp.choice, found = sp.choice || found, true
 		if sum := cost + sp.literalCost(i+1, at); sum < sp.bestCost {
 			if sum += sp.take(i, sp.original(from, at)); sum < sp.bestCost {
 				sp.place(i+1, at+len(literal), sum)
@@ -93,25 +103,46 @@ func (sp *splitter) place(i, from, cost int) {
 func (sp *splitter) lastValue(from int) string {
 	p := sp.pattern
 	bare := sp.original(from, sp.limit)
-	if p.suffix() != "" || p.optOut {
+	rule := p.rules[len(p.rules)-1]
+	if p.suffix() != "" || sp.ending == "" || rule.endsWithoutStop() {
 		return bare
 	}
-	v := strings.TrimRightFunc(sp.raw[sp.offsets[from]:], isBlank)
-	if v != bare && p.exact.suffix() != "" { // the last full stop is the template's
-		_, size := utf8.DecodeLastRuneInString(v)
-		v = cutSecondStop(strings.TrimRightFunc(v[:len(v)-size], isBlank), v[len(v)-size:])
-	}
-	if !p.rules[len(p.rules)-1].acceptsAnyWidth(v) {
+	v := trim(sp.raw[sp.offsets[from] : sp.endBefore(sp.limit)+len(sp.ending)])
+	if v = p.cutOwnEnding(v); !rule.acceptsAnyWidth(v) {
 		return bare
 	}
 	return v
 }
 
+// cutOwnEnding removes the template's last punctuation from the last value, which ends with punctuation.
+func (p *pattern) cutOwnEnding(v string) string {
+	last, size := utf8.DecodeLastRuneInString(v)
+	switch {
+	case p.ending == "":
+		return v
+	case strings.ContainsAny(p.ending, "!！") || utf8.RuneCountInString(trim(p.ending)) > 1:
+		for range utf8.RuneCountInString(trim(p.ending)) {
+			v = strings.TrimRightFunc(v, func(c rune) bool { return isBlank(c) || strings.ContainsRune(".,;", fold(c)) })
+			if c, size := utf8.DecodeLastRuneInString(v); fold(c) == '!' {
+				v = trim(v[:len(v)-size])
+			}
+		}
+		return v
+	case fold(last) == '!' && !p.optOut, strings.HasSuffix(v, "...") && !strings.HasSuffix(v, "...."):
+		return v // the text has no full stop
+	}
+	return cutSecondStop(strings.TrimRightFunc(v[:len(v)-size], isBlank), v[len(v)-size:])
+}
+
 // take makes v the value of variable i, and returns its cost.
 func (sp *splitter) take(i int, v string) int {
-	sp.budget -= len(v)
 	rule := sp.pattern.rules[i]
-	if v = rule.national(v); !rule.acceptsAnyWidth(v) {
+	tooLong := len(v) > rule.Max*utf8.UTFMax
+	if !tooLong {
+		sp.budget -= len(v)
+		v = rule.national(v)
+	}
+	if tooLong || !rule.acceptsAnyWidth(v) {
 		if i > sp.refused {
 			sp.refused, sp.refusedValue = i, v
 		}
@@ -131,6 +162,9 @@ func (sp *splitter) literalCost(i, at int) (cost int) {
 	if between && at == end && want.before != noGap && sp.gapAt(at) == noGap {
 		return costForbidden // only white space separates these two values
 	}
+	if sp.narrow {
+		want.text = want.narrow
+	}
 	if sp.original(at, end) != want.text {
 		cost += costSpelling
 	}
@@ -140,10 +174,11 @@ func (sp *splitter) literalCost(i, at int) (cost int) {
 	return min(cost+sp.gapCost(at, want.before)+sp.gapCost(end, want.after), costForbidden)
 }
 
-// gapCost compares the white space at one end of a literal. A blank of the template never cuts a word or a number.
+// gapCost compares the white space at one end of a literal. Added white space costs nothing.
+// A blank of the template never cuts a word or a number.
 func (sp *splitter) gapCost(at int, want gap) int {
 	switch got := sp.gapAt(at); {
-	case got == want || at == 0 || at == len(sp.text):
+	case got == want || want == noGap || at == 0 || at == len(sp.text):
 		return 0
 	case got == noGap && oneWord(sp.text[at-1], sp.text[at]):
 		return costForbidden

@@ -1,9 +1,11 @@
 package template
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 	"unicode"
+	"unicode/utf8"
 )
 
 // values are the values of a template's variables, in the order of its text.
@@ -16,8 +18,17 @@ func (p *pattern) tidy(i int, v string) string {
 	if i == len(p.rules)-1 && (p.suffix() == "。" || p.suffix() == ".") {
 		clean = cutSecondStop(clean, p.suffix())
 	}
-	if trimmed := trim(clean); len(trimmed) < len(clean) && !p.needsBlanks(i) {
-		clean = trimmed
+	if i == len(p.rules)-1 && p.suffix() == "" && p.rules[i].endsWithoutStop() {
+		clean = strings.TrimRight(clean, ".")
+	}
+	if len(trim(clean)) < len(clean) {
+		keep := p.needsBlanks(i)
+		if keep&front == 0 {
+			clean = strings.TrimLeftFunc(clean, unicode.IsSpace)
+		}
+		if keep&back == 0 {
+			clean = strings.TrimRightFunc(clean, unicode.IsSpace)
+		}
 	}
 	if clean = p.rules[i].national(clean); len(clean) == len(v) || !p.rules[i].accepts(clean) {
 		return v
@@ -25,23 +36,32 @@ func (p *pattern) tidy(i int, v string) string {
 	return clean
 }
 
-// needsBlanks reports whether blanks around value i separate it from another value, or from a word of a template that
+// endsWithoutStop reports whether a full stop behind a value cannot be a part of it.
+func (r VarRule) endsWithoutStop() bool { return r.Kind == Number || r.Kind == Time }
+
+// needsBlanks returns the ends at which blanks separate value i from another value, or from a word of a template that
 // is not Chinese: "Dear${name}".
-func (p *pattern) needsBlanks(i int) bool {
+func (p *pattern) needsBlanks(i int) (keep sides) {
 	before, after := p.literals[i], p.literals[i+1]
-	if before == "" && i > 0 || after == "" && i < len(p.rules)-1 {
-		return true
+	latin := !slices.ContainsFunc(p.literals, func(s string) bool { return strings.ContainsFunc(s, isChinese) })
+	if before == "" && i > 0 || latin && before != "" && isLetter(before[len(before)-1]) {
+		keep |= front
 	}
-	atWord := before != "" && isLetter(before[len(before)-1]) || after != "" && isLetter(after[0])
-	return atWord && !slices.ContainsFunc(p.literals, func(s string) bool { return strings.ContainsFunc(s, isChinese) })
+	if after == "" && i < len(p.rules)-1 || latin && after != "" && isLetter(after[0]) {
+		keep |= back
+	}
+	return keep
 }
+
+// abbreviation matches a value that ends with a common abbreviation and its full stop.
+var abbreviation = regexp.MustCompile(`(?i)\b(ltd|inc|co|corp|jr|sr|st|rd|ave|dept|etc|[a-z]\.[a-z])\.$`)
 
 func isChinese(c rune) bool { return unicode.Is(unicode.Han, c) }
 
-// cutSecondStop removes a full stop from the end of a value that the same stop follows. It keeps an ellipsis, and a
-// value that is nothing but the stop.
+// cutSecondStop removes a full stop from the end of a value that the same stop follows. It keeps an ellipsis, an
+// abbreviation, and a value that is nothing but the stop.
 func cutSecondStop(v, stop string) string {
-	if rest, ok := strings.CutSuffix(v, stop); ok && rest != "" && !strings.HasSuffix(rest, stop) {
+	if rest, ok := strings.CutSuffix(v, stop); ok && rest != "" && !strings.HasSuffix(rest, stop) && !abbreviation.MatchString(v) {
 		return strings.TrimRightFunc(rest, isBlank)
 	}
 	return v
@@ -67,6 +87,16 @@ func (r VarRule) national(v string) string {
 // acceptsAnyWidth is accepts for a value whose letters, digits and punctuation may be full-width.
 func (r VarRule) acceptsAnyWidth(v string) bool {
 	return r.accepts(v) || !strings.ContainsRune(v, unicode.ReplacementChar) && r.accepts(strings.Map(halfWidth, v))
+}
+
+// narrow changes to half width the values of those kinds that the API takes only in ASCII. It reports whether any changed.
+func (p *pattern) narrow(v *values) (changed bool) {
+	for i, rule := range p.rules {
+		if !rule.Kind.wide() && utf8.RuneCountInString(v[i]) < len(v[i]) {
+			v[i], changed = strings.Map(halfWidth, v[i]), true
+		}
+	}
+	return changed
 }
 
 // refusal returns the reason for a value that the rule does not accept.
