@@ -164,7 +164,7 @@ func (a *Account) fillFromText(msg *store.Message, text string, n namedContent) 
 		return nil, &smpp.StatusError{Status: smpp.StatusInvOptParamVal, Err: errOtherSign}
 	}
 	t := a.templateByCode[match.Code]
-	msg.SignName, msg.TemplateCode, msg.Params = match.SignName, match.Code, match.Params
+	msg.SignName, msg.TemplateCode, msg.Params = match.SignName, match.Code, match.APIParams()
 	msg.Class, msg.Text, msg.Urgent = t.Class, text, t.ClassRules.Urgent
 	return t, nil
 }
