@@ -29,6 +29,8 @@ type TextMatch struct {
 	SignName string `json:"sign_name"`
 	Params   string `json:"params"`             // TemplateParam, a JSON object
 	Fallback bool   `json:"fallback,omitempty"` // no template matches, and the fallback template takes the whole text
+	// SentParams replaces Params in the API call if a code, an amount or a phone number has full-width characters.
+	SentParams string `json:"sent_params,omitempty"`
 }
 
 // An Explanation is a verdict with the nearest templates. It holds the text, so it must not be logged.
@@ -86,6 +88,9 @@ func (x *Explainer) Decide(text string) Verdict {
 			Why: fmt.Sprintf("withdrawn: no Alibaba Cloud account of the routes has template %s with signature %s", t.Code, msg.SignName)}
 	}
 	v := Verdict{Match: &TextMatch{Template: t.Code, SignName: msg.SignName, Params: msg.Params}}
+	if found, err := a.MatchText(text); err == nil && found.Params != msg.Params {
+		v.Match.Params, v.Match.SentParams = found.Params, msg.Params
+	}
 	if t == a.fallback { // it may also have matched like any other template
 		if _, err := a.TemplateSet.Match(text, a.matchOptions); err != nil {
 			v.Match.Fallback, v.Why = true, err.Error()

@@ -106,6 +106,9 @@ func printExplanation(out io.Writer, e *adminapi.Explanation) error {
 	m := e.Match
 	if m != nil && !m.Fallback {
 		line("match: template %s, signature %s, parameters %s", m.Template, m.SignName, m.Params)
+		if m.SentParams != "" {
+			line("sent in half width: %s", m.SentParams)
+		}
 	} else {
 		line("no match: %s", e.Why)
 	}
