@@ -61,8 +61,13 @@ func (d *Dispatcher) UsePolicy(p *policy.Policy) { d.metrics.start(p) }
 // Pause stops sending on this node. Messages are still accepted, and wait. Calls under way end as usual.
 func (d *Dispatcher) Pause() { d.paused.Store(true) }
 
-// Resume ends Pause.
-func (d *Dispatcher) Resume() { d.paused.Store(false) }
+// Resume ends Pause. Waiting messages are sent at once.
+func (d *Dispatcher) Resume() {
+	d.paused.Store(false)
+	if l := d.leading.Load(); l != nil {
+		state.Signal(l.routes.freed)
+	}
+}
 
 // Paused reports whether sending is paused.
 func (d *Dispatcher) Paused() bool { return d.paused.Load() }

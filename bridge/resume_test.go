@@ -1,0 +1,19 @@
+package bridge
+
+import (
+	"testing"
+
+	"smppbridge/smpp"
+)
+
+func TestResumeSendsAtOnce(t *testing.T) {
+	inWays(t, func(t *testing.T, r *rig) {
+		r.bind("any", smpp.Transmitter).accepted("知hello")
+		pass(0) // the dispatcher sees the pause, and waits
+		r.Resume()
+		pass(0)
+		if got := len(r.api.called()); got != 1 {
+			t.Errorf("%d calls, want 1", got)
+		}
+	})
+}
