@@ -36,7 +36,7 @@ func (s *storm) judge() {
 			history = append(history, r.operation())
 		}
 		s.t.Logf("%s: %d requests, %d units granted, %d refused; %d requests given up had happened", b.name, len(history), granted, refused, given)
-		if granted < 10 || refused < 5 {
+		if granted < 10 || refused < leastRefused {
 			s.t.Errorf("limits of %q: %d units granted, %d refused: nothing was shown", b.name, granted, refused)
 		}
 		b.check(s.t, history)

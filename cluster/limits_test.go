@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"math"
 	"math/rand/v2"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"testing"
@@ -127,6 +128,27 @@ func (s *storm) disturb() {
 		what(c.LeaderOf(0, 1, 2))
 	}
 	s.progress(60)
+	for extra := 0; extra < 30 && !s.allRefused(); extra++ { // a slow machine reaches a rate limit less often
+		s.progress(60)
+	}
+}
+
+// leastRefused is how many units each budget must refuse for the test to show that it limits.
+const leastRefused = 5
+
+// allRefused reports whether each budget has refused leastRefused units.
+func (s *storm) allRefused() bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	refused := make(map[*budget]int)
+	for _, r := range s.requests {
+		for _, u := range r.answer.units {
+			if u.number == 0 {
+				refused[r.budget]++
+			}
+		}
+	}
+	return !slices.ContainsFunc(s.budgets, func(b *budget) bool { return refused[b] < leastRefused })
 }
 
 // progress waits until a number of further requests are done.
@@ -214,9 +236,9 @@ func (l *lane) propose(cmd store.Command) (store.Result, outcome) {
 	}
 }
 
-// many is more than a bucket of these budgets ever holds: on a machine that is too slow to empty one by many small
-// requests, this shows what is refused.
-const many = 8
+// many is more than a bucket or a window of these budgets allows. So they refuse some messages even on a machine that
+// is too slow to use them up with small requests.
+const many = 14
 
 // accept asks for one to three messages, now and then for many.
 func (l *lane) accept(b *budget) {

@@ -35,7 +35,7 @@ func newReachRig(t *testing.T, version uint64) *reachRig {
 	r.Cluster = clustertest.New(t, 1, func(cfg *cluster.Config) {
 		id, dial := cfg.NodeID, cfg.Dial
 		cfg.Peers, cfg.Insecure, cfg.Version = nil, true, version
-		cfg.PulseInterval, cfg.ReapAfter = 100*time.Millisecond, time.Second
+		cfg.PulseInterval, cfg.ReapAfter = 100*time.Millisecond, 3*time.Second // Ready needs answers within a third of it
 		cfg.Log = slog.New(slog.NewTextHandler(r, nil))
 		if addr := r.advertise[id]; addr != "" {
 			cfg.Addr, cfg.Listen = addr, cfg.Addr
@@ -56,6 +56,13 @@ func newReachRig(t *testing.T, version uint64) *reachRig {
 				r.conns[key] = append(r.conns[key], conn)
 			}
 			return conn, err
+		}
+	})
+	t.Cleanup(func() {
+		r.mu.Lock()
+		defer r.mu.Unlock()
+		if t.Failed() {
+			t.Logf("the log of all nodes:\n%s", &r.log)
 		}
 	})
 	r.Leader()
