@@ -63,14 +63,18 @@ func TestKilledAtRandomMoments(t *testing.T) {
 	seed := rand.Uint64()
 	t.Logf("seed %d", seed)
 	random := rand.New(rand.NewPCG(seed, 1))
-	for range rounds {
+	for round := range rounds {
 		d := c.startNode(t)
-		// Some kills fall into the start, some into full load.
+		// Some kills fall into the start, some into full load, however long a start takes on this machine.
+		if round%5 == 4 {
+			c.awaitLoad(t, ctx)
+		}
 		wait(t, ctx, time.Duration(random.IntN(700))*time.Millisecond)
 		_ = d.Process.Kill()
 		_ = d.Wait()
 	}
 	d := c.startNode(t)
+	c.awaitLoad(t, ctx)
 	c.fleet.stop()
 	c.awaitReceipts(t, ctx)
 	c.check(t)
@@ -173,6 +177,22 @@ func (c *crash) startNode(t *testing.T) *exec.Cmd {
 	}
 	t.Cleanup(func() { _ = d.Process.Kill() })
 	return d
+}
+
+// awaitLoad waits until the node has accepted one more message.
+func (c *crash) awaitLoad(t *testing.T, ctx context.Context) {
+	t.Helper()
+	accepted := func() int {
+		c.fleet.mu.Lock()
+		defer c.fleet.mu.Unlock()
+		return len(c.fleet.accepted)
+	}
+	for before, began := accepted(), time.Now(); accepted() == before; {
+		if time.Since(began) > 2*time.Minute {
+			t.Fatal("the node has accepted no message for two minutes")
+		}
+		wait(t, ctx, 10*time.Millisecond)
+	}
 }
 
 // awaitReceipts waits until every accepted message has its receipt. There is time as long as receipts come: a slow disk has

@@ -47,8 +47,8 @@ func floodCases() []hostileCase {
 // requests before it does.
 const mostUnread = 2 << 20
 
-// hostileBindTimeout is bind_timeout of hostileConfig.
-const hostileBindTimeout = 5 * time.Second
+// hostileBindTimeout is bind_timeout of hostileConfig. It is longer than the 5 s by which a lockout delays a refusal.
+const hostileBindTimeout = 7 * time.Second
 
 // mostTaken is how many octets of requests the node may take without being stopped by their answers: those of the
 // shortest answers fill the kernel's send buffer, which grows to some MiB, long before.

@@ -59,7 +59,7 @@ smpp:
   max_sessions: 6000
   max_unbound: 2500
   max_buffered: 64
-  bind_timeout: 5s
+  bind_timeout: 7s
   response_timeout: 2s
   write_timeout: 2s
 http: {listen: HTTP}
