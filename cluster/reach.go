@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"maps"
 	"sync"
 	"time"
 
@@ -16,6 +17,9 @@ const subjectReach = "reach"
 
 // reachVersion is the lowest Config.Version of a node that answers subjectReach and subjectLeave.
 const reachVersion = 4
+
+// unreachedKept is how long a failed dial back counts. It is longer than a round of checks in which all dials time out.
+const unreachedKept = 5 * probeTimeout
 
 // A dialBack is the answer to subjectReach. An empty error text means that the asking node has answered there.
 type dialBack struct {
@@ -64,8 +68,9 @@ type reachability struct {
 	node   *Node
 	logged map[string]time.Time // when each present fault was last logged; only run uses it
 
-	mu   sync.Mutex
-	last []link // guarded by mu; replaced, never changed
+	mu        sync.Mutex
+	last      []link               // guarded by mu; replaced, never changed
+	unreached map[string]time.Time // guarded by mu; when a member last asked, and this node could not dial it back
 }
 
 // run checks the links every Config.PulseInterval until ctx ends.
@@ -83,6 +88,7 @@ func (r *reachability) run(ctx context.Context) {
 		}
 		r.mu.Lock()
 		r.last = links
+		maps.DeleteFunc(r.unreached, func(_ string, at time.Time) bool { return time.Since(at) > unreachedKept })
 		r.mu.Unlock()
 		r.logFaults()
 	}
@@ -132,6 +138,11 @@ func (r *reachability) answer(ctx context.Context, from string, request []byte) 
 	if !n.peers.get(from).heardWithin(2 * n.cfg.PulseInterval) {
 		d.addrErr = r.dial(ctx, from, d.addr)
 	}
+	if d.addrErr != "" {
+		r.mu.Lock()
+		r.unreached[from] = time.Now()
+		r.mu.Unlock()
+	}
 	d.advertisedErr = d.addrErr
 	if advertised := string(request); advertised != d.addr {
 		d.advertisedErr = r.dial(ctx, from, advertised)
@@ -174,6 +185,15 @@ func (r *reachability) link(id string) (link, bool) {
 // blockedLink returns a link to a voter that answers, but cannot reach this node.
 func (r *reachability) blockedLink() (link, bool) {
 	return r.find(func(l link) bool { return l.steady && l.addrErr != "" })
+}
+
+// unreachedLink returns a link to a voter that this node cannot reach, although that voter runs and reaches this node.
+func (r *reachability) unreachedLink() (link, bool) {
+	return r.find(func(l link) bool {
+		r.mu.Lock()
+		defer r.mu.Unlock()
+		return l.steady && l.err != nil && r.unreached[l.node].After(l.since)
+	})
 }
 
 // undialled reports whether this node cannot connect to the voter.

@@ -39,12 +39,17 @@ func (r *reachability) announce(_ context.Context, term *leaderTerm) error {
 	return nil
 }
 
-// guard is a duty of the leader: if a voter cannot reach it, it hands over to the voter with the most working links.
-// That voter needs more links than this node, so leadership cannot go back and forth, and enough to win the election.
-// Without such a voter this node goes on to lead, and serves at least its own clients.
+// guard is a duty of the leader: if its link with a voter works in one direction only, it hands over to the voter with
+// the most working links. That voter needs more links than this node, so leadership cannot go back and forth, and enough
+// to win the election. Without such a voter this node goes on to lead, and serves at least its own clients.
 func (r *reachability) guard(_ context.Context, term *leaderTerm) error {
 	n := r.node
 	blocked, ok := r.blockedLink()
+	msg, addr := "leadership handed over because a member cannot reach this node", blocked.addr
+	if !ok {
+		blocked, ok = r.unreachedLink()
+		msg, addr = "leadership handed over because this node cannot reach a member", n.mesh.AddrOf(blocked.node)
+	}
 	if !ok {
 		return nil
 	}
@@ -60,7 +65,7 @@ func (r *reachability) guard(_ context.Context, term *leaderTerm) error {
 			continue
 		}
 		if err == nil {
-			n.log.Error("leadership handed over because a member cannot reach this node", "member", blocked.node, "addr", blocked.addr)
+			n.log.Error(msg, "member", blocked.node, "addr", addr)
 		}
 		return err
 	}

@@ -177,6 +177,14 @@ func TestUnreachableForOneMember(t *testing.T) {
 	r.awaitText(func() error { return r.Node(1).Transfer(t.Context(), "n3") }, "n1 cannot reach n3")
 }
 
+func TestLeaderThatCannotReachAMemberHandsOver(t *testing.T) {
+	r := newReachRig(t, 0)
+	r.elect(0)
+	r.block(2, 0)
+	r.Eventually("n2, which is connected with both others, leads", r.Node(1).IsLeader)
+	r.LeaderOf(0, 1, 2)
+}
+
 func TestUnreachableLeaderStaysWithoutSuccessor(t *testing.T) {
 	r := newReachRig(t, 0)
 	r.elect(2)
