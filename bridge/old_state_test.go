@@ -115,6 +115,7 @@ func TestOldStateSendsTheRest(t *testing.T) {
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			inRig(t, func(t *testing.T, r *rig) {
+				pass(0) // the check ends before the clock jumps over its time limit
 				r.jump(24, 10*time.Second)
 				if first, last := r.status(1).State, r.status(30).State; first != tt.soon || last != tt.last {
 					t.Errorf("after 4 minutes: %v and %v, want %v and %v", first, last, tt.soon, tt.last)
