@@ -134,13 +134,6 @@ func (s *Server) server(e *endpoint) *http.Server {
 		Handler: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			if a := s.outages.of(e); a != nil && !strings.HasPrefix(r.URL.Path, controlPath) && s.calls.enter() {
 				defer s.calls.leave()
-				if w.Header().Get("Date") == "" {
-					w.Header().Set("Date", s.now().UTC().Format(http.TimeFormat))
-				}
-				if r.Method == http.MethodHead { // a client asks for the time; this is no call
-					w.WriteHeader(http.StatusBadRequest)
-					return
-				}
 				s.failAway(w, r, a)
 				return
 			}
@@ -176,6 +169,13 @@ func (s *Server) Handler() http.Handler {
 			return
 		}
 		defer s.calls.leave()
+		if w.Header().Get("Date") == "" {
+			w.Header().Set("Date", s.now().UTC().Format(http.TimeFormat))
+		}
+		if r.Method == http.MethodHead { // a client asks for the time; this is no call
+			w.WriteHeader(http.StatusBadRequest)
+			return
+		}
 		if strings.HasPrefix(r.URL.Path, mnsPath) {
 			s.serveQueue(w, r)
 			return
