@@ -20,7 +20,16 @@ const (
 
 	// farAhead is a lead of the state's clock, in ms, beyond which no ESME with a right clock schedules a message.
 	farAhead = 31 * 24 * 3600 * 1000
+
+	// The registry's record of the last Rewind. It is dated To, and its value is the old time.
+	rewindSpace, rewindKey = "clock", "rewind"
 )
+
+// Redated reports whether a Rewind has followed a stored time. The event may then have happened much earlier.
+func Redated(s *Store, at int64) bool {
+	r, ok := s.Record(rewindSpace, rewindKey)
+	return ok && at <= r.At
+}
 
 // A rewinder applies a Rewind. The time of its transaction is the new time.
 type rewinder struct {
@@ -43,6 +52,7 @@ func applyRewind(t *txn, c *Rewind) None {
 	r.each(bktParts, historyPrefix, r.redateHistory)
 	r.each(bktMeta, metaEpoch, r.redateEpoch)
 	r.redateGaps()
+	t.putRecords(&Put{Items: []PutItem{{Space: rewindSpace, Key: rewindKey, Value: key8(uint64(r.from))}}})
 	return None{}
 }
 

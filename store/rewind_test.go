@@ -92,3 +92,36 @@ func TestRewindMovesAHold(t *testing.T) {
 		t.Errorf("held since %d, %v, want %d", got, err, t0)
 	}
 }
+
+func TestRewindKeepsEarlyReportsForTheirTime(t *testing.T) {
+	h := newest(t)
+	h.now += 10 * farAhead
+	h.apply(&Report{Reports: []DeliveryReport{{BizID: "biz^1", Phone: "13800138000", Ending: EndDelivered}}})
+	h.apply(&Rewind{To: t0})
+	for i, want := range []int{1, 0} {
+		h.now = t0 + keptOrphans - 1 + 2*int64(i)
+		h.apply(&Purge{})
+		if list, err := h.Orphans("biz^1"); err != nil || len(list) != want {
+			t.Errorf("after %d ms: %d reports, %v; want %d", h.now-t0, len(list), err, want)
+		}
+	}
+}
+
+func TestRewindBetweenParts(t *testing.T) {
+	h := newest(t)
+	h.offer(timedPart(1, 2, 1, "before "), 10)
+	h.now += 10 * farAhead
+	h.apply(&Rewind{To: t0})
+	h.now = t0
+	h.offer(timedPart(1, 2, 2, "the leap"), 10)
+	h.now += 10 * farAhead
+	h.offer(timedPart(2, 2, 1, "during "), 10)
+	h.offer(timedPart(3, 2, 1, "never completed"), 10)
+	h.apply(&Rewind{To: t0 + 1000})
+	h.now = t0 + 2000
+	h.offer(timedPart(2, 2, 2, "the leap"), 10)
+	if got, want := h.endJoined(), []string{"before the leap", "during the leap"}; !reflect.DeepEqual(got, want) {
+		t.Errorf("joined %q, want %q", got, want)
+	}
+	h.wantNoPartsAfter(keptHistory)
+}

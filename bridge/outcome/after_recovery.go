@@ -70,15 +70,15 @@ func (o *Outcomes) findHeld(ctx context.Context, it *store.DueItem, a *store.Att
 		_, _ = acct.MatchJoined(&m) // a message without a match was sent by no node
 	}
 	var unasked error
-	since := store.FromMillis(min(a.Begun, it.Status.AcceptedAt))
+	since := min(a.Begun, it.Status.AcceptedAt)
 	for _, route := range routes {
-		switch err := o.checkRoute(pol, route, since.UnixMilli()); {
+		switch err := o.checkRoute(pol, route, since); {
 		case errors.Is(err, provider.ErrCannotAsk): // the call may have gone to another account, which had the name before
 			unasked = err
 		case err != nil:
 			return found, own, err
 		}
-		sent, err := o.sender.Sent(ctx, route, m.Phone, since, time.Time{})
+		sent, err := o.sender.Sent(ctx, route, m.Phone, o.searchTime(since), time.Time{})
 		switch {
 		case errors.Is(err, provider.ErrCannotAsk):
 			if acct == nil || route == a.Route || acct.MayUseRoute(route) {

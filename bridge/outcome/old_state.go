@@ -34,7 +34,7 @@ const (
 //
 // Only messages from before the start of the process are in doubt. So a failover to a running node delays no new message.
 type stateCheck struct {
-	started int64                     // of this process, Unix ms
+	started int64                     // of this process, Unix ms; after all stored times, also if a clock is wrong
 	skipped atomic.Bool               // this process has committed its Skip
 	done    atomic.Bool               // the check has ended
 	holding atomic.Bool               // a Hold is being committed
@@ -116,7 +116,7 @@ func (o *Outcomes) askSample(ctx context.Context, pol *policy.Policy, route stri
 	var g errgroup.Group
 	g.SetLimit(checkSample)
 	for i := range sample {
-		m, since := sample[i].Message, store.FromMillis(sample[i].Status.AcceptedAt)
+		m, since := sample[i].Message, o.searchTime(sample[i].Status.AcceptedAt)
 		acct := pol.Accounts[m.Account]
 		if acct == nil || !acct.MayUseRoute(route) || ctx.Err() != nil {
 			continue

@@ -53,7 +53,7 @@ func NewOutcomes(o Options) *Outcomes {
 	return &Outcomes{
 		node: o.Node, policy: o.Policy, sender: o.Sender, retention: o.Retention, expire: o.Expire,
 		queries: newQueries(o.Node.Steady), metrics: newOutcomeMetrics(o.Registerer),
-		check:      stateCheck{started: o.Node.Now().UnixMilli()},
+		check:      stateCheck{started: max(o.Node.Now().UnixMilli(), o.Node.Store.Clock()+1)},
 		references: referenceCalls{routes: make(map[string]referenceCall)},
 	}
 }

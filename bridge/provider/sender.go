@@ -103,8 +103,8 @@ type Sender interface {
 	// begun at begun, which is zero if that time is not known.
 	Find(ctx context.Context, route, outID, phone string, begun time.Time) (Found, error)
 	// Sent lists all messages that the route's account sent to a phone between two times, whoever
-	// made the calls. A zero to means now. The list may include messages sent a little earlier or
-	// later.
+	// made the calls. A zero from sets no limit, and a zero to means now. The list may include
+	// messages sent a little earlier or later.
 	Sent(ctx context.Context, route, phone string, from, to time.Time) ([]SentSMS, error)
 }
 
