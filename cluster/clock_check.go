@@ -65,7 +65,7 @@ type clockDoubt struct {
 type clockEvidence struct {
 	leaps        int       // checkedClock.leaps before they were asked
 	api          time.Time // the origin of the API's clock; zero = no answer
-	noAPI        bool      // there is no API to ask
+	noAPI        bool      // there is no API, or it is reached and tells no time
 	synchronized bool      // by NTP
 	voters       clockView
 }

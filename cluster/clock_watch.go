@@ -26,6 +26,14 @@ func (n *Node) NoteAPIDate(date time.Time) {
 	}
 }
 
+// CorrectedTime returns the API's time while this node uses it instead of the wall clock, and else zero.
+func (n *Node) CorrectedTime() time.Time {
+	if n.checked.status().source != sourceAPI {
+		return time.Time{}
+	}
+	return n.checked.now()
+}
+
 // ClockFault says what is wrong with this node's clock or with the state's time. It returns nil if nothing is.
 func (n *Node) ClockFault() error {
 	if err := n.checked.status().fault(); err != nil {
@@ -105,7 +113,7 @@ func (w *clockWatch) gather(ctx context.Context) clockEvidence {
 	return e
 }
 
-// askAPI returns the origin of the API's clock, or zero. none is true if there is no API.
+// askAPI returns the origin of the API's clock, or zero. none is true if there is no API that tells the time.
 func (w *clockWatch) askAPI(ctx context.Context) (origin time.Time, none bool) {
 	n := w.node
 	if n.cfg.APITime == nil {

@@ -134,8 +134,8 @@ type Config struct {
 	// Now is the clock that stamps commands.
 	Now func() time.Time
 
-	// APITime asks the SMS API for its time, while Lead runs. Its error wraps errors.ErrUnsupported if there is no API to
-	// ask. Synchronized reports whether NTP vouches for Now. Both may be nil.
+	// APITime asks the SMS API for its time, while Lead runs. Its error wraps errors.ErrUnsupported if there is no API that
+	// tells the time. Synchronized reports whether NTP vouches for Now. Both may be nil.
 	APITime      func(context.Context) (time.Time, error)
 	Synchronized func() bool
 

@@ -121,7 +121,7 @@ func (n *Node) Lead(ctx context.Context, work func(ctx context.Context) error) e
 	var wg sync.WaitGroup
 	defer wg.Wait()
 	defer cancel()
-	wg.Go(func() { (&clockWatch{node: n, asked: time.Now()}).run(ctx) })
+	wg.Go(func() { (&clockWatch{node: n}).run(ctx) })
 	for ctx.Err() == nil {
 		r := n.lead.wait(ctx, n.queue.stopping)
 		if r == nil {

@@ -170,7 +170,7 @@ func (r *route) query(action string, call func(*dysms.Client) (status *int32, co
 		return &callError{action: action, code: codeNoCredentials, detail: err.Error()}
 	}
 	sdk := r.copySDK()
-	sdk.Credential = keys.sdk()
+	r.signWith(sdk, keys)
 	status, code, err := call(sdk)
 	if err != nil {
 		f := r.classify(err, "")

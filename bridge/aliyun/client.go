@@ -24,6 +24,7 @@ type Client struct {
 	metrics *callMetrics
 
 	uniqueOutIDs bool
+	corrected    func() time.Time
 
 	table  atomic.Pointer[Table]
 	mu     sync.Mutex // one SetRoutes or SetOutcomes at a time
@@ -42,6 +43,10 @@ type Config struct {
 	Registerer prometheus.Registerer // nil: no metrics
 	Now        func() time.Time      // nil: time.Now
 	Dated      func(time.Time)       // gets the Date header of each answer to Send; may be nil
+
+	// Corrected returns the API's time if the machine's clock is wrong, and else zero. Calls are signed with it, and
+	// searches choose their days by it. Deadlines stay with Now. It may be nil.
+	Corrected func() time.Time
 }
 
 // New makes a Client. It fails when a route is not usable as configured, or when the environment
@@ -51,7 +56,7 @@ func New(cfg Config) (*Client, error) {
 		return nil, err
 	}
 	watchCrossings()
-	c := &Client{log: cfg.Log, now: cfg.Now, dated: cfg.Dated, uniqueOutIDs: cfg.UniqueOutIDs}
+	c := &Client{log: cfg.Log, now: cfg.Now, dated: cfg.Dated, corrected: cfg.Corrected, uniqueOutIDs: cfg.UniqueOutIDs}
 	c.table.Store(builtin)
 	if c.log == nil {
 		c.log = slog.New(slog.DiscardHandler)
@@ -83,6 +88,7 @@ func (c *Client) SetRoutes(routes []Route) error {
 		if err != nil {
 			return fmt.Errorf("aliyun: route %q: %w", cfg.Name, err)
 		}
+		r.corrected = c.corrected
 		next[cfg.Name] = r
 	}
 	for name := range next {

@@ -7,13 +7,21 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"net/http/httptrace"
+	"sync/atomic"
 	"time"
+
+	openapi "github.com/alibabacloud-go/darabonba-openapi/v2/client"
+	dysms "github.com/alibabacloud-go/dysmsapi-20170525/v3/client"
 )
 
 // Time returns the API's time, by the Date header of the first endpoint that answers. The request is an unsigned HEAD,
-// so it needs no permission and no right clock. Without routes the error wraps errors.ErrUnsupported.
+// so it needs no permission and no right clock. The error wraps errors.ErrUnsupported if waiting for the network cannot
+// help: there are no routes, or an endpoint took the connection and told no time.
 func (c *Client) Time(ctx context.Context) (time.Time, error) {
 	err := errors.ErrUnsupported
+	var connected atomic.Bool
+	ctx = httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{GotConn: func(httptrace.GotConnInfo) { connected.Store(true) }})
 	asked := map[string]bool{}
 	for _, r := range *c.routes.Load() {
 		if asked[r.Endpoint] {
@@ -24,6 +32,9 @@ func (c *Client) Time(ctx context.Context) (time.Time, error) {
 		if now, err = r.date(ctx, &tls.Config{MinVersion: tls.VersionTLS12, Time: c.now}); err == nil {
 			return now, nil
 		}
+	}
+	if connected.Load() {
+		err = fmt.Errorf("%w: %w", errors.ErrUnsupported, err)
 	}
 	return time.Time{}, fmt.Errorf("aliyun: ask for the time: %w", err)
 }
@@ -78,4 +89,32 @@ func (x *crossing) noteDate(resp *http.Response) {
 	if date, err := dateOf(resp); err == nil {
 		x.dated(date)
 	}
+}
+
+// signWith gives the SDK the keys for its next call, and the timestamp if the machine's clock is wrong.
+func (r *route) signWith(sdk *dysms.Client, keys Keys) {
+	sdk.Credential, sdk.GlobalParameters = keys.sdk(), nil
+	if r.corrected == nil {
+		return
+	}
+	now := r.corrected()
+	if now.IsZero() {
+		return
+	}
+	stamp := now.UTC().Format(time.RFC3339)
+	if r.RPCV1 {
+		sdk.GlobalParameters = &openapi.GlobalParameters{Queries: map[string]*string{"Timestamp": &stamp}}
+	} else {
+		sdk.GlobalParameters = &openapi.GlobalParameters{Headers: map[string]*string{"x-acs-date": &stamp}}
+	}
+}
+
+// searchNow returns the time that calls are signed with. By another time, a search could succeed on the wrong days.
+func (c *Client) searchNow() time.Time {
+	if c.corrected != nil {
+		if now := c.corrected(); !now.IsZero() {
+			return now
+		}
+	}
+	return c.now()
 }

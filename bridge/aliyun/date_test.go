@@ -1,8 +1,10 @@
 package aliyun
 
 import (
+	"context"
 	"crypto/tls"
 	"crypto/x509"
+	"errors"
 	"io"
 	"log"
 	"net/http"
@@ -41,5 +43,25 @@ func TestDateIsReadWithAWrongClock(t *testing.T) {
 			t.Errorf("%s: got %v, %v", name, got, err)
 		}
 		api.Close()
+	}
+}
+
+// A node waits for the time only while the network may still come up.
+func TestDateOfASilentEndpoint(t *testing.T) {
+	ctx, giveUp := context.WithCancel(t.Context())
+	defer giveUp()
+	silent := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+		giveUp()
+		<-r.Context().Done()
+	}))
+	defer silent.Close()
+	for _, url := range []string{"http://" + refused(t), silent.URL} {
+		c, err := New(Config{Routes: []Route{plainRoute(t, url)}})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if _, err := c.Time(ctx); err == nil || errors.Is(err, errors.ErrUnsupported) != (url == silent.URL) {
+			t.Errorf("reached %t: got %v", url == silent.URL, err)
+		}
 	}
 }

@@ -49,5 +49,6 @@
 // The SDK cannot be cancelled. A call that outlives its context is waited for, at most for the
 // route's Timeout. It reads answers without a limit on their size; the endpoint is trusted that far.
 //
-// date.go reads the API's time from Date headers, so that a node can check its clock.
+// date.go reads the API's time from Date headers, so that a node can check its clock. It signs with that time if the
+// clock is wrong.
 package aliyun

@@ -48,7 +48,7 @@ func (c *Client) Find(ctx context.Context, routeName, outID, phone string, begun
 		c.metrics.finds.WithLabelValues(codeOther, findError).Inc()
 		return provider.Found{}, &callError{action: queryAction, code: codeNoRoute}
 	}
-	call, now := wanted{outID: outID}, c.now()
+	call, now := wanted{outID: outID}, c.searchNow()
 	if !c.uniqueOutIDs && !undated(begun, now) {
 		call.after = begun.Add(-listedWithin)
 	}
@@ -143,7 +143,7 @@ func (r *route) queryDetails(phone, day string, number int64) (page detailPage, 
 	}
 	// A client of its own: searches must not wait for senders, nor senders for searches.
 	sdk := r.copySDK()
-	sdk.Credential = keys.sdk()
+	r.signWith(sdk, keys)
 	response, err := sdk.QuerySendDetailsWithOptions(&dysms.QuerySendDetailsRequest{
 		PhoneNumber: tea.String(phone),
 		SendDate:    tea.String(day),

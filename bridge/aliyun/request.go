@@ -118,7 +118,7 @@ func (r *route) call(sdk *dysms.Client, keys Keys, q request) (f failure, bizID 
 			f, bizID = failure{code: codePanic}, ""
 		}
 	}()
-	sdk.Credential = keys.sdk()
+	r.signWith(sdk, keys)
 	got, err := r.exchange(sdk, q)
 	switch {
 	case err != nil:

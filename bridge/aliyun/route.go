@@ -47,6 +47,8 @@ type route struct {
 	base    *dysms.Client // never called, only copied
 	idle    chan *dysms.Client
 	options *util.RuntimeOptions // the same on every call: they choose the connection pool
+
+	corrected func() time.Time // Config.Corrected
 }
 
 // newRoute checks cfg and prepares everything that must not happen for the first time during a

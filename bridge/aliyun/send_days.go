@@ -9,7 +9,7 @@ import (
 const (
 	// queryReach is how far back QuerySendDetails looks: 30 days, today among them.
 	queryReach = 29 * 24 * time.Hour
-	// maxSkew is how far the API's clock can be from this machine's. Beyond it the API refuses all requests.
+	// maxSkew is how far the API's clock can be from the timestamp of a call. Beyond it the API refuses all requests.
 	maxSkew = 15 * time.Minute
 	// listedWithin is how far the time in the API's list may be from the begin of the call. It covers the clocks, the
 	// call's duration and delays inside the API.

@@ -18,7 +18,7 @@ func (c *Client) Sent(ctx context.Context, routeName, phone string, from, to tim
 		c.metrics.finds.WithLabelValues(codeOther, findError).Inc()
 		return nil, &callError{action: queryAction, code: codeNoRoute}
 	}
-	now := c.now()
+	now := c.searchNow()
 	if to.IsZero() {
 		to = now
 	}

@@ -63,7 +63,7 @@ func (r *route) total(k statisticsKind, day string) (total provider.DayTotal, er
 		return total, &callError{action: statisticsAction, code: codeNoCredentials, detail: err.Error()}
 	}
 	sdk := r.copySDK()
-	sdk.Credential = keys.sdk()
+	r.signWith(sdk, keys)
 	response, err := sdk.QuerySendStatisticsWithOptions(&dysms.QuerySendStatisticsRequest{
 		StartDate: tea.String(day), EndDate: tea.String(day), IsGlobe: tea.Int32(k.globe), TemplateType: tea.Int32(k.kind),
 		PageIndex: tea.Int32(1), PageSize: tea.Int32(statisticsPage),

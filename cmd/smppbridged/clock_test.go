@@ -226,7 +226,7 @@ func TestClockOfASuspendedMachine(t *testing.T) {
 func TestClockWrongAtAStart(t *testing.T) {
 	t.Parallel()
 	api, clock := newDatedAPI(t), new(settableClock)
-	clock.set(12 * time.Minute) // at the first start, only the answers to calls show this
+	clock.set(12 * time.Minute)
 	s := api.startNode(t, clock.option)
 	c := s.bind("test", smpp.Transceiver)
 	scheduled := c.mustSubmit("13900139001", "hello", scheduledIn(6*time.Hour))

@@ -61,6 +61,7 @@ func logins(cfg map[string]configs.Credential) (map[string]*upstream.Credentials
 // startSender makes the clients of both kinds of routes, without routes, and the reader of queues, without queues.
 func (n *node) startSender(context.Context) (err error) {
 	cfg := aliyun.Config{UniqueOutIDs: n.opts.Cluster.ClusterID == "", Log: n.log, Registerer: n.registry, Dated: n.cluster.NoteAPIDate}
+	cfg.Corrected = n.cluster.CorrectedTime
 	if n.sender, err = aliyun.New(cfg); err != nil {
 		return err
 	}

@@ -303,9 +303,9 @@ func TestNodeFollowsCertificates(t *testing.T) {
 // would be too old before it is sent.
 func TestNodeHasOneClock(t *testing.T) {
 	t.Parallel()
-	s := startSystem(t, func(o *options) {
-		o.Now = func() time.Time { return time.Now().Add(2 * time.Hour) }
-	})
+	api := newDatedAPI(t)
+	api.set(2 * time.Hour)
+	s := api.startNode(t, api.option)
 	c := s.bind("otp", smpp.Transceiver)
 	id := c.mustSubmit(phone, "您的验证码是4711，5分钟内有效，请勿泄露。")
 	if r := c.receipt(id); r.State != smpp.StateDelivered {

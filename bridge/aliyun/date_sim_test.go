@@ -1,0 +1,44 @@
+package aliyun_test
+
+import (
+	"net/http/httptest"
+	"testing"
+	"time"
+
+	"smppbridge/bridge/aliyun"
+	"smppbridge/bridge/aliyun/aliyunsim"
+	"smppbridge/store"
+)
+
+func TestCorrectedTimeSignsAndSearches(t *testing.T) {
+	keys, err := aliyun.Static("sim-key", "sim-secret", "")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, off := range []time.Duration{48 * time.Hour, -1000 * time.Hour} {
+		right := func() time.Time { return time.Now().Add(off) }
+		sim, _ := startSim(t, func(c *aliyunsim.Config) { c.Now = right }, false)
+		api := httptest.NewServer(sim.Handler())
+		t.Cleanup(api.Close)
+		for i, rpcV1 := range []bool{false, true} {
+			client, err := aliyun.New(aliyun.Config{Corrected: right, Routes: []aliyun.Route{{
+				Name: "main", Endpoint: api.Listener.Addr().String(), Plain: true, RPCV1: rpcV1, Credentials: keys, Timeout: time.Minute,
+			}}})
+			if err != nil {
+				t.Fatal(err)
+			}
+			call := simCall(i)
+			call.Before = time.Now().Add(time.Hour)
+			if a := client.Send(t.Context(), call); a.Kind != store.OutcomeAccepted {
+				t.Fatalf("off by %v, RPC v1 %t: got %+v", off, rpcV1, a)
+			}
+			phone := call.Recipients[0].Phone
+			if found, err := client.Find(t.Context(), "main", call.OutID, phone, right()); !found.Known {
+				t.Errorf("off by %v, RPC v1 %t: the call is not found, %v", off, rpcV1, err)
+			}
+			if sent, err := client.Sent(t.Context(), "main", phone, time.Time{}, time.Time{}); len(sent) != i+1 {
+				t.Errorf("off by %v, RPC v1 %t: %d SMS, %v; want %d", off, rpcV1, len(sent), err, i+1)
+			}
+		}
+	}
+}

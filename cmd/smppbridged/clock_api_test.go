@@ -1,0 +1,106 @@
+package main
+
+import (
+	"bytes"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"net/http/httputil"
+	"net/url"
+	"testing"
+	"time"
+
+	"smppbridge/bridge/aliyun/aliyunsim"
+	"smppbridge/smpp"
+	"smppbridge/store"
+)
+
+// TestClockAfterAStopWithoutDate: waiting cannot help if the API is reached and tells no time.
+func TestClockAfterAStopWithoutDate(t *testing.T) {
+	t.Parallel()
+	for name, head := range map[string]func(http.ResponseWriter){
+		"no Date": func(w http.ResponseWriter) { w.Header()["Date"] = nil },
+		"dropped": func(http.ResponseWriter) { panic(http.ErrAbortHandler) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			sim, addr := newSimulator(t)
+			api := httputil.NewSingleHostReverseProxy(&url.URL{Scheme: "http", Host: addr})
+			proxy := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+				if r.Method == http.MethodHead {
+					head(w)
+					return
+				}
+				api.ServeHTTP(w, r)
+			}))
+			t.Cleanup(proxy.Close)
+			clock := new(settableClock)
+			clock.set(-time.Hour)
+			s := newSystem(t, sim, proxy.Listener.Addr().String(), clock.option)
+			s.start()
+			s.endWithTest()
+			s.stop()
+			clock.set(0)
+			s.start()
+			s.cluster.AwaitClock(t.Context())
+			if err := s.cluster.ClockFault(); err != nil {
+				t.Fatalf("after the first check: %v", err)
+			}
+			c := s.bind("test", smpp.Transceiver)
+			wantDeliveredOnce(s, c, map[string]string{phone: c.mustSubmit(phone, "hello")})
+		})
+	}
+}
+
+// TestClockOfTheMachineDoesNotSign: the machine is two days behind an API that checks timestamps.
+func TestClockOfTheMachineDoesNotSign(t *testing.T) {
+	t.Parallel()
+	cfg, right := aliyunsim.DevConfig(), new(settableClock)
+	right.set(48 * time.Hour)
+	cfg.Now = right.now
+	sim, err := aliyunsim.New(cfg)
+	if err != nil {
+		t.Fatal(err)
+	}
+	s := newSystem(t, sim, serveSimulator(t, sim), new(settableClock).option)
+	s.start()
+	s.endWithTest()
+	awaitClockWarning(s, "behind the SMS API")
+	if _, err := s.sender.Find(t.Context(), "sim", "none", phone, right.now()); err != nil {
+		t.Fatal(err)
+	}
+	s.bind("test", smpp.Transmitter).mustSubmit(phone, "hello")
+	s.eventually("the SMS", func() bool { return s.executed(phone) == 1 })
+}
+
+// TestClockLeapsIntoTheHours: a promotion waits while only a wrong clock shows its hours.
+func TestClockLeapsIntoTheHours(t *testing.T) {
+	t.Parallel()
+	for _, leap := range []time.Duration{8 * time.Hour, -16 * time.Hour, tenYears + 8*time.Hour} {
+		t.Run(leap.String(), func(t *testing.T) {
+			t.Parallel()
+			api, clock := newDatedAPI(t), new(settableClock)
+			opens := time.Now().In(beijing()).Add(7 * time.Hour)
+			hours := fmt.Sprintf(`notice: {hours: "%s-%s", validity: 3h`, opens.Format("15:04"), opens.Add(3*time.Hour).Format("15:04"))
+			s := api.startNode(t, clock.option, func(o *options) {
+				o.Policy = bytes.Replace(o.Policy, []byte("notice: {validity: 1h"), []byte(hours), 1)
+			})
+			c := s.bind("test", smpp.Transceiver)
+			ids := map[string]string{"13900139001": c.mustSubmit("13900139001", "before the leap")}
+			clock.set(leap)
+			awaitClockWarning(s, "the SMS API")
+			awaitRightTime(s)
+			ids["13900139002"] = c.mustSubmit("13900139002", "after the leap")
+			otp := s.bind("otp", smpp.Transceiver)
+			otp.receipt(otp.mustSubmit(phone, "您的验证码是471147，5分钟内有效，请勿泄露。")) // the leader works again
+			for to, id := range ids {
+				if got := s.state(id); got != store.StateAccepted {
+					t.Fatalf("the message to %s is %v, want it to wait", to, got)
+				}
+			}
+			api.set(8*time.Hour + 10*time.Minute)
+			clock.set(8*time.Hour + 10*time.Minute)
+			wantDeliveredOnce(s, c, ids)
+		})
+	}
+}
