@@ -54,7 +54,7 @@ func texts(templates []Template) (hits, misses []string) {
 	for i := 0; i < len(templates) && len(hits) < 512; i += 7 {
 		text := "【阿里云】" + sample.Replace(templates[i].Text)
 		hits = append(hits, text)
-		misses = append(misses, strings.TrimSuffix(text, "。")+"！") // differs at the very end
+		misses = append(misses, strings.TrimSuffix(text, "。")+"吗") // differs at the very end
 	}
 	return hits, misses
 }
