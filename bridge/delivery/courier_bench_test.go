@@ -20,7 +20,7 @@ func BenchmarkMailbox(b *testing.B) {
 			if kind == "incoming" {
 				e = store.Receipt{Account: "any", Incoming: true, Text: "回复内容", QueuedAt: e.QueuedAt, Source: e.Dest, Dest: e.Source}
 			}
-			form := m.forms()
+			form := m.courier.forms(m.account)
 			b.ReportAllocs()
 			for i := 0; b.Loop(); i++ {
 				e.Seq = uint64(i + 1)

@@ -15,10 +15,10 @@ type forms struct {
 }
 
 // forms returns the account's forms by the policy in force. An account that the policy no longer has gets the default.
-func (m *mailbox) forms() forms {
-	if a := m.courier.policy.Load().Accounts[m.account]; a != nil {
-		receipt := newReceiptForm(a, m.courier.node.Upgrading())
-		escape := a.Incoming.GSMEscape || m.courier.node.Upgrading()
+func (c *Courier) forms(account string) forms {
+	if a := c.policy.Load().Accounts[account]; a != nil {
+		receipt := newReceiptForm(a, c.node.Upgrading())
+		escape := a.Incoming.GSMEscape || c.node.Upgrading()
 		return forms{receipt: receipt, incoming: incomingForm{alphabet: a.Alphabet, payload: a.Incoming.Long == longPayload, escape: escape}}
 	}
 	return forms{receipt: receiptForm{text: true, tlvs: true}}
@@ -93,10 +93,10 @@ func (m *mailbox) noteAccepted(p *pending, to *receiver, now time.Time) {
 }
 
 // countFailure counts a deliver_sm that was not accepted.
-func (m *mailbox) countFailure(p *pending, result string) {
+func (c *Courier) countFailure(p *pending, result string) {
 	if p.Incoming {
-		m.courier.metrics.deliveries.WithLabelValues(result).Inc()
+		c.metrics.deliveries.WithLabelValues(result).Inc()
 		return
 	}
-	m.courier.metrics.receipt(result, 0)
+	c.metrics.receipt(result, 0)
 }

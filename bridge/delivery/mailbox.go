@@ -172,11 +172,11 @@ func (m *mailbox) takeResponses() {
 		case r.err == nil && !temporary(r.status):
 			m.discard(p, r.status)
 		case errors.Is(r.err, smpp.ErrClosed): // the session has ended: another one may get the entry at once
-			m.countFailure(p, "session_lost")
+			m.courier.countFailure(p, "session_lost")
 			p.restart()
 			m.hold(p)
 		default: // refused for now, or not answered in time
-			m.countFailure(p, "deferred")
+			m.courier.countFailure(p, "deferred")
 			p.notBefore = now.Add(min(firstRedeliver<<min(p.tries, 10), lastRedeliver))
 			p.tries++
 			m.hold(p)
@@ -216,7 +216,7 @@ func (m *mailbox) discard(p *pending, st smpp.Status) {
 		m.courier.node.Log.Info("receipt refused for good", "system_id", m.account,
 			"message_id", p.Shape.Spell(p.Number), "status", st.String())
 	}
-	m.countFailure(p, "refused")
+	m.courier.countFailure(p, "refused")
 	m.finish(p)
 }
 
@@ -296,7 +296,7 @@ func (m *mailbox) addResponse(d deliverResult) {
 
 // sendHeld gives entries that are ready to the receivers, in order. It returns when to look again.
 func (m *mailbox) sendHeld(receivers []*receiver, began time.Time) time.Duration {
-	form := m.forms()
+	form := m.courier.forms(m.account)
 	m.round++
 	m.sortHeld()
 	now, wait := m.courier.node.Now(), courierIdle
@@ -375,7 +375,7 @@ func (m *mailbox) decide(p *pending, now time.Time) decision {
 		p.responseWritten = true
 	}
 	if p.epoch != m.ownership.epoch {
-		if !m.inOutbox(p.Seq) {
+		if !m.courier.inOutbox(m.account, p.Seq) {
 			return notOurs
 		}
 		p.epoch = m.ownership.epoch

@@ -112,8 +112,8 @@ func (m *mailbox) addEntry(e *store.Receipt) {
 }
 
 // inOutbox reports whether this node's store has an entry in the outbox.
-func (m *mailbox) inOutbox(seq uint64) bool {
-	list, err := m.courier.node.Store.Outbox(m.account, seq-1, 1)
+func (c *Courier) inOutbox(account string, seq uint64) bool {
+	list, err := c.node.Store.Outbox(account, seq-1, 1)
 	return err == nil && len(list) == 1 && list[0].Seq == seq
 }
 
@@ -150,18 +150,18 @@ func (m *mailbox) startRemoval(ctx context.Context) {
 	}
 	r.underWay, r.done, r.responses, r.marker = r.done, nil, r.responsesSeen, 0
 	for _, seq := range r.underWay {
-		if m.inOutbox(seq) {
+		if m.courier.inOutbox(m.account, seq) {
 			r.marker = seq
 			break
 		}
 	}
 	seqs := r.underWay
-	go func() { r.ended <- m.removeEntries(ctx, seqs) }() // run receives the result
+	go func() { r.ended <- m.courier.removeEntries(ctx, m.account, seqs) }() // run receives the result
 }
 
 // removeEntries removes entries from the outbox.
-func (m *mailbox) removeEntries(ctx context.Context, seqs []uint64) bool {
-	_, err := m.courier.node.Commit(ctx, &store.Delivered{Account: m.account, Seqs: seqs})
+func (c *Courier) removeEntries(ctx context.Context, account string, seqs []uint64) bool {
+	_, err := c.node.Commit(ctx, &store.Delivered{Account: account, Seqs: seqs})
 	return err == nil
 }
 
@@ -182,7 +182,7 @@ func (m *mailbox) forgetRemoved() {
 	r := &m.removal
 	n := 0
 	for ; n < len(r.committed) && n < leaveMost; n++ {
-		if l := &r.committed[n]; l.marker != 0 && m.inOutbox(l.marker) {
+		if l := &r.committed[n]; l.marker != 0 && m.courier.inOutbox(m.account, l.marker) {
 			break
 		}
 		for _, seq := range r.committed[n].seqs {
@@ -232,7 +232,7 @@ func (m *mailbox) flush(ctx context.Context) error {
 		m.endRemoval(<-m.removal.ended)
 	}
 	m.takeResponses()
-	if len(m.removal.done) == 0 || m.removeEntries(ctx, m.removal.done) {
+	if len(m.removal.done) == 0 || m.courier.removeEntries(ctx, m.account, m.removal.done) {
 		m.progressTo(m.removal.responsesSeen)
 	}
 	return nil

@@ -72,7 +72,7 @@ func (o *Outcomes) findHeld(ctx context.Context, it *store.DueItem, a *store.Att
 	var unasked error
 	since := min(a.Begun, it.Status.AcceptedAt)
 	for _, route := range routes {
-		switch err := o.checkRoute(pol, route, since); {
+		switch err := o.routes.checkRoute(pol, route, since); {
 		case errors.Is(err, provider.ErrCannotAsk): // the call may have gone to another account, which had the name before
 			unasked = err
 		case err != nil:
@@ -102,7 +102,7 @@ func (o *Outcomes) findHeld(ctx context.Context, it *store.DueItem, a *store.Att
 			}
 		}
 	}
-	if o.policyChanged(pol) {
+	if o.routes.policyChanged(pol) {
 		return provider.Found{}, false, errNotRecorded
 	}
 	return found, own, unasked

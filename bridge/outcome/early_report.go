@@ -53,7 +53,7 @@ func (o *Outcomes) adoptNew(ctx context.Context, seen uint64) (uint64, error) {
 		last := list[len(list)-1].Orphan
 		cmd := &store.Report{}
 		for _, r := range list {
-			if r.Attempt, r.Number = o.find(&r); r.Number != 0 {
+			if r.Attempt, r.Number = o.attempts.find(&r); r.Number != 0 {
 				cmd.Reports = append(cmd.Reports, r)
 			}
 		}

@@ -35,14 +35,15 @@ type Options struct {
 
 // Outcomes finds out what became of calls of the SMS API, and ends their messages.
 type Outcomes struct {
-	node      *state.Node
-	policy    *policy.Current
-	sender    provider.Sender
-	retention time.Duration
-	expire    func(ctx context.Context) error
-	queries   *queryBudget
-	metrics   *outcomeMetrics
+	node    *state.Node
+	policy  *policy.Current
+	sender  provider.Sender
+	queries *queryBudget
+	metrics *outcomeMetrics
 
+	attempts   attemptFinder
+	reaper     reaper
+	routes     routeNames
 	references referenceCalls
 	check      stateCheck
 	refusals   accountRefusals
@@ -51,8 +52,11 @@ type Outcomes struct {
 // NewOutcomes makes Outcomes. Every node takes reports and late answers; the leader runs Lead as well.
 func NewOutcomes(o Options) *Outcomes {
 	return &Outcomes{
-		node: o.Node, policy: o.Policy, sender: o.Sender, retention: o.Retention, expire: o.Expire,
+		node: o.Node, policy: o.Policy, sender: o.Sender,
 		queries: newQueries(o.Node.Steady), metrics: newOutcomeMetrics(o.Registerer),
+		attempts:   attemptFinder{node: o.Node},
+		reaper:     reaper{node: o.Node, retention: o.Retention, expire: o.Expire},
+		routes:     routeNames{node: o.Node, policy: o.Policy},
 		check:      stateCheck{started: max(o.Node.Now().UnixMilli(), o.Node.Store.Clock()+1)},
 		references: referenceCalls{routes: make(map[string]referenceCall)},
 	}
@@ -63,7 +67,9 @@ func NewOutcomes(o Options) *Outcomes {
 // names stand for. It also finishes the check that PrepareLead began.
 func (o *Outcomes) Lead(ctx context.Context) error {
 	g, ctx := errgroup.WithContext(ctx)
-	for _, work := range []func(context.Context) error{o.resolve, o.poll, o.reap, o.adoptEarly, o.recordRoutes, o.checkState} {
+	for _, work := range []func(context.Context) error{
+		o.resolve, o.poll, o.reaper.reap, o.adoptEarly, o.routes.recordRoutes, o.checkState,
+	} {
 		g.Go(func() error { return work(ctx) })
 	}
 	return g.Wait()

@@ -19,35 +19,42 @@ const (
 	purgeRound = 100  // commands of one purge
 )
 
+// A reaper ends messages that have waited for too long, and purges old ones.
+type reaper struct {
+	node      *state.Node
+	retention time.Duration                   // see Options
+	expire    func(ctx context.Context) error // see Options
+}
+
 // reap handles what has waited for too long, while this node leads. Calls without a recorded outcome become uncertain,
 // long messages without all their parts expire, and old final messages are purged.
-func (o *Outcomes) reap(ctx context.Context) error {
-	o.node.Uptime() // the measurement begins with the leadership
-	purged := o.node.Steady()
+func (rp *reaper) reap(ctx context.Context) error {
+	rp.node.Uptime() // the measurement begins with the leadership
+	purged := rp.node.Steady()
 	return state.Every(ctx, reapEvery, nil, func() {
-		if err := o.reapOnce(ctx); err != nil && ctx.Err() == nil {
-			o.node.Log.WarnContext(ctx, "end what has waited too long", "err", err)
+		if err := rp.reapOnce(ctx); err != nil && ctx.Err() == nil {
+			rp.node.Log.WarnContext(ctx, "end what has waited too long", "err", err)
 		}
-		if now := o.node.Steady(); now.Sub(purged) >= purgeEvery {
+		if now := rp.node.Steady(); now.Sub(purged) >= purgeEvery {
 			purged = now
-			o.purgeAll(ctx)
+			rp.purgeAll(ctx)
 		}
 	})
 }
 
 // purgeAll deletes what is too old, one command after another: receipts that were not fetched in time, and messages
 // that have been final for the retention.
-func (o *Outcomes) purgeAll(ctx context.Context) {
-	if err := o.node.SaveUptime(ctx); err != nil && ctx.Err() == nil {
-		o.node.Log.WarnContext(ctx, "record the uptime", "err", err)
+func (rp *reaper) purgeAll(ctx context.Context) {
+	if err := rp.node.SaveUptime(ctx); err != nil && ctx.Err() == nil {
+		rp.node.Log.WarnContext(ctx, "record the uptime", "err", err)
 	}
-	if err := o.expire(ctx); err != nil && ctx.Err() == nil {
-		o.node.Log.WarnContext(ctx, "drop old receipts", "err", err)
+	if err := rp.expire(ctx); err != nil && ctx.Err() == nil {
+		rp.node.Log.WarnContext(ctx, "drop old receipts", "err", err)
 	}
 	for range purgeRound {
-		more, err := o.purge(ctx)
+		more, err := rp.purge(ctx)
 		if err != nil && ctx.Err() == nil {
-			o.node.Log.WarnContext(ctx, "purge old messages", "err", err)
+			rp.node.Log.WarnContext(ctx, "purge old messages", "err", err)
 		}
 		if !more {
 			return
@@ -55,17 +62,17 @@ func (o *Outcomes) purgeAll(ctx context.Context) {
 	}
 }
 
-func (o *Outcomes) reapOnce(ctx context.Context) error {
-	if err := o.markLostCalls(ctx); err != nil {
+func (rp *reaper) reapOnce(ctx context.Context) error {
+	if err := rp.markLostCalls(ctx); err != nil {
 		return err
 	}
-	return o.closeDue(ctx, store.ActionParts, store.EndExpired, policy.ErrCodeExpired)
+	return rp.closeDue(ctx, store.ActionParts, store.EndExpired, policy.ErrCodeExpired)
 }
 
 // markLostCalls makes attempts uncertain whose outcome was never recorded, so that they are resolved.
-func (o *Outcomes) markLostCalls(ctx context.Context) error {
-	now := o.node.Clock()
-	items, err := o.node.Store.Due(store.ActionCall, now.UnixMilli(), reapMost)
+func (rp *reaper) markLostCalls(ctx context.Context) error {
+	now := rp.node.Clock()
+	items, err := rp.node.Store.Due(store.ActionCall, now.UnixMilli(), reapMost)
 	if err != nil || len(items) == 0 {
 		return err
 	}
@@ -74,15 +81,15 @@ func (o *Outcomes) markLostCalls(ctx context.Context) error {
 		cmd.Outcomes = append(cmd.Outcomes, store.Outcome{
 			Attempt: items[i].Status.Attempt, Kind: store.OutcomeUncertain, DueAt: now.UnixMilli()})
 	}
-	if _, err := o.node.Cluster.Propose(ctx, cmd); err != nil {
+	if _, err := rp.node.Cluster.Propose(ctx, cmd); err != nil {
 		return fmt.Errorf("%d calls without outcome: %w", len(items), err)
 	}
 	return nil
 }
 
 // closeDue ends the messages for which action a is due.
-func (o *Outcomes) closeDue(ctx context.Context, a store.Action, end store.Ending, errCode string) error {
-	items, err := o.node.Store.Due(a, o.node.Clock().UnixMilli(), reapMost)
+func (rp *reaper) closeDue(ctx context.Context, a store.Action, end store.Ending, errCode string) error {
+	items, err := rp.node.Store.Due(a, rp.node.Clock().UnixMilli(), reapMost)
 	if err != nil || len(items) == 0 {
 		return err
 	}
@@ -91,16 +98,16 @@ func (o *Outcomes) closeDue(ctx context.Context, a store.Action, end store.Endin
 		cmd.Items = append(cmd.Items, store.CloseItem{
 			Number: items[i].Number, Revision: items[i].Status.Revision, Ending: end, Err: errCode})
 	}
-	if _, err := o.node.Cluster.Propose(ctx, cmd); err != nil {
+	if _, err := rp.node.Cluster.Propose(ctx, cmd); err != nil {
 		return fmt.Errorf("end %d messages: %w", len(items), err)
 	}
 	return nil
 }
 
 // purge deletes messages that have been final for longer than the retention.
-func (o *Outcomes) purge(ctx context.Context) (more bool, err error) {
-	before := o.node.Now().Add(-o.retention).UnixMilli()
-	res, err := o.node.Cluster.Propose(ctx, &store.Purge{Before: before, Limit: purgeMost})
+func (rp *reaper) purge(ctx context.Context) (more bool, err error) {
+	before := rp.node.Now().Add(-rp.retention).UnixMilli()
+	res, err := rp.node.Cluster.Propose(ctx, &store.Purge{Before: before, Limit: purgeMost})
 	if err != nil {
 		return false, err
 	}

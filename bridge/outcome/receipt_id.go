@@ -25,7 +25,7 @@ var numericID = regexp.MustCompile(`/(\d+|[\da-f-]{6,})$`)
 func (o *Outcomes) Matches(ctx context.Context, r provider.IncomingReport) bool {
 	d := store.DeliveryReport{BizID: r.BizID, Phone: r.Phone, DoneAt: r.DoneAt.UnixMilli()}
 	for {
-		if a, wait := o.attemptByPhone(&d); !wait {
+		if a, wait := o.attempts.attemptByPhone(&d); !wait {
 			return a.ID != 0
 		}
 		select {
@@ -39,28 +39,28 @@ func (o *Outcomes) Matches(ctx context.Context, r provider.IncomingReport) bool 
 // attemptByPhone finds the call of a message centre's receipt among the last calls to its phone. The exact id wins, also
 // if its message has ended, so that a repeated receipt ends no other message. Then comes the id in another spelling, then
 // the second id; either must fit one call only. wait is true while an outstanding answer may bring the exact id.
-func (o *Outcomes) attemptByPhone(d *store.DeliveryReport) (found store.Attempt, wait bool) {
+func (af *attemptFinder) attemptByPhone(d *store.DeliveryReport) (found store.Attempt, wait bool) {
 	id, other := foldID(d.BizID), foldID(d.OutID)
 	if id == "" || d.Phone == "" {
 		return found, false
 	}
 	if numericID.MatchString(id) { // the index is much faster than the search below
-		if fits := o.openAttempts(d, d.BizID); len(fits) == 1 {
+		if fits := af.openAttempts(d, d.BizID); len(fits) == 1 {
 			return fits[0], false
 		}
 	}
-	sent, err := o.node.Store.AttemptsTo(provider.BareNumber(d.Phone), receiptLookBack)
+	sent, err := af.node.Store.AttemptsTo(provider.BareNumber(d.Phone), receiptLookBack)
 	if err != nil {
 		return found, true
 	}
 	byID := make(map[string][]store.Attempt)
 	for _, attempt := range sent {
-		switch a, err := o.node.Store.Attempt(attempt); {
+		switch a, err := af.node.Store.Attempt(attempt); {
 		case err != nil || a.Begun > d.DoneAt: // the call was purged, or is younger than the receipt
 		case a.BizID == d.BizID:
 			return a, false
 		case a.BizID == "":
-			wait = wait || o.node.Now().Sub(time.UnixMilli(a.Begun)) < answerExpected
+			wait = wait || af.node.Now().Sub(time.UnixMilli(a.Begun)) < answerExpected
 		default:
 			byID[foldID(a.BizID)] = append(byID[foldID(a.BizID)], a)
 		}
@@ -70,7 +70,7 @@ func (o *Outcomes) attemptByPhone(d *store.DeliveryReport) (found store.Attempt,
 		fits = byID[other]
 	}
 	if len(fits) == 0 && !wait && len(sent) == receiptLookBack {
-		fits = o.openAttempts(d, d.BizID, d.OutID)
+		fits = af.openAttempts(d, d.BizID, d.OutID)
 	}
 	if wait || len(fits) != 1 {
 		return found, wait
@@ -80,11 +80,11 @@ func (o *Outcomes) attemptByPhone(d *store.DeliveryReport) (found store.Attempt,
 
 // openAttempts finds an open call of any age to a receipt's phone, in the index of ids. It tries each id as it is, then in
 // lower case, then in capitals.
-func (o *Outcomes) openAttempts(d *store.DeliveryReport, bizIDs ...string) []store.Attempt {
+func (af *attemptFinder) openAttempts(d *store.DeliveryReport, bizIDs ...string) []store.Attempt {
 	for _, bizID := range bizIDs {
 		account, id := path.Split(bizID)
 		for _, spelling := range []string{id, strings.ToLower(id), strings.ToUpper(id)} {
-			a := o.attemptByPadding(&store.DeliveryReport{BizID: account + spelling, DoneAt: d.DoneAt})
+			a := af.attemptByPadding(&store.DeliveryReport{BizID: account + spelling, DoneAt: d.DoneAt})
 			if _, n := memberOf(&a, d.Phone); n != 0 {
 				return []store.Attempt{a}
 			}
@@ -96,17 +96,17 @@ func (o *Outcomes) openAttempts(d *store.DeliveryReport, bizIDs ...string) []sto
 // attemptWithoutPhone finds the open call of a receipt that names no phone. Letter case may differ only in a numeric id,
 // because some centres tell other ids apart by it. The second id counts only if it cannot be the first in another base:
 // with such a pair, a repeated receipt could end another message.
-func (o *Outcomes) attemptWithoutPhone(d *store.DeliveryReport) store.Attempt {
+func (af *attemptFinder) attemptWithoutPhone(d *store.DeliveryReport) store.Attempt {
 	ids := []string{d.BizID}
 	if d.OutID != "" && !(isNumber(d.BizID) && isNumber(d.OutID)) {
 		ids = append(ids, d.OutID)
 	}
 	for _, id := range ids {
 		if numericID.MatchString(foldID(id)) {
-			if fits := o.openAttempts(d, id); len(fits) == 1 {
+			if fits := af.openAttempts(d, id); len(fits) == 1 {
 				return fits[0]
 			}
-		} else if a := o.attemptByPadding(&store.DeliveryReport{BizID: id, DoneAt: d.DoneAt}); a.ID != 0 {
+		} else if a := af.attemptByPadding(&store.DeliveryReport{BizID: id, DoneAt: d.DoneAt}); a.ID != 0 {
 			return a
 		}
 	}
@@ -119,10 +119,10 @@ func isNumber(bizID string) bool {
 }
 
 // attemptByPadding finds the one open call whose id differs from a receipt's in leading zeros only.
-func (o *Outcomes) attemptByPadding(d *store.DeliveryReport) (found store.Attempt) {
+func (af *attemptFinder) attemptByPadding(d *store.DeliveryReport) (found store.Attempt) {
 	n := strings.LastIndexByte(d.BizID, '/') + 1
 	for id := strings.TrimLeft(d.BizID[n:], "0"); n > 0 && len(id) <= maxPaddedID; id = "0" + id {
-		if a, err := o.node.Store.AttemptByBizID(d.BizID[:n] + id); err == nil && a.Begun <= d.DoneAt {
+		if a, err := af.node.Store.AttemptByBizID(d.BizID[:n] + id); err == nil && a.Begun <= d.DoneAt {
 			if found.ID != 0 {
 				return store.Attempt{}
 			}

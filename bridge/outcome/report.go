@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"smppbridge/bridge/provider"
+	"smppbridge/bridge/state"
 	"smppbridge/store"
 )
 
@@ -27,7 +28,7 @@ func (o *Outcomes) Report(ctx context.Context, reports []provider.IncomingReport
 		}
 		a, ok := known[r.OutID]
 		if !ok {
-			if a, ok = o.attemptOf(r.OutID, r.BizID); ok && r.OutID != "" {
+			if a, ok = o.attempts.attemptOf(r.OutID, r.BizID); ok && r.OutID != "" {
 				known[r.OutID] = a
 			}
 		}
@@ -40,20 +41,23 @@ func (o *Outcomes) Report(ctx context.Context, reports []provider.IncomingReport
 		return nil
 	}
 	if unmatched > 0 {
-		o.findAgain(ctx, cmd)
+		o.attempts.findAgain(ctx, cmd)
 	}
 	return o.CommitReports(ctx, cmd)
 }
 
+// An attemptFinder finds the attempt that a report belongs to. receipt_id.go has the searches for loosely spelt ids.
+type attemptFinder struct{ node *state.Node }
+
 // findAgain looks once more for the messages of reports that matched nothing, because this node may lag behind the one
 // that made the call. If it cannot catch up, the store keeps the reports, and the leader finds their messages.
-func (o *Outcomes) findAgain(ctx context.Context, cmd *store.Report) {
-	if err := o.node.CatchUp(ctx); err != nil {
+func (af *attemptFinder) findAgain(ctx context.Context, cmd *store.Report) {
+	if err := af.node.CatchUp(ctx); err != nil {
 		return
 	}
 	for i := range cmd.Reports {
 		if d := &cmd.Reports[i]; d.Number == 0 {
-			d.Attempt, d.Number = o.find(d)
+			d.Attempt, d.Number = af.find(d)
 		}
 	}
 }
@@ -84,7 +88,7 @@ func (o *Outcomes) CommitReports(ctx context.Context, cmd *store.Report) error {
 		if c != store.ReportOrphaned || d.BizID == "" {
 			continue
 		}
-		if _, n := o.find(d); n != 0 {
+		if _, n := o.attempts.find(d); n != 0 {
 			again = append(again, d.BizID)
 		}
 	}
@@ -93,23 +97,23 @@ func (o *Outcomes) CommitReports(ctx context.Context, cmd *store.Report) error {
 
 // find returns the message that a report is about: by the OutId of its call, else by the BizId. Zeros mean that it is
 // not known yet. Apply verifies the result.
-func (o *Outcomes) find(d *store.DeliveryReport) (store.AttemptID, store.Number) {
-	a, _ := o.attemptOf(d.OutID, d.BizID)
+func (af *attemptFinder) find(d *store.DeliveryReport) (store.AttemptID, store.Number) {
+	a, _ := af.attemptOf(d.OutID, d.BizID)
 	if id, n := memberOf(&a, d.Phone); n != 0 {
 		return id, n
 	}
 	if d.Phone == "" {
-		a = o.attemptWithoutPhone(d)
+		a = af.attemptWithoutPhone(d)
 	} else {
-		a, _ = o.attemptByPhone(d)
+		a, _ = af.attemptByPhone(d)
 	}
 	return memberOf(&a, d.Phone)
 }
 
-func (o *Outcomes) attemptOf(outID, bizID string) (store.Attempt, bool) {
-	a, err := o.node.Store.AttemptByOutID(outID)
+func (af *attemptFinder) attemptOf(outID, bizID string) (store.Attempt, bool) {
+	a, err := af.node.Store.AttemptByOutID(outID)
 	if err != nil && bizID != "" {
-		a, err = o.node.Store.AttemptByBizID(bizID)
+		a, err = af.node.Store.AttemptByBizID(bizID)
 	}
 	return a, err == nil
 }
@@ -134,7 +138,7 @@ func (o *Outcomes) Adopt(ctx context.Context, bizIDs []string) error {
 			return fmt.Errorf("read early reports: %w", err)
 		}
 		for _, r := range orphans {
-			if r.Attempt, r.Number = o.find(&r); r.Number != 0 {
+			if r.Attempt, r.Number = o.attempts.find(&r); r.Number != 0 {
 				cmd.Reports = append(cmd.Reports, r)
 			}
 		}

@@ -149,7 +149,7 @@ func (o *Outcomes) decide(ctx context.Context, q *query, a *store.Attempt, f *fi
 // ask asks a route about one of its calls. It does not ask a route that has not answered lately, or whose name stands
 // for another account now.
 func (o *Outcomes) ask(ctx context.Context, pol *policy.Policy, a *store.Attempt, phone string) (provider.Found, error) {
-	if err := o.checkRoute(pol, a.Route, a.Begun); err != nil {
+	if err := o.routes.checkRoute(pol, a.Route, a.Begun); err != nil {
 		return provider.Found{}, err
 	}
 	if !o.queries.responsive(a.Route) {
@@ -161,7 +161,7 @@ func (o *Outcomes) ask(ctx context.Context, pol *policy.Policy, a *store.Attempt
 	if ctx.Err() == nil {
 		o.queries.noteResult(a.Route, err, o.node.Steady().Sub(began))
 	}
-	if o.policyChanged(pol) {
+	if o.routes.policyChanged(pol) {
 		return provider.Found{}, errNotRecorded
 	}
 	return found, err

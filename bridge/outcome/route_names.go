@@ -33,34 +33,40 @@ func identityOf(r *configs.Route) string {
 	return r.Kind + " " + r.Account
 }
 
+// routeNames knows which kind and account the name of each route stands for, and since when.
+type routeNames struct {
+	node   *state.Node
+	policy *policy.Current
+}
+
 // recordRoutes keeps these records while this node leads. Only the leader makes calls. A new policy comes into force in
 // the Sender first, then on this node, and is recorded last. So each call under the old policy began before the
 // record's time.
-func (o *Outcomes) recordRoutes(ctx context.Context) error {
-	changed, stop := o.node.Store.Watch(store.WatchPolicy)
+func (rn *routeNames) recordRoutes(ctx context.Context) error {
+	changed, stop := rn.node.Store.Watch(store.WatchPolicy)
 	defer stop()
 	return state.Every(ctx, state.IdleScanInterval, changed, func() {
-		if err := o.recordOnce(ctx); err != nil && ctx.Err() == nil && !errors.Is(err, state.ErrTooOld) {
-			o.node.Log.WarnContext(ctx, "record what routes' names stand for", "err", err)
+		if err := rn.recordOnce(ctx); err != nil && ctx.Err() == nil && !errors.Is(err, state.ErrTooOld) {
+			rn.node.Log.WarnContext(ctx, "record what routes' names stand for", "err", err)
 		}
 	})
 }
 
-func (o *Outcomes) recordOnce(ctx context.Context) error {
-	pol, ok := o.policy.LoadLatest()
+func (rn *routeNames) recordOnce(ctx context.Context) error {
+	pol, ok := rn.policy.LoadLatest()
 	if !ok {
 		return nil
 	}
 	for _, name := range slices.Sorted(maps.Keys(pol.Routes)) {
 		now := identityOf(&pol.Routes[name].Route)
-		switch was, known := o.recordedIdentity(name); {
+		switch was, known := rn.recordedIdentity(name); {
 		case known && was.what == now:
 			continue
 		case known:
 			now += reusedSuffix
-			o.node.Log.WarnContext(ctx, "a route's name stands for another kind or account: its earlier calls cannot be queried", "route", name)
+			rn.node.Log.WarnContext(ctx, "a route's name stands for another kind or account: its earlier calls cannot be queried", "route", name)
 		}
-		if _, err := o.node.PutRecord(ctx, store.PutItem{Space: spaceRoutes, Key: name, Value: []byte(now)}); err != nil {
+		if _, err := rn.node.PutRecord(ctx, store.PutItem{Space: spaceRoutes, Key: name, Value: []byte(now)}); err != nil {
 			return err
 		}
 	}
@@ -74,8 +80,8 @@ type routeIdentity struct {
 	since  int64 // time of the record, Unix ms
 }
 
-func (o *Outcomes) recordedIdentity(route string) (s routeIdentity, known bool) {
-	r, known := o.node.Store.Record(spaceRoutes, route)
+func (rn *routeNames) recordedIdentity(route string) (s routeIdentity, known bool) {
+	r, known := rn.node.Store.Record(spaceRoutes, route)
 	s.since = r.At
 	s.what, s.reused = strings.CutSuffix(string(r.Value), reusedSuffix)
 	return s, known
@@ -84,12 +90,12 @@ func (o *Outcomes) recordedIdentity(route string) (s routeIdentity, known bool) 
 // checkRoute returns nil if a call went to what the route's name stands for in pol. begun is when the call began, in
 // Unix ms. ErrCannotAsk means that it may have gone elsewhere: the account that has the name now would answer, rightly,
 // that it never had the call, and the message would be sent again.
-func (o *Outcomes) checkRoute(pol *policy.Policy, route string, begun int64) error {
+func (rn *routeNames) checkRoute(pol *policy.Policy, route string, begun int64) error {
 	r := pol.Routes[route]
 	if r == nil {
 		return nil // the route is gone, or belongs to a dry run: the Sender decides
 	}
-	s, known := o.recordedIdentity(route)
+	s, known := rn.recordedIdentity(route)
 	switch {
 	case !known: // the name has always stood for the same
 		return nil
@@ -103,6 +109,6 @@ func (o *Outcomes) checkRoute(pol *policy.Policy, route string, begun int64) err
 
 // policyChanged reports whether the state has a newer policy than pol. If so, the last query may have gone to the next
 // account of that name. No Sender uses a policy before the state has it.
-func (o *Outcomes) policyChanged(pol *policy.Policy) bool {
-	return o.node.Store.Policy().Version != pol.Version
+func (rn *routeNames) policyChanged(pol *policy.Policy) bool {
+	return rn.node.Store.Policy().Version != pol.Version
 }

@@ -62,7 +62,8 @@ type unusablePolicy struct {
 // NewCurrent makes a Current without a policy. Call [Current.Reload] and [Current.LoadPauses]
 // before it is used.
 func NewCurrent(node *state.Node, hooks Hooks, reg prometheus.Registerer) *Current {
-	c := &Current{node: node, hooks: hooks, metrics: newPolicyMetrics(reg), Changed: make(chan struct{}, 1)}
+	metrics := newPolicyMetrics(reg, []string{PauseAccount, PauseTemplate}, []string{byMessage, ChosenByOperator})
+	c := &Current{node: node, hooks: hooks, metrics: metrics, Changed: make(chan struct{}, 1)}
 	if reg != nil {
 		reg.MustRegister(newTONGauge(c))
 	}
@@ -165,7 +166,7 @@ func (c *Current) load(p *store.Policy) error {
 func (c *Current) activate(p *Policy, missing map[string]*Missing) {
 	p.setMissing(missing)
 	c.attachEvidence(p)
-	c.metrics.start(p)
+	c.metrics.start(maps.Keys(p.Accounts), p.capNames())
 	c.refusals.forgetRemoved(p)
 	c.inForce.Store(p)
 	c.hooks.After(p)

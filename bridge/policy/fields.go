@@ -33,11 +33,11 @@ const maxPriority = 3
 // status. The following have no meaning for an SMS of the API and are ignored: service_type,
 // numbering plans, protocol_id, the reply path, the reserved bits of registered_delivery, and
 // unknown optional parameters.
-func (a *Account) checkFields(m *smpp.SubmitSM) error {
+func checkFields(m *smpp.SubmitSM, answersAfterCall bool) error {
 	switch {
 	case m.ESMClass&esmType != 0:
 		return &smpp.StatusError{Status: smpp.StatusInvEsmClass, Err: errMessageType}
-	case m.ESMClass&esmMode == esmTransaction && a.Ack != AckSubmitted:
+	case m.ESMClass&esmMode == esmTransaction && !answersAfterCall:
 		return &smpp.StatusError{Status: smpp.StatusInvEsmClass, Err: errTransaction}
 	case m.PriorityFlag > maxPriority:
 		return &smpp.StatusError{Status: smpp.StatusInvPrtFlg, Err: errPriority}

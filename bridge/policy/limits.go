@@ -155,3 +155,10 @@ func (c *Current) OverLimitError(a *Account, caps uint64, limit uint8) *smpp.Sta
 	}
 	return &smpp.StatusError{Status: a.chargeStatuses[limit], Err: errOverLimit}
 }
+
+func (p *Policy) capNames() (names []string) {
+	for i := range p.caps {
+		names = append(names, p.caps[i].Name)
+	}
+	return names
+}

@@ -47,7 +47,7 @@ func (a *Account) fillMessage(msg *store.Message, m *smpp.SubmitSM, now time.Tim
 
 // fillContent sets all of msg that does not depend on the destination.
 func (a *Account) fillContent(msg *store.Message, m *smpp.SubmitSM, now time.Time) error {
-	if err := a.checkFields(m); err != nil {
+	if err := checkFields(m, a.Ack == AckSubmitted); err != nil {
 		return err
 	}
 	named, err := a.readNamedContent(m)

@@ -1,6 +1,8 @@
 package policy
 
 import (
+	"iter"
+
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/promauto"
 
@@ -16,7 +18,7 @@ type policyMetrics struct {
 	optRefused prometheus.Counter
 }
 
-func newPolicyMetrics(reg prometheus.Registerer) *policyMetrics {
+func newPolicyMetrics(reg prometheus.Registerer, pauseKinds, choosers []string) *policyMetrics {
 	f := promauto.With(reg)
 	m := &policyMetrics{
 		unmatched: f.NewCounterVec(prometheus.CounterOpts{
@@ -35,10 +37,10 @@ func newPolicyMetrics(reg prometheus.Registerer) *policyMetrics {
 			Name: "smppbridge_bridge_optout_refused_total",
 			Help: "Messages refused, or ended before they were sent, because their number has opted out."}),
 	}
-	for _, kind := range []string{PauseAccount, PauseTemplate} {
+	for _, kind := range pauseKinds {
 		m.paused.WithLabelValues(kind)
 	}
-	for _, by := range []string{byMessage, ChosenByOperator} {
+	for _, by := range choosers {
 		m.choices.WithLabelValues("out", by)
 		m.choices.WithLabelValues("in", by)
 	}
@@ -46,14 +48,14 @@ func newPolicyMetrics(reg prometheus.Registerer) *policyMetrics {
 }
 
 // start creates the counters of a policy's accounts and caps, so that they begin at 0.
-func (m *policyMetrics) start(p *Policy) {
-	for name := range p.Accounts {
+func (m *policyMetrics) start(accounts iter.Seq[string], caps []string) {
+	for name := range accounts {
 		for _, r := range template.Reasons() {
 			m.unmatched.WithLabelValues(name, r.String())
 		}
 	}
-	for i := range p.caps {
-		m.capped.WithLabelValues(p.caps[i].Name)
+	for _, name := range caps {
+		m.capped.WithLabelValues(name)
 	}
 }
 

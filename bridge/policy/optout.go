@@ -8,7 +8,6 @@ import (
 	"strconv"
 	"strings"
 	"time"
-	"unicode"
 
 	"smppbridge/configs"
 	"smppbridge/smpp"
@@ -60,19 +59,6 @@ func newOptOutRule(c *configs.OptOut) (o OptOutRule) {
 	}
 	o.classes = setOf(c.Classes)
 	return o
-}
-
-// normalizeWord returns the form in which opt-out words are compared. People write them in upper or
-// lower case, with punctuation around them, and in the full-width Latin letters of Chinese
-// keyboards.
-func normalizeWord(text string) string {
-	narrow := strings.Map(func(r rune) rune {
-		if r >= '！' && r <= '～' {
-			r -= '！' - '!'
-		}
-		return unicode.ToLower(r)
-	}, text)
-	return strings.TrimFunc(narrow, func(r rune) bool { return unicode.IsSpace(r) || unicode.IsPunct(r) })
 }
 
 // Match reports whether a text from a phone is one of the account's opt-out or opt-in words, alone or

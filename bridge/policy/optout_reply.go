@@ -51,6 +51,19 @@ func (p phrases) withSynonyms() phrases {
 	return all
 }
 
+// normalizeWord returns the form in which opt-out words are compared. People write them in upper or
+// lower case, with punctuation around them, and in the full-width Latin letters of Chinese
+// keyboards.
+func normalizeWord(text string) string {
+	narrow := strings.Map(func(r rune) rune {
+		if r >= '！' && r <= '～' {
+			r -= '！' - '!'
+		}
+		return unicode.ToLower(r)
+	}, text)
+	return strings.TrimFunc(narrow, func(r rune) bool { return unicode.IsSpace(r) || unicode.IsPunct(r) })
+}
+
 // spaceWords returns the words of a text, each followed by one space. A Chinese character counts as
 // a word. Punctuation and emoji only separate words.
 func spaceWords(text string) string {
