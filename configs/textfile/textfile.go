@@ -1,0 +1,144 @@
+// Package textfile reads text as editors, spreadsheets and shells save it.
+//
+// Decode turns the bytes of a file into UTF-8 with LF line ends. Fold removes
+// the differences that a Chinese keyboard or a copy from a web page leaves.
+// No error of this package contains text from the file.
+package textfile
+
+import (
+	"bytes"
+	"encoding/binary"
+	"fmt"
+	"strings"
+	"unicode"
+	"unicode/utf16"
+	"unicode/utf8"
+
+	"golang.org/x/text/encoding/simplifiedchinese"
+)
+
+const byteOrderMark = "\uFEFF"
+
+var lineEnds = strings.NewReplacer("\r\r\n", "\n", "\r\n", "\n", "\r", "\n", "\u0085", "\n", "\u2028", "\n", "\u2029", "\n")
+
+// Decode returns the text of a file in UTF-8, UTF-16 or GB18030, which includes
+// GBK. It removes the byte order mark, and all line ends become LF. The error
+// for a binary or damaged file names the first line that cannot be read.
+func Decode(data []byte) (string, error) {
+	text, complete := toUTF8(data)
+	text, _, hasNUL := strings.Cut(text, "\x00")
+	text = lineEnds.Replace(strings.TrimLeft(text, byteOrderMark))
+	if !complete || hasNUL {
+		return "", fmt.Errorf("line %d: not text in UTF-8, UTF-16 or GB18030; save the file as UTF-8 text", 1+strings.Count(text, "\n"))
+	}
+	return text, nil
+}
+
+// toUTF8 returns the text before the first invalid byte, and whether all bytes are valid.
+func toUTF8(data []byte) (text string, complete bool) {
+	if order := utf16Order(data); order != nil {
+		return fromUTF16(data, order)
+	}
+	if utf8.Valid(data) {
+		return string(data), true
+	}
+	if valid, damaged := damagedUTF8(data); damaged {
+		return string(data[:valid]), false
+	}
+	decoded, err := simplifiedchinese.GB18030.NewDecoder().Bytes(data)
+	text, _, invalid := strings.Cut(string(decoded), string(utf8.RuneError))
+	return text, err == nil && !invalid
+}
+
+// damagedUTF8 reports whether data is UTF-8 with some invalid bytes, and the
+// offset of the first one. Such a file often is valid GB18030 with other characters.
+func damagedUTF8(data []byte) (offset int, damaged bool) {
+	var wide, invalid int
+	for i := 0; i < len(data); {
+		c, size := utf8.DecodeRune(data[i:])
+		switch {
+		case size >= 3:
+			wide++
+		case c == utf8.RuneError:
+			if invalid++; invalid == 1 {
+				offset = i
+			}
+		}
+		i += size
+	}
+	return offset, wide > invalid || bytes.HasPrefix(data, []byte(byteOrderMark))
+}
+
+// utf16Order returns the byte order of UTF-16 text, and nil for other data.
+// Without a byte order mark, the zero bytes of ASCII characters show the order.
+func utf16Order(data []byte) binary.ByteOrder {
+	switch {
+	case bytes.HasPrefix(data, []byte{0xFF, 0xFE}):
+		return binary.LittleEndian
+	case bytes.HasPrefix(data, []byte{0xFE, 0xFF}):
+		return binary.BigEndian
+	}
+	sample := data[:min(len(data), 4096)]
+	var zeros [2]int // at even and at odd offsets
+	for i, b := range sample {
+		if b == 0 {
+			zeros[i%2]++
+		}
+	}
+	few := max(1, len(sample)/20, 2*min(zeros[0], zeros[1]))
+	switch {
+	case zeros[1] > few:
+		return binary.LittleEndian
+	case zeros[0] > few:
+		return binary.BigEndian
+	}
+	return nil
+}
+
+func fromUTF16(data []byte, order binary.ByteOrder) (text string, complete bool) {
+	var b strings.Builder
+	for ; len(data) >= 2; data = data[2:] {
+		c := rune(order.Uint16(data))
+		if utf16.IsSurrogate(c) {
+			if len(data) < 4 {
+				break
+			}
+			data = data[2:]
+			if c = utf16.DecodeRune(c, rune(order.Uint16(data))); c == utf8.RuneError {
+				break
+			}
+		}
+		b.WriteRune(c)
+	}
+	return b.String(), len(data) == 0
+}
+
+// Fold removes invisible characters. It replaces full-width letters, digits and
+// punctuation, and all kinds of spaces, dashes and quotes, with their ASCII forms.
+// Tabs and line feeds stay. Fold is for numbers and names, not for passwords or
+// the text of a message.
+func Fold(s string) string { return strings.Map(fold, s) }
+
+func fold(c rune) rune {
+	switch {
+	case c < utf8.RuneSelf:
+		return c
+	case '！' <= c && c <= '～':
+		return c - '！' + '!'
+	case c == '、':
+		return ','
+	case c == '。':
+		return '.'
+	case c == '“' || c == '”':
+		return '"'
+	case c == '‘' || c == '’':
+		return '\''
+	case c == '−' || unicode.Is(unicode.Pd, c):
+		return '-'
+	case unicode.Is(unicode.Zs, c):
+		return ' '
+	case unicode.In(c, unicode.Cf, unicode.Variation_Selector, unicode.Other_Default_Ignorable_Code_Point):
+		return -1
+	}
+	return c
+}

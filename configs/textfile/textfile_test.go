@@ -1,0 +1,58 @@
+package textfile
+
+import (
+	"strings"
+	"testing"
+
+	"golang.org/x/text/encoding"
+	"golang.org/x/text/encoding/simplifiedchinese"
+	"golang.org/x/text/encoding/unicode"
+)
+
+func TestDecodeReadsEveryEncodingAndLineEnd(t *testing.T) {
+	encodings := []encoding.Encoding{
+		unicode.UTF8, unicode.UTF8BOM, simplifiedchinese.GB18030,
+		unicode.UTF16(unicode.LittleEndian, unicode.UseBOM), unicode.UTF16(unicode.LittleEndian, unicode.IgnoreBOM),
+		unicode.UTF16(unicode.BigEndian, unicode.UseBOM), unicode.UTF16(unicode.BigEndian, unicode.IgnoreBOM),
+	}
+	for _, want := range []string{"", "13900000000", "姓名,手机\n\n王一,13900000000\n", "【商店】验证码：1234 😀\n"} {
+		for _, e := range encodings {
+			for _, end := range []string{"\n", "\r\n", "\r", "\r\r\n", "\u2028"} {
+				data, err := e.NewEncoder().Bytes([]byte(strings.ReplaceAll(want, "\n", end)))
+				if err != nil {
+					t.Fatal(err)
+				}
+				if got, err := Decode(data); got != want || err != nil {
+					t.Errorf("%v with %q: got %q, %v, want %q", e, end, got, err, want)
+				}
+			}
+		}
+	}
+}
+
+func TestDecodeNamesTheDamagedLine(t *testing.T) {
+	for data, want := range map[string]string{
+		"PK\x03\x04\x14\x00\x00\x00": "line 1:",
+		"a\r\nb\r\n\xff\n":           "line 3:",
+		"\uFEFFa\n\xd6\xd0":          "line 2:",
+		"您的订单\n\xd6\xd0":             "line 2:",
+		"\xff\xfea\x00\n\x00b":       "line 2:",
+		"\xff\xfe\x3d\xd8a\x00":      "line 1:",
+	} {
+		if got, err := Decode([]byte(data)); err == nil || !strings.HasPrefix(err.Error(), want) {
+			t.Errorf("Decode(%q) = %q, %v, want an error with %q", data, got, err, want)
+		}
+	}
+}
+
+func TestFold(t *testing.T) {
+	for text, want := range map[string]string{
+		"＋８６\u3000１３９–0000\u00a00000":         "+86 139-0000 0000",
+		"\u202a139\u200b00\u00ad\u202c\uFEFF": "13900",
+		"手机：“Ａ”、b；\t\n":                       "手机:\"A\",b;\t\n",
+	} {
+		if got := Fold(text); got != want {
+			t.Errorf("Fold(%q) = %q, want %q", text, got, want)
+		}
+	}
+}
