@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -85,6 +86,18 @@ func readOptOuts(st *store.Store, account, after string, limit int, counts func(
 	}
 }
 
+// CountryCode returns the country code that an account gives to numbers without one. known is false if the policy has
+// no such account.
+func (b *Bridge) CountryCode(account string) (code string, known bool) {
+	if a := b.policy.Load().Accounts[account]; a != nil {
+		return a.CountryCode, true
+	}
+	return "", false
+}
+
+// decimalNumber matches a number from a numeric column. Without its dot it would be another phone number.
+var decimalNumber = regexp.MustCompile(`\d{8}\.\d+ *$`)
+
 // SetOptOuts records for an operator that numbers opt out of an account's messages, or in again if out is false.
 // changed is the number of those whose choice was different before. If an entry is not a phone number, the error is a
 // *BadNumber, and nothing is changed.
@@ -101,7 +114,8 @@ func (b *Bridge) SetOptOuts(ctx context.Context, system string, numbers []string
 	choices := make([]policy.OptOutChoice, len(numbers))
 	for i, n := range numbers {
 		phone, err := policy.NormalizePhone(n, 0, a.CountryCode)
-		if err != nil {
+		// Numbers of mainland China and North America have 11 digits. A stored number of another length can be removed.
+		if err != nil || decimalNumber.MatchString(n) || out && phone[0] == '1' && len(phone) != 11 {
 			return 0, &BadNumber{i}
 		}
 		choices[i] = policy.OptOutChoice{Key: policy.OptOutKey(system, phone), Out: out, At: now, By: policy.ChosenByOperator}

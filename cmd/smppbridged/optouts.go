@@ -54,6 +54,12 @@ func (n *node) optOuts(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	doc := adminapi.OptOuts{Account: account, OptOuts: make([]adminapi.OptOut, len(list)), Next: base64.RawURLEncoding.EncodeToString([]byte(next))}
+	var known bool
+	// The opt-outs of an account that has left the policy can still be listed.
+	if doc.CountryCode, known = n.bridge.CountryCode(account); !known && len(list) == 0 {
+		writeError(w, http.StatusNotFound, bridge.ErrNoAccount)
+		return
+	}
 	for i, o := range list {
 		doc.OptOuts[i] = adminapi.OptOut{Phone: o.Phone, Since: o.Since, By: o.By}
 		if !full {

@@ -5,9 +5,11 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"strings"
 	"time"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/configs/textfile"
 )
 
 // reconcileWithin bounds asking all accounts for their counts of a day.
@@ -19,7 +21,7 @@ const daysMost = 60
 const dayFormat = "20060102"
 
 // errDay is answered to a day that is spelt otherwise.
-var errDay = errors.New("a day is spelt yyyymmdd")
+var errDay = errors.New("not a date; write the year first, such as 2026-11-20 or 20261120")
 
 // beijing returns the zone by whose clock days are told.
 func beijing() *time.Location { return time.FixedZone("UTC+8", 8*60*60) }
@@ -39,11 +41,13 @@ func (n *node) queryDay(r *http.Request, name string, otherwise time.Time) (time
 	if v == "" {
 		return otherwise, nil
 	}
-	day, err := time.ParseInLocation(dayFormat, v, beijing())
-	if err != nil {
-		return day, fmt.Errorf("%s: %w", name, errDay)
+	v = strings.TrimSpace(textfile.Fold(v))
+	for _, layout := range []string{dayFormat, "2006-1-2", "2006/1/2", "2006.1.2", "2006年1月2日"} {
+		if day, err := time.ParseInLocation(layout, v, beijing()); err == nil {
+			return day, nil
+		}
 	}
-	return day, nil
+	return time.Time{}, fmt.Errorf("%s: %w", name, errDay)
 }
 
 // days answers what was sent from one day to another, of UTC+8: by default yesterday and today.

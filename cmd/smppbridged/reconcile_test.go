@@ -53,7 +53,7 @@ func TestReconcileAnswers(t *testing.T) {
 		}
 	}
 
-	for _, bad := range []string{"POST /v1/reconcile?day=yesterday", "GET /v1/days?from=2026-11-21", "GET /v1/days?from=20200101"} {
+	for _, bad := range []string{"POST /v1/reconcile?day=yesterday", "GET /v1/days?from=21-11-2026", "GET /v1/days?from=20200101"} {
 		method, path, _ := strings.Cut(bad, " ")
 		if code, _ := s.admin(method, path); code != http.StatusBadRequest {
 			t.Errorf("%s answered %d, want %d", bad, code, http.StatusBadRequest)

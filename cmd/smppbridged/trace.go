@@ -4,11 +4,13 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"io"
 	"net/http"
 	"path/filepath"
 	"time"
 
+	"smppbridge/bridge"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/smpp/smpptrace"
 )
@@ -47,7 +49,11 @@ func (n *node) traceStart(w http.ResponseWriter, r *http.Request) {
 	d.DisallowUnknownFields()
 	if err := d.Decode(&req); err != nil {
 		// The decoder's own words may have a part of the body in them.
-		writeJSON(w, http.StatusBadRequest, map[string]string{"error": "the body is not a trace's: system_id, number, seconds, unmasked"})
+		writeJSON(w, http.StatusBadRequest, map[string]string{"error": "the body is not a trace's: system_id, any_system_id, number, seconds, unmasked"})
+		return
+	}
+	if _, known := n.bridge.CountryCode(req.SystemID); !known && req.SystemID != "" && !req.AnySystemID {
+		writeError(w, http.StatusNotFound, fmt.Errorf("%w; to trace its refused binds, add --any-system-id (any_system_id)", bridge.ErrNoAccount))
 		return
 	}
 	s, err := n.tracer.Start(smpptrace.Filter{SystemID: req.SystemID, Number: req.Number}, smpptrace.Options{

@@ -1,13 +1,10 @@
 package main
 
 import (
-	"bufio"
-	"bytes"
 	"cmp"
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"slices"
 	"strings"
 	"text/tabwriter"
@@ -16,6 +13,7 @@ import (
 
 	"smppbridge/bridge/policy"
 	"smppbridge/bridge/template"
+	"smppbridge/configs/textfile"
 )
 
 // coverageFlags are the flags of template coverage.
@@ -35,7 +33,7 @@ func newCoverage() *cobra.Command {
 reason, the nearest template and the first difference. They appear only as shapes, which hide their content: a run of digits is 9,
 of letters a, of Chinese characters 字. --show also prints one real text of each group.
 
-It exits with 1 if fewer than --least percent are taken.`,
+The file is in UTF-8, UTF-16 or GB18030 (GBK). The command exits with 1 if fewer than --least percent are taken.`,
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error { return runCoverage(cmd, f, args[0]) },
 	}
@@ -57,16 +55,11 @@ func runCoverage(cmd *cobra.Command, f coverageFlags, path string) error {
 		return err
 	}
 	c := &coverage{explainer: x, taken: map[string]int{}, missed: map[missKey]*miss{}}
-	in := cmd.InOrStdin()
-	if path != "-" {
-		file, err := os.Open(path)
-		if err != nil {
-			return err
-		}
-		defer file.Close()
-		in = file
+	data, err := readInputFile(cmd, path)
+	if err != nil {
+		return err
 	}
-	if err := c.read(in, f.null); err != nil {
+	if err := c.read(data, f.null); err != nil {
 		return fmt.Errorf("%s: %w", path, err)
 	}
 	if err := c.print(cmd.OutOrStdout(), f); err != nil {
@@ -99,32 +92,26 @@ type miss struct {
 	example string
 }
 
-// maxText bounds one text of the file.
-const maxText = 1 << 20
-
-func (c *coverage) read(in io.Reader, null bool) error {
-	lines := bufio.NewScanner(in)
-	lines.Buffer(nil, maxText)
-	if null {
-		lines.Split(scanNull)
+func (c *coverage) read(data []byte, null bool) error {
+	texts, err := splitTexts(data, null)
+	if err != nil {
+		return err
 	}
-	for lines.Scan() {
-		if text := strings.TrimSuffix(lines.Text(), "\r"); strings.TrimSpace(text) != "" {
-			c.count(text)
+	for _, text := range texts {
+		if strings.TrimSpace(text) != "" {
+			c.count(strings.TrimSuffix(text, "\r"))
 		}
 	}
-	return lines.Err()
+	return nil
 }
 
-// scanNull is a bufio.SplitFunc for texts that end with NUL.
-func scanNull(data []byte, end bool) (advance int, token []byte, err error) {
-	if i := bytes.IndexByte(data, 0); i >= 0 {
-		return i + 1, data[:i], nil
+// splitTexts decodes a file whose texts are lines, or end with NUL.
+func splitTexts(data []byte, null bool) ([]string, error) {
+	if null {
+		return textfile.DecodeRecords(data)
 	}
-	if end && len(data) > 0 {
-		return len(data), data, nil
-	}
-	return 0, nil, nil
+	text, err := textfile.Decode(data)
+	return strings.Split(text, "\n"), err
 }
 
 func (c *coverage) count(text string) {

@@ -1,25 +1,20 @@
 package main
 
 import (
-	"bufio"
 	"context"
 	"errors"
 	"fmt"
 	"io"
 	"net/http"
 	"net/url"
-	"os"
-	"strings"
 	"text/tabwriter"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/numberlist"
 )
-
-// optOutChunk is how many numbers one request has.
-const optOutChunk = 1000
 
 // optOutFlags are the flags of optout.
 type optOutFlags struct {
@@ -62,12 +57,7 @@ ESME_RINVDSTADR; what waits for it is not sent, and its receipt has err:107.`,
 			Args:  cobra.MinimumNArgs(1),
 			RunE:  func(cmd *cobra.Command, args []string) error { return f.set(cmd, adminapi.OptOutRequest{Remove: args}) },
 		},
-		&cobra.Command{
-			Use:   "import FILE",
-			Short: "Opt the numbers of a file out, one a line (- is standard input); what follows a comma, a space or a # is left aside",
-			Args:  cobra.ExactArgs(1),
-			RunE:  func(cmd *cobra.Command, args []string) error { return f.load(cmd, args[0]) },
-		})
+		newOptOutImport(&f))
 	return cmd
 }
 
@@ -96,6 +86,15 @@ func (f *optOutFlags) list(ctx context.Context, out io.Writer) error {
 
 // set adds numbers to the list, or removes them.
 func (f *optOutFlags) set(cmd *cobra.Command, req adminapi.OptOutRequest) error {
+	for _, numbers := range [][]string{req.Add, req.Remove} {
+		for i, typed := range numbers {
+			number, err := numberlist.Clean(typed)
+			if err != nil {
+				return fmt.Errorf("number %d of the list: %w", i+1, err)
+			}
+			numbers[i] = number
+		}
+	}
 	changed, err := f.change(cmd.Context(), req)
 	if err != nil {
 		return err
@@ -109,64 +108,4 @@ func (f *optOutFlags) change(ctx context.Context, req adminapi.OptOutRequest) (c
 	req.Account = f.account
 	err = f.node.Ask(ctx, http.MethodPost, "/v1/optouts", req, &a)
 	return a.Changed, err
-}
-
-// load opts out the numbers of a file.
-func (f *optOutFlags) load(cmd *cobra.Command, name string) error {
-	in := cmd.InOrStdin()
-	if name != "-" {
-		file, err := os.Open(name)
-		if err != nil {
-			return err
-		}
-		defer file.Close()
-		in = file
-	}
-	l := loader{f: f, from: 1}
-	if err := l.read(cmd.Context(), in); err != nil {
-		return err
-	}
-	_, err := fmt.Fprintf(cmd.OutOrStdout(), "%d of %d changed\n", l.changed, l.total)
-	return err
-}
-
-// A loader opts out the numbers of one file, a chunk at a time: each is changed as a whole.
-type loader struct {
-	f              *optOutFlags
-	numbers        []string // of the chunk
-	from, line     int      // lines of the chunk
-	total, changed int      // numbers of those before
-}
-
-func (l *loader) read(ctx context.Context, in io.Reader) error {
-	scan := bufio.NewScanner(in)
-	for scan.Scan() {
-		l.line++
-		text, _, _ := strings.Cut(scan.Text(), "#")
-		fields := strings.FieldsFunc(text, func(r rune) bool { return strings.ContainsRune(",; \t\r\uFEFF", r) })
-		if len(fields) == 0 {
-			continue
-		}
-		if l.numbers = append(l.numbers, fields[0]); len(l.numbers) < optOutChunk {
-			continue
-		}
-		if err := l.flush(ctx); err != nil {
-			return err
-		}
-	}
-	return errors.Join(scan.Err(), l.flush(ctx))
-}
-
-// flush sends the chunk. An error says which lines are not on the list.
-func (l *loader) flush(ctx context.Context) error {
-	if len(l.numbers) == 0 {
-		return nil
-	}
-	n, err := l.f.change(ctx, adminapi.OptOutRequest{Add: l.numbers})
-	if err != nil {
-		return fmt.Errorf("lines %d to %d, with %d numbers: %w; the lines before are on the list, these and those behind are not",
-			l.from, l.line, len(l.numbers), err)
-	}
-	l.changed, l.total, l.numbers, l.from = l.changed+n, l.total+len(l.numbers), l.numbers[:0], l.line+1
-	return nil
 }

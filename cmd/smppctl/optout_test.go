@@ -32,7 +32,7 @@ func optOutNode(t *testing.T) (srv *httptest.Server, bodies *[]map[string]any) {
 			t.Error(err)
 		}
 		*bodies = append(*bodies, body)
-		if strings.Contains(fmt.Sprint(body), "nobody") {
+		if strings.Contains(fmt.Sprint(body), "nobody") || strings.Contains(fmt.Sprint(body), "13999999999") {
 			w.WriteHeader(http.StatusBadRequest)
 			fmt.Fprint(w, `{"error":"number 2 of the list is not a mobile number"}`)
 			return
@@ -84,7 +84,7 @@ func TestOptOutImport(t *testing.T) {
 		t.Fatal(err)
 	}
 	out, err := runCommand(t, "", "optout", "import", "--account", "shop", "--http", srv.URL, file)
-	if err != nil || out != "2 of 1002 changed\n" {
+	if err != nil || !strings.HasSuffix(out, "\n2 of 1002 changed\n") {
 		t.Errorf("%v\n%s", err, out)
 	}
 	if len(*bodies) != 2 {
@@ -94,7 +94,7 @@ func TestOptOutImport(t *testing.T) {
 	if len(first) != optOutChunk || first[0] != "13900000001" || first[1] != "+8613900000002" {
 		t.Errorf("%d numbers, the first %v", len(first), first[:2])
 	}
-	_, err = runCommand(t, strings.Repeat("13900000001\n", optOutChunk)+"nobody\n", "optout", "import", "--account", "shop", "--http", srv.URL, "-")
+	_, err = runCommand(t, strings.Repeat("13900000001\n", optOutChunk)+"13999999999\n", "optout", "import", "--account", "shop", "--http", srv.URL, "-")
 	if err == nil || !strings.Contains(err.Error(), "lines 1001 to 1001, with 1 numbers") {
 		t.Errorf("got %v", err)
 	}

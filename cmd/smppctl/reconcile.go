@@ -17,7 +17,7 @@ func newReconcile() *cobra.Command {
 		Use:   "reconcile [DAY]",
 		Short: "Compare a day's messages with what the Alibaba Cloud accounts count",
 		Long: `Compare a day's messages with what the Alibaba Cloud accounts count (QuerySendStatistics), by kind of template. DAY is of UTC+8,
-such as 20261121; without it, yesterday. OURS are the messages that the API accepted as far as this system knows, SEGMENTS the SMS
+such as 2026-11-21; without it, yesterday. OURS are the messages that the API accepted as far as this system knows, SEGMENTS the SMS
 they are made of; UNCERTAIN ones, of which it never became known, may be among the account's as well. What others send by the
 same account is, too. Kinds are shown where the class of every template says its kind: otp, notice, promotion, international.`,
 		Args: cobra.MaximumNArgs(1),

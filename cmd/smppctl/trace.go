@@ -22,7 +22,7 @@ type traceFlags struct {
 	node                     adminapi.Client
 	systemID, number, output string
 	takes                    time.Duration
-	unmasked                 bool
+	unmasked, anySystemID    bool
 }
 
 func newTrace() *cobra.Command {
@@ -44,6 +44,7 @@ tshark -d tcp.port==2775,smpp -r FILE. What PDUs are traced is in the node's log
 	flags := cmd.Flags()
 	httpFlag(cmd, &f.node)
 	flags.StringVar(&f.systemID, "system-id", "", "the account")
+	flags.BoolVar(&f.anySystemID, "any-system-id", false, "accept a system_id that the policy does not have, to see its refused binds")
 	flags.StringVar(&f.number, "number", "", "a source or destination address, in any spelling")
 	flags.DurationVar(&f.takes, "for", time.Minute, "how long, at most 10m")
 	flags.BoolVar(&f.unmasked, "unmasked", false, "write texts and whole numbers")
@@ -61,6 +62,7 @@ func runTrace(cmd *cobra.Command, f traceFlags) error {
 		return errors.New("--for: give whole seconds, at least one")
 	}
 	body := adminapi.TraceRequest{SystemID: f.systemID, Number: f.number, Seconds: int(f.takes.Seconds()), Unmasked: f.unmasked}
+	body.AnySystemID = f.anySystemID
 	ctx, out := cmd.Context(), cmd.OutOrStdout()
 	var s smpptrace.Status
 	if err := f.node.Ask(ctx, http.MethodPost, "/v1/trace", body, &s); err != nil {

@@ -99,6 +99,8 @@ type OptOuts struct {
 	Account string   `json:"account"`
 	OptOuts []OptOut `json:"optouts"`
 	Next    string   `json:"next,omitempty"` // the after of the next request; none: these were the last
+
+	CountryCode string `json:"country_code,omitempty"` // the account's, for numbers without one
 }
 
 // OptOut is a number that opted out.
@@ -126,4 +128,6 @@ type TraceRequest struct {
 	Seconds  int    `json:"seconds"` // 0: the default
 	SystemID string `json:"system_id"`
 	Unmasked bool   `json:"unmasked"`
+
+	AnySystemID bool `json:"any_system_id,omitempty"` // SystemID need not be in the policy
 }

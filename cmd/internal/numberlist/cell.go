@@ -1,0 +1,178 @@
+package numberlist
+
+import (
+	"errors"
+	"regexp"
+	"strconv"
+	"strings"
+
+	"smppbridge/bridge/policy"
+	"smppbridge/bridge/provider"
+	"smppbridge/configs/textfile"
+)
+
+var (
+	errExponent = errors.New("the number is in scientific notation and has lost digits; format the column as text and export it again")
+	errLength   = errors.New("the number has too few or too many digits")
+	errNoNumber = errors.New("this is not a mobile number; write a number of another country with + and its country code")
+	errUnclear  = errors.New("it is unclear which values are phone numbers; write them with + and their country code")
+)
+
+var (
+	zeroFraction = regexp.MustCompile(`^(\+?\d{7,})[.,]0+$`)
+	fraction     = regexp.MustCompile(`^-?\d{5,}\.\d+$`)
+	thousands    = regexp.MustCompile(`^(\d{1,3}(?:[,.' ]\d{3}){2,})(?:[.,]00?)?$`)
+	exponent     = regexp.MustCompile(`^(\d)(?:[.,](\d+))?[eE]\+?(\d+)$`)
+	date         = regexp.MustCompile(`^(?:(?:19|20)\d\d(?:[-.]\d\d?[-.]\d\d?|[01]\d[0-3]\d)(?:T\d+)?|\d\d?[-.]\d\d?[-.](?:19|20)\d\d)$`)
+	numeric      = regexp.MustCompile(`^\(?\+?[\d ().-]*$`)
+	// damaged matches a mainland number with a wrong length, an exponent, or hidden or mistyped digits.
+	damaged = regexp.MustCompile(`^(?:\+?86)?1(?:[3-9][\d*xXoOl]{8,10}|[.,][3-9]\d*[eE]\+?10)$|^\+\d{7}`)
+)
+
+// fewestDigits is the number of digits from which a value counts as an attempt to write a phone number.
+const fewestDigits = 7
+
+// Clean returns a single number without the marks of spreadsheets and keyboards: quotes, separators, full-width digits
+// and a fraction of zero. The error reports lost digits. Clean does not check that the result is a phone number.
+func Clean(s string) (string, error) {
+	s = strings.Trim(textfile.Fold(s), " \t\"'`=,;")
+	if countDigits(s) == len(s) {
+		return s, nil
+	}
+	if m := exponent.FindStringSubmatch(s); m != nil {
+		if power, _ := strconv.Atoi(m[3]); power != len(m[2]) {
+			return s, errExponent
+		}
+		return m[1] + m[2], nil
+	}
+	if m := zeroFraction.FindStringSubmatch(s); m != nil {
+		return m[1], nil
+	}
+	if m := thousands.FindStringSubmatch(s); m != nil {
+		return withoutSeparators(m[1]), nil
+	}
+	if numeric.MatchString(s) && !fraction.MatchString(s) {
+		return withoutSeparators(strings.Replace(s, "(0)", "", 1)), nil
+	}
+	return s, nil
+}
+
+func withoutSeparators(s string) string {
+	return strings.Map(func(r rune) rune {
+		if strings.ContainsRune(" ().-,'", r) {
+			return -1
+		}
+		return r
+	}, s)
+}
+
+func countDigits(s string) (n int) {
+	for _, r := range s {
+		if r >= '0' && r <= '9' {
+			n++
+		}
+	}
+	return n
+}
+
+// A cell is the result of reading one field. The zero value stands for an empty field, a word, a date or a small number.
+type cell struct {
+	numbers []string
+	err     error
+	certain bool // the field has the form of a phone number, whole or damaged, and not that of an id
+}
+
+func (c cell) isText() bool { return len(c.numbers) == 0 && c.err == nil }
+
+// readCell finds the numbers in a field, which may also hold names, dates and ids.
+func readCell(field, country string) cell {
+	if countDigits(field) == len(field) || thousands.MatchString(field) || exponent.MatchString(field) {
+		return readValue(field, country)
+	}
+	var certain, other cell
+	for _, value := range splitValues(field, country) {
+		c, sum := readValue(value, country), &other
+		if c.certain {
+			sum, certain.certain = &certain, true
+		}
+		sum.numbers = append(sum.numbers, c.numbers...)
+		if sum.err == nil {
+			sum.err = c.err
+		}
+	}
+	switch {
+	case len(other.numbers) > 0 && len(other.numbers)+len(certain.numbers) > 1:
+		return cell{err: errUnclear, certain: certain.certain}
+	case certain.certain:
+		return certain
+	}
+	return other
+}
+
+// splitValues splits a field into words. It keeps the groups of digits of one number together.
+func splitValues(field, country string) (values []string) {
+	ends := func(r rune) bool { return r > '~' || strings.ContainsRune(",;/|:[]<>\t\n", r) }
+	isGroup := func(s string) bool { return numeric.MatchString(s) && !date.MatchString(s) }
+	for part := range strings.FieldsFuncSeq(field, ends) {
+		value := ""
+		for word := range strings.FieldsSeq(part) {
+			word = strings.Trim(word, `"'`)
+			if value != "" && isGroup(value) && isGroup(word) && continues(value, word, country) {
+				value += " " + word
+				continue
+			}
+			values, value = append(values, value), word
+		}
+		values = append(values, value)
+	}
+	return values
+}
+
+// continues reports whether a group of digits belongs to the number that begins with start.
+func continues(start, group, country string) bool {
+	const whole = 10 // a group with so many digits is a number of its own
+	digits := withoutSeparators(start)
+	single := !strings.Contains(start, " ")
+	switch {
+	case strings.Contains(group, "+"), single && countDigits(start) >= whole:
+		return false
+	case strings.HasPrefix(digits, "+"):
+		return !strings.HasPrefix(digits, "+86") || !provider.IsMainlandMobile(digits[3:])
+	}
+	c := readValue(start, country)
+	return countDigits(group) < whole && (!c.certain || c.err != nil)
+}
+
+// readValue reads a value that is at most one number.
+func readValue(value, country string) cell {
+	s, err := Clean(value)
+	if err != nil {
+		return cell{err: err, certain: damaged.MatchString(s)}
+	}
+	if countDigits(s) < fewestDigits || date.MatchString(strings.Trim(value, "()")) {
+		return cell{}
+	}
+	phone, err := policy.NormalizePhone(s, 0, country)
+	switch {
+	case err != nil || strings.Contains(s, "."):
+		return cell{err: errNoNumber, certain: damaged.MatchString(s)}
+	case phone[0] == '1' && len(phone) != 11: // true of neither mainland China nor North America
+		return cell{err: errLength, certain: damaged.MatchString(s)}
+	case s[0] == '+' || provider.IsMainlandMobile(phone) || hasKnownLength(phone):
+		return cell{numbers: []string{s}, certain: true}
+	case phone == s && len(s) < 11: // more probably an id or a part of a number than a number with its country code
+		return cell{err: errNoNumber}
+	}
+	return cell{numbers: []string{s}}
+}
+
+// hasKnownLength reports whether a normalized number is one of Hong Kong, Macau, Taiwan or Singapore.
+func hasKnownLength(phone string) bool {
+	switch phone[:3] {
+	case "852", "853", "886":
+		return true // NormalizePhone has checked the length
+	case "658", "659":
+		return len(phone) == 10
+	}
+	return false
+}

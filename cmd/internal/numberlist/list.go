@@ -1,0 +1,198 @@
+package numberlist
+
+import (
+	"bytes"
+	"cmp"
+	"errors"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"smppbridge/configs/textfile"
+)
+
+// Options say how to read a list.
+type Options struct {
+	CountryCode string // of numbers without one; empty = 86
+	Columns     []int  // the columns of the numbers, from 1; empty = find them
+	Sheet       string // the sheet of a workbook; empty = the only one with numbers
+}
+
+// A List holds the numbers of a file, in the file's order.
+type List struct {
+	Numbers []Number
+	Sheet   string // empty for a text file
+	Columns []int  // the columns that were read, from 1
+	Skipped []int  // lines with content but without a number, such as titles and headers
+}
+
+// A Number is a phone number and its place in the file.
+type Number struct {
+	Phone string // digits, with a "+" if the file has one
+	Line  int
+}
+
+var (
+	phoneHeader = regexp.MustCompile(`(?i)手机|手機|电话|電話|联系方式|^号码|^號碼|phone|mobile|msisdn|^tel\b`)
+	totalLabel  = regexp.MustCompile(`(?i)^(?:合计|总计|小计|合計|總計|共|total\b|sum\b)`)
+)
+
+// Read returns the numbers of a file. An empty file, or one with only a header, gives an empty list.
+func Read(data []byte, opts Options) (*List, error) {
+	opts.CountryCode = cmp.Or(opts.CountryCode, "86")
+	switch {
+	case len(opts.Columns) > 0 && slices.Min(opts.Columns) < 1:
+		return nil, errors.New("--column: the first column is 1")
+	case bytes.HasPrefix(data, []byte("PK\x03\x04")):
+		return readWorkbook(data, opts)
+	case bytes.HasPrefix(data, []byte("\xD0\xCF\x11\xE0")):
+		return nil, errors.New("this is an .xls file or has a password; save it as .xlsx or CSV without a password")
+	}
+	rows, err := splitText(data, opts.CountryCode)
+	if err != nil {
+		return nil, err
+	}
+	return rows.list(opts.Columns)
+}
+
+// A row is a line that has content.
+type row struct {
+	line   int
+	fields []string
+	cells  []cell // one for each field
+}
+
+// at returns the field and the cell of a column, from 1.
+func (r row) at(column int) (string, cell) {
+	if column > len(r.cells) {
+		return "", cell{}
+	}
+	return r.fields[column-1], r.cells[column-1]
+}
+
+func (r row) isText() bool {
+	return !slices.ContainsFunc(r.cells, func(c cell) bool { return !c.isText() })
+}
+
+// A table holds the rows of a text file or of a sheet.
+type table []row
+
+// add reads a line's fields. A # behind a number begins a comment.
+func (t *table) add(line int, fields []string, country string) {
+	r := row{line: line}
+	for _, field := range fields {
+		field = strings.TrimSpace(textfile.Fold(field))
+		before, _, comment := strings.Cut(field, "#")
+		behindNumber := slices.ContainsFunc(r.cells, func(c cell) bool { return c.certain })
+		if comment = comment && (behindNumber || len(readCell(before, country).numbers) > 0); comment {
+			field = before
+		}
+		r.fields, r.cells = append(r.fields, field), append(r.cells, readCell(field, country))
+		if comment {
+			break
+		}
+	}
+	if cmp.Or(r.fields...) != "" {
+		*t = append(*t, r)
+	}
+}
+
+// list collects the numbers of the columns. Without columns it finds them first.
+func (t table) list(columns []int) (list *List, err error) {
+	if len(columns) == 0 {
+		if columns, err = t.findColumns(); err != nil {
+			return nil, err
+		}
+	}
+	list = &List{Columns: columns}
+	header := t.header()
+	for _, r := range t {
+		before := len(list.Numbers)
+		label := before == 0 || slices.Equal(r.fields, header) || totalLabel.MatchString(cmp.Or(r.fields...))
+		for _, column := range columns {
+			field, c := r.at(column)
+			if c.isText() && field != "" && !label {
+				c.err = errNoNumber
+			}
+			if c.err != nil {
+				return nil, fmt.Errorf("line %d, column %d: %w", r.line, column, c.err)
+			}
+			for _, phone := range c.numbers {
+				list.Numbers = append(list.Numbers, Number{phone, r.line})
+			}
+		}
+		if len(list.Numbers) == before {
+			list.Skipped = append(list.Skipped, r.line)
+		}
+	}
+	if len(list.Numbers) == 0 && len(t) > 0 {
+		if last := t[len(t)-1]; !last.isText() || !slices.ContainsFunc(last.fields, phoneHeader.MatchString) {
+			return nil, fmt.Errorf("lines 1 to %d: found no phone number", last.line)
+		}
+	}
+	return list, nil
+}
+
+// header returns the fields of the last row before the numbers, or nil.
+func (t table) header() (fields []string) {
+	for _, r := range t {
+		if !r.isText() {
+			break
+		}
+		fields = r.fields
+	}
+	return fields
+}
+
+// findColumns returns the one column of the numbers, or several columns if the file holds nothing but numbers.
+func (t table) findColumns() ([]int, error) {
+	header := t.header()
+	isNamed := func(column int) bool {
+		return len(header) > 1 && column <= len(header) && phoneHeader.MatchString(header[column-1])
+	}
+	// The strongest evidence comes first.
+	for _, test := range []func(int, cell) bool{
+		func(column int, c cell) bool { return isNamed(column) && (c.certain || len(c.numbers) > 0) },
+		func(_ int, c cell) bool { return c.certain },
+		func(_ int, c cell) bool { return len(c.numbers) > 0 },
+		func(_ int, c cell) bool { return c.err != nil },
+	} {
+		switch columns, line := t.columnsWith(test); {
+		case len(columns) == 1, len(columns) > 1 && len(header) <= 1 && t.hasOnlyNumbers():
+			return columns, nil
+		case len(columns) > 1:
+			return nil, fmt.Errorf("line %d: columns %d and %d may both hold phone numbers; choose one or more with --column",
+				line, columns[0], columns[1])
+		}
+	}
+	return nil, nil
+}
+
+// columnsWith returns the columns that have a cell that passes the test, and the line on which the second one appears.
+func (t table) columnsWith(test func(column int, c cell) bool) (columns []int, line int) {
+	seen := map[int]bool{}
+	for _, r := range t {
+		for i, c := range r.cells {
+			if !seen[i] && test(i+1, c) {
+				seen[i] = true
+				if columns = append(columns, i+1); len(columns) == 2 {
+					line = r.line
+				}
+			}
+		}
+	}
+	return columns, line
+}
+
+// hasOnlyNumbers reports whether the rows with phone numbers hold nothing else.
+func (t table) hasOnlyNumbers() bool {
+	for _, r := range t {
+		for i, c := range r.cells {
+			if !c.certain && r.fields[i] != "" && !r.isText() {
+				return false
+			}
+		}
+	}
+	return true
+}

@@ -1,0 +1,72 @@
+package numberlist
+
+import (
+	"encoding/csv"
+	"errors"
+	"fmt"
+	"io"
+	"regexp"
+	"strings"
+
+	"smppbridge/configs/textfile"
+)
+
+var (
+	commentLine = regexp.MustCompile(`(?m)^[ \t]*#.*`)
+	// noDelimiters matches quoted fields, and the tabs that exports put beside a value to keep it a text.
+	noDelimiters = regexp.MustCompile(`"[^"]*"|\t*(,)\t*`)
+)
+
+// splitText returns the rows of a text or CSV file.
+func splitText(data []byte, country string) (table, error) {
+	text, err := textfile.Decode(data)
+	if err != nil {
+		return nil, err
+	}
+	text = commentLine.ReplaceAllString(text, "")
+	r := csv.NewReader(strings.NewReader(text))
+	r.Comma, r.FieldsPerRecord, r.LazyQuotes = findDelimiter(text), -1, true
+	r.TrimLeadingSpace = r.Comma != '\t'
+	var rows table
+	for {
+		fields, err := r.Read()
+		if errors.Is(err, io.EOF) {
+			return rows, nil
+		}
+		if err != nil {
+			return nil, err
+		}
+		line, _ := r.FieldPos(0)
+		for _, field := range fields {
+			// An open quote takes the following rows into its field, and their numbers would be lost.
+			first, rest, found := strings.Cut(field, "\n")
+			if !found || len(fields) == 1 {
+				continue
+			}
+			open := strings.ContainsRune(rest, r.Comma) || !readCell(first, country).certain
+			if open && !readCell(rest, country).isText() {
+				return nil, fmt.Errorf("line %d: a quoted field takes in numbers of the following lines; close its quote", line)
+			}
+		}
+		rows.add(line, fields, country)
+	}
+}
+
+// findDelimiter returns the delimiter that occurs in the most lines at the start of the text. The comma loses a tie,
+// because it also occurs in decimal numbers and names.
+func findDelimiter(text string) rune {
+	sample := noDelimiters.ReplaceAllString(text[:min(len(text), 64<<10)], "x$1")
+	best, most := ',', 0
+	for _, delimiter := range "\t;|,，" {
+		count := 0
+		for line := range strings.Lines(sample) {
+			if strings.ContainsRune(strings.TrimSpace(line), delimiter) {
+				count++
+			}
+		}
+		if count > most {
+			best, most = delimiter, count
+		}
+	}
+	return best
+}

@@ -1,0 +1,88 @@
+package numberlist
+
+import (
+	"bytes"
+	"fmt"
+	"slices"
+	"strconv"
+
+	"github.com/xuri/excelize/v2"
+)
+
+// maxUnzipped bounds the content of a workbook. It is all kept in memory, so that no numbers reach temporary files.
+const maxUnzipped = 512 << 20
+
+// readWorkbook returns the numbers of one sheet of an .xlsx file.
+func readWorkbook(data []byte, opts Options) (*List, error) {
+	book, err := excelize.OpenReader(bytes.NewReader(data), excelize.Options{UnzipSizeLimit: maxUnzipped, UnzipXMLSizeLimit: maxUnzipped})
+	if err != nil {
+		return nil, fmt.Errorf("read as .xlsx: %w", err)
+	}
+	defer book.Close()
+	names := book.GetSheetList()
+	if opts.Sheet != "" {
+		if !slices.Contains(names, opts.Sheet) {
+			return nil, fmt.Errorf("there is no sheet %q; the sheets are %q", opts.Sheet, names)
+		}
+		names = []string{opts.Sheet}
+	}
+	name, rows, err := chooseSheet(book, names, opts.CountryCode)
+	if err != nil {
+		return nil, err
+	}
+	list, err := rows.list(opts.Columns)
+	if err != nil {
+		return nil, fmt.Errorf("sheet %q: %w", name, err)
+	}
+	list.Sheet = name
+	return list, nil
+}
+
+// chooseSheet returns the only sheet with numbers, or else the first one with content.
+func chooseSheet(book *excelize.File, names []string, country string) (chosen string, rows table, err error) {
+	if len(names) == 0 {
+		return "", nil, fmt.Errorf("read as .xlsx: %w", excelize.ErrWorkbookFileFormat)
+	}
+	found := false
+	for _, name := range names {
+		t, err := splitSheet(book, name, country)
+		if err != nil {
+			return "", nil, fmt.Errorf("sheet %q: %w", name, err)
+		}
+		columns, _ := t.columnsWith(func(_ int, c cell) bool { return c.certain || len(c.numbers) > 0 })
+		switch has := len(columns) > 0; {
+		case has && found:
+			return "", nil, fmt.Errorf("sheets %q and %q both hold phone numbers; choose one with --sheet", chosen, name)
+		case has || len(rows) == 0:
+			chosen, rows, found = name, t, has
+		}
+	}
+	return chosen, rows, nil
+}
+
+// splitSheet returns the rows of a sheet. It reads the stored values, because a cell's format can hide digits.
+func splitSheet(book *excelize.File, name, country string) (table, error) {
+	lines, err := book.GetRows(name, excelize.Options{RawCellValue: true})
+	if err != nil {
+		return nil, err
+	}
+	var rows table
+	for y, fields := range lines {
+		for x, field := range fields {
+			// Some programs store a numeric cell with an exponent. Unlike a text, that value is exact.
+			if exponent.MatchString(field) && isNumeric(book, name, x+1, y+1) {
+				if value, err := strconv.ParseFloat(field, 64); err == nil {
+					fields[x] = strconv.FormatFloat(value, 'f', -1, 64)
+				}
+			}
+		}
+		rows.add(y+1, fields, country)
+	}
+	return rows, nil
+}
+
+func isNumeric(book *excelize.File, sheet string, column, line int) bool {
+	name, _ := excelize.CoordinatesToCellName(column, line) // GetCellType refuses an empty name
+	kind, err := book.GetCellType(sheet, name)
+	return err == nil && (kind == excelize.CellTypeNumber || kind == excelize.CellTypeUnset)
+}

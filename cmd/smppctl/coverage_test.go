@@ -1,0 +1,31 @@
+package main
+
+import (
+	"strings"
+	"testing"
+
+	"golang.org/x/text/encoding"
+	"golang.org/x/text/encoding/simplifiedchinese"
+	"golang.org/x/text/encoding/unicode"
+)
+
+func TestCoverageReadsEncodings(t *testing.T) {
+	for _, enc := range []encoding.Encoding{
+		unicode.UTF8, unicode.UTF8BOM, simplifiedchinese.GBK,
+		unicode.UTF16(unicode.LittleEndian, unicode.UseBOM), unicode.UTF16(unicode.BigEndian, unicode.UseBOM),
+	} {
+		for _, end := range []string{"\n", "\r\n", "\r", "\x00"} {
+			file, err := enc.NewEncoder().String("您的验证码是123456，5分钟内有效，请勿泄露给他人。" + end + "别的" + end)
+			if err != nil {
+				t.Fatal(err)
+			}
+			args := strings.Fields("template coverage --policy ../../configs/policy.yaml --account bank-otp -")
+			if end == "\x00" {
+				args = append(args, "--null")
+			}
+			if out, err := runCommand(t, file, args...); err != nil || !strings.HasPrefix(out, "2 texts: 1 taken") {
+				t.Errorf("%v with %q: got %.20q, %v; want 1 of 2 texts taken", enc, end, out, err)
+			}
+		}
+	}
+}

@@ -1,0 +1,126 @@
+package main
+
+import (
+	"fmt"
+	"io"
+	"net/http"
+	"net/url"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"smppbridge/bridge/provider"
+	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/numberlist"
+)
+
+// optOutChunk is how many numbers one request has.
+const optOutChunk = 1000
+
+func newOptOutImport(f *optOutFlags) *cobra.Command {
+	var opts numberlist.Options
+	var dry bool
+	cmd := &cobra.Command{
+		Use:   "import FILE",
+		Short: "Opt out the numbers of a text, CSV or .xlsx file (- is standard input)",
+		Long: `Opt out the numbers of a text, CSV or .xlsx file (- is standard input). The command finds the column of the numbers, and
+shows on standard error what it has read. A # at the start of a line or behind a number begins a comment.
+
+If a number is damaged, or the column or sheet is ambiguous, the error names the place and nothing is imported.`,
+		Args: cobra.ExactArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			list, err := f.readList(cmd, args[0], opts)
+			if err != nil {
+				return err
+			}
+			describeList(cmd.ErrOrStderr(), list)
+			if dry {
+				return nil
+			}
+			return f.addList(cmd, list.Numbers)
+		},
+	}
+	cmd.Flags().IntSliceVar(&opts.Columns, "column", nil, "the columns of the numbers, from 1, such as 2 or 2,3")
+	cmd.Flags().StringVar(&opts.Sheet, "sheet", "", "the name of the workbook's sheet")
+	cmd.Flags().BoolVar(&dry, "dry-run", false, "show what the file holds, and change nothing")
+	return cmd
+}
+
+// readList reads a file with the account's country code.
+func (f *optOutFlags) readList(cmd *cobra.Command, name string, opts numberlist.Options) (*numberlist.List, error) {
+	data, err := readInputFile(cmd, name)
+	if err != nil {
+		return nil, err
+	}
+	var a adminapi.OptOuts
+	if err := f.node.Ask(cmd.Context(), http.MethodGet, "/v1/optouts?limit=1&account="+url.QueryEscape(f.account), nil, &a); err != nil {
+		return nil, err
+	}
+	opts.CountryCode = a.CountryCode
+	list, err := numberlist.Read(data, opts)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w; nothing was imported", name, err)
+	}
+	return list, nil
+}
+
+// describeList shows where the numbers came from, the first ones and the last one, and the lines that deserve a look.
+func describeList(out io.Writer, list *numberlist.List) {
+	fmt.Fprintf(out, "numbers read: %d", len(list.Numbers))
+	if len(list.Columns) > 0 {
+		fmt.Fprintf(out, ", from column %s", firstPositions(list.Columns))
+	}
+	if list.Sheet != "" {
+		fmt.Fprintf(out, " of sheet %q", list.Sheet)
+	}
+	fmt.Fprintln(out)
+	var abroad []int
+	for i, n := range list.Numbers {
+		phone := provider.BareNumber(n.Phone)
+		if i < 3 || i == len(list.Numbers)-1 {
+			fmt.Fprintf(out, "  line %d: %s\n", n.Line, provider.MaskNumber(phone))
+		}
+		if !provider.IsMainlandMobile(phone) || strings.HasPrefix(n.Phone, "+1") {
+			abroad = append(abroad, n.Line)
+		}
+	}
+	if abroad = slices.Compact(abroad); len(abroad) > 0 {
+		fmt.Fprintf(out, "lines with a number outside mainland China: %d (%s)\n", len(abroad), firstPositions(abroad))
+	}
+	if len(list.Skipped) > 0 {
+		fmt.Fprintf(out, "lines without a number: %d (%s)\n", len(list.Skipped), firstPositions(list.Skipped))
+	}
+}
+
+// firstPositions lists up to ten lines or columns.
+func firstPositions(positions []int) string {
+	const most = 10
+	var words []string
+	for _, p := range positions[:min(len(positions), most)] {
+		words = append(words, fmt.Sprint(p))
+	}
+	if len(positions) > most {
+		words = append(words, "...")
+	}
+	return strings.Join(words, ", ")
+}
+
+// addList opts the numbers out, a chunk at a time.
+func (f *optOutFlags) addList(cmd *cobra.Command, numbers []numberlist.Number) error {
+	changed := 0
+	for chunk := range slices.Chunk(numbers, optOutChunk) {
+		var req adminapi.OptOutRequest
+		for _, n := range chunk {
+			req.Add = append(req.Add, n.Phone)
+		}
+		n, err := f.change(cmd.Context(), req)
+		if err != nil {
+			return fmt.Errorf("lines %d to %d, with %d numbers: %w; the lines before are on the list, and it is safe to import the file again",
+				chunk[0].Line, chunk[len(chunk)-1].Line, len(chunk), err)
+		}
+		changed += n
+	}
+	_, err := fmt.Fprintf(cmd.OutOrStdout(), "%d of %d changed\n", changed, len(numbers))
+	return err
+}

@@ -1,0 +1,25 @@
+package main
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+)
+
+func TestOptOutSendsTheNumbersThatWereMeant(t *testing.T) {
+	for _, tt := range []struct{ args, file, sent, said string }{
+		{"add 13512340000.0 １８６１２３４５６７８", "", "add:[13512340000 18612345678]", "1 of 2"},
+		{"remove 13512340000.0 135123400000", "", "remove:[13512340000 135123400000]", "1 of 2"},
+		{"add 1.35E+10", "", "[]", "lost digits"},
+		{"import -", "day,phone\n2027-01-05,13512340000.0\n", "add:[13512340000]", "1 of 1"},
+		{"import - --column 2", "18612345678,13512340000\n", "add:[13512340000]", "1 of 1"},
+		{"import - --dry-run", "phone\n13512340000\n", "[]", "line 2: 135****0000\nlines without a number: 1 (1)"},
+		{"import -", strings.Repeat("13512340000\n", optOutChunk) + "1351234000\n", "[]", "line 1001"},
+	} {
+		srv, bodies := optOutNode(t)
+		out, err := runCommand(t, tt.file, strings.Fields("optout "+tt.args+" --account shop --http "+srv.URL)...)
+		if sent := fmt.Sprint(*bodies); !strings.Contains(sent, tt.sent) || !strings.Contains(fmt.Sprint(out, err), tt.said) {
+			t.Errorf("%s: sent %.80s and said %q, %v; want %s and %q", tt.args, sent, out, err, tt.sent, tt.said)
+		}
+	}
+}
