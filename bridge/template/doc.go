@@ -47,4 +47,5 @@
 //
 // A variable has a general kind (kind.go) or one of the API's attributes (attribute.go).
 // [Set.Lint] compares a template's wording with the rules of the audit (lint.go).
+// [Set.Overlaps] finds templates that take the same texts (overlap.go, sample.go).
 package template

@@ -1,8 +1,8 @@
 package template
 
 import (
+	"cmp"
 	"slices"
-	"strings"
 	"unicode/utf8"
 )
 
@@ -14,200 +14,137 @@ type Overlap struct {
 	Hidden        bool   // every text of Loser fits Winner: whoever may use both never sends Loser
 }
 
-// What comparing two templates may cost, in pairs of places looked at.
+// Thousands of equal templates make millions of pairs. So the templates of a set share overlapBudget evenly. A share
+// is at least leastOverlaps, and holds for each severity on its own.
 const (
-	productMost = 16 << 20
-	subsetMost  = 20_000
+	overlapBudget = 50_000
+	leastOverlaps = 2
 )
 
-// Overlaps finds the pairs of templates with texts in common, the most specific winner first. both says whether somebody may
-// use both templates of a pair; nil: somebody may. It compares every two templates and is not fast. undecided counts the
-// pairs that are too large to be compared.
+// A severity says why a template loses a text to another one.
+type severity uint8
+
+const (
+	lessSpecific severity = iota
+	higherCode
+	covered
+	severities // how many there are
+)
+
+// A rival is a pattern that takes a text of another pattern.
+type rival struct {
+	ranks    []int32 // of the rival's templates
+	text     string
+	severity severity
+}
+
+// Overlaps finds pairs of templates with texts in common, the most specific winner first. both says whether an account may
+// use both templates of a pair; nil means yes. In a large set only the first winners against each template are listed,
+// and undecided counts the pairs that are left out.
 //
-// A pair counts only if, in one of the two at least, no value holds punctuation that ends sentences: that a name may be
-// half of another template's text is true of nearly all templates.
+// A sample text of each template is looked up in the index (sample.go). Every listed overlap is real. A pair is missed if
+// its common texts need fixed text of each template as a value of the other, as with "甲${a}" and "${b}乙".
 func (s *Set) Overlaps(both func(a, b string) bool) (list []Overlap, undecided int) {
-	chains := make(map[*pattern][2]*chain, len(s.templates))
-	for i := range s.templates {
-		if p := s.templates[i].pattern; chains[p][0] == nil {
-			chains[p] = [2]*chain{newChain(p, false), newChain(p, true)}
+	return s.overlaps(func(loser *compiled) func(int32) bool {
+		return func(rank int32) bool { return both == nil || both(s.templates[s.byRank[rank]].Code, loser.Code) }
+	})
+}
+
+// OverlapsWithin is [Set.Overlaps] for the pairs that are together in one of the lists of TemplateCodes. It is faster if
+// many accounts have equal templates.
+func (s *Set) OverlapsWithin(lists [][]string) (list []Overlap, undecided int) {
+	listsOf := make([][]bits, len(s.templates)) // by rank
+	for _, codes := range lists {
+		ranks := newBits(len(s.templates))
+		for _, code := range codes {
+			if i, ok := s.byCode[code]; ok {
+				rank := s.templates[i].rank
+				ranks.set(rank)
+				listsOf[rank] = append(listsOf[rank], ranks)
+			}
 		}
 	}
-	for rank, i := range s.byRank {
-		for _, j := range s.byRank[rank+1:] {
-			a, b := &s.templates[i], &s.templates[j]
-			if !touch(a.pattern, b.pattern) || both != nil && !both(a.Code, b.Code) {
+	together := newBits(len(s.templates))
+	return s.overlaps(func(loser *compiled) func(int32) bool {
+		clear(together)
+		for _, ranks := range listsOf[loser.rank] {
+			for i, word := range ranks {
+				together[i] |= word
+			}
+		}
+		return together.has
+	})
+}
+
+// overlaps lists the winners against each template. partners tells, by rank, which templates count for a loser.
+func (s *Set) overlaps(partners func(loser *compiled) func(rank int32) bool) (list []Overlap, omitted int) {
+	rivals := s.rivals()
+	byWinner := make([][]Overlap, len(s.templates))
+	for _, i := range s.byRank {
+		loser := &s.templates[i]
+		counts, share := partners(loser), max(leastOverlaps, overlapBudget/len(s.templates))
+		var listed [severities]int
+		for _, r := range rivals[loser.pattern] {
+			for _, rank := range r.ranks {
+				if rank >= loser.rank {
+					break
+				}
+				switch {
+				case !counts(rank):
+				case listed[r.severity] == share:
+					omitted++
+				default:
+					listed[r.severity]++
+					byWinner[rank] = append(byWinner[rank], Overlap{Winner: s.templates[s.byRank[rank]].Code, Loser: loser.Code,
+						Text: r.text, ByCode: r.severity != lessSpecific, Hidden: r.severity == covered})
+				}
+			}
+		}
+	}
+	return slices.Concat(byWinner...), omitted
+}
+
+// rivals returns the rivals of each pattern, the most specific first. A pattern is its own rival, because
+// several templates may share it.
+func (s *Set) rivals() map[*pattern][]rival {
+	rivals := map[*pattern][]rival{}
+	known := map[[2]*pattern]bool{}
+	for _, i := range s.byRank {
+		p := s.templates[i].pattern
+		if p.best != s.templates[i].rank {
+			continue
+		}
+		for _, other := range s.index.appendFitting(nil, p.sample(rune(fillers[0]), shortestValue)) {
+			if known[[2]*pattern{other, p}] {
 				continue
 			}
-			o, found, ok := s.overlap(a, b, chains)
+			text, ok := s.commonSample(p, other)
 			if !ok {
-				undecided++
-			}
-			if found {
-				list = append(list, o)
-			}
-		}
-	}
-	return list, undecided
-}
-
-// touch reports whether two patterns may have texts in common, by how these begin and end.
-func touch(a, b *pattern) bool {
-	n := min(len(a.prefix()), len(b.prefix()))
-	if a.prefix()[:n] != b.prefix()[:n] {
-		return false
-	}
-	switch {
-	case len(a.rules) == 0 && len(b.rules) == 0:
-		return a.prefix() == b.prefix()
-	case len(a.rules) == 0:
-		return strings.HasPrefix(a.prefix(), b.prefix()) && strings.HasSuffix(a.prefix(), b.suffix())
-	case len(b.rules) == 0:
-		return touch(b, a)
-	}
-	n = min(len(a.suffix()), len(b.suffix()))
-	return a.suffix()[len(a.suffix())-n:] == b.suffix()[len(b.suffix())-n:]
-}
-
-// overlap compares two templates, a being the more specific. ok is false when they are too large.
-func (s *Set) overlap(a, b *compiled, chains map[*pattern][2]*chain) (o Overlap, found, ok bool) {
-	as, bs := chains[a.pattern], chains[b.pattern]
-	if int(as[0].len()+1)*int(bs[0].len()+1) > productMost {
-		return o, false, false
-	}
-	for _, pair := range [][2]*chain{{as[1], bs[0]}, {as[0], bs[1]}} {
-		if !pair[0].meets(pair[1]) {
-			continue
-		}
-		sample := newSampler(pair[0], pair[1])
-		text, found := shared(pair[0], pair[1], sample)
-		if !found || !s.takes(a.pattern, text) || !s.takes(b.pattern, text) { // a URL is in no kind's way, but in both templates'
-			continue
-		}
-		o = Overlap{Winner: a.Code, Loser: b.Code, Text: text,
-			ByCode: a.pattern.chars == b.pattern.chars && len(a.names) == len(b.names)}
-		o.Hidden = a.pattern == b.pattern || !s.spares(a.pattern, b.pattern) && within(bs[0], as[0], sample)
-		return o, true, true
-	}
-	return o, false, true
-}
-
-// takes reports whether a pattern takes a text.
-func (s *Set) takes(p *pattern, text string) bool {
-	var found values
-	_, variable := s.split(p, text, &found)
-	return variable == fitsAll
-}
-
-// spares reports whether a refuses texts of b that kinds and lengths would let it take: those with URLs, and values
-// that lack the form of an attribute.
-func (s *Set) spares(a, b *pattern) bool {
-	if !slices.Equal(a.rules, b.rules) && slices.ContainsFunc(a.rules, func(r VarRule) bool { return r.Kind.hasForm() }) {
-		return true
-	}
-	free := func(r VarRule) bool { return r.Kind == Free }
-	return !s.anyCharacter && slices.ContainsFunc(b.rules, free) && !slices.ContainsFunc(a.rules, free)
-}
-
-// shared finds a text of both chains.
-func shared(a, b *chain, sample *sampler) (string, bool) {
-	width := b.len() + 1
-	from := make([]int32, int(a.len()+1)*int(width)) // by pair of places: the pair before it, plus one; 0 = not reached
-	taken := make(map[int32]rune)                    // by pair: the character that led there, if one did
-	todo := []int32{0}
-	from[0] = -1
-	for len(todo) > 0 {
-		at := todo[0]
-		todo = todo[1:]
-		i, j := at/width, at%width
-		if i == a.len() && j == b.len() {
-			return walk(from, taken, at), true
-		}
-		reach := func(i, j int32, c rune) {
-			to := i*width + j
-			if from[to] != 0 || to == 0 {
-				return
-			}
-			from[to] = at + 1
-			if c >= 0 {
-				taken[to] = c
-			}
-			todo = append(todo, to)
-		}
-		if i < a.len() && a.steps[i].skip != 0 {
-			reach(a.steps[i].skip, j, -1)
-		}
-		if j < b.len() && b.steps[j].skip != 0 {
-			reach(i, b.steps[j].skip, -1)
-		}
-		if i < a.len() && j < b.len() {
-			if c, ok := sample.common(&a.steps[i], &b.steps[j]); ok {
-				reach(i+1, j+1, c)
-			}
-		}
-	}
-	return "", false
-}
-
-// walk collects the characters on the way to a pair.
-func walk(from []int32, taken map[int32]rune, at int32) string {
-	var way []rune
-	for at > 0 {
-		if c, ok := taken[at]; ok {
-			way = append(way, c)
-		}
-		at = from[at] - 1
-	}
-	slices.Reverse(way)
-	return string(way)
-}
-
-// within reports whether every text of b is one of a. Where that takes too long to find out it says no.
-func within(b, a *chain, sample *sampler) bool {
-	type pair struct {
-		at  int32 // in b
-		set places
-	}
-	start := newPlaces(a)
-	start.add(a, 0)
-	todo := []pair{{0, start}}
-	type seenKey struct {
-		at  int32
-		set string
-	}
-	seen := map[seenKey]bool{}
-	for len(todo) > 0 {
-		p := todo[len(todo)-1]
-		todo = todo[:len(todo)-1]
-		key := seenKey{p.at, p.set.key()}
-		if seen[key] {
-			continue
-		}
-		if seen[key] = true; len(seen) > subsetMost {
-			return false
-		}
-		if p.at == b.len() {
-			if !p.set.has(a.len()) {
-				return false
-			}
-			continue
-		}
-		s := &b.steps[p.at]
-		if s.skip != 0 {
-			todo = append(todo, pair{s.skip, p.set})
-		}
-		for _, c := range sample.characters {
-			if !s.has(c) {
 				continue
 			}
-			next := p.set.after(a, c)
-			if next.empty() { // whatever b goes on with
-				return false
+			known[[2]*pattern{p, other}] = true
+			rivals[p] = append(rivals[p], other.against(p, text))
+			if other != p {
+				rivals[other] = append(rivals[other], p.against(other, text))
 			}
-			todo = append(todo, pair{p.at + 1, next})
 		}
 	}
-	return true
+	for _, list := range rivals {
+		slices.SortFunc(list, func(a, b rival) int { return cmp.Compare(a.ranks[0], b.ranks[0]) })
+	}
+	return rivals
+}
+
+// against returns p as a rival of loser.
+func (p *pattern) against(loser *pattern, text string) rival {
+	r := rival{ranks: p.ranks, text: text, severity: lessSpecific}
+	switch {
+	case p.covers(loser):
+		r.severity = covered
+	case p.chars == loser.chars && len(p.rules) == len(loser.rules):
+		r.severity = higherCode
+	}
+	return r
 }
 
 // A Neighbours is two variables with nothing but their kinds and lengths to tell where one ends and the next begins.

@@ -20,20 +20,14 @@ func (s *Set) Subset(codes, signs []string) (*Subset, error) {
 	sub := &Subset{set: s}
 	var faults []error
 	if codes != nil {
-		wanted := newBits(len(s.templates))
+		sub.ranks = newBits(len(s.byRank))
 		for _, code := range codes {
 			i, ok := s.byCode[code]
 			if !ok {
 				faults = append(faults, fmt.Errorf("unknown template %q", code))
 				continue
 			}
-			wanted.set(i)
-		}
-		sub.ranks = newBits(len(s.byRank))
-		for rank, i := range s.byRank {
-			if wanted.has(i) {
-				sub.ranks.set(int32(rank))
-			}
+			sub.ranks.set(s.templates[i].rank)
 		}
 	}
 	if signs != nil {
@@ -60,12 +54,7 @@ func (sub *Subset) HasTemplate(code string) bool {
 	if !ok || sub.ranks == nil {
 		return ok
 	}
-	for _, rank := range sub.set.templates[i].pattern.ranks {
-		if sub.set.byRank[rank] == i {
-			return sub.ranks.has(rank)
-		}
-	}
-	return false
+	return sub.ranks.has(sub.set.templates[i].rank)
 }
 
 // HasSignature reports whether the account may use the signature of that name.

@@ -22,15 +22,6 @@ import (
 	"smppbridge/configs"
 )
 
-// templateOf returns a template; its state is "absent" if the account does not have it.
-func templateOf(c *bridge.CatalogStatus, code string) (t bridge.CatalogTemplate, ok bool) {
-	i := slices.IndexFunc(c.Templates, func(t bridge.CatalogTemplate) bool { return t.Code == code })
-	if i < 0 {
-		return bridge.CatalogTemplate{State: bridge.AuditAbsent}, false
-	}
-	return c.Templates[i], true
-}
-
 // signatureState returns the best state of a signature, "absent" if the account does not have it.
 func signatureState(c *bridge.CatalogStatus, name string) bridge.AuditState {
 	state := bridge.AuditAbsent

@@ -31,7 +31,7 @@ func newLint() *cobra.Command {
 		Long: `Find what is doubtful in the templates of a policy. A warning is of what somebody should look at: two templates that only their
 codes tell apart, one whose texts another one takes, variables that nothing stands between, advertising without the words by which
 people opt out of it, texts that are too long. A note is of what may well be meant. Overlaps count between templates that one
-account may use both.
+account may use both. They are found with sample texts, so an overlap that needs unusual values may be missed.
 
 The rules of Alibaba Cloud's audit are applied too. Warnings: brackets, marks and traditional characters; nothing but variables;
 a one-time code without its word or without exactly one variable; an opt-out notice, link or contact that the class may not have;
@@ -64,7 +64,7 @@ func runLint(cmd *cobra.Command, f lintFlags) error {
 	if err != nil {
 		return err
 	}
-	l := &linter{policy: p, set: set, auditRules: f.auditRules}
+	l := &linter{policy: p, set: set, users: newTemplateUsers(p.Accounts), auditRules: f.auditRules}
 	l.lint()
 	catalogs, err := f.catalogs(cmd)
 	if err != nil {
@@ -99,6 +99,7 @@ type finding struct {
 type linter struct {
 	policy     *configs.Policy
 	set        *template.Set
+	users      *templateUsers
 	auditRules bool
 	findings   []finding
 }
@@ -145,34 +146,33 @@ func (l *linter) lint() {
 		l.warn(n.Code, "nothing stands between ${%s} and ${%s}: only kinds and lengths tell them apart", n.First, n.Second)
 	}
 	l.overlaps()
+	routed := l.policy.RoutedTemplates(func(*configs.Route) bool { return true })
+	sign := 0
+	for _, s := range l.policy.Signatures {
+		sign = max(sign, template.Signature(s))
+	}
 	for i := range l.policy.Templates {
 		t := &l.policy.Templates[i]
-		l.lengths(t)
+		l.lengths(t, sign)
 		l.wording(t)
-		l.users(t)
+		l.usable(t.Code, routed(t.Code))
 	}
 	if l.auditRules {
 		l.audit()
 	}
 }
 
-// both are the system_ids that may use both templates.
-func (l *linter) both(a, b string) (users []string) {
-	for i := range l.policy.Accounts {
-		acct := &l.policy.Accounts[i]
-		if len(acct.Templates) == 0 || slices.Contains(acct.Templates, a) && slices.Contains(acct.Templates, b) {
-			users = append(users, acct.SystemID)
-		}
-	}
-	return users
-}
-
 // overlaps finds templates that are in each other's way.
 func (l *linter) overlaps() {
-	shared := func(a, b string) bool { return len(l.policy.Accounts) == 0 || len(l.both(a, b)) > 0 }
-	list, undecided := l.set.Overlaps(shared)
+	var list []template.Overlap
+	var omitted int
+	if l.users.allShared() {
+		list, omitted = l.set.Overlaps(nil)
+	} else {
+		list, omitted = l.set.OverlapsWithin(l.users.lists)
+	}
 	for _, o := range list {
-		switch who := strings.Join(l.both(o.Winner, o.Loser), ", "); {
+		switch who := l.users.names(o.Winner, o.Loser); {
 		case o.Hidden:
 			l.warn(o.Loser, "never sent for %s: %s takes all its texts, such as %q", cmp.Or(who, "anybody"), o.Winner, o.Text)
 		case o.ByCode:
@@ -181,8 +181,8 @@ func (l *linter) overlaps() {
 			l.note(o.Loser, "overlaps %s, for %s: %q fits both, and %s is sent because it says more", o.Winner, cmp.Or(who, "all"), o.Text, o.Winner)
 		}
 	}
-	if undecided > 0 {
-		l.findings = append(l.findings, finding{"templates", false, fmt.Sprintf("%d pairs are too long to be compared", undecided)})
+	if omitted > 0 {
+		l.note("templates", "%d more pairs overlap and are not listed", omitted)
 	}
 }
 
@@ -193,12 +193,8 @@ const (
 	oneSMS      = 70
 )
 
-// lengths looks at how long a template's texts may be.
-func (l *linter) lengths(t *configs.Template) {
-	sign := 0
-	for _, s := range l.policy.Signatures {
-		sign = max(sign, template.Signature(s))
-	}
+// lengths looks at how long a template's texts may be. sign is the length of the longest signature.
+func (l *linter) lengths(t *configs.Template, sign int) {
 	least, most, _ := l.set.Lengths(t.Code)
 	switch {
 	case least+sign > contentMost:
@@ -248,37 +244,35 @@ func (l *linter) wording(t *configs.Template) {
 	}
 }
 
-// users looks whether somebody can use a template.
-func (l *linter) users(t *configs.Template) {
-	if len(l.policy.Accounts) == 0 {
-		return
-	}
-	if len(l.both(t.Code, t.Code)) == 0 {
-		l.warn(t.Code, "no account may use it")
-		return
-	}
-	if !slices.ContainsFunc(l.policy.Routes, func(r configs.Route) bool {
-		return len(r.Templates) == 0 || slices.Contains(r.Templates, t.Code)
-	}) {
-		l.warn(t.Code, "no route has it")
+// usable checks that a template has an account and a route.
+func (l *linter) usable(code string, routed bool) {
+	switch {
+	case len(l.policy.Accounts) == 0:
+	case !l.users.share(code, code):
+		l.warn(code, "no account may use it")
+	case !routed:
+		l.warn(code, "no route has it")
 	}
 }
 
 // compare compares a policy with what an account has. What no route of the account has need not be there.
 func (l *linter) compare(c *bridge.CatalogStatus) {
-	routes := slices.DeleteFunc(slices.Clone(l.policy.Routes), func(r configs.Route) bool {
-		return r.Account != c.Account || r.Kind != configs.KindDysmsapi
-	})
-	meant := func(list func(*configs.Route) []string, name string) bool {
-		return slices.ContainsFunc(routes, func(r configs.Route) bool { return len(list(&r)) == 0 || slices.Contains(list(&r), name) })
+	ofAccount := func(r *configs.Route) bool { return r.Account == c.Account && r.Kind == configs.KindDysmsapi }
+	routed, classes := l.policy.RoutedTemplates(ofAccount), configs.BuiltinClasses()
+	byCode := make(map[string]bridge.CatalogTemplate, len(c.Templates))
+	for _, t := range slices.Backward(c.Templates) {
+		byCode[t.Code] = t
 	}
 	for i := range l.policy.Templates {
 		p := &l.policy.Templates[i]
-		if !meant(func(r *configs.Route) []string { return r.Templates }, p.Code) {
+		if !routed(p.Code) {
 			continue
 		}
-		t, ok := templateOf(c, p.Code)
-		switch _, builtin := configs.BuiltinClasses()[p.Class]; {
+		t, ok := byCode[p.Code]
+		if !ok {
+			t.State = bridge.AuditAbsent
+		}
+		switch _, builtin := classes[p.Class]; {
 		case t.State != bridge.AuditPassed:
 			l.warn(p.Code, "is %s in account %s", t.State, c.Account)
 		case t.Text != "" && strings.TrimSpace(t.Text) != strings.TrimSpace(p.Text):
@@ -288,7 +282,9 @@ func (l *linter) compare(c *bridge.CatalogStatus) {
 		}
 	}
 	for _, name := range l.policy.Signatures {
-		if !meant(func(r *configs.Route) []string { return r.Signatures }, name) {
+		if !slices.ContainsFunc(l.policy.Routes, func(r configs.Route) bool {
+			return ofAccount(&r) && (len(r.Signatures) == 0 || slices.Contains(r.Signatures, name))
+		}) {
 			continue
 		}
 		if state := signatureState(c, name); state != bridge.AuditPassed {

@@ -2,7 +2,6 @@ package main
 
 import (
 	"cmp"
-	"slices"
 
 	"smppbridge/bridge/template"
 	"smppbridge/configs"
@@ -11,11 +10,10 @@ import (
 // audit applies the rules of Alibaba Cloud's audit to the templates that a route sends through its API.
 func (l *linter) audit() {
 	mainland := false
+	routed := l.policy.RoutedTemplates(func(r *configs.Route) bool { return r.Kind == configs.KindDysmsapi })
 	for i := range l.policy.Templates {
 		t := &l.policy.Templates[i]
-		if !slices.ContainsFunc(l.policy.Routes, func(r configs.Route) bool {
-			return r.Kind == configs.KindDysmsapi && (len(r.Templates) == 0 || slices.Contains(r.Templates, t.Code))
-		}) {
+		if !routed(t.Code) {
 			continue
 		}
 		purpose := l.purpose(t)
@@ -23,7 +21,7 @@ func (l *linter) audit() {
 		l.add(t.Code, l.set.Lint(t.Code, purpose))
 	}
 	for _, pair := range l.set.Variants() {
-		if len(l.policy.Accounts) == 0 || len(l.both(pair[0], pair[1])) > 0 {
+		if l.users.share(pair[0], pair[1]) {
 			l.warn(pair[1], "differs from %s only in punctuation or white space", pair[0])
 		}
 	}

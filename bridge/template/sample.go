@@ -1,0 +1,111 @@
+package template
+
+import (
+	"slices"
+	"strings"
+	"unicode/utf8"
+)
+
+// fillers are the characters that sample values are made of. Every kind holds one of them.
+const fillers = "7x中"
+
+// sample returns a text of the pattern whose values consist of filler, where their kinds allow it. length gives the
+// wanted length of each value.
+func (p *pattern) sample(filler rune, length func(variable int) int) string {
+	var b strings.Builder
+	b.WriteString(p.prefix())
+	for i, r := range p.rules {
+		b.WriteString(r.sample(filler, length(i)))
+		b.WriteString(p.literals[i+1])
+	}
+	return b.String()
+}
+
+// sample returns a value that is as close to n fillers as the rule allows.
+func (r VarRule) sample(filler rune, n int) string {
+	n = min(max(n, r.Min), r.Max)
+	if r.Kind == emailAddress {
+		const domain = "@xx.cn"
+		return strings.Repeat("x", max(1, n-len(domain))) + domain
+	}
+	for _, c := range fillers {
+		if !r.Kind.holds(filler) {
+			filler = c
+		}
+	}
+	return strings.Repeat(string(filler), n)
+}
+
+func (k Kind) holds(c rune) bool { return k.has(c, utf8.RuneLen(c)) }
+
+// commonSample looks for a sample of p that other takes too. Its values are as short as p allows, or as short as
+// the variables of other in the same positions allow.
+func (s *Set) commonSample(p, other *pattern) (text string, ok bool) {
+	fitted := func(i int) int {
+		if i < len(other.rules) {
+			return other.rules[i].Min
+		}
+		return 0
+	}
+	for _, filler := range fillers {
+		for _, length := range []func(int) int{shortestValue, fitted} {
+			if text := p.sample(filler, length); s.takes(other, text) && s.takes(p, text) {
+				return text, true
+			}
+		}
+	}
+	return "", false
+}
+
+func shortestValue(int) int { return 0 }
+
+// takes reports whether a pattern takes a text.
+func (s *Set) takes(p *pattern, text string) bool {
+	var found values
+	_, variable := s.split(p, text, &found)
+	return variable == fitsAll
+}
+
+// covers reports whether p has the literals of other and takes all its values.
+func (p *pattern) covers(other *pattern) bool {
+	return slices.Equal(p.literals, other.literals) && slices.EqualFunc(p.rules, other.rules, func(a, b VarRule) bool {
+		return a.Min <= b.Min && b.Max <= a.Max && a.Kind.covers(b.Kind)
+	})
+}
+
+// covers reports whether every value of the other kind is one of k.
+func (k Kind) covers(other Kind) bool {
+	const probes = "7xT中甲é（-+,.:'_@ !🙂" // enough to tell any two kinds apart
+	return k == other || !k.hasForm() && !strings.ContainsFunc(probes, func(c rune) bool { return other.holds(c) && !k.holds(c) })
+}
+
+// appendFitting appends all patterns of the bucket whose literals are in the text, whatever stands between them.
+func (b *bucket) appendFitting(list []*pattern, text string) []*pattern {
+	if b.trie == nil {
+		var ends splits
+		for _, p := range b.patterns {
+			if p.fits(text, &ends) {
+				list = append(list, p)
+			}
+		}
+		return list
+	}
+	var seen []int32
+	climb := func(at int32) {
+		for ; at >= 0 && !slices.Contains(seen, at); at = b.trie.nodes[at].up {
+			seen = append(seen, at)
+			list = b.buckets[b.trie.nodes[at].value].appendFitting(list, text)
+		}
+	}
+	switch b.by {
+	case byPrefix:
+		climb(b.trie.prefix(text))
+	case bySuffix:
+		climb(b.trie.suffix(text))
+	case byMiddle:
+		for i := range text {
+			climb(b.trie.prefix(text[i:]))
+		}
+	}
+	return list
+}

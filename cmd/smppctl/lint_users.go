@@ -1,0 +1,72 @@
+package main
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"smppbridge/configs"
+)
+
+// maxNamedAccounts is how many accounts one finding names.
+const maxNamedAccounts = 10
+
+// templateUsers knows which accounts may use each template. The numbers are indexes in accounts, ascending.
+type templateUsers struct {
+	accounts     []configs.Account
+	unrestricted []int            // accounts that may use all templates
+	byCode       map[string][]int // the other accounts
+	lists        [][]string       // the templates of those other accounts
+}
+
+func newTemplateUsers(accounts []configs.Account) *templateUsers {
+	u := &templateUsers{accounts: accounts, byCode: map[string][]int{}}
+	for i := range accounts {
+		codes := accounts[i].Templates
+		if len(codes) == 0 {
+			u.unrestricted = append(u.unrestricted, i)
+			continue
+		}
+		u.lists = append(u.lists, codes)
+		for _, code := range codes {
+			u.byCode[code] = append(u.byCode[code], i)
+		}
+	}
+	return u
+}
+
+// allShared reports whether every pair of templates counts. It does in a policy without accounts too.
+func (u *templateUsers) allShared() bool { return len(u.accounts) == 0 || len(u.unrestricted) > 0 }
+
+// share reports whether one account may use both templates.
+func (u *templateUsers) share(a, b string) bool { return u.allShared() || len(u.listing(a, b)) > 0 }
+
+// listing returns the accounts that list both templates.
+func (u *templateUsers) listing(a, b string) (both []int) {
+	few, many := u.byCode[a], u.byCode[b]
+	if len(few) > len(many) {
+		few, many = many, few
+	}
+	for _, i := range few {
+		if _, ok := slices.BinarySearch(many, i); ok {
+			both = append(both, i)
+		}
+	}
+	return both
+}
+
+// names returns the first system_ids that may use both templates, and counts the others.
+func (u *templateUsers) names(a, b string) string {
+	both := u.listing(a, b)
+	total := len(both) + len(u.unrestricted)
+	both = append(both, u.unrestricted[:min(len(u.unrestricted), maxNamedAccounts)]...)
+	slices.Sort(both)
+	var names []string
+	for _, i := range both[:min(total, maxNamedAccounts)] {
+		names = append(names, u.accounts[i].SystemID)
+	}
+	if total > len(names) {
+		return fmt.Sprintf("%s and %d more", strings.Join(names, ", "), total-len(names))
+	}
+	return strings.Join(names, ", ")
+}

@@ -1,0 +1,15 @@
+package configs
+
+// RoutedTemplates returns a function that reports whether one of the chosen routes has a template.
+func (p *Policy) RoutedTemplates(chosen func(*Route) bool) func(code string) bool {
+	all, listed := false, map[string]bool{}
+	for i := range p.Routes {
+		if r := &p.Routes[i]; chosen(r) {
+			all = all || len(r.Templates) == 0
+			for _, code := range r.Templates {
+				listed[code] = true
+			}
+		}
+	}
+	return func(code string) bool { return all || listed[code] }
+}
