@@ -16,8 +16,8 @@ const (
 )
 
 // segments returns how many segments the API bills for the message. On the mainland each character counts one,
-// also those of the signature. Abroad it depends on the alphabet. Whether a signature counts there is not
-// documented; here it does not.
+// also those of the signature. Abroad it depends on the alphabet. The signature counts there too, with its
+// brackets, and a Chinese one makes the whole message UCS-2.
 func (p *plannedMessage) segments() int {
 	m, set := &p.Message, p.routes.Account.TemplateSet
 	if p.template.AllowedNumbers == policy.NumbersMainland || p.template.AllowedNumbers == policy.NumbersAny && provider.IsMainlandMobile(m.Phone) {
@@ -25,6 +25,9 @@ func (p *plannedMessage) segments() int {
 		return segmentsOf(n+template.Signature(m.SignName), oneSegment, eachSegment)
 	}
 	text, _ := set.Text(p.template.Code, m.Params)
+	if m.SignName != "" {
+		text = "[" + m.SignName + "]" + text // in UCS-2, 【】 have the same length
+	}
 	if octets, err := smpp.EncodeText(smpp.DataCodingDefault, smpp.AlphabetGSM7, text); err == nil {
 		return segmentsOf(len(octets), oneGSM, eachGSM)
 	}

@@ -26,30 +26,34 @@ accounts:
 func TestSegments(t *testing.T) {
 	pol := newRig(t, segmentsPolicy).current.Load()
 	acct := pol.Accounts["any"]
-	of := func(code, phone, value string) int {
+	of := func(code, phone, sign, value string) int {
 		t.Helper()
 		params, err := acct.TemplateSet.Params(code, map[string]string{"v": value})
 		if err != nil {
 			t.Fatal(err)
 		}
 		x := plannedMessage{template: pol.Templates[code], routes: policy.RouteChoice{Account: acct}}
-		x.Message = store.Message{SignName: "测试", TemplateCode: code, Params: params, Phone: phone}
+		x.Message = store.Message{SignName: sign, TemplateCode: code, Params: params, Phone: phone}
 		return x.segments()
 	}
 	const home, abroad = "13800138000", "85291234567"
 	for _, tt := range []struct {
-		code, phone, unit string
-		n, want           int
+		code, phone, sign, unit string
+		n, want                 int
 	}{
-		{"SMS_3", home, "x", 65, 1}, {"SMS_3", home, "x", 66, 2}, // with 哪 and 【测试】
-		{"SMS_3", home, "x", 129, 2}, {"SMS_3", home, "x", 130, 3},
-		{"SMS_3", abroad, "中", 69, 1}, {"SMS_3", abroad, "中", 70, 2}, // without the signature
-		{"SMS_2", abroad, "x", 157, 1}, {"SMS_2", abroad, "x", 158, 2}, {"SMS_2", abroad, "x", 303, 2}, {"SMS_2", abroad, "x", 304, 3},
-		{"SMS_2", abroad, "€", 78, 1}, {"SMS_2", abroad, "€", 79, 2}, // two septets each
-		{"SMS_2", abroad, "中", 67, 1}, {"SMS_2", abroad, "中", 68, 2}, {"SMS_2", abroad, "🙂", 33, 1}, {"SMS_2", abroad, "🙂", 34, 2},
+		{"SMS_3", home, "测试", "x", 65, 1}, {"SMS_3", home, "测试", "x", 66, 2}, // with 哪 and 【测试】
+		{"SMS_3", home, "测试", "x", 129, 2}, {"SMS_3", home, "测试", "x", 130, 3},
+		{"SMS_3", abroad, "测试", "中", 65, 1}, {"SMS_3", abroad, "测试", "中", 66, 2},
+		{"SMS_2", abroad, "测试", "x", 63, 1}, {"SMS_2", abroad, "测试", "x", 64, 2}, // the signature makes it UCS-2
+		{"SMS_2", abroad, "Bank", "x", 149, 1}, {"SMS_2", abroad, "Bank", "x", 150, 2}, // [Bank] has 8 septets
+		{"SMS_2", abroad, "Bank", "x", 295, 2}, {"SMS_2", abroad, "Bank", "x", 296, 3},
+		{"SMS_2", abroad, "Bank", "€", 74, 1}, {"SMS_2", abroad, "Bank", "€", 75, 2}, // two septets each
+		{"SMS_2", abroad, "Bank", "中", 61, 1}, {"SMS_2", abroad, "Bank", "中", 62, 2},
+		{"SMS_2", abroad, "Bank", "🙂", 30, 1}, {"SMS_2", abroad, "Bank", "🙂", 31, 2},
+		{"SMS_2", abroad, "", "x", 157, 1}, {"SMS_2", abroad, "", "x", 158, 2},
 	} {
-		if got := of(tt.code, tt.phone, strings.Repeat(tt.unit, tt.n)); got != tt.want {
-			t.Errorf("%s, %d times %q: %d segments, want %d", tt.code, tt.n, tt.unit, got, tt.want)
+		if got := of(tt.code, tt.phone, tt.sign, strings.Repeat(tt.unit, tt.n)); got != tt.want {
+			t.Errorf("%s signed %q, %d times %q: %d segments, want %d", tt.code, tt.sign, tt.n, tt.unit, got, tt.want)
 		}
 	}
 }
