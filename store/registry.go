@@ -85,36 +85,63 @@ func (c *changes) record(r Record) {
 	c.touch(WatchRegistry)
 }
 
-// A registry is the records by space and key.
-type registry map[string]map[string]kept
+// Bounds of registry.recent: the number of its values, and the octets of each.
+const (
+	maxSharedValues = 4096
+	maxSharedOctets = 64
+)
 
-// A kept is what memory holds of a record.
+// A registry is the records in memory.
+type registry struct {
+	spaces map[string]map[string]*kept // by space and key
+	recent map[int64]*kept             // by time: values that further records may share
+}
+
+// A kept is the value and time of one or more records. It never changes.
 type kept struct {
 	value []byte
 	at    int64
 }
 
 // change puts or removes a record.
-func (g registry) change(r *Record) {
-	space := g[r.Space]
+func (g *registry) change(r *Record) {
+	if g.spaces == nil {
+		g.spaces, g.recent = map[string]map[string]*kept{}, map[int64]*kept{}
+	}
+	space := g.spaces[r.Space]
 	if len(r.Value) > 0 {
 		if space == nil {
-			space = map[string]kept{}
-			g[r.Space] = space
+			space = map[string]*kept{}
+			g.spaces[r.Space] = space
 		}
-		space[r.Key] = kept{value: r.Value, at: r.At}
+		space[r.Key] = g.keep(r)
 		return
 	}
 	if delete(space, r.Key); len(space) == 0 {
-		delete(g, r.Space)
+		delete(g.spaces, r.Space)
 	}
+}
+
+// keep returns the value and time of a record. The records of an imported list have equal ones, and share one copy.
+func (g *registry) keep(r *Record) *kept {
+	if k := g.recent[r.At]; k != nil && bytes.Equal(k.value, r.Value) {
+		return k
+	}
+	k := &kept{value: r.Value, at: r.At}
+	if len(r.Value) <= maxSharedOctets {
+		if len(g.recent) == maxSharedValues {
+			clear(g.recent)
+		}
+		g.recent[r.At] = k
+	}
+	return k
 }
 
 // Record returns a record; false when there is none. It reads no file and allocates nothing.
 func (s *Store) Record(space, key string) (Record, bool) {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
-	v, ok := s.view.registry[space][key]
+	v, ok := s.view.registry.spaces[space][key]
 	if !ok {
 		return Record{}, false
 	}
@@ -125,7 +152,7 @@ func (s *Store) Record(space, key string) (Record, bool) {
 func (s *Store) RecordCount(space string) int {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
-	return len(s.view.registry[space])
+	return len(s.view.registry.spaces[space])
 }
 
 // RegistryVersion returns a number that is higher after each change of the registry that is to be seen: who has read

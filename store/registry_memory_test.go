@@ -1,0 +1,36 @@
+package store
+
+import (
+	"fmt"
+	"testing"
+)
+
+// TestRecordsShareValues: the records of an import hold their value once, also if imports alternate, as they do when
+// the file is loaded. Other values and times stay apart.
+func TestRecordsShareValues(t *testing.T) {
+	h := newest(t)
+	item := func(key, value string) PutItem { return PutItem{Space: "optout", Key: key, Value: []byte(value)} }
+	h.put(item("a", "out"), item("b", "out"), item("c", "in"))
+	a, _ := h.Record("optout", "a")
+	b, _ := h.Record("optout", "b")
+	if &a.Value[0] != &b.Value[0] {
+		t.Error("two records of one Put each have a copy of the value")
+	}
+	h.put(item("a", "in"))
+	for key, want := range map[string]string{"a": "in", "b": "out", "c": "in"} {
+		if got, _ := h.Record("optout", key); string(got.Value) != want {
+			t.Errorf("record %s is %q, want %q", key, got.Value, want)
+		}
+	}
+
+	var g registry
+	copies := map[*kept]bool{}
+	for i := range int64(1000) {
+		r := Record{Space: "optout", Key: fmt.Sprint(i), Value: []byte("out"), At: i % 100}
+		g.change(&r)
+		copies[g.spaces[r.Space][r.Key]] = true
+	}
+	if len(copies) != 100 {
+		t.Errorf("100 imports have %d copies of their values", len(copies))
+	}
+}
