@@ -40,6 +40,8 @@ type Accounts struct {
 type knownCatalogs struct {
 	byAccount map[string]*KnownCatalog
 	records   map[string][]byte // by account: the record that its catalog was decoded from
+
+	mismatches map[string]map[string]mismatch // by account and TemplateCode
 }
 
 // NewAccounts makes Accounts that know no catalog yet. If source is nil, the API is not asked. reg may be nil.
@@ -69,7 +71,7 @@ func (a *Accounts) Missing(doc *configs.Policy) map[string]*policy.Missing {
 // not changed, because decoding is expensive.
 func (a *Accounts) read(doc *configs.Policy, last *knownCatalogs) *knownCatalogs {
 	now := a.node.Clock()
-	next := &knownCatalogs{byAccount: map[string]*KnownCatalog{}, records: map[string][]byte{}}
+	next := &knownCatalogs{byAccount: map[string]*KnownCatalog{}, records: map[string][]byte{}, mismatches: map[string]map[string]mismatch{}}
 	for _, account := range aliyunAccounts(doc) {
 		r, ok := a.node.Store.Record(spaceCatalog, account)
 		if !ok {
@@ -89,6 +91,8 @@ func (a *Accounts) read(doc *configs.Policy, last *knownCatalogs) *knownCatalogs
 		}
 		k.Heeds = doc.Sync.Every > 0 && now.Sub(k.Seen) < maxCatalogAge
 		next.byAccount[account], next.records[account] = &k, r.Value
+		next.mismatches[account] = k.mismatches(doc, account)
+		a.logMismatches(account, last.mismatches[account], next.mismatches[account])
 	}
 	return next
 }

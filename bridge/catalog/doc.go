@@ -10,6 +10,7 @@
 //	record.go    the catalog is committed as a record of the registry, the replicated store of small values
 //	accounts.go  each node reads the records again after a change, and once a minute
 //	compare.go   the policy is compared with them: package policy skips accounts that cannot send a message's template
+//	variables.go a template whose variables have other names in an account is logged and counted
 //
 // Package policy calls [Accounts.Missing] before a policy comes into force. Package bridge runs [Accounts.Follow] on
 // all nodes, and [Accounts.Sync] on the leader. Operators see the result in smppctl catalog, from [Accounts.List].

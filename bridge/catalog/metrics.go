@@ -40,7 +40,7 @@ type gauges struct {
 	accounts *Accounts
 	current  *policy.Current
 
-	lacking, differs, age, unsendable *prometheus.Desc
+	lacking, differs, mismatches, age, unsendable *prometheus.Desc
 }
 
 // NewGauges returns the gauges of the policy in force and its accounts.
@@ -54,6 +54,8 @@ func NewGauges(a *Accounts, current *policy.Current) prometheus.Collector {
 		lacking:  desc("lacking", "Templates and signatures of the policy that an Alibaba Cloud account cannot send.", "account", "kind", "state"),
 		differs:  desc("differs", "Templates whose text is another one in the Alibaba Cloud account.", "account"),
 		age:      desc("age_seconds", "Time since an Alibaba Cloud account was last asked for its templates and signatures.", "account"),
+		mismatches: desc("variable_mismatches",
+			"Templates that have a variable in the Alibaba Cloud account which the policy lacks.", "account"),
 		unsendable: desc("unsendable",
 			"Templates and signatures of the policy that no Alibaba Cloud account of its routes can send.", "kind"),
 	}
@@ -61,7 +63,7 @@ func NewGauges(a *Accounts, current *policy.Current) prometheus.Collector {
 
 // Describe implements prometheus.Collector.
 func (g *gauges) Describe(ch chan<- *prometheus.Desc) {
-	for _, d := range []*prometheus.Desc{g.lacking, g.differs, g.age, g.unsendable} {
+	for _, d := range []*prometheus.Desc{g.lacking, g.differs, g.mismatches, g.age, g.unsendable} {
 		ch <- d
 	}
 }
@@ -83,6 +85,7 @@ func (g *gauges) Collect(ch chan<- prometheus.Metric) {
 			}
 		}
 		gauge(g.differs, float64(len(c.Differs)), c.Account)
+		gauge(g.mismatches, float64(len(g.accounts.known.Load().mismatches[c.Account])), c.Account)
 		gauge(g.age, max(0, now.Sub(c.Seen).Seconds()), c.Account)
 	}
 	templates, signatures := pol.CountUnsendable()
