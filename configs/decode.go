@@ -10,7 +10,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"unicode/utf8"
 
 	"go.yaml.in/yaml/v3"
 )
@@ -39,11 +38,10 @@ func (c *checker) decode(b []byte, into any) {
 
 // document returns the root of the one YAML document in b, or nil after a fault.
 func (c *checker) document(b []byte) *yaml.Node {
-	if msg, line := encodingFault(b); msg != "" {
-		c.lines[""] = line
-		c.addf("", "%s", msg)
+	if !c.readText(b) {
 		return nil
 	}
+	b = c.text
 	dec := yaml.NewDecoder(bytes.NewReader(b))
 	var doc, next yaml.Node
 	err := dec.Decode(&doc)
@@ -63,26 +61,6 @@ func (c *checker) document(b []byte) *yaml.Node {
 		c.syntax(b, err)
 	}
 	return doc.Content[0]
-}
-
-// encodingFault says why b is not text that YAML could be read from, and in which line.
-func encodingFault(b []byte) (string, int) {
-	if len(b) > maxDocument {
-		return fmt.Sprintf("the document has %d bytes; allowed: %d", len(b), maxDocument), 0
-	}
-	for _, bom := range []string{"\xef\xbb\xbf", "\xff\xfe", "\xfe\xff"} {
-		if bytes.HasPrefix(b, []byte(bom)) {
-			return "the document begins with a byte order mark; allowed: UTF-8 without one", 1
-		}
-	}
-	for line, rest := 1, b; len(rest) > 0; line++ {
-		text, after, _ := bytes.Cut(rest, []byte("\n"))
-		if !utf8.Valid(text) {
-			return "the line is not UTF-8", line
-		}
-		rest = after
-	}
-	return "", 0
 }
 
 // The YAML parser has no type for its errors; their text has the line, or the alias that has no anchor.
@@ -235,6 +213,9 @@ func (c *checker) scalar(key string, n *yaml.Node, v reflect.Value) {
 		want, tags = "a whole number", []string{"!!int"}
 	case v.Kind() == reflect.Float64:
 		want, tags = "a number", []string{"!!int", "!!float"}
+	}
+	if slices.Contains(tags, "!!int") {
+		n = c.decimal(n)
 	}
 	switch {
 	case n.Kind != yaml.ScalarNode:

@@ -9,11 +9,12 @@
 //
 //	policy.yaml:12: accounts[0].rate: -1 is too small; allowed: 0 (unlimited), or 0.01 to 1000000
 //
-// A document is one UTF-8 YAML document without byte order mark, aliases or tags. The defaults that an example
+// A document is one YAML document without aliases or tags, in UTF-8, UTF-16 or GB18030. Numbers with leading zeros
+// are decimal, and faults name full-width punctuation (document.go). The defaults that an example
 // file shows are compared with [DefaultNode] and the built-in classes by tests.
 //
 // The node's file is local and read at start; environment-dependent values (host name, relative paths, systemd's
-// credentials directory) are filled in by [LoadNode] only. The policy is replicated: [ParsePolicy] is a function
+// credentials directory) are filled in by [LoadNode] only. The policy is replicated: [ParseStoredPolicy] is a function
 // of the document alone, so that all nodes read it alike.
 //
 // No message of this package repeats a password hash or a secret.

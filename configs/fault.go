@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"go.yaml.in/yaml/v3"
 )
 
 // A Fault is one thing that is wrong with a document.
@@ -57,6 +59,10 @@ type checker struct {
 	lines  map[string]int  // line of each key that the document has; nil for a struct that was never a document
 	faulty map[string]bool // keys that have a fault
 	faults Faults
+
+	text   []byte       // the document in UTF-8
+	stored bool         // the document is from the replicated state
+	padded []*yaml.Node // numbers with leading zeros, in the order of the document
 }
 
 func newChecker(file string) *checker {
@@ -97,6 +103,7 @@ func (c *checker) err() error {
 	if len(c.faults) == 0 {
 		return nil
 	}
+	c.nameLookalikes()
 	slices.SortStableFunc(c.faults, func(a, b Fault) int { return a.Line - b.Line })
 	return c.faults
 }

@@ -26,8 +26,11 @@ func FuzzParseNode(f *testing.F) {
 func FuzzParsePolicy(f *testing.F) {
 	seed(f, "policy.yaml", "testdata/bad/policy-*.yaml")
 	f.Fuzz(func(t *testing.T, b []byte) {
-		p, err := ParsePolicy("p", b)
+		p, doc, err := PolicyDocument("p", b)
 		if err == nil {
+			if stored, err := ParseStoredPolicy("p", doc); err != nil || normal(t, stored) != normal(t, p) {
+				t.Errorf("the stored form %q is another policy: %v", doc, err)
+			}
 			if err := p.Validate(); err != nil {
 				t.Errorf("accepted, but %v", err)
 			}

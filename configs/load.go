@@ -6,6 +6,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"smppbridge/configs/credfile"
@@ -60,9 +61,30 @@ func loadNode(path string, files bool) (*Node, error) {
 }
 
 // ParsePolicy reads a policy from the document b over the defaults and validates it. Faults call the document
-// name. It is a function of b alone: every node reads a replicated policy alike.
-func ParsePolicy(name string, b []byte) (*Policy, error) {
-	p, c := &Policy{}, newChecker(name)
+// name. It is a function of b alone.
+func ParsePolicy(name string, b []byte) (*Policy, error) { return parsePolicy(newChecker(name), b) }
+
+// PolicyDocument is like [ParsePolicy], and also returns the document to store: b in UTF-8, without a byte order
+// mark and without leading zeros in numbers. Nodes of every version read that form alike.
+func PolicyDocument(name string, b []byte) (*Policy, []byte, error) {
+	c := newChecker(name)
+	p, err := parsePolicy(c, b)
+	if err != nil {
+		return nil, nil, err
+	}
+	return p, c.withoutLeadingZeros(), nil
+}
+
+// ParseStoredPolicy reads a policy from the replicated state. Only the first release stored numbers with leading
+// zeros. They stay octal, so that the policy stays valid and all nodes read it alike.
+func ParseStoredPolicy(name string, b []byte) (*Policy, error) {
+	c := newChecker(name)
+	c.stored = true
+	return parsePolicy(c, b)
+}
+
+func parsePolicy(c *checker, b []byte) (*Policy, error) {
+	p := &Policy{}
 	p.setDefaults()
 	c.decode(b, p)
 	if !c.faulty[""] {
@@ -163,9 +185,21 @@ func (cb Callback) ReadSecret() (string, error) {
 	if err != nil {
 		return "", fmt.Errorf("read callback secret: %s: %w", cb.SecretFile, err)
 	}
-	secret := strings.TrimSpace(text)
+	secret := secretIn(text)
 	if !secretShape.MatchString(secret) {
 		return "", fmt.Errorf("read callback secret: %s: %w", cb.SecretFile, errSecret)
 	}
 	return secret, nil
+}
+
+// secretIn returns the value in a secret file, or "" unless there is exactly one.
+func secretIn(content string) string {
+	lines := slices.DeleteFunc(credfile.Lines(credfile.Folded(content)), credfile.Line.IsComment)
+	switch {
+	case len(lines) != 1:
+		return ""
+	case credfile.NameEndsIn(lines[0].Name, "secret"):
+		return credfile.Value(lines[0].Raw)
+	}
+	return credfile.Value(lines[0].Text)
 }

@@ -8,7 +8,6 @@ import (
 	"os"
 	"path/filepath"
 	"strconv"
-	"strings"
 	"time"
 
 	"smppbridge/configs/credfile"
@@ -92,15 +91,11 @@ func profileKeys(name string) func(string) (Keys, error) {
 func profile(text, section string) map[string]string {
 	values := map[string]string{}
 	inside := false
-	for _, line := range strings.Split(text, "\n") {
-		line = strings.TrimSpace(line)
-		switch {
-		case line == "" || line[0] == '#' || line[0] == ';':
-		case line[0] == '[':
-			inside = strings.TrimSpace(strings.Trim(line, "[]")) == section
-		case inside:
-			name, value, _ := strings.Cut(line, "=")
-			values[strings.TrimSpace(name)] = credfile.Unquote(strings.TrimSpace(value))
+	for _, line := range credfile.Lines(credfile.Folded(text)) {
+		if name, ok := line.Section(); ok {
+			inside = name == section
+		} else if inside {
+			values[line.Name] = credfile.Value(line.Raw)
 		}
 	}
 	return values

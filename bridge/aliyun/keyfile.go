@@ -1,10 +1,13 @@
 package aliyun
 
 import (
+	"encoding/csv"
 	"errors"
 	"fmt"
 	"io/fs"
 	"os"
+	"regexp"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -31,10 +34,9 @@ type keyFile struct {
 }
 
 // FromFile reads an AccessKey from a file: two lines, id and secret (a third may hold a security
-// token), or lines `access_key_id: …`, `access_key_secret: …` and `security_token: …`. The file
-// is read again when it has changed, at most once a second; while it cannot be read or understood
-// there are no keys. It must not be readable by group or others, unless it lies in the directory
-// that systemd's LoadCredential made ($CREDENTIALS_DIRECTORY), which is private as a whole.
+// token), lines that name access_key_id, access_key_secret and security_token, or the console's
+// AccessKey.csv. The file is read again when it has changed, at most once a second; while it cannot
+// be read or understood there are no keys. It must be private: see [credfile.ReadPrivate].
 func FromFile(path string) (Credentials, error) {
 	return newKeyFile(path, parseKeys)
 }
@@ -84,28 +86,114 @@ func (f *keyFile) read() (Keys, error) {
 	return keys, nil
 }
 
-// parseKeys understands both forms of a key file.
-func parseKeys(text string) (Keys, error) {
-	var bare []string
-	named := map[string]string{}
-	for _, line := range strings.Split(text, "\n") {
-		line = strings.TrimSpace(line)
-		if line == "" || line[0] == '#' || line == "---" {
-			continue
-		}
-		name, value, found := strings.Cut(line, ":")
-		if !found {
-			bare = append(bare, line)
-			continue
-		}
-		named[strings.TrimSpace(name)] = credfile.Unquote(strings.TrimSpace(value))
+var (
+	errKeyForm = errors.New("want two lines, id and secret, or the keys access_key_id and access_key_secret, or the console's AccessKey.csv")
+	// keyNames are the parts of a key, in the order of a file without names.
+	keyNames = [3]string{"access_key_id", "access_key_secret", "security_token"}
+	// fileSyntax matches the remains of an unknown file format, and placeholders.
+	fileSyntax = regexp.MustCompile(`[,"'<>{}]|^[$\[]|;$|\*\*\*`)
+)
+
+// keyLines has a line for each of keyNames, with the value in Raw.
+type keyLines [len(keyNames)]credfile.Line
+
+// parseKeys reads every form of a key file. It refuses an unclear file, because a node
+// with a wrong key accepts messages and cannot send them.
+func parseKeys(content string) (Keys, error) {
+	found, err := findKey(slices.DeleteFunc(credfile.Lines(credfile.Folded(content)), credfile.Line.IsComment))
+	if err != nil {
+		return Keys{}, err
 	}
-	switch {
-	case len(named) == 0 && (len(bare) == 2 || len(bare) == 3):
-		bare = append(bare, "")
-		return newKeys(bare[0], bare[1], bare[2])
-	case len(bare) == 0 && named["access_key_id"] != "" && named["access_key_secret"] != "":
-		return newKeys(named["access_key_id"], named["access_key_secret"], named["security_token"])
+	var values [len(keyNames)]string
+	for i, line := range found {
+		values[i] = credfile.Value(line.Raw)
+		if !printable(values[i]) || fileSyntax.MatchString(values[i]) {
+			return Keys{}, fmt.Errorf("line %d: %s has spaces, punctuation or other characters that no key has", line.Number, keyNames[i])
+		}
 	}
-	return Keys{}, errors.New("want two lines, id and secret, or the keys access_key_id and access_key_secret")
+	if i := slices.Index(values[:2], ""); i >= 0 {
+		return Keys{}, fmt.Errorf("%s is missing; %w", keyNames[i], errKeyForm)
+	}
+	return newKeys(values[0], values[1], values[2])
+}
+
+// keyPart returns the index in keyNames for any spelling of a name, or -1.
+func keyPart(name string) int {
+	return slices.IndexFunc(keyNames[:], func(known string) bool {
+		return credfile.NameEndsIn(name, strings.ReplaceAll(known, "_", ""))
+	})
+}
+
+// findKey chooses the form of the file.
+func findKey(lines []credfile.Line) (found keyLines, err error) {
+	if slices.ContainsFunc(lines, func(l credfile.Line) bool { return keyPart(l.Name) >= 0 }) {
+		return namedKey(lines)
+	}
+	for i, line := range lines {
+		for _, comma := range ",;\t" {
+			if header := csvCells(line.Text, comma); len(header) > 1 && slices.ContainsFunc(header, func(s string) bool { return keyPart(s) == 0 }) {
+				return tableKey(header, lines[i+1:], comma)
+			}
+		}
+		// Base64 may end in "=". Elsewhere the character follows an unknown name.
+		if i >= len(found) || strings.ContainsAny(strings.TrimRight(credfile.Value(line.Text), "="), "=:") {
+			return found, fmt.Errorf("line %d: %w", line.Number, errKeyForm)
+		}
+		found[i] = credfile.Line{Number: line.Number, Raw: line.Text}
+	}
+	return found, nil
+}
+
+// namedKey reads YAML, environment, properties and INI files. Of two lines with one
+// name the last counts. A name from keyNames goes before other spellings.
+func namedKey(lines []credfile.Line) (found keyLines, err error) {
+	sections := 0
+	for _, line := range lines {
+		if _, ok := line.Section(); ok {
+			sections++
+		}
+		if sections > 1 || sections == 1 && line.Name == "role_arn" {
+			return found, fmt.Errorf("line %d: a file with several profiles or a role needs source: profile", line.Number)
+		}
+		switch i := keyPart(line.Name); {
+		case i < 0:
+		case found[i].Name == "" || found[i].Name == line.Name || line.Name == keyNames[i]:
+			found[i] = line
+		case found[i].Name != keyNames[i] && found[i].Raw != line.Raw:
+			return found, fmt.Errorf("line %d: a second %s; keep one key in the file", line.Number, keyNames[i])
+		}
+	}
+	return found, nil
+}
+
+// tableKey reads the rows of a CSV file with one key.
+func tableKey(header []string, rows []credfile.Line, comma rune) (found keyLines, err error) {
+	for _, row := range rows {
+		cells := csvCells(row.Text, comma)
+		switch {
+		case len(cells) != len(header):
+			return found, fmt.Errorf("line %d: want %d columns, as in the header", row.Number, len(header))
+		case strings.Join(cells, "") == "":
+			continue
+		case found[0].Number != 0:
+			return found, fmt.Errorf("line %d: a second key; keep one key in the file", row.Number)
+		}
+		for column, name := range header {
+			if i := keyPart(name); i >= 0 {
+				found[i] = credfile.Line{Number: row.Number, Raw: cells[column]}
+			}
+		}
+	}
+	return found, nil
+}
+
+// csvCells returns the cells of a line, or nil if it is not CSV.
+func csvCells(line string, comma rune) []string {
+	r := csv.NewReader(strings.NewReader(line))
+	r.Comma = comma
+	cells, err := r.Read()
+	if err != nil {
+		return nil
+	}
+	return cells
 }

@@ -144,7 +144,7 @@ func (c *Current) load(p *store.Policy) error {
 		c.inForce.Store(&Policy{})
 		return nil
 	}
-	doc, err := configs.ParsePolicy(fmt.Sprintf("policy version %d", p.Version), p.Doc)
+	doc, err := configs.ParseStoredPolicy(fmt.Sprintf("policy version %d", p.Version), p.Doc)
 	if err != nil {
 		return err
 	}

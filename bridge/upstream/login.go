@@ -22,8 +22,8 @@ var (
 	errNoCert = errors.New("no certificate in it")
 )
 
-// FromFile reads a login from a file: two lines, system_id and password, or lines `system_id: …` and `password: …`. It must
-// not be readable by group or others, unless it lies in the directory that systemd's LoadCredential made. caFile, if not
+// FromFile reads a login from a file: two lines, system_id and password, or lines that name them. It must
+// be private: see [credfile.ReadPrivate]. caFile, if not
 // empty, has the certificates (PEM) by which message centres are known, instead of the system's. Both must be readable now.
 func FromFile(file, caFile string) (*Credentials, error) {
 	c := &Credentials{file: file, ca: caFile}
@@ -51,7 +51,7 @@ func (c *Credentials) login() (login, error) {
 // Authorities returns the path and the content of ca_file. The content is empty without a readable file.
 func (c *Credentials) Authorities() (path string, content []byte) {
 	text, _ := credfile.Read(c.ca, maxFile) // the next bind reports the error
-	return c.ca, []byte(text)
+	return c.ca, credfile.PEM([]byte(text))
 }
 
 // roots are nil for the system's.
@@ -64,36 +64,65 @@ func (c *Credentials) roots() (*x509.CertPool, error) {
 		return nil, fmt.Errorf("ca_file: %w", err)
 	}
 	pool := x509.NewCertPool()
-	if !pool.AppendCertsFromPEM([]byte(text)) {
+	if !pool.AppendCertsFromPEM(credfile.PEM([]byte(text))) {
 		return nil, fmt.Errorf("ca_file: %w", errNoCert)
 	}
 	return pool, nil
 }
 
-// parseLogin understands both forms of the file. A password may have any character but an end of line; in the form with
-// keys one pair of quotes is taken off it.
-func parseLogin(text string) (login, error) {
-	var lines []string
-	for line := range strings.Lines(text) {
-		if line = strings.TrimRight(line, "\r\n"); line != "" && line[0] != '#' && line != "---" {
-			lines = append(lines, line)
+// parseLogin reads both forms of the file. A password may have any character but a line end and NUL.
+func parseLogin(content string) (l login, err error) {
+	lines := credfile.Lines(credfile.Text([]byte(content)))
+	if len(lines) == 2 && !hasNames(lines[0], lines[1]) {
+		l = login{lines[0].Text, lines[1].Text}
+		// The first line shows whether the file has quotes or comments.
+		if id := credfile.Value(l.systemID); id != strings.TrimSpace(l.systemID) {
+			l = login{id, credfile.Value(l.password)}
 		}
+	} else if l, err = namedLogin(lines); err != nil {
+		return login{}, err
 	}
-	if len(lines) != 2 {
+	if l.systemID == "" || l.password == "" || strings.Contains(l.systemID+l.password, "\x00") {
 		return login{}, errForm
 	}
-	named := make(map[string]string, 2)
+	return l, nil
+}
+
+// hasNames reports whether a file of two lines has names. The second line alone
+// does not decide, because a password may look like a name with a value.
+func hasNames(first, second credfile.Line) bool {
+	return second.Name == "system_id" || first.Name == "system_id" ||
+		first.Name != "" && second.Name != "" && (namesID(first) || namesPassword(first) || namesPassword(second))
+}
+
+func namesID(l credfile.Line) bool {
+	return credfile.NameEndsIn(l.Name, "systemid", "username", "user", "账号", "用户名")
+}
+
+func namesPassword(l credfile.Line) bool {
+	return credfile.NameEndsIn(l.Name, "password", "passwd", "密码")
+}
+
+// namedLogin reads YAML, environment and INI files.
+func namedLogin(lines []credfile.Line) (login, error) {
+	var id, password credfile.Line
 	for _, line := range lines {
-		if name, value, ok := strings.Cut(line, ":"); ok {
-			named[strings.TrimSpace(name)] = credfile.Unquote(strings.TrimSpace(value))
+		switch {
+		case namesID(line) && id.Number == 0:
+			id = line
+		case namesPassword(line) && password.Number == 0:
+			password = line
+		case namesID(line) || namesPassword(line):
+			return login{}, fmt.Errorf("line %d: a second system_id or password; keep one login in the file", line.Number)
 		}
 	}
-	l := login{lines[0], lines[1]}
-	if id, ok := named["system_id"]; ok {
-		l = login{id, named["password"]}
-	}
-	if l.systemID == "" || l.password == "" {
-		return login{}, errForm
+	l := login{credfile.Value(id.Raw), credfile.Value(password.Raw)}
+	// After "password:", an unquoted password runs to the end of the line and may contain " #".
+	// A comment after the system_id shows that the file has comments.
+	name, _, _ := strings.Cut(password.Text, ":")
+	whole := credfile.Unquote(password.Raw)
+	if strings.TrimSpace(name) == "password" && l.systemID == credfile.Unquote(id.Raw) && strings.HasPrefix(whole, l.password) {
+		l.password = whole
 	}
 	return l, nil
 }

@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus/testutil"
+
+	"smppbridge/configs/certs"
 )
 
 func TestLoginFile(t *testing.T) {
@@ -19,6 +21,22 @@ func TestLoginFile(t *testing.T) {
 		{"two lines", "esme\npa:ss word\n", login{"esme", "pa:ss word"}, ""},
 		{"keys", "---\n# ours\nsystem_id: esme\npassword: \"pa: ss\"\n", login{"esme", "pa: ss"}, ""},
 		{"keys, other order", "password: x\r\nsystem_id: esme\r\n", login{"esme", "x"}, ""},
+		{"byte order mark", "\uFEFFesme\r\nx\r\n", login{"esme", "x"}, ""},
+		{"UTF-16", "\xff\xfea\x00\n\x00b\x00", login{"a", "b"}, ""},
+		{"CR", "esme\rx\r", login{"esme", "x"}, ""},
+		{"environment", "export SMPP_SYSTEM_ID=esme\nSMPP_PASSWORD='a #=b' # ours\nPORT=1\n", login{"esme", "a #=b"}, ""},
+		{"INI", "[smsc]\nusername = esme\npassword = a#b ; ours\n", login{"esme", "a#b"}, ""},
+		{"full-width colons", "system_id：esme\npassword：ａ\n", login{"esme", "ａ"}, ""},
+		{"comments", "system_id: esme # ours\npassword: x # new\n", login{"esme", "x"}, ""},
+		{"comment after quotes", "system_id: esme\npassword: 'x' # new\n", login{"esme", "x"}, ""},
+		{"quotes", "'esme'\n'x'\n", login{"esme", "x"}, ""},
+		{"password with #", "system_id: esme\npassword: a #1\n", login{"esme", "a #1"}, ""},
+		{"password with quotes", "esme\n\"x\" \n", login{"esme", "\"x\" "}, ""},
+		{"password like a key", "esme\nuser=1\n", login{"esme", "user=1"}, ""},
+		{"password like a comment", "esme\n;x\n", login{"esme", ";x"}, ""},
+		{"password in GBK", "esme\n\xc3\xdc\n", login{"esme", "\xc3\xdc"}, ""},
+		{"unknown name", "who=esme\npassword=x\n", login{}, "want two lines"},
+		{"two logins", "system_id=esme\npassword=x\nsystem_id=b\n", login{}, "line 3"},
 		{"one line", "esme\n", login{}, "want two lines"},
 		{"three lines", "a\nb\nc\n", login{}, "want two lines"},
 		{"no password", "system_id: esme\nother: x\n", login{}, "want two lines"},
@@ -72,6 +90,24 @@ func TestLoginFilePrivate(t *testing.T) {
 	}
 	if _, err := FromFile(file, file); err == nil {
 		t.Error("a ca_file without certificates was taken")
+	}
+}
+
+func TestLoginFileWithMarkedAuthority(t *testing.T) {
+	ca, err := certs.NewAuthority(time.Now(), time.Hour)
+	if err != nil {
+		t.Fatal(err)
+	}
+	pair, err := ca.Pair()
+	if err != nil {
+		t.Fatal(err)
+	}
+	c := Credentials{ca: filepath.Join(t.TempDir(), "ca")}
+	if err := os.WriteFile(c.ca, append([]byte("# joined by cat\n\uFEFF"), pair.Cert...), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := c.roots(); err != nil {
+		t.Error(err)
 	}
 }
 

@@ -90,7 +90,7 @@ func readPolicy(cfg *configs.Node) ([]byte, error) {
 	if err != nil {
 		return nil, fmt.Errorf("policy.file: %w", err)
 	}
-	p, err := configs.ParsePolicy(file, b)
+	p, b, err := configs.PolicyDocument(file, b)
 	if err != nil {
 		return nil, err
 	}

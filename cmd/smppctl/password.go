@@ -8,6 +8,9 @@ import (
 
 	"github.com/alexedwards/argon2id"
 	"github.com/spf13/cobra"
+
+	"smppbridge/configs/credfile"
+	"smppbridge/configs/textfile"
 )
 
 // hashParams cost one bind about 20 ms and 19 MiB: OWASP's smaller recommendation for argon2id. A node
@@ -43,6 +46,9 @@ an echo on the terminal:
 				fmt.Fprintf(cmd.ErrOrStderr(), "smppctl: the password has %d octets; SMPP 3.4 gives it %d, and some clients send no more\n",
 					len(password), passwordMax)
 			}
+			if credfile.Unquote(strings.TrimSpace(textfile.Fold(password))) != password {
+				fmt.Fprintln(cmd.ErrOrStderr(), "smppctl: the password has quotes or spaces around it, or unusual characters; clients must send them too")
+			}
 			hash, err := argon2id.CreateHash(password, hashParams())
 			if err != nil {
 				return fmt.Errorf("hash password: %w", err)
@@ -59,7 +65,7 @@ func readPassword(r io.Reader) (string, error) {
 	if err != nil {
 		return "", fmt.Errorf("read password: %w", err)
 	}
-	password := strings.TrimSuffix(strings.TrimSuffix(string(b), "\n"), "\r")
+	password := strings.TrimSuffix(strings.TrimSuffix(credfile.Text(b), "\n"), "\r")
 	switch {
 	case password == "":
 		return "", errors.New("read password: there is none on standard input")

@@ -36,3 +36,16 @@ func TestReadPasswordIsBounded(t *testing.T) {
 		t.Errorf("got %q, %v", got, err)
 	}
 }
+
+func TestReadPasswordDropsOnlyTheFileEncoding(t *testing.T) {
+	for input, want := range map[string]string{
+		"\uFEFFpw\r\n":                   "pw",
+		"\xff\xfep\x00w\x00\r\x00\n\x00": "pw",
+		"\xc3\xdc\xc2\xeb\n":             "\xc3\xdc\xc2\xeb",
+		"\"ａ\" #1 \n":                    "\"ａ\" #1 ",
+	} {
+		if got, err := readPassword(strings.NewReader(input)); got != want || err != nil {
+			t.Errorf("%q: got %q, %v, want %q", input, got, err, want)
+		}
+	}
+}

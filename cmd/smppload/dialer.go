@@ -8,6 +8,8 @@ import (
 	"net"
 	"os"
 	"strings"
+
+	"smppbridge/configs/credfile"
 )
 
 // A dialer makes the connections of a fleet, to one node or to several of a cluster.
@@ -43,7 +45,7 @@ func newDialer(addrs string, o tlsOptions) (*dialer, error) {
 		return nil, err
 	}
 	d.tls.RootCAs = x509.NewCertPool()
-	if !d.tls.RootCAs.AppendCertsFromPEM(pem) {
+	if !d.tls.RootCAs.AppendCertsFromPEM(credfile.PEM(pem)) {
 		return nil, errors.New("no certificate in the file")
 	}
 	return d, nil

@@ -13,6 +13,8 @@ import (
 	"math/big"
 	"net"
 	"time"
+
+	"smppbridge/configs/credfile"
 )
 
 // clockSkew is how far back a certificate's time begins: the clocks of those who check it may be late.
@@ -60,7 +62,7 @@ func NewAuthority(now time.Time, lasts time.Duration) (*Authority, error) {
 
 // ReadAuthority reads what [Authority.Pair] returned.
 func ReadAuthority(p Pair) (*Authority, error) {
-	pair, err := tls.X509KeyPair(p.Cert, p.Key)
+	pair, err := tls.X509KeyPair(credfile.PEM(p.Cert), credfile.PEM(p.Key))
 	if err != nil {
 		return nil, err
 	}

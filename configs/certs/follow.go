@@ -13,6 +13,8 @@ import (
 	"os"
 	"sync"
 	"time"
+
+	"smppbridge/configs/credfile"
 )
 
 // lookEvery is how often the files are looked at.
@@ -101,7 +103,7 @@ func (f *follower) read() ([][]byte, error) {
 		if err != nil {
 			return pems, fmt.Errorf("read TLS %s: %w", file.what, err)
 		}
-		pems = append(pems, b)
+		pems = append(pems, credfile.PEM(b))
 	}
 	return pems, nil
 }

@@ -2,7 +2,8 @@
 // login's receiver is known. Those with secrets are private, or lie in the directory that systemd's LoadCredential made
 // ($CREDENTIALS_DIRECTORY).
 //
-// What the lines of a file mean is its reader's. No error of this package has a path, which the configuration names
+// text.go decodes a file and splits it into names and values; the caller knows their meaning.
+// No error of this package has a path, which the configuration names
 // anyway, or anything that is in a file.
 package credfile
 
@@ -15,12 +16,12 @@ import (
 )
 
 // ErrOpen is returned by ReadPrivate for a file that others can read.
-var ErrOpen = errors.New("readable by group or others; chmod 0600")
+var ErrOpen = errors.New("readable by group or others; chmod 0600, or 0440 with owner root and the node's own group")
 
 var errNotRegular = errors.New("not a regular file")
 
 // ReadPrivate reads at most limit octets of a file that holds secrets. It must not be readable by group or others,
-// unless it lies in systemd's directory, which is private as a whole.
+// unless it lies in systemd's directory, which is private as a whole, or root owns it and shares it with a group of this process.
 func ReadPrivate(path string, limit int64) (string, error) {
 	return read(path, limit, true)
 }
@@ -43,7 +44,7 @@ func read(path string, limit int64, private bool) (string, error) {
 		return "", WithoutPath(err)
 	case !info.Mode().IsRegular():
 		return "", errNotRegular
-	case private && info.Mode().Perm()&0o077 != 0 && !inCredentialsDirectory(path):
+	case private && info.Mode().Perm()&0o077 != 0 && !inCredentialsDirectory(path) && !sharedByRoot(info):
 		return "", ErrOpen
 	}
 	text, err := io.ReadAll(io.LimitReader(file, limit))

@@ -21,15 +21,23 @@ const byteOrderMark = "\uFEFF"
 
 var lineEnds = strings.NewReplacer("\r\r\n", "\n", "\r\n", "\n", "\r", "\n", "\u0085", "\n", "\u2028", "\n", "\u2029", "\n")
 
+// An EncodingError names the first line of a binary or damaged file that cannot be read.
+type EncodingError struct{ Line int }
+
+// Error returns the line and the remedy.
+func (e EncodingError) Error() string {
+	return fmt.Sprintf("line %d: not text in UTF-8, UTF-16 or GB18030; save the file as UTF-8 text", e.Line)
+}
+
 // Decode returns the text of a file in UTF-8, UTF-16 or GB18030, which includes
-// GBK. It removes the byte order mark, and all line ends become LF. The error
-// for a binary or damaged file names the first line that cannot be read.
+// GBK. It removes the byte order mark, and all line ends become LF. Every error
+// is an [EncodingError].
 func Decode(data []byte) (string, error) {
 	text, complete := toUTF8(data)
 	text, _, hasNUL := strings.Cut(text, "\x00")
 	text = lineEnds.Replace(strings.TrimLeft(text, byteOrderMark))
 	if !complete || hasNUL {
-		return "", fmt.Errorf("line %d: not text in UTF-8, UTF-16 or GB18030; save the file as UTF-8 text", 1+strings.Count(text, "\n"))
+		return "", EncodingError{Line: 1 + strings.Count(text, "\n")}
 	}
 	return text, nil
 }

@@ -1,0 +1,76 @@
+package aliyun
+
+import (
+	"strings"
+	"testing"
+
+	"golang.org/x/text/encoding"
+	"golang.org/x/text/encoding/simplifiedchinese"
+	"golang.org/x/text/encoding/unicode"
+)
+
+const commentedProfile = "[default] # 生产\ntype = access_key ; 长期\naccess_key_id = LTAI1 # 甲\naccess_key_secret = 's#1' # 乙\n"
+
+func TestKeyFilesAsUsersSaveThem(t *testing.T) {
+	for _, text := range []string{
+		"LTAI1\ns#1\n",
+		"LTAI1\rs#1\r",
+		"“LTAI1”\u3000# 生产\n's#1'\u200b\n",
+		"export ALIBABA_CLOUD_ACCESS_KEY_ID=\"LTAI1\"\nexport ALIBABA_CLOUD_ACCESS_KEY_SECRET=s#1\nREGION=x\n",
+		"aliyun.sms.accessKeyId=LTAI1\naliyun.sms.accessKeySecret=s#1\n",
+		"AccessKey ID：LTAI1\nAccessKey Secret：s#1\n",
+		"access_key_id: LTAI1\naccess_key_secret: s#1\nold.access_key_id: other\n",
+		"AccessKey ID,AccessKey Secret\r\nLTAI1,s#1\r\n",
+		"\"用户\";\"AccessKeySecret\";\"AccessKeyId\"\n\"甲\";\"s#1\";\"LTAI1\"\n;;\n",
+		"Password\tAccessKeyId\tAccessKeySecret\n\tLTAI1\ts#1\n",
+		commentedProfile,
+	} {
+		for _, e := range []encoding.Encoding{unicode.UTF8, unicode.UTF8BOM, simplifiedchinese.GB18030, unicode.UTF16(unicode.LittleEndian, unicode.UseBOM)} {
+			saved, err := e.NewEncoder().String(text)
+			if err != nil {
+				t.Fatal(err)
+			}
+			c, err := FromFile(writeKeyFile(t, t.TempDir(), saved, 0o600))
+			if err != nil {
+				t.Errorf("%q in %v: %v", text, e, err)
+				continue
+			}
+			wantKeys(t, c, "LTAI1", "s#1", "")
+		}
+	}
+}
+
+func TestUnclearKeyFilesAreRefused(t *testing.T) {
+	for text, want := range map[string]string{
+		"# ours\nUSER=LTAI1\nPASS=secret1\n":                   "line 2:",
+		"name,value\nLTAI1,secret1\n":                          "line 1:",
+		"LTAI1\n\"secret1\n":                                   "line 2:",
+		"LTAI1\nPASS=secret1\n":                                "line 2:",
+		"access_key_id: LTAI1\naccess_key_secret: ${SECRET}\n": "line 2:",
+		"AccessKeyId,AccessKeySecret\nLTAI1\n":                 "line 2:",
+		"AccessKeyId,AccessKeySecret\nLTAI1,secret1\nb,c\n":    "line 3:",
+		commentedProfile + "[test]\naccess_key_id = b\n":       "line 5:",
+		commentedProfile + "role_arn = acs:ram::1:role/r\n":    "line 5:",
+	} {
+		_, err := FromFile(writeKeyFile(t, t.TempDir(), text, 0o600))
+		if err == nil || !strings.Contains(err.Error(), want) || strings.Contains(err.Error(), "LTAI1") || strings.Contains(err.Error(), "secret1") {
+			t.Errorf("%q: got %v, want %q and no key", text, err, want)
+		}
+	}
+}
+
+func TestProfileWithComments(t *testing.T) {
+	c, err := FromProfile(writeKeyFile(t, t.TempDir(), "\uFEFF"+commentedProfile, 0o600), "default", nil)
+	if err != nil {
+		t.Fatal(err)
+	}
+	wantKeys(t, c, "LTAI1", "s#1", "")
+}
+
+func TestKeyFileKeepsThePaddingOfAToken(t *testing.T) {
+	c, err := FromFile(writeKeyFile(t, t.TempDir(), "STS.a\nb=\nc+/d==\n", 0o600))
+	if err != nil {
+		t.Fatal(err)
+	}
+	wantKeys(t, c, "STS.a", "b=", "c+/d==")
+}

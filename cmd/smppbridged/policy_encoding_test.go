@@ -1,0 +1,25 @@
+package main
+
+import (
+	"log/slog"
+	"os"
+	"path/filepath"
+	"testing"
+
+	"smppbridge/configs"
+)
+
+// Released nodes refuse a byte order mark and read 0200 as 128. See configs.PolicyDocument.
+func TestPolicyFileIsStoredInPlainForm(t *testing.T) {
+	cfg := configs.DefaultNode()
+	cfg.Callback.Listen, cfg.Credentials = "", nil
+	cfg.Policy.File = filepath.Join(t.TempDir(), "policy.yaml")
+	if err := os.WriteFile(cfg.Policy.File, []byte("\uFEFFclasses: {notice: {batch: 020}}\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	opts, err := nodeOptions(&cfg, slog.New(slog.DiscardHandler))
+	if err != nil {
+		t.Fatal(err)
+	}
+	want(t, "document", string(opts.Policy), "classes: {notice: {batch: 20}}\n")
+}

@@ -1,0 +1,112 @@
+package credfile
+
+import (
+	"bytes"
+	"crypto/x509"
+	"encoding/pem"
+	"regexp"
+	"strings"
+
+	"smppbridge/configs/textfile"
+)
+
+// Text returns the content of a file that may hold a password. It decodes UTF-16,
+// and removes a byte order mark and CR line ends. Other bytes stay, also in GBK,
+// because the peer compares the bytes of a password.
+func Text(data []byte) string {
+	text := strings.TrimPrefix(string(data), "\uFEFF")
+	if bytes.IndexByte(data, 0) >= 0 {
+		if decoded, err := textfile.Decode(data); err == nil {
+			return decoded
+		}
+	}
+	if !strings.Contains(text, "\n") {
+		return strings.ReplaceAll(text, "\r", "\n")
+	}
+	return strings.ReplaceAll(text, "\r\n", "\n")
+}
+
+// Folded decodes and folds the content of a file whose values are ASCII. An unknown
+// encoding is no error, because it may affect only comments.
+func Folded(content string) string {
+	if text, err := textfile.Decode([]byte(content)); err == nil {
+		content = text
+	}
+	return textfile.Fold(content)
+}
+
+// PEM returns a certificate or key file in the form that encoding/pem reads.
+// The file is PEM in any text encoding, or one certificate in DER.
+func PEM(data []byte) []byte {
+	if _, err := x509.ParseCertificate(data); err == nil {
+		return pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: data})
+	}
+	return []byte(Folded(string(data)))
+}
+
+// A Line is a line of a file with secrets.
+type Line struct {
+	Number int    // from 1
+	Text   string // the whole line
+	Name   string // the name before "=" or ":"; empty if the line has none
+	Raw    string // the text after the name, with its quotes and comment
+}
+
+var (
+	assignment = regexp.MustCompile(`^\s*(?:export\s+|set\s+|\$env:)?([^=:：]+)[=:：](.*)$`)
+	quoted     = regexp.MustCompile(`^("[^"]*"|'[^']*')[\s\p{Zs}]*(?:[#;].*|//.*)?$`)
+	comment    = regexp.MustCompile(`[\s\p{Zs}]+(?:[#;]|//).*$`)
+	nameNoise  = strings.NewReplacer("_", "", "-", "", " ", "", `"`, "")
+)
+
+// Lines splits text. It omits empty lines, "---" and lines that begin with "#".
+// It keeps indented comments and those after ";", which may be passwords.
+func Lines(text string) []Line {
+	var lines []Line
+	for i, s := range strings.Split(text, "\n") {
+		if s = strings.TrimRight(s, "\r"); s == "" || s[0] == '#' || s == "---" {
+			continue
+		}
+		line := Line{Number: i + 1, Text: s}
+		if m := assignment.FindStringSubmatch(s); m != nil && !line.IsComment() {
+			line.Name, line.Raw = strings.TrimSpace(m[1]), strings.TrimSpace(m[2])
+		}
+		lines = append(lines, line)
+	}
+	return lines
+}
+
+// IsComment reports whether the line holds only spaces, "---" or a comment.
+func (l Line) IsComment() bool {
+	s := strings.TrimSpace(l.Text)
+	return s == "" || s == "---" || s[0] == '#' || s[0] == ';' || strings.HasPrefix(s, "// ")
+}
+
+// Section returns the name of the INI section that the line begins.
+func (l Line) Section() (name string, ok bool) {
+	rest, ok := strings.CutPrefix(strings.TrimSpace(l.Text), "[")
+	name, _, _ = strings.Cut(rest, "]")
+	return strings.TrimSpace(name), ok
+}
+
+// Value returns s without its quotes, surrounding spaces and comment.
+// After an unquoted value, a comment needs a space before it.
+func Value(s string) string {
+	s = strings.TrimSpace(s)
+	if m := quoted.FindStringSubmatch(s); m != nil {
+		return Unquote(m[1])
+	}
+	return Unquote(comment.ReplaceAllString(s, ""))
+}
+
+// NameEndsIn reports whether name ends in one of the lower-case words. It ignores
+// case, spaces, "_" and "-": "AccessKey ID" and "SMS_ACCESS_KEY_ID" end in "accesskeyid".
+func NameEndsIn(name string, words ...string) bool {
+	name = nameNoise.Replace(strings.ToLower(textfile.Fold(name)))
+	for _, word := range words {
+		if strings.HasSuffix(name, word) {
+			return true
+		}
+	}
+	return false
+}

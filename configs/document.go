@@ -1,0 +1,122 @@
+package configs
+
+import (
+	"bytes"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+	"unicode/utf8"
+
+	"go.yaml.in/yaml/v3"
+
+	"smppbridge/configs/textfile"
+)
+
+// readText sets c.text to b in UTF-8, or records a fault and returns false.
+// Plain UTF-8 stays as it is, because YAML has its own rules for line ends in a value.
+func (c *checker) readText(b []byte) bool {
+	plain := utf8.Valid(b) && bytes.IndexByte(b, 0) < 0 && !bytes.HasPrefix(b, []byte("\uFEFF"))
+	if !plain && len(b) <= maxDocument {
+		text, err := textfile.Decode(b)
+		if bad, ok := err.(textfile.EncodingError); ok {
+			c.lines[""] = bad.Line
+			c.addf("", "the line is not UTF-8, UTF-16 or GB18030 text; save the file as UTF-8")
+			return false
+		}
+		b = []byte(text)
+	}
+	if len(b) > maxDocument {
+		c.lines[""] = 0
+		c.addf("", "the document has %d bytes; allowed: %d", len(b), maxDocument)
+		return false
+	}
+	c.text = b
+	return true
+}
+
+var (
+	// yamlLine matches a line with its end, as the YAML parser counts lines.
+	yamlLine     = regexp.MustCompile(`.*?(?:\r\n|[\r\n\x{85}\x{2028}\x{2029}]|$)`)
+	leadingZeros = regexp.MustCompile(`^([-+]?)0[0_]*([0-9][0-9_]*)$`)
+	// freeText matches the parts of a line in which every character is allowed.
+	freeText = regexp.MustCompile(`"[^"]*"|'[^']*'|(?:^|\s)#.*|\btext: .*`)
+)
+
+// decimal returns the number n without leading zeros, which mean octal to the YAML package.
+func (c *checker) decimal(n *yaml.Node) *yaml.Node {
+	if c.stored || n.Style != 0 || !leadingZeros.MatchString(n.Value) {
+		return n
+	}
+	c.padded = append(c.padded, n)
+	return &yaml.Node{Kind: yaml.ScalarNode, Value: leadingZeros.ReplaceAllString(n.Value, "$1$2")}
+}
+
+// withoutLeadingZeros returns the document with its numbers as decimal has read them.
+func (c *checker) withoutLeadingZeros() []byte {
+	if len(c.padded) == 0 {
+		return c.text
+	}
+	lines := yamlLine.FindAllIndex(c.text, -1)
+	var out []byte
+	done := 0
+	for _, n := range c.padded {
+		at := lines[n.Line-1][0]
+		for range n.Column - 1 + len(n.Anchor) {
+			_, size := utf8.DecodeRune(c.text[at:])
+			at += size
+		}
+		at += bytes.Index(c.text[at:], []byte(n.Value))
+		out = append(append(out, c.text[done:at]...), leadingZeros.ReplaceAllString(n.Value, "$1$2")...)
+		done = at + len(n.Value)
+	}
+	return append(out, c.text[done:]...)
+}
+
+// nameLookalikes explains faults by characters that look like YAML's punctuation.
+// It checks each line with a fault and the next line, where the key's value may begin.
+// After a syntax error it checks all lines, because the parser often blames another one.
+func (c *checker) nameLookalikes() {
+	blamed := map[int]bool{}
+	for _, f := range c.faults {
+		blamed[f.Line] = true
+	}
+	var causes Faults
+	previous := 0
+	for i, line := range yamlLine.FindAllString(string(c.text), -1) {
+		if line = strings.Trim(freeText.ReplaceAllString(line, ""), " \r\n"); line == "" {
+			continue
+		}
+		if name := lookalike(line); name != "" && (c.faulty[""] || blamed[i+1] || blamed[previous]) {
+			causes = append(causes, Fault{File: c.file, Line: i + 1, Msg: name})
+		}
+		previous = i + 1
+	}
+	c.faults = slices.Concat(causes, c.faults)
+}
+
+// lookalike describes the first non-ASCII character of line, if it has an ASCII form or
+// is invisible. Punctuation after a Chinese character belongs to a value.
+func lookalike(line string) string {
+	const format = "%s is in this line; replace it with %s"
+	for _, c := range line {
+		switch folded := textfile.Fold(string(c)); {
+		case c < utf8.RuneSelf:
+		case folded == string(c):
+			return ""
+		case folded == "":
+			return fmt.Sprintf("an invisible character (%U) is in this line; remove it", c)
+		case folded == ":":
+			return fmt.Sprintf(format, "a full-width colon (：)", `":", and put a space before a value`)
+		case folded == ",":
+			return fmt.Sprintf(format, "a full-width comma", `","`)
+		case c == '\u3000':
+			return fmt.Sprintf(format, "a full-width space (U+3000)", "ordinary spaces")
+		case folded == " ":
+			return fmt.Sprintf(format, "a non-breaking or typographic space", "an ordinary space")
+		default:
+			return fmt.Sprintf(format, "a full-width or typographic character", "its ASCII form")
+		}
+	}
+	return ""
+}

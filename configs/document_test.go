@@ -1,0 +1,91 @@
+package configs
+
+import (
+	"os"
+	"path/filepath"
+	"reflect"
+	"strings"
+	"testing"
+
+	"golang.org/x/text/encoding"
+	"golang.org/x/text/encoding/simplifiedchinese"
+	"golang.org/x/text/encoding/unicode"
+)
+
+func TestDocumentsInOtherEncodings(t *testing.T) {
+	want, _ := ParsePolicy("p", []byte(minimalPolicy))
+	for _, e := range []encoding.Encoding{unicode.UTF8BOM, simplifiedchinese.GBK,
+		unicode.UTF16(unicode.LittleEndian, unicode.UseBOM), unicode.UTF16(unicode.BigEndian, unicode.IgnoreBOM)} {
+		b, _ := e.NewEncoder().Bytes([]byte(strings.ReplaceAll(minimalPolicy, "\n", "\r\n")))
+		if got, err := ParsePolicy("p", b); err != nil || !reflect.DeepEqual(got, want) {
+			t.Errorf("policy in %v: got %+v, %v", e, got, err)
+		}
+		b, _ = e.NewEncoder().Bytes([]byte("data_dir: /数据\n"))
+		if got, err := ParseNode("n", b); err != nil || got.DataDir != "/数据" {
+			t.Errorf("node in %v: got %+v, %v", e, got, err)
+		}
+	}
+}
+
+func TestLeadingZerosAreDecimal(t *testing.T) {
+	for number, want := range map[string]int{"0200": 200, "089": 89, "+0010": 10, "0_100": 100, "0x10": 16} {
+		p, err := ParsePolicy("p", []byte(strings.Replace(minimalPolicy, "system_id: a", "system_id: 007, rate: "+number+", burst: "+number, 1)))
+		if err != nil {
+			t.Errorf("%s: %v", number, err)
+		} else if a := p.Accounts[0]; a.Rate != float64(want) || a.Burst != want || a.SystemID != "007" {
+			t.Errorf("%s: got rate %v, burst %d, system_id %s, want %d and 007", number, a.Rate, a.Burst, a.SystemID, want)
+		}
+	}
+}
+
+func TestFaultsNameFullWidthCharacters(t *testing.T) {
+	for doc, want := range map[string]string{
+		"routes:\n  - name: r\n    qps：5\n    workers: 1\n": "p:3: a full-width colon",
+		"sync:\r\n\r\n  # 说明：\r\n  every：5m\r\n":            "p:4: a full-width colon",
+		"sync:\n\u3000every: 5m\n":                          "p:2: a full-width space",
+		"sync:\n  every:\u30005m\n":                         "p:2: a full-width space",
+		"sync:\n\u00a0\u00a0every: 5m\n":                    "p:2: a non-breaking",
+		"sync\u200b: {}\n":                                  "p:1: an invisible",
+		"routes: [{name: r，qps: 5}]\n":                      "p:1: a full-width comma",
+		"routes: [{name: r, qps: ５}]\n":                     "p:1: a full-width",
+	} {
+		if _, err := ParsePolicy("p", []byte(doc)); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("%q: got %v, want %q", doc, err, want)
+		}
+	}
+	doc := "templates:\n  - text: PIN：${v}\n    code: \"a：\" # b：\n    class: [\n"
+	if _, err := ParsePolicy("p", []byte(doc)); err == nil || strings.Contains(err.Error(), "full-width") {
+		t.Errorf("got %v, want no fault for texts and comments", err)
+	}
+}
+
+func TestSecretFilesAsUsersSaveThem(t *testing.T) {
+	const secret = "0123456789abcdef"
+	cb := Callback{Listen: "127.0.0.1:0", SecretFile: filepath.Join(t.TempDir(), "secret")}
+	wide, _ := unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().String(secret + "\r\n")
+	for _, text := range []string{"\uFEFF" + secret, wide, "# ours\n'" + secret + "'\n", "CALLBACK_SECRET=" + secret + " # ours\n"} {
+		if err := os.WriteFile(cb.SecretFile, []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		if got, err := cb.ReadSecret(); got != secret || err != nil {
+			t.Errorf("%q: got %q, %v", text, got, err)
+		}
+	}
+}
+
+func TestPolicyDocumentIsPlainUTF8AndDecimal(t *testing.T) {
+	const doc = "# 010\r\nsignatures: [甲]\rtemplates: [{code: SMS_1, text: \"😀码 010 ${v}\", class: otp, vars: {v: {min: @10, max: &a020 @20}}}]"
+	clean := strings.ReplaceAll(doc, "@", "")
+	for file, want := range map[string]string{clean: clean, strings.ReplaceAll(doc, "@", "0"): clean, "\uFEFF" + minimalPolicy: minimalPolicy} {
+		if _, got, err := PolicyDocument("p", []byte(file)); string(got) != want || err != nil {
+			t.Errorf("got %q, %v, want %q", got, err, want)
+		}
+	}
+}
+
+func TestStoredPolicyKeepsItsNumbers(t *testing.T) {
+	p, err := ParseStoredPolicy("p", []byte(strings.Replace(minimalPolicy, "v: {}", "v: {min: 011, max: 10}", 1)))
+	if err != nil || p.Templates[0].Vars["v"].Min != 9 {
+		t.Errorf("got %+v, %v, want min 9", p, err)
+	}
+}
