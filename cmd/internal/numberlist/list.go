@@ -35,6 +35,7 @@ type Number struct {
 
 var (
 	phoneHeader = regexp.MustCompile(`(?i)手机|手機|电话|電話|联系方式|^号码|^號碼|phone|mobile|msisdn|^tel\b`)
+	lostValue   = regexp.MustCompile(`^(?:#N/A|#[A-Z/0]+[!?])`) // the error of a formula
 	totalLabel  = regexp.MustCompile(`(?i)^(?:合计|总计|小计|合計|總計|共|total\b|sum\b)`)
 )
 
@@ -109,10 +110,14 @@ func (t table) list(columns []int) (list *List, err error) {
 	header := t.header()
 	for _, r := range t {
 		before := len(list.Numbers)
-		label := before == 0 || slices.Equal(r.fields, header) || totalLabel.MatchString(cmp.Or(r.fields...))
+		label := before == 0 || slices.Equal(r.fields, header)
+		total := totalLabel.MatchString(cmp.Or(r.fields...))
 		for _, column := range columns {
 			field, c := r.at(column)
-			if c.isText() && field != "" && !label {
+			if total && !c.certain { // a count or a sum
+				continue
+			}
+			if c.isText() && field != "" && (!label || lostValue.MatchString(field)) {
 				c.err = errNoNumber
 			}
 			if c.err != nil {

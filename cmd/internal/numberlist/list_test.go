@@ -29,7 +29,7 @@ func result(file string, opts Options) string {
 
 func TestFormsOfOneList(t *testing.T) {
 	for _, file := range []string{
-		"<A>\r<B>", "<A>, # was 13700000000\n<B>,", "<A>.0\n<B>.00", "<A>,0;x\n<B>,0;y", "1.3512340000E+10\n1.8612345678e10",
+		"<A>\r<B>", "Li,<A>\nTotal Ltd,<B>\nTotal,32124685678", "<A>, # was 13700000000\n<B>,", "<A>.0\n<B>.00", "<A>,0;x\n<B>,0;y", "1.3512340000E+10\n1.8612345678e10",
 		"<A>,<B>", "<A> <B>", "<A>、<B>", "<A>，<B>", "135 1234 0000 186 1234 5678", "Li,<A>/<B>", "Li,\"<A>\n<B>\"",
 		"+86 135 1234 0000\n(+86) 186-1234-5678", "0086 <A>\n86<B>", "１３５１２３４００００\n\u202d<B>\u202c",
 		"\"<A>\"\n'<B>", "=\"<A>\",x\n=\"<B>\",y", "\"13,512,340,000\"\n\"18,612,345,678.00\"", "1,\t<A>\t,x\n2,\t<B>\t,y",
@@ -57,6 +57,8 @@ func TestRefusals(t *testing.T) {
 		"1861234567.0":             "line 1, column 1",
 		"186****5678\n<A>":         "line 1, column 1",
 		"<A>\n3512340000":          "line 2, column 1",
+		"#N/A,Li\n<A>,Wu":          "line 1, column 1",
+		"Li,#REF!\nWu,<A>":         "line 1, column 2",
 		"<A>\nunknown":             "line 2, column 1",
 		"202701050001,1861234567":  "line 1, column 2",
 		"<A> 447700900123":         "unclear",

@@ -23,7 +23,12 @@ func splitText(data []byte, country string) (table, error) {
 	if err != nil {
 		return nil, err
 	}
-	text = commentLine.ReplaceAllString(text, "")
+	text = commentLine.ReplaceAllStringFunc(text, func(line string) string {
+		if lostValue.MatchString(line) {
+			return line
+		}
+		return ""
+	})
 	r := csv.NewReader(strings.NewReader(text))
 	r.Comma, r.FieldsPerRecord, r.LazyQuotes = findDelimiter(text), -1, true
 	r.TrimLeadingSpace = r.Comma != '\t'
