@@ -7,7 +7,6 @@ import (
 	"net/url"
 	"os"
 	"strings"
-	"text/tabwriter"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -107,15 +106,15 @@ func printBrakes(out io.Writer, a *adminapi.Brakes) error {
 		_, err := fmt.Fprintln(out, "nothing is stopped")
 		return err
 	}
-	table := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(table, "KIND\tNAME\tMODE\tSINCE\tBY\tWAITING\tREASON")
+	table := newTable(out)
+	table.rowf("KIND\tNAME\tMODE\tSINCE\tBY\tWAITING\tREASON")
 	for i := range a.Brakes {
 		b := &a.Brakes[i]
 		waiting := "-"
 		if b.Kind == "account" {
 			waiting = fmt.Sprint(b.Waiting)
 		}
-		fmt.Fprintf(table, "%s\t%s\t%s\t%s\t%s\t%s\t%s\n", b.Kind, b.Name, b.Mode, b.At.UTC().Format(time.DateTime), or(b.By, "-"),
+		table.rowf("%s\t%s\t%s\t%s\t%s\t%s\t%s", b.Kind, b.Name, b.Mode, b.At.UTC().Format(time.DateTime), or(b.By, "-"),
 			waiting, or(oneLine(b.Reason), "-"))
 	}
 	return table.Flush()

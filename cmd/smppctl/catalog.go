@@ -11,7 +11,6 @@ import (
 	"os"
 	"slices"
 	"strings"
-	"text/tabwriter"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -67,31 +66,31 @@ func askCatalog(cmd *cobra.Command, node adminapi.Client) (adminapi.Catalogs, er
 
 // printCatalogs writes the catalogs for people.
 func printCatalogs(out io.Writer, a *adminapi.Catalogs) error {
-	table := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
+	table := newTable(out)
 	for i := range a.Accounts {
 		c := &a.Accounts[i]
 		note := ""
 		if !c.Heeds {
 			note = ", not heeded: sync is off, or this is too old"
 		}
-		fmt.Fprintf(table, "account %s, asked at %s%s\n", c.Account, c.Seen.UTC().Format(time.DateTime), note)
-		fmt.Fprintln(table, "TEMPLATE\tTYPE\tSTATE\tNAME\tREASON")
+		table.rowf("account %s, asked at %s%s", c.Account, c.Seen.UTC().Format(time.DateTime), note)
+		table.rowf("TEMPLATE\tTYPE\tSTATE\tNAME\tREASON")
 		for _, t := range c.Templates {
 			state := string(t.State)
 			if slices.Contains(c.Differs, t.Code) {
 				state += ", differs from the policy"
 			}
-			fmt.Fprintf(table, "%s\t%s\t%s\t%s\t%s\n", t.Code, t.Type, state, or(oneLine(t.Name), "-"), or(oneLine(t.Reason), "-"))
+			table.rowf("%s\t%s\t%s\t%s\t%s", t.Code, t.Type, state, or(oneLine(t.Name), "-"), or(oneLine(t.Reason), "-"))
 		}
 		for _, code := range lackingOnes(c.Lacking.Templates) {
-			fmt.Fprintf(table, "%s\t-\tabsent\t-\t-\n", code)
+			table.rowf("%s\t-\tabsent\t-\t-", code)
 		}
-		fmt.Fprintln(table, "SIGNATURE\t\tSTATE\t\tREASON")
+		table.rowf("SIGNATURE\t\tSTATE\t\tREASON")
 		for _, s := range c.Signatures {
-			fmt.Fprintf(table, "%s\t\t%s\t\t%s\n", s.Name, s.State, or(oneLine(s.Reason), "-"))
+			table.rowf("%s\t\t%s\t\t%s", s.Name, s.State, or(oneLine(s.Reason), "-"))
 		}
 		for _, name := range lackingOnes(c.Lacking.Signatures) {
-			fmt.Fprintf(table, "%s\t\tabsent\t\t-\n", name)
+			table.rowf("%s\t\tabsent\t\t-", name)
 		}
 	}
 	return table.Flush()

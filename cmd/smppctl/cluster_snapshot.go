@@ -1,6 +1,7 @@
 package main
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -38,7 +39,7 @@ func saveSnapshot(cmd *cobra.Command, node adminapi.Client, name string) error {
 		return err
 	}
 	defer resp.Body.Close()
-	size, err := writeNew(name, resp.Body)
+	size, err := writeNew(cmd.Context(), name, resp.Body)
 	if err != nil {
 		return fmt.Errorf("write the snapshot: %w", err)
 	}
@@ -50,12 +51,14 @@ func saveSnapshot(cmd *cobra.Command, node adminapi.Client, name string) error {
 }
 
 // writeNew writes a backup beside name, and moves it there when it is checked and on disk.
-func writeNew(name string, r io.Reader) (size int64, err error) {
+func writeNew(ctx context.Context, name string, r io.Reader) (size int64, err error) {
 	temp, err := os.CreateTemp(filepath.Dir(name), filepath.Base(name)+".part-*") // mode 0600
 	if err != nil {
 		return 0, err
 	}
 	defer os.Remove(temp.Name()) // unless it was moved
+	// After Ctrl-C the process does not wait for the check of a large file.
+	defer context.AfterFunc(ctx, func() { os.Remove(temp.Name()) })()
 	size, err = io.Copy(temp, r)
 	if err == nil {
 		err = store.CheckBackup(temp, size)

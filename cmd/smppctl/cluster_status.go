@@ -5,7 +5,6 @@ import (
 	"io"
 	"net/http"
 	"strconv"
-	"text/tabwriter"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -57,11 +56,11 @@ func printCluster(out io.Writer, c *adminapi.Cluster) error {
 	if len(c.Members) == 0 {
 		return nil
 	}
-	table := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(table, "NODE\tADDRESS\tROLE\tHEARD\tBEHIND\tCLOCK\tVERSION")
+	table := newTable(out)
+	table.rowf("NODE\tADDRESS\tROLE\tHEARD\tBEHIND\tCLOCK\tVERSION")
 	for i := range c.Members {
 		m := &c.Members[i]
-		fmt.Fprintf(table, "%s\t%s\t%s\t%s\t%s\t%s\t%s\n", m.ID, m.Addr, memberRole(m), heard(c, m), behind(c, m), clockAhead(c, m), memberVersion(m))
+		table.rowf("%s\t%s\t%s\t%s\t%s\t%s\t%s", m.ID, m.Addr, memberRole(m), heard(c, m), behind(c, m), clockAhead(c, m), memberVersion(m))
 	}
 	return table.Flush()
 }

@@ -9,7 +9,6 @@ import (
 	"net/http"
 	"strconv"
 	"strings"
-	"text/tabwriter"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -76,18 +75,18 @@ func printIncoming(out io.Writer, a *adminapi.Incoming, full bool) error {
 		_, err := fmt.Fprintln(out, "none")
 		return err
 	}
-	table := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(table, "RECEIVED\tPHONE\tDEST_CODE\tTEXT")
+	table := newTable(out)
+	table.rowf("RECEIVED\tPHONE\tDEST_CODE\tTEXT")
 	for _, m := range a.Messages {
 		text := fmt.Sprintf("(length %d)", m.Characters)
 		if full {
 			text = strconv.Quote(m.Text)
 		}
 		dest := strings.Trim(strconv.Quote(or(m.DestCode, "-")), `"`)
-		fmt.Fprintf(table, "%s\t%s\t%s\t%s\n", m.ReceivedAt.UTC().Format(time.DateTime), m.Phone, dest, text)
+		table.rowf("%s\t%s\t%s\t%s", m.ReceivedAt.UTC().Format(time.DateTime), m.Phone, dest, text)
 	}
 	if more := a.Total - len(a.Messages); more > 0 {
-		fmt.Fprintf(table, "and %d more\n", more)
+		table.rowf("and %d more", more)
 	}
 	return table.Flush()
 }

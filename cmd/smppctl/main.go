@@ -28,7 +28,6 @@
 package main
 
 import (
-	"context"
 	"fmt"
 	"os"
 	"os/signal"
@@ -41,10 +40,12 @@ import (
 func main() { os.Exit(run()) }
 
 func run() int {
-	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM, os.Interrupt)
-	defer stop()
-	if err := newRoot().ExecuteContext(ctx); err != nil {
-		fmt.Fprintln(os.Stderr, "smppctl:", err)
+	signals := make(chan os.Signal, 2)
+	signal.Notify(signals, syscall.SIGTERM, os.Interrupt)
+	err := execute(newRoot(), os.Args[1:], signals)
+	signal.Stop(signals) // standard error may block, too
+	if err != nil {
+		fmt.Fprintln(&escapingWriter{out: os.Stderr}, "smppctl:", err)
 		return 1
 	}
 	return 0
@@ -52,14 +53,32 @@ func run() int {
 
 func newRoot() *cobra.Command {
 	root := &cobra.Command{
-		Use:           "smppctl",
-		Short:         "The operator's tool of smppbridge",
-		SilenceUsage:  true,
-		SilenceErrors: true,
+		Use:              "smppctl",
+		Short:            "The operator's tool of smppbridge",
+		SilenceUsage:     true,
+		SilenceErrors:    true,
+		PersistentPreRun: escapeOutput,
 	}
 	root.AddCommand(newHashPassword(), newConfig(), newPolicy(), newTemplate(), newSend(), newWhere(), newStatus(), newRoutes(), newUncertain(), newPause(), newResume(), newBrakes(), newCancel(),
 		newOutcomes(), newTrace(), newReconcile(), newOptOut(), newIncoming(), newCluster(), newVersion())
+	root.InitDefaultCompletionCmd()
+	refuseUnknownSubcommands(root)
 	return root
+}
+
+// refuseUnknownSubcommands makes an unknown subcommand an error in all groups below parent. Cobra does this only for
+// the root. A group without a subcommand prints its help.
+func refuseUnknownSubcommands(parent *cobra.Command) {
+	for _, group := range parent.Commands() {
+		refuseUnknownSubcommands(group)
+		if group.Runnable() {
+			continue
+		}
+		group.Args = cobra.NoArgs
+		// The help needs no required flags, and cobra does not check them if flag parsing is off.
+		group.PreRun = func(cmd *cobra.Command, _ []string) { cmd.DisableFlagParsing = true }
+		group.RunE = func(cmd *cobra.Command, _ []string) error { return cmd.Help() }
+	}
 }
 
 func newVersion() *cobra.Command {

@@ -1,10 +1,8 @@
 package main
 
 import (
-	"fmt"
 	"io"
 	"net/http"
-	"text/tabwriter"
 
 	"github.com/spf13/cobra"
 
@@ -44,14 +42,14 @@ for the API's answer (ack: submitted); codes that share an ERR share the first o
 
 // printOutcomes writes the table for people.
 func printOutcomes(out io.Writer, t *adminapi.Outcomes) error {
-	table := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(table, "CODE\tCLASS\tSTATUS\tSTAT\tERR\tFROM")
+	table := newTable(out)
+	table.rowf("CODE\tCLASS\tSTATUS\tSTAT\tERR\tFROM")
 	for _, o := range t.Outcomes {
 		from := "built in"
 		if o.Policy {
 			from = "policy"
 		}
-		fmt.Fprintf(table, "%s\t%s\t%s\t%s\t%s\t%s\n", o.Code, o.Class, o.Status, or(o.Stat, "-"), o.Err, from)
+		table.rowf("%s\t%s\t%s\t%s\t%s\t%s", o.Code, o.Class, o.Status, or(o.Stat, "-"), o.Err, from)
 	}
 	return table.Flush()
 }

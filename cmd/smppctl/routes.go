@@ -1,11 +1,9 @@
 package main
 
 import (
-	"fmt"
 	"io"
 	"net/http"
 	"strconv"
-	"text/tabwriter"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -51,11 +49,11 @@ func routeState(r *dispatch.RouteStatus) string {
 
 // printRoutes writes the routes for people.
 func printRoutes(out io.Writer, a *adminapi.Routes) error {
-	table := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(table, "ROUTE\tACCOUNT\tPRIORITY\tWEIGHT\tCIRCUIT\tSINCE\tWHY\tRATE\tCALLS")
+	table := newTable(out)
+	table.rowf("ROUTE\tACCOUNT\tPRIORITY\tWEIGHT\tCIRCUIT\tSINCE\tWHY\tRATE\tCALLS")
 	for i := range a.Routes {
 		r := &a.Routes[i]
-		fmt.Fprintf(table, "%s\t%s\t%d\t%d\t%s\t%s\t%s\t%s of %d\t%d of %d\n", r.Name, r.Account, r.Priority, r.Weight, routeState(r),
+		table.rowf("%s\t%s\t%d\t%d\t%s\t%s\t%s\t%s of %d\t%d of %d", r.Name, r.Account, r.Priority, r.Weight, routeState(r),
 			r.Since.UTC().Format(time.DateTime), or(r.Code, "-"), strconv.FormatFloat(r.Rate, 'f', -1, 64), r.QPS, r.Running, r.Workers)
 	}
 	return table.Flush()

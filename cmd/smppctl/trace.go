@@ -32,6 +32,7 @@ func newTrace() *cobra.Command {
 		Short: "Record the PDUs of one account or number in a file for Wireshark",
 		Long: `Record the PDUs of one account, of one number, or, with both, of the account's that name the number: start a
 trace, wait for its end, download its file. Ctrl-C ends it early; the file has what was seen until then.
+A second Ctrl-C does not wait for the file.
 
 Texts, numbers and passwords are overwritten in it. With --unmasked texts and numbers are not, and the node
 logs a warning that somebody asked for that: keep such a file to yourself. Passwords are in neither.
@@ -41,6 +42,7 @@ tshark -d tcp.port==2775,smpp -r FILE. What PDUs are traced is in the node's log
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return runTrace(cmd, f) },
 	}
+	cmd.Annotations = map[string]string{finishesAfterInterrupt: "yes"}
 	flags := cmd.Flags()
 	httpFlag(cmd, &f.node)
 	flags.StringVar(&f.systemID, "system-id", "", "the account")

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"text/tabwriter"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -68,11 +67,11 @@ func printUncertain(out io.Writer, a *adminapi.Uncertain) error {
 		_, err := fmt.Fprintln(out, "none")
 		return err
 	}
-	table := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(table, "MESSAGE_ID\tACCOUNT\tPHONE\tCLASS\tROUTE\tSINCE\tASKED\tTHEN\tCALL")
+	table := newTable(out)
+	table.rowf("MESSAGE_ID\tACCOUNT\tPHONE\tCLASS\tROUTE\tSINCE\tASKED\tTHEN\tCALL")
 	for i := range a.Messages {
 		m := &a.Messages[i]
-		fmt.Fprintf(table, "%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t%d\n", m.MessageID, m.SystemID, m.Phone, or(m.Class, "-"), or(m.Route, "-"),
+		table.rowf("%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t%d", m.MessageID, m.SystemID, m.Phone, or(m.Class, "-"), or(m.Route, "-"),
 			m.Since.UTC().Format(time.DateTime), m.AskAt.UTC().Format(time.TimeOnly), m.Then, m.Messages)
 	}
 	if err := table.Flush(); err != nil {

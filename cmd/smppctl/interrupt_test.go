@@ -1,0 +1,49 @@
+package main
+
+import (
+	"errors"
+	"io"
+	"os"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/spf13/cobra"
+)
+
+// TestInterrupt gives each command a minute of work that ignores the context.
+func TestInterrupt(t *testing.T) {
+	for _, tt := range []struct {
+		command string
+		signals int
+		want    error
+	}{
+		{"hash-password", 0, nil},
+		{"hash-password", 1, errInterrupted},
+		{"policy check p.yaml", 1, errInterrupted},
+		{"trace --system-id a", 1, nil},
+		{"trace --system-id a", 2, errInterrupted},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			root, args := newRoot(), strings.Fields(tt.command)
+			root.SetOut(io.Discard)
+			cmd, _, _ := root.Find(args)
+			signals, cancelled := make(chan os.Signal, 2), make(chan bool, 1)
+			cmd.RunE = func(cmd *cobra.Command, _ []string) error {
+				for range tt.signals {
+					signals <- os.Interrupt
+				}
+				time.Sleep(time.Minute)
+				cancelled <- cmd.Context().Err() != nil
+				return nil
+			}
+			if err := execute(root, args, signals); !errors.Is(err, tt.want) {
+				t.Errorf("%s, %d signals: got %v, want %v", tt.command, tt.signals, err, tt.want)
+			}
+			if got := <-cancelled; got != (tt.signals > 0) {
+				t.Errorf("%s, %d signals: context cancelled = %t", tt.command, tt.signals, got)
+			}
+		})
+	}
+}

@@ -1,0 +1,62 @@
+package main
+
+import (
+	"fmt"
+	"io"
+	"unicode"
+	"unicode/utf8"
+
+	"github.com/spf13/cobra"
+)
+
+// escapeOutput keeps names, reasons and errors in the output of cmd from controlling the terminal.
+func escapeOutput(cmd *cobra.Command, _ []string) {
+	cmd.SetOut(&escapingWriter{out: cmd.OutOrStdout()})
+	cmd.SetErr(&escapingWriter{out: cmd.ErrOrStderr()})
+}
+
+// An escapingWriter escapes all control characters except line feeds and tabs.
+type escapingWriter struct {
+	out     io.Writer
+	partial string // the first bytes of a character that the next Write completes
+}
+
+func (w *escapingWriter) Write(p []byte) (int, error) {
+	rest, escaped := w.partial+string(p), make([]byte, 0, len(p))
+	for utf8.FullRuneInString(rest) {
+		if rest[0] == '\n' || rest[0] == '\t' {
+			escaped, rest = append(escaped, rest[0]), rest[1:]
+		} else {
+			escaped, rest = escapeFirst(escaped, rest)
+		}
+	}
+	w.partial = rest
+	if _, err := w.out.Write(escaped); err != nil {
+		return 0, err
+	}
+	return len(p), nil
+}
+
+// escapeControls escapes all control characters, including line feeds and tabs.
+func escapeControls(s string) string {
+	escaped := make([]byte, 0, len(s))
+	for s != "" {
+		escaped, s = escapeFirst(escaped, s)
+	}
+	return string(escaped)
+}
+
+// escapeFirst moves the first character of s to b. A control character becomes \uXXXX, so strings in JSON and YAML keep
+// their values.
+func escapeFirst(b []byte, s string) (_ []byte, rest string) {
+	r, size := utf8.DecodeRuneInString(s)
+	switch {
+	case r == utf8.RuneError && size == 1:
+		b = fmt.Appendf(b, `\x%02x`, s[0])
+	case unicode.IsControl(r), r > unicode.MaxASCII && unicode.In(r, unicode.Bidi_Control, unicode.Zl, unicode.Zp):
+		b = fmt.Appendf(b, `\u%04x`, r)
+	default:
+		b = append(b, s[:size]...)
+	}
+	return b, s[size:]
+}

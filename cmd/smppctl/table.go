@@ -1,0 +1,84 @@
+package main
+
+import (
+	"bufio"
+	"fmt"
+	"io"
+	"reflect"
+	"strings"
+	"unicode"
+
+	"golang.org/x/text/width"
+)
+
+// columnGap is the least number of spaces between two cells.
+const columnGap = 2
+
+// A textTable aligns cells by their width in a terminal, where a Chinese character takes two columns.
+type textTable struct {
+	out  io.Writer
+	rows [][]string
+}
+
+func newTable(out io.Writer) *textTable { return &textTable{out: out} }
+
+// rowf adds a row. Tabs in format separate its cells. Strings in args are escaped, so they stay in their cells. A row
+// with one cell is a heading: the rows below it are aligned on their own.
+func (t *textTable) rowf(format string, args ...any) {
+	escaped := make([]any, len(args))
+	for i, arg := range args {
+		escaped[i] = arg
+		if v := reflect.ValueOf(arg); v.Kind() == reflect.String {
+			escaped[i] = escapeControls(v.String())
+		}
+	}
+	t.rows = append(t.rows, strings.Split(fmt.Sprintf(format, escaped...), "\t"))
+}
+
+// Flush writes the rows.
+func (t *textTable) Flush() error {
+	w := bufio.NewWriter(t.out) // its Flush returns the first error
+	var widths []int
+	for i, row := range t.rows {
+		if i == 0 || len(t.rows[i-1]) == 1 {
+			widths = columnWidths(t.rows[i:])
+		}
+		last := len(row) - 1
+		for column, cell := range row[:last] {
+			w.WriteString(cell + strings.Repeat(" ", widths[column]-displayWidth(cell)+columnGap))
+		}
+		w.WriteString(row[last] + "\n")
+	}
+	t.rows = nil
+	return w.Flush()
+}
+
+// columnWidths measures the rows up to the next heading. The last cell of a row does not count.
+func columnWidths(rows [][]string) (widths []int) {
+	for _, row := range rows {
+		if len(row) == 1 {
+			break
+		}
+		for column, cell := range row[:len(row)-1] {
+			if column == len(widths) {
+				widths = append(widths, 0)
+			}
+			widths[column] = max(widths[column], displayWidth(cell))
+		}
+	}
+	return widths
+}
+
+// displayWidth returns how many columns of a terminal s takes.
+func displayWidth(s string) (columns int) {
+	for _, r := range s {
+		switch kind := width.LookupRune(r).Kind(); {
+		case r > unicode.MaxLatin1 && unicode.In(r, unicode.Mn, unicode.Me, unicode.Cf): // accents and joiners take none
+		case kind == width.EastAsianWide, kind == width.EastAsianFullwidth:
+			columns += 2
+		default:
+			columns++
+		}
+	}
+	return columns
+}
