@@ -35,9 +35,9 @@ func (b *Bridge) yieldUnusable(ctx context.Context) error {
 
 // yield hands leadership to the first node that can use the policy and accepts leadership. reason is logged.
 func (b *Bridge) yield(ctx context.Context, reason error) {
-	version := binary.BigEndian.AppendUint64(nil, b.state.Store.Policy().Version)
+	version := b.state.Store.Policy().Version
 	for _, node := range slices.Sorted(maps.Keys(b.state.Store.Nodes())) {
-		if node == b.state.ID || !b.canUsePolicy(ctx, node, version) {
+		if uses, _ := b.UsesPolicy(ctx, node, version); !uses || node == b.state.ID { // no answer means no
 			continue
 		}
 		b.state.Log.WarnContext(ctx, "handing leadership over for a policy that is not usable here", "node", node, "err", reason)
@@ -47,15 +47,18 @@ func (b *Bridge) yield(ctx context.Context, reason error) {
 	}
 }
 
-// canUsePolicy asks a node whether it can use a version of the policy. No answer means no.
-func (b *Bridge) canUsePolicy(ctx context.Context, node string, version []byte) bool {
+// UsesPolicy asks a node whether it has this version of the policy in force, or a newer one.
+func (b *Bridge) UsesPolicy(ctx context.Context, node string, version uint64) (bool, error) {
+	if node == b.state.ID {
+		return b.policy.Load().Version >= version, nil
+	}
 	ctx, cancel := context.WithTimeout(ctx, policyAnswerTimeout)
 	defer cancel()
-	answer, err := b.state.Cluster.Ask(ctx, node, subjectPolicy, version)
-	return err == nil && bytes.Equal(answer, []byte{1})
+	answer, err := b.state.Cluster.Ask(ctx, node, subjectPolicy, binary.BigEndian.AppendUint64(nil, version))
+	return err == nil && bytes.Equal(answer, []byte{1}), err
 }
 
-// answerPolicy answers the question of canUsePolicy.
+// answerPolicy answers the question of UsesPolicy.
 func (b *Bridge) answerPolicy(_ context.Context, _ string, request []byte) ([]byte, error) {
 	if len(request) != 8 {
 		return nil, fmt.Errorf("question about a policy of %d octets: %w", len(request), errPolicyRequest)

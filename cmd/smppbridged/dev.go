@@ -122,7 +122,7 @@ func devOptions(f devFlags, sim string) (options, error) {
 	cfg.SMPP.Listen, cfg.HTTP.Listen, cfg.Callback.Listen, cfg.Cluster.Listen = f.smpp, f.http, f.callback, f.cluster
 	cfg.SMPP.TLS.Listen = f.tls
 	cfg.SMPP.MaxUnboundPerAddress = cfg.SMPP.MaxUnbound // all clients are on this machine
-	cfg.Policy.Follow = true
+	cfg.Policy = configs.NodePolicy{Follow: true}       // the policy is built in
 	cfg.DrainTime = configs.Duration(5 * time.Second)
 	return options{
 		Node:           cfg,

@@ -23,6 +23,7 @@ func TestAdminGuard(t *testing.T) {
 		{"a page of another site", post, "/v1/resume", "", "Sec-Fetch-Site: cross-site", http.StatusForbidden},
 		{"an older browser", post, "/v1/resume", "", "Origin: http://evil.example", http.StatusForbidden},
 		{"a page of another port", post, "/v1/cluster/leave", "", "Origin: http://127.0.0.1:1", http.StatusForbidden},
+		{"a policy from another site", post, "/v1/policy", "", "Sec-Fetch-Site: cross-site", http.StatusForbidden},
 		{"a form", post, "/v1/trace", "", "Sec-Fetch-Site: same-site", http.StatusForbidden},
 		{"DELETE", http.MethodDelete, "/v1/trace", "", "Sec-Fetch-Site: cross-site", http.StatusForbidden},
 		{"a name that was made to resolve here", get, "/v1/cluster/snapshot", "evil.example:" + port, "", http.StatusMisdirectedRequest},

@@ -59,6 +59,8 @@ type node struct {
 
 	snapshots sync.Mutex // held while a snapshot is sent: each keeps freed pages
 
+	policyFile []byte // the policy file at the start, or when a reload last applied it; only these two use it
+
 	ending   chan struct{} // closed when the node begins to stop
 	leaving  chan struct{} // closed when it was asked to leave its cluster
 	leaves   sync.Once     // closes leaving

@@ -1,25 +1,44 @@
 package main
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"fmt"
+	"os"
+	"strings"
 
+	"smppbridge/bridge"
+	"smppbridge/configs"
 	"smppbridge/store"
 )
 
 // errPolicyRaced is returned when somebody else put a policy at the same moment.
 var errPolicyRaced = errors.New("another version of the policy came between")
 
+// operatorAuthor begins the author of each version that an operator has applied. No node_id has a slash.
+const operatorAuthor = "user/"
+
+// checkPolicy parses a document and checks that a node with this configuration can use it. It also returns the
+// document in the form to store.
+func checkPolicy(cfg *configs.Node, name string, doc []byte) (*configs.Policy, []byte, error) {
+	p, doc, err := configs.PolicyDocument(name, doc)
+	if err != nil {
+		return nil, nil, err
+	}
+	if err := errors.Join(cfg.CheckPolicy(p), bridge.CheckPolicy(p)); err != nil {
+		return nil, nil, fmt.Errorf("%s: %w", name, err)
+	}
+	return p, doc, nil
+}
+
 // seedPolicy gives an empty system its first policy, whichever node comes first, and a node that follows its file the
 // file's.
 //
 // Several nodes may follow files. At a start a node puts its file only in place of a policy that it put itself: so a
 // restart brings what was changed in the file meanwhile, and neither makes two nodes with different files take turns for
-// ever, nor brings back an old policy with a node that was away. SIGHUP is somebody's wish, and puts the file in place
-// of whatever is in force.
+// ever, nor brings back an old policy with a node that was away. For SIGHUP, see reloadPolicy.
 func (n *node) seedPolicy(ctx context.Context) error {
+	n.policyFile = n.opts.Policy
 	return n.await(ctx, "a leader that takes the policy", func(ctx context.Context) error {
 		ctx, cancel := context.WithTimeout(ctx, syncWithin)
 		defer cancel()
@@ -30,10 +49,11 @@ func (n *node) seedPolicy(ctx context.Context) error {
 		switch {
 		case n.opts.Policy == nil:
 			return nil
-		case cur.Version != 0 && !n.opts.Node.Policy.Follow:
+		case cur.Version != 0 && !n.opts.Node.Policy.Follow, strings.HasPrefix(cur.Author, operatorAuthor):
+			warnIfIgnored(n, n.opts.Node.Policy, n.opts.Policy)
 			return nil
 		case cur.Version != 0 && cur.Author != n.opts.NodeID:
-			if !bytes.Equal(cur.Doc, n.opts.Policy) {
+			if !samePolicy(cur.Doc, n.opts.Policy) {
 				n.log.Warn("the policy in force is not this node's file: it was put by another node; SIGHUP puts the file in its place",
 					"version", cur.Version, "node", cur.Author)
 			}
@@ -43,13 +63,68 @@ func (n *node) seedPolicy(ctx context.Context) error {
 	})
 }
 
+// reloadPolicy applies the policy file at SIGHUP if the node follows it. Only a changed file replaces an operator's
+// version: a SIGHUP for a new certificate must not undo `smppctl policy apply`.
+func reloadPolicy(ctx context.Context, n *node, cfg *configs.Node) error {
+	if cfg.Policy.File == "" {
+		return nil
+	}
+	if !cfg.Policy.Follow {
+		if doc, err := os.ReadFile(cfg.Policy.File); err == nil { // the reload does not need the file
+			if _, stored, err := configs.PolicyDocument(cfg.Policy.File, doc); err == nil {
+				doc = stored
+			}
+			warnIfIgnored(n, cfg.Policy, doc)
+		}
+		return nil
+	}
+	cfg.Credentials = n.opts.Node.Credentials // new ones are opened at the next start
+	doc, err := readPolicy(cfg)
+	if err != nil {
+		return err
+	}
+	switch cur := n.store.Policy(); {
+	case samePolicy(cur.Doc, doc):
+	case strings.HasPrefix(cur.Author, operatorAuthor) && samePolicy(n.policyFile, doc):
+		warnIfIgnored(n, cfg.Policy, doc)
+	default:
+		if err := n.commitPolicy(ctx, &store.PutPolicy{Base: cur.Version, Doc: doc, Author: n.opts.NodeID}); err != nil {
+			return err
+		}
+		if strings.HasPrefix(cur.Author, operatorAuthor) {
+			n.log.WarnContext(ctx, "the changed policy file has replaced an operator's version", "version", cur.Version)
+		}
+	}
+	n.policyFile = doc
+	return nil
+}
+
+// warnIfIgnored warns if doc, a policy file that the node does not apply, differs from the policy in force.
+func warnIfIgnored(n *node, cfg configs.NodePolicy, doc []byte) {
+	cur := n.store.Policy()
+	if cfg.File == "" || samePolicy(cur.Doc, doc) { // a node of `dev` has no file
+		return
+	}
+	reason := "policy.follow is false"
+	if cfg.Follow {
+		reason = "an operator has applied the version in force"
+	}
+	n.log.Warn("the policy file differs from the policy in force and is not applied",
+		"reason", reason, "version", cur.Version, "to_apply", "smppctl policy apply "+cfg.File)
+}
+
 // putPolicy makes doc the policy in force, unless it is already.
 func (n *node) putPolicy(ctx context.Context, doc []byte) error {
 	cur := n.store.Policy()
-	if bytes.Equal(cur.Doc, doc) {
+	if samePolicy(cur.Doc, doc) {
 		return nil
 	}
-	res, err := n.cluster.Propose(ctx, &store.PutPolicy{Base: cur.Version, Doc: doc, Author: n.opts.NodeID})
+	return n.commitPolicy(ctx, &store.PutPolicy{Base: cur.Version, Doc: doc, Author: n.opts.NodeID})
+}
+
+// commitPolicy returns when this node's state has the new version, or with errPolicyRaced.
+func (n *node) commitPolicy(ctx context.Context, put *store.PutPolicy) error {
+	res, err := n.cluster.Propose(ctx, put)
 	if err != nil {
 		return fmt.Errorf("put policy: %w", err)
 	}

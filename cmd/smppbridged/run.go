@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"log/slog"
 	"os"
@@ -11,7 +10,6 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"smppbridge/bridge"
 	"smppbridge/configs"
 )
 
@@ -90,14 +88,8 @@ func readPolicy(cfg *configs.Node) ([]byte, error) {
 	if err != nil {
 		return nil, fmt.Errorf("policy.file: %w", err)
 	}
-	p, b, err := configs.PolicyDocument(file, b)
-	if err != nil {
-		return nil, err
-	}
-	if err := errors.Join(cfg.CheckPolicy(p), bridge.CheckPolicy(p)); err != nil {
-		return nil, fmt.Errorf("%s: %w", file, err)
-	}
-	return b, nil
+	_, doc, err := checkPolicy(cfg, file, b)
+	return doc, err
 }
 
 func newLogger(cfg configs.Log, level *slog.LevelVar) *slog.Logger {
@@ -139,15 +131,8 @@ func reload(ctx context.Context, n *node, file string, level *slog.LevelVar) err
 	if err != nil {
 		return err
 	}
-	if cfg.Policy.Follow && cfg.Policy.File != "" {
-		cfg.Credentials = n.opts.Node.Credentials // new ones are opened at the next start
-		doc, err := readPolicy(cfg)
-		if err != nil {
-			return err
-		}
-		if err := n.putPolicy(ctx, doc); err != nil {
-			return err
-		}
+	if err := reloadPolicy(ctx, n, cfg); err != nil {
+		return err
 	}
 	setLevel(level, cfg.Log.Level)
 	return nil

@@ -1,10 +1,8 @@
 package main
 
 import (
-	"bufio"
 	"errors"
 	"fmt"
-	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -76,12 +74,8 @@ func runCancel(cmd *cobra.Command, node adminapi.Client, req adminapi.CancelRequ
 	if a.Messages == 0 {
 		return nil
 	}
-	if !yes {
-		fmt.Fprint(out, "cancel them? (yes) ")
-		line, _ := bufio.NewReader(cmd.InOrStdin()).ReadString('\n') // without one it is no yes
-		if strings.TrimSpace(line) != "yes" {
-			return errNotConfirmed
-		}
+	if !yes && !confirm(cmd, "cancel them?") {
+		return errNotConfirmed
 	}
 	req.DryRun, req.Before = false, a.Before // those that were counted
 	if err := node.Post(cmd.Context(), "/v1/cancel", req, &a); err != nil {

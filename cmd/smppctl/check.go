@@ -83,6 +83,7 @@ func newPolicy() *cobra.Command {
 			return err
 		},
 	})
+	policy.AddCommand(newPolicyApply())
 	return policy
 }
 

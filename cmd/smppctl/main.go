@@ -4,6 +4,7 @@
 //	smppctl hash-password < password
 //	smppctl config check smppbridged.yaml
 //	smppctl policy check policy.yaml
+//	smppctl policy apply policy.yaml
 //	smppctl template explain --account bank-otp 'TEXT'
 //	smppctl template lint --policy policy.yaml
 //	smppctl template coverage --policy policy.yaml --account bank-otp texts.txt
@@ -24,10 +25,11 @@
 //	smppctl cluster status
 //
 // It exits with 0 if what it was asked for is so, and with 1 if not: a faulty file, a text without a template, a
-// message that was not delivered.
+// message that was not delivered. "policy apply" exits with 3 if another person has changed the policy meanwhile.
 package main
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"os/signal"
@@ -46,9 +48,18 @@ func run() int {
 	signal.Stop(signals) // standard error may block, too
 	if err != nil {
 		fmt.Fprintln(&escapingWriter{out: os.Stderr}, "smppctl:", err)
-		return 1
 	}
-	return 0
+	return exitCode(err)
+}
+
+func exitCode(err error) int {
+	switch {
+	case err == nil:
+		return 0
+	case errors.Is(err, errPolicyConflict):
+		return 3
+	}
+	return 1
 }
 
 func newRoot() *cobra.Command {

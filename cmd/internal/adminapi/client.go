@@ -95,9 +95,21 @@ func (c Client) Do(ctx context.Context, method, path string, body any) (*http.Re
 	if resp.StatusCode != http.StatusOK && resp.StatusCode != http.StatusAccepted {
 		defer resp.Body.Close()
 		b, _ := io.ReadAll(io.LimitReader(resp.Body, maxAnswer)) // a part is enough for an error
-		return nil, fmt.Errorf("the node answers %s%s", resp.Status, reason(b))
+		return nil, statusError{fmt.Errorf("the node answers %s%s", resp.Status, reason(b)), resp.StatusCode}
 	}
 	return resp, nil
+}
+
+// A statusError is a node's refusal of a request.
+type statusError struct {
+	error
+	code int
+}
+
+// HasStatus reports whether err is a node's answer with this HTTP status.
+func HasStatus(err error, code int) bool {
+	var refusal statusError
+	return errors.As(err, &refusal) && refusal.code == code
 }
 
 // reason returns what the JSON of an [Error] says.

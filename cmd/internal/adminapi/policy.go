@@ -1,0 +1,23 @@
+package adminapi
+
+// PolicyRequest is the body of POST /v1/policy.
+type PolicyRequest struct {
+	Document string  `json:"document"`
+	DryRun   bool    `json:"dry_run,omitempty"` // check and compare, but change nothing
+	Base     *uint64 `json:"base,omitempty"`    // the version that the document must replace; nil = any
+}
+
+// PolicyChange answers POST /v1/policy.
+type PolicyChange struct {
+	Version  uint64            `json:"version"` // in force after the request
+	Diff     string            `json:"diff"`    // without password hashes; empty if there is nothing to change
+	Warnings []string          `json:"warnings"`
+	Nodes    map[string]string `json:"nodes,omitempty"` // the state of each member; not in a dry run
+}
+
+// The states of a member in a PolicyChange.
+const (
+	PolicyInForce    = "in force"
+	PolicyNotInForce = "not in force"
+	PolicyNotReached = "not reached"
+)

@@ -1,0 +1,84 @@
+package main
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/rogpeppe/go-internal/diff"
+
+	"smppbridge/configs"
+	"smppbridge/configs/textfile"
+)
+
+// passwordHash matches a hash anywhere in a document, also in a comment.
+var passwordHash = regexp.MustCompile(`\$argon2[A-Za-z0-9+/$=,]*`)
+
+// diffWithheld replaces a difference that could show a hash.
+const diffWithheld = "The difference is not shown, because a password_hash is written with escapes or on several lines.\n"
+
+// policyText returns a document in UTF-8 with LF line ends.
+func policyText(doc []byte) string {
+	if text, err := textfile.Decode(doc); err == nil {
+		return text
+	}
+	return string(doc)
+}
+
+// samePolicy reports whether two documents are equal apart from encoding and line ends.
+func samePolicy(a, b []byte) bool { return policyText(a) == policyText(b) }
+
+// policyDiff returns the unified difference of two documents. Each distinct password hash is replaced by a number, so a
+// changed password is visible and its hash is not.
+func policyDiff(oldText, nextText string, old, next *configs.Policy) string {
+	if !hashesArePlain(oldText, old) || !hashesArePlain(nextText, next) {
+		return diffWithheld
+	}
+	numbers := make(map[string]int)
+	hide := func(text string) []byte {
+		return []byte(passwordHash.ReplaceAllStringFunc(text, func(hash string) string {
+			if numbers[hash] == 0 {
+				numbers[hash] = len(numbers) + 1
+			}
+			return fmt.Sprintf("(hidden hash %d)", numbers[hash])
+		}))
+	}
+	unified := diff.Diff("in force", hide(oldText), "new", hide(nextText))
+	return strings.TrimPrefix(string(unified), "diff in force new\n")
+}
+
+// hashesArePlain reports whether passwordHash finds the whole hash of each account in text.
+func hashesArePlain(text string, p *configs.Policy) bool {
+	found := map[string]bool{"": true}
+	for _, hash := range passwordHash.FindAllString(text, -1) {
+		found[hash] = true
+	}
+	return !slices.ContainsFunc(p.Accounts, func(a configs.Account) bool { return !found[a.PasswordHash] })
+}
+
+// removalWarnings names the accounts, templates and routes that only the old policy has.
+func removalWarnings(old, next *configs.Policy) (warnings []string) {
+	kept := policyNames(next)
+	for name := range policyNames(old) {
+		if !kept[name] {
+			warnings = append(warnings, name+" is removed: waiting messages that need it end undelivered")
+		}
+	}
+	slices.Sort(warnings)
+	return warnings
+}
+
+func policyNames(p *configs.Policy) map[string]bool {
+	names := make(map[string]bool)
+	for _, a := range p.Accounts {
+		names["account "+a.SystemID] = true
+	}
+	for _, t := range p.Templates {
+		names["template "+t.Code] = true
+	}
+	for _, r := range p.Routes {
+		names["route "+r.Name] = true
+	}
+	return names
+}

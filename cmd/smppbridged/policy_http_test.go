@@ -1,0 +1,127 @@
+package main
+
+import (
+	"encoding/json"
+	"fmt"
+	"log/slog"
+	"net/http"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/configs"
+	"smppbridge/smpp"
+)
+
+func postPolicy(s *system, req adminapi.PolicyRequest, wantCode int) (change adminapi.PolicyChange, body string) {
+	s.t.Helper()
+	b, _ := json.Marshal(req)
+	code, body := request(s.t, http.MethodPost, "http://"+s.httpAddr.String()+"/v1/policy", string(b))
+	if err := json.Unmarshal([]byte(body), &change); err != nil || code != wantCode {
+		s.t.Fatalf("got %d %s, want %d", code, body, wantCode)
+	}
+	return change, body
+}
+
+func TestPostPolicy(t *testing.T) {
+	t.Parallel()
+	leader, s := startThree(t).leader()
+	s.sync()
+	doc := strings.Replace(string(s.store.Policy().Doc), "system_id: slow", "system_id: shop", 1)
+	for faulty, reason := range map[string]string{
+		" ": "empty",
+		strings.Replace(doc, "rate: 0.01", "rate: many", 1):                    "document:14",
+		strings.Replace(doc, "plain: true", "plain: true, credentials: xy", 1): "routes[0].credentials",
+	} {
+		_, body := postPolicy(s, adminapi.PolicyRequest{Document: faulty}, http.StatusBadRequest)
+		want(t, reason+" in "+body, strings.Contains(body, reason), true)
+	}
+	code, _ := s.ask(http.MethodPost, "/v1/policy", fmt.Sprintf(`{"document":%q,"dryrun":true}`, doc))
+	want(t, "a misspelled field", code, http.StatusBadRequest)
+
+	dry, body := postPolicy(s, adminapi.PolicyRequest{Document: doc, DryRun: true}, http.StatusOK)
+	for part, present := range map[string]bool{"+  - {system_id: shop": true, "account slow is removed": true, "$argon2": false} {
+		want(t, part+" in "+body, strings.Contains(body, part), present)
+	}
+	want(t, "version after a dry run", s.store.Policy().Version, uint64(1))
+	doc = strings.Replace(doc, "burst: 5", "burst: 0200", 1)
+	for range 2 { // a repeated request changes nothing
+		done, _ := postPolicy(s, adminapi.PolicyRequest{Document: doc, Base: &dry.Version}, http.StatusOK)
+		want(t, "version", done.Version, uint64(2))
+		want(t, "members", len(done.Nodes), 3)
+		want(t, "this node", done.Nodes[s.opts.NodeID], adminapi.PolicyInForce)
+	}
+	s.eventually("the leader to use the policy", func() bool {
+		done, _ := postPolicy(s, adminapi.PolicyRequest{Document: doc}, http.StatusOK)
+		return done.Nodes[leader.opts.NodeID] == adminapi.PolicyInForce
+	})
+	want(t, "0200 is stored as 200", strings.Contains(string(s.store.Policy().Doc), "burst: 200"), true)
+	leader.bind("shop", smpp.Transceiver)
+	late, _ := postPolicy(leader, adminapi.PolicyRequest{Document: doc + "# late\n", Base: &dry.Version}, http.StatusConflict)
+	want(t, "version in a conflict", late.Version, uint64(2))
+}
+
+func TestPolicyDiffHidesHashes(t *testing.T) {
+	const head = "$argon2id$v=19$m=8,t=1,p=1$c2FsdHNhbHQ$"
+	withHash := func(hash string) *configs.Policy {
+		return &configs.Policy{Accounts: []configs.Account{{PasswordHash: hash}}}
+	}
+	for text, shown := range map[string]string{
+		"h: " + head + "SECRET2":                             "+h: (hidden hash 2)",
+		"h: '" + head + "SECRET2' # was " + head + "SECRET0": "'(hidden hash 2)' # was (hidden hash 3)",
+		"h: >-\n  " + head + "SECRET2":                       "+  (hidden hash 2)",
+		"h: \"" + head + "\\\n  SECRET2\"":                   diffWithheld,
+	} {
+		got := policyDiff("h: "+head+"SECRET1", text, withHash(head+"SECRET1"), withHash(head+"SECRET2"))
+		if !strings.Contains(got, shown) || strings.Contains(got, "SECRET") {
+			t.Errorf("%q: got %q, want %q and no hash", text, got, shown)
+		}
+	}
+}
+
+// reloadWith writes a policy file and reloads as SIGHUP does.
+func reloadWith(s *system, doc string, follow bool) {
+	s.t.Helper()
+	dir := s.t.TempDir()
+	for name, text := range map[string]string{"policy.yaml": doc, "node.yaml": fmt.Sprintf("policy: {follow: %t}\n", follow)} {
+		if err := os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600); err != nil {
+			s.t.Fatal(err)
+		}
+	}
+	if err := reload(s.t.Context(), s.node, filepath.Join(dir, "node.yaml"), new(slog.LevelVar)); err != nil {
+		s.t.Fatal(err)
+	}
+}
+
+func TestIgnoredPolicyFileWarns(t *testing.T) {
+	t.Parallel()
+	s := startSystem(t)
+	doc := string(s.opts.Policy)
+	warnings := func() int { return strings.Count(s.logs.String(), "smppctl policy apply ") }
+	reloadWith(s, strings.NewReplacer("\n", "\r\n", "burst: 5", "burst: 05").Replace(doc), false)
+	want(t, "warnings about the same text", warnings(), 0)
+	reloadWith(s, doc+"faulty", false)
+	want(t, "warnings after a reload", warnings(), 1)
+	s.opts.Policy = []byte(doc + "# edited\n")
+	s.restart()
+	want(t, "warnings after a restart", warnings(), 2)
+	want(t, "version", s.store.Policy().Version, uint64(1))
+}
+
+func TestAppliedPolicyStaysUntilTheFileChanges(t *testing.T) {
+	t.Parallel()
+	s := startSystem(t, func(o *options) { o.Node.Policy.Follow = true })
+	doc := string(s.opts.Policy)
+	_, body := postPolicy(s, adminapi.PolicyRequest{Document: doc + "# applied\n"}, http.StatusOK)
+	want(t, "a warning in "+body, strings.Contains(body, "n1 follows policy.yaml"), true)
+	s.restart()
+	reloadWith(s, doc, true)
+	want(t, "version with the old file", s.store.Policy().Version, uint64(2))
+	reloadWith(s, doc+"# edited\n", true)
+	want(t, "version with a changed file", s.store.Policy().Version, uint64(3))
+	postPolicy(s, adminapi.PolicyRequest{Document: doc}, http.StatusOK)
+	reloadWith(s, doc+"# edited\n", true)
+	want(t, "version with that file again", s.store.Policy().Version, uint64(4))
+}

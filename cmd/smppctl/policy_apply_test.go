@@ -1,0 +1,50 @@
+package main
+
+import (
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"testing"
+
+	"smppbridge/cmd/internal/adminapi"
+)
+
+func TestPolicyApply(t *testing.T) {
+	for _, tt := range []struct {
+		flags, answer, diff string
+		status              int    // of the request that applies; 0 = it must not come
+		nodeB               string // the state of node b
+		exit                int
+		want                string
+	}{
+		{"", "yes\r\n", "+x\n", 200, "in force", 0, "+x\nsmppctl: warning: w\nApply to all nodes? (yes) version 15 is in force on a, b\n"},
+		{"", "no\n", "+x\n", 0, "", 1, "nothing was applied"},
+		{"", "", "+x\n", 0, "", 1, "--yes"},
+		{"--dry-run --yes", "", "+x\n", 0, "", 0, "+x"},
+		{"--yes", "", "", 0, "", 0, "nothing to change"},
+		{"--yes", "", "+x\n", 200, "not reached", 0, "b was not reached"},
+		{"--yes", "", "+x\n", 200, "not in force", 1, "not in force on b"},
+		{"--yes", "", "+x\n", 409, "", 3, "another person"},
+		{"--yes", "", "+x\n", 503, "", 1, "may have been applied"},
+	} {
+		node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			var req adminapi.PolicyRequest
+			switch err := json.NewDecoder(r.Body).Decode(&req); {
+			case req.DryRun:
+				fmt.Fprintf(w, `{"version":14,"diff":%q,"warnings":["w"]}`, tt.diff)
+			case err != nil || tt.status == 0 || req.Base == nil || *req.Base != 14:
+				t.Errorf("%+v: unexpected request (%v)", tt, err)
+			default:
+				w.WriteHeader(tt.status)
+				fmt.Fprintf(w, `{"version":15,"nodes":{"a":"in force","b":%q}}`, tt.nodeB)
+			}
+		}))
+		out, err := runCommand(t, tt.answer, strings.Fields("policy apply ../../configs/policy.yaml --http "+node.URL+" "+tt.flags)...)
+		node.Close()
+		if exitCode(err) != tt.exit || !strings.Contains(fmt.Sprint(out, err), tt.want) {
+			t.Errorf("%+v: got %q, %v", tt, out, err)
+		}
+	}
+}
