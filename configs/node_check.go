@@ -125,7 +125,7 @@ func (n *Node) mayBeSilent(key string) bool {
 func (n *Node) Warnings() []string {
 	var w []string
 	if a := n.HTTP.Listen; a != "" && !isLoopback(a) {
-		w = append(w, "http.listen: the admin listener is not on loopback: whoever reaches "+a+" can read the whole state, with every text and number, pause sending, and remove members from the cluster")
+		w = append(w, "http.listen: the admin listener is not on loopback: whoever reaches "+a+" can read the whole state, with every text and number, change the policy, pause sending, and remove members from the cluster")
 	}
 	if a := n.Callback.Listen; a != "" && !isLoopback(a) {
 		w = append(w, "callback.listen: reports and their secret cross the network in plain HTTP to "+a+": put a TLS proxy in front of it")

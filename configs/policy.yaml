@@ -3,7 +3,7 @@
 #
 # The file seeds an empty system (policy.file of the node configuration). An unknown key, a repeated key or a value
 # that cannot be is an error, with its line; `smppctl policy check FILE` finds all of them. Keys with a default
-# may be left out.
+# may be left out. `smppctl policy apply FILE` puts a changed file into force.
 
 # who may bind
 accounts:
