@@ -7,7 +7,6 @@ import (
 	"io"
 	"slices"
 	"strings"
-	"text/tabwriter"
 
 	"github.com/spf13/cobra"
 
@@ -138,15 +137,15 @@ func (c *coverage) count(text string) {
 
 func (c *coverage) print(out io.Writer, f coverageFlags) error {
 	share := func(n int) string { return fmt.Sprintf("%.1f%%", 100*float64(n)/float64(max(c.total, 1))) }
-	table := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
-	fmt.Fprintf(table, "%d texts: %d taken (%s), %d not\n", c.total, c.total-c.misses, share(c.total-c.misses), c.misses)
+	table := newTable(out)
+	table.rowf("%d texts: %d taken (%s), %d not", c.total, c.total-c.misses, share(c.total-c.misses), c.misses)
 	if len(c.taken) > 0 {
-		fmt.Fprintln(table, "TEMPLATE\tTEXTS\tSHARE")
+		table.rowf("TEMPLATE\tTEXTS\tSHARE")
 	}
 	codes := sortedNames(c.taken)
 	slices.SortStableFunc(codes, func(a, b string) int { return cmp.Compare(c.taken[b], c.taken[a]) })
 	for _, code := range codes {
-		fmt.Fprintf(table, "%s\t%d\t%s\n", code, c.taken[code], share(c.taken[code]))
+		table.rowf("%s\t%d\t%s", code, c.taken[code], share(c.taken[code]))
 	}
 	list := make([]*miss, 0, len(c.missed))
 	for _, m := range c.missed {
@@ -157,19 +156,19 @@ func (c *coverage) print(out io.Writer, f coverageFlags) error {
 			strings.Compare(a.nearest, b.nearest))
 	})
 	if len(list) > 0 {
-		fmt.Fprintln(table, "NOT TAKEN\tSHARE\tWHY\tSHAPE")
+		table.rowf("NOT TAKEN\tSHARE\tWHY\tSHAPE")
 	}
 	for _, m := range list[:min(len(list), max(f.shapes, 0))] {
-		fmt.Fprintf(table, "%d\t%s\t%s\t%s\n", m.count, share(m.count), m.why, m.shape)
+		table.rowf("%d\t%s\t%s\t%s", m.count, share(m.count), m.why, m.shape)
 		if m.nearest != "" {
-			fmt.Fprintf(table, "\t\t\tnearest %s\n", m.nearest)
+			table.rowf("\t\t\tnearest %s", m.nearest)
 		}
 		if f.show {
-			fmt.Fprintf(table, "\t\t\t%q\n", m.example)
+			table.rowf("\t\t\t%s", fmt.Sprintf("%q", m.example))
 		}
 	}
 	if more := len(list) - f.shapes; more > 0 {
-		fmt.Fprintf(table, "and %d shapes more\n", more)
+		table.rowf("and %d shapes more", more)
 	}
 	return table.Flush()
 }

@@ -7,7 +7,6 @@ import (
 	"io"
 	"net/http"
 	"net/url"
-	"text/tabwriter"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -63,8 +62,8 @@ ESME_RINVDSTADR; what waits for it is not sent, and its receipt has err:107.`,
 
 // list prints the list, page by page.
 func (f *optOutFlags) list(ctx context.Context, out io.Writer) error {
-	table := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(table, "NUMBER\tSINCE\tBY")
+	table := newTable(out)
+	table.rowf("NUMBER\tSINCE\tBY")
 	q := url.Values{"account": {f.account}}
 	if f.full {
 		q.Set("full", "true")
@@ -75,7 +74,7 @@ func (f *optOutFlags) list(ctx context.Context, out io.Writer) error {
 			return errors.Join(table.Flush(), err)
 		}
 		for _, o := range a.OptOuts {
-			fmt.Fprintf(table, "%s\t%s\t%s\n", o.Phone, o.Since.UTC().Format(time.DateTime), o.By)
+			table.rowf("%s\t%s\t%s", o.Phone, o.Since.UTC().Format(time.DateTime), o.By)
 		}
 		if a.Next == "" {
 			return table.Flush()

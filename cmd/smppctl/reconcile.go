@@ -1,10 +1,8 @@
 package main
 
 import (
-	"fmt"
 	"io"
 	"net/url"
-	"text/tabwriter"
 
 	"github.com/spf13/cobra"
 
@@ -39,12 +37,12 @@ same account is, too. Kinds are shown where the class of every template says its
 
 // printReconciled writes the counts for people.
 func printReconciled(out io.Writer, a *adminapi.Reconciled) error {
-	table := tabwriter.NewWriter(out, 0, 0, 2, ' ', 0)
-	fmt.Fprintln(table, "ACCOUNT\tDAY\tKIND\tOURS\tSEGMENTS\tUNCERTAIN\tTHEIRS\tDIFFERENCE\tDELIVERED\tFAILED\tOPEN")
+	table := newTable(out)
+	table.rowf("ACCOUNT\tDAY\tKIND\tOURS\tSEGMENTS\tUNCERTAIN\tTHEIRS\tDIFFERENCE\tDELIVERED\tFAILED\tOPEN")
 	for _, account := range a.Accounts {
 		for i := range account.Kinds {
 			k := &account.Kinds[i]
-			fmt.Fprintf(table, "%s\t%s\t%s\t%d\t%d\t%d\t%d\t%+d\t%d/%d\t%d/%d\t%d/%d\n", account.Account, account.Day, k.Kind,
+			table.rowf("%s\t%s\t%s\t%d\t%d\t%d\t%d\t%+d\t%d/%d\t%d/%d\t%d/%d", account.Account, account.Day, k.Kind,
 				k.Ours.Sent, k.Ours.Segments, k.Ours.Uncertain, k.Theirs.Sent, k.Theirs.Sent-k.Ours.Sent, k.Ours.Delivered, k.Theirs.Delivered,
 				k.Ours.Failed, k.Theirs.Failed, k.Ours.Open, k.Theirs.Open)
 		}
