@@ -59,6 +59,22 @@ type Config struct {
 	Steady     func() time.Time      // a clock that is never set, to measure durations; nil = time.Now
 }
 
+// setDefaults fills the optional fields.
+func (cfg *Config) setDefaults() {
+	if cfg.Now == nil {
+		cfg.Now = time.Now
+	}
+	if cfg.Steady == nil {
+		cfg.Steady = time.Now // its times have monotonic readings
+	}
+	if cfg.Log == nil {
+		cfg.Log = slog.New(slog.DiscardHandler)
+	}
+	if cfg.Retention == 0 {
+		cfg.Retention = 72 * time.Hour
+	}
+}
+
 // A Bridge accepts messages from ESMEs, sends them through an SMS API, and returns their receipts. It implements
 // smpp.Backend, Sink and Settler.
 type Bridge struct {
@@ -72,22 +88,12 @@ type Bridge struct {
 	outcomes   *outcome.Outcomes
 	catalogs   *catalog.Accounts
 	operations *operations
+	waits      *waitExplainer
 }
 
 // New makes a Bridge. Before the caller serves sessions, it must start Run and wait for Announce.
 func New(cfg Config) (*Bridge, error) {
-	if cfg.Now == nil {
-		cfg.Now = time.Now
-	}
-	if cfg.Steady == nil {
-		cfg.Steady = time.Now // its times have monotonic readings
-	}
-	if cfg.Log == nil {
-		cfg.Log = slog.New(slog.DiscardHandler)
-	}
-	if cfg.Retention == 0 {
-		cfg.Retention = 72 * time.Hour
-	}
+	cfg.setDefaults()
 	b := &Bridge{
 		state: state.NewNode(state.Options{ID: cfg.NodeID, Log: cfg.Log, Now: cfg.Now, Steady: cfg.Steady, Store: cfg.Store,
 			Cluster: cfg.Cluster, Registerer: cfg.Registerer}),
@@ -97,7 +103,8 @@ func New(cfg Config) (*Bridge, error) {
 	b.catalogs = catalog.NewAccounts(b.state, cfg.Catalog, cfg.Registerer)
 	b.policy = policy.NewCurrent(b.state, policy.Hooks{Before: cfg.OnPolicy, Missing: b.catalogs.Missing, After: b.usePolicy}, cfg.Registerer)
 	if cfg.Registerer != nil {
-		cfg.Registerer.MustRegister(catalog.NewGauges(b.catalogs, b.policy), newPauseGauges(b))
+		cfg.Registerer.MustRegister(catalog.NewGauges(b.catalogs, b.policy), newPauseGauges(b), newOverdueGauge(b.state, b.policy))
+		store.ObserveFinals(cfg.Store, cfg.NodeID, newResultMetrics(b.policy, cfg.Registerer).count)
 	}
 	b.sessions = session.NewRegistry(b.state, b.policy, cfg.Session, cfg.Registerer)
 	b.acceptor = accept.NewAcceptor(accept.Options{Node: b.state, Policy: b.policy, Sessions: b.sessions, StatusOf: cfg.StatusOf,
@@ -118,6 +125,8 @@ func New(cfg Config) (*Bridge, error) {
 		return nil, err
 	}
 	b.state.Cluster.Answer(subjectPolicy, b.answerPolicy)
+	b.waits = &waitExplainer{state: b.state, policy: b.policy, dispatcher: b.dispatcher, outcomes: b.outcomes}
+	b.state.Cluster.Answer(subjectSender, b.waits.answerSender)
 	return b, nil
 }
 

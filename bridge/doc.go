@@ -22,6 +22,8 @@
 //	backend.go      methods that pass a call on to the package that does the work
 //	operations.go   query_sm, cancel_sm and replace_sm: workers.go runs them, lookup.go finds their messages
 //	where.go        operators ask for one message; uncertain.go lists those that may or may not have been sent
+//	where_waits.go  why a message is not sent yet
+//	overdue.go      the metric of the oldest due message; results_metrics.go counts how messages end
 //	cancel_many.go  operators cancel all waiting messages of an account, a template, a route or a class
 //	pauses.go       operators pause an account, a template or a route; optouts.go changes lists of opt-outs
 //	uptime.go       tells the spool how long the cluster has run

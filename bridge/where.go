@@ -29,7 +29,8 @@ type Where struct {
 	AcceptedAt time.Time `json:"accepted_at"`
 	ChangedAt  time.Time `json:"changed_at"`
 	DueAt      time.Time `json:"due_at,omitzero"`
-	WaitsFor   string    `json:"waits_for,omitempty"` // why it is not sent before DueAt: schedule, phone_limit or retry
+	WaitsFor   string    `json:"waits_for,omitempty"` // the Reason of the first of Waits
+	Waits      *[]Wait   `json:"waits,omitempty"`     // all reasons to wait; a pointer keeps Where comparable
 	ExpiresAt  time.Time `json:"expires_at,omitzero"`
 	DoneAt     time.Time `json:"done_at,omitzero"`
 	PartOf     string    `json:"part_of,omitempty"` // for a part of a long message: the joined message's id
@@ -42,7 +43,7 @@ type Where struct {
 // exist.
 var errLeaderUnreachable = errors.New("not known to this node, which cannot reach the leader")
 
-// syncTimeout bounds how long an operator's question waits for this node to catch up with the leader.
+// syncTimeout bounds how long an operator's question waits for the leader.
 const syncTimeout = 2 * time.Second
 
 // Where finds a message by the message_id that its ESME received, in any of the forms that the policy allows. If
@@ -65,15 +66,15 @@ func (b *Bridge) Where(ctx context.Context, messageID string) (Where, error) {
 	case err != nil:
 		return Where{}, err
 	}
-	w := b.where(found)
+	w := b.where(syncing, found)
 	if behind != nil {
 		w.AsOf = asOf
 	}
 	return w, nil
 }
 
-// where returns what this node's store knows of a message.
-func (b *Bridge) where(found storedMessage) Where {
+// where returns what this node's store knows of a message. It asks the leader about a message that waits.
+func (b *Bridge) where(ctx context.Context, found storedMessage) Where {
 	n, m, st := found.number, found.Message, found.status
 	w := Where{
 		MessageID: m.Shape.Spell(n), SystemID: m.Account, Phone: provider.MaskNumber(m.Phone),
@@ -87,7 +88,9 @@ func (b *Bridge) where(found storedMessage) Where {
 			m, st = wm, ws
 		}
 	}
-	w.WaitsFor = waitsFor(&m, &st, b.state.Clock())
+	if list := b.waits.explain(ctx, &m, &st); len(list) > 0 {
+		w.WaitsFor, w.Waits = list[0].Reason, &list
+	}
 	w.Code = m.Code
 	w.Class, w.Template, w.Tries = m.Class, m.TemplateCode, int(st.Tries)
 	if st.Attempt != 0 {
@@ -96,22 +99,6 @@ func (b *Bridge) where(found storedMessage) Where {
 		}
 	}
 	return w
-}
-
-// waitsFor returns why a message is not sent yet: its schedule_delivery_time (schedule), the limit of its phone per
-// minute, hour or day (phone_limit), or the wait after an attempt that certainly sent nothing (retry). It returns "" if
-// the message is due, or does not wait to be sent.
-func waitsFor(m *store.Message, st *store.Status, now time.Time) string {
-	switch {
-	case !st.Action.Sends() || st.DueAt <= now.UnixMilli():
-		return ""
-	case st.State == store.StateRetry:
-		return "retry"
-	case st.DueAt <= m.SendAt:
-		return "schedule"
-	default: // there is no other reason to delay a message that was never tried
-		return "phone_limit"
-	}
 }
 
 // optionalTime converts Unix ms to a time. 0 is the zero time.

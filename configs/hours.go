@@ -3,6 +3,7 @@ package configs
 import (
 	"cmp"
 	"fmt"
+	"math"
 	"strconv"
 	"strings"
 	"time"
@@ -64,6 +65,14 @@ func (h Hours) Wait(now time.Time) time.Duration {
 		return 0
 	}
 	return (h.From - at + day) % day
+}
+
+// OpenFor returns how long ago the hours last began. For the whole day it returns the longest duration.
+func (h Hours) OpenFor(now time.Time) time.Duration {
+	if h.pause() == 0 {
+		return math.MaxInt64
+	}
+	return (time.Duration(now.UnixNano()) + beijing - h.From) % day
 }
 
 // pause returns how long the part of a day outside the hours is.

@@ -70,6 +70,7 @@ func (s *Store) stage(entries []Entry, results []Result) error {
 	}
 	t := s.staged
 	for i := range entries {
+		t.observed = s.finals.observe != nil && s.begins.isLeader(s.finals.node)
 		var err error
 		if results[i], err = t.applyEntry(&entries[i]); err != nil {
 			return rollback(t.tx, err)
@@ -99,6 +100,9 @@ func (s *Store) commit() error {
 	if err := t.commit(); err != nil {
 		s.failed = fmt.Errorf("commit up to entry %d: %w", t.meta.index, err)
 		return s.failed
+	}
+	for _, f := range t.finals {
+		s.finals.observe(f)
 	}
 	t.view.meta = t.meta
 	s.publish(&t.view)

@@ -50,6 +50,9 @@ func (t *txn) final(n Number, was *Status, e end) {
 	if t.err != nil {
 		return
 	}
+	if !e.parts {
+		t.countFinal(raw, was.Attempt, &e)
+	}
 	next := *was
 	next.State, next.Action, next.Ending, next.Err = StateFinal, 0, e.ending, e.err
 	next.DoneAt, next.Counted = t.at, false

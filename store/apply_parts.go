@@ -159,5 +159,6 @@ func (t *txn) endSet(first Number, e end) {
 		return
 	}
 	t.del(bktParts, key)
+	t.countFinal(raw, 0, &e)
 	t.endTogether(set.numbers(), e)
 }

@@ -79,3 +79,10 @@ func (all *beginWatches) setLeader(node string) {
 	defer all.mu.Unlock()
 	all.leader = node
 }
+
+// isLeader reports whether the last Lead names node.
+func (all *beginWatches) isLeader(node string) bool {
+	all.mu.Lock()
+	defer all.mu.Unlock()
+	return all.leader == node
+}

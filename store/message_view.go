@@ -91,11 +91,9 @@ func (d *decoder) skipTexts(flags uint32) {
 	}
 }
 
-// viewMessage reads the first part of the message b, as it is accepted, and checks all of it.
-func viewMessage(b []byte) (messageView, error) {
-	d := decoder{b: b}
-	v := d.view()
-	d.skipTexts(v.flags)
+// skipToTemplate passes over the fields between the view and TemplateCode.
+func (d *decoder) skipToTemplate(flags uint32) {
+	d.skipTexts(flags)
 	d.skip(maxString) // node
 	d.uvarint()
 	d.uvarint()
@@ -109,6 +107,13 @@ func viewMessage(b []byte) (messageView, error) {
 	d.skip(maxString) // phone
 	d.skip(maxString) // class
 	d.skip(maxString) // signature
+}
+
+// viewMessage reads the first part of the message b, as it is accepted, and checks all of it.
+func viewMessage(b []byte) (messageView, error) {
+	d := decoder{b: b}
+	v := d.view()
+	d.skipToTemplate(v.flags)
 	d.skip(maxString) // template
 	if v.flags&hasEcho != 0 && len(d.octets(maxString)) == 0 {
 		d.fail("echo")

@@ -74,6 +74,7 @@ type Store struct {
 	registryVersion uint64 // guarded by mu
 
 	begins beginWatches
+	finals finalsObserver // guarded by turn
 }
 
 // A file is an open bbolt file with its readers. A Restore puts another in its place.

@@ -49,6 +49,9 @@ type txn struct {
 	newPhones []*phone    // of which no charge may have been made
 	noted     int         // messages with a digest that the entry has accepted so far
 	view      changes     // what readers see after the commit
+
+	observed bool         // the entry is in a term of the node that observes final messages
+	finals   []FinalCount // for that observer, after the commit
 }
 
 func (t *txn) fail(err error) {

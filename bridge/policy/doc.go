@@ -38,6 +38,7 @@
 //	limits.go        Which caps count the message?
 //
 // When the message is due, routes.go adds by which routes it may go, and at which hours.
+// waits.go shows both to the code that explains a waiting message.
 //
 // The other files: policy.go and account.go compile the document, current.go puts each new version
 // into force, bind.go says who may bind, and incoming_owner.go says which account gets a message

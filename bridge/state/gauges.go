@@ -13,7 +13,7 @@ type gauges struct {
 	st  *store.Store
 	now func() time.Time
 
-	messages, oldest, uncertain, outbox, outboxOldest, incoming, unowned, binds *prometheus.Desc
+	messages, uncertain, outbox, outboxOldest, incoming, unowned, binds *prometheus.Desc
 }
 
 func newGauges(st *store.Store, now func() time.Time) *gauges {
@@ -23,7 +23,6 @@ func newGauges(st *store.Store, now func() time.Time) *gauges {
 	return &gauges{
 		st: st, now: now,
 		messages:     desc("queue_messages", "Messages in the store by state.", "state"),
-		oldest:       desc("queue_oldest_seconds", "How long the oldest message that is due to be sent has been due."),
 		uncertain:    desc("uncertain_messages", "Messages of which it is not known whether they were sent."),
 		outbox:       desc("outbox_receipts", "Receipts waiting to be delivered."),
 		outboxOldest: desc("outbox_oldest_seconds", "Age of the oldest receipt or incoming message waiting."),
@@ -46,7 +45,6 @@ func (f *gauges) Collect(ch chan<- prometheus.Metric) {
 	for s := store.StateAccepted; s <= store.StateJoined; s++ {
 		gauge(f.messages, float64(g.Messages[s]), s.String())
 	}
-	gauge(f.oldest, age(now, g.OldestSend))
 	gauge(f.uncertain, float64(g.Messages[store.StateUncertain]))
 	gauge(f.outbox, float64(g.Outbox))
 	gauge(f.outboxOldest, age(now, g.OldestOutbox))

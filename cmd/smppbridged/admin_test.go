@@ -310,7 +310,7 @@ func TestMetrics(t *testing.T) {
 	})
 	before := s.series()
 	for _, series := range before {
-		if privateLabel.MatchString(templateLabel.ReplaceAllString(series, "")) {
+		if !strings.HasPrefix(series, "smppbridge_build_info{") && privateLabel.MatchString(templateLabel.ReplaceAllString(series, "")) {
 			t.Errorf("%s has a label from an open set", series)
 		}
 	}

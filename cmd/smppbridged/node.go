@@ -100,7 +100,7 @@ func start(ctx context.Context, opts options) (*node, error) {
 		leaving:  make(chan struct{}),
 		left:     make(chan struct{}),
 	}
-	n.registry.MustRegister(collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
+	n.registry.MustRegister(newBuildInfo(), collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
 	for _, part := range []struct {
 		name  string
 		start func(context.Context) error

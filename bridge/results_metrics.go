@@ -1,0 +1,56 @@
+package bridge
+
+import (
+	"strings"
+
+	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/client_golang/prometheus/promauto"
+
+	"smppbridge/bridge/policy"
+	"smppbridge/store"
+)
+
+// resultMetrics count how messages end. A series begins at its first use: accounts times errors would be too many.
+type resultMetrics struct {
+	policy                *policy.Current
+	byAccount, byTemplate *prometheus.CounterVec
+}
+
+func newResultMetrics(current *policy.Current, reg prometheus.Registerer) *resultMetrics {
+	counter := func(name, by string) *prometheus.CounterVec {
+		return promauto.With(reg).NewCounterVec(prometheus.CounterOpts{
+			Name: name, Help: "Messages that ended while this node led, by " + by + ", final state and the err of the receipt.",
+		}, []string{by, "state", "error"})
+	}
+	return &resultMetrics{
+		policy:     current,
+		byAccount:  counter("smppbridge_bridge_results_total", "account"),
+		byTemplate: counter("smppbridge_bridge_template_results_total", "template"),
+	}
+}
+
+// count adds messages to both counters. An ESME can name a template and a message centre an err, so both are checked
+// before they become labels.
+func (m *resultMetrics) count(f store.FinalCount) {
+	if p := m.policy.Load(); p == nil || p.Templates[f.Template] == nil {
+		f.Template = "other"
+	}
+	if len(f.Err) > 3 || strings.Trim(f.Err, "0123456789") != "" {
+		f.Err = "other"
+	}
+	state := resultState(f.Ending)
+	m.byAccount.WithLabelValues(f.Account, state, f.Err).Add(float64(f.Count))
+	m.byTemplate.WithLabelValues(f.Template, state, f.Err).Add(float64(f.Count))
+}
+
+func resultState(e store.Ending) string {
+	switch e {
+	case store.EndDelivered:
+		return "delivered"
+	case store.EndUnknown:
+		return "unknown"
+	case store.EndDeleted: // a cancelled campaign must not raise the alert for failures
+		return "cancelled"
+	}
+	return "failed"
+}

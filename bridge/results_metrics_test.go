@@ -1,0 +1,67 @@
+package bridge
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"smppbridge/bridge/provider"
+	"smppbridge/smpp"
+	"smppbridge/store"
+)
+
+// TestResultsCountOnceInACluster: leaders change, a node lags, and each report reaches two nodes.
+func TestResultsCountOnceInACluster(t *testing.T) {
+	inFleet(t, 3, func(t *testing.T, f *fleet) {
+		e := f.at(2).bind("any", smpp.Transmitter)
+		report := func(ending store.Ending, code string) {
+			pass(time.Second)
+			calls := f.api.called()
+			c := calls[len(calls)-1]
+			for _, m := range f.members[:2] {
+				r := provider.IncomingReport{OutID: c.OutID, Phone: c.Recipients[0].Phone, Ending: ending, Err: code}
+				if err := m.Report(t.Context(), []provider.IncomingReport{r}); err != nil {
+					t.Fatal(err)
+				}
+			}
+		}
+		f.at(3).hold()
+		e.accepted("hello")
+		report(store.EndDelivered, "000")
+		e.accepted("one ", sar(1, 2, 1))
+		e.accepted("two", sar(1, 2, 2))
+		report(store.EndDelivered, "000")
+		f.at(3).release()
+		f.lead(f.at(3))
+		e.accepted("hello")
+		report(store.EndUndeliverable, "001")
+		e.accepted("hello")
+		report(store.EndUnknown, "x1")
+		n := e.accepted("hello", inAnHour)
+		cancel := store.CloseItem{Number: n, Revision: f.at(2).status(n).Revision, Ending: store.EndDeleted}
+		if _, err := f.commit(&store.Close{Items: []store.CloseItem{cancel}}); err != nil {
+			t.Fatal(err)
+		}
+		e.accepted("one ", sar(2, 3, 1))
+		e.accepted("two", sar(2, 3, 2)) // the third part never comes
+		pass(20 * time.Minute)
+		for series, want := range map[string]float64{
+			"results_total": 6, "template_results_total": 6,
+			"results_total account=any state=delivered error=000":          2,
+			"results_total state=failed":                                   2,
+			"results_total state=unknown error=other":                      1,
+			"results_total state=cancelled":                                1,
+			"template_results_total template=SMS_2 state=delivered":        2,
+			"template_results_total template=SMS_2 state=failed error=001": 1,
+			"template_results_total template=other":                        1,
+		} {
+			got, words := 0.0, strings.Fields(series)
+			for _, m := range f.members {
+				got += m.metric(words[0], words[1:]...)
+			}
+			if got != want {
+				t.Errorf("%s is %v on all nodes, want %v", series, got, want)
+			}
+		}
+	})
+}

@@ -1,0 +1,197 @@
+package bridge
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"maps"
+	"slices"
+	"sync"
+	"time"
+
+	"smppbridge/bridge/dispatch"
+	"smppbridge/bridge/outcome"
+	"smppbridge/bridge/policy"
+	"smppbridge/bridge/state"
+	"smppbridge/store"
+)
+
+// A Wait is one reason why a message is not sent yet. README.md lists the reasons.
+type Wait struct {
+	Reason string    `json:"reason"`
+	Detail string    `json:"detail"` // a sentence for operators
+	Route  string    `json:"route,omitempty"`
+	Code   string    `json:"code,omitempty"` // the API's code that opened the circuit, or the audit state
+	Until  time.Time `json:"until,omitzero"`
+}
+
+// waitExplainer finds the reasons why a message is not sent yet.
+type waitExplainer struct {
+	state      *state.Node
+	policy     *policy.Current
+	dispatcher *dispatch.Dispatcher
+	outcomes   *outcome.Outcomes
+}
+
+// explain returns all reasons why a message is not sent yet. A message that waits to be sent has at least one.
+// A joined message gets its template and class.
+func (x *waitExplainer) explain(ctx context.Context, m *store.Message, st *store.Status) []Wait {
+	if st.State == store.StatePart {
+		return []Wait{{Reason: "parts", Detail: "Other parts of the long message have not arrived."}}
+	}
+	if !st.Action.Sends() {
+		return nil
+	}
+	var list []Wait
+	at := x.state.Clock()
+	if st.DueAt > at.UnixMilli() {
+		at = store.FromMillis(st.DueAt)
+		list = append(list, notDue(m, st))
+	}
+	leader := x.askLeader(ctx)
+	list = append(list, x.policyWaits(m, at, leader)...)
+	switch {
+	case leader == nil:
+		return append(list, Wait{Reason: "leader_unknown", Detail: "No leader answered. Only the leader sends and knows the circuits."})
+	case leader.Paused:
+		return append(list, Wait{Reason: "sending_paused", Detail: "All sending is paused on the leader."})
+	case leader.PolicyUnusable:
+		return append(list, Wait{Reason: "policy", Detail: "The leader cannot use the policy. Its /readyz says why."})
+	case st.AcceptedAt < leader.UncheckedBefore:
+		return append(list, Wait{Reason: "state_check", Detail: "The leader checks whether it has started from an old copy of its data."})
+	case len(list) == 0:
+		return []Wait{{Reason: "queue", Detail: "The message waits for its batch, or for its turn within the qps and workers of its routes."}}
+	}
+	return list
+}
+
+// notDue explains a due time in the future.
+func notDue(m *store.Message, st *store.Status) Wait {
+	until := store.FromMillis(st.DueAt)
+	switch {
+	case st.State == store.StateRetry:
+		return Wait{Reason: "retry", Until: until, Detail: "The last attempt sent nothing and will be repeated."}
+	case st.DueAt <= m.SendAt:
+		return Wait{Reason: "schedule", Until: until, Detail: "The schedule_delivery_time has not come."}
+	default: // there is no other reason to delay a message that was never tried
+		return Wait{Reason: "phone_limit", Until: until, Detail: "The phone has reached its limit per minute, hour or day."}
+	}
+}
+
+// policyWaits returns the pauses, hours and routes that hold a message back at a time. leader may be nil.
+func (x *waitExplainer) policyWaits(m *store.Message, at time.Time, leader *senderState) (list []Wait) {
+	pauses, _ := x.policy.LoadPauses() // after an error these are the last pauses, and FollowPauses logs it
+	if pauses.Has(policy.PauseAccount, m.Account) {
+		list = append(list, Wait{Reason: "account_paused", Detail: "An operator has paused the account."})
+	}
+	p := x.policy.Load()
+	if p == nil {
+		return list
+	}
+	t, choice, err := p.TemplateAndRoutes(m)
+	if err != nil {
+		return append(list, Wait{Reason: "policy", Detail: "The policy has no account, template or route for the message. It will be rejected."})
+	}
+	if pauses.Has(policy.PauseTemplate, t.Code) {
+		list = append(list, Wait{Reason: "template_paused", Detail: "An operator has paused the template."})
+	}
+	if wait := t.SendingHours().Wait(at); wait > 0 {
+		list = append(list, Wait{Reason: "hours", Until: at.Add(wait), Detail: "The class is sent only at " + t.ClassRules.Hours + " (UTC+8)."})
+	}
+	var blocked []Wait
+	for _, r := range choice.Account.AllowedRoutes {
+		reasons := routeWaits(r, m, pauses, leader)
+		if len(reasons) == 0 && choice.Includes(r.Name) { // one working route is enough
+			return list
+		}
+		blocked = append(blocked, reasons...)
+	}
+	return append(list, blocked...)
+}
+
+// routeWaits returns why a route cannot send a message, if the policy offers it this route.
+func routeWaits(r *policy.Route, m *store.Message, pauses *policy.Pauses, leader *senderState) (list []Wait) {
+	template, signature, offered := r.Lacks(m.TemplateCode, m.SignName)
+	if !offered {
+		return nil
+	}
+	if template != "" {
+		list = append(list, Wait{Reason: "template_missing", Route: r.Name, Code: string(template),
+			Detail: "The route's Alibaba Cloud account cannot send the template."})
+	}
+	if signature != "" {
+		list = append(list, Wait{Reason: "signature_missing", Route: r.Name, Code: string(signature),
+			Detail: "The route's Alibaba Cloud account cannot send the signature."})
+	}
+	if pauses.Has(policy.PauseRoute, r.Name) {
+		list = append(list, Wait{Reason: "route_paused", Route: r.Name, Detail: "An operator has paused the route."})
+	}
+	if leader == nil {
+		return list
+	}
+	for _, s := range leader.Broken {
+		if s.Name == r.Name {
+			list = append(list, Wait{Reason: "circuit_open", Route: r.Name, Code: s.Code, Until: s.Until,
+				Detail: "Calls through the route fail. Its circuit is " + s.Circuit + "."})
+		}
+	}
+	return list
+}
+
+// subjectSender is the subject of the question for the leader's senderState. The request is empty, the answer is JSON.
+const subjectSender = "sender"
+
+var errNotLeading = errors.New("this node does not lead")
+
+// senderState has the reasons to wait that are only in the leader's memory.
+type senderState struct {
+	Paused          bool                   `json:"paused"`
+	PolicyUnusable  bool                   `json:"policy_unusable"`
+	UncheckedBefore int64                  `json:"unchecked_before"`
+	Broken          []dispatch.RouteStatus `json:"broken"` // routes whose circuit is not closed
+}
+
+// ownSenderState returns nil if this node does not lead.
+func (x *waitExplainer) ownSenderState() *senderState {
+	routes, leads := x.dispatcher.Routes()
+	if !leads {
+		return nil
+	}
+	return &senderState{
+		Paused: x.dispatcher.Paused(), PolicyUnusable: x.policy.WhyUnusable() != nil, UncheckedBefore: x.outcomes.UncheckedBefore(),
+		Broken: slices.DeleteFunc(routes, func(r dispatch.RouteStatus) bool { return r.Circuit == "closed" }),
+	}
+}
+
+// answerSender answers the question of askLeader.
+func (x *waitExplainer) answerSender(context.Context, string, []byte) ([]byte, error) {
+	if s := x.ownSenderState(); s != nil {
+		return json.Marshal(s)
+	}
+	return nil, errNotLeading
+}
+
+// askLeader returns the leader's state, or nil if no leader answers. It asks all nodes at once, so that a silent
+// follower delays nothing.
+func (x *waitExplainer) askLeader(ctx context.Context) *senderState {
+	if s := x.ownSenderState(); s != nil {
+		return s
+	}
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	nodes := slices.Collect(maps.Keys(x.state.Store.Nodes()))
+	answers := make([]*senderState, len(nodes))
+	var asking sync.WaitGroup
+	for i, node := range nodes {
+		asking.Go(func() {
+			var s senderState
+			if answer, err := x.state.Cluster.Ask(ctx, node, subjectSender, nil); err == nil && json.Unmarshal(answer, &s) == nil {
+				answers[i] = &s
+				cancel()
+			}
+		})
+	}
+	asking.Wait()
+	return cmp.Or(answers...)
+}

@@ -1,0 +1,18 @@
+package main
+
+import (
+	"runtime"
+	"strings"
+
+	"github.com/prometheus/client_golang/prometheus"
+)
+
+// newBuildInfo returns the metric that says which program a node runs.
+func newBuildInfo() prometheus.Collector {
+	release, revision, _ := strings.Cut(version(), " ")
+	return prometheus.NewGaugeFunc(prometheus.GaugeOpts{
+		Name:        "smppbridge_build_info",
+		Help:        "Always 1. The labels name the program's version, its commit and its Go version.",
+		ConstLabels: prometheus.Labels{"version": release, "revision": revision, "goversion": runtime.Version()},
+	}, func() float64 { return 1 })
+}

@@ -1,0 +1,50 @@
+package store
+
+// A FinalCount is a number of messages that have ended in the same way. A long message counts once, also if some of its
+// parts never came.
+type FinalCount struct {
+	Account  string
+	Template string // TemplateCode; "" for a long message that ended before its first attempt
+	Ending   Ending
+	Err      string
+	Count    int
+}
+
+// finalsObserver holds the arguments of ObserveFinals.
+type finalsObserver struct {
+	node    string
+	observe func(FinalCount)
+}
+
+// ObserveFinals has the store call observe for the messages that end while node leads: between its Lead and the next
+// Lead in the log. If each node passes its own name, no message is observed twice in a cluster. A node that crashes
+// does not observe the rest of its term.
+//
+// observe is called during Commit. It must be quick and must not change the store. It replaces an earlier observer.
+func ObserveFinals(s *Store, node string, observe func(FinalCount)) {
+	s.turn.Lock()
+	defer s.turn.Unlock()
+	s.finals = finalsObserver{node, observe}
+}
+
+// countFinal notes the end of the message raw for the observer. It does not affect the state.
+func (t *txn) countFinal(raw []byte, last AttemptID, e *end) {
+	if !t.observed {
+		return
+	}
+	d := decoder{b: raw}
+	v := d.view()
+	d.skipToTemplate(v.flags)
+	template := d.octets(maxString)
+	if len(template) == 0 && last != 0 { // only the attempt has the template of a joined message
+		template = []byte(t.attemptHead(last).template)
+	}
+	if n := len(t.finals); n > 0 { // the messages of a batch usually end together
+		f := &t.finals[n-1]
+		if f.Account == string(v.account) && f.Template == string(template) && f.Ending == e.ending && f.Err == e.err {
+			f.Count++
+			return
+		}
+	}
+	t.finals = append(t.finals, FinalCount{Account: string(v.account), Template: string(template), Ending: e.ending, Err: e.err, Count: 1})
+}
