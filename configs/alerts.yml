@@ -241,6 +241,30 @@ groups:
           summary: The oldest message that should have been sent waits for {{ $value }} s.
           runbook: README.md#messages-wait
 
+      - alert: SmppbridgeMessagesFail
+        # A series begins with its first messages, which increase() misses. "unless ... offset" counts them.
+        # Fewer than three failures raise no alert: one wrong number of a quiet account is no outage.
+        expr: >-
+          (sum by (account) (
+            (smppbridge_bridge_results_total{state="failed"} unless smppbridge_bridge_results_total offset 5m)
+            or increase(smppbridge_bridge_results_total{state="failed"}[5m])) >= 3)
+          / sum by (account) (
+            (smppbridge_bridge_results_total{state!="cancelled"} unless smppbridge_bridge_results_total offset 5m)
+            or increase(smppbridge_bridge_results_total{state!="cancelled"}[5m])) > 0.05
+        for: 2m
+        labels: {severity: page}
+        annotations:
+          summary: "{{ $value | humanizePercentage }} of the messages of {{ $labels.account }} fail."
+          runbook: README.md#messages-fail
+
+      - alert: SmppbridgeApiSlow
+        expr: histogram_quantile(0.99, sum by (route, le) (rate(smppbridge_aliyun_call_seconds_bucket[5m]))) > 1
+        for: 5m
+        labels: {severity: warn}
+        annotations:
+          summary: One call in a hundred through {{ $labels.route }} takes more than {{ $value | humanizeDuration }}.
+          runbook: README.md#api-slow
+
       - alert: SmppbridgeRouteFails
         expr: >-
           sum by (route) (rate(smppbridge_bridge_outcomes_total{outcome=~"retry|uncertain"}[5m]))
@@ -254,7 +278,7 @@ groups:
       - alert: SmppbridgeRouteStopped
         # Faults of the Alibaba Cloud account: arrears, keys, permission. They do not go away by themselves.
         expr: >-
-          sum by (route, code) (increase(smppbridge_aliyun_calls_total{code=~"isv\\.AMOUNT_NOT_ENOUGH|isv\\.OUT_OF_SERVICE|isv\\.PRODUCT_UN_SUBSCRIPT|isv\\.PRODUCT_UNSUBSCRIBE|isv\\.ACCOUNT_.*|isv\\.SECURITY_FROZEN_ACCOUNT|isv\\.DENY_IP_RANGE|isv\\.(DAY|MONTH)_LIMIT_CONTROL|isp\\.RAM_PERMISSION_DENY|SignatureDoesNotMatch|InvalidAccessKeyId.*|Forbidden.*|NoPermission.*|InvalidTimeStamp\\.Expired|no_credentials"}[5m])) > 0
+          sum by (route, code) (increase(smppbridge_aliyun_calls_total{code=~"isv\\.AMOUNT_NOT_ENOUGH|isv\\.OUT_OF_SERVICE|isv\\.PRODUCT_UN_SUBSCRIPT|isv\\.PRODUCT_UNSUBSCRIBE|isv\\.ACCOUNT_.*|isv\\.SECURITY_FROZEN_ACCOUNT|isv\\.DENY_IP_RANGE|isv\\.(DAY|MONTH)_LIMIT_CONTROL|isp\\.RAM_PERMISSION_DENY|SignatureDoesNotMatch|InvalidAccessKeyId.*|Forbidden.*|NoPermission.*|InvalidTimeStamp.*|IncompleteSignature|InvalidSecurityToken|InvalidVersion|InvalidAction\\.NotFound|no_credentials"}[5m])) > 0
         labels: {severity: page}
         annotations:
           summary: "The API refuses the account of {{ $labels.route }}: {{ $labels.code }}."
@@ -341,7 +365,7 @@ groups:
         # They come, but two minutes late and at the cost of a query each.
         expr: >-
           sum(rate(smppbridge_bridge_polls_total{result="ended"}[30m]))
-          / sum(rate(smppbridge_bridge_outcomes_total{outcome="accepted"}[30m])) > 0.5
+          / sum(rate(smppbridge_bridge_reports_total{result="applied"}[30m])) > 0.5
         for: 15m
         labels: {severity: warn}
         annotations:

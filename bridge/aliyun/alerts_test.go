@@ -1,0 +1,27 @@
+package aliyun
+
+import (
+	"os"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+)
+
+// TestRouteStoppedHasAllAccountFaults: the alert matches the codes of account faults, and no others.
+func TestRouteStoppedHasAllAccountFaults(t *testing.T) {
+	rules, err := os.ReadFile("../../configs/alerts.yml")
+	if err != nil {
+		t.Fatal(err)
+	}
+	found := regexp.MustCompile(`(?s)SmppbridgeRouteStopped.*?code=~"(.*?)"`).FindStringSubmatch(string(rules))
+	if found == nil {
+		t.Fatal("the alert is missing")
+	}
+	alert := regexp.MustCompile("^(" + strings.ReplaceAll(found[1], `\\`, `\`) + ")$")
+	for _, r := range slices.Concat(rows, families) {
+		if got, want := alert.MatchString(r.code), r.class == classAccount; got != want {
+			t.Errorf("%s raises the alert: %v, want %v", r.code, got, want)
+		}
+	}
+}
