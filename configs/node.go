@@ -128,7 +128,8 @@ type Credential struct {
 	// with the keys of base), chain (default: the first there is of env, oidc, profile, instance), smpp (system_id and
 	// password, for routes of kind smpp)
 	Source string `yaml:"source"`
-	// for source file: two lines or YAML access_key_id/access_key_secret, mode 0600; for smpp: the same of
+	// for source file: two lines, access_key_id/access_key_secret, or AccessKey.csv, in a private file (README, "File
+	// formats"); for smpp: two lines or
 	// system_id/password; for profile: an INI file, by default
 	// ~/.alibabacloud/credentials; for oidc: the token's, by default that of ALIBABA_CLOUD_OIDC_TOKEN_FILE; relative to
 	// this file, or $CREDENTIALS_DIRECTORY/name under systemd
