@@ -432,6 +432,13 @@ groups:
           summary: "{{ $value }} of the policy ({{ $labels.kind }}) cannot be sent: no Alibaba Cloud account has them approved."
           runbook: README.md#template-withdrawn
 
+      - alert: SmppbridgeTemplateVariablesDiffer
+        expr: max by (account) (smppbridge_bridge_catalog_variable_mismatches) > 0
+        labels: {severity: page}
+        annotations:
+          summary: "{{ $value }} templates have other variables in the Alibaba Cloud account {{ $labels.account }} than in the policy."
+          runbook: README.md#template-variables-differ
+
       - alert: SmppbridgeUpstreamUnbound
         expr: max by (route) (smppbridge_upstream_bound) == 0
         for: 2m
