@@ -51,6 +51,8 @@ type Peer struct {
 type Config struct {
 	// NodeID names the node in the cluster for as long as its data lives.
 	NodeID string
+	// PreferStoredID lets the id in the node's data take the place of NodeID. Without it, another id is refused.
+	PreferStoredID bool
 
 	// Dir is the node's own folder for Raft's log (wal) and for snapshots on their way in. It is
 	// created with mode 0700. The store's file is not in it unless the caller puts it there.

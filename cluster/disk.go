@@ -68,3 +68,41 @@ func (n *Node) roomElsewhere() bool {
 	}
 	return false
 }
+
+// openDisk locks the directory, opens the log, and checks that log and file belong together.
+func (n *Node) openDisk() (held state, err error) {
+	if n.lock, err = lockDir(n.cfg.Dir); err != nil {
+		return held, err
+	}
+	free, err := raftlog.FreeBytes(n.cfg.Dir)
+	if err != nil {
+		return held, err
+	}
+	n.diskFree.Store(free)
+	opts := n.cfg.logOptions(n.fault)
+	opts.Applied = func() uint64 { index, _ := n.store.Applied(); return index }
+	opts.Replicates, opts.Held = n.replicates, n.logNeededFrom
+	opts.Room = func() bool { return n.diskFree.Load() > 2*n.cfg.MinFreeBytes }
+	if n.wal, err = raftlog.Open(opts); err != nil {
+		return held, err
+	}
+	if held, err = checkState(n.wal, n.store.Applied, n.log); err != nil {
+		return held, err
+	}
+	data := nodeData{n.store, n.wal, held}
+	if n.cfg.NodeID, err = data.nodeID(n.cfg); err != nil {
+		return held, err
+	}
+	if n.standing, err = loadStanding(n, held); err != nil {
+		return held, err
+	}
+	if n.snaps, err = newSnapshotStore(n.store, n.cfg.receivedDir()); err != nil {
+		return held, err
+	}
+	n.snaps.step = n.cfg.step
+	n.snaps.fail = n.fault.Fail
+	n.fsm.keepLog = n.wal.KeepOnce
+	n.snaps.pace = func() *pacer { return newPacer(n.cfg.SnapshotRate, func() bool { return n.queue.waiting.Load() > 0 }) }
+	n.fsm.synced = n.wal.AwaitSynced
+	return held, nil
+}

@@ -48,6 +48,7 @@
 // Disk:
 //
 //   - node.go: What does a node start and stop, in which order? prestart.go: Do its log and its file belong together?
+//   - owner.go: To which node do the data belong?
 //   - snapshot.go, pace.go: How does a follower get the whole state? retain_log.go: Which entries will it need next?
 //   - compact.go: When is the log cut? recover.go: What if the majority is lost?
 //

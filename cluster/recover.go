@@ -2,6 +2,7 @@ package cluster
 
 import (
 	"crypto/rand"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"time"
@@ -18,6 +19,8 @@ var ErrNothingToRecover = errors.New("nothing to recover")
 
 // A RecoverReport says what Recover has found and done.
 type RecoverReport struct {
+	NodeID string // the only member of the new epoch
+
 	Backup    bool     // there is a file but no log
 	ClusterID string   // "" if it was never named
 	Members   []string // of the old cluster
@@ -56,15 +59,13 @@ func Recover(cfg Config, st *store.Store) (RecoverReport, error) {
 
 // A recovery is a Recover under way.
 type recovery struct {
-	cfg    Config
-	store  *store.Store
-	wal    *raftlog.Log
-	state  state
+	cfg Config
+	nodeData
 	report RecoverReport
 }
 
 func newRecovery(cfg Config, st *store.Store) *recovery {
-	return &recovery{cfg: cfg.withDefaults(), store: st}
+	return &recovery{cfg: cfg.withDefaults(), nodeData: nodeData{store: st}}
 }
 
 // run locks the directory, opens the log, examines the data, and then calls do.
@@ -115,25 +116,13 @@ func (r *recovery) look() (err error) {
 	}
 	rep.Clock = r.store.Clock()
 	rep.Leap = leap(r.cfg.Now().Sub(store.FromMillis(rep.Clock)))
-	return r.members()
-}
-
-// members reads the members from the last configuration, in the file or in later entries of the log.
-func (r *recovery) members() error {
-	_, octets := r.store.Configuration()
-	err := r.eachEntry(func(e *raft.Log) error {
-		if e.Type == raft.LogConfiguration {
-			octets = e.Data
+	if r.cfg.PreferStoredID && !rep.Backup {
+		if r.cfg.NodeID, err = r.nodeID(r.cfg); err != nil {
+			return err
 		}
-		return nil
-	})
-	if err != nil || len(octets) == 0 {
-		return err
 	}
-	conf, err := decodeConfiguration(octets)
-	for _, s := range conf.Servers {
-		r.report.Members = append(r.report.Members, string(s.ID))
-	}
+	_, servers, err := r.lastConfiguration()
+	rep.NodeID, rep.Members = r.cfg.NodeID, serverIDs(servers)
 	return err
 }
 
@@ -166,23 +155,6 @@ func (r *recovery) check() error {
 	return nil
 }
 
-// eachEntry calls do for each entry of the log that the file does not have.
-func (r *recovery) eachEntry(do func(*raft.Log) error) error {
-	if r.state.last == 0 {
-		return nil
-	}
-	for i := max(r.state.first, r.state.applied+1); i <= r.state.last; i++ {
-		var e raft.Log
-		if err := r.wal.GetLog(i, &e); err != nil {
-			return fmt.Errorf("raft log entry %d: %w", i, err)
-		}
-		if err := do(&e); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
 // carryOut begins the new epoch, in one transaction. A crash before its end leaves a node of the old epoch, possibly
 // with a later term. A crash after it leaves a log that is emptied at the next start.
 func (r *recovery) carryOut() error {
@@ -193,7 +165,11 @@ func (r *recovery) carryOut() error {
 	if err := r.wal.SetUint64([]byte(currentTermKey), r.report.Term); err != nil {
 		return err
 	}
-	if err := r.wal.Set([]byte(standingKey), nil); err != nil { // it describes the old cluster
+	record, err := json.Marshal(standingRecord{Owner: r.cfg.NodeID}) // the other fields describe the old cluster
+	if err != nil {
+		return err
+	}
+	if err := r.wal.Set([]byte(standingKey), record); err != nil {
 		return err
 	}
 	r.cfg.step(stepTerm)

@@ -51,7 +51,7 @@ const standingKey = "Standing"
 
 // A standingRecord is the part of a standing that is on disk. It is not replicated.
 type standingRecord struct {
-	Owner    string            `json:"owner"` // the id under which these data are a member
+	Owner    string            `json:"owner"` // the id of the node that writes these data
 	Outdated bool              `json:"outdated"`
 	Floor    position          `json:"floor"`
 	Seen     map[string]uint64 `json:"seen"` // by member: the highest applied index that it has reported
@@ -77,17 +77,14 @@ func loadStanding(n *Node, held state) (*standing, error) {
 	if err != nil {
 		return nil, fmt.Errorf("raft's stable store: %w", err)
 	}
+	if held.last == 0 && held.applied == 0 { // an old record would be about entries that are gone
+		return s, s.update(func(r *standingRecord) { r.Owner = n.cfg.NodeID })
+	}
 	if len(octets) == 0 {
 		return s, nil
 	}
-	if held.last == 0 && held.applied == 0 { // the record is about entries that are gone
-		return s, n.wal.Set([]byte(standingKey), nil)
-	}
 	if err := json.Unmarshal(octets, &s.record); err != nil {
 		return nil, fmt.Errorf("raft's stable store, key %s: %w", standingKey, err)
-	}
-	if owner := s.record.Owner; owner != "" && owner != n.cfg.NodeID {
-		return nil, fmt.Errorf("%w, %s: correct node_id or data_dir, or empty the directory and join this node", ErrOtherNode, owner)
 	}
 	return s, nil
 }

@@ -36,28 +36,37 @@ func parseNode(name string, b []byte) (*Node, *checker) {
 // LoadNode reads the node's configuration in the file path, and fills in what depends on the machine: the host
 // name as node_id, the file's folder before relative paths, and systemd's credentials directory. The error is
 // [Faults] unless the file cannot be read.
-func LoadNode(path string) (*Node, error) { return loadNode(path, true) }
+func LoadNode(path string) (*Node, error) {
+	n, _, err := ReadNode(path, true)
+	return n, err
+}
 
 // LoadStoppedNode reads the file for work on the data of a node that does not run. The files that it names are
 // left as they are written: systemd's credentials directory is there for the service only.
-func LoadStoppedNode(path string) (*Node, error) { return loadNode(path, false) }
+func LoadStoppedNode(path string) (*Node, error) {
+	n, _, err := ReadNode(path, false)
+	return n, err
+}
 
-func loadNode(path string, files bool) (*Node, error) {
+// ReadNode is [LoadNode] if files is true, and [LoadStoppedNode] if not. defaultID reports that the file has no node_id: a
+// name in the data directory then takes the place of the host name.
+func ReadNode(path string, files bool) (n *Node, defaultID bool, err error) {
 	b, err := readDocument(path)
 	if err != nil {
-		return nil, err
+		return nil, false, err
 	}
 	n, c := parseNode(path, b)
 	if !c.faulty[""] {
+		defaultID = n.NodeID == ""
 		n.resolveID(c)
 		if files {
 			n.resolveFiles(c, filepath.Dir(path))
 		}
 	}
 	if err := c.err(); err != nil {
-		return nil, err
+		return nil, false, err
 	}
-	return n, nil
+	return n, defaultID, nil
 }
 
 // ParsePolicy reads a policy from the document b over the defaults and validates it. Faults call the document
@@ -134,6 +143,13 @@ func (n *Node) resolveID(c *checker) {
 	}
 }
 
+// ResolveFiles completes the paths of a result of [ParseNode] as [LoadNode] does. dir is the configuration file's folder.
+// A path in $CREDENTIALS_DIRECTORY stays as it is if that variable is not set.
+func (n *Node) ResolveFiles(dir string) { n.resolveFiles(newChecker(""), dir) }
+
+// IsUnresolved reports whether path still begins with $CREDENTIALS_DIRECTORY.
+func IsUnresolved(path string) bool { return strings.HasPrefix(path, credentialsDir+"/") }
+
 // resolveFiles says where the files are. dir is the configuration file's folder.
 func (n *Node) resolveFiles(c *checker, dir string) {
 	tls := &n.SMPP.TLS
@@ -160,6 +176,7 @@ func (c *checker) path(key, file, dir string) string {
 		base := os.Getenv(credentialsDir[1:])
 		if base == "" {
 			c.addf(key, "%s is not set; it is while systemd starts the service with LoadCredential", credentialsDir)
+			return file
 		}
 		return filepath.Join(base, rest)
 	}

@@ -8,7 +8,7 @@ import (
 // A Node is the configuration of one node: what is local to it. It is read at start.
 // example: smppbridged.yaml.
 type Node struct {
-	NodeID  string `yaml:"node_id"`  // unique in the cluster: letters, digits, ".", "_", "-"; default: the host name
+	NodeID  string `yaml:"node_id"`  // unique in the cluster: letters, digits, ".", "_", "-"; default: the name in data_dir, or else the host name
 	DataDir string `yaml:"data_dir"` // state file and Raft log; absolute; default /var/lib/smppbridge
 
 	SMPP     SMPP       `yaml:"smpp"`

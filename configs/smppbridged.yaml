@@ -4,7 +4,7 @@
 # that cannot be is an error, with its line; `smppctl config check FILE` finds all of them without starting anything.
 # Durations are written 30s, 5m or 48h. Who may send what is not here but in the policy: see policy.yaml.
 
-# unique in the cluster: letters, digits, ".", "_", "-"; default: the host name
+# unique in the cluster: letters, digits, ".", "_", "-"; default: the name in data_dir, or else the host name
 node_id: ""
 
 # state file and Raft log; absolute; default /var/lib/smppbridge

@@ -50,7 +50,7 @@ func (n *node) startAdmin(context.Context) error {
 }
 
 func (n *node) serveHTTP(name, listen string, srv *http.Server) (net.Addr, error) {
-	l, err := net.Listen("tcp", listen)
+	l, err := n.listen(listen)
 	if err != nil {
 		return nil, err
 	}

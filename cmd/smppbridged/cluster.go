@@ -23,6 +23,8 @@ func (n *node) startCluster(context.Context) error {
 		Log:       n.log,
 		Fatal:     func(err error) { n.fail("cluster", err) },
 
+		PreferStoredID: n.opts.DefaultID,
+
 		HeartbeatTimeout:   n.opts.RaftTimeout,
 		ElectionTimeout:    n.opts.RaftTimeout,
 		LeaderLeaseTimeout: n.opts.RaftTimeout,
@@ -43,7 +45,7 @@ func (n *node) startCluster(context.Context) error {
 	if err != nil {
 		return err
 	}
-	n.cluster = started
+	n.cluster, n.opts.NodeID = started, started.ID()
 	n.undo.addSlow("cluster", raftWithin, teardownWithin, n.cluster.Shutdown)
 	n.undo.add("leave", leaveWithin, n.leave)
 	n.registry.MustRegister(newFigures(started, n.store))

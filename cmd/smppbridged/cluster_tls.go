@@ -2,13 +2,12 @@ package main
 
 import (
 	"context"
-	"fmt"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 
 	"smppbridge/cluster"
-	"smppbridge/configs/certs"
+	"smppbridge/cmd/internal/nodefiles"
 )
 
 // clusterTLS gives the cluster port its certificates, if the configuration has some, and follows their files until
@@ -19,9 +18,9 @@ func (n *node) clusterTLS(cfg *cluster.Config) error {
 	if !c.Used() {
 		return nil
 	}
-	peers, err := certs.LoadPeers(certs.PeerFiles{Cert: c.CertFile, Key: c.KeyFile, CA: c.CAFile, Names: c.Names}, n.log)
+	peers, err := nodefiles.PeerCertificates(c, n.log)
 	if err != nil {
-		return fmt.Errorf("cluster.tls: %w", err)
+		return err
 	}
 	n.peers = peers
 	cfg.ServerTLS, cfg.ClientTLS = peers.Server(), peers.Client()

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"smppbridge/bridge/aliyun/aliyunsim"
+	"smppbridge/cmd/internal/nodefiles"
 	"smppbridge/configs"
 	"smppbridge/smpp"
 )
@@ -72,7 +73,7 @@ func TestStartsWithoutSTS(t *testing.T) {
 	srv := httptest.NewServer(sts)
 	t.Cleanup(srv.Close)
 	s := newSystem(t, sim, serveSimulator(t, sim), func(o *options) {
-		o.Credentials, err = credentials(loadCredentials(t, strings.ReplaceAll(assumedRole, "STS", srv.URL)), o.Log)
+		o.Credentials, err = nodefiles.Credentials(loadCredentials(t, strings.ReplaceAll(assumedRole, "STS", srv.URL)), o.Log)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -122,7 +123,7 @@ func TestCredentialSources(t *testing.T) {
 		"{source: assume_role, base: other, session_name: n1, " + role + "}": "",
 	} {
 		cfg := loadCredentials(t, "callback: {listen: \"\"}\ncredentials:\n  default: "+config+"\n  other: {source: file, file: key}\n")
-		m, err := credentials(cfg, slog.New(slog.DiscardHandler))
+		m, err := nodefiles.Credentials(cfg, slog.New(slog.DiscardHandler))
 		switch {
 		case want == "" && (err != nil || m["default"] == nil || m["other"] == nil):
 			t.Errorf("%s: %v", config, err)

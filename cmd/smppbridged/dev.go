@@ -45,7 +45,7 @@ func newDev() *cobra.Command {
 			if err := f.asNode(cmd.Flags().Changed); err != nil {
 				return usageError{err}
 			}
-			return dev(cmd.Context(), f, cmd.OutOrStdout())
+			return dev(cmd.Context(), f, cmd.OutOrStdout(), cmd.ErrOrStderr())
 		},
 	}
 	fl := cmd.Flags()
@@ -63,7 +63,7 @@ func newDev() *cobra.Command {
 }
 
 // dev runs a node, and the simulator it sends to, until ctx ends.
-func dev(ctx context.Context, f devFlags, out io.Writer) error {
+func dev(ctx context.Context, f devFlags, out, stderr io.Writer) error {
 	if f.smpp == "" {
 		return usageError{errors.New("--smpp: is empty; want an address")}
 	}
@@ -76,7 +76,7 @@ func dev(ctx context.Context, f devFlags, out io.Writer) error {
 		f.data = dir
 	}
 	level := new(slog.LevelVar)
-	log := newLogger(configs.Log{Level: f.logLevel, Format: "text"}, level)
+	log := newLogger(stderr, configs.Log{Level: f.logLevel, Format: "text"}, level)
 	if f.node > 0 {
 		return devNode(ctx, f, log, out)
 	}

@@ -12,6 +12,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log"
 	"os"
 	"os/signal"
 	"runtime/debug"
@@ -45,15 +46,21 @@ func main() {
 	}
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM, os.Interrupt)
 	defer stop()
-	if err := newRoot().ExecuteContext(ctx); err != nil {
-		fmt.Fprintln(os.Stderr, "smppbridged:", err)
+	signal.Ignore(syscall.SIGPIPE) // the log's reader may end
+	stderr := newLogQueue(os.Stderr)
+	log.SetOutput(stderr) // net/http and other libraries write there
+	root := newRoot()
+	root.SetErr(stderr)
+	if err := root.ExecuteContext(ctx); err != nil {
+		stderr.close(fmt.Sprintln("smppbridged:", err))
 		os.Exit(exitCode(err))
 	}
+	stderr.close("")
 }
 
 // exitCode says whether to start the node again: after 1 it may be better the next time.
 func exitCode(err error) int {
-	if errors.As(err, new(usageError)) {
+	if errors.As(err, new(usageError)) || errors.Is(err, cluster.ErrOtherNode) {
 		return exitUsage
 	}
 	for _, data := range []error{bridge.ErrSucceeded, store.ErrDiverged, store.ErrVersion, cluster.ErrLogLost, cluster.ErrRemoved, errBadData} {

@@ -36,6 +36,7 @@ type options struct {
 	Credentials    map[string]aliyun.Credentials    // by name
 	Logins         map[string]*upstream.Credentials // by name, of routes of kind smpp
 	Policy         []byte                           // seeds an empty system, or is followed
+	DefaultID      bool                             // NodeID counts only if the data directory has no name
 	Paused         bool                             // start with sending paused
 	TLS            *tls.Config                      // of the TLS listener; nil: from its files
 	Log            *slog.Logger
@@ -83,30 +84,41 @@ type node struct {
 	peers        *certs.Peers  // nil without TLS between nodes
 	expiry       expiryWatch
 
+	reserved map[string]func() // by address: ends the reservation of a port
+
 	smppAddr, smppTLSAddr, httpAddr, callbackAddr net.Addr // nil: no such listener
 }
 
-// start brings a node up, in the order in which its parts need one another. What was started is
-// stopped again if a later part does not start.
-func start(ctx context.Context, opts options) (*node, error) {
+func newNode(opts options) *node {
 	n := &node{
 		opts:     opts,
 		log:      opts.Log,
 		registry: prometheus.NewRegistry(),
 		undo:     teardown{log: opts.Log},
 		failed:   make(chan error, 8),
+		reserved: make(map[string]func()),
 		watchdog: func() {},
 		ending:   make(chan struct{}),
 		leaving:  make(chan struct{}),
 		left:     make(chan struct{}),
 	}
 	n.registry.MustRegister(newBuildInfo(), collectors.NewGoCollector(), collectors.NewProcessCollector(collectors.ProcessCollectorOpts{}))
+	return n
+}
+
+// start brings a node up, in the order in which its parts need one another. What was started is
+// stopped again if a later part does not start.
+func start(ctx context.Context, opts options) (*node, error) {
+	n := newNode(opts)
+	defer n.releasePorts()
 	for _, part := range []struct {
 		name  string
 		start func(context.Context) error
 	}{
 		{"admin HTTP", n.startAdmin},
 		{"store", n.openStore},
+		{"callback HTTP", n.reserveCallback},
+		{"SMPP", n.reserveSMPP},
 		{"cluster", n.startCluster},
 		{"membership", n.awaitMembership},
 		{"policy", n.seedPolicy},
@@ -129,7 +141,7 @@ func start(ctx context.Context, opts options) (*node, error) {
 	n.undo.add("leadership", stepDownWithin, n.stepDown)
 	n.up.Store(true)
 	n.notifyReady("ready")
-	n.log.Info("node started", "node", opts.NodeID, "smpp", addrText(n.smppAddr), "smpp_tls", addrText(n.smppTLSAddr), "http", n.httpAddr.String())
+	n.log.Info("node started", "node", n.opts.NodeID, "smpp", addrText(n.smppAddr), "smpp_tls", addrText(n.smppTLSAddr), "http", n.httpAddr.String())
 	return n, nil
 }
 

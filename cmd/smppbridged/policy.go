@@ -7,7 +7,7 @@ import (
 	"os"
 	"strings"
 
-	"smppbridge/bridge"
+	"smppbridge/cmd/internal/nodefiles"
 	"smppbridge/configs"
 	"smppbridge/store"
 )
@@ -17,19 +17,6 @@ var errPolicyRaced = errors.New("another version of the policy came between")
 
 // operatorAuthor begins the author of each version that an operator has applied. No node_id has a slash.
 const operatorAuthor = "user/"
-
-// checkPolicy parses a document and checks that a node with this configuration can use it. It also returns the
-// document in the form to store.
-func checkPolicy(cfg *configs.Node, name string, doc []byte) (*configs.Policy, []byte, error) {
-	p, doc, err := configs.PolicyDocument(name, doc)
-	if err != nil {
-		return nil, nil, err
-	}
-	if err := errors.Join(cfg.CheckPolicy(p), bridge.CheckPolicy(p)); err != nil {
-		return nil, nil, fmt.Errorf("%s: %w", name, err)
-	}
-	return p, doc, nil
-}
 
 // seedPolicy gives an empty system its first policy, whichever node comes first, and a node that follows its file the
 // file's.
@@ -79,7 +66,7 @@ func reloadPolicy(ctx context.Context, n *node, cfg *configs.Node) error {
 		return nil
 	}
 	cfg.Credentials = n.opts.Node.Credentials // new ones are opened at the next start
-	doc, err := readPolicy(cfg)
+	doc, err := nodefiles.Policy(cfg)
 	if err != nil {
 		return err
 	}

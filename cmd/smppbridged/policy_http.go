@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/nodefiles"
 	"smppbridge/configs"
 	"smppbridge/store"
 )
@@ -34,7 +35,7 @@ func (h *policyHandler) post(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	h.mu.Lock()
-	next, doc, err := checkPolicy(&h.opts.Node, "document", []byte(req.Document))
+	next, doc, err := nodefiles.CheckPolicy(&h.opts.Node, "document", []byte(req.Document))
 	h.mu.Unlock()
 	if err != nil {
 		writeError(w, http.StatusBadRequest, err)

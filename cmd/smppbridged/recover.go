@@ -47,11 +47,11 @@ Without --yes nothing is changed. It exits with 0 when the node can be started, 
 nothing was to be done or changed.`,
 		Args: noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			cfg, err := configs.LoadStoppedNode(file)
+			cfg, defaultID, err := configs.ReadNode(file, false)
 			if err != nil {
 				return usageError{err}
 			}
-			r.out, r.cfg = cmd.OutOrStdout(), cfg
+			r.out, r.cfg, r.defaultID = cmd.OutOrStdout(), cfg, defaultID
 			r.log = slog.New(slog.NewTextHandler(cmd.ErrOrStderr(), &slog.HandlerOptions{Level: slog.LevelWarn}))
 			return recoverError(r.recover())
 		},
@@ -84,6 +84,8 @@ type recoverer struct {
 	yes      bool
 	out      io.Writer
 	log      *slog.Logger
+
+	defaultID bool // the configuration has no node_id
 }
 
 func (r *recoverer) path(names ...string) string {
@@ -125,11 +127,14 @@ func (r *recoverer) begin(st *store.Store, dir string) error {
 		Restored: r.restored,
 		Insecure: true, // nothing goes over the network
 		Log:      r.log,
+
+		PreferStoredID: r.defaultID,
 	}
 	plan, err := cluster.PlanRecovery(cfg, st)
 	if err != nil {
 		return err
 	}
+	r.cfg.NodeID = plan.NodeID
 	r.print(&plan)
 	if !r.yes {
 		return usageError{errors.New("nothing was changed; with --yes it is done")}

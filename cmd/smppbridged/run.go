@@ -2,7 +2,7 @@ package main
 
 import (
 	"context"
-	"fmt"
+	"io"
 	"log/slog"
 	"os"
 	"os/signal"
@@ -10,6 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"smppbridge/cmd/internal/nodefiles"
 	"smppbridge/configs"
 )
 
@@ -20,7 +21,7 @@ func newRun() *cobra.Command {
 		Short: "Run a node",
 		Args:  noArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return run(cmd.Context(), file)
+			return run(cmd.Context(), file, cmd.ErrOrStderr())
 		},
 	}
 	cmd.Flags().StringVar(&file, "config", "/etc/smppbridge/smppbridged.yaml", "node configuration")
@@ -28,17 +29,18 @@ func newRun() *cobra.Command {
 }
 
 // run runs the node that file describes until ctx ends.
-func run(ctx context.Context, file string) error {
-	cfg, err := configs.LoadNode(file)
+func run(ctx context.Context, file string, stderr io.Writer) error {
+	cfg, defaultID, err := configs.ReadNode(file, true)
 	if err != nil {
 		return usageError{err}
 	}
 	level := new(slog.LevelVar)
-	log := newLogger(cfg.Log, level)
+	log := newLogger(stderr, cfg.Log, level)
 	opts, err := nodeOptions(cfg, log)
 	if err != nil {
 		return usageError{err}
 	}
+	opts.DefaultID = defaultID
 	// Before the start: a SIGHUP that nobody waits for would end the process.
 	hangups := make(chan os.Signal, 1)
 	signal.Notify(hangups, syscall.SIGHUP)
@@ -56,49 +58,37 @@ func run(ctx context.Context, file string) error {
 
 // nodeOptions reads what the configuration refers to.
 func nodeOptions(cfg *configs.Node, log *slog.Logger) (options, error) {
-	opts := options{Node: *cfg, Log: log}
-	if cfg.Callback.Listen != "" {
-		secret, err := cfg.Callback.ReadSecret()
-		if err != nil {
-			return options{}, fmt.Errorf("callback.secret_file: %w", err)
-		}
-		opts.CallbackSecret = secret
+	secret, err := nodefiles.CallbackSecret(cfg.Callback)
+	if err != nil {
+		return options{}, err
 	}
-	creds, err := credentials(cfg.Credentials, log)
+	opts := options{Node: *cfg, Log: log, CallbackSecret: secret}
+	creds, err := nodefiles.Credentials(cfg.Credentials, log)
 	if err != nil {
 		return options{}, err
 	}
 	opts.Credentials = creds
-	if opts.Logins, err = logins(cfg.Credentials); err != nil {
+	if opts.Logins, err = nodefiles.Logins(cfg.Credentials); err != nil {
 		return options{}, err
 	}
 	if cfg.Policy.File != "" {
-		if opts.Policy, err = readPolicy(cfg); err != nil {
+		if opts.Policy, err = nodefiles.Policy(cfg); err != nil {
 			return options{}, err
 		}
 	}
 	return opts, nil
 }
 
-// readPolicy returns the octets of the policy file, which is valid and fits the node: once it is
-// in the replicated state, a policy that no node can use is hard to get rid of.
-func readPolicy(cfg *configs.Node) ([]byte, error) {
-	file := cfg.Policy.File
-	b, err := os.ReadFile(file)
-	if err != nil {
-		return nil, fmt.Errorf("policy.file: %w", err)
-	}
-	_, doc, err := checkPolicy(cfg, file, b)
-	return doc, err
-}
-
-func newLogger(cfg configs.Log, level *slog.LevelVar) *slog.Logger {
+func newLogger(out io.Writer, cfg configs.Log, level *slog.LevelVar) *slog.Logger {
 	setLevel(level, cfg.Level)
+	if q, ok := out.(*logQueue); ok {
+		q.direct.Store(newLogger(q.out, cfg, level))
+	}
 	o := &slog.HandlerOptions{Level: level}
 	if cfg.Format == "text" {
-		return slog.New(slog.NewTextHandler(os.Stderr, o))
+		return slog.New(slog.NewTextHandler(out, o))
 	}
-	return slog.New(slog.NewJSONHandler(os.Stderr, o))
+	return slog.New(slog.NewJSONHandler(out, o))
 }
 
 func setLevel(level *slog.LevelVar, name string) {

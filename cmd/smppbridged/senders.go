@@ -42,22 +42,6 @@ func (s senders) Sent(ctx context.Context, route, phone string, from, to time.Ti
 	return s.of(route).Sent(ctx, route, phone, from, to)
 }
 
-// logins opens the credentials of routes of kind smpp.
-func logins(cfg map[string]configs.Credential) (map[string]*upstream.Credentials, error) {
-	m := make(map[string]*upstream.Credentials)
-	for name, c := range cfg {
-		if c.Source != configs.SourceSMPP {
-			continue
-		}
-		login, err := upstream.FromFile(c.File, c.CAFile)
-		if err != nil {
-			return nil, fmt.Errorf("credentials.%s: %w", name, err)
-		}
-		m[name] = login
-	}
-	return m, nil
-}
-
 // startSender makes the clients of both kinds of routes, without routes, and the reader of queues, without queues.
 func (n *node) startSender(context.Context) (err error) {
 	cfg := aliyun.Config{UniqueOutIDs: n.opts.Cluster.ClusterID == "", Log: n.log, Registerer: n.registry, Dated: n.cluster.NoteAPIDate}

@@ -4,15 +4,13 @@ import (
 	"context"
 	"crypto/tls"
 	"errors"
-	"fmt"
 	"net"
 	"sync"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
 
-	"smppbridge/configs"
-	"smppbridge/configs/certs"
+	"smppbridge/cmd/internal/nodefiles"
 	"smppbridge/smpp"
 )
 
@@ -72,7 +70,7 @@ func (n *node) listenSMPP() (listeners []net.Listener, err error) {
 	c := n.opts.SMPP
 	proxy := smpp.Proxies{From: c.Proxy.Networks(), Required: c.Proxy.Required}
 	if c.Listen != "" {
-		l, err := net.Listen("tcp", c.Listen)
+		l, err := n.listen(c.Listen)
 		if err != nil {
 			return listeners, err
 		}
@@ -84,7 +82,7 @@ func (n *node) listenSMPP() (listeners []net.Listener, err error) {
 		if err != nil {
 			return listeners, err
 		}
-		l, err := net.Listen("tcp", c.TLS.Listen)
+		l, err := n.listen(c.TLS.Listen)
 		if err != nil {
 			return listeners, err
 		}
@@ -97,14 +95,17 @@ func (n *node) listenSMPP() (listeners []net.Listener, err error) {
 	return listeners, nil
 }
 
-// tlsConfig loads the certificates.
+// tlsConfig loads the certificates at its first call.
 func (n *node) tlsConfig() (*tls.Config, error) {
 	if n.opts.TLS != nil {
 		return n.opts.TLS, nil
 	}
-	certificates, err := certs.LoadServer(certificateFiles(n.opts.SMPP.TLS), n.log)
+	if n.certificates != nil {
+		return n.certificates.Config(), nil
+	}
+	certificates, err := nodefiles.ServerCertificates(n.opts.SMPP.TLS, n.log)
 	if err != nil {
-		return nil, fmt.Errorf("smpp.tls: %w", err)
+		return nil, err
 	}
 	n.certificates = certificates
 	return certificates.Config(), nil
@@ -115,17 +116,6 @@ func (n *node) certificateExpiry() float64 {
 		return 0
 	}
 	return float64(n.certificates.NotAfter().Unix())
-}
-
-func certificateFiles(c configs.SMPPTLS) certs.ServerFiles {
-	files := certs.ServerFiles{
-		Cert: c.CertFile, Key: c.KeyFile, ClientCA: c.ClientCA,
-		Required: c.Clients == "required", Minimum: tls.VersionTLS12,
-	}
-	if c.Minimum == "1.3" {
-		files.Minimum = tls.VersionTLS13
-	}
-	return files
 }
 
 // reloadCertificates reads the files of both ports with TLS now, and not within seconds.

@@ -1,11 +1,7 @@
 package main
 
 import (
-	"errors"
 	"fmt"
-	"io/fs"
-	"os"
-	"path/filepath"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -13,52 +9,6 @@ import (
 	"smppbridge/bridge/template"
 	"smppbridge/configs"
 )
-
-func newConfig() *cobra.Command {
-	config := &cobra.Command{Use: "config", Short: "The configuration of one node"}
-	config.AddCommand(&cobra.Command{
-		Use:   "check FILE",
-		Short: "Find every fault of a node's configuration, and whether its policy file fits it",
-		Args:  cobra.ExactArgs(1),
-		RunE:  func(cmd *cobra.Command, args []string) error { return checkConfig(cmd, args[0]) },
-	})
-	return config
-}
-
-// checkConfig does not resolve what only the service's own environment has, such as $CREDENTIALS_DIRECTORY.
-func checkConfig(cmd *cobra.Command, path string) error {
-	b, err := os.ReadFile(path)
-	if err != nil {
-		return err
-	}
-	n, err := configs.ParseNode(path, b)
-	if err != nil {
-		return err
-	}
-	warnings := n.Warnings()
-	if n.Policy.File != "" {
-		policy := n.Policy.File
-		if !filepath.IsAbs(policy) {
-			policy = filepath.Join(filepath.Dir(path), policy)
-		}
-		switch p, err := loadPolicy(policy); {
-		case errors.Is(err, fs.ErrNotExist):
-			warnings = append(warnings, "policy.file: "+policy+" does not exist; an empty system needs it")
-		case err != nil:
-			return err
-		default:
-			if err := n.CheckPolicy(p); err != nil {
-				return fmt.Errorf("%s does not fit %s: %w", policy, path, err)
-			}
-			for _, w := range p.Warnings() {
-				warnings = append(warnings, policy+": "+w)
-			}
-		}
-	}
-	printWarnings(cmd, warnings)
-	_, err = fmt.Fprintln(cmd.OutOrStdout(), path+": ok")
-	return err
-}
 
 func printWarnings(cmd *cobra.Command, warnings []string) {
 	for _, w := range warnings {

@@ -1,0 +1,124 @@
+package cluster
+
+import (
+	"encoding/json"
+	"fmt"
+	"slices"
+
+	"github.com/hashicorp/raft"
+
+	"smppbridge/cluster/raftlog"
+	"smppbridge/store"
+)
+
+// lastVoteTermKey is where Raft keeps the term of its last vote in the stable store.
+const lastVoteTermKey = "LastVoteTerm"
+
+// ID returns the node's id. See Config.PreferStoredID.
+func (n *Node) ID() string { return n.cfg.NodeID }
+
+// nodeData is a node's log and file while Raft does not run.
+type nodeData struct {
+	store *store.Store
+	wal   *raftlog.Log
+	state state
+}
+
+// nodeID returns the id under which a node with cfg uses these data.
+func (d *nodeData) nodeID(cfg Config) (string, error) {
+	switch owner, err := d.owner(cfg); {
+	case err != nil:
+		return cfg.NodeID, err
+	case owner == "" || owner == cfg.NodeID:
+		return cfg.NodeID, nil
+	case cfg.PreferStoredID:
+		return owner, nil
+	default:
+		return cfg.NodeID, fmt.Errorf("%w, %s: a node cannot be renamed; set node_id to %[2]s or leave it empty, or correct data_dir",
+			ErrOtherNode, owner)
+	}
+}
+
+// owner returns the id of the node that wrote the data, or "" if it is not known.
+func (d *nodeData) owner(cfg Config) (string, error) {
+	if d.state.last == 0 && d.state.applied == 0 {
+		return "", nil
+	}
+	var record standingRecord
+	octets, err := d.wal.Get([]byte(standingKey))
+	if err == nil && len(octets) > 0 {
+		err = json.Unmarshal(octets, &record)
+	}
+	if err != nil {
+		return "", fmt.Errorf("raft's stable store, key %s: %w", standingKey, err)
+	}
+	if record.Owner != "" {
+		return record.Owner, nil
+	}
+	return d.ownerAmongMembers(cfg)
+}
+
+// ownerAmongMembers finds the owner of data of the first release, which does not record it.
+//
+// The only member need not be the owner: a node that was removed, or has just been joined, knows only the other node.
+// With that node's id it would lead a second cluster.
+func (d *nodeData) ownerAmongMembers(cfg Config) (string, error) {
+	index, servers, err := d.lastConfiguration()
+	ids := serverIDs(servers)
+	if err != nil || len(ids) == 0 || slices.Contains(ids, cfg.NodeID) {
+		return "", err
+	}
+	if i := slices.IndexFunc(servers, func(s raft.Server) bool { return string(s.Address) == cfg.Addr }); i >= 0 {
+		return ids[i], nil
+	}
+	voted, err := d.wal.GetUint64([]byte(lastVoteTermKey))
+	if err != nil {
+		return "", fmt.Errorf("raft's stable store: %w", err)
+	}
+	if index == 1 && len(ids) == 1 && voted > 0 { // the cluster never had another voter
+		return ids[0], nil
+	}
+	cfg.Log.Warn("this node is not among the members in its data: if it was renamed, set node_id to its old name",
+		"node", cfg.NodeID, "members", ids)
+	return "", nil
+}
+
+// lastConfiguration returns the latest members, from the file or from later entries of the log.
+func (d *nodeData) lastConfiguration() (index uint64, servers []raft.Server, err error) {
+	index, octets := d.store.Configuration()
+	err = d.eachEntry(func(e *raft.Log) error {
+		if e.Type == raft.LogConfiguration {
+			index, octets = e.Index, e.Data
+		}
+		return nil
+	})
+	if err != nil || len(octets) == 0 {
+		return 0, nil, err
+	}
+	conf, err := decodeConfiguration(octets)
+	return index, conf.Servers, err
+}
+
+func serverIDs(servers []raft.Server) (ids []string) {
+	for _, s := range servers {
+		ids = append(ids, string(s.ID))
+	}
+	return ids
+}
+
+// eachEntry calls do for each entry of the log that the file does not have.
+func (d *nodeData) eachEntry(do func(*raft.Log) error) error {
+	if d.state.last == 0 {
+		return nil
+	}
+	for i := max(d.state.first, d.state.applied+1); i <= d.state.last; i++ {
+		var e raft.Log
+		if err := d.wal.GetLog(i, &e); err != nil {
+			return fmt.Errorf("raft log entry %d: %w", i, err)
+		}
+		if err := do(&e); err != nil {
+			return err
+		}
+	}
+	return nil
+}

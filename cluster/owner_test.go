@@ -1,0 +1,63 @@
+package cluster
+
+import (
+	"errors"
+	"strings"
+	"testing"
+
+	"smppbridge/cluster/raftlog"
+)
+
+func TestStoredID(t *testing.T) {
+	t.Parallel()
+	for _, tt := range []struct {
+		name        string
+		without     []string // keys of the stable store
+		sameAddress bool
+		want        string
+	}{
+		{"recorded", []string{lastVoteTermKey}, false, "n1"},
+		{"first release, founder", []string{standingKey}, false, "n1"},
+		{"first release, by address", []string{standingKey, lastVoteTermKey}, true, "n1"},
+		{"first release, just joined to n1", []string{standingKey, lastVoteTermKey}, false, "host"},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			s := newSite(t, nil)
+			s.start()
+			addr := "127.0.0.1:0"
+			if tt.sameAddress {
+				addr = s.node.Addr()
+			}
+			s.stop()
+			s.dropStableKeys(tt.without)
+			prefer := false
+			s.tune = func(c *Config) { c.NodeID, c.PreferStoredID, c.Addr, c.Listen = "host", prefer, addr, "127.0.0.1:0" }
+			if tt.want == "n1" {
+				if err := s.try(); !errors.Is(err, ErrOtherNode) || !strings.Contains(err.Error(), "node_id to n1") {
+					t.Fatalf("start under another id: %v, want ErrOtherNode with the old name", err)
+				}
+			}
+			prefer = true
+			s.openStore()
+			cfg := s.config()
+			cfg.Restored = true
+			if plan, err := PlanRecovery(cfg, s.store); plan.NodeID != tt.want {
+				t.Errorf("id %q, %v, want %q", plan.NodeID, err, tt.want)
+			}
+		})
+	}
+}
+
+func (s *site) dropStableKeys(keys []string) {
+	s.t.Helper()
+	wal, err := raftlog.Open(s.config().withDefaults().logOptions(raftlog.NewFault(nil)))
+	if err != nil {
+		s.t.Fatal(err)
+	}
+	for _, key := range keys {
+		err = errors.Join(err, wal.Set([]byte(key), nil))
+	}
+	if err := errors.Join(err, wal.Close()); err != nil {
+		s.t.Fatal(err)
+	}
+}

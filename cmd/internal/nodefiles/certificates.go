@@ -1,0 +1,39 @@
+package nodefiles
+
+import (
+	"crypto/tls"
+	"fmt"
+	"log/slog"
+
+	"smppbridge/configs"
+	"smppbridge/configs/certs"
+)
+
+// ServerCertificates loads the files of the SMPP listener with TLS.
+func ServerCertificates(c configs.SMPPTLS, log *slog.Logger) (*certs.Server, error) {
+	server, err := certs.LoadServer(certificateFiles(c), log)
+	if err != nil {
+		return nil, fmt.Errorf("smpp.tls: %w", err)
+	}
+	return server, nil
+}
+
+func certificateFiles(c configs.SMPPTLS) certs.ServerFiles {
+	files := certs.ServerFiles{
+		Cert: c.CertFile, Key: c.KeyFile, ClientCA: c.ClientCA,
+		Required: c.Clients == "required", Minimum: tls.VersionTLS12,
+	}
+	if c.Minimum == "1.3" {
+		files.Minimum = tls.VersionTLS13
+	}
+	return files
+}
+
+// PeerCertificates loads the files of the cluster port.
+func PeerCertificates(c configs.ClusterTLS, log *slog.Logger) (*certs.Peers, error) {
+	peers, err := certs.LoadPeers(certs.PeerFiles{Cert: c.CertFile, Key: c.KeyFile, CA: c.CAFile, Names: c.Names}, log)
+	if err != nil {
+		return nil, fmt.Errorf("cluster.tls: %w", err)
+	}
+	return peers, nil
+}

@@ -1,0 +1,66 @@
+// Package nodefiles opens the keys, certificates and policy that a node's configuration names. The start of smppbridged
+// and `smppctl config check` both use it, so they find the same faults. It opens no connection.
+package nodefiles
+
+import (
+	"errors"
+	"log/slog"
+	"maps"
+	"slices"
+
+	"smppbridge/configs"
+)
+
+// Check opens all files as a start does, and returns all faults. The warnings name the parts that can be checked only in
+// the service's own environment.
+func Check(cfg *configs.Node) (warnings []string, err error) {
+	log := slog.New(slog.DiscardHandler)
+	var c checker
+	if cfg.Callback.Listen != "" && c.canRead("callback.secret_file", cfg.Callback.SecretFile) {
+		c.note(CallbackSecret(cfg.Callback))
+	}
+	if t := cfg.SMPP.TLS; t.Listen != "" && c.canRead("smpp.tls", t.CertFile, t.KeyFile, t.ClientCA) {
+		c.note(ServerCertificates(t, log))
+	}
+	if t := cfg.Cluster.TLS; t.Used() && c.canRead("cluster.tls", t.CertFile, t.KeyFile, t.CAFile) {
+		c.note(PeerCertificates(t, log))
+	}
+	for _, name := range slices.Sorted(maps.Keys(cfg.Credentials)) {
+		c.credential(name, cfg.Credentials[name], log)
+	}
+	if cfg.Policy.File != "" && c.canRead("policy.file", cfg.Policy.File) {
+		c.note(Policy(cfg))
+	}
+	return c.warnings, errors.Join(c.faults...)
+}
+
+type checker struct {
+	warnings []string
+	faults   []error
+}
+
+func (c *checker) note(_ any, err error) { c.faults = append(c.faults, err) }
+
+// canRead reports whether the places of all files are known, and warns if not.
+func (c *checker) canRead(key string, files ...string) bool {
+	if slices.ContainsFunc(files, configs.IsUnresolved) {
+		c.warnings = append(c.warnings, key+": not checked; set CREDENTIALS_DIRECTORY to a folder with the service's credentials")
+		return false
+	}
+	return true
+}
+
+func (c *checker) credential(name string, cred configs.Credential, log *slog.Logger) {
+	// An entry with a base has no file, and its base is checked as an entry of its own.
+	if cred.Base != "" || !c.canRead("credentials."+name, cred.File, cred.CAFile) {
+		return
+	}
+	one := map[string]configs.Credential{name: cred}
+	c.note(Logins(one))
+	_, err := Credentials(one, log)
+	if err != nil && (cred.File == "" || cred.Source == "oidc") {
+		c.warnings = append(c.warnings, err.Error()+"; the node starts only if the service's environment differs from this one")
+		return
+	}
+	c.faults = append(c.faults, err)
+}

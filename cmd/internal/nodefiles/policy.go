@@ -1,0 +1,35 @@
+package nodefiles
+
+import (
+	"errors"
+	"fmt"
+	"os"
+
+	"smppbridge/bridge"
+	"smppbridge/configs"
+)
+
+// Policy returns the octets of the policy file, which is valid and fits the node: once it is
+// in the replicated state, a policy that no node can use is hard to get rid of.
+func Policy(cfg *configs.Node) ([]byte, error) {
+	file := cfg.Policy.File
+	b, err := os.ReadFile(file)
+	if err != nil {
+		return nil, fmt.Errorf("policy.file: %w", err)
+	}
+	_, doc, err := CheckPolicy(cfg, file, b)
+	return doc, err
+}
+
+// CheckPolicy parses a document and checks that a node with this configuration can use it. It also returns the
+// document in the form to store.
+func CheckPolicy(cfg *configs.Node, name string, doc []byte) (*configs.Policy, []byte, error) {
+	p, doc, err := configs.PolicyDocument(name, doc)
+	if err != nil {
+		return nil, nil, err
+	}
+	if err := errors.Join(cfg.CheckPolicy(p), bridge.CheckPolicy(p)); err != nil {
+		return nil, nil, fmt.Errorf("%s: %w", name, err)
+	}
+	return p, doc, nil
+}

@@ -1,0 +1,72 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"log/slog"
+	"net/http"
+	"os"
+	"os/exec"
+	"strings"
+	"syscall"
+	"testing"
+	"testing/synctest"
+
+	"smppbridge/configs"
+)
+
+func TestLogQueueCountsLostLinesAndKeepsTheLast(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r, w := io.Pipe()
+		q := newLogQueue(w)
+		newLogger(q, configs.Log{Format: "text"}, new(slog.LevelVar))
+		line := strings.Repeat("x", logQueueBytes/16-1) + "\n"
+		for range 20 {
+			fmt.Fprint(q, line)
+		}
+		go func() { q.close("reason of the exit\n"); w.Close() }()
+		out, _ := io.ReadAll(r)
+		rest, ok := strings.CutPrefix(string(out), strings.Repeat(line, 16))
+		if !ok || !strings.HasSuffix(rest, "msg=\"log lines lost\" lines=4\nreason of the exit\n") {
+			t.Errorf("16 lines came: %v; then %.200q", ok, rest)
+		}
+	})
+}
+
+// TestServiceOutlivesTheLogsReader: the program becomes ready and obeys SIGTERM although it cannot write a line.
+func TestServiceOutlivesTheLogsReader(t *testing.T) {
+	t.Parallel()
+	program := buildDaemon(t)
+	for _, reader := range []string{"gone", "stuck"} {
+		t.Run(reader, func(t *testing.T) {
+			t.Parallel()
+			r, w, err := os.Pipe()
+			if err != nil {
+				t.Fatal(err)
+			}
+			defer w.Close()
+			defer r.Close()
+			if reader == "gone" {
+				r.Close()
+			}
+			go func() { _, _ = w.Write(make([]byte, 2<<20)) }() // fills the pipe; ends when r is closed
+			ctx, cancel := context.WithTimeout(t.Context(), 2*patience)
+			defer cancel()
+			addr := freeAddr(t)
+			cmd := exec.CommandContext(ctx, program, "dev", "--log-level=debug", "--smpp=127.0.0.1:0", "--http", addr, "--data", t.TempDir())
+			cmd.Stderr = w
+			if err := cmd.Start(); err != nil {
+				t.Fatal(err)
+			}
+			(&system{t: t}).eventually("it is ready", func() bool {
+				code, _ := request(t, http.MethodGet, "http://"+addr+"/readyz", "")
+				return code == http.StatusOK
+			})
+			_ = cmd.Process.Signal(syscall.SIGTERM) // Wait reports a process that has died
+			if err := cmd.Wait(); err != nil {
+				t.Errorf("after SIGTERM: %v", err)
+			}
+		})
+	}
+}

@@ -1,0 +1,29 @@
+package main
+
+import (
+	"strings"
+	"testing"
+
+	"smppbridge/smpp"
+)
+
+// TestFromOneNodeToThree follows the manual. The first node keeps its name, although its host name and address change.
+func TestFromOneNodeToThree(t *testing.T) {
+	t.Parallel()
+	f := prepareThree(t)
+	s := f.nodes[0]
+	grown := s.opts.Cluster
+	s.opts.NodeID, s.opts.Cluster.Listen, s.opts.Cluster.Advertise = "old-host", freeAddr(t), ""
+	s.start()
+	s.stop()
+
+	s.opts.NodeID, s.opts.Cluster = "n1", grown
+	if r := soon(t, s.startLater(), "refusal"); exitCode(r.err) != exitUsage || !strings.Contains(r.err.Error(), "old-host") {
+		t.Fatalf("start under another name: %v, want exit code %d and the old name", r.err, exitUsage)
+	}
+	awaitForks()
+	s.opts.NodeID, s.opts.DefaultID, s.opts.Cluster.Bootstrap = "new-host", true, false
+	f.start()
+	want(t, "node", s.clusterDoc().Node, "old-host")
+	f.nodes[2].bind("test", smpp.Transmitter).mustSubmit(phone, "private")
+}

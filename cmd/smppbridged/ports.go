@@ -1,0 +1,104 @@
+package main
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"os"
+	"strconv"
+	"sync"
+	"syscall"
+)
+
+// A node takes its ports and loads its certificates before it opens the cluster port. So a node that cannot serve is never
+// joined, and never gets a vote. The ports refuse connections until the node serves them, so that clients and load
+// balancers try another node.
+
+func (n *node) reserveCallback(context.Context) error { return n.reserve(n.opts.Callback.Listen) }
+
+func (n *node) reserveSMPP(context.Context) error {
+	c := n.opts.SMPP
+	if c.TLS.Listen != "" {
+		if _, err := n.tlsConfig(); err != nil {
+			return err
+		}
+	}
+	return errors.Join(n.reserve(c.Listen), n.reserve(c.TLS.Listen))
+}
+
+// reserve keeps other programs from addr until listen or releasePorts is called.
+func (n *node) reserve(addr string) error {
+	if addr == "" || n.reserved[addr] != nil { // port 0 may be named twice
+		return nil
+	}
+	fd, err := bindPort(addr)
+	if err != nil {
+		return fmt.Errorf("listen tcp %s: %w", addr, err)
+	}
+	n.reserved[addr] = sync.OnceFunc(func() {
+		syscall.ForkLock.RLock() // a child process would hold the port until its exec
+		defer syscall.ForkLock.RUnlock()
+		_ = reuseAddr(fd, 1)
+		_ = syscall.Close(fd)
+	})
+	return nil
+}
+
+// releasePorts ends the reservations that a failed start has left.
+func (n *node) releasePorts() {
+	for _, release := range n.reserved {
+		release()
+	}
+}
+
+// listen opens a listener in place of the reservation of addr, if there is one.
+func (n *node) listen(addr string) (net.Listener, error) {
+	if release := n.reserved[addr]; release != nil {
+		release()
+	}
+	return net.Listen("tcp", addr)
+}
+
+// bindPort returns a socket that is bound to addr and does not listen. For a wildcard it holds the IPv4 port.
+func bindPort(addr string) (int, error) {
+	tcp, err := net.ResolveTCPAddr("tcp", addr)
+	if err != nil {
+		return 0, err
+	}
+	family, local := socketAddr(tcp)
+	syscall.ForkLock.RLock()
+	defer syscall.ForkLock.RUnlock()
+	fd, err := syscall.Socket(family, syscall.SOCK_STREAM, 0)
+	if err != nil {
+		return 0, os.NewSyscallError("socket", err)
+	}
+	syscall.CloseOnExec(fd)
+	if err = syscall.Bind(fd, local); errors.Is(err, syscall.EADDRINUSE) {
+		// Connections of the last run may be in TIME_WAIT. The option must not stay on: it would let others listen.
+		err = errors.Join(reuseAddr(fd, 1), syscall.Bind(fd, local), reuseAddr(fd, 0))
+	}
+	if err != nil {
+		_ = syscall.Close(fd)
+		return 0, os.NewSyscallError("bind", err)
+	}
+	return fd, nil
+}
+
+func socketAddr(a *net.TCPAddr) (family int, local syscall.Sockaddr) {
+	switch {
+	case a.IP == nil || a.IP.IsUnspecified():
+		return syscall.AF_INET, &syscall.SockaddrInet4{Port: a.Port}
+	case a.IP.To4() != nil:
+		return syscall.AF_INET, &syscall.SockaddrInet4{Port: a.Port, Addr: [4]byte(a.IP.To4())}
+	}
+	zone, _ := strconv.Atoi(a.Zone) // a zone is an interface's number or name
+	if link, err := net.InterfaceByName(a.Zone); err == nil {
+		zone = link.Index
+	}
+	return syscall.AF_INET6, &syscall.SockaddrInet6{Port: a.Port, Addr: [16]byte(a.IP), ZoneId: uint32(zone)}
+}
+
+func reuseAddr(fd, on int) error {
+	return syscall.SetsockoptInt(fd, syscall.SOL_SOCKET, syscall.SO_REUSEADDR, on)
+}

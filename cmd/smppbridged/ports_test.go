@@ -1,0 +1,56 @@
+package main
+
+import (
+	"errors"
+	"net"
+	"net/http"
+	"os"
+	"syscall"
+	"testing"
+)
+
+// TestNodeThatCannotServeIsNeverJoined: its start fails instead of waiting for a vote.
+func TestNodeThatCannotServeIsNeverJoined(t *testing.T) {
+	t.Parallel()
+	busy, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer busy.Close()
+	taken := busy.Addr().String()
+	for _, tt := range []struct {
+		name   string
+		change func(*options)
+		want   error
+	}{
+		{"SMPP port", func(o *options) { o.SMPP.Listen = taken }, syscall.EADDRINUSE},
+		{"TLS port", func(o *options) { o.SMPP.TLS.Listen = taken }, syscall.EADDRINUSE},
+		{"callback port", func(o *options) { o.Callback.Listen = taken }, syscall.EADDRINUSE},
+		{"certificate", func(o *options) { o.SMPP.TLS.CertFile += "x" }, os.ErrNotExist},
+	} {
+		secure, _ := withTLS(t, t.TempDir())
+		s := prepareThree(t, secure, tt.change).nodes[1]
+		if r := soon(t, s.startLater(), "failed start: "+tt.name); !errors.Is(r.err, tt.want) {
+			t.Errorf("%s: %v, want %v", tt.name, r.err, tt.want)
+		}
+	}
+}
+
+func TestWaitingNodeHoldsItsPortAndRefusesConnections(t *testing.T) {
+	t.Parallel()
+	f := prepareThree(t, func(o *options) { o.SMPP.Listen = freeAddr(t) })
+	s := f.nodes[1]
+	started := s.startLater()
+	s.eventually("it waits", func() bool { code, _ := s.ask(http.MethodGet, "/v1/cluster", ""); return code == http.StatusOK })
+	if l, err := net.Listen("tcp", s.opts.SMPP.Listen); err == nil {
+		l.Close()
+		t.Error("another listener got the port")
+	}
+	if c, err := net.Dial("tcp", s.opts.SMPP.Listen); err == nil {
+		c.Close()
+		t.Error("the waiting node took a connection")
+	}
+	f.nodes[0].start()
+	f.nodes[0].join(s)
+	f.started(s, started)
+}
