@@ -7,6 +7,7 @@ import (
 	"io"
 	"slices"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/spf13/cobra"
 
@@ -58,7 +59,7 @@ func runCoverage(cmd *cobra.Command, f coverageFlags, path string) error {
 	if err != nil {
 		return err
 	}
-	if err := c.read(data, f.null); err != nil {
+	if err := c.read(data, f.null, cmd.ErrOrStderr()); err != nil {
 		return fmt.Errorf("%s: %w", path, err)
 	}
 	if err := c.print(cmd.OutOrStdout(), f); err != nil {
@@ -91,15 +92,22 @@ type miss struct {
 	example string
 }
 
-func (c *coverage) read(data []byte, null bool) error {
+func (c *coverage) read(data []byte, null bool, warnings io.Writer) error {
 	texts, err := splitTexts(data, null)
 	if err != nil {
 		return err
 	}
-	for _, text := range texts {
+	var damaged []int
+	for i, text := range texts {
+		if !utf8.ValidString(text) {
+			damaged = append(damaged, i+1)
+		}
 		if strings.TrimSpace(text) != "" {
 			c.count(strings.TrimSuffix(text, "\r"))
 		}
+	}
+	if len(damaged) > 0 {
+		fmt.Fprintf(warnings, "smppctl: warning: lines that are not UTF-8 or GB18030: %d (%s)\n", len(damaged), firstPositions(damaged))
 	}
 	return nil
 }
@@ -109,8 +117,7 @@ func splitTexts(data []byte, null bool) ([]string, error) {
 	if null {
 		return textfile.DecodeRecords(data)
 	}
-	text, err := textfile.Decode(data)
-	return strings.Split(text, "\n"), err
+	return textfile.DecodeLines(data)
 }
 
 func (c *coverage) count(text string) {

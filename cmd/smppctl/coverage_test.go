@@ -29,3 +29,23 @@ func TestCoverageReadsEncodings(t *testing.T) {
 		}
 	}
 }
+
+func TestCoverageCountsEachLineOnce(t *testing.T) {
+	const text = "您的验证码是123456，5分钟内有效，请勿泄露给他人。"
+	gbk, err := simplifiedchinese.GBK.NewEncoder().String(text)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, tt := range []struct{ file, flags, want string }{
+		{text + "\n" + text[:10], "", "2 texts: 1 taken"},
+		{text + "\x00" + text[:10], "--null", "2 texts: 1 taken"},
+		{gbk + "\n" + gbk[:5], "", "2 texts: 1 taken"},
+		{text + "\n" + gbk, "", "2 texts: 2 taken"},
+		{text + "\na\x00b\u2028c\rd", "", "2 texts: 1 taken"},
+	} {
+		args := strings.Fields("template coverage --policy ../../configs/policy.yaml --account bank-otp - " + tt.flags)
+		if out, err := runCommand(t, tt.file, args...); err != nil || !strings.Contains(out, tt.want) {
+			t.Errorf("%q: got %.20q, %v; want %s", tt.file, out, err, tt.want)
+		}
+	}
+}

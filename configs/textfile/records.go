@@ -2,11 +2,21 @@ package textfile
 
 import (
 	"bytes"
-	"fmt"
 	"strings"
 )
 
-// DecodeRecords is like Decode for a file whose records end with NUL. Line ends
+// DecodeLines returns the lines of a file that may mix encodings, such as a log.
+// A line in no known encoding keeps its bytes. CR alone ends a line only in a file
+// without LF. Only damaged UTF-16 is an error, an [EncodingError].
+func DecodeLines(data []byte) ([]string, error) {
+	text, err := decodeEach(data, "\n")
+	if !strings.Contains(strings.TrimSuffix(text, "\n"), "\n") {
+		text = strings.ReplaceAll(strings.TrimRight(text, "\r\n"), "\r", "\n")
+	}
+	return strings.Split(strings.ReplaceAll(text, "\r\n", "\n"), "\n"), err
+}
+
+// DecodeRecords is like DecodeLines for a file whose records end with NUL. Line ends
 // in a record stay as they are. UTF-16 needs its byte order mark.
 func DecodeRecords(data []byte) ([]string, error) {
 	end := "\x00"
@@ -14,10 +24,25 @@ func DecodeRecords(data []byte) ([]string, error) {
 		end = "\x1e" // the record separator, because zero bytes would look like UTF-16
 		data = bytes.ReplaceAll(data, []byte{0}, []byte(end))
 	}
+	text, err := decodeEach(data, end)
+	return strings.Split(text, end), err
+}
+
+// decodeEach decodes data as a whole or, if that fails, record by record.
+func decodeEach(data []byte, end string) (string, error) {
 	text, complete := toUTF8(data)
-	records := strings.Split(strings.TrimLeft(text, byteOrderMark), end)
-	if !complete {
-		return nil, fmt.Errorf("record %d: not text in UTF-8, UTF-16 or GB18030; save the file as UTF-8 text", len(records))
+	switch {
+	case complete:
+		return strings.TrimLeft(text, byteOrderMark), nil
+	case utf16Order(data) != nil:
+		return "", EncodingError{Line: 1 + strings.Count(text, end)}
 	}
-	return records, nil
+	var records []string
+	for record := range bytes.SplitSeq(data, []byte(end)) {
+		if text, complete = toUTF8(record); !complete {
+			text = string(record)
+		}
+		records = append(records, strings.TrimLeft(text, byteOrderMark))
+	}
+	return strings.Join(records, end), nil
 }
