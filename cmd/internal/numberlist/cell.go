@@ -23,8 +23,13 @@ var (
 	fraction     = regexp.MustCompile(`^-?\d{5,}\.\d+$`)
 	thousands    = regexp.MustCompile(`^(\d{1,3}(?:[,.' ]\d{3}){2,})(?:[.,]00?)?$`)
 	exponent     = regexp.MustCompile(`^(\d)(?:[.,](\d+))?[eE]\+?(\d+)$`)
-	date         = regexp.MustCompile(`^(?:(?:19|20)\d\d(?:[-.]\d\d?[-.]\d\d?|[01]\d[0-3]\d)(?:T\d+)?|\d\d?[-.]\d\d?[-.](?:19|20)\d\d)$`)
+	date         = regexp.MustCompile(`^(?:(?:19|20)\d\d(?:[-.]\d\d?[-.]\d\d?|[01]\d[0-3]\d(?:\d{6})?)(?:T\d+)?|\d\d?[-.]\d\d?[-.](?:19|20)\d\d)$`)
 	numeric      = regexp.MustCompile(`^\(?\+?[\d ().-]*$`)
+	// shortForeign matches the countries whose numbers can have fewer than 11 digits with the country code.
+	shortForeign = regexp.MustCompile(`^(?:(?:4[57]|53|6[45]|95)\d{8}|(?:29[089]|247|376|50[08]|67[27]|68[1-8]|690)\d{5,6}|` +
+		`(?:220|23[0189]|24[1568]|269|29[17]|354|372|423|50[17]|59[279]|67[3-9]|68[056]|69[12]|96[01])\d{7})$`)
+	// remark matches the bracket of a remark behind a number.
+	remark = regexp.MustCompile(`(\d)\((\pL)`)
 	// damaged matches a mainland number with a wrong length, an exponent, or hidden or mistyped digits.
 	damaged = regexp.MustCompile(`^(?:\+?86)?1(?:[3-9][\d*xXoOl]{8,10}|[.,][3-9]\d*[eE]\+?10)$|^\+\d{7}`)
 )
@@ -113,7 +118,7 @@ func readCell(field, country string) cell {
 func splitValues(field, country string) (values []string) {
 	ends := func(r rune) bool { return r > '~' || strings.ContainsRune(",;/|:[]<>\t\n", r) }
 	isGroup := func(s string) bool { return numeric.MatchString(s) && !date.MatchString(s) }
-	for part := range strings.FieldsFuncSeq(field, ends) {
+	for part := range strings.FieldsFuncSeq(remark.ReplaceAllString(field, "$1,$2"), ends) {
 		value := ""
 		for word := range strings.FieldsSeq(part) {
 			word = strings.Trim(word, `"'`)
@@ -160,7 +165,7 @@ func readValue(value, country string) cell {
 		return cell{err: errLength, certain: damaged.MatchString(s)}
 	case s[0] == '+' || provider.IsMainlandMobile(phone) || hasKnownLength(phone):
 		return cell{numbers: []string{s}, certain: true}
-	case phone == s && len(s) < 11: // more probably an id or a part of a number than a number with its country code
+	case phone == s && len(s) < 11 && !shortForeign.MatchString(s): // an id, or a part of a number
 		return cell{err: errNoNumber}
 	}
 	return cell{numbers: []string{s}}

@@ -34,9 +34,12 @@ type Number struct {
 }
 
 var (
-	phoneHeader = regexp.MustCompile(`(?i)手机|手機|电话|電話|联系方式|^号码|^號碼|phone|mobile|msisdn|^tel\b`)
-	lostValue   = regexp.MustCompile(`^(?:#N/A|#[A-Z/0]+[!?])`) // the error of a formula
-	totalLabel  = regexp.MustCompile(`(?i)^(?:合计|总计|小计|合計|總計|共|total\b|sum\b)`)
+	phoneHeader   = regexp.MustCompile(`(?i)手机|手機|电话|電話|联系方式|^号码|^號碼|phone|mobile|msisdn|^tel\b`)
+	countryHeader = regexp.MustCompile(`(?i)country|国家|國家|区号|區號`)
+	countryCode   = regexp.MustCompile(`^(?:\+|00)?([1-9]\d{0,2})$`)
+	unixTime      = regexp.MustCompile(`^1\d{9}$`)
+	lostValue     = regexp.MustCompile(`^(?:#N/A|#[A-Z/0]+[!?])`) // the error of a formula
+	totalLabel    = regexp.MustCompile(`(?i)^(?:合计|总计|小计|合計|總計|共|total\b|sum\b)`)
 )
 
 // Read returns the numbers of a file. An empty file, or one with only a header, gives an empty list.
@@ -54,7 +57,7 @@ func Read(data []byte, opts Options) (*List, error) {
 	if err != nil {
 		return nil, err
 	}
-	return rows.list(opts.Columns)
+	return rows.list(opts)
 }
 
 // A row is a line that has content.
@@ -99,14 +102,62 @@ func (t *table) add(line int, fields []string, country string) {
 	}
 }
 
-// list collects the numbers of the columns. Without columns it finds them first.
-func (t table) list(columns []int) (list *List, err error) {
-	if len(columns) == 0 {
-		if columns, err = t.findColumns(); err != nil {
-			return nil, err
+// list returns the numbers of the chosen columns, or of the columns that it finds.
+func (t table) list(opts Options) (*List, error) {
+	if len(opts.Columns) > 0 {
+		return t.collect(opts.Columns)
+	}
+	columns, err := t.findColumns()
+	if err != nil {
+		return nil, err
+	}
+	list, err := t.collect(columns)
+	if err != nil {
+		return nil, err
+	}
+	if err := cmp.Or(t.checkSkipped(list), t.checkCountries(list, opts.CountryCode)); err != nil {
+		return nil, err
+	}
+	return list, nil
+}
+
+// checkSkipped refuses a skipped row with a number in another column, as after a comma in a name.
+func (t table) checkSkipped(list *List) error {
+	width := len(t.header())
+	for _, r := range t {
+		_, skipped := slices.BinarySearch(list.Skipped, r.line)
+		i := slices.IndexFunc(r.cells, func(c cell) bool { return c.certain && c.err == nil })
+		if skipped && i >= 0 && len(r.fields) != width {
+			return fmt.Errorf("line %d, column %d: the number is outside the phone column; move it, or choose with --column", r.line, i+1)
 		}
 	}
-	list = &List{Columns: columns}
+	return nil
+}
+
+// checkCountries refuses a number whose foreign country code has its own column. It would be read as a local number.
+func (t table) checkCountries(list *List, country string) error {
+	column := 1 + slices.IndexFunc(t.header(), countryHeader.MatchString)
+	if column == 0 {
+		return nil
+	}
+	foreign := map[int]string{} // country codes by line
+	for _, r := range t {
+		field, _ := r.at(column)
+		if m := countryCode.FindStringSubmatch(field); m != nil && m[1] != country {
+			foreign[r.line] = m[1]
+		}
+	}
+	for _, n := range list.Numbers {
+		if n.Phone[0] != '+' && !strings.HasPrefix(strings.TrimPrefix(n.Phone, "00"), foreign[n.Line]) {
+			return fmt.Errorf("line %d, column %d: the country code has its own column; write it with + before the number", n.Line, column)
+		}
+	}
+	return nil
+}
+
+// collect returns the numbers of the columns.
+func (t table) collect(columns []int) (*List, error) {
+	list := &List{Columns: columns}
 	header := t.header()
 	for _, r := range t {
 		before := len(list.Numbers)
@@ -163,7 +214,13 @@ func (t table) findColumns() ([]int, error) {
 		func(_ int, c cell) bool { return len(c.numbers) > 0 },
 		func(_ int, c cell) bool { return c.err != nil },
 	} {
-		switch columns, line := t.columnsWith(test); {
+		columns, line := t.columnsWith(test)
+		if len(columns) > 1 {
+			if rest := slices.DeleteFunc(slices.Clone(columns), t.holdsTimes); len(rest) > 0 {
+				columns = rest
+			}
+		}
+		switch {
 		case len(columns) == 1, len(columns) > 1 && len(header) <= 1 && t.hasOnlyNumbers():
 			return columns, nil
 		case len(columns) > 1:
@@ -172,6 +229,20 @@ func (t table) findColumns() ([]int, error) {
 		}
 	}
 	return nil, nil
+}
+
+// holdsTimes reports whether a column has several Unix times and no phone number. A single time looks like a mainland
+// number with a missing digit.
+func (t table) holdsTimes(column int) bool {
+	times := 0
+	for _, r := range t {
+		if field, c := r.at(column); c.err != nil && unixTime.MatchString(field) {
+			times++
+		} else if !c.isText() {
+			return false
+		}
+	}
+	return times > 1
 }
 
 // columnsWith returns the columns that have a cell that passes the test, and the line on which the second one appears.

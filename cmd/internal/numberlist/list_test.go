@@ -1,6 +1,7 @@
 package numberlist
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -36,6 +37,8 @@ func TestFormsOfOneList(t *testing.T) {
 		"2027-01-05,<A>\n20270106,<B>", "202701050001\t<A>\n202701050002\t<B>", "10002345 <A>\n10002346 <B>",
 		"2027-01-05 10:00:00 Li Na <A> 3\n赵六<B>", "Room #3,<A>\n\"Li, Na\",<B>",
 		"名单20270105\n\n姓名,手机\n甲,<A>\n乙,\n姓名,手机\n丙,<B>\n合计,2", "\xca\xd6\xbb\xfa\n<A>\n<B>",
+		"<A>,Ren\xe9\n<B>,张三\xe4", "<A>,1795000000\n<B>,1795000001", "<A> 20270105103000\n<B>", "<A>(Li)\n<B>（张）",
+		"country,phone\n86,<A>\n+86,<B>",
 		"id,mobile\n15000000001,<A>\n15000000002,<B>", " # 13700000000\n<A> # was 13700000001\n<B>;Li",
 	} {
 		if got := result(file, Options{}); got != both {
@@ -46,28 +49,33 @@ func TestFormsOfOneList(t *testing.T) {
 
 func TestRefusals(t *testing.T) {
 	for file, want := range map[string]string{
-		"<A>\n\n1.86E+10":          "line 3, column 1: the number is in scientific",
-		"x;1,86123E+10":            "line 1, column 2: the number is in scientific",
-		"1861234567\n<A>":          "line 1, column 1: the number has too few",
-		"<A>\n<B>0":                "line 2, column 1: the number has too few",
-		"<A>,1861234567":           "line 1, column 2",
-		"<A> 1861234567":           "line 1, column 1",
-		"1861234567 8":             "line 1, column 1",
-		"1861234567.8":             "line 1, column 1",
-		"1861234567.0":             "line 1, column 1",
-		"186****5678\n<A>":         "line 1, column 1",
-		"<A>\n3512340000":          "line 2, column 1",
-		"#N/A,Li\n<A>,Wu":          "line 1, column 1",
-		"Li,#REF!\nWu,<A>":         "line 1, column 2",
-		"<A>\nunknown":             "line 2, column 1",
-		"202701050001,1861234567":  "line 1, column 2",
-		"<A> 447700900123":         "unclear",
-		"customer,agent\n<A>,<B>":  "line 2: columns 1 and 2",
-		"Li,<A>\n<B>,Wu":           "line 2: columns 2 and 1",
-		"<A>,\"Li\n<B>,Wu":         "line 1: a quoted field",
-		"2027-01-05\n2027-01-06":   "found no phone number",
-		"\xD0\xCF\x11\xE0\xA1\xB1": "save it as .xlsx",
-		"PK\x03\x04":               "read as .xlsx",
+		"<A>\n\n1.86E+10":                   "line 3, column 1: the number is in scientific",
+		"x;1,86123E+10":                     "line 1, column 2: the number is in scientific",
+		"1861234567\n<A>":                   "line 1, column 1: the number has too few",
+		"<A>\n<B>0":                         "line 2, column 1: the number has too few",
+		"<A>,1861234567":                    "line 1, column 2",
+		"<A> 1861234567":                    "line 1, column 1",
+		"1861234567 8":                      "line 1, column 1",
+		"1861234567.8":                      "line 1, column 1",
+		"1861234567.0":                      "line 1, column 1",
+		"186****5678\n<A>":                  "line 1, column 1",
+		"<A>\n3512340000":                   "line 2, column 1",
+		"#N/A,Li\n<A>,Wu":                   "line 1, column 1",
+		"Li,#REF!\nWu,<A>":                  "line 1, column 2",
+		"n,phone\nLi, Na,<A>\nWu,<B>":       "line 2, column 3",
+		"n,phone\nLi,<A>\n<B>":              "line 3, column 1",
+		"country,phone\n49,<A>":             "line 2, column 1: the country code",
+		"<A>\n18612\xff45678":               "line 2, column 1",
+		"NUMBER  SINCE  BY\n135****0000  x": "--full",
+		"<A>\nunknown":                      "line 2, column 1",
+		"202701050001,1861234567":           "line 1, column 2",
+		"<A> 447700900123":                  "unclear",
+		"customer,agent\n<A>,<B>":           "line 2: columns 1 and 2",
+		"Li,<A>\n<B>,Wu":                    "line 2: columns 2 and 1",
+		"<A>,\"Li\n<B>,Wu":                  "line 1: a quoted field",
+		"2027-01-05\n2027-01-06":            "found no phone number",
+		"\xD0\xCF\x11\xE0\xA1\xB1":          "save it as .xlsx",
+		"PK\x03\x04":                        "read as .xlsx",
 	} {
 		if got := result(file, Options{}); !strings.Contains(got, want) || strings.Contains(got, "1234") {
 			t.Errorf("%q: got %s, want %s and no number", file, got, want)
@@ -87,6 +95,8 @@ func TestCountriesAndColumns(t *testing.T) {
 		{"a,b,c\n<A>,13700000000,<B>", Options{Columns: []int{1, 3}}, both},
 		{"<A>", Options{Columns: []int{2}}, "lines 1 to 1: found no phone number"},
 		{"<A>", Options{Columns: []int{0}}, "--column: the first column is 1"},
+		{"4791234567\n4520123456\n3546111234\n376312345", Options{}, "4791234567 4520123456 3546111234 376312345"},
+		{"NUMBER  SINCE  BY\n", Options{}, ""},
 		{"name,phone\n", Options{}, ""},
 		{"", Options{}, ""},
 	} {
@@ -127,4 +137,13 @@ func TestWorkbook(t *testing.T) {
 	check("名单", both)
 	check("Sheet1", `sheet "Sheet1": line 4, column 1: the number is in scientific`)
 	check("other", "there is no sheet")
+}
+
+func TestPrintedListKeepsItsCountries(t *testing.T) {
+	const rest = "  2027-01-05 10:00:00  operator\n"
+	list, err := Read([]byte("NUMBER  SINCE  BY\n13512340000"+rest+"447700900123"+rest), Options{CountryCode: "44"})
+	want := []Number{{"+8613512340000", 2}, {"+447700900123", 3}}
+	if err != nil || !slices.Equal(list.Numbers, want) {
+		t.Errorf("got %v, %v; want %v", list, err, want)
+	}
 }

@@ -8,10 +8,14 @@ import (
 	"regexp"
 	"strings"
 
+	"smppbridge/bridge/provider"
 	"smppbridge/configs/textfile"
 )
 
 var (
+	// listHeader matches the first line of `smppctl optout list`.
+	listHeader  = regexp.MustCompile(`^NUMBER +SINCE +BY\b`)
+	firstDigits = regexp.MustCompile(`(?m)^[1-9]\d+  `)
 	commentLine = regexp.MustCompile(`(?m)^[ \t]*#.*`)
 	// noDelimiters matches quoted fields, and the tabs that exports put beside a value to keep it a text.
 	noDelimiters = regexp.MustCompile(`"[^"]*"|\t*(,)\t*`)
@@ -19,7 +23,7 @@ var (
 
 // splitText returns the rows of a text or CSV file.
 func splitText(data []byte, country string) (table, error) {
-	text, err := textfile.Decode(data)
+	text, err := decode(data)
 	if err != nil {
 		return nil, err
 	}
@@ -55,6 +59,28 @@ func splitText(data []byte, country string) (table, error) {
 		}
 		rows.add(line, fields, country)
 	}
+}
+
+// decode returns the text of a list. It allows names in an unknown encoding. The numbers of `smppctl optout list` get
+// a "+", so that the account's country code is not added to them.
+func decode(data []byte) (string, error) {
+	lines, err := textfile.DecodeLines(data)
+	if err != nil {
+		return "", err
+	}
+	text, err := textfile.Decode([]byte(strings.ToValidUTF8(strings.Join(lines, "\n"), "?")))
+	if err != nil || !listHeader.MatchString(text) {
+		return text, err
+	}
+	if strings.Contains(text, "**") {
+		return "", errors.New("the numbers are masked; print the list with --full")
+	}
+	return firstDigits.ReplaceAllStringFunc(listHeader.ReplaceAllString(text, ""), func(number string) string {
+		if provider.IsMainlandMobile(strings.TrimSpace(number)) {
+			return "+86" + number
+		}
+		return "+" + number
+	}), nil
 }
 
 // findDelimiter returns the delimiter that occurs in the most lines at the start of the text. The comma loses a tie,

@@ -30,7 +30,7 @@ func readWorkbook(data []byte, opts Options) (*List, error) {
 	if err != nil {
 		return nil, err
 	}
-	list, err := rows.list(opts.Columns)
+	list, err := rows.list(opts)
 	if err != nil {
 		return nil, fmt.Errorf("sheet %q: %w", name, err)
 	}
