@@ -265,10 +265,14 @@ func TestConnectionsAreKept(t *testing.T) {
 	if first := opened.Load(); first != workers {
 		t.Errorf("%d calls at once opened %d connections", workers, first)
 	}
-	sendMany(400)
-	if more := opened.Load() - workers; more != 0 {
-		t.Errorf("400 more calls opened %d more connections", more)
+	// net/http drops a connection whose writing goroutine is 50 ms late, so a busy machine may need another round.
+	for range 10 {
+		before := opened.Load()
+		if sendMany(400); opened.Load() == before {
+			return
+		}
 	}
+	t.Errorf("each of 10 rounds of 400 calls opened connections, %d in all", opened.Load()-workers)
 }
 
 func TestSetRoutes(t *testing.T) {
