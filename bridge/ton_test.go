@@ -65,11 +65,11 @@ func TestTON1FollowsKeyOrEvidence(t *testing.T) {
 				for _, addr := range []string{twoCountries, "1 (604) 555-0199", "18765550100"} {
 					e.reaches(t, addr, tt.want)
 				}
-				e.reaches(t, "+"+twoCountries, "abroad")
 				e.reaches(t, "+86"+twoCountries, "mainland")
 				if got := r.metric("ton_ambiguous", "account=any"); got != float64(tt.alerts) {
 					t.Errorf("gauge %v, want %d", got, tt.alerts)
 				}
+				e.reaches(t, "+"+twoCountries, "abroad")
 				r.putPolicy(tonPolicy("national"))
 				pass(time.Second)
 				if r.metric("ton_ambiguous") != 0 {
@@ -202,4 +202,25 @@ caps: [{name: us, prefix: "+1", per: day, limit: 1}, {name: cn, prefix: "+86131"
 		}
 		e.accepted("家x", number("+8613100000000"))
 	})
+}
+
+// One client's few national numbers must not send another client's code for California to China.
+func TestAccountThatWritesToNorthAmericaNeedsMoreEvidence(t *testing.T) {
+	for _, american := range []string{"+14155550123", "0012125550123"} {
+		inRig(t, func(t *testing.T, r *rig) {
+			r.putPolicy(numbersPolicy)
+			pass(time.Second)
+			national, other := r.bind("any", smpp.Transmitter), r.bind("any", smpp.Transmitter)
+			national.accepted("家x", number(onlyMainland), inAnHour)
+			other.statusOf("家x", number(american))
+			other.reaches(t, twoCountries, "")
+			if r.metric("ton_ambiguous", "account=any") != 1 {
+				t.Error("no alert names the account")
+			}
+			for range 49 {
+				national.accepted("家x", number(onlyMainland), inAnHour)
+			}
+			national.reaches(t, twoCountries, "mainland")
+		})
+	}
 }

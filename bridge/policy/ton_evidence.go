@@ -2,6 +2,7 @@ package policy
 
 import (
 	"context"
+	"strings"
 	"sync/atomic"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -38,6 +39,7 @@ type tonEvidence struct {
 	seen    atomic.Uint32 // the set of tonForms that this process has seen
 	lead    atomic.Int32  // on this node: positive for formNational, negative for formInternational
 	warned  atomic.Uint32 // bit n: the log has a warning for shown() == n
+	plusOne atomic.Bool   // this process has seen the account write a number with +1
 }
 
 // attachEvidence passes the evidence of the policy in force on to the accounts of p. The caller
@@ -77,6 +79,9 @@ func (a *Account) LearnTON(to store.Address, templateCode string) {
 	if a.TON1 != "" || a.evidence == nil {
 		return
 	}
+	if strings.HasPrefix(to.Addr, "+1") || strings.HasPrefix(to.Addr, "001") {
+		a.evidence.plusOne.Store(true)
+	}
 	form := a.formOf(to)
 	if form == 0 {
 		return
@@ -103,7 +108,7 @@ func (e *tonEvidence) add(form tonForm) {
 	if shown := e.shown(); e.isAmbiguous(shown) && setOnce(&e.warned, 1<<shown) {
 		reason := "no number has shown yet how the account uses TON 1"
 		if shown == formsMixed {
-			reason = "the account sends mainland numbers with and without 86"
+			reason = "the account sends mainland numbers without 86, and also numbers with 86 or +1"
 		}
 		e.node.Log.Warn("numbers with TON 1 are ambiguous; set the account's ton_1", "system_id", e.account, "reason", reason)
 	}
@@ -169,11 +174,18 @@ func (e *tonEvidence) recorded() (forms tonForm) {
 }
 
 // shown returns the evidence of all nodes: formNational, formInternational, both or none.
+//
+// An account that writes to North America may have a client that removes the "+". A few national
+// numbers, perhaps of another client, do not rule that out. So they count as mixed evidence.
 func (e *tonEvidence) shown() tonForm {
 	if e == nil {
 		return 0
 	}
-	return tonForm(e.seen.Load())&formsMixed | e.recorded()
+	forms := tonForm(e.seen.Load())&formsMixed | e.recorded()
+	if forms == formNational && e.plusOne.Load() && e.lead.Load() < strayWeight {
+		return formsMixed
+	}
+	return forms
 }
 
 // isAmbiguous reports whether the evidence is mixed, or is missing although an address needed it.
