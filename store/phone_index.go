@@ -133,12 +133,34 @@ func (s *Store) SentTo(phone string, limit int) (sent []SentMessage, err error) 
 
 // sentTo is SentTo for the attempts of r.
 func (r attemptRange) sentTo(tx *bolt.Tx, phone string, limit int) (sent []SentMessage, err error) {
+	err = r.eachCallTo(tx, phone, func(c callToPhone) (bool, error) {
+		switch m, st, err := readMessages(tx).read(c.member.number); {
+		case errors.Is(err, ErrNotFound): // it was purged before its attempt
+		case err != nil:
+			return false, err
+		case st.Attempt == c.id && st.mayHaveArrived():
+			sent = append(sent, SentMessage{Message: m, Route: c.attempt.route, Template: c.attempt.template, At: c.attempt.begun})
+		}
+		return len(sent) < limit, nil
+	})
+	return sent, err
+}
+
+// A callToPhone is an attempt and its member for one phone.
+type callToPhone struct {
+	id      AttemptID
+	attempt attemptRecord
+	member  memberRecord
+}
+
+// eachCallTo visits the attempts of r that had a phone, newest first, while visit asks for more.
+func (r attemptRange) eachCallTo(tx *bolt.Tx, phone string, visit func(callToPhone) (more bool, err error)) error {
 	c, digits := bktAttempts.find(tx).Cursor(), []byte(phone)
 	k, raw := c.Seek(key8(uint64(r.last)))
 	if k == nil {
 		k, raw = c.Last()
 	}
-	for ; k != nil && len(sent) < limit; k, raw = c.Prev() {
+	for ; k != nil; k, raw = c.Prev() {
 		id := AttemptID(binary.BigEndian.Uint64(k))
 		if id < r.first {
 			break
@@ -148,21 +170,15 @@ func (r attemptRange) sentTo(tx *bolt.Tx, phone string, limit int) (sent []SentM
 		}
 		a, err := decodeAttempt(raw)
 		if err != nil {
-			return nil, err
+			return err
 		}
-		i := slices.IndexFunc(a.members, func(m memberRecord) bool { return m.phone == phone })
-		if i < 0 {
-			continue
-		}
-		switch m, st, err := readMessages(tx).read(a.members[i].number); {
-		case errors.Is(err, ErrNotFound): // it was purged before its attempt
-		case err != nil:
-			return nil, err
-		case st.Attempt == id && st.mayHaveArrived():
-			sent = append(sent, SentMessage{Message: m, Route: a.route, Template: a.template, At: a.begun})
+		if i := slices.IndexFunc(a.members, func(m memberRecord) bool { return m.phone == phone }); i >= 0 {
+			if more, err := visit(callToPhone{id, a, a.members[i]}); !more || err != nil {
+				return err
+			}
 		}
 	}
-	return sent, nil
+	return nil
 }
 
 // mayHaveArrived reports whether the phone may have the message.
