@@ -236,7 +236,7 @@ func (c *checkedClock) status() clockStatus {
 	return s
 }
 
-// fault says what is wrong with the wall clock.
+// fault describes the wall clock's error, if it has one.
 func (s clockStatus) fault() error {
 	switch {
 	case s.doubted && s.ahead.Abs() > maxLeap:

@@ -34,7 +34,7 @@ func (n *Node) CorrectedTime() time.Time {
 	return n.checked.now()
 }
 
-// ClockFault says what is wrong with this node's clock or with the state's time. It returns nil if nothing is.
+// ClockFault describes an error of this node's clock or of the state's time. It returns nil if both are right.
 func (n *Node) ClockFault() error {
 	if err := n.checked.status().fault(); err != nil {
 		return err

@@ -48,7 +48,7 @@ func (n *Node) answerLeave(ctx context.Context, from string, _ []byte) ([]byte, 
 	return nil, err
 }
 
-// checkRemainingVoters refuses unless a majority of the voters other than id answers. It asks them anew, because the
+// checkRemainingVoters refuses unless a majority of the voters other than id answers. It asks them again, because the
 // last pulses do not show a node that has just died. Raft needs that majority to commit the removal.
 func (n *Node) checkRemainingVoters(ctx context.Context, id string) error {
 	probe, cancel := context.WithTimeout(ctx, probeTimeout)

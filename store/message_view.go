@@ -17,7 +17,7 @@ type messageView struct {
 	refusedPart  uint64
 }
 
-// send is how the message is to be sent: before others, or in its turn.
+// send returns the message's lane: urgent or ordinary.
 func (v *messageView) send() Action {
 	switch {
 	case v.flags&flagUrgent != 0:

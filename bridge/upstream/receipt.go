@@ -37,7 +37,7 @@ func isReceipt(m *smpp.DeliverSM) bool {
 }
 
 // readReceipt reads a receipt: its parameters, and what they leave out from its text (SMPP 3.4, Appendix B). It is false for
-// one that names no message or no known state. Its times are not read: nobody knows the zone of a centre's clock.
+// one that names no message or no known state. Its times are not read: a centre's time zone is unknown.
 func (r *route) readReceipt(m *smpp.DeliverSM) (report provider.IncomingReport, ok bool) {
 	fields := appendixB(m)
 	report = provider.IncomingReport{Phone: r.receiptPhone(m), DoneAt: r.c.cfg.Now()}

@@ -25,7 +25,7 @@ func upStates(s *Server) string {
 	return strings.Join(out, ",")
 }
 
-// TestIncomingFields: what is pushed is spelt as the API spells it, field by field; sequence_id is a string.
+// TestIncomingFields: a push has the fields of the API; sequence_id is a string.
 func TestIncomingFields(t *testing.T) {
 	pushingUps(t, func(c *Config) { c.Now = newClock().now }, func(t *testing.T, s *Server, r *receiver) {
 		got, err := s.Receive(SmsUp{Phone: "13900000001", Content: "退订 \"R\"", DestCode: "10690000", SignName: "速通银行"},
