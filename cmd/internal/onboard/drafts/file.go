@@ -1,0 +1,169 @@
+package drafts
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"syscall"
+
+	"go.yaml.in/yaml/v3"
+)
+
+const emptyFile = `# Proposed templates. You can edit this file and add comments.
+# Keep it private: samples and values are your customers' data.
+
+drafts: []
+`
+
+// A File is a drafts file that is locked against other commands. People can still edit it.
+type File struct {
+	Content
+	path   string
+	lock   *os.File
+	saved  *yaml.Node // Content at the last Save or Reload
+	lastID int        // highest draft ID seen so far
+}
+
+// Load reads a file without locking it.
+func Load(path string) (*Content, error) {
+	data, err := os.ReadFile(path)
+	if err != nil {
+		return nil, err
+	}
+	doc, err := parse(path, data, 0)
+	if err != nil {
+		return nil, err
+	}
+	return &doc.content, nil
+}
+
+// Open locks and reads an existing file. The caller must close it.
+func Open(path string) (*File, error) {
+	if _, err := os.Stat(path); err != nil {
+		return nil, err
+	}
+	return OpenOrCreate(path)
+}
+
+// OpenOrCreate is like Open, but treats a missing file as empty. Save creates the file.
+func OpenOrCreate(path string) (*File, error) {
+	// The lock is a separate file, because editors and Save replace the drafts file.
+	dir, name := filepath.Split(followLinks(path))
+	lock, err := os.OpenFile(filepath.Join(dir, "."+name+".lock"), os.O_CREATE|os.O_RDWR, 0o600)
+	if err != nil {
+		return nil, err
+	}
+	f := &File{path: path, lock: lock}
+	switch err = syscall.Flock(int(lock.Fd()), syscall.LOCK_EX|syscall.LOCK_NB); {
+	case errors.Is(err, syscall.EWOULDBLOCK):
+		err = fmt.Errorf("another command is using %s; wait until it ends", path)
+	case err == nil:
+		err = f.Reload()
+	}
+	if err != nil {
+		return nil, errors.Join(err, f.Close())
+	}
+	return f, nil
+}
+
+// Close releases the lock. It does not save.
+func (f *File) Close() error { return f.lock.Close() }
+
+// Reload replaces Content with the content on disk, including manual edits. Earlier pointers to
+// drafts and signatures no longer belong to the file.
+func (f *File) Reload() error {
+	doc, err := f.read()
+	if err != nil {
+		return err
+	}
+	f.Content = doc.content
+	if f.saved, err = encode(&f.Content); err != nil || !doc.addedIDs {
+		return err
+	}
+	return f.write(doc)
+}
+
+// Save writes the fields that changed after the last Save or Reload. All other fields, the
+// comments and the order stay as they are on disk, even if a person edited them meanwhile.
+func (f *File) Save() error {
+	doc, err := f.read()
+	if err != nil {
+		return err
+	}
+	f.lastID = max(f.lastID, f.highestID())
+	for _, d := range f.Drafts {
+		if d.ID == 0 {
+			f.lastID++
+			d.ID = f.lastID
+		}
+	}
+	current, err := encode(&f.Content)
+	if err != nil {
+		return err
+	}
+	base := f.saved
+	if doc.missing {
+		base = &yaml.Node{Kind: yaml.MappingNode}
+	}
+	merge(doc.node.Content[0], base, current)
+	if err := f.write(doc); err != nil {
+		return err
+	}
+	f.saved = current
+	return nil
+}
+
+func (f *File) read() (*document, error) {
+	data, err := os.ReadFile(f.path)
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return nil, err
+	}
+	doc, err := parse(f.path, data, f.lastID)
+	if err == nil {
+		f.lastID = max(f.lastID, doc.content.highestID())
+	}
+	return doc, err
+}
+
+func (f *File) write(doc *document) error {
+	var out bytes.Buffer
+	enc := yaml.NewEncoder(&out)
+	enc.SetIndent(2)
+	if err := errors.Join(enc.Encode(&doc.node), enc.Close()); err != nil {
+		return err
+	}
+	return ReplaceFile(f.path, out.Bytes(), func(*os.File) error { return nil })
+}
+
+// ReplaceFile replaces a file atomically and syncs it. A crash leaves the old or the new
+// content. The new file has mode 0600, unless the function prepare changes the mode.
+func ReplaceFile(path string, data []byte, prepare func(*os.File) error) error {
+	path = followLinks(path)
+	dir, err := os.Open(filepath.Dir(path))
+	if err != nil {
+		return err
+	}
+	defer dir.Close()
+	temp, err := os.CreateTemp(dir.Name(), "."+filepath.Base(path)+".*")
+	if err != nil {
+		return err
+	}
+	_, err = temp.Write(data)
+	if err = errors.Join(err, prepare(temp), temp.Sync(), temp.Close()); err == nil {
+		err = os.Rename(temp.Name(), path)
+	}
+	if err != nil {
+		return errors.Join(err, os.Remove(temp.Name()))
+	}
+	return dir.Sync()
+}
+
+func followLinks(path string) string {
+	if target, err := filepath.EvalSymlinks(path); err == nil {
+		return target
+	}
+	return path
+}

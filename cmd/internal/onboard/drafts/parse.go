@@ -1,0 +1,150 @@
+package drafts
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"io"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"go.yaml.in/yaml/v3"
+
+	"smppbridge/configs/textfile"
+)
+
+// A document is a parsed drafts file.
+type document struct {
+	node     yaml.Node
+	content  Content
+	missing  bool // the file is missing or empty
+	addedIDs bool // some drafts have no ID on disk
+}
+
+// parse decodes and validates a file. Drafts without an ID get one above lastID.
+func parse(path string, data []byte, lastID int) (*document, error) {
+	doc := &document{missing: len(bytes.TrimSpace(data)) == 0}
+	if doc.missing {
+		data = []byte(emptyFile)
+	}
+	text, err := textfile.Decode(data)
+	if err == nil {
+		err = doc.decode(text)
+	}
+	if err == nil {
+		err = errors.Join(doc.checkSignatures(), doc.checkDrafts(max(lastID, doc.content.highestID())))
+	}
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", path, err)
+	}
+	return doc, nil
+}
+
+// The errors of the YAML package name Go types and quote values, which can be private.
+var (
+	unknownKey = regexp.MustCompile(`field (.*) not found in type .*`)
+	wrongType  = regexp.MustCompile(`(?s)cannot unmarshal .* into (\S+)$`)
+)
+
+func (doc *document) decode(text string) error {
+	if err := yaml.Unmarshal([]byte(text), &doc.node); err != nil {
+		return err
+	}
+	if len(doc.node.Content) == 0 || doc.node.Content[0].Kind != yaml.MappingNode {
+		return errors.New(`line 1: this is not a drafts file; want the key "drafts"`)
+	}
+	if err := checkNodes(&doc.node); err != nil {
+		return err
+	}
+	dec := yaml.NewDecoder(strings.NewReader(text))
+	dec.KnownFields(true)
+	err := dec.Decode(&doc.content)
+	if typed, ok := errors.AsType[*yaml.TypeError](err); ok {
+		for i, msg := range typed.Errors {
+			typed.Errors[i] = wrongType.ReplaceAllString(unknownKey.ReplaceAllString(msg, `unknown key "$1"`), "the value has the wrong type; want $1")
+		}
+		return errors.New(strings.Join(typed.Errors, "\n"))
+	}
+	if next := new(yaml.Node); err == nil && !errors.Is(dec.Decode(next), io.EOF) {
+		return fmt.Errorf("line %d: a second YAML document is not allowed", next.Line)
+	}
+	return err
+}
+
+// checkNodes rejects YAML that Save cannot merge, and invalid times.
+func checkNodes(n *yaml.Node) error {
+	if at := field(n, "filed_at"); at != nil && at.Decode(&new(Draft).FiledAt) != nil {
+		return fmt.Errorf("line %d: filed_at must be a time such as 2026-01-02T09:30:00Z", at.Line)
+	}
+	for _, child := range n.Content {
+		if child.Kind == yaml.AliasNode || keyIndex(child, "<<") >= 0 {
+			return fmt.Errorf("line %d: aliases (*name) and merge keys (<<) are not supported", child.Line)
+		}
+		if n.Kind == yaml.SequenceNode && child.Tag == "!!null" {
+			return fmt.Errorf("line %d: the list entry is empty", child.Line)
+		}
+		if err := checkNodes(child); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (doc *document) checkSignatures() (err error) {
+	for i, s := range doc.content.Signatures {
+		n := field(doc.node.Content[0], "signatures").Content[i]
+		if doc.content.Signature(s.Name) != s {
+			err = errors.Join(err, fault(n, "name", "is used twice"))
+		}
+		err = errors.Join(err, checkState(n, s.State))
+	}
+	return err
+}
+
+func (doc *document) checkDrafts(lastID int) (err error) {
+	for i, d := range doc.content.Drafts {
+		n := field(doc.node.Content[0], "drafts").Content[i]
+		d.Line = n.Line
+		if d.ID == 0 {
+			lastID++
+			d.ID, doc.addedIDs = lastID, true
+			removeField(n, "id")
+			n.Content = append(n.Content, scalar("id"), scalar(""))
+		}
+		field(n, "id").Value = strconv.Itoa(d.ID)
+		if doc.content.Draft(d.ID) != d {
+			err = errors.Join(err, fault(n, "id", "is used twice; remove it from the copied draft"))
+		}
+		if d.Text == "" {
+			err = errors.Join(err, fault(n, "text", "is empty"))
+		}
+		if !slices.Contains([]string{OTP, Notice, Promotion}, d.Class) {
+			err = errors.Join(err, fault(n, "class", "must be otp, notice or promotion"))
+		}
+		err = errors.Join(err, checkState(n, d.State))
+	}
+	return err
+}
+
+func checkState(n *yaml.Node, s State) error {
+	if slices.Contains([]State{Unfiled, Filing, InAudit, Approved, Rejected, Cancelled}, s) {
+		return nil
+	}
+	return fault(n, "state", "must be empty, filing, in_audit, approved, rejected or cancelled")
+}
+
+func fault(n *yaml.Node, key, problem string) error {
+	if value := field(n, key); value != nil {
+		n = value
+	}
+	return fmt.Errorf("line %d: %s %s", n.Line, key, problem)
+}
+
+func (c *Content) highestID() (id int) {
+	for _, d := range c.Drafts {
+		id = max(id, d.ID)
+	}
+	return id
+}
