@@ -12,12 +12,13 @@ import (
 // A group identifies messages that have the same choice of routes.
 type group struct {
 	policy.RouteChoice
-	refused bool // whether the last attempt of the messages was refused
-	abroad  bool
+	refused  bool // whether the last attempt of the messages was refused
+	abroad   bool
+	assigned *policy.Route // see assignedRoute
 }
 
 func (p *plannedMessage) group() group {
-	return group{RouteChoice: p.routes, refused: p.refused, abroad: p.abroad()}
+	return group{RouteChoice: p.routes, refused: p.refused, abroad: p.abroad(), assigned: p.assigned}
 }
 
 // phone returns the recipient's phone number in a form that is unique across countries.
@@ -47,7 +48,8 @@ func (s *routeStates) rank(r *policy.Route, w group, failed []string) int {
 }
 
 // healthy yields the routes that a message can use now, including full routes. It selects by
-// rank first, then by priority. s.mu is held.
+// rank first, then by priority. If the message's assigned route has the best rank, healthy yields
+// only that route. s.mu is held.
 func (s *routeStates) healthy(w group, failed []string) iter.Seq2[*policy.Route, *routeState] {
 	best, priority := rankUnusable, 0
 	for r := range w.All() {
@@ -56,6 +58,10 @@ func (s *routeStates) healthy(w group, failed []string) iter.Seq2[*policy.Route,
 		}
 	}
 	return func(yield func(*policy.Route, *routeState) bool) {
+		if r := w.assigned; r != nil && best != rankUnusable && s.rank(r, w, failed) == best {
+			yield(r, s.get(r))
+			return
+		}
 		for r := range w.All() {
 			if best != rankUnusable && r.Priority == priority && s.rank(r, w, failed) == best && !yield(r, s.get(r)) {
 				return

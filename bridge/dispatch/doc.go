@@ -20,6 +20,7 @@
 //	fair_share.go    divides the calls among priority levels (lanes) and among accounts
 //	backlog.go       reads an account's due messages and skips messages whose routes are full
 //	choose_route.go  chooses a healthy route with free capacity, by priority and weight
+//	percentages.go   divides messages between a message centre and an SMS API
 //	call.go          puts messages with the same template into one call
 //	reference.go     sends one message before a large batch, which helps to resolve the batch if the API refuses it
 //	budget.go        charges messages to their accounts, and delays them if the budget is spent

@@ -61,7 +61,8 @@ type plannedMessage struct {
 	store.DueItem
 	template *policy.Template
 	routes   policy.RouteChoice
-	from     *backlog // backlog to which an unsent message returns
+	assigned *policy.Route // see assignedRoute
+	from     *backlog      // backlog to which an unsent message returns
 	state    roundState
 	refused  bool // see routeStates.wasRefused
 	size     int  // number of segments; set when the call begins
@@ -88,7 +89,7 @@ func examine(current *policy.Current, pol *policy.Policy, it *store.DueItem, now
 		closing = store.CloseItem{Number: it.Number, Revision: it.Status.Revision, Ending: end.Ending, Err: end.Err}
 		return plannedMessage{}, closing, false
 	}
-	p.template, p.routes = t, routes
+	p.template, p.routes, p.assigned = t, routes, assignedRoute(routes, it.Number)
 	return p, closing, true
 }
 
