@@ -14,7 +14,7 @@ func groupCommands(root *cobra.Command) {
 		{"Log in and manage users:", "login logout user"},
 		{"Send:", "send resend redeliver"},
 		{"Watch:", "status problems top accounts binds routes"},
-		{"Find and count messages:", "find where count bill incoming reconcile"},
+		{"Find and count messages:", "find where count compare bill incoming reconcile"},
 		{"Investigate problems:", "trace loglevel uncertain outcomes audit"},
 		{"Stop and resume sending:", "pause resume brakes cancel"},
 		{"Handle requests of recipients:", "optout forget"},

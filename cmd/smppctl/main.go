@@ -84,7 +84,7 @@ func newRoot() *cobra.Command {
 	}
 	root.AddCommand(newHashPassword(), newConfig(), newPolicy(), newTemplate(), newSend(), newWhere(), newStatus(), newRoutes(), newUncertain(), newPause(), newResume(), newBrakes(), newCancel(),
 		newOutcomes(), newTrace(), newReconcile(), newOptOut(), newIncoming(), newCluster(), newVersion())
-	root.AddCommand(newFind(), newCount(), newBill(), newAuditLog(), newJournal(), newDrain(), newUndrain())
+	root.AddCommand(newFind(), newCount(), newCompare(), newBill(), newAuditLog(), newJournal(), newDrain(), newUndrain())
 	root.AddCommand(newAccounts(), newBinds(), newKey())
 	root.AddCommand(newResend(), newRedeliver(), newForget())
 	root.InitDefaultCompletionCmd()

@@ -1,0 +1,134 @@
+package main
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+
+	"github.com/spf13/cobra"
+
+	"smppbridge/bridge/billing"
+	"smppbridge/cmd/internal/onboard/compare"
+	"smppbridge/store/journal"
+)
+
+const compareHelp = `Compare the routes that sent the selected messages. A message counts for its last route.
+
+  TRAFFIC        the route's share of the compared messages
+  ENDED          messages in a final state
+  SHARE          delivered messages as a share of ENDED
+  HANDSET_S      average seconds from acceptance to delivery
+  COST           from --price, or else from the "cost" of the classes in the policy
+  PER_DELIVERED  COST divided by the number of delivered messages
+  NOTE           "delivers less" if SHARE is below that of another route by more than chance explains` + timesHelp
+
+type compareFlags struct {
+	countFlags
+	selection     filterFlags
+	prices        map[string]string
+	sameTemplates bool
+}
+
+func newCompare() *cobra.Command {
+	var f compareFlags
+	cmd := &cobra.Command{
+		Use:     "compare",
+		Short:   "Compare routes by delivery rate, time to the phone and cost",
+		Long:    compareHelp,
+		Example: "  smppctl compare --since today --same-templates --price old=0.06 --by carrier",
+		Args:    cobra.NoArgs,
+		RunE:    func(cmd *cobra.Command, _ []string) error { return f.run(cmd) },
+	}
+	f.add(cmd)
+	f.selection.add(cmd)
+	cmd.Flags().StringToStringVar(&f.prices, "price", nil, "price of one segment on a route, as `ROUTE=PRICE`; can be repeated")
+	cmd.Flags().BoolVar(&f.sameTemplates, "same-templates", false, "ignore templates that only one route has sent")
+	return cmd
+}
+
+func (f *compareFlags) run(cmd *cobra.Command) error {
+	filter, err := f.selection.filter(cmd)
+	if err != nil {
+		return err
+	}
+	o := compare.Options{By: f.by, SameTemplates: f.sameTemplates}
+	if o.Prices, err = parsePrices(f.prices); err != nil {
+		return err
+	}
+	var counts journal.Counts
+	if err := f.node.Post(cmd.Context(), "/v1/messages/count", o.Query(filter), &counts); err != nil {
+		return journalError(err)
+	}
+	var rows []compareRow
+	unused := maps.Clone(o.Prices)
+	for _, r := range o.Rows(counts.Groups) {
+		rows = append(rows, newCompareRow(r))
+		delete(unused, r.Key["route"])
+	}
+	out := newExport(cmd.OutOrStdout(), f.format, compareColumns(o.Columns()))
+	if err := cmp.Or(out.write(rows), out.close()); err != nil {
+		return err
+	}
+	if f.format == formatTable {
+		cmd.PrintErrln("messages accepted", periodText(counts.Since, filter.Before))
+	}
+	for _, route := range slices.Sorted(maps.Keys(unused)) {
+		cmd.PrintErrf("smppctl: warning: --price names the route %q, but no compared message used it\n", route)
+	}
+	warnOfRetention(cmd, counts.KeptFrom)
+	warnOfGaps(cmd, counts.Missing)
+	return nil
+}
+
+func parsePrices(typed map[string]string) (map[string]billing.Amount, error) {
+	prices := map[string]billing.Amount{}
+	for route, text := range typed {
+		price, err := strconv.ParseFloat(text, 64)
+		if err != nil || !(price >= 0 && price <= 10_000) {
+			return nil, fmt.Errorf("--price %s=%s: want a price from 0 to 10000, such as 0.06", route, text)
+		}
+		prices[route] = billing.AmountOf(price)
+	}
+	return prices, nil
+}
+
+// A compareRow is a compare.Row in an export.
+type compareRow struct {
+	groupRow
+	Traffic      float64         `json:"traffic"`
+	PerDelivered *billing.Amount `json:"per_delivered,omitempty"` // nil if no message was delivered
+	Note         string          `json:"note,omitempty"`
+}
+
+func newCompareRow(r compare.Row) compareRow {
+	row := compareRow{groupRow: newGroupRow(r.Group), Traffic: r.Traffic}
+	if r.Delivered > 0 {
+		row.PerDelivered = new(r.Cost / billing.Amount(r.Delivered))
+	}
+	if r.Worse {
+		row.Note = "delivers less"
+	}
+	return row
+}
+
+func compareColumns(keys []string) (columns []column[compareRow]) {
+	for _, c := range groupColumns(keys, deliveryColumns()) {
+		columns = append(columns, column[compareRow]{name: c.name, numeric: c.numeric,
+			csvOnly: slices.Contains([]string{"delivered", "failed", "unknown", "segments"}, c.name),
+			cell:    func(r *compareRow) string { return c.cell(&r.groupRow) }})
+	}
+	columns = slices.Insert(columns, len(keys),
+		column[compareRow]{name: "traffic", numeric: true, cell: func(r *compareRow) string { return fmt.Sprintf("%.1f%%", 100*r.Traffic) }})
+	return append(columns,
+		column[compareRow]{name: "per_delivered", numeric: true, cell: perDeliveredCell},
+		column[compareRow]{name: "note", cell: func(r *compareRow) string { return r.Note }})
+}
+
+func perDeliveredCell(r *compareRow) string {
+	if r.PerDelivered == nil {
+		return ""
+	}
+	return r.PerDelivered.String()
+}

@@ -1,0 +1,34 @@
+package journal
+
+import (
+	"testing"
+
+	"smppbridge/store"
+)
+
+func TestCountByCarrier(t *testing.T) {
+	carriers := map[string]string{
+		"13800138000": "mobile", "13480000000": "mobile", "17050000000": "mobile",
+		"18600000000": "unicom", "17090000000": "unicom",
+		"18900000000": "telecom", "13490000000": "telecom", "17000000000": "telecom",
+		"19200000000": "broadnet", "85291234567": "other", "4915112345678": "other", ErasedPhone: "other",
+	}
+	r := newSearchRig(t, t.TempDir())
+	var n store.Number
+	for phone := range carriers {
+		n++
+		// The template repeats the phone number, so that each number has its own group.
+		r.add(store.Step{Number: n, AcceptedAt: searchDay.Start().UnixMilli(), Account: "shop", Phone: phone,
+			TemplateCode: phone, Route: "main", Ending: store.EndDelivered, Err: "000"})
+	}
+	r.commitAndImport()
+	counts, err := r.Count(t.Context(), CountQuery{By: []string{"carrier", "template", "route"}})
+	if err != nil || len(counts.Groups) != len(carriers) {
+		t.Fatalf("groups = %d, error = %v; want %d groups", len(counts.Groups), err, len(carriers))
+	}
+	for _, g := range counts.Groups {
+		if want := carriers[g.Key["template"]]; g.Key["carrier"] != want || g.Delivered != 1 || g.Seconds != 4.5 {
+			t.Errorf("group = %+v, want the carrier %s and one delivery after 4.5 s", g, want)
+		}
+	}
+}
