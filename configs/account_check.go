@@ -110,6 +110,7 @@ func (c *policyCheck) checkQuirks(key string, a *Account) {
 	c.lasting(key+".ack_within", a.AckWithin, Duration(time.Second), Duration(time.Minute))
 	c.lastingOr(key+".dedupe", "off", a.Dedupe, Duration(time.Second), Duration(24*time.Hour))
 	c.lastingOr(key+".parts_timeout", "5m", a.PartsTimeout, Duration(time.Minute), Duration(24*time.Hour))
+	c.lastingOr(key+".learn", "off", a.Learn, Duration(time.Minute), Duration(35*24*time.Hour))
 	c.oneOf(key+".priority_flag", a.Priority, "prefer", "ignore")
 	c.oneOf(key+".message_id", a.MessageID, "hex10", "hex8", "dec10")
 	c.oneOf(key+".error_body", a.ErrorBody, "usual", "none", "empty")

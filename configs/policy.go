@@ -67,6 +67,7 @@ type Account struct {
 	TON1            string   `yaml:"ton_1"`            // meaning of TON 1 in a destination: "international" = the number has a country code; "national" = TON 1 is ignored; empty = inferred from the account's traffic
 	Validity        Duration `yaml:"validity"`         // maximum validity of a message; 0 = the validity of its class
 	KeepTexts       bool     `yaml:"keep_texts"`       // keep a message's text after the message has reached a final state
+	Learn           Duration `yaml:"learn"`            // keep a sample of the texts that match no template, each for this long, to draft templates from; 0 = off
 
 	PartsTimeout Duration `yaml:"parts_timeout"` // an incomplete long message fails if no further part is accepted for this long; 0 = 5m
 

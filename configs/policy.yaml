@@ -101,6 +101,8 @@ accounts:
     validity: 0s
     # keep a message's text after the message has reached a final state
     keep_texts: false
+    # keep a sample of the texts that match no template, each for this long, to draft templates from; 0 = off
+    learn: 0s
     # an incomplete long message fails if no further part is accepted for this long; 0 = 5m
     parts_timeout: 0s
 
