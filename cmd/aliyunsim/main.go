@@ -46,6 +46,7 @@ type options struct {
 	ledgerLimit int
 	noLimits    bool
 	tls         bool
+	filing      aliyunsim.FilingConfig
 }
 
 func command() *cobra.Command {
@@ -77,6 +78,9 @@ func command() *cobra.Command {
 	f.IntVar(&o.ledgerLimit, "ledger-limit", 1<<20, "maximum number of messages in the ledger (0: no limit)")
 	f.BoolVar(&o.noLimits, "no-limits", false, "disable the rate limits per phone number")
 	f.BoolVar(&o.tls, "tls", false, "serve HTTPS with a self-signed certificate")
+	f.BoolVar(&o.filing.Approve, "approve", false, "approve filed templates and signatures at once, without waiting for PUT /sim/audit")
+	f.StringSliceVar(&o.filing.RejectWords, "reject-word", nil, "reject filed templates and signatures that contain one of these words")
+	f.IntVar(&o.filing.Quota, "filing-quota", 100, "maximum number of templates that an account may file per day")
 	return c
 }
 
@@ -133,7 +137,7 @@ func (o options) config() (aliyunsim.Config, error) {
 	cfg.ReportURL, cfg.Reports.Delay, cfg.IncomingURL = o.reportURL, o.reportDelay, o.incomingURL
 	cfg.Reports.Timeout, cfg.Incoming.Timeout, cfg.SkipURLCheck = o.pushTimeout, o.pushTimeout, o.noURLCheck
 	cfg.Seed, cfg.TLS, cfg.LedgerLimit, cfg.Limits.Off = o.seed, o.tls, o.ledgerLimit, o.noLimits
-	cfg.NightCode = o.nightCode
+	cfg.NightCode, cfg.Filing = o.nightCode, o.filing
 	if cfg.QPS = map[string]int{"*": o.qps}; o.qps == 0 {
 		cfg.QPS = nil
 	}

@@ -2,118 +2,88 @@ package aliyunsim
 
 import (
 	"errors"
-	"maps"
-	"net/http"
 	"slices"
-	"sync"
-	"sync/atomic"
+	"time"
 )
 
 // StatusGone marks a deleted signature or template. The list APIs omit it.
 const StatusGone Status = "GONE"
 
-// An Audit sets the audit state of either a signature or a template.
+var errNoEntry = errors.New("no such template or signature")
+
+// An Audit sets the audit state of either a signature or a template. The value "*" selects all
+// templates, or all signatures, that are waiting for their audit.
 type Audit struct {
 	Account  string `json:"account"`
 	Template string `json:"template,omitempty"` // template code
 	Sign     string `json:"sign,omitempty"`     // signature name
 	Status   Status `json:"status"`             // StatusGone deletes the entry
+	Reason   string `json:"reason,omitempty"`   // optional reason for StatusNotPass
 }
 
-// audits holds the states set by SetAudit. They override the states in the Config.
-type audits struct {
-	mu  sync.Mutex                       // serializes changes
-	set atomic.Pointer[map[Audit]Status] // copy-on-write map; the Status field of each key is empty
-}
+// An auditKey identifies either a template or a signature of an account.
+type auditKey struct{ template, sign string }
 
-// The method "of" returns the state that SetAudit stored for key. If there is none, it returns
-// the given default.
-func (a *audits) of(key Audit, was Status) Status {
-	if set := a.set.Load(); set != nil {
-		if s, ok := (*set)[key]; ok {
-			return s
-		}
-	}
-	return was
-}
-
-func (s *Server) signStatus(a *account, g *Sign) Status {
-	return s.audits.of(Audit{Account: a.Name, Sign: g.Name}, g.Status)
-}
-
-func (s *Server) templateStatus(a *account, t *Template) Status {
-	return s.audits.of(Audit{Account: a.Name, Template: t.Code}, t.Status)
-}
+func (v Audit) key() auditKey { return auditKey{v.Template, v.Sign} }
 
 // SetAudit changes the audit state of a signature or template, to simulate a review or a
 // deletion.
 func (s *Server) SetAudit(v Audit) error {
-	status := v.Status
-	v.Status = ""
-	if !slices.Contains([]Status{StatusInit, StatusPass, StatusNotPass, StatusCancel, StatusGone}, status) {
+	if !slices.Contains([]Status{StatusInit, StatusPass, StatusNotPass, StatusCancel, StatusGone}, v.Status) {
 		return errors.New("unknown audit state")
 	}
-	if !s.has(v) {
-		return errors.New("no such template or signature")
-	}
-	s.audits.mu.Lock()
-	defer s.audits.mu.Unlock()
-	next := map[Audit]Status{}
-	if old := s.audits.set.Load(); old != nil {
-		next = maps.Clone(*old)
-	}
-	next[v] = status
-	s.audits.set.Store(&next)
-	return nil
+	return s.changeAccount(v.Account, func(a *account) error {
+		if _, ok := a.audits[v.key()]; !ok && v.Template != "*" && v.Sign != "*" {
+			return errNoEntry
+		}
+		for key, entry := range a.audits {
+			wildcard := v.Template == "*" && key.template != "" || v.Sign == "*" && key.sign != ""
+			if key == v.key() || wildcard && entry.Status == StatusInit {
+				entry.Status, entry.Reason = v.Status, v.Reason
+				a.audits[key] = entry
+			}
+		}
+		return nil
+	})
 }
 
-// has reports whether the Config contains the signature or template that v names.
-func (s *Server) has(v Audit) bool {
-	for i := range s.cfg.Accounts {
-		a := &s.cfg.Accounts[i]
-		if a.Name != v.Account {
-			continue
-		}
-		if v.Sign != "" {
-			return v.Template == "" && slices.ContainsFunc(a.Signs, func(g Sign) bool { return g.Name == v.Sign })
-		}
-		return slices.ContainsFunc(a.Templates, func(t Template) bool { return t.Code == v.Template })
+// changeAccount calls the change function while it holds the lock of the named account.
+func (s *Server) changeAccount(name string, change func(*account) error) error {
+	i := slices.IndexFunc(s.accounts, func(a *account) bool { return a.Name == name })
+	if i < 0 {
+		return errors.New("no such account")
 	}
-	return false
+	a := s.accounts[i]
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	return change(a)
 }
 
-func (s *Server) putAudit(w http.ResponseWriter, r *http.Request) {
-	var v Audit
-	if !decodeStrictly(w, r, &v) {
-		return
+// status returns the audit state of an entry, or StatusGone if the entry is unknown. The caller
+// holds mu.
+func (a *account) status(key auditKey) Status {
+	if entry, ok := a.audits[key]; ok {
+		return entry.Status.spelled()
 	}
-	if err := s.SetAudit(v); err != nil {
-		http.Error(w, err.Error(), http.StatusBadRequest)
-		return
-	}
-	w.WriteHeader(http.StatusNoContent)
+	return StatusGone
 }
 
-// listedTemplates returns an account's templates with their current states. It omits deleted
-// templates.
-func (s *Server) listedTemplates(a *account) (list []Template) {
-	for i := range a.Templates {
-		t := a.Templates[i]
-		if t.Status = s.templateStatus(a, &a.Templates[i]); t.Status != StatusGone {
-			list = append(list, t)
-		}
-	}
-	return list
+// listed reports whether the list APIs show an entry. The caller holds mu.
+func (a *account) listed(key auditKey, now time.Time) bool {
+	return a.status(key) != StatusGone && !now.Before(a.listedFrom[key])
 }
 
-// listedSigns returns an account's signatures with their current states. It omits deleted
-// signatures.
-func (s *Server) listedSigns(a *account) (list []Sign) {
-	for i := range a.Signs {
-		g := a.Signs[i]
-		if g.Status = s.signStatus(a, &a.Signs[i]); g.Status != StatusGone {
-			list = append(list, g)
-		}
+func (v Audit) rejection() rejection {
+	switch {
+	case v.Status != StatusNotPass:
+		return rejection{}
+	case v.Reason != "":
+		return rejection{RejectDate: listDate, RejectInfo: v.Reason}
 	}
-	return list
+	return rejection{RejectDate: listDate, RejectInfo: "文案内容不规范", RejectSubInfo: "请修改后重新提交"}
+}
+
+// number returns the state in the format of GetSmsTemplate and GetSmsSign.
+func (s Status) number() int {
+	return map[Status]int{StatusInit: 0, StatusPass: 1, StatusNotPass: 2, StatusCancel: 10}[s]
 }

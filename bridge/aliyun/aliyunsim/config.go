@@ -27,6 +27,8 @@ type Config struct {
 	// Outcomes maps phone number suffixes to the outcomes of messages. The longest matching
 	// suffix wins. Without a match, a message is DELIVERED.
 	Outcomes map[string]Outcome
+	// Filing says how new templates and signatures are limited and audited.
+	Filing FilingConfig
 	// Limits holds the rate limits per phone number.
 	Limits Limits
 	// QPS maps an action to the number of calls per second that an account may make. The key
@@ -75,6 +77,8 @@ type Account struct {
 	Keys      []Key      `json:"keys"`
 	Signs     []Sign     `json:"signs"`
 	Templates []Template `json:"templates"`
+	// Qualifications lists the companies for which the account may file signatures.
+	Qualifications []Qualification `json:"qualifications,omitempty"`
 	// ReportQueue and UpQueue name optional message queues for the account's reports and
 	// incoming messages. If ReportQueue is set, reports are not pushed.
 	ReportQueue string `json:"report_queue,omitempty"`
@@ -263,6 +267,7 @@ func DevConfig() Config {
 				{Code: "SMS_100000004", Name: "动账通知", Type: TypeNotice,
 					Content: "您的账户于${time}支出${amount}元，余额${balance}元。"},
 			},
+			Qualifications: []Qualification{{ID: 10001, Company: "速通银行股份有限公司"}},
 		}},
 		QPS:         map[string]int{"*": -1},
 		LedgerLimit: 1 << 20,

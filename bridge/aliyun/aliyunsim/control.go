@@ -34,7 +34,9 @@ func (s *Server) controlHandler() http.Handler {
 	mux.HandleFunc("GET /sim/outages", func(w http.ResponseWriter, _ *http.Request) { writeJSON(w, s.Outages()) })
 	mux.HandleFunc("PUT /sim/outages", s.putOutages)
 	mux.HandleFunc("DELETE /sim/outages", s.deleteOutages)
-	mux.HandleFunc("PUT /sim/audit", s.putAudit)
+	mux.HandleFunc("PUT /sim/audit", putHandler(s.SetAudit))
+	mux.HandleFunc("PUT /sim/carriers", putHandler(s.SetRegistration))
+	mux.HandleFunc("GET /sim/applications", func(w http.ResponseWriter, _ *http.Request) { writeJSON(w, s.Applications()) })
 	mux.HandleFunc("GET /sim/ledger", s.getLedger)
 	mux.HandleFunc("DELETE /sim/ledger", func(w http.ResponseWriter, _ *http.Request) {
 		s.ResetLedger()
@@ -50,6 +52,21 @@ func (s *Server) controlHandler() http.Handler {
 	mux.HandleFunc("PUT /sim/reports/url", s.pusher.putURL)
 	s.handleIncoming(mux)
 	return mux
+}
+
+// putHandler returns a handler that passes the decoded request body to the apply function.
+func putHandler[T any](apply func(T) error) http.HandlerFunc {
+	return func(w http.ResponseWriter, r *http.Request) {
+		var v T
+		if !decodeStrictly(w, r, &v) {
+			return
+		}
+		if err := apply(v); err != nil {
+			http.Error(w, err.Error(), http.StatusBadRequest)
+			return
+		}
+		w.WriteHeader(http.StatusNoContent)
+	}
 }
 
 func (s *Server) putFaults(w http.ResponseWriter, r *http.Request) {

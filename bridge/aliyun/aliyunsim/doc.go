@@ -15,6 +15,10 @@
 // number has limits per minute, hour and day (see Limits). Each call gets one BizId. Reports are
 // pushed in batches.
 //
+// Clients file templates and signatures with CreateSmsTemplate, UpdateSmsTemplate, CreateSmsSign and
+// UpdateSmsSign. They query them with GetSmsTemplate, GetSmsSign and QuerySmsQualificationRecord.
+// See FilingConfig for the quota and the audit, and Registration for the carriers.
+//
 // A callback URL gets pushes only after it has answered a GET with code 0. The check and each push
 // time out after 700 ms. A failed push is retried after 1, 5 and 10 minutes, and then dropped. The
 // PUT endpoints below reject a URL that fails the check. Unlike Alibaba Cloud, the Server accepts a
@@ -55,6 +59,8 @@
 //   - the code for query values out of range (isv.INVALID_PARAMETERS);
 //   - the order of rows in QuerySendDetails (newest first), and when they appear
 //     (Config.DetailLag);
+//   - which faults of a new template are refused before the audit, and their codes;
+//   - the codes for a duplicate signature and for templates that are filed too quickly;
 //   - the size of a push (ReportConfig);
 //   - the code for another account's queue (isp.RAM_PERMISSION_DENY).
 //
@@ -66,6 +72,8 @@
 //	GET, PUT, DELETE /sim/faults         a JSON array of Fault, with the remaining counts
 //	GET, PUT, DELETE /sim/outages        a JSON array of Outage: endpoints that are down for a time or until DELETE
 //	PUT    /sim/audit                    an Audit: the new audit state of a template or signature
+//	GET    /sim/applications             a JSON array of Application: the filed templates and signatures
+//	PUT    /sim/carriers                 a Registration: the new state of a signature at the carriers
 //	GET    /sim/ledger?since=N&limit=M   {"entries":[…],"next":N}
 //	GET    /sim/ledger/summary           a Summary: totals and duplicates
 //	DELETE /sim/ledger                   clears the ledger

@@ -1,6 +1,7 @@
 package aliyunsim
 
 import (
+	"maps"
 	"net/http"
 	"strings"
 	"time"
@@ -37,6 +38,7 @@ func actions() map[string]*action {
 		"QueryTokenForMnsQueue": {required: []string{"MessageType", "QueueName"},
 			qps: 100, run: (*Server).queryTokenForMnsQueue},
 	}
+	maps.Copy(all, filingActions())
 	for name, a := range all {
 		a.name = name
 	}

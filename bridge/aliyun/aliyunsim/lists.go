@@ -3,6 +3,7 @@ package aliyunsim
 import (
 	"encoding/json"
 	"net/http"
+	"slices"
 	"strconv"
 )
 
@@ -54,13 +55,17 @@ func (s *Server) querySmsTemplateList(c *call) (answer, *apiError) {
 	if !ok {
 		return answer{}, invalidParameters()
 	}
-	all := s.listedTemplates(c.account)
+	a, now := c.account, s.now()
+	a.mu.RLock()
+	defer a.mu.RUnlock()
+	all := slices.DeleteFunc(slices.Clone(a.templateList), func(code string) bool { return !a.listed(auditKey{template: code}, now) })
 	out := listAnswer{TotalCount: len(all)}
 	for i := range pageBounds(len(all), page, size) {
-		t := &all[(page-1)*size+i]
+		t := a.templates[all[(page-1)*size+i]]
+		audit := a.audits[auditKey{template: t.Code}]
 		item := templateItem{TemplateCode: t.Code, TemplateName: t.Name, TemplateContent: t.Content,
-			TemplateType: t.Type.inList(), OuterTemplateType: int(t.Type), AuditStatus: t.Status.spelled(),
-			CreateDate: listDate, OrderId: orderID(i), Reason: t.Status.reason()}
+			TemplateType: t.Type.inList(), OuterTemplateType: int(t.Type), AuditStatus: audit.Status.spelled(),
+			CreateDate: listDate, OrderId: orderID(i), Reason: audit.rejection()}
 		out.SmsTemplateList = append(out.SmsTemplateList, item)
 	}
 	return out.answer(c, page, size)
@@ -71,16 +76,20 @@ func (s *Server) querySmsSignList(c *call) (answer, *apiError) {
 	if !ok {
 		return answer{}, invalidParameters()
 	}
-	all := s.listedSigns(c.account)
+	a, now := c.account, s.now()
+	a.mu.RLock()
+	defer a.mu.RUnlock()
+	all := slices.DeleteFunc(slices.Clone(a.signList), func(g *Sign) bool { return !a.listed(auditKey{sign: g.Name}, now) })
 	out := listAnswer{TotalCount: len(all)}
 	for i := range pageBounds(len(all), page, size) {
-		g := &all[(page-1)*size+i]
+		g := all[(page-1)*size+i]
+		audit := a.audits[auditKey{sign: g.Name}]
 		business := "通用"
 		if g.CodeOnly {
 			business = "验证码"
 		}
-		out.SmsSignList = append(out.SmsSignList, signItem{SignName: g.Name, AuditStatus: g.Status.spelled(),
-			BusinessType: business, CreateDate: listDate, OrderId: orderID(i), Reason: g.Status.reason()})
+		out.SmsSignList = append(out.SmsSignList, signItem{SignName: g.Name, AuditStatus: audit.Status.spelled(),
+			BusinessType: business, CreateDate: listDate, OrderId: orderID(i), Reason: audit.rejection()})
 	}
 	return out.answer(c, page, size)
 }
@@ -138,11 +147,4 @@ func (s Status) spelled() Status {
 		return StatusPass
 	}
 	return s
-}
-
-func (s Status) reason() rejection {
-	if s != StatusNotPass {
-		return rejection{}
-	}
-	return rejection{RejectDate: listDate, RejectInfo: "文案内容不规范", RejectSubInfo: "请修改后重新提交"}
 }

@@ -6,15 +6,24 @@ import (
 	"fmt"
 	"strings"
 	"sync"
+	"time"
 	"unicode/utf8"
 )
 
 // An account is an Account with indexes for lookups.
 type account struct {
 	*Account
-	signs     map[string]*Sign
-	templates map[string]*template
-	rates     rates
+	rates rates
+
+	mu            sync.RWMutex // guards the fields below
+	signs         map[string]*Sign
+	templates     map[string]*template
+	signList      []*Sign  // in the order of creation
+	templateList  []string // the codes, in the order of creation
+	audits        map[auditKey]Audit
+	listedFrom    map[auditKey]time.Time // when a filed entry appears in the list APIs
+	registrations map[registrationKey]Registration
+	applications  []Application
 }
 
 // A credential is an AccessKey and its account.
@@ -44,38 +53,44 @@ type variable struct {
 }
 
 // newRegistry validates the accounts and indexes them by key ID.
-func newRegistry(accounts []Account) (map[string]*credential, error) {
+func newRegistry(accounts []Account) ([]*account, map[string]*credential, error) {
+	var list []*account
 	keys := map[string]*credential{}
 	for i := range accounts {
 		a, err := newAccount(&accounts[i])
 		if err != nil {
-			return nil, fmt.Errorf("account %q: %w", accounts[i].Name, err)
+			return nil, nil, fmt.Errorf("account %q: %w", accounts[i].Name, err)
 		}
+		list = append(list, a)
 		for j := range a.Keys {
 			k := &a.Keys[j]
 			if k.ID == "" || k.Secret == "" {
-				return nil, fmt.Errorf("account %q: a key lacks its id or its secret", a.Name)
+				return nil, nil, fmt.Errorf("account %q: a key lacks its id or its secret", a.Name)
 			}
 			if _, ok := keys[k.ID]; ok {
-				return nil, fmt.Errorf("account %q: duplicate key id", a.Name)
+				return nil, nil, fmt.Errorf("account %q: duplicate key id", a.Name)
 			}
 			keys[k.ID] = newCredential(k, a)
 		}
 	}
-	return keys, nil
+	return list, keys, nil
 }
 
 func newAccount(a *Account) (*account, error) {
-	out := &account{Account: a, signs: map[string]*Sign{}, templates: map[string]*template{}}
+	out := &account{Account: a, signs: map[string]*Sign{}, templates: map[string]*template{},
+		audits: map[auditKey]Audit{}, listedFrom: map[auditKey]time.Time{}, registrations: map[registrationKey]Registration{}}
 	for i := range a.Signs {
-		out.signs[a.Signs[i].Name] = &a.Signs[i]
+		g := &a.Signs[i]
+		out.signs[g.Name], out.signList = g, append(out.signList, g)
+		out.audits[auditKey{sign: g.Name}] = Audit{Account: a.Name, Sign: g.Name, Status: g.Status}
 	}
 	for i := range a.Templates {
 		t, err := newTemplate(&a.Templates[i])
 		if err != nil {
 			return nil, fmt.Errorf("template %q: %w", a.Templates[i].Code, err)
 		}
-		out.templates[t.Code] = t
+		out.templates[t.Code], out.templateList = t, append(out.templateList, t.Code)
+		out.audits[auditKey{template: t.Code}] = Audit{Account: a.Name, Template: t.Code, Status: t.Status}
 	}
 	return out, nil
 }

@@ -144,16 +144,19 @@ func (s *Server) check(a *account, m message) (checked, *apiError) {
 	if out.outcome.Code != "" {
 		return out, businessError(out.outcome.Code, messageOf(out.outcome.Code))
 	}
-	sign := a.signs[m.sign]
-	if sign == nil || !s.signStatus(a, sign).approved() {
-		return out, businessError("isv.SMS_SIGNATURE_ILLEGAL", "签名不合法(不存在或被拉黑)")
+	a.mu.RLock()
+	defer a.mu.RUnlock()
+	sign, t := a.signs[m.sign], a.templates[m.template]
+	if !a.status(auditKey{sign: m.sign}).approved() {
+		return out, unknownSign()
 	}
-	out.sign = sign.Name
-	t := a.templates[m.template]
-	if t == nil || !s.templateStatus(a, t.Template).approved() {
-		return out, businessError("isv.SMS_TEMPLATE_ILLEGAL", "模板不合法(不存在或被拉黑)")
+	if !a.status(auditKey{template: m.template}).approved() {
+		return out, unknownTemplate()
 	}
-	out.template = t
+	out.sign, out.template = sign.Name, t
+	if a.carrierBlocks(sign.Name, p) {
+		out.outcome.ErrCode = "PORT_NOT_REGISTERED"
+	}
 	switch {
 	case sign.CodeOnly && t.Type != TypeCode:
 		return out, businessError("isv.SMS_SIGNATURE_SCENE_ILLEGAL", "签名的适用场景与短信类型不匹配")

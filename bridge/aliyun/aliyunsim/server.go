@@ -22,6 +22,7 @@ const stopTimeout = 2 * time.Second
 type Server struct {
 	cfg       Config
 	now       func() time.Time
+	accounts  []*account
 	keys      map[string]*credential
 	actions   map[string]*action
 	outcomes  outcomes
@@ -42,7 +43,6 @@ type Server struct {
 
 	calls   gate
 	outages outages
-	audits  audits
 }
 
 // New returns a Server, or an error if cfg is invalid.
@@ -51,7 +51,7 @@ func New(cfg Config) (*Server, error) {
 	if err := cfg.Faults.validate(); err != nil {
 		return nil, err
 	}
-	keys, err := newRegistry(cfg.Accounts)
+	accounts, keys, err := newRegistry(cfg.Accounts)
 	if err != nil {
 		return nil, err
 	}
@@ -60,7 +60,7 @@ func New(cfg Config) (*Server, error) {
 		return nil, err
 	}
 	s := &Server{
-		cfg: cfg, now: cfg.Now, keys: keys, actions: actions(), outcomes: results,
+		cfg: cfg, now: cfg.Now, accounts: accounts, keys: keys, actions: actions(), outcomes: results,
 		ids:       newIDs(cfg.Seed),
 		nonces:    newNonces(cfg.NonceLimit),
 		frequency: newFrequency(cfg.Limits),

@@ -1,0 +1,95 @@
+package aliyunsim
+
+import (
+	"cmp"
+	"errors"
+	"slices"
+)
+
+// These are the values of Registration.Status. They equal the API's RegisterStatus.
+const (
+	RegisterNotSubmitted = -2
+	RegisterInProgress   = -1
+	RegisterRefused      = 0
+	RegisterUnverified   = 1
+	RegisterLapsed       = 2
+	RegisterDone         = 3
+)
+
+// A Registration is the state of a signature at a carrier. The signatures of the Config start with
+// RegisterDone. Messages arrive only with RegisterDone and RegisterUnverified. In the other states,
+// their reports have the code PORT_NOT_REGISTERED.
+type Registration struct {
+	Account    string `json:"account"`
+	Sign       string `json:"sign"`
+	Carrier    string `json:"carrier,omitempty"` // mobile, unicom or telecom; empty means all three
+	Status     int    `json:"status"`
+	ReasonCode string `json:"reason_code,omitempty"` // the default depends on Status
+	Reason     string `json:"reason,omitempty"`
+}
+
+type registrationKey struct{ sign, carrier string }
+
+func carriers() []string { return []string{"mobile", "unicom", "telecom"} }
+
+// SetRegistration changes the state of a signature at one carrier or at all carriers.
+func (s *Server) SetRegistration(r Registration) error {
+	if r.Status < RegisterNotSubmitted || r.Status > RegisterDone {
+		return errors.New("the status is not a number from -2 to 3")
+	}
+	if r.Carrier != "" && !slices.Contains(carriers(), r.Carrier) {
+		return errors.New("the carrier is not mobile, unicom or telecom")
+	}
+	return s.changeAccount(r.Account, func(a *account) error {
+		if a.signs[r.Sign] == nil {
+			return errNoEntry
+		}
+		a.register(r)
+		return nil
+	})
+}
+
+// register stores r. The caller holds mu.
+func (a *account) register(r Registration) {
+	for _, carrier := range carriers() {
+		if r.Carrier == "" || r.Carrier == carrier {
+			a.registrations[registrationKey{r.Sign, carrier}] = r
+		}
+	}
+}
+
+// registrationList returns the SignIspRegisterDetailList of a signature. The caller holds mu.
+func (a *account) registrationList(sign string) (list []object) {
+	codes := map[int]string{RegisterNotSubmitted: "NON_REGISTER", RegisterInProgress: "REGISTERING", RegisterRefused: "QUALIFICATION_ERROR",
+		RegisterUnverified: "DETECTING", RegisterLapsed: "NO_SEND_RECORD", RegisterDone: "DETECT_SUCCESS"}
+	for _, carrier := range carriers() {
+		r, ok := a.registrations[registrationKey{sign, carrier}]
+		if !ok {
+			r.Status = RegisterDone
+		}
+		reason := object{"ReasonCode": cmp.Or(r.ReasonCode, codes[r.Status])}
+		if r.Reason != "" {
+			reason["ReasonDescList"] = []string{r.Reason}
+		}
+		list = append(list, object{"OperatorCode": carrier, "RegisterStatus": r.Status, "OperatorCompleteTime": listDate,
+			"RegisterStatusReasons": []object{reason}})
+	}
+	return list
+}
+
+// carrierBlocks reports whether the carrier of p refuses the signature. The caller holds mu.
+func (a *account) carrierBlocks(sign string, p phone) bool {
+	r, ok := a.registrations[registrationKey{sign, p.carrier()}]
+	return ok && p.mainland() && r.Status != RegisterDone && r.Status != RegisterUnverified
+}
+
+// carrier returns the carrier of a mainland number, judged by its first three digits.
+func (p phone) carrier() string {
+	switch p / 100_000_000 {
+	case 130, 131, 132, 145, 146, 155, 156, 166, 167, 171, 175, 176, 185, 186, 196:
+		return "unicom"
+	case 133, 149, 153, 162, 173, 177, 180, 181, 189, 190, 191, 193, 199:
+		return "telecom"
+	}
+	return "mobile"
+}

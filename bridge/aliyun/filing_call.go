@@ -1,0 +1,119 @@
+package aliyun
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"maps"
+	"net/http"
+	"slices"
+
+	openapi "github.com/alibabacloud-go/darabonba-openapi/v2/client"
+	openapiutil "github.com/alibabacloud-go/openapi-util/service"
+	"github.com/alibabacloud-go/tea/tea"
+
+	"smppbridge/bridge/provider"
+)
+
+// A FilingError is the failure of a call that files or queries a template, a signature or a
+// qualification. If a permission is missing, it matches provider.ErrCatalogDenied.
+type FilingError struct {
+	Code string
+	// Message is the API's explanation of a business error. It may quote the request, so Error
+	// omits it.
+	Message string
+	// Uncertain is true if the API may have executed the call.
+	Uncertain bool
+
+	cause error
+}
+
+// Error returns a text that is safe to log.
+func (e *FilingError) Error() string { return e.cause.Error() }
+
+// Unwrap returns the cause.
+func (e *FilingError) Unwrap() error { return e.cause }
+
+func filingError(action string, f failure, message string) *FilingError {
+	f.code = cmp.Or(cleanID(f.code), codeOther)
+	e := &FilingError{Code: f.code, Message: message, cause: &callError{action, f.code, f.status, f.detail}}
+	e.cause = denied(e.cause)
+	e.Uncertain = f.status >= 500 || slices.Contains([]string{codeTimeout, codeConnectionLost, codeRedirected,
+		codeBadAnswer, codePanic, codeOther, "isp.SYSTEM_ERROR", "isv.SYSTEM_ERROR", "InternalError", "UnknownError",
+		"ServiceUnavailable", "SignatureNonceUsed"}, f.code)
+	return e
+}
+
+// callJSON makes one call and decodes the answer into out. It omits empty parameters. Every error
+// is a *FilingError.
+func (c *Client) callJSON(ctx context.Context, routeName, action string, params map[string]string, out any) error {
+	r := c.route(routeName)
+	if r == nil {
+		return filingError(action, failure{code: codeNoRoute}, "")
+	}
+	if ctx.Err() != nil {
+		return filingError(action, failure{code: codeCanceled}, "")
+	}
+	keys, err := r.keys()
+	if err != nil {
+		return filingError(action, failure{code: codeNoCredentials, detail: err.Error()}, "")
+	}
+	maps.DeleteFunc(params, func(_, value string) bool { return value == "" })
+	body, f := r.postAction(keys, action, params)
+	if f.code != "" {
+		if refreshes(f.code) {
+			r.refreshKeys()
+		}
+		return filingError(action, f, "")
+	}
+	var head struct{ Code, Message string }
+	if json.Unmarshal(body, &head) == nil && head.Code != "" && head.Code != codeOK {
+		return filingError(action, failure{code: foreignCode(head.Code)}, head.Message)
+	}
+	if head.Code != codeOK || json.Unmarshal(body, out) != nil {
+		return filingError(action, failure{code: codeBadAnswer}, "")
+	}
+	return nil
+}
+
+// postAction sends an action for which the SDK has no method. It returns either the body of an
+// HTTP 200 response or a failure.
+func (r *route) postAction(keys Keys, action string, params map[string]string) (body []byte, f failure) {
+	defer func() {
+		if recover() != nil { // see route.call
+			f = failure{code: codePanic}
+		}
+	}()
+	sdk := r.copySDK()
+	r.signWith(sdk, keys)
+	api := new(openapi.Params).SetAction(action).SetVersion("2017-05-25").SetProtocol("HTTPS").SetPathname("/").
+		SetMethod(http.MethodPost).SetAuthType("AK").SetStyle("RPC").SetReqBodyType("formData").SetBodyType("string")
+	response, err := sdk.CallApi(api, &openapi.OpenApiRequest{Query: openapiutil.Query(params)}, r.options)
+	if err != nil {
+		return nil, r.classify(err, "")
+	}
+	if tea.ToString(response["statusCode"]) != "200" {
+		return nil, failure{code: codeBadAnswer}
+	}
+	text, _ := response["body"].(string) // the caller rejects an empty body
+	return []byte(text), failure{}
+}
+
+// A scalar is a JSON string or number. The API uses both types for states and IDs.
+type scalar string
+
+// UnmarshalJSON implements json.Unmarshaler.
+func (s *scalar) UnmarshalJSON(b []byte) error {
+	if json.Unmarshal(b, (*string)(s)) == nil {
+		return nil
+	}
+	return json.Unmarshal(b, (*json.Number)(s))
+}
+
+// auditState parses a TemplateStatus or a SignStatus.
+func (s scalar) auditState() provider.AuditState {
+	states := map[scalar]provider.AuditState{
+		"0": provider.AuditPending, "1": provider.AuditPassed, "2": provider.AuditRejected, "10": provider.AuditWithdrawn,
+	}
+	return cmp.Or(states[s], provider.AuditOther)
+}
