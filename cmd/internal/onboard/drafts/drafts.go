@@ -13,6 +13,7 @@ import (
 	"crypto/sha256"
 	"fmt"
 	"regexp"
+	"strings"
 	"time"
 
 	"smppbridge/bridge/template"
@@ -57,8 +58,9 @@ type Signature struct {
 
 // A Draft is a proposed template.
 type Draft struct {
-	ID          int        `yaml:"id"`   // unique in the file; Save assigns it if it is 0
-	Text        string     `yaml:"text"` // content with ${name} variables, without the signature
+	ID          int        `yaml:"id"`                    // unique in the file; Save assigns it if it is 0
+	Text        string     `yaml:"text"`                  // content with ${name} variables, without the signature
+	ClientText  string     `yaml:"client_text,omitempty"` // wording that the clients send, if Text does not match it
 	Class       string     `yaml:"class"`
 	Signature   string     `yaml:"signature,omitempty"`   // signature that is named in the audit
 	Description string     `yaml:"description,omitempty"` // purpose of the template, for the auditor
@@ -151,3 +153,13 @@ func (d *Draft) Template(code string) (template.Template, error) {
 	}
 	return t, nil
 }
+
+// ForClients returns a copy of the draft whose Text is the wording that the clients send.
+func (d *Draft) ForClients() *Draft {
+	c := *d
+	c.Text, c.ClientText = cmp.Or(d.ClientText, d.Text), ""
+	return &c
+}
+
+// Uses reports whether Text contains the named variable.
+func (d *Draft) Uses(name string) bool { return strings.Contains(d.Text, "${"+name+"}") }

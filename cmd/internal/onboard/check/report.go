@@ -1,0 +1,61 @@
+package check
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"strings"
+
+	"smppbridge/bridge/template"
+	"smppbridge/cmd/internal/onboard/drafts"
+)
+
+// Report prints the findings of all drafts. It returns an error if an agreed draft has an error.
+// The optional function "approved" reports whether Alibaba Cloud has
+// approved a signature. Without it, Report uses the states in the file.
+func Report(out io.Writer, path string, c *drafts.Content, approved func(signature string) bool) error {
+	if approved == nil {
+		approved = func(name string) bool {
+			s := c.Signature(name)
+			return s == nil || s.State == drafts.Unfiled || s.State == drafts.Approved // It may exist already.
+		}
+	}
+	var b strings.Builder
+	var errorCount, warnings int
+	var result error
+	found := All(c.Drafts)
+	for _, d := range c.Drafts {
+		fs := found[d]
+		if d.State == drafts.Approved {
+			fs = Clients(d)
+		} else {
+			fs.signature(d.Signature, approved)
+		}
+		for _, f := range fs {
+			fmt.Fprintf(&b, "%s:%d: draft %d: %s\n", path, d.Line, d.ID, strings.ReplaceAll(f.String(), "\n", " "))
+			if f.Error {
+				errorCount++
+			} else {
+				warnings++
+			}
+		}
+		if d.Agreed && fs.HasError() {
+			result = errors.New("agreed drafts have errors")
+		}
+	}
+	_, err := fmt.Fprintf(out, "%s%s: %d drafts, %d errors, %d warnings\n", &b, path, len(c.Drafts), errorCount, warnings)
+	return errors.Join(err, result)
+}
+
+func (fs *Findings) signature(name string, approved func(string) bool) {
+	if name == "" {
+		fs.warn("names no signature: the audit needs an approved one")
+		return
+	}
+	for _, f := range template.LintSignature(name) {
+		*fs = append(*fs, Finding{f.Warning, name + " " + f.Text})
+	}
+	if !approved(name) {
+		fs.fail("has the signature %s, which is not approved", name)
+	}
+}
