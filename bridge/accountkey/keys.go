@@ -23,13 +23,14 @@ import (
 // Overlap is how long a key stays valid after New has replaced it.
 const Overlap = 24 * time.Hour
 
-// maxKeys limits the valid keys of an account, because each key adds a signature to each webhook.
+// maxKeys is the maximum number of valid keys per account. Each key adds a signature to every
+// webhook request.
 const maxKeys = 10
 
 // These registry spaces have one record for each system_id.
 const (
-	spaceKeys = "accountkey"     // a keyRing as JSON
-	spaceOff  = "accountkey-off" // a random value that changes with each call of Off
+	spaceKeys = "accountkey"     // each record holds a keyRing as JSON
+	spaceOff  = "accountkey-off" // each record holds a random value that every call of Off replaces
 )
 
 // ErrConflict means that no key was created, because the account has too many keys or another
@@ -61,7 +62,7 @@ type keyRing struct {
 
 type storedKey struct {
 	Key   Key   `json:"key"`
-	Until int64 `json:"until,omitempty"` // end of the validity in Unix ms; 0 for the newest key
+	Until int64 `json:"until,omitempty"` // expiry time in Unix ms; 0 for the newest key, which does not expire
 }
 
 // load returns the account's ring without disabled and expired keys.
@@ -85,8 +86,8 @@ func Valid(s *store.Store, account string, now time.Time) []Key {
 	return keys
 }
 
-// New commits a random key for the account. Each replaced key stays valid for the whole Overlap,
-// so a repeated call does not disable the key that the receiver still uses.
+// New creates and commits a random key for the account. Each replaced key stays valid for the
+// duration Overlap. So calling New twice does not disable a key that the receiver still uses.
 func New(ctx context.Context, n *state.Node, account string) (Key, error) {
 	if err := n.CatchUp(ctx); err != nil {
 		return nil, err
@@ -101,7 +102,7 @@ func New(ctx context.Context, n *state.Node, account string) (Key, error) {
 	key := make(Key, 32)
 	rand.Read(key)
 	ring.Keys = slices.Insert(ring.Keys, 0, storedKey{Key: key})
-	value, _ := json.Marshal(ring) // these types always encode
+	value, _ := json.Marshal(ring) // encoding a keyRing cannot fail
 	if err := put(ctx, n, store.PutItem{Space: spaceKeys, Key: account, Value: value}); err != nil {
 		return nil, err
 	}

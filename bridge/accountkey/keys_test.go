@@ -17,7 +17,7 @@ func TestReplacedKeysExpire(t *testing.T) {
 		}
 	}
 	if _, err := New(t.Context(), n, "shop"); !errors.Is(err, ErrConflict) {
-		t.Errorf("error above the limit = %v, want ErrConflict", err)
+		t.Errorf("creating more than maxKeys keys: error = %v, want ErrConflict", err)
 	}
 	for after, want := range map[time.Duration]int{23 * time.Hour: maxKeys, 24 * time.Hour: 1} {
 		if got := len(Valid(n.Store, "shop", n.Now().Add(after))); got != want {

@@ -15,7 +15,7 @@ type Error struct {
 	Code       smpp.Status
 	Message    string // may contain field names, but never field values
 	Data       any
-	RetryAfter time.Duration // for HTTP 429 and 503; the minimum is one second
+	RetryAfter time.Duration // value of the Retry-After header for HTTP 429 and 503; at least one second is sent
 }
 
 func (e *Error) Error() string { return e.Message }

@@ -53,8 +53,8 @@ func decodeBody(body []byte) (fields, *Error) {
 	return decodeForm(string(body))
 }
 
-// add refuses a repeated name and invalid Unicode. It also refuses U+FFFD, which encoding/json
-// and many clients substitute for invalid Unicode.
+// add adds a field. It refuses repeated names and invalid Unicode. It also refuses U+FFFD,
+// because encoding/json and many clients replace invalid Unicode with that character.
 func (f fields) add(name string, v value) *Error {
 	if strings.ContainsRune(name, utf8.RuneError) || strings.ContainsRune(v.text, utf8.RuneError) {
 		return badBody("is not UTF-8, or has a damaged character")
@@ -68,9 +68,9 @@ func (f fields) add(name string, v value) *Error {
 
 var plainName = regexp.MustCompile(`^[A-Za-z_][A-Za-z_.\[\]-]{0,31}[0-9]{0,2}\]?$`)
 
-// showName returns a field name for an error message. It hides a name that does not look like
-// an identifier, because an unescaped "&" in a form turns part of the SMS text into a field
-// name.
+// showName returns a field name for an error message. It hides names that do not look like
+// identifiers. Such a name can be part of the SMS text, if the client did not escape an "&" in
+// a form.
 func showName(name string) string {
 	if plainName.MatchString(name) {
 		return name
@@ -125,7 +125,7 @@ func cutJSON(text []byte) (raw, rest []byte) {
 	return text, nil
 }
 
-// UnmarshalJSON keeps a number as it is written.
+// UnmarshalJSON implements json.Unmarshaler. It keeps the original text of a number.
 func (v *value) UnmarshalJSON(raw []byte) error {
 	switch raw[0] {
 	case 'n':
@@ -148,7 +148,7 @@ func (v *value) UnmarshalJSON(raw []byte) error {
 	return nil
 }
 
-// decodeMultipart takes the boundary from the first line.
+// decodeMultipart reads a multipart form. It uses the first line of the body as the boundary.
 func decodeMultipart(body []byte) (fields, *Error) {
 	const problem = "is not a valid multipart form"
 	line, _, _ := bytes.Cut(body[len("--"):], []byte("\n"))

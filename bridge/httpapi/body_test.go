@@ -59,7 +59,8 @@ func TestPlusInForm(t *testing.T) {
 	}
 }
 
-// randomFields returns the fields of a valid request in random order, and the expected draft.
+// randomFields returns the fields of a valid request in random order, and the expected
+// policy.Draft.
 func randomFields(rng *rand.Rand) (pairs [][2]string, d policy.Draft) {
 	pieces := []string{"a", "7", " ", "+", "&", "=", "%41", ";", `"`, `\`, "\r\n", "--", "{", "验", "😀", "\x00", "null"}
 	for range 1 + rng.IntN(12) {
@@ -105,8 +106,9 @@ func encodeFields(pairs [][2]string) [3][]byte {
 	return [3][]byte{[]byte("{" + strings.Join(members, ",") + "}"), parts.Bytes(), []byte(strings.Join(form, "&"))}
 }
 
-// All formats give the same request. A repeated or misspelt field is always refused, and so is
-// truncated JSON or a truncated multipart form. A damaged body never gives invalid UTF-8.
+// All body formats must decode to the same request. Repeated and misspelt fields must be
+// refused. Truncated JSON and truncated multipart forms must be refused too. A damaged body
+// must never decode to invalid UTF-8.
 func TestDecodeRandomBodies(t *testing.T) {
 	for seed := range uint64(1000) {
 		rng := rand.New(rand.NewPCG(seed, 0))
@@ -130,7 +132,7 @@ func TestDecodeRandomBodies(t *testing.T) {
 			}
 			body[rng.IntN(len(body))] = byte(rng.Uint32())
 			if q, err := decodeRequest(body); err == nil && !utf8.ValidString(fmt.Sprint(q)) {
-				t.Fatalf("seed %d: %q gives invalid UTF-8", seed, body)
+				t.Fatalf("seed %d: body %q was decoded to invalid UTF-8", seed, body)
 			}
 		}
 	}

@@ -20,7 +20,7 @@ import (
 // A request is a decoded send request.
 type request struct {
 	phones []string
-	list   bool // the caller wrote a JSON list or several numbers
+	list   bool // true if the field "phone" is a JSON list or has several numbers
 	params map[string]string
 	draft  policy.Draft
 }
@@ -29,7 +29,8 @@ func badField(name, problem string) *Error {
 	return &Error{Code: smpp.StatusInvOptParamVal, Message: name + ": " + problem}
 }
 
-// decodeRequest checks everything that does not depend on the policy or the clock.
+// decodeRequest parses a send request. It runs all checks that do not depend on the policy or
+// the clock.
 func decodeRequest(body []byte) (q request, err *Error) {
 	f, err := decodeBody(body)
 	if err != nil {
@@ -121,7 +122,8 @@ func (q *request) setContent(f fields) *Error {
 	case d.TemplateCode != "" && d.Text != "":
 		return badField("content", "cannot be combined with template")
 	case d.TemplateCode != "":
-		// Marshal sorts the names, so their order does not affect the content hash of a ref.
+		// Marshal sorts the parameters by name. So a repeated request has the same content
+		// hash, even if the order differs.
 		sorted, _ := json.Marshal(q.params) // encoding a map of strings cannot fail
 		d.Params = string(sorted)
 	case len(q.params) > 0, params != "" && d.Text == "":

@@ -30,8 +30,8 @@ type Config struct {
 // A Caller is the authenticated sender of a request.
 type Caller struct {
 	Account string
-	From    net.Addr // the caller's address, for the record of refusals
-	Nonce   string   // the id of a signed request; it is the ref if the body has none
+	From    net.Addr // the caller's address, which is recorded with each refusal
+	Nonce   string   // id of a signed request; used as the ref if the body has no ref
 	Done    func()   // optional; called after the answer is written
 }
 
@@ -43,7 +43,7 @@ type Backend struct {
 	Now      func() time.Time
 }
 
-// answerTimeout keeps the time for an answer below 10 s.
+// answerTimeout ensures that a request is answered in less than 10 s.
 const answerTimeout = 9500 * time.Millisecond
 
 type handler struct {
@@ -57,7 +57,8 @@ func New(cfg Config, b Backend) http.Handler { return &handler{cfg, b} }
 // An operation answers an authenticated request.
 type operation func(ctx context.Context, c Caller, r *http.Request, body []byte) (Answer[any], error)
 
-// ServeHTTP does not use http.ServeMux, because its errors and redirects are not JSON.
+// ServeHTTP routes a request. It does not use http.ServeMux, whose errors and redirects are not
+// JSON.
 func (h *handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	id, isMessage := strings.CutPrefix(r.URL.Path, PathMessages)
 	switch path := r.URL.Path; {

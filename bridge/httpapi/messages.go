@@ -13,9 +13,9 @@ import (
 
 // Messages finds and cancels accepted messages. Package bridge implements it.
 type Messages interface {
-	// Find returns the id as it was issued, and the account's messages with that id. It first
-	// waits until this node has caught up with the leader. If no message is found, the error
-	// has ESME_RINVMSGID.
+	// Find returns the id in its original format, and the account's messages with that id. It
+	// first waits until this node has caught up with the leader. If no message is found, the
+	// error has the status ESME_RINVMSGID.
 	Find(ctx context.Context, account, id string) (string, []Message, error)
 	// Cancel cancels the messages that are still waiting. If any message is no longer waiting,
 	// the error has ESME_RCANCELFAIL. After any other error the result is unknown.
@@ -25,13 +25,13 @@ type Messages interface {
 // A Message is an accepted message for one phone number.
 type Message struct {
 	Number   store.Number
-	Phone    string // as submitted
-	Code     string // see store.Message
+	Phone    string // phone number in the form that the client submitted
+	Code     string // the provider's result code; see store.Message
 	Status   store.Status
-	WaitsFor string // why the message is not sent yet; "" if it does not wait
+	WaitsFor string // reason why the message is still waiting; empty if it is not waiting
 }
 
-// message answers GET and DELETE.
+// message handles GET and DELETE requests for a message id.
 func (h *handler) message(ctx context.Context, c Caller, r *http.Request, _ []byte) (Answer[any], error) {
 	id, found, err := h.Messages.Find(ctx, c.Account, strings.TrimPrefix(r.URL.Path, PathMessages))
 	switch {
@@ -84,8 +84,8 @@ func progress(id string, messages []Message) Progress {
 	return p
 }
 
-// FinalState returns the state and the reason of a final message. The code is the provider's, and
-// receiptErr is the "err" field of the receipt.
+// FinalState returns the API's state and reason for a message in a final state. The argument
+// "code" is the provider's result code. receiptErr is the "err" field of the receipt.
 func FinalState(ending store.Ending, code, receiptErr string) (state, reason string) {
 	switch ending {
 	case store.EndDelivered:

@@ -14,7 +14,8 @@ import (
 	"smppbridge/smpp"
 )
 
-// declaredPaths reads the Path constants from the source, so that the test sees a new path, too.
+// declaredPaths reads the Path constants from types.go, so that new paths are tested
+// automatically.
 func declaredPaths(t *testing.T) (paths []string) {
 	source, err := os.ReadFile("types.go")
 	if err != nil {

@@ -38,7 +38,7 @@ func sendRequestSchema(t *testing.T, doc *huma.OpenAPI) *huma.Schema {
 	})
 	s.AdditionalProperties = false
 	s.Examples = []any{fields{"phone": "13800138000", "content": "hello", "ref": "order-1017"}}
-	// The server accepts more JSON types than Go clients write.
+	// The server accepts more JSON types than SendRequest declares.
 	p := s.Properties
 	for _, name := range []string{"template", "sign", "send_at"} {
 		p[name].Nullable = true
@@ -68,7 +68,8 @@ func answerSchema[T any](t *testing.T, doc *huma.OpenAPI) (ref, schema *huma.Sch
 // details stands for the data of an error, which has one of several types.
 type details any
 
-// answerSchemas returns the answers to a send request, to a query, and for all other cases.
+// answerSchemas returns three schemas: for answers to send requests, for answers to queries,
+// and for all other answers.
 func answerSchemas(t *testing.T, doc *huma.OpenAPI) (sent, progress, other *huma.Schema) {
 	openapitest.Schema[httpapi.Refused](t, doc, fields{
 		"phone": aboutPhone, "code": "The reason, with the same values as the code of an answer.", "message": "The reason in words.",

@@ -50,7 +50,8 @@ func responses(ok, other *huma.Schema, descriptions statuses) map[string]*huma.R
 	return all
 }
 
-// addForAccounts adds an operation that needs an account, with the errors of all such operations.
+// addForAccounts adds an operation that requires authentication. It includes the headers and
+// error responses that all such operations share.
 func addForAccounts(doc *huma.OpenAPI, other *huma.Schema, op *huma.Operation) {
 	op.Security = []map[string][]string{{"account": {}}}
 	op.Parameters = append(op.Parameters,

@@ -71,7 +71,7 @@ func checkQuery(r *http.Request) *Error {
 	return nil
 }
 
-// commitError converts an error of SubmitList.
+// commitError converts an error of SubmitList to an API error.
 func commitError(err error) *Error {
 	switch {
 	case errors.Is(err, accept.ErrUnsettled):
@@ -97,7 +97,7 @@ func messageID(results []accept.Result) (id string) {
 	return id
 }
 
-// allRefused returns the answer to a request without an accepted number.
+// allRefused returns the answer to a request whose phone numbers were all refused.
 func (h *handler) allRefused(sent Sent, results []accept.Result, list bool) *Error {
 	codes := make([]smpp.Status, len(results))
 	for i, r := range sent.Refused {
@@ -152,7 +152,7 @@ func (h *handler) describe(account string, q *request, err error) (smpp.Status, 
 	case code == smpp.StatusInvSched:
 		return code, sendAtRule
 	case code == smpp.StatusInvExpiry:
-		return code, "ttl: this time after send_at is already over"
+		return code, "ttl: the message would already be expired, because send_at plus ttl is in the past"
 	case reason == refusal.RefReused:
 		return code, "ref: used for another text"
 	case reason.Name == "bad_number":

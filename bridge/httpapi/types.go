@@ -27,7 +27,7 @@ type SendRequest struct {
 	Sign     string            `json:"sign,omitempty"`
 	Ref      string            `json:"ref,omitempty"`
 	SendAt   time.Time         `json:"send_at,omitzero"`
-	TTL      int               `json:"ttl,omitempty"` // in seconds
+	TTL      int               `json:"ttl,omitempty"` // time to live in seconds
 }
 
 // An Answer is the body of every response except the OpenAPI document.
@@ -44,19 +44,20 @@ type Sent struct {
 	Refused  []Refused `json:"refused"`
 }
 
-// Refused describes a refused number of a list.
+// Refused describes one refused phone number of a request.
 type Refused struct {
-	Phone   string      `json:"phone,omitempty"` // as written in the request
+	Phone   string      `json:"phone,omitempty"` // phone number, exactly as written in the request
 	Code    smpp.Status `json:"code"`
 	Message string      `json:"message"`
 }
 
 // Conflict is the data of the answer to a request that reuses a ref for another text.
 type Conflict struct {
-	ID string `json:"id"` // the message that has the ref
+	ID string `json:"id"` // id of the message that already uses the ref
 }
 
-// Progress is the data of the answer to GET and DELETE. It counts the numbers in each state.
+// Progress is the data of the answer to GET and DELETE. It counts the phone numbers in each
+// state.
 type Progress struct {
 	ID        string       `json:"id"`
 	Waiting   int          `json:"waiting"`
@@ -67,9 +68,9 @@ type Progress struct {
 	Phones    []PhoneState `json:"phones"`
 }
 
-// A PhoneState is the state of a message for one number.
+// A PhoneState is the state of a message for one phone number.
 type PhoneState struct {
-	Phone  string    `json:"phone"` // as written in the request
+	Phone  string    `json:"phone"` // phone number, exactly as written in the request
 	State  string    `json:"state"`
 	Reason string    `json:"reason,omitempty"`
 	At     time.Time `json:"at"` // when the message reached the state

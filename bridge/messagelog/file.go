@@ -12,8 +12,8 @@ import (
 // fileMode lets a log collector in the node's group read the files.
 const fileMode = 0o640
 
-// A rotatingFile is a log file with its older generations path.1, path.2 and so on. The file is
-// opened for each write, so an operator can move or delete it at any time.
+// A rotatingFile is a log file together with its rotated files path.1, path.2 and so on. The
+// file is opened for each write, so an operator can move or delete it at any time.
 type rotatingFile struct {
 	path     string
 	maxSize  int64
@@ -32,7 +32,7 @@ func (r *rotatingFile) append(lines []byte) error {
 	}
 	var last [1]byte
 	if size == 0 {
-		_ = f.Chmod(fileMode) // overrides the umask; another user's file keeps its mode
+		_ = f.Chmod(fileMode) // overrides the umask; fails harmlessly if another user owns the file
 	} else if n, _ := f.ReadAt(last[:], size-1); n == 1 && last[0] != '\n' {
 		lines = append([]byte{'\n'}, lines...) // a crash left an incomplete line
 	}
@@ -42,7 +42,8 @@ func (r *rotatingFile) append(lines []byte) error {
 	return errors.Join(err, f.Close())
 }
 
-// prepare makes room for n more bytes, and returns the resulting size of the current file.
+// prepare rotates the file if n more bytes do not fit. It returns the size of the file that
+// will receive the bytes.
 func (r *rotatingFile) prepare(n int64) (size int64, err error) {
 	info, err := os.Lstat(r.path)
 	switch {
@@ -59,7 +60,7 @@ func (r *rotatingFile) prepare(n int64) (size int64, err error) {
 }
 
 func (r *rotatingFile) rotate() error {
-	// More files exist if the operator has lowered max_files.
+	// Remove surplus files. They exist if the operator has lowered max_files.
 	for i := r.maxFiles; os.Remove(r.generation(i)) == nil; {
 		i++
 	}

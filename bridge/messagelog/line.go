@@ -51,7 +51,8 @@ func (l line) number(name string, v uint8) line {
 	return append(strconv.AppendUint(l.key(name), uint64(v), 10), ',')
 }
 
-// time appends a time in RFC 3339 with milliseconds, unless it is 0.
+// time appends a time field in RFC 3339 format with milliseconds. It omits the field if the
+// time is 0.
 func (l line) time(name string, unixMilli int64) line {
 	if unixMilli <= 0 {
 		return l

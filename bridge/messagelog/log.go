@@ -16,8 +16,8 @@ import (
 const (
 	maxQueued          = 40_000 // maximum number of messages that wait for the writer
 	maxQueuedDelivered = 30_000 // queue limit for delivered messages; the remaining space is reserved for failures
-	keptQueue          = 8192   // maximum capacity of a queue that is reused
-	flushAt            = 1024   // number of queued messages that wakes the writer early
+	keptQueue          = 8192   // a queue slice with a larger capacity is not reused
+	flushAt            = 1024   // the writer wakes early when this many messages are queued
 	flushEvery         = 500 * time.Millisecond
 	chunkSize          = 128 << 10 // approximate size of one write, in bytes
 	warnEvery          = time.Minute
@@ -25,7 +25,7 @@ const (
 
 // Options configures a Log.
 type Options struct {
-	configs.MessageLog // File must be set
+	configs.MessageLog // the field File is required
 
 	// TraceID returns the trace id of a message, or "" if the message is not traced. It runs in
 	// the writer's goroutine and may be nil.
@@ -60,7 +60,7 @@ type Log struct {
 func New(o Options) *Log {
 	metrics := promauto.With(o.Registerer)
 	skipped := metrics.NewCounterVec(prometheus.CounterOpts{
-		Name: "smppbridge_messagelog_skipped_total", Help: "Delivered messages without a line, by the key of message_log that excluded them.",
+		Name: "smppbridge_messagelog_skipped_total", Help: "Delivered messages that were not logged, by the message_log setting that excluded them.",
 	}, []string{"reason"})
 	dropped := metrics.NewCounterVec(prometheus.CounterOpts{
 		Name: "smppbridge_messagelog_dropped_total", Help: "Lines of the message log that were lost because the disk was slow or a write failed.",
@@ -76,7 +76,8 @@ func New(o Options) *Log {
 	}
 }
 
-// Wants applies the options Sample and MaxRate to delivered messages.
+// Wants reports whether a message should be logged. The options Sample and MaxRate limit only
+// delivered messages.
 func (l *Log) Wants(n store.Number, e store.Ending, at int64) bool {
 	if e != store.EndDelivered {
 		return true
@@ -118,7 +119,7 @@ func (l *Log) Receive(messages []store.FinalMessage) {
 
 // Run writes lines until ctx ends, and then writes the remaining lines.
 func (l *Log) Run(ctx context.Context) {
-	l.write(0) // creates the file, so that a wrong path is reported at the start
+	l.write(0) // creates the file, so that a wrong path is reported at startup
 	tick := time.NewTicker(flushEvery)
 	defer tick.Stop()
 	for {

@@ -43,7 +43,7 @@ func TestSamplingKeepsFailures(t *testing.T) {
 		}
 		skipped := int(testutil.ToFloat64(l.sampledOut) + testutil.ToFloat64(l.overRate))
 		if selected < tt.lo || selected > tt.hi || selected+skipped != 2000 {
-			t.Errorf("%+v: selected = %d, skipped = %d of 2000 messages", tt, selected, skipped)
+			t.Errorf("case %+v: %d messages were selected and %d skipped; want between lo and hi selected, and 2000 in total", tt, selected, skipped)
 		}
 	}
 }

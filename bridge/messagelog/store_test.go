@@ -27,7 +27,7 @@ func newLog(t testing.TB) *Log {
 func wantField(t *testing.T, l *Log, field string, want ...string) {
 	t.Helper()
 	l.flush()
-	b, _ := os.ReadFile(l.file.path) // a log without lines has no file
+	b, _ := os.ReadFile(l.file.path) // the file does not exist if no line was written
 	var got []string
 	for line := range bytes.Lines(b) {
 		var fields map[string]any
@@ -37,11 +37,12 @@ func wantField(t *testing.T, l *Log, field string, want ...string) {
 		got = append(got, fmt.Sprint(fields[field]))
 	}
 	if !slices.Equal(got, want) {
-		t.Errorf("%s of the lines = %q, want %q", field, got, want)
+		t.Errorf("field %s in the log lines = %q, want %q", field, got, want)
 	}
 }
 
-// A rig is the store and the Log of the leader n1. It keeps the Raft log for other nodes.
+// A rig holds the store and the Log of the leader n1. It records the Raft log, so that tests
+// can replay it on other nodes.
 type rig struct {
 	t       testing.TB
 	store   *store.Store

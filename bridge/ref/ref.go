@@ -19,11 +19,12 @@ import (
 const (
 	// MaxLength is the maximum length of a ref.
 	MaxLength = 64
-	// Period is how long a ref is remembered after its message is due.
-	// Callers may retry for 24 hours. A signed retry can be replayed for up to 10 more minutes.
+	// Period is how long a ref is remembered after the send time of its message. Callers may
+	// retry for 24 hours. The signature of the last retry stays valid for up to 10 more
+	// minutes.
 	Period = 24*time.Hour + 10*time.Minute
 
-	tag smpp.Tag = 0x1405 // the value is the content hash, followed by the ref
+	tag smpp.Tag = 0x1405 // this optional parameter holds the content hash, followed by the ref
 
 	hashSize = 8
 )
@@ -53,7 +54,7 @@ func FromEcho(echo string) string {
 // Same reports whether two Echo fields have the same ref and the same content hash.
 func Same(a, b string) bool { return value(a) == value(b) }
 
-// Strip removes the ref from an Echo, for a deliver_sm.
+// Strip removes the ref from an Echo, so that the ref is not sent in a deliver_sm.
 func Strip(echo string) string {
 	v := value(echo)
 	if v == "" {

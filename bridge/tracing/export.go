@@ -28,8 +28,8 @@ type exporter struct {
 	opts    Options
 	client  http.Client
 	queue   chan *span
-	wake    chan struct{} // capacity 1; signals a full batch
-	failing bool          // the last request failed; used only by Run
+	wake    chan struct{} // signals that a full batch is queued; the capacity is 1
+	failing bool          // true if the last request failed; used only by Run
 
 	exported, failed, dropped prometheus.Counter
 }

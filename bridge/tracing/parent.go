@@ -19,14 +19,16 @@ const (
 	traceparentSize = 55
 )
 
-// A Parent holds a client's trace id and span id in 24 bytes. It is empty if there is none.
+// A Parent holds a client's trace id and span id in 24 bytes. It is empty if the message does
+// not belong to a client's trace.
 type Parent string
 
-// parseParent returns an empty Parent unless the traceparent is valid and has the sampled flag.
+// parseParent parses a W3C traceparent. The result is empty if the traceparent is invalid or
+// lacks the "sampled" flag.
 func parseParent(s string) Parent {
 	s = strings.TrimSuffix(s, "\x00") // some ESMEs send a C string
 	if len(s) > traceparentSize && s[:2] != "00" && s[traceparentSize] == '-' {
-		s = s[:traceparentSize] // later versions can add fields
+		s = s[:traceparentSize] // later versions of the format can add fields
 	}
 	if len(s) != traceparentSize || s[2] != '-' || s[35] != '-' || s[52] != '-' || s != strings.ToLower(s) {
 		return ""
@@ -49,7 +51,8 @@ func fromEcho(echo string) Parent {
 	return ""
 }
 
-// Strip removes the trace context from a Message.Echo, for a deliver_sm.
+// Strip removes the trace context from a Message.Echo, so that the context is not sent in a
+// deliver_sm.
 func Strip(echo string) string {
 	if p := fromEcho(echo); p != "" {
 		return strings.Replace(echo, p.Echo(), "", 1)
@@ -61,7 +64,7 @@ func Strip(echo string) string {
 type clientLimit struct {
 	mu     sync.Mutex
 	second int64          // guarded by mu
-	counts map[string]int // guarded by mu; by account
+	counts map[string]int // number of messages per account; guarded by mu
 }
 
 // Admit returns the Parent for one message. The result is empty if the traceparent is invalid or

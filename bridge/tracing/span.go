@@ -52,8 +52,8 @@ func newSpan(id ids, parent string, start, end int64) *span {
 	return s
 }
 
-// set adds an attribute unless it is empty. It copies the value, which can point into a large
-// command.
+// set adds an attribute unless its value is empty. It copies the value, because a substring
+// could keep a large command in memory.
 func (s *span) set(key, v string) {
 	if v != "" {
 		s.Attributes = append(s.Attributes, attribute{key, value{String: strings.Clone(v)}})

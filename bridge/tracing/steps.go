@@ -12,13 +12,13 @@ import (
 // maxLinks is the maximum number of links from one span to other messages of its batch.
 const maxLinks = 8
 
-// A message holds the facts that the later spans of a traced message need.
+// A message holds the data that is needed to build the later spans of a traced message.
 type message struct {
-	root    store.Number // number of the message that owns the submit span; for a long message, one of its traced parts, or 0
+	root    store.Number // number of the message with the submit span; a long message uses a traced part, or 0 if no part is traced
 	parent  Parent
 	account string
 	call    *call // the latest API call, or nil
-	since   int64 // start of the wait for the report or for the receipt's delivery, in Unix ms
+	since   int64 // Unix ms when the message began to wait for its report or for the delivery of its receipt
 }
 
 // A call is an API call with at least one traced message.
@@ -27,7 +27,7 @@ type call struct {
 	route   string
 	begun   int64
 	size    int
-	spans   []ids // at most maxLinks
+	spans   []ids // call spans of the traced messages; at most maxLinks entries
 }
 
 // A callCounter counts the messages of the latest API call. One counter is enough, because the
@@ -72,7 +72,7 @@ func (t *Tracer) Observe(s store.Step) {
 	switch {
 	case m.root == 0:
 	case s.Kind == store.StepAccepted && s.Parts > 0 && s.Part == 0:
-		m.root = 0 // a long message is traced only if one of its parts is, because only the parts were submitted
+		m.root = 0 // a joined message has no submit span; it is traced only if one of its parts is traced
 	case s.Reason == store.ReasonJoined:
 		if whole := t.remember(s.Whole); whole.root == 0 || whole.root == s.Whole {
 			*whole = *m

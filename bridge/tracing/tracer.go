@@ -21,7 +21,7 @@ type Options struct {
 	Node       func() string // returns the node id, which is unknown until the cluster has started
 	Leads      func() bool   // reports whether this node is the leader; must not block
 	Log        *slog.Logger
-	Registerer prometheus.Registerer // nil = no metrics
+	Registerer prometheus.Registerer // nil disables the metrics
 }
 
 // A Tracer creates and exports spans. It implements [store.StepSampler].
@@ -32,7 +32,7 @@ type Tracer struct {
 	call    callCounter // used only by the store's goroutine
 
 	mu           sync.Mutex
-	newer, older map[store.Number]*message // guarded by mu; see remember
+	newer, older map[store.Number]*message // records of traced messages; guarded by mu; see Tracer.remember
 
 	// known is a bit filter for the remembered messages. The bit index is the message number
 	// modulo the filter size. If a bit is clear, readers can skip the lock and the map lookups.
@@ -45,7 +45,7 @@ type rules struct {
 	cluster    string
 	threshold  uint64 // a message is sampled if its 32-bit hash is less than this value
 	clientRate int
-	hosts      map[string]string // by route
+	hosts      map[string]string // endpoint host of each route
 }
 
 // New returns a Tracer. It samples nothing until UsePolicy is called.
@@ -64,7 +64,8 @@ func (t *Tracer) UsePolicy(clusterID string, p *configs.Policy) {
 	t.rules.Store(r)
 }
 
-// sampled uses Fibonacci hashing, which spreads consecutive numbers evenly.
+// sampled reports whether message n is in the sample. It uses Fibonacci hashing, which spreads
+// consecutive numbers evenly.
 func (t *Tracer) sampled(n store.Number) bool {
 	return uint64(n)*0x9e3779b97f4a7c15>>32 < t.rules.Load().threshold
 }
@@ -93,7 +94,7 @@ func (t *Tracer) spanID(p Parent, n store.Number, role string, serial uint64) id
 	return ids{hex.EncodeToString(trace[:traceIDSize]), hex.EncodeToString(span[:8])}
 }
 
-// generation is the maximum size of each of the two maps of messages.
+// generation is the maximum number of entries in Tracer.newer, and also in Tracer.older.
 const generation = 1 << 15
 
 // remember returns the record of a message, and creates it if necessary. Records are kept in

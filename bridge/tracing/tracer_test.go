@@ -32,7 +32,8 @@ func want[T comparable](t *testing.T, name string, got, want T) {
 	}
 }
 
-// deliver makes the calls that the acceptor and the store make for one delivered message.
+// deliver simulates one delivered message. It calls the Tracer in the same way as the acceptor
+// and the store.
 func deliver(tr *Tracer, n store.Number) {
 	if tr.Traces(n, "") {
 		now := time.Now()

@@ -27,12 +27,12 @@ type Event[T Result | Received] struct {
 type Result struct {
 	ID     string `json:"id"`
 	Ref    string `json:"ref,omitempty"`
-	Phone  string `json:"phone"` // as written in the request
+	Phone  string `json:"phone"` // phone number, exactly as written in the request
 	State  string `json:"state"`
 	Reason string `json:"reason,omitempty"`
 }
 
-// Received is a message from a phone.
+// Received describes an incoming message from a phone.
 type Received struct {
 	Phone   string `json:"phone"`
 	To      string `json:"to,omitempty"`

@@ -34,7 +34,7 @@ accounts:
 const (
 	rigHash = "$argon2id$v=19$m=8192,t=1,p=1$AAAAAAAAAAAAAAAAAAAAAA$AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA"
 	webURL  = "http://127.0.0.1/web"
-	silent  = 0 // a status that makes the receiver send no response
+	silent  = 0 // special status: the receiver sends no response
 )
 
 // A post is a request that the receiver has seen.

@@ -22,7 +22,7 @@ const (
 	postTimeout = 15 * time.Second
 	// The response body is read only so that the connection can be reused.
 	bodyTimeout = 100 * time.Millisecond
-	maxResponse = 64 << 10 // maximum size of the headers, and of the body that is read
+	maxResponse = 64 << 10 // maximum number of header bytes, and of body bytes, that are read from a response
 )
 
 // The results of a POST.
@@ -91,7 +91,7 @@ func (p *Poster) newRequest(ctx context.Context, to target, entry *store.Receipt
 	for i, key := range to.keys {
 		signatures[i] = key.Sign(id, timestamp, body)
 	}
-	req.Header = http.Header{ // the standard writes its header names in lower case
+	req.Header = http.Header{ // Standard Webhooks uses lower-case header names
 		"Content-Type": {"application/json"}, "User-Agent": {"smppbridge"},
 		"webhook-id": {id}, "webhook-timestamp": {timestamp}, "webhook-signature": {strings.Join(signatures, " ")},
 	}

@@ -65,7 +65,7 @@ func TestReceiverAwayForAnHour(t *testing.T) {
 		r.queue("other", "good", 5)
 		r.want("POSTs of the other account", len(r.after(time.Second)), 5)
 		r.after(time.Minute)
-		r.want("POSTs in four timeouts", len(r.after(4*(postTimeout+failurePause))), 4)
+		r.want("POSTs during four timeout periods", len(r.after(4*(postTimeout+failurePause))), 4)
 		r.after(time.Hour + maxBackoff)
 		r.want("waiting events", r.waiting("web"), 0)
 	})
@@ -88,7 +88,7 @@ func TestMoreFailedEventsThanFitInMemory(t *testing.T) {
 		r.after(14*time.Minute - time.Second)
 		r.want("waiting events", r.waiting("web"), maxRetries+50)
 		r.after(maxBackoff + time.Minute)
-		r.want("waiting events after the repair", r.waiting("web"), 0)
+		r.want("waiting events after the receiver has recovered", r.waiting("web"), 0)
 		r.want("received events", int(testutil.ToFloat64(r.metrics.posts.WithLabelValues(resultReceived))), maxRetries+51)
 	})
 }
@@ -98,7 +98,7 @@ func TestEventsWaitForAKey(t *testing.T) {
 		r.want("error", accountkey.Off(r.t.Context(), r.node, "web"), nil)
 		r.queue("web", "TD", 1)
 		r.want("POSTs without a key", len(r.after(time.Minute)), 0)
-		r.want("series of age and missing key", testutil.CollectAndCount(newGauges(r.Poster)), 2)
+		r.want("number of metric series (oldest_seconds and key_missing)", testutil.CollectAndCount(newGauges(r.Poster)), 2)
 		key := r.newKey("web")
 		p := r.after(2 * time.Second)[0]
 		r.want("validity of the old and new key", fmt.Sprint(p.verifies(r.key), p.verifies(key)), "false true")
@@ -112,7 +112,7 @@ func TestPolicyChangesLoseNothing(t *testing.T) {
 		r.after(9 * time.Minute)
 		r.setURL("")
 		r.queue("web", "good", 1)
-		r.apply(&store.Delivered{Account: "web", Seqs: []uint64{2}}) // delivered over SMPP
+		r.apply(&store.Delivered{Account: "web", Seqs: []uint64{2}}) // event 2 is delivered over SMPP
 		r.want("POSTs without a webhook", len(r.after(time.Minute)), 0)
 		r.setURL(webURL + "2")
 		posts := r.after(2 * time.Second)

@@ -30,12 +30,12 @@ type queue struct {
 	node    *state.Node
 	account string
 
-	cursor  uint64          // highest Seq that had its first attempt
-	retries []retry         // sorted by due time
+	cursor  uint64          // highest Seq for which a POST was started
+	retries []retry         // failed entries, sorted by the time of their next attempt
 	taken   map[uint64]bool // Seqs that are being posted, retried or removed
-	nextDue time.Time       // earliest due time found by the last call of queue.next; zero = none
+	nextDue time.Time       // earliest future due time that the last call of queue.next found; zero if it found none
 
-	rescanAt     time.Time // start of the next or current rescan; zero = none
+	rescanAt     time.Time // start time of the next or current rescan; zero if no rescan is needed
 	rescanCursor uint64    // last Seq that the current rescan has read
 	rescanAgain  bool      // whether an entry before rescanCursor needs another rescan
 }
@@ -76,8 +76,9 @@ func (q *queue) nextNew() (*attempt, error) {
 		return nil, err
 	}
 	e := list[0]
-	// A wait of more than twice minAge means that the clock was set back. It must not stop the queue.
-	wait := store.FromMillis(e.AcceptedAt + 1).Add(minAge).Sub(q.node.Now()) // AcceptedAt is rounded down
+	// If the wait is longer than 2*minAge, the clock was set back. Skip such a wait, because it
+	// would block the queue.
+	wait := store.FromMillis(e.AcceptedAt + 1).Add(minAge).Sub(q.node.Now()) // add 1 ms, because AcceptedAt is rounded down
 	if !e.Incoming && wait <= 2*minAge && !q.isDue(time.Now().Add(wait)) {
 		return nil, nil
 	}
@@ -147,7 +148,7 @@ func (q *queue) retryLater(a *attempt) {
 	q.retries = slices.Insert(q.retries, i, retry{seq, a.failures + 1, due})
 }
 
-// endBackoffs makes all failed entries due.
+// endBackoffs allows an immediate retry of all failed entries.
 func (q *queue) endBackoffs() {
 	now := time.Now()
 	for i := range q.retries {
@@ -161,7 +162,7 @@ func (q *queue) endBackoffs() {
 // release forgets entries whose removal from the outbox is committed.
 func (q *queue) release(ctx context.Context, seqs []uint64) {
 	if !q.rescanAt.IsZero() {
-		_ = q.node.CatchUp(ctx) // after an error, the rescan can repeat these events
+		_ = q.node.CatchUp(ctx) // if this fails, the rescan may post these events again
 	}
 	for _, seq := range seqs {
 		delete(q.taken, seq)

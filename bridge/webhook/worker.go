@@ -14,8 +14,8 @@ import (
 const (
 	// After this many different events have failed in a row, only one POST runs at a time.
 	serialAfter = 3
-	// After pauseAfter failures in a row, each failure is followed by failurePause. Otherwise a
-	// closed port and a large outbox would keep the leader busy.
+	// After pauseAfter failures in a row, the worker waits for failurePause after each failure.
+	// Without this pause, posting a large outbox to a closed port would keep the leader busy.
 	pauseAfter   = 100
 	failurePause = 100 * time.Millisecond
 	// logInterval is the minimum time between two warnings about one account.
@@ -26,14 +26,14 @@ const (
 type worker struct {
 	*Poster
 	account string
-	wake    chan struct{} // capacity 1
+	wake    chan struct{} // tells the worker to check its outbox; the capacity is 1
 	results chan result
 
 	queue       queue
 	target      target
 	running     int      // number of running POSTs
 	retrying    int      // number of running POSTs that are retries
-	received    []uint64 // Seqs that must be removed from the outbox
+	received    []uint64 // Seqs of acknowledged events that must still be removed from the outbox
 	failures    int      // number of failures after the last success
 	failedSeqs  []uint64 // distinct Seqs that failed after the last success; at most serialAfter entries
 	pausedUntil time.Time
@@ -43,7 +43,7 @@ type worker struct {
 // A result describes a finished POST.
 type result struct {
 	attempt *attempt
-	failure *failure // nil after a 2xx
+	failure *failure // nil if the receiver answered with 2xx
 }
 
 func newWorker(p *Poster, account string) *worker {
@@ -103,7 +103,7 @@ func (w *worker) startPosts(ctx context.Context) time.Time {
 		w.running++
 		w.retrying += min(a.failures, 1)
 		to := w.target
-		go func() { w.results <- result{a, w.post(ctx, to, &a.entry)} }() // run receives every result
+		go func() { w.results <- result{a, w.post(ctx, to, &a.entry)} }() // cannot block forever, because worker.run receives every result
 	}
 	return time.Time{}
 }

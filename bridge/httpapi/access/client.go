@@ -13,8 +13,8 @@ type Proxies []netip.Prefix
 // A Client describes the origin of a request.
 type Client struct {
 	Addr      netip.AddrPort // zero if a proxy sent an invalid address; the port is 0 if it is unknown
-	Encrypted bool           // the client used TLS, to this node or to a proxy
-	Exposed   bool           // the request arrived in plain HTTP, and neither from loopback nor from a proxy
+	Encrypted bool           // true if the client used TLS to connect to this node or to a proxy
+	Exposed   bool           // true for plain HTTP from another host, unless that host is a trusted proxy
 }
 
 // ClientOf returns the origin of r.

@@ -20,7 +20,7 @@ import (
 	"smppbridge/smpp"
 )
 
-// The Guard's own reasons for a refusal. Package policy defines the others.
+// These refusal reasons are specific to the Guard. Package policy defines the other reasons.
 const (
 	reasonPlain     = "plain_http"
 	reasonCrossSite = "cross_site"
@@ -91,8 +91,8 @@ func (g *Guard) Authenticate(r *http.Request, body []byte) (httpapi.Caller, erro
 	return httpapi.Caller{Account: acct.SystemID, From: req.From, Nonce: sig.nonce, Done: func() { g.release(acct) }}, nil
 }
 
-// crossSite reports whether a browser made r for a page of another site. It checks r as a POST,
-// because CrossOriginProtection allows every GET.
+// crossSite reports whether a browser sent r on behalf of another website. It treats every
+// request as a POST, because CrossOriginProtection allows all GET requests.
 func (g *Guard) crossSite(r *http.Request) bool {
 	if r.Method != http.MethodPost {
 		r = &http.Request{Method: http.MethodPost, URL: r.URL, Host: r.Host, Header: r.Header}
@@ -100,7 +100,7 @@ func (g *Guard) crossSite(r *http.Request) bool {
 	return g.sites.Check(r) != nil
 }
 
-// answerFor translates an error of package session.
+// answerFor converts an error of package session to the code and message of an answer.
 func answerFor(err error) (code smpp.Status, message string) {
 	switch code = smpp.StatusOf(err, smpp.StatusSysErr); {
 	case code == smpp.StatusBindFail, errors.Is(err, policy.RefusedTimestamp), errors.Is(err, policy.RefusedNonce):

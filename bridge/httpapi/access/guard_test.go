@@ -154,7 +154,7 @@ func TestSignatureCoversRequestAndTime(t *testing.T) {
 	keys := []accountkey.Key{[]byte("a newer key"), []byte("sms-bridge-example-key-0001")}
 	for _, c := range []struct {
 		method, path, body string
-		late               int64 // seconds
+		late               int64 // age of the signature in seconds
 		want               error
 	}{
 		{"POST", path, body, 300, nil},
@@ -166,7 +166,7 @@ func TestSignatureCoversRequestAndTime(t *testing.T) {
 		{"DELETE", path, body, 0, policy.RefusedSignature},
 	} {
 		if err := sig.verify(httptest.NewRequest(c.method, c.path, nil), []byte(c.body), keys, time.Unix(1767578400+c.late, 0)); !errors.Is(err, c.want) {
-			t.Errorf("%+v: error = %v", c, err)
+			t.Errorf("case %+v: verify returned the unexpected result %v", c, err)
 		}
 	}
 }

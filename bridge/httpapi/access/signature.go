@@ -27,8 +27,8 @@ func signatureOf(r *http.Request) signature {
 	return signature{r.Header.Get("Webhook-Id"), r.Header.Get("Webhook-Timestamp"), r.Header.Get("Webhook-Signature")}
 }
 
-// verify returns nil if one of the keys has signed the request recently. It checks the HMAC
-// first, so only a caller with a key learns more than "wrong signature".
+// verify returns nil if the request has a recent signature from one of the keys. It checks the
+// HMAC first. So a caller without a key always gets the same error.
 func (s signature) verify(r *http.Request, body []byte, keys []accountkey.Key, now time.Time) error {
 	payload := append([]byte(r.Method+" "+r.URL.RequestURI()+"\n"), body...)
 	if !slices.ContainsFunc(keys, func(k accountkey.Key) bool { return s.contains(k.Sign(s.nonce, s.timestamp, payload)) }) {
@@ -38,7 +38,7 @@ func (s signature) verify(r *http.Request, body []byte, keys []accountkey.Key, n
 	if err != nil || seconds < now.Add(-maxSkew).Unix() || seconds > now.Add(maxSkew).Unix() {
 		return policy.RefusedTimestamp
 	}
-	if !ref.Valid(s.nonce) { // a ref has no dot, so the signed fields are unambiguous
+	if !ref.Valid(s.nonce) { // dots separate the signed fields, so a nonce must not contain one
 		return policy.RefusedNonce
 	}
 	return nil

@@ -24,7 +24,7 @@ const documentURL = "urn:openapi"
 
 // A Validator checks HTTP messages against a document. It is safe for concurrent use.
 type Validator struct {
-	paths  map[string]map[string]operation // by path and lower-case method
+	paths  map[string]map[string]operation // keyed by path, then by lower-case method
 	routes *http.ServeMux                  // finds the path template of a request
 
 	mu      sync.Mutex
@@ -77,8 +77,8 @@ func (v *Validator) Request(method, path string, body []byte) error {
 	return v.validate(body, "paths", template, method, "requestBody")
 }
 
-// Response validates the status, the required headers, the media type and any JSON body of the
-// response to resp.Request. The caller has read the body.
+// Response validates a response's status, required headers, media type and JSON body. It uses
+// resp.Request to find the operation. The caller must read the body and pass it in.
 func (v *Validator) Response(resp *http.Response, body []byte) error {
 	method, template, err := v.find(resp.Request.Method, resp.Request.URL.Path)
 	if err != nil {
@@ -122,11 +122,12 @@ func (v *Validator) find(method, path string) (methodKey, template string, err e
 	return strings.ToLower(method), template, nil
 }
 
-// validate checks a body. The keys lead from the document's root to a request body or a response.
+// validate checks a body against its schema. The keys form the path to a request body or a
+// response in the document.
 func (v *Validator) validate(body []byte, keys ...string) error {
 	location := documentURL + "#"
 	for _, key := range append(keys, "content", jsonType, "schema") {
-		location += "/" + url.PathEscape(strings.NewReplacer("~", "~0", "/", "~1").Replace(key)) // RFC 6901
+		location += "/" + url.PathEscape(strings.NewReplacer("~", "~0", "/", "~1").Replace(key)) // JSON Pointer escaping (RFC 6901)
 	}
 	value, err := jsonschema.UnmarshalJSON(bytes.NewReader(body))
 	if err != nil {

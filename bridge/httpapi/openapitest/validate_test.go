@@ -56,7 +56,7 @@ func TestBodiesAreValidated(t *testing.T) {
 			"webhook":  v.Webhook("changed", []byte(body)),
 		} {
 			if (err == nil) != valid {
-				t.Errorf("%s %s: error = %v, want valid = %v", kind, body, err, valid)
+				t.Errorf("validating %s %s: error = %v; the body should be valid: %v", kind, body, err, valid)
 			}
 		}
 	}
@@ -71,7 +71,7 @@ func TestUndocumentedMessagesAreInvalid(t *testing.T) {
 		"unknown webhook":    v.Webhook("deleted", body),
 	} {
 		if err == nil {
-			t.Errorf("%s: got no error", name)
+			t.Errorf("%s: validation succeeded, want an error", name)
 		}
 	}
 	if err := v.Request("POST", "/notes/7", body); !errors.Is(err, ErrNoOperation) {

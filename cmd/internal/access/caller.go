@@ -24,12 +24,12 @@ type Caller struct {
 	Name      string
 	Role      Role   // always Admin for requests on the admin socket, or if no users exist
 	Address   string // the client's IP address, or adminapi.SocketName
-	LoggedIn  bool   // the request has a valid token
-	Encrypted bool   // the client used TLS, to this node or to a trusted proxy
+	LoggedIn  bool   // true if the request has a valid token
+	Encrypted bool   // true if the client used TLS to connect to this node or to a trusted proxy
 }
 
-// NameOr returns the caller's login name, or the claimed name if the caller is not logged in.
-// It truncates a login name to 64 bytes, the limit for the author of a pause.
+// NameOr returns the caller's login name, or the given name if the caller is not logged in. It
+// truncates a login name to 64 bytes, because a pause cannot store a longer author name.
 func (c Caller) NameOr(claimed string) string {
 	if c.LoggedIn {
 		return strings.ToValidUTF8(c.Name[:min(len(c.Name), 64)], "")
@@ -44,7 +44,8 @@ func WithCaller(ctx context.Context, c Caller) context.Context {
 	return context.WithValue(ctx, callerKey{}, c)
 }
 
-// CallerOf returns the caller in a request's context. If there is none, the role is None.
+// CallerOf returns the caller in a request's context. If the context has no caller, the result
+// has the role None.
 func CallerOf(ctx context.Context) Caller {
 	c, _ := ctx.Value(callerKey{}).(Caller)
 	return c

@@ -7,8 +7,8 @@ import (
 	"encoding/base64"
 )
 
-// Cursors converts positions in a list to page cursors and back. The zero value only encodes the
-// position, so a client can read it.
+// Cursors converts positions in a list to page cursors and back. The zero value does not
+// encrypt, so a client can read the position.
 type Cursors struct{ aead cipher.AEAD }
 
 // EncryptedCursors returns Cursors for private positions, such as phone numbers. The key is
@@ -16,8 +16,8 @@ type Cursors struct{ aead cipher.AEAD }
 func EncryptedCursors() Cursors {
 	key := make([]byte, 32)
 	rand.Read(key)
-	block, _ := aes.NewCipher(key)                 // the key size is valid
-	aead, _ := cipher.NewGCMWithRandomNonce(block) // accepts every AES cipher
+	block, _ := aes.NewCipher(key)                 // cannot fail, because the key size is valid
+	aead, _ := cipher.NewGCMWithRandomNonce(block) // cannot fail for an AES cipher
 	return Cursors{aead}
 }
 

@@ -21,7 +21,7 @@ import (
 
 // An Auditor records logins. *audit.Log implements it.
 type Auditor interface {
-	// Login records a login. After an error, the caller does not get the token.
+	// Login records a login. If it returns an error, the login is refused.
 	Login(ctx context.Context, name, address string) error
 	// LoginFailed records a refused login. The name is empty if there is no such user.
 	LoginFailed(name, address string)
@@ -36,17 +36,17 @@ type Guard struct {
 	starting func() error
 	logins   *session.Logins
 	sites    http.CrossOriginProtection
-	state    atomic.Pointer[state] // nil until Attach
-	caughtUp atomic.Bool           // the store has been up to date at least once
+	state    atomic.Pointer[state] // nil until Attach is called
+	caughtUp atomic.Bool           // true after the store has caught up with the leader for the first time
 }
 
 // NewGuard returns a Guard that refuses protected routes until [Guard.Attach] is called. The
-// function "starting" describes the progress of the node's start.
+// function "starting" returns an error that describes the node's startup progress.
 func NewGuard(cfg configs.HTTP, starting func() error, reg prometheus.Registerer) *Guard {
 	g := &Guard{proxies: cfg.Proxies(), insecure: cfg.Insecure, starting: starting, logins: session.NewLogins(time.Now)}
 	promauto.With(reg).NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "smppbridge_admin_token_expiry_timestamp_seconds",
-		Help: "Unix time when the first token of a script expires, or +Inf. Replaced tokens do not count.",
+		Help: "Earliest expiry of a script's token in Unix time, or +Inf if there is no such token. Replaced tokens are ignored.",
 	}, g.firstExpiry)
 	return g
 }
@@ -61,7 +61,8 @@ func (g *Guard) Attach(st *store.Store, c Cluster, now func() time.Time, joining
 // not prove that the cluster has no users.
 func (g *Guard) CaughtUp() { g.caughtUp.Store(true) }
 
-// Wrap passes a request to next if its caller has the role for the matching pattern of mux.
+// Wrap returns a handler that checks the caller's role and then calls next. It uses mux to find
+// the request's route, which determines the required role.
 func (g *Guard) Wrap(mux *http.ServeMux, next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		_, pattern := mux.Handler(r)
@@ -94,13 +95,13 @@ func (g *Guard) identify(r *http.Request, pattern string) (Caller, error) {
 	attached := g.state.Load() != nil
 	t, err := g.latest(r)
 	switch secret := tokenOf(r); {
-	case !attached && pattern == "": // an unknown route shows no data
+	case !attached && pattern == "": // the response for an unknown route contains no data
 		c.Role = View
 		return c, nil
 	case err != nil:
 		return c, err
 	case len(t.Users) == 0 && g.awaitsUsers(pattern):
-		return c, fmt.Errorf("%w (the users are not loaded yet; %s works without them)", g.starting(), adminapi.SocketName)
+		return c, fmt.Errorf("%w (the users are not loaded yet; use %s, which needs no login)", g.starting(), adminapi.SocketName)
 	case len(t.Users) == 0:
 		c.Role = Admin
 		return c, nil
@@ -119,8 +120,8 @@ func (g *Guard) identify(r *http.Request, pattern string) (Caller, error) {
 	return c, nil
 }
 
-// awaitsUsers reports whether a node whose store has no users must refuse a route. A joining node
-// can receive the messages of a protected cluster before its users.
+// awaitsUsers reports whether a route must be refused because the users may not be replicated
+// yet. A joining node can receive the cluster's messages before it receives the users.
 func (g *Guard) awaitsUsers(pattern string) bool {
 	if g.caughtUp.Load() || describesStart(pattern) || pattern == "" {
 		return false
@@ -128,13 +129,14 @@ func (g *Guard) awaitsUsers(pattern string) bool {
 	return strings.Contains(pattern, " /v1/users") || g.state.Load().joining()
 }
 
-// describesStart reports whether a route shows why a node waits. An operator needs these routes
-// to add a new node, which cannot know the users yet.
+// describesStart reports whether a route helps to diagnose a starting node. An operator needs
+// these routes while adding a new node, before that node has received the users.
 func describesStart(pattern string) bool {
 	return pattern == "GET /v1/cluster" || pattern == "GET /v1/cluster/readiness" || pattern == "GET /v1/setup"
 }
 
-// latest returns the cluster's table. Without a majority, it returns this node's copy.
+// latest returns the up-to-date table of users. If no majority is reachable, it returns this
+// node's copy.
 func (g *Guard) latest(r *http.Request) (*table, error) {
 	s := g.state.Load()
 	if s == nil {
@@ -157,8 +159,8 @@ func tokenOf(r *http.Request) string {
 	return ""
 }
 
-// crossSite reports whether a page of another site caused a request to the API. It checks r as a
-// POST, because a browser also sends the cookie when it follows a link.
+// crossSite reports whether another website caused a request to the API. It also checks GET
+// requests, because a browser sends the cookie when it follows a link.
 func (g *Guard) crossSite(r *http.Request) bool {
 	api := strings.HasPrefix(r.URL.Path, "/v1/") || strings.HasPrefix(r.URL.Path, "/debug/")
 	return api && g.sites.Check(&http.Request{Method: http.MethodPost, URL: r.URL, Host: r.Host, Header: r.Header}) != nil

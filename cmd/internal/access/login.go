@@ -16,8 +16,8 @@ import (
 )
 
 const (
-	minPassword     = 12  // characters
-	maxExternalName = 128 // bytes
+	minPassword     = 12  // minimum length of a password, in characters
+	maxExternalName = 128 // maximum length of a name from an identity provider, in bytes
 )
 
 // noPassword is a dummy hash that matches no password. Logins with an unknown name are checked
@@ -41,7 +41,7 @@ func (g *Guard) login(w http.ResponseWriter, r *http.Request) (any, error) {
 		return nil, err
 	}
 	return g.issue(w, r, token{Name: req.Name}, func(t *table) error {
-		if t.Users[req.Name].Password != hash { // the user was removed or changed meanwhile
+		if t.Users[req.Name].Password != hash { // the user was removed, or got a new password, during the login
 			return errPassword
 		}
 		return nil
@@ -77,8 +77,8 @@ func (g *Guard) verify(r *http.Request, name, password string) (string, error) {
 	return hash, err
 }
 
-// LogInExternal issues a token and sets the cookie for a person whom an identity provider has
-// authenticated. Pass its error to [WriteError].
+// LogInExternal logs in a person who was authenticated by an identity provider. It issues a
+// token and sets the cookie. Pass any error to [WriteError].
 func (g *Guard) LogInExternal(w http.ResponseWriter, r *http.Request, name string, role Role) (adminapi.Login, error) {
 	if err := g.available(r); err != nil {
 		return adminapi.Login{}, err

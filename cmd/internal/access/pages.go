@@ -2,8 +2,8 @@ package access
 
 import "net/http"
 
-// Identify returns the sender of a request for a page of the web console. After an error, the
-// caller has an address, but no role. [StatusOf] returns the HTTP status of the error.
+// Identify returns the sender of a request for a page of the web console. On error, the
+// returned Caller has an address but no role. [StatusOf] returns the HTTP status of the error.
 func (g *Guard) Identify(r *http.Request) (Caller, error) {
 	return g.identify(r, "GET /v1/status")
 }
@@ -14,7 +14,7 @@ func (g *Guard) Visitor(r *http.Request) Caller {
 	return Caller{Name: NameAnonymous, Address: client.Addr.Addr().String(), Encrypted: client.Encrypted}
 }
 
-// Exposed reports whether the connection is not allowed to carry passwords and tokens.
+// Exposed reports whether the connection is too insecure for passwords and tokens.
 func (g *Guard) Exposed(r *http.Request) bool {
 	c := g.proxies.ClientOf(r)
 	plainToProxy := r.Header.Get("X-Forwarded-Proto") != "" && !c.Encrypted && !c.Addr.Addr().IsLoopback()

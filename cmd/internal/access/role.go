@@ -8,7 +8,8 @@ import (
 // A Role is a set of permissions. Each role includes the lower roles.
 type Role int
 
-// The roles, lowest first. A route with the role None needs no login. The numbers are stored.
+// These are the roles, lowest first. A route with the role None needs no login. The numeric
+// values are stored, so they must not change.
 const (
 	None Role = iota
 	View

@@ -12,8 +12,9 @@ import (
 	"smppbridge/cmd/internal/adminapi"
 )
 
-// ListenSocket opens the admin socket, and replaces the socket of a crashed process. The caller
-// must have opened the store, whose lock proves that no other node uses the directory.
+// ListenSocket opens the admin socket. It replaces a socket file that a crashed process left
+// behind. The caller must open the store first, because the store's lock ensures that no other
+// node uses the directory.
 func ListenSocket(ctx context.Context, dataDir string) (net.Listener, error) {
 	path, err := filepath.Abs(filepath.Join(dataDir, adminapi.SocketName))
 	if err != nil {
@@ -22,8 +23,8 @@ func ListenSocket(ctx context.Context, dataDir string) (net.Listener, error) {
 	if info, err := os.Lstat(path); err == nil && info.Mode().Type() == fs.ModeSocket {
 		_ = os.Remove(path) // if this fails, Listen fails too
 	}
-	// Linux creates the file with the socket's mode, so other users can never connect. Other
-	// systems need the Chmod below.
+	// On Linux, the socket file inherits the mode that is set here. So other users cannot
+	// connect at any moment. Other systems need the Chmod below.
 	config := net.ListenConfig{Control: func(_, _ string, c syscall.RawConn) error {
 		return c.Control(func(fd uintptr) { _ = syscall.Fchmod(int(fd), 0o600) })
 	}}

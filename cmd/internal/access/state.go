@@ -23,8 +23,8 @@ import (
 const space = "users"
 
 const (
-	usersVersion = 4  // nodes of lower cluster versions would ignore the users
-	keptChanges  = 32 // length of table.Changes
+	usersVersion = 4  // minimum cluster version; older nodes would ignore the users
+	keptChanges  = 32 // maximum length of table.Changes
 	changeWithin = 10 * time.Second
 	syncWithin   = time.Second // maximum time that a request waits for the latest table
 )
@@ -50,7 +50,7 @@ type state struct {
 }
 
 type cachedTable struct {
-	version uint64 // store.RegistryVersion
+	version uint64 // value of Store.RegistryVersion when the table was loaded
 	table   *table
 }
 

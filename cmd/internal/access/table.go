@@ -42,7 +42,7 @@ type user struct {
 type token struct {
 	Hash     string `json:"hash"`
 	Name     string `json:"name"`
-	Expires  int64  `json:"expires"`            // Unix seconds
+	Expires  int64  `json:"expires"`            // expiry time in Unix seconds
 	External Role   `json:"external,omitempty"` // role from an identity provider; None for a local user
 }
 
@@ -101,7 +101,8 @@ func (t *table) check() error {
 	return nil
 }
 
-// remove removes a user with all tokens. It also ends external logins with this name.
+// remove removes a user and all of the user's tokens. It also ends external logins with this
+// name.
 func (t *table) remove(name string) error {
 	_, exists := t.Users[name]
 	if t.revoke(func(k token) bool { return k.Name == name }) == 0 && !exists {
@@ -113,7 +114,7 @@ func (t *table) remove(name string) error {
 	return nil
 }
 
-// An update describes a change of one user. Zero fields change nothing.
+// An update describes a change of one user. Fields with a zero value are ignored.
 type update struct {
 	role     Role
 	secret   string        // the new password or token

@@ -17,7 +17,7 @@ func TestTokensExpire(t *testing.T) {
 		_, before := users.find(secret, start.Add(validity-time.Second))
 		_, after := users.find(secret, start.Add(validity))
 		if before != View || after != None {
-			t.Errorf("roles of the %s token before and after %v = %v, %v; want view, none", secret, validity, before, after)
+			t.Errorf("the %s token should expire after %v: role just before = %v, role at expiry = %v; want view and none", secret, validity, before, after)
 		}
 	}
 }

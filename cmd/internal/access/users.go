@@ -13,7 +13,7 @@ import (
 
 const (
 	maxRequest = 4 << 10
-	readWithin = 30 * time.Second // longer than a handler's work, because this deadline also cancels the request
+	readWithin = 30 * time.Second // must exceed a handler's run time, because the read deadline also cancels the request
 )
 
 var validName = regexp.MustCompile(`^[\pL\pN][\pL\pN._@-]{0,63}$`)
@@ -43,7 +43,8 @@ func (g *Guard) serve(h func(http.ResponseWriter, *http.Request) (any, error)) h
 	}
 }
 
-// available returns nil if the state is attached and the connection can carry secrets.
+// available returns nil if Attach has been called and the connection is secure enough for
+// passwords.
 func (g *Guard) available(r *http.Request) error {
 	switch {
 	case g.Exposed(r):
@@ -158,8 +159,8 @@ func (g *Guard) removeAll(_ http.ResponseWriter, r *http.Request) (any, error) {
 	}))
 }
 
-// changeAsAdmin checks the caller again, against the table that it changes. Otherwise a removed
-// admin could finish a slow request that adds a new admin.
+// changeAsAdmin edits the table after checking that the caller is still an admin. Without this
+// check, an admin who was removed during a slow request could still add a new admin.
 func (g *Guard) changeAsAdmin(r *http.Request, edit func(*table) error) (*table, error) {
 	s := g.state.Load()
 	return s.change(r.Context(), func(t *table) error {

@@ -9,11 +9,11 @@ type Audit struct {
 	Warning string       `json:"warning,omitempty"` // says why entries may be missing
 }
 
-// An AuditEntry records a change, a login, or a look at private data.
+// An AuditEntry records a change, a login, or an access to private data.
 type AuditEntry struct {
 	Seq     uint64    `json:"seq,omitempty"`
 	At      time.Time `json:"at"`
-	By      string    `json:"by"` // in brackets if the caller was not logged in
+	By      string    `json:"by"` // the caller's name; in brackets if the caller was not logged in
 	Address string    `json:"address"`
 	Node    string    `json:"node"`
 	Action  string    `json:"action"` // "login", or a route such as "POST brakes"

@@ -20,12 +20,12 @@ const (
 // A Client sends requests to the admin listener of one node.
 type Client struct {
 	Addr   string // host:port, a URL, or the path of a socket
-	Socket string // path of a socket that replaces Addr if it accepts connections
+	Socket string // path of a socket; if it accepts connections, it is used instead of Addr
 	CAFile string // PEM file of the trusted CAs; empty means the system's CAs
 	Tokens Tokens
-	HTTP   *http.Client // nil means a client that suits Addr and CAFile
+	HTTP   *http.Client // if nil, a client is built from Addr and CAFile
 
-	secret bool // the request or its response contains a secret
+	secret bool // true if the request or its response contains a secret
 }
 
 // Ask sends a request and decodes the response, with a timeout of 10 s. A non-nil body is sent

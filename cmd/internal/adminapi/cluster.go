@@ -28,7 +28,7 @@ type Member struct {
 	Addr    string `json:"addr"`
 	Voter   bool   `json:"voter"`
 	Leader  bool   `json:"leader"`
-	HeardMS int64  `json:"heard_ms"` // time since the member last responded to this node; -1 = never
+	HeardMS int64  `json:"heard_ms"` // milliseconds since the member last responded to this node; -1 if it never responded
 	Applied uint64 `json:"applied"`
 	Version uint64 `json:"version"` // highest cluster version that the member supports; 0 = unknown
 	ClockMS int64  `json:"clock_ms"`
@@ -46,7 +46,7 @@ func (c *Cluster) Member(id string) *Member {
 
 // MemberRequest is the body of the requests that change members, and of POST /v1/cluster/transfer.
 type MemberRequest struct {
-	Addr string `json:"addr,omitempty"` // used only by join
+	Addr string `json:"addr,omitempty"` // the new member's cluster address; used only by /v1/cluster/join
 	Node string `json:"node"`
 }
 
@@ -57,5 +57,5 @@ type Leader struct {
 
 // Left is the response to POST /v1/cluster/leave.
 type Left struct {
-	Left string `json:"left"` // the node's id
+	Left string `json:"left"` // id of the node that left the cluster
 }

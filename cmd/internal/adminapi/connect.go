@@ -39,7 +39,8 @@ func (c Client) Address() string {
 	return c.Socket
 }
 
-// isSocket reports whether addr is a path. "host:port/prefix" is not a path.
+// isSocket reports whether addr is the path of a socket. An address such as "host:port/prefix"
+// is not.
 func isSocket(addr string) bool {
 	return strings.HasPrefix(addr, "/") || strings.HasPrefix(addr, ".") || strings.HasSuffix(addr, ".sock") && !strings.Contains(addr, ":")
 }
@@ -68,7 +69,7 @@ func (c Client) AskSecret(ctx context.Context, method, path string, body, answer
 // send adds the token to req, and sends it to c.Addr.
 func (c Client) send(req *http.Request) (*http.Response, error) {
 	switch {
-	case isSocket(c.Addr): // needs no token
+	case isSocket(c.Addr): // the admin socket needs no token
 	case isPrivate(req.URL):
 		token, err := c.Tokens.read()
 		if err != nil {
@@ -78,7 +79,7 @@ func (c Client) send(req *http.Request) (*http.Response, error) {
 			req.Header.Set("Authorization", "Bearer "+token)
 			c.secret = true
 		}
-	case c.secret || c.Tokens.explicit(): // send the request without the saved token; the node might not require a login
+	case c.secret || c.Tokens.explicit(): // a saved token causes no error; it is just omitted, because the node may need no login
 		return nil, ErrUnencrypted
 	}
 	client, err := c.httpClient()
@@ -121,7 +122,8 @@ func (c Client) httpClient() (http.Client, error) {
 	return http.Client{Transport: transport}, nil
 }
 
-// connectionAdvice returns the next step after a failed connection, as a suffix for the error.
+// connectionAdvice returns advice for the operator after a failed connection. The text is
+// appended to the error.
 func connectionAdvice(err error) string {
 	switch {
 	case errors.Is(err, syscall.ECONNREFUSED), errors.Is(err, os.ErrNotExist):
@@ -138,7 +140,8 @@ func connectionAdvice(err error) string {
 	return ""
 }
 
-// refusalAdvice returns the next step after a refused request, as a suffix for the error.
+// refusalAdvice returns advice for the operator after a refused request. The text is appended
+// to the error.
 func (c Client) refusalAdvice(req *http.Request, status int, body string) string {
 	switch {
 	case status == http.StatusBadRequest && strings.Contains(body, "HTTP request to an HTTPS server"):

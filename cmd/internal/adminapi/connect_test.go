@@ -57,7 +57,7 @@ func TestClientConnects(t *testing.T) {
 		{Client{Addr: "node.test", HTTP: toPlain, secret: true}, "only over TLS"},
 	} {
 		if body, err := tt.client.Get(t.Context(), "/"); !strings.Contains(fmt.Sprint(string(body), err), tt.want) {
-			t.Errorf("%+v: body %q, error %v; want %q", tt.client, body, err, tt.want)
+			t.Errorf("client %+v: body = %q, error = %v; want one of them to contain %q", tt.client, body, err, tt.want)
 		}
 	}
 }

@@ -2,7 +2,7 @@ package adminapi
 
 // DrainRequest is the body of POST /v1/drain.
 type DrainRequest struct {
-	GraceMS int64 `json:"grace_ms"` // how long /readyz fails before the clients are moved
+	GraceMS int64 `json:"grace_ms"` // delay between reporting "not ready" on /readyz and moving the clients
 	Force   bool  `json:"force"`    // drain the node even if no other node is ready
 }
 
@@ -10,7 +10,7 @@ type DrainRequest struct {
 type Drain struct {
 	Node     string `json:"node"`
 	Draining bool   `json:"draining"`
-	Empty    bool   `json:"empty"` // the drain is complete, so a stop affects no client
+	Empty    bool   `json:"empty"` // true if the drain is complete, so stopping the node affects no client
 	Leader   bool   `json:"leader"`
 	SMPP     int    `json:"smpp_connections"`
 	HTTP     int    `json:"http_connections"`

@@ -11,13 +11,13 @@ const DefaultCandidates = 3
 // ExplainRequest is the body of POST /v1/explain. The text is in the body because proxies log URLs.
 type ExplainRequest struct {
 	Text       string `json:"text"`
-	Account    string `json:"account,omitempty"`   // system_id; empty allows all templates and signatures
+	Account    string `json:"account,omitempty"`   // a system_id; if empty, all templates and signatures are allowed
 	SignName   string `json:"sign_name,omitempty"` // used if the text has no signature; defaults to the account's sign_name
 	Candidates int    `json:"candidates"`          // maximum number of similar templates to list
 
 	// If Messages is not nil, Text is ignored and the response is a [Preview].
 	Messages []PlannedMessage `json:"messages,omitzero"`
-	Template string           `json:"template,omitempty"` // TemplateCode of all Messages; empty = match their texts
+	Template string           `json:"template,omitempty"` // TemplateCode for all Messages; if empty, each text is matched against the templates
 }
 
 // A PlannedMessage has a text, or the parameters of the request's template.
@@ -31,13 +31,13 @@ type PlannedMessage struct {
 type Preview struct {
 	CountryCode string           `json:"country_code"`        // the account's default country code
 	Variables   []string         `json:"variables,omitempty"` // variables of the request's template
-	Messages    []MessagePreview `json:"messages"`            // in the order of the request
+	Messages    []MessagePreview `json:"messages"`            // same order as ExplainRequest.Messages
 }
 
 // A MessagePreview holds the text and price of a message, or the reason for its refusal.
 type MessagePreview struct {
-	Phone    string         `json:"phone,omitempty"` // normalized
-	Text     string         `json:"text,omitempty"`  // includes the signature
+	Phone    string         `json:"phone,omitempty"` // normalized phone number
+	Text     string         `json:"text,omitempty"`  // full text, including the signature
 	Segments int            `json:"segments"`
 	Cost     billing.Amount `json:"cost"`
 	Refused  string         `json:"refused,omitempty"`

@@ -19,13 +19,13 @@ type Message struct {
 	Progress string          `json:"progress"` // waiting, sent, delivered, failed or unknown
 	Steps    []journal.Event `json:"steps"`
 	Missing  []journal.Gap   `json:"missing"`          // periods for which the journal may lack steps
-	Purged   bool            `json:"purged,omitempty"` // only the journal still has the message
+	Purged   bool            `json:"purged,omitempty"` // true if the message remains only in the journal
 }
 
 // MessageNotFound is the response to GET /v1/messages/{id} with status 404.
 type MessageNotFound struct {
 	Error   string        `json:"error"`
-	Missing []journal.Gap `json:"missing,omitempty"` // the message may have been accepted in these periods
+	Missing []journal.Gap `json:"missing,omitempty"` // gaps in the journal; the message may have been accepted during one of them
 }
 
 // NoMessage returns a MessageNotFound. Its error text mentions the gaps, for tools that print only that text.

@@ -20,7 +20,7 @@ import (
 
 // An operation describes one route of the admin listener.
 type operation struct {
-	pattern string // as in the mux; a pattern without a method is documented as GET
+	pattern string // ServeMux pattern; a pattern without a method is documented as GET
 	id      string // method name in generated clients
 	summary string
 	query   string // names of the query parameters, separated by spaces; a required one ends with "!"

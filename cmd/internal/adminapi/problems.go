@@ -24,7 +24,7 @@ type Problems struct {
 	Unanswered []string  `json:"unanswered,omitempty"` // members whose metrics are missing from the evaluation
 }
 
-// Problem is an alert of configs/alerts.yml whose condition holds for one object.
+// A Problem is an alert of configs/alerts.yml whose condition is true for one object.
 type Problem struct {
 	Name     string    `json:"name"`             // the alert's name, such as SmppbridgeNodeDown
 	Severity string    `json:"severity"`         // "serious" or "warning"
@@ -32,7 +32,7 @@ type Problem struct {
 	Object   string    `json:"object,omitempty"` // name of the node, route, account or template
 	Since    time.Time `json:"since"`
 	Value    float64   `json:"value"`   // the measured share, count, seconds or bytes
-	Pending  bool      `json:"pending"` // the condition has held for less than the alert's "for" duration
-	English  string    `json:"en"`      // one sentence without a full stop
+	Pending  bool      `json:"pending"` // true if the problem is newer than the alert's "for" duration
+	English  string    `json:"en"`      // description in one sentence, without a final period
 	Chinese  string    `json:"zh"`
 }

@@ -12,7 +12,7 @@ type Names map[string][]string
 // LogLevelRequest is the body of POST /v1/loglevel.
 type LogLevelRequest struct {
 	Level   string `json:"level"`   // debug, info, warn or error
-	Seconds int    `json:"seconds"` // 1 to 86,400
+	Seconds int    `json:"seconds"` // how long the level applies; from 1 to 86,400
 }
 
 // LogLevel is the response to GET, POST and DELETE /v1/loglevel.
@@ -23,8 +23,8 @@ type LogLevel struct {
 	Until      time.Time `json:"until,omitzero"` // when the configured level applies again
 }
 
-// Setup is the response to GET /v1/setup: the settings that a running node uses. They can differ
-// from its files.
+// Setup is the response to GET /v1/setup. It holds the settings of the running node, which can
+// differ from the configuration files.
 type Setup struct {
 	DataDir   string            `json:"data_dir"`
 	Listeners map[string]string `json:"listeners"`  // addresses by configuration key
@@ -37,10 +37,10 @@ const KindQueue = "queue"
 
 // An Endpoint is a server that a node connects to.
 type Endpoint struct {
-	Name        string `json:"name"`        // such as "route main"
+	Name        string `json:"name"`        // display name, such as "route main"
 	Kind        string `json:"kind"`        // a route's kind, or KindQueue
 	Addr        string `json:"addr"`        // host[:port]
-	Plain       bool   `json:"plain"`       // without TLS
+	Plain       bool   `json:"plain"`       // true if the connection does not use TLS
 	Credentials string `json:"credentials"` // name of an entry in the node's configuration
 	Connections int    `json:"connections"` // maximum number of concurrent calls
 }

@@ -17,7 +17,7 @@ const (
 	// TokenHeader precedes the token in a token file, so that `curl -H @FILE` can read the file.
 	TokenHeader = "Authorization: Bearer "
 
-	maxTokenFile = 4096 // bytes
+	maxTokenFile = 4096 // maximum size of a token file, in bytes
 )
 
 var tokenLine = regexp.MustCompile(`^\s*(?i:authorization:\s*)?(?i:bearer\s+)?(smppb_[!-~]+)\s*$`)
@@ -29,7 +29,7 @@ type Tokens struct {
 	Saved string // path of the file that `smppctl login` writes; the file may be missing
 }
 
-// UserTokens returns the sources in the user's environment and configuration directory.
+// UserTokens returns the token sources in the user's environment and configuration directory.
 func UserTokens() Tokens {
 	t := Tokens{Value: os.Getenv(TokenEnv)}
 	if dir, err := os.UserConfigDir(); err == nil {
@@ -62,10 +62,10 @@ func (t Tokens) read() (token string, err error) {
 	if err != nil && t.explicit() {
 		return "", fmt.Errorf("%s: %w", source, err)
 	}
-	return token, nil // an unreadable saved token counts as no login
+	return token, nil // if the saved token is unreadable, the user is treated as logged out
 }
 
-// Save replaces the file t.Saved with a file of mode 0600.
+// Save writes the token to the file t.Saved, with mode 0600. It replaces an existing file.
 func (t Tokens) Save(token string) error {
 	if t.Saved == "" {
 		return errors.New("set HOME or XDG_CONFIG_HOME")

@@ -17,7 +17,7 @@ type Trial struct {
 	Usual   TrialResults `json:"usual"` // results of the 24 hours before the trial
 
 	Unanswered []string `json:"unanswered,omitempty"` // nodes whose refused submits are not counted
-	Incomplete string   `json:"incomplete,omitempty"` // why the counts may lack messages
+	Incomplete string   `json:"incomplete,omitempty"` // reason why some messages may not be counted
 }
 
 // TrialResults counts the delivered messages, failed messages and refused submits of an account.

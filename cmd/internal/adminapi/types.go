@@ -18,7 +18,7 @@ type Error struct {
 
 // Brakes is the response to GET /v1/brakes, which lists the pauses.
 type Brakes struct {
-	Paused bool           `json:"paused"` // all sending is paused on this node; see /v1/pause
+	Paused bool           `json:"paused"` // true if all sending is paused on this node; see /v1/pause
 	Brakes []bridge.Brake `json:"brakes"`
 }
 
@@ -105,7 +105,7 @@ type OptOuts struct {
 type OptOut struct {
 	Phone string    `json:"phone"` // masked unless the request has full=true
 	Since time.Time `json:"since"`
-	By    string    `json:"by"` // "message" or "operator"
+	By    string    `json:"by"` // source of the opt-out: "message" or "operator"
 }
 
 // OptOutRequest is the body of POST /v1/optouts: numbers to add, or to remove.

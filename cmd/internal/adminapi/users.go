@@ -36,7 +36,7 @@ type UserRequest struct {
 
 // UserChange is the body of POST /v1/users/{name}. The response is a [User].
 type UserChange struct {
-	Role     string `json:"role,omitempty"`     // empty = unchanged
+	Role     string `json:"role,omitempty"`     // new role; if empty, the role does not change
 	Password bool   `json:"password,omitempty"` // create a new random password
 	Token    bool   `json:"token,omitempty"`    // create a new token
 	Expires  string `json:"expires,omitempty"`  // validity of the token, such as 2160h; default one year
@@ -46,7 +46,7 @@ type UserChange struct {
 type User struct {
 	Name    string    `json:"name"`
 	Role    string    `json:"role"`
-	Token   bool      `json:"token"`            // the user has a token instead of a password
+	Token   bool      `json:"token"`            // true if the user has a token instead of a password
 	Expires time.Time `json:"expires,omitzero"` // expiry time of the newest token
 	Secret  string    `json:"secret,omitempty"` // the password or token that this request created
 }

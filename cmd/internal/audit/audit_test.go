@@ -33,7 +33,7 @@ func startCluster(t *testing.T, nodes int) *clustertest.Cluster {
 	t.Parallel()
 	c := clustertest.New(t, nodes, func(*cluster.Config) {})
 	for i := range nodes {
-		c.Eventually("the latest version", func() bool { return c.Store(i).ClusterVersion() == store.Version })
+		c.Eventually("the cluster to reach the latest version", func() bool { return c.Store(i).ClusterVersion() == store.Version })
 	}
 	return c
 }
@@ -103,10 +103,10 @@ func TestWithoutMajority(t *testing.T) {
 	users, noUsers := openLog(c, 0, true), openLog(c, 0, false)
 	c.Stop(1)
 	c.Stop(2)
-	c.Eventually("no leader", func() bool { return c.Node(0).LeaderID() == "" })
+	c.Eventually("the node to lose its leader", func() bool { return c.Node(0).LeaderID() == "" })
 	got := []int{call(users, "POST /v1/drain", "").Code, call(users, "POST /v1/pause", "").Code, call(noUsers, "GET /v1/cluster/snapshot", "").Code}
 	if want := []int{503, 200, 200}; !slices.Equal(got, want) {
-		t.Errorf("statuses = %v, want %v", got, want)
+		t.Errorf("HTTP statuses of drain, pause and snapshot = %v, want %v", got, want)
 	}
 	c.Start(1)
 	list(t, users, "")
@@ -128,7 +128,7 @@ func TestFloodOfFailedLogins(t *testing.T) {
 	minutes, queued := int(a.now().Unix()/60-first+1), len(a.queued())
 	list(t, a, "")
 	if _, got := list(t, b, "by=duty1"); len(got) == 0 || max(len(got), queued) > minutes {
-		t.Errorf("stored entries = %d, queued = %d; want 1 to %d", len(got), queued, minutes)
+		t.Errorf("stored entries = %d, queued entries = %d; want at least one stored entry, and at most %d of each kind", len(got), queued, minutes)
 	}
 }
 

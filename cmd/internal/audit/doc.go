@@ -1,10 +1,11 @@
-// Package audit records who changed what on the admin listener. README.md describes the entries.
+// Package audit records the changes that users make through the admin listener. README.md
+// describes the entries.
 //
-// The entries are replicated state (store.Audit). So they reach a new node with its snapshot,
-// and do not depend on the journal.
+// The entries are part of the replicated state (store.Audit). So a new node receives them in
+// its snapshot, and they do not depend on the journal.
 //
-//	log.go       commits entries, and queues them while that is impossible
-//	handler.go   the middleware: which requests get an entry, and which may run without one
-//	request.go   takes target and reason from a request, without private data
-//	list.go      GET /v1/audit
+//	log.go       commits entries, and queues them while commits fail
+//	handler.go   decides which requests get an entry, and which must wait for its commit
+//	request.go   extracts the target and the reason from a request, without private data
+//	list.go      serves GET /v1/audit
 package audit

@@ -19,10 +19,10 @@ import (
 
 const (
 	commitWithin = 5 * time.Second // commit timeout for an entry that must be stored before its action runs
-	tryWithin    = time.Second     // timeout for an entry that can be queued
+	tryWithin    = time.Second     // commit timeout for an entry that can be queued after a failure
 	retryEvery   = time.Second
 
-	maxQueued       = 4096    // maximum number of queued entries; failed logins can use half of it
+	maxQueued       = 4096    // maximum number of queued entries; failed logins can fill at most half of the queue
 	maxFailedLogins = 100_000 // maximum number of stored entries for failed logins
 )
 
@@ -38,10 +38,10 @@ type Config struct {
 	Required func(*http.Request) bool
 }
 
-// A Log is a node's access to the audit log. It is safe for concurrent use.
+// A Log reads and writes the cluster's audit log on one node. It is safe for concurrent use.
 type Log struct {
 	cfg     Config
-	replica atomic.Pointer[replica] // nil before Open
+	replica atomic.Pointer[replica] // nil until Open is called
 
 	mu     sync.Mutex
 	queue  []*store.Audit  // guarded by mu; entries that are not committed yet, oldest first
@@ -98,7 +98,7 @@ func (l *Log) commit(ctx context.Context, c *store.Audit, timeout time.Duration)
 	switch {
 	case r == nil:
 		return store.ErrNotProposed
-	case r.store.ClusterVersion() < store.AuditVersion: // Propose would count a refusal in its metrics
+	case r.store.ClusterVersion() < store.AuditVersion: // checked here, because Propose would count the refusal in its metrics
 		return cluster.ErrVersion
 	}
 	ctx, cancel := context.WithTimeout(ctx, timeout)
@@ -114,25 +114,27 @@ func (l *Log) now() time.Time {
 	return time.Now()
 }
 
-// command completes an entry and encodes it.
+// command adds the time and the node to an entry, and returns the store command for it.
 func (l *Log) command(e adminapi.AuditEntry) *store.Audit {
 	e.At, e.Node = l.now().UTC().Truncate(time.Millisecond), l.cfg.Node
 	if r := l.replica.Load(); r != nil {
 		e.Node = r.cluster.ID() // the data directory can override the configured id
 	}
 	e.By, e.Address, e.Target, e.Reason = shorten(e.By), shorten(e.Address), shorten(e.Target), shorten(maskNumbers(e.Reason))
-	entry, _ := json.Marshal(e) // strings and the current time always encode
+	entry, _ := json.Marshal(e) // cannot fail for strings and the current time
 	return &store.Audit{ID: rand.Uint64(), Entry: entry, KeepFor: l.cfg.Retention.Milliseconds()}
 }
 
-// Record commits an entry, or queues it if that is not possible at once. It sets At and Node.
+// Record commits an entry. If the commit fails or is slow, Record queues the entry. It sets the
+// fields At and Node.
 func (l *Log) Record(ctx context.Context, e adminapi.AuditEntry) {
 	if c := l.command(e); l.commit(ctx, c, tryWithin) != nil {
 		l.enqueue(c)
 	}
 }
 
-// enqueue also logs the entry, because a restart loses the queue.
+// enqueue queues an entry for a later commit. It also writes the entry to the node's log,
+// because the queue does not survive a restart.
 func (l *Log) enqueue(c *store.Audit) {
 	l.mu.Lock()
 	fits := len(l.queue) < maxQueued

@@ -90,7 +90,8 @@ func target(pattern string, u *url.URL, b *requestBody) string {
 // The leading zero distinguishes it from an international phone number of ten digits.
 var numericMessageID = regexp.MustCompile(`^0\d{9}(\.\d{1,10})?$`)
 
-// maskField is like maskNumbers, but keeps a message_id in the fields that name a message.
+// maskField is like maskNumbers, but does not mask a message_id in the fields "id" and
+// "same_phone".
 func maskField(key, value string) string {
 	if (key == "id" || key == "same_phone") && numericMessageID.MatchString(value) {
 		return value

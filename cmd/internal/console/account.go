@@ -45,7 +45,7 @@ func accountPage(r *request) error {
 	v.Heading = objectHeading(r, title, accountStatus(a.Pause, a.Blocked), v.Problems)
 	v.Traffic = r.traffic(journal.Filter{Account: id})
 	v.Traffic.markFigures(v.Problems)
-	v.Traffic.Figures[2], v.Traffic.Figures[3] = accountFigures(r, a, v.Problems) // replaces "open" and "time to the phone"
+	v.Traffic.Figures[2], v.Traffic.Figures[3] = accountFigures(r, a, v.Problems) // replaces the figures for open messages and delivery time
 	for _, p := range a.Problems {
 		if p.Operation == refusal.OpSubmit {
 			v.Refusals = append(v.Refusals, refusalRow{p, refusedURL(r, id, p.Reason)})
@@ -64,8 +64,8 @@ func accountPage(r *request) error {
 	return r.render(page{Template: "account.html", Title: title, Refresh: statusInterval, View: v})
 }
 
-// objectHeading returns the first sentence about an account or template. The optional status is
-// the key of a word.
+// objectHeading returns the heading for the page of an account or template. The optional status
+// is a translation key.
 func objectHeading(r *request, title, status string, problems problemList) string {
 	switch {
 	case status != "":

@@ -13,7 +13,7 @@ import (
 
 const (
 	recordSeconds = 60
-	largeBacklog  = 5000 // waiting messages
+	largeBacklog  = 5000 // number of waiting messages at which countWaiting starts to use a cached count
 )
 
 // cancelPanel offers to cancel the messages that are waiting. If there are none, the panel has no URL.
@@ -45,7 +45,8 @@ func countWaiting(r *request, systemID string) (waiting bridge.Cancelled, err er
 	return waiting, err
 }
 
-// cancelWaiting does not cancel messages that were accepted after the panel counted them.
+// cancelWaiting cancels the waiting messages that the confirmation panel counted. Newer
+// messages are not affected.
 func cancelWaiting(r *request) error {
 	if _, err := r.confirmedCount(); err != nil {
 		return err
@@ -62,7 +63,8 @@ func cancelWaiting(r *request) error {
 	return r.redirect(fmt.Sprint(accountURL(selection.Account), "?cancelled=", done.Cancelled))
 }
 
-// hiddenTime reads a required time from a panel. A zero time would widen the selection.
+// hiddenTime reads a required time from a hidden form field. It refuses the zero time, which
+// would select more messages than the user confirmed.
 func hiddenTime(r *request, name string) (time.Time, error) {
 	t, err := time.Parse(time.RFC3339Nano, r.PostFormValue(name))
 	if err != nil || t.IsZero() {

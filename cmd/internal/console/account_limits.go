@@ -10,8 +10,8 @@ import (
 // A limitRow shows how much of an account's limit is used.
 type limitRow struct {
 	Name, Used, Limit string
-	URL               string // empty if no list has the counted items
-	Percent           int    // from 0 to 100
+	URL               string // link to the counted messages; empty if no page lists them
+	Percent           int    // used share of the limit, from 0 to 100
 }
 
 func limitRows(r *request, a *accounts.Account) (rows []limitRow) {

@@ -14,7 +14,8 @@ type refusedView struct {
 	Account, Older string
 }
 
-// refusedURL links to the refused submits of the last 24 hours that have one reason.
+// refusedURL returns a link to the submits that were refused for the given reason in the last
+// 24 hours.
 func refusedURL(r *request, systemID, reason string) string {
 	since := r.now.Add(-24 * time.Hour).Truncate(time.Minute)
 	return accountURL(systemID) + "/refused?" + url.Values{"reason": {reason}, "since": {filterTime(since)}}.Encode()

@@ -23,7 +23,7 @@ func accountsPage(r *request) error {
 	return r.render(page{Template: "accounts.html", Title: r.t("nav.accounts"), Refresh: everyMinute, View: accountsView{table, problems}})
 }
 
-// An accountsTable is the dot of the block "accounts-table".
+// An accountsTable is the data for the template block "accounts-table".
 type accountsTable struct {
 	ranking
 	Unanswered []gather.Unanswered
@@ -42,8 +42,8 @@ type accountSummaries struct {
 	Unanswered []gather.Unanswered `json:"unanswered"`
 }
 
-// newAccountsTable returns the worst accounts whose names contain the search text. The period
-// has only Since and Before.
+// newAccountsTable lists the accounts whose names contain the search text. Accounts with
+// problems come first. In the period filter, only Since and Before may be set.
 func newAccountsTable(r *request, period journal.Filter, problems []adminapi.Problem, search string, limit int) (accountsTable, error) {
 	var report accountSummaries
 	if err := r.shared(everyMinute, "/v1/accounts", nil, &report); err != nil {
@@ -57,7 +57,8 @@ func newAccountsTable(r *request, period journal.Filter, problems []adminapi.Pro
 	return table, nil
 }
 
-// accountStatus returns the key of a word if the account cannot send.
+// accountStatus returns a translation key that says why the account cannot send, or "" if it
+// can send.
 func accountStatus(pause *policy.Pause, blocked []string) string {
 	switch {
 	case pause != nil:

@@ -14,7 +14,7 @@ func TestEachRefusalHasWords(t *testing.T) {
 	}
 	for _, reason := range refusal.All() {
 		if pair := words["refusal."+reason.Name]; pair[0] == "" || pair[1] == "" {
-			t.Errorf("words for the refusal %s = %q, want English and Chinese", reason.Name, pair)
+			t.Errorf("translations of the refusal %s = %q, want English and Chinese", reason.Name, pair)
 		}
 	}
 }
@@ -22,6 +22,6 @@ func TestEachRefusalHasWords(t *testing.T) {
 func TestShareCurveOmitsIntervalsWithoutResults(t *testing.T) {
 	got := shareCurve([]journal.Sums{{Ended: 4, Delivered: 4}, {Ended: 4, Delivered: 1}, {Accepted: 3}, {Ended: 1}})
 	if want := "M0 0.0h1V75.0h1M3 100.0h1"; got != want {
-		t.Errorf("path = %q, want %q", got, want)
+		t.Errorf("SVG path = %q, want %q", got, want)
 	}
 }

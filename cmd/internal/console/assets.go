@@ -12,7 +12,7 @@ const baseStyles = "static/base.css"
 
 // addAssets serves the style sheet, the script and the icon. They need no login.
 func (c *Console) addAssets() {
-	styles, _ := fs.Glob(embedded, "static/*.css") // the pattern is valid
+	styles, _ := fs.Glob(embedded, "static/*.css") // cannot fail, because the pattern is valid
 	styles = slices.DeleteFunc(styles, func(name string) bool { return name == baseStyles })
 	c.assets = map[string]string{
 		"css": c.addAsset("console.css", "text/css; charset=utf-8", append(joinFiles(baseStyles), joinFiles(styles...)...)),
@@ -21,8 +21,9 @@ func (c *Console) addAssets() {
 	}
 }
 
-// addAsset returns the file's URL, which contains a hash of the content. During an upgrade, a page
-// from another node can request another hash. That response must not be cached.
+// addAsset serves a file and returns its URL, which contains a hash of the content. During an
+// upgrade, a page from another node can request the file with a different hash. Browsers must
+// not cache the response to such a request.
 func (c *Console) addAsset(name, contentType string, content []byte) string {
 	path := fmt.Sprintf("/assets/%.6x/%s", sha256.Sum256(content), name)
 	c.mux.HandleFunc("GET /assets/{hash}/"+name, func(w http.ResponseWriter, r *http.Request) {

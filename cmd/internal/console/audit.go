@@ -24,7 +24,8 @@ type auditView struct {
 	Warning   string
 }
 
-// auditPage also serves its filter form. The form uses POST, so that no user name appears in a URL.
+// auditPage shows the audit log and handles its filter form. The form uses POST, so that no
+// user name appears in a URL.
 func auditPage(r *request) error {
 	since, err := humantime.Parse(cmp.Or(r.FormValue("since"), "today"), r.now)
 	if err != nil {

@@ -21,10 +21,10 @@ type queryKey struct {
 type cachedQuery struct {
 	at     time.Time
 	result func() ([]byte, error) // the first call runs the query, and other calls wait for it
-	size   int                    // in bytes; guarded by queryCache.mu
+	size   int                    // size of the query and its result in bytes; guarded by queryCache.mu
 }
 
-// A queryCache holds the query results that viewers share. It keeps no errors.
+// A queryCache holds the query results that viewers share. Errors are not cached.
 type queryCache struct {
 	mu      sync.Mutex
 	queries map[queryKey]*cachedQuery // guarded by mu

@@ -17,6 +17,6 @@ func TestCacheDoesNotKeepAPanic(t *testing.T) {
 		t.Error("the first query did not panic")
 	}
 	if got := panicOf(func() ([]byte, error) { return nil, nil }); got != nil {
-		t.Errorf("panic of the second query = %v, want none", got)
+		t.Errorf("the second query panicked with %v, want no panic", got)
 	}
 }

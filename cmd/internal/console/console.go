@@ -28,7 +28,7 @@ const (
 type Config struct {
 	API     http.Handler // the admin API; it reads the caller from the request's context
 	Guard   *access.Guard
-	OIDC    bool // the login page offers OpenID Connect
+	OIDC    bool // true if the login page offers OpenID Connect
 	Node    string
 	Version string
 	Log     *slog.Logger
@@ -39,12 +39,12 @@ type Config struct {
 type Console struct {
 	cfg       Config
 	mux       *http.ServeMux
-	languages map[string]*language // by code
-	assets    map[string]string    // URL by file extension
+	languages map[string]*language // keyed by language code
+	assets    map[string]string    // URL of each asset, keyed by file extension
 	cache     queryCache
 }
 
-// New parses the embedded templates and words.
+// New returns a Console. It parses the embedded templates and translations.
 func New(cfg Config) (*Console, error) {
 	languages, err := loadLanguages()
 	if err != nil {
@@ -148,7 +148,7 @@ type errorView struct {
 	Title, Text string
 	Back        string
 	Unavailable bool
-	Change      bool // the failed request was a form
+	Change      bool // true if the failed request submitted a form
 }
 
 func (r *request) showError(err error) {
@@ -157,7 +157,7 @@ func (r *request) showError(err error) {
 		Unavailable: status >= http.StatusInternalServerError, Change: r.Method == http.MethodPost}
 	switch {
 	case status == http.StatusUnauthorized:
-		_ = r.redirect("/login?next=" + url.QueryEscape(r.returnPath())) // never fails
+		_ = r.redirect("/login?next=" + url.QueryEscape(r.returnPath())) // redirect always returns nil
 		return
 	case status == http.StatusInternalServerError && r.Context().Err() == nil:
 		r.console.cfg.Log.Error("console page failed", "page", r.Pattern, "err", err)

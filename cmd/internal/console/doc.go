@@ -1,8 +1,8 @@
 // Package console serves the web console on the admin listener. Its pages read and change data
-// by calling the admin API in-process as the logged-in user. So the API's roles, masking and audit
-// log also apply to the pages.
+// by calling the admin API in-process as the logged-in user. So the API's roles, masking and
+// audit log also apply to the pages.
 //
-// A page consists of a line in pages.go, a function, a template and its words:
+// Each page has a route in pages.go, an HTML template, translations, and a function like this:
 //
 //	func nodesPage(r *request) error {
 //		var view nodesView
@@ -12,12 +12,14 @@
 //		return r.render(page{Template: "nodes.html", Title: r.t("nav.nodes"), Refresh: statusInterval, View: view})
 //	}
 //
-// A file templates/NAME.html holds the content of <main>, and its dot is the View. All templates
-// share their defined blocks. format.go lists the template functions. On a page with Refresh, the
-// script replaces each element that has an id and the attribute data-live.
+// The template templates/NAME.html produces the content of <main> from the data in page.View.
+// Each template can use the blocks that other templates define. format.go lists the template
+// functions. If page.Refresh is set, a script regularly updates each element that has an id and
+// the attribute data-live.
 //
-// A file words/NAME.yaml has English and Chinese side by side. {1} is the first argument. An
-// optional key with the suffix ".one" is used if the first argument is the number 1:
+// The files words/NAME.yaml map translation keys to English and Chinese texts. {1} stands for
+// the first argument. If that argument is the number 1, the optional key with the suffix ".one"
+// is used:
 //
 //	nodes.down: ["{1} nodes are down", "{1} 个节点已停止"]
 //	nodes.down.one: ["1 node is down", "1 个节点已停止"]
@@ -32,10 +34,10 @@
 //	cache.go    query results that all viewers share
 //	render.go   templates and layout
 //	panel.go    the confirmation panel of a change
-//	words.go    the two languages
+//	words.go    English and Chinese translations
 //	format.go   numbers, times and the template functions
 //	assets.go   style sheet, script and icon
 //	login.go    login, logout, language and theme
 //
-// Each other file is named after its page or block.
+// The other files are named after their page or template block.
 package console

@@ -21,7 +21,7 @@ func (l *language) templateFuncs() template.FuncMap {
 		"percent":  formatPercent,
 		"clock":    formatClock,
 		"dateTime": formatDateTime,
-		"segment":  url.PathEscape, // for a name in the path of a link
+		"segment":  url.PathEscape, // escapes a name for use in a URL path
 	}
 }
 

@@ -32,7 +32,7 @@ func TestWordFilesAreConsistent(t *testing.T) {
 				t.Errorf("key %s is in both %s and %s", key, fileOf[key], name)
 			}
 			if fileOf[key] = name; !slices.Equal(placeholders(pair[0]), placeholders(pair[1])) {
-				t.Errorf("the languages of %s have different placeholders: %q", key, pair)
+				t.Errorf("the translations of %s have different placeholders: %q", key, pair)
 			}
 		}
 	}
@@ -56,7 +56,7 @@ func TestViewersShareQueries(t *testing.T) {
 		}
 		check := func(when string, want int) {
 			if _, _ = cache.get(key, time.Now(), load); loads != want {
-				t.Errorf("queries %s = %d, want %d", when, loads, want)
+				t.Errorf("total number of executed queries %s = %d, want %d", when, loads, want)
 			}
 		}
 		check("for the first viewer", 1)
@@ -94,7 +94,7 @@ func TestAuditPaging(t *testing.T) {
 			view.add([]adminapi.AuditEntry{{Seq: seq + 1}}, below)
 		}
 		if got := [2]uint64{uint64(len(view.Entries)), view.Older}; got != want {
-			t.Errorf("rows and next page below %d = %v, want %v", below, got, want)
+			t.Errorf("page of entries below Seq %d: [number of rows, cursor of the next page] = %v, want %v", below, got, want)
 		}
 	}
 }

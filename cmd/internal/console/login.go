@@ -9,7 +9,7 @@ import (
 )
 
 const (
-	preferencePrefix  = "smppbridge_" // of the cookie names
+	preferencePrefix  = "smppbridge_" // prefix of the cookie names for language and theme
 	preferenceSeconds = 365 * 24 * 60 * 60
 )
 

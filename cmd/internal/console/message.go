@@ -43,7 +43,7 @@ func messagePage(r *request) error {
 	v.URL, v.Day, v.Notes = messageURL(v.Record), formatTime(v.AcceptedAt, time.DateOnly), missingRecordNotes(r, missing)
 	v.Spans, v.Timeline = timeSpans(r, v.Record), messageTimeline(r, v.Record)
 	v.Summary = summarizeMessage(r, v.Record, live)
-	approvals, _ := templateApprovals(r) // the name is optional
+	approvals, _ := templateApprovals(r) // on error, the page omits the template's name
 	v.TemplateName = templateName(approvals[v.Template])
 	p := page{Template: "message.html", Title: r.t("message.title", v.MessageID), View: &v}
 	open := v.State == journal.StateWaiting || v.State == journal.StateSent
@@ -60,9 +60,9 @@ func messagePage(r *request) error {
 	return r.render(p)
 }
 
-// load reads the message from the journal and from the replicated state. Only the state knows why
-// a message waits, and it is correct even if the journal has a gap or is disabled. If neither has
-// the message, v.MessageID stays empty.
+// load reads the message from the journal and from the replicated state. Only the replicated
+// state shows why a message is waiting. It is also correct if the journal has a gap or is
+// disabled. If the message is not found, v.MessageID stays empty.
 func (v *messageView) load(r *request) (live adminapi.Message, missing []journal.Gap, err error) {
 	ref := r.PathValue("id")
 	found, err := findMessages(r, journal.Query{Filter: journal.Filter{ID: ref}, Steps: true, Unmasked: v.Unmasked, Limit: maxSharingID})
@@ -84,10 +84,11 @@ func (v *messageView) load(r *request) (live adminapi.Message, missing []journal
 	case v.Number == 0 && status >= http.StatusInternalServerError:
 		return live, nil, err
 	}
-	return adminapi.Message{}, found.Missing, nil // the state lacks the message, or has another with the same id
+	return adminapi.Message{}, found.Missing, nil // the replicated state has no such message, or its id belongs to a different message there
 }
 
-// maxSharingID exceeds the number of destinations of a submit_multi, which share one message_id.
+// maxSharingID limits a search by message_id. It is large enough for all destinations of a
+// submit_multi, which share one id.
 const maxSharingID = 300
 
 func (v *messageView) copyState(m adminapi.Message) {

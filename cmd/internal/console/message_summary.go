@@ -15,10 +15,11 @@ import (
 type messageSummary struct {
 	Heading  string
 	Details  []string
-	Customer string // names no template, account or carrier code
+	Customer string // explanation for the customer, without template, account or carrier code
 }
 
-// customerAdvice maps an err to a key "customer.advice.*". Other errors are not caused by the phone.
+// customerAdvice maps a receipt's err code to the suffix of a translation key
+// "customer.advice.*". It lists only errors that are specific to the recipient's phone.
 var customerAdvice = map[string]string{
 	"033": "number", "102": "number", "101": "reach", "104": "reach", "103": "carrier", "106": "carrier", "115": "carrier",
 	"038": "limit", "039": "limit", "040": "limit", "105": "limit", "107": "opted_out",
@@ -48,7 +49,8 @@ func summarizeMessage(r *request, m journal.Record, live adminapi.Message) messa
 	return s
 }
 
-// explainWaits names a time only if every reason for waiting has a known end.
+// explainWaits adds the reasons why a message is waiting. The heading shows an end time only if
+// the end of every wait is known.
 func (s *messageSummary) explainWaits(r *request, live adminapi.Message) {
 	var ends []time.Time
 	for _, w := range *live.Waits {

@@ -22,7 +22,7 @@ func TestMessageSummaryNamesTheCause(t *testing.T) {
 	for _, c := range []struct {
 		state, err, steps string
 		waits             []bridge.Wait
-		want              string // texts, separated by "|"
+		want              string // expected substrings, separated by "|"
 	}{
 		{"delivered", "", "3 change accepted limit 48600\n48600 call\n48700 answer accepted", nil,
 			"Delivered after 56 seconds|49 seconds in the bridge: this phone|at 10:03:07. Several|48.6 s|0.1 s|7.3 s"},

@@ -14,7 +14,7 @@ const (
 	spansWidth  = 1000 // the width of the viewBox in message.html
 )
 
-// A timeSpan is the time that a message spent in one place.
+// A timeSpan is the time that a message spent in the bridge, at the provider or at the carrier.
 type timeSpan struct {
 	Place, Class, Text string
 	X, Width           int
@@ -26,18 +26,19 @@ type timelineEntry struct {
 	journal.Event
 	Title, Clock string
 	Date         string // set if the previous step was on another day
-	Pause        string // the time since the previous step, if it is noticeable
+	Pause        string // time since the previous step; empty if it is less than a second
 	Next         string // the time of the next attempt
-	Late         bool   // the pause is long
+	Late         bool   // true if the pause is longer than lateDelivery
 	Attempt      int
 }
 
-// timeSpans divides the time from acceptance to the end, or to the present, into three places.
-// All time before the last call counts as time in the bridge.
+// timeSpans splits a message's lifetime into the time in the bridge, at the provider and at the
+// carrier. An open message is measured up to now. All time before the last API call counts as
+// time in the bridge.
 func timeSpans(r *request, m journal.Record) (spans []timeSpan) {
 	total := cmp.Or(m.EndedAt, r.now).Sub(m.AcceptedAt)
 	if m.State == journal.StateDelivered && (total-deliveryTime(m)).Abs() > time.Second {
-		total = deliveryTime(m) // the report came late; otherwise its arrival is more precise than its whole seconds
+		total = deliveryTime(m) // the report arrived late, so use the delivery time in it, although that has only whole seconds
 	}
 	called, answered := lastStepAt(m, store.StepCall), lastStepAt(m, store.StepAnswer)
 	if total <= 0 || len(m.Steps) == 0 || called.IsZero() && m.State == journal.StateDelivered {

@@ -48,7 +48,7 @@ type filterChip struct{ Name, Value, Text, URL string }
 func messagesPage(r *request) error {
 	f, err := readFilter(r)
 	if err == nil && (r.FormValue("since") != filterTime(f.Since) || r.FormValue("before") != filterTime(f.Before)) {
-		return r.redirect(messagesURL(f)) // a shared link needs absolute times
+		return r.redirect(messagesURL(f)) // use absolute times in the URL, so that the link can be shared
 	}
 	var v messagesView
 	if err == nil {

@@ -22,7 +22,7 @@ const (
 type againPanel struct {
 	panel
 	Notes   []string
-	Nothing bool // no message qualifies
+	Nothing bool // true if the action applies to no message
 }
 
 type againView struct {
@@ -31,15 +31,16 @@ type againView struct {
 	Confirm       *againPanel
 }
 
-// offerAgain returns the panel of an action. Counting reads every selected message. So if quick is
-// false, the panel only leads to a page that counts and asks for confirmation.
+// offerAgain returns the confirmation panel of an action. If quick is true, it counts the
+// affected messages now. Otherwise the panel leads to a separate page that counts them, because
+// counting many messages is slow.
 func offerAgain(r *request, action string, f journal.Filter, quick bool) againPanel {
 	p := againPanel{panel: panel{
 		Label: r.t("again." + action), Effect: r.t("again.count_first"), Button: r.t("again.count"),
 		URL: "/messages/" + action + "?" + filterValues(f).Encode(), Allowed: r.canOperate(),
 	}}
 	if quick && p.Allowed {
-		_ = p.count(r, action, f) // the page that counts will show the error
+		_ = p.count(r, action, f) // on error, the panel leads to the counting page, which shows the error
 	}
 	return p
 }
@@ -62,7 +63,8 @@ func (p *againPanel) count(r *request, action string, f journal.Filter) error {
 func redeliverReceipts(r *request) error { return sendAgain(r, actionRedeliver) }
 func resendMessages(r *request) error    { return sendAgain(r, actionResend) }
 
-// sendAgain performs a counted action. For an action without a count, it asks for confirmation.
+// sendAgain performs the action if the user has confirmed it. Otherwise it counts the affected
+// messages and asks for confirmation.
 func sendAgain(r *request, action string) error {
 	f, err := readFilter(r)
 	if err != nil {

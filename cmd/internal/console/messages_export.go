@@ -31,7 +31,7 @@ func exportMessages(r *request) error {
 	}
 	r.w.Header().Set("Content-Type", "text/csv; charset=utf-8")
 	r.w.Header().Set("Content-Disposition", `attachment; filename="messages.csv"`)
-	write := func(line string) { _, _ = io.WriteString(r.w, line) } // after a disconnect, the next query fails
+	write := func(line string) { _, _ = io.WriteString(r.w, line) } // if the client has disconnected, the next query fails and ends the export
 	write(spreadsheet.BOM + spreadsheet.Line(strings.Split(exportHeader, ",")))
 	var gaps []journal.Gap
 	for {

@@ -10,7 +10,7 @@ import (
 )
 
 const (
-	lateDelivery   = 30 * time.Second // a message that takes longer to the phone is late
+	lateDelivery   = 30 * time.Second // a delivery that takes longer is marked as late
 	maxRefusedRows = 20
 )
 
@@ -38,7 +38,7 @@ func newMessageList(r *request, found journal.Page) messageList {
 	if len(found.Messages) == 0 {
 		return list
 	}
-	approvals, _ := templateApprovals(r) // without a name, the list shows the TemplateCode
+	approvals, _ := templateApprovals(r) // on error, the list shows TemplateCodes instead of names
 	for _, m := range found.Messages {
 		row := messageRow{Record: m, URL: messageURL(m), Outcome: r.word("state."+m.State, m.State), Took: "–"}
 		row.TemplateName = templateName(approvals[m.Template])

@@ -18,12 +18,12 @@ const maxMessageIDLength = 10
 type searchView struct {
 	messageList
 	Heading, Period string
-	Input           string // set if the search can be repeated for all days
+	Input           string // the search text; empty if the search already covered all days
 	More            bool
 }
 
-// searchMessages handles the search field. It redirects if a URL without a phone number can
-// describe the result. Otherwise it shows the result itself.
+// searchMessages handles the search field. It redirects to the result if possible. If the
+// result's URL would contain a phone number, it shows the result directly.
 func searchMessages(r *request) (err error) {
 	input := strings.TrimSpace(textfile.Fold(r.PostFormValue("q")))
 	if input == "" {
@@ -38,7 +38,8 @@ func searchMessages(r *request) (err error) {
 	if notPhone == nil {
 		byPhone, err = findMessages(r, journal.Query{Filter: journal.Filter{Phone: input, Since: since}})
 	}
-	// A search for a provider's id reads all messages, so a phone number usually skips it.
+	// Searching for a provider's id reads all messages. So that search is usually skipped if
+	// the input is a phone number.
 	mayBeID := notPhone != nil || len(input) <= maxMessageIDLength ||
 		len(byPhone.Messages) == 0 && (!since.IsZero() || !provider.IsMainlandMobile(input))
 	if err == nil && mayBeID {

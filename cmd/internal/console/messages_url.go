@@ -64,7 +64,8 @@ func readFilter(r *request) (f journal.Filter, err error) {
 	return f, err
 }
 
-// shortRef names exactly one message in a URL. It is usually the message_id.
+// shortRef returns a unique identifier of the message for use in URLs. This is usually the
+// message_id.
 func shortRef(m journal.Record) string {
 	if m.Number == 0 || m.MessageID == m.Number.String() {
 		return m.MessageID

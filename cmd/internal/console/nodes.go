@@ -10,9 +10,9 @@ import (
 	"smppbridge/cmd/internal/problems"
 )
 
-// A nodeTable is the dot of the block "node-table".
+// A nodeTable is the data for the template block "node-table".
 type nodeTable struct {
-	Rows       []nodeRow // worst first
+	Rows       []nodeRow // nodes with the most serious problems come first
 	Up, Total  int
 	SpareVotes int // number of voters that can still stop without a loss of the majority
 }
@@ -27,7 +27,7 @@ type nodeRow struct {
 type nodesView struct {
 	Table    nodeTable
 	Problems problemList
-	Search   string // part of a name
+	Search   string // text that the listed node names must contain
 }
 
 func nodesPage(r *request) error {
@@ -46,7 +46,8 @@ func (r *request) wantsName(name string) bool {
 	return strings.Contains(strings.ToLower(name), strings.ToLower(strings.TrimSpace(r.FormValue("name"))))
 }
 
-// nodeTable works without a majority, because it reads only this node's state.
+// nodeTable lists the cluster's members. It works without a majority, because it reads only
+// this node's state.
 func (r *request) nodeTable(list problemList) (nodeTable, error) {
 	var cluster adminapi.Cluster
 	if err := r.query("/v1/cluster", nil, &cluster); err != nil {
@@ -100,7 +101,8 @@ func (r *request) nodeState(m adminapi.Member, own problemList) (state string, u
 	return state, true
 }
 
-// sessionsByNode returns nil if the sessions are unknown, for example during startup.
+// sessionsByNode counts the SMPP sessions of each node. It returns nil if they are unknown, for
+// example during startup.
 func (r *request) sessionsByNode() map[string]int {
 	var status adminapi.Status
 	if r.shared(statusInterval, "/v1/status", nil, &status) != nil {

@@ -10,7 +10,7 @@ import (
 // errText explains the err field of a receipt. It returns an unknown code unchanged.
 func (l *language) errText(code string) string { return l.word("err."+cmp.Or(code, "000"), code) }
 
-// errClause is like errText, but for use after a colon.
+// errClause is like errText, but begins an English text in lower case, for use after a colon.
 func (l *language) errClause(code string) string {
 	text := l.errText(code)
 	if l.code != "en" || text == code {
@@ -19,9 +19,10 @@ func (l *language) errClause(code string) string {
 	return strings.ToLower(text[:1]) + text[1:]
 }
 
-// failureOf returns the argument of errText for a message that was not delivered.
+// failureOf returns the code that explains why a message was not delivered. errText translates
+// this code.
 func failureOf(m journal.Record) string {
-	if m.Reason == "cancelled" && m.Err <= "000" { // with an err, the carrier deleted the message
+	if m.Reason == "cancelled" && m.Err <= "000" { // an err code would mean that the carrier deleted the message
 		return m.Reason
 	}
 	return m.Err

@@ -13,7 +13,7 @@ const overviewRows = 5
 type overviewView struct {
 	Answer        string
 	Updated       string
-	Stopped       bool // the user has turned the updates off
+	Stopped       bool // true if the user has turned automatic updates off
 	Problems      problemList
 	Traffic       traffic
 	Accounts      accountsTable
@@ -53,7 +53,8 @@ func overviewPage(r *request) (err error) {
 	return r.render(p)
 }
 
-// markFigures gives the delivered share and the open messages the colour of their worst problem.
+// markFigures colours the figures for delivered and open messages. Each figure gets the colour
+// of its most serious problem.
 func (t traffic) markFigures(list problemList) {
 	class := func(names ...string) string {
 		return list.where(func(p *problemRow) bool { return slices.Contains(names, p.Name) }).Class()

@@ -10,14 +10,14 @@ import (
 // it inside <div class="acts"> with {{template "panel" .}}. To add other fields, put them between
 // the blocks "panel-begin" and "panel-end".
 type panel struct {
-	Label   string // opens the panel, such as "Pause…"
+	Label   string // text of the button that opens the panel, such as "Pause…"
 	Effect  string // describes the effect and the number of messages
-	Button  string // repeats the action, such as "Pause shop"
-	URL     string // receives the POST
+	Button  string // text of the confirmation button, such as "Pause shop"
+	URL     string // URL to which the form is posted
 	Hidden  map[string]string
-	Reason  bool  // adds the field "reason"
+	Reason  bool  // if true, the form has the field "reason"
 	Count   int64 // if positive, the user must type this number; see [request.confirmedCount]
-	Danger  bool  // the button is red
+	Danger  bool  // if true, the confirmation button is red
 	Allowed bool  // usually [request.canOperate]; if false, the panel is a disabled button
 }
 

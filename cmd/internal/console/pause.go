@@ -13,11 +13,11 @@ import (
 // A pausePanel pauses or resumes an account, a template or a route. The block "pause" shows it.
 type pausePanel struct {
 	panel
-	CanRefuse bool // the user chooses whether new messages wait or are refused
+	CanRefuse bool // if true, the user can choose whether new messages wait or are refused
 }
 
-// newPausePanel offers to resume the object if it has a pause, and otherwise to pause it. The kind
-// is "account", "template" or "route".
+// newPausePanel returns a panel that pauses the object, or resumes it if it is already paused.
+// The kind is "account", "template" or "route".
 func newPausePanel(r *request, kind, name string, pause *policy.Pause) pausePanel {
 	p := panel{Hidden: map[string]string{"kind": kind, "name": name}, Allowed: r.canOperate()}
 	if pause != nil {
@@ -56,7 +56,7 @@ func pauseObject(r *request) error {
 func resumeObject(r *request) error {
 	kind, name := r.PostFormValue("kind"), r.PostFormValue("name")
 	err := r.change(http.MethodDelete, "/v1/brakes/"+url.PathEscape(kind)+"/"+url.PathEscape(name), nil, nil)
-	if err != nil && statusOf(err) != http.StatusNotFound { // 404 means that another user has resumed it
+	if err != nil && statusOf(err) != http.StatusNotFound { // 404 means that another user has already ended the pause
 		return err
 	}
 	return r.redirect(pausedObjectURL(kind, name))

@@ -30,7 +30,7 @@ type policyView struct {
 
 type policyTrial struct {
 	*adminapi.Trial
-	Limit float64 // in percent; a higher share of failures undoes the trial
+	Limit float64 // maximum percentage of failures; above it, the trial is rolled back
 	Left  time.Duration
 }
 
@@ -75,7 +75,7 @@ func policyUndoPanel(r *request, current uint64) *panel {
 // loadPolicyTrial returns nil if no trial is running.
 func loadPolicyTrial(r *request, version uint64) (*policyTrial, error) {
 	var status adminapi.TrialStatus
-	// The fragment gives each version its own entry in the cache.
+	// The URL fragment gives each policy version its own cache entry.
 	if err := r.shared(statusInterval, fmt.Sprint("/v1/policy/trial#", version), nil, &status); err != nil || status.Trial == nil {
 		return nil, err
 	}
@@ -102,12 +102,12 @@ type policyDiff struct {
 }
 
 type policyDiffLine struct {
-	Number            int // 0 for a separator or a remark
+	Number            int // line number; 0 for a separator or a remark
 	Class, Sign, Text string
 }
 
 func parsePolicyDiff(unified string) (d policyDiff) {
-	var old, next int // line numbers
+	var old, next int // current line numbers in the old and the new document
 	for line := range strings.Lines(strings.TrimPrefix(unified, "--- old\n+++ new\n")) {
 		l := policyDiffLine{Text: strings.TrimSuffix(line[1:], "\n")}
 		switch line[0] {

@@ -16,10 +16,10 @@ import (
 type policyForm struct {
 	adminapi.PolicyRequest
 	Error    string
-	Conflict bool // another user has changed the policy
+	Conflict bool // true if another user has changed the policy in the meantime
 	Diff     policyDiff
 	Warnings []string
-	Waiting  int // number of waiting messages that the change would end
+	Waiting  int // number of waiting messages that could no longer be sent after the change
 }
 
 func policyEditor(r *request) error {
@@ -51,7 +51,8 @@ func submitPolicy(r *request) error {
 	return f.review(r, nil)
 }
 
-// edit shows the document and an optional error. So a refusal does not lose the user's work.
+// edit shows the editor with the user's document and an optional error. So the user's edits are
+// not lost if the change is refused.
 func (f *policyForm) edit(r *request, err error) error {
 	if conflict := policyRefusalOf(err); conflict.Version != 0 {
 		f.Conflict, err = true, r.refuse(http.StatusConflict, "policy.conflict", conflict.By, conflict.Version)
@@ -65,7 +66,8 @@ func (f *policyForm) edit(r *request, err error) error {
 	return r.render(page{Template: "policy_edit.html", Title: r.t("policy.edit_title"), Status: statusOf(err), View: f})
 }
 
-// review shows the difference and the warnings, and the error of an attempt to apply them.
+// review shows the diff and the warnings of a change. If an attempt to apply the change has
+// failed, it also shows that error.
 func (f *policyForm) review(r *request, applyErr error) error {
 	var change adminapi.PolicyChange
 	check := adminapi.PolicyRequest{Document: f.Document, Version: f.Version, Base: f.Base, DryRun: true}
@@ -89,7 +91,7 @@ func (f *policyForm) review(r *request, applyErr error) error {
 func (f *policyForm) apply(r *request) error {
 	var change adminapi.PolicyChange
 	err := r.change(http.MethodPost, "/v1/policy", f.PolicyRequest, &change)
-	confirmed, _ := r.confirmedCount() // 0 without a confirmation
+	confirmed, _ := r.confirmedCount() // 0 if the user has not confirmed a number
 	if waiting := int64(policyRefusalOf(err).Waiting); waiting > 0 && waiting <= confirmed {
 		f.EndWaiting = true
 		err = r.change(http.MethodPost, "/v1/policy", f.PolicyRequest, &change)

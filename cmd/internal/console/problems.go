@@ -11,11 +11,11 @@ import (
 
 const maxShownProblems = 20
 
-// A problemList is the dot of the block "problems".
+// A problemList is the data for the template block "problems".
 type problemList struct {
 	Rows       []problemRow // serious problems first
 	Unanswered string       // nodes that are up but sent no metrics
-	Failed     bool         // the problems are unknown, so an empty list does not mean that all is well
+	Failed     bool         // true if the query failed, so there may be problems although Rows is empty
 }
 
 type problemRow struct {
@@ -24,7 +24,8 @@ type problemRow struct {
 	Serious              bool
 }
 
-// problems returns the problems of the cluster. A failed query does not fail the page.
+// problems returns the problems of the cluster. If the query fails, it sets the field Failed,
+// so that the page can still be shown.
 func (r *request) problems() problemList {
 	var answer adminapi.Problems
 	if err := r.shared(statusInterval, "/v1/problems", nil, &answer); err != nil {

@@ -9,24 +9,24 @@ import (
 	"smppbridge/store/journal"
 )
 
-// maxRankedRows is the length of the lists of accounts and templates.
+// maxRankedRows is the maximum number of rows in a list of accounts or templates.
 const maxRankedRows = 100
 
-// A ranking lists accounts or templates, the worst first.
+// A ranking lists accounts or templates. Rows with the most serious problems come first.
 type ranking struct {
 	Rows       []*rankedRow
-	Search     string // part of a name; empty selects all rows
-	Total      int    // number of rows before the search
-	Matches    int    // number of rows before the limit
-	Troubled   int    // number of rows with a Status, before the search
+	Search     string // text that the listed names must contain; empty selects all rows
+	Total      int    // number of all rows, including rows that do not match the search
+	Matches    int    // number of rows that match the search, including rows beyond the limit
+	Troubled   int    // number of rows with a Status, including rows that do not match the search
 	CountError error  // why the rows have no message counts
 	Missing    []journal.Gap
 }
 
-// A rankedRow is an account or a template with the messages of a period.
+// A rankedRow is an account or a template with its message counts for a period.
 type rankedRow struct {
 	Name    string
-	Status  string // key of a word; empty if nothing is wrong
+	Status  string // translation key of the problem; empty if there is no problem
 	Serious bool
 	tally
 
@@ -34,8 +34,8 @@ type rankedRow struct {
 	Title, Text     string // only for a template
 }
 
-// rank adds the counts and problems of a kind of object to the rows. Then it sorts the rows, and
-// applies the search and the limit.
+// rank adds message counts and problems to the rows. Then it filters, sorts and truncates the
+// rows. The kind is "account" or "template".
 func (k *ranking) rank(r *request, kind string, period journal.Filter, problems []adminapi.Problem, limit int) {
 	byName := make(map[string]*rankedRow, len(k.Rows))
 	for _, row := range k.Rows {
@@ -80,8 +80,8 @@ func (row *rankedRow) severity() int {
 	return 0
 }
 
-// worseRowFirst compares the numbers of undelivered messages instead of their shares. Otherwise
-// an account whose only message failed would be the worst.
+// worseRowFirst orders rows by severity, then by the number of undelivered messages. It does
+// not use percentages, because an account with a single failed message could then come first.
 func worseRowFirst(a, b *rankedRow) int {
 	return cmp.Or(
 		cmp.Compare(b.severity(), a.severity()),

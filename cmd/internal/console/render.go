@@ -16,19 +16,19 @@ import (
 // A page is the content that [request.render] puts into the layout.
 type page struct {
 	Template string        // name of a file in templates/
-	Title    string        // translated; browsers store it, so it must not contain a phone number
+	Title    string        // translated title; must not contain a phone number, because browsers store titles
 	Refresh  time.Duration // update interval; 0 means no updates
-	Status   int           // 0 means 200
-	View     any           // the template's dot
+	Status   int           // HTTP status; 0 means 200
+	View     any           // data for the template
 }
 
 // A navLink is an entry of the navigation.
 type navLink struct {
-	Name     string // such as "accounts"
+	Name     string // name of the section, such as "accounts"
 	URL      string
 	Current  bool
 	Problems int
-	Serious  bool // at least one of the problems is serious
+	Serious  bool // true if at least one of the problems is serious
 }
 
 type layoutView struct {
@@ -43,7 +43,7 @@ type layoutView struct {
 	Assets        map[string]string
 }
 
-// render sends a page. After an error, it has sent nothing.
+// render sends a page. If it returns an error, nothing has been sent.
 func (r *request) render(p page) error {
 	var content, whole bytes.Buffer
 	if err := r.templates.ExecuteTemplate(&content, p.Template, p.View); err != nil {
@@ -99,7 +99,8 @@ func (r *request) returnPath() string {
 	return "/"
 }
 
-// localPath returns "/" if a browser could read the path as a link to another site.
+// localPath returns the path unchanged if it is safe for a redirect. It returns "/" if a
+// browser could read the path as a link to another site.
 func localPath(path string) string {
 	if !strings.HasPrefix(path, "/") || strings.HasPrefix(path, "//") || strings.Contains(path, `\`) || strings.ContainsFunc(path, unicode.IsControl) {
 		return "/"

@@ -28,7 +28,7 @@ type request struct {
 	console *Console
 	w       http.ResponseWriter
 	caller  access.Caller
-	now     time.Time // in UTC+8
+	now     time.Time // time of the request, in UTC+8
 }
 
 // canOperate reports whether the user is allowed to make changes.
@@ -40,8 +40,9 @@ func (r *request) query(path string, body, answer any) error {
 	return r.call(queryMethod(body), path, body, answer)
 }
 
-// shared is like query, but all users with the same role share a result for up to maxAge. Round the
-// times in the query, so that it repeats. Do not use it for queries that the audit log records.
+// shared is like query, but caches the result for up to maxAge for all users with the same
+// role. Callers should round the times in a query, so that later queries hit the cache. Do not
+// use this method for queries that the audit log records.
 func (r *request) shared(maxAge time.Duration, path string, body, answer any) error {
 	encoded, err := encodeBody(body)
 	if err != nil {

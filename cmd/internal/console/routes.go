@@ -10,11 +10,11 @@ import (
 
 const maxShownRoutes = 100
 
-// A routeTable is the dot of the block "route-table".
+// A routeTable is the data for the template block "route-table".
 type routeTable struct {
-	Rows           []routeRow // worst first
+	Rows           []routeRow // routes with the most serious problems come first
 	Working, Total int
-	Unknown        bool // the leader did not answer
+	Unknown        bool // true if the leader did not answer
 }
 
 type routeRow struct {
@@ -28,7 +28,7 @@ type routesView struct {
 	Table    routeTable
 	Problems problemList
 	Panels   []panel
-	Search   string // part of a name
+	Search   string // text that the listed route names must contain
 	More     int    // number of omitted routes
 }
 
@@ -52,7 +52,7 @@ func (r *request) routeTable(list problemList) routeTable {
 	table := routeTable{Total: len(answer.Routes)}
 	for _, route := range answer.Routes {
 		own := list.about(adminapi.KindRoute, route.Name)
-		if !own.Failed { // the leader's dispatcher learns of a pause later than the store
+		if !own.Failed { // the list of problems shows a new pause earlier than the route's status does
 			route.Stopped = slices.ContainsFunc(own.Rows, func(p problemRow) bool { return p.Name == "SmppbridgeBraked" })
 		}
 		row := routeRow{RouteStatus: route, State: r.t("routes.works"), Class: own.Class(), Limit: int64(route.Rate), rank: own.rank()}

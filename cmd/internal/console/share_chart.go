@@ -10,15 +10,15 @@ import (
 
 const shareInterval = 10 * time.Minute // one unit of the chart's x axis
 
-// A shareChart shows a template's delivered share in the course of today. A y coordinate is the
-// percentage of ended messages that were not delivered.
+// A shareChart shows how a template's delivery rate has changed today. Each y coordinate is the
+// percentage of final messages that were not delivered.
 type shareChart struct {
 	tally
 	Err                 error
 	Missing             []journal.Gap
 	Width               int
 	Curve               string  // SVG path; it omits intervals without ended messages
-	BandTop, BandHeight float64 // range of the previous days' shares; the height is 0 if there are none
+	BandTop, BandHeight float64 // band that shows the range of the previous days' rates; the height is 0 if those days have no data
 	X                   []string
 	Rows                []barRow // one for each hour, for the block "bars-table"
 }

@@ -75,7 +75,8 @@ func templateName(approvals []templateApproval) (name string) {
 	return name
 }
 
-// templateStatus returns the key of a word if the template cannot be sent.
+// templateStatus returns a translation key that says why the template cannot be used, or "" if
+// it can be used.
 func templateStatus(pause *policy.Pause, approvals []templateApproval) (status string) {
 	if pause != nil {
 		return "pause.state"
@@ -92,7 +93,7 @@ func templateStatus(pause *policy.Pause, approvals []templateApproval) (status s
 type templateView struct {
 	adminapi.Template
 	Heading             string
-	Literals, Variables []string // the text; each variable follows the literal with the same index
+	Literals, Variables []string // pieces of the template's text; Variables[i] follows Literals[i]
 	MoreAccounts        int
 	Approvals           []templateApproval
 	Problems            problemList
@@ -141,7 +142,8 @@ type explainView struct {
 	Result        adminapi.Explanation
 }
 
-// explainPage responds to the POST without a redirect, because a text must not appear in a URL.
+// explainPage shows which template matches an SMS text. It does not redirect after the POST,
+// because the text must not appear in a URL.
 func explainPage(r *request) error {
 	// Browsers send each line break of a textarea as CR LF.
 	v := explainView{Text: strings.ReplaceAll(r.PostFormValue("text"), "\r\n", "\n"), Account: strings.TrimSpace(r.PostFormValue("account"))}

@@ -41,7 +41,8 @@ func templateResendPage(r *request) error {
 	return r.render(page{Template: "template_resend.html", Title: v.Heading, View: v})
 }
 
-// resendForTemplate can be repeated safely, because the API sends a message again only one time.
+// resendForTemplate resends a template's failed messages. Repeating the request is safe,
+// because the API resends each message at most once.
 func resendForTemplate(r *request) error {
 	_, countErr := r.confirmedCount()
 	endedBy, timeErr := hiddenTime(r, "ended_by")

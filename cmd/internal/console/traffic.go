@@ -12,25 +12,26 @@ import (
 const (
 	trafficMinutes = 60
 	usualDays      = 7
-	usualEvery     = 10 * time.Minute // how often the usual figures are computed
+	usualEvery     = 10 * time.Minute // how often the averages of the previous days are recomputed
 )
 
-// A traffic describes the messages of the last 60 minutes. It is the dot of the template blocks
-// "traffic" (heading, figures and chart) and "reasons" (a table without a heading).
+// A traffic value describes the messages of the last 60 minutes. It is the data for two
+// template blocks. "traffic" shows the figures and the chart, and "reasons" shows the table of
+// failure reasons.
 type traffic struct {
 	tally
 	Unavailable string // why the journal did not answer
 	Missing     []journal.Gap
 	Usual       usualTraffic
-	Figures     []figure // delivered, failed, open, time to the phone and accepted; a page can replace them
+	Figures     []figure // in this order: delivered, failed, open, delivery time, accepted; a page can replace entries
 	Chart       barChart
 	Reasons     []failureReason // most frequent first
 }
 
-// A figure is one large number. All its texts are translated.
+// A figure is a key number that a page shows in large type. All its texts are translated.
 type figure struct {
 	Label, Value, URL, Note string
-	Class                   string // "bad", "warn" or empty
+	Class                   string // CSS class: "bad", "warn" or empty
 }
 
 type failureReason struct {
@@ -39,9 +40,9 @@ type failureReason struct {
 	Usual     string
 }
 
-// lastHour returns f with the period of the last 60 minutes, including the current minute. All
-// viewers get the same period for a minute, so that they share the results of their queries. The
-// period never ends in the future, because a link would then list more messages than were counted.
+// lastHour limits f to the last 60 minutes, including the current minute. The period changes
+// only once a minute, so that viewers can share cached results. It never ends in the future.
+// Otherwise a link could list messages that arrived after the count.
 func (r *request) lastHour(f journal.Filter) journal.Filter {
 	end, err := r.console.cache.get(queryKey{path: "end of the last hour", maxAge: everyMinute}, r.now,
 		r.now.Truncate(time.Millisecond).MarshalText)
@@ -58,8 +59,8 @@ func (r *request) sharedCounts(maxAge time.Duration, f journal.Filter, by ...str
 	return counts, err
 }
 
-// traffic counts the last 60 minutes of the account or template in f. It reports a failure in
-// the field Unavailable, so that the rest of a page works without a journal.
+// traffic counts the messages of the last 60 minutes that match f. It reports a failure in the
+// field Unavailable, so that the rest of a page works without a journal.
 func (r *request) traffic(f journal.Filter) traffic {
 	f = r.lastHour(f)
 	counts, err := r.sharedCounts(everyMinute, f, "minute", "err")
@@ -127,8 +128,9 @@ type usualTraffic struct {
 	failedByErr map[string]int64
 }
 
-// usual sums the hour that begins at about f.Since on each of the last 7 days. It omits days with
-// missing records and days before the first message, because they would lower the mean.
+// usual adds up the messages of the same hour on each of the last 7 days. That hour begins at
+// about the time of day of f.Since. Days with missing records and days before the first message
+// are omitted, because they would lower the mean.
 func (r *request) usual(f journal.Filter) usualTraffic {
 	u, start := usualTraffic{failedByErr: map[string]int64{}}, f.Since.Round(usualEvery)
 	for ago := usualDays; ago > 0; ago-- {
@@ -147,7 +149,7 @@ func (r *request) usual(f journal.Filter) usualTraffic {
 	return u
 }
 
-// mean formats a sum over all days as the rounded mean of one day.
+// mean divides a sum by the number of days, and formats the rounded result.
 func (u usualTraffic) mean(sum int64) string {
 	if u.Days == 0 {
 		return "–"
@@ -161,7 +163,8 @@ type tally struct {
 	journal.Sums
 }
 
-// A linkedNumber is the dot of the template block "linked". Its URL is empty if there are no messages.
+// A linkedNumber is the data for the template block "linked". Its URL is empty if there are no
+// messages.
 type linkedNumber struct{ Text, URL string }
 
 // Count returns the number of messages in a state. The empty state means all messages.
@@ -174,13 +177,15 @@ func (t tally) Count(state string) linkedNumber {
 	return linkedNumber{formatNumber(n), messagesURL(t.Filter)}
 }
 
-// Share returns the delivered share. It links to the messages that lower it, if there are any.
+// Share returns the percentage of delivered messages. It links to the failed or unknown
+// messages, if there are any.
 func (t tally) Share() linkedNumber {
 	return linkedNumber{deliveredShare(t.Sums),
 		cmp.Or(t.Count(journal.StateFailed).URL, t.Count(journal.StateUnknown).URL, t.Count(journal.StateDelivered).URL)}
 }
 
-// deliveredShare formats the share of the ended messages. It rounds down, so 100.0% means all.
+// deliveredShare formats the percentage of final messages that were delivered. It rounds down,
+// so 100.0% means that every message was delivered.
 func deliveredShare(s journal.Sums) string {
 	if s.Ended == 0 {
 		return "–"
@@ -202,7 +207,7 @@ func countInState(s journal.Sums, state string) int64 {
 	return s.Accepted
 }
 
-// addStates adds the numbers of messages, but not their segments, cost or time.
+// addStates adds the message counts of s to sum. It ignores segments, cost and delivery time.
 func addStates(sum *journal.Sums, s journal.Sums) {
 	sum.Accepted += s.Accepted
 	sum.Ended += s.Ended

@@ -73,7 +73,7 @@ func TestTrafficLinksListExactlyTheCountedMessages(t *testing.T) {
 	text := trafficHTML(t, r)
 	links := regexp.MustCompile(`href="/messages\?([^"]*)">(\d+)<`).FindAllStringSubmatch(text, -1)
 	if len(links) < 60 || strings.Contains(text, "<i>") {
-		t.Fatalf("links = %d; want at least 60, and an escaped err:\n%s", len(links), text)
+		t.Fatalf("the page has %d links; want at least 60 links and no unescaped err code:\n%s", len(links), text)
 	}
 	for _, link := range links {
 		values, _ := url.ParseQuery(html.UnescapeString(link[1]))
@@ -84,7 +84,7 @@ func TestTrafficLinksListExactlyTheCountedMessages(t *testing.T) {
 		f := journal.Filter{State: values.Get("state"), Err: values.Get("err"), Since: at("since"), Before: at("before")}
 		found, err := j.Find(t.Context(), journal.Query{Filter: f, Limit: journal.MaxLimit})
 		if err != nil || formatNumber(len(found.Messages)) != link[2] {
-			t.Errorf("messages of %s = %d, error = %v; want %s", link[1], len(found.Messages), err, link[2])
+			t.Errorf("the link %s lists %d messages (error: %v), want %s", link[1], len(found.Messages), err, link[2])
 		}
 	}
 }
@@ -107,7 +107,7 @@ func TestUsualOmitsOtherHoursAndDaysWithoutRecords(t *testing.T) {
 		t.Helper()
 		for _, want := range texts {
 			if got := trafficHTML(t, r); !strings.Contains(got, want) {
-				t.Errorf("the blocks lack %q:\n%s", want, got)
+				t.Errorf("the HTML does not contain %q:\n%s", want, got)
 			}
 		}
 	}

@@ -12,7 +12,7 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-// A language holds the words of one language, and the templates that use them.
+// A language holds the translated texts of one language, and the templates that use them.
 type language struct {
 	code      string // "en" or "zh"
 	words     map[string]string
@@ -41,7 +41,7 @@ var loadLanguages = sync.OnceValues(func() (map[string]*language, error) {
 
 func readWords() (map[string][2]string, error) {
 	pairs := map[string][2]string{}
-	names, _ := fs.Glob(embedded, "words/*.yaml") // the pattern is valid
+	names, _ := fs.Glob(embedded, "words/*.yaml") // cannot fail, because the pattern is valid
 	for _, name := range names {
 		if err := yaml.Unmarshal(joinFiles(name), &pairs); err != nil {
 			return nil, fmt.Errorf("%s: %w", name, err)

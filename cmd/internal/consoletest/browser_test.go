@@ -101,7 +101,8 @@ func run[T any](b *browser, action chromedp.Action[T]) T {
 	return result
 }
 
-// eval formats a JavaScript expression, and returns its awaited value.
+// eval formats and evaluates a JavaScript expression. If the result is a promise, eval waits
+// for its value.
 func eval[T any](b *browser, format string, args ...any) T {
 	b.t.Helper()
 	return run(b, chromedp.Evaluate[T](fmt.Sprintf(format, args...), chromedp.EvalAwaitPromise))
@@ -114,7 +115,8 @@ func (b *browser) open(url string) {
 	run(b, chromedp.Navigate(url))
 }
 
-// visible is JavaScript for the first visible element that matches a selector and contains a text.
+// visible is a JavaScript expression. It finds the first visible element that matches a
+// selector and contains a text.
 const visible = `[...document.querySelectorAll(%q)].find(e => e.checkVisibility() && (e.innerText ?? '').includes(%q))`
 
 // see waits for a visible element that matches selector and contains text. It does not reload.
@@ -131,8 +133,8 @@ func (b *browser) find(selector, text string) error {
 	return fmt.Errorf("no element %q contains %q on %s", selector, text, strings.Join(strings.Fields(page), " "))
 }
 
-// focus moves the keyboard focus to an element. The page does not update a focused element, so
-// the next key always reaches it.
+// focus moves the keyboard focus to an element. Automatic updates do not replace a focused
+// element, so the next key press always reaches it.
 func (b *browser) focus(selector, text string) {
 	b.t.Helper()
 	b.see(selector, text)
@@ -165,7 +167,7 @@ func (b *browser) follow(selector, text string) {
 	must(b.t, err)
 }
 
-// search uses the field on top of the page.
+// search submits a text in the search field at the top of the page.
 func (b *browser) search(text string) {
 	b.t.Helper()
 	b.fill("header input[type=search]", text)

@@ -30,7 +30,7 @@ func (b *browser) inspect() {
 			faults = append(faults, b.accessibilityFaults()...)
 		}
 		if len(faults) > 0 {
-			b.t.Errorf("%s at %d px has %d faults:\n%s", eval[string](b, "location.pathname"), width, len(faults), strings.Join(faults[:min(5, len(faults))], "\n"))
+			b.t.Errorf("page %s at a width of %d px has %d layout or accessibility problems:\n%s", eval[string](b, "location.pathname"), width, len(faults), strings.Join(faults[:min(5, len(faults))], "\n"))
 		}
 	}
 }
@@ -64,7 +64,7 @@ func TestInspectionFindsFaults(t *testing.T) {
 	} {
 		eval[string](b, "document.body.innerHTML = %q", html)
 		if got := strings.Join(append(b.layoutFaults(), b.accessibilityFaults()...), "\n"); !strings.Contains(got, want) {
-			t.Errorf("faults of %s = %q, want one with %q", html, got, want)
+			t.Errorf("problems found in %s = %q, want one that contains %q", html, got, want)
 		}
 	}
 }

@@ -15,7 +15,7 @@ import (
 )
 
 var (
-	bin     = flag.String("bin", "", "folder with smppbridged and smppctl; empty = skip the tests")
+	bin     = flag.String("bin", "", "folder with smppbridged and smppctl; if empty, the tests are skipped")
 	timeout = flag.Duration("wait", 90*time.Second, "timeout of each wait")
 )
 
@@ -46,7 +46,7 @@ func startNode(t *testing.T, data string, flags ...string) *node {
 	return &node{t: t, process: cmd.Process, output: out.Name()}
 }
 
-// startCluster returns the nodes n1, n2 and n3 when all are ready.
+// startCluster starts the nodes n1, n2 and n3, and waits until all of them are ready.
 func startCluster(t *testing.T) (nodes []*node) {
 	data, simulator := t.TempDir(), freeAddress(t)
 	for _, number := range []string{"1", "2", "3"} {

@@ -19,11 +19,13 @@ const (
 	signatureErrors = 75 // number of recent messages with err 111
 )
 
-// startNodeWithPast starts a node whose journal has the current time of day on eight days. In the
-// last 25 minutes, the carrier has rejected the signature of failingTemplate. The newest message
-// to customerPhone waited 49 seconds for a limit, and arrived after 56 seconds.
+// startNodeWithPast starts a node with simulated messages in its journal. They cover the last
+// 70 minutes, and the same period on each of the previous seven days. In the last 25 minutes,
+// the carrier has rejected the signature of failingTemplate. A rate limit delayed the newest
+// message to customerPhone by 49 seconds, and it arrived after 56 seconds.
 //
-// Do not submit to this node, because it would reuse the numbers of these messages.
+// Do not submit to this node, because it would reuse the message numbers of the simulated
+// messages.
 func startNodeWithPast(t *testing.T) *node {
 	p := past{random: rand.New(rand.NewPCG(1, 2)), batch: store.StepBatch{Lineage: store.Lineage{1}, First: 1}}
 	now := time.Now()
@@ -43,12 +45,13 @@ func startNodeWithPast(t *testing.T) *node {
 	must(t, j.Append(&p.batch))
 	must(t, j.Sync(t.Context()))
 	must(t, j.Close())
-	// With this file, the new node would refuse the journal because it belongs to another cluster.
+	// This file says that the journal belongs to another cluster. Remove it, so that the new
+	// node accepts the journal.
 	must(t, os.Remove(filepath.Join(data, "journal", "progress.json")))
 	return startNode(t, data)
 }
 
-// A past collects the steps of simulated messages.
+// The type past collects the journal steps of simulated messages.
 type past struct {
 	random *rand.Rand
 	batch  store.StepBatch

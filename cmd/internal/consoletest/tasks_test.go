@@ -116,7 +116,7 @@ func TestOperatorChangesThePolicyAndRollsItBack(t *testing.T) {
 	})
 }
 
-// The open page must show the dead leader without a reload.
+// A page that is already open must show that the leader is down, without a reload.
 func TestOperatorRecognisesADeadNode(t *testing.T) {
 	inBothLanguages(t, func(t *testing.T, b *browser) {
 		nodes := startCluster(t)

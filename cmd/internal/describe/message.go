@@ -58,7 +58,7 @@ func ending(m *adminapi.Message) string {
 	return fmt.Sprintf("%s: %s (%s).", verb, cmp.Or(Reason(m.Err, reason), "no reason was given"), cmp.Or(codes, "no code"))
 }
 
-// changes explains the names of store.Reason.
+// changes maps the name of each store.Reason to an explanation.
 var changes = map[string]string{
 	"limit":      "a limit is used up",
 	"new_leader": "the leader changed during the call",
@@ -86,7 +86,7 @@ func Step(e *journal.Event) string {
 	}
 	outcome := e.Outcome
 	if e.Step == store.StepReceipt.String() && outcome == store.ReceiptDelivered.String() {
-		outcome += " to the client" // an ESME or a webhook; "delivered" refers to the receipt, not to the message
+		outcome += " to the client" // makes clear that the receipt was delivered, not the SMS
 	}
 	return list(state, cmp.Or(changes[e.Why], e.Why), outcome, e.Code, labelled("err", errCode),
 		labelled("command_status", e.Status), labelled("part", e.Part), labelled("node", e.Node),

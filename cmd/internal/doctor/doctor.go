@@ -34,13 +34,13 @@ type Finding struct {
 	Check  string `json:"check"`
 	Result string `json:"result"`
 	Text   string `json:"text"`
-	Advice string `json:"advice,omitempty"` // what to do; empty if the result is OK
+	Advice string `json:"advice,omitempty"` // next step for the operator; empty if the result is OK
 }
 
 // Options describes the node and its machine.
 type Options struct {
 	File    string          // the node's configuration file
-	Offline bool            // skip DNS and endpoints
+	Offline bool            // if true, the checks of DNS and endpoints are skipped
 	Timeout time.Duration   // time limit of each network request
 	User    *user.User      // the service's user; nil if unknown
 	Node    adminapi.Client // token and CA for the admin listener; the address comes from File

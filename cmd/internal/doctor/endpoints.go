@@ -51,7 +51,7 @@ func (d *doctor) checkEndpoints(ctx context.Context, endpoints []adminapi.Endpoi
 	for _, chain := range chains {
 		for _, keys := range chain {
 			if role, ok := keys.(*aliyun.Temporary); ok {
-				fetching.Go(func() { _ = role.Run(ctx) }) // role.Keys returns the errors
+				fetching.Go(func() { _ = role.Run(ctx) }) // errors are reported later by role.Keys
 			}
 		}
 	}
@@ -124,7 +124,7 @@ func (p *probe) defaultPort(scheme string) string {
 func (p *probe) checkAPI(ctx context.Context) {
 	keys := p.keys
 	if keys == nil {
-		keys, _ = aliyun.Static("unused", "unused", "") // the request for the time is not signed
+		keys, _ = aliyun.Static("unused", "unused", "") // dummy keys are enough, because the query for the API's time is not signed
 	}
 	var apiTime time.Time // used to sign the query, so that a wrong local clock is not reported as a wrong key
 	client, err := aliyun.New(aliyun.Config{
@@ -145,7 +145,7 @@ func (p *probe) checkAPI(ctx context.Context) {
 		return
 	}
 	p.ok("endpoint", "%s: %s answers in %d ms", p.Name, p.Addr, time.Since(began).Milliseconds())
-	p.checkClock(max(began.Sub(apiTime), time.Until(apiTime))) // the duration of the request does not count
+	p.checkClock(max(began.Sub(apiTime), time.Until(apiTime))) // the request's duration does not count as clock skew
 	if p.keys != nil && p.awaitKey(ctx) {
 		_, err := client.Sent(ctx, p.Name, probePhone, apiTime, apiTime)
 		p.reportQuery(err)

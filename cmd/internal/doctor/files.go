@@ -40,7 +40,7 @@ func (d *doctor) checkConfiguration() bool {
 	d.cfg.ResolveFiles(filepath.Dir(d.File))
 	d.checkServiceAccess()
 	if os.Getenv("CREDENTIALS_DIRECTORY") == "" {
-		// The unit loads its credentials from the directory of the configuration file.
+		// The systemd unit loads its credentials from the directory of the configuration file.
 		content = bytes.ReplaceAll([]byte(credfile.Text(content)), []byte("$CREDENTIALS_DIRECTORY/"), []byte("./"))
 		if cfg, err := configs.ParseNode(d.File, content); err == nil {
 			cfg.ResolveFiles(filepath.Dir(d.File))
@@ -50,7 +50,8 @@ func (d *doctor) checkConfiguration() bool {
 	return true
 }
 
-// failFile reports an unusable file. It replaces the advice if the cause is the file's mode.
+// failFile reports an unusable file. If the cause is the file's permissions, it gives its own
+// advice instead of the caller's.
 func (d *doctor) failFile(check string, err error, advice string) {
 	switch {
 	case errors.Is(err, fs.ErrPermission):
@@ -91,7 +92,7 @@ func (d *doctor) checkServiceAccess() {
 	}
 }
 
-// checkPolicy returns the endpoints in the policy file.
+// checkPolicy validates the policy file and returns its endpoints.
 func (d *doctor) checkPolicy() []adminapi.Endpoint {
 	file := d.cfg.Policy.File
 	if file == "" {
@@ -168,8 +169,9 @@ func (d *doctor) reportCertificates(key string, set certificateSet, err error) {
 // A keyChain holds one entry of "credentials" and the entries that it is based on, by name.
 type keyChain map[string]aliyun.Credentials
 
-// joinServiceGroups adds the groups of the service's user to this process, so that credfile accepts
-// the secrets that root shares with the service. It has no effect unless the process runs as root.
+// joinServiceGroups adds this process to the groups of the service's user. Package credfile
+// then accepts secret files that root shares with those groups. This works only if the process
+// runs as root.
 func (d *doctor) joinServiceGroups() (leave func()) {
 	own, err := os.Getgroups()
 	if d.User == nil || err != nil {
@@ -186,7 +188,8 @@ func (d *doctor) joinServiceGroups() (leave func()) {
 	return func() { _ = syscall.Setgroups(own) }
 }
 
-// checkSecrets opens each entry of "credentials" separately, so that one error hides no other.
+// checkSecrets checks the node's secret files. It opens each entry of "credentials" separately,
+// so that all errors are reported.
 func (d *doctor) checkSecrets() map[string]keyChain {
 	defer d.joinServiceGroups()()
 	if _, err := nodefiles.CallbackSecret(d.cfg.Callback); err != nil {

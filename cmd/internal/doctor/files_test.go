@@ -29,12 +29,12 @@ func TestSecretSharedWithTheServiceIsAccepted(t *testing.T) {
 		d.cfg.Callback.SecretFile, d.cfg.Credentials = file, nil
 		d.User = &user.User{Gid: group}
 		if d.checkSecrets(); len(d.findings) != want {
-			t.Errorf("service group %s: findings = %v, want %d", group, d.findings, want)
+			t.Errorf("service group %s: findings = %v, want %d findings", group, d.findings, want)
 		}
 	}
 }
 
-// The doctor and `smppctl config check` find the same faults.
+// `smppctl doctor` and `smppctl config check` must find the same errors.
 func TestAdminListenerFilesAreChecked(t *testing.T) {
 	const secretKey = "http.oidc.client_secret_file"
 	for _, tt := range []struct {
@@ -61,7 +61,7 @@ func TestAdminListenerFilesAreChecked(t *testing.T) {
 		for tool, report := range map[string]string{"doctor": fmt.Sprint(d.findings), "config check": fmt.Sprint(err)} {
 			for key, want := range map[string]bool{"http.tls": true, secretKey: tt.badSecret} {
 				if got := strings.Contains(report, key+": "); got != want {
-					t.Errorf("%s file: %s reports %s = %t, want %t; report: %s", tt.name, tool, key, got, want, report)
+					t.Errorf("%s file: does %s report an error for %s? got %t, want %t; full report: %s", tt.name, tool, key, got, want, report)
 				}
 			}
 		}

@@ -18,8 +18,8 @@ import (
 )
 
 const (
-	lowDisk    = 5 << 30 // bytes; configs/alerts.yml has the same threshold
-	spareFiles = 1000    // estimate for data files, other nodes and HTTP clients
+	lowDisk    = 5 << 30 // fewer free bytes cause a warning; configs/alerts.yml has the same threshold
+	spareFiles = 1000    // estimated number of file descriptors for data files, other nodes and HTTP clients
 )
 
 func (d *doctor) checkPorts() {

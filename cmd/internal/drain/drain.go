@@ -1,7 +1,8 @@
-// Package drain moves the clients and the leadership of a running node to other nodes. A drained
-// node still votes and accepts delivery reports. The state is kept in memory, so a restart ends it.
+// Package drain moves the clients and the leadership of a running node to other nodes. A
+// drained node still votes and accepts delivery reports. A drain is recorded only in memory, so
+// a restart ends the drain.
 //
-//	drain.go    the steps of a drain
+//	drain.go    runs the steps of a drain
 //	members.go  queries which members accept messages
 //	http.go     ends the connections of the HTTP API
 package drain
@@ -46,7 +47,7 @@ type Config struct {
 type Clients struct {
 	SMPP  *smpp.Server
 	Ports *service.Listeners
-	HTTP  *HTTPClients // nil without the HTTP API
+	HTTP  *HTTPClients // nil if the HTTP API is disabled
 }
 
 // A Drainer drains one node.
@@ -58,9 +59,9 @@ type Drainer struct {
 	// drain at the same time, they therefore cannot both see the other node as ready.
 	claimed  atomic.Bool
 	draining atomic.Bool
-	moving   atomic.Bool            // the grace period is over
+	moving   atomic.Bool            // true after the grace period
 	problem  atomic.Pointer[string] // why the last handover failed, or nil
-	mustLead atomic.Bool            // no other node is ready to take over the leadership
+	mustLead atomic.Bool            // true during a forced drain if no other node can take over the leadership
 
 	mu     sync.Mutex
 	cancel func() // guarded by mu; stops the drain's goroutines and waits for them; nil if there is no drain
@@ -73,7 +74,8 @@ func New(cfg Config) *Drainer {
 	return d
 }
 
-// Attach must be called before Start, Undo and Status.
+// Attach sets the servers whose clients are moved. It must be called before Start, Undo and
+// Status.
 func (d *Drainer) Attach(c Clients) { d.clients = c }
 
 // Err returns ErrDrained between Start and Undo, and nil otherwise.
@@ -84,8 +86,8 @@ func (d *Drainer) Err() error {
 	return nil
 }
 
-// Start begins a drain, unless one is running. The clients are moved after the grace period, in
-// which load balancers can notice that the node is not ready.
+// Start begins a drain, unless one is running. The clients are moved after the grace period.
+// This delay lets load balancers notice that the node is not ready.
 func (d *Drainer) Start(ctx context.Context, grace time.Duration, force bool) error {
 	d.mu.Lock()
 	defer d.mu.Unlock()
@@ -112,7 +114,7 @@ func (d *Drainer) moveClients(ctx context.Context, grace time.Duration) {
 		return
 	}
 	// A refused connection tells a client that nothing was received, so it can try another node.
-	_ = d.clients.Ports.SetDrained(true) // only opening can fail
+	_ = d.clients.Ports.SetDrained(true) // closing the ports cannot fail
 	d.clients.SMPP.MoveClients(true)
 	if d.clients.HTTP != nil {
 		d.clients.HTTP.move(ctx)

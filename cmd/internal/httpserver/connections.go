@@ -47,7 +47,8 @@ func withConn(ctx context.Context, conn net.Conn) context.Context {
 	return context.WithValue(ctx, connKey{}, conn)
 }
 
-// watchBody returns a request that sets stateComplete at the end of its body.
+// watchBody wraps the request's body. When the body has been read completely, the connection
+// enters stateComplete.
 func (c *connections) watchBody(r *http.Request) *http.Request {
 	complete := func() { c.track(r.Context().Value(connKey{}).(net.Conn), stateComplete) }
 	if r.ContentLength == 0 {
@@ -78,7 +79,7 @@ func (c *connections) track(conn net.Conn, state http.ConnState) {
 	if excess == nil {
 		return
 	}
-	if t, ok := excess.(*tls.Conn); ok { // its Close method writes to the client, and could block
+	if t, ok := excess.(*tls.Conn); ok { // tls.Conn.Close writes to the client and could block
 		excess = t.NetConn()
 	}
 	c.dropped.Inc()
@@ -90,7 +91,7 @@ func (c *connections) update(conn net.Conn, state http.ConnState) (excess net.Co
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	element, known := c.open[conn]
-	if !known && state != http.StateNew { // the connection was dropped
+	if !known && state != http.StateNew { // the connection was already closed because of the limit
 		return nil
 	}
 	if element != nil {

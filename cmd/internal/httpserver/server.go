@@ -16,9 +16,9 @@ import (
 
 const (
 	headerTimeout = 5 * time.Second  // also limits the TLS handshake
-	readTimeout   = 15 * time.Second // for the whole request
-	writeTimeout  = 30 * time.Second // from the end of the headers to the end of the answer
-	idleTimeout   = 2 * time.Minute  // longer than the usual 60 s of proxies, so the proxy closes first
+	readTimeout   = 15 * time.Second // time limit for reading the whole request
+	writeTimeout  = 30 * time.Second // time limit from the end of the request's headers to the end of the response
+	idleTimeout   = 2 * time.Minute  // proxies usually close idle connections after 60 s, and they should close first
 	maxHeader     = 16 << 10
 )
 
@@ -27,7 +27,7 @@ type Options struct {
 	Name           string // part of the metric names, as in smppbridge_NAME_requests_total
 	MaxConnections int
 	Log            *slog.Logger
-	Registerer     prometheus.Registerer // nil = no metrics
+	Registerer     prometheus.Registerer // nil disables the metrics
 }
 
 // New returns a server for h.

@@ -64,13 +64,13 @@ func TestTimeoutsAndConnectionLimit(t *testing.T) {
 		texts []string
 		want  []int
 	}{
-		"slow header":              {[]string{slowHeader}, []int{5}},
-		"slow body":                {[]string{slowBody}, []int{15}},
-		"oldest idle is replaced":  {[]string{complete, complete, complete}, []int{2, 121, 122}},
-		"busy is kept":             {[]string{busyPost, slowHeader, complete}, []int{10, 2, 122}},
-		"all are busy":             {[]string{busyPost, busyGet, complete}, []int{10, 11, 2}},
-		"slow body is replaced":    {[]string{slowBody, slowBody, complete}, []int{2, 16, 122}},
-		"closed ones do not count": {[]string{complete, closing, complete}, []int{120, 1, 122}},
+		"slow header":                             {[]string{slowHeader}, []int{5}},
+		"slow body":                               {[]string{slowBody}, []int{15}},
+		"oldest idle connection is replaced":      {[]string{complete, complete, complete}, []int{2, 121, 122}},
+		"busy connection is kept":                 {[]string{busyPost, slowHeader, complete}, []int{10, 2, 122}},
+		"all connections are busy":                {[]string{busyPost, busyGet, complete}, []int{10, 11, 2}},
+		"connection with a slow body is replaced": {[]string{slowBody, slowBody, complete}, []int{2, 16, 122}},
+		"closed connections do not count":         {[]string{complete, closing, complete}, []int{120, 1, 122}},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			if got := closeTimes(c.texts); !slices.Equal(got, c.want) {

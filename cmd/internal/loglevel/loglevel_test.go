@@ -18,7 +18,7 @@ func TestOverrideExpires(t *testing.T) {
 		h.Override(slog.LevelError, time.Minute)
 		log.Warn("hidden")
 		Wrap(h).Override(slog.LevelDebug, time.Hour)
-		configured.Set(slog.LevelWarn) // a reload during the override
+		configured.Set(slog.LevelWarn) // simulates a configuration reload during the override
 		time.Sleep(59 * time.Minute)
 		log.Debug("shown")
 		time.Sleep(time.Minute)

@@ -1,4 +1,4 @@
-// Package lookup answers questions about messages from a node's state and its journal.
+// Package lookup finds messages in a node's replicated state and in its journal.
 package lookup
 
 import (
@@ -26,7 +26,7 @@ var ErrNoJournal = errors.New("this node has no journal, because journal.enabled
 type Messages struct {
 	Bridge  *bridge.Bridge
 	Store   *store.Store
-	Journal *journal.Journal            // nil if it is disabled
+	Journal *journal.Journal            // nil if the journal is disabled
 	Sync    func(context.Context) error // see cluster.Node.Sync
 }
 
@@ -81,8 +81,9 @@ func (m Messages) sinceLastEntry() journal.Gap {
 	return journal.Gap{From: store.FromMillis(m.Store.Clock()).UTC(), Until: time.Now().UTC()}
 }
 
-// Where is like Bridge.Where, but adds the steps and also finds purged messages. If the message
-// is not found, the answer still has the gaps. See journal.StepsQuery for the parameter wait.
+// Where is like Bridge.Where, but adds the journal's steps and also finds purged messages. The
+// result lists the journal's gaps even if the message is not found. See journal.StepsQuery for
+// the parameter "wait".
 func (m Messages) Where(ctx context.Context, messageID string, wait bool) (adminapi.Message, error) {
 	where, stateErr := m.Bridge.Where(ctx, messageID)
 	switch {

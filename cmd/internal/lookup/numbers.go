@@ -10,7 +10,8 @@ import (
 	"smppbridge/store/journal"
 )
 
-// maxNumbers bounds the memory and the time of one call of Numbers.
+// maxNumbers is the maximum number of results of Messages.Numbers. It limits memory use and run
+// time.
 const maxNumbers = 2_000_000
 
 // Numbers returns the store.Number of each matching message, oldest first. It also returns the

@@ -40,12 +40,12 @@ func readFiles(t *testing.T, extensions ...string) map[string]string {
 		return err
 	})
 	if err != nil || len(files) == 0 {
-		t.Fatalf("read the %v files: got %d, error %v", extensions, len(files), err)
+		t.Fatalf("read files with the extensions %v: found %d files, error = %v", extensions, len(files), err)
 	}
 	return files
 }
 
-// matches returns the last group of each match.
+// matches returns the last capture group of each match.
 func matches(re *regexp.Regexp, text string) (found []string) {
 	for _, m := range re.FindAllStringSubmatch(text, -1) {
 		found = append(found, m[len(m)-1])

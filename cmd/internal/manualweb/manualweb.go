@@ -44,7 +44,7 @@ func Serve(w http.ResponseWriter, r *http.Request) {
 	})
 	w.Header().Set("Content-Security-Policy", "default-src 'none'; style-src 'unsafe-inline'")
 	w.Header().Set("Content-Type", "text/html; charset=utf-8")
-	renderer := blackfriday.NewHTMLRenderer(blackfriday.HTMLRendererParameters{}) // the default turns "--" into a dash
+	renderer := blackfriday.NewHTMLRenderer(blackfriday.HTMLRendererParameters{}) // the default renderer would turn "--" into a dash
 	body := blackfriday.Run([]byte(text), blackfriday.WithExtensions(extensions), blackfriday.WithRenderer(renderer))
 	_, _ = fmt.Fprintf(w, page, body) // fails only if the client has disconnected
 }

@@ -23,7 +23,8 @@ var (
 	machineAlerts = regexp.MustCompile(`Smppbridge(\w+Slow|ClockOff|LeadershipUnstable|ProposalsUnknown|SubmitsUnsettled)`)
 )
 
-// install copies a shipped file with shorter durations. It applies the given pairs of old and new text.
+// install copies a file from configs/ and shortens its durations. The further arguments are
+// pairs of a text and its replacement.
 func (s *site) install(name string, pairs ...string) (path string) {
 	shipped, err := os.ReadFile(configs + name)
 	s.must(err)
@@ -41,7 +42,8 @@ func (s *site) install(name string, pairs ...string) (path string) {
 	return s.write(name, strings.NewReplacer(pairs...).Replace(text))
 }
 
-// startMonitoring starts Alertmanager last, because Prometheus sees no leader before its first scrape.
+// startMonitoring starts Prometheus and then Alertmanager. The order avoids a false
+// notification, because Prometheus reports a missing leader until its first scrape.
 func (s *site) startMonitoring() {
 	s.install("alerts.yml", "for: 2000ms", "for: 15s") // these alerts depend on an election, which the test does not speed up
 	nodes := s.addr(adminPort) + ", " + s.addr(adminPort+1) + ", " + s.addr(adminPort+2)
@@ -96,7 +98,8 @@ func (s *site) awaitEvaluations(n int) {
 	})
 }
 
-// awaitInhibited waits until the alerts fire and are inhibited, and then for twice the group_wait.
+// awaitInhibited waits until the alerts fire and are inhibited. It then waits for two
+// group_wait periods, so that unwanted notifications have time to arrive.
 func (s *site) awaitInhibited(alerts ...string) {
 	for _, name := range alerts {
 		s.await("inhibition of "+name, func() bool {

@@ -30,7 +30,8 @@ func TestAPIOutage(t *testing.T) {
 	s.wantOneNotification("RouteFails", "route main")
 }
 
-// First the API refuses the messages. Later the node's catalog sync also notices the block.
+// First the API rejects the messages. Later the node's catalog sync also finds that the
+// template is blocked.
 func TestBlockedTemplate(t *testing.T) {
 	s := startSite(t, 12000)
 	s.must(s.sim.SetAudit(aliyunsim.Audit{Account: "dev", Template: template, Status: aliyunsim.StatusNotPass}))

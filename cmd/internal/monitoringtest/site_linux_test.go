@@ -27,7 +27,7 @@ const (
 	patience = 150 * time.Second
 )
 
-// Offsets from a site's first port. A node adds its index.
+// These ports are offsets from site.firstPort. Each node adds its index to the offset.
 const (
 	adminPort = 10 * iota
 	smppPort
@@ -66,11 +66,12 @@ type site struct {
 	messages []string // guarded by mu; the texts that WeCom received
 }
 
-// startSite returns when Prometheus sees three nodes and delivered messages.
+// startSite starts a site. It waits until Prometheus sees three nodes and some delivered
+// messages.
 func startSite(t *testing.T, firstPort int) *site {
 	needPrograms(t)
 	s := &site{t: t, dir: t.TempDir(), firstPort: firstPort}
-	s.mount(s.dir) // a slow disk would raise alerts
+	s.mount(s.dir) // use tmpfs, because a slow disk would raise alerts
 	s.startAPI()
 	for i := range 3 {
 		s.mount(s.disk(i))
@@ -111,7 +112,8 @@ func (s *site) startNode(i int) {
 	s.start(*bin+"/smppbridged", "run", "--config", s.write(fmt.Sprint("node", i, ".yaml"), config))
 }
 
-// start runs a program until the test ends. A failed test shows the end of its output.
+// start runs a program until the test ends. If the test fails, the end of the program's output
+// is logged.
 func (s *site) start(program string, args ...string) {
 	var out strings.Builder
 	cmd := exec.CommandContext(s.t.Context(), program, args...)
@@ -130,7 +132,8 @@ func (s *site) mount(dir string) {
 	s.t.Cleanup(func() { s.must(unix.Unmount(dir, unix.MNT_DETACH)) })
 }
 
-// leaveFree resizes a node's disk. It retries, because the node may write at the same time.
+// leaveFree resizes a node's disk, so that the given number of bytes is free. It retries,
+// because the node may write at the same time.
 func (s *site) leaveFree(node int, bytes uint64) {
 	s.await("the new size of the disk", func() bool {
 		var fs unix.Statfs_t

@@ -51,8 +51,8 @@ type checker struct {
 
 func (c *checker) note(_ any, err error) { c.faults = append(c.faults, err) }
 
-// canRead reports whether the paths are free of unresolved variables. If they are not, it adds
-// a warning.
+// canRead reports whether the files can be checked. If a path has an unresolved variable, it
+// adds a warning and returns false.
 func (c *checker) canRead(key string, files ...string) bool {
 	if slices.ContainsFunc(files, configs.IsUnresolved) {
 		c.warnings = append(c.warnings, key+": not checked; set CREDENTIALS_DIRECTORY to a folder with the service's credentials")
@@ -71,7 +71,7 @@ func (c *checker) credential(name string, cred configs.Credential, log *slog.Log
 	c.note(Logins(one))
 	_, err := Credentials(one, log)
 	if err != nil && (cred.File == "" || cred.Source == "oidc") {
-		c.warnings = append(c.warnings, err.Error()+"; the node starts only if the service's environment differs from this one")
+		c.warnings = append(c.warnings, err.Error()+"; the node starts only if the service's environment provides these credentials")
 		return
 	}
 	c.faults = append(c.faults, err)

@@ -8,7 +8,7 @@ import (
 	"smppbridge/configs/credfile"
 )
 
-const maxOIDCSecretFile = 4096 // bytes
+const maxOIDCSecretFile = 4096 // maximum file size in bytes
 
 // OIDCSecret reads the client secret for OpenID Connect. It returns "" if no secret is in use.
 func OIDCSecret(c configs.OIDC) (string, error) {

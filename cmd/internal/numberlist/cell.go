@@ -177,13 +177,14 @@ func readValue(value, country string) cell {
 		return cell{err: errTrailing, certain: s[0] == '+'}
 	case s[0] == '+' || provider.IsMainlandMobile(phone) || hasKnownLength(phone):
 		return cell{numbers: []string{s}, certain: true}
-	case phone == s && len(s) < 11 && !shortForeign.MatchString(s): // an id, or a part of a number
+	case phone == s && len(s) < 11 && !shortForeign.MatchString(s): // too short: probably an id or an incomplete phone number
 		return cell{err: errNoNumber}
 	}
 	return cell{numbers: []string{s}}
 }
 
-// hasTrailingGroup reports whether value could also be a whole number without its last group of digits.
+// hasTrailingGroup reports whether the value could be a complete phone number even without its
+// last group of digits.
 func hasTrailingGroup(value string) bool {
 	m := trailingGroup.FindStringSubmatch(value)
 	return m != nil && countDigits(m[1]+m[2]+m[3]) >= 11

@@ -13,15 +13,15 @@ import (
 
 // Options say how to read a list.
 type Options struct {
-	CountryCode string // default country code; empty = 86
-	Columns     []int  // columns with the numbers, counted from 1; empty = detect them
-	Sheet       string // name of the sheet to read; empty = the only sheet with phone numbers
+	CountryCode string // default country code; 86 if empty
+	Columns     []int  // columns with the phone numbers, counted from 1; detected automatically if empty
+	Sheet       string // name of the sheet to read; if empty, only one sheet may hold phone numbers
 }
 
 // A List holds the numbers of a file, in the file's order.
 type List struct {
 	Numbers []Number
-	Sheet   string // empty for a text file
+	Sheet   string // name of the sheet that was read; empty for a text file
 	Columns []int  // columns that were read, counted from 1
 	Skipped []int  // lines with content but without a number, such as titles and headers
 }
@@ -61,7 +61,7 @@ func Read(data []byte, opts Options) (*List, error) {
 type row struct {
 	line   int
 	fields []string
-	cells  []cell // one for each field
+	cells  []cell // parsed form of each field
 }
 
 // at returns the field and the cell of a column. The first column is 1.
@@ -166,7 +166,7 @@ func (t table) collect(columns []int) (*List, error) {
 		total := totalLabel.MatchString(cmp.Or(r.fields...))
 		for _, column := range columns {
 			field, c := r.at(column)
-			if total && !c.certain { // a count or a sum
+			if total && !c.certain { // the value is a count or a sum in a row of totals
 				continue
 			}
 			if c.isText() && field != "" && (!label || lostValue.MatchString(field)) {

@@ -14,7 +14,7 @@ import (
 
 // Records holds the lines of a file that has one recipient per line.
 type Records struct {
-	Header  []string // empty if the file has none
+	Header  []string // column names; empty if the file has no header
 	Column  int      // column of the phone numbers, counted from 1
 	Lines   []Record
 	Skipped []int // lines with titles, totals, comments and repeated headers
@@ -35,8 +35,9 @@ var (
 	longInteger = regexp.MustCompile(`^\d{16,}$`)
 )
 
-// ReadRecords reads a file of recipients. Unlike [Read], it returns a faulty line with its error
-// and continues. It uses only the first of opts.Columns; 0 means that it detects the column.
+// ReadRecords reads a file of recipients. Unlike [Read], it does not stop at an invalid line,
+// but sets Record.Err. It uses only the first entry of opts.Columns. If that entry is missing
+// or 0, it detects the column.
 func ReadRecords(data []byte, opts Options) (*Records, error) {
 	opts.CountryCode = cmp.Or(opts.CountryCode, "86")
 	split := textRecords
@@ -148,7 +149,7 @@ func (list *Records) cutHeader(lines []Record, country string) []Record {
 		score := r.filled()
 		named := slices.ContainsFunc(r.stored, phoneHeader.MatchString)
 		if !named && slices.ContainsFunc(r.stored, func(s string) bool { return readCell(s, country).certain }) {
-			continue // a phone number with a remark
+			continue // this line is not a header, because it has a phone number with a remark
 		}
 		if named && score > 1 {
 			score += 1 << 16

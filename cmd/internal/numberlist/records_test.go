@@ -9,7 +9,8 @@ import (
 	"github.com/xuri/excelize/v2"
 )
 
-// describeRecords returns the header, and each line's number and second cell, or their errors.
+// describeRecords formats the result of ReadRecords. It shows the header, and then each line's
+// phone number and second cell. An error replaces the cell.
 func describeRecords(file string) string {
 	list, err := ReadRecords([]byte(file), Options{})
 	if err != nil {

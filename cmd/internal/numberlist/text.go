@@ -62,7 +62,7 @@ func eachRecord(text, country string, add func(line int, fields []string)) error
 			}
 			open := strings.ContainsRune(rest, r.Comma) || !readCell(first, country).certain
 			if open && !readCell(rest, country).isText() {
-				return fmt.Errorf("line %d: a quoted field takes in numbers of the following lines; close its quote", line)
+				return fmt.Errorf("line %d: a quoted field continues into the next lines and hides their phone numbers; add the closing quote", line)
 			}
 		}
 		add(line, fields)

@@ -27,8 +27,9 @@ import (
 	"smppbridge/configs"
 )
 
-// Path starts a login. It is also the path of the redirect URI. With the parameter "next", the
-// login ends on that page of the web console. Without it, the login ends with a token for smppctl.
+// Path is the URL path that starts a login. It is also the path of the redirect URI. The
+// optional parameter "next" names the console page to show after the login. Without that
+// parameter, the browser shows a token for smppctl.
 const Path = "/login/oidc"
 
 const (
@@ -132,7 +133,7 @@ func (h *Handler) finish(w http.ResponseWriter, r *http.Request) (name string, o
 	role := claims.role(h.Config.OIDC)
 	if role == access.None {
 		h.Log.Warn("OpenID Connect login refused: no listed group", "user", claims.name())
-		http.Error(w, fmt.Sprintf("Your claim %q has no group that http.oidc.roles lists. Ask an administrator.", h.Config.OIDC.Claim), http.StatusForbidden)
+		http.Error(w, fmt.Sprintf("None of the groups in your claim %q is listed in http.oidc.roles. Ask an administrator.", h.Config.OIDC.Claim), http.StatusForbidden)
 		return claims.name(), false
 	}
 	login, err := h.LogIn(w, r, claims.name(), role)
@@ -149,7 +150,8 @@ func (h *Handler) finish(w http.ResponseWriter, r *http.Request) (name string, o
 	return login.Name, true
 }
 
-// fail writes the details only to the log, because the caller is not logged in.
+// fail responds with a general error. The details go only to the log, because the caller is not
+// logged in.
 func (h *Handler) fail(w http.ResponseWriter, err error) {
 	h.Log.Warn("OpenID Connect login failed", "err", fmt.Sprintf("%.300s", err))
 	status := http.StatusBadGateway

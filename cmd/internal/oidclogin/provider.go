@@ -53,7 +53,7 @@ func (h *Handler) redeem(r *http.Request, nonce, verifier string) (claims, error
 		return nil, err
 	}
 	token, err := client.Exchange(r.Context(), r.URL.Query().Get("code"), oauth2.VerifierOption(verifier))
-	if refusal, ok := errors.AsType[*oauth2.RetrieveError](err); ok { // the body might repeat the client secret
+	if refusal, ok := errors.AsType[*oauth2.RetrieveError](err); ok { // omit the response body, which might contain the client secret
 		return nil, fmt.Errorf("redeem the code: status %d, error %q", refusal.Response.StatusCode, refusal.ErrorCode)
 	}
 	if err != nil {

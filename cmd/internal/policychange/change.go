@@ -29,7 +29,7 @@ const OperatorPrefix = "user/"
 
 const (
 	stepWithin = 15 * time.Second // timeout of each step that needs other members
-	maxReason  = 1000             // bytes
+	maxReason  = 1000             // maximum length of a change's reason, in bytes
 )
 
 // Options holds the parts of a node that a Service uses.
@@ -55,7 +55,7 @@ func New(o Options) *Service {
 	return s
 }
 
-// A Refusal is an error after which the policy is certainly unchanged.
+// A Refusal is an error that guarantees that the policy was not changed.
 type Refusal struct {
 	Status int // HTTP status
 	Body   adminapi.PolicyRefusal
@@ -73,8 +73,8 @@ type plan struct {
 	answer  adminapi.PolicyChange // its Diff is empty if nothing changes
 }
 
-// Apply checks a request of the caller in ctx. Unless the request is a dry run, Apply commits the
-// document and waits until all reachable members use it.
+// Apply checks a requested change on behalf of the caller in ctx. Unless the request is a dry
+// run, Apply commits the document and waits until all reachable members use it.
 func (s *Service) Apply(ctx context.Context, req adminapi.PolicyRequest) (adminapi.PolicyChange, error) {
 	switch {
 	case (strings.TrimSpace(req.Document) == "") == (req.Version == 0):
@@ -148,8 +148,8 @@ func (s *Service) check(ctx context.Context, req adminapi.PolicyRequest) (p plan
 	return s.withTrial(p, cur, req)
 }
 
-// document returns the requested policy and the bytes to store. A version line in the document
-// becomes the default of req.Base.
+// document returns the requested policy and the bytes to store. If req.Base is not set, it is
+// taken from the document's version line.
 func (s *Service) document(req *adminapi.PolicyRequest) (*configs.Policy, []byte, error) {
 	if req.Version != 0 {
 		return s.oldDocument(req.Version)
@@ -158,7 +158,7 @@ func (s *Service) document(req *adminapi.PolicyRequest) (*configs.Policy, []byte
 	if err != nil {
 		return nil, nil, refuse(http.StatusBadRequest, "%v", err)
 	}
-	text, base := CutVersionLine(string(doc)) // after the check, so that errors name the right lines
+	text, base := CutVersionLine(string(doc)) // removed only after the check, so that errors have the right line numbers
 	req.Base = cmp.Or(req.Base, base)
 	return next, []byte(text), nil
 }

@@ -20,7 +20,7 @@ func TestPolicyDiffHidesHashes(t *testing.T) {
 	} {
 		got := Diff("h: "+head+"SECRET1", text, withHash(head+"SECRET1"), withHash(head+"SECRET2"))
 		if !strings.Contains(got, shown) || strings.Contains(got, "SECRET") {
-			t.Errorf("%q: got %q, want %q and no hash", text, got, shown)
+			t.Errorf("diff for %q = %q, want it to contain %q and no hash", text, got, shown)
 		}
 	}
 }

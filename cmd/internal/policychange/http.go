@@ -16,7 +16,7 @@ import (
 )
 
 const (
-	maxRequest    = 32 << 20 // bytes; enough for the largest policy with JSON escapes
+	maxRequest    = 32 << 20 // maximum body size in bytes; enough for the largest policy with JSON escapes
 	catchUpWithin = 3 * time.Second
 )
 
@@ -47,7 +47,7 @@ func (s *Service) History(r *http.Request) (any, error) {
 	h := adminapi.PolicyHistory{Versions: []adminapi.PolicyVersion{}}
 	for v := s.newestVersion(r.Context()); v > 0 && len(h.Versions) < store.KeptPolicies; v-- {
 		p, err := s.Store.PolicyVersion(v)
-		if errors.Is(err, store.ErrNotFound) { // a concurrent change has deleted it
+		if errors.Is(err, store.ErrNotFound) { // a concurrent change has deleted this old version
 			break
 		}
 		if err != nil {

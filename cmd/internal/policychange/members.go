@@ -28,8 +28,8 @@ type checkRequest struct {
 type routeCredentials struct{ Kind, Credentials string }
 
 type checkAnswer struct {
-	Fault   string // empty if the member has all credentials
-	Follows string // the policy file that the member follows, if any
+	Fault   string // error text; empty if the member has all credentials
+	Follows string // path of the member's policy file, if policy.follow is set
 }
 
 // checkMembers refuses a policy for which a member lacks credentials.

@@ -22,14 +22,15 @@ func CutVersionLine(text string) (rest string, version *uint64) {
 	if m == nil {
 		return text, nil
 	}
-	v, _ := strconv.ParseUint(m[1], 10, 64) // 18 digits always fit
+	v, _ := strconv.ParseUint(m[1], 10, 64) // cannot fail, because 18 digits fit into a uint64
 	return text[len(m[0]):], &v
 }
 
-// ReplaceVersionLine changes the version in a file's content. All other bytes stay, in any encoding.
+// ReplaceVersionLine changes the version number in a file's content. It keeps the file's
+// encoding and all other bytes.
 func ReplaceVersionLine(file []byte, from, to uint64) []byte {
 	old, next := VersionLine(from), VersionLine(to)
-	if !bytes.Contains(file, []byte(old)) { // UTF-16 of both byte orders has a zero between ASCII characters
+	if !bytes.Contains(file, []byte(old)) { // try UTF-16, which has a zero byte between ASCII characters in both byte orders
 		old, next = strings.Join(strings.Split(old, ""), "\x00"), strings.Join(strings.Split(next, ""), "\x00")
 	}
 	return bytes.Replace(file, []byte(old), []byte(next), 1)

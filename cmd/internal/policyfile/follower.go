@@ -33,15 +33,16 @@ type Follower struct {
 
 	Commit func(context.Context, *store.PutPolicy) error // returns after this node has applied the command
 
-	handled []byte // the file's document when it was last applied or deliberately skipped
+	handled []byte // the last document from the file that was applied or deliberately skipped
 	version uint64 // appliedMeanwhile searches only the policy versions after this one
 	watch   watchState
 }
 
-// Seed applies doc, the file's document at startup, if the cluster has no policy yet.
+// Seed runs at startup. It applies the file's document if the cluster has no policy yet.
 //
-// With policy.follow, it also replaces a version that this node has applied. So a restart
-// applies edits to the file, but a node that was down cannot bring back an old policy.
+// With policy.follow, Seed also replaces the current version if this node applied that version.
+// So a restart applies edits to the file. But a node that was down cannot replace another
+// node's newer policy.
 func (f *Follower) Seed(ctx context.Context, doc []byte) error {
 	if err := f.Cluster.Sync(ctx); err != nil {
 		return err
@@ -133,7 +134,8 @@ func (f *Follower) replace(ctx context.Context, cur store.Policy, doc []byte) er
 // node_id, which never contains a slash.
 func byOperator(p store.Policy) bool { return strings.Contains(p.Author, "/") }
 
-// warnIfIgnored logs a warning if doc, which is not applied, differs from the policy in force.
+// warnIfIgnored is called for a document that is not applied. It logs a warning if the document
+// differs from the current policy.
 func (f *Follower) warnIfIgnored(doc []byte) {
 	cur, cfg := f.Store.Policy(), f.Config.Policy
 	if cfg.File == "" || policychange.Same(cur.Doc, doc) { // `smppbridged dev` has no policy file

@@ -14,14 +14,15 @@ import (
 	"smppbridge/store"
 )
 
-// errWaiting is returned if a watched change would end waiting messages.
+// errWaiting is returned if some waiting messages could not be sent under the changed policy
+// file.
 var errWaiting = errors.New("waiting messages need an account, template or route that the file removes")
 
 // watchState describes the last reading of the file.
 type watchState struct {
 	source  configs.PolicySource
 	doc     []byte // the checked document; nil until two reads in a row return the same content
-	invalid error  // result of that check
+	invalid error  // error from checking the document, or nil
 	logged  string // the last logged error
 }
 
@@ -59,7 +60,7 @@ func (f *Follower) Poll(ctx context.Context) {
 	switch {
 	case err == nil:
 		f.Blocked.Set(0)
-	case ctx.Err() != nil, f.Store.Policy().Version != version: // another watching node was faster
+	case ctx.Err() != nil, f.Store.Policy().Version != version: // this node is stopping, or another node has changed the policy first
 	case err.Error() != f.watch.logged:
 		f.watch.logged = err.Error()
 		f.Blocked.Set(1)

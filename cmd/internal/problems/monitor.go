@@ -21,7 +21,7 @@ import (
 )
 
 const (
-	interval     = time.Minute // time between evaluations without a request
+	interval     = time.Minute // time between background evaluations
 	answerWithin = time.Second // timeout of one query to the members
 )
 
@@ -47,7 +47,7 @@ type Monitor struct {
 	started  time.Time
 	readings *gather.List[query, reading]
 
-	evaluation singleflight.Group // guards active
+	evaluation singleflight.Group // guards the field "active"
 	active     map[problemKey]finding
 }
 
@@ -57,7 +57,7 @@ type problemKey struct{ name, kind, object string }
 func New(o Options) *Monitor {
 	m := &Monitor{opts: o, started: time.Now()}
 	s := &sampler{node: o.Cluster.ID(), metrics: o.Metrics, series: map[*measure]*series{}}
-	// Silent members are not queried, so that a dead node does not delay the list.
+	// Members that are down are not queried, so that their timeouts do not delay the result.
 	nodes := gather.Nodes{Transport: o.Cluster, Self: s.node, Members: func() []string { return m.memberIDs(false) }}
 	m.readings = gather.NewList(nodes, "alert-readings", s.readings)
 	return m
@@ -72,15 +72,15 @@ func (m *Monitor) memberIDs(silent bool) (ids []string) {
 	return ids
 }
 
-// Run evaluates the rules until stop is closed. This records the counters and the start times of
-// problems while there are no requests.
+// Run evaluates the rules regularly until the stop channel is closed. So counters are sampled
+// and start times are recorded even if no user requests the list.
 func (m *Monitor) Run(stop <-chan struct{}) {
 	for {
 		select {
 		case <-stop:
 			return
 		case <-time.After(interval):
-			_, _ = m.List(context.Background()) // the next request reports a lasting error
+			_, _ = m.List(context.Background()) // if the error persists, the next request reports it
 		}
 	}
 }
@@ -134,8 +134,8 @@ func (m *Monitor) collect(ctx context.Context) (byRule map[string][]reading, fai
 	return byRule, failed
 }
 
-// combine applies the rule to the readings of the given number of nodes. It uses the sum of
-// increases and the maximum of gauges.
+// combine applies the rule to the readings of all nodes that answered. It adds up the increases
+// of counters, and takes the maximum of gauges.
 func (r *rule) combine(readings []reading, nodes int) (list []finding) {
 	totals, lowest := map[string]reading{}, math.Inf(1)
 	for _, x := range readings {

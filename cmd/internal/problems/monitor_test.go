@@ -22,7 +22,7 @@ import (
 
 type handler = func(context.Context, string, []byte) ([]byte, error)
 
-// A network connects the monitors of the nodes a and b.
+// A network connects the monitors of two nodes, "a" and "b".
 type network struct {
 	t       testing.TB
 	members []cluster.Member
@@ -58,7 +58,8 @@ func newNetwork(t testing.TB) *network {
 	return w
 }
 
-// set sets series of the form "NODE METRIC VALUE LABEL=X ...", separated by semicolons.
+// set sets metric values. Its argument has entries of the form "NODE METRIC VALUE LABEL=X ...",
+// separated by semicolons.
 func (w *network) set(series string) {
 	for line := range strings.SplitSeq(series, ";") {
 		f, labels := strings.Fields(line), prometheus.Labels{}
@@ -76,14 +77,14 @@ func (w *network) set(series string) {
 	}
 }
 
-// run lets node a evaluate in the background for the given number of minutes.
+// run runs the monitor of node "a" for the given number of minutes.
 func (w *network) run(minutes time.Duration) {
 	ctx, cancel := context.WithTimeout(w.t.Context(), minutes*time.Minute+time.Second)
 	defer cancel()
 	w.nodes["a"].monitor.Run(ctx.Done())
 }
 
-// expect compares the problems that node a lists.
+// expect checks that node "a" lists exactly the expected problems.
 func (w *network) expect(want string) adminapi.Problems {
 	w.t.Helper()
 	list, err := w.nodes["a"].monitor.List(w.t.Context())
@@ -122,7 +123,7 @@ func TestConditions(t *testing.T) {
 		{"no balance", retried + "; b aliyun_calls_total 6 route=r code=isv.AMOUNT_NOT_ENOUGH", "RouteStopped:r"},
 		{"no reports", accepted, "NoReports:"},
 		{"bound on one node", "a upstream_bound 0 route=r; b upstream_bound 1 route=r; b upstream_bound 0 route=s", "UpstreamUnbound:s"},
-		{"fallen share", "b journal_template_delivered_drop_ratio .2 template=T; b journal_template_delivered_drop_ratio .1 template=U", "TemplateDeliversLess:T"},
+		{"delivery rate has dropped", "b journal_template_delivered_drop_ratio .2 template=T; b journal_template_delivered_drop_ratio .1 template=U", "TemplateDeliversLess:T"},
 		{"waiting messages", "b bridge_queue_oldest_seconds 61", "MessagesWait:"},
 		{"budgets", "a bridge_budget_warning 1 account=x; b bridge_budget_used_ratio 1 account=y", "BudgetSpent:y BudgetNearlySpent:x"},
 	} {
@@ -146,9 +147,9 @@ func TestProblemBeginsAndEnds(t *testing.T) {
 		if !first.Pending || first.English != "Route r: 75.0% of the calls fail" {
 			t.Errorf("new problem = %+v, want a pending problem with 75%%", first)
 		}
-		w.run(12) // the failures leave the window, but keep_firing_for applies
+		w.run(12) // the failures are now older than the rule's window, but keep_firing_for keeps the problem listed
 		if p := w.expect("RouteFails:r").Problems[0]; p.Pending || !p.Since.Equal(first.Since) {
-			t.Errorf("pending = %v, since = %v; want false and %v", p.Pending, p.Since, first.Since)
+			t.Errorf("after 12 minutes: Pending = %v, Since = %v; want false and %v", p.Pending, p.Since, first.Since)
 		}
 		w.run(5)
 		w.expect("")
@@ -177,12 +178,12 @@ func TestMembersThatDoNotAnswer(t *testing.T) {
 		} {
 			w.nodes["b"].answer = answer
 			if got := w.expect("LogBroken:a").Unanswered; !slices.Equal(got, []string{"b"}) {
-				t.Errorf("%s: unanswered = %v, want [b]", name, got)
+				t.Errorf("%s: nodes without an answer = %v, want [b]", name, got)
 			}
 		}
 		w.members[1] = cluster.Member{ID: "b", Heard: time.Hour}
 		w.nodes["b"].answer = func(context.Context, string, []byte) ([]byte, error) {
-			t.Error("the silent member was queried")
+			t.Error("a member that is down was queried")
 			return nil, nil
 		}
 		if p := w.expect("NoLeader: NodeDown:b LogBroken:a").Problems[1]; time.Since(p.Since) != time.Hour {

@@ -13,23 +13,23 @@ import (
 type rule struct {
 	name    string // the alert's name without "Smppbridge"
 	variant string // distinguishes the conditions of one alert
-	kind    string // for routes, accounts and templates, also the label that names the object
+	kind    string // kind of object; for routes, accounts and templates, it is also the name of the metric label
 	serious bool
-	wait    time.Duration // the alert's "for"
-	keep    time.Duration // the alert's "keep_firing_for"
-	cause   string        // an alert that hides this one if both are about the same object
+	wait    time.Duration // the alert's "for" duration
+	keep    time.Duration // the alert's "keep_firing_for" duration
+	cause   string        // name of another alert; if that alert fires for the same object, this one is hidden
 
 	value, base measure // base is optional; for a share, it is the denominator
 	test        test
 	limit       float64
-	atLeast     float64 // minimum value in the whole cluster
+	atLeast     float64 // the rule fires only if the value for the whole cluster reaches this number
 
-	en, zh string // see sentence for the placeholders
+	en, zh string // descriptions in English and Chinese; the function "sentence" fills in the placeholders
 }
 
 // A measure selects the series of a metric. The series of one object are added up.
 type measure struct {
-	metric  string        // without "smppbridge_"
+	metric  string        // metric name without the prefix "smppbridge_"
 	window  time.Duration // if not 0, the measure is the increase during this time
 	filters []filter
 }
@@ -62,9 +62,9 @@ const (
 	reaches
 	below
 	shareAbove
-	aboveWithBase    // the base must be positive too
-	aboveWithoutBase // the base must be 0
-	aboveOtherNode   // the value must also exceed the lowest value of all nodes
+	aboveWithBase    // the value exceeds the limit, and the base is positive
+	aboveWithoutBase // the value exceeds the limit, and the base is 0
+	aboveOtherNode   // the value exceeds the limit and the value of at least one other node
 )
 
 func (r *rule) id() string { return r.name + "/" + r.variant }
@@ -89,7 +89,7 @@ func (r *rule) holds(x reading) bool {
 type finding struct {
 	adminapi.Problem
 	rule *rule
-	seen time.Time // last evaluation in which the condition held
+	seen time.Time // time of the last evaluation in which the condition was true
 }
 
 // found returns a finding about an object. The start time is zero if it is unknown.

@@ -6,7 +6,7 @@ import (
 	"smppbridge/cmd/internal/adminapi"
 )
 
-// accountErrors matches the API codes that refuse a whole Alibaba Cloud account.
+// accountErrors matches the API error codes that affect a whole Alibaba Cloud account.
 const accountErrors = `isv\.AMOUNT_NOT_ENOUGH|isv\.OUT_OF_SERVICE|isv\.PRODUCT_UN_SUBSCRIPT|isv\.PRODUCT_UNSUBSCRIBE|` +
 	`isv\.ACCOUNT_.*|isv\.SECURITY_FROZEN_ACCOUNT|isv\.DENY_IP_RANGE|isv\.(DAY|MONTH)_LIMIT_CONTROL|` +
 	`isp\.RAM_PERMISSION_DENY|SignatureDoesNotMatch|InvalidAccessKeyId.*|Forbidden.*|NoPermission.*|` +
@@ -55,8 +55,8 @@ var (
 	}}
 )
 
-// metricRules are evaluated on the metrics of all members. If two conditions of an alert hold,
-// the first one provides the sentence.
+// metricRules are evaluated on the metrics of all members. If two conditions of one alert are
+// true, the description of the first is shown.
 var metricRules = []*rule{{
 	name: "DiskFull", kind: adminapi.KindNode, serious: true, keep: 10 * time.Minute,
 	value: gauge("cluster_disk_free_bytes"), test: below, limit: 256 << 20,

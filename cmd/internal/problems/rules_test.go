@@ -11,7 +11,8 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-// leftToPrometheus lists the alerts without a rule. A missing member is listed as NodeDown.
+// leftToPrometheus lists the alerts that have no rule in this package. MemberMissing needs no
+// rule, because NodeDown reports a missing member.
 const leftToPrometheus = `MemberMissing
 LeadershipUnstable ClockOff VersionsMixed ClusterCertificateExpires ProposalsUnknown ApplySlow
 StateFileLarge MessageLogDrops AcceptSlow SubmitsUnsettled BindsRefused SessionsReplaced AnswersLate

@@ -34,8 +34,8 @@ type reading struct {
 // Key implements gather.Item.
 func (r reading) Key() string { return r.Rule + "/" + r.Object }
 
-// A query lists the wanted objects by rule id. An empty query selects the readings whose
-// condition holds on the queried node.
+// A query lists the requested objects by rule id. An empty query selects all readings that
+// indicate a problem on the queried node.
 type query map[string][]string
 
 // A series holds the values of a measure by object.
@@ -134,8 +134,8 @@ func label(m *dto.Metric, name string) string {
 	return ""
 }
 
-// add stores a sample. About six samples are kept for a window, so an increase can cover up
-// to a third more time than the window.
+// add stores a sample. Only about six samples are kept per window. So an increase can be
+// measured over a period that is up to one third longer than the window.
 func (s *series) add(x sample, window time.Duration) {
 	s.current = x.values
 	if window == 0 {

@@ -8,10 +8,11 @@ import (
 	"smppbridge/store"
 )
 
-// SilentAfter is the time without an answer after which a member counts as down.
+// SilentAfter is how long a member can fail to answer before it counts as down.
 const SilentAfter = 5 * time.Second
 
-// silent reports whether a member is down. A node that has just started has heard no member yet.
+// silent reports whether a member is down. After this node starts, each member has the time
+// SilentAfter to send its first answer.
 func (m *Monitor) silent(member cluster.Member) bool {
 	return member.Heard > SilentAfter || member.Heard < 0 && time.Since(m.started) > SilentAfter
 }
@@ -40,7 +41,7 @@ func (m *Monitor) memberFindings(members []cluster.Member, now time.Time) (list 
 	return list
 }
 
-// pauseFindings lists every pause, even if no message waits for it.
+// pauseFindings lists every pause, even if the pause delays no message.
 func pauseFindings(pauses []bridge.Brake) (list []finding) {
 	for _, p := range pauses {
 		for _, r := range pauseRules {
@@ -52,7 +53,8 @@ func pauseFindings(pauses []bridge.Brake) (list []finding) {
 	return list
 }
 
-// receiptFindings reads the store, because the alert's metric does not name the account.
+// receiptFindings lists the accounts whose receipts have waited too long. It reads the store,
+// because the alert's metric does not name the account.
 func receiptFindings(st *store.Store, now time.Time) (list []finding, err error) {
 	for _, account := range st.OutboxAccounts() {
 		oldest, err := st.Outbox(account, 0, 1)

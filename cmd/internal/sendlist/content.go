@@ -22,7 +22,8 @@ const batchBytes = 30 << 10
 
 var placeholder = regexp.MustCompile(`\$\{([^{}]+)\}`)
 
-// buildMessages fills the template's variables, or those of the text, from each line.
+// buildMessages builds one message for each line. The line's cells provide the values for the
+// variables of the template or text.
 func (l *List) buildMessages(variables []string) (err error) {
 	for _, m := range placeholder.FindAllStringSubmatch(l.opts.Text, -1) {
 		variables = append(variables, m[1])

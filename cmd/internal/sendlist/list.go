@@ -16,17 +16,17 @@ import (
 // Options describe a list and its message.
 type Options struct {
 	File, Sheet          string
-	Column               int               // column of the phone numbers, counted from 1; 0 = detect it
+	Column               int               // column of the phone numbers, counted from 1; detected automatically if 0
 	Text, Template, Sign string            // either Text or Template is set
 	Vars                 map[string]string // maps a variable to the header or number of its column
-	EachLine             bool              // allow different texts to one number
-	Round                string            // empty = the latest round in the progress file
-	Progress             string            // path of the progress file; empty = next to File
+	EachLine             bool              // if true, one phone number can get several different texts
+	Round                string            // name of this mailing; the default is the latest round in the progress file
+	Progress             string            // path of the progress file; by default, it is in the same directory as File
 
 	Account, Password string
 	API               string // host:port or URL of the HTTP API
 	Admin             adminapi.Client
-	Wait              time.Duration // Send stops if no line finishes for this time
+	Wait              time.Duration // Send stops if it makes no progress for this duration
 	Now               func() time.Time
 }
 
@@ -110,10 +110,10 @@ func (l *List) pendingLines() []*line {
 }
 
 // applyProgress gives each line its ref, and marks the lines that must not be sent. A line is
-// identified by its number and text, so its position does not matter.
+// identified by its phone number and text, so its position does not matter.
 func (l *List) applyProgress() {
 	var unrecorded []*line
-	seen, taken := map[string]bool{}, map[string]bool{} // the keys are entry.Message and entry.Number
+	seen, taken := map[string]bool{}, map[string]bool{} // "seen" is keyed by entry.Message, and "taken" by entry.Number
 	for _, n := range l.pendingLines() {
 		round := l.progress.round
 		number := digest(round, n.preview.Phone)

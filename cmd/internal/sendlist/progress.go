@@ -18,7 +18,7 @@ import (
 
 // These are the states of an entry.
 const (
-	stateStarted   = "started" // the result is unknown
+	stateStarted   = "started" // a request was started, and its result is unknown
 	stateAccepted  = "accepted"
 	stateOtherText = "other_text" // the node has accepted another text with this ref
 	stateNotSent   = "not_sent"

@@ -14,7 +14,8 @@ import (
 	"smppbridge/cmd/internal/spreadsheet"
 )
 
-// reasonColumn is the header of the column that the file of failures adds.
+// reasonColumn is the header of the extra column in the file of failures. That column says why
+// each line failed.
 const reasonColumn = "smppctl_failure"
 
 const (
@@ -60,7 +61,8 @@ func (l *List) PrintPreview(out io.Writer) {
 	}
 }
 
-// Finish prints the summary and writes the file of failures. It returns an error if that file has lines.
+// Finish prints the summary and writes the file of failures. It returns an error if any line
+// has failed or is still pending.
 func (l *List) Finish(out io.Writer) error {
 	c, path := l.counts(), l.stem()+".failed.csv"
 	fmt.Fprintf(out, "%d accepted, %d sent earlier, %d duplicates, %d failed, %d remaining\n", c[accepted], c[sentEarlier], c[duplicate], c[failed], c[pending])

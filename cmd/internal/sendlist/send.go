@@ -34,7 +34,7 @@ type sender struct {
 
 	mu                sync.Mutex // guards the fields below, and writes to out
 	done              int
-	finished, printed time.Time // times of the last finished line and the last progress line
+	finished, printed time.Time // when a recipient's line was last completed, and when progress was last printed
 }
 
 // Send sends the pending lines and prints its progress. After ctx ends, it waits for the answers to
@@ -85,7 +85,8 @@ func (s *sender) sendLine(ctx context.Context, n *line) error {
 	return errors.New("interrupted")
 }
 
-// showProgress prints a line every two seconds. It returns the time since a line last finished.
+// showProgress prints the progress at most every two seconds, and at the end. It returns the
+// time since a line of the list was last completed.
 func (s *sender) showProgress(n *line, a answer) time.Duration {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -128,7 +129,7 @@ func (s *sender) attempt(ctx context.Context, n *line) (a answer, err error) {
 	case a.status != 0 && a.status != http.StatusTooManyRequests && a.status != http.StatusServiceUnavailable:
 		err = a.err
 	}
-	if uncertain { // this refusal says nothing about the earlier request
+	if uncertain { // keep stateStarted, because the earlier request may still have been accepted
 		return a, err
 	}
 	return a, cmp.Or(s.progress.record(&n.entry, stateNotSent), err)
@@ -137,7 +138,7 @@ func (s *sender) attempt(ctx context.Context, n *line) (a answer, err error) {
 // An answer is the result of one request.
 type answer struct {
 	status     int  // HTTP status; 0 if the node did not answer
-	unknown    bool // the message may have been accepted
+	unknown    bool // true if it is unknown whether the message was accepted
 	retryAfter time.Duration
 	err        error // describes the answer; never nil
 }

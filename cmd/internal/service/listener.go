@@ -10,7 +10,7 @@ import (
 // server sees no error.
 type listener struct {
 	systemd  Notifier
-	name     string // see storeName
+	name     string // name in systemd's file descriptor store; see storeName
 	addr     net.Addr
 	idle     chan struct{} // closed by Close, or when Accept finds the listener stopped
 	idleOnce sync.Once
@@ -18,15 +18,15 @@ type listener struct {
 	mu      sync.Mutex
 	changed sync.Cond        // signals a change of the fields below
 	socket  *net.TCPListener // guarded by mu; nil if the listener is suspended or stopped
-	stopped bool             // guarded by mu; the port is never reopened
-	drained bool             // guarded by mu; the port stays closed until SetDrained(false)
+	stopped bool             // guarded by mu; if true, the port is never reopened
+	drained bool             // guarded by mu; if true, the port stays closed until SetDrained(false)
 	closed  bool             // guarded by mu
 }
 
 // listenLocked opens a socket and gives systemd a copy.
 func (l *listener) listenLocked(addr string) error {
 	var config net.ListenConfig
-	config.SetMultipathTCP(false) // discard relies on the behaviour of shutdown for plain TCP
+	config.SetMultipathTCP(false) // Notifier.discard relies on how shutdown(2) works for plain TCP
 	socket, err := config.Listen(context.Background(), "tcp", addr)
 	if err != nil {
 		return err

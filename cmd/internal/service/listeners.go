@@ -133,15 +133,16 @@ func (n Notifier) discard(name string, socket *net.TCPListener) {
 	}
 }
 
-// isListening returns false if the previous process died while it discarded the socket.
+// isListening reports whether an inherited socket still accepts connections. It does not if the
+// previous process crashed while discarding the socket.
 func isListening(socket *net.TCPListener) bool {
 	var on int
 	withFD(socket, func(fd int) { on, _ = syscall.GetsockoptInt(fd, syscall.SOL_SOCKET, syscall.SO_ACCEPTCONN) })
 	return on > 0
 }
 
-// withFD calls use with the socket's descriptor, unless the socket is closed. File().Fd() is not
-// suitable, because it can make the socket blocking.
+// withFD passes the socket's descriptor to the callback, unless the socket is closed.
+// File().Fd() is not suitable, because it can make the socket blocking.
 func withFD(socket *net.TCPListener, use func(fd int)) {
 	if raw, err := socket.SyscallConn(); err == nil {
 		_ = raw.Control(func(fd uintptr) { use(int(fd)) })

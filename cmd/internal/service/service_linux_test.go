@@ -23,7 +23,8 @@ func TestPortsAreClosedWhileACommitHangs(t *testing.T) {
 	free := must(net.Listen("tcp", "127.0.0.1:0"))
 	addr := free.Addr().String()
 	free.Close()
-	// The messages are read only at the end. Until then, they keep copies of the sockets open.
+	// The test reads the notifications only at the end. The unread notifications keep copies of
+	// the sockets open, like systemd does.
 	systemd := must(net.ListenPacket("unixgram", "@smppbridge-test-"+addr))
 	defer systemd.Close()
 	notifier := Notifier{Socket: systemd.LocalAddr().String(), Log: slog.New(slog.DiscardHandler)}
@@ -64,7 +65,7 @@ func TestStartIsExtendedOnlyOnProgress(t *testing.T) {
 				return total
 			}, func() { got++ })
 			if got != want {
-				t.Errorf("work per interval %+v: extensions = %d, want %d", step, got, want)
+				t.Errorf("with the usage %+v per interval, the start timeout was extended %d times, want %d", step, got, want)
 			}
 		})
 	}

@@ -11,12 +11,12 @@ const (
 	progressEvery = 2 * time.Second
 	busyCPU       = progressEvery / 20 // minimum CPU time per interval that counts as progress
 	extendBy      = time.Minute
-	maxStart      = time.Hour // limits the extensions, because an endless loop also looks like progress
+	maxStart      = time.Hour // extensions end after this time, because an endless loop also looks like progress
 )
 
 // usage is the work that the process has done so far.
 type usage struct {
-	blocks int64 // read from or written to disk
+	blocks int64 // number of blocks read from or written to disk
 	cpu    time.Duration
 }
 

@@ -20,7 +20,7 @@ func TestCellsStayText(t *testing.T) {
 	}
 	for in, cell := range want {
 		if got := Text(in); got != cell {
-			t.Errorf("cell = %q, want %q for the input %q", got, cell, in)
+			t.Errorf("escaped cell = %q, want %q for the input %q", got, cell, in)
 		}
 	}
 }

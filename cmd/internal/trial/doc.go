@@ -1,8 +1,8 @@
-// Package trial applies a policy change to one account first. If few of that account's messages
-// fail, the whole change follows. Otherwise the change is undone.
+// Package trial applies a policy change to one account first. If that account's failure rate
+// stays low, the change is applied to all accounts. Otherwise the change is undone.
 //
-// A trial is a policy version with a Plan, and runs while that version is in force. So a new
-// leader continues the trial, and any other change of the policy ends it.
+// A trial is stored as a policy version with a Plan. It runs while that version is the current
+// policy. So a new leader continues the trial, and any other policy change ends the trial.
 //
 //	mix.go      builds the document that is in force during a trial
 //	plan.go     encodes the account, the duration and the whole document

@@ -8,11 +8,11 @@ import (
 )
 
 const (
-	minFailures = 10 // fewer failures never cause an undo
-	maxPercent  = 5  // this share of failures never causes an undo
-	minResults  = 50 // needed to pass
+	minFailures = 10 // the failure rate is judged only after this many failures
+	maxPercent  = 5  // failure rate in percent that is always tolerated
+	minResults  = 50 // minimum number of results for a trial to pass
 
-	// journalWait is how long a trial continues after its end while the journal is incomplete.
+	// journalWait is the maximum time by which an incomplete journal extends a trial.
 	journalWait = 5 * time.Minute
 )
 

@@ -31,7 +31,7 @@ func TestJudge(t *testing.T) {
 			Usual:   adminapi.TrialResults{Failures: tc.usualPercent, Results: 100},
 		}
 		if got, _ := judge(&trial, trial.Until.Add(tc.afterEnd)); got != tc.want {
-			t.Errorf("verdict = %s for %+v", got, tc)
+			t.Errorf("unexpected verdict %s in the case %+v", got, tc)
 		}
 	}
 }

@@ -38,13 +38,14 @@ func Mix(current, next []byte, account string) ([]byte, error) {
 	if checkMixture(mixed, &want) == nil {
 		return mixed, nil
 	}
-	// Entries can share a line, or the documents can be indented differently.
+	// Replacing lines fails if entries share a line, or if the documents are indented
+	// differently. Replace the YAML node instead.
 	old.accounts.Content[to] = file.accounts.Content[from]
 	if mixed, err = yaml.Marshal(&old.root); err != nil {
 		return nil, err
 	}
 	if err := checkMixture(mixed, &want); err != nil {
-		return nil, fmt.Errorf("the new entry of %s does not fit the other accounts in force: %w", account, err)
+		return nil, fmt.Errorf("the new entry of account %s conflicts with the other accounts of the current policy: %w", account, err)
 	}
 	return mixed, nil
 }
@@ -77,7 +78,7 @@ func checkChange(old, file *document, account string) error {
 	return nil
 }
 
-// checkMixture validates a mixed document like a file, and compares it with the expected policy.
+// checkMixture validates a result of Mix, and compares it with the expected policy.
 func checkMixture(doc []byte, want *configs.Policy) error {
 	got, err := configs.ParseStoredPolicy("policy during the trial", doc)
 	if err == nil && !reflect.DeepEqual(got, want) {

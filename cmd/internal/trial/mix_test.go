@@ -42,7 +42,7 @@ func TestMixAcceptsOtherLayouts(t *testing.T) {
 				t.Fatalf("%s: %v", name, err)
 			}
 			if p, err := configs.ParsePolicy(name, mixed); err != nil || p.Accounts[0].Rate != 200 || p.Accounts[1].Rate != 150 {
-				t.Errorf("%s: mixture = %s, %v; want the rates 200 and 150", name, mixed, err)
+				t.Errorf("%s: mixed document = %s, error = %v; want the rates 200 and 150", name, mixed, err)
 			}
 		}
 	}

@@ -25,7 +25,8 @@ const (
 	Name = "[trial]"
 )
 
-// A Monitor reports the running trial and ends it. Only Journal and Every are optional.
+// A Monitor reports the status of the running trial, and ends the trial when it has a verdict.
+// The fields Journal and Every are optional.
 type Monitor struct {
 	Store   *store.Store
 	Journal *journal.Journal
@@ -34,7 +35,7 @@ type Monitor struct {
 	Commit func(context.Context, *store.ChangePolicy) error
 	Now    func() time.Time
 	Log    *slog.Logger
-	Every  time.Duration // interval between checks; 0 = 10 s
+	Every  time.Duration // interval between checks; the default is 10 s
 
 	baseline atomic.Pointer[baseline]
 }

@@ -18,7 +18,7 @@ const (
 type Plan struct {
 	Account  string        `json:"account"`
 	For      time.Duration `json:"for"`
-	Document []byte        `json:"-"` // applied if the trial passes
+	Document []byte        `json:"-"` // the complete new policy, which is applied if the trial passes
 }
 
 // NewPlan validates the fields "first" and "for" of a request. An empty duration means 10 minutes.
@@ -37,7 +37,7 @@ func NewPlan(account, duration string, document []byte) (p Plan, err error) {
 
 // Encode returns the stored form of the plan.
 func (p Plan) Encode() []byte {
-	head, _ := json.Marshal(p) // a string and a number cannot fail
+	head, _ := json.Marshal(p) // encoding a string and a number cannot fail
 	return slices.Concat(head, []byte("\n"), p.Document)
 }
 
