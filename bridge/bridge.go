@@ -22,6 +22,7 @@ import (
 	"smppbridge/bridge/session"
 	"smppbridge/bridge/state"
 	"smppbridge/bridge/tracing"
+	"smppbridge/bridge/unmatched"
 	"smppbridge/bridge/webhook"
 	"smppbridge/configs"
 	"smppbridge/smpp"
@@ -48,6 +49,8 @@ type Config struct {
 	// OnRefusal is an optional callback for each refused submit. It must not block.
 	OnRefusal func(refusal.Submit)
 	Tracer    *tracing.Tracer // nil = no traces
+	// Unmatched samples the texts that match no template. It is optional. The bridge runs it.
+	Unmatched *unmatched.Recorder
 	// HandOver transfers leadership to another node. It is called if this node is the leader
 	// and cannot use the policy. If HandOver is nil or fails, this node stays the leader.
 	HandOver func(ctx context.Context, node string) error
@@ -113,7 +116,11 @@ func New(cfg Config) (*Bridge, error) {
 	}
 	b.cfg.Sender = provider.DryRun{Sender: cfg.Sender}
 	b.catalogs = catalog.NewAccounts(b.state, cfg.Catalog, cfg.Registerer)
-	b.policy = policy.NewCurrent(b.state, policy.Hooks{Before: cfg.OnPolicy, Missing: b.catalogs.Missing, After: b.usePolicy}, cfg.Registerer)
+	hooks := policy.Hooks{Before: cfg.OnPolicy, Missing: b.catalogs.Missing, After: b.usePolicy}
+	if cfg.Unmatched != nil {
+		hooks.Unmatched = cfg.Unmatched.Add
+	}
+	b.policy = policy.NewCurrent(b.state, hooks, cfg.Registerer)
 	if cfg.Registerer != nil {
 		cfg.Registerer.MustRegister(catalog.NewGauges(b.catalogs, b.policy), newPauseGauges(b), newOverdueGauge(b.state, b.policy))
 		store.ObserveFinals(cfg.Store, cfg.NodeID, newResultMetrics(b.policy, cfg.Registerer).count)
@@ -149,6 +156,9 @@ func (b *Bridge) usePolicy(p *policy.Policy) {
 	b.acceptor.UsePolicy(p)
 	b.dispatcher.UsePolicy(p)
 	b.sessions.UsePolicy(p)
+	if b.cfg.Unmatched != nil {
+		b.cfg.Unmatched.UsePolicy(p.Doc)
+	}
 }
 
 // Run runs the bridge until ctx ends, and then waits for its goroutines. The caller must drain
@@ -168,6 +178,9 @@ func (b *Bridge) Run(ctx context.Context) error {
 	g.Go(func() error { return b.courier.Run(ctx) })
 	g.Go(func() error { return b.sessions.Run(ctx) })
 	g.Go(func() error { return b.state.Cluster.Lead(ctx, b.lead) })
+	if b.cfg.Unmatched != nil {
+		g.Go(func() error { return b.cfg.Unmatched.Run(ctx) })
+	}
 	if err := g.Wait(); err != nil && !errors.Is(err, context.Canceled) {
 		return fmt.Errorf("bridge: %w", err)
 	}

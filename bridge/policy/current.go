@@ -20,7 +20,7 @@ import (
 // because this node's environment may have changed.
 const retryInterval = 5 * time.Second
 
-// Hooks are callbacks that run when a policy comes into force.
+// Hooks are the callbacks of a Current.
 type Hooks struct {
 	// Before is called before a policy comes into force, for example to set up routes. If it
 	// returns an error, the policy is not used. nil = none.
@@ -31,6 +31,9 @@ type Hooks struct {
 	// After is called when a policy has come into force, and again when the missing templates and
 	// signatures change.
 	After func(*Policy)
+	// Unmatched receives texts that match no template. The message number is 0 for a refused text.
+	// The callback is optional and must not block.
+	Unmatched func(account, text string, n store.Number)
 }
 
 // Current holds this node's current policy and pauses. It decides whether a message may be

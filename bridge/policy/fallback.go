@@ -2,9 +2,11 @@ package policy
 
 import (
 	"slices"
+	"strings"
 
 	"smppbridge/bridge/template"
 	"smppbridge/configs"
+	"smppbridge/store"
 )
 
 // MatchText returns the template, signature and parameters for a text of this account. The
@@ -50,4 +52,16 @@ func (a *Account) bypassesRules(like template.Resemblance) bool {
 // isPromotion reports whether a template is an advertisement or is subject to opt-outs.
 func (a *Account) isPromotion(t *Template) bool {
 	return t.promotion || t.Class == configs.ClassPromotion || slices.Contains(a.OptOut.Classes, t.Class)
+}
+
+// ReportFreeText passes the text of a due message to Hooks.Unmatched if its template accepts any
+// text. Such a template is the account's fallback template, or consists of one variable.
+func (c *Current) ReportFreeText(a *Account, t *Template, it *store.DueItem) {
+	if a.Learn == 0 || c.hooks.Unmatched == nil {
+		return
+	}
+	oneVariable := strings.HasPrefix(t.Text, "${") && strings.Index(t.Text, "}") == len(t.Text)-1
+	if oneVariable || t == a.fallback {
+		c.hooks.Unmatched(a.SystemID, it.Message.Text, it.Number)
+	}
 }

@@ -32,17 +32,18 @@ type TextRefusal struct {
 // demand.
 type textError struct {
 	error
-	addNearest func(*TextRefusal)
+	text       string             // only for Hooks.Unmatched; it must not be logged
+	addNearest func(*TextRefusal) // nil if the error already names the most similar template
 }
 
 func (e *textError) Unwrap() error { return e.error }
 
-// refuseText wraps err in a textError, unless err already names the most similar template.
+// refuseText wraps err in a textError.
 func (a *Account) refuseText(err error, text, namedCode string) error {
 	if miss, ok := errors.AsType[*template.NoMatch](err); ok && miss.Code != "" && miss.Code != a.FallbackTemplate {
-		return err
+		return &textError{err, text, nil}
 	}
-	return &textError{err, func(r *TextRefusal) {
+	return &textError{err, text, func(r *TextRefusal) {
 		code := namedCode
 		if code == "" {
 			code = a.TemplateSet.Nearest(text[:min(len(text), a.maxText)], a.matchOptions).Code
@@ -79,6 +80,9 @@ func (c *Current) ReportRefusedText(account string, err error) {
 		return
 	}
 	c.metrics.unmatched.WithLabelValues(account, r.Reason).Inc()
+	if e, ok := errors.AsType[*textError](err); ok && c.hooks.Unmatched != nil {
+		c.hooks.Unmatched(account, e.text, 0)
+	}
 	limiter, now := c.refusals.of(account), c.node.Steady()
 	if addNearest != nil {
 		if !limiter.maySearch(now) {

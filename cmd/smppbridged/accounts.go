@@ -43,7 +43,7 @@ func (n *node) allNodes() gather.Nodes {
 	}}
 }
 
-// handleAccounts adds the routes of accounts, binds and refused submits.
+// handleAccounts adds the routes of accounts, binds, unmatched texts and refused submits.
 func (n *node) handleAccounts(mux *http.ServeMux) {
 	mux.HandleFunc("GET /v1/accounts", n.started(func(w http.ResponseWriter, r *http.Request) {
 		writeJSON(w, http.StatusOK, n.accounts.All(r.Context()))
@@ -56,6 +56,7 @@ func (n *node) handleAccounts(mux *http.ServeMux) {
 		report, err := one(r.Context(), r.PathValue("id"))
 		writeAnswerOrError(w, report, http.StatusNotFound, err)
 	}))
+	mux.HandleFunc("GET /v1/unmatched", n.started(serveUnmatched(n)))
 	mux.HandleFunc("GET /v1/binds", n.started(func(w http.ResponseWriter, r *http.Request) {
 		binds, err := n.accounts.Binds(r.Context(), r.URL.Query().Get("account"))
 		writeAnswerOrError(w, binds, http.StatusNotFound, err)

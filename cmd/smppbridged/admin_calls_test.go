@@ -35,6 +35,7 @@ var adminCalls = []adminCall{
 	{"view", 200, `GET /v1/accounts`},
 	{"view", 200, `GET /v1/accounts/otp`},
 	{"view", 200, `GET /v1/binds`},
+	{"admin", 404, `GET /v1/unmatched?account=otp`},
 	{"view", 200, `GET /v1/journal`},
 	{"admin", 200, `GET /v1/journal/days/DAY`},
 	{"view", 200, `POST /v1/explain {"text":"hello","account":"otp"}`},

@@ -20,6 +20,7 @@ import (
 	"smppbridge/bridge/accounts"
 	"smppbridge/bridge/aliyun"
 	"smppbridge/bridge/tracing"
+	"smppbridge/bridge/unmatched"
 	"smppbridge/bridge/upstream"
 	"smppbridge/cluster"
 	"smppbridge/cmd/internal/access"
@@ -106,6 +107,7 @@ type node struct {
 	spans      *tracing.Tracer // nil without traces.endpoint
 	accounts   *accounts.Reporter
 	refused    *refused.Log
+	unmatched  *unmatched.Recorder
 	problems   *problems.Monitor
 	audit      *audit.Log
 
@@ -233,7 +235,7 @@ func (n *node) openStore(context.Context) error {
 }
 
 func (n *node) startBridge(start context.Context) error {
-	n.refused = n.newRefusedLog()
+	n.refused, n.unmatched = n.newRefusedLog(), newUnmatchedRecorder(n)
 	trials := newTrialMonitor(n)
 	b, err := bridge.New(bridge.Config{
 		NodeID:  n.opts.NodeID,
@@ -249,6 +251,7 @@ func (n *node) startBridge(start context.Context) error {
 		StatusOf:   func(err string) smpp.Status { return smpp.Status(n.sender.Outcomes().StatusOfErr(err)) },
 		OnPolicy:   n.setRoutes,
 		OnRefusal:  n.refused.Add,
+		Unmatched:  n.unmatched,
 		Tracer:     n.spans,
 		HandOver:   n.cluster.Transfer,
 		Retention:  n.opts.Retention.Std(),

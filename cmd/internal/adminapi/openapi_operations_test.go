@@ -70,6 +70,7 @@ var operations = []operation{
 	{"POST /v1/accounts/{id}/keys", "createAccountKey", "Create a key for an account", "", nil, api.AccountKey{}},
 	{"DELETE /v1/accounts/{id}/keys", "disableAccountKeys", "Disable the keys of an account", "", nil, api.AccountKey{}},
 	{"GET /v1/binds", "listBinds", "List the binds on all nodes", "account", nil, accounts.Binds{}},
+	{"GET /v1/unmatched", "listUnmatchedTexts", "Get a sample of the texts that matched no template", "account", nil, api.UnmatchedTexts{}},
 	{"GET /v1/optouts", "listOptOuts", "List an account's opt-outs", "account! limit after full", nil, api.OptOuts{}},
 	{"POST /v1/optouts", "changeOptOuts", "Add or remove opt-outs", "", api.OptOutRequest{}, api.OptOutsChanged{}},
 

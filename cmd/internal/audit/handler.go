@@ -52,7 +52,7 @@ func inspect(pattern string, r *http.Request) (b requestBody, audited bool) {
 		return b, false
 	case "POST /v1/login": // see Log.Login
 		return b, false
-	case "GET /v1/cluster/snapshot", "GET /v1/journal/days/{day}", "GET /v1/trace/file":
+	case "GET /v1/cluster/snapshot", "GET /v1/journal/days/{day}", "GET /v1/trace/file", "GET /v1/unmatched":
 		return b, true
 	}
 	if r.Method == http.MethodGet || r.Method == http.MethodHead {

@@ -1,0 +1,55 @@
+package unmatched
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"slices"
+
+	"smppbridge/cluster/gather"
+)
+
+// Collect merges the samples of all nodes, and lists the nodes that did not answer. An empty name
+// selects all accounts. Collect fails only if no selected account has the option "learn".
+func (r *Recorder) Collect(ctx context.Context, account string) ([]string, []gather.Unanswered, error) {
+	switch samples := r.samples(); {
+	case account != "" && samples[account] == nil:
+		return nil, nil, fmt.Errorf(`account %q keeps no texts: check its name, and set "learn: 24h" for it in the policy`, account)
+	case len(samples) == 0:
+		return nil, nil, errors.New(`no account keeps texts: set "learn: 24h" for an account in the policy`)
+	}
+	entries, unanswered := r.list.Collect(ctx, account)
+	texts := []string{}
+	for _, e := range lowestRanks(entries) {
+		texts = append(texts, e.Text)
+	}
+	return texts, unanswered, nil
+}
+
+// local returns this node's entries for Collect.
+func (r *Recorder) local(_ context.Context, account string) (all []entry, _ error) {
+	for name, s := range r.samples() {
+		if account == "" || account == name {
+			entries, _ := s.unexpired(r.opts.Now())
+			all = append(all, entries...)
+		}
+	}
+	return lowestRanks(all), nil
+}
+
+// lowestRanks reduces the entries to the size of one sample. It measures the texts as JSON, because
+// clients limit the size of a response.
+func lowestRanks(entries []entry) []entry {
+	slices.SortFunc(entries, func(a, b entry) int { return cmp.Compare(a.Rank, b.Rank) })
+	entries = slices.CompactFunc(entries, func(a, b entry) bool { return a.Rank == b.Rank })
+	size := 0
+	for i, e := range entries {
+		encoded, _ := json.Marshal(e.Text) // encoding a string cannot fail
+		if size += len(encoded) + entryOverhead; i == maxTexts || size > maxSampleBytes {
+			return entries[:i]
+		}
+	}
+	return entries
+}
