@@ -202,6 +202,7 @@ func (b *Bridge) lead(ctx context.Context) error {
 	g.Go(func() error { return b.webhooks.Lead(ctx) })
 	g.Go(func() error { return b.yieldUnusable(ctx) })
 	g.Go(func() error { return b.catalogs.Sync(ctx, b.policy) })
+	g.Go(func() error { return b.catalogs.SyncRegistrations(ctx, b.policy) })
 	for _, run := range b.cfg.Leading {
 		g.Go(func() error { return run(ctx) })
 	}

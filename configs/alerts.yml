@@ -607,6 +607,13 @@ groups:
           summary: "{{ $value }} templates have other variables in the Alibaba Cloud account {{ $labels.account }} than in the policy."
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#template-variables-differ'
 
+      - alert: SmppbridgeSignatureUnregistered
+        expr: max by (account, carrier) (smppbridge_bridge_catalog_registrations{state=~"not_submitted|refused|lapsed"}) > 0
+        labels: {severity: warn}
+        annotations:
+          summary: "A signature of the Alibaba Cloud account {{ $labels.account }} is not registered at the carrier {{ $labels.carrier }}."
+          runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#signature-unregistered'
+
       - alert: SmppbridgeUpstreamUnbound
         expr: max by (route) (smppbridge_upstream_bound) == 0
         for: 1m

@@ -14,6 +14,7 @@
 //   - find.go queries whether an uncertain call was executed.
 //   - send_days.go chooses the days to search, even if a clock was wrong.
 //   - catalog.go lists an account's templates and signatures with their audit states.
+//     registration.go returns a signature's state at each carrier.
 //   - filing.go submits templates and signatures to the audit, and queries their states.
 //     filing_call.go makes these calls.
 //   - push.go receives pushed delivery reports, and report.go interprets their codes.

@@ -26,6 +26,9 @@ type Status struct {
 	KnownCatalog
 	Lacking Lacking  `json:"lacking"`           // templates and signatures of the policy that the account cannot send
 	Differs []string `json:"differs,omitempty"` // TemplateCodes whose text differs between account and policy
+
+	// Registrations holds the known carrier registrations by signature. See [Status.RegistrationsOf].
+	Registrations map[string][]provider.Registration `json:"registrations,omitempty"`
 }
 
 // Lacking lists the templates and signatures that an account cannot send, with their audit
@@ -44,7 +47,7 @@ func (a *Accounts) List(pol *policy.Policy) (list []Status) {
 	byAccount := a.known.Load().byAccount
 	for _, account := range slices.Sorted(maps.Keys(byAccount)) {
 		k := byAccount[account]
-		status := Status{KnownCatalog: *k, Differs: k.differs(pol)}
+		status := Status{KnownCatalog: *k, Differs: k.differs(pol), Registrations: a.registrations(account)}
 		if m := pol.Missing[account]; m != nil {
 			status.Lacking = Lacking{Templates: m.Templates, Signatures: m.Signatures}
 		}

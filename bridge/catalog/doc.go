@@ -20,6 +20,8 @@
 // If syncs fail, the last catalog stays in use for 24 hours. Without a catalog, the bridge
 // assumes that nothing is missing, and the API rejects messages that it cannot send.
 //
+// registrations.go queries the registration of each signature at the carriers, once an hour.
+//
 // # How counts are compared
 //
 // Each day, at the policy's reconcile time, the leader queries each account for yesterday's counts.

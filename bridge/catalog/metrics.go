@@ -41,7 +41,7 @@ type gauges struct {
 	accounts *Accounts
 	current  *policy.Current
 
-	lacking, differs, mismatches, age, unsendable *prometheus.Desc
+	lacking, differs, mismatches, age, unsendable, registrations *prometheus.Desc
 }
 
 // NewGauges returns a collector for the differences between the current policy and the
@@ -58,6 +58,8 @@ func NewGauges(a *Accounts, current *policy.Current) prometheus.Collector {
 		age:      desc("age_seconds", "Time since the templates and signatures of an Alibaba Cloud account were last read.", "account"),
 		mismatches: desc("variable_mismatches",
 			"Templates with a variable that exists in the Alibaba Cloud account but not in the policy.", "account"),
+		registrations: desc("registrations",
+			"Signatures of the policy by the state of their registration at a carrier.", "account", "carrier", "state"),
 		unsendable: desc("unsendable",
 			"Templates and signatures of the policy that no Alibaba Cloud account of its routes can send.", "kind"),
 	}
@@ -65,7 +67,7 @@ func NewGauges(a *Accounts, current *policy.Current) prometheus.Collector {
 
 // Describe implements prometheus.Collector.
 func (g *gauges) Describe(ch chan<- *prometheus.Desc) {
-	for _, d := range []*prometheus.Desc{g.lacking, g.differs, g.mismatches, g.age, g.unsendable} {
+	for _, d := range []*prometheus.Desc{g.lacking, g.differs, g.mismatches, g.age, g.unsendable, g.registrations} {
 		ch <- d
 	}
 }
@@ -86,6 +88,9 @@ func (g *gauges) Collect(ch chan<- prometheus.Metric) {
 				gauge(g.lacking, float64(count[s]), c.Account, kind, string(s))
 			}
 		}
+		for key, n := range countRegistrations(&c, pol.Doc) {
+			gauge(g.registrations, float64(n), c.Account, key.carrier, string(key.state))
+		}
 		gauge(g.differs, float64(len(c.Differs)), c.Account)
 		gauge(g.mismatches, float64(len(g.accounts.known.Load().mismatches[c.Account])), c.Account)
 		gauge(g.age, max(0, now.Sub(c.Seen).Seconds()), c.Account)
@@ -93,6 +98,30 @@ func (g *gauges) Collect(ch chan<- prometheus.Metric) {
 	templates, signatures := pol.CountUnsendable()
 	gauge(g.unsendable, float64(templates), "template")
 	gauge(g.unsendable, float64(signatures), "signature")
+}
+
+type carrierState struct {
+	carrier string
+	state   provider.RegistrationState
+}
+
+// countRegistrations counts the policy's signatures by carrier and state, including counts of 0.
+func countRegistrations(s *Status, doc *configs.Policy) map[carrierState]int {
+	counts := map[carrierState]int{}
+	for _, carrier := range provider.Carriers() {
+		for _, state := range []provider.RegistrationState{
+			provider.RegistrationUnknown, provider.RegistrationDone, provider.RegistrationUnverified, provider.RegistrationPending,
+			provider.RegistrationNotSubmitted, provider.RegistrationRefused, provider.RegistrationLapsed,
+		} {
+			counts[carrierState{carrier, state}] = 0
+		}
+	}
+	for _, name := range MainlandSignatures(doc, s.Account) {
+		for _, r := range s.RegistrationsOf(name) {
+			counts[carrierState{r.Carrier, r.State}]++
+		}
+	}
+	return counts
 }
 
 // reconcileMetrics exports the result of the latest daily comparison. Only the leader sets

@@ -14,16 +14,18 @@ import (
 	"smppbridge/store"
 )
 
-// spaceCatalog is the registry namespace for catalogs. An account has two records:
+// spaceCatalog is the registry namespace for catalogs. An account has three records:
 //
 //	ACCOUNT             its provider.Catalog, as compressed JSON
 //	ACCOUNT\x00seen     the time at which it was last read from the API, as RFC 3339
+//	ACCOUNT\x00carriers the carrier registrations by signature, as compressed JSON
 //
 // The time is stored separately, because it changes at every sync. Nodes then need to decode the
 // large record only when the catalog changes.
 const (
-	spaceCatalog = "catalog"
-	seenSuffix   = "\x00seen"
+	spaceCatalog   = "catalog"
+	seenSuffix     = "\x00seen"
+	carriersSuffix = "\x00carriers"
 )
 
 // maxDecodedBytes limits the size of a decompressed record.
@@ -51,10 +53,10 @@ func encodeCatalog(c *provider.Catalog, inPolicy func(code string) bool) ([]byte
 	return b, err
 }
 
-func compress(c *provider.Catalog) ([]byte, error) {
+func compress(v any) ([]byte, error) {
 	var b bytes.Buffer
 	z := gzip.NewWriter(&b)
-	if err := json.NewEncoder(z).Encode(c); err != nil {
+	if err := json.NewEncoder(z).Encode(v); err != nil {
 		return nil, fmt.Errorf("encode a catalog: %w", err)
 	}
 	if err := z.Close(); err != nil {
@@ -63,13 +65,17 @@ func compress(c *provider.Catalog) ([]byte, error) {
 	return b.Bytes(), nil
 }
 
-func decodeCatalog(value []byte) (*provider.Catalog, error) {
+func decompress(value []byte, into any) error {
 	z, err := gzip.NewReader(bytes.NewReader(value))
 	if err != nil {
-		return nil, fmt.Errorf("decode a catalog: %w", err)
+		return err
 	}
+	return json.NewDecoder(io.LimitReader(z, maxDecodedBytes)).Decode(into)
+}
+
+func decodeCatalog(value []byte) (*provider.Catalog, error) {
 	c := new(provider.Catalog)
-	if err := json.NewDecoder(io.LimitReader(z, maxDecodedBytes)).Decode(c); err != nil {
+	if err := decompress(value, c); err != nil {
 		return nil, fmt.Errorf("decode a catalog: %w", err)
 	}
 	return c, nil

@@ -84,22 +84,31 @@ func (a *Accounts) syncAccount(ctx context.Context, doc *configs.Policy, account
 	}
 }
 
-// fetch reads an account's catalog from the API. It tries each of the account's routes, and
-// stops at the first success or permission error.
+// fetch reads an account's catalog from the API.
 func (a *Accounts) fetch(ctx context.Context, doc *configs.Policy, account string) (*provider.Catalog, error) {
 	var found provider.Catalog
+	err := tryRoutes(doc, account, func(route string) (err error) {
+		found, err = a.source.Catalog(ctx, route)
+		return err
+	})
+	found.Account = account
+	return &found, err
+}
+
+// tryRoutes runs a query on each route of an account. It stops at the first success or permission
+// error.
+func tryRoutes(doc *configs.Policy, account string, query func(route string) error) error {
 	err := policy.ErrNoRoute
 	for i := range doc.Routes {
 		r := &doc.Routes[i]
 		if r.Account != account || r.Kind != configs.KindDysmsapi {
 			continue
 		}
-		if found, err = a.source.Catalog(ctx, r.Name); err == nil || errors.Is(err, provider.ErrCatalogDenied) {
+		if err = query(r.Name); err == nil || errors.Is(err, provider.ErrCatalogDenied) {
 			break
 		}
 	}
-	found.Account = account
-	return &found, err
+	return err
 }
 
 // record commits a catalog and its sync time to the registry.

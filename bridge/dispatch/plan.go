@@ -89,6 +89,7 @@ func examine(current *policy.Current, pol *policy.Policy, it *store.DueItem, now
 		closing = store.CloseItem{Number: it.Number, Revision: it.Status.Revision, Ending: end.Ending, Err: end.Err}
 		return plannedMessage{}, closing, false
 	}
+	current.ReportFreeText(routes.Account, t, &p.DueItem)
 	p.template, p.routes, p.assigned = t, routes, assignedRoute(routes, it.Number)
 	return p, closing, true
 }

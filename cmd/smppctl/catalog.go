@@ -46,7 +46,10 @@ STATE is the result of Alibaba Cloud's audit: passed, pending, rejected or withd
 that the policy names the entry but the account lacks it. "differs from the policy" means that the
 policy has a different text.
 
-Only entries that have passed are used for sending. The policy key "sync" controls this check.`,
+Only entries that have passed are used for sending. The policy key "sync" controls this check.
+
+A second table shows each signature's registration at the three carriers. A carrier blocks messages
+while the state is pending, not_submitted, refused or lapsed.`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if asJSON {
@@ -98,7 +101,10 @@ func printCatalogs(out io.Writer, a *adminapi.Catalogs) error {
 			table.rowf("%s\t\tabsent\t\t-", name)
 		}
 	}
-	return table.Flush()
+	if err := table.Flush(); err != nil {
+		return err
+	}
+	return printRegistrations(out, a.Accounts)
 }
 
 // lackingOnes returns the sorted names whose state is "absent".

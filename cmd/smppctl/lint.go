@@ -52,6 +52,7 @@ carriers may block.
 
 --ask and --catalog also compare the policy with the templates in the Alibaba Cloud accounts. --ask
 queries the node at --http. --catalog reads the saved output of ` + "`smppctl template list --json`" + `.
+Both also warn about signatures that are not registered at a carrier.
 
 The command exits with 1 if there is a warning.`,
 		Args: cobra.NoArgs,
@@ -84,6 +85,7 @@ func runLint(cmd *cobra.Command, f lintFlags) error {
 	}
 	for i := range catalogs {
 		l.compare(&catalogs[i])
+		l.registrations(&catalogs[i])
 	}
 	return l.print(cmd.OutOrStdout(), f.policy)
 }

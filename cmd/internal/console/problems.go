@@ -60,7 +60,7 @@ func problemURL(p adminapi.Problem) string {
 	switch strings.TrimPrefix(p.Name, "Smppbridge") {
 	case "NoLeader", "StatesDiffer":
 		return "/nodes"
-	case "TemplateWithdrawn", "TemplateVariablesDiffer":
+	case "TemplateWithdrawn", "TemplateVariablesDiffer", "SignatureUnregistered":
 		return "/templates"
 	case "MessagesWait", "UncertainMessages", "NoReports", "Braked":
 		return "/routes"

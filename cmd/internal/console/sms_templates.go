@@ -21,6 +21,9 @@ type templatesView struct {
 	Problems   problemList
 	PauseError error
 	Explain    explainView
+
+	Signatures     []registrationRow
+	MoreSignatures int
 }
 
 func templatesPage(r *request) error {
@@ -34,6 +37,9 @@ func templatesPage(r *request) error {
 	}
 	pauses, err := pausesOf(r, policy.PauseTemplate)
 	v := templatesView{Problems: r.problems().under("/templates"), PauseError: err}
+	if v.Signatures, v.MoreSignatures, err = registrationRows(r); err != nil {
+		return err
+	}
 	v.Search = strings.TrimSpace(r.FormValue("name"))
 	for _, t := range list.Templates {
 		own := approvals[t.Code]

@@ -234,6 +234,11 @@ var metricRules = []*rule{{
 	en:    "The variables of a template differ between the policy and Alibaba Cloud",
 	zh:    "有模板的变量在策略与阿里云中不一致",
 }, {
+	name: "SignatureUnregistered", kind: adminapi.KindCluster,
+	value: gauge("bridge_catalog_registrations", with("state", "not_submitted|refused|lapsed")),
+	en:    "A signature of the policy is not registered at a carrier",
+	zh:    "策略中有签名未完成运营商实名报备",
+}, {
 	name: "JournalGap", kind: adminapi.KindNode, wait: time.Hour,
 	value: gauge("journal_missing_seconds"), test: aboveOtherNode,
 	en: "The journal of node {object} lacks records that another node has",

@@ -1,0 +1,43 @@
+package console
+
+import (
+	"cmp"
+	"slices"
+
+	"smppbridge/bridge/provider"
+	"smppbridge/cmd/internal/adminapi"
+)
+
+// A registrationRow shows the state of one signature at each carrier.
+type registrationRow struct {
+	Signature    string
+	CloudAccount string // empty if there is only one account
+	Carriers     []provider.Registration
+	failures     int
+}
+
+// registrationRows lists the approved signatures. Signatures with failed registrations come first.
+func registrationRows(r *request) (rows []registrationRow, omitted int, err error) {
+	var catalogs adminapi.Catalogs
+	err = r.shared(statusInterval, "/v1/catalog", nil, &catalogs)
+	for _, c := range catalogs.Accounts {
+		for _, s := range c.Signatures {
+			if !s.State.Passed() {
+				continue
+			}
+			row := registrationRow{Signature: s.Name, Carriers: c.RegistrationsOf(s.Name)}
+			if len(catalogs.Accounts) > 1 {
+				row.CloudAccount = c.Account
+			}
+			for _, registration := range row.Carriers {
+				if registration.State.Failed() {
+					row.failures++
+				}
+			}
+			rows = append(rows, row)
+		}
+	}
+	slices.SortStableFunc(rows, func(a, b registrationRow) int { return cmp.Compare(b.failures, a.failures) })
+	shown := min(len(rows), maxRankedRows)
+	return rows[:shown], len(rows) - shown, err
+}

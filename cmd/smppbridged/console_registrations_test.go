@@ -1,0 +1,26 @@
+package main
+
+import (
+	"net/http"
+	"strings"
+	"testing"
+
+	"smppbridge/bridge/aliyun/aliyunsim"
+)
+
+func TestConsoleShowsRefusedRegistration(t *testing.T) {
+	t.Parallel()
+	s := startSystem(t)
+	if err := s.sim.SetRegistration(aliyunsim.Registration{Account: aliyunsim.DevConfig().Accounts[0].Name,
+		Sign: "阿里云测试", Carrier: "telecom", Status: aliyunsim.RegisterRefused, Reason: "资质不符<u>"}); err != nil {
+		t.Fatal(err)
+	}
+	s.restart() // a new leader queries the registrations at once
+	s.eventually("the problem is listed", func() bool {
+		_, body := s.admin(http.MethodGet, "/v1/problems")
+		return strings.Contains(body, "SmppbridgeSignatureUnregistered")
+	})
+	c := userAt(t, s.httpAddr.String())
+	c.browse(200, "/templates").shows("is not registered at a carrier", "China Telecom", ">registered<", ">refused<", "资质不符", "!<u>")
+	c.with("Accept-Language", "zh").browse(200, "/templates").shows("未完成运营商实名报备", "中国电信", "报备失败")
+}
