@@ -18,6 +18,7 @@ import (
 
 type lintFlags struct {
 	policy, catalog string
+	drafts          string
 	ask, auditRules bool
 	node            adminapi.Client
 }
@@ -25,7 +26,7 @@ type lintFlags struct {
 func newLint() *cobra.Command {
 	var f lintFlags
 	cmd := &cobra.Command{
-		Use:   "lint --policy FILE",
+		Use:   "lint {--policy FILE | --drafts FILE}",
 		Short: "Find templates that overlap or that Alibaba Cloud would reject",
 		Long: `Check the templates of a policy. A warning needs your attention. A note may describe an intended choice.
 
@@ -54,21 +55,33 @@ carriers may block.
 queries the node at --http. --catalog reads the saved output of ` + "`smppctl template list --json`" + `.
 Both also warn about signatures that are not registered at a carrier.
 
-The command exits with 1 if there is a warning.`,
+The command exits with 1 if there is a warning.
+
+--drafts checks proposed templates instead, and exits with 1 if an agreed draft has an error.`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return runLint(cmd, f) },
 	}
-	policyFlag(cmd, &f.policy)
+	f.register(cmd)
+	return cmd
+}
+
+func (f *lintFlags) register(cmd *cobra.Command) {
+	cmd.Flags().StringVar(&f.policy, "policy", "", "the policy file")
+	cmd.Flags().StringVar(&f.drafts, "drafts", "", "check this file of proposed templates instead of a policy")
+	cmd.MarkFlagsOneRequired("policy", "drafts")
+	cmd.MarkFlagsMutuallyExclusive("policy", "drafts")
 	cmd.Flags().StringVar(&f.catalog, "catalog", "", "compare with the saved output of smppctl template list --json")
 	cmd.Flags().BoolVar(&f.ask, "ask", false, "compare with the Alibaba Cloud templates that the node at --http knows")
 	cmd.Flags().BoolVar(&f.auditRules, "audit-rules", true, "check the wording against the rules of Alibaba Cloud's audit")
 	httpFlag(cmd, &f.node)
-	return cmd
 }
 
 var errLint = errors.New("there are warnings")
 
 func runLint(cmd *cobra.Command, f lintFlags) error {
+	if f.drafts != "" {
+		return lintDrafts(cmd, f)
+	}
 	p, err := loadPolicy(f.policy)
 	if err != nil {
 		return err

@@ -1,0 +1,55 @@
+package main
+
+import (
+	"errors"
+	"slices"
+
+	"github.com/spf13/cobra"
+
+	"smppbridge/bridge"
+	"smppbridge/cmd/internal/onboard/check"
+	"smppbridge/cmd/internal/onboard/drafts"
+	"smppbridge/cmd/internal/onboard/review"
+)
+
+func newTemplateReview() *cobra.Command {
+	var o review.Options
+	cmd := &cobra.Command{
+		Use:   "review [DRAFTS]",
+		Short: "Decide which proposed templates may be filed",
+		Long: `Show each new draft in the file DRAFTS (default drafts.yaml) with sample texts and warnings.
+Only drafts that you agree to can be filed. The file is saved after each draft.
+
+Give one answer per line. The end of the input quits.
+` + review.Help,
+		Args: cobra.MaximumNArgs(1),
+		RunE: func(cmd *cobra.Command, args []string) error {
+			if cmd.Flags().Changed("agree-over") && o.AgreeOver < 1 {
+				return errors.New("--agree-over must be at least 1")
+			}
+			return review.Run(append(args, "drafts.yaml")[0], cmd.InOrStdin(), cmd.OutOrStdout(), o)
+		},
+	}
+	cmd.Flags().BoolVar(&o.Rejected, "rejected", false, "review the drafts that Alibaba Cloud has rejected")
+	cmd.Flags().IntVar(&o.AgreeOver, "agree-over", 0, "first agree to all drafts with more than this number of texts and no warning")
+	cmd.MarkFlagsMutuallyExclusive("rejected", "agree-over")
+	return cmd
+}
+
+func lintDrafts(cmd *cobra.Command, f lintFlags) error {
+	content, err := drafts.Load(f.drafts)
+	if err != nil {
+		return err
+	}
+	catalogs, err := f.catalogs(cmd)
+	if err != nil {
+		return err
+	}
+	var approved func(string) bool
+	if len(catalogs) > 0 {
+		approved = func(name string) bool {
+			return slices.ContainsFunc(catalogs, func(c bridge.CatalogStatus) bool { return signatureState(&c, name) == bridge.AuditPassed })
+		}
+	}
+	return check.Report(cmd.OutOrStdout(), f.drafts, content, approved)
+}
