@@ -6,6 +6,7 @@ func newTemplate() *cobra.Command {
 	command := &cobra.Command{Use: "template", Short: "List and check templates, and match texts against them"}
 	command.AddCommand(newExplain(), newLint(), newCoverage(), newTemplateList(), newPull())
 	command.AddCommand(newTemplateReview(), newTemplateAdopt())
+	command.AddCommand(newTemplateFile(), newTemplateFollow())
 	return command
 }
 

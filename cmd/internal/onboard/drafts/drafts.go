@@ -42,8 +42,16 @@ const (
 // Content is the content of a drafts file.
 type Content struct {
 	Texts      int          `yaml:"texts,omitempty"` // number of texts that were read
+	Calls      Calls        `yaml:"calls,omitempty"`
 	Signatures []*Signature `yaml:"signatures,omitempty"`
 	Drafts     []*Draft     `yaml:"drafts"`
+}
+
+// Calls records the use of the API, so that its limits hold across runs.
+type Calls struct {
+	Last      time.Time `yaml:"last,omitempty"`      // time of the last call
+	Templates int       `yaml:"templates,omitempty"` // number of templates filed on that day (UTC+8)
+	Simulator bool      `yaml:"simulator,omitempty"` // the codes in the file come from the simulator
 }
 
 // A Signature is a signature that occurs in the texts.

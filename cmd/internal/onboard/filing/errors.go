@@ -1,0 +1,54 @@
+package filing
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"smppbridge/bridge/aliyun"
+	"smppbridge/bridge/provider"
+)
+
+const codeQuota = "isv.TEMPLATE_COUNT_OVER_LIMIT"
+
+// uncertain reports whether the API may have executed a failed call.
+func uncertain(err error) bool {
+	e, ok := errors.AsType[*aliyun.FilingError](err)
+	return ok && e.Uncertain
+}
+
+// concernsEntry reports whether the API refused only this template or signature. Other errors
+// would also fail the next call.
+func concernsEntry(err error) bool {
+	code := aliyun.ErrorCode(err)
+	ofAccount := []string{codeQuota, "isv.INTERFACE_OFFLINE", "isv.OUT_OF_SERVICE", "isv.AMOUNT_NOT_ENOUGH", "isv.DENY_IP_RANGE",
+		"isv.ACCOUNT_NOT_EXISTS", "isv.ACCOUNT_ABNORMAL", "isv.PRODUCT_UN_SUBSCRIPT", "isv.PRODUCT_UNSUBSCRIBE"}
+	return (strings.HasPrefix(code, "isv.") || strings.HasPrefix(code, "template_")) && !uncertain(err) && !slices.Contains(ofAccount, code)
+}
+
+// explain adds the API's message and the next step to an error.
+func explain(err error) error {
+	if e, ok := errors.AsType[*aliyun.FilingError](err); ok && e.Message != "" && e.Message != e.Code {
+		err = fmt.Errorf("%w %q", err, e.Message)
+	}
+	code := aliyun.ErrorCode(err)
+	if errors.Is(err, provider.ErrCatalogDenied) && !strings.HasPrefix(code, "InvalidAccessKeyId") {
+		return fmt.Errorf("%s: the AccessKey needs these RAM actions: dysms:CreateSmsTemplate, dysms:UpdateSmsTemplate, "+
+			"dysms:GetSmsTemplate, dysms:CreateSmsSign, dysms:UpdateSmsSign, dysms:GetSmsSign, dysms:QuerySmsTemplateList, "+
+			"dysms:QuerySmsSignList, dysms:QuerySmsQualificationRecord", code)
+	}
+	switch code {
+	case "isv.SIGN_COUNT_OVER_LIMIT":
+		return fmt.Errorf("%w; today's quota is used up, so try again after midnight (UTC+8)", err)
+	case "isv.TEMPLATE_OVER_LIMIT", "isv.SIGN_OVER_LIMIT":
+		return fmt.Errorf("%w; shorten the text or the description", err)
+	case "isv.SIGN_NAME_ILLEGAL", "isv.SMS_SIGN_ILLEGAL", "SIGNATURE_BLACKLIST":
+		return fmt.Errorf("%w; the signature must be the company's name or trademark", err)
+	case "isv.ERROR_TEMPLATE_NOT_MODIFY":
+		return fmt.Errorf("%w; only a rejected template can be changed, so add a new draft", err)
+	case "template_parameter_count_illegal":
+		return fmt.Errorf("%w; a one-time code must have exactly one variable", err)
+	}
+	return err
+}

@@ -1,0 +1,127 @@
+// Package filing submits agreed drafts (proposed templates) and signatures to Alibaba Cloud's audit.
+//
+// CreateSmsTemplate is not idempotent, so a draft is saved in the state "filing" before the call.
+// It leaves that state when the answer arrives or when the account's list shows the template. If the
+// list still lacks the template after Filer.ListLag, a later run offers to file the draft again.
+//
+//   - filer.go: the connection and the settings
+//   - plan.go: choosing the drafts and building their applications
+//   - templates.go: the calls, their interval and the daily quota
+//   - signature.go: filing a signature
+//   - follow.go: copying audit results into the drafts file
+//   - errors.go: explaining the API's errors
+package filing
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"strings"
+	"time"
+
+	"smppbridge/bridge/aliyun"
+	"smppbridge/cmd/internal/onboard/drafts"
+)
+
+// Alibaba Cloud sets these limits for templates that are filed through the API.
+const (
+	DailyQuota  = 100
+	MinInterval = 30 * time.Second
+)
+
+const route = "filing"
+
+var errNotConfirmed = errors.New("not confirmed; nothing was filed")
+
+// A Filer files templates and signatures in one Alibaba Cloud account. Set its fields, then call
+// Connect.
+type Filer struct {
+	Endpoint  string
+	KeyFile   string // optional for the simulator
+	Simulator bool   // use HTTP instead of HTTPS
+
+	Quota    int           // maximum number of templates per day (UTC+8)
+	Interval time.Duration // minimum time between two templates
+	ListLag  time.Duration // maximum time until the account's list shows a new entry
+	Wait     bool          // wait for the next day when the quota is used up
+
+	Website          string   // shows the business to the auditor
+	Company          string   // owner of the phone numbers in the fixed texts
+	OrganizationCode string   // the company's unified social credit code
+	Proofs           []string // uploaded proofs that the recipients agreed to promotions
+	International    bool     // the templates are for numbers outside mainland China
+
+	Out     io.Writer
+	Confirm func() bool // asks a person to approve the printed plan
+
+	api   *aliyun.Client
+	now   func() time.Time
+	after func(time.Duration) <-chan time.Time
+}
+
+// Connect loads the AccessKey. It does not contact the API.
+func (f *Filer) Connect() (err error) {
+	var keys aliyun.Credentials
+	switch {
+	case f.Simulator && strings.Contains(strings.ToLower(f.Endpoint), "aliyuncs.com"):
+		err = errors.New("--plain needs the simulator's --endpoint")
+	case f.KeyFile != "":
+		keys, err = aliyun.FromFile(f.KeyFile)
+	case f.Simulator:
+		keys, err = aliyun.Static("sim-key", "sim-secret", "")
+	default:
+		err = errors.New("filing uses its own AccessKey, which the nodes should not have: pass --key-file")
+	}
+	if err != nil {
+		return err
+	}
+	f.now, f.after = time.Now, time.After
+	f.api, err = aliyun.New(aliyun.Config{Routes: []aliyun.Route{
+		{Name: route, Endpoint: f.Endpoint, Plain: f.Simulator, Credentials: keys, Workers: 1, Timeout: 30 * time.Second}}})
+	return err
+}
+
+// checkEndpoint keeps the simulator's codes and Alibaba Cloud's codes in separate files.
+func (f *Filer) checkEndpoint(c *drafts.Content) error {
+	switch {
+	case c.Calls.Last.IsZero() || c.Calls.Simulator == f.Simulator:
+		return nil
+	case f.Simulator:
+		return errors.New("this file was filed at Alibaba Cloud; it cannot be used with the simulator")
+	}
+	return errors.New("this file holds the simulator's codes; remove them with `smppctl template file --end-rehearsal FILE`")
+}
+
+// EndRehearsal removes the simulator's codes and audit results. It keeps the texts and agreements.
+func EndRehearsal(file *drafts.File) error {
+	if !file.Calls.Simulator {
+		return errors.New("this file was not filed at the simulator; nothing was changed")
+	}
+	file.Calls = drafts.Calls{}
+	for _, d := range file.Drafts {
+		d.State, d.Code, d.Order, d.FiledText, d.Reason, d.FiledAt = drafts.Unfiled, "", "", "", "", time.Time{}
+	}
+	for _, s := range file.Signatures {
+		s.State, s.Order, s.Reason, s.FiledAt = drafts.Unfiled, "", "", time.Time{}
+	}
+	return file.Save()
+}
+
+func (f *Filer) sleep(ctx context.Context, d time.Duration) error {
+	if d > 0 {
+		select {
+		case <-f.after(d):
+		case <-ctx.Done():
+		}
+	}
+	if ctx.Err() != nil {
+		return errors.New("interrupted; run the command again to continue")
+	}
+	return nil
+}
+
+// printLine prints one line, even if the arguments contain line breaks.
+func printLine(out io.Writer, format string, args ...any) {
+	fmt.Fprintln(out, strings.ReplaceAll(fmt.Sprintf(format, args...), "\n", `\n`))
+}

@@ -1,0 +1,133 @@
+package filing
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"smppbridge/bridge/aliyun"
+	"smppbridge/bridge/provider"
+	"smppbridge/cmd/internal/onboard/check"
+	"smppbridge/cmd/internal/onboard/drafts"
+)
+
+const maxRemark = 500 // characters
+
+// A step is the planned application for one draft.
+type step struct {
+	id          int
+	application aliyun.TemplateApplication
+}
+
+// due reports whether a draft is agreed and still has to be filed.
+func due(d *drafts.Draft) bool {
+	return d.Agreed && slices.Contains([]drafts.State{drafts.Unfiled, drafts.Rejected, drafts.Cancelled}, d.State)
+}
+
+// plan prints and returns the applications, the most frequent drafts first.
+func (f *Filer) plan(c *drafts.Content, account provider.Catalog) (steps []step) {
+	var anySignature string
+	if i := slices.IndexFunc(account.Signatures, func(s provider.CatalogSignature) bool { return s.State == provider.AuditPassed }); i >= 0 {
+		anySignature = account.Signatures[i].Name
+	}
+	list := slices.DeleteFunc(slices.Clone(c.Drafts), func(d *drafts.Draft) bool { return !due(d) })
+	slices.SortStableFunc(list, func(a, b *drafts.Draft) int { return cmp.Compare(b.Texts, a.Texts) })
+	for _, d := range list {
+		a := f.application(d, anySignature)
+		if err := cmp.Or(checkDraft(c, d, steps), f.checkApplication(a, account)); err != nil {
+			printLine(f.Out, "draft %d is skipped: %v", d.ID, err)
+			continue
+		}
+		printLine(f.Out, "%5d  %-13s  %-9s  %s", d.ID, cmp.Or(a.Code, "new"), d.Class, d.Text)
+		if len(a.Contacts) == 0 && len(f.contacts(d.Text)) > 0 {
+			printLine(f.Out, "       warning: carriers may block an undeclared phone number; pass --company and --organization-code")
+		}
+		if link.MatchString(d.Text) {
+			printLine(f.Out, "       warning: carriers may block an undeclared link; declare its domain in Alibaba Cloud's console")
+		}
+		steps = append(steps, step{d.ID, a})
+	}
+	return steps
+}
+
+func (f *Filer) printSchedule(c *drafts.Content, n int) {
+	today := min(n, f.quotaLeft(c))
+	printLine(f.Out, "%d agreed drafts: %d today (%v apart: %v), %d on later days. Audits take about 2 hours between 9:00 and 21:00 (UTC+8).",
+		n, today, f.Interval, time.Duration(max(today-1, 0))*f.Interval, n-today)
+}
+
+func checkDraft(c *drafts.Content, d *drafts.Draft, planned []step) error {
+	for _, finding := range check.Draft(d) {
+		if finding.Error {
+			return errors.New(finding.Text)
+		}
+	}
+	for _, other := range c.Drafts {
+		filed := other.FiledText == d.Text && slices.Contains([]drafts.State{drafts.Filing, drafts.InAudit, drafts.Approved}, other.State)
+		if filed || other.Text == d.Text && slices.ContainsFunc(planned, func(s step) bool { return s.id == other.ID }) {
+			return fmt.Errorf("draft %d has the same text; one template works with all signatures", other.ID)
+		}
+	}
+	return nil
+}
+
+func (f *Filer) checkApplication(a aliyun.TemplateApplication, account provider.Catalog) error {
+	switch state := findSignature(account, a.Signature).State; {
+	case a.International:
+	case state == provider.AuditPending:
+		return fmt.Errorf("its signature %s is still in audit", a.Signature)
+	case !state.Passed():
+		return fmt.Errorf("it needs an approved signature; run `smppctl template file --sign %s`", cmp.Or(a.Signature, "NAME"))
+	case a.Class == drafts.Promotion && len(a.Proofs) == 0 && !f.Simulator:
+		return errors.New("a promotion needs proof that the recipients agreed; pass --proof, or file it in Alibaba Cloud's console")
+	}
+	return nil
+}
+
+// application builds the request for a draft. It uses neither the samples nor the values of real texts.
+func (f *Filer) application(d *drafts.Draft, defaultSignature string) aliyun.TemplateApplication {
+	a := aliyun.TemplateApplication{Name: drafts.TemplateName(d.Text), Text: d.Text, Class: d.Class, International: f.International,
+		Signature: cmp.Or(d.Signature, defaultSignature), Website: f.Website, Remark: remark(d), Attributes: map[string]string{}}
+	if d.State != drafts.Cancelled { // A cancelled template cannot be updated.
+		a.Code = d.Code
+	}
+	for _, v := range d.UsedVariables() {
+		a.Attributes[v.Name] = v.Attribute
+	}
+	if d.Class == drafts.Promotion {
+		a.Proofs = f.Proofs
+	}
+	if f.Company != "" {
+		a.Contacts = f.contacts(d.Text)
+	}
+	return a
+}
+
+// remark returns an invented example and the description. If they are too long, the end is cut off.
+func remark(d *drafts.Draft) string {
+	purposes := map[string]string{
+		drafts.OTP: "用户本人操作时验证其身份。", drafts.Notice: "向本公司客户通知其业务的状态。", drafts.Promotion: "向已同意接收的会员介绍活动。",
+	}
+	text := []rune("示例：" + check.Example(d) + " 用途：" + cmp.Or(strings.TrimSpace(d.Description), purposes[d.Class]))
+	return string(text[:min(len(text), maxRemark)])
+}
+
+var (
+	link        = regexp.MustCompile(`(?i)https?://|\w\.(com|cn|net)\b`)
+	phoneNumber = regexp.MustCompile(`\b(400(-?\d){7}|95\d{3,6}|0\d{2,3}-?\d{7,8})\b`)
+)
+
+// contacts returns the phone numbers in a text.
+func (f *Filer) contacts(text string) (list []aliyun.Contact) {
+	for _, number := range phoneNumber.FindAllString(text, -1) {
+		kind := map[byte]string{'4': "400_PHONE", '9': "95_PHONE", '0': "FIXED_PHONE"}[number[0]]
+		if c := (aliyun.Contact{Type: kind, Content: number, Company: f.Company, OrganizationCode: f.OrganizationCode}); !slices.Contains(list, c) {
+			list = append(list, c)
+		}
+	}
+	return list
+}

@@ -1,0 +1,103 @@
+package main
+
+import (
+	"bufio"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"smppbridge/bridge/aliyun"
+	"smppbridge/cmd/internal/onboard/drafts"
+	"smppbridge/cmd/internal/onboard/filing"
+)
+
+type filingFlags struct {
+	filing.Filer
+	sign         aliyun.SignApplication
+	endRehearsal bool
+}
+
+func newTemplateFile() *cobra.Command {
+	var f filingFlags
+	cmd := &cobra.Command{
+		Use:   "file [DRAFTS]",
+		Short: "Submit the agreed drafts, or a signature, to Alibaba Cloud's audit",
+		Long: `Submit the agreed drafts to Alibaba Cloud's audit. The command prints its plan and asks first.
+You can interrupt it and run it again. It needs no running node.
+
+A template needs an approved signature. Submit one with --sign; DRAFTS is then optional.
+
+To rehearse, start "aliyunsim --approve" and pass --endpoint 127.0.0.1:18080 --plain.`,
+		Args: cobra.MaximumNArgs(1),
+		RunE: f.run,
+	}
+	filingAPIFlags(cmd, &f.Filer)
+	flags := cmd.Flags()
+	flags.IntVar(&f.Quota, "quota", filing.DailyQuota, "maximum number of templates per day (UTC+8)")
+	flags.DurationVar(&f.Interval, "interval", filing.MinInterval, "time between two templates; with --plain, the default is 0")
+	flags.BoolVar(&f.Wait, "wait", false, "when the quota is used up, wait for the next day instead of stopping")
+	flags.StringVar(&f.Website, "website", "", "address of your company's website, for the auditor")
+	flags.StringVar(&f.Company, "company", "", "the company that owns the phone numbers in the templates")
+	flags.StringVar(&f.OrganizationCode, "organization-code", "", "unified social credit code of --company")
+	flags.StringSliceVar(&f.Proofs, "proof", nil, "OSS object key of an uploaded proof that the recipients agreed to promotions")
+	flags.BoolVar(&f.International, "international", false, "submit the drafts for numbers outside mainland China")
+	flags.StringVar(&f.sign.Name, "sign", "", "submit this signature instead of the drafts")
+	flags.StringVar(&f.sign.Qualification, "qualification", "", "with --sign: ID of the company's qualification, if the account has several")
+	flags.StringVar(&f.sign.Trademark, "trademark", "", "with --sign: TrademarkId, if the signature is a trademark")
+	flags.StringVar(&f.sign.Authorization, "authorization-letter", "", "with --sign: AuthorizationLetterId, if another company owns the signature")
+	flags.StringVar(&f.sign.Remark, "description", "", "with --sign: purpose of the signature, for the auditor")
+	flags.BoolVar(&f.sign.Update, "update", false, "with --sign: submit an approved signature again")
+	flags.BoolVar(&f.endRehearsal, "end-rehearsal", false, "remove the simulator's codes and results from DRAFTS, and submit nothing")
+	cmd.MarkFlagsRequiredTogether("company", "organization-code")
+	cmd.MarkFlagsMutuallyExclusive("sign", "end-rehearsal")
+	return cmd
+}
+
+func filingAPIFlags(cmd *cobra.Command, f *filing.Filer) {
+	cmd.Flags().StringVar(&f.KeyFile, "key-file", "", "private file with the AccessKey for filing, such as AccessKey.csv")
+	cmd.Flags().StringVar(&f.Endpoint, "endpoint", "dysmsapi.aliyuncs.com", "host[:port] of the SMS API")
+	cmd.Flags().BoolVar(&f.Simulator, "plain", false, "use HTTP instead of HTTPS (only for the simulator)")
+	cmd.Flags().DurationVar(&f.ListLag, "list-lag", time.Hour, "an unanswered call counts as not executed if its template is still missing after this time")
+}
+
+func (f *filingFlags) run(cmd *cobra.Command, args []string) (err error) {
+	var file *drafts.File
+	switch {
+	case f.sign.Name == "" && (f.sign != aliyun.SignApplication{} || cmd.Flags().Changed("sign")):
+		return errors.New("the flags for a signature need --sign NAME")
+	case len(args) == 1:
+		if file, err = drafts.Open(args[0]); err != nil {
+			return err
+		}
+		defer file.Close()
+	case f.sign.Name == "":
+		return errors.New("name a drafts file, or pass --sign")
+	}
+	if f.endRehearsal {
+		return filing.EndRehearsal(file)
+	}
+	if f.Simulator && !cmd.Flags().Changed("interval") {
+		f.Interval = 0
+	}
+	f.Out, f.Confirm = cmd.OutOrStdout(), func() bool { return confirmFiling(cmd) }
+	if err := f.Connect(); err != nil {
+		return err
+	}
+	if f.sign.Name != "" {
+		return f.Signature(cmd.Context(), file, f.sign)
+	}
+	return f.Templates(cmd.Context(), file)
+}
+
+// confirmFiling asks for approval. After the question, Ctrl-C waits for the call in progress.
+func confirmFiling(cmd *cobra.Command) bool {
+	fmt.Fprint(cmd.OutOrStdout(), "Go on? [y/N] ")
+	line, _ := bufio.NewReader(cmd.InOrStdin()).ReadString('\n') // a missing answer counts as "no"
+	fmt.Fprintln(cmd.OutOrStdout())
+	finishAfterInterrupt(cmd.Context())
+	return slices.Contains([]string{"y", "yes"}, strings.ToLower(strings.TrimSpace(line)))
+}

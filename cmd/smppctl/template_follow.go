@@ -1,0 +1,71 @@
+package main
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/onboard/drafts"
+	"smppbridge/cmd/internal/onboard/filing"
+)
+
+type followAuditFlags struct {
+	filing.Filer
+	node    adminapi.Client
+	account string
+}
+
+func newTemplateFollow() *cobra.Command {
+	var f followAuditFlags
+	cmd := &cobra.Command{
+		Use:   "follow DRAFTS",
+		Short: "Save and print the audit results of the filed drafts",
+		Long: `Save the audit results in the drafts file and print them. A rejected draft needs a new review.
+
+By default the results come from a node, which queries Alibaba Cloud every 10 minutes.
+With --key-file or --endpoint, the command queries the API itself and needs no node.`,
+		Args: cobra.ExactArgs(1),
+		RunE: f.run,
+	}
+	filingAPIFlags(cmd, &f.Filer)
+	httpFlag(cmd, &f.node)
+	cmd.Flags().StringVar(&f.account, "account", "", "the Alibaba Cloud account, if the node uses several")
+	return cmd
+}
+
+func (f *followAuditFlags) run(cmd *cobra.Command, args []string) error {
+	file, err := drafts.Open(args[0])
+	if err != nil {
+		return err
+	}
+	defer file.Close()
+	f.Out = cmd.OutOrStdout()
+	if f.KeyFile == "" && !f.Simulator && !cmd.Flags().Changed("endpoint") {
+		err = f.followNode(cmd, file)
+	} else if err = f.Connect(); err == nil {
+		_, err = f.Refresh(cmd.Context(), file)
+	}
+	if err == nil {
+		filing.PrintStates(f.Out, &file.Content)
+	}
+	return err
+}
+
+func (f *followAuditFlags) followNode(cmd *cobra.Command, file *drafts.File) error {
+	catalogs, err := askCatalog(cmd, f.node)
+	if err != nil {
+		return fmt.Errorf("%w; without a node, pass --key-file", err)
+	}
+	var names []string
+	for _, c := range catalogs.Accounts {
+		if c.Account == f.account || f.account == "" && len(catalogs.Accounts) == 1 {
+			fmt.Fprintf(f.Out, "The node's list is from %s (UTC+8).\n", inChina(c.Seen).Format(time.DateTime))
+			filing.FollowCatalog(&file.Content, c.Catalog, c.Seen)
+			return file.Save()
+		}
+		names = append(names, c.Account)
+	}
+	return fmt.Errorf("the node has lists of the accounts %q: choose one with --account, or pass --key-file", names)
+}
