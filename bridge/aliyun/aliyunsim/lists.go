@@ -84,6 +84,9 @@ func (s *Server) querySmsSignList(c *call) (answer, *apiError) {
 	for i := range pageBounds(len(all), page, size) {
 		g := all[(page-1)*size+i]
 		audit := a.audits[auditKey{sign: g.Name}]
+		if g != a.signs[g.Name] { // A later signature of the Config has the same name.
+			audit = Audit{Status: g.Status}
+		}
 		business := "通用"
 		if g.CodeOnly {
 			business = "验证码"
