@@ -90,6 +90,7 @@ func newRoot() *cobra.Command {
 	root.InitDefaultCompletionCmd()
 	root.AddCommand(newDoctor(), newTop(), newProblems(), newLogLevel())
 	root.AddCommand(newUser(), newLogin(), newLogout())
+	root.AddCommand(newImport())
 	root.AddCommand(manpage.Command())
 	refuseUnknownSubcommands(root)
 	groupCommands(root)

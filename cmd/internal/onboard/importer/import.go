@@ -1,0 +1,166 @@
+package importer
+
+import (
+	"bytes"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"regexp"
+	"slices"
+
+	"smppbridge/configs/credfile"
+)
+
+// Options control an import.
+type Options struct {
+	Hash      func(password string) (string, error) // computes a password_hash
+	Passwords map[string]string                     // passwords by user name; they override those in the files
+	AllowSMPP bool                                  // let Kannel's HTTP users also bind with SMPP
+}
+
+// A Result is the outcome of an import.
+type Result struct {
+	Policy           []byte // a valid policy document
+	Accounts, Routes int
+	Logins           []Login
+	Notes            []Note // sorted by kind, file and line
+}
+
+// A conversion holds the state of one import.
+type conversion struct {
+	Options
+	files    []os.FileInfo // the files that were read
+	sections []*section
+	accounts []*account
+	routes   []*route
+	logins   []Login
+	notes    []Note
+}
+
+const maxFileSize = 64 << 20
+
+var (
+	errFormat = errors.New("not a configuration of Kannel or Jasmin")
+
+	kannelFile = regexp.MustCompile(`(?m)^\s*(group|include)\s*=`)
+	jcliFile   = regexp.MustCompile(`\b(user|group|smppccm|httpccm|filter|m[ot]router) +--?[a-z01]|#(User|Connector) id`)
+	exportFile = regexp.MustCompile(`\b(uid|gid|cid|fid|users|mtrouters)"?\s*:`)
+	cfgFile    = regexp.MustCompile(`(?m)^\[(smpp-server|http-api|jcli|amqp-broker|redis-client|router)\]`)
+)
+
+// Import converts the given files, and the files in the given directories, into one policy.
+// It opens no network connection.
+func Import(paths []string, options Options) (*Result, error) {
+	c := &conversion{Options: options}
+	for _, path := range paths {
+		if err := c.read(path); err != nil {
+			return nil, err
+		}
+	}
+	if len(c.sections) == 0 {
+		return nil, errors.New("the files contain no settings of Kannel or Jasmin")
+	}
+	c.convertKannel()
+	c.convertJasmin()
+	c.addFallbackRoute()
+	if err := c.hashPasswords(); err != nil {
+		return nil, err
+	}
+	c.noteUnused()
+	c.sortNotes()
+	policy, err := c.document()
+	if err != nil {
+		return nil, err
+	}
+	return &Result{Policy: policy, Accounts: len(c.accounts), Routes: len(c.routes), Logins: c.logins, Notes: c.notes}, nil
+}
+
+func (c *conversion) read(path string) error {
+	if isDirectory(path) {
+		return c.readDirectory(path)
+	}
+	if c.wasRead(path) {
+		return nil
+	}
+	content, err := readFile(path)
+	if err != nil {
+		return err
+	}
+	switch text := credfile.Text(content); {
+	case bytes.HasPrefix(content, []byte("Persisted on ")):
+		err = c.readStore(path, content)
+	case kannelFile.MatchString(text):
+		c.markRead(path)
+		(&kannelReader{conversion: c, root: filepath.Dir(path)}).parse(path, text)
+	case jcliFile.MatchString(text):
+		c.readJCLI(path, text)
+	case cfgFile.MatchString(text):
+		c.readJasminConfig(path, text)
+	case exportFile.MatchString(text):
+		err = c.readExport(path, text)
+	default:
+		err = errFormat
+	}
+	if err != nil {
+		return fmt.Errorf("%s: %w", path, err)
+	}
+	c.markRead(path)
+	return nil
+}
+
+// readDirectory reads the files of a directory and of Jasmin's subdirectory "store".
+func (c *conversion) readDirectory(dir string) error {
+	if profiles, _ := filepath.Glob(filepath.Join(dir, "*.router-users")); len(profiles) > 1 {
+		return fmt.Errorf("%s has several Jasmin profiles; name the files of one profile, such as jcli-prod.*", dir)
+	}
+	entries, err := os.ReadDir(dir)
+	if err != nil {
+		return err
+	}
+	for _, entry := range entries {
+		path := filepath.Join(dir, entry.Name())
+		if isBackup.MatchString(path) || isDirectory(path) && entry.Name() != "store" {
+			continue
+		}
+		if err := c.read(path); err != nil && !errors.Is(err, errFormat) {
+			return err
+		}
+	}
+	for _, entry := range entries {
+		if path := filepath.Join(dir, entry.Name()); !isDirectory(path) && !c.wasRead(path) {
+			c.note(Omitted, Position{File: path}, "the file is a backup or has an unknown format")
+		}
+	}
+	return nil
+}
+
+// isBackup matches copies of configuration files. They can contain users that were deleted.
+var isBackup = regexp.MustCompile(`~$|\.(bak|old|orig)$|\.(conf|cfg)[._-][^/\\]+$`)
+
+func isDirectory(path string) bool {
+	info, err := os.Stat(path)
+	return err == nil && info.IsDir()
+}
+
+func readFile(path string) ([]byte, error) {
+	info, err := os.Stat(path)
+	if err != nil {
+		return nil, err
+	}
+	if !info.Mode().IsRegular() || info.Size() > maxFileSize {
+		return nil, fmt.Errorf("%s: %w: want a regular file of at most %d MiB", path, errFormat, maxFileSize>>20)
+	}
+	return os.ReadFile(path)
+}
+
+func (c *conversion) wasRead(path string) bool {
+	info, err := os.Stat(path)
+	return err == nil && slices.ContainsFunc(c.files, func(other os.FileInfo) bool { return os.SameFile(info, other) })
+}
+
+func (c *conversion) markRead(path string) {
+	if info, err := os.Stat(path); err == nil {
+		c.files = append(c.files, info)
+	}
+}

@@ -1,0 +1,133 @@
+package importer
+
+import (
+	"errors"
+	"io"
+	"strconv"
+	"strings"
+
+	"go.yaml.in/yaml/v3"
+
+	"smppbridge/configs/credfile"
+)
+
+// exportKinds maps the names of lists in exports to jcli's commands. The names are in the singular.
+var exportKinds = map[string]string{
+	"connector": "smppccm", "smppconnector": "smppccm", "smppcc": "smppccm", "httpconnector": "httpccm",
+	"mtroute": "mtrouter", "moroute": "morouter",
+}
+
+// maxExportDepth limits the nesting of keys, and so ends loops of YAML aliases.
+const maxExportDepth = 5
+
+// readExport reads JSON or YAML with lists of objects that have jcli's keys.
+func (c *conversion) readExport(path, text string) error {
+	for decoder := yaml.NewDecoder(strings.NewReader(text)); ; {
+		var document yaml.Node
+		if err := decoder.Decode(&document); errors.Is(err, io.EOF) {
+			return nil
+		} else if err != nil {
+			return errors.New("invalid JSON or YAML") // the parser's message could quote a password
+		}
+		c.readExportNode(path, "", &document)
+	}
+}
+
+func (c *conversion) readExportNode(path, kind string, node *yaml.Node) {
+	if node.Kind != yaml.MappingNode {
+		for _, child := range node.Content {
+			c.readExportNode(path, kind, child)
+		}
+		return
+	}
+	s := newSection(kind, Position{path, node.Line})
+	s.flatten("", node, 0)
+	for _, guess := range [][2]string{{"fid", "filter"}, {"uid", "user"}, {"url", "httpccm"}, {"cid", "smppccm"}, {"gid", "group"}} {
+		if s.kind == "" && s.settings[guess[0]] != nil {
+			s.kind = guess[1]
+		}
+	}
+	for _, key := range []string{jasminIDs[s.kind], "name", "username", "type"} {
+		if s.kind != "" && s.settings[key] != nil {
+			c.addExported(s)
+			return
+		}
+	}
+	for i := 0; i+1 < len(node.Content); i += 2 {
+		key, before := node.Content[i], len(c.sections)
+		c.readExportNode(path, exportKind(key.Value, kind), node.Content[i+1])
+		if len(c.sections) == before {
+			c.note(Omitted, Position{path, key.Line}, "the key adds no Jasmin object")
+		}
+	}
+}
+
+// exportKind returns the kind of the objects under a key. Inside a list, the kind is already known.
+func exportKind(key, known string) string {
+	name := strings.TrimSuffix(strings.NewReplacer("_", "", "-", "").Replace(strings.ToLower(key)), "s")
+	switch {
+	case known != "":
+		return known
+	case jasminIDs[name] != "":
+		return name
+	}
+	return exportKinds[name]
+}
+
+func (c *conversion) addExported(s *section) {
+	s.id = s.use("name")
+	if status := strings.ToLower(s.use("status")); status != "" {
+		s.set("enabled", strconv.FormatBool(status == "enabled" || status == "started" || status == "active"), s.at)
+	}
+	if filters := s.settings["filters"]; filters != nil && strings.Contains(filters.value, "<") {
+		delete(s.settings, "filters")
+		c.addListedFilters(s, filters.value)
+	}
+	s.markComplete()
+	c.mergeObject(s)
+}
+
+// flatten stores nested keys as jcli writes them, separated by spaces.
+func (s *section) flatten(key string, node *yaml.Node, depth int) {
+	at := Position{s.at.File, node.Line}
+	if node.Alias != nil {
+		node = node.Alias
+	}
+	switch {
+	case node.Tag == "!!null":
+	case node.Kind == yaml.MappingNode && depth < maxExportDepth:
+		for i := 0; i+1 < len(node.Content); i += 2 {
+			name := strings.TrimPrefix(strings.ToLower(node.Content[i].Value), "<<")
+			s.flatten(strings.TrimSpace(key+" "+name), node.Content[i+1], depth+1)
+		}
+	case node.Kind == yaml.SequenceNode:
+		var items []string
+		for _, item := range node.Content {
+			if item.Kind == yaml.ScalarNode {
+				items = append(items, item.Value)
+			} else {
+				items = append(items, "?") // an unreadable filter or network must not count as absent
+			}
+		}
+		s.set(key, strings.Join(items, ";"), at)
+	default:
+		s.set(key, node.Value, at)
+	}
+}
+
+// readJasminConfig reads jasmin.cfg. It contains no users, so its settings are only reported.
+func (c *conversion) readJasminConfig(path, text string) {
+	var s *section
+	for _, line := range credfile.Lines(text) {
+		at := Position{path, line.Number}
+		switch name, isHeader := line.Section(); {
+		case line.IsComment():
+		case isHeader:
+			s = c.addSection("["+name+"]", at)
+		case s != nil && keyShape.MatchString(line.Name):
+			s.set(line.Name, line.Raw, at)
+		default:
+			c.note(Action, at, "the line is ignored: want key = value")
+		}
+	}
+}

@@ -1,0 +1,101 @@
+package importer
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+)
+
+func (c *conversion) convertKannel() {
+	for _, s := range c.sectionsOf("smsc") {
+		c.convertSMSC(s)
+	}
+	for _, s := range c.sectionsOf(kindLogin) {
+		if isTrue(s.parent.use("use-systemid-as-smsboxid")) {
+			s.use("system-type") // opensmppbox does not check it in this mode
+		}
+		c.convertKannelUser(s, smppBinds(), s.parent.use("route-to-smsc"))
+	}
+	for _, s := range c.sectionsOf("sendsms-user") {
+		types := []string{"http"}
+		if c.AllowSMPP {
+			types = append(smppBinds(), "http")
+		}
+		c.convertKannelUser(s, types, cmp.Or(s.use("forced-smsc"), s.use("default-smsc")))
+		if !s.imported {
+			continue
+		}
+		c.note(Action, s.at, "%s: the bridge has no /cgi-bin/sendsms; change the client, or keep Kannel as the bridge's client", s.label())
+		if c.AllowSMPP {
+			c.note(Wider, s.at, "%s may also bind with SMPP", s.label())
+		}
+		if s.settings["max-messages"] == nil {
+			c.note(Wider, s.at, "%s: Kannel's default of one SMS per request is not enforced", s.label())
+		}
+	}
+}
+
+func (c *conversion) convertKannelUser(s *section, types []string, smscID string) {
+	a := newAccount(s)
+	from, ok := c.kannelNetworks(s)
+	if !ok {
+		c.skip(s, "its IP lists allow no address")
+		return
+	}
+	a.Bind.Types, a.Bind.From = types, from
+	if c.addAccount(a) {
+		a.Routes = c.kannelRoutes(s, smscID)
+	}
+}
+
+// kannelRoutes returns the routes for a user whose messages carry smscID, which may be empty.
+func (c *conversion) kannelRoutes(user *section, smscID string) []string {
+	var named, general, all []string
+	for _, r := range c.routes {
+		lists := func(key string) bool { return slices.Contains(splitList(r.source.use(key)), smscID) }
+		all = append(all, r.Name)
+		switch {
+		case lists("denied-smsc-id"), r.source.use("allowed-smsc-id") != "" && !lists("allowed-smsc-id"):
+		case lists("preferred-smsc-id"), lists("allowed-smsc-id"), lists("smsc-id"):
+			named = append(named, r.Name)
+		default:
+			general = append(general, r.Name)
+		}
+	}
+	switch {
+	case len(named) > 0:
+		return named
+	case smscID != "" && len(general) > 0:
+		c.note(Wider, user.at, "%s: its message centre is not imported, so it uses the other routes", user.label())
+	case smscID == "" && len(general) < len(all):
+		c.note(Action, user.at, "%s: a request cannot choose its message centre; check the account's routes", user.label())
+		if len(general) == 0 {
+			return all
+		}
+	}
+	return general
+}
+
+func (c *conversion) convertSMSC(s *section) {
+	s.name = s.use("smsc-id")
+	switch {
+	case !strings.EqualFold(s.use("smsc"), "smpp"):
+		c.skip(s, "its protocol is not SMPP")
+	case s.use("port") == "" || s.use("port") == "0":
+		c.skip(s, "it has no port for sending")
+	case isTrue(s.use("dead-start")):
+		c.skip(s, "it is stopped")
+	default:
+		r := c.addRoute(s, cmp.Or(s.use("smsc-username"), s.use("system-id")), s.use("smsc-password"))
+		if r == nil {
+			return
+		}
+		c.tuneRoute(r, routeKeys{
+			qps: "throughput", workers: "max-pending-submits", tls: "use-ssl", systemType: "system-type",
+			enquireLink: "enquire-link-interval", receiptIDs: "msg-id-type", alphabet: "alt-charset",
+		})
+		if !isTrue(s.use("transceiver-mode")) {
+			c.noteTransceiver(s)
+		}
+	}
+}

@@ -1,0 +1,181 @@
+package importer
+
+import (
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+
+	"smppbridge/configs/credfile"
+)
+
+// kindLogin is the section kind for one line of opensmppbox's logins file.
+const kindLogin = "smpp-login"
+
+// A kannelReader parses one main file and the files that it names.
+type kannelReader struct {
+	*conversion
+	root  string   // directory of the main file
+	group *section // the group that receives the next setting
+	ended bool     // an empty line follows the group's last setting
+	depth int      // number of nested includes
+	count int      // number of includes so far
+}
+
+const maxIncludeDepth, maxIncludes = 16, 10_000
+
+var (
+	kannelEscapes   = strings.NewReplacer(`\\`, `\`, `\"`, `"`)
+	trailingComment = regexp.MustCompile(`^("[^"]*"|[^"]*?)\s+#.*$`)
+	groupLine       = regexp.MustCompile(`(?m)^\s*group\s*=`)
+)
+
+func (r *kannelReader) parse(path, text string) {
+	lines := strings.Split(strings.TrimSuffix(text, "\n"), "\n")
+	for i := 0; i < len(lines); i++ {
+		at, line := Position{path, i + 1}, strings.TrimSpace(lines[i])
+		for strings.HasSuffix(line, `\`) && line[0] != '#' && i+1 < len(lines) {
+			i++
+			line = line[:len(line)-1] + strings.TrimSpace(lines[i])
+		}
+		key, value, ok := strings.Cut(line, "=")
+		switch key = strings.TrimSpace(key); {
+		case line == "":
+			r.ended = true
+		case line[0] == '#':
+		case !ok || !keyShape.MatchString(key):
+			r.note(Action, at, "the line is ignored: want key = value")
+		case key == "include":
+			r.include(r.locate(kannelValue(key, value), at), at)
+		default:
+			if r.ended && hasGroupLine(lines[i:]) {
+				r.group = nil
+			}
+			r.add(strings.ToLower(key), kannelValue(key, value), at)
+		}
+	}
+}
+
+// hasGroupLine reports whether the lines before the next empty line name a group. If they do not,
+// they continue the previous group.
+func hasGroupLine(lines []string) bool {
+	for _, line := range lines {
+		if strings.TrimSpace(line) == "" {
+			break
+		}
+		if groupLine.MatchString(line) {
+			return true
+		}
+	}
+	return false
+}
+
+// kannelValue removes quotes and a trailing comment. In a password, "#" is an ordinary character.
+func kannelValue(key, value string) string {
+	value = strings.TrimSpace(value)
+	if !strings.Contains(key, "password") {
+		value = trailingComment.ReplaceAllString(value, "$1")
+	}
+	if len(value) >= 2 && value[0] == '"' && value[len(value)-1] == '"' {
+		return kannelEscapes.Replace(value[1 : len(value)-1])
+	}
+	return value
+}
+
+func (r *kannelReader) add(key, value string, at Position) {
+	const unnamed = "unnamed group"
+	if r.group == nil || key == "group" && r.group.kind != unnamed {
+		r.group = r.addSection(unnamed, at)
+	}
+	r.ended = false
+	switch {
+	case key == "group" && keyShape.MatchString(value):
+		r.group.kind = strings.ToLower(value)
+	case key == "smpp-logins":
+		r.readLogins(r.locate(value, at), at)
+	default:
+		if old := r.group.settings[key]; old != nil && old.value != value {
+			r.note(Omitted, old.at, "%s: %s is overridden at %s", r.group.kind, key, at)
+		}
+		r.group.set(key, value, at)
+	}
+}
+
+// locate finds a file that the configuration names. The configuration may be a copy from another
+// machine, so locate also looks next to it, and drops the leading directories one by one.
+func (r *kannelReader) locate(name string, at Position) string {
+	var candidates []string
+	if filepath.IsAbs(name) {
+		candidates = append(candidates, name)
+	}
+	for rest := name; rest != ""; _, rest, _ = strings.Cut(rest, "/") {
+		candidates = append(candidates, filepath.Join(r.root, rest), filepath.Join(filepath.Dir(at.File), rest))
+	}
+	for _, path := range candidates {
+		if _, err := os.Stat(path); err == nil {
+			return path
+		}
+	}
+	return name
+}
+
+func (r *kannelReader) include(path string, at Position) {
+	entries, err := os.ReadDir(path)
+	if err != nil {
+		r.includeFile(path, at)
+	}
+	for _, entry := range entries {
+		if !entry.IsDir() {
+			r.includeFile(filepath.Join(path, entry.Name()), at)
+		}
+	}
+}
+
+// includeFile reads a file with groups only once. A file without groups holds shared settings, and
+// several groups can include it.
+func (r *kannelReader) includeFile(path string, at Position) {
+	content, err := readFile(path)
+	switch text := credfile.Text(content); {
+	case err != nil:
+		r.note(Wider, at, "the settings and restrictions of an included file are missing: %v", err)
+	case r.wasRead(path) && groupLine.MatchString(text):
+	case r.depth == maxIncludeDepth || r.count == maxIncludes:
+		r.note(Wider, at, "the include is ignored: there are too many includes, or they form a loop")
+	default:
+		r.markRead(path)
+		r.count++
+		r.depth++
+		r.parse(path, text)
+		r.depth--
+	}
+}
+
+// readLogins reads opensmppbox's logins file. A line holds system_id, password, system_type and IP list.
+func (r *kannelReader) readLogins(path string, from Position) {
+	content, err := readFile(path)
+	if err != nil {
+		r.note(Action, from, "the SMPP accounts are missing: %v", err)
+		return
+	}
+	r.markRead(path)
+	for _, line := range credfile.Lines(credfile.Text(content)) {
+		at, fields := Position{path, line.Number}, strings.Fields(line.Text)
+		switch {
+		case line.IsComment():
+		case len(fields) < 3:
+			r.note(Action, at, "the line is ignored: want system_id, password, system_type and IP list")
+		default:
+			s := r.addSection(kindLogin, at)
+			s.parent = r.group
+			s.set("username", fields[0], at)
+			s.set("password", fields[1], at)
+			s.set("system-type", fields[2], at)
+			if len(fields) > 3 {
+				s.set("user-allow-ip", strings.Join(fields[3:], ";"), at)
+				s.set("user-deny-ip", "*.*.*.*", at)
+			} else {
+				r.note(Wider, at, "the login has no IP list, so any address is allowed")
+			}
+		}
+	}
+}

@@ -1,0 +1,95 @@
+package importer
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"slices"
+)
+
+// A Position is a place in an input file. Line is 0 for binary files and for whole files.
+type Position struct {
+	File string
+	Line int
+}
+
+func (p Position) String() string {
+	if p.Line == 0 {
+		return p.File
+	}
+	return fmt.Sprintf("%s:%d", p.File, p.Line)
+}
+
+// A Kind classifies a Note.
+type Kind int
+
+// The kinds are ordered by importance.
+const (
+	Wider   Kind = iota // the policy allows more than the old gateway
+	Action              // the operator must check or complete the policy
+	Omitted             // a setting has no counterpart
+)
+
+// String returns the kind's heading in the report.
+func (k Kind) String() string {
+	return [...]string{"Wider access than in the old gateway", "Check or complete", "No counterpart in the policy"}[k]
+}
+
+// A Note describes one difference between the old configuration and the policy.
+type Note struct {
+	Kind Kind
+	At   Position
+	Text string
+}
+
+func (n Note) String() string { return n.At.String() + ": " + n.Text }
+
+func (c *conversion) note(kind Kind, at Position, format string, args ...any) {
+	c.notes = append(c.notes, Note{kind, at, fmt.Sprintf(format, args...)})
+}
+
+func (c *conversion) skip(s *section, reason string) {
+	s.skipped = true
+	c.note(Action, s.at, "%s is not imported: %s", s.label(), reason)
+}
+
+var (
+	// gatewayRestriction matches the keys that restrict messages or clients in any section.
+	gatewayRestriction = regexp.MustCompile(`^(white-list|black-list|sendsms-(chars|interface|port-ssl))`)
+	// ownRestriction matches the keys that restrict one user or one message centre.
+	ownRestriction = regexp.MustCompile(`allow|den(y|ied)|forced|faked|max-|_cred|balance|quota|throughput|^system-type`)
+
+	// nodeKeys maps settings of the old gateway to keys of the node configuration.
+	nodeKeys = map[string]string{
+		"opensmppbox opensmppbox-port": "smpp.listen", "smppbox smppbox-port": "smpp.listen",
+		"[smpp-server] port": "smpp.listen", "[smpp-server] bind": "smpp.listen",
+	}
+)
+
+// noteUnused reports all settings that no converter has used.
+func (c *conversion) noteUnused() {
+	for _, s := range c.sections {
+		if s.kind == "mtinterceptor" {
+			c.note(Wider, s.at, "mtinterceptor: the script is not run, so it cannot refuse messages")
+		}
+		for key, v := range s.settings {
+			switch nodeKey := nodeKeys[s.kind+" "+key]; {
+			case v.used || s.skipped:
+			case nodeKey != "":
+				c.note(Action, v.at, "%s: %s belongs in %s of the node configuration", s.kind, key, nodeKey)
+			case v.value != "" && (gatewayRestriction.MatchString(key) || s.imported && ownRestriction.MatchString(key)):
+				c.note(Wider, v.at, "%s: %s is not enforced", s.label(), key)
+			default:
+				c.note(Omitted, v.at, "%s: %s", s.label(), key)
+			}
+		}
+	}
+}
+
+func (c *conversion) sortNotes() {
+	slices.SortFunc(c.notes, func(a, b Note) int {
+		return cmp.Or(cmp.Compare(a.Kind, b.Kind), cmp.Compare(a.At.File, b.At.File),
+			cmp.Compare(a.At.Line, b.At.Line), cmp.Compare(a.Text, b.Text))
+	})
+	c.notes = slices.Compact(c.notes)
+}
