@@ -7,20 +7,20 @@ import (
 	"io"
 	"slices"
 	"strings"
-	"unicode/utf8"
 
 	"github.com/spf13/cobra"
 
 	"smppbridge/bridge/policy"
 	"smppbridge/bridge/template"
-	"smppbridge/configs/textfile"
+	"smppbridge/cmd/internal/onboard/source"
 )
 
 type coverageFlags struct {
 	explainFlags
-	show, null bool
-	least      float64
-	shapes     int
+	source source.Options
+	show   bool
+	least  float64
+	shapes int
 }
 
 func newCoverage() *cobra.Command {
@@ -29,8 +29,9 @@ func newCoverage() *cobra.Command {
 		Use:   "coverage --policy FILE TEXTS",
 		Short: "Count the texts in a file that match a template, and explain the others",
 		Long: `Match real texts against the templates of a policy, and count the matches of each template.
-TEXTS is a file with one text per line, or "-" for standard input. Its encoding may be UTF-8, UTF-16
-or GB18030 (GBK).
+TEXTS is a file, or "-" for standard input. It can have one text per line, or be a log of Kannel or
+Jasmin, an SMPP capture, a CSV file or an .xlsx file. The format, gzip compression and the encoding
+(UTF-8, UTF-16 or GB18030) are detected.
 
 Refused texts are listed with the reason, the nearest template and the first difference. They are
 grouped by shape, which hides their content: a run of digits becomes 9, a run of letters becomes a,
@@ -44,7 +45,7 @@ The command exits with 1 if fewer than --least percent of the texts match.`,
 	cmd.Flags().StringVar(&f.sign, "sign", "", "SignName for texts without a signature")
 	cmd.Flags().StringVar(&f.account, "account", "", "use the templates, signatures and sign_name of this system_id")
 	cmd.Flags().BoolVar(&f.show, "show", false, "print one real text of each shape")
-	cmd.Flags().BoolVar(&f.null, "null", false, "each text ends with NUL and may contain line breaks")
+	f.source.AddFlags(cmd.Flags())
 	cmd.Flags().Float64Var(&f.least, "least", 0, "minimum percentage of texts that must match")
 	cmd.Flags().IntVar(&f.shapes, "shapes", 50, "maximum number of shapes to print, the most frequent first")
 	return cmd
@@ -58,12 +59,8 @@ func runCoverage(cmd *cobra.Command, f coverageFlags, path string) error {
 		return err
 	}
 	c := &coverage{explainer: x, taken: map[string]int{}, missed: map[missKey]*miss{}}
-	data, err := readInputFile(cmd, path)
-	if err != nil {
+	if err := c.read(cmd, path, f.source); err != nil {
 		return err
-	}
-	if err := c.read(data, f.null, cmd.ErrOrStderr()); err != nil {
-		return fmt.Errorf("%s: %w", path, err)
 	}
 	if err := c.print(cmd.OutOrStdout(), f); err != nil {
 		return err
@@ -95,33 +92,27 @@ type miss struct {
 	example string
 }
 
-func (c *coverage) read(data []byte, null bool, warnings io.Writer) error {
-	texts, err := splitTexts(data, null)
+// read counts the texts of a file. Unless the file is plain text, it reports how the file was read.
+func (c *coverage) read(cmd *cobra.Command, path string, opts source.Options) error {
+	var damaged []int
+	opts.Damaged = func(line int, raw string) {
+		damaged = append(damaged, line)
+		c.count(raw)
+	}
+	summary, err := source.ReadFile(path, cmd.InOrStdin(), opts, c.count)
 	if err != nil {
 		return err
 	}
-	var damaged []int
-	for i, text := range texts {
-		if !utf8.ValidString(text) {
-			damaged = append(damaged, i+1)
-		}
-		if strings.TrimSpace(text) != "" {
-			c.count(strings.TrimSuffix(text, "\r"))
-		}
+	if summary.Format != "text" || len(summary.Skipped) > 0 {
+		fmt.Fprintln(cmd.ErrOrStderr(), summary)
 	}
 	if len(damaged) > 0 {
-		fmt.Fprintf(warnings, "smppctl: warning: lines that are not UTF-8 or GB18030: %d (%s)\n", len(damaged), firstPositions(damaged))
+		fmt.Fprintf(cmd.ErrOrStderr(), "smppctl: warning: lines that are not UTF-8 or GB18030: %d (%s)\n", len(damaged), firstPositions(damaged))
+	}
+	if c.total == 0 && len(summary.Skipped) > 0 {
+		return fmt.Errorf("%s: found no readable text", path)
 	}
 	return nil
-}
-
-// splitTexts decodes a file and splits it into texts. The separator is NUL if the argument
-// "null" is true, and a line break otherwise.
-func splitTexts(data []byte, null bool) ([]string, error) {
-	if null {
-		return textfile.DecodeRecords(data)
-	}
-	return textfile.DecodeLines(data)
 }
 
 func (c *coverage) count(text string) {

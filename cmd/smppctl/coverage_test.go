@@ -49,3 +49,19 @@ func TestCoverageCountsEachLineOnce(t *testing.T) {
 		}
 	}
 }
+
+func TestCoverageReadsLogsAndExports(t *testing.T) {
+	const text = "您的验证码是123456，5分钟内有效，请勿泄露给他人。"
+	args := strings.Fields("template coverage --policy ../../configs/policy.yaml --account bank-otp -")
+	for _, file := range []string{
+		"phone,content\n13800138000," + text + "\n",
+		"2026-03-01 08:00:00 send-SMS request added - sender:u:1069 127.0.0.1 target:13800138000 request: '" + text + "'\n",
+	} {
+		if out, err := runCommand(t, file, args...); err != nil || !strings.Contains(out, "1 texts: 1 taken") {
+			t.Errorf("%q: got %q, %v; want 1 of 1 texts taken", file, out, err)
+		}
+	}
+	if _, err := runCommand(t, "SMS-MT [cid:a] [content:** 9 byte content **]\n", args...); err == nil {
+		t.Error("coverage succeeded for a log without texts, want an error")
+	}
+}

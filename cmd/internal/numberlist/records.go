@@ -195,7 +195,7 @@ func (list *Records) add(r *Record, country string) {
 }
 
 func workbookRecords(data []byte, opts Options) (lines []Record, err error) {
-	book, err := openWorkbook(data)
+	book, err := OpenWorkbook(data)
 	if err != nil {
 		return nil, err
 	}

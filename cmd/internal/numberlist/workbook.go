@@ -21,8 +21,8 @@ func isWorkbook(data []byte) bool {
 	return bytes.HasPrefix(data, []byte(xlsxMagic)) || bytes.HasPrefix(data, []byte(xlsMagic))
 }
 
-// openWorkbook opens an .xlsx file. Date formats that depend on the locale get their Chinese form.
-func openWorkbook(data []byte) (*excelize.File, error) {
+// OpenWorkbook opens an .xlsx file. Date formats that depend on the locale get their Chinese form.
+func OpenWorkbook(data []byte) (*excelize.File, error) {
 	if bytes.HasPrefix(data, []byte(xlsMagic)) {
 		return nil, errors.New("this is an .xls file or has a password; save it as .xlsx or CSV without a password")
 	}
@@ -36,7 +36,7 @@ func openWorkbook(data []byte) (*excelize.File, error) {
 
 // readWorkbook returns the numbers of one sheet of an .xlsx file.
 func readWorkbook(data []byte, opts Options) (*List, error) {
-	book, err := openWorkbook(data)
+	book, err := OpenWorkbook(data)
 	if err != nil {
 		return nil, err
 	}

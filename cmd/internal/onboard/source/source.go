@@ -1,21 +1,36 @@
-// Package source reads SMS texts from logs, packet captures and exports.
 package source
 
 import (
+	"bufio"
+	"cmp"
+	"compress/gzip"
+	"errors"
 	"fmt"
 	"io"
 	"os"
+	"path/filepath"
+	"slices"
 	"strings"
-
-	"smppbridge/configs/textfile"
 )
+
+// headSize is the number of bytes that detection examines. It is also the maximum line length.
+const headSize = 256 << 10
+
+const formatNames = "kannel, bearerbox, smsbox, jasmin, pcap, text, csv or xlsx"
 
 // Options say how to read a file. With the zero value, everything is detected.
 type Options struct {
-	Format string // kannel, jasmin, pcap, text, csv or xlsx
-	Column string // name or number of the column that has the texts
-	Sheet  string // name of the sheet of an .xlsx file
-	Null   bool   // each text ends with NUL and may contain line breaks
+	Format   string // one of the names in formatNames
+	Column   string // name or number of the column that has the texts
+	Sheet    string // name of the sheet of an .xlsx file
+	Null     bool   // each text ends with NUL and may contain line breaks
+	Alphabet string // alphabet of data_coding 0 in a capture, named as in an account's default_alphabet
+
+	// Damaged, if set, receives the lines of a plain text file that cannot be decoded.
+	// Otherwise these lines are skipped.
+	Damaged func(line int, raw string)
+
+	namedCSV bool // true if the file name ends with .csv or .tsv
 }
 
 // A FlagSet defines command-line flags. The result of cobra's Command.Flags implements it.
@@ -26,21 +41,12 @@ type FlagSet interface {
 
 // AddFlags defines the flags that set the options. The flag --from sets Format.
 func (o *Options) AddFlags(flags FlagSet) {
-	flags.StringVar(&o.Format, "from", "", "format of the file: kannel, jasmin, pcap, text, csv or xlsx (default: detected)")
+	flags.StringVar(&o.Format, "from", "", "format of the file: "+formatNames+" (default: detected)")
 	flags.StringVar(&o.Column, "column", "", "name or number of the column that has the texts (default: detected)")
 	flags.StringVar(&o.Sheet, "sheet", "", "sheet of an .xlsx file that has the texts (default: detected)")
+	flags.StringVar(&o.Alphabet, "alphabet", "", "alphabet of data_coding 0 in a capture: "+alphabetNames+" (default: detected)")
 	flags.BoolVar(&o.Null, "null", false, "each text ends with NUL and may contain line breaks")
 }
-
-// A Summary says how a file was read. It contains no message text.
-type Summary struct {
-	Format  string
-	Texts   int
-	Skipped map[string]int // number of skipped lines or messages for each reason
-}
-
-// String describes the summary in one line.
-func (s Summary) String() string { return fmt.Sprintf("%d texts read as %s", s.Texts, s.Format) }
 
 // ReadFile is like [Read] for a named file. The name "-" means stdin. Errors name the file.
 func ReadFile(name string, stdin io.Reader, o Options, each func(text string)) (Summary, error) {
@@ -53,6 +59,8 @@ func ReadFile(name string, stdin io.Reader, o Options, each func(text string)) (
 		defer file.Close()
 		in = file
 	}
+	ext := filepath.Ext(strings.TrimSuffix(strings.ToLower(name), ".gz"))
+	o.namedCSV = ext == ".csv" || ext == ".tsv"
 	s, err := Read(in, o, each)
 	if err != nil {
 		return s, fmt.Errorf("%s: %w", name, err)
@@ -60,19 +68,139 @@ func ReadFile(name string, stdin io.Reader, o Options, each func(text string)) (
 	return s, nil
 }
 
-// Read calls the function each for every text in the input.
+// A reader holds the state of one call of Read.
+type reader struct {
+	opts    Options
+	each    func(text string)
+	summary Summary
+
+	in   *bufio.Reader
+	head string // the first bytes of the input
+	err  error  // the first read error
+
+	lineEnd byte
+	line    int  // number of the last line that was read
+	utf16   bool // true if the input is converted from UTF-16
+	gbk     bool // true if the head is GB18030
+
+	parts     map[partKey]map[uint8]string // received parts of incomplete messages
+	partBytes int                          // estimated memory of the parts
+}
+
+// Read passes every text of the input to the callback. Blank texts are omitted.
 func Read(in io.Reader, o Options, each func(text string)) (Summary, error) {
-	s := Summary{Format: "text"}
-	data, err := io.ReadAll(in)
-	if err != nil {
-		return s, err
+	r := &reader{opts: o, each: each, summary: Summary{Skipped: map[string]int{}}, parts: map[partKey]map[uint8]string{}}
+	if _, known := alphabets[o.Alphabet]; !known && o.Alphabet != "" {
+		return r.summary, fmt.Errorf("unknown --alphabet %q; use %s", o.Alphabet, alphabetNames)
 	}
-	lines, err := textfile.DecodeLines(data)
-	for _, line := range lines {
-		if strings.TrimSpace(line) != "" {
-			s.Texts++
-			each(line)
+	if err := r.open(in); err != nil {
+		return r.summary, err
+	}
+	err := r.read()
+	r.dropParts()
+	return r.summary, cmp.Or(r.err, err)
+}
+
+// open sets the input and decompresses it if necessary.
+func (r *reader) open(in io.Reader) error {
+	r.setInput(in)
+	if hasPrefix(r.head, "\x1f\x8b") {
+		unzipped, err := gzip.NewReader(r.in)
+		if err != nil {
+			return fmt.Errorf("read as gzip: %w", err)
 		}
+		r.setInput(unzipped)
 	}
-	return s, err
+	const tarMagicOffset = 257
+	if hasPrefix(r.head, "\xfd7zXZ", "\x28\xb5\x2f\xfd", "BZh91AY", "7z\xbc\xaf", "Rar!\x1a") ||
+		hasPrefix(r.head[min(len(r.head), tarMagicOffset):], "ustar\x00", "ustar  \x00") {
+		return errors.New("this kind of archive is not supported; unpack it first")
+	}
+	return r.err
+}
+
+func (r *reader) setInput(in io.Reader) {
+	r.in = bufio.NewReaderSize(in, headSize)
+	head, err := r.in.Peek(headSize)
+	r.head = string(head)
+	if err == io.EOF {
+		r.in.Reset(strings.NewReader(r.head)) // A terminal reports the end of its input only one time.
+	} else {
+		r.err = cmp.Or(r.err, err)
+	}
+}
+
+func (r *reader) read() error {
+	format := cmp.Or(strings.ToLower(r.opts.Format), binaryFormat(r.head))
+	switch format {
+	case "pcap", "pcapng":
+		return r.readCapture()
+	case "xlsx":
+		return r.readWorkbook()
+	}
+	if actual := binaryFormat(r.head); actual != "" {
+		return fmt.Errorf("the file's format is %s, not %s; omit --from", actual, format)
+	}
+	r.prepareLines()
+	if format == "" {
+		format = r.textFormat()
+	}
+	switch format {
+	case "kannel", "bearerbox", "smsbox":
+		r.readKannel(format)
+	case "jasmin":
+		r.readJasmin()
+	case "text", "txt":
+		r.readPlain()
+	case "csv", "tsv":
+		return r.readCSV()
+	default:
+		return fmt.Errorf("unknown --from %q; use %s", format, formatNames)
+	}
+	return nil
+}
+
+// binaryFormat recognizes a file by its magic number. It returns "" for a text file.
+func binaryFormat(head string) string {
+	switch {
+	case hasPrefix(head, "\xa1\xb2\xc3\xd4", "\xd4\xc3\xb2\xa1", "\xa1\xb2\x3c\x4d", "\x4d\x3c\xb2\xa1"), isPcapng(head):
+		return "pcap"
+	case hasPrefix(head, "PK\x03\x04", "\xd0\xcf\x11\xe0"):
+		return "xlsx"
+	}
+	return ""
+}
+
+func (r *reader) textFormat() string {
+	switch {
+	case r.opts.Null:
+		return "text"
+	case r.opts.Column != "":
+		return "csv"
+	case kannelLine.MatchString(r.head):
+		return "kannel"
+	case jasminLine.MatchString(r.head):
+		return "jasmin"
+	}
+	if _, certain := r.findDelimiter(); certain || r.opts.namedCSV {
+		return "csv"
+	}
+	return "text"
+}
+
+func (r *reader) emit(text string) {
+	if isBlank(text) {
+		r.skip(skipEmpty)
+		return
+	}
+	r.summary.Texts++
+	r.each(text)
+}
+
+func (r *reader) skip(reason string) { r.summary.Skipped[reason]++ }
+
+func isBlank(s string) bool { return strings.TrimSpace(s) == "" }
+
+func hasPrefix(s string, prefixes ...string) bool {
+	return slices.ContainsFunc(prefixes, func(p string) bool { return strings.HasPrefix(s, p) })
 }

@@ -1,0 +1,130 @@
+package source
+
+import (
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"io"
+
+	"github.com/gopacket/gopacket"
+	"github.com/gopacket/gopacket/layers"
+	"github.com/gopacket/gopacket/pcapgo"
+
+	"smppbridge/smpp"
+)
+
+// maxPDU leaves room for the largest message_payload and the other fields.
+const maxPDU = 72 << 10
+
+func isPcapng(head string) bool {
+	return hasPrefix(head, "\n\r\r\n") && hasPrefix(head[min(len(head), 8):], "\x1a\x2b\x3c\x4d", "\x4d\x3c\x2b\x1a")
+}
+
+// readCapture reads the submitted messages of all TCP connections, on any port.
+func (r *reader) readCapture() error {
+	r.summary.Format = "pcap"
+	packets, link, err := r.openCapture()
+	if err != nil {
+		return errors.New("this is not a valid pcap or pcapng file; capture with tcpdump -w")
+	}
+	a := &assembler{reader: r, streams: map[streamKey]*stream{}}
+	defer a.flush()
+	for n := 1; ; n++ {
+		data, info, err := packets.ReadPacketData()
+		switch {
+		case err == io.EOF:
+			return nil
+		case errors.Is(err, io.ErrUnexpectedEOF): // The capture was interrupted or is still running.
+			r.skip(skipMalformed)
+			return nil
+		case err != nil:
+			return fmt.Errorf("packet %d: %w", n, err)
+		case info.CaptureLength < info.Length:
+			r.skip(skipSnapped)
+		}
+		if len(info.AncillaryData) > 0 { // Each interface of a pcapng file has its own link type.
+			link, _ = info.AncillaryData[0].(layers.LinkType)
+		}
+		if link == layers.LinkTypeIPv4 || link == layers.LinkTypeIPv6 {
+			link = layers.LinkTypeRaw
+		}
+		packet := gopacket.NewPacket(data, link, gopacket.DecodeOptions{Lazy: true, NoCopy: true})
+		if tcp, ok := packet.Layer(layers.LayerTypeTCP).(*layers.TCP); ok && packet.NetworkLayer() != nil {
+			a.add(packet.NetworkLayer().NetworkFlow(), tcp)
+		} else {
+			r.skip(skipNotTCP)
+		}
+	}
+}
+
+func (r *reader) openCapture() (gopacket.PacketDataSource, layers.LinkType, error) {
+	if isPcapng(r.head) {
+		packets, err := pcapgo.NewNgReader(r.in, pcapgo.NgReaderOptions{WantMixedLinkType: true})
+		return packets, 0, err
+	}
+	packets, err := pcapgo.NewReader(r.in)
+	if err != nil {
+		return nil, 0, err
+	}
+	packets.SetSnaplen(1 << 20) // Some programs write packets that exceed the limit in their file header.
+	return packets, packets.LinkType(), nil
+}
+
+// readPDUs consumes the complete PDUs in the stream's buffer. It searches for a valid header,
+// because a capture can start in the middle of a PDU or miss packets.
+func (r *reader) readPDUs(s *stream) {
+	for len(s.buffer) >= smpp.HeaderLen {
+		h, valid := parseHeader(s.buffer, s.aligned)
+		if s.aligned = valid; !valid {
+			s.buffer = s.buffer[1:]
+			continue
+		}
+		if len(s.buffer) < int(h.Length) {
+			return
+		}
+		s.isSMPP = true
+		if hasMessage(h.ID) {
+			r.readPDU(s.hosts, h, s.buffer[smpp.HeaderLen:h.Length])
+		}
+		s.buffer = s.buffer[h.Length:]
+	}
+	s.buffer = append([]byte(nil), s.buffer...) // Release the memory of the consumed PDUs.
+}
+
+// hasMessage reports whether a command contains a message.
+func hasMessage(id smpp.CommandID) bool {
+	return id == smpp.SubmitSMID || id == smpp.SubmitMultiID || id == smpp.DataSMID || id == smpp.DeliverSMID
+}
+
+// parseHeader reports whether b starts with a header. Unless b directly follows a PDU, it accepts
+// only the header of a message, which makes a match by chance less likely.
+func parseHeader(b []byte, followsPDU bool) (smpp.Header, bool) {
+	h := smpp.Header{Length: binary.BigEndian.Uint32(b), ID: smpp.CommandID(binary.BigEndian.Uint32(b[4:]))}
+	status := binary.BigEndian.Uint32(b[8:])
+	return h, smpp.HeaderLen <= h.Length && h.Length <= maxPDU && (followsPDU || hasMessage(h.ID) && status == 0)
+}
+
+func (r *reader) readPDU(hosts string, h smpp.Header, body []byte) {
+	const messageTypeBits = 0x3c // of esm_class (SMPP 3.4, 5.2.12)
+	pdu, err := smpp.Decode(h, body)
+	if err != nil {
+		r.skip(skipMalformed)
+		return
+	}
+	switch p := pdu.(type) {
+	case *smpp.SubmitSM:
+		r.message(hosts, p)
+	case *smpp.SubmitMulti:
+		r.message(fmt.Sprint(hosts, p.Destinations[:min(1, len(p.Destinations))]), &p.Message)
+	case *smpp.DataSM:
+		if m, err := p.Submit(); err != nil {
+			r.skip(skipMalformed)
+		} else if m.ESMClass&messageTypeBits != 0 {
+			r.skip(skipIncoming)
+		} else {
+			r.message(hosts, &m)
+		}
+	default:
+		r.skip(skipIncoming)
+	}
+}

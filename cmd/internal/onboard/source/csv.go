@@ -1,0 +1,117 @@
+package source
+
+import (
+	"cmp"
+	"encoding/csv"
+	"fmt"
+	"io"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+// noDelimiter is the delimiter of a file with one column. It does not occur in texts.
+const noDelimiter = '\x1f'
+
+func (r *reader) newCSV(in io.Reader, delimiter rune) *csv.Reader {
+	c := csv.NewReader(in)
+	c.Comma, c.FieldsPerRecord, c.LazyQuotes = delimiter, -1, true
+	// Keep the spaces after commas in unquoted texts, unless the file puts spaces before quotes.
+	c.TrimLeadingSpace = delimiter != '\t' && strings.Contains(r.head, string(delimiter)+` "`)
+	return c
+}
+
+// findDelimiter returns the most likely delimiter. Plain texts contain commas too, so the result
+// is certain only if the file has a header, or a column of phone numbers, dates or row numbers.
+func (r *reader) findDelimiter() (delimiter rune, certain bool) {
+	lines := r.headLines()
+	lines = lines[:min(len(lines), sampleRows)]
+	for i := range lines {
+		lines[i], _ = r.decode(lines[i])
+	}
+	delimiter = noDelimiter
+	for _, d := range "\t;|," {
+		rows, _ := r.newCSV(strings.NewReader(strings.Join(lines, "\n")), d).ReadAll() // LazyQuotes accepts all input.
+		rows = slices.DeleteFunc(rows, func(row []string) bool { return filledCells(row) == 0 })
+		width, regular, data := commonWidth(rows), 0, 0
+		if len(rows) > 1 && len(rows[0]) == 1 && isTextHeader(rows[0][0]) && !isASCII(rows[0][0]) {
+			certain = true
+		}
+		for i, row := range rows {
+			if len(row) < 2 {
+				continue
+			}
+			if i <= maxTitles && slices.ContainsFunc(row, isTextHeader) {
+				return d, true
+			}
+			if len(row) == width {
+				regular++
+			}
+			if isDataRow(row) || i > 0 && isSuccessor(row[0], rows[i-1][0]) {
+				data++
+			}
+		}
+		if data*2 > len(rows) {
+			return d, true
+		}
+		if delimiter == noDelimiter && regular*10 > len(rows)*8 && !isTextHeader(rows[0][0]) {
+			delimiter = d
+		}
+	}
+	return delimiter, certain
+}
+
+func isSuccessor(cell, previous string) bool {
+	n, err := strconv.Atoi(previous)
+	return err == nil && cell == strconv.Itoa(n+1)
+}
+
+func (r *reader) readCSV() error {
+	r.summary.Format = "csv"
+	delimiter, _ := r.findDelimiter()
+	next := r.csvRows(delimiter)
+	sample := readSample(next)
+	t, err := findTable(sample, r.opts.Column)
+	if err != nil {
+		return err
+	}
+	t.delimiter = string(delimiter)
+	r.readTable(t, sample, next)
+	return nil
+}
+
+// csvRows returns a function that reads the next non-empty row. An unclosed quote sets r.err,
+// because the following rows would become part of one cell.
+func (r *reader) csvRows(delimiter rune) func() []string {
+	var lines, quotes int // counted in the current row
+	c := r.newCSV(&chunkReader{next: func() (string, error) {
+		line, ok := r.nextLine()
+		if !ok || lines > maxTextLines {
+			return "", io.EOF
+		}
+		if lines > 0 || line != "" {
+			lines++
+		}
+		quotes += strings.Count(line, `"`)
+		line, _ = r.decode(line) // readRow skips a text that is still invalid.
+		return line + "\n", nil
+	}}, delimiter)
+	return func() []string {
+		for r.err == nil {
+			lines, quotes = 0, 0
+			row, err := c.Read()
+			switch {
+			case err == io.EOF:
+				return nil
+			case err != nil:
+				r.err = err
+			case lines > maxTextLines || lines > 1 && quotes%2 == 1:
+				line, _ := c.FieldPos(0)
+				r.err = cmp.Or(r.err, fmt.Errorf("line %d: a quoted cell does not end; close its quote, or use --from text", line))
+			case filledCells(row) > 0:
+				return row
+			}
+		}
+		return nil
+	}
+}

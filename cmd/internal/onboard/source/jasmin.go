@@ -1,0 +1,86 @@
+package source
+
+import (
+	"regexp"
+	"strconv"
+	"strings"
+	"unicode/utf8"
+
+	"smppbridge/smpp"
+)
+
+var (
+	jasminLine    = regexp.MustCompile(`(?:SMS-M[TO]|DLR|SMPPC) \[[cu]id:`)
+	hiddenContent = regexp.MustCompile(`^b?'?\*\* \d+ byte content \*\*`)
+)
+
+func (r *reader) readJasmin() {
+	r.summary.Format = "jasmin"
+	for line := range r.lines {
+		fields, content, found := strings.Cut(line, "[content:")
+		switch status := logField(fields, "status"); {
+		case isBlank(line):
+		case containsAny(fields, "SMS-MO [", "DLR ["):
+			r.skip(skipIncoming)
+		case !strings.Contains(fields, "SMS-MT ["):
+			r.skip(skipOther)
+		case !found:
+			r.skip(skipMalformed)
+		case hiddenContent.MatchString(content):
+			r.skip(skipPrivacy)
+		case strings.Contains(fields, "SMS-MT [uid:"):
+			r.skip(skipJasminAPI)
+		case status != "" && !strings.HasSuffix(status, "ESME_ROK"):
+			r.skip(skipFailed)
+		default:
+			r.jasminMessage(fields, content)
+		}
+	}
+}
+
+func (r *reader) jasminMessage(fields, content string) {
+	switch octets, ok := jasminContent(content); {
+	case !ok:
+		r.skip(skipMalformed)
+	case lostCharacters(octets):
+		r.skip(skipLost)
+	default:
+		r.message("", &smpp.SubmitSM{SourceAddr: logField(fields, "from"), DestinationAddr: logField(fields, "to"), ShortMessage: octets})
+	}
+}
+
+// jasminContent decodes the value at the start of s. The value is a literal of Python 2 or 3, or
+// text without quotes.
+func jasminContent(s string) (string, bool) {
+	isUnicode := hasPrefix(s, `u'`, `u"`)
+	if isUnicode || hasPrefix(s, `b'`, `b"`) {
+		s = s[1:]
+	}
+	if hasPrefix(s, `'`, `"`) {
+		return unquotePython(s[1:], s[0], isUnicode)
+	}
+	if end := fieldEnd.FindStringIndex(s); end != nil {
+		return s[:end[0]], true
+	}
+	return "", false
+}
+
+// unquotePython decodes s up to the closing quote. Python's repr uses the same escapes as Go.
+func unquotePython(s string, quote byte, isUnicode bool) (string, bool) {
+	var octets []byte
+	for s != "" && s[0] != quote {
+		c, multibyte, rest, err := strconv.UnquoteChar(s, quote)
+		switch {
+		case err != nil:
+			return "", false
+		case s[0] != '\\':
+			octets = append(octets, s[:len(s)-len(rest)]...)
+		case multibyte || isUnicode:
+			octets = utf8.AppendRune(octets, c)
+		default:
+			octets = append(octets, byte(c))
+		}
+		s = rest
+	}
+	return string(octets), s != ""
+}

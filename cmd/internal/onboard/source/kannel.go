@@ -1,0 +1,168 @@
+package source
+
+import (
+	"encoding/hex"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"unicode/utf8"
+
+	"smppbridge/smpp"
+)
+
+const smsboxMarker = "send-SMS request added - "
+
+// maxTextLines is the maximum number of lines of one text in a log or a CSV file.
+const maxTextLines = 100
+
+var (
+	kannelLine = regexp.MustCompile(`(?:SMS|DLR) \[SMSC:|\] \[msg:|Sent SMS \[|:\d\d Log begins|` + smsboxMarker)
+	// kannelEvent matches the log entries that can follow a truncated smsbox entry.
+	kannelEvent = regexp.MustCompile(`\[SMSC:|SMS HTTP-request |Log begins|Log ends|` + smsboxMarker)
+	requestEnd  = regexp.MustCompile(`'(?: \[\w+:[^\]]*\])* *$`)
+	timestamp   = regexp.MustCompile(`^(?:\d{4}-\d\d-\d\d[ T]|\w{3} +\d+ )\d\d:\d\d:\d\d`)
+	fieldEnd    = regexp.MustCompile(`\] \[\w+:|\]\s*$`)
+)
+
+// readKannel reads the entries of either bearerbox or smsbox. Both programs log each message,
+// and they can share one file.
+func (r *reader) readKannel(format string) {
+	if format == "smsbox" || format == "kannel" && strings.Contains(r.head, smsboxMarker) {
+		r.readSmsbox()
+		return
+	}
+	r.summary.Format = "kannel (bearerbox)"
+	for line := range r.lines {
+		fields, rest, found := strings.Cut(line, "[msg:")
+		switch {
+		case isBlank(line):
+		case strings.Contains(fields, smsboxMarker):
+			r.skip(skipSmsbox)
+		case containsAny(fields, "Receive ", "Received ", "DLR SMS"):
+			r.skip(skipIncoming)
+		case containsAny(fields, "FAILED ", "REJECTED ", "DISCARDED ", "DROPPED ", "EXPIRED "):
+			r.skip(skipFailed)
+		case found:
+			r.bearerboxMessage(fields, rest)
+		case strings.Contains(fields, "Sent SMS"):
+			r.skip(skipLogFormat)
+		default:
+			r.skip(skipOther)
+		}
+	}
+}
+
+// bearerboxMessage reads one message. The arguments are the line before and after "[msg:".
+func (r *reader) bearerboxMessage(fields, rest string) {
+	_, flags, hasFlags := strings.Cut(logField(fields, "flags"), ":")
+	coding, _, _ := strings.Cut(flags, ":")
+	body, length, after, ok := cutMessage(rest)
+	m := smpp.SubmitSM{SourceAddr: logField(fields, "from"), DestinationAddr: logField(fields, "to"), ShortMessage: body}
+	octets, err := hex.DecodeString(body)
+	wantHex := coding == "1" || coding == "2" || !hasFlags && len(body) > 12
+	switch {
+	case !ok:
+		r.skip(skipMalformed)
+		return
+	case err == nil && (len(octets) == length || length < 0 && wantHex):
+		m.ShortMessage = string(octets)
+		if coding == "2" {
+			m.DataCoding = smpp.DataCodingUCS2
+		}
+	case coding == "2":
+		r.skip(skipMalformed)
+		return
+	case lostCharacters(body):
+		r.skip(skipLost)
+		return
+	}
+	udhField := logField(after+fields, "udh")
+	if udh, err := hex.DecodeString(udhField[strings.Index(udhField, ":")+1:]); err == nil && len(udh) > 0 {
+		m.ESMClass, m.ShortMessage = smpp.ESMClassUDHI, string(udh)+m.ShortMessage
+	}
+	r.message(logField(fields, "SVC"), &m)
+}
+
+// cutMessage splits "LENGTH:BODY] more fields". It uses the length to find the end, because a
+// body can contain "]". The length is -1 if a custom access-log-format omits it.
+func cutMessage(s string) (body string, length int, after string, ok bool) {
+	number, rest, _ := strings.Cut(s, ":")
+	length = -1
+	if n, err := strconv.ParseUint(number, 10, 16); err == nil {
+		s, length = rest, int(n)
+		for _, end := range []int{length, 2 * length} {
+			if end < len(s) && s[end] == ']' && (end == length || !strings.Contains(s[:end], "]")) {
+				return s[:end], length, s[end:], true
+			}
+		}
+	}
+	end := fieldEnd.FindStringIndex(s)
+	if end == nil {
+		return "", 0, "", false
+	}
+	return s[:end[0]], length, s[end[0]:], true
+}
+
+// readSmsbox collects the lines of each request, because a text can contain line breaks.
+func (r *reader) readSmsbox() {
+	r.summary.Format = "kannel (smsbox)"
+	var request []string
+	for line := range r.lines {
+		if n := len(request); n > 0 {
+			ended := kannelEvent.MatchString(line) || timestamp.MatchString(line) && requestEnd.MatchString(request[n-1])
+			if !ended && n < maxTextLines {
+				request = append(request, line)
+				continue
+			}
+			r.smsboxRequest(request)
+			request = request[:0]
+		}
+		switch {
+		case isBlank(line):
+		case strings.Contains(line, smsboxMarker):
+			request = append(request, line)
+		case containsAny(line, "SMS HTTP-request ", "Receive "):
+			r.skip(skipIncoming)
+		case strings.Contains(line, "[msg:"):
+			r.skip(skipBearerbox)
+		default:
+			r.skip(skipOther)
+		}
+	}
+	if len(request) > 0 {
+		r.smsboxRequest(request)
+	}
+}
+
+// smsboxRequest emits the text of a request. The text ends at the last quote that ends a line.
+func (r *reader) smsboxRequest(lines []string) {
+	for ; len(lines) > 1 && !requestEnd.MatchString(lines[len(lines)-1]); lines = lines[:len(lines)-1] {
+		if !isBlank(lines[len(lines)-1]) {
+			r.skip(skipOther)
+		}
+	}
+	_, quoted, _ := strings.Cut(strings.Join(lines, "\n"), " request: '")
+	end := requestEnd.FindStringIndex(quoted)
+	if end == nil {
+		r.skip(skipMalformed)
+		return
+	}
+	// Smsbox logs a text only up to its first zero octet, so UCS-2 texts are incomplete.
+	if raw := quoted[:end[0]]; raw == "<< UDH >>" || looksLikeUTF16(raw) || looksLikeUTF16(raw+"\x00") && !utf8.ValidString(raw) {
+		r.skip(skipNotLogged)
+	} else {
+		r.message("", &smpp.SubmitSM{ShortMessage: raw})
+	}
+}
+
+// logField returns the value of the first "[name:value]" in the line.
+func logField(line, name string) string {
+	_, rest, _ := strings.Cut(line, "["+name+":")
+	value, _, _ := strings.Cut(rest, "]")
+	return value
+}
+
+func containsAny(s string, words ...string) bool {
+	return slices.ContainsFunc(words, func(w string) bool { return strings.Contains(s, w) })
+}

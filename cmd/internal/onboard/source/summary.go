@@ -1,0 +1,76 @@
+package source
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+)
+
+// These are the reasons for skipping a line, a message or a packet.
+const (
+	skipOther     = "lines without a message"
+	skipIncoming  = "receipts and incoming messages"
+	skipFailed    = "failed or rejected messages"
+	skipEmpty     = "empty texts"
+	skipMalformed = "truncated or malformed records"
+	skipLong      = "lines longer than 256 KiB"
+	skipEncoding  = "binary messages or unknown encodings"
+	skipParts     = "long messages with missing parts"
+	skipLost      = "texts that the log replaced with ? or dots"
+	skipBearerbox = "bearerbox lines (read them with --from bearerbox)"
+	skipSmsbox    = "smsbox lines (read them with --from smsbox)"
+	skipNotLogged = "UCS-2 or UDH messages (use bearerbox's access log)"
+	skipLogFormat = "lines without [msg:%L:%b] (see access-log-format)"
+	skipPrivacy   = "texts hidden by log_privacy"
+	skipJasminAPI = "lines of other Jasmin logs (use messages.log)"
+	skipMasked    = "masked texts (trace with --unmasked)"
+	skipTLS       = "TCP streams encrypted with TLS"
+	skipGap       = "gaps in TCP streams"
+	skipSnapped   = "truncated packets (capture with -s 0)"
+	skipNotTCP    = "packets without a readable TCP header"
+	skipTitle     = "titles and repeated headers"
+	skipWide      = "rows with too many cells"
+	skipSheet     = "other sheets (choose one with --sheet)"
+)
+
+// A Summary says how a file was read. It contains no message text.
+type Summary struct {
+	Format     string
+	Encodings  []string // encodings of the texts, in order of appearance; empty if all texts are ASCII
+	Sheet      string
+	Column     int    // column of the texts, counted from 1; 0 if the file is not a table
+	ColumnName string // empty if the table has no header
+	Texts      int
+	Skipped    map[string]int // number of skipped items for each reason
+}
+
+// String describes the file in one line, followed by one line for each reason for skipping.
+func (s Summary) String() string {
+	line := "read as " + s.Format
+	if len(s.Encodings) > 0 {
+		line += ", encoding " + strings.Join(s.Encodings, " and ")
+	}
+	if s.Sheet != "" {
+		line += fmt.Sprintf(", sheet %q", s.Sheet)
+	}
+	if s.Column > 0 {
+		line += fmt.Sprintf(", column %d", s.Column)
+	}
+	if s.ColumnName != "" {
+		line += fmt.Sprintf(" %q", s.ColumnName)
+	}
+	lines := []string{fmt.Sprintf("%s; texts: %d", line, s.Texts)}
+	byCount := func(a, b string) int { return cmp.Or(s.Skipped[b]-s.Skipped[a], strings.Compare(a, b)) }
+	for _, reason := range slices.SortedFunc(maps.Keys(s.Skipped), byCount) {
+		lines = append(lines, fmt.Sprintf("  skipped %s: %d", reason, s.Skipped[reason]))
+	}
+	return strings.Join(lines, "\n")
+}
+
+func (s *Summary) addEncoding(name string) {
+	if !slices.Contains(s.Encodings, name) {
+		s.Encodings = append(s.Encodings, name)
+	}
+}

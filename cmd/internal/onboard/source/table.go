@@ -1,0 +1,204 @@
+package source
+
+import (
+	"errors"
+	"fmt"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+
+	"smppbridge/cmd/internal/spreadsheet"
+	"smppbridge/configs/textfile"
+)
+
+const (
+	sampleRows = 500 // number of rows that detection examines
+	maxTitles  = 20  // maximum number of rows above the header
+)
+
+var (
+	textHeader = regexp.MustCompile(`(?i)^(?:(?:短信|发送|消息|信息|下发)?(?:内容|正文|文本)|` +
+		`(?:sms|msg|message|short|send)?[ _-]?(?:content|text|body|message|msg|msgdata))$`)
+	// phoneOrDate matches a cell that marks its row as data.
+	phoneOrDate = regexp.MustCompile(`^['="]*(?:\+?\d[\d* -]{6,}|\d\.\d+E\+\d+|\d{1,4}[-/.]\d\d?[-/.]\d{1,4}(?:[ T][\d:.+Z]+)?)"?$`)
+)
+
+// A table describes where the texts are in a CSV file or a sheet.
+type table struct {
+	header    []string // nil if the table has no header
+	start     int      // index of the first row below the header
+	width     int      // expected number of cells in a row
+	column    int      // index of the text column
+	score     int      // amount of varied text in that column
+	delimiter string   // empty for a sheet
+}
+
+func cleanCell(cell string) string   { return strings.TrimSpace(textfile.Fold(cell)) }
+func isTextHeader(cell string) bool  { return textHeader.MatchString(cleanCell(cell)) }
+func isPhoneOrDate(cell string) bool { return phoneOrDate.MatchString(cleanCell(cell)) }
+func isDataRow(row []string) bool    { return slices.ContainsFunc(row, isPhoneOrDate) }
+
+func filledCells(row []string) (n int) {
+	for _, cell := range row {
+		if !isBlank(cell) {
+			n++
+		}
+	}
+	return n
+}
+
+// findTable examines the first rows of a table. The column is a name, a number or "".
+func findTable(rows [][]string, column string) (table, error) {
+	number, err := strconv.Atoi(column)
+	byName := column != "" && err != nil
+	isName := isTextHeader
+	if byName {
+		isName = func(cell string) bool { return strings.EqualFold(cleanCell(cell), cleanCell(column)) }
+	}
+	t := table{start: findHeader(rows, isName) + 1, width: commonWidth(rows)}
+	if t.start > 0 {
+		t.header = rows[t.start-1]
+		t.width = len(t.header)
+	}
+	rows = rows[t.start:]
+	switch {
+	case byName:
+		if t.column = slices.IndexFunc(t.header, isName); t.column < 0 {
+			return t, fmt.Errorf("there is no column %q; give --column a name from the header or a number", column)
+		}
+	case column != "":
+		if t.column = number - 1; number < 1 || number > t.width {
+			return t, fmt.Errorf("there is no column %d; the columns are 1 to %d", number, t.width)
+		}
+	default:
+		for i := range t.width {
+			if score := t.scoreColumn(rows, i); score > t.score {
+				t.column, t.score = i, score
+			}
+		}
+		if t.score == 0 && t.width > 1 {
+			return t, errors.New("found no column with texts; choose one with --column")
+		}
+	}
+	t.score = t.scoreColumn(rows, t.column)
+	return t, nil
+}
+
+// findHeader returns the index of the header, or -1. The header is a row that names the text
+// column. Otherwise it is a row of short labels above the data.
+func findHeader(rows [][]string, isName func(string) bool) int {
+	minCells := min(2, commonWidth(rows))
+	rows = rows[:min(len(rows), maxTitles+1)]
+	named := slices.IndexFunc(rows, func(row []string) bool {
+		return slices.ContainsFunc(row, isName) && !isDataRow(row) && len(row) >= minCells
+	})
+	if named >= 0 {
+		return named
+	}
+	hasDigit := func(cell string) bool { return strings.ContainsFunc(cell, unicode.IsDigit) }
+	isValue := func(cell string) bool {
+		return len(cell) > 30 || strings.ContainsAny(cell, "，。！") || hasDigit(cell[:max(0, len(cell)-1)])
+	}
+	for i, row := range rows {
+		if filledCells(row) < max(2, (commonWidth(rows)+1)/2) {
+			continue
+		}
+		if !slices.ContainsFunc(row, isValue) && i+1 < len(rows) && slices.ContainsFunc(rows[i+1], hasDigit) {
+			return i
+		}
+		break
+	}
+	return -1
+}
+
+// commonWidth returns the number of cells that nine of ten rows reach. It ignores rows with a
+// single cell, such as titles.
+func commonWidth(rows [][]string) int {
+	var widths []int
+	for _, row := range rows {
+		if len(row) > 1 {
+			widths = append(widths, len(row))
+		}
+	}
+	if len(widths) == 0 {
+		return 1
+	}
+	slices.Sort(widths)
+	return widths[len(widths)/10]
+}
+
+// scoreColumn adds up the letters of a column's distinct values. It ignores ASCII values without
+// spaces, because they are usually identifiers.
+func (t table) scoreColumn(rows [][]string, column int) (score int) {
+	named := column < len(t.header) && isTextHeader(t.header[column])
+	seen := map[string]bool{}
+	for _, row := range rows {
+		if column >= len(row) {
+			continue
+		}
+		cell := strings.TrimSpace(row[column])
+		if seen[cell] && !named || isASCII(cell) && !strings.Contains(cell, " ") {
+			continue
+		}
+		seen[cell] = true
+		for _, c := range cell {
+			if unicode.IsLetter(c) {
+				score += utf8.RuneLen(c)
+			}
+		}
+	}
+	if named {
+		return 10*score + 1
+	}
+	return score
+}
+
+// readTable emits the texts of the sample and of the remaining rows. The function next returns
+// nil after the last row.
+func (r *reader) readTable(t table, sample [][]string, next func() []string) {
+	r.summary.Column = t.column + 1
+	if t.header != nil {
+		r.summary.ColumnName = cleanCell(t.header[t.column])
+	}
+	for range t.start - 1 {
+		r.skip(skipTitle)
+	}
+	for _, row := range sample[t.start:] {
+		r.readRow(t, row)
+	}
+	for row := next(); row != nil; row = next() {
+		r.readRow(t, row)
+	}
+}
+
+func (r *reader) readRow(t table, row []string) {
+	if t.delimiter != "" && filledCells(row[min(len(row), t.width):]) > 0 {
+		if t.column != t.width-1 {
+			r.skip(skipWide)
+			return
+		}
+		row[t.column] = strings.Join(row[t.column:], t.delimiter) // The export did not quote its last column.
+	}
+	switch {
+	case t.column >= len(row) || row[t.column] == "NULL" || row[t.column] == `\N`:
+		r.skip(skipEmpty)
+	case slices.Equal(row, t.header):
+		r.skip(skipTitle)
+	case !utf8.ValidString(row[t.column]):
+		r.skip(skipEncoding)
+	default:
+		r.emit(spreadsheet.Unescape(strings.TrimLeft(row[t.column], " ")))
+	}
+}
+
+func readSample(next func() []string) (rows [][]string) {
+	for row := next(); row != nil; row = next() {
+		if rows = append(rows, row); len(rows) == sampleRows {
+			break
+		}
+	}
+	return rows
+}

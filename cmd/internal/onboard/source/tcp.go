@@ -1,0 +1,119 @@
+package source
+
+import (
+	"slices"
+
+	"github.com/gopacket/gopacket"
+	"github.com/gopacket/gopacket/layers"
+
+	"smppbridge/smpp"
+)
+
+const (
+	maxWaiting      = 512      // maximum number of segments that wait for a missing segment in one stream
+	maxStreams      = 100_000  // maximum number of streams in memory
+	maxBuffered     = 64 << 20 // maximum memory for the data of all streams
+	segmentOverhead = 128      // estimated memory of a waiting segment, without its data
+)
+
+// An assembler sorts TCP segments and removes retransmitted bytes.
+type assembler struct {
+	reader   *reader
+	streams  map[streamKey]*stream
+	order    []*stream // in order of appearance, so that a file always gives the same result
+	buffered int
+}
+
+type streamKey struct{ hosts, ports gopacket.Flow }
+
+// A stream is one direction of a TCP connection.
+type stream struct {
+	hosts         string
+	started       bool      // true if the next sequence number is known
+	initial       uint32    // sequence number of the first byte after SYN
+	next          uint32    // sequence number of the next expected byte
+	waiting       []segment // sorted by sequence number
+	buffer        []byte    // reassembled bytes that do not form a whole PDU yet
+	aligned       bool      // true if the buffer starts at the beginning of a PDU
+	isSMPP, isTLS bool
+}
+
+type segment struct {
+	seq  uint32
+	data []byte
+}
+
+// distance returns a-b for sequence numbers, which wrap around.
+func distance(a, b uint32) int { return int(int32(a - b)) }
+
+func (a *assembler) add(hosts gopacket.Flow, tcp *layers.TCP) {
+	if tcp.RST || !tcp.SYN && len(tcp.Payload) == 0 {
+		return
+	}
+	if len(a.streams) >= maxStreams || a.buffered > maxBuffered {
+		a.flush()
+	}
+	key := streamKey{hosts, tcp.TransportFlow()}
+	s := a.streams[key]
+	if s == nil {
+		s = &stream{hosts: hosts.String()}
+		a.streams[key], a.order = s, append(a.order, s)
+	}
+	seq := tcp.Seq
+	if tcp.SYN {
+		if seq++; !s.started || s.initial != seq { // A new connection can reuse the ports.
+			a.finish(s)
+			*s = stream{hosts: s.hosts, started: true, initial: seq, next: seq}
+		}
+	}
+	i, _ := slices.BinarySearchFunc(s.waiting, seq, func(g segment, seq uint32) int { return distance(g.seq, seq) })
+	s.waiting = slices.Insert(s.waiting, i, segment{seq, tcp.Payload})
+	a.buffered += len(tcp.Payload) + segmentOverhead
+	a.advance(s, maxWaiting)
+}
+
+// advance reads the segments that continue the stream. If the number of waiting segments exceeds
+// the limit, it treats the missing bytes as lost.
+func (a *assembler) advance(s *stream, limit int) {
+	a.buffered -= len(s.buffer)
+	for len(s.waiting) > 0 {
+		g := s.waiting[0]
+		if !s.started || distance(g.seq, s.next) > 0 {
+			if len(s.waiting) <= limit {
+				break
+			}
+			if s.isSMPP {
+				a.reader.skip(skipGap)
+			}
+			s.started, s.next, s.buffer, s.aligned = true, g.seq, nil, false
+		}
+		s.waiting = slices.Delete(s.waiting, 0, 1)
+		a.buffered -= len(g.data) + segmentOverhead
+		unread := g.data[min(len(g.data), distance(s.next, g.seq)):]
+		s.isTLS = s.isTLS || hasPrefix(string(unread[:min(len(unread), 2)]), "\x16\x03", "\x17\x03")
+		s.next += uint32(len(unread))
+		s.buffer = append(s.buffer, unread...)
+		a.reader.readPDUs(s)
+	}
+	a.buffered += len(s.buffer)
+}
+
+// finish reads the remaining segments of a stream.
+func (a *assembler) finish(s *stream) {
+	a.advance(s, 0)
+	a.buffered -= len(s.buffer)
+	if s.isTLS && !s.isSMPP {
+		a.reader.skip(skipTLS)
+	} else if len(s.buffer) >= smpp.HeaderLen {
+		a.reader.skip(skipMalformed)
+	}
+}
+
+// flush finishes and removes all streams.
+func (a *assembler) flush() {
+	for _, s := range a.order {
+		a.finish(s)
+	}
+	clear(a.streams)
+	a.order = nil
+}
