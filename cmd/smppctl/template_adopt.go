@@ -10,6 +10,7 @@ import (
 	"smppbridge/bridge/policy"
 	"smppbridge/cmd/internal/onboard/adopt"
 	"smppbridge/cmd/internal/onboard/drafts"
+	"smppbridge/cmd/internal/onboard/source"
 	"smppbridge/configs"
 )
 
@@ -38,7 +39,7 @@ and --route, and for the only account and the only Alibaba Cloud route of a poli
 	policyFlag(cmd, &f.policy)
 	cmd.Flags().StringArrayVar(&f.Accounts, "account", nil, "extend the lists of this system_id; can be repeated")
 	cmd.Flags().StringArrayVar(&f.Routes, "route", nil, "extend the lists of this route; can be repeated")
-	cmd.Flags().StringVar(&f.texts, "texts", "", "file with one text per line for the coverage (default: the samples of the drafts)")
+	cmd.Flags().StringVar(&f.texts, "texts", "", "log, capture or export with texts for the coverage (default: the samples of the drafts)")
 	cmd.Flags().BoolVar(&f.dryRun, "dry-run", false, "print the result without writing the policy")
 	return cmd
 }
@@ -101,12 +102,8 @@ func (f adoptFlags) coverage(cmd *cobra.Command, p *configs.Policy, content *dra
 		fmt.Fprintln(cmd.OutOrStdout(), adopt.Coverage(x, content))
 		return nil
 	}
-	data, err := readInputFile(cmd, f.texts)
-	if err != nil {
+	if err := c.read(cmd, f.texts, source.Options{}); err != nil {
 		return err
-	}
-	if err := c.read(data, false, cmd.ErrOrStderr()); err != nil {
-		return fmt.Errorf("%s: %w", f.texts, err)
 	}
 	return c.print(cmd.OutOrStdout(), coverageFlags{shapes: 10})
 }

@@ -31,10 +31,7 @@ func (r *reader) prepareLines() {
 	default:
 		r.lineEnd = '\n'
 	}
-	if head := strings.Join(r.headLines(), "\n"); !utf8.ValidString(head) {
-		_, err := textfile.Decode([]byte(head))
-		r.gbk = err == nil
-	}
+	r.gbk = isGB18030(strings.Join(r.headLines(), "\n"))
 }
 
 // utf16Mark returns the byte order mark that fits the input, or "" if the input is not UTF-16.

@@ -151,11 +151,8 @@ func (r *reader) decode(raw string) (string, bool) {
 		}
 		return raw, true
 	}
-	if !r.gbk {
-		// This check rejects damaged UTF-8, which is often valid GB18030.
-		if _, err := textfile.Decode([]byte(raw)); err != nil {
-			return raw, false
-		}
+	if !r.gbk && !isGB18030(raw) {
+		return raw, false
 	}
 	text, err := smpp.DecodeText(smpp.DataCodingGBK, 0, raw)
 	if err != nil {
@@ -163,6 +160,12 @@ func (r *reader) decode(raw string) (string, bool) {
 	}
 	r.summary.addEncoding("GB18030")
 	return text, true
+}
+
+// isGB18030 returns false for UTF-8, even if it is damaged. Damaged UTF-8 is often valid GB18030.
+func isGB18030(s string) bool {
+	_, err := textfile.Decode([]byte(strings.ReplaceAll(s, "\x00", "")))
+	return err == nil && !utf8.ValidString(s)
 }
 
 func isASCII(s string) bool {

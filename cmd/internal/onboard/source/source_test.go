@@ -219,7 +219,7 @@ func TestTables(t *testing.T) {
 		skipped            skips
 	}{
 		{"发送记录\n\n手机;短信内容\n13800138000;$1\n;\n手机;短信内容\n13800138001;$2\n", "", `column 2 "短信内容"`, skips{skipTitle: 2}},
-		{"id\tnr\n1\t$1\n2\t$2\n3\tNULL\n4\t\\N\n5\t\n", "", `column 2 "nr"`, skips{skipEmpty: 3}},
+		{"id\tnr\nkey\t\n1\t$1  \n2\t$2\x00\n3\tNULL\n4\t\\N\n5\t\n", "", `column 2 "nr"`, skips{skipEmpty: 4}},
 		{"$1|2026/3/1 8:00\n$2|2026/3/1 8:01\n", "", "column 1;", nil},
 		{"内容\n\"$1\"\n$2\n", "", `column 1 "内容"`, nil},
 		{"Note,text\n$1,a b\n$2,c d\nx,y,z\n", "note", `column 1 "Note"`, skips{skipWide: 1}},

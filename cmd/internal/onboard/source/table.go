@@ -106,7 +106,7 @@ func findHeader(rows [][]string, isName func(string) bool) int {
 		if filledCells(row) < max(2, (commonWidth(rows)+1)/2) {
 			continue
 		}
-		if !slices.ContainsFunc(row, isValue) && i+1 < len(rows) && slices.ContainsFunc(rows[i+1], hasDigit) {
+		if !slices.ContainsFunc(row, isValue) && slices.ContainsFunc(slices.Concat(rows[i+1:]...), hasDigit) {
 			return i
 		}
 		break
@@ -190,7 +190,7 @@ func (r *reader) readRow(t table, row []string) {
 	case !utf8.ValidString(row[t.column]):
 		r.skip(skipEncoding)
 	default:
-		r.emit(spreadsheet.Unescape(strings.TrimLeft(row[t.column], " ")))
+		r.emit(spreadsheet.Unescape(strings.Trim(row[t.column], " \x00"))) // Databases pad fixed-width columns.
 	}
 }
 
