@@ -11,16 +11,16 @@ import (
 	"smppbridge/cluster/mesh"
 )
 
-// notesSince is the cluster version from which all members understand notes.
+// notesSince is the first cluster version in which all members understand the note type below.
 const notesSince = 4
 
-// A note describes a node's data. Two nodes exchange notes on each new connection. The receiver
-// checks only its own log against the note. It cannot check the sender's log, which may have
-// grown after the note was written.
+// A note is a short message that helps a node detect that it has lost data. Two nodes exchange
+// notes on each new connection. The receiver checks only its own log against the note. It
+// cannot check the sender's log, which may have grown after the note was written.
 type note struct {
 	sender condition
 	seen   uint64   // the highest applied index that the receiver has reported to the sender
-	floor  position // if not zero, the sender is the leader and admits the receiver
+	floor  position // if set, the leader admits the receiver, which can vote again after reaching this position
 }
 
 func (t note) encode() []byte {
@@ -34,7 +34,7 @@ func (t note) encode() []byte {
 // decodeNote ignores trailing bytes, so that later versions can add fields.
 func decodeNote(b []byte) (note, error) {
 	f := fields{b: b}
-	t := note{sender: condition(f.octet()), seen: f.number(), floor: position{f.number(), f.number()}}
+	t := note{sender: condition(f.nextByte()), seen: f.number(), floor: position{f.number(), f.number()}}
 	if f.bad {
 		return note{}, fmt.Errorf("note of %d bytes: %w", len(b), errFields)
 	}
@@ -44,12 +44,12 @@ func decodeNote(b []byte) (note, error) {
 var errNotJoined = errors.New("this node has no data, and waits to be joined")
 
 // UsesNotes implements mesh.Admission.
-func (s *standing) UsesNotes() bool { return s.node.store.ClusterVersion() >= notesSince }
+func (s *dataGuard) UsesNotes() bool { return s.node.store.ClusterVersion() >= notesSince }
 
 // Note implements mesh.Admission.
-func (s *standing) Note(l mesh.Link) []byte {
+func (s *dataGuard) Note(l mesh.Link) []byte {
 	t := note{sender: s.own(), seen: s.seen(l.Node)}
-	if l.Dialled && !l.Probe { // only the node at the member's address is admitted
+	if l.Dialled && !l.Probe { // on an incoming connection, the peer could be a copy of the member
 		t.floor = s.floorFor(l.Node)
 	}
 	return t.encode()
@@ -58,13 +58,13 @@ func (s *standing) Note(l mesh.Link) []byte {
 // floorFor returns the log position that a member must reach before it votes again. It returns
 // zero if this node is not the leader, or if the member is a voter in the committed
 // configuration.
-func (s *standing) floorFor(id string) (floor position) {
+func (s *dataGuard) floorFor(id string) (floor position) {
 	n := s.node
 	if m, ok := n.server(id); !ok || m.Suffrage == raft.Voter || n.readyTerm() == nil || !n.InTouch() {
 		return floor
 	}
-	_, octets := n.store.Configuration()
-	committed, err := decodeConfiguration(octets)
+	_, encoded := n.store.Configuration()
+	committed, err := decodeConfiguration(encoded)
 	votes := func(m raft.Server) bool { return string(m.ID) == id && m.Suffrage == raft.Voter }
 	if err == nil && !slices.ContainsFunc(committed.Servers, votes) {
 		floor.Index, floor.Term = n.store.Applied()
@@ -74,55 +74,56 @@ func (s *standing) floorFor(id string) (floor position) {
 
 // Admit implements mesh.Admission. It refuses a connection if one of the two nodes has lost
 // data. It allows probe connections, because a join needs them.
-func (s *standing) Admit(l mesh.Link, octets []byte) error {
-	if len(octets) == 0 {
+func (s *dataGuard) Admit(l mesh.Link, encoded []byte) error {
+	if len(encoded) == 0 {
 		if s.own() == dataOutdated {
 			return ErrOutdated
 		}
-		return nil // voteGate.refuses handles the case of an empty node
+		return nil // without notes, voteGate.refuses keeps an empty node from voting
 	}
-	t, err := decodeNote(octets)
+	t, err := decodeNote(encoded)
 	if err != nil {
 		return err
 	}
-	if err := s.heed(l, t); err != nil || l.Probe {
+	if err := s.applyNote(l, t); err != nil || l.Probe {
 		return err
 	}
 	return errors.Join(s.checkOwn(l, t), s.checkOther(l, t.sender))
 }
 
-// heed updates this node's condition from another node's note.
-func (s *standing) heed(l mesh.Link, t note) error {
+// applyNote updates the condition of this node's data from another node's note.
+func (s *dataGuard) applyNote(l mesh.Link, t note) error {
 	n := s.node
 	own, last := s.own(), s.lastIndex()
 	if t.floor.Index > 0 {
-		return s.update(func(r *standingRecord) { r.Outdated, r.Floor = false, t.floor })
+		return s.update(func(r *guardRecord) { r.Outdated, r.Floor = false, t.floor })
 	}
 	if own != dataIntact || t.seen <= last {
 		return nil
 	}
-	if err := s.update(func(r *standingRecord) { r.Outdated = true }); err != nil {
+	if err := s.update(func(r *guardRecord) { r.Outdated = true }); err != nil {
 		return err
 	}
 	n.log.Error("this node has lost entries that it had confirmed", "node", n.cfg.NodeID, "index", last,
 		"peer", l.Node, "peer_saw_index", t.seen, "err", ErrOutdated)
-	if n.running.Load() != nil { // otherwise Node.start calls cutOff
+	if n.running.Load() != nil { // if Raft has not started yet, Node.start calls cutOff later
 		s.cutOff()
 	}
 	return nil
 }
 
-// cutOff closes the connections of an outdated node. If the node is its cluster's only voter,
-// it could work without connections. In that case cutOff also stops the node.
-func (s *standing) cutOff() {
+// cutOff closes all connections after this node has found that its data is outdated. If the
+// node is its cluster's only voter, it could keep working without connections. In that case
+// cutOff also stops the node.
+func (s *dataGuard) cutOff() {
 	n := s.node
 	n.mesh.Hangup("", ErrOutdated)
-	if n.ownPulse().alone {
+	if n.ownStatus().alone {
 		_ = n.fault.Fail(fmt.Errorf("%w; the copy is from before the other nodes joined: empty the data directory", ErrOutdated))
 	}
 }
 
-func (s *standing) checkOwn(l mesh.Link, t note) error {
+func (s *dataGuard) checkOwn(l mesh.Link, t note) error {
 	switch s.own() {
 	case dataEmpty:
 		if t.seen > 0 {
@@ -136,7 +137,7 @@ func (s *standing) checkOwn(l mesh.Link, t note) error {
 	return nil
 }
 
-func (s *standing) checkOther(l mesh.Link, c condition) error {
+func (s *dataGuard) checkOther(l mesh.Link, c condition) error {
 	if l.Dialled {
 		s.mu.Lock()
 		s.others[l.Node] = c

@@ -2,8 +2,8 @@ package cluster
 
 import "context"
 
-// Answer registers h as the handler for requests about subject. Requests that arrive before the
-// handler is registered are refused.
+// Answer registers h as the handler for the given subject, which names a type of request.
+// Requests that arrive before the handler is registered are refused.
 func (n *Node) Answer(subject string, h func(ctx context.Context, from string, request []byte) ([]byte, error)) {
 	n.mesh.Handle(subject, h)
 }

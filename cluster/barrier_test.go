@@ -14,7 +14,7 @@ import (
 )
 
 // stamps returns the timestamps of all commands in log order, and the last command.
-func (s *site) stamps() (list []int64, cmd store.Command) {
+func (s *testNode) stamps() (list []int64, cmd store.Command) {
 	s.t.Helper()
 	first, err := s.node.wal.FirstIndex()
 	if err != nil {
@@ -47,7 +47,7 @@ func (s *site) stamps() (list []int64, cmd store.Command) {
 func TestLeaderBeginsBehindItsPredecessors(t *testing.T) {
 	t.Parallel()
 	var ahead time.Duration
-	s := newSite(t, func(c *Config) { c.Now = func() time.Time { return time.Now().Add(ahead) } })
+	s := newTestNode(t, func(c *Config) { c.Now = func() time.Time { return time.Now().Add(ahead) } })
 	s.start()
 	s.accept(1, text(1))
 	s.stop()
@@ -95,7 +95,7 @@ func TestLeaderBeginsBehindItsPredecessors(t *testing.T) {
 		})
 	}()
 	if got := <-applied; got != lanes {
-		t.Errorf("fully applied proposers when the leader's work began = %d, want %d", got, lanes)
+		t.Errorf("proposers whose commands were all applied before the work function started = %d, want %d", got, lanes)
 	}
 	cancel()
 	if err := <-ended; err != nil {

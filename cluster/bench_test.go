@@ -27,14 +27,14 @@ func BenchmarkPropose(b *testing.B) {
 }
 
 func benchmarkPropose(b *testing.B, messages, lanes int) {
-	s := newSite(b, func(c *Config) { c.MaxWaitingBytes = 64 << 20 })
+	s := newTestNode(b, func(c *Config) { c.MaxWaitingBytes = 64 << 20 })
 	s.start()
 	before := s.node.Figures()
 	batch := group(messages)
-	octets := len(store.Encode(0, batch))
+	size := len(store.Encode(0, batch))
 	var seq atomic.Uint64
 	var wg sync.WaitGroup
-	b.SetBytes(int64(octets))
+	b.SetBytes(int64(size))
 	b.ResetTimer()
 	for range lanes {
 		wg.Go(func() {

@@ -9,15 +9,15 @@ import (
 )
 
 // The log grows far beyond its limit while a restarted node receives a snapshot. The leader
-// must keep the entries until the node has caught up, and then cut the log.
+// must keep the entries until the node has caught up, and then delete them.
 func TestCatchUpUnderLoad(t *testing.T) {
 	t.Parallel()
 	const limit = 512 << 10
 	grown := make(chan struct{}) // closed when the log is far above its limit
 	goOn := sync.OnceFunc(func() { close(grown) })
 	defer goOn()
-	c := led(t, func(cfg *cluster.Config) {
-		steady(cfg)
+	c := startWithLeader(t, func(cfg *cluster.Config) {
+		stableLeader(cfg)
 		cfg.SegmentBytes, cfg.MaxLogBytes = 64<<10, limit
 		cfg.WhileReceiving(func() { <-grown })
 	})
@@ -26,12 +26,12 @@ func TestCatchUpUnderLoad(t *testing.T) {
 	l := startLoad(t, 4, 16<<10, c.Node(leader), c.Node((leader+2)%3))
 	l.more(t, 10)
 	c.Stop(away)
-	l.more(t, 150) // exceeds the log's limit
+	l.more(t, 150) // write more than MaxLogBytes
 	cuts := c.Node(leader).Figures().LogCuts
 	c.Start(away)
-	most := int64(0)
+	peak := int64(0)
 	clustertest.Eventually(t, "the restarted node to catch up", func() bool {
-		if most = max(most, c.Node(leader).Figures().LogBytes); most > 2*limit {
+		if peak = max(peak, c.Node(leader).Figures().LogBytes); peak > 2*limit {
 			goOn()
 		}
 		have, _ := c.Store(away).Applied()
@@ -40,11 +40,11 @@ func TestCatchUpUnderLoad(t *testing.T) {
 	})
 	clustertest.Eventually(t, "the snapshot to be counted", func() bool { return c.Node(away).Figures().SnapshotsReceived > 0 })
 	f := c.Node(away).Figures()
-	t.Logf("peak log size = %d bytes, cuts before the restart = %d, snapshots received = %d", most, cuts, f.SnapshotsReceived)
+	t.Logf("peak log size = %d bytes, cuts before the restart = %d, snapshots received = %d", peak, cuts, f.SnapshotsReceived)
 	if f.SnapshotsReceived != 1 {
 		t.Errorf("snapshots received = %d, want 1", f.SnapshotsReceived)
 	}
-	clustertest.Eventually(t, "the log to be cut again", func() bool { return c.Node(leader).Figures().LogBytes <= limit })
+	clustertest.Eventually(t, "the log to shrink below its limit", func() bool { return c.Node(leader).Figures().LogBytes <= limit })
 	l.end()
 	l.wg.Wait()
 	c.Agree()

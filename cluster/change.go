@@ -28,11 +28,11 @@ const (
 const (
 	changeDone    byte = 1
 	changeRefused byte = 2 // followed by the reason
-	changeAgain   byte = 3 // followed by the reason; retry, perhaps at another node
+	changeAgain   byte = 3 // followed by the reason; the sender should retry with the current leader
 	changeAbsent  byte = 4 // the node is not a member
 )
 
-// A change is a request to the leader.
+// A change asks the leader to add a member, remove a member or transfer leadership.
 type change struct {
 	op   byte
 	node string // the node to join, to remove or to make leader
@@ -45,7 +45,7 @@ func (c change) encode() []byte {
 
 func decodeChange(b []byte) (change, error) {
 	f := fields{b: b}
-	c := change{op: f.octet(), node: f.text(), addr: f.text()}
+	c := change{op: f.nextByte(), node: f.text(), addr: f.text()}
 	if !f.end() || c.op < opJoin || c.op > opTransfer {
 		return change{}, fmt.Errorf("change of members: %w", errFields)
 	}
@@ -53,10 +53,10 @@ func decodeChange(b []byte) (change, error) {
 }
 
 const (
-	changeTimeout = 10 * time.Second       // timeout of one request to the leader
-	changePause   = 100 * time.Millisecond // delay before a retry
-	probeTimeout  = 3 * time.Second        // maximum wait for a joining node to answer
-	transferTry   = time.Second            // maximum wait for possible successors to answer
+	changeTimeout    = 10 * time.Second       // timeout of one request to the leader
+	changePause      = 100 * time.Millisecond // delay before a retry
+	probeTimeout     = 3 * time.Second        // maximum wait for a joining node to answer
+	successorTimeout = time.Second            // maximum wait for possible successors to answer
 )
 
 var errNoLeader = errors.New("no leader is known")
@@ -93,7 +93,7 @@ func (n *Node) requestChangeOnce(ctx context.Context, c change) (status byte, er
 		return changeAgain, fmt.Errorf("ask the leader %s: %w", leader, err)
 	}
 	f := fields{b: answer}
-	status, reason := f.octet(), f.text()
+	status, reason := f.nextByte(), f.text()
 	if !f.end() {
 		return changeRefused, errFields
 	}
@@ -171,28 +171,28 @@ func (n *Node) join(ctx context.Context, id, addr string) error {
 		}
 	}
 	if was, member := n.server(id); member {
-		return n.standing.rejoin(ctx, was, addr)
+		return n.dataGuard.rejoin(ctx, was, addr)
 	}
 	if err := n.probe(ctx, id, addr); err != nil {
 		return err
 	}
-	n.peers.done(id, &peerState{}) // an old pulse must not get the node promoted to voter
+	n.peers.done(id, &peerState{}) // forget the node's old status, which could get it promoted to voter too early
 	if err := n.await(ctx, n.raft.AddNonvoter(raft.ServerID(id), raft.ServerAddress(addr), 0, n.cfg.EnqueueTimeout)); err != nil {
 		return err
 	}
 	n.log.Info("node joined", "node", id, "addr", addr)
-	n.peers.hurry()
+	n.peers.trigger()
 	return nil
 }
 
 // maxNodeID is the maximum length of a node id. The id is part of store keys and messages.
 const maxNodeID = 64
 
-// probe asks the node at addr for its pulse, and returns an error if it cannot join.
+// probe queries the status of the node at addr. It returns an error if that node cannot join.
 func (n *Node) probe(ctx context.Context, id, addr string) error {
 	ctx, cancel := context.WithTimeout(ctx, probeTimeout)
 	defer cancel()
-	answer, err := n.mesh.AskAt(ctx, id, addr, subjectPulse, nil)
+	answer, err := n.mesh.AskAt(ctx, id, addr, subjectStatus, nil)
 	if errors.Is(err, mesh.ErrForeign) {
 		return refused("node %s at %s: %w", id, addr, err)
 	}
@@ -200,7 +200,7 @@ func (n *Node) probe(ctx context.Context, id, addr string) error {
 		return refused("no answer from a node %s at %s; it must run with that id, hold no data of another cluster, and be reachable from %s: %w",
 			id, addr, n.cfg.NodeID, err)
 	}
-	p, err := decodePulse(answer)
+	p, err := decodeStatus(answer)
 	if err != nil {
 		return refused("%w", err)
 	}
@@ -249,7 +249,7 @@ func (n *Node) remove(ctx context.Context, r *leaderTerm, id string) error {
 // the outcome is unknown.
 func (n *Node) await(ctx context.Context, f raft.Future) error {
 	done := make(chan error, 1)
-	go func() { done <- f.Error() }() // ends with Raft's answer
+	go func() { done <- f.Error() }() // the goroutine ends when Raft answers
 	select {
 	case err := <-done:
 		return err
@@ -260,7 +260,7 @@ func (n *Node) await(ctx context.Context, f raft.Future) error {
 	}
 }
 
-// dropBinds removes the binds of a node from the store, if there are any.
+// dropBinds removes the records of a node's SMPP sessions from the store, if there are any.
 func (n *Node) dropBinds(r *leaderTerm, id string) error {
 	cmd := &store.NodeDown{Node: id, Incarnation: n.store.Incarnation(id)}
 	if len(n.store.NodeBinds(id)) == 0 || store.Since(cmd) > n.store.ClusterVersion() {

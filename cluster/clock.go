@@ -12,37 +12,38 @@ import (
 )
 
 const (
-	// maxClockOff is the maximum clock skew between nodes.
-	maxClockOff = 2 * time.Second
+	// maxClockSkew is the maximum clock skew between nodes.
+	maxClockSkew = 2 * time.Second
 
 	// maxClockStep is the maximum jump of the leader's wall clock that is accepted without a
 	// check.
 	maxClockStep = 500 * time.Millisecond
 
-	// clockFresh is how long a reading of another node's clock stays valid.
-	clockFresh = 10 * time.Second
+	// clockMaxAge is how long a reading of another node's clock stays valid.
+	clockMaxAge = 10 * time.Second
 
 	// clockWait is the maximum time that a new leader waits to read the other nodes' clocks.
 	clockWait = time.Second
 
-	// clockAlarm is how often a wrong clock is logged.
-	clockAlarm = time.Minute
+	// clockLogInterval is the minimum time between two log messages about a wrong clock.
+	clockLogInterval = time.Minute
 )
 
 // errClockOff means that a new leader must not accept commands because its clock is wrong.
 var errClockOff = errors.New("this node's clock is off: a majority of the voters agrees on another time")
 
-// A steadyClock provides the timestamps of commands. It usually follows its wall clock, which
-// is the node's checkedClock. A wrong timestamp is hard to undo, because only a store.Rewind
-// can move the state's time back. So the steadyClock ignores the wall clock in two cases:
+// A steadyClock provides the timestamps of commands. It usually follows the wall clock, which
+// it reads through the node's checkedClock. A wrong timestamp is hard to undo, because only a
+// store.Rewind command can move the state's time back. So the steadyClock ignores the wall
+// clock in two cases:
 //
 //   - The wall clock jumps, and a majority of the voters disagrees with it. The steadyClock
 //     then follows the monotonic clock until the wall clock is right again or this node has
 //     handed leadership over.
-//   - The leader's wall clock is set back, and no majority disagrees. The steadyClock then lets
-//     the wall clock catch up. It stops if the difference is small, and runs at half speed
-//     otherwise. During a long stop, rate limits would not refill and no message would become
-//     due.
+//   - The leader's wall clock is set back, and the voters do not contradict it. The steadyClock
+//     then waits for the wall clock to catch up. For a small difference, it stands still. For a
+//     large difference, it runs at half speed, because rate limits and retries need the time to
+//     advance.
 type steadyClock struct {
 	wall     func() time.Time
 	outvoted func() bool
@@ -72,7 +73,7 @@ func (c *steadyClock) now() time.Time {
 	if !c.anchor.IsZero() {
 		passed := now.Sub(c.at)
 		steady, slow := c.anchor.Add(passed), c.anchor.Add(passed/2)
-		// Sub would use the monotonic readings, which show no jump.
+		// Compare Unix times, because Time.Sub uses monotonic readings and would miss a jump.
 		switch step := time.Duration(wall.UnixNano() - steady.UnixNano()); {
 		case step.Abs() > maxClockStep && c.outvoted():
 			shown = steady
@@ -98,23 +99,23 @@ type clockView struct {
 	agreed   bool          // this node is part of a majority of voters whose clocks agree
 }
 
-// lookAtClocks compares this node's clock with the median of the other voters' clocks. If there
+// compareWithVoters compares this node's clock with the median of the other voters' clocks. If there
 // are two middle values, it uses the value nearer to this node's clock.
 //
 // A clock is outvoted only if a majority of all voters agrees on another time. Without a
 // majority it is unknown which clock is wrong, and two nodes could pass leadership back and
 // forth forever. The majority is ignored if its time differs from the time of the SMS API.
-func (n *Node) lookAtClocks() clockView {
+func (n *Node) compareWithVoters() clockView {
 	others, quorum := n.otherVoters()
 	now, wall := time.Now(), n.cfg.Now()
 	var ahead []time.Duration
 	for _, s := range others {
-		if p := n.peers.get(string(s.ID)); p.heardWithin(clockFresh) {
+		if p := n.peers.get(string(s.ID)); p.heardWithin(clockMaxAge) {
 			ahead = append(ahead, p.clockAt(now).Sub(wall))
 		}
 	}
 	view := compareClocks(ahead, quorum)
-	if s := n.checked.status(); s.apiKnown && view.offset.Abs() > maxLeap && (view.offset-s.aheadOfAPI).Abs() > maxLeap {
+	if s := n.checked.status(); s.apiKnown && view.offset.Abs() > maxJump && (view.offset-s.aheadOfAPI).Abs() > maxJump {
 		view.outvoted = false
 	}
 	return view
@@ -133,52 +134,52 @@ func compareClocks(ahead []time.Duration, quorum int) clockView {
 	}
 	agree := 0
 	for _, a := range ahead {
-		if (a - median).Abs() <= maxClockOff {
+		if (a - median).Abs() <= maxClockSkew {
 			agree++
 		}
 	}
-	off := median.Abs() > maxClockOff
+	off := median.Abs() > maxClockSkew
 	return clockView{offset: -median, known: true, outvoted: off && agree >= quorum, agreed: !off && agree+1 >= quorum}
 }
 
-func (n *Node) outvoted() bool { return n.lookAtClocks().outvoted }
+func (n *Node) outvoted() bool { return n.compareWithVoters().outvoted }
 
 // clockAgrees reports whether a voter's clock is near the median. If this node uses the API's
 // time, a clock near that time also agrees. An unknown clock always agrees.
 func (n *Node) clockAgrees(p peerState, view clockView) bool {
-	if !view.known || !p.heardWithin(clockFresh) {
+	if !view.known || !p.heardWithin(clockMaxAge) {
 		return true
 	}
 	ahead := p.clockAt(time.Now()).Sub(n.cfg.Now())
-	if s := n.checked.status(); s.source == sourceAPI && (ahead+s.ahead).Abs() <= maxClockOff {
+	if s := n.checked.status(); s.source == sourceAPI && (ahead+s.ahead).Abs() <= maxClockSkew {
 		return true
 	}
-	return (ahead + view.offset).Abs() <= maxClockOff
+	return (ahead + view.offset).Abs() <= maxClockSkew
 }
 
-// watchClock logs an error if this node's clock skew is too large. pulseLoop calls it.
+// watchClock logs an error if this node's clock skew is too large. pollLoop calls it.
 func (n *Node) watchClock() {
-	view := n.lookAtClocks()
+	view := n.compareWithVoters()
 	n.clockOffset.Store(int64(view.offset))
-	if view.offset.Abs() <= maxClockOff {
+	if view.offset.Abs() <= maxClockSkew {
 		return
 	}
-	if time.Since(n.clockAlarmed) < clockAlarm && !n.clockAlarmed.IsZero() {
+	if time.Since(n.clockAlarmed) < clockLogInterval && !n.clockAlarmed.IsZero() {
 		return
 	}
 	n.clockAlarmed = time.Now()
 	n.log.Error("this node's clock is off", "node", n.cfg.NodeID, "ahead_ms", view.offset.Milliseconds())
 }
 
-// checkClock makes a new leader hand over if its clock is outvoted. It first waits until every
-// other voter has been polled. A failed poll also counts, because a node is often down after an
-// election.
+// checkClock makes a new leader hand over if a majority disagrees with its clock. It first
+// waits until every other voter has been polled. The polls do not have to succeed, because a
+// node is often down after an election.
 func (n *Node) checkClock(r *leaderTerm) error {
 	ctx, cancel := n.termContext(context.Background(), r)
 	defer cancel()
 	limit := time.Now().Add(clockWait)
 	for !n.clocksTried() && time.Now().Before(limit) {
-		n.peers.hurry()
+		n.peers.trigger()
 		if !pause(ctx, retryPause) {
 			return ErrNotLeader
 		}
@@ -201,7 +202,8 @@ func (n *Node) clocksTried() bool {
 	return true
 }
 
-// guardClock hands leadership over if the leader's clock is outvoted. It runs periodically.
+// guardClock hands leadership over if a majority disagrees with the leader's clock. It runs
+// periodically.
 func (n *Node) guardClock(_ context.Context, r *leaderTerm) error {
 	if !n.outvoted() {
 		return n.yieldToRightClock(r)
@@ -221,7 +223,7 @@ func (n *Node) yieldToRightClock(r *leaderTerm) error {
 	others, _ := n.otherVoters()
 	for _, s := range others {
 		p := n.peers.get(string(s.ID))
-		if p.heardWithin(n.fresh()) && p.clockAt(time.Now()).Sub(n.checked.now()).Abs() <= maxClockOff {
+		if p.heardWithin(n.statusMaxAge()) && p.clockAt(time.Now()).Sub(n.checked.now()).Abs() <= maxClockSkew {
 			return n.yieldTo(r, string(s.ID))
 		}
 	}

@@ -8,9 +8,9 @@ import (
 )
 
 const (
-	// maxLeap is the maximum tolerated jump of the wall clock. It is also the maximum tolerated
+	// maxJump is the maximum tolerated jump of the wall clock. It is also the maximum tolerated
 	// skew between the wall clock and the API's clock.
-	maxLeap = time.Minute
+	maxJump = time.Minute
 
 	// maxDowntime is the maximum gap between the stored time and the wall clock at startup. A
 	// larger gap is treated as a possible clock jump.
@@ -18,8 +18,8 @@ const (
 
 	// If no other source knows the time, a clock jump is accepted after these delays. The delay
 	// for a forward jump is short, because no messages are sent during it.
-	forwardPatience  = time.Minute
-	backwardPatience = 5 * time.Minute
+	forwardJumpDelay  = time.Minute
+	backwardJumpDelay = 5 * time.Minute
 
 	// firstYear is the earliest plausible year. A clock with a dead battery shows an earlier
 	// year.
@@ -32,16 +32,17 @@ const (
 	sourceVoters = "the other nodes"
 )
 
-// A checkedClock is the wall clock, checked against other time sources.
+// A checkedClock is the wall clock, checked against other time sources: the SMS API, NTP and
+// the other nodes.
 //
 // When the wall clock jumps relative to the monotonic clock, it is "in doubt". The new time may
-// be correct, because the monotonic clock stops in a suspended machine. So the new time is
-// used, but the leader's work stops until the judge method has decided. If another source shows
-// that the wall clock is wrong, the checkedClock switches to that source's time. It then
-// advances with the monotonic clock.
+// be correct, because the monotonic clock stops while a machine is suspended. So the new time
+// is used, but the leader stops sending messages until the time has been checked. If another
+// source shows that the wall clock is wrong, the checkedClock switches to that source's time.
+// It then advances with the monotonic clock.
 //
-// Clocks are compared by their origins. A clock's origin is its time minus the uptime. The
-// origin changes only when the clock jumps.
+// The "origin" of a clock is its current time minus the uptime of this node. The origin changes
+// only when the clock jumps, so the code compares clocks by their origins.
 type checkedClock struct {
 	wall   func() time.Time
 	uptime func() time.Duration // the monotonic clock
@@ -53,9 +54,9 @@ type checkedClock struct {
 	api       time.Time          // origin of the API's clock; zero if unknown since the last jump
 	source    string             // time source in use; "" for the wall clock
 	confirmed bool               // the API or NTP confirmed the wall clock after its last jump
-	leaps     int                // number of clock jumps
+	jumps     int                // number of clock jumps
 	doubt     *clockDoubt        // nil if the clock is not in doubt
-	sureUntil time.Duration      // until this uptime, a Rewind needs no new check
+	sureUntil time.Duration      // uptime at which the result of the last check expires
 	stopWork  context.CancelFunc // cancels the work function of Node.Lead
 }
 
@@ -63,27 +64,27 @@ type checkedClock struct {
 type clockDoubt struct {
 	since   time.Duration // uptime when the doubt began
 	forward bool
-	atStart bool // found at startup, so the gap may just be downtime
+	atStart bool // the jump was found at startup, so the node may just have been down
 	asked   bool // the sources were queried, and none knew the time
 }
 
 // clockEvidence holds the answers of the other time sources.
 type clockEvidence struct {
-	leaps        int       // checkedClock.leaps before the sources were queried
-	api          time.Time // the origin of the API's clock; zero = no answer
+	jumps        int       // checkedClock.jumps before the sources were queried
+	api          time.Time // origin of the API's clock; zero if the API did not answer
 	noAPI        bool      // there is no API, or its response has no time
 	synchronized bool      // NTP has synchronized the wall clock
 	voters       clockView
 }
 
-// newCheckedClock returns a clock for a node. The argument stored is the time of the node's
-// state in Unix ms.
+// newCheckedClock returns a clock for a node. The last argument is the time of the node's
+// stored state in Unix milliseconds.
 func newCheckedClock(wall func() time.Time, uptime func() time.Duration, stored int64) *checkedClock {
 	c := &checkedClock{wall: wall, uptime: uptime, wake: make(chan struct{}, 1), stopWork: func() {}}
 	c.origin = c.originOf(wall())
 	c.believed = c.origin
 	last := c.originOf(time.UnixMilli(stored))
-	if gap := c.origin.Sub(last); stored != 0 && (gap > maxDowntime || gap < -maxLeap) {
+	if gap := c.origin.Sub(last); stored != 0 && (gap > maxDowntime || gap < -maxJump) {
 		c.believed, c.doubt = last, &clockDoubt{since: uptime(), forward: gap > 0, atStart: true}
 	}
 	return c
@@ -91,7 +92,7 @@ func newCheckedClock(wall func() time.Time, uptime func() time.Duration, stored 
 
 func (c *checkedClock) originOf(now time.Time) time.Time { return now.Round(0).Add(-c.uptime()) }
 
-func withinLeap(a, b time.Time) bool { return a.Sub(b).Abs() <= maxLeap }
+func withinMaxJump(a, b time.Time) bool { return a.Sub(b).Abs() <= maxJump }
 
 func (c *checkedClock) now() time.Time {
 	c.mu.Lock()
@@ -104,14 +105,14 @@ func (c *checkedClock) now() time.Time {
 func (c *checkedClock) nowLocked() time.Time {
 	wall, was := c.wall(), c.origin
 	c.origin = c.originOf(wall)
-	if !withinLeap(c.origin, was) {
-		c.leaps, c.api, c.confirmed = c.leaps+1, time.Time{}, false
+	if !withinMaxJump(c.origin, was) {
+		c.jumps, c.api, c.confirmed = c.jumps+1, time.Time{}, false
 		c.doubt = &clockDoubt{since: c.uptime(), forward: c.origin.After(c.believed)}
 		c.stopWork()
-		if withinLeap(c.origin, c.believed) { // the clock has returned to the trusted time
+		if withinMaxJump(c.origin, c.believed) { // the clock has returned to the trusted time
 			c.settleLocked(c.origin, "")
 		}
-		c.hurry()
+		c.trigger()
 	}
 	if c.source != "" {
 		return c.believed.Add(c.uptime())
@@ -122,7 +123,7 @@ func (c *checkedClock) nowLocked() time.Time {
 	return wall
 }
 
-func (c *checkedClock) hurry() {
+func (c *checkedClock) trigger() {
 	select {
 	case c.wake <- struct{}{}:
 	default:
@@ -130,30 +131,31 @@ func (c *checkedClock) hurry() {
 }
 
 func (c *checkedClock) settleLocked(origin time.Time, source string) {
-	if !withinLeap(origin, c.believed) {
+	if !withinMaxJump(origin, c.believed) {
 		c.stopWork()
 	}
 	if source != "" && origin.Sub(c.believed).Abs() <= time.Second { // sources are only accurate to a second
 		origin = c.believed
 	}
-	c.believed, c.source, c.doubt, c.sureUntil = origin, source, nil, c.uptime()+maxLeap
+	c.believed, c.source, c.doubt, c.sureUntil = origin, source, nil, c.uptime()+maxJump
 }
 
-// judge decides which time is right. If a confirmed wall clock has not jumped but differs from
-// the API's clock, the API's clock must have jumped. In that case judge keeps the wall clock.
+// judge decides which time source is right. Suppose that the wall clock was confirmed earlier
+// and has not jumped. If the API's time then differs, the API's clock must have jumped, so the
+// wall clock stays in use.
 func (c *checkedClock) judge(e clockEvidence) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.nowLocked(); e.leaps != c.leaps {
+	if c.nowLocked(); e.jumps != c.jumps {
 		return
 	}
 	answered := !e.api.IsZero()
-	outvoted := e.voters.outvoted && e.voters.offset.Abs() > maxLeap
+	outvoted := e.voters.outvoted && e.voters.offset.Abs() > maxJump
 	if answered || e.noAPI {
 		c.api = e.api
 	}
 	switch {
-	case answered && withinLeap(e.api, c.origin), e.synchronized && !outvoted:
+	case answered && withinMaxJump(e.api, c.origin), e.synchronized && !outvoted:
 		c.confirmed = true
 		c.settleLocked(c.origin, "")
 	case answered && (!c.confirmed || c.doubt != nil):
@@ -164,19 +166,20 @@ func (c *checkedClock) judge(e clockEvidence) {
 		c.settleLocked(c.origin.Add(-e.voters.offset), sourceVoters)
 	case c.doubt != nil:
 		c.judgeAloneLocked(e)
-	case c.source == sourceVoters && (e.voters.agreed || withinLeap(c.origin, c.believed)):
+	case c.source == sourceVoters && (e.voters.agreed || withinMaxJump(c.origin, c.believed)):
 		c.settleLocked(c.origin, "")
 	}
 }
 
-// judgeAloneLocked tries to resolve a doubt without evidence from the API or NTP.
+// judgeAloneLocked decides whether to accept a clock jump when neither the API nor NTP knows
+// the time.
 func (c *checkedClock) judgeAloneLocked(e clockEvidence) {
 	d := c.doubt
 	d.asked = true
 	waited := c.uptime() - d.since
 	switch {
-	case d.forward && (e.voters.agreed || waited >= forwardPatience || d.atStart && e.noAPI),
-		waited >= backwardPatience && c.origin.Year() >= firstYear:
+	case d.forward && (e.voters.agreed || waited >= forwardJumpDelay || d.atStart && e.noAPI),
+		waited >= backwardJumpDelay && c.origin.Year() >= firstYear:
 		c.settleLocked(c.origin, "")
 	}
 }
@@ -188,7 +191,7 @@ func (c *checkedClock) sure() bool {
 	defer c.mu.Unlock()
 	if c.nowLocked(); c.doubt == nil && c.uptime() >= c.sureUntil {
 		c.doubt = &clockDoubt{since: c.uptime()}
-		c.hurry()
+		c.trigger()
 	}
 	return c.doubt == nil
 }
@@ -213,19 +216,20 @@ func (c *checkedClock) interrupt() {
 	c.stopWork()
 }
 
-// hint reports whether the date of an API response differs from the wall clock. The response
-// may have been delayed, so its date can confirm the wall clock but cannot correct it.
+// hint reports whether the date of an API response differs from the wall clock. A matching date
+// confirms the wall clock. A different date proves nothing, because the response may have been
+// delayed.
 func (c *checkedClock) hint(date time.Time) (differs bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	agrees := withinLeap(c.originOf(date), c.origin)
+	agrees := withinMaxJump(c.originOf(date), c.origin)
 	c.confirmed = c.confirmed || agrees && c.doubt == nil && c.source == ""
 	return !agrees
 }
 
 // A clockStatus is the state of a checkedClock at one moment.
 type clockStatus struct {
-	leaps      int
+	jumps      int
 	doubted    bool
 	unasked    bool // the clock is in doubt, and the sources were not queried yet
 	source     string
@@ -238,7 +242,7 @@ func (c *checkedClock) status() clockStatus {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.nowLocked()
-	s := clockStatus{leaps: c.leaps, doubted: c.doubt != nil, source: c.source, ahead: c.origin.Sub(c.believed)}
+	s := clockStatus{jumps: c.jumps, doubted: c.doubt != nil, source: c.source, ahead: c.origin.Sub(c.believed)}
 	s.unasked = s.doubted && !c.doubt.asked
 	if !c.api.IsZero() {
 		s.apiKnown, s.aheadOfAPI = true, c.origin.Sub(c.api)
@@ -249,11 +253,11 @@ func (c *checkedClock) status() clockStatus {
 // fault describes the wall clock's error, if it has one.
 func (s clockStatus) fault() error {
 	switch {
-	case s.doubted && s.ahead.Abs() > maxLeap:
+	case s.doubted && s.ahead.Abs() > maxJump:
 		return fmt.Errorf("this node's clock is %s the last known time, and no other source confirms it yet", aheadOf(s.ahead))
 	case s.source != "":
 		return fmt.Errorf("this node's clock is %s %s, whose time the node uses instead", aheadOf(s.ahead), s.source)
-	case s.aheadOfAPI.Abs() > maxLeap:
+	case s.aheadOfAPI.Abs() > maxJump:
 		return fmt.Errorf("this node's clock is %s %s", aheadOf(s.aheadOfAPI), sourceAPI)
 	}
 	return nil

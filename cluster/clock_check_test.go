@@ -10,25 +10,25 @@ func TestClockVerdicts(t *testing.T) {
 	start := time.Date(2027, 3, 1, 0, 0, 0, 0, time.UTC)
 	api := func(d time.Duration) clockEvidence { return clockEvidence{api: start.Add(d)} }
 	tests := map[string]struct {
-		leap, wait, shown time.Duration
+		jump, wait, shown time.Duration
 		restart           bool
 		evidence          clockEvidence
 		works, fault      bool
 	}{
-		"small step":               {leap: time.Second, shown: time.Second, works: true},
-		"API contradicts":          {leap: year, evidence: api(0), works: true, fault: true},
-		"API agrees":               {leap: h, shown: h, evidence: api(h), works: true},
-		"API's own clock jumps":    {evidence: api(year), works: true, fault: true},
-		"NTP agrees":               {leap: -h, shown: -h, evidence: clockEvidence{synchronized: true}, works: true},
-		"voters agree":             {leap: h, shown: h, evidence: clockEvidence{voters: clockView{agreed: true}}, works: true},
-		"voters contradict":        {leap: -h, evidence: clockEvidence{voters: clockView{offset: -h, outvoted: true}}, works: true, fault: true},
-		"forward, no source":       {leap: h, shown: h, fault: true},
-		"forward, after the wait":  {leap: h, shown: h, wait: forwardPatience, works: true},
-		"back, no source":          {leap: -h, shown: -h, wait: forwardPatience, works: true, fault: true},
-		"back, after the wait":     {leap: -h, shown: -h, wait: backwardPatience, works: true},
-		"empty battery":            {leap: -50 * year, shown: -50 * year, wait: h, restart: true, works: true, fault: true},
-		"restart, API unreachable": {leap: h, shown: h, restart: true, fault: true},
-		"restart, no API":          {leap: h, shown: h, restart: true, evidence: clockEvidence{noAPI: true}, works: true},
+		"small step":                    {jump: time.Second, shown: time.Second, works: true},
+		"API contradicts":               {jump: year, evidence: api(0), works: true, fault: true},
+		"API agrees":                    {jump: h, shown: h, evidence: api(h), works: true},
+		"API's own clock jumps":         {evidence: api(year), works: true, fault: true},
+		"NTP agrees":                    {jump: -h, shown: -h, evidence: clockEvidence{synchronized: true}, works: true},
+		"voters agree":                  {jump: h, shown: h, evidence: clockEvidence{voters: clockView{agreed: true}}, works: true},
+		"voters contradict":             {jump: -h, evidence: clockEvidence{voters: clockView{offset: -h, outvoted: true}}, works: true, fault: true},
+		"forward jump, no time source":  {jump: h, shown: h, fault: true},
+		"forward jump, after the wait":  {jump: h, shown: h, wait: forwardJumpDelay, works: true},
+		"backward jump, no time source": {jump: -h, shown: -h, wait: forwardJumpDelay, works: true, fault: true},
+		"backward jump, after the wait": {jump: -h, shown: -h, wait: backwardJumpDelay, works: true},
+		"empty battery":                 {jump: -50 * year, shown: -50 * year, wait: h, restart: true, works: true, fault: true},
+		"restart, API unreachable":      {jump: h, shown: h, restart: true, fault: true},
+		"restart, no API":               {jump: h, shown: h, restart: true, evidence: clockEvidence{noAPI: true}, works: true},
 	}
 	for name, test := range tests {
 		var up, off time.Duration
@@ -36,18 +36,19 @@ func TestClockVerdicts(t *testing.T) {
 		c, stopped := newCheckedClock(wall, uptime, 0), false
 		c.hint(start)
 		c.admit(func() { stopped = true })
-		off = test.leap
-		if c.now(); stopped != (off.Abs() > maxLeap) {
+		off = test.jump
+		if c.now(); stopped != (off.Abs() > maxJump) {
 			t.Errorf("%s: work stopped = %t, want the opposite", name, stopped)
 		}
 		if test.restart {
 			c = newCheckedClock(wall, uptime, start.UnixMilli())
 		}
-		up, test.evidence.leaps = test.wait, c.status().leaps
+		up, test.evidence.jumps = test.wait, c.status().jumps
 		c.judge(test.evidence)
 		shown, works, fault := c.now().Sub(start)-up, c.admit(func() {}), c.status().fault()
 		if shown != test.shown || works != test.works || (fault != nil) != test.fault {
-			t.Errorf("%s: clock offset = %v, work allowed = %t, error = %v; want %v, %t and error present = %t", name, shown, works, fault, test.shown, test.works, test.fault)
+			t.Errorf("%s: (clock offset, work allowed, error) = (%v, %t, %v), want (%v, %t, error expected: %t)",
+				name, shown, works, fault, test.shown, test.works, test.fault)
 		}
 	}
 }

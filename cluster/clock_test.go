@@ -39,7 +39,7 @@ func TestClocksAreCompared(t *testing.T) {
 
 // The clock follows a jump only if the other nodes do not contradict it.
 func TestSteadyClockDoesNotFollowALeap(t *testing.T) {
-	for _, leap := range []time.Duration{time.Hour, -time.Hour} {
+	for _, jump := range []time.Duration{time.Hour, -time.Hour} {
 		var off time.Duration
 		outvoted := false
 		c := &steadyClock{
@@ -55,22 +55,22 @@ func TestSteadyClockDoesNotFollowALeap(t *testing.T) {
 			}
 		}
 		near("first reading", begin)
-		off, outvoted = leap, true
+		off, outvoted = jump, true
 		near("after a jump that the others disagree with", begin)
 		first := c.now()
 		if later := c.now(); !later.After(first) {
 			t.Errorf("second reading = %v, want later than %v", later, first)
 		}
 		outvoted = false
-		near("after a jump that the others have made too", begin.Add(leap))
+		near("after a jump that the others have made too", begin.Add(jump))
 		off, outvoted = 0, true
 		c.reset(time.Time{})
 		near("in another term", begin)
 	}
 }
 
-// The state's clock cannot go back. The leader's clock must still advance, or rate limits would
-// not refill.
+// After the wall clock is set back, the leader's clock must not follow it, because timestamps
+// cannot decrease. It must not stop either, because rate limits would then not refill.
 func TestSteadyClockOfALeaderNeverGoesBack(t *testing.T) {
 	var off time.Duration
 	leading := true

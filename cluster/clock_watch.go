@@ -42,17 +42,17 @@ func (n *Node) ClockFault() error {
 	if err := n.checked.status().fault(); err != nil {
 		return err
 	}
-	if view := n.lookAtClocks(); view.outvoted {
+	if view := n.compareWithVoters(); view.outvoted {
 		return fmt.Errorf("this node's clock is %s %s", aheadOf(view.offset), sourceVoters)
 	}
-	if lead := n.stateLead(); lead > maxLeap {
+	if lead := n.stateLead(); lead > maxJump {
 		return fmt.Errorf("the time of the stored state is %s this node's clock", aheadOf(lead))
 	}
 	return nil
 }
 
-// AwaitClock returns at once if the clock is not in doubt. Otherwise it waits until the time
-// sources have been queried or ctx ends. Node.Lead must be running.
+// AwaitClock blocks after a clock jump until the other time sources have been queried or ctx
+// ends. Without a clock jump it returns at once. Node.Lead must be running.
 func (n *Node) AwaitClock(ctx context.Context) {
 	for n.checked.status().unasked {
 		if !pause(ctx, retryPause) {
@@ -71,7 +71,7 @@ type clockWatch struct {
 	node    *Node
 	asked   time.Time // time of the last API query
 	alarmed time.Time // when an error was last logged; zero while the clock is right
-	leaps   int       // number of clock jumps already logged
+	jumps   int       // number of clock jumps already logged
 }
 
 // run checks the clock periodically until ctx ends.
@@ -97,9 +97,9 @@ func (w *clockWatch) run(ctx context.Context) {
 func (w *clockWatch) gather(ctx context.Context) clockEvidence {
 	n := w.node
 	s := n.checked.status()
-	e := clockEvidence{leaps: s.leaps, synchronized: n.cfg.Synchronized != nil && n.cfg.Synchronized()}
-	e.voters = n.lookAtClocks()
-	far := e.voters.offset.Abs() > maxLeap
+	e := clockEvidence{jumps: s.jumps, synchronized: n.cfg.Synchronized != nil && n.cfg.Synchronized()}
+	e.voters = n.compareWithVoters()
+	far := e.voters.offset.Abs() > maxJump
 	every := askWhenRight * n.cfg.PulseInterval
 	switch {
 	case s.doubted && e.synchronized && !far:
@@ -117,8 +117,8 @@ func (w *clockWatch) gather(ctx context.Context) clockEvidence {
 	return e
 }
 
-// askAPI returns the origin of the API's clock, or zero if the query fails. The second result
-// is true if no API provides the time.
+// askAPI returns the API's time minus this node's uptime, or zero if the query fails. The
+// second result is true if no API provides the time.
 func (w *clockWatch) askAPI(ctx context.Context) (origin time.Time, none bool) {
 	n := w.node
 	if n.cfg.APITime == nil {
@@ -129,7 +129,7 @@ func (w *clockWatch) askAPI(ctx context.Context) (origin time.Time, none bool) {
 	began := time.Now()
 	now, err := n.cfg.APITime(ctx)
 	origin = n.checked.originOf(now)
-	if err != nil || time.Since(began) > apiTimeout { // the process may have been frozen
+	if err != nil || time.Since(began) > apiTimeout { // a late answer is outdated, for example if this process was suspended
 		n.log.DebugContext(ctx, "time of the SMS API not known", "err", err)
 		return time.Time{}, errors.Is(err, errors.ErrUnsupported)
 	}
@@ -138,15 +138,15 @@ func (w *clockWatch) askAPI(ctx context.Context) (origin time.Time, none bool) {
 
 func (w *clockWatch) log() {
 	n := w.node
-	if leaps := n.checked.status().leaps; leaps != w.leaps {
-		w.leaps = leaps
+	if jumps := n.checked.status().jumps; jumps != w.jumps {
+		w.jumps = jumps
 		n.log.Warn("this node's clock has jumped", "node", n.cfg.NodeID)
 	}
 	switch err := n.ClockFault(); {
 	case err == nil && !w.alarmed.IsZero():
 		w.alarmed = time.Time{}
 		n.log.Info("clock is right again", "node", n.cfg.NodeID)
-	case err != nil && time.Since(w.alarmed) >= clockAlarm:
+	case err != nil && time.Since(w.alarmed) >= clockLogInterval:
 		w.alarmed = time.Now()
 		n.log.Error("clock is wrong", "node", n.cfg.NodeID, "err", err)
 	}
@@ -155,15 +155,16 @@ func (w *clockWatch) log() {
 // mustRewind reports whether the state's clock is known to be ahead and the cluster supports
 // store.Rewind.
 func (n *Node) mustRewind() bool {
-	return n.stateLead() > maxLeap && n.store.ClusterVersion() >= store.Since(&store.Rewind{}) && n.checked.sure()
+	return n.stateLead() > maxJump && n.store.ClusterVersion() >= store.Since(&store.Rewind{}) && n.checked.sure()
 }
 
-// awaitTime waits until the leader's work may begin. It rewinds the state's clock if that clock
-// is ahead. The work does not run during the Rewind, so it cannot keep an outdated timestamp.
+// awaitTime waits until the time is reliable enough to call the work function of Node.Lead. If
+// the state's clock is ahead, awaitTime first sets it back with a Rewind command. The work
+// function starts only afterwards, so it never sees the old timestamps.
 //
 // The stop function must cancel ctx. awaitTime returns false if ctx has ended.
 func (n *Node) awaitTime(ctx context.Context, r *leaderTerm, stop context.CancelFunc) bool {
-	if n.stateLead() > maxLeap {
+	if n.stateLead() > maxJump {
 		_ = n.raise(ctx, r) // a Rewind needs a recent cluster version; a failure is retried later
 	}
 	for {
@@ -176,7 +177,7 @@ func (n *Node) awaitTime(ctx context.Context, r *leaderTerm, stop context.Cancel
 			return false
 		}
 	}
-	if !withinLeap(n.clock.now().Round(0), n.checked.now()) { // the steadyClock still shows the wrong time
+	if !withinMaxJump(n.clock.now().Round(0), n.checked.now()) { // the steadyClock still shows the wrong time
 		n.clock.reset(store.FromMillis(n.store.Clock()))
 	}
 	return ctx.Err() == nil

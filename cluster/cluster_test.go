@@ -47,7 +47,7 @@ func texts(t *testing.T, st *store.Store) map[string]int {
 
 func TestThreeNodesHoldTheSame(t *testing.T) {
 	t.Parallel()
-	c := led(t, steady)
+	c := startWithLeader(t, stableLeader)
 	var last store.Number
 	for seq := uint64(1); seq <= 30; seq++ {
 		n := number(t, c.Propose(acceptCommand("x", seq, fmt.Sprint("message ", seq))))
@@ -134,7 +134,7 @@ func TestLeaderLossClassifiesOutcomes(t *testing.T) {
 	c := clustertest.New(t, 3, nil)
 	old := c.Leader()
 	out := outcomes{acked: map[string]*store.Accept{}, sure: map[string]*store.Accept{}, unknown: map[string]*store.Accept{}}
-	ctx, cancel := context.WithTimeout(context.Background(), patience)
+	ctx, cancel := context.WithTimeout(context.Background(), waitTimeout)
 	defer cancel()
 	warm, wait := out.lanes(ctx, c.Node(old))
 	warm(100)
@@ -165,7 +165,8 @@ func TestLeaderLossClassifiesOutcomes(t *testing.T) {
 	}
 }
 
-// When the leader crashes, its work ends and another node starts the work.
+// When the leader crashes, the function passed to Lead is cancelled there and started on
+// another node.
 func TestLeaderWorkMovesWithLeadership(t *testing.T) {
 	t.Parallel()
 	c := clustertest.New(t, 3, nil)
@@ -199,8 +200,8 @@ func TestLeaderWorkMovesWithLeadership(t *testing.T) {
 	}
 }
 
-// The log is cut while a follower is down, so the follower receives a snapshot. After that it
-// follows the log again and can restart from its own file.
+// Old log entries are deleted while a follower is down, so the follower receives a snapshot.
+// After that it receives entries normally, and a restart needs no further snapshot.
 func TestFollowerThatWasAwayGetsTheFile(t *testing.T) {
 	t.Parallel()
 	c := clustertest.New(t, 3, func(cfg *cluster.Config) { cfg.SegmentBytes, cfg.MaxLogBytes = 64<<10, 512<<10 })
@@ -220,7 +221,7 @@ func TestFollowerThatWasAwayGetsTheFile(t *testing.T) {
 	c.Start(away)
 	c.Agree()
 	c.Eventually("a snapshot restored", func() bool { return c.Node(away).Figures().SnapshotsReceived > 0 })
-	add(10) // replicated through the log
+	add(10) // these messages need no snapshot
 	c.Agree()
 	c.Stop(away)
 	add(5)

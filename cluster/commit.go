@@ -6,9 +6,9 @@ import (
 )
 
 const (
-	// commitGap is the minimum time between two commits of the store while no caller waits. A
-	// commit costs two syncs on each node. Without the gap, a busy node would commit every few
-	// milliseconds.
+	// commitGap is the minimum time between two commits of the store. It does not apply when a
+	// caller is waiting for the commit. Without the gap, a busy node would commit every few
+	// milliseconds, and each commit costs two disk syncs.
 	commitGap = 20 * time.Millisecond
 
 	// maxStagedBytes limits the total size of the commands in one commit. This keeps commits
@@ -48,7 +48,7 @@ func (f *fsm) stuck() time.Duration {
 }
 
 // commitLoop commits the entries that ApplyBatch left uncommitted, until stop is closed. It
-// leaves commitGap between two commits unless a caller waits.
+// pauses for commitGap between two commits, unless a caller is waiting.
 func (f *fsm) commitLoop(stop <-chan struct{}) {
 	gap := time.NewTimer(0)
 	defer gap.Stop()
@@ -63,7 +63,7 @@ func (f *fsm) commitLoop(stop <-chan struct{}) {
 			select {
 			case <-gap.C:
 				waiting = true
-			case <-f.progress.hurry:
+			case <-f.progress.trigger:
 			case <-stop:
 				return
 			}

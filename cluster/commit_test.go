@@ -19,7 +19,7 @@ func stamped(index uint64, cmd store.Command) *raft.Log {
 // command and all earlier commands are committed at once.
 func TestAcceptIsAnsweredBeforeTheCommit(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, nil)
+	s := newTestNode(t, nil)
 	s.openStore()
 	f := newFSM(s.store, raftlog.NewFault(nil), func(string) {})
 	f.synced = func(uint64) error { return nil }
@@ -64,9 +64,9 @@ func TestAcceptIsAnsweredBeforeTheCommit(t *testing.T) {
 // The proposer of a command such as NodeUp can read its effect on the leader without a Sync.
 func TestProposalsAreSeenWhenAnswered(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, nil)
+	s := newTestNode(t, nil)
 	s.start()
-	ctx, cancel := context.WithTimeout(context.Background(), patience)
+	ctx, cancel := context.WithTimeout(context.Background(), waitTimeout)
 	defer cancel()
 	stop := make(chan struct{})
 	ended := make(chan struct{})
@@ -99,9 +99,9 @@ func TestProposalsAreSeenWhenAnswered(t *testing.T) {
 // An Accept is committed even if no other command follows and no caller waits.
 func TestAcceptIsSeenSoon(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, nil)
+	s := newTestNode(t, nil)
 	s.start()
-	ctx, cancel := context.WithTimeout(context.Background(), patience)
+	ctx, cancel := context.WithTimeout(context.Background(), waitTimeout)
 	defer cancel()
 	for seq := uint64(1); seq <= 20; seq++ {
 		n, err := propose(ctx, s.node, seq, text(seq))
@@ -115,9 +115,9 @@ func TestAcceptIsSeenSoon(t *testing.T) {
 // All answered commands are in the state file after Shutdown.
 func TestShutdownCommits(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, nil)
+	s := newTestNode(t, nil)
 	s.start()
-	ctx, cancel := context.WithTimeout(context.Background(), patience)
+	ctx, cancel := context.WithTimeout(context.Background(), waitTimeout)
 	defer cancel()
 	for seq := uint64(1); seq <= 20; seq++ {
 		if _, err := propose(ctx, s.node, seq, text(seq)); err != nil {
@@ -140,8 +140,8 @@ func TestShutdownCommits(t *testing.T) {
 func TestDecidedIsTold(t *testing.T) {
 	q := newQueue(Config{}, nil)
 	hand := func() *proposal {
-		p := &proposal{octets: []byte{1, 2, 3}, done: make(chan struct{})}
-		q.handed[&p.octets[0]] = p
+		p := &proposal{encoded: []byte{1, 2, 3}, done: make(chan struct{})}
+		q.handed[&p.encoded[0]] = p
 		return p
 	}
 	told := func(p *proposal) bool {
@@ -156,17 +156,17 @@ func TestDecidedIsTold(t *testing.T) {
 	if q.decided(&raft.Log{Data: []byte{1, 2, 3}}, &store.AcceptResult{}) || told(p) {
 		t.Error("another node's entry answered the proposal")
 	}
-	if q.decided(&raft.Log{Data: p.octets}, &store.AcceptResult{}) || !told(p) {
+	if q.decided(&raft.Log{Data: p.encoded}, &store.AcceptResult{}) || !told(p) {
 		t.Error("the Accept was not answered before the commit")
 	}
 	p.tell(nil, raft.ErrLeadershipLost)
 	if _, ok := p.result.(*store.AcceptResult); !ok || p.err != nil {
 		t.Errorf("after a late Raft error: result = %v, error = %v; want the original result", p.result, p.err)
 	}
-	if p = hand(); !q.decided(&raft.Log{Data: p.octets}, store.None{}) || told(p) {
+	if p = hand(); !q.decided(&raft.Log{Data: p.encoded}, store.None{}) || told(p) {
 		t.Error("a command other than Accept did not wait for the commit")
 	}
 	if q.decided(&raft.Log{Type: raft.LogConfiguration}, store.None{}) || len(q.handed) != 0 {
-		t.Errorf("remaining proposals = %d, want 0 and no wait for the commit", len(q.handed))
+		t.Errorf("a configuration entry waits for the commit, or %d proposals are left; want neither", len(q.handed))
 	}
 }

@@ -6,25 +6,25 @@ import "testing"
 // afterwards.
 func TestLogIsBounded(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, func(c *Config) { c.SegmentBytes, c.MaxLogBytes = 64<<10, 1<<20 })
+	s := newTestNode(t, func(c *Config) { c.SegmentBytes, c.MaxLogBytes = 64<<10, 1<<20 })
 	s.start()
 	const n, size = 300, 32 << 10
 	filler := make([]byte, size)
 	for i := range filler {
 		filler[i] = 'x'
 	}
-	most := int64(0)
+	peak := int64(0)
 	for seq := uint64(1); seq <= n; seq++ {
-		// The log is cut in the background, which a busy machine may delay.
+		// Old entries are deleted in the background, and a busy machine may delay that.
 		eventually(t, "room for a further segment", func() bool { return s.node.Figures().LogBytes <= 1<<20-64<<10 })
 		s.accept(seq, text(seq)+string(filler))
-		most = max(most, s.node.Figures().LogBytes)
+		peak = max(peak, s.node.Figures().LogBytes)
 	}
 	f := s.node.Figures()
 	t.Logf("appended %d bytes in %d entries; peak log size = %d, size = %d, first index = %d, cuts = %d",
-		f.AppendedBytes, f.AppendedEntries, most, f.LogBytes, f.LogFirstIndex, f.LogCuts)
-	if most > 1<<20 {
-		t.Errorf("peak log size = %d bytes, want at most %d", most, 1<<20)
+		f.AppendedBytes, f.AppendedEntries, peak, f.LogBytes, f.LogFirstIndex, f.LogCuts)
+	if peak > 1<<20 {
+		t.Errorf("peak log size = %d bytes, want at most %d", peak, 1<<20)
 	}
 	if f.LogCuts == 0 || f.LogFirstIndex < n/2 {
 		t.Errorf("first log index = %d after %d cuts, want at least half of the entries deleted", f.LogFirstIndex, f.LogCuts)

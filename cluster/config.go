@@ -16,7 +16,7 @@ import (
 	"smppbridge/store"
 )
 
-// The defaults of Config.
+// These are the default values of the Config fields.
 const (
 	DefaultHeartbeatTimeout   = 500 * time.Millisecond
 	DefaultElectionTimeout    = 500 * time.Millisecond
@@ -74,9 +74,9 @@ type Config struct {
 	// data. Nodes that bootstrap the same cluster must list the same Peers.
 	Bootstrap bool
 
-	// ClusterID is part of every OutId. It has 1 to 8 characters from a-z and 0-9, and is
-	// random by default. A new cluster commits it as its first command. After that, this field
-	// is ignored.
+	// ClusterID is part of every OutId, the message reference that is sent to the SMS API. It
+	// has 1 to 8 characters from a-z and 0-9, and is random by default. A new cluster stores
+	// the id with its first command. After that, this field is ignored.
 	ClusterID string
 
 	// Insecure permits non-loopback addresses without TLS.
@@ -114,14 +114,16 @@ type Config struct {
 	EnqueueTimeout time.Duration
 
 	// ResolveDelay is how long a new leader waits before it examines the previous leader's
-	// unfinished send attempts. A late Finish command can arrive during the delay.
+	// unfinished send attempts. The delay gives the previous leader time to report their
+	// results.
 	ResolveDelay time.Duration
 
 	// Restored tells Recover that the data comes from a backup. Recover then also works on a
 	// cluster of one node.
 	Restored bool
 
-	// ReapAfter is how long a node must be silent before the leader removes its binds.
+	// ReapAfter is how long a node must be unreachable before the leader removes the records of
+	// its SMPP binds.
 	ReapAfter time.Duration
 
 	// PulseInterval is how often a node polls the other nodes, and how often the leader runs
@@ -220,7 +222,7 @@ func (c Config) validate(st *store.Store) error {
 	fault(c.SegmentBytes < 64<<10 || c.SegmentBytes > 1<<30, "log segments of %d bytes: not between 64 KiB and 1 GiB", c.SegmentBytes)
 	fault(c.MaxLogBytes < 4*c.SegmentBytes, "log bound of %d bytes is below four segments of %d", c.MaxLogBytes, c.SegmentBytes)
 	fault(c.MaxWaiting < 0 || c.MaxWaitingBytes < 0 || c.MinFreeBytes < 0 || c.SnapshotRate < 0, "a size or rate limit is negative")
-	fault(strings.Trim(c.ClusterID, clusterIDOctets) != "" || len(c.ClusterID) > 8,
+	fault(strings.Trim(c.ClusterID, clusterIDChars) != "" || len(c.ClusterID) > 8,
 		"cluster id %q must have 1 to 8 characters from a-z and 0-9", c.ClusterID)
 	fault((c.ServerTLS == nil) != (c.ClientTLS == nil), "TLS is configured for one direction only")
 	if err := checkAddr(c.Addr, c.anyHost()); err != nil {
@@ -260,12 +262,13 @@ func checkAddr(addr string, open bool) error {
 	return nil
 }
 
-// clusterIDOctets are the characters allowed in a cluster id, which is part of every OutId.
-const clusterIDOctets = "abcdefghijklmnopqrstuvwxyz0123456789"
+// clusterIDChars lists the characters that are allowed in a cluster id.
+const clusterIDChars = "abcdefghijklmnopqrstuvwxyz0123456789"
 
 func (c Config) walDir() string { return filepath.Join(c.Dir, "wal") }
 
-// logOptions returns the basic options of the log. A running Raft needs additional ones.
+// logOptions returns the options for using the log while Raft is stopped. Node.openDisk adds
+// the options that Raft needs.
 func (c Config) logOptions(f *raftlog.Fault) raftlog.Options {
 	return raftlog.Options{Dir: c.walDir(), SegmentBytes: c.SegmentBytes, MaxBytes: c.MaxLogBytes, Fault: f, Log: c.Log, Step: c.step}
 }

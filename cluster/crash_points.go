@@ -11,7 +11,7 @@ const (
 	stepRestored     = "restored"      // the store has the snapshot, but the log is still the old one
 
 	stepReplayed = "replayed" // a recovery has applied the whole log to the state file
-	stepTerm     = "term"     // the node has the term of the new epoch
-	stepEpoch    = "epoch"    // the state file is in the new epoch, ahead of the log
+	stepTerm     = "term"     // the recovery has stored the new Raft term
+	stepEpoch    = "epoch"    // the recovery has updated the state file, but has not emptied the log yet
 	stepEmptied  = "emptied"  // the log is empty
 )

@@ -9,8 +9,8 @@ import (
 	"smppbridge/store"
 )
 
-// The frequent commands are answered before the commit. Other commands wait for it, because
-// their proposers read the store next.
+// Accept, Report and Delivered commands are answered before the store commits them. Other
+// commands wait for the commit, because their proposers read the store next.
 func TestWhoWaitsForTheCommit(t *testing.T) {
 	tests := []struct {
 		result store.Result
@@ -31,9 +31,9 @@ func TestWhoWaitsForTheCommit(t *testing.T) {
 	for _, test := range tests {
 		name := fmt.Sprintf("%T", test.result)
 		q := newQueue(Config{}, nil)
-		p := &proposal{octets: []byte("a command"), done: make(chan struct{})}
-		q.handed[&p.octets[0]] = p
-		waits := q.decided(&raft.Log{Data: p.octets}, test.result)
+		p := &proposal{encoded: []byte("a command"), done: make(chan struct{})}
+		q.handed[&p.encoded[0]] = p
+		waits := q.decided(&raft.Log{Data: p.encoded}, test.result)
 		if waits != test.waits || p.told.Load() == test.waits {
 			t.Errorf("%s: unexpected outcome: waits for the commit = %v, answered = %v", name, waits, p.told.Load())
 		}

@@ -12,16 +12,16 @@ import (
 // so Sync must not succeed on the leader or on its followers.
 func TestDeposedLeaderAnswersNoReads(t *testing.T) {
 	t.Parallel()
-	c := led(t, func(cfg *cluster.Config) { firstLeads(cfg); cfg.EnqueueTimeout = short })
+	c := startWithLeader(t, func(cfg *cluster.Config) { firstLeads(cfg); cfg.EnqueueTimeout = shortTimeout })
 	leader := c.Leader()
 	a, b := (leader+1)%3, (leader+2)%3
 	c.Node(a).AnswerTerm(1)
-	if err := c.Node(leader).Sync(patient(t)); err != nil {
+	if err := c.Node(leader).Sync(timeoutContext(t)); err != nil {
 		t.Fatalf("sync while a majority is in the leader's term: %v", err)
 	}
 	c.Node(b).AnswerTerm(1)
 	for _, i := range []int{leader, a} {
-		ctx, cancel := context.WithTimeout(context.Background(), short)
+		ctx, cancel := context.WithTimeout(context.Background(), shortTimeout)
 		defer cancel()
 		if err := c.Node(i).Sync(ctx); !errors.Is(err, context.DeadlineExceeded) {
 			t.Errorf("sync on n%d with a deposed leader: %v, want a timeout", i+1, err)
@@ -29,7 +29,7 @@ func TestDeposedLeaderAnswersNoReads(t *testing.T) {
 	}
 	c.Eventually("the leader to report lost contact", func() bool { return !c.Node(leader).InTouch() })
 	c.Node(b).AnswerTerm(0)
-	if err := c.Node(a).Sync(patient(t)); err != nil {
+	if err := c.Node(a).Sync(timeoutContext(t)); err != nil {
 		t.Errorf("sync after a majority is back in the leader's term: %v", err)
 	}
 }
@@ -38,7 +38,7 @@ func TestDeposedLeaderAnswersNoReads(t *testing.T) {
 // another leader's term. Followers still accept heartbeats of their own term.
 func TestHeartbeatDeposesNobody(t *testing.T) {
 	t.Parallel()
-	c := led(t, firstLeads)
+	c := startWithLeader(t, firstLeads)
 	leader := c.Leader()
 	a := (leader + 1) % 3
 	term := c.Node(leader).Figures().Term
@@ -46,15 +46,15 @@ func TestHeartbeatDeposesNobody(t *testing.T) {
 		what     string
 		from, to int
 		later    uint64
-		heeded   bool
+		accepted bool
 	}{
 		{"a leader, with a later term", a, leader, 1, false},
 		{"a follower, with a later term", leader, a, 1, false},
 		{"a follower, with the same term", leader, a, 0, true},
 	} {
 		to := c.Peer(tt.to)
-		if heeded, err := c.Node(tt.from).Heartbeat(to.ID, to.Addr, tt.later); err != nil || heeded != tt.heeded {
-			t.Errorf("heartbeat to %s: unexpected outcome: accepted = %v, error = %v", tt.what, heeded, err)
+		if accepted, err := c.Node(tt.from).Heartbeat(to.ID, to.Addr, tt.later); err != nil || accepted != tt.accepted {
+			t.Errorf("heartbeat to %s: unexpected outcome: accepted = %v, error = %v", tt.what, accepted, err)
 		}
 	}
 	for i := range 3 {

@@ -20,13 +20,13 @@ func (n *Node) watchDisk(stop <-chan struct{}) {
 		case <-stop:
 			return
 		case <-tick.C:
-			n.lookAtDisk()
+			n.measureDisk()
 		}
 	}
 }
 
-// lookAtDisk measures the free space, and logs when it crosses Config.MinFreeBytes.
-func (n *Node) lookAtDisk() {
+// measureDisk measures the free space, and logs when it crosses Config.MinFreeBytes.
+func (n *Node) measureDisk() {
 	free, err := raftlog.FreeBytes(n.cfg.Dir)
 	if err != nil {
 		n.log.Error("free disk space unknown", "err", err)
@@ -45,7 +45,8 @@ func (n *Node) lookAtDisk() {
 func (n *Node) diskLow() bool { return n.diskFree.Load() < n.cfg.MinFreeBytes }
 
 // guardDisk runs periodically on the leader. If the disk is nearly full, it hands leadership
-// over to a node that has space. Otherwise the whole cluster would refuse messages.
+// over to a node that has space. A leader with a full disk would make the whole cluster refuse
+// messages.
 func (n *Node) guardDisk(_ context.Context, r *leaderTerm) error {
 	if !n.diskLow() || !n.roomElsewhere() {
 		return nil
@@ -62,7 +63,7 @@ func (n *Node) guardDisk(_ context.Context, r *leaderTerm) error {
 func (n *Node) roomElsewhere() bool {
 	others, _ := n.otherVoters()
 	for _, s := range others {
-		if p := n.peers.get(string(s.ID)); p.heardWithin(n.fresh()) && !p.pulse.full {
+		if p := n.peers.get(string(s.ID)); p.heardWithin(n.statusMaxAge()) && !p.status.full {
 			return true
 		}
 	}
@@ -93,7 +94,7 @@ func (n *Node) openDisk() (held state, err error) {
 	if n.cfg.NodeID, err = data.nodeID(n.cfg); err != nil {
 		return held, err
 	}
-	if n.standing, err = loadStanding(n, held); err != nil {
+	if n.dataGuard, err = loadDataGuard(n, held); err != nil {
 		return held, err
 	}
 	if n.snaps, err = newSnapshotStore(n.store, n.cfg.receivedDir()); err != nil {

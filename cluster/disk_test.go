@@ -12,10 +12,10 @@ import (
 )
 
 // smallDisk mounts a tmpfs. It skips the test if mounting is not permitted.
-func smallDisk(t *testing.T, octets int) string {
+func smallDisk(t *testing.T, size int) string {
 	t.Helper()
 	dir := t.TempDir()
-	err := syscall.Mount("smppbridge-test", dir, "tmpfs", 0, fmt.Sprintf("size=%d,mode=700", octets))
+	err := syscall.Mount("smppbridge-test", dir, "tmpfs", 0, fmt.Sprintf("size=%d,mode=700", size))
 	if errors.Is(err, syscall.EPERM) || errors.Is(err, syscall.EACCES) {
 		t.Skip("mounting is not permitted:", err)
 	}
@@ -33,7 +33,7 @@ func smallDisk(t *testing.T, octets int) string {
 // onDisk puts the given node's log into dir, and configures small segments for all nodes.
 func onDisk(id, dir string, minFree int64) func(*cluster.Config) {
 	return func(cfg *cluster.Config) {
-		quick(cfg)
+		fastPolling(cfg)
 		cfg.SegmentBytes, cfg.MaxLogBytes = 64<<10, 16<<20
 		if cfg.NodeID == id {
 			cfg.Dir, cfg.MinFreeBytes = dir, minFree
@@ -75,7 +75,7 @@ func TestFullDiskEndsOneNode(t *testing.T) {
 			if err := syscall.Mount("", dir, "", syscall.MS_REMOUNT, "size=64m"); err != nil {
 				t.Fatal(err)
 			}
-			c.Start(2) // with its existing data
+			c.Start(2)
 			c.Agree()
 			l.stop(t, c.Store(0), c.Store(1), c.Store(2))
 		})
@@ -89,9 +89,9 @@ func TestSnapshotThatDoesNotFit(t *testing.T) {
 	tune := onDisk("n3", dir, 1)
 	c := clustertest.New(t, 2, func(cfg *cluster.Config) { tune(cfg); cfg.MaxLogBytes = 512 << 10 })
 	l := startLoad(t, 4, 16<<10, c.Node(0), c.Node(1))
-	l.more(t, 150) // exceeds the log's limit
+	l.more(t, 150) // write more than MaxLogBytes
 	i := c.Add()
-	if err := c.Node(c.Leader()).Join(patient(t), c.Peer(i).ID, c.Peer(i).Addr); err != nil {
+	if err := c.Node(c.Leader()).Join(timeoutContext(t), c.Peer(i).ID, c.Peer(i).Addr); err != nil {
 		t.Fatal(err)
 	}
 	var fatal error
@@ -112,8 +112,8 @@ func TestLowDiskHandsOver(t *testing.T) {
 	t.Parallel()
 	const low = 90 << 20 // leaves space for the writes until the next disk check
 	small := onDisk("n1", smallDisk(t, 96<<20), low)
-	c := led(t, func(cfg *cluster.Config) { steady(cfg); small(cfg) })
-	l := startLoad(t, 8, 32<<10, c.Node(0), c.Node(1), c.Node(2)) // large writes, because each sync takes long on a slow disk
+	c := startWithLeader(t, func(cfg *cluster.Config) { stableLeader(cfg); small(cfg) })
+	l := startLoad(t, 8, 32<<10, c.Node(0), c.Node(1), c.Node(2)) // large messages fill the disk with few syncs
 	c.Eventually("another node to lead", func() bool { return c.Leader() != 0 })
 	l.more(t, 20)
 	l.end()
@@ -123,11 +123,11 @@ func TestLowDiskHandsOver(t *testing.T) {
 		t.Errorf("free space after the handover = %d bytes, want less than MinFreeBytes", free)
 	}
 	c.Eventually("a transfer to n1 to be refused", func() bool {
-		err := c.Node(c.Leader()).Transfer(patient(t), "n1")
+		err := c.Node(c.Leader()).Transfer(timeoutContext(t), "n1")
 		if !errors.Is(err, cluster.ErrRefused) {
 			t.Fatal("transfer back to n1: want ErrRefused, got", err)
 		}
-		return strings.Contains(err.Error(), "disk") // otherwise n1 did not answer in time
+		return strings.Contains(err.Error(), "disk") // retry if n1 was refused only for answering too slowly
 	})
 	c.Agree()
 	l.stop(t, c.Store(0), c.Store(1), c.Store(2))

@@ -37,7 +37,7 @@
 //   - leadership.go: the start and end of a leader's term (Lead)
 //   - verify_leader.go: confirming that this node still leads
 //   - transfer.go: choosing the next leader
-//   - govern.go, disk.go, reap.go, upgrade.go, verify.go: the leader's periodic tasks
+//   - leader_tasks.go, disk.go, reap.go, upgrade.go, verify.go: the leader's periodic tasks
 //   - reach.go, reach_leader.go, reach_explain.go: detecting and handling a node that others
 //     cannot connect to
 //   - leave_check.go: checking that the cluster can work without a node
@@ -48,8 +48,8 @@
 // Members:
 //
 //   - members.go, change.go: joining and removing nodes
-//   - pulse.go: the status that nodes poll from each other
-//   - standing.go, admission.go, vote_gate.go: isolating a node that has lost data
+//   - node_status.go: the status that nodes poll from each other
+//   - data_guard.go, admission.go, vote_gate.go: isolating a node that has lost data
 //   - rejoin.go: admitting such a node again, and changing a node's address
 //   - ask.go: sending requests to other nodes on behalf of other packages
 //

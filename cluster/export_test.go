@@ -11,8 +11,8 @@ func (n *Node) ForceTransfer(id, addr string) error {
 	return n.raft.LeadershipTransferToServer(raft.ServerID(id), raft.ServerAddress(addr)).Error()
 }
 
-// Stand makes n start an election at once, as in a handover.
-func (n *Node) Stand() error {
+// StartElection makes n start an election at once, as in a handover.
+func (n *Node) StartElection() error {
 	id, addr := raft.ServerID(n.cfg.NodeID), n.trans.LocalAddr()
 	req := &raft.TimeoutNowRequest{RPCHeader: raft.RPCHeader{
 		ProtocolVersion: raft.ProtocolVersionMax, ID: []byte(id), Addr: n.trans.EncodePeer(id, addr),
@@ -43,7 +43,7 @@ func (n *Node) BreakLog() error { return n.wal.WAL.Close() }
 
 // Heartbeat sends a heartbeat to another node, with an offset added to n's term. It reports
 // whether the node accepted the heartbeat.
-func (n *Node) Heartbeat(id, addr string, later uint64) (heeded bool, err error) {
+func (n *Node) Heartbeat(id, addr string, later uint64) (accepted bool, err error) {
 	req := raft.AppendEntriesRequest{Term: n.raft.CurrentTerm() + later, RPCHeader: raft.RPCHeader{
 		ProtocolVersion: raft.ProtocolVersionMax, ID: []byte(n.cfg.NodeID), Addr: n.trans.EncodePeer(raft.ServerID(n.cfg.NodeID), n.trans.LocalAddr()),
 	}}

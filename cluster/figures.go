@@ -7,13 +7,13 @@ import (
 
 // Figures holds the metrics of a node. Counts and durations only grow, except for the gauges.
 type Figures struct {
-	State       string // leader, candidate, follower, shutdown
+	State       string // "leader", "candidate", "follower" or "shutdown"
 	Term        uint64
 	LastIndex   uint64        // last index in the log
 	CommitIndex uint64        // highest index that this node knows to be committed
 	Applied     uint64        // last index in the state file
 	LastContact time.Duration // gauge: time since the last contact with the leader; 0 on the leader, -1 if never
-	Reigns      uint64        // elections won
+	Reigns      uint64        // number of elections that this node has won
 
 	LogFirstIndex uint64
 	LogBytes      int64 // gauge: size of the log files
@@ -21,7 +21,7 @@ type Figures struct {
 	DiskFree      int64  // gauge
 	DiskYields    uint64 // number of handovers caused by low disk space
 
-	Waiting      int64 // gauge: proposals without an outcome
+	Waiting      int64 // gauge: number of proposals that are waiting for their result
 	WaitingBytes int64 // gauge
 	Proposed     uint64
 	Forwarded    uint64 // commands forwarded to the leader
@@ -33,7 +33,7 @@ type Figures struct {
 	AppendedBytes   uint64
 	AppendTime      time.Duration
 
-	Batches      uint64 // transactions of the store
+	Batches      uint64 // number of store transactions
 	BatchEntries uint64
 	ApplyTime    time.Duration
 
@@ -45,8 +45,8 @@ type Figures struct {
 	ClockWrong     bool          // gauge: Node.ClockFault returns an error
 	ClockOffset    time.Duration // gauge: how far this node's clock is ahead of the other voters' clocks
 	Diverged       int64         // gauge, leader only: members whose state differed at the last comparison
-	Undecided      uint64        // comparisons in which no majority agreed
-	Reaped         uint64        // number of bind cleanups for unreachable or removed nodes
+	Undecided      uint64        // number of state comparisons in which no majority had the same hash
+	Reaped         uint64        // number of times that the binds of an unreachable or removed node were deleted
 
 	SnapshotsSent     uint64 // snapshot transfers started
 	SnapshotsReceived uint64 // snapshots restored

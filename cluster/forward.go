@@ -20,9 +20,9 @@ const subjectPropose = "propose"
 var errLeaderChanged = errors.New("another node leads now")
 
 // leaderOnly reports whether a command must never be forwarded. Such a command is harmful if it
-// comes from a former leader. The new leader could record API calls that never happen, mark its
-// own attempts as uncertain, or remove the binds of a live node. A Recover command is only
-// applied offline.
+// comes from a former leader. For example, it could record an API call that never happens, or
+// remove the binds of a running node. Recover is included because it may only be applied while
+// the node is stopped.
 func leaderOnly(cmd store.Command) bool {
 	switch cmd.(type) {
 	case *store.Begin, *store.Lead, *store.Genesis, *store.NodeDown, *store.Raise, *store.Mark, *store.Verify, *store.Recover,
@@ -34,15 +34,15 @@ func leaderOnly(cmd store.Command) bool {
 
 // forward asks the leader to propose a command. If the leader changes, the answer may never
 // arrive. In that case forward returns at once, and the outcome is unknown.
-func (n *Node) forward(ctx context.Context, leader string, octets []byte) (store.Result, error) {
-	if err := n.queue.beginForward(int64(len(octets))); err != nil {
+func (n *Node) forward(ctx context.Context, leader string, encoded []byte) (store.Result, error) {
+	if err := n.queue.beginForward(int64(len(encoded))); err != nil {
 		return nil, notProposed(err)
 	}
-	defer n.queue.endForward(int64(len(octets)))
+	defer n.queue.endForward(int64(len(encoded)))
 	ctx, cancel := n.known.whileLeads(ctx, leader)
 	defer cancel()
 	n.forwarded.Add(1)
-	answer, err := n.mesh.Ask(ctx, leader, subjectPropose, octets)
+	answer, err := n.mesh.Ask(ctx, leader, subjectPropose, encoded)
 	switch {
 	case err == nil:
 		return decodeOutcome(answer)
@@ -60,8 +60,8 @@ func (n *Node) forward(ctx context.Context, leader string, octets []byte) (store
 //
 // The command is decoded first. An undecodable log entry would stop every node, even after a
 // restart.
-func (n *Node) answerPropose(ctx context.Context, _ string, octets []byte) ([]byte, error) {
-	_, cmd, err := store.Decode(octets)
+func (n *Node) answerPropose(ctx context.Context, _ string, encoded []byte) ([]byte, error) {
+	_, cmd, err := store.Decode(encoded)
 	if err == nil && leaderOnly(cmd) {
 		err = errors.New("only the leader may issue this command")
 	}
@@ -72,7 +72,7 @@ func (n *Node) answerPropose(ctx context.Context, _ string, octets []byte) ([]by
 		return encodeOutcome(nil, notProposed(err)), nil
 	}
 	_, accept := cmd.(*store.Accept)
-	res, err := n.proposeHere(ctx, n.lead.current(), octets, accept)
+	res, err := n.proposeHere(ctx, n.lead.current(), encoded, accept)
 	return encodeOutcome(res, err), nil
 }
 
@@ -83,7 +83,7 @@ const maxReason = 512
 const (
 	outcomeResult  byte = 0
 	outcomeUnknown byte = 1
-	outcomeRefused byte = 2 // certainly not proposed; the second byte is the reason
+	outcomeRefused byte = 2 // the command never entered the log; the next byte is the reason code
 )
 
 // refusals maps reason codes to the errors that callers check for. The codes are part of the
@@ -97,7 +97,7 @@ var refusals = []struct {
 	{3, ErrDiskFull},
 	{4, ErrTooLarge},
 	{5, ErrVersion},
-	{6, store.ErrFull}, // must follow the errors that wrap it
+	{6, store.ErrFull}, // listed last, because ErrBacklog and ErrDiskFull also match it
 }
 
 // encodeOutcome encodes the answer to a forwarded command. It sends ErrShutdown as
@@ -176,9 +176,9 @@ func (n *Node) awaitLeader(ctx context.Context, seen leaderView, until time.Time
 
 // A leaderView is this node's view of the leadership at one moment.
 type leaderView struct {
-	own           *leaderTerm     // nil = this node did not lead
+	own           *leaderTerm     // this node's term as leader, or nil if it was not the leader
 	ownChanged    <-chan struct{} // closed when this node gains or loses leadership
-	leader        string          // "" = not known
+	leader        string          // id of the leader, or "" if it is unknown
 	leaderChanged <-chan struct{} // closed when the leader changes
 }
 
@@ -191,7 +191,7 @@ func (n *Node) viewLeader() (g leaderView) {
 // A knownLeader tracks the current leader and the requests that wait for its answer.
 type knownLeader struct {
 	mu      sync.Mutex
-	id      string                              // guarded by mu; "" = none is known
+	id      string                              // guarded by mu; empty if no leader is known
 	changed chan struct{}                       // guarded by mu; closed and replaced when id changes
 	calls   map[*string]context.CancelCauseFunc // guarded by mu; the key points to the id of the request's target
 }

@@ -15,13 +15,13 @@ import (
 	"smppbridge/store"
 )
 
-// A crowd proposes from two goroutines on each node, as a bridge does. It retries a command
+// A proposerGroup proposes from two goroutines on each node, as a bridge does. It retries a command
 // with an unknown outcome until it has a result. It drops a command that certainly never
 // entered the log.
-type crowd struct {
+type proposerGroup struct {
 	t    *testing.T
 	c    *clustertest.Cluster
-	down [3]atomic.Bool // the node is down
+	down [3]atomic.Bool
 	stop chan struct{}
 	wg   sync.WaitGroup
 
@@ -34,8 +34,9 @@ type crowd struct {
 	unknown [3]int                  // guarded by mu
 }
 
-func newCrowd(t *testing.T, c *clustertest.Cluster, prefix string) *crowd {
-	w := &crowd{t: t, c: c, stop: make(chan struct{}), acked: make(map[string]store.Number), refused: make(map[string]bool), tried: make(map[string]bool)}
+func newProposerGroup(t *testing.T, c *clustertest.Cluster, prefix string) *proposerGroup {
+	w := &proposerGroup{t: t, c: c, stop: make(chan struct{}),
+		acked: make(map[string]store.Number), refused: make(map[string]bool), tried: make(map[string]bool)}
 	for i := range 3 {
 		node := c.Node(i)
 		for lane := range 2 {
@@ -45,7 +46,7 @@ func newCrowd(t *testing.T, c *clustertest.Cluster, prefix string) *crowd {
 	return w
 }
 
-func (w *crowd) lane(i int, node *cluster.Node, name string) {
+func (w *proposerGroup) lane(i int, node *cluster.Node, name string) {
 	for seq := uint64(1); ; seq++ {
 		text := fmt.Sprintf("%s message %d", name, seq)
 		cmd := acceptCommand(name, seq, text)
@@ -55,7 +56,7 @@ func (w *crowd) lane(i int, node *cluster.Node, name string) {
 				return
 			default:
 			}
-			ctx, cancel := context.WithTimeout(context.Background(), patience)
+			ctx, cancel := context.WithTimeout(context.Background(), waitTimeout)
 			res, err := node.Propose(ctx, cmd)
 			late := ctx.Err() != nil
 			cancel()
@@ -73,7 +74,7 @@ func (w *crowd) lane(i int, node *cluster.Node, name string) {
 }
 
 // note counts an outcome and reports whether it is final.
-func (w *crowd) note(i int, text string, res store.Result, err error) bool {
+func (w *proposerGroup) note(i int, text string, res store.Result, err error) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	switch {
@@ -91,14 +92,14 @@ func (w *crowd) note(i int, text string, res store.Result, err error) bool {
 	return true
 }
 
-func (w *crowd) counts() (results, sure, unknown [3]int) {
+func (w *proposerGroup) counts() (results, sure, unknown [3]int) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return w.results, w.sure, w.unknown
 }
 
 // more waits until each of the given nodes has received n additional proposal results.
-func (w *crowd) more(n int, nodes ...int) {
+func (w *proposerGroup) more(n int, nodes ...int) {
 	w.t.Helper()
 	before, _, _ := w.counts()
 	w.c.Eventually(fmt.Sprintf("%d more results on each of %v", n, nodes), func() bool {
@@ -113,7 +114,7 @@ func (w *crowd) more(n int, nodes ...int) {
 }
 
 // end stops the goroutines and compares their results with the stores.
-func (w *crowd) end() {
+func (w *proposerGroup) end() {
 	w.t.Helper()
 	close(w.stop)
 	w.wg.Wait()
@@ -138,9 +139,9 @@ func (w *crowd) end() {
 
 func TestProposeOnEveryNode(t *testing.T) {
 	t.Parallel()
-	c := led(t, steady)
+	c := startWithLeader(t, stableLeader)
 	leader := c.Leader()
-	w := newCrowd(t, c, "a")
+	w := newProposerGroup(t, c, "a")
 	w.more(50, 0, 1, 2)
 	w.end()
 	if _, sure, unknown := w.counts(); sure != [3]int{} || unknown != [3]int{} {
@@ -150,13 +151,13 @@ func TestProposeOnEveryNode(t *testing.T) {
 		if f := c.Node(i).Figures(); (f.Forwarded > 0) != (i != leader) {
 			t.Errorf("n%d: %+v", i+1, f)
 		}
-		c.Eventually("no proposals to be pending", func() bool { // the count drops after the answer, and the leader has its own commands
+		c.Eventually("no proposals to be pending", func() bool { // the count drops slightly after the answers, and includes the leader's own commands
 			f := c.Node(i).Figures()
 			return f.Waiting == 0 && f.WaitingBytes == 0
 		})
 	}
 	large := acceptCommand("large", 1, strings.Repeat("x", 250<<10))
-	for range 4 { // exceed the stream's flow control window
+	for range 4 { // make the command larger than the stream's flow control window
 		large.Messages = append(large.Messages, large.Messages[0])
 	}
 	res := c.ProposeOn((leader+1)%3, large)
@@ -183,7 +184,7 @@ func TestLeaderCutOff(t *testing.T) {
 			c := clustertest.New(t, 3, nil)
 			old := c.LeaderOf(0, 1, 2)
 			a, b := (old+1)%3, (old+2)%3
-			w := newCrowd(t, c, "a")
+			w := newProposerGroup(t, c, "a")
 			w.more(20, 0, 1, 2)
 			tt.cut(c, old)
 			cut := time.Now()
@@ -207,7 +208,7 @@ func TestFollowerCutOff(t *testing.T) {
 	c := clustertest.New(t, 3, nil)
 	leader := c.LeaderOf(0, 1, 2)
 	away, other := (leader+1)%3, (leader+2)%3
-	w := newCrowd(t, c, "a")
+	w := newProposerGroup(t, c, "a")
 	w.more(20, 0, 1, 2)
 	c.Isolate(away, clustertest.Drop)
 	w.more(50, leader, other)
@@ -246,7 +247,7 @@ func killLeaders(t *testing.T, rounds int) {
 	var gaps []time.Duration
 	for round := range rounds {
 		old := c.LeaderOf(0, 1, 2)
-		w := newCrowd(t, c, fmt.Sprint("round ", round))
+		w := newProposerGroup(t, c, fmt.Sprint("round ", round))
 		w.more(10, 0, 1, 2)
 		w.down[old].Store(true)
 		begin := time.Now()

@@ -36,17 +36,17 @@ type fsm struct {
 	commitBegan atomic.Pointer[time.Time] // start of the running commit, or nil
 
 	staged    chan struct{} // capacity 1; tells commitLoop about uncommitted changes
-	size      atomic.Int64  // bytes of commands staged since the last commit
+	size      atomic.Int64  // total size of the commands applied since the last commit
 	committed time.Time     // time of the last commit; only commitLoop uses it
 	progress  progress
 	commits   atomic.Uint64
 	entries   atomic.Uint64
-	applyTime atomic.Int64 // ns
+	applyTime atomic.Int64 // in nanoseconds
 	restores  atomic.Uint64
 }
 
 func newFSM(st *store.Store, f *raftlog.Fault, step func(string)) *fsm {
-	return &fsm{store: st, fault: f, step: step, staged: make(chan struct{}, 1), progress: progress{hurry: make(chan struct{}, 1)}}
+	return &fsm{store: st, fault: f, step: step, staged: make(chan struct{}, 1), progress: progress{trigger: make(chan struct{}, 1)}}
 }
 
 // ApplyBatch implements raft.BatchingFSM. It applies the entries to the store in one

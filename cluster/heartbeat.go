@@ -10,7 +10,7 @@ import "github.com/hashicorp/raft"
 // the new leader's term, and two nodes can then commit different entries.
 //
 // So Raft never receives a heartbeat that would change this node's term or role. It learns
-// about the new leader from the next entries or commit index (see tellAgain). The main loop
+// about the new leader from the next entries or commit index (see resendInterval). The main loop
 // handles those messages safely.
 func (t raftTransport) SetHeartbeatHandler(handle func(raft.RPC)) {
 	t.NetworkTransport.SetHeartbeatHandler(func(rpc raft.RPC) {

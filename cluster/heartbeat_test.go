@@ -28,7 +28,7 @@ func TestHeartbeatsChangeNothing(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			pair := make([]*raft.NetworkTransport, 2)
 			for i := range pair {
-				tr, err := raft.NewTCPTransport("127.0.0.1:0", nil, 1, patience, io.Discard)
+				tr, err := raft.NewTCPTransport("127.0.0.1:0", nil, 1, waitTimeout, io.Discard)
 				if err != nil {
 					t.Fatal(err)
 				}

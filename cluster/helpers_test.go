@@ -36,12 +36,12 @@ func TestMain(m *testing.M) {
 	goleak.VerifyTestMain(m)
 }
 
-// patience is the timeout of every wait. It is long enough for a busy machine where each disk
+// waitTimeout is the timeout of every wait. It is long enough for a busy machine where each disk
 // sync takes half a second.
-const patience = time.Minute
+const waitTimeout = time.Minute
 
-// A site holds one node and its data directory across restarts.
-type site struct {
+// A testNode holds one node and its data directory across restarts.
+type testNode struct {
 	t     testing.TB
 	dir   string
 	tune  func(*Config)
@@ -52,8 +52,8 @@ type site struct {
 	fatal []error // guarded by mu
 }
 
-func newSite(t testing.TB, tune func(*Config)) *site {
-	s := &site{t: t, dir: t.TempDir(), tune: tune}
+func newTestNode(t testing.TB, tune func(*Config)) *testNode {
+	s := &testNode{t: t, dir: t.TempDir(), tune: tune}
 	t.Cleanup(func() {
 		if s.node != nil {
 			s.stop()
@@ -65,7 +65,7 @@ func newSite(t testing.TB, tune func(*Config)) *site {
 	return s
 }
 
-func (s *site) config() Config {
+func (s *testNode) config() Config {
 	cfg := Config{
 		NodeID: "n1", Dir: filepath.Join(s.dir, "raft"), Addr: "127.0.0.1:0", Bootstrap: true,
 		Fatal: func(err error) {
@@ -80,15 +80,15 @@ func (s *site) config() Config {
 	return cfg
 }
 
-func (s *site) faults() []error {
+func (s *testNode) faults() []error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.fatal
 }
 
-func (s *site) file() string { return filepath.Join(s.dir, "state.db") }
+func (s *testNode) file() string { return filepath.Join(s.dir, "state.db") }
 
-func (s *site) openStore() {
+func (s *testNode) openStore() {
 	s.t.Helper()
 	st, err := store.Open(s.file(), store.Options{ClusterID: "test", MmapSize: 1 << 24})
 	if err != nil {
@@ -98,7 +98,7 @@ func (s *site) openStore() {
 }
 
 // try starts the node and returns Start's error.
-func (s *site) try() error {
+func (s *testNode) try() error {
 	s.t.Helper()
 	s.openStore()
 	n, err := Start(s.config(), s.store)
@@ -112,7 +112,7 @@ func (s *site) try() error {
 }
 
 // start starts the node and waits until it is ready.
-func (s *site) start() {
+func (s *testNode) start() {
 	s.t.Helper()
 	if err := s.try(); err != nil {
 		s.t.Fatal(err)
@@ -120,7 +120,7 @@ func (s *site) start() {
 	s.ready()
 }
 
-func (s *site) ready() {
+func (s *testNode) ready() {
 	s.t.Helper()
 	defer func() {
 		if s.t.Failed() {
@@ -130,9 +130,9 @@ func (s *site) ready() {
 	eventually(s.t, "the node to be ready", func() bool { return s.node.Ready() == nil })
 }
 
-func (s *site) stop() {
+func (s *testNode) stop() {
 	s.t.Helper()
-	ctx, cancel := context.WithTimeout(context.Background(), patience)
+	ctx, cancel := context.WithTimeout(context.Background(), waitTimeout)
 	defer cancel()
 	err := errors.Join(s.node.Shutdown(ctx), s.store.Close())
 	s.node, s.store = nil, nil
@@ -141,11 +141,11 @@ func (s *site) stop() {
 	}
 }
 
-// accept proposes one message with the token seq and waits until it is stored. It returns the
-// message number.
-func (s *site) accept(seq uint64, text string) store.Number {
+// accept proposes one message and waits until it is stored. The sequence number seq goes into
+// the command's token, which the store uses to detect retries. It returns the message number.
+func (s *testNode) accept(seq uint64, text string) store.Number {
 	s.t.Helper()
-	ctx, cancel := context.WithTimeout(context.Background(), patience)
+	ctx, cancel := context.WithTimeout(context.Background(), waitTimeout)
 	defer cancel()
 	got, err := propose(ctx, s.node, seq, text)
 	if err != nil {
@@ -158,7 +158,7 @@ func (s *site) accept(seq uint64, text string) store.Number {
 }
 
 // accepts proposes one message for each token in [from, to].
-func (s *site) accepts(from, to uint64) {
+func (s *testNode) accepts(from, to uint64) {
 	s.t.Helper()
 	for seq := from; seq <= to; seq++ {
 		s.accept(seq, text(seq))
@@ -166,7 +166,7 @@ func (s *site) accepts(from, to uint64) {
 }
 
 // check verifies that the store has exactly one message for each token in [from, to].
-func (s *site) check(from, to uint64) {
+func (s *testNode) check(from, to uint64) {
 	s.t.Helper()
 	found := count(s.t, s.store)
 	for seq := from; seq <= to; seq++ {
@@ -219,7 +219,7 @@ func propose(ctx context.Context, p proposer, seq uint64, text string) (store.Nu
 
 func eventually(t testing.TB, what string, ok func() bool) {
 	t.Helper()
-	limit := time.NewTimer(patience)
+	limit := time.NewTimer(waitTimeout)
 	defer limit.Stop()
 	tick := time.NewTicker(time.Millisecond)
 	defer tick.Stop()
@@ -227,7 +227,7 @@ func eventually(t testing.TB, what string, ok func() bool) {
 		select {
 		case <-tick.C:
 		case <-limit.C:
-			t.Fatalf("timeout after %v waiting for: %s", patience, what)
+			t.Fatalf("timeout after %v waiting for: %s", waitTimeout, what)
 		}
 	}
 }

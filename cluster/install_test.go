@@ -32,8 +32,8 @@ const (
 // placeRenamed is a crash point inside the store, right after the received file is renamed.
 const placeRenamed = "renamed"
 
-// second returns the configuration of n2, which receives the snapshots.
-func second(dir, addr string) Config {
+// secondConfig returns the configuration of n2, which receives the snapshots.
+func secondConfig(dir, addr string) Config {
 	return Config{
 		NodeID: "n2", Dir: filepath.Join(dir, "raft"), Addr: addr, SegmentBytes: 64 << 10, MaxLogBytes: 256 << 10,
 		PulseInterval: 50 * time.Millisecond,
@@ -44,7 +44,7 @@ func second(dir, addr string) Config {
 
 func installChild(dir, addr, at string, out io.Writer) int {
 	fatal := make(chan error, 1)
-	cfg := second(dir, addr)
+	cfg := secondConfig(dir, addr)
 	cfg.Fatal = func(err error) { fatal <- err }
 	cfg.step = dieAt(at)
 	st, err := store.Open(filepath.Join(dir, "state.db"), store.Options{MmapSize: 1 << 24})
@@ -73,24 +73,24 @@ func dieWithout(dir string) {
 	}
 }
 
-// A pairing is a leader and a second node that has been down for a long time.
-type pairing struct {
-	*site
+// A nodePair is a leader and a second node that has been down for a long time.
+type nodePair struct {
+	*testNode
 	t     *testing.T
-	other *site // n2
+	other *testNode // the node n2
 	addr  string
 	seq   uint64
 }
 
-func newPairing(t *testing.T) *pairing {
+func newNodePair(t *testing.T) *nodePair {
 	small := func(c *Config) {
 		c.SegmentBytes, c.MaxLogBytes, c.PulseInterval = 64<<10, 256<<10, 50*time.Millisecond
 		c.HeartbeatTimeout, c.ElectionTimeout, c.LeaderLeaseTimeout = time.Second, time.Second, time.Second
 	}
-	p := &pairing{t: t, site: newSite(t, small), other: newSite(t, nil), addr: freeAddr(t)}
+	p := &nodePair{t: t, testNode: newTestNode(t, small), other: newTestNode(t, nil), addr: freeAddr(t)}
 	p.other.tune = func(c *Config) {
 		fatal := c.Fatal
-		*c = second(p.other.dir, p.addr)
+		*c = secondConfig(p.other.dir, p.addr)
 		c.Fatal = fatal
 	}
 	p.logWhenFailed()
@@ -100,14 +100,14 @@ func newPairing(t *testing.T) *pairing {
 }
 
 // logWhenFailed prints the nodes' logs if the test fails.
-func (p *pairing) logWhenFailed() {
+func (p *nodePair) logWhenFailed() {
 	var b lockedBuffer
 	p.t.Cleanup(func() {
 		if p.t.Failed() {
 			p.t.Log(b.String())
 		}
 	})
-	for i, s := range []*site{p.site, p.other} {
+	for i, s := range []*testNode{p.testNode, p.other} {
 		tune := s.tune
 		s.tune = func(c *Config) {
 			tune(c)
@@ -135,39 +135,39 @@ func (l *lockedBuffer) String() string {
 }
 
 // add proposes n messages.
-func (p *pairing) add(n int) {
+func (p *nodePair) add(n int) {
 	p.t.Helper()
 	for range n {
 		p.seq++
-		p.insist(p.site, p.seq)
+		p.proposeUntilAccepted(p.testNode, p.seq)
 	}
 }
 
-// insist proposes a message until it is accepted. It retries because the leader may change.
-func (p *pairing) insist(on *site, seq uint64) {
+// proposeUntilAccepted proposes a message until it is accepted. It retries because the leader may change.
+func (p *nodePair) proposeUntilAccepted(on *testNode, seq uint64) {
 	p.t.Helper()
 	eventually(p.t, "a message to be accepted", func() bool {
-		ctx, cancel := context.WithTimeout(context.Background(), patience)
+		ctx, cancel := context.WithTimeout(context.Background(), waitTimeout)
 		defer cancel()
 		_, err := propose(ctx, on.node, seq, p.text(seq))
 		return err == nil
 	})
 }
 
-func (p *pairing) text(seq uint64) string { return text(seq) + strings.Repeat(" filler", 600) }
+func (p *nodePair) text(seq uint64) string { return text(seq) + strings.Repeat(" filler", 600) }
 
 // join makes the second node a member.
-func (p *pairing) join() {
+func (p *nodePair) join() {
 	p.t.Helper()
 	eventually(p.t, "the second node to be a member", func() bool {
-		ctx, cancel := context.WithTimeout(context.Background(), patience)
+		ctx, cancel := context.WithTimeout(context.Background(), waitTimeout)
 		defer cancel()
 		return p.node.Join(ctx, "n2", p.addr) == nil
 	})
 }
 
 // votes waits until the second node has caught up and has a vote.
-func (p *pairing) votes() {
+func (p *nodePair) votes() {
 	p.t.Helper()
 	eventually(p.t, "the second node to have a vote", func() bool {
 		for _, m := range p.node.Members() {
@@ -179,9 +179,9 @@ func (p *pairing) votes() {
 	})
 }
 
-func (p *pairing) remove() {
+func (p *nodePair) remove() {
 	p.t.Helper()
-	ctx, cancel := context.WithTimeout(context.Background(), patience)
+	ctx, cancel := context.WithTimeout(context.Background(), waitTimeout)
 	defer cancel()
 	if err := p.node.Remove(ctx, "n2"); err != nil {
 		p.t.Fatal(err)
@@ -195,7 +195,7 @@ func TestKilledAtEachStepOfInstall(t *testing.T) {
 		stepPartReceived, stepReceived, stepSynced, stepRestore, placeRenamed, stepRestored, raftlog.BeforeCut, raftlog.AfterCut,
 	} {
 		t.Run(at, func(t *testing.T) {
-			p := newPairing(t)
+			p := newNodePair(t)
 			if err := p.other.try(); err != nil {
 				t.Fatal(err)
 			}
@@ -203,7 +203,7 @@ func TestKilledAtEachStepOfInstall(t *testing.T) {
 			p.votes()
 			p.remove()
 			p.other.stop()
-			p.add(150) // enough to cut the log twice
+			p.add(150) // the leader deletes old entries, so n2 will need a snapshot
 			p.dieAt(at)
 			checkInstalled(t, p, at)
 
@@ -223,7 +223,7 @@ func TestKilledAtEachStepOfInstall(t *testing.T) {
 }
 
 // dieAt runs the second node as a process that dies at the given crash point.
-func (p *pairing) dieAt(at string) {
+func (p *nodePair) dieAt(at string) {
 	p.t.Helper()
 	cmd := exec.Command(os.Args[0], "-test.run=^$")
 	cmd.Env = append(os.Environ(), installDir+"="+p.other.dir, installAddr+"="+p.addr, installAt+"="+at)
@@ -242,10 +242,10 @@ func (p *pairing) dieAt(at string) {
 	}
 	p.join()
 	done := make(chan error, 1)
-	go func() { done <- cmd.Wait() }() // ends with the process
+	go func() { done <- cmd.Wait() }() // the goroutine ends when the process exits
 	select {
 	case err = <-done:
-	case <-time.After(patience):
+	case <-time.After(waitTimeout):
 		p.t.Fatalf("the child was not killed at %q", at)
 	}
 	if st, ok := cmd.ProcessState.Sys().(syscall.WaitStatus); !ok || st.Signal() != syscall.SIGKILL {
@@ -255,7 +255,7 @@ func (p *pairing) dieAt(at string) {
 
 // checkInstalled checks that the snapshot is installed only if the crash point comes after the
 // rename.
-func checkInstalled(t *testing.T, p *pairing, at string) {
+func checkInstalled(t *testing.T, p *nodePair, at string) {
 	t.Helper()
 	p.other.openStore()
 	index, _ := p.other.store.Applied()
@@ -271,7 +271,7 @@ func checkInstalled(t *testing.T, p *pairing, at string) {
 }
 
 // agree waits until both nodes are at the same index, and checks their messages.
-func (p *pairing) agree() {
+func (p *nodePair) agree() {
 	p.t.Helper()
 	eventually(p.t, "both nodes to reach the same index", func() bool {
 		ctx, cancel := context.WithTimeout(context.Background(), time.Second)
@@ -294,14 +294,14 @@ func (p *pairing) agree() {
 }
 
 // lead makes the second node the leader and proposes a message there.
-func (p *pairing) lead() {
+func (p *nodePair) lead() {
 	p.t.Helper()
-	ctx, cancel := context.WithTimeout(context.Background(), patience)
+	ctx, cancel := context.WithTimeout(context.Background(), waitTimeout)
 	defer cancel()
 	eventually(p.t, "the second node to lead", func() bool {
 		return p.other.node.IsLeader() || p.node.Transfer(ctx, "n2") == nil && p.other.node.IsLeader()
 	})
 	p.seq++
-	p.insist(p.other, p.seq)
+	p.proposeUntilAccepted(p.other, p.seq)
 	p.agree()
 }

@@ -17,8 +17,8 @@ import (
 func TestFounderIsNotJoined(t *testing.T) {
 	t.Parallel()
 	for _, leads := range []bool{true, false} {
-		found := func(id string) *site {
-			s := newSite(t, func(c *Config) { c.NodeID, c.ClusterID = id, "sms" })
+		found := func(id string) *testNode {
+			s := newTestNode(t, func(c *Config) { c.NodeID, c.ClusterID = id, "sms" })
 			s.start()
 			s.ready()
 			return s
@@ -29,7 +29,7 @@ func TestFounderIsNotJoined(t *testing.T) {
 		if !leads {
 			other.node.lead.set(false)
 		}
-		ctx, cancel := context.WithTimeout(t.Context(), patience)
+		ctx, cancel := context.WithTimeout(t.Context(), waitTimeout)
 		err := ours.node.Join(ctx, "n2", other.node.Addr())
 		cancel()
 		if !errors.Is(err, ErrRefused) {
@@ -38,11 +38,11 @@ func TestFounderIsNotJoined(t *testing.T) {
 	}
 }
 
-// promote first reads the members and then calls Raft. A node that is removed between these
-// steps would come back with a vote.
+// Node.promote first reads the member list and then makes members voters. If a node were
+// removed between these steps, it would be added back as a voter.
 func TestNobodyIsPromotedDuringAChange(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, func(c *Config) { c.PulseInterval = time.Hour })
+	s := newTestNode(t, func(c *Config) { c.PulseInterval = time.Hour })
 	s.start()
 	s.ready()
 	n := s.node
@@ -50,7 +50,7 @@ func TestNobodyIsPromotedDuringAChange(t *testing.T) {
 		t.Fatal(err)
 	}
 	now := time.Now()
-	n.peers.done("n2", &peerState{heard: now, pulse: pulse{applied: 1 << 40, version: store.Version}})
+	n.peers.done("n2", &peerState{heard: now, status: nodeStatus{applied: 1 << 40, version: store.Version}})
 	votes := func() bool { m, _ := n.server("n2"); return m.Suffrage == raft.Voter }
 	n.changing <- struct{}{} // simulates a running removal
 	ctx, cancel := context.WithTimeout(t.Context(), time.Second)

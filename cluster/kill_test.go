@@ -52,7 +52,7 @@ func runChild(dir string, in io.Reader, out io.Writer) error {
 	}
 	n, err := Start(Config{
 		NodeID: "n1", Dir: filepath.Join(dir, "raft"), Addr: "127.0.0.1:0", Bootstrap: true,
-		SegmentBytes: 64 << 10, MaxLogBytes: 256 << 10, // cut often, so that some kills happen during a cut
+		SegmentBytes: 64 << 10, MaxLogBytes: 256 << 10, // a small log, so that some kills interrupt the deletion of old entries
 		Fatal: func(err error) { fatal <- err },
 	}, st)
 	if err != nil {
@@ -82,7 +82,7 @@ func runChild(dir string, in io.Reader, out io.Writer) error {
 
 // lanePropose proposes message seq and reports whether it was acknowledged.
 func lanePropose(n *Node, seq uint64, fatal chan<- error) bool {
-	ctx, cancel := context.WithTimeout(context.Background(), patience)
+	ctx, cancel := context.WithTimeout(context.Background(), waitTimeout)
 	defer cancel()
 	_, err := propose(ctx, n, seq, paddedText(seq))
 	if err != nil && !errors.Is(err, ErrNotLeader) {
@@ -105,12 +105,12 @@ func TestKilledNodeLosesNothingAccepted(t *testing.T) {
 	seed := rand.Uint64()
 	t.Logf("seed %d", seed)
 	rnd := rand.New(rand.NewPCG(seed, 1))
-	s := newSite(t, func(c *Config) { c.SegmentBytes, c.MaxLogBytes = 64<<10, 256<<10 })
+	s := newTestNode(t, func(c *Config) { c.SegmentBytes, c.MaxLogBytes = 64<<10, 256<<10 })
 	next := uint64(1)
 	acked := make(map[uint64]bool)
 	for round := range rounds {
 		after := time.Duration(rnd.IntN(2000)) * time.Microsecond
-		last := killOnce(t, s.dir, shot{first: next, acks: rnd.IntN(4 + 4*round), after: after}, acked)
+		last := killOnce(t, s.dir, killPlan{first: next, acks: rnd.IntN(4 + 4*round), after: after}, acked)
 		s.start()
 		found := count(t, s.store) // a ready node must be up to date without a Sync
 		for seq := range acked {
@@ -142,9 +142,9 @@ func paddedText(seq uint64) string {
 	return text(seq) + strings.Repeat(" and its padding", int(seq%40))
 }
 
-// A shot describes one run of a child: its first token, the number of acknowledgements to wait
+// A killPlan describes one run of a child: its first token, the number of acknowledgements to wait
 // for, and the delay before the kill.
-type shot struct {
+type killPlan struct {
 	first uint64
 	acks  int
 	after time.Duration
@@ -152,7 +152,7 @@ type shot struct {
 
 // killOnce runs a child process and kills it. It returns the highest seq that the child may
 // have proposed.
-func killOnce(t *testing.T, dir string, how shot, acked map[uint64]bool) uint64 {
+func killOnce(t *testing.T, dir string, how killPlan, acked map[uint64]bool) uint64 {
 	t.Helper()
 	cmd := exec.Command(os.Args[0], "-test.run=^$")
 	cmd.Env = append(os.Environ(), childDir+"="+dir)
@@ -167,10 +167,10 @@ func killOnce(t *testing.T, dir string, how shot, acked map[uint64]bool) uint64 
 		t.Fatal(err)
 	}
 	var kill *time.Timer
-	shoot := func() { kill = time.AfterFunc(how.after, func() { _ = cmd.Process.Kill() }) }
+	scheduleKill := func() { kill = time.AfterFunc(how.after, func() { _ = cmd.Process.Kill() }) }
 	if how.acks == 0 {
 		how.after *= 20 // kill the child during startup
-		shoot()
+		scheduleKill()
 	}
 	last := how.first - 1
 	got := 0
@@ -178,12 +178,12 @@ func killOnce(t *testing.T, dir string, how shot, acked map[uint64]bool) uint64 
 	for lines.Scan() {
 		seq, err := strconv.ParseUint(lines.Text(), 10, 64)
 		if err != nil {
-			break // a line cut short by the kill
+			break // the kill has truncated this line
 		}
 		acked[seq] = true
 		last = max(last, seq)
 		if got++; got == how.acks {
-			shoot()
+			scheduleKill()
 		}
 	}
 	err = cmd.Wait()
@@ -197,7 +197,7 @@ func killOnce(t *testing.T, dir string, how shot, acked map[uint64]bool) uint64 
 
 // checkAll verifies that the store has exactly one message for each token up to last, and no
 // other messages.
-func checkAll(t *testing.T, s *site, last uint64) {
+func checkAll(t *testing.T, s *testNode, last uint64) {
 	t.Helper()
 	found := count(t, s.store)
 	sum := 0

@@ -40,7 +40,7 @@ func (r *leaderTerm) awaitReady(ctx context.Context) error {
 // blocks until it is received. So even a very short term is noticed.
 type leadership struct {
 	mu      sync.Mutex
-	term    *leaderTerm   // guarded by mu; nil = not leading
+	term    *leaderTerm   // guarded by mu; nil if this node is not the leader
 	changed chan struct{} // guarded by mu; closed and replaced when term changes
 	gained  uint64        // guarded by mu; number of elections won
 }
@@ -185,7 +185,7 @@ func (n *Node) leadOnce(outer context.Context, r *leaderTerm, work func(ctx cont
 	return err
 }
 
-// resolveAt returns the time at which to start resolving an earlier leader's unfinished
+// resolveAt returns the time at which to start checking an earlier leader's unfinished send
 // attempts.
 func (n *Node) resolveAt() int64 {
 	at := max(n.store.Clock(), n.clock.now().UnixMilli())
@@ -237,7 +237,7 @@ func (n *Node) establish(r *leaderTerm) {
 		}
 	}
 	close(r.ready)
-	n.govern(r)
+	n.runLeaderTasks(r)
 }
 
 // retryStep retries a step until it succeeds. It returns false if the term ends first.
@@ -270,15 +270,15 @@ func (n *Node) barrier(r *leaderTerm) error {
 }
 
 // genesis gives the cluster an id if it has none. The id is replicated through the log, because
-// all members must put the same id into OutIds.
+// all members must send the same id to the SMS API as part of each OutId.
 func (n *Node) genesis(r *leaderTerm) error {
 	if n.store.ClusterID() != "" {
 		return nil
 	}
 	id := n.cfg.ClusterID
 	if id == "" {
-		// The id is random, so that late delivery reports for a deleted cluster cannot match
-		// this cluster's OutIds.
+		// A random id keeps late delivery reports for an earlier cluster from matching this
+		// cluster's messages.
 		id = strings.ToLower(rand.Text()[:8])
 	}
 	if _, err := n.commit(r, &store.Genesis{ClusterID: id, Lineage: newLineage()}); err != nil {
@@ -291,7 +291,7 @@ func (n *Node) genesis(r *leaderTerm) error {
 // commit proposes a leader-only command in the term r, even if the term is not ready yet. The
 // command is not forwarded, because it may be wrong in another term.
 func (n *Node) commit(r *leaderTerm, cmd store.Command) (store.Result, error) {
-	p := &proposal{octets: store.Encode(0, cmd), term: r, done: make(chan struct{})}
+	p := &proposal{encoded: store.Encode(0, cmd), term: r, done: make(chan struct{})}
 	if err := n.queue.add(p, false); err != nil {
 		return nil, err
 	}
@@ -307,7 +307,7 @@ func (n *Node) commit(r *leaderTerm, cmd store.Command) (store.Result, error) {
 // stops.
 func (n *Node) termContext(parent context.Context, r *leaderTerm) (context.Context, context.CancelFunc) {
 	ctx, cancel := context.WithCancel(parent)
-	go func() { // ends with ctx
+	go func() { // the goroutine ends when ctx ends
 		select {
 		case <-r.ended:
 			cancel()

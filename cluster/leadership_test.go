@@ -6,11 +6,11 @@ import (
 	"testing"
 )
 
-// Open attempts of an earlier leader must become uncertain before the new leader starts its
-// work.
+// The Lead command marks an earlier leader's unfinished send attempts as uncertain. It must be
+// committed before the work function is called.
 func TestLeadCommitsLeadBeforeWork(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, nil)
+	s := newTestNode(t, nil)
 	s.start()
 	before, _ := s.store.Applied()
 	ctx, cancel := context.WithCancel(context.Background())
@@ -35,7 +35,7 @@ func TestLeadCommitsLeadBeforeWork(t *testing.T) {
 
 func TestLeadReturnsWorksError(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, nil)
+	s := newTestNode(t, nil)
 	s.start()
 	broken := errors.New("broken")
 	err := s.node.Lead(context.Background(), func(context.Context) error { return broken })
@@ -46,7 +46,7 @@ func TestLeadReturnsWorksError(t *testing.T) {
 
 func TestLeadEndsWithTheNode(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, nil)
+	s := newTestNode(t, nil)
 	s.start()
 	began := make(chan struct{})
 	ended := make(chan error, 1)

@@ -24,7 +24,7 @@ func (n *Node) CheckLeave(ctx context.Context) error {
 	if judge == "" {
 		return fmt.Errorf("leave: %w", errNoLeader)
 	}
-	if n.peers.get(judge).pulse.version < reachVersion { // this node leads, or the leader's version is too old
+	if n.peers.get(judge).status.version < reachVersion { // check locally if this node leads or the leader does not support the request
 		judge = n.cfg.NodeID
 	}
 	reason, err := n.Ask(ctx, judge, subjectLeave, nil)
@@ -51,7 +51,7 @@ func (n *Node) answerLeave(ctx context.Context, from string, _ []byte) ([]byte, 
 
 // checkRemainingVoters checks that a majority of the voters would be reachable without the
 // given node. Raft needs that majority to commit the removal. The voters are polled again,
-// because a node may have failed after its last pulse.
+// because a node may have failed after the last regular poll.
 func (n *Node) checkRemainingVoters(ctx context.Context, id string) error {
 	probe, cancel := context.WithTimeout(ctx, probeTimeout)
 	defer cancel()
@@ -69,10 +69,10 @@ func (n *Node) checkRemainingVoters(ctx context.Context, id string) error {
 	var wg sync.WaitGroup
 	for i, voter := range voters {
 		wg.Go(func() {
-			if voter != n.cfg.NodeID && n.awaitPulse(probe, voter).heard.IsZero() {
+			if voter != n.cfg.NodeID && n.awaitStatus(probe, voter).heard.IsZero() {
 				silent[i] = voter
 			} else if int(answers.Add(1)) > len(voters)/2 {
-				cancel() // a dead voter must not delay the decision
+				cancel() // a majority has answered, so do not wait for the other voters
 			}
 		})
 	}

@@ -10,7 +10,7 @@ import (
 )
 
 // judge compares the clients' results with the final state and with the models.
-func (s *storm) judge() {
+func (s *limitsRun) judge() {
 	s.t.Helper()
 	s.cluster.LeaderOf(0, 1, 2)
 	s.cluster.Agree()
@@ -36,7 +36,7 @@ func (s *storm) judge() {
 			history = append(history, r.operation())
 		}
 		s.t.Logf("%s: %d requests, %d units granted, %d refused; %d abandoned requests took effect", b.name, len(history), granted, refused, given)
-		if granted < 10 || refused < leastRefused {
+		if granted < 10 || refused < minRefused {
 			s.t.Errorf("limits of %q: %d units granted, %d refused: too few for a valid test", b.name, granted, refused)
 		}
 		b.check(s.t, history)
@@ -48,7 +48,7 @@ func (s *storm) judge() {
 }
 
 // found maps each message text to the numbers of the messages with that text.
-func (s *storm) found(st *store.Store) map[string][]store.Number {
+func (s *limitsRun) found(st *store.Store) map[string][]store.Number {
 	s.t.Helper()
 	found := make(map[string][]store.Number)
 	for n := store.Number(1); n <= st.LastNumber(); n++ {
@@ -63,7 +63,7 @@ func (s *storm) found(st *store.Store) map[string][]store.Number {
 
 // settle fills in a request's outcome from the final state. It reports whether the request had
 // an effect or an answer.
-func (s *storm) settle(r *request, st *store.Store, found map[string][]store.Number) bool {
+func (s *limitsRun) settle(r *request, st *store.Store, found map[string][]store.Number) bool {
 	s.t.Helper()
 	switch {
 	case r.end:
@@ -75,7 +75,7 @@ func (s *storm) settle(r *request, st *store.Store, found map[string][]store.Num
 	return s.settleAccept(r, st, found)
 }
 
-func (s *storm) settleAccept(r *request, st *store.Store, found map[string][]store.Number) bool {
+func (s *limitsRun) settleAccept(r *request, st *store.Store, found map[string][]store.Number) bool {
 	s.t.Helper()
 	some := r.outcome == told
 	for i := range r.of {
@@ -110,7 +110,7 @@ func (s *storm) settleAccept(r *request, st *store.Store, found map[string][]sto
 	return some
 }
 
-func (s *storm) settleBegin(r *request, st *store.Store) bool {
+func (s *limitsRun) settleBegin(r *request, st *store.Store) bool {
 	s.t.Helper()
 	_, status, err := st.Lookup(r.subject)
 	if err != nil {
@@ -133,9 +133,9 @@ func (s *storm) settleBegin(r *request, st *store.Store) bool {
 // operation converts a request for porcupine. An abandoned request may take effect at any later
 // time.
 func (r *request) operation() porcupine.Operation {
-	op := porcupine.Operation{ClientId: r.lane, Input: r.wish, Output: r.answer, Call: int64(r.call), Return: int64(r.back)}
+	op := porcupine.Operation{ClientId: r.lane, Input: r.budgetRequest, Output: r.answer, Call: int64(r.call), Return: int64(r.back)}
 	if r.outcome != told {
-		w := r.wish
+		w := r.budgetRequest
 		w.until = math.MaxInt64
 		op.Input, op.Return = w, math.MaxInt64
 	}

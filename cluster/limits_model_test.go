@@ -15,16 +15,16 @@ import (
 	"smppbridge/store"
 )
 
-// A budget is a set of limits that clients share. It is a simple model of the store's meters,
-// computed from the times of all granted units.
+// A budget is a set of rate limits and quotas that clients share. It is a simple model of how
+// the store enforces them. The limits count "units", which are messages or API calls.
 type budget struct {
 	name    string
 	charges []store.Charge
 }
 
-// A wish is a client's request to a budget. It was applied while the state's clock was in
+// A budgetRequest is a client's request to a budget. It was applied while the state's clock was in
 // [from, until].
-type wish struct {
+type budgetRequest struct {
 	end         bool // releases one unit instead of requesting units
 	from, until int64
 }
@@ -58,7 +58,7 @@ func (b *budget) model() porcupine.Model {
 		Step: func(state, input, output any) (bool, any) {
 			s := state.(ledger)
 			s.made = slices.Clone(s.made)
-			ok := b.step(&s, input.(wish), output.(answer))
+			ok := b.step(&s, input.(budgetRequest), output.(answer))
 			return ok, s
 		},
 		Equal: func(a, b any) bool {
@@ -70,7 +70,7 @@ func (b *budget) model() porcupine.Model {
 }
 
 // step applies one log entry to s, and reports whether its answer is possible.
-func (b *budget) step(s *ledger, w wish, a answer) bool {
+func (b *budget) step(s *ledger, w budgetRequest, a answer) bool {
 	at := b.when(s, w, a)
 	if at < max(s.now, w.from) || at > w.until {
 		return false
@@ -95,12 +95,14 @@ func (b *budget) step(s *ledger, w wish, a answer) bool {
 	return true
 }
 
-// when returns the time of an entry. If a unit was granted, the store has recorded the time.
+// The "when" method returns the time of a log entry. If a unit was granted, the store has
+// recorded the time.
 //
-// Otherwise it chooses the earliest possible time, which leaves the most freedom for later
-// entries. Charges are checked in order, so all charges before the refusing charge must have
-// capacity at that time. Capacity only grows with time, so a binary search works.
-func (b *budget) when(s *ledger, w wish, a answer) int64 {
+// Otherwise the method chooses the earliest possible time, which restricts later entries the
+// least. The store checks the limits in order. So at the chosen time, every limit before the
+// one that refused the unit must have capacity. Capacity only grows with time, so a binary
+// search finds that time.
+func (b *budget) when(s *ledger, w budgetRequest, a answer) int64 {
 	earliest := max(s.now, w.from)
 	first := 0 // index of the refusing charge
 	for _, u := range a.units {
@@ -185,7 +187,7 @@ func tokens(r store.Rule, s *ledger) int64 {
 // check fails the test if the recorded requests are not linearizable.
 func (b *budget) check(t *testing.T, history []porcupine.Operation) {
 	t.Helper()
-	res, info := porcupine.CheckOperationsVerbose(b.model(), history, 2*patience)
+	res, info := porcupine.CheckOperationsVerbose(b.model(), history, 2*waitTimeout)
 	if res == porcupine.Ok {
 		return
 	}
@@ -198,16 +200,16 @@ func (b *budget) check(t *testing.T, history []porcupine.Operation) {
 		}
 	}
 	t.Errorf("limits of %q: check result = %v; only %d of %d requests can be linearized", b.name, res, len(longest), len(history))
-	b.tellStuck(t, longest, history)
+	b.logUnplaced(t, longest, history)
 }
 
-// tellStuck logs the requests that cannot follow the longest valid order.
-func (b *budget) tellStuck(t *testing.T, order, history []porcupine.Operation) {
+// logUnplaced logs the requests that cannot follow the longest valid order.
+func (b *budget) logUnplaced(t *testing.T, order, history []porcupine.Operation) {
 	t.Helper()
 	var s ledger
 	placed := make(map[[2]int64]bool)
 	for _, op := range order {
-		b.step(&s, op.Input.(wish), op.Output.(answer))
+		b.step(&s, op.Input.(budgetRequest), op.Output.(answer))
 		placed[[2]int64{int64(op.ClientId), op.Call}] = true
 	}
 	left := slices.DeleteFunc(slices.Clone(history), func(op porcupine.Operation) bool {
@@ -241,7 +243,8 @@ func budgets() []*budget {
 	}
 }
 
-// calls is the name of the budget for Begin commands. The other budgets belong to accounts.
+// The constant "calls" names the budget for API calls (Begin commands). The other budgets
+// belong to accounts.
 const calls = "calls"
 
 // The model accepts valid histories and rejects invalid ones.
@@ -300,7 +303,7 @@ func script(t *testing.T, text string) (history []porcupine.Operation) {
 	before := ""
 	for i, request := range strings.Split(text, "/") {
 		fields := strings.Fields(request)
-		var w wish
+		var w budgetRequest
 		var a answer
 		if _, err := fmt.Sscanf(fields[0], "%d-%d", &w.from, &w.until); err != nil {
 			t.Fatal(err)

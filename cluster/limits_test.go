@@ -17,21 +17,23 @@ import (
 	"smppbridge/store"
 )
 
-// Clients on all nodes charge the same meters during handovers, partitions and crashes. Their
-// results must fit one order in which each request takes effect once, between its start and its
-// end. Proposals with an unknown outcome are retried or abandoned. The final state shows the
-// outcome of the abandoned ones.
+// Clients on all nodes use the same rate limits and quotas during handovers, partitions and
+// crashes. There must be one order of all requests that explains their results. In that order,
+// each request takes effect once, between its start and its end.
+//
+// Proposals with an unknown outcome are retried or abandoned. The final state shows the outcome
+// of the abandoned proposals.
 func TestLimitsAreLinearizable(t *testing.T) {
 	t.Parallel()
 	c := clustertest.New(t, 3, func(cfg *cluster.Config) {
-		quick(cfg)
+		fastPolling(cfg)
 		cfg.Now = coarse
 	})
-	s := newStorm(t, c)
+	s := newLimitsRun(t, c)
 	ctx, cancel := context.WithCancel(context.Background())
 	var lanes sync.WaitGroup
 	for i := range 6 {
-		l := &lane{storm: s, id: i, rand: rand.New(rand.NewPCG(7, uint64(i)))}
+		l := &lane{limitsRun: s, id: i, rand: rand.New(rand.NewPCG(7, uint64(i)))}
 		lanes.Go(func() { l.run(ctx) })
 	}
 	s.disturb()
@@ -40,18 +42,18 @@ func TestLimitsAreLinearizable(t *testing.T) {
 	s.judge()
 }
 
-// A seat gives clients access to a node, which may go down at any moment.
-type seat struct {
+// A nodeHandle gives clients access to a node, which may go down at any moment.
+type nodeHandle struct {
 	node  *cluster.Node
 	store *store.Store
 }
 
-// A storm records the requests of all clients.
-type storm struct {
+// A limitsRun records the requests of all clients.
+type limitsRun struct {
 	t       *testing.T
 	cluster *clustertest.Cluster
 	budgets []*budget
-	seats   [3]atomic.Pointer[seat] // nil while the node is down
+	handles [3]atomic.Pointer[nodeHandle] // nil while the node is down
 	began   time.Time
 	done    atomic.Int64 // requests whose outcome is known
 	doubts  atomic.Int64 // proposals whose outcome was unknown at first
@@ -62,7 +64,7 @@ type storm struct {
 
 // A request records one client operation and its outcome.
 type request struct {
-	wish
+	budgetRequest
 	budget     *budget
 	lane       int
 	text       string // prefix of the message texts; empty unless it is an Accept
@@ -79,26 +81,26 @@ type outcome int
 const (
 	told  outcome = iota // the client got the result
 	never                // the command certainly never entered the log
-	doubt                // abandoned with an unknown outcome
+	doubt                // the client gave up without knowing the outcome
 )
 
-func newStorm(t *testing.T, c *clustertest.Cluster) *storm {
-	s := &storm{t: t, cluster: c, budgets: budgets(), began: time.Now()}
+func newLimitsRun(t *testing.T, c *clustertest.Cluster) *limitsRun {
+	s := &limitsRun{t: t, cluster: c, budgets: budgets(), began: time.Now()}
 	for i := range 3 {
 		s.up(i)
 	}
 	return s
 }
 
-func (s *storm) up(i int) { s.seats[i].Store(&seat{s.cluster.Node(i), s.cluster.Store(i)}) }
+func (s *limitsRun) up(i int) { s.handles[i].Store(&nodeHandle{s.cluster.Node(i), s.cluster.Store(i)}) }
 
-func (s *storm) crash(i int) {
-	s.seats[i].Store(nil)
+func (s *limitsRun) crash(i int) {
+	s.handles[i].Store(nil)
 	s.cluster.Crash(i)
 }
 
 // disturb injects a series of faults, and lets the clients make progress between them.
-func (s *storm) disturb() {
+func (s *limitsRun) disturb() {
 	c := s.cluster
 	others := func(i int) []int { return []int{(i + 1) % 3, (i + 2) % 3} }
 	cut := func(cut func(leader int)) func(int) {
@@ -116,13 +118,13 @@ func (s *storm) disturb() {
 		s.up(i)
 	}
 	for _, what := range []func(leader int){
-		func(leader int) { _ = c.Node(leader).StepDown(patient(s.t)) },
+		func(leader int) { _ = c.Node(leader).StepDown(timeoutContext(s.t)) },
 		cut(func(leader int) { c.Isolate(leader, clustertest.Drop) }),
 		restart,
 		cut(func(leader int) { c.Isolate(leader, clustertest.Reset) }),
 		func(leader int) { restart(others(leader)[0]) },
 		cut(c.Mute),
-		func(leader int) { _ = c.Node(leader).StepDown(patient(s.t)) },
+		func(leader int) { _ = c.Node(leader).StepDown(timeoutContext(s.t)) },
 	} {
 		s.progress(60)
 		what(c.LeaderOf(0, 1, 2))
@@ -133,11 +135,11 @@ func (s *storm) disturb() {
 	}
 }
 
-// leastRefused is the minimum number of refusals per budget for a meaningful test.
-const leastRefused = 5
+// minRefused is the minimum number of refusals per budget for a meaningful test.
+const minRefused = 5
 
-// allRefused reports whether each budget has refused leastRefused units.
-func (s *storm) allRefused() bool {
+// allRefused reports whether each budget has refused minRefused units.
+func (s *limitsRun) allRefused() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	refused := make(map[*budget]int)
@@ -148,11 +150,11 @@ func (s *storm) allRefused() bool {
 			}
 		}
 	}
-	return !slices.ContainsFunc(s.budgets, func(b *budget) bool { return refused[b] < leastRefused })
+	return !slices.ContainsFunc(s.budgets, func(b *budget) bool { return refused[b] < minRefused })
 }
 
 // progress waits until a number of further requests are done.
-func (s *storm) progress(requests int64) {
+func (s *limitsRun) progress(requests int64) {
 	s.t.Helper()
 	from := s.done.Load()
 	s.cluster.Eventually("the clients to make progress", func() bool { return s.done.Load() >= from+requests })
@@ -160,7 +162,7 @@ func (s *storm) progress(requests int64) {
 
 // A lane is a client that sends one request at a time to a random node.
 type lane struct {
-	*storm
+	*limitsRun
 	id   int
 	rand *rand.Rand
 	seq  uint64
@@ -183,10 +185,10 @@ func (l *lane) run(ctx context.Context) {
 	}
 }
 
-// seat returns a node that is up.
-func (l *lane) seat() *seat {
+// nodeHandle returns a node that is up.
+func (l *lane) nodeHandle() *nodeHandle {
 	for {
-		if s := l.seats[l.rand.IntN(3)].Load(); s != nil {
+		if s := l.handles[l.rand.IntN(3)].Load(); s != nil {
 			return s
 		}
 	}
@@ -194,7 +196,7 @@ func (l *lane) seat() *seat {
 
 // ask records the start of a request.
 func (l *lane) ask(b *budget) *request {
-	return &request{budget: b, lane: l.id, call: time.Since(l.began), wish: wish{from: coarse().UnixMilli()}}
+	return &request{budget: b, lane: l.id, call: time.Since(l.began), budgetRequest: budgetRequest{from: coarse().UnixMilli()}}
 }
 
 // note records the end of a request.
@@ -215,7 +217,7 @@ func (l *lane) propose(cmd store.Command) (store.Result, outcome) {
 	unknown := false
 	for {
 		ctx, cancel := context.WithTimeout(context.Background(), 3*time.Second)
-		res, err := l.seat().node.Propose(ctx, cmd)
+		res, err := l.nodeHandle().node.Propose(ctx, cmd)
 		cancel()
 		if err == nil && l.rand.IntN(4) == 0 {
 			err = errLost
@@ -236,9 +238,9 @@ func (l *lane) propose(cmd store.Command) (store.Result, outcome) {
 	}
 }
 
-// The constant "many" exceeds every bucket and window limit of the budgets. A request of this
-// size causes refusals even on a slow machine.
-const many = 14
+// largeBatch is a number of messages that exceeds every rate limit and quota in this test. A
+// request of this size causes refusals even on a slow machine.
+const largeBatch = 14
 
 // accept proposes one to three messages, or occasionally a large batch.
 func (l *lane) accept(b *budget) {
@@ -246,7 +248,7 @@ func (l *lane) accept(b *budget) {
 	r := l.ask(b)
 	r.of, r.text = 1+l.rand.IntN(3), fmt.Sprintf("%s %d %d", b.name, l.id, l.seq)
 	if l.rand.IntN(8) == 0 {
-		r.of = many
+		r.of = largeBatch
 	}
 	cmd := &store.Accept{
 		Token:   store.Token{Node: fmt.Sprint("lane", l.id), Incarnation: 1, Seq: l.seq, Lowest: max(l.seq, 2) - 1},
@@ -302,21 +304,21 @@ func (l *lane) finish(b *budget, n store.Number) {
 
 // look reads a message's status on a random node after a Sync.
 func (l *lane) look(n store.Number) (store.Status, bool) {
-	seat := l.seat()
+	nodeHandle := l.nodeHandle()
 	ctx, cancel := context.WithTimeout(context.Background(), 3*time.Second)
 	defer cancel()
-	if err := seat.node.Sync(ctx); err != nil {
+	if err := nodeHandle.node.Sync(ctx); err != nil {
 		return store.Status{}, false
 	}
-	_, st, err := seat.store.Lookup(n)
+	_, st, err := nodeHandle.store.Lookup(n)
 	return st, err == nil
 }
 
 // begin proposes a message's first send attempt. It does nothing if there is no leader.
 func (l *lane) begin(n store.Number) {
-	for i := range l.seats {
-		seat := l.seats[i].Load()
-		if seat == nil || !seat.node.IsLeader() {
+	for i := range l.handles {
+		nodeHandle := l.handles[i].Load()
+		if nodeHandle == nil || !nodeHandle.node.IsLeader() {
 			continue
 		}
 		b := l.budgets[len(l.budgets)-1]
@@ -324,7 +326,7 @@ func (l *lane) begin(n store.Number) {
 		r.begin, r.subject, r.of = true, n, 1
 		ctx, cancel := context.WithTimeout(context.Background(), 3*time.Second)
 		defer cancel()
-		res, err := seat.node.Propose(ctx, &store.Begin{
+		res, err := nodeHandle.node.Propose(ctx, &store.Begin{
 			Charges: [][]store.Charge{b.charges},
 			Attempts: []store.BeginAttempt{{Route: "r", CallBy: math.MaxInt32, Charges: -1, Members: []store.BeginMember{
 				{Number: n, Revision: 1, Phone: "13900000000"},

@@ -12,10 +12,10 @@ import (
 )
 
 // Two of three nodes are lost under load. The third is recovered with all acknowledged
-// messages. It refuses nodes of the old epoch, and empty nodes can join it.
+// messages. It refuses nodes with data from before the recovery, but empty nodes can join it.
 func TestLostMajority(t *testing.T) {
 	t.Parallel()
-	c := clustertest.New(t, 3, quick)
+	c := clustertest.New(t, 3, fastPolling)
 	leader := c.Leader()
 	l := startLoad(t, 4, 100, c.Node(0), c.Node(1), c.Node(2))
 	l.more(t, 50)
@@ -34,17 +34,17 @@ func TestLostMajority(t *testing.T) {
 	}
 	l.stop(t, c.Store(last))
 
-	// The two old nodes form a majority of the old epoch, without the recovered node.
+	// The two lost nodes return and form a majority of the old cluster.
 	c.Start(leader)
 	c.Start(first)
 	c.Eventually("the old nodes to elect a leader", func() bool { return c.Node(leader).IsLeader() || c.Node(first).IsLeader() })
-	if _, err := c.Node(last).Propose(patient(t), acceptCommand("n", 1, "of the new epoch")); err != nil {
+	if _, err := c.Node(last).Propose(timeoutContext(t), acceptCommand("n", 1, "of the new epoch")); err != nil {
 		t.Errorf("propose on the recovered node: %v", err)
 	}
 	if e := c.Store(leader).Epoch(); e != 1 {
 		t.Errorf("epoch of an old node = %d, want 1", e)
 	}
-	if err := c.Node(last).Join(patient(t), c.Peer(leader).ID, c.Peer(leader).Addr); err == nil {
+	if err := c.Node(last).Join(timeoutContext(t), c.Peer(leader).ID, c.Peer(leader).Addr); err == nil {
 		t.Error("a node with data of the old epoch has joined")
 	}
 	c.Stop(leader)
@@ -52,7 +52,7 @@ func TestLostMajority(t *testing.T) {
 
 	for range 2 {
 		i := c.Add()
-		if err := c.Node(last).Join(patient(t), c.Peer(i).ID, c.Peer(i).Addr); err != nil {
+		if err := c.Node(last).Join(timeoutContext(t), c.Peer(i).ID, c.Peer(i).Addr); err != nil {
 			t.Fatal(err)
 		}
 		awaitVote(t, c.Node(last), c.Peer(i).ID)
@@ -69,12 +69,12 @@ func TestLostMajority(t *testing.T) {
 	}
 }
 
-// Two survivors are recovered separately, so they have the same cluster id and epoch. They must
-// refuse each other with an error that names the cause and the remedy. Both refuse the third
-// node, which was not recovered. Emptied nodes can join.
+// Two surviving nodes are recovered separately, which creates two clusters with the same id.
+// They must refuse each other with an error that names the cause and the remedy. Both refuse
+// the third node, which was not recovered. A node can join after its data is deleted.
 func TestSurvivorsRecoveredApart(t *testing.T) {
 	t.Parallel()
-	c := clustertest.New(t, 3, quick)
+	c := clustertest.New(t, 3, fastPolling)
 	c.Propose(acceptCommand("n", 1, "of all"))
 	c.Agree()
 	lineage := c.Store(0).Lineage()
@@ -88,16 +88,16 @@ func TestSurvivorsRecoveredApart(t *testing.T) {
 	if a.Epoch != b.Epoch || a.ClusterID != b.ClusterID || a.Lineage == b.Lineage || a.Lineage == lineage || b.Lineage == lineage {
 		t.Fatalf("reports = %+v and %+v, want equal epochs and ids but distinct new lineages", a, b)
 	}
-	for i := range 3 { // the third node is still in the old epoch
+	for i := range 3 { // the third node was not recovered
 		c.Start(i)
 	}
 	for i := range 2 {
 		c.Eventually("each node to lead its own cluster", c.Node(i).IsLeader)
-		if _, err := c.Node(i).Propose(patient(t), acceptCommand("n", 2, fmt.Sprint("of node ", i))); err != nil {
+		if _, err := c.Node(i).Propose(timeoutContext(t), acceptCommand("n", 2, fmt.Sprint("of node ", i))); err != nil {
 			t.Fatal(err)
 		}
 	}
-	join := func(i, j int) error { return c.Node(i).Join(patient(t), c.Peer(j).ID, c.Peer(j).Addr) }
+	join := func(i, j int) error { return c.Node(i).Join(timeoutContext(t), c.Peer(j).ID, c.Peer(j).Addr) }
 	for i := range 2 {
 		err := join(i, 1-i)
 		for _, part := range []string{"each was recovered by itself", "empty the data directory", a.Lineage.String(), b.Lineage.String()} {

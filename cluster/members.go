@@ -31,7 +31,7 @@ type Member struct {
 	Addr    string        `json:"addr"`
 	Voter   bool          `json:"voter"`
 	Leader  bool          `json:"leader"`
-	Heard   time.Duration `json:"heard"`   // time since its last answer to this node; -1 = never
+	Heard   time.Duration `json:"heard"`   // time since the member last answered this node, or -1 if it never did
 	Applied uint64        `json:"applied"` // its applied index in that answer
 	Version uint64        `json:"version"` // highest cluster version that it supports
 	Clock   time.Duration `json:"clock"`   // how far its clock is ahead of this node's clock
@@ -45,7 +45,7 @@ type membership struct {
 	checked     *checkedClock
 	dateDiffers atomic.Bool // the date of an SMS API response differed from the wall clock
 
-	standing *standing // set when the log is open
+	dataGuard *dataGuard // set when the log is open
 
 	left    atomic.Bool // Leave has succeeded
 	removed atomic.Bool // the leader reports that this node is not a member
@@ -53,11 +53,11 @@ type membership struct {
 	changing chan struct{} // capacity 1; serializes membership changes
 
 	clockOffset  atomic.Int64 // how far this node's clock is ahead of the other clocks, in ns
-	clockAlarmed time.Time    // when clock skew was last logged; only pulseLoop uses it
+	clockAlarmed time.Time    // when clock skew was last logged; only pollLoop uses it
 
 	reaped    atomic.Uint64 // number of times that a node's binds were removed
 	diverged  atomic.Int64  // number of members whose state hash differs from the majority's hash
-	undecided atomic.Uint64 // comparisons in which no majority agreed
+	undecided atomic.Uint64 // number of state comparisons in which no majority had the same hash
 }
 
 func newMembership(n *Node) *membership {
@@ -72,9 +72,9 @@ func newMembership(n *Node) *membership {
 	}
 }
 
-// gone returns an error if this node knows that it has left the cluster, was removed or is
-// outdated. A node that was down during its removal learns about it from the leader. Until
-// then, Raft's pre-vote keeps the node from disturbing elections.
+// gone returns an error if this node knows that it has left the cluster, was removed or has
+// outdated data. A node that was down during its removal learns about the removal from the
+// leader. Until then, Raft's pre-vote keeps the node from disturbing elections.
 func (n *Node) gone() error {
 	_, member := n.server(n.cfg.NodeID)
 	switch {
@@ -82,7 +82,7 @@ func (n *Node) gone() error {
 		return ErrLeft
 	case n.removed.Load():
 		return ErrRemoved
-	case n.standing.get().Outdated:
+	case n.dataGuard.get().Outdated:
 		return ErrOutdated
 	}
 	return nil
@@ -95,14 +95,14 @@ func (n *Node) Members() []Member {
 	var ms []Member
 	for _, s := range n.servers() {
 		m := Member{ID: string(s.ID), Addr: string(s.Address), Voter: s.Suffrage == raft.Voter, Heard: -1}
-		m.Voter = m.Voter && n.standing.of(m.ID) == dataIntact
+		m.Voter = m.Voter && n.dataGuard.of(m.ID) == dataIntact
 		m.Leader = m.ID == leader
 		if m.ID == n.cfg.NodeID {
 			m.Heard, m.Version = 0, n.cfg.Version
 			m.Applied, _ = n.store.Applied()
 		} else if p := n.peers.get(m.ID); !p.heard.IsZero() {
 			now := time.Now()
-			m.Heard, m.Applied, m.Version = now.Sub(p.heard), p.pulse.applied, p.pulse.version
+			m.Heard, m.Applied, m.Version = now.Sub(p.heard), p.status.applied, p.status.version
 			m.Clock = p.clockAt(now).Sub(n.cfg.Now())
 		}
 		ms = append(ms, m)
@@ -117,7 +117,7 @@ func (n *Node) memberFigures(f *Figures) {
 		if m.Voter {
 			f.Voters++
 		}
-		if m.Heard >= 0 && m.Heard <= n.fresh() {
+		if m.Heard >= 0 && m.Heard <= n.statusMaxAge() {
 			f.Heard++
 		}
 	}
@@ -192,7 +192,7 @@ func (n *Node) StepDown(ctx context.Context) error {
 		}
 	}
 	for n.LeaderID() == "" || n.LeaderID() == n.cfg.NodeID {
-		if n.lead.current() != nil { // elected again
+		if n.lead.current() != nil { // this node was elected again
 			return n.StepDown(ctx)
 		}
 		if !pause(ctx, retryPause) {

@@ -16,12 +16,12 @@ import (
 	"smppbridge/store"
 )
 
-// patience is long enough for a busy machine where each disk sync takes half a second.
-const patience = time.Minute
+// waitTimeout is long enough for a busy machine where each disk sync takes half a second.
+const waitTimeout = time.Minute
 
-func patient(t *testing.T) context.Context {
+func timeoutContext(t *testing.T) context.Context {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(context.Background(), patience)
+	ctx, cancel := context.WithTimeout(context.Background(), waitTimeout)
 	t.Cleanup(cancel)
 	return ctx
 }
@@ -39,13 +39,13 @@ func member(node *cluster.Node, id string) (cluster.Member, bool) {
 // awaitVote waits until node.Members lists id as a voter.
 func awaitVote(t *testing.T, node *cluster.Node, id string) {
 	t.Helper()
-	clustertest.Eventually(t, id+" has a vote", func() bool { m, ok := member(node, id); return ok && m.Voter })
+	clustertest.Eventually(t, id+" to become a voter", func() bool { m, ok := member(node, id); return ok && m.Voter })
 }
 
-// awaitHeard waits until the node has a pulse from every other member.
+// awaitHeard waits until the node has a status report from every other member.
 func awaitHeard(t *testing.T, node *cluster.Node) {
 	t.Helper()
-	clustertest.Eventually(t, "pulses from all members", func() bool {
+	clustertest.Eventually(t, "status reports from all members", func() bool {
 		for _, m := range node.Members() {
 			if m.Heard < 0 {
 				return false
@@ -178,12 +178,12 @@ func TestGenesisNamesTheClusterOnce(t *testing.T) {
 	})
 }
 
-// A cluster begins as one node. Two nodes join and need a snapshot, because the log was cut.
-// Then one node dies and is replaced.
+// A cluster begins as one node. Two nodes join and need a snapshot, because old log entries
+// were deleted. Then one node crashes and is replaced.
 func TestClusterGrowsAndReplacesUnderLoad(t *testing.T) {
 	t.Parallel()
 	c := clustertest.New(t, 1, func(cfg *cluster.Config) {
-		quick(cfg)
+		fastPolling(cfg)
 		cfg.SegmentBytes, cfg.MaxLogBytes = 64<<10, 512<<10
 	})
 	first := c.Node(c.Leader())
@@ -193,7 +193,7 @@ func TestClusterGrowsAndReplacesUnderLoad(t *testing.T) {
 		if got := c.Add(); got != i {
 			t.Fatal("index", got)
 		}
-		if err := first.Join(patient(t), c.Peer(i).ID, c.Peer(i).Addr); err != nil {
+		if err := first.Join(timeoutContext(t), c.Peer(i).ID, c.Peer(i).Addr); err != nil {
 			t.Fatal(err)
 		}
 		awaitVote(t, first, c.Peer(i).ID)
@@ -208,13 +208,13 @@ func TestClusterGrowsAndReplacesUnderLoad(t *testing.T) {
 	c.Crash(2)
 	l.use(c.Node(0), c.Node(1))
 	l.more(t, 100)
-	if err := c.Node(1).Remove(patient(t), "n3"); err != nil {
+	if err := c.Node(1).Remove(timeoutContext(t), "n3"); err != nil {
 		t.Fatal(err)
 	}
 	if got := c.Add(); got != 3 {
 		t.Fatal("index", got)
 	}
-	if err := c.Node(1).Join(patient(t), "n4", c.Peer(3).Addr); err != nil {
+	if err := c.Node(1).Join(timeoutContext(t), "n4", c.Peer(3).Addr); err != nil {
 		t.Fatal(err)
 	}
 	awaitVote(t, c.Node(0), "n4")
@@ -246,9 +246,9 @@ func TestClusterGrowsAndReplacesUnderLoad(t *testing.T) {
 
 func TestJoinRefuses(t *testing.T) {
 	t.Parallel()
-	c := clustertest.New(t, 1, quick)
+	c := clustertest.New(t, 1, fastPolling)
 	c.Leader()
-	spare, foreign := c.Add(), clustertest.New(t, 1, quick)
+	spare, foreign := c.Add(), clustertest.New(t, 1, fastPolling)
 	foreign.Leader()
 	clustertest.Eventually(t, "the cluster version to be raised", func() bool { return c.Store(0).ClusterVersion() == store.Version })
 	tests := []struct {
@@ -264,7 +264,7 @@ func TestJoinRefuses(t *testing.T) {
 	}
 	for _, test := range tests {
 		t.Run(test.name, func(t *testing.T) {
-			err := c.Node(0).Join(patient(t), test.id, test.addr)
+			err := c.Node(0).Join(timeoutContext(t), test.id, test.addr)
 			if !errors.Is(err, cluster.ErrRefused) || !strings.Contains(err.Error(), test.says) {
 				t.Errorf("join: %v, want ErrRefused that says %q", err, test.says)
 			}
@@ -274,14 +274,14 @@ func TestJoinRefuses(t *testing.T) {
 		})
 	}
 	for range 2 { // a repeated join must succeed
-		if err := c.Node(0).Join(patient(t), "n2", c.Peer(spare).Addr); err != nil {
+		if err := c.Node(0).Join(timeoutContext(t), "n2", c.Peer(spare).Addr); err != nil {
 			t.Fatal(err)
 		}
 	}
 	awaitVote(t, c.Node(0), "n2")
 	// Join also works on a follower.
 	third := c.Add()
-	if err := c.Node(spare).Join(patient(t), "n3", c.Peer(third).Addr); err != nil {
+	if err := c.Node(spare).Join(timeoutContext(t), "n3", c.Peer(third).Addr); err != nil {
 		t.Fatal(err)
 	}
 	awaitVote(t, c.Node(spare), "n3")
@@ -289,11 +289,11 @@ func TestJoinRefuses(t *testing.T) {
 
 func TestRemoveRefuses(t *testing.T) {
 	t.Parallel()
-	c := led(t, steady)
+	c := startWithLeader(t, stableLeader)
 	leader := c.Leader()
 	node := c.Node(leader)
 	awaitHeard(t, node)
-	if err := node.Remove(patient(t), "n9"); !errors.Is(err, cluster.ErrRefused) {
+	if err := node.Remove(timeoutContext(t), "n9"); !errors.Is(err, cluster.ErrRefused) {
 		t.Errorf("removal of a non-member = %v, want ErrRefused", err)
 	}
 	dead, alive := (leader+1)%3, (leader+2)%3
@@ -302,16 +302,16 @@ func TestRemoveRefuses(t *testing.T) {
 		m, _ := member(node, c.Peer(dead).ID)
 		return m.Heard > 2*time.Second
 	})
-	if err := node.Remove(patient(t), c.Peer(alive).ID); !errors.Is(err, cluster.ErrRefused) {
+	if err := node.Remove(timeoutContext(t), c.Peer(alive).ID); !errors.Is(err, cluster.ErrRefused) {
 		t.Errorf("remove the only live follower: %v, want ErrRefused", err)
 	}
-	if err := node.Remove(patient(t), c.Peer(dead).ID); err != nil {
+	if err := node.Remove(timeoutContext(t), c.Peer(dead).ID); err != nil {
 		t.Error(err)
 	}
-	if err := node.Remove(patient(t), c.Peer(alive).ID); err != nil {
+	if err := node.Remove(timeoutContext(t), c.Peer(alive).ID); err != nil {
 		t.Error(err)
 	}
-	for _, err := range []error{node.Remove(patient(t), c.Peer(leader).ID), node.Leave(patient(t))} {
+	for _, err := range []error{node.Remove(timeoutContext(t), c.Peer(leader).ID), node.Leave(timeoutContext(t))} {
 		if !errors.Is(err, cluster.ErrRefused) {
 			t.Errorf("remove the last voter: %v, want ErrRefused", err)
 		}
@@ -326,8 +326,8 @@ func TestRemovedNodeDoesNotDisturb(t *testing.T) {
 	t.Parallel()
 	var log nodeLog
 	logged := ""
-	c := led(t, func(cfg *cluster.Config) {
-		steady(cfg)
+	c := startWithLeader(t, func(cfg *cluster.Config) {
+		stableLeader(cfg)
 		if cfg.NodeID == logged {
 			cfg.HeartbeatTimeout, cfg.ElectionTimeout, cfg.LeaderLeaseTimeout = time.Second, time.Second, time.Second // start an election soon
 			cfg.Log = slog.New(slog.NewTextHandler(&log, &slog.HandlerOptions{Level: slog.LevelDebug}))
@@ -340,7 +340,7 @@ func TestRemovedNodeDoesNotDisturb(t *testing.T) {
 	c.Agree()
 	c.Crash(away)
 	logged = c.Peer(away).ID
-	if err := node.Remove(patient(t), c.Peer(away).ID); err != nil {
+	if err := node.Remove(timeoutContext(t), c.Peer(away).ID); err != nil {
 		t.Fatal(err)
 	}
 	before := node.Figures()
@@ -360,7 +360,7 @@ func TestRemovedNodeDoesNotDisturb(t *testing.T) {
 		t.Errorf("term = %d, elections won = %d; want %d and %d", after.Term, after.Reigns, before.Term, before.Reigns)
 	}
 	// The removed node can be joined again.
-	if err := node.Join(patient(t), c.Peer(away).ID, c.Peer(away).Addr); err != nil {
+	if err := node.Join(timeoutContext(t), c.Peer(away).ID, c.Peer(away).Addr); err != nil {
 		t.Fatal(err)
 	}
 	awaitVote(t, node, c.Peer(away).ID)
@@ -373,7 +373,7 @@ func TestRemovedNodeDoesNotDisturb(t *testing.T) {
 // Transfers lose no messages, duplicate none, and cause few extra elections.
 func TestTransferBackAndForth(t *testing.T) {
 	t.Parallel()
-	c := led(t, steady)
+	c := startWithLeader(t, stableLeader)
 	leader := c.Leader()
 	for i := range 3 {
 		awaitHeard(t, c.Node(i))
@@ -391,12 +391,12 @@ func TestTransferBackAndForth(t *testing.T) {
 	l.end()
 	l.wg.Wait()
 	c.Agree()
-	reigns := uint64(0)
+	elections := uint64(0)
 	for i := range 3 {
-		reigns += c.Node(i).Figures().Reigns
+		elections += c.Node(i).Figures().Reigns
 	}
-	if reigns > 25 {
-		t.Errorf("elections won in 20 transfers = %d, want at most 25", reigns)
+	if elections > 25 {
+		t.Errorf("elections won in 20 transfers = %d, want at most 25", elections)
 	}
 	l.stop(t, c.Store(0), c.Store(1), c.Store(2))
 }
@@ -404,13 +404,13 @@ func TestTransferBackAndForth(t *testing.T) {
 // The leader keeps leading after the refusal.
 func TestTransferToTheDeadIsRefused(t *testing.T) {
 	t.Parallel()
-	c := led(t, steady)
+	c := startWithLeader(t, stableLeader)
 	leader := c.Leader()
 	dead := (leader + 1) % 3
 	awaitHeard(t, c.Node(leader))
 	c.Crash(dead)
 	for _, id := range []string{c.Peer(dead).ID, "n9"} {
-		if err := c.Node(leader).Transfer(patient(t), id); !errors.Is(err, cluster.ErrRefused) {
+		if err := c.Node(leader).Transfer(timeoutContext(t), id); !errors.Is(err, cluster.ErrRefused) {
 			t.Errorf("transfer to %s: %v, want ErrRefused", id, err)
 		}
 	}
@@ -422,19 +422,19 @@ func TestTransferToTheDeadIsRefused(t *testing.T) {
 
 func TestStepDown(t *testing.T) {
 	t.Parallel()
-	c := led(t, steady)
+	c := startWithLeader(t, stableLeader)
 	old := c.Leader()
 	awaitHeard(t, c.Node(old))
-	if err := c.Node(old).StepDown(patient(t)); err != nil {
+	if err := c.Node(old).StepDown(timeoutContext(t)); err != nil {
 		t.Fatal(err)
 	}
 	if c.Node(old).IsLeader() || c.Node(old).LeaderID() == c.Peer(old).ID {
 		t.Error("the old leader still leads")
 	}
 	number(t, c.Propose(acceptCommand("x", 1, "under the next leader")))
-	alone := clustertest.New(t, 1, quick)
+	alone := clustertest.New(t, 1, fastPolling)
 	alone.Leader()
-	if err := alone.Node(0).StepDown(patient(t)); err != nil || !alone.Node(0).IsLeader() {
+	if err := alone.Node(0).StepDown(timeoutContext(t)); err != nil || !alone.Node(0).IsLeader() {
 		t.Errorf("StepDown on a single node = %v, IsLeader = %v; want nil and true", err, alone.Node(0).IsLeader())
 	}
 }
@@ -442,7 +442,7 @@ func TestStepDown(t *testing.T) {
 // The followers get a new leader without waiting for a timeout.
 func TestShutdownHandsOver(t *testing.T) {
 	t.Parallel()
-	c := led(t, firstLeads)
+	c := startWithLeader(t, firstLeads)
 	awaitHeard(t, c.Node(0))
 	c.Stop(0) // without a handover, the test would time out before an election
 	number(t, c.Propose(acceptCommand("x", 1, "under the next leader")))
@@ -451,12 +451,12 @@ func TestShutdownHandsOver(t *testing.T) {
 // The leader hands over before it leaves, so the followers need not wait for a timeout.
 func TestLeaveOfTheLeader(t *testing.T) {
 	t.Parallel()
-	c := led(t, firstLeads)
+	c := startWithLeader(t, firstLeads)
 	old := c.Leader()
 	awaitHeard(t, c.Node(old))
 	l := startLoad(t, 4, 10, c.Node(0), c.Node(1), c.Node(2))
 	l.more(t, 50)
-	if err := c.Node(old).Leave(patient(t)); err != nil {
+	if err := c.Node(old).Leave(timeoutContext(t)); err != nil {
 		t.Fatal(err)
 	}
 	clustertest.Eventually(t, "Ready to return ErrLeft", func() bool { return errors.Is(c.Node(old).Ready(), cluster.ErrLeft) })

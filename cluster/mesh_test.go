@@ -14,8 +14,8 @@ import (
 	"smppbridge/cluster/clustertest"
 )
 
-// short is the timeout for requests that should get no answer.
-const short = 300 * time.Millisecond
+// shortTimeout is the timeout for requests that should get no answer.
+const shortTimeout = 300 * time.Millisecond
 
 func TestNodesAskEachOther(t *testing.T) {
 	t.Parallel()
@@ -31,7 +31,7 @@ func TestNodesAskEachOther(t *testing.T) {
 			return append(request, 0), nil
 		})
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), patience)
+	ctx, cancel := context.WithTimeout(context.Background(), waitTimeout)
 	defer cancel()
 	ask := func(i, j int, subject, request string) (string, error) {
 		got, err := c.Node(i).Ask(ctx, fmt.Sprint("n", j+1), subject, []byte(request))
@@ -91,7 +91,7 @@ func TestWhoAsksCanLeave(t *testing.T) {
 	for range 256 {
 		<-began
 	}
-	late, stop := context.WithTimeout(context.Background(), short)
+	late, stop := context.WithTimeout(context.Background(), shortTimeout)
 	defer stop()
 	if _, err := c.Node(0).Ask(late, "n2", "wait", nil); !errors.Is(err, context.DeadlineExceeded) {
 		t.Errorf("request beyond the limit: %v, want a timeout", err)
@@ -124,7 +124,7 @@ func TestDeadPeerIsNoticed(t *testing.T) {
 	})
 	c.Node(1).Answer("echo", func(_ context.Context, _ string, request []byte) ([]byte, error) { return request, nil })
 	asked := make(chan error, 1)
-	go func() { // ends with the session
+	go func() { // the goroutine ends when the connection is closed
 		_, err := c.Node(0).Ask(context.Background(), "n2", "wait", nil)
 		asked <- err
 	}()
@@ -135,7 +135,7 @@ func TestDeadPeerIsNoticed(t *testing.T) {
 		t.Error("a request to an isolated node succeeded")
 	}
 	t.Logf("detecting the dead peer took %v", time.Since(at).Round(time.Millisecond))
-	if d := time.Since(at); d > patience { // TCP itself would time out after 15 minutes
+	if d := time.Since(at); d > waitTimeout { // TCP itself would time out after 15 minutes
 		t.Errorf("detecting the dead peer took %v", d)
 	}
 	<-hold // the handler's context is cancelled, too
@@ -161,8 +161,8 @@ func TestTwoClustersStayTwo(t *testing.T) {
 			cfg.Peers = peers
 		}
 	})
-	theirs := led(t, func(cfg *cluster.Config) {
-		steady(cfg)
+	theirs := startWithLeader(t, func(cfg *cluster.Config) {
+		stableLeader(cfg)
 		cfg.ClusterID, cfg.Log = "theirs", slog.New(slog.NewTextHandler(&theirLogs, nil))
 	})
 	number(t, ours.Propose(acceptCommand("x", 1, "ours")))

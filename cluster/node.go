@@ -115,13 +115,13 @@ func (n *Node) start() (err error) {
 	if n.cache, err = raft.NewLogCache(2*maxAppendEntries, n.wal); err != nil {
 		return err
 	}
-	stable := gatedStable{n.wal.StableStore(), n.standing}
+	stable := gatedStable{n.wal.StableStore(), n.dataGuard}
 	if n.raft, err = raft.NewRaft(conf, n.fsm, n.cache, stable, n.snaps, n.transport()); err != nil {
 		return fmt.Errorf("raft: %w", err)
 	}
 	n.queue.raft = n.raft
 	n.running.Store(n.raft)
-	n.Answer(subjectPulse, n.answerPulse)
+	n.Answer(subjectStatus, n.answerStatus)
 	n.Answer(subjectMembers, n.answerMembers)
 	n.stopRaft = sync.OnceValue(n.raft.Shutdown)
 	n.run(notices)
@@ -135,7 +135,7 @@ func (n *Node) openPort(logger hclog.Logger) (err error) {
 		peers[raft.ServerID(p.ID)] = raft.ServerAddress(p.Addr)
 	}
 	n.mesh, err = mesh.Listen(mesh.Options{
-		Node: n.cfg.NodeID, Self: n.identity, Admission: n.standing,
+		Node: n.cfg.NodeID, Self: n.identity, Admission: n.dataGuard,
 		Addr: n.cfg.Addr, Listen: n.cfg.Listen, Listener: n.cfg.Listener,
 		Dial: n.cfg.Dial, ServerTLS: n.cfg.ServerTLS, ClientTLS: n.cfg.ClientTLS,
 		Peers: peers, Servers: n.servers,
@@ -151,7 +151,7 @@ func (n *Node) openPort(logger hclog.Logger) (err error) {
 
 func (n *Node) transport() raft.Transport {
 	inner := raftTransport{n.trans, newUnreachablePeers(n.retryAbandoned), n.wal.Synced, n.raftState}
-	gate := voteGate{inner, n.standing, make(chan raft.RPC)}
+	gate := voteGate{inner, n.dataGuard, make(chan raft.RPC)}
 	n.wg.Go(func() { gate.pass(n.stop) })
 	return gate
 }
@@ -164,15 +164,16 @@ func (n *Node) replicates() bool {
 	return r != nil && r.State() == raft.Leader && len(r.GetConfiguration().Configuration().Servers) > 1
 }
 
-// identity returns this node's identity. It reads the cluster id first, because a non-empty id
-// guarantees that the epoch and the lineage are set.
+// identity returns this node's identity. It reads the cluster id first. If that id is set, the
+// fields that are read after it are also set.
 func (n *Node) identity() mesh.Identity {
 	id := mesh.Identity{Node: n.cfg.NodeID, Cluster: n.store.ClusterID()}
 	id.Epoch, id.Lineage = n.store.Epoch(), n.store.Lineage()
 	return id
 }
 
-// raftConfig returns Raft's settings. Raft's own timer for snapshots is off, because compactLoop cuts the log by size.
+// raftConfig returns Raft's settings. Raft's periodic snapshots are turned off, because
+// compactLoop requests a snapshot when the log gets too large.
 func (n *Node) raftConfig() *raft.Config {
 	conf := raft.DefaultConfig()
 	conf.LocalID = raft.ServerID(n.cfg.NodeID)
@@ -181,7 +182,7 @@ func (n *Node) raftConfig() *raft.Config {
 	conf.LeaderLeaseTimeout = n.cfg.LeaderLeaseTimeout
 	conf.MaxAppendEntries = maxAppendEntries
 	conf.CommitTimeout = commitNotice
-	conf.BatchApplyCh = true // otherwise each waiting proposal needs its own sync
+	conf.BatchApplyCh = true // lets waiting proposals share one disk sync
 	conf.NoSnapshotRestoreOnStart = true
 	conf.SnapshotThreshold = math.MaxUint64
 	conf.SnapshotInterval = time.Hour
@@ -206,17 +207,17 @@ func (n *Node) run(notices <-chan bool) {
 	n.mesh.Handle(subjectLeave, n.answerLeave)
 	ctx, cancel := context.WithCancel(context.Background())
 	n.wg.Go(func() { <-n.stop; cancel() })
-	n.standing.start(ctx)
+	n.dataGuard.start(ctx)
 	n.wg.Go(func() { n.mesh.Run(ctx) })
 	n.wg.Go(func() { n.watchLeaders(n.stop) })
 	n.wg.Go(func() { n.syncLoop(ctx) })
-	n.wg.Go(func() { n.keepTouch(ctx) })
+	n.wg.Go(func() { n.leaseLoop(ctx) })
 	n.wg.Go(func() { n.reach.run(ctx) })
 	n.wg.Go(func() { n.watchLeadership(notices, n.stop) })
 	n.wg.Go(func() { n.compactLoop(n.stop) })
 	n.wg.Go(func() { n.fsm.commitLoop(n.stop) })
 	n.wg.Go(func() { n.watchDisk(n.stop) })
-	n.wg.Go(func() { n.pulseLoop(n.stop) })
+	n.wg.Go(func() { n.pollLoop(n.stop) })
 	n.wg.Go(func() {
 		select {
 		case <-n.fault.Done():
@@ -226,12 +227,12 @@ func (n *Node) run(notices <-chan bool) {
 		case <-n.stop:
 		}
 	})
-	n.standAtOnce()
+	n.startElectionIfAlone()
 }
 
-// standAtOnce starts an election immediately if this node is the only member. To skip the
+// startElectionIfAlone starts an election immediately if this node is the only member. To skip the
 // election timeout, the node sends itself a TimeoutNow request.
-func (n *Node) standAtOnce() {
+func (n *Node) startElectionIfAlone() {
 	servers := n.raft.GetConfiguration().Configuration().Servers
 	id := raft.ServerID(n.cfg.NodeID)
 	if len(servers) != 1 || servers[0].ID != id || servers[0].Suffrage != raft.Voter {
@@ -295,7 +296,8 @@ func (n *Node) Ready() error {
 // a follower.
 func (n *Node) Stuck() time.Duration { return max(n.queue.stuck(), n.wal.Stuck(), n.fsm.stuck()) }
 
-// whyNotFollowing returns nil if this node can forward messages to the leader.
+// whyNotFollowing returns the reason why this node cannot forward messages to the leader, or
+// nil if it can.
 func (n *Node) whyNotFollowing() error {
 	servers := n.raft.GetConfiguration().Configuration().Servers
 	member := false

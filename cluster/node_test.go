@@ -19,7 +19,7 @@ import (
 
 func TestProposeReturnsAppliesResult(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, nil)
+	s := newTestNode(t, nil)
 	s.start()
 	first := s.accept(1, "one")
 	second := s.accept(2, "two")
@@ -39,7 +39,7 @@ func TestStampsAscend(t *testing.T) {
 	t.Parallel()
 	var clock atomic.Int64
 	clock.Store(2_000_000_000_000)
-	s := newSite(t, func(c *Config) { c.Now = func() time.Time { return time.UnixMilli(clock.Load()) } })
+	s := newTestNode(t, func(c *Config) { c.Now = func() time.Time { return time.UnixMilli(clock.Load()) } })
 	s.start()
 	s.accept(1, "one")
 	before := s.store.Clock()
@@ -56,7 +56,7 @@ func TestStampsAscend(t *testing.T) {
 // A single node starts its election without waiting for a timeout.
 func TestFirstAcceptIsQuick(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, func(c *Config) { c.HeartbeatTimeout, c.ElectionTimeout = patience/2, patience/2 })
+	s := newTestNode(t, func(c *Config) { c.HeartbeatTimeout, c.ElectionTimeout = waitTimeout/2, waitTimeout/2 })
 	begin := time.Now()
 	s.start()
 	s.accept(1, "one")
@@ -67,15 +67,15 @@ func TestFirstAcceptIsQuick(t *testing.T) {
 	s.accept(2, "two")
 	again := time.Since(begin)
 	t.Logf("first accept %v after a new start, %v after a restart", first, again)
-	if first > patience/4 || again > patience/4 {
-		t.Errorf("first accept took %v after bootstrap and %v after a restart, want no election timeout", first, again)
+	if first > waitTimeout/4 || again > waitTimeout/4 {
+		t.Errorf("the first Accept took %v after bootstrap and %v after a restart; it should not wait for an election timeout", first, again)
 	}
 }
 
 func TestRestartKeepsStateAndAppliesNothingAgain(t *testing.T) {
 	t.Parallel()
 	addr := freeAddr(t) // a changed address would add an entry to the log
-	s := newSite(t, func(c *Config) { c.Addr = addr })
+	s := newTestNode(t, func(c *Config) { c.Addr = addr })
 	s.start()
 	s.accepts(1, 50)
 	index, term := s.store.Applied()
@@ -95,7 +95,7 @@ func TestRestartKeepsStateAndAppliesNothingAgain(t *testing.T) {
 // This simulates a power loss after the log was synced, but before the state file was synced.
 func TestOlderFileCatchesUpFromTheLog(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, nil)
+	s := newTestNode(t, nil)
 	s.start()
 	s.accepts(1, 10)
 	s.stop()
@@ -115,7 +115,7 @@ func TestOlderFileCatchesUpFromTheLog(t *testing.T) {
 // This simulates a crash between installing a snapshot and emptying the log.
 func TestLogThatEndsBelowTheFileIsEmptied(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, nil)
+	s := newTestNode(t, nil)
 	s.start()
 	s.accepts(1, 20)
 	index, _ := s.store.Applied()
@@ -136,7 +136,7 @@ func TestLogThatEndsBelowTheFileIsEmptied(t *testing.T) {
 // The log and the state file have different terms at the applied index.
 func TestLogOfAnotherHistoryIsEmptied(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, nil)
+	s := newTestNode(t, nil)
 	s.start()
 	s.accepts(1, 20)
 	index, term := s.store.Applied()
@@ -159,18 +159,18 @@ func TestStartRefusesWhatDoesNotBelongTogether(t *testing.T) {
 	t.Parallel()
 	tests := []struct {
 		name   string
-		damage func(t *testing.T, s *site, old []byte, index uint64)
+		damage func(t *testing.T, s *testNode, old []byte, index uint64)
 	}{
-		{"gap between state file and log", func(t *testing.T, s *site, old []byte, index uint64) {
+		{"gap between state file and log", func(t *testing.T, s *testNode, old []byte, index uint64) {
 			editLog(t, s, func(w *wal.WAL) error { return w.DeleteRange(1, index-3) })
 			writeFile(t, s.file(), old)
 		}},
-		{"log's folder is gone", func(t *testing.T, s *site, _ []byte, _ uint64) {
+		{"log's folder is gone", func(t *testing.T, s *testNode, _ []byte, _ uint64) {
 			if err := os.RemoveAll(filepath.Join(s.dir, "raft")); err != nil {
 				t.Fatal(err)
 			}
 		}},
-		{"file is gone and the log was cut", func(t *testing.T, s *site, _ []byte, index uint64) {
+		{"file is gone and the log was cut", func(t *testing.T, s *testNode, _ []byte, index uint64) {
 			editLog(t, s, func(w *wal.WAL) error { return w.DeleteRange(1, index-3) })
 			if err := os.Remove(s.file()); err != nil {
 				t.Fatal(err)
@@ -179,7 +179,7 @@ func TestStartRefusesWhatDoesNotBelongTogether(t *testing.T) {
 	}
 	for _, test := range tests {
 		t.Run(test.name, func(t *testing.T) {
-			s := newSite(t, nil)
+			s := newTestNode(t, nil)
 			s.start()
 			s.accepts(1, 5)
 			s.stop()
@@ -199,7 +199,7 @@ func TestStartRefusesWhatDoesNotBelongTogether(t *testing.T) {
 // The state file is lost, but the log is complete.
 func TestLogAloneRebuildsTheFile(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, nil)
+	s := newTestNode(t, nil)
 	s.start()
 	s.accepts(1, 20)
 	s.stop()
@@ -214,7 +214,7 @@ func TestLogAloneRebuildsTheFile(t *testing.T) {
 // configuration.
 func TestInterruptedBootstrapIsRepeated(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, nil)
+	s := newTestNode(t, nil)
 	if err := os.MkdirAll(s.config().walDir(), 0o700); err != nil {
 		t.Fatal(err)
 	}
@@ -225,7 +225,7 @@ func TestInterruptedBootstrapIsRepeated(t *testing.T) {
 
 func TestNodeWithoutBootstrapWaitsToBeJoined(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, func(c *Config) { c.Bootstrap = false })
+	s := newTestNode(t, func(c *Config) { c.Bootstrap = false })
 	if err := s.try(); err != nil {
 		t.Fatal(err)
 	}
@@ -240,7 +240,7 @@ func TestNodeWithoutBootstrapWaitsToBeJoined(t *testing.T) {
 
 func TestChangedAddressIsWrittenDown(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, nil) // port 0 gives a new port at each start
+	s := newTestNode(t, nil) // port 0 gives a new port at each start
 	s.start()
 	was := s.node.Addr()
 	s.accept(1, "one")
@@ -258,7 +258,7 @@ func TestChangedAddressIsWrittenDown(t *testing.T) {
 
 func TestDirectoryIsForOneProcess(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, nil)
+	s := newTestNode(t, nil)
 	s.start()
 	_, err := Start(s.config(), s.store)
 	if !errors.Is(err, errInUse) {
@@ -268,9 +268,9 @@ func TestDirectoryIsForOneProcess(t *testing.T) {
 
 func TestShutdownRefusesProposals(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, nil)
+	s := newTestNode(t, nil)
 	s.start()
-	ctx, cancel := context.WithTimeout(context.Background(), patience)
+	ctx, cancel := context.WithTimeout(context.Background(), waitTimeout)
 	defer cancel()
 	if err := s.node.Shutdown(ctx); err != nil {
 		t.Fatal(err)
@@ -288,7 +288,7 @@ func TestShutdownRefusesProposals(t *testing.T) {
 	s.node = nil
 }
 
-func editLog(t *testing.T, s *site, edit func(*wal.WAL) error) {
+func editLog(t *testing.T, s *testNode, edit func(*wal.WAL) error) {
 	t.Helper()
 	w, err := wal.Open(s.config().walDir(), wal.WithLogger(raftlog.NewLogger(s.config().withDefaults().Log)),
 		wal.WithSegmentSize(int(s.config().withDefaults().SegmentBytes)))

@@ -10,8 +10,8 @@ import (
 	"smppbridge/store"
 )
 
-// The leader's outcome keeps its meaning on the forwarding node. ErrShutdown becomes
-// ErrNotLeader.
+// The leader encodes the result or error of a forwarded command, and the follower decodes the
+// same value. Only ErrShutdown changes: it becomes ErrNotLeader.
 func TestOutcomesTravel(t *testing.T) {
 	unknown := errors.New("outcome unknown: leadership lost")
 	tests := []struct {
@@ -32,10 +32,10 @@ func TestOutcomesTravel(t *testing.T) {
 		{"unknown, with a long text", errors.New(strings.Repeat("x", 10000)), false, nil},
 	}
 	for _, test := range tests {
-		octets := encodeOutcome(nil, test.err)
-		res, err := decodeOutcome(octets)
+		encoded := encodeOutcome(nil, test.err)
+		res, err := decodeOutcome(encoded)
 		if err == nil || res != nil || errors.Is(err, store.ErrNotProposed) != test.sure {
-			t.Errorf("%s: result = %v, error = %v; want an error with ErrNotProposed = %v", test.name, res, err, test.sure)
+			t.Errorf("%s: result = %v, error = %v; want only an error (should wrap ErrNotProposed: %v)", test.name, res, err, test.sure)
 		}
 		for _, is := range test.is {
 			if !errors.Is(err, is) {
@@ -47,8 +47,8 @@ func TestOutcomesTravel(t *testing.T) {
 				t.Errorf("%s: error = %v, which must not wrap %v", test.name, err, r.err)
 			}
 		}
-		if len(octets) > maxReason+2 {
-			t.Errorf("%s: encoded size = %d, want at most maxReason+2", test.name, len(octets))
+		if len(encoded) > maxReason+2 {
+			t.Errorf("%s: encoded size = %d, want at most maxReason+2", test.name, len(encoded))
 		}
 	}
 	for _, want := range []store.Result{
@@ -72,16 +72,16 @@ func TestOutcomesTravel(t *testing.T) {
 // Forwarded commands that are malformed or leader-only are refused and never enter the log.
 func TestForeignCommandsAreChecked(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, nil)
+	s := newTestNode(t, nil)
 	s.start()
 	eventually(t, "the cluster version", func() bool { return s.store.ClusterVersion() == store.Version })
 	last := s.node.raft.LastIndex()
 	cut := store.Encode(0, acceptCommand(1, "one"))
-	for name, octets := range map[string][]byte{
+	for name, encoded := range map[string][]byte{
 		"nothing": nil, "no command": []byte("no command"), "truncated": cut[:len(cut)-3],
 		"trailing byte": append(cut, 0), "leader-only": store.Encode(0, &store.Lead{Node: "n2"}),
 	} {
-		answer, err := s.node.answerPropose(context.Background(), "n2", octets)
+		answer, err := s.node.answerPropose(context.Background(), "n2", encoded)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -133,7 +133,8 @@ func TestLeadersEndWaits(t *testing.T) {
 	}
 }
 
-// All callers that arrive during a round share the next round.
+// Sync calls are batched into rounds. All calls that arrive during a round share the next
+// round.
 func TestSyncsShareRounds(t *testing.T) {
 	s := newSyncRounds()
 	first := s.join()
@@ -179,21 +180,22 @@ func TestProgressWakes(t *testing.T) {
 	}
 }
 
-// The log ends with entries that the store never sees.
+// Sync must return even if the log ends with Raft's internal entries, which the store never
+// applies.
 func TestSyncPassesRaftsOwnEntries(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, nil)
+	s := newTestNode(t, nil)
 	s.start()
 	s.accept(1, "one")
 	for range 3 {
-		if err := s.node.raft.Barrier(patience).Error(); err != nil {
+		if err := s.node.raft.Barrier(waitTimeout).Error(); err != nil {
 			t.Fatal(err)
 		}
 	}
 	if applied, _ := s.store.Applied(); s.node.raft.CommitIndex() <= applied {
 		t.Fatalf("applied index = %d, want less than the commit index", applied)
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), patience/2)
+	ctx, cancel := context.WithTimeout(context.Background(), waitTimeout/2)
 	defer cancel()
 	if err := s.node.Sync(ctx); err != nil {
 		t.Error(err)

@@ -44,13 +44,13 @@ func (d *nodeData) owner(cfg Config) (string, error) {
 	if d.state.last == 0 && d.state.applied == 0 {
 		return "", nil
 	}
-	var record standingRecord
-	octets, err := d.wal.Get([]byte(standingKey))
-	if err == nil && len(octets) > 0 {
-		err = json.Unmarshal(octets, &record)
+	var record guardRecord
+	encoded, err := d.wal.Get([]byte(guardKey))
+	if err == nil && len(encoded) > 0 {
+		err = json.Unmarshal(encoded, &record)
 	}
 	if err != nil {
-		return "", fmt.Errorf("raft's stable store, key %s: %w", standingKey, err)
+		return "", fmt.Errorf("raft's stable store, key %s: %w", guardKey, err)
 	}
 	if record.Owner != "" {
 		return record.Owner, nil
@@ -58,12 +58,12 @@ func (d *nodeData) owner(cfg Config) (string, error) {
 	return d.ownerAmongMembers(cfg)
 }
 
-// ownerAmongMembers infers the owner from the member list. It is needed for data written by the
-// first release, which did not record the owner.
+// ownerAmongMembers infers from the member list which node wrote the data. It is needed for
+// data from the first release, which did not record the node's id.
 //
-// If the list has only one member, that member is not always the owner. A removed or newly
-// joined node may list only another node. If it took that node's id, it would lead a second
-// cluster.
+// Even if the list has only one member, the data may belong to a different node. This happens
+// after a removal or during a join. If that node adopted the member's id, it would become the
+// leader of a second cluster.
 func (d *nodeData) ownerAmongMembers(cfg Config) (string, error) {
 	index, servers, err := d.lastConfiguration()
 	ids := serverIDs(servers)
@@ -87,17 +87,17 @@ func (d *nodeData) ownerAmongMembers(cfg Config) (string, error) {
 
 // lastConfiguration returns the latest member list from the state file or the log.
 func (d *nodeData) lastConfiguration() (index uint64, servers []raft.Server, err error) {
-	index, octets := d.store.Configuration()
+	index, encoded := d.store.Configuration()
 	err = d.eachEntry(func(e *raft.Log) error {
 		if e.Type == raft.LogConfiguration {
-			index, octets = e.Index, e.Data
+			index, encoded = e.Index, e.Data
 		}
 		return nil
 	})
-	if err != nil || len(octets) == 0 {
+	if err != nil || len(encoded) == 0 {
 		return 0, nil, err
 	}
-	conf, err := decodeConfiguration(octets)
+	conf, err := decodeConfiguration(encoded)
 	return index, conf.Servers, err
 }
 

@@ -17,12 +17,12 @@ func TestStoredID(t *testing.T) {
 		want        string
 	}{
 		{"recorded", []string{lastVoteTermKey}, false, "n1"},
-		{"first release, founder", []string{standingKey}, false, "n1"},
-		{"first release, by address", []string{standingKey, lastVoteTermKey}, true, "n1"},
-		{"first release, just joined to n1", []string{standingKey, lastVoteTermKey}, false, "host"},
+		{"first release, founder", []string{guardKey}, false, "n1"},
+		{"first release, by address", []string{guardKey, lastVoteTermKey}, true, "n1"},
+		{"first release, just joined to n1", []string{guardKey, lastVoteTermKey}, false, "host"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
-			s := newSite(t, nil)
+			s := newTestNode(t, nil)
 			s.start()
 			addr := "127.0.0.1:0"
 			if tt.sameAddress {
@@ -48,7 +48,7 @@ func TestStoredID(t *testing.T) {
 	}
 }
 
-func (s *site) dropStableKeys(keys []string) {
+func (s *testNode) dropStableKeys(keys []string) {
 	s.t.Helper()
 	wal, err := raftlog.Open(s.config().withDefaults().logOptions(raftlog.NewFault(nil)))
 	if err != nil {

@@ -26,9 +26,9 @@ func TestPacer(t *testing.T) {
 		clock := time.Unix(0, 0)
 		p := newPacer(test.rate, func() bool { return test.busy })
 		p.now = func() time.Time { return clock }
-		p.rest = func(d time.Duration) {
-			if d > longestRest {
-				t.Errorf("%s: sleep = %v, want at most longestRest", test.name, d)
+		p.sleep = func(d time.Duration) {
+			if d > maxSleep {
+				t.Errorf("%s: sleep = %v, want at most maxSleep", test.name, d)
 			}
 			clock = clock.Add(d)
 		}

@@ -35,7 +35,7 @@ func (t raftTransport) AppendEntriesPipeline(id raft.ServerID, target raft.Serve
 		return nil, err
 	}
 	p := &pipeline{AppendPipeline: inner, safeCommit: t.safeCommit, answers: make(chan raft.AppendFuture), closed: make(chan struct{})}
-	go p.pass() // ends after the last answer that Raft reads, or with Close
+	go p.pass() // the goroutine ends when Raft stops reading answers or closes the pipeline
 	return p, nil
 }
 
@@ -54,18 +54,18 @@ type pipeline struct {
 	told         time.Time
 }
 
-// tellAgain is how often an idle leader resends the commit index. This detects a broken
+// resendInterval is how often an idle leader resends the commit index. This detects a broken
 // connection before the next entry is sent.
-const tellAgain = 100 * time.Millisecond
+const resendInterval = 100 * time.Millisecond
 
 // AppendEntries implements raft.AppendPipeline. Raft calls it after each commitNotice, even if
-// nothing has changed. Such duplicates are sent only once per tellAgain interval. A skipped
+// nothing has changed. Such duplicates are sent only once per resendInterval interval. A skipped
 // call returns a nil future, which is safe because Raft uses only the error.
 func (p *pipeline) AppendEntries(args *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) (raft.AppendFuture, error) {
 	args = p.safeCommit(args)
 	last, now := args.PrevLogEntry+uint64(len(args.Entries)), time.Now()
 	known := len(args.Entries) == 0 && last == p.last && args.LeaderCommitIndex == p.commit
-	if known && now.Sub(p.told) < tellAgain {
+	if known && now.Sub(p.told) < resendInterval {
 		return nil, nil
 	}
 	p.last, p.commit, p.told = last, args.LeaderCommitIndex, now

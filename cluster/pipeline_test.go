@@ -23,7 +23,7 @@ func TestPipelineEndsWithItsReader(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			p := pipelineTo(t, tt.answer)
 			sent := make(chan error, 1)
-			go func() { // ends with the pipeline
+			go func() { // the goroutine ends when the pipeline is closed
 				for i := uint64(0); ; i++ {
 					if _, err := p.AppendEntries(&raft.AppendEntriesRequest{Term: 3, PrevLogEntry: i}, &raft.AppendEntriesResponse{}); err != nil {
 						sent <- err
@@ -36,7 +36,7 @@ func TestPipelineEndsWithItsReader(t *testing.T) {
 			}
 			select {
 			case <-sent:
-			case <-time.After(patience):
+			case <-time.After(waitTimeout):
 				t.Error("the sender is still blocked")
 			}
 			if err := p.Close(); err != nil {
@@ -50,7 +50,7 @@ func TestPipelineEndsWithItsReader(t *testing.T) {
 func TestPipelinePassesAnswersOn(t *testing.T) {
 	p := pipelineTo(t, raft.AppendEntriesResponse{Term: 3, Success: true})
 	const n = 100
-	go func() { // ends with the pipeline
+	go func() { // the goroutine ends when the pipeline is closed
 		for i := uint64(1); ; i++ {
 			if _, err := p.AppendEntries(&raft.AppendEntriesRequest{Term: 3, PrevLogEntry: i}, &raft.AppendEntriesResponse{}); err != nil {
 				return
@@ -68,7 +68,7 @@ func TestPipelinePassesAnswersOn(t *testing.T) {
 }
 
 // New entries and commit indexes are sent at once. An unchanged request is repeated only after
-// tellAgain.
+// resendInterval.
 func TestPipelineTellsNewsOnly(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		sent := new(sentPipeline)
@@ -81,13 +81,13 @@ func TestPipelineTellsNewsOnly(t *testing.T) {
 		}{
 			{0, 7, 7, 0, true},
 			{0, 7, 7, 0, false},
-			{tellAgain / 2, 7, 7, 0, false},
-			{0, 7, 7, 2, true},              // entries 8 and 9
-			{0, 9, 7, 0, false},             // nothing new
-			{0, 9, 8, 0, true},              // entry 8 is committed
-			{0, 9, 12, 0, true},             // the commit index is capped at entry 9
-			{0, 9, 13, 0, false},            //
-			{tellAgain - 1, 9, 9, 0, false}, //
+			{resendInterval / 2, 7, 7, 0, false},
+			{0, 7, 7, 2, true},                   // entries 8 and 9
+			{0, 9, 7, 0, false},                  // nothing new
+			{0, 9, 8, 0, true},                   // entry 8 is committed
+			{0, 9, 12, 0, true},                  // the commit index is capped at entry 9
+			{0, 9, 13, 0, false},                 //
+			{resendInterval - 1, 9, 9, 0, false}, //
 			{1, 9, 9, 0, true},
 			{0, 8, 9, 1, true}, // entry 9 is sent again
 		} {
@@ -120,7 +120,7 @@ func (p *sentPipeline) AppendEntries(args *raft.AppendEntriesRequest, _ *raft.Ap
 func pipelineTo(t *testing.T, answer raft.AppendEntriesResponse) raft.AppendPipeline {
 	t.Helper()
 	transport := func() *raft.NetworkTransport {
-		tr, err := raft.NewTCPTransport("127.0.0.1:0", nil, 3, patience, io.Discard)
+		tr, err := raft.NewTCPTransport("127.0.0.1:0", nil, 3, waitTimeout, io.Discard)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -130,7 +130,7 @@ func pipelineTo(t *testing.T, answer raft.AppendEntriesResponse) raft.AppendPipe
 	from, to := transport(), transport()
 	over := make(chan struct{})
 	t.Cleanup(func() { close(over) })
-	go func() { // ends with the test
+	go func() { // the goroutine runs until the test ends
 		for {
 			select {
 			case r := <-to.Consumer():

@@ -18,7 +18,7 @@ const currentTermKey = "CurrentTerm"
 
 // A state describes the data on the node's disk at its start.
 type state struct {
-	first, last          uint64 // index range of the log; 0 = empty
+	first, last          uint64 // index range of the log; both are 0 if the log is empty
 	term                 uint64 // current term in the stable store
 	applied, appliedTerm uint64 // last entry in the state file
 }
@@ -121,8 +121,8 @@ func (n *Node) bootstrap(conf *raft.Config, s state) error {
 	return nil
 }
 
-// errInUse means that another process uses the directory. Without this check, raft-wal would
-// block forever.
+// errInUse means that another process has locked the directory. Without that lock, a second
+// process would block forever in raft-wal.
 var errInUse = errors.New("another process uses this directory")
 
 // lockDir creates dir and locks it for this process until the returned file is closed.

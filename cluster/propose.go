@@ -11,12 +11,13 @@ import (
 	"smppbridge/store"
 )
 
-// Propose returns the result of cmd once the leader has applied it. This node's store may show
-// the change later (see Sync).
+// Propose adds cmd to the Raft log and returns its result after the leader has applied it. This
+// node's store may show the change later (see Sync).
 //
 // If the error wraps store.ErrNotProposed, cmd never entered the log. After any other error the
 // outcome is unknown. This happens, for example, if ctx ends or the leader changes during
-// replication. In both cases it is safe to propose the command again with the same token.
+// replication. After any error it is safe to propose the command again with the same token,
+// because the store uses the token to detect duplicates.
 //
 // Propose waits up to Config.EnqueueTimeout for a leader. Commands that only a leader may issue
 // are not forwarded, so they fail at once on a follower.
@@ -31,15 +32,15 @@ func (n *Node) Propose(ctx context.Context, cmd store.Command) (store.Result, er
 		n.queue.refused.Add(1)
 		return nil, notProposed(err)
 	}
-	octets := store.Encode(0, cmd)
-	if len(octets) > maxCommandBytes {
+	encoded := store.Encode(0, cmd)
+	if len(encoded) > maxCommandBytes {
 		n.queue.refused.Add(1)
-		return nil, notProposed(fmt.Errorf("%w: %d bytes", ErrTooLarge, len(octets)))
+		return nil, notProposed(fmt.Errorf("%w: %d bytes", ErrTooLarge, len(encoded)))
 	}
 	until := time.Now().Add(n.cfg.EnqueueTimeout)
 	for {
 		seen := n.viewLeader()
-		res, err := n.proposeOnce(ctx, seen, octets, route{accept: accept, own: own})
+		res, err := n.proposeOnce(ctx, seen, encoded, route{accept: accept, own: own})
 		if errors.Is(err, store.ErrNotProposed) && errors.Is(err, ErrNotLeader) && !own && n.awaitLeader(ctx, seen, until) {
 			continue
 		}
@@ -54,16 +55,16 @@ func (n *Node) Propose(ctx context.Context, cmd store.Command) (store.Result, er
 // is refused first under load. The field "own" marks a command that must not be forwarded.
 type route struct{ accept, own bool }
 
-func (n *Node) proposeOnce(ctx context.Context, seen leaderView, octets []byte, how route) (store.Result, error) {
+func (n *Node) proposeOnce(ctx context.Context, seen leaderView, encoded []byte, how route) (store.Result, error) {
 	switch {
 	case n.ending.Load():
 		return nil, notProposed(ErrShutdown)
 	case seen.own != nil:
-		return n.proposeHere(ctx, seen.own, octets, how.accept)
+		return n.proposeHere(ctx, seen.own, encoded, how.accept)
 	case how.own || seen.leader == "" || seen.leader == n.cfg.NodeID:
 		return nil, notProposed(n.queue.notLeading())
 	}
-	return n.forward(ctx, seen.leader, octets)
+	return n.forward(ctx, seen.leader, encoded)
 }
 
 // allowed returns an error if cmd needs a higher cluster version. It also refuses Accept
@@ -79,8 +80,8 @@ func (n *Node) allowed(cmd store.Command) error {
 }
 
 // proposeHere proposes an encoded command on this node, in the term r, and waits for the outcome.
-func (n *Node) proposeHere(ctx context.Context, r *leaderTerm, octets []byte, accept bool) (store.Result, error) {
-	p, err := n.queue.propose(ctx, r, octets, accept)
+func (n *Node) proposeHere(ctx context.Context, r *leaderTerm, encoded []byte, accept bool) (store.Result, error) {
+	p, err := n.queue.propose(ctx, r, encoded, accept)
 	if err != nil {
 		return nil, notProposed(err)
 	}
@@ -134,7 +135,7 @@ func response(f raft.Future) (store.Result, error) {
 	case error:
 		return nil, fmt.Errorf("propose: outcome unknown: %w", r)
 	case nil:
-		return nil, nil // a barrier
+		return nil, nil // a Raft barrier has no result
 	default:
 		return nil, fmt.Errorf("propose: outcome unknown: answer of type %T", r)
 	}

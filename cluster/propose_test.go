@@ -69,7 +69,7 @@ func TestOutcomesAreSureOrUnknown(t *testing.T) {
 
 func TestBacklogRefusesAcceptsFirst(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, func(c *Config) { c.MaxWaiting, c.MaxWaitingBytes = 4, 1000 })
+	s := newTestNode(t, func(c *Config) { c.MaxWaiting, c.MaxWaitingBytes = 4, 1000 })
 	s.start()
 	eventually(t, "the new leader's own commands to finish", func() bool {
 		return s.store.ClusterVersion() == store.Version && s.node.queue.waiting.Load() == 0
@@ -108,7 +108,7 @@ func TestBacklogRefusesAcceptsFirst(t *testing.T) {
 
 // withFullDisk calls a function while the node's disk appears nearly full. The node measures
 // the real disk once a second. If that happens during the call, the call is repeated.
-func (s *site) withFullDisk(what func() error) (err error) {
+func (s *testNode) withFullDisk(what func() error) (err error) {
 	s.t.Helper()
 	eventually(s.t, "a call while the disk appears full", func() bool {
 		s.node.diskFree.Store(s.node.cfg.MinFreeBytes - 1)
@@ -120,7 +120,7 @@ func (s *site) withFullDisk(what func() error) (err error) {
 
 func TestFullDiskRefusesAccepts(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, nil)
+	s := newTestNode(t, nil)
 	s.start()
 	err := s.withFullDisk(func() error { _, err := propose(context.Background(), s.node, 1, "one"); return err })
 	if !errors.Is(err, ErrDiskFull) || !errors.Is(err, store.ErrNotProposed) {
@@ -133,13 +133,13 @@ func TestFullDiskRefusesAccepts(t *testing.T) {
 	if _, err := s.node.Propose(context.Background(), &store.Finish{}); err != nil {
 		t.Errorf("Finish error on a full disk = %v, want nil", err)
 	}
-	s.node.lookAtDisk()
+	s.node.measureDisk()
 	s.accept(1, "one")
 }
 
 func TestTooLargeIsNotProposed(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, nil)
+	s := newTestNode(t, nil)
 	s.start()
 	_, err := s.node.Propose(context.Background(), &store.PutPolicy{Doc: make([]byte, maxCommandBytes)})
 	if !errors.Is(err, ErrTooLarge) || !errors.Is(err, store.ErrNotProposed) {
@@ -149,7 +149,7 @@ func TestTooLargeIsNotProposed(t *testing.T) {
 
 func TestEndedContextIsNotProposed(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, nil)
+	s := newTestNode(t, nil)
 	s.start()
 	ctx, cancel := context.WithCancel(context.Background())
 	cancel()
@@ -166,15 +166,15 @@ func TestEndedContextIsNotProposed(t *testing.T) {
 // resolves the outcome.
 func TestAbandonedProposalIsUnknown(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, nil)
+	s := newTestNode(t, nil)
 	s.start()
-	eventually(t, "the new leader's own commands to finish", func() bool { // the new leader's own commands would also occupy a round
+	eventually(t, "the new leader's own commands to finish", func() bool {
 		return s.store.ClusterVersion() == store.Version && s.node.Figures().Waiting == 0
 	})
 	hold := make(chan struct{})
 	blocked := func() raft.Future { return slowFuture{hold} }
 	r := s.node.lead.current()
-	for range roundsInFlight { // block all rounds
+	for range roundsInFlight { // occupy all slots for batches (rounds), so that new proposals stay in the queue
 		p := &proposal{call: blocked, term: r, done: make(chan struct{})}
 		if err := s.node.queue.add(p, false); err != nil {
 			t.Fatal(err)
@@ -196,7 +196,7 @@ func TestAbandonedProposalIsUnknown(t *testing.T) {
 	ctx, cancel = context.WithCancel(context.Background())
 	defer cancel()
 	gaveUp := make(chan error, 1)
-	go func() { // ends with ctx
+	go func() { // the goroutine ends when ctx ends
 		_, err := propose(ctx, s.node, 2, "two")
 		gaveUp <- err
 	}()
@@ -225,9 +225,9 @@ func (f slowFuture) Error() error { <-f.ch; return nil }
 // store.Decode returns the timestamp that the stamp function has written.
 func TestStamp(t *testing.T) {
 	want := acceptCommand(1, "one")
-	octets := store.Encode(0, want)
-	stamp(octets, 1_900_000_000_123)
-	at, got, err := store.Decode(octets)
+	encoded := store.Encode(0, want)
+	stamp(encoded, 1_900_000_000_123)
+	at, got, err := store.Decode(encoded)
 	if err != nil || at != 1_900_000_000_123 || !reflect.DeepEqual(got, store.Command(want)) {
 		t.Errorf("decoded %d %+v, %v", at, got, err)
 	}
@@ -236,7 +236,7 @@ func TestStamp(t *testing.T) {
 // Each proposer gets its own result, and concurrent proposals share transactions.
 func TestConcurrentProposals(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, nil)
+	s := newTestNode(t, nil)
 	s.start()
 	const lanes, each = 16, 20
 	var numbers [lanes * each]store.Number
@@ -266,7 +266,7 @@ func TestConcurrentProposals(t *testing.T) {
 			t.Errorf("token %d: the returned number has the wrong text %q (error: %v)", seq, m.Text, err)
 		}
 	}
-	eventually(t, "no proposals to be pending", func() bool { return s.node.Figures().Waiting == 0 }) // the count drops after the answer
+	eventually(t, "no proposals to be pending", func() bool { return s.node.Figures().Waiting == 0 }) // the count drops slightly after the last answer
 	f := s.node.Figures()
 	t.Logf("%d entries in %d appends and %d transactions", f.AppendedEntries, f.Appends, f.Batches)
 	if f.Batches > lanes*each/2 || f.Waiting != 0 || f.WaitingBytes != 0 {
@@ -275,9 +275,9 @@ func TestConcurrentProposals(t *testing.T) {
 }
 
 // startWithBrokenLog starts a node, accepts one message, and then makes all log writes fail.
-func startWithBrokenLog(t *testing.T) *site {
+func startWithBrokenLog(t *testing.T) *testNode {
 	t.Helper()
-	s := newSite(t, nil)
+	s := newTestNode(t, nil)
 	s.start()
 	s.accept(1, "one")
 	if err := s.node.wal.WAL.Close(); err != nil {
@@ -302,7 +302,7 @@ func TestAppendErrorIsFatal(t *testing.T) {
 func TestTermThatCannotBeWritten(t *testing.T) {
 	s := startWithBrokenLog(t)
 	stable := s.node.wal.StableStore()
-	s.node.standAtOnce() // an election writes a new term
+	s.node.startElectionIfAlone() // an election writes a new term
 	checkFault(t, s)
 	if err := stable.Set(nil, nil); err == nil {
 		t.Error("writing a vote succeeded after the fatal error")
@@ -312,7 +312,7 @@ func TestTermThatCannotBeWritten(t *testing.T) {
 // An undecodable entry stops the node before its state can diverge. No later entry is applied.
 func TestApplyErrorIsFatal(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, nil)
+	s := newTestNode(t, nil)
 	s.start()
 	s.accept(1, "one")
 	index, _ := s.store.Applied()
@@ -329,7 +329,7 @@ func TestApplyErrorIsFatal(t *testing.T) {
 	checkFault(t, s)
 }
 
-func checkFault(t *testing.T, s *site) {
+func checkFault(t *testing.T, s *testNode) {
 	t.Helper()
 	<-s.node.fault.Done()
 	if err := s.node.stopRaft().Error(); err != nil { // waits for Raft's goroutines

@@ -21,7 +21,7 @@ import (
 const roundsInFlight = 2
 
 // roundGap is the minimum time between two rounds if the leader has followers. Even a small
-// round costs every node a sync, two messages and some wake-ups. The gap reduces CPU time by a
+// round costs every node a disk sync and two network messages. The gap reduces CPU time by a
 // tenth and the worst latency by a sixth. This was measured with three nodes on two CPUs at
 // 10,000 submits per second.
 const roundGap = 2500 * time.Microsecond
@@ -46,20 +46,20 @@ type queue struct {
 	forwarding int         // guarded by mu; number of forwarded commands without an answer
 
 	handedMu sync.Mutex
-	handed   map[*byte]*proposal // guarded by handedMu; commands passed to Raft, keyed by &octets[0]
+	handed   map[*byte]*proposal // guarded by handedMu; commands passed to Raft, keyed by &encoded[0]
 
 	wake      chan struct{}    // capacity 1: signals that pending is not empty
 	rounds    chan struct{}    // capacity roundsInFlight; one token per unfinished round
 	outcomes  chan []*proposal // unfinished rounds in log order; closed by queue.pump
-	stopping  chan struct{}    // closed by stop
+	stopping  chan struct{}    // closed by queue.stop
 	delivered chan struct{}    // closed when deliverOutcomes has ended
 	returned  chan struct{}    // closed when the queue is closed and no forwarded command is waiting
-	stamps    stamper          // only pump uses it
+	stamps    stamper          // used only by queue.pump
 	rounded   time.Time        // when the last round was handed to Raft; only pump uses it
 
-	waiting      atomic.Int64 // proposals without an outcome
+	waiting      atomic.Int64 // number of proposals that are waiting for their result
 	waitingBytes atomic.Int64
-	oldest       atomic.Int64 // when Raft got the oldest pending proposal, in Unix ns; 0 = none
+	oldest       atomic.Int64 // when Raft got the oldest pending proposal, in Unix ns; 0 if there is none
 	taken        atomic.Uint64
 	refused      atomic.Uint64
 	unknown      atomic.Uint64
@@ -68,9 +68,9 @@ type queue struct {
 // A proposal is a command for the log, or another Raft call that must run in order with the
 // commands.
 type proposal struct {
-	octets []byte             // encoded command, without a timestamp yet
-	call   func() raft.Future // Raft call to make if octets is nil
-	term   *leaderTerm        // the term in which it was proposed
+	encoded []byte             // encoded command, without a timestamp yet
+	call    func() raft.Future // Raft call to make if encoded is nil
+	term    *leaderTerm        // the term in which it was proposed
 
 	handed bool // guarded by queue.mu; the proposal is in a round and cannot be withdrawn
 
@@ -110,16 +110,16 @@ func newQueue(cfg Config, st *store.Store) *queue {
 
 // propose waits until the term r is ready, and adds an encoded command to the next round. If it returns an error,
 // nothing was added.
-func (q *queue) propose(ctx context.Context, r *leaderTerm, octets []byte, accept bool) (*proposal, error) {
-	if len(octets) > maxCommandBytes {
-		return nil, fmt.Errorf("%w: %d bytes", ErrTooLarge, len(octets))
+func (q *queue) propose(ctx context.Context, r *leaderTerm, encoded []byte, accept bool) (*proposal, error) {
+	if len(encoded) > maxCommandBytes {
+		return nil, fmt.Errorf("%w: %d bytes", ErrTooLarge, len(encoded))
 	}
 	if err := r.awaitReady(ctx); errors.Is(err, ErrNotLeader) {
 		return nil, q.notLeading()
 	} else if err != nil {
 		return nil, err
 	}
-	p := &proposal{octets: octets, term: r, done: make(chan struct{})}
+	p := &proposal{encoded: encoded, term: r, done: make(chan struct{})}
 	return p, q.add(p, accept)
 }
 
@@ -140,14 +140,14 @@ func (q *queue) add(p *proposal, accept bool) error {
 	if q.closed {
 		return ErrShutdown
 	}
-	if p.octets != nil {
+	if p.encoded != nil {
 		if err := q.room(accept); err != nil {
 			return err
 		}
 	}
 	q.pending = append(q.pending, p)
 	q.waiting.Add(1)
-	q.waitingBytes.Add(int64(len(p.octets)))
+	q.waitingBytes.Add(int64(len(p.encoded)))
 	q.taken.Add(1)
 	select {
 	case q.wake <- struct{}{}:
@@ -157,7 +157,7 @@ func (q *queue) add(p *proposal, accept bool) error {
 }
 
 // beginForward counts a forwarded command as waiting, until endForward is called.
-func (q *queue) beginForward(octets int64) error {
+func (q *queue) beginForward(size int64) error {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	if q.closed {
@@ -165,16 +165,16 @@ func (q *queue) beginForward(octets int64) error {
 	}
 	q.forwarding++
 	q.waiting.Add(1)
-	q.waitingBytes.Add(octets)
+	q.waitingBytes.Add(size)
 	return nil
 }
 
-func (q *queue) endForward(octets int64) {
+func (q *queue) endForward(size int64) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	q.forwarding--
 	q.waiting.Add(-1)
-	q.waitingBytes.Add(-octets)
+	q.waitingBytes.Add(-size)
 	q.checkReturned()
 }
 
@@ -224,7 +224,7 @@ func (q *queue) withdraw(p *proposal) bool {
 
 func (q *queue) forget(p *proposal) {
 	q.waiting.Add(-1)
-	q.waitingBytes.Add(-int64(len(p.octets)))
+	q.waitingBytes.Add(-int64(len(p.encoded)))
 }
 
 // pump passes rounds to Raft until the queue stops.
@@ -287,7 +287,7 @@ func (q *queue) gathered() []*proposal {
 	defer q.mu.Unlock()
 	n, size := 0, 0
 	for _, p := range q.pending {
-		if size += len(p.octets); n == maxAppendEntries || n > 0 && size > maxRoundBytes {
+		if size += len(p.encoded); n == maxAppendEntries || n > 0 && size > maxRoundBytes {
 			break
 		}
 		p.handed = true
@@ -314,9 +314,9 @@ func (q *queue) handToRaft(p *proposal) {
 	}
 	q.stamps.stamp(p, q.store, q.cfg.Now())
 	q.handedMu.Lock()
-	q.handed[&p.octets[0]] = p
+	q.handed[&p.encoded[0]] = p
 	q.handedMu.Unlock()
-	p.future = q.raft.Apply(p.octets, q.cfg.EnqueueTimeout)
+	p.future = q.raft.Apply(p.encoded, q.cfg.EnqueueTimeout)
 }
 
 // decided receives the result of each entry before the store commits it. It handles only this
@@ -339,14 +339,14 @@ func (q *queue) decided(l *raft.Log, r store.Result) (awaited bool) {
 
 // take removes the proposal with these bytes from q.handed and returns it. It returns nil if
 // there is no such proposal.
-func (q *queue) take(octets []byte) *proposal {
-	if len(octets) == 0 {
+func (q *queue) take(encoded []byte) *proposal {
+	if len(encoded) == 0 {
 		return nil
 	}
 	q.handedMu.Lock()
 	defer q.handedMu.Unlock()
-	p := q.handed[&octets[0]]
-	delete(q.handed, &octets[0])
+	p := q.handed[&encoded[0]]
+	delete(q.handed, &encoded[0])
 	return p
 }
 
@@ -363,7 +363,7 @@ func (q *queue) deliverOutcomes() {
 				q.oldest.Store(0)
 			}
 			q.forget(p)
-			q.take(p.octets)
+			q.take(p.encoded)
 			p.tell(result, err)
 		}
 		<-q.rounds

@@ -19,9 +19,9 @@ const subjectReach = "reach"
 // reachVersion is the lowest Config.Version of a node that answers subjectReach and subjectLeave.
 const reachVersion = 4
 
-// unreachedKept is how long a failed dial-back is remembered. It must be longer than a round of
+// unreachedRetention is how long a failed dial-back is remembered. It must be longer than a round of
 // checks in which all dials time out.
-const unreachedKept = 5 * probeTimeout
+const unreachedRetention = 5 * probeTimeout
 
 // A dialBack is the answer to a dial-back request. An empty error text means that the address
 // works.
@@ -58,7 +58,7 @@ type link struct {
 	dialBack       // the voter's answer
 
 	since  time.Time // when this state began
-	steady bool      // the state has lasted longer than a quick restart (see Node.fresh)
+	steady bool      // the state has lasted too long to be caused by a quick restart
 }
 
 func (l link) failures() [3]bool {
@@ -92,7 +92,7 @@ func (r *reachability) run(ctx context.Context) {
 		}
 		r.mu.Lock()
 		r.last = links
-		maps.DeleteFunc(r.unreached, func(_ string, at time.Time) bool { return time.Since(at) > unreachedKept })
+		maps.DeleteFunc(r.unreached, func(_ string, at time.Time) bool { return time.Since(at) > unreachedRetention })
 		r.mu.Unlock()
 		r.logFaults()
 	}
@@ -102,18 +102,19 @@ func (r *reachability) check(ctx context.Context, id string) link {
 	l := link{node: id, since: time.Now()}
 	l.dialBack, l.err = r.ask(ctx, id)
 	if old, ok := r.link(id); ok && old.failures() == l.failures() {
-		l.since, l.steady = old.since, time.Since(old.since) >= r.node.fresh()
+		l.since, l.steady = old.since, time.Since(old.since) >= r.node.statusMaxAge()
 	}
 	return l
 }
 
-// ask sends a dial-back request to a voter. Older versions do not support the request. In that
-// case, if this node's advertised address has changed, the node dials that address itself.
+// ask sends a dial-back request to a voter, unless the voter's version is too old for it. For
+// an old voter, this node tests its own advertised address instead, but only if the address has
+// changed.
 func (r *reachability) ask(ctx context.Context, id string) (dialBack, error) {
 	n := r.node
 	ctx, cancel := context.WithTimeout(ctx, 3*probeTimeout)
 	defer cancel()
-	if p := n.peers.get(id); p.heardWithin(n.fresh()) && p.pulse.version < reachVersion {
+	if p := n.peers.get(id); p.heardWithin(n.statusMaxAge()) && p.status.version < reachVersion {
 		var d dialBack
 		if _, moved := r.moved(); moved {
 			d.advertisedErr = r.dial(ctx, n.cfg.NodeID, n.Addr())
@@ -127,8 +128,8 @@ func (r *reachability) ask(ctx context.Context, id string) (dialBack, error) {
 	return decodeDialBack(answer)
 }
 
-// answer is the Handler of subjectReach. It skips the dial if a recent pulse shows that the
-// address works.
+// answer is the Handler of subjectReach. It skips the dial if the sender has recently answered
+// a status poll, because the address then works.
 func (r *reachability) answer(ctx context.Context, from string, request []byte) ([]byte, error) {
 	n := r.node
 	if _, member := n.server(from); !member {
@@ -164,7 +165,7 @@ func (r *reachability) dial(ctx context.Context, id, addr string) string {
 	}
 	ctx, cancel := context.WithTimeout(ctx, probeTimeout)
 	defer cancel()
-	if _, err := r.node.mesh.AskAt(ctx, id, addr, subjectPulse, nil); err != nil {
+	if _, err := r.node.mesh.AskAt(ctx, id, addr, subjectStatus, nil); err != nil {
 		return dialFailure(err)
 	}
 	return ""

@@ -10,7 +10,7 @@ import (
 )
 
 // announce records the leader's new address in Raft's configuration. It runs periodically. It
-// acts only if a majority has reached the new address and no voter reports a failure. This
+// acts only if a majority can connect to the new address and no voter reports a failure. This
 // keeps a mistyped address from replacing a working address.
 func (r *reachability) announce(_ context.Context, term *leaderTerm) error {
 	n := r.node
@@ -40,10 +40,13 @@ func (r *reachability) announce(_ context.Context, term *leaderTerm) error {
 	return nil
 }
 
-// guard runs periodically on the leader. If a link works in only one direction, the leader
-// hands over to the voter with the most working links. That voter needs enough links to win the
-// election. It also needs more links than this node, so that leadership cannot go back and
-// forth. Without such a voter, this node keeps leading and serves at least its own clients.
+// guard runs periodically on the leader. It checks that the network link to each voter works in
+// both directions. If a link works in only one direction, the leader hands over to the voter
+// with the most working links.
+//
+// That voter needs enough links to win the election. It also needs more links than this node,
+// so that leadership cannot go back and forth. Without such a voter, this node keeps leading
+// and serves at least its own clients.
 func (r *reachability) guard(_ context.Context, term *leaderTerm) error {
 	n := r.node
 	blocked, ok := r.blockedLink()
@@ -63,7 +66,7 @@ func (r *reachability) guard(_ context.Context, term *leaderTerm) error {
 			break
 		}
 		err := n.yieldTo(term, l.node)
-		if errors.Is(err, ErrRefused) { // something other than connectivity prevents that voter from leading
+		if errors.Is(err, ErrRefused) { // that voter cannot lead for another reason, such as a full disk
 			continue
 		}
 		if err == nil {

@@ -8,29 +8,29 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// The dated type wraps a log and reports the same term for all entries.
-type dated struct {
+// A fixedTermLog wraps a log and reports the same term for all entries.
+type fixedTermLog struct {
 	raft.LogStore
 	term uint64
 }
 
-func (d dated) GetLog(index uint64, l *raft.Log) error {
+func (d fixedTermLog) GetLog(index uint64, l *raft.Log) error {
 	err := d.LogStore.GetLog(index, l)
 	l.Term = d.term
 	return err
 }
 
-// A leader does not know the commit index until it has committed an entry in its own term. This
-// can also affect a ready leaderTerm, if Raft has lost and regained leadership before the node
-// notices.
+// A leader does not know the commit index until it has committed an entry in its own term.
+// readIndex must check this even if the leader is ready. Raft may have lost and regained
+// leadership before the node has noticed.
 func TestReadsWaitForAnEntryOfTheTerm(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, nil)
+	s := newTestNode(t, nil)
 	s.start()
 	s.accept(1, "one")
 	r, term := s.node.lead.current(), s.node.raft.CurrentTerm()
 	for of, want := range map[uint64]error{term: nil, term - 1: ErrNotLeader} {
-		cache, err := raft.NewLogCache(1, dated{s.node.wal, of})
+		cache, err := raft.NewLogCache(1, fixedTermLog{s.node.wal, of})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -8,18 +8,19 @@ import (
 	"time"
 )
 
-// A reaper removes the binds of former members and of nodes that have been unreachable for
-// Config.ReapAfter. Otherwise these binds would count towards limits, and receipts would wait
-// for them.
+// A reaper removes stale SMPP binds from the store. A bind is stale if its node has left the
+// cluster or has been unreachable for Config.ReapAfter. Stale binds would count towards the
+// bind limits and would delay receipts.
 type reaper struct {
 	node  *Node
-	awake time.Time // start of this leader's current uninterrupted run
+	awake time.Time // when this node became leader or last resumed after being suspended
 	turn  time.Time // when reap was last called
 }
 
 // reap runs periodically on the leader. It removes no binds until the leader has run for
-// ReapAfter without interruption. A new leader may have no recent pulses from healthy nodes.
-// The same is true after a SIGSTOP or after the machine was suspended.
+// ReapAfter without interruption. Before that, a healthy node could look unreachable just
+// because it has not been polled recently. An interruption is, for example, a SIGSTOP or a
+// suspended machine.
 func (p *reaper) reap(_ context.Context, r *leaderTerm) error {
 	n := p.node
 	now := time.Now()

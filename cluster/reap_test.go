@@ -9,11 +9,11 @@ import (
 	"smppbridge/store"
 )
 
-// A leader that is new or was frozen has no recent pulses. It must not conclude that the other
-// nodes are down.
+// A leader that is new or was suspended has not polled the other nodes recently. It must not
+// conclude that they are down.
 func TestReaperHasToHaveListened(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, func(c *Config) { c.ReapAfter = time.Hour })
+	s := newTestNode(t, func(c *Config) { c.ReapAfter = time.Hour })
 	s.start()
 	eventually(t, "the cluster version", func() bool { return s.store.ClusterVersion() == store.Version })
 	for _, cmd := range []store.Command{
@@ -50,7 +50,7 @@ func TestReaperHasToHaveListened(t *testing.T) {
 func TestEarlierProgramDoesNotStart(t *testing.T) {
 	t.Parallel()
 	version := uint64(store.Version)
-	s := newSite(t, func(c *Config) { c.Version = version })
+	s := newTestNode(t, func(c *Config) { c.Version = version })
 	s.start()
 	eventually(t, "the cluster version", func() bool { return s.store.ClusterVersion() == store.Version })
 	s.stop()

@@ -19,7 +19,7 @@ var ErrNothingToRecover = errors.New("nothing to recover")
 
 // A RecoverReport says what Recover has found and done.
 type RecoverReport struct {
-	NodeID string // the only member of the new epoch
+	NodeID string // the only member of the recovered cluster
 
 	Backup    bool     // there is a state file but no log
 	ClusterID string   // "" if the cluster never got an id
@@ -30,9 +30,9 @@ type RecoverReport struct {
 	Replayed  int      // number of log entries that were missing from the state file
 	Clock     int64    // time of the last entry applied, Unix ms
 
-	Index, Term uint64        // position of the entry that begins the new epoch
-	Epoch       uint64        // epoch of the new cluster
-	Lineage     store.Lineage // lineage of the new cluster; PlanRecovery leaves it zero
+	Index, Term uint64        // log position at which the recovered cluster begins
+	Epoch       uint64        // counter that each recovery increments
+	Lineage     store.Lineage // random value that identifies this recovery; PlanRecovery leaves it zero
 	Leap        uint64        // how many message numbers are skipped
 	Uncertain   uint64        // messages that may or may not have been sent
 }
@@ -47,12 +47,13 @@ func PlanRecovery(cfg Config, st *store.Store) (RecoverReport, error) {
 // is permanently lost, or to restore a backup (a state file and an empty Dir). The node must be
 // stopped. The store st stays open.
 //
-// The new cluster has a new epoch and a new lineage. So it refuses all other nodes of the old
-// cluster, even if they were recovered too. Delete their data and join them again.
+// The new cluster gets a new identity (see RecoverReport.Epoch and Lineage). So it refuses all
+// other nodes of the old cluster, even if they were recovered too. Delete their data and join
+// them again.
 //
 // Recover applies all entries of the node's log, because the lost majority may have committed
-// any of them. The lost nodes may also have sent some of the stored messages. So Recover then
-// applies a store.Recover command, which has these messages checked before they are sent again.
+// any of them. The lost nodes may also have sent some of the stored messages. So Recover marks
+// these messages as uncertain, and they are checked before they are sent again.
 //
 // After a crash, call Recover again. If the first call had finished, Recover returns
 // ErrNothingToRecover, and the node can be started.
@@ -131,13 +132,13 @@ func (r *recovery) look() (err error) {
 
 // decodeConfiguration is like raft.DecodeConfiguration, but returns an error instead of
 // panicking.
-func decodeConfiguration(octets []byte) (conf raft.Configuration, err error) {
+func decodeConfiguration(encoded []byte) (conf raft.Configuration, err error) {
 	defer func() {
 		if p := recover(); p != nil {
 			err = fmt.Errorf("raft's configuration: %v", p)
 		}
 	}()
-	return raft.DecodeConfiguration(octets), nil
+	return raft.DecodeConfiguration(encoded), nil
 }
 
 // check refuses the data of another node. It also refuses a single-node cluster, which needs no
@@ -172,11 +173,11 @@ func (r *recovery) carryOut() error {
 	if err := r.wal.SetUint64([]byte(currentTermKey), r.report.Term); err != nil {
 		return err
 	}
-	record, err := json.Marshal(standingRecord{Owner: r.cfg.NodeID}) // the other fields describe the old cluster
+	record, err := json.Marshal(guardRecord{Owner: r.cfg.NodeID}) // reset the other fields, which describe the old cluster
 	if err != nil {
 		return err
 	}
-	if err := r.wal.Set([]byte(standingKey), record); err != nil {
+	if err := r.wal.Set([]byte(guardKey), record); err != nil {
 		return err
 	}
 	r.cfg.step(stepTerm)
@@ -244,7 +245,7 @@ func (r *recovery) beginEpoch() error {
 	at := max(now.UnixMilli(), r.store.Clock())
 	cmd := &store.Recover{Leap: rep.Leap, DueAt: at + r.cfg.ResolveDelay.Milliseconds(), Lineage: newLineage()}
 	var entries []store.Entry
-	if need := store.Since(cmd); need > r.store.ClusterVersion() { // safe, because the old nodes are no longer members
+	if need := store.Since(cmd); need > r.store.ClusterVersion() { // raising the version is safe, because the old nodes are no longer members
 		raise := store.Encode(at, &store.Raise{Version: need})
 		entries = append(entries, store.Entry{Index: rep.Index, Term: rep.Term, Command: raise})
 		rep.Index++
@@ -272,14 +273,14 @@ func newLineage() (l store.Lineage) {
 
 // A recovery skips message numbers that the lost nodes may have used. It skips leapPerMilli
 // numbers per millisecond since the state file's last entry. That is far more than a cluster
-// can use. The maximum is mostLeap, because a larger step could repeat an old message_id of 8
+// can use. The maximum is maxLeap, because a larger step could repeat an old message_id of 8
 // or 10 digits.
 const (
 	leapPerMilli = 100
-	leastLeap    = 1 << 24
-	mostLeap     = 1 << 31
+	minLeap      = 1 << 24
+	maxLeap      = 1 << 31
 )
 
 func leap(age time.Duration) uint64 {
-	return uint64(min(max(age.Milliseconds()*leapPerMilli, leastLeap), mostLeap))
+	return uint64(min(max(age.Milliseconds()*leapPerMilli, minLeap), maxLeap))
 }

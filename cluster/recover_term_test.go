@@ -11,8 +11,8 @@ import (
 // node's current term may be higher.
 func TestPlanNamesTheTermOfTheLastEntry(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, nil)
-	widow(t, s)
+	s := newTestNode(t, nil)
+	makeSoleSurvivor(t, s)
 	wal := reopenLog(t, s)
 	last, err := wal.LastIndex()
 	if err := errors.Join(err, wal.SetUint64([]byte(currentTermKey), 90),

@@ -19,9 +19,9 @@ import (
 	"smppbridge/store"
 )
 
-// widow makes a stopped node look like the only survivor of three nodes. Its log has entries
+// makeSoleSurvivor makes a stopped node look like the only survivor of three nodes. Its log has entries
 // that the state file lacks, as after a power loss.
-func widow(t *testing.T, s *site) (acked uint64) {
+func makeSoleSurvivor(t *testing.T, s *testNode) (acked uint64) {
 	t.Helper()
 	s.start()
 	s.accepts(1, 20)
@@ -49,7 +49,7 @@ func widow(t *testing.T, s *site) (acked uint64) {
 	return 120
 }
 
-func reopenLog(t *testing.T, s *site) *raftlog.Log {
+func reopenLog(t *testing.T, s *testNode) *raftlog.Log {
 	t.Helper()
 	l, err := raftlog.Open(s.config().withDefaults().logOptions(raftlog.NewFault(nil)))
 	if err != nil {
@@ -59,7 +59,7 @@ func reopenLog(t *testing.T, s *site) *raftlog.Log {
 }
 
 // recovers calls Recover as the daemon does.
-func (s *site) recovers() (RecoverReport, error) {
+func (s *testNode) recovers() (RecoverReport, error) {
 	s.t.Helper()
 	s.openStore()
 	rep, err := Recover(s.config(), s.store)
@@ -74,8 +74,8 @@ func (s *site) recovers() (RecoverReport, error) {
 // that may have been sent become uncertain.
 func TestRecover(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, nil)
-	acked := widow(t, s)
+	s := newTestNode(t, nil)
+	acked := makeSoleSurvivor(t, s)
 	s.openStore()
 	plan, err := PlanRecovery(s.config(), s.store)
 	index, term := s.store.Applied()
@@ -89,7 +89,7 @@ func TestRecover(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if rep.Epoch != 2 || rep.Index < plan.Index || rep.Term <= term || rep.Uncertain != acked || rep.Leap < leastLeap ||
+	if rep.Epoch != 2 || rep.Index < plan.Index || rep.Term <= term || rep.Uncertain != acked || rep.Leap < minLeap ||
 		rep.Backup || !slices.Equal(rep.Members, []string{"n1", "n2", "n3"}) {
 		t.Errorf("unexpected report %+v for plan %+v", rep, plan)
 	}
@@ -110,7 +110,7 @@ func TestRecover(t *testing.T) {
 
 // checkRecovered checks a node after its first recovery. Each acknowledged message must be
 // stored once, with state uncertain and the Held flag.
-func checkRecovered(t *testing.T, s *site, acked uint64) {
+func checkRecovered(t *testing.T, s *testNode, acked uint64) {
 	t.Helper()
 	s.check(1, acked)
 	for n := store.Number(1); uint64(n) <= acked; n++ {
@@ -158,8 +158,8 @@ func dieAt(place string) func(string) {
 func TestRecoverKilledAtEachStep(t *testing.T) {
 	for _, at := range []string{stepReplayed, stepTerm, stepEpoch, stepEmptied} {
 		t.Run(at, func(t *testing.T) {
-			s := newSite(t, nil)
-			acked := widow(t, s)
+			s := newTestNode(t, nil)
+			acked := makeSoleSurvivor(t, s)
 			cmd := exec.Command(os.Args[0], "-test.run=^$")
 			cmd.Env = append(os.Environ(), recoverDir+"="+s.dir, recoverAt+"="+at)
 			out, err := cmd.CombinedOutput()
@@ -169,7 +169,7 @@ func TestRecoverKilledAtEachStep(t *testing.T) {
 			begun := at == stepEpoch || at == stepEmptied
 			_, err = s.recovers()
 			if begun != errors.Is(err, ErrNothingToRecover) || !begun && err != nil {
-				t.Fatalf("second Recover = %v, want ErrNothingToRecover = %v", err, begun)
+				t.Fatalf("second Recover returned %v (ErrNothingToRecover expected: %v)", err, begun)
 			}
 			s.start()
 			checkRecovered(t, s, acked)
@@ -181,7 +181,7 @@ func TestRecoverKilledAtEachStep(t *testing.T) {
 // A backup is a state file without a log.
 func TestRecoverOfBackup(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, nil)
+	s := newTestNode(t, nil)
 	s.start()
 	s.accepts(1, 20)
 	backup := filepath.Join(t.TempDir(), "backup")
@@ -189,7 +189,7 @@ func TestRecoverOfBackup(t *testing.T) {
 	s.accepts(21, 30)
 	id := s.store.ClusterID()
 
-	to := newSite(t, func(c *Config) { c.NodeID = "n1" })
+	to := newTestNode(t, func(c *Config) { c.NodeID = "n1" })
 	to.openStore()
 	if err := to.store.RestoreFile(backup); err != nil {
 		t.Fatal(err)
@@ -218,11 +218,11 @@ func TestRecoverOfBackup(t *testing.T) {
 // remedy: the state file can be recovered without the log.
 func TestRecoverOfADivergedNode(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, nil)
+	s := newTestNode(t, nil)
 	s.start()
 	eventually(t, "the cluster version", func() bool { return s.store.ClusterVersion() == store.Version })
 	s.stop()
-	acked := widow(t, s)
+	acked := makeSoleSurvivor(t, s)
 	l := reopenLog(t, s)
 	last, _ := l.LastIndex()
 	term, _ := l.GetUint64([]byte(currentTermKey))
@@ -270,12 +270,12 @@ func saveSnapshot(t *testing.T, st *store.Store, to string) {
 func TestRecoverRefuses(t *testing.T) {
 	t.Parallel()
 	t.Run("nothing there", func(t *testing.T) {
-		if _, err := newSite(t, nil).recovers(); !errors.Is(err, ErrNothingToRecover) {
+		if _, err := newTestNode(t, nil).recovers(); !errors.Is(err, ErrNothingToRecover) {
 			t.Errorf("Recover = %v, want ErrNothingToRecover", err)
 		}
 	})
 	t.Run("a cluster of one", func(t *testing.T) {
-		s := newSite(t, nil)
+		s := newTestNode(t, nil)
 		s.start()
 		s.accepts(1, 3)
 		s.stop()
@@ -286,7 +286,7 @@ func TestRecoverRefuses(t *testing.T) {
 		s.check(1, 3)
 	})
 	t.Run("a node that runs", func(t *testing.T) {
-		s := newSite(t, nil)
+		s := newTestNode(t, nil)
 		s.start()
 		if _, err := Recover(s.config(), s.store); !errors.Is(err, errInUse) {
 			t.Errorf("Recover = %v, want errInUse", err)
@@ -294,16 +294,16 @@ func TestRecoverRefuses(t *testing.T) {
 		s.accepts(1, 3)
 	})
 	t.Run("another node's data", func(t *testing.T) {
-		s := newSite(t, nil)
-		widow(t, s)
+		s := newTestNode(t, nil)
+		makeSoleSurvivor(t, s)
 		s.tune = func(c *Config) { c.NodeID = "n9" }
 		if _, err := s.recovers(); err == nil || !strings.Contains(err.Error(), "node_id") {
 			t.Errorf("Recover = %v, want an error that names node_id", err)
 		}
 	})
 	t.Run("a gap between file and log", func(t *testing.T) {
-		s := newSite(t, nil)
-		widow(t, s)
+		s := newTestNode(t, nil)
+		makeSoleSurvivor(t, s)
 		if err := os.Remove(s.file()); err != nil {
 			t.Fatal(err)
 		}
@@ -322,7 +322,7 @@ func TestRecoverRefuses(t *testing.T) {
 // that short message ids repeat.
 func TestLeap(t *testing.T) {
 	for age, want := range map[time.Duration]uint64{
-		-time.Hour: leastLeap, time.Minute: leastLeap, time.Hour: 360_000_000, 24 * time.Hour * 365: mostLeap,
+		-time.Hour: minLeap, time.Minute: minLeap, time.Hour: 360_000_000, 24 * time.Hour * 365: maxLeap,
 	} {
 		if got := leap(age); got != want {
 			t.Errorf("leap(%v) = %d, want %d", age, got, want)

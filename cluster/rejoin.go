@@ -21,12 +21,12 @@ type instance struct {
 }
 
 // answerInstance is the Handler of subjectInstance.
-func (s *standing) answerInstance(context.Context, string, []byte) ([]byte, error) {
+func (s *dataGuard) answerInstance(context.Context, string, []byte) ([]byte, error) {
 	return appendField([]byte{byte(s.own())}, s.run), nil
 }
 
 // askAt sends one request to the given node at addr.
-func (s *standing) askAt(ctx context.Context, id, addr, subject string, request []byte) ([]byte, error) {
+func (s *dataGuard) askAt(ctx context.Context, id, addr, subject string, request []byte) ([]byte, error) {
 	ctx, cancel := context.WithTimeout(ctx, probeTimeout)
 	defer cancel()
 	return s.node.mesh.AskAt(ctx, id, addr, subject, request)
@@ -34,20 +34,20 @@ func (s *standing) askAt(ctx context.Context, id, addr, subject string, request 
 
 // instanceAt queries which process runs the given node at addr. It returns the zero value on
 // failure.
-func (s *standing) instanceAt(ctx context.Context, id, addr string) instance {
+func (s *dataGuard) instanceAt(ctx context.Context, id, addr string) instance {
 	answer, err := s.askAt(ctx, id, addr, subjectInstance, nil)
 	if err != nil {
 		return instance{}
 	}
 	f := fields{b: answer}
-	return instance{data: condition(f.octet()), run: f.text()}
+	return instance{data: condition(f.nextByte()), run: f.text()}
 }
 
 var errMoved = errors.New("the node was joined at another address")
 
 // rejoin handles a join of an existing member. The member may have a new address, may have lost
 // data, or both.
-func (s *standing) rejoin(ctx context.Context, was raft.Server, addr string) error {
+func (s *dataGuard) rejoin(ctx context.Context, was raft.Server, addr string) error {
 	n, id, moved := s.node, string(was.ID), string(was.Address) != addr
 	if !moved && id == n.cfg.NodeID {
 		return nil
@@ -77,18 +77,18 @@ func (s *standing) rejoin(ctx context.Context, was raft.Server, addr string) err
 		n.mesh.Hangup(id, errMoved) // Raft would keep sending entries to the old address
 	}
 	n.log.Info("node joined", "node", id, "addr", addr, "was", string(was.Address))
-	n.peers.hurry()
+	n.peers.trigger()
 	return nil
 }
 
 // demote turns a member that has lost data into a non-voter. The member is admitted on the next
 // connection. Node.promote makes it a voter again when it has caught up.
-func (s *standing) demote(ctx context.Context, id string) error {
+func (s *dataGuard) demote(ctx context.Context, id string) error {
 	n := s.node
 	if _, err := n.verifyLeader(ctx); err != nil { // the other voters must form a majority without this member
 		return err
 	}
-	n.peers.done(id, &peerState{}) // its last pulse describes the lost data
+	n.peers.done(id, &peerState{}) // forget the member's last status, which describes the lost data
 	if err := n.await(ctx, n.raft.DemoteVoter(raft.ServerID(id), 0, n.cfg.EnqueueTimeout)); err != nil {
 		return err
 	}
@@ -99,11 +99,11 @@ func (s *standing) demote(ctx context.Context, id string) error {
 // refuseDuplicate refuses a member's new address if a different process with the same id still
 // answers at the old address. If neither process supports subjectInstance, they cannot be
 // distinguished. In that case Node.rejoin disconnects the process at the old address.
-func (s *standing) refuseDuplicate(ctx context.Context, was raft.Server, addr string, joiner instance) error {
+func (s *dataGuard) refuseDuplicate(ctx context.Context, was raft.Server, addr string, joiner instance) error {
 	id, old := string(was.ID), string(was.Address)
 	first := instance{run: s.run}
 	if id != s.node.cfg.NodeID {
-		if _, err := s.askAt(ctx, id, old, subjectPulse, nil); err != nil {
+		if _, err := s.askAt(ctx, id, old, subjectStatus, nil); err != nil {
 			return ctx.Err()
 		}
 		first = s.instanceAt(ctx, id, old)
@@ -120,7 +120,7 @@ func (s *standing) refuseDuplicate(ctx context.Context, was raft.Server, addr st
 }
 
 // answerDuplicate is the Handler of subjectDuplicate.
-func (s *standing) answerDuplicate(_ context.Context, _ string, request []byte) ([]byte, error) {
+func (s *dataGuard) answerDuplicate(_ context.Context, _ string, request []byte) ([]byte, error) {
 	f := fields{b: request}
 	first, second := f.text(), f.text()
 	if !f.end() {
@@ -130,14 +130,14 @@ func (s *standing) answerDuplicate(_ context.Context, _ string, request []byte) 
 	return nil, nil
 }
 
-func (s *standing) logDuplicate(id, first, second string) {
+func (s *dataGuard) logDuplicate(id, first, second string) {
 	s.warn("two nodes have the same node_id: the second one is refused", id, "addr", first, "second_addr", second)
 }
 
-// rejoinLoop runs until ctx ends. On the leader, it joins outdated members again. On a node
-// without a leader, it opens new connections to exchange fresh notes. The notes reveal whether
-// a copy of this node has replaced it in the cluster.
-func (s *standing) rejoinLoop(ctx context.Context) {
+// rejoinLoop runs until ctx ends. On the leader, it rejoins members whose data is outdated. On
+// a node without a leader, it opens new connections to the other voters. Their handshakes
+// reveal whether a copy of this node has replaced it in the cluster.
+func (s *dataGuard) rejoinLoop(ctx context.Context) {
 	n := s.node
 	tick := time.NewTicker(n.cfg.PulseInterval)
 	defer tick.Stop()
@@ -152,14 +152,14 @@ func (s *standing) rejoinLoop(ctx context.Context) {
 			switch id := string(m.ID); {
 			case n.readyTerm() != nil && s.of(id) == dataOutdated:
 				s.rejoinOutdated(ctx, id)
-			case n.LeaderID() == "" && s.own() == dataIntact && s.UsesNotes() && n.peers.get(id).heardWithin(n.fresh()):
+			case n.LeaderID() == "" && s.own() == dataIntact && s.UsesNotes() && n.peers.get(id).heardWithin(n.statusMaxAge()):
 				s.instanceAt(ctx, id, string(m.Address))
 			}
 		}
 	}
 }
 
-func (s *standing) rejoinOutdated(ctx context.Context, id string) {
+func (s *dataGuard) rejoinOutdated(ctx context.Context, id string) {
 	n := s.node
 	select {
 	case n.changing <- struct{}{}:
@@ -180,7 +180,7 @@ func (s *standing) rejoinOutdated(ctx context.Context, id string) {
 }
 
 // start registers the request handlers and starts the goroutines. They run until ctx ends.
-func (s *standing) start(ctx context.Context) {
+func (s *dataGuard) start(ctx context.Context) {
 	n := s.node
 	n.Answer(subjectInstance, s.answerInstance)
 	n.Answer(subjectDuplicate, s.answerDuplicate)

@@ -2,6 +2,6 @@ package cluster
 
 import "smppbridge/cluster/mesh"
 
-// A Handler answers the requests of other nodes about one subject. Its context ends when the caller of Ask gives up, or
-// when either node stops. The type was released under this name.
+// A Handler answers one type of request from other nodes. Its context ends when the caller of
+// Ask gives up, or when either node stops. This alias exists for backward compatibility.
 type Handler = mesh.Handler

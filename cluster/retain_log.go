@@ -27,7 +27,8 @@ type logRetention struct {
 	catching  map[string]catchUp            // guarded by mu; progress of snapshot receivers, keyed by node id
 }
 
-// A snapshotHold keeps the entries after one snapshot. Raft does not say which member receives it.
+// A snapshotHold protects the log entries after one snapshot from deletion. It has no node id,
+// because Raft does not say which member receives the snapshot.
 type snapshotHold struct {
 	index   uint64    // the receiver will need the term of this entry, and all later entries
 	touched time.Time // when the transfer began or ended
@@ -95,7 +96,7 @@ func (h *logRetention) neededFrom(members []memberProgress, first, cut uint64, n
 		}
 	}
 	for _, m := range members {
-		if h.catchingUp(m, cut, now) && m.applied >= first { // a member that lags more needs a new snapshot anyway
+		if h.catchingUp(m, cut, now) && m.applied >= first { // if its next entries are already deleted, the member needs a new snapshot anyway
 			low(m.applied)
 		}
 	}
@@ -126,8 +127,8 @@ func (n *Node) logNeededFrom(first, cut uint64) (index uint64, ok bool) {
 	var members []memberProgress
 	for _, s := range n.servers() {
 		p := n.peers.get(string(s.ID))
-		if string(s.ID) != n.cfg.NodeID && p.heardWithin(n.fresh()) {
-			members = append(members, memberProgress{string(s.ID), p.pulse.applied})
+		if string(s.ID) != n.cfg.NodeID && p.heardWithin(n.statusMaxAge()) {
+			members = append(members, memberProgress{string(s.ID), p.status.applied})
 		}
 	}
 	return n.snaps.retention.neededFrom(members, first, cut, time.Now())

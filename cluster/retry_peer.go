@@ -26,7 +26,7 @@ type unreachablePeers struct {
 // retryCheckInterval is how often a blocked request checks whether to give up.
 const retryCheckInterval = 100 * time.Millisecond
 
-var errPeerAway = errors.New("the peer stayed unreachable while this node led")
+var errPeerUnreachable = errors.New("the peer stayed unreachable while this node led")
 
 func newUnreachablePeers(abandoned func(id raft.ServerID, term uint64) bool) *unreachablePeers {
 	return &unreachablePeers{abandoned: abandoned, peers: make(map[raft.ServerID]chan struct{})}
@@ -56,12 +56,12 @@ func (t raftTransport) AppendEntries(id raft.ServerID, target raft.ServerAddress
 // commits its own log up to that index. If the follower is a former leader, it could apply
 // entries that no other node has.
 func (t raftTransport) safeCommit(args *raft.AppendEntriesRequest) *raft.AppendEntriesRequest {
-	most := min(args.PrevLogEntry+uint64(len(args.Entries)), t.synced())
-	if args.LeaderCommitIndex <= most {
+	limit := min(args.PrevLogEntry+uint64(len(args.Entries)), t.synced())
+	if args.LeaderCommitIndex <= limit {
 		return args
 	}
 	safe := *args
-	safe.LeaderCommitIndex = most
+	safe.LeaderCommitIndex = limit
 	return &safe
 }
 
@@ -89,7 +89,7 @@ func (a *unreachablePeers) wait(id raft.ServerID, term uint64) error {
 		case <-tick.C:
 		}
 		if a.abandoned(id, term) {
-			return errPeerAway
+			return errPeerUnreachable
 		}
 	}
 }

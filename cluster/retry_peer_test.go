@@ -13,7 +13,7 @@ import (
 // After a failure, the next attempt waits until the peer answers a heartbeat, so Raft's backoff
 // does not grow. The wait ends early if the attempt becomes useless.
 func TestEntriesWaitForAPeerThatIsAway(t *testing.T) {
-	from, err := raft.NewTCPTransport("127.0.0.1:0", nil, 1, patience, nil)
+	from, err := raft.NewTCPTransport("127.0.0.1:0", nil, 1, waitTimeout, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -34,8 +34,8 @@ func TestEntriesWaitForAPeerThatIsAway(t *testing.T) {
 
 	wait()
 	over.Store(true)
-	if err := <-waited; !errors.Is(err, errPeerAway) {
-		t.Errorf("error of an abandoned request = %v, want errPeerAway", err)
+	if err := <-waited; !errors.Is(err, errPeerUnreachable) {
+		t.Errorf("error of an abandoned request = %v, want errPeerUnreachable", err)
 	}
 	over.Store(false)
 	wait()
@@ -62,13 +62,13 @@ func TestEntriesWaitForAPeerThatIsAway(t *testing.T) {
 // answering answers every Raft request at addr until the test ends.
 func answering(t *testing.T, addr raft.ServerAddress) {
 	t.Helper()
-	to, err := raft.NewTCPTransport(string(addr), nil, 1, patience, nil)
+	to, err := raft.NewTCPTransport(string(addr), nil, 1, waitTimeout, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
 	over := make(chan struct{})
 	t.Cleanup(func() { close(over); _ = to.Close() })
-	go func() { // ends with the test
+	go func() { // the goroutine runs until the test ends
 		for {
 			select {
 			case r := <-to.Consumer():
@@ -101,7 +101,7 @@ func TestCommitIndexIsProven(t *testing.T) {
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			got := make(chan uint64, 2)
-			from, to := heeding(t, got)
+			from, to := recordingPeer(t, got)
 			req := raft.AppendEntriesRequest{Term: 3, PrevLogEntry: tt.prev, Entries: tt.entries, LeaderCommitIndex: tt.commit}
 			tr := raftTransport{from, newUnreachablePeers(func(raft.ServerID, uint64) bool { return false }),
 				func() uint64 { return tt.synced }, nil}
@@ -128,13 +128,13 @@ func TestCommitIndexIsProven(t *testing.T) {
 	}
 }
 
-// heeding returns a transport and the address of a peer. The peer passes each received commit
+// recordingPeer returns a transport and the address of a peer. The peer passes each received commit
 // index to the channel.
-func heeding(t *testing.T, got chan<- uint64) (from *raft.NetworkTransport, to raft.ServerAddress) {
+func recordingPeer(t *testing.T, got chan<- uint64) (from *raft.NetworkTransport, to raft.ServerAddress) {
 	t.Helper()
 	pair := make([]*raft.NetworkTransport, 2)
 	for i := range pair {
-		tr, err := raft.NewTCPTransport("127.0.0.1:0", nil, 1, patience, nil)
+		tr, err := raft.NewTCPTransport("127.0.0.1:0", nil, 1, waitTimeout, nil)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -143,7 +143,7 @@ func heeding(t *testing.T, got chan<- uint64) (from *raft.NetworkTransport, to r
 	}
 	over := make(chan struct{})
 	t.Cleanup(func() { close(over) })
-	go func() { // ends with the test
+	go func() { // the goroutine runs until the test ends
 		for {
 			select {
 			case r := <-pair[1].Consumer():

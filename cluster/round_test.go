@@ -9,9 +9,10 @@ import (
 	"smppbridge/store"
 )
 
-// The gap between rounds lets proposals that arrive at different times share a round.
+// The leader passes proposals to Raft in batches, called rounds. It pauses between rounds, so
+// that more proposals can share each round.
 func TestBusyLeaderWithFollowersSpacesRounds(t *testing.T) {
-	s := newSite(t, nil)
+	s := newTestNode(t, nil)
 	s.start()
 	s.ready()
 	for _, members := range []int{1, 3} {
@@ -25,8 +26,8 @@ func TestBusyLeaderWithFollowersSpacesRounds(t *testing.T) {
 		for lane := range uint64(4) {
 			wg.Go(func() {
 				for i := range uint64(50) {
-					octets := store.Encode(0, &store.NodeUp{Node: "n9", Incarnation: 1 + lane*50 + i})
-					p, err := q.propose(t.Context(), s.node.lead.current(), octets, false)
+					encoded := store.Encode(0, &store.NodeUp{Node: "n9", Incarnation: 1 + lane*50 + i})
+					p, err := q.propose(t.Context(), s.node.lead.current(), encoded, false)
 					if err != nil {
 						t.Error(err)
 						return

@@ -90,7 +90,8 @@ func (s *snapshotStore) List() ([]*raft.SnapshotMeta, error) {
 	return []*raft.SnapshotMeta{meta}, nil
 }
 
-// fileMeta describes the state file to Raft. Each log begins with a configuration, so a file without one is damaged.
+// fileMeta describes the state file to Raft. The first entry of every log is a Raft
+// configuration, so a state file without a configuration is damaged.
 func fileMeta(index, term, confIndex uint64, conf []byte) (*raft.SnapshotMeta, error) {
 	if len(conf) == 0 {
 		return nil, fmt.Errorf("store at index %d: no raft configuration", index)
@@ -151,7 +152,7 @@ func (s *snapshotStore) openReceived(id string) (*raft.SnapshotMeta, io.ReadClos
 type snapshotSink struct {
 	store    *snapshotStore
 	snapshot receivedSnapshot
-	own      bool // set by fileSnapshot.Persist: nothing will be written
+	own      bool // true for a local snapshot, which writes no data
 	same     bool // the snapshot equals the state file, so nothing is written
 	file     *os.File
 	unsynced int // bytes written since the last sync

@@ -18,7 +18,7 @@ import (
 // can install it.
 func TestFileIsTheSnapshot(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, nil)
+	s := newTestNode(t, nil)
 	s.start()
 	s.accepts(1, 30)
 	list, err := s.node.snaps.List()
@@ -36,7 +36,7 @@ func TestFileIsTheSnapshot(t *testing.T) {
 	if i, _ := s.store.Applied(); i <= meta.Index {
 		t.Fatalf("applied index = %d, want above the open snapshot's index %d", i, meta.Index)
 	}
-	to := newSite(t, nil)
+	to := newTestNode(t, nil)
 	to.openStore()
 	f := newFSM(to.store, raftlog.NewFault(nil), func(string) {})
 	if err := install(f, to.dir, meta, src); err != nil {
@@ -87,7 +87,7 @@ func install(f *fsm, dir string, meta *raft.SnapshotMeta, src io.Reader) error {
 // The applied index is never lowered.
 func TestOlderSnapshotIsRefused(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, nil)
+	s := newTestNode(t, nil)
 	s.start()
 	s.accepts(1, 5)
 	meta, src, err := s.node.snaps.Open(fileID)
@@ -121,7 +121,7 @@ func TestOlderSnapshotIsRefused(t *testing.T) {
 // snapshot without installing it, and keeps its log.
 func TestSameSnapshotIsConfirmed(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, nil)
+	s := newTestNode(t, nil)
 	s.start()
 	s.accepts(1, 5)
 	meta, src, err := s.node.snaps.Open(fileID)
@@ -136,7 +136,7 @@ func TestSameSnapshotIsConfirmed(t *testing.T) {
 	}
 	first, _ := s.node.wal.FirstIndex()
 	last, _ := s.node.wal.LastIndex()
-	if err := s.node.wal.DeleteRange(first, last); err != nil { // as Raft does
+	if err := s.node.wal.DeleteRange(first, last); err != nil { // Raft makes this call after each received snapshot
 		t.Fatal(err)
 	}
 	if got, _ := s.node.wal.LastIndex(); got != last || s.node.fsm.restores.Load() != 0 {
@@ -157,7 +157,7 @@ func TestSameSnapshotIsConfirmed(t *testing.T) {
 // Raft may ask the node to restore its own state file.
 func TestOwnFileRestoresToItself(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, nil)
+	s := newTestNode(t, nil)
 	s.start()
 	s.accepts(1, 5)
 	index, _ := s.store.Applied()
@@ -180,7 +180,7 @@ func TestOwnFileRestoresToItself(t *testing.T) {
 // The received data is not a valid state file.
 func TestDamagedSnapshotIsFatal(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, nil)
+	s := newTestNode(t, nil)
 	s.start()
 	s.accepts(1, 5)
 	meta, src, err := s.node.snaps.Open(fileID)
@@ -190,7 +190,7 @@ func TestDamagedSnapshotIsFatal(t *testing.T) {
 	if err := src.Close(); err != nil {
 		t.Fatal(err)
 	}
-	to := newSite(t, nil)
+	to := newTestNode(t, nil)
 	to.openStore()
 	f := newFSM(to.store, raftlog.NewFault(nil), func(string) {})
 	damaged := *meta
@@ -207,7 +207,7 @@ func TestDamagedSnapshotIsFatal(t *testing.T) {
 
 func TestEmptySnapshotIsRefused(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, nil)
+	s := newTestNode(t, nil)
 	s.openStore()
 	snaps, err := newSnapshotStore(s.store, filepath.Join(s.dir, "received"))
 	if err != nil {
@@ -231,7 +231,7 @@ func TestEmptySnapshotIsRefused(t *testing.T) {
 // This simulates a crash while a snapshot was being received.
 func TestReceivedLeftoversAreRemoved(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, nil)
+	s := newTestNode(t, nil)
 	dir := s.config().receivedDir()
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		t.Fatal(err)

@@ -14,15 +14,15 @@ type stamper struct {
 }
 
 // stamp sets p's timestamp. It reads the store's clock only at the start of a term. Later in
-// the term that clock could be outdated, because a Rewind may be in the log but not yet
-// applied.
+// the term, a Rewind command may be in the log but not yet applied. The store's clock would
+// then still show the wrong time.
 func (s *stamper) stamp(p *proposal, st *store.Store, now time.Time) {
 	if p.term != s.term {
 		s.term, s.last = p.term, st.Clock()
 	}
 	s.last = max(s.last, now.UnixMilli())
-	stamp(p.octets, s.last)
-	if store.Kind(p.octets[stampAt-1]) == store.KindRewind {
+	stamp(p.encoded, s.last)
+	if store.Kind(p.encoded[stampAt-1]) == store.KindRewind {
 		s.last = 0
 	}
 }
@@ -31,6 +31,6 @@ func (s *stamper) stamp(p *proposal, st *store.Store, now time.Time) {
 const stampAt = 2
 
 // stamp writes the leader's time into an encoded command.
-func stamp(octets []byte, at int64) {
-	binary.BigEndian.PutUint64(octets[stampAt:], uint64(at))
+func stamp(encoded []byte, at int64) {
+	binary.BigEndian.PutUint64(encoded[stampAt:], uint64(at))
 }

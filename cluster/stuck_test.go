@@ -14,7 +14,7 @@ import (
 // The node in this test has no proposal and no log write, like an idle follower.
 func TestHangingCommitOfAFollowerIsReported(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, nil)
+	s := newTestNode(t, nil)
 	s.openStore()
 	store.ReportSteps(s.store, false, func(*store.StepBatch) error {
 		time.Sleep(time.Hour) // delays the commit, in fake time

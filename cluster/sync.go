@@ -183,10 +183,10 @@ func (n *Node) reachable(l raft.Log) (uint64, error) {
 	}
 }
 
-// A progress wakes callers when the store has committed something.
+// A progress value wakes waiting callers after each commit of the store.
 type progress struct {
 	waiting atomic.Int32
-	hurry   chan struct{} // capacity 1: signals that a caller has begun to wait
+	trigger chan struct{} // capacity 1: signals that a caller has begun to wait
 
 	mu      sync.Mutex
 	changed chan struct{} // guarded by mu; closed and replaced when something was committed
@@ -202,7 +202,7 @@ func (p *progress) observe() <-chan struct{} {
 	return p.changed
 }
 
-// wake is called after each commit.
+// wake notifies the waiting callers. It is called after each commit.
 func (p *progress) wake() {
 	if p.waiting.Load() == 0 {
 		return
@@ -221,7 +221,7 @@ func (p *progress) wait(ctx context.Context, reached func() bool) error {
 	p.waiting.Add(1)
 	defer p.waiting.Add(-1)
 	select {
-	case p.hurry <- struct{}{}:
+	case p.trigger <- struct{}{}:
 	default:
 	}
 	for {
@@ -237,9 +237,9 @@ func (p *progress) wait(ctx context.Context, reached func() bool) error {
 	}
 }
 
-// A lease holds the last time at which this node was known to be part of a majority with a
-// leader. It uses the time of the request, not of the answer. Otherwise a process that resumes
-// after a freeze could extend its lease with old answers.
+// A lease records when this node last confirmed its contact with a leader that has a majority.
+// It stores the time of the request, not of the answer. Otherwise a suspended process could
+// resume and extend its lease with old answers.
 type lease struct{ at atomic.Pointer[time.Time] }
 
 func (l *lease) renew(at time.Time) { l.at.Store(&at) }
@@ -257,9 +257,9 @@ func (l *lease) age() time.Duration {
 // leader has not removed this node's binds.
 func (n *Node) InTouch() bool { return n.lease.age() < n.cfg.ReapAfter/3 }
 
-// keepTouch renews the lease every ReapAfter/12 and whenever the leader changes. It runs until
+// leaseLoop renews the lease every ReapAfter/12 and whenever the leader changes. It runs until
 // ctx ends.
-func (n *Node) keepTouch(ctx context.Context) {
+func (n *Node) leaseLoop(ctx context.Context) {
 	for {
 		seen := n.viewLeader()
 		if err := n.touch(ctx, seen); err != nil && ctx.Err() == nil {
@@ -302,15 +302,15 @@ func (n *Node) touch(ctx context.Context, seen leaderView) error {
 }
 
 // answerLease tells a follower the age of the leader's lease. The follower then assumes that
-// its binds are safe for ReapAfter/3. So answerLease returns an error if the reaper could
-// remove the binds sooner. This happens if the follower can send requests but does not answer
-// the leader's polls.
+// the leader will keep its SMPP binds for at least ReapAfter/3. So answerLease returns an error
+// if the leader could remove the binds sooner. This happens if the follower can send requests
+// but does not answer the leader's polls.
 func (n *Node) answerLease(_ context.Context, from string, _ []byte) ([]byte, error) {
 	if n.lead.current() == nil {
 		return nil, ErrNotLeader
 	}
 	if from != n.cfg.NodeID && !n.peers.get(from).heardWithin(n.cfg.ReapAfter-n.cfg.ReapAfter/3) {
-		n.peers.hurry()
+		n.peers.trigger()
 		return nil, fmt.Errorf("node %s does not answer the leader", from)
 	}
 	age := n.lease.age()

@@ -21,7 +21,7 @@ func TestSyncSeesWhatWasAnswered(t *testing.T) {
 	c.LeaderOf((old+1)%3, (old+2)%3)
 	c.Start(old)
 	for i := range 3 {
-		if err := c.Node(i).Sync(patient(t)); err != nil { // the log ends with Raft's own entries
+		if err := c.Node(i).Sync(timeoutContext(t)); err != nil { // the log ends with Raft's own entries
 			t.Errorf("n%d: %v", i+1, err)
 		}
 	}
@@ -35,7 +35,7 @@ func TestSyncSeesWhatWasAnswered(t *testing.T) {
 					text := fmt.Sprintf("%s message %d", name, seq)
 					n := number(t, c.ProposeOn(i, acceptCommand(name, seq, text)))
 					j := (i + int(seq)) % 3
-					if err := c.Node(j).Sync(patient(t)); err != nil {
+					if err := c.Node(j).Sync(timeoutContext(t)); err != nil {
 						t.Errorf("sync on n%d: %v", j+1, err)
 						return
 					}
@@ -53,7 +53,7 @@ func TestSyncSeesWhatWasAnswered(t *testing.T) {
 // node's binds and send receipts elsewhere. InTouch must become false before that.
 func TestOnlyWhoAnswersIsInTouch(t *testing.T) {
 	t.Parallel()
-	c := clustertest.New(t, 3, quick)
+	c := clustertest.New(t, 3, fastPolling)
 	leader := c.LeaderOf(0, 1, 2)
 	deaf := (leader + 1) % 3
 	openBind(c, c.Peer(deaf).ID)
@@ -76,14 +76,14 @@ func TestSyncNeedsAMajority(t *testing.T) {
 	c := clustertest.New(t, 3, nil)
 	old := c.LeaderOf(0, 1, 2)
 	c.Isolate(old, clustertest.Drop)
-	ctx, cancel := context.WithTimeout(context.Background(), short)
+	ctx, cancel := context.WithTimeout(context.Background(), shortTimeout)
 	defer cancel()
 	if err := c.Node(old).Sync(ctx); !errors.Is(err, context.DeadlineExceeded) {
 		t.Errorf("sync on an isolated leader: %v, want a timeout", err)
 	}
 	leader := c.LeaderOf((old+1)%3, (old+2)%3)
 	n := number(t, c.ProposeOn(leader, acceptCommand("x", 1, "later")))
-	ctx, cancel = context.WithTimeout(context.Background(), patience)
+	ctx, cancel = context.WithTimeout(context.Background(), waitTimeout)
 	defer cancel()
 	synced := make(chan error, 1)
 	go func() { synced <- c.Node(old).Sync(ctx) }()

@@ -42,13 +42,13 @@ func (d *slowDisk) hold() (release func()) {
 // both followers.
 func withSlowDisks(t *testing.T, tune func(*cluster.Config)) (c *clustertest.Cluster, disks *[3]slowDisk, leader, a, b int) {
 	disks = new([3]slowDisk)
-	c = led(t, func(cfg *cluster.Config) {
+	c = startWithLeader(t, func(cfg *cluster.Config) {
 		tune(cfg)
 		cfg.MarkInterval = time.Hour // only the test proposes commands
 		cfg.BeforeAppend(disks[cfg.NodeID[1]-'1'].append)
 	})
 	leader = c.Leader()
-	awaitVersion(t, c.Store(leader), store.Version) // the leader proposes a Raise once all nodes have answered
+	awaitVersion(t, c.Store(leader), store.Version) // wait for the leader's own command that raises the version
 	c.Propose(acceptText(1))
 	c.Agree()
 	return c, disks, leader, (leader + 1) % 3, (leader + 2) % 3
@@ -63,20 +63,21 @@ func acceptText(seq uint64) store.Command {
 func proposed(t *testing.T, node *cluster.Node) <-chan error {
 	answer := make(chan error, 1)
 	go func() { // ends at the latest when the context times out
-		_, err := node.Propose(patient(t), acceptText(2))
+		_, err := node.Propose(timeoutContext(t), acceptText(2))
 		answer <- err
 	}()
 	return answer
 }
 
-// commitNotices is long enough for many commit notices to reach the followers.
+// commitNotices is long enough for the leader to send its commit index to the followers many
+// times.
 const commitNotices = 200 * time.Millisecond
 
 // Followers may store an entry before the leader's disk does. Until its own write ends, the
 // leader neither answers the proposer nor announces the commit.
 func TestLeadersDiskIsWaitedFor(t *testing.T) {
 	t.Parallel()
-	c, disks, leader, a, b := withSlowDisks(t, steady)
+	c, disks, leader, a, b := withSlowDisks(t, stableLeader)
 	before := c.Node(leader).Figures()
 	release := disks[leader].hold()
 	defer release()
@@ -95,7 +96,7 @@ func TestLeadersDiskIsWaitedFor(t *testing.T) {
 		t.Fatalf("Propose returned %v before the entry was on the leader's disk", err)
 	default:
 	}
-	if err := c.Node(leader).Sync(patient(t)); err != nil { // Sync does not wait for the unanswered entry
+	if err := c.Node(leader).Sync(timeoutContext(t)); err != nil { // Sync does not wait for the unanswered entry
 		t.Errorf("sync: %v", err)
 	}
 	release()
@@ -109,7 +110,7 @@ func TestLeadersDiskIsWaitedFor(t *testing.T) {
 // it is not enough.
 func TestFollowersDiskIsWaitedFor(t *testing.T) {
 	t.Parallel()
-	c, disks, leader, a, b := withSlowDisks(t, steady)
+	c, disks, leader, a, b := withSlowDisks(t, stableLeader)
 	before := c.Node(leader).Figures()
 	c.Isolate(b, clustertest.Reset)
 	release := disks[a].hold()
@@ -138,7 +139,7 @@ func TestFollowersDiskIsWaitedFor(t *testing.T) {
 // entry without applying it.
 func TestLeaderLosesItsTail(t *testing.T) {
 	t.Parallel()
-	c, disks, leader, a, b := withSlowDisks(t, quick)
+	c, disks, leader, a, b := withSlowDisks(t, fastPolling)
 	before := c.Node(leader).Figures()
 	c.Isolate(b, clustertest.Reset)
 	release := disks[leader].hold()

@@ -12,8 +12,8 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// maxBehind is the maximum lag, in entries, of a node that becomes a voter or the leader.
-const maxBehind = 1000
+// maxLag is the maximum lag, in entries, of a node that becomes a voter or the leader.
+const maxLag = 1000
 
 // handOver hands leadership to the given voter. An empty id selects the most up-to-date voter.
 // handOver returns when this node no longer leads. If the transfer fails, this node keeps
@@ -55,8 +55,9 @@ func (n *Node) handOver(ctx context.Context, id string) error {
 	return errors.Join(errs...)
 }
 
-// yield hands leadership over from one of the leader's periodic tasks. It does not use the
-// task's context. A successful transfer cancels that context, so it would look like a failure.
+// yield hands leadership over. The leader's periodic tasks call it. It does not use the task's
+// context, because a successful transfer cancels that context and would then look like a
+// failure.
 //
 // yield also returns if the node stops, because Raft 1.7.3 never completes a transfer after its
 // shutdown.
@@ -66,7 +67,7 @@ func (n *Node) yield(r *leaderTerm) error { return n.yieldTo(r, "") }
 func (n *Node) yieldTo(r *leaderTerm, id string) error {
 	ctx, cancel := context.WithCancel(context.Background())
 	defer cancel()
-	go func() { // ends with ctx
+	go func() { // the goroutine ends when ctx ends
 		select {
 		case <-n.queue.stopping:
 			cancel()
@@ -93,18 +94,18 @@ func (n *Node) successors(ctx context.Context, id string) ([]raft.Server, error)
 		return nil, refused("there is no other voter")
 	}
 	asked := n.askSuccessors(ctx, others)
-	view := n.lookAtClocks()
+	view := n.compareWithVoters()
 	own, _ := n.store.Applied()
 	var fit []raft.Server
 	var errs []error
-	applied := make(map[raft.ServerID]uint64) // not read from n.peers, which a late answer may overwrite
+	applied := make(map[raft.ServerID]uint64) // a local copy, because n.peers can change during the sort
 	for i, s := range others {
 		switch p, objection := asked[i], n.reach.objection(string(s.ID)); {
 		case p.heard.IsZero():
 			errs = append(errs, fmt.Errorf("%s does not answer", s.ID))
-		case p.pulse.applied+maxBehind < own:
-			errs = append(errs, fmt.Errorf("%s is %d entries behind", s.ID, own-p.pulse.applied))
-		case p.pulse.full:
+		case p.status.applied+maxLag < own:
+			errs = append(errs, fmt.Errorf("%s is %d entries behind", s.ID, own-p.status.applied))
+		case p.status.full:
 			errs = append(errs, fmt.Errorf("the disk of %s is nearly full", s.ID))
 		case !n.clockAgrees(p, view):
 			errs = append(errs, fmt.Errorf("the clock of %s is off", s.ID))
@@ -112,7 +113,7 @@ func (n *Node) successors(ctx context.Context, id string) ([]raft.Server, error)
 			errs = append(errs, errors.New(objection))
 		default:
 			fit = append(fit, s)
-			applied[s.ID] = p.pulse.applied
+			applied[s.ID] = p.status.applied
 		}
 	}
 	if len(fit) == 0 {
@@ -129,13 +130,13 @@ const successorDelay = 200 * time.Millisecond
 // askSuccessors polls the voters. The result has a zero value for each voter that does not
 // answer.
 func (n *Node) askSuccessors(ctx context.Context, voters []raft.Server) []peerState {
-	ctx, cancel := context.WithTimeout(ctx, transferTry)
+	ctx, cancel := context.WithTimeout(ctx, successorTimeout)
 	defer cancel()
 	asked := make([]peerState, len(voters))
 	var wg sync.WaitGroup
 	for i, s := range voters {
 		wg.Go(func() {
-			if asked[i] = n.awaitPulse(ctx, string(s.ID)); !asked[i].heard.IsZero() {
+			if asked[i] = n.awaitStatus(ctx, string(s.ID)); !asked[i].heard.IsZero() {
 				time.AfterFunc(successorDelay, cancel)
 			}
 		})
@@ -144,11 +145,11 @@ func (n *Node) askSuccessors(ctx context.Context, voters []raft.Server) []peerSt
 	return asked
 }
 
-// awaitPulse polls a member until it answers. It retries because a node that has just restarted
+// awaitStatus polls a member until it answers. It retries because a node that has just restarted
 // may not be connected yet. It returns the zero value if ctx ends first.
-func (n *Node) awaitPulse(ctx context.Context, id string) peerState {
+func (n *Node) awaitStatus(ctx context.Context, id string) peerState {
 	for {
-		if p, err := n.askPulse(ctx, id); err == nil {
+		if p, err := n.queryStatus(ctx, id); err == nil {
 			n.peers.done(id, &p)
 			return p
 		}

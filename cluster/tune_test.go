@@ -9,31 +9,32 @@ import (
 	"smppbridge/cluster/clustertest"
 )
 
-// quick shortens the pulse interval and the durations that depend on it.
-func quick(cfg *cluster.Config) {
+// fastPolling makes the nodes poll each other more often, and shortens the durations that depend on
+// the polls.
+func fastPolling(cfg *cluster.Config) {
 	cfg.PulseInterval, cfg.MarkInterval, cfg.ReapAfter = 50*time.Millisecond, 100*time.Millisecond, 2*time.Second
 }
 
-// steady sets long timeouts, so that a short stall of the machine causes no election. Use it
+// stableLeader sets long timeouts, so that a short stall of the machine causes no election. Use it
 // for tests that need a stable leader and do not wait for a failover.
-func steady(cfg *cluster.Config) {
-	quick(cfg)
+func stableLeader(cfg *cluster.Config) {
+	fastPolling(cfg)
 	cfg.HeartbeatTimeout, cfg.ElectionTimeout, cfg.LeaderLeaseTimeout = 3*time.Second, 3*time.Second, 3*time.Second
 }
 
-// firstLeads is like the steady function, but nodes other than n1 lead only after a handover.
+// firstLeads is like stableLeader, but nodes other than n1 lead only after a handover.
 func firstLeads(cfg *cluster.Config) {
-	steady(cfg)
+	stableLeader(cfg)
 	if cfg.NodeID != "n1" {
-		cfg.HeartbeatTimeout, cfg.ElectionTimeout = 2*patience, 2*patience
+		cfg.HeartbeatTimeout, cfg.ElectionTimeout = 2*waitTimeout, 2*waitTimeout
 	}
 }
 
-// led starts three nodes and makes n1 the leader, without waiting for an election timeout.
-func led(t *testing.T, tune func(*cluster.Config)) *clustertest.Cluster {
+// startWithLeader starts three nodes and makes n1 the leader, without waiting for an election timeout.
+func startWithLeader(t *testing.T, tune func(*cluster.Config)) *clustertest.Cluster {
 	t.Helper()
 	c := clustertest.New(t, 3, tune)
-	if err := c.Node(0).Stand(); err != nil {
+	if err := c.Node(0).StartElection(); err != nil {
 		t.Fatal(err)
 	}
 	c.LeaderOf(0, 1, 2)
@@ -45,7 +46,7 @@ func led(t *testing.T, tune func(*cluster.Config)) *clustertest.Cluster {
 func handTo(t *testing.T, via *cluster.Node, id string) {
 	t.Helper()
 	clustertest.Eventually(t, "the handover to "+id, func() bool {
-		err := via.Transfer(patient(t), id)
+		err := via.Transfer(timeoutContext(t), id)
 		if err != nil && !strings.Contains(err.Error(), "does not answer") {
 			t.Fatal(err)
 		}

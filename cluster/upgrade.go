@@ -17,10 +17,10 @@ func (n *Node) raise(_ context.Context, r *leaderTerm) error {
 			continue
 		}
 		p := n.peers.get(string(s.ID))
-		if !p.heardWithin(n.fresh()) {
+		if !p.heardWithin(n.statusMaxAge()) {
 			return nil
 		}
-		lowest = min(lowest, p.pulse.version)
+		lowest = min(lowest, p.status.version)
 	}
 	if lowest <= n.store.ClusterVersion() {
 		return nil

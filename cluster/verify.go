@@ -10,13 +10,13 @@ import (
 	"smppbridge/store"
 )
 
-// An auditor compares the states of all members every Config.MarkInterval. Each node records a
-// hash of its state when it applies a Mark. The leader reads the hashes from the pulses, and
-// proposes a Verify with the majority's hash. A node with a different hash stops when it
-// applies the Verify. This includes the leader, and nodes that catch up later.
+// An auditor compares the states of all members every Config.MarkInterval. The leader proposes
+// a Mark command, which makes each node record a hash of its state. The leader polls these
+// hashes and proposes a Verify command with the majority's hash. A node with a different hash
+// stops when it applies that command. This includes the leader, and nodes that catch up later.
 type auditor struct {
 	node     *Node
-	mark     uint64    // index of the current Mark; 0 = none
+	mark     uint64    // index of the current Mark command; 0 if no comparison is running
 	at       time.Time // when the last Mark was proposed
 	compared uint64    // applied index up to which everything has been compared
 }
@@ -39,7 +39,7 @@ func (a *auditor) audit(_ context.Context, r *leaderTerm) error {
 		return fmt.Errorf("mark: %w", err)
 	}
 	a.mark, _ = n.store.Marked()
-	n.peers.hurry()
+	n.peers.trigger()
 	return nil
 }
 
@@ -55,8 +55,8 @@ func (a *auditor) countVotes(r *leaderTerm, others []raft.Server, quorum int) er
 	votes := map[uint64]int{own: 1}
 	open := 0
 	for _, s := range others {
-		if p := n.peers.get(string(s.ID)); p.pulse.mark == a.mark {
-			votes[p.pulse.hash]++
+		if p := n.peers.get(string(s.ID)); p.status.mark == a.mark {
+			votes[p.status.hash]++
 		} else {
 			open++
 		}
@@ -74,7 +74,7 @@ func (a *auditor) countVotes(r *leaderTerm, others []raft.Server, quorum int) er
 		n.undecided.Add(1)
 		n.log.Error("the nodes' states differ, and no majority agrees: stop the cluster and compare them", "index", a.mark)
 		a.mark = 0
-	case time.Since(a.at) > n.cfg.MarkInterval: // too few nodes answer
+	case time.Since(a.at) > n.cfg.MarkInterval: // give up, because too few nodes have answered
 		a.mark = 0
 	}
 	return nil
@@ -92,7 +92,7 @@ func (a *auditor) verify(r *leaderTerm, hash uint64, differ int) error {
 		return fmt.Errorf("verify: %w", err)
 	}
 	if applied, _ := n.store.Applied(); applied == mark+1 {
-		a.compared = applied // otherwise commands between Mark and Verify have not been compared
+		a.compared = applied // no command came between Mark and Verify, so the comparison covers everything
 	}
 	return nil
 }

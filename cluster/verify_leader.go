@@ -38,7 +38,7 @@ func (n *Node) verifyLeader(ctx context.Context) (term uint64, err error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	answers := make(chan error, len(others))
-	asked := term // a copy, because a return may write term while requests are still running
+	asked := term // the goroutines need a copy, because a return statement writes the named result
 	for _, id := range others {
 		if !n.mesh.Go(func() { answers <- n.askTerm(ctx, id, asked) }) {
 			return 0, ErrShutdown

@@ -10,8 +10,8 @@ import (
 	"smppbridge/store"
 )
 
-// TestMajorityOfAMark checks when the leader of three nodes proposes a Verify, depending on the
-// hashes of the other two.
+// The leader of three nodes compares their state hashes. It proposes a Verify command only if a
+// majority has the same hash.
 func TestMajorityOfAMark(t *testing.T) {
 	t.Parallel()
 	tests := []struct {
@@ -33,7 +33,7 @@ func TestMajorityOfAMark(t *testing.T) {
 	}
 	for _, test := range tests {
 		t.Run(test.name, func(t *testing.T) {
-			s := newSite(t, func(c *Config) { c.PulseInterval = time.Hour })
+			s := newTestNode(t, func(c *Config) { c.PulseInterval = time.Hour })
 			s.start()
 			eventually(t, "the cluster version", func() bool { return s.store.ClusterVersion() == store.Version })
 			n, r := s.node, s.node.lead.current()
@@ -49,7 +49,7 @@ func TestMajorityOfAMark(t *testing.T) {
 			for id, hash := range map[string]int{"n2": test.second, "n3": test.third} {
 				others = append(others, raft.Server{ID: raft.ServerID(id)})
 				if hash > 0 {
-					n.peers.done(id, &peerState{pulse: pulse{mark: mark, hash: own + uint64(hash) - 1}})
+					n.peers.done(id, &peerState{status: nodeStatus{mark: mark, hash: own + uint64(hash) - 1}})
 				}
 			}
 			n.cfg.MarkInterval = 10 * time.Hour
@@ -66,7 +66,7 @@ func TestMajorityOfAMark(t *testing.T) {
 				eventually(t, "a fatal error", func() bool { return len(s.faults()) > 0 })
 			}
 			if got := s.faults(); (len(got) == 1 && errors.Is(got[0], store.ErrDiverged)) != test.fatal {
-				t.Errorf("fatal errors = %v, want ErrDiverged = %v", got, test.fatal)
+				t.Errorf("fatal errors = %v (ErrDiverged expected: %v)", got, test.fatal)
 			}
 		})
 	}

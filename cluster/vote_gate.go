@@ -8,7 +8,7 @@ import (
 
 // mayVoteFor reports whether this node may vote for a candidate whose log ends at the given
 // position.
-func (s *standing) mayVoteFor(last position) bool {
+func (s *dataGuard) mayVoteFor(last position) bool {
 	return s.own() == dataIntact && !last.before(s.get().Floor)
 }
 
@@ -16,8 +16,8 @@ func (s *standing) mayVoteFor(last position) bool {
 // grant. Without the gate, an empty node would vote for any candidate.
 type voteGate struct {
 	raftTransport
-	standing *standing
-	passed   chan raft.RPC
+	dataGuard *dataGuard
+	passed    chan raft.RPC
 }
 
 // Consumer implements raft.Transport.
@@ -45,7 +45,7 @@ func (g voteGate) pass(stop <-chan struct{}) {
 // refuses reports whether the gate blocks a request. It answers a blocked request itself, so
 // Raft never sees that request.
 func (g voteGate) refuses(rpc raft.RPC) bool {
-	s := g.standing
+	s := g.dataGuard
 	switch req := rpc.Command.(type) {
 	case *raft.RequestPreVoteRequest:
 		if !s.mayVoteFor(position{req.LastLogIndex, req.LastLogTerm}) {
@@ -58,10 +58,11 @@ func (g voteGate) refuses(rpc raft.RPC) bool {
 			return true
 		}
 	case *raft.AppendEntriesRequest:
-		// Below cluster version 4 the leader sends no floor. Use the previous log position from
-		// its first request instead.
+		// An empty node may vote only for candidates whose log reaches a minimum position, the
+		// Floor. Below cluster version 4, the leader does not send that position. So it is
+		// taken from the leader's first request.
 		if s.own() == dataEmpty {
-			if err := s.update(func(r *standingRecord) { r.Floor = position{req.PrevLogEntry, req.PrevLogTerm} }); err != nil {
+			if err := s.update(func(r *guardRecord) { r.Floor = position{req.PrevLogEntry, req.PrevLogTerm} }); err != nil {
 				rpc.Respond(nil, err)
 				return true
 			}
@@ -80,12 +81,12 @@ var errNoOwnVote = errors.New("this node has lost data, and does not lead before
 // node that is catching up may see an old configuration in which it is the only voter.
 type gatedStable struct {
 	raft.StableStore
-	standing *standing
+	dataGuard *dataGuard
 }
 
 // Set implements raft.StableStore.
 func (g gatedStable) Set(key, value []byte) error {
-	s := g.standing
+	s := g.dataGuard
 	if string(key) == lastVoteKey && string(value) == s.node.Addr() && !s.mayVoteFor(s.logEnd()) {
 		return errNoOwnVote
 	}
@@ -94,7 +95,7 @@ func (g gatedStable) Set(key, value []byte) error {
 
 // logEnd returns the position of the last entry in the log or the state file, whichever is
 // later.
-func (s *standing) logEnd() (end position) {
+func (s *dataGuard) logEnd() (end position) {
 	end.Index, end.Term = s.node.store.Applied()
 	var e raft.Log
 	if last, err := s.node.wal.LastIndex(); err == nil && last > end.Index && s.node.wal.GetLog(last, &e) == nil {

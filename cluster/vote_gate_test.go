@@ -9,7 +9,7 @@ import (
 
 func TestDirectoryOfAnotherNodeIsRefused(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, nil)
+	s := newTestNode(t, nil)
 	s.start()
 	s.stop()
 	s.tune = func(c *Config) { c.NodeID = "n2" }
@@ -24,9 +24,9 @@ func TestDirectoryOfAnotherNodeIsRefused(t *testing.T) {
 // lists it as the only voter. It must not elect itself.
 func TestNoVoteBelowTheFloor(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, nil)
+	s := newTestNode(t, nil)
 	s.start()
-	if err := s.node.standing.update(func(r *standingRecord) { r.Floor = position{500, 7} }); err != nil {
+	if err := s.node.dataGuard.update(func(r *guardRecord) { r.Floor = position{500, 7} }); err != nil {
 		t.Fatal(err)
 	}
 	term := s.node.raft.CurrentTerm()

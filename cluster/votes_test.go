@@ -12,11 +12,11 @@ import (
 	"smppbridge/store"
 )
 
-// lonely starts a single node with the given version, and adds the unreachable non-voter n2.
+// startWithNonvoter starts a single node with the given version, and adds the unreachable non-voter n2.
 // The leader's periodic tasks run once. After that they run only if the test calls them.
-func lonely(t *testing.T, version uint64) *site {
+func startWithNonvoter(t *testing.T, version uint64) *testNode {
 	t.Helper()
-	s := newSite(t, func(c *Config) { c.PulseInterval, c.Version = time.Hour, version })
+	s := newTestNode(t, func(c *Config) { c.PulseInterval, c.Version = time.Hour, version })
 	s.start()
 	eventually(t, "the first run of the periodic tasks", func() bool { return s.store.ClusterVersion() == version })
 	if err := s.node.raft.AddNonvoter("n2", "127.0.0.1:1", 0, 0).Error(); err != nil {
@@ -25,17 +25,17 @@ func lonely(t *testing.T, version uint64) *site {
 	return s
 }
 
-// heard records p as a pulse of n2 with the given age.
-func (s *site) heard(ago time.Duration, p pulse) {
-	s.node.peers.done("n2", &peerState{heard: time.Now().Add(-ago), pulse: p})
+// heard records p as a status report of n2 with the given age.
+func (s *testNode) heard(ago time.Duration, p nodeStatus) {
+	s.node.peers.done("n2", &peerState{heard: time.Now().Add(-ago), status: p})
 }
 
 // A node gets no vote if it lags, does not answer or has an old version. As a voter it could
 // block all commits.
 func TestWhoGetsAVote(t *testing.T) {
 	t.Parallel()
-	s := lonely(t, store.Version)
-	s.heard(0, pulse{version: store.Version}) // the leader's own log is still short
+	s := startWithNonvoter(t, store.Version)
+	s.heard(0, nodeStatus{version: store.Version}) // n2 is empty, but does not lag much, because the log is still short
 	if err := s.node.promote(t.Context(), s.node.lead.current()); err != nil {
 		t.Error(err)
 	}
@@ -43,9 +43,9 @@ func TestWhoGetsAVote(t *testing.T) {
 		t.Fatal("an empty node became a voter")
 	}
 	var wg sync.WaitGroup
-	for lane := range 50 { // more entries than maxBehind
+	for lane := range 50 { // more entries than maxLag
 		wg.Go(func() {
-			for i := range maxBehind/50 + 2 {
+			for i := range maxLag/50 + 2 {
 				if _, err := s.node.Propose(t.Context(), &store.NodeUp{Node: fmt.Sprint("lane", lane), Incarnation: uint64(i + 1)}); err != nil {
 					t.Error(err)
 				}
@@ -54,20 +54,20 @@ func TestWhoGetsAVote(t *testing.T) {
 	}
 	wg.Wait()
 	own, _ := s.store.Applied()
-	fresh := s.node.fresh()
+	fresh := s.node.statusMaxAge()
 	tests := []struct {
-		name  string
-		ago   time.Duration
-		pulse pulse
-		votes bool
+		name   string
+		ago    time.Duration
+		status nodeStatus
+		votes  bool
 	}{
-		{"n2 lags", 0, pulse{applied: own - maxBehind - 1, version: store.Version}, false},
-		{"n2 is unreachable", fresh + time.Minute, pulse{applied: own, version: store.Version}, false},
-		{"n2 has an older version", 0, pulse{applied: own, version: store.Version - 1}, false},
-		{"n2 has caught up", 0, pulse{applied: own - maxBehind, version: store.Version}, true}, // must be last, because the leader then loses its majority
+		{"n2 lags", 0, nodeStatus{applied: own - maxLag - 1, version: store.Version}, false},
+		{"n2 is unreachable", fresh + time.Minute, nodeStatus{applied: own, version: store.Version}, false},
+		{"n2 has an older version", 0, nodeStatus{applied: own, version: store.Version - 1}, false},
+		{"n2 has caught up", 0, nodeStatus{applied: own - maxLag, version: store.Version}, true}, // must be last, because the leader then loses its majority
 	}
 	for _, test := range tests {
-		s.heard(test.ago, test.pulse)
+		s.heard(test.ago, test.status)
 		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 		err := s.node.promote(ctx, s.node.lead.current())
 		cancel()
@@ -80,26 +80,26 @@ func TestWhoGetsAVote(t *testing.T) {
 	}
 }
 
-// The version stays low while any member might not support the new one. An unknown command
-// would stop that member, and perhaps the majority.
+// The cluster version is not raised while any member might not support the new version. A
+// command of the new version would stop such members, and they could be the majority.
 func TestVersionIsRaisedForAll(t *testing.T) {
 	t.Parallel()
-	s := lonely(t, store.Version-1)
+	s := startWithNonvoter(t, store.Version-1)
 	s.node.cfg.Version = store.Version // simulate an upgrade of this node
 	tests := []struct {
 		name   string
-		ago    time.Duration // age of n2's pulse; 0 = no pulse
+		ago    time.Duration // age of n2's last answer; 0 if it never answered
 		others uint64
 		want   uint64
 	}{
 		{"n2 has never answered", 0, 0, store.Version - 1},
 		{"n2 has an older version", time.Millisecond, store.Version - 1, store.Version - 1},
-		{"n2 is upgraded, but its pulse is old", s.node.fresh() + time.Minute, store.Version, store.Version - 1},
+		{"n2 is upgraded, but its status report is old", s.node.statusMaxAge() + time.Minute, store.Version, store.Version - 1},
 		{"n2 is upgraded", time.Millisecond, store.Version, store.Version},
 	}
 	for _, test := range tests {
 		if test.ago > 0 {
-			s.heard(test.ago, pulse{version: test.others})
+			s.heard(test.ago, nodeStatus{version: test.others})
 		}
 		if err := s.node.raise(t.Context(), s.node.lead.current()); err != nil {
 			t.Errorf("%s: %v", test.name, err)
@@ -108,7 +108,7 @@ func TestVersionIsRaisedForAll(t *testing.T) {
 			t.Errorf("%s: cluster version %d, want %d", test.name, got, test.want)
 		}
 	}
-	s.heard(time.Millisecond, pulse{version: store.Version + 1})
+	s.heard(time.Millisecond, nodeStatus{version: store.Version + 1})
 	if err := s.node.raise(t.Context(), s.node.lead.current()); err != nil || s.store.ClusterVersion() != store.Version {
 		t.Errorf("with a newer n2: cluster version = %d, error = %v; want %d", s.store.ClusterVersion(), err, store.Version)
 	}

@@ -37,7 +37,7 @@ func TestWhoseCommands(t *testing.T) {
 	leaders := []store.Command{
 		&store.Begin{}, &store.Lead{}, &store.Genesis{}, &store.NodeDown{}, &store.Raise{}, &store.Mark{}, &store.Verify{},
 	}
-	s := newSite(t, nil)
+	s := newTestNode(t, nil)
 	s.start()
 	eventually(t, "the cluster version", func() bool { return s.store.ClusterVersion() == store.Version })
 	for _, cmd := range everyones {
@@ -80,7 +80,7 @@ func TestRepeatedOrderIsDone(t *testing.T) {
 		{"unknown, then no member", []byte{changeAgain, changeAbsent}, true, false},
 		{"unknown, then refused", []byte{changeAgain, changeRefused}, false, true},
 	}
-	s := newSite(t, nil)
+	s := newTestNode(t, nil)
 	s.start()
 	for _, test := range tests {
 		left := test.answers
@@ -99,7 +99,7 @@ func TestRepeatedOrderIsDone(t *testing.T) {
 // A leader with a full disk also refuses forwarded Accepts.
 func TestFullDiskOfTheLeader(t *testing.T) {
 	t.Parallel()
-	s := newSite(t, nil)
+	s := newTestNode(t, nil)
 	s.start()
 	for _, test := range []struct {
 		cmd  store.Command
@@ -114,7 +114,7 @@ func TestFullDiskOfTheLeader(t *testing.T) {
 			return err
 		})
 		if errors.Is(err, ErrDiskFull) != test.full || errors.Is(err, store.ErrNotProposed) != test.full || (err == nil) == test.full {
-			t.Errorf("%T: %v, want ErrDiskFull: %t", test.cmd, err, test.full)
+			t.Errorf("error for %T = %v (ErrDiskFull expected: %t)", test.cmd, err, test.full)
 		}
 	}
 }

@@ -18,9 +18,9 @@ import (
 	"smppbridge/store"
 )
 
-// patience is the timeout of every wait. It is long enough for a busy machine where each disk
+// waitTimeout is the timeout of every wait. It is long enough for a busy machine where each disk
 // sync takes half a second.
-const patience = time.Minute
+const waitTimeout = time.Minute
 
 // host is the address where nodes listen. No other tests use it, so a node finds its port free
 // when it restarts.
@@ -142,7 +142,7 @@ func (c *Cluster) Start(i int) {
 		Listener: l, Dial: m.net.dial, Fatal: m.fail,
 		// Long timeouts keep a slow leader from losing leadership on a busy machine.
 		HeartbeatTimeout: time.Second, ElectionTimeout: time.Second, LeaderLeaseTimeout: time.Second,
-		SegmentBytes: 4 << 20, // small, because a new log writes a whole segment first
+		SegmentBytes: 4 << 20, // small segments start faster, because a new log fills one segment with zeros
 	}
 	if m.alone {
 		cfg.Peers, cfg.Bootstrap = nil, false
@@ -173,7 +173,7 @@ func (c *Cluster) founders() (ps []cluster.Peer) {
 func (c *Cluster) Stop(i int) {
 	c.t.Helper()
 	m := c.nodes[i]
-	ctx, cancel := context.WithTimeout(context.Background(), patience)
+	ctx, cancel := context.WithTimeout(context.Background(), waitTimeout)
 	defer cancel()
 	err := errors.Join(m.node.Shutdown(ctx), m.store.Close())
 	m.node, m.store = nil, nil
@@ -226,7 +226,7 @@ func (c *Cluster) Leader() int {
 // a token is applied only once.
 func (c *Cluster) Propose(cmd store.Command) store.Result {
 	c.t.Helper()
-	ctx, cancel := context.WithTimeout(context.Background(), patience)
+	ctx, cancel := context.WithTimeout(context.Background(), waitTimeout)
 	defer cancel()
 	for {
 		res, err := c.Node(c.Leader()).Propose(ctx, cmd)
@@ -244,7 +244,7 @@ func (c *Cluster) Propose(cmd store.Command) store.Result {
 func (c *Cluster) Agree() {
 	c.t.Helper()
 	leader := c.Leader()
-	ctx, cancel := context.WithTimeout(context.Background(), patience)
+	ctx, cancel := context.WithTimeout(context.Background(), waitTimeout)
 	defer cancel()
 	if err := c.Node(leader).Sync(ctx); err != nil {
 		c.t.Fatalf("sync on node %s: %v", c.peers[leader].ID, err)
@@ -271,7 +271,7 @@ func (c *Cluster) Eventually(what string, ok func() bool) {
 // Eventually waits until ok returns true. It fails the test after a timeout.
 func Eventually(t testing.TB, what string, ok func() bool) {
 	t.Helper()
-	limit := time.NewTimer(patience)
+	limit := time.NewTimer(waitTimeout)
 	defer limit.Stop()
 	tick := time.NewTicker(2 * time.Millisecond)
 	defer tick.Stop()
@@ -279,7 +279,7 @@ func Eventually(t testing.TB, what string, ok func() bool) {
 		select {
 		case <-tick.C:
 		case <-limit.C:
-			t.Fatalf("timeout after %v waiting for: %s", patience, what)
+			t.Fatalf("timeout after %v waiting for: %s", waitTimeout, what)
 		}
 	}
 }

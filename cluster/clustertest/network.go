@@ -28,8 +28,8 @@ const (
 // A link is one direction between two nodes.
 type link struct{ from, to int }
 
-// ends identifies a connection. Both addresses are needed, because several connections may
-// share the dialling address.
+// An ends value identifies a connection by its two addresses. The dialling address alone is not
+// unique.
 type ends struct{ dialling, listening string }
 
 // A fabric is the network between the nodes of a cluster.
@@ -236,10 +236,10 @@ func (l *listener) Accept() (net.Conn, error) {
 type conn struct {
 	net.Conn
 	net    *network
-	peer   atomic.Int32 // the node at the other end; -1 = not known yet
+	peer   atomic.Int32 // index of the node at the other end, or -1 if it is not known yet
 	closed chan struct{}
 	once   sync.Once
-	poked  chan struct{} // capacity 1: the deadline has changed
+	poked  chan struct{} // capacity 1; signals that the deadline has changed
 
 	mu       sync.Mutex
 	deadline time.Time // guarded by mu; read deadline

@@ -53,7 +53,7 @@ func (c *Cluster) others(i int) []int {
 // ProposeOn proposes cmd on node i, and retries until it has a result.
 func (c *Cluster) ProposeOn(i int, cmd store.Command) store.Result {
 	c.t.Helper()
-	ctx, cancel := context.WithTimeout(context.Background(), patience)
+	ctx, cancel := context.WithTimeout(context.Background(), waitTimeout)
 	defer cancel()
 	for {
 		res, err := c.Node(i).Propose(ctx, cmd)

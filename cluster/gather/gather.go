@@ -13,8 +13,8 @@ import (
 )
 
 const (
-	pageBytes  = 768 << 10       // a page is full when it exceeds this size
-	pageWithin = 3 * time.Second // timeout of one page
+	pageBytes   = 768 << 10       // a page is full when it exceeds this size
+	pageTimeout = 3 * time.Second // timeout of the request for one page
 )
 
 // A Transport carries requests between nodes. *cluster.Node implements it.
@@ -36,7 +36,7 @@ type Item interface {
 	Key() string
 }
 
-// An Unanswered names a node whose items are missing from a list.
+// An Unanswered value describes a node that did not return its items.
 type Unanswered struct {
 	Node  string `json:"node"`
 	Error string `json:"error"`
@@ -106,7 +106,7 @@ func (l *List[Q, T]) ask(ctx context.Context, node string, q Q) (items []T, err 
 }
 
 func (l *List[Q, T]) askPage(ctx context.Context, node string, r request[Q]) (p page[T], err error) {
-	ctx, cancel := context.WithTimeout(ctx, pageWithin)
+	ctx, cancel := context.WithTimeout(ctx, pageTimeout)
 	defer cancel()
 	encoded, err := json.Marshal(r)
 	if err != nil {

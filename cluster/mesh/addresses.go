@@ -13,7 +13,7 @@ type addressBook struct {
 	port  *port
 	peers map[raft.ServerID]raft.ServerAddress
 
-	servers func() []raft.Server // the members of Raft's configuration; none while Raft starts
+	servers func() []raft.Server // returns the members of Raft's configuration, or nil while Raft starts
 }
 
 // ServerAddr implements raft.ServerAddressProvider.

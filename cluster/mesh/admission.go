@@ -2,9 +2,9 @@ package mesh
 
 import "fmt"
 
-// An Admission lets the node accept or refuse each connection after the hello. The decision is
-// based on short messages, called notes, that the two nodes exchange. The dialling node sends
-// its note first.
+// An Admission lets the node accept or refuse each connection after the initial handshake (the
+// "hello"). The decision is based on short messages, called notes, that the two nodes exchange.
+// The dialling node sends its note first.
 type Admission interface {
 	// UsesNotes reports whether this node sends a note when it dials. Older versions do not
 	// support notes and refuse such a connection.
@@ -21,7 +21,7 @@ type Admission interface {
 
 // A Link describes a new connection with another node.
 type Link struct {
-	Node    string // the other node
+	Node    string // id of the other node
 	Remote  string // remote address of the connection
 	Dialled bool   // true for an outgoing connection
 	Probe   bool   // the connection carries a single AskAt request

@@ -27,7 +27,7 @@ const (
 	helloFormat byte = 2
 )
 
-// The statuses of an answer.
+// These are the status codes in the answer to a hello.
 const (
 	helloWelcome byte = 0
 	helloForeign byte = 1 // the cluster id, epoch or lineage differs
@@ -142,9 +142,9 @@ func readIdentity(r io.Reader) (id Identity, err error) {
 }
 
 // sendHello sends the hello on an outgoing connection and returns the other node's identity.
-// The argument "seeks" is the expected node id, or "" for any node.
-func sendHello(c io.ReadWriter, kind byte, self Identity, seeks string) (Identity, error) {
-	hello := appendName(self.append([]byte{kind, helloFormat}), seeks)
+// The argument "wantNode" is the expected node id, or "" for any node.
+func sendHello(c io.ReadWriter, kind byte, self Identity, wantNode string) (Identity, error) {
+	hello := appendName(self.append([]byte{kind, helloFormat}), wantNode)
 	if _, err := c.Write(hello); err != nil {
 		return Identity{}, explainTLS(err)
 	}
@@ -166,8 +166,8 @@ func sendHello(c io.ReadWriter, kind byte, self Identity, seeks string) (Identit
 		return peer, err
 	}
 	switch {
-	case status[0] == helloMissed || status[0] == helloWelcome && seeks != "" && peer.Node != seeks:
-		return peer, fmt.Errorf("%w: node %s answers where node %s was expected", ErrForeign, peer.Node, seeks)
+	case status[0] == helloMissed || status[0] == helloWelcome && wantNode != "" && peer.Node != wantNode:
+		return peer, fmt.Errorf("%w: node %s answers where node %s was expected", ErrForeign, peer.Node, wantNode)
 	case status[0] != helloWelcome:
 		return peer, fmt.Errorf("%w by %s, status %d", ErrForeign, peer, status[0])
 	}
@@ -186,7 +186,7 @@ func explainTLS(err error) error {
 // crypto/tls would send no answer.
 func alertPlain(err error) error {
 	if header := (tls.RecordHeaderError{}); errors.As(err, &header) && header.Conn != nil {
-		_, _ = header.Conn.Write([]byte{tlsAlert, 3, 3, 0, 2, 2, 10}) // fatal, unexpected_message: RFC 8446, 6
+		_, _ = header.Conn.Write([]byte{tlsAlert, 3, 3, 0, 2, 2, 10}) // the fatal alert unexpected_message (RFC 8446, section 6)
 	}
 	return err
 }
@@ -214,15 +214,15 @@ func answerHello(c io.ReadWriter, self Identity) (kind byte, peer Identity, err 
 	if peer, err = readIdentity(c); err != nil {
 		return kind, peer, err
 	}
-	seeks, err := readName(c)
+	wantNode, err := readName(c)
 	if err != nil {
 		return kind, peer, err
 	}
 	if err := self.CheckPeer(peer); err != nil {
 		return answer(helloForeign, err)
 	}
-	if seeks != "" && seeks != self.Node {
-		return answer(helloMissed, fmt.Errorf("%w: node %s expects node %s at the address of node %s", ErrForeign, peer.Node, seeks, self.Node))
+	if wantNode != "" && wantNode != self.Node {
+		return answer(helloMissed, fmt.Errorf("%w: node %s expects node %s at the address of node %s", ErrForeign, peer.Node, wantNode, self.Node))
 	}
 	return answer(helloWelcome, nil)
 }
@@ -230,7 +230,7 @@ func answerHello(c io.ReadWriter, self Identity) (kind byte, peer Identity, err 
 // A logLimiter limits each log line to once a minute.
 type logLimiter struct {
 	mu   sync.Mutex
-	last map[string]time.Time // guarded by mu; at most maxLogKeys
+	last map[string]time.Time // guarded by mu; holds at most maxLogKeys entries
 }
 
 const (

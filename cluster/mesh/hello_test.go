@@ -21,11 +21,11 @@ func TestWhoMayConnect(t *testing.T) {
 	none, old, recovered, elsewhere := store.Lineage{}, store.Lineage{1}, store.Lineage{2}, store.Lineage{2, 15: 1}
 	abc1 := Identity{"n1", "abc", 1, old}
 	tests := []struct {
-		name    string
-		listens Identity
-		dials   Identity
-		seeks   string
-		want    string // part of the expected dial error; empty for success
+		name     string
+		listens  Identity
+		dials    Identity
+		wantNode string
+		want     string // part of the expected dial error; empty for success
 	}{
 		{"the same cluster", abc1, Identity{"n2", "abc", 1, old}, "n1", ""},
 		{"any node may answer", abc1, Identity{"n2", "abc", 1, old}, "", ""},
@@ -47,7 +47,7 @@ func TestWhoMayConnect(t *testing.T) {
 				l := openPortLogging(t, test.listens, &logs)
 				d := openPortLogging(t, test.dials, &dialLogs)
 				for range 2 {
-					conn, err := d.connect(kind, l.Addr().String(), test.seeks, patience)
+					conn, err := d.connect(kind, l.Addr().String(), test.wantNode, waitTimeout)
 					if test.want == "" {
 						checkConnected(t, l, kind, conn, err)
 						continue
@@ -68,14 +68,14 @@ func TestWhoMayConnect(t *testing.T) {
 	}
 }
 
-// Refusals are logged once a minute for each host, because a foreign node can use any number of
-// names.
+// Refusals are logged once a minute per host. A limit per node name would not work, because a
+// client can send a new name each time.
 func TestStrangersAreLoggedOnce(t *testing.T) {
 	var logs bytes.Buffer
 	l := openPortLogging(t, Identity{Node: "n1", Cluster: "ours"}, &logs)
 	for i := range 20 {
 		d := openPort(t, Identity{Node: fmt.Sprint("x", i), Cluster: "theirs"})
-		if _, err := d.connect(streamMesh, l.Addr().String(), "n1", patience); err == nil {
+		if _, err := d.connect(streamMesh, l.Addr().String(), "n1", waitTimeout); err == nil {
 			t.Fatal("a foreign node was accepted")
 		}
 	}
@@ -130,10 +130,10 @@ func TestRaftReachesTheNodeItMeans(t *testing.T) {
 		t.Errorf("dial without a listener = %v, want an error other than ErrForeign", err)
 	}
 	addr := l.Addr().String()
-	if _, err := d.connect(streamRaft, addr, "", patience); err != nil {
+	if _, err := d.connect(streamRaft, addr, "", waitTimeout); err != nil {
 		t.Errorf("dial for any node: %v", err)
 	}
-	if _, err := d.connect(streamRaft, addr, d.nodeAt(addr), patience); !errors.Is(err, ErrForeign) {
+	if _, err := d.connect(streamRaft, addr, d.nodeAt(addr), waitTimeout); !errors.Is(err, ErrForeign) {
 		t.Errorf("dial to n3 at the address of n1 = %v, want ErrForeign", err)
 	}
 }
@@ -152,7 +152,7 @@ func TestSilenceDoesNotShutOut(t *testing.T) {
 		defer c.Close()
 		silent = append(silent, c)
 	}
-	if _, err := d.connect(streamMesh, l.Addr().String(), "n1", patience); err != nil {
+	if _, err := d.connect(streamMesh, l.Addr().String(), "n1", waitTimeout); err != nil {
 		t.Fatalf("connect: %v", err)
 	}
 	_ = silent[0].SetReadDeadline(time.Now().Add(helloTimeout / 2))

@@ -9,5 +9,5 @@ import (
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
-// patience is the timeout of every wait. It is long enough for a busy machine.
-const patience = time.Minute
+// waitTimeout is the timeout of every wait. It is long enough for a busy machine.
+const waitTimeout = time.Minute

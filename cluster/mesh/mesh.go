@@ -16,8 +16,8 @@ import (
 	"github.com/hashicorp/yamux"
 )
 
-// maxOctets is the size limit of requests and answers whose subject is not in Options.Limits.
-const maxOctets = 1 << 20
+// maxBodyBytes is the size limit of requests and answers whose subject is not in Options.Limits.
+const maxBodyBytes = 1 << 20
 
 // maxRequests is the maximum number of concurrent requests to one node. Further calls to Ask
 // wait.
@@ -40,13 +40,13 @@ type Options struct {
 	Node string          // this node's id
 	Self func() Identity // returns this node's current identity
 
-	Admission Admission // accepts or refuses connections after the hello; nil accepts all
+	Admission Admission // accepts or refuses connections after the handshake; if nil, all are accepted
 
 	Addr     string       // address that the other nodes dial
 	Listen   string       // address to listen on; defaults to Addr
 	Listener net.Listener // optional; used instead of opening a listener
 
-	Dial                 func(addr string, timeout time.Duration) (net.Conn, error) // nil = TCP
+	Dial                 func(addr string, timeout time.Duration) (net.Conn, error) // defaults to a TCP dial
 	ServerTLS, ClientTLS *tls.Config                                                // if both are nil, connections are not encrypted
 
 	// Peers and Servers provide the addresses of the other nodes, and Peers takes precedence.
@@ -60,7 +60,7 @@ type Options struct {
 }
 
 // limit returns the maximum size of a request or answer for a subject.
-func (o *Options) limit(subject string) int { return cmp.Or(o.Limits[subject], maxOctets) }
+func (o *Options) limit(subject string) int { return cmp.Or(o.Limits[subject], maxBodyBytes) }
 
 // A Mesh connects a node to all other nodes. Requests to one node share a connection, with one
 // stream per request. The connection is opened on demand and kept while that node is a member.
@@ -76,7 +76,7 @@ type Mesh struct {
 	mu       sync.Mutex
 	handlers map[string]Handler // guarded by mu
 	peers    map[string]*peer   // guarded by mu
-	closed   bool               // guarded by mu; nothing more is added to wg
+	closed   bool               // guarded by mu; if true, no new goroutines are started
 }
 
 // Listen opens the cluster port and starts accepting connections. Requests are answered only
@@ -102,7 +102,7 @@ func newMesh(opts Options, p *port) *Mesh {
 	// been replaced.
 	m.mux.KeepAliveInterval = opts.HeartbeatTimeout / 2
 	m.mux.ConnectionWriteTimeout = opts.HeartbeatTimeout * 3 / 2
-	m.mux.AcceptBacklog = 2 * maxRequests // cancelled requests count until they are answered
+	m.mux.AcceptBacklog = 2 * maxRequests // leaves room for cancelled requests that are still in the backlog
 	m.mux.MaxStreamWindowSize = 1 << 20
 	m.mux.StreamOpenTimeout = 0 // no timeout, because a slow peer may only be busy
 	m.mux.StreamCloseTimeout = 10 * time.Second

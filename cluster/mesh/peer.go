@@ -41,8 +41,8 @@ func (m *Mesh) newCall(subject string, request []byte) *call {
 type peer struct {
 	mesh  *Mesh
 	id    string
-	at    string        // fixed address; "" = use the address book
-	slots chan struct{} // capacity maxRequests: one for each call in progress
+	at    string        // address to dial; if empty, the address is looked up by id
+	slots chan struct{} // semaphore that limits the calls in progress to maxRequests
 
 	mu       sync.Mutex
 	session  *yamux.Session // guarded by mu; may be nil or closed
@@ -50,7 +50,7 @@ type peer struct {
 	dialing  chan struct{}  // guarded by mu; closed when the current dial ends; nil if not dialling
 	err      error          // guarded by mu; error of the last dial
 	failures int            // guarded by mu; failed dials in a row
-	retryAt  time.Time      // guarded by mu; no dial before this time
+	retryAt  time.Time      // guarded by mu; earliest time of the next dial
 }
 
 func newPeer(m *Mesh, id string) *peer {

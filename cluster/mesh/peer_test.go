@@ -20,16 +20,16 @@ var (
 	errElsewhere = errors.New("the request is no longer needed")
 )
 
-// A tearing is a connection that fails each write whose data starts with c.begins. It writes
+// A failingConn is a connection that fails each write whose data starts with c.begins. It writes
 // c.after bytes before it fails.
-type tearing struct {
+type failingConn struct {
 	net.Conn
 	begins string
 	after  int
 	torn   func() // called after the partial write; may be nil
 }
 
-func (c *tearing) Write(p []byte) (int, error) {
+func (c *failingConn) Write(p []byte) (int, error) {
 	if c.begins == "" || !strings.HasPrefix(string(p), c.begins) {
 		return c.Conn.Write(p)
 	}
@@ -40,11 +40,11 @@ func (c *tearing) Write(p []byte) (int, error) {
 	return n, errors.Join(errTorn, err)
 }
 
-// A line is a peer with a session. The test controls the other end.
-type line struct {
+// A testLink is a connection to a peer. The test controls the other end.
+type testLink struct {
 	mesh    *Mesh
 	peer    *peer
-	near    *tearing
+	near    *failingConn
 	session *yamux.Session // the other end
 
 	whole chan struct{} // closed when the other end has read a whole request
@@ -53,15 +53,15 @@ type line struct {
 	read string // guarded by mu; data received on all streams
 }
 
-func newLine(t *testing.T) *line {
+func newTestLink(t *testing.T) *testLink {
 	m, err := Listen(Options{
-		Node: "n1", Addr: "127.0.0.1:0", HeartbeatTimeout: patience, Servers: func() []raft.Server { return nil }, Log: slog.New(slog.DiscardHandler),
+		Node: "n1", Addr: "127.0.0.1:0", HeartbeatTimeout: waitTimeout, Servers: func() []raft.Server { return nil }, Log: slog.New(slog.DiscardHandler),
 	})
 	if err != nil {
 		t.Fatal(err)
 	}
 	a, b := net.Pipe()
-	l := &line{mesh: m, peer: m.peer("n2"), near: &tearing{Conn: a}, whole: make(chan struct{})}
+	l := &testLink{mesh: m, peer: m.peer("n2"), near: &failingConn{Conn: a}, whole: make(chan struct{})}
 	if l.peer.session, err = yamux.Client(l.near, &m.mux); err != nil {
 		t.Fatal(err)
 	}
@@ -74,8 +74,8 @@ func newLine(t *testing.T) *line {
 
 // serve acts as the other node. It reads each whole request and passes the stream to the
 // callback.
-func (l *line) serve(request string, then func(*yamux.Stream)) {
-	go func() { // ends with the session
+func (l *testLink) serve(request string, then func(*yamux.Stream)) {
+	go func() { // the goroutine ends when the session is closed
 		for {
 			s, err := l.session.AcceptStream()
 			if err != nil {
@@ -94,7 +94,7 @@ func (l *line) serve(request string, then func(*yamux.Stream)) {
 	}()
 }
 
-func (l *line) arrived() string {
+func (l *testLink) arrived() string {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.read
@@ -110,35 +110,35 @@ func TestNotSentIsSure(t *testing.T) {
 	tests := []struct {
 		name    string
 		sure    bool
-		arrives bool                                       // the whole request arrives
-		then    func(*yamux.Stream)                        // runs at the other node
-		prepare func(l *line, c *call, cancel func(error)) // may be nil
+		arrives bool                                           // the whole request arrives
+		then    func(*yamux.Stream)                            // runs at the other node
+		prepare func(l *testLink, c *call, cancel func(error)) // may be nil
 	}{
-		{name: "backoff after a failed dial", sure: true, prepare: func(l *line, _ *call, _ func(error)) {
+		{name: "backoff after a failed dial", sure: true, prepare: func(l *testLink, _ *call, _ func(error)) {
 			l.peer.drop()
-			l.peer.err, l.peer.retryAt = errTorn, time.Now().Add(patience)
+			l.peer.err, l.peer.retryAt = errTorn, time.Now().Add(waitTimeout)
 		}},
-		{name: "the node stops before it dials", sure: true, prepare: func(l *line, _ *call, _ func(error)) {
+		{name: "the node stops before it dials", sure: true, prepare: func(l *testLink, _ *call, _ func(error)) {
 			l.peer.drop()
 			l.mesh.closed = true
 		}},
-		{name: "the node stops while connected", sure: true, then: hangUp, prepare: func(l *line, _ *call, _ func(error)) {
+		{name: "the node stops while connected", sure: true, then: hangUp, prepare: func(l *testLink, _ *call, _ func(error)) {
 			l.mesh.closed = true
 		}},
-		{name: "cancelled before the first byte", sure: true, then: hangUp, prepare: func(_ *line, c *call, _ func(error)) {
+		{name: "cancelled before the first byte", sure: true, then: hangUp, prepare: func(_ *testLink, c *call, _ func(error)) {
 			c.state.Store(callGivenUp)
 		}},
-		{name: "the connection fails before the stream is opened", sure: true, prepare: func(l *line, _ *call, _ func(error)) {
+		{name: "the connection fails before the stream is opened", sure: true, prepare: func(l *testLink, _ *call, _ func(error)) {
 			l.near.begins, l.near.after = "\x00\x01", 0 // header of the stream's first yamux frame
 		}},
-		{name: "write error after half of the request", prepare: func(l *line, _ *call, _ func(error)) {
+		{name: "write error after half of the request", prepare: func(l *testLink, _ *call, _ func(error)) {
 			l.near.begins, l.near.after = whole, len(whole)/2
 		}},
-		{name: "write error after the whole request", arrives: true, prepare: func(l *line, _ *call, _ func(error)) {
+		{name: "write error after the whole request", arrives: true, prepare: func(l *testLink, _ *call, _ func(error)) {
 			l.near.begins, l.near.after = whole, len(whole)
 			l.near.torn = func() { <-l.whole }
 		}},
-		{name: "cancelled while the handler runs", arrives: true, prepare: func(l *line, _ *call, cancel func(error)) {
+		{name: "cancelled while the handler runs", arrives: true, prepare: func(l *testLink, _ *call, cancel func(error)) {
 			go func() {
 				<-l.whole
 				cancel(errElsewhere)
@@ -159,7 +159,7 @@ func TestNotSentIsSure(t *testing.T) {
 	for _, test := range tests {
 		t.Run(test.name, func(t *testing.T) {
 			t.Parallel()
-			l := newLine(t)
+			l := newTestLink(t)
 			then := test.then
 			if then == nil {
 				then = silent
@@ -174,13 +174,13 @@ func TestNotSentIsSure(t *testing.T) {
 			l.peer.slots <- struct{}{}
 			_, err := l.mesh.await(ctx, c, l.peer.exchange)
 			if err == nil || errors.Is(err, ErrNotSent) != test.sure {
-				t.Errorf("error = %v, want an error with ErrNotSent = %t", err, test.sure)
+				t.Errorf("error = %v, want a non-nil error (should wrap ErrNotSent: %t)", err, test.sure)
 			}
 			<-c.done // nothing can be sent after this point
 			l.peer.drop()
 			<-l.session.CloseChan()
 			if got := l.arrived(); got == whole != test.arrives {
-				t.Errorf("received data = %q, want complete request = %t", got, test.arrives)
+				t.Errorf("the other node received %q (complete request expected: %t)", got, test.arrives)
 			} else if test.sure && got != "" {
 				t.Errorf("%q arrived despite ErrNotSent", got)
 			}
@@ -194,7 +194,7 @@ func TestNotSentIsSure(t *testing.T) {
 // A request that is cancelled while it waits for a slot fails with ErrNotSent and the cause. So
 // the caller can retry at a new leader.
 func TestPlacesAreWaitedFor(t *testing.T) {
-	l := newLine(t)
+	l := newTestLink(t)
 	for range cap(l.peer.slots) {
 		l.peer.slots <- struct{}{}
 	}
@@ -203,7 +203,7 @@ func TestPlacesAreWaitedFor(t *testing.T) {
 	if _, err := l.mesh.Ask(ctx, "n2", "x", nil); !errors.Is(err, ErrNotSent) || !errors.Is(err, errElsewhere) {
 		t.Errorf("Ask = %v, want ErrNotSent and the cause", err)
 	}
-	if _, err := l.mesh.Ask(t.Context(), "n2", "x", make([]byte, maxOctets+1)); !errors.Is(err, ErrNotSent) {
+	if _, err := l.mesh.Ask(t.Context(), "n2", "x", make([]byte, maxBodyBytes+1)); !errors.Is(err, ErrNotSent) {
 		t.Errorf("too large: %v, want ErrNotSent", err)
 	}
 	for range cap(l.peer.slots) {

@@ -7,9 +7,9 @@ package mesh
 // this node may join a cluster while connections are open.
 func (m *Mesh) Recheck() { m.port.recheck() }
 
-// RecheckNode checks a node's current identity, which may have changed after the hello. If the
-// node is from another cluster, RecheckNode closes all connections with it and returns an error
-// that wraps ErrForeign. The node's next hello is refused.
+// RecheckNode checks a node's current identity, which may have changed after the handshake. If
+// the node is from another cluster, RecheckNode closes all connections with it and returns an
+// error that wraps ErrForeign. The node's next handshake is refused.
 func (m *Mesh) RecheckNode(peer Identity) error { return m.port.recheckNode(peer) }
 
 func (p *port) recheck() {
@@ -32,7 +32,7 @@ func (p *port) recheckNode(peer Identity) error {
 }
 
 // closeIf closes each connection for which the given function returns an error, and logs the
-// error. It skips connections that have not completed the hello.
+// error. It skips connections that have not completed the handshake.
 func (p *port) closeIf(against func(*portConn) error) {
 	ended := make(map[*portConn]error)
 	p.mu.Lock()

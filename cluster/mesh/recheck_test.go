@@ -15,7 +15,7 @@ import (
 // ended waits until the other end of a connection has closed it.
 func ended(t *testing.T, c net.Conn) bool {
 	t.Helper()
-	_ = c.SetReadDeadline(time.Now().Add(patience))
+	_ = c.SetReadDeadline(time.Now().Add(waitTimeout))
 	_, err := c.Read(make([]byte, 1))
 	return err != nil && !isTimeout(err)
 }
@@ -45,7 +45,7 @@ func TestConnectionsAreLookedAtAgain(t *testing.T) {
 			self.Store(&Identity{Node: "n1"})
 			var logs bytes.Buffer
 			l := openPortOf(t, func() Identity { return *self.Load() }, &logs)
-			out, err := openPort(t, test.hello).connect(streamMesh, l.Addr().String(), "n1", patience)
+			out, err := openPort(t, test.hello).connect(streamMesh, l.Addr().String(), "n1", waitTimeout)
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -40,11 +40,11 @@ func readRequest(r io.Reader, limit func(subject string) int) (subject string, r
 	if subject, err = readName(r); err != nil {
 		return "", nil, err
 	}
-	request, err = readOctets(r, limit(subject))
+	request, err = readBody(r, limit(subject))
 	return subject, request, err
 }
 
-func readOctets(r io.Reader, limit int) ([]byte, error) {
+func readBody(r io.Reader, limit int) ([]byte, error) {
 	var head [4]byte
 	if _, err := io.ReadFull(r, head[:]); err != nil {
 		return nil, err
@@ -80,7 +80,7 @@ func readAnswer(r io.Reader, limit int) ([]byte, error) {
 	if _, err := io.ReadFull(r, status[:]); err != nil {
 		return nil, fmt.Errorf("no answer: %w", err)
 	}
-	answer, err := readOctets(r, limit)
+	answer, err := readBody(r, limit)
 	switch {
 	case err != nil:
 		return nil, fmt.Errorf("answer: %w", err)
@@ -147,7 +147,7 @@ func (m *Mesh) answer(ctx context.Context, from string, stream *yamux.Stream) {
 	_ = stream.SetReadDeadline(time.Now().Add(requestTimeout))
 	subject, request, err := readRequest(stream, m.opts.limit)
 	if err != nil {
-		if !errors.Is(err, io.EOF) { // io.EOF: the caller has given up
+		if !errors.Is(err, io.EOF) { // io.EOF only means that the sender cancelled the request
 			m.opts.Log.Debug("request not read", "remote", from, "err", err)
 		}
 		return

@@ -11,12 +11,12 @@ import (
 // A length beyond the limit is refused before memory is allocated for it.
 func TestOctetsAreBounded(t *testing.T) {
 	in := strings.NewReader("\xff\xff\xff\xff")
-	if _, err := readOctets(in, 100); err == nil || errors.Is(err, io.ErrUnexpectedEOF) {
+	if _, err := readBody(in, 100); err == nil || errors.Is(err, io.ErrUnexpectedEOF) {
 		t.Errorf("4 GiB: %v", err)
 	}
-	opts := Options{Limits: map[string]int{"large": 4 * maxOctets}}
-	if x, large := opts.limit("x"), opts.limit("large"); x != maxOctets || large != 4*maxOctets {
-		t.Errorf("size limits = %d and %d, want %d and %d", x, large, maxOctets, 4*maxOctets)
+	opts := Options{Limits: map[string]int{"large": 4 * maxBodyBytes}}
+	if x, large := opts.limit("x"), opts.limit("large"); x != maxBodyBytes || large != 4*maxBodyBytes {
+		t.Errorf("size limits = %d and %d, want %d and %d", x, large, maxBodyBytes, 4*maxBodyBytes)
 	}
 }
 
@@ -40,7 +40,7 @@ func TestOlderVersionIsNamed(t *testing.T) {
 		"nobody answers this subject": "the node runs an older version and cannot answer this request",
 		"no handler for this subject": "answered: no handler for this subject",
 	} {
-		_, err := readAnswer(bytes.NewReader(encodeAnswer(nil, errors.New(sent))), maxOctets)
+		_, err := readAnswer(bytes.NewReader(encodeAnswer(nil, errors.New(sent))), maxBodyBytes)
 		if err == nil || err.Error() != want {
 			t.Errorf("error for the answer %q = %v, want %q", sent, err, want)
 		}

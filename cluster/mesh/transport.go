@@ -37,7 +37,7 @@ type port struct {
 	raft     chan net.Conn            // accepted connections that carry Raft's messages
 	mesh     chan *portConn           // accepted connections that carry requests
 	closed   chan struct{}
-	wg       sync.WaitGroup // acceptLoop and receive; they end with Close
+	wg       sync.WaitGroup // tracks the acceptLoop and receive goroutines, which Close ends
 	refusals logLimiter
 
 	mu      sync.Mutex
@@ -79,7 +79,7 @@ func (p *port) dialTCP(addr string, timeout time.Duration) (net.Conn, error) {
 	defer cancel()
 	dialed := make(chan struct{})
 	defer close(dialed)
-	go func() { // ends with the dial
+	go func() { // the goroutine ends when the dial returns
 		select {
 		case <-p.closed:
 			cancel()
@@ -144,7 +144,7 @@ func (p *port) receive(c net.Conn) {
 // The limit is not per node name, because a client could send a new name each time.
 func (p *port) logRefusal(msg string, addr net.Addr, err error) {
 	if addr == nil || errors.Is(err, net.ErrClosed) || errors.Is(err, io.EOF) {
-		return // a probe that only tested whether the port is open
+		return // the client probably only tested whether the port is open
 	}
 	host, _, _ := net.SplitHostPort(addr.String())
 	if !p.refusals.allow(msg+host, time.Now()) {
@@ -163,9 +163,9 @@ func (p *port) Accept() (net.Conn, error) {
 	}
 }
 
-// Dial implements raft.StreamLayer. Raft's messages do not name their receiver, so the hello
-// names the node that is expected at addr. If a different node answered, its acknowledgements
-// would count for two nodes.
+// Dial implements raft.StreamLayer. The handshake checks that the expected node answers at
+// addr, because Raft does not check this. If another member answered, Raft would count that
+// member's acknowledgements twice.
 func (p *port) Dial(addr raft.ServerAddress, timeout time.Duration) (net.Conn, error) {
 	conn, err := p.connect(notedRaft, string(addr), p.nodeAt(string(addr)), timeout)
 	if err != nil {
@@ -174,9 +174,9 @@ func (p *port) Dial(addr raft.ServerAddress, timeout time.Duration) (net.Conn, e
 	return conn, nil
 }
 
-// connect dials addr and sends the hello. The argument "seeks" is the expected node id, or ""
+// connect dials addr and sends the hello. The argument "wantNode" is the expected node id, or ""
 // for any node.
-func (p *port) connect(kind byte, addr, seeks string, timeout time.Duration) (*portConn, error) {
+func (p *port) connect(kind byte, addr, wantNode string, timeout time.Duration) (*portConn, error) {
 	timeout = min(timeout, dialTimeout)
 	c, err := p.dial(addr, timeout)
 	if err != nil {
@@ -191,7 +191,7 @@ func (p *port) connect(kind byte, addr, seeks string, timeout time.Duration) (*p
 		conn.Conn = tls.Client(c, clientTLS(p.opts.ClientTLS, addr))
 	}
 	kind = p.helloKind(kind)
-	peer, err := sendHello(conn, kind, p.opts.Self(), seeks)
+	peer, err := sendHello(conn, kind, p.opts.Self(), wantNode)
 	if err == nil {
 		err = p.admit(conn, kind, Link{Node: peer.Node, Dialled: true})
 	}

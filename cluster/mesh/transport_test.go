@@ -50,7 +50,7 @@ func TestPortDropsStrangers(t *testing.T) {
 	if _, err := stranger.Write([]byte("GET / HTTP/1.1\r\n\r\n")); err != nil {
 		t.Fatal(err)
 	}
-	_ = stranger.SetReadDeadline(time.Now().Add(patience))
+	_ = stranger.SetReadDeadline(time.Now().Add(waitTimeout))
 	if _, err := io.Copy(io.Discard, stranger); isTimeout(err) {
 		t.Errorf("the invalid connection was not closed: %v", err)
 	}
@@ -60,7 +60,7 @@ func TestPortDropsStrangers(t *testing.T) {
 func TestPortCarriesRaft(t *testing.T) {
 	p := openPort(t, Identity{Node: "n1"})
 	self := raft.ServerAddress(p.Addr().String())
-	out, err := p.Dial(self, patience)
+	out, err := p.Dial(self, waitTimeout)
 	if err != nil {
 		t.Fatal(err)
 	}

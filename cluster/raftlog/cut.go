@@ -46,8 +46,8 @@ func (l *Log) DeleteRange(from, to uint64) error {
 	return nil
 }
 
-// KeepOnce makes the log ignore the next request to delete all entries. Appending an entry
-// cancels this.
+// KeepOnce makes the log ignore the next request to delete all entries. If an entry is appended
+// before that request, KeepOnce has no effect.
 func (l *Log) KeepOnce() { l.kept.Store(true) }
 
 // Empty deletes all entries. Raft must not be running.

@@ -91,7 +91,7 @@ func TestKeptOnce(t *testing.T) {
 			t.Fatal(err)
 		}
 		if got, err := l.LastIndex(); err != nil || (got == last) != test.want {
-			t.Errorf("%s: last index = %d (error: %v), previously %d; want entries kept = %t", test.name, got, err, last, test.want)
+			t.Errorf("%s: last index = %d (error: %v), previously %d (entries should be kept: %t)", test.name, got, err, last, test.want)
 		}
 	}
 }

@@ -9,13 +9,13 @@ import (
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
-// patience is the timeout of every wait. It is long enough for a busy machine where each disk
+// waitTimeout is the timeout of every wait. It is long enough for a busy machine where each disk
 // sync takes half a second.
-const patience = time.Minute
+const waitTimeout = time.Minute
 
 func eventually(t *testing.T, what string, ok func() bool) {
 	t.Helper()
-	limit := time.NewTimer(patience)
+	limit := time.NewTimer(waitTimeout)
 	defer limit.Stop()
 	tick := time.NewTicker(time.Millisecond)
 	defer tick.Stop()
@@ -23,7 +23,7 @@ func eventually(t *testing.T, what string, ok func() bool) {
 		select {
 		case <-tick.C:
 		case <-limit.C:
-			t.Fatalf("timeout after %v waiting for: %s", patience, what)
+			t.Fatalf("timeout after %v waiting for: %s", waitTimeout, what)
 		}
 	}
 }

@@ -17,7 +17,7 @@ import (
 
 // Options configure a Log.
 type Options struct {
-	Dir          string // created with mode 0700
+	Dir          string // directory of the log files; created with mode 0700
 	SegmentBytes int64  // size of one file
 	MaxBytes     int64  // limit for the total size of the files
 	Fault        *Fault // receives the first write error
@@ -53,15 +53,15 @@ type Log struct {
 	tail    *tail
 	files   *segmentFiles
 	keep    int64         // minimum size of the log after old entries are deleted
-	growth  chan struct{} // capacity 1: see Grown
+	growth  chan struct{} // capacity 1; returned by Grown
 	grownBy int64         // number of appended bytes that triggers a Grown signal
-	kept    atomic.Bool   // see KeepOnce
+	kept    atomic.Bool   // set by KeepOnce
 
 	since      int64 // bytes appended since the last signal; only Log.write uses it
 	appends    atomic.Uint64
 	entries    atomic.Uint64
 	bytes      atomic.Uint64
-	appendTime atomic.Int64 // ns
+	appendTime atomic.Int64 // in nanoseconds
 	cuts       atomic.Uint64
 	writing    atomic.Pointer[time.Time] // start of the current write, or nil
 }
@@ -74,9 +74,9 @@ func Open(opts Options) (*Log, error) {
 	if err := os.MkdirAll(opts.Dir, 0o700); err != nil {
 		return nil, fmt.Errorf("raft log: %w", err)
 	}
-	if mended, err := repairTail(opts.Dir); err != nil {
+	if repaired, err := repairTail(opts.Dir); err != nil {
 		return nil, err
-	} else if mended {
+	} else if repaired {
 		opts.Log.Warn("raft log repaired after a crash between two segments")
 	}
 	files, err := openSegmentFiles(opts.Dir, opts.SegmentBytes, opts.Log)
@@ -190,8 +190,8 @@ func (l *Log) GetLog(index uint64, e *raft.Log) error {
 	return l.WAL.GetLog(index, e)
 }
 
-// LastIndex implements raft.LogStore. It includes the entries in the tail. FirstIndex can
-// ignore the tail, because the first entry of a term always goes directly to disk.
+// LastIndex implements raft.LogStore. It includes buffered entries that are not on disk yet.
+// FirstIndex can ignore these entries, because the first entry of a term is never buffered.
 func (l *Log) LastIndex() (uint64, error) {
 	if last := l.tail.last(); last != 0 {
 		return last, nil
@@ -211,7 +211,7 @@ func (l *Log) Grown() <-chan struct{} { return l.growth }
 
 // Figures holds the counters of a log since it was opened.
 type Figures struct {
-	Appends uint64        // synced appends
+	Appends uint64        // number of synced appends
 	Entries uint64        // number of appended entries
 	Bytes   uint64        // total size of the appended entries
 	Time    time.Duration // total duration of the appends

@@ -10,11 +10,11 @@ const (
 	maxRepeatKeys  = 256
 )
 
-// repeats suppresses repeated log lines. Raft logs each failed heartbeat and each failed
-// election, several times a second.
+// A repeats value suppresses repeated log lines. Raft logs each failed heartbeat and each
+// failed election, several times a second.
 type repeats struct {
 	mu   sync.Mutex
-	seen map[string]repeat // guarded by mu; at most maxRepeatKeys
+	seen map[string]repeat // guarded by mu; holds at most maxRepeatKeys entries
 }
 
 type repeat struct {

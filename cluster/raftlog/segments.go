@@ -44,7 +44,7 @@ const spareName = "next-segment"
 // The zeros are written and synced in pieces, at 16 MiB/s at most, so that they do not delay appends.
 const (
 	zeroPiece = 256 << 10
-	zeroRest  = 15 * time.Millisecond
+	zeroPause = 15 * time.Millisecond
 )
 
 var errStopping = errors.New("the log is being closed")
@@ -85,7 +85,7 @@ func (f *segmentFiles) run() {
 	for {
 		select {
 		case <-f.wanted:
-			f.prepare(zeroRest)
+			f.prepare(zeroPause)
 		case <-f.stopping:
 			return
 		}
@@ -99,14 +99,14 @@ func (f *segmentFiles) close() {
 
 // prepare makes a spare file unless there is one. An error is only logged, because the log works without a spare. If
 // the disk is full or broken, the next append will report that.
-func (f *segmentFiles) prepare(rest time.Duration) {
+func (f *segmentFiles) prepare(pause time.Duration) {
 	f.mu.Lock()
 	ready := f.ready
 	f.mu.Unlock()
 	if ready {
 		return
 	}
-	if err := f.fill(rest); err != nil {
+	if err := f.fill(pause); err != nil {
 		os.Remove(f.spare())
 		if !errors.Is(err, errStopping) {
 			f.log.Info("cannot prepare the next raft log segment", "err", err)
@@ -119,7 +119,7 @@ func (f *segmentFiles) prepare(rest time.Duration) {
 }
 
 // fill writes the spare file and pauses after each piece.
-func (f *segmentFiles) fill(rest time.Duration) (err error) {
+func (f *segmentFiles) fill(pause time.Duration) (err error) {
 	file, err := os.OpenFile(f.spare(), os.O_CREATE|os.O_TRUNC|os.O_WRONLY, 0o600)
 	if err != nil {
 		return err
@@ -130,14 +130,14 @@ func (f *segmentFiles) fill(rest time.Duration) (err error) {
 		if _, err := file.Write(zeros[:min(left, zeroPiece)]); err != nil {
 			return err
 		}
-		if rest == 0 {
+		if pause == 0 {
 			continue
 		}
 		if err := file.Sync(); err != nil {
 			return err
 		}
 		select {
-		case <-time.After(rest):
+		case <-time.After(pause):
 		case <-f.stopping:
 			return errStopping
 		}

@@ -45,8 +45,9 @@ func written(t *testing.T, path string) bool {
 	return hole == info.Size()
 }
 
-// The first segment, and each segment that was requested in time, is filled with zeros. Other
-// segments are only allocated. All have the right size and contain no old data.
+// The first segment is filled with zeros in advance, and so is each segment that is made from a
+// spare file. Other segments are only allocated. All have the right size and contain no old
+// data.
 func TestSegmentsArePrepared(t *testing.T) {
 	const size = 1<<20 + 7
 	dir := t.TempDir()
@@ -94,8 +95,8 @@ func TestSegmentsArePrepared(t *testing.T) {
 	}
 }
 
-// After a crash, the spare file may be incomplete. It may also be a used segment whose rename
-// was lost.
+// The spare file is prepared in advance to become the next segment. After a crash it may be
+// incomplete. It may even contain entries, if its rename did not reach the disk.
 func TestSpareOfACrashIsNotUsed(t *testing.T) {
 	dir := t.TempDir()
 	for _, name := range []string{spareName, "00000000000000000001-0000000000000001.wal"} {

@@ -33,7 +33,7 @@ type tail struct {
 	ended chan struct{} // closed when run has ended
 
 	mu      sync.Mutex
-	entries []*raft.Log // guarded by mu; ascending, without gaps
+	entries []*raft.Log // guarded by mu; the entries have consecutive indexes
 	err     error       // guarded by mu; set if a write has failed
 	closed  bool        // guarded by mu
 	added   sync.Cond   // uses mu; signalled when entries are added

@@ -146,7 +146,7 @@ func TestOnlyALeadersCommandsAreWrittenLate(t *testing.T) {
 			t.Error(err)
 		}
 	}()
-	limit := time.After(patience)
+	limit := time.After(waitTimeout)
 	// This helper runs a log operation and checks whether it returns before the disk write.
 	late := func(what string, want bool, do func() error) {
 		t.Helper()

@@ -25,9 +25,9 @@ import (
 // The repair copies the segment's entries to a new file. One transaction then replaces the old
 // file with the new file in the meta store. A crash before that transaction leaves an unused
 // file, which the next repair or raft-wal removes.
-func repairTail(dir string) (mended bool, err error) {
+func repairTail(dir string) (repaired bool, err error) {
 	if _, err := os.Stat(filepath.Join(dir, metadb.FileName)); errors.Is(err, os.ErrNotExist) {
-		return false, nil // a new log
+		return false, nil // a new log needs no repair
 	}
 	db := &metadb.BoltMetaDB{}
 	state, err := db.Load(dir)

@@ -15,7 +15,8 @@ import (
 	"github.com/hashicorp/raft-wal/types"
 )
 
-// errNoRotation simulates a crash before the meta store records a rotation.
+// errNoRotation simulates a crash before raft-wal records a rotation, which is the switch to a
+// new segment file.
 var errNoRotation = errors.New("the process died here")
 
 // A dyingMeta is a meta store whose writes fail while the field "dead" is true.
@@ -130,12 +131,12 @@ func TestCrashBetweenSegments(t *testing.T) {
 			if err := errors.Join(err, w.Close()); err != nil {
 				t.Fatal(err)
 			}
-			if mended, err := repairTail(dir); err != nil || !mended {
-				t.Fatalf("repair: %v, %v", mended, err)
+			if repaired, err := repairTail(dir); err != nil || !repaired {
+				t.Fatalf("repair: %v, %v", repaired, err)
 			}
 			checkWAL(t, dir, first, last)
-			if mended, err := repairTail(dir); err != nil || mended {
-				t.Errorf("a second repair: %v, %v, want nothing to repair", mended, err)
+			if repaired, err := repairTail(dir); err != nil || repaired {
+				t.Errorf("a second repair: %v, %v, want nothing to repair", repaired, err)
 			}
 			checkWAL(t, dir, first, last+10)
 		})
@@ -173,8 +174,8 @@ func TestInterruptedRepair(t *testing.T) {
 	if err := os.WriteFile(leftover, []byte("half of it"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	if mended, err := repairTail(dir); err != nil || !mended {
-		t.Fatalf("repair: %v, %v", mended, err)
+	if repaired, err := repairTail(dir); err != nil || !repaired {
+		t.Fatalf("repair: %v, %v", repaired, err)
 	}
 	checkWAL(t, dir, 1, last)
 	if _, err := os.Stat(file); !errors.Is(err, os.ErrNotExist) {
@@ -184,15 +185,15 @@ func TestInterruptedRepair(t *testing.T) {
 
 func TestNothingToMend(t *testing.T) {
 	dir := t.TempDir()
-	if mended, err := repairTail(dir); err != nil || mended {
-		t.Errorf("repairTail without a log = %v, %v; want false, nil", mended, err)
+	if repaired, err := repairTail(dir); err != nil || repaired {
+		t.Errorf("repairTail without a log = %v, %v; want false, nil", repaired, err)
 	}
 	w := openWAL(t, dir, &metadb.BoltMetaDB{})
 	if err := w.Close(); err != nil {
 		t.Fatal(err)
 	}
-	if mended, err := repairTail(dir); err != nil || mended {
-		t.Errorf("repairTail on an empty log = %v, %v; want false, nil", mended, err)
+	if repaired, err := repairTail(dir); err != nil || repaired {
+		t.Errorf("repairTail on an empty log = %v, %v; want false, nil", repaired, err)
 	}
 	checkWAL(t, dir, 0, 0)
 }

@@ -27,7 +27,7 @@ func newRepairRig(t *testing.T, version uint64) *repairRig {
 	t.Parallel()
 	r := &repairRig{t: t, logs: map[string]*nodeLog{"n1": {}, "n2": {}, "n3": {}, "n4": {}}}
 	r.Cluster = clustertest.New(t, 1, func(cfg *cluster.Config) {
-		quick(cfg)
+		fastPolling(cfg)
 		cfg.Version, cfg.Peers, cfg.Log = version, nil, slog.New(slog.NewTextHandler(r.logs[cfg.NodeID], nil))
 		if cfg.NodeID == "n4" {
 			cfg.NodeID = "n3" // the fourth node is a copy of n3
@@ -48,7 +48,7 @@ func (r *repairRig) grow() *repairRig {
 func (r *repairRig) join(id string, place int) {
 	r.t.Helper()
 	leader := r.Node(r.Leader())
-	if err := leader.Join(patient(r.t), id, r.Peer(place).Addr); err != nil {
+	if err := leader.Join(timeoutContext(r.t), id, r.Peer(place).Addr); err != nil {
 		r.t.Fatal(err)
 	}
 	awaitVote(r.t, leader, id)
@@ -62,12 +62,12 @@ func (r *repairRig) accept() {
 	r.Agree()
 }
 
-// witness commits a message. It then waits until the node with the given index sees that member
+// awaitSeenBy commits a message. It then waits until the node with the given index sees that member
 // id has applied the message.
-func (r *repairRig) witness(place int, id string) {
+func (r *repairRig) awaitSeenBy(place int, id string) {
 	r.accept()
 	index, _ := r.Store(place).Applied()
-	r.Eventually("a pulse of "+id, func() bool { m, _ := member(r.Node(place), id); return m.Applied >= index })
+	r.Eventually("a status report of "+id, func() bool { m, _ := member(r.Node(place), id); return m.Applied >= index })
 }
 
 // save stops a node, copies its data, and starts it again. It returns the path of the copy.
@@ -135,10 +135,10 @@ func TestEmptiedNodeGrantsNoVote(t *testing.T) {
 
 func TestEmptiedNodeWaitsToBeJoined(t *testing.T) {
 	r := newRepairRig(t, store.Version).grow()
-	r.witness(1, "n1")
+	r.awaitSeenBy(1, "n1")
 	r.Stop(0)
 	r.Empty(0)
-	if err := r.Node(r.Leader()).Join(patient(t), "n1", r.Peer(0).Addr); !errors.Is(err, cluster.ErrRefused) {
+	if err := r.Node(r.Leader()).Join(timeoutContext(t), "n1", r.Peer(0).Addr); !errors.Is(err, cluster.ErrRefused) {
 		t.Errorf("join a member that does not run: %v, want ErrRefused", err)
 	}
 	r.Start(0)
@@ -157,7 +157,7 @@ func TestEmptiedNodeWaitsToBeJoined(t *testing.T) {
 func TestOldCopyGrantsNoVote(t *testing.T) {
 	r := newRepairRig(t, store.Version).grow()
 	old := r.save(1)
-	r.witness(2, "n2")
+	r.awaitSeenBy(2, "n2")
 	r.Stop(2)
 	r.accept()
 	r.Crash(0)
@@ -182,7 +182,7 @@ func TestOldCopyGrantsNoVote(t *testing.T) {
 func TestOutdatedNodeCanBeRecovered(t *testing.T) {
 	r := newRepairRig(t, store.Version).grow()
 	old := r.save(1)
-	r.witness(2, "n2")
+	r.awaitSeenBy(2, "n2")
 	r.Crash(0)
 	r.restore(1, old)
 	r.awaitLog("old copy", 1)
@@ -196,7 +196,7 @@ func TestOutdatedNodeCanBeRecovered(t *testing.T) {
 func TestCopyOfALoneFounderStops(t *testing.T) {
 	r := newRepairRig(t, store.Version)
 	old := r.save(0)
-	r.grow().witness(1, "n1")
+	r.grow().awaitSeenBy(1, "n1")
 	r.restore(0, old)
 	r.Eventually("the copy to stop", func() bool { return errors.Is(r.Fatal(0), cluster.ErrOutdated) })
 }
@@ -204,7 +204,7 @@ func TestCopyOfALoneFounderStops(t *testing.T) {
 func TestCopyBesideTheOriginalIsRefused(t *testing.T) {
 	r := newRepairRig(t, store.Version).grow()
 	r.restore(r.Add(), r.save(2))
-	err := r.Node(0).Join(patient(t), "n3", r.Peer(3).Addr)
+	err := r.Node(0).Join(timeoutContext(t), "n3", r.Peer(3).Addr)
 	if !errors.Is(err, cluster.ErrRefused) || !strings.Contains(err.Error(), "still runs at "+r.Peer(2).Addr) {
 		t.Fatalf("join: %v, want a refusal that names the original", err)
 	}
@@ -228,7 +228,7 @@ func TestOriginalIsCutOffAfterAMove(t *testing.T) {
 func TestOneNodeWithTwoAddressesIsNoCopy(t *testing.T) {
 	r := newRepairRig(t, store.Version).grow()
 	alias := strings.Replace(r.Peer(2).Addr, ":", ":0", 1)
-	if err := r.Node(0).Join(patient(t), "n3", alias); err != nil {
+	if err := r.Node(0).Join(timeoutContext(t), "n3", alias); err != nil {
 		t.Fatal(err)
 	}
 	r.hasAll(2)

@@ -23,8 +23,9 @@ import (
 //     that the node acknowledged as a voter. The node votes only for candidates whose log
 //     reaches the floor (vote_gate.go).
 
-// ErrOutdated means that this node has fewer entries than it once reported to another member. A
-// second node with the same id has the same effect. Ready returns this error.
+// ErrOutdated means that this node has fewer log entries than it reported to another member
+// earlier. Either its data was replaced by an old copy, or a second node uses the same id.
+// Ready returns this error.
 var ErrOutdated = errors.New("this node's data are an old copy, or a second node runs under its node_id: it has no vote until " +
 	"it is joined again; stop it if it is a second node; if the others have no majority without it, start them or use recover")
 
@@ -51,57 +52,57 @@ func (p position) before(q position) bool {
 	return p.Term < q.Term || p.Term == q.Term && p.Index < q.Index
 }
 
-// standingKey is the key of the standingRecord in Raft's stable store.
-const standingKey = "Standing"
+// guardKey is the key of the guardRecord in Raft's stable store.
+const guardKey = "Standing"
 
-// A standingRecord holds the persistent fields of the standing type. It is not replicated.
-type standingRecord struct {
+// A guardRecord holds the persistent fields of the dataGuard type. It is not replicated.
+type guardRecord struct {
 	Owner    string            `json:"owner"` // id of the node that owns this data
 	Outdated bool              `json:"outdated"`
 	Floor    position          `json:"floor"`
 	Seen     map[string]uint64 `json:"seen"` // highest applied index that each member has reported
 }
 
-// A standing tracks whether this node and the other members still have their data.
-type standing struct {
+// A dataGuard tracks whether this node and the other members still have their data.
+type dataGuard struct {
 	node *Node
 	run  string // random value that distinguishes processes with the same node id
 
 	saving sync.Mutex // serializes updates; separate from mu, so readers do not wait for the disk
 
 	mu     sync.Mutex
-	record standingRecord       // guarded by mu; the Seen map is never modified in place
+	record guardRecord          // guarded by mu; the Seen map is never modified in place
 	others map[string]condition // guarded by mu; each member's condition when this node last dialled it
-	logged map[string]time.Time // guarded by mu; the warnings of the last minute
+	logged map[string]time.Time // guarded by mu; when each recent warning was logged
 }
 
-// loadStanding reads the node's standingRecord from the stable store.
-func loadStanding(n *Node, held state) (*standing, error) {
-	s := &standing{node: n, run: rand.Text(), others: make(map[string]condition), logged: make(map[string]time.Time)}
-	octets, err := n.wal.Get([]byte(standingKey))
+// loadDataGuard reads the node's guardRecord from the stable store.
+func loadDataGuard(n *Node, held state) (*dataGuard, error) {
+	s := &dataGuard{node: n, run: rand.Text(), others: make(map[string]condition), logged: make(map[string]time.Time)}
+	encoded, err := n.wal.Get([]byte(guardKey))
 	if err != nil {
 		return nil, fmt.Errorf("raft's stable store: %w", err)
 	}
 	if held.last == 0 && held.applied == 0 { // the node is empty, so discard any old record
-		return s, s.update(func(r *standingRecord) { r.Owner = n.cfg.NodeID })
+		return s, s.update(func(r *guardRecord) { r.Owner = n.cfg.NodeID })
 	}
-	if len(octets) == 0 {
+	if len(encoded) == 0 {
 		return s, nil
 	}
-	if err := json.Unmarshal(octets, &s.record); err != nil {
-		return nil, fmt.Errorf("raft's stable store, key %s: %w", standingKey, err)
+	if err := json.Unmarshal(encoded, &s.record); err != nil {
+		return nil, fmt.Errorf("raft's stable store, key %s: %w", guardKey, err)
 	}
 	return s, nil
 }
 
-func (s *standing) get() standingRecord {
+func (s *dataGuard) get() guardRecord {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.record
 }
 
 // update modifies the record on disk and then in memory. A disk error also stops the node.
-func (s *standing) update(change func(*standingRecord)) error {
+func (s *dataGuard) update(change func(*guardRecord)) error {
 	s.saving.Lock()
 	defer s.saving.Unlock()
 	old := s.get()
@@ -110,11 +111,11 @@ func (s *standing) update(change func(*standingRecord)) error {
 	if r.Owner == old.Owner && r.Outdated == old.Outdated && r.Floor == old.Floor && maps.Equal(r.Seen, old.Seen) {
 		return nil
 	}
-	octets, err := json.Marshal(r)
+	encoded, err := json.Marshal(r)
 	if err != nil {
 		return err
 	}
-	if err := s.node.wal.Set([]byte(standingKey), octets); err != nil {
+	if err := s.node.wal.Set([]byte(guardKey), encoded); err != nil {
 		return err
 	}
 	s.mu.Lock()
@@ -125,14 +126,14 @@ func (s *standing) update(change func(*standingRecord)) error {
 
 // lastIndex returns the highest index among the log, the state file and the floor. Even after a
 // crash, the result is at least as high as any applied index that the node has reported.
-func (s *standing) lastIndex() uint64 {
+func (s *dataGuard) lastIndex() uint64 {
 	last, _ := s.node.wal.LastIndex() // fails only after the log is closed
 	applied, _ := s.node.store.Applied()
 	return max(last, applied, s.get().Floor.Index)
 }
 
 // own returns the condition of this node.
-func (s *standing) own() condition {
+func (s *dataGuard) own() condition {
 	switch {
 	case s.get().Outdated:
 		return dataOutdated
@@ -143,7 +144,7 @@ func (s *standing) own() condition {
 }
 
 // of returns the last known condition of a member.
-func (s *standing) of(id string) condition {
+func (s *dataGuard) of(id string) condition {
 	if id == s.node.cfg.NodeID {
 		return s.own()
 	}
@@ -153,12 +154,12 @@ func (s *standing) of(id string) condition {
 }
 
 // seen returns the highest applied index that a member has reported to this node.
-func (s *standing) seen(id string) uint64 {
-	return max(s.get().Seen[id], s.node.peers.get(id).pulse.applied)
+func (s *dataGuard) seen(id string) uint64 {
+	return max(s.get().Seen[id], s.node.peers.get(id).status.applied)
 }
 
 // recordLoop saves the members' progress every Config.PulseInterval, and once more when stop is closed.
-func (s *standing) recordLoop(stop <-chan struct{}) {
+func (s *dataGuard) recordLoop(stop <-chan struct{}) {
 	tick := time.NewTicker(s.node.cfg.PulseInterval)
 	defer tick.Stop()
 	for {
@@ -172,7 +173,7 @@ func (s *standing) recordLoop(stop <-chan struct{}) {
 	}
 }
 
-func (s *standing) recordMembers() {
+func (s *dataGuard) recordMembers() {
 	seen, member := make(map[string]uint64), false
 	for _, m := range s.node.servers() {
 		if id := string(m.ID); id == s.node.cfg.NodeID {
@@ -181,7 +182,7 @@ func (s *standing) recordMembers() {
 			seen[id] = s.seen(id)
 		}
 	}
-	_ = s.update(func(r *standingRecord) { // Node.fault has recorded the error
+	_ = s.update(func(r *guardRecord) { // the error can be ignored, because a failed write stops the node
 		r.Seen = seen
 		if member {
 			r.Owner = s.node.cfg.NodeID
@@ -194,7 +195,7 @@ func (s *standing) recordMembers() {
 }
 
 // warn logs a warning about a node, at most once a minute.
-func (s *standing) warn(msg, id string, args ...any) {
+func (s *dataGuard) warn(msg, id string, args ...any) {
 	s.mu.Lock()
 	_, repeated := s.logged[msg+id]
 	if !repeated {

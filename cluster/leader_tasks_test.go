@@ -31,7 +31,7 @@ func TestRollingUpgrade(t *testing.T) {
 		versions[i].Store(1)
 	}
 	c := clustertest.New(t, 3, func(cfg *cluster.Config) {
-		quick(cfg)
+		fastPolling(cfg)
 		cfg.Version = versions[index(cfg)].Load()
 	})
 	down := &store.NodeDown{Node: "gone", Incarnation: 1}
@@ -39,16 +39,16 @@ func TestRollingUpgrade(t *testing.T) {
 		if v := c.Store(c.Leader()).ClusterVersion(); v != 1 {
 			t.Fatalf("cluster version = %d with %d upgraded nodes, want 1", v, i)
 		}
-		if _, err := c.Node(c.Leader()).Propose(patient(t), down); !errors.Is(err, store.ErrVersion) || !errors.Is(err, store.ErrNotProposed) {
+		if _, err := c.Node(c.Leader()).Propose(timeoutContext(t), down); !errors.Is(err, store.ErrVersion) || !errors.Is(err, store.ErrNotProposed) {
 			t.Fatalf("propose a command of version 2: %v, want ErrVersion and ErrNotProposed", err)
 		}
 		c.Stop(i)
 		versions[i].Store(2)
 		c.Start(i)
-		beat(t, c) // the leader learns the nodes' current versions
+		awaitPolls(t, c) // the leader learns the nodes' current versions
 		handTo(t, c.Node(i), c.Peer(i).ID)
 		clustertest.Eventually(t, "the upgraded node to lead", c.Node(i).IsLeader)
-		beat(t, c)
+		awaitPolls(t, c)
 	}
 	for i := range 3 {
 		awaitVersion(t, c.Store(i), 2)
@@ -58,21 +58,21 @@ func TestRollingUpgrade(t *testing.T) {
 	if i := c.Add(); i != 3 {
 		t.Fatal(i)
 	}
-	err := c.Node(0).Join(patient(t), "n4", c.Peer(3).Addr)
+	err := c.Node(0).Join(timeoutContext(t), "n4", c.Peer(3).Addr)
 	if !errors.Is(err, cluster.ErrRefused) || !strings.Contains(err.Error(), "version") {
 		t.Errorf("join of an old node = %v, want ErrRefused because of its version", err)
 	}
 }
 
-// beat waits for several rounds of up-to-date pulses, so that the leader has had time to act on
-// them.
-func beat(t *testing.T, c *clustertest.Cluster) {
+// awaitPolls waits until the leader has polled all members several times, so that it has had
+// time to act on their answers.
+func awaitPolls(t *testing.T, c *clustertest.Cluster) {
 	t.Helper()
 	for range 5 {
 		c.Propose(&store.NodeUp{Node: "beat", Incarnation: 1})
 		leader := c.Leader()
 		at, _ := c.Store(leader).Applied()
-		clustertest.Eventually(t, "up-to-date pulses from all nodes", func() bool {
+		clustertest.Eventually(t, "up-to-date status reports from all nodes", func() bool {
 			for _, m := range c.Node(leader).Members() {
 				if m.Applied < at {
 					return !c.Node(leader).IsLeader()
@@ -87,7 +87,7 @@ func beat(t *testing.T, c *clustertest.Cluster) {
 // enough, because Lookup can see a commit before the state's clock is updated.
 func inSync(t *testing.T, node *cluster.Node) {
 	t.Helper()
-	if err := node.Sync(patient(t)); err != nil {
+	if err := node.Sync(timeoutContext(t)); err != nil {
 		t.Fatal(err)
 	}
 }
@@ -98,8 +98,8 @@ func TestLeaderOfAWrongClockHandsOverBeforeItStamps(t *testing.T) {
 	for _, off := range []time.Duration{time.Hour, -time.Hour} {
 		t.Run(off.String(), func(t *testing.T) {
 			c := clustertest.New(t, 3, func(cfg *cluster.Config) {
-				quick(cfg)
-				cfg.HeartbeatTimeout, cfg.ElectionTimeout = patience, patience // the other nodes lead only after a handover
+				fastPolling(cfg)
+				cfg.HeartbeatTimeout, cfg.ElectionTimeout = waitTimeout, waitTimeout // the other nodes lead only after a handover
 				if cfg.NodeID == "n1" {
 					cfg.HeartbeatTimeout, cfg.ElectionTimeout = 500*time.Millisecond, 500*time.Millisecond
 					cfg.Now = func() time.Time { return time.Now().Add(off) }
@@ -133,7 +133,7 @@ func TestLeaderWhoseClockLeapsHandsOver(t *testing.T) {
 	t.Parallel()
 	var off [3]atomic.Int64
 	c := clustertest.New(t, 3, func(cfg *cluster.Config) {
-		quick(cfg)
+		fastPolling(cfg)
 		i := index(cfg)
 		cfg.Now = func() time.Time { return time.Now().Add(time.Duration(off[i].Load())) }
 	})
@@ -172,7 +172,7 @@ func openBind(c *clustertest.Cluster, node string) {
 
 func TestBindsOfTheDeadAreRemoved(t *testing.T) {
 	t.Parallel()
-	c := led(t, steady) // a stable leader, because the counter is per node
+	c := startWithLeader(t, stableLeader) // the leader must not change, because each node counts its own removals
 	leader := c.Leader()
 	dead, alive := (leader+1)%3, (leader+2)%3
 	for _, id := range []string{"n1", "n2", "n3", "ghost"} {
@@ -187,20 +187,20 @@ func TestBindsOfTheDeadAreRemoved(t *testing.T) {
 			t.Errorf("the binds of the running node %s were removed", c.Peer(i).ID)
 		}
 	}
-	clustertest.Eventually(t, "two removals to be counted", func() bool { return c.Node(leader).Figures().Reaped == 2 }) // counted after the commit
+	clustertest.Eventually(t, "two removals to be counted", func() bool { return c.Node(leader).Figures().Reaped == 2 })
 }
 
 func TestBindsOfTheRemovedGoAtOnce(t *testing.T) {
 	t.Parallel()
-	c := led(t, func(cfg *cluster.Config) {
-		steady(cfg)
-		cfg.ReapAfter = patience // a refused lease is retried after ReapAfter/12
+	c := startWithLeader(t, func(cfg *cluster.Config) {
+		stableLeader(cfg)
+		cfg.ReapAfter = waitTimeout // only Remove can delete the binds this early
 	})
 	leader := c.Leader()
 	awaitVersion(t, c.Store(leader), store.Version)
 	gone := c.Peer((leader + 1) % 3).ID
 	openBind(c, gone)
-	if err := c.Node(leader).Remove(patient(t), gone); err != nil {
+	if err := c.Node(leader).Remove(timeoutContext(t), gone); err != nil {
 		t.Fatal(err)
 	}
 	if n := len(c.Store(leader).NodeBinds(gone)); n != 0 {
@@ -208,8 +208,8 @@ func TestBindsOfTheRemovedGoAtOnce(t *testing.T) {
 	}
 }
 
-// forgetTokens deletes the tokens from a state file. The node then treats a repeated proposal
-// as new.
+// forgetTokens deletes the duplicate-detection tokens from a state file. The node then treats a
+// repeated proposal as new.
 func forgetTokens(t *testing.T, path string) {
 	t.Helper()
 	db, err := bolt.Open(path, 0o600, nil)
@@ -234,7 +234,7 @@ func TestDivergedNodeStops(t *testing.T) {
 	t.Parallel()
 	for _, leads := range []bool{false, true} {
 		t.Run(fmt.Sprintf("leads %v", leads), func(t *testing.T) {
-			c := clustertest.New(t, 3, quick)
+			c := clustertest.New(t, 3, fastPolling)
 			leader := c.Leader()
 			awaitVersion(t, c.Store(leader), store.Version)
 			number(t, c.Propose(acceptCommand("x", 1, "once")))
@@ -267,7 +267,7 @@ func TestDivergedNodeStops(t *testing.T) {
 // The transfer fails because its target is down.
 func TestFailedTransferLeavesAWorkingLeader(t *testing.T) {
 	t.Parallel()
-	c := led(t, steady)
+	c := startWithLeader(t, stableLeader)
 	leader := c.Leader()
 	dead := (leader + 1) % 3
 	c.Crash(dead)

@@ -13,50 +13,50 @@ import (
 	"smppbridge/store"
 )
 
-// Leadership never goes to a node whose pulse shows a problem. This holds even if the caller
+// Leadership never goes to a node whose status report shows a problem. This holds even if the caller
 // selects that node or it is the most up to date. Without a healthy successor, the leader keeps
 // leading.
 func TestUnfitNodesAreNotHandedTheLead(t *testing.T) {
 	tests := []struct {
 		name, says string
-		pulse      func(p *cluster.Pulse)
+		status     func(p *cluster.ReportedStatus)
 	}{
-		{"far behind", "behind", func(p *cluster.Pulse) { p.Applied = 1 }},
-		{"its disk is nearly full", "disk", func(p *cluster.Pulse) { p.Full = true }},
-		{"its clock is off", "clock", func(p *cluster.Pulse) { p.Clock += int64(time.Hour) }},
-		{"its clock is off the other way", "clock", func(p *cluster.Pulse) { p.Clock -= int64(time.Hour) }},
+		{"far behind", "behind", func(p *cluster.ReportedStatus) { p.Applied = 1 }},
+		{"its disk is nearly full", "disk", func(p *cluster.ReportedStatus) { p.Full = true }},
+		{"its clock is off", "clock", func(p *cluster.ReportedStatus) { p.Clock += int64(time.Hour) }},
+		{"its clock is off the other way", "clock", func(p *cluster.ReportedStatus) { p.Clock -= int64(time.Hour) }},
 	}
 	t.Parallel()
-	c := led(t, firstLeads)
+	c := startWithLeader(t, firstLeads)
 	first := c.Node(c.Leader())
 	awaitHeard(t, first)
-	manyEntries(t, c, 1100) // more than maxBehind
+	manyEntries(t, c, 1100) // enough entries for a node to lag by more than maxLag
 	c.Agree()
 	for _, test := range tests {
-		c.Node(1).AnswerPulse(test.pulse)
+		c.Node(1).AnswerStatus(test.status)
 		var err error
 		c.Eventually("n2 to answer within a second", func() bool { // a busy machine may stall for that long
-			err = first.Transfer(patient(t), "n2")
+			err = first.Transfer(timeoutContext(t), "n2")
 			return err == nil || !strings.Contains(err.Error(), "does not answer")
 		})
 		if !errors.Is(err, cluster.ErrRefused) || !strings.Contains(err.Error(), test.says) {
 			t.Errorf("%s: transfer to n2 = %v, want ErrRefused containing %q", test.name, err, test.says)
 		}
-		c.Node(2).AnswerPulse(func(p *cluster.Pulse) { p.Full = true })
-		if err := first.Transfer(patient(t), ""); !errors.Is(err, cluster.ErrRefused) {
+		c.Node(2).AnswerStatus(func(p *cluster.ReportedStatus) { p.Full = true })
+		if err := first.Transfer(timeoutContext(t), ""); !errors.Is(err, cluster.ErrRefused) {
 			t.Errorf("%s: transfer without a healthy successor = %v, want ErrRefused", test.name, err)
 		}
 		if c.Node(1).IsLeader() || c.Node(2).IsLeader() {
 			t.Fatalf("%s: an unhealthy node became the leader", test.name)
 		}
-		c.Node(2).AnswerPulse(func(p *cluster.Pulse) { p.Applied -= 500 })
-		if err := first.StepDown(patient(t)); err != nil {
+		c.Node(2).AnswerStatus(func(p *cluster.ReportedStatus) { p.Applied -= 500 })
+		if err := first.StepDown(timeoutContext(t)); err != nil {
 			t.Fatal(err)
 		}
 		if got := c.Leader(); got != 2 {
 			t.Fatalf("%s: n%d leads, want n3", test.name, got+1)
 		}
-		c.Node(1).AnswerPulse(func(*cluster.Pulse) {})
+		c.Node(1).AnswerStatus(func(*cluster.ReportedStatus) {})
 		if handTo(t, c.Node(2), "n1"); c.Leader() != 0 {
 			t.Fatal("n1 does not lead again")
 		}
@@ -69,23 +69,23 @@ func TestTheMostUpToDateIsHandedTheLead(t *testing.T) {
 	for _, best := range []int{1, 2} {
 		t.Run(fmt.Sprintf("n%d", best+1), func(t *testing.T) {
 			t.Parallel()
-			c := led(t, firstLeads)
+			c := startWithLeader(t, firstLeads)
 			first := c.Node(c.Leader())
 			awaitHeard(t, first)
 			c.Agree()
-			c.Node(3 - best).AnswerPulse(func(p *cluster.Pulse) { p.Applied = 0 })
+			c.Node(3 - best).AnswerStatus(func(p *cluster.ReportedStatus) { p.Applied = 0 })
 			c.Eventually(c.Peer(best).ID+" to become the leader", func() bool {
-				if err := first.StepDown(patient(t)); err != nil {
+				if err := first.StepDown(timeoutContext(t)); err != nil {
 					t.Fatal(err)
 				}
-				heir := c.Leader()
-				if heir != best { // the best node answered too slowly, so try again
+				successor := c.Leader()
+				if successor != best { // the best node answered too slowly, so try again
 					c.Eventually("n1 to lead again", func() bool {
-						_ = c.Node(heir).Transfer(patient(t), c.Peer(0).ID)
+						_ = c.Node(successor).Transfer(timeoutContext(t), c.Peer(0).ID)
 						return c.Leader() == 0
 					})
 				}
-				return heir == best
+				return successor == best
 			})
 		})
 	}
@@ -100,7 +100,7 @@ func manyEntries(t *testing.T, c *clustertest.Cluster, n int) {
 		wg.Go(func() {
 			for i := range n / lanes {
 				up := &store.NodeUp{Node: fmt.Sprint("lane", lane), Incarnation: uint64(i + 1)}
-				for ctx := patient(t); ; {
+				for ctx := timeoutContext(t); ; {
 					_, err := c.Node(0).Propose(ctx, up)
 					if err == nil {
 						break

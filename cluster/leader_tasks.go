@@ -8,20 +8,20 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// A duty is a periodic task of the leader. It runs every Config.PulseInterval.
-type duty struct {
+// A leaderTask is a periodic task of the leader. It runs every Config.PulseInterval.
+type leaderTask struct {
 	name string
 	do   func(ctx context.Context, r *leaderTerm) error
 }
 
-// govern runs the leader's periodic tasks until the term ends. A failed task is retried in the
+// runLeaderTasks runs the leader's periodic tasks until the term ends. A failed task is retried in the
 // next interval.
-func (n *Node) govern(r *leaderTerm) {
+func (n *Node) runLeaderTasks(r *leaderTerm) {
 	ctx, cancel := n.termContext(context.Background(), r)
 	defer cancel()
 	reaper := &reaper{node: n, awake: time.Now(), turn: time.Now()}
 	auditor := &auditor{node: n}
-	duties := []duty{
+	tasks := []leaderTask{
 		{"address", n.reach.announce},
 		{"reach", n.reach.guard},
 		{"clock", n.guardClock},
@@ -34,7 +34,7 @@ func (n *Node) govern(r *leaderTerm) {
 	tick := time.NewTicker(n.cfg.PulseInterval)
 	defer tick.Stop()
 	for {
-		for _, d := range duties {
+		for _, d := range tasks {
 			if err := d.do(ctx, r); err != nil && ctx.Err() == nil && !errors.Is(err, errClockOff) { // watchClock logs clock errors
 				n.log.Warn("periodic task of the leader failed", "duty", d.name, "err", err)
 			}
@@ -60,8 +60,8 @@ func (n *Node) promote(ctx context.Context, _ *leaderTerm) error {
 	own, _ := n.store.Applied()
 	for _, s := range n.servers() {
 		p := n.peers.get(string(s.ID))
-		ready := p.heardWithin(n.fresh()) && p.pulse.applied > 0 && p.pulse.applied+maxBehind >= own &&
-			p.pulse.version >= n.store.ClusterVersion()
+		ready := p.heardWithin(n.statusMaxAge()) && p.status.applied > 0 && p.status.applied+maxLag >= own &&
+			p.status.version >= n.store.ClusterVersion()
 		if s.Suffrage == raft.Voter || !ready {
 			continue
 		}

@@ -11,7 +11,7 @@ import (
 // When the binds of "zz" are gone, all other nodes have been checked.
 func TestBindsOfTheLivingStay(t *testing.T) {
 	t.Parallel()
-	c := clustertest.New(t, 3, quick)
+	c := clustertest.New(t, 3, fastPolling)
 	leader := c.Leader()
 	for _, id := range []string{"n1", "n2", "n3", "zz"} {
 		openBind(c, id)

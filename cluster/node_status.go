@@ -14,37 +14,38 @@ import (
 	"smppbridge/store"
 )
 
-// subjectPulse is the subject of requests for another node's pulse.
-const subjectPulse = "pulse"
+// subjectStatus is the subject of requests for another node's status report.
+const subjectStatus = "pulse"
 
-// A pulse is a node's status report. The members poll each other for pulses.
-type pulse struct {
+// A nodeStatus describes a node's identity, progress and health. The members poll each other
+// for it.
+type nodeStatus struct {
 	node    string
 	cluster string // "" if the node has no cluster yet
 	epoch   uint64
 	lineage store.Lineage
 	version uint64 // highest cluster version that the node supports
 	applied uint64 // index of the last entry in its state file
-	clock   int64  // its wall clock, Unix ns
-	mark    uint64 // index of its last applied Mark; hash is the state's hash at that index
+	clock   int64  // the node's wall clock in Unix nanoseconds
+	mark    uint64 // log index at which the node last computed the state hash below
 	hash    uint64
 
 	founded      bool // the node has a Raft configuration
 	leads        bool // the node leads and has applied all commands of earlier leaders
-	askerUnknown bool // the polling node is not a member; reliable only in the leader's pulse
+	askerUnknown bool // the polling node is not a member; reliable only in the leader's status report
 	full         bool // the node's disk is nearly full, so the node should not lead
 	alone        bool // the node is the only voter in its configuration
 }
 
-func (p *pulse) identity() mesh.Identity {
+func (p *nodeStatus) identity() mesh.Identity {
 	return mesh.Identity{Node: p.node, Cluster: p.cluster, Epoch: p.epoch, Lineage: p.lineage}
 }
 
-// pulseFormat is the first byte of a pulse. A later version that needs more fields must use a
-// new subject. Otherwise old nodes could not decode its pulses during an upgrade.
-const pulseFormat = 1
+// statusFormat is the first byte of a status report. A later version that needs more fields must use a
+// new subject. Otherwise old nodes could not decode its status reports during an upgrade.
+const statusFormat = 1
 
-// These flags are stored in the second byte of a pulse.
+// These flags are stored in the second byte of a status report.
 const (
 	flagFounded = 1 << iota
 	flagLeads
@@ -54,7 +55,7 @@ const (
 	flagsKnown = flagFounded | flagLeads | flagAskerUnknown | flagFull | flagAlone
 )
 
-func (p *pulse) encode() []byte {
+func (p *nodeStatus) encode() []byte {
 	flags := byte(0)
 	for bit, set := range map[byte]bool{
 		flagFounded: p.founded, flagLeads: p.leads, flagAskerUnknown: p.askerUnknown, flagFull: p.full, flagAlone: p.alone,
@@ -63,7 +64,7 @@ func (p *pulse) encode() []byte {
 			flags |= bit
 		}
 	}
-	b := []byte{pulseFormat, flags}
+	b := []byte{statusFormat, flags}
 	b = appendField(b, p.node)
 	b = appendField(b, p.cluster)
 	for _, v := range []uint64{p.epoch, p.version, p.applied, uint64(p.clock), p.mark, p.hash} {
@@ -72,9 +73,9 @@ func (p *pulse) encode() []byte {
 	return append(b, p.lineage[:]...)
 }
 
-func decodePulse(b []byte) (p pulse, err error) {
+func decodeStatus(b []byte) (p nodeStatus, err error) {
 	f := fields{b: b}
-	format, flags := f.octet(), f.octet()
+	format, flags := f.nextByte(), f.nextByte()
 	p.founded, p.leads, p.askerUnknown = flags&flagFounded != 0, flags&flagLeads != 0, flags&flagAskerUnknown != 0
 	p.full, p.alone = flags&flagFull != 0, flags&flagAlone != 0
 	p.node, p.cluster = f.text(), f.text()
@@ -82,8 +83,8 @@ func decodePulse(b []byte) (p pulse, err error) {
 	p.clock = int64(f.number())
 	p.mark, p.hash = f.number(), f.number()
 	f.fill(p.lineage[:])
-	if format != pulseFormat || flags&^flagsKnown != 0 || !f.end() {
-		return pulse{}, fmt.Errorf("pulse of %d bytes: %w", len(b), errFields)
+	if format != statusFormat || flags&^flagsKnown != 0 || !f.end() {
+		return nodeStatus{}, fmt.Errorf("node status of %d bytes: %w", len(b), errFields)
 	}
 	return p, nil
 }
@@ -107,7 +108,7 @@ type fields struct {
 	bad bool
 }
 
-func (f *fields) octet() byte {
+func (f *fields) nextByte() byte {
 	if f.bad || len(f.b) == 0 {
 		f.bad = true
 		return 0
@@ -151,20 +152,20 @@ func (f *fields) fill(b []byte) {
 // end reports whether the message was valid and has been read to its end.
 func (f *fields) end() bool { return !f.bad && len(f.b) == 0 }
 
-// answerPulse is the Handler of subjectPulse.
-func (n *Node) answerPulse(_ context.Context, from string, request []byte) ([]byte, error) {
+// answerStatus is the Handler of subjectStatus.
+func (n *Node) answerStatus(_ context.Context, from string, request []byte) ([]byte, error) {
 	if len(request) != 0 {
-		return nil, fmt.Errorf("pulse asked with %d bytes: %w", len(request), errFields)
+		return nil, fmt.Errorf("status request of %d bytes: %w", len(request), errFields)
 	}
-	p := n.ownPulse()
+	p := n.ownStatus()
 	_, member := n.server(from)
 	p.askerUnknown = !member
 	return p.encode(), nil
 }
 
-func (n *Node) ownPulse() pulse {
+func (n *Node) ownStatus() nodeStatus {
 	id := n.identity()
-	p := pulse{
+	p := nodeStatus{
 		node: id.Node, cluster: id.Cluster, epoch: id.Epoch, lineage: id.Lineage, version: n.cfg.Version,
 		clock: n.cfg.Now().UnixNano(), founded: len(n.servers()) > 0,
 	}
@@ -178,7 +179,8 @@ func (n *Node) ownPulse() pulse {
 	return p
 }
 
-// readyTerm returns the current term if it is ready.
+// readyTerm returns the current term if this node leads and can accept commands. Otherwise it
+// returns nil.
 func (n *Node) readyTerm() *leaderTerm {
 	r := n.lead.current()
 	if r == nil {
@@ -192,18 +194,18 @@ func (n *Node) readyTerm() *leaderTerm {
 	}
 }
 
-// A peerState holds another node's last pulse and its arrival time.
+// A peerState holds another node's last status report and its arrival time.
 type peerState struct {
-	pulse pulse
-	heard time.Time     // when its answer came; zero = never
-	trip  time.Duration // round-trip time
-	tried time.Time     // when the last request succeeded or failed; zero = never
+	status nodeStatus
+	heard  time.Time     // when the last answer arrived; zero if the node never answered
+	trip   time.Duration // round-trip time
+	tried  time.Time     // when the last request succeeded or failed; zero before the first request ends
 }
 
 // clockAt estimates the peer's clock reading at the given local time. It assumes equal network
 // delay in both directions.
 func (p peerState) clockAt(now time.Time) time.Time {
-	return time.Unix(0, p.pulse.clock).Add(p.trip/2 + now.Sub(p.heard))
+	return time.Unix(0, p.status.clock).Add(p.trip/2 + now.Sub(p.heard))
 }
 
 // heardWithin reports whether the peer has answered within the last d.
@@ -216,7 +218,7 @@ type peerStates struct {
 	mu     sync.Mutex
 	known  map[string]peerState // guarded by mu; keyed by node id
 	asking map[string]bool      // guarded by mu; a request is in progress
-	wake   chan struct{}        // capacity 1; makes pulseLoop poll immediately
+	wake   chan struct{}        // capacity 1; makes pollLoop poll immediately
 }
 
 func newPeerStates() *peerStates {
@@ -230,8 +232,8 @@ func (ps *peerStates) get(id string) peerState {
 	return ps.known[id]
 }
 
-// hurry makes pulseLoop poll all members immediately.
-func (ps *peerStates) hurry() {
+// trigger makes pollLoop poll all members immediately.
+func (ps *peerStates) trigger() {
 	select {
 	case ps.wake <- struct{}{}:
 	default:
@@ -263,7 +265,7 @@ func (ps *peerStates) done(id string, p *peerState) {
 	ps.known[id] = *p
 }
 
-// keep deletes the states of former members.
+// keep deletes the states of all nodes that are no longer members.
 func (ps *peerStates) keep(member func(id string) bool) {
 	ps.mu.Lock()
 	defer ps.mu.Unlock()
@@ -274,9 +276,9 @@ func (ps *peerStates) keep(member func(id string) bool) {
 	}
 }
 
-// pulseLoop polls all other members every Config.PulseInterval until stop is closed. The
+// pollLoop polls all other members every Config.PulseInterval until stop is closed. The
 // requests run in parallel, so an unreachable member delays no other request.
-func (n *Node) pulseLoop(stop <-chan struct{}) {
+func (n *Node) pollLoop(stop <-chan struct{}) {
 	ctx, cancel := context.WithCancel(context.Background())
 	var wg sync.WaitGroup
 	defer wg.Wait()
@@ -291,7 +293,7 @@ func (n *Node) pulseLoop(stop <-chan struct{}) {
 				continue
 			}
 			wg.Go(func() {
-				if p, err := n.askPulse(ctx, id); err == nil {
+				if p, err := n.queryStatus(ctx, id); err == nil {
 					n.peers.done(id, &p)
 				} else {
 					n.peers.done(id, nil)
@@ -309,17 +311,17 @@ func (n *Node) pulseLoop(stop <-chan struct{}) {
 	}
 }
 
-// askPulse requests one node's pulse. The timeout is Config.ReapAfter, because a slow answer
-// within that time still keeps the node's binds from being removed.
-func (n *Node) askPulse(ctx context.Context, id string) (peerState, error) {
+// queryStatus requests one node's status. The timeout is Config.ReapAfter, because a node counts
+// as running if it answers within that time.
+func (n *Node) queryStatus(ctx context.Context, id string) (peerState, error) {
 	ctx, cancel := context.WithTimeout(ctx, n.cfg.ReapAfter)
 	defer cancel()
 	begin := time.Now()
-	answer, err := n.Ask(ctx, id, subjectPulse, nil)
+	answer, err := n.Ask(ctx, id, subjectStatus, nil)
 	if err != nil {
 		return peerState{}, err
 	}
-	p, err := decodePulse(answer)
+	p, err := decodeStatus(answer)
 	if err != nil {
 		return peerState{}, err
 	}
@@ -333,7 +335,7 @@ func (n *Node) askPulse(ctx context.Context, id string) (peerState, error) {
 		n.removed.Store(p.askerUnknown)
 	}
 	now := time.Now()
-	return peerState{pulse: p, heard: now, trip: now.Sub(begin), tried: now}, nil
+	return peerState{status: p, heard: now, trip: now.Sub(begin), tried: now}, nil
 }
 
 // servers returns the members in Raft's latest configuration, or nil while Raft starts.
@@ -369,5 +371,5 @@ func (n *Node) otherVoters() (others []raft.Server, quorum int) {
 	return others, voters/2 + 1
 }
 
-// fresh returns the maximum age of a pulse that is used for decisions about a member.
-func (n *Node) fresh() time.Duration { return max(3*n.cfg.PulseInterval, n.cfg.ReapAfter) }
+// statusMaxAge returns the maximum age of a status report that is used for decisions about a member.
+func (n *Node) statusMaxAge() time.Duration { return max(3*n.cfg.PulseInterval, n.cfg.ReapAfter) }

@@ -25,7 +25,7 @@ func TestStrangersAreLeftOnceJoined(t *testing.T) {
 		Node: "x1", Self: func() mesh.Identity {
 			return mesh.Identity{Node: "x1", Cluster: "theirs", Epoch: 1, Lineage: store.Lineage{9}}
 		},
-		Addr: "127.0.0.1:0", HeartbeatTimeout: patience, Log: slog.New(slog.DiscardHandler),
+		Addr: "127.0.0.1:0", HeartbeatTimeout: waitTimeout, Log: slog.New(slog.DiscardHandler),
 		Peers:   map[raft.ServerID]raft.ServerAddress{"n2": raft.ServerAddress(other.node.Addr())},
 		Servers: func() []raft.Server { return nil },
 	})
@@ -33,7 +33,7 @@ func TestStrangersAreLeftOnceJoined(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer stranger.Close()
-	ctx, cancel := context.WithTimeout(t.Context(), patience)
+	ctx, cancel := context.WithTimeout(t.Context(), waitTimeout)
 	defer cancel()
 	ask := func() error { _, err := stranger.Ask(ctx, "n2", "greeting", nil); return err }
 	other.node.Answer("greeting", func(context.Context, string, []byte) ([]byte, error) { return nil, nil })
@@ -51,30 +51,31 @@ func TestStrangersAreLeftOnceJoined(t *testing.T) {
 	}
 }
 
-// A pulse with a different lineage is ignored. All connections with its sender are closed.
+// The lineage is a random value that distinguishes clusters with the same id. A status report
+// with a different lineage is ignored, and all connections with its sender are closed.
 func TestPulseOfAnotherLineage(t *testing.T) {
 	s, other := pair(t)
-	ctx, cancel := context.WithTimeout(t.Context(), patience)
+	ctx, cancel := context.WithTimeout(t.Context(), waitTimeout)
 	defer cancel()
 	if err := s.node.Join(ctx, "n2", other.node.Addr()); err != nil {
 		t.Fatal(err)
 	}
-	eventually(t, "a pulse from n2", func() bool { return !s.node.peers.get("n2").heard.IsZero() })
-	strange := other.node.ownPulse()
+	eventually(t, "a status report from n2", func() bool { return !s.node.peers.get("n2").heard.IsZero() })
+	strange := other.node.ownStatus()
 	strange.cluster, strange.epoch, strange.lineage = s.store.ClusterID(), s.store.Epoch(), store.Lineage{9}
-	other.node.Answer(subjectPulse, func(context.Context, string, []byte) ([]byte, error) { return strange.encode(), nil })
+	other.node.Answer(subjectStatus, func(context.Context, string, []byte) ([]byte, error) { return strange.encode(), nil })
 	for _, c := range s.dialled(other.node.Addr()) {
 		eventually(t, "a connection to end", c.closed.Load)
 	}
-	eventually(t, "a pulse to be refused", func() bool { _, err := s.node.askPulse(ctx, "n2"); return errors.Is(err, mesh.ErrForeign) })
-	if s.node.peers.get("n2").pulse.lineage == strange.lineage {
-		t.Error("a pulse with a different lineage was recorded")
+	eventually(t, "a status report to be refused", func() bool { _, err := s.node.queryStatus(ctx, "n2"); return errors.Is(err, mesh.ErrForeign) })
+	if s.node.peers.get("n2").status.lineage == strange.lineage {
+		t.Error("a status report with a different lineage was recorded")
 	}
 }
 
-// A diallingSite records its node's outgoing connections.
-type diallingSite struct {
-	*site
+// A diallingNode records its node's outgoing connections.
+type diallingNode struct {
+	*testNode
 	mu    sync.Mutex
 	conns map[string][]*dialledConn // guarded by mu; keyed by address
 }
@@ -91,7 +92,7 @@ func (c *dialledConn) Close() error {
 	return c.TCPConn.Close()
 }
 
-func (s *diallingSite) dial(addr string, timeout time.Duration) (net.Conn, error) {
+func (s *diallingNode) dial(addr string, timeout time.Duration) (net.Conn, error) {
 	c, err := net.DialTimeout("tcp", addr, timeout)
 	if err != nil {
 		return nil, err
@@ -104,19 +105,19 @@ func (s *diallingSite) dial(addr string, timeout time.Duration) (net.Conn, error
 }
 
 // dialled returns the connections made to addr so far.
-func (s *diallingSite) dialled(addr string) []*dialledConn {
+func (s *diallingNode) dialled(addr string) []*dialledConn {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return slices.Clone(s.conns[addr])
 }
 
 // pair starts two nodes. n1 is a single-node cluster, and n2 waits to be joined.
-func pair(t *testing.T) (*diallingSite, *site) {
+func pair(t *testing.T) (*diallingNode, *testNode) {
 	t.Helper()
 	quick := func(c *Config) { c.PulseInterval = 50 * time.Millisecond }
-	s := &diallingSite{conns: make(map[string][]*dialledConn)}
-	s.site = newSite(t, func(c *Config) { quick(c); c.Dial = s.dial })
-	other := newSite(t, func(c *Config) { quick(c); c.NodeID, c.Bootstrap = "n2", false })
+	s := &diallingNode{conns: make(map[string][]*dialledConn)}
+	s.testNode = newTestNode(t, func(c *Config) { quick(c); c.Dial = s.dial })
+	other := newTestNode(t, func(c *Config) { quick(c); c.NodeID, c.Bootstrap = "n2", false })
 	s.start()
 	if err := other.try(); err != nil {
 		t.Fatal(err)

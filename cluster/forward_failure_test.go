@@ -13,9 +13,9 @@ import (
 	"smppbridge/store"
 )
 
-// The tearing type breaks a node's connection right after a write. A forwarded command reaches
+// The connBreaker type breaks a node's connection right after a write. A forwarded command reaches
 // the leader completely, but the write reports an error. All later dials fail.
-type tearing struct {
+type connBreaker struct {
 	armed   atomic.Bool
 	torn    atomic.Bool
 	reached func() // waits until the leader has applied the command
@@ -23,7 +23,7 @@ type tearing struct {
 
 var errTorn = errors.New("torn")
 
-func (w *tearing) tune(cfg *cluster.Config) {
+func (w *connBreaker) tune(cfg *cluster.Config) {
 	dial := cfg.Dial
 	cfg.Dial = func(addr string, timeout time.Duration) (net.Conn, error) {
 		if w.torn.Load() {
@@ -33,17 +33,17 @@ func (w *tearing) tune(cfg *cluster.Config) {
 		if err != nil {
 			return nil, err
 		}
-		return tearingConn{c, w}, nil
+		return breakingConn{c, w}, nil
 	}
 }
 
-type tearingConn struct {
+type breakingConn struct {
 	net.Conn
-	way *tearing
+	way *connBreaker
 }
 
 // Write implements net.Conn. A forwarded command begins with its subject.
-func (c tearingConn) Write(p []byte) (int, error) {
+func (c breakingConn) Write(p []byte) (int, error) {
 	n, err := c.Conn.Write(p)
 	if err == nil && strings.HasPrefix(string(p), "\x07propose") && c.way.armed.CompareAndSwap(true, false) {
 		c.way.reached()
@@ -57,8 +57,8 @@ func (c tearingConn) Write(p []byte) (int, error) {
 // get a refusal for an accepted message.
 func TestForwardThatFailedMayHaveHappened(t *testing.T) {
 	t.Parallel()
-	var ways [3]tearing
-	c := led(t, func(cfg *cluster.Config) {
+	var ways [3]connBreaker
+	c := startWithLeader(t, func(cfg *cluster.Config) {
 		firstLeads(cfg) // no other node may become leader
 		cfg.EnqueueTimeout = 500 * time.Millisecond
 		ways[index(cfg)].tune(cfg)

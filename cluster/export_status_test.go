@@ -5,26 +5,26 @@ import (
 	"encoding/binary"
 )
 
-// A Pulse holds the fields of a pulse that tests can change.
-type Pulse struct {
+// A ReportedStatus holds the fields of a nodeStatus that tests can change.
+type ReportedStatus struct {
 	Applied uint64
 	Version uint64
 	Clock   int64
 	Full    bool
 }
 
-// AnswerPulse lets the given function modify each pulse that n sends.
-func (n *Node) AnswerPulse(change func(p *Pulse)) {
-	n.Answer(subjectPulse, func(ctx context.Context, from string, request []byte) ([]byte, error) {
-		b, err := n.answerPulse(ctx, from, request)
+// AnswerStatus lets the given function modify each status report that n sends.
+func (n *Node) AnswerStatus(change func(p *ReportedStatus)) {
+	n.Answer(subjectStatus, func(ctx context.Context, from string, request []byte) ([]byte, error) {
+		b, err := n.answerStatus(ctx, from, request)
 		if err != nil {
 			return nil, err
 		}
-		p, err := decodePulse(b)
+		p, err := decodeStatus(b)
 		if err != nil {
 			return nil, err
 		}
-		told := Pulse{Applied: p.applied, Version: p.version, Clock: p.clock, Full: p.full}
+		told := ReportedStatus{Applied: p.applied, Version: p.version, Clock: p.clock, Full: p.full}
 		change(&told)
 		p.applied, p.version, p.clock, p.full = told.Applied, told.Version, told.Clock, told.Full
 		return p.encode(), nil
