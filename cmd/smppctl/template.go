@@ -5,7 +5,7 @@ import "github.com/spf13/cobra"
 func newTemplate() *cobra.Command {
 	command := &cobra.Command{Use: "template", Short: "List and check templates, and match texts against them"}
 	command.AddCommand(newExplain(), newLint(), newCoverage(), newTemplateList(), newPull())
-	command.AddCommand(newTemplateReview(), newTemplateAdopt())
+	command.AddCommand(newTemplateDraft(), newTemplateReview(), newTemplateAdopt())
 	command.AddCommand(newTemplateFile(), newTemplateFollow())
 	return command
 }

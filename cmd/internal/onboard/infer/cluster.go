@@ -1,0 +1,144 @@
+package infer
+
+import (
+	"cmp"
+	"slices"
+)
+
+// An entry holds all texts that have the same tokens.
+type entry struct {
+	tokens pattern
+	texts  []string
+}
+
+// newEntries groups texts by their tokens. The most frequent entry is first.
+func newEntries(texts []string) (entries []*entry) {
+	byKey := map[string]*entry{}
+	for _, text := range texts {
+		tokens, _ := tokenize(text)
+		if len(tokens) == 0 {
+			continue
+		}
+		key := pattern(tokens).key()
+		if byKey[key] == nil {
+			byKey[key] = &entry{tokens: tokens}
+			entries = append(entries, byKey[key])
+		}
+		byKey[key].texts = append(byKey[key].texts, text)
+	}
+	slices.SortStableFunc(entries, func(a, b *entry) int { return cmp.Compare(len(b.texts), len(a.texts)) })
+	return entries
+}
+
+func countTexts(entries []*entry) (n int) {
+	for _, e := range entries {
+		n += len(e.texts)
+	}
+	return n
+}
+
+// A cluster is a pattern with entries that match it.
+type cluster struct {
+	pattern pattern
+	entries []*entry
+	damaged bool // the texts are damaged texts of a larger cluster
+}
+
+const (
+	minTextShare    = 0.42 // minimum share of a text that it must have in common with its cluster
+	minPatternShare = 0.55 // minimum share of a cluster's pattern that remains when a text joins
+	maxCandidates   = 5    // maximum number of clusters that one text is compared with
+	maxPerKey       = 24   // maximum number of clusters for one key of the index
+	maxIndexKeys    = 1 << 19
+)
+
+// clusterEntries groups similar entries. The second pass compares patterns instead of texts. It
+// joins clusters whose long values made their texts look different.
+func clusterEntries(entries []*entry) []cluster {
+	texts, patterns := clusterIndex{byKey: map[uint64][]int32{}}, clusterIndex{byKey: map[uint64][]int32{}}
+	for _, e := range entries {
+		texts.add(cluster{pattern: e.tokens, entries: []*entry{e}})
+	}
+	texts.byKey = nil
+	slices.SortStableFunc(texts.clusters, func(a, b cluster) int { return cmp.Compare(len(b.entries), len(a.entries)) })
+	for _, c := range texts.clusters {
+		patterns.add(c)
+	}
+	return patterns.clusters
+}
+
+// A clusterIndex finds clusters by pairs of adjacent tokens.
+type clusterIndex struct {
+	aligner
+	clusters []cluster
+	byKey    map[uint64][]int32
+	shared   []int // for each cluster, a counter that is zero outside the method candidates
+}
+
+// add joins c with the most similar cluster, or stores it as a new cluster.
+func (x *clusterIndex) add(c cluster) {
+	keys := indexKeys(c.pattern)
+	var best *cluster
+	var joined pattern
+	for _, i := range x.candidates(keys) {
+		other := &x.clusters[i]
+		common := x.common(other.pattern, c.pattern)
+		if w := common.weight(); w > joined.weight() && w >= minTextShare*c.pattern.weight() && w >= other.minWeight() {
+			best, joined = other, common
+		}
+	}
+	if best != nil {
+		best.pattern, best.entries = joined, append(best.entries, c.entries...)
+		return
+	}
+	for _, key := range keys {
+		if len(x.byKey[key]) < maxPerKey && len(x.byKey) < maxIndexKeys {
+			x.byKey[key] = append(x.byKey[key], int32(len(x.clusters)))
+		}
+	}
+	x.clusters, x.shared = append(x.clusters, c), append(x.shared, 0)
+}
+
+// minWeight returns the weight that the pattern must keep when another cluster joins.
+func (c *cluster) minWeight() float32 {
+	if len(c.entries) == 1 {
+		return minTextShare * c.pattern.weight()
+	}
+	return minPatternShare * c.pattern.weight()
+}
+
+// candidates returns the clusters that have the most of these keys.
+func (x *clusterIndex) candidates(keys []uint64) (found []int32) {
+	needed := 1 + len(keys)/5
+	for _, key := range keys {
+		for _, i := range x.byKey[key] {
+			if x.shared[i]++; x.shared[i] == needed {
+				found = append(found, i)
+			}
+		}
+	}
+	slices.SortFunc(found, func(a, b int32) int { return cmp.Or(cmp.Compare(x.shared[b], x.shared[a]), cmp.Compare(a, b)) })
+	for _, key := range keys {
+		for _, i := range x.byKey[key] {
+			x.shared[i] = 0
+		}
+	}
+	return found[:min(len(found), maxCandidates)]
+}
+
+// indexKeys hashes each pair of adjacent tokens together with the punctuation of the whole pattern.
+func indexKeys(p pattern) []uint64 {
+	const prime = 1099511628211
+	var punctuation, previous uint64
+	for _, t := range p {
+		if t.endsClause() {
+			punctuation = (punctuation + uint64(t)) * prime
+		}
+	}
+	keys := make([]uint64, len(p))
+	for i, t := range p {
+		keys[i], previous = (punctuation+previous)*prime+uint64(t), uint64(t)
+	}
+	slices.Sort(keys)
+	return slices.Compact(keys)
+}

@@ -1,0 +1,140 @@
+package infer
+
+import (
+	"bufio"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"io"
+	"math/rand/v2"
+	"os"
+	"regexp"
+	"strings"
+	"unicode/utf8"
+)
+
+const (
+	maxSampleTexts = 100_000
+	maxSampleBytes = 16 << 20
+	maxTextLength  = 1000 // longer texts are counted, but not analysed; in characters
+)
+
+// A Corpus collects texts. It keeps a bounded sample in memory, and all texts in a temporary file.
+type Corpus struct {
+	file   *os.File
+	writer *bufio.Writer
+	texts  int
+
+	random      *rand.Rand
+	sample      []string // texts without their signatures
+	sampleBytes int
+	capacity    int // maximum length of sample; shrinks if the texts are long
+}
+
+// NewCorpus returns an empty corpus. The caller must close it.
+func NewCorpus() (*Corpus, error) {
+	file, err := os.CreateTemp("", "smppctl-texts-")
+	if err != nil {
+		return nil, fmt.Errorf("create a temporary file for the texts: %w", err)
+	}
+	// The open file stays usable, and no texts remain on disk after a crash.
+	if err := os.Remove(file.Name()); err != nil {
+		return nil, errors.Join(err, file.Close())
+	}
+	return &Corpus{file: file, writer: bufio.NewWriterSize(file, 64<<10), random: rand.New(rand.NewPCG(1, 1)), capacity: maxSampleTexts}, nil
+}
+
+// Close releases the temporary file.
+func (c *Corpus) Close() error { return c.file.Close() }
+
+// Len returns the number of texts.
+func (c *Corpus) Len() int { return c.texts }
+
+// Add adds a text. If the temporary file cannot be written, Infer returns the error.
+func (c *Corpus) Add(text string) {
+	c.texts++
+	c.writer.Write(binary.AppendUvarint(c.writer.AvailableBuffer(), uint64(len(text))))
+	c.writer.WriteString(text)
+
+	at := len(c.sample)
+	if at == c.capacity {
+		at = c.random.IntN(c.texts) // reservoir sampling
+	}
+	if at >= c.capacity || !utf8.ValidString(text) || utf8.RuneCountInString(text) > maxTextLength {
+		return
+	}
+	if at == len(c.sample) {
+		c.sample = append(c.sample, "")
+	}
+	_, body := cutSignature(text)
+	c.sampleBytes += len(body) - len(c.sample[at])
+	c.sample[at] = strings.Clone(body)
+	for c.sampleBytes > maxSampleBytes {
+		at, c.capacity = c.random.IntN(len(c.sample)), len(c.sample)-1
+		c.sampleBytes -= len(c.sample[at])
+		c.sample[at], c.sample[c.capacity] = c.sample[c.capacity], ""
+		c.sample = c.sample[:c.capacity]
+	}
+}
+
+// replay calls visit for each text in the order of Add.
+func (c *Corpus) replay(visit func(text string)) error {
+	if err := c.writer.Flush(); err != nil {
+		return err
+	}
+	if _, err := c.file.Seek(0, io.SeekStart); err != nil {
+		return err
+	}
+	in := bufio.NewReaderSize(c.file, 64<<10)
+	var text []byte
+	for range c.texts {
+		size, err := binary.ReadUvarint(in)
+		if err != nil {
+			return err
+		}
+		text = append(text[:0], make([]byte, size)...)
+		if _, err := io.ReadFull(in, text); err != nil {
+			return err
+		}
+		visit(string(text))
+	}
+	return nil
+}
+
+var (
+	signatureBrackets = [...][2]string{{"【", "】"}, {"[", "]"}, {"［", "］"}}
+	afterSignature    = regexp.MustCompile(`^([。.]*|` + optOutForm + `)$`)
+)
+
+// cutSignature removes the signature from the start or the end of a text, or from both.
+func cutSignature(text string) (signature, body string) {
+	body = strings.TrimSpace(strings.TrimPrefix(text, "\uFEFF"))
+	accept := func(name string) bool {
+		name = strings.TrimSpace(name)
+		if signature == "" && isSignature(name) {
+			signature = name
+		}
+		return name != "" && name == signature
+	}
+	for _, pair := range signatureBrackets {
+		if inside, ok := strings.CutPrefix(body, pair[0]); ok {
+			if name, rest, ok := strings.Cut(inside, pair[1]); ok && accept(name) {
+				body = strings.TrimSpace(rest)
+			}
+		}
+		if strings.Contains(body, pair[0]) {
+			at := strings.LastIndex(body, pair[0])
+			if name, rest, ok := strings.Cut(body[at+len(pair[0]):], pair[1]); ok && afterSignature.MatchString(rest) && accept(name) {
+				body = strings.TrimSpace(body[:at] + strings.TrimLeft(rest, "。."))
+			}
+		}
+	}
+	return signature, body
+}
+
+// isSignature distinguishes a name from other values in brackets, such as a one-time code.
+func isSignature(name string) bool {
+	n := utf8.RuneCountInString(name)
+	isCode := n == len(name) && strings.ContainsFunc(name, isDigit)
+	return 2 <= n && n <= 20 && !isCode && utf8.ValidString(name) && !strings.ContainsAny(name, "【】\n")
+}

@@ -1,0 +1,125 @@
+package infer
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+)
+
+// inferForms infers drafts from 600 texts. In a form, # is a random digit and <a|b> is a random choice.
+func inferForms(t *testing.T, forms ...string) *Result {
+	t.Helper()
+	random, choice, c := rand.New(rand.NewPCG(1, 2)), regexp.MustCompile(`<.*?>`), newCorpus(t)
+	for i := range 600 {
+		form := strings.ReplaceAll(forms[i%len(forms)], "#", "<1|2|3|4|5|6|7|8|9>")
+		c.Add(choice.ReplaceAllStringFunc(form, func(s string) string {
+			options := strings.Split(s[1:len(s)-1], "|")
+			return options[random.IntN(len(options))]
+		}))
+	}
+	return mustInfer(t, c)
+}
+
+func TestWordings(t *testing.T) {
+	const refund = "将在近期退回原来的付款账户，请注意查收。"
+	type list = []string
+	for _, tt := range []struct {
+		name        string
+		forms, want list
+	}{
+		{"optional words", list{"您的<|签约>验证码是######，请勿转发。"},
+			list{"otp 您的签约验证码是${code}，请勿转发。", "otp 您的验证码是${code}，请勿转发。"}},
+		{"words between variables", list{"您的饭卡#月#日<充值|消费>##元。"},
+			list{"notice 您的饭卡${time}充值${amount}元。", "notice 您的饭卡${time}消费${amount}元。"}},
+		{"words around a variable", list{"您的校园饭卡于#月#日在<食堂|超市|浴池|书屋|泳馆>支付##元。", "您的校园饭卡于#月#日向<张|王|李|赵><伟|芳|明>转出##元。",
+			"您的校园饭卡于#月#日领取<助学金|补贴|退款|红包|稿费>共##元。"},
+			list{"notice 您的校园饭卡于${time}向${name}转出${amount}元。", "notice 您的校园饭卡于${time}在${text}支付${amount}元。",
+				"notice 您的校园饭卡于${time}领取${text}共${amount}元。"}},
+		{"dependent gaps", list{"您的宿舍上周用电##度，请节约。", "您的宿舍上周用水##吨，请节约。"},
+			list{"notice 您的宿舍上周用水${number}吨，请节约。", "notice 您的宿舍上周用电${number}度，请节约。"}},
+		{"dependent clauses", list{"您的孩子已在#点上车，请您放心。", "您的孩子已在#点下车，请您接送。"},
+			list{"notice 您的孩子已在${time}上车，请您放心。", "notice 您的孩子已在${time}下车，请您接送。"}},
+		{"the date of the log stays variable", list{"您在3月8日借的雨伞####请在24小时内归还。"},
+			list{"notice 您在${time}借的雨伞${number}请在24小时内归还。"}},
+		{"code with a second variable", list{"验证码【######】，<5|10>分钟内有效。"},
+			list{"otp 验证码（${code}），10分钟内有效。", "otp 验证码（${code}），5分钟内有效。"}},
+		{"opt-out notice", list{"会员您好，鲜花今天#折。【青禾】退订回T"}, list{"promotion 会员您好，鲜花今天${number}折。拒收请回复R"}},
+		{"ending of a name", list{"您的行李已到<杭州东|苏州|北京南|武汉|长沙>站，请领取。"}, list{"notice 您的行李已到${address}，请领取。"}},
+		{"frequent value", list{"您预订的<" + strings.Repeat("双层草莓奶油蛋糕|", 20) + "面包|饼干|月饼|泡芙>已做好。"}, list{"notice 您预订的${text}已做好。"}},
+		{"punctuation", list{"雨伞####已归还<，|，|,>谢谢使用<。|。|。|| >"}, list{"notice 雨伞${number}已归还，谢谢使用。"}},
+		{"damaged texts", append(slices.Repeat(list{"您的雨伞####已归还，押金##元" + refund}, 40),
+			"您的雨伞已归还，押金##元"+refund, "您的雨伞####已归还，押金##元"+strings.TrimSuffix(refund, "查收。")),
+			list{"notice 您的雨伞${number}已归还，押金${amount}元" + refund}},
+		{"English", list{"Dear <Ann|Bob Lee|Mr. Chan|José|Eve O'Neil>, you paid $<1,|25,|>###.## at <Tea House|Metro|Big Red Bus|Aldo|Pier 9> on <Jan|March> #, 2027."},
+			list{"notice Dear ${name}, you paid $${amount} at ${text} on ${time}."}},
+		{"line breaks", list{"值班提醒\n工位：A##\n时间：1#:3#"}, list{"notice 值班提醒\n工位：${number}\n时间：${time}"}},
+		{"unusable texts", list{"您的雨伞${id}已归还，押金##元。", "\xff\xfe", "", "。", "【青禾】", strings.Repeat("长", 2000)}, nil},
+	} {
+		t.Run(tt.name, func(t *testing.T) {
+			var got list
+			for _, d := range inferForms(t, tt.forms...).Drafts {
+				got = append(got, d.Class+" "+d.Text)
+			}
+			if slices.Sort(got); !slices.Equal(got, tt.want) {
+				t.Errorf("drafts = %q, want %q", got, tt.want)
+			}
+		})
+	}
+}
+
+func TestAttributes(t *testing.T) {
+	for form, want := range map[string]string{
+		"验证码######": "numberCaptcha digits", "验证码<A|B>###": "characterWithNumber2 alnum",
+		"共##.##元": "money number", "共#,###.##元": "others number", "于#月#日": "time time",
+		"编号########": "other_number2 alnum", "编号2026-#####": "others any", "运单SF##########": "tracking_number tracking_number",
+		"取件码#-#-####": "pick_up_code pick_up_code", "取件码##-#-####": "others any", "请找138########": "phone_number2 phone_number2",
+		"请找<张|王|李><伟|芳|小明>": "name name", "请找*<伟|芳|明>": "user_nick any", "车辆<京|沪>A#####": "license_plate_number any",
+		"邮箱a###@example.com": "email_address email_address", "见https://example.com/a/x###": "link_param alnum", "来自10.0.#.#": "others free",
+	} {
+		var got []string
+		for _, d := range inferForms(t, "您的业务已经办好，"+form+"，谢谢。").Drafts {
+			for _, v := range d.Variables {
+				got = append(got, v.Attribute+" "+v.Kind)
+			}
+		}
+		if !slices.Equal(got, []string{want}) {
+			t.Errorf("%s: attributes and kinds = %q, want %q", form, got, want)
+		}
+	}
+}
+
+func TestCutSignature(t *testing.T) {
+	for text, want := range map[string]string{
+		"【青禾】到了": "青禾|到了", "到了。[青禾] ": "青禾|到了。", "【青禾】到了【青禾】。": "青禾|到了",
+		"【青禾】商户【茶馆】": "青禾|商户【茶馆】", "验证码【123456】": "|验证码【123456】", "在【茶馆】等": "|在【茶馆】等",
+	} {
+		if signature, body := cutSignature(text); signature+"|"+body != want {
+			t.Errorf("cutSignature(%q) = %q, %q; want %q", text, signature, body, want)
+		}
+	}
+}
+
+func TestSampleIsBoundedAndEven(t *testing.T) {
+	for _, tt := range []struct{ texts, size int }{{2 * maxSampleTexts, 1}, {40_000, 900}} {
+		c := newCorpus(t)
+		for i := range tt.texts {
+			c.Add(fmt.Sprint(2*i/tt.texts) + strings.Repeat("x", tt.size))
+		}
+		n, late := len(c.sample), frequencies(c.sample)["1"+strings.Repeat("x", tt.size)]
+		if n > maxSampleTexts || n*tt.size > maxSampleBytes || late < n*45/100 || late > n*55/100 {
+			t.Errorf("%+v: sampled texts = %d, from the second half = %d; want a bounded, even sample", tt, n, late)
+		}
+	}
+}
+
+func TestWriteErrorIsReported(t *testing.T) {
+	c := newCorpus(t)
+	c.Close()
+	c.Add("text")
+	if _, err := c.Infer(Options{}); err == nil {
+		t.Error("Infer returned no error, although the temporary file is closed")
+	}
+}

@@ -1,0 +1,104 @@
+package infer
+
+import (
+	"slices"
+	"strings"
+	"unicode/utf8"
+)
+
+const (
+	damagedRatio       = 15 // minimum number of intact texts for each text with one kind of damage
+	minTruncatedLength = 30 // no system truncates texts to fewer characters
+)
+
+// markDamaged marks the clusters that hold damaged texts of a much larger cluster. The clusters
+// must be sorted by size.
+func markDamaged(clusters []cluster) {
+	sizes := make([]int, len(clusters))
+	for i := range clusters {
+		c := &clusters[i]
+		sizes[i] = countTexts(c.entries)
+		for j := 0; j < i && sizes[j] >= damagedRatio*sizes[i] && !c.damaged; j++ {
+			intact := clusters[j].pattern
+			c.damaged = intact.isDamagedIn(c.entries[0]) && intact.isDamagedIn(c.entries[len(c.entries)/2])
+		}
+	}
+}
+
+// isDamagedIn reports whether e is a text of this pattern that is truncated or has an empty value.
+func (p pattern) isDamagedIn(e *entry) bool {
+	if p.match(e.tokens, nil) {
+		return false
+	}
+	if p.withEmptyValue(e) != nil {
+		return true
+	}
+	if !slices.ContainsFunc(e.texts, mayBeTruncated) {
+		return false
+	}
+	// The truncation can change the last token, so that token is ignored.
+	intact := e.tokens[:len(e.tokens)-1]
+	for n := len(p) - 1; n > 0; n-- {
+		if p[:n].match(intact, nil) && p[:n].weight() >= minTextShare*min(intact.weight(), p.weight()) {
+			return true
+		}
+	}
+	return false
+}
+
+// withEmptyValue returns the pattern without the variable that is empty in e. It returns nil if e
+// differs in another way.
+func (p pattern) withEmptyValue(e *entry) pattern {
+	for from := range p {
+		for to := from; to < len(p) && p[to].isPlaceholder(); to++ {
+			if shorter := slices.Concat(p[:from], p[to+1:]); shorter.match(e.tokens, nil) {
+				return shorter
+			}
+		}
+	}
+	return nil
+}
+
+func mayBeTruncated(text string) bool {
+	return utf8.RuneCountInString(text) >= minTruncatedLength && !strings.HasSuffix(text, "。") && !strings.HasSuffix(text, "！")
+}
+
+// mergeSpecialCases moves each cluster into a more general cluster of the same template. Special
+// cases arise if one value of a variable is very frequent.
+func mergeSpecialCases(clusters []cluster) []cluster {
+	for i := range clusters {
+		special := &clusters[i]
+		for j := range clusters {
+			if general := &clusters[j]; i != j && general.entries != nil && general.absorb(*special) {
+				special.entries = nil
+				break
+			}
+		}
+	}
+	clusters = slices.DeleteFunc(clusters, func(c cluster) bool { return c.entries == nil })
+	sortBySize(clusters)
+	return clusters
+}
+
+// absorb adds the entries of a special case to c, and reports whether it did so.
+func (c *cluster) absorb(special cluster) bool {
+	if c.damaged || special.damaged || !c.pattern.match(special.pattern, nil) {
+		return false
+	}
+	kept, all := c.pattern.letters(), special.pattern.letters()
+	size, specialSize := countTexts(c.entries), countTexts(special.entries)
+	tooGeneral := 4*kept < all || kept < minTextShare*all && 2*size < specialSize
+	if tooGeneral || kept < all && 50*size < specialSize {
+		return false
+	}
+	// A few unusual texts must not remove the words between two variables.
+	if c.pattern.variables() < special.pattern.variables() && 5*size < specialSize {
+		return false
+	}
+	merged := cluster{pattern: c.pattern, entries: slices.Concat(c.entries, special.entries)}
+	if first, _ := merged.split(); first != nil {
+		return false
+	}
+	*c = merged
+	return true
+}

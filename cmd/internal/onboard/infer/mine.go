@@ -1,0 +1,145 @@
+package infer
+
+import (
+	"cmp"
+	"math/rand/v2"
+	"slices"
+)
+
+const (
+	minTexts    = 3    // minimum number of texts for a pattern
+	maxRounds   = 6    // maximum number of times that an entry is clustered
+	maxSplits   = 48   // maximum number of splits of one cluster
+	maxClusters = 3000 // maximum number of clusters that are compared with each other
+	voteTries   = 12   // number of random sequences of entries in a vote
+	voteLength  = 64   // maximum length of such a sequence
+	maxVoters   = 1500 // maximum number of texts that rate the patterns of a vote
+)
+
+// A miner finds the patterns of texts.
+type miner struct {
+	aligner
+	random     *rand.Rand
+	found      []cluster
+	unmatched  []*entry // entries for the next round
+	splitsLeft int
+}
+
+// mine returns one cluster for each template that it finds in the texts.
+func mine(texts []string) []cluster {
+	m := miner{random: rand.New(rand.NewPCG(1, 1)), unmatched: newEntries(texts)}
+	for range maxRounds {
+		clusters := clusterEntries(m.unmatched)
+		m.unmatched = nil
+		for _, c := range clusters {
+			m.splitsLeft = maxSplits
+			m.refine(c.entries)
+		}
+	}
+	sortBySize(m.found)
+	largest := m.found[:min(len(m.found), maxClusters)]
+	markDamaged(largest)
+	return mergeSpecialCases(largest)
+}
+
+func sortBySize(clusters []cluster) {
+	slices.SortStableFunc(clusters, func(a, b cluster) int { return cmp.Compare(countTexts(b.entries), countTexts(a.entries)) })
+}
+
+// refine finds the best pattern for similar entries, and splits them if they have several templates.
+func (m *miner) refine(entries []*entry) {
+	if countTexts(entries) < minTexts {
+		return
+	}
+	c := cluster{pattern: m.vote(entries)}
+	var others []*entry
+	for _, e := range entries {
+		if c.pattern.match(e.tokens, nil) {
+			c.entries = append(c.entries, e)
+		} else {
+			others = append(others, e)
+		}
+	}
+	m.setAside(c, others)
+	if first, second := c.split(); first != nil && m.splitsLeft > 0 {
+		m.splitsLeft--
+		m.refine(first)
+		m.refine(second)
+		return
+	}
+	m.found = append(m.found, c)
+}
+
+// setAside keeps the entries that do not match c for the next round. Rare texts with an empty value
+// are marked as damaged instead. Together they would produce a pattern that is too general.
+func (m *miner) setAside(c cluster, others []*entry) {
+	var damaged []cluster
+	for _, e := range others {
+		p := c.pattern.withEmptyValue(e)
+		if p == nil {
+			m.unmatched = append(m.unmatched, e)
+			continue
+		}
+		i := slices.IndexFunc(damaged, func(d cluster) bool { return slices.Equal(d.pattern, p) })
+		if i < 0 {
+			i, damaged = len(damaged), append(damaged, cluster{pattern: p, damaged: true})
+		}
+		damaged[i].entries = append(damaged[i].entries, e)
+	}
+	for _, d := range damaged {
+		if damagedRatio*countTexts(d.entries) <= countTexts(c.entries) {
+			m.found = append(m.found, d)
+		} else {
+			m.unmatched = append(m.unmatched, d.entries...)
+		}
+	}
+}
+
+// vote builds patterns from random entries. It returns the pattern with the highest product of
+// matching texts and weight. So a few unusual texts cannot turn fixed text into a gap.
+func (m *miner) vote(entries []*entry) (best pattern) {
+	voters := evenSample(entries)
+	var bestScore float32
+	rated := map[string]bool{}
+	for range min(voteTries, 2*len(entries)) {
+		p := voters[m.random.IntN(len(voters))].tokens
+		for step := range voteLength {
+			next := voters[m.random.IntN(len(voters))].tokens
+			if step > 0 {
+				if p.match(next, nil) {
+					continue
+				}
+				if p = m.common(p, next).widenGaps(); len(p) == 0 {
+					break
+				}
+			}
+			if key := p.key(); !rated[key] {
+				rated[key] = true
+				if score := p.weight() * float32(p.countMatches(voters)); score > bestScore {
+					best, bestScore = p, score
+				}
+			}
+		}
+	}
+	return best
+}
+
+// evenSample returns at most maxVoters entries. An entry is repeated in proportion to its texts.
+func evenSample(entries []*entry) (sample []*entry) {
+	step, seen := 1+countTexts(entries)/maxVoters, 0
+	for _, e := range entries {
+		for seen += len(e.texts); seen >= step; seen -= step {
+			sample = append(sample, e)
+		}
+	}
+	return sample
+}
+
+func (p pattern) countMatches(entries []*entry) (n int) {
+	for _, e := range entries {
+		if p.match(e.tokens, nil) {
+			n++
+		}
+	}
+	return n
+}

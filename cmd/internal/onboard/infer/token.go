@@ -1,0 +1,146 @@
+package infer
+
+import (
+	"hash/crc32"
+	"regexp"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+)
+
+// A token is a character, the hash of a word or a link, or one of the placeholders below.
+type token uint32
+
+const (
+	gap      token = unicode.MaxRune + 1 + iota // one or more tokens; occurs only in patterns
+	number                                      // a number, an identifier or an e-mail address
+	dateTime                                    // a date, a time or both
+
+	wordBit token = 1 << 30
+	linkBit token = 1 << 31
+)
+
+func (t token) isPlaceholder() bool { return gap <= t && t <= dateTime }
+func (t token) isLetter() bool      { return t >= wordBit || t < gap && unicode.IsLetter(rune(t)) }
+
+// endsClause reports whether t separates clauses. A gap never contains such a token.
+func (t token) endsClause() bool {
+	return t == ',' || t == '.' || t == '!' || t == '?' || t == ';' || t >= linkBit
+}
+
+// weight measures how much a token says about the template. A Chinese character weighs 1.
+func (t token) weight() float32 {
+	switch {
+	case 0x3400 <= t && t < gap:
+		return 1
+	case t >= wordBit:
+		return 2
+	case t == gap:
+		return 0
+	case t.isPlaceholder():
+		return 0.5
+	}
+	return 0.75
+}
+
+// A span is a range of bytes in a text.
+type span struct{ from, to int }
+
+const (
+	longestTime = 48 // in bytes
+	clockForm   = `(\d\d?[:：]\d\d([:：]\d\d)?( ?[AaPp][Mm]\b)?|\d\d? ?[AaPp][Mm]\b|\d\d?[点时](\d\d?分(\d\d?秒)?|半)?)`
+	monthForm   = `(Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec)(uary|ruary|ch|il|e|y|ust|tember|ober|ember)?`
+	dateForm    = `(\d{4}[-/.]\d\d?[-/.]\d\d?|\d\d?/\d\d?/\d{2,4}|(\d{2,4}年)?\d\d?月(\d\d?[日号])?|` +
+		`(` + monthForm + ` \d\d?(st|nd|rd|th)?|\d\d? ` + monthForm + `)\b(,? 20\d\d\b)?)`
+)
+
+var (
+	timePrefix = regexp.MustCompile(`^(` + dateForm + `([ T]?` + clockForm + `)?|(\d\d?日)?` + clockForm + `)`)
+	linkPrefix = regexp.MustCompile(`^((https?://|www\.)[\w-]+(\.[\w-]+)*(:\d+)?/?|[\w-]+(\.[\w-]+)*\.[a-z]{2,6}/)([a-z#]+/)*`)
+	// wordPrefix finds a currency code before an amount, or an abbreviation with its dot.
+	wordPrefix = regexp.MustCompile(`^(?:(RMB|CNY|USD|HKD|EUR|GBP)\d|((?:Mrs?|Ms|Dr|No)\.).)`)
+	// amountPrefix finds a number with thousands separators.
+	amountPrefix = regexp.MustCompile(`^\d{1,3}(,\d{3})+(\.\d+)?\b`)
+)
+
+// tokenize returns the tokens of a text and their positions. Like the matcher, it ignores white
+// space, the width of punctuation, and final full stops.
+func tokenize(text string) (tokens []token, spans []span) {
+	tokens, spans = make([]token, 0, len(text)/3+1), make([]span, 0, len(text)/3+1)
+	for at := 0; at < len(text); {
+		c, size := utf8.DecodeRuneInString(text[at:])
+		t := token(narrow(c))
+		if inWord(c) {
+			t, size = scanWord(text[at:])
+		}
+		if !unicode.IsSpace(c) {
+			tokens, spans = append(tokens, t), append(spans, span{at, at + size})
+		}
+		at += size
+	}
+	n := len(tokens)
+	for n > 0 && (tokens[n-1] == '.' || tokens[n-1] == '!') {
+		n--
+	}
+	return tokens[:n], spans[:n]
+}
+
+// narrow returns the ASCII form of a full-width character.
+func narrow(c rune) rune {
+	switch {
+	case c == '。':
+		return '.'
+	case '！' <= c && c <= '～':
+		return c - '！' + '!'
+	}
+	return c
+}
+
+func isDigit(c rune) bool { return '0' <= c && c <= '9' || '０' <= c && c <= '９' }
+
+// inWord reports whether c is a digit, or a letter of a script that puts spaces between words.
+func inWord(c rune) bool { return isDigit(c) || c < 0x0E00 && unicode.IsLetter(c) }
+
+// scanWord returns the first token of s and its size. s must begin with a letter or a digit.
+func scanWord(s string) (token, int) {
+	size := wordSize(s)
+	if found := timePrefix.FindString(s[:min(len(s), longestTime)]); len(found) >= size {
+		return dateTime, len(found)
+	}
+	if isDigit(rune(s[0])) {
+		if strings.HasPrefix(s[size:], ",") {
+			size = max(size, len(amountPrefix.FindString(s)))
+		}
+		return number, size
+	}
+	if found := linkPrefix.FindString(s); found != "" {
+		return linkBit | hash(found), len(found)
+	}
+	if m := wordPrefix.FindStringSubmatch(s); m != nil {
+		size = len(m[1]) + len(m[2])
+	}
+	if strings.ContainsFunc(s[:size], isDigit) || strings.Contains(s[:size], "@") {
+		return number, size
+	}
+	return wordBit | hash(s[:size]), size
+}
+
+// wordSize returns the size of the letters and digits at the start of s. Single connecting marks
+// belong to the word, as in db-prod-07 and 12.50.
+func wordSize(s string) int {
+	var previous rune
+	for i, c := range s {
+		if !inWord(c) {
+			next, _ := utf8.DecodeRuneInString(s[i+1:])
+			connects := strings.ContainsRune("-_@/'", c) || c == '.' && !unicode.IsUpper(next) ||
+				c == ':' && isDigit(previous) && isDigit(next)
+			if !connects || !inWord(next) {
+				return i
+			}
+		}
+		previous = c
+	}
+	return len(s)
+}
+
+func hash(word string) token { return token(crc32.ChecksumIEEE([]byte(word))) % wordBit }

@@ -1,0 +1,194 @@
+package infer
+
+import (
+	"maps"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"smppbridge/bridge/template"
+	"smppbridge/cmd/internal/onboard/drafts"
+)
+
+// A layout divides the texts of a cluster into fixed parts and values.
+type layout struct {
+	fixed  []string   // fixed[i] precedes variable i; the last element ends the text
+	values [][]string // values[i][j] is the value of variable i in text j
+}
+
+// newLayout cuts the texts at each placeholder. A fixed part gets its most frequent spelling.
+func newLayout(c cluster) layout {
+	var positions []int
+	for at, t := range c.pattern {
+		if t.isPlaceholder() {
+			positions = append(positions, at)
+		}
+	}
+	l := layout{values: make([][]string, len(positions))}
+	spellings, starts := make([][]string, len(positions)+1), make([]int, len(c.pattern)+1)
+	for _, e := range c.entries {
+		c.pattern.match(e.tokens, starts)
+		for _, text := range e.texts {
+			_, spans := tokenize(text)
+			end := 0
+			for i, at := range positions {
+				from, to := spans[starts[at]].from, spans[starts[at+1]-1].to
+				spellings[i], l.values[i], end = append(spellings[i], text[end:from]), append(l.values[i], text[from:to]), to
+			}
+			spellings[len(positions)] = append(spellings[len(positions)], text[end:])
+		}
+	}
+	for _, list := range spellings {
+		l.fixed = append(l.fixed, mostFrequent(frequencies(list)))
+	}
+	return l.fixConstants().joinAdjacent()
+}
+
+func frequencies(values []string) map[string]int {
+	counts := map[string]int{}
+	for _, v := range values {
+		counts[v]++
+	}
+	return counts
+}
+
+func mostFrequent(counts map[string]int) (top string) {
+	for v, n := range counts {
+		if n > counts[top] || n == counts[top] && v < top {
+			top = v
+		}
+	}
+	return top
+}
+
+// withFixed returns a layout in which the value replaces variable i.
+func (l layout) withFixed(i int, value string) layout {
+	return layout{
+		fixed:  slices.Concat(l.fixed[:i], []string{l.fixed[i] + value + l.fixed[i+1]}, l.fixed[i+2:]),
+		values: slices.Concat(l.values[:i], l.values[i+1:]),
+	}
+}
+
+var (
+	// neverFixed matches dates, which are often equal throughout one day's log. It also matches
+	// mobile numbers, which Alibaba Cloud refuses in the fixed text.
+	neverFixed   = regexp.MustCompile(`^(` + dateForm + `|\d\d?日|(20\d\d[01]\d([0-3]\d)?|\d\d[-/]\d\d|(86)?1[3-9]\d{9})$)`)
+	dateUnit     = regexp.MustCompile(`^日($|[^内])`)
+	durationUnit = regexp.MustCompile(`^ ?(分钟|小时|个工作日|[天日]内|min|hour)`)
+)
+
+// fixConstants turns numbers that never change into fixed text. The last value can be truncated
+// in some texts, so a few exceptions are allowed there.
+func (l layout) fixConstants() layout {
+	const minRepeats = 8
+	for i := len(l.values) - 1; i >= 0; i-- {
+		counts, n, after := frequencies(l.values[i]), len(l.values[i]), l.fixed[i+1]
+		top := mostFrequent(counts)
+		truncated := i == len(l.values)-1 && 100*counts[top] >= 97*n && strings.Trim(after, "。.") == ""
+		if (len(counts) == 1 || truncated) && (n >= minRepeats || durationUnit.MatchString(after)) &&
+			!neverFixed.MatchString(top) && !dateUnit.MatchString(after) {
+			l = l.withFixed(i, top)
+		}
+	}
+	return l
+}
+
+// joinAdjacent joins variables without words between them, because Alibaba Cloud refuses them.
+func (l layout) joinAdjacent() layout {
+	for i := len(l.values) - 1; i > 0; i-- {
+		if strings.TrimSpace(l.fixed[i]) == "" {
+			for j, v := range l.values[i] {
+				l.values[i-1][j] += l.fixed[i] + v
+			}
+			l.fixed, l.values = slices.Delete(l.fixed, i, i+1), slices.Delete(l.values, i, i+1)
+		}
+	}
+	return l
+}
+
+const (
+	optOutForm = `[(（]?((退订|拒收)[，,]?请?回复? ?(?i:TD|QX|T|R|N)|回复? ?(?i:TD|QX|T|R|N) ?(退订|拒收))[)）]?[。.]?`
+	// maxVersions is the maximum number of drafts that replace a one-time code with extra variables.
+	maxVersions = 8
+)
+
+var (
+	optOutEnding = regexp.MustCompile(optOutForm + `$`)
+	codeWord     = regexp.MustCompile(`验证码|注册码|校验码|动态码|动态密码`)
+	// acceptedMarks replaces refused marks with marks that the matcher treats as equal.
+	acceptedMarks = strings.NewReplacer("【", "（", "】", "）", "〖", "（", "〗", "）", "[", "(", "]", ")", "［", "（", "］", "）",
+		"「", `"`, "」", `"`, "『", `"`, "』", `"`, "“", `"`, "”", `"`, "‘", "'", "’", "'", "•", "·")
+)
+
+// codeVariable returns the index of the variable that is a one-time code, or -1.
+func (l layout) codeVariable() int {
+	found := -1
+	if !slices.ContainsFunc(l.fixed, codeWord.MatchString) {
+		return found
+	}
+	for i, values := range l.values {
+		if (found < 0 || codeWord.MatchString(l.fixed[i]) && !codeWord.MatchString(l.fixed[found])) &&
+			most(values, codeValue) {
+			found = i
+		}
+	}
+	return found
+}
+
+// versions returns one layout for each combination of the extra values in a one-time code. The
+// class otp allows only one variable. All other layouts are returned unchanged.
+func (l layout) versions() (list []layout) {
+	code := l.codeVariable()
+	if code < 0 || len(l.values) == 1 {
+		return []layout{l}
+	}
+	codes := map[string][]string{} // the key is the two fixed parts with NUL between them
+	for j, value := range l.values[code] {
+		version := l
+		for i := len(l.values) - 1; i >= 0; i-- {
+			if i == code {
+				continue
+			}
+			if neverFixed.MatchString(l.values[i][j]) {
+				return []layout{l}
+			}
+			version = version.withFixed(i, l.values[i][j])
+		}
+		key := strings.Join(version.fixed, "\x00")
+		if codes[key] = append(codes[key], value); len(codes) > min(maxVersions, len(l.values[code])/minTexts) {
+			return []layout{l}
+		}
+	}
+	for _, key := range slices.Sorted(maps.Keys(codes)) {
+		list = append(list, layout{strings.SplitN(key, "\x00", 2), [][]string{codes[key]}})
+	}
+	return list
+}
+
+// draft writes the text and describes its variables.
+func (l layout) draft() *drafts.Draft {
+	d := &drafts.Draft{Class: drafts.Notice}
+	ending, code := l.fixed[len(l.values)], l.codeVariable()
+	switch {
+	case optOutEnding.MatchString(ending):
+		d.Class, ending = drafts.Promotion, optOutEnding.ReplaceAllString(ending, "拒收请回复R")
+	case code >= 0 && len(l.values) == 1:
+		d.Class = drafts.OTP
+	case code >= 0:
+		d.Notes = append(d.Notes, "has a one-time code and other variables: remove the others to use the class otp")
+	}
+	uses := map[string]int{}
+	for i, values := range l.values {
+		v := describeVariable(d.Class, l.fixed[i], l.fixed[i+1], values)
+		if uses[v.Name]++; uses[v.Name] > 1 {
+			v.Name += strconv.Itoa(uses[v.Name])
+		}
+		if v.Kind == template.Free.String() {
+			d.Notes = append(d.Notes, "has web or IP addresses in ${"+v.Name+"}: Alibaba Cloud usually refuses to send such values")
+		}
+		d.Text, d.Variables = d.Text+l.fixed[i]+"${"+v.Name+"}", append(d.Variables, v)
+	}
+	d.Text = acceptedMarks.Replace(d.Text + ending)
+	return d
+}

@@ -1,0 +1,154 @@
+package main
+
+import (
+	"bufio"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/onboard/drafts"
+	"smppbridge/cmd/internal/onboard/infer"
+	"smppbridge/cmd/internal/onboard/source"
+)
+
+// fromNode is the value of --from that selects a node's unmatched texts.
+const fromNode = "node"
+
+type draftFlags struct {
+	node                  adminapi.Client
+	source                source.Options
+	infer                 infer.Options
+	output, rest, account string
+}
+
+func newTemplateDraft() *cobra.Command {
+	var f draftFlags
+	cmd := &cobra.Command{
+		Use:   "draft [FILE...]",
+		Short: "Propose templates for the texts in logs, captures or exports",
+		Long: `Find the templates behind real texts, and write them to a drafts file for "template review".
+FILE is a log of Kannel or Jasmin, an SMPP capture, an export, or "-" for standard input.
+"--from node" reads the texts that a running node could not match. It needs the account option "learn".
+
+If the drafts file exists, its drafts and decisions stay unchanged. The command only adds drafts for
+texts that the file does not cover.
+
+If a node is reachable, the output also shows each signature's state at Alibaba Cloud and the carriers.`,
+		Args: cobra.ArbitraryArgs,
+		RunE: f.run,
+	}
+	f.source.AddFlags(cmd.Flags())
+	cmd.Flag("from").Usage += `; "node" reads from a node instead`
+	httpFlag(cmd, &f.node)
+	cmd.Flags().StringVarP(&f.output, "output", "o", "drafts.yaml", "drafts file to create or extend")
+	cmd.Flags().StringVar(&f.rest, "rest", "", "write the texts that match no draft to this file, one per line")
+	cmd.Flags().StringVar(&f.account, "account", "", "with --from node, read only the texts of this system_id")
+	cmd.Flags().BoolVar(&f.infer.NoSamples, "no-samples", false, "store no sample texts or values with the new drafts")
+	cmd.Flags().Float64Var(&f.infer.MinPercent, "min-percent", infer.DefaultMinPercent, "minimum percentage of the texts for a draft")
+	return cmd
+}
+
+func (f *draftFlags) run(cmd *cobra.Command, paths []string) error {
+	if err := f.validate(paths); err != nil {
+		return err
+	}
+	file, err := drafts.OpenOrCreate(f.output)
+	if err != nil {
+		return err
+	}
+	defer file.Close()
+	corpus, err := infer.NewCorpus()
+	if err != nil {
+		return err
+	}
+	defer corpus.Close()
+	if err := f.read(cmd, paths, corpus); err != nil {
+		return err
+	}
+	if corpus.Len() == 0 {
+		return errors.New("the input contains no texts")
+	}
+	f.infer.Existing = file.Drafts
+	result, err := f.inferWithRest(corpus)
+	if err != nil {
+		return err
+	}
+	added := result.AddTo(&file.Content)
+	if err := file.Save(); err != nil {
+		return err
+	}
+	table := newTable(cmd.OutOrStdout())
+	addDraftSummary(table, result, f.rest)
+	addDraftRows(table, result)
+	addDraftSignatures(cmd, table, f.node, result)
+	table.rowf("")
+	table.rowf("%s: %d drafts added, %d unchanged. Next: smppctl template review %[1]s", f.output, added, len(file.Drafts)-added)
+	return table.Flush()
+}
+
+func (f *draftFlags) validate(paths []string) error {
+	switch node := f.source.Format == fromNode; {
+	case node == (len(paths) > 0):
+		return errors.New("name either files with texts or --from node")
+	case !node && f.account != "":
+		return errors.New("--account needs --from node")
+	case !(0 <= f.infer.MinPercent && f.infer.MinPercent <= 100):
+		return errors.New("--min-percent must be between 0 and 100")
+	}
+	for _, path := range append([]string{f.output}, paths...) {
+		if f.rest != "" && namesSameFile(f.rest, path) {
+			return fmt.Errorf("--rest would overwrite %s", path)
+		}
+	}
+	return nil
+}
+
+// namesSameFile reports whether two paths lead to one file. The file need not exist.
+func namesSameFile(a, b string) bool {
+	same := func(a, b string) bool {
+		infoA, errA := os.Stat(a)
+		infoB, errB := os.Stat(b)
+		return errA == nil && errB == nil && os.SameFile(infoA, infoB)
+	}
+	return same(a, b) || filepath.Base(a) == filepath.Base(b) && same(filepath.Dir(a), filepath.Dir(b))
+}
+
+func (f *draftFlags) read(cmd *cobra.Command, paths []string, corpus *infer.Corpus) error {
+	if f.source.Format == fromNode {
+		sample, err := f.node.UnmatchedTexts(cmd.Context(), f.account)
+		warnOfUnanswered(cmd, sample.Unanswered)
+		for _, text := range sample.Texts {
+			corpus.Add(text)
+		}
+		return err
+	}
+	for _, path := range paths {
+		summary, err := source.ReadFile(path, cmd.InOrStdin(), f.source, corpus.Add)
+		if err != nil {
+			return err
+		}
+		fmt.Fprintf(cmd.OutOrStdout(), "%s: %s\n", path, summary)
+	}
+	return nil
+}
+
+// inferWithRest infers the drafts and writes the file of --rest.
+func (f *draftFlags) inferWithRest(corpus *infer.Corpus) (*infer.Result, error) {
+	if f.rest == "" {
+		return corpus.Infer(f.infer)
+	}
+	file, err := os.OpenFile(f.rest, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
+	if err != nil {
+		return nil, err
+	}
+	w := bufio.NewWriter(file) // write errors are reported by w.Flush
+	lineBreaks := strings.NewReplacer("\r", " ", "\n", " ")
+	f.infer.Rest = func(text string) { w.WriteString(lineBreaks.Replace(text) + "\n") }
+	result, err := corpus.Infer(f.infer)
+	return result, errors.Join(err, w.Flush(), file.Close())
+}

@@ -1,0 +1,111 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"smppbridge/bridge"
+	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/onboard/check"
+	"smppbridge/cmd/internal/onboard/drafts"
+	"smppbridge/cmd/internal/onboard/infer"
+)
+
+func addDraftSummary(table *textTable, r *infer.Result, restFile string) {
+	table.rowf("%d texts, %d signatures", r.Texts, len(r.Signatures))
+	line := fmt.Sprintf("%d drafts match %.1f%%", len(r.Drafts), float64(1000*r.Matched/r.Texts)/10)
+	for i, sum := 0, 0; i < len(r.Drafts)-1; i++ {
+		if sum += r.Drafts[i].Texts; 10*sum >= 9*r.Texts {
+			line += fmt.Sprintf("; the first %d match 90%%", i+1)
+			break
+		}
+	}
+	switch rest := r.Texts - r.Matched; {
+	case rest == 0:
+		table.rowf("%s.", line)
+	case restFile == "":
+		table.rowf("%s. %d texts match no draft: --rest FILE saves them.", line, rest)
+	default:
+		table.rowf("%s. %d texts match no draft: see %s.", line, rest, restFile)
+	}
+}
+
+// addDraftRows lists the drafts, each with its findings below it, and then the omitted wordings.
+func addDraftRows(table *textTable, r *infer.Result) {
+	if len(r.Drafts) > 0 {
+		table.rowf("")
+		table.rowf("ID\tTEXTS\tCLASS\tDRAFT")
+	}
+	findings := check.All(r.Drafts)
+	for _, d := range r.Drafts {
+		table.rowf("%d\t%d\t%s\t%s", d.ID, d.Texts, d.Class, d.Text)
+		for _, f := range findings[d] {
+			table.rowf("\t\t\t  %s", f.String())
+		}
+	}
+	if len(r.Omitted) > 0 {
+		table.rowf("")
+		table.rowf("TEXTS\tNO DRAFT BECAUSE\tWORDING")
+	}
+	const maxOmitted = 20
+	for _, o := range r.Omitted[:min(len(r.Omitted), maxOmitted)] {
+		table.rowf("%d\t%s\t%s", o.Texts, o.Reason, o.Text)
+	}
+	if more := len(r.Omitted) - maxOmitted; more > 0 {
+		table.rowf("and %d more wordings", more)
+	}
+}
+
+// addDraftSignatures lists the signatures. If the node answers, there is one row for each signature
+// and Alibaba Cloud account.
+func addDraftSignatures(cmd *cobra.Command, table *textTable, node adminapi.Client, r *infer.Result) {
+	var catalogs adminapi.Catalogs
+	var err error
+	if len(r.Signatures) > 0 {
+		ctx, cancel := context.WithTimeout(cmd.Context(), 5*time.Second)
+		defer cancel()
+		err = node.Ask(ctx, http.MethodGet, "/v1/catalog", nil, &catalogs)
+	}
+	table.rowf("")
+	if len(catalogs.Accounts) == 0 {
+		table.rowf("SIGNATURE\tTEXTS")
+	} else {
+		table.rowf("SIGNATURE\tTEXTS\tACCOUNT\tALIBABA CLOUD\tMOBILE\tUNICOM\tTELECOM\tNOTE")
+	}
+	for _, s := range r.Signatures {
+		if len(catalogs.Accounts) == 0 {
+			table.rowf("%s\t%d", s.Name, s.Texts)
+		}
+		for i := range catalogs.Accounts {
+			addSignatureState(table, s, &catalogs.Accounts[i])
+		}
+	}
+	if r.Unsigned > 0 {
+		table.rowf("(none)\t%d", r.Unsigned)
+	}
+	if err != nil {
+		table.rowf("The states at Alibaba Cloud and the carriers are unknown: %s", oneLine(err.Error()))
+	}
+}
+
+func addSignatureState(table *textTable, s *drafts.Signature, c *bridge.CatalogStatus) {
+	state, carriers := signatureState(c, s.Name), [3]string{"-", "-", "-"}
+	var notes []string
+	switch state {
+	case bridge.AuditAbsent:
+		notes = append(notes, "use template file --sign "+s.Name)
+	case bridge.AuditPassed:
+		for i, r := range c.RegistrationsOf(s.Name) {
+			if carriers[i] = string(r.State); r.Reason != "" {
+				notes = append(notes, r.Carrier+": "+oneLine(r.Reason))
+			}
+		}
+	}
+	table.rowf("%s\t%d\t%s\t%s\t%s\t%s\t%s\t%s", s.Name, s.Texts, c.Account, state,
+		carriers[0], carriers[1], carriers[2], or(strings.Join(notes, "; "), "-"))
+}
