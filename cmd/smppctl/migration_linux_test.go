@@ -1,0 +1,201 @@
+package main
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"net"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"smppbridge/bridge/aliyun/aliyunsim"
+	"smppbridge/smpp"
+)
+
+// This test runs every code block of MIGRATION.md, and compares the output with the page. A second
+// node plays the old message centre.
+func TestMigrationPage(t *testing.T) {
+	m := newMigration(t)
+	for _, s := range pageSteps(t, m.readWithAddresses("MIGRATION.md")) {
+		switch {
+		case s.command == "":
+			m.editPolicy(s)
+		case strings.HasSuffix(s.command, "&"):
+			m.startNode(strings.TrimSuffix(s.command, "&"))
+		default:
+			m.run(s)
+		}
+	}
+	var calls []string
+	for _, a := range m.sim.Applications() {
+		calls = append(calls, a.Action)
+	}
+	if want := strings.Fields("CreateSmsSign CreateSmsTemplate CreateSmsTemplate CreateSmsTemplate UpdateSmsTemplate"); !slices.Equal(calls, want) {
+		t.Fatalf("filing calls = %v, want %v", calls, want)
+	}
+	sent := m.sim.Ledger()
+	if len(sent) != 7 {
+		t.Fatalf("messages sent by the simulator = %d, want 7", len(sent))
+	}
+	if got, reworded := sent[6], m.sim.Applications()[4].Template; got.Template != reworded || got.Params != `{"amount":"35.50"}` {
+		t.Errorf("last message = %+v, want the template %s with the amount 35.50", got, reworded)
+	}
+}
+
+const (
+	migrationSecret = "callback0secret0of0the0bookshop0test"
+	migrationNode   = `
+node_id: books
+data_dir: %s/data
+smpp: {listen: %q}
+http: {listen: %q}
+callback: {listen: %q, secret_file: callback_secret}
+cluster: {listen: %q}
+log: {level: warn}
+credentials:
+  default: {source: file, file: sending.key}
+  old: {source: smpp, file: logins/old.password}
+`
+)
+
+// A migration holds the files and servers that MIGRATION.md assumes.
+type migration struct {
+	t         *testing.T
+	check     func(error)
+	dir       string
+	env       []string
+	sim       *aliyunsim.Server
+	reportURL string
+	addresses *strings.Replacer  // replaces the page's addresses with those of the test
+	reserved  []*httptest.Server // these servers hold the node's ports until it starts
+}
+
+func newMigration(t *testing.T) *migration {
+	centre := startDevNode(t)
+	m := &migration{t: t, check: centre.check, dir: t.TempDir()}
+	smppAddr, admin, callback := m.reservePort(), m.reservePort(), m.reservePort()
+	_, centrePort, _ := strings.Cut(centre.addrs["SMPP"], ":")
+	m.addresses = strings.NewReplacer("127.0.0.1:18080", m.startSimulator(), "127.0.0.1:2775", smppAddr, "port = 2776", "port = "+centrePort)
+	m.reportURL = "http://" + callback + "/callback/" + migrationSecret + "/smsreport"
+	m.env = []string{"PATH=" + filepath.Dir(centre.dataDir) + ":" + os.Getenv("PATH"), "HOME=" + m.dir, httpEnv + "=" + admin}
+	for name, content := range map[string]string{
+		"kannel.conf":      m.readWithAddresses("testdata/migration/kannel.conf"),
+		"smpplogins.txt":   m.readWithAddresses("testdata/migration/smpplogins.txt"),
+		"access.log":       m.accessLog(),
+		"filing.key":       "filing-key\nfiling-secret\n",
+		"sending.key":      "sim-key\nsim-secret\n",
+		"callback_secret":  migrationSecret,
+		"smppbridged.yaml": fmt.Sprintf(migrationNode, m.dir, smppAddr, admin, callback, m.reservePort()),
+	} {
+		m.check(os.WriteFile(filepath.Join(m.dir, name), []byte(content), 0o600))
+	}
+	return m
+}
+
+func (m *migration) reservePort() string {
+	server := httptest.NewServer(http.NotFoundHandler())
+	m.t.Cleanup(server.Close)
+	m.reserved = append(m.reserved, server)
+	return server.Listener.Addr().String()
+}
+
+// startSimulator returns the address of an API without templates or signatures. The API loses its
+// first answer to CreateSmsTemplate, and its audit rejects one word.
+func (m *migration) startSimulator() string {
+	cfg := aliyunsim.DevConfig()
+	account := &cfg.Accounts[0]
+	account.Signs, account.Templates = nil, nil
+	account.Keys = append(account.Keys, aliyunsim.Key{ID: "filing-key", Secret: "filing-secret"})
+	cfg.Filing = aliyunsim.FilingConfig{Approve: true, RejectWords: []string{"小二"}}
+	cfg.Faults = aliyunsim.Faults{{Kind: aliyunsim.FaultDrop, Action: "CreateSmsTemplate", Executed: true, Count: 1}}
+	cfg.Reports.Timeout = time.Minute
+	l, err := net.Listen("tcp", "127.0.0.1:0")
+	m.check(err)
+	m.sim, err = aliyunsim.New(cfg)
+	m.check(err)
+	done := make(chan error)
+	go func() { done <- m.sim.Run(m.t.Context(), l) }()
+	m.t.Cleanup(func() { <-done })
+	return l.Addr().String()
+}
+
+func (m *migration) readWithAddresses(path string) string {
+	content, err := os.ReadFile(path)
+	m.check(err)
+	return m.addresses.Replace(string(content))
+}
+
+// accessLog returns a log of Kannel's bearerbox with three kinds of texts.
+func (m *migration) accessLog() string {
+	var log strings.Builder
+	random := rand.New(rand.NewPCG(1, 2))
+	for i := range 600 {
+		text := fmt.Sprintf("您的登录验证码是%06d，5分钟内有效。", random.IntN(1e6))
+		switch i % 6 {
+		case 3, 4:
+			text = fmt.Sprintf("您的订单20260104%04d已发货，请注意查收。", i)
+		case 5:
+			text = fmt.Sprintf("退款%.2f元已原路退回，有事找小二。", 200*random.Float64())
+		}
+		octets, err := smpp.EncodeText(smpp.DataCodingUCS2, smpp.AlphabetGSM7, "【青禾书店】"+text)
+		m.check(err)
+		fmt.Fprintf(&log, "2026-01-04 10:00:00 Sent SMS [SMSC:old] [SVC:shop] [ACT:] [BINF:] [FID:%d] [META:] [from:1069] "+
+			"[to:13800138000] [flags:-1:2:-1:-1:-1] [msg:%d:%X] [udh:0:]\n", i, len(octets), octets)
+	}
+	return log.String()
+}
+
+func (m *migration) shell(command string) *exec.Cmd {
+	cmd := exec.CommandContext(m.t.Context(), "sh", "-c", command)
+	cmd.Dir, cmd.Env = m.dir, m.env
+	return cmd
+}
+
+// polledCommand matches the read-only commands whose output can lag. The test repeats them.
+var polledCommand = regexp.MustCompile(`^smppctl (status|compare|count|template list)`)
+
+func (m *migration) run(s pageStep) {
+	for deadline := time.Now().Add(time.Minute); ; <-time.After(50 * time.Millisecond) {
+		cmd := m.shell(s.command)
+		cmd.Stdin = strings.NewReader(s.input)
+		out, err := cmd.CombinedOutput()
+		missing := s.missingLine(string(out))
+		if err == nil && missing == "" {
+			m.t.Logf("$ %s\n%s", s.command, out)
+			return
+		}
+		if !polledCommand.MatchString(s.command) || time.Now().After(deadline) {
+			m.t.Fatalf("$ %s\n%serror = %v, missing line = %q", s.command, out, err, missing)
+		}
+	}
+}
+
+func (m *migration) editPolicy(s pageStep) {
+	path := filepath.Join(m.dir, "policy.yaml")
+	policy, err := os.ReadFile(path)
+	m.check(err)
+	if n := strings.Count(string(policy), s.before); n != 1 {
+		m.t.Fatalf("the policy contains %q %d times, want once:\n%s", s.before, n, policy)
+	}
+	m.check(os.WriteFile(path, []byte(strings.Replace(string(policy), s.before, s.after, 1)), 0o600))
+}
+
+func (m *migration) startNode(command string) {
+	m.run(pageStep{command: "smppctl config check smppbridged.yaml"})
+	for _, server := range m.reserved {
+		server.Close()
+	}
+	node := m.shell("exec " + command)
+	node.Stderr = m.t.Output()
+	m.check(node.Start())
+	m.t.Cleanup(func() { _ = node.Wait() }) // the end of the test's context kills the process
+	m.run(pageStep{command: "smppctl status", output: []string{`"ready": "ready"…`}})
+	m.sim.SetReportURL(m.reportURL)
+}

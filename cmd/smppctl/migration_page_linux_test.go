@@ -1,0 +1,79 @@
+package main
+
+import (
+	"regexp"
+	"strings"
+	"testing"
+)
+
+var (
+	pageBlock  = regexp.MustCompile("(?s)```(\\w*)\n(.*?)```")
+	pageAnswer = regexp.MustCompile(`(?:\[y/N\]|\[\?\]:) (.*\n)`)
+)
+
+// A pageStep is either a command of a manual page or a change of the policy file.
+type pageStep struct {
+	command, input string
+	output         []string // lines that the command must print, in this order
+	before, after  string   // lines of the policy file
+}
+
+// pageSteps extracts the steps from the code blocks of a page.
+func pageSteps(t *testing.T, page string) (steps []pageStep) {
+	for _, block := range pageBlock.FindAllStringSubmatch(page, -1) {
+		switch block[1] {
+		case "console":
+			steps = append(steps, commandSteps(block[2])...)
+		case "diff":
+			for hunk := range strings.SplitSeq(block[2], "@@\n") {
+				steps = append(steps, diffStep(hunk))
+			}
+		default:
+			t.Fatalf("code block has the language %q, want console or diff", block[1])
+		}
+	}
+	return steps
+}
+
+func commandSteps(block string) (steps []pageStep) {
+	for line := range strings.Lines(block) {
+		if command, ok := strings.CutPrefix(line, "$ "); ok {
+			steps = append(steps, pageStep{command: strings.TrimSpace(command)})
+			continue
+		}
+		s := &steps[len(steps)-1]
+		if answer := pageAnswer.FindStringSubmatch(line); answer != nil {
+			s.input += answer[1]
+		} else {
+			s.output = append(s.output, line)
+		}
+	}
+	return steps
+}
+
+func diffStep(hunk string) pageStep {
+	s := pageStep{before: "\n", after: "\n"}
+	for line := range strings.Lines(hunk) {
+		if line[0] != '+' {
+			s.before += line[1:]
+		}
+		if line[0] != '-' {
+			s.after += line[1:]
+		}
+	}
+	return s
+}
+
+// missingLine returns the first expected line that the output lacks, or "". In an expected line,
+// "…" matches any text, and the number of spaces does not matter.
+func (s pageStep) missingLine(output string) string {
+	for _, line := range s.output {
+		pattern := strings.Join(strings.Fields(regexp.QuoteMeta(line)), " +")
+		at := regexp.MustCompile("(?m)" + strings.ReplaceAll(pattern, "…", ".*") + " *$").FindStringIndex(output)
+		if at == nil {
+			return line
+		}
+		output = output[at[1]:]
+	}
+	return ""
+}
