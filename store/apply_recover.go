@@ -7,8 +7,9 @@ import (
 	bolt "go.etcd.io/bbolt"
 )
 
-// recover applies a Recover. It records the last known attempt number of the old epoch. Any
-// higher attempt number in that epoch was used by the lost nodes.
+// recover applies a Recover command, which starts a new epoch after the loss of a majority. It
+// records the last known attempt number of the old epoch. Only the lost nodes can have used a
+// higher number in that epoch.
 func (t *txn) recover(c *Recover) None {
 	m := &t.meta
 	t.put(bktMeta, epochKey(m.epoch), append(key8(m.nextAttempt), key8(uint64(t.at))...))

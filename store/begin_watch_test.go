@@ -6,8 +6,8 @@ import (
 	"testing"
 )
 
-// A watch must not get the result of another Begin. Its node would wrongly report that the call
-// was never made, and the SMS would be sent twice.
+// WatchBegin must only deliver the result of the watched Begin command. Otherwise the node
+// could report that another command's API call was never made, and the SMS would be sent twice.
 func TestBeginWatchGetsOnlyItsOwnResult(t *testing.T) {
 	tests := []struct {
 		name   string

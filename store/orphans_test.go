@@ -5,7 +5,8 @@ import (
 	"testing"
 )
 
-// Paging with OrphansAfter returns each orphan once, in order and with its id.
+// An orphan is a delivery report that matches no message. Paging with OrphansAfter returns each
+// orphan once, in order and with its id.
 func TestOrphansAfter(t *testing.T) {
 	h := newHarness(t)
 	for _, bizID := range []string{"biz^1", "biz^2", "biz^1", "biz^3"} {

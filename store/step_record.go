@@ -9,8 +9,9 @@ import (
 // with a large backlog can exceed this size. Its buffer is then released.
 const keptStepsBuffer = 16 << 20
 
-// A stepRecorder collects the steps of one transaction. It only reads the state. The methods
-// that Apply calls do nothing on a nil recorder.
+// A stepRecorder collects the steps of one transaction. A step is an event in a message's
+// history. The recorder never changes the state. The methods that Apply calls do nothing on a
+// nil recorder.
 type stepRecorder struct {
 	*stepsReporter
 	t       *txn

@@ -18,7 +18,7 @@ type view struct {
 	outbox        map[string]int      // size of each account's outbox, if not empty
 	incoming      int                 // number of incoming messages in all outboxes
 	biz           map[string]bizEntry // attempts with a BizID and open messages
-	orphans       map[string][]uint64 // ascending orphan ids for each BizID
+	orphans       map[string][]uint64 // ids of the unmatched delivery reports for each BizID, in ascending order
 	due           dueCounts
 	registry      registry
 	phones        phoneIndex
