@@ -34,9 +34,9 @@ const (
 	fixedAttemptSkip = 1 << 24 // number of attempts to skip if the formula above would not increase the attempt number
 
 	// Message numbers must stay small, because some message_ids have only 8 digits. A Skip
-	// skips one number for each millisecond since the last message or Skip, up to
-	// mostNumberSkip. It skips nothing if the result is below leastNumberSkip. A Hold skips
-	// holdNumberSkip numbers.
+	// command skips one number for each millisecond since the last message or Skip, up to
+	// maxNumberSkip. It skips nothing if the result is below minNumberSkip. A Hold command
+	// skips holdNumberSkip numbers.
 	leastNumberSkip = 60_000
 	mostNumberSkip  = 1 << 20
 	holdNumberSkip  = 1 << 24

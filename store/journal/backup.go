@@ -19,7 +19,7 @@ import (
 
 const (
 	inventoryFile = "inventory.json" // file in the backup directory, next to the day files
-	exportFile    = "export.new"     // in the journal's directory
+	exportFile    = "export.new"     // temporary file that Export creates in the journal's directory
 	restoreDir    = "restore"        // subdirectory of the journal where an operator puts a backup to restore
 )
 
@@ -83,7 +83,7 @@ func (b *Backup) inherit(old, now *Inventory) Inventory {
 		if day := s.Day.period(); now.day(s.Day).Day != s.Day {
 			saved.Days = append(saved.Days, s)
 			saved.Missing = append(gapsOutside(saved.Missing, day), old.lacks(day)...)
-			if s.Open > 0 || dayAt(old.Position.Clock) <= s.Day { // the file may lack later steps
+			if s.Open > 0 || dayAt(old.Position.Clock) <= s.Day { // messages of this day may have changed after the old backup
 				saved.Missing = append(saved.Missing, day)
 			}
 		}
@@ -123,8 +123,8 @@ func (b *Backup) updateDay(s DaySummary, old, now *Inventory) error {
 	return err
 }
 
-// lacksLineage reports whether the old file has steps of a lineage that s lacks. For example,
-// the file may come from another cluster.
+// lacksLineage reports whether the old file has data from a lineage that s does not have. A
+// lineage identifies a cluster's Raft log, so the old file may come from another cluster.
 func lacksLineage(s, old DaySummary) bool {
 	for lineage := range old.Imported {
 		if s.Imported[lineage] == 0 {

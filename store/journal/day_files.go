@@ -31,7 +31,7 @@ const (
 type dayFiles struct {
 	dir     string
 	readers chan struct{} // a semaphore
-	damaged sync.Map      // Day → the error that revealed the damage
+	damaged sync.Map      // maps a damaged Day to the error that revealed the damage
 
 	mu    sync.Mutex
 	locks map[Day]*sync.RWMutex // guarded by mu; RLock to use a file, Lock to replace it

@@ -39,7 +39,7 @@ type Filter struct {
 	// A message matches if Since <= its time of acceptance < Before. If Since is zero, a search
 	// for a message_id covers all days, and other searches cover DefaultPeriod.
 	Since  time.Time `json:"since,omitzero"`
-	Before time.Time `json:"before,omitzero"` // zero = no limit
+	Before time.Time `json:"before,omitzero"` // the zero time means no limit
 }
 
 // The default and maximum number of messages in a page.
@@ -52,7 +52,7 @@ const (
 type Query struct {
 	Filter
 	After    string `json:"after,omitempty"`    // Page.Next from the previous page
-	Limit    int    `json:"limit,omitempty"`    // 0 = DefaultLimit; at most MaxLimit
+	Limit    int    `json:"limit,omitempty"`    // page size, up to MaxLimit; 0 means DefaultLimit
 	Unmasked bool   `json:"unmasked,omitempty"` // return whole phone numbers and stored texts; this is logged
 	Steps    bool   `json:"steps,omitempty"`    // fill Record.Steps
 	Remote   string `json:"-"`                  // identifies the caller in the log

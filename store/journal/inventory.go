@@ -50,7 +50,7 @@ func subtractGaps(periods, gaps []Gap) []Gap {
 func takeInventory(ctx context.Context, j *Journal) (Inventory, error) {
 	inv := Inventory{Position: j.Position(), FirstDay: j.FirstDay(), Missing: j.Missing(time.Time{}, time.Time{})}
 	inv.Days = summarizeDays(ctx, j.dayFiles, j.Faults())
-	// A gap may have opened or closed meanwhile.
+	// Read the gaps again, because they may have changed while the day files were read.
 	inv.Missing = append([]Gap{}, uniteGaps(append(inv.Missing, j.Missing(time.Time{}, time.Time{})...))...)
 	return inv, ctx.Err()
 }

@@ -61,8 +61,8 @@ type Journal struct {
 	metrics  *importMetrics
 	catchUp  catchUp
 
-	turn   chan struct{} // a lock, held to change day files or progress
-	faults sync.Map      // Day → the error of its last import
+	turn   chan struct{} // a lock that guards changes to the day files and to the progress record
+	faults sync.Map      // maps a Day to the error of its last import
 }
 
 // Open opens the journal in cfg.Dir. It reads no day file, so a damaged day cannot prevent a start.

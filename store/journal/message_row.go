@@ -95,8 +95,9 @@ func (r *messageRow) end(s *store.Step) {
 	}
 	r.ended, r.ending, r.err, r.code, r.route = s.At, int64(s.Ending), s.Err, s.Code, cmp.Or(s.Route, r.route)
 	if r.state = stateAfter(s.Ending); r.state == StateDelivered {
-		// Limit the time from the delivery report, because it has only whole seconds and comes
-		// from another clock.
+		// Keep the delivery time between the acceptance and this step. The reported time can be
+		// outside that range, because it has only whole seconds and comes from the provider's
+		// clock.
 		r.handsetMS = max(min(cmp.Or(s.DoneAt, s.At), s.At)-s.AcceptedAt, 0)
 	}
 	if s.Sent {

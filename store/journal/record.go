@@ -28,7 +28,7 @@ type Record struct {
 	Segments   int64          `json:"segments"`
 	Cost       billing.Amount `json:"cost"`
 	Seconds    float64        `json:"seconds,omitempty"` // the time from acceptance to delivery
-	Text       string         `json:"text,omitempty"`    // needs journal.texts and Query.Unmasked
+	Text       string         `json:"text,omitempty"`    // set only if journal.texts is enabled and Query.Unmasked is true
 	Steps      []Event        `json:"steps,omitempty"`
 }
 

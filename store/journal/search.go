@@ -53,13 +53,13 @@ func (c condition) inCounts(conn *sqlite3.Conn) (found bool, err error) {
 // A search is a Filter translated to SQL. It also collects the gaps that affect the answer.
 type search struct {
 	journal       *Journal
-	since, before time.Time // zero = no limit
+	since, before time.Time // a zero time means no limit
 	state         string
 	keys          condition // tests the columns that both tables (messages and counts) have
 	details       condition // tests the other columns, except "state" and "accepted"
 	personal      bool      // the filter has a phone number or an id
-	providerID    string    // a step must have this id
-	gaps          []Gap     // unreadable days, and steps that wait for the import
+	providerID    string    // if set, only messages with this OutId, BizId or RequestId match
+	gaps          []Gap     // periods whose data is unreadable or not imported yet
 }
 
 // newSearch validates and translates f. If catchUp is true, it waits for the import of the

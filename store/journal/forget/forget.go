@@ -47,7 +47,7 @@ type Request struct {
 
 // A Result is the answer to a Request.
 type Result struct {
-	Phone    string        `json:"phone"`    // masked
+	Phone    string        `json:"phone"`    // the masked phone number
 	Messages int64         `json:"messages"` // matches in this node's journal that were not already hidden
 	Missing  []journal.Gap `json:"missing"`
 }
