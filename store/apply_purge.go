@@ -136,7 +136,7 @@ func (t *txn) allEnded(a *attemptRecord, before int64) bool {
 
 // purgeSends deletes expired charges on phone numbers.
 func (t *txn) purgeSends(looks int) (more bool) {
-	old := t.meta.clock - keptSends
+	old := t.meta.clock - chargeRetention
 	return t.purgeFront(bktSends, looks, func(k, raw []byte) bool {
 		if int64(binary.BigEndian.Uint64(k)) > old {
 			return false

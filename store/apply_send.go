@@ -202,7 +202,7 @@ func (t *txn) retry(n Number, at int64) (Action, int64) {
 // executed.
 func (t *txn) giveBackMember(a *attemptRecord, m *memberRecord) {
 	for i := range m.sends {
-		t.giveBack(a.begun, m.firstSend+i)
+		t.refundCharge(a.begun, m.firstSend+i)
 	}
 }
 

@@ -40,8 +40,8 @@ func TestPhoneWindows(t *testing.T) {
 		{"rolling not full", rolling, []int64{0}, 1, 1, 1},
 		{"rolling full", rolling, []int64{0, 10}, 11, 1, 61_000},
 		{"rolling: the oldest charge has just expired", rolling, []int64{0, 10}, 61_000, 1, 61_000},
-		{"a charge expires after 25 h", Rule{Kind: RuleRolling, Limit: 1, Period: 26 * 3_600_000}, []int64{0}, keptSends, 1, keptSends},
-		{"a charge counts for 25 h", Rule{Kind: RuleRolling, Limit: 1, Period: 26 * 3_600_000}, []int64{0}, keptSends - 1, 1, 26 * 3_600_000},
+		{"a charge expires after 25 h", Rule{Kind: RuleRolling, Limit: 1, Period: 26 * 3_600_000}, []int64{0}, chargeRetention, 1, chargeRetention},
+		{"a charge counts for 25 h", Rule{Kind: RuleRolling, Limit: 1, Period: 26 * 3_600_000}, []int64{0}, chargeRetention - 1, 1, 26 * 3_600_000},
 		{"rolling, an amount of two", rolling, []int64{0, 10}, 11, 2, 61_010},
 	}
 	for _, tt := range tests {
@@ -243,7 +243,7 @@ func TestPhoneLimitPostpones(t *testing.T) {
 		t.Errorf("Begin in the next minute = %+v, want it granted", got)
 	}
 	// After 25 hours the charges expire, and Purge deletes them.
-	h.now += keptSends
+	h.now += chargeRetention
 	if len(h.machine.phones) != 1 {
 		t.Errorf("phone counters before the purge = %d, want 1", len(h.machine.phones))
 	}

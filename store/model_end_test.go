@@ -28,7 +28,7 @@ func (m *model) finish(o Outcome) bool {
 			}
 			m.end(n, modelEnd{ending: o.Ending, err: o.Err, code: o.Code, surely: true})
 		case OutcomeRetry:
-			m.giveBack(o.Attempt, n)
+			m.refundCharge(o.Attempt, n)
 			m.unsent(n)
 			m.set(n, StateRetry, sendAction(&x.Message), m.unlessExpired(n, o.DueAt))
 			x.Err = o.Err
@@ -162,7 +162,7 @@ func (m *model) found(it FoundItem) int {
 		m.set(it.Number, StateSent, ActionReport, it.DueAt)
 		m.sent(it.Number, x.Attempt)
 	case it.Retry:
-		m.giveBack(x.Attempt, it.Number)
+		m.refundCharge(x.Attempt, it.Number)
 		m.unsent(it.Number)
 		m.set(it.Number, StateRetry, sendAction(&x.Message), m.unlessExpired(it.Number, it.DueAt))
 	default:

@@ -333,7 +333,7 @@ func (m *model) fitsAt(key string, r Rule, at int64) bool {
 	return true
 }
 
-func (m *model) giveBack(id AttemptID, n Number) {
+func (m *model) refundCharge(id AttemptID, n Number) {
 	if a := m.attempts[id]; a != nil {
 		if s, ok := a.charges[n]; ok {
 			m.phones[s.phone][s.id-1].id = 0

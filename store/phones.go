@@ -7,10 +7,10 @@ import (
 	"strings"
 )
 
-// keptSends is the retention time of a charge on a phone number, in ms. It is 24 hours for
+// chargeRetention is the retention time of a charge on a phone number, in ms. It is 24 hours for
 // Alibaba Cloud's daily limit, plus one hour for Rule.Guard. Older charges are ignored, so it
 // does not matter when they are purged.
-const keptSends = 25 * 3600 * 1000
+const chargeRetention = 25 * 3600 * 1000
 
 // A phone is the counter for one phone number. It exists only in memory and is rebuilt from the
 // sends bucket.
@@ -22,7 +22,7 @@ type phone struct {
 // since returns the charges that have not expired at the given time.
 func (p *phone) since(now int64) []spent {
 	i := 0
-	for i < len(p.charges) && p.charges[i].at <= now-keptSends {
+	for i < len(p.charges) && p.charges[i].at <= now-chargeRetention {
 		i++
 	}
 	return p.charges[i:]
@@ -109,8 +109,8 @@ func (m *machine) phone(key string) *phone {
 	return p
 }
 
-// giveBack refunds a charge on a phone number, unless the charge was purged.
-func (t *txn) giveBack(at int64, seq uint64) {
+// refundCharge refunds a charge on a phone number, unless the charge was purged.
+func (t *txn) refundCharge(at int64, seq uint64) {
 	k := sendKey(at, seq)
 	v := t.get(bktSends, k)
 	if v == nil {

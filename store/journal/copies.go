@@ -16,9 +16,9 @@ import (
 )
 
 const (
-	watchEvery   = time.Second      // how often Copies looks for new gaps, damage and a backup to restore
-	compareEvery = 10 * time.Minute // interval between comparisons, and maximum backoff after a failure
-	statusWithin = 3 * time.Second  // timeout in Status; applies separately to importing recent steps and to querying the members
+	watchEvery    = time.Second      // how often Copies looks for new gaps, damage and a backup to restore
+	compareEvery  = 10 * time.Minute // interval between comparisons, and maximum backoff after a failure
+	statusTimeout = 3 * time.Second  // timeout in Status; applies separately to importing recent steps and to querying the members
 )
 
 // Peers carries requests between nodes. *cluster.Node implements it.
@@ -174,13 +174,13 @@ type Comparison struct {
 
 // Status imports the waiting steps, lists the days and compares them with the other members.
 func (c *Copies) Status(ctx context.Context) (Status, error) {
-	importing, cancel := context.WithTimeout(ctx, statusWithin)
+	importing, cancel := context.WithTimeout(ctx, statusTimeout)
 	defer cancel()
 	_ = c.j.Sync(importing) // BacklogBytes reports any steps that remain
 	own, err := takeInventory(ctx, c.j)
 	others := c.others()
 	s := Status{Inventory: own, BacklogBytes: c.j.Backlog(), Damaged: daysSetAside(c.j), Members: make([]Comparison, len(others))}
-	asking, cancel := context.WithTimeout(ctx, statusWithin)
+	asking, cancel := context.WithTimeout(ctx, statusTimeout)
 	defer cancel()
 	var all sync.WaitGroup
 	for i, node := range others {

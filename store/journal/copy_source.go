@@ -19,9 +19,9 @@ const (
 )
 
 const (
-	rowPageBytes = 512 << 10 // small enough that a page with one extra row, encoded as base64, fits in a 1 MiB answer
-	memberWithin = 20 * time.Second
-	reachWithin  = 5 * time.Second
+	rowPageBytes  = 512 << 10 // small enough that a page with one extra row, encoded as base64, fits in a 1 MiB answer
+	memberTimeout = 20 * time.Second
+	importTimeout = 5 * time.Second
 )
 
 // A copySource is a member's journal or a backup.
@@ -60,7 +60,7 @@ func (m memberSource) rows(ctx context.Context, r copyRequest) (rowPage, error) 
 }
 
 func askMember[T any](ctx context.Context, m memberSource, subject string, r copyRequest) (answer T, err error) {
-	ctx, cancel := context.WithTimeout(ctx, memberWithin)
+	ctx, cancel := context.WithTimeout(ctx, memberTimeout)
 	defer cancel()
 	raw, err := json.Marshal(r)
 	if err == nil {
@@ -100,7 +100,7 @@ func answerMembers(j *Journal, cluster Peers) {
 
 // importUpTo waits until the node has applied and imported an entry.
 func importUpTo(ctx context.Context, j *Journal, p Position) error {
-	ctx, cancel := context.WithTimeout(ctx, reachWithin)
+	ctx, cancel := context.WithTimeout(ctx, importTimeout)
 	defer cancel()
 	for wait := time.Duration(0); j.progress.get().Lineages[p.Lineage] < p.Index; wait += 20 * time.Millisecond {
 		select {
