@@ -37,9 +37,9 @@ const (
 	// command skips one number for each millisecond since the last message or Skip, up to
 	// maxNumberSkip. It skips nothing if the result is below minNumberSkip. A Hold command
 	// skips holdNumberSkip numbers.
-	leastNumberSkip = 60_000
-	mostNumberSkip  = 1 << 20
-	holdNumberSkip  = 1 << 24
+	minNumberSkip  = 60_000
+	maxNumberSkip  = 1 << 20
+	holdNumberSkip = 1 << 24
 
 	gapKept = 30 * 24 * 3600 * 1000 // retention time of a gap, in ms; the provider's API does not list older calls
 )
@@ -112,8 +112,8 @@ func (t *txn) skip() None {
 	}
 	t.putGap(&gap{after: m.nextAttempt, last: last, number: m.nextNumber, at: t.at})
 	m.nextAttempt = last
-	if idle := t.at - active; idle >= leastNumberSkip {
-		m.nextNumber += uint64(min(idle, mostNumberSkip))
+	if idle := t.at - active; idle >= minNumberSkip {
+		m.nextNumber += uint64(min(idle, maxNumberSkip))
 	}
 	return None{}
 }

@@ -55,7 +55,7 @@ func TestShortIDsSurviveASkip(t *testing.T) {
 		h.now += 24 * 3600_000
 		h.apply(&Skip{})
 		h.accept(m)
-		for _, n := range []Number{before, before + mostNumberSkip + 1} {
+		for _, n := range []Number{before, before + maxNumberSkip + 1} {
 			if got, err := h.ByMessageID("shop", shape, shape.Spell(n)); err != nil || got != n {
 				t.Errorf("ByMessageID(%s) = %v, %v; want %v", shape.Spell(n), got, err, n)
 			}
