@@ -17,7 +17,7 @@ const (
 func (c *policyCheck) checkAccount(key string, a *Account) {
 	c.systemID(key+".system_id", a.SystemID)
 	switch err := checkHash(a.PasswordHash); {
-	case c.faulty[key+".password"]: // the error about the key "password" already explains this
+	case c.faulty[key+".password"]: // The error for the key "password" already tells the user to set a hash.
 	case a.PasswordHash == "":
 		c.addf(key+".password_hash", "is missing; `smppctl hash-password` makes one")
 	case err != nil:
@@ -43,7 +43,7 @@ func (c *policyCheck) checkAccount(key string, a *Account) {
 		c.oneOf(key+".ton_1", a.TON1, TON1National, TON1International)
 	}
 	if a.Validity != 0 {
-		c.lasting(key+".validity", a.Validity, Duration(10*time.Second), Duration(7*24*time.Hour))
+		c.durationBetween(key+".validity", a.Validity, Duration(10*time.Second), Duration(7*24*time.Hour))
 	}
 	if r := a.Receipt; r.Text != nil && r.TLVs != nil && !*r.Text && !*r.TLVs {
 		c.addf(key+".receipt", "has neither text nor tlvs; enable one, so that the ESME can match receipts to messages")
@@ -91,13 +91,13 @@ func (c *policyCheck) checkSession(key string, s *Session) {
 	c.between(key+".window", s.Window, 1, 100_000)
 	c.between(key+".deliver_window", s.DeliverWindow, 1, 10_000)
 	const hour, least = Duration(time.Hour), Duration(100 * time.Millisecond)
-	c.lastingOr(key+".enquire_link", "the node's", s.EnquireLink, least, hour)
-	c.lastingOr(key+".response_timeout", "the node's", s.ResponseTimeout, least, hour)
+	c.durationOrZero(key+".enquire_link", "the node's", s.EnquireLink, least, hour)
+	c.durationOrZero(key+".response_timeout", "the node's", s.ResponseTimeout, least, hour)
 }
 
-// lastingOr reports an error unless value is 0 or lo <= value <= hi. The second argument
+// durationOrZero reports an error unless value is 0 or lo <= value <= hi. The second argument
 // describes the meaning of 0 in the error message.
-func (c *checker) lastingOr(key, zero string, value, lo, hi Duration) {
+func (c *checker) durationOrZero(key, zero string, value, lo, hi Duration) {
 	if value != 0 && (value < lo || value > hi) {
 		c.addf(key, "%s is out of range; allowed: 0s (%s), or %s to %s", value, zero, lo, hi)
 	}
@@ -107,10 +107,10 @@ func (c *checker) lastingOr(key, zero string, value, lo, hi Duration) {
 func (c *policyCheck) checkQuirks(key string, a *Account) {
 	c.oneOf(key+".default_alphabet", a.DefaultAlphabet, "gsm", "ascii", "latin1", "utf8", "gbk")
 	c.oneOf(key+".ack", a.Ack, "stored", "submitted")
-	c.lasting(key+".ack_within", a.AckWithin, Duration(time.Second), Duration(time.Minute))
-	c.lastingOr(key+".dedupe", "off", a.Dedupe, Duration(time.Second), Duration(24*time.Hour))
-	c.lastingOr(key+".parts_timeout", "5m", a.PartsTimeout, Duration(time.Minute), Duration(24*time.Hour))
-	c.lastingOr(key+".learn", "off", a.Learn, Duration(time.Minute), Duration(35*24*time.Hour))
+	c.durationBetween(key+".ack_within", a.AckWithin, Duration(time.Second), Duration(time.Minute))
+	c.durationOrZero(key+".dedupe", "off", a.Dedupe, Duration(time.Second), Duration(24*time.Hour))
+	c.durationOrZero(key+".parts_timeout", "5m", a.PartsTimeout, Duration(time.Minute), Duration(24*time.Hour))
+	c.durationOrZero(key+".learn", "off", a.Learn, Duration(time.Minute), Duration(35*24*time.Hour))
 	c.oneOf(key+".priority_flag", a.Priority, "prefer", "ignore")
 	c.oneOf(key+".message_id", a.MessageID, "hex10", "hex8", "dec10")
 	c.oneOf(key+".error_body", a.ErrorBody, "usual", "none", "empty")

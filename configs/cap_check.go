@@ -11,8 +11,8 @@ const MaxCaps = 64
 // RouteDryRun is the reserved route name for the messages of accounts with dry_run.
 const RouteDryRun = "dry-run"
 
-// Caps appear in metrics, so a prefix must be shorter than a full phone number. E.164 numbers
-// have up to 15 digits.
+// A cap's prefix must be shorter than a full phone number, so that metrics do not reveal a
+// number. E.164 numbers have up to 15 digits.
 var prefixShape = regexp.MustCompile(`^\+?[1-9][0-9]{0,10}$`)
 
 func (c *policyCheck) checkCaps() {

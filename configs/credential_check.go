@@ -88,7 +88,7 @@ func (cred *Credential) checkRole(c *checker, key string) {
 		c.addf(key+".external_id", "is not an external id; allowed: 2 to 1,224 letters, digits and \"=,.@:/_-\"")
 	}
 	if cred.RoleDuration != 0 {
-		c.lasting(key+".role_duration", cred.RoleDuration, minRoleDuration, maxRoleDuration)
+		c.durationBetween(key+".role_duration", cred.RoleDuration, minRoleDuration, maxRoleDuration)
 	}
 	if !isSTSEndpoint(cred.STSEndpoint) {
 		c.addf(key+".sts_endpoint", "%s is not a host; allowed: host[:port], or http://host:port on loopback, for tests", quote(cred.STSEndpoint))

@@ -191,7 +191,8 @@ func (c *checker) pairs(key string, n *yaml.Node, f func(name string, val *yaml.
 		}
 		if !keyShape.MatchString(k.Value) {
 			// Inside {…}, YAML splits an unquoted password hash at its commas and reads the
-			// pieces as keys. The error must not show these pieces.
+			// pieces as keys. An invalid key can therefore be secret, and the error must not
+			// show it.
 			c.addAt(k.Line, key, "a key here, not shown, is not made of letters, digits, \".\", \"_\" and \"-\"; a value with commas needs quotes inside {}")
 			continue
 		}
@@ -228,7 +229,8 @@ func (c *checker) scalar(key string, n *yaml.Node, v reflect.Value) {
 	case isNull(n):
 		c.addf(key, `no value; want %s (write "" for an empty text, or remove the key for its default)`, want)
 	case tags != nil && !slices.Contains(tags, n.ShortTag()), n.Decode(v.Addr().Interface()) != nil:
-		// String fields accept every scalar, so this error never shows a secret.
+		// This error can show the value safely. Secrets are in string fields, which accept
+		// every scalar.
 		c.addf(key, "%s is wrong; want %s", quote(n.Value), want)
 	}
 }

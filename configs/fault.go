@@ -122,8 +122,8 @@ func (c *checker) between(key string, value, lo, hi int) {
 	}
 }
 
-// lasting reports an error unless the duration is in the range lo to hi.
-func (c *checker) lasting(key string, value, lo, hi Duration) {
+// durationBetween reports an error unless the duration is in the range lo to hi.
+func (c *checker) durationBetween(key string, value, lo, hi Duration) {
 	if value < lo || value > hi {
 		c.addf(key, "%s is out of range; allowed: %s to %s", value, lo, hi)
 	}

@@ -74,7 +74,7 @@ func (c *policyCheck) checkIncoming(key string, in *Incoming) {
 		c.destCodes[code] = true
 	}
 	c.oneOf(key+".long", in.Long, "parts", "payload")
-	c.lasting(key+".keep", in.Keep, Duration(time.Minute), Duration(KeepIncoming))
+	c.durationBetween(key+".keep", in.Keep, Duration(time.Minute), Duration(KeepIncoming))
 }
 
 func (c *policyCheck) checkOptOut(key string, o *OptOut) {

@@ -54,12 +54,12 @@ func (n *Node) check(c *checker) {
 	c.oneOf("log.format", n.Log.Format, "json", "text")
 	n.MessageLog.check(c)
 	n.checkCredentials(c)
-	c.lasting("retention", n.Retention, Duration(time.Hour), Duration(90*24*time.Hour))
+	c.durationBetween("retention", n.Retention, Duration(time.Hour), Duration(90*24*time.Hour))
 	if n.Journal.Enabled {
-		c.lasting("journal.retention", n.Journal.Retention, Duration(24*time.Hour), Duration(3660*24*time.Hour))
+		c.durationBetween("journal.retention", n.Journal.Retention, Duration(24*time.Hour), Duration(3660*24*time.Hour))
 	}
-	c.lasting("audit.retention", n.Audit.Retention, Duration(24*time.Hour), Duration(3660*24*time.Hour))
-	c.lasting("drain_time", n.DrainTime, 0, Duration(10*time.Minute))
+	c.durationBetween("audit.retention", n.Audit.Retention, Duration(24*time.Hour), Duration(3660*24*time.Hour))
+	c.durationBetween("drain_time", n.DrainTime, 0, Duration(10*time.Minute))
 }
 
 func (n *Node) checkCallback(c *checker) {
@@ -90,7 +90,7 @@ func (n *Node) checkListeners(c *checker) {
 	}
 	var users []int // indexes of the listeners with a valid address
 	for i, l := range listeners {
-		if l.addr == "" && n.mayBeSilent(l.key) {
+		if l.addr == "" && n.isOptionalListener(l.key) {
 			continue
 		}
 		_, port, ok := splitAddr(l.addr)
@@ -119,8 +119,8 @@ func overlap(a, b string) bool {
 	return portA == portB && (hostA == hostB || covers(hostA, hostB) || covers(hostB, hostA))
 }
 
-// mayBeSilent reports whether the listen address with the given key is optional.
-func (n *Node) mayBeSilent(key string) bool {
+// isOptionalListener reports whether the listen address with the given key is optional.
+func (n *Node) isOptionalListener(key string) bool {
 	switch key {
 	case "callback.listen", "smpp.tls.listen", "api.listen":
 		return true
@@ -227,5 +227,5 @@ func (p NodePolicy) check(c *checker) {
 	if !p.Follow {
 		c.addf("policy.watch", "has no effect without policy.follow; set follow: true, or watch: 0s")
 	}
-	c.lasting("policy.watch", p.Watch, Duration(100*time.Millisecond), Duration(24*time.Hour))
+	c.durationBetween("policy.watch", p.Watch, Duration(100*time.Millisecond), Duration(24*time.Hour))
 }

@@ -8,9 +8,9 @@ var (
 	errShape     = regexp.MustCompile(`^[0-9A-Za-z]{3}$`)
 )
 
-// checkOutcome checks the override for one error code. A policy cannot change the outcome class
-// of an unanswered call. If a lost answer counted as "not sent", the message could be sent
-// twice.
+// checkOutcome checks the override for one error code. A policy cannot change how a call
+// without a response is classified. The API may have sent that message, so a retry could send
+// it twice.
 func (c *policyCheck) checkOutcome(key, code string) {
 	o := c.Outcomes[code]
 	switch {

@@ -66,9 +66,9 @@ func (p *Policy) check(c *checker) {
 		seen[a.SystemID] = true
 		pc.checkAccount(key, a)
 	}
-	pc.checkWaysOut()
+	pc.checkAccountRoutes()
 	pc.checkQueues()
-	pc.lastingOr("sync.every", "never", p.Sync.Every, Duration(time.Minute), Duration(24*time.Hour))
+	pc.durationOrZero("sync.every", "never", p.Sync.Every, Duration(time.Minute), Duration(24*time.Hour))
 	pc.checkCaps()
 	pc.checkReconcile()
 	p.Traces.check(c)
@@ -95,12 +95,12 @@ func (c *policyCheck) checkClass(key, name string) {
 	if !nameShape.MatchString(name) {
 		c.addf(key, "not a name; allowed: 1 to 32 letters, digits, \".\", \"_\" and \"-\"")
 	}
-	c.lasting(key+".validity", class.Validity, Duration(10*time.Second), Duration(7*24*time.Hour))
-	c.lasting(key+".resend_after", class.ResendAfter, Duration(time.Second), Duration(24*time.Hour))
+	c.durationBetween(key+".validity", class.Validity, Duration(10*time.Second), Duration(7*24*time.Hour))
+	c.durationBetween(key+".resend_after", class.ResendAfter, Duration(time.Second), Duration(24*time.Hour))
 	c.oneOf(key+".on_uncertain", class.OnUncertain, "report", "resend")
 	c.oneOf(key+".phone_limit_by", class.PhoneLimitBy, "sign", "template")
 	c.between(key+".batch", class.Batch, 1, MaxBatch)
-	c.lasting(key+".batch_within", class.BatchWithin, Duration(time.Millisecond), Duration(10*time.Second))
+	c.durationBetween(key+".batch_within", class.BatchWithin, Duration(time.Millisecond), Duration(10*time.Second))
 	c.oneOf(key+".numbers", class.Numbers, NumbersMainland, NumbersInternational, NumbersAny)
 	c.oneOf(key+".off_hours", class.OffHours, OffHoursExtend, OffHoursCount)
 	c.oneOf(key+".on_limit", class.OnLimit, LimitEnd, LimitWait)
@@ -212,8 +212,8 @@ var errHash = errors.New("not an argon2id hash; use the output of `smppctl hash-
 
 var hashShape = regexp.MustCompile(`^\$argon2id\$v=19\$m=(\d{1,7}),t=(\d{1,3}),p=(\d{1,3})\$([A-Za-z0-9+/]{11,86})\$([A-Za-z0-9+/]{22,86})$`)
 
-// checkHash checks the format of an argon2id hash and limits its cost parameters. A password
-// check allocates the memory that the hash specifies, unless the result is cached.
+// checkHash checks the format of an argon2id hash. It also limits the cost parameters, because
+// they determine how much memory a password check allocates.
 func checkHash(hash string) error {
 	m := hashShape.FindStringSubmatch(hash)
 	if m == nil {

@@ -81,13 +81,13 @@ const (
 	WithdrawnRefuse = "refuse" // new messages are refused; accepted ones wait
 )
 
-// The values of a class's off_hours.
+// Values of the class key "off_hours", which applies outside the sending hours.
 const (
 	OffHoursExtend = "extend" // the wait for the sending hours is added to the validity
 	OffHoursCount  = "count"  // the validity is not extended, and a promotion rejected at night is not retried
 )
 
-// The values of a class's on_limit.
+// Values of the class key "on_limit", which applies when a limit delays a message.
 const (
 	LimitEnd  = "end"  // a message that cannot be sent within its validity fails immediately
 	LimitWait = "wait" // such a message waits until it expires

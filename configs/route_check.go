@@ -37,7 +37,7 @@ func (c *policyCheck) checkRoute(key string, r *Route) {
 	c.between(key+".qps", r.QPS, 1, 100_000)
 	c.between(key+".workers", r.Workers, 1, 4096) // the maximum equals aliyun.MaxWorkers
 	c.between(key+".query_qps", r.QueryQPS, 1, 5000)
-	c.lasting(key+".timeout", r.Timeout, Duration(100*time.Millisecond), Duration(time.Minute))
+	c.durationBetween(key+".timeout", r.Timeout, Duration(100*time.Millisecond), Duration(time.Minute))
 	c.checkShare(key, r)
 }
 
@@ -55,8 +55,8 @@ func (c *policyCheck) checkShare(key string, r *Route) {
 // MaxRoutes is the maximum number of routes in a policy.
 const MaxRoutes = 64
 
-// checkWaysOut checks that every account has a route and names only existing routes.
-func (c *policyCheck) checkWaysOut() {
+// checkAccountRoutes checks that every account has a route and names only existing routes.
+func (c *policyCheck) checkAccountRoutes() {
 	if len(c.Routes) > MaxRoutes {
 		c.addf("routes", "there are %d; allowed: %d", len(c.Routes), MaxRoutes)
 	}

@@ -56,7 +56,7 @@ func (c *policyCheck) checkKind(key string, r *Route) {
 	if len(s.SourceAddr) > 20 || strings.ContainsFunc(s.SourceAddr, notPrintable) {
 		c.addf(key+".smpp.source_addr", "%s is not an address; allowed: up to 20 printable ASCII characters", quote(s.SourceAddr))
 	}
-	c.lasting(key+".smpp.enquire_link", s.EnquireLink, Duration(time.Second), Duration(time.Hour))
+	c.durationBetween(key+".smpp.enquire_link", s.EnquireLink, Duration(time.Second), Duration(time.Hour))
 	c.oneOf(key+".smpp.alphabet", s.Alphabet, "gsm", "ascii", "latin1", "utf8", "gbk")
 	c.oneOf(key+".smpp.long", s.Long, LongParts, LongPayload)
 	c.oneOf(key+".smpp.signature", s.Signature, SignatureAsIs, SignatureFront)

@@ -1,6 +1,6 @@
 package configs
 
-import _ "embed" // for Runbook
+import _ "embed" // needed to embed RUNBOOK.md
 
 // Runbook is the text of RUNBOOK.md. Each node serves it for the links in alerts.
 //

@@ -112,7 +112,7 @@ func (b *backend) Handle(s *smpp.Session, r smpp.Request, p smpp.PDU) {
 	defer b.mu.Unlock()
 	b.handled = p
 	b.answerLater(func() {
-		st, resp := b.carryOutLocked(p)
+		st, resp := b.executeLocked(p)
 		if resp == nil {
 			s.Respond(r, st, "", 0)
 			return
@@ -121,9 +121,9 @@ func (b *backend) Handle(s *smpp.Session, r smpp.Request, p smpp.PDU) {
 	})
 }
 
-// carryOutLocked returns the status and the response for p. The response is nil if the request
+// executeLocked returns the status and the response for p. The response is nil if the request
 // fails.
-func (b *backend) carryOutLocked(p smpp.PDU) (smpp.Status, smpp.PDU) {
+func (b *backend) executeLocked(p smpp.PDU) (smpp.Status, smpp.PDU) {
 	last := b.lastIDLocked()
 	switch m := p.(type) {
 	case *smpp.SubmitMulti:

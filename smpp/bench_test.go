@@ -189,7 +189,7 @@ func BenchmarkIdleSession(b *testing.B) {
 	conns := make([]net.Conn, 0, sessions)
 	octets := Append(nil, StatusOK, 1, &Bind{Type: Transceiver, SystemID: "test"})
 	octets = Append(octets, StatusOK, 2, benchSubmit)
-	responses := make([]byte, HeaderLen+1+5+HeaderLen+11) // bind_transceiver_resp with its parameter, submit_sm_resp
+	responses := make([]byte, HeaderLen+1+5+HeaderLen+11) // size of a bind_transceiver_resp and a submit_sm_resp
 	b.ResetTimer()
 	for range sessions {
 		conn, err := net.Dial("tcp", l.Addr().String())
@@ -203,7 +203,7 @@ func BenchmarkIdleSession(b *testing.B) {
 			b.Fatal(err)
 		}
 	}
-	<-time.After(600 * time.Millisecond) // Buffers are freed after two ticks.
+	<-time.After(600 * time.Millisecond) // The server frees idle buffers after two ticks of its timer.
 	b.ReportMetric(float64(memoryInUse()-before)/sessions, "B/session")
 	b.ReportMetric(0, "ns/op")
 	runtime.KeepAlive(conns)

@@ -37,8 +37,8 @@ func (s *Session) heldLocked() int { return len(s.out) + s.writing + len(s.early
 func (s *Session) overShareLocked() bool { return int64(s.heldLocked()) > s.srv.share.Load() }
 
 // held returns the number of the session's bytes that count towards MaxBuffered. It returns 0
-// for a closed session, even before the goroutines end. Otherwise the server would close more
-// sessions because of memory that will soon be free.
+// for a closed session, because that memory will soon be free. Counting it would make the
+// server close more sessions than necessary.
 func (s *Session) held() int64 {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -48,23 +48,23 @@ func (s *Session) held() int64 {
 	return int64(s.heldLocked() + s.frames.beyondIdle())
 }
 
-// relieve sums the buffers of the listener's sessions at each tick. It closes sessions if the
+// enforceBufferLimit sums the buffers of the listener's sessions at each tick. It closes sessions if the
 // total of all listeners exceeds MaxBuffered.
-func (v *serving) relieve(sessions []*Session) {
+func (v *serving) enforceBufferLimit(sessions []*Session) {
 	var sum int64
 	for _, sess := range sessions {
 		sum += sess.held()
 	}
 	v.hold(sum)
 	if v.srv.buffered.Load() > int64(v.srv.cfg.MaxBuffered) {
-		v.hold(sum - v.srv.cutLargest(v))
+		v.hold(sum - v.srv.closeLargest(v))
 	}
 }
 
-// cutLargest closes sessions until the total buffer size is within MaxBuffered. It considers
+// closeLargest closes sessions until the total buffer size is within MaxBuffered. It considers
 // all listeners, and starts with the largest buffers. It returns the number of bytes freed in
 // the sessions of listener v.
-func (s *Server) cutLargest(v *serving) (ours int64) {
+func (s *Server) closeLargest(v *serving) (ours int64) {
 	type holder struct {
 		*Session
 		octets int64

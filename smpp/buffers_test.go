@@ -22,14 +22,14 @@ import (
 	"smppbridge/smpp/smpptest"
 )
 
-// stuffing is a backend that fills the output buffers of receivers with deliver_sm.
-type stuffing struct {
+// fillingBackend is a backend that fills the output buffers of receivers with deliver_sm.
+type fillingBackend struct {
 	backend
 	mu       sync.Mutex
 	sessions []*smpp.Session // sessions bound as receivers
 }
 
-func (b *stuffing) Bind(_ context.Context, s *smpp.Session, _ *smpp.Bind) (smpp.Options, error) {
+func (b *fillingBackend) Bind(_ context.Context, s *smpp.Session, _ *smpp.Bind) (smpp.Options, error) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if s.BindType() == smpp.Receiver {
@@ -41,7 +41,7 @@ func (b *stuffing) Bind(_ context.Context, s *smpp.Session, _ *smpp.Bind) (smpp.
 var long = &smpp.DeliverSM{SourceAddr: "86", TLVs: smpp.TLVs("").With(smpp.TagMessagePayload, strings.Repeat("x", 1000))}
 
 // stuff queues deliver_sm on each session until the session refuses one.
-func (b *stuffing) stuff(t *testing.T) {
+func (b *fillingBackend) stuff(t *testing.T) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	for _, s := range b.sessions {
@@ -57,9 +57,9 @@ func (b *stuffing) stuff(t *testing.T) {
 	}
 }
 
-// inMemoryForReal starts an in-memory server that uses the real clock. There are no kernel
+// inMemoryRealClock starts an in-memory server that uses the real clock. There are no kernel
 // buffers, so unread output stays in the server.
-func inMemoryForReal(t *testing.T, cfg smpp.Config, b smpp.Backend) (dial func() *smpptest.ESME) {
+func inMemoryRealClock(t *testing.T, cfg smpp.Config, b smpp.Backend) (dial func() *smpptest.ESME) {
 	l := smpptest.NewListener()
 	t.Cleanup(serve(t, smpp.NewServer(cfg, b), l))
 	return func() *smpptest.ESME {
@@ -76,8 +76,8 @@ func inMemoryForReal(t *testing.T, cfg smpp.Config, b smpp.Backend) (dial func()
 func TestSlowReadersStayWithinTheBound(t *testing.T) {
 	const readers, bound = 500, 16 << 20
 	reg := prometheus.NewRegistry()
-	b := new(stuffing)
-	dial := inMemoryForReal(t, smpp.Config{MaxBuffered: bound, WriteTimeout: time.Hour, Registerer: reg}, b)
+	b := new(fillingBackend)
+	dial := inMemoryRealClock(t, smpp.Config{MaxBuffered: bound, WriteTimeout: time.Hour, Registerer: reg}, b)
 	good := dial()
 	good.MustBind(smpp.Transmitter, "test", "secret")
 	before := memory()
@@ -98,7 +98,7 @@ func TestSlowReadersStayWithinTheBound(t *testing.T) {
 	if median := took[len(took)/2]; median > 100*time.Millisecond && !raceEnabled {
 		t.Errorf("median response time = %v, want at most 100ms", median)
 	}
-	// The metric changes only at a tick. Wait until it includes all sessions.
+	// The server updates the metric periodically. Wait until it includes all sessions.
 	const least = readers * bound / 2 / (readers + 1)
 	held := 0.0
 	if err := eventually(func() (err error) {
@@ -137,7 +137,7 @@ func memory() uint64 {
 func TestThoseThatHoldMostAreCut(t *testing.T) {
 	const bound = 2 << 20
 	reg := prometheus.NewRegistry()
-	b := new(stuffing)
+	b := new(fillingBackend)
 	synctest.Test(t, func(t *testing.T) {
 		l := smpptest.NewListener()
 		stop := serve(t, smpp.NewServer(smpp.Config{MaxBuffered: bound, WriteTimeout: time.Hour, Registerer: reg}, b), l)
@@ -302,7 +302,7 @@ func TestIdleBindsAreCheap(t *testing.T) {
 				idleBind(t, addr, tt.tr.TLS != nil)
 			}
 			var each uint64
-			err := eventually(func() error { // Buffers are freed at the second tick.
+			err := eventually(func() error { // The server frees idle buffers after two ticks of its timer.
 				if each = (memory() - before) / binds; each > tt.most {
 					return fmt.Errorf("bytes per bind = %d, want at most %d", each, tt.most)
 				}

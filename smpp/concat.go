@@ -54,9 +54,9 @@ func ParseUDH(esmClass byte, octets string) (c Concat, rest string, err error) {
 	return c, rest, nil
 }
 
-// valid reports whether Seq is in range. TS 23.040 allows a phone to ignore an invalid element.
-// If a gateway did that, it would send one part as a complete message. So such a part must be
-// refused.
+// valid reports whether Seq is in range. TS 23.040 allows a phone to ignore an invalid
+// concatenation element. A gateway must refuse the part instead, because it would otherwise
+// send that part as a complete message.
 func (c Concat) valid() bool { return c.Seq >= 1 && c.Seq <= c.Total }
 
 // AppendUDH encodes c as a user data header and appends it to b.

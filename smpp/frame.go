@@ -49,8 +49,8 @@ func (r *Reader) SetMax(max int) { r.max = uint32(max) }
 // Buffered returns the number of bytes that were read but not yet returned by Next.
 func (r *Reader) Buffered() int { return r.end - r.start }
 
-// readAtOnce limits how far the buffer grows under load.
-func (r *Reader) readAtOnce(octets int) { r.most = min(octets, maxReadBuffer) }
+// setReadLimit limits how far the buffer grows under load.
+func (r *Reader) setReadLimit(octets int) { r.most = min(octets, maxReadBuffer) }
 
 // beyondIdle returns the size of the buffer minus its idle size. It may be called from any
 // goroutine.

@@ -69,16 +69,16 @@ func readAll(t *testing.T, m *SubmitSM) {
 	}
 	for a := AlphabetGSM7; a < alphabets; a++ {
 		if text, err := DecodeText(m.DataCoding, a, payload); err == nil {
-			checkComesBack(t, m.DataCoding, a, text)
+			checkRoundTrip(t, m.DataCoding, a, text)
 		}
 	}
 }
 
-// obliging is a backend that answers every request and sends a deliver_sm for each submit_sm.
+// fuzzBackend is a backend that answers every request and sends a deliver_sm for each submit_sm.
 // For the destination "1", it closes the session. For "2", it responds twice.
-type obliging struct{ atOnce }
+type fuzzBackend struct{ atOnce }
 
-func (obliging) Handle(s *Session, r Request, p PDU) {
+func (fuzzBackend) Handle(s *Session, r Request, p PDU) {
 	switch m := p.(type) {
 	case *SubmitMulti:
 		resp := &SubmitMultiResp{MessageID: m.Message.SourceAddr, TLVs: m.Message.TLVs}
@@ -93,7 +93,7 @@ func (obliging) Handle(s *Session, r Request, p PDU) {
 	}
 }
 
-func (obliging) SubmitSM(s *Session, r Request, m *SubmitSM) {
+func (fuzzBackend) SubmitSM(s *Session, r Request, m *SubmitSM) {
 	switch m.DestinationAddr {
 	case "1":
 		s.Close(io.ErrUnexpectedEOF)
@@ -112,7 +112,7 @@ func FuzzSession(f *testing.F) {
 	addSessions(f, bind)
 	conns := make(chan net.Conn)
 	l := &pipes{conns: conns, closed: make(chan struct{})}
-	srv := NewServer(Config{}, obliging{})
+	srv := NewServer(Config{}, fuzzBackend{})
 	ctx, cancel := context.WithCancel(context.Background())
 	done := make(chan error, 1)
 	go func() { done <- srv.Serve(ctx, l) }()

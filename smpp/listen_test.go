@@ -144,7 +144,7 @@ func expectSilentEnd(t *testing.T, conn net.Conn) {
 	if len(got) > 0 {
 		t.Errorf("got %x, want no data", got)
 	}
-	conn.Close() // The session lingers until the client closes.
+	conn.Close() // The session stays open until the client closes the connection.
 }
 
 // Connections that stall in the PROXY header or the handshake do not delay other clients. They

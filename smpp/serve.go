@@ -159,15 +159,15 @@ func (v *serving) tick(stop <-chan struct{}) {
 		case <-ticker.C:
 		}
 		now := time.Now()
-		// Limit the elapsed time, so that ESMEs do not time out because this process was
-		// suspended.
+		// This process may have been suspended. Limit the elapsed time, so that a suspension
+		// does not cause timeouts.
 		elapsed := min(now.Sub(last), 4*every)
 		last = now
 		sessions = v.snapshot(sessions[:0])
 		for _, sess := range sessions {
 			sess.tick(elapsed)
 		}
-		v.relieve(sessions)
+		v.enforceBufferLimit(sessions)
 		clear(sessions) // Let ended sessions be garbage collected.
 	}
 }

@@ -151,7 +151,7 @@ func (r refusal) String() string { return refusalNames[r] }
 func (s *Server) add(sess *Session) refusal {
 	var from netip.Addr
 	if headerOf(sess.conn) == nil { // Behind a load balancer, the client's address is not known yet.
-		from = neighbourhood(sess.conn.RemoteAddr())
+		from = addressKey(sess.conn.RemoteAddr())
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -176,7 +176,7 @@ func (s *Server) add(sess *Session) refusal {
 // located applies the per-address limit to a session. Call it after the PROXY header has been
 // read.
 func (s *Server) located(sess *Session) error {
-	from := neighbourhood(sess.conn.RemoteAddr())
+	from := addressKey(sess.conn.RemoteAddr())
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.unboundBy[from] >= s.cfg.MaxUnboundPerAddress && from.IsValid() {
@@ -225,9 +225,9 @@ func (s *Server) countLocked(from netip.Addr, n int) {
 	}
 }
 
-// neighbourhood returns the key for the per-address limit. For IPv6 the key is the /64 network,
+// addressKey returns the key for the per-address limit. For IPv6 the key is the /64 network,
 // because one client usually controls a whole /64.
-func neighbourhood(addr net.Addr) netip.Addr {
+func addressKey(addr net.Addr) netip.Addr {
 	ip := ipOf(addr)
 	if ip.Is6() {
 		if network, err := ip.Prefix(64); err == nil {

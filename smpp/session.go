@@ -14,8 +14,8 @@ import (
 // Errors of DeliverSM.
 var (
 	// ErrWindowFull is returned by DeliverSM if the deliver window or the output buffer is
-	// full. The caller must not wait for a DeliverSM callback before it retries. The buffer can
-	// be full while no deliver_sm is pending, and then no callback will run.
+	// full. The caller should retry after a delay. Waiting only for a DeliverSM callback could
+	// block forever, because the buffer can be full while no deliver_sm is pending.
 	ErrWindowFull = errors.New("deliver window full")
 	// ErrClosed is returned by DeliverSM, or passed to its callback, if the session is ending
 	// or has ended.
@@ -181,9 +181,10 @@ func (s *Session) Unanswered() (requests, window int) {
 // CanReceive reports whether the session is bound as a receiver or a transceiver.
 func (s *Session) CanReceive() bool { return s.bindType == Receiver || s.bindType == Transceiver }
 
-// Written returns the highest mark (see Respond) whose response has been written to the socket.
-// If the backend responds in the order of its marks, all earlier responses have been written
-// too.
+// Written reports how far the responses have been written to the socket. The backend numbers
+// its responses with the mark argument of Respond, and Written returns the highest mark
+// written. If the backend responds in the order of its marks, all earlier responses have been
+// written too.
 func (s *Session) Written() uint64 { return s.written.Load() }
 
 // DeliverSM queues a deliver_sm. It does not block, and it does not retain m. The error is

@@ -8,7 +8,7 @@ import (
 
 const (
 	moveIdleWait = 2 * time.Second // maximum wait for a session to become idle before its move starts
-	maxHeldBytes = maxShare        // maximum size of a session's held requests; further requests are refused
+	maxHeldBytes = maxShare        // maximum total size of the requests in move.held; further requests are refused
 )
 
 // MoveClients starts or stops moving the ESMEs to other servers. During a move, the server
@@ -86,8 +86,8 @@ func (m *move) advanceLocked(s *Session) {
 	}
 }
 
-// release handles the requests in move.held, or refuses them if esmeReads is false. Only the
-// reader goroutine may call it with esmeReads set to true.
+// release handles the requests in move.held. If esmeReads is false, it refuses them instead. If
+// esmeReads is true, the caller must be the reader goroutine.
 func (m *move) release(s *Session, esmeReads bool) {
 	s.mu.Lock()
 	held := m.held

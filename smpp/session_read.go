@@ -26,7 +26,7 @@ func (in sessionInput) Read(p []byte) (int, error) {
 // read handles PDUs until the session is closing or closed.
 func (s *Session) read(ctx context.Context) {
 	for {
-		s.frames.readAtOnce(int(s.srv.share.Load()) / 4)
+		s.frames.setReadLimit(int(s.srv.share.Load()) / 4)
 		h, body, err := s.frames.Next()
 		if err != nil {
 			s.readFailed(&h, err)
@@ -66,8 +66,8 @@ func (s *Session) handle(ctx context.Context, h *Header, body []byte) {
 }
 
 // mayHandle waits for output buffer space, and then reports whether the session is still open.
-// It waits while the unwritten output exceeds half of the session's share (see buffers.go). The
-// other half is reserved for DeliverSM, so that submits cannot starve receipts.
+// It waits while the unwritten output exceeds half of the session's buffer limit. The other
+// half is reserved for DeliverSM, so that a flood of submits cannot block receipts.
 func (s *Session) mayHandle() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -33,7 +33,7 @@ func TestOurSequenceNumbersWrap(t *testing.T) {
 	}
 }
 
-// Only the expired deliver_sm time out, and their window slots become free.
+// A deliver_sm times out only after its own deadline. Its window slot then becomes free.
 func TestExpiredRequestsAreForgotten(t *testing.T) {
 	s := boundSession(t)
 	var ended int

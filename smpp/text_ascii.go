@@ -3,9 +3,9 @@ package smpp
 import "unicode/utf8"
 
 // decodeASCII returns plain ASCII unchanged. If the text has control characters other than
-// white space, it is decoded as GSM 7-bit instead. The reason is that a popular client library
-// sends GSM 7-bit with the data_coding for ASCII. Without this rule, its "@" would become a
-// NUL, and its "€" would become an escape sequence.
+// white space, it is decoded as GSM 7-bit instead. This is needed because a popular client
+// library sends GSM 7-bit with the data_coding for ASCII. Decoding such a text as ASCII would
+// turn "@" into a NUL and "€" into an escape sequence.
 func decodeASCII(s string) (string, error) {
 	i := sevenBits(s)
 	if i < len(s) {

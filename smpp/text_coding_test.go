@@ -145,13 +145,13 @@ func FuzzText(f *testing.F) {
 		if !utf8.ValidString(text) {
 			t.Fatalf("DecodeText(%x) = %x, want valid UTF-8", s, text)
 		}
-		checkComesBack(t, coding, a, text)
+		checkRoundTrip(t, coding, a, text)
 	})
 }
 
-// checkComesBack checks that a decoded text survives a round trip. Encoding may fail for ASCII,
+// checkRoundTrip checks that a decoded text survives a round trip. Encoding may fail for ASCII,
 // because its decoder also accepts GSM 7-bit.
-func checkComesBack(t *testing.T, coding byte, zero Alphabet, text string) {
+func checkRoundTrip(t *testing.T, coding byte, zero Alphabet, text string) {
 	t.Helper()
 	octets, err := EncodeText(coding, zero, text)
 	if err != nil {

@@ -65,11 +65,11 @@ func TestNeighbourhood(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if got := neighbourhood(tcp); got.String() != want {
-			t.Errorf("neighbourhood(%s) = %s, want %s", addr, got, want)
+		if got := addressKey(tcp); got.String() != want {
+			t.Errorf("addressKey(%s) = %s, want %s", addr, got, want)
 		}
 	}
-	if got := neighbourhood(&net.UnixAddr{}); got.IsValid() {
-		t.Errorf("neighbourhood of a non-IP address = %s, want the zero Addr", got)
+	if got := addressKey(&net.UnixAddr{}); got.IsValid() {
+		t.Errorf("addressKey of a non-IP address = %s, want the zero Addr", got)
 	}
 }

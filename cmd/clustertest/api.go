@@ -21,7 +21,7 @@ import (
 // Settings of the API that the policy refers to.
 const (
 	apiPort = "8080"
-	apiQPS  = 700 // twice the normal load; reached only after an outage
+	apiQPS  = 700 // This is twice the normal load, so the nodes reach it only after an outage.
 	// templateCapped is for one-time codes that exceed the API's limit per phone number.
 	templateCapped = "SMS_100000005"
 )
@@ -58,8 +58,8 @@ func newAPI(ctx context.Context, o options) (*api, error) {
 	cfg.ReportURL = "http://callbacks/callback/" + callbackSecret + "/smsreport"
 	cfg.Transport = a.balancer
 	cfg.SkipURLCheck = true // the balancer accepts only POST requests
-	// With a short idle timeout, many calls need a new connection. A node can then be frozen
-	// while it connects.
+	// With a short idle timeout, many calls need a new connection. The test can then suspend a
+	// node while the node is connecting.
 	cfg.IdleTimeout = 300 * time.Millisecond
 	cfg.Reports = aliyunsim.ReportConfig{
 		Delay: 100 * time.Millisecond, Jitter: 200 * time.Millisecond, Window: 20 * time.Millisecond,
@@ -194,7 +194,8 @@ func unavailable(req *http.Request) *http.Response {
 	return &http.Response{Request: req, StatusCode: http.StatusServiceUnavailable, Body: http.NoBody, Header: http.Header{}}
 }
 
-// mark returns the ledger position of the next message.
+// mark returns the position that the next message will have in the ledger, the simulator's list
+// of sent messages.
 func (a *api) mark() int64 {
 	_, a.last = a.sim.LedgerSince(a.last, 1<<30)
 	return a.last
@@ -209,7 +210,8 @@ func (a *api) entries(since int64) []aliyunsim.Entry {
 // unreported counts the reports that have not been pushed yet.
 func (a *api) unreported() int { return a.sim.Counters().Reports.Pending }
 
-// limitControls counts the calls that the API rejected because of a phone limit.
+// limitControls counts the calls that the API rejected because one phone number got too many
+// messages.
 func (a *api) limitControls() int {
 	n := int64(0)
 	for _, codes := range a.sim.Counters().Calls {

@@ -16,14 +16,13 @@ import (
 	"time"
 )
 
-// patience is the general timeout. It is long because one sync can take half a second on a busy
-// machine.
-const patience = 90 * time.Second
+// defaultTimeout is long because one disk sync can take half a second on a busy machine.
+const defaultTimeout = 90 * time.Second
 
-// joinWithin is the timeout for a new node to catch up.
-const joinWithin = 3 * time.Minute
+// joinTimeout is the timeout for a new node to catch up.
+const joinTimeout = 3 * time.Minute
 
-// These addresses exist only inside the sandbox.
+// These addresses exist only inside the test's network namespaces.
 func nodeIP(index int) net.IP { return net.IPv4(10, 77, 0, byte(index+1)) }
 
 func esmeIP() net.IP { return net.IPv4(10, 77, 0, 100) }
@@ -148,7 +147,7 @@ func (c *cluster) join(ctx context.Context, n *node) error { return c.joinAt(ctx
 
 // joinAt is like join but sends the request to the given member.
 func (c *cluster) joinAt(ctx context.Context, member, n *node) error {
-	ctx, cancel := context.WithTimeout(ctx, joinWithin)
+	ctx, cancel := context.WithTimeout(ctx, joinTimeout)
 	defer cancel()
 	return until(ctx, func() error {
 		return member.smppctl(ctx, "cluster", "join", n.id, n.clusterAddr())
@@ -170,11 +169,11 @@ func until(ctx context.Context, f func() error) error {
 
 // awaitReady waits until the given nodes can accept messages.
 func (c *cluster) awaitReady(ctx context.Context, nodes ...*node) error {
-	ctx, cancel := context.WithTimeout(ctx, patience)
+	ctx, cancel := context.WithTimeout(ctx, defaultTimeout)
 	defer cancel()
 	for _, n := range nodes {
 		if err := until(ctx, func() error { return n.ready(ctx) }); err != nil {
-			return fmt.Errorf("timed out after %v waiting for a node to become ready: %w", patience, err)
+			return fmt.Errorf("timed out after %v waiting for a node to become ready: %w", defaultTimeout, err)
 		}
 	}
 	return nil
@@ -198,7 +197,7 @@ var errNoLeader = errors.New("the nodes do not agree on a leader")
 // leader waits until the nodes agree on a leader, and returns that leader. It ignores the nodes
 // that are passed as arguments.
 func (c *cluster) leader(ctx context.Context, except ...*node) (*node, error) {
-	ctx, cancel := context.WithTimeout(ctx, patience)
+	ctx, cancel := context.WithTimeout(ctx, defaultTimeout)
 	defer cancel()
 	for {
 		if n := c.agreed(ctx, except); n != nil {
@@ -250,7 +249,7 @@ func without(all []*node, some ...*node) []*node {
 
 // close kills all nodes and removes their disks.
 func (c *cluster) close(ctx context.Context) {
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), patience)
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), defaultTimeout)
 	defer cancel()
 	c.lab.api.pushTo(nil)
 	var all sync.WaitGroup

@@ -49,12 +49,12 @@ func tool(ctx context.Context, name string, args ...string) error {
 	path, err := exec.LookPath(name)
 	if err != nil {
 		if path, err = exec.LookPath(filepath.Join("/usr/sbin", name)); err != nil {
-			return fmt.Errorf("%w: %w", errNoPlace, err)
+			return fmt.Errorf("%w: %w", errUnsupportedHost, err)
 		}
 	}
 	out, err := exec.CommandContext(ctx, path, args...).CombinedOutput()
 	if err != nil {
-		return fmt.Errorf("%w: %s: %w: %s", errNoPlace, name, err, strings.TrimSpace(string(out)))
+		return fmt.Errorf("%w: %s: %w: %s", errUnsupportedHost, name, err, strings.TrimSpace(string(out)))
 	}
 	return nil
 }
@@ -73,7 +73,7 @@ func (d *disk) powerOff() error {
 	}
 	defer func() { _ = f.Close() }()
 	if err := unix.IoctlSetPointerInt(int(f.Fd()), ext4Shutdown, noLogFlush); err != nil {
-		return fmt.Errorf("%w: EXT4_IOC_SHUTDOWN: %w", errNoPlace, err)
+		return fmt.Errorf("%w: EXT4_IOC_SHUTDOWN: %w", errUnsupportedHost, err)
 	}
 	return nil
 }
@@ -86,8 +86,8 @@ func (d *disk) powerOn(ctx context.Context) error {
 	return d.mount(ctx)
 }
 
-// checkPower verifies that powerOff keeps synced files and drops unsynced ones. Otherwise the
-// power loss scenes would prove nothing.
+// checkPower verifies that powerOff keeps synced files and drops unsynced files. The power loss
+// tests depend on this behaviour.
 func checkPower(ctx context.Context, dir string) error {
 	d, err := newDisk(ctx, filepath.Join(dir, "check.img"), filepath.Join(dir, "check"))
 	if err != nil {
@@ -100,10 +100,10 @@ func checkPower(ctx context.Context, dir string) error {
 	}
 	err = errors.Join(err, d.powerOff(), d.powerOn(ctx))
 	if _, kept := os.Stat(synced); err == nil && kept != nil {
-		err = fmt.Errorf("%w: a simulated power loss dropped a synced file", errNoPlace)
+		err = fmt.Errorf("%w: a simulated power loss dropped a synced file", errUnsupportedHost)
 	}
 	if _, kept := os.Stat(loose); err == nil && kept == nil {
-		err = fmt.Errorf("%w: a simulated power loss kept an unsynced file", errNoPlace)
+		err = fmt.Errorf("%w: a simulated power loss kept an unsynced file", errUnsupportedHost)
 	}
 	return errors.Join(err, d.unmount(ctx), os.Remove(d.image))
 }
@@ -111,7 +111,7 @@ func checkPower(ctx context.Context, dir string) error {
 // unmount unmounts the disk. It retries while the disk is busy, because the kernel may still be
 // closing the files of an exited process.
 func (d *disk) unmount(ctx context.Context) error {
-	deadline := time.Now().Add(patience)
+	deadline := time.Now().Add(defaultTimeout)
 	for {
 		err := unix.Unmount(d.dir, 0)
 		if err == nil || errors.Is(err, unix.EINVAL) { // not mounted

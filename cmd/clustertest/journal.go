@@ -74,8 +74,8 @@ func (b *book) allowLosses() {
 }
 
 // allowGaps allows journals to report gaps that begin before the current time. The journals
-// must still contain all messages. A recovered node reports a gap even if nothing is missing,
-// because the lost nodes might have had more entries.
+// must still contain all messages. A recovered node cannot know whether the lost nodes had
+// newer entries, so it always reports a gap.
 func (b *book) allowGaps() {
 	b.mu.Lock()
 	defer b.mu.Unlock()

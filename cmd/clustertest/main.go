@@ -17,13 +17,13 @@ import (
 // options holds the command-line flags.
 type options struct {
 	programs
-	released string // path of a released daemon; empty = skip the upgrade scene
+	released string // path of a released daemon; if empty, the upgrade test is skipped
 	install  bool
 	maybe    bool // --optional: exit with 0 if the machine cannot run the test
 	nodes    int
 	rounds   int
-	only     string // regular expression; empty = all
-	skip     string // regular expression; empty = none
+	only     string // regular expression for the scenes to run; if empty, all run
+	skip     string // regular expression for the scenes to skip
 	long     bool
 	mix      time.Duration
 	load     float64
@@ -33,13 +33,13 @@ type options struct {
 
 // Exit codes.
 const (
-	exitFailed  = 1
-	exitNoPlace = 3 // the sandboxed process failed with errNoPlace
+	exitFailed          = 1
+	exitUnsupportedHost = 3 // the sandboxed process failed with errUnsupportedHost
 )
 
-// errNoPlace means that this machine lacks a required feature. It does not indicate a bug in
+// errUnsupportedHost means that this machine lacks a required feature. It does not indicate a bug in
 // the daemon.
-var errNoPlace = errors.New("cannot run on this machine")
+var errUnsupportedHost = errors.New("cannot run on this machine")
 
 func main() { os.Exit(run()) }
 
@@ -50,7 +50,7 @@ func run() int {
 	}
 	code, err := outside(o)
 	switch {
-	case code == exitNoPlace || errors.Is(err, errNoPlace):
+	case code == exitUnsupportedHost || errors.Is(err, errUnsupportedHost):
 		if err != nil {
 			fmt.Fprintln(os.Stderr, err)
 		}
@@ -90,13 +90,13 @@ func parse() options {
 // sandbox.
 func outside(o options) (int, error) {
 	if os.Geteuid() != 0 {
-		return 0, fmt.Errorf("%w: namespaces, devices and mounts need root", errNoPlace)
+		return 0, fmt.Errorf("%w: namespaces, devices and mounts need root", errUnsupportedHost)
 	}
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	err := findTools(ctx, o.install)
 	stop()
 	if err != nil {
-		return 0, fmt.Errorf("%w: %w", errNoPlace, err)
+		return 0, fmt.Errorf("%w: %w", errUnsupportedHost, err)
 	}
 	return enter()
 }
@@ -116,9 +116,9 @@ func inside(o options) int {
 		_ = os.RemoveAll(dir)
 	}
 	switch {
-	case errors.Is(err, errNoPlace):
+	case errors.Is(err, errUnsupportedHost):
 		fmt.Fprintln(os.Stderr, err)
-		return exitNoPlace
+		return exitUnsupportedHost
 	case err != nil:
 		fmt.Fprintln(os.Stderr, "\nCLUSTER TEST FAILED:", err)
 		fmt.Fprintln(os.Stderr, "logs are in", dir)

@@ -110,7 +110,7 @@ func (b *book) begin() int {
 	return b.round
 }
 
-// stalled records the round's longest machine stall.
+// stalled records the longest time for which the test machine was unresponsive in this round.
 func (b *book) stalled(d time.Duration) {
 	b.mu.Lock()
 	defer b.mu.Unlock()

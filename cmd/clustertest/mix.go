@@ -15,14 +15,14 @@ import (
 	"smppbridge/smpp"
 )
 
-// Settings of the scene "mix".
+// Settings of the test scene "mix", which injects all kinds of API faults together.
 const (
-	mixResendAfter = "8s"            // longer than the delay until a sent message appears in query results
-	mixDrain       = 4 * time.Minute // timeout for receipts; covers the validity period, the final queries and the time that circuits stay open
-	mixLeast       = 0.7             // minimum share of DELIVRD receipts, so that a run fails if most messages expire
-	mixShort       = time.Minute     // minimum duration of a run that drops reports; a node queries a missing report only after two minutes
-	mixTurnLeast   = 3 * time.Second // minimum time between changes of the faults
-	mixTurnMost    = 7 * time.Second
+	mixResendAfter  = "8s"            // A sent message appears in the API's query results within this time.
+	mixDrain        = 4 * time.Minute // timeout for the last receipts; long enough for all messages to expire
+	mixMinDelivered = 0.7             // minimum share of DELIVRD receipts, so that a run fails if most messages expire
+	mixShort        = time.Minute     // Only longer runs drop reports, because a node waits two minutes before it queries a missing report.
+	mixMinInterval  = 3 * time.Second // minimum time between changes of the faults
+	mixMaxInterval  = 7 * time.Second
 )
 
 // mixFleet returns the ESMEs of one node. All nodes together get 500 messages per second.
@@ -35,15 +35,15 @@ func (t *traffic) mixFleet(home int) []*esme {
 	return []*esme{
 		trx("mix-code", 135, t.code("mix-code", "登录码%s，请勿转发。")),
 		trx("mix-capped", 3, t.capped.next),
-		trx("mix-notice", 125, t.textTo("mix-notice", crowd)), trx("mix-notice", 100, t.text("mix-notice")),
+		trx("mix-notice", 125, t.textTo("mix-notice", sharedPhone)), trx("mix-notice", 100, t.text("mix-notice")),
 		trx("mix-advert", 115, t.advert("mix-advert")),
 		trx("mix-submitted", 10, t.text("mix-submitted")),
 		trx("mix-long", 12, func() (*part, *smpp.SubmitSM) { return t.longs.next(home) }),
 	}
 }
 
-// crowd maps all messages to 200 phone numbers.
-func crowd(n int) string { return fmt.Sprintf("137%08d", n%200) }
+// sharedPhone maps all messages to 200 phone numbers.
+func sharedPhone(n int) string { return fmt.Sprintf("137%08d", n%200) }
 
 // advert returns a generator of promotions with the required opt-out notice.
 func (t *traffic) advert(account string) func() (*part, *smpp.SubmitSM) {
@@ -60,8 +60,8 @@ func mix(ctx context.Context, r *round) error {
 	over := time.Now().Add(r.options.mix)
 	var err error
 	for err == nil && time.Now().Before(over) {
-		if err = a.misbehave(r.random, r.options.mix > mixShort); err == nil {
-			err = pause(ctx, mixTurnLeast+rand.N(mixTurnMost-mixTurnLeast))
+		if err = a.injectFaults(r.random, r.options.mix > mixShort); err == nil {
+			err = pause(ctx, mixMinInterval+rand.N(mixMaxInterval-mixMinInterval))
 		}
 	}
 	for _, n := range r.cluster.nodes { // save the metrics for debugging
@@ -69,20 +69,20 @@ func mix(ctx context.Context, r *round) error {
 			_ = os.WriteFile(filepath.Join(r.cluster.dir, n.id+".metrics"), b, 0o600)
 		}
 	}
-	return errors.Join(err, a.behave())
+	return errors.Join(err, a.clearFaults())
 }
 
-// behave ends all faults and pushes the withheld reports.
-func (a *api) behave() error {
+// clearFaults ends all faults and pushes the withheld reports.
+func (a *api) clearFaults() error {
 	a.balancer.setFailureRates(failureRates{})
 	err := errors.Join(a.sim.SetFaults(nil), a.sim.EndOutages())
 	a.sim.ReleaseReports()
 	return err
 }
 
-// misbehave activates a random set of faults. If the argument lose is true, the API also drops
+// injectFaults activates a random set of faults. If the argument lose is true, the API also drops
 // some reports.
-func (a *api) misbehave(random *rand.Rand, lose bool) error {
+func (a *api) injectFaults(random *rand.Rand, lose bool) error {
 	faults := append(callFaults(), reportFaults()...)
 	if lose {
 		faults = append(faults, aliyunsim.Fault{Kind: aliyunsim.FaultReportLose, Probability: 0.01})
@@ -107,8 +107,8 @@ func outage(random *rand.Rand) aliyunsim.Outage {
 		ForMS: 1000 + random.IntN(5000)}
 }
 
-// bursts returns a fault that affects only some of the next calls. Probes can therefore still
-// succeed and close an open circuit.
+// bursts returns a fault that affects only some of the next calls. The other calls succeed, so
+// a route's circuit breaker can close again.
 func bursts(random *rand.Rand) aliyunsim.Faults {
 	all := aliyunsim.Faults{
 		{Kind: aliyunsim.FaultThrottle, Count: 8, Probability: 0.5},

@@ -28,7 +28,7 @@ func newNamespace(ip net.IP) (*namespace, error) {
 	n := &namespace{}
 	err := onThread(func() error {
 		if err := unix.Unshare(unix.CLONE_NEWNET); err != nil {
-			return fmt.Errorf("%w: unshare: %w", errNoPlace, err)
+			return fmt.Errorf("%w: unshare: %w", errUnsupportedHost, err)
 		}
 		if err := loopbackUp(); err != nil {
 			return err
@@ -82,7 +82,7 @@ func newTUN(ips ...net.IP) (*os.File, error) {
 	const name = "wire0"
 	fd, err := unix.Open("/dev/net/tun", unix.O_RDWR|unix.O_CLOEXEC|unix.O_NONBLOCK, 0)
 	if err != nil {
-		return nil, fmt.Errorf("%w: open /dev/net/tun: %w", errNoPlace, err)
+		return nil, fmt.Errorf("%w: open /dev/net/tun: %w", errUnsupportedHost, err)
 	}
 	ifr, err := unix.NewIfreq(name)
 	if err != nil {
@@ -91,7 +91,7 @@ func newTUN(ips ...net.IP) (*os.File, error) {
 	ifr.SetUint16(unix.IFF_TUN | unix.IFF_NO_PI)
 	if err := unix.IoctlIfreq(fd, unix.TUNSETIFF, ifr); err != nil {
 		_ = unix.Close(fd)
-		return nil, fmt.Errorf("%w: make a TUN device: %w", errNoPlace, err)
+		return nil, fmt.Errorf("%w: make a TUN device: %w", errUnsupportedHost, err)
 	}
 	for i, ip := range ips {
 		alias := name

@@ -29,17 +29,17 @@ const (
 
 // A node is a daemon in its own network namespace, with a disk of its own.
 type node struct {
-	index    int // host number, starting at 0
-	id       string
-	ip       net.IP
-	ns       *namespace
-	disk     *disk
-	proc     *process
-	admin    adminapi.Client
-	ctl      string // path of smppctl
-	smppAddr string
-	home     string // directory of the configuration and the disk image
-	founds   bool   // whether the node creates a new cluster when it has no data
+	index      int // host number, starting at 0
+	id         string
+	ip         net.IP
+	ns         *namespace
+	disk       *disk
+	proc       *process
+	admin      adminapi.Client
+	ctl        string // path of smppctl
+	smppAddr   string
+	home       string // directory of the configuration and the disk image
+	bootstraps bool   // whether the node creates a new cluster when it has no data
 }
 
 // programs holds the paths of the binaries under test.
@@ -49,7 +49,7 @@ type programs struct{ daemon, ctl string }
 func newNode(ctx context.Context, bin programs, dir string, index int, ns *namespace) (*node, error) {
 	n := &node{index: index, id: fmt.Sprintf("n%d", index+1), ip: nodeIP(index), ns: ns, ctl: bin.ctl}
 	n.smppAddr = net.JoinHostPort(n.ip.String(), smppPort)
-	n.home, n.founds = filepath.Join(dir, n.id), index == 0
+	n.home, n.bootstraps = filepath.Join(dir, n.id), index == 0
 	if err := os.MkdirAll(n.home, 0o700); err != nil {
 		return nil, err
 	}
@@ -88,7 +88,7 @@ func (n *node) configure() error { return os.WriteFile(n.configFile(), []byte(n.
 func (n *node) config() string {
 	cluster := filepath.Dir(n.home)
 	policy := ""
-	if n.founds {
+	if n.bootstraps {
 		policy = filepath.Join(cluster, "policy.yaml")
 	}
 	certs := filepath.Join(filepath.Dir(cluster), certsDir)
@@ -104,7 +104,7 @@ credentials: {default: {source: file, file: "%[12]s"}, second: {source: file, fi
 drain_time: 5s
 log: {level: info, format: text}
 `, n.id, n.dataDir(), at(smppPort), adminAddr, at(callbackPort), callbackSecret,
-		at(clusterPort), n.founds, filepath.Join(certs, n.id), filepath.Join(certs, "ca.crt"), policy, filepath.Join(n.home, "key"), filepath.Join(n.home, "second"))
+		at(clusterPort), n.bootstraps, filepath.Join(certs, n.id), filepath.Join(certs, "ca.crt"), policy, filepath.Join(n.home, "key"), filepath.Join(n.home, "second"))
 }
 
 // get sends a GET request to the admin listener and returns the response body.
@@ -146,7 +146,7 @@ func (n *node) smppctl(ctx context.Context, args ...string) error {
 
 // wipe deletes the data of a stopped node. After its next start, the node waits to be joined.
 func (n *node) wipe() error {
-	n.founds = false
+	n.bootstraps = false
 	return errors.Join(n.configure(), os.RemoveAll(n.dataDir()))
 }
 

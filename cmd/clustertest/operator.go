@@ -36,7 +36,7 @@ func operate(ctx context.Context, r *round) error {
 		_ = os.Remove(o.spare.disk.image)
 	}()
 	hosts := append(slices.Clone(c.nodes), spare)
-	r.strike(hosts...)
+	r.beginFault(hosts...)
 	c.lab.api.pushTo(hosts)
 	fmt.Printf("      to repeat these steps: --only operations --rounds %d --seed %d\n", r.options.rounds, r.options.seed)
 	for i, s := range shuffled(o.choices, slices.Repeat(steps(), r.options.rounds)) {
@@ -80,7 +80,7 @@ func each(nodes []*node, f func(context.Context, *node) error) action {
 
 // eventually repeats f until it succeeds or the general timeout expires.
 func eventually(ctx context.Context, f func() error) error {
-	ctx, cancel := context.WithTimeout(ctx, patience)
+	ctx, cancel := context.WithTimeout(ctx, defaultTimeout)
 	defer cancel()
 	return until(ctx, f)
 }
@@ -90,7 +90,7 @@ func start(nodes ...*node) action {
 }
 
 func terminate(nodes ...*node) action {
-	return each(nodes, func(ctx context.Context, n *node) error { return n.proc.terminate(ctx, stopWithin) })
+	return each(nodes, func(ctx context.Context, n *node) error { return n.proc.terminate(ctx, stopTimeout) })
 }
 
 func kill(nodes ...*node) action {
@@ -203,9 +203,9 @@ func (o *operator) awaitTraffic(ctx context.Context) error {
 	})
 }
 
-// operatorFleet returns one node's ESMEs for notices and one-time codes. The other accounts
-// would cause false failures. A restore resets their rate counters to older values, and their
-// messages can expire during a restore.
+// operatorFleet returns one node's ESMEs for notices and one-time codes. It omits the other
+// accounts, because they would fail the checks even with a correct daemon. A restore resets
+// their rate counters, and their messages can expire during the restore.
 func (t *traffic) operatorFleet(home int) []*esme {
 	return slices.DeleteFunc(t.fleet(home), func(e *esme) bool {
 		return !slices.Contains([]string{"notice", "pair", "otp"}, e.account)

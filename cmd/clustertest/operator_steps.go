@@ -108,8 +108,8 @@ func (o *operator) revertNode(ctx context.Context, n *node) error {
 		o.stop(n), putBack(n), start(n), o.join(o.others(n)[0], n))
 }
 
-// electionTime is how long loseDisk checks that no leader is elected. On a slow machine, this
-// check may miss a bug, but it cannot fail by mistake.
+// electionTime is how long loseDisk checks that no leader is elected. A slow machine can hide a
+// bug from this check, but cannot make the check fail.
 const electionTime = 4 * time.Second
 
 // loseDisk stops a minority of the nodes, so that they miss some messages. It then stops the

@@ -16,7 +16,8 @@ import (
 // errFound means that a round failed. The table has the details.
 var errFound = errors.New("guarantees were violated; see the table")
 
-// A player runs scenes in sequence. It reuses a cluster until a round fails.
+// A player runs scenes in sequence. A scene is one kind of fault, and a round is one run of a
+// scene. The player reuses a cluster until a round fails.
 type player struct {
 	options options
 	lab     *lab
@@ -100,7 +101,7 @@ func (p *player) scene(ctx context.Context, s scene) error {
 		if ctx.Err() != nil {
 			return ctx.Err()
 		}
-		if errors.Is(err, errNoPlace) {
+		if errors.Is(err, errUnsupportedHost) {
 			return err
 		}
 		row.enter(i+1, r, t, err)

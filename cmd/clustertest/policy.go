@@ -61,8 +61,8 @@ func (a *api) policy() string {
 	).Replace(policyText)
 }
 
-// policyText is the policy with upper-case placeholders. The scene "mix" has its own accounts
-// and routes, so its open circuits do not affect other scenes.
+// policyText is the policy with upper-case placeholders. The test scene "mix" has its own
+// accounts and routes, so its route failures do not affect other scenes.
 const policyText = `signatures: [阿里云测试]
 classes:
   notice: {resend_after: RESEND}

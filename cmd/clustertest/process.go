@@ -69,7 +69,7 @@ func (p *process) startLocked() error {
 	exited := make(chan struct{})
 	p.cmd, p.exited, p.asked = cmd, exited, false
 	_, _ = fmt.Fprintf(p.log, "--- started, pid %d\n", cmd.Process.Pid)
-	p.watch.Go(func() { p.await(cmd, exited) }) // ends after the exit and any restart
+	p.watch.Go(func() { p.await(cmd, exited) }) // The goroutine ends after it has handled the exit.
 	return nil
 }
 

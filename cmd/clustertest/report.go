@@ -39,7 +39,7 @@ func (r *report) row(s scene) *row {
 func (w *row) enter(number int, r *round, t tally, err error) {
 	w.rounds++
 	w.sum.add(t)
-	if !r.struck.IsZero() {
+	if !r.faultStart.IsZero() {
 		w.outages = append(w.outages, r.outage)
 	}
 	word := "ok  "
@@ -55,7 +55,7 @@ func (w *row) enter(number int, r *round, t tally, err error) {
 	if t.late > 0 {
 		fmt.Printf(" late %d", t.late)
 	}
-	if !r.struck.IsZero() {
+	if !r.faultStart.IsZero() {
 		fmt.Printf(" outage %s at %s", r.outage.Round(10*time.Millisecond), r.outageAt.Round(10*time.Millisecond))
 	}
 	if r.stall >= stalled {

@@ -14,16 +14,16 @@ import (
 
 // Timeouts and limits of a round.
 const (
-	flowWithin  = patience               // timeout for traffic to start on every node
-	flowCount   = 15                     // messages that each node must accept before the fault
-	goOn        = 800 * time.Millisecond // duration of traffic after the fault has ended
-	answerSlack = patience               // timeout for the last responses; longer than answerWithin
-	drainWithin = 2 * patience           // timeout for the last receipts
+	flowTimeout       = defaultTimeout         // timeout for traffic to start on every node
+	flowCount         = 15                     // messages that each node must accept before the fault
+	trafficAfterFault = 800 * time.Millisecond // duration of traffic after the fault has ended
+	answerSlack       = defaultTimeout         // timeout for the last responses; longer than answerTimeout
+	drainTimeout      = 2 * defaultTimeout     // timeout for the last receipts
 
 	responseTimeout = 2 * time.Second // the nodes' timeout for deliver_sm
 )
 
-// A round is one fault under traffic.
+// A round injects one fault while ESMEs submit messages.
 type round struct {
 	cluster *cluster
 	book    *book
@@ -32,12 +32,12 @@ type round struct {
 	options options
 	number  int
 
-	hurt     []disturbance
-	struck   time.Time     // when the fault began
-	deaths   bool          // whether nodes are allowed to exit during this round
-	outage   time.Duration // longest interruption of service; see measure
-	outageAt time.Duration // start of the outage, relative to the fault
-	stall    time.Duration // longest machine stall
+	disturbances []disturbance
+	faultStart   time.Time     // when the fault began
+	exitsAllowed bool          // whether nodes are allowed to exit during this round
+	outage       time.Duration // longest interruption of service; see measure
+	outageAt     time.Duration // start of the outage, relative to the fault
+	stall        time.Duration // longest time for which the test machine was unresponsive
 }
 
 // A scene is a kind of fault.
@@ -47,31 +47,31 @@ type scene struct {
 	core    bool // included in short runs
 	long    bool // runs only with --long
 	quiet   bool // ESMEs on nodes without a fault must see no errors
-	mixed   bool // runs once, with the traffic and drain timeout of mix.go
+	mixed   bool // The scene runs once and uses the settings of mix.go.
 	upgrade bool // each round begins with a new cluster of the released daemon
-	drains  bool // the scene drains nodes, and uses only traffic that a node has no reason to refuse
-	moves   bool // nodes change ids and hosts; runs once, and its cluster is not reused
+	drains  bool // The scene drains nodes, and every submit must be accepted.
+	moves   bool // Nodes change ids and hosts. The scene runs once, and its cluster is not reused.
 	play    func(ctx context.Context, r *round) error
 }
 
-// strike records that a fault begins on the given nodes.
-func (r *round) strike(nodes ...*node) {
+// beginFault records that a fault begins on the given nodes.
+func (r *round) beginFault(nodes ...*node) {
 	now := time.Now()
-	if r.struck.IsZero() {
-		r.struck = now
+	if r.faultStart.IsZero() {
+		r.faultStart = now
 	}
 	for _, n := range nodes {
-		r.hurt = append(r.hurt, disturbance{node: n.index, from: now})
+		r.disturbances = append(r.disturbances, disturbance{node: n.index, from: now})
 	}
 }
 
-// heal records the end of the fault on the given nodes. Their sessions still count as affected
-// for a short time (the constant closeBy).
-func (r *round) heal(nodes ...*node) {
-	for i := range r.hurt {
-		d := &r.hurt[i]
+// endFault records the end of the fault on the given nodes. Their sessions still count as affected
+// for a short time (the constant ackLossPeriod).
+func (r *round) endFault(nodes ...*node) {
+	for i := range r.disturbances {
+		d := &r.disturbances[i]
 		if d.to.IsZero() && slices.ContainsFunc(nodes, func(n *node) bool { return n.index == d.node }) {
-			d.to = time.Now().Add(closeBy)
+			d.to = time.Now().Add(ackLossPeriod)
 		}
 	}
 }
@@ -120,12 +120,12 @@ func (r *round) play(ctx context.Context, s scene, load float64) (tally, error) 
 	entries := c.lab.api.entries(since)
 	r.stall = c.lab.probe.take()
 	r.book.stalled(r.stall)
-	t := r.book.judge(r.number, byKey(entries), r.hurt)
+	t := r.book.judge(r.number, byKey(entries), r.disturbances)
 	t.callsPerSecond = mostCalls(entries)
 	if !s.mixed { // the scene "mix" injects the phone limit error on purpose
 		t.overPhone = c.lab.api.limitControls() - limited
 	}
-	if s.mixed && t.share() < mixLeast {
+	if s.mixed && t.share() < mixMinDelivered {
 		err = errors.Join(err, fmt.Errorf("only %.1f%% of the accepted messages were delivered", 100*t.share()))
 	}
 	r.measure()
@@ -140,7 +140,7 @@ func (r *round) quiet(s scene) bool { return s.quiet && r.stall < stalled }
 
 // flow waits until messages are accepted through every node.
 func (r *round) flow(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, flowWithin)
+	ctx, cancel := context.WithTimeout(ctx, flowTimeout)
 	defer cancel()
 	began := time.Now()
 	for _, n := range r.cluster.nodes {
@@ -158,8 +158,8 @@ func (r *round) flow(ctx context.Context) error {
 
 // settle stops the traffic and waits until every accepted message has its receipt.
 func (r *round) settle(ctx context.Context, s scene) error {
-	r.heal(r.cluster.nodes...)
-	if err := pause(ctx, goOn); err != nil {
+	r.endFault(r.cluster.nodes...)
+	if err := pause(ctx, trafficAfterFault); err != nil {
 		return err
 	}
 	r.traffic.stop()
@@ -171,7 +171,7 @@ func (r *round) settle(ctx context.Context, s scene) error {
 	}); err != nil {
 		return err
 	}
-	within := drainWithin
+	within := drainTimeout
 	if s.mixed {
 		within = mixDrain
 	}
@@ -208,7 +208,7 @@ func (r *round) endings() error {
 			list = append(list, fmt.Sprintf("%s at %s: %v", n.id, clock(e.at), e.err))
 		}
 	}
-	if len(list) == 0 || r.deaths {
+	if len(list) == 0 || r.exitsAllowed {
 		return nil
 	}
 	return fmt.Errorf("unexpected exits: %s", strings.Join(list, "; "))
@@ -217,13 +217,13 @@ func (r *round) endings() error {
 // measure computes the outage: the longest wait of an ESME on a node without a fault. If the
 // fault hit all nodes, it is the longest time without an accepted message.
 func (r *round) measure() {
-	if r.struck.IsZero() {
+	if r.faultStart.IsZero() {
 		return
 	}
-	spared := func(n *node) bool { return !disturbed(r.hurt, n.index, r.struck, r.struck.Add(1)) }
-	d, from := r.book.gap(r.struck)
+	spared := func(n *node) bool { return !disturbed(r.disturbances, n.index, r.faultStart, r.faultStart.Add(1)) }
+	d, from := r.book.gap(r.faultStart)
 	if slices.ContainsFunc(r.cluster.nodes, spared) {
-		d, from = r.book.longestWait(r.number, r.hurt)
+		d, from = r.book.longestWait(r.number, r.disturbances)
 	}
-	r.outage, r.outageAt = d, from.Sub(r.struck)
+	r.outage, r.outageAt = d, from.Sub(r.faultStart)
 }

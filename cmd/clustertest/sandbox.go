@@ -35,7 +35,7 @@ func enter() (int, error) {
 	signal.Notify(signals, os.Interrupt, syscall.SIGTERM)
 	defer signal.Stop(signals)
 	if err := cmd.Start(); err != nil {
-		return 0, fmt.Errorf("%w: create namespaces: %w", errNoPlace, err)
+		return 0, fmt.Errorf("%w: create namespaces: %w", errUnsupportedHost, err)
 	}
 	done := make(chan struct{})
 	defer close(done)
@@ -60,10 +60,10 @@ func enter() (int, error) {
 // loopback device.
 func setUpSandbox() error {
 	if err := unix.Mount("", "/", "", unix.MS_REC|unix.MS_PRIVATE, ""); err != nil {
-		return fmt.Errorf("%w: make mounts private: %w", errNoPlace, err)
+		return fmt.Errorf("%w: make mounts private: %w", errUnsupportedHost, err)
 	}
 	if err := unix.Mount("proc", "/proc", "proc", 0, ""); err != nil {
-		return fmt.Errorf("%w: mount /proc: %w", errNoPlace, err)
+		return fmt.Errorf("%w: mount /proc: %w", errUnsupportedHost, err)
 	}
 	return loopbackUp()
 }

@@ -10,7 +10,7 @@ import (
 	"time"
 )
 
-// scenes returns all scenes, the simple ones first.
+// scenes returns all fault scenarios, starting with the simple ones.
 func scenes() []scene {
 	const second = time.Second
 	return []scene{
@@ -32,12 +32,12 @@ func scenes() []scene {
 		{name: "freeze leader 40s", nodes: 1, long: true, play: onLeader(frozen(40 * second))},
 		{name: "freeze follower 3s", nodes: 3, quiet: true, play: onFollower(frozen(3 * second))},
 		{name: "freeze while calling", core: true, nodes: 1, play: freezeCalling},
-		{name: "partition leader", core: true, nodes: 3, quiet: true, play: onLeader(wires(3*second, both()))},
-		{name: "partition follower", nodes: 3, quiet: true, play: onFollower(wires(3*second, both()))},
-		{name: "leader cannot send", core: true, nodes: 3, quiet: true, play: onLeader(wires(3*second, sending()))},
-		{name: "leader cannot receive", nodes: 3, quiet: true, play: onLeader(wires(3*second, receiving()))},
-		{name: "follower cannot send", nodes: 3, quiet: true, play: onFollower(wires(3*second, sending()))},
-		{name: "follower cannot receive", nodes: 3, quiet: true, play: onFollower(wires(3*second, receiving()))},
+		{name: "partition leader", core: true, nodes: 3, quiet: true, play: onLeader(partition(3*second, both()))},
+		{name: "partition follower", nodes: 3, quiet: true, play: onFollower(partition(3*second, both()))},
+		{name: "leader cannot send", core: true, nodes: 3, quiet: true, play: onLeader(partition(3*second, sending()))},
+		{name: "leader cannot receive", nodes: 3, quiet: true, play: onLeader(partition(3*second, receiving()))},
+		{name: "follower cannot send", nodes: 3, quiet: true, play: onFollower(partition(3*second, sending()))},
+		{name: "follower cannot receive", nodes: 3, quiet: true, play: onFollower(partition(3*second, receiving()))},
 		{name: "leader's cable pulled", nodes: 3, quiet: true, play: onLeader(unplugged)},
 		{name: "flapping link", core: true, nodes: 3, play: onLeader(flapping)},
 		{name: "loss 10%", nodes: 3, play: between(4*second, condition{loss: 0.1})},
@@ -85,7 +85,7 @@ func onFollower(f func(context.Context, *round, *node) error) func(context.Conte
 
 // killed kills a node and restarts it a moment later.
 func killed(ctx context.Context, r *round, n *node) error {
-	r.strike(n)
+	r.beginFault(n)
 	n.proc.kill()
 	if err := pause(ctx, time.Duration(500+r.random.IntN(1500))*time.Millisecond); err != nil {
 		return err
@@ -100,7 +100,7 @@ func killTwice(ctx context.Context, r *round) error {
 		if err != nil {
 			return err
 		}
-		r.strike(n)
+		r.beginFault(n)
 		n.proc.kill()
 		if err := n.proc.start(); err != nil {
 			return err
@@ -113,7 +113,7 @@ func killTwice(ctx context.Context, r *round) error {
 }
 
 func killAll(ctx context.Context, r *round) error {
-	r.strike(r.cluster.nodes...)
+	r.beginFault(r.cluster.nodes...)
 	for _, n := range r.cluster.nodes {
 		n.proc.signal(syscall.SIGKILL, true)
 	}
@@ -130,7 +130,7 @@ func killAll(ctx context.Context, r *round) error {
 // powerLoss kills a node and drops its unsynced writes. The node is frozen first, so that it
 // cannot respond after its disk has stopped.
 func powerLoss(ctx context.Context, r *round, n *node) error {
-	r.strike(n)
+	r.beginFault(n)
 	if err := unplug(n); err != nil {
 		return err
 	}
@@ -145,12 +145,12 @@ var errRunning = errors.New("the process is still running")
 // diskErrors makes all disk operations of a running node fail. The node must exit without
 // giving a false response.
 func diskErrors(ctx context.Context, r *round, n *node) error {
-	r.strike(n)
-	r.deaths = true
+	r.beginFault(n)
+	r.exitsAllowed = true
 	if err := n.disk.powerOff(); err != nil {
 		return err
 	}
-	wait, cancel := context.WithTimeout(ctx, stopWithin)
+	wait, cancel := context.WithTimeout(ctx, stopTimeout)
 	defer cancel()
 	if until(wait, func() error {
 		if n.proc.takeEndings() == nil {
@@ -167,8 +167,8 @@ func diskErrors(ctx context.Context, r *round, n *node) error {
 // diskFull fills a node's disk for a while. The node may refuse submits or exit. If it exits,
 // it is restarted, as under systemd.
 func diskFull(ctx context.Context, r *round, n *node) error {
-	r.strike(n)
-	r.deaths = true
+	r.beginFault(n)
+	r.exitsAllowed = true
 	if err := n.disk.fill(); err != nil {
 		return err
 	}
@@ -177,7 +177,7 @@ func diskFull(ctx context.Context, r *round, n *node) error {
 }
 
 func powerLossAll(ctx context.Context, r *round) error {
-	r.strike(r.cluster.nodes...)
+	r.beginFault(r.cluster.nodes...)
 	for _, n := range r.cluster.nodes {
 		n.proc.freeze()
 	}
@@ -201,7 +201,7 @@ func powerLossLeaderLast(ctx context.Context, r *round) error {
 	if err != nil {
 		return err
 	}
-	r.strike(r.cluster.nodes...)
+	r.beginFault(r.cluster.nodes...)
 	for _, n := range r.cluster.nodes {
 		n.proc.freeze()
 	}
@@ -239,16 +239,16 @@ func plug(ctx context.Context, n *node) error {
 // data for it.
 func frozen(d time.Duration) func(context.Context, *round, *node) error {
 	return func(ctx context.Context, r *round, n *node) error {
-		r.strike(n)
+		r.beginFault(n)
 		n.proc.freeze()
 		defer n.proc.thaw()
 		return pause(ctx, d)
 	}
 }
 
-// freezeCalling freezes the leader for longer than resend_after. It first slows the link to the
-// API. Some API calls are therefore frozen after their Begin command is committed, but before
-// their request is sent.
+// freezeCalling suspends the leader for longer than resend_after. It first slows the link to
+// the API. As a result, the leader stops in the middle of some API calls: it has recorded their
+// start, but has not sent their requests.
 func freezeCalling(ctx context.Context, r *round) error {
 	n, err := r.cluster.leader(ctx)
 	if err != nil {

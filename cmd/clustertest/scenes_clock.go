@@ -16,7 +16,7 @@ func wrongClock(ctx context.Context, r *round, n *node) error {
 	if err := restartWithClock(ctx, r, n, offsets[r.random.IntN(len(offsets))]); err != nil {
 		return err
 	}
-	within, cancel := context.WithTimeout(ctx, patience)
+	within, cancel := context.WithTimeout(ctx, defaultTimeout)
 	defer cancel()
 	if err := until(within, func() error {
 		answer, err := n.get(within, "/readyz")
@@ -39,9 +39,9 @@ func wrongClock(ctx context.Context, r *round, n *node) error {
 // restartWithClock restarts a node with the given clock offset. An empty offset means the
 // correct time.
 func restartWithClock(ctx context.Context, r *round, n *node, offset string) error {
-	r.strike(n)
-	defer r.heal(n)
-	if err := n.proc.terminate(ctx, stopWithin); err != nil {
+	r.beginFault(n)
+	defer r.endFault(n)
+	if err := n.proc.terminate(ctx, stopTimeout); err != nil {
 		return err
 	}
 	n.proc.setEnv("SMPPBRIDGE_TEST_CLOCK_OFFSET=" + offset)

@@ -13,14 +13,14 @@ import (
 	"smppbridge/bridge/aliyun/aliyunsim"
 )
 
-// stopWithin is the timeout for a node's shutdown.
-const stopWithin = time.Minute
+// stopTimeout is the timeout for a node's shutdown.
+const stopTimeout = time.Minute
 
 // rollingRestart gracefully restarts one node after the other.
 func rollingRestart(ctx context.Context, r *round) error {
 	for _, n := range r.cluster.nodes {
-		r.strike(n)
-		if err := n.proc.terminate(ctx, stopWithin); err != nil {
+		r.beginFault(n)
+		if err := n.proc.terminate(ctx, stopTimeout); err != nil {
 			return err
 		}
 		if err := n.proc.start(); err != nil {
@@ -29,7 +29,7 @@ func rollingRestart(ctx context.Context, r *round) error {
 		if err := r.cluster.awaitReady(ctx, n); err != nil {
 			return err
 		}
-		r.heal(n)
+		r.endFault(n)
 	}
 	return nil
 }
@@ -41,8 +41,8 @@ func transfer(ctx context.Context, r *round) error {
 		if err != nil {
 			return err
 		}
-		if r.struck.IsZero() {
-			r.struck = time.Now()
+		if r.faultStart.IsZero() {
+			r.faultStart = time.Now()
 		}
 		if err := r.cluster.nodes[r.random.IntN(len(r.cluster.nodes))].smppctl(ctx, "cluster", "transfer"); err != nil {
 			return err
@@ -65,7 +65,7 @@ func transfer(ctx context.Context, r *round) error {
 func joinAndLeave(ctx context.Context, r *round) error {
 	c := r.cluster
 	size := len(c.nodes)
-	r.struck = time.Now()
+	r.faultStart = time.Now()
 	n, err := c.add(ctx, size)
 	if n == nil {
 		return err
@@ -106,7 +106,7 @@ func replace(ctx context.Context, r *round) error {
 	if err != nil {
 		return err
 	}
-	r.strike(n)
+	r.beginFault(n)
 	n.proc.kill()
 	if err := leader.smppctl(ctx, "cluster", "remove", n.id); err != nil {
 		return err
@@ -128,7 +128,7 @@ func loseMajority(ctx context.Context, r *round) error {
 		return err
 	}
 	others := without(r.cluster.nodes, leader)
-	r.strike(r.cluster.nodes...)
+	r.beginFault(r.cluster.nodes...)
 	for _, n := range append(others, leader) {
 		n.proc.kill()
 	}
@@ -169,7 +169,7 @@ func recoverTwo(ctx context.Context, r *round) error {
 	}
 	others := without(r.cluster.nodes, leader)
 	second := others[0]
-	r.strike(r.cluster.nodes...)
+	r.beginFault(r.cluster.nodes...)
 	for _, n := range append(others, leader) {
 		n.proc.kill()
 	}

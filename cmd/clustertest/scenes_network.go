@@ -24,10 +24,10 @@ func (c cut) apply(r *round, n *node) {
 	}
 }
 
-// wires disconnects a node from its peers for the duration d.
-func wires(d time.Duration, c cut) func(context.Context, *round, *node) error {
+// partition disconnects a node from its peers for the duration d.
+func partition(d time.Duration, c cut) func(context.Context, *round, *node) error {
 	return func(ctx context.Context, r *round, n *node) error {
-		r.strike(n)
+		r.beginFault(n)
 		c.apply(r, n)
 		err := pause(ctx, d)
 		cut{}.apply(r, n)
@@ -38,7 +38,7 @@ func wires(d time.Duration, c cut) func(context.Context, *round, *node) error {
 // unplugged disconnects a node completely, for less than resend_after. A longer interruption
 // could duplicate messages, because the kernel retransmits pending API requests.
 func unplugged(ctx context.Context, r *round, n *node) error {
-	r.strike(n)
+	r.beginFault(n)
 	set := func(down bool) {
 		cut{out: down, in: down}.apply(r, n)
 		atEdge(r, n, condition{down: down})
@@ -60,7 +60,7 @@ func atEdge(r *round, n *node, c condition) {
 // flapping repeatedly disconnects and reconnects a node. Some interruptions are shorter than an
 // election, and some are longer.
 func flapping(ctx context.Context, r *round, n *node) error {
-	r.strike(r.cluster.nodes...)
+	r.beginFault(r.cluster.nodes...)
 	for range 8 {
 		both().apply(r, n)
 		if err := pause(ctx, time.Duration(100+r.random.IntN(900))*time.Millisecond); err != nil {
@@ -77,7 +77,7 @@ func flapping(ctx context.Context, r *round, n *node) error {
 // between applies c to all links between nodes for the duration d.
 func between(d time.Duration, c condition) func(context.Context, *round) error {
 	return func(ctx context.Context, r *round) error {
-		r.strike(r.cluster.nodes...)
+		r.beginFault(r.cluster.nodes...)
 		set := func(c condition) {
 			for _, a := range r.cluster.nodes {
 				for _, b := range without(r.cluster.nodes, a) {

@@ -31,7 +31,7 @@ func rollingUpgrade(ctx context.Context, r *round) error {
 			}
 		}
 	}
-	ctx, cancel := context.WithTimeout(ctx, patience)
+	ctx, cancel := context.WithTimeout(ctx, defaultTimeout)
 	defer cancel()
 	return until(ctx, func() error {
 		s, err := last.clusterStatus(ctx)
@@ -46,12 +46,12 @@ func rollingUpgrade(ctx context.Context, r *round) error {
 // stopped. This checks that the new daemon can open the data after a crash of the released
 // daemon.
 func upgrade(ctx context.Context, r *round, n *node) error {
-	r.strike(n)
-	defer r.heal(n)
+	r.beginFault(n)
+	defer r.endFault(n)
 	if n.index == 0 {
 		n.proc.kill()
 		r.book.allowLosses() // the released daemon has no journal
-	} else if err := n.proc.terminate(ctx, stopWithin); err != nil {
+	} else if err := n.proc.terminate(ctx, stopTimeout); err != nil {
 		return err
 	}
 	n.proc.install(r.cluster.bin.daemon)
@@ -63,7 +63,7 @@ func upgrade(ctx context.Context, r *round, n *node) error {
 
 // leadAWhile makes n the leader, and lets traffic run for a second.
 func leadAWhile(ctx context.Context, c *cluster, n *node) error {
-	ctx, cancel := context.WithTimeout(ctx, patience)
+	ctx, cancel := context.WithTimeout(ctx, defaultTimeout)
 	defer cancel()
 	if err := until(ctx, func() error {
 		if c.agreed(ctx, nil) == n {
@@ -76,8 +76,8 @@ func leadAWhile(ctx context.Context, c *cluster, n *node) error {
 	return pause(ctx, time.Second)
 }
 
-// drainedUpgrade follows the steps of systemd/UPGRADE.md on each node. It records no fault, so any
-// refused or unanswered submit fails the round.
+// drainedUpgrade follows the steps of systemd/UPGRADE.md on each node. ESMEs must not notice
+// the upgrade, so any refused or unanswered submit is a failure.
 func drainedUpgrade(ctx context.Context, r *round) error {
 	for _, n := range r.cluster.nodes {
 		healthy := func(ctx context.Context) error {

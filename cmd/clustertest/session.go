@@ -15,12 +15,12 @@ import (
 
 // The ESME's timeouts are shorter than a real client's, to keep rounds short.
 const (
-	dialWithin   = time.Second
-	bindWithin   = 3 * time.Second
-	askAfter     = time.Second      // idle time before enquire_link
-	silentAfter  = 4 * time.Second  // idle time before the ESME disconnects
-	answerWithin = 12 * time.Second // timeout of a submit_sm
-	tick         = 10 * time.Millisecond
+	dialTimeout   = time.Second
+	bindTimeout   = 3 * time.Second
+	askAfter      = time.Second      // idle time before enquire_link
+	silentAfter   = 4 * time.Second  // idle time before the ESME disconnects
+	answerTimeout = 12 * time.Second // timeout of a submit_sm
+	tick          = 10 * time.Millisecond
 )
 
 const password = "secret"
@@ -46,14 +46,14 @@ type session struct {
 
 // connect dials and binds.
 func (e *esme) connect(ctx context.Context, node int) (*session, *smpp.Reader, error) {
-	dialer := &net.Dialer{Timeout: dialWithin, LocalAddr: &net.TCPAddr{IP: esmeIP()}}
+	dialer := &net.Dialer{Timeout: dialTimeout, LocalAddr: &net.TCPAddr{IP: esmeIP()}}
 	conn, err := dialer.DialContext(ctx, "tcp4", e.traffic.addrs[node])
 	if err != nil {
 		return nil, nil, err
 	}
 	s := &session{esme: e, node: node, conn: conn, seq: 1, pending: map[uint32]*part{}}
 	bind := &smpp.Bind{Type: e.kind, SystemID: e.account, Password: password, InterfaceVersion: 0x34}
-	_ = conn.SetDeadline(time.Now().Add(bindWithin))
+	_ = conn.SetDeadline(time.Now().Add(bindTimeout))
 	r := smpp.NewReader(conn, smpp.MaxPDU)
 	if _, err = conn.Write(smpp.Append(nil, smpp.StatusOK, 1, bind)); err == nil {
 		var h smpp.Header
@@ -157,7 +157,7 @@ func (s *session) step(now time.Time) bool {
 	silence := now.Sub(s.heard)
 	dead := silence > silentAfter
 	for _, p := range s.pending {
-		dead = dead || now.Sub(p.sent) > answerWithin
+		dead = dead || now.Sub(p.sent) > answerTimeout
 	}
 	if silence > askAfter && now.Sub(s.asked) > askAfter {
 		s.asked = now

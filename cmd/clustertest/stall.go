@@ -10,9 +10,9 @@ import (
 	"time"
 )
 
-// If the machine stalls for this long, refusals and disconnects do not fail the round. A submit
-// waits only two seconds for a leader. With such stalls an election takes longer, because it
-// needs about six disk syncs in a row.
+// If the machine stalls for this long, the test allows refusals and disconnects. An election
+// needs about six disk syncs in a row, so it can then take more than two seconds. A node
+// refuses a submit after two seconds without a leader.
 const stalled = 400 * time.Millisecond
 
 // A probe detects machine stalls. It measures timer delays and sync times on the disk that

@@ -15,9 +15,9 @@ import (
 
 // Timing tolerances.
 const (
-	// closeBy is the period after a receipt in which a session or node failure can lose the
-	// receipt's acknowledgement. It covers the response timeout and an election.
-	closeBy = 6 * time.Second
+	// If a session or node fails within ackLossPeriod after a receipt, the ESME's acknowledgement can
+	// be lost. The value is long enough for a response timeout and an election.
+	ackLossPeriod = 6 * time.Second
 	// readSlack is the tolerance for comparing read times of two connections, because a busy
 	// machine can delay a read. Reads from one connection need no tolerance.
 	readSlack = 200 * time.Millisecond
@@ -74,7 +74,7 @@ func clock(t time.Time) string { return t.Format("15:04:05.000") }
 
 // judge compares the responses and receipts of a round with the API's ledger. Round 0 means all
 // rounds.
-func (b *book) judge(round int, sent map[string][]aliyunsim.Entry, hurt []disturbance) tally {
+func (b *book) judge(round int, sent map[string][]aliyunsim.Entry, disturbances []disturbance) tally {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	t := tally{slack: max(readSlack, b.stall)}
@@ -82,8 +82,8 @@ func (b *book) judge(round int, sent map[string][]aliyunsim.Entry, hurt []distur
 		if round == 0 || m.round == round {
 			t.message(m, len(sent[m.key()]))
 			for _, p := range m.parts {
-				t.part(p, hurt)
-				t.truth(p, sent[m.key()])
+				t.part(p, disturbances)
+				t.checkState(p, sent[m.key()])
 			}
 		}
 	}
@@ -127,7 +127,7 @@ func (m *message) failed() bool {
 }
 
 // part checks a submit_sm and its receipts.
-func (t *tally) part(p *part, hurt []disturbance) {
+func (t *tally) part(p *part, disturbances []disturbance) {
 	switch p.answer {
 	case pending:
 		return
@@ -136,14 +136,14 @@ func (t *tally) part(p *part, hurt []disturbance) {
 		if len(p.receipts) > 0 {
 			t.ghosts++
 		}
-		if !p.mayBeRefused() && !disturbed(hurt, p.session.node, p.sent, p.answered) {
+		if !p.mayBeRefused() && !disturbed(disturbances, p.session.node, p.sent, p.answered) {
 			t.errorsOthers++
 			t.example("error on a node without a fault", p)
 		}
 		return
 	case unanswered:
 		t.unanswered++
-		if !disturbed(hurt, p.session.node, p.sent, p.answered) {
+		if !disturbed(disturbances, p.session.node, p.sent, p.answered) {
 			t.cutOther++
 			t.example("unanswered on a node without a fault", p)
 		}
@@ -154,7 +154,7 @@ func (t *tally) part(p *part, hurt []disturbance) {
 		t.missing++
 		t.example("no receipt", p)
 	}
-	t.receipts(p, hurt)
+	t.receipts(p, disturbances)
 }
 
 // mayBeRefused reports whether a refusal is expected, because of the account's rate limit or an
@@ -163,9 +163,9 @@ func (p *part) mayBeRefused() bool {
 	return p.of.account == "rated" && p.status == smpp.StatusThrottled || p.of.account == "mix-submitted"
 }
 
-// truth checks that the first receipt agrees with the API's result. It checks only messages
+// checkState checks that the first receipt agrees with the API's result. It checks only messages
 // that were sent exactly once. UNKNOWN is always allowed in classes that do not resend.
-func (t *tally) truth(p *part, sent []aliyunsim.Entry) {
+func (t *tally) checkState(p *part, sent []aliyunsim.Entry) {
 	if p.answer != accepted || len(p.receipts) == 0 {
 		return
 	}
@@ -192,13 +192,13 @@ func reportUncertain() []string { return []string{"otp", "capped", "mix-code", "
 func (t *tally) share() float64 { return float64(t.delivered) / float64(max(1, t.accepted)) }
 
 // receipts checks the receipts of an accepted submit_sm.
-func (t *tally) receipts(p *part, hurt []disturbance) {
+func (t *tally) receipts(p *part, disturbances []disturbance) {
 	for i, r := range p.receipts {
 		slack := t.slack
 		if r.session == p.session {
 			slack = 0
 		}
-		if ahead := p.answered.Sub(r.at); ahead > slack && disturbed(hurt, p.session.node, p.sent, p.answered) {
+		if ahead := p.answered.Sub(r.at); ahead > slack && disturbed(disturbances, p.session.node, p.sent, p.answered) {
 			t.late++
 		} else if ahead > slack {
 			t.early++
@@ -211,7 +211,7 @@ func (t *tally) receipts(p *part, hurt []disturbance) {
 		if i == 0 {
 			continue
 		}
-		if excused(p.receipts[:i], hurt) {
+		if excused(p.receipts[:i], disturbances) {
 			t.extraAllowed++
 			continue
 		}
@@ -230,18 +230,18 @@ func agree(first, later receipt) bool {
 }
 
 // excused reports whether the acknowledgement of an earlier receipt may have been lost.
-func excused(before []receipt, hurt []disturbance) bool {
+func excused(before []receipt, disturbances []disturbance) bool {
 	return slices.ContainsFunc(before, func(r receipt) bool {
-		if end := r.session.end(); !end.IsZero() && end.Sub(r.at) < closeBy {
+		if end := r.session.end(); !end.IsZero() && end.Sub(r.at) < ackLossPeriod {
 			return true
 		}
-		return disturbed(hurt, r.session.node, r.at, r.at.Add(closeBy))
+		return disturbed(disturbances, r.session.node, r.at, r.at.Add(ackLossPeriod))
 	})
 }
 
 // disturbed reports whether a fault affected the node in the given period.
-func disturbed(hurt []disturbance, node int, from, to time.Time) bool {
-	return slices.ContainsFunc(hurt, func(d disturbance) bool {
+func disturbed(disturbances []disturbance, node int, from, to time.Time) bool {
+	return slices.ContainsFunc(disturbances, func(d disturbance) bool {
 		return d.node == node && d.from.Before(to) && (d.to.IsZero() || d.to.After(from))
 	})
 }
@@ -363,7 +363,7 @@ func (t *tally) add(o tally) {
 
 // longestWait returns the length and start of the longest wait for an ESME_ROK on a node
 // without a fault. It ignores accounts with "ack: submitted", because they wait for the API.
-func (b *book) longestWait(round int, hurt []disturbance) (longest time.Duration, from time.Time) {
+func (b *book) longestWait(round int, disturbances []disturbance) (longest time.Duration, from time.Time) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	for _, m := range b.messages {
@@ -372,7 +372,7 @@ func (b *book) longestWait(round int, hurt []disturbance) (longest time.Duration
 		}
 		for _, p := range m.parts {
 			wait := p.answered.Sub(p.sent)
-			if p.answer == accepted && wait > longest && !disturbed(hurt, p.session.node, p.sent, p.answered) {
+			if p.answer == accepted && wait > longest && !disturbed(disturbances, p.session.node, p.sent, p.answered) {
 				longest, from = wait, p.sent
 			}
 		}

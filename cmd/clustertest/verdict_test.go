@@ -14,11 +14,11 @@ import (
 // A story builds a sequence of submits, responses and receipts for a test. Times are in
 // milliseconds from its start.
 type story struct {
-	t     *testing.T
-	book  *book
-	began time.Time
-	sent  []aliyunsim.Entry
-	hurt  []disturbance
+	t            *testing.T
+	book         *book
+	began        time.Time
+	sent         []aliyunsim.Entry
+	disturbances []disturbance
 }
 
 func newStory(t *testing.T) *story {
@@ -29,8 +29,8 @@ func newStory(t *testing.T) *story {
 
 func (s *story) at(ms int) time.Time { return s.began.Add(time.Duration(ms) * time.Millisecond) }
 
-// session returns a session that broke at the given time. With the time 0, the session stays
-// open.
+// session returns a session that was disconnected at the given time. If that time is 0, the
+// session stays open.
 func (s *story) session(node, ended int) *session {
 	c := &session{node: node}
 	if ended > 0 {
@@ -138,7 +138,7 @@ var verdicts = []struct {
 		s.receipt(m, s.session(1, 0), 600, smpp.StateDelivered)
 	}, func(t *tally) int { return t.accepted }, false},
 	{"late, from a faulted node", func(s *story) {
-		s.hurt = []disturbance{{node: 0, from: s.at(100), to: s.at(950)}}
+		s.disturbances = []disturbance{{node: 0, from: s.at(100), to: s.at(950)}}
 		m := s.ok(s.submit("notice", s.session(0, 0), 0, 1), 1000)
 		s.execute(m)
 		s.receipt(m, s.session(1, 0), 600, smpp.StateDelivered)
@@ -153,7 +153,7 @@ var verdicts = []struct {
 		s.receipt(s.good(s.session(0, 60_000)), s.session(1, 0), 70_000, smpp.StateDelivered)
 	}, func(t *tally) int { return t.extra }, true},
 	{"second receipt, the first node was killed", func(s *story) {
-		s.hurt = []disturbance{{node: 0, from: s.at(600)}}
+		s.disturbances = []disturbance{{node: 0, from: s.at(600)}}
 		s.receipt(s.good(s.session(0, 0)), s.session(1, 0), 2000, smpp.StateDelivered)
 	}, func(t *tally) int { return t.extraAllowed }, false},
 	{"receipt with an unknown id", func(s *story) {
@@ -196,7 +196,7 @@ func TestVerdicts(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			s := newStory(t)
 			tt.tell(s)
-			got := s.book.judge(1, byKey(s.sent), s.hurt)
+			got := s.book.judge(1, byKey(s.sent), s.disturbances)
 			if tt.want(&got) == 0 || got.bad(false) > 0 != tt.bad {
 				t.Errorf("counter = %d, violations = %d; want counter > 0 and failure = %t; all counters: %s", tt.want(&got), got.bad(false), tt.bad, got.String())
 			}
@@ -262,15 +262,15 @@ func TestLongestWait(t *testing.T) {
 	s.ok(s.submit("notice", s.session(1, 0), 100, 1), 700)
 	s.ok(s.submit("submitted", s.session(1, 0), 100, 1), 5000)
 	for _, tt := range []struct {
-		hurt       []disturbance
-		long, from int
+		disturbances []disturbance
+		long, from   int
 	}{
 		{nil, 900, 0},
 		{[]disturbance{{node: 0, from: s.at(600)}}, 600, 100},
 	} {
-		d, from := s.book.longestWait(1, tt.hurt)
+		d, from := s.book.longestWait(1, tt.disturbances)
 		if d != time.Duration(tt.long)*time.Millisecond || !from.Equal(s.at(tt.from)) {
-			t.Errorf("faults %v: longest wait = %v, start = %v; want %dms and %dms", tt.hurt, d, from.Sub(s.began), tt.long, tt.from)
+			t.Errorf("faults %v: longest wait = %v, start = %v; want %dms and %dms", tt.disturbances, d, from.Sub(s.began), tt.long, tt.from)
 		}
 	}
 }

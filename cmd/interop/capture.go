@@ -39,7 +39,7 @@ func startCapture(ctx context.Context, t tools, addr, file string) (*capture, er
 	if err := c.mark(ctx, "smppbridge interop: the capture runs"); err != nil {
 		c.kill()
 		return nil, fmt.Errorf("%w: capture on lo (needs root or the group wireshark): %w: %s",
-			errNoPlace, err, strings.TrimSpace(c.said.String()))
+			errUnsupportedHost, err, strings.TrimSpace(c.said.String()))
 	}
 	return c, nil
 }

@@ -50,7 +50,7 @@ func (rec record) checkMessage(m message, sent []string) error {
 		return errors.New("no submit_sm_resp")
 	}
 	if m.Form == "parts" && !rec.client.coarse && len(resps) < 2 {
-		return errors.New("one submit_sm_resp, want a text that takes several parts")
+		return errors.New("got one submit_sm_resp, want several because the text has several parts")
 	}
 	for _, e := range resps {
 		if e.Status != m.status {

@@ -55,7 +55,7 @@ func main() {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
 	err := interop(ctx, o)
-	if o.maybe && errors.Is(err, errNoPlace) {
+	if o.maybe && errors.Is(err, errUnsupportedHost) {
 		fmt.Println("\nINTEROP WAS NOT RUN:", err)
 		return
 	}
@@ -66,8 +66,8 @@ func main() {
 	fmt.Println("\nall as it should be")
 }
 
-// errNoPlace means that this machine lacks a tool or a permission. The daemon was not tested.
-var errNoPlace = errors.New("cannot run on this machine")
+// errUnsupportedHost means that this machine lacks a tool or a permission. The daemon was not tested.
+var errUnsupportedHost = errors.New("cannot run on this machine")
 
 // interop installs the tools if requested, and runs the test.
 func interop(ctx context.Context, o options) error {
@@ -80,12 +80,12 @@ func interop(ctx context.Context, o options) error {
 	}
 	if o.install {
 		if err := install(ctx, o.cache); err != nil {
-			return fmt.Errorf("%w: %w", errNoPlace, err)
+			return fmt.Errorf("%w: %w", errUnsupportedHost, err)
 		}
 	}
 	tools, err := findTools(ctx, o.cache)
 	if err != nil {
-		return fmt.Errorf("%w: %w", errNoPlace, err)
+		return fmt.Errorf("%w: %w", errUnsupportedHost, err)
 	}
 	if tools.python == "" {
 		fmt.Printf("skip  %-40s not installed: pip install %s\n", "python-smpplib", smpplibRequirement)

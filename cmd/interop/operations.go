@@ -77,7 +77,7 @@ func (rec record) checkOperation(op operation) error {
 		case op.id && e.ID == "":
 			return errors.New("no message_id")
 		case e.State != op.state || e.Text != op.text:
-			return fmt.Errorf("got %d %q, want %d %q", e.State, e.Text, op.state, op.text)
+			return fmt.Errorf("got %d as state and %q as text, want %d and %q", e.State, e.Text, op.state, op.text)
 		}
 		if op.command != dataSM {
 			return nil

@@ -173,7 +173,7 @@ func (r *report) check(client, what string, err error) {
 // verdict returns an error if a check failed or no check ran.
 func (r *report) verdict() error {
 	if r.failed > 0 || r.passed == 0 {
-		return fmt.Errorf("%d of %d checks", r.failed, r.passed+r.failed)
+		return fmt.Errorf("%d of %d checks failed", r.failed, r.passed+r.failed)
 	}
 	return nil
 }

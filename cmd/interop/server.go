@@ -54,7 +54,7 @@ func startServer(ctx context.Context, cmd *exec.Cmd, port int) (*server, error) 
 	return nil, fmt.Errorf("%s does not listen; see its log (--keep): %w", filepath.Base(cmd.Path), errors.Join(err, s.stop()))
 }
 
-// stop sends SIGTERM and waits for the exit. bearerbox unbinds first.
+// stop sends SIGTERM and waits for the program to exit.
 func (s *server) stop() error {
 	s.ending.Do(func() { _ = s.cmd.Process.Signal(syscall.SIGTERM) }) // Wait reports any failure.
 	<-s.ended

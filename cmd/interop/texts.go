@@ -11,7 +11,7 @@ type message struct {
 	Name   string `json:"name"`
 	To     string `json:"to"`
 	Text   string `json:"text"`
-	Coding string `json:"coding"` // gsm, latin1, ucs2; auto = the library chooses
+	Coding string `json:"coding"` // gsm, latin1, ucs2, or auto to let the library choose
 	Form   string `json:"form"`   // single, flash (message class 0), payload (message_payload), parts (UDH)
 	status uint32 // expected status of submit_sm_resp
 }

@@ -5,8 +5,8 @@ import (
 	"fmt"
 )
 
-// checkCounts checks that the capture has at least as many PDUs as the clients reported. So an
-// empty capture fails.
+// checkCounts checks that the capture has at least as many PDUs as the clients reported. An
+// empty capture fails this check.
 func (w *wire) checkCounts(records []record) error {
 	want := map[int64]int{}
 	expect := func(id int64, n int) { want[id] += n; want[id|response] += n }
@@ -110,7 +110,7 @@ func checkForm(m message, got []*wirePDU) error {
 		ucs2 := p.number("smpp.data_coding")&0x0C == 0x08
 		switch {
 		case payload != (m.Form == "payload"):
-			return fmt.Errorf("frame %d: message_payload present = %t, want the opposite", p.frame, payload)
+			return fmt.Errorf("frame %d: missing or unexpected message_payload (present = %t)", p.frame, payload)
 		case (p.number("smpp.esm.submit.features")&udhi != 0) != (m.Form == "parts"):
 			return fmt.Errorf("frame %d: missing or unexpected user data header", p.frame)
 		case (m.Form == "flash") != (p.number("smpp.data_coding") >= 0x10):

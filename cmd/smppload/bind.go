@@ -31,7 +31,7 @@ type bind struct {
 	frames *smpp.Reader   // owned by the reader
 	retry  backoff        // owned by the reader
 	at     int            // owned by the reader; address index, incremented after a failed dial
-	out    net.Conn       // owned by the writer; its copy of conn
+	out    net.Conn       // the writer's private copy of conn
 
 	idle  chan struct{} // closed when all submits are answered, or the session is over
 	ended chan struct{} // closed when the session is over
@@ -220,7 +220,7 @@ func (b *bind) close() {
 }
 
 // settleLocked closes the channels b.idle and b.ended if their conditions are met. The reader
-// calls it after recording its batch. The ledger therefore has every response before b.idle is
+// calls it after recording the received PDUs, so all responses are counted before b.idle is
 // closed.
 func (b *bind) settleLocked() {
 	closeIf(b.idle, b.phase > submitting && b.unanswered == 0 && len(b.again) == 0 || b.phase == over)

@@ -9,9 +9,9 @@ import (
 	"time"
 )
 
-// longestBackoff limits the backoff before a reconnect. A connection that lasts longer than
+// maxBackoff limits the backoff before a reconnect. A connection that lasts longer than
 // this resets the backoff.
-const longestBackoff = 5 * time.Second
+const maxBackoff = 5 * time.Second
 
 // A backoff computes the wait before a reconnect. The zero value is ready to use.
 type backoff struct {
@@ -22,10 +22,10 @@ type backoff struct {
 // next returns the time to wait. The time starts at the given initial value and doubles with
 // each call. Jitter prevents all sessions from reconnecting at the same time.
 func (r *backoff) next(first, now time.Duration) time.Duration {
-	if r.wait == 0 || now-r.since > longestBackoff {
+	if r.wait == 0 || now-r.since > maxBackoff {
 		r.wait = first
 	} else {
-		r.wait = min(2*r.wait, longestBackoff)
+		r.wait = min(2*r.wait, maxBackoff)
 	}
 	return r.wait/2 + rand.N(r.wait)
 }
@@ -84,9 +84,9 @@ func (b *bind) takeUnansweredLocked() []request {
 	return left
 }
 
-// reviveLocked reconnects, and tries the next address after each failure. It returns false if
+// reconnectLocked reconnects, and tries the next address after each failure. It returns false if
 // ctx or the run ends first.
-func (b *bind) reviveLocked(ctx context.Context) bool {
+func (b *bind) reconnectLocked(ctx context.Context) bool {
 	for b.down && b.phase < unbinding && ctx.Err() == nil {
 		if !b.pauseLocked(ctx, b.retry.next(b.run.backoff, b.run.clock())) {
 			break

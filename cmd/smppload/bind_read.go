@@ -16,8 +16,8 @@ var (
 	errUnbindResp = errors.New("the server answered unbind")
 )
 
-// input wraps the connection for the frame reader. Each Read first finishes the previous batch,
-// and releases the lock while it blocks.
+// input wraps the connection for the frame reader. Each Read first records the batch of PDUs
+// from the previous Read. It releases the lock while it blocks.
 type input struct{ b *bind }
 
 func (in input) Read(p []byte) (int, error) {
@@ -31,7 +31,8 @@ func (in input) Read(p []byte) (int, error) {
 	return n, err
 }
 
-// endBatchLocked passes the batch to the ledger, and wakes the writer if it has work.
+// endBatchLocked adds the received PDUs to the run's results, and wakes the writer if it has
+// work.
 func (b *bind) endBatchLocked() {
 	b.run.ledger.enter(&b.batch)
 	b.batch.reset()
@@ -50,7 +51,7 @@ func (b *bind) read(ctx context.Context) {
 		err := b.serveLocked()
 		b.endBatchLocked()
 		b.breakLocked(b.conn, err)
-		if b.phase == over || !b.reviveLocked(ctx) {
+		if b.phase == over || !b.reconnectLocked(ctx) {
 			return
 		}
 	}

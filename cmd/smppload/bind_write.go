@@ -72,7 +72,7 @@ func (b *bind) submitLocked(out []byte) ([]byte, time.Duration) {
 			if !b.roomLocked(len(out) > 0) {
 				return out, forever
 			}
-			out = b.submitAgainLocked(out, now)
+			out = b.resubmitLocked(out, now)
 			continue
 		}
 		if b.phase > submitting {
@@ -99,8 +99,8 @@ func (b *bind) submitLocked(out []byte) ([]byte, time.Duration) {
 	return out, 0
 }
 
-// submitAgainLocked appends the next resubmit.
-func (b *bind) submitAgainLocked(out []byte, now time.Duration) []byte {
+// resubmitLocked appends the next resubmit.
+func (b *bind) resubmitLocked(out []byte, now time.Duration) []byte {
 	r := b.again[0]
 	b.again = b.again[1:]
 	b.resubmitted++

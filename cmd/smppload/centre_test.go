@@ -51,19 +51,19 @@ type centre struct {
 
 // A verdict tells a centre how to handle one message.
 type verdict struct {
-	status   smpp.Status
-	receipts int // number of extra receipts; -1 = no receipt
-	unknown  bool
-	textOnly bool
-	odd      bool
-	hangUp   bool // close the connection without accepting the message
-	silent   bool
-	early    bool // send the receipt before the response
-	from     string
-	state    smpp.MessageState // state in the receipt; 0 = delivered
-	word     smpp.MessageState // state in the receipt's text; 0 = the same as in the TLV
-	lost     bool              // accept, but close the connection before the response
-	cut      bool              // close the connection after the receipt
+	status    smpp.Status
+	receipts  int // number of extra receipts; -1 = no receipt
+	unknown   bool
+	textOnly  bool
+	odd       bool
+	unbindAll bool // close the connection without accepting the message
+	silent    bool
+	early     bool // send the receipt before the response
+	from      string
+	state     smpp.MessageState // state in the receipt; 0 = delivered
+	word      smpp.MessageState // state in the receipt's text; 0 = the same as in the TLV
+	lost      bool              // accept, but close the connection before the response
+	cut       bool              // close the connection after the receipt
 }
 
 // serve runs c until the test ends, and returns its address.
@@ -126,7 +126,7 @@ func (c *centre) SubmitSM(s *smpp.Session, r smpp.Request, m *smpp.SubmitSM) {
 	id := fmt.Sprintf("%010x", c.accepted)
 	answer := func() { s.Respond(r, smpp.StatusOK, id, 0) }
 	switch {
-	case v.hangUp:
+	case v.unbindAll:
 		s.Close(errors.New("test"))
 		return
 	case v.silent:

@@ -87,17 +87,17 @@ func (c *checks) ofUnanswered() uint64 {
 	return n
 }
 
-// The server may detect a broken connection before this client does. The constant "noticed" is
-// the maximum time between the two detections.
-const noticed = time.Second
+// The server may detect a broken connection before this client does. This constant is the
+// maximum time between the two detections.
+const maxDetectionLag = time.Second
 
-// redelivered counts the duplicate receipts that a broken connection explains. The server
-// repeats a receipt if its deliver_sm_resp was lost. This client may read the duplicate before
-// the original, so it checks the connections of both.
+// redelivered counts the duplicate receipts that were caused by a broken connection. The server
+// repeats a receipt if its deliver_sm_resp was lost. This client may read the two copies in
+// either order, so it checks whether either connection broke.
 func (c *checks) redelivered() uint64 {
 	var n uint64
 	for _, r := range c.again {
-		if c.brokeBy(r.before, r.at+noticed) || c.brokeBy(r.conn, r.at+noticed) {
+		if c.brokeBy(r.before, r.at+maxDetectionLag) || c.brokeBy(r.conn, r.at+maxDetectionLag) {
 			n++
 		}
 	}

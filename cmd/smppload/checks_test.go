@@ -8,7 +8,7 @@ import (
 	"smppbridge/smpp"
 )
 
-// every returns a judge function that applies v to every hundredth message.
+// every returns a function for centre.judge that applies v to every hundredth message.
 func every(v verdict) func(int) verdict {
 	return func(n int) verdict {
 		if n%100 == 7 {
@@ -104,8 +104,8 @@ func TestAnyStateMeansAnyFinalOne(t *testing.T) {
 	}
 }
 
-// A receipt may precede its submit_sm_resp on another connection. On the same connection it
-// counts as early, even within one read.
+// A receipt may arrive before its submit_sm_resp if they use different connections. On one
+// connection this order is an error, even if a single read returns both PDUs.
 func TestOvertakingIsNoFault(t *testing.T) {
 	all := mustTexts(t, messageOptions{text: "x", destPrefix: "138", registered: true})
 	id := func(n uint64) messageID { return messageID{numeric: true, number: n} }

@@ -89,7 +89,7 @@ func load(ctx context.Context, o fleetOptions) (*summary, error) {
 	}
 	cpu = cpuTime() - cpu
 	cancel()
-	f.hangUp()
+	f.unbindAll()
 	<-f.over
 	return f.summary(waited, cpu), nil
 }
@@ -266,8 +266,8 @@ func (f *fleet) stuck() bool {
 	return false
 }
 
-// hangUp unbinds all sessions, and closes the remaining ones after a timeout.
-func (f *fleet) hangUp() {
+// unbindAll unbinds all sessions, and closes the remaining ones after a timeout.
+func (f *fleet) unbindAll() {
 	for _, b := range f.binds {
 		b.unbind()
 	}

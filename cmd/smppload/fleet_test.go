@@ -91,7 +91,7 @@ func TestRefusalsAloneAreNoFailure(t *testing.T) {
 }
 
 func TestLostSessionFailsTheRun(t *testing.T) {
-	c := &centre{password: "secret", judge: func(n int) verdict { return verdict{hangUp: n == 500} }}
+	c := &centre{password: "secret", judge: func(n int) verdict { return verdict{unbindAll: n == 500} }}
 	o := optionsFor(c.serve(t))
 	o.receipts = 0
 	s := mustLoad(t, t.Context(), o)
@@ -234,7 +234,7 @@ func TestSilentServerEndsTheRun(t *testing.T) {
 	t.Parallel()
 	c := &centre{password: "secret", judge: func(n int) verdict { return verdict{silent: n > 100} }}
 	o := optionsFor(c.serve(t))
-	o.patience = 3 * time.Second // longer than a stall of a busy machine
+	o.patience = 3 * time.Second // A busy machine must not trigger this timeout.
 	o.schedule = schedule{}      // unlimited
 	s := mustLoad(t, t.Context(), o)
 	if s.OK != 100 || s.Unanswered != 80 || s.SessionsLost != 0 {
@@ -276,7 +276,7 @@ func TestReceiptsOfAnotherRunAreNotMissing(t *testing.T) {
 }
 
 func TestNoReceiptsAreAwaitedWithoutSessions(t *testing.T) {
-	c := &centre{password: "secret", judge: func(n int) verdict { return verdict{hangUp: n%10 == 0} }}
+	c := &centre{password: "secret", judge: func(n int) verdict { return verdict{unbindAll: n%10 == 0} }}
 	o := optionsFor(c.serve(t))
 	o.receipts = time.Hour
 	s := mustLoad(t, t.Context(), o)

@@ -37,8 +37,9 @@ type entry struct {
 	origin origin
 }
 
-// A mark is the state of one message_id. The low 31 bits hold 1 + the intended send time in
-// ticks. They are 0 until the message is accepted. The top bit is set when a receipt arrives.
+// A mark is the state of one message_id. The low 31 bits are 0 until the message is accepted.
+// After that, they hold the intended send time in ticks, plus 1. The top bit is set when a
+// receipt arrives.
 type mark uint32
 
 const (

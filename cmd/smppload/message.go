@@ -120,7 +120,8 @@ func newPart(o *messageOptions, dataCoding byte, s segment, c smpp.Concat) (part
 	case c.Total > 1:
 		p.ref, p.wide = text-3, c.Wide // both UDH formats end with the reference, the part count and the part number
 	}
-	// No field between destination_addr and the text can match the phone number.
+	// The search for the phone number is safe, because no field between destination_addr and
+	// the text can contain it.
 	phone := bytes.LastIndex(p.pdu[:text], append([]byte(sm.DestinationAddr), 0))
 	p.phone = place{at: phone + phoneDigits - 1, digits: phoneDigits - len(o.destPrefix), stride: 1, beyond: 1}
 	return p, nil
@@ -156,8 +157,8 @@ func (p *part) appendTo(b []byte, seq uint32, n int64) []byte {
 // chooses its value.
 const tagUserMessageReference smpp.Tag = 0x0204
 
-// markAgain marks the PDU in b[start:] as a resubmit by appending user_message_reference 1.
-func markAgain(b []byte, start int) []byte {
+// markResubmit marks the PDU in b[start:] as a resubmit by appending user_message_reference 1.
+func markResubmit(b []byte, start int) []byte {
 	b = append(b, smpp.TLVs("").With(tagUserMessageReference, "\x00\x01")...)
 	binary.BigEndian.PutUint32(b[start:], uint32(len(b)-start))
 	return b
@@ -174,8 +175,8 @@ func putAll(b []byte, places []place, n int64) {
 	}
 }
 
-// put writes the decimal value n/p.beyond, truncated to its last p.digits digits. It writes two
-// digits per division, because it accounts for half of the CPU time of a submit_sm.
+// put writes the last p.digits decimal digits of n/p.beyond. This function uses half of the CPU
+// time of a submit_sm. For speed, it computes two digits with each division.
 func (p *place) put(b []byte, n int64) {
 	v := uint64(n)
 	if p.beyond > 1 {

@@ -142,7 +142,7 @@ func TestTLS(t *testing.T) {
 
 func TestTLSReconnects(t *testing.T) {
 	cert, path := certificate(t)
-	c := &centre{password: "secret", tls: &tls.Config{Certificates: []tls.Certificate{cert}}, judge: func(n int) verdict { return verdict{hangUp: n == 500} }}
+	c := &centre{password: "secret", tls: &tls.Config{Certificates: []tls.Certificate{cert}}, judge: func(n int) verdict { return verdict{unbindAll: n == 500} }}
 	o := optionsFor(c.serve(t))
 	o.tls, o.reconnect, o.resubmit = tlsOptions{ca: path}, true, true
 	s := mustLoad(t, t.Context(), o)

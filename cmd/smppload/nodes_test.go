@@ -32,7 +32,7 @@ func TestReconnectFindsAnotherNode(t *testing.T) {
 		t.Fatal(err)
 	}
 	died := make(chan error, 1)
-	go func() { died <- bindAndDie(l) }()
+	go func() { died <- bindAndClose(l) }()
 	c := &centre{password: "secret"}
 	o := optionsFor(l.Addr().String() + "," + c.serve(t))
 	o.binds, o.reconnect, o.resubmit = 2, true, true
@@ -50,8 +50,8 @@ func TestReconnectFindsAnotherNode(t *testing.T) {
 	}
 }
 
-// bindAndDie accepts one bind, then closes the listener and the connection.
-func bindAndDie(l net.Listener) error {
+// bindAndClose accepts one bind, then closes the listener and the connection.
+func bindAndClose(l net.Listener) error {
 	conn, err := l.Accept()
 	if err != nil {
 		return err

@@ -66,7 +66,8 @@ func parsePlan(text string) (*plan, error) {
 	return p, nil
 }
 
-// wholeDue converts units to messages. It rounds up, because the first message is due at 0.
+// wholeDue converts fixed-point units to messages. It rounds up, because the first message is
+// sent at time 0.
 func wholeDue(units int64) int64 { return (units + due - 1) / due }
 
 // parseStretch parses RATE:DURATION or FROM-TO:DURATION. A rate may end in /s.
@@ -177,8 +178,8 @@ func (s *stretch) time(n int64) time.Duration {
 		perMilli := 2 * s.from
 		return time.Duration(u/perMilli)*time.Millisecond + time.Duration(u%perMilli*int64(time.Millisecond)/perMilli)
 	}
-	// After t milliseconds, 2*from*t + slope*t*t units are due. Solve for t in the form that
-	// avoids floating-point cancellation.
+	// After t milliseconds, 2*from*t + slope*t*t units are due. The code solves this quadratic
+	// equation for t. It avoids subtracting nearly equal numbers, which would lose precision.
 	slope := float64(s.to-s.from) / float64(s.length.Milliseconds())
 	from := float64(s.from)
 	root := from + math.Sqrt(max(from*from+slope*float64(u), 0))

@@ -28,7 +28,7 @@ func checkReconnected(t *testing.T, c *centre, s *summary, connections int) {
 }
 
 func TestBrokenConnectionIsMadeAgain(t *testing.T) {
-	c := &centre{password: "secret", judge: func(n int) verdict { return verdict{hangUp: n == 500} }}
+	c := &centre{password: "secret", judge: func(n int) verdict { return verdict{unbindAll: n == 500} }}
 	o := optionsFor(c.serve(t))
 	o.reconnect, o.strict = true, true
 	s := mustLoad(t, t.Context(), o)
@@ -53,7 +53,7 @@ func TestBrokenConnectionIsMadeAgain(t *testing.T) {
 }
 
 func TestResubmittingIsWantedAndMarked(t *testing.T) {
-	c := &centre{password: "secret", judge: func(n int) verdict { return verdict{hangUp: n == 500} }}
+	c := &centre{password: "secret", judge: func(n int) verdict { return verdict{unbindAll: n == 500} }}
 	o := optionsFor(c.serve(t))
 	o.reconnect, o.resubmit, o.strict = true, true, true
 	s := mustLoad(t, t.Context(), o)
@@ -106,7 +106,7 @@ func TestReceiptAfterABreakMayComeTwice(t *testing.T) {
 
 func TestReconnectAfterUnbind(t *testing.T) {
 	t.Parallel()
-	// The server stops listening, so the fleet gives up after o.patience.
+	// The server stops listening, so the client gives up after its timeout.
 	c, drained := &centre{password: "secret"}, make(chan error, 1)
 	c.judge = func(n int) verdict {
 		if n == 1000 {
@@ -127,7 +127,7 @@ func TestReconnectAfterUnbind(t *testing.T) {
 }
 
 func TestEveryConnectionBreaks(t *testing.T) {
-	c := &centre{password: "secret", redeliver: true, judge: func(n int) verdict { return verdict{hangUp: n%300 == 0, lost: n%350 == 0} }}
+	c := &centre{password: "secret", redeliver: true, judge: func(n int) verdict { return verdict{unbindAll: n%300 == 0, lost: n%350 == 0} }}
 	o := optionsFor(c.serve(t))
 	o.reconnect, o.resubmit = true, true
 	s := mustLoad(t, t.Context(), o)
@@ -188,8 +188,8 @@ func bindOnceThen(l net.Listener, interrupt func()) error {
 	}
 }
 
-// The connection breaks after the last new message, with the requests in reverse order in the
-// ring. They must be resubmitted in message order.
+// The connection breaks after the last new message. At that time, the ring buffer holds the
+// requests in reverse order. They must still be resubmitted in their original order.
 func TestBreakKeepsTheOrder(t *testing.T) {
 	var now time.Duration
 	b := clockedBind(t, &now)

@@ -17,10 +17,10 @@ type series struct {
 // which the PDU was read.
 type second struct {
 	Second    int     `json:"second"`    // seconds since the start of the run
-	Submitted uint64  `json:"submitted"` // submit_sm written in this second, without unanswered ones
+	Submitted uint64  `json:"submitted"` // number of submit_sm that were written in this second and got a response
 	Accepted  uint64  `json:"accepted"`
 	Refused   uint64  `json:"refused"`
-	Receipts  uint64  `json:"receipts"` // receipts that completed a message
+	Receipts  uint64  `json:"receipts"` // number of messages that got their final receipt
 	RespP50   float64 `json:"resp_p50"` // milliseconds from the intended time to the submit_sm_resp
 	RespP99   float64 `json:"resp_p99"`
 	RespMax   float64 `json:"resp_max"`

@@ -91,13 +91,13 @@ type receiptSummary struct {
 	MissingIDs     []string          `json:"missing_ids,omitempty"` // sample of the message_ids without a receipt
 	Awaited        bool              `json:"awaited"`               // the run waited for receipts
 	Duplicate      uint64            `json:"duplicate"`             // additional receipts for the same submit_sm
-	Redelivered    uint64            `json:"redelivered"`           // duplicates explained by a broken connection; not counted in Duplicate
+	Redelivered    uint64            `json:"redelivered"`           // receipts repeated because a connection broke; not counted in Duplicate
 	Unknown        uint64            `json:"unknown_ids"`           // receipts whose message_id was not assigned in this run
-	OfUnanswered   uint64            `json:"of_unanswered"`         // unknown ids explained by a lost response; not counted in Unknown
+	OfUnanswered   uint64            `json:"of_unanswered"`         // receipts for a submit_sm whose response was lost; not counted in Unknown
 	Early          uint64            `json:"early"`                 // receipts read before their submit_sm_resp on the same connection
 	Overtook       uint64            `json:"overtook"`              // like Early, but on another connection; this is allowed
 	Odd            uint64            `json:"odd"`                   // receipts whose text and TLVs have different message_ids
-	WrongAddresses uint64            `json:"wrong_addresses"`       // receipts that do not have the swapped addresses of the submit_sm
+	WrongAddresses uint64            `json:"wrong_addresses"`       // receipts whose addresses do not match the submit_sm
 	WrongState     uint64            `json:"wrong_state"`           // receipts whose state is unexpected, or differs between text and TLVs
 	Interim        uint64            `json:"interim"`               // receipts with a non-final state; smppload never requests them
 	Incoming       uint64            `json:"incoming"`              // deliver_sm that were not receipts
@@ -181,7 +181,7 @@ func (f *fleet) config() config {
 		Addr: o.addr, TLS: f.run.dialer.tls != nil, SystemID: o.systemID, BindMode: bindModes[0], Idle: o.hold,
 		Version: fmt.Sprintf("0x%02x", o.version), Duration: o.schedule.duration.Seconds(),
 		Limit: o.schedule.messages, First: o.first, Texts: len(t.messages), DataCodings: make(map[string]int),
-		Long: longForms[o.message.long], MostParts: t.mostParts(), Registered: o.message.registered,
+		Long: longForms[o.message.long], MostParts: t.maxPartCount(), Registered: o.message.registered,
 		ReceiptsWithin: o.receipts.Seconds(), ExpectStates: o.expect.String(), Strict: o.strict,
 		Reconnect: o.reconnect, Resubmit: o.resubmit,
 	}

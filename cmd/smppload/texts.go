@@ -80,8 +80,8 @@ func scatter(x uint64) uint64 {
 	return x ^ x>>31
 }
 
-// mostParts returns the number of parts of the longest text.
-func (t *texts) mostParts() int {
+// maxPartCount returns the number of parts of the longest text.
+func (t *texts) maxPartCount() int {
 	var most int
 	for _, m := range t.messages {
 		most = max(most, len(m.parts))
@@ -94,7 +94,7 @@ func (t *texts) appendTo(b []byte, seq uint32, p piece) []byte {
 	start := len(b)
 	b = t.of(p.number()).parts[p.part()].appendTo(b, seq, t.first+p.number())
 	if p.again() && !t.plain {
-		b = markAgain(b, start)
+		b = markResubmit(b, start)
 	}
 	return b
 }

@@ -17,8 +17,8 @@ import (
 	"smppbridge/configs/credfile"
 )
 
-// lookEvery is the interval between checks of the files.
-const lookEvery = 10 * time.Second
+// checkInterval is the interval between checks of the files.
+const checkInterval = 10 * time.Second
 
 // Errors for files that are readable but unusable.
 var (
@@ -53,7 +53,7 @@ func (f *follower) NotAfter() time.Time { return f.ends() }
 
 // Run reloads the files when they change, until ctx ends. It logs each error once.
 func (f *follower) Run(ctx context.Context) error {
-	ticker := time.NewTicker(lookEvery)
+	ticker := time.NewTicker(checkInterval)
 	defer ticker.Stop()
 	for {
 		select {
@@ -127,8 +127,9 @@ func (f *follower) pair(pems [][]byte) (tls.Certificate, error) {
 	return pair, nil
 }
 
-// pool parses the CA file. Every PEM block must be a valid certificate. Skipping a damaged CA
-// would hide the problem until nodes switch to that CA's certificates and lose contact.
+// pool parses the CA file. Every PEM block must be a valid certificate. If a damaged CA were
+// skipped, the operator would not notice it. The nodes would then lose contact when they start
+// to use that CA's certificates.
 func (f *follower) pool(pems [][]byte) (*x509.CertPool, error) {
 	pool, file, n := x509.NewCertPool(), f.files[caFile], 0
 	rest := pems[caFile]

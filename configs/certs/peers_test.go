@@ -151,7 +151,8 @@ func TestNodesShakeHands(t *testing.T) {
 	}
 }
 
-// The list of names is needed when a company's CA also signs other certificates.
+// A company's CA may also sign certificates for other services. The list of allowed names keeps
+// those services out.
 func TestNamesAreAllowed(t *testing.T) {
 	ours := newAuthority(t)
 	picky, n2 := loadNode(t, ours, "n1", "n1", "Node Two"), loadNode(t, ours, "n2")
@@ -322,7 +323,8 @@ func TestExpiredCertificate(t *testing.T) {
 	}
 }
 
-// The error is logged once, although its text contains the current time.
+// The error text contains the current time, so it differs at each check. It must still be
+// logged only once.
 func TestExpiredCertificateIsToldOnce(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) { // the certificates use the fake clock too
 		ours, log := newAuthority(t), new(logged)

@@ -24,8 +24,8 @@ type user struct {
 }
 
 func (u user) mayShare(owner, group int, mode fs.FileMode) bool {
-	// Files that root creates get group 0 by default, so that group may be accidental. A
-	// process that runs as root therefore does not accept group 0.
+	// Files that root creates get group 0 by default, so the owner may not have meant to share
+	// them. A process that runs as root therefore does not accept group 0.
 	chosen := u.id != 0 || group != 0
 	return owner == 0 && mode.Perm()&0o037 == 0 && chosen && slices.Contains(u.groups, group)
 }

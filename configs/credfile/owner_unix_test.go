@@ -19,7 +19,7 @@ func TestOnlyRootSharesWithTheNodesGroup(t *testing.T) {
 		{7, 0, 20, 0o444, false}, {7, 0, 20, 0o660, false}, {7, 7, 20, 0o440, false}, {0, 0, 21, 0o440, false}, {0, 0, 0, 0o640, false},
 	} {
 		if got := (user{tt.node, []int{0, 20}}).mayShare(tt.owner, tt.group, tt.mode); got != tt.want {
-			t.Errorf("%+v: mayShare = %v, want the opposite", tt, got)
+			t.Errorf("%+v: mayShare returned the wrong result %v", tt, got)
 		}
 	}
 }

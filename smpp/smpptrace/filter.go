@@ -17,8 +17,8 @@ type Filter struct {
 	Number   string // phone number, with or without country code and separators
 }
 
-// leastNumber is the minimum number of digits in Filter.Number.
-const leastNumber = 3
+// minNumberDigits is the minimum number of digits in Filter.Number.
+const minNumberDigits = 3
 
 var errFilter = errors.New("give a system_id of 1 to 15 octets, a number of 3 to 24 digits, or both")
 
@@ -26,7 +26,7 @@ var errFilter = errors.New("give a system_id of 1 to 15 octets, a number of 3 to
 func (f Filter) Check() error {
 	n := numberOf([]byte(f.Number))
 	switch {
-	case f.SystemID == "" && f.Number == "", len(f.SystemID) > 15, f.Number != "" && n.n < leastNumber:
+	case f.SystemID == "" && f.Number == "", len(f.SystemID) > 15, f.Number != "" && n.n < minNumberDigits:
 		return errFilter
 	}
 	return nil

@@ -21,8 +21,8 @@ const (
 	message                       // sm_length and short_message
 	destinations                  // number_of_dests and dest_address(es)
 	failures                      // no_unsuccess and unsuccess_sme(s)
-	parameters                    // optional parameters, to the end
-	mayEnd                        // not a field: the body may end here
+	parameters                    // optional parameters, which fill the rest of the body
+	mayEnd                        // marks a position at which the body is allowed to end
 	rest                          // trailing bytes of a body without optional parameters
 	lengthOctet                   // sm_length; visited before short_message
 	statusOctets                  // error_status_code of a failed destination

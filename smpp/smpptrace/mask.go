@@ -102,9 +102,9 @@ func (m *masker) field(k kind, b []byte) {
 	}
 }
 
-// couldBeOurs reports whether a message_id from an ESME has our format: at most 10 hexadecimal
-// digits. Any other value could be private. A mobile number in mainland China never has this
-// format, because it has 11 digits.
+// couldBeOurs reports whether a message_id from an ESME has the server's format: at most 10
+// hexadecimal digits. Any other value could be private data. A mobile number in mainland China
+// has 11 digits, so it never matches.
 func couldBeOurs(id []byte) bool {
 	for _, c := range id {
 		if (c < '0' || c > '9') && (c < 'a' || c > 'f') && (c < 'A' || c > 'F') {
@@ -173,8 +173,8 @@ func maskReceipt(b []byte) {
 
 func parameterTag(head []byte) smpp.Tag { return smpp.Tag(binary.BigEndian.Uint16(head)) }
 
-// mostNumber is the maximum size of a numeric optional parameter, in octets.
-const mostNumber = 4
+// maxNumericSize is the maximum size of a numeric optional parameter, in octets.
+const maxNumericSize = 4
 
 // parameter masks the value of an optional parameter. It keeps only integers, flags, ids, and
 // the names of templates and signatures.
@@ -190,7 +190,7 @@ func (m *masker) parameter(b []byte) {
 		}
 	case tagTemplateCode, tagSignName:
 	default:
-		if m.tag >= firstVendorTag || len(b) > mostNumber || !isNumber(m.tag) {
+		if m.tag >= firstVendorTag || len(b) > maxNumericSize || !isNumber(m.tag) {
 			fill(b, '*')
 		}
 	}

@@ -27,7 +27,7 @@ const (
 	packetHeadLen = 16
 	tcpHeadLen    = 20
 	mostSegment   = 32 << 10 // an IP packet has at most 64 KiB
-	mostFlows     = 4096
+	maxFlows      = 4096
 )
 
 // The TCP flags that trace files use.
@@ -108,7 +108,7 @@ func (p *pcap) flush() error {
 // open starts a flow with a TCP handshake. If there are too many flows, it first discards all
 // of them. Each active session then gets a new handshake with its next PDU.
 func (p *pcap) open(r *record) *flow {
-	if len(p.flows) >= mostFlows {
+	if len(p.flows) >= maxFlows {
 		clear(p.flows)
 	}
 	f := &flow{client: r.remote(), server: netip.AddrPortFrom(server4, serverPort)}

@@ -110,11 +110,11 @@ func TestStreams(t *testing.T) {
 		write(uint64(session), remote, false, short)
 		write(uint64(session), remote, true, long)
 	}
-	for session := range uint64(mostFlows + 10) {
+	for session := range uint64(maxFlows + 10) {
 		write(1<<40+session, "203.0.113.10:50000", session%2 == 0, short)
 	}
-	if len(p.flows) > mostFlows {
-		t.Errorf("stored flows = %d, want at most mostFlows", len(p.flows))
+	if len(p.flows) > maxFlows {
+		t.Errorf("stored flows = %d, want at most maxFlows", len(p.flows))
 	}
 	streams := readPcap(t, file.Bytes())
 	both := append(append([]byte(nil), long...), short...)
@@ -122,7 +122,7 @@ func TestStreams(t *testing.T) {
 		"203.0.113.9:40000>192.0.2.1:2775": both, "[2001:db8::9]:40001>[2001:db8::1]:2775": both,
 		"203.0.113.9:40002>192.0.2.1:2775":       both,
 		"[2001:db8::1]:2775>[2001:db8::9]:40001": append(append([]byte(nil), short...), long...),
-		"203.0.113.10:50000>192.0.2.1:2775":      bytes.Repeat(short, mostFlows/2+5),
+		"203.0.113.10:50000>192.0.2.1:2775":      bytes.Repeat(short, maxFlows/2+5),
 	} {
 		if !bytes.Equal(streams[key], want) {
 			t.Errorf("stream %s has the wrong content: size = %d, want %d", key, len(streams[key]), len(want))

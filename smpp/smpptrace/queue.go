@@ -57,8 +57,8 @@ type queue struct {
 	closed  bool   // guarded by mu
 }
 
-// recordOctets is the queue capacity that each record uses in addition to its PDU, in bytes.
-const recordOctets = 48
+// recordBytes is the queue capacity that each record uses in addition to its PDU, in bytes.
+const recordBytes = 48
 
 func newQueue(octets int) *queue {
 	return &queue{most: octets, wake: make(chan struct{}, 1)}
@@ -72,7 +72,7 @@ func (q *queue) put(r record, pdu []byte) {
 	case q.closed:
 		q.mu.Unlock()
 		return
-	case len(q.in.octets)+len(pdu)+(len(q.in.records)+1)*recordOctets > q.most:
+	case len(q.in.octets)+len(pdu)+(len(q.in.records)+1)*recordBytes > q.most:
 		q.dropped++
 		q.mu.Unlock()
 		return

@@ -219,7 +219,7 @@ func (t *Trace) writeWaiting(spare *batch) error {
 		written++
 		octets = octets[r.octets:]
 		if i%yieldEvery == yieldEvery-1 {
-			runtime.Gosched() // Otherwise sessions could wait 10 ms until the Go scheduler preempts this goroutine.
+			runtime.Gosched() // Let the sessions run. The Go scheduler would preempt this goroutine only after 10 ms.
 		}
 	}
 	t.mu.Lock()
