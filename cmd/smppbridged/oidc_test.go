@@ -98,6 +98,7 @@ func TestOpenIDConnect(t *testing.T) {
 	for _, bad := range []claims{{"groups": nil, "sub": "wu"}, {"sub": "a\nb"}, {"groups": "other"}, {"nonce": "x"}, {"aud": "x"}, {"iss": "x"}, {"exp": 1}} {
 		browser.expect(403, callback(bad))
 	}
+	second.with("Cookie", cookie+"%2Fmessages").expect(303, callback(claims{"sub": "ma"})) // a login to the console
 	page := strings.Fields(browser.with("Sec-Fetch-Site", "cross-site").expect(200, callback(claims{"groups": "all"}), callback(nil)).body)
 	user := second.as(page[len(page)-1])
 	user.expect(200, "POST /v1/resume")
@@ -110,7 +111,7 @@ func TestOpenIDConnect(t *testing.T) {
 		"[anonymous]|POST users|name=li role=admin token=true|",
 		"[oidc:li]|login||401 Unauthorized", "[oidc:wu]|login||401 Unauthorized", "[unknown]|login||401 Unauthorized",
 		"li|POST resume||", "li|POST users|name=oidc:li role=view|", "li|POST users|name=oidc:li role=view|400 Bad Request",
-		"oidc:li|POST resume||", "oidc:li|login||",
+		"oidc:li|POST resume||", "oidc:li|login||", "oidc:ma|login||",
 	}
 	if got = slices.Compact(got); !slices.Equal(got, entries) {
 		t.Errorf("distinct audit entries = %q, want %q", got, entries)

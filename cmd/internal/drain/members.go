@@ -54,7 +54,7 @@ func (d *Drainer) query(ctx context.Context, m cluster.Member) adminapi.Readines
 		err = json.Unmarshal(answer, &r)
 	}
 	// Nodes of the first release do not support this query. They count as ready if they respond
-	// to the cluster's heartbeats (pulses).
+	// to the cluster's heartbeats (status reports).
 	if err != nil && m.Version <= store.FirstReleaseVersion && m.Heard >= 0 && m.Heard < answerTimeout {
 		r.Ready = ready
 	}

@@ -143,7 +143,7 @@ func (h *Handler) finish(w http.ResponseWriter, r *http.Request) (name string, o
 	}
 	if next != "" { // the console's login page checks that the target is on this site
 		http.Redirect(w, r, "/login?next="+next, http.StatusSeeOther)
-		return
+		return login.Name, true
 	}
 	w.Header().Set("Content-Type", "text/plain; charset=utf-8")
 	fmt.Fprintf(w, tokenPage, login.Name, login.Role, login.Expires.Format(time.RFC3339), login.Token)
