@@ -17,9 +17,8 @@ import (
 // parallelism is the number of goroutines per CPU in the benchmarks.
 const parallelism = 32
 
-// BenchmarkSDKCeiling runs the SDK alone against a server with a fixed answer.
-// BenchmarkClientSend cannot be faster than this benchmark.
-func BenchmarkSDKCeiling(b *testing.B) {
+// BenchmarkSDKAlone runs the SDK alone against a server with a fixed answer.
+func BenchmarkSDKAlone(b *testing.B) {
 	for _, workers := range []int{1, parallelism} {
 		b.Run(fmt.Sprintf("%dx", workers), func(b *testing.B) {
 			srv := serve(b, respond(200, okBody))
@@ -55,7 +54,7 @@ func BenchmarkSDKCeiling(b *testing.B) {
 	}
 }
 
-// BenchmarkClientSend makes the calls of BenchmarkSDKCeiling through a Client.
+// BenchmarkClientSend makes the calls of BenchmarkSDKAlone through a Client.
 func BenchmarkClientSend(b *testing.B) {
 	for _, workers := range []int{1, parallelism} {
 		b.Run(fmt.Sprintf("%dx", workers), func(b *testing.B) {
@@ -76,19 +75,5 @@ func BenchmarkClientSend(b *testing.B) {
 				}
 			})
 		})
-	}
-}
-
-// BenchmarkClientOverhead measures Send without the SDK. The deadline has passed, so no call is
-// made.
-func BenchmarkClientOverhead(b *testing.B) {
-	c := newClient(b, nil, plainRoute(b, "http://127.0.0.1:1"))
-	call := testCall()
-	call.Before = time.Now()
-	b.ReportAllocs()
-	for b.Loop() {
-		if a := c.Send(context.Background(), call); a.Code != codeTooLate {
-			b.Fatalf("%+v", a)
-		}
 	}
 }

@@ -7,12 +7,14 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
 	dysms "github.com/alibabacloud-go/dysmsapi-20170525/v3/client"
 	"github.com/alibabacloud-go/tea/tea"
 
+	"smppbridge/bridge/aliyun/acs"
 	"smppbridge/bridge/provider"
 )
 
@@ -38,8 +40,8 @@ func (c *Client) Catalog(ctx context.Context, routeName string) (provider.Catalo
 		return provider.Catalog{}, &callError{action: templateListAction, code: codeNoRoute}
 	}
 	var out provider.Catalog
-	err := pages(ctx, templateListAction, func(n int32) (int, int64, error) {
-		items, total, err := r.templatePage(n)
+	err := pages(ctx, templateListAction, func(n int) (int, int64, error) {
+		items, total, err := r.templatePage(ctx, n)
 		for _, it := range items {
 			if it != nil {
 				out.Templates = append(out.Templates, templateFrom(it))
@@ -48,8 +50,8 @@ func (c *Client) Catalog(ctx context.Context, routeName string) (provider.Catalo
 		return len(items), total, err
 	})
 	if err == nil {
-		err = pages(ctx, signListAction, func(n int32) (int, int64, error) {
-			items, total, err := r.signPage(n)
+		err = pages(ctx, signListAction, func(n int) (int, int64, error) {
+			items, total, err := r.signPage(ctx, n)
 			for _, it := range items {
 				if it != nil {
 					out.Signatures = append(out.Signatures, signFrom(it))
@@ -74,9 +76,9 @@ func (c *Client) Catalog(ctx context.Context, routeName string) (provider.Catalo
 
 // pages reads a list page by page. It fails if it gets fewer items than TotalCount. Otherwise
 // the caller would assume that the missing items were deleted.
-func pages(ctx context.Context, action string, page func(number int32) (items int, total int64, err error)) error {
+func pages(ctx context.Context, action string, page func(number int) (items int, total int64, err error)) error {
 	seen := int64(0)
-	for n := int32(1); n <= maxListPages; n++ {
+	for n := 1; n <= maxListPages; n++ {
 		if err := pause(ctx, listEvery); err != nil {
 			return err
 		}
@@ -116,32 +118,22 @@ func denied(err error) error {
 	return err
 }
 
-func (r *route) templatePage(n int32) (items []*templateItem, total int64, err error) {
-	err = r.query(templateListAction, func(sdk *dysms.Client) (*int32, *string, error) {
-		response, err := sdk.QuerySmsTemplateListWithOptions(
-			&dysms.QuerySmsTemplateListRequest{PageIndex: tea.Int32(n), PageSize: tea.Int32(listPageSize)}, r.options)
-		if err != nil || response == nil || response.Body == nil {
-			return nil, nil, err
-		}
-		b := response.Body
-		items, total = b.SmsTemplateList, counted(b.TotalCount)
-		return response.StatusCode, b.Code, nil
-	})
-	return items, total, cmp.Or(err, uncounted(templateListAction, total))
+func (r *route) templatePage(ctx context.Context, n int) (items []*templateItem, total int64, err error) {
+	var body dysms.QuerySmsTemplateListResponseBody
+	err = r.query(ctx, templateListAction, pageParams(n), &body)
+	total = counted(body.TotalCount)
+	return body.SmsTemplateList, total, cmp.Or(err, uncounted(templateListAction, total))
 }
 
-func (r *route) signPage(n int32) (items []*signItem, total int64, err error) {
-	err = r.query(signListAction, func(sdk *dysms.Client) (*int32, *string, error) {
-		response, err := sdk.QuerySmsSignListWithOptions(
-			&dysms.QuerySmsSignListRequest{PageIndex: tea.Int32(n), PageSize: tea.Int32(listPageSize)}, r.options)
-		if err != nil || response == nil || response.Body == nil {
-			return nil, nil, err
-		}
-		b := response.Body
-		items, total = b.SmsSignList, counted(b.TotalCount)
-		return response.StatusCode, b.Code, nil
-	})
-	return items, total, cmp.Or(err, uncounted(signListAction, total))
+func (r *route) signPage(ctx context.Context, n int) (items []*signItem, total int64, err error) {
+	var body dysms.QuerySmsSignListResponseBody
+	err = r.query(ctx, signListAction, pageParams(n), &body)
+	total = counted(body.TotalCount)
+	return body.SmsSignList, total, cmp.Or(err, uncounted(signListAction, total))
+}
+
+func pageParams(n int) acs.Params {
+	return acs.Params{"PageIndex": strconv.Itoa(n), "PageSize": strconv.Itoa(listPageSize)}
 }
 
 // counted returns the TotalCount of an answer, or -1 if it is missing.
@@ -157,37 +149,6 @@ func uncounted(action string, total int64) error {
 		return &callError{action: action, code: codeBadAnswer, detail: "no TotalCount"}
 	}
 	return nil
-}
-
-// query makes one read-only API call. Its errors are safe to log.
-func (r *route) query(action string, call func(*dysms.Client) (status *int32, code *string, err error)) (err error) {
-	defer func() {
-		if recover() != nil { // see route.call
-			err = &callError{action: action, code: codePanic}
-		}
-	}()
-	keys, err := r.keys()
-	if err != nil {
-		return &callError{action: action, code: codeNoCredentials, detail: err.Error()}
-	}
-	sdk := r.copySDK()
-	r.signWith(sdk, keys)
-	status, code, err := call(sdk)
-	if err != nil {
-		f := r.classify(err, "")
-		if refreshes(f.code) {
-			r.refreshKeys()
-		}
-		return &callError{action, builtin.lookup(f.code, f.status).code, f.status, f.detail}
-	}
-	switch said := foreignCode(tea.StringValue(code)); {
-	case said == codeOK && tea.Int32Value(status) == http.StatusOK:
-		return nil
-	case said == "" || said == codeOK:
-		return &callError{action: action, code: codeBadAnswer}
-	default:
-		return &callError{action: action, code: builtin.lookup(said, 0).code}
-	}
 }
 
 func templateFrom(it *templateItem) provider.CatalogTemplate {

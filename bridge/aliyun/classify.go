@@ -1,22 +1,19 @@
 package aliyun
 
 import (
-	"crypto/tls"
+	"bytes"
+	"cmp"
 	"encoding/json"
-	"errors"
-	"net"
+	"encoding/xml"
+	"fmt"
 	"net/http"
-	"net/url"
-	"reflect"
 	"strings"
-	"syscall"
-
-	"github.com/alibabacloud-go/tea/tea"
 
 	"smppbridge/bridge/provider"
+	"smppbridge/bridge/provider/httpcall"
 )
 
-// A failure is the part of an SDK error or API answer that is safe to log. It holds no data
+// A failure is the part of a call's result that is safe to log. It holds no data
 // from the request.
 type failure struct {
 	code   string // the API's code or an internal code; not yet checked against the table
@@ -38,116 +35,81 @@ func foreignCode(code string) string {
 	return code
 }
 
-// classify reduces an SDK error to a failure. It uses outID to recognise the call's URL.
-func (r *route) classify(err error, outID string) failure {
-	if api := new(tea.SDKError); errors.As(err, &api) {
-		code := tea.StringValue(api.Code)
-		if code == "" || code == "<nil>" {
-			// The gateway always includes a code, so this answer came from another server.
-			return failure{code: codeBadAnswer, status: tea.IntValue(api.StatusCode)}
-		}
-		var body struct{ RequestID string }
-		_ = json.Unmarshal([]byte(tea.StringValue(api.Data)), &body) // the id is optional
-		return failure{code: foreignCode(code), status: tea.IntValue(api.StatusCode), requestID: cleanRequestID(body.RequestID)}
-	}
-	if transport := new(url.Error); errors.As(err, &transport) {
-		if !r.isOwnURL(transport.URL, outID) {
-			// The error occurred after a redirect, so a server has received the original
-			// request.
-			return failure{code: codeRedirected}
-		}
-		return classifyTransport(transport)
-	}
-	var syntax *json.SyntaxError
-	var network net.Error
-	switch {
-	case errors.As(err, &syntax):
-		return failure{code: codeBadAnswer, detail: "not JSON"}
-	case errors.As(err, &network) && network.Timeout():
-		return failure{code: codeTimeout, detail: "while the answer was read"}
-	}
-	// Drop the error text. Errors such as "… is not a map" quote the whole answer.
-	return failure{code: codeBadAnswer}
+// xmlContentType is the Content-Type of gateway errors in XML.
+const xmlContentType = "text/xml;charset=utf-8"
+
+// A reply is the result of a call. Only its failure is safe to log. After a successful call, the
+// failure's code is codeOK.
+type reply struct {
+	failure
+	httpcall.Response
+	fields map[string]any // the decoded body
 }
 
-// isOwnURL reports whether raw is the call's original URL, not the target of a redirect. It
-// cannot detect a redirect to the same URL.
-func (r *route) isOwnURL(raw, outID string) bool {
-	u, err := url.Parse(raw)
-	if err != nil {
-		return false
-	}
-	return u.Scheme == r.scheme() && u.Host == r.Endpoint && u.Path == "/" && u.Query().Get("OutId") == outID
-}
-
-// classifyTransport decides whether the request may have been written. A request counts as
-// unwritten only if the error's type proves it. All other errors become timeouts or lost
-// connections.
-func classifyTransport(err *url.Error) failure {
-	var (
-		operation *net.OpError
-		record    tls.RecordHeaderError
-		untrusted *tls.CertificateVerificationError
-	)
-	switch {
-	case errors.As(err, &untrusted):
-		return failure{code: codeTLS, detail: "certificate not verified"}
-	case errors.Is(err, http.ErrSchemeMismatch):
-		return failure{code: codeTLS, detail: "the endpoint does not speak TLS"}
-	case errors.As(err, &record) && record.Conn != nil: // Conn is set only if the first TLS record was invalid
-		return failure{code: codeTLS, detail: "the endpoint does not speak TLS"}
-	case errors.As(err, &operation):
-		return classifyOperation(operation)
-	case err.Timeout():
-		return failure{code: codeTimeout}
-	}
-	return failure{code: codeConnectionLost, detail: errnoText(err)}
-}
-
-// classifyOperation is classifyTransport for errors that name the network operation.
-func classifyOperation(op *net.OpError) failure {
-	var lookup *net.DNSError
-	switch {
-	case op.Op == "dial" && errors.As(op, &lookup):
-		return failure{code: codeUnreachable, detail: "name not resolved"}
-	case op.Op == "dial" && op.Timeout():
-		return failure{code: codeUnreachable, detail: "connect timed out"}
-	case op.Op == "dial":
-		return failure{code: codeUnreachable, detail: errnoText(op)}
-	case op.Op == "proxyconnect" || strings.HasPrefix(op.Op, "socks"):
-		return failure{code: codeUnreachable, detail: "proxy: " + errnoText(op)}
-	case op.Op == "remote error" && isHandshakeAlert(op.Err):
-		return failure{code: codeTLS, detail: "refused by the endpoint"}
-	case op.Timeout():
-		return failure{code: codeTimeout}
-	}
-	return failure{code: codeConnectionLost, detail: errnoText(op)}
-}
-
-// isHandshakeAlert reports whether err is a TLS alert that a server sends only during the
-// handshake, before it reads a request. These alerts are handshake_failure, protocol_version,
-// insufficient_security, inappropriate_fallback, unrecognized_name and no_application_protocol
-// (RFC 8446, 6.2). Reflection is needed because crypto/tls does not export the alert type.
-func isHandshakeAlert(err error) bool {
-	v := reflect.ValueOf(err)
-	if v.Kind() != reflect.Uint8 {
-		return false
-	}
-	switch v.Uint() {
-	case 40, 70, 71, 86, 112, 120:
-		return true
-	}
-	return false
-}
-
-// errnoText returns the text of the syscall.Errno in err, or "" if there is none. The text
-// contains no address.
-func errnoText(err error) string {
-	var number syscall.Errno
-	if errors.As(err, &number) {
-		return number.Error()
+// text returns a field of the body. It returns "" unless the field is a string or a number.
+func (p reply) text(name string) string {
+	switch value := p.fields[name].(type) {
+	case string:
+		return value
+	case json.Number:
+		return value.String()
 	}
 	return ""
+}
+
+// classify decodes a response and determines its code.
+func (r *route) classify(response httpcall.Response) reply {
+	got := reply{failure: failure{code: codeBadAnswer}, Response: response}
+	if response.Status >= 400 && !r.RPCV1 && response.Header.Get("Content-Type") == xmlContentType {
+		got.fields = xmlErrorFields(response.Body)
+	} else {
+		got.fields = jsonFields(response.Body)
+	}
+	if got.fields == nil {
+		got.detail = "not JSON"
+		return got
+	}
+	code := got.text("Code")
+	if response.Status != http.StatusOK {
+		got.status, code = response.Status, got.gatewayCode()
+	}
+	if code != "" {
+		got.code, got.requestID = foreignCode(code), cleanRequestID(cmp.Or(got.text("RequestId"), got.text("requestId")))
+	}
+	return got
+}
+
+// gatewayCode returns the error code of a 4xx or 5xx response, or "". The gateway always includes
+// an error code, so a response without one came from another server.
+func (p reply) gatewayCode() string {
+	code := cmp.Or(p.fields["Code"], p.fields["code"])
+	if p.Status < 400 || code == nil || code == codeOK {
+		return ""
+	}
+	return fmt.Sprint(code)
+}
+
+// jsonFields returns the fields of a JSON object, or nil if body is not an object.
+func jsonFields(body []byte) map[string]any {
+	decoder := json.NewDecoder(bytes.NewReader(body))
+	decoder.UseNumber()
+	var value any
+	_ = decoder.Decode(&value) // value stays nil after an error
+	fields, _ := value.(map[string]any)
+	return fields
+}
+
+// xmlErrorFields returns the fields of a gateway error in XML, or nil if body has another format.
+func xmlErrorFields(body []byte) map[string]any {
+	var e struct {
+		XMLName   xml.Name `xml:"Error"`
+		Code      string
+		RequestID string `xml:"RequestId"`
+	}
+	if xml.Unmarshal(body, &e) != nil {
+		return nil
+	}
+	return map[string]any{"Code": strings.TrimSpace(e.Code), "RequestId": e.RequestID}
 }
 
 // describeUnknown returns the log detail for a code that is missing from the table.

@@ -4,14 +4,15 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
+	"net/http"
 	"sync"
 	"sync/atomic"
 	"time"
 
-	dysms "github.com/alibabacloud-go/dysmsapi-20170525/v3/client"
 	"github.com/prometheus/client_golang/prometheus"
 
 	"smppbridge/bridge/provider"
+	"smppbridge/bridge/provider/httpcall"
 	"smppbridge/store"
 )
 
@@ -51,13 +52,8 @@ type Config struct {
 	Corrected func() time.Time
 }
 
-// New returns a Client without contacting the API. It fails if a route is invalid, or if the
-// environment would make the SDK print private data.
+// New returns a Client without contacting the API. It fails if a route is invalid.
 func New(cfg Config) (*Client, error) {
-	if err := refuseDebug(); err != nil {
-		return nil, err
-	}
-	installHook()
 	c := &Client{log: cfg.Log, now: cfg.Now, dated: cfg.Dated, corrected: cfg.Corrected, uniqueOutIDs: cfg.UniqueOutIDs}
 	c.table.Store(builtin)
 	if c.log == nil {
@@ -86,7 +82,7 @@ func (c *Client) SetRoutes(routes []Route) error {
 		if _, twice := next[cfg.Name]; twice {
 			return fmt.Errorf("aliyun: route %q is named twice", cfg.Name)
 		}
-		r, err := newRoute(cfg)
+		r, err := newRoute(cfg, c.now)
 		if err != nil {
 			return fmt.Errorf("aliyun: route %q: %w", cfg.Name, err)
 		}
@@ -95,6 +91,9 @@ func (c *Client) SetRoutes(routes []Route) error {
 	}
 	for name := range next {
 		c.metrics.addRoute(name, c.table.Load())
+	}
+	if previous := c.routes.Load(); previous != nil {
+		reuseConnections(*previous, next)
 	}
 	c.routes.Store(&next)
 	c.log.Info("sms routes set", "routes", len(next))
@@ -121,7 +120,8 @@ func (c *Client) Outcomes() *Table { return c.table.Load() }
 func (c *Client) route(name string) *route { return (*c.routes.Load())[name] }
 
 // Send makes the call and returns its outcome. It uses SendSms for one recipient and
-// SendBatchSms for several.
+// SendBatchSms for several. Cancelling ctx does not interrupt a call that has started, because
+// its outcome would then be unknown.
 func (c *Client) Send(ctx context.Context, call provider.Call) provider.Answer {
 	r := c.route(call.Route)
 	if r == nil {
@@ -143,43 +143,41 @@ func (c *Client) answer(call provider.Call, f failure) provider.Answer {
 	return c.table.Load().answer(e, c.now())
 }
 
-// guardedCall makes the call, unless the connection becomes ready after the call's deadline.
-func (c *Client) guardedCall(r *route, sdk *dysms.Client, keys Keys, q request) (failure, string) {
-	by := q.before
-	if !by.IsZero() {
-		by = by.Add(r.ConnectTimeout)
-	}
-	x := newWriteGuard(by, c.now)
-	x.dated = c.dated
-	defer x.end()
-	sdk.SetRpcHeaders(x.headers())
-	f, bizID := r.call(sdk, keys, q)
-	return x.judge(f), bizID
-}
-
 // send makes the call on route r.
 func (c *Client) send(ctx context.Context, r *route, call provider.Call) provider.Answer {
 	request, err := newRequest(call)
 	if err != nil {
 		return c.answer(call, failure{code: codeUnsupported, detail: err.Error()})
 	}
-	sdk, code := r.take(ctx, call.Before, c.now)
-	if sdk == nil {
+	if code := r.acquire(ctx, call.Before, c.now); code != "" {
 		return c.answer(call, failure{code: code})
 	}
-	defer r.give(sdk)
+	defer r.release()
 	keys, err := r.keys()
 	if err != nil {
 		return c.answer(call, failure{code: codeNoCredentials, detail: err.Error()})
 	}
 	start := c.now()
-	if !call.Before.IsZero() && past(call.Before, start) {
-		return c.answer(call, failure{code: codeTooLate})
+	if !call.Before.IsZero() {
+		if httpcall.Past(call.Before, start) {
+			return c.answer(call, failure{code: codeTooLate})
+		}
+		request.writeBy = call.Before.Add(r.ConnectTimeout)
 	}
-	f, bizID := c.guardedCall(r, sdk, keys, request)
+	got := r.call(context.WithoutCancel(ctx), keys, request)
 	c.metrics.observe(r.Name, c.now().Sub(start))
-	if refreshes(f.code) {
-		r.refreshKeys()
+	c.noteDate(got.Header)
+	return c.answerFromReply(call, got)
+}
+
+// answerFromReply returns the Answer for a call that was made.
+func (c *Client) answerFromReply(call provider.Call, got reply) provider.Answer {
+	f, bizID := got.failure, ""
+	switch {
+	case f.code == codeOK:
+		bizID = cleanID(got.text("BizId"))
+	case f.code == codePhoneLimit && got.Status == http.StatusOK:
+		f.code = phoneLimitCode(got.text("Message"))
 	}
 	if f.detail == "" {
 		f.detail = c.table.Load().describeUnknown(f.code, call.Recipients)

@@ -170,7 +170,7 @@ func TestSendWaitsForAWorker(t *testing.T) {
 	}
 }
 
-// SDK calls cannot be cancelled. Send returns the answer even if the context ends first.
+// Send returns the answer even if the context ends first.
 func TestSendOutlivesContext(t *testing.T) {
 	arrived, release := make(chan struct{}), make(chan struct{})
 	srv := serve(t, func(w http.ResponseWriter, r *http.Request) {
@@ -319,29 +319,20 @@ func TestSetRoutes(t *testing.T) {
 	}
 }
 
-// Timeouts are converted to the SDK's units.
 func TestRouteDefaults(t *testing.T) {
-	r, err := newRoute(Route{Name: "main", Endpoint: "dysmsapi.aliyuncs.com", Credentials: testKeys(t)})
+	r, err := newRoute(Route{Name: "main", Endpoint: "dysmsapi.aliyuncs.com", Credentials: testKeys(t)}, time.Now)
 	if err != nil {
 		t.Fatal(err)
 	}
-	o := r.options
-	if *o.ReadTimeout != 5000 || *o.ConnectTimeout != 2 || *o.MaxIdleConns < cap(r.idle) || *o.Autoretry || cap(r.idle) != DefaultWorkers {
-		t.Errorf("unexpected defaults: options = %+v, workers = %d", o, cap(r.idle))
-	}
-	for connect, want := range map[time.Duration]int{time.Millisecond: 1, time.Second: 1, 1001 * time.Millisecond: 2} {
-		o := runtimeOptions(Route{Timeout: time.Second, ConnectTimeout: connect}, nil)
-		if *o.ConnectTimeout != want {
-			t.Errorf("ConnectTimeout %v is %d s for the SDK, want %d", connect, *o.ConnectTimeout, want)
-		}
+	if r.Timeout != 5*time.Second || r.ConnectTimeout != 2*time.Second || cap(r.busy) != 64 {
+		t.Errorf("Timeout = %v, ConnectTimeout = %v, workers = %d; want 5s, 2s and 64", r.Timeout, r.ConnectTimeout, cap(r.busy))
 	}
 }
 
-// An invalid proxy would deadlock the SDK, and debug output would print private data.
+// An invalid proxy URL is an error, so that calls cannot bypass the proxy.
 func TestNewRefusesEnvironment(t *testing.T) {
 	for name, value := range map[string]string{
 		"HTTPS_PROXY": "http://user:" + testSecret + "@[::1", "http_proxy": "ftp://proxy.invalid", "HTTP_PROXY": "%zz",
-		"DEBUG": "x,tea",
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Setenv(name, value)

@@ -7,7 +7,7 @@ import (
 	"log/slog"
 	"os"
 
-	sdkcredentials "github.com/aliyun/credentials-go/credentials"
+	"smppbridge/bridge/aliyun/acs"
 )
 
 // Credentials provides the AccessKey for the next call. Implementations are safe for concurrent
@@ -64,28 +64,9 @@ func (Keys) LogValue() slog.Value { return slog.StringValue(hiddenKeys) }
 // MarshalText hides the keys from encoders.
 func (Keys) MarshalText() ([]byte, error) { return []byte(hiddenKeys), nil }
 
-// sdk wraps the keys for the SDK.
-func (k Keys) sdk() sdkcredentials.Credential { return fixedCredential{k} }
-
-// noCredential returns empty credentials for an SDK client that makes no calls.
-func noCredential() sdkcredentials.Credential { return keysOf("", "", "").sdk() }
-
-// fixedCredential passes an already fetched AccessKey to the SDK. This separates fetch errors
-// from call errors. It also avoids the SDK's own refresh, which is unsafe for concurrent use.
-type fixedCredential struct{ keys Keys }
-
-func (f fixedCredential) GetAccessKeyId() (*string, error)     { return &f.keys.reveal().id, nil }
-func (f fixedCredential) GetAccessKeySecret() (*string, error) { return &f.keys.reveal().secret, nil }
-func (f fixedCredential) GetSecurityToken() (*string, error)   { return &f.keys.reveal().token, nil }
-func (f fixedCredential) GetBearerToken() *string              { return new(string) }
-
-// GetType returns the kind of key. The SDK checks only whether it is a bearer token.
-func (f fixedCredential) GetType() *string {
-	kind := "access_key"
-	if f.keys.reveal().token != "" {
-		kind = "sts"
-	}
-	return &kind
+func (k Keys) signingKey() acs.Key {
+	key := k.reveal()
+	return acs.Key{ID: key.id, Secret: key.secret, Token: key.token}
 }
 
 // static always returns the same AccessKey.

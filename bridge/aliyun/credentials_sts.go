@@ -17,6 +17,8 @@ import (
 	"strings"
 	"time"
 
+	"smppbridge/bridge/aliyun/acs"
+	"smppbridge/bridge/provider/httpcall"
 	"smppbridge/configs/credfile"
 )
 
@@ -123,7 +125,7 @@ func newSTS(role Role) (*sts, error) {
 	case !printable(role.ExternalID):
 		return nil, errors.New("the external id must be printable ASCII without spaces")
 	}
-	proxy, err := proxyFor(target)
+	proxy, err := httpcall.ProxyFor(target)
 	if err != nil {
 		return nil, err
 	}
@@ -190,14 +192,11 @@ func (a *assumeRole) fetch(ctx context.Context) (session, error) {
 	if a.role.ExternalID != "" {
 		query.Set("ExternalId", a.role.ExternalID)
 	}
-	target := *a.url
-	target.RawQuery = query.Encode()
-	request, err := http.NewRequestWithContext(ctx, http.MethodPost, target.String(), nil)
-	if err != nil {
-		return session{}, errors.New("AssumeRole: the endpoint is not a valid URL")
+	call := acs.Call{Endpoint: a.url, Action: "AssumeRole", Version: stsVersion, Query: acs.Params{}, Time: a.now(), Nonce: acs.NewNonce()}
+	for name := range query {
+		call.Query[name] = query.Get(name)
 	}
-	signACS3(request, keys, apiAction{"AssumeRole", stsVersion}, a.now())
-	got, err := a.do(request)
+	got, err := a.do(call.SignV3(keys.signingKey()).WithContext(ctx))
 	if err == nil {
 		return got, nil
 	}
@@ -225,7 +224,7 @@ func (o *oidc) fetch(ctx context.Context) (session, error) {
 	target := *o.url
 	target.RawQuery = url.Values{
 		"Action": {"AssumeRoleWithOIDC"}, "Version": {stsVersion}, "Format": {"JSON"},
-		"Timestamp": {o.now().UTC().Format(time.RFC3339)}, "SignatureNonce": {newNonce()},
+		"Timestamp": {o.now().UTC().Format(time.RFC3339)}, "SignatureNonce": {acs.NewNonce()},
 	}.Encode()
 	form := o.parameters() // the token goes in the body, because proxies log URLs
 	form.Set("OIDCProviderArn", o.provider)

@@ -9,7 +9,6 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"net/http/httptest"
 	"net/url"
 	"os"
 	"path/filepath"
@@ -70,25 +69,6 @@ func wantSession(t *testing.T, got session, id string, expires time.Time) {
 	}
 	if !got.expires.Equal(expires) {
 		t.Errorf("the keys expire at %v, want %v", got.expires, expires)
-	}
-}
-
-// This example is from Alibaba Cloud's documentation of V3 signatures.
-func TestSignatureOfTheDocumentation(t *testing.T) {
-	r := httptest.NewRequest(http.MethodPost,
-		"https://ecs.cn-shanghai.aliyuncs.com/?ImageId=win2019_1809_x64_dtc_zh-cn_40G_alibase_20230811.vhd&RegionId=cn-shanghai", nil)
-	for name, value := range map[string]string{
-		"x-acs-action": "RunInstances", "x-acs-version": "2014-05-26", "x-acs-date": "2023-10-26T10:22:32Z",
-		"x-acs-signature-nonce": "3156853299f313e23d1673dc12e1703d", "x-acs-content-sha256": noBody,
-		"Accept": "application/json",
-	} {
-		r.Header.Set(name, value)
-	}
-	want := "ACS3-HMAC-SHA256 Credential=YourAccessKeyId," +
-		"SignedHeaders=host;x-acs-action;x-acs-content-sha256;x-acs-date;x-acs-signature-nonce;x-acs-version," +
-		"Signature=06563a9e1b43f5dfe96b81484da74bceab24a1d853912eee15083a6f0f3283c0"
-	if got := authorization(r, &accessKey{id: "YourAccessKeyId", secret: "YourAccessKeySecret"}); got != want {
-		t.Errorf("got %s, want %s", got, want)
 	}
 }
 

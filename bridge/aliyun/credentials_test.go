@@ -48,7 +48,7 @@ func TestKeysAreHidden(t *testing.T) {
 		t.Fatal(err)
 	}
 	r.current.keys = keys
-	for _, v := range []any{keys, &keys, holder{keys, keys, static{keys}}, &holder{keys, keys, file}, file, r, keys.sdk(), testRoute(t)} {
+	for _, v := range []any{keys, &keys, holder{keys, keys, static{keys}}, &holder{keys, keys, file}, file, r, testRoute(t)} {
 		for _, verb := range []string{"%v", "%+v", "%#v", "%s", "%q", "%x", "%d"} {
 			checkNoSecret(t, fmt.Sprintf(verb, v))
 		}

@@ -10,9 +10,6 @@ import (
 	"net/http/httptrace"
 	"sync/atomic"
 	"time"
-
-	openapi "github.com/alibabacloud-go/darabonba-openapi/v2/client"
-	dysms "github.com/alibabacloud-go/dysmsapi-20170525/v3/client"
 )
 
 // Time returns the API's time from the Date header of the first endpoint that answers. The
@@ -74,45 +71,26 @@ func (r *route) head(ctx context.Context, conf *tls.Config) (time.Time, error) {
 		return time.Time{}, err
 	}
 	defer resp.Body.Close()
-	return dateOf(resp)
+	return dateOf(resp.Header)
 }
 
 // dateOf returns the time in the Date header. It adds half a second, because the header is
 // truncated to whole seconds.
-func dateOf(resp *http.Response) (time.Time, error) {
-	date, err := http.ParseTime(resp.Header.Get("Date"))
+func dateOf(header http.Header) (time.Time, error) {
+	date, err := http.ParseTime(header.Get("Date"))
 	if err != nil {
 		return time.Time{}, errors.New("the answer has no valid Date header")
 	}
 	return date.Add(time.Second / 2), nil
 }
 
-// noteDate passes the response's Date header to Config.Dated. x and resp may be nil.
-func (x *writeGuard) noteDate(resp *http.Response) {
-	if x == nil || x.dated == nil || resp == nil {
+// noteDate passes a response's Date header to Config.Dated.
+func (c *Client) noteDate(header http.Header) {
+	if c.dated == nil {
 		return
 	}
-	if date, err := dateOf(resp); err == nil {
-		x.dated(date)
-	}
-}
-
-// signWith sets the credentials for the SDK's next call. If the machine's clock is wrong, it
-// also sets a corrected timestamp.
-func (r *route) signWith(sdk *dysms.Client, keys Keys) {
-	sdk.Credential, sdk.GlobalParameters = keys.sdk(), nil
-	if r.corrected == nil {
-		return
-	}
-	now := r.corrected()
-	if now.IsZero() {
-		return
-	}
-	stamp := now.UTC().Format(time.RFC3339)
-	if r.RPCV1 {
-		sdk.GlobalParameters = &openapi.GlobalParameters{Queries: map[string]*string{"Timestamp": &stamp}}
-	} else {
-		sdk.GlobalParameters = &openapi.GlobalParameters{Headers: map[string]*string{"x-acs-date": &stamp}}
+	if date, err := dateOf(header); err == nil {
+		c.dated(date)
 	}
 }
 

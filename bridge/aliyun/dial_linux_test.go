@@ -10,7 +10,7 @@ import (
 	"smppbridge/store"
 )
 
-// A call whose dial times out was certainly not sent. The test takes one second, the SDK's
+// A call whose dial times out was certainly not sent. The test takes one second, which is the
 // shortest connect timeout.
 func TestDialHangs(t *testing.T) {
 	route := plainRoute(t, "http://"+fullListener(t))

@@ -1,13 +1,13 @@
 // Package aliyun sends messages through Alibaba Cloud's SMS API (Dysmsapi, version 2017-05-25)
-// and receives its delivery reports. No other package uses the SDK. SDK errors never leave this
-// package unchanged, because they contain phone numbers, texts and keys.
+// and receives its delivery reports. Its errors contain no phone numbers, texts or keys.
 //
 // The main files follow the path of a message:
 //
 //   - client.go makes calls (Client.Send) and replaces routes at run time (Client.SetRoutes).
-//   - route.go prepares a route for its first call (see "The SDK" below).
+//   - route.go holds a route's connections and limits its concurrent calls.
 //   - request.go builds a SendSms for one recipient, or a SendBatchSms for several.
-//   - classify.go reduces the SDK's result to a code and an HTTP status.
+//   - call.go signs a request with package acs, and sends it with package httpcall.
+//   - classify.go reduces the response to a code and an HTTP status.
 //   - table.go maps each code to an outcome: accepted, rejected, retry or uncertain. Add new
 //     codes there. Operators can add them to the policy's outcomes (override.go). lookup.go
 //     reads the table, and outcome.go builds the Answer.
@@ -32,7 +32,7 @@
 // therefore retried only in these cases:
 //
 //   - The error proves that no request was written, for example a dial or certificate error.
-//   - The call never had a connection (gate.go).
+//   - The call never had a connection.
 //   - The API itself rejected the call with a code.
 //
 // Timeouts, lost connections, 5xx responses and unreadable answers make a call uncertain.
@@ -43,24 +43,7 @@
 //
 // # The SDK
 //
-// The package works around these properties of the SDK:
-//
-//   - Sharing an SDK client is a data race, so each worker has a shallow copy.
-//   - Each combination of options has its own connection pool, so a route never varies them.
-//   - Connect timeouts are in whole seconds, but read timeouts are in milliseconds.
-//   - Automatic retries could send duplicates, so they are disabled.
-//   - An invalid proxy URL leaves a mutex locked forever, so proxies are validated first.
-//   - Concurrent first calls would each create a pool, so pools are created in advance.
-//   - The SDK's credential providers are unsuitable. See fetcher in credentials_temporary.go.
-//   - DEBUG=tea and DEBUG=credential make the SDK print phone numbers and keys, so New refuses
-//     them.
-//
-// After the Client checks a call's deadline, the SDK still has to sign, dial and complete the
-// TLS handshake. The process could freeze during these steps while another node sends the
-// message. gate.go therefore hooks into the SDK and checks the deadline again just before the
-// request is written.
-//
-// SDK calls cannot be cancelled. If the context ends, the Client still waits for the call, for
-// at most the route's Timeout. The SDK does not limit the size of answers, so the endpoint must
-// be trusted.
+// The package uses the official SDK only to decode the answers to queries. The SDK's client needs
+// more CPU time, cannot be cancelled, and puts private data into its errors.
+// TestRequestsEqualTheSDKs checks that this package and the SDK send the same requests.
 package aliyun

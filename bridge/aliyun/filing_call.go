@@ -7,10 +7,7 @@ import (
 	"maps"
 	"net/http"
 	"slices"
-
-	openapi "github.com/alibabacloud-go/darabonba-openapi/v2/client"
-	openapiutil "github.com/alibabacloud-go/openapi-util/service"
-	"github.com/alibabacloud-go/tea/tea"
+	"strings"
 
 	"smppbridge/bridge/provider"
 )
@@ -39,7 +36,7 @@ func filingError(action string, f failure, message string) *FilingError {
 	e := &FilingError{Code: f.code, Message: message, cause: &callError{action, f.code, f.status, f.detail}}
 	e.cause = denied(e.cause)
 	e.Uncertain = f.status >= 500 || slices.Contains([]string{codeTimeout, codeConnectionLost, codeRedirected,
-		codeBadAnswer, codePanic, codeOther, "isp.SYSTEM_ERROR", "isv.SYSTEM_ERROR", "InternalError", "UnknownError",
+		codeBadAnswer, codeOther, "isp.SYSTEM_ERROR", "isv.SYSTEM_ERROR", "InternalError", "UnknownError",
 		"ServiceUnavailable", "SignatureNonceUsed"}, f.code)
 	return e
 }
@@ -59,44 +56,19 @@ func (c *Client) callJSON(ctx context.Context, routeName, action string, params 
 		return filingError(action, failure{code: codeNoCredentials, detail: err.Error()}, "")
 	}
 	maps.DeleteFunc(params, func(_, value string) bool { return value == "" })
-	body, f := r.postAction(keys, action, params)
-	if f.code != "" {
-		if refreshes(f.code) {
-			r.refreshKeys()
-		}
-		return filingError(action, f, "")
+	if strings.HasPrefix(action, "Create") || strings.HasPrefix(action, "Update") {
+		ctx = context.WithoutCancel(ctx) // an interrupted change would have an unknown outcome
 	}
-	var head struct{ Code, Message string }
-	if json.Unmarshal(body, &head) == nil && head.Code != "" && head.Code != codeOK {
-		return filingError(action, failure{code: foreignCode(head.Code)}, head.Message)
-	}
-	if head.Code != codeOK || json.Unmarshal(body, out) != nil {
+	got := r.call(ctx, keys, request{action: action, query: params})
+	switch {
+	case got.Status != http.StatusOK: // a gateway's message may quote the credentials
+		return filingError(action, got.failure, "")
+	case got.code != codeOK:
+		return filingError(action, got.failure, got.text("Message"))
+	case json.Unmarshal(got.Body, out) != nil:
 		return filingError(action, failure{code: codeBadAnswer}, "")
 	}
 	return nil
-}
-
-// postAction sends an action for which the SDK has no method. It returns either the body of an
-// HTTP 200 response or a failure.
-func (r *route) postAction(keys Keys, action string, params map[string]string) (body []byte, f failure) {
-	defer func() {
-		if recover() != nil { // see route.call
-			f = failure{code: codePanic}
-		}
-	}()
-	sdk := r.copySDK()
-	r.signWith(sdk, keys)
-	api := new(openapi.Params).SetAction(action).SetVersion("2017-05-25").SetProtocol("HTTPS").SetPathname("/").
-		SetMethod(http.MethodPost).SetAuthType("AK").SetStyle("RPC").SetReqBodyType("formData").SetBodyType("string")
-	response, err := sdk.CallApi(api, &openapi.OpenApiRequest{Query: openapiutil.Query(params)}, r.options)
-	if err != nil {
-		return nil, r.classify(err, "")
-	}
-	if tea.ToString(response["statusCode"]) != "200" {
-		return nil, failure{code: codeBadAnswer}
-	}
-	text, _ := response["body"].(string) // the caller rejects an empty body
-	return []byte(text), failure{}
 }
 
 // A scalar is a JSON string or number. The API uses both types for states and IDs.

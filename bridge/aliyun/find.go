@@ -3,7 +3,6 @@ package aliyun
 import (
 	"context"
 	"errors"
-	"net/http"
 	"strconv"
 	"strings"
 	"time"
@@ -11,6 +10,7 @@ import (
 	dysms "github.com/alibabacloud-go/dysmsapi-20170525/v3/client"
 	"github.com/alibabacloud-go/tea/tea"
 
+	"smppbridge/bridge/aliyun/acs"
 	"smppbridge/bridge/provider"
 	"smppbridge/store"
 )
@@ -97,11 +97,11 @@ func (w wanted) matches(row *sendDetail) bool {
 // findOn searches one day, page by page, for the first row that matches.
 func (r *route) findOn(ctx context.Context, day sendDay, phone string, matches func(*sendDetail) bool) (*sendDetail, error) {
 	seen := 0
-	for number := int64(1); number <= maxFindPages; number++ {
+	for number := 1; number <= maxFindPages; number++ {
 		if err := ctx.Err(); err != nil {
 			return nil, err
 		}
-		page, err := r.queryDetails(phone, day.date, number)
+		page, err := r.queryDetails(ctx, phone, day.date, number)
 		if number == 1 && day.notBegun(err) {
 			return nil, nil
 		}
@@ -131,52 +131,18 @@ type detailPage struct {
 	total int
 }
 
-// queryDetails fetches one page.
-func (r *route) queryDetails(phone, day string, number int64) (page detailPage, err error) {
-	defer func() {
-		if recover() != nil { // see route.call
-			page, err = detailPage{}, &callError{action: queryAction, code: codePanic}
-		}
-	}()
-	keys, err := r.keys()
-	if err != nil {
-		return detailPage{}, &callError{action: queryAction, code: codeNoCredentials, detail: err.Error()}
+// queryDetails fetches one page. An answer without TotalCount is an error, not an empty list.
+func (r *route) queryDetails(ctx context.Context, phone, day string, number int) (detailPage, error) {
+	params := acs.Params{
+		"PhoneNumber": phone, "SendDate": day, "PageSize": strconv.Itoa(findPageSize), "CurrentPage": strconv.Itoa(number),
 	}
-	// Use a separate SDK client, so that searches and sends do not block each other.
-	sdk := r.copySDK()
-	r.signWith(sdk, keys)
-	response, err := sdk.QuerySendDetailsWithOptions(&dysms.QuerySendDetailsRequest{
-		PhoneNumber: tea.String(phone),
-		SendDate:    tea.String(day),
-		PageSize:    tea.Int64(findPageSize),
-		CurrentPage: tea.Int64(number),
-	}, r.options)
-	if err != nil {
-		f := r.classify(err, "")
-		if refreshes(f.code) {
-			r.refreshKeys()
-		}
-		return detailPage{}, &callError{queryAction, builtin.lookup(f.code, f.status).code, f.status, f.detail}
-	}
-	return readPage(response)
-}
-
-// readPage validates an answer. An answer without TotalCount is an error, not an empty list.
-func readPage(response *dysms.QuerySendDetailsResponse) (detailPage, error) {
-	bad := &callError{action: queryAction, code: codeBadAnswer}
-	if response == nil || response.Body == nil || tea.Int32Value(response.StatusCode) != http.StatusOK {
-		return detailPage{}, bad
-	}
-	body := response.Body
-	switch code := foreignCode(tea.StringValue(body.Code)); {
-	case code == "":
-		return detailPage{}, bad
-	case code != codeOK:
-		return detailPage{}, &callError{action: queryAction, code: builtin.lookup(code, 0).code}
+	var body dysms.QuerySendDetailsResponseBody
+	if err := r.query(ctx, queryAction, params, &body); err != nil {
+		return detailPage{}, err
 	}
 	total, err := strconv.Atoi(tea.StringValue(body.TotalCount))
 	if err != nil || total < 0 {
-		return detailPage{}, bad
+		return detailPage{}, &callError{action: queryAction, code: codeBadAnswer}
 	}
 	if body.SmsSendDetailDTOs == nil {
 		return detailPage{total: total}, nil

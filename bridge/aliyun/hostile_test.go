@@ -17,7 +17,7 @@ import (
 	"smppbridge/store"
 )
 
-// The server echoes the request in every field that the SDK reads. Request data must not reach
+// The server echoes the request in every field that the Client reads. Request data must not reach
 // the Answer, the metrics or the log. An unreadable response must make the call uncertain.
 func TestHostileAnswers(t *testing.T) {
 	echo := func(format string, status int, contentType string) http.HandlerFunc {
@@ -85,7 +85,6 @@ func TestHostileAnswers(t *testing.T) {
 					t.Fatal(err)
 				}
 				a := send(t, c, testCall())
-				// With RPC v1 the SDK cannot read XML, but the expected outcome is the same.
 				if a.Kind != tt.kind {
 					t.Errorf("got %+v, want kind %d", a, tt.kind)
 				}

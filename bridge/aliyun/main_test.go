@@ -51,7 +51,7 @@ func run(m *testing.M) int {
 		log.Fatal(err)
 	}
 	defer os.RemoveAll(dir)
-	// The SDK has no option for root certificates, so replace the system roots before their
+	// A Route has no option for root certificates, so replace the system roots before their
 	// first use.
 	roots := filepath.Join(dir, "roots.pem")
 	if err := makeCertificate(roots); err != nil {
@@ -199,7 +199,7 @@ func checkAnswer(t *testing.T, a provider.Answer) {
 	}
 	checkNoSecret(t, fmt.Sprintf("%v %+v %#v", a, a, a.Cause))
 	if errors.Unwrap(a.Cause) != nil {
-		t.Errorf("cause wraps %T; SDK errors must not leave the package", errors.Unwrap(a.Cause))
+		t.Errorf("cause wraps %T; transport errors must not leave the package", errors.Unwrap(a.Cause))
 	}
 }
 

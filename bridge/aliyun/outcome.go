@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"smppbridge/bridge/provider"
+	"smppbridge/bridge/provider/httpcall"
 	"smppbridge/store"
 )
 
@@ -28,19 +29,19 @@ const (
 	codeOK    = "OK"
 	codeOther = "other" // any code the table does not have
 
-	codeUnreachable   = "unreachable"    // no connection to the endpoint or proxy
-	codeTLS           = "tls"            // the TLS handshake failed
-	codeNoRoute       = "no_route"       // the route is not configured
-	codeNoCredentials = "no_credentials" // no AccessKey
-	codeTooLate       = "too_late"       // Call.Before had passed
-	codeCanceled      = "canceled"       // the context ended before the call
-	codeUnsupported   = "unsupported"    // the caller passed an invalid call
+	codeUnreachable   = httpcall.Unreachable // no connection to the endpoint or proxy
+	codeTLS           = httpcall.TLS         // the TLS handshake failed
+	codeNoRoute       = "no_route"           // the route is not configured
+	codeNoCredentials = "no_credentials"     // no AccessKey
+	codeTooLate       = httpcall.TooLate     // Call.Before had passed
+	codeCanceled      = "canceled"           // the context ended before the call
+	codeUnsupported   = httpcall.Unsupported // the caller passed an invalid call
 
-	codeTimeout        = "timeout"
-	codeConnectionLost = "connection_lost"
-	codeRedirected     = "redirected"
-	codeBadAnswer      = "bad_answer"   // neither the API's JSON nor a gateway error
-	codeServerError    = "server_error" // HTTP 5xx with a code that the table does not have
+	codeTimeout        = httpcall.Timeout
+	codeConnectionLost = httpcall.ConnectionLost
+	codeRedirected     = httpcall.Redirected
+	codeBadAnswer      = httpcall.BadAnswer // neither the API's JSON nor a gateway error
+	codeServerError    = "server_error"     // HTTP 5xx with a code that the table does not have
 	codePanic          = "sdk_panic"
 
 	codePhoneLimit   = "isv.BUSINESS_LIMIT_CONTROL" // a phone number's daily limit, or an unrecognised limit
@@ -154,8 +155,8 @@ func untilWindow(code string, now time.Time) time.Duration {
 // refreshes reports whether code means that temporary credentials must be renewed.
 func refreshes(code string) bool { return code == codeTokenExpired || code == codeTokenMissing }
 
-// A callError is the Cause of an Answer. It holds only codes and fixed texts. It wraps no SDK
-// error, because those may contain phone numbers, texts and keys.
+// A callError is the Cause of an Answer. It holds only codes and fixed texts. It wraps no other
+// error, because errors may contain phone numbers, texts and keys.
 type callError struct {
 	action string
 	code   string

@@ -128,7 +128,7 @@ var gatewayCases = []struct {
 	{500, outcomeCase{"SignatureNonceUsed", uncertain, "021", 0x08, ""}, false},
 }
 
-// TestOutcomes passes every code from a server through the SDK and the table.
+// TestOutcomes passes every code from a server through the Client and the table.
 func TestOutcomes(t *testing.T) {
 	covered := map[string]bool{}
 	try := func(status int, body string, want outcomeCase, account bool) {

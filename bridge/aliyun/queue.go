@@ -13,6 +13,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"smppbridge/bridge/provider"
+	"smppbridge/bridge/provider/httpcall"
 )
 
 // Defaults of Queue.
@@ -95,11 +96,11 @@ func (q *Queues) newReaders(cfg Queue) (list []*queueReader, err error) {
 	}
 	service := &url.URL{Scheme: cfg.scheme(), Host: cfg.Endpoint, Path: "/"}
 	tokens := &url.URL{Scheme: cfg.scheme(), Host: cfg.TokenEndpoint, Path: "/"}
-	proxy, err := proxyFor(service)
+	proxy, err := httpcall.ProxyFor(service)
 	if err != nil {
 		return nil, err
 	}
-	tokenProxy, err := proxyFor(tokens)
+	tokenProxy, err := httpcall.ProxyFor(tokens)
 	if err != nil {
 		return nil, err
 	}

@@ -8,6 +8,8 @@ import (
 	"net/url"
 	"sync"
 	"time"
+
+	"smppbridge/bridge/aliyun/acs"
 )
 
 // This API issues temporary credentials for a queue. The customer's own AccessKey does not
@@ -91,13 +93,10 @@ func (t *queueToken) fetch(ctx context.Context) (session, error) {
 	}
 	ctx, cancel := context.WithTimeout(ctx, tokenWithin)
 	defer cancel()
-	target := *t.url
-	target.RawQuery = url.Values{"MessageType": {t.kind}, "QueueName": {t.queue}}.Encode()
-	request, err := http.NewRequestWithContext(ctx, http.MethodPost, target.String(), http.NoBody)
-	if err != nil {
-		return session{}, fmt.Errorf("%s: the request cannot be made", tokenAction)
-	}
-	signACS3(request, own, apiAction{tokenAction, tokenVersion}, t.now())
+	request := acs.Call{
+		Endpoint: t.url, Action: tokenAction, Version: tokenVersion,
+		Query: acs.Params{"MessageType": t.kind, "QueueName": t.queue}, Time: t.now(), Nonce: acs.NewNonce(),
+	}.SignV3(own.signingKey()).WithContext(ctx)
 	body, err := exchange(t.client, request)
 	if err != nil {
 		return session{}, fmt.Errorf("%s: %w", tokenAction, err)

@@ -3,13 +3,10 @@ package aliyun
 import (
 	"encoding/json"
 	"errors"
-	"net/http"
 	"strings"
 	"time"
 
-	dysms "github.com/alibabacloud-go/dysmsapi-20170525/v3/client"
-	"github.com/alibabacloud-go/tea/tea"
-
+	"smppbridge/bridge/aliyun/acs"
 	"smppbridge/bridge/provider"
 )
 
@@ -30,12 +27,11 @@ var (
 	errParams  = errors.New("the parameters are not a JSON object")
 )
 
-// A request is a Call in the SDK's format. It holds either a SendSms or a SendBatchSms.
+// A request is an unsigned call of Dysmsapi.
 type request struct {
-	outID  string
-	before time.Time // deadline, from Call.Before
-	one    *dysms.SendSmsRequest
-	batch  *dysms.SendBatchSmsRequest
+	action      string
+	query, form acs.Params // the parameters in the URL and in the body
+	writeBy     time.Time  // deadline for writing the request; zero means none
 }
 
 // newRequest validates call and converts it to a request.
@@ -46,23 +42,20 @@ func newRequest(call provider.Call) (request, error) {
 	case n > maxBatch:
 		return request{}, errTooMany
 	case n > 1:
-		batch, err := newBatch(call)
-		return request{outID: call.OutID, before: call.Before, batch: batch}, err
+		form, err := newBatch(call)
+		return request{action: batchAction, query: acs.Params{"OutId": call.OutID, "TemplateCode": call.Template}, form: form}, err
 	}
 	to := call.Recipients[0]
-	return request{outID: call.OutID, before: call.Before, one: &dysms.SendSmsRequest{
-		OutId:         tea.String(call.OutID),
-		PhoneNumbers:  tea.String(to.Phone),
-		SignName:      tea.String(to.SignName),
-		TemplateCode:  tea.String(call.Template),
-		TemplateParam: tea.String(to.Params),
+	return request{action: sendAction, query: acs.Params{
+		"OutId": call.OutID, "PhoneNumbers": to.Phone, "SignName": to.SignName,
+		"TemplateCode": call.Template, "TemplateParam": to.Params,
 	}}, nil
 }
 
 // newBatch encodes the recipients as JSON arrays with one entry per recipient. Each recipient's
 // parameters must be exactly one object. A value such as "{}, {}" would add an entry, and the
 // following recipients would get the wrong messages.
-func newBatch(call provider.Call) (*dysms.SendBatchSmsRequest, error) {
+func newBatch(call provider.Call) (acs.Params, error) {
 	n := len(call.Recipients)
 	phones, signs := make([]string, n), make([]string, n)
 	params := make([]json.RawMessage, n)
@@ -82,14 +75,9 @@ func newBatch(call provider.Call) (*dysms.SendBatchSmsRequest, error) {
 		}
 		seen[bare] = true
 	}
-	batch := &dysms.SendBatchSmsRequest{
-		OutId:           tea.String(call.OutID),
-		PhoneNumberJson: tea.String(array(phones)),
-		SignNameJson:    tea.String(array(signs)),
-		TemplateCode:    tea.String(call.Template),
-	}
+	batch := acs.Params{"PhoneNumberJson": array(phones), "SignNameJson": array(signs)}
 	if some { // a template without variables has no parameters
-		batch.TemplateParamJson = tea.String(array(params))
+		batch["TemplateParamJson"] = array(params)
 	}
 	return batch, nil
 }
@@ -101,61 +89,4 @@ func array[T any](list []T) string {
 	enc.SetEscapeHTML(false)
 	_ = enc.Encode(list) // strings and valid JSON always encode
 	return strings.TrimSuffix(b.String(), "\n")
-}
-
-// A reply holds the response fields that SendSms and SendBatchSms share.
-type reply struct {
-	status                          *int32
-	code, bizID, message, requestID *string
-}
-
-// call sends q and returns only data that is safe to log. No other goroutine may use sdk during
-// the call.
-func (r *route) call(sdk *dysms.Client, keys Keys, q request) (f failure, bizID string) {
-	// The SDK may panic while it decodes a response. Recover, and treat the call as uncertain.
-	defer func() {
-		if recover() != nil {
-			f, bizID = failure{code: codePanic}, ""
-		}
-	}()
-	r.signWith(sdk, keys)
-	got, err := r.exchange(sdk, q)
-	switch {
-	case err != nil:
-		return r.classify(err, q.outID), ""
-	case tea.StringValue(got.code) == "" || tea.Int32Value(got.status) != http.StatusOK:
-		return failure{code: codeBadAnswer, status: int(tea.Int32Value(got.status))}, ""
-	}
-	f = failure{code: foreignCode(tea.StringValue(got.code)), requestID: cleanRequestID(tea.StringValue(got.requestID))}
-	switch f.code {
-	case codeOK:
-		bizID = cleanID(tea.StringValue(got.bizID))
-	case codePhoneLimit:
-		f.code = phoneLimitCode(tea.StringValue(got.message))
-	}
-	return f, bizID
-}
-
-// exchange sends q. If the response has no body, the reply holds only the status.
-func (r *route) exchange(sdk *dysms.Client, q request) (reply, error) {
-	if q.batch == nil {
-		response, err := sdk.SendSmsWithOptions(q.one, r.options)
-		switch {
-		case err != nil || response == nil:
-			return reply{}, err
-		case response.Body == nil:
-			return reply{status: response.StatusCode}, nil
-		}
-		b := response.Body
-		return reply{response.StatusCode, b.Code, b.BizId, b.Message, b.RequestId}, nil
-	}
-	response, err := sdk.SendBatchSmsWithOptions(q.batch, r.options)
-	switch {
-	case err != nil || response == nil:
-		return reply{}, err
-	case response.Body == nil:
-		return reply{status: response.StatusCode}, nil
-	}
-	b := response.Body
-	return reply{response.StatusCode, b.Code, b.BizId, b.Message, b.RequestId}, nil
 }

@@ -4,16 +4,10 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"net/http"
 	"net/url"
-	"os"
-	"strings"
 	"time"
 
-	openapi "github.com/alibabacloud-go/darabonba-openapi/v2/client"
-	dysms "github.com/alibabacloud-go/dysmsapi-20170525/v3/client"
-	util "github.com/alibabacloud-go/tea-utils/v2/service"
-	"github.com/alibabacloud-go/tea/tea"
+	"smppbridge/bridge/provider/httpcall"
 )
 
 // Defaults of Route.
@@ -23,8 +17,7 @@ const (
 	DefaultConnectTimeout = 2 * time.Second
 )
 
-// MaxWorkers is the upper limit for Route.Workers. It is also the idle connection limit of
-// every pool, because the SDK cannot resize a pool later.
+// MaxWorkers is the upper limit for Route.Workers.
 const MaxWorkers = 4096
 
 // A Route is an API endpoint together with the credentials of an account.
@@ -42,48 +35,43 @@ type Route struct {
 	ConnectTimeout time.Duration
 }
 
-// A route is a validated Route with its SDK clients.
+// A route is a validated Route with its connections.
 type route struct {
 	Route
-	base    *dysms.Client // template for copySDK; makes no calls
-	idle    chan *dysms.Client
-	options *util.RuntimeOptions // shared by all calls, so that they use one connection pool
+	url  *url.URL
+	http *httpcall.Client
+	busy chan struct{} // holds one element for each Send in progress
 
 	corrected func() time.Time // Config.Corrected
 }
 
-// newRoute validates cfg and creates the SDK clients and the connection pool.
-func newRoute(cfg Route) (*route, error) {
+// newRoute validates cfg. It opens no connection.
+func newRoute(cfg Route, now func() time.Time) (*route, error) {
 	if err := cfg.complete(); err != nil {
 		return nil, err
 	}
 	target := &url.URL{Scheme: cfg.scheme(), Host: cfg.Endpoint, Path: "/"}
-	proxy, err := proxyFor(target)
+	proxy, err := httpcall.ProxyFor(target)
 	if err != nil {
 		return nil, err
 	}
-	sdkConfig := &openapi.Config{
-		Endpoint: tea.String(cfg.Endpoint),
-		Protocol: tea.String(cfg.scheme()),
-		// Each call sets its own credentials; see signWith.
-		Credential: noCredential(),
+	client := httpcall.New(httpcall.Config{
+		Proxy: proxy, Now: now, Timeout: cfg.Timeout,
+		ConnectTimeout: (cfg.ConnectTimeout + time.Second - 1).Truncate(time.Second),
+	})
+	return &route{Route: cfg, url: target, http: client, busy: make(chan struct{}, cfg.Workers)}, nil
+}
+
+// reuseConnections passes the connections of each old route to the new route with the same name.
+// It closes them if the route was removed, or if its endpoint or timeouts have changed.
+func reuseConnections(previous, next map[string]*route) {
+	for name, old := range previous {
+		if r := next[name]; r != nil && *r.url == *old.url && r.Timeout == old.Timeout && r.ConnectTimeout == old.ConnectTimeout {
+			r.http = old.http
+		} else {
+			old.http.CloseIdleConnections()
+		}
 	}
-	if cfg.RPCV1 {
-		sdkConfig.SignatureAlgorithm = tea.String("v2")
-	}
-	base, err := dysms.NewClient(sdkConfig)
-	if err != nil {
-		return nil, errors.New("the SDK refuses the configuration")
-	}
-	r := &route{Route: cfg, base: base, options: runtimeOptions(cfg, proxy)}
-	r.idle = make(chan *dysms.Client, cfg.Workers)
-	for range cfg.Workers {
-		r.idle <- r.copySDK()
-	}
-	if err := warmPool(cfg, r.options); err != nil {
-		return nil, err
-	}
-	return r, nil
 }
 
 // complete fills in defaults and validates cfg.
@@ -120,22 +108,15 @@ func (cfg *Route) scheme() string {
 	return "https"
 }
 
-// copySDK returns an SDK client for one worker. Workers cannot share a client, because calls
-// modify its fields. The copies share connections.
-func (r *route) copySDK() *dysms.Client {
-	sdk := *r.base
-	return &sdk
-}
-
-// take returns an idle SDK client, or nil and an error code. If all workers are busy, it waits
+// acquire reserves a worker, or returns an error code. If all workers are busy, it waits
 // until the deadline passes or ctx ends.
-func (r *route) take(ctx context.Context, before time.Time, now func() time.Time) (*dysms.Client, string) {
+func (r *route) acquire(ctx context.Context, before time.Time, now func() time.Time) (code string) {
 	if ctx.Err() != nil {
-		return nil, codeCanceled
+		return codeCanceled
 	}
 	select {
-	case sdk := <-r.idle:
-		return sdk, ""
+	case r.busy <- struct{}{}:
+		return ""
 	default:
 	}
 	var late <-chan time.Time
@@ -145,17 +126,17 @@ func (r *route) take(ctx context.Context, before time.Time, now func() time.Time
 		late = timer.C
 	}
 	select {
-	case sdk := <-r.idle:
-		return sdk, ""
+	case r.busy <- struct{}{}:
+		return ""
 	case <-late:
-		return nil, codeTooLate
+		return codeTooLate
 	case <-ctx.Done():
-		return nil, codeCanceled
+		return codeCanceled
 	}
 }
 
-// give releases an SDK client that r.take returned.
-func (r *route) give(sdk *dysms.Client) { r.idle <- sdk }
+// release frees the worker that acquire reserved.
+func (r *route) release() { <-r.busy }
 
 // keys returns the AccessKey for the next call. Its errors are safe to log.
 func (r *route) keys() (Keys, error) {
@@ -171,90 +152,4 @@ func (r *route) refreshKeys() {
 	if source, ok := r.Credentials.(interface{ Refresh() }); ok {
 		source.Refresh()
 	}
-}
-
-// runtimeOptions returns the SDK's options for cfg.
-func runtimeOptions(cfg Route, proxy *url.URL) *util.RuntimeOptions {
-	o := &util.RuntimeOptions{
-		Autoretry:   tea.Bool(false), // a retry after a lost answer could send a duplicate
-		ReadTimeout: tea.Int(int(cfg.Timeout.Milliseconds())),
-		// The SDK expects ConnectTimeout in seconds.
-		ConnectTimeout: tea.Int(int((cfg.ConnectTimeout + time.Second - 1) / time.Second)),
-		MaxIdleConns:   tea.Int(MaxWorkers),
-	}
-	// Set the proxy explicitly, so that Go's usual rules apply. The SDK would require NO_PROXY
-	// to match host and port exactly.
-	switch {
-	case proxy == nil:
-		o.NoProxy = tea.String(cfg.Endpoint)
-	case cfg.Plain:
-		o.HttpProxy = tea.String(proxy.String())
-	default:
-		o.HttpsProxy = tea.String(proxy.String())
-	}
-	return o
-}
-
-// proxyFor returns the environment's proxy for target, or nil. It fails on an invalid proxy
-// URL, which would deadlock the SDK. Ignoring the URL is not safe either, because calls would
-// bypass the operator's proxy.
-func proxyFor(target *url.URL) (*url.URL, error) {
-	for _, name := range []string{"HTTP_PROXY", "http_proxy", "HTTPS_PROXY", "https_proxy"} {
-		value := os.Getenv(name)
-		if value == "" {
-			continue
-		}
-		if !strings.Contains(value, "://") {
-			value = "http://" + value
-		}
-		u, err := url.Parse(value)
-		if err != nil || u.Hostname() == "" || (u.Scheme != "http" && u.Scheme != "https" && u.Scheme != "socks5") {
-			// Do not quote the value, because it may contain a password.
-			return nil, fmt.Errorf("environment %s is not a proxy URL (http, https or socks5)", name)
-		}
-	}
-	proxy, err := http.ProxyFromEnvironment(&http.Request{URL: target})
-	if err != nil {
-		return nil, errors.New("the environment's proxy settings cannot be used")
-	}
-	return proxy, nil
-}
-
-// warmPool creates the SDK's connection pool for these options. The SDK creates pools on first
-// use without a lock, so concurrent first calls would each create a pool. To prevent this,
-// warmPool makes a dummy request. The request has an invalid header and fails before it
-// connects.
-func warmPool(cfg Route, o *util.RuntimeOptions) error {
-	request := tea.NewRequest()
-	request.Protocol = tea.String(cfg.scheme())
-	request.Pathname = tea.String("/")
-	request.Headers["host"] = tea.String(cfg.Endpoint)
-	request.Headers["x-unsendable"] = tea.String("\x00")
-	response, err := tea.DoRequest(request, map[string]interface{}{
-		"readTimeout":    tea.IntValue(o.ReadTimeout),
-		"connectTimeout": tea.IntValue(o.ConnectTimeout),
-		"httpProxy":      tea.StringValue(o.HttpProxy),
-		"httpsProxy":     tea.StringValue(o.HttpsProxy),
-		"noProxy":        tea.StringValue(o.NoProxy),
-		"maxIdleConns":   tea.IntValue(o.MaxIdleConns),
-	})
-	if err == nil {
-		_ = response.Body.Close()
-		return errors.New("preparing connections: an unsendable request was answered")
-	}
-	if sent := new(url.Error); !errors.As(err, &sent) {
-		return errors.New("preparing connections: the SDK refuses the settings")
-	}
-	return nil
-}
-
-// refuseDebug fails if the environment enables the SDK's debug output. That output prints phone
-// numbers, texts and signatures to standard output, and the program cannot disable it.
-func refuseDebug() error {
-	for _, part := range strings.Split(os.Getenv("DEBUG"), ",") {
-		if part == "tea" || part == "credential" {
-			return fmt.Errorf("aliyun: environment DEBUG=%s makes the SDK print phone numbers and keys; unset it", part)
-		}
-	}
-	return nil
 }

@@ -2,12 +2,13 @@ package aliyun
 
 import (
 	"context"
-	"net/http"
+	"strconv"
 	"time"
 
 	dysms "github.com/alibabacloud-go/dysmsapi-20170525/v3/client"
 	"github.com/alibabacloud-go/tea/tea"
 
+	"smppbridge/bridge/aliyun/acs"
 	"smppbridge/bridge/provider"
 )
 
@@ -19,8 +20,8 @@ const (
 // A statisticsKind holds the QuerySendStatistics parameters for one kind of template.
 type statisticsKind struct {
 	name  string
-	kind  int32
-	globe int32 // 1: mainland China, 2: abroad
+	kind  int
+	globe int // 1: mainland China, 2: abroad
 }
 
 // statisticsKinds returns all kinds of templates that the bridge uses.
@@ -41,7 +42,7 @@ func (c *Client) Totals(ctx context.Context, routeName string, day time.Time) ([
 		if err := ctx.Err(); err != nil {
 			return nil, err
 		}
-		row, err := r.total(k, day.In(beijing).Format("20060102"))
+		row, err := r.total(ctx, k, day.In(beijing).Format("20060102"))
 		if err != nil {
 			return nil, err
 		}
@@ -52,50 +53,22 @@ func (c *Client) Totals(ctx context.Context, routeName string, day time.Time) ([
 	return list, nil
 }
 
-// total queries the counts for one kind of template and one day.
-func (r *route) total(k statisticsKind, day string) (total provider.DayTotal, err error) {
-	defer func() {
-		if recover() != nil { // see route.call
-			err = &callError{action: statisticsAction, code: codePanic}
-		}
-	}()
-	keys, err := r.keys()
-	if err != nil {
-		return total, &callError{action: statisticsAction, code: codeNoCredentials, detail: err.Error()}
-	}
-	sdk := r.copySDK()
-	r.signWith(sdk, keys)
-	response, err := sdk.QuerySendStatisticsWithOptions(&dysms.QuerySendStatisticsRequest{
-		StartDate: tea.String(day), EndDate: tea.String(day), IsGlobe: tea.Int32(k.globe), TemplateType: tea.Int32(k.kind),
-		PageIndex: tea.Int32(1), PageSize: tea.Int32(statisticsPage),
-	}, r.options)
-	if err != nil {
-		f := r.classify(err, "")
-		if refreshes(f.code) {
-			r.refreshKeys()
-		}
-		return total, &callError{statisticsAction, builtin.lookup(f.code, f.status).code, f.status, f.detail}
-	}
-	return readStatistics(response, k, day)
-}
-
-// readStatistics validates an answer and sums its rows. An answer without Data is an error, not
-// a count of zero.
-func readStatistics(response *dysms.QuerySendStatisticsResponse, k statisticsKind, day string) (provider.DayTotal, error) {
+// total queries the counts for one kind of template and one day. An answer without Data is an
+// error, not a count of zero.
+func (r *route) total(ctx context.Context, k statisticsKind, day string) (provider.DayTotal, error) {
 	total := provider.DayTotal{Kind: k.name}
-	bad := &callError{action: statisticsAction, code: codeBadAnswer}
-	if response == nil || response.Body == nil || tea.Int32Value(response.StatusCode) != http.StatusOK {
-		return total, bad
+	params := acs.Params{
+		"StartDate": day, "EndDate": day, "IsGlobe": strconv.Itoa(k.globe), "TemplateType": strconv.Itoa(k.kind),
+		"PageIndex": "1", "PageSize": strconv.Itoa(statisticsPage),
 	}
-	switch code := foreignCode(tea.StringValue(response.Body.Code)); {
-	case code == "":
-		return total, bad
-	case code != codeOK:
-		return total, &callError{action: statisticsAction, code: builtin.lookup(code, 0).code}
-	case response.Body.Data == nil:
-		return total, bad
+	var body dysms.QuerySendStatisticsResponseBody
+	if err := r.query(ctx, statisticsAction, params, &body); err != nil {
+		return total, err
 	}
-	for _, row := range response.Body.Data.TargetList {
+	if body.Data == nil {
+		return total, &callError{action: statisticsAction, code: codeBadAnswer}
+	}
+	for _, row := range body.Data.TargetList {
 		if row == nil || !sameDay(tea.StringValue(row.SendDate), day) {
 			continue
 		}

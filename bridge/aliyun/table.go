@@ -105,7 +105,7 @@ var rows = []row{
 	// An unknown version or action means that the endpoint belongs to another API.
 	{"InvalidVersion", classAccount, store.EndRejected, "036", csSysErr},
 	{"InvalidAction.NotFound", classAccount, store.EndRejected, "036", csSysErr},
-	// The request was not executed, and the SDK uses a new nonce for the retry.
+	// The request was not executed, and the retry has a new nonce.
 	{"SignatureNonceUsed", classRetry, store.EndRejected, "062", csSysErr},
 	{codeTokenMissing, classRetry, store.EndRejected, "060", csSysErr},
 	{codeTokenExpired, classRetry, store.EndRejected, "060", csSysErr},

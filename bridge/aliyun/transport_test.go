@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"smppbridge/bridge/provider/httpcall"
 	"smppbridge/store"
 )
 
@@ -102,7 +103,6 @@ func TestTransportFailures(t *testing.T) {
 			_, _ = io.Copy(io.Discard, conn)
 			_ = conn.Close()
 		})), store.OutcomeRetry, "tls"},
-		// The SDK reports the same error as for a connection that is lost after the request.
 		{"closed during the TLS handshake", secure(raw(func(conn net.Conn) { _ = conn.Close() })), store.OutcomeRetry, "unreachable"},
 
 		// The server reads one byte before closing. If it closed earlier, the request might
@@ -205,7 +205,7 @@ func serveImpatiently(t *testing.T, h http.HandlerFunc) (url string) {
 	return "http://" + l.Addr().String()
 }
 
-// A redirect means that the first request was written, even if the second request fails.
+// A redirect is not followed. The call is uncertain, because a server has received the request.
 func TestRedirects(t *testing.T) {
 	var second atomic.Int32
 	other := serve(t, func(w http.ResponseWriter, r *http.Request) {
@@ -218,14 +218,14 @@ func TestRedirects(t *testing.T) {
 		location string
 		code     string
 	}{
-		{"302 to a page", 302, other.URL + "/portal", "bad_answer"},
-		{"307 to a page", 307, other.URL + "/portal", "bad_answer"},
+		{"302 to a page", 302, other.URL + "/portal", "redirected"},
+		{"307 to a page", 307, other.URL + "/portal", "redirected"},
 		{"302 to a closed port", 302, "http://" + refused(t) + "/?OutId=sb-1-77", "redirected"},
 		{"307 to a closed port", 307, "http://" + refused(t) + "/?OutId=sb-1-77", "redirected"},
 		{"302 to another scheme", 302, "https://" + refused(t) + "/", "redirected"},
 		{"302 to itself", 302, "/", "redirected"},
 		{"302 without Location", 302, "", "bad_answer"},
-		{"302 to an invalid URL", 302, "http://%zz/", "connection_lost"},
+		{"302 to an invalid URL", 302, "http://%zz/", "redirected"},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
@@ -242,8 +242,8 @@ func TestRedirects(t *testing.T) {
 			}
 		})
 	}
-	if second.Load() == 0 {
-		t.Error("no redirect was followed, want at least one")
+	if second.Load() != 0 {
+		t.Error("a redirect was followed")
 	}
 }
 
@@ -289,47 +289,10 @@ func TestProxy(t *testing.T) {
 			}
 			// Set the proxy directly, because Go reads the proxy variables only once per
 			// process.
-			r := c.route("main")
-			r.options = runtimeOptions(r.Route, proxy)
-			if err := warmPool(r.Route, r.options); err != nil {
-				t.Fatal(err)
-			}
+			c.route("main").http = httpcall.New(httpcall.Config{Proxy: proxy, Timeout: route.Timeout})
 			if a := send(t, c, testCall()); a.Kind != tt.kind || a.Code != tt.code {
 				t.Errorf("got %+v, want kind %d, %s", a, tt.kind, tt.code)
 			}
 		})
-	}
-}
-
-// A panic in the SDK makes the call uncertain.
-func TestSDKPanics(t *testing.T) {
-	r, err := newRoute(plainRoute(t, "http://"+refused(t)))
-	if err != nil {
-		t.Fatal(err)
-	}
-	q, err := newRequest(testCall())
-	if err != nil {
-		t.Fatal(err)
-	}
-	f, bizID := r.call(nil, keysOf(testKeyID, testSecret, ""), q)
-	if a := builtin.answer(ended{sendAction, 1, f}, time.Now()); a.Kind != store.OutcomeUncertain || a.Code != "sdk_panic" || bizID != "" {
-		t.Errorf("got %+v", a)
-	}
-	r.base = nil
-	if _, err := r.queryDetails(testPhone, "20260304", 1); err == nil || !strings.Contains(err.Error(), "sdk_panic") {
-		t.Errorf("query: %v", err)
-	}
-}
-
-// A TLS alert proves that no request was sent only if it is a handshake alert.
-func TestHandshakeAlerts(t *testing.T) {
-	for alert, sure := range map[tls.AlertError]bool{40: true, 70: true, 71: true, 86: true, 112: true, 120: true, 0: false, 20: false, 42: false, 80: false, 90: false} {
-		f := classifyOperation(&net.OpError{Op: "remote error", Err: alert})
-		if got := f.code == codeTLS; got != sure {
-			t.Errorf("alert %d: %+v", alert, f)
-		}
-	}
-	if isHandshakeAlert(io.EOF) {
-		t.Error("EOF was treated as a handshake alert")
 	}
 }

@@ -7,7 +7,7 @@ import (
 	"smppbridge/store"
 )
 
-// These constants configure the CPU limit. An SDK call needs about 100 µs of CPU time. If a
+// These constants configure the CPU limit. An API call needs about 50 µs of CPU time. If a
 // few hundred calls are runnable at once, other goroutines wait tens of milliseconds for a
 // processor. This also delays the goroutines that accept messages.
 const (

@@ -132,7 +132,7 @@ func (p *probe) checkAPI(ctx context.Context) {
 		Routes:    []aliyun.Route{{Name: p.Name, Endpoint: p.Addr, Plain: p.Plain, Credentials: keys, Workers: 1, Timeout: p.Timeout}},
 	})
 	if err != nil {
-		p.add(Fail, "endpoint", err.Error(), "Check the route, and the environment variables HTTPS_PROXY and DEBUG.")
+		p.add(Fail, "endpoint", err.Error(), "Check the route, and the environment variable HTTPS_PROXY.")
 		return
 	}
 	began := time.Now()

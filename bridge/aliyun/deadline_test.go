@@ -51,9 +51,6 @@ func TestFrozenWhileDialling(t *testing.T) {
 			door := &hookListener{Listener: inner, then: func() { passed.Store(int64(tt.frozen)) }}
 			server := &http.Server{Handler: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 				served.Add(1)
-				if _, sent := r.Header[guardHeader]; sent {
-					t.Error("guardHeader reached the server")
-				}
 				respond(200, okBody)(w, r)
 			})}
 			ended := make(chan struct{})

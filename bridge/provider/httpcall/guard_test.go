@@ -1,4 +1,4 @@
-package aliyun
+package httpcall
 
 import (
 	"net/http"
@@ -15,13 +15,12 @@ func TestFrozenWithAConnection(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			var served, ahead atomic.Int64
 			server := serve(t, func(http.ResponseWriter, *http.Request) { served.Add(1) })
-			x := newWriteGuard(time.Now().Add(time.Hour), func() time.Time { return time.Now().Add(time.Duration(ahead.Load())) })
-			defer x.end()
-			var got failure
+			x := &writeGuard{by: time.Now().Add(time.Hour), now: func() time.Time { return time.Now().Add(time.Duration(ahead.Load())) }}
+			var got *Failure
 			ctx := httptrace.WithClientTrace(t.Context(), &httptrace.ClientTrace{
 				GotConn: func(httptrace.GotConnInfo) { // runs after the writeGuard's hook
 					if timedOut {
-						got = x.judge(failure{code: codeTimeout})
+						got = x.judge(&Failure{Code: Timeout})
 					} else {
 						ahead.Store(int64(2 * time.Hour))
 					}
@@ -34,12 +33,12 @@ func TestFrozenWithAConnection(t *testing.T) {
 			if resp, err := server.Client().Do(req); err == nil {
 				resp.Body.Close()
 			}
-			want := codeUnreachable
+			want := Unreachable
 			if !timedOut {
-				got, want = x.judge(failure{code: codeConnectionLost}), codeTooLate
+				got, want = x.judge(&Failure{Code: ConnectionLost}), TooLate
 			}
-			if got.code != want || served.Load() != 0 {
-				t.Errorf("code = %s, requests = %d; want %s and 0", got.code, served.Load(), want)
+			if got.Code != want || served.Load() != 0 {
+				t.Errorf("code = %s, requests = %d; want %s and 0", got.Code, served.Load(), want)
 			}
 		})
 	}

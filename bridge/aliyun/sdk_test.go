@@ -1,0 +1,140 @@
+package aliyun
+
+import (
+	"context"
+	"fmt"
+	"net/url"
+	"reflect"
+	"strings"
+	"testing"
+	"time"
+
+	openapi "github.com/alibabacloud-go/darabonba-openapi/v2/client"
+	dysms "github.com/alibabacloud-go/dysmsapi-20170525/v3/client"
+	openapiutil "github.com/alibabacloud-go/openapi-util/service"
+	util "github.com/alibabacloud-go/tea-utils/v2/service"
+
+	"smppbridge/bridge/provider"
+)
+
+// specialText contains characters that are often encoded incorrectly, and invalid UTF-8.
+const specialText = "a b+c*~%7E/é&=\"<张>😀\n\x00\xff\xfe"
+
+// A requestPair makes the same request with the Client and with the SDK. Responses are ignored.
+type requestPair struct{ client, sdk func() }
+
+// The SDK gets the timestamp and the nonce of the Client's request. The URL, the body and all
+// headers except User-Agent must then be identical. This includes the signature.
+func TestRequestsEqualTheSDKs(t *testing.T) {
+	for _, v1 := range []bool{false, true} {
+		for _, token := range []string{"", "a-token+/="} {
+			t.Run(fmt.Sprintf("RPC v1 %t, token %t", v1, token != ""), func(t *testing.T) { compareWithSDK(t, v1, token) })
+		}
+	}
+}
+
+func compareWithSDK(t *testing.T, v1 bool, token string) {
+	addr, requests := capture(t)
+	route := plainRoute(t, addr)
+	route.RPCV1, route.Credentials = v1, static{keysOf(testKeyID, testSecret, token)}
+	c := newClient(t, nil, route)
+	cfg := new(openapi.Config).SetEndpoint(addr).SetProtocol("http").
+		SetAccessKeyId(testKeyID).SetAccessKeySecret(testSecret).SetSecurityToken(token)
+	if v1 {
+		cfg.SetSignatureAlgorithm("v2")
+	}
+	sdk, err := dysms.NewClient(cfg)
+	if err != nil {
+		t.Fatal(err)
+	}
+	record := func(call func()) captured {
+		if call(); len(requests) != 1 {
+			t.Fatalf("received requests = %d, want 1", len(requests))
+		}
+		got := <-requests
+		delete(got.header, "user-agent")
+		return got
+	}
+	for _, pairs := range []func(context.Context, *Client, *dysms.Client) []requestPair{sendPairs, queryPairs, filingPairs} {
+		for _, pair := range pairs(t.Context(), c, sdk) {
+			got := record(pair.client)
+			sdk.GlobalParameters = timeAndNonce(got, v1)
+			if want := record(pair.sdk); !reflect.DeepEqual(got, want) {
+				t.Errorf("the requests differ\nClient: %+v\nSDK:    %+v", got, want)
+			}
+		}
+	}
+}
+
+func timeAndNonce(c captured, v1 bool) *openapi.GlobalParameters {
+	if v1 {
+		query, _ := url.ParseQuery(strings.TrimPrefix(c.target, "/?"))
+		return &openapi.GlobalParameters{Queries: map[string]*string{
+			"Timestamp": new(query.Get("Timestamp")), "SignatureNonce": new(query.Get("SignatureNonce")),
+		}}
+	}
+	return &openapi.GlobalParameters{Headers: map[string]*string{
+		"x-acs-date": new(c.header["x-acs-date"]), "x-acs-signature-nonce": new(c.header["x-acs-signature-nonce"]),
+	}}
+}
+
+func sendPairs(ctx context.Context, c *Client, sdk *dysms.Client) (pairs []requestPair) {
+	for _, params := range []string{"", `{"name":"张 +<&>*~"}`} {
+		to := []provider.Recipient{{Phone: testPhone, SignName: "速通", Params: params}, {Phone: "+85251234567", SignName: "A B"}}
+		send := func(n int) func() {
+			return func() {
+				c.Send(ctx, provider.Call{Route: "main", OutID: specialText, Template: "SMS_1", Recipients: to[:n]})
+			}
+		}
+		one := new(dysms.SendSmsRequest).SetOutId(specialText).SetTemplateCode("SMS_1").
+			SetPhoneNumbers(testPhone).SetSignName("速通").SetTemplateParam(params)
+		batch := new(dysms.SendBatchSmsRequest).SetOutId(specialText).SetTemplateCode("SMS_1").
+			SetPhoneNumberJson(`["` + testPhone + `","+85251234567"]`).SetSignNameJson(`["速通","A B"]`)
+		if params != "" {
+			batch.SetTemplateParamJson("[" + params + ",{}]")
+		}
+		pairs = append(pairs, requestPair{send(1), func() { sdk.SendSms(one) }}, requestPair{send(2), func() { sdk.SendBatchSms(batch) }})
+	}
+	return pairs
+}
+
+func queryPairs(ctx context.Context, c *Client, sdk *dysms.Client) []requestPair {
+	const day = "20260304"
+	r := c.route("main")
+	details := new(dysms.QuerySendDetailsRequest).SetPhoneNumber(testPhone).SetSendDate(day).SetPageSize(50).SetCurrentPage(2)
+	templates := new(dysms.QuerySmsTemplateListRequest).SetPageIndex(3).SetPageSize(50)
+	signs := new(dysms.QuerySmsSignListRequest).SetPageIndex(4).SetPageSize(50)
+	totals := new(dysms.QuerySendStatisticsRequest).SetStartDate(day).SetEndDate(day).SetIsGlobe(1).SetTemplateType(0).
+		SetPageIndex(1).SetPageSize(50)
+	return []requestPair{
+		{func() { r.queryDetails(ctx, testPhone, day, 2) }, func() { sdk.QuerySendDetails(details) }},
+		{func() { r.templatePage(ctx, 3) }, func() { sdk.QuerySmsTemplateList(templates) }},
+		{func() { r.signPage(ctx, 4) }, func() { sdk.QuerySmsSignList(signs) }},
+		{func() { c.Totals(ctx, "main", time.Date(2026, 3, 4, 0, 0, 0, 0, beijing)) }, func() { sdk.QuerySendStatistics(totals) }},
+	}
+}
+
+// filingPairs uses the SDK's generic CallApi, because the SDK has no methods for these actions.
+func filingPairs(ctx context.Context, c *Client, sdk *dysms.Client) []requestPair {
+	type params = map[string]string
+	callAPI := func(action string, query params) func() {
+		api := new(openapi.Params).SetAction(action).SetVersion("2017-05-25").SetProtocol("HTTPS").SetPathname("/").
+			SetMethod("POST").SetAuthType("AK").SetStyle("RPC").SetReqBodyType("formData").SetBodyType("json")
+		return func() {
+			sdk.CallApi(api, &openapi.OpenApiRequest{Query: openapiutil.Query(query)}, &util.RuntimeOptions{})
+		}
+	}
+	sign := params{"SignName": "速通", "SignSource": "0", "SignType": "1", "ThirdParty": "false"}
+	return []requestPair{
+		{func() { c.FileTemplate(ctx, "main", TemplateApplication{Text: specialText, Class: "otp"}) },
+			callAPI("CreateSmsTemplate", params{"TemplateContent": specialText, "TemplateType": "0"})},
+		{func() { c.FileTemplate(ctx, "main", TemplateApplication{Code: "SMS_1", Proofs: []string{"a"}}) },
+			callAPI("UpdateSmsTemplate", params{"TemplateCode": "SMS_1", "MoreData": `["a"]`})},
+		{func() { c.Template(ctx, "main", "SMS_1") }, callAPI("GetSmsTemplate", params{"TemplateCode": "SMS_1"})},
+		{func() { c.FileSign(ctx, "main", SignApplication{Name: "速通"}) }, callAPI("CreateSmsSign", sign)},
+		{func() { c.FileSign(ctx, "main", SignApplication{Name: "速通", Update: true}) }, callAPI("UpdateSmsSign", sign)},
+		{func() { c.Sign(ctx, "main", "速通") }, callAPI("GetSmsSign", params{"SignName": "速通"})},
+		{func() { c.Qualifications(ctx, "main") },
+			callAPI("QuerySmsQualificationRecord", params{"State": "PASS", "PageNo": "1", "PageSize": "20"})},
+	}
+}

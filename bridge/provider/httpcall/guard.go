@@ -1,0 +1,88 @@
+package httpcall
+
+import (
+	"net"
+	"net/http/httptrace"
+	"sync"
+	"time"
+)
+
+// A writeGuard prevents a request from being written after its deadline. A process can freeze
+// after it checks the deadline, for example while dialling. When it resumes, another node may
+// already have sent the message.
+type writeGuard struct {
+	by  time.Time // deadline for writing the request; zero means none
+	now func() time.Time
+
+	mu      sync.Mutex
+	conn    net.Conn // guarded by mu
+	begun   bool     // guarded by mu; writing began in time, so the API may get the request
+	refused bool     // guarded by mu; the guard closed the connection to prevent a late write
+	judged  bool     // guarded by mu; the call has a result, so writing must not begin
+}
+
+func (x *writeGuard) trace() *httptrace.ClientTrace {
+	return &httptrace.ClientTrace{GotConn: x.gotConn, WroteHeaderField: x.wroteHeaderField, WroteRequest: x.wroteRequest}
+}
+
+// gotConn checks the deadline again, because dialling may have been slow. It also sets a write
+// deadline, in case the process freezes later. After a freeze, the runtime runs expired timers
+// before other goroutines, so the write fails.
+func (x *writeGuard) gotConn(info httptrace.GotConnInfo) {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	x.conn = info.Conn
+	if x.admitLocked() && !x.by.IsZero() {
+		_ = x.conn.SetWriteDeadline(x.by)
+	}
+}
+
+// wroteHeaderField checks the deadline for the last time, when the first header is written.
+// This can be long after gotConn. It is still safe to abort, because the API cannot execute a
+// request with incomplete headers.
+func (x *writeGuard) wroteHeaderField(string, []string) {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	x.begun = x.begun || x.admitLocked()
+}
+
+// admitLocked reports whether the request may still be written. If not, it closes the connection. x.mu is held.
+func (x *writeGuard) admitLocked() bool {
+	if x.refused || x.judged || !x.by.IsZero() && Past(x.by, x.now()) {
+		x.refused = true
+		_ = x.conn.Close() // the only way to stop the transport from writing
+	}
+	return !x.refused
+}
+
+// wroteRequest clears the write deadline, so that the connection can be reused.
+func (x *writeGuard) wroteRequest(httptrace.WroteRequestInfo) {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	if x.conn != nil && !x.by.IsZero() {
+		_ = x.conn.SetWriteDeadline(time.Time{})
+	}
+}
+
+// judge returns the call's final result. If the request was never written, it replaces an
+// uncertain failure with a failure that is safe to retry. f is nil if a response was read.
+func (x *writeGuard) judge(f *Failure) *Failure {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	x.judged = true
+	switch {
+	case x.begun:
+		return f
+	case x.refused:
+		return &Failure{Code: TooLate, Detail: "the connection took too long"}
+	case f != nil && (f.Code == Timeout || f.Code == ConnectionLost):
+		return &Failure{Code: Unreachable, Detail: "no connection"}
+	}
+	return f
+}
+
+// Past reports whether the deadline has been reached. It checks both the monotonic clock and
+// the wall clock, because the monotonic clock stops while the machine is suspended.
+func Past(by, now time.Time) bool {
+	return !now.Before(by) || now.Round(0).After(by.Round(0))
+}
