@@ -14,6 +14,14 @@ const (
 	TON1International = "international" // a number with TON 1 begins with its country code
 )
 
+// These values of the account keys "quality", "pumping" and "dead_numbers" enable a feature.
+const (
+	QualityPrefer     = "prefer"
+	PumpingAlert      = "alert"
+	PumpingPause      = "pause"
+	DeadNumbersRefuse = "refuse"
+)
+
 func (c *policyCheck) checkAccount(key string, a *Account) {
 	c.systemID(key+".system_id", a.SystemID)
 	switch err := checkHash(a.PasswordHash); {
@@ -34,6 +42,7 @@ func (c *policyCheck) checkAccount(key string, a *Account) {
 	c.checkReferences(key, a)
 	c.checkDefaultMsgIDs(key+".default_msg_ids", a)
 	c.checkQuirks(key, a)
+	c.checkDelivery(key, a)
 	c.checkIncoming(key+".incoming", &a.Incoming)
 	c.checkOptOut(key+".opt_out", &a.OptOut)
 	if !countryShape.MatchString(a.CountryCode) {
@@ -48,6 +57,13 @@ func (c *policyCheck) checkAccount(key string, a *Account) {
 	if r := a.Receipt; r.Text != nil && r.TLVs != nil && !*r.Text && !*r.TLVs {
 		c.addf(key+".receipt", "has neither text nor tlvs; enable one, so that the ESME can match receipts to messages")
 	}
+}
+
+func (c *policyCheck) checkDelivery(key string, a *Account) {
+	c.optional(key+".quality", a.Quality, "off", QualityPrefer)
+	c.durationOrZero(key+".second_way", "off", a.SecondWay, Duration(time.Second), Duration(10*time.Minute))
+	c.optional(key+".pumping", a.Pumping, "off", PumpingAlert, PumpingPause)
+	c.optional(key+".dead_numbers", a.DeadNumbers, "off", DeadNumbersRefuse)
 }
 
 func (c *policyCheck) checkLimits(key string, a *Account) {

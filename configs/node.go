@@ -152,6 +152,7 @@ type Credential struct {
 	// Cloud's Kubernetes (ACK). "profile" and "file" read an AccessKey from a file. "instance"
 	// uses the RAM role of this ECS instance. "assume_role" assumes a role with the AccessKey
 	// of another entry. "smpp" reads the system_id and password for an SMPP route.
+	// "tencent" reads secret_id and secret_key for Tencent Cloud from a private file of two lines.
 	Source string `yaml:"source"`
 	// The path may be relative to this file, or $CREDENTIALS_DIRECTORY/name under systemd. The
 	// source "file" needs a private file: AccessKey.csv, or two lines with access_key_id and

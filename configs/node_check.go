@@ -200,7 +200,7 @@ func (n *Node) CheckPolicy(p *Policy) error {
 		case !ok:
 			c.addf(key, "%s is not among this node's credentials; there are: %s",
 				quote(r.Credentials), strings.Join(sortedKeys(n.Credentials), ", "))
-		case (cred.Source == SourceSMPP) != (r.Kind == KindSMPP):
+		case !cred.Suits(r.Kind):
 			c.addf(key, "%s has source: %s, which is not for a route of kind: %s", quote(r.Credentials), cred.Source, r.Kind)
 		}
 	}
@@ -210,7 +210,7 @@ func (n *Node) CheckPolicy(p *Policy) error {
 		case !ok:
 			c.addf(key, "%s is not among this node's credentials; there are: %s",
 				quote(q.Credentials), strings.Join(sortedKeys(n.Credentials), ", "))
-		case cred.Source == SourceSMPP:
+		case !cred.Suits(KindDysmsapi):
 			c.addf(key, "%s has source: %s, which is not for a queue", quote(q.Credentials), cred.Source)
 		}
 	}

@@ -57,6 +57,11 @@ type Account struct {
 	Route            string   `yaml:"route"`             // the account's only route; empty = the key "routes" applies
 	Routes           []string `yaml:"routes"`            // routes that the account uses; empty = all routes without only_named
 
+	Quality     string   `yaml:"quality"`      // "prefer" = move traffic gradually to the routes that deliver best; empty or "off" = use the routes' weights
+	SecondWay   Duration `yaml:"second_way"`   // if a one-time code has no delivery report after this time, send it one more time through another provider; 0 = off
+	Pumping     string   `yaml:"pumping"`      // action when the traffic to a phone number prefix is far above its usual level (SMS pumping): "alert" = raise an alert; "pause" = also pause the prefix; empty or "off" = no detection
+	DeadNumbers string   `yaml:"dead_numbers"` // "refuse" = refuse a phone number for a month after it was reported as nonexistent on three different days; empty or "off" = keep sending
+
 	DryRun bool `yaml:"dry_run"` // process messages but skip the API call: no SMS is sent, and receipts report a delivery
 
 	DefaultMsgIDs map[string]string `yaml:"default_msg_ids"` // maps sm_default_msg_id (1 to 254) to a TemplateCode; empty = none
@@ -125,6 +130,17 @@ type Template struct {
 	Vars       map[string]VarRule `yaml:"vars"`        // rules by variable name; a variable without a rule gets the defaults
 	PhoneLimit *bool              `yaml:"phone_limit"` // apply the class's phone_limits to this template; default true
 	Numbers    string             `yaml:"numbers"`     // allowed destinations: mainland, international or any; empty = the setting of the class
+
+	Tencent    Counterpart `yaml:"tencent"`     // the same template at Tencent Cloud; routes of kind tencent need it
+	AliyunIntl Counterpart `yaml:"aliyun_intl"` // the same template at Alibaba Cloud's international site; routes of kind aliyun-intl need it only for mainland numbers
+}
+
+// A Counterpart is the version of a template that another provider has approved.
+type Counterpart struct {
+	ID        string   `yaml:"id"`        // the provider's id of the template; empty = the provider does not have the template
+	Text      string   `yaml:"text"`      // approved content at the provider, which lint compares; Tencent's variables are {1}, {2} and so on; empty = the template's text
+	Vars      []string `yaml:"vars"`      // only for Tencent: names of the template's variables that fill {1}, {2} and so on; empty = their order in the template's text
+	Signature string   `yaml:"signature"` // signature to use at the provider; empty = the message's signature
 }
 
 // A VarRule limits the value of a template variable.
@@ -175,7 +191,7 @@ type PhoneLimit struct {
 // A Route is a connection to a provider.
 type Route struct {
 	Name        string   `yaml:"name"`        // unique name, used in accounts, metrics and logs
-	Kind        string   `yaml:"kind"`        // dysmsapi (default) for Alibaba Cloud's API, or smpp for an upstream message centre
+	Kind        string   `yaml:"kind"`        // dysmsapi (default) for Alibaba Cloud's API, aliyun-intl for its international site, tencent for Tencent Cloud, or smpp for an upstream message centre
 	Endpoint    string   `yaml:"endpoint"`    // host[:port] of the provider; default dysmsapi.aliyuncs.com
 	Plain       bool     `yaml:"plain"`       // use HTTP instead of HTTPS (only for simulators)
 	Credentials string   `yaml:"credentials"` // name of an entry under "credentials" in the node configuration; default "default"
@@ -184,16 +200,19 @@ type Route struct {
 	QueryQPS    int      `yaml:"query_qps"`   // maximum status queries per second for messages without a delivery report; default 20
 	Timeout     Duration `yaml:"timeout"`     // timeout of one call; default 5s
 
-	Account    string   `yaml:"account"`    // your name for the route's Alibaba Cloud account; empty = the name of the credentials
+	Account    string   `yaml:"account"`    // your name for the route's account at the provider; empty = the name of the credentials
 	Priority   int      `yaml:"priority"`   // the healthy routes with the lowest value are used; default 0
 	Weight     int      `yaml:"weight"`     // share of the calls among routes of equal priority; default 1
 	Templates  []string `yaml:"templates"`  // TemplateCodes that this route can send; empty = all
 	Signatures []string `yaml:"signatures"` // SignNames that this route can send; empty = all
+	Countries  []string `yaml:"countries"`  // country codes or longer prefixes that this route can send to, such as "+852"; empty = all
 	OnlyNamed  bool     `yaml:"only_named"` // use this route only for ESME accounts that list it in "route" or "routes"
 
 	RestAtOnce bool `yaml:"rest_at_once"` // after a single account error, open the circuits of all routes that use this Alibaba Cloud account
 
-	SMPP RouteSMPP `yaml:"smpp"` // settings for a route of kind smpp
+	SMPP       RouteSMPP       `yaml:"smpp"`        // settings for a route of kind smpp
+	Tencent    RouteTencent    `yaml:"tencent"`     // settings for a route of kind tencent
+	AliyunIntl RouteAliyunIntl `yaml:"aliyun_intl"` // settings for a route of kind aliyun-intl
 }
 
 // A Queue names the message queues with the delivery reports and incoming messages of one
@@ -207,6 +226,19 @@ type Queue struct {
 	TokenEndpoint string `yaml:"token_endpoint"` // host[:port] of the service that issues temporary credentials for the queues; default dybaseapi.aliyuncs.com
 	Plain         bool   `yaml:"plain"`          // use HTTP instead of HTTPS (only for simulators)
 	Receivers     int    `yaml:"receivers"`      // number of concurrent long polls per queue; default 8
+}
+
+// RouteTencent holds the settings that only routes of kind tencent have.
+type RouteTencent struct {
+	AppID    string `yaml:"app_id"`    // SdkAppId of the SMS application; required
+	Region   string `yaml:"region"`    // region of the API; empty = ap-guangzhou
+	SenderID string `yaml:"sender_id"` // sender ID for numbers outside the mainland; empty = Tencent's shared sender ID
+	Pull     bool   `yaml:"pull"`      // read delivery reports and replies from Tencent's queues, which Tencent must enable; false = Tencent pushes them
+}
+
+// RouteAliyunIntl holds the settings that only routes of kind aliyun-intl have.
+type RouteAliyunIntl struct {
+	SenderID string `yaml:"sender_id"` // sender ID for numbers outside the mainland: up to 11 characters, or up to 15 digits; empty = Alibaba Cloud chooses one
 }
 
 // RouteSMPP holds the settings that only routes of kind smpp have.

@@ -84,6 +84,17 @@ accounts:
     # (These messages do not count against any route's qps, or against the phone limits of other accounts.)
     dry_run: false
 
+    # "prefer" = move traffic gradually to the routes that deliver best; empty or "off" = use the routes' weights
+    quality: ""
+    # if a one-time code has no delivery report after this time, send it one more time through another provider; 0 = off
+    second_way: 0s
+    # action when the traffic to a phone number prefix is far above its usual level (SMS pumping): "alert" = raise an
+    # alert; "pause" = also pause the prefix; empty or "off" = no detection
+    pumping: ""
+    # "refuse" = refuse a phone number for a month after it was reported as nonexistent on three different days; empty
+    # or "off" = keep sending
+    dead_numbers: ""
+
     # maps sm_default_msg_id (1 to 254) to a TemplateCode; empty = none
     default_msg_ids: {1: SMS_271530001}
     # accept the TLVs 0x1400 (TemplateCode), 0x1401 (variables as JSON) and 0x1402 (SignName), and add 0x1403 (the API's
@@ -235,6 +246,21 @@ templates:
     phone_limit: true
     # allowed destinations: mainland, international or any; empty = the setting of the class
     numbers: ""
+    # the same template at Tencent Cloud; routes of kind tencent need it
+    tencent:
+      # the provider's id of the template; empty = the provider does not have the template
+      id: ""
+      # approved content at the provider, which lint compares; Tencent's variables are {1}, {2} and so on; empty = the
+      # template's text
+      text: ""
+      # only for Tencent: names of the template's variables that fill {1}, {2} and so on; empty = their order in the
+      # template's text
+      vars: []
+      # signature to use at the provider; empty = the message's signature
+      signature: ""
+    # the same template at Alibaba Cloud's international site; routes of kind aliyun-intl need it only for mainland
+    # numbers
+    aliyun_intl: {id: ""}
 
   - code: SMS_271530002
     text: 您尾号${card}的账户于${time}支出人民币${amount}元，余额${balance}元。
@@ -338,9 +364,11 @@ classes:
 routes:
   # unique name, used in accounts, metrics and logs
   - name: mainland
-    # dysmsapi (default) for Alibaba Cloud's API, or smpp for an upstream message centre
+    # dysmsapi (default) for Alibaba Cloud's API, aliyun-intl for its international site, tencent for Tencent Cloud,
+    # or smpp for an upstream message centre
     kind: dysmsapi
     # host[:port] of the provider; default dysmsapi.aliyuncs.com
+    # (The default for tencent is sms.tencentcloudapi.com, and for aliyun-intl dysmsapi.ap-southeast-1.aliyuncs.com.)
     endpoint: dysmsapi.aliyuncs.com
     # use HTTP instead of HTTPS (only for simulators)
     plain: false
@@ -355,7 +383,7 @@ routes:
     query_qps: 20
     # timeout of one call; default 5s
     timeout: 5s
-    # your name for the route's Alibaba Cloud account; empty = the name of the credentials
+    # your name for the route's account at the provider; empty = the name of the credentials
     # (An account error is, for example, an unpaid bill. If calls for different phone numbers get such errors, the
     # circuits of all routes of the account open. Rename a route when you change its account or kind. Otherwise its
     # uncertain calls cannot be queried.)
@@ -368,6 +396,8 @@ routes:
     templates: []
     # SignNames that this route can send; empty = all
     signatures: []
+    # country codes or longer prefixes that this route can send to, such as "+852"; empty = all
+    countries: []
     # use this route only for ESME accounts that list it in "route" or "routes"
     only_named: false
     # after a single account error, open the circuits of all routes that use this Alibaba Cloud account
@@ -393,6 +423,21 @@ routes:
       receipt_ids: same
       # forward the parts of a long incoming message without a prefix such as "(1/2) "
       unmarked_parts: false
+    # settings for a route of kind tencent
+    tencent:
+      # SdkAppId of the SMS application; required
+      app_id: ""
+      # region of the API; empty = ap-guangzhou
+      region: ""
+      # sender ID for numbers outside the mainland; empty = Tencent's shared sender ID
+      sender_id: ""
+      # read delivery reports and replies from Tencent's queues, which Tencent must enable; false = Tencent pushes them
+      pull: false
+    # settings for a route of kind aliyun-intl
+    aliyun_intl:
+      # sender ID for numbers outside the mainland: up to 11 characters, or up to 15 digits; empty = Alibaba Cloud
+      # chooses one
+      sender_id: ""
 
   # A second Alibaba Cloud account, used only while the first route is down.
   # - name: spare
@@ -411,6 +456,19 @@ routes:
   #   workers: 10
   #   priority: 2
   #   smpp: {tls: true}
+
+  # Tencent Cloud, for the templates that have the key "tencent". Its credentials need "source: tencent".
+  # - name: tencent
+  #   kind: tencent
+  #   credentials: tencent
+  #   priority: 1
+  #   tencent: {app_id: "1400000000"}
+
+  # Alibaba Cloud's international site. It sends the submitted text to numbers outside the mainland.
+  # - name: abroad
+  #   kind: aliyun-intl
+  #   credentials: international
+  #   countries: ["+852", "+65"]
 
   # A simulator on this machine (bin/aliyunsim), for the accounts that name it.
   # - name: simulator

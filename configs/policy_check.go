@@ -80,14 +80,21 @@ func (p *Policy) check(c *checker) {
 func (c *policyCheck) checkSignatures() {
 	for i, s := range c.Signatures {
 		key := fmt.Sprintf("signatures[%d]", i)
-		switch n := utf8.RuneCountInString(s); {
+		switch {
 		case c.signatures[s]:
 			c.addf(key, "%s is already in the list", quote(s))
-		case n == 0 || n > 30 || strings.ContainsAny(s, "【】") || strings.TrimSpace(s) != s || strings.ContainsFunc(s, unicode.IsControl):
-			c.addf(key, "%s is not a SignName; allowed: 1 to 30 characters without 【】 and outer spaces", quote(s))
+		case !isSignName(s):
+			c.addf(key, signNameRule, quote(s))
 		}
 		c.signatures[s] = true
 	}
+}
+
+const signNameRule = "%s is not a SignName; allowed: 1 to 30 characters without 【】 and outer spaces"
+
+func isSignName(s string) bool {
+	n := utf8.RuneCountInString(s)
+	return n > 0 && n <= 30 && !strings.ContainsAny(s, "【】") && strings.TrimSpace(s) == s && !strings.ContainsFunc(s, unicode.IsControl)
 }
 
 func (c *policyCheck) checkClass(key, name string) {
@@ -138,6 +145,7 @@ func (c *policyCheck) checkTemplate(key string, t *Template) {
 	}
 	c.optional(key+".numbers", t.Numbers, NumbersMainland, NumbersInternational, NumbersAny)
 	names := c.checkText(key+".text", t.Text)
+	c.checkCounterparts(key, t)
 	for _, name := range sortedKeys(t.Vars) {
 		at, rule := key+".vars."+name, t.Vars[name]
 		if _, ok := names[name]; !ok && !c.faulty[key+".text"] {

@@ -194,8 +194,9 @@ func (p *Policy) complete() {
 	for i := range p.Routes {
 		r := &p.Routes[i]
 		r.Account = cmp.Or(r.Account, r.Credentials)
-		if r.Kind == KindDysmsapi {
-			r.Endpoint = cmp.Or(r.Endpoint, "dysmsapi.aliyuncs.com")
+		r.Endpoint = cmp.Or(r.Endpoint, routeKinds[r.Kind].endpoint)
+		if r.Kind == KindTencent {
+			r.Tencent.Region = cmp.Or(r.Tencent.Region, "ap-guangzhou")
 		}
 	}
 	for i := range p.Templates {
@@ -220,7 +221,7 @@ func (a *Account) hint(key string) string {
 
 func (r *Route) hint(key string) string {
 	switch key {
-	case "access_key_id", "access_key_secret", "access_key", "secret", "system_id", "password":
+	case "access_key_id", "access_key_secret", "access_key", "secret", "secret_id", "secret_key", "system_id", "password":
 		return "keys do not belong in a policy; set credentials to the name of an entry in the node configuration"
 	}
 	return ""

@@ -18,8 +18,10 @@ func (c *policyCheck) checkRoute(key string, r *Route) {
 		c.addf(key+".name", "%s is reserved for accounts with dry_run", quote(r.Name))
 	}
 	c.routes[r.Name] = true
-	c.oneOf(key+".kind", r.Kind, KindDysmsapi, KindSMPP)
+	c.oneOf(key+".kind", r.Kind, KindDysmsapi, KindSMPP, KindTencent, KindAliyunIntl)
 	c.checkKind(key, r)
+	c.checkTencent(key, r)
+	c.checkAliyunIntl(key, r)
 	host, ok := endpointHost(r.Endpoint)
 	switch {
 	case r.Endpoint == "" && r.Kind == KindSMPP:
@@ -28,7 +30,7 @@ func (c *policyCheck) checkRoute(key string, r *Route) {
 		c.addf(key+".endpoint", "%s has a scheme; allowed: host or host:port (HTTPS unless plain)", quote(r.Endpoint))
 	case !ok:
 		c.addf(key+".endpoint", "%s is not an endpoint; allowed: host or host:port", quote(r.Endpoint))
-	case r.Plain && strings.HasSuffix(strings.ToLower(strings.TrimSuffix(host, ".")), "aliyuncs.com"):
+	case r.Plain && isProviderHost(host):
 		c.addf(key+".plain", "would send phone numbers over HTTP; allowed: with simulators only")
 	}
 	if !nameShape.MatchString(r.Credentials) {
@@ -46,6 +48,7 @@ func (c *policyCheck) checkShare(key string, r *Route) {
 	if !nameShape.MatchString(r.Account) && !c.faulty[key+".credentials"] {
 		c.addf(key+".account", "%s is not a name; allowed: 1 to 32 letters, digits, \".\", \"_\" and \"-\"", quote(r.Account))
 	}
+	c.checkCountries(key+".countries", r.Countries)
 	c.between(key+".priority", r.Priority, 0, 1000)
 	c.between(key+".weight", r.Weight, 1, 1000)
 	c.list(key+".templates", r.Templates, "template", func(code string) bool { return c.templates[code] != nil })

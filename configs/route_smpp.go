@@ -6,15 +6,6 @@ import (
 	"time"
 )
 
-// The kinds of routes.
-const (
-	KindDysmsapi = "dysmsapi" // Alibaba Cloud's SMS API
-	KindSMPP     = "smpp"     // a message centre that this system binds to as an ESME
-)
-
-// SourceSMPP is the credential source for routes of kind smpp.
-const SourceSMPP = "smpp"
-
 // Values of RouteSMPP's keys.
 const (
 	LongParts      = "parts"

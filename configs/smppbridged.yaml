@@ -111,6 +111,8 @@ api:
 # The listener for delivery reports and incoming messages that Alibaba Cloud pushes. Enter this URL in its console:
 # https://YOUR-PROXY/callback/SECRET/smsreport. Set either secret or secret_file. To create the file:
 #   (umask 077; openssl rand -hex 24 > callback_secret)
+# The URLs for the other providers are https://YOUR-PROXY/callback/SECRET/tencent and
+# https://YOUR-PROXY/callback/SECRET/aliyun-intl.
 callback:
   # address for plain HTTP, meant to be behind a TLS proxy; empty = no listener; default 127.0.0.1:9776
   listen: 127.0.0.1:9776
@@ -192,6 +194,7 @@ credentials:
     # identity provider's token, as in Alibaba Cloud's Kubernetes (ACK). "profile" and "file" read an AccessKey from a
     # file. "instance" uses the RAM role of this ECS instance. "assume_role" assumes a role with the AccessKey of
     # another entry. "smpp" reads the system_id and password for an SMPP route.
+    # "tencent" reads secret_id and secret_key for Tencent Cloud from a private file of two lines.
     source: chain
     # The path may be relative to this file, or $CREDENTIALS_DIRECTORY/name under systemd. The source "file" needs a
     # private file: AccessKey.csv, or two lines with access_key_id and access_key_secret. The names before the values
@@ -232,6 +235,10 @@ credentials:
   # operator:
   #   source: smpp
   #   file: operator.password
+  # Tencent Cloud, for a route of kind tencent with `credentials: tencent`:
+  # tencent:
+  #   source: tencent
+  #   file: tencent.key
 
 journal:
   # record every message and its processing steps in data_dir/journal (about 350 bytes per message); false = record

@@ -33,7 +33,7 @@ func Credentials(cfg map[string]configs.Credential, log *slog.Logger) (map[strin
 		return nil
 	}
 	for name, c := range cfg {
-		if c.Source == configs.SourceSMPP { // Logins opens these entries
+		if !c.Suits(configs.KindDysmsapi) { // the entry holds no keys of Alibaba Cloud
 			continue
 		}
 		if err := open(name); err != nil {

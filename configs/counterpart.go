@@ -1,0 +1,67 @@
+package configs
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+)
+
+var (
+	variableInText = regexp.MustCompile(`\$\{(\w+)\}`)
+	intlCodeShape  = regexp.MustCompile(`^[\w-]{1,64}$`)
+)
+
+// Counterpart returns the template's counterpart for a kind of route. It returns nil if that kind
+// uses no counterparts. The ID is empty if the policy names no counterpart.
+func (t *Template) Counterpart(kind string) *Counterpart {
+	switch kind {
+	case KindTencent:
+		return &t.Tencent
+	case KindAliyunIntl:
+		return &t.AliyunIntl
+	}
+	return nil
+}
+
+// VariableNames returns the names of the ${variables} in a text, in their order.
+func VariableNames(text string) []string {
+	var names []string
+	for _, m := range variableInText.FindAllStringSubmatch(text, -1) {
+		names = append(names, m[1])
+	}
+	return names
+}
+
+// Order returns the names of the variables of t that fill {1}, {2} and so on.
+func (c *Counterpart) Order(t *Template) []string {
+	if len(c.Vars) > 0 {
+		return c.Vars
+	}
+	return VariableNames(t.Text)
+}
+
+func (c *policyCheck) checkCounterparts(key string, t *Template) {
+	c.checkCounterpart(key+".tencent", &t.Tencent, tencentIDShape, "1234567")
+	c.checkCounterpart(key+".aliyun_intl", &t.AliyunIntl, intlCodeShape, "SMS_1234567")
+	if len(t.AliyunIntl.Vars) > 0 {
+		c.addf(key+".aliyun_intl.vars", "is only for Tencent; use the same variable names at both sites of Alibaba Cloud")
+	}
+	for i, name := range t.Tencent.Vars {
+		if names := VariableNames(t.Text); !slices.Contains(names, name) {
+			c.addf(fmt.Sprintf("%s.tencent.vars[%d]", key, i), "%s is not a variable of the template; its variables: %s", quote(name), strings.Join(names, ", "))
+		}
+	}
+}
+
+func (c *policyCheck) checkCounterpart(key string, p *Counterpart, id *regexp.Regexp, example string) {
+	if p.ID == "" && p.Text == "" && p.Signature == "" && len(p.Vars) == 0 {
+		return
+	}
+	if !id.MatchString(p.ID) {
+		c.addf(key+".id", "%s is not a template id of this provider; allowed: an id such as %s", quote(p.ID), example)
+	}
+	if p.Signature != "" && !isSignName(p.Signature) {
+		c.addf(key+".signature", signNameRule, quote(p.Signature))
+	}
+}
