@@ -20,7 +20,8 @@ func (n *node) newRefusedLog() *refused.Log {
 	return refused.New(o)
 }
 
-// runRefusedLog writes refused submits in the background. The function stop waits for the last write.
+// runRefusedLog stores refused submits in the background. The returned function stops this work
+// and waits for the last write.
 func (n *node) runRefusedLog() (stop func()) {
 	ctx, cancel := context.WithCancel(context.Background())
 	done := make(chan error, 1)
@@ -33,7 +34,7 @@ func (n *node) runRefusedLog() (stop func()) {
 	}
 }
 
-// allNodes describes the cluster for requests to all its members.
+// allNodes returns the transport and the member list that are needed to query every node.
 func (n *node) allNodes() gather.Nodes {
 	return gather.Nodes{Transport: n.cluster, Self: n.opts.NodeID, Members: func() (ids []string) {
 		for _, m := range n.cluster.Members() {

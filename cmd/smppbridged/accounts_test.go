@@ -52,11 +52,11 @@ func TestAccountCountsFailedMessages(t *testing.T) {
 	s := startSystem(t, func(o *options) { o.Paused = true })
 	s.bind("test", smpp.Transmitter).mustSubmit(phone, "private")
 	s.asked(http.MethodPost, "/v1/cancel", `{"account":"test"}`, http.StatusOK, nil)
-	s.eventually("the report has the cancelled message", func() bool {
+	s.eventually("the account report lists the cancelled message", func() bool {
 		m := decoded[accounts.Report](s, "/v1/accounts/test").Accounts[0].Messages
 		return m.Accepted == 1 && len(m.Failures) == 1 && m.Failures[0].Reason == "cancelled"
 	})
-	want(t, "a brief report has messages", decoded[accounts.Report](s, "/v1/accounts/test?brief=true").Accounts[0].Messages != nil, false)
+	want(t, "the brief report includes message counts", decoded[accounts.Report](s, "/v1/accounts/test?brief=true").Accounts[0].Messages != nil, false)
 }
 
 func TestAccountsAndRefusalsOfThreeNodes(t *testing.T) {
@@ -72,9 +72,9 @@ func TestAccountsAndRefusalsOfThreeNodes(t *testing.T) {
 		return len(report.Unanswered) == 0
 	})
 	a := report.Accounts[0]
-	want(t, "binds, problems and refusals", fmt.Sprint(len(a.Binds), len(a.Problems), a.Refused), "3 1 3")
+	want(t, "numbers of binds, problems and refusals", fmt.Sprint(len(a.Binds), len(a.Problems), a.Refused), "3 1 3")
 	for _, b := range a.Binds {
-		want(t, "type and host", b.Type+" "+strings.Split(b.Address, ":")[0], "transmitter 127.0.0.1")
+		want(t, "bind type and client host", b.Type+" "+strings.Split(b.Address, ":")[0], "transmitter 127.0.0.1")
 	}
 	follower.eventually("two pages hold the three refusals", func() bool {
 		first := follower.refusedSubmits(`{"limit":2}`)
@@ -84,7 +84,7 @@ func TestAccountsAndRefusalsOfThreeNodes(t *testing.T) {
 
 	follower.hangUp()
 	follower.stop()
-	leader.eventually("all answers name the stopped node", func() bool {
+	leader.eventually("all responses list the stopped node as unreachable", func() bool {
 		page, binds, all := leader.refusedSubmits(`{}`), decoded[accounts.Binds](leader, "/v1/binds"), decoded[accounts.Report](leader, "/v1/accounts")
 		missing := slices.Concat(page.Unanswered, binds.Unanswered, all.Unanswered)
 		return len(page.Refused) == 2 && len(missing) == 3 && missing[0].Node == follower.opts.NodeID

@@ -76,7 +76,7 @@ func (n *node) serveHTTP(name, listen string, srv *http.Server) (net.Addr, error
 		l = tls.NewListener(l, srv.TLSConfig)
 	}
 	srv.ReadHeaderTimeout, srv.IdleTimeout = 5*time.Second, 2*time.Minute
-	go func() { // exits when srv.Shutdown is called
+	go func() { // This goroutine exits when srv.Shutdown is called.
 		if err := srv.Serve(l); !errors.Is(err, http.ErrServerClosed) {
 			n.fail(name, err)
 		}
@@ -175,5 +175,5 @@ func writeJSON(w http.ResponseWriter, code int, v any) {
 	w.WriteHeader(code)
 	enc := json.NewEncoder(w)
 	enc.SetIndent("", "  ")
-	_ = enc.Encode(v) // fails only if the client has disconnected
+	_ = enc.Encode(v) // This fails only if the client has disconnected.
 }

@@ -3,15 +3,20 @@ package main
 // An adminCall is a request to the admin listener.
 type adminCall struct {
 	role    string // lowest role that may send the request
-	status  int    // status of the response to that role, or refusalsOnly
-	request string // see apiSite.newRequest
+	status  int    // expected HTTP status for a user with that role, or refusalsOnly
+	request string // "METHOD TARGET [BODY]"
 }
 
-// refusalsOnly marks the profilers. They cannot run twice at the same time, and TestPprof runs them.
+// refusalsOnly means that the test only checks that unauthorized requests are refused. It is
+// used for the profilers, which cannot run twice at the same time. TestPprof checks that they
+// work.
 const refusalsOnly = 0
 
-// adminCalls has at least one request for each route. They are sent in this order. The first
-// request for a route has the route's x-role. The roles are deliberately not read from package access.
+// adminCalls has at least one request for each route. The test sends the requests in this
+// order.
+//
+// The first request for a route must have the role that the OpenAPI document lists as x-role.
+// The roles are repeated here so that the test does not depend on the table in package access.
 var adminCalls = []adminCall{
 	{"none", 200, `GET /metrics`},
 	{"none", 200, `GET /healthz`},

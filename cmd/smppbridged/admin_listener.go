@@ -18,10 +18,11 @@ type adminListener struct {
 	node         *node
 	guard        *access.Guard
 	server       *http.Server
-	certificates *certs.Server // nil without TLS
+	certificates *certs.Server // nil if TLS is off
 }
 
-// serve opens the TCP port. The patterns of mux select the roles, and h gets the permitted requests.
+// serve opens the TCP port. It looks up each request's route in mux to find the required role.
+// If the caller has that role, h handles the request.
 func (a *adminListener) serve(mux *http.ServeMux, h http.Handler) (err error) {
 	n, cfg := a.node, a.node.opts.HTTP
 	pages, err := console.New(console.Config{
@@ -44,14 +45,15 @@ func (a *adminListener) serve(mux *http.ServeMux, h http.Handler) (err error) {
 	return err
 }
 
-// openSocket never fails, because messages do not depend on the socket.
+// openSocket opens the admin socket. It only logs a failure, because the node can send messages
+// without the socket.
 func (a *adminListener) openSocket(ctx context.Context) error {
 	l, err := access.ListenSocket(ctx, a.node.opts.DataDir)
 	if err != nil {
 		a.node.log.WarnContext(ctx, "the admin socket is not available; check that its path has at most 107 bytes", "err", err)
 		return nil
 	}
-	go func() { // exits when the server shuts down
+	go func() { // This goroutine exits when the server shuts down.
 		if err := a.server.Serve(l); !errors.Is(err, http.ErrServerClosed) {
 			a.node.fail("admin socket", err)
 		}
@@ -65,7 +67,8 @@ func (a *adminListener) awaitsVote() bool {
 	return !voter && a.node.cluster.LeaderID() != ""
 }
 
-// trustUsers runs after the node has caught up with its cluster.
+// trustUsers tells the access guard that the stored list of users is up to date. It runs after
+// the node has caught up with its cluster.
 func (a *adminListener) trustUsers(context.Context) error {
 	a.guard.CaughtUp()
 	return nil

@@ -9,8 +9,9 @@ import (
 	"smppbridge/cmd/internal/adminapi"
 )
 
-// The file holds requests and the responses of "smppbridged dev" at commit bb5631d. In each
-// response, values are replaced with zero values, and lists are cut after the first element.
+// testdata/released_admin_api.json holds requests and responses that were recorded from
+// "smppbridged dev" at commit bb5631d. Only the structure of each response is kept: all values
+// are zero, and lists have at most one element.
 func TestReleasedAdminRequestsWorkWithoutUsers(t *testing.T) {
 	t.Parallel()
 	text, err := os.ReadFile("testdata/released_admin_api.json")
@@ -26,7 +27,7 @@ func TestReleasedAdminRequestsWorkWithoutUsers(t *testing.T) {
 		t.Fatal(err)
 	}
 	s := startAPISite(t)
-	s.eventually("the catalog", func() bool {
+	s.eventually("the template catalog is loaded", func() bool {
 		accounts := decoded[adminapi.Catalogs](s.system, "/v1/catalog").Accounts
 		return len(accounts) > 0 && len(accounts[0].Templates) > 0
 	})

@@ -30,7 +30,7 @@ func request(t *testing.T, method, url, body string) (int, string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	client := &http.Client{Transport: &http.Transport{DisableKeepAlives: true}} // idle connections would delay shutdown
+	client := &http.Client{Transport: &http.Transport{DisableKeepAlives: true}} // Idle connections would delay the shutdown.
 	resp, err := client.Do(req)
 	if err != nil {
 		return 0, err.Error()
@@ -75,7 +75,7 @@ func decoded[T any](s *system, path string) (v T) {
 // /healthz succeeds during startup and shutdown too, but /readyz does not.
 func TestReadyOnlyWhenReady(t *testing.T) {
 	t.Parallel()
-	s := startSystem(t, func(o *options) { // gives testStopping time to inspect the drain
+	s := startSystem(t, func(o *options) { // Long timeouts give testStopping time to inspect the draining node.
 		o.DrainTime, o.SMPP.ResponseTimeout = configs.Duration(time.Minute), configs.Duration(time.Minute)
 	})
 	code, body := s.admin(http.MethodGet, "/readyz")
@@ -86,9 +86,11 @@ func TestReadyOnlyWhenReady(t *testing.T) {
 	t.Run("stopping", func(t *testing.T) { testStopping(t, s) })
 }
 
-// testStarting starts a second node on the data directory that s has locked. While that node
-// waits for the lock, it must be alive but not ready. It gives up after two seconds, so on a
-// busy machine the last connections may be refused.
+// testStarting starts a second node on the data directory that s has locked. While the second
+// node waits for the lock, it must be alive but not ready.
+//
+// The second node exits after two seconds. On a busy machine this can happen before the last
+// request, so the test tolerates refused connections.
 func testStarting(t *testing.T, s *system) {
 	opts := s.opts
 	opts.HTTP.Listen = freeAddr(t)
@@ -108,14 +110,14 @@ func testStarting(t *testing.T, s *system) {
 	} {
 		method, path, _ := strings.Cut(path, " ")
 		if code, body := request(t, method, url+path, ""); code != want && !strings.Contains(body, "connection refused") {
-			t.Errorf("%s while starting: %d %s, want %d", path, code, body, want)
+			t.Errorf("%s during startup: response = %d %s, want status %d", path, code, body, want)
 		}
 	}
 	if err := <-failed; err == nil || !strings.Contains(err.Error(), "start store: ") {
 		t.Errorf("start of a second node on the same data directory: error = %v, want a store error", err)
 	}
 	code, _ := request(t, http.MethodGet, url+"/healthz", "")
-	want(t, "/healthz of a node that did not start", code, 0)
+	want(t, "/healthz status after a failed start (0 means no response)", code, 0)
 }
 
 // testStopping checks that a draining node is alive but not ready.
@@ -123,18 +125,18 @@ func testStopping(t *testing.T, s *system) {
 	c := s.bind("test", smpp.Transceiver)
 	stopped := make(chan struct{})
 	go func() { defer close(stopped); s.stop() }()
-	h, _ := c.Expect(smpp.UnbindID) // the drain now waits for the response
+	h, _ := c.Expect(smpp.UnbindID) // The node keeps draining until it gets the unbind_resp.
 	code, body := s.admin(http.MethodGet, "/readyz")
 	if code != http.StatusServiceUnavailable || !strings.Contains(body, "draining") {
 		t.Errorf("/readyz while draining = %d %s, want 503 and draining", code, body)
 	}
 	code, _ = s.admin(http.MethodGet, "/healthz")
-	want(t, "/healthz while draining", code, http.StatusOK)
-	want(t, "ready in /v1/status", decoded[statusDoc](s, "/v1/status").Ready, "draining")
+	want(t, "/healthz status while draining", code, http.StatusOK)
+	want(t, "the field \"ready\" of /v1/status", decoded[statusDoc](s, "/v1/status").Ready, "draining")
 	c.Respond(h.Sequence, smpp.StatusOK, &smpp.UnbindResp{})
 	<-stopped
 	code, _ = s.admin(http.MethodGet, "/healthz")
-	want(t, "/healthz of a stopped node", code, 0)
+	want(t, "/healthz status of a stopped node (0 means no response)", code, 0)
 }
 
 // statusDoc holds the fields of /v1/status that the tests use.
@@ -179,7 +181,7 @@ func TestStatusPauseResume(t *testing.T) {
 	if code != http.StatusOK || !strings.Contains(body, `"paused": false`) {
 		t.Errorf("POST /v1/resume: %d %s", code, body)
 	}
-	want(t, "stat", c.receipt(first).State, smpp.StateDelivered)
+	want(t, "receipt state", c.receipt(first).State, smpp.StateDelivered)
 	s.eventually("all messages are final", func() bool { return decoded[statusDoc](s, "/v1/status").Messages["final"] == 21 })
 	want(t, "paused after resume", decoded[statusDoc](s, "/v1/status").Paused, false)
 }
@@ -231,7 +233,7 @@ func TestWhereIsMySMS(t *testing.T) {
 		"/callback/" + s.opts.CallbackSecret + "/smsreport/": http.StatusNotFound,
 	} {
 		if code, body := s.admin(http.MethodGet, path); code != want {
-			t.Errorf("GET %.40s answered %d %.80s, want %d", path, code, body, want)
+			t.Errorf("GET %.40s: response = %d %.80s, want status %d", path, code, body, want)
 		}
 	}
 }
@@ -255,45 +257,46 @@ func TestPushedReport(t *testing.T) {
 		{"a wrong secret", "/callback/a-secret-of-callback/smsreport", "[" + report + "]", http.StatusNotFound},
 		{"no secret", "/callback//smsreport", "[" + report + "]", http.StatusNotFound},
 		{"another path", right + "/other", "[" + report + "]", http.StatusNotFound},
-		{"no JSON", right + "/smsreport", "hello, private", http.StatusBadRequest},
+		{"a body that is not JSON", right + "/smsreport", "hello, private", http.StatusBadRequest},
 		{"nothing", right + "/smsreport", "", http.StatusBadRequest},
 		{"truncated JSON", right + "/smsreport", "[" + report[:40], http.StatusBadRequest},
-		{"no report", right + "/smsreport", `[{"hello":1},[],7,null]`, http.StatusBadRequest},
+		{"a list without a valid report", right + "/smsreport", `[{"hello":1},[],7,null]`, http.StatusBadRequest},
 		{"an empty list", right + "/smsreport", "[]", http.StatusOK},
 		{"body too large", right + "/smsreport", "[" + strings.Repeat(" ", 4<<20) + report + "]", http.StatusRequestEntityTooLarge},
 		{"a report for an unknown message", right + "/smsreport",
 			"[" + strings.NewReplacer(e.OutID, "x"+e.OutID, e.BizID, "1^0").Replace(report) + "]", http.StatusOK},
 	} {
 		if code, body := s.push(c.path, c.body); code != c.want {
-			t.Errorf("%s: answered %d %.80s, want %d", c.name, code, body, c.want)
+			t.Errorf("%s: response = %d %.80s, want status %d", c.name, code, body, c.want)
 		}
 		want(t, "state after "+c.name, s.state(id), store.StateSent)
 	}
 	code, _ := request(t, http.MethodGet, "http://"+s.callbackAddr.String()+right+"/smsreport", "")
 	want(t, "GET", code, http.StatusOK)
 
-	for range 2 { // the repeated push changes nothing
+	for range 2 { // The second push must change nothing.
 		code, body := s.push(right+"/smsup", `[{"hello":1},`+report+"]")
 		if code != http.StatusOK || !strings.Contains(body, `"code":0`) {
 			t.Fatalf("push of the delivery report: response = %d %s, want success", code, body)
 		}
 	}
 	r := c.receipt(id)
-	want(t, "stat", r.State, smpp.StateUndeliverable)
+	want(t, "receipt state", r.State, smpp.StateUndeliverable)
 	second := c.mustSubmit(phone, "private")
 	s.eventually("the second message is sent", func() bool { return s.state(second) == store.StateSent })
 	want(t, "receipts", len(c.receipts), 1)
 }
 
-// All documented metrics exist and pass the linter. Values from an ESME or the API never become
-// labels, because a series for each phone number would exhaust the memory.
+// All documented metrics exist and pass the linter. Values from an ESME or from the provider
+// never become label values. Otherwise the number of series could grow until the node runs out
+// of memory.
 func TestMetrics(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)
 	s.hostileTraffic(1)
 	problems, err := testutil.GatherAndLint(s.registry)
 	if err != nil || len(problems) > 0 {
-		t.Errorf("lint: %v %v", problems, err)
+		t.Errorf("metric lint problems = %v, error = %v; want none", problems, err)
 	}
 	list, err := os.ReadFile("../../configs/testdata/metrics.txt")
 	if err != nil {
@@ -318,7 +321,7 @@ func TestMetrics(t *testing.T) {
 	s.hostileTraffic(2)
 	for _, series := range s.series() {
 		if !slices.Contains(before, series) {
-			t.Errorf("%s is a new series: a label has unbounded values", series)
+			t.Errorf("unexpected new series %s; one of its labels may have unbounded values", series)
 		}
 	}
 	for series, least := range map[string]string{
@@ -333,7 +336,7 @@ func TestMetrics(t *testing.T) {
 		`smppbridge_smpp_pdus_total{command="other",direction="in"}`:                               "2",
 	} {
 		at := regexp.MustCompile(`(?m)^` + regexp.QuoteMeta(series) + " " + least)
-		s.eventually(series+" is "+least, func() bool { // some counters are updated shortly after the event
+		s.eventually(series+" is "+least, func() bool { // Some counters are updated shortly after the event.
 			_, text := s.admin(http.MethodGet, "/metrics")
 			return at.MatchString(text)
 		})
@@ -344,7 +347,8 @@ func TestMetrics(t *testing.T) {
 // hostileTraffic sends.
 var privateLabel = regexp.MustCompile(`\{.*(\d{5}|hostile|NEW|private).*\}`)
 
-// templateLabel matches a TemplateCode. The policy bounds the values of this label.
+// templateLabel matches the label "template". This label is allowed, because its values come
+// from the policy.
 var templateLabel = regexp.MustCompile(`template="SMS_10000000[0-9]"`)
 
 // bucketBound matches a histogram's "le" label, which has fixed values.
@@ -355,7 +359,7 @@ var bucketBound = regexp.MustCompile(`(_bucket\{.*)le="[^"]*"`)
 func (s *system) hostileTraffic(n int) {
 	s.t.Helper()
 	stranger := smpptest.Dial(s.t, s.smppAddr.String())
-	want(s.t, "bind", stranger.Bind(smpp.Transceiver, fmt.Sprint("hostile-", n), fmt.Sprint("no-", n)), smpp.StatusInvSysID)
+	want(s.t, "bind status", stranger.Bind(smpp.Transceiver, fmt.Sprint("hostile-", n), fmt.Sprint("no-", n)), smpp.StatusInvSysID)
 	stranger.Close()
 	c := s.bind("test", smpp.Transceiver)
 	otp := s.bind("otp", smpp.Transmitter)
@@ -369,11 +373,11 @@ func (s *system) hostileTraffic(n int) {
 
 	s.fault(aliyunsim.Fault{Kind: aliyunsim.FaultBusiness, Code: fmt.Sprint("isv.NEW_", n), Count: 1})
 	rejected := c.mustSubmit(fmt.Sprintf("137%08d", n), "private")
-	want(s.t, "stat", c.receipt(rejected).State, smpp.StateRejected)
+	want(s.t, "receipt state", c.receipt(rejected).State, smpp.StateRejected)
 	s.push(fmt.Sprintf("/callback/hostile-%d/smsreport", n), "[]")
 
 	last := c.mustSubmit(fmt.Sprintf("136%08d", n), "private")
-	for { // answer the receipt with a non-standard status
+	for { // Answer the receipt with a non-standard status.
 		if h, p := c.Next(); p.CommandID() == smpp.DeliverSMID {
 			c.Respond(h.Sequence, smpp.Status(0x400+n), &smpp.DeliverSMResp{})
 			break

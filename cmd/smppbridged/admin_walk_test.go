@@ -18,13 +18,14 @@ import (
 // rolesInOrder lists the roles, lowest first.
 var rolesInOrder = []string{"none", "view", "operate", "admin"}
 
-// An apiSite is a node with one delivered message, and the OpenAPI document that the node serves.
+// An apiSite is a test node that has delivered one message. It also holds the node's OpenAPI
+// document.
 type apiSite struct {
 	*system
 	document  []byte
 	validator *openapitest.Validator
-	values    []string          // pairs of a placeholder in requests and its value
-	tokens    map[string]string // by role
+	values    []string          // placeholders and their values, for strings.NewReplacer
+	tokens    map[string]string // login token for each role
 }
 
 func startAPISite(t *testing.T) *apiSite {
@@ -34,7 +35,7 @@ func startAPISite(t *testing.T) *apiSite {
 	c.receipt(id)
 	accepted := awaitSteps(s.system, id, "accepted call answer ended receipt").AcceptedAt
 	s.values = []string{"MESSAGE", id, "DAY", accepted.In(beijing()).Format("2006-01-02"), "PHONE", phone}
-	s.bind("otp", smpp.Transmitter).submit(phone, "private") // is refused, because no template matches
+	s.bind("otp", smpp.Transmitter).submit(phone, "private") // The node refuses this submit, because no template matches.
 	s.document = decoded[json.RawMessage](s.system, "/v1/openapi.json")
 	var err error
 	if s.validator, err = openapitest.NewValidator(s.document); err != nil {
@@ -43,7 +44,8 @@ func startAPISite(t *testing.T) *apiSite {
 	return s
 }
 
-// addUsers adds one user for each role. The user with the role view logs in with a password.
+// addUsers adds one user for each role. The "view" user logs in with a password, and the others
+// use tokens.
 func (s *apiSite) addUsers() {
 	for _, role := range []string{"admin", "operate"} {
 		s.tokens[role] = answerTo[adminapi.User](s, "admin", `POST /v1/users {"name":"`+role+`1","role":"`+role+`","token":true}`).Secret
@@ -89,7 +91,8 @@ func (s *apiSite) send(role, line string, headers ...string) (*http.Response, []
 	return resp, body
 }
 
-// expect sends a request, checks the status, and validates the response against the document.
+// expect sends a request, checks the status, and validates the response against the OpenAPI
+// document.
 func (s *apiSite) expect(status int, role, line string, headers ...string) []byte {
 	s.t.Helper()
 	resp, body := s.send(role, line, headers...)
@@ -158,7 +161,7 @@ func TestEveryAdminOperationRequiresItsRole(t *testing.T) {
 		answer := string(s.expect(call.status, call.role, call.request))
 		for _, secret := range []string{phone, "private\"", "$argon2id", simSecret, callbackSecret} {
 			if (call.role == "view" || call.role == "none") && strings.Contains(answer, secret) {
-				t.Errorf("%s shows %q to the role %s", call.request, secret, call.role)
+				t.Errorf("the response to %s reveals %q to a user with the role %s", call.request, secret, call.role)
 			}
 		}
 		if req, body := s.newRequest(call.request); body != "" {
@@ -172,7 +175,8 @@ func TestEveryAdminOperationRequiresItsRole(t *testing.T) {
 	}
 }
 
-// expectRefusals sends a request without a valid login, with each lower role, and from another site.
+// expectRefusals checks that the node refuses the request in three cases: the login is missing
+// or invalid, the role is too low, or the request comes from another web site.
 func (s *apiSite) expectRefusals(call adminCall) {
 	cookie := "Cookie: " + access.CookieName + "="
 	for _, role := range rolesInOrder[:slices.Index(rolesInOrder, call.role)] {

@@ -31,7 +31,7 @@ func (h messageRoutes) repeat(repeat repeatFunc) http.HandlerFunc {
 		}
 		ctx, cancel := context.WithCancel(r.Context())
 		defer cancel()
-		go func() { // exits when the request ends
+		go func() { // This goroutine exits when the request ends.
 			select {
 			case <-h.node.ending:
 				cancel()

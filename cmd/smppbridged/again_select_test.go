@@ -18,23 +18,24 @@ func TestResendSelectsNoOtherMessage(t *testing.T) {
 	for range 16 {
 		c.receipt(c.mustSubmit(phone, "hello"))
 	}
-	// Yesterday's message of another cluster has the number 10, and the decimal id 0000000010.
+	// Add a message that another cluster accepted yesterday. Its decimal message_id,
+	// 0000000010, equals the hexadecimal message_id of the 16th message above.
 	at := s.store.Clock() - 86_400_000
 	old := store.StepBatch{Previous: store.Lineage{1}, Lineage: store.Lineage{1}, First: 1, Last: 1}
 	old.Add(&store.Step{Kind: store.StepAccepted, Index: 1, Number: 10, At: at, AcceptedAt: at, Account: "old", Phone: phone, Shape: store.ShapeDec10})
-	want(t, "error of the append", s.journal.Append(&old), nil)
+	want(t, "journal.Append error", s.journal.Append(&old), nil)
 	s.importAll()
 	for body, reason := range map[string]string{`{"account":"old"}`: "purged", `{"id":"0000000010","account":"test"}`: "delivered"} {
 		var answer adminapi.Again
 		s.asked("POST", "/v1/messages/resend", body, 200, &answer)
-		want(t, body+" skipped as "+reason, answer.Skipped[reason], 1)
+		want(t, body+": messages skipped with the reason "+reason, answer.Skipped[reason], 1)
 	}
 	for _, body := range []string{`{"id":"10","account":"test"}`, `{"id":"0000000010","state":"failed"}`} {
 		s.asked("POST", "/v1/messages/resend", body, 400, nil)
 	}
 	var page journal.Page
 	s.asked("POST", "/v1/messages/find", `{"id":"10","account":"test"}`, 200, &page)
-	want(t, "messages that find shows for an unpadded id", len(page.Messages), 2)
+	want(t, "messages found for an id without leading zeros", len(page.Messages), 2)
 }
 
 func TestUnmaskedRequestsAreLogged(t *testing.T) {
@@ -52,7 +53,7 @@ func TestUnmaskedRequestsAreLogged(t *testing.T) {
 			logged++
 		}
 	}
-	want(t, "log lines with the caller of an unmasked request", logged, 4)
+	want(t, "log lines that name the caller of an unmasked request", logged, 4)
 }
 
 func TestRoutesShowDecimalCosts(t *testing.T) {

@@ -37,8 +37,8 @@ func TestResendOnAllNodesAtOnce(t *testing.T) {
 		})
 	}
 	requests.Wait()
-	want(t, "copies", answers[0].Count+answers[1].Count+answers[2].Count, 1)
-	s.eventually("the copy is sent and the outbox is empty", func() bool { return f.executed() == 1 && s.store.Figures().Outbox == 0 })
+	want(t, "resent messages", answers[0].Count+answers[1].Count+answers[2].Count, 1)
+	s.eventually("the message is resent and the outbox is empty", func() bool { return f.executed() == 1 && s.store.Figures().Outbox == 0 })
 
 	other.asked("POST", "/v1/messages/redeliver", `{"id":"`+id+`"}`, 200, nil)
 	c.receipt(id)
@@ -47,7 +47,7 @@ func TestResendOnAllNodesAtOnce(t *testing.T) {
 	}
 }
 
-// importAll waits until the journal has all committed steps.
+// importAll waits until the journal has recorded all committed changes.
 func (s *system) importAll() {
 	s.sync()
 	want(s.t, "journal.Sync error", s.journal.Sync(s.t.Context()), nil)
@@ -57,15 +57,15 @@ func (s *system) importAll() {
 func (s *system) journalContains(text string) bool {
 	names, _ := filepath.Glob(filepath.Join(s.opts.DataDir, journalName, "*"))
 	for _, name := range names {
-		if b, _ := os.ReadFile(name); bytes.Contains(b, []byte(text)) { // the journal may have removed the file meanwhile
+		if b, _ := os.ReadFile(name); bytes.Contains(b, []byte(text)) { // Read errors are ignored, because the journal may have deleted the file.
 			return true
 		}
 	}
 	return false
 }
 
-// wantVisible checks three totals: the messages that find returns, the messages that count
-// returns, and the billed segments.
+// wantVisible checks three totals, which are separated by spaces: the messages in
+// /v1/messages/find, the messages in /v1/messages/count, and the billed segments.
 func (s *system) wantVisible(numbers string) {
 	s.t.Helper()
 	s.importAll()
@@ -73,7 +73,7 @@ func (s *system) wantVisible(numbers string) {
 	var counts journal.Counts
 	s.asked("POST", "/v1/messages/find", `{}`, 200, &page)
 	s.asked("POST", "/v1/messages/count", `{"by":["hour"]}`, 200, &counts)
-	want(s.t, "found, counted and billed", fmt.Sprint(len(page.Messages), counts.Total.Accepted, counts.Total.Segments), numbers)
+	want(s.t, "messages found, messages counted and segments billed", fmt.Sprint(len(page.Messages), counts.Total.Accepted, counts.Total.Segments), numbers)
 }
 
 func TestForgetReachesAllNodes(t *testing.T) {
@@ -93,7 +93,7 @@ func TestForgetReachesAllNodes(t *testing.T) {
 	var counted forget.Result
 	s.importAll()
 	s.asked("POST", "/v1/messages/forget", `{"phone":"`+phone+`","now":true,"dry_run":true}`, 200, &counted)
-	want(t, "messages to forget", counted.Messages, int64(1))
+	want(t, "messages counted by the dry run", counted.Messages, int64(1))
 	s.wantVisible("2 2 2")
 
 	s.asked("POST", "/v1/messages/forget", `{"phone":"+86 `+phone+`"}`, 200, nil)
@@ -101,10 +101,10 @@ func TestForgetReachesAllNodes(t *testing.T) {
 	down.asked("GET", "/v1/messages/"+id, "", 404, nil)
 	down.hangUp()
 	down.stop()
-	want(t, "a hidden number is on disk", down.journalContains(phone), true)
+	want(t, "the phone number is on disk after it was hidden", down.journalContains(phone), true)
 
 	s.asked("POST", "/v1/messages/forget", `{"phone":"`+phone+`","now":true}`, 200, nil)
-	want(t, "an erased number is on disk", s.journalContains(phone), false)
+	want(t, "the phone number is on disk after it was erased", s.journalContains(phone), false)
 	down.start()
 	down.eventually("the number is erased after the restart", func() bool { return !down.journalContains(phone) })
 	down.wantVisible("1 2 2")

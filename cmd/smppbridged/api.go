@@ -22,8 +22,8 @@ const maxAPIConnections = 5000
 // An apiListener serves the HTTP API of a node.
 type apiListener struct {
 	node         *node
-	certificates *certs.Server      // nil without TLS
-	clients      *drain.HTTPClients // nil without the HTTP API
+	certificates *certs.Server      // nil if TLS is off
+	clients      *drain.HTTPClients // nil if the HTTP API is off
 }
 
 // reserve loads the certificate and reserves the port (see ports.go).
@@ -59,7 +59,7 @@ func (a *apiListener) start(context.Context) error {
 		l = tls.NewListener(l, a.certificates.Config())
 		watchHTTPCertificates(srv, a.certificates, n.registry, "api")
 	}
-	go func() { // exits when srv.Shutdown is called
+	go func() { // This goroutine exits when srv.Shutdown is called.
 		if err := srv.Serve(l); !errors.Is(err, http.ErrServerClosed) {
 			n.fail("HTTP API", err)
 		}
@@ -76,7 +76,8 @@ func (a *apiListener) listen() (net.Listener, error) {
 	return l, err
 }
 
-// watchHTTPCertificates reloads changed files until srv shuts down, and exports the expiry time.
+// watchHTTPCertificates reloads the certificate files when they change, until srv shuts down.
+// It also exports the certificate's expiry time as a metric.
 func watchHTTPCertificates(srv *http.Server, c *certs.Server, reg prometheus.Registerer, listener string) {
 	reg.MustRegister(prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "smppbridge_" + listener + "_certificate_expiry_timestamp_seconds",
@@ -84,15 +85,15 @@ func watchHTTPCertificates(srv *http.Server, c *certs.Server, reg prometheus.Reg
 	}, func() float64 { return float64(c.NotAfter().Unix()) }))
 	ctx, cancel := context.WithCancel(context.Background())
 	srv.RegisterOnShutdown(cancel)
-	go func() { _ = c.Run(ctx) }() // returns only when ctx ends
+	go func() { _ = c.Run(ctx) }() // Run returns only when ctx is cancelled.
 }
 
 // drainAtStop closes the port when the node begins to stop, and lets running requests finish.
-// The SMPP sessions drain at the same time, so both together need at most drain_time.
+// The SMPP sessions drain in parallel, so the total wait is at most drain_time.
 func (a *apiListener) drainAtStop(srv *http.Server) {
 	n, drainTime := a.node, a.node.opts.DrainTime.Std()
 	drained := make(chan error, 1)
-	go func() { // exits at most drainTime after the node begins to stop
+	go func() { // This goroutine exits at most drainTime after the node begins to stop.
 		<-n.ending
 		ctx, cancel := context.WithTimeout(context.Background(), drainTime)
 		defer cancel()

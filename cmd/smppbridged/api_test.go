@@ -23,7 +23,8 @@ import (
 	"smppbridge/configs"
 )
 
-// readyOverTLS requests /readyz from the HTTP API, and trusts only cert.
+// readyOverTLS reports whether /readyz of the HTTP API succeeds for a client that trusts only
+// cert.
 func readyOverTLS(s *system, cert *x509.Certificate) bool {
 	roots := x509.NewCertPool()
 	roots.AddCert(cert)
@@ -37,27 +38,27 @@ func TestAPIListenerReloadsCertificate(t *testing.T) {
 	files := configs.HTTPTLS{CertFile: filepath.Join(t.TempDir(), "cert"), KeyFile: filepath.Join(t.TempDir(), "key")}
 	api := configs.API{Listen: "127.0.0.1:0", TLS: files}
 	if _, err := nodefiles.Check(&configs.Node{API: api}); err == nil || !strings.HasPrefix(err.Error(), "api.tls: ") {
-		t.Errorf("check without the files: error = %v, want one about api.tls", err)
+		t.Errorf("Check with missing certificate files: error = %v, want an api.tls error", err)
 	}
 	first := writePair(t, files.CertFile, files.KeyFile)
 	s := startSystem(t, func(o *options) { o.API = api })
-	s.eventually("readiness over TLS", func() bool { return readyOverTLS(s, first) })
+	s.eventually("/readyz succeeds over TLS", func() bool { return readyOverTLS(s, first) })
 	second := writePair(t, files.CertFile, files.KeyFile)
 	s.reloadCertificates(t.Context())
 	if readyOverTLS(s, first) || !readyOverTLS(s, second) {
 		t.Error("the new certificate has not replaced the old one")
 	}
 	if len(expiringCertificates(s.node, second.NotAfter.Add(-time.Minute))) == 0 {
-		t.Error("no warning a minute before the certificate expires")
+		t.Error("the node gives no warning although the certificate expires in one minute")
 	}
 	_, metrics := s.admin(http.MethodGet, "/metrics")
 	for _, name := range []string{`requests_total{code="200"} 2`, "request_seconds_count", "connections ", "certificate_expiry_timestamp_seconds"} {
 		if !strings.Contains(metrics, "\nsmppbridge_api_"+name) {
-			t.Errorf("the metrics lack smppbridge_api_%s", name)
+			t.Errorf("the metric smppbridge_api_%s is missing", name)
 		}
 	}
 	if problems, err := testutil.GatherAndLint(s.registry); err != nil || len(problems) > 0 {
-		t.Errorf("lint: %v %v", problems, err)
+		t.Errorf("metric lint problems = %v, error = %v; want none", problems, err)
 	}
 }
 
@@ -97,7 +98,7 @@ func runDevInProcess(t *testing.T, f devFlags) (output string, stop func()) {
 	for lines := bufio.NewReader(r); !strings.HasSuffix(output, "\nready\n"); {
 		line, err := lines.ReadString('\n')
 		if err != nil {
-			t.Fatalf("dev ended before it was ready: %v", err)
+			t.Fatalf("the dev command exited before it was ready: %v", err)
 		}
 		output += line
 	}
@@ -117,7 +118,7 @@ func TestDevAPIAvoidsUsedPortAndKeepsKey(t *testing.T) {
 	key := regexp.MustCompile(`whsec_\S+`).FindString(output)
 	curl := regexp.MustCompile(`curl -u (\S+) http://(\S+) -d (\S+) -d (\S+)`).FindStringSubmatch(output)
 	if key == "" || curl == nil {
-		t.Fatalf("the output lacks a key or a curl line:\n%s", output)
+		t.Fatalf("the webhook key or the curl example is missing from the output:\n%s", output)
 	}
 	resp, err := http.Post("http://"+curl[1]+"@"+curl[2], "", strings.NewReader(curl[3]+"&"+curl[4]))
 	if err != nil || resp.StatusCode != http.StatusOK {
@@ -126,6 +127,6 @@ func TestDevAPIAvoidsUsedPortAndKeepsKey(t *testing.T) {
 	resp.Body.Close()
 	stop()
 	if output, _ = runDevInProcess(t, f); !strings.Contains(output, key) {
-		t.Errorf("the key changed in a restart:\n%s", output)
+		t.Errorf("the webhook key changed after a restart:\n%s", output)
 	}
 }

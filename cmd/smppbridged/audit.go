@@ -7,9 +7,12 @@ import (
 	"smppbridge/cmd/internal/audit"
 )
 
-// newAuditLog returns the node's audit log. If an entry cannot be committed, the log refuses
-// the request only if the caller is logged in. So root can still take a snapshot when the
-// cluster has no majority. If no users exist, any caller can do that.
+// newAuditLog returns the node's audit log.
+//
+// If an audit entry cannot be committed, requests from logged-in users are refused. Callers
+// that need no login are still served, so they can take a snapshot of a cluster that has lost
+// its majority. Root needs no login on the admin socket. If no users exist, nobody needs a
+// login.
 func newAuditLog(opts options) *audit.Log {
 	return audit.New(audit.Config{
 		Node:      opts.NodeID,

@@ -13,12 +13,12 @@ import (
 	"smppbridge/store"
 )
 
-// auditLines returns name, action, target and failure of each entry in a page of the audit log.
+// auditLines formats each entry in a page of the audit log as "user|action|target|failure".
 func auditLines(t *testing.T, body string) (lines []string) {
 	t.Helper()
 	var page adminapi.Audit
 	if err := json.Unmarshal([]byte(body), &page); err != nil {
-		t.Fatalf("audit log %s: %v", body, err)
+		t.Fatalf("cannot parse the audit log %s: %v", body, err)
 	}
 	for _, e := range page.Entries {
 		lines = append(lines, e.By+"|"+e.Action+"|"+e.Target+"|"+e.Failed)
@@ -26,13 +26,13 @@ func auditLines(t *testing.T, body string) (lines []string) {
 	return lines
 }
 
-// Audited routes work at the first release's cluster version. At the latest version, their
-// entries survive a restart.
+// Audited routes work while the cluster still has the version of the first release. After the
+// upgrade to the latest cluster version, audit entries are stored and survive a restart.
 func TestAuditLogAcrossUpgrade(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t, func(o *options) { o.Cluster.HoldVersion = true })
 	for _, version := range []uint64{store.FirstReleaseVersion, store.Version} {
-		s.eventually("the version is raised", func() bool { return s.store.ClusterVersion() == version })
+		s.eventually("the cluster reaches the expected version", func() bool { return s.store.ClusterVersion() == version })
 		for _, r := range [][2]string{{http.MethodPost, "/v1/resume"}, {http.MethodGet, "/v1/cluster/snapshot"}, {http.MethodGet, "/v1/audit"}} {
 			if code, _ := request(t, r[0], "http://"+s.httpAddr.String()+r[1], ""); code != http.StatusOK {
 				t.Errorf("version %d, %s: status = %d, want 200", version, r, code)
@@ -52,8 +52,8 @@ func TestAuditLogAcrossUpgrade(t *testing.T) {
 func TestAuditLogNamesUsers(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)
-	s.eventually("the version is raised", func() bool { return s.store.ClusterVersion() == store.Version })
-	var secrets struct{ Secret, Token any } // filled from the responses
+	s.eventually("the cluster reaches the expected version", func() bool { return s.store.ClusterVersion() == store.Version })
+	var secrets struct{ Secret, Token any } // Each response is decoded into this struct.
 	ask := func(method, path, body string) string {
 		req, _ := http.NewRequest(method, "http://"+s.httpAddr.String()+path, strings.NewReader(body))
 		req.Header.Set("Authorization", fmt.Sprint("Bearer ", secrets.Token))
@@ -67,7 +67,7 @@ func TestAuditLogNamesUsers(t *testing.T) {
 		return string(answer)
 	}
 	ask("POST", "/v1/users", `{"name":"duty1","role":"admin"}`)
-	ask("POST", "/v1/pause", "") // refused, so it has no entry
+	ask("POST", "/v1/pause", "") // This request is refused, so it creates no audit entry.
 	ask("POST", "/v1/login", fmt.Sprintf(`{"name":"duty1","password":%q}`, secrets.Secret))
 	ask("POST", "/v1/resume", `{"by":"duty2"}`)
 	ask("POST", "/v1/login", `{"name":"duty1","password":"wrong"}`)
@@ -85,7 +85,7 @@ func TestAuditLogHasVersionsFromFollowedFile(t *testing.T) {
 	t.Parallel()
 	dir := t.TempDir()
 	s := startSystem(t, watching(dir))
-	s.eventually("the version is raised", func() bool { return s.store.ClusterVersion() == store.Version })
+	s.eventually("the cluster reaches the expected version", func() bool { return s.store.ClusterVersion() == store.Version })
 	doc := string(s.opts.Policy)
 	var entries []string
 	check := func(event string) {
@@ -98,7 +98,7 @@ func TestAuditLogHasVersionsFromFollowedFile(t *testing.T) {
 	check("the first start")
 	mountConfigMap(t, dir, strings.Replace(doc, "burst: 5", "burst: 6", 1))
 	versionAfterPolls(s, 4)
-	check("a watched change")
+	check("a change of the watched file")
 	reloadWith(s, doc+"# edited\n", true)
 	reloadWith(s, doc+"# edited\n", true)
 	check("two SIGHUPs")

@@ -12,14 +12,14 @@ import (
 
 // These durations apply while a starting node waits for its cluster.
 const (
-	awaitQuietly = time.Second      // shorter waits are not logged
-	awaitSaid    = 30 * time.Second // interval between log messages about a longer wait
+	awaitQuietly = time.Second      // minimum wait before the first log message
+	awaitSaid    = 30 * time.Second // interval between further log messages
 	awaitPause   = 20 * time.Millisecond
 	syncWithin   = 5 * time.Second // timeout of one attempt to catch up with all commits
 )
 
-// aloneWithin is the startup timeout of a single-node cluster. Such a node depends on no other
-// node. A longer wait therefore means a local problem, which a restart may fix.
+// aloneWithin is the startup timeout of a single-node cluster. Such a node never waits for
+// other nodes. If its startup takes longer, the problem is local, and a restart may fix it.
 const aloneWithin = 30 * time.Second
 
 // await calls the function try until it returns nil. It reports the reason for the wait to the
@@ -46,7 +46,7 @@ func (n *node) await(ctx context.Context, what string, try func(context.Context)
 			said = time.Now()
 			n.log.WarnContext(ctx, "waiting", "for", what, "err", err)
 			if member, _ := n.membership(); !member {
-				n.systemd.listeners.CloseInherited() // the node waits for an operator
+				n.systemd.listeners.CloseInherited() // The wait may be long, because an operator must add the node.
 			}
 			n.systemd.ready(reason)
 		}
@@ -69,8 +69,8 @@ func (n *node) alone() bool {
 	return len(members) == 1 && members[0].ID == n.opts.NodeID
 }
 
-// awaitMembership waits until the cluster has a leader and this node is a voter with all
-// commits applied. The components that start later need an up-to-date store.
+// awaitMembership waits until the cluster has a leader, this node is a voter, and it has
+// applied all committed entries. The components that start later need an up-to-date store.
 func (n *node) awaitMembership(ctx context.Context) error {
 	return n.await(ctx, "the cluster", func(ctx context.Context) error {
 		member, voter := n.membership()
@@ -79,7 +79,7 @@ func (n *node) awaitMembership(ctx context.Context) error {
 		case err != nil && !member && !errors.Is(err, cluster.ErrRemoved):
 			return fmt.Errorf("%w: to add this node, run `smppctl cluster join %s %s` on a member", err, n.opts.NodeID, n.cluster.Addr())
 		case err != nil && !errors.Is(err, store.ErrFull):
-			return err // ErrFull is allowed: a full node still sends its backlog
+			return err // ErrFull does not block startup, because a node with a full store must still send its backlog.
 		case !voter:
 			return errors.New("this node has no vote yet: it is catching up with the other members")
 		}

@@ -41,9 +41,9 @@ func TestDamagedBackupIsRefused(t *testing.T) {
 		octets []byte
 		says   string
 	}{
-		{"phone number", flipped(digit), fmt.Sprintf("damaged within bytes %d to", digit&^0xffff)},
-		{"one label", flipped(130), "damaged within bytes 0 to"},
-		{"both labels", flipped(130, page+130), "damaged within bytes 128 to"},
+		{"damaged phone number", flipped(digit), fmt.Sprintf("damaged within bytes %d to", digit&^0xffff)},
+		{"one damaged label", flipped(130), "damaged within bytes 0 to"},
+		{"two damaged labels", flipped(130, page+130), "damaged within bytes 128 to"},
 		{"first page zeroed", append(make([]byte, page), sound[page:]...), "damaged within bytes 0 to"},
 		{"checksum", flipped(len(sound) - 5), "hold its checksums"},
 		{"last byte missing", sound[:len(sound)-1], fmt.Sprintf("ends after %d bytes", len(sound)-1)},
@@ -56,7 +56,7 @@ func TestDamagedBackupIsRefused(t *testing.T) {
 		s.opts.DataDir = t.TempDir()
 		s.refuses(exitData, tt.says, "--backup", file, "--yes")
 		if left, err := os.ReadDir(s.opts.DataDir); err != nil || len(left) > 0 {
-			t.Errorf("%s: files in the data directory = %v, %v; want none", tt.name, left, err)
+			t.Errorf("%s: files in the data directory = %v, error = %v; want no files", tt.name, left, err)
 		}
 	}
 	for at := 0; at < len(sound); at += 61 {
@@ -67,11 +67,11 @@ func TestDamagedBackupIsRefused(t *testing.T) {
 
 	s.opts.DataDir = t.TempDir()
 	if out := s.mustRecover("--backup", backup); strings.Contains(out, "no checksum") {
-		t.Errorf("recover warns about an intact backup:\n%s", out)
+		t.Errorf("the recover command warns about an intact backup:\n%s", out)
 	}
-	plain := filepath.Join(s.opts.DataDir, stateName) // has no checksums, like backups from the first release
+	plain := filepath.Join(s.opts.DataDir, stateName) // A state file has no checksums, just like a backup from the first release.
 	s.opts.DataDir = t.TempDir()
 	if out := s.mustRecover("--backup", plain); !strings.Contains(out, "no checksum") {
-		t.Errorf("recover does not warn of a backup without checksums:\n%s", out)
+		t.Errorf("the recover command does not warn that the backup has no checksums:\n%s", out)
 	}
 }

@@ -23,7 +23,7 @@ type bystander struct {
 	sent int
 }
 
-// check submits a message on the original connection and expects its receipt in time.
+// check submits a message on the healthy session and checks that the receipt arrives in time.
 func (b *bystander) check(t *testing.T) {
 	t.Helper()
 	began := time.Now()
@@ -37,20 +37,20 @@ func (b *bystander) check(t *testing.T) {
 	}
 }
 
-// undue is the delay after which a session counts as blocked. It is longer than any delay on a
-// busy machine, but shorter than the node's timeouts (see newSystem).
+// blockedAfter is the delay after which a session counts as blocked. It is longer than any
+// delay on a busy machine, but shorter than the node's timeouts (see newSystem).
 const undue = 20 * time.Second
 
-// newBystander binds a healthy session. When the test ends, the number of SMS sent to its phone
-// must equal the number of its submits.
+// newBystander binds a healthy session. At the end of the test, it checks that the provider
+// sent one SMS for each submit of this session.
 func newBystander(s *system) *bystander {
 	b := &bystander{client: s.bind("test", smpp.Transceiver), s: s}
-	s.t.Cleanup(func() { want(s.t, "executed", s.executed(phone), b.sent) })
+	s.t.Cleanup(func() { want(s.t, "SMS sent", s.executed(phone), b.sent) })
 	return b
 }
 
-// Each dialogue in testdata/bad_input gets the status that the standard defines. A healthy
-// session is not affected (promise 6).
+// Each file in testdata/bad_input describes an SMPP exchange with invalid input. The node
+// responds with the status that the standard defines, and a healthy session is not affected.
 func TestBadInputGetsItsStatus(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)
@@ -124,7 +124,7 @@ var badSubmits = []struct {
 	}, smpp.StatusInvExpiry},
 
 	{"no text", octets(smpp.DataCodingDefault, ""), smpp.StatusInvDftMsgID},
-	{"text twice", tlv(smpp.TagMessagePayload, "private"), smpp.StatusOptParNotAllwd},
+	{"text in both short_message and message_payload", tlv(smpp.TagMessagePayload, "private"), smpp.StatusOptParNotAllwd},
 	{"64 KiB of text", func(m *smpp.SubmitSM) {
 		m.ShortMessage, m.TLVs = "", m.TLVs.With(smpp.TagMessagePayload, strings.Repeat("a", 65535))
 	}, smpp.StatusInvMsgLen},
@@ -169,7 +169,7 @@ func TestBadSubmitEndsNoSession(t *testing.T) {
 			st, id := c.submit("13812345678", "private", tt.change)
 			want(t, "status", st, tt.want)
 			want(t, "message_id", id, "")
-			c.mustSubmit("13700000000", "private") // the session still works
+			c.mustSubmit("13700000000", "private") // The session still works.
 			good++
 		})
 	}
@@ -205,7 +205,7 @@ func TestNoiseBesideTraffic(t *testing.T) {
 	noise.Wait()
 	healthy.check(t)
 	// Only the healthy connection remains.
-	s.eventually("the noisy connections are gone", func() bool {
+	s.eventually("the connections that sent random data are closed", func() bool {
 		n, err := testutil.GatherAndCount(s.registry, "smppbridge_smpp_connections")
 		return err == nil && n == 1 && s.gauge("smppbridge_smpp_connections") == 1 && len(s.store.AllBinds()) == 1
 	})
@@ -223,12 +223,12 @@ func (s *system) gauge(name string) float64 {
 			return f.GetMetric()[0].GetGauge().GetValue()
 		}
 	}
-	s.t.Fatalf("no metric %s", name)
+	s.t.Fatalf("the metric %s is missing", name)
 	return 0
 }
 
-// makeNoise opens one connection and sends random bytes, or a dialogue with a few damaged
-// bytes.
+// makeNoise opens one connection. It sends either random bytes or a series of PDUs with a few
+// damaged bytes.
 func makeNoise(addr string, random *rand.Rand) error {
 	conn, err := net.Dial("tcp", addr)
 	if err != nil {

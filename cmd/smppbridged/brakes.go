@@ -15,7 +15,7 @@ import (
 	"smppbridge/cmd/internal/adminapi"
 )
 
-// Limits of the requests in this file.
+// These constants limit the requests that this file handles.
 const (
 	maxBrakeDoc     = 4 << 10 // maximum size of a request in bytes
 	brakeWithin     = 10 * time.Second
@@ -23,8 +23,9 @@ const (
 	uncertainAtMost = 1000
 )
 
-// handleBrakes adds the paths that pause traffic, cancel waiting messages and list uncertain
-// ones.
+// handleBrakes adds the routes that pause traffic and cancel waiting messages. The admin API
+// calls a pause a "brake". Another route lists uncertain messages, for which the outcome of the
+// API call is unknown.
 func (n *node) handleBrakes(mux *http.ServeMux) {
 	mux.HandleFunc("GET /v1/brakes", n.started(n.brakes))
 	mux.HandleFunc("POST /v1/brakes", n.started(n.setBrake))
@@ -36,7 +37,7 @@ func (n *node) handleBrakes(mux *http.ServeMux) {
 func (n *node) brakes(w http.ResponseWriter, r *http.Request) {
 	ctx, cancel := context.WithTimeout(r.Context(), brakeWithin)
 	defer cancel()
-	if err := n.cluster.Sync(ctx); err != nil { // include pauses that another node has just set
+	if err := n.cluster.Sync(ctx); err != nil { // Sync makes pauses visible that another node has just set.
 		writeError(w, http.StatusServiceUnavailable, err)
 		return
 	}
@@ -103,8 +104,9 @@ func pauseOrCancelCode(err error) int {
 	return http.StatusServiceUnavailable
 }
 
-// cancelMany responds after all selected messages are cancelled. This is slow for a large
-// backlog. If the client disconnects, the work stops but is not undone.
+// cancelMany responds after all selected messages are cancelled, which is slow for a large
+// backlog. If the client disconnects, the work stops. Messages that are already cancelled stay
+// cancelled.
 func (n *node) cancelMany(w http.ResponseWriter, r *http.Request) {
 	var req adminapi.CancelRequest
 	if err := readRequest(r, "the fields account, template, route, class, before, dry_run", &req); err != nil {

@@ -20,7 +20,7 @@ func (s *system) asked(method, path, body string, want int, into any) {
 	s.t.Helper()
 	code, text := request(s.t, method, "http://"+s.httpAddr.String()+path, body)
 	if code != want {
-		s.t.Fatalf("%s %s answered %d %s, want %d", method, path, code, text, want)
+		s.t.Fatalf("%s %s: response = %d %s, want status %d", method, path, code, text, want)
 	}
 	if into != nil {
 		if err := json.Unmarshal([]byte(text), into); err != nil {
@@ -41,27 +41,27 @@ func TestBrakesAnswer(t *testing.T) {
 	var doc adminapi.Brakes
 	s.asked(http.MethodGet, "/v1/brakes", "", http.StatusOK, &doc)
 	if len(doc.Brakes) != 1 {
-		t.Fatalf("got %+v", doc)
+		t.Fatalf("/v1/brakes = %+v, want one pause", doc)
 	}
-	want(t, "brake", doc.Brakes[0].Kind+" "+doc.Brakes[0].Name+" "+doc.Brakes[0].Mode, "account test hold")
+	want(t, "kind, name and mode of the pause", doc.Brakes[0].Kind+" "+doc.Brakes[0].Name+" "+doc.Brakes[0].Mode, "account test hold")
 	want(t, "author and reason of the pause", doc.Brakes[0].By+" "+doc.Brakes[0].Reason, "ops trial")
-	want(t, "waiting", doc.Brakes[0].Waiting, 2)
-	want(t, "executed", s.executed(phone), 0)
+	want(t, "waiting messages", doc.Brakes[0].Waiting, 2)
+	want(t, "SMS sent", s.executed(phone), 0)
 
 	var done bridge.Cancelled
 	s.asked(http.MethodPost, "/v1/cancel", `{"account":"test","dry_run":true}`, http.StatusOK, &done)
-	want(t, "counted", done.Messages, 2)
+	want(t, "messages counted by the dry run", done.Messages, 2)
 	want(t, "messages cancelled by the dry run", done.Cancelled, 0)
 	s.asked(http.MethodPost, "/v1/cancel", `{"account":"test"}`, http.StatusOK, &done)
 	want(t, "cancelled", done.Cancelled, 2)
 	c = s.bind("test", smpp.Transceiver)
 	for _, id := range ids {
-		want(t, "stat", c.receipt(id).State, smpp.StateDeleted)
+		want(t, "receipt state", c.receipt(id).State, smpp.StateDeleted)
 	}
 	id := c.mustSubmit(phone, "three")
 	s.asked(http.MethodDelete, "/v1/brakes/account/test", "", http.StatusOK, nil)
-	want(t, "stat", c.receipt(id).State, smpp.StateDelivered)
-	want(t, "executed", s.executed(phone), 1)
+	want(t, "receipt state", c.receipt(id).State, smpp.StateDelivered)
+	want(t, "SMS sent", s.executed(phone), 1)
 
 	for _, bad := range []struct {
 		method, path, body string
@@ -93,24 +93,24 @@ func TestUncertainAnswer(t *testing.T) {
 	s.fault(aliyunsim.Fault{Kind: aliyunsim.FaultDrop})
 	id := s.bind("test", smpp.Transceiver).mustSubmit(phone, "private")
 	var text string
-	s.eventually("/v1/uncertain lists the message", func() bool { // the message is resent every second
+	s.eventually("/v1/uncertain lists the message", func() bool { // The list changes, because the node retries the message every second.
 		var code int
 		code, text = s.admin(http.MethodGet, "/v1/uncertain?limit=10")
 		return code == http.StatusOK && strings.Contains(text, id)
 	})
 	if strings.Contains(text, phone) || strings.Contains(text, "private") {
-		t.Errorf("answered %s", text)
+		t.Errorf("/v1/uncertain contains private data: %s", text)
 	}
 }
 
-// A pause that is set on one node applies to all nodes, also after a leader change.
+// A pause that is set on one node applies to all nodes, and it survives a leader change.
 func TestBrakeOnThreeNodes(t *testing.T) {
 	t.Parallel()
 	if testing.Short() {
 		t.Skip("starts three nodes")
 	}
 	f := startThree(t)
-	for _, s := range f.nodes { // pauses do not work at the initial cluster version
+	for _, s := range f.nodes { // Pauses work only after the new cluster has raised its version.
 		s.eventually("the cluster version is raised", func() bool { return s.store.ClusterVersion() >= store.Version })
 	}
 	refuses := func(c *client) bool {
@@ -126,7 +126,7 @@ func TestBrakeOnThreeNodes(t *testing.T) {
 	for i, s := range f.nodes {
 		s.eventually("the node refuses submits", func() bool { return refuses(clients[i]) })
 	}
-	t.Logf("refused on all nodes after %v", time.Since(stopped))
+	t.Logf("all nodes refused submits after %v", time.Since(stopped))
 	f.nodes[2].asked(http.MethodPost, "/v1/brakes", `{"kind":"account","name":"test","mode":"hold"}`, http.StatusOK, nil)
 	for i, s := range f.nodes {
 		s.eventually("the node accepts submits", func() bool { return !refuses(clients[i]) })
@@ -139,15 +139,16 @@ func TestBrakeOnThreeNodes(t *testing.T) {
 	id := c.mustSubmit(phone, "private")
 	f.nodes[1].bind("otp", smpp.Transmitter).mustSubmit("13900000077", "您的验证码是4711，5分钟内有效，请勿泄露。")
 	f.nodes[1].eventually("another account's message is sent", func() bool { return f.nodes[1].executed("13900000077") > 0 })
-	want(t, "calls during the pause", f.executed(), before)
+	want(t, "total SMS sent, which must not grow during the pause", f.executed(), before)
 	f.nodes[0].asked(http.MethodDelete, "/v1/brakes/account/test", "", http.StatusOK, nil)
-	want(t, "stat", c.receipt(id).State, smpp.StateDelivered)
+	want(t, "receipt state", c.receipt(id).State, smpp.StateDelivered)
 }
 
-// executed returns how many SMS the simulator has sent to phone.
+// executed returns the number of SMS that the simulator has sent to the default test number.
 func (f *fleet3) executed() int { return f.nodes[0].executed(phone) }
 
-// A submit is answered before the store shows its message. A cancel must still find the message.
+// The node can respond to a submit before the message is visible in the store. A cancel request
+// that follows immediately must still find the message.
 func TestCancelFindsJustAcceptedMessage(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t, func(o *options) { o.Paused = true })

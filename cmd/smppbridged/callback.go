@@ -14,8 +14,8 @@ import (
 )
 
 const (
-	// subjectSpool is the subject of a cluster request that stores a copy of a push on another
-	// node. The response is empty.
+	// subjectSpool identifies the cluster request that stores a copy of an Alibaba Cloud push
+	// on another node. The response is empty.
 	subjectSpool = "spool"
 	// callbackRead is the timeout for reading a push. It prevents a slow sender from keeping a
 	// connection open.
@@ -24,9 +24,11 @@ const (
 	spoolWithin = 500 * time.Millisecond
 )
 
-// startCallback starts the listener for Alibaba Cloud's pushes. It also starts the spool, which
-// stores pushes on disk. The spool runs even without a listener, because it stores copies for
-// other nodes.
+// startCallback starts the listener for pushes. A push is an HTTP request in which Alibaba
+// Cloud sends delivery reports or incoming messages.
+//
+// It also starts the spool, which stores pushes on disk. The spool runs even if the listener is
+// off, because it stores copies for other nodes.
 func (n *node) startCallback(context.Context) error {
 	pushes, err := n.startSpool()
 	if err != nil || n.opts.Callback.Listen == "" {
@@ -59,7 +61,7 @@ func (n *node) startSpool() (*spool.Spool, error) {
 	}, func() float64 { return float64(s.Len()) }))
 	ctx, cancel := context.WithCancel(context.Background())
 	done := make(chan struct{})
-	go func() { // exits when the shutdown step below cancels ctx
+	go func() { // This goroutine exits when the shutdown step below cancels ctx.
 		defer close(done)
 		s.Run(ctx)
 	}()

@@ -16,9 +16,11 @@ func (s *system) spooled() int {
 	return len(files)
 }
 
-// A node without a majority answers Alibaba Cloud's URL check, but acknowledges no push. It
-// commits the incoming message when the majority returns. Neither a repeated push nor another
-// node's copy duplicates the message.
+// While the cluster has no majority, a node still answers Alibaba Cloud's URL check. It stores
+// a pushed incoming message on disk, but does not acknowledge it. It commits the message when
+// the majority is back.
+//
+// The message is stored only once, even if the push is repeated or another node has a copy.
 func TestCallbackWithoutLeader(t *testing.T) {
 	t.Parallel()
 	const (
@@ -30,13 +32,13 @@ func TestCallbackWithoutLeader(t *testing.T) {
 	returns, stays := f.nodes[0], f.nodes[1]
 	f.nodes[2].stop()
 	returns.stop()
-	stays.eventually("no leader", func() bool { return stays.cluster.LeaderID() == "" })
+	stays.eventually("the cluster has no leader", func() bool { return stays.cluster.LeaderID() == "" })
 	code, _ := request(t, http.MethodGet, "http://"+stays.callbackAddr.String()+path, "")
-	want(t, "check", code, http.StatusOK)
+	want(t, "status of the URL check", code, http.StatusOK)
 	code, _ = request(t, http.MethodPost, "http://"+stays.callbackAddr.String()+path, up)
-	want(t, "push", code, http.StatusServiceUnavailable)
+	want(t, "status of the push", code, http.StatusServiceUnavailable)
 	var encoded []byte
-	stays.eventually("the push is spooled", func() bool {
+	stays.eventually("the push is stored on disk", func() bool {
 		files, _ := filepath.Glob(filepath.Join(stays.spoolConfig().Dir, "*"))
 		for _, file := range files {
 			encoded, _ = os.ReadFile(file)
@@ -50,8 +52,8 @@ func TestCallbackWithoutLeader(t *testing.T) {
 		return stays.spoolConfig().Copy(t.Context(), returns.opts.NodeID, encoded) == nil
 	})
 	code, _ = returns.push(path, up)
-	want(t, "repeated push", code, http.StatusOK)
+	want(t, "status of the repeated push", code, http.StatusOK)
 	stays.eventually("the spools are empty", func() bool { return stays.spooled()+returns.spooled() == 0 })
-	stays.eventually("the store has all commits", func() bool { return stays.cluster.Sync(t.Context()) == nil })
+	stays.eventually("the node has applied all committed entries", func() bool { return stays.cluster.Sync(t.Context()) == nil })
 	want(t, "incoming messages", int(stays.store.Figures().Incoming), 1)
 }

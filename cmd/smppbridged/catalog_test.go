@@ -11,8 +11,9 @@ import (
 	"smppbridge/store"
 )
 
-// A node reads the template catalog from the API and serves it at /v1/catalog. It does not send
-// messages whose template was withdrawn.
+// A node reads the template catalog from the provider and serves it at /v1/catalog. If the
+// provider has withdrawn its approval of a template, the node sends no messages with that
+// template.
 func TestCatalogOfANode(t *testing.T) {
 	t.Parallel()
 	sim, addr := newSimulator(t)
@@ -32,7 +33,7 @@ func TestCatalogOfANode(t *testing.T) {
 		return len(known.Templates) > 0
 	})
 	if !known.Heeds || known.Seen.IsZero() || known.Lacking.Templates["SMS_100000001"] != bridge.AuditWithdrawn {
-		t.Errorf("got %+v", known)
+		t.Errorf("catalog = %+v, want an active catalog that lists SMS_100000001 as withdrawn", known)
 	}
 	otp, other := s.bind("otp", smpp.Transceiver), s.bind("test", smpp.Transceiver)
 	waits := otp.mustSubmit("13900000001", "您的验证码是123456，5分钟内有效，请勿泄露。")

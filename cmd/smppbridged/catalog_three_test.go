@@ -12,17 +12,18 @@ import (
 	"smppbridge/store"
 )
 
-// The withdrawing type is a three-node cluster with withdrawn templates. A message that needs
-// such a template is refused if its class is otp. In other classes it waits.
+// A catalogCluster is a three-node cluster for tests in which the provider withdraws templates.
+// A message that needs a withdrawn template is refused if its class is "otp". Messages of other
+// classes wait.
 type withdrawing struct {
 	*fleet3
-	otp, ship, test []*client // for each account, one ESME per node
+	otp, ship, test []*client // Each of the three accounts has one ESME per node.
 	phones          int       // count of phone numbers used so far
 	sent            int       // expected number of sent messages
 	parked          []string  // ids of the messages that must wait
 }
 
-// Texts that match the withdrawn templates.
+// These texts match the withdrawn templates.
 const (
 	codeText = "您的验证码是471153，5分钟内有效，请勿泄露。"
 	shipText = "尊敬的private，您的订单4711已发货，请注意查收。"
@@ -66,7 +67,7 @@ func TestCatalogOfThreeNodes(t *testing.T) {
 	if err := sim.SetFaults(nil); err != nil {
 		t.Fatal(err)
 	}
-	w.handOver() // a new leader queries at once; the old one is in backoff
+	w.handOver() // A new leader queries the API immediately. The old leader would wait for its backoff.
 	for _, s := range w.nodes {
 		s.eventually(s.opts.NodeID+" knows that the template was withdrawn", func() bool {
 			doc := decoded[adminapi.Catalogs](s, "/v1/catalog")
@@ -102,20 +103,20 @@ func (w *withdrawing) phone() string {
 	return fmt.Sprintf("138%08d", w.phones)
 }
 
-// sends waits until n more messages are sent.
+// sends waits until the provider has sent n more messages.
 func (w *withdrawing) sends(n int) {
 	w.t.Helper()
 	w.sent += n
 	w.nodes[0].eventually(fmt.Sprintf("%d messages are sent", w.sent), func() bool { return len(w.sim.Ledger()) >= w.sent })
 }
 
-// testHeeded checks that each node refuses the one-time code, keeps the withdrawn notice
-// waiting and sends other messages.
+// checkWithdrawn submits three messages to each node. The node must refuse codeText, keep
+// shipText waiting, and send the message whose template is still approved.
 func (w *withdrawing) testHeeded(t *testing.T) {
 	t.Helper()
 	for i, s := range w.nodes {
 		if st, _ := w.otp[i].submit(w.phone(), codeText); st != smpp.StatusInvDftMsgID {
-			t.Errorf("%s answers %v for a withdrawn template, want ESME_RINVDFTMSGID", s.opts.NodeID, st)
+			t.Errorf("%s: submit status for a withdrawn template = %v, want ESME_RINVDFTMSGID", s.opts.NodeID, st)
 		}
 		w.parked = append(w.parked, w.ship[i].mustSubmit(w.phone(), shipText))
 	}

@@ -25,7 +25,7 @@ type expiryWatch struct {
 // watchExpiry checks the certificates until the node stops.
 func (n *node) watchExpiry(context.Context) error {
 	n.expiry.check(n)
-	go func() { // ends when the node begins to stop
+	go func() { // This goroutine exits when the node begins to stop.
 		for {
 			select {
 			case <-time.After(expiryCheckEvery):
@@ -38,9 +38,10 @@ func (n *node) watchExpiry(context.Context) error {
 	return nil
 }
 
-// check logs the warnings when they change, and once a day.
+// check updates the list of warnings. It logs the warnings when they change, and repeats them
+// once a day.
 func (w *expiryWatch) check(n *node) {
-	now := time.Now() // TLS uses the machine's clock
+	now := time.Now() // TLS uses the machine's clock, not the cluster's corrected time.
 	warnings := expiringCertificates(n, now)
 	if slices.Equal(warnings, w.warnings()) && now.Sub(w.logged) < expiryLogEvery {
 		return

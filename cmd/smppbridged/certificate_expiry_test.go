@@ -55,10 +55,10 @@ func TestExpiringCertificatesAreNamed(t *testing.T) {
 	for _, file := range []string{"smpp.pem", "smpp.ca", "peer.pem", "peer.ca", "centre.ca"} {
 		want := in(file) + " expires at"
 		if answer["status"] != "ready" || !strings.Contains(answer["warning"], want) {
-			t.Errorf("/readyz says %v, want ready and %q", answer, want)
+			t.Errorf("/readyz = %v, want the status ready and a warning that contains %q", answer, want)
 		}
 		if !strings.Contains(s.logs.String(), want) {
-			t.Errorf("the log lacks %q", want)
+			t.Errorf("the log does not contain %q", want)
 		}
 	}
 	writeLasting(t, in("smpp"), 90)

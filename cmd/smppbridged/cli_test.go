@@ -22,8 +22,8 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 )
 
-// patience is the timeout for expected events. It also sets the node's SMPP timeouts, because
-// test clients do not read all the time.
+// waitTimeout is the maximum time that a test waits for an event. The node's SMPP timeouts use
+// this long value too, because test clients do not read continuously.
 const patience = time.Minute
 
 // TestCommandLine runs testdata/cli/*.txtar against the built program. The scripts check
@@ -44,7 +44,8 @@ func TestCommandLine(t *testing.T) {
 	})
 }
 
-// scriptExits implements `exits CODE PROGRAM ARGS...`. The program must exit with CODE in time.
+// scriptExits implements `exits CODE PROGRAM ARGS...`. The program must exit with CODE within
+// waitTimeout.
 func scriptExits(ts *testscript.TestScript, neg bool, args []string) {
 	if neg || len(args) < 2 {
 		ts.Fatalf("usage: exits CODE PROGRAM ARGS...")
@@ -67,13 +68,13 @@ func scriptExits(ts *testscript.TestScript, neg bool, args []string) {
 
 // scriptAddr implements `addr VARIABLE...`. It sets each variable to a free loopback address.
 func scriptAddr(ts *testscript.TestScript, _ bool, args []string) {
-	syscall.ForkLock.RLock() // see freeAddr
+	syscall.ForkLock.RLock() // freeAddr explains this lock.
 	defer syscall.ForkLock.RUnlock()
 	for _, name := range args {
 		l, err := listenLow()
 		ts.Check(err)
 		ts.Setenv(name, l.Addr().String())
-		defer l.Close() // keep all ports open until the end, so that they differ
+		defer l.Close() // Keep the port open until the function returns, so that it is not chosen twice.
 	}
 }
 
@@ -188,11 +189,11 @@ func TestFaultyFiles(t *testing.T) {
 			cmd := exec.CommandContext(t.Context(), binary, "run", "--config", config)
 			out, err := cmd.CombinedOutput()
 			if code := cmd.ProcessState.ExitCode(); code != exitUsage {
-				t.Fatalf("exit code %d, want %d: %v\n%s", code, exitUsage, err, out)
+				t.Fatalf("exit code = %d, want %d (error: %v); output:\n%s", code, exitUsage, err, out)
 			}
 			checkFaults(t, string(text), string(out), name)
 			if _, err := os.Stat(filepath.Join(dir, "data")); !errors.Is(err, os.ErrNotExist) {
-				t.Errorf("the data directory was created despite the error: %v", err)
+				t.Errorf("the data directory was created although the configuration is invalid (Stat error: %v)", err)
 			}
 		})
 	}
@@ -222,7 +223,7 @@ func checkFaults(t *testing.T, file, said, name string) {
 	}
 }
 
-// devProcess is a running `smppbridged dev` and the addresses that it printed.
+// A devProcess is a running `smppbridged dev` process.
 type devProcess struct {
 	t                *testing.T
 	smpp, http, sim  string
@@ -240,8 +241,8 @@ var whereLine = map[string]*regexp.Regexp{
 	"sim":  regexp.MustCompile(`^simulator\s+(http://127\.0\.0\.1:\d+)/sim/ledger\s`),
 }
 
-// startDev starts `smppbridged dev` on free ports and waits until it prints "ready". At the
-// end, its log is checked for private data.
+// startDev starts `smppbridged dev` on free ports and waits until it prints "ready". When the
+// process stops, the test checks that its log contains no private data.
 func startDev(t *testing.T, binary string, args ...string) *devProcess {
 	t.Helper()
 	d := &devProcess{t: t, announced: make(chan struct{}), ended: make(chan struct{})}
@@ -254,7 +255,7 @@ func startDev(t *testing.T, binary string, args ...string) *devProcess {
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)
 	}
-	go func() { // exits when the program exits
+	go func() { // This goroutine exits when the program exits.
 		defer close(d.ended)
 		d.read(out)
 		d.err = cmd.Wait()
@@ -269,7 +270,7 @@ func startDev(t *testing.T, binary string, args ...string) *devProcess {
 			<-d.ended
 		}
 		if d.err != nil {
-			t.Errorf("dev exited with: %v", d.err)
+			t.Errorf("smppbridged dev failed: %v", d.err)
 		}
 		d.logs.check(t)
 	})

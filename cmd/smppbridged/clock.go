@@ -14,8 +14,8 @@ import (
 // clock. Its value is a duration that is added to the node's time.
 const clockOffsetVariable = "SMPPBRIDGE_TEST_CLOCK_OFFSET"
 
-// clockSources sets the node's clock in cfg. It also sets the sources that verify this clock:
-// the NTP status and the API's time.
+// clockSources sets the node's clock in cfg. It also sets the two sources that are used to
+// check this clock: the NTP status and the time that the provider's API reports.
 func (n *node) clockSources(cfg *cluster.Config) error {
 	cfg.Now = n.opts.Now
 	if text := os.Getenv(clockOffsetVariable); text != "" {
@@ -25,11 +25,11 @@ func (n *node) clockSources(cfg *cluster.Config) error {
 		}
 		cfg.Now = func() time.Time { return time.Now().Add(offset) }
 	}
-	if cfg.Now == nil { // the NTP status applies only to the machine's clock
+	if cfg.Now == nil { // The NTP status says nothing about a test clock.
 		cfg.Synchronized = ntp.Synchronized
 	}
-	// n.sender is still nil here. The cluster calls APITime only when the bridge runs, and
-	// n.sender is set by then.
+	// The closure is needed because n.sender is still nil here. It is set before the cluster
+	// first calls APITime.
 	cfg.APITime = func(ctx context.Context) (time.Time, error) { return n.sender.Time(ctx) }
 	return nil
 }

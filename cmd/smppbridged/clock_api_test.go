@@ -15,7 +15,8 @@ import (
 	"smppbridge/store"
 )
 
-// If the API is reachable but sends no Date header, a restarted node does not wait for one.
+// A restarted node checks its clock against the Date header of the provider's API. If the API
+// is reachable but sends no such header, the node must still send messages.
 func TestClockAfterAStopWithoutDate(t *testing.T) {
 	t.Parallel()
 	for name, head := range map[string]func(http.ResponseWriter){
@@ -52,8 +53,8 @@ func TestClockAfterAStopWithoutDate(t *testing.T) {
 	}
 }
 
-// Requests are signed with the corrected time. Here the machine's clock lags the API by two
-// days.
+// API requests are signed with the node's corrected time. In this test, the machine's clock is
+// two days behind the API's clock.
 func TestClockOfTheMachineDoesNotSign(t *testing.T) {
 	t.Parallel()
 	cfg, right := aliyunsim.DevConfig(), new(settableClock)
@@ -74,7 +75,8 @@ func TestClockOfTheMachineDoesNotSign(t *testing.T) {
 	s.eventually("the SMS is sent", func() bool { return s.executed(phone) == 1 })
 }
 
-// A message keeps waiting if the node's clock wrongly jumps into the sending hours.
+// A message class can limit sending to certain hours. If the node's clock wrongly jumps into
+// these hours, the messages keep waiting.
 func TestClockLeapsIntoTheHours(t *testing.T) {
 	t.Parallel()
 	for _, leap := range []time.Duration{8 * time.Hour, -16 * time.Hour, tenYears + 8*time.Hour} {
@@ -93,7 +95,7 @@ func TestClockLeapsIntoTheHours(t *testing.T) {
 			awaitRightTime(s)
 			ids["13900139002"] = c.mustSubmit("13900139002", "after the leap")
 			otp := s.bind("otp", smpp.Transceiver)
-			otp.receipt(otp.mustSubmit(phone, "您的验证码是471147，5分钟内有效，请勿泄露。")) // proves that the leader is sending again
+			otp.receipt(otp.mustSubmit(phone, "您的验证码是471147，5分钟内有效，请勿泄露。")) // This receipt proves that the leader is sending again.
 			for to, id := range ids {
 				if got := s.state(id); got != store.StateAccepted {
 					t.Fatalf("state of the message to %s = %v, want accepted", to, got)

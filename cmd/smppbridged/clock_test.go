@@ -61,7 +61,7 @@ func (a *datedAPI) startNode(t *testing.T, change ...func(*options)) *system {
 
 func awaitClockWarning(s *system, text string) {
 	s.t.Helper()
-	s.eventually("a warning in /readyz and the log: "+text, func() bool {
+	s.eventually("the log reports a wrong clock, and /readyz contains: "+text, func() bool {
 		w := httptest.NewRecorder()
 		s.readyz(w, httptest.NewRequest(http.MethodGet, "/readyz", nil))
 		return strings.Contains(w.Body.String(), text) && s.cluster.Figures().ClockWrong && strings.Contains(s.logs.String(), "clock is wrong")
@@ -88,9 +88,9 @@ func scheduledIn(d time.Duration) func(*smpp.SubmitSM) {
 	return func(m *smpp.SubmitSM) { m.ScheduleDeliveryTime = smpp.FormatTime(time.Now().Add(d)) }
 }
 
-// playLeap creates four messages: one final, one scheduled, one in flight and one waiting. Then
-// it makes the clock jump and checks that none is affected. The node s must be the leader at
-// the start.
+// checkClockJump creates four messages: one final, one scheduled, one in flight and one
+// waiting. Then it makes the clock jump and checks that no message is affected. The node s must
+// be the leader at the start.
 func playLeap(s *system, api *datedAPI, clock *settableClock, leap time.Duration) {
 	c := s.bind("test", smpp.Transmitter)
 	ids := map[string]string{}
@@ -127,12 +127,13 @@ func TestClockLeapOnOneNode(t *testing.T) {
 			s := api.startNode(t, clock.option)
 			playLeap(s, api, clock, leap)
 			clock.set(0)
-			s.eventually("the end of the warning", func() bool { return s.cluster.ClockFault() == nil })
+			s.eventually("the clock warning is cleared", func() bool { return s.cluster.ClockFault() == nil })
 		})
 	}
 }
 
-// A node with a correct clock becomes the leader, even if most clocks are wrong.
+// A node with a correct clock becomes the leader, even if the other two nodes have wrong
+// clocks.
 func TestClockLeapOnThreeNodes(t *testing.T) {
 	t.Parallel()
 	for wrong, leap := range map[int]time.Duration{1: -tenYears, 2: 8 * time.Hour, 3: tenYears} {
@@ -150,8 +151,9 @@ func TestClockLeapOnThreeNodes(t *testing.T) {
 	}
 }
 
-// A node with the first release's cluster version stores a time that is far in the future.
-// After a restart with the correct clock, the node corrects the stored time.
+// The node first runs at the cluster version of the first release. Its clock is far ahead, so
+// it stores a wrong time. After a restart with the correct clock, the node corrects the stored
+// time.
 func TestClockOfTheStateRecovers(t *testing.T) {
 	t.Parallel()
 	for _, lead := range []time.Duration{8 * time.Hour, tenYears} {
@@ -189,7 +191,7 @@ func TestClockOfTheStateRecovers(t *testing.T) {
 				t.Fatal(err)
 			}
 			if list, _, err := s.bridge.OptOuts("test", "", 10); len(list) != 1 {
-				t.Errorf("opt-outs = %v, %v; want one, created by the incoming message", list, err)
+				t.Errorf("opt-outs = %v, error = %v; want one opt-out from the incoming message", list, err)
 			}
 		})
 	}

@@ -68,8 +68,8 @@ func (n *node) stepDown(ctx context.Context) error {
 	return n.cluster.StepDown(ctx)
 }
 
-// leave removes the node from its cluster if an operator requested that. It runs after the
-// sessions have ended and their responses are committed.
+// leave removes the node from its cluster if an operator has asked it to leave. It runs after
+// the SMPP sessions have ended and the last responses from their ESMEs are committed.
 func (n *node) leave(ctx context.Context) error {
 	select {
 	case <-n.leaving:

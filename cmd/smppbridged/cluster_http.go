@@ -16,13 +16,13 @@ import (
 	"smppbridge/store"
 )
 
-// Limits of cluster requests.
+// These constants limit requests to /v1/cluster.
 const (
 	membersWithin = 30 * time.Second // timeout of a membership change
 	maxMembersDoc = 4 << 10          // maximum size of a request in bytes
 )
 
-// handleCluster adds the paths for membership and leadership. They work as soon as the cluster
+// handleCluster adds the routes for membership and leadership. They work as soon as the cluster
 // port is open, so an operator can inspect a node that is not a member yet. Only
 // /v1/cluster/leave requires a fully started node.
 func (n *node) handleCluster(mux *http.ServeMux) {
@@ -34,7 +34,7 @@ func (n *node) handleCluster(mux *http.ServeMux) {
 	mux.HandleFunc("POST /v1/cluster/leave", n.started(n.clusterLeave))
 }
 
-// whenOpen refuses requests that come before the cluster port is open.
+// whenOpen wraps h so that it refuses requests until the cluster port is open.
 func (n *node) whenOpen(h http.HandlerFunc) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		if !n.opened.Load() {
@@ -101,7 +101,7 @@ func (n *node) clusterRemove(w http.ResponseWriter, r *http.Request) {
 	n.change(w, r, false, func(ctx context.Context, node, _ string) error { return n.cluster.Remove(ctx, node) })
 }
 
-// change serves a membership change.
+// change handles a request to add or remove a member.
 func (n *node) change(w http.ResponseWriter, r *http.Request, needsAddr bool, do func(ctx context.Context, node, addr string) error) {
 	req, err := readMember(r, true, needsAddr)
 	if err != nil {
@@ -119,7 +119,8 @@ func (n *node) change(w http.ResponseWriter, r *http.Request, needsAddr bool, do
 	writeJSON(w, http.StatusOK, map[string]string{"node": req.Node})
 }
 
-// clusterTransfer transfers leadership to the named node, or to the most up-to-date member.
+// clusterTransfer transfers leadership to the node in the request. If the request names no
+// node, the most up-to-date member becomes the leader.
 func (n *node) clusterTransfer(w http.ResponseWriter, r *http.Request) {
 	req, err := readMember(r, false, false)
 	if err != nil {
@@ -136,8 +137,10 @@ func (n *node) clusterTransfer(w http.ResponseWriter, r *http.Request) {
 }
 
 // clusterLeave makes this node drain its sessions, leave the cluster and exit. It responds when
-// the node has left or has failed to leave. A stop cannot be undone, so it first checks that
-// the leader allows the node to leave.
+// the node has left or has failed to leave.
+//
+// The shutdown cannot be undone. The handler therefore first checks that the leader will allow
+// the node to leave.
 func (n *node) clusterLeave(w http.ResponseWriter, r *http.Request) {
 	if n.alone() {
 		writeError(w, http.StatusConflict, errAlone)

@@ -20,7 +20,7 @@ func TestRefusedLeaveChangesNothing(t *testing.T) {
 		return code != http.StatusServiceUnavailable
 	})
 	if code != http.StatusConflict || s.draining.Load() {
-		t.Fatalf("leave: %d %s, draining %v; want 409 and no drain", code, body, s.draining.Load())
+		t.Fatalf("leave request: response = %d %s, draining = %v; want status 409 and false", code, body, s.draining.Load())
 	}
 	c.mustSubmit(phone, "private")
 }
@@ -31,7 +31,7 @@ func TestReadyzNamesAWrongAddress(t *testing.T) {
 	s.stop()
 	s.opts.Cluster.Advertise = f.nodes[1].opts.Cluster.Listen
 	f.started(s, s.startLater())
-	s.eventually("a warning with the address", func() bool {
+	s.eventually("/readyz warns about the wrong address", func() bool {
 		code, body := s.ask(http.MethodGet, "/readyz", "")
 		return code == http.StatusOK && strings.Contains(body, "cannot reach this node at "+s.opts.Cluster.Advertise)
 	})

@@ -18,9 +18,9 @@ const chunkWithin = 30 * time.Second
 
 var errStopping = errors.New("the node is stopping")
 
-// clusterSnapshot serves a backup: a consistent copy of the state file, with checksums. The
-// backup includes all commits before the request. If the node cannot confirm that, it sets
-// HeaderStale and sends its local state.
+// clusterSnapshot serves a backup, which is a consistent copy of the state file with checksums.
+// The node first catches up with the leader. If that fails, it sends its local state and sets
+// HeaderStale.
 func (n *node) clusterSnapshot(w http.ResponseWriter, r *http.Request) {
 	if !n.snapshots.TryLock() {
 		writeJSON(w, http.StatusTooManyRequests, map[string]string{"error": "another snapshot is being read; try again when it is done"})
@@ -45,7 +45,7 @@ func (n *node) clusterSnapshot(w http.ResponseWriter, r *http.Request) {
 	}
 	if err := n.sendSnapshot(w, snap); err != nil {
 		n.log.WarnContext(r.Context(), "snapshot not sent", "err", err)
-		panic(http.ErrAbortHandler) // the client must notice that the backup is incomplete
+		panic(http.ErrAbortHandler) // Abort the response, so that the client notices the incomplete backup.
 	}
 	n.log.InfoContext(r.Context(), "snapshot sent", "index", snap.Index, "octets", snap.BackupSize())
 }
@@ -56,10 +56,10 @@ func (n *node) sendSnapshot(w http.ResponseWriter, snap *store.Snapshot) error {
 	rc := http.NewResponseController(w)
 	ctx, cancel := context.WithCancel(context.Background())
 	defer cancel()
-	go func() { // ends when sendSnapshot returns
+	go func() { // This goroutine exits when sendSnapshot returns.
 		select {
 		case <-n.ending:
-			_ = rc.SetWriteDeadline(time.Now()) // the connection may already be closed
+			_ = rc.SetWriteDeadline(time.Now()) // The error is ignored, because the connection may already be closed.
 		case <-ctx.Done():
 		}
 	}()
@@ -67,7 +67,7 @@ func (n *node) sendSnapshot(w http.ResponseWriter, snap *store.Snapshot) error {
 	if err != nil {
 		return fmt.Errorf("send snapshot: %w", err)
 	}
-	return rc.SetWriteDeadline(time.Time{}) // the connection may be used again
+	return rc.SetWriteDeadline(time.Time{}) // Clear the deadline, because the connection may be reused.
 }
 
 // deadlineWriter sets a new deadline for each write.
@@ -81,7 +81,7 @@ func (w deadlineWriter) Write(b []byte) (int, error) {
 	if err := w.rc.SetWriteDeadline(time.Now().Add(chunkWithin)); err != nil {
 		return 0, err
 	}
-	select { // must come after SetWriteDeadline, which may overwrite the deadline set at shutdown
+	select { // Check for shutdown only now, because the call above may have overwritten the deadline that shutdown set.
 	case <-w.ending:
 		return 0, errStopping
 	default:

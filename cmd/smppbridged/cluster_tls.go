@@ -28,7 +28,7 @@ func (n *node) clusterTLS(cfg *cluster.Config) error {
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
-		_ = peers.Run(ctx) // returns only when ctx ends
+		_ = peers.Run(ctx) // Run returns only when ctx is cancelled.
 	}()
 	n.undo.add("cluster certificates", time.Second, func(stop context.Context) error {
 		cancel()
@@ -37,8 +37,8 @@ func (n *node) clusterTLS(cfg *cluster.Config) error {
 	return nil
 }
 
-// registerPeerExpiry must run after n.peers is set, because metrics are already served during
-// startup.
+// registerPeerExpiry exports the expiry time of the cluster certificate. It must run after
+// n.peers is set, because a metrics request can read that field during startup.
 func (n *node) registerPeerExpiry() {
 	n.registry.MustRegister(prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "smppbridge_cluster_certificate_expiry_timestamp_seconds",

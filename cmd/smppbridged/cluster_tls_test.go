@@ -95,9 +95,9 @@ func TestClusterTLSReachesTheCluster(t *testing.T) {
 		want   string
 	}{
 		{"all files", func(*configs.ClusterTLS) {}, true, ""},
-		{"own name allowed", func(c *configs.ClusterTLS) { c.Names = []string{"n1"} }, true, ""},
+		{"the node's name is allowed", func(c *configs.ClusterTLS) { c.Names = []string{"n1"} }, true, ""},
 		{"no files", func(c *configs.ClusterTLS) { *c = configs.ClusterTLS{} }, false, ""},
-		{"own name not allowed", func(c *configs.ClusterTLS) { c.Names = []string{"n2"} }, false, "cluster.tls: TLS certificate "},
+		{"the node's name is not allowed", func(c *configs.ClusterTLS) { c.Names = []string{"n2"} }, false, "cluster.tls: TLS certificate "},
 		{"no CA", func(c *configs.ClusterTLS) { c.CAFile += "x" }, false, "cluster.tls: read TLS CA: "},
 	} {
 		n := &node{registry: prometheus.NewRegistry(), log: slog.New(slog.DiscardHandler)}
@@ -106,7 +106,7 @@ func TestClusterTLSReachesTheCluster(t *testing.T) {
 		var cfg cluster.Config
 		err := n.clusterTLS(&cfg)
 		if (err == nil) != (tt.want == "") || err != nil && !strings.Contains(err.Error(), tt.want) {
-			t.Errorf("%s: got %v, want %q", tt.name, err, tt.want)
+			t.Errorf("%s: error = %v, want %q", tt.name, err, tt.want)
 		}
 		if (cfg.ServerTLS != nil) != tt.used || (cfg.ClientTLS != nil) != tt.used {
 			t.Errorf("%s: ServerTLS set = %v, ClientTLS set = %v; want %v for both", tt.name, cfg.ServerTLS != nil, cfg.ClientTLS != nil, tt.used)

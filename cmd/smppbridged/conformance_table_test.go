@@ -26,10 +26,11 @@ var (
 	testFunc   = regexp.MustCompile(`(?m)^func (Test\w+)\(`)
 )
 
-// A tableRow holds the subject, the behaviour and the tests of one row in the manual.
+// A tableRow is one row of a table in the manual. It names an SMPP feature, the node's
+// behaviour and the tests for that behaviour.
 type tableRow struct {
 	what, done string
-	shown      []string // names in backquotes in the last cell
+	shown      []string // names of the tests and dialogues in the last cell
 	last       string
 }
 
@@ -67,8 +68,8 @@ func tableRows(t *testing.T, text string) (rows []tableRow) {
 	return rows
 }
 
-// readDialogues reads the dialogues in a folder and strips their comments. It returns a map
-// from name to text.
+// readDialogues reads the dialogues (scripted SMPP exchanges) in a folder and strips their
+// comments. It returns a map from name to text.
 func readDialogues(t *testing.T, folder string) map[string]string {
 	t.Helper()
 	files, err := filepath.Glob(filepath.Join(folder, "*.txt"))
@@ -104,9 +105,11 @@ func spans(cell string) (words []string) {
 	return words
 }
 
-// Each table row in the manual lists dialogues. They must contain the parameters and statuses
-// that the row mentions. Every row must list a dialogue from nodeDialogues, and every such
-// dialogue must appear in a row.
+// Each table row in the manual lists the dialogues that test it. These dialogues must contain
+// the parameters and statuses that the row mentions.
+//
+// Every row must list at least one dialogue from the folder nodeDialogues. Every dialogue in
+// that folder must appear in a row.
 func TestConformanceTable(t *testing.T) {
 	rows, _ := readTables(t)
 	ofNode := readDialogues(t, nodeDialogues)
@@ -127,12 +130,12 @@ func TestConformanceTable(t *testing.T) {
 		}
 		for _, status := range statusName.FindAllString(r.done, -1) {
 			if !slices.Contains(statusName.FindAllString(text.String(), -1), status) {
-				t.Errorf("%s: no dialogue shows %s", r.what, status)
+				t.Errorf("%s: none of the row's dialogues contains the status %s", r.what, status)
 			}
 		}
 		for _, name := range spans(r.what) {
 			if _, ok := smpp.ParseTag(name); ok && !strings.Contains(text.String(), "tlv:"+name) {
-				t.Errorf("%s: no dialogue has %s", r.what, name)
+				t.Errorf("%s: none of the row's dialogues contains the TLV %s", r.what, name)
 			}
 		}
 	}
@@ -174,7 +177,8 @@ func TestConformanceIsComplete(t *testing.T) {
 	}
 }
 
-// Each known problem names existing tests or dialogues, or says why it is not handled.
+// smpp/CLIENTS.md has a table of known problems. Each row must name existing tests or
+// dialogues, or say why the problem is not handled.
 func TestPracticeTable(t *testing.T) {
 	conformance, rows := readTables(t)
 	known := testNames(t)
@@ -188,7 +192,7 @@ func TestPracticeTable(t *testing.T) {
 	}
 	for _, r := range rows {
 		if len(r.shown) == 0 && !strings.HasPrefix(r.last, "not done: ") {
-			t.Errorf("%s: the row has neither a test nor a reason", r.what)
+			t.Errorf("%s: the row names no test and does not explain why", r.what)
 		}
 		for _, name := range r.shown {
 			if !known[name] {

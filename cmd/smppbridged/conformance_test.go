@@ -17,7 +17,8 @@ import (
 	"smppbridge/smpp/smpptest"
 )
 
-// nodeDialogues is the folder of dialogues that run against a whole node.
+// nodeDialogues is the folder of the dialogues that run against a complete node. A dialogue is
+// a scripted SMPP exchange.
 const nodeDialogues = "../../smpp/testdata/node"
 
 // moreAccounts adds accounts for unusual clients to the dev policy.
@@ -45,8 +46,8 @@ func startConforming(t *testing.T) *system {
 	})
 }
 
-// TestConformance plays every dialogue in smpp/testdata/node. TestConformanceTable checks that
-// smpp/README.md lists each one.
+// TestConformance runs every dialogue in smpp/testdata/node. TestConformanceTable checks that
+// smpp/README.md lists them all.
 func TestConformance(t *testing.T) {
 	t.Parallel()
 	s := startConforming(t)
@@ -57,12 +58,12 @@ func TestConformance(t *testing.T) {
 	for _, file := range files {
 		passed := t.Run(strings.TrimSuffix(filepath.Base(file), ".txt"), func(t *testing.T) { s.playConformance(t, file) })
 		if !passed {
-			s = startConforming(t) // leftover receipts would fail the next dialogue too
+			s = startConforming(t) // Use a new node, because leftover receipts would make the next dialogue fail too.
 		}
 	}
 }
 
-// playConformance plays one dialogue and checks that no receipt is left over.
+// playConformance runs one dialogue and checks that no receipt stays in the outbox.
 func (s *system) playConformance(t *testing.T, file string) {
 	d, err := smpptest.ReadDialogue(file)
 	if err != nil {
@@ -84,7 +85,7 @@ func (s *system) playConformance(t *testing.T, file string) {
 	}
 }
 
-// times returns the dialogue variables for absolute times, which depend on the current time.
+// times returns the variables that dialogues use for absolute times, such as "in_an_hour".
 func times(now time.Time) map[string]string {
 	shanghai := now.UTC().Add(8 * time.Hour)
 	newYork := now.UTC().Add(-5 * time.Hour)
@@ -99,11 +100,13 @@ func times(now time.Time) map[string]string {
 	}
 }
 
-// conformanceActions implements the "!" lines of the dialogues.
+// conformanceActions returns the actions that a dialogue can run with a line that begins with
+// "!".
 func (s *system) conformanceActions(t *testing.T) smpptest.Actions {
 	actions := s.sentActions()
 	maps.Copy(actions, smpptest.Actions{
-		// fault KIND PHONE [CODE]: injects a fault for PHONE until the dialogue ends.
+		// "fault KIND PHONE [CODE]" injects a simulator fault for PHONE until the dialogue
+		// ends.
 		"fault": func(args []string) error {
 			f := aliyunsim.Fault{Kind: aliyunsim.FaultKind(args[0]), Suffix: args[1]}
 			if len(args) > 2 {
@@ -111,34 +114,34 @@ func (s *system) conformanceActions(t *testing.T) smpptest.Actions {
 			}
 			return s.sim.SetFaults(aliyunsim.Faults{f})
 		},
-		// release: pushes the delivery reports that a fault withheld.
+		// "release" makes the simulator push the delivery reports that it has withheld.
 		"release": func([]string) error { s.sim.ReleaseReports(); return nil },
-		// submit ACCOUNT PHONE: another ESME of ACCOUNT submits a message and requests a
+		// "submit ACCOUNT PHONE" submits a message on another connection and requests a
 		// receipt.
 		"submit": func(args []string) error { return s.submitBeside(t, args[0], args[1]) },
-		// receive ACCOUNT MESSAGE_ID: a receiver of ACCOUNT binds and acknowledges the receipt.
+		// "receive ACCOUNT MESSAGE_ID" binds a receiver and acknowledges the message's receipt.
 		"receive": func(args []string) error { return s.receiveBeside(t, args[0], args[1]) },
-		// stranger ACCOUNT MESSAGE_ID STATUS: another account gets STATUS when it queries,
-		// cancels or replaces the message.
+		// "stranger ACCOUNT MESSAGE_ID STATUS" tries to query, cancel and replace a message
+		// that ACCOUNT does not own. Each response must have STATUS.
 		"stranger": func(args []string) error {
 			id := args[1]
 			return s.askAs(t, args[0], args[2], &smpp.QuerySM{MessageID: id}, &smpp.CancelSM{MessageID: id},
 				&smpp.ReplaceSM{MessageID: id, ShortMessage: "new"})
 		},
-		// cancel ACCOUNT MESSAGE_ID: another ESME of the account cancels the message.
+		// "cancel ACCOUNT MESSAGE_ID" cancels the message on another connection.
 		"cancel": func(args []string) error {
 			return s.askAs(t, args[0], smpp.StatusOK.String(), &smpp.CancelSM{MessageID: args[1]})
 		},
-		// bound ACCOUNT N: ACCOUNT has N binds.
+		// "bound ACCOUNT N" waits until ACCOUNT has N binds.
 		"bound": func(args []string) error { return s.holds(args[0], args[1]) },
 	})
 	return actions
 }
 
-// sentActions returns the actions that check the simulator's ledger.
+// sentActions returns the actions that check which SMS the simulator has sent.
 func (s *system) sentActions() smpptest.Actions {
 	return smpptest.Actions{
-		// sent PHONE TEXT: the last SMS to PHONE has TEXT in its template variable "content".
+		// "sent PHONE TEXT" checks the template variable "content" of the last SMS to PHONE.
 		"sent": func(args []string) error {
 			return s.lastSent(args, func(e aliyunsim.Entry) (string, error) {
 				var p struct{ Content string }
@@ -146,8 +149,8 @@ func (s *system) sentActions() smpptest.Actions {
 				return p.Content, err
 			})
 		},
-		// template PHONE CODE, params PHONE JSON, sign PHONE NAME: each checks one field of the
-		// last SMS to PHONE.
+		// "template PHONE CODE", "params PHONE JSON" and "sign PHONE NAME" check the other
+		// fields of that SMS.
 		"template": func(args []string) error {
 			return s.lastSent(args, func(e aliyunsim.Entry) (string, error) { return e.Template, nil })
 		},
@@ -157,10 +160,10 @@ func (s *system) sentActions() smpptest.Actions {
 		"sign": func(args []string) error {
 			return s.lastSent(args, func(e aliyunsim.Entry) (string, error) { return e.Sign, nil })
 		},
-		// executed PHONE N: N SMS have been sent to PHONE.
+		// "executed PHONE N" checks that N SMS have been sent to PHONE.
 		"executed": func(args []string) error {
 			if got := strconv.Itoa(s.executed(args[0])); got != args[1] {
-				return fmt.Errorf("got %s", got)
+				return fmt.Errorf("the actual count is %s", got)
 			}
 			return nil
 		},
@@ -185,7 +188,8 @@ func (s *system) lastSent(args []string, tell func(aliyunsim.Entry) (string, err
 	})
 }
 
-// submitBeside submits on a new connection, and closes it when the message has reached the API.
+// submitBeside submits a message on a new connection. It closes the connection after the
+// simulator has sent the SMS.
 func (s *system) submitBeside(t *testing.T, account, phone string) error {
 	e := smpptest.Dial(t, s.smppAddr.String())
 	defer e.Close()
@@ -236,13 +240,14 @@ func (s *system) holds(account, want string) error {
 			}
 		}
 		if got := strconv.Itoa(n); got != want {
-			return fmt.Errorf("got %s", got)
+			return fmt.Errorf("the actual count is %s", got)
 		}
 		return nil
 	})
 }
 
-// within repeats the function until it returns nil. After a timeout, it returns the last error.
+// retryUntilOK calls the function until it returns nil. After a timeout, it returns the last
+// error.
 func within(try func() error) (err error) {
 	for deadline := time.Now().Add(patience); time.Now().Before(deadline); pause() {
 		if err = try(); err == nil {

@@ -13,7 +13,8 @@ import (
 	"smppbridge/smpp"
 )
 
-// submatch returns the unescaped text that the first group of a pattern matches.
+// submatch searches the page for the pattern. It returns the text of the first group, with HTML
+// entities decoded.
 func (p browsedPage) submatch(pattern string) string {
 	p.t.Helper()
 	match := regexp.MustCompile(pattern).FindStringSubmatch(p.html)
@@ -35,7 +36,7 @@ func TestConsoleAccountActions(t *testing.T) {
 
 	before := p.submatch(`name="before" value="(.*?)"`)
 	counted := s.cluster.Now().UnixMilli()
-	s.eventually("the next millisecond", func() bool { return s.cluster.Now().UnixMilli() > counted })
+	s.eventually("the clock advances by a millisecond", func() bool { return s.cluster.Now().UnixMilli() > counted })
 	later := esme.mustSubmit(phone, "private")
 	c.browse(400, "/accounts/test/cancel", "count", "1", "confirm", "2", "before", before)
 	c.browse(400, "/accounts/test/cancel", "count", "1", "confirm", "1")
@@ -44,7 +45,7 @@ func TestConsoleAccountActions(t *testing.T) {
 
 	c.browse(303, "/accounts/test/record", "submit", "")
 	c.browse(409, "/accounts/otp/record", "submit", "").shows("already recording")
-	for range 2 { // two users can resume the same account
+	for range 2 { // A repeated resume must succeed, because two users may resume the same account.
 		c.browse(303, "/resume", "kind", "account", "name", "test")
 	}
 	esme.receipt(later)

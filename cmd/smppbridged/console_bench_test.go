@@ -24,16 +24,16 @@ import (
 )
 
 var (
-	consoleMessages = flag.Int("console.messages", 1_000_000, "number of messages in BenchmarkConsole; they cover the last 7 days")
+	consoleMessages = flag.Int("console.messages", 1_000_000, "number of messages that BenchmarkConsole generates for the last 7 days")
 	consoleAccounts = flag.Int("console.accounts", 5000, "number of accounts in BenchmarkConsole")
 	consoleDir      = flag.String("console.dir", "", "keep the generated journal in this directory; a later run adds only the newer messages")
-	consoleOpen     = flag.Duration("console.open", time.Minute, "how long BenchmarkConsole keeps the Overview open")
+	consoleOpen     = flag.Duration("console.open", time.Minute, "how long BenchmarkConsole keeps the Overview page open")
 )
 
 const consoleBenchTemplates = 200
 
-// BenchmarkConsole measures the response time of each page with an empty query cache, and the
-// processor share of an open Overview.
+// BenchmarkConsole measures the response time of each console page with an empty query cache.
+// It also measures the CPU usage while the Overview page stays open.
 func BenchmarkConsole(b *testing.B) {
 	handler := startConsoleBenchNode(b).admin.server.Handler
 	for _, page := range [][2]string{
@@ -59,11 +59,12 @@ func BenchmarkConsole(b *testing.B) {
 	b.Run("open", func(b *testing.B) { benchmarkOpenOverview(b, handler) })
 }
 
-// benchmarkOpenOverview loads the Overview as often as its script does. It uses real time,
-// because the cache does. The result includes the work of the idle node.
+// benchmarkOpenOverview reloads the Overview page every ten seconds, like a browser. It really
+// sleeps, because cache entries expire in real time. The result includes the background work of
+// the idle node.
 func benchmarkOpenOverview(b *testing.B, handler http.Handler) {
 	clearConsoleCache(b, handler)
-	debug.FreeOSMemory() // earlier garbage must not count
+	debug.FreeOSMemory() // Collect old garbage before the measurement.
 	var inRequests time.Duration
 	for b.Loop() {
 		began := time.Now()
@@ -81,7 +82,8 @@ func loadConsolePage(b *testing.B, handler http.Handler, path string) {
 	serveLocally(b, handler, httptest.NewRequest(http.MethodGet, path, nil), http.StatusOK)
 }
 
-// clearConsoleCache resumes an account that is not paused, because each change clears the cache.
+// clearConsoleCache empties the console's query cache. Any action in the console does that, so
+// it uses a harmless one: it resumes an account that is not paused.
 func clearConsoleCache(b *testing.B, handler http.Handler) {
 	r := httptest.NewRequest(http.MethodPost, "/resume", strings.NewReader("kind=account&name=shop0"))
 	r.Header.Set("Content-Type", "application/x-www-form-urlencoded")
@@ -96,7 +98,7 @@ func serveLocally(b *testing.B, handler http.Handler, r *http.Request, status in
 	}
 }
 
-// processorTime returns the processor time that the whole process uses while f runs.
+// processorTime returns the CPU time that the whole process uses while f runs.
 func processorTime(b *testing.B, f func()) time.Duration {
 	used := func() time.Duration {
 		var u syscall.Rusage
@@ -115,7 +117,7 @@ func benchMust(b *testing.B, err error) {
 	}
 }
 
-// startConsoleBenchNode starts a node with a large policy and the day files of a generated journal.
+// startConsoleBenchNode starts a node with a large policy and a generated journal.
 func startConsoleBenchNode(b *testing.B) *node {
 	const anyPort = "127.0.0.1:0"
 	log := slog.New(slog.DiscardHandler)
@@ -155,7 +157,8 @@ func consoleBenchPolicy(endpoint string, hash []byte) []byte {
 	return []byte(doc.String())
 }
 
-// generateJournal imports evenly spaced messages up to the current time. It returns the day files.
+// generateJournal adds messages to a journal at regular intervals, up to the current time. It
+// returns the paths of the journal's files, one for each day.
 func generateJournal(b *testing.B, dir string) (files []string) {
 	const week, batchSize = 7 * 24 * time.Hour, 10_000
 	j, err := journal.Open(journal.Config{Dir: dir})
@@ -184,8 +187,9 @@ func generateJournal(b *testing.B, dir string) (files []string) {
 	return files
 }
 
-// addGeneratedMessage adds the steps of one message. The first account sends a fifth of all
-// messages, and the other messages are spread evenly. Four percent of the messages fail.
+// addGeneratedMessage adds the journal entries of one message. The first account sends 20% of
+// all messages, and the rest is spread evenly over all accounts. Four percent of the messages
+// fail.
 func addGeneratedMessage(batch *store.StepBatch, random *rand.Rand, number uint64, at time.Time) {
 	account := random.IntN(*consoleAccounts)
 	if number%5 == 0 {

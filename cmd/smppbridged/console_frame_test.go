@@ -14,14 +14,15 @@ import (
 	"smppbridge/smpp"
 )
 
-// A browsedPage is a response of the console.
+// A browsedPage is an HTTP response from the web console.
 type browsedPage struct {
 	*http.Response
 	t    *testing.T
 	html string
 }
 
-// browse requests a page and checks its status. It posts a form if there are pairs of name and value.
+// browse requests a page and checks its status. The optional arguments are names and values of
+// form fields. If any are given, browse posts the form.
 func (c userClient) browse(status int, path string, pairs ...string) browsedPage {
 	c.t.Helper()
 	method, form := http.MethodGet, url.Values{}
@@ -42,7 +43,8 @@ func (c userClient) browse(status int, path string, pairs ...string) browsedPage
 	return browsedPage{resp, c.t, string(body)}
 }
 
-// shows checks that the page contains each text. A text after "!" must be absent.
+// shows checks that the page contains each text. If a text has the prefix "!", the page must
+// not contain it.
 func (p browsedPage) shows(texts ...string) {
 	p.t.Helper()
 	for _, text := range texts {
@@ -51,7 +53,8 @@ func (p browsedPage) shows(texts ...string) {
 	}
 }
 
-// leadsTo checks a redirect, and returns the new cookies as the value of a Cookie header.
+// leadsTo checks that the response redirects to location. It returns the new cookies in the
+// format of a Cookie header.
 func (p browsedPage) leadsTo(location string) string {
 	p.t.Helper()
 	want(p.t, "Location", p.Header.Get("Location"), location)
@@ -69,10 +72,10 @@ func TestConsoleFrame(t *testing.T) {
 	c.expect(405, "GET /v1/pause", "POST /v1/status")
 	p := c.browse(200, "/policy")
 	want(t, "Cache-Control of a page", p.Header.Get("Cache-Control"), "no-store")
-	want(t, "the page has a content policy", strings.HasPrefix(p.Header.Get("Content-Security-Policy"), "default-src 'none'"), true)
+	want(t, "the page has a strict Content-Security-Policy", strings.HasPrefix(p.Header.Get("Content-Security-Policy"), "default-src 'none'"), true)
 	styles := c.browse(200, regexp.MustCompile(`/assets/\w+/console.css`).FindString(p.html))
 	want(t, "the style sheet is cached", strings.Contains(styles.Header.Get("Cache-Control"), "immutable"), true)
-	want(t, "Cache-Control for another hash", c.browse(200, "/assets/0/console.css").Header.Get("Cache-Control"), "no-store")
+	want(t, "Cache-Control of a style sheet with a wrong hash in its URL", c.browse(200, "/assets/0/console.css").Header.Get("Cache-Control"), "no-store")
 	c = c.with("Accept-Language", "de, zh-CN;q=0.9, en;q=0.8")
 	c.browse(200, "/policy").shows(`<html lang="zh">`, "策略第 1 版已生效")
 	cookies := c.browse(303, "/preferences", "lang", "en", "theme", "dark", "next", "/audit").leadsTo("/audit")
@@ -131,7 +134,7 @@ func TestConsolePolicy(t *testing.T) {
 	operator.browse(200, edit).shows("binds: 5", `name="base" value="1"`)
 	operator.browse(400, edit, "base", "1", "document", doc+"typo: 1\n").shows(`role="alert"`, "typo: 1", "!<i>")
 	operator.browse(200, edit, "base", "1", "document", doc).shows(`class="add"`, ">Apply<", "!<i>")
-	want(t, "version after the review", s.store.Policy().Version, uint64(1))
+	want(t, "policy version after a review without apply", s.store.Policy().Version, uint64(1))
 	operator.browse(303, edit, "step", "apply", "base", "1", "document", strings.ReplaceAll(doc, "\n", "\r\n"), "reason", "<i>more")
 	want(t, "stored document", string(s.store.Policy().Doc), doc)
 	operator.browse(200, "/policy").shows("version 2 is in force", "binds: 6", "&lt;i&gt;more", "!<i>", "!$argon2", "!data-refresh")
@@ -167,7 +170,7 @@ func TestConsolePolicyProtectsWaitingMessages(t *testing.T) {
 	}
 	apply(409, "", "").shows("ends 2 waiting messages", "Type 2 to confirm")
 	apply(409, "2", "3")
-	apply(409, "1", "1") // a second message arrived after the review
+	apply(409, "1", "1") // The user confirmed one message, but two are waiting.
 	apply(303, "2", "2")
 	want(t, "policy version", s.store.Policy().Version, uint64(2))
 }
@@ -177,5 +180,5 @@ func TestDevPrintsConsoleAddress(t *testing.T) {
 	var out strings.Builder
 	s := startSystem(t)
 	printDevHelp(t.Context(), &out, s.node, "", "")
-	want(t, "the console's address in "+out.String(), strings.Contains(out.String(), "console   http://"+s.httpAddr.String()+"/"), true)
+	want(t, "this output contains the console's address: "+out.String(), strings.Contains(out.String(), "console   http://"+s.httpAddr.String()+"/"), true)
 }

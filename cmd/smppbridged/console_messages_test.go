@@ -14,11 +14,11 @@ func TestConsoleFindsMessages(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)
 	c, user := s.bind("test", smpp.Transmitter), userAt(t, s.httpAddr.String())
-	id, other := c.mustSubmit(phone, "hello"), c.mustSubmit("13900005678", "hello") // both numbers have the same mask
+	id, other := c.mustSubmit(phone, "hello"), c.mustSubmit("13900005678", "hello") // Both numbers are masked as 139****5678.
 	otp := s.bind("otp", smpp.Transmitter)
 	otp.submit(phone, "hello")
 	otp.submit("13700000001", "hello")
-	s.eventually("both receipts wait", func() bool { return s.store.Figures().Outbox == 2 })
+	s.eventually("both receipts are in the outbox", func() bool { return s.store.Figures().Outbox == 2 })
 	s.importAll()
 
 	list := "/messages?same_phone=" + id
@@ -78,5 +78,5 @@ func TestConsoleSendsAgain(t *testing.T) {
 	submit(counted, 200, "count", "1", "confirm", "1").shows("1 message is queued")
 	submit(counted, 200, "count", "1", "confirm", "1").shows("0 messages are queued", "already sent again")
 	user.browse(200, "/v1/audit").shows("same_phone=")
-	s.eventually("the copy is sent", func() bool { return s.executed(phone) == 1 })
+	s.eventually("the message is resent", func() bool { return s.executed(phone) == 1 })
 }

@@ -10,7 +10,7 @@ func TestConsoleOverview(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)
 	s.bind("test", smpp.Transmitter).mustSubmit(phone, "hello")
-	s.eventually("the receipt waits", func() bool { return s.store.Figures().Outbox == 1 })
+	s.eventually("the receipt is in the outbox", func() bool { return s.store.Figures().Outbox == 1 })
 	s.importAll()
 	guest, root := userAt(t, s.httpAddr.String()), rootOf(s)
 	root.add("a", "admin", true)

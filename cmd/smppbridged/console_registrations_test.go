@@ -15,7 +15,7 @@ func TestConsoleShowsRefusedRegistration(t *testing.T) {
 		Sign: "阿里云测试", Carrier: "telecom", Status: aliyunsim.RegisterRefused, Reason: "资质不符<u>"}); err != nil {
 		t.Fatal(err)
 	}
-	s.restart() // a new leader queries the registrations at once
+	s.restart() // After a restart, the node queries the registrations immediately.
 	s.eventually("the problem is listed", func() bool {
 		_, body := s.admin(http.MethodGet, "/v1/problems")
 		return strings.Contains(body, "SmppbridgeSignatureUnregistered")

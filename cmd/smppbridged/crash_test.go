@@ -22,8 +22,9 @@ import (
 	"smppbridge/bridge/aliyun/aliyunsim"
 )
 
-// crashPolicy resends uncertain messages after a few seconds, so that the test covers
-// resending. Each text is unique, so the simulator's ledger shows duplicates.
+// crashPolicy sets a short resend_after, so that the test covers the resending of messages
+// whose API call had an unknown outcome. Each message has a unique text, so duplicates are easy
+// to find.
 const crashPolicy = `
 signatures: [阿里云测试]
 classes:
@@ -38,7 +39,7 @@ accounts:
 
 // TestKilledAtRandomMoments repeatedly kills a node under load and restarts it on the same
 // data. Every accepted message must be sent exactly once and get its receipt. A refused message
-// must never be sent (promises 1 to 4).
+// must never be sent. These are promises 1 to 4 in bridge/README.md.
 func TestKilledAtRandomMoments(t *testing.T) {
 	t.Parallel()
 	rounds := 100
@@ -81,12 +82,12 @@ func TestKilledAtRandomMoments(t *testing.T) {
 	c.check(t)
 	_ = d.Process.Signal(os.Interrupt)
 	if err := d.Wait(); err != nil {
-		t.Errorf("the node exited with: %v", err)
+		t.Errorf("the node did not exit cleanly: %v", err)
 	}
 }
 
-// The crash type holds the system under test: the daemon process, the ESMEs, and a simulator
-// that keeps running when the daemon is killed.
+// A crashRig holds the daemon under test, the ESMEs and a simulator. The simulator keeps
+// running when the daemon is killed.
 type crash struct {
 	binary, config, http string
 	sim                  *aliyunsim.Server
@@ -211,7 +212,7 @@ func (c *crash) awaitReceipts(t *testing.T, ctx context.Context) {
 			left, moved = len(missing), time.Now()
 		}
 		if time.Since(moved) > time.Minute {
-			t.Fatalf("no receipt arrived for a minute, and %d are missing; for example message %s: %s", len(missing), missing[0], c.where(missing[0]))
+			t.Fatalf("no receipt arrived for a minute; %d are missing, including the receipt for message %s: %s", len(missing), missing[0], c.where(missing[0]))
 		}
 		wait(t, ctx, 50*time.Millisecond)
 	}
@@ -231,7 +232,7 @@ func (c *crash) where(id string) string {
 	return string(v)
 }
 
-// check compares the ESMEs' responses and receipts with the simulator's ledger.
+// check compares the ESMEs' responses and receipts with the SMS that the simulator has sent.
 func (c *crash) check(t *testing.T) {
 	t.Helper()
 	executed := make(map[string]int)
@@ -262,7 +263,7 @@ func (c *crash) check(t *testing.T) {
 			doubled++
 		}
 	}
-	for id, e := range f.early { // on another bind, a receipt may arrive before the response
+	for id, e := range f.early { // A receipt may precede the submit_sm_resp only if it arrives on another bind.
 		if f.byID[id] == e {
 			early++
 		}
@@ -270,10 +271,10 @@ func (c *crash) check(t *testing.T) {
 	for _, k := range f.receipts {
 		repeated += k - 1
 	}
-	t.Logf("accepted %d, unanswered %d, refused %d; executed %d, receipts for %d messages, %d repeated",
+	t.Logf("submits: %d accepted, %d unanswered, %d refused; SMS sent: %d; receipts: %d unique, %d repeated",
 		len(f.accepted), len(f.unknown), len(f.refused), len(executed), len(f.receipts), repeated)
 	if lost+doubled+ghosts+early+undelivered > 0 || len(f.accepted) == 0 {
-		t.Errorf("lost %d, doubled %d, refused but sent %d, receipts before their submit_sm_resp %d, not delivered %d, want 0 each",
+		t.Errorf("lost = %d, sent twice = %d, refused but sent = %d, receipts before their submit_sm_resp = %d, not delivered = %d; want 0 for all",
 			lost, doubled, ghosts, early, undelivered)
 	}
 }
@@ -296,7 +297,7 @@ func write(t *testing.T, path, text string) {
 // freeAddr returns a loopback address that was free a moment ago.
 func freeAddr(t *testing.T) string {
 	t.Helper()
-	syscall.ForkLock.RLock() // otherwise another test's child process could inherit the socket until it calls exec
+	syscall.ForkLock.RLock() // The lock prevents a child process of another test from inheriting the socket.
 	defer syscall.ForkLock.RUnlock()
 	l, err := listenLow()
 	if err != nil {
@@ -306,7 +307,7 @@ func freeAddr(t *testing.T) string {
 	return l.Addr().String()
 }
 
-var ports sync.Map // set of ports that listenLow has returned; none is returned twice
+var ports sync.Map // ports that listenLow has already tried
 
 // listenLow listens on a port below the ephemeral range. Outgoing connections therefore cannot
 // take the port after the listener is closed.

@@ -17,7 +17,7 @@ func (n *node) startCredentials(context.Context) error {
 		}
 	}
 	done := make(chan struct{})
-	go func() { // exits when ctx is cancelled
+	go func() { // This goroutine exits when ctx is cancelled.
 		defer close(done)
 		if err := group.Wait(); err != nil {
 			n.fail("credentials", err)

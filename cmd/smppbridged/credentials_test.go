@@ -18,10 +18,12 @@ import (
 	"smppbridge/smpp"
 )
 
-// stsSession is a temporary key that the simulator accepts. Only the fake STS issues it.
+// stsSession is a temporary AccessKey that the simulator accepts. The node can get it only from
+// fakeSTS.
 var stsSession = aliyunsim.Key{ID: "STS.sms-role", Secret: simSecret, SecurityToken: "a-security-token"}
 
-// assumedRole is a node configuration that assumes a role with a key from a file.
+// assumedRole is a node configuration that gets temporary credentials from the AssumeRole API.
+// It authenticates with an AccessKey from a file.
 const assumedRole = `
 callback: {listen: ""}
 credentials:
@@ -29,7 +31,8 @@ credentials:
   first: {source: file, file: key}
 `
 
-// A fakeSTS issues stsSession. It answers 503 while its field "there" is false.
+// A fakeSTS imitates Alibaba Cloud's Security Token Service and issues stsSession. It answers
+// 503 until the test makes it available.
 type fakeSTS struct {
 	there atomic.Bool
 	asked atomic.Int32
@@ -89,12 +92,12 @@ func TestStartsWithoutSTS(t *testing.T) {
 		t.Errorf("SMS sent without credentials = %d, want 0", n)
 	}
 	sts.there.Store(true)
-	s.eventually("the message is sent", func() bool { return s.executed(phone) > 0 }) // the circuit is open until its backoff ends
+	s.eventually("the message is sent", func() bool { return s.executed(phone) > 0 }) // The node retries the route only after a backoff.
 	if r := c.receipt(id); r.State != smpp.StateDelivered {
-		t.Errorf("receipt %v, want delivered", r.State)
+		t.Errorf("receipt state = %v, want delivered", r.State)
 	}
 	if n := s.executed(phone); n != 1 {
-		t.Errorf("sent %d times, want once", n)
+		t.Errorf("SMS sent = %d, want 1", n)
 	}
 	for _, secret := range []string{stsSession.SecurityToken, stsSession.ID, "first-key"} {
 		if strings.Contains(s.logs.String(), secret) {
@@ -103,8 +106,8 @@ func TestStartsWithoutSTS(t *testing.T) {
 	}
 }
 
-// Every kind of credential source either opens or returns an error that names its configuration
-// key.
+// Every kind of credential source can be configured. If a source is invalid, the error names
+// its configuration key.
 func TestCredentialSources(t *testing.T) {
 	for _, name := range []string{
 		"ALIBABA_CLOUD_ACCESS_KEY_ID", "ALIBABA_CLOUD_ACCESS_KEY_SECRET", "ALIBABA_CLOUD_ROLE_ARN", "ALIBABA_CLOUD_OIDC_PROVIDER_ARN",
@@ -130,7 +133,7 @@ func TestCredentialSources(t *testing.T) {
 		case want == "" && (err != nil || m["default"] == nil || m["other"] == nil):
 			t.Errorf("%s: %v", config, err)
 		case want != "" && (err == nil || !strings.HasPrefix(err.Error(), want)):
-			t.Errorf("%s: %v, want %s", config, err, want)
+			t.Errorf("%s: error = %v, want the prefix %s", config, err, want)
 		}
 	}
 }

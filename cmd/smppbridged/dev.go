@@ -57,13 +57,13 @@ func newDev() *cobra.Command {
 	fl.StringVar(&f.smpp, "smpp", "127.0.0.1:2775", "address of the SMPP listener")
 	fl.StringVar(&f.tls, "tls", "", "address of an SMPP listener with TLS and a self-signed certificate, such as 127.0.0.1:3550")
 	fl.StringVar(&f.http, "http", "127.0.0.1:9775", "address of the admin HTTP listener")
-	fl.StringVar(&f.api, "api", "127.0.0.1:8775", "address of the HTTP API; empty = none; if the default port is in use, a free port is chosen")
-	fl.StringVar(&f.webhook, "webhook", "", "URL that gets the results and incoming messages of the account web; in a cluster, give it at the first start of node 1")
+	fl.StringVar(&f.api, "api", "127.0.0.1:8775", "address of the HTTP API, or empty to disable it; if the default port is in use, a free port is chosen")
+	fl.StringVar(&f.webhook, "webhook", "", "URL that receives the delivery results and incoming messages of the account \"web\"; in a cluster, set it when node 1 first starts")
 	fl.StringVar(&f.callback, "callback", "127.0.0.1:0", "address of the listener for the simulator's delivery reports")
 	fl.StringVar(&f.cluster, "cluster", "127.0.0.1:0", "address of the cluster listener")
 	fl.StringVar(&f.sim, "sim", "127.0.0.1:0", "address of the built-in simulator")
 	fl.StringVar(&f.data, "data", "", "data directory (default: a temporary directory that is removed at exit)")
-	fl.IntVar(&f.node, "node", 0, "run as node 1 to 9 of a local cluster; each node's ports are one above the previous node's; needs --data")
+	fl.IntVar(&f.node, "node", 0, "number of this node (1 to 9) in a local cluster; node N adds N-1 to each default port; needs --data")
 	fl.BoolVar(&f.paused, "paused", false, "accept and store messages, but send none until POST /v1/resume")
 	fl.StringVar(&f.logLevel, "log-level", "warn", "debug, info, warn or error")
 	return cmd
@@ -128,9 +128,9 @@ func devOptions(f devFlags, sim string) (options, error) {
 	cfg.DataDir = f.data
 	cfg.SMPP.Listen, cfg.HTTP.Listen, cfg.Callback.Listen, cfg.Cluster.Listen = f.smpp, f.http, f.callback, f.cluster
 	cfg.SMPP.TLS.Listen = f.tls
-	cfg.API = configs.API{Listen: f.api, Insecure: true} // a trial node has no secrets, and may run in a container
-	cfg.SMPP.MaxUnboundPerAddress = cfg.SMPP.MaxUnbound  // all clients are on this machine
-	cfg.Policy = configs.NodePolicy{Follow: true}        // the policy is built in
+	cfg.API = configs.API{Listen: f.api, Insecure: true} // Allow plain HTTP on any address, so that the node can run in a container.
+	cfg.SMPP.MaxUnboundPerAddress = cfg.SMPP.MaxUnbound  // All clients have the same IP address.
+	cfg.Policy = configs.NodePolicy{Follow: true}        // The policy is built in, so there is no policy file.
 	cfg.DrainTime = configs.Duration(5 * time.Second)
 	return options{
 		Node:           cfg,
@@ -163,8 +163,8 @@ func startSimulator(ctx context.Context, listen string, log *slog.Logger) (*simu
 	if err != nil {
 		return nil, err
 	}
-	// The simulator outlives ctx, so that the node can finish its last API calls during
-	// shutdown.
+	// The simulator keeps running after ctx is cancelled, so that the node can finish its last
+	// API calls during shutdown.
 	ctx, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	done := make(chan struct{})
 	go func() {

@@ -9,7 +9,7 @@ import (
 	"smppbridge/bridge/accountkey"
 )
 
-// devWebAccount is the account of the built-in policy that uses only HTTP.
+// devWebAccount is the HTTP-only account in the built-in policy.
 const devWebAccount = "web"
 
 // devAPIHelp returns the lines of the dev command's output that describe the HTTP API.
@@ -23,12 +23,12 @@ curl      curl -u %[2]s:secret http://%[1]s/api/sms/send -d phone=13800138000 -d
 `, n.apiAddr, devWebAccount, devKey(ctx, n))
 }
 
-// devKey returns the key of devWebAccount, or the reason why it has none. It creates a key only
-// if there is none, so restarts and all nodes of a cluster print the same key.
+// devKey returns the signing key of devWebAccount, or an error text. It reuses an existing key,
+// so the key stays the same after a restart and on all nodes of a cluster.
 func devKey(ctx context.Context, n *node) string {
 	ctx, cancel := context.WithTimeout(ctx, announceWithin)
 	defer cancel()
-	_ = n.cluster.Sync(ctx) // catch up, in case another node created the key; NewAccountKey reports any persistent error
+	_ = n.cluster.Sync(ctx) // Another node may have created the key. If the error persists, NewAccountKey reports it.
 	if keys := accountkey.Valid(n.store, devWebAccount, time.Now()); len(keys) > 0 {
 		return keys[0].Text()
 	}

@@ -11,7 +11,7 @@ import (
 	"time"
 )
 
-// mostDevNodes is the highest value of dev --node.
+// maxDevNodes is the highest value of the flag --node.
 const mostDevNodes = 9
 
 // These are the ports of node 1. Node n adds n-1 to each port.
@@ -24,8 +24,8 @@ const (
 	devSimAddr      = "127.0.0.1:18080" // shared by all nodes
 )
 
-// devCallbackSecret is the same on all nodes. The simulator runs inside one node and pushes to
-// that node.
+// devCallbackSecret is the secret in the callback URL of all nodes. The simulator runs inside
+// one node and pushes its delivery reports to that node.
 const devCallbackSecret = "callbacks-of-dev-nodes"
 
 // asNode fills the unset flags with the defaults for node f.node.
@@ -75,10 +75,10 @@ func devNode(ctx context.Context, f devFlags, log *slog.Logger, out io.Writer) e
 	opts.Log = log
 	opts.NodeID = fmt.Sprintf("n%d", f.node)
 	opts.Cluster.Bootstrap = f.node == 1
-	opts.Node.Policy.Follow = false // the policy differs at each start, because its password hashes are new
+	opts.Node.Policy.Follow = false // The password hashes differ at each start, which would otherwise create a new policy version.
 	opts.CallbackSecret = devCallbackSecret
 	playing := make(chan struct{})
-	simCtx, stop := context.WithCancel(context.WithoutCancel(ctx)) // the node still needs the simulator during shutdown
+	simCtx, stop := context.WithCancel(context.WithoutCancel(ctx)) // The node still needs the simulator during shutdown.
 	go func() {
 		defer close(playing)
 		simulateWhenFree(simCtx, f, log)

@@ -13,7 +13,7 @@ import (
 // drainRoutes connects package drain to the node and its admin listener.
 type drainRoutes struct{ *node }
 
-// attach gives the started servers to the drainer.
+// attach tells the drainer which servers and ports it must drain. The servers must be running.
 func (n drainRoutes) attach(context.Context) error {
 	n.drainer.Attach(drain.Clients{SMPP: n.server, HTTP: n.api.clients, Ports: n.systemd.listeners})
 	go func() { <-n.ending; n.drainer.Close() }()

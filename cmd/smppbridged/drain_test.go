@@ -14,7 +14,7 @@ import (
 func wantAdminAnswer(s *system, method, path, body string, code int, text string) {
 	s.t.Helper()
 	if got, answer := s.ask(method, path, body); got != code || !strings.Contains(answer, text) {
-		s.t.Fatalf("%s %s = %d %s, want %d with %q", method, path, got, answer, code, text)
+		s.t.Fatalf("%s %s: response = %d %s, want status %d and a body that contains %q", method, path, got, answer, code, text)
 	}
 }
 
@@ -23,7 +23,7 @@ func TestDrainEmptiesLeaderAndUndrainRestoresIt(t *testing.T) {
 	app, e := newApplication(s, "test"), smpptest.Dial(t, s.node.smppAddr.String())
 	e.MustBind(smpp.Transmitter, "test", password)
 
-	// During the grace period, the node is not ready but still serves.
+	// During the grace period, /readyz fails, but the node still accepts messages.
 	wantAdminAnswer(s, "POST", "/v1/drain", `{"grace_ms":-1}`, 400, "grace")
 	wantAdminAnswer(s, "POST", "/v1/drain", `{"grace_ms":3600000}`, 200, `"empty": false`)
 	wantAdminAnswer(s, "GET", "/readyz", "", 503, "drained")
@@ -35,7 +35,7 @@ func TestDrainEmptiesLeaderAndUndrainRestoresIt(t *testing.T) {
 	unbind, _ := e.Expect(smpp.UnbindID)
 	e.Respond(unbind.Sequence, smpp.StatusOK, &smpp.UnbindResp{})
 	e.Close()
-	s.eventually("an empty node", func() bool { return s.node.drainer.Status().Empty })
+	s.eventually("the drain is complete", func() bool { return s.node.drainer.Status().Empty })
 	wantAdminAnswer(s, "GET", "/v1/drain", "", 200, `"leader": false`)
 	for _, addr := range []net.Addr{s.node.smppAddr, s.node.apiAddr} {
 		if conn, err := net.Dial("tcp", addr.String()); err == nil {
@@ -64,7 +64,7 @@ func TestDrainSparesLastServingNode(t *testing.T) {
 		}
 	}
 	if len(serving) == 0 {
-		t.Fatal("all nodes are drained, want the last one to refuse")
+		t.Fatal("all nodes are drained; the last node should have refused the request")
 	}
 }
 
@@ -73,5 +73,5 @@ func TestDrainOfOnlyNodeNeedsForce(t *testing.T) {
 	wantAdminAnswer(s, "POST", "/v1/drain", `{}`, 409, "no other node")
 	wantAdminAnswer(s, "GET", "/readyz", "", 200, "ready")
 	wantAdminAnswer(s, "POST", "/v1/drain", `{"force":true}`, 200, `"draining": true`)
-	s.eventually("an empty node", func() bool { return s.node.drainer.Status().Empty })
+	s.eventually("the drain is complete", func() bool { return s.node.drainer.Status().Empty })
 }

@@ -11,8 +11,8 @@ import (
 	"smppbridge/smpp"
 )
 
-// fleet records the responses and receipts of one account's ESMEs. A receipt may arrive on any
-// of their binds.
+// An esmeGroup records the responses and receipts of all ESMEs of one account. They share this
+// record, because a receipt may arrive on any of their binds.
 type fleet struct {
 	addr, account string
 	window        int
@@ -27,7 +27,7 @@ type fleet struct {
 	refused  map[int]smpp.Status // guarded by mu
 	unknown  map[int]bool        // guarded by mu; messages whose connection ended before the response
 	receipts map[string]int      // guarded by mu; message_id -> number of receipts
-	stats    map[string]string   // guarded by mu; message_id -> stat of the last receipt
+	stats    map[string]string   // guarded by mu; message_id -> "stat" field of the last receipt
 	early    map[string]*esme    // guarded by mu; message_id -> ESME that got the receipt before the submit_sm_resp
 }
 
@@ -61,8 +61,8 @@ func (f *fleet) missing() (list []string) {
 	return list
 }
 
-// esme is an ESME that rebinds whenever its connection ends. It submits numbered messages and
-// records their results.
+// An esme is a test client that rebinds whenever its connection ends. It submits numbered
+// messages and records their results.
 type esme struct{ *fleet }
 
 // run starts one session after another until ctx ends.
@@ -70,7 +70,7 @@ func (e *esme) run(ctx context.Context) {
 	for ctx.Err() == nil {
 		if err := e.session(ctx); err != nil && ctx.Err() == nil {
 			select {
-			case <-time.After(10 * time.Millisecond): // the node is being restarted
+			case <-time.After(10 * time.Millisecond): // Give the node time to restart.
 			case <-ctx.Done():
 			}
 		}
@@ -93,9 +93,9 @@ func (e *esme) session(ctx context.Context) error {
 	r := smpp.NewReader(conn, smpp.MaxPDU)
 	h, _, err := r.Next()
 	if err != nil || h.Status != smpp.StatusOK {
-		return fmt.Errorf("bind: %v %w", h.Status, err)
+		return fmt.Errorf("bind failed: status = %v, error = %w", h.Status, err)
 	}
-	pending := make(map[uint32]int) // sequence_number -> message
+	pending := make(map[uint32]int) // sequence_number -> message number
 	defer func() {
 		e.mu.Lock()
 		for _, n := range pending {

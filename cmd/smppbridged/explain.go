@@ -13,7 +13,7 @@ import (
 	"smppbridge/store"
 )
 
-// Limits of one request to /v1/explain.
+// These constants limit a request to /v1/explain.
 const (
 	maxExplainBody = 64 << 10
 	maxCandidates  = 100
@@ -21,12 +21,13 @@ const (
 
 var errExplainBody = errors.New("the body must be a JSON object of at most 64 KiB with text or messages, and optionally account, template, sign_name and candidates")
 
-// explain serves /v1/explain with this node's current policy.
+// explain serves /v1/explain, which shows how a text matches the templates of this node's
+// current policy.
 func (n *node) explain(w http.ResponseWriter, r *http.Request) {
 	req := adminapi.ExplainRequest{Candidates: adminapi.DefaultCandidates}
 	d := json.NewDecoder(http.MaxBytesReader(w, r.Body, maxExplainBody))
 	d.DisallowUnknownFields()
-	if d.Decode(&req) != nil { // the decoder's error may quote the body
+	if d.Decode(&req) != nil { // The decoder's error is not returned, because it may quote private data.
 		writeError(w, http.StatusBadRequest, errExplainBody)
 		return
 	}
@@ -54,7 +55,7 @@ func previewMessages(x *policy.Explainer, req *adminapi.ExplainRequest) adminapi
 	for i, m := range req.Messages {
 		d := policy.Draft{Dest: store.Address{Addr: m.Phone}, Text: m.Text, TemplateCode: req.Template, SignName: req.SignName}
 		if m.Params != nil {
-			params, _ := json.Marshal(m.Params) // encoding strings cannot fail
+			params, _ := json.Marshal(m.Params) // Encoding a map of strings cannot fail.
 			d.Params = string(params)
 		} else if m.Text == "" && req.Template != "" {
 			d.Params = "{}"

@@ -23,10 +23,10 @@ func TestExplainAgreesWithSubmit(t *testing.T) {
 			t.Fatal(err)
 		}
 		if status, _ := c.submit(phone, text); (status == smpp.StatusOK) != (e.Match != nil) || (reason == "") != (e.Refusal == nil) {
-			t.Fatalf("%q: submit_sm got %v, and the explanation is %+v", text, status, e)
+			t.Fatalf("%q: the submit status %v does not agree with the explanation %+v", text, status, e)
 		}
 		if r := e.Refusal; r != nil && (r.Reason != reason || r.Template != "SMS_100000001" || e.Candidates[0].Difference == "") {
-			t.Errorf("%q: got %+v and %+v, want %s with the nearest template and a difference", text, r, e.Candidates, reason)
+			t.Errorf("%q: refusal = %+v, candidates = %+v; want the reason %s, the most similar template and its first difference", text, r, e.Candidates, reason)
 		}
 	}
 	for i, tt := range []struct {
@@ -40,7 +40,7 @@ func TestExplainAgreesWithSubmit(t *testing.T) {
 	} {
 		err := node.Post(t.Context(), "/v1/explain", tt.body, new(adminapi.Explanation))
 		if err == nil || !strings.Contains(err.Error(), http.StatusText(tt.want)) || strings.Contains(err.Error(), "private") {
-			t.Errorf("request %d: got %v, want %d without the text", i, err, tt.want)
+			t.Errorf("request %d: error = %v, want status %d and no SMS text in the error", i, err, tt.want)
 		}
 	}
 }

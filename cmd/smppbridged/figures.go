@@ -9,7 +9,7 @@ import (
 	"smppbridge/store"
 )
 
-// The figures type exports the counters of the cluster and store packages as metrics. Those
+// A clusterCollector exports the counters of the cluster and store packages as metrics. Those
 // packages do not import Prometheus.
 type figures struct {
 	cluster *cluster.Node
@@ -20,14 +20,14 @@ type figures struct {
 // figureHelp holds the help texts of the metrics without labels.
 var figureHelp = map[string]string{
 	"cluster_leader":               "1 if this node is the leader.",
-	"cluster_term":                 "Raft's term.",
-	"cluster_last_index":           "Last index of Raft's log.",
-	"cluster_commit_index":         "Last index known to be committed.",
-	"cluster_applied_index":        "Last index in the state file.",
+	"cluster_term":                 "Current Raft term.",
+	"cluster_last_index":           "Index of the last entry in the Raft log.",
+	"cluster_commit_index":         "Index of the last Raft log entry that is known to be committed.",
+	"cluster_applied_index":        "Index of the last Raft log entry that was applied to the state file.",
 	"cluster_log_bytes":            "Size of Raft's log files.",
-	"cluster_disk_free_bytes":      "Free space on the disk of Raft's log.",
-	"cluster_waiting_proposals":    "Proposals that wait for their result.",
-	"cluster_elections_won_total":  "Times this node became the leader.",
+	"cluster_disk_free_bytes":      "Free space on the disk that holds the Raft log.",
+	"cluster_waiting_proposals":    "Number of Raft proposals that are waiting for their result.",
+	"cluster_elections_won_total":  "Number of times that this node became the leader.",
 	"cluster_log_append_seconds":   "Time spent appending to the log.",
 	"cluster_log_append_bytes":     "Bytes appended to the log.",
 	"store_apply_seconds":          "Time spent in transactions of the state file.",
@@ -37,23 +37,23 @@ var figureHelp = map[string]string{
 
 	"cluster_snapshots_received_total": "Snapshots that replaced this node's state.",
 	"cluster_forwarded_total":          "Commands forwarded to the leader.",
-	"cluster_clock_wrong":              "1 if this node's clock or the state's time is wrong or in doubt; see /readyz for details.",
+	"cluster_clock_wrong":              "1 if this node's clock or the time in the state file is wrong or cannot be verified. See /readyz for details.",
 	"cluster_clock_offset_seconds":     "How far this node's clock is ahead of the clocks of the other voters.",
-	"cluster_diverged_members":         "Members whose state differed from the majority at the last comparison. Reported by the leader.",
-	"cluster_undecided_total":          "State comparisons in which no majority agreed. Reported by the leader.",
-	"cluster_reaped_total":             "Times this node, as leader, removed the binds of an unreachable node.",
+	"cluster_diverged_members":         "Number of members whose state differed from the majority's state at the last comparison. Only the leader reports this.",
+	"cluster_undecided_total":          "Number of comparisons in which no majority of members had the same state. Only the leader reports this.",
+	"cluster_reaped_total":             "Number of times that this node removed the binds of an unreachable node. Only the leader does this.",
 	"cluster_in_touch":                 "1 if this node is the leader or has had recent contact with the leader.",
-	"cluster_version":                  "Cluster version in force.",
-	"cluster_version_supported":        "Highest cluster version that this node's program can apply.",
-	"cluster_voters":                   "Members with a vote, as this node sees it.",
-	"cluster_nonvoters":                "Members that are catching up and have no vote yet, as this node sees it.",
+	"cluster_version":                  "Current cluster version.",
+	"cluster_version_supported":        "Highest cluster version that this node supports.",
+	"cluster_voters":                   "Number of voting members that this node knows.",
+	"cluster_nonvoters":                "Number of members that are still catching up and cannot vote, according to this node.",
 }
 
 // memberHelp holds the help texts of the per-member metrics. Each node reports all members,
 // including itself.
 var memberHelp = map[string]string{
-	"cluster_member_heard_seconds":  "Time since a member answered this node; +Inf if it never has.",
-	"cluster_member_behind_entries": "Committed log entries that a member had not applied at its last response.",
+	"cluster_member_heard_seconds":  "Time since a member last responded to this node, or +Inf if it has never responded.",
+	"cluster_member_behind_entries": "Number of committed log entries that a member had not applied when it last responded.",
 }
 
 func newFigures(c *cluster.Node, st *store.Store) *figures {
@@ -65,7 +65,7 @@ func newFigures(c *cluster.Node, st *store.Store) *figures {
 		f.descs[name] = prometheus.NewDesc("smppbridge_"+name, help, []string{"member"}, nil)
 	}
 	f.descs["cluster_proposals_total"] = prometheus.NewDesc("smppbridge_cluster_proposals_total",
-		"Proposals by result: proposed, refused (surely not proposed), unknown.", []string{"result"}, nil)
+		"Raft proposals by result: proposed, refused (not added to the log) or unknown.", []string{"result"}, nil)
 	return f
 }
 

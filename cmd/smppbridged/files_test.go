@@ -10,9 +10,9 @@ import (
 	"smppbridge/smpp"
 )
 
-// Only the owner can read the files in the data directory, regardless of the umask (promise 7).
-// Each file must be private or be in a private subdirectory. The test ignores the mode of the
-// data directory itself, because the operator may have created that directory.
+// Only the owner can read the files in the data directory, regardless of the umask. Each file
+// must be private or be in a private subdirectory. The test ignores the mode of the data
+// directory itself, because the operator may have created that directory.
 func TestFilesAreTheOwners(t *testing.T) {
 	old := syscall.Umask(0)
 	defer syscall.Umask(old)
@@ -21,7 +21,7 @@ func TestFilesAreTheOwners(t *testing.T) {
 	c.receipt(c.mustSubmit(phone, "private"))
 	open := func(d fs.DirEntry) bool {
 		info, err := d.Info()
-		if errors.Is(err, fs.ErrNotExist) { // the running node has just deleted the file
+		if errors.Is(err, fs.ErrNotExist) { // The running node has just deleted the file.
 			return false
 		}
 		return err != nil || info.Mode().Perm()&0o077 != 0
@@ -48,6 +48,6 @@ func TestFilesAreTheOwners(t *testing.T) {
 		t.Fatal(err)
 	}
 	if seen < 2 {
-		t.Errorf("%d files and private directories, want at least the state file and the log", seen)
+		t.Errorf("checked files and directories = %d, want at least 2 (the state file and the Raft log)", seen)
 	}
 }

@@ -20,7 +20,7 @@ import (
 
 // goSMPP wraps a client of the go-smpp library.
 type goSMPP struct {
-	tx       *gosmpp.Transmitter // for a transceiver, its embedded Transmitter
+	tx       *gosmpp.Transmitter // sends the submits; may be part of a Transceiver
 	receipts chan pdu.Body
 }
 
@@ -53,7 +53,7 @@ func (g *goSMPP) connect(t *testing.T, c gosmpp.ClientConn) {
 	status := c.Bind()
 	t.Cleanup(func() { c.Close() })
 	if st := soon(t, status, "bind"); st.Status() != gosmpp.Connected {
-		t.Fatalf("bind: %s %v", st.Status(), st.Error())
+		t.Fatalf("bind failed: status = %s, error = %v", st.Status(), st.Error())
 	}
 }
 
@@ -175,7 +175,7 @@ func (l *linxESME) send(t *testing.T, to, text string) (n int) {
 		t.Fatal(err)
 	}
 	for _, p := range parts {
-		if err := l.tx.Transmitter().Submit(p); err != nil { // gosmpp gives all parts the same sequence_number
+		if err := l.tx.Transmitter().Submit(p); err != nil { // This library gives all parts the same sequence_number.
 			t.Fatal(err)
 		}
 	}

@@ -19,8 +19,7 @@ import (
 
 const devPassword = "secret"
 
-// TestForeignClients uses third-party SMPP clients to run a new user's first steps against
-// `smppbridged dev`.
+// TestForeignClients checks that third-party SMPP client libraries work with `smppbridged dev`.
 func TestForeignClients(t *testing.T) {
 	t.Parallel()
 	d := startDev(t, buildDaemon(t), "--log-level", "debug")
@@ -39,7 +38,7 @@ func TestForeignClients(t *testing.T) {
 		})
 	}
 	t.Run("receipts within a second", f.testSpeed)
-	t.Run("the slow account", d.testSlow)
+	t.Run("the rate-limited account", d.testSlow)
 	t.Run("a hundred binds", d.testHundredBinds)
 	d.stop()
 }
@@ -86,8 +85,8 @@ type foreignReceipt struct {
 	tlvState     string // message_state
 }
 
-// The foreign type runs the tests with third-party clients. It gives every message its own
-// phone number, which identifies the SMS in the simulator's ledger.
+// A thirdPartySuite runs the tests with third-party clients. Every message gets its own phone
+// number, so that the test can find its SMS in the simulator.
 type foreign struct {
 	d      *devProcess
 	phones int
@@ -107,7 +106,7 @@ func (f *foreign) testTexts(t *testing.T, e foreignESME) {
 		{"private, hello", smpp.StateDelivered},
 		{"private [a] {b} ~^|\\ 5€ @£$¥ Ñüà", smpp.StateDelivered},
 		{"您的验证码在哪里？", smpp.StateDelivered},
-		{"private 𠮷野家 𝄞 ÿ", smpp.StateDelivered}, // surrogate pairs
+		{"private 𠮷野家 𝄞 ÿ", smpp.StateDelivered}, // This text needs surrogate pairs.
 		// The simulator's template accepts any text. Alibaba Cloud's real API rejects emoji in
 		// template variables.
 		{"private 😀👍🏽", smpp.StateDelivered},
@@ -124,12 +123,12 @@ func (f *foreign) testTexts(t *testing.T, e foreignESME) {
 	}
 }
 
-// testLongTexts checks that parts are reassembled, even if a library splits a character. Each
-// part gets a receipt.
+// testLongTexts checks that the node reassembles long messages, even if a library splits a
+// character between two parts. Each part gets a receipt.
 func (f *foreign) testLongTexts(t *testing.T, e foreignESME) {
 	for _, text := range []string{
-		"private " + strings.Repeat("a", 143) + "€" + strings.Repeat("{b}", 60), // go-smpp splits after 152 octets
-		"private " + strings.Repeat("长", 57) + "𠮷" + strings.Repeat("文", 80),    // go-smpp splits after 132 octets
+		"private " + strings.Repeat("a", 143) + "€" + strings.Repeat("{b}", 60), // go-smpp splits after 152 octets, inside the euro sign.
+		"private " + strings.Repeat("长", 57) + "𠮷" + strings.Repeat("文", 80),    // go-smpp splits after 132 octets, inside the surrogate pair.
 	} {
 		to := f.phone()
 		ids := e.submitLong(t, to, text)
@@ -141,7 +140,7 @@ func (f *foreign) testLongTexts(t *testing.T, e foreignESME) {
 			r := e.receipt(t)
 			i := slices.Index(waiting, r.tlvID)
 			if i < 0 {
-				t.Fatalf("a receipt for %q, want one of %q", r.tlvID, waiting)
+				t.Fatalf("message_id in the receipt = %q, want one of %q", r.tlvID, waiting)
 			}
 			checkForeignReceipt(t, r, waiting[i], to, smpp.StateDelivered)
 			waiting = slices.Delete(waiting, i, i+1)
@@ -150,7 +149,7 @@ func (f *foreign) testLongTexts(t *testing.T, e foreignESME) {
 	}
 }
 
-// testOTP checks that the account may send only one-time codes.
+// testOTP checks that the account "otp" can send one-time codes but no other texts.
 func (f *foreign) testOTP(t *testing.T, e foreignESME) {
 	to := f.phone()
 	st, id := e.submit(t, to, "您的验证码是471153，5分钟内有效，请勿泄露。")
@@ -166,7 +165,8 @@ func (f *foreign) testOTP(t *testing.T, e foreignESME) {
 	}
 }
 
-// testNotice checks that the signature in a text becomes the SignName.
+// testNotice checks that the sender name in 【】 at the start of a text becomes the API's
+// SignName.
 func (f *foreign) testNotice(t *testing.T, e foreignESME) {
 	to := f.phone()
 	st, id := e.submit(t, to, "【速通银行】尊敬的王女士，您的订单A1042已发货，请注意查收。")
@@ -175,9 +175,9 @@ func (f *foreign) testNotice(t *testing.T, e foreignESME) {
 	want(t, "the SMS", f.sentOnce(t, to), sms{to, "速通银行", "SMS_100000002", `{"name":"王女士","order":"A1042"}`})
 }
 
-// testSpeed checks that the median receipt latency is at most one second. A slow machine gets
-// extra time in proportion to its submit latency. The two latencies are related: a submit needs
-// one disk write, and a receipt needs about four.
+// testSpeed checks that the median receipt latency is at most one second. On a machine with a
+// slow disk, the limit grows with the submit latency. This works because a submit needs one
+// disk write, and a receipt needs about four.
 func (f *foreign) testSpeed(t *testing.T) {
 	e := f.d.bindLinx(t, "test")
 	var answered, took []time.Duration
@@ -203,17 +203,17 @@ func checkForeignReceipt(t *testing.T, got foreignReceipt, id, to string, stat s
 	t.Helper()
 	r, err := smpp.ParseReceipt(got.text, time.UTC)
 	if err != nil {
-		t.Fatalf("not a receipt: %v", err)
+		t.Fatalf("cannot parse the receipt: %v", err)
 	}
 	want(t, "esm_class", got.esmClass, smpp.ESMClassReceipt)
 	want(t, "id", r.MessageID, id)
 	want(t, "receipted_message_id", got.tlvID, id)
-	want(t, "stat", r.State, stat)
+	want(t, "receipt state", r.State, stat)
 	want(t, "message_state", got.tlvState, string(byte(stat)))
 	want(t, "source_addr", got.source, to)
 	want(t, "destination_addr", got.dest, "1069")
 	if !strings.HasPrefix(got.text, "id:"+id+" sub:001 dlvrd:00") || !strings.Contains(got.text, " stat:"+stat.String()+" err:") {
-		t.Errorf("the text does not follow Appendix B: %q", got.text)
+		t.Errorf("the receipt text does not follow SMPP 3.4, Appendix B: %q", got.text)
 	}
 }
 
@@ -227,20 +227,20 @@ func (f *foreign) checkSent(t *testing.T, to, text string) {
 	want(t, "sent text", params.Content, text)
 }
 
-// An sms is an entry of the simulator's ledger.
+// An sms is a message that the simulator has sent.
 type sms struct{ Phone, Sign, Template, Params string }
 
-// sentOnce returns the only SMS to a phone.
+// sentOnce checks that exactly one SMS was sent to a phone number, and returns that SMS.
 func (f *foreign) sentOnce(t *testing.T, to string) sms {
 	t.Helper()
 	list := f.sent(t, to)
 	if len(list) != 1 {
-		t.Fatalf("%d SMS to %s, want 1", len(list), to)
+		t.Fatalf("got %d SMS to %s, want 1", len(list), to)
 	}
 	return list[0]
 }
 
-// sent returns all SMS to a phone.
+// sent returns all SMS that were sent to a phone number.
 func (f *foreign) sent(t *testing.T, to string) []sms {
 	t.Helper()
 	resp, err := http.Get(f.d.sim + "/sim/ledger")
@@ -262,16 +262,17 @@ func soon[T any](t *testing.T, ch <-chan T, what string) T {
 	case v := <-ch:
 		return v
 	case <-time.After(patience):
-		t.Fatalf("no %s", what)
+		t.Fatalf("timed out waiting for: %s", what)
 	}
 	panic("not reached")
 }
 
-// testSlow checks a rate limit of five per second with a burst of five. It does not check which
-// submits are throttled, because two concurrent batches may commit in either order.
+// testSlow checks the account "slow", which may submit five messages per second with a burst of
+// five. It does not check which submits are throttled, because the node may commit concurrent
+// submits in any order.
 func (d *devProcess) testSlow(t *testing.T) {
 	l := d.bindLinx(t, "slow").(*linxESME)
-	const n = 100 // exceeds the rate even with a slow disk
+	const n = 100 // This many submits exceed the rate limit even on a slow machine.
 	began := time.Now()
 	for i := range n {
 		want(t, "parts", l.send(t, fmt.Sprintf("138%08d", i), "private"), 1)
@@ -282,13 +283,13 @@ func (d *devProcess) testSlow(t *testing.T) {
 		case linxdata.ESME_ROK:
 			accepted++
 		case linxdata.ESME_RTHROTTLED:
-			want(t, "message_id of a refusal", resp.MessageID, "")
+			want(t, "message_id of a refused submit", resp.MessageID, "")
 		default:
-			t.Errorf("answered %v", resp.CommandStatus)
+			t.Errorf("unexpected submit status %v", resp.CommandStatus)
 		}
 	}
 	if most := 6 + int(5*time.Since(began).Seconds()); accepted < 5 || accepted > min(most, n-1) {
-		t.Errorf("%d of %d accepted, want 5 to %d", accepted, n, most)
+		t.Errorf("accepted submits = %d of %d, want 5 to %d", accepted, n, most)
 	}
 	for range accepted {
 		soon(t, l.receipts, "receipt")
@@ -326,14 +327,14 @@ func (d *devProcess) testHundredBinds(t *testing.T) {
 			t.Fatalf("bind %d: %v", len(bound)+1, err)
 		}
 		c := bound[len(bound)-1]
-		go answerLinks(c) // otherwise bind 101 would replace this session; exits when the connection closes
+		go answerLinks(c) // If this session did not answer, the node would close it to make room for bind 101.
 	}
 	refused, ok := errors.AsType[linx.BindError](connect())
 	if !ok || refused.CommandStatus != linxdata.ESME_RBINDFAIL {
-		t.Fatalf("bind 101: got %v, want ESME_RBINDFAIL", refused.CommandStatus)
+		t.Fatalf("status of bind 101 = %v, want ESME_RBINDFAIL", refused.CommandStatus)
 	}
 	bound[50].Close()
 	if err := connect(); err != nil {
-		t.Errorf("bind 101 after another session closed: %v", err)
+		t.Errorf("bind 101 failed although another session has closed: %v", err)
 	}
 }

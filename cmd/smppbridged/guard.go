@@ -14,8 +14,9 @@ import (
 	"smppbridge/configs"
 )
 
-// openPaths accept any Host header, because probes and scrapers may use any name for the node.
-// These paths reveal no messages and change nothing. The same applies to the manual.
+// openPaths accept any Host header, because health checks and Prometheus may use any name for
+// the node. This is safe, because these paths reveal no messages and change nothing. The pages
+// of the manual also accept any Host header.
 var openPaths = []string{"/healthz", "/readyz", "/metrics"}
 
 var errOtherSite = errors.New("requests from a page of another site are not allowed")
@@ -23,8 +24,8 @@ var errOtherSite = errors.New("requests from a page of another site are not allo
 // guardAdmin protects the admin listener from web pages in an operator's browser.
 //
 // It refuses cross-origin requests that would change anything. It also checks the Host header
-// to prevent DNS rebinding. The header must be an IP address, localhost, the host name of the
-// listen address, or in http.names.
+// to prevent DNS rebinding. The host must be an IP address, "localhost", or a name from
+// http.listen or http.names.
 func guardAdmin(cfg configs.HTTP, h http.Handler) http.Handler {
 	own, _, _ := net.SplitHostPort(cfg.Listen)
 	names := append([]string{own}, cfg.HostNames()...)

@@ -6,8 +6,8 @@ import (
 	"testing"
 )
 
-// The admin listener refuses cross-site changes and DNS rebinding. It serves smppctl, curl,
-// probes and scrapers.
+// The admin listener refuses cross-site changes and DNS rebinding. It still serves smppctl,
+// curl, health checks and Prometheus.
 func TestAdminGuard(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)
@@ -22,14 +22,14 @@ func TestAdminGuard(t *testing.T) {
 		{"smppctl", post, "/v1/pause", "", "", http.StatusOK},
 		{"a page of another site", post, "/v1/resume", "", "Sec-Fetch-Site: cross-site", http.StatusForbidden},
 		{"an older browser", post, "/v1/resume", "", "Origin: http://evil.example", http.StatusForbidden},
-		{"a page of another port", post, "/v1/cluster/leave", "", "Origin: http://127.0.0.1:1", http.StatusForbidden},
+		{"a page from another port", post, "/v1/cluster/leave", "", "Origin: http://127.0.0.1:1", http.StatusForbidden},
 		{"a policy from another site", post, "/v1/policy", "", "Sec-Fetch-Site: cross-site", http.StatusForbidden},
 		{"a form", post, "/v1/trace", "", "Sec-Fetch-Site: same-site", http.StatusForbidden},
 		{"DELETE", http.MethodDelete, "/v1/trace", "", "Sec-Fetch-Site: cross-site", http.StatusForbidden},
 		{"DNS rebinding", get, "/v1/cluster/snapshot", "evil.example:" + port, "", http.StatusMisdirectedRequest},
 		{"DNS rebinding, same origin", post, "/v1/resume", "evil.example:" + port, "Sec-Fetch-Site: same-origin", http.StatusMisdirectedRequest},
 		{"DNS rebinding without a port", get, "/debug/pprof/heap", "evil.example", "", http.StatusMisdirectedRequest},
-		{"a name like an address", get, "/v1/status", "127.0.0.1.evil.example", "", http.StatusMisdirectedRequest},
+		{"a host name that begins with an IP address", get, "/v1/status", "127.0.0.1.evil.example", "", http.StatusMisdirectedRequest},
 		{"a scraper that uses a host name", get, "/metrics", "n1.internal:" + port, "", http.StatusOK},
 		{"a probe that uses a host name", get, "/readyz", "n1.internal", "", http.StatusOK},
 		{"localhost", get, "/v1/status", "LocalHost:" + port, "", http.StatusOK},
@@ -55,7 +55,7 @@ func TestAdminGuard(t *testing.T) {
 			want(t, tt.method+" "+tt.path, resp.StatusCode, tt.want)
 		})
 	}
-	want(t, "paused in the end", s.bridge.Paused(), false)
+	want(t, "the node is paused after the last request", s.bridge.Paused(), false)
 }
 
 // The host in http.listen and an empty Host header are accepted.
@@ -88,7 +88,7 @@ func TestCallbackFrom(t *testing.T) {
 	}
 }
 
-// Only the admin listener serves profiles. It does not show the command line.
+// Only the admin listener serves pprof profiles. /debug/pprof/cmdline is not available.
 func TestPprof(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)
@@ -101,13 +101,13 @@ func TestPprof(t *testing.T) {
 		"/debug/pprof/symbol":             "num_symbols",
 	} {
 		if code, body := s.admin(http.MethodGet, path); code != http.StatusOK || !strings.Contains(body, match) {
-			t.Errorf("%s answered %d %.60q, want 200 and %q", path, code, body, match)
+			t.Errorf("%s: response = %d %.60q, want status 200 and a body that contains %q", path, code, body, match)
 		}
 	}
 	code, _ := s.admin(http.MethodGet, "/debug/pprof/cmdline")
 	want(t, "/debug/pprof/cmdline", code, http.StatusNotFound)
 	for _, path := range []string{"/debug/pprof/", "/metrics", "/v1/status", "/v1/pause", "/"} {
 		code, _ := s.push(path, "")
-		want(t, "the callback listener's "+path, code, http.StatusNotFound)
+		want(t, "status from the callback listener for "+path, code, http.StatusNotFound)
 	}
 }

@@ -17,7 +17,7 @@ import (
 	"smppbridge/smpp"
 )
 
-// attackPatience is the timeout for the node's expected reactions.
+// attackTimeout is the maximum time that an attacker waits for the node to react.
 const attackPatience = 30 * time.Second
 
 // An attacker is a connection that can send arbitrary bytes. Its methods return errors instead
@@ -27,8 +27,8 @@ type attacker struct {
 	r *smpp.Reader
 }
 
-// source returns an unused loopback address, so that one case's lockout does not affect the
-// next case.
+// source returns an unused loopback address. The node may lock out an address after failed
+// binds, so test cases must not share addresses.
 func (h *hostile) source() net.IP {
 	n := h.sources.Add(1)
 	return net.IPv4(127, byte(16+n>>16), byte(n>>8), byte(n))
@@ -38,7 +38,7 @@ func dialFrom(from net.IP, addr string) (*attacker, error) {
 	d := net.Dialer{LocalAddr: &net.TCPAddr{IP: from}, Timeout: attackPatience}
 	conn, err := d.Dial("tcp", addr)
 	if err != nil {
-		return nil, fmt.Errorf("the node takes no connections: %w", err)
+		return nil, fmt.Errorf("cannot connect to the node: %w", err)
 	}
 	return attackOn(conn), nil
 }
@@ -132,7 +132,7 @@ func (a *attacker) expect(want ...answer) error {
 	for range want {
 		h, _, err := a.next()
 		if err != nil {
-			return fmt.Errorf("got %v, then %w; want %v", got, err, want)
+			return fmt.Errorf("the responses %v were followed by the error %w; want the responses %v", got, err, want)
 		}
 		got = append(got, answer{h.ID, h.Status, h.Sequence})
 	}
@@ -198,12 +198,12 @@ func (a *attacker) reset() {
 // A row is a test case for one connection: the bytes to send and the expected responses.
 type row struct {
 	name   string
-	as     smpp.BindType // 0 means that the connection does not bind
+	as     smpp.BindType // bind type, or 0 to stay unbound
 	send   []byte
-	drip   bool // send one byte at a time
+	drip   bool // If true, the bytes are sent one at a time.
 	want   []answer
-	ends   bool // the node must close the connection after the responses
-	hangUp bool // the attacker half-closes the connection after the responses
+	ends   bool // If true, the node must close the connection after the responses.
+	hangUp bool // If true, the attacker half-closes the connection after the responses.
 }
 
 func (r row) play(t *testing.T, h *hostile) {
@@ -273,7 +273,7 @@ func variants(n uint32, build func(i uint32) []byte, check func(i uint32, h smpp
 			}
 			seen[hd.Sequence] = true
 			if !check(hd.Sequence, hd) {
-				t.Errorf("variant %d: %v %v", hd.Sequence, hd.ID, hd.Status)
+				t.Errorf("variant %d: unexpected response %v %v", hd.Sequence, hd.ID, hd.Status)
 			}
 		}
 		if err := <-sent; err != nil {

@@ -147,7 +147,7 @@ func stalledHandshakes(t *testing.T, h *hostile) {
 	}
 }
 
-// idleSession is the memory limit for an idle bound session, in KiB of heap and stacks.
+// maxIdleSessionKiB is the maximum heap and stack memory that an idle bound session may use.
 const idleSession = 64
 
 // idleBound checks that 2,000 bound sessions use little memory and get responses. After a reset
@@ -163,7 +163,7 @@ func idleBound(t *testing.T, h *hostile) {
 	each := (during.memory() - before.memory()) * 1024 / 2000
 	t.Logf("per session: %.1f KiB, %.1f goroutines", each, (during.goroutines-before.goroutines)/2000)
 	if each > idleSession || during.connections < 2000 {
-		t.Errorf("connections = %.0f, memory per connection = %.1f KiB; want at least 2000 and at most %d KiB", during.connections, each, idleSession)
+		t.Errorf("connections = %.0f (want at least 2000), memory per connection = %.1f KiB (want at most %d KiB)", during.connections, each, idleSession)
 	}
 	if err := atOnce(40, func(i int) error {
 		for _, a := range list[i*50 : i*50+50] {

@@ -10,8 +10,8 @@ import (
 	"smppbridge/smpp"
 )
 
-// submitRow returns a row that sends one submit_sm in a bound session. The session must stay
-// open.
+// submitRow returns a test case that sends one submit_sm in a bound session. The session must
+// stay open.
 func submitRow(name string, st smpp.Status, change ...func(*smpp.SubmitSM)) row {
 	return row{name: name, as: smpp.Transceiver, send: octetsOf(6, good(change...)), want: []answer{submitted(6, st)}}
 }
@@ -45,22 +45,22 @@ func parameterCases() []hostileCase {
 	const most = 65535 // maximum length of a parameter in octets
 	rows := []row{
 		submitRow("half a parameter's header", stream, params("\x04\x24\x00")),
-		submitRow("a parameter one octet short", stream, params(param(0x1500, "private")[:10])),
+		submitRow("a parameter whose last octet is missing", stream, params(param(0x1500, "private")[:10])),
 		submitRow("a parameter with length 64 KiB and no value", stream, params("\x15\x00\xFF\xFF")),
 		submitRow("an empty unknown parameter", 0, params(param(0x1500, ""))),
 		submitRow("an unknown parameter of 64 KiB", 0, params(param(0x1500, strings.Repeat("x", most)))),
-		submitRow("a parameter 10,000 times", 0, params(strings.Repeat(param(0x1500, "x"), 10000))),
+		submitRow("a parameter repeated 10,000 times", 0, params(strings.Repeat(param(0x1500, "x"), 10000))),
 		submitRow("sar_total_segments 10,000 times", smpp.StatusMissingOptParam, params(strings.Repeat(param(smpp.TagSARTotalSegments, "\x02"), 10000))),
-		submitRow("an empty message_payload beside the text", 0, params(param(smpp.TagMessagePayload, ""))),
-		submitRow("two texts", smpp.StatusOptParNotAllwd, params(param(smpp.TagMessagePayload, "private"))),
+		submitRow("a short_message and an empty message_payload", 0, params(param(smpp.TagMessagePayload, ""))),
+		submitRow("text in both short_message and message_payload", smpp.StatusOptParNotAllwd, params(param(smpp.TagMessagePayload, "private"))),
 		submitRow("vendor parameters that the account has not enabled", 0, params(param(0x1400, "SMS_1")+param(0x1401, "{")+param(0x1402, "\xFF"))),
 		submitRow("user_message_reference of three octets", smpp.StatusInvParLen, params(param(smpp.TagUserMessageReference, "abc"))),
 		submitRow("segment 1 of 0", value, sar("ab", "\x00", "\x01")),
 		submitRow("segment 3 of 2", value, sar("ab", "\x02", "\x03")),
 		submitRow("segment 0 of 2", value, sar("ab", "\x02", "\x00")),
-		submitRow("a reference of one octet", smpp.StatusInvParLen, sar("a", "\x02", "\x01")),
-		submitRow("a total of four octets", smpp.StatusInvParLen, sar("ab", "\x00\x00\x00\x02", "\x01")),
-		submitRow("sar_ without a total", smpp.StatusMissingOptParam, params(param(smpp.TagSARMsgRefNum, "ab"))),
+		submitRow("sar_msg_ref_num of one octet", smpp.StatusInvParLen, sar("a", "\x02", "\x01")),
+		submitRow("sar_total_segments of four octets", smpp.StatusInvParLen, sar("ab", "\x00\x00\x00\x02", "\x01")),
+		submitRow("sar_msg_ref_num without sar_total_segments", smpp.StatusMissingOptParam, params(param(smpp.TagSARMsgRefNum, "ab"))),
 		submitRow("64 KiB of GSM", smpp.StatusInvMsgLen, payload(0, strings.Repeat("a", most))),
 		submitRow("64 KiB of ASCII", smpp.StatusInvMsgLen, payload(smpp.DataCodingASCII, strings.Repeat("a", most))),
 		submitRow("64 KiB of Latin-1", smpp.StatusInvMsgLen, payload(smpp.DataCodingLatin1, strings.Repeat("\xE4", most))),
@@ -76,7 +76,7 @@ func parameterCases() []hostileCase {
 		{"a header without a text", "\x05\x00\x03\x01\x02\x01", 0},
 		{"an empty header", "\x00private", 0},
 		{"no header", "", smpp.StatusInvEsmClass},
-		{"an element beyond the header", "\x05\x00\xFF\x01\x02\x01private", smpp.StatusInvEsmClass},
+		{"an element that is longer than the header", "\x05\x00\xFF\x01\x02\x01private", smpp.StatusInvEsmClass},
 		{"half an element", "\x01\x00private", smpp.StatusInvEsmClass},
 		{"a header inside a header", "\x08\x24\x06\x05\x00\x03\x01\x02\x03private", 0},
 		{"part 0 of 2", "\x05\x00\x03\x01\x02\x00private", smpp.StatusInvEsmClass},
@@ -89,7 +89,7 @@ func parameterCases() []hostileCase {
 	}
 	return append(casesOf(rows),
 		hostileCase{"5,000 messages with only their first part", neverComplete},
-		hostileCase{"one part of 255, 300 times", variants(300, func(i uint32) []byte {
+		hostileCase{"the same part repeated 300 times", variants(300, func(i uint32) []byte {
 			return octetsOf(i, good(udh("\x05\x00\x03\x01\xFF\x07private")))
 		}, statusesOf(0))},
 		hostileCase{"255 parts of 200 octets", variants(255, func(i uint32) []byte {
@@ -129,7 +129,7 @@ func neverComplete(t *testing.T, h *hostile) {
 			t.Fatal(err)
 		}
 		if hd.Status != smpp.StatusOK && hd.Status != smpp.StatusMsgQFul {
-			t.Fatalf("answered %v", hd.Status)
+			t.Fatalf("unexpected submit status %v", hd.Status)
 		}
 	}
 	if err := <-failed; err != nil {
@@ -150,7 +150,7 @@ func readable(i uint32) bool {
 func textCases() []hostileCase {
 	const cs, escapes = smpp.StatusInvDCS, "\x1b]0;private\x07\n\r\x00\x7F\x1b[2J"
 	rows := []row{
-		submitRow("UCS-2 with an odd octet", smpp.StatusInvMsgLen, octets(8, "\x4E\x2D\x65")),
+		submitRow("UCS-2 with an odd number of octets", smpp.StatusInvMsgLen, octets(8, "\x4E\x2D\x65")),
 		submitRow("UCS-2: high surrogate alone", cs, octets(8, "\xD8\x3D")),
 		submitRow("UCS-2: low surrogate first", cs, octets(8, "\xDC\x00\xD8\x3D")),
 		submitRow("UCS-2: nothing but a byte order mark", smpp.StatusInvDftMsgID, octets(8, "\xFE\xFF")),
@@ -183,11 +183,11 @@ func textCases() []hostileCase {
 			func(i uint32) []byte {
 				return octetsOf(i, good(func(m *smpp.SubmitSM) { m.ESMClass = byte(i) }))
 			},
-			func(i uint32, h smpp.Header) bool { // invalid: a message type, transaction mode, or UDHI without a header
+			func(i uint32, h smpp.Header) bool { // The node refuses any message type, the transaction mode, and UDHI without a header.
 				bad := i&0x3C != 0 || i&3 == 2 || i&0x40 != 0
 				return bad && h.Status == smpp.StatusInvEsmClass || !bad && h.Status == 0
 			})},
-		hostileCase{"every flag", variants(5*256, flagged, statusesOf(0, smpp.StatusInvPrtFlg, smpp.StatusInvSubRep, smpp.StatusInvRepFlag, smpp.StatusInvDftMsgID))},
+		hostileCase{"every value of each flag field", variants(5*256, flagged, statusesOf(0, smpp.StatusInvPrtFlg, smpp.StatusInvSubRep, smpp.StatusInvRepFlag, smpp.StatusInvDftMsgID))},
 		hostileCase{"every octet as a text", variants(256,
 			func(i uint32) []byte {
 				return octetsOf(i, good(octets(0, strings.Repeat(string([]byte{byte(i)}), 20))))

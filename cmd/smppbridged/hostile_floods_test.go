@@ -44,27 +44,27 @@ func floodCases() []hostileCase {
 	}
 }
 
-// mostUnread is the maximum number of bytes that the node buffers for clients that do not read.
-// Kernel buffers do not count.
+// maxUnreadBytes is the maximum number of bytes that the node may buffer for clients that do
+// not read. Kernel buffers do not count.
 const mostUnread = 2 << 20
 
 // hostileBindTimeout is the bind_timeout in hostileConfig. It must exceed 5 s, because the node
-// delays its response to a locked-out client by that time.
+// waits 5 s before it responds to a locked-out client.
 const hostileBindTimeout = 7 * time.Second
 
-// mostTaken is the maximum number of bytes that a client can send without reading. Long before
-// this limit, the unread responses fill the kernel's send buffer and the node must stop
-// reading.
+// maxWrittenBytes is the maximum number of bytes that a client can send without reading. The
+// node must stop reading long before this limit, because the unread responses fill the kernel's
+// send buffer.
 const mostTaken = 64 << 20
 
-// unread sends b repeatedly and never reads. The node must stop reading and then close the
-// session. The test detects the close through metrics, because the client might not receive the
-// RST while its receive window is full.
+// unread returns a test that sends b repeatedly and never reads. The node must stop reading and
+// then close the session. The test watches the metrics for this, because a client with a full
+// receive window might not get the RST.
 //
 // The test times out only when there is no progress. A successful write counts as progress.
-// With slow requests, a write blocks for a long time, until the node has read about 300 KiB.
-// For such requests, set the command argument. A rise in the node's counter for that command
-// then also counts as progress.
+// However, a blocked write continues only after the node has read about 300 KiB. That takes a
+// long time if the node handles the requests slowly. For such requests, pass the name of their
+// SMPP command. Each request that the node reads then also counts as progress.
 //
 // The client's kernel may run out of memory and drop TCP acknowledgements. Both directions then
 // stall before the node's buffers are full. In that case the enquire_link timeout closes the
@@ -80,7 +80,7 @@ func unread(b []byte, command string) func(*testing.T, *hostile) {
 		for cut() == before {
 			v, err := h.figure("smppbridge_smpp_buffered_bytes", counter)
 			if err != nil || v[0] > mostUnread {
-				t.Fatalf("buffered bytes and PDU count = %v, error = %v; want at most mostUnread bytes", v, err)
+				t.Fatalf("buffered bytes and PDU count = %v, error = %v; want at most 2 MiB buffered", v, err)
 			}
 			n := a.press(b, written%len(b), 200*time.Millisecond)
 			written += n
@@ -89,7 +89,7 @@ func unread(b []byte, command string) func(*testing.T, *hostile) {
 			}
 			if time.Since(moved) > attackPatience || written > mostTaken {
 				v, err := h.figure("smppbridge_smpp_connections", "smppbridge_smpp_buffered_bytes")
-				t.Fatalf("the session is still open after %d bytes; connections and buffered bytes: %v, %v; session stacks:\n%s",
+				t.Fatalf("the session is still open after %d bytes; connections and buffered bytes = %v, error = %v; session stacks:\n%s",
 					written, v, err, h.stacks("smpp.(*Session)"))
 			}
 		}
@@ -106,7 +106,7 @@ func (a *attacker) press(b []byte, from int, d time.Duration) (written int) {
 	for {
 		n, err := a.Write(b[(from+written)%len(b):])
 		written += n
-		if err != nil { // timeout or disconnect; the caller checks the metrics
+		if err != nil { // The write timed out or the node disconnected. The caller checks the metrics.
 			return written
 		}
 	}
@@ -153,7 +153,7 @@ func flood(account string, sessions, n int, b []byte, statuses ...smpp.Status) f
 					return fmt.Errorf("after %d answers: %w", k, err)
 				}
 				if !may(0, h) {
-					return fmt.Errorf("unexpected response %d: %v %v", k, h.ID, h.Status)
+					return fmt.Errorf("response number %d is unexpected: %v %v", k, h.ID, h.Status)
 				}
 			}
 			if err := <-sent; err != nil {
@@ -224,8 +224,8 @@ func brokenBinds(t *testing.T, h *hostile) {
 	}
 }
 
-// wrongFromEverywhere guesses an account's password from 200 addresses. Meanwhile, the owner
-// must be able to bind quickly from a known address.
+// wrongFromEverywhere guesses an account's password from 200 addresses. Meanwhile, the real
+// client must be able to bind quickly from an address that it has used before.
 func wrongFromEverywhere(t *testing.T, h *hostile) {
 	owner := func() error {
 		a, err := dialFrom(h.home, h.addr)
@@ -248,10 +248,10 @@ func wrongFromEverywhere(t *testing.T, h *hostile) {
 	for range 5 {
 		began := time.Now()
 		if err := owner(); err != nil {
-			t.Errorf("the owner's bind failed: %v", err)
+			t.Errorf("the bind with the correct password failed: %v", err)
 		}
 		if took := time.Since(began); took > 5*time.Second {
-			t.Errorf("the owner's bind took %v, want at most 5s", took)
+			t.Errorf("the bind with the correct password took %v, want at most 5s", took)
 		}
 	}
 	if err := <-guessing; err != nil || refused.Load() == 0 {
@@ -295,7 +295,7 @@ func (h *hostile) refusedBind(from net.IP, b *smpp.Bind, statuses ...smpp.Status
 		return err
 	}
 	if !statusesOf(statuses...)(0, hd) {
-		return fmt.Errorf("answered %v %v", hd.ID, hd.Status)
+		return fmt.Errorf("unexpected response %v with status %v", hd.ID, hd.Status)
 	}
 	return a.ends()
 }
@@ -332,7 +332,7 @@ func manyBinds(t *testing.T, h *hostile) {
 	}
 	hd, _, err := a.next()
 	if err != nil || hd.Sequence != 0 || hd.Status != smpp.StatusInvPaswd && hd.Status != smpp.StatusBindFail {
-		t.Fatalf("%v %v %d, %v", hd.ID, hd.Status, hd.Sequence, err)
+		t.Fatalf("response = %v %v, sequence_number = %d, error = %v; want a refusal of the first bind", hd.ID, hd.Status, hd.Sequence, err)
 	}
 	if err := a.ends(); err != nil {
 		t.Error(err)

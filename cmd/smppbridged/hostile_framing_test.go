@@ -7,9 +7,11 @@ import (
 	"smppbridge/smpp"
 )
 
-// framingCases returns cases with wrong lengths and with fragmented PDUs. Before a bind, a huge
-// length gets no response, because the client probably uses another protocol. Other invalid
-// lengths get a generic_nack before the connection closes.
+// framingCases returns cases with wrong lengths and with fragmented PDUs.
+//
+// For an invalid length, the node sends a generic_nack and closes the connection. The exception
+// is a huge length before a bind. It gets no response, because the client probably uses another
+// protocol.
 func framingCases() []hostileCase {
 	const trx = smpp.Transceiver
 	link, submit := octetsOf(5, &smpp.EnquireLink{}), octetsOf(6, good())
@@ -48,7 +50,7 @@ func framingCases() []hostileCase {
 		{name: "half-closed connection", as: trx, send: link, want: []answer{linked(5)}, hangUp: true},
 		{name: "sequence_number 0", as: trx, send: octetsOf(0, good()), want: []answer{submitted(0, 0)}},
 		{name: "sequence_number 2^32-1", as: trx, send: octetsOf(1<<32-1, good()), want: []answer{submitted(1<<32-1, 0)}},
-		{name: "a sequence_number three times", as: trx, send: repeat(3, submit),
+		{name: "the same sequence_number three times", as: trx, send: repeat(3, submit),
 			want: []answer{submitted(6, 0), submitted(6, 0), submitted(6, 0)}},
 		{name: "a command_status in a request", as: trx, send: smpp.Append(nil, 0xDEADBEEF, 6, good()), want: []answer{submitted(6, 0)}},
 	})

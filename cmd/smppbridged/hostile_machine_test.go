@@ -11,15 +11,15 @@ import (
 // machineEvery is the interval between measurements.
 const machineEvery = 50 * time.Millisecond
 
-// The machine type measures the delays that other load on the test machine causes. It regularly
-// syncs a small file and records how late each sync finishes.
+// A delayMonitor measures how much other load slows down the test machine. It syncs a small
+// file at regular intervals and records the delay of each sync.
 type machine struct {
 	file *os.File
 	halt chan struct{}
 	done sync.WaitGroup
 
 	mu     sync.Mutex
-	worst  time.Duration // guarded by mu; longest delay after the last call of take
+	worst  time.Duration // guarded by mu; longest delay since take() was last called
 	all    time.Duration // guarded by mu; longest delay overall
 	failed error         // guarded by mu
 }
@@ -84,8 +84,8 @@ func (m *machine) ever() time.Duration {
 	return m.all
 }
 
-// machineSteps is the number of places where a busy machine can delay one submit: the test, the
-// node, an earlier disk write and the submit's own disk write.
+// delaysPerSubmit is the number of times that a busy machine can delay one submit. A submit
+// waits for the test process, the node process, an earlier disk write and its own disk write.
 const machineSteps = 4
 
 // allowed extends a time limit in proportion to the machine's measured delay. With the -judge

@@ -47,7 +47,7 @@ func operationCases() []hostileCase {
 		data("data_sm without a text", "", smpp.StatusInvDftMsgID),
 		data("data_sm with a time to live of three octets", text+param(smpp.TagQOSTimeToLive, "abc"), smpp.StatusInvParLen),
 		data("data_sm with a time to live of zero", text+param(smpp.TagQOSTimeToLive, "\x00\x00\x00\x00"), smpp.StatusInvExpiry),
-		data("data_sm with 136 years to live", text+param(smpp.TagQOSTimeToLive, "\xFF\xFF\xFF\xFF"), 0),
+		data("data_sm with a time to live of 136 years", text+param(smpp.TagQOSTimeToLive, "\xFF\xFF\xFF\xFF"), 0),
 	}
 	return append(casesOf(rows),
 		hostileCase{"the same number 254 times", sameNumber},
@@ -64,8 +64,8 @@ func operationCases() []hostileCase {
 	)
 }
 
-// sameNumber submits to one phone number 254 times in a submit_multi. The 253 duplicates must
-// be refused.
+// sameNumber sends a submit_multi that lists the same phone number 254 times. The node must
+// refuse the 253 duplicates.
 func sameNumber(t *testing.T, h *hostile) {
 	a := h.attackAs(t, "mark", smpp.Transmitter)
 	m := multiOf(254, func(i int) smpp.Destination {
@@ -81,7 +81,7 @@ func sameNumber(t *testing.T, h *hostile) {
 	p, err := smpp.Decode(hd, body)
 	resp, ok := p.(*smpp.SubmitMultiResp)
 	if err != nil || !ok || hd.Status != 0 || len(resp.Failed) != 253 {
-		t.Errorf("%v %v, %v", hd.ID, hd.Status, err)
+		t.Errorf("response = %v %v, error = %v; want ESME_ROK and 253 failed destinations", hd.ID, hd.Status, err)
 	}
 }
 
@@ -97,11 +97,11 @@ func noMessage(i uint32) []byte {
 	}[i%3])
 }
 
-// strangersIDs checks that another account's message_id gets exactly the same response as an
-// unknown one.
+// strangersIDs checks that an account cannot detect the messages of other accounts. Their
+// message_ids must get exactly the same response as unknown ids.
 func strangersIDs(t *testing.T, h *hostile) {
 	owner, stranger := h.attackAs(t, "mark", smpp.Transceiver), h.attackAs(t, "mallory", smpp.Transceiver)
-	if err := owner.send(1, good(func(m *smpp.SubmitSM) { m.ScheduleDeliveryTime = "000000010000000R" })); err != nil { // in an hour
+	if err := owner.send(1, good(func(m *smpp.SubmitSM) { m.ScheduleDeliveryTime = "000000010000000R" })); err != nil { // The message is scheduled for one hour later.
 		t.Fatal(err)
 	}
 	hd, body, err := owner.next()
@@ -143,8 +143,8 @@ func strangersIDs(t *testing.T, h *hostile) {
 	}
 }
 
-// cancelFromAllSides cancels by address from eight sessions at once. Each request searches the
-// waiting messages.
+// cancelConcurrently sends cancel_sm without a message_id from eight sessions. For each
+// request, the node must search the waiting messages by address.
 func cancelFromAllSides(t *testing.T, h *hostile) {
 	cancel := octetsOf(3, &smpp.CancelSM{SourceAddr: "1069", DestinationAddr: "13799999999"})
 	want := make([]answer, 50)
@@ -170,8 +170,8 @@ func cancelFromAllSides(t *testing.T, h *hostile) {
 	}
 }
 
-// manyDestinations sends 20 submit_multi with 254 valid destinations each. The account's window
-// is 1,000.
+// manyDestinations sends 20 submit_multi PDUs with 254 valid destinations each. Together they
+// exceed the account's window of 1,000 messages.
 func manyDestinations(t *testing.T, h *hostile) {
 	a := h.attackAs(t, "mallory", smpp.Transmitter)
 	for k := range uint32(20) {
@@ -186,7 +186,7 @@ func manyDestinations(t *testing.T, h *hostile) {
 			t.Fatal(err)
 		}
 		if hd.ID != smpp.SubmitMultiRespID || hd.Status != 0 && hd.Status != smpp.StatusMsgQFul {
-			t.Errorf("%v %v", hd.ID, hd.Status)
+			t.Errorf("response = %v %v, want ESME_ROK or ESME_RMSGQFUL", hd.ID, hd.Status)
 		}
 	}
 	if err := a.stays(); err != nil {

@@ -15,22 +15,22 @@ import (
 // pulseEvery is the interval between the healthy ESME's submits.
 const pulseEvery = 10 * time.Millisecond
 
-// pulse is the healthy ESME. It submits at a steady rate on one connection, without waiting for
-// responses, and acknowledges its receipts. It measures each latency from the time when the
-// submit was due.
+// A healthyESME behaves correctly while other connections attack the node. It submits at a
+// steady rate without waiting for responses, and it acknowledges its receipts. It measures
+// latency from the planned time of each submit.
 type pulse struct {
 	conn    net.Conn
 	halt    chan struct{}  // closing this channel stops the submits
 	done    sync.WaitGroup // waits for the submit and read goroutines
-	writing sync.Mutex     // held for a write to conn
+	writing sync.Mutex     // serializes writes to conn
 
 	mu       sync.Mutex
-	due      map[uint32]time.Time // guarded by mu; unanswered submits
+	due      map[uint32]time.Time // guarded by mu; planned time of each unanswered submit
 	took     []time.Duration      // guarded by mu; latencies in the order of the responses
 	accepted map[string]bool      // guarded by mu; message_id -> true if the receipt has arrived
 	owed     int                  // guarded by mu; number of missing receipts
 	faults   []string             // guarded by mu
-	closing  bool                 // guarded by mu; the test itself is closing the connection
+	closing  bool                 // guarded by mu; true while the test closes the connection
 }
 
 func startPulse(t *testing.T, addr string) *pulse {
@@ -43,7 +43,7 @@ func startPulse(t *testing.T, addr string) *pulse {
 	r := smpp.NewReader(conn, smpp.MaxPDU)
 	p.send(0, 1, &smpp.Bind{Type: smpp.Transceiver, SystemID: "healthy", Password: password, InterfaceVersion: 0x34})
 	if h, _, err := r.Next(); err != nil || h.Status != smpp.StatusOK {
-		t.Fatalf("bind: %v %v", h.Status, err)
+		t.Fatalf("bind failed: status = %v, error = %v", h.Status, err)
 	}
 	p.done.Go(p.submit)
 	p.done.Go(func() { p.read(r) })
@@ -143,14 +143,14 @@ func (p *pulse) receipt(body []byte) {
 	switch {
 	case !ok:
 		p.faults = append(p.faults, "a receipt came before its submit_sm_resp")
-	case !came: // a duplicate receipt is allowed
+	case !came: // Duplicate receipts are allowed and ignored.
 		p.accepted[r.MessageID] = true
 		p.owed--
 	}
 }
 
-// stop ends the submits and waits for all responses and receipts. The flood cases leave a
-// backlog, so it waits up to five minutes if there is progress.
+// stop stops submitting and waits for all responses and receipts. The flood tests leave a
+// backlog, so it waits for up to five minutes as long as more of them arrive.
 func (p *pulse) stop(t *testing.T) {
 	t.Helper()
 	close(p.halt)
@@ -168,7 +168,7 @@ func (p *pulse) stop(t *testing.T) {
 		}
 	}
 	if n := open(); n > 0 {
-		t.Errorf("healthy session: %d answers or receipts are missing", n)
+		t.Errorf("healthy session: %d responses or receipts are missing", n)
 	}
 	p.end()
 	p.check(t)
@@ -194,7 +194,7 @@ func (p *pulse) check(t *testing.T) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if len(p.faults) > 0 {
-		t.Errorf("healthy session: %d errors, the first: %s", len(p.faults), p.faults[0])
+		t.Errorf("the healthy session had %d errors; the first was: %s", len(p.faults), p.faults[0])
 	}
 	p.faults = nil
 }
@@ -206,7 +206,7 @@ func (p *pulse) count() int {
 	return len(p.took)
 }
 
-// await waits for n more answers.
+// await waits for n more responses.
 func (p *pulse) await(t *testing.T, n int) {
 	t.Helper()
 	for from := p.count(); p.count() < from+n; {

@@ -17,10 +17,10 @@ func receiverCases() []hostileCase {
 	return []hostileCase{
 		respond("deliver_sm answered twice", 20, func(seq uint32, _ int) []byte { return repeat(2, resp(0, seq)) }),
 		respond("deliver_sm answered a hundred times", 5, func(seq uint32, _ int) []byte { return repeat(100, resp(0, seq)) }),
-		respond("wrong sequence_numbers first", 20, func(seq uint32, k int) []byte {
+		respond("wrong sequence_numbers before the correct response", 20, func(seq uint32, k int) []byte {
 			return join(resp(0, seq+1000), resp(0, 0), resp(0, uint32(k)), resp(0, seq))
 		}),
-		respond("answers to another operation first", 20, func(seq uint32, _ int) []byte {
+		respond("wrong response types before the correct response", 20, func(seq uint32, _ int) []byte {
 			return join(smpp.AppendHeader(nil, smpp.SubmitSMRespID, 0, seq), smpp.AppendHeader(nil, smpp.EnquireLinkRespID, 0, seq), resp(0, seq))
 		}),
 		respond("a deliver_sm_resp of 64 KiB", 5, func(seq uint32, _ int) []byte {
@@ -36,8 +36,8 @@ func receiverCases() []hostileCase {
 	}
 }
 
-// misrespond submits n messages and answers their receipts with the bytes from f. The session
-// must stay open.
+// misrespond returns a test that submits n messages. It answers each receipt with the bytes
+// that f returns. The session must stay open.
 func misrespond(n int, f func(seq uint32, k int) []byte) func(*testing.T, *hostile) {
 	return func(t *testing.T, h *hostile) {
 		a := h.attackAs(t, "victim", smpp.Transceiver)

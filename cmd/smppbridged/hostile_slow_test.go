@@ -11,9 +11,9 @@ import (
 
 // slowCases returns cases with slow ESMEs.
 func slowCases() []hostileCase {
-	bind := withBody(smpp.BindTransceiverID, 1, string(repeat(900, []byte("x")))) // too long to finish at ten bytes per second
+	bind := withBody(smpp.BindTransceiverID, 1, string(repeat(900, []byte("x")))) // At ten bytes per second, this PDU cannot arrive before the timeout.
 	return []hostileCase{
-		together("until the timeout",
+		together("cases that wait for a timeout",
 			hostileCase{"incomplete binds", trickle("plain", bind)},
 			hostileCase{"incomplete TLS ClientHellos", trickle("TLS", []byte("\x16\x03\x01\x02\x00\x01\x00\x01\xFC\x03\x03"+string(repeat(500, []byte("x")))))},
 			hostileCase{"no answer to enquire_link", silent},
@@ -25,7 +25,8 @@ func slowCases() []hostileCase {
 	}
 }
 
-// hoardCases must run last, because their garbage stays in the node's heap for a while.
+// bufferLimitCases returns cases that exceed max_buffered. They must run last, because their
+// garbage stays in the node's heap for a while.
 func hoardCases() []hostileCase {
 	return []hostileCase{{"unfinished PDUs above max_buffered", hoard}}
 }
@@ -51,7 +52,7 @@ func trickle(to string, b []byte) func(*testing.T, *hostile) {
 				case err := <-ended:
 					return err
 				case <-ticker.C:
-					_, _ = a.Write(b[i : i+1]) // drain detects the close
+					_, _ = a.Write(b[i : i+1]) // Errors are ignored, because a.drain detects the closed connection.
 				}
 			}
 		})
@@ -84,9 +85,9 @@ func unfinished(t *testing.T, h *hostile) {
 	}
 }
 
-// hoard makes 800 sessions stop in the middle of a 72 KiB PDU. Together, their 128 KiB buffers
-// exceed max_buffered, so the node must close some sessions. The node checks the limit only
-// four times a second, so it can briefly exceed it.
+// exceedBufferLimit makes 800 sessions stop in the middle of a 72 KiB PDU. Each session then
+// needs a 128 KiB buffer. The total exceeds max_buffered, so the node must close some sessions.
+// This is not immediate, because the node checks the limit only four times a second.
 func hoard(t *testing.T, h *hostile) {
 	const sessions = 800
 	b := withBody(smpp.EnquireLinkID, 5, string(repeat(smpp.MaxPDU-16, []byte("x"))))
@@ -106,7 +107,7 @@ func hoard(t *testing.T, h *hostile) {
 	})
 	h.pulse.await(t, leastSamples)
 	cut := h.ends(t, "buffer_limit") - before
-	if cut < 200 || cut > 500 { // max_buffered has room for 512 of the 800 sessions
+	if cut < 200 || cut > 500 { // max_buffered has room for 512 of the 800 sessions.
 		t.Errorf("closed sessions = %v of %d, want 200 to 500", cut, sessions)
 	}
 	left := 0
@@ -152,7 +153,7 @@ func readSlowly(t *testing.T, h *hostile) {
 	one := make([]byte, 1)
 	for i := range 200 * 16 {
 		if _, err := a.Read(one); err != nil {
-			t.Fatalf("after %d octets: %v", i, err)
+			t.Fatalf("read failed after %d bytes: %v", i, err)
 		}
 	}
 	if err := a.stays(); err != nil {

@@ -7,7 +7,7 @@ import (
 	"smppbridge/smpp"
 )
 
-// requests returns one of each SMPP 3.4 request that concerns messages.
+// requests returns one PDU for each SMPP 3.4 operation on messages.
 func requests() []smpp.PDU {
 	return []smpp.PDU{
 		good(),
@@ -20,9 +20,9 @@ func requests() []smpp.PDU {
 	}
 }
 
-// everyRequest returns a row that sends all requests and expects the status st for each. The
-// expected status for deliver_sm is a separate argument, because an ESME must never send that
-// PDU.
+// everyRequest returns a test case that sends every kind of request and expects the status st
+// for each. The expected status for deliver_sm is a separate argument, because an ESME must
+// never send that PDU.
 func everyRequest(name string, as smpp.BindType, st, deliver smpp.Status) row {
 	r := row{name: name, as: as}
 	for i, p := range requests() {
@@ -72,8 +72,8 @@ func stateCases() []hostileCase {
 	}
 	return append(casesOf([]row{
 		everyRequest("requests before a bind", 0, smpp.StatusInvBndSts, smpp.StatusInvBndSts),
-		everyRequest("requests of a receiver", rx, smpp.StatusInvBndSts, smpp.StatusInvCmdID),
-		{name: "deliver_sm of a transmitter", as: tx, send: octetsOf(5, requests()[6]), want: []answer{{smpp.DeliverSMRespID, smpp.StatusInvCmdID, 5}}},
+		everyRequest("requests from a receiver", rx, smpp.StatusInvBndSts, smpp.StatusInvCmdID),
+		{name: "deliver_sm from a transmitter", as: tx, send: octetsOf(5, requests()[6]), want: []answer{{smpp.DeliverSMRespID, smpp.StatusInvCmdID, 5}}},
 		{name: "outbind and alert_notification", as: trx, send: join(withBody(smpp.OutbindID, 5, "a\x00b\x00"), withBody(smpp.AlertNotificationID, 6, "private")),
 			want: []answer{nacked(5, smpp.StatusInvCmdID), nacked(6, smpp.StatusInvCmdID)}},
 		{name: "unbind before a bind", send: unbind, want: []answer{{smpp.UnbindRespID, smpp.StatusInvBndSts, 7}}},
@@ -92,7 +92,7 @@ func stateCases() []hostileCase {
 		{name: "an unknown system_id", send: bindAs("nobody", "private"), want: refused(smpp.StatusInvSysID), ends: true},
 		{name: "a password in the place of the system_id", send: bindAs(password, "mark"), want: refused(smpp.StatusInvSysID), ends: true},
 		{name: "system_id with line feeds and escapes", send: bindAs("\x1b[31mx\ntime=", "private"), want: refused(smpp.StatusInvSysID), ends: true},
-		{name: "system_id with a forged line", send: bindAs("\r\ntime=forged", "private"), want: refused(smpp.StatusInvSysID), ends: true},
+		{name: "system_id with a forged log line", send: bindAs("\r\ntime=forged", "private"), want: refused(smpp.StatusInvSysID), ends: true},
 		{name: "system_id too long", send: withBody(smpp.BindTransceiverID, 5, strings.Repeat("x", 900)+"\x00"), want: refused(smpp.StatusInvSysID), ends: true},
 		{name: "system_id without a terminating NUL", send: withBody(smpp.BindTransceiverID, 5, "mark"), want: refused(smpp.StatusInvCmdLen), ends: true},
 		{name: "password too long", send: bindAs("mark", strings.Repeat("x", 300)), want: refused(smpp.StatusInvPaswd), ends: true},
@@ -155,7 +155,7 @@ func hangUpInFlight(t *testing.T, h *hostile) {
 func oneTooMany(t *testing.T, h *hostile) {
 	first := h.attackAs(t, "single", smpp.Transceiver)
 	answering := make(chan error, 1)
-	go func() { // answers enquire_link, so that the session is not replaced
+	go func() { // Answer enquire_link. Otherwise the node would replace this session with the new one.
 		_, _, err := first.next()
 		answering <- err
 	}()
@@ -174,6 +174,6 @@ func oneTooMany(t *testing.T, h *hostile) {
 		t.Fatal(err)
 	}
 	if err := <-answering; err != nil {
-		t.Errorf("the first session: %v", err)
+		t.Errorf("the first session failed: %v", err)
 	}
 }

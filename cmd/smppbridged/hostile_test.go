@@ -94,13 +94,13 @@ func together(name string, cases ...hostileCase) hostileCase {
 	}}
 }
 
-// Limits for the healthy session and for the node's resources.
+// These are the limits for the healthy session's latency and for the node's resources.
 const (
 	answeredWithin = 100 * time.Millisecond // maximum 99th percentile of the submit latency, if -judge is set
-	answeredAtAll  = 10 * time.Second       // maximum submit latency; the function "allowed" extends it on a busy machine
-	leastSamples   = 150                    // minimum number of healthy submits during each group
+	answeredAtAll  = 10 * time.Second       // maximum latency of any submit; extended on a busy machine
+	leastSamples   = 150                    // minimum number of submits by the healthy session during each group of cases
 	idleGoroutines = 90                     // maximum number of extra goroutines for idle HTTP connections to and from the API
-	heapLeft       = 48.0                   // maximum final memory growth in MiB; the accepted messages need some memory
+	heapLeft       = 48.0                   // maximum memory growth over the whole test, in MiB
 )
 
 // The -judge flag enables the strict limits for latency and memory. The node meets them only on
@@ -109,7 +109,7 @@ var judge = flag.Bool("judge", false, "TestHostile: enforce a 99th percentile of
 
 // TestHostile attacks the daemon over real TCP and TLS while a healthy ESME submits 100
 // messages a second. That ESME must get all responses and receipts. The node's memory must stay
-// bounded, and its log must contain no private data (promises 6 and 7).
+// bounded, and its log must contain no private data.
 func TestHostile(t *testing.T) {
 	if !*judge {
 		t.Parallel()
@@ -118,10 +118,10 @@ func TestHostile(t *testing.T) {
 	h.pulse, h.machine = startPulse(t, h.addr), watchMachine(t, t.TempDir())
 	quiet := h.quiet(t)
 	base := h.settle(t)
-	t.Logf("start: p99 %v; node: %s", quiet.Round(time.Millisecond), base)
+	t.Logf("before the attacks: p99 latency %v; node: %s", quiet.Round(time.Millisecond), base)
 	cases := 0
 	for _, g := range hostileGroups() {
-		if g.name == "floods" { // logging each PDU would slow down the remaining groups too much
+		if g.name == "floods" { // Debug logging of each PDU would make the remaining groups too slow.
 			h.setLevel(t, "info")
 		}
 		cases += len(g.cases)
@@ -134,10 +134,10 @@ func TestHostile(t *testing.T) {
 	t.Logf("end: %d cases, %d healthy submits, p99 %v (%v without attacks); node: %s", cases, len(h.attacked),
 		p99.Round(time.Millisecond), quiet.Round(time.Millisecond), end)
 	if cases < 60 {
-		t.Errorf("%d cases, want at least 60", cases)
+		t.Errorf("test cases = %d, want at least 60", cases)
 	}
 	if *judge && p99 > answeredWithin {
-		t.Errorf("healthy session: overall 99th percentile = %v, want at most %v", p99, answeredWithin)
+		t.Errorf("healthy session: overall p99 latency = %v, want at most %v", p99, answeredWithin)
 	}
 	if grown, most := end.memory()-base.memory(), mostMemory(heapLeft); grown > most {
 		t.Errorf("memory growth at the end = %.0f MiB, want at most %.0f", grown, most)
@@ -182,21 +182,21 @@ func (h *hostile) runGroup(t *testing.T, g *hostileGroup, base usage) {
 	late := h.machine.take()
 	p99, slowest := h.pulse.p99(from), h.pulse.slowest(from)
 	h.attacked = append(h.attacked, h.pulse.since(from)...)
-	t.Logf("%d cases; healthy session: %d submits, p99 %v, slowest %v; machine late by %v; node: %s", len(g.cases),
+	t.Logf("%d cases; healthy session: %d submits, p99 %v, slowest %v; longest delay of the test machine %v; node: %s", len(g.cases),
 		h.pulse.count()-from, p99.Round(time.Millisecond), slowest.Round(time.Millisecond), late.Round(time.Millisecond), high)
 	if *judge && p99 > answeredWithin {
-		t.Errorf("healthy session: 99th percentile %v, want at most %v", p99, answeredWithin)
+		t.Errorf("healthy session: p99 latency = %v, want at most %v", p99, answeredWithin)
 	}
 	if most := allowed(answeredAtAll, late); slowest > most {
-		t.Errorf("healthy session: slowest answer after %v, want at most %v", slowest, most)
+		t.Errorf("healthy session: highest latency = %v, want at most %v", slowest, most)
 	}
 	if grown, most := high.memory()-base.memory(), mostMemory(g.peak); grown > most {
 		t.Errorf("peak memory growth = %.0f MiB, want at most %.0f", grown, most)
 	}
 }
 
-// playGroup runs the cases and logs the latency and usage of each. It returns the node's peak
-// usage.
+// playGroup runs the cases and logs the latency and resource usage for each case. It returns
+// the node's peak resource usage.
 func (h *hostile) playGroup(t *testing.T, g *hostileGroup, from int) usage {
 	w := h.watch()
 	var high usage
@@ -225,8 +225,8 @@ func (h *hostile) quiet(t *testing.T) time.Duration {
 	return h.pulse.p99(from)
 }
 
-// hostile is the daemon under attack. It runs as a separate process, so its memory metrics
-// exclude the test.
+// An attackTarget is the daemon that TestHostile attacks. It runs as a separate process, so its
+// metrics do not include the test's memory.
 type hostile struct {
 	daemon               *exec.Cmd
 	addr, tls, http, dir string
@@ -320,7 +320,7 @@ func (h *hostile) stop(t *testing.T) {
 		t.Fatal(err)
 	}
 	if err := h.daemon.Wait(); err != nil {
-		t.Errorf("the node exited with: %v", err)
+		t.Errorf("the node did not exit cleanly: %v", err)
 	}
 }
 

@@ -51,7 +51,7 @@ func transportCases() []hostileCase {
 		raw("a bind on the TLS port", "TLS", string(octetsOf(1, bindOf("mark", smpp.Transceiver))), anybody),
 		raw("HTTP on the TLS port", "TLS", "GET / HTTP/1.1\r\n\r\n", anybody),
 		raw("garbage on the TLS port", "TLS", strings.Repeat("\x00\xFFprivate", 2000), anybody),
-		together("until the timeout",
+		together("cases that wait for a timeout",
 			raw("half a ClientHello", "TLS", hello, anybody),
 			raw("a handshake that does not begin", "TLS", "", anybody),
 			hostileCase{"TLS without a bind", idleTLS},
@@ -181,7 +181,7 @@ func idleTLS(t *testing.T, h *hostile) {
 	}
 }
 
-// breakHandshakes aborts 100 handshakes after the node has computed its signature.
+// breakHandshakes aborts 100 TLS handshakes after the node has done the expensive signing step.
 func breakHandshakes(t *testing.T, h *hostile) {
 	err := atOnce(100, func(i int) error {
 		a, err := dialFrom(h.source(), h.tls)

@@ -33,7 +33,7 @@ func (u usage) String() string {
 		u.heap, u.stacks, u.resident, u.goroutines, u.connections)
 }
 
-// figure returns the values of the named series.
+// metricValues reads the named series from the node's /metrics.
 func (h *hostile) figure(names ...string) ([]float64, error) {
 	body, err := h.get("/metrics")
 	if err != nil {
@@ -93,7 +93,7 @@ type watcher struct {
 	ended chan struct{}
 
 	mu     sync.Mutex
-	peak   usage // guarded by mu; highest usage after the last call of take
+	peak   usage // guarded by mu; highest usage since take() was last called
 	failed error // guarded by mu
 }
 
@@ -124,7 +124,7 @@ func (w *watcher) look() {
 	w.peak, w.failed = w.peak.with(u), errors.Join(w.failed, err)
 }
 
-// take adds one sample and returns the peaks since its last call.
+// take adds one sample, returns the peak usage and resets it.
 func (w *watcher) take() usage {
 	w.look()
 	w.mu.Lock()
@@ -166,7 +166,7 @@ func (h *hostile) settle(t *testing.T) usage {
 // collect triggers garbage collection in the node.
 func (h *hostile) collect(t *testing.T) {
 	t.Helper()
-	for range 2 { // the second cycle frees finalized objects
+	for range 2 { // The second collection frees objects that have finalizers.
 		resp, err := http.Get("http://" + h.http + "/debug/pprof/heap?gc=1")
 		if err != nil {
 			t.Fatal(err)

@@ -25,8 +25,8 @@ func TestHTTPWrongCredentialsLookAlike(t *testing.T) {
 
 func trustLoopbackProxy(o *options) { o.API.Proxy.From = []string{"127.0.0.1"} }
 
-// The lockout lasts one second. If it ends before the test sees it, the test retries from
-// another address.
+// Five wrong passwords lock out the client's address for one second. On a slow machine the
+// lockout may end before the test sees it. The test then retries from another address.
 func TestHTTPLockoutBeginsAndEnds(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t, devAccounts(t), trustLoopbackProxy)
@@ -52,12 +52,12 @@ func TestHTTPBindRestrictions(t *testing.T) {
 	proxied := startSystem(t, accounts, trustLoopbackProxy)
 	for _, tt := range []struct {
 		account, header string
-		status, code    int // from the node that trusts the proxy
+		status, code    int // expected response from the node that trusts the proxy
 	}{
 		{"esme", "", 403, 13},
 		{"office", "", 403, 13},
 		{"office", "X-Forwarded-For: 192.0.2.7", 200, 0},
-		{"office", "X-Forwarded-For: 192.0.2.7, 192.0.2.8", 403, 13}, // the client wrote the first address
+		{"office", "X-Forwarded-For: 192.0.2.7, 192.0.2.8", 403, 13}, // The client could have forged the first address.
 		{"secure", "", 403, 13},
 		{"secure", "X-Forwarded-Proto: https", 200, 0},
 	} {
@@ -70,7 +70,7 @@ func TestHTTPBindRestrictions(t *testing.T) {
 	wantSMS(proxied, 2)
 }
 
-// signatureHeaders signs a request to send a message.
+// signatureHeaders returns the signature headers for a request to /api/sms/send.
 func signatureHeaders(key, nonce string, at time.Time, body string) []string {
 	secret, _ := base64.StdEncoding.DecodeString(strings.TrimPrefix(key, "whsec_"))
 	mac := hmac.New(sha256.New, secret)
@@ -91,7 +91,7 @@ func TestHTTPSignedRequests(t *testing.T) {
 	for _, off := range []time.Duration{-6 * time.Minute, 6 * time.Minute} {
 		app.send(plainSMS, signatureHeaders(created.Key, "private-2", time.Now().Add(off), plainSMS)...).is(401, 14)
 	}
-	app.send(plainSMS[:20]+"1"+plainSMS[21:], signed...).is(401, 14) // changes the number's last digit
+	app.send(plainSMS[:20]+"1"+plainSMS[21:], signed...).is(401, 14) // A changed phone number makes the signature invalid.
 	application{t, s, "slow", ""}.send(plainSMS, signed...).is(401, 14)
 	s.asked(http.MethodDelete, "/v1/accounts/test/keys", "", http.StatusOK, nil)
 	app.send(plainSMS, signed...).is(401, 14)

@@ -14,8 +14,8 @@ import (
 	"smppbridge/bridge/httpapi/openapitest"
 )
 
-// The tests in httpapi_*_test.go call the HTTP API of running nodes, as an application does.
-// They declare their own response types, so that they notice a change of the JSON format.
+// The tests in httpapi_*_test.go call the HTTP API of running nodes like a real application.
+// They declare their own response types, so that a change of the JSON format makes them fail.
 
 const (
 	smsSend     = "/api/sms/send"
@@ -23,8 +23,8 @@ const (
 	plainSMS    = `{"phone":"13800138000","content":"private"}`
 )
 
-// devAccounts enables the HTTP API and the policy of `smppbridged dev`. Each argument adds an
-// account, and holds its system_id followed by its settings.
+// devAccounts enables the HTTP API and the policy of `smppbridged dev`. Each string adds an
+// account. It holds the system_id and the settings, such as "shop, window: 2".
 func devAccounts(t *testing.T, more ...string) func(*options) {
 	text := devPolicy
 	for _, a := range more {
@@ -43,7 +43,7 @@ func devAccounts(t *testing.T, more ...string) func(*options) {
 type application struct {
 	t                 *testing.T
 	node              *system
-	account, password string // without an account, requests have no Authorization header
+	account, password string // If account is empty, requests have no Authorization header.
 }
 
 func newApplication(s *system, account string) application {
@@ -71,8 +71,8 @@ type smsResponse struct {
 	}
 }
 
-// call sends a request and validates the exchange against the OpenAPI document. Each header has
-// the form "Name: value". Several goroutines can use call concurrently.
+// call sends a request and validates the request and the response against the OpenAPI document.
+// Each header has the form "Name: value". The method is safe for concurrent use.
 func (a application) call(method, path, body string, headers ...string) smsResponse {
 	a.t.Helper()
 	r := smsResponse{t: a.t}
@@ -98,9 +98,9 @@ func (a application) call(method, path, body string, headers ...string) smsRespo
 	var members map[string]json.RawMessage
 	if err := cmp.Or(err, json.Unmarshal(data, &r), json.Unmarshal(data, &members)); err != nil ||
 		len(members) != 3 || members["code"] == nil || members["data"] == nil || r.Message == "" {
-		a.t.Errorf("%s %s: body = %s, error = %v; want exactly code, message and data", method, path, data, err)
+		a.t.Errorf("%s %s: body = %s, error = %v; want exactly the JSON fields code, message and data", method, path, data, err)
 	}
-	if r.Code != 3 { // the document cannot describe unknown paths and methods
+	if r.Code != 3 { // Code 3 means an unknown path or method, which the OpenAPI document cannot describe.
 		want(a.t, "OpenAPI validation error", validateExchange(body, resp, data), nil)
 	}
 	return r
@@ -136,7 +136,7 @@ func (a application) cancel(id string) smsResponse {
 	return a.call(http.MethodDelete, smsMessages+id, "")
 }
 
-// awaitFinal waits until all numbers of a message have a final state.
+// awaitFinal waits until the message has a final state for each of its recipients.
 func (a application) awaitFinal(id string) (r smsResponse) {
 	a.t.Helper()
 	a.node.eventually("message "+id+" is final", func() bool {
@@ -146,7 +146,7 @@ func (a application) awaitFinal(id string) (r smsResponse) {
 	return r.is(200, 0)
 }
 
-// is ends the test unless the response has the given HTTP status and code.
+// The method "is" fails the test unless the response has the given HTTP status and API code.
 func (r smsResponse) is(status, code int) smsResponse {
 	r.t.Helper()
 	if r.status != status || r.Code != code {
@@ -161,13 +161,14 @@ func (r smsResponse) id() string {
 	return r.is(200, 0).Data.ID
 }
 
-// summary returns the count of accepted numbers and the list of refused numbers.
+// summary formats the number of accepted recipients and the list of refused recipients.
 func (r smsResponse) summary() string { return fmt.Sprint(r.Data.Accepted, r.Data.Refused) }
 
-// states returns each number with its state and reason.
+// states formats each recipient's phone number, state and failure reason.
 func (r smsResponse) states() string { return fmt.Sprint(r.Data.Phones) }
 
-// sendConcurrently sends n equal requests, spread over the applications.
+// sendConcurrently sends n identical requests in parallel. It distributes them evenly over the
+// applications.
 func sendConcurrently(n int, body string, apps ...application) []smsResponse {
 	responses := make([]smsResponse, n)
 	var wg sync.WaitGroup
@@ -188,13 +189,13 @@ func wantSMS(s *system, n int) {
 	want(s.t, "SMS sent", len(s.sim.Ledger()), n)
 }
 
-// plainSMSWith returns plainSMS with more JSON members.
+// plainSMSWith returns plainSMS with additional JSON fields.
 func plainSMSWith(members string) string { return "{" + members + "," + plainSMS[1:] }
 
-// plainSMSTo returns a request with the given JSON value as "phone".
+// plainSMSTo returns a request body whose field "phone" has the given JSON value.
 func plainSMSTo(value string) string { return `{"content":"private","phone":` + value + "}" }
 
-// phoneList returns n different numbers, separated by commas.
+// phoneList returns n different phone numbers, separated by commas.
 func phoneList(n int) string {
 	list := make([]string, n)
 	for i := range list {

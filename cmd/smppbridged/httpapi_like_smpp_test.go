@@ -9,7 +9,8 @@ import (
 	"smppbridge/smpp"
 )
 
-// Two new nodes get the same messages, one by SMPP and one by HTTP.
+// The test sends the same messages to two new nodes. It uses SMPP for one node and HTTP for the
+// other.
 func TestHTTPAndSMPPGetTheSameIDsAndJournal(t *testing.T) {
 	t.Parallel()
 	accounts := devAccounts(t, "decimal, message_id: dec10")
@@ -43,10 +44,13 @@ func TestHTTPAndSMPPGetTheSameIDsAndJournal(t *testing.T) {
 	want(t, "recorded refusals", recordedRefusals(byHTTP, 2), recordedRefusals(bySMPP, 2))
 }
 
-// stepNames returns the names of the steps of all messages. A delivery report can overtake the
-// API's answer, so it waits for all answers and puts each one before the end of its message.
+// stepNames returns the names of the steps that the journal has recorded for all messages.
+//
+// A delivery report can arrive before the response to the API call, so the order of the steps
+// "answer" and "ended" varies. The function waits for all responses and always puts "answer"
+// first.
 func stepNames(s *system) (names string) {
-	s.eventually("each call has its answer", func() bool {
+	s.eventually("the journal has a response for each API call", func() bool {
 		names = regexp.MustCompile(`(?m)^,?-?\d+\s(\w+).*$`).ReplaceAllString(s.journalColumn("steps || char(10)"), "$1")
 		return strings.Count(names, "answer") == strings.Count(names, "call")
 	})
@@ -74,6 +78,6 @@ func TestHTTPAndSMPPShareLimits(t *testing.T) {
 		status, _ := esme.submit(phone, "private")
 		want(t, account+": status of the third submit_sm", int(status), code)
 		app.send(plainSMS).is(429, code)
-		want(t, account+": id of a repeated request above the limit", app.send(smsWithRef).id(), id)
+		want(t, account+": id for a repeated request after the limit is reached", app.send(smsWithRef).id(), id)
 	}
 }

@@ -6,7 +6,8 @@ import (
 	"time"
 )
 
-// A pausableClock is a node's wall clock. While it is paused, rate limits do not refill.
+// A pausableClock is a node's wall clock that a test can pause. During the pause, the rate
+// limiters get no new tokens.
 type pausableClock struct {
 	settableClock
 	node   *system
@@ -37,15 +38,16 @@ func (c *pausableClock) resume() {
 	c.paused.Store(nil)
 }
 
-// moved reports whether the node's time advanced during the pause. This happens if the process
-// stalls, because the leader then assumes that its wall clock was set back.
+// moved reports whether the node's time advanced although its wall clock was paused. This can
+// happen on a slow machine. After a long pause, the node assumes that its wall clock was set
+// back and corrects the time.
 func (c *pausableClock) moved() bool { return c.node.cluster.Now().Sub(c.now()) > time.Millisecond }
 
 func TestHTTPRateLimit(t *testing.T) {
 	t.Parallel()
 	s, clock := startWithPausableClock(t, devAccounts(t))
 	var responses []smsResponse
-	s.eventually("six requests at the same time", func() bool {
+	s.eventually("six requests complete while the node's time is paused", func() bool {
 		clock.pauseAfter(time.Second)
 		responses = sendConcurrently(6, plainSMS, newApplication(s, "slow"))
 		return !clock.moved()
@@ -69,8 +71,8 @@ func TestHTTPRepeatCompletesAThrottledList(t *testing.T) {
 	clock.set(time.Second)
 	second := app.send(body).is(200, 0)
 	want(t, "second response", second.summary(), "8 []")
-	want(t, "delivered under the first id", app.awaitFinal(first.id()).Data.Delivered, 5)
-	want(t, "delivered under the second id", app.awaitFinal(second.id()).Data.Delivered, 3)
+	want(t, "delivered SMS of the first request", app.awaitFinal(first.id()).Data.Delivered, 5)
+	want(t, "delivered SMS of the second request", app.awaitFinal(second.id()).Data.Delivered, 3)
 	want(t, "id of a third request", app.send(body).id(), first.id())
 	wantSMS(s, 8)
 }

@@ -33,10 +33,10 @@ func TestHTTPRefOnThreeNodes(t *testing.T) {
 
 	const otherText = "ref=private-1&content=private+too&phone=%2B8613800138000"
 	for _, app := range apps {
-		want(t, "id in the conflict", app.send(otherText).is(409, 19).Data.ID, id)
+		want(t, "id in the 409 response", app.send(otherText).is(409, 19).Data.ID, id)
 	}
 	r := apps[1].send(otherText+",13900139000").is(200, 0)
-	want(t, "accepted and refused", r.summary(), "1 [{+8613800138000 19}]")
+	want(t, "accepted and refused recipients", r.summary(), "1 [{+8613800138000 19}]")
 	want(t, "states on another node", apps[2].awaitFinal(r.id()).states(), "[{13900139000 delivered }]")
 	want(t, "another account gets the same id", newApplication(f.nodes[2], "slow").send(smsWithRef).id() == id, false)
 	wantSMS(f.nodes[0], 3)
@@ -48,10 +48,10 @@ func TestHTTPRefSendsAgainOnlyAfterAFailure(t *testing.T) {
 	app := newApplication(s, "test")
 	s.fault(aliyunsim.Fault{Kind: aliyunsim.FaultBusiness, Code: "isv.MOBILE_NUMBER_ILLEGAL", Count: 1})
 	first := app.send(smsWithRef).id()
-	want(t, "first message", app.awaitFinal(first).states(), "[{13800138000 failed isv.MOBILE_NUMBER_ILLEGAL}]")
+	want(t, "state of the first message", app.awaitFinal(first).states(), "[{13800138000 failed isv.MOBILE_NUMBER_ILLEGAL}]")
 	second := app.send(smsWithRef).id()
 	want(t, "the ids are equal", second == first, false)
-	want(t, "second message", app.awaitFinal(second).states(), "[{13800138000 delivered }]")
+	want(t, "state of the second message", app.awaitFinal(second).states(), "[{13800138000 delivered }]")
 	s.restart()
 	want(t, "id after a restart", app.send(smsWithRef).id(), second)
 	wantSMS(s, 1)
@@ -84,8 +84,12 @@ func TestHTTPWithoutAMajority(t *testing.T) {
 	wantSMS(s, 0)
 }
 
-// The leader appends the message to its log before it notices that the followers are gone. On a
-// slow machine it can notice first and respond with 503. The test then tries again.
+// The leader appends the message to its Raft log before it notices that the followers are down.
+// The outcome is then unknown, so it responds with 504. A repeated request must not send a
+// second SMS.
+//
+// On a slow machine, the leader may notice the outage first and respond with 503. The test then
+// tries again.
 func TestHTTPUnknownResultIsRepeatedSafely(t *testing.T) {
 	t.Parallel()
 	f, apps := startThreeWithAPI(t)

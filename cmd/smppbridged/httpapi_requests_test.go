@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-// chinaTimeIn returns the time after d, with the zone +08:00.
+// chinaTimeIn formats the current time plus d in the time zone +08:00.
 func chinaTimeIn(d time.Duration) string {
 	return time.Now().Add(d).In(time.FixedZone("", 8*3600)).Format(time.RFC3339)
 }
@@ -37,8 +37,8 @@ func TestHTTPAcceptedRequests(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			app := application{t, s, cmp.Or(tt.account, "test"), password}
 			r := app.send(tt.body, tt.header).is(200, 0)
-			want(t, "accepted and refused", r.summary(), "1 ["+tt.refused+"]")
-			want(t, "refused is a JSON list", r.Data.Refused != nil, true)
+			want(t, "accepted and refused recipients", r.summary(), "1 ["+tt.refused+"]")
+			want(t, "the field \"refused\" is a JSON list", r.Data.Refused != nil, true)
 			want(t, "states", app.awaitFinal(r.id()).states(), "[{"+cmp.Or(tt.shown, "13800138000")+" delivered }]")
 			sent := s.sim.Ledger()
 			want(t, "parameters of the SMS", sent[len(sent)-1].Params, cmp.Or(tt.params, `{"content":"private"}`))
@@ -55,7 +55,7 @@ func shippedSMS(params string) string {
 var invalidSMSRequests = []struct {
 	name, account, body string
 	status, code        int
-	mentions            string // a part of the response's message
+	mentions            string // text that the error message must contain
 }{
 	{"no phone", "test", `{"content":"private"}`, 400, 11, "phone"},
 	{"empty phone", "test", plainSMSTo(`""`), 400, 11, "phone"},
@@ -72,7 +72,7 @@ var invalidSMSRequests = []struct {
 	{"unknown parameter", "bank", shippedSMS(`"name":"a","order":"b","colour":"private"`), 400, 196, "colour"},
 	{"long parameter", "bank", shippedSMS(`"name":"a","order":"` + strings.Repeat("private", 20) + `"`), 400, 196, "order"},
 	{"content with template", "test", plainSMSWith(`"template":"SMS_100000003"`), 400, 196, "template"},
-	{"params alone", "test", `{"phone":"13800138000","params":{"content":"private"}}`, 400, 196, "params"},
+	{"params without a template", "test", `{"phone":"13800138000","params":{"content":"private"}}`, 400, 196, "params"},
 	{"unknown field", "test", plainSMSWith(`"to":"13800138000"`), 400, 196, "to:"},
 	{"ref with a space", "test", plainSMSWith(`"ref":"private 1"`), 400, 196, "ref"},
 	{"no time zone", "test", plainSMSWith(`"send_at":"` + chinaTimeIn(time.Hour)[:19] + `"`), 400, 97, "send_at"},
@@ -94,15 +94,15 @@ func TestHTTPInvalidRequests(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			r := application{t, s, tt.account, password}.send(tt.body).is(tt.status, tt.code)
 			if !strings.Contains(r.Message, tt.mentions) || !strings.Contains(r.body, `"data":null`) {
-				t.Errorf("body = %s; want a message with %q, and no data", r.body, tt.mentions)
+				t.Errorf("body = %s; want an error message that contains %q, and null data", r.body, tt.mentions)
 			}
 			if strings.Contains(r.body, "private") || wholeNumber.MatchString(r.body) {
-				t.Errorf("the response repeats a value of the request: %s", r.body)
+				t.Errorf("the response repeats private data from the request: %s", r.body)
 			}
 		})
 	}
 	r := newApplication(s, "test").send(plainSMSTo(`["12","x"]`)).is(400, 11)
-	want(t, "accepted and refused", r.summary(), "0 [{12 11} {x 11}]")
+	want(t, "accepted and refused recipients", r.summary(), "0 [{12 11} {x 11}]")
 	wantSMS(s, 0)
 }
 
@@ -115,13 +115,13 @@ func TestHTTPGetAndDelete(t *testing.T) {
 	want(t, "GET by another account", other.get(id).is(404, 12).body, unknown.body)
 	want(t, "DELETE by another account", other.cancel(id).is(404, 12).body, unknown.body)
 	want(t, "states before DELETE", app.get(id).is(200, 0).states(), "[{13800138000 waiting schedule}]")
-	want(t, "states from DELETE", app.cancel(id).is(200, 0).states(), "[{13800138000 failed cancelled}]")
+	want(t, "states in the response to DELETE", app.cancel(id).is(200, 0).states(), "[{13800138000 failed cancelled}]")
 	want(t, "states after DELETE", app.get(id).is(200, 0).states(), "[{13800138000 failed cancelled}]")
 	wantSMS(s, 0)
 
 	id = app.send(plainSMSTo("[" + phoneList(200) + "]")).id()
-	want(t, "delivered numbers", app.awaitFinal(id).Data.Delivered, 200)
-	want(t, "delivered numbers from DELETE", app.cancel(id).is(409, 17).Data.Delivered, 200)
+	want(t, "delivered SMS", app.awaitFinal(id).Data.Delivered, 200)
+	want(t, "delivered SMS in the response to DELETE", app.cancel(id).is(409, 17).Data.Delivered, 200)
 	other.get(id).is(404, 12)
 }
 

@@ -8,14 +8,16 @@ import (
 	"smppbridge/cmd/internal/adminapi"
 )
 
-// startFailing starts a node whose first API calls fail. Its account allows `smppctl resend`.
+// startFailing starts a node and makes its first calls to the provider fail. The account keeps
+// message texts, which `smppctl resend` needs.
 func startFailing(t *testing.T, failures int) (*system, application) {
 	s := startSystem(t, devAccounts(t, "shop, keep_texts: true"))
 	s.fault(aliyunsim.Fault{Kind: aliyunsim.FaultBusiness, Code: "isv.MOBILE_NUMBER_ILLEGAL", Count: failures})
 	return s, newApplication(s, "shop")
 }
 
-// resendFailed resends all failed messages and copies, and returns the number of new copies.
+// resendFailed resends all failed messages, including those that an earlier resend created. It
+// returns the number of resent messages.
 func resendFailed(s *system) int {
 	var result adminapi.Again
 	s.importAll()
@@ -28,7 +30,7 @@ func TestHTTPRepeatAndThenResendGiveOneSMS(t *testing.T) {
 	s, app := startFailing(t, 1)
 	app.awaitFinal(app.send(smsWithRef).id())
 	app.send(smsWithRef).is(200, 0)
-	want(t, "copies", resendFailed(s), 0)
+	want(t, "resent messages", resendFailed(s), 0)
 	wantSMS(s, 1)
 }
 
@@ -37,9 +39,9 @@ func TestHTTPResendKeepsRefAndSignature(t *testing.T) {
 	s, app := startFailing(t, 2)
 	body := plainSMSWith(`"ref":"private-1","sign":"速通银行","ttl":600`)
 	app.send(body).is(200, 0)
-	for range 2 { // the first copy fails too
+	for range 2 { // The first resend fails too.
 		wantSMS(s, 0)
-		want(t, "copies", resendFailed(s), 1)
+		want(t, "resent messages", resendFailed(s), 1)
 	}
 	wantSMS(s, 1)
 	want(t, "signature", s.sim.Ledger()[0].Sign, "速通银行")

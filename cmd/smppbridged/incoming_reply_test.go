@@ -19,16 +19,17 @@ func (s *system) pushUp(elements string) {
 	})
 }
 
-// A reply in Alibaba Cloud's documented format reaches the right account, even if that account
-// has no dest_codes. This still works after a restart, and after another account has sent a
-// one-time code to the same phone.
+// A recipient opts out with a reply in the format that Alibaba Cloud documents. The reply must
+// reach the account that sent the original message, although that account has no dest_codes.
+// This must work after a restart, and after another account has sent a one-time code to the
+// same phone.
 func TestDocumentedReplyOptsOut(t *testing.T) {
 	t.Parallel()
 	const payload = `{"phone_number":%q,"send_time":"2017-09-01 00:00:00","content":"R","dest_code":"1234","sequence_id":%s}`
 	for _, source := range []string{"push", "queue"} {
 		t.Run(source, func(t *testing.T) {
 			sim, addr := newQueueSimulator(t)
-			s := newSystem(t, sim, addr, readsQueues(addr), func(o *options) { // use the class "notice", because it has no sending hours
+			s := newSystem(t, sim, addr, readsQueues(addr), func(o *options) { // Use the class "notice", because its messages are sent at any time of day.
 				o.Policy = bytes.Replace(o.Policy, []byte("system_id: test,"), []byte("system_id: test, opt_out: {classes: [notice]},"), 1)
 			})
 			s.start()
@@ -45,7 +46,7 @@ func TestDocumentedReplyOptsOut(t *testing.T) {
 			}
 			c = s.bind("test", smpp.Transceiver)
 			_, dest, text := c.hears()
-			want(t, "the reply", dest+" "+text, "1234 R")
+			want(t, "destination and text of the reply", dest+" "+text, "1234 R")
 			st, _ := c.submit(phone, "hello again")
 			want(t, "status of a submit after the opt-out", st, smpp.StatusInvDstAdr)
 		})
@@ -63,7 +64,7 @@ func TestIncomingList(t *testing.T) {
 		t.Helper()
 		var a adminapi.Incoming
 		if st := s.decoded("GET", "/v1/incoming?"+query, "", &a); st != 200 || a.Total != 2 || len(a.Messages) != 1 {
-			t.Fatalf("%s: got %d %+v, want one message of two", query, st, a)
+			t.Fatalf("%s: response = %d %+v, want one listed message and a total of 2", query, st, a)
 		}
 		m := a.Messages[0]
 		want(t, query, fmt.Sprintf("%s,%s,%d,%s", m.Phone, m.DestCode, m.Characters, m.Text), row)

@@ -59,7 +59,7 @@ func TestIncomingMessages(t *testing.T) {
 	if from, dest, text := s.bind("test", smpp.Receiver).hears(); from != phone || dest != up.DestCode || text != incomingText {
 		t.Errorf("unexpected incoming message: source length = %d, destination = %s, text length = %d", len(from), dest, len(text))
 	}
-	s.eventually("the first message is acknowledged", func() bool { return s.store.Figures().Incoming == 0 }) // prevents a redelivery
+	s.eventually("the first message is acknowledged", func() bool { return s.store.Figures().Incoming == 0 }) // Otherwise the node would deliver it again.
 	s.hangUp()
 	s.eventually("no ESME is bound", func() bool { return len(s.store.Binds("test")) == 0 })
 	up.Content, up.SequenceID = "second", 8
@@ -74,8 +74,8 @@ func TestIncomingMessages(t *testing.T) {
 	s.eventually("the outbox is empty", func() bool { return s.store.Figures().Incoming == 0 })
 }
 
-// After a phone opts out by replying "R", submits to it are refused. An operator can list and
-// remove the opt-out. The list masks the number by default.
+// After a recipient opts out by replying "R", the node refuses submits to that phone number. An
+// operator can list and remove the opt-out. The list masks the number by default.
 func TestOptOuts(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t, ownsNumbers)
@@ -92,7 +92,7 @@ func TestOptOuts(t *testing.T) {
 	for query, want := range map[string]string{"": "139****5678", "&full=true": phone} {
 		if st := s.decoded("GET", "/v1/optouts?account=test"+query, "", &list); st != 200 || len(list.OptOuts) != 1 ||
 			list.OptOuts[0].Phone != want || list.OptOuts[0].By != "message" || list.Next != "" {
-			t.Errorf("%s: %d %+v", query, st, list)
+			t.Errorf("query %q: response = %d %+v, want one opt-out from the incoming message", query, st, list)
 		}
 	}
 	var changed struct{ Changed int }
@@ -121,7 +121,7 @@ func TestOptOuts(t *testing.T) {
 			pages = append(pages, o.Phone)
 		}
 		if strings.Contains(list.Next, "1391234") {
-			t.Error("the page cursor contains a plain phone number")
+			t.Error("the page cursor contains an unencrypted phone number")
 		}
 		if list.Next == "" {
 			break
@@ -145,7 +145,7 @@ func TestOptOuts(t *testing.T) {
 	} {
 		var said map[string]string
 		if st := s.decoded(bad.method, bad.path, bad.body, &said); st != bad.want || strings.Contains(said["error"], phone) {
-			t.Errorf("%s %s %s: %d %q, want %d", bad.method, bad.path, bad.body, st, said["error"], bad.want)
+			t.Errorf("%s %s %s: response = %d %q, want status %d and no phone number", bad.method, bad.path, bad.body, st, said["error"], bad.want)
 		}
 	}
 }

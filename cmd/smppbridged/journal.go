@@ -23,9 +23,11 @@ import (
 // journalName is the journal's folder in the data directory.
 const journalName = "journal"
 
-// attachJournal opens the node's journal and makes the store record each step of a message in
-// it. It returns nil if the journal is disabled. The caller must have checked that no other
-// process uses the data directory.
+// attachJournal opens the node's journal, which keeps the history of each message. The store
+// then reports every step of a message, such as an API call or a receipt, to the journal.
+//
+// It returns nil if the journal is disabled. The caller must have checked that no other process
+// uses the data directory.
 func attachJournal(node *configs.Node, st *store.Store, cfg journal.Config) (*journal.Journal, error) {
 	if !node.Journal.Enabled {
 		return nil, nil
@@ -38,9 +40,9 @@ func attachJournal(node *configs.Node, st *store.Store, cfg journal.Config) (*jo
 	return j, err
 }
 
-// startJournal opens the journal and starts importing recorded steps into its database. The
-// returned function imports the remaining steps until its context ends, and then closes the
-// journal. Call that function before closing the store.
+// startJournal opens the journal and starts importing the recorded steps into its database. The
+// returned function imports as many remaining steps as its context allows, and then closes the
+// journal. Call it before closing the store.
 func (n *node) startJournal() (stop func(context.Context) error, err error) {
 	if n.journal, err = attachJournal(&n.opts.Node, n.store, n.journalConfig()); n.journal == nil {
 		return func(context.Context) error { return nil }, err
@@ -54,7 +56,7 @@ func (n *node) startJournal() (stop func(context.Context) error, err error) {
 		cancel()
 		err := running.Wait()
 		n.copying.Wait()
-		_ = n.journal.Sync(last) // the next start imports the remaining steps
+		_ = n.journal.Sync(last) // If this fails, the node imports the remaining steps at its next start.
 		return errors.Join(err, n.journal.Close())
 	}, nil
 }
@@ -89,12 +91,12 @@ func (n *node) journalConfig() journal.Config {
 	return cfg
 }
 
-// journalTexts converts message texts to UTF-8 for the journal. The journal never calls it
-// concurrently.
+// journalTexts converts message texts to UTF-8 for the journal. It needs no lock, because the
+// journal never uses it concurrently.
 type journalTexts struct {
 	store     *store.Store
 	version   uint64
-	alphabets map[string]smpp.Alphabet // maps a system_id to its default alphabet in the policy version above
+	alphabets map[string]smpp.Alphabet // default alphabet of each system_id, from that policy version
 }
 
 // text returns the message's text. If there is none, it returns the template parameters. Long

@@ -58,7 +58,7 @@ func (n *node) journalStatus(w http.ResponseWriter, r *http.Request) {
 	writeJSON(w, http.StatusOK, status)
 }
 
-// journalDay serves a copy of a day's SQLite file.
+// journalDay serves a copy of the journal's SQLite file for one day.
 func (n *node) journalDay(w http.ResponseWriter, r *http.Request) {
 	day, err := journal.ParseDay(r.PathValue("day"))
 	if err != nil {
@@ -73,9 +73,9 @@ func (n *node) journalDay(w http.ResponseWriter, r *http.Request) {
 	default:
 		defer file.Close()
 		w.Header().Set("Content-Type", "application/vnd.sqlite3")
-		r.Header.Del("Range") // range requests cannot work, because each request exports a new file
+		r.Header.Del("Range") // Range requests cannot work, because each request exports a new file.
 		rc := http.NewResponseController(w)
 		http.ServeContent(deadlineWriter{w, rc, n.ending}, r, "", time.Time{}, file)
-		_ = rc.SetWriteDeadline(time.Time{}) // the connection may already be closed
+		_ = rc.SetWriteDeadline(time.Time{}) // The error is ignored, because the connection may already be closed.
 	}
 }

@@ -35,6 +35,6 @@ func TestMemberCopiesTheJournal(t *testing.T) {
 	for day, wanted := range map[string]int{status.Days[0].Day.String(): 200, "2001-01-01": 404, "..%2Fstate": 400} {
 		code, body := s.ask(http.MethodGet, "/v1/journal/days/"+day, "")
 		want(t, "status for "+day, code, wanted)
-		want(t, "the message is in "+day, strings.Contains(body, "13912340000"), wanted == 200)
+		want(t, "the message is in the download for "+day, strings.Contains(body, "13912340000"), wanted == 200)
 	}
 }

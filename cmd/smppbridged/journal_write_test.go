@@ -14,7 +14,8 @@ import (
 	"smppbridge/smpp"
 )
 
-// journalColumn returns the values of an SQL expression for all messages, separated by commas.
+// journalColumn evaluates an SQL expression for each message in the journal. It joins the
+// values with commas.
 func (s *system) journalColumn(expression string) string {
 	s.t.Helper()
 	s.sync()
@@ -45,22 +46,22 @@ func TestStepsDiskFails(t *testing.T) {
 	c.receipt(c.mustSubmit(phone, "private"))
 	dir := filepath.Join(s.opts.DataDir, journalName)
 	want(t, "rename error", os.Rename(dir, dir+".away"), nil)
-	_ = s.journal.Sync(t.Context()) // closes the current steps file, so the next commit must create a new one
-	s.hangUp()                      // causes a commit
+	_ = s.journal.Sync(t.Context()) // This closes the journal's current file, so the next commit must create a new one.
+	s.hangUp()                      // The disconnect causes a commit.
 	<-s.done
 	if s.err == nil || !strings.Contains(s.err.Error(), "write steps") {
-		t.Errorf("the node stopped with %v, want an error about the steps", s.err)
+		t.Errorf("the node's exit error = %v, want a journal write error", s.err)
 	}
 	s.err = nil
 	s.stop()
 	want(t, "rename error", os.Rename(dir+".away", dir), nil)
 	s.start()
 	want(t, "states", s.journalColumn("state"), "delivered")
-	want(t, "gaps", len(s.journal.Missing(time.Time{}, time.Time{})), 0)
+	want(t, "gaps in the journal", len(s.journal.Missing(time.Time{}, time.Time{})), 0)
 }
 
-// The second message exists only in the Raft log, so `smppbridged recover` must add its steps
-// to the journal.
+// The test resets the state file and the journal, so the second message exists only in the Raft
+// log. `smppbridged recover` must add that message to the journal.
 func TestRecoverKeepsTheJournal(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)
@@ -82,7 +83,7 @@ func TestRecoverKeepsTheJournal(t *testing.T) {
 	s.mustRecover("--restored")
 	s.start()
 	want(t, "messages", s.journalColumn("phone || ' ' || state"), "13900000001 delivered,13900000002 delivered")
-	want(t, "gaps", len(s.journal.Missing(time.Time{}, time.Time{})), 1)
+	want(t, "gaps in the journal", len(s.journal.Missing(time.Time{}, time.Time{})), 1)
 }
 
 func TestJournalOutlivesARestore(t *testing.T) {
@@ -94,7 +95,7 @@ func TestJournalOutlivesARestore(t *testing.T) {
 	backup := s.backUp()
 	s.ask(http.MethodPost, "/v1/resume", "")
 	c.receipt(open)
-	c.receipt(c.mustSubmit("13900000002", "private")) // the backup lacks this message
+	c.receipt(c.mustSubmit("13900000002", "private")) // This message is not in the backup.
 	s.hangUp()
 	s.stop()
 	s.mustRecover("--backup", backup, "--replace")
@@ -103,7 +104,7 @@ func TestJournalOutlivesARestore(t *testing.T) {
 	c.receipt(c.mustSubmit("13900000003", "private"))
 	c.receipt(open)
 	want(t, "states and segments", s.journalColumn("state || ' ' || segments"), "delivered 1,delivered 1,delivered 1")
-	want(t, "messages held by the recovery", s.journalColumn("steps LIKE '%held%'"), "1,0,0")
+	want(t, "messages that the recovery has put on hold", s.journalColumn("steps LIKE '%held%'"), "1,0,0")
 }
 
 func TestJournalSettings(t *testing.T) {
@@ -122,7 +123,7 @@ func TestJournalSettings(t *testing.T) {
 		c.receipt(id)
 	}
 	send()
-	want(t, "the disabled journal has a folder", exists(filepath.Join(s.opts.DataDir, journalName)), false)
+	want(t, "the journal folder exists although the journal is disabled", exists(filepath.Join(s.opts.DataDir, journalName)), false)
 	s.opts.Journal.Enabled = true
 	for _, s.opts.Journal.Texts = range []bool{false, true} {
 		s.restart()
@@ -130,5 +131,5 @@ func TestJournalSettings(t *testing.T) {
 	}
 	want(t, "texts", s.journalColumn("text"), ",,private,一二")
 	want(t, "numbers of parts", s.journalColumn("json_array_length('[' || parts || ']')"), "0,2,0,2")
-	want(t, "gaps", len(s.journal.Missing(time.Time{}, time.Time{})), 1)
+	want(t, "gaps in the journal", len(s.journal.Missing(time.Time{}, time.Time{})), 1)
 }

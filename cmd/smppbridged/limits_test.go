@@ -7,7 +7,7 @@ import (
 	"smppbridge/smpp"
 )
 
-// Submits above the burst are throttled, also after a restart (promise 5).
+// Submits above the account's burst limit are throttled. A restart does not reset the limit.
 func TestRateHolds(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)
@@ -27,10 +27,11 @@ func TestRateHolds(t *testing.T) {
 	}
 	want(t, "accepted submits", count(), 5)
 	s.restart()
-	want(t, "accepted after a restart", count(), 0)
+	want(t, "accepted submits after a restart", count(), 0)
 }
 
-// An account with a full window gets ESME_RMSGQFUL until a message is final (promise 5).
+// The setting "window" limits an account's unfinished messages. At the limit, submits get
+// ESME_RMSGQFUL until a message reaches a final state.
 func TestOpenWindowHolds(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t, func(o *options) { o.Paused = true })
@@ -52,7 +53,7 @@ func TestOpenWindowHolds(t *testing.T) {
 	c.mustSubmit(phone, "private")
 }
 
-// The daily quota survives a restart (promise 5).
+// A restart does not reset the daily quota.
 func TestDailyQuotaHolds(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)
@@ -67,32 +68,33 @@ func TestDailyQuotaHolds(t *testing.T) {
 	want(t, "status of the fifth submit", st, smpp.StatusThrottled)
 }
 
-// A phone gets only a single one-time code per calendar minute, even across a restart. A second
-// code fails immediately if it would expire before the next minute (promise 5).
+// A phone number gets at most one verification code per calendar minute, even across a restart.
+// A second code must wait for the next minute. If it would expire before then, it fails
+// immediately.
 func TestPhoneWindowHolds(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)
 	awayFromMinuteEdge(t)
 	c := s.bind("otp", smpp.Transceiver)
 	const text = "您的验证码是471153，5分钟内有效，请勿泄露。"
-	want(t, "first", c.receipt(c.mustSubmit(phone, text)).State, smpp.StateDelivered)
+	want(t, "state of the first code", c.receipt(c.mustSubmit(phone, text)).State, smpp.StateDelivered)
 	s.restart()
 	c = s.bind("otp", smpp.Transceiver)
 	id := c.mustSubmit(phone, text, func(m *smpp.SubmitSM) { m.ValidityPeriod = "000000000005000R" }) // 5 s
-	want(t, "second", c.receipt(id).State, smpp.StateRejected)
+	want(t, "state of the second code", c.receipt(id).State, smpp.StateRejected)
 	other := c.mustSubmit("13912345679", text)
 	want(t, "state of a code to another phone", c.receipt(other).State, smpp.StateDelivered)
-	want(t, "executed", s.executed(phone), 1)
+	want(t, "SMS sent", s.executed(phone), 1)
 }
 
-// awayFromMinuteEdge ensures that at least 25 s remain in the current minute. That leaves time
-// for restarts on a slow disk.
+// awayFromMinuteEdge waits for the next minute if less than 25 s of the current minute remain.
+// The test then has enough time for restarts on a slow disk.
 func awayFromMinuteEdge(t *testing.T) {
 	t.Helper()
 	awayFromEdge(t, time.Now(), time.Minute, 25*time.Second)
 }
 
-// awayFromDayEdge ensures that midnight in UTC+8 is at least a minute away.
+// awayFromDayEdge waits for the next day if midnight in UTC+8 is less than a minute away.
 func awayFromDayEdge(t *testing.T) {
 	t.Helper()
 	awayFromEdge(t, time.Now().Add(8*time.Hour), 24*time.Hour, time.Minute)

@@ -20,8 +20,8 @@ import (
 // calmQPS is the rate limit of the route that the account "calm" uses.
 const calmQPS = 20
 
-// Limits apply to the whole cluster, across nodes and leader changes (promise 5). Packages
-// cluster and bridge test the details.
+// Each limit applies to the cluster as a whole and survives leader changes. The packages
+// cluster and bridge have more detailed tests.
 func TestLimitsOverThreeNodes(t *testing.T) {
 	t.Parallel()
 	f := startThree(t, singly, func(o *options) {
@@ -61,7 +61,7 @@ func (f *fleet3) handOverTo(other *system) {
 	})
 }
 
-// asksAll repeats a cluster-wide request until it has reached all members.
+// postToAllMembers repeats a POST request until the node has forwarded it to all members.
 func (s *system) asksAll(path string) {
 	s.t.Helper()
 	s.eventually(path, func() bool {
@@ -103,8 +103,8 @@ func submitAtOnce(clients []*client, to string) (ids []string, others []smpp.Sta
 	return ids, others
 }
 
-// testShared submits to three nodes at once. They must accept exactly the account's limit in
-// total, and throttle the rest.
+// testShared submits to three nodes concurrently. Together, the nodes must accept exactly as
+// many messages as the account's limit allows, and throttle the rest.
 func (f *fleet3) testShared(t *testing.T, account string, want int) {
 	clients := f.bindAll(account)
 	accepted := 0
@@ -184,12 +184,12 @@ func (f *fleet3) testBindStorm(t *testing.T) {
 	f.handOver()
 	f.handOver()
 	esmes.Wait()
-	t.Logf("%d binds, at most %d at a time, %d refused, %d ended by a node", storm.binds.Load(), storm.most.Load(), storm.refused.Load(), storm.cut.Load())
+	t.Logf("binds: %d in total, at most %d concurrent, %d refused, %d closed by a node", storm.binds.Load(), storm.most.Load(), storm.refused.Load(), storm.cut.Load())
 	if most := 5 + storm.cut.Load(); storm.most.Load() > most {
 		t.Errorf("concurrent binds = %d, want at most %d", storm.most.Load(), most)
 	}
 	if storm.binds.Load() < 12 || storm.refused.Load() == 0 {
-		t.Errorf("%d binds, %d refused: too few to test the limit", storm.binds.Load(), storm.refused.Load())
+		t.Errorf("successful binds = %d, refused binds = %d; want at least 12 and at least 1", storm.binds.Load(), storm.refused.Load())
 	}
 	for _, s := range f.nodes {
 		s.eventually("all bind slots are free", func() bool { return len(s.store.AllBinds()) == 0 })
@@ -197,13 +197,13 @@ func (f *fleet3) testBindStorm(t *testing.T) {
 	f.testBindLimit(t)
 }
 
-// A bindStorm counts ESMEs that are bound.
+// A bindStorm counts the binds of many short-lived ESMEs.
 type bindStorm struct {
 	bound, most, binds, refused, cut atomic.Int64
 }
 
-// stay binds, answers enquire_link for a short time, and disconnects. The ESME counts as bound
-// from its bind_resp until it starts to disconnect.
+// bindBriefly binds, answers enquire_link for a short time, and disconnects. The ESME counts as
+// bound from its bind_resp until it starts to disconnect.
 func (b *bindStorm) stay(addr string, unbind bool) {
 	conn, err := net.DialTimeout("tcp", addr, 5*time.Second)
 	if err != nil {
@@ -244,15 +244,15 @@ func (b *bindStorm) stay(addr string, unbind bool) {
 }
 
 // testSharedQPS checks that the rate of API calls stays within the route's qps during leader
-// changes. A call can reach the API up to a second after it passed the rate limit. On a busy
-// machine it can be later still.
+// changes. The check tolerates a delay of one second between the rate limiter and the API. On a
+// busy machine, it tolerates more.
 func (f *fleet3) testSharedQPS(t *testing.T) {
 	const messages = 60
 	before, machine := len(f.sim.Ledger()), watchMachine(t, t.TempDir())
 	clients := f.bindAll("calm")
 	for i := range messages / 3 {
 		if ids, others := submitAtOnce(clients, fmt.Sprintf("1391234%04d", i)); len(ids) != 3 {
-			t.Fatalf("refused %v", others)
+			t.Fatalf("submits were refused with the statuses %v", others)
 		}
 	}
 	for sent := 15; sent < messages; sent += 15 {
@@ -276,8 +276,9 @@ func (f *fleet3) testSharedQPS(t *testing.T) {
 	f.hangUp()
 }
 
-// testSharedPhone checks that a phone gets only one one-time code per minute, across nodes and
-// leaders. The API's own limit must never be hit.
+// testSharedPhone checks that a phone number gets at most one verification code per minute.
+// This must hold for submits to different nodes and after leader changes. The provider must
+// never reject a call because of its own limit.
 func (f *fleet3) testSharedPhone(t *testing.T) {
 	awayFromMinuteEdge(t)
 	const to = "13912349999"
@@ -302,11 +303,11 @@ func (f *fleet3) testSharedPhone(t *testing.T) {
 	for _, id := range []string{first, second, third} {
 		f.nodes[0].eventually("final: "+id, final(id))
 	}
-	want(t, "sent", f.nodes[0].executed(to), 1)
+	want(t, "SMS sent", f.nodes[0].executed(to), 1)
 	for api, codes := range f.sim.Counters().Calls {
 		for code, n := range codes {
 			if strings.Contains(code, "LIMIT") || strings.Contains(code, "Throttling") {
-				t.Errorf("%s answered %s %d times", api, code, n)
+				t.Errorf("the API %s returned the error %s %d times, want never", api, code, n)
 			}
 		}
 	}

@@ -10,7 +10,6 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 )
 
-// Bounds of the log queue.
 const (
 	logQueueLines = 32 << 10
 	logQueueBytes = 4 << 20
@@ -22,24 +21,25 @@ const (
 type logQueue struct {
 	out   io.Writer
 	lines chan []byte
-	last  chan string   // carries the final line from the close method; capacity 1
-	done  chan struct{} // closed when run has ended
-	bytes atomic.Int64  // size of the waiting lines
-	lost  atomic.Int64  // lines dropped since the last report
+	last  chan string   // passes the final line from q.close to q.run; capacity 1
+	done  chan struct{} // closed when q.run has returned
+	bytes atomic.Int64  // total size of the queued lines
+	lost  atomic.Int64  // number of lines dropped since the last warning
 
-	lostTotal atomic.Int64 // all dropped lines
-	broken    atomic.Bool  // the last write failed
+	lostTotal atomic.Int64 // number of lines dropped since the start
+	broken    atomic.Bool  // true if the last write failed
 
-	direct atomic.Pointer[slog.Logger] // reports lost lines without using the queue; nil until the log format is known
+	direct atomic.Pointer[slog.Logger] // logger that bypasses the queue to warn about lost lines; nil until the log format is known
 }
 
 func newLogQueue(out io.Writer) *logQueue {
 	q := &logQueue{out: out, lines: make(chan []byte, logQueueLines), last: make(chan string, 1), done: make(chan struct{})}
-	go q.run() // exits after q.close, unless the writer blocks forever
+	go q.run() // This goroutine exits after q.close, unless the writer blocks forever.
 	return q
 }
 
-// register exports the queue's metrics. A broken log cannot report its own failure.
+// register exports the queue's metrics. They are needed because a broken log cannot report its
+// own failure.
 func (q *logQueue) register(reg prometheus.Registerer) {
 	reg.MustRegister(prometheus.NewCounterFunc(prometheus.CounterOpts{
 		Name: "smppbridge_log_lines_lost_total",
@@ -47,7 +47,7 @@ func (q *logQueue) register(reg prometheus.Registerer) {
 	}, func() float64 { return float64(q.lostTotal.Load()) }))
 	reg.MustRegister(prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "smppbridge_log_broken",
-		Help: "1 if the last write to standard error failed. A broken pipe lasts until the node restarts.",
+		Help: "1 if the last write to standard error failed. Only a restart of the node repairs a broken pipe.",
 	}, func() float64 {
 		if q.broken.Load() {
 			return 1
@@ -83,14 +83,14 @@ func (q *logQueue) run() {
 				q.pass(<-q.lines)
 			}
 			if last != "" {
-				_, _ = io.WriteString(q.out, last) // there is no other place to report an error
+				_, _ = io.WriteString(q.out, last) // A write error cannot be reported anywhere.
 			}
 			return
 		}
 	}
 }
 
-// pass writes a line. If the queue is then empty, it logs how many lines were lost, if any.
+// pass writes one line. If lines were lost, it logs their number as soon as the queue is empty.
 func (q *logQueue) pass(line []byte) {
 	_, err := q.out.Write(line)
 	q.broken.Store(err != nil)
@@ -103,8 +103,8 @@ func (q *logQueue) pass(line []byte) {
 	}
 }
 
-// close writes the queued lines and then the given final line. A full queue does not cause the
-// final line to be dropped. The timeout is logWithin.
+// close writes the queued lines and then the given final line. The final line is written even
+// if the queue is full. The method waits at most logWithin.
 func (q *logQueue) close(last string) {
 	q.last <- last
 	select {

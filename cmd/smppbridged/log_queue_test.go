@@ -29,7 +29,7 @@ func TestLogQueueCountsLostLinesAndKeepsTheLast(t *testing.T) {
 		out, _ := io.ReadAll(r)
 		rest, ok := strings.CutPrefix(string(out), strings.Repeat(line, 16))
 		if !ok || !strings.HasSuffix(rest, "msg=\"log lines lost\" lines=4\nreason of the exit\n") {
-			t.Errorf("first 16 lines written = %v, remaining output = %.200q; want true, a warning and the final line", ok, rest)
+			t.Errorf("first 16 lines written = %v (want true); remaining output = %.200q (want a warning and the final line)", ok, rest)
 		}
 	})
 }
@@ -50,7 +50,7 @@ func TestServiceOutlivesTheLogsReader(t *testing.T) {
 			if reader == "gone" {
 				r.Close()
 			}
-			go func() { _, _ = w.Write(make([]byte, 2<<20)) }() // fills the pipe; ends when r is closed
+			go func() { _, _ = w.Write(make([]byte, 2<<20)) }() // Fill the pipe. The write returns when r is closed.
 			ctx, cancel := context.WithTimeout(t.Context(), 2*patience)
 			defer cancel()
 			addr := freeAddr(t)
@@ -63,9 +63,9 @@ func TestServiceOutlivesTheLogsReader(t *testing.T) {
 				code, _ := request(t, http.MethodGet, "http://"+addr+"/readyz", "")
 				return code == http.StatusOK
 			})
-			_ = cmd.Process.Signal(syscall.SIGTERM) // if the process has already died, Wait reports it
+			_ = cmd.Process.Signal(syscall.SIGTERM) // If the process has already died, Wait reports that.
 			if err := cmd.Wait(); err != nil {
-				t.Errorf("after SIGTERM: %v", err)
+				t.Errorf("the process did not exit cleanly after SIGTERM: %v", err)
 			}
 		})
 	}

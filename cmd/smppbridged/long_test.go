@@ -6,7 +6,8 @@ import (
 	"smppbridge/smpp"
 )
 
-// Parts that arrive on two binds are sent as one message. Each part gets a receipt.
+// The parts of a long message are joined and sent as one SMS, even if they arrive on different
+// binds. Each part gets a receipt.
 func TestLongMessage(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)
@@ -23,7 +24,7 @@ func TestLongMessage(t *testing.T) {
 	}
 	ids := []string{part(b, 3, "三。"), part(a, 1, "private 一，"), part(b, 2, "二，")}
 	for _, id := range ids {
-		want(t, "stat", a.receipt(id).State, smpp.StateDelivered)
+		want(t, "receipt state", a.receipt(id).State, smpp.StateDelivered)
 	}
 	list := s.sim.Ledger()
 	if len(list) != 1 || list[0].Params != `{"content":"private 一，二，三。"}` {
@@ -31,7 +32,7 @@ func TestLongMessage(t *testing.T) {
 	}
 }
 
-// The parts of an incomplete message expire, each with a receipt.
+// If one part of a long message never arrives, each other part gets an EXPIRED receipt.
 func TestIncompleteLongMessage(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)
@@ -44,9 +45,9 @@ func TestIncompleteLongMessage(t *testing.T) {
 		}))
 	}
 	for _, id := range ids {
-		want(t, "stat", c.receipt(id).State, smpp.StateExpired)
+		want(t, "receipt state", c.receipt(id).State, smpp.StateExpired)
 	}
-	want(t, "executed", s.executed(phone), 0)
+	want(t, "SMS sent", s.executed(phone), 0)
 }
 
 // If a reassembled message matches no template, its parts get REJECTD receipts.
@@ -62,6 +63,6 @@ func TestUnreadableLongMessage(t *testing.T) {
 		}))
 	}
 	for _, id := range ids {
-		want(t, "stat", c.receipt(id).State, smpp.StateRejected)
+		want(t, "receipt state", c.receipt(id).State, smpp.StateRejected)
 	}
 }

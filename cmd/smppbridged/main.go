@@ -31,11 +31,12 @@ import (
 	"smppbridge/store"
 )
 
-// Exit codes.
+// These are the exit codes. After exitData or exitUsage, systemd does not restart the node.
+// Usage errors do not use the customary code 2, because Go uses it for panics.
 const (
 	exitFailed = 1
-	exitData   = 65 // EX_DATAERR; systemd does not restart the node
-	exitUsage  = 78 // EX_CONFIG; systemd does not restart the node. Go uses the usual code 2 for panics.
+	exitData   = 65 // EX_DATAERR
+	exitUsage  = 78 // EX_CONFIG
 )
 
 // usageError marks an error in the configuration or command line.
@@ -44,7 +45,7 @@ type usageError struct{ error }
 func (e usageError) Unwrap() error { return e.error }
 
 func main() {
-	syscall.Umask(0o077) // also protects files that libraries create
+	syscall.Umask(0o077) // Make all new files private, including those that libraries create.
 	if os.Getenv("GOGC") == "" {
 		// The live heap is small, and most allocations are short-lived. With the default GOGC,
 		// the collector would use a third of the CPU time at full load.
@@ -52,9 +53,9 @@ func main() {
 	}
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM, os.Interrupt)
 	defer stop()
-	signal.Ignore(syscall.SIGPIPE) // keep running if the process that reads the log exits
+	signal.Ignore(syscall.SIGPIPE) // Keep running if the process that reads the log exits.
 	stderr := newLogQueue(os.Stderr)
-	log.SetOutput(stderr) // net/http and other libraries use the standard logger
+	log.SetOutput(stderr) // Libraries such as net/http use the standard logger.
 	root := newRoot()
 	root.SetErr(stderr)
 	if err := root.ExecuteContext(ctx); err != nil {

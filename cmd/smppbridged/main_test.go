@@ -44,8 +44,8 @@ func buildDaemon(t *testing.T) string {
 }
 
 // awaitForks waits until other tests have finished starting their child processes. Between fork
-// and exec, a child shares our open files. It could keep a stopped node's directory locked and
-// its ports in use.
+// and exec, a child shares our open files. It could therefore hold the lock and the ports of a
+// node that has already stopped.
 func awaitForks() {
 	syscall.ForkLock.RLock()
 	defer syscall.ForkLock.RUnlock()

@@ -12,14 +12,15 @@ import (
 	"smppbridge/store"
 )
 
-// startMessageLog starts the message log, if it is enabled. It must be called before the bridge
-// runs. The log stops after the store has closed, so that the last commit is logged too.
+// startMessageLog starts the optional message log, which gets one line for each finished
+// message. It must be called before the bridge runs. The log stops after the store has closed,
+// so that the last messages are logged too.
 func startMessageLog(n *node) {
 	cfg := n.opts.MessageLog
 	if !cfg.Enabled {
 		return
 	}
-	dir, _, _ := strings.Cut(os.Getenv("LOGS_DIRECTORY"), ":") // systemd may list several directories
+	dir, _, _ := strings.Cut(os.Getenv("LOGS_DIRECTORY"), ":") // The variable from systemd may list several directories.
 	dir = cmp.Or(dir, filepath.Join(n.opts.DataDir, "log"))
 	cfg.File = cmp.Or(cfg.File, filepath.Join(dir, "messages.log"))
 	lines := messagelog.New(messagelog.Options{MessageLog: cfg, Log: n.log, Registerer: n.registry,
@@ -27,7 +28,7 @@ func startMessageLog(n *node) {
 	store.ReportFinals(n.store, n.opts.NodeID, n.cluster.Now().UnixMilli(), lines)
 	ctx, cancel := context.WithCancel(context.Background())
 	done := make(chan struct{})
-	go func() { // ends in n.stopMessageLog, unless the disk hangs
+	go func() { // n.stopMessageLog ends this goroutine, unless a disk write hangs.
 		defer close(done)
 		lines.Run(ctx)
 	}()

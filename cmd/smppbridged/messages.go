@@ -33,8 +33,8 @@ func (h messageRoutes) messages() lookup.Messages {
 	return lookup.Messages{Bridge: h.node.bridge, Store: h.node.store, Journal: h.node.journal, Sync: h.node.cluster.Sync}
 }
 
-// where serves the state and steps of one message. With ?wait=true, it first waits until the
-// journal has the latest steps.
+// The handler "where" serves the state and the history of one message. With wait=true, it first
+// waits until the journal is up to date.
 func (h messageRoutes) where(w http.ResponseWriter, r *http.Request) {
 	m, err := h.messages().Where(r.Context(), r.PathValue("id"), r.URL.Query().Get("wait") == "true")
 	if errors.Is(err, store.ErrNotFound) {
@@ -73,7 +73,7 @@ func (messageRoutes) answer(w http.ResponseWriter, answer any, err error) {
 		writeError(w, http.StatusBadRequest, err)
 	case errors.Is(err, lookup.ErrNoJournal), errors.Is(err, bridge.ErrTooOld):
 		writeError(w, http.StatusConflict, err)
-	case err != nil: // the messages may exist, but this node cannot check
+	case err != nil: // The messages may exist, but this node cannot look them up now.
 		writeError(w, http.StatusServiceUnavailable, err)
 	default:
 		writeJSON(w, http.StatusOK, answer)

@@ -17,7 +17,7 @@ import (
 // busy machine can cause a temporary gap.
 func searched[T any](s *system, verb, body string) (v T) {
 	s.t.Helper()
-	s.eventually("an answer without gaps", func() bool {
+	s.eventually("a response that reports no gap in the journal", func() bool {
 		code, answer := request(s.t, http.MethodPost, "http://"+s.httpAddr.String()+"/v1/messages/"+verb, body)
 		if code != http.StatusOK || json.Unmarshal([]byte(answer), &v) != nil {
 			s.t.Fatalf("%s: response = %d %s, want 200 and JSON", verb, code, answer)
@@ -27,11 +27,11 @@ func searched[T any](s *system, verb, body string) (v T) {
 	return v
 }
 
-// awaitSteps waits until a message has all steps in the space-separated list, and returns the
-// message.
+// awaitSteps waits until the message's history contains all the given steps, and returns the
+// message. The step names are separated by spaces.
 func awaitSteps(s *system, id, steps string) (m adminapi.Message) {
 	s.t.Helper()
-	s.eventually("the steps "+steps, func() bool {
+	s.eventually("the message's history contains the steps "+steps, func() bool {
 		m = decoded[adminapi.Message](s, "/v1/messages/"+id+"?wait=true")
 		left := steps
 		for _, e := range m.Steps {
@@ -58,7 +58,7 @@ func TestMessageIsFoundAfterItsPurge(t *testing.T) {
 	purged := awaitSteps(s, id, "accepted call answer ended receipt")
 	want(t, "purged", purged.Purged, true)
 	kept.AcceptedAt, kept.DoneAt, kept.ChangedAt = kept.AcceptedAt.UTC(), kept.DoneAt.UTC(), purged.ChangedAt
-	kept.ExpiresAt = time.Time{} // the journal does not store the expiry time
+	kept.ExpiresAt = time.Time{} // The journal does not store the expiry time.
 	want(t, "fields of the purged message", purged.Where, kept.Where)
 
 	for _, body := range []string{`{}`, `{"phone":"+86 ` + phone + `"}`, `{"id":"` + s.sim.Ledger()[0].BizID + `"}`} {
@@ -89,7 +89,7 @@ func TestPartShowsTheStepsOfItsLongMessage(t *testing.T) {
 	c.receipt(ids[1])
 	want(t, "progress", awaitSteps(s, ids[1], "accepted accepted call answer ended receipt receipt").Progress, "delivered")
 	if list := searched[journal.Page](s, "find", `{}`).Messages; len(list) != 1 || list[0].MessageID != ids[0] || list[0].Template == "" {
-		t.Errorf("messages = %+v, want one with its template and the first part's message_id", list)
+		t.Errorf("messages = %+v, want one message that has a template and the message_id of the first part", list)
 	}
 }
 
@@ -98,7 +98,7 @@ func TestMessageRoutesWithoutAJournal(t *testing.T) {
 	s := startSystem(t, func(o *options) { o.Paused, o.Journal.Enabled = true, false })
 	id := s.bind("test", smpp.Transceiver).mustSubmit(phone, "private")
 	if m := decoded[adminapi.Message](s, "/v1/messages/"+id); m.Progress != "waiting" || len(m.Missing) != 1 {
-		t.Errorf("message = %+v, want its progress and a gap", m)
+		t.Errorf("message = %+v, want the progress \"waiting\" and one gap in the journal", m)
 	}
 	for _, verb := range []string{"find", "count"} {
 		code, _ := request(t, http.MethodPost, "http://"+s.httpAddr.String()+"/v1/messages/"+verb, "{}")

@@ -40,8 +40,8 @@ import (
 	"smppbridge/store/journal/refused"
 )
 
-// announceWithin is the timeout of one attempt to commit the node's start. It is long enough
-// for a leader change.
+// announceWithin is the timeout of one attempt to tell the cluster that this node has started.
+// It is long enough to cover a leader change.
 const announceWithin = 10 * time.Second
 
 // options holds a node's configuration and the contents of the files that the configuration
@@ -54,14 +54,14 @@ type options struct {
 	Policy         []byte                           // content of the policy file; see seedPolicy
 	Inherited      []*os.File                       // sockets that systemd kept from the previous process
 	LogQueue       *logQueue                        // source of the log metrics; may be nil
-	DefaultID      bool                             // if true, a node_id stored in the data directory overrides NodeID
-	APIAnyPort     bool                             // for dev: if api.listen is in use, the HTTP API takes a free loopback port
-	Paused         bool                             // start with sending paused
-	TLS            *tls.Config                      // for the SMPP listener; nil loads the configured files
+	DefaultID      bool                             // If true, a node_id in the data directory overrides NodeID.
+	APIAnyPort     bool                             // If true, the HTTP API uses a free loopback port when api.listen is in use.
+	Paused         bool                             // If true, the node starts with sending paused.
+	TLS            *tls.Config                      // TLS settings of the SMPP listener; if nil, the configured files are loaded
 	Log            *slog.Logger
 	Now            func() time.Time // the node's clock; nil means time.Now
 	RaftTimeout    time.Duration    // heartbeat, election and lease timeout; 0 uses the defaults of package cluster
-	TrialEvery     time.Duration    // see trial.Monitor.Every
+	TrialEvery     time.Duration    // interval between checks of a policy that is on trial; see trial.Monitor.Every
 }
 
 // A node holds all components of a running smppbridged.
@@ -71,8 +71,8 @@ type node struct {
 	registry *prometheus.Registry
 	undo     teardown
 	failed   chan error  // receives fatal errors from the components; capacity 8
-	up       atomic.Bool // all components have started
-	opened   atomic.Bool // the store and the cluster port are open
+	up       atomic.Bool // true after all components have started
+	opened   atomic.Bool // true after the store and the cluster port have been opened
 	draining atomic.Bool
 	waits    atomic.Pointer[string] // reason why startup is waiting, or nil
 	systemd  *systemdUnit
@@ -86,7 +86,7 @@ type node struct {
 
 	ending   chan struct{} // closed when the node begins to stop
 	leaving  chan struct{} // closed when the node is told to leave its cluster
-	leaves   sync.Once     // closes the channel above
+	leaves   sync.Once     // ensures that n.leaving is closed only once
 	left     chan struct{} // closed when the attempt to leave has ended
 	leaveErr error         // result of the attempt to leave; set before n.left is closed
 
@@ -102,9 +102,9 @@ type node struct {
 	api        apiListener
 	admin      adminListener
 	drainer    *drain.Drainer
-	eraser     *forget.Eraser // nil without a journal
+	eraser     *forget.Eraser // nil if the journal is disabled
 	tracer     *smpptrace.Recorder
-	spans      *tracing.Tracer // nil without traces.endpoint
+	spans      *tracing.Tracer // nil if traces.endpoint is not set
 	accounts   *accounts.Reporter
 	refused    *refused.Log
 	unmatched  *unmatched.Recorder
@@ -112,18 +112,18 @@ type node struct {
 	audit      *audit.Log
 
 	queues     *aliyun.Queues
-	queuesRead []configs.Queue // current configuration of queues; used only while the bridge loads a policy
+	queuesRead []configs.Queue // queues that the node currently reads; accessed only while the bridge loads a policy
 
 	certificates *certs.Server // nil unless the SMPP listener loads certificates from files
-	peers        *certs.Peers  // nil without TLS between nodes
+	peers        *certs.Peers  // nil if the nodes do not use TLS with each other
 	expiry       expiryWatch
 
 	copies  *journal.Copies // nil if the journal is disabled
 	copying sync.WaitGroup  // waits for copies.Run, which returns when the node begins to stop
 
-	stopMessageLog func() error // writes the last lines; never nil
+	stopMessageLog func() error // flushes and stops the message log; never nil
 
-	reserved map[string]func() // release function for each reserved address
+	reserved map[string]func() // maps each reserved address to the function that releases it
 
 	smppAddr, smppTLSAddr, httpAddr, apiAddr, callbackAddr net.Addr // nil if the listener is not configured
 }
@@ -194,8 +194,8 @@ func start(ctx context.Context, opts options) (*node, error) {
 			return nil, fmt.Errorf("start %s: %w", part.name, err)
 		}
 	}
-	// Shutdown runs this step first. The next leader can then send the messages that arrive
-	// during the drain.
+	// Shutdown steps run in reverse order, so the node hands over leadership first. The new
+	// leader can then send the messages that this node accepts while it drains.
 	n.undo.add("leadership", stepDownWithin, n.stepDown)
 	go n.audit.Run(n.ending)
 	go n.problems.Run(n.ending)
@@ -209,7 +209,7 @@ func start(ctx context.Context, opts options) (*node, error) {
 func (n *node) fail(part string, err error) {
 	select {
 	case n.failed <- fmt.Errorf("%s: %w", part, err):
-	default: // the node is already stopping because of earlier errors
+	default: // The channel is full of earlier errors, so the node is already stopping.
 	}
 }
 
@@ -258,7 +258,7 @@ func (n *node) startBridge(start context.Context) error {
 		Paused:     n.opts.Paused,
 		Log:        n.log,
 		Registerer: n.registry,
-		Now:        n.cluster.Now, // the bridge must use the clock that also timestamps the commands
+		Now:        n.cluster.Now, // The bridge must use the same clock as the timestamps in the Raft log.
 	})
 	if err != nil {
 		return err

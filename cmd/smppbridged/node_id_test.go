@@ -7,8 +7,8 @@ import (
 	"smppbridge/smpp"
 )
 
-// TestFromOneNodeToThree grows a cluster with the steps in the manual. The first node keeps its
-// node_id, although its host name and address change.
+// TestFromOneNodeToThree follows the manual to add two nodes to a single-node cluster. The
+// first node keeps its node_id, although its host name and address change.
 func TestFromOneNodeToThree(t *testing.T) {
 	t.Parallel()
 	f := prepareThree(t)

@@ -11,7 +11,8 @@ import (
 	"smppbridge/cmd/internal/service"
 )
 
-// inheritedWithin is the maximum time that connections wait for a starting process. It is long
+// inheritedWithin limits how long clients wait during a restart. Until the new process is
+// ready, their connections wait on the sockets that systemd has kept open. The limit is long
 // enough for a normal start with an election.
 const inheritedWithin = 10 * time.Second
 
@@ -19,8 +20,8 @@ const inheritedWithin = 10 * time.Second
 type systemdUnit struct {
 	node      *node
 	notifier  service.Notifier
-	listeners *service.Listeners // for SMPP and the HTTP API
-	notified  bool               // READY=1 has been sent
+	listeners *service.Listeners // listening sockets of SMPP and the HTTP API
+	notified  bool               // true after READY=1 has been sent
 	stopTask  func()             // stops the goroutine that runTask started, and waits for it
 }
 
@@ -39,11 +40,11 @@ func (u *systemdUnit) starting() (ended func()) {
 	return func() { limit.Stop() }
 }
 
-// ready tells systemd that the node has started, and starts the watchdog notifications if the
-// unit needs them. Later calls only update the status.
+// ready tells systemd that the node has started. It also starts the watchdog notifications if
+// the unit needs them. Later calls only update the status.
 //
 // A node that waits for other members counts as started. Otherwise `systemctl start` would hang
-// until the next node runs. Only /readyz shows whether the node accepts messages.
+// until another node runs. Use /readyz to find out whether the node accepts messages.
 func (u *systemdUnit) ready(status string) {
 	if u.notified {
 		u.notifier.Notify("STATUS=" + status)

@@ -22,7 +22,8 @@ import (
 	"smppbridge/configs"
 )
 
-// startIssuer starts an OpenID Connect provider. Its authorization codes are the JSON of the claims.
+// startIssuer starts a fake OpenID Connect provider. It treats an authorization code as a JSON
+// object of claims, and returns an ID token with these claims.
 func startIssuer(t *testing.T, up *atomic.Bool) configs.OIDC {
 	secretFile := t.TempDir() + "/secret"
 	key, err := rsa.GenerateKey(rand.Reader, 2048)
@@ -48,7 +49,8 @@ func startIssuer(t *testing.T, up *atomic.Bool) configs.OIDC {
 	return configs.OIDC{Issuer: srv.URL, ClientID: "sms", ClientSecretFile: secretFile, Claim: "groups", Roles: &map[string]string{"ops": "operate", "all": "view"}}
 }
 
-// beginOIDC starts a login. It returns the cookie and the query for the provider.
+// beginOIDC starts a login. It returns the node's cookie and the query parameters of the
+// redirect to the provider.
 func beginOIDC(c userClient) (string, url.Values) {
 	req, _ := http.NewRequest(http.MethodGet, c.url+"/login/oidc", nil)
 	resp, err := c.transport.RoundTrip(req)
@@ -65,7 +67,8 @@ func beginOIDC(c userClient) (string, url.Values) {
 	return cookie, to.Query()
 }
 
-// The login begins on one node and ends on another. Both start while the provider is down.
+// The login begins on one node and ends on another. Both nodes start while the identity
+// provider is down.
 func TestOpenIDConnect(t *testing.T) {
 	t.Parallel()
 	var up atomic.Bool
@@ -98,7 +101,7 @@ func TestOpenIDConnect(t *testing.T) {
 	for _, bad := range []claims{{"groups": nil, "sub": "wu"}, {"sub": "a\nb"}, {"groups": "other"}, {"nonce": "x"}, {"aud": "x"}, {"iss": "x"}, {"exp": 1}} {
 		browser.expect(403, callback(bad))
 	}
-	second.with("Cookie", cookie+"%2Fmessages").expect(303, callback(claims{"sub": "ma"})) // a login to the console
+	second.with("Cookie", cookie+"%2Fmessages").expect(303, callback(claims{"sub": "ma"})) // A login from the console ends with a redirect.
 	page := strings.Fields(browser.with("Sec-Fetch-Site", "cross-site").expect(200, callback(claims{"groups": "all"}), callback(nil)).body)
 	user := second.as(page[len(page)-1])
 	user.expect(200, "POST /v1/resume")

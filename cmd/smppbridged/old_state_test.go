@@ -32,8 +32,9 @@ func stopAll(nodes []*system) {
 	stopped.Wait()
 }
 
-// The data directories are copied while messages wait, and restored after the messages were
-// sent. No SMS is sent again, all receipts arrive, and no message_id or OutId is used twice.
+// The test copies the data directories while messages are waiting. After the messages were
+// sent, it restores the old copies. No SMS may be sent again, and all receipts must arrive. No
+// message_id or OutId may be used twice.
 func TestOldStateSendsNothingTwice(t *testing.T) {
 	one := func(t *testing.T) []*system {
 		return []*system{startSystem(t, singly, func(o *options) { o.HTTP.Listen = freeAddr(t) })}
@@ -70,10 +71,10 @@ func testOldState(t *testing.T, nodes []*system, beforeStart func()) {
 		startAll(t, nodes)
 		c := s.bind("test", smpp.Transceiver)
 		for _, id := range ids {
-			want(t, "stat", c.receipt(id).State, smpp.StateDelivered)
+			want(t, "receipt state", c.receipt(id).State, smpp.StateDelivered)
 		}
 		id = c.mustSubmit(to, "private new")
-		want(t, "stat", c.receipt(id).State, smpp.StateDelivered)
+		want(t, "receipt state", c.receipt(id).State, smpp.StateDelivered)
 		return id
 	}
 	lost := run("13800000001")
@@ -92,5 +93,5 @@ func testOldState(t *testing.T, nodes []*system, beforeStart func()) {
 	}
 	want(t, "SMS", len(outIDs), waiting+2)
 	slices.Sort(outIDs)
-	want(t, "different OutIds", len(slices.Compact(outIDs)), len(outIDs))
+	want(t, "number of distinct OutIds", len(slices.Compact(outIDs)), len(outIDs))
 }

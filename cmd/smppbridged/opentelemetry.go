@@ -7,8 +7,9 @@ import (
 	"smppbridge/store"
 )
 
-// startSpans starts the export of OpenTelemetry traces if the node has a collector. It must run
-// before the store applies the first command. The returned function exports the last spans.
+// startSpans starts the export of OpenTelemetry traces if a collector is configured. It must
+// run before the store applies the first command. The returned function exports the remaining
+// spans and stops the export.
 func startSpans(n *node) (stop func()) {
 	if n.opts.Traces.Endpoint == "" {
 		return func() {}

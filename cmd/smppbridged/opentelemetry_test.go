@@ -18,7 +18,8 @@ import (
 
 type otlpSpan struct{ TraceID, SpanID, ParentSpanID, Name string }
 
-// An otlpReceiver records the requests of all nodes.
+// An otlpReceiver is a fake OpenTelemetry collector. It records the spans that the nodes
+// export.
 type otlpReceiver struct {
 	mu     sync.Mutex
 	bodies string
@@ -43,7 +44,8 @@ func (o *otlpReceiver) all() []otlpSpan {
 	return slices.Clone(o.spans)
 }
 
-// tree returns the first word of the name of each span below a parent, with children in brackets.
+// tree formats the spans below a parent span, for example "a[b c]" for a span a with two
+// children. It uses only the first word of each span name.
 func (o *otlpReceiver) tree(trace, parent string) string {
 	var names []string
 	for _, s := range o.all() {
@@ -82,7 +84,7 @@ func TestSpansOnThreeNodes(t *testing.T) {
 	c.mustSubmit("13900000001", "private", tlv(traceparent("1")))
 	_, pdu := c.take()
 	_, echoed := pdu.(*smpp.DeliverSM).TLVs.Get(0x1404)
-	want(t, "the receipt has the context", echoed, false)
+	want(t, "the receipt contains the traceparent TLV", echoed, false)
 	c.receipt(c.mustSubmit("13900000002", "private", tlv("private")))
 	id := app.send(smsWithRef, "traceparent: "+traceparent("2")).id()
 	want(t, "id of the repeated request", app.send(smsWithRef, "traceparent: "+traceparent("3")).id(), id)
@@ -97,7 +99,7 @@ func TestSpansOnThreeNodes(t *testing.T) {
 	leader.eventually("19 spans", func() bool { return len(o.all()) >= 19 })
 	follower.hangUp()
 	for _, s := range f.nodes {
-		s.stop() // exports any remaining spans
+		s.stop() // Stopping exports the remaining spans.
 	}
 	want(t, "spans", len(o.all()), 19)
 	lines, _ := os.ReadFile(filepath.Join(leader.opts.DataDir, "log", "messages.log"))

@@ -12,7 +12,7 @@ import (
 	"smppbridge/cmd/internal/adminapi"
 )
 
-// The bounds of /v1/optouts.
+// These constants limit requests to /v1/optouts.
 const (
 	maxOptOutBody = 4 << 20
 	optOutPage    = 1000 // default count of phone numbers in a response
@@ -25,15 +25,16 @@ var (
 	errOptOutBody = errors.New("the body must be a JSON object with account, and either add or remove")
 )
 
-// handleOptOuts adds the paths for opt-out lists.
+// handleOptOuts adds the routes for opt-out lists.
 func (n *node) handleOptOuts(mux *http.ServeMux) {
 	encrypted := access.EncryptedCursors()
 	mux.HandleFunc("GET /v1/optouts", n.started(func(w http.ResponseWriter, r *http.Request) { n.optOuts(w, r, encrypted) }))
 	mux.HandleFunc("POST /v1/optouts", n.started(n.setOptOuts))
 }
 
-// optOuts lists up to ?limit opt-outs of ?account, sorted by phone number and starting after
-// the cursor ?after. With ?full=true the numbers are not masked.
+// optOuts lists an account's opt-outs, sorted by phone number. The query parameter "limit" is
+// the page size, and "after" is the cursor from the previous page. With full=true, the numbers
+// are not masked.
 func (n *node) optOuts(w http.ResponseWriter, r *http.Request, encrypted access.Cursors) {
 	q := r.URL.Query()
 	account, full := q.Get("account"), q.Get("full") == "true"
@@ -46,9 +47,9 @@ func (n *node) optOuts(w http.ResponseWriter, r *http.Request, encrypted access.
 	}
 	var cursors access.Cursors
 	if !full && access.CallerOf(r.Context()).LoggedIn {
-		cursors = encrypted // a cursor holds a whole phone number
+		cursors = encrypted // A plain cursor would reveal an unmasked phone number.
 	}
-	limit, _ := strconv.Atoi(cmp.Or(q.Get("limit"), strconv.Itoa(optOutPage))) // after a parse error, the limit fails the range check below
+	limit, _ := strconv.Atoi(cmp.Or(q.Get("limit"), strconv.Itoa(optOutPage))) // An invalid number fails the range check below.
 	after, err := cursors.Decode(q.Get("after"))
 	if err != nil || limit < 1 || limit > maxOptOutPage {
 		writeError(w, http.StatusBadRequest, errOptOutPage)
@@ -61,7 +62,7 @@ func (n *node) optOuts(w http.ResponseWriter, r *http.Request, encrypted access.
 	}
 	doc := adminapi.OptOuts{Account: account, OptOuts: make([]adminapi.OptOut, len(list)), Next: cursors.Encode(next)}
 	var known bool
-	// The opt-outs of an account that has left the policy can still be listed.
+	// An account's opt-outs can still be listed after the account was removed from the policy.
 	if doc.CountryCode, known = n.bridge.CountryCode(account); !known && len(list) == 0 {
 		writeError(w, http.StatusNotFound, bridge.ErrNoAccount)
 		return
@@ -85,7 +86,7 @@ func (n *node) setOptOuts(w http.ResponseWriter, r *http.Request) {
 	d := json.NewDecoder(http.MaxBytesReader(w, r.Body, maxOptOutBody))
 	d.DisallowUnknownFields()
 	if err := d.Decode(&req); err != nil || req.Account == "" || len(req.Add) > 0 && len(req.Remove) > 0 {
-		// The decoder's error may quote the body.
+		// The decoder's error is not returned, because it may quote phone numbers.
 		writeError(w, http.StatusBadRequest, errOptOutBody)
 		return
 	}

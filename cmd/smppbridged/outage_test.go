@@ -16,16 +16,17 @@ import (
 	"smppbridge/smpp"
 )
 
-// A route's circuit opens after noticedBy failed calls. After each backoff, one call probes the
-// route. The tests count calls, because durations depend on the machine.
+// A route's circuit breaker opens after failuresToOpen failed calls. After each backoff, the
+// node makes one call to test the route. The tests check call counts instead of durations,
+// because durations depend on the machine.
 const (
 	noticedBy    = 5
 	openFor      = 5 * time.Second // minimum time for which the circuit stays open
 	routeWorkers = 8
 )
 
-// failover is a node with three routes in order of priority. The first two share an Alibaba
-// Cloud account, and the third has its own.
+// A failover is a test node with three routes in order of priority. The first two routes share
+// an Alibaba Cloud account. The third route uses another account.
 type failover struct {
 	*system
 	endpoints [3]net.Listener
@@ -114,7 +115,7 @@ func (r *failover) running() (n int) {
 	return n
 }
 
-// owners maps each phone number to the Alibaba Cloud accounts that sent to it.
+// owners maps each phone number to the Alibaba Cloud accounts that sent an SMS to it.
 func (r *failover) owners() map[string][]string {
 	list := map[string][]string{}
 	for _, e := range r.sim.Ledger() {
@@ -129,7 +130,7 @@ func (r *failover) calls(route string) (n int) {
 	name := `smppbridge_aliyun_call_seconds_count{route="` + route + `"} `
 	_, rest, found := strings.Cut(text, name)
 	if !found {
-		r.t.Fatalf("no metric %s", name)
+		r.t.Fatalf("the metric %s is missing", name)
 	}
 	if _, err := fmt.Sscan(rest, &n); err != nil {
 		r.t.Fatal(err)
@@ -150,8 +151,8 @@ func (s *stream) send() (to string) {
 	return to
 }
 
-// In every kind of outage, messages fail over to the next route, and return when the first
-// route recovers. Each message is sent once and gets a receipt.
+// During every kind of outage, the node switches to the next route. It switches back when the
+// first route recovers. Each message is sent once and gets a receipt.
 func TestOutageOfARoute(t *testing.T) {
 	t.Parallel()
 	for _, kind := range []aliyunsim.OutageKind{aliyunsim.OutageRefuse, aliyunsim.OutageBlackHole, aliyunsim.OutageError500,
@@ -177,7 +178,7 @@ func TestOutageOfARoute(t *testing.T) {
 			for _, id := range s.ids {
 				want(t, "receipt", s.receipt(id).State, smpp.StateDelivered)
 			}
-			want(t, "calls by the route of another account", r.calls("road2"), 0)
+			want(t, "calls on the third route", r.calls("road2"), 0)
 			owners := r.owners()
 			for _, to := range s.phones {
 				if len(owners[to]) != 1 {
@@ -188,23 +189,24 @@ func TestOutageOfARoute(t *testing.T) {
 	}
 }
 
-// moves waits for the failover and checks that it took only a few failed calls.
+// awaitFailover waits until messages use the next route. It checks that only a few calls failed
+// before the switch.
 func (r *failover) moves(s *stream) {
 	r.t.Helper()
 	began, before, calls := time.Now(), r.sim.Counters().Executed, r.calls("road0")
 	r.eventually("messages use the next route", func() bool {
 		s.send()
-		return r.sim.Counters().Executed > before // the failed endpoint sends nothing
+		return r.sim.Counters().Executed > before // Only another route can have sent an SMS.
 	})
 	calls = r.calls("road0") - calls
-	most := noticedBy + routeWorkers - 1 + int(time.Since(began)/openFor) // includes the calls in flight
+	most := noticedBy + routeWorkers - 1 + int(time.Since(began)/openFor) // Allow for concurrent calls and for later probes.
 	if calls > most {
 		r.t.Errorf("failed calls before the failover = %d, want at most %d", calls, most)
 	}
 }
 
-// The returns method waits until the first route's circuit is closed and all calls have ended.
-// It then checks that new messages use that route.
+// awaitFailback waits until the first route's circuit is closed and all calls have ended. It
+// then checks that new messages use that route.
 func (r *failover) returns(s *stream) {
 	r.t.Helper()
 	r.eventually("the circuit is closed", func() bool {
@@ -223,8 +225,8 @@ func (r *failover) returns(s *stream) {
 	want(r.t, "calls on the second route after the recovery", r.calls("road1")-before, 0)
 }
 
-// After an account error, messages skip that Alibaba Cloud account's other routes and use
-// another account.
+// If an error affects a whole Alibaba Cloud account, the node skips all routes of that account
+// and uses another account.
 func TestAccountErrorOnARoute(t *testing.T) {
 	t.Parallel()
 	r := startFailover(t, true)
@@ -235,8 +237,8 @@ func TestAccountErrorOnARoute(t *testing.T) {
 		if got := r.owners()[to]; !slices.Equal(got, []string{"second"}) {
 			t.Errorf("accounts that sent the message = %v, want [second]", got)
 		}
-		if i == 0 { // check only once, because the node probes this route later
-			want(t, "calls on the second route of the account with the inactive key", r.calls("road1"), 0)
+		if i == 0 { // Check this only at first, because the node probes this route later.
+			want(t, "calls on the second route, which has the same inactive key", r.calls("road1"), 0)
 		}
 	}
 	circuits := strings.ReplaceAll(strings.Join(r.circuits(), ", "), "half-open", "open")

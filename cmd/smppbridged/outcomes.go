@@ -10,7 +10,8 @@ import (
 	"smppbridge/smpp"
 )
 
-// outcomeTable returns the table of API result codes, with the policy's overrides.
+// outcomeTable returns the table that says how to handle each API result code. Entries in the
+// policy override the defaults.
 func outcomeTable(p *configs.Policy) (*aliyun.Table, error) {
 	over := make(map[string]aliyun.Outcome, len(p.Outcomes))
 	for code, o := range p.Outcomes {

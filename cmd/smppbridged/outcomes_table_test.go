@@ -5,16 +5,16 @@ import (
 	"smppbridge/smpp"
 )
 
-// A fate says what must happen to a message after an API result code, according to Alibaba
-// Cloud's documentation.
+// A treatment says what must happen to a message after an API call has failed. The expectations
+// follow Alibaba Cloud's documentation.
 type fate uint8
 
 const (
-	fateEnded     fate = iota // rejected permanently
-	fateAgain                 // not sent; retried after a backoff
-	fatePhone                 // not sent; retried when the per-phone limit resets
-	fateUncertain             // possibly sent; resent if a query does not find it
-	fateSent                  // sent, despite the broken response
+	fateEnded     fate = iota // The message is rejected permanently.
+	fateAgain                 // The message was not sent. It is retried after a backoff.
+	fatePhone                 // The message was not sent. It is retried when the per-phone limit resets.
+	fateUncertain             // The message may have been sent. It is retried if the provider has no record of it.
+	fateSent                  // The message was sent, although the response was lost or damaged.
 )
 
 // An apiCase is an API response or failure, with the expected result.
@@ -38,7 +38,8 @@ func gateway(status int, code string, f fate, st smpp.Status, err string) apiCas
 		Message: "server string to sign is:POST&%2F&PhoneNumbers%3D" + phone}, ""}
 }
 
-// limited returns a case for a per-phone limit. Only the error message says which limit it is.
+// phoneLimitCase returns a case for a per-phone limit. All such limits have the same error code
+// and differ only in the error message.
 func limited(name, message string, f fate, st smpp.Status, err string) apiCase {
 	c := business("isv.BUSINESS_LIMIT_CONTROL", f, st, err)
 	c.name, c.fault.Message = name, message
@@ -64,7 +65,8 @@ const (
 	ok      = smpp.StatusOK
 )
 
-// serviceCases returns the documented and observed codes of Dysmsapi, and some unknown codes.
+// serviceCases returns a case for each known error code of the SMS API, and for some unknown
+// codes.
 func serviceCases() []apiCase {
 	return []apiCase{
 		business("isp.SYSTEM_ERROR", fateUncertain, ok, "021"),
@@ -94,7 +96,7 @@ func serviceCases() []apiCase {
 		business("SIGNATURE_BLACKLIST", fateEnded, badSrc, "032"),
 		business("isv.SIGN_SOURCE_ILLEGAL", fateEnded, badSrc, "032"),
 		business("isv.SMS_SIGN_EMOJI_ILLEGAL", fateEnded, badSrc, "032"),
-		business("isv.SMS_SIGNATURE_SCENE_ILLEGAL", fateEnded, badSrc, "032"), // codes with the same err share a status
+		business("isv.SMS_SIGNATURE_SCENE_ILLEGAL", fateEnded, badSrc, "032"), // Codes with the same receipt error have the same status.
 		business("isv.TEMPLATE_MISSING_PARAMETERS", fateEnded, fail, "035"),
 		business("isv.TEMPLATE_PARAMS_ILLEGAL", fateEnded, fail, "037"),
 		business("isv.INVALID_PARAMETERS", fateEnded, fail, "036"),
@@ -127,7 +129,7 @@ func serviceCases() []apiCase {
 	}
 }
 
-// gatewayCases returns the codes of the API gateway.
+// gatewayCases returns a case for each error code of Alibaba Cloud's API gateway.
 func gatewayCases() []apiCase {
 	return []apiCase{
 		gateway(400, "Throttling", fateAgain, slower, "096"),
@@ -150,7 +152,7 @@ func gatewayCases() []apiCase {
 		gateway(400, "InvalidSecurityToken.Expired", fateAgain, sysErr, "060"),
 		gateway(400, "InvalidSecurityToken.MismatchWithAccessKey", fateAgain, sysErr, "060"),
 		gateway(400, "MissingSignName", fateEnded, fail, "036"),
-		gateway(400, "InvalidVersion", fateAgain, fail, "036"), // codes with the same err share a status
+		gateway(400, "InvalidVersion", fateAgain, fail, "036"), // Codes with the same receipt error have the same status.
 		gateway(404, "InvalidAction.NotFound", fateAgain, fail, "036"),
 		gateway(400, "SomethingNew", fateAgain, fail, "199"),
 		gateway(500, "InternalError", fateUncertain, ok, "021"),

@@ -16,16 +16,18 @@ import (
 	"smppbridge/store"
 )
 
-// Validity periods for messages that must expire.
+// These are validity periods for messages that must expire during the test.
 const (
 	soonOver   = "000000000001000R" // 1 s
-	calledOnce = "000000000010000R" // 10 s: enough for the first call on any machine
-	ackIsOver  = "000000000004000R" // 4 s: ends after the short ack_within, but before the first query
+	calledOnce = "000000000010000R" // 10 s, which is enough for one API call even on a slow machine
+	ackIsOver  = "000000000004000R" // 4 s, which ends after ack_within but before the node queries the provider
 )
 
-// A walk runs one apiCase with two messages. The first message uses the option "ack: stored",
-// and only its first API call fails. The second message uses "ack: submitted", and all its API
-// calls fail.
+// An outcomeRun tests one apiCase with two messages.
+//
+// The first message uses "ack: stored", so the node responds as soon as it is stored. Only its
+// first API call fails. The second message uses "ack: submitted", so the response waits for the
+// API. All its API calls fail.
 type walk struct {
 	apiCase
 	n                 int
@@ -38,8 +40,8 @@ type walk struct {
 	toStored, toWaits string
 }
 
-// TestEveryOutcome runs every API code and every kind of failed call through a node. The ESME
-// must get the expected result, and a message must never be sent twice.
+// TestEveryOutcome makes the simulator produce every API error code and every kind of failed
+// call. The ESME must get the expected result, and a message must never be sent twice.
 func TestEveryOutcome(t *testing.T) {
 	t.Parallel()
 	for name, cases := range map[string][]apiCase{
@@ -74,7 +76,7 @@ func walkThrough(t *testing.T, cases []apiCase) {
 		faults = append(faults, once, always)
 	}
 	s.fault(faults...)
-	awayFromMinuteEdge(t) // at the start of a minute, the node would retry messages that hit a per-phone limit
+	awayFromMinuteEdge(t) // A new minute would reset the per-phone limit and cause retries.
 	for _, w := range walks {
 		w.begin(s)
 	}
@@ -84,11 +86,11 @@ func walkThrough(t *testing.T, cases []apiCase) {
 	for _, w := range walks {
 		t.Run(strings.ReplaceAll(w.name, " ", "_"), func(t *testing.T) { w.check(t, s) })
 	}
-	// A refused message must not get a receipt. Such a receipt would stay in the outbox,
-	// because no client reads it.
+	// A refused message must not get a receipt. The test clients read only the expected
+	// receipts, so an extra receipt would stay in the outbox.
 	s.eventually("the outbox is empty", func() bool { return s.store.Figures().Outbox == 0 })
 	if sum := s.sim.Summary(); sum.Extra != 0 || sum.RepeatedOutIDs != 0 {
-		t.Errorf("%d texts were sent more than once, %d OutIds used twice", sum.Extra, sum.RepeatedOutIDs)
+		t.Errorf("duplicate SMS = %d, repeated OutIds = %d; want 0 and 0", sum.Extra, sum.RepeatedOutIDs)
 	}
 }
 
@@ -106,9 +108,9 @@ func outcomePolicy(t *testing.T, addr string, cases []apiCase) []byte {
 		}
 		fmt.Fprintf(&routes, "  - {name: r%03d, %s, %s, account: x%03d, only_named: true, workers: 2, timeout: 1s}\n", i, endpoint, plain, i)
 		const form = "  - {system_id: %c%03d, password_hash: \"HASH\", sign_name: 阿里云测试, templates: [SMS_100000003], route: r%03d, ack: %s, ack_within: %s}\n"
-		within := "20s" // long enough on any machine
+		within := "20s" // This is long enough on any machine.
 		if c.fate == fateUncertain {
-			within = "2s" // for an uncertain message, the response comes only after ack_within
+			within = "2s" // If the outcome of a call is unknown, the response takes the full ack_within.
 		}
 		fmt.Fprintf(&accounts, form, 's', i, i, "stored", within)
 		fmt.Fprintf(&accounts, form, 'w', i, i, "submitted", within)
@@ -140,7 +142,7 @@ func closedAddress(t *testing.T) string {
 	return fmt.Sprintf("127.0.0.1:%d", name.(*syscall.SockaddrInet4).Port)
 }
 
-// begin submits both messages and waits for the first one's answer.
+// begin submits both messages. It waits only for the response to the first message.
 func (w *walk) begin(s *system) {
 	w.stored = s.bind(fmt.Sprintf("s%03d", w.n), smpp.Transceiver)
 	w.waits = s.bind(fmt.Sprintf("w%03d", w.n), smpp.Transceiver)
@@ -149,7 +151,7 @@ func (w *walk) begin(s *system) {
 		RegisteredDelivery: smpp.RegisteredDeliveryAlways, ShortMessage: fmt.Sprintf("private %d waits", w.n)})
 }
 
-// lasts reports whether a retry can deliver the first message during the test.
+// retryCanSucceed reports whether a retry can deliver the first message during the test.
 func (w *walk) lasts() bool { return w.fate != fatePhone && w.route == "" }
 
 // validity shortens the first message's validity if no retry can deliver it.
@@ -188,14 +190,14 @@ func (w *walk) awaitAnswer() {
 func (w *walk) check(t *testing.T, s *system) {
 	r := w.stored.receipt(w.id)
 	state, err, sent := w.wantStored()
-	want(t, "stat", r.State, state)
-	want(t, "err", r.Err, err)
-	want(t, "sent", s.executed(w.toStored), sent)
+	want(t, "receipt state", r.State, state)
+	want(t, "err field of the receipt", r.Err, err)
+	want(t, "SMS sent", s.executed(w.toStored), sent)
 	s.eventually("the message is final", func() bool { return s.state(w.id) == store.StateFinal })
 
 	want(t, "command_status", w.status, w.wantStatus())
 	if w.fate != fateUncertain && w.fate != fateSent {
-		want(t, "command_status of the err", smpp.Status(s.sender.Outcomes().StatusOfErr(w.err)), w.stat)
+		want(t, "command_status that the receipt error maps to", smpp.Status(s.sender.Outcomes().StatusOfErr(w.err)), w.stat)
 	}
 	sent = 0
 	if w.fate == fateSent {
@@ -206,11 +208,11 @@ func (w *walk) check(t *testing.T, s *system) {
 		if w.fate == fateSent {
 			state = smpp.StateDelivered
 		}
-		want(t, "stat with ack: submitted", w.waits.receipt(w.waitedID).State, state)
+		want(t, "receipt state of the second message", w.waits.receipt(w.waitedID).State, state)
 	} else {
-		want(t, "message_id of a refusal", w.waitedID, "")
+		want(t, "message_id of a refused submit", w.waitedID, "")
 	}
-	want(t, "sent with ack: submitted", s.executed(w.toWaits), sent)
+	want(t, "SMS sent for the second message", s.executed(w.toWaits), sent)
 }
 
 // wantStatus returns the expected command_status of the second message. A message that is
@@ -233,7 +235,8 @@ func (w *walk) wantStored() (state smpp.MessageState, err string, sent int) {
 	return smpp.StateDelivered, "000", 1
 }
 
-// The policy's "outcomes" section determines the receipts, and /v1/outcomes shows its entries.
+// The policy's "outcomes" section maps API error codes to the stat and err fields of receipts.
+// /v1/outcomes lists these mappings.
 func TestOutcomesInForce(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t, func(o *options) {

@@ -17,8 +17,8 @@ import (
 // A member that missed the request will send messages if it becomes the leader. The response
 // lists such members.
 
-// subjectPause is the subject of pause requests between nodes. A request is one of the bytes
-// below. The response is the node's resulting state, pauseOn or pauseOff.
+// subjectPause identifies pause requests between nodes. A request is a single byte: pauseOff,
+// pauseOn or pauseAsk. The response is the node's state after the request, pauseOn or pauseOff.
 const subjectPause = "pause"
 
 const (
@@ -113,7 +113,7 @@ func (n *node) setPause(request byte) http.HandlerFunc {
 		if len(missing) > 0 {
 			writeJSON(w, http.StatusBadGateway, map[string]any{
 				"paused": paused, "not_reached": missing,
-				"error": fmt.Sprintf("not reached: %v; repeat the request when these members are reachable, or it will not apply while one of them is the leader", missing),
+				"error": fmt.Sprintf("not reached: %v; the request has no effect while one of these members is the leader, so repeat it when they are reachable", missing),
 			})
 			return
 		}

@@ -27,7 +27,7 @@ func (n *node) seedPolicy(ctx context.Context) error {
 }
 
 // commitPolicy commits a policy version and waits until this node has applied it. It returns
-// errPolicyRaced if put.Base is outdated.
+// errPolicyRaced if put.Base is no longer the current version.
 func (n *node) commitPolicy(ctx context.Context, put *store.PutPolicy) error {
 	res, err := n.cluster.Propose(ctx, put)
 	if err != nil {
@@ -44,9 +44,9 @@ func (n *node) commitPolicy(ctx context.Context, put *store.PutPolicy) error {
 	return n.cluster.Sync(ctx)
 }
 
-// auditPolicyFile writes an audit entry for a version that came from the policy file. It runs
-// after the commit, because several nodes can propose the same change and only one of them
-// succeeds.
+// auditPolicyFile writes an audit entry for a policy version that came from the policy file.
+// Several nodes can propose the same change, but only one succeeds. The entry is therefore
+// written after the commit, when the result is known.
 func auditPolicyFile(ctx context.Context, n *node, put *store.PutPolicy, failed string) {
 	if n.policyFile.Config.Policy.Follow {
 		n.audit.Record(ctx, adminapi.AuditEntry{

@@ -21,7 +21,8 @@ import (
 
 var policyRate = flag.Int("policy-rate", 120, "messages per second in TestPolicyChangesUnderLoad")
 
-// Each session submits until all changes are done. A refused submit or a closed session fails the test.
+// Sixty sessions keep submitting while the policy changes several times. No submit may be
+// refused, and no session may be closed.
 func TestPolicyChangesUnderLoad(t *testing.T) {
 	const sessions, window, changes = 60, 10, 6
 	f := startThree(t, func(o *options) { o.Policy = []byte(strings.Replace(string(o.Policy), "binds: 5", "binds: 60", 1)) })
@@ -38,7 +39,8 @@ func TestPolicyChangesUnderLoad(t *testing.T) {
 	defer func() { done.Store(true); group.Wait() }()
 	for i, c := range clients {
 		group.Go(func() {
-			// Message n is due at start + n*gap. A late session catches up with a burst.
+			// Message n is due at start + n*gap. If a session falls behind, it submits several
+			// messages at once.
 			for n := i; !done.Load(); {
 				wait(t, t.Context(), time.Duration(n)*gap-time.Since(start))
 				var phones []string
@@ -56,7 +58,7 @@ func TestPolicyChangesUnderLoad(t *testing.T) {
 			req = adminapi.PolicyRequest{Document: strings.Replace(original, "rate: 0.01", "rate: 300", 1)}
 		}
 		change, _ := postPolicy(s, req, http.StatusOK)
-		want(t, "version", change.Version, uint64(i+2))
+		want(t, "policy version", change.Version, uint64(i+2))
 		want(t, "the original document is in force", string(s.store.Policy().Doc) == original, i%2 == 1)
 		goal := accepted.Load() + int64(*policyRate/2)
 		s.eventually("more accepted messages", func() bool { return accepted.Load() >= goal })
@@ -82,7 +84,8 @@ func (c *client) mustSubmitBurst(phones []string) {
 	}
 }
 
-// The first release stored files unchanged, and read a number with a leading zero as octal.
+// A rollback restores an old policy byte for byte. This matters for policies from the first
+// release, which stored files unchanged and read numbers with a leading zero as octal.
 func TestRollbackRestoresStoredBytes(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)
@@ -115,16 +118,16 @@ func TestPolicyChangeProtectsWaitingMessages(t *testing.T) {
 	edit := func(old, next string) adminapi.PolicyRequest {
 		return adminapi.PolicyRequest{Document: strings.ReplaceAll(string(s.opts.Policy), old, next)}
 	}
-	postPolicy(s, edit("[SMS_100000001]", "[SMS_100000003]"), http.StatusOK) // the template itself stays
+	postPolicy(s, edit("[SMS_100000001]", "[SMS_100000003]"), http.StatusOK) // This is allowed, because the template is still defined.
 	noAccount := edit("system_id: otp", "system_id: other")
 	for _, req := range []adminapi.PolicyRequest{noAccount, edit("SMS_100000001", "SMS_100000002")} {
 		_, body := postPolicy(s, req, http.StatusConflict)
-		want(t, "3 waiting messages in "+body, strings.Contains(body, `"waiting": 3`), true)
+		want(t, "this response reports 3 waiting messages: "+body, strings.Contains(body, `"waiting": 3`), true)
 	}
 	postPolicy(s, edit("name: sim", "name: renamed"), http.StatusOK)
 	noAccount.EndWaiting = true
 	_, body := postPolicy(s, noAccount, http.StatusOK)
-	want(t, "a warning in "+body, strings.Contains(body, "otp: 3"), true)
+	want(t, "this response contains the warning: "+body, strings.Contains(body, "otp: 3"), true)
 }
 
 func TestPolicyDestinationsNeedAdmin(t *testing.T) {
@@ -144,7 +147,7 @@ func TestPolicyDestinationsNeedAdmin(t *testing.T) {
 			t.Errorf("change to %s: error = %v, want status 403", next, err)
 		}
 	}
-	want(t, "error for another rate", apply("rate: 0.01", "rate: 300"), nil)
+	want(t, "error from changing only a rate limit", apply("rate: 0.01", "rate: 300"), nil)
 	want(t, "author", s.store.Policy().Author, "user/duty1")
 }
 
@@ -158,5 +161,5 @@ func TestPolicyNeedsCredentialsOnAllNodes(t *testing.T) {
 	f.leader()
 	doc := strings.Replace(string(s.store.Policy().Doc), "plain: true", "plain: true, credentials: second", 1)
 	_, body := postPolicy(s, adminapi.PolicyRequest{Document: doc}, http.StatusBadRequest)
-	want(t, "another node in "+body, strings.Contains(body, "node "+f.nodes[1].opts.NodeID) || strings.Contains(body, "node "+f.nodes[2].opts.NodeID), true)
+	want(t, "this response names a node without the credentials: "+body, strings.Contains(body, "node "+f.nodes[1].opts.NodeID) || strings.Contains(body, "node "+f.nodes[2].opts.NodeID), true)
 }

@@ -9,8 +9,9 @@ import (
 	"smppbridge/configs"
 )
 
-// The policy is stored without a byte order mark or leading zeros. Nodes of the first release
-// refuse the mark, and read 0200 as an octal number. See configs.PolicyDocument.
+// The policy is stored without a byte order mark and without leading zeros in numbers. Nodes of
+// the first release would refuse a byte order mark, and would read 020 as an octal number. See
+// configs.PolicyDocument.
 func TestPolicyFileIsStoredInPlainForm(t *testing.T) {
 	cfg := configs.DefaultNode()
 	cfg.Callback.Listen, cfg.Credentials = "", nil

@@ -44,22 +44,22 @@ func TestPostPolicy(t *testing.T) {
 	for part, present := range map[string]bool{"+  - {system_id: shop": true, "account slow is removed": true, "$argon2": false} {
 		want(t, part+" in "+body, strings.Contains(body, part), present)
 	}
-	want(t, "version after a dry run", s.store.Policy().Version, uint64(1))
+	want(t, "policy version after a dry run", s.store.Policy().Version, uint64(1))
 	doc = strings.Replace(doc, "burst: 5", "burst: 0200", 1)
-	for range 2 { // a repeated request changes nothing
+	for range 2 { // The repeated request must change nothing.
 		done, _ := postPolicy(s, adminapi.PolicyRequest{Document: doc, Base: &dry.Version}, http.StatusOK)
-		want(t, "version", done.Version, uint64(2))
+		want(t, "policy version", done.Version, uint64(2))
 		want(t, "members", len(done.Nodes), 3)
 		want(t, "policy state of this node", done.Nodes[s.opts.NodeID], adminapi.PolicyInForce)
 	}
-	s.eventually("the leader to use the policy", func() bool {
+	s.eventually("the leader uses the new policy", func() bool {
 		done, _ := postPolicy(s, adminapi.PolicyRequest{Document: doc}, http.StatusOK)
 		return done.Nodes[leader.opts.NodeID] == adminapi.PolicyInForce
 	})
 	want(t, "0200 is stored as 200", strings.Contains(string(s.store.Policy().Doc), "burst: 200"), true)
 	leader.bind("shop", smpp.Transceiver)
 	late, _ := postPolicy(leader, adminapi.PolicyRequest{Document: doc + "# late\n", Base: &dry.Version}, http.StatusConflict)
-	want(t, "version in a conflict", late.Version, uint64(2))
+	want(t, "policy version in the 409 response", late.Version, uint64(2))
 }
 
 // reloadWith writes a policy file and triggers the same reload as SIGHUP.
@@ -82,13 +82,13 @@ func TestIgnoredPolicyFileWarns(t *testing.T) {
 	doc := string(s.opts.Policy)
 	warnings := func() int { return strings.Count(s.logs.String(), "smppctl policy apply ") }
 	reloadWith(s, strings.NewReplacer("\n", "\r\n", "burst: 5", "burst: 05").Replace(doc), false)
-	want(t, "warnings about the same text", warnings(), 0)
+	want(t, "warnings for a file that differs only in formatting", warnings(), 0)
 	reloadWith(s, doc+"faulty", false)
 	want(t, "warnings after a reload", warnings(), 1)
 	s.opts.Policy = []byte(doc + "# edited\n")
 	s.restart()
 	want(t, "warnings after a restart", warnings(), 2)
-	want(t, "version", s.store.Policy().Version, uint64(1))
+	want(t, "policy version", s.store.Policy().Version, uint64(1))
 }
 
 func TestAppliedPolicyStaysUntilTheFileChanges(t *testing.T) {
@@ -96,13 +96,13 @@ func TestAppliedPolicyStaysUntilTheFileChanges(t *testing.T) {
 	s := startSystem(t, func(o *options) { o.Node.Policy.Follow = true })
 	doc := string(s.opts.Policy)
 	_, body := postPolicy(s, adminapi.PolicyRequest{Document: doc + "# applied\n"}, http.StatusOK)
-	want(t, "a warning in "+body, strings.Contains(body, "n1 follows policy.yaml"), true)
+	want(t, "this response contains the warning: "+body, strings.Contains(body, "n1 follows policy.yaml"), true)
 	s.restart()
 	reloadWith(s, doc, true)
-	want(t, "version with the old file", s.store.Policy().Version, uint64(2))
+	want(t, "policy version after reloading the unchanged file", s.store.Policy().Version, uint64(2))
 	reloadWith(s, doc+"# edited\n", true)
-	want(t, "version with a changed file", s.store.Policy().Version, uint64(3))
+	want(t, "policy version after reloading the edited file", s.store.Policy().Version, uint64(3))
 	postPolicy(s, adminapi.PolicyRequest{Document: doc}, http.StatusOK)
 	reloadWith(s, doc+"# edited\n", true)
-	want(t, "version with that file again", s.store.Policy().Version, uint64(4))
+	want(t, "policy version after reloading the edited file again", s.store.Policy().Version, uint64(4))
 }

@@ -11,7 +11,7 @@ import (
 	"smppbridge/store"
 )
 
-// putPolicy commits doc unless it equals the policy in force.
+// putPolicy commits doc unless it equals the current policy.
 func (n *node) putPolicy(ctx context.Context, doc []byte) error {
 	cur := n.store.Policy()
 	if bytes.Equal(cur.Doc, doc) {
@@ -20,9 +20,10 @@ func (n *node) putPolicy(ctx context.Context, doc []byte) error {
 	return n.policyFile.Commit(ctx, &store.PutPolicy{Base: cur.Version, Doc: doc, Author: n.opts.NodeID})
 }
 
-// An API call has an unknown outcome, and then its route is moved to another Alibaba Cloud
-// account. The new account has no record of the call. So the message ends as UNKNOWN and is not
-// resent (promise 3). The next message uses the new account.
+// The outcome of an API call is unknown. Then the route is moved to another Alibaba Cloud
+// account, so the node can no longer find out whether the SMS was sent. To avoid a duplicate,
+// it does not resend the message and reports the state UNKNOWN. The next message uses the new
+// account.
 func TestRouteMovedToAnotherAccount(t *testing.T) {
 	t.Parallel()
 	sim, addr := newSimulator(t)
@@ -37,15 +38,15 @@ func TestRouteMovedToAnotherAccount(t *testing.T) {
 	)
 	c := s.bind("test", smpp.Transceiver)
 	id := c.mustSubmit(phone, "private: once")
-	s.eventually("the message to be uncertain", func() bool { return s.state(id) == store.StateUncertain })
+	s.eventually("the message has the state \"uncertain\"", func() bool { return s.state(id) == store.StateUncertain })
 	at := func(addr string) []byte { return fmt.Appendf(nil, "endpoint: %q,", addr) }
 	moved := bytes.Replace(s.opts.Policy, at(addr), append(at(otherAddr), " account: another,"...), 1)
 	if err := s.putPolicy(t.Context(), moved); err != nil {
 		t.Fatal(err)
 	}
 	r := c.receipt(id)
-	want(t, "stat", r.State, smpp.StateUnknown)
-	want(t, "err", r.Err, "099")
+	want(t, "receipt state", r.State, smpp.StateUnknown)
+	want(t, "err field of the receipt", r.Err, "099")
 	next := c.mustSubmit(phone, "private: two")
 	s.eventually("the second message is sent", func() bool { return s.state(next) == store.StateSent })
 	want(t, "SMS sent by the old account", s.executed(phone), 1)

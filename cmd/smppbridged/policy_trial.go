@@ -10,7 +10,8 @@ import (
 	"smppbridge/store"
 )
 
-// newTrialMonitor returns the monitor of policy trials. Set n.policies before running it.
+// newTrialMonitor returns the monitor for policy trials. A trial tests a policy change with one
+// account before it applies to all accounts. Set n.policies before running the monitor.
 func newTrialMonitor(n *node) *trial.Monitor {
 	return &trial.Monitor{
 		Store: n.store, Journal: n.journal, Refused: n.refused, Now: n.cluster.Now, Log: n.log, Every: n.opts.TrialEvery,

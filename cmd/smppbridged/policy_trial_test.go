@@ -16,7 +16,8 @@ import (
 
 func quickTrials(o *options) { o.TrialEvery = 50 * time.Millisecond }
 
-// trialRequest changes two accounts, and tries the change with the account "test".
+// trialRequest returns a policy change for two accounts. The request starts a trial, so at
+// first the change applies only to the account "test".
 func trialRequest(s *system) adminapi.PolicyRequest {
 	doc := strings.NewReplacer("binds: 5", "binds: 6", "daily_quota: 4", "daily_quota: 7").Replace(string(s.opts.Policy))
 	return adminapi.PolicyRequest{Document: doc, First: "test"}
@@ -40,12 +41,13 @@ func awaitTrialResults(s *system, results, failures int64) {
 	})
 }
 
-// awaitTrialEnd waits for version 3, and checks its document and its reason.
+// awaitTrialEnd waits for policy version 3, which ends the trial. It checks the policy document
+// and the recorded reason for that version.
 func awaitTrialEnd(s *system, doc, reason string) {
 	s.t.Helper()
 	s.eventually("the end of the trial", func() bool { return s.store.Policy().Version == 3 })
 	want(s.t, "document after the trial", string(s.store.Policy().Doc), doc)
-	want(s.t, "running trial", runningTrial(s) != nil, false)
+	want(s.t, "a trial is still running", runningTrial(s) != nil, false)
 	for _, path := range []string{"/v1/policy/history", "/v1/audit"} {
 		_, body := request(s.t, http.MethodGet, "http://"+s.httpAddr.String()+path, "")
 		want(s.t, reason+" in "+body, strings.Contains(body, reason), true)
@@ -59,7 +61,7 @@ func TestTrialIsUndoneByTheNextLeader(t *testing.T) {
 	followers := slices.DeleteFunc(slices.Clone(f.nodes), func(n *system) bool { return n == leader })
 	postPolicy(s, trialRequest(s), http.StatusOK)
 	want(t, "document during the trial", string(s.store.Policy().Doc), strings.Replace(string(s.opts.Policy), "binds: 5", "binds: 6", 1))
-	want(t, "error of SetFaults", f.sim.SetFaults(aliyunsim.Faults{{Kind: aliyunsim.FaultBusiness, Code: "isv.MOBILE_NUMBER_ILLEGAL"}}), nil)
+	want(t, "SetFaults error", f.sim.SetFaults(aliyunsim.Faults{{Kind: aliyunsim.FaultBusiness, Code: "isv.MOBILE_NUMBER_ILLEGAL"}}), nil)
 	c := s.bind("test", smpp.Transceiver)
 	for range 7 {
 		c.receipt(c.mustSubmit(phone, "hello"))
@@ -70,7 +72,7 @@ func TestTrialIsUndoneByTheNextLeader(t *testing.T) {
 	}
 	awaitTrialResults(leader, 9, 9)
 
-	leader.cluster.Shutdown(t.Context()) // without a handover
+	leader.cluster.Shutdown(t.Context()) // The leader stops without handing over leadership.
 	c.submit("1", "hello")
 	awaitTrialEnd(s, string(s.opts.Policy), "with test undone: 10 of 10 results are failures")
 }
@@ -90,7 +92,7 @@ func TestTrialPasses(t *testing.T) {
 		c.mustSubmit(phone, "hello")
 	}
 	awaitTrialResults(s, 50, 0)
-	want(t, "usual results", runningTrial(s).Usual, adminapi.TrialResults{Results: 2, Failures: 1})
+	want(t, "results before the trial", runningTrial(s).Usual, adminapi.TrialResults{Results: 2, Failures: 1})
 
 	later := newTrialMonitor(s.node)
 	later.Now = func() time.Time { return s.cluster.Now().Add(10 * time.Minute) }
@@ -121,9 +123,9 @@ func TestTrialRequests(t *testing.T) {
 		_, body := postPolicy(s, bad, http.StatusBadRequest)
 		want(t, reason+" in "+body, strings.Contains(body, reason), true)
 	}
-	for range 2 { // a repeated request changes nothing
+	for range 2 { // The repeated request must change nothing.
 		done, _ := postPolicy(s, req, http.StatusOK)
-		want(t, "version", done.Version, uint64(2))
+		want(t, "policy version", done.Version, uint64(2))
 	}
 	trial := runningTrial(s)
 	want(t, "default duration", trial.Until.Sub(trial.Since), 10*time.Minute)
@@ -131,6 +133,6 @@ func TestTrialRequests(t *testing.T) {
 	postPolicy(s, req, http.StatusConflict)
 	req = adminapi.PolicyRequest{Document: string(s.store.Policy().Doc)}
 	_, body := postPolicy(s, req, http.StatusOK)
-	want(t, "a warning in "+body, strings.Contains(body, "ends the running trial"), true)
-	want(t, "trial after another change", runningTrial(s) != nil, false)
+	want(t, "this response contains the warning: "+body, strings.Contains(body, "ends the running trial"), true)
+	want(t, "the trial is still running after another policy change", runningTrial(s) != nil, false)
 }

@@ -26,16 +26,17 @@ func watching(path string) func(*options) {
 func mountConfigMap(t *testing.T, dir, doc string) {
 	t.Helper()
 	data, err := os.MkdirTemp(dir, "..version")
-	want(t, "error of MkdirTemp", err, nil)
+	want(t, "MkdirTemp error", err, nil)
 	base, accounts, _ := strings.Cut(doc, "accounts:")
 	for name, text := range map[string]string{"base.yaml": base, "accounts.yaml": "accounts:" + accounts} {
-		want(t, "error of WriteFile", os.WriteFile(filepath.Join(data, name), []byte(text), 0o600), nil)
+		want(t, "WriteFile error", os.WriteFile(filepath.Join(data, name), []byte(text), 0o600), nil)
 	}
-	want(t, "error of Symlink", os.Symlink(filepath.Base(data), filepath.Join(dir, "..data_tmp")), nil)
-	want(t, "error of Rename", os.Rename(filepath.Join(dir, "..data_tmp"), filepath.Join(dir, "..data")), nil)
+	want(t, "Symlink error", os.Symlink(filepath.Base(data), filepath.Join(dir, "..data_tmp")), nil)
+	want(t, "Rename error", os.Rename(filepath.Join(dir, "..data_tmp"), filepath.Join(dir, "..data")), nil)
 }
 
-// versionAfterPolls lets a node read its file n times, and returns the policy's version.
+// versionAfterPolls makes a node poll its policy file n times, and returns the current policy
+// version.
 func versionAfterPolls(s *system, n int) int {
 	for range n {
 		s.policyFile.Poll(s.t.Context())
@@ -63,21 +64,21 @@ func TestThreeWatchingNodesMakeOneVersion(t *testing.T) {
 		<-done
 	}
 	for _, s := range nodes {
-		want(t, "version after one change", versionAfterPolls(s, 2), 2)
+		want(t, "policy version after one change", versionAfterPolls(s, 2), 2)
 	}
 	before := string(a.store.Policy().Doc)
 	mountConfigMap(t, dir, withBurst("7"))
-	want(t, "version after one reading", versionAfterPolls(a, 1), 2)
-	want(t, "version after two readings", versionAfterPolls(a, 1), 3)
+	want(t, "policy version after one poll", versionAfterPolls(a, 1), 2)
+	want(t, "policy version after two polls", versionAfterPolls(a, 1), 3)
 	postPolicy(a, adminapi.PolicyRequest{Document: before}, http.StatusOK)
-	want(t, "version after a rollback", versionAfterPolls(a, 2), 4)
-	want(t, "version after a late node has read the change", versionAfterPolls(b, 2), 4)
+	want(t, "policy version after a rollback", versionAfterPolls(a, 2), 4)
+	want(t, "policy version after another node has noticed the same file change", versionAfterPolls(b, 2), 4)
 	mountConfigMap(t, dir, withBurst("many"))
-	want(t, "version with an invalid file", versionAfterPolls(b, 4), 4)
+	want(t, "policy version with an invalid file", versionAfterPolls(b, 4), 4)
 	want(t, "logged errors", strings.Count(b.logs.String(), "accounts.yaml:4: "), 1)
 	for i, burst := range []string{"8", "7"} {
 		mountConfigMap(t, dir, withBurst(burst))
-		want(t, "version with burst "+burst, versionAfterPolls(b, 2), 5+i)
+		want(t, "policy version with burst "+burst, versionAfterPolls(b, 2), 5+i)
 	}
 }
 
@@ -87,14 +88,14 @@ func TestWatchedChangeWaitsForMessages(t *testing.T) {
 	s := startSystem(t, watching(file))
 	id := s.bind("test", smpp.Transceiver).mustSubmit(phone, "private: later", func(m *smpp.SubmitSM) { m.ScheduleDeliveryTime = "000000003000000R" })
 	s.opts.Policy = []byte(strings.Replace(string(s.opts.Policy), "system_id: test", "system_id: shop", 1))
-	want(t, "error of WriteFile", os.WriteFile(file, s.opts.Policy, 0o600), nil)
-	want(t, "version while message "+id+" waits", versionAfterPolls(s, 3), 1)
-	want(t, "SIGHUP is refused", s.policyFile.Reload(t.Context(), s.opts.Node.Policy) != nil, true)
+	want(t, "WriteFile error", os.WriteFile(file, s.opts.Policy, 0o600), nil)
+	want(t, "policy version while message "+id+" waits", versionAfterPolls(s, 3), 1)
+	want(t, "the reload is refused", s.policyFile.Reload(t.Context(), s.opts.Node.Policy) != nil, true)
 	s.restart()
-	want(t, "version after a restart", versionAfterPolls(s, 3), 1)
-	want(t, "blocked", testutil.ToFloat64(s.policyFile.Blocked), 1.0)
+	want(t, "policy version after a restart", versionAfterPolls(s, 3), 1)
+	want(t, "metric for a blocked policy change", testutil.ToFloat64(s.policyFile.Blocked), 1.0)
 	code, body := request(t, http.MethodPost, "http://"+s.httpAddr.String()+"/v1/cancel", `{"account":"test"}`)
 	want(t, "status of cancel: "+body, code, http.StatusOK)
-	want(t, "version without waiting messages", versionAfterPolls(s, 1), 2)
-	want(t, "blocked", testutil.ToFloat64(s.policyFile.Blocked), 0.0)
+	want(t, "policy version without waiting messages", versionAfterPolls(s, 1), 2)
+	want(t, "metric for a blocked policy change", testutil.ToFloat64(s.policyFile.Blocked), 0.0)
 }

@@ -11,9 +11,11 @@ import (
 	"syscall"
 )
 
-// A node reserves its ports and loads its certificates before it opens the cluster port. If
-// either step fails, the node cannot become a member of the cluster. A reserved port refuses
-// connections until the node is ready, so that clients and load balancers try another node.
+// A node reserves its ports and loads its certificates before it opens the cluster port. This
+// order ensures that a node with an unusable port or certificate never joins the cluster.
+//
+// A reserved port refuses connections until the node is ready, so that clients and load
+// balancers try another node.
 
 func (n *node) reserveCallback(context.Context) error { return n.reserve(n.opts.Callback.Listen) }
 
@@ -27,9 +29,9 @@ func (n *node) reserveSMPP(context.Context) error {
 	return errors.Join(n.reserve(c.Listen), n.reserve(c.TLS.Listen))
 }
 
-// reserve prevents other programs from using addr until listen or releasePorts is called.
+// reserve prevents other programs from using addr until n.listen or n.releasePorts is called.
 func (n *node) reserve(addr string) error {
-	if addr == "" || n.reserved[addr] != nil { // several listeners may be configured with port 0
+	if addr == "" || n.reserved[addr] != nil { // An address with port 0 may be configured for several listeners.
 		return nil
 	}
 	if n.systemd.listeners.Inherited(addr) {
@@ -40,7 +42,7 @@ func (n *node) reserve(addr string) error {
 		return fmt.Errorf("listen tcp %s: %w", addr, err)
 	}
 	n.reserved[addr] = sync.OnceFunc(func() {
-		syscall.ForkLock.RLock() // otherwise a new child process could keep the port until it calls exec
+		syscall.ForkLock.RLock() // The lock prevents a new child process from inheriting the socket.
 		defer syscall.ForkLock.RUnlock()
 		_ = reuseAddr(fd, 1)
 		_ = syscall.Close(fd)
@@ -106,7 +108,7 @@ func socketAddr(a *net.TCPAddr) (family int, local syscall.Sockaddr) {
 	case a.IP.To4() != nil:
 		return syscall.AF_INET, &syscall.SockaddrInet4{Port: a.Port, Addr: [4]byte(a.IP.To4())}
 	}
-	zone, _ := strconv.Atoi(a.Zone) // a zone is an interface's number or name
+	zone, _ := strconv.Atoi(a.Zone) // An IPv6 zone is either the number or the name of an interface.
 	if link, err := net.InterfaceByName(a.Zone); err == nil {
 		zone = link.Index
 	}

@@ -31,7 +31,7 @@ func TestNodeThatCannotServeIsNeverJoined(t *testing.T) {
 		secure, _ := withTLS(t, t.TempDir())
 		s := prepareThree(t, secure, tt.change).nodes[1]
 		if r := soon(t, s.startLater(), "failed start: "+tt.name); !errors.Is(r.err, tt.want) {
-			t.Errorf("%s: %v, want %v", tt.name, r.err, tt.want)
+			t.Errorf("%s: start error = %v, want %v", tt.name, r.err, tt.want)
 		}
 	}
 }
@@ -44,7 +44,7 @@ func TestWaitingNodeHoldsItsPortAndRefusesConnections(t *testing.T) {
 	s.eventually("the node has opened its cluster port", func() bool { code, _ := s.ask(http.MethodGet, "/v1/cluster", ""); return code == http.StatusOK })
 	if l, err := net.Listen("tcp", s.opts.SMPP.Listen); err == nil {
 		l.Close()
-		t.Error("another listener got the port")
+		t.Error("another listener could open the reserved port")
 	}
 	if c, err := net.Dial("tcp", s.opts.SMPP.Listen); err == nil {
 		c.Close()

@@ -8,8 +8,8 @@ import (
 	"smppbridge/cmd/internal/problems"
 )
 
-// newProblemMonitor needs only the store and the cluster port, so a node that waits for a
-// majority can list its problems.
+// newProblemMonitor returns the monitor behind /v1/problems. It needs only the store and the
+// cluster port, so it also works while a starting node waits for a majority.
 func newProblemMonitor(n *node) *problems.Monitor {
 	return problems.New(problems.Options{
 		Cluster: n.cluster, Store: n.store, Metrics: n.registry,

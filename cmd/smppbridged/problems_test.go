@@ -27,7 +27,7 @@ func expectOnPage(c userClient, path string, texts ...string) {
 	body := c.expect(200, "GET "+path).body
 	for _, text := range texts {
 		if !strings.Contains(body, text) {
-			c.t.Errorf("%s lacks %q:\n%s", path, text, body)
+			c.t.Errorf("the page %s does not contain %q:\n%s", path, text, body)
 		}
 	}
 }
@@ -50,7 +50,9 @@ func TestProblemsOfOtherNodesAndWithoutMajority(t *testing.T) {
 	expectOnPage(viewer, "/routes", "no leader answers")
 }
 
-// sevenHoursLater gives a second monitor a later clock. It leaves the node's handlers unchanged.
+// sevenHoursLater wraps a cluster node and adds seven hours to its clock. Its Answer method
+// does nothing, so that a second problem monitor cannot replace the handlers of the node's own
+// monitor.
 type sevenHoursLater struct{ *cluster.Node }
 
 func (c sevenHoursLater) Now() time.Time { return c.Node.Now().Add(7 * time.Hour) }
@@ -62,7 +64,7 @@ func TestProblemsNameTheAccountWhoseReceiptsWait(t *testing.T) {
 	s := startSystem(t)
 	s.bind("test", smpp.Transmitter).mustSubmit(phone, "hello")
 	later := problems.New(problems.Options{Cluster: sevenHoursLater{s.cluster}, Store: s.store, Metrics: s.registry, Pauses: s.bridge.Brakes})
-	s.eventually("the old receipt is a problem", func() bool {
+	s.eventually("the old receipt is listed as a problem", func() bool {
 		list, err := later.List(t.Context())
 		return err == nil && listsProblem(list, "ReceiptsWait", "test")
 	})
@@ -74,7 +76,7 @@ func TestProblemsNameTheAccountWhoseReceiptsWait(t *testing.T) {
 func TestRoutesPagePausesAndResumes(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)
-	s.eventually("the leader dispatches", func() bool { _, ok := s.bridge.Routes(); return ok })
+	s.eventually("the leader is ready to send", func() bool { _, ok := s.bridge.Routes(); return ok })
 	root, guest := rootOf(s), userAt(t, s.httpAddr.String()).with("Content-Type", "application/x-www-form-urlencoded")
 	root.add("chief", "admin", false)
 	viewer, operator := guest.as(root.add("viewer", "view", true)), guest.as(root.add("operator", "operate", true))

@@ -29,7 +29,8 @@ func want(t *testing.T, what string, got, want any) {
 	}
 }
 
-// This is the main path: a submit becomes an SMS, and its receipt has the same message_id.
+// In the normal case, a submit becomes an SMS, and the receipt has the message_id from the
+// submit_sm_resp.
 func TestReceiptSpellsTheSameID(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)
@@ -37,7 +38,7 @@ func TestReceiptSpellsTheSameID(t *testing.T) {
 	for _, text := range []string{"private hello @{}", "Grüße, private €", "您的验证码在哪里？"} {
 		id := c.mustSubmit("+86 139-1234-5678", text)
 		r := c.receipt(id)
-		want(t, "stat", r.State, smpp.StateDelivered)
+		want(t, "receipt state", r.State, smpp.StateDelivered)
 		tlv, _ := r.pdu.TLVs.Get(smpp.TagReceiptedMessageID)
 		want(t, "receipted_message_id", strings.TrimRight(tlv, "\x00"), id)
 		state, _ := r.pdu.TLVs.Get(smpp.TagMessageState)
@@ -49,11 +50,11 @@ func TestReceiptSpellsTheSameID(t *testing.T) {
 		want(t, "destination_addr", r.pdu.DestinationAddr, "10690000")
 		want(t, "dest_addr_ton", r.pdu.DestAddrTON, byte(3))
 	}
-	want(t, "executed", s.executed(phone), 3)
+	want(t, "SMS sent", s.executed(phone), 3)
 }
 
-// The API executes a call, but the response is lost. A delivery report or a query resolves the
-// message, and it is not resent (promise 3).
+// The provider sends the SMS, but its response is lost. The node learns the result from a
+// delivery report or a query, and does not resend the message.
 func TestAnswerLostIsOneSMS(t *testing.T) {
 	t.Parallel()
 	for _, withheld := range []bool{false, true} {
@@ -66,22 +67,22 @@ func TestAnswerLostIsOneSMS(t *testing.T) {
 			s.fault(faults...)
 			c := s.bind("test", smpp.Transceiver)
 			id := c.mustSubmit(phone, "private: once")
-			want(t, "stat", c.receipt(id).State, smpp.StateDelivered)
-			want(t, "executed", s.executed(phone), 1)
+			want(t, "receipt state", c.receipt(id).State, smpp.StateDelivered)
+			want(t, "SMS sent", s.executed(phone), 1)
 		})
 	}
 }
 
-// The connection breaks before the API executes the call. The notice is resent after a query
-// finds no record (promise 3).
+// The connection breaks before the provider sends the SMS. The node queries the provider, finds
+// no record of the message, and sends it again.
 func TestNotExecutedIsSentAgain(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)
 	s.fault(aliyunsim.Fault{Kind: aliyunsim.FaultDrop, Count: 1})
 	c := s.bind("test", smpp.Transceiver)
 	id := c.mustSubmit(phone, "private: twice tried")
-	want(t, "stat", c.receipt(id).State, smpp.StateDelivered)
-	want(t, "executed", s.executed(phone), 1)
+	want(t, "receipt state", c.receipt(id).State, smpp.StateDelivered)
+	want(t, "SMS sent", s.executed(phone), 1)
 	w, err := s.bridge.Where(t.Context(), id)
 	if err != nil {
 		t.Fatal(err)
@@ -90,7 +91,7 @@ func TestNotExecutedIsSentAgain(t *testing.T) {
 }
 
 // A one-time code is not resent if its API call has an unknown outcome. Its receipt has the
-// state UNKNOWN (promise 3).
+// state UNKNOWN.
 func TestUncertainCodeIsReported(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)
@@ -98,25 +99,26 @@ func TestUncertainCodeIsReported(t *testing.T) {
 	c := s.bind("otp", smpp.Transceiver)
 	id := c.mustSubmit(phone, "您的验证码是471153，5分钟内有效，请勿泄露。")
 	r := c.receipt(id)
-	want(t, "stat", r.State, smpp.StateUnknown)
-	want(t, "err", r.Err, "099")
+	want(t, "receipt state", r.State, smpp.StateUnknown)
+	want(t, "err field of the receipt", r.Err, "099")
 	w, err := s.bridge.Where(t.Context(), id)
 	if err != nil {
 		t.Fatal(err)
 	}
 	want(t, "attempts", w.Tries, 1)
-	want(t, "executed", s.executed(phone), 0)
+	want(t, "SMS sent", s.executed(phone), 0)
 }
 
-// A call that was certainly not executed is retried, even for a one-time code.
+// If the node is sure that a failed call sent no SMS, it retries the call, even for a one-time
+// code.
 func TestSureFailuresAreRetried(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)
 	s.fault(aliyunsim.Fault{Kind: aliyunsim.FaultThrottle, Count: 2})
 	c := s.bind("otp", smpp.Transceiver)
 	id := c.mustSubmit(phone, "您的验证码是471153，5分钟内有效，请勿泄露。")
-	want(t, "stat", c.receipt(id).State, smpp.StateDelivered)
-	want(t, "executed", s.executed(phone), 1)
+	want(t, "receipt state", c.receipt(id).State, smpp.StateDelivered)
+	want(t, "SMS sent", s.executed(phone), 1)
 }
 
 // If the API permanently rejects a message, the ESME gets a REJECTD receipt.
@@ -126,12 +128,12 @@ func TestRefusalIsReported(t *testing.T) {
 	s.fault(aliyunsim.Fault{Kind: aliyunsim.FaultBusiness, Code: "isv.BLACK_KEY_CONTROL_LIMIT"})
 	c := s.bind("test", smpp.Transceiver)
 	r := c.receipt(c.mustSubmit(phone, "private"))
-	want(t, "stat", r.State, smpp.StateRejected)
-	want(t, "err", r.Err, "043")
+	want(t, "receipt state", r.State, smpp.StateRejected)
+	want(t, "err field of the receipt", r.Err, "043")
 }
 
-// A receipt is kept while no receiver is bound, also across a restart. Any receiver of the
-// account can get it (promise 4).
+// The node keeps a receipt until a receiver binds, even across a restart. Any receiver of the
+// account can get the receipt.
 func TestReceiptWaitsForTheESME(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)
@@ -141,11 +143,11 @@ func TestReceiptWaitsForTheESME(t *testing.T) {
 	s.eventually("the receipt is queued", func() bool { return s.store.Figures().Outbox == 1 })
 	s.restart()
 	r := s.bind("test", smpp.Receiver)
-	want(t, "stat", r.receipt(id).State, smpp.StateDelivered)
+	want(t, "receipt state", r.receipt(id).State, smpp.StateDelivered)
 	s.eventually("the outbox is empty", func() bool { return s.store.Figures().Outbox == 0 })
 }
 
-// A receipt counts as delivered only when the ESME has acknowledged it (promise 4).
+// A receipt counts as delivered only after the ESME has acknowledged it.
 func TestUnansweredReceiptIsDeliveredAgain(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)
@@ -156,9 +158,9 @@ func TestUnansweredReceiptIsDeliveredAgain(t *testing.T) {
 			break
 		}
 	}
-	c.Close() // without a deliver_sm_resp
+	c.Close() // Disconnect without sending a deliver_sm_resp.
 	again := s.bind("test", smpp.Receiver)
-	want(t, "stat", again.receipt(id).State, smpp.StateDelivered)
+	want(t, "receipt state", again.receipt(id).State, smpp.StateDelivered)
 }
 
 // A receipt is retried after a temporary error from the ESME, but not after a permanent one.
@@ -176,7 +178,7 @@ func TestRefusedReceipt(t *testing.T) {
 		}
 	}
 	refuse(smpp.StatusMsgQFul)
-	want(t, "stat", c.receipt(id).State, smpp.StateDelivered) // second delivery
+	want(t, "receipt state", c.receipt(id).State, smpp.StateDelivered) // The node has sent the receipt again.
 	second := c.mustSubmit(phone, "private")
 	refuse(smpp.StatusInvMsgLen)
 	s.eventually("the outbox is empty", func() bool { return s.store.Figures().Outbox == 0 })
@@ -190,8 +192,8 @@ func TestRefusedReceipt(t *testing.T) {
 }
 
 // A receipt always follows its submit_sm_resp, even if the delivery report arrives before the
-// API's response (promise 4). Early reports without an OutId are kept until they can be
-// matched.
+// API's response. An early report may lack the OutId that identifies its message. The node then
+// keeps the report until the API's response arrives.
 func TestReceiptAfterResponse(t *testing.T) {
 	t.Parallel()
 	for _, kinds := range [][]aliyunsim.FaultKind{
@@ -236,8 +238,8 @@ func TestExpiredIsNotSent(t *testing.T) {
 	id := c.mustSubmit(phone, "private", func(m *smpp.SubmitSM) { m.ValidityPeriod = "000000000001000R" })
 	wait(t, t.Context(), 1200*time.Millisecond)
 	s.bridge.Resume()
-	want(t, "stat", c.receipt(id).State, smpp.StateExpired)
-	want(t, "executed", s.executed(phone), 0)
+	want(t, "receipt state", c.receipt(id).State, smpp.StateExpired)
+	want(t, "SMS sent", s.executed(phone), 0)
 }
 
 func TestNothingAcceptedIsLostByARestart(t *testing.T) {
@@ -252,29 +254,29 @@ func TestNothingAcceptedIsLostByARestart(t *testing.T) {
 	s.restart()
 	c = s.bind("test", smpp.Receiver)
 	for _, id := range ids {
-		want(t, "stat", c.receipt(id).State, smpp.StateDelivered)
+		want(t, "receipt state", c.receipt(id).State, smpp.StateDelivered)
 	}
-	want(t, "executed", s.executed(phone), 20)
+	want(t, "SMS sent", s.executed(phone), 20)
 }
 
-// A password or phone number that a client sends as its system_id is not logged (promise 7).
-// endWithTest checks the log.
+// A client may send a password or phone number as its system_id by mistake. The node must not
+// log that value. endWithTest checks the log.
 func TestSwappedCredentialsAreNotLogged(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)
 	for _, id := range []string{password, phone} {
 		c := smpptest.Dial(t, s.smppAddr.String())
-		want(t, "bind", c.Bind(smpp.Transceiver, id, "test"), smpp.StatusInvSysID)
+		want(t, "bind status", c.Bind(smpp.Transceiver, id, "test"), smpp.StatusInvSysID)
 		c.Close()
 	}
 	c := smpptest.Dial(t, s.smppAddr.String())
-	want(t, "bind", c.Bind(smpp.Transceiver, "test", "wrong"), smpp.StatusInvPaswd)
+	want(t, "bind status", c.Bind(smpp.Transceiver, "test", "wrong"), smpp.StatusInvPaswd)
 	s.eventually("the refusal is logged with its account", func() bool {
 		return strings.Contains(s.logs.String(), "account's bind refused")
 	})
 }
 
-// A final message has no text in the store (promise 7).
+// The store erases a message's text when the message reaches a final state.
 func TestTextIsErased(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)
@@ -345,12 +347,13 @@ func TestDrain(t *testing.T) {
 		t.Errorf("look up the last accepted message: %v", err)
 	}
 	if _, err := s.bridge.Where(t.Context(), "00000fffff"); !errors.Is(err, store.ErrNotFound) {
-		t.Errorf("an unknown message: %v, want ErrNotFound", err)
+		t.Errorf("lookup of an unknown message: error = %v, want ErrNotFound", err)
 	}
 }
 
-// A node with a new data directory uses different OutIds, so that old delivery reports cannot
-// match its calls. A restart with the same directory does not change how OutIds are generated.
+// An OutId identifies a message to the provider. A node with a new data directory uses
+// different OutIds, so that old delivery reports cannot match its messages. After a restart
+// with the same directory, the OutIds stay the same.
 func TestNewDataHasItsOwnOutIDs(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)

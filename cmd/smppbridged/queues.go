@@ -9,9 +9,11 @@ import (
 	"smppbridge/configs"
 )
 
-// setQueues passes the policy's message queues to the queue reader, which then restarts. It
-// does nothing if the queues are unchanged. A restart delays messages that were received but
-// not yet deleted, because the queue hides them for a while.
+// setQueues tells the queue reader which Alibaba Cloud message queues to read.
+//
+// This restarts the reader, so it is skipped if the queues are unchanged. A restart delays
+// messages that the reader has received but not yet deleted, because the queue hides such
+// messages for a while.
 func (n *node) setQueues(p *configs.Policy) error {
 	if n.queuesRead != nil && slices.Equal(p.Queues, n.queuesRead) {
 		return nil

@@ -10,7 +10,7 @@ import (
 	"smppbridge/smpp"
 )
 
-// The message queues of the simulator's account.
+// These are the names of the simulator's message queues.
 const (
 	reportQueue = "Alicom-Queue-1-SmsReport"
 	upQueue     = "Alicom-Queue-1-SmsUp"
@@ -23,7 +23,7 @@ func newQueueSimulator(t *testing.T, faults ...aliyunsim.Fault) (*aliyunsim.Serv
 	cfg := aliyunsim.DevConfig()
 	cfg.Reports = aliyunsim.ReportConfig{Delay: 20 * time.Millisecond, Window: 5 * time.Millisecond}
 	cfg.Accounts[0].ReportQueue, cfg.Accounts[0].UpQueue = reportQueue, upQueue
-	cfg.Queues.Visibility = 3 * time.Second // leaves the node enough time to commit and delete a message
+	cfg.Queues.Visibility = 3 * time.Second // This gives the node enough time to commit and delete a message.
 	cfg.Faults = faults
 	sim, err := aliyunsim.New(cfg)
 	if err != nil {
@@ -67,7 +67,7 @@ func (c *client) readAll() {
 }
 
 // Delivery reports in the queue become receipts, even if they arrived while the node was down.
-// The queue ends up empty.
+// The node deletes all reports from the queue.
 func TestReceiptsFromTheQueue(t *testing.T) {
 	t.Parallel()
 	sim, addr := newQueueSimulator(t,
@@ -81,20 +81,20 @@ func TestReceiptsFromTheQueue(t *testing.T) {
 	c := s.bind("test", smpp.Transceiver)
 	for i := range 30 {
 		id := c.mustSubmit(fmt.Sprintf("139%08d", i), "private")
-		want(t, "stat", c.receipt(id).State, smpp.StateDelivered)
+		want(t, "receipt state", c.receipt(id).State, smpp.StateDelivered)
 	}
 	if err := sim.Enqueue(reportQueue, []byte("not a report")); err != nil {
 		t.Fatal(err)
 	}
 	late := c.mustSubmit(phone, "private: late")
 	s.restart()
-	want(t, "stat", s.bind("test", smpp.Receiver).receipt(late).State, smpp.StateDelivered)
+	want(t, "receipt state", s.bind("test", smpp.Receiver).receipt(late).State, smpp.StateDelivered)
 	s.eventually("an empty queue", func() bool { return sim.Queues()[reportQueue].Left == 0 })
 }
 
-// An incoming message in the queue reaches only the ESME that owns its dest_code. It arrives
-// once, despite duplicates and restarts. Invalid messages and messages without an owner do not
-// block the queue.
+// An incoming message in the queue reaches only the account that owns its dest_code. It arrives
+// exactly once, despite duplicates and restarts. Messages that are invalid or belong to no
+// account do not block the queue.
 func TestIncomingFromTheQueue(t *testing.T) {
 	t.Parallel()
 	sim, addr := newQueueSimulator(t, aliyunsim.Fault{Kind: aliyunsim.FaultReset, Action: "BatchDeleteMessage", Probability: 0.3})

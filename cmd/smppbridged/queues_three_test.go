@@ -8,7 +8,8 @@ import (
 	"smppbridge/smpp"
 )
 
-// The moving type is a three-node cluster with one ESME. The cluster reads both message queues.
+// A queueCluster is a three-node cluster with one ESME. It reads delivery reports and incoming
+// messages from the simulator's queues.
 type moving struct {
 	*fleet3
 	home *system // the node that the ESME is bound to
@@ -17,9 +18,9 @@ type moving struct {
 	ups  int      // number of incoming messages so far
 }
 
-// Only the leader reads the queues. After a handover or a stop, the next leader continues
-// without losing a message. If a message was committed but not yet deleted from the queue, it
-// still reaches the ESME only once.
+// Only the leader reads the queues. After a leader change, the new leader continues without
+// losing a message. The old leader may have committed a message without deleting it from the
+// queue. Such a message still reaches the ESME only once.
 func TestQueuesMoveWithTheLeader(t *testing.T) {
 	t.Parallel()
 	sim, addr := newQueueSimulator(t)
@@ -41,7 +42,7 @@ func TestQueuesMoveWithTheLeader(t *testing.T) {
 		texts[string(sm.ShortMessage)] = true
 	}
 	want(t, "distinct texts", len(texts), m.ups)
-	want(t, "sent", len(sim.Ledger()), len(m.ids))
+	want(t, "SMS sent", len(sim.Ledger()), len(m.ids))
 }
 
 // bring submits n messages and queues n incoming messages.
@@ -61,16 +62,16 @@ func (m *moving) bring(n int) {
 func (m *moving) arrived() {
 	m.t.Helper()
 	for _, id := range m.ids {
-		want(m.t, "stat", m.esme.receipt(id).State, smpp.StateDelivered)
+		want(m.t, "receipt state", m.esme.receipt(id).State, smpp.StateDelivered)
 	}
 	for len(m.esme.incoming) < m.ups {
 		m.esme.take()
 	}
 }
 
-// onlyLeaderReceives queues messages one by one, so that every polling node has a chance to get
-// one. It repeats this until only the leader gets them, because a former leader may still be
-// polling.
+// onlyLeaderReceives checks that no follower reads the queues. It adds messages one by one, so
+// that a polling follower would get some of them. A former leader may keep polling for a
+// moment, so the check is retried.
 func (m *moving) onlyLeaderReceives() {
 	m.t.Helper()
 	m.nodes[0].eventually("only the leader receives", func() bool {
@@ -103,8 +104,8 @@ func (m *moving) receivedBeside(leader *system) (n float64) {
 	return n
 }
 
-// testHandOver makes deletions fail, so that the next leader receives committed messages again
-// and deletes them.
+// testHandOver changes the leader while deletions from the queue fail. The new leader therefore
+// receives messages that are already committed, and must only delete them.
 func (m *moving) testHandOver(t *testing.T) {
 	if err := m.sim.SetFaults(aliyunsim.Faults{{Kind: aliyunsim.FaultDrop, Action: "BatchDeleteMessage"}}); err != nil {
 		t.Fatal(err)

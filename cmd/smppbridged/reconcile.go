@@ -27,7 +27,8 @@ var errDay = errors.New("not a date; write the year first, such as 2026-11-20 or
 // beijing returns the time zone of the daily counts.
 func beijing() *time.Location { return time.FixedZone("UTC+8", 8*60*60) }
 
-// handleReconcile adds the paths for daily counts.
+// handleReconcile adds the routes that show the daily SMS counts and compare them with Alibaba
+// Cloud's statistics.
 func (n *node) handleReconcile(mux *http.ServeMux) {
 	mux.HandleFunc("GET /v1/days", n.started(n.days))
 	mux.HandleFunc("POST /v1/reconcile", n.started(n.reconcile))

@@ -24,7 +24,7 @@ func TestReconcileAnswers(t *testing.T) {
 	c.receipt(c.mustSubmit("13900000009", "您的验证码是123456，5分钟内有效，请勿泄露。"))
 	day := s.cluster.Now().In(beijing()).Format(dayFormat)
 	if entries := s.sim.Ledger(); entries[0].Time.In(beijing()).Format(dayFormat) != day {
-		t.Skip("midnight")
+		t.Skip("the date changed during the test")
 	}
 
 	doc := decoded[adminapi.Days](s, "/v1/days?from="+day+"&to="+day)
@@ -41,7 +41,7 @@ func TestReconcileAnswers(t *testing.T) {
 	code, body := s.admin(http.MethodPost, "/v1/reconcile?day="+day)
 	var answer adminapi.Reconciled
 	if err := json.Unmarshal([]byte(body), &answer); err != nil || code != http.StatusOK || len(answer.Accounts) != 1 {
-		t.Fatalf("status %d, %v: %s", code, err, body)
+		t.Fatalf("status = %d, error = %v, body = %s; want 200 and one account", code, err, body)
 	}
 	a := answer.Accounts[0]
 	want(t, "account", a.Account, "default")
@@ -56,7 +56,7 @@ func TestReconcileAnswers(t *testing.T) {
 	for _, bad := range []string{"POST /v1/reconcile?day=yesterday", "GET /v1/days?from=21-11-2026", "GET /v1/days?from=20200101"} {
 		method, path, _ := strings.Cut(bad, " ")
 		if code, _ := s.admin(method, path); code != http.StatusBadRequest {
-			t.Errorf("%s answered %d, want %d", bad, code, http.StatusBadRequest)
+			t.Errorf("%s: status = %d, want %d", bad, code, http.StatusBadRequest)
 		}
 	}
 }
@@ -68,7 +68,7 @@ func TestReconcileDaily(t *testing.T) {
 	s := startSystem(t, func(o *options) {
 		o.Policy = append(o.Policy, "\nreconcile: \"00:00\"\n"...)
 	})
-	s.eventually("yesterday is compared", func() bool {
+	s.eventually("the metrics show the comparison for yesterday", func() bool {
 		_, text := s.admin(http.MethodGet, "/metrics")
 		return strings.Contains(text, `smppbridge_bridge_reconcile_difference_messages{account="default",kind="all"} 0`) && strings.Contains(text, `smppbridge_bridge_reconcile_day_seconds{account="default"}`)
 	})

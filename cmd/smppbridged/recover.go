@@ -20,7 +20,7 @@ import (
 	"smppbridge/store/journal"
 )
 
-// Names in the data directory.
+// These are names of files and folders in the data directory.
 const (
 	stateName      = "state.db"
 	raftName       = "raft"
@@ -68,8 +68,8 @@ Exit codes:
 	}
 	cmd.Flags().StringVar(&file, "config", "/etc/smppbridge/smppbridged.yaml", "the node's configuration file")
 	cmd.Flags().StringVar(&r.backup, "backup", "", "recover from this backup file instead of the node's data")
-	cmd.Flags().BoolVar(&r.replace, "replace", false, "with --backup: move existing data aside")
-	cmd.Flags().BoolVar(&r.restored, "restored", false, "the data are an old copy, such as a restored volume; also works for a single node")
+	cmd.Flags().BoolVar(&r.replace, "replace", false, "with --backup, move the existing data to a subfolder of the data directory")
+	cmd.Flags().BoolVar(&r.restored, "restored", false, "declare that the data directory is an old copy, such as a restored volume; this also works for a single-node cluster")
 	cmd.Flags().BoolVar(&r.yes, "yes", false, "carry out the recovery instead of only printing the plan")
 	return cmd
 }
@@ -77,7 +77,8 @@ Exit codes:
 // errBadData is wrapped by errors about an unusable backup or data directory.
 var errBadData = errors.New("the data cannot be used")
 
-// recoverError turns ErrNothingToRecover into a usage error, which determines the exit code.
+// recoverError wraps ErrNothingToRecover in a usageError, so that the command exits with
+// exitUsage.
 func recoverError(err error) error {
 	if errors.Is(err, cluster.ErrNothingToRecover) {
 		return usageError{err}
@@ -95,7 +96,7 @@ type recoverer struct {
 	out      io.Writer
 	log      *slog.Logger
 
-	defaultID bool // the configuration has no node_id
+	defaultID bool // true if the configuration has no node_id
 }
 
 func (r *recoverer) path(names ...string) string {
@@ -128,14 +129,15 @@ func (r *recoverer) recoverData() error {
 	return errors.Join(err, st.Close())
 }
 
-// begin prints the plan. With --yes, it also starts the new epoch.
+// begin prints the recovery plan. With --yes, it also creates the new single-node cluster,
+// which gets the next epoch number.
 func (r *recoverer) begin(st *store.Store, dir string) error {
 	cfg := cluster.Config{
 		NodeID:   r.cfg.NodeID,
 		Dir:      dir,
 		Addr:     cmp.Or(r.cfg.Cluster.Advertise, r.cfg.Cluster.Listen),
 		Restored: r.restored,
-		Insecure: true, // recovery makes no network connections
+		Insecure: true, // Recovery makes no network connections.
 		Log:      r.log,
 
 		PreferStoredID: r.defaultID,
@@ -149,12 +151,12 @@ func (r *recoverer) begin(st *store.Store, dir string) error {
 	if !r.yes {
 		return usageError{errors.New("nothing was changed; add --yes to recover")}
 	}
-	j, err := attachJournal(r.cfg, st, journal.Config{Log: r.log}) // the node imports the steps when it starts
+	j, err := attachJournal(r.cfg, st, journal.Config{Log: r.log}) // The node imports the new journal entries at its next start.
 	if err != nil {
 		return err
 	}
 	if j != nil {
-		defer j.Close() // the error does not matter, because all steps are already on disk
+		defer j.Close() // A close error does not matter, because all journal entries are already on disk.
 	}
 	done, err := cluster.Recover(cfg, st)
 	if err != nil {
@@ -208,8 +210,8 @@ func (r *recoverer) recoverBackup() error {
 	return os.RemoveAll(folder)
 }
 
-// checkRoom returns an error if a node is using the data directory, or if data exist and
-// --replace is not set.
+// checkDataDir returns an error if a node is using the data directory. It also returns an error
+// if the directory contains data and --replace is not set.
 func (r *recoverer) checkRoom() error {
 	if err := os.MkdirAll(r.cfg.DataDir, 0o700); err != nil {
 		return err
@@ -220,7 +222,7 @@ func (r *recoverer) checkRoom() error {
 		}
 	}
 	if cutShort(r.cfg.DataDir) != nil {
-		return os.RemoveAll(r.path(raftName)) // left by the interrupted recovery
+		return os.RemoveAll(r.path(raftName)) // The interrupted recovery may have left a Raft log.
 	}
 	if data := exists(r.path(stateName)) || exists(r.path(raftName)); data && !r.replace {
 		return usageError{fmt.Errorf("%s has data: omit --backup to recover from them, or add --replace to move them aside", r.cfg.DataDir)}
@@ -252,8 +254,9 @@ func checkUnused(name string) error {
 	return nil
 }
 
-// moveAside moves the existing data to a new folder. It moves the log first. A crash between
-// the two moves then leaves a state file without a log, and the node refuses to start.
+// moveAside moves the existing data to a new folder. It moves the Raft log before the state
+// file. A crash in between is safe, because the node refuses to start with a state file but no
+// log.
 func (r *recoverer) moveAside() error {
 	if !exists(r.path(stateName)) && !exists(r.path(raftName)) {
 		return nil
@@ -271,8 +274,8 @@ func (r *recoverer) moveAside() error {
 	return store.SyncDir(r.cfg.DataDir)
 }
 
-// prepare copies the backup to the given folder and verifies the copy. It then creates the
-// state file and log of the new epoch there.
+// prepare copies the backup to the given folder and verifies the copy. It then creates the new
+// cluster's state file and Raft log in that folder.
 func (r *recoverer) prepare(folder string) error {
 	part := filepath.Join(folder, "backup")
 	if err := copyFile(part, r.backup); err != nil {

@@ -31,7 +31,7 @@ func (s *system) recover(args ...string) (out string, err error) {
 	return b.String(), err
 }
 
-// mustRecover runs recover with --yes and expects success.
+// mustRecover runs the recover command with --yes and expects success.
 func (s *system) mustRecover(args ...string) string {
 	s.t.Helper()
 	out, err := s.recover(append(args, "--yes")...)
@@ -41,19 +41,20 @@ func (s *system) mustRecover(args ...string) string {
 	return out
 }
 
-// refuses checks that recover fails with the given exit code and error text.
+// wantRecoverError checks that the recover command fails with the given exit code and error
+// text.
 func (s *system) refuses(code int, says string, args ...string) {
 	s.t.Helper()
 	out, err := s.recover(args...)
 	if err == nil || exitCode(err) != code || !strings.Contains(err.Error(), says) {
-		s.t.Errorf("recover %q: %v, want exit code %d and %q\n%s", args, err, code, says, out)
+		s.t.Errorf("recover %q: error = %v, want exit code %d and the text %q; output:\n%s", args, err, code, says, out)
 	}
 }
 
-// While one node is down, the other two send some messages and are then lost. The surviving
-// node does not know which messages were sent. After its recovery, it queries the API and sends
-// only the unsent messages. All receipts arrive, and the other nodes rejoin with empty data
-// directories.
+// While one node is down, the other two send some messages and then fail permanently. The
+// surviving node does not know which messages were sent. After its recovery, it queries the
+// provider and sends only the unsent messages. All receipts arrive, and the other nodes rejoin
+// with empty data directories.
 func TestLostMajorityIsNotSentTwice(t *testing.T) {
 	t.Parallel()
 	f := startThree(t, singly)
@@ -69,12 +70,12 @@ func TestLostMajorityIsNotSentTwice(t *testing.T) {
 	left.hangUp()
 	left.stop()
 
-	// The two running nodes send half of the messages and are then lost.
+	// The two running nodes send half of the messages and then fail permanently.
 	if err := f.sim.SetFaults(aliyunsim.Faults{{Kind: aliyunsim.FaultThrottle, Suffix: "1"}}); err != nil {
 		t.Fatal(err)
 	}
 	f.sim.SetReportURL("http://" + freeAddr(t) + "/nowhere")
-	leader.ask(http.MethodPost, "/v1/resume", "") // ignore the error about the stopped node
+	leader.ask(http.MethodPost, "/v1/resume", "") // The response reports the stopped node as an error, which is expected.
 	leader.eventually("half of the messages are sent", func() bool { return len(f.sim.Ledger()) == len(sent) })
 	for _, s := range f.nodes {
 		if s != left {
@@ -94,7 +95,7 @@ func TestLostMajorityIsNotSentTwice(t *testing.T) {
 	left.start()
 	r := left.bind("test", smpp.Receiver)
 	for _, id := range append(sent, unsent...) {
-		want(t, "stat", r.receipt(id).State, smpp.StateDelivered)
+		want(t, "receipt state", r.receipt(id).State, smpp.StateDelivered)
 	}
 	for i := range 10 {
 		want(t, "SMS for a message sent before the recovery", left.executed(fmt.Sprintf("139000000%d0", i)), 1)
@@ -117,21 +118,21 @@ func TestLostMajorityIsNotSentTwice(t *testing.T) {
 	want(t, "members", len(left.clusterDoc().Members), 3)
 	e := f.nodes[0].bind("test", smpp.Transceiver)
 	r.Close()
-	want(t, "stat", e.receipt(e.mustSubmit(phone, "private")).State, smpp.StateDelivered)
+	want(t, "receipt state", e.receipt(e.mustSubmit(phone, "private")).State, smpp.StateDelivered)
 }
 
 // backUp writes the node's snapshot to a file.
 func (s *system) backUp() string {
 	s.t.Helper()
 	code, body := s.ask(http.MethodGet, "/v1/cluster/snapshot", "")
-	want(s.t, "snapshot", code, http.StatusOK)
+	want(s.t, "status of the snapshot request", code, http.StatusOK)
 	file := filepath.Join(s.t.TempDir(), "backup")
 	write(s.t, file, body)
 	return file
 }
 
-// A restored node has all messages from before the backup and sends none twice. The replaced
-// data are kept.
+// A node that is restored from a backup has all messages that were accepted before the backup.
+// It sends no message twice. The recover command keeps the replaced files.
 func TestBackupAndBack(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t, func(o *options) { o.HTTP.Listen = freeAddr(t) })
@@ -144,7 +145,7 @@ func TestBackupAndBack(t *testing.T) {
 	backup := s.backUp()
 	resume, _ := s.ask(http.MethodPost, "/v1/resume", "")
 	want(t, "resume", resume, http.StatusOK)
-	c.receipt(open) // the backup does not know that this message was sent
+	c.receipt(open) // In the backup, this message is still unsent.
 	after := c.mustSubmit("13900000003", "private after")
 	c.receipt(after)
 	s.refuses(exitUsage, "in use", "--backup", backup, "--replace", "--yes")
@@ -163,23 +164,23 @@ func TestBackupAndBack(t *testing.T) {
 	s.refuses(exitData, damaged, "--backup", damaged, "--replace", "--yes")
 	s.mustRecover("--backup", backup, "--replace")
 	names, err := filepath.Glob(filepath.Join(s.opts.DataDir, "*"))
-	if err != nil || len(names) != 6 || !strings.Contains(names[3], replacedName) { // the other five are journal, log, raft, spool and state.db
+	if err != nil || len(names) != 6 || !strings.Contains(names[3], replacedName) { // The other five entries are journal, log, raft, spool and state.db.
 		t.Errorf("data directory = %q, %v; want six entries, including the replaced data", names, err)
 	}
 	s.start()
-	want(t, "state of the message before the backup", s.state(before), store.StateFinal)
+	want(t, "state of the message that was accepted before the backup", s.state(before), store.StateFinal)
 	n, err := store.ParseNumber(after)
 	if err != nil {
 		t.Fatal(err)
 	}
 	if _, _, err := s.store.Lookup(n); !errors.Is(err, store.ErrNotFound) {
-		t.Errorf("the message after the backup: %v, want ErrNotFound", err)
+		t.Errorf("lookup of the message that was accepted after the backup: error = %v, want ErrNotFound", err)
 	}
 	c = s.bind("test", smpp.Transceiver)
-	want(t, "stat", c.receipt(open).State, smpp.StateDelivered)
-	want(t, "stat", c.receipt(c.mustSubmit("13900000004", "private anew")).State, smpp.StateDelivered)
+	want(t, "receipt state", c.receipt(open).State, smpp.StateDelivered)
+	want(t, "receipt state", c.receipt(c.mustSubmit("13900000004", "private anew")).State, smpp.StateDelivered)
 	for i := 1; i <= 4; i++ {
-		want(t, fmt.Sprint("executions ", i), s.executed(fmt.Sprintf("1390000000%d", i)), 1)
+		want(t, fmt.Sprint("SMS sent for message ", i), s.executed(fmt.Sprintf("1390000000%d", i)), 1)
 	}
 }
 
@@ -194,8 +195,8 @@ func TestBackupCutShort(t *testing.T) {
 	backup := from.backUp()
 	cluster := from.store.ClusterID()
 	for name, leave := range map[string]func(done, dir string) error{
-		"before the log's rename": func(done, dir string) error { return os.Rename(done, filepath.Join(dir, recoveringName)) },
-		"before the file's rename": func(done, dir string) error {
+		"crash before the Raft log is moved": func(done, dir string) error { return os.Rename(done, filepath.Join(dir, recoveringName)) },
+		"crash before the state file is moved": func(done, dir string) error {
 			return errors.Join(os.Mkdir(filepath.Join(dir, recoveringName), 0o700),
 				os.Rename(filepath.Join(done, raftName), filepath.Join(dir, raftName)),
 				os.Rename(filepath.Join(done, stateName), filepath.Join(dir, recoveringName, stateName)))

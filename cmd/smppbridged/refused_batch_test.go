@@ -10,9 +10,10 @@ import (
 	"smppbridge/smpp"
 )
 
-// TestOneRefusedNumberInEveryHundred sends a backlog of 1,000 notices, of which the simulator
-// rejects 10. The test sets resend_after to an hour, so it times out if any message waits for
-// that delay. With -v, it prints the elapsed time.
+// TestOneRefusedNumberInEveryHundred sends a backlog of 1,000 messages in batches. The
+// simulator rejects 10 phone numbers, which must not delay the other messages in their batches.
+// The test sets resend_after to an hour, so it times out if any message waits that long. With
+// -v, it prints the elapsed time.
 func TestOneRefusedNumberInEveryHundred(t *testing.T) {
 	t.Parallel()
 	for _, c := range []struct{ sendsRest, pushes bool }{{false, true}, {false, false}, {true, true}, {true, false}} {
@@ -32,9 +33,9 @@ func TestOneRefusedNumberInEveryHundred(t *testing.T) {
 			s.bridge.Resume()
 			for i, id := range ids {
 				if i%100 == 57 {
-					want(t, "err", client.receipt(id).Err, "043")
+					want(t, "err field of the receipt", client.receipt(id).Err, "043")
 				} else if c.pushes {
-					want(t, "stat", client.receipt(id).State, smpp.StateDelivered)
+					want(t, "receipt state", client.receipt(id).State, smpp.StateDelivered)
 				}
 			}
 			s.eventually("990 messages are sent", func() bool { return len(s.sim.Ledger()) >= 990 })
@@ -44,12 +45,13 @@ func TestOneRefusedNumberInEveryHundred(t *testing.T) {
 				phones[e.Phone] = true
 			}
 			want(t, "phones", len(phones), 990)
-			want(t, "executed", len(s.sim.Ledger()), 990)
+			want(t, "SMS sent", len(s.sim.Ledger()), 990)
 		})
 	}
 }
 
-// startWithBlacklist starts a node whose API refuses numbers that end in 57.
+// startWithBlacklist starts a node and a simulator that rejects phone numbers ending in 57. If
+// sendsRest is true, the simulator still sends the other messages of such a batch.
 func startWithBlacklist(t *testing.T, sendsRest bool) *system {
 	t.Helper()
 	cfg := aliyunsim.DevConfig()

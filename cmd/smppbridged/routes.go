@@ -10,8 +10,8 @@ import (
 	"smppbridge/cmd/internal/adminapi"
 )
 
-// subjectRoutes is the subject of a cluster request for the state of the routes. Only the
-// leader can answer it. The request is empty. The response is adminapi.Routes as JSON.
+// subjectRoutes identifies the cluster request for the state of the SMS routes. Only the leader
+// can answer it. The request is empty. The response is adminapi.Routes as JSON.
 const subjectRoutes = "routes"
 
 // routesWithin is the timeout for the leader's response.
@@ -31,7 +31,7 @@ func (n *node) answerRoutes(context.Context, string, []byte) ([]byte, error) {
 	return json.Marshal(adminapi.Routes{Leader: n.opts.NodeID, Routes: routes})
 }
 
-// routes answers /v1/routes on any node.
+// routes serves /v1/routes. It gets the state of the SMS routes from the leader.
 func (n *node) routes(w http.ResponseWriter, r *http.Request) {
 	ctx, cancel := context.WithTimeout(r.Context(), routesWithin)
 	defer cancel()
@@ -41,7 +41,7 @@ func (n *node) routes(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	answer, err := n.cluster.Ask(ctx, leader, subjectRoutes, nil)
-	if err != nil { // the leader may be changing
+	if err != nil { // The leader may be changing.
 		writeError(w, http.StatusServiceUnavailable, err)
 		return
 	}

@@ -56,7 +56,7 @@ func run(ctx context.Context, file string, stderr io.Writer) error {
 	if err != nil {
 		return unlessStopped(ctx, err)
 	}
-	go reloadOn(ctx, hangups, n, file, level) // exits when ctx is cancelled
+	go reloadOn(ctx, hangups, n, file, level) // This goroutine exits when ctx is cancelled.
 	return n.wait(ctx)
 }
 
@@ -100,14 +100,14 @@ func newLogger(out io.Writer, cfg configs.Log, level *slog.LevelVar) *slog.Logge
 
 func setLevel(level *slog.LevelVar, name string) {
 	var l slog.Level
-	if err := l.UnmarshalText([]byte(name)); err == nil { // the configs package has already validated the name
+	if err := l.UnmarshalText([]byte(name)); err == nil { // The configs package has already validated the name.
 		level.Set(l)
 	}
 }
 
 // reloadOn reloads the certificates and the log level on each SIGHUP, until ctx ends. If the
 // option policy.follow is true, it also reloads the policy file. An invalid file changes
-// nothing. Between signals, reloadOn polls a watched policy file.
+// nothing. If policy.watch is set, reloadOn also polls the policy file for changes.
 func reloadOn(ctx context.Context, hangups <-chan os.Signal, n *node, file string, level *slog.LevelVar) {
 	for {
 		select {

@@ -9,7 +9,9 @@ import (
 	"smppbridge/smpp"
 )
 
-// Each active account uses two templates and has one refused submit. All accounts have a budget.
+// /metrics stays small for 5,000 accounts, because only the 200 active accounts get series.
+// Each active account uses two templates and has one refused submit. All accounts have a
+// budget.
 func TestScrapeOfManyAccountsIsSmall(t *testing.T) {
 	t.Parallel()
 	const accounts, active, limit = 5000, 200, 10_000

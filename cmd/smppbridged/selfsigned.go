@@ -15,8 +15,8 @@ import (
 	"time"
 )
 
-// selfSigned creates a self-signed certificate for local TLS trials. Clients can verify it by
-// the fingerprint. The key stays in memory.
+// selfSigned creates a self-signed certificate for `smppbridged dev --tls`. Clients can verify
+// it by its fingerprint. The private key is never written to disk.
 func selfSigned() (config *tls.Config, fingerprint string, err error) {
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {

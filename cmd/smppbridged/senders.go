@@ -11,8 +11,8 @@ import (
 	"smppbridge/configs"
 )
 
-// The senders type passes each call to the API client or the SMPP client, depending on the
-// route.
+// The senders type passes each call to the Alibaba Cloud client or to the upstream SMPP client,
+// depending on the route.
 type senders struct {
 	api      *aliyun.Client
 	upstream *upstream.Client
@@ -20,8 +20,8 @@ type senders struct {
 
 var _ bridge.Sender = senders{}
 
-// of returns the client for a route. The API client also handles routes that were removed from
-// the policy.
+// The method "of" returns the client for a route. It returns the Alibaba Cloud client for
+// routes that are no longer in the policy.
 func (s senders) of(route string) bridge.Sender {
 	if s.upstream.Has(route) {
 		return s.upstream
@@ -44,8 +44,8 @@ func (s senders) Sent(ctx context.Context, route, phone string, from, to time.Ti
 	return s.of(route).Sent(ctx, route, phone, from, to)
 }
 
-// startSender creates the clients for both kinds of routes, and the queue reader. setRoutes
-// configures them later.
+// startSender creates the Alibaba Cloud client, the upstream SMPP client and the queue reader.
+// setRoutes configures them later.
 func (n *node) startSender(context.Context) (err error) {
 	cfg := aliyun.Config{UniqueOutIDs: n.opts.Cluster.ClusterID == "", Log: n.log, Registerer: n.registry, Dated: n.cluster.NoteAPIDate}
 	cfg.Corrected = n.cluster.CorrectedTime
@@ -59,7 +59,8 @@ func (n *node) startSender(context.Context) (err error) {
 	return err
 }
 
-// setRoutes passes a policy's routes, outcomes and queues to the clients.
+// setRoutes configures the clients with a policy's routes, error code mappings and message
+// queues.
 func (n *node) setRoutes(p *configs.Policy) error {
 	if n.spans != nil {
 		n.spans.UsePolicy(n.store.ClusterID(), p)

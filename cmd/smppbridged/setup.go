@@ -15,7 +15,8 @@ import (
 
 const maxLogLevelSeconds = 24 * 60 * 60
 
-// setupRoutes serves the node's settings: listeners, endpoints, names and log level.
+// setupRoutes serves the node's settings, such as its listeners, provider endpoints, templates
+// and log level.
 type setupRoutes struct{ node *node }
 
 // addTo adds the routes. All except /v1/names and /v1/templates also work during startup.
@@ -35,7 +36,7 @@ func (s setupRoutes) policy() *configs.Policy {
 
 func (s setupRoutes) setup(w http.ResponseWriter, _ *http.Request) {
 	var limit syscall.Rlimit
-	_ = syscall.Getrlimit(syscall.RLIMIT_NOFILE, &limit) // after an error, the limit is 0
+	_ = syscall.Getrlimit(syscall.RLIMIT_NOFILE, &limit) // If this fails, the limit is reported as 0.
 	cfg := &s.node.opts.Node
 	writeJSON(w, http.StatusOK, adminapi.Setup{
 		DataDir: cfg.DataDir, Listeners: adminapi.ListenersOf(cfg), FileLimit: limit.Cur, Endpoints: adminapi.EndpointsOf(s.policy()),
@@ -64,7 +65,7 @@ func (s setupRoutes) template(w http.ResponseWriter, r *http.Request) {
 func (s setupRoutes) logLevel(w http.ResponseWriter, r *http.Request) {
 	current, configured, until := s.node.logLevel.Levels(r.Context())
 	answer := adminapi.LogLevel{Level: strings.ToLower(current.String()), Configured: strings.ToLower(configured.String()), Until: until}
-	if s.node.up.Load() { // the id can change during startup
+	if s.node.up.Load() { // The node id can change during startup.
 		answer.Node = s.node.opts.NodeID
 	}
 	writeJSON(w, http.StatusOK, answer)
@@ -76,7 +77,7 @@ func (s setupRoutes) overrideLogLevel(w http.ResponseWriter, r *http.Request) {
 	switch err := readRequest(r, "the fields level and seconds", &req); {
 	case err != nil:
 		writeError(w, http.StatusBadRequest, err)
-	case level.UnmarshalText([]byte(req.Level)) != nil || strings.ContainsAny(req.Level, "+-"): // slog also accepts "info+2"
+	case level.UnmarshalText([]byte(req.Level)) != nil || strings.ContainsAny(req.Level, "+-"): // Refuse offsets such as "info+2", which slog would accept.
 		writeError(w, http.StatusBadRequest, errors.New("the level must be debug, info, warn or error"))
 	case req.Seconds < 1 || req.Seconds > maxLogLevelSeconds:
 		writeError(w, http.StatusBadRequest, errors.New("the duration must be 1s to 24h; for a permanent change, set log.level and reload"))

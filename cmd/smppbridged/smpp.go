@@ -49,7 +49,7 @@ func (n *node) startSMPP(context.Context) error {
 		})
 	}
 	if n.certificates != nil {
-		running.Go(func() { _ = n.certificates.Run(ctx) }) // returns only when ctx ends
+		running.Go(func() { _ = n.certificates.Run(ctx) }) // Run returns only when ctx is cancelled.
 	}
 	n.undo.add("SMPP drain", n.opts.DrainTime.Std(), func(stop context.Context) error {
 		err := n.drainSMPP(stop)

@@ -20,7 +20,7 @@ import (
 	"smppbridge/store"
 )
 
-// The timeouts of all shutdown steps except the drain add up to at most stopBudget.
+// Apart from the SMPP drain, the shutdown steps together take at most stopBudget.
 func TestStopIsBounded(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)
@@ -33,12 +33,12 @@ func TestStopIsBounded(t *testing.T) {
 		}
 	}
 	if sum > stopBudget {
-		t.Errorf("the steps %q may take %v, want at most %v", names, sum, stopBudget)
+		t.Errorf("the shutdown steps %q have a total timeout of %v, want at most %v", names, sum, stopBudget)
 	}
 }
 
-// A step that hangs or fails does not block later steps. A second signal cancels the remaining
-// waits.
+// A shutdown step that hangs or fails does not block later steps. A second SIGTERM cancels the
+// remaining waits.
 func TestTeardownGoesOn(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var logs logBuffer
@@ -54,18 +54,18 @@ func TestTeardownGoesOn(t *testing.T) {
 		u.add("fails", time.Second, note("fails", io.ErrUnexpectedEOF))
 		u.add("hangs", 10*time.Second, func(context.Context) error { <-hang; return nil })
 		began := time.Now()
-		hurry, cancel := context.WithTimeout(t.Context(), time.Minute) // simulates the second signal
+		hurry, cancel := context.WithTimeout(t.Context(), time.Minute) // The timeout simulates the second signal.
 		defer cancel()
 		u.run(hurry)
 		if got := fmt.Sprint(ended); got != "[fails patient first]" {
-			t.Errorf("ended: %s", got)
+			t.Errorf("finished steps = %s, want [fails patient first]", got)
 		}
 		if took := time.Since(began); took != time.Minute {
 			t.Errorf("shutdown took %v, want 1m (the time of the second signal)", took)
 		}
 		for _, want := range []string{`step=hangs err="the step timed out and was abandoned"`, `step=fails err="unexpected EOF"`} {
 			if !strings.Contains(logs.String(), want) {
-				t.Errorf("the log does not say %s:\n%s", want, logs.String())
+				t.Errorf("the log does not contain %s:\n%s", want, logs.String())
 			}
 		}
 	})
@@ -83,9 +83,9 @@ func TestSecondSignalHastens(t *testing.T) {
 	var stopped atomic.Bool
 	done := make(chan struct{})
 	go func() { defer close(done); s.stop(); stopped.Store(true) }()
-	c.Expect(smpp.UnbindID) // the ESME does not respond, so the drain waits
+	c.Expect(smpp.UnbindID) // The ESME does not respond, so the drain keeps waiting.
 	if stopped.Load() {
-		t.Fatal("the node has not waited for the session")
+		t.Fatal("the node stopped without waiting for the session")
 	}
 	if err := syscall.Kill(syscall.Getpid(), syscall.SIGTERM); err != nil {
 		t.Fatal(err)
@@ -103,10 +103,10 @@ func TestFaultEndsSoon(t *testing.T) {
 	s := startSystem(t, verySlow)
 	c := s.bind("test", smpp.Transceiver)
 	s.fail("cluster", store.ErrDiverged)
-	c.Expect(smpp.UnbindID) // the ESME does not respond
+	c.Expect(smpp.UnbindID) // The ESME does not respond.
 	soon(t, s.done, "shutdown after a fatal error")
 	want(t, "exit code", exitCode(s.err), exitData)
-	s.end = func() {} // the error is expected
+	s.end = func() {} // Skip the usual check, because the exit error is expected.
 }
 
 // The exit code shows whether a restart may help.

@@ -47,8 +47,8 @@ const (
 	phone          = "13912345678"
 )
 
-// system is an in-process node with a simulator. Its log is recorded and must not contain a
-// text, a phone number or a secret (promise 7).
+// A system is a node that runs inside the test process, together with a simulator of the SMS
+// API. The node's log is recorded. It must not contain message texts, phone numbers or secrets.
 type system struct {
 	*node
 	t    *testing.T
@@ -79,7 +79,7 @@ func newSimulator(t *testing.T) (*aliyunsim.Server, string) {
 	cfg := aliyunsim.DevConfig()
 	cfg.Reports = aliyunsim.ReportConfig{Delay: 20 * time.Millisecond, Window: 5 * time.Millisecond,
 		Retries: retryEvery(50*time.Millisecond, 1000)}
-	cfg.Incoming.Retries = cfg.Reports.Retries // a busy machine may miss the push timeout of 700 ms
+	cfg.Incoming.Retries = cfg.Reports.Retries // Retries are needed, because a push may time out on a busy machine.
 	sim, err := aliyunsim.New(cfg)
 	if err != nil {
 		t.Fatal(err)
@@ -146,7 +146,7 @@ func (s *system) attend(n *node) {
 		<-s.done
 		awaitForks()
 		if s.err != nil {
-			s.t.Errorf("node %s stopped with: %v", s.opts.NodeID, s.err)
+			s.t.Errorf("node %s stopped with an error: %v", s.opts.NodeID, s.err)
 		}
 	})
 }
@@ -179,7 +179,7 @@ func (s *system) bind(account string, typ smpp.BindType) *client {
 	return c
 }
 
-// executed returns how many SMS the simulator has sent to phone.
+// smsCount returns the number of SMS that the simulator has sent to a phone number.
 func (s *system) executed(phone string) (n int) {
 	for _, e := range s.sim.Ledger() {
 		if e.Phone == phone {
@@ -234,13 +234,13 @@ type client struct {
 	incoming []*smpp.DeliverSM
 }
 
-// The type "got" holds a parsed receipt and its PDU.
+// A receivedReceipt holds a parsed receipt and its PDU.
 type got struct {
 	smpp.Receipt
 	pdu *smpp.DeliverSM
 }
 
-// submit sends a text and returns the answer's status and message_id.
+// submit sends a text and returns the status and message_id from the response.
 func (c *client) submit(to, text string, change ...func(*smpp.SubmitSM)) (smpp.Status, string) {
 	c.t.Helper()
 	dc := smpp.ChooseDataCoding(smpp.AlphabetGSM7, text)
@@ -310,7 +310,7 @@ func (c *client) receipt(id string) got {
 	}
 }
 
-var hashes sync.Map // caches password -> hash, because hashing is slow
+var hashes sync.Map // hash of each password; cached because hashing is slow
 
 func hashOf(t *testing.T, password string) string {
 	t.Helper()
@@ -366,7 +366,7 @@ func (l *logBuffer) check(t *testing.T) {
 	t.Helper()
 	for i, line := range strings.Split(l.String(), "\n") {
 		if wholeNumber.MatchString(line) {
-			t.Errorf("line %d of the log has a whole phone number", i+1)
+			t.Errorf("line %d of the log contains an unmasked phone number", i+1)
 		}
 		for k, w := range privateWords {
 			if isIn(line, w) {

@@ -20,7 +20,8 @@ import (
 	"smppbridge/smpp/smpptest"
 )
 
-// fakeSystemd runs the real program with a notify socket and a descriptor store.
+// A fakeSystemd runs the real program like systemd does. It receives the program's
+// notifications and keeps its listening sockets open across restarts.
 type fakeSystemd struct {
 	t      *testing.T
 	dir    string
@@ -29,7 +30,7 @@ type fakeSystemd struct {
 	cmd    *exec.Cmd
 	stderr io.Writer
 
-	// These fields form the configuration of the next start.
+	// d.start writes these fields to the node's configuration file.
 	plain, secure, api, admin, cluster, data, callback string
 	bootstrap                                          bool
 }
@@ -41,7 +42,7 @@ func newFakeSystemd(t *testing.T) *fakeSystemd {
 		plain: freeAddr(t), secure: freeAddr(t), api: freeAddr(t), admin: freeAddr(t), cluster: freeAddr(t),
 	}
 	writePair(t, d.dir+"/tls.crt", d.dir+"/tls.key")
-	write(t, d.dir+"/callback_secret", "missing") // harmless without a callback listener
+	write(t, d.dir+"/callback_secret", "missing") // This placeholder is an error only if the callback listener is enabled.
 	var err error
 	if d.socket, err = net.ListenUnixgram("unixgram", &net.UnixAddr{Name: "@smppbridge-test-" + d.admin}); err != nil {
 		t.Fatal(err)
@@ -141,7 +142,7 @@ func TestSystemdRestartRefusesNoConnection(t *testing.T) {
 	d.await("READY=1")
 	for _, sig := range []syscall.Signal{syscall.SIGTERM, syscall.SIGKILL} {
 		early := d.dial(d.plain)
-		d.bind(d.dial(d.plain)) // proves that the node has accepted the earlier connection
+		d.bind(d.dial(d.plain)) // This bind proves that the node has accepted the earlier connection too.
 		if _ = d.cmd.Process.Signal(sig); sig == syscall.SIGTERM {
 			d.await("STOPPING=1")
 			d.bind(early)
@@ -170,7 +171,7 @@ func TestSystemdLeavesNoClientWaiting(t *testing.T) {
 	}{
 		{"changed address", "READY=1", 3, func(d *fakeSystemd) { d.plain = freeAddr(d.t) }},
 		{"port moves to the admin listener", "READY=1", 3, func(d *fakeSystemd) { d.plain, d.admin = d.admin, d.plain }},
-		{"not joined", "READY=1", 0, func(d *fakeSystemd) { d.data, d.bootstrap = d.dir+"/new", false }},
+		{"the node is not a cluster member yet", "READY=1", 0, func(d *fakeSystemd) { d.data, d.bootstrap = d.dir+"/new", false }},
 		{"failed start", "STOPPING=1", 0, func(d *fakeSystemd) { d.data = d.dir + "/key/data" }},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
@@ -183,7 +184,7 @@ func TestSystemdLeavesNoClientWaiting(t *testing.T) {
 			tt.change(d)
 			d.start()
 			d.await(tt.until)
-			for len(d.stored) < tt.stored { // a slow start sends READY=1 before it listens
+			for len(d.stored) < tt.stored { // After a slow start, the node may send READY=1 before it listens.
 				d.await("FDSTORE=1")
 			}
 			if len(d.stored) != tt.stored {

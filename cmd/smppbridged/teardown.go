@@ -7,8 +7,8 @@ import (
 	"time"
 )
 
-// teardown holds the steps that stop a fully or partly started node. They run in reverse order,
-// each with a timeout.
+// A teardown holds the steps that stop a fully or partly started node. The step that was added
+// last runs first. Each step has a timeout.
 type teardown struct {
 	log   *slog.Logger
 	steps []step
@@ -21,8 +21,7 @@ type step struct {
 	stop  func(context.Context) error
 }
 
-// lastMoment is the default grace period. It gives a step time to return after its context has
-// ended.
+// defaultGrace is the time that a step gets to return after its context has ended.
 const lastMoment = 500 * time.Millisecond
 
 var errAbandoned = errors.New("the step timed out and was abandoned")
@@ -32,8 +31,8 @@ func (t *teardown) add(name string, most time.Duration, stop func(context.Contex
 	t.steps = append(t.steps, step{name, most, lastMoment, stop})
 }
 
-// addSlow is like add, with a longer grace period. Use it for steps that close files, which
-// must happen even in a forced shutdown.
+// addSlow is like the add method, but with a custom grace period. Use it for steps that close
+// files, because these steps must finish even in a forced shutdown.
 func (t *teardown) addSlow(name string, most, after time.Duration, stop func(context.Context) error) {
 	t.steps = append(t.steps, step{name, most, after, stop})
 }
@@ -59,7 +58,7 @@ func (s step) run(hurry context.Context) error {
 	ctx, cancel := context.WithTimeout(hurry, s.most)
 	defer cancel()
 	done := make(chan error, 1)
-	go func() { done <- s.stop(ctx) }() // keeps running if the step is abandoned
+	go func() { done <- s.stop(ctx) }() // This goroutine keeps running if the step is abandoned.
 	select {
 	case err := <-done:
 		return err

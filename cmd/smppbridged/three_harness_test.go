@@ -14,15 +14,15 @@ import (
 	"smppbridge/cmd/internal/adminapi"
 )
 
-// fleet3 holds three nodes that share one simulator.
+// A testCluster holds three nodes that share one simulator.
 type fleet3 struct {
 	t     *testing.T
 	sim   *aliyunsim.Server
 	nodes []*system // n1, n2, n3
 }
 
-// prepareThree configures three nodes but starts none. The first one bootstraps. Cluster and
-// admin addresses stay the same across restarts.
+// prepareThree configures three nodes without starting them. The first node will bootstrap the
+// cluster. Cluster and admin addresses stay the same across restarts.
 func prepareThree(t *testing.T, change ...func(*options)) *fleet3 {
 	t.Helper()
 	sim, addr := newSimulator(t)
@@ -40,7 +40,7 @@ func prepareThreeAt(t *testing.T, sim *aliyunsim.Server, addr string, change ...
 		// The node advertises a host name, but listens on an IP address.
 		s.opts.Cluster.Advertise = strings.Replace(s.opts.Cluster.Listen, "127.0.0.1", "localhost", 1)
 		s.opts.Cluster.Bootstrap = i == 0
-		s.opts.RaftTimeout = 2 * time.Second // a busy machine must not cause an election
+		s.opts.RaftTimeout = 2 * time.Second // A long timeout prevents unwanted elections on a busy machine.
 		s.endWithTest()
 		f.nodes = append(f.nodes, s)
 	}
@@ -75,7 +75,7 @@ type result struct {
 // startLater starts a node in the background, because it may wait for other nodes.
 func (s *system) startLater() <-chan result {
 	started := make(chan result, 1)
-	go func() { // exits when startup finishes or the test ends
+	go func() { // This goroutine exits when startup finishes or the test ends.
 		n, err := start(s.t.Context(), s.opts)
 		started <- result{n, err}
 	}()
@@ -104,12 +104,12 @@ func (s *system) join(other *system) {
 	s.t.Helper()
 	body := fmt.Sprintf(`{"node":%q,"addr":%q}`, other.opts.NodeID, other.opts.Cluster.Advertise)
 	last := ""
-	s.eventually("join of "+other.opts.NodeID, func() bool { // the new node's port might not be open yet
+	s.eventually("a successful join request for "+other.opts.NodeID, func() bool { // Retry, because the new node's port might not be open yet.
 		code, answer := s.ask(http.MethodPost, "/v1/cluster/join", body)
 		last = answer
 		return code == http.StatusOK
 	})
-	s.eventually("vote of "+other.opts.NodeID+": "+last, func() bool {
+	s.eventually("voter status of "+other.opts.NodeID+": "+last, func() bool {
 		for _, m := range s.clusterDoc().Members {
 			if m.ID == other.opts.NodeID {
 				return m.Voter
@@ -157,7 +157,7 @@ func (f *fleet3) leader() (leader, other *system) {
 	return leader, other
 }
 
-// singly turns batching off for notices.
+// withoutBatching makes the node send each message of the class "notice" in its own API call.
 func singly(o *options) {
 	o.Policy = bytes.Replace(o.Policy, []byte("  notice: {"), []byte("  notice: {batch: 1, "), 1)
 }

@@ -35,7 +35,7 @@ func TestWaitingNodeSaysWhatFor(t *testing.T) {
 	want(t, "members", len(d.Members), 0)
 	for path, code := range map[string]int{"/healthz": http.StatusOK, "/metrics": http.StatusOK, "/v1/status": http.StatusServiceUnavailable} {
 		if got, body := s.ask(http.MethodGet, path, ""); got != code {
-			t.Errorf("%s: %d %s, want %d", path, got, body, code)
+			t.Errorf("%s: response = %d %s, want status %d", path, got, body, code)
 		}
 	}
 	code, _ := s.ask(http.MethodPost, "/v1/cluster/leave", "{}")
@@ -72,15 +72,15 @@ func TestStopOfOneIsNotSeen(t *testing.T) {
 	// The simulator retries the reports that it pushed to the stopped node.
 	f.sim.SetReportURL("http://" + other.callbackAddr.String() + "/callback/" + callbackSecret + "/smsreport")
 	for _, id := range ids {
-		want(t, "stat", theirs.receipt(id).State, smpp.StateDelivered)
+		want(t, "receipt state", theirs.receipt(id).State, smpp.StateDelivered)
 	}
-	want(t, "sent", len(f.sim.Ledger()), len(ids)+1)
-	other.hangUp() // otherwise this client could get the next client's receipts
+	want(t, "SMS sent", len(f.sim.Ledger()), len(ids)+1)
+	other.hangUp() // Otherwise the old client could get the new client's receipts.
 	leader.hangUp()
 	leader.start()
 	want(t, "members", len(leader.clusterDoc().Members), 3)
 	c := leader.bind("test", smpp.Transceiver)
-	want(t, "stat", c.receipt(c.mustSubmit(phone, "private")).State, smpp.StateDelivered)
+	want(t, "receipt state", c.receipt(c.mustSubmit(phone, "private")).State, smpp.StateDelivered)
 }
 
 // A stopped cluster can be started node by node without losing data.
@@ -102,14 +102,14 @@ func TestAllStopAndStart(t *testing.T) {
 	f.started(f.nodes[2], first)
 	f.started(f.nodes[1], second)
 	r := f.nodes[2].bind("test", smpp.Receiver)
-	want(t, "stat", r.receipt(id).State, smpp.StateDelivered)
+	want(t, "receipt state", r.receipt(id).State, smpp.StateDelivered)
 	f.started(f.nodes[0], f.nodes[0].startLater())
 	f.nodes[0].eventually("the message is final on the last node", func() bool { return f.nodes[0].state(id) == store.StateFinal })
-	want(t, "sent", f.nodes[0].executed(phone), 1)
+	want(t, "SMS sent", f.nodes[0].executed(phone), 1)
 }
 
-// After a leave request, the leader drains its sessions, leaves the cluster and exits. A
-// removed node exits too. The last member cannot leave.
+// After a leave request, the leader drains its sessions, leaves the cluster and exits. A node
+// also exits if an operator removes it. The last member cannot leave.
 func TestNodeLeaves(t *testing.T) {
 	t.Parallel()
 	f := startThree(t)
@@ -121,17 +121,17 @@ func TestNodeLeaves(t *testing.T) {
 		code, body := leader.ask(http.MethodPost, "/v1/cluster/leave", "{}")
 		answer <- fmt.Sprint(code, " ", body)
 	}()
-	for { // the receipt may arrive first
+	for { // A receipt may arrive before the unbind.
 		if h, p := c.take(); p.CommandID() == smpp.UnbindID {
 			c.Respond(h.Sequence, smpp.StatusOK, &smpp.UnbindResp{})
 			break
 		}
 	}
 	if got := soon(t, answer, "answer"); !strings.HasPrefix(got, "200 ") || !strings.Contains(got, leader.opts.NodeID) {
-		t.Errorf("leave: %s", got)
+		t.Errorf("response to the leave request = %s, want 200 and the node id", got)
 	}
 	<-leader.done
-	want(t, "result of the node that left", leader.err, nil)
+	want(t, "exit error of the node that left", leader.err, nil)
 	other.sync()
 	want(t, "members", len(other.clusterDoc().Members), 2)
 	want(t, "binds", len(other.store.AllBinds()), 0)
@@ -148,20 +148,21 @@ func (f *fleet3) testRemoved(t *testing.T, gone, stays *system) {
 	}
 	code, body := stays.ask(http.MethodPost, "/v1/cluster/remove", fmt.Sprintf(`{"node":%q}`, third.opts.NodeID))
 	want(t, "remove: "+body, code, http.StatusOK)
-	soon(t, third.done, "end of the node that was removed")
+	soon(t, third.done, "shutdown of the removed node")
 	want(t, "exit code of the removed node", exitCode(third.err), exitData)
-	third.end = func() {} // the error is expected
+	third.end = func() {} // Skip the usual check, because the exit error is expected.
 	code, body = stays.ask(http.MethodPost, "/v1/cluster/leave", "{}")
 	if code != http.StatusConflict || !strings.Contains(body, "stop it instead") {
 		t.Errorf("leave request to the last member = %d %s, want 409", code, body)
 	}
 	c := stays.bind("test", smpp.Transceiver)
 	f.sim.SetReportURL("http://" + stays.callbackAddr.String() + "/callback/" + callbackSecret + "/smsreport")
-	want(t, "stat", c.receipt(c.mustSubmit("13912345670", "private")).State, smpp.StateDelivered)
+	want(t, "receipt state", c.receipt(c.mustSubmit("13912345670", "private")).State, smpp.StateDelivered)
 }
 
-// Nodes with policy.follow and different policy files do not overwrite each other's policy. At
-// startup, a node replaces only a policy that it applied itself.
+// Two nodes have policy.follow enabled, but different policy files. They must not overwrite
+// each other's policy. At startup, a node applies its file only if the current policy also came
+// from that node.
 func TestFollowersOfDifferentFiles(t *testing.T) {
 	t.Parallel()
 	f := prepareThree(t, func(o *options) { o.Policy = nil })
@@ -179,7 +180,7 @@ func TestFollowersOfDifferentFiles(t *testing.T) {
 	inForce := func(rev int) {
 		t.Helper()
 		for _, s := range f.nodes[:2] {
-			s.eventually(fmt.Sprintf("revision %d at %s", rev, s.opts.NodeID), func() bool {
+			s.eventually(fmt.Sprintf("policy revision %d is active on %s", rev, s.opts.NodeID), func() bool {
 				return bytes.Equal(s.store.Policy().Doc, policy(rev))
 			})
 		}

@@ -19,12 +19,12 @@ import (
 // These tests check that several nodes work together, and that they join, stop and leave
 // cleanly. For crash tests with real processes, see cmd/clustertest.
 
-// Three nodes act as one system, whichever node an ESME binds to.
+// Three nodes act as one system. It does not matter which node an ESME binds to.
 func TestThreeNodes(t *testing.T) {
 	t.Parallel()
 	f := startThree(t)
 	t.Run("one cluster", func(t *testing.T) { f.testOneCluster(t) })
-	t.Run("receipts anywhere", func(t *testing.T) { f.testReceiptsAnywhere(t) })
+	t.Run("receipts reach a bind on another node", func(t *testing.T) { f.testReceiptsAnywhere(t) })
 	t.Run("cluster-wide bind limit", func(t *testing.T) { f.testBindLimit(t) })
 	t.Run("pause", func(t *testing.T) { f.testPause(t) })
 	t.Run("snapshot", func(t *testing.T) { f.testSnapshot(t) })
@@ -76,10 +76,10 @@ func (f *fleet3) testReceiptsAnywhere(t *testing.T) {
 		}
 	}
 	for _, id := range ids {
-		want(t, "stat", receiver.receipt(id).State, smpp.StateDelivered)
+		want(t, "receipt state", receiver.receipt(id).State, smpp.StateDelivered)
 	}
 	want(t, "receipts", len(receiver.receipts), len(ids))
-	want(t, "sent", len(f.sim.Ledger()), len(ids))
+	want(t, "SMS sent", len(f.sim.Ledger()), len(ids))
 	for _, s := range f.nodes {
 		code, body := s.ask(http.MethodGet, "/v1/messages/"+ids[0], "")
 		if code != http.StatusOK || !strings.Contains(body, `"final"`) {
@@ -95,8 +95,9 @@ func (f *fleet3) testReceiptsAnywhere(t *testing.T) {
 // testBindLimit checks that the limit of five binds applies to all nodes together.
 func (f *fleet3) testBindLimit(t *testing.T) {
 	for i := range 5 {
-		// The sessions answer enquire_link, because a new bind would replace a silent one.
-		go staysAlive(f.nodes[i%3].bind("test", smpp.Receiver).Conn()) // exits when the connection closes
+		// The sessions must answer enquire_link. Otherwise the node would close one of them to
+		// make room for a new bind.
+		go staysAlive(f.nodes[i%3].bind("test", smpp.Receiver).Conn()) // This goroutine exits when the connection closes.
 	}
 	for _, s := range f.nodes {
 		e := smpptest.Dial(t, s.smppAddr.String())
@@ -131,9 +132,9 @@ func staysAlive(conn net.Conn) {
 func (f *fleet3) testPause(t *testing.T) {
 	leader, other := f.leader()
 	other.asksAll("/v1/pause")
-	code, body := other.ask(http.MethodPost, "/v1/pause", "") // ignore the status: a member may time out, but all are already paused
+	code, body := other.ask(http.MethodPost, "/v1/pause", "") // The status is ignored, because a member may time out. All members are already paused.
 	if !strings.Contains(body, `"paused": true`) {
-		t.Errorf("pause: %d %s", code, body)
+		t.Errorf("response to the pause request = %d %s, want a paused node", code, body)
 	}
 	for _, s := range f.nodes {
 		want(t, s.opts.NodeID+" paused", s.bridge.Paused(), true)
@@ -141,9 +142,9 @@ func (f *fleet3) testPause(t *testing.T) {
 	before := len(f.sim.Ledger())
 	c := leader.bind("test", smpp.Transceiver)
 	id := c.mustSubmit(phone, "private")
-	want(t, "sent while paused", len(f.sim.Ledger()), before)
+	want(t, "total SMS sent, which must not grow during the pause", len(f.sim.Ledger()), before)
 	other.asksAll("/v1/resume")
-	want(t, "stat", c.receipt(id).State, smpp.StateDelivered)
+	want(t, "receipt state", c.receipt(id).State, smpp.StateDelivered)
 	leader.hangUp()
 }
 
@@ -156,7 +157,7 @@ func (f *fleet3) testSnapshot(t *testing.T) {
 	for range 20 {
 		id := c.mustSubmit(phone, "private")
 		code, body := other.ask(http.MethodGet, "/v1/cluster/snapshot", "")
-		want(t, "snapshot", code, http.StatusOK)
+		want(t, "status of the snapshot request", code, http.StatusOK)
 		if err := os.WriteFile(file, []byte(body), 0o600); err != nil {
 			t.Fatal(err)
 		}
@@ -187,7 +188,7 @@ func (f *fleet3) testTransfer(t *testing.T) {
 	_, other := f.leader()
 	f.handOverTo(other)
 	c := f.nodes[0].bind("test", smpp.Transceiver)
-	want(t, "stat", c.receipt(c.mustSubmit(phone, "private")).State, smpp.StateDelivered)
+	want(t, "receipt state", c.receipt(c.mustSubmit(phone, "private")).State, smpp.StateDelivered)
 	f.nodes[0].hangUp()
 }
 
@@ -213,7 +214,7 @@ func (f *fleet3) testClusterRefusals(t *testing.T) {
 	} {
 		code, body := s.ask(http.MethodPost, "/v1/cluster/"+tt.path, tt.body)
 		if code != tt.code || !strings.Contains(body, tt.says) {
-			t.Errorf("%s %s: %d %s, want %d and %q", tt.path, tt.body, code, body, tt.code, tt.says)
+			t.Errorf("%s %s: response = %d %s, want status %d and a body that contains %q", tt.path, tt.body, code, body, tt.code, tt.says)
 		}
 	}
 	want(t, "members", len(s.clusterDoc().Members), 3)

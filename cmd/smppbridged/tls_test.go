@@ -81,9 +81,9 @@ func TestBothListeners(t *testing.T) {
 		t.Fatal(err)
 	}
 	plain := s.bind("test", smpp.Transmitter)
-	for _, c := range []*client{secure, plain} { // only the TLS client is bound to receive receipts
+	for _, c := range []*client{secure, plain} { // Both receipts go to the TLS client, because the other client is a transmitter.
 		if got := secure.receipt(c.mustSubmit(phone, "private: over TLS or not")); got.State != smpp.StateDelivered {
-			t.Errorf("receipt: %v", got.State)
+			t.Errorf("receipt state = %v, want delivered", got.State)
 		}
 	}
 	status := decoded[map[string]any](s, "/v1/status")
@@ -95,11 +95,11 @@ func TestBothListeners(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
 	hangups := make(chan os.Signal)
-	go reloadOn(ctx, hangups, s.node, filepath.Join(dir, "none.yaml"), new(slog.LevelVar)) // certificates reload even without this file
+	go reloadOn(ctx, hangups, s.node, filepath.Join(dir, "none.yaml"), new(slog.LevelVar)) // The configuration file is missing on purpose.
 	hangups <- syscall.SIGHUP
-	s.eventually("the configuration error", func() bool { return strings.Contains(s.logs.String(), "reload: nothing changed") })
+	s.eventually("the missing configuration file is logged", func() bool { return strings.Contains(s.logs.String(), "reload: nothing changed") })
 	if !strings.Contains(s.logs.String(), `msg="certificates reloaded"`) {
-		t.Error("the certificates were not reloaded before the configuration")
+		t.Error("the missing configuration file prevented the certificate reload")
 	}
 	if _, err := s.bindTLS("test", cert); err == nil {
 		t.Error("the old certificate is still used")
@@ -157,7 +157,7 @@ func TestListenersThatCannotBe(t *testing.T) {
 		n := newNode(opts)
 		listeners, err := n.listenSMPP()
 		if err == nil || !regexp.MustCompile(tt.want).MatchString(err.Error()) {
-			t.Errorf("%s: got %v, want %s", tt.name, err, tt.want)
+			t.Errorf("%s: error = %v, want a match for %s", tt.name, err, tt.want)
 		}
 		for _, l := range listeners {
 			if conn, err := net.Dial("tcp", l.Addr().String()); err == nil {

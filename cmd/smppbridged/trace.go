@@ -24,7 +24,7 @@ func (n *node) startTracer(context.Context) error {
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
-		_ = n.tracer.Run(ctx) // returns only when ctx ends
+		_ = n.tracer.Run(ctx) // Run returns only when ctx is cancelled.
 	}()
 	n.undo.add("trace", closeWithin, func(stop context.Context) error {
 		cancel()
@@ -33,7 +33,7 @@ func (n *node) startTracer(context.Context) error {
 	return nil
 }
 
-// handleTrace adds the paths of the PDU trace.
+// handleTrace adds the routes that start, stop and download PDU traces.
 func (n *node) handleTrace(mux *http.ServeMux) {
 	mux.HandleFunc("POST /v1/trace", n.started(n.traceStart))
 	mux.HandleFunc("GET /v1/trace", n.started(n.traceStatus))
@@ -51,7 +51,7 @@ func (n *node) traceStart(w http.ResponseWriter, r *http.Request) {
 	d := json.NewDecoder(io.LimitReader(r.Body, maxTraceRequest))
 	d.DisallowUnknownFields()
 	if err := d.Decode(&req); err != nil {
-		// The decoder's error may quote the body.
+		// The decoder's error is not returned, because it may quote a phone number.
 		writeJSON(w, http.StatusBadRequest, map[string]string{"error": "the body must be a JSON object with the fields system_id, any_system_id, number, seconds, unmasked"})
 		return
 	}
@@ -63,8 +63,8 @@ func (n *node) traceStart(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	s, err := n.tracer.Start(smpptrace.Filter{SystemID: req.SystemID, Number: req.Number}, smpptrace.Options{
-		// Limit the value to prevent an overflow. Start still refuses it if it was out of
-		// range.
+		// Clamp the value so that the multiplication cannot overflow. A clamped value is still
+		// out of range, so Start refuses it.
 		Time:     time.Duration(min(max(req.Seconds, -1), 1e6)) * time.Second,
 		Unmasked: req.Unmasked,
 	})
@@ -91,8 +91,8 @@ func (n *node) traceStatus(w http.ResponseWriter, _ *http.Request) {
 	writeJSON(w, http.StatusOK, s)
 }
 
-// traceStop stops the running trace, if any, and responds when its file is complete. With
-// ?file, it stops only the trace that writes that file.
+// traceStop stops the running trace, if any, and responds when its file is complete. If the
+// query parameter "file" is set, it stops the trace only if the trace writes to that file.
 func (n *node) traceStop(w http.ResponseWriter, r *http.Request) {
 	if name := r.URL.Query().Get("file"); name != "" {
 		n.tracer.StopFile(name)
@@ -102,7 +102,8 @@ func (n *node) traceStop(w http.ResponseWriter, r *http.Request) {
 	n.traceStatus(w, r)
 }
 
-// traceFile serves the file named by ?file, or else the file of the last trace.
+// traceFile serves the trace file that the query parameter "file" names. The default is the
+// file of the latest trace.
 func (n *node) traceFile(w http.ResponseWriter, r *http.Request) {
 	f, err := n.tracer.Open(r.URL.Query().Get("file"))
 	switch {
@@ -115,7 +116,8 @@ func (n *node) traceFile(w http.ResponseWriter, r *http.Request) {
 	}
 	defer f.Close()
 	name := filepath.Base(f.Name())
-	// Only the latest trace is known to be masked.
+	// Unmasked traces need the admin role. Older traces need it too, because the node does not
+	// remember whether they were masked.
 	if s, _ := n.tracer.Status(); (s.File != name || s.Unmasked) && !access.Permit(w, r, access.Admin) {
 		return
 	}

@@ -18,7 +18,7 @@ func (s *system) trace(method, path, body string, want int) (st smpptrace.Status
 	s.t.Helper()
 	code, text := request(s.t, method, "http://"+s.httpAddr.String()+path, body)
 	if code != want {
-		s.t.Fatalf("%s %s answered %d %.200s, want %d", method, path, code, text, want)
+		s.t.Fatalf("%s %s: response = %d %.200s, want status %d", method, path, code, text, want)
 	}
 	if strings.HasPrefix(text, "{") {
 		if err := json.Unmarshal([]byte(text), &st); err != nil {
@@ -28,7 +28,8 @@ func (s *system) trace(method, path, body string, want int) (st smpptrace.Status
 	return st, text
 }
 
-// A trace produces a masked file with mode 0600. The log and the HTTP responses are masked too.
+// A trace writes a file with mode 0600. Private data is masked in that file, in the log and in
+// the HTTP responses.
 func TestTraceOfAnAccount(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)
@@ -63,10 +64,10 @@ func TestTraceOfAnAccount(t *testing.T) {
 	}
 	_, file := s.trace(http.MethodGet, "/v1/trace/file", "", http.StatusOK)
 	if int64(len(file)) != st.Octets || !strings.Contains(file, id) {
-		t.Errorf("file size = %d, want %d bytes that contain the message_id", len(file), st.Octets)
+		t.Errorf("file size = %d, want %d; the file must also contain the message_id", len(file), st.Octets)
 	}
-	// Search for the four hidden digits plus one digit on each side. Four digits alone could
-	// match a timestamp in a receipt.
+	// phone[2:8] is the four masked digits plus one digit on each side. The four digits alone
+	// could match a timestamp in a receipt.
 	for _, secret := range []string{phone, phone[2:8], "private", password} {
 		if strings.Contains(file, secret) {
 			t.Error("the trace file contains private data")
@@ -112,7 +113,8 @@ func TestTraceRequests(t *testing.T) {
 	s.trace(http.MethodGet, "/v1/trace", "", http.StatusNotFound)
 }
 
-// An unmasked trace logs a warning. Texts and phone numbers still stay out of the log.
+// The node logs a warning when an unmasked trace starts. Even then, it does not log texts or
+// phone numbers.
 func TestUnmaskedTraceIsWarnedOf(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)
@@ -124,13 +126,13 @@ func TestUnmaskedTraceIsWarnedOf(t *testing.T) {
 		t.Error("the start of the trace logged no warning")
 	}
 	s.hangUp()
-	s.stop() // also ends the trace
+	s.stop() // This also ends the trace.
 	file, err := os.ReadFile(filepath.Join(s.opts.DataDir, "traces", st.File))
 	if err != nil {
 		t.Fatal(err)
 	}
 	if !strings.Contains(string(file), phone) || strings.Contains(string(file), password) {
-		t.Error("the file lacks the phone number or contains the password")
+		t.Error("the trace file must contain the phone number, and must not contain the password")
 	}
 	if !strings.Contains(string(file), string(smpptrace.EndedStopped)) {
 		t.Error("the trace file does not say why the trace ended")

@@ -32,7 +32,7 @@ func TestTypedInput(t *testing.T) {
 	} {
 		var said map[string]any
 		if got := s.decoded(tt.method, tt.path, tt.body, &said); got != tt.status || !strings.Contains(fmt.Sprint(said), tt.want) {
-			t.Errorf("%s %s %s: got %d %v, want %d %s", tt.method, tt.path, tt.body, got, said, tt.status, tt.want)
+			t.Errorf("%s %s %s: response = %d %v, want status %d and a body that contains %s", tt.method, tt.path, tt.body, got, said, tt.status, tt.want)
 		}
 	}
 }

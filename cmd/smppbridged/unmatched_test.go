@@ -18,7 +18,7 @@ func TestUnmatchedTextsOfThreeNodes(t *testing.T) {
 		o.Policy = bytes.Replace(o.Policy, []byte("system_id: otp,"), []byte("system_id: otp, learn: 24h,"), 1)
 	})
 	wrongCode := strings.Replace(codeText, "471153", "private", 1)
-	for _, account := range []string{"otp", "shop", "bank"} { // only "shop" may send free text
+	for _, account := range []string{"otp", "shop", "bank"} { // Only "shop" may send arbitrary texts.
 		c := f.nodes[0].bind(account, smpp.Transmitter)
 		for _, text := range []string{codeText, wrongCode, "private SMPP"} {
 			c.submit(phone, text)
@@ -46,7 +46,7 @@ func TestUnmatchedTextsOfThreeNodes(t *testing.T) {
 		want(t, "texts of "+account, fmt.Sprint(texts(account)), fmt.Sprint([]string{"private", "private SMPP", "private long", wrongCode}))
 	}
 	status, _ := s.admin(http.MethodGet, "/v1/unmatched?account=bank")
-	want(t, "status for an account without learn", status, http.StatusNotFound)
+	want(t, "status for an account without the option \"learn\"", status, http.StatusNotFound)
 	s.eventually("the download is in the audit log", func() bool {
 		_, body := s.admin(http.MethodGet, "/v1/audit")
 		return strings.Contains(body, "GET unmatched")

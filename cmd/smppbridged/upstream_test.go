@@ -12,7 +12,8 @@ import (
 	"smppbridge/store"
 )
 
-// upstreamPolicy sends through another message centre, with the API as a fallback.
+// upstreamPolicy sends messages through another SMPP message centre. Its fallback route is the
+// Alibaba Cloud simulator.
 const upstreamPolicy = `
 signatures: [阿里云测试]
 classes:
@@ -27,7 +28,7 @@ accounts:
   - {system_id: bound, password_hash: "HASH", sign_name: 阿里云测试, route: centre}
 `
 
-// chain is a node that uses a second node as its upstream message centre.
+// A chain holds two nodes. The first node uses the second node as its upstream message centre.
 type chain struct{ node, centre *system }
 
 // startChain starts both nodes. The first node binds to the message centre with the given
@@ -36,7 +37,7 @@ func startChain(t *testing.T, account string, secure bool, long string) *chain {
 	t.Helper()
 	dir := t.TempDir()
 	change, _ := withTLS(t, dir)
-	centre := startSystem(t, change, func(o *options) { o.SMPP.Listen = freeAddr(t) }) // the port must stay free during a restart
+	centre := startSystem(t, change, func(o *options) { o.SMPP.Listen = freeAddr(t) }) // Choose a port that stays free while the centre restarts.
 	addr, ca := centre.smppAddr.String(), ""
 	if secure {
 		addr = strings.Replace(centre.smppTLSAddr.String(), "127.0.0.1", "localhost", 1)
@@ -59,7 +60,8 @@ func startChain(t *testing.T, account string, secure bool, long string) *chain {
 	return &chain{node, centre}
 }
 
-// A message is sent through another message centre. Its receipt has our own message_id.
+// A message is sent through another message centre. The receipt has the message_id that our
+// node assigned, not the centre's id.
 func TestByAnotherCentre(t *testing.T) {
 	t.Parallel()
 	for _, tt := range []struct {
@@ -78,12 +80,12 @@ func TestByAnotherCentre(t *testing.T) {
 				}
 				for _, id := range ids {
 					r := e.receipt(id)
-					want(t, "stat", r.State, smpp.StateDelivered)
+					want(t, "receipt state", r.State, smpp.StateDelivered)
 					want(t, "source_addr", r.pdu.SourceAddr, "13912345678")
 				}
 			}
-			want(t, "sent by the message centre", c.centre.executed(phone), 3)
-			want(t, "sent by the node's own API", c.node.executed(phone), 0)
+			want(t, "SMS sent through the message centre", c.centre.executed(phone), 3)
+			want(t, "SMS sent through the fallback route", c.node.executed(phone), 0)
 		})
 	}
 }
@@ -107,19 +109,19 @@ func TestCentreIsAway(t *testing.T) {
 	t.Parallel()
 	c := startChain(t, "test", false, configs.LongParts)
 	e, only := c.node.bind("test", smpp.Transceiver), c.node.bind("bound", smpp.Transceiver)
-	want(t, "before", e.receipt(e.mustSubmit("13912345678", "one")).State, smpp.StateDelivered)
-	want(t, "sent by the message centre", c.centre.executed(phone), 1)
+	want(t, "receipt state before the outage", e.receipt(e.mustSubmit("13912345678", "one")).State, smpp.StateDelivered)
+	want(t, "SMS sent through the message centre", c.centre.executed(phone), 1)
 	addr := c.centre.smppAddr.String()
 	c.centre.hangUp()
 	c.centre.stop()
 	for range 3 {
-		want(t, "meanwhile", e.receipt(e.mustSubmit("13912345678", "two")).State, smpp.StateDelivered)
+		want(t, "receipt state during the outage", e.receipt(e.mustSubmit("13912345678", "two")).State, smpp.StateDelivered)
 	}
-	want(t, "sent by the API", c.node.executed(phone), 3)
+	want(t, "SMS sent through the fallback route", c.node.executed(phone), 3)
 	waits := only.mustSubmit("13912345678", "three")
 	c.centre.opts.SMPP.Listen = addr
 	c.centre.start()
-	want(t, "after", only.receipt(waits).State, smpp.StateDelivered)
+	want(t, "receipt state after the outage", only.receipt(waits).State, smpp.StateDelivered)
 	c.node.eventually("messages use the message centre again", func() bool {
 		before := c.centre.executed(phone)
 		e.receipt(e.mustSubmit("13912345678", "four"))
@@ -127,20 +129,21 @@ func TestCentreIsAway(t *testing.T) {
 	})
 }
 
-// A permanent error from the centre makes the message final.
+// If the message centre returns a permanent error, the node rejects the message and tries no
+// other route.
 func TestCentreRefuses(t *testing.T) {
 	t.Parallel()
 	c := startChain(t, "otp", false, configs.LongParts)
 	e := c.node.bind("test", smpp.Transceiver)
-	id := e.mustSubmit("13912345678", "private hello") // the message centre accepts only one-time codes from this account
+	id := e.mustSubmit("13912345678", "private hello") // The message centre accepts only one-time codes from this account.
 	r := e.receipt(id)
-	want(t, "stat", r.State, smpp.StateRejected)
-	want(t, "err", r.Err, "031")
-	want(t, "sent", c.centre.executed(phone)+c.node.executed(phone), 0)
+	want(t, "receipt state", r.State, smpp.StateRejected)
+	want(t, "err field of the receipt", r.Err, "031")
+	want(t, "SMS sent", c.centre.executed(phone)+c.node.executed(phone), 0)
 }
 
-// Only the leader binds to the centre. After a handover, the new leader sends and gets the
-// receipts.
+// Only the leader binds to the message centre. After a leader change, the new leader sends the
+// messages and receives their receipts.
 func TestBindsWithTheLeader(t *testing.T) {
 	t.Parallel()
 	change, _ := withTLS(t, t.TempDir())
@@ -172,5 +175,5 @@ func TestBindsWithTheLeader(t *testing.T) {
 	if _, st, err := other.node.store.Lookup(n); err != nil || st.Tries != 1 {
 		t.Errorf("attempts = %d, error = %v; want 1", st.Tries, err)
 	}
-	want(t, "sent", centre.executed(phone), 2)
+	want(t, "SMS sent", centre.executed(phone), 2)
 }

@@ -59,7 +59,8 @@ func (c userClient) with(key, value string) userClient {
 
 func (c userClient) as(token string) userClient { return c.with("Authorization", "Bearer "+token) }
 
-// try sends a request of the form "METHOD PATH BODY". The code is 0 if there is no response.
+// The method "try" sends a request of the form "METHOD PATH BODY". The returned status code is
+// 0 if there is no response.
 func (c userClient) try(line string) userAnswer {
 	parts := strings.SplitN(line+" ", " ", 3)
 	req, _ := http.NewRequest(parts[0], c.url+parts[1], strings.NewReader(parts[2]))
@@ -77,7 +78,7 @@ func (c userClient) expect(code int, lines ...string) (last userAnswer) {
 	c.t.Helper()
 	for _, line := range lines {
 		if last = c.try(line); last.code != code {
-			c.t.Errorf("%s = %d %.300q, want %d", line, last.code, last.body, code)
+			c.t.Errorf("%s: response = %d %.300q, want status %d", line, last.code, last.body, code)
 		}
 	}
 	return last
@@ -120,7 +121,7 @@ func TestUsersRoles(t *testing.T) {
 	operate.expect(200, "DELETE /v1/trace", "GET /v1/trace/file")
 	operate.expect(403, file)
 	pauses := operate.expect(200, `POST /v1/brakes {"kind":"account","name":"slow","by":"x"}`, "GET /v1/brakes").body
-	want(t, "the login's name in "+pauses, strings.Contains(pauses, `"by": "o"`), true)
+	want(t, "this response names the logged-in user as the author: "+pauses, strings.Contains(pauses, `"by": "o"`), true)
 	admin.expect(200, `POST /v1/users/o {"role":"view"}`)
 	operate.expect(403, "POST /v1/resume")
 	admin.expect(200, "DELETE /v1/users?all=true")
@@ -136,7 +137,7 @@ func TestUsersLogIn(t *testing.T) {
 	root, guest := rootOf(s), userAt(t, "").with("Host", "sms.example.com")
 	guest.url, guest.transport.TLSClientConfig = "https://"+s.httpAddr.String(), &tls.Config{RootCAs: roots}
 	if info, err := os.Stat(filepath.Join(s.opts.DataDir, adminapi.SocketName)); err != nil || info.Mode().Perm() != 0o600 {
-		t.Fatalf("socket = %v, %v; want mode 0600", info, err)
+		t.Fatalf("Stat of the admin socket = %v, %v; want mode 0600", info, err)
 	}
 	password := root.add("duty", "admin", false)
 	guest.with("Host", "other.example.com").expect(421, loginLine("duty", password))
@@ -153,7 +154,7 @@ func TestUsersLogIn(t *testing.T) {
 	password = root.expect(200, `POST /v1/users/duty {"password":true}`).field("secret")
 	third.expect(401, "GET /v1/status")
 	guest.expect(200, loginLine("duty", password))
-	s.eventually("a lockout", func() bool { return strings.Contains(guest.expect(401, loginLine("duty", "x")).body, "too many") })
+	s.eventually("the user is locked out", func() bool { return strings.Contains(guest.expect(401, loginLine("duty", "x")).body, "too many") })
 }
 
 func TestUsersNeedTLS(t *testing.T) {
@@ -228,7 +229,7 @@ func TestUsersOnJoin(t *testing.T) {
 	a, b := f.nodes[0], f.nodes[1]
 	a.start()
 	started, guest := b.startLater(), userAt(t, b.opts.HTTP.Listen)
-	b.eventually("the node to open its state", func() bool { return guest.try("GET /v1/cluster").code == 200 })
+	b.eventually("the node has opened its store", func() bool { return guest.try("GET /v1/cluster").code == 200 })
 	rootOf(b).expect(200, "GET /debug/pprof/")
 	guest.expect(503, "GET /debug/pprof/", "GET /v1/cluster/snapshot")
 	a.join(b)
@@ -240,7 +241,7 @@ func TestUsersInOutage(t *testing.T) {
 	t.Parallel()
 	f := startThree(t)
 	a, b, c := f.nodes[0], f.nodes[1], f.nodes[2]
-	c.stop() // this node misses the first user
+	c.stop() // This node does not learn about the user that is added next.
 	token := rootOf(a).add("a", "admin", true)
 	b.stop()
 	guest := userAt(t, a.httpAddr.String())
@@ -249,7 +250,7 @@ func TestUsersInOutage(t *testing.T) {
 	a.stop()
 
 	started, late := c.startLater(), userAt(t, c.opts.HTTP.Listen)
-	c.eventually("the node to open its state", func() bool { return late.try("GET /v1/cluster").code == 200 })
+	c.eventually("the node has opened its store", func() bool { return late.try("GET /v1/cluster").code == 200 })
 	late.expect(200, "GET /debug/pprof/", "GET /v1/cluster/snapshot")
 	late.expect(503, "GET /v1/users")
 	rootOf(c).expect(200, "GET /debug/pprof/")

@@ -21,8 +21,8 @@ import (
 	"smppbridge/smpp"
 )
 
-// A hookReceiver records webhook requests. While "away" is set, it closes each connection without a
-// response.
+// A hookReceiver records webhook requests. While h.down is true, it closes each connection
+// without a response.
 type hookReceiver struct {
 	url   string
 	away  atomic.Bool
@@ -55,17 +55,18 @@ func newHookReceiver(t *testing.T) *hookReceiver {
 	return h
 }
 
-// addTo gives the account test a webhook.
+// addTo returns the policy with a webhook for the account "test".
 func (h *hookReceiver) addTo(policy []byte) string {
 	return strings.Replace(string(policy), "system_id: test,", fmt.Sprintf("system_id: test, bind: {types: [http, transmitter]}, webhook: %q,", h.url), 1)
 }
 
 func (h *hookReceiver) option(o *options) { o.Policy = []byte(h.addTo(o.Policy)) }
 
-// await waits for at least n matching requests whose body contains the text.
+// await waits for at least n requests whose body contains the text. If received is true, it
+// counts the requests that got a response. Otherwise it counts the aborted requests.
 func (h *hookReceiver) await(s *system, n int, text string, received bool) (posts []hookPost) {
 	s.t.Helper()
-	s.eventually(fmt.Sprint(n, " POSTs with ", text), func() bool {
+	s.eventually(fmt.Sprint(n, " webhook requests that contain ", text), func() bool {
 		h.mu.Lock()
 		defer h.mu.Unlock()
 		posts = slices.DeleteFunc(slices.Clone(h.posts), func(p hookPost) bool { return p.received != received || !strings.Contains(p.body, text) })
@@ -90,7 +91,7 @@ func newHookKey(s *system) string {
 
 func awaitFinding(s *system, text string) (findings string) {
 	s.t.Helper()
-	s.eventually("the finding "+text, func() bool {
+	s.eventually("the account report contains: "+text, func() bool {
 		findings = fmt.Sprint(decoded[accounts.Report](s, "/v1/accounts/test").Accounts[0].Findings)
 		return strings.Contains(findings, text)
 	})
@@ -101,7 +102,7 @@ func TestWebhookGetsResultsAndReplies(t *testing.T) {
 	t.Parallel()
 	h := newHookReceiver(t)
 	s := startSystem(t, h.option)
-	want(t, "a finding asks for a bind", strings.Contains(awaitFinding(s, "smppctl key new test"), "bound"), false)
+	want(t, "the account report warns that no ESME is bound", strings.Contains(awaitFinding(s, "smppctl key new test"), "bound"), false)
 	key := newHookKey(s)
 	id := s.bind("test", smpp.Transmitter).mustSubmit(phone, "hello", func(m *smpp.SubmitSM) { m.RegisteredDelivery = 0 })
 	awaitSteps(s, id, "receipt")
@@ -111,7 +112,7 @@ func TestWebhookGetsResultsAndReplies(t *testing.T) {
 
 	s.asked(http.MethodPost, "/v1/messages/redeliver", `{"id":"`+id+`"}`, http.StatusOK, nil)
 	again := h.await(s, 2, id, true)[1]
-	want(t, "redeliver reuses the webhook-id", again.header.Get("webhook-id") == posts[0].header.Get("webhook-id"), false)
+	want(t, "the redelivered event has the same webhook-id", again.header.Get("webhook-id") == posts[0].header.Get("webhook-id"), false)
 
 	second := newHookKey(s)
 	s.pushUp(fmt.Sprintf(`{"phone_number":%q,"send_time":"2017-09-01 08:00:00","content":"好","dest_code":"1234","sequence_id":1}`, phone))
@@ -146,7 +147,7 @@ func TestWebhookIsAddedAndRemoved(t *testing.T) {
 	s.hangUp()
 	reloadWith(s, string(original), true)
 	s.bind("test", smpp.Receiver).receipt(id)
-	want(t, "the log or a finding contains the URL", strings.Contains(s.logs.String()+findings, "url-token"), false)
+	want(t, "the log or the account report contains the webhook URL", strings.Contains(s.logs.String()+findings, "url-token"), false)
 }
 
 func TestWebhookIsHiddenInPolicyDiff(t *testing.T) {
@@ -189,7 +190,7 @@ func TestWebhookSurvivesKilledLeader(t *testing.T) {
 		f.started(n, started)
 	}
 	key, c := newHookKey(s), s.bind("test", smpp.Transmitter)
-	webhookIDs := make(map[string]string) // by message id
+	webhookIDs := make(map[string]string) // maps a message_id to its webhook-id
 	for i := range 10 {
 		webhookIDs[c.mustSubmit(fmt.Sprint("1391234000", i), "hello")] = ""
 	}

@@ -25,7 +25,7 @@ import (
 // These tests check that each configuration key reaches its component. The component's own
 // package tests the behaviour in detail.
 
-// counted returns the value of an smpp counter for one reason label.
+// smppCounter returns the value of an SMPP counter metric with the given "reason" label.
 func (s *system) counted(name, reason string) (n float64) {
 	s.t.Helper()
 	families, err := s.registry.Gather()
@@ -71,7 +71,7 @@ func TestNodeLimitsConnections(t *testing.T) {
 		t.Helper()
 		smpptest.New(t, s.from(addr)).ExpectClosed()
 		if got := s.counted("refused_connections_total", reason); got != 1 {
-			t.Errorf("connect from %s: refused connections = %v with the reason %s, want 1", addr, got, reason)
+			t.Errorf("after connecting from %s: got %v refused connections with the reason %s, want 1", addr, got, reason)
 		}
 	}
 	one, two := admitted("127.0.0.1"), admitted("127.0.0.1")
@@ -94,7 +94,7 @@ func TestNodeBoundsWhatSessionsHold(t *testing.T) {
 	for range 5 {
 		s.bind("test", smpp.Transmitter).SendRaw(begun)
 	}
-	wait(t, t.Context(), time.Second) // let the node check the limit several times; 5 buffers of 128 KiB are below it
+	wait(t, t.Context(), time.Second) // Let the node check the limit several times. Five buffers of 128 KiB stay below 1 MiB.
 	if got := s.counted("session_ends_total", "buffer_limit"); got != 0 {
 		t.Fatalf("closed sessions = %v of 5, want 0", got)
 	}
@@ -108,7 +108,7 @@ func TestNodeBoundsWhatSessionsHold(t *testing.T) {
 func TestNodeSetsTimers(t *testing.T) {
 	t.Parallel()
 	const short = configs.Duration(200 * time.Millisecond)
-	const most = 9 * time.Second // shorter than all default timeouts
+	const most = 9 * time.Second // This is shorter than all default timeouts.
 	for _, tt := range []struct {
 		name, reason string
 		set          func(*configs.SMPP)
@@ -124,7 +124,7 @@ func TestNodeSetsTimers(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			s := startSystem(t, func(o *options) {
 				tt.set(&o.SMPP)
-				o.Log = slog.New(slog.DiscardHandler) // logging each PDU would slow down the test
+				o.Log = slog.New(slog.DiscardHandler) // Logging each PDU would slow down the test.
 			})
 			silent := tt.attack(s)
 			s.eventually("the node closes the session", func() bool { return s.counted("session_ends_total", tt.reason) == 1 })
@@ -136,8 +136,8 @@ func TestNodeSetsTimers(t *testing.T) {
 }
 
 // neverRead sends requests and reads no responses, until the node closes the connection. It
-// returns the start time of the last write. The test measures from there, because the time to
-// fill the buffers depends on the machine.
+// returns the time when the last write began. The test measures the timeout from that moment,
+// because filling the buffers can take long on a slow machine.
 func (s *system) neverRead() (silent time.Time) {
 	conn := s.from("127.0.0.1")
 	// With a much smaller buffer, the kernel drops incoming TCP acknowledgements.
@@ -158,7 +158,8 @@ func (s *system) neverRead() (silent time.Time) {
 	}
 }
 
-// The node sends its smpp.system_id. SMPP 5.0 clients also get congestion_state.
+// The bind response contains the configured smpp.system_id. For SMPP 5.0 clients, a
+// submit_sm_resp also contains congestion_state.
 func TestNodeTellsOfItself(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t, func(o *options) { o.SMPP.SystemID = "centre-7" })
@@ -224,7 +225,7 @@ func TestNodeAsksForCertificates(t *testing.T) {
 	dir := t.TempDir()
 	own := writeClient(t, filepath.Join(dir, "ca"), "core.bank.example")
 	foreign := writeClient(t, filepath.Join(dir, "other"), "core.bank.example")
-	const none = -1 // the connection fails before the bind response
+	const none = -1 // This status means that the connection fails before the bind response.
 	for _, tt := range []struct {
 		name, clients, minimum string
 		certificate            *tls.Certificate
@@ -260,7 +261,7 @@ func TestNodeAsksForCertificates(t *testing.T) {
 	}
 }
 
-// bindOver binds over TLS and returns the status, or -1 when there was no answer.
+// bindOver binds over TLS and returns the status, or -1 if there is no response.
 func (s *system) bindOver(config *tls.Config, account string) int {
 	s.t.Helper()
 	conn, err := tls.Dial("tcp", s.smppTLSAddr.String(), config)
@@ -301,8 +302,9 @@ func TestNodeFollowsCertificates(t *testing.T) {
 	})
 }
 
-// The node uses the same clock to set and to check a message's expiry time. With two different
-// clocks, this one-time code would expire before it is sent.
+// The node uses the same clock to set and to check a message's expiry time. Here the node's
+// clock is two hours ahead of the machine's clock. If the node mixed the two clocks, this
+// one-time code would expire before it is sent.
 func TestNodeHasOneClock(t *testing.T) {
 	t.Parallel()
 	api := newDatedAPI(t)
