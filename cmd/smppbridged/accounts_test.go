@@ -14,7 +14,7 @@ import (
 
 func (s *system) refusedSubmits(query string) (page refused.Page) {
 	s.t.Helper()
-	s.asked(http.MethodPost, "/v1/messages/refused", query, http.StatusOK, &page)
+	s.mustRequest(http.MethodPost, "/v1/messages/refused", query, http.StatusOK, &page)
 	return page
 }
 
@@ -42,16 +42,16 @@ test 13912345678 ESME_RINVEXPIRY bad_validity
 test 13912345678 ESME_RINVDSTADR repeated_number
 test 12 ESME_RINVDSTADR bad_number`)
 	want(t, "the unmasked request is logged", strings.Contains(s.logs.String(), "with unmasked phone numbers"), true)
-	s.asked(http.MethodPost, "/v1/messages/refused", `{"reason":"x"}`, http.StatusBadRequest, nil)
-	s.asked(http.MethodGet, "/v1/accounts/nobody", "", http.StatusNotFound, nil)
-	s.asked(http.MethodGet, "/v1/binds?account=nobody", "", http.StatusNotFound, nil)
+	s.mustRequest(http.MethodPost, "/v1/messages/refused", `{"reason":"x"}`, http.StatusBadRequest, nil)
+	s.mustRequest(http.MethodGet, "/v1/accounts/nobody", "", http.StatusNotFound, nil)
+	s.mustRequest(http.MethodGet, "/v1/binds?account=nobody", "", http.StatusNotFound, nil)
 }
 
 func TestAccountCountsFailedMessages(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t, func(o *options) { o.Paused = true })
 	s.bind("test", smpp.Transmitter).mustSubmit(phone, "private")
-	s.asked(http.MethodPost, "/v1/cancel", `{"account":"test"}`, http.StatusOK, nil)
+	s.mustRequest(http.MethodPost, "/v1/cancel", `{"account":"test"}`, http.StatusOK, nil)
 	s.eventually("the account report lists the cancelled message", func() bool {
 		m := decoded[accounts.Report](s, "/v1/accounts/test").Accounts[0].Messages
 		return m.Accepted == 1 && len(m.Failures) == 1 && m.Failures[0].Reason == "cancelled"

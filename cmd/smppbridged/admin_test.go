@@ -176,7 +176,7 @@ func TestStatusPauseResume(t *testing.T) {
 	for range 20 {
 		c.mustSubmit(phone, "private")
 	}
-	want(t, "SMS sent while paused", s.executed(phone), 0)
+	want(t, "SMS sent while paused", s.smsCount(phone), 0)
 	code, body = s.admin(http.MethodPost, "/v1/resume")
 	if code != http.StatusOK || !strings.Contains(body, `"paused": false`) {
 		t.Errorf("POST /v1/resume: %d %s", code, body)

@@ -27,26 +27,26 @@ func TestResendSelectsNoOtherMessage(t *testing.T) {
 	s.importAll()
 	for body, reason := range map[string]string{`{"account":"old"}`: "purged", `{"id":"0000000010","account":"test"}`: "delivered"} {
 		var answer adminapi.Again
-		s.asked("POST", "/v1/messages/resend", body, 200, &answer)
+		s.mustRequest("POST", "/v1/messages/resend", body, 200, &answer)
 		want(t, body+": messages skipped with the reason "+reason, answer.Skipped[reason], 1)
 	}
 	for _, body := range []string{`{"id":"10","account":"test"}`, `{"id":"0000000010","state":"failed"}`} {
-		s.asked("POST", "/v1/messages/resend", body, 400, nil)
+		s.mustRequest("POST", "/v1/messages/resend", body, 400, nil)
 	}
 	var page journal.Page
-	s.asked("POST", "/v1/messages/find", `{"id":"10","account":"test"}`, 200, &page)
+	s.mustRequest("POST", "/v1/messages/find", `{"id":"10","account":"test"}`, 200, &page)
 	want(t, "messages found for an id without leading zeros", len(page.Messages), 2)
 }
 
 func TestUnmaskedRequestsAreLogged(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)
-	s.asked("GET", "/v1/optouts?account=test", "", 200, nil)
-	s.asked("GET", "/v1/incoming", "", 200, nil)
-	s.asked("GET", "/v1/optouts?account=test&full=true", "", 200, nil)
-	s.asked("GET", "/v1/incoming?full=true", "", 200, nil)
-	s.asked("POST", "/v1/messages/find", `{"unmasked":true}`, 200, nil)
-	s.asked("POST", "/v1/messages/refused", `{"unmasked":true}`, 200, nil)
+	s.mustRequest("GET", "/v1/optouts?account=test", "", 200, nil)
+	s.mustRequest("GET", "/v1/incoming", "", 200, nil)
+	s.mustRequest("GET", "/v1/optouts?account=test&full=true", "", 200, nil)
+	s.mustRequest("GET", "/v1/incoming?full=true", "", 200, nil)
+	s.mustRequest("POST", "/v1/messages/find", `{"unmasked":true}`, 200, nil)
+	s.mustRequest("POST", "/v1/messages/refused", `{"unmasked":true}`, 200, nil)
 	logged := 0
 	for line := range strings.Lines(s.logs.String()) {
 		if strings.Contains(line, "unmasked") && strings.Contains(line, "127.0.0.1:") {
@@ -68,8 +68,8 @@ func TestRoutesShowDecimalCosts(t *testing.T) {
 		Messages [1]struct{ Cost float64 }
 		Total    struct{ Cost float64 }
 	}
-	s.asked("POST", "/v1/messages/find", `{}`, 200, &answer)
-	s.asked("POST", "/v1/messages/count", `{}`, 200, &answer)
+	s.mustRequest("POST", "/v1/messages/find", `{}`, 200, &answer)
+	s.mustRequest("POST", "/v1/messages/count", `{}`, 200, &answer)
 	want(t, "cost of the message", answer.Messages[0].Cost, 0.25)
 	want(t, "total cost", answer.Total.Cost, 0.25)
 }

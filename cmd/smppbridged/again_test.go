@@ -38,12 +38,12 @@ func TestResendOnAllNodesAtOnce(t *testing.T) {
 	}
 	requests.Wait()
 	want(t, "resent messages", answers[0].Count+answers[1].Count+answers[2].Count, 1)
-	s.eventually("the message is resent and the outbox is empty", func() bool { return f.executed() == 1 && s.store.Figures().Outbox == 0 })
+	s.eventually("the message is resent and the outbox is empty", func() bool { return f.smsCount() == 1 && s.store.Figures().Outbox == 0 })
 
-	other.asked("POST", "/v1/messages/redeliver", `{"id":"`+id+`"}`, 200, nil)
+	other.mustRequest("POST", "/v1/messages/redeliver", `{"id":"`+id+`"}`, 200, nil)
 	c.receipt(id)
 	for _, body := range []string{`{}`, `{"acount":"test"}`, `{"state":"lost"}`} {
-		s.asked("POST", "/v1/messages/resend", body, 400, nil)
+		s.mustRequest("POST", "/v1/messages/resend", body, 400, nil)
 	}
 }
 
@@ -71,8 +71,8 @@ func (s *system) wantVisible(numbers string) {
 	s.importAll()
 	var page journal.Page
 	var counts journal.Counts
-	s.asked("POST", "/v1/messages/find", `{}`, 200, &page)
-	s.asked("POST", "/v1/messages/count", `{"by":["hour"]}`, 200, &counts)
+	s.mustRequest("POST", "/v1/messages/find", `{}`, 200, &page)
+	s.mustRequest("POST", "/v1/messages/count", `{"by":["hour"]}`, 200, &counts)
 	want(s.t, "messages found, messages counted and segments billed", fmt.Sprint(len(page.Messages), counts.Total.Accepted, counts.Total.Segments), numbers)
 }
 
@@ -84,33 +84,33 @@ func TestForgetReachesAllNodes(t *testing.T) {
 	id := c.mustSubmit(phone, "hello")
 	c.receipt(id)
 	c.receipt(c.mustSubmit("13900000001", "hello"))
-	down.asked("POST", "/v1/optouts", `{"account":"test","add":["`+phone+`"]}`, 200, nil)
+	down.mustRequest("POST", "/v1/optouts", `{"account":"test","add":["`+phone+`"]}`, 200, nil)
 	down.sync()
 	c.submit(phone, "refused")
 	for _, bad := range []string{"", "139****5678", "12345678"} {
-		s.asked("POST", "/v1/messages/forget", `{"phone":"`+bad+`"}`, 400, nil)
+		s.mustRequest("POST", "/v1/messages/forget", `{"phone":"`+bad+`"}`, 400, nil)
 	}
 	var counted forget.Result
 	s.importAll()
-	s.asked("POST", "/v1/messages/forget", `{"phone":"`+phone+`","now":true,"dry_run":true}`, 200, &counted)
+	s.mustRequest("POST", "/v1/messages/forget", `{"phone":"`+phone+`","now":true,"dry_run":true}`, 200, &counted)
 	want(t, "messages counted by the dry run", counted.Messages, int64(1))
 	s.wantVisible("2 2 2")
 
-	s.asked("POST", "/v1/messages/forget", `{"phone":"+86 `+phone+`"}`, 200, nil)
+	s.mustRequest("POST", "/v1/messages/forget", `{"phone":"+86 `+phone+`"}`, 200, nil)
 	down.wantVisible("1 2 2")
-	down.asked("GET", "/v1/messages/"+id, "", 404, nil)
+	down.mustRequest("GET", "/v1/messages/"+id, "", 404, nil)
 	down.hangUp()
 	down.stop()
 	want(t, "the phone number is on disk after it was hidden", down.journalContains(phone), true)
 
-	s.asked("POST", "/v1/messages/forget", `{"phone":"`+phone+`","now":true}`, 200, nil)
+	s.mustRequest("POST", "/v1/messages/forget", `{"phone":"`+phone+`","now":true}`, 200, nil)
 	want(t, "the phone number is on disk after it was erased", s.journalContains(phone), false)
 	down.start()
 	down.eventually("the number is erased after the restart", func() bool { return !down.journalContains(phone) })
 	down.wantVisible("1 2 2")
 
 	var optOuts struct{ Changed int }
-	s.asked("POST", "/v1/optouts", `{"account":"test","remove":["`+phone+`"]}`, 200, &optOuts)
+	s.mustRequest("POST", "/v1/optouts", `{"account":"test","remove":["`+phone+`"]}`, 200, &optOuts)
 	want(t, "opt-outs that were kept", optOuts.Changed, 1)
 	s.sync()
 	c = s.bind("test", smpp.Transceiver)

@@ -64,7 +64,7 @@ func TestAPIListenerReloadsCertificate(t *testing.T) {
 
 func TestAPIListenerFinishesRequestsAtStop(t *testing.T) {
 	t.Parallel()
-	s := startSystem(t, func(o *options) { o.API.Listen, o.DrainTime = "127.0.0.1:0", configs.Duration(patience) })
+	s := startSystem(t, func(o *options) { o.API.Listen, o.DrainTime = "127.0.0.1:0", configs.Duration(waitTimeout) })
 	conn, err := net.Dial("tcp", s.apiAddr.String())
 	if err != nil {
 		t.Fatal(err)

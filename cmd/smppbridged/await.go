@@ -12,10 +12,10 @@ import (
 
 // These durations apply while a starting node waits for its cluster.
 const (
-	awaitQuietly = time.Second      // minimum wait before the first log message
-	awaitSaid    = 30 * time.Second // interval between further log messages
-	awaitPause   = 20 * time.Millisecond
-	syncWithin   = 5 * time.Second // timeout of one attempt to catch up with all commits
+	awaitLogAfter = time.Second      // minimum wait before the first log message
+	awaitLogEvery = 30 * time.Second // interval between further log messages
+	awaitPause    = 20 * time.Millisecond
+	syncWithin    = 5 * time.Second // timeout of one attempt to catch up with all commits
 )
 
 // aloneWithin is the startup timeout of a single-node cluster. Such a node never waits for
@@ -31,7 +31,7 @@ const aloneWithin = 30 * time.Second
 func (n *node) await(ctx context.Context, what string, try func(context.Context) error) error {
 	defer n.waits.Store(nil)
 	began := time.Now()
-	said := began.Add(awaitQuietly - awaitSaid)
+	logged := began.Add(awaitLogAfter - awaitLogEvery)
 	for {
 		err := try(ctx)
 		if err == nil {
@@ -42,8 +42,8 @@ func (n *node) await(ctx context.Context, what string, try func(context.Context)
 		}
 		reason := fmt.Sprintf("waiting for %s: %v", what, err)
 		n.waits.Store(&reason)
-		if time.Since(said) >= awaitSaid {
-			said = time.Now()
+		if time.Since(logged) >= awaitLogEvery {
+			logged = time.Now()
 			n.log.WarnContext(ctx, "waiting", "for", what, "err", err)
 			if member, _ := n.membership(); !member {
 				n.systemd.listeners.CloseInherited() // The wait may be long, because an operator must add the node.

@@ -23,44 +23,44 @@ func TestDamagedBackupIsRefused(t *testing.T) {
 		c.mustSubmit(fmt.Sprint(13900000000+i), "private waiting")
 	}
 	backup := from.backUp()
-	sound, err := os.ReadFile(backup)
+	intact, err := os.ReadFile(backup)
 	if err != nil {
 		t.Fatal(err)
 	}
 	flipped := func(places ...int) []byte {
-		b := bytes.Clone(sound)
+		b := bytes.Clone(intact)
 		for _, at := range places {
 			b[at] ^= 1
 		}
 		return b
 	}
-	page, digit := os.Getpagesize(), bytes.LastIndex(sound, []byte("13900000149"))+10
+	page, digit := os.Getpagesize(), bytes.LastIndex(intact, []byte("13900000149"))+10
 	s := newSystem(t, from.sim, "127.0.0.1:1")
 	for _, tt := range []struct {
-		name   string
-		octets []byte
-		says   string
+		name    string
+		content []byte
+		says    string
 	}{
 		{"damaged phone number", flipped(digit), fmt.Sprintf("damaged within bytes %d to", digit&^0xffff)},
 		{"one damaged label", flipped(130), "damaged within bytes 0 to"},
 		{"two damaged labels", flipped(130, page+130), "damaged within bytes 128 to"},
-		{"first page zeroed", append(make([]byte, page), sound[page:]...), "damaged within bytes 0 to"},
-		{"checksum", flipped(len(sound) - 5), "hold its checksums"},
-		{"last byte missing", sound[:len(sound)-1], fmt.Sprintf("ends after %d bytes", len(sound)-1)},
-		{"all checksums missing", sound[:len(sound)/page*page], "cut short"},
+		{"first page zeroed", append(make([]byte, page), intact[page:]...), "damaged within bytes 0 to"},
+		{"checksum", flipped(len(intact) - 5), "hold its checksums"},
+		{"last byte missing", intact[:len(intact)-1], fmt.Sprintf("ends after %d bytes", len(intact)-1)},
+		{"all checksums missing", intact[:len(intact)/page*page], "cut short"},
 		{"empty", nil, "cut short"},
-		{"appended", append(bytes.Clone(sound), '\n'), "too long"},
+		{"appended", append(bytes.Clone(intact), '\n'), "too long"},
 	} {
 		file := filepath.Join(t.TempDir(), tt.name)
-		write(t, file, string(tt.octets))
+		write(t, file, string(tt.content))
 		s.opts.DataDir = t.TempDir()
-		s.refuses(exitData, tt.says, "--backup", file, "--yes")
+		s.wantRecoverError(exitData, tt.says, "--backup", file, "--yes")
 		if left, err := os.ReadDir(s.opts.DataDir); err != nil || len(left) > 0 {
 			t.Errorf("%s: files in the data directory = %v, error = %v; want no files", tt.name, left, err)
 		}
 	}
-	for at := 0; at < len(sound); at += 61 {
-		if store.CheckBackup(bytes.NewReader(flipped(at)), int64(len(sound))) == nil {
+	for at := 0; at < len(intact); at += 61 {
+		if store.CheckBackup(bytes.NewReader(flipped(at)), int64(len(intact))) == nil {
 			t.Errorf("a changed bit in byte %d was not noticed", at)
 		}
 	}

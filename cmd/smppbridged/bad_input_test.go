@@ -32,20 +32,20 @@ func (b *bystander) check(t *testing.T) {
 	if r := b.receipt(id); r.State != smpp.StateDelivered {
 		t.Errorf("state of the healthy session's message = %v, want delivered", r.State)
 	}
-	if took := time.Since(began); took > undue {
+	if took := time.Since(began); took > blockedAfter {
 		t.Errorf("the healthy session waited too long for its receipt: %v", took)
 	}
 }
 
 // blockedAfter is the delay after which a session counts as blocked. It is longer than any
 // delay on a busy machine, but shorter than the node's timeouts (see newSystem).
-const undue = 20 * time.Second
+const blockedAfter = 20 * time.Second
 
 // newBystander binds a healthy session. At the end of the test, it checks that the provider
 // sent one SMS for each submit of this session.
 func newBystander(s *system) *bystander {
 	b := &bystander{client: s.bind("test", smpp.Transceiver), s: s}
-	s.t.Cleanup(func() { want(s.t, "SMS sent", s.executed(phone), b.sent) })
+	s.t.Cleanup(func() { want(s.t, "SMS sent", s.smsCount(phone), b.sent) })
 	return b
 }
 
@@ -66,7 +66,7 @@ func TestBadInputGetsItsStatus(t *testing.T) {
 				t.Fatal(err)
 			}
 			e := smpptest.Dial(t, s.smppAddr.String())
-			e.Timeout = undue
+			e.Timeout = blockedAfter
 			d.Run(t, e, nil)
 			e.Close()
 			healthy.check(t)
@@ -174,8 +174,8 @@ func TestBadSubmitEndsNoSession(t *testing.T) {
 		})
 	}
 	healthy.check(t)
-	s.eventually("the valid messages are sent", func() bool { return s.executed("13700000000") == good })
-	want(t, "invalid messages sent", s.executed("13812345678"), 0)
+	s.eventually("the valid messages are sent", func() bool { return s.smsCount("13700000000") == good })
+	want(t, "invalid messages sent", s.smsCount("13812345678"), 0)
 	want(t, "total SMS sent", len(s.sim.Ledger()), good+healthy.sent)
 }
 

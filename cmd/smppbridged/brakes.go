@@ -17,10 +17,10 @@ import (
 
 // These constants limit the requests that this file handles.
 const (
-	maxBrakeDoc     = 4 << 10 // maximum size of a request in bytes
-	brakeWithin     = 10 * time.Second
-	uncertainUsual  = 100 // default number of messages in a response
-	uncertainAtMost = 1000
+	maxBrakeDoc          = 4 << 10 // maximum size of a request in bytes
+	brakeWithin          = 10 * time.Second
+	defaultUncertainPage = 100 // default number of messages in a response
+	maxUncertainPage     = 1000
 )
 
 // handleBrakes adds the routes that pause traffic and cancel waiting messages. The admin API
@@ -128,7 +128,7 @@ func (n *node) cancelMany(w http.ResponseWriter, r *http.Request) {
 // uncertain lists the messages whose API call has an unknown outcome. The query parameter
 // "limit" is the page size. The page starts after the message number in the parameter "after".
 func (n *node) uncertain(w http.ResponseWriter, r *http.Request) {
-	limit, after := uint64(uncertainUsual), uint64(0)
+	limit, after := uint64(defaultUncertainPage), uint64(0)
 	for key, into := range map[string]*uint64{"limit": &limit, "after": &after} {
 		text := r.URL.Query().Get(key)
 		if text == "" {
@@ -141,7 +141,7 @@ func (n *node) uncertain(w http.ResponseWriter, r *http.Request) {
 		}
 		*into = v
 	}
-	list, total, err := n.bridge.Uncertain(r.Context(), after, int(min(limit, uncertainAtMost)))
+	list, total, err := n.bridge.Uncertain(r.Context(), after, int(min(limit, maxUncertainPage)))
 	if err != nil {
 		writeError(w, http.StatusServiceUnavailable, err)
 		return

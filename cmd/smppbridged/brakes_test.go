@@ -15,8 +15,8 @@ import (
 	"smppbridge/store"
 )
 
-// asked sends a request to the admin listener, checks the status and decodes the response.
-func (s *system) asked(method, path, body string, want int, into any) {
+// mustRequest sends a request to the admin listener, checks the status and decodes the response.
+func (s *system) mustRequest(method, path, body string, want int, into any) {
 	s.t.Helper()
 	code, text := request(s.t, method, "http://"+s.httpAddr.String()+path, body)
 	if code != want {
@@ -34,34 +34,34 @@ func (s *system) asked(method, path, body string, want int, into any) {
 func TestBrakesAnswer(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)
-	s.asked(http.MethodPost, "/v1/brakes", `{"kind":"account","name":"test","reason":"trial","by":"ops"}`, http.StatusOK, nil)
+	s.mustRequest(http.MethodPost, "/v1/brakes", `{"kind":"account","name":"test","reason":"trial","by":"ops"}`, http.StatusOK, nil)
 	c := s.bind("test", smpp.Transceiver)
 	ids := []string{c.mustSubmit(phone, "one"), c.mustSubmit(phone, "two")}
 	s.restart()
 	var doc adminapi.Brakes
-	s.asked(http.MethodGet, "/v1/brakes", "", http.StatusOK, &doc)
+	s.mustRequest(http.MethodGet, "/v1/brakes", "", http.StatusOK, &doc)
 	if len(doc.Brakes) != 1 {
 		t.Fatalf("/v1/brakes = %+v, want one pause", doc)
 	}
 	want(t, "kind, name and mode of the pause", doc.Brakes[0].Kind+" "+doc.Brakes[0].Name+" "+doc.Brakes[0].Mode, "account test hold")
 	want(t, "author and reason of the pause", doc.Brakes[0].By+" "+doc.Brakes[0].Reason, "ops trial")
 	want(t, "waiting messages", doc.Brakes[0].Waiting, 2)
-	want(t, "SMS sent", s.executed(phone), 0)
+	want(t, "SMS sent", s.smsCount(phone), 0)
 
 	var done bridge.Cancelled
-	s.asked(http.MethodPost, "/v1/cancel", `{"account":"test","dry_run":true}`, http.StatusOK, &done)
+	s.mustRequest(http.MethodPost, "/v1/cancel", `{"account":"test","dry_run":true}`, http.StatusOK, &done)
 	want(t, "messages counted by the dry run", done.Messages, 2)
 	want(t, "messages cancelled by the dry run", done.Cancelled, 0)
-	s.asked(http.MethodPost, "/v1/cancel", `{"account":"test"}`, http.StatusOK, &done)
+	s.mustRequest(http.MethodPost, "/v1/cancel", `{"account":"test"}`, http.StatusOK, &done)
 	want(t, "cancelled", done.Cancelled, 2)
 	c = s.bind("test", smpp.Transceiver)
 	for _, id := range ids {
 		want(t, "receipt state", c.receipt(id).State, smpp.StateDeleted)
 	}
 	id := c.mustSubmit(phone, "three")
-	s.asked(http.MethodDelete, "/v1/brakes/account/test", "", http.StatusOK, nil)
+	s.mustRequest(http.MethodDelete, "/v1/brakes/account/test", "", http.StatusOK, nil)
 	want(t, "receipt state", c.receipt(id).State, smpp.StateDelivered)
-	want(t, "SMS sent", s.executed(phone), 1)
+	want(t, "SMS sent", s.smsCount(phone), 1)
 
 	for _, bad := range []struct {
 		method, path, body string
@@ -77,7 +77,7 @@ func TestBrakesAnswer(t *testing.T) {
 		{http.MethodPost, "/v1/cancel", `{"account":"nobody"}`, http.StatusNotFound},
 		{http.MethodGet, "/v1/uncertain?limit=x", "", http.StatusBadRequest},
 	} {
-		s.asked(bad.method, bad.path, bad.body, bad.code, nil)
+		s.mustRequest(bad.method, bad.path, bad.body, bad.code, nil)
 	}
 }
 
@@ -86,7 +86,7 @@ func TestUncertainAnswer(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)
 	var doc adminapi.Uncertain
-	s.asked(http.MethodGet, "/v1/uncertain", "", http.StatusOK, &doc)
+	s.mustRequest(http.MethodGet, "/v1/uncertain", "", http.StatusOK, &doc)
 	if doc.Total != 0 || doc.Messages == nil {
 		t.Errorf("/v1/uncertain = %+v, want an empty list", doc)
 	}
@@ -121,31 +121,31 @@ func TestBrakeOnThreeNodes(t *testing.T) {
 	for _, s := range f.nodes {
 		clients = append(clients, s.bind("test", smpp.Transmitter))
 	}
-	f.nodes[1].asked(http.MethodPost, "/v1/brakes", `{"kind":"account","name":"test","mode":"refuse"}`, http.StatusOK, nil)
+	f.nodes[1].mustRequest(http.MethodPost, "/v1/brakes", `{"kind":"account","name":"test","mode":"refuse"}`, http.StatusOK, nil)
 	stopped := time.Now()
 	for i, s := range f.nodes {
 		s.eventually("the node refuses submits", func() bool { return refuses(clients[i]) })
 	}
 	t.Logf("all nodes refused submits after %v", time.Since(stopped))
-	f.nodes[2].asked(http.MethodPost, "/v1/brakes", `{"kind":"account","name":"test","mode":"hold"}`, http.StatusOK, nil)
+	f.nodes[2].mustRequest(http.MethodPost, "/v1/brakes", `{"kind":"account","name":"test","mode":"hold"}`, http.StatusOK, nil)
 	for i, s := range f.nodes {
 		s.eventually("the node accepts submits", func() bool { return !refuses(clients[i]) })
 	}
 	leader := f.awaitLeader()
 	leader.eventually("all API calls in progress have finished", func() bool { return decoded[statusDoc](leader, "/v1/status").Messages["sending"] == 0 })
-	before := f.executed()
+	before := f.smsCount()
 	f.handOverTo(f.nodes[1])
 	c := f.nodes[2].bind("test", smpp.Transceiver)
 	id := c.mustSubmit(phone, "private")
 	f.nodes[1].bind("otp", smpp.Transmitter).mustSubmit("13900000077", "您的验证码是4711，5分钟内有效，请勿泄露。")
-	f.nodes[1].eventually("another account's message is sent", func() bool { return f.nodes[1].executed("13900000077") > 0 })
-	want(t, "total SMS sent, which must not grow during the pause", f.executed(), before)
-	f.nodes[0].asked(http.MethodDelete, "/v1/brakes/account/test", "", http.StatusOK, nil)
+	f.nodes[1].eventually("another account's message is sent", func() bool { return f.nodes[1].smsCount("13900000077") > 0 })
+	want(t, "total SMS sent, which must not grow during the pause", f.smsCount(), before)
+	f.nodes[0].mustRequest(http.MethodDelete, "/v1/brakes/account/test", "", http.StatusOK, nil)
 	want(t, "receipt state", c.receipt(id).State, smpp.StateDelivered)
 }
 
-// executed returns the number of SMS that the simulator has sent to the default test number.
-func (f *fleet3) executed() int { return f.nodes[0].executed(phone) }
+// smsCount returns the number of SMS that the simulator has sent to the default test number.
+func (f *testCluster) smsCount() int { return f.nodes[0].smsCount(phone) }
 
 // The node can respond to a submit before the message is visible in the store. A cancel request
 // that follows immediately must still find the message.
@@ -156,7 +156,7 @@ func TestCancelFindsJustAcceptedMessage(t *testing.T) {
 	for i := range 20 {
 		c.mustSubmit(fmt.Sprint(13900000100+i), "private")
 		var done bridge.Cancelled
-		s.asked(http.MethodPost, "/v1/cancel", `{"account":"test"}`, http.StatusOK, &done)
+		s.mustRequest(http.MethodPost, "/v1/cancel", `{"account":"test"}`, http.StatusOK, &done)
 		want(t, "cancelled messages", done.Cancelled, 1)
 	}
 }

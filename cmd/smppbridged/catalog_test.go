@@ -40,7 +40,7 @@ func TestCatalogOfANode(t *testing.T) {
 	sent := other.mustSubmit("13900000002", "hello")
 	s.eventually("the message with the approved template is sent", func() bool { return s.state(sent) != store.StateAccepted })
 	other.receipt(sent)
-	if got := s.state(waits); got != store.StateAccepted || s.executed("13900000001") != 0 {
+	if got := s.state(waits); got != store.StateAccepted || s.smsCount("13900000001") != 0 {
 		t.Errorf("state of the message with the withdrawn template = %v, want accepted and unsent", got)
 	}
 	if code, _ := s.admin(http.MethodPost, "/v1/catalog"); code != http.StatusMethodNotAllowed {

@@ -15,8 +15,8 @@ import (
 // A catalogCluster is a three-node cluster for tests in which the provider withdraws templates.
 // A message that needs a withdrawn template is refused if its class is "otp". Messages of other
 // classes wait.
-type withdrawing struct {
-	*fleet3
+type catalogCluster struct {
+	*testCluster
 	otp, ship, test []*client // Each of the three accounts has one ESME per node.
 	phones          int       // count of phone numbers used so far
 	sent            int       // expected number of sent messages
@@ -29,9 +29,9 @@ const (
 	shipText = "尊敬的private，您的订单4711已发货，请注意查收。"
 )
 
-// twoToWithdraw adds the account "ship" with its own template. It also sets on_withdrawn to
+// withTwoTemplates adds the account "ship" with its own template. It also sets on_withdrawn to
 // "refuse" for the class "otp".
-func twoToWithdraw(t *testing.T) func(*options) {
+func withTwoTemplates(t *testing.T) func(*options) {
 	return func(o *options) {
 		o.Policy = bytes.Replace(o.Policy, []byte("otp: {"), []byte("otp: {on_withdrawn: refuse, "), 1)
 		o.Policy = bytes.Replace(o.Policy, []byte("templates:\n"),
@@ -50,14 +50,14 @@ func TestCatalogOfThreeNodes(t *testing.T) {
 	if err := sim.SetFaults(unlisted); err != nil {
 		t.Fatal(err)
 	}
-	w := &withdrawing{fleet3: prepareThreeAt(t, sim, addr, twoToWithdraw(t))}
+	w := &catalogCluster{testCluster: prepareThreeAt(t, sim, addr, withTwoTemplates(t))}
 	w.start()
 	w.bindTransmitters()
 	for i := range w.nodes {
 		w.otp[i].mustSubmit(w.phone(), codeText)
 		w.ship[i].mustSubmit(w.phone(), shipText)
 	}
-	w.sends(2 * len(w.nodes))
+	w.awaitSent(2 * len(w.nodes))
 	account := aliyunsim.DevConfig().Accounts[0].Name
 	for _, code := range []string{"SMS_100000001", "SMS_100000002"} {
 		if err := sim.SetAudit(aliyunsim.Audit{Account: account, Template: code, Status: aliyunsim.StatusCancel}); err != nil {
@@ -74,18 +74,18 @@ func TestCatalogOfThreeNodes(t *testing.T) {
 			return len(doc.Accounts) == 1 && doc.Accounts[0].Lacking.Templates["SMS_100000001"] == bridge.AuditWithdrawn
 		})
 	}
-	w.testHeeded(t)
+	w.checkWithdrawn(t)
 
 	if err := sim.SetFaults(unlisted); err != nil {
 		t.Fatal(err)
 	}
 	w.awaitLeader().restart()
 	w.bindTransmitters()
-	w.testHeeded(t)
+	w.checkWithdrawn(t)
 }
 
 // bindTransmitters binds a transmitter of each account to each node.
-func (w *withdrawing) bindTransmitters() {
+func (w *catalogCluster) bindTransmitters() {
 	w.t.Helper()
 	w.hangUp()
 	w.nodes[0].eventually("all ESMEs have unbound", func() bool { return len(w.nodes[0].store.AllBinds()) == 0 })
@@ -98,13 +98,13 @@ func (w *withdrawing) bindTransmitters() {
 }
 
 // phone returns an unused phone number.
-func (w *withdrawing) phone() string {
+func (w *catalogCluster) phone() string {
 	w.phones++
 	return fmt.Sprintf("138%08d", w.phones)
 }
 
-// sends waits until the provider has sent n more messages.
-func (w *withdrawing) sends(n int) {
+// awaitSent waits until the provider has sent n more messages.
+func (w *catalogCluster) awaitSent(n int) {
 	w.t.Helper()
 	w.sent += n
 	w.nodes[0].eventually(fmt.Sprintf("%d messages are sent", w.sent), func() bool { return len(w.sim.Ledger()) >= w.sent })
@@ -112,7 +112,7 @@ func (w *withdrawing) sends(n int) {
 
 // checkWithdrawn submits three messages to each node. The node must refuse codeText, keep
 // shipText waiting, and send the message whose template is still approved.
-func (w *withdrawing) testHeeded(t *testing.T) {
+func (w *catalogCluster) checkWithdrawn(t *testing.T) {
 	t.Helper()
 	for i, s := range w.nodes {
 		if st, _ := w.otp[i].submit(w.phone(), codeText); st != smpp.StatusInvDftMsgID {
@@ -123,7 +123,7 @@ func (w *withdrawing) testHeeded(t *testing.T) {
 	for i := range w.nodes {
 		w.test[i].mustSubmit(w.phone(), "private")
 	}
-	w.sends(len(w.nodes))
+	w.awaitSent(len(w.nodes))
 	want(t, "total SMS sent", len(w.sim.Ledger()), w.sent)
 	for _, id := range w.parked {
 		want(t, "state of a waiting message", w.nodes[0].state(id), store.StateAccepted)

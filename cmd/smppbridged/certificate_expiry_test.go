@@ -11,9 +11,9 @@ import (
 	"smppbridge/configs/certs"
 )
 
-// writeLasting writes the files name.pem, name.key and name.ca. The certificates are valid for
+// writeCertificates writes the files name.pem, name.key and name.ca. The certificates are valid for
 // the given number of days.
-func writeLasting(t *testing.T, name string, days int) {
+func writeCertificates(t *testing.T, name string, days int) {
 	t.Helper()
 	lasts := time.Duration(days) * 24 * time.Hour
 	ca, err := certs.NewAuthority(time.Now(), lasts+time.Hour)
@@ -38,7 +38,7 @@ func TestExpiringCertificatesAreNamed(t *testing.T) {
 	dir := t.TempDir()
 	in := func(name string) string { return filepath.Join(dir, name) }
 	for _, name := range []string{"smpp", "peer", "centre"} {
-		writeLasting(t, in(name), 9)
+		writeCertificates(t, in(name), 9)
 	}
 	write(t, in("login"), "id\nword\n")
 	login, err := upstream.FromFile(in("login"), in("centre.ca"))
@@ -61,7 +61,7 @@ func TestExpiringCertificatesAreNamed(t *testing.T) {
 			t.Errorf("the log does not contain %q", want)
 		}
 	}
-	writeLasting(t, in("smpp"), 90)
+	writeCertificates(t, in("smpp"), 90)
 	if _, err := s.certificates.Reload(); err != nil {
 		t.Fatal(err)
 	}

@@ -24,7 +24,7 @@ import (
 
 // waitTimeout is the maximum time that a test waits for an event. The node's SMPP timeouts use
 // this long value too, because test clients do not read continuously.
-const patience = time.Minute
+const waitTimeout = time.Minute
 
 // TestCommandLine runs testdata/cli/*.txtar against the built program. The scripts check
 // output, exit codes and signals.
@@ -61,7 +61,7 @@ func scriptExits(ts *testscript.TestScript, neg bool, args []string) {
 	if want, err := strconv.Atoi(args[0]); err != nil || code != want {
 		ts.Fatalf("exit code %d, want %s", code, args[0])
 	}
-	if took := time.Since(began); took > patience {
+	if took := time.Since(began); took > waitTimeout {
 		ts.Fatalf("the program took %v to exit", took)
 	}
 }
@@ -92,7 +92,7 @@ func scriptGet(ts *testscript.TestScript, _ bool, args []string) {
 	args = append(args, "")
 	match := regexp.MustCompile(args[2])
 	var last string
-	for deadline := time.Now().Add(patience); time.Now().Before(deadline); pause() {
+	for deadline := time.Now().Add(waitTimeout); time.Now().Before(deadline); pause() {
 		resp, err := http.Get(args[0])
 		if err != nil {
 			last = err.Error()
@@ -120,7 +120,7 @@ func scriptExpand(ts *testscript.TestScript, _ bool, args []string) {
 func scriptAwaits(ts *testscript.TestScript, _ bool, args []string) {
 	match := regexp.MustCompile(args[1])
 	var text []byte
-	for deadline := time.Now().Add(patience); time.Now().Before(deadline); pause() {
+	for deadline := time.Now().Add(waitTimeout); time.Now().Before(deadline); pause() {
 		var err error
 		if text, err = os.ReadFile(ts.MkAbs(args[0])); err == nil && match.Match(text) {
 			return
@@ -144,7 +144,7 @@ func scriptSignal(ts *testscript.TestScript, _ bool, args []string) {
 // scriptPost implements `post URL BODY STATUS`. It repeats the request until it gets STATUS.
 func scriptPost(ts *testscript.TestScript, _ bool, args []string) {
 	var last string
-	for deadline := time.Now().Add(patience); time.Now().Before(deadline); pause() {
+	for deadline := time.Now().Add(waitTimeout); time.Now().Before(deadline); pause() {
 		resp, err := http.Post(args[0], "application/json", strings.NewReader(args[1]))
 		if err != nil {
 			last = err.Error()
@@ -264,7 +264,7 @@ func startDev(t *testing.T, binary string, args ...string) *devProcess {
 		_ = cmd.Process.Signal(syscall.SIGTERM)
 		select {
 		case <-d.ended:
-		case <-time.After(patience):
+		case <-time.After(waitTimeout):
 			t.Error("timed out waiting for smppbridged dev to exit")
 			_ = cmd.Process.Kill()
 			<-d.ended
@@ -279,7 +279,7 @@ func startDev(t *testing.T, binary string, args ...string) *devProcess {
 	case <-d.announced:
 	case <-d.ended:
 		t.Fatalf("smppbridged dev exited before it was ready: %v\n%s", d.err, d.logs.String())
-	case <-time.After(patience):
+	case <-time.After(waitTimeout):
 		t.Fatal("timed out waiting for smppbridged dev to become ready")
 	}
 	d.parse()

@@ -72,7 +72,7 @@ func TestClockOfTheMachineDoesNotSign(t *testing.T) {
 		t.Fatal(err)
 	}
 	s.bind("test", smpp.Transmitter).mustSubmit(phone, "hello")
-	s.eventually("the SMS is sent", func() bool { return s.executed(phone) == 1 })
+	s.eventually("the SMS is sent", func() bool { return s.smsCount(phone) == 1 })
 }
 
 // A message class can limit sending to certain hours. If the node's clock wrongly jumps into

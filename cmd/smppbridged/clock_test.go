@@ -78,8 +78,8 @@ func awaitRightTime(s *system) {
 func wantDeliveredOnce(s *system, c *client, ids map[string]string) {
 	s.t.Helper()
 	for to, id := range ids {
-		if r := c.receipt(id); !strings.Contains(string(r.pdu.ShortMessage), "stat:DELIVRD") || s.executed(to) != 1 {
-			s.t.Errorf("%s: SMS sent = %d, receipt = %s; want 1 and DELIVRD", to, s.executed(to), r.pdu.ShortMessage)
+		if r := c.receipt(id); !strings.Contains(string(r.pdu.ShortMessage), "stat:DELIVRD") || s.smsCount(to) != 1 {
+			s.t.Errorf("%s: SMS sent = %d, receipt = %s; want 1 and DELIVRD", to, s.smsCount(to), r.pdu.ShortMessage)
 		}
 	}
 }
@@ -91,7 +91,7 @@ func scheduledIn(d time.Duration) func(*smpp.SubmitSM) {
 // checkClockJump creates four messages: one final, one scheduled, one in flight and one
 // waiting. Then it makes the clock jump and checks that no message is affected. The node s must
 // be the leader at the start.
-func playLeap(s *system, api *datedAPI, clock *settableClock, leap time.Duration) {
+func checkClockJump(s *system, api *datedAPI, clock *settableClock, leap time.Duration) {
 	c := s.bind("test", smpp.Transmitter)
 	ids := map[string]string{}
 	submit := func(to string) { ids[to] = c.mustSubmit(to, "hello") }
@@ -101,7 +101,7 @@ func playLeap(s *system, api *datedAPI, clock *settableClock, leap time.Duration
 	called, leapt := make(chan struct{}), make(chan struct{})
 	api.hold <- func() { close(called); <-leapt }
 	submit("13900139003")
-	soon(s.t, called, "SendSms call")
+	mustReceive(s.t, called, "SendSms call")
 	s.bridge.Pause()
 	submit("13900139004")
 	clock.set(leap)
@@ -125,7 +125,7 @@ func TestClockLeapOnOneNode(t *testing.T) {
 			t.Parallel()
 			api, clock := newDatedAPI(t), new(settableClock)
 			s := api.startNode(t, clock.option)
-			playLeap(s, api, clock, leap)
+			checkClockJump(s, api, clock, leap)
 			clock.set(0)
 			s.eventually("the clock warning is cleared", func() bool { return s.cluster.ClockFault() == nil })
 		})
@@ -145,7 +145,7 @@ func TestClockLeapOnThreeNodes(t *testing.T) {
 				clock.option(&s.opts)
 			}
 			f.start()
-			playLeap(f.nodes[0], api, clock, leap)
+			checkClockJump(f.nodes[0], api, clock, leap)
 			f.nodes[0].eventually("the leader has a correct clock", func() bool { return wrong == 3 || f.awaitLeader().opts.Now == nil })
 		})
 	}

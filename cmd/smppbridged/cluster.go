@@ -51,7 +51,7 @@ func (n *node) startCluster(context.Context) error {
 	n.cluster, n.opts.NodeID = started, started.ID()
 	n.undo.addSlow("cluster", raftWithin, teardownWithin, n.cluster.Shutdown)
 	n.undo.add("leave", leaveWithin, n.leave)
-	n.registry.MustRegister(newFigures(started, n.store))
+	n.registry.MustRegister(newClusterCollector(started, n.store))
 	n.drainer = drain.New(drain.Config{Cluster: started, Store: n.store, Ready: n.ready, Log: n.log})
 	n.audit.Open(n.cluster, n.store)
 	n.admin.guard.Attach(n.store, started, started.Now, func() bool { return applied == 0 || n.admin.awaitsVote() })

@@ -30,7 +30,7 @@ func TestReadyzNamesAWrongAddress(t *testing.T) {
 	s := f.nodes[2]
 	s.stop()
 	s.opts.Cluster.Advertise = f.nodes[1].opts.Cluster.Listen
-	f.started(s, s.startLater())
+	f.awaitStart(s, s.startLater())
 	s.eventually("/readyz warns about the wrong address", func() bool {
 		code, body := s.ask(http.MethodGet, "/readyz", "")
 		return code == http.StatusOK && strings.Contains(body, "cannot reach this node at "+s.opts.Cluster.Advertise)

@@ -71,11 +71,11 @@ func (s *system) playConformance(t *testing.T, file string) {
 	}
 	d.Vars = times(time.Now())
 	e := smpptest.Dial(t, s.smppAddr.String())
-	e.Timeout = patience
+	e.Timeout = waitTimeout
 	defer s.fault()
 	d.Run(t, e, s.conformanceActions(t))
 	e.Close()
-	if err := within(func() error {
+	if err := retryUntilOK(func() error {
 		if n := s.store.Figures().Outbox; n != 0 {
 			return fmt.Errorf("receipts in the outbox = %d, want 0", n)
 		}
@@ -118,9 +118,9 @@ func (s *system) conformanceActions(t *testing.T) smpptest.Actions {
 		"release": func([]string) error { s.sim.ReleaseReports(); return nil },
 		// "submit ACCOUNT PHONE" submits a message on another connection and requests a
 		// receipt.
-		"submit": func(args []string) error { return s.submitBeside(t, args[0], args[1]) },
+		"submit": func(args []string) error { return s.submitOnNewBind(t, args[0], args[1]) },
 		// "receive ACCOUNT MESSAGE_ID" binds a receiver and acknowledges the message's receipt.
-		"receive": func(args []string) error { return s.receiveBeside(t, args[0], args[1]) },
+		"receive": func(args []string) error { return s.receiveOnNewBind(t, args[0], args[1]) },
 		// "stranger ACCOUNT MESSAGE_ID STATUS" tries to query, cancel and replace a message
 		// that ACCOUNT does not own. Each response must have STATUS.
 		"stranger": func(args []string) error {
@@ -133,7 +133,7 @@ func (s *system) conformanceActions(t *testing.T) smpptest.Actions {
 			return s.askAs(t, args[0], smpp.StatusOK.String(), &smpp.CancelSM{MessageID: args[1]})
 		},
 		// "bound ACCOUNT N" waits until ACCOUNT has N binds.
-		"bound": func(args []string) error { return s.holds(args[0], args[1]) },
+		"bound": func(args []string) error { return s.awaitBinds(args[0], args[1]) },
 	})
 	return actions
 }
@@ -162,7 +162,7 @@ func (s *system) sentActions() smpptest.Actions {
 		},
 		// "executed PHONE N" checks that N SMS have been sent to PHONE.
 		"executed": func(args []string) error {
-			if got := strconv.Itoa(s.executed(args[0])); got != args[1] {
+			if got := strconv.Itoa(s.smsCount(args[0])); got != args[1] {
 				return fmt.Errorf("the actual count is %s", got)
 			}
 			return nil
@@ -173,7 +173,7 @@ func (s *system) sentActions() smpptest.Actions {
 // lastSent waits until a field of the last SMS to args[0] equals args[1]. The function argument
 // extracts that field.
 func (s *system) lastSent(args []string, tell func(aliyunsim.Entry) (string, error)) error {
-	return within(func() error {
+	return retryUntilOK(func() error {
 		err := errors.New("nothing was sent")
 		for _, e := range s.sim.Ledger() {
 			if e.Phone != args[0] {
@@ -188,9 +188,9 @@ func (s *system) lastSent(args []string, tell func(aliyunsim.Entry) (string, err
 	})
 }
 
-// submitBeside submits a message on a new connection. It closes the connection after the
+// submitOnNewBind submits a message on a new connection. It closes the connection after the
 // simulator has sent the SMS.
-func (s *system) submitBeside(t *testing.T, account, phone string) error {
+func (s *system) submitOnNewBind(t *testing.T, account, phone string) error {
 	e := smpptest.Dial(t, s.smppAddr.String())
 	defer e.Close()
 	e.MustBind(smpp.Transmitter, account, "secret")
@@ -201,8 +201,8 @@ func (s *system) submitBeside(t *testing.T, account, phone string) error {
 	return s.lastSent([]string{phone, "beside"}, func(e aliyunsim.Entry) (string, error) { return "beside", nil })
 }
 
-// receiveBeside reads and acknowledges one receipt on a new connection.
-func (s *system) receiveBeside(t *testing.T, account, id string) error {
+// receiveOnNewBind reads and acknowledges one receipt on a new connection.
+func (s *system) receiveOnNewBind(t *testing.T, account, id string) error {
 	e := smpptest.Dial(t, s.smppAddr.String())
 	defer e.Close()
 	e.MustBind(smpp.Receiver, account, "secret")
@@ -230,9 +230,9 @@ func (s *system) askAs(t *testing.T, account, status string, requests ...smpp.PD
 	return nil
 }
 
-// holds waits until account has the wanted number of binds.
-func (s *system) holds(account, want string) error {
-	return within(func() error {
+// awaitBinds waits until account has the wanted number of binds.
+func (s *system) awaitBinds(account, want string) error {
+	return retryUntilOK(func() error {
 		n := 0
 		for _, b := range s.store.AllBinds() {
 			if b.Account == account {
@@ -248,8 +248,8 @@ func (s *system) holds(account, want string) error {
 
 // retryUntilOK calls the function until it returns nil. After a timeout, it returns the last
 // error.
-func within(try func() error) (err error) {
-	for deadline := time.Now().Add(patience); time.Now().Before(deadline); pause() {
+func retryUntilOK(try func() error) (err error) {
+	for deadline := time.Now().Add(waitTimeout); time.Now().Before(deadline); pause() {
 		if err = try(); err == nil {
 			return nil
 		}

@@ -49,7 +49,7 @@ func TestConsoleAccountActions(t *testing.T) {
 		c.browse(303, "/resume", "kind", "account", "name", "test")
 	}
 	esme.receipt(later)
-	want(t, "sent messages", s.executed(phone), 1)
+	want(t, "sent messages", s.smsCount(phone), 1)
 	c.expect(200, "DELETE /v1/trace")
 	p = c.browse(200, "/accounts/test")
 	p.shows("Pause test", "!spam")

@@ -78,5 +78,5 @@ func TestConsoleSendsAgain(t *testing.T) {
 	submit(counted, 200, "count", "1", "confirm", "1").shows("1 message is queued")
 	submit(counted, 200, "count", "1", "confirm", "1").shows("0 messages are queued", "already sent again")
 	user.browse(200, "/v1/audit").shows("same_phone=")
-	s.eventually("the message is resent", func() bool { return s.executed(phone) == 1 })
+	s.eventually("the message is resent", func() bool { return s.smsCount(phone) == 1 })
 }

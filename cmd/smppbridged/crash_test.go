@@ -52,11 +52,11 @@ func TestKilledAtRandomMoments(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	c := newCrash(t)
+	c := newCrashRig(t)
 	ctx, cancel := context.WithCancel(t.Context())
 	var clients sync.WaitGroup
 	for range 4 {
-		e := &esme{c.fleet}
+		e := &esme{c.esmes}
 		clients.Go(func() { e.run(ctx) })
 	}
 	defer func() { cancel(); clients.Wait() }()
@@ -77,7 +77,7 @@ func TestKilledAtRandomMoments(t *testing.T) {
 	}
 	d := c.startNode(t)
 	c.awaitLoad(t, ctx)
-	c.fleet.stop()
+	c.esmes.stop()
 	c.awaitReceipts(t, ctx)
 	c.check(t)
 	_ = d.Process.Signal(os.Interrupt)
@@ -88,16 +88,16 @@ func TestKilledAtRandomMoments(t *testing.T) {
 
 // A crashRig holds the daemon under test, the ESMEs and a simulator. The simulator keeps
 // running when the daemon is killed.
-type crash struct {
+type crashRig struct {
 	binary, config, http string
 	sim                  *aliyunsim.Server
-	fleet                *fleet
+	esmes                *esmeGroup
 }
 
-func newCrash(t *testing.T) *crash {
+func newCrashRig(t *testing.T) *crashRig {
 	t.Helper()
 	dir := t.TempDir()
-	c := &crash{binary: buildDaemon(t), config: filepath.Join(dir, "node.yaml")}
+	c := &crashRig{binary: buildDaemon(t), config: filepath.Join(dir, "node.yaml")}
 	cfg := aliyunsim.DevConfig()
 	cfg.Reports = aliyunsim.ReportConfig{
 		Delay: 50 * time.Millisecond, Jitter: 200 * time.Millisecond, Window: 10 * time.Millisecond,
@@ -139,7 +139,7 @@ cluster: {listen: "%s"}
 credentials: {default: {source: file, file: %s/key}}
 log: {level: warn, format: text}
 `, dir, smppAddr, c.http, callback, secret, freeAddr(t), dir))
-	c.fleet = newFleet(smppAddr, "crash", 8)
+	c.esmes = newESMEGroup(smppAddr, "crash", 8)
 	return c
 }
 
@@ -171,7 +171,7 @@ func serveSimulator(t *testing.T, sim *aliyunsim.Server) string {
 }
 
 // startNode starts the daemon without waiting for it to become ready.
-func (c *crash) startNode(t *testing.T) *exec.Cmd {
+func (c *crashRig) startNode(t *testing.T) *exec.Cmd {
 	t.Helper()
 	d := exec.Command(c.binary, "run", "--config", c.config)
 	d.Stderr = testWriter{t}
@@ -183,12 +183,12 @@ func (c *crash) startNode(t *testing.T) *exec.Cmd {
 }
 
 // awaitLoad waits until the node has accepted one more message.
-func (c *crash) awaitLoad(t *testing.T, ctx context.Context) {
+func (c *crashRig) awaitLoad(t *testing.T, ctx context.Context) {
 	t.Helper()
 	accepted := func() int {
-		c.fleet.mu.Lock()
-		defer c.fleet.mu.Unlock()
-		return len(c.fleet.accepted)
+		c.esmes.mu.Lock()
+		defer c.esmes.mu.Unlock()
+		return len(c.esmes.accepted)
 	}
 	for before, began := accepted(), time.Now(); accepted() == before; {
 		if time.Since(began) > 2*time.Minute {
@@ -200,11 +200,11 @@ func (c *crash) awaitLoad(t *testing.T, ctx context.Context) {
 
 // awaitReceipts waits until every accepted message has its receipt. A slow disk can cause a
 // large backlog, so it times out only if receipts stop arriving.
-func (c *crash) awaitReceipts(t *testing.T, ctx context.Context) {
+func (c *crashRig) awaitReceipts(t *testing.T, ctx context.Context) {
 	t.Helper()
 	left, moved := 0, time.Now()
 	for {
-		missing := c.fleet.missing()
+		missing := c.esmes.missing()
 		if len(missing) == 0 {
 			return
 		}
@@ -219,7 +219,7 @@ func (c *crash) awaitReceipts(t *testing.T, ctx context.Context) {
 }
 
 // where queries the node for the state of a message.
-func (c *crash) where(id string) string {
+func (c *crashRig) where(id string) string {
 	resp, err := http.Get("http://" + c.http + "/v1/messages/" + id)
 	if err != nil {
 		return err.Error()
@@ -233,7 +233,7 @@ func (c *crash) where(id string) string {
 }
 
 // check compares the ESMEs' responses and receipts with the SMS that the simulator has sent.
-func (c *crash) check(t *testing.T) {
+func (c *crashRig) check(t *testing.T) {
 	t.Helper()
 	executed := make(map[string]int)
 	for _, e := range c.sim.Ledger() {
@@ -243,7 +243,7 @@ func (c *crash) check(t *testing.T) {
 		}
 		executed[p.Content]++
 	}
-	f := c.fleet
+	f := c.esmes
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	lost, doubled, ghosts, early, undelivered, repeated := 0, 0, 0, 0, 0, 0

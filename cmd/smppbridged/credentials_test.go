@@ -34,13 +34,13 @@ credentials:
 // A fakeSTS imitates Alibaba Cloud's Security Token Service and issues stsSession. It answers
 // 503 until the test makes it available.
 type fakeSTS struct {
-	there atomic.Bool
-	asked atomic.Int32
+	available atomic.Bool
+	asked     atomic.Int32
 }
 
 func (s *fakeSTS) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	s.asked.Add(1)
-	if !s.there.Load() || r.Header.Get("X-Acs-Action") != "AssumeRole" || !strings.Contains(r.Header.Get("Authorization"), "Credential=first-key,") {
+	if !s.available.Load() || r.Header.Get("X-Acs-Action") != "AssumeRole" || !strings.Contains(r.Header.Get("Authorization"), "Credential=first-key,") {
 		w.WriteHeader(http.StatusServiceUnavailable)
 		return
 	}
@@ -88,15 +88,15 @@ func TestStartsWithoutSTS(t *testing.T) {
 	c := s.bind("test", smpp.Transceiver)
 	id := c.mustSubmit(phone, "without keys")
 	s.eventually("the node retries the STS request", func() bool { return sts.asked.Load() >= 2 })
-	if n := s.executed(phone); n != 0 {
+	if n := s.smsCount(phone); n != 0 {
 		t.Errorf("SMS sent without credentials = %d, want 0", n)
 	}
-	sts.there.Store(true)
-	s.eventually("the message is sent", func() bool { return s.executed(phone) > 0 }) // The node retries the route only after a backoff.
+	sts.available.Store(true)
+	s.eventually("the message is sent", func() bool { return s.smsCount(phone) > 0 }) // The node retries the route only after a backoff.
 	if r := c.receipt(id); r.State != smpp.StateDelivered {
 		t.Errorf("receipt state = %v, want delivered", r.State)
 	}
-	if n := s.executed(phone); n != 1 {
+	if n := s.smsCount(phone); n != 1 {
 		t.Errorf("SMS sent = %d, want 1", n)
 	}
 	for _, secret := range []string{stsSession.SecurityToken, stsSession.ID, "first-key"} {

@@ -12,7 +12,7 @@ import (
 )
 
 // maxDevNodes is the highest value of the flag --node.
-const mostDevNodes = 9
+const maxDevNodes = 9
 
 // These are the ports of node 1. Node n adds n-1 to each port.
 const (
@@ -33,8 +33,8 @@ func (f *devFlags) asNode(set func(flag string) bool) error {
 	switch {
 	case f.node == 0 && !set("node"):
 		return nil
-	case f.node < 1 || f.node > mostDevNodes:
-		return fmt.Errorf("--node: %d is not from 1 to %d", f.node, mostDevNodes)
+	case f.node < 1 || f.node > maxDevNodes:
+		return fmt.Errorf("--node: %d is not from 1 to %d", f.node, maxDevNodes)
 	case f.tls != "":
 		return errors.New("--node: cannot be combined with --tls")
 	case f.data == "":

@@ -13,7 +13,7 @@ import (
 
 // An esmeGroup records the responses and receipts of all ESMEs of one account. They share this
 // record, because a receipt may arrive on any of their binds.
-type fleet struct {
+type esmeGroup struct {
 	addr, account string
 	window        int
 	text          func(n int) string // returns the text of message n
@@ -31,8 +31,8 @@ type fleet struct {
 	early    map[string]*esme    // guarded by mu; message_id -> ESME that got the receipt before the submit_sm_resp
 }
 
-func newFleet(addr, account string, window int) *fleet {
-	return &fleet{
+func newESMEGroup(addr, account string, window int) *esmeGroup {
+	return &esmeGroup{
 		addr: addr, account: account, window: window,
 		text:     func(n int) string { return fmt.Sprintf("message %06d", n) },
 		dest:     func(n int) string { return fmt.Sprintf("139%08d", n) },
@@ -43,14 +43,14 @@ func newFleet(addr, account string, window int) *fleet {
 }
 
 // stop makes the ESMEs stop submitting. They still acknowledge receipts.
-func (f *fleet) stop() {
+func (f *esmeGroup) stop() {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	f.stopped = true
 }
 
 // missing returns the accepted messages without a receipt.
-func (f *fleet) missing() (list []string) {
+func (f *esmeGroup) missing() (list []string) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	for _, id := range f.accepted {
@@ -63,7 +63,7 @@ func (f *fleet) missing() (list []string) {
 
 // An esme is a test client that rebinds whenever its connection ends. It submits numbered
 // messages and records their results.
-type esme struct{ *fleet }
+type esme struct{ *esmeGroup }
 
 // run starts one session after another until ctx ends.
 func (e *esme) run(ctx context.Context) {

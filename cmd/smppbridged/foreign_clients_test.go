@@ -34,7 +34,7 @@ func (g *goSMPP) handle(p pdu.Body) {
 
 func (d *devProcess) bindGoSMPP(t *testing.T, account string) foreignESME {
 	g := newGoSMPP()
-	c := &gosmpp.Transceiver{Addr: d.smpp, User: account, Passwd: devPassword, RespTimeout: patience, Handler: g.handle}
+	c := &gosmpp.Transceiver{Addr: d.smpp, User: account, Passwd: devPassword, RespTimeout: waitTimeout, Handler: g.handle}
 	g.connect(t, c)
 	g.tx = &c.Transmitter
 	return g
@@ -42,7 +42,7 @@ func (d *devProcess) bindGoSMPP(t *testing.T, account string) foreignESME {
 
 func (d *devProcess) bindGoSMPPPair(t *testing.T, account string) foreignESME {
 	g := newGoSMPP()
-	g.tx = &gosmpp.Transmitter{Addr: d.smpp, User: account, Passwd: devPassword, RespTimeout: patience}
+	g.tx = &gosmpp.Transmitter{Addr: d.smpp, User: account, Passwd: devPassword, RespTimeout: waitTimeout}
 	g.connect(t, g.tx)
 	g.connect(t, &gosmpp.Receiver{Addr: d.smpp, User: account, Passwd: devPassword, Handler: g.handle})
 	return g
@@ -52,7 +52,7 @@ func (g *goSMPP) connect(t *testing.T, c gosmpp.ClientConn) {
 	t.Helper()
 	status := c.Bind()
 	t.Cleanup(func() { c.Close() })
-	if st := soon(t, status, "bind"); st.Status() != gosmpp.Connected {
+	if st := mustReceive(t, status, "bind"); st.Status() != gosmpp.Connected {
 		t.Fatalf("bind failed: status = %s, error = %v", st.Status(), st.Error())
 	}
 }
@@ -91,7 +91,7 @@ func (g *goSMPP) submitLong(t *testing.T, to, text string) (ids []string) {
 
 func (g *goSMPP) receipt(t *testing.T) foreignReceipt {
 	t.Helper()
-	p := soon(t, g.receipts, "receipt")
+	p := mustReceive(t, g.receipts, "receipt")
 	f, tlvs := p.Fields(), p.TLVFields()
 	r := foreignReceipt{
 		source: f[pdufield.SourceAddr].String(), dest: f[pdufield.DestinationAddr].String(),
@@ -137,7 +137,7 @@ func (d *devProcess) bindLinxPair(t *testing.T, account string) foreignESME {
 
 func (l *linxESME) connect(t *testing.T, c linx.Connector) *linx.Session {
 	t.Helper()
-	s, err := linx.NewSession(c, linx.Settings{ReadTimeout: patience, EnquireLink: time.Second, OnPDU: func(p linxpdu.PDU, _ bool) {
+	s, err := linx.NewSession(c, linx.Settings{ReadTimeout: waitTimeout, EnquireLink: time.Second, OnPDU: func(p linxpdu.PDU, _ bool) {
 		switch p := p.(type) {
 		case *linxpdu.SubmitSMResp:
 			l.responses <- p
@@ -185,14 +185,14 @@ func (l *linxESME) send(t *testing.T, to, text string) (n int) {
 func (l *linxESME) submit(t *testing.T, to, text string) (smpp.Status, string) {
 	t.Helper()
 	want(t, "parts", l.send(t, to, text), 1)
-	resp := soon(t, l.responses, "submit_sm_resp")
+	resp := mustReceive(t, l.responses, "submit_sm_resp")
 	return smpp.Status(resp.CommandStatus), resp.MessageID
 }
 
 func (l *linxESME) submitLong(t *testing.T, to, text string) (ids []string) {
 	t.Helper()
 	for range l.send(t, to, text) {
-		resp := soon(t, l.responses, "submit_sm_resp")
+		resp := mustReceive(t, l.responses, "submit_sm_resp")
 		want(t, "status of a part", smpp.Status(resp.CommandStatus), smpp.StatusOK)
 		ids = append(ids, resp.MessageID)
 	}
@@ -201,7 +201,7 @@ func (l *linxESME) submitLong(t *testing.T, to, text string) (ids []string) {
 
 func (l *linxESME) receipt(t *testing.T) foreignReceipt {
 	t.Helper()
-	p := soon(t, l.receipts, "receipt")
+	p := mustReceive(t, l.receipts, "receipt")
 	text, err := p.Message.GetMessage()
 	if err != nil {
 		t.Fatal(err)

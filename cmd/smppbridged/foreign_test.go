@@ -23,7 +23,7 @@ const devPassword = "secret"
 func TestForeignClients(t *testing.T) {
 	t.Parallel()
 	d := startDev(t, buildDaemon(t), "--log-level", "debug")
-	f := &foreign{d: d}
+	f := &thirdPartySuite{d: d}
 	for name, bind := range map[string]func(*testing.T, string) foreignESME{
 		"go-smpp transceiver":              d.bindGoSMPP,
 		"go-smpp transmitter and receiver": d.bindGoSMPPPair,
@@ -47,7 +47,7 @@ func TestForeignClients(t *testing.T) {
 // next client would get those receipts again.
 func (d *devProcess) awaitOutbox() {
 	d.t.Helper()
-	if err := within(func() error {
+	if err := retryUntilOK(func() error {
 		resp, err := http.Get(d.http + "/v1/status")
 		if err != nil {
 			return err
@@ -87,18 +87,18 @@ type foreignReceipt struct {
 
 // A thirdPartySuite runs the tests with third-party clients. Every message gets its own phone
 // number, so that the test can find its SMS in the simulator.
-type foreign struct {
+type thirdPartySuite struct {
 	d      *devProcess
 	phones int
 }
 
-func (f *foreign) phone() string {
+func (f *thirdPartySuite) phone() string {
 	f.phones++
 	return fmt.Sprintf("139%08d", f.phones)
 }
 
 // testTexts checks that short GSM and UCS-2 texts are sent unchanged and get receipts.
-func (f *foreign) testTexts(t *testing.T, e foreignESME) {
+func (f *thirdPartySuite) testTexts(t *testing.T, e foreignESME) {
 	for _, c := range []struct {
 		text string
 		stat smpp.MessageState
@@ -125,7 +125,7 @@ func (f *foreign) testTexts(t *testing.T, e foreignESME) {
 
 // testLongTexts checks that the node reassembles long messages, even if a library splits a
 // character between two parts. Each part gets a receipt.
-func (f *foreign) testLongTexts(t *testing.T, e foreignESME) {
+func (f *thirdPartySuite) testLongTexts(t *testing.T, e foreignESME) {
 	for _, text := range []string{
 		"private " + strings.Repeat("a", 143) + "€" + strings.Repeat("{b}", 60), // go-smpp splits after 152 octets, inside the euro sign.
 		"private " + strings.Repeat("长", 57) + "𠮷" + strings.Repeat("文", 80),    // go-smpp splits after 132 octets, inside the surrogate pair.
@@ -150,7 +150,7 @@ func (f *foreign) testLongTexts(t *testing.T, e foreignESME) {
 }
 
 // testOTP checks that the account "otp" can send one-time codes but no other texts.
-func (f *foreign) testOTP(t *testing.T, e foreignESME) {
+func (f *thirdPartySuite) testOTP(t *testing.T, e foreignESME) {
 	to := f.phone()
 	st, id := e.submit(t, to, "您的验证码是471153，5分钟内有效，请勿泄露。")
 	want(t, "status for a one-time code", st, smpp.StatusOK)
@@ -167,7 +167,7 @@ func (f *foreign) testOTP(t *testing.T, e foreignESME) {
 
 // testNotice checks that the sender name in 【】 at the start of a text becomes the API's
 // SignName.
-func (f *foreign) testNotice(t *testing.T, e foreignESME) {
+func (f *thirdPartySuite) testNotice(t *testing.T, e foreignESME) {
 	to := f.phone()
 	st, id := e.submit(t, to, "【速通银行】尊敬的王女士，您的订单A1042已发货，请注意查收。")
 	want(t, "status for a notice", st, smpp.StatusOK)
@@ -178,7 +178,7 @@ func (f *foreign) testNotice(t *testing.T, e foreignESME) {
 // testSpeed checks that the median receipt latency is at most one second. On a machine with a
 // slow disk, the limit grows with the submit latency. This works because a submit needs one
 // disk write, and a receipt needs about four.
-func (f *foreign) testSpeed(t *testing.T) {
+func (f *thirdPartySuite) testSpeed(t *testing.T) {
 	e := f.d.bindLinx(t, "test")
 	var answered, took []time.Duration
 	for range 7 {
@@ -218,7 +218,7 @@ func checkForeignReceipt(t *testing.T, got foreignReceipt, id, to string, stat s
 }
 
 // checkSent checks that the phone number got exactly one SMS, with this text.
-func (f *foreign) checkSent(t *testing.T, to, text string) {
+func (f *thirdPartySuite) checkSent(t *testing.T, to, text string) {
 	t.Helper()
 	var params struct{ Content string }
 	if err := json.Unmarshal([]byte(f.sentOnce(t, to).Params), &params); err != nil {
@@ -231,7 +231,7 @@ func (f *foreign) checkSent(t *testing.T, to, text string) {
 type sms struct{ Phone, Sign, Template, Params string }
 
 // sentOnce checks that exactly one SMS was sent to a phone number, and returns that SMS.
-func (f *foreign) sentOnce(t *testing.T, to string) sms {
+func (f *thirdPartySuite) sentOnce(t *testing.T, to string) sms {
 	t.Helper()
 	list := f.sent(t, to)
 	if len(list) != 1 {
@@ -241,7 +241,7 @@ func (f *foreign) sentOnce(t *testing.T, to string) sms {
 }
 
 // sent returns all SMS that were sent to a phone number.
-func (f *foreign) sent(t *testing.T, to string) []sms {
+func (f *thirdPartySuite) sent(t *testing.T, to string) []sms {
 	t.Helper()
 	resp, err := http.Get(f.d.sim + "/sim/ledger")
 	if err != nil {
@@ -255,13 +255,13 @@ func (f *foreign) sent(t *testing.T, to string) []sms {
 	return slices.DeleteFunc(page.Entries, func(e sms) bool { return e.Phone != to })
 }
 
-// soon receives a value from ch, or fails the test after a timeout.
-func soon[T any](t *testing.T, ch <-chan T, what string) T {
+// mustReceive receives a value from ch, or fails the test after a timeout.
+func mustReceive[T any](t *testing.T, ch <-chan T, what string) T {
 	t.Helper()
 	select {
 	case v := <-ch:
 		return v
-	case <-time.After(patience):
+	case <-time.After(waitTimeout):
 		t.Fatalf("timed out waiting for: %s", what)
 	}
 	panic("not reached")
@@ -279,7 +279,7 @@ func (d *devProcess) testSlow(t *testing.T) {
 	}
 	accepted := 0
 	for range n {
-		switch resp := soon(t, l.responses, "submit_sm_resp"); resp.CommandStatus {
+		switch resp := mustReceive(t, l.responses, "submit_sm_resp"); resp.CommandStatus {
 		case linxdata.ESME_ROK:
 			accepted++
 		case linxdata.ESME_RTHROTTLED:
@@ -292,7 +292,7 @@ func (d *devProcess) testSlow(t *testing.T) {
 		t.Errorf("accepted submits = %d of %d, want 5 to %d", accepted, n, most)
 	}
 	for range accepted {
-		soon(t, l.receipts, "receipt")
+		mustReceive(t, l.receipts, "receipt")
 	}
 }
 

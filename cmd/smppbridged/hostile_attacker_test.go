@@ -18,7 +18,7 @@ import (
 )
 
 // attackTimeout is the maximum time that an attacker waits for the node to react.
-const attackPatience = 30 * time.Second
+const attackTimeout = 30 * time.Second
 
 // An attacker is a connection that can send arbitrary bytes. Its methods return errors instead
 // of failing the test, so any goroutine can call them.
@@ -29,13 +29,13 @@ type attacker struct {
 
 // source returns an unused loopback address. The node may lock out an address after failed
 // binds, so test cases must not share addresses.
-func (h *hostile) source() net.IP {
+func (h *attackTarget) source() net.IP {
 	n := h.sources.Add(1)
 	return net.IPv4(127, byte(16+n>>16), byte(n>>8), byte(n))
 }
 
 func dialFrom(from net.IP, addr string) (*attacker, error) {
-	d := net.Dialer{LocalAddr: &net.TCPAddr{IP: from}, Timeout: attackPatience}
+	d := net.Dialer{LocalAddr: &net.TCPAddr{IP: from}, Timeout: attackTimeout}
 	conn, err := d.Dial("tcp", addr)
 	if err != nil {
 		return nil, fmt.Errorf("cannot connect to the node: %w", err)
@@ -48,7 +48,7 @@ func attackOn(conn net.Conn) *attacker {
 }
 
 // attack opens a connection and closes it when the test ends.
-func (h *hostile) attack(t *testing.T) *attacker {
+func (h *attackTarget) attack(t *testing.T) *attacker {
 	t.Helper()
 	a, err := dialFrom(h.source(), h.addr)
 	if err != nil {
@@ -59,7 +59,7 @@ func (h *hostile) attack(t *testing.T) *attacker {
 }
 
 // attackAs is like attack, but also binds.
-func (h *hostile) attackAs(t *testing.T, account string, typ smpp.BindType) *attacker {
+func (h *attackTarget) attackAs(t *testing.T, account string, typ smpp.BindType) *attacker {
 	t.Helper()
 	a := h.attack(t)
 	if err := a.bind(account, typ); err != nil {
@@ -86,7 +86,7 @@ func (a *attacker) bind(account string, typ smpp.BindType) error {
 func (a *attacker) send(seq uint32, p smpp.PDU) error { return a.raw(smpp.Append(nil, 0, seq, p)) }
 
 func (a *attacker) raw(b []byte) error {
-	if err := a.SetWriteDeadline(time.Now().Add(attackPatience)); err != nil {
+	if err := a.SetWriteDeadline(time.Now().Add(attackTimeout)); err != nil {
 		return err
 	}
 	_, err := a.Write(b)
@@ -96,7 +96,7 @@ func (a *attacker) raw(b []byte) error {
 // next returns the next PDU. It answers and skips deliver_sm and enquire_link.
 func (a *attacker) next() (smpp.Header, []byte, error) {
 	for {
-		if err := a.SetReadDeadline(time.Now().Add(attackPatience)); err != nil {
+		if err := a.SetReadDeadline(time.Now().Add(attackTimeout)); err != nil {
 			return smpp.Header{}, nil, err
 		}
 		h, body, err := a.r.Next()
@@ -148,8 +148,8 @@ func (a *attacker) expect(want ...answer) error {
 	return nil
 }
 
-// stays checks that the session is still open and has no unread responses.
-func (a *attacker) stays() error {
+// expectOpen checks that the session is still open and has no unread responses.
+func (a *attacker) expectOpen() error {
 	const seq = 0x0FFFFFFF
 	if err := a.send(seq, &smpp.EnquireLink{}); err != nil {
 		return err
@@ -157,8 +157,8 @@ func (a *attacker) stays() error {
 	return a.expect(answer{smpp.EnquireLinkRespID, 0, seq})
 }
 
-// ends checks that the node closes the connection without another response.
-func (a *attacker) ends() error {
+// expectClosed checks that the node closes the connection without another response.
+func (a *attacker) expectClosed() error {
 	h, _, err := a.next()
 	switch {
 	case err == nil:
@@ -171,7 +171,7 @@ func (a *attacker) ends() error {
 
 // drain reads until the node closes the connection.
 func (a *attacker) drain() error {
-	if err := a.SetReadDeadline(time.Now().Add(attackPatience)); err != nil {
+	if err := a.SetReadDeadline(time.Now().Add(attackTimeout)); err != nil {
 		return err
 	}
 	if _, err := io.Copy(io.Discard, a.Conn); err != nil && !isClosed(err) {
@@ -206,7 +206,7 @@ type row struct {
 	hangUp bool // If true, the attacker half-closes the connection after the responses.
 }
 
-func (r row) play(t *testing.T, h *hostile) {
+func (r row) play(t *testing.T, h *attackTarget) {
 	a := h.attack(t)
 	if r.as != 0 {
 		if err := a.bind("mark", r.as); err != nil {
@@ -229,9 +229,9 @@ func (r row) play(t *testing.T, h *hostile) {
 	switch {
 	case err != nil:
 	case r.ends || r.hangUp:
-		err = a.ends()
+		err = a.expectClosed()
 	default:
-		err = a.stays()
+		err = a.expectOpen()
 	}
 	if err != nil {
 		t.Error(err)
@@ -249,8 +249,8 @@ func casesOf(rows []row) []hostileCase {
 // variants returns a test that sends n variants of a PDU in one session. The variants are
 // numbered from 0. The check function must accept each response, and the session must stay
 // open.
-func variants(n uint32, build func(i uint32) []byte, check func(i uint32, h smpp.Header) bool) func(*testing.T, *hostile) {
-	return func(t *testing.T, h *hostile) {
+func variants(n uint32, build func(i uint32) []byte, check func(i uint32, h smpp.Header) bool) func(*testing.T, *attackTarget) {
+	return func(t *testing.T, h *attackTarget) {
 		a := h.attackAs(t, "mark", smpp.Transceiver)
 		sent := make(chan error, 1)
 		go func() {
@@ -279,7 +279,7 @@ func variants(n uint32, build func(i uint32) []byte, check func(i uint32, h smpp
 		if err := <-sent; err != nil {
 			t.Error(err)
 		}
-		if err := a.stays(); err != nil {
+		if err := a.expectOpen(); err != nil {
 			t.Error(err)
 		}
 	}
@@ -290,8 +290,8 @@ func statusesOf(list ...smpp.Status) func(uint32, smpp.Header) bool {
 	return func(_ uint32, h smpp.Header) bool { return slices.Contains(list, h.Status) }
 }
 
-// octetsOf encodes a PDU.
-func octetsOf(seq uint32, p smpp.PDU) []byte { return smpp.Append(nil, 0, seq, p) }
+// encodePDU encodes a PDU.
+func encodePDU(seq uint32, p smpp.PDU) []byte { return smpp.Append(nil, 0, seq, p) }
 
 // pduOf builds a PDU with an arbitrary header.
 func pduOf(length uint32, id smpp.CommandID, seq uint32, body string) []byte {
@@ -307,8 +307,8 @@ func withBody(id smpp.CommandID, seq uint32, body string) []byte {
 	return pduOf(uint32(16+len(body)), id, seq, body)
 }
 
-// good builds a valid submit_sm and then applies the changes.
-func good(change ...func(*smpp.SubmitSM)) *smpp.SubmitSM {
+// validSubmit builds a valid submit_sm and then applies the changes.
+func validSubmit(change ...func(*smpp.SubmitSM)) *smpp.SubmitSM {
 	m := &smpp.SubmitSM{SourceAddr: "1069", DestinationAddr: "13700000000", ShortMessage: "private"}
 	for _, f := range change {
 		f(m)
@@ -322,8 +322,8 @@ func submitted(seq uint32, st smpp.Status) answer { return answer{smpp.SubmitSMR
 
 func nacked(seq uint32, st smpp.Status) answer { return answer{smpp.GenericNackID, st, seq} }
 
-// atOnce runs f in n goroutines and returns the first error.
-func atOnce(n int, f func(i int) error) error {
+// inParallel runs f in n goroutines and returns the first error.
+func inParallel(n int, f func(i int) error) error {
 	errs := make(chan error, n)
 	for i := range n {
 		go func() { errs <- f(i) }()
@@ -340,4 +340,4 @@ func atOnce(n int, f func(i int) error) error {
 func repeat(n int, b []byte) []byte { return []byte(strings.Repeat(string(b), n)) }
 
 // extend renews the connection's deadline.
-func (a *attacker) extend() error { return a.SetDeadline(time.Now().Add(attackPatience)) }
+func (a *attacker) extend() error { return a.SetDeadline(time.Now().Add(attackTimeout)) }

@@ -20,13 +20,13 @@ func crowdCases() []hostileCase {
 	}
 }
 
-// crowd opens n connections, 50 per source address. It calls the optional function for each
+// openConnections opens n connections, 50 per source address. It calls the optional function for each
 // connection.
-func (h *hostile) crowd(t *testing.T, n int, addr string, do func(*attacker) error) []*attacker {
+func (h *attackTarget) openConnections(t *testing.T, n int, addr string, do func(*attacker) error) []*attacker {
 	t.Helper()
 	var mu sync.Mutex
 	var list []*attacker
-	err := atOnce(n/50, func(int) error {
+	err := inParallel(n/50, func(int) error {
 		from := h.source()
 		for range 50 {
 			a, err := dialFrom(from, addr)
@@ -58,13 +58,13 @@ func (h *hostile) crowd(t *testing.T, n int, addr string, do func(*attacker) err
 
 // idleUnbound checks that 2,000 unbound connections do not prevent a bind, and are closed at
 // bind_timeout.
-func idleUnbound(t *testing.T, h *hostile) {
-	list := h.crowd(t, 2000, h.addr, nil)
-	if err := h.attackAs(t, "mark", smpp.Transceiver).stays(); err != nil {
+func idleUnbound(t *testing.T, h *attackTarget) {
+	list := h.openConnections(t, 2000, h.addr, nil)
+	if err := h.attackAs(t, "mark", smpp.Transceiver).expectOpen(); err != nil {
 		t.Error(err)
 	}
 	for _, a := range list {
-		if err := a.ends(); err != nil {
+		if err := a.expectClosed(); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -72,9 +72,9 @@ func idleUnbound(t *testing.T, h *hostile) {
 
 // tooManyUnbound checks that connections above max_unbound are refused, and that binds work
 // again after bind_timeout.
-func tooManyUnbound(t *testing.T, h *hostile) {
+func tooManyUnbound(t *testing.T, h *attackTarget) {
 	before := h.refusals(t, "max_unbound")
-	h.crowd(t, 2900, h.addr, nil)
+	h.openConnections(t, 2900, h.addr, nil)
 	h.eventually(t, "the node refuses connections above max_unbound", func() bool { return h.refusals(t, "max_unbound") > before })
 	h.eventually(t, "a new connection can bind again", func() bool {
 		a, err := dialFrom(h.source(), h.addr)
@@ -86,9 +86,9 @@ func tooManyUnbound(t *testing.T, h *hostile) {
 	})
 }
 
-func (h *hostile) refusals(t *testing.T, reason string) float64 {
+func (h *attackTarget) refusals(t *testing.T, reason string) float64 {
 	t.Helper()
-	v, err := h.figure(fmt.Sprintf("smppbridge_smpp_refused_connections_total{reason=%q}", reason))
+	v, err := h.metricValues(fmt.Sprintf("smppbridge_smpp_refused_connections_total{reason=%q}", reason))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -97,7 +97,7 @@ func (h *hostile) refusals(t *testing.T, reason string) float64 {
 
 // oneAddress checks that one address is limited to 100 unbound connections, and that other
 // addresses can still bind.
-func oneAddress(t *testing.T, h *hostile) {
+func oneAddress(t *testing.T, h *attackTarget) {
 	from := h.source()
 	closed := 0
 	for range 150 {
@@ -119,14 +119,14 @@ func oneAddress(t *testing.T, h *hostile) {
 	if closed != 50 {
 		t.Errorf("closed connections = %d of 150, want 50", closed)
 	}
-	if err := h.attackAs(t, "mark", smpp.Transceiver).stays(); err != nil {
+	if err := h.attackAs(t, "mark", smpp.Transceiver).expectOpen(); err != nil {
 		t.Error(err)
 	}
 }
 
 // stalledHandshakes opens connections to the TLS port that send at most a few bytes.
-func stalledHandshakes(t *testing.T, h *hostile) {
-	for i, a := range h.crowd(t, 300, h.tls, nil) {
+func stalledHandshakes(t *testing.T, h *attackTarget) {
+	for i, a := range h.openConnections(t, 300, h.tls, nil) {
 		// On a busy machine, the first connections may time out before the last ones are open.
 		if err := a.raw([]byte("\x16\x03\x01\x00\x80\x01")[:i%7]); err != nil && !isClosed(err) {
 			t.Fatal(err)
@@ -140,7 +140,7 @@ func stalledHandshakes(t *testing.T, h *hostile) {
 	a := h.overTLS(t)
 	err := a.bind("mark", smpp.Transceiver)
 	if err == nil {
-		err = a.stays()
+		err = a.expectOpen()
 	}
 	if err != nil {
 		t.Error(err)
@@ -148,13 +148,13 @@ func stalledHandshakes(t *testing.T, h *hostile) {
 }
 
 // maxIdleSessionKiB is the maximum heap and stack memory that an idle bound session may use.
-const idleSession = 64
+const maxIdleSessionKiB = 64
 
 // idleBound checks that 2,000 bound sessions use little memory and get responses. After a reset
 // of all connections, the node must free their resources.
-func idleBound(t *testing.T, h *hostile) {
+func idleBound(t *testing.T, h *attackTarget) {
 	before := h.settle(t)
-	list := h.crowd(t, 2000, h.addr, func(a *attacker) error { return a.bind("mob", smpp.Transceiver) })
+	list := h.openConnections(t, 2000, h.addr, func(a *attacker) error { return a.bind("mob", smpp.Transceiver) })
 	h.collect(t)
 	during, err := h.usage()
 	if err != nil {
@@ -162,12 +162,12 @@ func idleBound(t *testing.T, h *hostile) {
 	}
 	each := (during.memory() - before.memory()) * 1024 / 2000
 	t.Logf("per session: %.1f KiB, %.1f goroutines", each, (during.goroutines-before.goroutines)/2000)
-	if each > idleSession || during.connections < 2000 {
-		t.Errorf("connections = %.0f (want at least 2000), memory per connection = %.1f KiB (want at most %d KiB)", during.connections, each, idleSession)
+	if each > maxIdleSessionKiB || during.connections < 2000 {
+		t.Errorf("connections = %.0f (want at least 2000), memory per connection = %.1f KiB (want at most %d KiB)", during.connections, each, maxIdleSessionKiB)
 	}
-	if err := atOnce(40, func(i int) error {
+	if err := inParallel(40, func(i int) error {
 		for _, a := range list[i*50 : i*50+50] {
-			if err := a.stays(); err != nil {
+			if err := a.expectOpen(); err != nil {
 				return err
 			}
 		}

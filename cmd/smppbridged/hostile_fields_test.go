@@ -13,7 +13,7 @@ import (
 // submitRow returns a test case that sends one submit_sm in a bound session. The session must
 // stay open.
 func submitRow(name string, st smpp.Status, change ...func(*smpp.SubmitSM)) row {
-	return row{name: name, as: smpp.Transceiver, send: octetsOf(6, good(change...)), want: []answer{submitted(6, st)}}
+	return row{name: name, as: smpp.Transceiver, send: encodePDU(6, validSubmit(change...)), want: []answer{submitted(6, st)}}
 }
 
 // params sets the raw bytes of the optional parameters.
@@ -90,10 +90,10 @@ func parameterCases() []hostileCase {
 	return append(casesOf(rows),
 		hostileCase{"5,000 messages with only their first part", neverComplete},
 		hostileCase{"the same part repeated 300 times", variants(300, func(i uint32) []byte {
-			return octetsOf(i, good(udh("\x05\x00\x03\x01\xFF\x07private")))
+			return encodePDU(i, validSubmit(udh("\x05\x00\x03\x01\xFF\x07private")))
 		}, statusesOf(0))},
 		hostileCase{"255 parts of 200 octets", variants(255, func(i uint32) []byte {
-			return octetsOf(i, good(udh("\x06\x08\x04\xAB\xCD\xFF"+string([]byte{byte(i + 1)})+strings.Repeat("private ", 25))))
+			return encodePDU(i, validSubmit(udh("\x06\x08\x04\xAB\xCD\xFF"+string([]byte{byte(i + 1)})+strings.Repeat("private ", 25))))
 		}, statusesOf(0))},
 		hostileCase{"random parameters", variants(500, randomParams, func(i uint32, h smpp.Header) bool { return h.ID == smpp.SubmitSMRespID })},
 	)
@@ -106,19 +106,19 @@ func randomParams(i uint32) []byte {
 	for k := range b {
 		b[k] = byte(random.Uint32() >> random.IntN(8))
 	}
-	return octetsOf(i, good(params(string(b))))
+	return encodePDU(i, validSubmit(params(string(b))))
 }
 
 // neverComplete sends only the first part of 5,000 long messages. If the account's window fills
 // up, further submits get ESME_RMSGQFUL.
-func neverComplete(t *testing.T, h *hostile) {
+func neverComplete(t *testing.T, h *attackTarget) {
 	a := h.attackAs(t, "parts", smpp.Transmitter)
 	const n = 5000
 	failed := make(chan error, 1)
 	go func() {
 		var b []byte
 		for i := range uint32(n) {
-			b = smpp.Append(b, 0, i, good(udh(string(smpp.Concat{Ref: uint16(i), Total: 255, Seq: 1, Wide: true}.AppendUDH(nil))+"private"),
+			b = smpp.Append(b, 0, i, validSubmit(udh(string(smpp.Concat{Ref: uint16(i), Total: 255, Seq: 1, Wide: true}.AppendUDH(nil))+"private"),
 				func(m *smpp.SubmitSM) { m.ValidityPeriod = "000000000005000R" })) // 5 s
 		}
 		failed <- a.raw(b)
@@ -175,13 +175,13 @@ func textCases() []hostileCase {
 	}
 	cases := append(casesOf(rows),
 		hostileCase{"every data_coding", variants(256,
-			func(i uint32) []byte { return octetsOf(i, good(octets(byte(i), "private!"))) },
+			func(i uint32) []byte { return encodePDU(i, validSubmit(octets(byte(i), "private!"))) },
 			func(i uint32, h smpp.Header) bool {
 				return readable(i) && h.Status == 0 || !readable(i) && h.Status == cs
 			})},
 		hostileCase{"every esm_class", variants(256,
 			func(i uint32) []byte {
-				return octetsOf(i, good(func(m *smpp.SubmitSM) { m.ESMClass = byte(i) }))
+				return encodePDU(i, validSubmit(func(m *smpp.SubmitSM) { m.ESMClass = byte(i) }))
 			},
 			func(i uint32, h smpp.Header) bool { // The node refuses any message type, the transaction mode, and UDHI without a header.
 				bad := i&0x3C != 0 || i&3 == 2 || i&0x40 != 0
@@ -190,16 +190,16 @@ func textCases() []hostileCase {
 		hostileCase{"every value of each flag field", variants(5*256, flagged, statusesOf(0, smpp.StatusInvPrtFlg, smpp.StatusInvSubRep, smpp.StatusInvRepFlag, smpp.StatusInvDftMsgID))},
 		hostileCase{"every octet as a text", variants(256,
 			func(i uint32) []byte {
-				return octetsOf(i, good(octets(0, strings.Repeat(string([]byte{byte(i)}), 20))))
+				return encodePDU(i, validSubmit(octets(0, strings.Repeat(string([]byte{byte(i)}), 20))))
 			},
 			statusesOf(0, cs, smpp.StatusInvDftMsgID, smpp.StatusInvMsgLen))},
 		hostileCase{"control characters in each field", variants(6, func(i uint32) []byte {
-			return octetsOf(i, good(func(m *smpp.SubmitSM) {
+			return encodePDU(i, validSubmit(func(m *smpp.SubmitSM) {
 				*[]*string{&m.ServiceType, &m.SourceAddr, &m.DestinationAddr, &m.ScheduleDeliveryTime, &m.ValidityPeriod, &m.ShortMessage}[i] = "\x1b[2J\n"
 			}))
 		}, statusesOf(0, smpp.StatusInvSrcAdr, smpp.StatusInvDstAdr, smpp.StatusInvSched, smpp.StatusInvExpiry, cs))},
 		hostileCase{"escapes and NULs in texts", variants(4, func(i uint32) []byte {
-			return octetsOf(i, good(octets([]byte{0, 1, 3, 15}[i], escapes)))
+			return encodePDU(i, validSubmit(octets([]byte{0, 1, 3, 15}[i], escapes)))
 		}, statusesOf(0, cs))},
 		hostileCase{"randomly damaged fields", variants(500, randomBody, func(_ uint32, h smpp.Header) bool { return h.ID == smpp.SubmitSMRespID })},
 	)
@@ -215,7 +215,7 @@ func fieldsUpTo(field int) string {
 // flagged returns a submit_sm with one changed single-octet field. The field's index is i/256,
 // and its value is i%256.
 func flagged(i uint32) []byte {
-	return octetsOf(i, good(func(m *smpp.SubmitSM) {
+	return encodePDU(i, validSubmit(func(m *smpp.SubmitSM) {
 		*[]*byte{&m.PriorityFlag, &m.RegisteredDelivery, &m.ReplaceIfPresent, &m.SMDefaultMsgID, &m.ProtocolID}[i>>8] = byte(i)
 	}))
 }
@@ -223,7 +223,7 @@ func flagged(i uint32) []byte {
 // randomBody returns a submit_sm with a few damaged bytes in its body.
 func randomBody(i uint32) []byte {
 	random := rand.New(rand.NewPCG(uint64(i), 11))
-	b := octetsOf(i, good(func(m *smpp.SubmitSM) {
+	b := encodePDU(i, validSubmit(func(m *smpp.SubmitSM) {
 		m.DestinationAddr = fmt.Sprintf("136%08d", i)
 		m.TLVs = smpp.TLVs(param(smpp.TagUserMessageReference, "ab"))
 	}))

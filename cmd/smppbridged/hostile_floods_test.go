@@ -14,20 +14,20 @@ import (
 // all of them. If a client does not read, the node must stop reading too, and then disconnect
 // it.
 func floodCases() []hostileCase {
-	link := octetsOf(1, &smpp.EnquireLink{})
+	link := encodePDU(1, &smpp.EnquireLink{})
 	return []hostileCase{
-		{"submits whose answers are not read", unread(octetsOf(1, good()), "")},
+		{"submits whose answers are not read", unread(encodePDU(1, validSubmit()), "")},
 		{"enquire_links whose answers are not read", unread(link, "")},
-		{"queries whose answers are not read", unread(octetsOf(1, &smpp.QuerySM{MessageID: "00000fffff"}), "query_sm")},
+		{"queries whose answers are not read", unread(encodePDU(1, &smpp.QuerySM{MessageID: "00000fffff"}), "query_sm")},
 		{"unknown commands whose answers are not read", unread(withBody(0xBAD, 1, ""), "")},
-		{"submit_multi whose answers are not read", unread(octetsOf(1, multiOf(254, func(i int) smpp.Destination {
+		{"submit_multi whose answers are not read", unread(encodePDU(1, multiOf(254, func(i int) smpp.Destination {
 			return smpp.Destination{Addr: fmt.Sprint("bad", i)}
 		})), "")},
 		{"enquire_links", flood("mark", 4, 25_000, link, 0)},
-		{"submits", flood("mark", 4, 2_500, octetsOf(1, good()), 0)},
-		{"submits above the account's rate", flood("slow", 4, 2_500, octetsOf(1, good()), 0, smpp.StatusThrottled)},
-		{"submits above the account's window", flood("mallory", 4, 2_500, octetsOf(1, good()), 0, smpp.StatusMsgQFul)},
-		{"submits of 64 KiB", flood("mark", 2, 200, octetsOf(1, good(payload(0, string(repeat(65000, []byte("a")))))), smpp.StatusInvMsgLen)},
+		{"submits", flood("mark", 4, 2_500, encodePDU(1, validSubmit()), 0)},
+		{"submits above the account's rate", flood("slow", 4, 2_500, encodePDU(1, validSubmit()), 0, smpp.StatusThrottled)},
+		{"submits above the account's window", flood("mallory", 4, 2_500, encodePDU(1, validSubmit()), 0, smpp.StatusMsgQFul)},
+		{"submits of 64 KiB", flood("mark", 2, 200, encodePDU(1, validSubmit(payload(0, string(repeat(65000, []byte("a")))))), smpp.StatusInvMsgLen)},
 		{"unsolicited responses", responses},
 		{"binds and unbinds", churn},
 		{"disconnects during binds", brokenBinds},
@@ -46,7 +46,7 @@ func floodCases() []hostileCase {
 
 // maxUnreadBytes is the maximum number of bytes that the node may buffer for clients that do
 // not read. Kernel buffers do not count.
-const mostUnread = 2 << 20
+const maxUnreadBytes = 2 << 20
 
 // hostileBindTimeout is the bind_timeout in hostileConfig. It must exceed 5 s, because the node
 // waits 5 s before it responds to a locked-out client.
@@ -55,7 +55,7 @@ const hostileBindTimeout = 7 * time.Second
 // maxWrittenBytes is the maximum number of bytes that a client can send without reading. The
 // node must stop reading long before this limit, because the unread responses fill the kernel's
 // send buffer.
-const mostTaken = 64 << 20
+const maxWrittenBytes = 64 << 20
 
 // unread returns a test that sends b repeatedly and never reads. The node must stop reading and
 // then close the session. The test watches the metrics for this, because a client with a full
@@ -69,26 +69,26 @@ const mostTaken = 64 << 20
 // The client's kernel may run out of memory and drop TCP acknowledgements. Both directions then
 // stall before the node's buffers are full. In that case the enquire_link timeout closes the
 // session.
-func unread(b []byte, command string) func(*testing.T, *hostile) {
+func unread(b []byte, command string) func(*testing.T, *attackTarget) {
 	counter := fmt.Sprintf("smppbridge_smpp_pdus_total{command=%q,direction=\"in\"}", command)
-	return func(t *testing.T, h *hostile) {
+	return func(t *testing.T, h *attackTarget) {
 		a := h.attackAs(t, "mute", smpp.Transceiver)
-		cut := func() float64 { return h.ends(t, "slow_reader") + h.ends(t, "enquire_link_timeout") }
+		cut := func() float64 { return h.endedSessions(t, "slow_reader") + h.endedSessions(t, "enquire_link_timeout") }
 		before := cut()
 		b := repeat(1+(64<<10)/len(b), b)
 		moved, written, handled := time.Now(), 0, 0.0
 		for cut() == before {
-			v, err := h.figure("smppbridge_smpp_buffered_bytes", counter)
-			if err != nil || v[0] > mostUnread {
+			v, err := h.metricValues("smppbridge_smpp_buffered_bytes", counter)
+			if err != nil || v[0] > maxUnreadBytes {
 				t.Fatalf("buffered bytes and PDU count = %v, error = %v; want at most 2 MiB buffered", v, err)
 			}
-			n := a.press(b, written%len(b), 200*time.Millisecond)
+			n := a.writeFor(b, written%len(b), 200*time.Millisecond)
 			written += n
 			if n > 0 || v[1] != handled {
 				moved, handled = time.Now(), v[1]
 			}
-			if time.Since(moved) > attackPatience || written > mostTaken {
-				v, err := h.figure("smppbridge_smpp_connections", "smppbridge_smpp_buffered_bytes")
+			if time.Since(moved) > attackTimeout || written > maxWrittenBytes {
+				v, err := h.metricValues("smppbridge_smpp_connections", "smppbridge_smpp_buffered_bytes")
 				t.Fatalf("the session is still open after %d bytes; connections and buffered bytes = %v, error = %v; session stacks:\n%s",
 					written, v, err, h.stacks("smpp.(*Session)"))
 			}
@@ -96,9 +96,9 @@ func unread(b []byte, command string) func(*testing.T, *hostile) {
 	}
 }
 
-// press sends b repeatedly for the duration d, and returns the number of bytes written. It
+// writeFor sends b repeatedly for the duration d, and returns the number of bytes written. It
 // starts at the given offset, so that PDUs stay intact across calls.
-func (a *attacker) press(b []byte, from int, d time.Duration) (written int) {
+func (a *attacker) writeFor(b []byte, from int, d time.Duration) (written int) {
 	until := time.Now().Add(d)
 	if err := a.SetWriteDeadline(until); err != nil {
 		return 0
@@ -112,10 +112,10 @@ func (a *attacker) press(b []byte, from int, d time.Duration) (written int) {
 	}
 }
 
-// ends returns the number of sessions that ended for the given reason.
-func (h *hostile) ends(t *testing.T, reason string) float64 {
+// endedSessions returns the number of sessions that ended for the given reason.
+func (h *attackTarget) endedSessions(t *testing.T, reason string) float64 {
 	t.Helper()
-	v, err := h.figure(fmt.Sprintf("smppbridge_smpp_session_ends_total{reason=%q}", reason))
+	v, err := h.metricValues(fmt.Sprintf("smppbridge_smpp_session_ends_total{reason=%q}", reason))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -124,10 +124,10 @@ func (h *hostile) ends(t *testing.T, reason string) float64 {
 
 // flood sends b n times in each of several sessions. Each response must have one of the given
 // statuses.
-func flood(account string, sessions, n int, b []byte, statuses ...smpp.Status) func(*testing.T, *hostile) {
+func flood(account string, sessions, n int, b []byte, statuses ...smpp.Status) func(*testing.T, *attackTarget) {
 	may := statusesOf(statuses...)
-	return func(t *testing.T, h *hostile) {
-		err := atOnce(sessions, func(int) error {
+	return func(t *testing.T, h *attackTarget) {
+		err := inParallel(sessions, func(int) error {
 			a, err := dialFrom(h.source(), h.addr)
 			if err != nil {
 				return err
@@ -159,7 +159,7 @@ func flood(account string, sessions, n int, b []byte, statuses ...smpp.Status) f
 			if err := <-sent; err != nil {
 				return err
 			}
-			return a.stays()
+			return a.expectOpen()
 		})
 		if err != nil {
 			t.Error(err)
@@ -168,32 +168,32 @@ func flood(account string, sessions, n int, b []byte, statuses ...smpp.Status) f
 }
 
 // responses checks that the node ignores unsolicited responses.
-func responses(t *testing.T, h *hostile) {
+func responses(t *testing.T, h *attackTarget) {
 	a := h.attackAs(t, "mark", smpp.Transceiver)
 	for range 100 {
 		if err := a.raw(repeat(20, everyResponse())); err != nil {
 			t.Fatal(err)
 		}
 	}
-	if err := a.stays(); err != nil {
+	if err := a.expectOpen(); err != nil {
 		t.Error(err)
 	}
 }
 
 // churn repeatedly binds, submits and unbinds in eight goroutines.
-func churn(t *testing.T, h *hostile) {
-	err := atOnce(8, func(int) error {
+func churn(t *testing.T, h *attackTarget) {
+	err := inParallel(8, func(int) error {
 		for range 15 {
 			a, err := dialFrom(h.source(), h.addr)
 			if err != nil {
 				return err
 			}
-			err = a.raw(join(octetsOf(1, bindOf("mark", smpp.Transceiver)), octetsOf(2, good()), octetsOf(3, &smpp.Unbind{})))
+			err = a.raw(join(encodePDU(1, bindOf("mark", smpp.Transceiver)), encodePDU(2, validSubmit()), encodePDU(3, &smpp.Unbind{})))
 			if err == nil {
 				err = a.expect(answer{smpp.BindTransceiverRespID, 0, 1}, submitted(2, 0), answer{smpp.UnbindRespID, 0, 3})
 			}
 			if err == nil {
-				err = a.ends()
+				err = a.expectClosed()
 			}
 			a.Close()
 			if err != nil {
@@ -208,7 +208,7 @@ func churn(t *testing.T, h *hostile) {
 }
 
 // brokenBinds sends binds and disconnects before the response.
-func brokenBinds(t *testing.T, h *hostile) {
+func brokenBinds(t *testing.T, h *attackTarget) {
 	for i := range 100 {
 		a, err := dialFrom(h.source(), h.addr)
 		if err != nil {
@@ -226,7 +226,7 @@ func brokenBinds(t *testing.T, h *hostile) {
 
 // wrongFromEverywhere guesses an account's password from 200 addresses. Meanwhile, the real
 // client must be able to bind quickly from an address that it has used before.
-func wrongFromEverywhere(t *testing.T, h *hostile) {
+func wrongFromEverywhere(t *testing.T, h *attackTarget) {
 	owner := func() error {
 		a, err := dialFrom(h.home, h.addr)
 		if err != nil {
@@ -241,8 +241,8 @@ func wrongFromEverywhere(t *testing.T, h *hostile) {
 	guessing := make(chan error, 1)
 	var refused atomic.Int32
 	go func() {
-		guessing <- atOnce(200, func(i int) error {
-			return h.refusedOrCut(&refused, h.source(), bindWith("victim", fmt.Sprint("guess", i)), smpp.StatusInvPaswd, smpp.StatusBindFail)
+		guessing <- inParallel(200, func(i int) error {
+			return h.refusedOrClosed(&refused, h.source(), bindWith("victim", fmt.Sprint("guess", i)), smpp.StatusInvPaswd, smpp.StatusBindFail)
 		})
 	}()
 	for range 5 {
@@ -265,10 +265,10 @@ func bindWith(account, password string) *smpp.Bind {
 	return b
 }
 
-// refusedOrCut is like refusedBind, but also allows a disconnect at bind_timeout. The node
+// refusedOrClosed is like refusedBind, but also allows a disconnect at bind_timeout. The node
 // checks passwords one at a time, so a bind may time out on a busy machine. Only explicit
 // refusals increment the counter.
-func (h *hostile) refusedOrCut(refused *atomic.Int32, from net.IP, b *smpp.Bind, statuses ...smpp.Status) error {
+func (h *attackTarget) refusedOrClosed(refused *atomic.Int32, from net.IP, b *smpp.Bind, statuses ...smpp.Status) error {
 	began := time.Now()
 	err := h.refusedBind(from, b, statuses...)
 	switch {
@@ -281,7 +281,7 @@ func (h *hostile) refusedOrCut(refused *atomic.Int32, from net.IP, b *smpp.Bind,
 }
 
 // refusedBind sends one bind. The node must refuse it and close the connection.
-func (h *hostile) refusedBind(from net.IP, b *smpp.Bind, statuses ...smpp.Status) error {
+func (h *attackTarget) refusedBind(from net.IP, b *smpp.Bind, statuses ...smpp.Status) error {
 	a, err := dialFrom(from, h.addr)
 	if err != nil {
 		return err
@@ -297,17 +297,17 @@ func (h *hostile) refusedBind(from net.IP, b *smpp.Bind, statuses ...smpp.Status
 	if !statusesOf(statuses...)(0, hd) {
 		return fmt.Errorf("unexpected response %v with status %v", hd.ID, hd.Status)
 	}
-	return a.ends()
+	return a.expectClosed()
 }
 
 // refusedBinds sends 40 invalid binds from one address, 20 at a time.
-func refusedBinds(bind func(i int) *smpp.Bind, statuses ...smpp.Status) func(*testing.T, *hostile) {
-	return func(t *testing.T, h *hostile) {
+func refusedBinds(bind func(i int) *smpp.Bind, statuses ...smpp.Status) func(*testing.T, *attackTarget) {
+	return func(t *testing.T, h *attackTarget) {
 		from := h.source()
 		var refused atomic.Int32
-		err := atOnce(20, func(i int) error {
+		err := inParallel(20, func(i int) error {
 			for k := range 2 {
-				if err := h.refusedOrCut(&refused, from, bind(2*i+k), statuses...); err != nil {
+				if err := h.refusedOrClosed(&refused, from, bind(2*i+k), statuses...); err != nil {
 					return err
 				}
 			}
@@ -321,7 +321,7 @@ func refusedBinds(bind func(i int) *smpp.Bind, statuses ...smpp.Status) func(*te
 
 // manyBinds checks that the first wrong password closes the connection, so that later binds are
 // ignored.
-func manyBinds(t *testing.T, h *hostile) {
+func manyBinds(t *testing.T, h *attackTarget) {
 	a := h.attack(t)
 	var b []byte
 	for i := range 1000 {
@@ -334,7 +334,7 @@ func manyBinds(t *testing.T, h *hostile) {
 	if err != nil || hd.Sequence != 0 || hd.Status != smpp.StatusInvPaswd && hd.Status != smpp.StatusBindFail {
 		t.Fatalf("response = %v %v, sequence_number = %d, error = %v; want a refusal of the first bind", hd.ID, hd.Status, hd.Sequence, err)
 	}
-	if err := a.ends(); err != nil {
+	if err := a.expectClosed(); err != nil {
 		t.Error(err)
 	}
 }

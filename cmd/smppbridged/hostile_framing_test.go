@@ -14,7 +14,7 @@ import (
 // protocol.
 func framingCases() []hostileCase {
 	const trx = smpp.Transceiver
-	link, submit := octetsOf(5, &smpp.EnquireLink{}), octetsOf(6, good())
+	link, submit := encodePDU(5, &smpp.EnquireLink{}), encodePDU(6, validSubmit())
 	linked := func(seq uint32) answer { return answer{smpp.EnquireLinkRespID, 0, seq} }
 	short := func(n uint32) []byte { return pduOf(n, smpp.EnquireLinkID, 5, "") }
 	long := pduOf(smpp.MaxPDU, smpp.EnquireLinkID, 5, strings.Repeat("x", smpp.MaxPDU-16))
@@ -40,19 +40,19 @@ func framingCases() []hostileCase {
 		{name: "one octet too long", as: trx, send: append(lengthened(submit), link...),
 			want: []answer{submitted(6, 0)}, hangUp: true},
 		{name: "a header octet by octet", as: trx, send: link, drip: true, want: []answer{linked(5)}},
-		{name: "a bind octet by octet", send: octetsOf(5, bindOf("mark", trx)), drip: true,
+		{name: "a bind octet by octet", send: encodePDU(5, bindOf("mark", trx)), drip: true,
 			want: []answer{{smpp.BindTransceiverRespID, 0, 5}}},
 		{name: "a submit octet by octet", as: trx, send: submit, drip: true, want: []answer{submitted(6, 0)}},
 		{name: "two PDUs in one segment", as: trx, send: join(link, submit), want: []answer{linked(5), submitted(6, 0)}},
 		{name: "half a header, then EOF", as: trx, send: link[:8], hangUp: true},
 		{name: "half a submit, then EOF", as: trx, send: submit[:30], hangUp: true},
-		{name: "half a bind, then EOF", send: octetsOf(5, bindOf("mark", trx))[:20], hangUp: true},
+		{name: "half a bind, then EOF", send: encodePDU(5, bindOf("mark", trx))[:20], hangUp: true},
 		{name: "half-closed connection", as: trx, send: link, want: []answer{linked(5)}, hangUp: true},
-		{name: "sequence_number 0", as: trx, send: octetsOf(0, good()), want: []answer{submitted(0, 0)}},
-		{name: "sequence_number 2^32-1", as: trx, send: octetsOf(1<<32-1, good()), want: []answer{submitted(1<<32-1, 0)}},
+		{name: "sequence_number 0", as: trx, send: encodePDU(0, validSubmit()), want: []answer{submitted(0, 0)}},
+		{name: "sequence_number 2^32-1", as: trx, send: encodePDU(1<<32-1, validSubmit()), want: []answer{submitted(1<<32-1, 0)}},
 		{name: "the same sequence_number three times", as: trx, send: repeat(3, submit),
 			want: []answer{submitted(6, 0), submitted(6, 0), submitted(6, 0)}},
-		{name: "a command_status in a request", as: trx, send: smpp.Append(nil, 0xDEADBEEF, 6, good()), want: []answer{submitted(6, 0)}},
+		{name: "a command_status in a request", as: trx, send: smpp.Append(nil, 0xDEADBEEF, 6, validSubmit()), want: []answer{submitted(6, 0)}},
 	})
 	return append(cases,
 		hostileCase{"a submit split at every octet", splitEverywhere},
@@ -83,10 +83,10 @@ func lengthened(b []byte) []byte {
 
 // splitEverywhere sends a submit in two writes. It repeats this for every possible split
 // position.
-func splitEverywhere(t *testing.T, h *hostile) {
+func splitEverywhere(t *testing.T, h *attackTarget) {
 	a := h.attackAs(t, "mark", smpp.Transmitter)
-	for i := 1; i < len(octetsOf(0, good())); i++ {
-		b := octetsOf(uint32(i), good())
+	for i := 1; i < len(encodePDU(0, validSubmit())); i++ {
+		b := encodePDU(uint32(i), validSubmit())
 		for _, part := range [][]byte{b[:i], b[i:]} {
 			if err := a.raw(part); err != nil {
 				t.Fatal(err)
@@ -100,12 +100,12 @@ func splitEverywhere(t *testing.T, h *hostile) {
 
 // thousandAtOnce sends 1,000 submits in one write, which is much larger than a session's
 // initial read buffer.
-func thousandAtOnce(t *testing.T, h *hostile) {
+func thousandAtOnce(t *testing.T, h *attackTarget) {
 	a := h.attackAs(t, "mark", smpp.Transmitter)
 	var b []byte
 	want := make([]answer, 1000)
 	for i := range want {
-		b = smpp.Append(b, 0, uint32(i), good())
+		b = smpp.Append(b, 0, uint32(i), validSubmit())
 		want[i] = submitted(uint32(i), 0)
 	}
 	if err := a.raw(b); err != nil {
@@ -117,15 +117,15 @@ func thousandAtOnce(t *testing.T, h *hostile) {
 }
 
 // cutEverywhere sends every prefix of a submit_sm body as a complete PDU.
-func cutEverywhere() func(*testing.T, *hostile) {
-	body := octetsOf(0, good())[16:]
+func cutEverywhere() func(*testing.T, *attackTarget) {
+	body := encodePDU(0, validSubmit())[16:]
 	return variants(uint32(len(body)), func(i uint32) []byte { return withBody(smpp.SubmitSMID, i, string(body[:i])) },
 		statusesOf(smpp.StatusInvCmdLen, smpp.StatusInvMsgLen))
 }
 
 // resetInside resets connections in the middle of a PDU.
-func resetInside(b []byte) func(*testing.T, *hostile) {
-	return func(t *testing.T, h *hostile) {
+func resetInside(b []byte) func(*testing.T, *attackTarget) {
+	return func(t *testing.T, h *attackTarget) {
 		for n := 1; n < len(b); n += 7 {
 			a := h.attackAs(t, "mark", smpp.Transceiver)
 			if err := a.raw(b[:n]); err != nil {

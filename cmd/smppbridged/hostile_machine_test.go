@@ -13,7 +13,7 @@ const machineEvery = 50 * time.Millisecond
 
 // A delayMonitor measures how much other load slows down the test machine. It syncs a small
 // file at regular intervals and records the delay of each sync.
-type machine struct {
+type delayMonitor struct {
 	file *os.File
 	halt chan struct{}
 	done sync.WaitGroup
@@ -24,13 +24,13 @@ type machine struct {
 	failed error         // guarded by mu
 }
 
-func watchMachine(t *testing.T, dir string) *machine {
+func watchMachine(t *testing.T, dir string) *delayMonitor {
 	t.Helper()
 	file, err := os.Create(filepath.Join(dir, "machine"))
 	if err != nil {
 		t.Fatal(err)
 	}
-	m := &machine{file: file, halt: make(chan struct{})}
+	m := &delayMonitor{file: file, halt: make(chan struct{})}
 	m.done.Go(m.run)
 	t.Cleanup(func() {
 		close(m.halt)
@@ -43,7 +43,7 @@ func watchMachine(t *testing.T, dir string) *machine {
 	return m
 }
 
-func (m *machine) run() {
+func (m *delayMonitor) run() {
 	ticker := time.NewTicker(machineEvery)
 	defer ticker.Stop()
 	for due := time.Now(); ; {
@@ -69,7 +69,7 @@ func (m *machine) run() {
 }
 
 // take returns the longest delay since its last call.
-func (m *machine) take() time.Duration {
+func (m *delayMonitor) take() time.Duration {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	worst := m.worst
@@ -77,8 +77,8 @@ func (m *machine) take() time.Duration {
 	return worst
 }
 
-// ever returns the longest delay overall.
-func (m *machine) ever() time.Duration {
+// maxDelay returns the longest delay overall.
+func (m *delayMonitor) maxDelay() time.Duration {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	return m.all
@@ -86,13 +86,13 @@ func (m *machine) ever() time.Duration {
 
 // delaysPerSubmit is the number of times that a busy machine can delay one submit. A submit
 // waits for the test process, the node process, an earlier disk write and its own disk write.
-const machineSteps = 4
+const delaysPerSubmit = 4
 
-// allowed extends a time limit in proportion to the machine's measured delay. With the -judge
+// extendLimit extends a time limit in proportion to the machine's measured delay. With the -judge
 // flag, it returns the limit unchanged.
-func allowed(delay, late time.Duration) time.Duration {
+func extendLimit(delay, late time.Duration) time.Duration {
 	if *judge {
 		return delay
 	}
-	return delay + machineSteps*late
+	return delay + delaysPerSubmit*late
 }

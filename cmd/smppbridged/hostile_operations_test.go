@@ -11,7 +11,7 @@ import (
 
 // multiOf returns a submit_multi with n destinations.
 func multiOf(n int, dest func(i int) smpp.Destination) *smpp.SubmitMulti {
-	m := &smpp.SubmitMulti{Message: *good()}
+	m := &smpp.SubmitMulti{Message: *validSubmit()}
 	for i := range n {
 		m.Destinations = append(m.Destinations, dest(i))
 	}
@@ -23,13 +23,13 @@ func multiOf(n int, dest func(i int) smpp.Destination) *smpp.SubmitMulti {
 func operationCases() []hostileCase {
 	const trx = smpp.Transceiver
 	multi := func(name string, m *smpp.SubmitMulti, st smpp.Status) row {
-		return row{name: name, as: trx, send: octetsOf(6, m), want: []answer{{smpp.SubmitMultiRespID, st, 6}}}
+		return row{name: name, as: trx, send: encodePDU(6, m), want: []answer{{smpp.SubmitMultiRespID, st, 6}}}
 	}
 	multiBody := func(name, body string, st smpp.Status) row {
 		return row{name: name, as: trx, send: withBody(smpp.SubmitMultiID, 6, body), want: []answer{{smpp.SubmitMultiRespID, st, 6}}}
 	}
 	data := func(name, params string, st smpp.Status) row {
-		return row{name: name, as: trx, send: octetsOf(6, &smpp.DataSM{DestinationAddr: "13700000000", TLVs: smpp.TLVs(params)}),
+		return row{name: name, as: trx, send: encodePDU(6, &smpp.DataSM{DestinationAddr: "13700000000", TLVs: smpp.TLVs(params)}),
 			want: []answer{{smpp.DataSMRespID, st, 6}}}
 	}
 	text := param(smpp.TagMessagePayload, "private")
@@ -52,21 +52,21 @@ func operationCases() []hostileCase {
 	return append(casesOf(rows),
 		hostileCase{"the same number 254 times", sameNumber},
 		hostileCase{"another account's message_ids", strangersIDs},
-		hostileCase{"invalid message_ids", variants(3*uint32(len(noIDs)), noMessage, statusesOf(smpp.StatusInvMsgID, smpp.StatusInvDstAdr, smpp.StatusCancelFail))},
+		hostileCase{"invalid message_ids", variants(3*uint32(len(badIDs)), badIDRequest, statusesOf(smpp.StatusInvMsgID, smpp.StatusInvDstAdr, smpp.StatusCancelFail))},
 		hostileCase{"2,000 queries", variants(2000, func(i uint32) []byte {
-			return octetsOf(i, &smpp.QuerySM{MessageID: fmt.Sprintf("%010x", i+1), SourceAddr: "1069"})
+			return encodePDU(i, &smpp.QuerySM{MessageID: fmt.Sprintf("%010x", i+1), SourceAddr: "1069"})
 		}, statusesOf(0, smpp.StatusInvMsgID))},
 		hostileCase{"500 cancels by address", variants(500, func(i uint32) []byte {
-			return octetsOf(i, &smpp.CancelSM{SourceAddr: "1069", DestinationAddr: fmt.Sprintf("138%08d", i)})
+			return encodePDU(i, &smpp.CancelSM{SourceAddr: "1069", DestinationAddr: fmt.Sprintf("138%08d", i)})
 		}, statusesOf(smpp.StatusCancelFail))},
-		hostileCase{"cancels by address from eight sessions", cancelFromAllSides},
+		hostileCase{"cancels by address from eight sessions", cancelConcurrently},
 		hostileCase{"5,080 destinations", manyDestinations},
 	)
 }
 
 // sameNumber sends a submit_multi that lists the same phone number 254 times. The node must
 // refuse the 253 duplicates.
-func sameNumber(t *testing.T, h *hostile) {
+func sameNumber(t *testing.T, h *attackTarget) {
 	a := h.attackAs(t, "mark", smpp.Transmitter)
 	m := multiOf(254, func(i int) smpp.Destination {
 		return smpp.Destination{Addr: []string{"13700000000", "+8613700000000"}[i%2]}
@@ -85,23 +85,23 @@ func sameNumber(t *testing.T, h *hostile) {
 	}
 }
 
-// noIDs lists invalid and unknown message_ids.
-var noIDs = []string{"", "0", "-1", "0000000000", "ffffffffff", "FFFFFFFFFF", "00000000000000001", "0x1", " 1", "1 ", "\x1b[2J", "%00",
+// badIDs lists invalid and unknown message_ids.
+var badIDs = []string{"", "0", "-1", "0000000000", "ffffffffff", "FFFFFFFFFF", "00000000000000001", "0x1", " 1", "1 ", "\x1b[2J", "%00",
 	"../../state.db", "' or 1=1", "１", "9999999999999999999", strings.Repeat("f", 64), "\xFF\xFE"}
 
-// noMessage returns a query_sm, cancel_sm or replace_sm for one of noIDs.
-func noMessage(i uint32) []byte {
-	id := noIDs[i/3]
-	return octetsOf(i, []smpp.PDU{
+// badIDRequest returns a query_sm, cancel_sm or replace_sm for one of badIDs.
+func badIDRequest(i uint32) []byte {
+	id := badIDs[i/3]
+	return encodePDU(i, []smpp.PDU{
 		&smpp.QuerySM{MessageID: id}, &smpp.CancelSM{MessageID: id}, &smpp.ReplaceSM{MessageID: id, ShortMessage: "private"},
 	}[i%3])
 }
 
 // strangersIDs checks that an account cannot detect the messages of other accounts. Their
 // message_ids must get exactly the same response as unknown ids.
-func strangersIDs(t *testing.T, h *hostile) {
+func strangersIDs(t *testing.T, h *attackTarget) {
 	owner, stranger := h.attackAs(t, "mark", smpp.Transceiver), h.attackAs(t, "mallory", smpp.Transceiver)
-	if err := owner.send(1, good(func(m *smpp.SubmitSM) { m.ScheduleDeliveryTime = "000000010000000R" })); err != nil { // The message is scheduled for one hour later.
+	if err := owner.send(1, validSubmit(func(m *smpp.SubmitSM) { m.ScheduleDeliveryTime = "000000010000000R" })); err != nil { // The message is scheduled for one hour later.
 		t.Fatal(err)
 	}
 	hd, body, err := owner.next()
@@ -145,13 +145,13 @@ func strangersIDs(t *testing.T, h *hostile) {
 
 // cancelConcurrently sends cancel_sm without a message_id from eight sessions. For each
 // request, the node must search the waiting messages by address.
-func cancelFromAllSides(t *testing.T, h *hostile) {
-	cancel := octetsOf(3, &smpp.CancelSM{SourceAddr: "1069", DestinationAddr: "13799999999"})
+func cancelConcurrently(t *testing.T, h *attackTarget) {
+	cancel := encodePDU(3, &smpp.CancelSM{SourceAddr: "1069", DestinationAddr: "13799999999"})
 	want := make([]answer, 50)
 	for i := range want {
 		want[i] = answer{smpp.CancelSMRespID, smpp.StatusCancelFail, 3}
 	}
-	err := atOnce(8, func(int) error {
+	err := inParallel(8, func(int) error {
 		a, err := dialFrom(h.source(), h.addr)
 		if err != nil {
 			return err
@@ -172,7 +172,7 @@ func cancelFromAllSides(t *testing.T, h *hostile) {
 
 // manyDestinations sends 20 submit_multi PDUs with 254 valid destinations each. Together they
 // exceed the account's window of 1,000 messages.
-func manyDestinations(t *testing.T, h *hostile) {
+func manyDestinations(t *testing.T, h *attackTarget) {
 	a := h.attackAs(t, "mallory", smpp.Transmitter)
 	for k := range uint32(20) {
 		m := multiOf(254, func(i int) smpp.Destination { return smpp.Destination{Addr: fmt.Sprintf("135%08d", i)} })
@@ -189,7 +189,7 @@ func manyDestinations(t *testing.T, h *hostile) {
 			t.Errorf("response = %v %v, want ESME_ROK or ESME_RMSGQFUL", hd.ID, hd.Status)
 		}
 	}
-	if err := a.stays(); err != nil {
+	if err := a.expectOpen(); err != nil {
 		t.Error(err)
 	}
 }

@@ -38,15 +38,15 @@ func receiverCases() []hostileCase {
 
 // misrespond returns a test that submits n messages. It answers each receipt with the bytes
 // that f returns. The session must stay open.
-func misrespond(n int, f func(seq uint32, k int) []byte) func(*testing.T, *hostile) {
-	return func(t *testing.T, h *hostile) {
+func misrespond(n int, f func(seq uint32, k int) []byte) func(*testing.T, *attackTarget) {
+	return func(t *testing.T, h *attackTarget) {
 		a := h.attackAs(t, "victim", smpp.Transceiver)
 		if err := a.submitForReceipts(n); err != nil {
 			t.Fatal(err)
 		}
 		err := a.receipts(n, n, func(seq uint32, k int) error { return a.raw(f(seq, k)) })
 		if err == nil {
-			err = a.stays()
+			err = a.expectOpen()
 		}
 		if err != nil {
 			t.Error(err)
@@ -57,7 +57,7 @@ func misrespond(n int, f func(seq uint32, k int) []byte) func(*testing.T, *hosti
 func (a *attacker) submitForReceipts(n int) error {
 	var b []byte
 	for i := range n {
-		b = smpp.Append(b, 0, uint32(i+1), good(func(m *smpp.SubmitSM) {
+		b = smpp.Append(b, 0, uint32(i+1), validSubmit(func(m *smpp.SubmitSM) {
 			m.DestinationAddr, m.RegisteredDelivery = fmt.Sprintf("134%08d", i), smpp.RegisteredDeliveryAlways
 		}))
 	}
@@ -93,7 +93,7 @@ func (a *attacker) receipts(n, submits int, do func(seq uint32, k int) error) er
 }
 
 // neverAnswers checks that unacknowledged receipts are kept and go to the account's next bind.
-func neverAnswers(t *testing.T, h *hostile) {
+func neverAnswers(t *testing.T, h *attackTarget) {
 	a := h.attackAs(t, "lazy", smpp.Transceiver)
 	const n = 30
 	if err := a.submitForReceipts(n); err != nil {
@@ -112,8 +112,8 @@ func neverAnswers(t *testing.T, h *hostile) {
 }
 
 // goneUnanswered resets 20 sessions that have receipts in flight.
-func goneUnanswered(t *testing.T, h *hostile) {
-	err := atOnce(20, func(int) error {
+func goneUnanswered(t *testing.T, h *attackTarget) {
+	err := inParallel(20, func(int) error {
 		a, err := dialFrom(h.source(), h.addr)
 		if err != nil {
 			return err

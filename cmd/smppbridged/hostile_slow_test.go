@@ -27,17 +27,17 @@ func slowCases() []hostileCase {
 
 // bufferLimitCases returns cases that exceed max_buffered. They must run last, because their
 // garbage stays in the node's heap for a while.
-func hoardCases() []hostileCase {
-	return []hostileCase{{"unfinished PDUs above max_buffered", hoard}}
+func bufferLimitCases() []hostileCase {
+	return []hostileCase{{"unfinished PDUs above max_buffered", exceedBufferLimit}}
 }
 
 // trickle sends one byte every 100 ms on 50 connections. The node must close them at
 // bind_timeout. The arriving bytes must not extend that timeout.
-func trickle(to string, b []byte) func(*testing.T, *hostile) {
-	return func(t *testing.T, h *hostile) {
+func trickle(to string, b []byte) func(*testing.T, *attackTarget) {
+	return func(t *testing.T, h *attackTarget) {
 		addr := map[string]string{"plain": h.addr, "TLS": h.tls}[to]
 		began := time.Now()
-		err := atOnce(50, func(int) error {
+		err := inParallel(50, func(int) error {
 			a, err := dialFrom(h.source(), addr)
 			if err != nil {
 				return err
@@ -64,7 +64,7 @@ func trickle(to string, b []byte) func(*testing.T, *hostile) {
 
 // unfinished makes 50 sessions stop in the middle of a long PDU. Each session must get its
 // response when it completes the PDU.
-func unfinished(t *testing.T, h *hostile) {
+func unfinished(t *testing.T, h *attackTarget) {
 	b := withBody(smpp.EnquireLinkID, 5, string(repeat(60<<10, []byte("x"))))
 	var sessions []*attacker
 	for range 50 {
@@ -74,7 +74,7 @@ func unfinished(t *testing.T, h *hostile) {
 		}
 		sessions = append(sessions, a)
 	}
-	h.pulse.await(t, 30)
+	h.healthy.await(t, 30)
 	for _, a := range sessions {
 		if err := a.raw(b[len(b)-1:]); err != nil {
 			t.Fatal(err)
@@ -88,11 +88,11 @@ func unfinished(t *testing.T, h *hostile) {
 // exceedBufferLimit makes 800 sessions stop in the middle of a 72 KiB PDU. Each session then
 // needs a 128 KiB buffer. The total exceeds max_buffered, so the node must close some sessions.
 // This is not immediate, because the node checks the limit only four times a second.
-func hoard(t *testing.T, h *hostile) {
+func exceedBufferLimit(t *testing.T, h *attackTarget) {
 	const sessions = 800
 	b := withBody(smpp.EnquireLinkID, 5, string(repeat(smpp.MaxPDU-16, []byte("x"))))
-	before := h.ends(t, "buffer_limit")
-	list := h.crowd(t, sessions, h.addr, func(a *attacker) error {
+	before := h.endedSessions(t, "buffer_limit")
+	list := h.openConnections(t, sessions, h.addr, func(a *attacker) error {
 		if err := a.bind("mob", smpp.Transceiver); err != nil {
 			return err
 		}
@@ -102,11 +102,11 @@ func hoard(t *testing.T, h *hostile) {
 		return nil
 	})
 	h.eventually(t, "the remaining sessions fit in max_buffered", func() bool {
-		v, err := h.figure("smppbridge_smpp_buffered_bytes")
-		return err == nil && v[0] <= 64<<20 && h.ends(t, "buffer_limit") > before
+		v, err := h.metricValues("smppbridge_smpp_buffered_bytes")
+		return err == nil && v[0] <= 64<<20 && h.endedSessions(t, "buffer_limit") > before
 	})
-	h.pulse.await(t, leastSamples)
-	cut := h.ends(t, "buffer_limit") - before
+	h.healthy.await(t, minSamples)
+	cut := h.endedSessions(t, "buffer_limit") - before
 	if cut < 200 || cut > 500 { // max_buffered has room for 512 of the 800 sessions.
 		t.Errorf("closed sessions = %v of %d, want 200 to 500", cut, sessions)
 	}
@@ -122,7 +122,7 @@ func hoard(t *testing.T, h *hostile) {
 }
 
 // unreadReceipts checks that unread receipts block no other session and are delivered later.
-func unreadReceipts(t *testing.T, h *hostile) {
+func unreadReceipts(t *testing.T, h *attackTarget) {
 	const n = 300
 	a := h.attackAs(t, "lazy", smpp.Transceiver)
 	if err := a.Conn.(*net.TCPConn).SetReadBuffer(4096); err != nil {
@@ -131,7 +131,7 @@ func unreadReceipts(t *testing.T, h *hostile) {
 	if err := a.submitForReceipts(n); err != nil {
 		t.Fatal(err)
 	}
-	h.pulse.await(t, 50)
+	h.healthy.await(t, 50)
 	a.reset()
 	b := h.attackAs(t, "lazy", smpp.Receiver)
 	if err := b.receipts(n, 0, func(seq uint32, _ int) error {
@@ -142,9 +142,9 @@ func unreadReceipts(t *testing.T, h *hostile) {
 }
 
 // readSlowly reads many responses one byte at a time. The session must stay open.
-func readSlowly(t *testing.T, h *hostile) {
+func readSlowly(t *testing.T, h *attackTarget) {
 	a := h.attackAs(t, "mark", smpp.Transceiver)
-	if err := a.raw(repeat(200, octetsOf(1, &smpp.EnquireLink{}))); err != nil {
+	if err := a.raw(repeat(200, encodePDU(1, &smpp.EnquireLink{}))); err != nil {
 		t.Fatal(err)
 	}
 	if err := a.extend(); err != nil {
@@ -156,15 +156,15 @@ func readSlowly(t *testing.T, h *hostile) {
 			t.Fatalf("read failed after %d bytes: %v", i, err)
 		}
 	}
-	if err := a.stays(); err != nil {
+	if err := a.expectOpen(); err != nil {
 		t.Error(err)
 	}
 }
 
 // silent checks that the node closes 20 sessions that ignore enquire_link.
-func silent(t *testing.T, h *hostile) {
+func silent(t *testing.T, h *attackTarget) {
 	began := time.Now()
-	err := atOnce(20, func(int) error {
+	err := inParallel(20, func(int) error {
 		a, err := dialFrom(h.source(), h.addr)
 		if err != nil {
 			return err
@@ -182,9 +182,9 @@ func silent(t *testing.T, h *hostile) {
 
 // stalled fills the session's window and stops in the middle of the next PDU. The responses
 // must still arrive.
-func stalled(t *testing.T, h *hostile) {
+func stalled(t *testing.T, h *attackTarget) {
 	a := h.attackAs(t, "mark", smpp.Transmitter)
-	if err := a.raw(join(repeat(1000, octetsOf(1, good())), octetsOf(2, good())[:17])); err != nil {
+	if err := a.raw(join(repeat(1000, encodePDU(1, validSubmit())), encodePDU(2, validSubmit())[:17])); err != nil {
 		t.Fatal(err)
 	}
 	for i := range 1000 {

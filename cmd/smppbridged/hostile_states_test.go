@@ -10,9 +10,9 @@ import (
 // requests returns one PDU for each SMPP 3.4 operation on messages.
 func requests() []smpp.PDU {
 	return []smpp.PDU{
-		good(),
+		validSubmit(),
 		&smpp.DataSM{DestinationAddr: "13700000000", TLVs: smpp.TLVs("").With(smpp.TagMessagePayload, "private")},
-		&smpp.SubmitMulti{Message: *good(), Destinations: []smpp.Destination{{Addr: "13700000000"}}},
+		&smpp.SubmitMulti{Message: *validSubmit(), Destinations: []smpp.Destination{{Addr: "13700000000"}}},
 		&smpp.QuerySM{MessageID: "ffffffffff"},
 		&smpp.CancelSM{MessageID: "ffffffffff"},
 		&smpp.ReplaceSM{MessageID: "ffffffffff", ShortMessage: "private"},
@@ -55,12 +55,12 @@ func everyResponse() (b []byte) {
 // binds.
 func stateCases() []hostileCase {
 	const tx, rx, trx = smpp.Transmitter, smpp.Receiver, smpp.Transceiver
-	submit, unbind := octetsOf(6, good()), octetsOf(7, &smpp.Unbind{})
+	submit, unbind := encodePDU(6, validSubmit()), encodePDU(7, &smpp.Unbind{})
 	unbound := answer{smpp.UnbindRespID, 0, 7}
 	bindAs := func(account, password string) []byte {
 		b := bindOf(account, trx)
 		b.Password = password
-		return octetsOf(5, b)
+		return encodePDU(5, b)
 	}
 	refused := func(st smpp.Status) []answer { return []answer{{smpp.BindTransceiverRespID, st, 5}} }
 	rebind := row{name: "bound twice", as: trx}
@@ -73,11 +73,11 @@ func stateCases() []hostileCase {
 	return append(casesOf([]row{
 		everyRequest("requests before a bind", 0, smpp.StatusInvBndSts, smpp.StatusInvBndSts),
 		everyRequest("requests from a receiver", rx, smpp.StatusInvBndSts, smpp.StatusInvCmdID),
-		{name: "deliver_sm from a transmitter", as: tx, send: octetsOf(5, requests()[6]), want: []answer{{smpp.DeliverSMRespID, smpp.StatusInvCmdID, 5}}},
+		{name: "deliver_sm from a transmitter", as: tx, send: encodePDU(5, requests()[6]), want: []answer{{smpp.DeliverSMRespID, smpp.StatusInvCmdID, 5}}},
 		{name: "outbind and alert_notification", as: trx, send: join(withBody(smpp.OutbindID, 5, "a\x00b\x00"), withBody(smpp.AlertNotificationID, 6, "private")),
 			want: []answer{nacked(5, smpp.StatusInvCmdID), nacked(6, smpp.StatusInvCmdID)}},
 		{name: "unbind before a bind", send: unbind, want: []answer{{smpp.UnbindRespID, smpp.StatusInvBndSts, 7}}},
-		{name: "enquire_link before a bind", send: octetsOf(5, &smpp.EnquireLink{}), want: []answer{{smpp.EnquireLinkRespID, 0, 5}}},
+		{name: "enquire_link before a bind", send: encodePDU(5, &smpp.EnquireLink{}), want: []answer{{smpp.EnquireLinkRespID, 0, 5}}},
 		rebind,
 		{name: "two binds in one segment", send: join(bindAs("mark", password), bindAs("victim", password)),
 			want: []answer{{smpp.BindTransceiverRespID, 0, 5}, {smpp.BindTransceiverRespID, smpp.StatusAlyBnd, 5}}},
@@ -107,12 +107,12 @@ func stateCases() []hostileCase {
 }
 
 // unbindInFlight checks that all earlier submits are answered before the unbind_resp.
-func unbindInFlight(t *testing.T, h *hostile) {
+func unbindInFlight(t *testing.T, h *attackTarget) {
 	a := h.attackAs(t, "mark", smpp.Transceiver)
 	var b []byte
 	want := make([]answer, 100)
 	for i := range want {
-		b = smpp.Append(b, 0, uint32(i), good())
+		b = smpp.Append(b, 0, uint32(i), validSubmit())
 		want[i] = submitted(uint32(i), 0)
 	}
 	if err := a.raw(smpp.Append(b, 0, 1000, &smpp.Unbind{})); err != nil {
@@ -123,7 +123,7 @@ func unbindInFlight(t *testing.T, h *hostile) {
 		err = a.expect(answer{smpp.UnbindRespID, 0, 1000})
 	}
 	if err == nil {
-		err = a.ends()
+		err = a.expectClosed()
 	}
 	if err != nil {
 		t.Error(err)
@@ -131,10 +131,10 @@ func unbindInFlight(t *testing.T, h *hostile) {
 }
 
 // hangUpInFlight half-closes or resets connections that have submits in flight.
-func hangUpInFlight(t *testing.T, h *hostile) {
+func hangUpInFlight(t *testing.T, h *attackTarget) {
 	for i := range 20 {
 		a := h.attackAs(t, "mark", smpp.Transceiver)
-		if err := a.raw(repeat(100, octetsOf(1, good()))); err != nil {
+		if err := a.raw(repeat(100, encodePDU(1, validSubmit()))); err != nil {
 			t.Fatal(err)
 		}
 		if i%2 == 0 {
@@ -152,7 +152,7 @@ func hangUpInFlight(t *testing.T, h *hostile) {
 
 // oneTooMany checks that a bind above the account's limit is refused, and that the existing
 // session stays open.
-func oneTooMany(t *testing.T, h *hostile) {
+func oneTooMany(t *testing.T, h *attackTarget) {
 	first := h.attackAs(t, "single", smpp.Transceiver)
 	answering := make(chan error, 1)
 	go func() { // Answer enquire_link. Otherwise the node would replace this session with the new one.
@@ -165,7 +165,7 @@ func oneTooMany(t *testing.T, h *hostile) {
 	}
 	err := second.expect(answer{smpp.BindTransceiverRespID, smpp.StatusBindFail, 5})
 	if err == nil {
-		err = second.ends()
+		err = second.expectClosed()
 	}
 	if err != nil {
 		t.Error(err)

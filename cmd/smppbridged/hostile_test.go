@@ -79,13 +79,13 @@ type hostileGroup struct {
 // A hostileCase runs one attack and checks the node's reaction.
 type hostileCase struct {
 	name string
-	run  func(t *testing.T, h *hostile)
+	run  func(t *testing.T, h *attackTarget)
 }
 
 // together runs cases concurrently. This saves time for cases that only wait for a timeout in
 // the node.
 func together(name string, cases ...hostileCase) hostileCase {
-	return hostileCase{name, func(t *testing.T, h *hostile) {
+	return hostileCase{name, func(t *testing.T, h *attackTarget) {
 		var running sync.WaitGroup
 		for _, c := range cases {
 			running.Go(func() { t.Run(c.name, func(t *testing.T) { c.run(t, h) }) })
@@ -96,11 +96,11 @@ func together(name string, cases ...hostileCase) hostileCase {
 
 // These are the limits for the healthy session's latency and for the node's resources.
 const (
-	answeredWithin = 100 * time.Millisecond // maximum 99th percentile of the submit latency, if -judge is set
-	answeredAtAll  = 10 * time.Second       // maximum latency of any submit; extended on a busy machine
-	leastSamples   = 150                    // minimum number of submits by the healthy session during each group of cases
+	maxP99Latency  = 100 * time.Millisecond // maximum 99th percentile of the submit latency, if -judge is set
+	maxLatency     = 10 * time.Second       // maximum latency of any submit; extended on a busy machine
+	minSamples     = 150                    // minimum number of submits by the healthy session during each group of cases
 	idleGoroutines = 90                     // maximum number of extra goroutines for idle HTTP connections to and from the API
-	heapLeft       = 48.0                   // maximum memory growth over the whole test, in MiB
+	maxHeapGrowth  = 48.0                   // maximum memory growth over the whole test, in MiB
 )
 
 // The -judge flag enables the strict limits for latency and memory. The node meets them only on
@@ -115,8 +115,8 @@ func TestHostile(t *testing.T) {
 		t.Parallel()
 	}
 	h := startHostile(t)
-	h.pulse, h.machine = startPulse(t, h.addr), watchMachine(t, t.TempDir())
-	quiet := h.quiet(t)
+	h.healthy, h.machine = startHealthyESME(t, h.addr), watchMachine(t, t.TempDir())
+	quiet := h.baselineLatency(t)
 	base := h.settle(t)
 	t.Logf("before the attacks: p99 latency %v; node: %s", quiet.Round(time.Millisecond), base)
 	cases := 0
@@ -127,7 +127,7 @@ func TestHostile(t *testing.T) {
 		cases += len(g.cases)
 		t.Run(g.name, func(t *testing.T) { h.runGroup(t, &g, base) })
 	}
-	h.pulse.stop(t)
+	h.healthy.stop(t)
 	end := h.settle(t)
 	slices.Sort(h.attacked)
 	p99 := h.attacked[len(h.attacked)*99/100]
@@ -136,10 +136,10 @@ func TestHostile(t *testing.T) {
 	if cases < 60 {
 		t.Errorf("test cases = %d, want at least 60", cases)
 	}
-	if *judge && p99 > answeredWithin {
-		t.Errorf("healthy session: overall p99 latency = %v, want at most %v", p99, answeredWithin)
+	if *judge && p99 > maxP99Latency {
+		t.Errorf("healthy session: overall p99 latency = %v, want at most %v", p99, maxP99Latency)
 	}
-	if grown, most := end.memory()-base.memory(), mostMemory(heapLeft); grown > most {
+	if grown, most := end.memory()-base.memory(), memoryLimit(maxHeapGrowth); grown > most {
 		t.Errorf("memory growth at the end = %.0f MiB, want at most %.0f", grown, most)
 	}
 	if end.goroutines > base.goroutines+idleGoroutines {
@@ -161,13 +161,13 @@ func hostileGroups() []hostileGroup {
 		{"floods", floodCases(), 160},
 		{"slow", slowCases(), 160},
 		{"crowds", crowdCases(), 160},
-		{"hoard", hoardCases(), 512},
+		{"buffer limit", bufferLimitCases(), 512},
 	}
 }
 
-// mostMemory doubles a memory limit, unless -judge is set. On a busy machine, queues are longer
+// memoryLimit doubles a memory limit, unless -judge is set. On a busy machine, queues are longer
 // and garbage is collected later.
-func mostMemory(mib float64) float64 {
+func memoryLimit(mib float64) float64 {
 	if *judge {
 		return mib
 	}
@@ -175,73 +175,73 @@ func mostMemory(mib float64) float64 {
 }
 
 // runGroup runs a group's cases and checks the healthy session's latency and the node's memory.
-func (h *hostile) runGroup(t *testing.T, g *hostileGroup, base usage) {
-	from := h.pulse.count()
+func (h *attackTarget) runGroup(t *testing.T, g *hostileGroup, base usage) {
+	from := h.healthy.count()
 	h.machine.take()
 	high := h.playGroup(t, g, from)
 	late := h.machine.take()
-	p99, slowest := h.pulse.p99(from), h.pulse.slowest(from)
-	h.attacked = append(h.attacked, h.pulse.since(from)...)
+	p99, slowest := h.healthy.p99(from), h.healthy.slowest(from)
+	h.attacked = append(h.attacked, h.healthy.latencies(from)...)
 	t.Logf("%d cases; healthy session: %d submits, p99 %v, slowest %v; longest delay of the test machine %v; node: %s", len(g.cases),
-		h.pulse.count()-from, p99.Round(time.Millisecond), slowest.Round(time.Millisecond), late.Round(time.Millisecond), high)
-	if *judge && p99 > answeredWithin {
-		t.Errorf("healthy session: p99 latency = %v, want at most %v", p99, answeredWithin)
+		h.healthy.count()-from, p99.Round(time.Millisecond), slowest.Round(time.Millisecond), late.Round(time.Millisecond), high)
+	if *judge && p99 > maxP99Latency {
+		t.Errorf("healthy session: p99 latency = %v, want at most %v", p99, maxP99Latency)
 	}
-	if most := allowed(answeredAtAll, late); slowest > most {
+	if most := extendLimit(maxLatency, late); slowest > most {
 		t.Errorf("healthy session: highest latency = %v, want at most %v", slowest, most)
 	}
-	if grown, most := high.memory()-base.memory(), mostMemory(g.peak); grown > most {
+	if grown, most := high.memory()-base.memory(), memoryLimit(g.peak); grown > most {
 		t.Errorf("peak memory growth = %.0f MiB, want at most %.0f", grown, most)
 	}
 }
 
 // playGroup runs the cases and logs the latency and resource usage for each case. It returns
 // the node's peak resource usage.
-func (h *hostile) playGroup(t *testing.T, g *hostileGroup, from int) usage {
+func (h *attackTarget) playGroup(t *testing.T, g *hostileGroup, from int) usage {
 	w := h.watch()
 	var high usage
-	for pass := 0; pass == 0 || h.pulse.count()-from < leastSamples && !testing.Short(); pass++ {
+	for pass := 0; pass == 0 || h.healthy.count()-from < minSamples && !testing.Short(); pass++ {
 		for _, c := range g.cases {
 			t.Run(c.name, func(t *testing.T) {
-				began, first := time.Now(), h.pulse.count()
+				began, first := time.Now(), h.healthy.count()
 				c.run(t, h)
 				peak := w.take()
-				high = high.with(peak)
+				high = high.maxWith(peak)
 				t.Logf("%5.2f s, %4d healthy submits, slowest %4d ms; node: %s", time.Since(began).Seconds(),
-					h.pulse.count()-first, h.pulse.slowest(first).Milliseconds(), peak)
+					h.healthy.count()-first, h.healthy.slowest(first).Milliseconds(), peak)
 			})
 		}
 	}
-	h.pulse.check(t)
+	h.healthy.check(t)
 	w.end(t)
 	return high
 }
 
-// quiet returns the healthy session's 99th percentile latency without attacks.
-func (h *hostile) quiet(t *testing.T) time.Duration {
+// baselineLatency returns the healthy session's 99th percentile latency without attacks.
+func (h *attackTarget) baselineLatency(t *testing.T) time.Duration {
 	t.Helper()
-	from := h.pulse.count()
-	h.pulse.await(t, leastSamples)
-	return h.pulse.p99(from)
+	from := h.healthy.count()
+	h.healthy.await(t, minSamples)
+	return h.healthy.p99(from)
 }
 
 // An attackTarget is the daemon that TestHostile attacks. It runs as a separate process, so its
 // metrics do not include the test's memory.
-type hostile struct {
+type attackTarget struct {
 	daemon               *exec.Cmd
 	addr, tls, http, dir string
 	config               string // node configuration; LEVEL is a placeholder for the log level
 	logs                 *logBuffer
-	pulse                *pulse
-	machine              *machine
+	healthy              *healthyESME
+	machine              *delayMonitor
 	sources              atomic.Uint32
 	attacked             []time.Duration // latencies of the healthy session during attacks
 	home                 net.IP          // usual source address of the account "victim"
 }
 
-func startHostile(t *testing.T) *hostile {
+func startHostile(t *testing.T) *attackTarget {
 	t.Helper()
-	h := &hostile{dir: t.TempDir(), logs: new(logBuffer), addr: freeAddr(t), tls: freeAddr(t), http: freeAddr(t)}
+	h := &attackTarget{dir: t.TempDir(), logs: new(logBuffer), addr: freeAddr(t), tls: freeAddr(t), http: freeAddr(t)}
 	h.home = h.source()
 	binary := buildDaemon(t)
 	cfg := aliyunsim.DevConfig()
@@ -278,7 +278,7 @@ func startHostile(t *testing.T) *hostile {
 }
 
 // certificate writes a key and a self-signed certificate.
-func (h *hostile) certificate(t *testing.T) {
+func (h *attackTarget) certificate(t *testing.T) {
 	t.Helper()
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
 	if err != nil {
@@ -298,13 +298,13 @@ func (h *hostile) certificate(t *testing.T) {
 	write(t, filepath.Join(h.dir, "key.pem"), string(pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: pkcs8})))
 }
 
-func (h *hostile) writeConfig(t *testing.T, level string) {
+func (h *attackTarget) writeConfig(t *testing.T, level string) {
 	t.Helper()
 	write(t, filepath.Join(h.dir, "node.yaml"), strings.Replace(h.config, "LEVEL", level, 1))
 }
 
 // setLevel changes the log's level while the node runs.
-func (h *hostile) setLevel(t *testing.T, level string) {
+func (h *attackTarget) setLevel(t *testing.T, level string) {
 	t.Helper()
 	h.writeConfig(t, level)
 	if err := h.daemon.Process.Signal(syscall.SIGHUP); err != nil {
@@ -314,7 +314,7 @@ func (h *hostile) setLevel(t *testing.T, level string) {
 }
 
 // stop checks that the node still shuts down cleanly.
-func (h *hostile) stop(t *testing.T) {
+func (h *attackTarget) stop(t *testing.T) {
 	t.Helper()
 	if err := h.daemon.Process.Signal(os.Interrupt); err != nil {
 		t.Fatal(err)
@@ -325,7 +325,7 @@ func (h *hostile) stop(t *testing.T) {
 }
 
 // checkLog checks that the log has no private data, control characters or forged lines.
-func (h *hostile) checkLog(t *testing.T) {
+func (h *attackTarget) checkLog(t *testing.T) {
 	t.Helper()
 	h.logs.check(t)
 	for i, line := range strings.Split(strings.TrimSuffix(h.logs.String(), "\n"), "\n") {
@@ -340,7 +340,7 @@ func (h *hostile) checkLog(t *testing.T) {
 
 // eventually waits until ok returns true. The timeout is a full minute, because the node may
 // have to close thousands of sessions.
-func (h *hostile) eventually(t *testing.T, what string, ok func() bool) {
+func (h *attackTarget) eventually(t *testing.T, what string, ok func() bool) {
 	t.Helper()
 	deadline := time.Now().Add(time.Minute)
 	for !ok() {

@@ -17,15 +17,15 @@ func transportCases() []hostileCase {
 	rows := []row{
 		{name: "HTTP", send: []byte("GET /private HTTP/1.1\r\nHost: x\r\n\r\n"), ends: true},
 		{name: "SSH", send: []byte("SSH-2.0-OpenSSH_9.9\r\n"), ends: true},
-		{name: "an untrusted PROXY header, v1", send: append([]byte("PROXY TCP4 10.0.0.1 10.0.0.2 1 2\r\n"), octetsOf(1, bindOf("mark", smpp.Transceiver))...), ends: true},
+		{name: "an untrusted PROXY header, v1", send: append([]byte("PROXY TCP4 10.0.0.1 10.0.0.2 1 2\r\n"), encodePDU(1, bindOf("mark", smpp.Transceiver))...), ends: true},
 		{name: "an untrusted PROXY header, v2", send: []byte("\r\n\r\n\x00\r\nQUIT\n\x21\x11\x00\x0C\x0A\x00\x00\x01\x0A\x00\x00\x02\x00\x01\x00\x02"), ends: true},
 		{name: "64 KiB of 0xFF", send: repeat(64<<10, []byte{0xFF}), ends: true},
 		{name: "64 KiB of zeros", send: repeat(64<<10, []byte{0}), want: []answer{nacked(0, smpp.StatusInvCmdLen)}, ends: true},
 		{name: "line feeds", send: repeat(4096, []byte("\r\n")), ends: true},
 	}
 	cases := casesOf(rows)
-	raw := func(name, addr, octets string, from func(h *hostile) net.IP) hostileCase {
-		return hostileCase{name, func(t *testing.T, h *hostile) {
+	raw := func(name, addr, octets string, from func(h *attackTarget) net.IP) hostileCase {
+		return hostileCase{name, func(t *testing.T, h *attackTarget) {
 			to := h.addr
 			if addr == "TLS" {
 				to = h.tls
@@ -43,12 +43,12 @@ func transportCases() []hostileCase {
 			}
 		}}
 	}
-	anybody, balancer := (*hostile).source, func(h *hostile) net.IP { return net.IPv4(127, 9, 0, 1) }
+	anybody, balancer := (*attackTarget).source, func(h *attackTarget) net.IP { return net.IPv4(127, 9, 0, 1) }
 	const hello = "\x16\x03\x01\x40\x00\x01"
 	return append(cases,
 		hostileCase{"garbage, 200 times", garbage},
 		hostileCase{"a TLS client on the plain port", helloOnPlain},
-		raw("a bind on the TLS port", "TLS", string(octetsOf(1, bindOf("mark", smpp.Transceiver))), anybody),
+		raw("a bind on the TLS port", "TLS", string(encodePDU(1, bindOf("mark", smpp.Transceiver))), anybody),
 		raw("HTTP on the TLS port", "TLS", "GET / HTTP/1.1\r\n\r\n", anybody),
 		raw("garbage on the TLS port", "TLS", strings.Repeat("\x00\xFFprivate", 2000), anybody),
 		together("cases that wait for a timeout",
@@ -73,8 +73,8 @@ func transportCases() []hostileCase {
 }
 
 // garbage sends random bytes to both ports.
-func garbage(t *testing.T, h *hostile) {
-	err := atOnce(200, func(i int) error {
+func garbage(t *testing.T, h *attackTarget) {
+	err := inParallel(200, func(i int) error {
 		random := rand.New(rand.NewPCG(uint64(i), 3))
 		b := make([]byte, 1+random.IntN(3000))
 		for k := range b {
@@ -98,7 +98,7 @@ func garbage(t *testing.T, h *hostile) {
 var insecure = &tls.Config{InsecureSkipVerify: true}
 
 // overTLS returns a connection that has completed its TLS handshake.
-func (h *hostile) overTLS(t *testing.T) *attacker {
+func (h *attackTarget) overTLS(t *testing.T) *attacker {
 	t.Helper()
 	a, err := dialFrom(h.source(), h.tls)
 	if err != nil {
@@ -113,9 +113,9 @@ func (h *hostile) overTLS(t *testing.T) *attacker {
 }
 
 // helloOnPlain checks that a TLS handshake on the plain port fails instead of hanging.
-func helloOnPlain(t *testing.T, h *hostile) {
+func helloOnPlain(t *testing.T, h *attackTarget) {
 	a := h.attack(t)
-	if err := a.SetDeadline(time.Now().Add(attackPatience)); err != nil {
+	if err := a.SetDeadline(time.Now().Add(attackTimeout)); err != nil {
 		t.Fatal(err)
 	}
 	if err := tls.Client(a.Conn, insecure).HandshakeContext(t.Context()); err == nil || isTimeout(err) {
@@ -124,7 +124,7 @@ func helloOnPlain(t *testing.T, h *hostile) {
 }
 
 // oldTLS checks that the node refuses TLS 1.1.
-func oldTLS(t *testing.T, h *hostile) {
+func oldTLS(t *testing.T, h *attackTarget) {
 	a, err := dialFrom(h.source(), h.tls)
 	if err != nil {
 		t.Fatal(err)
@@ -137,16 +137,16 @@ func oldTLS(t *testing.T, h *hostile) {
 }
 
 // dripOverTLS sends each byte in a separate TLS record.
-func dripOverTLS(t *testing.T, h *hostile) {
+func dripOverTLS(t *testing.T, h *attackTarget) {
 	a := h.overTLS(t)
-	for _, b := range join(octetsOf(1, bindOf("mark", smpp.Transceiver)), octetsOf(2, good())) {
+	for _, b := range join(encodePDU(1, bindOf("mark", smpp.Transceiver)), encodePDU(2, validSubmit())) {
 		if err := a.raw([]byte{b}); err != nil {
 			t.Fatal(err)
 		}
 	}
 	err := a.expect(answer{smpp.BindTransceiverRespID, 0, 1}, submitted(2, 0))
 	if err == nil {
-		err = a.stays()
+		err = a.expectOpen()
 	}
 	if err != nil {
 		t.Error(err)
@@ -154,24 +154,24 @@ func dripOverTLS(t *testing.T, h *hostile) {
 }
 
 // endOfTLS closes TLS cleanly in the middle of a submit.
-func endOfTLS(t *testing.T, h *hostile) {
+func endOfTLS(t *testing.T, h *attackTarget) {
 	a := h.overTLS(t)
 	if err := a.bind("mark", smpp.Transceiver); err != nil {
 		t.Fatal(err)
 	}
-	if err := a.raw(octetsOf(2, good())[:20]); err != nil {
+	if err := a.raw(encodePDU(2, validSubmit())[:20]); err != nil {
 		t.Fatal(err)
 	}
 	if err := a.Conn.(*tls.Conn).CloseWrite(); err != nil {
 		t.Fatal(err)
 	}
-	if err := a.ends(); err != nil {
+	if err := a.expectClosed(); err != nil {
 		t.Error(err)
 	}
 }
 
 // idleTLS checks that bind_timeout still applies after the handshake.
-func idleTLS(t *testing.T, h *hostile) {
+func idleTLS(t *testing.T, h *attackTarget) {
 	began := time.Now()
 	if err := h.overTLS(t).drain(); err != nil {
 		t.Error(err)
@@ -182,8 +182,8 @@ func idleTLS(t *testing.T, h *hostile) {
 }
 
 // breakHandshakes aborts 100 TLS handshakes after the node has done the expensive signing step.
-func breakHandshakes(t *testing.T, h *hostile) {
-	err := atOnce(100, func(i int) error {
+func breakHandshakes(t *testing.T, h *attackTarget) {
+	err := inParallel(100, func(i int) error {
 		a, err := dialFrom(h.source(), h.tls)
 		if err != nil {
 			return err
@@ -202,7 +202,7 @@ func breakHandshakes(t *testing.T, h *hostile) {
 }
 
 // portScan opens connections and closes them at once, with and without a RST.
-func portScan(t *testing.T, h *hostile) {
+func portScan(t *testing.T, h *attackTarget) {
 	for i := range 500 {
 		a, err := dialFrom(h.source(), []string{h.addr, h.tls}[i%2])
 		if err != nil {

@@ -22,8 +22,8 @@ type usage struct {
 
 func (u usage) memory() float64 { return u.heap + u.stacks }
 
-// with returns the maximum of u and o for each field.
-func (u usage) with(o usage) usage {
+// maxWith returns the maximum of u and o for each field.
+func (u usage) maxWith(o usage) usage {
 	return usage{max(u.heap, o.heap), max(u.stacks, o.stacks), max(u.resident, o.resident),
 		max(u.goroutines, o.goroutines), max(u.connections, o.connections)}
 }
@@ -34,7 +34,7 @@ func (u usage) String() string {
 }
 
 // metricValues reads the named series from the node's /metrics.
-func (h *hostile) figure(names ...string) ([]float64, error) {
+func (h *attackTarget) metricValues(names ...string) ([]float64, error) {
 	body, err := h.get("/metrics")
 	if err != nil {
 		return nil, err
@@ -56,7 +56,7 @@ func (h *hostile) figure(names ...string) ([]float64, error) {
 }
 
 // get returns the body of a response from the admin listener.
-func (h *hostile) get(path string) ([]byte, error) {
+func (h *attackTarget) get(path string) ([]byte, error) {
 	resp, err := http.Get("http://" + h.http + path)
 	if err != nil {
 		return nil, err
@@ -67,7 +67,7 @@ func (h *hostile) get(path string) ([]byte, error) {
 
 // stacks returns the node's goroutine stacks that contain the given function name. Failure
 // messages include them.
-func (h *hostile) stacks(function string) string {
+func (h *attackTarget) stacks(function string) string {
 	body, err := h.get("/debug/pprof/goroutine?debug=1")
 	if err != nil {
 		return err.Error()
@@ -76,8 +76,8 @@ func (h *hostile) stacks(function string) string {
 	return strings.Join(slices.DeleteFunc(groups, func(g string) bool { return !strings.Contains(g, function) }), "\n")
 }
 
-func (h *hostile) usage() (usage, error) {
-	v, err := h.figure("go_memstats_heap_inuse_bytes", "go_memstats_stack_inuse_bytes", "process_resident_memory_bytes",
+func (h *attackTarget) usage() (usage, error) {
+	v, err := h.metricValues("go_memstats_heap_inuse_bytes", "go_memstats_stack_inuse_bytes", "process_resident_memory_bytes",
 		"go_goroutines", "smppbridge_smpp_connections")
 	if err != nil {
 		return usage{}, err
@@ -88,7 +88,7 @@ func (h *hostile) usage() (usage, error) {
 
 // watcher samples the node's usage regularly.
 type watcher struct {
-	h     *hostile
+	h     *attackTarget
 	halt  chan struct{}
 	ended chan struct{}
 
@@ -97,7 +97,7 @@ type watcher struct {
 	failed error // guarded by mu
 }
 
-func (h *hostile) watch() *watcher {
+func (h *attackTarget) watch() *watcher {
 	w := &watcher{h: h, halt: make(chan struct{}), ended: make(chan struct{})}
 	go w.run()
 	return w
@@ -121,7 +121,7 @@ func (w *watcher) look() {
 	u, err := w.h.usage()
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.peak, w.failed = w.peak.with(u), errors.Join(w.failed, err)
+	w.peak, w.failed = w.peak.maxWith(u), errors.Join(w.failed, err)
 }
 
 // take adds one sample, returns the peak usage and resets it.
@@ -145,7 +145,7 @@ func (w *watcher) end(t *testing.T) {
 
 // settle waits until the attackers have disconnected, and returns the node's usage after a
 // garbage collection.
-func (h *hostile) settle(t *testing.T) usage {
+func (h *attackTarget) settle(t *testing.T) usage {
 	t.Helper()
 	var u usage
 	h.eventually(t, "the attackers' connections are gone", func() bool {
@@ -164,7 +164,7 @@ func (h *hostile) settle(t *testing.T) usage {
 }
 
 // collect triggers garbage collection in the node.
-func (h *hostile) collect(t *testing.T) {
+func (h *attackTarget) collect(t *testing.T) {
 	t.Helper()
 	for range 2 { // The second collection frees objects that have finalizers.
 		resp, err := http.Get("http://" + h.http + "/debug/pprof/heap?gc=1")

@@ -83,7 +83,7 @@ func TestHTTPSignedRequests(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t, devAccounts(t))
 	var created struct{ Key string }
-	s.asked(http.MethodPost, "/v1/accounts/test/keys", "", http.StatusOK, &created)
+	s.mustRequest(http.MethodPost, "/v1/accounts/test/keys", "", http.StatusOK, &created)
 	app := application{t, s, "test", ""}
 	signed := signatureHeaders(created.Key, "private-1", time.Now(), plainSMS)
 	id := app.send(plainSMS, signed...).id()
@@ -93,7 +93,7 @@ func TestHTTPSignedRequests(t *testing.T) {
 	}
 	app.send(plainSMS[:20]+"1"+plainSMS[21:], signed...).is(401, 14) // A changed phone number makes the signature invalid.
 	application{t, s, "slow", ""}.send(plainSMS, signed...).is(401, 14)
-	s.asked(http.MethodDelete, "/v1/accounts/test/keys", "", http.StatusOK, nil)
+	s.mustRequest(http.MethodDelete, "/v1/accounts/test/keys", "", http.StatusOK, nil)
 	app.send(plainSMS, signed...).is(401, 14)
 	wantSMS(s, 1)
 	want(t, "the log contains the key", strings.Contains(s.logs.String(), created.Key), false)

@@ -12,7 +12,7 @@ import (
 const smsWithRef = `{"phone":"13800138000","content":"private","ref":"private-1"}`
 
 // startThreeWithAPI starts three nodes and returns an application for each node.
-func startThreeWithAPI(t *testing.T) (f *fleet3, apps []application) {
+func startThreeWithAPI(t *testing.T) (f *testCluster, apps []application) {
 	f = startThree(t, devAccounts(t))
 	for _, s := range f.nodes {
 		s.eventually("the cluster version is raised", func() bool { return s.store.ClusterVersion() == store.Version })
@@ -58,7 +58,7 @@ func TestHTTPRefSendsAgainOnlyAfterAFailure(t *testing.T) {
 }
 
 // stopFollowers stops two of the three nodes. The returned function starts them again.
-func stopFollowers(f *fleet3) (leader *system, restart func()) {
+func stopFollowers(f *testCluster) (leader *system, restart func()) {
 	leader = f.awaitLeader()
 	followers := slices.DeleteFunc(slices.Clone(f.nodes), func(s *system) bool { return s == leader })
 	for _, s := range followers {
@@ -66,7 +66,7 @@ func stopFollowers(f *fleet3) (leader *system, restart func()) {
 	}
 	return leader, func() {
 		for _, s := range followers {
-			f.started(s, s.startLater())
+			f.awaitStart(s, s.startLater())
 		}
 	}
 }

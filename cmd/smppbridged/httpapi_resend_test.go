@@ -21,7 +21,7 @@ func startFailing(t *testing.T, failures int) (*system, application) {
 func resendFailed(s *system) int {
 	var result adminapi.Again
 	s.importAll()
-	s.asked(http.MethodPost, "/v1/messages/resend", `{"state":"failed","copies":true}`, http.StatusOK, &result)
+	s.mustRequest(http.MethodPost, "/v1/messages/resend", `{"state":"failed","copies":true}`, http.StatusOK, &result)
 	return result.Count
 }
 

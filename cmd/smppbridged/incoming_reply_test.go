@@ -9,8 +9,8 @@ import (
 	"smppbridge/smpp"
 )
 
-// pushUp pushes incoming messages to the node.
-func (s *system) pushUp(elements string) {
+// pushIncoming pushes incoming messages to the node.
+func (s *system) pushIncoming(elements string) {
 	s.t.Helper()
 	url := "http://" + s.callbackAddr.String() + "/callback/" + callbackSecret + "/smsup"
 	s.eventually("the node accepts the push", func() bool {
@@ -40,12 +40,12 @@ func TestDocumentedReplyOptsOut(t *testing.T) {
 			s.hangUp()
 			s.restart()
 			if source == "push" {
-				s.pushUp(fmt.Sprintf(payload, phone, `"1234567890"`))
+				s.pushIncoming(fmt.Sprintf(payload, phone, `"1234567890"`))
 			} else if err := sim.Enqueue(upQueue, fmt.Appendf(nil, payload, phone, "1.23456789E9")); err != nil {
 				t.Fatal(err)
 			}
 			c = s.bind("test", smpp.Transceiver)
-			_, dest, text := c.hears()
+			_, dest, text := c.nextIncoming()
 			want(t, "destination and text of the reply", dest+" "+text, "1234 R")
 			st, _ := c.submit(phone, "hello again")
 			want(t, "status of a submit after the opt-out", st, smpp.StatusInvDstAdr)
@@ -58,12 +58,12 @@ func TestDocumentedReplyOptsOut(t *testing.T) {
 func TestIncomingList(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)
-	s.pushUp(fmt.Sprintf(`{"phone_number":%q,"content":"hi","dest_code":"1234"},{"phone_number":%[1]q,"content":%q}`, phone, incomingText))
+	s.pushIncoming(fmt.Sprintf(`{"phone_number":%q,"content":"hi","dest_code":"1234"},{"phone_number":%[1]q,"content":%q}`, phone, incomingText))
 	s.restart()
 	one := func(query, row string) uint64 {
 		t.Helper()
 		var a adminapi.Incoming
-		if st := s.decoded("GET", "/v1/incoming?"+query, "", &a); st != 200 || a.Total != 2 || len(a.Messages) != 1 {
+		if st := s.requestJSON("GET", "/v1/incoming?"+query, "", &a); st != 200 || a.Total != 2 || len(a.Messages) != 1 {
 			t.Fatalf("%s: response = %d %+v, want one listed message and a total of 2", query, st, a)
 		}
 		m := a.Messages[0]
@@ -73,6 +73,6 @@ func TestIncomingList(t *testing.T) {
 	first := one("limit=1", "139****5678,1234,2,")
 	one(fmt.Sprint("full=true&after=", first), phone+",,6,"+incomingText)
 	for _, query := range []string{"limit=0", "limit=1001", "limit=x", "after=-1"} {
-		want(t, query, s.decoded("GET", "/v1/incoming?"+query, "", new(any)), 400)
+		want(t, query, s.requestJSON("GET", "/v1/incoming?"+query, "", new(any)), 400)
 	}
 }

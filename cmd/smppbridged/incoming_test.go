@@ -14,8 +14,8 @@ import (
 // incomingText is the text of an incoming message. It must not be logged.
 const incomingText = "回复：请回电"
 
-// hears waits for the next incoming message and returns its addresses and text.
-func (c *client) hears() (from, dest, text string) {
+// nextIncoming waits for the next incoming message and returns its addresses and text.
+func (c *client) nextIncoming() (from, dest, text string) {
 	c.t.Helper()
 	for len(c.incoming) == 0 {
 		c.take()
@@ -29,8 +29,8 @@ func (c *client) hears() (from, dest, text string) {
 	return m.SourceAddr, m.DestinationAddr, text
 }
 
-// decoded sends a request to the admin listener, decodes the response and returns the status.
-func (s *system) decoded(method, path, body string, answer any) int {
+// requestJSON sends a request to the admin listener, decodes the response and returns the status.
+func (s *system) requestJSON(method, path, body string, answer any) int {
 	s.t.Helper()
 	status, said := request(s.t, method, "http://"+s.httpAddr.String()+path, body)
 	if err := json.Unmarshal([]byte(said), answer); err != nil {
@@ -56,7 +56,7 @@ func TestIncomingMessages(t *testing.T) {
 	if _, err := s.sim.Receive(up, up); err != nil {
 		t.Fatal(err)
 	}
-	if from, dest, text := s.bind("test", smpp.Receiver).hears(); from != phone || dest != up.DestCode || text != incomingText {
+	if from, dest, text := s.bind("test", smpp.Receiver).nextIncoming(); from != phone || dest != up.DestCode || text != incomingText {
 		t.Errorf("unexpected incoming message: source length = %d, destination = %s, text length = %d", len(from), dest, len(text))
 	}
 	s.eventually("the first message is acknowledged", func() bool { return s.store.Figures().Incoming == 0 }) // Otherwise the node would deliver it again.
@@ -68,7 +68,7 @@ func TestIncomingMessages(t *testing.T) {
 	}
 	s.eventually("the second message is committed", func() bool { return s.store.Figures().Incoming == 1 })
 	s.restart()
-	if _, _, text := s.bind("test", smpp.Transceiver).hears(); text != "second" {
+	if _, _, text := s.bind("test", smpp.Transceiver).nextIncoming(); text != "second" {
 		t.Errorf("text after a restart = %q, want \"second\"", text)
 	}
 	s.eventually("the outbox is empty", func() bool { return s.store.Figures().Incoming == 0 })
@@ -84,19 +84,19 @@ func TestOptOuts(t *testing.T) {
 	if _, err := s.sim.Receive(aliyunsim.SmsUp{Phone: phone, Content: "r", DestCode: "1069"}); err != nil {
 		t.Fatal(err)
 	}
-	c.hears()
+	c.nextIncoming()
 	if st, _ := c.submit(phone, "hello"); st != smpp.StatusInvDstAdr {
 		t.Errorf("submit status = %v, want ESME_RINVDSTADR", st)
 	}
 	var list adminapi.OptOuts
 	for query, want := range map[string]string{"": "139****5678", "&full=true": phone} {
-		if st := s.decoded("GET", "/v1/optouts?account=test"+query, "", &list); st != 200 || len(list.OptOuts) != 1 ||
+		if st := s.requestJSON("GET", "/v1/optouts?account=test"+query, "", &list); st != 200 || len(list.OptOuts) != 1 ||
 			list.OptOuts[0].Phone != want || list.OptOuts[0].By != "message" || list.Next != "" {
 			t.Errorf("query %q: response = %d %+v, want one opt-out from the incoming message", query, st, list)
 		}
 	}
 	var changed struct{ Changed int }
-	if st := s.decoded("POST", "/v1/optouts", `{"account":"test","remove":["`+phone+`"]}`, &changed); st != 200 || changed.Changed != 1 {
+	if st := s.requestJSON("POST", "/v1/optouts", `{"account":"test","remove":["`+phone+`"]}`, &changed); st != 200 || changed.Changed != 1 {
 		t.Errorf("remove: status = %d, changed = %d; want 200 and 1", st, changed.Changed)
 	}
 	c.mustSubmit(phone, "hello")
@@ -108,13 +108,13 @@ func TestOptOuts(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if st := s.decoded("POST", "/v1/optouts", string(add), &changed); st != 200 || changed.Changed != 5 {
+	if st := s.requestJSON("POST", "/v1/optouts", string(add), &changed); st != 200 || changed.Changed != 5 {
 		t.Errorf("add: status = %d, changed = %d; want 200 and 5", st, changed.Changed)
 	}
 	var pages []string
 	for after := ""; ; after = list.Next {
 		list = adminapi.OptOuts{}
-		if st := s.decoded("GET", "/v1/optouts?account=test&full=true&limit=2&after="+after, "", &list); st != 200 || len(list.OptOuts) > 2 {
+		if st := s.requestJSON("GET", "/v1/optouts?account=test&full=true&limit=2&after="+after, "", &list); st != 200 || len(list.OptOuts) > 2 {
 			t.Fatalf("page: status = %d, numbers = %d; want 200 and at most 2", st, len(list.OptOuts))
 		}
 		for _, o := range list.OptOuts {
@@ -144,7 +144,7 @@ func TestOptOuts(t *testing.T) {
 		{"POST", "/v1/optouts", `{"account":"test","extra":"13912345678"}`, 400},
 	} {
 		var said map[string]string
-		if st := s.decoded(bad.method, bad.path, bad.body, &said); st != bad.want || strings.Contains(said["error"], phone) {
+		if st := s.requestJSON(bad.method, bad.path, bad.body, &said); st != bad.want || strings.Contains(said["error"], phone) {
 			t.Errorf("%s %s %s: response = %d %q, want status %d and no phone number", bad.method, bad.path, bad.body, st, said["error"], bad.want)
 		}
 	}

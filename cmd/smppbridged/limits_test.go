@@ -84,7 +84,7 @@ func TestPhoneWindowHolds(t *testing.T) {
 	want(t, "state of the second code", c.receipt(id).State, smpp.StateRejected)
 	other := c.mustSubmit("13912345679", text)
 	want(t, "state of a code to another phone", c.receipt(other).State, smpp.StateDelivered)
-	want(t, "SMS sent", s.executed(phone), 1)
+	want(t, "SMS sent", s.smsCount(phone), 1)
 }
 
 // awayFromMinuteEdge waits for the next minute if less than 25 s of the current minute remain.

@@ -24,7 +24,7 @@ const calmQPS = 20
 // cluster and bridge have more detailed tests.
 func TestLimitsOverThreeNodes(t *testing.T) {
 	t.Parallel()
-	f := startThree(t, singly, func(o *options) {
+	f := startThree(t, withoutBatching, func(o *options) {
 		route := regexp.MustCompile(`(?m)^  - {name: sim, .*$`).Find(o.Policy)
 		calm := bytes.Replace(bytes.Replace(route, []byte("name: sim"), []byte("name: calm"), 1), []byte("qps: 100000"), fmt.Appendf(nil, "qps: %d", calmQPS), 1)
 		o.Policy = bytes.Replace(o.Policy, route, append(append(bytes.Clone(route), '\n'), calm...), 1)
@@ -39,14 +39,14 @@ func TestLimitsOverThreeNodes(t *testing.T) {
 }
 
 // handOver transfers leadership to another node.
-func (f *fleet3) handOver() {
+func (f *testCluster) handOver() {
 	f.t.Helper()
 	f.handOverTo(f.nodes[(slices.Index(f.nodes, f.awaitLeader())+1)%len(f.nodes)])
 }
 
 // handOverTo retries the transfer until the given node is the leader. On a busy machine, a
 // transfer can fail or an election can undo it.
-func (f *fleet3) handOverTo(other *system) {
+func (f *testCluster) handOverTo(other *system) {
 	f.t.Helper()
 	other.eventually("the chosen node is the leader", func() bool {
 		if other.node.cluster.IsLeader() {
@@ -62,7 +62,7 @@ func (f *fleet3) handOverTo(other *system) {
 }
 
 // postToAllMembers repeats a POST request until the node has forwarded it to all members.
-func (s *system) asksAll(path string) {
+func (s *system) postToAllMembers(path string) {
 	s.t.Helper()
 	s.eventually(path, func() bool {
 		code, _ := s.ask(http.MethodPost, path, "")
@@ -71,7 +71,7 @@ func (s *system) asksAll(path string) {
 }
 
 // bindAll binds one ESME of the given account to each node.
-func (f *fleet3) bindAll(account string) (clients []*client) {
+func (f *testCluster) bindAll(account string) (clients []*client) {
 	f.t.Helper()
 	for _, s := range f.nodes {
 		clients = append(clients, s.bind(account, smpp.Transceiver))
@@ -105,7 +105,7 @@ func submitAtOnce(clients []*client, to string) (ids []string, others []smpp.Sta
 
 // testShared submits to three nodes concurrently. Together, the nodes must accept exactly as
 // many messages as the account's limit allows, and throttle the rest.
-func (f *fleet3) testShared(t *testing.T, account string, want int) {
+func (f *testCluster) testShared(t *testing.T, account string, want int) {
 	clients := f.bindAll(account)
 	accepted := 0
 	for i := range 4 {
@@ -126,16 +126,16 @@ func (f *fleet3) testShared(t *testing.T, account string, want int) {
 	f.hangUp()
 }
 
-func (f *fleet3) hangUp() {
+func (f *testCluster) hangUp() {
 	for _, s := range f.nodes {
 		s.hangUp()
 	}
 }
 
 // testSharedWindow checks that the account "narrow" has at most three unfinished messages.
-func (f *fleet3) testSharedWindow(t *testing.T) {
+func (f *testCluster) testSharedWindow(t *testing.T) {
 	clients := f.bindAll("narrow")
-	f.nodes[0].asksAll("/v1/pause")
+	f.nodes[0].postToAllMembers("/v1/pause")
 	var ids []string
 	for i := range 3 {
 		if i > 0 {
@@ -152,7 +152,7 @@ func (f *fleet3) testSharedWindow(t *testing.T) {
 			}
 		}
 	}
-	f.nodes[1].asksAll("/v1/resume")
+	f.nodes[1].postToAllMembers("/v1/resume")
 	for _, s := range f.nodes {
 		for _, id := range ids {
 			n, err := store.ParseNumber(id)
@@ -170,14 +170,14 @@ func (f *fleet3) testSharedWindow(t *testing.T) {
 
 // testBindStorm lets twelve ESMEs bind and disconnect on three nodes during leader changes. At
 // most five may be bound at a time. Afterwards, all bind slots must be free.
-func (f *fleet3) testBindStorm(t *testing.T) {
+func (f *testCluster) testBindStorm(t *testing.T) {
 	var storm bindStorm
 	var esmes sync.WaitGroup
 	for i := range 12 {
 		addr := f.nodes[i%3].smppAddr.String()
 		esmes.Go(func() {
 			for k := range 6 {
-				storm.stay(addr, (i+k)%2 == 0)
+				storm.bindBriefly(addr, (i+k)%2 == 0)
 			}
 		})
 	}
@@ -204,7 +204,7 @@ type bindStorm struct {
 
 // bindBriefly binds, answers enquire_link for a short time, and disconnects. The ESME counts as
 // bound from its bind_resp until it starts to disconnect.
-func (b *bindStorm) stay(addr string, unbind bool) {
+func (b *bindStorm) bindBriefly(addr string, unbind bool) {
 	conn, err := net.DialTimeout("tcp", addr, 5*time.Second)
 	if err != nil {
 		return
@@ -246,7 +246,7 @@ func (b *bindStorm) stay(addr string, unbind bool) {
 // testSharedQPS checks that the rate of API calls stays within the route's qps during leader
 // changes. The check tolerates a delay of one second between the rate limiter and the API. On a
 // busy machine, it tolerates more.
-func (f *fleet3) testSharedQPS(t *testing.T) {
+func (f *testCluster) testSharedQPS(t *testing.T) {
 	const messages = 60
 	before, machine := len(f.sim.Ledger()), watchMachine(t, t.TempDir())
 	clients := f.bindAll("calm")
@@ -260,7 +260,7 @@ func (f *fleet3) testSharedQPS(t *testing.T) {
 		f.handOver()
 	}
 	f.nodes[0].eventually("all messages are sent", func() bool { return len(f.sim.Ledger()) >= before+messages })
-	calls, underWay := f.sim.Ledger()[before:], allowed(time.Second, machine.ever())
+	calls, underWay := f.sim.Ledger()[before:], extendLimit(time.Second, machine.maxDelay())
 	want(t, "calls", len(calls), messages)
 	for i := range calls {
 		for j := i; j < len(calls); j++ {
@@ -279,13 +279,13 @@ func (f *fleet3) testSharedQPS(t *testing.T) {
 // testSharedPhone checks that a phone number gets at most one verification code per minute.
 // This must hold for submits to different nodes and after leader changes. The provider must
 // never reject a call because of its own limit.
-func (f *fleet3) testSharedPhone(t *testing.T) {
+func (f *testCluster) testSharedPhone(t *testing.T) {
 	awayFromMinuteEdge(t)
 	const to = "13912349999"
 	clients := f.bindAll("otp")
 	text := "您的验证码是471153，5分钟内有效，请勿泄露。"
 	first := clients[0].mustSubmit(to, text)
-	f.nodes[0].eventually("the first code is sent", func() bool { return f.nodes[0].executed(to) == 1 })
+	f.nodes[0].eventually("the first code is sent", func() bool { return f.nodes[0].smsCount(to) == 1 })
 	f.handOver()
 	short := func(m *smpp.SubmitSM) { m.ValidityPeriod = "000000000002000R" } // 2 s
 	second, third := clients[1].mustSubmit(to, text, short), clients[2].mustSubmit(to, text, short)
@@ -303,7 +303,7 @@ func (f *fleet3) testSharedPhone(t *testing.T) {
 	for _, id := range []string{first, second, third} {
 		f.nodes[0].eventually("final: "+id, final(id))
 	}
-	want(t, "SMS sent", f.nodes[0].executed(to), 1)
+	want(t, "SMS sent", f.nodes[0].smsCount(to), 1)
 	for api, codes := range f.sim.Counters().Calls {
 		for code, n := range codes {
 			if strings.Contains(code, "LIMIT") || strings.Contains(code, "Throttling") {

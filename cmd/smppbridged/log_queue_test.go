@@ -51,7 +51,7 @@ func TestServiceOutlivesTheLogsReader(t *testing.T) {
 				r.Close()
 			}
 			go func() { _, _ = w.Write(make([]byte, 2<<20)) }() // Fill the pipe. The write returns when r is closed.
-			ctx, cancel := context.WithTimeout(t.Context(), 2*patience)
+			ctx, cancel := context.WithTimeout(t.Context(), 2*waitTimeout)
 			defer cancel()
 			addr := freeAddr(t)
 			cmd := exec.CommandContext(ctx, program, "dev", "--log-level=debug", "--smpp=127.0.0.1:0", "--http", addr, "--data", t.TempDir())

@@ -47,7 +47,7 @@ func TestIncompleteLongMessage(t *testing.T) {
 	for _, id := range ids {
 		want(t, "receipt state", c.receipt(id).State, smpp.StateExpired)
 	}
-	want(t, "SMS sent", s.executed(phone), 0)
+	want(t, "SMS sent", s.smsCount(phone), 0)
 }
 
 // If a reassembled message matches no template, its parts get REJECTD receipts.

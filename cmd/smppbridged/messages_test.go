@@ -13,9 +13,9 @@ import (
 	"smppbridge/store/journal"
 )
 
-// searched posts to /v1/messages/{verb} until the response reports no gap in the journal. A
+// searchMessages posts to /v1/messages/{verb} until the response reports no gap in the journal. A
 // busy machine can cause a temporary gap.
-func searched[T any](s *system, verb, body string) (v T) {
+func searchMessages[T any](s *system, verb, body string) (v T) {
 	s.t.Helper()
 	s.eventually("a response that reports no gap in the journal", func() bool {
 		code, answer := request(s.t, http.MethodPost, "http://"+s.httpAddr.String()+"/v1/messages/"+verb, body)
@@ -62,12 +62,12 @@ func TestMessageIsFoundAfterItsPurge(t *testing.T) {
 	want(t, "fields of the purged message", purged.Where, kept.Where)
 
 	for _, body := range []string{`{}`, `{"phone":"+86 ` + phone + `"}`, `{"id":"` + s.sim.Ledger()[0].BizID + `"}`} {
-		if list := searched[journal.Page](s, "find", body).Messages; len(list) != 1 || list[0].MessageID != id || list[0].Phone != kept.Phone {
+		if list := searchMessages[journal.Page](s, "find", body).Messages; len(list) != 1 || list[0].MessageID != id || list[0].Phone != kept.Phone {
 			t.Errorf("find %s = %+v, want the message with a masked phone", body, list)
 		}
-		want(t, "delivered messages", searched[journal.Counts](s, "count", body).Total.Delivered, int64(1))
+		want(t, "delivered messages", searchMessages[journal.Counts](s, "count", body).Total.Delivered, int64(1))
 	}
-	want(t, "unmasked phone", searched[journal.Page](s, "find", `{"unmasked":true}`).Messages[0].Phone, phone)
+	want(t, "unmasked phone", searchMessages[journal.Page](s, "find", `{"unmasked":true}`).Messages[0].Phone, phone)
 	for _, body := range []string{``, `{"acount":"test"}`, `{"state":"lost"}`, `{"since":"today"}`} {
 		code, _ := request(t, http.MethodPost, "http://"+s.httpAddr.String()+"/v1/messages/find", body)
 		want(t, "status for "+body, code, http.StatusBadRequest)
@@ -88,7 +88,7 @@ func TestPartShowsTheStepsOfItsLongMessage(t *testing.T) {
 	c.receipt(ids[0])
 	c.receipt(ids[1])
 	want(t, "progress", awaitSteps(s, ids[1], "accepted accepted call answer ended receipt receipt").Progress, "delivered")
-	if list := searched[journal.Page](s, "find", `{}`).Messages; len(list) != 1 || list[0].MessageID != ids[0] || list[0].Template == "" {
+	if list := searchMessages[journal.Page](s, "find", `{}`).Messages; len(list) != 1 || list[0].MessageID != ids[0] || list[0].Template == "" {
 		t.Errorf("messages = %+v, want one message that has a template and the message_id of the first part", list)
 	}
 }

@@ -214,7 +214,7 @@ func (n *node) fail(part string, err error) {
 }
 
 func (n *node) openStore(context.Context) error {
-	if err := cutShort(n.opts.DataDir); err != nil {
+	if err := checkInterruptedRecovery(n.opts.DataDir); err != nil {
 		return err
 	}
 	if err := os.MkdirAll(n.opts.DataDir, 0o700); err != nil {

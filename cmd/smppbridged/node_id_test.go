@@ -19,7 +19,7 @@ func TestFromOneNodeToThree(t *testing.T) {
 	s.stop()
 
 	s.opts.NodeID, s.opts.Cluster = "n1", grown
-	if r := soon(t, s.startLater(), "refusal"); exitCode(r.err) != exitUsage || !strings.Contains(r.err.Error(), "old-host") {
+	if r := mustReceive(t, s.startLater(), "refusal"); exitCode(r.err) != exitUsage || !strings.Contains(r.err.Error(), "old-host") {
 		t.Fatalf("start with another node_id: error = %v, want exit code %d and the old node_id", r.err, exitUsage)
 	}
 	awaitForks()

@@ -19,7 +19,7 @@ func startAll(t *testing.T, nodes []*system) {
 		started = append(started, s.startLater())
 	}
 	for i, s := range nodes {
-		(&fleet3{t: t}).started(s, started[i])
+		(&testCluster{t: t}).awaitStart(s, started[i])
 	}
 }
 
@@ -37,14 +37,14 @@ func stopAll(nodes []*system) {
 // message_id or OutId may be used twice.
 func TestOldStateSendsNothingTwice(t *testing.T) {
 	one := func(t *testing.T) []*system {
-		return []*system{startSystem(t, singly, func(o *options) { o.HTTP.Listen = freeAddr(t) })}
+		return []*system{startSystem(t, withoutBatching, func(o *options) { o.HTTP.Listen = freeAddr(t) })}
 	}
 	t.Run("one node", func(t *testing.T) { testOldState(t, one(t), func() {}) })
-	t.Run("three nodes", func(t *testing.T) { testOldState(t, startThree(t, singly).nodes[:], func() {}) })
+	t.Run("three nodes", func(t *testing.T) { testOldState(t, startThree(t, withoutBatching).nodes[:], func() {}) })
 	t.Run("recovered", func(t *testing.T) {
 		nodes := one(t)
 		testOldState(t, nodes, func() {
-			nodes[0].refuses(exitUsage, "--restored", "--yes")
+			nodes[0].wantRecoverError(exitUsage, "--restored", "--yes")
 			nodes[0].mustRecover("--restored")
 		})
 	})

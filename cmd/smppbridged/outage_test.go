@@ -20,9 +20,9 @@ import (
 // node makes one call to test the route. The tests check call counts instead of durations,
 // because durations depend on the machine.
 const (
-	noticedBy    = 5
-	openFor      = 5 * time.Second // minimum time for which the circuit stays open
-	routeWorkers = 8
+	failuresToOpen = 5
+	openFor        = 5 * time.Second // minimum time for which the circuit stays open
+	routeWorkers   = 8
 )
 
 // A failover is a test node with three routes in order of priority. The first two routes share
@@ -170,11 +170,11 @@ func TestOutageOfARoute(t *testing.T) {
 			if err := r.sim.BeginOutage(aliyunsim.Outage{Kind: kind, Endpoint: r.endpoints[0].Addr().String()}); err != nil {
 				t.Fatal(err)
 			}
-			r.moves(s)
+			r.awaitFailover(s)
 			if err := r.sim.EndOutages(); err != nil {
 				t.Fatal(err)
 			}
-			r.returns(s)
+			r.awaitFailback(s)
 			for _, id := range s.ids {
 				want(t, "receipt", s.receipt(id).State, smpp.StateDelivered)
 			}
@@ -191,7 +191,7 @@ func TestOutageOfARoute(t *testing.T) {
 
 // awaitFailover waits until messages use the next route. It checks that only a few calls failed
 // before the switch.
-func (r *failover) moves(s *stream) {
+func (r *failover) awaitFailover(s *stream) {
 	r.t.Helper()
 	began, before, calls := time.Now(), r.sim.Counters().Executed, r.calls("road0")
 	r.eventually("messages use the next route", func() bool {
@@ -199,7 +199,7 @@ func (r *failover) moves(s *stream) {
 		return r.sim.Counters().Executed > before // Only another route can have sent an SMS.
 	})
 	calls = r.calls("road0") - calls
-	most := noticedBy + routeWorkers - 1 + int(time.Since(began)/openFor) // Allow for concurrent calls and for later probes.
+	most := failuresToOpen + routeWorkers - 1 + int(time.Since(began)/openFor) // Allow for concurrent calls and for later probes.
 	if calls > most {
 		r.t.Errorf("failed calls before the failover = %d, want at most %d", calls, most)
 	}
@@ -207,7 +207,7 @@ func (r *failover) moves(s *stream) {
 
 // awaitFailback waits until the first route's circuit is closed and all calls have ended. It
 // then checks that new messages use that route.
-func (r *failover) returns(s *stream) {
+func (r *failover) awaitFailback(s *stream) {
 	r.t.Helper()
 	r.eventually("the circuit is closed", func() bool {
 		s.send()

@@ -18,9 +18,9 @@ import (
 
 // These are validity periods for messages that must expire during the test.
 const (
-	soonOver   = "000000000001000R" // 1 s
-	calledOnce = "000000000010000R" // 10 s, which is enough for one API call even on a slow machine
-	ackIsOver  = "000000000004000R" // 4 s, which ends after ack_within but before the node queries the provider
+	validBriefly    = "000000000001000R" // 1 s
+	validForOneCall = "000000000010000R" // 10 s, which is enough for one API call even on a slow machine
+	validPastAck    = "000000000004000R" // 4 s, which ends after ack_within but before the node queries the provider
 )
 
 // An outcomeRun tests one apiCase with two messages.
@@ -28,7 +28,7 @@ const (
 // The first message uses "ack: stored", so the node responds as soon as it is stored. Only its
 // first API call fails. The second message uses "ack: submitted", so the response waits for the
 // API. All its API calls fail.
-type walk struct {
+type outcomeRun struct {
 	apiCase
 	n                 int
 	stored, waits     *client
@@ -49,41 +49,41 @@ func TestEveryOutcome(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			walkThrough(t, cases)
+			runOutcomeCases(t, cases)
 		})
 	}
 }
 
-func walkThrough(t *testing.T, cases []apiCase) {
+func runOutcomeCases(t *testing.T, cases []apiCase) {
 	sim, addr := newSimulator(t)
 	s := newSystem(t, sim, addr, func(o *options) { o.Policy = outcomePolicy(t, addr, cases) })
 	s.start()
 	s.endWithTest()
 
-	walks := make([]*walk, len(cases))
+	runs := make([]*outcomeRun, len(cases))
 	var faults []aliyunsim.Fault
 	for i, c := range cases {
-		w := &walk{apiCase: c, n: i, toStored: fmt.Sprintf("1391000%03d0", i), toWaits: fmt.Sprintf("1391000%03d1", i)}
-		walks[i] = w
+		w := &outcomeRun{apiCase: c, n: i, toStored: fmt.Sprintf("1391000%03d0", i), toWaits: fmt.Sprintf("1391000%03d1", i)}
+		runs[i] = w
 		if c.fault.Kind == "" {
 			continue
 		}
 		always, once := c.fault, c.fault
 		always.Suffix, once.Suffix = w.toWaits[7:], w.toStored[7:]
-		if c.fate != fateSent {
+		if c.treatment != treatSent {
 			once.Count = 1
 		}
 		faults = append(faults, once, always)
 	}
 	s.fault(faults...)
 	awayFromMinuteEdge(t) // A new minute would reset the per-phone limit and cause retries.
-	for _, w := range walks {
+	for _, w := range runs {
 		w.begin(s)
 	}
-	for _, w := range walks {
+	for _, w := range runs {
 		w.awaitAnswer()
 	}
-	for _, w := range walks {
+	for _, w := range runs {
 		t.Run(strings.ReplaceAll(w.name, " ", "_"), func(t *testing.T) { w.check(t, s) })
 	}
 	// A refused message must not get a receipt. The test clients read only the expected
@@ -109,7 +109,7 @@ func outcomePolicy(t *testing.T, addr string, cases []apiCase) []byte {
 		fmt.Fprintf(&routes, "  - {name: r%03d, %s, %s, account: x%03d, only_named: true, workers: 2, timeout: 1s}\n", i, endpoint, plain, i)
 		const form = "  - {system_id: %c%03d, password_hash: \"HASH\", sign_name: 阿里云测试, templates: [SMS_100000003], route: r%03d, ack: %s, ack_within: %s}\n"
 		within := "20s" // This is long enough on any machine.
-		if c.fate == fateUncertain {
+		if c.treatment == treatUncertain {
 			within = "2s" // If the outcome of a call is unknown, the response takes the full ack_within.
 		}
 		fmt.Fprintf(&accounts, form, 's', i, i, "stored", within)
@@ -143,41 +143,41 @@ func closedAddress(t *testing.T) string {
 }
 
 // begin submits both messages. It waits only for the response to the first message.
-func (w *walk) begin(s *system) {
+func (w *outcomeRun) begin(s *system) {
 	w.stored = s.bind(fmt.Sprintf("s%03d", w.n), smpp.Transceiver)
 	w.waits = s.bind(fmt.Sprintf("w%03d", w.n), smpp.Transceiver)
 	w.id = w.stored.mustSubmit(w.toStored, fmt.Sprintf("private %d stored", w.n), w.validity)
-	w.seq = w.waits.Send(&smpp.SubmitSM{SourceAddr: "1069", DestinationAddr: w.toWaits, ValidityPeriod: w.waitsFor(),
+	w.seq = w.waits.Send(&smpp.SubmitSM{SourceAddr: "1069", DestinationAddr: w.toWaits, ValidityPeriod: w.secondValidity(),
 		RegisteredDelivery: smpp.RegisteredDeliveryAlways, ShortMessage: fmt.Sprintf("private %d waits", w.n)})
 }
 
 // retryCanSucceed reports whether a retry can deliver the first message during the test.
-func (w *walk) lasts() bool { return w.fate != fatePhone && w.route == "" }
+func (w *outcomeRun) retryCanSucceed() bool { return w.treatment != treatPhoneLimit && w.route == "" }
 
 // validity shortens the first message's validity if no retry can deliver it.
-func (w *walk) validity(m *smpp.SubmitSM) {
-	if !w.lasts() {
-		m.ValidityPeriod = calledOnce
+func (w *outcomeRun) validity(m *smpp.SubmitSM) {
+	if !w.retryCanSucceed() {
+		m.ValidityPeriod = validForOneCall
 	}
 }
 
-// waitsFor returns the validity period of the second message. The period is short if the node
+// secondValidity returns the validity period of the second message. The period is short if the node
 // would retry the message until it expires.
-func (w *walk) waitsFor() string {
-	switch w.fate {
-	case fatePhone:
-		return calledOnce
-	case fateAgain:
-		return soonOver
-	case fateUncertain:
-		return ackIsOver
+func (w *outcomeRun) secondValidity() string {
+	switch w.treatment {
+	case treatPhoneLimit:
+		return validForOneCall
+	case treatRetry:
+		return validBriefly
+	case treatUncertain:
+		return validPastAck
 	}
 	return ""
 }
 
 // awaitAnswer waits for the second message's submit_sm_resp. The node delays that response
 // until the API has answered.
-func (w *walk) awaitAnswer() {
+func (w *outcomeRun) awaitAnswer() {
 	for !w.answered {
 		h, p := w.waits.take()
 		if resp, is := p.(*smpp.SubmitSMResp); is && h.Sequence == w.seq {
@@ -187,49 +187,49 @@ func (w *walk) awaitAnswer() {
 }
 
 // check compares the results of both messages with the case.
-func (w *walk) check(t *testing.T, s *system) {
+func (w *outcomeRun) check(t *testing.T, s *system) {
 	r := w.stored.receipt(w.id)
 	state, err, sent := w.wantStored()
 	want(t, "receipt state", r.State, state)
 	want(t, "err field of the receipt", r.Err, err)
-	want(t, "SMS sent", s.executed(w.toStored), sent)
+	want(t, "SMS sent", s.smsCount(w.toStored), sent)
 	s.eventually("the message is final", func() bool { return s.state(w.id) == store.StateFinal })
 
 	want(t, "command_status", w.status, w.wantStatus())
-	if w.fate != fateUncertain && w.fate != fateSent {
+	if w.treatment != treatUncertain && w.treatment != treatSent {
 		want(t, "command_status that the receipt error maps to", smpp.Status(s.sender.Outcomes().StatusOfErr(w.err)), w.stat)
 	}
 	sent = 0
-	if w.fate == fateSent {
+	if w.treatment == treatSent {
 		sent = 1
 	}
 	if w.status == smpp.StatusOK {
 		state := smpp.StateExpired
-		if w.fate == fateSent {
+		if w.treatment == treatSent {
 			state = smpp.StateDelivered
 		}
 		want(t, "receipt state of the second message", w.waits.receipt(w.waitedID).State, state)
 	} else {
 		want(t, "message_id of a refused submit", w.waitedID, "")
 	}
-	want(t, "SMS sent for the second message", s.executed(w.toWaits), sent)
+	want(t, "SMS sent for the second message", s.smsCount(w.toWaits), sent)
 }
 
 // wantStatus returns the expected command_status of the second message. A message that is
 // retried until it expires gets ESME_RINVEXPIRY.
-func (w *walk) wantStatus() smpp.Status {
-	if w.fate == fateAgain {
+func (w *outcomeRun) wantStatus() smpp.Status {
+	if w.treatment == treatRetry {
 		return smpp.StatusInvExpiry
 	}
 	return w.stat
 }
 
 // wantStored returns the expected result of the first message.
-func (w *walk) wantStored() (state smpp.MessageState, err string, sent int) {
+func (w *outcomeRun) wantStored() (state smpp.MessageState, err string, sent int) {
 	switch {
-	case w.fate == fateEnded, w.fate == fatePhone:
+	case w.treatment == treatRejected, w.treatment == treatPhoneLimit:
 		return smpp.StateRejected, w.err, 0
-	case !w.lasts():
+	case !w.retryCanSucceed():
 		return smpp.StateExpired, w.err, 0
 	}
 	return smpp.StateDelivered, "000", 1

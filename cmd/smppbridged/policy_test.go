@@ -49,6 +49,6 @@ func TestRouteMovedToAnotherAccount(t *testing.T) {
 	want(t, "err field of the receipt", r.Err, "099")
 	next := c.mustSubmit(phone, "private: two")
 	s.eventually("the second message is sent", func() bool { return s.state(next) == store.StateSent })
-	want(t, "SMS sent by the old account", s.executed(phone), 1)
+	want(t, "SMS sent by the old account", s.smsCount(phone), 1)
 	want(t, "SMS sent by the new account", len(other.Ledger()), 1)
 }

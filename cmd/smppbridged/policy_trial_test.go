@@ -56,7 +56,7 @@ func awaitTrialEnd(s *system, doc, reason string) {
 
 func TestTrialIsUndoneByTheNextLeader(t *testing.T) {
 	t.Parallel()
-	f := startThree(t, quickTrials, singly)
+	f := startThree(t, quickTrials, withoutBatching)
 	leader, s := f.leader()
 	followers := slices.DeleteFunc(slices.Clone(f.nodes), func(n *system) bool { return n == leader })
 	postPolicy(s, trialRequest(s), http.StatusOK)

@@ -30,7 +30,7 @@ func TestNodeThatCannotServeIsNeverJoined(t *testing.T) {
 	} {
 		secure, _ := withTLS(t, t.TempDir())
 		s := prepareThree(t, secure, tt.change).nodes[1]
-		if r := soon(t, s.startLater(), "failed start: "+tt.name); !errors.Is(r.err, tt.want) {
+		if r := mustReceive(t, s.startLater(), "failed start: "+tt.name); !errors.Is(r.err, tt.want) {
 			t.Errorf("%s: start error = %v, want %v", tt.name, r.err, tt.want)
 		}
 	}
@@ -52,5 +52,5 @@ func TestWaitingNodeHoldsItsPortAndRefusesConnections(t *testing.T) {
 	}
 	f.nodes[0].start()
 	f.nodes[0].join(s)
-	f.started(s, started)
+	f.awaitStart(s, started)
 }

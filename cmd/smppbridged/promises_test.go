@@ -50,7 +50,7 @@ func TestReceiptSpellsTheSameID(t *testing.T) {
 		want(t, "destination_addr", r.pdu.DestinationAddr, "10690000")
 		want(t, "dest_addr_ton", r.pdu.DestAddrTON, byte(3))
 	}
-	want(t, "SMS sent", s.executed(phone), 3)
+	want(t, "SMS sent", s.smsCount(phone), 3)
 }
 
 // The provider sends the SMS, but its response is lost. The node learns the result from a
@@ -68,7 +68,7 @@ func TestAnswerLostIsOneSMS(t *testing.T) {
 			c := s.bind("test", smpp.Transceiver)
 			id := c.mustSubmit(phone, "private: once")
 			want(t, "receipt state", c.receipt(id).State, smpp.StateDelivered)
-			want(t, "SMS sent", s.executed(phone), 1)
+			want(t, "SMS sent", s.smsCount(phone), 1)
 		})
 	}
 }
@@ -82,7 +82,7 @@ func TestNotExecutedIsSentAgain(t *testing.T) {
 	c := s.bind("test", smpp.Transceiver)
 	id := c.mustSubmit(phone, "private: twice tried")
 	want(t, "receipt state", c.receipt(id).State, smpp.StateDelivered)
-	want(t, "SMS sent", s.executed(phone), 1)
+	want(t, "SMS sent", s.smsCount(phone), 1)
 	w, err := s.bridge.Where(t.Context(), id)
 	if err != nil {
 		t.Fatal(err)
@@ -106,7 +106,7 @@ func TestUncertainCodeIsReported(t *testing.T) {
 		t.Fatal(err)
 	}
 	want(t, "attempts", w.Tries, 1)
-	want(t, "SMS sent", s.executed(phone), 0)
+	want(t, "SMS sent", s.smsCount(phone), 0)
 }
 
 // If the node is sure that a failed call sent no SMS, it retries the call, even for a one-time
@@ -118,7 +118,7 @@ func TestSureFailuresAreRetried(t *testing.T) {
 	c := s.bind("otp", smpp.Transceiver)
 	id := c.mustSubmit(phone, "您的验证码是471153，5分钟内有效，请勿泄露。")
 	want(t, "receipt state", c.receipt(id).State, smpp.StateDelivered)
-	want(t, "SMS sent", s.executed(phone), 1)
+	want(t, "SMS sent", s.smsCount(phone), 1)
 }
 
 // If the API permanently rejects a message, the ESME gets a REJECTD receipt.
@@ -239,7 +239,7 @@ func TestExpiredIsNotSent(t *testing.T) {
 	wait(t, t.Context(), 1200*time.Millisecond)
 	s.bridge.Resume()
 	want(t, "receipt state", c.receipt(id).State, smpp.StateExpired)
-	want(t, "SMS sent", s.executed(phone), 0)
+	want(t, "SMS sent", s.smsCount(phone), 0)
 }
 
 func TestNothingAcceptedIsLostByARestart(t *testing.T) {
@@ -256,7 +256,7 @@ func TestNothingAcceptedIsLostByARestart(t *testing.T) {
 	for _, id := range ids {
 		want(t, "receipt state", c.receipt(id).State, smpp.StateDelivered)
 	}
-	want(t, "SMS sent", s.executed(phone), 20)
+	want(t, "SMS sent", s.smsCount(phone), 20)
 }
 
 // A client may send a password or phone number as its system_id by mistake. The node must not
@@ -318,7 +318,7 @@ func TestNoReceiptUnlessAsked(t *testing.T) {
 // A stopping node answers the submits in flight and then unbinds its sessions.
 func TestDrain(t *testing.T) {
 	t.Parallel()
-	s := startSystem(t, func(o *options) { o.DrainTime = configs.Duration(patience) })
+	s := startSystem(t, func(o *options) { o.DrainTime = configs.Duration(waitTimeout) })
 	c := s.bind("test", smpp.Transceiver)
 	const n = 50
 	for i := range n {

@@ -41,8 +41,8 @@ func readsQueues(addr string) func(*options) {
 	}
 }
 
-// emptied reads from c until the queues and the node's outbox are empty.
-func (s *system) emptied(c *client) {
+// drainQueues reads from c until the queues and the node's outbox are empty.
+func (s *system) drainQueues(c *client) {
 	s.t.Helper()
 	for _, queue := range []string{reportQueue, upQueue} {
 		s.eventually("an empty queue: "+queue, func() bool { return s.sim.Queues()[queue].Left == 0 })
@@ -114,7 +114,7 @@ func TestIncomingFromTheQueue(t *testing.T) {
 	}
 	hears := func(c *client, wantDest, wantText string) {
 		t.Helper()
-		if from, dest, text := c.hears(); from != phone || dest != wantDest || text != wantText {
+		if from, dest, text := c.nextIncoming(); from != phone || dest != wantDest || text != wantText {
 			t.Errorf("incoming message: source length = %d, destination = %s, text length = %d; want destination %s and text length %d", len(from), dest, len(text), wantDest, len(wantText))
 		}
 	}
@@ -128,7 +128,7 @@ func TestIncomingFromTheQueue(t *testing.T) {
 		aliyunsim.SmsUp{DestCode: "10690077", Content: "private: otp's"})
 	hears(test, "106900001", incomingText)
 	hears(otp, "10690077", "private: otp's")
-	s.emptied(test)
+	s.drainQueues(test)
 	otp.readAll()
 	want(t, "extra messages for the account test", len(test.incoming), 0)
 	want(t, "extra messages for the account otp", len(otp.incoming), 0)
@@ -139,6 +139,6 @@ func TestIncomingFromTheQueue(t *testing.T) {
 	s.start()
 	test = s.bind("test", smpp.Transceiver)
 	hears(test, "106900002", "private: late")
-	s.emptied(test)
+	s.drainQueues(test)
 	want(t, "extra messages for the account test", len(test.incoming), 0)
 }

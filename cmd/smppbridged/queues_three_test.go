@@ -10,8 +10,8 @@ import (
 
 // A queueCluster is a three-node cluster with one ESME. It reads delivery reports and incoming
 // messages from the simulator's queues.
-type moving struct {
-	*fleet3
+type queueCluster struct {
+	*testCluster
 	home *system // the node that the ESME is bound to
 	esme *client
 	ids  []string // message_ids that the ESME has submitted
@@ -26,15 +26,15 @@ func TestQueuesMoveWithTheLeader(t *testing.T) {
 	sim, addr := newQueueSimulator(t)
 	f := prepareThreeAt(t, sim, addr, readsQueues(addr), ownsNumbers)
 	f.start()
-	m := &moving{fleet3: f, home: f.awaitLeader()}
+	m := &queueCluster{testCluster: f, home: f.awaitLeader()}
 	m.esme = m.home.bind("test", smpp.Transceiver)
-	m.esme.Timeout = patience
+	m.esme.Timeout = waitTimeout
 	m.onlyLeaderReceives()
 	m.testHandOver(t)
 	m.testStop(t)
 	m.onlyLeaderReceives()
 
-	m.home.emptied(m.esme)
+	m.home.drainQueues(m.esme)
 	want(t, "receipts", len(m.esme.receipts), len(m.ids))
 	want(t, "incoming messages", len(m.esme.incoming), m.ups)
 	texts := map[string]bool{}
@@ -45,8 +45,8 @@ func TestQueuesMoveWithTheLeader(t *testing.T) {
 	want(t, "SMS sent", len(sim.Ledger()), len(m.ids))
 }
 
-// bring submits n messages and queues n incoming messages.
-func (m *moving) bring(n int) {
+// addMessages submits n messages and queues n incoming messages.
+func (m *queueCluster) addMessages(n int) {
 	m.t.Helper()
 	for range n {
 		m.ids = append(m.ids, m.esme.mustSubmit(fmt.Sprintf("139%08d", len(m.ids)), "private"))
@@ -58,8 +58,8 @@ func (m *moving) bring(n int) {
 	}
 }
 
-// arrived waits until the ESME has all receipts and incoming messages.
-func (m *moving) arrived() {
+// awaitDelivery waits until the ESME has all receipts and incoming messages.
+func (m *queueCluster) awaitDelivery() {
 	m.t.Helper()
 	for _, id := range m.ids {
 		want(m.t, "receipt state", m.esme.receipt(id).State, smpp.StateDelivered)
@@ -72,21 +72,21 @@ func (m *moving) arrived() {
 // onlyLeaderReceives checks that no follower reads the queues. It adds messages one by one, so
 // that a polling follower would get some of them. A former leader may keep polling for a
 // moment, so the check is retried.
-func (m *moving) onlyLeaderReceives() {
+func (m *queueCluster) onlyLeaderReceives() {
 	m.t.Helper()
 	m.nodes[0].eventually("only the leader receives", func() bool {
 		leader := m.awaitLeader()
-		before := m.receivedBeside(leader)
+		before := m.receivedByFollowers(leader)
 		for range 8 {
-			m.bring(1)
-			m.arrived()
+			m.addMessages(1)
+			m.awaitDelivery()
 		}
-		return m.receivedBeside(leader) == before
+		return m.receivedByFollowers(leader) == before
 	})
 }
 
-// receivedBeside returns the total number of queue messages that the followers have received.
-func (m *moving) receivedBeside(leader *system) (n float64) {
+// receivedByFollowers returns the total number of queue messages that the followers have received.
+func (m *queueCluster) receivedByFollowers(leader *system) (n float64) {
 	m.t.Helper()
 	for _, s := range m.nodes {
 		families, err := s.registry.Gather()
@@ -106,40 +106,40 @@ func (m *moving) receivedBeside(leader *system) (n float64) {
 
 // testHandOver changes the leader while deletions from the queue fail. The new leader therefore
 // receives messages that are already committed, and must only delete them.
-func (m *moving) testHandOver(t *testing.T) {
+func (m *queueCluster) testHandOver(t *testing.T) {
 	if err := m.sim.SetFaults(aliyunsim.Faults{{Kind: aliyunsim.FaultDrop, Action: "BatchDeleteMessage"}}); err != nil {
 		t.Fatal(err)
 	}
-	m.bring(10)
-	m.arrived()
+	m.addMessages(10)
+	m.awaitDelivery()
 	m.handOver()
-	m.bring(10)
+	m.addMessages(10)
 	if err := m.sim.SetFaults(nil); err != nil {
 		t.Fatal(err)
 	}
-	m.arrived()
+	m.awaitDelivery()
 	m.onlyLeaderReceives()
 }
 
 // testStop stops the leader while messages keep arriving. The ESME is bound to another node.
-func (m *moving) testStop(t *testing.T) {
+func (m *queueCluster) testStop(t *testing.T) {
 	leader := m.awaitLeader()
 	for leader == m.home {
 		m.handOver()
 		leader = m.awaitLeader()
 	}
-	m.bring(10)
+	m.addMessages(10)
 	stopped := make(chan struct{})
 	go func() { defer close(stopped); leader.stop() }()
 	for over := false; !over; {
-		m.bring(1)
+		m.addMessages(1)
 		select {
 		case <-stopped:
 			over = true
 		default:
 		}
 	}
-	m.arrived()
+	m.awaitDelivery()
 	if m.awaitLeader() == leader {
 		t.Errorf("the stopped node %s is still the leader", leader.opts.NodeID)
 	}

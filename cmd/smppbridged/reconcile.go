@@ -15,9 +15,9 @@ import (
 // reconcileWithin is the timeout for querying one day's counts from all Alibaba Cloud accounts.
 const reconcileWithin = time.Minute
 
-// daysMost is the maximum number of days in a request to /v1/days. The store keeps fewer days
+// maxDays is the maximum number of days in a request to /v1/days. The store keeps fewer days
 // than this.
-const daysMost = 60
+const maxDays = 60
 
 const dayFormat = "20060102"
 
@@ -59,8 +59,8 @@ func (n *node) days(w http.ResponseWriter, r *http.Request) {
 	today := n.cluster.Now().In(beijing())
 	from, err := n.queryDay(r, "from", today.AddDate(0, 0, -1))
 	to, errTo := n.queryDay(r, "to", today)
-	if err = errors.Join(err, errTo); err == nil && to.Sub(from) > daysMost*24*time.Hour {
-		err = fmt.Errorf("more than %d days", daysMost)
+	if err = errors.Join(err, errTo); err == nil && to.Sub(from) > maxDays*24*time.Hour {
+		err = fmt.Errorf("more than %d days", maxDays)
 	}
 	if err != nil {
 		writeError(w, http.StatusBadRequest, err)

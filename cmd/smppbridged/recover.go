@@ -115,7 +115,7 @@ func (r *recoverer) recover() error {
 
 // recoverData recovers from the node's own data.
 func (r *recoverer) recoverData() error {
-	if err := cutShort(r.cfg.DataDir); err != nil {
+	if err := checkInterruptedRecovery(r.cfg.DataDir); err != nil {
 		return err
 	}
 	if !exists(r.path(stateName)) {
@@ -186,7 +186,7 @@ func (r *recoverer) print(p *cluster.RecoverReport) {
 // A crash before that point leaves the folder behind. The node then refuses to start until the
 // recovery is repeated. Otherwise it could bootstrap an empty cluster.
 func (r *recoverer) recoverBackup() error {
-	if err := r.checkRoom(); err != nil {
+	if err := r.checkDataDir(); err != nil {
 		return err
 	}
 	folder := r.path(recoveringName)
@@ -212,7 +212,7 @@ func (r *recoverer) recoverBackup() error {
 
 // checkDataDir returns an error if a node is using the data directory. It also returns an error
 // if the directory contains data and --replace is not set.
-func (r *recoverer) checkRoom() error {
+func (r *recoverer) checkDataDir() error {
 	if err := os.MkdirAll(r.cfg.DataDir, 0o700); err != nil {
 		return err
 	}
@@ -221,7 +221,7 @@ func (r *recoverer) checkRoom() error {
 			return err
 		}
 	}
-	if cutShort(r.cfg.DataDir) != nil {
+	if checkInterruptedRecovery(r.cfg.DataDir) != nil {
 		return os.RemoveAll(r.path(raftName)) // The interrupted recovery may have left a Raft log.
 	}
 	if data := exists(r.path(stateName)) || exists(r.path(raftName)); data && !r.replace {
@@ -230,8 +230,8 @@ func (r *recoverer) checkRoom() error {
 	return nil
 }
 
-// cutShort returns an error if dir holds an unfinished recovery from a backup.
-func cutShort(dir string) error {
+// checkInterruptedRecovery returns an error if dir holds an unfinished recovery from a backup.
+func checkInterruptedRecovery(dir string) error {
 	if exists(filepath.Join(dir, recoveringName)) && !exists(filepath.Join(dir, stateName)) {
 		return fmt.Errorf("%w: a recovery from a backup was interrupted in %s, repeat it: smppbridged recover --backup", errBadData, dir)
 	}

@@ -43,7 +43,7 @@ func (s *system) mustRecover(args ...string) string {
 
 // wantRecoverError checks that the recover command fails with the given exit code and error
 // text.
-func (s *system) refuses(code int, says string, args ...string) {
+func (s *system) wantRecoverError(code int, says string, args ...string) {
 	s.t.Helper()
 	out, err := s.recover(args...)
 	if err == nil || exitCode(err) != code || !strings.Contains(err.Error(), says) {
@@ -57,9 +57,9 @@ func (s *system) refuses(code int, says string, args ...string) {
 // with empty data directories.
 func TestLostMajorityIsNotSentTwice(t *testing.T) {
 	t.Parallel()
-	f := startThree(t, singly)
+	f := startThree(t, withoutBatching)
 	leader, left := f.leader()
-	leader.asksAll("/v1/pause")
+	leader.postToAllMembers("/v1/pause")
 	c := left.bind("test", smpp.Transmitter)
 	var sent, unsent []string
 	for i := range 10 {
@@ -86,20 +86,20 @@ func TestLostMajorityIsNotSentTwice(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	left.refuses(exitUsage, "--yes")
+	left.wantRecoverError(exitUsage, "--yes")
 	out := left.mustRecover()
 	if !strings.Contains(out, "of n1 n2 n3") || !strings.Contains(out, "epoch 2 begins") || !strings.Contains(out, "20 messages") {
 		t.Errorf("unexpected output of recover:\n%s", out)
 	}
-	left.refuses(exitUsage, "start it", "--yes")
+	left.wantRecoverError(exitUsage, "start it", "--yes")
 	left.start()
 	r := left.bind("test", smpp.Receiver)
 	for _, id := range append(sent, unsent...) {
 		want(t, "receipt state", r.receipt(id).State, smpp.StateDelivered)
 	}
 	for i := range 10 {
-		want(t, "SMS for a message sent before the recovery", left.executed(fmt.Sprintf("139000000%d0", i)), 1)
-		want(t, "SMS for a message that was still waiting", left.executed(fmt.Sprintf("139000000%d1", i)), 1)
+		want(t, "SMS for a message sent before the recovery", left.smsCount(fmt.Sprintf("139000000%d0", i)), 1)
+		want(t, "SMS for a message that was still waiting", left.smsCount(fmt.Sprintf("139000000%d1", i)), 1)
 	}
 	want(t, "epoch", left.clusterDoc().Epoch, uint64(2))
 	if l := left.clusterDoc().Lineage; !strings.Contains(out, "lineage "+l) {
@@ -113,7 +113,7 @@ func TestLostMajorityIsNotSentTwice(t *testing.T) {
 		s.opts.DataDir, s.opts.Cluster.Bootstrap = t.TempDir(), false
 		started := s.startLater()
 		left.join(s)
-		f.started(s, started)
+		f.awaitStart(s, started)
 	}
 	want(t, "members", len(left.clusterDoc().Members), 3)
 	e := f.nodes[0].bind("test", smpp.Transceiver)
@@ -148,20 +148,20 @@ func TestBackupAndBack(t *testing.T) {
 	c.receipt(open) // In the backup, this message is still unsent.
 	after := c.mustSubmit("13900000003", "private after")
 	c.receipt(after)
-	s.refuses(exitUsage, "in use", "--backup", backup, "--replace", "--yes")
+	s.wantRecoverError(exitUsage, "in use", "--backup", backup, "--replace", "--yes")
 	s.hangUp()
 	s.stop()
 
-	s.refuses(exitUsage, "has data", "--backup", backup, "--yes")
-	s.refuses(exitUsage, "--backup", "--replace", "--yes")
-	s.refuses(exitUsage, "add --yes", "--backup", backup, "--replace")
+	s.wantRecoverError(exitUsage, "has data", "--backup", backup, "--yes")
+	s.wantRecoverError(exitUsage, "--backup", "--replace", "--yes")
+	s.wantRecoverError(exitUsage, "add --yes", "--backup", backup, "--replace")
 	damaged := filepath.Join(t.TempDir(), "damaged")
 	octets, err := os.ReadFile(backup)
 	if err != nil {
 		t.Fatal(err)
 	}
 	write(t, damaged, string(octets[:len(octets)/2]))
-	s.refuses(exitData, damaged, "--backup", damaged, "--replace", "--yes")
+	s.wantRecoverError(exitData, damaged, "--backup", damaged, "--replace", "--yes")
 	s.mustRecover("--backup", backup, "--replace")
 	names, err := filepath.Glob(filepath.Join(s.opts.DataDir, "*"))
 	if err != nil || len(names) != 6 || !strings.Contains(names[3], replacedName) { // The other five entries are journal, log, raft, spool and state.db.
@@ -180,7 +180,7 @@ func TestBackupAndBack(t *testing.T) {
 	want(t, "receipt state", c.receipt(open).State, smpp.StateDelivered)
 	want(t, "receipt state", c.receipt(c.mustSubmit("13900000004", "private anew")).State, smpp.StateDelivered)
 	for i := 1; i <= 4; i++ {
-		want(t, fmt.Sprint("SMS sent for message ", i), s.executed(fmt.Sprintf("1390000000%d", i)), 1)
+		want(t, fmt.Sprint("SMS sent for message ", i), s.smsCount(fmt.Sprintf("1390000000%d", i)), 1)
 	}
 }
 
@@ -214,7 +214,7 @@ func TestBackupCutShort(t *testing.T) {
 			if _, err := start(t.Context(), s.opts); err == nil || exitCode(err) != exitData {
 				t.Errorf("start after an interrupted recovery: error = %v, want exit code 65", err)
 			}
-			s.refuses(exitData, "interrupted", "--yes")
+			s.wantRecoverError(exitData, "interrupted", "--yes")
 			s.mustRecover("--backup", backup)
 			s.opts.HTTP.Listen = freeAddr(t)
 			s.start()

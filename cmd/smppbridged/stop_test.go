@@ -28,8 +28,8 @@ func TestStopIsBounded(t *testing.T) {
 	var names []string
 	for _, step := range s.undo.steps {
 		names = append(names, step.name)
-		if sum += step.after; step.name != "SMPP drain" {
-			sum += step.most
+		if sum += step.grace; step.name != "SMPP drain" {
+			sum += step.timeout
 		}
 	}
 	if sum > stopBudget {
@@ -54,9 +54,9 @@ func TestTeardownGoesOn(t *testing.T) {
 		u.add("fails", time.Second, note("fails", io.ErrUnexpectedEOF))
 		u.add("hangs", 10*time.Second, func(context.Context) error { <-hang; return nil })
 		began := time.Now()
-		hurry, cancel := context.WithTimeout(t.Context(), time.Minute) // The timeout simulates the second signal.
+		force, cancel := context.WithTimeout(t.Context(), time.Minute) // The timeout simulates the second signal.
 		defer cancel()
-		u.run(hurry)
+		u.run(force)
 		if got := fmt.Sprint(ended); got != "[fails patient first]" {
 			t.Errorf("finished steps = %s, want [fails patient first]", got)
 		}
@@ -92,7 +92,7 @@ func TestSecondSignalHastens(t *testing.T) {
 	}
 	select {
 	case <-done:
-	case <-time.After(patience):
+	case <-time.After(waitTimeout):
 		t.Fatal("the second signal did not stop the node")
 	}
 }
@@ -104,7 +104,7 @@ func TestFaultEndsSoon(t *testing.T) {
 	c := s.bind("test", smpp.Transceiver)
 	s.fail("cluster", store.ErrDiverged)
 	c.Expect(smpp.UnbindID) // The ESME does not respond.
-	soon(t, s.done, "shutdown after a fatal error")
+	mustReceive(t, s.done, "shutdown after a fatal error")
 	want(t, "exit code", exitCode(s.err), exitData)
 	s.end = func() {} // Skip the usual check, because the exit error is expected.
 }

@@ -108,7 +108,7 @@ func newSystem(t *testing.T, sim *aliyunsim.Server, addr string, change ...func(
 	}
 	s.opts.DrainTime = configs.Duration(5 * time.Second)
 	for _, d := range []*configs.Duration{&s.opts.SMPP.BindTimeout, &s.opts.SMPP.EnquireLink, &s.opts.SMPP.ResponseTimeout, &s.opts.SMPP.WriteTimeout} {
-		*d = configs.Duration(patience)
+		*d = configs.Duration(waitTimeout)
 	}
 	for _, f := range change {
 		f(&s.opts)
@@ -131,11 +131,11 @@ func (s *system) start() {
 	if err != nil {
 		s.t.Fatal(err)
 	}
-	s.attend(n)
+	s.runInBackground(n)
 }
 
-// attend keeps a started node running in the background until s.stop is called.
-func (s *system) attend(n *node) {
+// runInBackground keeps a started node running in the background until s.stop is called.
+func (s *system) runInBackground(n *node) {
 	s.node = n
 	s.sim.SetReportURL("http://" + n.callbackAddr.String() + "/callback/" + callbackSecret + "/smsreport")
 	ctx, cancel := context.WithCancel(context.Background())
@@ -173,14 +173,14 @@ func (s *system) restart() {
 func (s *system) bind(account string, typ smpp.BindType) *client {
 	s.t.Helper()
 	c := &client{ESME: smpptest.Dial(s.t, s.smppAddr.String()), t: s.t}
-	c.Timeout = patience
+	c.Timeout = waitTimeout
 	s.clients = append(s.clients, c)
 	c.MustBind(typ, account, password)
 	return c
 }
 
 // smsCount returns the number of SMS that the simulator has sent to a phone number.
-func (s *system) executed(phone string) (n int) {
+func (s *system) smsCount(phone string) (n int) {
 	for _, e := range s.sim.Ledger() {
 		if e.Phone == phone {
 			n++
@@ -192,10 +192,10 @@ func (s *system) executed(phone string) (n int) {
 // eventually waits until ok returns true, or fails the test after a timeout.
 func (s *system) eventually(what string, ok func() bool) {
 	s.t.Helper()
-	deadline := time.Now().Add(patience)
+	deadline := time.Now().Add(waitTimeout)
 	for !ok() {
 		if time.Now().After(deadline) {
-			s.t.Fatalf("timed out after %v waiting for: %s", patience, what)
+			s.t.Fatalf("timed out after %v waiting for: %s", waitTimeout, what)
 		}
 		wait(s.t, s.t.Context(), 5*time.Millisecond)
 	}
@@ -204,7 +204,7 @@ func (s *system) eventually(what string, ok func() bool) {
 // sync waits until the node has applied all earlier commits.
 func (s *system) sync() {
 	s.t.Helper()
-	ctx, cancel := context.WithTimeout(s.t.Context(), patience)
+	ctx, cancel := context.WithTimeout(s.t.Context(), waitTimeout)
 	defer cancel()
 	if err := s.cluster.Sync(ctx); err != nil {
 		s.t.Fatal(err)
@@ -230,12 +230,12 @@ func (s *system) state(id string) store.State {
 type client struct {
 	*smpptest.ESME
 	t        *testing.T
-	receipts []got // in the order of arrival
+	receipts []receivedReceipt // in the order of arrival
 	incoming []*smpp.DeliverSM
 }
 
 // A receivedReceipt holds a parsed receipt and its PDU.
-type got struct {
+type receivedReceipt struct {
 	smpp.Receipt
 	pdu *smpp.DeliverSM
 }
@@ -289,7 +289,7 @@ func (c *client) take() (smpp.Header, smpp.PDU) {
 		if err != nil {
 			c.t.Fatalf("deliver_sm is not a receipt: %v", err)
 		}
-		c.receipts = append(c.receipts, got{r, p})
+		c.receipts = append(c.receipts, receivedReceipt{r, p})
 		c.Respond(h.Sequence, smpp.StatusOK, &smpp.DeliverSMResp{})
 	case *smpp.EnquireLink:
 		c.Respond(h.Sequence, smpp.StatusOK, &smpp.EnquireLinkResp{})
@@ -298,7 +298,7 @@ func (c *client) take() (smpp.Header, smpp.PDU) {
 }
 
 // receipt waits for the receipt of a message.
-func (c *client) receipt(id string) got {
+func (c *client) receipt(id string) receivedReceipt {
 	c.t.Helper()
 	for {
 		for _, r := range c.receipts {

@@ -38,7 +38,7 @@ type fakeSystemd struct {
 func newFakeSystemd(t *testing.T) *fakeSystemd {
 	t.Helper()
 	d := &fakeSystemd{
-		t: t, dir: filepath.Dir(newCrash(t).config), stored: make(map[string]*os.File), stderr: t.Output(), data: t.TempDir(), bootstrap: true,
+		t: t, dir: filepath.Dir(newCrashRig(t).config), stored: make(map[string]*os.File), stderr: t.Output(), data: t.TempDir(), bootstrap: true,
 		plain: freeAddr(t), secure: freeAddr(t), api: freeAddr(t), admin: freeAddr(t), cluster: freeAddr(t),
 	}
 	writePair(t, d.dir+"/tls.crt", d.dir+"/tls.key")
@@ -92,7 +92,7 @@ func (d *fakeSystemd) kill() {
 // await handles notifications until one contains the given line.
 func (d *fakeSystemd) await(line string) {
 	d.t.Helper()
-	_ = d.socket.SetReadDeadline(time.Now().Add(patience))
+	_ = d.socket.SetReadDeadline(time.Now().Add(waitTimeout))
 	text, control := make([]byte, 4096), make([]byte, 128)
 	for {
 		n, controlLen, _, _, err := d.socket.ReadMsgUnix(text, control)
@@ -121,7 +121,7 @@ func (d *fakeSystemd) dial(addr string) net.Conn {
 		d.t.Fatal(err)
 	}
 	d.t.Cleanup(func() { conn.Close() })
-	_ = conn.SetDeadline(time.Now().Add(patience))
+	_ = conn.SetDeadline(time.Now().Add(waitTimeout))
 	return conn
 }
 
@@ -129,7 +129,7 @@ func (d *fakeSystemd) dial(addr string) net.Conn {
 func (d *fakeSystemd) bind(conn net.Conn) {
 	d.t.Helper()
 	e := smpptest.New(d.t, conn)
-	e.Timeout = patience
+	e.Timeout = waitTimeout
 	e.MustBind(smpp.Transceiver, "crash", "secret")
 	conn.Close()
 }

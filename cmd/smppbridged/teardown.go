@@ -15,35 +15,35 @@ type teardown struct {
 }
 
 type step struct {
-	name  string
-	most  time.Duration
-	after time.Duration // grace period after the step's context has ended
-	stop  func(context.Context) error
+	name    string
+	timeout time.Duration
+	grace   time.Duration // grace period after the step's context has ended
+	stop    func(context.Context) error
 }
 
 // defaultGrace is the time that a step gets to return after its context has ended.
-const lastMoment = 500 * time.Millisecond
+const defaultGrace = 500 * time.Millisecond
 
 var errAbandoned = errors.New("the step timed out and was abandoned")
 
 // add registers a step with a timeout. The stop function must return when its context ends.
-func (t *teardown) add(name string, most time.Duration, stop func(context.Context) error) {
-	t.steps = append(t.steps, step{name, most, lastMoment, stop})
+func (t *teardown) add(name string, timeout time.Duration, stop func(context.Context) error) {
+	t.steps = append(t.steps, step{name, timeout, defaultGrace, stop})
 }
 
 // addSlow is like the add method, but with a custom grace period. Use it for steps that close
 // files, because these steps must finish even in a forced shutdown.
-func (t *teardown) addSlow(name string, most, after time.Duration, stop func(context.Context) error) {
-	t.steps = append(t.steps, step{name, most, after, stop})
+func (t *teardown) addSlow(name string, timeout, grace time.Duration, stop func(context.Context) error) {
+	t.steps = append(t.steps, step{name, timeout, grace, stop})
 }
 
 // run runs all steps. If a step fails or times out, it logs the error and continues. After the
 // context ends, each remaining step gets only its grace period.
-func (t *teardown) run(hurry context.Context) {
+func (t *teardown) run(force context.Context) {
 	for i := len(t.steps) - 1; i >= 0; i-- {
 		s := t.steps[i]
 		began := time.Now()
-		if err := s.run(hurry); err != nil {
+		if err := s.run(force); err != nil {
 			t.log.Error("stop", "step", s.name, "err", err)
 		} else {
 			t.log.Debug("stopped", "step", s.name, "took", time.Since(began))
@@ -54,8 +54,8 @@ func (t *teardown) run(hurry context.Context) {
 
 // run runs the step and waits for it. After the timeout and the grace period, it abandons the
 // step. An abandoned step keeps its resources until the process exits.
-func (s step) run(hurry context.Context) error {
-	ctx, cancel := context.WithTimeout(hurry, s.most)
+func (s step) run(force context.Context) error {
+	ctx, cancel := context.WithTimeout(force, s.timeout)
 	defer cancel()
 	done := make(chan error, 1)
 	go func() { done <- s.stop(ctx) }() // This goroutine keeps running if the step is abandoned.
@@ -67,7 +67,7 @@ func (s step) run(hurry context.Context) error {
 	select {
 	case err := <-done:
 		return err
-	case <-time.After(s.after):
+	case <-time.After(s.grace):
 		return errAbandoned
 	}
 }

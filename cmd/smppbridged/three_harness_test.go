@@ -15,7 +15,7 @@ import (
 )
 
 // A testCluster holds three nodes that share one simulator.
-type fleet3 struct {
+type testCluster struct {
 	t     *testing.T
 	sim   *aliyunsim.Server
 	nodes []*system // n1, n2, n3
@@ -23,16 +23,16 @@ type fleet3 struct {
 
 // prepareThree configures three nodes without starting them. The first node will bootstrap the
 // cluster. Cluster and admin addresses stay the same across restarts.
-func prepareThree(t *testing.T, change ...func(*options)) *fleet3 {
+func prepareThree(t *testing.T, change ...func(*options)) *testCluster {
 	t.Helper()
 	sim, addr := newSimulator(t)
 	return prepareThreeAt(t, sim, addr, change...)
 }
 
 // prepareThreeAt is like prepareThree, but uses an existing simulator.
-func prepareThreeAt(t *testing.T, sim *aliyunsim.Server, addr string, change ...func(*options)) *fleet3 {
+func prepareThreeAt(t *testing.T, sim *aliyunsim.Server, addr string, change ...func(*options)) *testCluster {
 	t.Helper()
-	f := &fleet3{t: t, sim: sim}
+	f := &testCluster{t: t, sim: sim}
 	for i := range 3 {
 		s := newSystem(t, sim, addr, change...)
 		s.opts.NodeID = fmt.Sprintf("n%d", i+1)
@@ -48,7 +48,7 @@ func prepareThreeAt(t *testing.T, sim *aliyunsim.Server, addr string, change ...
 }
 
 // startThree starts a three-node cluster.
-func startThree(t *testing.T, change ...func(*options)) *fleet3 {
+func startThree(t *testing.T, change ...func(*options)) *testCluster {
 	t.Helper()
 	f := prepareThree(t, change...)
 	f.start()
@@ -56,13 +56,13 @@ func startThree(t *testing.T, change ...func(*options)) *fleet3 {
 }
 
 // start starts the first node, and then adds the other two to its cluster.
-func (f *fleet3) start() {
+func (f *testCluster) start() {
 	f.t.Helper()
 	f.nodes[0].start()
 	for _, s := range f.nodes[1:] {
 		started := s.startLater()
 		f.nodes[0].join(s)
-		f.started(s, started)
+		f.awaitStart(s, started)
 	}
 }
 
@@ -82,14 +82,14 @@ func (s *system) startLater() <-chan result {
 	return started
 }
 
-// started waits until a node has finished starting.
-func (f *fleet3) started(s *system, started <-chan result) {
+// awaitStart waits until a node has finished starting.
+func (f *testCluster) awaitStart(s *system, started <-chan result) {
 	f.t.Helper()
-	r := soon(f.t, started, "start of "+s.opts.NodeID)
+	r := mustReceive(f.t, started, "start of "+s.opts.NodeID)
 	if r.err != nil {
 		f.t.Fatalf("%s: %v", s.opts.NodeID, r.err)
 	}
-	s.attend(r.node)
+	s.runInBackground(r.node)
 }
 
 // ask sends a request to the admin listener. Unlike s.admin, it also works while the node is
@@ -133,7 +133,7 @@ func (s *system) clusterDoc() (d adminapi.Cluster) {
 }
 
 // awaitLeader waits until there is a leader, and returns it.
-func (f *fleet3) awaitLeader() (leader *system) {
+func (f *testCluster) awaitLeader() (leader *system) {
 	f.t.Helper()
 	f.nodes[0].eventually("a leader", func() bool {
 		i := slices.IndexFunc(f.nodes, func(s *system) bool { return s.node.cluster.IsLeader() })
@@ -146,7 +146,7 @@ func (f *fleet3) awaitLeader() (leader *system) {
 }
 
 // leader waits for a leader, and returns it and one follower.
-func (f *fleet3) leader() (leader, other *system) {
+func (f *testCluster) leader() (leader, other *system) {
 	f.t.Helper()
 	leader = f.awaitLeader()
 	for _, s := range f.nodes {
@@ -158,6 +158,6 @@ func (f *fleet3) leader() (leader, other *system) {
 }
 
 // withoutBatching makes the node send each message of the class "notice" in its own API call.
-func singly(o *options) {
+func withoutBatching(o *options) {
 	o.Policy = bytes.Replace(o.Policy, []byte("  notice: {"), []byte("  notice: {batch: 1, "), 1)
 }

@@ -42,7 +42,7 @@ func TestWaitingNodeSaysWhatFor(t *testing.T) {
 	want(t, "leave", code, http.StatusServiceUnavailable)
 	s.eventually("the log gives the reason for the wait", func() bool { return strings.Contains(s.logs.String(), "msg=waiting for=\"the cluster\"") })
 	cancel()
-	if err := soon(t, done, "end"); err != nil {
+	if err := mustReceive(t, done, "end"); err != nil {
 		t.Errorf("error after stopping the waiting node = %v, want nil", err)
 	}
 }
@@ -99,13 +99,13 @@ func TestAllStopAndStart(t *testing.T) {
 		return code == http.StatusServiceUnavailable && strings.Contains(body, "waiting for the cluster")
 	})
 	second := f.nodes[1].startLater()
-	f.started(f.nodes[2], first)
-	f.started(f.nodes[1], second)
+	f.awaitStart(f.nodes[2], first)
+	f.awaitStart(f.nodes[1], second)
 	r := f.nodes[2].bind("test", smpp.Receiver)
 	want(t, "receipt state", r.receipt(id).State, smpp.StateDelivered)
-	f.started(f.nodes[0], f.nodes[0].startLater())
+	f.awaitStart(f.nodes[0], f.nodes[0].startLater())
 	f.nodes[0].eventually("the message is final on the last node", func() bool { return f.nodes[0].state(id) == store.StateFinal })
-	want(t, "SMS sent", f.nodes[0].executed(phone), 1)
+	want(t, "SMS sent", f.nodes[0].smsCount(phone), 1)
 }
 
 // After a leave request, the leader drains its sessions, leaves the cluster and exits. A node
@@ -127,7 +127,7 @@ func TestNodeLeaves(t *testing.T) {
 			break
 		}
 	}
-	if got := soon(t, answer, "answer"); !strings.HasPrefix(got, "200 ") || !strings.Contains(got, leader.opts.NodeID) {
+	if got := mustReceive(t, answer, "answer"); !strings.HasPrefix(got, "200 ") || !strings.Contains(got, leader.opts.NodeID) {
 		t.Errorf("response to the leave request = %s, want 200 and the node id", got)
 	}
 	<-leader.done
@@ -139,7 +139,7 @@ func TestNodeLeaves(t *testing.T) {
 }
 
 // testRemoved removes one of the two remaining nodes.
-func (f *fleet3) testRemoved(t *testing.T, gone, stays *system) {
+func (f *testCluster) testRemoved(t *testing.T, gone, stays *system) {
 	var third *system
 	for _, s := range f.nodes {
 		if s != gone && s != stays {
@@ -148,7 +148,7 @@ func (f *fleet3) testRemoved(t *testing.T, gone, stays *system) {
 	}
 	code, body := stays.ask(http.MethodPost, "/v1/cluster/remove", fmt.Sprintf(`{"node":%q}`, third.opts.NodeID))
 	want(t, "remove: "+body, code, http.StatusOK)
-	soon(t, third.done, "shutdown of the removed node")
+	mustReceive(t, third.done, "shutdown of the removed node")
 	want(t, "exit code of the removed node", exitCode(third.err), exitData)
 	third.end = func() {} // Skip the usual check, because the exit error is expected.
 	code, body = stays.ask(http.MethodPost, "/v1/cluster/leave", "{}")
@@ -176,7 +176,7 @@ func TestFollowersOfDifferentFiles(t *testing.T) {
 	second.opts.Policy = policy(2)
 	started := second.startLater()
 	f.nodes[0].join(second)
-	f.started(second, started)
+	f.awaitStart(second, started)
 	inForce := func(rev int) {
 		t.Helper()
 		for _, s := range f.nodes[:2] {
@@ -197,6 +197,6 @@ func TestFollowersOfDifferentFiles(t *testing.T) {
 	inForce(3)
 	second.opts.Policy = policy(4)
 	second.stop()
-	f.started(second, second.startLater())
+	f.awaitStart(second, second.startLater())
 	inForce(4)
 }

@@ -32,7 +32,7 @@ func TestThreeNodes(t *testing.T) {
 	t.Run("refusals", func(t *testing.T) { f.testClusterRefusals(t) })
 }
 
-func (f *fleet3) testOneCluster(t *testing.T) {
+func (f *testCluster) testOneCluster(t *testing.T) {
 	f.nodes[0].eventually("all nodes know the leader and the three voters", func() bool {
 		leader := f.nodes[0].clusterDoc().Leader
 		return leader != "" && !slices.ContainsFunc(f.nodes, func(s *system) bool {
@@ -66,7 +66,7 @@ func (f *fleet3) testOneCluster(t *testing.T) {
 
 // testReceiptsAnywhere checks that each node's messages are sent once, and that their receipts
 // reach a bind on another node.
-func (f *fleet3) testReceiptsAnywhere(t *testing.T) {
+func (f *testCluster) testReceiptsAnywhere(t *testing.T) {
 	receiver := f.nodes[2].bind("test", smpp.Receiver)
 	var ids []string
 	for i, s := range f.nodes {
@@ -93,7 +93,7 @@ func (f *fleet3) testReceiptsAnywhere(t *testing.T) {
 }
 
 // testBindLimit checks that the limit of five binds applies to all nodes together.
-func (f *fleet3) testBindLimit(t *testing.T) {
+func (f *testCluster) testBindLimit(t *testing.T) {
 	for i := range 5 {
 		// The sessions must answer enquire_link. Otherwise the node would close one of them to
 		// make room for a new bind.
@@ -129,9 +129,9 @@ func staysAlive(conn net.Conn) {
 }
 
 // testPause checks that a pause request to a follower pauses all nodes.
-func (f *fleet3) testPause(t *testing.T) {
+func (f *testCluster) testPause(t *testing.T) {
 	leader, other := f.leader()
-	other.asksAll("/v1/pause")
+	other.postToAllMembers("/v1/pause")
 	code, body := other.ask(http.MethodPost, "/v1/pause", "") // The status is ignored, because a member may time out. All members are already paused.
 	if !strings.Contains(body, `"paused": true`) {
 		t.Errorf("response to the pause request = %d %s, want a paused node", code, body)
@@ -143,14 +143,14 @@ func (f *fleet3) testPause(t *testing.T) {
 	c := leader.bind("test", smpp.Transceiver)
 	id := c.mustSubmit(phone, "private")
 	want(t, "total SMS sent, which must not grow during the pause", len(f.sim.Ledger()), before)
-	other.asksAll("/v1/resume")
+	other.postToAllMembers("/v1/resume")
 	want(t, "receipt state", c.receipt(id).State, smpp.StateDelivered)
 	leader.hangUp()
 }
 
 // testSnapshot checks that a follower's snapshot includes the message that the leader has just
 // accepted.
-func (f *fleet3) testSnapshot(t *testing.T) {
+func (f *testCluster) testSnapshot(t *testing.T) {
 	leader, other := f.leader()
 	c := leader.bind("test", smpp.Transceiver)
 	file := filepath.Join(t.TempDir(), "backup")
@@ -167,7 +167,7 @@ func (f *fleet3) testSnapshot(t *testing.T) {
 }
 
 // testBackup looks for a message in a backup.
-func (f *fleet3) testBackup(t *testing.T, file, id string) {
+func (f *testCluster) testBackup(t *testing.T, file, id string) {
 	t.Helper()
 	st, err := store.Open(file, store.Options{})
 	if err != nil {
@@ -184,7 +184,7 @@ func (f *fleet3) testBackup(t *testing.T, file, id string) {
 	want(t, "cluster_id", st.ClusterID(), f.nodes[0].store.ClusterID())
 }
 
-func (f *fleet3) testTransfer(t *testing.T) {
+func (f *testCluster) testTransfer(t *testing.T) {
 	_, other := f.leader()
 	f.handOverTo(other)
 	c := f.nodes[0].bind("test", smpp.Transceiver)
@@ -194,7 +194,7 @@ func (f *fleet3) testTransfer(t *testing.T) {
 
 // testClusterRefusals checks that invalid requests are refused with a reason and change
 // nothing.
-func (f *fleet3) testClusterRefusals(t *testing.T) {
+func (f *testCluster) testClusterRefusals(t *testing.T) {
 	s := f.nodes[0]
 	for _, tt := range []struct {
 		path, body string

@@ -31,7 +31,7 @@ func TestTypedInput(t *testing.T) {
 		{"POST", "/v1/reconcile?day=2026-02-30", "", 400, "year first"},
 	} {
 		var said map[string]any
-		if got := s.decoded(tt.method, tt.path, tt.body, &said); got != tt.status || !strings.Contains(fmt.Sprint(said), tt.want) {
+		if got := s.requestJSON(tt.method, tt.path, tt.body, &said); got != tt.status || !strings.Contains(fmt.Sprint(said), tt.want) {
 			t.Errorf("%s %s %s: response = %d %v, want status %d and a body that contains %s", tt.method, tt.path, tt.body, got, said, tt.status, tt.want)
 		}
 	}

@@ -84,8 +84,8 @@ func TestByAnotherCentre(t *testing.T) {
 					want(t, "source_addr", r.pdu.SourceAddr, "13912345678")
 				}
 			}
-			want(t, "SMS sent through the message centre", c.centre.executed(phone), 3)
-			want(t, "SMS sent through the fallback route", c.node.executed(phone), 0)
+			want(t, "SMS sent through the message centre", c.centre.smsCount(phone), 3)
+			want(t, "SMS sent through the fallback route", c.node.smsCount(phone), 0)
 		})
 	}
 }
@@ -110,22 +110,22 @@ func TestCentreIsAway(t *testing.T) {
 	c := startChain(t, "test", false, configs.LongParts)
 	e, only := c.node.bind("test", smpp.Transceiver), c.node.bind("bound", smpp.Transceiver)
 	want(t, "receipt state before the outage", e.receipt(e.mustSubmit("13912345678", "one")).State, smpp.StateDelivered)
-	want(t, "SMS sent through the message centre", c.centre.executed(phone), 1)
+	want(t, "SMS sent through the message centre", c.centre.smsCount(phone), 1)
 	addr := c.centre.smppAddr.String()
 	c.centre.hangUp()
 	c.centre.stop()
 	for range 3 {
 		want(t, "receipt state during the outage", e.receipt(e.mustSubmit("13912345678", "two")).State, smpp.StateDelivered)
 	}
-	want(t, "SMS sent through the fallback route", c.node.executed(phone), 3)
+	want(t, "SMS sent through the fallback route", c.node.smsCount(phone), 3)
 	waits := only.mustSubmit("13912345678", "three")
 	c.centre.opts.SMPP.Listen = addr
 	c.centre.start()
 	want(t, "receipt state after the outage", only.receipt(waits).State, smpp.StateDelivered)
 	c.node.eventually("messages use the message centre again", func() bool {
-		before := c.centre.executed(phone)
+		before := c.centre.smsCount(phone)
 		e.receipt(e.mustSubmit("13912345678", "four"))
-		return c.centre.executed(phone) > before
+		return c.centre.smsCount(phone) > before
 	})
 }
 
@@ -139,7 +139,7 @@ func TestCentreRefuses(t *testing.T) {
 	r := e.receipt(id)
 	want(t, "receipt state", r.State, smpp.StateRejected)
 	want(t, "err field of the receipt", r.Err, "031")
-	want(t, "SMS sent", c.centre.executed(phone)+c.node.executed(phone), 0)
+	want(t, "SMS sent", c.centre.smsCount(phone)+c.node.smsCount(phone), 0)
 }
 
 // Only the leader binds to the message centre. After a leader change, the new leader sends the
@@ -175,5 +175,5 @@ func TestBindsWithTheLeader(t *testing.T) {
 	if _, st, err := other.node.store.Lookup(n); err != nil || st.Tries != 1 {
 		t.Errorf("attempts = %d, error = %v; want 1", st.Tries, err)
 	}
-	want(t, "SMS sent", centre.executed(phone), 2)
+	want(t, "SMS sent", centre.smsCount(phone), 2)
 }

@@ -233,7 +233,7 @@ func TestUsersOnJoin(t *testing.T) {
 	rootOf(b).expect(200, "GET /debug/pprof/")
 	guest.expect(503, "GET /debug/pprof/", "GET /v1/cluster/snapshot")
 	a.join(b)
-	f.started(b, started)
+	f.awaitStart(b, started)
 	guest.expect(200, "GET /debug/pprof/", "GET /v1/cluster/snapshot")
 }
 
@@ -254,8 +254,8 @@ func TestUsersInOutage(t *testing.T) {
 	late.expect(200, "GET /debug/pprof/", "GET /v1/cluster/snapshot")
 	late.expect(503, "GET /v1/users")
 	rootOf(c).expect(200, "GET /debug/pprof/")
-	f.started(a, a.startLater())
-	f.started(c, started)
+	f.awaitStart(a, a.startLater())
+	f.awaitStart(c, started)
 	late.expect(401, "GET /debug/pprof/")
 	late.as(token).expect(200, "GET /v1/users")
 }

@@ -25,7 +25,7 @@ import (
 // without a response.
 type hookReceiver struct {
 	url   string
-	away  atomic.Bool
+	down  atomic.Bool
 	mu    sync.Mutex
 	posts []hookPost // guarded by mu
 }
@@ -40,7 +40,7 @@ func newHookReceiver(t *testing.T) *hookReceiver {
 	h := new(hookReceiver)
 	server := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
 		body, err := io.ReadAll(r.Body)
-		p := hookPost{r.Header, string(body), !h.away.Load()}
+		p := hookPost{r.Header, string(body), !h.down.Load()}
 		h.mu.Lock()
 		defer h.mu.Unlock()
 		if err == nil {
@@ -85,7 +85,7 @@ func (p hookPost) verify(key string) error {
 
 func newHookKey(s *system) string {
 	var answer adminapi.AccountKey
-	s.asked(http.MethodPost, "/v1/accounts/test/keys", "", http.StatusOK, &answer)
+	s.mustRequest(http.MethodPost, "/v1/accounts/test/keys", "", http.StatusOK, &answer)
 	return answer.Key
 }
 
@@ -110,22 +110,22 @@ func TestWebhookGetsResultsAndReplies(t *testing.T) {
 	want(t, "events", len(posts), 1)
 	want(t, "signature error", posts[0].verify(key), nil)
 
-	s.asked(http.MethodPost, "/v1/messages/redeliver", `{"id":"`+id+`"}`, http.StatusOK, nil)
+	s.mustRequest(http.MethodPost, "/v1/messages/redeliver", `{"id":"`+id+`"}`, http.StatusOK, nil)
 	again := h.await(s, 2, id, true)[1]
 	want(t, "the redelivered event has the same webhook-id", again.header.Get("webhook-id") == posts[0].header.Get("webhook-id"), false)
 
 	second := newHookKey(s)
-	s.pushUp(fmt.Sprintf(`{"phone_number":%q,"send_time":"2017-09-01 08:00:00","content":"好","dest_code":"1234","sequence_id":1}`, phone))
+	s.pushIncoming(fmt.Sprintf(`{"phone_number":%q,"send_time":"2017-09-01 08:00:00","content":"好","dest_code":"1234","sequence_id":1}`, phone))
 	reply := h.await(s, 1, "sms.received", true)[0]
 	want(t, "body", reply.body, `{"type":"sms.received","timestamp":"2017-09-01T00:00:00Z","data":{"phone":"`+phone+`","to":"1234","content":"好"}}`)
 	for _, k := range []string{key, second} {
 		want(t, "signature error", reply.verify(k), nil)
 		want(t, "the log contains a key", strings.Contains(s.logs.String(), strings.TrimPrefix(k, "whsec_")), false)
 	}
-	s.asked(http.MethodDelete, "/v1/accounts/test/keys", "", http.StatusOK, nil)
+	s.mustRequest(http.MethodDelete, "/v1/accounts/test/keys", "", http.StatusOK, nil)
 	awaitFinding(s, "has no key")
-	s.asked(http.MethodPost, "/v1/accounts/nobody/keys", "", http.StatusNotFound, nil)
-	s.asked(http.MethodDelete, "/v1/accounts/nobody/keys", "", http.StatusNotFound, nil)
+	s.mustRequest(http.MethodPost, "/v1/accounts/nobody/keys", "", http.StatusNotFound, nil)
+	s.mustRequest(http.MethodDelete, "/v1/accounts/nobody/keys", "", http.StatusNotFound, nil)
 }
 
 func TestWebhookIsAddedAndRemoved(t *testing.T) {
@@ -141,7 +141,7 @@ func TestWebhookIsAddedAndRemoved(t *testing.T) {
 	reloadWith(s, h.addTo(original), true)
 	h.await(s, 1, unanswered, true)
 
-	h.away.Store(true)
+	h.down.Store(true)
 	id := s.bind("test", smpp.Transmitter).mustSubmit(phone, "third")
 	findings := awaitFinding(s, "to the webhook failed")
 	s.hangUp()
@@ -174,10 +174,10 @@ log: {level: warn, format: text}
 func TestWebhookSurvivesKilledLeader(t *testing.T) {
 	t.Parallel()
 	h, dir := newHookReceiver(t), t.TempDir()
-	h.away.Store(true)
+	h.down.Store(true)
 	f := prepareThree(t, h.option)
 	first, s := f.nodes[0], f.nodes[1]
-	daemon := &crash{binary: buildDaemon(t), config: filepath.Join(dir, "node.yaml")}
+	daemon := &crashRig{binary: buildDaemon(t), config: filepath.Join(dir, "node.yaml")}
 	write(t, filepath.Join(dir, "policy.yaml"), string(first.opts.Policy))
 	write(t, filepath.Join(dir, "key"), "sim-key\n"+simSecret+"\n")
 	write(t, daemon.config, fmt.Sprintf(hookNodeConfig, dir, freeAddr(t), first.opts.HTTP.Listen, first.opts.Cluster.Listen, freeAddr(t)))
@@ -187,7 +187,7 @@ func TestWebhookSurvivesKilledLeader(t *testing.T) {
 	for _, n := range f.nodes[1:] {
 		started := n.startLater()
 		first.join(n)
-		f.started(n, started)
+		f.awaitStart(n, started)
 	}
 	key, c := newHookKey(s), s.bind("test", smpp.Transmitter)
 	webhookIDs := make(map[string]string) // maps a message_id to its webhook-id
@@ -205,7 +205,7 @@ func TestWebhookSurvivesKilledLeader(t *testing.T) {
 	})
 	want(t, "kill error", process.Process.Kill(), nil)
 	_ = process.Wait()
-	h.away.Store(false)
+	h.down.Store(false)
 	for id, webhookID := range webhookIDs {
 		p := h.await(s, 1, id, true)[0]
 		want(t, "webhook-id", p.header.Get("webhook-id"), webhookID)

@@ -26,7 +26,7 @@ import (
 // package tests the behaviour in detail.
 
 // smppCounter returns the value of an SMPP counter metric with the given "reason" label.
-func (s *system) counted(name, reason string) (n float64) {
+func (s *system) smppCounter(name, reason string) (n float64) {
 	s.t.Helper()
 	families, err := s.registry.Gather()
 	if err != nil {
@@ -42,8 +42,8 @@ func (s *system) counted(name, reason string) (n float64) {
 	return n
 }
 
-// from connects to the SMPP listener from the given loopback address.
-func (s *system) from(addr string) net.Conn {
+// connectFrom connects to the SMPP listener from the given loopback address.
+func (s *system) connectFrom(addr string) net.Conn {
 	s.t.Helper()
 	d := net.Dialer{LocalAddr: &net.TCPAddr{IP: net.ParseIP(addr)}}
 	conn, err := d.DialContext(s.t.Context(), "tcp", s.smppAddr.String())
@@ -62,15 +62,15 @@ func TestNodeLimitsConnections(t *testing.T) {
 	})
 	admitted := func(addr string) *smpptest.ESME {
 		t.Helper()
-		e := smpptest.New(t, s.from(addr))
+		e := smpptest.New(t, s.connectFrom(addr))
 		e.Send(&smpp.EnquireLink{})
 		e.Expect(smpp.EnquireLinkRespID)
 		return e
 	}
 	refused := func(addr, reason string) {
 		t.Helper()
-		smpptest.New(t, s.from(addr)).ExpectClosed()
-		if got := s.counted("refused_connections_total", reason); got != 1 {
+		smpptest.New(t, s.connectFrom(addr)).ExpectClosed()
+		if got := s.smppCounter("refused_connections_total", reason); got != 1 {
 			t.Errorf("after connecting from %s: got %v refused connections with the reason %s, want 1", addr, got, reason)
 		}
 	}
@@ -95,13 +95,13 @@ func TestNodeBoundsWhatSessionsHold(t *testing.T) {
 		s.bind("test", smpp.Transmitter).SendRaw(begun)
 	}
 	wait(t, t.Context(), time.Second) // Let the node check the limit several times. Five buffers of 128 KiB stay below 1 MiB.
-	if got := s.counted("session_ends_total", "buffer_limit"); got != 0 {
+	if got := s.smppCounter("session_ends_total", "buffer_limit"); got != 0 {
 		t.Fatalf("closed sessions = %v of 5, want 0", got)
 	}
 	for range 5 {
 		s.bind("otp", smpp.Transmitter).SendRaw(begun)
 	}
-	s.eventually("the node closes one of the 10 sessions", func() bool { return s.counted("session_ends_total", "buffer_limit") > 0 })
+	s.eventually("the node closes one of the 10 sessions", func() bool { return s.smppCounter("session_ends_total", "buffer_limit") > 0 })
 }
 
 // This test covers smpp.bind_timeout, enquire_link, response_timeout and write_timeout.
@@ -115,7 +115,7 @@ func TestNodeSetsTimers(t *testing.T) {
 		attack       func(*system) (silent time.Time)
 	}{
 		{"bind_timeout", "bind_timeout", func(c *configs.SMPP) { c.BindTimeout = short },
-			func(s *system) time.Time { s.from("127.0.0.1"); return time.Now() }},
+			func(s *system) time.Time { s.connectFrom("127.0.0.1"); return time.Now() }},
 		{"enquire_link and response_timeout", "enquire_link_timeout",
 			func(c *configs.SMPP) { c.EnquireLink, c.ResponseTimeout = short, short },
 			func(s *system) time.Time { s.bind("test", smpp.Receiver); return time.Now() }},
@@ -127,7 +127,7 @@ func TestNodeSetsTimers(t *testing.T) {
 				o.Log = slog.New(slog.DiscardHandler) // Logging each PDU would slow down the test.
 			})
 			silent := tt.attack(s)
-			s.eventually("the node closes the session", func() bool { return s.counted("session_ends_total", tt.reason) == 1 })
+			s.eventually("the node closes the session", func() bool { return s.smppCounter("session_ends_total", tt.reason) == 1 })
 			if took := time.Since(silent); took > most {
 				t.Errorf("session closed after %v, want about %v", took, short.Std())
 			}
@@ -139,7 +139,7 @@ func TestNodeSetsTimers(t *testing.T) {
 // returns the time when the last write began. The test measures the timeout from that moment,
 // because filling the buffers can take long on a slow machine.
 func (s *system) neverRead() (silent time.Time) {
-	conn := s.from("127.0.0.1")
+	conn := s.connectFrom("127.0.0.1")
 	// With a much smaller buffer, the kernel drops incoming TCP acknowledgements.
 	if err := conn.(*net.TCPConn).SetReadBuffer(64 << 10); err != nil {
 		s.t.Fatal(err)
@@ -147,7 +147,7 @@ func (s *system) neverRead() (silent time.Time) {
 	smpptest.New(s.t, conn).MustBind(smpp.Transmitter, "test", password)
 	link := smpp.AppendHeader(nil, smpp.EnquireLinkID, smpp.StatusOK, 5)
 	many := []byte(strings.Repeat(string(link), 4096))
-	if err := conn.SetWriteDeadline(time.Now().Add(patience)); err != nil {
+	if err := conn.SetWriteDeadline(time.Now().Add(waitTimeout)); err != nil {
 		s.t.Fatal(err)
 	}
 	for {
@@ -163,7 +163,7 @@ func (s *system) neverRead() (silent time.Time) {
 func TestNodeTellsOfItself(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t, func(o *options) { o.SMPP.SystemID = "centre-7" })
-	e := smpptest.New(t, s.from("127.0.0.1"))
+	e := smpptest.New(t, s.connectFrom("127.0.0.1"))
 	e.Send(&smpp.Bind{Type: smpp.Transmitter, SystemID: "test", Password: password, InterfaceVersion: 0x50})
 	if _, p := e.Expect(smpp.BindTransmitterRespID); p.(*smpp.BindResp).SystemID != "centre-7" {
 		t.Errorf("system_id in the bind response = %q, want centre-7", p.(*smpp.BindResp).SystemID)
@@ -182,11 +182,11 @@ func TestNodeTellsOfItself(t *testing.T) {
 func TestNodeRequiresPROXYHeaders(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t, func(o *options) { o.SMPP.Proxy = configs.Proxy{From: []string{"127.0.0.1"}, Required: true} })
-	e := smpptest.New(t, s.from("127.0.0.1"))
+	e := smpptest.New(t, s.connectFrom("127.0.0.1"))
 	e.Send(&smpp.EnquireLink{})
 	e.ExpectClosed()
-	s.eventually("the session without a header is closed", func() bool { return s.counted("session_ends_total", "proxy_header") == 1 })
-	conn := s.from("127.0.0.1")
+	s.eventually("the session without a header is closed", func() bool { return s.smppCounter("session_ends_total", "proxy_header") == 1 })
+	conn := s.connectFrom("127.0.0.1")
 	if _, err := fmt.Fprint(conn, "PROXY TCP4 198.51.100.1 127.0.0.1 4711 2775\r\n"); err != nil {
 		t.Fatal(err)
 	}
@@ -273,7 +273,7 @@ func (s *system) bindOver(config *tls.Config, account string) int {
 	if _, err := conn.Write(smpp.Append(nil, smpp.StatusOK, 1, bind)); err != nil {
 		return -1
 	}
-	if err := conn.SetReadDeadline(time.Now().Add(patience)); err != nil {
+	if err := conn.SetReadDeadline(time.Now().Add(waitTimeout)); err != nil {
 		s.t.Fatal(err)
 	}
 	h, _, err := smpp.NewReader(conn, smpp.MaxPDU).Next()

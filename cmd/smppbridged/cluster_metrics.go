@@ -11,14 +11,14 @@ import (
 
 // A clusterCollector exports the counters of the cluster and store packages as metrics. Those
 // packages do not import Prometheus.
-type figures struct {
+type clusterCollector struct {
 	cluster *cluster.Node
 	store   *store.Store
 	descs   map[string]*prometheus.Desc
 }
 
-// figureHelp holds the help texts of the metrics without labels.
-var figureHelp = map[string]string{
+// metricHelp holds the help texts of the metrics without labels.
+var metricHelp = map[string]string{
 	"cluster_leader":               "1 if this node is the leader.",
 	"cluster_term":                 "Current Raft term.",
 	"cluster_last_index":           "Index of the last entry in the Raft log.",
@@ -56,9 +56,9 @@ var memberHelp = map[string]string{
 	"cluster_member_behind_entries": "Number of committed log entries that a member had not applied when it last responded.",
 }
 
-func newFigures(c *cluster.Node, st *store.Store) *figures {
-	f := &figures{cluster: c, store: st, descs: make(map[string]*prometheus.Desc, len(figureHelp))}
-	for name, help := range figureHelp {
+func newClusterCollector(c *cluster.Node, st *store.Store) *clusterCollector {
+	f := &clusterCollector{cluster: c, store: st, descs: make(map[string]*prometheus.Desc, len(metricHelp))}
+	for name, help := range metricHelp {
 		f.descs[name] = prometheus.NewDesc("smppbridge_"+name, help, nil, nil)
 	}
 	for name, help := range memberHelp {
@@ -70,14 +70,14 @@ func newFigures(c *cluster.Node, st *store.Store) *figures {
 }
 
 // Describe implements prometheus.Collector.
-func (f *figures) Describe(ch chan<- *prometheus.Desc) {
+func (f *clusterCollector) Describe(ch chan<- *prometheus.Desc) {
 	for _, d := range f.descs {
 		ch <- d
 	}
 }
 
 // Collect implements prometheus.Collector.
-func (f *figures) Collect(ch chan<- prometheus.Metric) {
+func (f *clusterCollector) Collect(ch chan<- prometheus.Metric) {
 	c := f.cluster.Figures()
 	send := func(kind prometheus.ValueType, name string, v float64, labels ...string) {
 		ch <- prometheus.MustNewConstMetric(f.descs[name], kind, v, labels...)
@@ -117,7 +117,7 @@ func (f *figures) Collect(ch chan<- prometheus.Metric) {
 	})
 }
 
-func (f *figures) collectMembers(committed uint64, gauge func(string, float64), of func(name string, v float64, member string)) {
+func (f *clusterCollector) collectMembers(committed uint64, gauge func(string, float64), of func(name string, v float64, member string)) {
 	voters, nonvoters := 0, 0
 	for _, m := range f.cluster.Members() {
 		if m.Voter {

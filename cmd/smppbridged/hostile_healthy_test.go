@@ -12,13 +12,13 @@ import (
 	"smppbridge/smpp"
 )
 
-// pulseEvery is the interval between the healthy ESME's submits.
-const pulseEvery = 10 * time.Millisecond
+// healthySubmitEvery is the interval between the healthy ESME's submits.
+const healthySubmitEvery = 10 * time.Millisecond
 
 // A healthyESME behaves correctly while other connections attack the node. It submits at a
 // steady rate without waiting for responses, and it acknowledges its receipts. It measures
 // latency from the planned time of each submit.
-type pulse struct {
+type healthyESME struct {
 	conn    net.Conn
 	halt    chan struct{}  // closing this channel stops the submits
 	done    sync.WaitGroup // waits for the submit and read goroutines
@@ -33,13 +33,13 @@ type pulse struct {
 	closing  bool                 // guarded by mu; true while the test closes the connection
 }
 
-func startPulse(t *testing.T, addr string) *pulse {
+func startHealthyESME(t *testing.T, addr string) *healthyESME {
 	t.Helper()
 	conn, err := net.Dial("tcp", addr)
 	if err != nil {
 		t.Fatal(err)
 	}
-	p := &pulse{conn: conn, halt: make(chan struct{}), due: make(map[uint32]time.Time), accepted: make(map[string]bool)}
+	p := &healthyESME{conn: conn, halt: make(chan struct{}), due: make(map[uint32]time.Time), accepted: make(map[string]bool)}
 	r := smpp.NewReader(conn, smpp.MaxPDU)
 	p.send(0, 1, &smpp.Bind{Type: smpp.Transceiver, SystemID: "healthy", Password: password, InterfaceVersion: 0x34})
 	if h, _, err := r.Next(); err != nil || h.Status != smpp.StatusOK {
@@ -51,7 +51,7 @@ func startPulse(t *testing.T, addr string) *pulse {
 	return p
 }
 
-func (p *pulse) send(st smpp.Status, seq uint32, pdu smpp.PDU) {
+func (p *healthyESME) send(st smpp.Status, seq uint32, pdu smpp.PDU) {
 	p.writing.Lock()
 	defer p.writing.Unlock()
 	if _, err := p.conn.Write(smpp.Append(nil, st, seq, pdu)); err != nil {
@@ -59,7 +59,7 @@ func (p *pulse) send(st smpp.Status, seq uint32, pdu smpp.PDU) {
 	}
 }
 
-func (p *pulse) fault(what string) {
+func (p *healthyESME) fault(what string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if !p.closing {
@@ -67,8 +67,8 @@ func (p *pulse) fault(what string) {
 	}
 }
 
-func (p *pulse) submit() {
-	ticker := time.NewTicker(pulseEvery)
+func (p *healthyESME) submit() {
+	ticker := time.NewTicker(healthySubmitEvery)
 	defer ticker.Stop()
 	due, seq := time.Now(), uint32(1)
 	for {
@@ -79,7 +79,7 @@ func (p *pulse) submit() {
 		}
 		// After a stall, send all submits that became due. Skipping them would hide the stall
 		// from the latencies.
-		for ; !due.After(time.Now()); due = due.Add(pulseEvery) {
+		for ; !due.After(time.Now()); due = due.Add(healthySubmitEvery) {
 			seq++
 			p.mu.Lock()
 			p.due[seq] = due
@@ -92,7 +92,7 @@ func (p *pulse) submit() {
 	}
 }
 
-func (p *pulse) read(r *smpp.Reader) {
+func (p *healthyESME) read(r *smpp.Reader) {
 	for {
 		h, body, err := r.Next()
 		if err != nil {
@@ -113,7 +113,7 @@ func (p *pulse) read(r *smpp.Reader) {
 	}
 }
 
-func (p *pulse) answered(h smpp.Header, id string) {
+func (p *healthyESME) answered(h smpp.Header, id string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	due, ok := p.due[h.Sequence]
@@ -127,7 +127,7 @@ func (p *pulse) answered(h smpp.Header, id string) {
 	p.owed++
 }
 
-func (p *pulse) receipt(body []byte) {
+func (p *healthyESME) receipt(body []byte) {
 	var m smpp.DeliverSM
 	r, err := smpp.Receipt{}, m.Decode(body)
 	if err == nil {
@@ -151,7 +151,7 @@ func (p *pulse) receipt(body []byte) {
 
 // stop stops submitting and waits for all responses and receipts. The flood tests leave a
 // backlog, so it waits for up to five minutes as long as more of them arrive.
-func (p *pulse) stop(t *testing.T) {
+func (p *healthyESME) stop(t *testing.T) {
 	t.Helper()
 	close(p.halt)
 	open := func() int {
@@ -175,7 +175,7 @@ func (p *pulse) stop(t *testing.T) {
 }
 
 // end closes the connection and waits for the goroutines.
-func (p *pulse) end() {
+func (p *healthyESME) end() {
 	p.mu.Lock()
 	p.closing = true
 	p.mu.Unlock()
@@ -189,7 +189,7 @@ func (p *pulse) end() {
 }
 
 // check fails the test if the healthy session saw an error. It does not check latency.
-func (p *pulse) check(t *testing.T) {
+func (p *healthyESME) check(t *testing.T) {
 	t.Helper()
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -200,17 +200,17 @@ func (p *pulse) check(t *testing.T) {
 }
 
 // count returns the number of responses so far.
-func (p *pulse) count() int {
+func (p *healthyESME) count() int {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return len(p.took)
 }
 
 // await waits for n more responses.
-func (p *pulse) await(t *testing.T, n int) {
+func (p *healthyESME) await(t *testing.T, n int) {
 	t.Helper()
 	for from := p.count(); p.count() < from+n; {
-		wait(t, t.Context(), pulseEvery)
+		wait(t, t.Context(), healthySubmitEvery)
 		p.check(t)
 		if t.Failed() {
 			t.FailNow()
@@ -218,9 +218,9 @@ func (p *pulse) await(t *testing.T, n int) {
 	}
 }
 
-// since returns the sorted latencies, starting at the given response index. For an unanswered
+// latencies returns the sorted latencies, starting at the given response index. For an unanswered
 // submit, it uses the time elapsed so far.
-func (p *pulse) since(from int) []time.Duration {
+func (p *healthyESME) latencies(from int) []time.Duration {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	list := slices.Clone(p.took[from:])
@@ -231,13 +231,13 @@ func (p *pulse) since(from int) []time.Duration {
 	return list
 }
 
-func (p *pulse) p99(from int) time.Duration {
-	list := p.since(from)
+func (p *healthyESME) p99(from int) time.Duration {
+	list := p.latencies(from)
 	return list[min(len(list)*99/100, len(list)-1)]
 }
 
-func (p *pulse) slowest(from int) time.Duration {
-	list := p.since(from)
+func (p *healthyESME) slowest(from int) time.Duration {
+	list := p.latencies(from)
 	if len(list) == 0 {
 		return 0
 	}
