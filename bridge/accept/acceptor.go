@@ -157,13 +157,16 @@ func (a *Acceptor) decideAgain(s *submission) {
 		return
 	}
 	s.session.DropMark(s.message.Origin.Mark) // the next proposal assigns a new mark
-	if a.decideSubmission(s) {
-		s.countOctets()
-		a.batcher.queue.addAgain(s)
-		state.Signal(a.batcher.wake)
-	} else {
-		a.unreported.add(a.refusedParts(s), s.at)
+	if !a.decideSubmission(s) {
+		parts := a.refusedParts(s)
+		if parts == nil {
+			return
+		}
+		s = &submission{session: s.session, at: s.at, order: s.order, refused: parts}
 	}
+	s.countOctets()
+	a.batcher.queue.addAgain(s)
+	state.Signal(a.batcher.wake)
 }
 
 // Congestion returns the load of the Acceptor in percent, for congestion_state (SMPP 5.0,

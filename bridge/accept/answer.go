@@ -20,7 +20,7 @@ func (q *batcher) answerGroup(group []*submission, res *store.AcceptResult, err 
 		q.acceptor.node.Log.Error("outcome of a commit is unknown, closing the submitting sessions", "err", err)
 		for _, s := range group {
 			if s.refused != nil {
-				q.acceptor.unreported.add(s.refused, s.at)
+				q.acceptor.unreported.add(s, s.refused)
 				continue
 			}
 			q.acceptor.metrics.unsettled.Inc()

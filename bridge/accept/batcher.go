@@ -114,7 +114,9 @@ func (q *batcher) run(ctx context.Context) error {
 			<-q.slots
 			continue
 		}
-		q.startGroup(ctx, q.acceptor.unreported.prependTo(group, q.acceptor.node.Now()))
+		group = q.acceptor.unreported.prependTo(group, q.acceptor.node.Now())
+		q.queue.begin(group)
+		q.startGroup(ctx, group)
 	}
 }
 
@@ -218,6 +220,9 @@ func (q *batcher) startGroup(ctx context.Context, group []*submission) {
 		clear(cmd.Messages) // Propose keeps only the encoded command
 		q.spare.Put(cmd)
 		<-q.slots
+		if q.queue.finish(group) {
+			state.Signal(q.wake)
+		}
 		state.Signal(q.freed)
 	}()
 }

@@ -36,6 +36,7 @@
 //     unknown, the session is closed without a response.
 //   - If the policy changes before the commit, the message is checked again. No message is
 //     accepted under an old policy.
+//   - The parts of long messages are committed in the order in which their session sent them.
 //   - Sessions are served round robin, so a session that floods the node does not delay the
 //     others.
 //

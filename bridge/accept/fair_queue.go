@@ -1,6 +1,8 @@
 package accept
 
 import (
+	"cmp"
+	"maps"
 	"slices"
 	"time"
 )
@@ -8,11 +10,19 @@ import (
 // fairQueue holds the submissions that wait for a group, in one queue per session. Groups are
 // filled round robin. So a session with one submission gets into the next group, even if
 // another session has a thousand waiting.
+//
+// The store needs a session's parts of long messages in their order, but the groups in flight
+// can be committed in any order. So only one group at a time contains parts of a session. The
+// session's next part, and the submissions behind it, wait until that group has been answered.
 type fairQueue struct {
 	ring      []*sessionQueue       // non-empty queues; the first is served next
 	bySession map[any]*sessionQueue // index of the queues in fairQueue.ring
 	free      []*sessionQueue       // empty queues for reuse
 	length    int                   // total number of queued submissions
+	added     uint64                // number of calls of fairQueue.add
+
+	// partsInFlight maps a session to the unanswered group that contains parts of it.
+	partsInFlight map[any][]*submission
 }
 
 // sessionQueue holds the submissions of one session, the oldest first.
@@ -30,10 +40,9 @@ const (
 
 // add appends s to the queue of its session.
 func (l *fairQueue) add(s *submission) {
-	own := l.bySession[s.sender()]
-	if own == nil {
-		own = l.addSession(s.sender())
-	}
+	l.added++
+	s.order = l.added
+	own := l.queueOf(s.sender())
 	if own.head > len(own.list)/2 && len(own.list) == cap(own.list) { // compact the slice, or it would grow forever if the queue is never empty
 		n := copy(own.list, own.list[own.head:])
 		clear(own.list[n:])
@@ -43,8 +52,20 @@ func (l *fairQueue) add(s *submission) {
 	l.length++
 }
 
-// addSession adds a session's queue at the end of l.ring.
-func (l *fairQueue) addSession(s any) *sessionQueue {
+// putBack inserts a submission from a group ahead of the later submissions of its session.
+func (l *fairQueue) putBack(s *submission) {
+	own := l.queueOf(s.sender())
+	i, _ := slices.BinarySearchFunc(own.list[own.head:], s, func(a, b *submission) int { return cmp.Compare(a.order, b.order) })
+	own.list = slices.Insert(own.list, own.head+i, s)
+	l.length++
+}
+
+// queueOf returns a session's queue. If the session has none, a new queue is added at the end
+// of l.ring.
+func (l *fairQueue) queueOf(s any) *sessionQueue {
+	if own := l.bySession[s]; own != nil {
+		return own
+	}
 	own := new(sessionQueue)
 	if n := len(l.free); n > 0 {
 		own, l.free = l.free[n-1], l.free[:n-1]
@@ -93,9 +114,14 @@ func (l *fairQueue) takeGroup(cutoff time.Time) (group, late []*submission) {
 	group = make([]*submission, 0, min(l.length, maxGroup))
 	messages, size := 0, 0
 	room := func() bool { return messages < maxGroup && size < maxGroupBytes }
+	var skipped []*sessionQueue
 	for len(l.ring) > 0 && room() {
 		own := l.ring[0]
-		for n := 0; n < turn && !own.empty() && room(); n++ {
+		if !l.ready(own) {
+			skipped, l.ring = append(skipped, own), l.ring[1:]
+			continue
+		}
+		for n := 0; n < turn && l.ready(own) && room(); n++ {
 			s := own.pop()
 			l.length--
 			if s.at.Before(cutoff) {
@@ -108,7 +134,33 @@ func (l *fairQueue) takeGroup(cutoff time.Time) (group, late []*submission) {
 		}
 		l.endTurn()
 	}
+	l.ring = append(l.ring, skipped...)
 	return group, late
+}
+
+// ready reports whether a session has a submission that can join the next group.
+func (l *fairQueue) ready(own *sessionQueue) bool {
+	return !own.empty() && (!own.list[own.head].isPart() || l.partsInFlight[own.session] == nil)
+}
+
+// anyReady reports whether any submission can join the next group.
+func (l *fairQueue) anyReady() bool { return slices.ContainsFunc(l.ring, l.ready) }
+
+// begin adds the sessions that have parts in a new group to l.partsInFlight.
+func (l *fairQueue) begin(group []*submission) {
+	if l.partsInFlight == nil {
+		l.partsInFlight = make(map[any][]*submission)
+	}
+	for _, s := range group {
+		if s.isPart() {
+			l.partsInFlight[s.sender()] = group
+		}
+	}
+}
+
+// finish records that a group has been answered.
+func (l *fairQueue) finish(group []*submission) {
+	maps.DeleteFunc(l.partsInFlight, func(_ any, g []*submission) bool { return &g[0] == &group[0] })
 }
 
 // endTurn advances the round robin to the next session.

@@ -76,24 +76,24 @@ func (a *Acceptor) refuseUncommitted(s *submission, status smpp.Status, err erro
 		return
 	}
 	if s.refused != nil { // the response was already sent
-		a.unreported.add(s.refused, s.at)
+		a.unreported.add(s, s.refused)
 		return
 	}
-	a.unreported.add(a.refusedParts(s), s.at)
+	a.unreported.add(s, a.refusedParts(s))
 	a.refuse(s, &smpp.StatusError{Status: status, Err: err})
 }
 
 // unreported holds refused parts until the next Accept.
 type unreported struct {
 	mu   sync.Mutex
-	list []*submission // guarded by mu; each has one refused part and no session
+	list []*submission // guarded by mu; each has one refused part
 }
 
-func (u *unreported) add(parts []store.Message, at time.Time) {
+func (u *unreported) add(s *submission, parts []store.Message) {
 	u.mu.Lock()
 	defer u.mu.Unlock()
 	for _, m := range parts {
-		u.list = append(u.list, &submission{refused: []store.Message{m}, at: at})
+		u.list = append(u.list, &submission{session: s.session, refused: []store.Message{m}, at: s.at})
 	}
 	u.list = u.list[max(0, len(u.list)-maxUnreported):]
 }

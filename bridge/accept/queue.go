@@ -153,7 +153,24 @@ func (q *queue) admitBlocked() {
 func (q *queue) addAgain(s *submission) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	q.push(s)
+	q.octets.Add(s.octets)
+	q.waiting.putBack(s)
+	q.length.Store(int64(q.waiting.length))
+}
+
+// begin records that a group is in flight.
+func (q *queue) begin(group []*submission) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	q.waiting.begin(group)
+}
+
+// finish records that a group has been answered. It reports whether another group can be formed.
+func (q *queue) finish(group []*submission) (more bool) {
+	q.mu.Lock()
+	defer q.mu.Unlock()
+	q.waiting.finish(group)
+	return q.waiting.anyReady()
 }
 
 // release frees the memory of submissions that have been answered.
@@ -165,13 +182,13 @@ func (q *queue) release(octets int64) {
 }
 
 // takeGroup removes the next group from the queue. The result "late" holds submissions that
-// arrived before cutoff. The result "more" is true if the queue is not empty yet.
+// arrived before cutoff. The result "more" is true if another group can be formed.
 func (q *queue) takeGroup(cutoff time.Time) (group, late []*submission, more bool) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	group, late = q.waiting.takeGroup(cutoff)
 	q.length.Store(int64(q.waiting.length))
-	return group, late, q.waiting.length > 0
+	return group, late, q.waiting.anyReady()
 }
 
 // takeOverdue removes the submissions that came before the cutoff.

@@ -22,6 +22,7 @@ type submission struct {
 	multi   *multi  // set only for a submit_multi
 	direct  *direct // set only by Acceptor.Submit; the session and request fields are then empty
 	octets  int64   // bytes counted against the queue's limit
+	order   uint64  // position in the order of arrival; set by fairQueue.add
 
 	// refused holds refused parts that must be reported to the store (see parts.go). If it is
 	// set, the request and message fields are empty.
@@ -57,6 +58,14 @@ func (s *submission) messages() int {
 		return len(s.multi.messages)
 	}
 	return max(1, len(s.refused))
+}
+
+// isPart reports whether s is a part of a long message, or reports a refused part.
+func (s *submission) isPart() bool {
+	if s.multi != nil {
+		return len(s.multi.messages) > 0 && s.multi.messages[0].Segment.Total > 0
+	}
+	return s.refused != nil || s.message.Segment.Total > 0
 }
 
 // encodedSize estimates how many bytes s adds to an Accept.
