@@ -62,9 +62,8 @@ func (l *leadership) begin(ctx context.Context, dr *draft) (time.Duration, error
 			l.abandon(dr.calls[i : i+1])
 			continue
 		}
-		l.calls.Add(1)
 		l.cpuLimit.started++
-		go l.send(ctx, c, a, before) // the route's worker count limits these goroutines
+		l.startCall(ctx, func() { l.send(ctx, c, a, before) })
 	}
 	return wait, l.endOverLimit(ctx, waiting, dr.now)
 }

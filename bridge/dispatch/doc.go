@@ -25,7 +25,7 @@
 //	reference.go     sends one message before a large batch, which helps to resolve the batch if the API refuses it
 //	budget.go        charges messages to their accounts, and delays them if the budget is spent
 //	commit.go        commits the Begin command, which checks the limits of routes and phone numbers
-//	send.go          makes each call in its own goroutine
+//	send.go          makes the calls concurrently
 //	feedback.go      uses the answer to update the route's circuit (circuit.go) and rate (rate.go)
 //	refusal.go       decides whether refusals affect only some messages or the whole Alibaba Cloud account
 //	one_by_one.go    splits refused batches, and disables batches if the access key lacks the permission
