@@ -32,6 +32,7 @@ func (f *fsm) commit() error {
 	}
 	if now, _ := f.store.Applied(); now != was {
 		f.size.Store(0)
+		f.committed.Store(new(time.Now()))
 		f.commits.Add(1)
 		f.applyTime.Add(int64(time.Since(begin)))
 		f.progress.wake()
@@ -58,11 +59,10 @@ func (f *fsm) commitLoop(stop <-chan struct{}) {
 		case <-stop:
 			return
 		}
-		gap.Reset(time.Until(f.committed.Add(commitGap)))
-		for waiting := false; !waiting && f.progress.waiting.Load() == 0; {
+		for left := f.gapLeft(); left > 0 && f.progress.waiting.Load() == 0; left = f.gapLeft() {
+			gap.Reset(left)
 			select {
 			case <-gap.C:
-				waiting = true
 			case <-f.progress.trigger:
 			case <-stop:
 				return
@@ -71,6 +71,13 @@ func (f *fsm) commitLoop(stop <-chan struct{}) {
 		if f.commit() != nil {
 			return
 		}
-		f.committed = time.Now()
 	}
+}
+
+// gapLeft returns the time until commitGap has passed since the last commit.
+func (f *fsm) gapLeft() time.Duration {
+	if last := f.committed.Load(); last != nil {
+		return commitGap - time.Since(*last)
+	}
+	return 0
 }

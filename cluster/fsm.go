@@ -35,9 +35,9 @@ type fsm struct {
 	fileMu      sync.Mutex
 	commitBegan atomic.Pointer[time.Time] // start of the running commit, or nil
 
-	staged    chan struct{} // capacity 1; tells commitLoop about uncommitted changes
-	size      atomic.Int64  // total size of the commands applied since the last commit
-	committed time.Time     // time of the last commit; only commitLoop uses it
+	staged    chan struct{}             // capacity 1; tells commitLoop about uncommitted changes
+	size      atomic.Int64              // total size of the commands applied since the last commit
+	committed atomic.Pointer[time.Time] // end of the last commit, or nil
 	progress  progress
 	commits   atomic.Uint64
 	entries   atomic.Uint64

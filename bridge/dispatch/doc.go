@@ -21,8 +21,7 @@
 //	backlog.go       reads an account's due messages and skips messages whose routes are full
 //	choose_route.go  chooses a healthy route with free capacity, by priority and weight
 //	percentages.go   divides messages between a message centre and an SMS API
-//	call.go          puts messages with the same template into one call
-//	reference.go     sends one message before a large batch, which helps to resolve the batch if the API refuses it
+//	call.go          puts messages with the same template into one call, and sends one message ahead of a large batch
 //	budget.go        charges messages to their accounts, and delays them if the budget is spent
 //	commit.go        commits the Begin command, which checks the limits of routes and phone numbers
 //	send.go          makes the calls concurrently
@@ -32,6 +31,7 @@
 //	failover.go      schedules retries and moves failed messages to another route
 //	limits.go        ends messages that would expire before a limit resets, and postpones promotions at night
 //	record.go        commits the outcomes with the Finish command
+//	group_commit.go  lets the messages of 20 ms share one Begin and one Finish under a steady load
 //	late_outcome.go  cancels attempts if the result of Begin is unknown, and retries failed commits of outcomes
 //
 // route_state.go holds the leader's state of each route. expire.go ends messages that expire

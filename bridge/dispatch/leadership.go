@@ -34,9 +34,11 @@ type leadership struct {
 	idle     chan func()    // unbuffered; passes a call to an idle goroutine of startCall
 
 	// Only the method loop uses the following fields.
-	planner  *planner
-	cpuLimit *cpuLimit
-	queues   phoneQueues
+	planner   *planner
+	cpuLimit  *cpuLimit
+	queues    phoneQueues
+	queued    <-chan struct{} // signals that the store has committed messages to send
+	beginRate commandRate
 }
 
 func newLeadership(d *Dispatcher) *leadership {
@@ -71,7 +73,8 @@ func (l *leadership) run(ctx context.Context) error {
 // loop does one round after another. Between two rounds it waits until something changes: a message becomes due, a
 // call ends, a route has room again, or the policy or a pause changes.
 func (l *leadership) loop(ctx context.Context) error {
-	changed, stop := l.node.Store.Watch(store.WatchSend)
+	var stop func()
+	l.queued, stop = l.node.Store.Watch(store.WatchSend)
 	defer stop()
 	timer := time.NewTimer(state.IdleScanInterval)
 	defer timer.Stop()
@@ -97,7 +100,7 @@ func (l *leadership) loop(ctx context.Context) error {
 		case <-ctx.Done():
 			return ctx.Err()
 		case <-timer.C:
-		case <-changed:
+		case <-l.queued:
 		case <-l.routes.freed:
 		case <-l.current.Changed:
 		}
@@ -185,7 +188,11 @@ func (l *leadership) execute(ctx context.Context, dr *draft) (time.Duration, err
 	}
 	if len(dr.calls) > 0 {
 		l.planner.share.countCalls(dr.served)
-		return l.begin(ctx, dr)
+		wait, err := l.begin(ctx, dr)
+		if err == nil && wait == 0 && dr.drained() {
+			l.awaitMoreMessages(ctx)
+		}
+		return wait, err
 	}
 	if dr.more {
 		return 0, nil

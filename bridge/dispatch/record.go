@@ -25,6 +25,8 @@ type recorder struct {
 	routes   *routeStates
 	outcomes chan endedCall
 
+	finishRate commandRate // used only by recorder.run
+
 	mu      sync.Mutex
 	retries []endedCall // guarded by mu; calls whose messages are due again
 }
@@ -32,8 +34,7 @@ type recorder struct {
 // run commits outcomes in batches until the channel is closed.
 func (r *recorder) run(ctx context.Context) {
 	for first := range r.outcomes {
-		batch := collect(first, r.outcomes, finishMost)
-		r.record(ctx, batch)
+		r.record(ctx, r.nextBatch(first))
 	}
 }
 

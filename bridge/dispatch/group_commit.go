@@ -1,0 +1,97 @@
+package dispatch
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"smppbridge/store"
+)
+
+// Each Begin and each Finish costs four disk syncs, however few messages it has. So under a steady
+// load, the messages of one groupInterval share these commands.
+const (
+	groupInterval = 20 * time.Millisecond
+	groupBurst    = 10 // number of commands that are not delayed after a quiet period
+)
+
+// A commandRate is a token bucket that allows one command per groupInterval.
+type commandRate struct {
+	refilled time.Time // when the bucket is full again
+}
+
+// take counts one command and returns how long the command should be delayed. The delay is at most
+// groupInterval.
+func (c *commandRate) take() time.Duration {
+	now := time.Now()
+	used := min(max(c.refilled.Sub(now), 0), groupBurst*groupInterval) + groupInterval
+	c.refilled = now.Add(used)
+	return max(used-groupBurst*groupInterval, 0)
+}
+
+// drained reports whether the round has begun calls and has left no due message waiting.
+func (dr *draft) drained() bool {
+	for i := range dr.lanes {
+		for _, q := range dr.lanes[i].backlogs {
+			if len(q.sources) > 0 || len(q.waiting) > 0 || q.reads == 0 {
+				return false
+			}
+		}
+	}
+	return len(dr.calls) > 0
+}
+
+// awaitMoreMessages delays the next round until the store commits more messages, but at most for
+// groupInterval. It ignores the messages that were committed together with the last Begin.
+// Otherwise each Begin would cause another Begin for one or two messages.
+func (l *leadership) awaitMoreMessages(ctx context.Context) {
+	if l.beginRate.take() == 0 {
+		return
+	}
+	select {
+	case <-l.queued:
+	default:
+	}
+	select {
+	case <-l.queued:
+	case <-time.After(groupInterval):
+	case <-ctx.Done():
+	}
+}
+
+// nextBatch returns the outcomes for one Finish, starting with the given outcome. If Finish
+// commands are frequent and no outcome is urgent, it waits for more outcomes.
+func (r *recorder) nextBatch(first endedCall) []endedCall {
+	batch := collect(first, r.outcomes, finishMost)
+	delay := r.finishRate.take()
+	if delay == 0 || slices.ContainsFunc(batch, endedCall.urgent) {
+		return batch
+	}
+	timeout := time.After(delay)
+	for len(batch) < finishMost {
+		select {
+		case e, ok := <-r.outcomes:
+			if !ok {
+				return batch
+			}
+			if batch = append(batch, e); e.urgent() {
+				return batch
+			}
+		case <-timeout:
+			return batch
+		}
+	}
+	return batch
+}
+
+// urgent reports whether the outcome must be committed at once. This applies if the call has
+// failed, or if a submit_sm_resp waits for the outcome. It also applies to a message centre,
+// because a message centre cannot be queried about an outcome that is lost in a crash.
+func (e endedCall) urgent() bool {
+	for i := range e.call.members {
+		if e.call.members[i].Message.AnswerBy != 0 {
+			return true
+		}
+	}
+	return e.outcome.Kind != store.OutcomeAccepted || e.call.route.TakesTexts()
+}

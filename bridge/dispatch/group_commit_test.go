@@ -1,0 +1,111 @@
+package dispatch
+
+import (
+	"context"
+	"slices"
+	"sync"
+	"testing"
+	"time"
+
+	"smppbridge/bridge/statetest"
+	"smppbridge/store"
+)
+
+// dispatchInBackground runs the rounds and the recorder until the returned function is called.
+func (r *rig) dispatchInBackground() (stop func()) {
+	ctx, cancel := context.WithCancel(r.t.Context())
+	var running sync.WaitGroup
+	running.Go(func() { _ = r.leadership.run(ctx) })
+	return func() {
+		cancel()
+		running.Wait()
+	}
+}
+
+// acceptSteadily accepts 100 messages within 200 ms and returns their numbers.
+func (r *rig) acceptSteadily() (numbers []store.Number) {
+	for i := range 100 {
+		numbers = append(numbers, r.acceptTo("main", "知x", i))
+		pass(2 * time.Millisecond)
+	}
+	return numbers
+}
+
+func (r *rig) wantSent(numbers ...store.Number) {
+	r.t.Helper()
+	for _, n := range numbers {
+		if got := r.status(n).State; got != store.StateSent {
+			r.t.Fatalf("state of message %s = %v, want sent", n, got)
+		}
+	}
+}
+
+func TestFrequentOutcomesShareAFinish(t *testing.T) {
+	inRig(t, func(t *testing.T, r *rig) {
+		defer r.dispatchInBackground()()
+		numbers := r.acceptSteadily()
+		pass(groupInterval)
+		r.wantSent(numbers...)
+		if got := statetest.Proposed[*store.Finish](r.cluster); got > 25 {
+			t.Errorf("Finish commands for 100 calls = %d, want at most 25", got)
+		}
+	})
+}
+
+func TestDelayedOutcomesAreCommittedWhenLeadershipEnds(t *testing.T) {
+	inRig(t, func(t *testing.T, r *rig) {
+		stop := r.dispatchInBackground()
+		numbers := r.acceptSteadily()
+		stop()
+		r.wantSent(numbers...)
+	})
+}
+
+func TestAwaitedOutcomeIsNotDelayed(t *testing.T) {
+	inRig(t, func(t *testing.T, r *rig) {
+		defer r.dispatchInBackground()()
+		r.acceptSteadily()
+		s := r.submission("main", "知x", 0)
+		s.Message.AnswerBy = r.node.Now().Add(time.Second).UnixMilli()
+		for range 2 {
+			numbers := r.commit([]store.Submission{s})
+			pass(0)
+			r.wantSent(numbers...)
+		}
+	})
+}
+
+func TestBacklogIsNotDelayed(t *testing.T) {
+	inRig(t, func(t *testing.T, r *rig) {
+		defer r.dispatchInBackground()()
+		r.acceptSteadily()
+		numbers := r.accept("one", "知x", 20) // the route has one worker, so this takes 20 rounds
+		pass(3 * groupInterval)
+		r.wantSent(numbers...)
+	})
+}
+
+func TestMessagesThatArriveDuringEachBeginAreDelayedBriefly(t *testing.T) {
+	inRig(t, func(t *testing.T, r *rig) {
+		var begun []time.Time
+		r.acceptTo("main", "知x", 0)
+		r.cluster.Decide(func(cmd store.Command) statetest.Fate {
+			if _, ok := cmd.(*store.Begin); ok && len(begun) < 3*groupBurst {
+				begun = append(begun, time.Now())
+				r.acceptTo("main", "知x", len(begun))
+				time.Sleep(time.Millisecond) // the commit takes this much fake time
+			}
+			return statetest.Applied
+		})
+		stop := r.dispatchInBackground()
+		pass(time.Second)
+		stop()
+		var pauses []time.Duration
+		for i := 1; i < len(begun); i++ {
+			pauses = append(pauses, begun[i].Sub(begun[i-1])-time.Millisecond)
+		}
+		if len(begun) != 3*groupBurst || pauses[0] != 0 || slices.Max(pauses) != groupInterval {
+			t.Errorf("pauses between Begin commands = %v, want 0 at first and then up to %v", pauses, groupInterval)
+		}
+	})
+}
