@@ -5,9 +5,6 @@ import (
 	"time"
 )
 
-// chunkSize is the number of records in a chunk. The ledger allocates and drops whole chunks.
-const chunkSize = 4096
-
 // A State is the progress of a push.
 type State uint8
 
@@ -44,8 +41,7 @@ type Entry struct {
 	State    State     `json:"state"`    // progress of the report
 }
 
-// A record is the stored form of an Entry. The ledger's mutex guards record.state. All other
-// fields are immutable.
+// A record is the internal form of an Entry.
 type record struct {
 	at, due  int64 // times of the call and of its delivery result, in Unix ms
 	listed   int64 // when the record appears in QuerySendDetails, in Unix ms
@@ -68,7 +64,7 @@ type ledger struct {
 	limit int // maximum number of records; 0 means no limit
 
 	mu      sync.Mutex
-	chunks  [][]record      // guarded by mu; only the last chunk has free space
+	chunks  []*chunk        // guarded by mu; only the last chunk has free space
 	first   int64           // guarded by mu; seq of the first record kept
 	next    int64           // guarded by mu; seq of the next record
 	byPhone map[phone]int64 // guarded by mu; seq of the phone's last record
@@ -78,33 +74,31 @@ func newLedger(limit int) *ledger {
 	return &ledger{limit: limit, first: 1, next: 1, byPhone: map[phone]int64{}}
 }
 
-// add records an executed message. It returns the stored record and its sequence number. The
-// record's address never changes.
+// add records an executed message. It returns a copy of the record and its sequence number.
 func (l *ledger) add(r record) (*record, int64) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	n := len(l.chunks)
-	if n == 0 || len(l.chunks[n-1]) == chunkSize {
-		l.chunks = append(l.chunks, make([]record, 0, chunkSize))
+	if n == 0 || l.chunks[n-1].full() {
+		l.chunks = append(l.chunks, newChunk(r.at))
 		n++
 	}
 	seq := l.next
 	l.next++
 	r.prev = l.byPhone[r.phone]
 	l.byPhone[r.phone] = seq
-	l.chunks[n-1] = append(l.chunks[n-1], r)
-	kept := &l.chunks[n-1][len(l.chunks[n-1])-1]
+	l.chunks[n-1].add(&r)
 	if l.limit > 0 && l.next-l.first > int64(l.limit) && n > 1 {
 		l.forget()
 	}
-	return kept, seq
+	return &r, seq
 }
 
 // forget drops the oldest chunk. The caller holds mu.
 func (l *ledger) forget() {
-	for i := range l.chunks[0] {
-		seq := l.first + int64(i)
-		if p := l.chunks[0][i].phone; l.byPhone[p] == seq {
+	for i := range int64(chunkSize) {
+		seq := l.first + i
+		if p := l.chunks[0].record(i).phone; l.byPhone[p] == seq {
 			delete(l.byPhone, p)
 		}
 	}
@@ -113,21 +107,21 @@ func (l *ledger) forget() {
 	l.first += chunkSize
 }
 
-// at returns the record with the given sequence number, or nil. The caller holds mu.
+// at returns a copy of the record with the given sequence number, or nil. The caller holds mu.
 func (l *ledger) at(seq int64) *record {
 	if seq < l.first || seq >= l.next {
 		return nil
 	}
 	i := seq - l.first
-	return &l.chunks[i/chunkSize][i%chunkSize]
+	return new(l.chunks[i/chunkSize].record(i % chunkSize))
 }
 
 // setState sets the report state of the record with the given sequence number.
 func (l *ledger) setState(seq int64, state State) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if r := l.at(seq); r != nil {
-		r.state = state
+	if i := seq - l.first; i >= 0 && seq < l.next {
+		l.chunks[i/chunkSize].states[i%chunkSize] = state
 	}
 }
 
@@ -168,9 +162,8 @@ func (l *ledger) since(seq int64, limit int) ([]record, int64) {
 		return nil, seq
 	}
 	out := make([]record, 0, n)
-	for i := seq - l.first; int64(len(out)) < n; i = seq - l.first + int64(len(out)) {
-		chunk := l.chunks[i/chunkSize][i%chunkSize:]
-		out = append(out, chunk[:min(int64(len(chunk)), n-int64(len(out)))]...)
+	for i := seq - l.first; int64(len(out)) < n; i++ {
+		out = append(out, l.chunks[i/chunkSize].record(i%chunkSize))
 	}
 	return out, seq
 }

@@ -52,6 +52,9 @@ func (q *queue[T]) due(now time.Time) (it T, next time.Time, ok bool) {
 	q.items[0] = q.items[last]
 	q.items[last] = queued[T]{}
 	q.items = q.items[:last]
+	if last == 0 {
+		q.items = nil // frees the memory of a load peak
+	}
 	for i := 0; ; {
 		child := 2*i + 1
 		if child >= last {
