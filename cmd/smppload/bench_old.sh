@@ -16,7 +16,7 @@ seconds=${BENCH_SECONDS:-2}
 rate=${BENCH_RATE:-10000}
 rate3=${BENCH_3RATE:-5000}
 
-# throughput SCENARIO FIELD UNIT FLAG... does one run with full windows. It writes the rate in FIELD and the nodes'
+# throughput SCENARIO FIELD UNIT FLAG... does one run. It writes the value of FIELD and the nodes'
 # CPU time per message. Other work on the machine affects the CPU time less than the rate.
 throughput() {
 	local cpu
@@ -32,6 +32,25 @@ measure() {
 	load "$build" --rate "$2" --duration "${seconds}s"
 	echo "Benchmark$1/rate=$2 1 $(last "$build" p50_ms) p50-ms $(last "$build" p99_ms) p99-ms" >>"$work/$build.txt"
 	throughput "$1" ok_per_second accepts/s --duration "${seconds}s"
+}
+
+# low_load measures a new node at 300 one-time codes per second, with receipts. The first run is not
+# measured, because the first bind checks a password hash.
+low_load() {
+	local codes=(--system-id otp --ucs2 --text '您的验证码是{code}，5分钟内有效，请勿泄露。' --rate 300 --registered)
+	start_node
+	load warm-up "${codes[@]}" --messages 9 --duration 0
+	anew=yes throughput LowLoad receipt_p50_ms receipt-p50-ms "${codes[@]}" --duration "$((2 * seconds))s"
+	rm "$work/$build.completed_per_second"
+	stop_server
+}
+
+# memory writes the node's peak resident memory, and its resident memory 3 s after the load.
+memory() {
+	sleep 3
+	awk '{ mb[$1] = $2 * 1024 / 1e6 }
+		END { printf "BenchmarkMemory 1 %.0f peak-megabytes %.0f resident-megabytes\n", mb["VmHWM:"], mb["VmRSS:"] }' \
+		"/proc/$pid/status" >>"$work/$build.txt"
 }
 
 [ -e "$old/go.mod" ] || fail "OLD: $old is not a checkout; make one with: git worktree add $old VERSION"
@@ -57,7 +76,9 @@ for run in $(seq "$runs"); do
 		anew=yes throughput EndToEnd completed_per_second receipts/s \
 			--messages "$messages" --duration 0 --registered --receipts-within 10m
 		rm "$work/$build.completed_per_second" # otherwise later runs would print this rate too
+		memory
 		stop_server
+		low_load
 	done
 done
 
