@@ -28,6 +28,7 @@ const (
 // wait blocks until ctx ends, a component fails, or the node's membership ends. Then it stops
 // the node.
 func (n *node) wait(ctx context.Context) error {
+	go releaseIdleMemory(ctx, n) // exits when ctx is cancelled
 	if err := n.awaitEnd(ctx); err != nil {
 		n.stopWithin(faultWithin)
 		return err
