@@ -28,8 +28,9 @@ func benchAccept(n int) *Accept {
 			{Key: OpenKey("shop"), Amount: 1, Rules: []Rule{{Kind: RuleLevel, Limit: 1 << 31}}},
 		}},
 	}
+	c.Messages = make([]Submission, n)
 	for i := range n {
-		c.Messages = append(c.Messages, Submission{Message: benchMessage(i)})
+		c.Messages[i].Message = benchMessage(i)
 	}
 	return c
 }
@@ -136,29 +137,6 @@ func cpuTime(b *testing.B) int64 {
 	return u.Utime.Nano() + u.Stime.Nano()
 }
 
-// BenchmarkLifecycle applies Accept, Begin, Finish, Report and Delivered, with 100 messages per
-// command.
-func BenchmarkLifecycle(b *testing.B) {
-	s, err := Open(filepath.Join(b.TempDir(), "state"), Options{ClusterID: "bench", NoSync: true})
-	if err != nil {
-		b.Fatal(err)
-	}
-	defer s.Close()
-	const n = 100
-	l := &life{b: b, s: s, now: 1700000000000}
-	b.ReportAllocs()
-	start := cpuTime(b)
-	for b.Loop() {
-		numbers := l.accept(n)
-		ids := l.begin(numbers)
-		l.finish(ids)
-		l.report(numbers, ids)
-		l.delivered(n)
-	}
-	b.ReportMetric(float64(b.Elapsed().Nanoseconds())/float64(b.N)/n, "ns/message")
-	b.ReportMetric(float64(cpuTime(b)-start)/float64(b.N)/n, "cpu-ns/message")
-}
-
 // The life struct applies the commands of the message lifecycle in benchmarks.
 type life struct {
 	b     *testing.B
@@ -166,12 +144,17 @@ type life struct {
 	index uint64
 	now   int64
 	seq   uint64 // Seq of the last delivered receipt
+
+	staging bool // if true, the caller commits
 }
 
 func (l *life) apply(c Command) Result {
 	l.index++
 	l.now++
-	r, err := l.s.Apply([]Entry{{Index: l.index, Term: 1, Command: Encode(l.now, c)}})
+	r, err := l.s.Stage([]Entry{{Index: l.index, Term: 1, Command: Encode(l.now, c)}})
+	if err == nil && !l.staging {
+		err = l.s.Commit()
+	}
 	if err != nil {
 		l.b.Fatal(err)
 	}
@@ -189,7 +172,7 @@ func (l *life) accept(n int) []Number {
 }
 
 func (l *life) begin(numbers []Number) []AttemptID {
-	c := &Begin{}
+	c := &Begin{Charges: make([][]Charge, 0, len(numbers)), Attempts: make([]BeginAttempt, 0, len(numbers))}
 	for i, n := range numbers {
 		phone := fmt.Sprintf("138%08d", int(n)%100_000_000)
 		c.Charges = append(c.Charges, []Charge{{Key: PhoneKeyPrefix + phone, Amount: 1, Rules: []Rule{
@@ -212,7 +195,7 @@ func (l *life) begin(numbers []Number) []AttemptID {
 }
 
 func (l *life) finish(ids []AttemptID) {
-	c := &Finish{}
+	c := &Finish{Outcomes: make([]Outcome, 0, len(ids))}
 	for _, id := range ids {
 		c.Outcomes = append(c.Outcomes, Outcome{Attempt: id, Kind: OutcomeAccepted, BizID: fmt.Sprintf("%018d^0", id), DueAt: l.now + 1e8})
 	}
@@ -220,7 +203,7 @@ func (l *life) finish(ids []AttemptID) {
 }
 
 func (l *life) report(numbers []Number, ids []AttemptID) {
-	c := &Report{}
+	c := &Report{Reports: make([]DeliveryReport, 0, len(ids))}
 	for i, n := range numbers {
 		c.Reports = append(c.Reports, DeliveryReport{Number: n, Attempt: ids[i], Ending: EndDelivered, Err: "000", Code: "DELIVERED", DoneAt: l.now})
 	}
