@@ -69,7 +69,8 @@ func (s *Store) stage(entries []Entry, results []Result) error {
 			return fmt.Errorf("begin: %w", err)
 		}
 		s.arena.reset()
-		s.staged = &txn{machine: s.machine, tx: tx, arena: &s.arena}
+		s.buffers.detach()
+		s.staged = &txn{machine: s.machine, tx: tx, arena: &s.arena, buffers: &s.buffers}
 		s.staged.steps = newStepRecorder(s.steps, s.staged)
 	}
 	t := s.staged
@@ -120,6 +121,7 @@ func (s *Store) commit() error {
 }
 
 func (t *txn) commit() error {
+	defer t.buffers.detach() // lets the garbage collector free the transaction
 	t.flush()
 	if t.err != nil {
 		return rollback(t.tx, t.err)

@@ -1,6 +1,7 @@
 package store
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 )
@@ -96,18 +97,23 @@ func (t *txn) final(n Number, was *Status, e end) {
 // message_id that the ESME was given. For a submit_multi, this is the message_id of the first
 // accepted message.
 func (t *txn) queueReceipt(n Number, raw []byte, s *Status, code string) (seq uint64) {
-	m, err := decodeMessage(raw)
-	if err != nil {
+	head := decoder{b: raw}
+	v := head.view()
+	head.skipTexts(v.flags) // a receipt needs no texts, so they are not copied
+	var m Message
+	rest := decode(raw[head.off:])
+	rest.kept(&m, v.flags)
+	if err := cmp.Or(head.err, rest.end()); err != nil {
 		t.fail(err)
 		return 0
 	}
 	t.meta.nextReceipt++
 	r := Receipt{
-		Seq: t.meta.nextReceipt, Account: m.Account, Number: n, Shape: m.Shape, Echo: m.Echo, Origin: m.Origin,
+		Seq: t.meta.nextReceipt, Account: string(v.account), Number: n, Shape: v.shape(), Echo: m.Echo, Origin: m.Origin,
 		Source: m.Source, Dest: m.Dest, ServiceType: m.ServiceType, DataCoding: m.DataCoding, ESMClass: m.ESMClass,
 		Ending: s.Ending, Err: s.Err, Code: code, AcceptedAt: s.AcceptedAt, DoneAt: s.DoneAt, QueuedAt: t.at,
 	}
-	if m.Grouped {
+	if v.flags&flagGrouped != 0 {
 		r.Number = t.head(n)
 	}
 	t.put(bktOutbox, outboxKey(r.Account, r.Seq), appendReceipt(t.arena.empty(192), &r))
@@ -188,6 +194,7 @@ func (t *txn) endTogether(parts []Number, e end) {
 
 func (t *txn) report(c *Report) *ReportResult {
 	r := &ReportResult{Codes: make([]ReportCode, len(c.Reports))}
+	t.view.biz = slices.Grow(t.view.biz, len(c.Reports))
 	var a attemptRecord // the previous report's attempt, cached because the reports of a call usually arrive together
 	for i := range c.Reports {
 		d := &c.Reports[i]

@@ -116,7 +116,7 @@ func (t *txn) purgeAttempts(before int64, looks int) (more bool) {
 		t.del(bktAttempts, key8(uint64(id)))
 	}
 	t.view.oldestAttempt = AttemptID(t.meta.nextAttempt + 1)
-	if k, _ := c.First(); k != nil {
+	if k, _ := t.bucket(bktAttempts).Cursor().First(); k != nil {
 		t.view.oldestAttempt = AttemptID(binary.BigEndian.Uint64(k))
 	}
 	return more

@@ -1,6 +1,9 @@
 package store
 
-import "fmt"
+import (
+	"fmt"
+	"slices"
+)
 
 // begin applies a Begin. It grants or refuses each message separately.
 func (t *txn) begin(c *Begin) *BeginResult {
@@ -28,6 +31,8 @@ func (t *txn) beginAttempt(a *BeginAttempt, sets []chargeSet) BegunAttempt {
 		}
 	}
 	record := attemptRecord{epoch: t.meta.epoch, begun: t.at, route: a.Route, template: a.Template}
+	t.members = slices.Grow(t.members, len(a.Members))
+	record.members = t.members
 	for i := range a.Members {
 		begun.Members[i] = t.beginMember(a, &a.Members[i], id, &record, sets)
 	}
@@ -36,7 +41,7 @@ func (t *txn) beginAttempt(a *BeginAttempt, sets []chargeSet) BegunAttempt {
 			sets[a.Charges].add(t) // the check above is still valid, because the members use other meters
 		}
 		t.meta.nextAttempt = uint64(id)
-		t.put(bktAttempts, key8(uint64(id)), record.encode(nil))
+		t.put(bktAttempts, key8(uint64(id)), record.encodeIn(t.arena))
 		t.view.begun(id, &record)
 		begun.ID, begun.OutID = id, outID(t.cluster, record.epoch, id)
 	}
@@ -117,6 +122,7 @@ func (t *txn) again(at, expires int64) int64 {
 
 func (t *txn) finish(c *Finish) *FinishResult {
 	r := &FinishResult{}
+	t.view.biz = slices.Grow(t.view.biz, len(c.Outcomes))
 	for i := range c.Outcomes {
 		if t.outcome(&c.Outcomes[i]) {
 			r.Applied++
@@ -158,7 +164,7 @@ func (t *txn) outcome(o *Outcome) bool {
 	}
 	if recorded {
 		a.bizID = o.BizID
-		t.put(bktAttempts, key8(uint64(o.Attempt)), a.encode(nil))
+		t.put(bktAttempts, key8(uint64(o.Attempt)), a.encodeIn(t.arena))
 		t.view.bizOpened(o.BizID, o.Attempt, open)
 	}
 	return moved > 0 || recorded && current > 0

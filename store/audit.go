@@ -71,7 +71,7 @@ func applyAudit(t *txn, c *Audit) None {
 		t.put(bktMeta, slot, key8(seq))
 	}
 	for range auditPurge {
-		_, k, v := t.seek(bktMeta, []byte(metaAuditEntry)) // the log is never empty here, because an entry was just added
+		k, v := t.bucket(bktMeta).Cursor().Seek([]byte(metaAuditEntry)) // the log is never empty here, because an entry was just added
 		if c.KeepFor == 0 || len(v) < auditHeader || int64(binary.BigEndian.Uint64(v)) >= t.at-c.KeepFor {
 			break
 		}

@@ -139,7 +139,7 @@ func cpuTime(b *testing.B) int64 {
 
 // The life struct applies the commands of the message lifecycle in benchmarks.
 type life struct {
-	b     *testing.B
+	b     testing.TB
 	s     *Store
 	index uint64
 	now   int64

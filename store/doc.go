@@ -203,6 +203,10 @@
 // is updated after each commit. They read all other data from the file, in short transactions
 // that run concurrently with Apply.
 //
+// A transaction collects its changes in one write buffer per bucket (write_buffer.go). It
+// passes them to bbolt at the commit, before it iterates over the bucket, or when the buffer is
+// full.
+//
 // Store.mu guards the view and the pointer to the current file. No callback runs while this
 // lock is held. After a failed Stage, memory may contain changes that are not in the file. The
 // store then applies no further entries, and the node must stop.

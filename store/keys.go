@@ -2,6 +2,7 @@ package store
 
 import (
 	"encoding/binary"
+	"fmt"
 
 	bolt "go.etcd.io/bbolt"
 )
@@ -58,6 +59,14 @@ func (id bucketID) find(tx *bolt.Tx) *bolt.Bucket {
 		b.FillPercent = 0.9
 	}
 	return b
+}
+
+// writeError adds the bucket's name to an error. It returns nil if err is nil.
+func (id bucketID) writeError(err error) error {
+	if err == nil {
+		return nil
+	}
+	return fmt.Errorf("write to %s: %w", id.name(), err)
 }
 
 // key8 returns the key of a numbered record: a message, status, attempt, orphan or policy.
@@ -132,7 +141,11 @@ func named(name string, room int) []byte {
 
 // outboxKey returns a key of the outbox bucket, which is sorted by account and seq.
 func outboxKey(account string, seq uint64) []byte {
-	return binary.BigEndian.AppendUint64(named(account, 8), seq)
+	return appendOutboxKey(make([]byte, 0, 64), account, seq) // inlined, so the key can stay on the stack
+}
+
+func appendOutboxKey(k []byte, account string, seq uint64) []byte {
+	return binary.BigEndian.AppendUint64(appendString(k, account, maxString), seq)
 }
 
 // tokenKey returns the key of a proposal's result. The key with seq 0 is special: its value is

@@ -46,27 +46,6 @@ func (r *messageReader) read(n Number) (Message, Status, error) {
 	return m, st, nil
 }
 
-// A walker reads keys of a bucket in a read-only transaction.
-type walker struct {
-	cursor *bolt.Cursor
-	placed bool // the cursor has been positioned
-}
-
-// get returns the value of a key, or nil. It needs no seek if the key directly follows the
-// previous one.
-func (w *walker) get(key []byte) []byte {
-	if w.placed {
-		if k, v := w.cursor.Next(); bytes.Equal(k, key) {
-			return v
-		}
-	}
-	w.placed = true
-	if k, v := w.cursor.Seek(key); bytes.Equal(k, key) {
-		return v
-	}
-	return nil
-}
-
 // Attempt returns the record of an API call. The error wraps ErrNotFound if there is none.
 func (s *Store) Attempt(id AttemptID) (Attempt, error) {
 	var a Attempt

@@ -141,6 +141,12 @@ func (a *attemptRecord) encode(b []byte) []byte {
 	return c.out
 }
 
+// encodeIn encodes the record into memory from the arena. An unusually large record is
+// allocated on the heap.
+func (a *attemptRecord) encodeIn(memory *arena) []byte {
+	return a.encode(memory.empty(24 + len(a.route) + len(a.template) + len(a.bizID) + 32*len(a.members)))
+}
+
 func decodeAttempt(b []byte) (a attemptRecord, err error) {
 	c := reader(b)
 	a.walk(&c)

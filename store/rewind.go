@@ -69,6 +69,7 @@ func (r rewinder) each(id bucketID, prefix string, f func(k, v []byte)) {
 	for k, v := c.Seek([]byte(prefix)); k != nil && bytes.HasPrefix(k, []byte(prefix)) && r.err == nil; k, v = c.Seek(next) {
 		next = append(append(next[:0], k...), 0)
 		f(k, v)
+		c = r.bucket(id).Cursor() // the next Seek must see the changes that f made
 	}
 }
 

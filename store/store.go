@@ -75,6 +75,8 @@ type Store struct {
 
 	finalReporter *finalReporter // guarded by turn; may be nil
 
+	buffers writeBuffers // guarded by turn; staged changes that bbolt has not received yet
+
 	begins beginWatches
 	finals finalsObserver // guarded by turn
 	steps  *stepsReporter // guarded by turn; may be nil

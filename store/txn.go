@@ -37,11 +37,10 @@ type sessionKey struct {
 type txn struct {
 	*machine
 	tx      *bolt.Tx
-	buckets [bucketCount]*bolt.Bucket
-	cursors [bucketCount]*bolt.Cursor
+	buffers *writeBuffers
 	at      int64 // the time of the entry that is being applied
 	arena   *arena
-	key     []byte // scratch buffer for txn.set
+	members []memberRecord // scratch list for beginAttempt; its length stays 0
 	err     error
 
 	dirty     []*meter    // meters to write before the commit
@@ -66,35 +65,32 @@ func (t *txn) fail(err error) {
 	}
 }
 
-func (t *txn) bucket(id bucketID) *bolt.Bucket {
-	if t.buckets[id] == nil {
-		t.buckets[id] = id.find(t.tx)
+func (t *txn) buffer(id bucketID) *writeBuffer {
+	b := &t.buffers[id]
+	if b.bucket == nil {
+		b.attach(id.find(t.tx))
 	}
-	return t.buckets[id]
+	return b
 }
 
-// seek moves the bucket's cursor to the first key at or after key. Reads and deletions share
-// this cursor, because bbolt's Get and Delete allocate a new one each time.
-func (t *txn) seek(id bucketID, key []byte) (c *bolt.Cursor, k, v []byte) {
-	if t.cursors[id] == nil {
-		t.cursors[id] = t.bucket(id).Cursor()
-	}
-	c = t.cursors[id]
-	k, v = c.Seek(key)
-	return c, k, v
+// bucket flushes the bucket's write buffer and returns the bucket for reading. After a put or
+// del in this bucket, call the method again before the next read. Otherwise the read would
+// depend on the time of the next flush, which differs between nodes.
+func (t *txn) bucket(id bucketID) *bolt.Bucket {
+	b := t.buffer(id)
+	t.fail(id.writeError(b.flush()))
+	return b.bucket
 }
 
 // get returns the value of a key, or nil. The value belongs to the transaction and must not be
 // modified.
 func (t *txn) get(id bucketID, key []byte) []byte {
-	if _, k, v := t.seek(id, key); bytes.Equal(k, key) {
-		return v
-	}
-	return nil
+	value, _ := t.buffer(id).find(key)
+	return value
 }
 
 // put stores a value and updates the rolling hash. The caller must not modify the value before
-// the commit. The key can be reused, because bbolt copies it.
+// the commit. The key is copied, so the caller can reuse it.
 func (t *txn) put(id bucketID, key, value []byte) {
 	t.hashChange(hashPut, id, key, value)
 	t.set(id, key, value)
@@ -103,20 +99,14 @@ func (t *txn) put(id bucketID, key, value []byte) {
 // set is like put, but does not update the hash. It is for writes that do not belong to a
 // single command.
 func (t *txn) set(id bucketID, key, value []byte) {
-	t.key = append(t.key[:0], key...) // the key passed to bbolt's Put escapes to the heap; passing this copy saves each caller an allocation
-	if err := t.bucket(id).Put(t.key, value); err != nil {
-		t.fail(fmt.Errorf("put in %s: %w", id.name(), err))
-	}
+	t.fail(id.writeError(t.buffer(id).write(key, value, false)))
 }
 
 func (t *txn) del(id bucketID, key []byte) {
-	c, k, _ := t.seek(id, key)
-	if !bytes.Equal(k, key) {
-		return
-	}
-	t.hashChange(hashDel, id, key, nil)
-	if err := c.Delete(); err != nil {
-		t.fail(fmt.Errorf("delete in %s: %w", id.name(), err))
+	b := t.buffer(id)
+	if _, ok := b.find(key); ok {
+		t.hashChange(hashDel, id, key, nil)
+		t.fail(id.writeError(b.write(key, nil, true)))
 	}
 }
 
@@ -293,7 +283,7 @@ func (s *chargeSet) add(t *txn) {
 	}
 }
 
-// flush writes the meters, day counts and meta, once per transaction.
+// flush writes the meters, day counts, meta and all buffered changes, once per transaction.
 func (t *txn) flush() {
 	t.flushMeters()
 	t.flushDays()
@@ -304,13 +294,16 @@ func (t *txn) flush() {
 			delete(t.phones, p.key)
 		}
 	}
-	t.set(bktMeta, []byte(metaState), t.meta.encode(nil))
+	t.set(bktMeta, []byte(metaState), t.meta.encode(t.arena.empty(256)))
+	for id := range bucketCount {
+		t.fail(id.writeError(t.buffers[id].flush()))
+	}
 }
 
 func (t *txn) flushMeters() {
 	for _, m := range t.dirty {
 		m.dirty = false
-		t.set(bktMeters, []byte(m.key), m.encode(nil))
+		t.set(bktMeters, []byte(m.key), m.encode(t.arena.empty(64)))
 	}
 	t.dirty = t.dirty[:0]
 }

@@ -1,0 +1,28 @@
+package store
+
+import "testing"
+
+// Nodes of different releases compare their hashes, so the expected value must never change.
+// The commands have more keys than a write buffer holds.
+func TestHashOfLargeCommandsIsStable(t *testing.T) {
+	const want uint64 = 0xade7cb7bc9b93646
+	for _, staging := range []bool{false, true} {
+		h := newHarness(t)
+		l := &life{b: t, s: h.Store, now: t0, staging: staging}
+		l.apply(&Raise{Version: 4})
+		for _, n := range []int{1500, 3, 700} {
+			numbers := l.accept(n + 50)[:n]
+			ids := l.begin(numbers)
+			l.finish(ids[1:])
+			l.report(numbers[2:], ids[2:])
+			l.delivered(n / 2)
+			l.apply(&Lead{DueAt: l.now})
+			l.apply(&Purge{Before: l.now})
+		}
+		l.apply(&Recover{Leap: 100, DueAt: l.now})
+		l.apply(&Mark{})
+		if got := h.machine.meta.hash; got != want {
+			t.Errorf("single transaction = %t: hash = %#x, want %#x", staging, got, want)
+		}
+	}
+}
