@@ -35,6 +35,8 @@ type Config struct {
 	Cluster state.Cluster
 	Store   *store.Store
 	Sender  provider.Sender
+	// QuerierOf is optional. It returns a route's Querier, or nil if Sender queries the route.
+	QuerierOf func(route string) provider.Querier
 	// Catalog lists the templates and signatures of the Alibaba Cloud accounts. If it is nil,
 	// the accounts are not queried.
 	Catalog provider.CatalogSource
@@ -134,7 +136,7 @@ func New(cfg Config) (*Bridge, error) {
 	b.sessions.DeliverTo(b.courier)
 	b.webhooks = webhook.NewPoster(b.state, b.policy, &b.sessions.Tally, cfg.Registerer)
 	b.outcomes = outcome.NewOutcomes(outcome.Options{Node: b.state, Policy: b.policy, Sender: b.cfg.Sender, Retention: cfg.Retention,
-		Expire: b.courier.DropExpired, Registerer: cfg.Registerer})
+		QuerierOf: cfg.QuerierOf, Expire: b.courier.DropExpired, Registerer: cfg.Registerer})
 	b.dispatcher = dispatch.NewDispatcher(dispatch.Options{Node: b.state, Policy: b.policy, Sender: b.cfg.Sender, Outcomes: b.outcomes, Registerer: cfg.Registerer})
 	if cfg.Paused {
 		b.dispatcher.Pause()

@@ -105,6 +105,9 @@ func (x *waitExplainer) policyWaits(m *store.Message, at time.Time, leader *send
 	}
 	var blocked []Wait
 	for _, r := range choice.Account.AllowedRoutes {
+		if !r.Reaches(choice.Account, t, m) {
+			continue
+		}
 		reasons := routeWaits(r, m, pauses, leader)
 		if len(reasons) == 0 && choice.Includes(r.Name) { // one working route is enough
 			return list
@@ -123,11 +126,11 @@ func routeWaits(r *policy.Route, m *store.Message, pauses *policy.Pauses, leader
 	}
 	if template != "" {
 		list = append(list, Wait{Reason: "template_missing", Route: r.Name, Code: string(template),
-			Detail: "The route's Alibaba Cloud account cannot send the template."})
+			Detail: "The route's " + r.Company() + " account cannot send the template."})
 	}
 	if signature != "" {
 		list = append(list, Wait{Reason: "signature_missing", Route: r.Name, Code: string(signature),
-			Detail: "The route's Alibaba Cloud account cannot send the signature."})
+			Detail: "The route's " + r.Company() + " account cannot send the signature."})
 	}
 	if pauses.Has(policy.PauseRoute, r.Name) {
 		list = append(list, Wait{Reason: "route_paused", Route: r.Name, Detail: "An operator has paused the route."})

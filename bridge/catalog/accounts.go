@@ -27,7 +27,7 @@ const (
 	recheckInterval = time.Minute
 )
 
-// Accounts holds a catalog of templates and signatures for each Alibaba Cloud account in the
+// Accounts holds a catalog of templates and signatures for each provider account in the
 // policy. The leader fetches the catalogs from the API and stores them in the registry (Sync).
 // All nodes read them from the registry (Follow).
 type Accounts struct {
@@ -75,7 +75,7 @@ func (a *Accounts) Missing(doc *configs.Policy) map[string]*policy.Missing {
 func (a *Accounts) read(doc *configs.Policy, last *knownCatalogs) *knownCatalogs {
 	now := a.node.Clock()
 	next := &knownCatalogs{byAccount: map[string]*KnownCatalog{}, records: map[string][]byte{}, mismatches: map[string]map[string]mismatch{}}
-	for _, account := range aliyunAccounts(doc) {
+	for _, account := range catalogAccounts(doc) {
 		r, ok := a.node.Store.Record(spaceCatalog, account)
 		if !ok {
 			continue
@@ -90,6 +90,9 @@ func (a *Accounts) read(doc *configs.Policy, last *knownCatalogs) *knownCatalogs
 			k.Catalog = *decoded
 		} else {
 			a.node.Log.Error("catalog not read", "err", err)
+			continue
+		}
+		if k.Kind != kindOf(doc, account) { // The policy has given the account name to another provider.
 			continue
 		}
 		k.Heeds = doc.Sync.Every > 0 && now.Sub(k.Seen) < maxCatalogAge
@@ -124,12 +127,27 @@ func (a *Accounts) Follow(ctx context.Context, current *policy.Current) error {
 // aliyunAccounts returns the sorted names of the Alibaba Cloud accounts in a policy's routes.
 // doc is nil if there is no policy yet.
 func aliyunAccounts(doc *configs.Policy) []string {
+	return slices.DeleteFunc(catalogAccounts(doc), func(account string) bool { return kindOf(doc, account) != "" })
+}
+
+// kindOf returns the value of provider.Catalog.Kind for an account.
+func kindOf(doc *configs.Policy, account string) string {
+	for i := range doc.Routes {
+		if r := &doc.Routes[i]; r.Account == account && r.HasCatalog() && r.Kind != configs.KindDysmsapi {
+			return r.Kind
+		}
+	}
+	return ""
+}
+
+// catalogAccounts returns the sorted names of all provider accounts that have a catalog.
+func catalogAccounts(doc *configs.Policy) []string {
 	if doc == nil {
 		return nil
 	}
 	names := map[string]bool{}
 	for i := range doc.Routes {
-		if r := &doc.Routes[i]; r.Kind == configs.KindDysmsapi {
+		if r := &doc.Routes[i]; r.HasCatalog() {
 			names[r.Account] = true
 		}
 	}

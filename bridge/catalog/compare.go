@@ -3,9 +3,9 @@ package catalog
 import (
 	"maps"
 	"slices"
-	"strings"
 	"time"
 
+	"smppbridge/bridge/counterpart"
 	"smppbridge/bridge/policy"
 	"smppbridge/bridge/provider"
 	"smppbridge/configs"
@@ -68,9 +68,6 @@ func (k *KnownCatalog) missing(doc *configs.Policy) *policy.Missing {
 	for i := range k.Templates {
 		templates[k.Templates[i].Code] = k.Templates[i].State
 	}
-	for i := range doc.Templates {
-		addMissing(m.Templates, templates, doc.Templates[i].Code)
-	}
 	signatures := make(map[string]provider.AuditState, len(k.Signatures))
 	for _, s := range k.Signatures {
 		// A rejected signature can be submitted again and is then listed twice. Prefer the
@@ -80,18 +77,27 @@ func (k *KnownCatalog) missing(doc *configs.Policy) *policy.Missing {
 		}
 	}
 	for _, name := range doc.Signatures {
-		addMissing(m.Signatures, signatures, name)
+		addMissing(m.Signatures, signatures, name, name)
+	}
+	for i := range doc.Templates {
+		t := &doc.Templates[i]
+		if c := t.Counterpart(k.Kind); c != nil && c.Signature != "" {
+			addMissing(m.Templates, signatures, t.Code, c.Signature)
+		}
+		if id := counterpart.ID(k.Kind, t); id != "" {
+			addMissing(m.Templates, templates, t.Code, id)
+		}
 	}
 	return m
 }
 
 // addMissing adds a template or signature to the "missing" map unless the account can send it.
-// The "present" map holds the account's audit states.
-func addMissing(missing, present map[string]provider.AuditState, name string) {
+// The "present" map holds the account's audit states by the provider's ids.
+func addMissing(missing, present map[string]provider.AuditState, name, id string) {
 	if len(present) == 0 {
 		return
 	}
-	state, ok := present[name]
+	state, ok := present[id]
 	if !ok {
 		state = provider.AuditAbsent
 	}
@@ -103,9 +109,12 @@ func addMissing(missing, present map[string]provider.AuditState, name string) {
 // differs returns the sorted codes of templates whose text differs between account and policy.
 // Phones receive the account's text.
 func (k *KnownCatalog) differs(pol *policy.Policy) (codes []string) {
+	texts := make(map[string]string, len(k.Templates))
 	for i := range k.Templates {
-		t := &k.Templates[i]
-		if p := pol.Templates[t.Code]; p != nil && t.Text != "" && strings.TrimSpace(t.Text) != strings.TrimSpace(p.Text) {
+		texts[k.Templates[i].Code] = k.Templates[i].Text
+	}
+	for _, t := range pol.Templates {
+		if counterpart.Differs(k.Kind, &t.Template, texts[counterpart.ID(k.Kind, &t.Template)]) {
 			codes = append(codes, t.Code)
 		}
 	}

@@ -5,6 +5,9 @@
 //   - Which of the policy's templates and signatures are missing or unapproved in an account?
 //   - Did the account send as many messages on a day as the bridge counted?
 //
+// Tencent Cloud accounts also have catalogs, which are compared with the templates' counterparts.
+// Their message counts are not compared.
+//
 // # How a catalog gets to all nodes
 //
 //	sync.go       the leader reads each catalog from the SMS API (sync.every, by default 10 minutes)

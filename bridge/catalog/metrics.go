@@ -26,7 +26,7 @@ func newSyncMetrics(reg prometheus.Registerer) *syncMetrics {
 
 // init creates the counters for a policy's accounts, so that they are exported from 0.
 func (m *syncMetrics) init(doc *configs.Policy) {
-	for _, account := range aliyunAccounts(doc) {
+	for _, account := range catalogAccounts(doc) {
 		for _, result := range []string{syncOK, syncDenied, syncFailed} {
 			m.syncs.WithLabelValues(account, result)
 		}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"time"
 
+	"smppbridge/bridge/counterpart"
 	"smppbridge/bridge/policy"
 	"smppbridge/bridge/provider"
 	"smppbridge/bridge/state"
@@ -45,7 +46,7 @@ func (a *Accounts) syncDue(ctx context.Context, doc *configs.Policy, tried map[s
 	if every <= 0 || a.node.Store.ClusterVersion() < store.Since(&store.Put{}) {
 		return
 	}
-	for _, account := range aliyunAccounts(doc) {
+	for _, account := range catalogAccounts(doc) {
 		if last, ok := tried[account]; ok && a.node.Steady().Sub(last) < every {
 			continue
 		}
@@ -91,7 +92,7 @@ func (a *Accounts) fetch(ctx context.Context, doc *configs.Policy, account strin
 		found, err = a.source.Catalog(ctx, route)
 		return err
 	})
-	found.Account = account
+	found.Account, found.Kind = account, kindOf(doc, account)
 	return &found, err
 }
 
@@ -101,7 +102,7 @@ func tryRoutes(doc *configs.Policy, account string, query func(route string) err
 	err := policy.ErrNoRoute
 	for i := range doc.Routes {
 		r := &doc.Routes[i]
-		if r.Account != account || r.Kind != configs.KindDysmsapi {
+		if r.Account != account || !r.HasCatalog() {
 			continue
 		}
 		if err = query(r.Name); err == nil || errors.Is(err, provider.ErrCatalogDenied) {
@@ -115,7 +116,7 @@ func tryRoutes(doc *configs.Policy, account string, query func(route string) err
 func (a *Accounts) record(ctx context.Context, doc *configs.Policy, found *provider.Catalog) error {
 	inPolicy := make(map[string]bool, len(doc.Templates))
 	for i := range doc.Templates {
-		inPolicy[doc.Templates[i].Code] = true
+		inPolicy[counterpart.ID(found.Kind, &doc.Templates[i])] = true
 	}
 	value, err := encodeCatalog(found, func(code string) bool { return inPolicy[code] })
 	if err != nil {

@@ -4,6 +4,7 @@ import (
 	"regexp"
 	"slices"
 
+	"smppbridge/bridge/counterpart"
 	"smppbridge/configs"
 )
 
@@ -25,11 +26,11 @@ func (k *KnownCatalog) mismatches(doc *configs.Policy, account string) map[strin
 			approved[t.Code] = t.Text
 		}
 	}
-	routed := doc.RoutedTemplates(func(r *configs.Route) bool { return r.Kind == configs.KindDysmsapi && r.Account == account })
+	routed := doc.RoutedTemplates(func(r *configs.Route) bool { return r.HasCatalog() && r.Account == account })
 	found := map[string]mismatch{}
 	for i := range doc.Templates {
 		t := &doc.Templates[i]
-		text := approved[t.Code]
+		text := counterpart.Named(k.Kind, t, approved[counterpart.ID(k.Kind, t)])
 		if text == "" || text == t.Text || !routed(t.Code) {
 			continue
 		}

@@ -35,7 +35,7 @@
 //	late_outcome.go  cancels attempts if the result of Begin is unknown, and retries failed commits of outcomes
 //
 // route_state.go holds the leader's state of each route. expire.go ends messages that expire
-// while they wait. original.go prepares the full text for routes that do not use templates.
+// while they wait. original.go converts a call to the form that its provider needs.
 // segments.go counts the billed segments. route_status.go and metrics.go report to operators.
 //
 // # Promises
@@ -69,18 +69,7 @@
 //
 // # A new kind of route
 //
-// This package works with any [provider.Sender]. To add an SMS provider:
-//
-//  1. Implement provider.Sender in a new package next to bridge/aliyun and bridge/upstream. The
-//     client's answers must distinguish "definitely not sent" from "unknown". Otherwise a retry
-//     can duplicate an SMS. If the provider cannot be queried about earlier calls, Find and
-//     Sent return provider.ErrCannotAsk.
-//  2. Add the route kind, its configuration keys and its credential source to package configs.
-//     For an example, see the kind "smpp" in route_smpp.go, route_check.go and node_check.go.
-//  3. Add the client to cmd/smppbridged/senders.go. There, setRoutes gives each client its
-//     routes, and senders.of finds the client of a route.
-//  4. If the provider accepts full texts instead of templates, extend policy.Route.TakesTexts.
-//     Each call then has one message, with its text in provider.Recipient.Original.
+// This package works with any [provider.Sender]. bridge/provider/README.md lists the steps.
 //
 // Delivery reports do not pass through this package. The client gives them to a
 // provider.Reporter. It gives late answers to a provider.Settler. The Bridge implements both

@@ -40,7 +40,7 @@ func (s *routeStates) learnBatchDenial(d *batchDenial, c *call, a *provider.Answ
 
 // takesBatches reports whether p may be part of a batch on route r now.
 func (s *routeStates) takesBatches(r *policy.Route, p *plannedMessage) bool {
-	if r.TakesTexts() || p.refused && !r.RestAtOnce {
+	if !r.Batches() || p.refused && !r.RestAtOnce {
 		return false
 	}
 	s.mu.Lock()

@@ -3,11 +3,33 @@ package dispatch
 import (
 	"encoding/json"
 	"strings"
+	"time"
 
+	"smppbridge/bridge/counterpart"
 	"smppbridge/bridge/policy"
 	"smppbridge/bridge/provider"
+	"smppbridge/configs"
 	"smppbridge/store"
 )
+
+// request returns the call in the form that its route's provider needs.
+func (c *call) request(outID string, before time.Time) provider.Call {
+	t := c.members[0].template
+	req := provider.Call{OutID: outID, Route: c.route.Name, Kind: c.route.Kind, Template: t.Code, Before: before,
+		Recipients: make([]provider.Recipient, len(c.members))}
+	for i := range c.members {
+		p, to := &c.members[i], &req.Recipients[i]
+		*to = provider.Recipient{Phone: p.Message.Phone, SignName: p.Message.SignName, Params: p.Message.Params}
+		if req.Kind != configs.KindDysmsapi {
+			to.International = p.routes.Account.InternationalNumber(&p.Message)
+		}
+		if counterpart.SendsText(req.Kind, to.International) {
+			to.Original = p.original()
+		}
+	}
+	counterpart.Translate(&req, &t.Template)
+	return req
+}
 
 // original returns the message in the form that the ESME submitted. It is used for routes that
 // send full texts instead of templates.

@@ -39,16 +39,7 @@ func (l *leadership) startCall(ctx context.Context, send func()) {
 // send makes a call and passes its outcome to the recorder. A crash during the call leaves an
 // attempt without an outcome; see leadership.begin.
 func (l *leadership) send(ctx context.Context, c *call, a store.BegunAttempt, before time.Time) {
-	req := provider.Call{OutID: a.OutID, Route: c.route.Name, Template: c.members[0].template.Code, Before: before,
-		Recipients: make([]provider.Recipient, len(c.members))}
-	for i := range c.members {
-		m := &c.members[i].Message
-		req.Recipients[i] = provider.Recipient{Phone: m.Phone, SignName: m.SignName, Params: m.Params}
-		if c.route.TakesTexts() {
-			req.Recipients[i].Original = c.members[i].original()
-		}
-	}
-	answer := l.sender.Send(ctx, req)
+	answer := l.sender.Send(ctx, c.request(a.OutID, before))
 	alone := len(c.members) > 1 && !answer.Whole && answer.Kind != store.OutcomeAccepted && !c.restsAtOnce(&answer)
 	if alone {
 		// The error may concern only one recipient, and the API does not say which. The other

@@ -20,6 +20,7 @@
 //
 //	poll.go            queries the API about accepted messages whose report is overdue
 //	resolve.go         queries the API about uncertain calls, and decides whether to send their messages again
+//	querier.go         supports providers whose queries cannot prove that a call was not executed
 //	refused_batch.go   finds out within seconds which messages of a refused batch were not sent
 //	reference_call.go  uses an accepted call to check that the API's query results are up to date
 //	account_refusal.go detects that a batch was refused because of an account error

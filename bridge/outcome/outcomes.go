@@ -28,6 +28,8 @@ type Options struct {
 	Node   *state.Node
 	Policy *policy.Current
 	Sender provider.Sender
+	// QuerierOf is optional. It returns a route's Querier, or nil if Sender queries the route.
+	QuerierOf func(route string) provider.Querier
 	// Retention is how long messages are kept after they reach a final state.
 	Retention time.Duration
 	// Expire drops receipts that were not fetched in time. The leader calls it before each purge.
@@ -43,6 +45,7 @@ type Outcomes struct {
 	queries *queryBudget
 	metrics *outcomeMetrics
 
+	querierOf  func(route string) provider.Querier
 	attempts   attemptFinder
 	reaper     reaper
 	routes     routeNames
@@ -54,8 +57,11 @@ type Outcomes struct {
 // NewOutcomes returns a new Outcomes. Every node uses it to handle reports and late answers.
 // The leader also runs Lead.
 func NewOutcomes(o Options) *Outcomes {
+	if o.QuerierOf == nil {
+		o.QuerierOf = func(string) provider.Querier { return nil }
+	}
 	return &Outcomes{
-		node: o.Node, policy: o.Policy, sender: o.Sender,
+		node: o.Node, policy: o.Policy, sender: o.Sender, querierOf: o.QuerierOf,
 		queries: newQueries(o.Node.Steady), metrics: newOutcomeMetrics(o.Registerer),
 		attempts:   attemptFinder{node: o.Node},
 		reaper:     reaper{node: o.Node, retention: o.Retention, expire: o.Expire},

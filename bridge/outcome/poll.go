@@ -142,8 +142,8 @@ func (p *poller) addToGroup(r *pollRound, it *store.DueItem) error {
 		return nil
 	}
 	key := queryKey{route: a.Route, phone: it.Message.Phone, day: (a.Begun + policy.ChinaOffsetMillis) / queryDay.Milliseconds()}
-	if a.Route == configs.RouteDryRun || p.outcomes.callTime(&a).IsZero() {
-		key.single = it.Number // a dry-run route cannot list its SMS, or the call's date is unknown
+	if a.Route == configs.RouteDryRun || p.outcomes.querierOf(a.Route) != nil || p.outcomes.callTime(&a).IsZero() {
+		key.single = it.Number // the route cannot list its SMS, or the call's date is unknown
 	}
 	if len(r.groups[key]) == 0 {
 		r.order = append(r.order, key)
@@ -179,7 +179,7 @@ func (p *poller) askGroups(ctx context.Context, r *pollRound) error {
 func (p *poller) askGroup(ctx context.Context, r *pollRound, key queryKey) error {
 	group := r.groups[key]
 	began := p.outcomes.node.Steady()
-	found, err := p.find(ctx, key, group)
+	found, err := p.find(ctx, r.policy, key, group)
 	if ctx.Err() != nil {
 		return ctx.Err()
 	}
@@ -197,10 +197,14 @@ func (p *poller) askGroup(ctx context.Context, r *pollRound, key queryKey) error
 
 // find queries the calls of a group and returns the results by OutId. A missing entry means
 // that the API does not know the call.
-func (p *poller) find(ctx context.Context, key queryKey, group []unreported) (map[string]provider.Found, error) {
+func (p *poller) find(ctx context.Context, pol *policy.Policy, key queryKey, group []unreported) (map[string]provider.Found, error) {
 	first, last := group[0].attempt.Begun, group[0].attempt.Begun
 	if len(group) == 1 {
 		a := &group[0].attempt
+		if q := p.outcomes.querierOf(a.Route); q != nil {
+			found, err := q.Query(ctx, newQuery(pol, a, &group[0].Message, p.outcomes.callTime(a)))
+			return map[string]provider.Found{a.OutID: found}, err
+		}
 		found, err := p.outcomes.sender.Find(ctx, a.Route, a.OutID, key.phone, p.outcomes.callTime(a))
 		return map[string]provider.Found{a.OutID: found}, err
 	}

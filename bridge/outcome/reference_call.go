@@ -84,7 +84,7 @@ func (o *Outcomes) listedReference(ctx context.Context, pol *policy.Policy, b *r
 		if b.reference == 0 {
 			b.reference = id
 		}
-		if found, err := o.ask(ctx, pol, &a, a.Members[0].Phone); err == nil && found.Known {
+		if found, err := o.ask(ctx, pol, &a, &store.Message{Phone: a.Members[0].Phone}); err == nil && found.Known {
 			return store.FromMillis(a.Begun), true
 		}
 	}

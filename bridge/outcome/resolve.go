@@ -106,7 +106,7 @@ func (o *Outcomes) resolveOne(ctx context.Context, it *store.DueItem, f *finding
 		return o.decideHeld(ctx, it, &a, f)
 	}
 	q := query{DueItem: it}
-	if q.found, q.err = o.ask(ctx, f.policy, &a, it.Message.Phone); ctx.Err() != nil {
+	if q.found, q.err = o.ask(ctx, f.policy, &a, &it.Message); ctx.Err() != nil {
 		return ctx.Err()
 	}
 	f.mu.Lock()
@@ -148,7 +148,7 @@ func (o *Outcomes) decide(ctx context.Context, q *query, a *store.Attempt, f *fi
 
 // ask queries a route about one call. It fails immediately if the route is unresponsive, or if
 // the route's kind or account has changed.
-func (o *Outcomes) ask(ctx context.Context, pol *policy.Policy, a *store.Attempt, phone string) (provider.Found, error) {
+func (o *Outcomes) ask(ctx context.Context, pol *policy.Policy, a *store.Attempt, m *store.Message) (found provider.Found, err error) {
 	if err := o.routes.checkRoute(pol, a.Route, a.Begun); err != nil {
 		return provider.Found{}, err
 	}
@@ -157,7 +157,11 @@ func (o *Outcomes) ask(ctx context.Context, pol *policy.Policy, a *store.Attempt
 	}
 	o.queries.spend(a.Route, queryQPS(pol, a.Route))
 	began := o.node.Steady()
-	found, err := o.sender.Find(ctx, a.Route, a.OutID, phone, o.callTime(a))
+	if q := o.querierOf(a.Route); q != nil {
+		found, err = requireKnown(q.Query(ctx, newQuery(pol, a, m, o.callTime(a))))
+	} else {
+		found, err = o.sender.Find(ctx, a.Route, a.OutID, m.Phone, o.callTime(a))
+	}
 	if ctx.Err() == nil {
 		o.queries.noteResult(a.Route, err, o.node.Steady().Sub(began))
 	}

@@ -186,7 +186,8 @@ func expired(s *store.Status) *End { return &End{store.EndExpired, cmp.Or(s.Err,
 var (
 	// ErrUnknownAccount says that the policy has no account with this system_id.
 	ErrUnknownAccount = errors.New("no such account")
-	// ErrNoRoute says that no route of the account may send this template and signature.
+	// ErrNoRoute says that no route of the account may send this template and signature to
+	// the phone number.
 	ErrNoRoute = errors.New("no route")
 
 	errUnknownTemplate = errors.New("the message's template is no longer in the policy")
@@ -212,8 +213,8 @@ func (p *Policy) TemplateAndRoutes(m *store.Message) (*Template, RouteChoice, er
 	if t == nil {
 		return nil, RouteChoice{}, errUnknownTemplate
 	}
-	routes := a.routesFor(t, m.SignName)
-	if routes.routes == 0 && !a.withdrawn(t.Code, m.SignName) { // a withdrawn template may be approved again, so its messages wait
+	routes, offered := a.routesFor(t, m)
+	if !offered { // a withdrawn template may be approved again, so its messages wait
 		return nil, RouteChoice{}, ErrNoRoute
 	}
 	return t, routes, nil

@@ -22,11 +22,6 @@ type Missing struct {
 	Templates, Signatures map[string]provider.AuditState
 }
 
-// has reports whether the account can send a template with a signature.
-func (l *Missing) has(code, sign string) bool {
-	return l == nil || l.Templates[code] == "" && l.Signatures[sign] == ""
-}
-
 func (l *Missing) equal(other *Missing) bool {
 	return maps.Equal(l.Templates, other.Templates) && maps.Equal(l.Signatures, other.Signatures)
 }
@@ -36,7 +31,7 @@ func (l *Missing) equal(other *Missing) bool {
 func (p *Policy) setMissing(missing map[string]*Missing) {
 	p.Missing = missing
 	for _, r := range p.Routes {
-		if r.Kind == configs.KindDysmsapi {
+		if r.HasCatalog() {
 			r.missing = missing[r.Account]
 		}
 	}

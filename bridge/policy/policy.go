@@ -72,7 +72,9 @@ func compile(version uint64, doc *configs.Policy) (*Policy, error) {
 		return nil, err
 	}
 	for i := range doc.Routes {
-		p.Routes[doc.Routes[i].Name] = newRoute(&doc.Routes[i])
+		r := newRoute(&doc.Routes[i])
+		r.useCounterparts(doc)
+		p.Routes[r.Name] = r
 	}
 	if slices.ContainsFunc(doc.Accounts, func(a configs.Account) bool { return a.DryRun }) {
 		p.Routes[configs.RouteDryRun] = newDryRoute()

@@ -6,7 +6,9 @@ import (
 	"slices"
 	"time"
 
+	"smppbridge/bridge/counterpart"
 	"smppbridge/configs"
+	"smppbridge/store"
 )
 
 // A Route is a way to send messages: one SMS API account or message centre, with the templates and
@@ -14,12 +16,29 @@ import (
 type Route struct {
 	configs.Route
 	templates, signatures map[string]bool // nil = all
-	missing               *Missing        // templates and signatures that its Alibaba Cloud account lacks; nil = none
+	missing               *Missing        // templates and signatures that its provider account lacks; nil = none
+	ownSignature          map[string]bool // codes of the templates whose counterpart replaces the signature
 }
 
 // newRoute compiles a route of the policy.
 func newRoute(c *configs.Route) *Route {
 	return &Route{Route: *c, templates: setOf(c.Templates), signatures: setOf(c.Signatures)}
+}
+
+// useCounterparts limits the route to the templates that its kind can send.
+func (r *Route) useCounterparts(doc *configs.Policy) {
+	usable, ownSignature := map[string]bool{}, map[string]bool{}
+	for i := range doc.Templates {
+		t := &doc.Templates[i]
+		c := t.Counterpart(r.Kind)
+		if c == nil { // This kind uses no counterparts.
+			return
+		}
+		if (r.templates == nil || r.templates[t.Code]) && counterpart.Usable(doc, r.Kind, t) {
+			usable[t.Code], ownSignature[t.Code] = true, c.Signature != ""
+		}
+	}
+	r.templates, r.ownSignature = usable, ownSignature
 }
 
 // setOf returns names as a set; nil if there are none.
@@ -34,8 +53,8 @@ func setOf(names []string) map[string]bool {
 	return set
 }
 
-// TakesTexts reports whether the route sends the submitted text itself, one message per call. Other
-// routes send a template with its parameters.
+// TakesTexts reports whether the route sends every message as the submitted text, without
+// templates.
 func (r *Route) TakesTexts() bool { return r.Kind == configs.KindSMPP }
 
 // offers reports whether the policy lets messages of a template and signature use the route.
@@ -44,8 +63,17 @@ func (r *Route) offers(code, sign string) bool {
 }
 
 // has reports whether the route can send a template with a signature. The policy must allow
-// both, and the Alibaba Cloud account must have both.
-func (r *Route) has(code, sign string) bool { return r.offers(code, sign) && r.missing.has(code, sign) }
+// both, and the provider account must have both.
+func (r *Route) has(code, sign string) bool {
+	template, signature, offered := r.Lacks(code, sign)
+	return offered && template == "" && signature == ""
+}
+
+// Reaches reports whether the route can send a template to the phone number of an account's
+// message.
+func (r *Route) Reaches(a *Account, t *Template, m *store.Message) bool {
+	return !counterpart.DependsOnNumber(&r.Route) || counterpart.Reaches(&r.Route, &t.Template, a.InternationalNumber(m))
+}
 
 // routesOf returns the routes that an account names. If it names none, routesOf returns all
 // routes without only_named. The result is sorted by ascending priority value, then by position
@@ -83,15 +111,20 @@ func (w RouteChoice) MustWait(now time.Time) bool {
 	return w.paused || w.hours.Wait(now) > 0 || w.OverBudget(now)
 }
 
-// routesFor returns the routes that the account can use for a template and signature.
-func (a *Account) routesFor(t *Template, sign string) RouteChoice {
-	w := RouteChoice{Account: a, hours: t.hours, budgeted: a.budgetStops(t)}
+// routesFor returns the routes that the account can use for a message. The result "offered" is
+// true if the policy allows any route, even one whose provider lacks the template or signature.
+func (a *Account) routesFor(t *Template, m *store.Message) (w RouteChoice, offered bool) {
+	w = RouteChoice{Account: a, hours: t.hours, budgeted: a.budgetStops(t)}
 	for i, r := range a.AllowedRoutes {
-		if r.has(t.Code, sign) {
+		if !r.offers(t.Code, m.SignName) || !r.Reaches(a, t, m) {
+			continue
+		}
+		offered = true
+		if r.missing == nil || r.has(t.Code, m.SignName) {
 			w.routes |= 1 << i
 		}
 	}
-	return w
+	return w, offered
 }
 
 // All yields the routes by ascending priority value, so the preferred routes come first.

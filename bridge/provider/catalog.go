@@ -5,11 +5,13 @@ import (
 	"errors"
 )
 
-// A Catalog lists the templates and signatures of an Alibaba Cloud account.
+// A Catalog lists the templates and signatures of an account at a provider.
 type Catalog struct {
 	Account    string             `json:"account"`
 	Templates  []CatalogTemplate  `json:"templates"`
 	Signatures []CatalogSignature `json:"signatures"`
+	// Kind is the kind of the account's routes. It is empty for dysmsapi. The bridge sets it.
+	Kind string `json:"kind,omitempty"`
 }
 
 // A CatalogTemplate is a template in an Alibaba Cloud account.

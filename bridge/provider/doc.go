@@ -5,10 +5,12 @@
 //
 //   - [Sender] makes calls, and queries the outcome of a call whose response was lost. Only
 //     this interface is required.
+//   - [Querier] replaces the queries of Sender if the provider cannot prove that a call was
+//     not executed.
 //   - [CatalogSource] lists the templates and signatures that the provider has approved.
 //   - [Totaller] counts the messages that the provider sent on one day.
 //
-// Package bridge/aliyun implements all three for Alibaba Cloud's SMS API. Package
+// Package bridge/aliyun implements all except Querier for Alibaba Cloud's SMS API. Package
 // bridge/upstream implements Sender for another message centre.
 //
 // Pass delivery reports and incoming messages to a [Sink], and late responses to a [Settler].

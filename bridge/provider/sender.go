@@ -15,11 +15,13 @@ type Call struct {
 	OutID      string
 	Route      string
 	Recipients []Recipient
-	// Template is the TemplateCode.
+	// Template is the provider's id of the template.
 	Template string
 	// Before is the deadline for starting the call. After the deadline, the Sender must return
 	// OutcomeRetry without making the call, because another attempt may have replaced this one.
 	Before time.Time // includes a monotonic clock reading
+	// Kind is the kind that the route had when the call was planned.
+	Kind string
 }
 
 // A Recipient is one message of a Call.
@@ -29,6 +31,12 @@ type Recipient struct {
 	Params   string // TemplateParam: a JSON object with string values
 	// Original is set if the route sends texts instead of templates. Such a call has one recipient.
 	Original *Original
+
+	// International is the phone number with its country code, without "+". It is empty on routes
+	// of kind dysmsapi.
+	International string
+	// Values holds the values of {1}, {2} and so on, for a provider with numbered variables.
+	Values []string
 }
 
 // An Original is a message as its ESME submitted it.

@@ -24,8 +24,8 @@ const (
 	spoolWithin = 500 * time.Millisecond
 )
 
-// startCallback starts the listener for pushes. A push is an HTTP request in which Alibaba
-// Cloud sends delivery reports or incoming messages.
+// startCallback starts the listener for pushes. A push is an HTTP request in which a provider
+// sends delivery reports or incoming messages.
 //
 // It also starts the spool, which stores pushes on disk. The spool runs even if the listener is
 // off, because it stores copies for other nodes.
@@ -38,7 +38,8 @@ func (n *node) startCallback(context.Context) error {
 	if n.opts.Callback.Spool {
 		sink = pushes
 	}
-	h, err := guardCallback(n.opts.Callback.From, aliyun.PushHandler(sink, n.opts.CallbackSecret, n.log, n.registry))
+	dysmsapi := aliyun.PushHandler(sink, n.opts.CallbackSecret, n.log, n.registry)
+	h, err := guardCallback(n.opts.Callback.From, n.kinds.Callbacks(sink, n.opts.CallbackSecret, dysmsapi))
 	if err != nil {
 		return err
 	}

@@ -19,6 +19,7 @@ import (
 	"smppbridge/bridge"
 	"smppbridge/bridge/accounts"
 	"smppbridge/bridge/aliyun"
+	"smppbridge/bridge/kinds"
 	"smppbridge/bridge/tracing"
 	"smppbridge/bridge/unmatched"
 	"smppbridge/bridge/upstream"
@@ -93,6 +94,7 @@ type node struct {
 	store      *store.Store
 	journal    *journal.Journal // nil if the journal is disabled
 	cluster    *cluster.Node
+	kinds      *kinds.Table
 	sender     *aliyun.Client
 	upstream   *upstream.Client
 	bridge     *bridge.Bridge
@@ -241,9 +243,9 @@ func (n *node) startBridge(start context.Context) error {
 		NodeID:  n.opts.NodeID,
 		Cluster: n.cluster,
 		Store:   n.store,
-		Sender:  senders{n.sender, n.upstream},
-		Catalog: n.sender,
-		Leading: []func(context.Context) error{n.upstream.Run, n.readQueues, n.reconcileLeading, trials.Run},
+		Sender:  n.kinds, QuerierOf: n.kinds.QuerierOf,
+		Catalog: n.kinds,
+		Leading: []func(context.Context) error{n.leadKinds, n.reconcileLeading, trials.Run},
 		Session: smpp.Options{
 			EnquireLink:     n.opts.SMPP.EnquireLink.Std(),
 			ResponseTimeout: n.opts.SMPP.ResponseTimeout.Std(),

@@ -1,7 +1,6 @@
 package main
 
 import (
-	"context"
 	"fmt"
 	"slices"
 
@@ -36,6 +35,3 @@ func (n *node) setQueues(p *configs.Policy) error {
 	n.queuesRead = slices.Clone(p.Queues)
 	return nil
 }
-
-// readQueues reads the queues while this node is the leader.
-func (n *node) readQueues(ctx context.Context) error { return n.queues.Run(ctx, n.bridge) }

@@ -2,62 +2,79 @@ package main
 
 import (
 	"context"
-	"fmt"
-	"time"
 
-	"smppbridge/bridge"
 	"smppbridge/bridge/aliyun"
+	"smppbridge/bridge/kinds"
+	"smppbridge/bridge/provider"
 	"smppbridge/bridge/upstream"
 	"smppbridge/configs"
 )
 
-// The senders type passes each call to the Alibaba Cloud client or to the upstream SMPP client,
-// depending on the route.
-type senders struct {
-	api      *aliyun.Client
-	upstream *upstream.Client
-}
-
-var _ bridge.Sender = senders{}
-
-// The method "of" returns the client for a route. It returns the Alibaba Cloud client for
-// routes that are no longer in the policy.
-func (s senders) of(route string) bridge.Sender {
-	if s.upstream.Has(route) {
-		return s.upstream
+// startSender creates the client for each kind of route. setRoutes configures the clients later.
+func (n *node) startSender(context.Context) error {
+	var list []kinds.Kind
+	for _, newKind := range []func(*node) (kinds.Kind, error){
+		newDysmsapiKind, // must be first; see kinds.NewTable
+		newSMPPKind,
+	} {
+		k, err := newKind(n)
+		if err != nil {
+			return err
+		}
+		list = append(list, k)
 	}
-	return s.api
+	n.kinds = kinds.NewTable(list...)
+	return nil
 }
 
-// Send implements bridge.Sender.
-func (s senders) Send(ctx context.Context, c bridge.Call) bridge.Answer {
-	return s.of(c.Route).Send(ctx, c)
-}
-
-// Find implements bridge.Sender.
-func (s senders) Find(ctx context.Context, route, outID, phone string, begun time.Time) (bridge.Found, error) {
-	return s.of(route).Find(ctx, route, outID, phone, begun)
-}
-
-// Sent implements bridge.Sender.
-func (s senders) Sent(ctx context.Context, route, phone string, from, to time.Time) ([]bridge.SentSMS, error) {
-	return s.of(route).Sent(ctx, route, phone, from, to)
-}
-
-// startSender creates the Alibaba Cloud client, the upstream SMPP client and the queue reader.
-// setRoutes configures them later.
-func (n *node) startSender(context.Context) (err error) {
+func newDysmsapiKind(n *node) (k kinds.Kind, err error) {
 	cfg := aliyun.Config{UniqueOutIDs: n.opts.Cluster.ClusterID == "", Log: n.log, Registerer: n.registry, Dated: n.cluster.NoteAPIDate}
 	cfg.Corrected = n.cluster.CorrectedTime
 	if n.sender, err = aliyun.New(cfg); err != nil {
-		return err
+		return k, err
 	}
 	if n.queues, err = aliyun.NewQueues(n.log, n.registry); err != nil {
-		return err
+		return k, err
 	}
-	n.upstream, err = upstream.New(upstream.Config{Log: n.log, Registerer: n.registry, Now: n.cluster.Now})
-	return err
+	return kinds.Kind{
+		Name: configs.KindDysmsapi, Client: n.sender, Lead: n.queues.Run,
+		HasCredentials: func(name string) bool { return n.opts.Credentials[name] != nil },
+		SetRoutes: func(list []configs.Route) error {
+			routes := make([]aliyun.Route, len(list))
+			for i, r := range list {
+				routes[i] = aliyun.Route{
+					Name: r.Name, Endpoint: r.Endpoint, Plain: r.Plain, Credentials: n.opts.Credentials[r.Credentials],
+					Workers: r.Workers, Timeout: r.Timeout.Std(),
+				}
+			}
+			return n.sender.SetRoutes(routes)
+		},
+	}, nil
 }
+
+func newSMPPKind(n *node) (k kinds.Kind, err error) {
+	if n.upstream, err = upstream.New(upstream.Config{Log: n.log, Registerer: n.registry, Now: n.cluster.Now}); err != nil {
+		return k, err
+	}
+	return kinds.Kind{
+		Name: configs.KindSMPP, Client: n.upstream,
+		Lead:           func(ctx context.Context, _ provider.Sink) error { return n.upstream.Run(ctx) },
+		HasCredentials: func(name string) bool { return n.opts.Logins[name] != nil },
+		SetRoutes: func(list []configs.Route) error {
+			routes := make([]upstream.Route, len(list))
+			for i, r := range list {
+				routes[i] = upstream.Route{
+					Name: r.Name, Account: r.Account, Endpoint: r.Endpoint, Credentials: n.opts.Logins[r.Credentials],
+					QPS: r.QPS, Timeout: r.Timeout.Std(), SMPP: r.SMPP,
+				}
+			}
+			return n.upstream.SetRoutes(routes)
+		},
+	}, nil
+}
+
+// leadKinds runs the clients' background work while this node is the leader.
+func (n *node) leadKinds(ctx context.Context) error { return n.kinds.Lead(ctx, n.bridge) }
 
 // setRoutes configures the clients with a policy's routes, error code mappings and message
 // queues.
@@ -69,30 +86,7 @@ func (n *node) setRoutes(p *configs.Policy) error {
 	if err != nil {
 		return err
 	}
-	var centres []upstream.Route
-	routes := make([]aliyun.Route, 0, len(p.Routes))
-	for i := range p.Routes {
-		r := &p.Routes[i]
-		creds, login := n.opts.Credentials[r.Credentials], n.opts.Logins[r.Credentials]
-		switch {
-		case r.Kind == configs.KindSMPP && login == nil, r.Kind != configs.KindSMPP && creds == nil:
-			return fmt.Errorf("route %s: the node's configuration has no credentials %q for a route of kind %s", r.Name, r.Credentials, r.Kind)
-		case r.Kind == configs.KindSMPP:
-			centres = append(centres, upstream.Route{
-				Name: r.Name, Account: r.Account, Endpoint: r.Endpoint, Credentials: login,
-				QPS: r.QPS, Timeout: r.Timeout.Std(), SMPP: r.SMPP,
-			})
-		default:
-			routes = append(routes, aliyun.Route{
-				Name: r.Name, Endpoint: r.Endpoint, Plain: r.Plain, Credentials: creds,
-				Workers: r.Workers, Timeout: r.Timeout.Std(),
-			})
-		}
-	}
-	if err := n.upstream.SetRoutes(centres); err != nil {
-		return err
-	}
-	if err := n.sender.SetRoutes(routes); err != nil {
+	if err := n.kinds.SetRoutes(p.Routes); err != nil {
 		return err
 	}
 	n.sender.SetOutcomes(table)

@@ -162,7 +162,7 @@ func runPull(cmd *cobra.Command, f pullFlags) error {
 	found := false
 	for i := range a.Accounts {
 		c := &a.Accounts[i]
-		if f.account != "" && c.Account != f.account {
+		if isOtherProvider(*c) || f.account != "" && c.Account != f.account {
 			continue
 		}
 		found = true
@@ -178,6 +178,9 @@ func runPull(cmd *cobra.Command, f pullFlags) error {
 	_, err = b.WriteTo(cmd.OutOrStdout())
 	return err
 }
+
+// isOtherProvider reports whether a catalog belongs to a provider other than Alibaba Cloud.
+func isOtherProvider(c bridge.CatalogStatus) bool { return c.Kind != "" }
 
 func quoted(s string) string {
 	if s == "" {

@@ -11,6 +11,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"smppbridge/bridge"
+	"smppbridge/bridge/counterpart"
 	"smppbridge/bridge/template"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/configs"
@@ -36,6 +37,7 @@ The command warns about:
   - two variables with no fixed text between them
   - a promotion without the opt-out notice
   - a text that is too long
+  - a counterpart at another provider whose variables differ
 
 An overlap counts only if one account may use both templates. The check uses sample texts, so it may
 miss an overlap that needs unusual values.
@@ -51,7 +53,7 @@ These rules warn about:
 They add notes about too little fixed text, forbidden subjects, and links or phone numbers that
 carriers may block.
 
---ask and --catalog also compare the policy with the templates in the Alibaba Cloud accounts. --ask
+--ask and --catalog also compare the policy with the templates in the provider accounts. --ask
 queries the node at --http. --catalog reads the saved output of ` + "`smppctl template list --json`" + `.
 Both also warn about signatures that are not registered at a carrier.
 
@@ -98,6 +100,9 @@ func runLint(cmd *cobra.Command, f lintFlags) error {
 	}
 	for i := range catalogs {
 		l.compare(&catalogs[i])
+		for code, text := range counterpart.LintCatalog(p, &catalogs[i].Catalog) {
+			l.warn(code, "%s", text)
+		}
 		l.registrations(&catalogs[i])
 	}
 	return l.print(cmd.OutOrStdout(), f.policy)
@@ -174,7 +179,7 @@ func (l *linter) lint() {
 		l.warn(n.Code, "has no fixed text between ${%s} and ${%s}: only their kinds and lengths separate the values", n.First, n.Second)
 	}
 	l.overlaps()
-	routed := l.policy.RoutedTemplates(func(*configs.Route) bool { return true })
+	routed := routedTemplates(l.policy)
 	sign := 0
 	for _, s := range l.policy.Signatures {
 		sign = max(sign, template.Signature(s))
@@ -183,7 +188,8 @@ func (l *linter) lint() {
 		t := &l.policy.Templates[i]
 		l.lengths(t, sign)
 		l.wording(t)
-		l.usable(t.Code, routed(t.Code))
+		l.counterparts(t)
+		l.usable(t.Code, routed[t.Code])
 	}
 	if l.auditRules {
 		l.audit()

@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -58,6 +59,7 @@ func (f *followAuditFlags) followNode(cmd *cobra.Command, file *drafts.File) err
 	if err != nil {
 		return fmt.Errorf("%w; without a node, pass --key-file", err)
 	}
+	catalogs.Accounts = slices.DeleteFunc(catalogs.Accounts, isOtherProvider)
 	var names []string
 	for _, c := range catalogs.Accounts {
 		if c.Account == f.account || f.account == "" && len(catalogs.Accounts) == 1 {

@@ -45,6 +45,7 @@ func lintDrafts(cmd *cobra.Command, f lintFlags) error {
 	if err != nil {
 		return err
 	}
+	catalogs = slices.DeleteFunc(catalogs, isOtherProvider)
 	var approved func(string) bool
 	if len(catalogs) > 0 {
 		approved = func(name string) bool {

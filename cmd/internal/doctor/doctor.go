@@ -5,6 +5,7 @@
 //	files.go      configuration, policy, secrets and certificates
 //	machine.go    ports, disk and file limit
 //	endpoints.go  DNS, connections, clock and AccessKeys
+//	providers.go  connections and clock for Tencent Cloud and the international site
 package doctor
 
 import (

@@ -81,23 +81,36 @@ func (r *report) checkDNS(ctx context.Context, o Options, name, host string) boo
 	return true
 }
 
-func (p *probe) run(ctx context.Context) {
-	target := &url.URL{Scheme: "https", Host: p.Addr}
+func (p *probe) url() *url.URL {
 	if p.Plain {
-		target.Scheme = "http"
+		return &url.URL{Scheme: "http", Host: p.Addr}
 	}
+	return &url.URL{Scheme: "https", Host: p.Addr}
+}
+
+func (p *probe) run(ctx context.Context) {
+	target := p.url()
 	if proxy, _ := http.ProxyFromEnvironment(&http.Request{URL: target}); proxy != nil && p.Kind != configs.KindSMPP {
 		target = proxy // the proxy resolves the endpoint's name
 	}
 	if !p.checkDNS(ctx, p.Options, p.Name, target.Hostname()) {
 		return
 	}
-	if p.Kind == configs.KindDysmsapi {
+	switch p.Kind {
+	case configs.KindDysmsapi:
 		p.checkAPI(ctx)
-		return
+	case configs.KindTencent:
+		p.checkHTTP(ctx, tencentClockOffset)
+	case configs.KindAliyunIntl:
+		p.checkHTTP(ctx, failClockOffset)
+	default:
+		p.checkConnection(ctx, target)
 	}
-	// Test only the connection. A bind could displace the node's session, and reading a queue
-	// would delay its delivery reports.
+}
+
+// checkConnection only opens a connection. A bind could displace the node's session, and reading
+// a queue would delay its delivery reports.
+func (p *probe) checkConnection(ctx context.Context, target *url.URL) {
 	addr := net.JoinHostPort(target.Hostname(), cmp.Or(target.Port(), p.defaultPort(target.Scheme)))
 	conn, err := (&net.Dialer{Timeout: p.Timeout}).DialContext(ctx, "tcp", addr)
 	if err != nil {
@@ -137,25 +150,29 @@ func (p *probe) checkAPI(ctx context.Context) {
 	}
 	began := time.Now()
 	if apiTime, err = client.Time(ctx); err != nil {
-		advice := reachAdvice + " Behind a proxy, set HTTPS_PROXY."
-		if _, ok := errors.AsType[*tls.CertificateVerificationError](err); ok {
-			advice = "Install the package ca-certificates. If a proxy inspects TLS, install its CA too."
-		}
-		p.add(Fail, "endpoint", p.Name+": "+err.Error(), advice)
+		p.failEndpoint(err)
 		return
 	}
 	p.ok("endpoint", "%s: %s answers in %d ms", p.Name, p.Addr, time.Since(began).Milliseconds())
-	p.checkClock(max(began.Sub(apiTime), time.Until(apiTime))) // the request's duration does not count as clock skew
+	p.checkClock(max(began.Sub(apiTime), time.Until(apiTime)), failClockOffset) // the request's duration does not count as clock skew
 	if p.keys != nil && p.awaitKey(ctx) {
 		_, err := client.Sent(ctx, p.Name, probePhone, apiTime, apiTime)
 		p.reportQuery(err)
 	}
 }
 
-func (p *probe) checkClock(offset time.Duration) {
+func (p *probe) failEndpoint(err error) {
+	advice := reachAdvice + " Behind a proxy, set HTTPS_PROXY."
+	if _, ok := errors.AsType[*tls.CertificateVerificationError](err); ok {
+		advice = "Install the package ca-certificates. If a proxy inspects TLS, install its CA too."
+	}
+	p.add(Fail, "endpoint", p.Name+": "+err.Error(), advice)
+}
+
+func (p *probe) checkClock(offset, limit time.Duration) {
 	text := fmt.Sprintf("%s: the clock differs from the API's by %v", p.Name, offset.Round(time.Second))
 	switch {
-	case offset > failClockOffset:
+	case offset > limit:
 		p.add(Fail, "clock", text, clockAdvice)
 	case offset > warnClockOffset:
 		p.add(Warn, "clock", text, clockAdvice)

@@ -1,0 +1,97 @@
+// Package kinds passes each call, query and callback to the client for the route's kind. See
+// bridge/provider/README.md for how to add a kind.
+//
+//	kinds.go     the table of kinds and their routes
+//	calls.go     calls, queries and catalogs
+//	callback.go  the callback URLs
+package kinds
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"slices"
+	"sync/atomic"
+
+	"golang.org/x/sync/errgroup"
+
+	"smppbridge/bridge/provider"
+	"smppbridge/configs"
+)
+
+// A Client sends the messages of one kind of route. To support queries, it also implements
+// provider.Querier or provider.Sender. It may implement provider.CatalogSource and
+// provider.RegistrationSource.
+type Client interface {
+	// Send has the contract of provider.Sender's method Send.
+	Send(ctx context.Context, c provider.Call) provider.Answer
+}
+
+// A Kind connects a kind of route to its client.
+type Kind struct {
+	Name   string // value of the route key "kind"
+	Client Client
+	// HasCredentials reports whether this node has suitable credentials with this name.
+	HasCredentials func(name string) bool
+	// SetRoutes receives the routes of this kind whenever a policy is loaded.
+	SetRoutes func([]configs.Route) error
+	// Callback is optional. Its handler serves /callback/SECRET/NAME and all paths below it. The
+	// Table checks the secret and limits the body size.
+	Callback func(provider.Sink) http.Handler
+	// Lead is optional. It runs on the leader until ctx ends, for example to poll for reports.
+	Lead func(ctx context.Context, sink provider.Sink) error
+}
+
+// A Table holds all kinds of routes. It is safe for concurrent use.
+type Table struct {
+	kinds   []Kind
+	byRoute atomic.Pointer[map[string]*Kind]
+}
+
+// NewTable returns a Table without routes. The first kind also gets the calls and queries for
+// routes that were removed from the policy.
+func NewTable(kinds ...Kind) *Table {
+	t := &Table{kinds: kinds}
+	t.byRoute.Store(&map[string]*Kind{})
+	return t
+}
+
+// SetRoutes gives each client its routes. If a kind or a credential is unknown, nothing changes.
+func (t *Table) SetRoutes(routes []configs.Route) error {
+	byRoute, byKind := map[string]*Kind{}, map[string][]configs.Route{}
+	for _, r := range routes {
+		i := slices.IndexFunc(t.kinds, func(k Kind) bool { return k.Name == r.Kind })
+		if i < 0 {
+			return fmt.Errorf("route %s: this node has no client for kind %s", r.Name, r.Kind)
+		}
+		if !t.kinds[i].HasCredentials(r.Credentials) {
+			return fmt.Errorf("route %s: the node's configuration has no credentials %q for a route of kind %s", r.Name, r.Credentials, r.Kind)
+		}
+		byRoute[r.Name], byKind[r.Kind] = &t.kinds[i], append(byKind[r.Kind], r)
+	}
+	for _, k := range t.kinds {
+		if err := k.SetRoutes(byKind[k.Name]); err != nil {
+			return err
+		}
+	}
+	t.byRoute.Store(&byRoute)
+	return nil
+}
+
+func (t *Table) of(route string) *Kind {
+	if k := (*t.byRoute.Load())[route]; k != nil {
+		return k
+	}
+	return &t.kinds[0]
+}
+
+// Lead runs the Lead functions of all kinds until ctx ends or one of them fails.
+func (t *Table) Lead(ctx context.Context, sink provider.Sink) error {
+	g, ctx := errgroup.WithContext(ctx)
+	for _, k := range t.kinds {
+		if k.Lead != nil {
+			g.Go(func() error { return k.Lead(ctx, sink) })
+		}
+	}
+	return g.Wait()
+}

@@ -1,0 +1,29 @@
+package outcome
+
+import (
+	"time"
+
+	"smppbridge/bridge/policy"
+	"smppbridge/bridge/provider"
+	"smppbridge/store"
+)
+
+// newQuery describes the call of a message for a provider.Querier.
+func newQuery(pol *policy.Policy, a *store.Attempt, m *store.Message, begun time.Time) provider.Query {
+	q := provider.Query{Route: a.Route, BizID: a.BizID, OutID: a.OutID, International: m.Phone, Begun: begun}
+	if account := pol.Accounts[m.Account]; account != nil {
+		q.International = account.InternationalNumber(m)
+	} else if provider.IsMainlandMobile(m.Phone) {
+		q.International = "86" + m.Phone
+	}
+	return q
+}
+
+// requireKnown converts a Querier's result "not found" to ErrCannotAsk. The provider may have sent
+// the SMS anyway, so the message must not be sent again.
+func requireKnown(found provider.Found, err error) (provider.Found, error) {
+	if err == nil && !found.Known {
+		err = provider.ErrCannotAsk
+	}
+	return found, err
+}

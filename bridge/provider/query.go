@@ -1,0 +1,23 @@
+package provider
+
+import (
+	"context"
+	"time"
+)
+
+// A Query identifies an earlier call with one recipient.
+type Query struct {
+	Route         string
+	BizID         string // the provider's id of the call; empty if the call's answer was lost
+	OutID         string
+	International string    // the phone number with its country code, without "+"
+	Begun         time.Time // start of the call; zero = unknown
+}
+
+// A Querier queries a provider that cannot prove that a call was not executed. It replaces the
+// methods Find and Sent of [Sender]. No result of a Querier causes a message to be sent again.
+type Querier interface {
+	// Query returns the state of a call. It returns a zero Found if the provider shows no such
+	// call, and ErrCannotAsk if q lacks the id that the provider needs.
+	Query(ctx context.Context, q Query) (Found, error)
+}

@@ -1,0 +1,31 @@
+package main
+
+import (
+	"smppbridge/bridge/counterpart"
+	"smppbridge/configs"
+)
+
+// counterparts compares a template with its versions at the other providers.
+func (l *linter) counterparts(t *configs.Template) {
+	warnings, notes := counterpart.Lint(t)
+	for _, text := range warnings {
+		l.warn(t.Code, "%s", text)
+	}
+	for _, text := range notes {
+		l.note(t.Code, "%s", text)
+	}
+}
+
+// routedTemplates returns the codes of the templates that at least one route can send.
+func routedTemplates(p *configs.Policy) map[string]bool {
+	codes := map[string]bool{}
+	for _, route := range p.Routes {
+		listed := p.RoutedTemplates(func(r *configs.Route) bool { return r.Name == route.Name })
+		for i := range p.Templates {
+			if t := &p.Templates[i]; listed(t.Code) && counterpart.Usable(p, route.Kind, t) {
+				codes[t.Code] = true
+			}
+		}
+	}
+	return codes
+}
