@@ -145,6 +145,9 @@ func inRigAt(t *testing.T, version uint64, f func(*testing.T, *rig), change ...f
 			}
 			r.logs.check(t)
 		}()
+		// The leader must start before the first message arrives. Otherwise it assumes a restart, and
+		// can skip message numbers (store.Skip).
+		synctest.Wait()
 		f(t, r)
 	})
 }
