@@ -13,6 +13,7 @@
 //	networks.go       IP lists
 //	jasmin_cli.go     jcli scripts and transcripts
 //	jasmin_store.go   the files that jcli's "persist" writes
+//	pickle_limits.go  the size checks for those files
 //	jasmin_export.go  JSON, YAML and jasmin.cfg
 //	jasmin.go         Jasmin's users, connectors and MT routes
 //	account.go        accounts and their passwords

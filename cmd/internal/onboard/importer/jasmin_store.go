@@ -27,7 +27,7 @@ func (o *pyObject) PySetState(state any) error {
 }
 
 var (
-	errStore = errors.New("the Jasmin store file is damaged or has an unknown format")
+	errStore = errors.New("the Jasmin store file is damaged, is too large or has an unknown format")
 
 	// jcliNames maps Python attributes to the keys of jcli.
 	jcliNames = map[string]string{
@@ -85,6 +85,9 @@ func unpickle(body []byte) (root any, err error) {
 			err = errStore
 		}
 	}()
+	if !withinLimits(body) {
+		return nil, errStore
+	}
 	u := pickle.NewUnpickler(bytes.NewReader(body))
 	u.FindClass = func(_, name string) (any, error) { return &pyObject{class: name}, nil }
 	if root, err = u.Load(); err != nil {
@@ -172,7 +175,9 @@ func textOf(value any) string {
 		return ""
 	case []byte:
 		return string(v)
-	case string, bool, int, float64, *big.Int:
+	case string:
+		return v
+	case bool, int, float64, *big.Int:
 		return fmt.Sprint(v)
 	case *pyObject:
 		if len(v.args) == 0 {

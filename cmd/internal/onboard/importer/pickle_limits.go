@@ -1,0 +1,66 @@
+package importer
+
+import (
+	"bytes"
+	"encoding/binary"
+	"strings"
+)
+
+const (
+	maxOpcodes = 2_000_000
+	maxMarks   = 200_000 // the pickle library allocates a new stack for each MARK opcode
+
+	opMark, opStop, opFrame = '(', '.', 0x95
+)
+
+// These tables list the pickle opcodes that have an argument.
+var (
+	// The index is the size of the argument in bytes.
+	fixedOpcodes = []string{1: "Khq\x80\x82", 2: "M\x83", 4: "Jjr\x84", 8: "G"}
+	// The index is the size of the length that precedes the argument.
+	countedOpcodes = []string{1: "UC\x8a\x8c", 4: "TXB\x8b", 8: "\x8d\x8e\x95\x96"}
+	// The index is the number of lines in the argument.
+	lineOpcodes = []string{1: "FILPSVgp", 2: "ci"}
+)
+
+// withinLimits reports whether a pickle can be loaded with bounded memory. The pickle library
+// allocates each declared length before it reads the data, so one wrong byte could cost gigabytes.
+func withinLimits(body []byte) bool {
+	for opcodes, marks := 0, 0; len(body) > 0 && opcodes < maxOpcodes && marks < maxMarks; opcodes++ {
+		switch body[0] {
+		case opStop:
+			return true
+		case opMark:
+			marks++
+		}
+		body = skipArgument(body[0], body[1:])
+	}
+	return false
+}
+
+// skipArgument returns the bytes after the opcode's argument, or nil if the argument is incomplete.
+func skipArgument(opcode byte, rest []byte) []byte {
+	for range tableIndex(lineOpcodes, opcode) {
+		_, rest, _ = bytes.Cut(rest, []byte("\n"))
+	}
+	var field [8]byte
+	rest = rest[copy(field[:tableIndex(countedOpcodes, opcode)], rest):]
+	size := binary.LittleEndian.Uint64(field[:]) + uint64(tableIndex(fixedOpcodes, opcode))
+	switch {
+	case size > uint64(len(rest)):
+		return nil
+	case opcode == opFrame: // A frame contains more opcodes.
+		return rest
+	}
+	return rest[size:]
+}
+
+// tableIndex returns 0 if the table does not list the opcode.
+func tableIndex(table []string, opcode byte) int {
+	for i, opcodes := range table {
+		if strings.IndexByte(opcodes, opcode) >= 0 {
+			return i
+		}
+	}
+	return 0
+}
