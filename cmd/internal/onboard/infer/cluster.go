@@ -54,8 +54,8 @@ const (
 
 // clusterEntries groups similar entries. The second pass compares patterns instead of texts. It
 // joins clusters whose long values made their texts look different.
-func clusterEntries(entries []*entry) []cluster {
-	texts, patterns := clusterIndex{byKey: map[uint64][]int32{}}, clusterIndex{byKey: map[uint64][]int32{}}
+func clusterEntries(entries []*entry, al *aligner) []cluster {
+	texts, patterns := clusterIndex{aligner: al, byKey: map[uint64][]int32{}}, clusterIndex{aligner: al, byKey: map[uint64][]int32{}}
 	for _, e := range entries {
 		texts.add(cluster{pattern: e.tokens, entries: []*entry{e}})
 	}
@@ -69,7 +69,7 @@ func clusterEntries(entries []*entry) []cluster {
 
 // A clusterIndex finds clusters by pairs of adjacent tokens.
 type clusterIndex struct {
-	aligner
+	*aligner
 	clusters []cluster
 	byKey    map[uint64][]int32
 	shared   []int // for each cluster, a counter that is zero outside the method candidates

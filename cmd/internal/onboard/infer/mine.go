@@ -28,8 +28,9 @@ type miner struct {
 // mine returns one cluster for each template that it finds in the texts.
 func mine(texts []string) []cluster {
 	m := miner{random: rand.New(rand.NewPCG(1, 1)), unmatched: newEntries(texts)}
+	var clustering aligner // has its own budget, so that it cannot use up the budget for votes
 	for range maxRounds {
-		clusters := clusterEntries(m.unmatched)
+		clusters := clusterEntries(m.unmatched, &clustering)
 		m.unmatched = nil
 		for _, c := range clusters {
 			m.splitsLeft = maxSplits

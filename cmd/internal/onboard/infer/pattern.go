@@ -75,6 +75,10 @@ const (
 	impossible = -1e9
 	// maxAlignment limits the product of the lengths of two clauses that are aligned.
 	maxAlignment = 100 * 100
+	// Alignments above shortAlignment share a budget. When it is spent, a long clause can still
+	// match a known pattern, but cannot form a new one.
+	shortAlignment = 30 * 30
+	longBudget     = 150_000_000
 )
 
 // An aligner finds the common pattern of two patterns. It reuses its tables.
@@ -82,6 +86,8 @@ type aligner struct {
 	// These are the best scores of two prefixes whose alignment ends with an equal token, or
 	// with a gap.
 	equal, gapped []float32
+
+	spent int // the part of longBudget that is used
 }
 
 // common returns the most specific pattern that matches both a and b. It returns nil if their
@@ -109,8 +115,10 @@ func (al *aligner) appendClause(out, a, b pattern) pattern {
 	if a.match(b, nil) {
 		return append(out, a...)
 	}
-	if size := len(a) * len(b); size == 0 || size > maxAlignment {
+	if size := len(a) * len(b); size == 0 || size > maxAlignment || size > shortAlignment && al.spent >= longBudget {
 		return nil
+	} else if size > shortAlignment {
+		al.spent += size
 	}
 	al.score(a, b)
 	width, first := len(b)+1, len(out)
