@@ -205,3 +205,18 @@ func TestCostByPolicyVersion(t *testing.T) {
 		}
 	})
 }
+
+func TestRoutePriceReplacesClassPrice(t *testing.T) {
+	for _, classCost := range []string{"cost: 0.1", "cost: 0"} {
+		withBudget(t, "binds: 1", func(t *testing.T, r *rig, e *esme) {
+			r.putPolicy(strings.NewReplacer("cost: 0.1", classCost, "name: main,", "name: main, cost: 0.25,").Replace(pricedPolicy("budget: {day: 1}")))
+			pass(time.Second)
+			sendBacklog(r, e, "hello", 10)
+			wantRecipients(t, r.api, 4)
+			cost, err := billing.NewPrices(r.state.Store).Cost(r.state.Store.Policy().Version, "SMS_2", "main", 3)
+			if err != nil || cost.String() != "0.75" {
+				t.Errorf("cost of three segments = %v, error = %v; want 0.75", cost, err)
+			}
+		})
+	}
+}

@@ -1,5 +1,7 @@
 package configs
 
+import "slices"
+
 const (
 	minBudget = 0.01
 	maxBudget = 1_000_000_000
@@ -49,11 +51,17 @@ func (c *policyCheck) money(key string, v float64) {
 	}
 }
 
+func (c *policyCheck) price(key string, v float64) {
+	if !(v >= 0 && v <= maxCost) {
+		c.addf(key, "%v is out of range; allowed: 0 to %d", v, maxCost)
+	}
+}
+
 func (p *Policy) hasPrices() bool {
 	for _, class := range p.Classes {
 		if class.Cost > 0 {
 			return true
 		}
 	}
-	return false
+	return slices.ContainsFunc(p.Routes, func(r Route) bool { return r.Cost > 0 })
 }

@@ -110,7 +110,7 @@ func (p *Policy) IsPromotion(t *Template) bool {
 	if t.Class == ClassOTP || t.Class == ClassNotice || cmp.Or(t.Numbers, p.Classes[t.Class].Numbers) == NumbersInternational {
 		return false
 	}
-	return t.Class == ClassPromotion || strings.HasSuffix(strings.TrimRight(t.Text, "。. "), "拒收请回复R")
+	return t.Class == ClassPromotion || strings.HasSuffix(strings.TrimRight(t.Approved(), "。. "), "拒收请回复R")
 }
 
 // ExtendsValidity reports whether the wait for the sending hours extends the validity of a

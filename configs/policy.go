@@ -131,6 +131,8 @@ type Template struct {
 	PhoneLimit *bool              `yaml:"phone_limit"` // apply the class's phone_limits to this template; default true
 	Numbers    string             `yaml:"numbers"`     // allowed destinations: mainland, international or any; empty = the setting of the class
 
+	ApprovedText string `yaml:"approved_text"` // approved content, if the clients send a different wording; "text" then holds the clients' wording; empty = text
+
 	Tencent    Counterpart `yaml:"tencent"`     // the same template at Tencent Cloud; routes of kind tencent need it
 	AliyunIntl Counterpart `yaml:"aliyun_intl"` // the same template at Alibaba Cloud's international site; routes of kind aliyun-intl need it only for mainland numbers
 }
@@ -141,6 +143,14 @@ type Counterpart struct {
 	Text      string   `yaml:"text"`      // approved content at the provider, which lint compares; Tencent's variables are {1}, {2} and so on; empty = the template's text
 	Vars      []string `yaml:"vars"`      // only for Tencent: names of the template's variables that fill {1}, {2} and so on; empty = their order in the template's text
 	Signature string   `yaml:"signature"` // signature to use at the provider; empty = the message's signature
+}
+
+// Approved returns the content that Alibaba Cloud has approved and sends to phones.
+func (t *Template) Approved() string {
+	if t.ApprovedText != "" {
+		return t.ApprovedText
+	}
+	return t.Text
 }
 
 // A VarRule limits the value of a template variable.
@@ -207,6 +217,9 @@ type Route struct {
 	Signatures []string `yaml:"signatures"` // SignNames that this route can send; empty = all
 	Countries  []string `yaml:"countries"`  // country codes or longer prefixes that this route can send to, such as "+852"; empty = all
 	OnlyNamed  bool     `yaml:"only_named"` // use this route only for ESME accounts that list it in "route" or "routes"
+
+	Percent *int    `yaml:"percent"` // percentage of the messages that this route gets, regardless of priority and weight; empty = no fixed share
+	Cost    float64 `yaml:"cost"`    // price of one segment on this route; 0 = the cost of the template's class
 
 	RestAtOnce bool `yaml:"rest_at_once"` // after a single account error, open the circuits of all routes that use this Alibaba Cloud account
 

@@ -201,6 +201,8 @@ templates:
   - code: SMS_271530001
     # approved content with ${name} variables, without the signature
     text: 您的验证码是${code}，5分钟内有效，请勿泄露给他人。
+    # approved content, if the clients send a different wording; "text" then holds the clients' wording; empty = text
+    approved_text: ""
     # name of the template's class
     class: otp
     # rules by variable name; a variable without a rule gets the defaults
@@ -400,6 +402,10 @@ routes:
     countries: []
     # use this route only for ESME accounts that list it in "route" or "routes"
     only_named: false
+    # percentage of the messages that this route gets, regardless of priority and weight; empty = no fixed share
+    percent:
+    # price of one segment on this route; 0 = the cost of the template's class
+    cost: 0
     # after a single account error, open the circuits of all routes that use this Alibaba Cloud account
     rest_at_once: false
     # settings for a route of kind smpp

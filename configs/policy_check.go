@@ -112,9 +112,7 @@ func (c *policyCheck) checkClass(key, name string) {
 	c.oneOf(key+".off_hours", class.OffHours, OffHoursExtend, OffHoursCount)
 	c.oneOf(key+".on_limit", class.OnLimit, LimitEnd, LimitWait)
 	c.oneOf(key+".on_withdrawn", class.OnWithdrawn, WithdrawnPark, WithdrawnRefuse)
-	if !(class.Cost >= 0 && class.Cost <= maxCost) {
-		c.addf(key+".cost", "%v is out of range; allowed: 0 to %d", class.Cost, maxCost)
-	}
+	c.price(key+".cost", class.Cost)
 	if _, err := ParseHours(class.Hours); err != nil {
 		c.addf(key+".hours", "%v", err)
 	}
@@ -146,6 +144,13 @@ func (c *policyCheck) checkTemplate(key string, t *Template) {
 	c.optional(key+".numbers", t.Numbers, NumbersMainland, NumbersInternational, NumbersAny)
 	names := c.checkText(key+".text", t.Text)
 	c.checkCounterparts(key, t)
+	if t.ApprovedText != "" {
+		for _, name := range sortedKeys(c.checkText(key+".approved_text", t.ApprovedText)) {
+			if _, ok := names[name]; !ok && !c.faulty[key+".text"] {
+				c.addf(key+".approved_text", "${%s} gets no value, because the key text has no such variable", name)
+			}
+		}
+	}
 	for _, name := range sortedKeys(t.Vars) {
 		at, rule := key+".vars."+name, t.Vars[name]
 		if _, ok := names[name]; !ok && !c.faulty[key+".text"] {

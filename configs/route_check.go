@@ -40,6 +40,7 @@ func (c *policyCheck) checkRoute(key string, r *Route) {
 	c.between(key+".workers", r.Workers, 1, 4096) // the maximum equals aliyun.MaxWorkers
 	c.between(key+".query_qps", r.QueryQPS, 1, 5000)
 	c.durationBetween(key+".timeout", r.Timeout, Duration(100*time.Millisecond), Duration(time.Minute))
+	c.price(key+".cost", r.Cost)
 	c.checkShare(key, r)
 }
 
@@ -49,11 +50,17 @@ func (c *policyCheck) checkShare(key string, r *Route) {
 		c.addf(key+".account", "%s is not a name; allowed: 1 to 32 letters, digits, \".\", \"_\" and \"-\"", quote(r.Account))
 	}
 	c.checkCountries(key+".countries", r.Countries)
-	c.between(key+".priority", r.Priority, 0, 1000)
+	c.between(key+".priority", r.Priority, 0, MaxPriority)
 	c.between(key+".weight", r.Weight, 1, 1000)
+	if r.Percent != nil {
+		c.between(key+".percent", *r.Percent, 0, 100)
+	}
 	c.list(key+".templates", r.Templates, "template", func(code string) bool { return c.templates[code] != nil })
 	c.list(key+".signatures", r.Signatures, "signature", func(s string) bool { return c.signatures[s] })
 }
+
+// MaxPriority is the highest priority value of a route.
+const MaxPriority = 1000
 
 // MaxRoutes is the maximum number of routes in a policy.
 const MaxRoutes = 64
@@ -76,10 +83,34 @@ func (c *policyCheck) checkAccountRoutes() {
 		if a.Route == "" && len(a.Routes) == 0 && len(c.Routes) > 0 && !common {
 			c.addf(key+".routes", "must be named: all routes of this policy are only_named")
 		}
+		c.checkPercentages(key+".routes", a)
 	}
 	if len(c.Accounts) > 0 && len(c.Routes) == 0 {
 		c.addf("routes", "is empty; the accounts need at least one route")
 	}
+}
+
+// checkPercentages checks that each route of an account can get exactly its percentage.
+func (c *policyCheck) checkPercentages(key string, a *Account) {
+	var names []string
+	sum, hasOthers := 0, false
+	for i := range c.Routes {
+		switch r := &c.Routes[i]; {
+		case !r.Serves(a):
+		case r.Percent == nil:
+			hasOthers = true
+		default:
+			names, sum = append(names, r.Name), sum+*r.Percent
+		}
+	}
+	if len(names) > 1 && (sum > 100 || sum < 100 && !hasOthers) {
+		c.addf(key, "the percentages of %s add up to %d; allowed: 100, or less if the account also has a route without percent", strings.Join(names, ", "), sum)
+	}
+}
+
+// Serves reports whether the route is one of the account's routes.
+func (r *Route) Serves(a *Account) bool {
+	return r.Name == a.Route || slices.Contains(a.Routes, r.Name) || a.Route == "" && len(a.Routes) == 0 && !r.OnlyNamed
 }
 
 // endpointHost returns the host of host[:port].

@@ -1,6 +1,7 @@
 package billing
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"sync"
@@ -32,17 +33,17 @@ type firstMiss struct {
 	index uint64 // the store's last applied entry
 }
 
-// A priceList maps a TemplateCode to the price of one segment.
-type priceList map[string]Amount
+// A priceList holds the prices of one segment, by TemplateCode and by route name.
+type priceList struct{ templates, routes map[string]Amount }
 
 // NewPrices returns the prices of the policies in s.
 func NewPrices(s *store.Store) *Prices {
 	return &Prices{store: s, lists: map[uint64]priceList{}, missing: map[uint64]firstMiss{}}
 }
 
-// Cost returns the cost of segments that a provider has accepted. The template's class sets the
-// price. Pass the policy version that was current when the bridge accepted the message. Dry
-// runs are free.
+// Cost returns the cost of segments that a provider has accepted. The route's price applies, or
+// else the price of the template's class. Pass the policy version that was current when the
+// bridge accepted the message. Dry runs are free.
 //
 // A long message gets its template only when it is sent, so that version may lack the template.
 // Cost then uses the first later version that has it.
@@ -63,8 +64,8 @@ func (p *Prices) Cost(version uint64, template, route string, segments int) (Amo
 		if err != nil {
 			return 0, fmt.Errorf("read the price of %s: %w", template, err)
 		}
-		if price, ok := list[template]; ok {
-			return price * Amount(segments), nil
+		if price, ok := list.templates[template]; ok {
+			return cmp.Or(list.routes[route], price) * Amount(segments), nil
 		}
 	}
 }
@@ -88,15 +89,18 @@ func (p *Prices) list(version uint64) (priceList, error) {
 	}
 	stored, err := p.store.PolicyVersion(version)
 	if err != nil {
-		return nil, err
+		return priceList{}, err
 	}
 	doc, err := configs.ParseStoredPolicy(fmt.Sprintf("policy version %d", version), stored.Doc)
 	if err != nil {
-		return nil, err
+		return priceList{}, err
 	}
-	list := make(priceList, len(doc.Templates))
+	list := priceList{templates: map[string]Amount{}, routes: map[string]Amount{}}
+	for i := range doc.Routes {
+		list.routes[doc.Routes[i].Name] = AmountOf(doc.Routes[i].Cost)
+	}
 	for _, t := range doc.Templates {
-		list[t.Code] = AmountOf(doc.Classes[t.Class].Cost)
+		list.templates[t.Code] = AmountOf(doc.Classes[t.Class].Cost)
 	}
 	if len(p.lists) == cachedVersions {
 		clear(p.lists)

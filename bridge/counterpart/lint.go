@@ -34,7 +34,7 @@ func Named(kind string, t *configs.Template, text string) string {
 // Differs reports whether a provider's text of template t differs from the text that the policy
 // expects there. An empty text is unknown and does not differ.
 func Differs(kind string, t *configs.Template, text string) bool {
-	want := t.Text
+	want := t.Approved()
 	if c := t.Counterpart(kind); c != nil && c.Text != "" {
 		want = Named(kind, t, c.Text)
 	}

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"smppbridge/bridge/billing"
+	"smppbridge/bridge/policy"
 	"smppbridge/store"
 )
 
@@ -19,7 +20,7 @@ func (l *leadership) chargeBudgets(dr *draft) {
 				p.from.putBack(p)
 				continue
 			}
-			p.charge(dr.now)
+			p.charge(c.route, dr.now)
 			charged = append(charged, *p)
 		}
 		if c.members = charged; len(charged) == 0 {
@@ -30,12 +31,12 @@ func (l *leadership) chargeBudgets(dr *draft) {
 }
 
 // charge counts the segments of p and adds their cost to the account's spending.
-func (p *plannedMessage) charge(now time.Time) {
-	p.size = p.segments()
+func (p *plannedMessage) charge(r *policy.Route, now time.Time) {
+	p.size = p.segments(r)
 	if s := &p.Status; s.Alone && s.State == store.StateRetry && s.Err == "" {
 		return // p was already charged in a batch with an uncertain outcome, and got no refund
 	}
-	p.cost, p.chargedAt = p.routes.Account.Price(p.template)*billing.Amount(p.size), now
+	p.cost, p.chargedAt = p.routes.Account.PriceOn(r, p.template)*billing.Amount(p.size), now
 	p.routes.Account.Meter.Charge(p.cost, now)
 }
 

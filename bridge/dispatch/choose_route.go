@@ -53,8 +53,8 @@ func (s *routeStates) rank(r *policy.Route, w group, failed []string) int {
 func (s *routeStates) healthy(w group, failed []string) iter.Seq2[*policy.Route, *routeState] {
 	best, priority := rankUnusable, 0
 	for r := range w.All() {
-		if rank := s.rank(r, w, failed); rank < best {
-			best, priority = rank, r.Priority
+		if rank := s.rank(r, w, failed); rank < best || rank == best && priorityOf(r) < priority {
+			best, priority = rank, priorityOf(r)
 		}
 	}
 	return func(yield func(*policy.Route, *routeState) bool) {
@@ -63,7 +63,7 @@ func (s *routeStates) healthy(w group, failed []string) iter.Seq2[*policy.Route,
 			return
 		}
 		for r := range w.All() {
-			if best != rankUnusable && r.Priority == priority && s.rank(r, w, failed) == best && !yield(r, s.get(r)) {
+			if best != rankUnusable && priorityOf(r) == priority && s.rank(r, w, failed) == best && !yield(r, s.get(r)) {
 				return
 			}
 		}

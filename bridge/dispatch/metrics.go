@@ -1,6 +1,7 @@
 package dispatch
 
 import (
+	"cmp"
 	"sync"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -47,7 +48,7 @@ func newDispatchMetrics(reg prometheus.Registerer) *dispatchMetrics {
 			Help: "Segments of messages that the API accepted."}, []string{"account", "template"}),
 		cost: f.NewCounterVec(prometheus.CounterOpts{
 			Name: "smppbridge_bridge_cost_total",
-			Help: "Cost of the accepted segments, at the price of their template class."}, []string{"account", "template"}),
+			Help: "Cost of the accepted segments, at the price of their route or template class."}, []string{"account", "template"}),
 		byBatch: make(map[batchKey]segmentCounters),
 	}
 }
@@ -91,7 +92,7 @@ func (m *dispatchMetrics) countSegments(c *call) {
 	}
 	s := m.countersOf(c.key)
 	s.segments.Add(float64(n))
-	s.cost.Add(float64(n) * c.members[0].template.ClassRules.Cost)
+	s.cost.Add(float64(n) * cmp.Or(c.route.Cost, c.members[0].template.ClassRules.Cost))
 }
 
 func (m *dispatchMetrics) countersOf(g batchKey) segmentCounters {

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"smppbridge/bridge/counterpart"
-	"smppbridge/bridge/policy"
 	"smppbridge/bridge/provider"
 	"smppbridge/configs"
 	"smppbridge/store"
@@ -38,7 +37,7 @@ func (p *plannedMessage) original() *provider.Original {
 	o := &provider.Original{Text: m.Text, DataCoding: m.DataCoding, International: p.routes.Account.InternationalNumber(m),
 		Source: m.Source, ServiceType: m.ServiceType, ProtocolID: m.ProtocolID, Priority: m.Priority}
 	if o.Text == "" {
-		o.Text = filled(p.template, m)
+		o.Text = "【" + m.SignName + "】" + filled(p.template.Text, m)
 	}
 	if m.Expires != 0 {
 		o.Expires = store.FromMillis(m.Expires)
@@ -46,15 +45,15 @@ func (p *plannedMessage) original() *provider.Original {
 	return o
 }
 
-// filled renders the template with the message's parameters, as the API would.
-func filled(t *policy.Template, m *store.Message) string {
+// filled renders a template's wording with the message's parameters, as the API would.
+func filled(wording string, m *store.Message) string {
 	var params map[string]string
-	if json.Unmarshal([]byte(m.Params), &params) != nil { // cannot happen: the bridge itself encodes Params
-		return ""
+	if json.Unmarshal([]byte(m.Params), &params) != nil { // the message has no parameters
+		return wording
 	}
 	pairs := make([]string, 0, 2*len(params))
 	for name, value := range params {
 		pairs = append(pairs, "${"+name+"}", value)
 	}
-	return "【" + m.SignName + "】" + strings.NewReplacer(pairs...).Replace(t.Text)
+	return strings.NewReplacer(pairs...).Replace(wording)
 }

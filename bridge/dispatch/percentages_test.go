@@ -9,9 +9,9 @@ import (
 	"smppbridge/store"
 )
 
-// movePolicy has a slow message centre and a fast API with the given weights. Only the message
+// movePolicy has a slow message centre and a fast API with the given keys. Only the message
 // centre can send SMS_OTHER.
-func movePolicy(centre, api int) string {
+func movePolicy(centre, api string) string {
 	return fmt.Sprintf(`
 signatures: [测试]
 classes: {single: {}, many: {batch: 100}}
@@ -20,8 +20,8 @@ templates:
   - {code: SMS_3, class: many, text: "批${content}"}
   - {code: SMS_OTHER, class: many, text: "${content}"}
 routes:
-  - {name: old, kind: smpp, endpoint: "127.0.0.1:1", credentials: old, qps: 50, weight: %d}
-  - {name: api, endpoint: "127.0.0.1:2", weight: %d, templates: [SMS_2, SMS_3]}
+  - {name: old, kind: smpp, endpoint: "127.0.0.1:1", credentials: old, qps: 50, %s}
+  - {name: api, endpoint: "127.0.0.1:2", %s, templates: [SMS_2, SMS_3]}
 accounts:
   - {system_id: main, password_hash: "HASH", sign_name: 测试, fallback_template: SMS_OTHER}
   - {system_id: later, password_hash: "HASH", sign_name: 测试, route: old}
@@ -45,21 +45,24 @@ func (r *refusingRig) wantSentByAPI(least, most int) {
 
 func TestPercentagesCountMessages(t *testing.T) {
 	for _, tt := range []struct {
-		name, text               string
-		centre, api, least, most int
+		name, text, centre, api string
+		least, most             int
 	}{
-		{"5 percent with batches", "批1", 95, 5, 18, 22},
-		{"50 percent with batches", "批1", 50, 50, 197, 203},
-		{"5 percent with a full message centre", "知1", 95, 5, 18, 22},
-		{"texts without a template", "hello", 50, 50, 0, 0},
-		{"other weights let a full route overflow", "知1", 19, 1, 200, 400},
+		{"0 percent", "批1", "priority: 1", "percent: 0", 0, 0},
+		{"5 percent with batches", "批1", "", "percent: 5", 18, 22},
+		{"50 percent on both routes", "批1", "percent: 50", "percent: 50", 197, 203},
+		{"5 percent for the message centre", "批1", "percent: 5", "weight: 1", 378, 382},
+		{"100 percent", "批1", "", "percent: 100, priority: 1", 400, 400},
+		{"5 percent with a full message centre", "知1", "", "percent: 5", 18, 22},
+		{"texts without a template", "hello", "", "percent: 50", 0, 0},
+		{"weights let a full route overflow", "知1", "weight: 95", "weight: 5", 200, 400},
 	} {
 		inRefusingRig(t, tt.name, movePolicy(tt.centre, tt.api), func(_ *testing.T, r *refusingRig) {
 			r.wantSent(10*time.Second, r.accept("main", tt.text, 400)...)
 			r.wantSentByAPI(tt.least, tt.most)
 		})
 	}
-	inRefusingRig(t, "low traffic beside another account", movePolicy(95, 5), func(_ *testing.T, r *refusingRig) {
+	inRefusingRig(t, "low traffic beside another account", movePolicy("", "percent: 5"), func(_ *testing.T, r *refusingRig) {
 		for phone := range 60 {
 			r.wantSent(atOnce, r.acceptTo("main", "批1", phone), r.acceptTo("later", "批1", phone))
 		}
@@ -69,7 +72,7 @@ func TestPercentagesCountMessages(t *testing.T) {
 
 func TestPercentagesAllowFailover(t *testing.T) {
 	for broken, want := range map[string]int{"old": 40, "api": 0} {
-		inRefusingRig(t, broken, movePolicy(50, 50), func(_ *testing.T, r *refusingRig) {
+		inRefusingRig(t, broken, movePolicy("", "percent: 50"), func(_ *testing.T, r *refusingRig) {
 			r.fail(provider.Answer{Kind: store.OutcomeRetry, Outage: true}, func(c provider.Call) bool { return c.Route == broken })
 			r.wantSent(3*time.Second, r.accept("main", "知1", 40)...)
 			r.wantSentByAPI(want, want)

@@ -16,7 +16,8 @@ type RouteStatus struct {
 	Account  string    `json:"account"` // the Alibaba Cloud account
 	Priority int       `json:"priority"`
 	Weight   int       `json:"weight"`
-	Circuit  string    `json:"circuit"` // closed, open or half-open
+	Percent  *int      `json:"percent,omitempty"` // the route's fixed share of the messages
+	Circuit  string    `json:"circuit"`           // closed, open or half-open
 	Since    time.Time `json:"since"`
 	Until    time.Time `json:"until,omitzero"` // time when an open circuit becomes half-open
 	Code     string    `json:"code,omitempty"` // API error code that opened the circuit
@@ -41,7 +42,7 @@ func (d *Dispatcher) Routes() (list []RouteStatus, ok bool) {
 	for name, r := range d.policy.Load().Routes {
 		x := states.get(r)
 		s := RouteStatus{
-			Name: name, Account: r.Account, Priority: r.Priority, Weight: r.Weight,
+			Name: name, Account: r.Account, Priority: r.Priority, Weight: r.Weight, Percent: r.Percent,
 			Circuit: x.circuit.state.String(), Since: now.Add(x.circuit.since.Sub(steady)), Code: x.circuit.code,
 			QPS: r.QPS, Rate: x.rate.now(r.QPS, steady), Workers: r.Workers, Running: x.running,
 			Stopped: x.paused,

@@ -2,6 +2,7 @@ package dispatch
 
 import (
 	"unicode/utf16"
+	"unicode/utf8"
 
 	"smppbridge/bridge/policy"
 	"smppbridge/bridge/provider"
@@ -17,19 +18,36 @@ const (
 	oneGSM, eachGSM         = 160, 153 // septets, for international messages
 )
 
-func (p *plannedMessage) segments() int { return Segments(p.routes.Account, p.template, &p.Message) }
+// segments returns the number of billed segments on a route. A message centre gets the client's
+// wording, and the API sends the approved wording.
+func (p *plannedMessage) segments(r *policy.Route) int {
+	if r.TakesTexts() {
+		return segmentsWith(p.template.Text, p.routes.Account, p.template, &p.Message)
+	}
+	return Segments(p.routes.Account, p.template, &p.Message)
+}
 
 // Segments returns how many segments the API bills for the message. Mainland messages are
 // measured in characters. For international messages the size depends on the alphabet. The
 // signature and its brackets always count. A Chinese signature makes an international message
 // UCS-2.
 func Segments(a *policy.Account, t *policy.Template, m *store.Message) int {
-	set := a.TemplateSet
+	return segmentsWith(t.Approved(), a, t, m)
+}
+
+func segmentsWith(wording string, a *policy.Account, t *policy.Template, m *store.Message) int {
+	set, reworded := a.TemplateSet, wording != t.Text
 	if t.AllowedNumbers == policy.NumbersMainland || t.AllowedNumbers == policy.NumbersAny && provider.IsMainlandMobile(m.Phone) {
 		n, _ := set.Characters(t.Code, m.Params)
+		if reworded {
+			n = utf8.RuneCountInString(filled(wording, m))
+		}
 		return segmentsOf(n+template.Signature(m.SignName), oneSegment, eachSegment)
 	}
 	text, _ := set.Text(t.Code, m.Params)
+	if reworded {
+		text = filled(wording, m)
+	}
 	if m.SignName != "" {
 		text = "[" + m.SignName + "]" + text // in UCS-2, [] and 【】 have the same length
 	}

@@ -34,7 +34,7 @@ func TestSegments(t *testing.T) {
 		}
 		x := plannedMessage{template: pol.Templates[code], routes: policy.RouteChoice{Account: acct}}
 		x.Message = store.Message{SignName: sign, TemplateCode: code, Params: params, Phone: phone}
-		return x.segments()
+		return x.segments(pol.Routes["main"])
 	}
 	const home, abroad = "13800138000", "85291234567"
 	for _, tt := range []struct {
@@ -54,6 +54,21 @@ func TestSegments(t *testing.T) {
 	} {
 		if got := of(tt.code, tt.phone, tt.sign, strings.Repeat(tt.unit, tt.n)); got != tt.want {
 			t.Errorf("template %s, signature %q, %d times %q: segments = %d, want %d", tt.code, tt.sign, tt.n, tt.unit, got, tt.want)
+		}
+	}
+}
+
+func TestSegmentsFollowTheSentWording(t *testing.T) {
+	pol := newRig(t, strings.NewReplacer(
+		`text: "哪${v}"`, `text: "哪${v}和${omitted}", approved_text: "${v}`+strings.Repeat("长", 65)+`"`,
+		"routes:", "routes:\n  - {name: old, kind: smpp, endpoint: \"127.0.0.1:2\", credentials: old}").Replace(segmentsPolicy)).current.Load()
+	for _, phone := range []string{"13800138000", "85291234567"} {
+		for value, want := range map[string]int{"x": 1, "xx": 2} {
+			p := plannedMessage{template: pol.Templates["SMS_3"], routes: policy.RouteChoice{Account: pol.Accounts["any"]}}
+			p.Message = store.Message{SignName: "测试", Phone: phone, Params: `{"v":"` + value + `","omitted":"y"}`}
+			if api, centre := p.segments(pol.Routes["main"]), p.segments(pol.Routes["old"]); api != want || centre != 1 {
+				t.Errorf("%q to %s: segments = %d at the API and %d at the message centre, want %d and 1", value, phone, api, centre, want)
+			}
 		}
 	}
 }

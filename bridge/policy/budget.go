@@ -2,6 +2,7 @@ package policy
 
 import (
 	"errors"
+	"slices"
 	"time"
 
 	"smppbridge/bridge/billing"
@@ -20,7 +21,8 @@ func (c *Current) attachMeters(p *Policy) {
 	}
 }
 
-// Price returns the price that the account pays for one segment of a template.
+// Price returns the price that the account pays for one segment of a template, on a route without
+// its own price.
 func (a *Account) Price(t *Template) billing.Amount {
 	if a.DryRun {
 		return 0
@@ -28,10 +30,18 @@ func (a *Account) Price(t *Template) billing.Amount {
 	return billing.AmountOf(t.ClassRules.Cost)
 }
 
+// PriceOn returns the price that the account pays for one segment of a template on a route.
+func (a *Account) PriceOn(r *Route, t *Template) billing.Amount {
+	if r.Cost > 0 {
+		return billing.AmountOf(r.Cost)
+	}
+	return a.Price(t)
+}
+
 // budgetStops reports whether a spent budget blocks messages with this template. Messages that
 // cost nothing are never blocked.
 func (a *Account) budgetStops(t *Template) bool {
-	return a.Budget.Stops(t.ClassRules.Urgent) && a.Price(t) > 0
+	return a.Budget.Stops(t.ClassRules.Urgent) && slices.ContainsFunc(a.AllowedRoutes, func(r *Route) bool { return a.PriceOn(r, t) > 0 })
 }
 
 // checkBudget refuses a submit while a budget is spent. A part of a long message may have no

@@ -84,9 +84,7 @@ func (p *Policy) routesOf(c *configs.Account, doc *configs.Policy) []*Route {
 	}
 	var list []*Route
 	for i := range doc.Routes {
-		r := p.Routes[doc.Routes[i].Name]
-		named := r.Name == c.Route || slices.Contains(c.Routes, r.Name)
-		if named || c.Route == "" && len(c.Routes) == 0 && !r.OnlyNamed {
+		if r := p.Routes[doc.Routes[i].Name]; r.Serves(c) {
 			list = append(list, r)
 		}
 	}

@@ -20,7 +20,7 @@ const compareHelp = `Compare the routes that sent the selected messages. A messa
   ENDED          messages in a final state
   SHARE          delivered messages as a share of ENDED
   HANDSET_S      average seconds from acceptance to delivery
-  COST           from --price, or else from the "cost" of the classes in the policy
+  COST           from --price, or else from the "cost" of the route or class in the policy
   PER_DELIVERED  COST divided by the number of delivered messages
   NOTE           "delivers less" if SHARE is below that of another route by more than chance explains` + timesHelp
 

@@ -231,7 +231,7 @@ const (
 // lengths checks the minimum and maximum length of a template's texts. The sign argument is the
 // length of the longest signature.
 func (l *linter) lengths(t *configs.Template, sign int) {
-	least, most, _ := l.set.Lengths(t.Code)
+	least, most, _ := l.approved(t).Lengths(t.Code)
 	switch {
 	case least+sign > contentMost:
 		l.warn(t.Code, "has %d characters with the longest signature: the API allows %d", least+sign, contentMost)
@@ -261,10 +261,13 @@ const optOut = "拒收请回复R"
 
 // wording checks the rules for the template's class.
 func (l *linter) wording(t *configs.Template) {
-	names, _ := l.set.Variables(t.Code)
+	if l.purpose(t) == template.ForAbroad {
+		return
+	}
+	names, _ := l.approved(t).Variables(t.Code)
 	switch t.Class {
 	case configs.ClassPromotion:
-		if !strings.HasSuffix(strings.TrimSpace(t.Text), optOut) {
+		if !strings.HasSuffix(strings.TrimSpace(t.Approved()), optOut) {
 			l.warn(t.Code, "is a promotion and does not end with %s", optOut)
 		}
 	case configs.ClassOTP:
@@ -312,8 +315,9 @@ func (l *linter) compare(c *bridge.CatalogStatus) {
 		switch _, builtin := classes[p.Class]; {
 		case t.State != bridge.AuditPassed:
 			l.warn(p.Code, "is %s in account %s", t.State, c.Account)
-		case t.Text != "" && strings.TrimSpace(t.Text) != strings.TrimSpace(p.Text):
+		case t.Text != "" && strings.TrimSpace(t.Text) != strings.TrimSpace(p.Approved()):
 			l.warn(p.Code, "has another text in account %s: %q", c.Account, t.Text)
+		case t.Type == "international" && l.purpose(p) == template.ForAbroad:
 		case ok && builtin && t.Type != p.Class && t.Type != "other":
 			l.warn(p.Code, "is of class %s, and account %s has it as %s", p.Class, c.Account, t.Type)
 		}

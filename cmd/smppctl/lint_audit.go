@@ -2,6 +2,8 @@ package main
 
 import (
 	"cmp"
+	"maps"
+	"strings"
 
 	"smppbridge/bridge/template"
 	"smppbridge/configs"
@@ -19,7 +21,7 @@ func (l *linter) audit() {
 		}
 		purpose := l.purpose(t)
 		mainland = mainland || purpose != template.ForAbroad
-		l.add(t.Code, l.set.Lint(t.Code, purpose))
+		l.add(t.Code, l.approved(t).Lint(t.Code, purpose))
 	}
 	for _, pair := range l.set.Variants() {
 		if l.users.share(pair[0], pair[1]) {
@@ -31,6 +33,22 @@ func (l *linter) audit() {
 			l.add(name, template.LintSignature(name))
 		}
 	}
+}
+
+// approved returns a set in which the template has its approved wording. If that wording does not
+// compile, the set has the clients' wording.
+func (l *linter) approved(t *configs.Template) *template.Set {
+	if t.ApprovedText == "" {
+		return l.set
+	}
+	reworded, _ := l.set.Lookup(t.Code)
+	reworded.Text, reworded.Vars = t.ApprovedText, maps.Clone(reworded.Vars)
+	maps.DeleteFunc(reworded.Vars, func(name string, _ template.VarRule) bool { return !strings.Contains(t.ApprovedText, "${"+name+"}") })
+	set, err := template.New([]template.Template{reworded}, nil)
+	if err != nil {
+		return l.set
+	}
+	return set
 }
 
 // purpose returns the template's category, which determines Alibaba Cloud's approval rules.

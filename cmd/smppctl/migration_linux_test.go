@@ -33,6 +33,10 @@ func TestMigrationPage(t *testing.T) {
 			m.run(s)
 		}
 	}
+	lint, _ := m.shell("smppctl template lint --policy policy.yaml --ask").CombinedOutput() // it fails because of SMS_OTHER
+	if !strings.Contains(string(lint), "is absent in account") || strings.Contains(string(lint), "has another text") {
+		t.Errorf("lint must report the absent template, but not the reworded one:\n%s", lint)
+	}
 	var calls []string
 	for _, a := range m.sim.Applications() {
 		calls = append(calls, a.Action)

@@ -60,7 +60,11 @@ func printRoutes(out io.Writer, a *adminapi.Routes) error {
 	table.rowf("ROUTE\tACCOUNT\tPRIORITY\tWEIGHT\tCIRCUIT\tSINCE\tWHY\tRATE\tCALLS")
 	for i := range a.Routes {
 		r := &a.Routes[i]
-		table.rowf("%s\t%s\t%d\t%d\t%s\t%s\t%s\t%s of %d\t%d of %d", r.Name, r.Account, r.Priority, r.Weight, routeState(r),
+		weight := strconv.Itoa(r.Weight)
+		if r.Percent != nil {
+			weight = strconv.Itoa(*r.Percent) + "%"
+		}
+		table.rowf("%s\t%s\t%d\t%s\t%s\t%s\t%s\t%s of %d\t%d of %d", r.Name, r.Account, r.Priority, weight, routeState(r),
 			r.Since.UTC().Format(time.DateTime), or(r.Code, "-"), strconv.FormatFloat(r.Rate, 'f', -1, 64), r.QPS, r.Running, r.Workers)
 	}
 	return table.Flush()

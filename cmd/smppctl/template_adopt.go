@@ -41,6 +41,7 @@ and --route, and for the only account and the only Alibaba Cloud route of a poli
 	cmd.Flags().StringArrayVar(&f.Routes, "route", nil, "extend the lists of this route; can be repeated")
 	cmd.Flags().StringVar(&f.texts, "texts", "", "log, capture or export with texts for the coverage (default: the samples of the drafts)")
 	cmd.Flags().BoolVar(&f.dryRun, "dry-run", false, "print the result without writing the policy")
+	cmd.Flags().BoolVar(&f.Rehearsal, "rehearsal", false, "accept the simulator's template codes (only for a test policy)")
 	return cmd
 }
 

@@ -44,7 +44,6 @@ To rehearse, start "aliyunsim --approve" and pass --endpoint 127.0.0.1:18080 --p
 	flags.StringVar(&f.Company, "company", "", "the company that owns the phone numbers in the templates")
 	flags.StringVar(&f.OrganizationCode, "organization-code", "", "unified social credit code of --company")
 	flags.StringSliceVar(&f.Proofs, "proof", nil, "OSS object key of an uploaded proof that the recipients agreed to promotions")
-	flags.BoolVar(&f.International, "international", false, "submit the drafts for numbers outside mainland China")
 	flags.StringVar(&f.sign.Name, "sign", "", "submit this signature instead of the drafts")
 	flags.StringVar(&f.sign.Qualification, "qualification", "", "with --sign: ID of the company's qualification, if the account has several")
 	flags.StringVar(&f.sign.Trademark, "trademark", "", "with --sign: TrademarkId, if the signature is a trademark")

@@ -17,7 +17,10 @@ import (
 
 // Options name the accounts and routes whose lists of templates and signatures are extended. The
 // only account and the only Alibaba Cloud route of a policy need not be named.
-type Options struct{ Accounts, Routes []string }
+type Options struct {
+	Accounts, Routes []string
+	Rehearsal        bool // accept template codes that come from the simulator
+}
 
 // A Change is a valid new policy that is not written yet.
 type Change struct {
@@ -33,6 +36,9 @@ type Change struct {
 
 // Prepare computes the new policy.
 func Prepare(path string, content *drafts.Content, o Options) (*Change, error) {
+	if content.Calls.Simulator && !o.Rehearsal {
+		return nil, errors.New("the drafts have the simulator's codes, which do not work at Alibaba Cloud; to adopt them into a test policy, pass --rehearsal")
+	}
 	c := new(Change)
 	if err := c.read(path); err != nil {
 		return nil, err
@@ -75,7 +81,7 @@ func (c *Change) selectTemplates(content *drafts.Content) (entries []string) {
 			c.note("Draft %d is left out: %s.", d.ID, problems[0].Text)
 			continue
 		case i < 0:
-			entries = append(entries, templateEntry(client))
+			entries = append(entries, templateEntry(d))
 			if d.ClientText != "" {
 				c.note("%s has the clients' wording in the policy. Phones get the approved text %q.", d.Code, d.Text)
 			}
@@ -83,8 +89,8 @@ func (c *Change) selectTemplates(content *drafts.Content) (entries []string) {
 			c.note("%s has another text in the policy than draft %d. It stays unchanged.", d.Code, d.ID)
 		}
 		c.codes = append(c.codes, d.Code)
-		// A template can only be filed with an approved signature.
-		if s := content.Signature(d.Signature); d.Signature != "" && (s == nil || s.State == drafts.Unfiled) {
+		// A mainland template can only be filed with an approved signature.
+		if s := content.Signature(d.Signature); d.Signature != "" && !d.International && (s == nil || s.State == drafts.Unfiled) {
 			c.signatures = append(c.signatures, d.Signature)
 		}
 	}
@@ -92,8 +98,16 @@ func (c *Change) selectTemplates(content *drafts.Content) (entries []string) {
 }
 
 func templateEntry(d *drafts.Draft) string {
-	lines := []string{"code: " + quote(d.Code), "text: " + strconv.Quote(d.Text), "class: " + d.Class}
-	for i, v := range d.UsedVariables() {
+	lines := []string{"code: " + quote(d.Code), "text: " + strconv.Quote(d.ForClients().Text)}
+	if d.ClientText != "" {
+		lines = append(lines, "approved_text: "+strconv.Quote(d.Text))
+	}
+	if d.International && d.Class == drafts.OTP { // The class otp keeps the messages urgent.
+		lines = append(lines, "class: "+d.Class, "numbers: "+configs.NumbersInternational)
+	} else {
+		lines = append(lines, "class: "+d.Type())
+	}
+	for i, v := range d.ForClients().UsedVariables() {
 		if i == 0 {
 			lines = append(lines, "vars:")
 		}

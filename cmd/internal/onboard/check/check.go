@@ -83,10 +83,10 @@ func Draft(d *drafts.Draft) (fs Findings) {
 	if n := utf8.RuneCountInString(d.Text); n > maxContent {
 		fs.fail("has %d characters: the API allows %d", n, maxContent)
 	}
-	if d.Class == drafts.Promotion && !strings.HasSuffix(strings.TrimSpace(d.Text), "拒收请回复R") {
+	if d.Type() == drafts.Promotion && !strings.HasSuffix(strings.TrimSpace(d.Text), "拒收请回复R") {
 		fs.fail("is a promotion and does not end with 拒收请回复R")
 	}
-	if n := len(d.UsedVariables()); d.Class == drafts.OTP && n != 1 {
+	if n := len(d.UsedVariables()); d.Type() == drafts.OTP && n != 1 {
 		fs.fail("is a one-time code with %d variables: the API requires exactly one", n)
 	}
 	fs.wording(d)
@@ -94,7 +94,9 @@ func Draft(d *drafts.Draft) (fs Findings) {
 		fs.variable(d, v)
 	}
 	fs = append(fs, Clients(d)...)
-	fs.billing(d)
+	if !d.International {
+		fs.billing(d)
+	}
 	for _, note := range d.Notes {
 		fs.warn("%s", note)
 	}
@@ -116,6 +118,9 @@ func (fs *Findings) wording(d *drafts.Draft) {
 		fs.fail("has no fixed text between ${%s} and ${%s}", n.First, n.Second)
 	}
 	purpose := map[string]template.Purpose{drafts.OTP: template.ForCode, drafts.Promotion: template.ForPromotion}[d.Class]
+	if d.International {
+		purpose = template.ForAbroad
+	}
 	for _, f := range set.Lint(onlyCode, purpose) {
 		if finding := (Finding{f.Warning, f.Text}); !slices.Contains(*fs, finding) {
 			*fs = append(*fs, finding)

@@ -28,7 +28,7 @@ func Report(out io.Writer, path string, c *drafts.Content, approved func(signatu
 		fs := found[d]
 		if d.State == drafts.Approved {
 			fs = Clients(d)
-		} else {
+		} else if !d.International {
 			fs.signature(d.Signature, approved)
 		}
 		for _, f := range fs {

@@ -78,6 +78,8 @@ type Draft struct {
 	Notes       []string   `yaml:"notes,omitempty"`   // warnings from drafting
 	Agreed      bool       `yaml:"agreed"`            // a person has allowed filing
 
+	International bool `yaml:"international,omitempty"` // the template is for numbers outside mainland China
+
 	State     State     `yaml:"state,omitempty"`
 	Code      string    `yaml:"code,omitempty"`       // TemplateCode
 	Order     string    `yaml:"order,omitempty"`      // OrderId of the audit
@@ -127,6 +129,14 @@ func (c *Content) Draft(id int) *Draft {
 		}
 	}
 	return nil
+}
+
+// Type returns the type of the template in Alibaba Cloud's list.
+func (d *Draft) Type() string {
+	if d.International {
+		return "international"
+	}
+	return d.Class
 }
 
 // Reject records a rejection. It withdraws the agreement, so the draft is filed again only after

@@ -50,7 +50,6 @@ type Filer struct {
 	Company          string   // owner of the phone numbers in the fixed texts
 	OrganizationCode string   // the company's unified social credit code
 	Proofs           []string // uploaded proofs that the recipients agreed to promotions
-	International    bool     // the templates are for numbers outside mainland China
 
 	Out     io.Writer
 	Confirm func() bool // asks a person to approve the printed plan

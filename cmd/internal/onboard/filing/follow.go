@@ -44,16 +44,13 @@ func (f *Filer) Refresh(ctx context.Context, file *drafts.File) (provider.Catalo
 // findCode looks for an existing template with the draft's text. The argument "overdue" says that
 // the list must already show the result of the last call.
 func (f *Filer) findCode(c *drafts.Content, d *drafts.Draft, account provider.Catalog, overdue bool) {
-	text, class := d.Text, d.Class
-	if f.International {
-		class = "international"
-	}
+	text := d.Text
 	if unanswered(d) {
 		text = cmp.Or(d.FiledText, text)
 	} else if !due(d) {
 		return
 	}
-	t := findText(account, text, class)
+	t := findText(account, text, d)
 	switch {
 	case t.Code != "" && slices.ContainsFunc(c.Drafts, func(other *drafts.Draft) bool { return other != d && other.Code == t.Code }):
 	case t.Code != "":
@@ -98,7 +95,7 @@ func FollowCatalog(c *drafts.Content, account provider.Catalog, listedAt time.Ti
 	for _, d := range c.Drafts {
 		t := findTemplate(account, d.Code)
 		if d.Code == "" && unanswered(d) {
-			t = findText(account, cmp.Or(d.FiledText, d.Text), d.Class)
+			t = findText(account, cmp.Or(d.FiledText, d.Text), d)
 		}
 		// The catalog may still show the rejection of an earlier application.
 		earlier := listedAt.Before(d.FiledAt) || t.Text != "" && t.Text != cmp.Or(d.FiledText, d.Text) || unanswered(d) && d.Code != ""
@@ -156,11 +153,11 @@ func findTemplate(account provider.Catalog, code string) provider.CatalogTemplat
 
 // findText returns the template that was filed for a text, or the zero value. It prefers an
 // approved template and ignores cancelled ones.
-func findText(account provider.Catalog, text, class string) provider.CatalogTemplate {
-	name := drafts.TemplateName(text)
+func findText(account provider.Catalog, text string, d *drafts.Draft) provider.CatalogTemplate {
+	name := templateName(text, d)
 	for _, state := range []provider.AuditState{provider.AuditPassed, provider.AuditPending, provider.AuditOther, provider.AuditRejected} {
 		for _, t := range account.Templates {
-			if t.State == state && (t.Name == name || t.Text == text && t.Type == class) {
+			if t.State == state && (t.Name == name || t.Text == text && t.Type == d.Type()) {
 				return t
 			}
 		}

@@ -42,11 +42,11 @@ func (f *Filer) plan(c *drafts.Content, account provider.Catalog) (steps []step)
 			printLine(f.Out, "draft %d is skipped: %v", d.ID, err)
 			continue
 		}
-		printLine(f.Out, "%5d  %-13s  %-9s  %s", d.ID, cmp.Or(a.Code, "new"), d.Class, d.Text)
-		if len(a.Contacts) == 0 && len(f.contacts(d.Text)) > 0 {
+		printLine(f.Out, "%5d  %-13s  %-9s  %s", d.ID, cmp.Or(a.Code, "new"), d.Type(), d.Text)
+		if !d.International && len(a.Contacts) == 0 && len(f.contacts(d.Text)) > 0 {
 			printLine(f.Out, "       warning: carriers may block an undeclared phone number; pass --company and --organization-code")
 		}
-		if link.MatchString(d.Text) {
+		if !d.International && link.MatchString(d.Text) {
 			printLine(f.Out, "       warning: carriers may block an undeclared link; declare its domain in Alibaba Cloud's console")
 		}
 		steps = append(steps, step{d.ID, a})
@@ -67,6 +67,9 @@ func checkDraft(c *drafts.Content, d *drafts.Draft, planned []step) error {
 		}
 	}
 	for _, other := range c.Drafts {
+		if other.International != d.International {
+			continue
+		}
 		filed := other.FiledText == d.Text && slices.Contains([]drafts.State{drafts.Filing, drafts.InAudit, drafts.Approved}, other.State)
 		if filed || other.Text == d.Text && slices.ContainsFunc(planned, func(s step) bool { return s.id == other.ID }) {
 			return fmt.Errorf("draft %d has the same text; one template works with all signatures", other.ID)
@@ -90,7 +93,7 @@ func (f *Filer) checkApplication(a aliyun.TemplateApplication, account provider.
 
 // application builds the request for a draft. It uses neither the samples nor the values of real texts.
 func (f *Filer) application(d *drafts.Draft, defaultSignature string) aliyun.TemplateApplication {
-	a := aliyun.TemplateApplication{Name: drafts.TemplateName(d.Text), Text: d.Text, Class: d.Class, International: f.International,
+	a := aliyun.TemplateApplication{Name: templateName(d.Text, d), Text: d.Text, Class: d.Class, International: d.International,
 		Signature: cmp.Or(d.Signature, defaultSignature), Website: f.Website, Remark: remark(d), Attributes: map[string]string{}}
 	if d.State != drafts.Cancelled { // A cancelled template cannot be updated.
 		a.Code = d.Code
@@ -101,10 +104,18 @@ func (f *Filer) application(d *drafts.Draft, defaultSignature string) aliyun.Tem
 	if d.Class == drafts.Promotion {
 		a.Proofs = f.Proofs
 	}
-	if f.Company != "" {
+	if f.Company != "" && !d.International {
 		a.Contacts = f.contacts(d.Text)
 	}
 	return a
+}
+
+// templateName returns different names for a mainland and an international template with the same text.
+func templateName(text string, d *drafts.Draft) string {
+	if d.International {
+		return drafts.TemplateName(text) + "-intl"
+	}
+	return drafts.TemplateName(text)
 }
 
 // remark returns an invented example and the description. If they are too long, the end is cut off.

@@ -34,6 +34,8 @@ const Help = `  y                     agree: the draft may be filed
 type Options struct {
 	Rejected  bool // review rejected and cancelled drafts instead of new ones
 	AgreeOver int  // agree to new drafts that have more texts than this and no finding; 0 = off
+
+	International bool // the drafts that the person agrees to are for numbers outside mainland China
 }
 
 func (o Options) selects(d *drafts.Draft) bool {
@@ -73,7 +75,7 @@ func Run(path string, in io.Reader, out io.Writer, o Options) error {
 			break
 		}
 		d := f.Drafts[i]
-		if done[d.ID], err = r.review(d); err != nil {
+		if done[d.ID], err = r.review(d, o.International); err != nil {
 			return err
 		}
 	}
@@ -95,9 +97,10 @@ func (r *dialogue) agreeOver(texts int) error {
 }
 
 // review handles one draft. It returns false if the draft must be read and shown again.
-func (r *dialogue) review(d *drafts.Draft) (done bool, err error) {
+func (r *dialogue) review(d *drafts.Draft, international bool) (done bool, err error) {
 	original := *d
 	d.Variables = slices.Clone(d.Variables)
+	d.International = d.International || international
 	r.show(d)
 	for {
 		answer, argument, _ := strings.Cut(r.ask("[y]es [e]dit [s]kip [j]oin [q]uit [?]"), " ")
@@ -113,6 +116,7 @@ func (r *dialogue) review(d *drafts.Draft) (done bool, err error) {
 				continue
 			}
 			d.Agreed = true
+			return r.save(original)
 		default:
 			if err := r.change(d, answer, strings.TrimSpace(argument)); errors.Is(err, errUnknownAnswer) {
 				fmt.Fprintln(r.out, Help)
@@ -124,6 +128,7 @@ func (r *dialogue) review(d *drafts.Draft) (done bool, err error) {
 			}
 			continue
 		}
+		d.International = original.International
 		return r.save(original)
 	}
 }
@@ -147,6 +152,9 @@ func (r *dialogue) save(original drafts.Draft) (saved bool, err error) {
 func (r *dialogue) show(d *drafts.Draft) {
 	r.say("")
 	r.say("Draft %d: %s, %d texts, signature %s", d.ID, d.Class, d.Texts, cmp.Or(d.Signature, "(none)"))
+	if d.International {
+		r.say("  numbers: international")
+	}
 	for _, sample := range d.Samples[:min(len(d.Samples), 3)] {
 		r.say("  sample:  %s", sample)
 	}
