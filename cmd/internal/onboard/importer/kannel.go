@@ -94,8 +94,32 @@ func (c *conversion) convertSMSC(s *section) {
 			qps: "throughput", workers: "max-pending-submits", tls: "use-ssl", systemType: "system-type",
 			enquireLink: "enquire-link-interval", receiptIDs: "msg-id-type", alphabet: "alt-charset",
 		})
+		r.limitPrefixes()
 		if !isTrue(s.use("transceiver-mode")) {
 			c.noteTransceiver(s)
 		}
+	}
+}
+
+// limitPrefixes converts allowed-prefix if each prefix certainly begins with a country code. It does
+// nothing if denied-prefix is set, because Kannel then also allows the numbers in neither list.
+func (r *route) limitPrefixes() {
+	allowed := r.source.settings["allowed-prefix"]
+	if allowed == nil || r.source.settings["denied-prefix"] != nil {
+		return
+	}
+	prefixes := splitList(allowed.value)
+	for _, prefix := range prefixes {
+		digits := strings.TrimPrefix(strings.TrimPrefix(prefix, "+"), "00")
+		if !slices.Contains(prefixes, "+"+digits) && !slices.Contains(prefixes, "00"+digits) {
+			r.Countries = nil
+			return
+		}
+		if !slices.Contains(r.Countries, "+"+digits) {
+			r.Countries = append(r.Countries, "+"+digits)
+		}
+	}
+	if allowed.used = r.valid(); !allowed.used {
+		r.Countries = nil
 	}
 }

@@ -78,3 +78,12 @@ func TestKannelRoutes(t *testing.T) {
 	_, err := upstream.FromFile(path, "")
 	check(t, err)
 }
+
+func TestKannelPrefixesBecomeCountries(t *testing.T) {
+	want(t, "countries", "[+86 +852]", importFiles(t, "k", smsc+"allowed-prefix=86;+86;00852").policy.Routes[0].Countries)
+	for _, setting := range []string{"+852;138", "+86|denied-prefix=+8"} {
+		r := importFiles(t, "k", smsc+"allowed-prefix="+setting)
+		want(t, "countries for "+setting, "[]", r.policy.Routes[0].Countries)
+		r.wantNotes(t, Wider, "allowed-prefix is not enforced")
+	}
+}

@@ -29,6 +29,8 @@ type route struct {
 		ReceiptIDs  string `yaml:"receipt_ids,omitempty"`
 	} `yaml:"smpp,omitempty"`
 
+	Countries []string `yaml:"countries,flow,omitempty"`
+
 	source *section // nil for the route to Alibaba Cloud
 }
 
