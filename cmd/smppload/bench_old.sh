@@ -39,7 +39,7 @@ measure() {
 low_load() {
 	local codes=(--system-id otp --ucs2 --text '您的验证码是{code}，5分钟内有效，请勿泄露。' --rate 300 --registered)
 	start_node
-	load warm-up "${codes[@]}" --messages 9 --duration 0
+	load warm-up "${codes[@]}" --messages 9 --duration 0 --dest-prefix 139 # other numbers, because of the per-phone limits
 	anew=yes throughput LowLoad receipt_p50_ms receipt-p50-ms "${codes[@]}" --duration "$((2 * seconds))s"
 	rm "$work/$build.completed_per_second"
 	stop_server
