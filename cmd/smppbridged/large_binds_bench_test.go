@@ -1,0 +1,173 @@
+package main
+
+import (
+	"bytes"
+	"context"
+	"encoding/binary"
+	"encoding/json"
+	"fmt"
+	"io"
+	"log/slog"
+	"net"
+	"net/http"
+	"net/http/httptest"
+	"regexp"
+	"runtime"
+	"runtime/debug"
+	"testing"
+	"time"
+
+	"golang.org/x/sync/errgroup"
+
+	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/smpp"
+	"smppbridge/smpp/smpptest"
+)
+
+// BenchmarkLargePolicy applies a policy with two templates per account, and then changes one
+// account. The admin API answers when the policy is in force.
+func BenchmarkLargePolicy(b *testing.B) {
+	for _, accounts := range []int{2500, 10_000} {
+		b.Run(fmt.Sprint(accounts), func(b *testing.B) {
+			for b.Loop() {
+				n := startLargeNode(b)
+				before, doc := liveMemory(), n.largePolicy(accounts)
+				reportTimes(b, "first", func() { n.applyDocument(doc) })
+				reportTimes(b, "change", func() { n.applyDocument(append(doc, "    rate: 5\n"...)) })
+				b.ReportMetric((liveMemory()-before)/(1<<20), "MiB")
+			}
+		})
+	}
+}
+
+// BenchmarkLargeBinds binds transceivers, leaves them idle, and closes them all at once. The
+// connections are in memory, so the benchmark works with any limit on open files.
+func BenchmarkLargeBinds(b *testing.B) {
+	for _, size := range []struct{ binds, accounts int }{{12_500, 2500}, {50_000, 10_000}, {50_000, 5}} {
+		b.Run(fmt.Sprintf("%d_of_%d_accounts", size.binds, size.accounts), func(b *testing.B) {
+			for b.Loop() {
+				n := startLargeNode(b)
+				n.applyDocument(n.largePolicy(size.accounts))
+				before, conns := liveMemory(), make([]net.Conn, size.binds)
+				reportTimes(b, "bind", func() { n.bindAll(conns, size.accounts) })
+				time.Sleep(time.Second) // idle sessions free their buffers
+				b.ReportMetric((liveMemory()-before)/1024/float64(size.binds), "KiB/bind")
+				const idle = 3 * time.Second
+				b.ReportMetric(100*processorTime(b, func() { time.Sleep(idle) }).Seconds()/idle.Seconds(), "%cpu-idle")
+				reportTimes(b, "scrape", func() { loadConsolePage(b, n.admin.server.Handler, "/metrics") })
+				reportTimes(b, "close", func() { n.closeAll(conns) })
+			}
+		})
+	}
+}
+
+// reportTimes reports the elapsed time and the processor time of f.
+func reportTimes(b *testing.B, name string, f func()) {
+	began := time.Now()
+	b.ReportMetric(processorTime(b, f).Seconds(), name+"-cpu-s")
+	b.ReportMetric(time.Since(began).Seconds(), name+"-s")
+}
+
+// liveMemory returns the bytes in use on the heap and on stacks.
+func liveMemory() float64 {
+	debug.FreeOSMemory()
+	var m runtime.MemStats
+	runtime.ReadMemStats(&m)
+	return float64(m.HeapAlloc + m.StackInuse)
+}
+
+// A largeNode is a node that runs until its benchmark ends.
+type largeNode struct {
+	*node
+	b        *testing.B
+	endpoint string // address of the simulator
+}
+
+func startLargeNode(b *testing.B) largeNode {
+	const anyPort = "127.0.0.1:0"
+	log := slog.New(slog.DiscardHandler)
+	sim, err := startSimulator(b.Context(), anyPort, log)
+	benchMust(b, err)
+	b.Cleanup(sim.stop)
+	opts, err := devOptions(devFlags{smpp: anyPort, http: anyPort, callback: anyPort, cluster: anyPort, data: b.TempDir()}, sim.addr)
+	benchMust(b, err)
+	opts.Log, opts.SMPP.MaxSessions, opts.Node.Policy.Follow = log, 60_000, false
+	n, err := start(context.WithoutCancel(b.Context()), opts)
+	benchMust(b, err)
+	b.Cleanup(func() { benchMust(b, n.wait(b.Context())) })
+	return largeNode{n, b, sim.addr}
+}
+
+// largePolicy returns a policy in which every second account is restricted to two templates.
+func (n largeNode) largePolicy(accounts int) []byte {
+	hash := regexp.MustCompile(`\$argon2id[^"]+`).Find(n.opts.Policy)
+	doc := fmt.Appendf(nil, "signatures: [阿里云测试]\nsync: {every: 0s}\nroutes: [{name: main, endpoint: %q, plain: true}]\ntemplates:\n", n.endpoint)
+	for i := range 2 * accounts {
+		doc = fmt.Appendf(doc, "  - {code: SMS_%d, class: notice, text: \"尊敬的${name}，您在商户%d的订单${order}已发货。\"}\n", i, i)
+	}
+	doc = append(doc, "accounts:\n"...)
+	for i := range accounts {
+		doc = fmt.Appendf(doc, "  - system_id: shop%d\n    password_hash: %q\n    binds: 10000\n", i, hash)
+		if i%2 == 0 {
+			doc = fmt.Appendf(doc, "    templates: [SMS_%d, SMS_%d]\n", 2*i, 2*i+1)
+		}
+	}
+	return doc
+}
+
+func (n largeNode) applyDocument(doc []byte) {
+	body, err := json.Marshal(adminapi.PolicyRequest{Document: string(doc)})
+	benchMust(n.b, err)
+	w, r := httptest.NewRecorder(), httptest.NewRequest(http.MethodPost, "/v1/policy", bytes.NewReader(body))
+	r.Host, r.RemoteAddr = "127.0.0.1", "127.0.0.1:1"
+	r.Header.Set("Content-Type", "application/json")
+	n.admin.server.Handler.ServeHTTP(w, r)
+	var change adminapi.PolicyChange
+	if err := json.Unmarshal(w.Body.Bytes(), &change); err != nil || change.Nodes["dev"] != adminapi.PolicyInForce {
+		n.b.Fatalf("nodes = %v, response = %.300s; want the policy in force", change.Nodes, w.Body)
+	}
+}
+
+// bindAll fills conns with bound connections, 500 at a time.
+func (n largeNode) bindAll(conns []net.Conn, accounts int) {
+	listener := smpptest.NewListener()
+	go n.server.Serve(n.b.Context(), listener)
+	var g errgroup.Group
+	g.SetLimit(500)
+	for i := range conns {
+		g.Go(func() (err error) {
+			if conns[i], err = listener.Dial(); err != nil {
+				return err
+			}
+			return bindTransceiver(conns[i], fmt.Sprint("shop", i%accounts))
+		})
+	}
+	benchMust(n.b, g.Wait())
+}
+
+func bindTransceiver(conn net.Conn, account string) error {
+	if _, err := conn.Write(smpp.Append(nil, smpp.StatusOK, 1, &smpp.Bind{Type: smpp.Transceiver, SystemID: account, Password: "secret"})); err != nil {
+		return err
+	}
+	response := make([]byte, 64)
+	if _, err := io.ReadAtLeast(conn, response, smpp.HeaderLen); err != nil {
+		return err
+	}
+	if status := smpp.Status(binary.BigEndian.Uint32(response[8:])); status != smpp.StatusOK {
+		return fmt.Errorf("bind status = %v, want ESME_ROK", status)
+	}
+	return nil
+}
+
+// closeAll closes the connections and waits until their bind records are removed.
+func (n largeNode) closeAll(conns []net.Conn) {
+	if got := n.store.Figures().Binds; got != len(conns) {
+		n.b.Fatalf("bind records = %d, want %d", got, len(conns))
+	}
+	for _, conn := range conns {
+		conn.Close()
+	}
+	for n.store.Figures().Binds > 0 {
+		time.Sleep(10 * time.Millisecond)
+	}
+}

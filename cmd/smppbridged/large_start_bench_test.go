@@ -1,0 +1,148 @@
+package main
+
+import (
+	"bufio"
+	"cmp"
+	"flag"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"smppbridge/store"
+)
+
+var (
+	largeMessages = flag.Int("large.messages", 1_000_000, "number of open messages in BenchmarkLargeStart")
+	largeDir      = flag.String("large.dir", "", "keep the data of BenchmarkLargeStart in this directory for later runs")
+	largeBin      = flag.String("large.bin", "../../bin", "directory with the programs smppbridged and smppload")
+)
+
+// BenchmarkLargeStart measures the time from the start of a process until a new one-time code
+// has its receipt. Each process is ended with SIGKILL. The stored messages first wait to be sent.
+// Then each of them is sent in its own call, to its own phone number, and waits for its report.
+func BenchmarkLargeStart(b *testing.B) {
+	dir := cmp.Or(*largeDir, b.TempDir())
+	if _, err := os.Stat(filepath.Join(dir, stateName)); err != nil {
+		startAndKill(b, dir)
+	}
+	run := func(name string, fill func(*stateFiller)) {
+		b.Run(name, func(b *testing.B) {
+			fillOnce(b, dir, name, fill)
+			for b.Loop() {
+				startAndKill(b, dir)
+			}
+		})
+	}
+	run("waiting", (*stateFiller).acceptAll)
+	run("sent", (*stateFiller).sendAll)
+}
+
+// startAndKill starts a node, sends a one-time code through it, and kills the node.
+func startAndKill(b *testing.B, dir string) {
+	daemon := exec.CommandContext(b.Context(), filepath.Join(*largeBin, "smppbridged"),
+		"dev", "--data", dir, "--smpp", "127.0.0.1:0", "--http", "127.0.0.1:0", "--api", "", "--log-level", "error")
+	daemon.Stderr = os.Stderr
+	out, err := daemon.StdoutPipe()
+	benchMust(b, err)
+	began := time.Now()
+	benchMust(b, daemon.Start())
+	var addr string
+	_, err = fmt.Fscanf(bufio.NewReader(out), "SMPP %s", &addr)
+	benchMust(b, err)
+	b.ReportMetric(time.Since(began).Seconds(), "s-ready")
+	if report, err := exec.Command(filepath.Join(*largeBin, "smppload"), "--addr", addr, "--system-id", "otp", "--password", "secret",
+		"--binds", "1", "--messages", "1", "--registered", "--first", fmt.Sprint(daemon.Process.Pid*1000),
+		"--text", "您的验证码是{code}，5分钟内有效，请勿泄露。").CombinedOutput(); err != nil {
+		b.Fatalf("smppload: %v\n%s", err, report)
+	}
+	b.ReportMetric(time.Since(began).Seconds(), "s-receipt")
+	status, _ := os.ReadFile(fmt.Sprintf("/proc/%d/status", daemon.Process.Pid)) // exists only on Linux
+	if _, rest, ok := strings.Cut(string(status), "RssAnon:"); ok {
+		var kib float64
+		_, err := fmt.Sscan(rest, &kib)
+		benchMust(b, err)
+		b.ReportMetric(kib/1024, "MiB")
+	}
+	benchMust(b, daemon.Process.Kill())
+	_ = daemon.Wait() // the error only names the signal
+	b.ReportMetric((daemon.ProcessState.UserTime() + daemon.ProcessState.SystemTime()).Seconds(), "cpu-s")
+}
+
+// A stateFiller applies commands to the state file of a stopped node.
+type stateFiller struct {
+	b     *testing.B
+	store *store.Store
+}
+
+const fillerBatch = 2000 // messages per command
+
+// fillOnce calls fill, unless an earlier run has left a marker file with the given name.
+func fillOnce(b *testing.B, dir, name string, fill func(*stateFiller)) {
+	marker, path := filepath.Join(dir, name), filepath.Join(dir, stateName)
+	if _, err := os.Stat(marker); err == nil {
+		return
+	}
+	st, err := store.Open(path, store.Options{})
+	benchMust(b, err)
+	fill(&stateFiller{b, st})
+	benchMust(b, st.Close())
+	benchMust(b, os.WriteFile(marker, nil, 0o600))
+}
+
+func (f *stateFiller) apply(c store.Command) store.Result {
+	index, term := f.store.Applied()
+	results, err := f.store.Apply([]store.Entry{{Index: index + 1, Term: term, Command: store.Encode(time.Now().UnixMilli(), c)}})
+	benchMust(f.b, err)
+	return results[0]
+}
+
+// acceptAll accepts messages until the state has the requested number.
+func (f *stateFiller) acceptAll() {
+	for n := int(f.store.Figures().Messages[store.StateAccepted]); n < *largeMessages; {
+		index, _ := f.store.Applied()
+		c := &store.Accept{Token: store.Token{Node: "filler", Incarnation: 1, Seq: index, Lowest: index}, Charges: [][]store.Charge{nil}}
+		expires := time.Now().Add(24 * time.Hour).UnixMilli()
+		for c.Messages = make([]store.Submission, 0, fillerBatch); len(c.Messages) < fillerBatch; n++ {
+			phone := fmt.Sprint(13_900_000_000 + int64(n))
+			c.Messages = append(c.Messages, store.Submission{Message: store.Message{
+				Account: "test", Source: store.Address{Addr: "1069"}, Dest: store.Address{Addr: phone}, Phone: phone,
+				Class: "notice", SignName: "阿里云测试", TemplateCode: "SMS_100000003", Params: `{"content":"您的订单已发货。"}`,
+				Text: "您的订单已发货。", Expires: expires, PolicyVersion: f.store.Policy().Version,
+			}})
+		}
+		f.apply(c)
+	}
+}
+
+// sendAll records a successful API call for each waiting message.
+func (f *stateFiller) sendAll() {
+	f.acceptAll()
+	later := time.Now().Add(24 * time.Hour).UnixMilli()
+	rules := []store.Rule{{Kind: store.RuleRolling, Limit: 10, Period: (24 * time.Hour).Milliseconds()}}
+	for {
+		items, _, err := f.store.DueOf(store.ActionSend, "test", store.DueCursor{}, time.Now().UnixMilli(), fillerBatch)
+		if benchMust(f.b, err); len(items) == 0 {
+			return
+		}
+		begin, finish := &store.Begin{}, &store.Finish{}
+		for i := range items {
+			m := &items[i].Message
+			begin.Charges = append(begin.Charges, []store.Charge{{Key: store.PhoneKeyPrefix + m.Phone + "/" + m.SignName, Amount: 1, Rules: rules}})
+			begin.Attempts = append(begin.Attempts, store.BeginAttempt{
+				Route: "simulator", Template: m.TemplateCode, CallBy: later, Charges: -1,
+				Members: []store.BeginMember{{Number: items[i].Number, Revision: items[i].Status.Revision, Phone: m.Phone, Segments: 1, Charges: i}},
+			})
+		}
+		for _, a := range f.apply(begin).(*store.BeginResult).Attempts {
+			if a.ID == 0 {
+				f.b.Fatalf("attempt = %+v, want it granted", a)
+			}
+			finish.Outcomes = append(finish.Outcomes, store.Outcome{Attempt: a.ID, Kind: store.OutcomeAccepted, BizID: fmt.Sprintf("%018d^0", a.ID), DueAt: later})
+		}
+		f.apply(finish)
+	}
+}
