@@ -143,7 +143,7 @@ func (t *txn) purgeSends(looks int) (more bool) {
 		}
 		key, _, err := decodeSend(raw)
 		t.fail(err)
-		t.forgetSends(key, func(s spent) bool { return s.at <= old })
+		t.phones.DeleteFunc(string(key), func(s spent) bool { return s.at <= old })
 		return true
 	})
 }

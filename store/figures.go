@@ -35,7 +35,7 @@ func (s *Store) Figures() Figures {
 	s.mu.RLock()
 	v := &s.view
 	f := Figures{
-		Messages: v.meta.states, Due: v.meta.due, Orphans: len(v.orphans), OpenAttempts: len(v.biz), Binds: v.bindCount,
+		Messages: v.meta.states, Due: v.meta.due, Orphans: len(v.orphans), OpenAttempts: v.biz.Len(), Binds: v.bindCount,
 		Index: v.meta.index, Term: v.meta.term, Clock: v.meta.clock, NextNumber: Number(v.meta.nextNumber + 1), Policy: v.meta.policy,
 	}
 	for _, n := range v.outbox {

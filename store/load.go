@@ -7,8 +7,11 @@ import (
 	"fmt"
 	"os"
 	"strings"
+	"sync"
 
 	bolt "go.etcd.io/bbolt"
+
+	"smppbridge/store/internal/prefetch"
 )
 
 // The loaded struct holds an open file and the in-memory state that was rebuilt from the file.
@@ -16,7 +19,6 @@ type loaded struct {
 	file    *file
 	machine *machine
 	view    view
-	states  *bolt.Cursor // valid only during rebuild
 }
 
 // load opens a complete state file and rebuilds the in-memory state. It does not read the
@@ -25,6 +27,7 @@ func (s *Store) load(path string) (*loaded, error) {
 	if _, err := s.inspect(path, false); err != nil {
 		return nil, err
 	}
+	prefetch.File(path)
 	db, err := openBolt(path, s.boltOptions())
 	if err != nil {
 		return nil, err
@@ -32,16 +35,22 @@ func (s *Store) load(path string) (*loaded, error) {
 	l := &loaded{
 		file: &file{db: db, pageSize: db.Info().PageSize},
 		machine: &machine{
-			meters: map[string]*meter{}, phones: map[string]*phone{}, nodes: map[string]uint64{},
-			binds: map[string][]Bind{}, sessions: map[sessionKey]string{}, recent: map[string]map[digest]recentMessage{},
+			meters: map[string]*meter{}, nodes: map[string]uint64{},
+			binds: map[string][]Bind{}, sessions: map[sessionKey]string{},
 			heard: map[digest]heardMessage{}, days: map[dayKey]*dayCount{},
 		},
 		view: view{
 			nodes: map[string]uint64{}, binds: map[string][]Bind{}, outbox: map[string]int{},
-			biz: map[string]bizEntry{}, orphans: map[string][]uint64{}, registry: registry{},
+			orphans: map[string][]uint64{}, registry: registry{},
 		},
 	}
-	if err := guard(func() error { return db.View(l.rebuild) }); err != nil {
+	// The two transactions fill different fields, so they can run in parallel.
+	var attemptsErr error
+	var attempts sync.WaitGroup
+	attempts.Go(func() { attemptsErr = guard(func() error { return db.View(l.loadAttempts) }) })
+	err = guard(func() error { return db.View(l.rebuild) })
+	attempts.Wait()
+	if err := errors.Join(err, attemptsErr); err != nil {
 		return nil, errors.Join(err, db.Close())
 	}
 	return l, nil
@@ -104,26 +113,25 @@ func (l *loaded) rebuild(tx *bolt.Tx) error {
 		each   func(tx *bolt.Tx, k, v []byte) error
 	}{
 		{bktMeters, l.loadMeter},
-		{bktSends, l.loadSend},
 		{bktNodes, l.loadNode},
 		{bktBinds, l.loadBind},
-		{bktOutbox, l.loadOutbox},
 		{bktOrphans, l.loadOrphan},
-		{bktAttempts, l.loadAttempt},
-		{bktRecent, l.loadRecent},
 		{bktHeard, l.loadHeard},
 		{bktRegistry, l.loadRecord},
 		{bktDays, l.loadDay},
 	}
 	for _, step := range steps {
-		c := step.bucket.find(tx).Cursor()
-		for k, v := c.First(); k != nil; k, v = c.Next() {
-			if err := step.each(tx, k, v); err != nil {
-				return fmt.Errorf("bucket %s: %w", step.bucket.name(), err)
-			}
+		if err := scan(step.bucket.find(tx), step.bucket, func(k, v []byte) error { return step.each(tx, k, v) }); err != nil {
+			return err
 		}
 	}
-	if err := l.loadDue(tx); err != nil {
+	if l.machine.phones, err = loadCharges(bktSends.find(tx)); err != nil {
+		return err
+	}
+	if l.machine.recent, err = loadDigests(bktRecent.find(tx)); err != nil {
+		return err
+	}
+	if err := errors.Join(l.loadDue(tx), l.loadOutboxes(tx)); err != nil {
 		return err
 	}
 	for account, binds := range l.machine.binds {
@@ -142,18 +150,6 @@ func (l *loaded) loadMeter(_ *bolt.Tx, k, v []byte) error {
 		l.machine.meters[m.key] = m
 	}
 	return err
-}
-
-func (l *loaded) loadSend(_ *bolt.Tx, k, v []byte) error {
-	key, amount, err := decodeSend(v)
-	if err != nil || len(k) != 16 {
-		return fmt.Errorf("entry: %w", errCodec)
-	}
-	p := l.machine.phone(PhoneKeyPrefix + string(key))
-	p.charges = append(p.charges, spent{
-		at: int64(binary.BigEndian.Uint64(k)), seq: binary.BigEndian.Uint64(k[8:]), amount: amount,
-	})
-	return nil
 }
 
 func (l *loaded) loadNode(_ *bolt.Tx, k, v []byte) error {
@@ -175,18 +171,20 @@ func (l *loaded) loadBind(_ *bolt.Tx, _, v []byte) error {
 	return err
 }
 
-func (l *loaded) loadOutbox(_ *bolt.Tx, k, v []byte) error {
-	d := decoder{b: k}
-	account := d.octets(maxString)
-	d.take(8)
-	if err := d.end(); err != nil {
-		return err
-	}
-	l.view.outbox[string(account)]++
-	if incomingEntry(v) {
-		l.view.incoming++
-	}
-	return nil
+func (l *loaded) loadOutboxes(tx *bolt.Tx) error {
+	var account string // reused for consecutive entries, to save allocations
+	return scan(bktOutbox.find(tx), bktOutbox, func(k, v []byte) error {
+		d := decoder{b: k}
+		if name := d.octets(maxString); string(name) != account {
+			account = string(name)
+		}
+		d.take(8)
+		l.view.outbox[account]++
+		if incomingEntry(v) {
+			l.view.incoming++
+		}
+		return d.end()
+	})
 }
 
 func (l *loaded) loadHeard(_ *bolt.Tx, k, v []byte) error {
@@ -213,54 +211,4 @@ func (l *loaded) loadOrphan(_ *bolt.Tx, k, v []byte) error {
 		l.view.changeOrphan(orphanChange{bizID: strings.Clone(r.BizID), id: binary.BigEndian.Uint64(k)})
 	}
 	return err
-}
-
-// loadRecent is called in key order, so the later of two entries with the same digest wins.
-func (l *loaded) loadRecent(_ *bolt.Tx, k, v []byte) error {
-	d := decoder{b: v}
-	dig, account := d.recent()
-	if err := d.end(); err != nil || len(k) != 16 {
-		return fmt.Errorf("entry: %w", errCodec)
-	}
-	l.machine.setRecent(account, dig, recentMessage{
-		until: int64(binary.BigEndian.Uint64(k)), number: Number(binary.BigEndian.Uint64(k[8:])),
-	})
-	return nil
-}
-
-// loadAttempt adds an attempt to the phone index. An attempt with open messages is also added
-// to the BizID index.
-func (l *loaded) loadAttempt(tx *bolt.Tx, k, v []byte) error {
-	a, err := decodeAttempt(v)
-	if err != nil {
-		return err
-	}
-	id, open := AttemptID(binary.BigEndian.Uint64(k)), 0
-	for i := range a.members {
-		l.view.phones.add(phoneEntry{id, phoneHash(a.members[i].phone)})
-	}
-	if a.bizID == "" {
-		return nil
-	}
-	if l.states == nil {
-		l.states = bktStates.find(tx).Cursor()
-	}
-	for i := range a.members {
-		n := key8(uint64(a.members[i].number))
-		found, raw := l.states.Seek(n)
-		if !bytes.Equal(found, n) {
-			continue // the message was purged
-		}
-		s, err := decodeStatus(raw)
-		if err != nil {
-			return err
-		}
-		if s.State != StateFinal && s.Attempt == id {
-			open++
-		}
-	}
-	if open > 0 {
-		l.view.biz[strings.Clone(a.bizID)] = bizEntry{attempt: id, open: open}
-	}
-	return nil
 }

@@ -45,12 +45,12 @@ func TestPhoneWindows(t *testing.T) {
 		{"rolling, an amount of two", rolling, []int64{0, 10}, 11, 2, 61_010},
 	}
 	for _, tt := range tests {
-		p := phone{key: PhoneKeyPrefix + "1"}
+		var charges []spent
 		for i, at := range tt.spent {
-			p.charges = append(p.charges, spent{at: t0 + at, seq: uint64(i), amount: 1})
+			charges = append(charges, spent{at: t0 + at, seq: uint64(i), amount: 1})
 		}
-		c := Charge{Key: p.key, Amount: tt.amount, Rules: []Rule{tt.rule}}
-		if got := p.room(&c, t0+tt.at) - t0; got != tt.want {
+		c := Charge{Amount: tt.amount, Rules: []Rule{tt.rule}}
+		if got := roomAfter(charges, &c, t0+tt.at) - t0; got != tt.want {
 			t.Errorf("%s: earliest allowed time = %d, want %d", tt.name, got, tt.want)
 		}
 	}
@@ -61,20 +61,21 @@ func TestMeterAgreesWithPhone(t *testing.T) {
 	for seed := range uint64(200) {
 		rnd := rand.New(rand.NewPCG(seed, 1))
 		r := Rule{Kind: RuleWindow, Limit: rnd.Uint32N(6) + 1, Period: rnd.Int64N(5000) + 1, Offset: rnd.Int64N(9000) - 4500, Guard: rnd.Int64N(1500)}
-		p, m := phone{key: PhoneKeyPrefix + "1"}, meter{key: "m"}
+		var charges []spent
+		m := meter{key: "m"}
 		tx := &txn{machine: &machine{}}
 		now := t0
 		for range 200 {
 			now += rnd.Int64N(r.Period/2 + 2)
 			c := Charge{Amount: rnd.Uint32N(3), Rules: []Rule{r}}
-			got, want := m.room(&c, now), p.room(&c, now)
+			got, want := m.room(&c, now), roomAfter(charges, &c, now)
 			if got != want {
 				t.Fatalf("seed %d: delay of the meter = %d, of the phone counter = %d; want them equal for rule %+v", seed, got-now, want-now, r)
 			}
 			if got == now {
 				tx.at = now
 				m.add(tx, &c)
-				p.charges = append(p.charges, spent{at: now, amount: c.Amount})
+				charges = append(charges, spent{at: now, amount: c.Amount})
 			}
 		}
 	}
@@ -214,7 +215,7 @@ func TestPhoneLimitPostpones(t *testing.T) {
 	if got := h.phoneBegin(n[0], minute); !got.Granted {
 		t.Fatalf("Begin of the first message = %+v, want it granted", got)
 	}
-	h.restart() // rebuilds the phone counters from the sends bucket
+	h.restart() // rebuilds the charges in memory from the sends bucket
 	if got, want := h.phoneBegin(n[1], minute), (BegunMember{Limit: 0, DueAt: t0 + 61_000}); got != want {
 		t.Fatalf("Begin of the second message = %+v, want %+v", got, want)
 	}
@@ -244,12 +245,12 @@ func TestPhoneLimitPostpones(t *testing.T) {
 	}
 	// After 25 hours the charges expire, and Purge deletes them.
 	h.now += chargeRetention
-	if len(h.machine.phones) != 1 {
-		t.Errorf("phone counters before the purge = %d, want 1", len(h.machine.phones))
+	if h.machine.phones.Len() != 2 {
+		t.Errorf("charges in memory before the purge = %d, want 2", h.machine.phones.Len())
 	}
 	h.apply(&Purge{Limit: 1})
-	if len(h.machine.phones) != 0 {
-		t.Errorf("phone counters after the purge = %d, want 0", len(h.machine.phones))
+	if h.machine.phones.Len() != 0 {
+		t.Errorf("charges in memory after the purge = %d, want 0", h.machine.phones.Len())
 	}
 	if got := h.phoneBegin(h.accept(m)[0], minute); !got.Granted {
 		t.Errorf("Begin after 25 h = %+v, want it granted", got)
@@ -269,7 +270,7 @@ func TestChargeThatNeverFits(t *testing.T) {
 	if got := h.phoneBegin(n[1], none); got.DueAt != t0+30_000 {
 		t.Errorf("DueAt of a message with an expiry = t0%+d, want t0+30000", got.DueAt-t0)
 	}
-	if len(h.machine.phones) != 0 {
+	if h.machine.phones.Len() != 0 {
 		t.Error("a refused charge left a phone counter in memory")
 	}
 }

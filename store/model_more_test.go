@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	bolt "go.etcd.io/bbolt"
 )
 
 // group records the accepted messages of one submit_multi.
@@ -122,12 +124,16 @@ func (m *model) compareWaiting(h *harness) error {
 // compareRecent checks the unexpired message digests against the model.
 func (m *model) compareRecent(h *harness) error {
 	got := map[modelContent]modelFirst{}
-	for account, byDigest := range h.machine.recent {
-		for dig, r := range byDigest {
-			if r.until > m.now {
-				got[modelContent{account, dig}] = modelFirst(r)
+	if err := h.read(func(tx *bolt.Tx) error {
+		return bktRecent.find(tx).ForEach(func(_, v []byte) error {
+			dig, account := decode(v).recent()
+			if r := h.machine.recent.Newest(digestKey(account, dig)); r != nil && r.until > m.now {
+				got[modelContent{string(account), dig}] = modelFirst(*r)
 			}
-		}
+			return nil
+		})
+	}); err != nil {
+		return err
 	}
 	for content, first := range m.recent {
 		switch {

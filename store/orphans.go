@@ -40,7 +40,7 @@ func (s *Store) OrphansAnswered() (bizIDs []string) {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
 	for bizID := range s.view.orphans {
-		if _, ok := s.view.biz[bizID]; ok {
+		if s.view.biz.Newest(bizID) != nil {
 			bizIDs = append(bizIDs, bizID)
 		}
 	}

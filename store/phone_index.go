@@ -40,7 +40,7 @@ type phoneEntry struct {
 	hash    uint64
 }
 
-func phoneHash(phone string) uint64 { return fold(0, []byte(phone)) }
+func phoneHash[T string | []byte](phone T) uint64 { return fold(0, []byte(phone)) }
 
 // phoneBit returns the position of the i-th filter bit for a hash.
 func phoneBit(hash, i uint64) (octet uint64, mask byte) {

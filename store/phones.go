@@ -12,24 +12,27 @@ import (
 // does not matter when they are purged.
 const chargeRetention = 25 * 3600 * 1000
 
-// A phone is the counter for one phone number. It exists only in memory and is rebuilt from the
-// sends bucket.
+// A phone is the counter for one phone number. Its charges are in machine.phones, which Open
+// rebuilds from the sends bucket.
 type phone struct {
-	key     string
-	charges []spent // oldest first
+	machine *machine
+	key     string // without PhoneKeyPrefix
 }
 
-// since returns the charges that have not expired at the given time.
-func (p *phone) since(now int64) []spent {
-	i := 0
-	for i < len(p.charges) && p.charges[i].at <= now-chargeRetention {
-		i++
+// charges returns the charges, oldest first. The slice is valid until the next call for any phone.
+func (p *phone) charges() []spent {
+	m := p.machine
+	m.charges = m.phones.AppendValues(m.charges[:0], p.key)
+	return m.charges
+}
+
+func (p *phone) room(c *Charge, now int64) int64 { return roomAfter(p.charges(), c, now) }
+
+// roomAfter returns the earliest time >= now at which the limits may allow c after the given charges.
+func roomAfter(charges []spent, c *Charge, now int64) int64 {
+	for len(charges) > 0 && charges[0].at <= now-chargeRetention {
+		charges = charges[1:]
 	}
-	return p.charges[i:]
-}
-
-func (p *phone) room(c *Charge, now int64) int64 {
-	charges := p.since(now)
 	t := now
 	for i := range c.Rules {
 		r := &c.Rules[i]
@@ -58,7 +61,7 @@ func (s *Store) BlockingRules(charges []Charge) []Rule {
 	defer s.turn.Unlock()
 	rules := make([]Rule, len(charges))
 	for i, c := range charges {
-		p := cmp.Or(s.machine.phones[c.Key], &phone{})
+		p := s.machine.phone(c.Key)
 		room := func(r Rule) int64 { return p.room(&Charge{Amount: c.Amount, Rules: []Rule{r}}, s.machine.meta.clock) }
 		rules[i] = slices.MaxFunc(c.Rules, func(a, b Rule) int { return cmp.Compare(room(a), room(b)) })
 	}
@@ -70,12 +73,12 @@ func (s *Store) BlockingRules(charges []Charge) []Rule {
 // RoomBehind blocks while an Apply or Commit is running.
 func RoomBehind(s *Store, c Charge, ahead int) int64 {
 	s.turn.Lock()
-	p := phone{charges: slices.Clone(cmp.Or(s.machine.phones[c.Key], &phone{}).charges)}
+	charges := slices.Clone(s.machine.phone(c.Key).charges())
 	at := s.machine.meta.clock
 	s.turn.Unlock()
-	for at = p.room(&c, at); ahead > 0 && at < never; ahead-- {
-		p.charges = append(p.charges, spent{at: at, amount: c.Amount})
-		at = p.room(&c, at)
+	for at = roomAfter(charges, &c, at); ahead > 0 && at < never; ahead-- {
+		charges = append(charges, spent{at: at, amount: c.Amount})
+		at = roomAfter(charges, &c, at)
 	}
 	return at
 }
@@ -83,10 +86,10 @@ func RoomBehind(s *Store, c Charge, ahead int) int64 {
 func (p *phone) add(t *txn, c *Charge) {
 	t.meta.nextSend++
 	s := spent{at: t.at, seq: t.meta.nextSend, amount: c.Amount}
-	p.charges = append(p.since(t.at), s)
+	t.phones.Add(p.key, s)
 	v := t.arena.empty(len(p.key) + 8)
 	v = binary.AppendUvarint(v, uint64(c.Amount))
-	v = append(v, p.key[len(PhoneKeyPrefix):]...)
+	v = append(v, p.key...)
 	t.put(bktSends, sendKey(s.at, s.seq), v)
 }
 
@@ -99,14 +102,9 @@ func decodeSend(b []byte) (key []byte, amount uint32, err error) {
 
 func isPhoneKey(key string) bool { return strings.HasPrefix(key, PhoneKeyPrefix) }
 
-// phone returns the counter for key, and creates it if needed.
+// phone returns the counter for a Charge.Key.
 func (m *machine) phone(key string) *phone {
-	p := m.phones[key]
-	if p == nil {
-		p = &phone{key: strings.Clone(key)}
-		m.phones[p.key] = p
-	}
-	return p
+	return &phone{machine: m, key: strings.TrimPrefix(key, PhoneKeyPrefix)}
 }
 
 // refundCharge refunds a charge on a phone number, unless the charge was purged.
@@ -121,27 +119,6 @@ func (t *txn) refundCharge(at int64, seq uint64) {
 		t.fail(err)
 		return
 	}
-	t.forgetSends(key, func(s spent) bool { return s.seq == seq })
+	t.phones.DeleteFunc(string(key), func(s spent) bool { return s.seq == seq })
 	t.del(bktSends, k)
-}
-
-// forgetSends removes the selected charges from a counter in memory. It deletes the counter if
-// no charge remains.
-func (m *machine) forgetSends(key []byte, drop func(spent) bool) {
-	buf := make([]byte, 0, 64)
-	buf = append(append(buf, PhoneKeyPrefix...), key...)
-	p := m.phones[string(buf)]
-	if p == nil {
-		return
-	}
-	kept := p.charges[:0]
-	for _, s := range p.charges {
-		if !drop(s) {
-			kept = append(kept, s)
-		}
-	}
-	p.charges = kept
-	if len(kept) == 0 {
-		delete(m.phones, p.key)
-	}
 }

@@ -87,12 +87,15 @@ func (s *Store) AttemptByOutID(outID string) (Attempt, error) {
 // open messages. Otherwise the error wraps ErrNotFound.
 func (s *Store) AttemptByBizID(bizID string) (Attempt, error) {
 	s.mu.RLock()
-	e, ok := s.view.biz[bizID]
+	var id AttemptID
+	if e := s.view.biz.Newest(bizID); e != nil {
+		id = e.attempt
+	}
 	s.mu.RUnlock()
-	if !ok {
+	if id == 0 {
 		return Attempt{}, fmt.Errorf("attempt by BizId: %w", ErrNotFound)
 	}
-	return s.Attempt(e.attempt)
+	return s.Attempt(id)
 }
 
 // Outbox returns up to limit entries of an account's outbox with a Seq above afterSeq, in

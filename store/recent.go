@@ -17,8 +17,8 @@ type recentMessage struct {
 // the original belongs to a submit_multi, it returns the first accepted message of that
 // submit_multi.
 func (t *txn) duplicate(v *messageView) Number {
-	first, ok := t.recent[string(v.account)][digest(v.digest)]
-	if !ok || first.until <= t.at {
+	first := t.recent.Newest(digestKey(v.account, digest(v.digest)))
+	if first == nil || first.until <= t.at {
 		return 0
 	}
 	return t.head(first.number)
@@ -27,7 +27,7 @@ func (t *txn) duplicate(v *messageView) Number {
 // note records the digest of an accepted message, in memory and in the recent bucket.
 func (t *txn) note(n Number, v *messageView) {
 	until := min(t.at+v.dedupeFor, maxTime)
-	t.setRecent(v.account, digest(v.digest), recentMessage{number: n, until: until})
+	t.recent.Set(digestKey(v.account, digest(v.digest)), recentMessage{number: n, until: until})
 	record := append(t.arena.empty(len(digest{})+3+len(v.account)), v.digest...)
 	t.put(bktRecent, recentKey(until, n), appendOctets(record, v.account, maxString))
 	t.noted++
@@ -39,26 +39,15 @@ func (d *decoder) recent() (dig digest, account []byte) {
 	return dig, d.octets(maxString)
 }
 
-func (m *machine) setRecent(account []byte, dig digest, r recentMessage) {
-	byDigest := m.recent[string(account)]
-	if byDigest == nil {
-		byDigest = map[digest]recentMessage{}
-		m.recent[string(account)] = byDigest
-	}
-	byDigest[dig] = r
-}
+// digestKey returns a key of machine.recent.
+func digestKey(account []byte, dig digest) string { return string(dig[:]) + string(account) }
 
 // dropMemory removes the digest of message n from memory, unless a later message has replaced
 // it.
 func (m *machine) dropMemory(account []byte, dig digest, n Number) {
-	byDigest := m.recent[string(account)]
-	r, ok := byDigest[dig]
-	if !ok || r.number != n {
-		return
-	}
-	delete(byDigest, dig)
-	if len(byDigest) == 0 {
-		delete(m.recent, string(account))
+	key := digestKey(account, dig)
+	if r := m.recent.Newest(key); r != nil && r.number == n {
+		m.recent.Delete(key)
 	}
 }
 

@@ -195,10 +195,7 @@ func TestRecentIsForgotten(t *testing.T) {
 		}); err != nil {
 			t.Fatal(err)
 		}
-		memory := 0
-		for _, byDigest := range h.machine.recent {
-			memory += len(byDigest)
-		}
+		memory := h.machine.recent.Len()
 		if memory != file {
 			t.Errorf("digests in memory = %d, in the file = %d; want them equal", memory, file)
 		}
@@ -221,8 +218,8 @@ func TestRecentIsForgotten(t *testing.T) {
 	}
 	h.now += 3_600_000
 	h.apply(&Purge{})
-	if n := entries(); n != 0 || len(h.machine.recent) != 0 {
-		t.Errorf("after the last purge: digests = %d, accounts = %d; want 0 and 0", n, len(h.machine.recent))
+	if n := entries(); n != 0 {
+		t.Errorf("digests after the last purge = %d, want 0", n)
 	}
 }
 

@@ -8,6 +8,9 @@ import (
 // splits a page.
 const statusSize = 9 + 7*8 + 1 + maxErr
 
+// statusAttemptOffset is the position of Status.Attempt in the record.
+const statusAttemptOffset = 9
+
 // The flags of a status.
 const (
 	statusCounted = 1 << 0

@@ -1,6 +1,10 @@
 package store
 
-import "encoding/binary"
+import (
+	"encoding/binary"
+
+	"smppbridge/store/internal/multimap"
+)
 
 // redateLimits applies a Rewind to meters, day counts, digests and charges on phone numbers.
 // Expired digests and charges can become valid again at the earlier time. Each node may have
@@ -11,12 +15,12 @@ func (r rewinder) redateLimits() {
 	r.each(bktMeters, "", r.redateMeter)
 	r.flushDays()
 	r.each(bktDays, "", r.redateDay)
-	clear(r.recent)
+	r.recent = multimap.New[recentMessage]()
 	r.each(bktRecent, "", r.redateDigest)
 	r.each(bktSends, "", r.redateSend)
-	clear(r.phones)
-	l := loaded{machine: r.machine}
-	r.each(bktSends, "", func(k, v []byte) { r.fail(l.loadSend(nil, k, v)) })
+	phones, err := loadCharges(r.bucket(bktSends))
+	r.phones = phones
+	r.fail(err)
 }
 
 func (r rewinder) redateMeter(k, _ []byte) {
@@ -71,10 +75,10 @@ func (r rewinder) redateDigest(k, raw []byte) {
 		until -= s.AcceptedAt - r.at
 		r.put(bktRecent, recentKey(until, n), cloneOctets(raw))
 	}
-	if earlier, ok := r.recent[string(account)][dig]; ok {
+	if earlier := r.recent.Newest(digestKey(account, dig)); earlier != nil {
 		r.del(bktRecent, recentKey(earlier.until, earlier.number))
 	}
-	r.setRecent(account, dig, recentMessage{number: n, until: until})
+	r.recent.Set(digestKey(account, dig), recentMessage{number: n, until: until})
 }
 
 // redateSend corrects the time of a charge on a phone number. The charge keeps its age.

@@ -5,6 +5,8 @@ import (
 	"fmt"
 
 	bolt "go.etcd.io/bbolt"
+
+	"smppbridge/store/internal/multimap"
 )
 
 // A machine is the in-memory state that Apply works on. It is guarded by Store.turn. Commit
@@ -14,14 +16,15 @@ type machine struct {
 	cluster  string
 	meta     meta
 	meters   map[string]*meter
-	phones   map[string]*phone
-	nodes    map[string]uint64 // current incarnation of each node
-	binds    map[string][]Bind // each account's binds, sorted by sessionKey
+	phones   *multimap.Map[spent] // charges on phone numbers; the keys have no PhoneKeyPrefix
+	nodes    map[string]uint64    // current incarnation of each node
+	binds    map[string][]Bind    // each account's binds, sorted by sessionKey
 	sessions map[sessionKey]string
-	recent   map[string]map[digest]recentMessage // keyed by account, then by digest
+	recent   *multimap.Map[recentMessage] // keyed by digestKey; only the newest value counts
 	heard    map[digest]heardMessage
 	days     map[dayKey]*dayCount
-	encoded  []byte // scratch buffer for hashing a result
+	charges  []spent // scratch buffer for phone.charges
+	encoded  []byte  // scratch buffer for hashing a result
 }
 
 // A sessionKey identifies an SMPP session within the cluster.
@@ -46,7 +49,6 @@ type txn struct {
 	dirty     []*meter    // meters to write before the commit
 	dirtyDays []*dayCount // day counts to write before the commit
 	lastDay   *dayCount   // the most recently changed day count
-	newPhones []*phone    // new counters; flush drops them if they have no charges
 	noted     int         // number of digests that the current Accept has stored so far
 	multi     run         // the submit_multi that is being accepted
 	view      changes     // changes to publish after the commit
@@ -234,11 +236,7 @@ func (t *txn) attempt(id AttemptID) (attemptRecord, bool) {
 // counter returns the counter for a Charge.Key.
 func (t *txn) counter(key string) counter {
 	if isPhoneKey(key) {
-		p := t.phone(key)
-		if len(p.charges) == 0 {
-			t.newPhones = append(t.newPhones, p)
-		}
-		return p
+		return t.phone(key)
 	}
 	return t.meter(key)
 }
@@ -287,13 +285,6 @@ func (s *chargeSet) add(t *txn) {
 func (t *txn) flush() {
 	t.flushMeters()
 	t.flushDays()
-	for _, p := range t.newPhones {
-		// A refund may have removed this counter from the map, and a new counter may have the
-		// same key.
-		if len(p.charges) == 0 && t.phones[p.key] == p {
-			delete(t.phones, p.key)
-		}
-	}
 	t.set(bktMeta, []byte(metaState), t.meta.encode(t.arena.empty(256)))
 	for id := range bucketCount {
 		t.fail(id.writeError(t.buffers[id].flush()))

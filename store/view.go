@@ -3,6 +3,8 @@ package store
 import (
 	"slices"
 	"strings"
+
+	"smppbridge/store/internal/multimap"
 )
 
 // A view is the in-memory state that readers see. It is updated atomically after each commit,
@@ -15,10 +17,10 @@ type view struct {
 	nodes         map[string]uint64 // current incarnation of each node
 	binds         map[string][]Bind // each account's binds, sorted by sessionKey
 	bindCount     int
-	outbox        map[string]int      // size of each account's outbox, if not empty
-	incoming      int                 // number of incoming messages in all outboxes
-	biz           map[string]bizEntry // attempts with a BizID and open messages
-	orphans       map[string][]uint64 // ids of the unmatched delivery reports for each BizID, in ascending order
+	outbox        map[string]int          // size of each account's outbox, if not empty
+	incoming      int                     // number of incoming messages in all outboxes
+	biz           *multimap.Map[bizEntry] // attempts with a BizID and open messages
+	orphans       map[string][]uint64     // ids of the unmatched delivery reports for each BizID, in ascending order
 	due           dueCounts
 	registry      registry
 	phones        phoneIndex
@@ -92,9 +94,13 @@ func (c *changes) nodeGone(node string) {
 
 // bound records that an account's binds have changed.
 func (c *changes) bound(account string) {
-	if !slices.Contains(c.accounts, account) {
-		c.accounts = append(c.accounts, strings.Clone(account))
-	}
+	c.accounts = append(c.accounts, strings.Clone(account))
+}
+
+// boundAccounts returns the accounts whose binds have changed, without duplicates.
+func (c *changes) boundAccounts() []string {
+	slices.Sort(c.accounts)
+	return slices.Compact(c.accounts)
 }
 
 // queued records a change in the size of an account's outbox. The argument "by" is the total
@@ -158,7 +164,7 @@ func (s *Store) publish(c *changes) {
 			delete(v.nodes, n.node)
 		}
 	}
-	for _, account := range c.accounts {
+	for _, account := range c.boundAccounts() {
 		v.setBinds(account, s.machine.binds[account])
 	}
 	for _, o := range c.outbox {
@@ -195,18 +201,16 @@ func (v *view) setBinds(account string, binds []Bind) {
 
 func (v *view) changeBiz(b bizChange) {
 	if b.open > 0 {
-		v.biz[b.bizID] = bizEntry{attempt: b.attempt, open: b.open}
+		v.biz.Set(b.bizID, bizEntry{attempt: b.attempt, open: b.open})
 		return
 	}
-	e, ok := v.biz[b.bizID]
-	if !ok || e.attempt != b.attempt {
+	e := v.biz.Newest(b.bizID)
+	if e == nil || e.attempt != b.attempt {
 		return
 	}
 	if e.open--; e.open <= 0 || b.open == bizDeleted {
-		delete(v.biz, b.bizID)
-		return
+		v.biz.Delete(b.bizID)
 	}
-	v.biz[b.bizID] = e
 }
 
 func (v *view) changeOrphan(o orphanChange) {

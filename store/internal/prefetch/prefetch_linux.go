@@ -1,0 +1,29 @@
+package prefetch
+
+import (
+	"os"
+
+	"golang.org/x/sys/unix"
+)
+
+// requestSize is the default readahead size of Linux. The kernel can shorten larger requests.
+const requestSize = 128 << 10
+
+// File asks the kernel to read a file into the page cache. It fills at most half of the
+// machine's memory. It ignores errors, because they affect only the speed of later reads.
+func File(path string) {
+	f, err := os.Open(path)
+	if err != nil {
+		return
+	}
+	defer f.Close()
+	var system unix.Sysinfo_t
+	info, err := f.Stat()
+	if err != nil || unix.Sysinfo(&system) != nil {
+		return
+	}
+	size := min(info.Size(), int64(system.Totalram)*int64(system.Unit)/2)
+	for offset := int64(0); offset < size && err == nil; offset += requestSize {
+		err = unix.Fadvise(int(f.Fd()), offset, requestSize, unix.FADV_WILLNEED)
+	}
+}
