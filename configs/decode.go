@@ -117,7 +117,11 @@ func (c *checker) value(key string, n *yaml.Node, v reflect.Value) {
 
 // fields decodes a mapping into the struct v.
 func (c *checker) fields(key string, n *yaml.Node, v reflect.Value) {
-	known := fieldsByKey(v.Type())
+	known := c.structs[v.Type()]
+	if known == nil {
+		known = fieldsByKey(v.Type())
+		c.structs[v.Type()] = known
+	}
 	c.pairs(key, n, func(name string, val *yaml.Node) {
 		at := join(key, name)
 		if i, ok := known[name]; ok {

@@ -2,6 +2,7 @@ package configs
 
 import (
 	"fmt"
+	"reflect"
 	"slices"
 	"strings"
 
@@ -60,13 +61,15 @@ type checker struct {
 	faulty map[string]bool // keys that have an error
 	faults Faults
 
+	structs map[reflect.Type]map[string]int // cached results of fieldsByKey
+
 	text   []byte       // the document in UTF-8
 	stored bool         // the document is from the replicated state
 	padded []*yaml.Node // numbers with leading zeros, in the order of the document
 }
 
 func newChecker(file string) *checker {
-	return &checker{file: file, lines: map[string]int{}, faulty: map[string]bool{}}
+	return &checker{file: file, lines: map[string]int{}, faulty: map[string]bool{}, structs: map[reflect.Type]map[string]int{}}
 }
 
 // addf records an error for key. It keeps only the first error of each key, because later

@@ -86,7 +86,6 @@ func (p *Policy) newAccount(c *configs.Account, doc *configs.Policy) (a *Account
 		Alphabet:       alphabet,
 		Shape:          shape,
 		matchOptions:   template.Options{Sign: c.SignName},
-		OptOutRule:     newOptOutRule(&c.OptOut),
 		templateByCode: p.Templates,
 		TemplateSet:    p.templateSet,
 		maxText:        p.maxText,

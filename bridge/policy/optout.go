@@ -41,6 +41,17 @@ type OptOutRule struct {
 	out, in phrases         // keywords for matching longer replies; empty if the option "exact" is true
 }
 
+// optOutRules lets accounts with equal opt_out sections share one compiled rule.
+type optOutRules map[string]OptOutRule
+
+func (rules optOutRules) compile(c *configs.OptOut) OptOutRule {
+	key := fmt.Sprintf("%t %t %q %q %q", c.Enabled == nil || *c.Enabled, c.Exact, c.Words, c.In, c.Classes)
+	if _, ok := rules[key]; !ok {
+		rules[key] = newOptOutRule(c)
+	}
+	return rules[key]
+}
+
 // newOptOutRule compiles an account's opt_out section.
 func newOptOutRule(c *configs.OptOut) (o OptOutRule) {
 	if c.Enabled != nil && !*c.Enabled {

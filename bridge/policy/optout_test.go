@@ -25,3 +25,17 @@ func TestOptOutWords(t *testing.T) {
 		t.Error("a disabled rule has words or classes")
 	}
 }
+
+func TestOnlyEqualOptOutSectionsShareARule(t *testing.T) {
+	sections := []configs.OptOut{
+		{}, {Enabled: new(false)}, {Exact: true}, {Words: []string{"a", "b"}}, {Words: []string{"a b"}},
+		{In: []string{"a b"}}, {Classes: []string{"a b"}},
+	}
+	rules := optOutRules{}
+	for i := range 2 * len(sections) {
+		rules.compile(&sections[i/2])
+	}
+	if len(rules) != len(sections) {
+		t.Errorf("compiled rules = %d, want %d", len(rules), len(sections))
+	}
+}

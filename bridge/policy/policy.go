@@ -3,6 +3,7 @@ package policy
 import (
 	"fmt"
 	"slices"
+	"sync"
 	"time"
 
 	"smppbridge/bridge/template"
@@ -42,14 +43,17 @@ func Check(doc *configs.Policy) error {
 // message fail. This happens if the change removes the message's account, template or last
 // route.
 func EndsMessage(old, next *configs.Policy) (func(*store.Message) bool, error) {
-	before, _ := compile(0, old) // nil if the old policy is unusable
+	before := sync.OnceValue(func() *Policy { // most changes never need the old policy
+		p, _ := compile(0, old) // nil if the old policy is unusable
+		return p
+	})
 	after, err := compile(0, next)
 	sendable := func(p *Policy, m store.Message) bool { // use a copy, because template matching modifies the message
 		_, _, err := p.TemplateAndRoutes(&m)
 		return err == nil
 	}
 	return func(m *store.Message) bool {
-		return after.Accounts[m.Account] == nil || !sendable(after, *m) && (before == nil || sendable(before, *m))
+		return after.Accounts[m.Account] == nil || !sendable(after, *m) && (before() == nil || sendable(before(), *m))
 	}, err
 }
 
@@ -79,11 +83,13 @@ func compile(version uint64, doc *configs.Policy) (*Policy, error) {
 	if slices.ContainsFunc(doc.Accounts, func(a configs.Account) bool { return a.DryRun }) {
 		p.Routes[configs.RouteDryRun] = newDryRoute()
 	}
+	optOuts := optOutRules{}
 	for i := range doc.Accounts {
 		a, err := p.newAccount(&doc.Accounts[i], doc)
 		if err != nil {
 			return nil, fmt.Errorf("account %s: %w", doc.Accounts[i].SystemID, err)
 		}
+		a.OptOutRule = optOuts.compile(&a.OptOut)
 		p.Accounts[a.SystemID] = a
 	}
 	p.IncomingOwners = newIncomingOwners(p, doc)

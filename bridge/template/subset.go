@@ -3,14 +3,15 @@ package template
 import (
 	"errors"
 	"fmt"
+	"slices"
 )
 
 // A Subset holds the templates and signatures that an account may use. It is compiled by
 // [Set.Subset] and safe for concurrent use. A nil *Subset is the whole set.
 type Subset struct {
 	set   *Set
-	ranks bits // ranks of the allowed templates; nil allows all
-	signs bits // numbers of the allowed signatures; nil allows all
+	ranks sortedSet // ranks of the allowed templates; nil allows all
+	signs sortedSet // numbers of the allowed signatures; nil allows all
 }
 
 // Subset compiles the templates and signatures that an account may use. A nil slice allows all,
@@ -19,30 +20,32 @@ func (s *Set) Subset(codes, signs []string) (*Subset, error) {
 	sub := &Subset{set: s}
 	var faults []error
 	if codes != nil {
-		sub.ranks = newBits(len(s.byRank))
+		sub.ranks = make(sortedSet, 0, len(codes))
 		for _, code := range codes {
 			i, ok := s.byCode[code]
 			if !ok {
 				faults = append(faults, fmt.Errorf("unknown template %q", code))
 				continue
 			}
-			sub.ranks.set(s.templates[i].rank)
+			sub.ranks = append(sub.ranks, s.templates[i].rank)
 		}
 	}
 	if signs != nil {
-		sub.signs = newBits(len(s.signNames))
+		sub.signs = make(sortedSet, 0, len(signs))
 		for _, name := range signs {
 			n, ok := s.signs[name]
 			if !ok {
 				faults = append(faults, fmt.Errorf("unknown signature %q", name))
 				continue
 			}
-			sub.signs.set(n)
+			sub.signs = append(sub.signs, n)
 		}
 	}
 	if len(faults) > 0 {
 		return nil, errors.Join(faults...)
 	}
+	slices.Sort(sub.ranks)
+	slices.Sort(sub.signs)
 	return sub, nil
 }
 
@@ -79,15 +82,28 @@ func (sub *Subset) first(ranks []int32, limit int32) int32 {
 		}
 		return -1
 	}
-	for _, rank := range ranks {
+	short, long := sortedSet(ranks), sub.ranks
+	if len(short) > len(long) {
+		short, long = long, short
+	}
+	for _, rank := range short {
 		if rank >= limit {
 			break
 		}
-		if sub.ranks.has(rank) {
+		if long.has(rank) {
 			return rank
 		}
 	}
 	return -1
+}
+
+// A sortedSet holds numbers in ascending order. Unlike a bit set, its size does not depend on the
+// number of templates in the policy.
+type sortedSet []int32
+
+func (s sortedSet) has(n int32) bool {
+	_, found := slices.BinarySearch(s, n)
+	return found
 }
 
 // bits is a set of small numbers.
