@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -33,6 +34,9 @@ type Courier struct {
 
 	mu        sync.Mutex
 	mailboxes map[string]*mailbox // guarded by mu; the key is the account name
+	unstarted []*mailbox          // guarded by mu; mailboxes that do not run yet
+
+	contact atomic.Pointer[contactPeriod] // the latest period; nil before the first contact
 
 	wake        chan struct{} // signals new mailboxes; capacity 1
 	remoteNodes remoteNodes   // submit_sm_resp that other nodes have written
@@ -59,6 +63,7 @@ func (c *Courier) Join(s *session.Session) {
 	if box == nil {
 		box = newMailbox(c, s.Account)
 		c.mailboxes[s.Account] = box
+		c.unstarted = append(c.unstarted, box)
 	}
 	box.addReceiver(s)
 	c.mu.Unlock()
@@ -95,6 +100,7 @@ func (c *Courier) Run(ctx context.Context) error {
 	defer stop()
 	g, ctx := errgroup.WithContext(ctx)
 	g.Go(func() error { return c.notify(ctx, changed) })
+	g.Go(func() error { return c.watchContact(ctx) })
 	for {
 		for _, box := range c.newMailboxes() {
 			g.Go(func() error { return box.run(ctx) })
@@ -111,12 +117,7 @@ func (c *Courier) Run(ctx context.Context) error {
 func (c *Courier) newMailboxes() (boxes []*mailbox) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	for _, box := range c.mailboxes {
-		if !box.started {
-			box.started = true
-			boxes = append(boxes, box)
-		}
-	}
+	boxes, c.unstarted = c.unstarted, nil
 	return boxes
 }
 

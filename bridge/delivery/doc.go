@@ -23,6 +23,7 @@
 //	receiver.go  sends the deliver_sm to one of the best-ranked binds, chosen round-robin
 //	suspend.go   lets other nodes deliver while no receiver on this node responds
 //	outbox.go    removes answered entries from the outbox in batches
+//	idle.go      stops the timer of a mailbox that has nothing to do
 //
 // incoming.go puts incoming messages into the outbox. They follow the same steps, but do not
 // wait for a submit_sm_resp. An incoming message that belongs to no account stays in a special

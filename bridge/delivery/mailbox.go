@@ -28,7 +28,6 @@ const (
 type mailbox struct {
 	courier *Courier
 	account string
-	started bool // guarded by courier.mu
 
 	wake chan struct{} // capacity 1; signals a change of the outbox or of a field below
 
@@ -125,7 +124,11 @@ func (m *mailbox) run(ctx context.Context) error {
 	defer timer.Stop()
 	defer func() { m.courier.metrics.setWaiting(&m.reading.waitingForNodes, 0) }()
 	for {
-		timer.Reset(m.deliverOnce(ctx))
+		if wait := m.deliverOnce(ctx); m.courier.isIdle(m) {
+			timer.Stop()
+		} else {
+			timer.Reset(wait)
+		}
 		select {
 		case <-ctx.Done():
 			return m.flush(context.WithoutCancel(ctx))
@@ -253,6 +256,7 @@ func (m *mailbox) updateOwnership() (receivers []*receiver, touch bool) {
 	if o.update(m.courier.node.Store.Binds(m.account)) {
 		m.rereadOutbox, m.tookOver = true, true
 	}
+	o.extendContact(m.courier.contact.Load())
 	if o.phase != absent && (hadNoReceiver || len(receivers) == 0 || !has(o.nodes, o.self) || time.Since(o.inTouchAt) > touchGap) {
 		o.leave()
 		m.dropHeld()

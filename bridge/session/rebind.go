@@ -93,27 +93,27 @@ func (b *bindRecords) correct(ctx context.Context) {
 // compare reads the records before the sessions. A session is tracked before its record exists,
 // so this order never reports a new record as an orphan.
 func (b *bindRecords) compare() (lost, outdated []*Session, orphans []store.Bind) {
-	own := b.node.Incarnation.Load()
-	recorded := make(map[uint64]store.Bind)
-	for _, v := range b.node.Store.NodeBinds(b.node.ID) {
-		if v.Incarnation == own {
-			recorded[v.Session] = v
-		}
-	}
+	own, records := b.node.Incarnation.Load(), b.node.Store.AllBinds()
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	for _, a := range b.accounts {
-		for s := range a.bound {
-			if v, ok := recorded[s.ID()]; !ok && !s.evicted {
-				lost = append(lost, s)
-			} else if ok && v.Receives != s.receives() {
-				outdated = append(outdated, s)
-			}
+	b.comparisons++
+	for _, v := range records {
+		if v.Node != b.node.ID || v.Incarnation != own {
+			continue
+		}
+		s := b.sessions[v.Session]
+		if s == nil {
+			orphans = append(orphans, v)
+			continue
+		}
+		s.recordSeen = b.comparisons
+		if v.Receives != s.receives() && b.isBoundLocked(s) {
+			outdated = append(outdated, s)
 		}
 	}
-	for id, v := range recorded {
-		if b.sessions[id] == nil {
-			orphans = append(orphans, v)
+	for _, s := range b.sessions {
+		if s.recordSeen != b.comparisons && !s.evicted && b.isBoundLocked(s) {
+			lost = append(lost, s)
 		}
 	}
 	return lost, outdated, orphans
@@ -154,6 +154,10 @@ func (b *bindRecords) rebind(ctx context.Context, s *Session, lost bool) {
 func (b *bindRecords) isBound(s *Session) bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
+	return b.isBoundLocked(s)
+}
+
+func (b *bindRecords) isBoundLocked(s *Session) bool {
 	_, ok := b.accountLocked(s.Account).bound[s]
 	return ok
 }

@@ -23,12 +23,14 @@ import (
 type bindRecords struct {
 	node     *state.Node
 	registry *Registry
+	closing  chan struct{} // semaphore for BindClose commands
 
 	mu       sync.Mutex
 	accounts map[string]*accountBinds // guarded by mu; accounts that have bound to this process
 	// A session enters this map before its BindOpen is proposed. It leaves the map after its
 	// BindClose is committed.
-	sessions map[uint64]*Session // guarded by mu; the key is the session id
+	sessions    map[uint64]*Session // guarded by mu; the key is the session id
+	comparisons uint64              // guarded by mu; counts the calls of compare
 }
 
 // accountBinds are the binds of one account on this node. They are guarded by bindRecords.mu.
@@ -48,8 +50,15 @@ const (
 	releaseWithin = 2 * time.Second        // how long a probe waits until the records of dead sessions are removed
 )
 
+// maxClosing is the maximum number of BindClose commands in flight. Without this limit, a mass
+// disconnect would fill the queue of proposals, which submits need too.
+const maxClosing = 256
+
 func newBindRecords(r *Registry) *bindRecords {
-	return &bindRecords{node: r.node, registry: r, accounts: make(map[string]*accountBinds), sessions: make(map[uint64]*Session)}
+	return &bindRecords{
+		node: r.node, registry: r, closing: make(chan struct{}, maxClosing),
+		accounts: make(map[string]*accountBinds), sessions: make(map[uint64]*Session),
+	}
 }
 
 func (b *bindRecords) accountLocked(account string) *accountBinds {
@@ -191,7 +200,9 @@ func (b *bindRecords) release(s *Session) {
 		_ = b.registry.receivers.Settled(ctx, s) // wait, or another node would resend receipts that were already acknowledged
 		s.bindLock <- struct{}{}                 // a BindOpen from b.rebind must not be applied after the BindClose
 		cmd := &store.BindClose{Node: b.node.ID, Incarnation: b.node.Incarnation.Load(), Session: s.ID()}
+		b.closing <- struct{}{}
 		_, _ = b.node.Commit(ctx, cmd) // fails only when this node stops; the next start removes its records
+		<-b.closing
 		<-s.bindLock
 		close(s.released)
 		b.mu.Lock()

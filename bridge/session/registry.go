@@ -34,7 +34,8 @@ type Session struct {
 	answered answerMarks
 	boundAt  int64 // Unix ms
 
-	suspended atomic.Bool
+	suspended  atomic.Bool
+	recordSeen uint64 // guarded by bindRecords.mu; number of the last comparison that found the bind record
 
 	passwordHash string // the hash that the bind's password matched
 }

@@ -42,8 +42,9 @@ func BenchmarkLargePolicy(b *testing.B) {
 
 // BenchmarkLargeBinds binds transceivers, leaves them idle, and closes them all at once. The
 // connections are in memory, so the benchmark works with any limit on open files.
+// No account reaches its bind limit, because the clients would not answer the resulting probes.
 func BenchmarkLargeBinds(b *testing.B) {
-	for _, size := range []struct{ binds, accounts int }{{12_500, 2500}, {50_000, 10_000}, {50_000, 5}} {
+	for _, size := range []struct{ binds, accounts int }{{12_500, 2500}, {50_000, 10_000}, {50_000, 10}} {
 		b.Run(fmt.Sprintf("%d_of_%d_accounts", size.binds, size.accounts), func(b *testing.B) {
 			for b.Loop() {
 				n := startLargeNode(b)

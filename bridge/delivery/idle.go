@@ -1,0 +1,64 @@
+package delivery
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"smppbridge/bridge/state"
+	"smppbridge/store"
+)
+
+// An idle mailbox stops its timer, so that thousands of idle accounts use no processor time. A
+// mailbox must still notice when the node loses contact with the leader. So the Courier checks
+// this contact for all idle mailboxes.
+
+// A contactPeriod is a period in which the contact with the leader was never interrupted for
+// longer than touchGap.
+type contactPeriod struct{ from, until time.Time }
+
+// watchContact updates c.contact until ctx ends. After an interruption, it wakes all mailboxes,
+// so that they start their handovers.
+func (c *Courier) watchContact(ctx context.Context) error {
+	var period contactPeriod
+	for {
+		if now := time.Now(); c.node.Cluster.InTouch() {
+			if now.Sub(period.until) > touchGap {
+				period.from = now
+				c.wakeAll()
+			}
+			period.until = now
+			c.contact.Store(new(period))
+		}
+		if !state.Sleep(ctx, courierIdle) {
+			return ctx.Err()
+		}
+	}
+}
+
+func (c *Courier) wakeAll() {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for _, box := range c.mailboxes {
+		state.Signal(box.wake)
+	}
+}
+
+// extendContact advances o.inTouchAt to the end of p, unless there is an interruption in between.
+// The period may be nil.
+func (o *ownership) extendContact(p *contactPeriod) {
+	if p != nil && p.from.Sub(o.inTouchAt) <= touchGap && p.until.After(o.inTouchAt) {
+		o.inTouchAt = p.until
+	}
+}
+
+// isIdle reports whether a mailbox has nothing to do until it is woken. Only the mailbox's
+// goroutine may call it.
+func (c *Courier) isIdle(m *mailbox) bool {
+	if len(m.known) > 0 || len(m.ownership.handovers) > 0 || !m.suspendedUntil.IsZero() || store.OutboxSize(c.node.Store, m.account) > 0 {
+		return false
+	}
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return len(m.receivers) == 0 || m.ownership.phase == owning && !slices.ContainsFunc(m.receivers, (*receiver).suspect)
+}

@@ -1,0 +1,45 @@
+package delivery
+
+import (
+	"testing"
+	"time"
+)
+
+func TestIdleMailboxNoticesLostContact(t *testing.T) {
+	idleSince := time.Unix(1000, 0)
+	now := idleSince.Add(time.Hour)
+	for name, tt := range map[string]struct {
+		period *contactPeriod
+		want   time.Time
+	}{
+		"no contact yet": {nil, idleSince},
+		"uninterrupted":  {&contactPeriod{idleSince.Add(-time.Minute), now}, now},
+		"interrupted":    {&contactPeriod{idleSince.Add(2 * touchGap), now}, idleSince},
+		"older period":   {&contactPeriod{idleSince.Add(-time.Minute), idleSince.Add(-time.Second)}, idleSince},
+	} {
+		o := ownership{inTouchAt: idleSince}
+		if o.extendContact(tt.period); !o.inTouchAt.Equal(tt.want) {
+			t.Errorf("%s: last contact = %v, want %v", name, o.inTouchAt, tt.want)
+		}
+	}
+}
+
+func TestMailboxWithPendingWorkIsNotIdle(t *testing.T) {
+	c, _ := newCourier(t)
+	for name, change := range map[string]func(*mailbox){
+		"an entry":                 func(m *mailbox) { m.known[1] = &pending{} },
+		"a handover":               func(m *mailbox) { m.ownership.handovers = []*pendingHandover{{}} },
+		"a suspension":             func(m *mailbox) { m.suspendedUntil = time.Now() },
+		"no ownership":             func(m *mailbox) { m.ownership.leave() },
+		"an unresponsive receiver": func(m *mailbox) { m.receivers[0].silent = silentMost },
+	} {
+		m := newMailbox(c, "any")
+		m.receivers, m.ownership.phase = []*receiver{{}}, owning
+		if !c.isIdle(m) {
+			t.Fatal("a mailbox without work is not idle")
+		}
+		if change(m); c.isIdle(m) {
+			t.Errorf("a mailbox with %s is idle", name)
+		}
+	}
+}
