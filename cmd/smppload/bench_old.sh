@@ -8,13 +8,16 @@
 #   BENCH_RUNS      runs of each build (5; fewer runs cannot show a difference)
 #   BENCH_SECONDS   length of each of the four accept measurements of a run (2)
 #   BENCH_RATE      messages per second for latency, one node (10000)
-#   BENCH_3RATE     the same for three nodes (5000); near the machine's limit, queueing dominates latency
+#   BENCH_3RATE     the same for three nodes (10000)
+#   BENCH_CODES     one-time codes of the end-to-end run with one call per message (15000)
 #   BENCH_MESSAGES, BENCH_PORT, BENCH_DIR, BENCH_STOLEN
 
 runs=${BENCH_RUNS:-5}
 seconds=${BENCH_SECONDS:-2}
 rate=${BENCH_RATE:-10000}
-rate3=${BENCH_3RATE:-5000}
+rate3=${BENCH_3RATE:-10000}
+code_count=${BENCH_CODES:-15000}
+one_time_codes=(--system-id otp --ucs2 --text '您的验证码是{code}，5分钟内有效，请勿泄露。' --registered)
 
 # throughput SCENARIO FIELD UNIT FLAG... does one run. It writes the value of FIELD and the nodes'
 # CPU time per message. Other work on the machine affects the CPU time less than the rate.
@@ -27,8 +30,11 @@ throughput() {
 }
 
 # measure SCENARIO RATE measures nodes that have been started: latency at the rate, then throughput with full windows.
-# It writes the figures as Go benchmarks do, for benchstat.
+# It writes the figures as Go benchmarks do, for benchstat. The first second is not measured, because the nodes
+# are still starting and the disk is still busy with the previous scenario.
 measure() {
+	sync -f "$work"
+	load first-second --rate "$2" --duration 1s
 	load "$build" --rate "$2" --duration "${seconds}s"
 	echo "Benchmark$1/rate=$2 1 $(last "$build" p50_ms) p50-ms $(last "$build" p99_ms) p99-ms" >>"$work/$build.txt"
 	throughput "$1" ok_per_second accepts/s --duration "${seconds}s"
@@ -37,10 +43,19 @@ measure() {
 # low_load measures a new node at 300 one-time codes per second, with receipts. The first run is not
 # measured, because the first bind checks a password hash.
 low_load() {
-	local codes=(--system-id otp --ucs2 --text '您的验证码是{code}，5分钟内有效，请勿泄露。' --rate 300 --registered)
+	local codes=("${one_time_codes[@]}" --rate 300)
 	start_node
 	load warm-up "${codes[@]}" --messages 9 --duration 0 --dest-prefix 139 # other numbers, because of the per-phone limits
 	anew=yes throughput LowLoad receipt_p50_ms receipt-p50-ms "${codes[@]}" --duration "$((2 * seconds))s"
+	rm "$work/$build.completed_per_second"
+	stop_server
+}
+
+# one_call_each measures a new node end to end with one-time codes, which cannot share a call.
+one_call_each() {
+	start_node
+	anew=yes throughput OneCallEach completed_per_second receipts/s \
+		"${one_time_codes[@]}" --messages "$code_count" --duration 0 --receipts-within 10m
 	rm "$work/$build.completed_per_second"
 	stop_server
 }
@@ -78,6 +93,7 @@ for run in $(seq "$runs"); do
 		rm "$work/$build.completed_per_second" # otherwise later runs would print this rate too
 		memory
 		stop_server
+		one_call_each
 		low_load
 	done
 done
