@@ -84,7 +84,6 @@ func Start(cfg Config, st *store.Store) (*Node, error) {
 	n.fsm.decided = n.queue.decided
 	n.queue.lead = n.lead
 	n.reach = &reachability{node: n, unreached: make(map[string]time.Time)}
-	n.queue.members = func() int { return len(n.servers()) }
 	if err := n.start(); err != nil {
 		n.close()
 		return nil, fmt.Errorf("start node %s: %w", cfg.NodeID, err)

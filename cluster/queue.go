@@ -20,12 +20,6 @@ import (
 // own store transaction.
 const roundsInFlight = 2
 
-// roundGap is the minimum time between two rounds if the leader has followers. Even a small
-// round costs every node a disk sync and two network messages. The gap reduces CPU time by a
-// tenth and the worst latency by a sixth. This was measured with three nodes on two CPUs at
-// 10,000 submits per second.
-const roundGap = 2500 * time.Microsecond
-
 // maxRoundBytes is the maximum size of a round. Applying 512 KiB of messages delays the next
 // command by about 10 ms.
 const maxRoundBytes = 512 << 10
@@ -37,8 +31,6 @@ type queue struct {
 	raft  *raft.Raft
 	store *store.Store
 	lead  *leadership
-
-	members func() int // number of members, including this node
 
 	mu         sync.Mutex
 	pending    []*proposal // guarded by mu; not yet handed to Raft
@@ -55,7 +47,6 @@ type queue struct {
 	delivered chan struct{}    // closed when deliverOutcomes has ended
 	returned  chan struct{}    // closed when the queue is closed and no forwarded command is waiting
 	stamps    stamper          // used only by queue.pump
-	rounded   time.Time        // when the last round was handed to Raft; only pump uses it
 
 	waiting      atomic.Int64 // number of proposals that are waiting for their result
 	waitingBytes atomic.Int64
@@ -250,34 +241,15 @@ func (q *queue) round() bool {
 	case <-q.stopping:
 		return false
 	}
-	if !q.gap() {
-		<-q.rounds
-		return false
-	}
 	batch := q.gathered()
 	if len(batch) == 0 {
 		<-q.rounds
 		return false
 	}
-	q.rounded = time.Now()
 	for _, p := range batch {
 		q.handToRaft(p)
 	}
 	q.outcomes <- batch
-	return true
-}
-
-// gap waits until roundGap has passed since the last round. It returns false if the queue stops.
-func (q *queue) gap() bool {
-	if left := roundGap - time.Since(q.rounded); left > 0 && q.members() > 1 {
-		t := time.NewTimer(left)
-		defer t.Stop()
-		select {
-		case <-t.C:
-		case <-q.stopping:
-			return false
-		}
-	}
 	return true
 }
 
@@ -301,7 +273,7 @@ func (q *queue) gathered() []*proposal {
 // handToRaft passes p to Raft, unless p's term has ended. After the term, another leader may
 // have issued later timestamps that this node has not seen.
 func (q *queue) handToRaft(p *proposal) {
-	p.at = q.rounded
+	p.at = time.Now()
 	select {
 	case <-p.term.ended:
 		p.refused = notProposed(q.notLeading())

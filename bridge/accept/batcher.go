@@ -26,7 +26,7 @@ const (
 	maxGroupBytes = 128 << 10
 	maxInFlight   = 2
 	lingerBelow   = 64 // a group below this size waits for more submissions if another group is in flight
-	linger        = 2 * time.Millisecond
+	linger        = 5 * time.Millisecond
 )
 
 // Minimum and maximum of the exponential backoff between two proposals of a group. The backoff
@@ -50,7 +50,7 @@ type batcher struct {
 	open []uint64 // guarded by mu; token sequence numbers of the groups in flight, ascending
 
 	wake    chan struct{} // capacity 1; signals that the queue is not empty
-	freed   chan struct{} // capacity 1; signals that a group was answered
+	recheck chan struct{} // capacity 1; signals that the result of shouldLinger may have changed
 	slots   chan struct{} // semaphore for the groups in flight
 	running sync.WaitGroup
 	spare   sync.Pool // pool of finished *store.Accept commands, kept to reuse their Messages slices
@@ -73,7 +73,7 @@ func newBatcher(a *Acceptor, octets int64, reg prometheus.Registerer) *batcher {
 		queue:    queue,
 		wake:     make(chan struct{}, 1),
 		previous: first,
-		freed:    make(chan struct{}, 1),
+		recheck:  make(chan struct{}, 1),
 		slots:    make(chan struct{}, maxInFlight),
 	}
 }
@@ -88,6 +88,9 @@ func (q *batcher) add(s *submission) {
 		q.acceptor.refuseUncommitted(s, smpp.StatusMsgQFul, err)
 	default:
 		state.Signal(q.wake)
+		if q.queue.length.Load() >= lingerBelow {
+			state.Signal(q.recheck)
+		}
 	}
 }
 
@@ -172,20 +175,29 @@ func (q *batcher) refuseLate(late []*submission) {
 	q.queue.release(octetsOf(late))
 }
 
-// awaitMore lets a small group grow while another group is in flight. At moderate load this
-// halves the number of commits. If no group is in flight, awaitMore returns at once.
+// awaitMore lets a small group grow until the group in flight has been answered. So the rate of
+// commits follows the speed of the disks and the network. If no group is in flight, awaitMore
+// returns at once.
 func (q *batcher) awaitMore(ctx context.Context) {
-	if len(q.slots) == 1 || q.queue.length.Load() >= lingerBelow {
+	if !q.shouldLinger() {
 		return
 	}
 	t := time.NewTimer(linger)
 	defer t.Stop()
-	select {
-	case <-t.C:
-	case <-q.freed:
-	case <-ctx.Done():
+	for q.shouldLinger() {
+		select {
+		case <-q.recheck:
+		case <-t.C:
+			return
+		case <-ctx.Done():
+			return
+		}
 	}
 }
+
+// shouldLinger reports whether the next group is small and another group is in flight. The next
+// group already holds one slot.
+func (q *batcher) shouldLinger() bool { return len(q.slots) > 1 && q.queue.length.Load() < lingerBelow }
 
 // startGroup starts a goroutine that proposes a group and sends its responses. Groups are
 // answered in order, because a session must write its responses in the order of their marks
@@ -223,7 +235,7 @@ func (q *batcher) startGroup(ctx context.Context, group []*submission) {
 		if q.queue.finish(group) {
 			state.Signal(q.wake)
 		}
-		state.Signal(q.freed)
+		state.Signal(q.recheck)
 	}()
 }
 

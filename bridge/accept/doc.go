@@ -52,6 +52,6 @@
 //   - On a follower, the response to a duplicate waits until the node has applied the original
 //     message. This wait is limited to 2 s.
 //   - At most two groups are in flight. While one group is in flight, a small group waits up to
-//     2 ms for more submissions.
+//     5 ms for more submissions.
 //   - Submissions are kept only in memory, up to 64 MiB by default.
 package accept
