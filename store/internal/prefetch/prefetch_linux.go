@@ -9,6 +9,9 @@ import (
 // requestSize is the default readahead size of Linux. The kernel can shorten larger requests.
 const requestSize = 128 << 10
 
+// minSize excludes small files. They can be mostly empty, because bbolt grows a file by 16 MiB.
+const minSize = 32 << 20
+
 // File asks the kernel to read a file into the page cache. It fills at most half of the
 // machine's memory. It ignores errors, because they affect only the speed of later reads.
 func File(path string) {
@@ -19,7 +22,7 @@ func File(path string) {
 	defer f.Close()
 	var system unix.Sysinfo_t
 	info, err := f.Stat()
-	if err != nil || unix.Sysinfo(&system) != nil {
+	if err != nil || info.Size() < minSize || unix.Sysinfo(&system) != nil {
 		return
 	}
 	size := min(info.Size(), int64(system.Totalram)*int64(system.Unit)/2)
