@@ -1,0 +1,134 @@
+package tencent
+
+import (
+	"bytes"
+	"context"
+	"crypto/hmac"
+	"crypto/sha256"
+	"encoding/json"
+	"fmt"
+	"net/http"
+	"regexp"
+	"strconv"
+	"time"
+
+	"smppbridge/bridge/provider/httpcall"
+)
+
+const (
+	apiVersion = "2021-01-11"
+	pageSize   = 100 // maximum number of entries in a response
+)
+
+var requestIDShape = regexp.MustCompile(`^[[:xdigit:]]{8}(-[[:xdigit:]]{4}){3}-[[:xdigit:]]{12}$`)
+
+type request struct {
+	action  string
+	params  map[string]any
+	writeBy time.Time // deadline for writing the request; zero = none
+}
+
+// A response has the fields of all actions. Error messages are not decoded, because they can quote
+// phone numbers and texts.
+type response struct {
+	RequestID string `json:"RequestId"`
+	Error     *struct{ Code string }
+
+	SendStatusSet             []struct{ Code, SerialNo string }
+	PullSmsSendStatusSet      []report
+	PullSmsReplyStatusSet     []reply
+	DescribeTemplateStatusSet []catalogEntry
+	DescribeSignListStatusSet []catalogEntry
+}
+
+// A callError describes a failed call. It is safe to log.
+type callError struct {
+	code    string // a key of the table "rules"
+	apiCode string // Tencent's code, if the table does not have it
+	detail  string
+}
+
+func (e *callError) Error() string {
+	if more := e.apiCode + e.detail; more != "" {
+		return e.code + ": " + more
+	}
+	return e.code
+}
+
+// call sends one request and never repeats it.
+func (c *Client) call(ctx context.Context, r *route, req request) (response, *callError) {
+	k, err := r.keyFile.load()
+	if err != nil {
+		return response{}, &callError{code: codeNoCredentials, detail: err.Error()}
+	}
+	signed, err := r.signedRequest(req, k, c.now())
+	if err != nil {
+		return response{}, &callError{code: httpcall.Unsupported}
+	}
+	got, failure := r.http.Do(ctx, signed, req.writeBy)
+	if failure != nil {
+		return response{}, &callError{code: failure.Code, detail: failure.Detail}
+	}
+	return decodeResponse(got)
+}
+
+// signedRequest builds an HTTP request with a TC3-HMAC-SHA256 signature.
+func (r *route) signedRequest(req request, k key, now time.Time) (*http.Request, error) {
+	body, err := json.Marshal(req.params)
+	if err != nil {
+		return nil, err
+	}
+	out, err := http.NewRequest(http.MethodPost, r.url.String(), bytes.NewReader(body))
+	if err != nil {
+		return nil, err
+	}
+	date, timestamp := now.UTC().Format(time.DateOnly), strconv.FormatInt(now.Unix(), 10)
+	scope := date + "/sms/tc3_request"
+	canonical := fmt.Appendf(nil, "POST\n/\n\ncontent-type:application/json\nhost:%s\n\ncontent-type;host\n%x", out.Host, sha256.Sum256(body))
+	toSign := fmt.Sprintf("TC3-HMAC-SHA256\n%s\n%s\n%x", timestamp, scope, sha256.Sum256(canonical))
+	signature := []byte("TC3" + k.secret)
+	for _, part := range []string{date, "sms", "tc3_request", toSign} {
+		mac := hmac.New(sha256.New, signature)
+		mac.Write([]byte(part))
+		signature = mac.Sum(nil)
+	}
+	h := out.Header
+	h.Set("Authorization", fmt.Sprintf("TC3-HMAC-SHA256 Credential=%s/%s, SignedHeaders=content-type;host, Signature=%x", k.id, scope, signature))
+	h.Set("Content-Type", "application/json")
+	h.Set("X-TC-Action", req.action)
+	h.Set("X-TC-Version", apiVersion)
+	h.Set("X-TC-Region", r.Region)
+	h.Set("X-TC-Timestamp", timestamp)
+	if k.token != "" {
+		h.Set("X-TC-Token", k.token)
+	}
+	return out, nil
+}
+
+// decodeResponse requires HTTP status 200, which the API also uses for errors. Any other status
+// may come from a proxy that has already forwarded the request.
+func decodeResponse(got httpcall.Response) (response, *callError) {
+	if got.Status != http.StatusOK {
+		return response{}, &callError{code: httpcall.BadAnswer, detail: "HTTP status " + strconv.Itoa(got.Status)}
+	}
+	var body struct{ Response response }
+	if json.Unmarshal(got.Body, &body) != nil || body.Response.RequestID == "" {
+		return response{}, &callError{code: httpcall.BadAnswer, detail: "the body is not in the API's format"}
+	}
+	resp := body.Response
+	resp.RequestID = requestIDShape.FindString(resp.RequestID)
+	if resp.Error != nil {
+		return resp, apiError(resp.Error.Code)
+	}
+	return resp, nil
+}
+
+// sleep waits for d. It returns false if ctx ends first.
+func sleep(ctx context.Context, d time.Duration) bool {
+	select {
+	case <-ctx.Done():
+		return false
+	case <-time.After(d):
+		return true
+	}
+}

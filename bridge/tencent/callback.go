@@ -1,0 +1,94 @@
+package tencent
+
+import (
+	"encoding/json"
+	"fmt"
+	"io"
+	"net/http"
+	"time"
+
+	"smppbridge/bridge/provider"
+)
+
+// Callback returns the handler for pushed reports and replies. It acknowledges a push only after
+// the sink has accepted it. The caller must authenticate requests and limit their size.
+func (c *Client) Callback(sink provider.Sink) http.Handler {
+	return http.HandlerFunc(func(w http.ResponseWriter, req *http.Request) {
+		status, result := http.StatusOK, 0
+		switch req.Method {
+		case http.MethodGet, http.MethodHead: // Operators can check the URL with these methods.
+		case http.MethodPost:
+			status = c.acceptPush(req, sink)
+		default:
+			w.Header().Set("Allow", "GET, HEAD, POST")
+			status = http.StatusMethodNotAllowed
+		}
+		if status != http.StatusOK {
+			result = status
+		}
+		w.Header().Set("Content-Type", "application/json")
+		w.WriteHeader(status)
+		_, _ = fmt.Fprintf(w, `{"result":%d,"errmsg":%q}`, result, http.StatusText(status))
+	})
+}
+
+// acceptPush commits a JSON array or a single object, and returns the HTTP status.
+func (c *Client) acceptPush(req *http.Request, sink provider.Sink) int {
+	body, err := io.ReadAll(req.Body)
+	if err != nil {
+		return http.StatusBadRequest
+	}
+	var entries []json.RawMessage
+	if json.Unmarshal(body, &entries) != nil {
+		entries = []json.RawMessage{body}
+	}
+	var b batch
+	now := c.now()
+	for _, entry := range entries {
+		b.addPushed(entry, now)
+	}
+	if c.commit(req.Context(), sink, &b) != nil {
+		return http.StatusServiceUnavailable
+	}
+	if len(entries) > 0 && b.size() == 0 {
+		return http.StatusBadRequest
+	}
+	return http.StatusOK
+}
+
+// A pushedEntry is a report or a reply. The json.Number fields accept numbers and quoted numbers.
+type pushedEntry struct {
+	NationCode json.Number `json:"nationcode"`
+	Mobile     string      `json:"mobile"`
+
+	Status     string `json:"report_status"`
+	SerialNo   string `json:"sid"`
+	Code       string `json:"errmsg"`
+	ReceivedAt string `json:"user_receive_time"`
+	Context    any    `json:"ext"` // The field is undocumented, so its type may vary.
+
+	Text     *string     `json:"text"`
+	SignName string      `json:"sign"`
+	Extend   string      `json:"extend"`
+	Time     json.Number `json:"time"`
+}
+
+func (b *batch) addPushed(raw json.RawMessage, now time.Time) {
+	var e pushedEntry
+	if json.Unmarshal(raw, &e) != nil {
+		b.invalid++
+		return
+	}
+	phone := e.NationCode.String() + e.Mobile
+	if e.Status == "" && e.Text != nil {
+		sentAt, _ := e.Time.Int64() // A missing time becomes 0, which means unknown.
+		b.addReply(reply{PhoneNumber: phone, ReplyContent: *e.Text, SignName: e.SignName, ExtendCode: e.Extend, ReplyTime: sentAt})
+		return
+	}
+	r := report{SerialNo: e.SerialNo, PhoneNumber: phone, ReportStatus: e.Status, Description: e.Code}
+	r.SessionContext, _ = e.Context.(string)
+	if at, err := time.ParseInLocation(time.DateTime, e.ReceivedAt, time.FixedZone("", 8*3600)); err == nil {
+		r.UserReceiveTime = at.Unix()
+	}
+	b.addReport(r, now)
+}

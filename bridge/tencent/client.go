@@ -1,0 +1,134 @@
+package tencent
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"log/slog"
+	"net/url"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/client_golang/prometheus/promauto"
+
+	"smppbridge/bridge/provider/httpcall"
+	"smppbridge/configs"
+)
+
+const connectTimeout = 2 * time.Second
+
+var errNoRoute = errors.New("the policy has no such route of kind tencent")
+
+// Config configures a Client. Only Keys is required.
+type Config struct {
+	Keys       map[string]*KeyFile // keyed by the name of the credentials
+	Log        *slog.Logger
+	Registerer prometheus.Registerer
+	// Corrected returns the true time if the node's clock is known to be wrong, and otherwise zero.
+	Corrected func() time.Time
+}
+
+// A Client serves all routes of kind tencent. It is safe for concurrent use.
+type Client struct {
+	cfg    Config
+	routes atomic.Pointer[map[string]*route]
+
+	calls    *prometheus.CounterVec
+	seconds  *prometheus.HistogramVec
+	received *prometheus.CounterVec
+}
+
+type route struct {
+	routeSettings
+	http *httpcall.Client
+}
+
+// If a new policy leaves the routeSettings unchanged, the route keeps its connections.
+type routeSettings struct {
+	configs.RouteTencent
+	name    string
+	url     url.URL
+	timeout time.Duration
+	keyFile *KeyFile
+}
+
+// New returns a Client without routes.
+func New(cfg Config) *Client {
+	cfg.Log = cmp.Or(cfg.Log, slog.New(slog.DiscardHandler))
+	metrics := promauto.With(cfg.Registerer)
+	c := &Client{
+		cfg: cfg,
+		calls: metrics.NewCounterVec(prometheus.CounterOpts{
+			Name: "smppbridge_tencent_calls_total",
+			Help: "SendSms calls to Tencent Cloud, by route, result class and result code.",
+		}, []string{"route", "class", "code"}),
+		seconds: metrics.NewHistogramVec(prometheus.HistogramOpts{
+			Name: "smppbridge_tencent_call_seconds",
+			Help: "Duration of SendSms calls to Tencent Cloud, including unanswered calls.",
+		}, []string{"route"}),
+		received: metrics.NewCounterVec(prometheus.CounterOpts{
+			Name: "smppbridge_tencent_received_total",
+			Help: "Reports and replies from Tencent Cloud's callbacks and queues, by result.",
+		}, []string{"result"}),
+	}
+	c.routes.Store(&map[string]*route{})
+	return c
+}
+
+// HasCredentials reports whether the Client has a key file with this name.
+func (c *Client) HasCredentials(name string) bool { return c.cfg.Keys[name] != nil }
+
+// SetRoutes replaces all routes. It does not interrupt calls. After an error, nothing has changed.
+func (c *Client) SetRoutes(list []configs.Route) error {
+	routes := make(map[string]*route, len(list))
+	for i := range list {
+		r, err := c.prepareRoute(&list[i])
+		if err != nil {
+			return fmt.Errorf("route %s: %w", list[i].Name, err)
+		}
+		routes[r.name] = r
+	}
+	for name, old := range *c.routes.Swap(&routes) {
+		if routes[name] != old {
+			old.http.CloseIdleConnections()
+		}
+	}
+	return nil
+}
+
+func (c *Client) prepareRoute(cfg *configs.Route) (*route, error) {
+	s := routeSettings{
+		RouteTencent: cfg.Tencent, name: cfg.Name, timeout: cfg.Timeout.Std(), keyFile: c.cfg.Keys[cfg.Credentials],
+		url: url.URL{Scheme: "https", Host: strings.ToLower(cfg.Endpoint), Path: "/"},
+	}
+	if s.keyFile == nil {
+		return nil, fmt.Errorf("unknown credentials %q", cfg.Credentials)
+	}
+	if cfg.Plain {
+		s.url.Scheme = "http"
+	}
+	if old := c.route(s.name); old != nil && old.routeSettings == s {
+		return old, nil
+	}
+	proxy, err := httpcall.ProxyFor(&s.url)
+	if err != nil {
+		return nil, err
+	}
+	for code, rule := range rules { // Counters start at 0, so that the first error shows as an increase.
+		c.calls.WithLabelValues(s.name, string(rule.class), code)
+	}
+	return &route{s, httpcall.New(httpcall.Config{Proxy: proxy, Timeout: s.timeout, ConnectTimeout: connectTimeout})}, nil
+}
+
+func (c *Client) route(name string) *route { return (*c.routes.Load())[name] }
+
+func (c *Client) now() time.Time {
+	if c.cfg.Corrected != nil {
+		if now := c.cfg.Corrected(); !now.IsZero() {
+			return now
+		}
+	}
+	return time.Now()
+}

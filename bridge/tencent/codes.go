@@ -1,0 +1,165 @@
+package tencent
+
+import (
+	"regexp"
+	"strings"
+
+	"smppbridge/bridge/provider/httpcall"
+)
+
+// A class is a group of result codes that are handled in the same way.
+type class string
+
+const (
+	classOK          class = "ok"
+	classRetry       class = "retry"       // not sent; retried after a backoff
+	classUnreachable class = "unreachable" // not sent; the route may be down
+	classThrottled   class = "throttled"   // not sent; the route slows down
+	classDelayed     class = "delayed"     // not sent; retried when a limit has ended
+	classAccount     class = "account"     // not sent; retried with another account if possible
+	classRejected    class = "rejected"    // not sent, and never retried
+	classUncertain   class = "uncertain"   // possibly sent, and never retried
+)
+
+// The client's own codes begin with a lower-case letter, unlike Tencent's codes.
+const (
+	codeOther         = "other" // any code that the table does not have
+	codeNoRoute       = "no_route"
+	codeNoCredentials = "no_credentials"
+	codeCanceled      = "canceled"
+
+	codeOK             = "OK"
+	codeHourLimit      = "LimitExceeded.PhoneNumberOneHourLimit"
+	codeMarketingHours = "FailedOperation.MarketingSendTimeConstraint"
+)
+
+// apiCodeShape allows no digits, so a logged code cannot contain a phone number or one-time code.
+var apiCodeShape = regexp.MustCompile(`^[A-Z][A-Za-z.]{2,63}$`)
+
+// apiError converts an error code from Tencent. The result of an unknown code is uncertain, unless
+// the code belongs to the gateway's authentication or rate limit.
+func apiError(code string) *callError {
+	code = apiCodeShape.FindString(strings.TrimSuffix(code, "."))
+	if _, known := rules[code]; known {
+		return &callError{code: code}
+	}
+	switch prefix, _, _ := strings.Cut(code, "."); prefix {
+	case "AuthFailure", "RequestLimitExceeded", "InternalError":
+		return &callError{code: prefix, apiCode: code}
+	}
+	return &callError{code: codeOther, apiCode: code}
+}
+
+// lacksPermission reports whether the key or the account is not allowed to call the action.
+func (e *callError) lacksPermission() bool { return rules[e.code].err == "055" }
+
+// rules gives the class and the receipt's err field for each code. The err fields equal those of
+// Alibaba Cloud routes for the same cause. The misspelled codes are Tencent's.
+var rules = map[string]struct {
+	class class
+	err   string
+}{
+	codeOK: {classOK, "000"},
+
+	// The request was not sent.
+	httpcall.Unreachable: {classUnreachable, "097"},
+	httpcall.TLS:         {classUnreachable, "097"},
+	httpcall.TooLate:     {classRetry, "098"},
+	codeCanceled:         {classRetry, "098"},
+	codeNoRoute:          {classRetry, "098"},
+	codeNoCredentials:    {classAccount, "060"},
+	httpcall.Unsupported: {classRejected, "034"},
+
+	// The SMS may have been sent.
+	httpcall.Timeout:                {classUncertain, "099"},
+	httpcall.ConnectionLost:         {classUncertain, "099"},
+	httpcall.Redirected:             {classUncertain, "099"},
+	httpcall.BadAnswer:              {classUncertain, "099"},
+	codeOther:                       {classUncertain, "099"},
+	"InternalError":                 {classUncertain, "021"},
+	"InternalError.Timeout":         {classUncertain, "021"},
+	"InternalError.SendAndRecvFail": {classUncertain, "021"},
+	"InternalError.OtherError":      {classUncertain, "021"},
+	"InternalError.UnknownError":    {classUncertain, "021"},
+	"InternalError.JsonParseFail":   {classUncertain, "021"},
+	"FailedOperation":               {classUncertain, "021"},
+	"ServiceUnavailable":            {classUncertain, "021"},
+	"ResponseSizeLimitExceeded":     {classUncertain, "021"},
+
+	// A limit was reached.
+	"RequestLimitExceeded":                           {classThrottled, "096"},
+	"LimitExceeded.PhoneNumberThirtySecondLimit":     {classDelayed, "038"},
+	codeHourLimit:                                    {classDelayed, "039"},
+	codeMarketingHours:                               {classDelayed, "095"},
+	"LimitExceeded.PhoneNumberDailyLimit":            {classRejected, "040"},
+	"LimitExceeded.PhoneNumberSameContentDailyLimit": {classRejected, "040"},
+	"LimitExceeded.DeliveryFrequencyLimit":           {classRejected, "040"},
+	"LimitExceeded.AppDailyLimit":                    {classAccount, "048"},
+	"LimitExceeded.AppMainlandChinaDailyLimit":       {classAccount, "048"},
+	"LimitExceeded.AppGlobalDailyLimit":              {classAccount, "048"},
+	"LimitExceeded.AppCountryOrRegionDailyLimit":     {classAccount, "048"},
+	"LimitExceeded.DailyLimit":                       {classAccount, "048"},
+
+	// The recipient was refused.
+	"InvalidParameterValue.IncorrectPhoneNumber":                {classRejected, "033"},
+	"FailedOperation.PhoneNumberInBlacklist":                    {classRejected, "043"},
+	"UnsupportedOperation.UnsupportedRegion":                    {classRejected, "026"},
+	"UnsupportedOperation.UnsuportedRegion":                     {classRejected, "026"},
+	"UnsupportedOperation.ChineseMainlandTemplateToGlobalPhone": {classRejected, "090"},
+	"UnsupportedOperation.GlobalTemplateToChineseMainlandPhone": {classRejected, "090"},
+	"LimitExceeded.AppCountryOrRegionInBlacklist":               {classRejected, "090"},
+
+	// The template, the signature or a value was refused.
+	"FailedOperation.TemplateIncorrectOrUnapproved":                  {classRejected, "031"},
+	"FailedOperation.TemplateUnapprovedOrNotExist":                   {classRejected, "031"},
+	"FailedOperation.SignatureIncorrectOrUnapproved":                 {classRejected, "032"},
+	"FailedOperation.TemplateParamSetNotMatchApprovedTemplate":       {classRejected, "035"},
+	"FailedOperation.ContainSensitiveWord":                           {classRejected, "051"},
+	"InvalidParameterValue.ContentLengthLimit":                       {classRejected, "044"},
+	"InvalidParameterValue.TemplateParameterLengthLimit":             {classRejected, "044"},
+	"InvalidParameterValue.ProhibitedUseUrlInTemplateParameter":      {classRejected, "050"},
+	"InvalidParameterValue.TemplateParameterFormatError":             {classRejected, "037"},
+	"UnauthorizedOperation.IndividualUserMarketingSmsPermissionDeny": {classRejected, "055"},
+
+	// The request was invalid.
+	"FailedOperation.FailResolvePacket":                               {classRejected, "036"},
+	"FailedOperation.JsonParseFail":                                   {classRejected, "036"},
+	"LimitExceeded.PhoneNumberCountLimit":                             {classRejected, "036"},
+	"MissingParameter":                                                {classRejected, "036"},
+	"MissingParameter.EmptyPhoneNumberSet":                            {classRejected, "036"},
+	"UnsupportedOperation":                                            {classRejected, "036"},
+	"UnsupportedOperation.ContainDomesticAndInternationalPhoneNumber": {classRejected, "036"},
+	"InvalidParameter":                                                {classRejected, "036"},
+	"InvalidParameterValue":                                           {classRejected, "036"},
+	"InvalidRequest":                                                  {classRejected, "036"},
+	"UnknownParameter":                                                {classRejected, "036"},
+	"RequestSizeLimitExceeded":                                        {classRejected, "036"},
+
+	// The operator must fix the account, the route or the clock.
+	"FailedOperation.InsufficientBalanceInSmsPackage":  {classAccount, "045"},
+	"UnauthorizedOperation.ServiceSuspendDueToArrears": {classAccount, "027"},
+	"UnauthorizedOperation.SerivceSuspendDueToArrears": {classAccount, "027"},
+	"UnauthorizedOperation.SdkAppIdIsDisabled":         {classAccount, "030"},
+	"UnauthorizedOperation.SmsSdkAppIdVerifyFail":      {classAccount, "029"},
+	"InvalidParameterValue.SdkAppIdNotExist":           {classAccount, "029"},
+	"InvalidParameter.AppidAndBizId":                   {classAccount, "029"},
+	"UnauthorizedOperation":                            {classAccount, "055"},
+	"UnauthorizedOperation.RequestPermissionDeny":      {classAccount, "055"},
+	"AuthFailure.UnauthorizedOperation":                {classAccount, "055"},
+	"FailedOperation.NotEnterpriseCertification":       {classAccount, "055"},
+	"UnauthorizedOperation.RequestIpNotInWhitelist":    {classAccount, "059"},
+	"IpInBlacklist":                          {classAccount, "059"},
+	"IpNotInWhitelist":                       {classAccount, "059"},
+	"AuthFailure":                            {classAccount, "060"},
+	"InternalError.SigFieldMissing":          {classAccount, "060"},
+	"InternalError.SigVerificationFail":      {classAccount, "060"},
+	"InternalError.RequestTimeException":     {classAccount, "061"},
+	"AuthFailure.SignatureExpire":            {classAccount, "061"},
+	"InternalError.RestApiInterfaceNotExist": {classAccount, "036"},
+	"InvalidAction":                          {classAccount, "036"},
+	"ActionOffline":                          {classAccount, "036"},
+	"NoSuchProduct":                          {classAccount, "036"},
+	"NoSuchVersion":                          {classAccount, "036"},
+	"UnsupportedProtocol":                    {classAccount, "036"},
+	"UnsupportedRegion":                      {classAccount, "036"},
+}

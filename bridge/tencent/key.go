@@ -1,0 +1,102 @@
+package tencent
+
+import (
+	"errors"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"smppbridge/configs/credfile"
+)
+
+const (
+	maxKeyFileSize = 64 << 10
+	reloadInterval = time.Second
+)
+
+var (
+	errKeyFormat = errors.New("want two lines with secret_id and secret_key, or a CSV file with one key")
+	keyPartShape = regexp.MustCompile(`^[\w+/.-]+=*$`)
+)
+
+// A key is an API key. Only temporary keys have a token.
+type key struct{ id, secret, token string }
+
+// A KeyFile provides the API key from a private file. A changed file takes effect within a second.
+type KeyFile struct {
+	load func() (key, error) // The closure hides the key from fmt and slog.
+}
+
+// OpenKeyFile checks the file at path. Its errors never contain a part of the key.
+func OpenKeyFile(path string) (*KeyFile, error) {
+	cached, err := readKey(path)
+	if err != nil {
+		return nil, err
+	}
+	var mu sync.Mutex // guards cached, err and readAt
+	readAt := time.Now()
+	return &KeyFile{func() (key, error) {
+		mu.Lock()
+		defer mu.Unlock()
+		if time.Since(readAt) >= reloadInterval {
+			cached, err = readKey(path)
+			readAt = time.Now()
+		}
+		return cached, err
+	}}, nil
+}
+
+func readKey(path string) (key, error) {
+	text, err := credfile.ReadPrivate(path, maxKeyFileSize)
+	if err != nil {
+		return key{}, err
+	}
+	return parseKey(text)
+}
+
+// parseKey accepts named values, or unnamed values in the order ID, secret, token.
+func parseKey(text string) (key, error) {
+	lines := expandCSV(slices.DeleteFunc(credfile.Lines(credfile.Folded(text)), credfile.Line.IsComment))
+	named := slices.ContainsFunc(lines, func(l credfile.Line) bool { return keyPartIndex(l.Name) >= 0 })
+	var parts [3]string
+	for i, line := range lines {
+		value := credfile.Value(line.Text)
+		if named {
+			i, value = keyPartIndex(line.Name), credfile.Value(line.Raw)
+		}
+		if i < 0 || value == "" {
+			continue
+		}
+		if i >= len(parts) || parts[i] != "" || !keyPartShape.MatchString(value) {
+			return key{}, fmt.Errorf("line %d: %w", line.Number, errKeyFormat)
+		}
+		parts[i] = value
+	}
+	if parts[0] == "" || parts[1] == "" {
+		return key{}, errKeyFormat
+	}
+	return key{parts[0], parts[1], parts[2]}, nil
+}
+
+func keyPartIndex(name string) int {
+	return slices.IndexFunc([]string{"secretid", "secretkey", "token"}, func(part string) bool { return credfile.NameEndsIn(name, part) })
+}
+
+// expandCSV converts a CSV header and one row to named values. It returns other input unchanged.
+func expandCSV(lines []credfile.Line) []credfile.Line {
+	if len(lines) != 2 || lines[0].Name != "" {
+		return lines
+	}
+	names, values := strings.Split(lines[0].Text, ","), strings.Split(lines[1].Text, ",")
+	if len(names) < 2 || len(names) != len(values) {
+		return lines
+	}
+	cells := make([]credfile.Line, len(names))
+	for i := range cells {
+		cells[i] = credfile.Line{Number: lines[1].Number, Name: credfile.Value(names[i]), Raw: values[i]}
+	}
+	return cells
+}

@@ -1,0 +1,79 @@
+package tencent
+
+import (
+	"context"
+	"sync"
+	"time"
+
+	"smppbridge/bridge/provider"
+)
+
+const (
+	pullInterval = time.Second            // wait after an empty queue or an error
+	pullPause    = 10 * time.Millisecond  // wait after a full page; Tencent allows 100 calls per second
+	pullGrace    = 500 * time.Millisecond // time to commit a page after the node stops leading
+)
+
+// Pull reads the report queue and the reply queue of each route with "pull: true" until ctx ends.
+func (c *Client) Pull(ctx context.Context, sink provider.Sink) error {
+	var readers sync.WaitGroup
+	defer readers.Wait()
+	var previous map[string]*route
+	for {
+		routes := *c.routes.Load()
+		for name, r := range routes {
+			if r.Pull && previous[name] != r {
+				readers.Go(func() { c.readQueue(ctx, r, "PullSmsSendStatus", sink) })
+				readers.Go(func() { c.readQueue(ctx, r, "PullSmsReplyStatus", sink) })
+			}
+		}
+		previous = routes
+		if !sleep(ctx, pullInterval) {
+			return ctx.Err()
+		}
+	}
+}
+
+// readQueue runs until ctx ends or a new policy replaces r.
+func (c *Client) readQueue(ctx context.Context, r *route, action string, sink provider.Sink) {
+	pageCtx, cancel := context.WithCancel(context.WithoutCancel(ctx))
+	defer cancel()
+	defer context.AfterFunc(ctx, func() { time.AfterFunc(pullGrace, cancel) })()
+	var warnedAt time.Time
+	for ctx.Err() == nil && c.route(r.name) == r {
+		count, failure := c.readPage(pageCtx, r, action, sink)
+		if failure != nil && ctx.Err() == nil && time.Since(warnedAt) >= time.Minute {
+			warnedAt = time.Now()
+			c.cfg.Log.WarnContext(ctx, "cannot read a queue of Tencent Cloud", "route", r.name, "queue", action, "err", failure)
+		}
+		if count < pageSize {
+			sleep(ctx, pullInterval)
+		} else {
+			sleep(ctx, pullPause)
+		}
+	}
+}
+
+// readPage returns the number of entries that it has read. Tencent returns each entry only once,
+// so a failed commit is retried until ctx ends. If the node crashes here, Query recovers the
+// reports, but the replies are lost.
+func (c *Client) readPage(ctx context.Context, r *route, action string, sink provider.Sink) (int, *callError) {
+	resp, failure := c.call(ctx, r, request{action: action, params: map[string]any{"SmsSdkAppId": r.AppID, "Limit": pageSize}})
+	if failure != nil {
+		return 0, failure
+	}
+	var b batch
+	for _, entry := range resp.PullSmsSendStatusSet {
+		b.addReport(entry, c.now())
+	}
+	for _, entry := range resp.PullSmsReplyStatusSet {
+		b.addReply(entry)
+	}
+	count := b.size() + b.invalid
+	for c.commit(ctx, sink, &b) != nil {
+		if !sleep(ctx, pullInterval) {
+			break
+		}
+	}
+	return count, nil
+}

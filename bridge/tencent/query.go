@@ -1,0 +1,90 @@
+package tencent
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"smppbridge/bridge/provider"
+)
+
+const (
+	queryAction   = "PullSmsSendStatusByPhoneNumber"
+	maxClockSkew  = 5 * time.Minute
+	maxQueryAge   = 7*24*time.Hour - 2*maxClockSkew
+	maxQueryCalls = 16                    // maximum number of calls for one Query
+	pagePause     = 60 * time.Millisecond // Tencent allows 20 calls per second for queries and lists.
+)
+
+// A timeRange holds Unix times. An end of 0 means Tencent's current time.
+type timeRange struct{ begin, end int64 }
+
+// Query implements provider.Querier. It finds only messages that have a carrier's report.
+//
+// The API returns at most 100 reports and has no paging. If a response is full and lacks the
+// message, Query searches both halves of the time range.
+func (c *Client) Query(ctx context.Context, q provider.Query) (provider.Found, error) {
+	r := c.route(q.Route)
+	if r == nil {
+		return provider.Found{}, errNoRoute
+	}
+	now := c.now()
+	begin := max(min(q.Begun.Unix(), now.Unix())-int64(maxClockSkew.Seconds()), now.Add(-maxQueryAge).Unix())
+	stack := []timeRange{{begin: begin}}
+	for calls := 0; len(stack) > 0 && calls < maxQueryCalls; calls++ {
+		if calls > 0 && !sleep(ctx, pagePause) {
+			return provider.Found{}, ctx.Err()
+		}
+		span := stack[len(stack)-1]
+		stack = stack[:len(stack)-1]
+		reports, err := c.listReports(ctx, r, &q, span)
+		if err != nil {
+			return provider.Found{}, err
+		}
+		for i := range reports {
+			if reports[i].belongsTo(&q) {
+				return reports[i].result(c.now()), nil
+			}
+		}
+		if len(reports) >= pageSize {
+			stack = append(stack, span.halves(now)...)
+		}
+	}
+	return provider.Found{}, nil
+}
+
+// halves returns the later half and then the earlier half, or nil if t is too short to split.
+func (t timeRange) halves(now time.Time) []timeRange {
+	middle := (t.begin + t.end) / 2
+	if t.end == 0 {
+		middle = (t.begin + now.Unix()) / 2
+	}
+	if middle <= t.begin {
+		return nil
+	}
+	return []timeRange{{middle, t.end}, {t.begin, middle}}
+}
+
+func (c *Client) listReports(ctx context.Context, r *route, q *provider.Query, span timeRange) ([]report, error) {
+	params := map[string]any{"SmsSdkAppId": r.AppID, "PhoneNumber": "+" + q.International, "BeginTime": span.begin, "Offset": 0, "Limit": pageSize}
+	if span.end != 0 {
+		params["EndTime"] = span.end
+	}
+	resp, failure := c.call(ctx, r, request{action: queryAction, params: params})
+	switch {
+	case failure == nil:
+		return resp.PullSmsSendStatusSet, nil
+	case q.BizID == "" && (failure.lacksPermission() || rules[failure.code].class == classRejected):
+		// Retries would fail too, and would delay the receipt of an uncertain message for days.
+		return nil, fmt.Errorf("%w: %w", provider.ErrCannotAsk, failure)
+	}
+	return nil, fmt.Errorf("%s: %w", queryAction, failure)
+}
+
+// belongsTo compares only ids. Matching by time could confuse two messages to the same phone.
+func (r *report) belongsTo(q *provider.Query) bool {
+	if q.BizID != "" {
+		return r.SerialNo == q.BizID
+	}
+	return q.OutID != "" && r.SessionContext == q.OutID
+}

@@ -1,0 +1,77 @@
+package tencent
+
+import (
+	"errors"
+	"testing"
+	"time"
+
+	"smppbridge/bridge/aliyun/aliyunsim"
+	"smppbridge/bridge/provider"
+	"smppbridge/bridge/tencent/tencentsim"
+	"smppbridge/store"
+)
+
+func (r *rig) query(bizID, outID string, begun time.Time) provider.Found {
+	r.t.Helper()
+	found, err := r.Query(r.t.Context(), provider.Query{Route: "r", International: testPhone, BizID: bizID, OutID: outID, Begun: begun})
+	check(r.t, err)
+	return found
+}
+
+func TestQueryFindsAReportAmongHundreds(t *testing.T) {
+	t.Parallel()
+	r := newRig(t)
+	for range 250 {
+		r.send()
+		r.unix.Add(1)
+	}
+	for _, i := range []int{0, 120, 249} {
+		sms := r.sim.Ledger()[i]
+		found := r.query(sms.SerialNo, "out-1", sms.SentAt)
+		want(t, "state and delivery time", []any{found.Ending, found.DoneAt}, []any{store.EndDelivered, sms.SentAt})
+	}
+}
+
+func TestQueryAfterALostAnswer(t *testing.T) {
+	for _, enabled := range []bool{false, true} {
+		r := newRig(t, func(c *tencentsim.Config) { c.QueryContext, c.ReportDelay = enabled, time.Minute })
+		r.inject(aliyunsim.Fault{Kind: aliyunsim.FaultDrop, Executed: true})
+		want(t, "outcome", r.send().Kind, store.OutcomeUncertain)
+		want(t, "call is found before its report", r.query("", "out-1", r.now()).Known, false)
+		r.unix.Add(60)
+		want(t, "call is found after its report", r.query("", "out-1", time.Time{}).Final, enabled)
+		want(t, "another call is found", r.query("", "out-2", r.now()).Known, false)
+	}
+}
+
+func TestMissingPermissionsDifferFromOutages(t *testing.T) {
+	r := newRig(t)
+	for code, denied := range map[string]bool{"AuthFailure.UnauthorizedOperation": true, "InternalError": false} {
+		r.inject(aliyunsim.Fault{Kind: aliyunsim.FaultGateway, Action: "*", Code: code})
+		_, err := r.Query(t.Context(), provider.Query{Route: "r", International: testPhone, OutID: "o"})
+		if err == nil || errors.Is(err, provider.ErrCannotAsk) != denied {
+			t.Errorf("%s: unexpected query error %v", code, err)
+		}
+		if _, err = r.Catalog(t.Context(), "r"); err == nil || errors.Is(err, provider.ErrCatalogDenied) != denied {
+			t.Errorf("%s: unexpected catalog error %v", code, err)
+		}
+	}
+}
+
+func TestCatalogMergesAllPages(t *testing.T) {
+	r := newRig(t, func(c *tencentsim.Config) {
+		for i := range 200 {
+			c.Templates = append(c.Templates, tencentsim.Template{ID: uint64(2000000 + i), International: 3, Status: i%4 - 1})
+		}
+		c.Signatures[1].Status = -1
+	})
+	catalog, err := r.Catalog(t.Context(), "r")
+	check(t, err)
+	states := map[provider.AuditState]int{}
+	for _, template := range catalog.Templates {
+		states[template.State]++
+	}
+	want(t, "templates by state", states, "map[passed:53 pending:100 rejected:50]")
+	want(t, "text of the international template", catalog.Templates[2].Text, "Your code is {1}.")
+	want(t, "signatures", catalog.Signatures, "[{速通银行 passed }]")
+}

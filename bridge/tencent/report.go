@@ -1,0 +1,127 @@
+package tencent
+
+import (
+	"context"
+	"errors"
+	"regexp"
+	"strings"
+	"time"
+
+	"smppbridge/bridge/provider"
+	"smppbridge/store"
+)
+
+// Values from Tencent are stored and logged only if they match these patterns.
+var (
+	idShape         = regexp.MustCompile(`^[!-~]{1,64}$`)
+	phoneShape      = regexp.MustCompile(`^\+?[0-9]{5,18}$`)
+	reportCodeShape = regexp.MustCompile(`^[\w:.-]{1,32}$`)
+)
+
+// A report is a delivery report with the field names of the query actions.
+type report struct {
+	SerialNo, SessionContext, PhoneNumber string
+	ReportStatus                          string
+	Description                           string // the carrier's code, such as DELIVRD
+	UserReceiveTime                       int64
+}
+
+// A reply is an incoming message with the field names of PullSmsReplyStatus.
+type reply struct {
+	PhoneNumber, ReplyContent, SignName, ExtendCode string
+	ReplyTime                                       int64
+}
+
+// result returns the state that r reports. Only ReportStatus decides whether the SMS was delivered.
+func (r *report) result(now time.Time) provider.Found {
+	f := provider.Found{Known: true, Final: true, Code: reportCodeShape.FindString(r.Description), DoneAt: now}
+	if r.UserReceiveTime > 0 && r.UserReceiveTime <= now.Unix() {
+		f.DoneAt = time.Unix(r.UserReceiveTime, 0)
+	}
+	switch strings.ToUpper(r.ReportStatus) {
+	case "SUCCESS":
+		f.Ending, f.Err = store.EndDelivered, "000"
+	case "FAIL":
+		f.Ending, f.Err = failedDelivery(f.Code)
+	default:
+		return provider.Found{Known: true}
+	}
+	return f
+}
+
+// failedDelivery returns the receipt's state and err field for a carrier's code.
+func failedDelivery(code string) (store.Ending, string) {
+	switch code {
+	case "EXPIRED":
+		return store.EndExpired, "117"
+	case "UNDELIV":
+		return store.EndUndeliverable, "120"
+	case "REJECTD":
+		return store.EndRejected, "120"
+	case "UNKNOWN":
+		return store.EndUnknown, "120"
+	case "MC:0001", "MC:0151": // The carrier's SMS centre sent no report.
+		return store.EndUnknown, "119"
+	case "":
+		return store.EndUndeliverable, "199"
+	}
+	return store.EndUndeliverable, "119"
+}
+
+// A batch holds the reports and replies from one callback or one read of a queue.
+type batch struct {
+	reports []provider.IncomingReport
+	replies []provider.IncomingMessage
+	invalid int // number of skipped entries
+}
+
+func (b *batch) size() int { return len(b.reports) + len(b.replies) }
+
+func (b *batch) addReport(r report, now time.Time) {
+	f := r.result(now)
+	bizID, outID := idShape.FindString(r.SerialNo), idShape.FindString(r.SessionContext)
+	if !f.Final || bizID+outID == "" || !phoneShape.MatchString(r.PhoneNumber) {
+		b.invalid++
+		return
+	}
+	b.reports = append(b.reports, provider.IncomingReport{
+		OutID: outID, BizID: bizID, Phone: provider.BareNumber(r.PhoneNumber),
+		Ending: f.Ending, Err: f.Err, Code: f.Code, DoneAt: f.DoneAt,
+	})
+}
+
+func (b *batch) addReply(r reply) {
+	m := provider.IncomingMessage{
+		Phone: provider.BareNumber(r.PhoneNumber), Text: r.ReplyContent, SignName: r.SignName, DestCode: idShape.FindString(r.ExtendCode),
+	}
+	if r.ReplyTime > 0 {
+		m.SentAt = time.Unix(r.ReplyTime, 0)
+	}
+	if !m.Deliverable() || !phoneShape.MatchString(r.PhoneNumber) {
+		b.invalid++
+		return
+	}
+	b.replies = append(b.replies, m)
+}
+
+// commit passes b to the sink. It is safe to repeat, because the sink ignores duplicates.
+func (c *Client) commit(ctx context.Context, sink provider.Sink, b *batch) (err error) {
+	if b.invalid > 0 {
+		c.cfg.Log.WarnContext(ctx, "skipped invalid reports or replies from Tencent Cloud", "count", b.invalid)
+		c.received.WithLabelValues("invalid").Add(float64(b.invalid))
+		b.invalid = 0
+	}
+	if len(b.reports) > 0 {
+		err = sink.Report(ctx, b.reports)
+	}
+	if len(b.replies) > 0 {
+		err = errors.Join(err, sink.Incoming(ctx, b.replies))
+	}
+	result := "committed"
+	if err != nil {
+		result = "failed"
+		c.cfg.Log.WarnContext(ctx, "cannot commit reports or replies from Tencent Cloud", "count", b.size(), "err", err)
+	}
+	c.received.WithLabelValues(result).Add(float64(b.size()))
+	return err
+}

@@ -1,0 +1,68 @@
+package tencent
+
+import (
+	"context"
+	"net/http/httptest"
+	"strings"
+	"testing"
+
+	"smppbridge/bridge/tencent/tencentsim"
+	"smppbridge/store"
+)
+
+func TestCallbackAcknowledgesOnlyCommittedEntries(t *testing.T) {
+	const report = `{"sid":"5:1","nationcode":"86","mobile":"13912345678","report_status":"FAIL","errmsg":"MK:0001","user_receive_time":"2019-10-08 17:18:37"}`
+	sink := newSink(1)
+	handler := New(Config{}).Callback(sink)
+	for _, tt := range []struct {
+		body   string
+		status int
+	}{
+		{"[" + report + "]", 503}, // The sink fails once.
+		{`[7,{"sid":[]},` + report + "]", 200},
+		{`{"nationcode":852,"mobile":"51234567","text":" TD","sign":"银行","extend":"12","time":1570526317}`, 200},
+		{"[]", 200}, {"", 400}, {"[{", 400}, {`{"nationcode":"86","text":"x"}`, 400},
+		{strings.Replace(report, "FAIL", "PENDING", 1), 400},
+	} {
+		w := httptest.NewRecorder()
+		handler.ServeHTTP(w, httptest.NewRequest("POST", "/", strings.NewReader(tt.body)))
+		want(t, "status for "+tt.body, w.Code, tt.status)
+		want(t, "push is acknowledged", w.Body.String() == `{"result":0,"errmsg":"OK"}`, tt.status == 200)
+	}
+	if len(sink.reports) != 1 || len(sink.replies) != 1 {
+		t.Fatalf("reports = %d, replies = %d; want 1 and 1", len(sink.reports), len(sink.replies))
+	}
+	r, m := <-sink.reports, <-sink.replies
+	want(t, "report", []any{r.BizID, r.Phone, r.Code, r.Ending, r.DoneAt.Unix()}, []any{"5:1", "13912345678", "MK:0001", store.EndUndeliverable, 1570526317})
+	want(t, "reply", []any{m.Phone, m.Text, m.SignName, m.DestCode, m.SentAt.Unix()}, "[85251234567  TD 银行 12 1570526317]")
+}
+
+func TestSimulatorRetriesACallbackTwice(t *testing.T) {
+	r, sink := newRig(t), newSink(2)
+	server := httptest.NewServer(r.Callback(sink))
+	defer server.Close()
+	r.sim.SetCallbackURL(server.URL)
+	r.send()
+	want(t, "OutID of the report", (<-sink.reports).OutID, "out-1")
+}
+
+func TestPullKeepsAPageUntilItIsCommitted(t *testing.T) {
+	t.Parallel()
+	r, sink := newRig(t, func(c *tencentsim.Config) { c.Queues = true }), newSink(1)
+	for range pageSize + 1 {
+		r.send()
+	}
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	done := make(chan error, 1)
+	go func() { done <- r.Pull(ctx, sink) }()
+	r.route.Tencent.Pull = true
+	r.applyRoute()
+	for i, sms := range r.sim.Ledger() {
+		if got := (<-sink.reports).BizID; got != sms.SerialNo {
+			t.Fatalf("BizID of report %d = %s, want %s", i, got, sms.SerialNo)
+		}
+	}
+	cancel()
+	want(t, "result of Pull", <-done, context.Canceled)
+}

@@ -1,0 +1,108 @@
+package tencent
+
+import (
+	"context"
+	"fmt"
+	"strings"
+	"time"
+
+	"smppbridge/bridge/provider"
+	"smppbridge/bridge/provider/httpcall"
+	"smppbridge/store"
+)
+
+// Send sends one message. Cancelling ctx does not interrupt a started call, because its outcome
+// would then be unknown.
+func (c *Client) Send(ctx context.Context, call provider.Call) provider.Answer {
+	r := c.route(call.Route)
+	switch {
+	case r == nil:
+		return c.failedAnswer(&callError{code: codeNoRoute})
+	case ctx.Err() != nil:
+		return c.failedAnswer(&callError{code: codeCanceled})
+	case len(call.Recipients) != 1:
+		return c.failedAnswer(&callError{code: httpcall.Unsupported})
+	}
+	began := time.Now()
+	resp, failure := c.call(context.WithoutCancel(ctx), r, request{"SendSms", r.sendParams(&call), call.Before})
+	c.seconds.WithLabelValues(r.name).Observe(time.Since(began).Seconds())
+
+	a := provider.Answer{Kind: store.OutcomeAccepted, Code: codeOK, Whole: true}
+	if failure == nil {
+		a.BizID, failure = resp.serialNumber()
+	}
+	if failure != nil {
+		a = c.failedAnswer(failure)
+	}
+	a.RequestID = resp.RequestID
+	c.calls.WithLabelValues(r.name, string(rules[a.Code].class), a.Code).Inc()
+	return a
+}
+
+func (r *route) sendParams(call *provider.Call) map[string]any {
+	to := &call.Recipients[0]
+	params := map[string]any{
+		"SmsSdkAppId": r.AppID, "TemplateId": call.Template, "SessionContext": call.OutID,
+		"PhoneNumberSet": []string{"+" + to.International},
+	}
+	if to.SignName != "" {
+		params["SignName"] = to.SignName
+	}
+	if len(to.Values) > 0 {
+		params["TemplateParamSet"] = to.Values
+	}
+	if r.SenderID != "" && !strings.HasPrefix(to.International, "86") {
+		params["SenderId"] = r.SenderID
+	}
+	return params
+}
+
+// serialNumber returns Tencent's id of the SMS, or the error for the call's only recipient.
+func (r *response) serialNumber() (string, *callError) {
+	if len(r.SendStatusSet) != 1 {
+		return "", &callError{code: httpcall.BadAnswer, detail: "the answer does not list exactly one recipient"}
+	}
+	status := r.SendStatusSet[0]
+	if strings.EqualFold(status.Code, codeOK) {
+		return idShape.FindString(status.SerialNo), nil
+	}
+	failure := apiError(status.Code)
+	if status.SerialNo != "" { // A refused SMS has no serial number, so this SMS may have been sent.
+		failure = &callError{code: codeOther, detail: "the answer has a serial number and the error " + failure.Error()}
+	}
+	return "", failure
+}
+
+func (c *Client) failedAnswer(e *callError) provider.Answer {
+	rule := rules[e.code]
+	a := provider.Answer{
+		Kind: store.OutcomeRetry, Code: e.code, Said: e.apiCode, Err: rule.err, Whole: true, Cause: fmt.Errorf("SendSms: %w", e),
+		Account: rule.class == classAccount, Throttled: rule.class == classThrottled, Outage: rule.class == classUnreachable,
+	}
+	switch rule.class {
+	case classRejected:
+		a.Kind, a.Ending = store.OutcomeRejected, store.EndRejected
+	case classUncertain:
+		// An unknown code may concern only this message, so it must not open the route's circuit.
+		a.Kind, a.Outage = store.OutcomeUncertain, e.code != codeOther
+	case classDelayed:
+		a.After, a.LimitEnding = retryDelay(e.code, c.now()), store.EndRejected
+	}
+	return a
+}
+
+// retryDelay returns the time to wait after a code of classDelayed.
+func retryDelay(code string, now time.Time) time.Duration {
+	const day, margin = 24 * time.Hour, time.Second
+	switch code {
+	case codeHourLimit:
+		return time.Hour + margin
+	case codeMarketingHours:
+		// Marketing hours begin at 08:00 in China, which is midnight in UTC. The delay is short during
+		// the first hour, because Tencent's clock may be behind.
+		if sinceStart := now.Sub(now.Truncate(day)); sinceStart > time.Hour {
+			return day - sinceStart + margin
+		}
+	}
+	return 30*time.Second + margin
+}

@@ -1,0 +1,124 @@
+package tencent
+
+import (
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"regexp"
+	"strings"
+	"testing"
+	"time"
+
+	"smppbridge/bridge/aliyun/aliyunsim"
+	"smppbridge/bridge/provider"
+	"smppbridge/bridge/tencent/tencentsim"
+	"smppbridge/store"
+)
+
+func TestSenderIDIsUsedOnlyAbroad(t *testing.T) {
+	r := newRig(t)
+	a := r.send()
+	r.send(func(c *provider.Call) { c.Template, c.Recipients[0].International = "1000003", "85251234567" })
+	sent := r.sim.Ledger()
+	want(t, "outcome and BizID", []any{a.Kind, a.BizID}, []any{store.OutcomeAccepted, sent[0].SerialNo})
+	want(t, "sender ID on the mainland", sent[0].SenderID, "")
+	want(t, "SMS abroad", []string{sent[1].Phone, sent[1].SenderID, sent[1].Text}, "[+85251234567 Bank 【速通银行】Your code is 471153.]")
+}
+
+// Each code in the error table of FACTS.md is injected for the whole call and for the recipient.
+func TestCodesFollowTheFacts(t *testing.T) {
+	facts, err := os.ReadFile("FACTS.md")
+	check(t, err)
+	r, count := newRig(t), 0
+	for _, row := range regexp.MustCompile(`\| (no|\*\*possibly\*\*) \|(.*)`).FindAllStringSubmatch(string(facts), -1) {
+		prefix := ""
+		for _, match := range regexp.MustCompile("`([A-Za-z.]+)`").FindAllStringSubmatch(row[2], -1) {
+			code := match[1]
+			if code[0] == '.' {
+				code = prefix + code
+			}
+			prefix, _, _ = strings.Cut(code, ".")
+			count++
+			for _, kind := range []aliyunsim.FaultKind{aliyunsim.FaultGateway, aliyunsim.FaultBusiness} {
+				r.inject(aliyunsim.Fault{Kind: kind, Code: code})
+				a := r.send()
+				want(t, code+" is uncertain", a.Kind == store.OutcomeUncertain, row[1] != "no")
+				want(t, "recorded code", a.Outcome(0).Code, code)
+			}
+		}
+	}
+	if count < 80 {
+		t.Errorf("codes in FACTS.md = %d, want at least 80", count)
+	}
+}
+
+func TestAmbiguousAnswersAreUncertain(t *testing.T) {
+	r := newRig(t)
+	for fields, status := range map[string]int{
+		`"Error":{"Code":"RequestLimitExceeded"}`:         502,
+		`"Error":{"Code":"unreachable"}`:                  200,
+		`"Error":{"Code":"OK"}`:                           200,
+		`"Error":{"Code":"LimitExceeded.New"}`:            200,
+		`"Error":{"Code":"Bad471153","Message":"471153"}`: 200,
+		`"Error":{}`:         200,
+		`"SendStatusSet":[]`: 200,
+		`"SendStatusSet":[{"Code":"RequestLimitExceeded","SerialNo":"1"}]`: 200,
+	} {
+		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+			w.WriteHeader(status)
+			fmt.Fprintf(w, `{"Response":{"RequestId":"471153",%s}}`, fields)
+		}))
+		r.route.Endpoint = server.Listener.Addr().String()
+		r.applyRoute()
+		a := r.send()
+		server.Close()
+		if a.Kind != store.OutcomeUncertain || strings.Contains(fmt.Sprint(a), "471153") {
+			t.Errorf("answer for %s = %+v, want an uncertain answer without the one-time code", fields, a)
+		}
+	}
+}
+
+func TestAccountErrorsAllowAnotherRoute(t *testing.T) {
+	for code, change := range map[string]func(*tencentsim.Config){
+		"AuthFailure.SignatureFailure":                func(c *tencentsim.Config) { c.SecretKey = "other" },
+		"AuthFailure.SecretIdNotFound":                func(c *tencentsim.Config) { c.SecretID = "other" },
+		"AuthFailure.SignatureExpire":                 func(c *tencentsim.Config) { c.Now = func() time.Time { return time.Unix(0, 0) } },
+		"UnauthorizedOperation.SmsSdkAppIdVerifyFail": func(c *tencentsim.Config) { c.AppID = "1" },
+	} {
+		a := newRig(t, change).send()
+		want(t, "outcome, Account and code", []any{a.Kind, a.Account, a.Outcome(0).Code}, []any{store.OutcomeRetry, true, code})
+	}
+}
+
+func TestInvalidCallsSendNothing(t *testing.T) {
+	r := newRig(t)
+	for errField, change := range map[string]func(*provider.Call){
+		"031": func(c *provider.Call) { c.Template = "9" },
+		"032": func(c *provider.Call) { c.Recipients[0].SignName = "其他" },
+		"033": func(c *provider.Call) { c.Recipients[0].International = "86123" },
+		"034": func(c *provider.Call) { c.Recipients = nil },
+		"035": func(c *provider.Call) { c.Recipients[0].Values = nil },
+		"037": func(c *provider.Call) { c.Recipients[0].Values[0] = "1234567" },
+		"090": func(c *provider.Call) { c.Recipients[0].International = "85251234567" },
+	} {
+		a := r.send(change)
+		want(t, "outcome and err", []any{a.Kind, a.Err}, []any{store.OutcomeRejected, errField})
+	}
+	want(t, "outcome after the deadline", r.send(func(c *provider.Call) { c.Before = time.Now() }).Kind, store.OutcomeRetry)
+	want(t, "SMS sent", len(r.sim.Ledger()), 0)
+}
+
+func TestLimitsDelayOrReject(t *testing.T) {
+	r := newRig(t, func(c *tencentsim.Config) { c.NoLimits, c.Templates[0].Type = false, "marketing" })
+	a := r.send()
+	want(t, "delay of a promotion at 23:00", a.After, "9h0m1s")
+	for range 10 {
+		r.unix.Add(int64(a.After.Seconds()))
+		want(t, "outcome after the delay", r.send().Kind, store.OutcomeAccepted)
+		a = r.send()
+		want(t, "delay of a repeated text", a.After, "31s")
+	}
+	r.unix.Add(60)
+	want(t, "err of the day's eleventh SMS", r.send().Err, "040")
+}
