@@ -11,7 +11,7 @@ GO ?= go
 PREFIX ?= /usr/local
 ARCHS ?= amd64 arm64
 BIN = bin
-PROGRAMS = smppbridged smppctl smppload aliyunsim
+PROGRAMS = smppbridged smppctl smppload aliyunsim tencentsim
 # The race detector's slowest packages need minutes on two cores.
 TESTFLAGS ?= -timeout 15m
 # The commit that cluster-test upgrades from. It is empty in a copy without that history: then no upgrade is played.

@@ -20,6 +20,7 @@ import (
 	"smppbridge/bridge/accounts"
 	"smppbridge/bridge/aliyun"
 	"smppbridge/bridge/kinds"
+	"smppbridge/bridge/tencent"
 	"smppbridge/bridge/tracing"
 	"smppbridge/bridge/unmatched"
 	"smppbridge/bridge/upstream"
@@ -52,6 +53,7 @@ type options struct {
 	CallbackSecret string
 	Credentials    map[string]aliyun.Credentials    // keyed by credential name
 	Logins         map[string]*upstream.Credentials // credentials for SMPP routes, keyed by name
+	TencentKeys    map[string]*tencent.KeyFile      // credentials for Tencent routes, keyed by name
 	Policy         []byte                           // content of the policy file; see seedPolicy
 	Inherited      []*os.File                       // sockets that systemd kept from the previous process
 	LogQueue       *logQueue                        // source of the log metrics; may be nil

@@ -75,6 +75,9 @@ func nodeOptions(cfg *configs.Node, log *slog.Logger) (options, error) {
 		return options{}, err
 	}
 	opts.Credentials = creds
+	if opts.TencentKeys, err = nodefiles.TencentKeys(cfg.Credentials); err != nil {
+		return options{}, err
+	}
 	if opts.Logins, err = nodefiles.Logins(cfg.Credentials); err != nil {
 		return options{}, err
 	}

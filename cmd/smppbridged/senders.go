@@ -6,6 +6,7 @@ import (
 	"smppbridge/bridge/aliyun"
 	"smppbridge/bridge/kinds"
 	"smppbridge/bridge/provider"
+	"smppbridge/bridge/tencent"
 	"smppbridge/bridge/upstream"
 	"smppbridge/configs"
 )
@@ -15,6 +16,7 @@ func (n *node) startSender(context.Context) error {
 	var list []kinds.Kind
 	for _, newKind := range []func(*node) (kinds.Kind, error){
 		newDysmsapiKind, // must be first; see kinds.NewTable
+		newTencentKind,
 		newSMPPKind,
 	} {
 		k, err := newKind(n)
@@ -70,6 +72,13 @@ func newSMPPKind(n *node) (k kinds.Kind, err error) {
 			}
 			return n.upstream.SetRoutes(routes)
 		},
+	}, nil
+}
+
+func newTencentKind(n *node) (kinds.Kind, error) {
+	c := tencent.New(tencent.Config{Keys: n.opts.TencentKeys, Log: n.log, Registerer: n.registry, Corrected: n.cluster.CorrectedTime})
+	return kinds.Kind{
+		Name: configs.KindTencent, Client: c, HasCredentials: c.HasCredentials, SetRoutes: c.SetRoutes, Callback: c.Callback, Lead: c.Pull,
 	}, nil
 }
 

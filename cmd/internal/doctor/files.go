@@ -207,8 +207,11 @@ func (d *doctor) checkSecrets() map[string]keyChain {
 			base = entries[base.Base]
 		}
 		logins, loginErr := nodefiles.Logins(entries)
+		_, tencentErr := nodefiles.TencentKeys(entries)
 		chain, err := nodefiles.Credentials(entries, slog.New(slog.DiscardHandler))
 		switch {
+		case tencentErr != nil:
+			d.failFile("keys", tencentErr, "Write the SecretId and the SecretKey on two lines into "+base.File+", with mode 0600.")
 		case loginErr != nil:
 			d.failFile("keys", loginErr, "Write system_id and password on two lines into "+base.File+", with mode 0600.")
 		case err != nil && (base.File == "" || base.Source == "oidc"):

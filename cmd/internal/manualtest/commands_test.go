@@ -11,7 +11,7 @@ import (
 )
 
 var (
-	commandLine = regexp.MustCompile(`(?m)^[ $]*(?:sudo |\w+=\S+ )*(?:bin/)?((?:smppctl|smppbridged|smppload|aliyunsim) [^|#&;\n]*)`)
+	commandLine = regexp.MustCompile(`(?m)^[ $]*(?:sudo |\w+=\S+ )*(?:bin/)?((?:smppctl|smppbridged|smppload|aliyunsim|tencentsim) [^|#&;\n]*)`)
 	subcommand  = regexp.MustCompile(`^[a-z][a-z-]*$`)
 	flagName    = regexp.MustCompile(`(?:^| )--([a-z][a-z0-9-]*)`)
 	helpFlag    = regexp.MustCompile(`(?m)^ +(?:-\w, )?--?([a-z][a-z0-9-]*)`)
@@ -34,7 +34,7 @@ func buildPrograms(t *testing.T) programs {
 	t.Helper()
 	p := programs{dir: t.TempDir(), helps: make(map[string]string)}
 	build := exec.Command("go", "build", "-ldflags=-s", "-o", p.dir,
-		"./cmd/smppctl", "./cmd/smppbridged", "./cmd/smppload", "./cmd/aliyunsim")
+		"./cmd/smppctl", "./cmd/smppbridged", "./cmd/smppload", "./cmd/aliyunsim", "./cmd/tencentsim")
 	build.Dir = root
 	if out, err := build.CombinedOutput(); err != nil {
 		t.Fatalf("build the programs: %v\n%s", err, out)

@@ -69,6 +69,7 @@ func (c *checker) credential(name string, cred configs.Credential, log *slog.Log
 	}
 	one := map[string]configs.Credential{name: cred}
 	c.note(Logins(one))
+	c.note(TencentKeys(one))
 	_, err := Credentials(one, log)
 	if err != nil && (cred.File == "" || cred.Source == "oidc") {
 		c.warnings = append(c.warnings, err.Error()+"; the node starts only if the service's environment provides these credentials")

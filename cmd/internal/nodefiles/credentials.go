@@ -5,6 +5,7 @@ import (
 	"log/slog"
 
 	"smppbridge/bridge/aliyun"
+	"smppbridge/bridge/tencent"
 	"smppbridge/bridge/upstream"
 	"smppbridge/configs"
 )
@@ -90,6 +91,22 @@ func Logins(cfg map[string]configs.Credential) (map[string]*upstream.Credentials
 			return nil, fmt.Errorf("credentials.%s: %w", name, err)
 		}
 		m[name] = login
+	}
+	return m, nil
+}
+
+// TencentKeys opens the credentials for Tencent routes.
+func TencentKeys(cfg map[string]configs.Credential) (map[string]*tencent.KeyFile, error) {
+	m := make(map[string]*tencent.KeyFile)
+	for name, c := range cfg {
+		if c.Source != configs.SourceTencent {
+			continue
+		}
+		file, err := tencent.OpenKeyFile(c.File)
+		if err != nil {
+			return nil, fmt.Errorf("credentials.%s: file %s: %w", name, c.File, err)
+		}
+		m[name] = file
 	}
 	return m, nil
 }

@@ -1,0 +1,163 @@
+package main
+
+import (
+	"fmt"
+	"net"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"smppbridge/bridge/aliyun/aliyunsim"
+	"smppbridge/bridge/tencent/tencentsim"
+	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/nodefiles"
+	"smppbridge/configs"
+	"smppbridge/smpp"
+	"smppbridge/store"
+)
+
+// tencentPolicy allows resending, so that the tests can show that no uncertain call is repeated.
+const tencentPolicy = `
+signatures: [速通银行]
+classes:
+  otp: {validity: 10m, on_uncertain: resend, resend_after: 1s}
+templates:
+  - {code: SMS_100000001, class: otp, text: "您的验证码是${code}，5分钟内有效，请勿泄露。", vars: {code: {kind: digits, min: 4, max: 6}}, tencent: {id: "1000001"}}
+  - {code: SMS_100000002, class: notice, text: "您尾号${card}的账户支出${amount}元。", tencent: {id: "1000002", text: "支出{1}元，账户尾号{2}。", vars: [amount, card]}}
+routes:
+  - {name: tencent, kind: tencent, credentials: tencent, endpoint: "TENCENT", plain: true, timeout: 20s, priority: 1, tencent: {app_id: "1400000000", pull: false}}
+accounts:
+  - {system_id: bank, password_hash: "HASH", sign_name: 速通银行}
+`
+
+const tencentCodeText = "您的验证码是" + privateCode + "，5分钟内有效，请勿泄露。"
+
+// startTencentSystem starts a node and a Tencent simulator that has no callback URL yet. The edits
+// are pairs of old and new strings for tencentPolicy.
+func startTencentSystem(t *testing.T, edits ...string) (*system, *tencentsim.Server) {
+	t.Helper()
+	cfg := tencentsim.DevConfig()
+	cfg.ReportDelay, cfg.Queues, cfg.QueryContext, cfg.NoLimits, cfg.Seed = 0, true, true, true, 1
+	cfg.Undeliverable, cfg.PushRetry = map[string]string{"+8613800000000": "MK:0001"}, time.Second
+	sim := tencentsim.New(cfg)
+	ln, err := net.Listen("tcp", "127.0.0.1:0")
+	if err != nil {
+		t.Fatal(err)
+	}
+	done := make(chan error)
+	go func() { done <- sim.Run(t.Context(), ln) }()
+	t.Cleanup(func() { want(t, "error of the simulator", <-done, nil) })
+
+	file := filepath.Join(t.TempDir(), "tencent.key")
+	write(t, file, "sim-key\n"+simSecret+"\n")
+	keys, err := nodefiles.TencentKeys(map[string]configs.Credential{"tencent": {Source: configs.SourceTencent, File: file}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	edits = append(edits, "TENCENT", ln.Addr().String(), "HASH", hashOf(t, password))
+	return startSystem(t, func(o *options) {
+		o.TencentKeys, o.Policy = keys, []byte(strings.NewReplacer(edits...).Replace(tencentPolicy))
+	}), sim
+}
+
+func tencentCallbackURL(s *system) string {
+	return "http://" + s.callbackAddr.String() + "/callback/" + callbackSecret + "/tencent"
+}
+
+func TestTencentCarriesCodesAlone(t *testing.T) {
+	t.Parallel()
+	for _, pull := range []bool{false, true} {
+		t.Run(fmt.Sprint("pull ", pull), func(t *testing.T) {
+			t.Parallel()
+			unreachable := fmt.Sprintf("routes:\n  - {name: alibaba, endpoint: %q, plain: true}", freeAddr(t))
+			s, sim := startTencentSystem(t, "routes:", unreachable, "pull: false", fmt.Sprint("pull: ", pull))
+			if !pull {
+				sim.SetCallbackURL(tencentCallbackURL(s))
+			}
+			c := s.bind("bank", smpp.Transceiver)
+			for i, tt := range []struct {
+				to, text, sent string
+				state          any
+			}{
+				{phone, tencentCodeText, tencentCodeText, smpp.StateDelivered},
+				{"13800000000", "您尾号1234的账户支出50元。", "支出50元，账户尾号1234。", smpp.StateUndeliverable},
+			} {
+				want(t, "receipt state", c.receipt(c.mustSubmit(tt.to, tt.text)).State, tt.state)
+				want(t, "SMS sent", len(sim.Ledger()), i+1)
+				want(t, "text on the phone", sim.Ledger()[i].Text, "【速通银行】"+tt.sent)
+			}
+			want(t, "error of Receive", sim.Receive(tencentsim.Reply{Phone: "+86" + phone, Text: "private", SignName: "速通银行"}), nil)
+			_, _, text := c.nextIncoming()
+			want(t, "text of the reply", text, "private")
+		})
+	}
+}
+
+func TestTencentCatalogShowsAMissingTemplate(t *testing.T) {
+	t.Parallel()
+	s, _ := startTencentSystem(t, `"1000002"`, `"999"`)
+	s.eventually("the catalog lacks exactly one of the policy's templates", func() bool {
+		accounts := decoded[adminapi.Catalogs](s, "/v1/catalog").Accounts
+		return len(accounts) == 1 && len(accounts[0].Templates) == 3 && len(accounts[0].Lacking.Templates) == 1
+	})
+}
+
+func TestTencentLostAnswerIsQueriedAfterARestart(t *testing.T) {
+	t.Parallel()
+	s, sim := startTencentSystem(t)
+	want(t, "error of SetFaults", sim.SetFaults(aliyunsim.Faults{
+		{Kind: aliyunsim.FaultDrop, Executed: true}, {Kind: aliyunsim.FaultBlackHole, Action: "PullSmsSendStatusByPhoneNumber"},
+	}), nil)
+	id := s.bind("bank", smpp.Transmitter).mustSubmit(phone, tencentCodeText)
+	s.eventually("the message is uncertain", func() bool { return s.state(id) == store.StateUncertain })
+	s.hangUp()
+	s.stop()
+	want(t, "error of SetFaults", sim.SetFaults(nil), nil)
+	s.start()
+	want(t, "receipt state", s.bind("bank", smpp.Transceiver).receipt(id).State, smpp.StateDelivered)
+	want(t, "SMS sent", len(sim.Ledger()), 1)
+}
+
+// Every code gets a receipt, and no phone gets two SMS. An unsent code must end as UNKNOWN. That
+// result is unavoidable if a call vanishes before Tencent executes it.
+func TestTencentUnderAllFaults(t *testing.T) {
+	t.Parallel()
+	s, sim := startTencentSystem(t, "pull: false", "pull: true", "timeout: 20s", "timeout: 5s")
+	sim.SetCallbackURL(tencentCallbackURL(s))
+	var faults aliyunsim.Faults
+	for _, kind := range tencentsim.FaultKinds() {
+		for _, executed := range []bool{true, false} {
+			faults = append(faults, aliyunsim.Fault{Kind: kind, Executed: executed, Probability: 0.015, Count: 1, JitterMS: 50})
+		}
+	}
+	want(t, "error of SetFaults", sim.SetFaults(faults), nil)
+	c, ids := s.bind("bank", smpp.Transceiver), map[string]string{}
+	s.eventually("300 codes are submitted, and each kind of fault has occurred", func() bool {
+		to := fmt.Sprintf("139%08d", len(ids))
+		ids["+86"+to] = c.mustSubmit(to, tencentCodeText)
+		return len(ids) >= 300 && len(sim.Injected()) == len(tencentsim.FaultKinds())
+	})
+	for _, id := range ids {
+		c.receipt(id)
+	}
+	sent := map[string]int{}
+	for _, sms := range sim.Ledger() {
+		sent[sms.Phone]++
+	}
+	unknown := 0
+	for to, id := range ids {
+		switch state := c.receipt(id).State; {
+		case state == smpp.StateUnknown && sent[to] == 0:
+			unknown++
+		case state != smpp.StateDelivered || sent[to] != 1:
+			t.Errorf("message %s: receipt state = %v, SMS sent = %d; want DELIVRD and 1, or UNKNOWN and 0", id, state, sent[to])
+		}
+	}
+	// Nine kinds of faults can each hide one unexecuted call. The kinds black_hole and idle_close can
+	// each hide two.
+	if unknown == 0 || unknown > 13 {
+		t.Errorf("codes with an unknown result = %d, want 1 to 13", unknown)
+	}
+	t.Logf("codes = %d, unknown = %d, faults = %v", len(ids), unknown, sim.Injected())
+}
