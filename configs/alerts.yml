@@ -366,7 +366,9 @@ groups:
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#results-unknown'
 
       - alert: SmppbridgeApiSlow
-        expr: histogram_quantile(0.99, sum by (route, le) (rate(smppbridge_aliyun_call_seconds_bucket[5m]))) > 1
+        expr: >-
+          histogram_quantile(0.99, sum by (route, le) (rate(smppbridge_aliyun_call_seconds_bucket[5m]))) > 1
+          or histogram_quantile(0.99, sum by (route, le) (rate(smppbridge_tencent_call_seconds_bucket[5m]))) > 1
         for: 5m
         labels: {severity: warn, follows: api}
         annotations:
@@ -388,9 +390,10 @@ groups:
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#route-fails'
 
       - alert: SmppbridgeRouteStopped
-        # Faults of the Alibaba Cloud account: arrears, keys, permission. They do not go away by themselves.
+        # Faults of the provider account: arrears, keys, permission. They do not go away by themselves.
         expr: >-
           sum by (route, code) (increase(smppbridge_aliyun_calls_total{code=~"isv\\.AMOUNT_NOT_ENOUGH|isv\\.OUT_OF_SERVICE|isv\\.PRODUCT_UN_SUBSCRIPT|isv\\.PRODUCT_UNSUBSCRIBE|isv\\.ACCOUNT_.*|isv\\.SECURITY_FROZEN_ACCOUNT|isv\\.DENY_IP_RANGE|isv\\.(DAY|MONTH)_LIMIT_CONTROL|isp\\.RAM_PERMISSION_DENY|SignatureDoesNotMatch|InvalidAccessKeyId.*|Forbidden.*|NoPermission.*|InvalidTimeStamp.*|IncompleteSignature|InvalidSecurityToken|InvalidVersion|InvalidAction\\.NotFound|no_credentials"}[5m])) > 0
+          or sum by (route, code) (increase(smppbridge_tencent_calls_total{class="account"}[5m])) > 0
         keep_firing_for: 12m
         labels: {severity: page, cause: account}
         annotations:
@@ -398,7 +401,9 @@ groups:
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#route-stopped'
 
       - alert: SmppbridgeApiThrottles
-        expr: sum by (route) (rate(smppbridge_aliyun_calls_total{code=~"Throttling.*"}[5m])) / sum by (route) (rate(smppbridge_aliyun_calls_total[5m])) > 0.05
+        expr: >-
+          sum by (route) (rate(smppbridge_aliyun_calls_total{code=~"Throttling.*"}[5m])) / sum by (route) (rate(smppbridge_aliyun_calls_total[5m])) > 0.05
+          or sum by (route) (rate(smppbridge_tencent_calls_total{class="throttled"}[5m])) / sum by (route) (rate(smppbridge_tencent_calls_total[5m])) > 0.05
         for: 5m
         labels: {severity: warn}
         annotations:

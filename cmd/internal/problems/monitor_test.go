@@ -121,6 +121,7 @@ func TestConditions(t *testing.T) {
 		{"few retries", retried + ";" + reported, ""},
 		{"open circuit", retried + ";" + reported + "; b bridge_route_circuit 1 route=r state=open", "RouteFails:r"},
 		{"no balance", retried + "; b aliyun_calls_total 6 route=r code=isv.AMOUNT_NOT_ENOUGH", "RouteStopped:r"},
+		{"no balance at Tencent", retried + "; b tencent_calls_total 6 route=r class=account", "RouteStopped:r"},
 		{"no reports", accepted, "NoReports:"},
 		{"bound on one node", "a upstream_bound 0 route=r; b upstream_bound 1 route=r; b upstream_bound 0 route=s", "UpstreamUnbound:s"},
 		{"delivery rate has dropped", "b journal_template_delivered_drop_ratio .2 template=T; b journal_template_delivered_drop_ratio .1 template=U", "TemplateDeliversLess:T"},

@@ -155,9 +155,20 @@ var metricRules = []*rule{{
 	en:    "Alibaba Cloud refuses the account of route {object}",
 	zh:    "阿里云拒绝了通道 {object} 的账号",
 }, {
+	name: "RouteStopped", variant: "tencent", kind: adminapi.KindRoute, serious: true, keep: 12 * time.Minute,
+	value: increase("tencent_calls_total", 5, with("class", "account")),
+	en:    "Tencent Cloud refuses the account of route {object}",
+	zh:    "腾讯云拒绝了通道 {object} 的账号",
+}, {
 	name: "ApiThrottles", kind: adminapi.KindRoute, wait: 5 * time.Minute,
 	value: increase("aliyun_calls_total", 5, with("code", "Throttling.*")),
 	base:  increase("aliyun_calls_total", 5), test: shareAbove, limit: 0.05,
+	en: "Route {object}: {percent}% of the calls are throttled",
+	zh: "通道 {object}：{percent}% 的调用被限流",
+}, {
+	name: "ApiThrottles", variant: "tencent", kind: adminapi.KindRoute, wait: 5 * time.Minute,
+	value: increase("tencent_calls_total", 5, with("class", "throttled")),
+	base:  increase("tencent_calls_total", 5), test: shareAbove, limit: 0.05,
 	en: "Route {object}: {percent}% of the calls are throttled",
 	zh: "通道 {object}：{percent}% 的调用被限流",
 }, {
