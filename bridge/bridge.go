@@ -18,6 +18,7 @@ import (
 	"smppbridge/bridge/outcome"
 	"smppbridge/bridge/policy"
 	"smppbridge/bridge/provider"
+	"smppbridge/bridge/quality"
 	"smppbridge/bridge/refusal"
 	"smppbridge/bridge/session"
 	"smppbridge/bridge/state"
@@ -53,6 +54,8 @@ type Config struct {
 	Tracer    *tracing.Tracer // nil = no traces
 	// Unmatched samples the texts that match no template. It is optional. The bridge runs it.
 	Unmatched *unmatched.Recorder
+	// Quality configures the measurement of routes for accounts with "quality: prefer".
+	Quality quality.Options
 	// HandOver transfers leadership to another node. It is called if this node is the leader
 	// and cannot use the policy. If HandOver is nil or fails, this node stays the leader.
 	HandOver func(ctx context.Context, node string) error
@@ -104,6 +107,7 @@ type Bridge struct {
 	dispatcher *dispatch.Dispatcher
 	outcomes   *outcome.Outcomes
 	catalogs   *catalog.Accounts
+	quality    *quality.Controller
 	operations *operations
 	waits      *waitExplainer
 }
@@ -137,7 +141,9 @@ func New(cfg Config) (*Bridge, error) {
 	b.webhooks = webhook.NewPoster(b.state, b.policy, &b.sessions.Tally, cfg.Registerer)
 	b.outcomes = outcome.NewOutcomes(outcome.Options{Node: b.state, Policy: b.policy, Sender: b.cfg.Sender, Retention: cfg.Retention,
 		QuerierOf: cfg.QuerierOf, Expire: b.courier.DropExpired, Registerer: cfg.Registerer})
-	b.dispatcher = dispatch.NewDispatcher(dispatch.Options{Node: b.state, Policy: b.policy, Sender: b.cfg.Sender, Outcomes: b.outcomes, Registerer: cfg.Registerer})
+	b.quality = quality.NewController(b.state, b.policy, cfg.Quality)
+	b.dispatcher = dispatch.NewDispatcher(dispatch.Options{Node: b.state, Policy: b.policy, Sender: b.cfg.Sender, Outcomes: b.outcomes,
+		Prefer: (&quality.Chooser{Store: cfg.Store}).Prefer, Registerer: cfg.Registerer})
 	if cfg.Paused {
 		b.dispatcher.Pause()
 	}
@@ -158,6 +164,7 @@ func (b *Bridge) usePolicy(p *policy.Policy) {
 	b.acceptor.UsePolicy(p)
 	b.dispatcher.UsePolicy(p)
 	b.sessions.UsePolicy(p)
+	b.quality.PolicyChanged()
 	if b.cfg.Unmatched != nil {
 		b.cfg.Unmatched.UsePolicy(p.Doc)
 	}
@@ -201,6 +208,7 @@ func (b *Bridge) lead(ctx context.Context) error {
 	g, ctx := errgroup.WithContext(ctx)
 	g.Go(func() error { return b.dispatcher.Lead(ctx) })
 	g.Go(func() error { return b.outcomes.Lead(ctx) })
+	g.Go(func() error { return b.quality.Lead(ctx) })
 	g.Go(func() error { return b.webhooks.Lead(ctx) })
 	g.Go(func() error { return b.yieldUnusable(ctx) })
 	g.Go(func() error { return b.catalogs.Sync(ctx, b.policy) })

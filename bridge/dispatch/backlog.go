@@ -185,6 +185,9 @@ func (pl *planner) classify(dr *draft, q *backlog, s *source, items []store.DueI
 		case s.routes == nil || *s.routes == p.group(): // other groups have their own source, or their routes are full
 			dr.seen[it.Number] = true
 			p.from = q
+			if pl.prefer != nil && p.assigned == nil {
+				p.preferred = pl.prefer(p.routes, p.template, p.Number, p.Message.Phone)
+			}
 			q.ready = append(q.ready, p)
 			found = true
 		}

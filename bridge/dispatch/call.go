@@ -87,7 +87,7 @@ func (pl *planner) fillCall(dr *draft, q *backlog, i int, r *policy.Route) (*cal
 		p := &q.ready[at]
 		phone := provider.BareNumber(p.Message.Phone)
 		if p.state == notTried && p.template == first.template && p.group() == first.group() && !p.Status.Alone && !phones[phone] &&
-			!pl.routes.hasFailed(p.Number, r) {
+			p.preferred == first.preferred && !pl.routes.hasFailed(p.Number, r) {
 			phones[phone], p.state = true, inCall
 			c.members = append(c.members, *p)
 			taken = append(taken, at)

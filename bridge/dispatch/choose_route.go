@@ -110,6 +110,9 @@ func (s *routeStates) choose(p *plannedMessage, now time.Time) *policy.Route {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	failed := s.failed[p.Number]
+	if p.preferred != nil && s.canUsePreferred(p, failed, now) {
+		return p.preferred
+	}
 	best := s.withMostCredit(p.group(), failed, now)
 	if best == nil && len(failed) > 0 { // the other routes may stay full, so retry the failed route
 		best = s.withMostCredit(p.group(), nil, now)

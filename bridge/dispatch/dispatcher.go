@@ -19,6 +19,7 @@ type Options struct {
 	Policy     *policy.Current
 	Sender     provider.Sender
 	Outcomes   *outcome.Outcomes
+	Prefer     PreferFunc            // optional
 	Registerer prometheus.Registerer // nil = metrics are not registered
 }
 
@@ -28,6 +29,7 @@ type Dispatcher struct {
 	policy   *policy.Current
 	sender   provider.Sender
 	outcomes *outcome.Outcomes
+	prefer   PreferFunc
 	metrics  *dispatchMetrics
 	paused   atomic.Bool
 	leading  atomic.Pointer[leadership] // nil while this node does not lead
@@ -35,7 +37,7 @@ type Dispatcher struct {
 
 // NewDispatcher makes a Dispatcher. It does nothing until Lead is called.
 func NewDispatcher(o Options) *Dispatcher {
-	d := &Dispatcher{node: o.Node, policy: o.Policy, sender: o.Sender, outcomes: o.Outcomes, metrics: newDispatchMetrics(o.Registerer)}
+	d := &Dispatcher{node: o.Node, policy: o.Policy, sender: o.Sender, outcomes: o.Outcomes, prefer: o.Prefer, metrics: newDispatchMetrics(o.Registerer)}
 	if o.Registerer != nil {
 		o.Registerer.MustRegister(newRouteGauges(d))
 	}

@@ -20,7 +20,7 @@
 //	fair_share.go    divides the calls among priority levels (lanes) and among accounts
 //	backlog.go       reads an account's due messages and skips messages whose routes are full
 //	choose_route.go  chooses a healthy route with free capacity, by priority and weight
-//	percentages.go   gives a route a fixed percentage of the messages
+//	percentages.go   gives a route a fixed percentage of the messages, or the share that package quality sets
 //	call.go          puts messages with the same template into one call, and sends one message ahead of a large batch
 //	budget.go        charges messages to their accounts, and delays them if the budget is spent
 //	commit.go        commits the Begin command, which checks the limits of routes and phone numbers

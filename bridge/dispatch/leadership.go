@@ -47,7 +47,7 @@ func newLeadership(d *Dispatcher) *leadership {
 		node: d.node, current: d.policy, sender: d.sender, metrics: d.metrics, paused: &d.paused,
 		routes:   routes,
 		recorder: &recorder{node: d.node, results: d.outcomes, routes: routes, outcomes: make(chan endedCall, finishMost)},
-		planner:  &planner{node: d.node, current: d.policy, routes: routes, results: d.outcomes},
+		planner:  &planner{node: d.node, current: d.policy, routes: routes, results: d.outcomes, prefer: d.prefer},
 		cpuLimit: newCPULimit(),
 		idle:     make(chan func()),
 		queues:   make(phoneQueues),

@@ -2,6 +2,7 @@ package dispatch
 
 import (
 	"math/bits"
+	"time"
 
 	"smppbridge/bridge/policy"
 	"smppbridge/configs"
@@ -38,4 +39,18 @@ func priorityOf(r *policy.Route) int {
 		return configs.MaxPriority + 1 + r.Priority
 	}
 	return r.Priority
+}
+
+// A PreferFunc returns the preferred route of a message, or nil. Unlike an assigned route, a
+// preferred route does not override priorities, and the message does not wait for it.
+type PreferFunc func(routes policy.RouteChoice, t *policy.Template, n store.Number, phone string) *policy.Route
+
+// canUsePreferred reports whether a message's preferred route is healthy and has room. s.mu is held.
+func (s *routeStates) canUsePreferred(p *plannedMessage, failed []string, now time.Time) bool {
+	for r, x := range s.healthy(p.group(), failed) {
+		if r == p.preferred {
+			return x.room(r, now) > 0 && !s.paced(x, p.group())
+		}
+	}
+	return false
 }

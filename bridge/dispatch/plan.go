@@ -25,6 +25,7 @@ type planner struct {
 	current *policy.Current
 	routes  *routeStates
 	results *outcome.Outcomes
+	prefer  PreferFunc
 	share   fairShare
 	inForce *policy.Policy // value in the last round
 	pauses  *policy.Pauses // value in the last round
@@ -59,13 +60,14 @@ func (pl *planner) rewind(retries []endedCall) {
 // plannedMessage is a due message with its template and the routes that it may use.
 type plannedMessage struct {
 	store.DueItem
-	template *policy.Template
-	routes   policy.RouteChoice
-	assigned *policy.Route // see assignedRoute
-	from     *backlog      // backlog to which an unsent message returns
-	state    roundState
-	refused  bool // see routeStates.wasRefused
-	size     int  // number of segments; set when the call begins
+	template  *policy.Template
+	routes    policy.RouteChoice
+	assigned  *policy.Route // see assignedRoute
+	preferred *policy.Route // see PreferFunc
+	from      *backlog      // backlog to which an unsent message returns
+	state     roundState
+	refused   bool // see routeStates.wasRefused
+	size      int  // number of segments; set when the call begins
 
 	cost      billing.Amount // amount charged to the account's budget
 	chargedAt time.Time

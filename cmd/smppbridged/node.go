@@ -64,6 +64,7 @@ type options struct {
 	Log            *slog.Logger
 	Now            func() time.Time // the node's clock; nil means time.Now
 	RaftTimeout    time.Duration    // heartbeat, election and lease timeout; 0 uses the defaults of package cluster
+	QualityUpdates <-chan time.Time // see quality.Options.Updates
 	TrialEvery     time.Duration    // interval between checks of a policy that is on trial; see trial.Monitor.Every
 }
 
@@ -257,6 +258,7 @@ func (n *node) startBridge(start context.Context) error {
 		OnRefusal:  n.refused.Add,
 		Unmatched:  n.unmatched,
 		Tracer:     n.spans,
+		Quality:    qualityOptions(n),
 		HandOver:   n.cluster.Transfer,
 		Retention:  n.opts.Retention.Std(),
 		Paused:     n.opts.Paused,

@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"time"
 
+	"smppbridge/bridge/quality"
 	"smppbridge/cmd/internal/adminapi"
 )
 
@@ -50,5 +51,17 @@ func (n *node) routes(w http.ResponseWriter, r *http.Request) {
 		writeError(w, http.StatusBadGateway, err)
 		return
 	}
+	if doc.Quality, err = quality.Decisions(n.store); err != nil {
+		writeError(w, http.StatusInternalServerError, err)
+		return
+	}
 	writeJSON(w, http.StatusOK, doc)
+}
+
+func qualityOptions(n *node) quality.Options {
+	o := quality.Options{Updates: n.opts.QualityUpdates}
+	if n.journal != nil {
+		o.Journal = n.journal
+	}
+	return o
 }

@@ -33,7 +33,7 @@ func (f *countFlags) add(cmd *cobra.Command) {
 	httpFlag(cmd, &f.node)
 	formatFlag(cmd, &f.format)
 	cmd.Flags().StringSliceVar(&f.by, "by", nil,
-		"columns to group by: account, template, sign, class, route, carrier, state, err, code, reason, minute, hour, day, month")
+		"columns to group by: account, template, sign, class, route, carrier, within (seconds to the phone), state, err, code, reason, minute, hour, day, month")
 }
 
 func newCount() *cobra.Command {

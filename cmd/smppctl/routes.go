@@ -29,7 +29,9 @@ func newRoutes() *cobra.Command {
   RATE     the current limit in calls per second, and the route's qps
   CALLS    the calls in progress, and the route's workers
 
-Throttling by the API halves RATE. The rate then recovers automatically.`,
+Throttling by the API halves RATE. The rate then recovers automatically.
+
+For accounts with "quality: prefer", a second table shows each route's share and its reason.`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if asJSON {
@@ -67,5 +69,8 @@ func printRoutes(out io.Writer, a *adminapi.Routes) error {
 		table.rowf("%s\t%s\t%d\t%s\t%s\t%s\t%s\t%s of %d\t%d of %d", r.Name, r.Account, r.Priority, weight, routeState(r),
 			r.Since.UTC().Format(time.DateTime), or(r.Code, "-"), strconv.FormatFloat(r.Rate, 'f', -1, 64), r.QPS, r.Running, r.Workers)
 	}
-	return table.Flush()
+	if err := table.Flush(); err != nil {
+		return err
+	}
+	return printDecisions(out, "Shares by measured quality:", a.Quality...)
 }

@@ -69,7 +69,10 @@ func printWhere(out io.Writer, m *adminapi.Message) error {
 		}
 		table.rowf("%s\t%s\t%s", at.Format("15:04:05.000"), e.Step, or(describe.Step(&e), "-"))
 	}
-	return table.Flush()
+	if err := table.Flush(); err != nil {
+		return err
+	}
+	return printChoices(out, m.Choices)
 }
 
 // messageFacts returns name-value pairs for the details that are missing from the message's

@@ -27,7 +27,7 @@ func (j *Journal) Count(ctx context.Context, q CountQuery) (_ Counts, err error)
 	for i, name := range q.By {
 		if sql, _ := groupColumn(name, 0); sql == "" || slices.Contains(q.By[:i], name) {
 			return Counts{}, fmt.Errorf("%w: the columns to count by are account, template, sign, class, route, err, code, "+
-				"carrier, state, reason, minute, hour, day and month; name each at most once", ErrBadQuery)
+				"carrier, within, state, reason, minute, hour, day and month; name each at most once", ErrBadQuery)
 		}
 	}
 	if c.search, err = newSearch(ctx, j, q.Filter, true); err != nil {
@@ -78,7 +78,9 @@ func groupColumn(name string, d Day) (messages, counts string) {
 	case "hour":
 		return fmt.Sprintf("printf('%s %%02d:00', (accepted - %d) / 3600000)", d, d.Start().UnixMilli()), ""
 	case "carrier":
-		return carrierSQL, ""
+		return carrierSQL(), ""
+	case "within":
+		return withinSQL(), ""
 	case "code":
 		return "code", ""
 	case "state":

@@ -1,16 +1,45 @@
 package journal
 
-// carrierSQL derives the mainland carrier from the prefix of the phone number. The names are
+import (
+	"fmt"
+	"strings"
+)
+
+// carrierPrefixes lists the prefixes of the mainland carriers. The first match applies.
+var carrierPrefixes = [...]struct {
+	carrier  string
+	digits   int
+	prefixes string
+}{
+	{"telecom", 4, "1349 1700 1701 1702"},
+	{"mobile", 4, "1703 1705 1706"},
+	{"mobile", 3, "134 135 136 137 138 139 147 148 150 151 152 157 158 159 165 172 178 182 183 184 187 188 195 197 198"},
+	{"unicom", 3, "130 131 132 145 146 155 156 166 167 170 171 175 176 185 186 196"},
+	{"telecom", 3, "133 149 153 162 173 177 180 181 189 190 191 193 199"},
+	{"broadnet", 3, "192"},
+}
+
+// Carrier derives the mainland carrier from the prefix of a message's phone number. The names are
 // Alibaba Cloud's operator codes, and "broadnet" for China Broadnet. A reseller's prefix counts for
 // its host network, and a ported number counts for its first carrier. Foreign, erased and
 // unlisted numbers are "other".
-const carrierSQL = `CASE
-WHEN length(phone) <> 11 OR class = 'international' THEN 'other'
-WHEN substr(phone, 1, 4) IN ('1349', '1700', '1701', '1702') THEN 'telecom'
-WHEN substr(phone, 1, 4) IN ('1703', '1705', '1706') THEN 'mobile'
-WHEN instr('134 135 136 137 138 139 147 148 150 151 152 157 158 159 165 172 178 182 183 184 187 188 195 197 198',
-  substr(phone, 1, 3)) THEN 'mobile'
-WHEN instr('130 131 132 145 146 155 156 166 167 170 171 175 176 185 186 196', substr(phone, 1, 3)) THEN 'unicom'
-WHEN instr('133 149 153 162 173 177 180 181 189 190 191 193 199', substr(phone, 1, 3)) THEN 'telecom'
-WHEN substr(phone, 1, 3) = '192' THEN 'broadnet'
-ELSE 'other' END`
+func Carrier(phone, class string) string {
+	if len(phone) != 11 || class == "international" {
+		return "other"
+	}
+	for _, c := range carrierPrefixes {
+		if strings.Contains(c.prefixes, phone[:c.digits]) {
+			return c.carrier
+		}
+	}
+	return "other"
+}
+
+// carrierSQL returns an SQL expression with the same result as Carrier.
+func carrierSQL() string {
+	sql := "CASE WHEN length(phone) <> 11 OR class = 'international' THEN 'other'"
+	for _, c := range carrierPrefixes {
+		sql += fmt.Sprintf(" WHEN instr('%s', substr(phone, 1, %d)) THEN '%s'", c.prefixes, c.digits, c.carrier)
+	}
+	return sql + " ELSE 'other' END"
+}

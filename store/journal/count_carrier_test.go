@@ -15,19 +15,22 @@ func TestCountByCarrier(t *testing.T) {
 	}
 	r := newSearchRig(t, t.TempDir())
 	var n store.Number
-	for phone := range carriers {
+	for phone, want := range carriers {
+		if got := Carrier(phone, "otp"); got != want {
+			t.Errorf("Carrier(%q) = %s, want %s", phone, got, want)
+		}
 		n++
 		// The template repeats the phone number, so that each number has its own group.
 		r.add(store.Step{Number: n, AcceptedAt: searchDay.Start().UnixMilli(), Account: "shop", Phone: phone,
 			TemplateCode: phone, Route: "main", Ending: store.EndDelivered, Err: "000"})
 	}
 	r.commitAndImport()
-	counts, err := r.Count(t.Context(), CountQuery{By: []string{"carrier", "template", "route"}})
+	counts, err := r.Count(t.Context(), CountQuery{By: []string{"carrier", "template", "route", "within"}})
 	if err != nil || len(counts.Groups) != len(carriers) {
 		t.Fatalf("groups = %d, error = %v; want %d groups", len(counts.Groups), err, len(carriers))
 	}
 	for _, g := range counts.Groups {
-		if want := carriers[g.Key["template"]]; g.Key["carrier"] != want || g.Delivered != 1 || g.Seconds != 4.5 {
+		if want := carriers[g.Key["template"]]; g.Key["carrier"] != want || g.Key["within"] != "5" || g.Delivered != 1 || g.Seconds != 4.5 {
 			t.Errorf("group = %+v, want the carrier %s and one delivery after 4.5 s", g, want)
 		}
 	}

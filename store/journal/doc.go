@@ -52,6 +52,7 @@
 //	find_one.go        returns one message with its steps
 //	count.go           sums messages by columns
 //	count_carrier.go   derives the carrier from a phone number
+//	count_quality.go   groups by time to the phone, and compares delivered shares
 //	count_minutes.go   reads a part of a day through the sums by minute
 //	catch_up.go        runs the import for readers, within a time limit
 package journal

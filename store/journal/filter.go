@@ -32,6 +32,9 @@ type Filter struct {
 	Slower    string `json:"slower,omitempty"`     // a duration such as 30s; selects delivered messages that took longer
 	Receipt   string `json:"receipt,omitempty"`    // waiting, delivered, refused or expired
 
+	// FirstTries excludes retried messages, and the second SMS of a one-time code.
+	FirstTries bool `json:"-"`
+
 	// ExactID makes an ambiguous ID an error. An ID is ambiguous if it matches only after a
 	// conversion (see convertedSpellings), or if several accounts have received it.
 	ExactID bool `json:"-"`
@@ -62,6 +65,6 @@ type Query struct {
 type CountQuery struct {
 	Filter
 	// By lists the columns to group by: account, template, sign, class, route, err, code, state,
-	// carrier, reason, minute, hour, day or month. Without columns, all messages form one group.
+	// carrier, within, reason, minute, hour, day or month. Without columns, all messages form one group.
 	By []string `json:"by,omitempty"`
 }

@@ -24,6 +24,7 @@ type StepsQuery struct {
 type Timeline struct {
 	Record               // the message and its steps, with the phone number masked; Number is 0 if the message was not found
 	Ending  store.Ending // 0 while the message is open
+	Carrier string       // see the function Carrier
 	IsPart  bool         // the query named one part; Record describes the whole long message
 	Missing []Gap
 }
@@ -44,6 +45,7 @@ func (j *Journal) Steps(ctx context.Context, q StepsQuery) (t Timeline, err erro
 	}
 	if len(rows) > 0 && !j.Hides(rows[0].Phone, rows[0].AcceptedAt) {
 		t.Record, t.Ending, q.AcceptedAt = rows[0].masked(), rows[0].ending, rows[0].AcceptedAt
+		t.Carrier = Carrier(rows[0].Phone, t.Class)
 		t.Steps, err = s.events(ctx, rows[0])
 	}
 	if !q.AcceptedAt.IsZero() {

@@ -114,6 +114,9 @@ func (s *search) addColumns(f Filter) error {
 			s.keys = s.keys.and("err > '000'") // lets SQLite use the partial index
 		}
 	}
+	if f.FirstTries {
+		s.details = s.details.and(firstTriesSQL)
+	}
 	if f.Code != "" {
 		s.details = s.details.and("code = ? COLLATE NOCASE", f.Code)
 	}

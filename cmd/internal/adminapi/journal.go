@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"smppbridge/bridge"
+	"smppbridge/bridge/quality"
 	"smppbridge/store/journal"
 )
 
@@ -20,6 +21,8 @@ type Message struct {
 	Steps    []journal.Event `json:"steps"`
 	Missing  []journal.Gap   `json:"missing"`          // periods for which the journal may lack steps
 	Purged   bool            `json:"purged,omitempty"` // true if the message remains only in the journal
+
+	Choices []quality.Choice `json:"choices,omitempty"` // with "quality: prefer": why each call used its route
 }
 
 // MessageNotFound is the response to GET /v1/messages/{id} with status 404.

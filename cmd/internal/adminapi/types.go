@@ -7,6 +7,7 @@ import (
 
 	"smppbridge/bridge"
 	"smppbridge/bridge/dispatch"
+	"smppbridge/bridge/quality"
 	"smppbridge/smpp/smpptrace"
 )
 
@@ -67,6 +68,8 @@ type Outcome struct {
 type Routes struct {
 	Leader string                 `json:"leader"` // the node that reported the routes
 	Routes []dispatch.RouteStatus `json:"routes"`
+
+	Quality []quality.Decision `json:"quality,omitempty"` // the shares of accounts with "quality: prefer"
 }
 
 // Days is the response to GET /v1/days.

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"smppbridge/bridge/quality"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/store/journal"
 )
@@ -22,6 +23,7 @@ type messageView struct {
 	Summary              messageSummary
 	Spans                []timeSpan
 	Timeline             []timelineEntry
+	Choices              []quality.Choice
 	Notes                []string
 	Others               []messageRow
 	Redeliver            *againPanel
@@ -42,7 +44,7 @@ func messagePage(r *request) error {
 	}
 	v.URL, v.Day, v.Notes = messageURL(v.Record), formatTime(v.AcceptedAt, time.DateOnly), missingRecordNotes(r, missing)
 	v.Spans, v.Timeline = timeSpans(r, v.Record), messageTimeline(r, v.Record)
-	v.Summary = summarizeMessage(r, v.Record, live)
+	v.Summary, v.Choices = summarizeMessage(r, v.Record, live), live.Choices
 	approvals, _ := templateApprovals(r) // on error, the page omits the template's name
 	v.TemplateName = templateName(approvals[v.Template])
 	p := page{Template: "message.html", Title: r.t("message.title", v.MessageID), View: &v}

@@ -5,6 +5,7 @@ import (
 
 	"smppbridge/bridge"
 	"smppbridge/bridge/dispatch"
+	"smppbridge/bridge/quality"
 	"smppbridge/cmd/internal/adminapi"
 )
 
@@ -15,6 +16,9 @@ type routeTable struct {
 	Rows           []routeRow // routes with the most serious problems come first
 	Working, Total int
 	Unknown        bool // true if the leader did not answer
+
+	Decisions     []quality.Decision
+	MoreDecisions int // number of omitted decisions
 }
 
 type routeRow struct {
@@ -49,7 +53,8 @@ func (r *request) routeTable(list problemList) routeTable {
 	if r.shared(statusInterval, "/v1/routes", nil, &answer) != nil {
 		return routeTable{Unknown: true}
 	}
-	table := routeTable{Total: len(answer.Routes)}
+	shown := min(len(answer.Quality), maxShownRoutes)
+	table := routeTable{Total: len(answer.Routes), Decisions: answer.Quality[:shown], MoreDecisions: len(answer.Quality) - shown}
 	for _, route := range answer.Routes {
 		own := list.about(adminapi.KindRoute, route.Name)
 		if !own.Failed { // the list of problems shows a new pause earlier than the route's status does

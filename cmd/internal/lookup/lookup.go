@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"smppbridge/bridge"
+	"smppbridge/bridge/quality"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/store"
 	"smppbridge/store/journal"
@@ -115,6 +116,9 @@ func (m Messages) Where(ctx context.Context, messageID string, wait bool) (admin
 	}
 	if !where.AsOf.IsZero() {
 		answer.Missing = append(answer.Missing, m.sinceLastEntry())
+	}
+	if err == nil {
+		answer.Choices, err = quality.Explain(m.Store, t)
 	}
 	return answer, err
 }

@@ -4,7 +4,6 @@ package compare
 
 import (
 	"maps"
-	"math"
 	"slices"
 	"strings"
 
@@ -62,7 +61,7 @@ func (o Options) Rows(groups []journal.Group) (rows []Row) {
 			total += r.Accepted
 		}
 		for _, r := range routes {
-			worse := slices.ContainsFunc(routes, func(other journal.Group) bool { return DeliversLess(r.Sums, other.Sums) })
+			worse := slices.ContainsFunc(routes, func(other journal.Group) bool { return journal.DeliversLess(r.Sums, other.Sums) })
 			rows = append(rows, Row{Group: r, Traffic: float64(r.Accepted) / float64(max(total, 1)), Worse: worse})
 		}
 	}
@@ -103,23 +102,4 @@ func add(to *journal.Sums, s journal.Sums) {
 	to.Segments += s.Segments
 	to.Cost += s.Cost
 	to.Seconds += s.Seconds
-}
-
-// DeliversLess reports whether the delivered share of a is significantly lower than that of b.
-// The two confidence intervals must not overlap.
-func DeliversLess(a, b journal.Sums) bool {
-	_, high := interval(a)
-	low, _ := interval(b)
-	return high < low
-}
-
-// interval returns the Wilson score interval of the delivered share, for a confidence of 99%.
-func interval(s journal.Sums) (low, high float64) {
-	if s.Ended == 0 {
-		return 0, 1
-	}
-	const z = 2.576
-	n, delivered := float64(s.Ended), float64(s.Delivered)
-	centre, margin := delivered+z*z/2, z*math.Sqrt(delivered*(n-delivered)/n+z*z/4)
-	return (centre - margin) / (n + z*z), (centre + margin) / (n + z*z)
 }

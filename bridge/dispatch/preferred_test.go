@@ -1,0 +1,42 @@
+package dispatch
+
+import (
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"smppbridge/bridge/policy"
+	"smppbridge/bridge/provider"
+	"smppbridge/store"
+)
+
+// preferCentre prefers the message centre for four of five messages.
+func preferCentre(routes policy.RouteChoice, _ *policy.Template, n store.Number, _ string) *policy.Route {
+	for r := range routes.All() {
+		if (r.Name == "api") == (n%5 == 1) {
+			return r
+		}
+	}
+	return nil
+}
+
+func TestPreferredRoute(t *testing.T) {
+	for _, tt := range []struct {
+		name, centre, api, broken string
+		messages, least, most     int
+	}{
+		{"batches keep the shares", "", "weight: 9", "", 5, 1, 1},
+		{"priority takes precedence", "priority: 1", "weight: 1", "", 20, 20, 20},
+		{"percent takes precedence", "", "percent: 100", "", 20, 20, 20},
+		{"failover", "", "weight: 1", "old", 20, 20, 20},
+		{"a full route overflows", "", "weight: 1", "", 400, 200, 400},
+	} {
+		inRefusingRig(t, tt.name, movePolicy(tt.centre, tt.api), func(_ *testing.T, r *refusingRig) {
+			synctest.Wait()
+			r.planner.prefer = preferCentre
+			r.fail(provider.Answer{Kind: store.OutcomeRetry, Outage: true}, func(c provider.Call) bool { return c.Route == tt.broken })
+			r.wantSent(3*time.Second, r.accept("main", "批1", tt.messages)...)
+			r.wantSentByAPI(tt.least, tt.most)
+		})
+	}
+}

@@ -1,0 +1,148 @@
+package quality
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"smppbridge/bridge/policy"
+	"smppbridge/bridge/state"
+	"smppbridge/configs"
+	"smppbridge/store"
+)
+
+const (
+	refreshAfter = time.Hour // age at which an unchanged decision gets new figures
+	itemsPerPut  = 256       // must be even, so that both items of a replacement share one commit
+)
+
+// Options configures a Controller.
+type Options struct {
+	Journal Counter // nil = nothing is measured, and the shares return to the weights
+
+	// Updates is for tests. Each value starts an additional update that measures up to that time.
+	Updates <-chan time.Time
+}
+
+// A Controller updates the decisions while its node leads the cluster.
+type Controller struct {
+	opts      Options
+	node      *state.Node
+	policy    *policy.Current
+	newPolicy chan struct{}
+}
+
+// NewController makes a Controller. It does nothing until Lead is called.
+func NewController(node *state.Node, p *policy.Current, o Options) *Controller {
+	return &Controller{opts: o, node: node, policy: p, newPolicy: make(chan struct{}, 1)}
+}
+
+// PolicyChanged tells the Controller that a new policy is in force.
+func (c *Controller) PolicyChanged() { state.Signal(c.newPolicy) }
+
+// Lead updates the decisions until ctx ends. It waits a full period before each update, including
+// the first. So neither a leader change nor a wrong clock can shorten the time between two steps.
+func (c *Controller) Lead(ctx context.Context) error {
+	m := &meter{journal: c.opts.Journal}
+	timer := time.NewTimer(period)
+	defer timer.Stop()
+	for {
+		var err error
+		select {
+		case <-ctx.Done():
+			return ctx.Err()
+		case <-c.newPolicy:
+			err = c.removeDisabled(ctx)
+		case now := <-c.opts.Updates:
+			err = c.update(ctx, m, now)
+		case <-timer.C:
+			err = c.update(ctx, m, c.node.Now())
+			timer.Reset(period)
+		}
+		if err != nil && ctx.Err() == nil {
+			c.node.Log.WarnContext(ctx, "route shares not updated", "err", err)
+		}
+	}
+}
+
+func enabled(a *policy.Account) bool { return a != nil && a.Quality == configs.QualityPrefer }
+
+// removeDisabled ends the decisions of accounts that no longer have "quality: prefer".
+func (c *Controller) removeDisabled(ctx context.Context) error {
+	decisions, err := Decisions(c.node.Store)
+	if err != nil {
+		return err
+	}
+	var items []store.PutItem
+	for _, d := range decisions {
+		if !enabled(c.policy.Load().Accounts[d.Account]) {
+			items = append(items, replace(d, Decision{})...)
+		}
+	}
+	return c.commit(ctx, items)
+}
+
+func (c *Controller) update(ctx context.Context, m *meter, now time.Time) error {
+	pol := c.policy.Load()
+	var accounts []string
+	for name, a := range pol.Accounts {
+		if enabled(a) {
+			accounts = append(accounts, name)
+		}
+	}
+	slices.Sort(accounts)
+	if len(accounts) > 0 && m.journal == nil {
+		c.node.Log.WarnContext(ctx, "route quality is not measured, because the leader's journal is disabled")
+	}
+	if err := m.advance(ctx, accounts, now); err != nil {
+		return err
+	}
+	items, err := c.changes(pol, m, now)
+	if err != nil {
+		return err
+	}
+	removals, err := expired(c.node.Store, now)
+	if err != nil {
+		return err
+	}
+	return c.commit(ctx, append(items, removals...))
+}
+
+// changes returns the items that store the changed decisions.
+func (c *Controller) changes(pol *policy.Policy, m *meter, now time.Time) (items []store.PutItem, err error) {
+	decisions, err := Decisions(c.node.Store)
+	for scope := range m.results {
+		if len(current(c.node.Store, scope).Shares) == 0 {
+			decisions = append(decisions, Decision{Scope: scope})
+		}
+	}
+	for _, old := range decisions {
+		var next Decision
+		if a := pol.Accounts[old.Account]; enabled(a) {
+			next = decide(old, a.AllowedRoutes, m.results[old.Scope])
+		}
+		sameOutcome := slices.EqualFunc(old.Shares, next.Shares, func(a, b Share) bool {
+			return a.Route == b.Route && a.Percent == b.Percent && a.Verdict == b.Verdict
+		})
+		if !sameOutcome || now.Sub(old.Since) >= refreshAfter && !slices.Equal(old.Shares, next.Shares) {
+			items = append(items, replace(old, next)...)
+		}
+	}
+	return items, err
+}
+
+// commit stores the items. They hold absolute percentages, so a repeated commit changes nothing.
+func (c *Controller) commit(ctx context.Context, items []store.PutItem) error {
+	if len(items) == 0 {
+		return nil
+	}
+	if c.node.Store.ClusterVersion() < store.Since(&store.Put{}) {
+		return state.ErrTooOld
+	}
+	for chunk := range slices.Chunk(items, itemsPerPut) {
+		if _, err := c.node.Commit(ctx, &store.Put{Items: chunk}); err != nil {
+			return err
+		}
+	}
+	return c.node.CatchUp(ctx)
+}

@@ -1,0 +1,68 @@
+package quality
+
+import (
+	"context"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"smppbridge/bridge/policy"
+	"smppbridge/bridge/statetest"
+	"smppbridge/configs"
+	"smppbridge/store"
+)
+
+const testPolicy = `
+signatures: [测试]
+classes: {single: {}}
+templates: [{code: SMS_1, class: single, text: "知${content}"}]
+routes: [{name: a, endpoint: "127.0.0.1:1"}, {name: b, endpoint: "127.0.0.1:1"}]
+accounts: [{system_id: bank, password_hash: "$argon2id$v=19$m=65536,t=1,p=2$c29tZXNhbHRzb21lc2FsdA$RdescudvJCsgt3ub+b27dEdhdTFzDjBqC4e1AYuGmm0", sign_name: 测试, quality: prefer}]
+`
+
+// newTestController returns a Controller without a journal. Route a starts at 2%, so each update
+// moves it towards its weight.
+func newTestController(t *testing.T) *Controller {
+	node := statetest.NewNode(t)
+	if _, err := node.Commit(t.Context(), &store.PutPolicy{Doc: []byte(testPolicy)}); err != nil {
+		t.Fatal(err)
+	}
+	hooks := policy.Hooks{Missing: func(*configs.Policy) map[string]*policy.Missing { return nil }, After: func(*policy.Policy) {}}
+	c := NewController(node, policy.NewCurrent(node, hooks, nil), Options{})
+	first := Decision{Scope: testScope, Shares: []Share{{Route: "a", Percent: 2}, {Route: "b", Percent: 98}}}
+	if err := c.commit(t.Context(), replace(Decision{Scope: testScope}, first)); err != nil {
+		t.Fatal(err)
+	}
+	if err := c.policy.Reload(); err != nil {
+		t.Fatal(err)
+	}
+	return c
+}
+
+func TestStepsAreTenMinutesApartAcrossLeaders(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c, start := newTestController(t), time.Now()
+		lead := func(d time.Duration) {
+			ctx, cancel := context.WithTimeout(t.Context(), d)
+			defer cancel()
+			NewController(c.node, c.policy, Options{}).Lead(ctx)
+		}
+		for _, minutes := range []time.Duration{11, 1, 1, 65} {
+			lead(minutes * time.Minute)
+		}
+		for minute, want := range map[time.Duration]float64{-1: 0, 0: 2, 9: 2, 11: 12, 22: 12, 24: 22, 32: 22, 34: 32, 54: 50, 64: 0} {
+			d, err := decisionAt(c.node.Store, testScope, start.Add(minute*time.Minute))
+			var got float64 // stays 0 without a decision
+			if s := d.share("a"); s != nil {
+				got = s.Percent
+			}
+			if err != nil || got != want {
+				t.Errorf("share in minute %d = %v, error = %v; want %v", minute, got, err, want)
+			}
+		}
+		lead(keepReplaced)
+		if n := c.node.Store.RecordCount(spaceReplaced); n != 0 {
+			t.Errorf("replaced decisions after 30 days = %d, want 0", n)
+		}
+	})
+}

@@ -1,0 +1,30 @@
+package describe
+
+import (
+	"cmp"
+	"fmt"
+
+	"smppbridge/bridge/quality"
+)
+
+var verdicts = map[string]string{
+	quality.Better:       "better",
+	quality.Equal:        "no significant difference",
+	quality.DeliversLess: "delivers less",
+	quality.Slower:       "slower",
+	quality.FewReports:   "too few reports",
+}
+
+// Verdict explains why a route has its share.
+func Verdict(s quality.Share) string { return cmp.Or(verdicts[s.Verdict], s.Verdict) }
+
+// Choice explains why a call used its route.
+func Choice(c quality.Choice) string {
+	switch c.Why {
+	case quality.ByShare:
+		return fmt.Sprintf("The message was in the share of route %s.", c.Route)
+	case quality.Substitute:
+		return fmt.Sprintf("Route %s replaced route %s. The preferred route was full or unavailable, or the call was a probe.", c.Route, c.Preferred)
+	}
+	return fmt.Sprintf("Route %s was not compared. It was chosen by priority, percent, weight or failover.", c.Route)
+}

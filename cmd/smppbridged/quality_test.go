@@ -1,0 +1,76 @@
+package main
+
+import (
+	"fmt"
+	"net/http"
+	"strings"
+	"testing"
+	"time"
+
+	"smppbridge/bridge/aliyun/aliyunsim"
+	"smppbridge/bridge/quality"
+	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/smpp"
+)
+
+// withRefusingRoute adds the route "poor", which refuses every message. It also sets
+// "quality: prefer" on the account "test".
+func withRefusingRoute(t *testing.T, updates <-chan time.Time) func(*options) {
+	sim, addr := newSimulator(t)
+	want(t, "SetFaults error", sim.SetFaults(aliyunsim.Faults{{Kind: aliyunsim.FaultBusiness, Code: "isv.MOBILE_NUMBER_ILLEGAL"}}), nil)
+	route := fmt.Sprintf("routes:\n  - {name: poor, account: other, endpoint: %q, plain: true, timeout: 20s}\n", addr)
+	return func(o *options) {
+		o.QualityUpdates = updates
+		o.Policy = []byte(strings.NewReplacer("routes:\n", route, "binds: 5", "binds: 5, quality: prefer").Replace(string(o.Policy)))
+	}
+}
+
+// sendToPrefix sends 80 messages. It returns the last id and the number of messages on route "poor".
+func sendToPrefix(s *system, prefix string) (id string, poor int) {
+	c := s.bind("test", smpp.Transceiver)
+	defer c.Close()
+	for i := range 80 {
+		id = c.mustSubmit(fmt.Sprintf("%s%08d", prefix, i), "hello")
+		s.eventually("the final state of "+id, func() bool { return decoded[adminapi.Message](s, "/v1/messages/"+id).Ending != 0 })
+		if decoded[adminapi.Message](s, "/v1/messages/"+id).Route == "poor" {
+			poor++
+		}
+	}
+	return id, poor
+}
+
+func TestQualityMovesTrafficAcrossLeaders(t *testing.T) {
+	t.Parallel()
+	updates := make(chan time.Time)
+	f := startThree(t, withoutBatching, withRefusingRoute(t, updates))
+	leader, s := f.leader()
+	step := func(percent float64) {
+		updates <- time.Now().Add(5 * time.Minute)
+		s.eventually(fmt.Sprint("a share of ", percent, "% for the route poor"), func() bool {
+			list, _ := quality.Decisions(s.store)
+			return len(list) == 1 && list[0].Shares[0].Percent == percent
+		})
+	}
+	sendToPrefix(s, "139")
+	step(40)
+	early, _ := sendToPrefix(s, "138")
+	leader.stop()
+	for _, percent := range []float64{30, 20, 10, 2} {
+		step(percent)
+	}
+	_, mobile := sendToPrefix(s, "137")
+	_, unicom := sendToPrefix(s, "186")
+	if mobile > 10 || unicom < 20 {
+		t.Errorf("messages on the route poor: mobile = %d, unicom = %d; want about 2 and 40", mobile, unicom)
+	}
+	browser := userAt(t, s.httpAddr.String())
+	browser.browse(200, "/routes").shows("98.0%", "delivers less")
+
+	postPolicy(s, adminapi.PolicyRequest{Document: strings.Replace(string(s.opts.Policy), ", quality: prefer", "", 1)}, http.StatusOK)
+	s.eventually("the removal of the decision", func() bool { return len(decoded[adminapi.Routes](s, "/v1/routes").Quality) == 0 })
+	choices := decoded[adminapi.Message](s, "/v1/messages/"+early+"?wait=true").Choices
+	if len(choices) != 1 || choices[0].Why != quality.ByShare || choices[0].Decision.Shares[0].Percent != 40 {
+		t.Errorf("choices of an early message = %+v, want one choice by a share of 40%% or 60%%", choices)
+	}
+	browser.browse(200, "/messages/"+early).shows("was in the share of route", "40.0%", "!98.0%")
+}

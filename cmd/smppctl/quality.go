@@ -1,0 +1,35 @@
+package main
+
+import (
+	"io"
+
+	"smppbridge/bridge/quality"
+	"smppbridge/cmd/internal/describe"
+)
+
+// printDecisions prints the shares of routes below a heading. It prints nothing without decisions.
+func printDecisions(out io.Writer, heading string, decisions ...quality.Decision) error {
+	if len(decisions) == 0 {
+		return nil
+	}
+	table := newTable(out)
+	table.rowf("")
+	table.rowf("%s", heading)
+	table.rowf("ACCOUNT\tTEMPLATE\tCARRIER\tROUTE\tSHARE\tWHY\tDELIVERED\tNO REPORT\tTO PHONE\tMEASURED (UTC+8)")
+	for _, d := range decisions {
+		for _, s := range d.Shares {
+			table.rowf("%s\t%s\t%s\t%s\t%.1f%%\t%s\t%d of %d\t%d\t%.1f s\t%d min, at %s", d.Account, d.Template, d.Carrier, s.Route,
+				s.Percent, describe.Verdict(s), s.Delivered, s.Results, s.Unreported, s.Seconds, d.Minutes, inChina(d.Since).Format("15:04"))
+		}
+	}
+	return table.Flush()
+}
+
+func printChoices(out io.Writer, choices []quality.Choice) error {
+	for _, c := range choices {
+		if err := printDecisions(out, "Call at "+timeCell(c.At)+": "+describe.Choice(c), c.Decision); err != nil {
+			return err
+		}
+	}
+	return nil
+}

@@ -1,0 +1,25 @@
+package main
+
+import (
+	"errors"
+	"strings"
+	"testing"
+
+	"smppbridge/bridge/quality"
+	"smppbridge/cmd/internal/adminapi"
+)
+
+func TestRoutesAndWhereExplainShares(t *testing.T) {
+	d := quality.Decision{Scope: quality.Scope{Account: "bank", Template: "SMS_1", Carrier: "mobile"},
+		Shares: []quality.Share{{Route: "a", Percent: 40, Verdict: quality.DeliversLess, Delivered: 80, Results: 100, Seconds: 4}}}
+	choice := quality.Choice{Route: "a", Preferred: "b", Why: quality.Substitute, Decision: d}
+	var out strings.Builder
+	err := errors.Join(printRoutes(&out, &adminapi.Routes{Quality: []quality.Decision{d}}),
+		printWhere(&out, &adminapi.Message{Choices: []quality.Choice{choice}}))
+	text := strings.Join(strings.Fields(out.String()), " ")
+	for part, want := range map[string]int{"bank SMS_1 mobile a 40.0% delivers less 80 of 100 0 4.0 s": 2, "Route a replaced route b.": 1} {
+		if got := strings.Count(text, part); err != nil || got != want {
+			t.Errorf("occurrences of %q = %d, error = %v; want %d in:\n%s", part, got, err, want, &out)
+		}
+	}
+}
