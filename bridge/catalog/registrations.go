@@ -62,6 +62,9 @@ func (a *Accounts) SyncRegistrations(ctx context.Context, current *policy.Curren
 			return
 		}
 		for account, k := range a.known.Load().byAccount {
+			if k.Kind != "" { // Only Alibaba Cloud lists carrier registrations.
+				continue
+			}
 			names := k.signaturesToQuery(doc)
 			if !k.Heeds || slices.Equal(names, queried[account]) && a.node.Steady().Sub(queriedAt[account]) < registrationInterval {
 				continue

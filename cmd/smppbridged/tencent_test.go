@@ -159,5 +159,6 @@ func TestTencentUnderAllFaults(t *testing.T) {
 	if unknown == 0 || unknown > 13 {
 		t.Errorf("codes with an unknown result = %d, want 1 to 13", unknown)
 	}
+	want(t, "the log mentions carrier registrations", strings.Contains(s.logs.String(), "carrier registrations"), false)
 	t.Logf("codes = %d, unknown = %d, faults = %v", len(ids), unknown, sim.Injected())
 }

@@ -13,6 +13,9 @@ func printRegistrations(out io.Writer, accounts []catalog.Status) error {
 	table := newTable(out)
 	for i := range accounts {
 		c := &accounts[i]
+		if c.Kind != "" { // Only Alibaba Cloud lists carrier registrations.
+			continue
+		}
 		if len(c.Registrations) == 0 {
 			table.rowf("carrier registrations of account %s: unknown (the node needs the permission dysms:GetSmsSign)", c.Account)
 			continue

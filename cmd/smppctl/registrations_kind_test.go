@@ -1,0 +1,18 @@
+package main
+
+import (
+	"strings"
+	"testing"
+
+	"smppbridge/bridge/catalog"
+	"smppbridge/configs"
+)
+
+func TestTencentAccountHasNoRegistrations(t *testing.T) {
+	var account catalog.Status
+	account.Kind = configs.KindTencent
+	var out strings.Builder
+	if err := printRegistrations(&out, []catalog.Status{account}); err != nil || out.Len() > 0 {
+		t.Errorf("output = %q, error = %v; want neither", out.String(), err)
+	}
+}
