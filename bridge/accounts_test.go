@@ -11,7 +11,8 @@ import (
 	"smppbridge/smpp"
 )
 
-// limitedPolicy has one account for each limit. Each account can submit one message.
+// limitedPolicy has one account for each kind of limit. Each account reaches its limit after
+// one message.
 var limitedPolicy = strings.Replace(promisePolicy, "accounts:\n", `caps:
   - {name: few, account: cap, per: hour, limit: 1}
 accounts:
@@ -39,7 +40,7 @@ func (r *rig) wantFindings(account, blocked string, phrases ...string) {
 	}
 	for _, phrase := range phrases {
 		if got := strings.Join(a.Findings, "\n"); !strings.Contains(got, phrase) {
-			r.t.Errorf("the findings of %s lack %q:\n%s", account, phrase, got)
+			r.t.Errorf("the findings for account %s do not contain %q:\n%s", account, phrase, got)
 		}
 	}
 }

@@ -27,7 +27,7 @@ func (f *randomAPI) roll(n int) int {
 }
 
 func (f *randomAPI) send(c provider.Call) provider.Answer {
-	time.Sleep(time.Duration(f.roll(7000)) * time.Millisecond) // fake time; ack_within is 5 s
+	time.Sleep(time.Duration(f.roll(7000)) * time.Millisecond) // some calls take longer than ack_within, which is 5 s
 	if f.roll(3) == 0 {                                        // send the delivery report before the call returns
 		f.report(c.OutID)
 	}
@@ -68,17 +68,17 @@ func TestAckOrReceipt(t *testing.T) {
 				seed := rand.Uint64()
 				t.Logf("seed %d", seed)
 				// Disable retries if the node's clock is ahead, because the node would start
-				// them too early. A real leader has no such skew, because it sets the store's
-				// clock.
+				// them too early. This cannot happen in production, where the store takes its
+				// time from the leader's clock.
 				r.api.send = (&randomAPI{r: r, retries: ahead <= 0, Rand: rand.New(rand.NewPCG(seed, 0))}).send
 				r.api.find = func(string) (provider.Found, error) {
 					return provider.Found{Known: true, Final: true, Ending: store.EndUnknown, Err: "099"}, nil
 				}
 				const n = 100
 				e := r.bind("acked", smpp.Transceiver)
-				go func() { // ends after the last submit; ackOrReceipt reads the responses
+				go func() {
 					for i := range n {
-						time.Sleep(time.Duration(i%4*100) * time.Millisecond) // in fake time
+						time.Sleep(time.Duration(i%4*100) * time.Millisecond)
 						m := submitSM(fmt.Sprintf("hello %d", i))
 						m.RegisteredDelivery = smpp.RegisteredDeliveryAlways
 						if _, err := e.Conn().Write(smpp.Append(nil, smpp.StatusOK, uint32(i+10), m)); err != nil {
@@ -99,7 +99,8 @@ func TestAckOrReceipt(t *testing.T) {
 	}
 }
 
-// ackOrReceipt reads for three minutes, and checks n responses and their receipts.
+// ackOrReceipt reads PDUs for three minutes. It expects n responses, and one receipt for each
+// response with ESME_ROK.
 func ackOrReceipt(t *testing.T, e *esme, n int) {
 	t.Helper()
 	answered, receipts, refused := make(map[string]bool), make(map[string]int), 0
@@ -118,7 +119,7 @@ func ackOrReceipt(t *testing.T, e *esme, n int) {
 				t.Fatal(err)
 			}
 			if receipts[rcpt.MessageID]++; !answered[rcpt.MessageID] {
-				t.Errorf("receipt for %s before its submit_sm_resp", rcpt.MessageID)
+				t.Errorf("the receipt for message %s arrived before the submit_sm_resp", rcpt.MessageID)
 			}
 			e.Respond(h.Sequence, smpp.StatusOK, &smpp.DeliverSMResp{})
 		case *smpp.EnquireLink:

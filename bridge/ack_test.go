@@ -65,7 +65,7 @@ func TestAckRefused(t *testing.T) {
 	retry := provider.Answer{Kind: store.OutcomeRetry, Err: "097", After: 100 * time.Millisecond}
 	tests := []struct {
 		name    string
-		answers []provider.Answer // the last answer is repeated
+		answers []provider.Answer // answers to the calls, in order; further calls get the last answer
 		change  func(*smpp.SubmitSM)
 		want    smpp.Status
 	}{
@@ -100,16 +100,16 @@ func TestAckRefused(t *testing.T) {
 	}
 }
 
-// statusOf033 maps err 033 to ESME_RINVDSTADR. It also maps 000 to ESME_ROK, which the bridge
-// must not use for a refusal.
+// statusOf033 maps the error code 033 to ESME_RINVDSTADR. It also maps 000 to ESME_ROK, so that
+// tests can check that a refusal never has this status.
 func statusOf033(c *Config) {
 	c.StatusOf = func(err string) smpp.Status {
 		return map[string]smpp.Status{"033": smpp.StatusInvDstAdr, "000": smpp.StatusOK, "199": smpp.StatusSubmitFail}[err]
 	}
 }
 
-// TestAckTimesOut checks that the ESME gets ESME_ROK after ack_within if the call is still
-// running, uncertain or waiting for a retry. The receipt reports the final state.
+// TestAckTimesOut covers calls that have no definite result when ack_within has passed. The
+// ESME must then get ESME_ROK, and later a receipt with the final state.
 func TestAckTimesOut(t *testing.T) {
 	rejected := provider.Answer{Kind: store.OutcomeRejected, Ending: store.EndRejected, Err: "033"}
 	for name, answer := range map[string]provider.Answer{
@@ -121,7 +121,7 @@ func TestAckTimesOut(t *testing.T) {
 			inRig(t, func(t *testing.T, r *rig) {
 				r.api.send = func(provider.Call) provider.Answer {
 					if len(r.api.called()) > 1 || name == "no answer" {
-						time.Sleep(6 * time.Second) // in fake time
+						time.Sleep(6 * time.Second)
 						return rejected
 					}
 					return answer
@@ -141,14 +141,14 @@ func TestAckTimesOut(t *testing.T) {
 	}
 }
 
-// TestAckGoesByTheState runs a node whose clock is ahead of the store's clock. When the API
-// rejects the message, only the node's clock has passed the deadline. The store's clock
-// decides, so the ESME must get the error.
+// TestAckGoesByTheState runs a node whose clock is ahead of the store's clock. The API rejects
+// the message at a time when ack_within has passed on the node's clock, but not on the store's
+// clock. Only the store's clock matters, so the ESME must get an error response.
 func TestAckGoesByTheState(t *testing.T) {
 	const ahead = 1500 * time.Millisecond
 	inRig(t, func(t *testing.T, r *rig) {
 		r.api.send = func(provider.Call) provider.Answer {
-			time.Sleep(5500 * time.Millisecond) // on the store's clock, AnswerBy is 6.5 s after the submit
+			time.Sleep(5500 * time.Millisecond) // on the store's clock, the deadline is 6.5 s after the submit
 			return provider.Answer{Kind: store.OutcomeRejected, Ending: store.EndRejected, Err: "033"}
 		}
 		e := r.bind("acked", smpp.Transceiver)
@@ -165,16 +165,16 @@ func TestAckGoesByTheState(t *testing.T) {
 	})
 }
 
-// TestAckOfARepetition checks that a duplicate of a waiting submit gets the same response as
-// the original. An early ESME_ROK would promise a receipt that never comes. After the original
-// has failed, the same submit counts as a new message.
+// TestAckOfARepetition repeats a submit that is still waiting for the API. Both submits must
+// get the same error response. If the duplicate got ESME_ROK at once, the ESME would wait
+// forever for a receipt. After the failure, a further repeat counts as a new message.
 func TestAckOfARepetition(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		r.api.send = func(provider.Call) provider.Answer {
 			if len(r.api.called()) > 1 {
 				return provider.Answer{Kind: store.OutcomeAccepted, BizID: "biz^1"}
 			}
-			time.Sleep(3 * time.Second) // in fake time
+			time.Sleep(3 * time.Second)
 			return provider.Answer{Kind: store.OutcomeRejected, Ending: store.EndRejected, Err: "033"}
 		}
 		e := r.bind("ackonce", smpp.Transmitter)
@@ -210,7 +210,7 @@ func TestAckUnsettled(t *testing.T) {
 				began := time.Now()
 				expectClosedUnanswered(t, e)
 				if took := time.Since(began); took < 12*time.Second || took > 13*time.Second {
-					t.Errorf("closed after %v, want ack_within plus %v", took, state.AcceptTimeout)
+					t.Errorf("the session closed after %v, want ack_within plus %v", took, state.AcceptTimeout)
 				}
 				r.node.Decide(nil)
 			})
@@ -218,8 +218,9 @@ func TestAckUnsettled(t *testing.T) {
 	}
 }
 
-// TestAckFailsButHappened loses the results of the empty commands that advance the store's
-// clock. The response must still be on time.
+// TestAckFailsButHappened checks that the response is on time even if commit results are lost.
+// The node commits empty Close commands to advance the store's clock, and the test drops their
+// results.
 func TestAckFailsButHappened(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		r.silence()
@@ -262,7 +263,7 @@ func TestAckBeforeUnbind(t *testing.T) {
 func TestAckWhileDraining(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		r.api.send = func(provider.Call) provider.Answer {
-			time.Sleep(7 * time.Second) // in fake time
+			time.Sleep(7 * time.Second)
 			return provider.Answer{Kind: store.OutcomeRejected, Ending: store.EndRejected, Err: "033"}
 		}
 		e := r.bind("acked", smpp.Transmitter)
@@ -278,7 +279,7 @@ func TestAckWhileDraining(t *testing.T) {
 		}
 		pass(10 * time.Second)
 		if st := r.status(n); st.State != store.StateFinal || st.Refused || st.Receipt == 0 {
-			t.Errorf("message state is %v, refused %v, receipt %d; want final with a receipt", st.State, st.Refused, st.Receipt)
+			t.Errorf("message: State = %v, Refused = %v, Receipt = %d; want final, false and nonzero", st.State, st.Refused, st.Receipt)
 		}
 	})
 }
@@ -303,9 +304,9 @@ func TestAckWhenStopped(t *testing.T) {
 	})
 }
 
-// TestReceiptAfterLateResponse checks that a receipt waits for its own submit_sm_resp, even
-// after the response to a later submit was written. The first message's report arrives before
-// the API's answer.
+// TestReceiptAfterLateResponse checks that a receipt never arrives before its submit_sm_resp,
+// even if the responses are out of order. The API call of the first message hangs, so the
+// second message gets its response first.
 func TestReceiptAfterLateResponse(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		held, answer := r.gate()
@@ -379,13 +380,13 @@ func TestAckMetrics(t *testing.T) {
 	}, func(c *Config) { c.Registerer = reg })
 }
 
-// TestAckHoldsNoTexts checks that a submit drops its PDU while it waits for the API. Such a
-// submit no longer counts against the queue's memory limit.
+// TestAckHoldsNoTexts checks that the PDU of a submit is freed while the submit waits for the
+// API. This matters because the queue's memory limit no longer covers such a submit.
 func TestAckHoldsNoTexts(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		answer := r.silence()
 		e := r.bind("acked", smpp.Transmitter)
-		e.submit("hello") // triggers the one-time allocations
+		e.submit("hello") // warm up before measuring the heap
 		pass(time.Second)
 		const n, size = 200, 60 << 10
 		before := heap()
@@ -406,13 +407,13 @@ func TestAckHoldsNoTexts(t *testing.T) {
 	})
 }
 
-// TestAckIsNotRepeatedAtOnce checks that a submit_multi is not treated as a duplicate of a
-// submit_sm that waits for the API. The submit_multi gets ESME_ROK at once, which promises a
-// receipt. The submit_sm may still be refused without a receipt.
+// TestAckIsNotRepeatedAtOnce sends a submit_multi while an equal submit_sm waits for the API.
+// The two must be separate messages. The submit_multi gets ESME_ROK at once and therefore needs
+// a receipt. The submit_sm gets an error response and no receipt.
 func TestAckIsNotRepeatedAtOnce(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		r.api.send = func(provider.Call) provider.Answer {
-			time.Sleep(3 * time.Second) // in fake time
+			time.Sleep(3 * time.Second)
 			return provider.Answer{Kind: store.OutcomeRejected, Ending: store.EndRejected, Err: "033"}
 		}
 		e := r.bind("ackonce", smpp.Transceiver)

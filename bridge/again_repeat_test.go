@@ -12,7 +12,8 @@ import (
 	"smppbridge/store"
 )
 
-// postFailed sends the rig's first message over HTTP and reports it as undeliverable.
+// postFailed submits a message over HTTP and reports it as undeliverable. It must be the first
+// message of the test.
 func (r *rig) postFailed(body string) {
 	r.post(body, 200, 0)
 	pass(time.Second)
@@ -44,7 +45,7 @@ func TestResendAndClientRepeatSendOneSMS(t *testing.T) {
 						submit(r)
 					}
 					pass(time.Second)
-					wantValue(t, "SMS, including the failed one", len(r.sentContents()), 2)
+					wantValue(t, "number of SMS sent, including the failed SMS", len(r.sentContents()), 2)
 				})
 			})
 		}
@@ -62,12 +63,12 @@ func TestResendSkipsExpiredRef(t *testing.T) {
 
 func TestResendWithRefRequestsWebhook(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
-		r.setAny(`keep_texts: true, bind: {types: [http]}, webhook: "http://127.0.0.1:1/"`) // without a key, nothing is posted
+		r.setAny(`keep_texts: true, bind: {types: [http]}, webhook: "http://127.0.0.1:1/"`) // the webhook is never called, because no signing key is configured
 		r.postFailed(helloRef)
 		r.wantResend(again.Options{}, "1 map[] map[]", 1)
 		m, _, _ := r.state.Store.Lookup(2)
 		wantValue(t, "ref of the copy", ref.FromEcho(m.Echo), "order-1")
-		wantValue(t, "receipts of the copy", m.Wants, store.WantsSuccess|store.WantsFailure)
+		wantValue(t, "receipts requested for the copy", m.Wants, store.WantsSuccess|store.WantsFailure)
 	})
 }
 

@@ -22,7 +22,7 @@ func (e *esme) failed(text string, change ...func(*smpp.SubmitSM)) store.Number 
 	e.r.t.Helper()
 	e.accepted(text, change...)
 	pass(time.Second)
-	n := e.r.state.Store.LastNumber() // after the last part of a long message, this is the joined message
+	n := e.r.state.Store.LastNumber() // for a long message, this is the number of the reassembled message
 	e.r.reportFailure(n, "101")
 	return n
 }
@@ -55,7 +55,7 @@ func TestResendSendsOnce(t *testing.T) {
 		n := r.bind("keep", smpp.Transmitter).failed("hello")
 		r.wantResend(again.Options{DryRun: true}, "1 map[] map[]", n)
 		loseFirstResult[*store.Accept](r)
-		r.node.ShowLate(time.Second) // simulate a lagging follower: no request sees that the message was already resent
+		r.node.ShowLate(time.Second) // The node lags, so a request cannot see the copy that another request has created.
 		var requests sync.WaitGroup
 		for range 3 {
 			requests.Go(func() {

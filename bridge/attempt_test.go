@@ -25,9 +25,9 @@ func first[C store.Command](what fate, times int32) func(store.Command) fate {
 	}
 }
 
-// TestNoCallWithoutGrantedBegin checks that the API is called only after a Begin command is
-// known to have succeeded. If the result of an applied Begin is lost, the node cancels its
-// attempts and starts new attempts.
+// TestNoCallWithoutGrantedBegin checks that the node calls the API only after it has recorded
+// the attempt with a Begin command. If the result of that command is lost, the node must cancel
+// the attempt and record a new attempt.
 func TestNoCallWithoutGrantedBegin(t *testing.T) {
 	for name, what := range map[string]fate{"refused": refused, "fails": lost, "applied but result lost": hidden} {
 		t.Run(name, func(t *testing.T) {
@@ -65,7 +65,7 @@ func TestNoCallBeforeBegin(t *testing.T) {
 		n := r.bind("any", smpp.Transmitter).accepted("hello")
 		pass(time.Second)
 		if got := len(r.api.called()); got != 0 {
-			t.Errorf("%d calls before the Begin was committed", got)
+			t.Errorf("API calls before the Begin command was committed = %d, want 0", got)
 		}
 		returned := time.Now()
 		commit()
@@ -78,15 +78,16 @@ func TestNoCallBeforeBegin(t *testing.T) {
 		if err != nil || a.Members[0].Number != n {
 			t.Errorf("AttemptByOutID = %+v, %v; want an attempt for message %s", a, err, n)
 		}
-		// A call starts within one second after its Begin has returned.
+		// A call must start within one second after its Begin command is committed.
 		if by := calls[0].Before.Sub(returned); by <= 0 || by > time.Second {
-			t.Errorf("the call's start deadline is %v after its Begin, want at most 1 s", by)
+			t.Errorf("time from the Begin command to the call's start deadline = %v, want at most 1 s", by)
 		}
 	})
 }
 
-// TestUncertainIsResolvedFirst checks that an uncertain attempt is repeated only if the API
-// still has no record of the call after resend_after. A failed query does not allow a resend.
+// TestUncertainIsResolvedFirst covers a call whose outcome is unknown. The message is sent
+// again only if resend_after has passed and a query shows that the API has no record of the
+// call. If the query fails, the message is not sent again.
 func TestUncertainIsResolvedFirst(t *testing.T) {
 	unknown := func(string) (provider.Found, error) { return provider.Found{}, nil }
 	tests := []struct {
@@ -96,8 +97,8 @@ func TestUncertainIsResolvedFirst(t *testing.T) {
 		state               store.State
 		ending              store.Ending
 	}{
-		{"notice, not known", "any", "hello", unknown, 2, store.StateSent, 0},
-		{"code, not known", "otp", "您的验证码是4711。", unknown, 1, store.StateFinal, store.EndUnknown},
+		{"notice that the API does not find", "any", "hello", unknown, 2, store.StateSent, 0},
+		{"one-time code that the API does not find", "otp", "您的验证码是4711。", unknown, 1, store.StateFinal, store.EndUnknown},
 		{"queries fail", "any", "hello", func(string) (provider.Found, error) { return provider.Found{}, errors.New("503") }, 1, store.StateUncertain, 0},
 		{"known", "any", "hello", func(string) (provider.Found, error) { return provider.Found{Known: true}, nil }, 1, store.StateUncertain, 0},
 		{"known and delivered", "any", "hello", func(string) (provider.Found, error) {
@@ -153,9 +154,9 @@ func TestKnownLateIsNotSentAgain(t *testing.T) {
 	})
 }
 
-// TestKnownIsAskedForUntilItHasEnded checks that an uncertain call is polled until the API
-// shows its final state. A report without an OutID cannot be matched, because the BizID was
-// lost with the answer.
+// TestKnownIsAskedForUntilItHasEnded loses the API's answer to a call. The bridge never learns
+// the BizID, so it cannot match a delivery report that has only a BizID. It must poll the API
+// until the message has a final state.
 func TestKnownIsAskedForUntilItHasEnded(t *testing.T) {
 	for name, after := range map[string]time.Duration{"soon": 10 * time.Second, "in a day": 24 * time.Hour, "never": 100 * time.Hour} {
 		t.Run(name, func(t *testing.T) {
@@ -183,7 +184,7 @@ func TestKnownIsAskedForUntilItHasEnded(t *testing.T) {
 					want = store.EndUnknown
 				}
 				if st := r.status(n); st.State != store.StateFinal || st.Ending != want {
-					t.Errorf("message %v, Ending = %d; want final, %d", st.State, st.Ending, want)
+					t.Errorf("message: State = %v, Ending = %d; want final and %d", st.State, st.Ending, want)
 				}
 				if got := len(r.api.called()); got != 1 {
 					t.Errorf("API calls = %d, want 1", got)
@@ -196,8 +197,8 @@ func TestKnownIsAskedForUntilItHasEnded(t *testing.T) {
 	}
 }
 
-// TestOutcomeIsOfferedUntilRecorded checks that the commit of an API answer is retried. If all
-// retries fail, the attempt becomes uncertain and is not repeated.
+// TestOutcomeIsOfferedUntilRecorded checks that the node retries the commit of an API answer.
+// If all retries fail, the message gets the state "uncertain" and is not sent again.
 func TestOutcomeIsOfferedUntilRecorded(t *testing.T) {
 	for name, what := range map[string]fate{"refused": refused, "fails": lost, "applied but result lost": hidden} {
 		t.Run(name, func(t *testing.T) {
@@ -232,7 +233,8 @@ func TestOutcomeIsOfferedUntilRecorded(t *testing.T) {
 	})
 }
 
-// TestSilentAttemptBecomesUncertain: a message without a report ends as unknown after 72 h.
+// TestSilentAttemptBecomesUncertain checks that a message gets the final state "unknown" if no
+// delivery report arrives within 72 hours.
 func TestSilentAttemptBecomesUncertain(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		n := r.bind("any", smpp.Transmitter).accepted("hello")

@@ -23,7 +23,8 @@ func (b *Bridge) SubmitSM(s *smpp.Session, r smpp.Request, m *smpp.SubmitSM) {
 	b.acceptor.SubmitSM(s, r, m)
 }
 
-// Congestion returns the load of the accept path in percent. It implements smpp.Backend.
+// Congestion reports how busy the node is with accepting submits, in percent. It implements
+// smpp.Backend.
 func (b *Bridge) Congestion() int { return b.acceptor.Congestion() }
 
 // Closed implements smpp.Backend.
@@ -45,7 +46,7 @@ func (b *Bridge) Matches(ctx context.Context, r provider.IncomingReport) bool {
 	return b.outcomes.Matches(ctx, r)
 }
 
-// Settle commits a late answer to a call that Send has reported as uncertain. It implements
+// Settle commits an answer that arrived after Send had stopped waiting for it. It implements
 // Settler.
 func (b *Bridge) Settle(ctx context.Context, outID string, a provider.Answer) error {
 	return b.outcomes.Settle(ctx, outID, a)
@@ -65,6 +66,7 @@ func (b *Bridge) Explainer(account, sign string) (*policy.Explainer, error) {
 	return b.policy.Load().Explainer(account, sign)
 }
 
-// Announce tells the cluster that this node has started. This invalidates the binds and tokens
-// of the node's previous process. Announce returns after the commit, or when ctx ends.
+// Announce tells the cluster that this node has started. The cluster then drops the binds and
+// idempotency tokens from before the restart. Announce returns after the commit, or when ctx
+// ends.
 func (b *Bridge) Announce(ctx context.Context) error { return b.state.Announce(ctx) }

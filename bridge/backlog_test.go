@@ -11,8 +11,8 @@ import (
 )
 
 // TestMovedAtOnceBesideWhatWaits checks that a message moves to another route right after its
-// call fails. Other messages of the account wait for their sending hours. The dispatcher also
-// reads a newer message before the failure is committed.
+// call fails. Two things must not delay it: older messages that wait for their sending hours,
+// and a newer message that arrives before the failure is committed.
 func TestMovedAtOnceBesideWhatWaits(t *testing.T) {
 	inWays(t, func(t *testing.T, r *rig) {
 		night := r.node.Now().Truncate(24 * time.Hour).Add(24*time.Hour + 20*time.Hour) // 4:00 in UTC+8
@@ -46,12 +46,12 @@ func TestMovedAtOnceBesideWhatWaits(t *testing.T) {
 	})
 }
 
-// TestCloseThatFailsKeepsNoWorkers checks that a dispatch round releases its workers if its
-// Close command fails.
+// TestCloseThatFailsKeepsNoWorkers makes the Close command for an expired message fail. The
+// dispatcher must release the workers that it has reserved for the other messages.
 func TestCloseThatFailsKeepsNoWorkers(t *testing.T) {
 	inWays(t, func(t *testing.T, r *rig) {
 		e := r.bind("main", smpp.Transmitter)
-		old := e.accepted("知hello", to(0)) // valid for a minute
+		old := e.accepted("知hello", to(0)) // this message expires after one minute
 		pass(70 * time.Second)
 		numbers := e.submits("知hello", 3)
 		r.node.Decide(func(c store.Command) fate {
@@ -70,7 +70,7 @@ func TestCloseThatFailsKeepsNoWorkers(t *testing.T) {
 			}
 		}
 		if st := r.status(old); st.Ending != store.EndExpired {
-			t.Errorf("the old message state is %v, want expired", st.State)
+			t.Errorf("state of the old message = %v, want expired", st.State)
 		}
 	})
 }
@@ -101,7 +101,7 @@ accounts:` + tail + "  - {system_id: signs, password_hash: \"HASH\", routes: [ou
 			}
 		}
 		if messages != 8 {
-			t.Errorf("%d messages are sent, want 8", messages)
+			t.Errorf("messages sent = %d, want 8", messages)
 		}
 	})
 }

@@ -50,11 +50,11 @@ func TestBatch(t *testing.T) {
 	})
 }
 
-// TestBatchGathers checks that a single message is sent at once. Messages that arrive during
-// its call are collected for at most batch_within.
+// TestBatchGathers checks that the first message is sent at once. Messages that arrive during
+// its call wait up to batch_within, and are then sent as one batch.
 func TestBatchGathers(t *testing.T) {
 	inWays(t, func(t *testing.T, r *rig) {
-		r.api.send = func(c provider.Call) provider.Answer { time.Sleep(time.Second); return goesWell(c) } // in fake time
+		r.api.send = func(c provider.Call) provider.Answer { time.Sleep(time.Second); return goesWell(c) }
 		e := r.bind("main", smpp.Transmitter)
 		r.Resume()
 		pass(time.Second)
@@ -87,8 +87,9 @@ func TestBatchGathers(t *testing.T) {
 	})
 }
 
-// TestBatchInDoubt covers a batch error that may concern only one recipient. All messages
-// become uncertain and are queried. Each unsent message is then sent in its own call.
+// TestBatchInDoubt rejects a batch with an error that might apply to only one recipient. The
+// bridge cannot know which messages were sent, so it queries the API for each message. It then
+// sends each unsent message in a separate call.
 func TestBatchInDoubt(t *testing.T) {
 	inWays(t, func(t *testing.T, r *rig) {
 		r.api.send = func(c provider.Call) provider.Answer {
@@ -118,8 +119,8 @@ func TestBatchInDoubt(t *testing.T) {
 	})
 }
 
-// TestBatchLost checks that a batch is resent as a batch if its call was lost and sent no SMS.
-// An outage must not turn each batch into a hundred calls.
+// TestBatchLost loses a batch call before any SMS is sent. The messages must be retried
+// together. Otherwise an outage would turn each batch into up to a hundred calls.
 func TestBatchLost(t *testing.T) {
 	inWays(t, func(t *testing.T, r *rig) {
 		lost := true

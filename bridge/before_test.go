@@ -18,7 +18,7 @@ func TestCallStartsSoonAfterItsBegin(t *testing.T) {
 			t.Fatalf("API calls = %d, want 1", len(calls))
 		}
 		if left := time.Until(calls[0].Before) + time.Second; left <= 0 || left > time.Second {
-			t.Errorf("the call's start deadline is %v after its Begin, want at most %v", left, time.Second)
+			t.Errorf("time from the Begin command to the call's start deadline = %v, want at most %v", left, time.Second)
 		}
 	})
 }

@@ -42,8 +42,8 @@ func benchRig(b *testing.B) *rig {
 	return r
 }
 
-// BenchmarkHTTPSend measures the handler from a request with a new ref to its answer. It omits the
-// network, the authentication and fsync.
+// BenchmarkHTTPSend measures how long the HTTP handler takes to accept a message. The time does
+// not include the network, authentication or fsync.
 func BenchmarkHTTPSend(b *testing.B) {
 	h := NewHTTPHandler(benchRig(b).Bridge, httpapi.Config{Authenticate: func(*http.Request, []byte) (httpapi.Caller, error) {
 		return httpapi.Caller{Account: "any"}, nil

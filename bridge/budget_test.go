@@ -20,7 +20,8 @@ func pricedPolicy(settings string) string {
 		"accounts:\n", "accounts:\n  - {system_id: shop, password_hash: \"HASH\", sign_name: 测试, "+settings+"}\n").Replace(promisePolicy)
 }
 
-// withBudget runs f with a transmitter of "shop". The fake time starts on 1 January, 08:00 (UTC+8).
+// withBudget runs f with an ESME that is bound as a transmitter of the account "shop". The fake
+// time starts on 1 January, 08:00 (UTC+8).
 func withBudget(t *testing.T, settings string, f func(*testing.T, *rig, *esme)) {
 	t.Helper()
 	inRig(t, func(t *testing.T, r *rig) {
@@ -62,7 +63,7 @@ func TestBudgetWarnsStopsAndRenews(t *testing.T) {
 		for i, n := range []int{7, 1} {
 			sendBacklog(r, e, "hello", n)
 			if got := r.metric("budget_warning", "account=shop"); got != float64(i) {
-				t.Errorf("budget_warning = %v at %d%%, want %d", got, 70+10*i, i)
+				t.Errorf("budget_warning = %v when %d%% of the budget is spent, want %d", got, 70+10*i, i)
 			}
 		}
 		last := sendBacklog(r, e, "hello", 30)[29]
@@ -77,7 +78,7 @@ func TestBudgetWarnsStopsAndRenews(t *testing.T) {
 		}
 		m, st, _ := r.state.Store.Lookup(last)
 		if got := r.waits.explain(t.Context(), &m, &st); len(got) != 1 || got[0].Reason != "budget" {
-			t.Errorf("waits = %+v, want the reason budget", got)
+			t.Errorf("reasons for waiting = %+v, want only \"budget\"", got)
 		}
 		r.bind("any", smpp.Transmitter).accepted("another account")
 		r.jump(1, 15*time.Hour)
@@ -105,7 +106,7 @@ func TestBudgetStopSetting(t *testing.T) {
 		{"budget: {day: 0.15, stop: all}, dry_run: true", ok, ok, "0.00"},
 	} {
 		withBudget(t, tt.settings, func(t *testing.T, r *rig, e *esme) {
-			sendBacklog(r, e, strings.Repeat("a", 100), 1) // two segments
+			sendBacklog(r, e, strings.Repeat("a", 100), 1) // this text needs two segments
 			if notice, code := e.statusOf("hello"), e.statusOf("您的验证码是4711。"); notice != tt.notice || code != tt.code {
 				t.Errorf("%s: notice result = %v, one-time code result = %v; want %v and %v", tt.settings, notice, code, tt.notice, tt.code)
 			}
@@ -195,7 +196,7 @@ func TestCostByPolicyVersion(t *testing.T) {
 		}{
 			{old, "SMS_2", "main", "0.30"},
 			{old + 1, "SMS_2", "main", "0.135"},
-			{old, "SMS_9", "main", "0.135"}, // the template is newer than the message
+			{old, "SMS_9", "main", "0.135"}, // the template was added in a later policy version
 			{old, "SMS_2", configs.RouteDryRun, "0.00"},
 			{old + 2, "SMS_2", "main", "0.00"}, // this policy version is not stored
 		} {

@@ -10,9 +10,10 @@ import (
 	"smppbridge/store"
 )
 
-// TestCallsStartSoonOrNotAtAll checks the deadline for starting a call. It is one second after
-// the Begin is committed, and at most two seconds after the Begin is proposed. After that, a
-// new leader may send the message itself.
+// TestCallsStartSoonOrNotAtAll checks the deadline for starting an API call. The deadline is
+// the earlier of two times: one second after the Begin command is committed, and two seconds
+// after it is proposed. A later call could send a duplicate, because a new leader might also
+// send the message.
 func TestCallsStartSoonOrNotAtAll(t *testing.T) {
 	for commit, want := range map[time.Duration]time.Duration{
 		0:                       time.Second,
@@ -23,7 +24,7 @@ func TestCallsStartSoonOrNotAtAll(t *testing.T) {
 			inRig(t, func(t *testing.T, r *rig) {
 				r.node.Decide(func(c store.Command) fate {
 					if _, ok := c.(*store.Begin); ok {
-						<-time.After(commit) // in fake time
+						<-time.After(commit)
 					}
 					return applied
 				})
@@ -41,8 +42,9 @@ func TestCallsStartSoonOrNotAtAll(t *testing.T) {
 	}
 }
 
-// TestWorkersComeBackFromCallsPutOff checks that a call releases its worker when a phone limit
-// postpones it. Otherwise a few such calls would block the route for all accounts.
+// TestWorkersComeBackFromCallsPutOff postpones calls through the rate limit per phone number. A
+// postponed call must release its worker. Otherwise a few such calls would block the route for
+// all accounts.
 func TestWorkersComeBackFromCallsPutOff(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		r.putPolicy(strings.Replace(promisePolicy, "validity: 5m,", "validity: 5m, phone_limits: [{per: day, limit: 1}],", 1))
@@ -58,13 +60,13 @@ func TestWorkersComeBackFromCallsPutOff(t *testing.T) {
 		n := r.bind("any", smpp.Transmitter).accepted("hello")
 		pass(5 * time.Second)
 		if st := r.status(n); st.State != store.StateSent {
-			t.Errorf("another account's message state is %v, want sent", st.State)
+			t.Errorf("state of another account's message = %v, want sent", st.State)
 		}
 	})
 }
 
 // TestRetryEndsWithTheValidity checks that a message expires on time even if its next retry is
-// much later. The ESME is waiting for the receipt.
+// much later.
 func TestRetryEndsWithTheValidity(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		r.api.send = func(provider.Call) provider.Answer {

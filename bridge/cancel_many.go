@@ -17,7 +17,7 @@ type Selection struct {
 	Template string    `json:"template,omitempty"`
 	Route    string    `json:"route,omitempty"` // selects messages that can use only this route
 	Class    string    `json:"class,omitempty"`
-	Before   time.Time `json:"before,omitzero"` // selects messages accepted at or before this time; zero = now
+	Before   time.Time `json:"before,omitzero"` // selects messages accepted at or before this time; the default is the current time
 }
 
 // A Cancelled is the result of cancelling a Selection.
@@ -37,8 +37,8 @@ var ErrBadSelection = errors.New("invalid selection of messages")
 // After an error, the result reports the progress so far. A repeated call cancels the remaining
 // messages.
 func (b *Bridge) CancelMany(ctx context.Context, s Selection, dry bool) (Cancelled, error) {
-	// The store may still lack a message whose submit was already acknowledged. Without a leader,
-	// a dry run counts the messages that this node has.
+	// Catch up with the leader first, because this node may not have the newest messages yet.
+	// If that fails, a dry run continues with the messages that this node has.
 	if err := b.state.CatchUp(ctx); err != nil && !dry {
 		return Cancelled{}, err
 	}
@@ -47,7 +47,7 @@ func (b *Bridge) CancelMany(ctx context.Context, s Selection, dry bool) (Cancell
 		return Cancelled{}, err
 	}
 	result := Cancelled{Before: s.Before}
-	for try := range cancelTries { // a message that was being sent can return to the queue for a retry
+	for try := range cancelTries { // Scan repeatedly, because a message returns to the queue if its call fails.
 		selected, cancelled, err := b.cancelMatching(ctx, s.Account, match, dry)
 		if try == 0 {
 			result.Messages = selected

@@ -11,7 +11,8 @@ import (
 	"smppbridge/store"
 )
 
-// capsPolicy has a cap of each kind. The account "limited" also has its own limits.
+// capsPolicy has one cap of each kind. A cap limits the number of messages per minute, hour or
+// day. The account "limited" also has its own limits.
 var capsPolicy = strings.NewReplacer("notice: {", "notice: {numbers: any, ", "accounts:\n", `caps:
   - {name: ample, per: day, limit: 1000}
   - {name: abroad, prefix: "+44", per: day, limit: 3}
@@ -45,8 +46,8 @@ func (e *esme) statusOf(text string, change ...func(*smpp.SubmitSM)) smpp.Status
 	return h.Status
 }
 
-// TestCaps checks that messages over a cap are refused, and that messages outside the cap's
-// scope are not. A cap resets with the next minute, hour or day in UTC+8.
+// TestCaps checks that a cap refuses messages after its limit is reached. Messages that do not
+// match the cap are still accepted. The count restarts with each minute, hour or day in UTC+8.
 func TestCaps(t *testing.T) {
 	const code = "您的验证码是4711。"
 	reg := prometheus.NewRegistry()
@@ -63,18 +64,18 @@ func TestCaps(t *testing.T) {
 		check(one, "hello", "+447700900003", smpp.StatusOK)
 		check(other, "hello", "447700900004", smpp.StatusThrottled)
 		check(one, "hello", "00447700900001", smpp.StatusThrottled)
-		check(other, "hello", "4572000001", smpp.StatusOK) // another country
+		check(other, "hello", "4572000001", smpp.StatusOK) // no cap limits this country
 
 		check(codes, code, "13800000001", smpp.StatusOK)
 		check(codes, code, "13800000002", smpp.StatusOK)
 		check(codes, code, "13800000003", smpp.StatusThrottled)
-		check(other, "hello", "13800000003", smpp.StatusOK) // another template
+		check(other, "hello", "13800000003", smpp.StatusOK) // the cap "codes" does not apply to this template
 
 		check(one, "hello", "13900000001", smpp.StatusOK)
 		check(one, "hello", "8613900000002", smpp.StatusOK)
 		check(one, "hello", "13900000003", smpp.StatusThrottled)
-		check(one, "hello", "13800000003", smpp.StatusOK)   // another prefix
-		check(other, "hello", "13900000003", smpp.StatusOK) // another account
+		check(one, "hello", "13800000003", smpp.StatusOK)   // the cap "mobile" does not apply to this prefix
+		check(other, "hello", "13900000003", smpp.StatusOK) // the cap "mobile" does not apply to this account
 
 		r.jump(1, time.Minute)
 		check(one, "hello", "13900000003", smpp.StatusOK)
@@ -114,7 +115,7 @@ func TestCapBesideLimits(t *testing.T) {
 			}
 		}
 		if page := metricsPage(t, reg); !strings.Contains(page, `caps_refused_total{cap="abroad"} 1`+"\n") {
-			t.Error("the metric does not count exactly 1 message over the cap")
+			t.Error("caps_refused_total for the cap \"abroad\" is not 1")
 		}
 	}, func(c *Config) { c.Registerer = reg })
 }
@@ -130,8 +131,9 @@ func TestCapOfMulti(t *testing.T) {
 	})
 }
 
-// TestCapOverNodes checks that three nodes together accept exactly the cap's limit, despite
-// leader changes and lost proposals. A repeated proposal is not charged twice.
+// TestCapOverNodes submits to three nodes while leaders change and proposals are lost. In
+// total, the nodes must accept exactly as many messages as the cap allows. A repeated proposal
+// must not be counted twice.
 func TestCapOverNodes(t *testing.T) {
 	inStorm(t, func(t *testing.T, s *storm) {
 		const limit = 40

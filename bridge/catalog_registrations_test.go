@@ -38,9 +38,9 @@ func TestCarrierRegistrations(t *testing.T) {
 			s.queries = 0
 		}
 		pass(55 * time.Minute)
-		check("first hour", 2, 1) // the policy has only one of the two signatures
+		check("first hour", 2, 1) // both signatures are queried, but the metric counts only the signature in the policy
 		if got := r.metric("catalog_registrations", "carrier=mobile", "state=unknown"); got != 1 {
-			t.Errorf("signatures with an unknown state at the carrier mobile = %v, want 1", got)
+			t.Errorf("signatures with an unknown state at the carrier \"mobile\" = %v, want 1", got)
 		}
 		r.bind("any", smpp.Transmitter).accepted("知甲")
 		s.fail("GetSmsSign", errors.New("timeout"))

@@ -98,7 +98,8 @@ accounts:
   - {system_id: two, password_hash: "HASH", sign_name: 测试, routes: [a1, a2, b1]}
 `
 
-// inCatalog runs f with a bridge that syncs its catalogs every ten minutes.
+// inCatalog runs f with a bridge that syncs its catalogs every ten minutes. A catalog lists the
+// templates and signatures of an Alibaba Cloud account.
 func inCatalog(t *testing.T, policy string, f func(*testing.T, *rig, *fakeCatalogs)) {
 	t.Helper()
 	s := &fakeCatalogs{states: map[string]provider.AuditState{}, fails: map[string]error{}}
@@ -118,9 +119,9 @@ func (r *rig) lastRoute(n int) string {
 	return ""
 }
 
-// TestWithdrawnTemplate checks that a message with a withdrawn template uses another Alibaba
-// Cloud account, or waits until the template is approved again. Other templates are not
-// affected.
+// TestWithdrawnTemplate withdraws the approval of a template in one Alibaba Cloud account.
+// Messages with that template must use another account, or wait until the template is approved
+// again. Other templates are not affected.
 func TestWithdrawnTemplate(t *testing.T) {
 	for _, state := range []provider.AuditState{provider.AuditWithdrawn, provider.AuditRejected, provider.AuditPending, provider.AuditAbsent} {
 		t.Run(string(state), func(t *testing.T) {
@@ -135,17 +136,17 @@ func TestWithdrawnTemplate(t *testing.T) {
 				two.accepted("知乙")
 				pass(time.Second)
 				if got := r.lastRoute(1); got != "b1" {
-					t.Errorf("withdrawn in account a: route %q, want b1", got)
+					t.Errorf("route after account \"a\" lost the template = %q, want b1", got)
 				}
 				waits := one.accepted("知丙")
 				pass(time.Second)
 				if got := r.lastRoute(2); got != "" || r.status(waits).State != store.StateAccepted {
-					t.Errorf("without another account: route %q, state %v; want a waiting message", got, r.status(waits).State)
+					t.Errorf("message that cannot use another account: route = %q, state = %v; want no route and accepted", got, r.status(waits).State)
 				}
 				one.accepted("码1234")
 				pass(time.Second)
 				if got := r.lastRoute(2); got != "a1" {
-					t.Errorf("another template: route %q, want a1", got)
+					t.Errorf("route of a message with another template = %q, want a1", got)
 				}
 				rounds := r.metric("dispatch_rounds_total")
 				pass(time.Minute)
@@ -154,7 +155,7 @@ func TestWithdrawnTemplate(t *testing.T) {
 				}
 				s.set("a", "SMS_2", provider.AuditPassed)
 				if got := r.status(waits).State; got != store.StateSent || r.lastRoute(3) != "a1" {
-					t.Errorf("approved again: state %v, route %q; want sent through a1", got, r.lastRoute(3))
+					t.Errorf("after the template was approved again: state = %v, route = %q; want sent and a1", got, r.lastRoute(3))
 				}
 			})
 		})
@@ -222,7 +223,7 @@ func TestCatalogsThatDoNotCount(t *testing.T) {
 			s.fail("a1", fmt.Errorf("%w: NoPermission", provider.ErrCatalogDenied))
 			s.since()
 			pass(10*time.Minute + 5*time.Second)
-			if got := s.since(); len(got) != 2 || got[0] != "a1" || got[1] != "b1" { // a2 has the same account
+			if got := s.since(); len(got) != 2 || got[0] != "a1" || got[1] != "b1" { // Route a2 is not queried, because it uses the same account as a1.
 				t.Errorf("unexpected queries through routes %v", got)
 			}
 			if got := r.metric("catalog_syncs_total", "account=a", "result=denied"); got != 1 {
@@ -247,7 +248,7 @@ func TestCatalogsThatDoNotCount(t *testing.T) {
 			s.fail("a2", errors.New("down"))
 			s.set("a", "SMS_2", provider.AuditWithdrawn)
 			if !sends(t, r) {
-				t.Error("the last known catalog is no longer used")
+				t.Error("the bridge stopped using the last known catalog after a failed sync")
 			}
 			if got := r.metric("catalog_syncs_total", "account=a", "result=failed"); got < 1 {
 				t.Errorf("failed syncs = %v, want at least 1", got)

@@ -6,14 +6,15 @@ import (
 	"time"
 )
 
-// TestOtherVariableNames checks that mismatched variable names are reported before any message
-// is sent. The gauge shows the mismatch, and it is logged once.
+// TestOtherVariableNames uses a template whose variable names differ between the policy and
+// Alibaba Cloud. A gauge and one log line must report the difference, even before any message
+// is sent.
 func TestOtherVariableNames(t *testing.T) {
 	for text, want := range map[string]int{
 		"码${otp}": 1, "码${Code}": 1, "码1234": 1, "验证码${code}。": 0, "码${code}，${minutes}": 0,
 	} {
 		t.Run(text, func(t *testing.T) {
-			// Account b does not send the template.
+			// Only the Alibaba Cloud account "a" is used for this template.
 			doc := strings.NewReplacer("码${code}", text, "only_named: true", "only_named: true, templates: [SMS_2]").Replace(catalogPolicy)
 			inCatalog(t, doc, func(t *testing.T, r *rig, _ *fakeCatalogs) {
 				check := func(when string, gauge int) {

@@ -11,9 +11,9 @@ import (
 	"smppbridge/store"
 )
 
-// TestLeapDoublesNothing lets the node's clock and the store's clock jump forward during a
-// call. The call looks old, and the API does not list it yet. The message must not be resent or
-// marked as unknown.
+// TestLeapDoublesNothing moves the clock forward by ten minutes during an API call. The call
+// then seems to have timed out long ago, and a query does not find it yet. The bridge must
+// neither resend the message nor mark it as unknown.
 func TestLeapDoublesNothing(t *testing.T) {
 	for name, account := range map[string]string{"resent": "any", "given up": "otp"} {
 		t.Run(name, func(t *testing.T) {
@@ -43,8 +43,8 @@ func TestLeapDoublesNothing(t *testing.T) {
 	}
 }
 
-// TestLeapOfTheLeaderBefore checks that a new leader does not resend attempts that only look
-// old because the previous leader's clock jumped.
+// TestLeapOfTheLeaderBefore moves the leader's clock forward, so that a recent call seems old.
+// The next leader must not send the message again.
 func TestLeapOfTheLeaderBefore(t *testing.T) {
 	inFleet(t, 3, func(t *testing.T, f *fleet) {
 		var sent []provider.Call
@@ -66,8 +66,8 @@ func TestLeapOfTheLeaderBefore(t *testing.T) {
 	})
 }
 
-// TestLeapEndsNothing lets only the leader's clock jump, not the store's clock. A waiting
-// message must not expire, and the leader must not propose its expiry in a busy loop.
+// TestLeapEndsNothing moves the leader's clock forward while the store's clock stays correct. A
+// waiting message must not expire, and the leader must not propose its expiry in a busy loop.
 func TestLeapEndsNothing(t *testing.T) {
 	var leap atomic.Int64
 	inRig(t, func(t *testing.T, r *rig) {

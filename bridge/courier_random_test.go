@@ -42,7 +42,7 @@ const (
 	randomSteps = 60
 )
 
-// chaos applies random events to a fleet.
+// chaos applies random events to a test cluster.
 type chaos struct {
 	l         *ledger
 	f         *fleet
@@ -78,7 +78,7 @@ func (c *chaos) run() {
 	for _, m := range c.f.members {
 		c.l.terminal(m, "any", takesAll)
 	}
-	pass(3 * time.Minute) // silent receivers are served last
+	pass(3 * time.Minute) // leave time for receipts that were sent to unresponsive receivers
 	for term := range c.receivers {
 		term.unbind()
 	}
@@ -183,7 +183,7 @@ func (c *chaos) lag(m *member) {
 	m.release()
 }
 
-// outage cuts a node off or kills it, for a while.
+// outage disconnects or kills a node, and restores it after a while.
 func (c *chaos) outage(m *member) {
 	if !m.reachable() {
 		return
@@ -222,7 +222,7 @@ func (c *chaos) outage(m *member) {
 		m.heal()
 	}
 	c.l.mu.Lock()
-	c.l.outages[len(c.l.outages)-1].to = time.Now().Add(2 * time.Second) // the node's pending acknowledgements are committed by then
+	c.l.outages[len(c.l.outages)-1].to = time.Now().Add(2 * time.Second) // add time for the node to commit its pending acknowledgements
 	c.l.mu.Unlock()
 }
 

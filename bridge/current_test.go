@@ -33,7 +33,7 @@ func slowAt(d time.Duration) func(*Config) {
 		}
 		c.OnPolicy = func(p *configs.Policy) error {
 			if isNewer(p) {
-				<-time.After(d) // in fake time
+				<-time.After(d)
 			}
 			return nil
 		}
@@ -54,14 +54,14 @@ func TestLeaderWithAnOlderPolicyEndsNothing(t *testing.T) {
 		}
 		pass(time.Second + 50*time.Millisecond)
 		if got := f.at(2).status(n); got.State != store.StateSent {
-			t.Errorf("State = %v, Ending = %v, Err = %q when the leader has its policy; want sent", got.State, got.Ending, got.Err)
+			t.Errorf("after the leader loaded the new policy: State = %v, Ending = %v, Err = %q; want sent", got.State, got.Ending, got.Err)
 		}
 	}, slowAt(2*time.Second))
 }
 
-// TestLeaderWithAnOlderPolicyGivesNothingUp checks that an uncertain message also waits until
-// the leader has its policy. The older policy lacks the template, so it would end the message
-// as unknown.
+// TestLeaderWithAnOlderPolicyGivesNothingUp covers a call with an unknown outcome whose
+// template exists only in the new policy. A leader that still has the old policy cannot resend
+// the message. It must wait for the new policy instead of giving up.
 func TestLeaderWithAnOlderPolicyGivesNothingUp(t *testing.T) {
 	inFleet(t, 3, func(t *testing.T, f *fleet) {
 		f.api.send = func(provider.Call) provider.Answer { return provider.Answer{Kind: store.OutcomeUncertain} }
@@ -74,17 +74,17 @@ func TestLeaderWithAnOlderPolicyGivesNothingUp(t *testing.T) {
 		f.lead(f.at(1))
 		pass(8 * time.Minute)
 		if got := f.at(2).status(n); got.State != store.StateUncertain {
-			t.Errorf("State = %v, Ending = %v, Err = %q while the leader has the older policy; want uncertain", got.State, got.Ending, got.Err)
+			t.Errorf("while the leader has the old policy: State = %v, Ending = %v, Err = %q; want uncertain", got.State, got.Ending, got.Err)
 		}
 		pass(4 * time.Minute)
 		if got := len(f.api.called()); got < 2 {
-			t.Errorf("API calls after the leader got the new policy = %d, want a resend", got)
+			t.Errorf("API calls after the leader loaded the new policy = %d, want at least 2", got)
 		}
 	}, slowAt(10*time.Minute))
 }
 
-// missingCredentials configures a fleet in which only n3 can use newerPolicy. After the field
-// "fixed" is set, all nodes can use it.
+// missingCredentials configures a test cluster in which only node n3 can use newerPolicy. After
+// the field "fixed" is set, all nodes can use it.
 type missingCredentials struct {
 	f     atomic.Pointer[fleet]
 	fixed atomic.Bool
@@ -113,9 +113,9 @@ func (s *missingCredentials) handsOver(c *Config) {
 	}
 }
 
-// TestNodeThatCannotUseThePolicy checks that a node with an unusable policy is not ready. It
-// must transfer leadership to a node that can use the policy. It must retry the policy
-// periodically, not on each submit.
+// TestNodeThatCannotUseThePolicy checks that a node is not ready while it cannot load the
+// policy. If it is the leader, it must transfer the leadership to a node that can. It must try
+// to load the policy again at intervals, not on each submit.
 func TestNodeThatCannotUseThePolicy(t *testing.T) {
 	var s missingCredentials
 	inFleet(t, 3, func(t *testing.T, f *fleet) {
@@ -153,8 +153,8 @@ func TestNodeThatCannotUseThePolicy(t *testing.T) {
 	}, s.change, s.handsOver)
 }
 
-// TestLeaderThatCannotUseThePolicy checks that, without a handover, messages wait until the
-// leader can use the policy.
+// TestLeaderThatCannotUseThePolicy disables leadership transfer. Messages must then wait until
+// the leader can load the policy.
 func TestLeaderThatCannotUseThePolicy(t *testing.T) {
 	var s missingCredentials
 	inFleet(t, 3, func(t *testing.T, f *fleet) {
@@ -169,7 +169,7 @@ func TestLeaderThatCannotUseThePolicy(t *testing.T) {
 		s.fixed.Store(true)
 		pass(2 * 5 * time.Second)
 		if got := f.at(3).status(n); got.State != store.StateSent {
-			t.Errorf("State = %v, Ending = %v, Err = %q when the leader can use the policy; want sent", got.State, got.Ending, got.Err)
+			t.Errorf("after the leader loaded the policy: State = %v, Ending = %v, Err = %q; want sent", got.State, got.Ending, got.Err)
 		}
 	}, s.change)
 }

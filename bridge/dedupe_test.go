@@ -7,16 +7,16 @@ import (
 	"smppbridge/smpp"
 )
 
-// TestDuplicates checks that a duplicate within the dedupe window gets the original's
-// message_id, is counted, and causes no second SMS. After the window, the same submit is a new
-// message.
+// TestDuplicates repeats a submit within the dedupe window. The duplicate must get the original
+// message_id, appear in the metrics, and cause no second SMS. After the window, the same submit
+// is a new message.
 func TestDuplicates(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		r.putPolicy(fieldPolicy)
 		pass(time.Second)
 		a, b := r.bind("once", smpp.Transceiver), r.bind("once", smpp.Transmitter)
 		first := a.accepted("hello")
-		if again := b.accepted("hello"); again != first { // over another session
+		if again := b.accepted("hello"); again != first { // The duplicate arrives on another session.
 			t.Errorf("the duplicate got message_id %s, want %s", again, first)
 		}
 		other := a.accepted("hello again")
@@ -57,7 +57,7 @@ func TestDuplicateIsNotCharged(t *testing.T) {
 			t.Errorf("third message with a quota of two: got %v, want ESME_RTHROTTLED", h.Status)
 		}
 		if again := e.accepted("hello"); again != first {
-			t.Errorf("at the limit the duplicate got message_id %s, want %s", again, first)
+			t.Errorf("message_id of a duplicate after the quota was used up = %s, want %s", again, first)
 		}
 	})
 }

@@ -7,15 +7,15 @@ import (
 	"smppbridge/store"
 )
 
-// These constants are copied from the protocol between nodes for receipt delivery. They must be
-// the same in all versions.
+// These constants are copies from package delivery. They describe the protocol between nodes,
+// which must be the same in all versions.
 const (
 	askInFlight    = "inflight"
 	askWritten     = "written"
 	questionOctets = 24 // size of one item in a "written" request, in bytes
 	answerOctets   = 9  // size of one item in its response, in bytes
 
-	mailboxLooks = 200 * time.Millisecond // maximum interval between two checks by a mailbox
+	mailboxLooks = 200 * time.Millisecond // maximum interval between two checks for receipts to deliver
 )
 
 // deliveredBy returns the node that delivers the receipt of message n. It uses rendezvous

@@ -79,7 +79,7 @@ func TestReceiptLeavesWhenAnswered(t *testing.T) {
 		if got := r.waiting(); got != 1 {
 			t.Errorf("receipts in the outbox after the deliver_sm was written = %d, want 1", got)
 		}
-		if got := e.receiptID(); got != n.String() { // the response timeout has passed
+		if got := e.receiptID(); got != n.String() { // The receipt is repeated after the response timeout.
 			t.Errorf("message_id of the second deliver_sm = %s, want %s", got, n)
 		}
 		e.Close()
@@ -152,7 +152,7 @@ func TestReceiptRemovalIsRepeated(t *testing.T) {
 func TestReceiptID(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		e := r.bind("any", smpp.Transceiver)
-		for range 12 { // up to 000000000c
+		for range 12 { // Twelve messages are enough to get ids with hex letters.
 			e.submit("hello")
 			_, p := e.Expect(smpp.SubmitSMRespID)
 			want := p.(*smpp.SubmitSMResp).MessageID
@@ -249,7 +249,7 @@ func TestReceiptWaitsForTheResponse(t *testing.T) {
 			t.Fatalf("receipts in the outbox = %d, want 1", got)
 		}
 		receiver.Send(&smpp.EnquireLink{})
-		receiver.Expect(smpp.EnquireLinkRespID) // no receipt may arrive first
+		receiver.Expect(smpp.EnquireLinkRespID) // fails if a receipt arrives first
 		want := sender.number().String()
 		if got := receiver.take(smpp.StatusOK).MessageID; got != want {
 			t.Errorf("receipt's message_id = %s, want %s", got, want)
@@ -257,7 +257,8 @@ func TestReceiptWaitsForTheResponse(t *testing.T) {
 	})
 }
 
-// TestReceiptsGoToAnyReceiver checks that a silent receiver does not delay the other receivers.
+// TestReceiptsGoToAnyReceiver checks that an unresponsive receiver does not delay the other
+// receivers.
 func TestReceiptsGoToAnyReceiver(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		stuck, sender := r.bind("one", smpp.Receiver), r.bind("one", smpp.Transmitter)
@@ -291,7 +292,7 @@ func TestOneReceiptForAllParts(t *testing.T) {
 		pass(time.Second)
 		r.report(r.status(first).Whole)
 		if got := e.take(smpp.StatusOK); got.MessageID != last.String() || got.State != smpp.StateDelivered {
-			t.Errorf("receipt for %s in state %v; want %s, delivered", got.MessageID, got.State, last)
+			t.Errorf("receipt: message_id = %s, state = %v; want %s and delivered", got.MessageID, got.State, last)
 		}
 		pass(time.Second)
 		if got := r.waiting(); got != 0 {

@@ -11,7 +11,8 @@ import (
 	"smppbridge/store"
 )
 
-// dryPolicy adds accounts with dry_run, and limits each phone to one code per minute.
+// dryPolicy adds accounts with dry_run. It also limits one-time codes to one per minute for
+// each phone number.
 var dryPolicy = strings.NewReplacer(
 	"validity: 5m,", "validity: 5m, phone_limits: [{per: minute, limit: 1}],",
 	"accounts:\n", `accounts:
@@ -66,14 +67,14 @@ func TestDryRun(t *testing.T) {
 	})
 }
 
-// TestDryRunTakesNothing checks that a dry run works while the route is down, and does not use
-// up the phone limits of real messages.
+// TestDryRunTakesNothing checks that a dry run works while the route is down. A dry run must
+// not count against the per-number rate limit of real messages.
 func TestDryRunTakesNothing(t *testing.T) {
 	const code = "您的验证码是4711。"
 	inDry(t, func(t *testing.T, r *rig) {
 		dry, wet := r.bind("dry", smpp.Transceiver), r.bind("otp", smpp.Transceiver)
 		dry.receiptOf(dry.accepted(code))
-		second := dry.accepted(code) // dry runs have their own phone limits
+		second := dry.accepted(code) // dry runs have a separate rate limit per phone number
 		sent := wet.accepted(code)
 		pass(time.Second)
 		if calls := r.api.called(); len(calls) != 1 || r.status(sent).State != store.StateSent {
@@ -101,8 +102,8 @@ func TestDryRunTakesNothing(t *testing.T) {
 	})
 }
 
-// TestDryRunOutcomeLost checks that a dry run with a lost outcome is resolved without querying
-// the API.
+// TestDryRunOutcomeLost loses the commit of a dry run's result. The message must still reach a
+// final state, without any request to the API.
 func TestDryRunOutcomeLost(t *testing.T) {
 	for name, lose := range map[string]func(store.Command) bool{
 		"the answer": func(c store.Command) bool { _, ok := c.(*store.Finish); return ok },

@@ -10,7 +10,8 @@ import (
 	"smppbridge/store"
 )
 
-// biz returns a report that has a BizID but no OutID.
+// biz returns a delivery report that has the provider's id for the call (BizID), but not the
+// bridge's id (OutID).
 func (f *fleet) biz(bizID string) []provider.IncomingReport {
 	return []provider.IncomingReport{{BizID: bizID, Phone: "13800138000", Ending: store.EndDelivered, Err: "000", DoneAt: time.Now()}}
 }
@@ -21,15 +22,15 @@ func (f *fleet) ended(n store.Number) {
 	f.t.Helper()
 	_, st, err := f.book.Lookup(n)
 	if err != nil || st.State != store.StateFinal || st.Ending != store.EndDelivered {
-		f.t.Errorf("message state is %v (%d), %v, want delivered", st.State, st.Ending, err)
+		f.t.Errorf("message: State = %v, Ending = %d, error = %v; want delivered", st.State, st.Ending, err)
 	}
 	if list, err := f.book.OrphansAfter(0, 10); err != nil || len(list) != 0 {
 		f.t.Errorf("unmatched reports = %d (%v), want 0", len(list), err)
 	}
 }
 
-// TestReportToANodeThatLags checks that a report is matched even if the receiving node has not
-// applied the call yet.
+// TestReportToANodeThatLags sends a delivery report to a lagging node that does not know about
+// the API call yet. The report must still be matched to its message.
 func TestReportToANodeThatLags(t *testing.T) {
 	inFleet(t, 3, func(t *testing.T, f *fleet) {
 		f.at(3).hold()
@@ -90,20 +91,20 @@ func TestEarlyReportsAreFound(t *testing.T) {
 			n := f.at(2).bind("any", smpp.Transmitter).accepted("hello")
 			pass(time.Second)
 			f.lead(nil)
-			for range 1000 { // more unrelated reports than fit into one read
+			for range 1000 { // Store so many unrelated reports that the leader needs more than one read.
 				f.keep("", "biz^0")
 			}
 			f.keep("", "biz^1")
 			f.lead(f.at(3))
 			pass(time.Second)
 			if _, st, err := f.book.Lookup(n); err != nil || st.State != store.StateFinal {
-				t.Errorf("message state is %v, %v, want final", st.State, err)
+				t.Errorf("message state = %v, error = %v; want final", st.State, err)
 			}
 		})
 	})
 }
 
-// keep commits a report as unmatched.
+// keep stores a delivery report without matching it to a message.
 func (f *fleet) keep(outID, bizID string) {
 	f.t.Helper()
 	d := store.DeliveryReport{OutID: outID, BizID: bizID, Phone: "13800138000", Ending: store.EndDelivered, Err: "000"}

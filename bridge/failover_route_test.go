@@ -13,8 +13,8 @@ import (
 	"smppbridge/store"
 )
 
-// TestOutageMovesTraffic checks that new and failed messages move to the next route at once
-// while the preferred route is down. Traffic returns when the circuit closes.
+// TestOutageMovesTraffic takes the preferred route down. New messages and retries must move to
+// the next route at once. They must use the preferred route again after it has recovered.
 func TestOutageMovesTraffic(t *testing.T) {
 	inWays(t, func(t *testing.T, r *rig) {
 		var down atomic.Bool
@@ -42,7 +42,7 @@ func TestOutageMovesTraffic(t *testing.T) {
 			t.Errorf("%d calls on the last route, want 0 while a preferred route works", got)
 		}
 		down.Store(false)
-		for range 6 { // new messages probe the route
+		for range 6 { // The dispatcher uses these messages to probe the route.
 			e.accepted("知hello")
 			pass(2 * time.Second)
 		}
@@ -104,8 +104,8 @@ func TestHopsAreBounded(t *testing.T) {
 	})
 }
 
-// TestProbeIsNoCode checks that a one-time code is not used as a probe while less urgent
-// messages are waiting.
+// TestProbeIsNoCode checks which message is used to probe a failed route. The dispatcher must
+// not risk a one-time code while less urgent messages are waiting.
 func TestProbeIsNoCode(t *testing.T) {
 	inWays(t, func(t *testing.T, r *rig) {
 		var down atomic.Bool
@@ -135,14 +135,14 @@ func TestProbeIsNoCode(t *testing.T) {
 		}
 		for _, c := range calls[:2] {
 			if c.Template != "SMS_3" || len(c.Recipients) != 1 {
-				t.Errorf("a probe sent template %s to %d phones, want one message of a class with batching", c.Template, len(c.Recipients))
+				t.Errorf("probe: template = %s, recipients = %d; want SMS_3 and 1", c.Template, len(c.Recipients))
 			}
 		}
 	})
 }
 
-// TestCodeProbesWhereNothingElseWaits checks that a circuit also closes if its route carries
-// only one-time codes.
+// TestCodeProbesWhereNothingElseWaits checks that a failed route is eventually probed and used
+// again, even if all messages are one-time codes.
 func TestCodeProbesWhereNothingElseWaits(t *testing.T) {
 	inWays(t, func(t *testing.T, r *rig) {
 		var down atomic.Bool
@@ -171,7 +171,7 @@ func TestCodeProbesWhereNothingElseWaits(t *testing.T) {
 			pass(time.Second)
 		}
 		if got := r.circuitOf("a1"); got != "closed" {
-			t.Errorf("after a long time with only one-time codes the circuit is %s, want closed", got)
+			t.Errorf("circuit after a long time with only one-time codes = %s, want closed", got)
 		}
 	})
 }
@@ -231,8 +231,8 @@ func TestThrottling(t *testing.T) {
 	})
 }
 
-// TestLastErrorIsTold checks that a message that expires during retries keeps the err of its
-// last attempt.
+// TestLastErrorIsTold lets a message expire while it is being retried. The message must keep
+// the error code of its last attempt.
 func TestLastErrorIsTold(t *testing.T) {
 	inWays(t, func(t *testing.T, r *rig) {
 		r.api.send = func(provider.Call) provider.Answer { return unreachable }
@@ -240,7 +240,7 @@ func TestLastErrorIsTold(t *testing.T) {
 		r.Resume()
 		pass(70 * time.Second)
 		if st := r.status(n); st.Ending != store.EndExpired || st.Err != "097" {
-			t.Errorf("Ending = %d, err %q; want expired, 097", st.Ending, st.Err)
+			t.Errorf("Ending = %d, Err = %q; want expired and 097", st.Ending, st.Err)
 		}
 	})
 }
@@ -254,11 +254,11 @@ func TestExpiresOnARouteThatRests(t *testing.T) {
 		numbers := r.bind("one", smpp.Transmitter).submits("知hello", 300)
 		r.Resume()
 		pass(70 * time.Second)
-		// Two groups in flight can be committed in either order.
+		// Concurrent submits can be committed in any order.
 		slices.Sort(numbers)
 		for _, n := range numbers[1:] { // the first message occupies the worker
 			if st := r.status(n); st.Ending != store.EndExpired || st.Err != policy.ErrCodeExpired {
-				t.Fatalf("message %s is %v, Ending = %d, err %q; want expired, 117", n, st.State, st.Ending, st.Err)
+				t.Fatalf("message %s: State = %v, Ending = %d, Err = %q; want final, expired and 117", n, st.State, st.Ending, st.Err)
 			}
 		}
 	})

@@ -12,9 +12,9 @@ import (
 	"smppbridge/store"
 )
 
-// TestAcceptOverALeaderChange kills the leader during an Accept. The Accept is retried as soon
-// as there is a new leader, and the message is accepted once. An ESME on another node sees only
-// a delay.
+// TestAcceptOverALeaderChange kills the leader while a submit is being committed. The commit is
+// retried as soon as there is a new leader, and the message is stored exactly once. An ESME on
+// another node sees only a delay.
 func TestAcceptOverALeaderChange(t *testing.T) {
 	for name, what := range map[string]fate{"leader dies before the commit": lost, "leader dies after the commit": hidden} {
 		t.Run(name, func(t *testing.T) {
@@ -57,9 +57,9 @@ func TestUnknownIsRepeatedAtOnce(t *testing.T) {
 	})
 }
 
-// TestUnknownThenFull lets the first proposal end with an unknown outcome, and the retries fail
-// with ErrFull. The message must not be refused. Either a retry succeeds, or the session is
-// closed without a response.
+// TestUnknownThenFull loses the result of a submit's first proposal, and makes the retries fail
+// with ErrFull. The message could already be stored, so it must not be refused. Either a retry
+// succeeds, or the session is closed without a response.
 func TestUnknownThenFull(t *testing.T) {
 	then := func(first fate, full int32) func(store.Command) fate {
 		var tries atomic.Int32
@@ -77,7 +77,7 @@ func TestUnknownThenFull(t *testing.T) {
 		}
 	}
 	inRig(t, func(t *testing.T, r *rig) {
-		r.node.Decide(then(hidden, 60)) // for longer than fullPatience
+		r.node.Decide(then(hidden, 60)) // ErrFull lasts so long that a new submit would be refused.
 		e := r.bind("any", smpp.Transmitter)
 		if n := e.accepted("hello"); n != 1 || r.stored() != 1 {
 			t.Errorf("message number = %d, stored messages = %d; want 1 and 1", n, r.stored())
@@ -91,8 +91,8 @@ func TestUnknownThenFull(t *testing.T) {
 	})
 }
 
-// A freezer wraps a node's cluster. It blocks the node's first Begin after the commit, before
-// the result is returned.
+// A freezer wraps a node's cluster to simulate a frozen process. It commits the node's first
+// Begin command, and then blocks instead of returning the result.
 type freezer struct {
 	state.Cluster
 	frozen atomic.Bool
@@ -107,14 +107,14 @@ func (z *freezer) Propose(ctx context.Context, c store.Command) (store.Result, e
 	return res, err
 }
 
-// TestFrozenLeaderDoesNotCall freezes a leader during its Begin. A new leader finds that the
-// call was never made, and sends the message. The old leader must not make its call when it
-// resumes.
+// TestFrozenLeaderDoesNotCall freezes the leader just before an API call. A new leader finds
+// that the call was never made, and sends the message. The old leader must not make its call
+// when it resumes.
 func TestFrozenLeaderDoesNotCall(t *testing.T) {
 	z := &freezer{}
 	inFleet(t, 3, func(t *testing.T, f *fleet) {
 		var calls, late atomic.Int32
-		f.api.send = func(c provider.Call) provider.Answer { // checks the deadline, as every Sender must
+		f.api.send = func(c provider.Call) provider.Answer { // Like a real Sender, this function checks the call's start deadline.
 			if !time.Now().Before(c.Before) {
 				late.Add(1)
 				return provider.Answer{Kind: store.OutcomeRetry}
@@ -133,7 +133,7 @@ func TestFrozenLeaderDoesNotCall(t *testing.T) {
 		close(z.woken)
 		pass(time.Minute)
 		if calls.Load() != 1 || late.Load() != 1 {
-			t.Errorf("%d calls and %d missed deadlines, want 1 and 1", calls.Load(), late.Load())
+			t.Errorf("calls made = %d, calls skipped after their deadline = %d; want 1 and 1", calls.Load(), late.Load())
 		}
 		if st := f.at(2).status(n); st.State != store.StateSent {
 			t.Errorf("message state = %v, want sent", st.State)
@@ -167,7 +167,7 @@ func TestCallsOutliveTheReign(t *testing.T) {
 		if st := f.at(3).status(n); st.State != store.StateSent {
 			t.Errorf("message state = %v, want sent", st.State)
 		}
-		f.lead(f.at(1)) // the work of this node's earlier term has ended
+		f.lead(f.at(1)) // the first node becomes the leader again
 		m := f.at(2).bind("any", smpp.Transmitter).accepted("hello")
 		pass(3 * time.Second)
 		if st := f.at(1).status(m); st.State != store.StateSent {
@@ -179,9 +179,9 @@ func TestCallsOutliveTheReign(t *testing.T) {
 	})
 }
 
-// TestFrozenNodeDoesNotAnswer freezes a node during an Accept command. The freeze is long
-// enough for other nodes to deliver the receipt. So the node must close the session without a
-// response.
+// TestFrozenNodeDoesNotAnswer freezes a node while it commits a submit. After a long freeze,
+// another node could already have delivered the receipt. A response must never follow its
+// receipt, so the node must close the session without responding.
 func TestFrozenNodeDoesNotAnswer(t *testing.T) {
 	inFleet(t, 2, func(t *testing.T, f *fleet) {
 		frozen := state.AcceptTimeout / 2

@@ -47,7 +47,7 @@ func TestFullRouteHoldsUpNobody(t *testing.T) {
 		n := r.bind("any", smpp.Transmitter).accepted("知hello")
 		pass(100 * time.Millisecond)
 		if st := r.status(n); st.State != store.StateSent {
-			t.Errorf("while another route is full the message state is %v, want sent", st.State)
+			t.Errorf("message state while another route is full = %v, want sent", st.State)
 		}
 		answer()
 		pass(10 * time.Second)
@@ -61,7 +61,7 @@ func TestFullRouteHoldsUpNobody(t *testing.T) {
 // same route.
 func TestAccountsTakeTurns(t *testing.T) {
 	inWays(t, func(t *testing.T, r *rig) {
-		r.api.send = func(c provider.Call) provider.Answer { time.Sleep(100 * time.Millisecond); return goesWell(c) } // in fake time
+		r.api.send = func(c provider.Call) provider.Answer { time.Sleep(100 * time.Millisecond); return goesWell(c) }
 		r.bind("one", smpp.Transmitter).submits("知hello", 300)
 		e := r.bind("other", smpp.Transmitter)
 		r.Resume()
@@ -132,7 +132,8 @@ func TestLanesTakeTurnsAcrossAccounts(t *testing.T) {
 	})
 }
 
-// TestNoRoundWithoutAReason checks that blocked messages do not keep the dispatcher busy.
+// TestNoRoundWithoutAReason checks that the dispatcher does not run in a busy loop while
+// messages cannot be sent.
 func TestNoRoundWithoutAReason(t *testing.T) {
 	inWays(t, func(t *testing.T, r *rig) {
 		release, _ := r.gate()

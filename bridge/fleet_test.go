@@ -8,8 +8,8 @@ import (
 	"smppbridge/store"
 )
 
-// TestFleet checks the test fleet: messages are replicated to all nodes, and the current leader
-// sends them.
+// TestFleet checks the simulated cluster that other tests use. Messages must be replicated to
+// all nodes, and the current leader must send them.
 func TestFleet(t *testing.T) {
 	inFleet(t, 3, func(t *testing.T, f *fleet) {
 		e := f.at(2).bind("any", smpp.Transmitter)
@@ -46,19 +46,20 @@ func TestFleet(t *testing.T) {
 	})
 }
 
-// TestFleetCut checks that a node that is cut off applies nothing, and notices after a while
-// that it has lost contact. It catches up when it reconnects.
+// TestFleetCut disconnects a node of the simulated cluster. The node must stop applying
+// commands, and notice after a while that it has lost contact. It must catch up when it
+// reconnects.
 func TestFleetCut(t *testing.T) {
 	inFleet(t, 3, func(t *testing.T, f *fleet) {
 		e := f.at(3).bind("any", smpp.Receiver)
 		before := proposals[*store.Accept](f)
 		f.at(3).cut(refused)
 		if !f.at(3).state.Cluster.InTouch() {
-			t.Errorf("InTouch is false right after the cut")
+			t.Errorf("InTouch right after the node was disconnected = false, want true")
 		}
 		pass(reapAfter)
 		if f.at(3).state.Cluster.InTouch() {
-			t.Errorf("InTouch is still true after reapAfter")
+			t.Errorf("InTouch long after the node was disconnected = true, want false")
 		}
 		f.reap(f.at(3))
 		n := f.at(2).bind("any", smpp.Transmitter).accepted("hello")

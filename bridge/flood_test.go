@@ -27,7 +27,7 @@ func TestReceiptsFlowBesideSubmits(t *testing.T) {
 		}()
 		defer func() {
 			close(next)
-			go func() { // reads until the connection ends, so that no writer blocks
+			go func() { // Keep reading until the connection ends, so that no writer blocks.
 				frames := smpp.NewReader(e.Conn(), smpp.MaxPDU)
 				for {
 					if _, _, err := frames.Next(); err != nil {
@@ -37,12 +37,12 @@ func TestReceiptsFlowBesideSubmits(t *testing.T) {
 			}()
 			<-written
 		}()
-		seq := uint32(48000) // avoids 4711, which the log check treats as a leaked code
+		seq := uint32(48000) // Start above 4711, because the test fails if that one-time code appears in the log.
 		submit := func() {
 			seq++
 			next <- smpp.Append(nil, smpp.StatusOK, seq, submitSM("hello"))
 		}
-		for range 200 { // number of submits in flight
+		for range 200 { // Keep 200 submits in flight.
 			submit()
 		}
 		got, answered := 0, 0

@@ -145,8 +145,9 @@ func inRigAt(t *testing.T, version uint64, f func(*testing.T, *rig), change ...f
 			}
 			r.logs.check(t)
 		}()
-		// The leader must start before the first message arrives. Otherwise it assumes a restart, and
-		// can skip message numbers (store.Skip).
+		// Let the leader start before the first message arrives. If it finds messages at
+		// startup, it assumes that it was restarted and may skip message numbers (see
+		// store.Skip).
 		synctest.Wait()
 		f(t, r)
 	})
@@ -204,7 +205,7 @@ func (r *rig) putPolicy(doc string) {
 	}
 }
 
-// esme is a bound ESME.
+// An esme is an SMPP client that is connected to a rig.
 type esme struct {
 	*smpptest.ESME
 	r *rig

@@ -12,12 +12,13 @@ import (
 	"smppbridge/store"
 )
 
-// Sent implements Sender. It returns no messages; see lostAPI.
+// Sent implements Sender. It returns no messages. Tests that need results use lostAPI.
 func (a *api) Sent(context.Context, string, string, time.Time, time.Time) ([]provider.SentSMS, error) {
 	return nil, nil
 }
 
-// A lostAPI lists the messages that a lost node has sent through the route "main".
+// A lostAPI is a fake API. It lists the messages that a node sent through the route "main"
+// before the node was permanently lost.
 type lostAPI struct {
 	*api
 	asked atomic.Int32
@@ -38,12 +39,12 @@ func (a *lostAPI) Sent(_ context.Context, route, _ string, _, _ time.Time) ([]pr
 	return a.sent(a.asked.Add(1))
 }
 
-// TestHeldIsSentOnce covers messages that were waiting when the cluster lost its majority. A
-// lost node may have sent such a message.
+// TestHeldIsSentOnce recovers a cluster that has lost most of its nodes. A message that is
+// still waiting in the recovered state could already have been sent by a lost node.
 //
-// If the API lists a matching OutID, template and text, the message is not sent again.
-// Otherwise it is sent at most once, after the API has had time to list it. A failed query does
-// not allow sending.
+// The bridge therefore queries the API. If the API lists a matching OutID, template and text,
+// the message is not sent again. Otherwise the bridge waits, because the list can lag, and then
+// sends the message at most once. It never sends the message while the queries fail.
 func TestHeldIsSentOnce(t *testing.T) {
 	delivered := provider.Found{Known: true, Final: true, Ending: store.EndDelivered, Err: "000", DoneAt: time.Unix(946684900, 0)}
 	row := func(outID, template, content string, f provider.Found) func(int32) ([]provider.SentSMS, error) {
@@ -57,8 +58,8 @@ func TestHeldIsSentOnce(t *testing.T) {
 		account string
 		text    string
 		sent    func(asked int32) ([]provider.SentSMS, error)
-		soon    int // calls 4 minutes after the recovery
-		calls   int // calls 20 minutes after the recovery
+		soon    int // expected number of calls 4 minutes after the recovery
+		calls   int // expected number of calls 20 minutes after the recovery
 		want    store.State
 		ending  store.Ending
 	}{
@@ -67,10 +68,10 @@ func TestHeldIsSentOnce(t *testing.T) {
 		{"another text", "any", "hello you", row(lostOne, "SMS_2", hello, delivered), 0, 1, store.StateSent, 0},
 		{"another template", "any", "hellothere", row(lostOne, "SMS_9", hello, delivered), 0, 1, store.StateSent, 0},
 		{"OutID of another cluster", "any", "hellothere", row("abc-1-7", "SMS_2", hello, delivered), 0, 1, store.StateSent, 0},
-		{"OutID of this epoch", "any", "hellothere", row("sms-2-7", "SMS_2", hello, delivered), 0, 1, store.StateSent, 0},
-		{"under way", "any", "hellothere", row(lostOne, "SMS_2", hello, provider.Found{Known: true}), 0, 0, store.StateUncertain, 0},
+		{"OutID from after the recovery", "any", "hellothere", row("sms-2-7", "SMS_2", hello, delivered), 0, 1, store.StateSent, 0},
+		{"sent, but not delivered yet", "any", "hellothere", row(lostOne, "SMS_2", hello, provider.Found{Known: true}), 0, 0, store.StateUncertain, 0},
 		{"the API does not answer", "any", "hellothere", func(int32) ([]provider.SentSMS, error) { return nil, errors.New("no answer") }, 0, 0, store.StateUncertain, 0},
-		{"shown late", "any", "hellothere", func(asked int32) ([]provider.SentSMS, error) {
+		{"the API lists the message late", "any", "hellothere", func(asked int32) ([]provider.SentSMS, error) {
 			if asked < 3 {
 				return nil, nil
 			}
@@ -107,7 +108,7 @@ func TestHeldIsSentOnce(t *testing.T) {
 	}
 }
 
-// recover simulates a recovery from the loss of a majority. This begins a new epoch.
+// recover simulates the recovery of a cluster that has lost most of its nodes.
 func (r *rig) recover() {
 	r.t.Helper()
 	for _, c := range []store.Command{&store.Raise{Version: 2}, &store.Recover{Leap: 1 << 20, DueAt: r.node.Now().UnixMilli()}} {
@@ -172,9 +173,10 @@ func TestHeldWithAnAttempt(t *testing.T) {
 	}
 }
 
-// TestHeldOnUnaskedRoute covers routes that do not support queries. If a lost node may have
-// used such a route, the message's final state is "unknown". It is not resent, regardless of
-// its class. Routes that the message cannot use are ignored.
+// TestHeldOnUnaskedRoute recovers a cluster in which one route does not support queries. The
+// bridge cannot find out whether a lost node has sent a message through that route. So the
+// message gets the final state "unknown" and is never resent. Messages that cannot use that
+// route are not affected.
 func TestHeldOnUnaskedRoute(t *testing.T) {
 	for _, tt := range []struct {
 		mute  string

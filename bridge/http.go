@@ -33,7 +33,7 @@ func (h httpMessages) Find(ctx context.Context, account, id string) (string, []h
 	ctx, cancel := context.WithTimeout(ctx, syncTimeout)
 	defer cancel()
 	list := make([]httpapi.Message, len(found.messages))
-	var shared string // one query to the leader is enough, because all due messages in the list are delayed for the same reason
+	var shared string // All due messages in the list wait for the same reason, so the leader is queried only once.
 	for i, m := range found.messages {
 		if m.status.State == store.StateJoined {
 			if m, err = h.lookupWhole(m.number); err != nil {
@@ -55,7 +55,7 @@ func (h httpMessages) Find(ctx context.Context, account, id string) (string, []h
 }
 
 func (h httpMessages) Cancel(ctx context.Context, numbers []store.Number) error {
-	if deadline, ok := ctx.Deadline(); ok { // if the commit fails, h.cancel needs extra time for the store to catch up with the leader
+	if deadline, ok := ctx.Deadline(); ok { // Reserve some time. After a failed commit, h.cancel waits for the store to catch up with the leader.
 		var stop context.CancelFunc
 		ctx, stop = context.WithDeadline(ctx, deadline.Add(-state.CatchUpTimeout))
 		defer stop()

@@ -38,14 +38,14 @@ func TestHTTPRefWithOtherContent(t *testing.T) {
 	var recorded []string
 	inRig(t, func(t *testing.T, r *rig) {
 		first := r.post(helloRef, 200, 0).Data.ID
-		wantValue(t, "id for another spelling", r.post(`{"phone":"+8613800138000","content":"hello","ref":"order-1"}`, 200, 0).Data.ID, first)
+		wantValue(t, "id for the same request in another format", r.post(`{"phone":"+8613800138000","content":"hello","ref":"order-1"}`, 200, 0).Data.ID, first)
 		list := r.post("phone=13800138000,13900139000&content=other&ref=order-1", 200, 0).Data
 		if list.ID == first || list.Accepted != 1 || len(list.Refused) != 1 || list.Refused[0].Code != 19 {
 			t.Errorf("list = %+v, want a new id and one refusal with code 19", list)
 		}
 		wantValue(t, "recorded refusals", fmt.Sprint(recorded), "[any 13800138000 ref_reused]")
 		for _, change := range []string{"&ttl=60", sendAtField(time.Hour)} {
-			wantValue(t, "id in the conflict", r.post(helloRef+change, 409, 19).Data.ID, first)
+			wantValue(t, "id in the 409 response", r.post(helloRef+change, 409, 19).Data.ID, first)
 		}
 		r.post("phone=13800138000,12&content=other&ref=order-1", 400, 69)
 		wantValue(t, "id in another account", r.request("hex8", "POST send", helloRef, 200, 0).Data.ID, "00000003")
@@ -76,8 +76,8 @@ func TestHTTPRefSendsAgainAfterFailure(t *testing.T) {
 	})
 }
 
-// The request must not be refused. The caller would conclude that no SMS is sent, although the
-// message was already accepted.
+// A client repeats an accepted request after the policy has stopped allowing its template. The
+// repeat must not be refused, because the client would wrongly conclude that no SMS was sent.
 func TestHTTPRefIsAnsweredAfterPolicyChange(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		first := r.post(helloRef, 200, 0).Data.ID
@@ -106,9 +106,9 @@ func TestHTTPRefOfPurgedMessage(t *testing.T) {
 		}
 		const other = "phone=13800138000&content=other&ref=a"
 		purge(1)
-		wantValue(t, "id with one message left", r.post(other, 409, 19).Data.ID, first)
+		wantValue(t, "id after one message was purged", r.post(other, 409, 19).Data.ID, first)
 		purge(2)
-		wantValue(t, "id with no message left", r.post(other, 200, 0).Data.ID, first)
+		wantValue(t, "id after both messages were purged", r.post(other, 200, 0).Data.ID, first)
 	}, func(c *Config) { c.Retention = time.Hour })
 }
 
@@ -121,7 +121,7 @@ func TestHTTPSharesLimitsWithSMPP(t *testing.T) {
 		wantValue(t, "Retry-After for the rate", r.post(helloForm, 429, 88).header.Get("Retry-After"), "1")
 		pass(time.Second)
 		rest := r.post(list, 200, 0).Data
-		wantValue(t, "id and accepted", fmt.Sprint(rest.ID, " ", rest.Accepted), "0000000003 3")
+		wantValue(t, "id and number of accepted messages", fmt.Sprint(rest.ID, " ", rest.Accepted), "0000000003 3")
 		pass(time.Second)
 		midnight := 86400 - (time.Now().Unix()+8*3600)%86400
 		wantValue(t, "Retry-After for the quota", r.post(helloForm, 429, 88).header.Get("Retry-After"), fmt.Sprint(midnight))

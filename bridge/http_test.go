@@ -28,7 +28,8 @@ type httpAnswer struct {
 	header http.Header
 }
 
-// request calls the HTTP API as an account, and checks the HTTP status and the code.
+// request calls the HTTP API on behalf of an account. It checks the HTTP status and the field
+// "code" of the response.
 func (r *rig) request(account, line, body string, status int, code smpp.Status) (a httpAnswer) {
 	r.t.Helper()
 	h := NewHTTPHandler(r.Bridge, httpapi.Config{Authenticate: func(*http.Request, []byte) (httpapi.Caller, error) {
@@ -97,7 +98,7 @@ func TestHTTPRefusals(t *testing.T) {
 			for i, ref := range []string{"", "&ref=a"} {
 				got := r.request("otp", "POST send", tt.body+ref, 400, tt.code).Message
 				if !strings.Contains(got, tt.names) || strings.Contains(got, "4711") {
-					t.Errorf("%.100s, variant %d: message = %q, want %q and no value", tt.body, i, got, tt.names)
+					t.Errorf("%.100s, variant %d: error message = %q; it must contain %q and must not contain the one-time code", tt.body, i, got, tt.names)
 				}
 			}
 		}

@@ -36,7 +36,7 @@ func TestIncomingOnAnyNode(t *testing.T) {
 			share[by] = append(share[by], list[i].Text)
 		}
 		if len(share["n1"]) < n/4 || len(share["n2"]) < n/4 {
-			t.Errorf("the nodes own %d and %d of %d messages, want at least a quarter each", len(share["n1"]), len(share["n2"]), n)
+			t.Errorf("n1 is assigned %d and n2 is assigned %d of %d messages, want at least a quarter each", len(share["n1"]), len(share["n2"]), n)
 		}
 		for node, texts := range share {
 			for _, want := range texts[:len(texts)-2] {
@@ -64,8 +64,9 @@ func TestIncomingOnAnyNode(t *testing.T) {
 	})
 }
 
-// TestIncomingNeedsThePolicy checks that a lagging node does not treat an incoming message as
-// unowned, because a newer policy may name an owner. The node catches up or returns an error.
+// TestIncomingNeedsThePolicy passes an incoming message to a lagging node. Only the newest
+// policy assigns that message to an account. The node must catch up or return an error, instead
+// of storing the message without an account.
 func TestIncomingNeedsThePolicy(t *testing.T) {
 	inFleet(t, 3, func(t *testing.T, f *fleet) {
 		f.at(3).hold()
@@ -73,7 +74,7 @@ func TestIncomingNeedsThePolicy(t *testing.T) {
 		ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
 		defer cancel()
 		if err := f.at(3).Incoming(ctx, []provider.IncomingMessage{up("first")}); err == nil {
-			t.Error("a lagging node accepted or dropped a message")
+			t.Error("Incoming succeeded on a lagging node, want an error")
 		}
 		f.at(3).release()
 		f.at(3).comes(up("first"))
@@ -83,8 +84,8 @@ func TestIncomingNeedsThePolicy(t *testing.T) {
 	})
 }
 
-// TestOptOutOnAnyNode checks that an opt-out received by one node applies on all nodes,
-// including the sending leader.
+// TestOptOutOnAnyNode checks that an opt-out applies on all nodes after one node has received
+// it. The leader must also reject a message that was accepted before the opt-out.
 func TestOptOutOnAnyNode(t *testing.T) {
 	inFleet(t, 3, func(t *testing.T, f *fleet) {
 		f.putPolicy(incomingPolicy)

@@ -70,16 +70,16 @@ func TestIncomingPartsAreOne(t *testing.T) {
 				ref = place.Ref
 			}
 			if place.Seq != w.seq || place.Total != 3 || place.Ref != ref {
-				t.Fatalf("deliver_sm %d is part %+v, want %d of 3, reference %d", i, place, w.seq, ref)
+				t.Fatalf("deliver_sm %d: header = %+v, want part %d of 3 with reference %d", i, place, w.seq, ref)
 			}
 			if got := r.state.Store.Figures().Incoming; got != 1 {
-				t.Errorf("%d messages wait before part %d is answered, want 1", got, w.seq)
+				t.Errorf("messages in the outbox = %d before part %d is acknowledged, want 1", got, w.seq)
 			}
 			e.Respond(seq, w.status, &smpp.DeliverSMResp{})
 		}
 		pass(time.Second)
 		if got := r.state.Store.Figures().Incoming; got != 0 {
-			t.Errorf("messages in the outbox when all are answered = %d, want 0", got)
+			t.Errorf("messages in the outbox after all parts were acknowledged = %d, want 0", got)
 		}
 		e.nothing()
 	})
@@ -106,8 +106,8 @@ func TestIncomingPartsRefused(t *testing.T) {
 // that receiver disconnects or stops responding, another receiver gets all the parts.
 func TestIncomingPartsStayTogether(t *testing.T) {
 	for name, lose := range map[string]func(*esme){
-		"goes":         func(e *esme) { e.Close() },
-		"falls silent": func(*esme) {},
+		"goes":             func(e *esme) { e.Close() },
+		"stops responding": func(*esme) {},
 	} {
 		t.Run(name, func(t *testing.T) {
 			inIncomingRig(t, func(t *testing.T, r *rig) {
@@ -117,11 +117,11 @@ func TestIncomingPartsStayTogether(t *testing.T) {
 				b := r.bind("bank", smpp.Receiver)
 				pass(time.Second)
 				a.Respond(seq, smpp.StatusOK, &smpp.DeliverSMResp{})
-				for _, text := range []string{"1", "2", "3", "4"} { // b gets some of these messages, but no part
+				for _, text := range []string{"1", "2", "3", "4"} { // The second receiver gets some of these short messages.
 					r.comes(up(text, func(m *provider.IncomingMessage) { m.ID = text }))
 				}
 				if got := b.hears(smpp.StatusOK); len(got) != 1 {
-					t.Errorf("the other receiver got a part")
+					t.Errorf("the second receiver got a part of the long message, want a short message")
 				}
 				for { // skip the short messages that the first receiver got
 					if _, m := a.incoming(); m.ESMClass == smpp.ESMClassUDHI {

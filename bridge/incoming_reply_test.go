@@ -12,7 +12,8 @@ import (
 	"smppbridge/store"
 )
 
-// replyPolicy has no dest_codes, and every account may use every signature.
+// In replyPolicy, neither the destination number nor the signature of a reply identifies an
+// account.
 const replyPolicy = `
 signatures: [测试, 商店]
 templates:
@@ -70,16 +71,16 @@ func (r *rig) sendsToPhone(account, kind string) {
 	pass(time.Second)
 }
 
-// wantOptedOut checks the accounts "bank", "shop" and "old". Each account named in the argument
-// must list upPhone as opted out and refuse a promotion. The other accounts must accept the
-// promotion.
+// wantOptedOut checks the opt-outs of the accounts "bank", "shop" and "old". The argument names
+// the accounts from which upPhone should have opted out. These accounts must list the number
+// and refuse a promotion to it. The other accounts must accept the promotion.
 func (r *rig) wantOptedOut(want string) {
 	r.t.Helper()
 	for _, account := range []string{"bank", "shop", "old"} {
 		list, _, err := r.OptOuts(account, "", 10)
 		out := strings.Contains(want, account)
 		if err != nil || len(list) > 1 || (len(list) == 1) != out {
-			r.t.Fatalf("%s has %d opt-outs (%v), want one opt-out only in each of the accounts %q", account, len(list), err, want)
+			r.t.Fatalf("%s: opt-outs = %d, error = %v; want 1 for the accounts %q and 0 for the others", account, len(list), err, want)
 		}
 		if e := r.bind(account, smpp.Transmitter); out {
 			e.refused(advert, upPhone)
@@ -89,8 +90,9 @@ func (r *rig) wantOptedOut(want string) {
 	}
 }
 
-// TestReplyFindsItsAccount checks that earlier messages to a phone decide which account gets
-// its reply, and which accounts an opt-out applies to. The messages are sent three hours apart.
+// TestReplyFindsItsAccount sends messages from several accounts to one phone, three hours
+// apart. The phone then replies. The test checks which account gets the reply, and which
+// accounts an opt-out applies to.
 func TestReplyFindsItsAccount(t *testing.T) {
 	const all = "bank shop old"
 	for _, tt := range []struct {
@@ -99,19 +101,19 @@ func TestReplyFindsItsAccount(t *testing.T) {
 		owner, out             string
 	}{
 		{name: "opt-out", sent: "shop:advert", text: "R", owner: "shop", out: "shop"},
-		{name: "a code in between", sent: "shop:advert bank:code", text: "R", owner: "shop", out: "shop"},
+		{name: "one-time code after the promotion", sent: "shop:advert bank:code", text: "R", owner: "shop", out: "shop"},
 		{name: "a promotion in parts", sent: "shop:long bank:code", text: "TD", owner: "shop", out: "shop"},
 		{name: "other text", sent: "shop:advert bank:code", text: "回复内容", owner: "bank"},
-		{name: "late push", sent: "shop:advert bank:code", text: "回复内容", late: 4 * time.Hour, owner: "shop"},
+		{name: "the provider forwards the reply late", sent: "shop:advert bank:code", text: "回复内容", late: 4 * time.Hour, owner: "shop"},
 		{name: "wrong clock", sent: "shop:advert", text: "R", late: 8 * time.Hour, owner: "shop", out: "shop"},
 		{name: "two promotions", sent: "shop:advert bank:advert", text: "R", owner: "bank", out: "bank shop"},
 		{name: "signature", sent: "shop:advert bank:advert", text: "R", sign: "商店", owner: "shop", out: "shop"},
 		{name: "never arrived", sent: "shop:advert bank:failed dry:advert", text: "R", owner: "shop", out: "shop"},
 		{name: "ignore_replies", sent: "bank:code old:advert", text: "R", owner: store.NoOwner, out: "old"},
 		{name: "no promotion known", sent: "bank:code", text: "R", owner: "bank", out: all},
-		{name: "one account's word", text: "0", owner: store.NoOwner, out: "shop"},
-		{name: "another account's word", sent: "bank:code", text: "0", owner: "bank", out: "shop"},
-		{name: "nothing known", text: "退订", owner: store.NoOwner, out: all},
+		{name: "opt-out word that only one account uses", text: "0", owner: store.NoOwner, out: "shop"},
+		{name: "opt-out word of an account that sent nothing", sent: "bank:code", text: "0", owner: "bank", out: "shop"},
+		{name: "no earlier message", text: "退订", owner: store.NoOwner, out: all},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			inReplyRig(t, func(t *testing.T, r *rig) {
@@ -172,8 +174,8 @@ func TestOptOutWithoutOwner(t *testing.T) {
 	})
 }
 
-// TestIncomingWithoutOwnerIsKept checks that an unowned message is kept for 72 hours and
-// counted once. It is not part of any ESME's backlog.
+// TestIncomingWithoutOwnerIsKept covers an incoming message that belongs to no account. It is
+// kept for 72 hours and counted once. The backlog metrics do not include it.
 func TestIncomingWithoutOwnerIsKept(t *testing.T) {
 	reg := prometheus.NewRegistry()
 	inReplyRig(t, func(t *testing.T, r *rig) {

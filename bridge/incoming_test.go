@@ -14,7 +14,7 @@ import (
 	"smppbridge/store"
 )
 
-// incomingPolicy has an account for each rule that assigns incoming messages.
+// incomingPolicy has accounts that are matched to incoming messages in different ways.
 const incomingPolicy = `
 signatures: [测试, 商店]
 templates:
@@ -162,8 +162,8 @@ func TestIncomingComesTwice(t *testing.T) {
 		}
 		r.jump(2, 30*time.Hour) // duplicates are detected for only 72 h
 		r.comes(m)
-		if got := r.state.Store.Figures().Incoming; got != 6 { // the first message has expired
-			t.Errorf("messages in the outbox = %d, want 6: the 5 others and the late repetition", got)
+		if got := r.state.Store.Figures().Incoming; got != 6 { // The duplicate was added, but the original has expired.
+			t.Errorf("messages in the outbox = %d, want 6 (5 distinct messages and the late duplicate)", got)
 		}
 	})
 }
@@ -204,8 +204,9 @@ func TestIncomingCommit(t *testing.T) {
 	}
 }
 
-// TestIncomingOfNobody checks that an unowned message is acknowledged, counted and logged. The
-// log has neither the text nor the full phone number.
+// TestIncomingOfNobody covers an incoming message that belongs to no account. It must be
+// acknowledged, counted and logged. The log must contain neither the text nor the full phone
+// number.
 func TestIncomingOfNobody(t *testing.T) {
 	reg := prometheus.NewRegistry()
 	inIncomingRig(t, func(t *testing.T, r *rig) {
@@ -225,7 +226,7 @@ func TestIncomingOfNobody(t *testing.T) {
 			}
 		}
 		if log := r.logs.String(); !strings.Contains(log, "139****1234") || !strings.Contains(log, "belongs to no account") {
-			t.Error("the log lacks the unowned message or its masked phone number")
+			t.Error("the log does not mention the message without an account, or its masked phone number")
 		}
 	}, func(c *Config) { c.Registerer = reg })
 }

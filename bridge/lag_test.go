@@ -125,7 +125,7 @@ func TestWhatBecameOfAnOperation(t *testing.T) {
 		name string
 		ask  func(store.Number) smpp.PDU
 		what fate
-		then int // event while the operation is pending
+		then int // what happens to the message while the operation is pending
 		want smpp.Status
 	}{
 		{"cancelled", cancel, hidden, nothing, smpp.StatusOK},
@@ -134,7 +134,7 @@ func TestWhatBecameOfAnOperation(t *testing.T) {
 		{"replaced", replace, hidden, nothing, smpp.StatusOK},
 		{"not replaced", replace, lost, nothing, smpp.StatusSysErr},
 		{"replaced and sent", replace, hidden, sent, smpp.StatusOK},
-		{"sent as it was", replace, lost, sent, smpp.StatusReplaceFail},
+		{"sent unchanged", replace, lost, sent, smpp.StatusReplaceFail},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
@@ -166,15 +166,16 @@ func TestWhatBecameOfAnOperation(t *testing.T) {
 	}
 }
 
-// TestWhereOnANodeThatIsCutOff checks that Where returns the local state with AsOf set, and
-// never claims that a message does not exist.
+// TestWhereOnANodeThatIsCutOff calls Where on a disconnected node. The result must show the
+// node's local state, and AsOf must give the time of that state. The node must never claim that
+// a message does not exist.
 func TestWhereOnANodeThatIsCutOff(t *testing.T) {
 	inFleet(t, 3, func(t *testing.T, f *fleet) {
 		e := f.at(2).bind("any", smpp.Transmitter)
 		n := e.accepted("hello", inAnHour)
 		n3 := f.at(3)
 		if w, err := n3.Where(t.Context(), n.String()); err != nil || !w.AsOf.IsZero() {
-			t.Errorf("connected: Where = %+v, %v; want no AsOf", w, err)
+			t.Errorf("Where on a connected node = %+v, %v; want a zero AsOf", w, err)
 		}
 		if _, err := n3.Where(t.Context(), "00000fffff"); !errors.Is(err, store.ErrNotFound) {
 			t.Errorf("Where for an unknown message: error = %v, want ErrNotFound", err)
@@ -192,13 +193,14 @@ func TestWhereOnANodeThatIsCutOff(t *testing.T) {
 		}
 		n3.heal()
 		if w, err := n3.Where(t.Context(), later.String()); err != nil || !w.AsOf.IsZero() {
-			t.Errorf("healed: Where = %+v, %v; want no AsOf", w, err)
+			t.Errorf("Where after reconnecting = %+v, %v; want a zero AsOf", w, err)
 		}
 	})
 }
 
-// TestAnswerOfTheAPIOnANodeThatLags checks that a lagging node does not mistake an unapplied
-// message for a purged one. The submit_sm_resp waits for the API as usual.
+// TestAnswerOfTheAPIOnANodeThatLags submits with "ack: submitted" to a lagging node. The new
+// message is not in that node's store yet. The node must not conclude that it was purged, and
+// must wait for the API's answer as usual.
 func TestAnswerOfTheAPIOnANodeThatLags(t *testing.T) {
 	inFleet(t, 3, func(t *testing.T, f *fleet) {
 		n3 := f.at(3)

@@ -13,8 +13,8 @@ import (
 	"smppbridge/store"
 )
 
-// TestWorkersComeBackAfterAFailedClose checks that a dispatch round releases its workers if its
-// Close command fails.
+// TestWorkersComeBackAfterAFailedClose makes the Close command for an expired message fail. The
+// dispatcher must release the worker that it has reserved for the next message.
 func TestWorkersComeBackAfterAFailedClose(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		e := r.bind("single", smpp.Transmitter)
@@ -31,8 +31,8 @@ func TestWorkersComeBackAfterAFailedClose(t *testing.T) {
 	})
 }
 
-// TestBacklogAboveQPSIsAskedForOnce checks that the dispatcher does not keep proposing attempts
-// that exceed the route's qps.
+// TestBacklogAboveQPSIsAskedForOnce gives a route a backlog far above its rate limit (qps). The
+// dispatcher must not keep proposing attempts that the limit would refuse.
 func TestBacklogAboveQPSIsAskedForOnce(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		e := r.bind("slow", smpp.Transmitter)
@@ -93,8 +93,9 @@ func TestLongMessageHasItsClassValidity(t *testing.T) {
 	}, func(c *Config) { c.Session.EnquireLink = 10000 * time.Hour })
 }
 
-// TestRestDoublesOncePerRest checks that account errors of concurrent calls open the circuit
-// only once, without lengthening its backoff.
+// TestRestDoublesOncePerRest makes several concurrent calls fail with an account error. The
+// route's circuit breaker must count them as one failure, and must not double its backoff for
+// each call.
 func TestRestDoublesOncePerRest(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		var good atomic.Bool

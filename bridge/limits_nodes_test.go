@@ -30,7 +30,7 @@ func inStorm(t *testing.T, test func(*testing.T, *storm)) {
 	}, func(c *Config) { c.Session.EnquireLink = 1000 * time.Hour })
 }
 
-// storm is a fleet with an ESME at each node.
+// A storm is a test cluster with fault injection and one ESME on each node.
 type storm struct {
 	*fleet
 	esmes []*esme
@@ -67,8 +67,8 @@ func (s *storm) submitAll(text string, meanwhile func(), change ...func(*smpp.Su
 	return accepted, others
 }
 
-// trouble injects a fault on some of its calls. It loses proposals, loses their results, or
-// replaces the leader.
+// trouble injects a fault on three of every eight calls. It drops proposals, drops their
+// results, or replaces the leader.
 func (s *storm) trouble() {
 	s.turn++
 	switch s.turn % 8 {
@@ -77,7 +77,7 @@ func (s *storm) trouble() {
 		if s.turn%8 == 5 {
 			what = lost
 		}
-		s.decide(func(_ *member, c store.Command) fate { // called concurrently, without the fleet's lock
+		s.decide(func(_ *member, c store.Command) fate { // This function runs concurrently, and s.mu is not held.
 			if _, ok := c.(*store.Accept); !ok {
 				return applied
 			}
@@ -100,7 +100,7 @@ func (s *storm) trouble() {
 // must reach the limit.
 func TestAccountRateOverNodes(t *testing.T) {
 	inStorm(t, func(t *testing.T, s *storm) {
-		const rate, burst = 5, 5 // a leader change takes less time than refilling the bucket
+		const rate, burst = 5, 5 // The burst is large enough to make up for the pause during a leader change.
 		s.bindAll("rate")
 		var times []int64
 		var last int64
@@ -165,8 +165,9 @@ func TestQuotaOverNodes(t *testing.T) {
 	})
 }
 
-// TestOpenWindowOverNodes checks that the nodes together fill an account's window but never
-// exceed it. Each final message frees one slot, whichever node gets the report.
+// TestOpenWindowOverNodes checks an account's window, which limits its unfinished messages.
+// Together, the nodes must reach the limit but never exceed it. Each delivery report frees one
+// slot, regardless of which node receives it.
 func TestOpenWindowOverNodes(t *testing.T) {
 	inStorm(t, func(t *testing.T, s *storm) {
 		s.bindAll("open")
@@ -207,8 +208,8 @@ func (s *storm) settle(t *testing.T, numbers []store.Number) {
 	t.Fatalf("timed out waiting for messages %v to be sent", numbers)
 }
 
-// TestQPSOverLeaders checks that successive leaders together stay within a route's qps, and use
-// most of it.
+// TestQPSOverLeaders changes the leader repeatedly. The call rate must never exceed the route's
+// qps, and must average at least 70% of it.
 func TestQPSOverLeaders(t *testing.T) {
 	inStorm(t, func(t *testing.T, s *storm) {
 		at := s.callTimes()
@@ -255,9 +256,9 @@ func (s *storm) callTimes() func() []time.Time {
 	}
 }
 
-// TestPhoneWindowsOverLeaders checks the phone limits across nodes and leader changes. A phone
-// gets at most one code per minute and five per hour, and the hourly limit is reached. The
-// limits hold even if Alibaba Cloud's clock differs by up to a second.
+// TestPhoneWindowsOverLeaders checks the rate limits per phone number across nodes and leader
+// changes. A phone must get five one-time codes per hour, and at most one per minute. The
+// limits must hold even if Alibaba Cloud's clock differs by up to a second.
 func TestPhoneWindowsOverLeaders(t *testing.T) {
 	inStorm(t, func(t *testing.T, s *storm) {
 		at := s.callTimes()
@@ -265,7 +266,7 @@ func TestPhoneWindowsOverLeaders(t *testing.T) {
 		now := s.at(1).node.Now()
 		pass(now.Truncate(time.Minute).Add(time.Minute + 59500*time.Millisecond).Sub(now)) // codes arrive just before the minute ends
 		began := time.Now()
-		for i := range 150 { // 75 minutes
+		for i := range 150 { // The loop runs for 75 minutes.
 			s.submitAll(fmt.Sprintf("您的验证码是%04d。", i), func() {})
 			pass(29 * time.Second)
 			s.lead(nil)
@@ -290,9 +291,9 @@ func TestPhoneWindowsOverLeaders(t *testing.T) {
 	})
 }
 
-// TestBindLimitOverNodes checks that an account gets exactly its two binds when many clients
-// bind at once on different nodes. Meanwhile leaders change, nodes crash, and proposals get
-// lost. No bind record may leak.
+// TestBindLimitOverNodes lets many clients bind at once on different nodes. The account's limit
+// is two, so exactly two must be bound. Meanwhile leaders change, nodes crash, and proposals
+// get lost. At the end, the store must have no bind records.
 func TestBindLimitOverNodes(t *testing.T) {
 	inStorm(t, func(t *testing.T, s *storm) {
 		const limit = 2
@@ -322,7 +323,7 @@ func TestBindLimitOverNodes(t *testing.T) {
 				t.Fatalf("round %d: bound sessions = %d, bind records = %d; want at most %d", round, len(held), len(s.book.Binds("single")), limit)
 			}
 			if len(held) < limit {
-				t.Errorf("round %d: %d were bound, %d of %d new binds succeeded, want %d in total", round, had, got, len(asking), limit)
+				t.Errorf("round %d: existing binds = %d, successful new binds = %d of %d; want %d binds in total", round, had, got, len(asking), limit)
 			}
 		}
 		for e := range held {
@@ -354,7 +355,7 @@ func (s *storm) bindTrouble(t *testing.T, round int, held map[*esme]*member) {
 			delete(held, e)
 			break
 		}
-	case 2: // proposals for binds and releases have unknown outcomes
+	case 2: // the proposals that add or remove binds have unknown outcomes
 		left := 3
 		s.decide(func(_ *member, c store.Command) fate {
 			if _, ok := c.(*store.Accept); ok {

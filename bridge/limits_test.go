@@ -26,9 +26,10 @@ func TestQPSHolds(t *testing.T) {
 	})
 }
 
-// TestPhoneWindowEdges checks the boundaries of the phone limits. Alibaba Cloud counts one-time
-// codes per calendar minute, per calendar hour, and in any 24 hours. It uses its own clock, so
-// a call within a second of a boundary must count in both windows.
+// TestPhoneWindowEdges checks the rate limits per phone number. Alibaba Cloud counts one-time
+// codes per calendar minute, per calendar hour, and in any 24 hours. Its clock can differ from
+// the bridge's clock. So a call within one second of a boundary must count in the periods on
+// both sides.
 func TestPhoneWindowEdges(t *testing.T) {
 	const text = "您的验证码是4711。"
 	tests := []struct {
@@ -40,9 +41,9 @@ func TestPhoneWindowEdges(t *testing.T) {
 	}{
 		{"one minute", 10 * time.Second, "{per: minute, limit: 1}", []time.Duration{40 * time.Second}, 1},
 		{"next minute", 10 * time.Second, "{per: minute, limit: 1}", []time.Duration{55 * time.Second}, 2},
-		{"before the edge and after it", 59500 * time.Millisecond, "{per: minute, limit: 1}", []time.Duration{5 * time.Second}, 1},
-		{"just after the edge", 50 * time.Second, "{per: minute, limit: 1}", []time.Duration{10300 * time.Millisecond}, 1},
-		{"both clear of the edge", 58 * time.Second, "{per: minute, limit: 1}", []time.Duration{4 * time.Second}, 2},
+		{"first code just before the boundary", 59500 * time.Millisecond, "{per: minute, limit: 1}", []time.Duration{5 * time.Second}, 1},
+		{"second code just after the boundary", 50 * time.Second, "{per: minute, limit: 1}", []time.Duration{10300 * time.Millisecond}, 1},
+		{"both codes two seconds from the boundary", 58 * time.Second, "{per: minute, limit: 1}", []time.Duration{4 * time.Second}, 2},
 		{"hour", 10 * time.Minute, "{per: hour, limit: 2}", []time.Duration{10 * time.Minute, 10 * time.Minute}, 2},
 		{"next hour", 10 * time.Minute, "{per: hour, limit: 2}", []time.Duration{10 * time.Minute, 45 * time.Minute}, 3},
 		{"within 24 hours", 10 * time.Minute, "{per: day, limit: 1}", []time.Duration{23*time.Hour + 59*time.Minute}, 1},
@@ -109,7 +110,8 @@ func TestBindIsCommitted(t *testing.T) {
 	})
 }
 
-// TestBindIsRefused checks that a refused bind gets the standard's status and leaves no record.
+// TestBindIsRefused checks that a refused bind gets the status that SMPP specifies, and is not
+// recorded in the store.
 func TestBindIsRefused(t *testing.T) {
 	tests := []struct {
 		name, account, password string
@@ -123,7 +125,7 @@ func TestBindIsRefused(t *testing.T) {
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			inRig(t, func(t *testing.T, r *rig) {
-				r.bind("any", smpp.Transmitter) // caches the right password
+				r.bind("any", smpp.Transmitter) // This bind puts the correct password into the cache.
 				if st := r.dial().Bind(smpp.Transceiver, tt.account, tt.password); st != tt.want {
 					t.Errorf("response status = %v, want %v", st, tt.want)
 				}

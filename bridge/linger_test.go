@@ -11,9 +11,9 @@ import (
 
 func TestSmallGroupWaitsForTheGroupInFlight(t *testing.T) {
 	for name, endWait := range map[string]func(e *esme, resume func()){
-		"until it is answered": func(_ *esme, resume func()) { resume() },
-		"for at most 5 ms":     func(*esme, func()) { pass(5 * time.Millisecond) },
-		"until it has 64 messages": func(e *esme, _ func()) {
+		"until the previous commit has ended": func(_ *esme, resume func()) { resume() },
+		"for at most 5 ms":                    func(*esme, func()) { pass(5 * time.Millisecond) },
+		"until 64 messages are waiting": func(e *esme, _ func()) {
 			for range 63 {
 				e.submit("more")
 			}
@@ -29,12 +29,12 @@ func TestSmallGroupWaitsForTheGroupInFlight(t *testing.T) {
 					pass(0)
 				}
 				if got := statetest.Proposed[*store.Accept](r.node); got != 2 {
-					t.Fatalf("groups proposed during the wait = %d, want 2", got)
+					t.Fatalf("Accept proposals during the wait = %d, want 2", got)
 				}
 				endWait(e, resume)
 				pass(0)
 				if got := statetest.Proposed[*store.Accept](r.node); got != 3 {
-					t.Errorf("groups proposed after the wait = %d, want 3", got)
+					t.Errorf("Accept proposals after the wait = %d, want 3", got)
 				}
 			})
 		})

@@ -125,13 +125,13 @@ func TestSilentReceiverIsServedLast(t *testing.T) {
 		r.reported("any", 10)
 		pass(30 * time.Second)
 		if got := len(stuck.all()); got < 3 || got > 6 {
-			t.Errorf("the silent receiver got %d of the first 10 receipts, want 3 to 6", got)
+			t.Errorf("the unresponsive receiver got %d of the first 10 receipts, want 3 to 6", got)
 		}
 		later := time.Now()
 		r.reported("any", 30)
 		pass(30 * time.Second)
 		if got := stuck.since(later); len(got) != 0 {
-			t.Errorf("the silent receiver got %d more receipts, want 0", len(got))
+			t.Errorf("the unresponsive receiver got %d more receipts, want 0", len(got))
 		}
 		once(t, good.all(), 40)
 		if got := r.waiting(); got != 0 {
@@ -178,7 +178,7 @@ func TestSilentReceiverIsProbed(t *testing.T) {
 		}
 		only.now(takes)
 		from := time.Now()
-		pass(6 * time.Minute) // the longest backoff
+		pass(6 * time.Minute) // longer than the maximum backoff
 		once(t, only.since(from), n)
 		if got := r.waiting(); got != 0 {
 			t.Errorf("receipts in the outbox = %d, want 0", got)

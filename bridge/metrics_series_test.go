@@ -16,7 +16,7 @@ func TestIdleMetricsKeyStartsSeriesAtZero(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		r.bind("any", smpp.Transmitter).accepted("hello")
 		if strings.Contains(metricsPage(t, reg), `account="otp"`) {
-			t.Error("the idle account has series without idle_metrics")
+			t.Error("the metrics include an idle account although idle_metrics is off")
 		}
 		r.putPolicy("idle_metrics: true" + promisePolicy)
 		pass(time.Second)

@@ -169,8 +169,8 @@ func TestSubmitMultiAllOverLimit(t *testing.T) {
 	})
 }
 
-// TestSubmitMultiIsOneAccept checks that 254 destinations stay in one group and get one
-// response, even when queued after other submits.
+// TestSubmitMultiIsOneAccept queues a submit_multi with 254 destinations behind other submits.
+// All destinations must be committed together and get one response.
 func TestSubmitMultiIsOneAccept(t *testing.T) {
 	inMultiRig(t, func(t *testing.T, r *rig) {
 		committed, commit := r.gate()
@@ -235,8 +235,9 @@ func firstly(f func()) func(store.Command) fate {
 	}
 }
 
-// TestSubmitMultiUnsettled checks that an unknown commit outcome closes the session without a
-// response. A definite failure gets an error response.
+// TestSubmitMultiUnsettled makes the commit of a submit_multi fail. If the outcome is unknown,
+// the session is closed without a response. If the commit has certainly failed, the ESME gets
+// an error response.
 func TestSubmitMultiUnsettled(t *testing.T) {
 	for name, what := range map[string]fate{"unknown": hidden, "never proposed": refused, "no room": noRoom} {
 		t.Run(name, func(t *testing.T) {
@@ -268,7 +269,7 @@ func TestSubmitMultiRepeated(t *testing.T) {
 		}
 		st, more := e.multi(submitMulti("hello", "13800138002", "13800138003"))
 		if st != smpp.StatusOK || more.MessageID != "0000000003" || len(more.Failed) != 0 {
-			t.Errorf("one new destination: status = %v, message_id = %s, refused destinations = %s; want the new message's id", st, more.MessageID, failures(more))
+			t.Errorf("request with one new destination: status = %v, message_id = %s, refused destinations = %s; want ESME_ROK, 0000000003 and none", st, more.MessageID, failures(more))
 		}
 		if n := e.accepted("hello", func(m *smpp.SubmitSM) { m.DestinationAddr = "13800138002" }); n.String() != first.MessageID {
 			t.Errorf("message_id of a duplicate submit_sm = %s, want %s", n, first.MessageID)
@@ -294,7 +295,7 @@ func TestSubmitMultiIsNotAnsweredLate(t *testing.T) {
 			t.Fatalf("unexpected response status %v", st)
 		}
 		give()
-		for range 2 { // receipts report the API's errors
+		for range 2 { // The ESME learns about the API's errors from the receipts.
 			if got := e.take(smpp.StatusOK); got.MessageID != resp.MessageID || got.Err != "033" {
 				t.Errorf("receipt's message_id = %s, err = %s; want the id of the submit_multi and 033", got.MessageID, got.Err)
 			}
@@ -325,10 +326,10 @@ func TestLongSubmitMulti(t *testing.T) {
 		}
 		for _, c := range calls {
 			if got := c.Recipients[0].Params; got != `{"content":"hello to all"}` {
-				t.Errorf("an SMS of %d octets was sent, want the joined text", len(got))
+				t.Errorf("the API call does not contain the reassembled text (its parameters have %d bytes)", len(got))
 			}
 		}
-		for n := store.Number(1); n <= 6; n++ { // four parts and two joined messages
+		for n := store.Number(1); n <= 6; n++ { // The store has four parts and two reassembled messages.
 			if st := r.status(n); st.State == store.StateSent {
 				r.report(n)
 			}

@@ -36,7 +36,7 @@ type fleet struct {
 	log     []proposal                                                    // guarded by mu; all proposals, in order
 	stamp   int64                                                         // guarded by mu; timestamp of the last entry
 	term    uint64                                                        // guarded by mu
-	leader  *member                                                       // guarded by mu; nil = none
+	leader  *member                                                       // guarded by mu; nil if there is no leader
 	fate    func(*member, store.Command) fate                             // guarded by mu; may block to delay a proposal
 	link    func(from, to *member, subject string) (time.Duration, error) // guarded by mu
 	changed chan struct{}                                                 // guarded by mu; closed and replaced when the fleet or a member changes
@@ -48,7 +48,8 @@ type proposal struct {
 	command store.Command
 }
 
-// member is a node of a fleet: a rig whose bridge commits to the fleet's log.
+// A member is a node of a fleet. It embeds the single-node fixture (rig), but commits to the
+// fleet's shared log.
 type member struct {
 	*rig
 	f      *fleet
@@ -64,7 +65,7 @@ type member struct {
 	down        bool      // true after a crash
 	incarnation uint64
 	handlers    map[string]func(context.Context, string, []byte) ([]byte, error)
-	stop        func() // ends the process
+	stop        func() // stops the node's bridge and SMPP server
 }
 
 // reapAfter is the time after which the leader removes the binds of an unreachable node. The
@@ -217,7 +218,8 @@ func (f *fleet) putPolicy(doc string) {
 	}
 }
 
-// reap removes a node's binds, as the leader does after it has lost contact with the node.
+// reap removes a node's binds from the store. A real leader does this after it has lost contact
+// with the node.
 func (f *fleet) reap(m *member) {
 	f.t.Helper()
 	for _, v := range f.book.AllBinds() {

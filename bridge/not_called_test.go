@@ -17,8 +17,9 @@ import (
 
 const unsentCode = "您的验证码是123456。"
 
-// unansweredBegin wraps a node's cluster. The node's first Begin command gets no result before
-// the node loses leadership.
+// unansweredBegin wraps a node's cluster. It withholds the result of the node's first Begin
+// command, which records an attempt before the API call. The node loses leadership without
+// learning whether the command was committed.
 type unansweredBegin struct {
 	state.Cluster
 	committed bool // the Begin is committed at once
@@ -84,9 +85,10 @@ func leaderLosses() map[string]func(*fleet) {
 	}
 }
 
-// A one-time code must be sent in exactly one call, whether or not the old leader's Begin was
-// committed. The test loses the answer to that call, so the attempt stays open. If the old
-// leader cancelled that attempt by mistake, a second SMS would be sent.
+// A one-time code must be sent in exactly one API call, whether or not the old leader's Begin
+// command was committed. The old leader cancels its own unused attempt. It must not cancel the
+// new leader's attempt by mistake, because that would cause a second SMS. To make that mistake
+// possible, the API gives no definite answer to the new leader.
 func TestCodeOfAnUnansweredBeginIsSentOnce(t *testing.T) {
 	for name, lose := range leaderLosses() {
 		for _, committed := range []bool{true, false} {
@@ -95,7 +97,7 @@ func TestCodeOfAnUnansweredBeginIsSentOnce(t *testing.T) {
 				inFleet(t, 3, func(t *testing.T, f *fleet) {
 					f.api.send = func(provider.Call) provider.Answer { return provider.Answer{Kind: store.OutcomeUncertain} }
 					f.at(2).bind("otp", smpp.Transmitter).accepted(unsentCode)
-					pass(0) // no time passes, so the next leader's Begin has the same bytes
+					pass(0) // No time passes, so both leaders propose identical Begin commands.
 					lose(f)
 					for _, wait := range []time.Duration{time.Second, 30 * time.Second} {
 						pass(wait)
@@ -126,8 +128,8 @@ func TestStopWithdrawsAnUnansweredBegin(t *testing.T) {
 	}
 }
 
-// The old leader could not connect to the API. It reports this to the next leader, even after a
-// long time without a leader.
+// The leader cannot connect to the API, and then loses leadership. It must tell the next leader
+// that the message was not sent, even if the election takes a long time.
 func TestCallNotMadeReachesTheNextLeader(t *testing.T) {
 	for name, lose := range leaderLosses() {
 		t.Run(name, func(t *testing.T) {
@@ -137,7 +139,7 @@ func TestCallNotMadeReachesTheNextLeader(t *testing.T) {
 					if tries.Add(1) > 1 {
 						return provider.Answer{Kind: store.OutcomeAccepted, BizID: "biz^1"}
 					}
-					time.Sleep(time.Second) // in fake time
+					time.Sleep(time.Second)
 					return provider.Answer{Kind: store.OutcomeRetry, Code: "unreachable", Outage: true}
 				}
 				n := f.at(2).bind("otp", smpp.Transmitter).accepted(unsentCode)

@@ -28,8 +28,9 @@ accounts:
   - {system_id: hongkong, password_hash: "HASH", sign_name: 测试, country_code: "852"}
 `
 
-// TestNumbersOfJoinedMessages checks that a joined message is rejected if its template does not
-// allow the phone number. The template is known only after joining.
+// TestNumbersOfJoinedMessages sends a long message whose template is not allowed for the
+// destination. The parts are accepted, because the template is known only after reassembly. The
+// reassembled message must be rejected.
 func TestNumbersOfJoinedMessages(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		r.putPolicy(numbersPolicy)

@@ -24,7 +24,7 @@ func submitForID(e *esme) string {
 }
 
 // TestOldBinds checks that the bind's SMPP version determines the optional parameters and the
-// message_id format. A message keeps its id on binds with other versions.
+// message_id format. A message_id must also be valid on a bind with another version.
 func TestOldBinds(t *testing.T) {
 	for _, tt := range []struct {
 		keys                  string
@@ -65,7 +65,8 @@ func TestOldBinds(t *testing.T) {
 	}
 }
 
-// TestReceiptTimeZone: dates are in the account's time zone. The rig's clock starts at midnight UTC.
+// TestReceiptTimeZone checks that the dates in a receipt use the account's time zone. The fake
+// clock starts at midnight UTC.
 func TestReceiptTimeZone(t *testing.T) {
 	for zone, date := range map[string]string{"": "0001010800", "UTC": "0001010000", "+05:30": "0001010530", "UTC-3": "9912312100", "Asia/Tokyo": "0001010900"} {
 		inRig(t, func(t *testing.T, r *rig) {
@@ -80,7 +81,7 @@ func TestReceiptTimeZone(t *testing.T) {
 	}
 }
 
-// bindVersion binds e to the account "any" with an interface_version.
+// bindVersion binds e to the account "any" with the given interface_version.
 func bindVersion(e *esme, typ smpp.BindType, version byte) *esme {
 	e.refuses("bind", &smpp.Bind{Type: typ, SystemID: "any", Password: rigPassword, InterfaceVersion: version}, smpp.StatusOK)
 	return e
@@ -138,8 +139,9 @@ func TestOldBindsSubmitMulti(t *testing.T) {
 	})
 }
 
-// TestReceiptOnAnotherVersion checks that the submitting bind decides the message_id, and that
-// the receiving bind decides the optional parameters.
+// TestReceiptOnAnotherVersion uses a transmitter and a receiver with different SMPP versions.
+// The transmitter's version determines the message_id format. The receiver's version determines
+// whether the receipt has optional parameters.
 func TestReceiptOnAnotherVersion(t *testing.T) {
 	for from, to := range map[byte]byte{0x33: 0x34, 0: 0x50, 0x34: 0, 0x50: 0x33} {
 		inRig(t, func(t *testing.T, r *rig) {
@@ -153,8 +155,9 @@ func TestReceiptOnAnotherVersion(t *testing.T) {
 	}
 }
 
-// TestDuplicateOnLaggingFollower checks that a duplicate gets the original message_id even if
-// its node has not applied the original yet. Waiting duplicates do not delay a new message.
+// TestDuplicateOnLaggingFollower sends a duplicate to a lagging node that does not have the
+// original yet. The response must wait for the original and return its message_id. Meanwhile,
+// new messages must not be delayed.
 func TestDuplicateOnLaggingFollower(t *testing.T) {
 	for first, second := range map[byte]byte{0x33: 0x34, 0x34: 0} {
 		inFleet(t, 3, func(t *testing.T, f *fleet) {
@@ -196,8 +199,8 @@ func TestDuplicateOnLaggingFollower(t *testing.T) {
 	}
 }
 
-// TestDefaultsDuringUpgrade checks that clients see the first release's behaviour until the
-// cluster version rises. After that, policy keys can restore this behaviour.
+// TestDefaultsDuringUpgrade checks that clients see the first release's behaviour until all
+// nodes are upgraded. After that, policy settings can restore this behaviour.
 func TestDefaultsDuringUpgrade(t *testing.T) {
 	for _, tt := range []struct {
 		version      uint64

@@ -24,8 +24,8 @@ func (a listingAPI) Sent(_ context.Context, _, phone string, _, _ time.Time) ([]
 	return a.list(phone)
 }
 
-// startedOn returns an option that fills the store before the bridge starts. It adds the given
-// number of messages, which are two minutes old at the start.
+// startedOn returns an option that stores the given number of messages before the bridge
+// starts. The bridge starts two minutes after they were accepted.
 func startedOn(t *testing.T, count int, list func(string) ([]provider.SentSMS, error)) func(*Config) {
 	var m store.Message
 	inRig(t, func(t *testing.T, r *rig) {
@@ -47,9 +47,9 @@ func startedOn(t *testing.T, count int, list func(string) ([]provider.SentSMS, e
 	}
 }
 
-// TestRestartDelaysLittle covers the startup check that detects an old copy of the state file.
-// New messages never wait for the check. The backlog waits for one query, or for a short
-// timeout if the API does not respond.
+// TestRestartDelaysLittle covers the startup check that detects a state file restored from an
+// old copy. New messages never wait for this check. Messages from before the start wait for one
+// API query, or for a short timeout if the API does not respond.
 func TestRestartDelaysLittle(t *testing.T) {
 	for _, tt := range []struct {
 		name         string
@@ -71,7 +71,7 @@ func TestRestartDelaysLittle(t *testing.T) {
 					t.Errorf("states during the check: code = %v, notice = %v, backlog = %v; want sent, sent, accepted", c, n, old)
 				}
 				if code < 120_000 {
-					t.Errorf("the first new message has number %d, which a newer copy of the state may already have used", code)
+					t.Errorf("number of the first new message = %d, want at least 120000 to avoid reusing a number", code)
 				}
 				pass(tt.waits)
 				if got := r.status(1).State; got != store.StateSent {
@@ -85,8 +85,9 @@ func TestRestartDelaysLittle(t *testing.T) {
 	}
 }
 
-// TestMessagesBeforeASkipAreRead covers a starting node that scans stored messages to learn how
-// an account uses TON 1. The scan must continue across a gap in the message numbers.
+// TestMessagesBeforeASkipAreRead restarts a node after some message numbers were skipped. At
+// startup, the node scans stored messages to learn how each account uses the address type TON
+// 1. The scan must not stop at the skipped numbers.
 func TestMessagesBeforeASkipAreRead(t *testing.T) {
 	inFleet(t, 3, func(t *testing.T, f *fleet) {
 		f.putPolicy(tonPolicy("national"))
@@ -105,9 +106,10 @@ func TestMessagesBeforeASkipAreRead(t *testing.T) {
 	})
 }
 
-// TestOldStateSendsTheRest lets the API list a call from this cluster that is missing in the
-// store. This shows that the store is an old copy. The backlog then becomes uncertain, and the
-// unlisted messages are sent later. Calls from other systems must not delay the backlog.
+// TestOldStateSendsTheRest starts a bridge on an old copy of its store. The bridge detects this
+// because the API lists a call that the store does not contain. Any waiting message could then
+// have been sent already, so all are marked as uncertain. Messages that the API does not list
+// are sent later. Calls from other systems must not trigger this.
 func TestOldStateSendsTheRest(t *testing.T) {
 	for _, tt := range []struct {
 		name, outID, content string

@@ -11,21 +11,21 @@ import (
 	"smppbridge/smpp"
 )
 
-// Limits for query_sm, cancel_sm and replace_sm. When an account reaches a limit, the node
-// stops reading from its sessions until an operation ends. Other accounts are not affected.
+// These constants limit operations, which are query_sm, cancel_sm and replace_sm requests. When
+// an account reaches a limit, the node stops reading from its sessions until an operation ends.
+// Other accounts are not affected.
 //
-// Operations spend most of their time waiting for the leader, and many operations share one
-// round trip. With a slow leader, about half of an account's queued operations finish per round
-// trip.
+// Operations spend most of their time waiting for the leader, and many of them share one round
+// trip. The queue size therefore limits the throughput when the leader is slow.
 const (
 	operationWorkers   = 128
-	operationsUnderWay = operationWorkers / 2 // running operations per account; one account must not occupy all workers
-	operationsQueued   = 768                  // unanswered operations per account
-	operationsLarge    = 16                   // unanswered large operations per account
+	operationsUnderWay = operationWorkers / 2 // maximum running operations per account; leaves workers for other accounts
+	operationsQueued   = 768                  // maximum unanswered operations per account
+	operationsLarge    = 16                   // maximum unanswered large operations per account
 	largeOperation     = 1 << 10              // an operation is large if its text exceeds this number of bytes
 )
 
-// Reasons for refusing an operation.
+// These errors give the reason for refusing an operation.
 var (
 	errNoSuchMessage = errors.New("the account has no such message")
 	errUnderWay      = errors.New("message no longer waits to be sent")
@@ -65,8 +65,8 @@ func (o *operations) run(ctx context.Context) error {
 // the leader, because another node may have accepted or changed the message.
 type operation struct {
 	request smpp.Request
-	changes string                                  // message_id of the message to change; "" = none
-	octets  int                                     // length of the request's text
+	changes string                                  // message_id of the message that the operation changes, if any
+	octets  int                                     // length of the request's text, in bytes
 	run     func(context.Context) (smpp.PDU, error) // returns the response body, or nil for an empty body
 }
 
@@ -99,7 +99,7 @@ func (o *operations) do(w *workers, s *session.Session, op operation) {
 // Handle handles all requests except submit_sm and data_sm. It implements smpp.Backend.
 func (b *Bridge) Handle(s *smpp.Session, r smpp.Request, p smpp.PDU) {
 	sess, ok := b.sessions.Find(s.ID())
-	if !ok { // not expected: a bound session stays registered until Closed is called
+	if !ok { // This should not happen, because a bound session stays registered until Closed is called.
 		s.Close(session.ErrStopping)
 		return
 	}

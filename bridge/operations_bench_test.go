@@ -14,8 +14,8 @@ import (
 	"smppbridge/store"
 )
 
-// BenchmarkOperations floods one session with query_sm or cancel_sm. It runs with and without a
-// delay in Sync and commit.
+// BenchmarkOperations floods one session with query_sm or cancel_sm. It runs with a fast and
+// with a slow leader.
 func BenchmarkOperations(b *testing.B) {
 	for _, takes := range []time.Duration{0, 50 * time.Millisecond} {
 		b.Run("query_sm/"+takes.String(), func(b *testing.B) {
@@ -64,7 +64,7 @@ func benchmarkOperations(b *testing.B, takes time.Duration, ask func(store.Numbe
 	slow.takes = 0
 }
 
-// slowNode is a slowSync whose commits have the same delay as Sync.
+// slowNode simulates a slow leader. It delays both Sync and Propose.
 type slowNode struct{ slowSync }
 
 // Propose implements Cluster.

@@ -136,8 +136,8 @@ func TestMessageIDsOutliveTheirShape(t *testing.T) {
 	})
 }
 
-// TestCancelLosesAgainstBegin checks that a cancel_sm fails if the message's Begin is committed
-// first.
+// TestCancelLosesAgainstBegin checks that a cancel_sm fails if sending starts before the
+// cancellation is committed.
 func TestCancelLosesAgainstBegin(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		closed, let := r.gate()
@@ -216,7 +216,7 @@ func TestReplaceSM(t *testing.T) {
 		e.refuses("own message", replace, smpp.StatusOK)
 		r.jump(1, 30*time.Minute)
 		if got := len(r.api.called()); got != 0 {
-			t.Fatalf("a replaced message was sent before its time: %d calls", got)
+			t.Fatalf("API calls before the scheduled time of the replaced message = %d, want 0", got)
 		}
 		r.jump(1, 31*time.Minute)
 		calls := r.api.called()
@@ -313,7 +313,7 @@ func TestOperationsTakeTurns(t *testing.T) {
 				} else {
 					b.Send(&smpp.CancelSM{MessageID: others.String()})
 				}
-				b.nothing() // the session is still read
+				b.nothing() // The node must still respond on this session.
 				commit()
 				flooding.Go(func() {
 					for answered := 0; answered < n; {
@@ -332,8 +332,9 @@ func TestOperationsTakeTurns(t *testing.T) {
 	}
 }
 
-// TestReplaceHappenedBeforeBegin loses the result of a replacement, and then sends the message.
-// The replace_sm must succeed, because the new text was sent.
+// TestReplaceHappenedBeforeBegin commits a replacement but loses its result. The message is
+// sent before the commit is retried. The replace_sm must succeed, because the new text was
+// sent.
 func TestReplaceHappenedBeforeBegin(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		closed, let := r.gate()

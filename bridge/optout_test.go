@@ -37,9 +37,9 @@ func (e *esme) refused(text, phone string) {
 
 const advert, notice = "特价水果。拒收请回复R", "通知hello。"
 
-// TestOptOut checks that an opt-out word blocks an account's promotions to a phone, until the
-// phone sends an opt-in word. Other classes, accounts and numbers are not affected. The account
-// receives both words.
+// TestOptOut checks that an opt-out reply blocks an account's promotions to a phone, until the
+// phone opts in again. Other message classes, accounts and numbers are not affected. Both
+// replies are also delivered to the account.
 func TestOptOut(t *testing.T) {
 	reg := prometheus.NewRegistry()
 	inIncomingRig(t, func(t *testing.T, r *rig) {
@@ -70,8 +70,8 @@ func TestOptOut(t *testing.T) {
 	}, func(c *Config) { c.Registerer = reg })
 }
 
-// TestOptOutLaterWordCounts checks that a repeated or delayed message does not undo a newer
-// choice.
+// TestOptOutLaterWordCounts checks that a repeated or delayed opt-out does not undo a newer
+// opt-in.
 func TestOptOutLaterWordCounts(t *testing.T) {
 	inIncomingRig(t, func(t *testing.T, r *rig) {
 		out := shopUp("R")
@@ -113,8 +113,8 @@ func TestOptOutAfterAccept(t *testing.T) {
 	})
 }
 
-// TestOptOutOfParts checks that an opt-out rejects a long message after joining, when its class
-// becomes known.
+// TestOptOutOfParts sends a long promotion to a number that has opted out. The message must be
+// rejected after reassembly, when it can be recognized as a promotion.
 func TestOptOutOfParts(t *testing.T) {
 	inIncomingRig(t, func(t *testing.T, r *rig) {
 		r.comes(shopUp("退订"))
@@ -152,7 +152,7 @@ func TestOptOutOfDestinations(t *testing.T) {
 }
 
 // TestOptOutCommit checks that the commit of an opt-out is retried. If all retries fail,
-// Incoming returns an error, so that the source repeats the message.
+// Incoming returns an error, so that the provider sends the message again.
 func TestOptOutCommit(t *testing.T) {
 	for name, what := range map[string]fate{"refused": refused, "fails": lost, "applied but result lost": hidden} {
 		t.Run(name, func(t *testing.T) {

@@ -35,10 +35,12 @@ type OptOut struct {
 // optOutReadSize is the number of records per read.
 const optOutReadSize = 1000
 
-// OptOuts returns up to limit opt-outs of an account, sorted by phone number. The parameter
-// "after" is a cursor: only greater numbers are returned. The result "next" is the cursor for
-// the next call, or "" at the end. The list includes the shared opt-outs ([policy.AllAccounts])
-// that apply to the account.
+// OptOuts returns one page of an account's opt-outs, sorted by phone number. The list includes
+// opt-outs from all accounts ([policy.AllAccounts]) if they apply to this account.
+//
+// The parameter "limit" is the page size. The parameter "after" is a cursor: only greater
+// numbers are returned. The result "next" is the cursor for the next page, or "" after the last
+// page.
 func (b *Bridge) OptOuts(account, after string, limit int) (list []OptOut, next string, err error) {
 	list, err = readOptOuts(b.state.Store, account, after, limit+1, func(string) bool { return true })
 	if err != nil {
@@ -63,7 +65,7 @@ func (b *Bridge) OptOuts(account, after string, limit int) (list []OptOut, next 
 	return list[:limit], list[limit-1].Phone, nil
 }
 
-// readOptOuts reads up to limit opt-outs of an account, starting after the cursor. It skips a
+// readOptOuts reads one page of an account's opt-outs, starting after the cursor. It skips a
 // phone number if counts(phone) is false.
 func readOptOuts(st *store.Store, account, after string, limit int, counts func(phone string) bool) ([]OptOut, error) {
 	var list []OptOut
@@ -89,8 +91,8 @@ func readOptOuts(st *store.Store, account, after string, limit int, counts func(
 	}
 }
 
-// CountryCode returns an account's default country code. known is false if the account is not
-// in the policy.
+// CountryCode returns an account's default country code. The second result is false if the
+// account is not in the policy.
 func (b *Bridge) CountryCode(account string) (code string, known bool) {
 	if a := b.policy.Load().Accounts[account]; a != nil {
 		return a.CountryCode, true
@@ -98,8 +100,8 @@ func (b *Bridge) CountryCode(account string) (code string, known bool) {
 	return "", false
 }
 
-// decimalNumber matches a phone number that a spreadsheet has formatted with decimals. Removing
-// the dot would give a different number.
+// decimalNumber matches a phone number that a spreadsheet has formatted with decimals, such as
+// 13800138000.0. Such input is refused, because removing the dot would give a different number.
 var decimalNumber = regexp.MustCompile(`\d{8}\.\d+ *$`)
 
 // SetOptOuts adds phone numbers to an account's opt-out list, at an operator's request. If the

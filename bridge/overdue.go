@@ -14,20 +14,21 @@ import (
 )
 
 const (
-	// overdueReads is the maximum number of messages that a scrape reads. The first message of
-	// each queue is read even above this limit.
+	// overdueReads is the maximum number of messages that one Prometheus scrape reads. After
+	// this limit is reached, the scrape still reads the first message of each remaining queue.
 	overdueReads = 20_000
-	// overdueSettled is how long a message must have been due before later scrapes can start
-	// reading after it. Until then, a retry could still be queued in front of the message, and
-	// the scrapes would miss that retry.
+	// overdueSettled is how long a message must have been due before its position in the queue
+	// is saved for the next scrape. A retry can still be inserted in front of a more recent
+	// message, and the next scrape would then skip that retry.
 	overdueSettled = 30 * time.Second
 )
 
-// overdueGauge measures how long the oldest message has been due. Time before the start of the
-// message's sending hours does not count.
+// overdueGauge measures how long the oldest message has been due. Some messages, such as
+// promotions, are sent only at certain hours of the day. Waiting for those hours does not
+// count.
 //
-// A queue can begin with a million promotional messages that must wait until the morning. So a
-// scrape reads a limited number of messages, and the next scrape continues from that position.
+// A queue can begin with a million promotions that must wait until the morning. So each scrape
+// reads a limited number of messages, and the next scrape continues from that position.
 type overdueGauge struct {
 	node    *state.Node
 	current *policy.Current
@@ -38,7 +39,7 @@ type overdueGauge struct {
 	reads   int                    // guarded by mu; number of reads left in this scrape
 }
 
-// A sendQueue identifies one account's queue in one of the dispatch.Lanes.
+// A sendQueue identifies one account's queue for one priority level (see dispatch.Lanes).
 type sendQueue struct {
 	lane    store.Action
 	account string

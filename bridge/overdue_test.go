@@ -16,7 +16,7 @@ func TestPromotionsAreNotOverdueBeforeTheirHours(t *testing.T) {
 			t.Helper()
 			pass(d)
 			if got := r.metric("queue_oldest_seconds"); math.Abs(got-want) > 9 {
-				t.Errorf("%s: overdue for %v s, want %v", what, got, want)
+				t.Errorf("%s: queue_oldest_seconds = %v, want %v", what, got, want)
 			}
 		}
 		r.putPolicy(lateAdsPolicy())
@@ -33,6 +33,6 @@ func TestPromotionsAreNotOverdueBeforeTheirHours(t *testing.T) {
 		r.Resume()
 		after(time.Minute, 0, "the notice is sent")
 		r.Pause()
-		after(48*time.Minute, 60, "a minute after the hours began")
+		after(48*time.Minute, 60, "one minute after the sending hours began")
 	}, func(c *Config) { c.Registerer = prometheus.NewRegistry() })
 }

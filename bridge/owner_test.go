@@ -32,9 +32,9 @@ func answersAfter(after time.Duration) func(string) (time.Duration, smpp.Status,
 	return func(string) (time.Duration, smpp.Status, bool) { return after, smpp.StatusOK, true }
 }
 
-// TestNewBindMovesNothingInFlight binds a receiver to a second node, which becomes the owner of
-// some receipts. A receipt's owner is the node that must deliver it. If a receipt is in flight
-// on the first node, the new owner must wait until it times out.
+// TestNewBindMovesNothingInFlight binds a receiver to a second node. Each receipt has one
+// owner, the node that must deliver it, and the second node becomes the owner of some receipts.
+// It must not deliver a receipt while the first node still waits for the deliver_sm_resp.
 func TestNewBindMovesNothingInFlight(t *testing.T) {
 	inLedger(t, 3, func(t *testing.T, f *fleet, l *ledger) {
 		const n = 40
@@ -75,8 +75,9 @@ func TestNewBindMovesNothingInFlight(t *testing.T) {
 	})
 }
 
-// TestNewOwnerWaitsForOneThatLags lets the old owner lag, so that it misses a new bind and
-// keeps delivering. The new owner must wait until the old owner has caught up.
+// TestNewOwnerWaitsForOneThatLags binds a receiver to n2 while n1 lags. n1 does not see the new
+// bind and keeps delivering all receipts. To avoid duplicates, n2 must wait until n1 has caught
+// up.
 func TestNewOwnerWaitsForOneThatLags(t *testing.T) {
 	inLedger(t, 3, func(t *testing.T, f *fleet, l *ledger) {
 		slow := l.terminal(f.at(1), "one", answersAfter(300*time.Millisecond)) // this account's deliver_window is 1
@@ -103,7 +104,7 @@ func TestNewOwnerWaitsForOneThatLags(t *testing.T) {
 }
 
 // TestBindGoesBehindItsAnswers lets an ESME unbind before its acknowledgements are committed.
-// The receipts must not be delivered again, either by the next owner or to a new session.
+// The receipts must not be delivered again, on any node.
 func TestBindGoesBehindItsAnswers(t *testing.T) {
 	inLedger(t, 3, func(t *testing.T, f *fleet, l *ledger) {
 		const n = 20
@@ -185,8 +186,8 @@ func TestNoDeliveryOutOfTouch(t *testing.T) {
 	})
 }
 
-// TestNodeThatComesBackCatchesUp removes the binds of a node that is cut off, and lets another
-// node deliver. The reconnected node must deliver nothing until it has caught up.
+// TestNodeThatComesBackCatchesUp disconnects a node and lets another node take over its
+// receipts. After reconnecting, the first node must deliver nothing until it has caught up.
 func TestNodeThatComesBackCatchesUp(t *testing.T) {
 	inLedger(t, 3, func(t *testing.T, f *fleet, l *ledger) {
 		const n = 40
@@ -232,8 +233,8 @@ func TestNodeThatComesBackCatchesUp(t *testing.T) {
 const reapAfterAnswers = 7
 
 // TestUnreachableNodeIsWaitedFor uses two nodes that can reach the leader but not each other.
-// The new owner waits only while the old owner may have receipts in flight. Newer receipts are
-// not delayed.
+// One node takes over some receipts of the other node. It must wait as long as these receipts
+// could be in flight, but must deliver newer receipts at once.
 func TestUnreachableNodeIsWaitedFor(t *testing.T) {
 	inLedger(t, 3, func(t *testing.T, f *fleet, l *ledger) {
 		const n = 20

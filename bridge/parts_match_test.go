@@ -19,8 +19,8 @@ const partsPolicy = promisePolicy + `
 `
 
 // partScripts are sequences of submits to one phone. All parts have the same concatenation
-// reference. The step "a2" submits part 2 with the text "a2". The step "other" switches between
-// two binds. A suffix marks a refused part:
+// reference. The step "a2" submits part 2 of message "a", with the text "a2". A step such as
+// "2s" lets time pass, and "other" switches between two binds. A suffix marks a refused part:
 //
 //   - "!": the policy refuses the part.
 //   - "?": the part cannot be committed.
@@ -34,29 +34,29 @@ var partScripts = []struct {
 	{"first part refused by the policy", "any", 2, "a1! a2 b1 b2 c1 c2", "b1b2 c1c2"},
 	{"first part not committed", "any", 2, "a1? a2 b1 b2", "b1b2"},
 	{"refused on another bind", "any", 2, "a1! other a2 b1 other b2", "b1b2"},
-	{"refused after its neighbour", "any", 2, "a2 a1! b1 b2", "b1b2"},
-	{"two halves", "any", 2, "a1 b1! b2", ""},
-	{"refused middle", "any", 3, "a1 a2! a3 b2 b1 b3", "b1b2b3"},
+	{"first part refused after the second part", "any", 2, "a2 a1! b1 b2", "b1b2"},
+	{"one part each of two messages", "any", 2, "a1 b1! b2", ""},
+	{"middle part refused", "any", 3, "a1 a2! a3 b2 b1 b3", "b1b2b3"},
 	{"old second part", "any", 2, "a2 11s b1 b2", "b1b2"},
 	{"old first part", "any", 2, "a1 61s b2 b1", "b1b2"},
-	{"abandoned text", "any", 2, "a1 b1 b2 c2 c1", "b1b2 c1c2"},
+	{"message that is never completed", "any", 2, "a1 b1 b2 c2 c1", "b1b2 c1c2"},
 	{"restarted client", "any", 2, "a2 reconnect b1 b2", "b1b2"},
 	{"two clients", "any", 2, "a1 other b1 other a2 other b2", "a1a2 b1b2"},
-	{"late repetition", "any", 2, "a1! a2 b1 b2 4m reconnect a1", "a1a2 b1b2"},
-	{"repetition within another text", "any", 2, "a1 a2! b1 2s a2 b2", "a1a2 b1b2"},
-	{"whole text again", "any", 2, "a1! a2 a1 a2 b1 b2", "a1a2 b1b2"},
-	{"whole text again after its end was refused", "any", 2, "a1 a2! a1 2s a2 b1 b2", "a1a2 b1b2"},
-	{"rest after a reconnect", "any", 3, "a1 a2 reconnect 30s a2 a3", "a1a2a3"},
+	{"late retry of a part", "any", 2, "a1! a2 b1 b2 4m reconnect a1", "a1a2 b1b2"},
+	{"retry between the parts of another message", "any", 2, "a1 a2! b1 2s a2 b2", "a1a2 b1b2"},
+	{"all parts retried", "any", 2, "a1! a2 a1 a2 b1 b2", "a1a2 b1b2"},
+	{"all parts retried after the last part was refused", "any", 2, "a1 a2! a1 2s a2 b1 b2", "a1a2 b1b2"},
+	{"remaining parts after a reconnect", "any", 3, "a1 a2 reconnect 30s a2 a3", "a1a2a3"},
 	{"last part again after a reconnect", "any", 2, "a1 a2 reconnect a2 b1 b2", "a1a2 b1b2"},
 	{"last part again", "any", 2, "a1 a2 a2 b1 b2", "a1a2 b1b2"},
 	{"same text twice", "any", 2, "a1 a2 a1 a2 a2 a1", "a1a2 a1a2 a1a2"},
-	{"same end", "any", 2, "a1 x2! b1 x2", "b1x2"},
-	{"same end in all texts", "any", 2, "z1 x2 a1 x2! b1 2s x2", "b1x2 z1x2"},
-	{"quick repetition within another text", "any", 2, "z1 z2 a1 a2! b1 a2 b2", "a1a2 b1b2 z1z2"},
-	{"same beginning", "any", 2, "x1! a2! x1 b2", "x1b2"},
-	{"same beginning refused twice", "any", 2, "x1! a2 x1! b2 c1 c2 1m x1 x1", "c1c2 x1a2 x1b2"},
+	{"equal last parts", "any", 2, "a1 x2! b1 x2", "b1x2"},
+	{"equal last parts in all messages", "any", 2, "z1 x2 a1 x2! b1 2s x2", "b1x2 z1x2"},
+	{"quick retry between the parts of another message", "any", 2, "z1 z2 a1 a2! b1 a2 b2", "a1a2 b1b2 z1z2"},
+	{"equal first parts", "any", 2, "x1! a2! x1 b2", "x1b2"},
+	{"equal first parts, both refused", "any", 2, "x1! a2 x1! b2 c1 c2 1m x1 x1", "c1c2 x1a2 x1b2"},
 	{"dedupe", "deduped", 2, "a1 2m a1 a2 a1 a2 a2 b1 b2", "a1a2 b1b2"},
-	{"dedupe and the same end", "deduped", 2, "a1 x2 b1 x2", "a1x2 b1x2"},
+	{"dedupe with equal last parts", "deduped", 2, "a1 x2 b1 x2", "a1x2 b1x2"},
 	{"parts_timeout", "patient", 2, "a2 20m a1", "a1a2"},
 }
 
@@ -143,7 +143,7 @@ func TestIncompleteTextFailsAfterFiveMinutes(t *testing.T) {
 		e.submitStep("a3!", udh8(7, 3, 3))
 		r.skip(279 * time.Second)
 		if got := r.status(first).State; got != store.StatePart {
-			t.Fatalf("message state after 299 s = %v, want part", got)
+			t.Fatalf("message state after 299 s = %v, want StatePart", got)
 		}
 		pass(3 * time.Second)
 		if got := r.status(first).State; got != store.StateFinal {

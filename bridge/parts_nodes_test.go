@@ -50,8 +50,9 @@ func (f *fleet) sentOnce(t *testing.T, params ...string) {
 	}
 }
 
-// TestOneReceiptForPartsOverNodes checks that with "parts: last" the receipt names the last
-// part, even if another node accepted that part.
+// TestOneReceiptForPartsOverNodes uses "parts: last", which gives a long message only one
+// receipt. That receipt must have the message_id of the last part, even if the parts were
+// submitted on different nodes.
 func TestOneReceiptForPartsOverNodes(t *testing.T) {
 	inFleet(t, 3, func(t *testing.T, f *fleet) {
 		receiver := f.at(1).bind("last", smpp.Receiver)
@@ -94,7 +95,7 @@ func TestPartRepeatedOnAnotherNode(t *testing.T) {
 			t.Errorf("parts %s and %s do not belong to the same message", one, two)
 		}
 		if _, st, err := f.book.Lookup(1); err != nil || st.State != store.StatePart {
-			t.Errorf("state of the original first part = %v (%v), want part", st.State, err)
+			t.Errorf("state of the original first part = %v, error = %v; want StatePart", st.State, err)
 		}
 	})
 }

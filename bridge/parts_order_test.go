@@ -11,13 +11,13 @@ import (
 )
 
 // A client submits two long messages with the same reference, and does not wait for responses.
-// The first part is in a group of its own, whose commit is disturbed. The later parts must not
-// reach the store before it.
+// The commit of the very first part is slow or fails. The later parts must not reach the store
+// before it, because parts of different messages could then be joined.
 func TestPartsOfASessionAreCommittedInOrder(t *testing.T) {
 	tests := []struct {
 		name      string
-		outcome   fate  // outcome of the first group's disturbed attempts
-		attempts  int64 // number of disturbed attempts
+		outcome   fate  // outcome of the failing attempts to commit the first part
+		attempts  int64 // number of failing attempts
 		newPolicy bool
 		want      string
 	}{
@@ -69,8 +69,9 @@ func TestWaitingPartDoesNotDelayOtherSessions(t *testing.T) {
 	})
 }
 
-// delayNextGroup blocks the next Accept command until resume is called. The given number of its
-// attempts then end with the given outcome. Other commands are applied at once.
+// delayNextGroup blocks the next Accept command until resume is called. The command then gets
+// the given outcome for the given number of attempts, and succeeds after that. Other commands
+// are applied at once.
 func (r *rig) delayNextGroup(outcome fate, attempts int64) (resume func()) {
 	resumed, resume := r.gate()
 	var token atomic.Uint64

@@ -9,7 +9,8 @@ import (
 	"smppbridge/store"
 )
 
-// udh8, udh16 and sar mark a submit as a part of a long message, in the three supported ways.
+// udh8 marks a submit as a part of a long message, using a user data header with an 8-bit
+// reference. udh16 uses a 16-bit reference, and sar uses the sar_* TLVs.
 func udh8(ref byte, total, seq uint8) func(*smpp.SubmitSM) {
 	return udh(smpp.Concat{Ref: uint16(ref), Total: total, Seq: seq})
 }
@@ -80,8 +81,8 @@ var partTests = []struct {
 	{"GBK cut within a character", []part{{raw(15, "\xD2"), udh8(7, 2, 1)}, {raw(15, "\xBB"), udh8(7, 2, 2)}}, []string{"一"}},
 }
 
-// TestPartsAreOneSMS checks that the parts of a long message become one SMS. The way of
-// splitting, the bind and the order do not matter.
+// TestPartsAreOneSMS checks that the parts of a long message are sent as one SMS. The parts can
+// be marked in any supported way, and can arrive on any bind and in any order.
 func TestPartsAreOneSMS(t *testing.T) {
 	for _, tt := range partTests {
 		t.Run(tt.name, func(t *testing.T) {
@@ -119,8 +120,8 @@ func TestPartsRefused(t *testing.T) {
 		part []func(*smpp.SubmitSM)
 		want smpp.Status
 	}{
-		{"half a UCS-2 unit", []func(*smpp.SubmitSM){raw(8, "\x4E\x00\x4E"), udh8(7, 2, 1)}, smpp.StatusInvMsgLen},
-		{"half a unit behind a 16-bit reference", []func(*smpp.SubmitSM){raw(8, "\x4E\x00\x4E"), udh16(7, 2, 1)}, smpp.StatusInvMsgLen},
+		{"odd length in UCS-2", []func(*smpp.SubmitSM){raw(8, "\x4E\x00\x4E"), udh8(7, 2, 1)}, smpp.StatusInvMsgLen},
+		{"odd length in UCS-2, with a 16-bit reference", []func(*smpp.SubmitSM){raw(8, "\x4E\x00\x4E"), udh16(7, 2, 1)}, smpp.StatusInvMsgLen},
 		{"not GSM", []func(*smpp.SubmitSM){raw(0, "a\x80"), udh8(7, 2, 1)}, smpp.StatusInvDCS},
 		{"binary", []func(*smpp.SubmitSM){raw(4, "a"), sar(7, 2, 1)}, smpp.StatusInvDCS},
 		{"longer than a message", []func(*smpp.SubmitSM){raw(0, strings.Repeat("a", 1024+1)), sar(7, 2, 1), payload}, smpp.StatusInvMsgLen},
@@ -171,8 +172,8 @@ func TestEchoOfALongMessage(t *testing.T) {
 	})
 }
 
-// TestPreferredLongMessage checks that a joined message inherits the priority_flag of its
-// parts.
+// TestPreferredLongMessage checks that a reassembled long message inherits the priority_flag of
+// its parts.
 func TestPreferredLongMessage(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		e := r.bind("any", smpp.Transmitter)

@@ -44,8 +44,8 @@ func (g *pauseGauges) Collect(ch chan<- prometheus.Metric) {
 		return
 	}
 	for _, x := range list {
-		// A newer version may store other kinds or modes. They are not counted, so that the
-		// label values stay fixed.
+		// A newer version may store other kinds or modes. Skip them to keep the set of label
+		// values fixed.
 		if _, known := counts[labels{x.Kind, x.Mode}]; known {
 			counts[labels{x.Kind, x.Mode}]++
 		}

@@ -75,8 +75,8 @@ func TestBrakeOfAccount(t *testing.T) {
 	})
 }
 
-// TestBrakeOfTemplate checks that the messages of a paused template wait, including joined
-// messages. The account's other templates are still sent.
+// TestBrakeOfTemplate checks that messages with a paused template wait, including long
+// messages. The account's messages with other templates are still sent.
 func TestBrakeOfTemplate(t *testing.T) {
 	inWays(t, func(t *testing.T, r *rig) {
 		r.Resume()
@@ -126,7 +126,8 @@ func TestBrakeOfRoute(t *testing.T) {
 	})
 }
 
-// TestBrakeOfRouteThatRests checks that a paused route with an open circuit is not probed.
+// TestBrakeOfRouteThatRests pauses a route whose circuit breaker is open. The dispatcher must
+// not send probe calls through it.
 func TestBrakeOfRouteThatRests(t *testing.T) {
 	inWays(t, func(t *testing.T, r *rig) {
 		r.Resume()
@@ -143,8 +144,8 @@ func TestBrakeOfRouteThatRests(t *testing.T) {
 	})
 }
 
-// TestBrakeRefuses checks that the mode "refuse" refuses only the submits of the paused account
-// or template.
+// TestBrakeRefuses sets pauses with the mode "refuse". Only submits for the paused account or
+// template may be refused.
 func TestBrakeRefuses(t *testing.T) {
 	reg := prometheus.NewRegistry()
 	inWays(t, func(t *testing.T, r *rig) {

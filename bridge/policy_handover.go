@@ -24,9 +24,10 @@ var errPolicyRequest = errors.New("cannot decode the request from another node")
 // policyAnswerTimeout is the timeout of a subjectPolicy request.
 const policyAnswerTimeout = time.Second
 
-// yieldUnusable transfers leadership if this node cannot use the policy, because such a leader
-// sends no messages. If no node can use the policy, this node stays the leader, and messages
-// stay queued. yieldUnusable runs on the leader until ctx ends.
+// yieldUnusable transfers leadership if this node cannot use the policy, for example because it
+// lacks credentials. Such a leader cannot send any messages. If no node can use the policy,
+// this node stays the leader, and messages stay queued. yieldUnusable runs on the leader until
+// ctx ends.
 func (b *Bridge) yieldUnusable(ctx context.Context) error {
 	return state.Every(ctx, state.IdleScanInterval, nil, func() {
 		if err := b.policy.WhyUnusable(); err != nil && b.cfg.HandOver != nil {
@@ -35,8 +36,8 @@ func (b *Bridge) yieldUnusable(ctx context.Context) error {
 	})
 }
 
-// yield tries to transfer leadership to each node that can use the policy, until a transfer
-// succeeds. It logs the given reason.
+// yield transfers leadership to a node that can use the policy. If a transfer fails, it tries
+// the next such node. It logs the given reason.
 func (b *Bridge) yield(ctx context.Context, reason error) {
 	version := b.state.Store.Policy().Version
 	for _, node := range slices.Sorted(maps.Keys(b.state.Store.Nodes())) {

@@ -32,7 +32,7 @@ func (a *detailsAPI) ask(route, phone string) error {
 	err, slow := a.err, a.slow
 	a.mu.Unlock()
 	if err != nil {
-		time.Sleep(slow) // in fake time
+		time.Sleep(slow)
 	}
 	return err
 }
@@ -118,8 +118,8 @@ func phoneOf(n int) func(*smpp.SubmitSM) {
 	return func(m *smpp.SubmitSM) { m.DestinationAddr = fmt.Sprintf("138%08d", n) }
 }
 
-// TestPollSchedule checks the ages at which a message without a report is polled. After 72 h
-// the message ends as unknown.
+// TestPollSchedule checks when the bridge polls the API for a message that has no delivery
+// report. After 72 hours, the message gets the final state "unknown".
 func TestPollSchedule(t *testing.T) {
 	inPolls(t, func(t *testing.T, r *rig, a *detailsAPI) {
 		n := r.bind("any", smpp.Transmitter).accepted("hello")
@@ -135,7 +135,8 @@ func TestPollSchedule(t *testing.T) {
 				break
 			}
 		}
-		// The first jump passes both 2 and 10 minutes, so these two polls become one.
+		// Polls are also due after 2 and 10 minutes. The first clock jump skips both times, so
+		// there is one poll at 30 minutes instead.
 		want := []time.Duration{time.Hour / 2, time.Hour, 6 * time.Hour, 24 * time.Hour, 48 * time.Hour}
 		if !slices.Equal(ages, want) {
 			t.Errorf("message ages at the queries = %v, want %v", ages, want)
@@ -151,7 +152,7 @@ func TestPollSchedule(t *testing.T) {
 }
 
 // TestPollIsNotEarly checks that a message is first polled two minutes after it was sent. The
-// result becomes its receipt.
+// ESME gets the result of the poll in a receipt.
 func TestPollIsNotEarly(t *testing.T) {
 	inPolls(t, func(t *testing.T, r *rig, a *detailsAPI) {
 		n := r.bind("any", smpp.Transmitter).accepted("hello")
@@ -168,7 +169,7 @@ func TestPollIsNotEarly(t *testing.T) {
 		if st := r.status(n); st.State != store.StateFinal || st.Ending != store.EndUndeliverable || st.Err != "101" {
 			t.Errorf("State = %v, Ending = %d, Err = %s; want final, undeliverable and 101", st.State, st.Ending, st.Err)
 		}
-		// Both the operator and the ESME see the API's own code.
+		// Both the operator and the ESME see the provider's error code.
 		w, err := r.Where(t.Context(), n.String())
 		if err != nil || w.Code != "MOBILE_NOT_ON_SERVICE" {
 			t.Errorf("Where.Code = %q (%v), want MOBILE_NOT_ON_SERVICE", w.Code, err)
@@ -279,8 +280,8 @@ func TestPollBudget(t *testing.T) {
 	}, "qps: 1000}\n  - {name: slow", "qps: 1000, query_qps: 2}\n  - {name: slow")
 }
 
-// TestPollFailure checks that a failed query is retried with backoff, and does not end the
-// message.
+// TestPollFailure checks that a failed query is retried with backoff. Meanwhile the message
+// stays in the state "sent".
 func TestPollFailure(t *testing.T) {
 	inPolls(t, func(t *testing.T, r *rig, a *detailsAPI) {
 		n := r.bind("any", smpp.Transmitter).accepted("hello")

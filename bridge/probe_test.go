@@ -8,8 +8,9 @@ import (
 	"smppbridge/smpp"
 )
 
-// TestDeadSessionOfAnotherNodeIsReplaced checks that a new bind replaces a dead session on
-// another node within two seconds. The account's live session stays.
+// TestDeadSessionOfAnotherNodeIsReplaced binds to an account that has reached its bind limit.
+// The new bind must replace a dead session on another node within two seconds. The account's
+// live session must stay open.
 func TestDeadSessionOfAnotherNodeIsReplaced(t *testing.T) {
 	inFleet(t, 3, func(t *testing.T, f *fleet) {
 		asked := f.at(2).bind("single", smpp.Transceiver).answering()
@@ -31,8 +32,8 @@ func TestDeadSessionOfAnotherNodeIsReplaced(t *testing.T) {
 	})
 }
 
-// TestPlaceIsSeenThroughLag checks that a waiting bind gets the slot that another node has
-// freed, even if its own node lags.
+// TestPlaceIsSeenThroughLag sends a bind to a lagging node while the account is at its bind
+// limit. The bind must succeed after another node has closed a dead session.
 func TestPlaceIsSeenThroughLag(t *testing.T) {
 	inFleet(t, 3, func(t *testing.T, f *fleet) {
 		for range 2 {
@@ -51,16 +52,16 @@ func TestPlaceIsSeenThroughLag(t *testing.T) {
 	})
 }
 
-// TestUnreachableNodeDoesNotHoldUpABind puts some of an account's binds on an unreachable node.
-// A bind at the limit is still answered within two seconds. It succeeds if a third node frees a
-// slot.
+// TestUnreachableNodeDoesNotHoldUpABind covers an account that is at its bind limit and has
+// binds on an unreachable node. A new bind must still get a response within two seconds. It
+// succeeds if a third node closes a dead session.
 func TestUnreachableNodeDoesNotHoldUpABind(t *testing.T) {
 	tests := []struct {
 		name  string
 		after time.Duration
 		err   error
 	}{
-		{"nothing comes back", time.Hour, nil},
+		{"no response", time.Hour, nil},
 		{"refuses", 0, errors.New("connection refused")},
 	}
 	for _, tt := range tests {
@@ -104,8 +105,9 @@ func TestUnreachableNodeDoesNotHoldUpABind(t *testing.T) {
 	}
 }
 
-// TestProbesOfAllNodesAreOneASecond checks that a session is probed at most once per second,
-// even if several nodes request probes.
+// TestProbesOfAllNodesAreOneASecond sends excess binds to all nodes. Each of them makes the
+// cluster probe the existing sessions with enquire_link. A session must be probed at most once
+// per second.
 func TestProbesOfAllNodesAreOneASecond(t *testing.T) {
 	inFleet(t, 3, func(t *testing.T, f *fleet) {
 		var asked []func() int

@@ -9,9 +9,9 @@ import (
 	"smppbridge/store"
 )
 
-// TestQueryOfASubmitMulti checks that query_sm reports ENROUTE until all destinations are
-// final. It then reports the failure of any destination. The order of the reports does not
-// matter.
+// TestQueryOfASubmitMulti checks that query_sm reports ENROUTE until all destinations have a
+// final state. If one destination has failed, query_sm then reports that failure. The order of
+// the delivery reports does not matter.
 func TestQueryOfASubmitMulti(t *testing.T) {
 	for name, order := range map[string][]store.Number{"first to last": {1, 2, 3}, "last to first": {3, 2, 1}} {
 		t.Run(name, func(t *testing.T) {

@@ -76,7 +76,7 @@ func TestFloodIsBounded(t *testing.T) {
 		if held := int64(r.metric("queue_bytes")); held > limit || held < limit/2 {
 			t.Errorf("%d bytes are in use, want nearly %d", held, limit)
 		}
-		if grown := heap() - before; grown > 4<<20 { // all submits together would take more than 10 MiB
+		if grown := heap() - before; grown > 4<<20 { // Without the limit, the submits would use more than 10 MiB.
 			t.Errorf("heap growth = %d KiB, want at most 4 MiB", grown>>10)
 		}
 		if got := r.Congestion(); got < 95 {
@@ -105,7 +105,8 @@ func heap() int {
 }
 
 // TestStalledClusterIsAnswered checks that every submit gets a temporary error in time if
-// nothing can be committed. This covers submits in a group, in the queue, and waiting for room.
+// nothing can be committed. This includes submits that are being committed, that are queued,
+// and that wait for room in the queue.
 func TestStalledClusterIsAnswered(t *testing.T) {
 	const sessions, n = 20, 5
 	inRig(t, func(t *testing.T, r *rig) {
@@ -127,7 +128,7 @@ func TestStalledClusterIsAnswered(t *testing.T) {
 		if first < sessions+n {
 			t.Errorf("%d responses after the timeout, want one for each submit that was read", first)
 		}
-		pass(2*state.AcceptTimeout + time.Second) // the remaining submits can wait in the queue and then in a group
+		pass(2*state.AcceptTimeout + time.Second) // the remaining submits can wait for two timeouts: one in the queue and one for the commit
 		if got := f.answered(); got != sessions*n {
 			t.Errorf("responses = %d, want %d", got, sessions*n)
 		}
@@ -140,7 +141,7 @@ func TestStalledClusterIsAnswered(t *testing.T) {
 		}
 		pass(time.Second)
 		if held := int64(r.metric("queue_bytes")); held != 0 {
-			t.Errorf("answered submissions still use %d bytes", held)
+			t.Errorf("queue_bytes after all submits were answered = %d, want 0", held)
 		}
 	}, func(c *Config) { c.QueueOctets = 256 << 10 })
 }
@@ -179,7 +180,7 @@ func TestStopWithReadersOutside(t *testing.T) {
 			return applied
 		})
 		inside, gone, waits := r.bind("single", smpp.Transmitter), r.bind("any", smpp.Transmitter), r.bind("keep", smpp.Transmitter)
-		for range 3 { // two submits are in groups in flight, and the third is queued
+		for range 3 { // Two submits are being committed, and the third is queued.
 			inside.submit("hello")
 			pass(100 * time.Millisecond)
 		}
@@ -206,13 +207,13 @@ func TestStopWithReadersOutside(t *testing.T) {
 		before := time.Now()
 		expectClosedUnanswered(t, waits)
 		commit()
-		for range 2 { // the submits in flight are answered
+		for range 2 { // The two submits that were being committed get responses.
 			inside.number()
 		}
 		expectClosedUnanswered(t, inside)
 		await(t, "the end of Run", stopped)
 		if took := time.Since(before); took > 5*time.Second {
-			t.Errorf("the sessions were closed only by their timeouts, after %v", took)
+			t.Errorf("closing the sessions took %v, want at most 5 s", took)
 		}
 	}, func(c *Config) { c.QueueOctets = 16 << 10 })
 }

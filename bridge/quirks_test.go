@@ -8,8 +8,8 @@ import (
 	"smppbridge/smpp"
 )
 
-// TestAckHasTheAccountsShape checks that a submit_sm_resp that waited for the API uses the
-// account's message_id format.
+// TestAckHasTheAccountsShape checks that the account's message_id format also applies with
+// "ack: submitted", where the response waits for the API.
 func TestAckHasTheAccountsShape(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		r.putPolicy(strings.Replace(promisePolicy, "system_id: acked,", "system_id: acked, message_id: hex8,", 1))
@@ -25,8 +25,9 @@ func TestAckHasTheAccountsShape(t *testing.T) {
 	})
 }
 
-// TestPartsInTheAccountsAlphabet checks that parts with data_coding 0 use the account's
-// default_alphabet, even if a character is split.
+// TestPartsInTheAccountsAlphabet checks that a long message with data_coding 0 is decoded with
+// the account's default_alphabet. This must work even if a character is split between two
+// parts.
 func TestPartsInTheAccountsAlphabet(t *testing.T) {
 	const cut = 2 // length of the first part; splits the second character in UTF-8 and GBK
 	for name, alphabet := range map[string]smpp.Alphabet{"latin1": smpp.AlphabetLatin1, "utf8": smpp.AlphabetUTF8, "gbk": smpp.AlphabetGBK} {

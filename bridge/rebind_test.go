@@ -53,8 +53,9 @@ func TestReapedSessionsAreBoundAgain(t *testing.T) {
 	})
 }
 
-// TestReapedSessionsGiveWay lets the account bind elsewhere while a node is cut off. When the
-// node reconnects, it unbinds only the sessions that exceed the limit.
+// TestReapedSessionsGiveWay disconnects a node, and lets the account bind on another node. When
+// the first node reconnects, the account has too many sessions. That node must unbind only the
+// excess sessions.
 func TestReapedSessionsGiveWay(t *testing.T) {
 	inFleet(t, 3, func(t *testing.T, f *fleet) {
 		n3 := f.at(3)
@@ -83,8 +84,9 @@ func TestReapedSessionsGiveWay(t *testing.T) {
 	})
 }
 
-// TestCutOffSessionsStay checks that a node that is cut off keeps its sessions. A submit is
-// refused if it was certainly not accepted, and gets no response if the outcome is unknown.
+// TestCutOffSessionsStay checks that a node keeps its sessions while it is disconnected from
+// the cluster. It refuses a submit that was certainly not stored. If the outcome is unknown, it
+// closes that session without a response.
 func TestCutOffSessionsStay(t *testing.T) {
 	for name, what := range map[string]fate{"surely not accepted": refused, "unknown": lost} {
 		t.Run(name, func(t *testing.T) {
@@ -109,8 +111,8 @@ func TestCutOffSessionsStay(t *testing.T) {
 	}
 }
 
-// TestLateBindOpenIsSwept checks that a bind record is removed if its BindOpen is applied after
-// the session has ended. The record of a bind in progress stays.
+// TestLateBindOpenIsSwept commits the record of a bind after its session has ended. The node
+// must remove that record. It must not remove the record of a bind that is still in progress.
 func TestLateBindOpenIsSwept(t *testing.T) {
 	inFleet(t, 3, func(t *testing.T, f *fleet) {
 		n2 := f.at(2)
@@ -130,14 +132,14 @@ func TestLateBindOpenIsSwept(t *testing.T) {
 		}
 		pass(3 * time.Second)
 		if got := len(f.book.Binds("single")); got != 1 {
-			t.Fatalf("%d binds, want 1: the bind in progress", got)
+			t.Fatalf("bind records while the bind is in progress = %d, want 1", got)
 		}
 		e.Close()
 		pass(15 * time.Second)
 		if got := len(f.book.Binds("single")); got != 0 {
 			t.Fatalf("%d binds after the session's end, want none", got)
 		}
-		if _, err := f.commit(late); err != nil { // as if a frozen leader had resumed and read the command
+		if _, err := f.commit(late); err != nil { // The command is committed very late, as by a leader that was frozen.
 			t.Fatal(err)
 		}
 		pass(2 * time.Second)
@@ -150,8 +152,8 @@ func TestLateBindOpenIsSwept(t *testing.T) {
 	})
 }
 
-// TestSessionThatEndsWhileItIsBoundAgain checks that the session's BindClose follows the
-// repeated BindOpen, so that no record is left.
+// TestSessionThatEndsWhileItIsBoundAgain closes a session while the node is restoring its bind
+// record. The BindClose command must follow the BindOpen command, so that no record is left.
 func TestSessionThatEndsWhileItIsBoundAgain(t *testing.T) {
 	inFleet(t, 3, func(t *testing.T, f *fleet) {
 		n3 := f.at(3)
@@ -183,7 +185,8 @@ func TestSessionThatEndsWhileItIsBoundAgain(t *testing.T) {
 	})
 }
 
-// TestLaggingNodeKeepsQuiet: a node that has not applied its own BindOpens does not propose them again.
+// TestLaggingNodeKeepsQuiet binds to a lagging node. The bind is not in that node's store yet,
+// but the node must not record it a second time.
 func TestLaggingNodeKeepsQuiet(t *testing.T) {
 	inFleet(t, 3, func(t *testing.T, f *fleet) {
 		n2 := f.at(2)
@@ -198,9 +201,9 @@ func TestLaggingNodeKeepsQuiet(t *testing.T) {
 	})
 }
 
-// TestAnnouncePassesOtherIncarnations checks that Announce obtains the highest incarnation
-// number for its node. The test includes an earlier process whose clock was ahead, and
-// processes that start at the same time.
+// TestAnnouncePassesOtherIncarnations checks the incarnation number, which identifies one
+// process of a node. Announce must choose a higher number than all earlier processes. The test
+// includes an earlier process whose clock was ahead, and processes that start at the same time.
 func TestAnnouncePassesOtherIncarnations(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		up := func(incarnation uint64) {
@@ -228,8 +231,8 @@ func TestAnnouncePassesOtherIncarnations(t *testing.T) {
 	})
 }
 
-// TestAnnounceIsRepeated checks that a failed NodeUp is retried. Afterwards the node's
-// incarnation number must equal the stored number.
+// TestAnnounceIsRepeated checks that Announce retries a failed commit. Afterwards the node and
+// the store must agree on the incarnation number.
 func TestAnnounceIsRepeated(t *testing.T) {
 	for name, what := range map[string]fate{"refused": refused, "fails": lost, "applied but result lost": hidden} {
 		t.Run(name, func(t *testing.T) {

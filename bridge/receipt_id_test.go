@@ -54,7 +54,7 @@ func TestCentreReceiptIDs(t *testing.T) {
 				}
 				for id, n := range numbers {
 					if st := r.status(n).State; (st == store.StateFinal) != (id == tt.ends) {
-						t.Errorf("state of %s = %v, want only %q to be final", id, st, tt.ends)
+						t.Errorf("state of message %s = %v; only message %q should have a final state", id, st, tt.ends)
 					}
 				}
 			})
@@ -62,8 +62,9 @@ func TestCentreReceiptIDs(t *testing.T) {
 	}
 }
 
-// TestLooseReceiptFindsItsMessage sends a report whose id differs in letter case and leading
-// zeros. The report must match only the correct message.
+// TestLooseReceiptFindsItsMessage uses a provider that spells a message id differently in its
+// response and in its delivery report. The letter case and the leading zeros differ. The report
+// must match only the correct message.
 func TestLooseReceiptFindsItsMessage(t *testing.T) {
 	for name, tt := range map[string]struct {
 		messages int

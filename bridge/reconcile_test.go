@@ -61,9 +61,9 @@ func (s *statistics) fail(routes ...string) {
 	}
 }
 
-// inReconcile runs f with a running Reconciler, on 2000-01-01 at 08:00 UTC+8. Account "a" has
-// sent 5 messages through route "a1". Account "default" has sent 3 through route "one", but the
-// API counts 4.
+// inReconcile runs f with a Reconciler, which compares the bridge's daily message counts with
+// the API's counts. The fake time starts on 2000-01-01 at 08:00 UTC+8. The Alibaba Cloud
+// account "a" has sent 5 messages. The account "default" has sent 3, but the API reports 4.
 func inReconcile(t *testing.T, f func(t *testing.T, r *rig, s *statistics, reg *prometheus.Registry)) {
 	s := &statistics{sent: map[string]int64{"a1": 5, "a2": 5, "one": 4}}
 	inWays(t, func(t *testing.T, r *rig) {
@@ -103,9 +103,9 @@ func difference(t *testing.T, reg *prometheus.Registry, account string) string {
 	return "none"
 }
 
-// TestReconcile checks that the previous day is reconciled once per Alibaba Cloud account, at
-// the configured time. The result is stored and exported as a metric. An unexplained difference
-// is logged as a warning.
+// TestReconcile checks that the previous day's counts are compared at the configured time, once
+// for each Alibaba Cloud account. The result is stored and exported as a metric. An unexplained
+// difference is logged as a warning.
 func TestReconcile(t *testing.T) {
 	inReconcile(t, func(t *testing.T, r *rig, s *statistics, reg *prometheus.Registry) {
 		r.jump(2, 2*time.Hour)
@@ -125,7 +125,7 @@ func TestReconcile(t *testing.T) {
 			}
 		}
 		if log := r.logs.String(); strings.Count(log, "counts differ") != 1 || !strings.Contains(log, "level=WARN msg=\"counts differ") {
-			t.Errorf("the difference is not logged once as a warning")
+			t.Errorf("the log does not contain exactly one warning about the difference")
 		}
 		r.jump(5, 2*time.Hour)
 		if got := s.was(); got != "" {
@@ -196,8 +196,8 @@ func TestReconcileFails(t *testing.T) {
 	})
 }
 
-// TestReconcileByCatalog checks that the catalog supplies the kind of a template whose class
-// has a custom name.
+// TestReconcileByCatalog uses a class whose name does not reveal the kind of its messages, such
+// as notice or promotion. The kind must then come from Alibaba Cloud's template list.
 func TestReconcileByCatalog(t *testing.T) {
 	inReconcile(t, func(t *testing.T, r *rig, s *statistics, _ *prometheus.Registry) {
 		c := provider.Catalog{Account: "a", Templates: []provider.CatalogTemplate{{Code: "SMS_2", Type: provider.KindPromotion}, {Code: "SMS_3", Type: "other"}}}

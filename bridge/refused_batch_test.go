@@ -15,17 +15,17 @@ import (
 	"smppbridge/store"
 )
 
-// A batchRefusal is a test scenario in which the API rejects batches that contain blacklisted
-// phones. A phone is identified by the index i that was passed to to(i).
+// A batchRefusal is a test scenario in which the API rejects every batch that contains a
+// blacklisted phone number. The phone numbers are identified by their index, starting at 0.
 type batchRefusal struct {
 	messages  int
 	class     string                        // extra policy settings for the messages' class
 	route     string                        // extra policy settings for the routes
 	arrears   bool                          // if true, the error is "balance too low", and route b1 rejects nothing
 	sendsRest bool                          // the API still sends the other messages of a rejected batch
-	refuses   func(phone int) bool          // reports whether a phone is blacklisted; nil = every hundredth phone
-	lag       func(phone int) time.Duration // delay until a sent message is listed; nil = none
-	noAnswer  func(phone int) bool          // whether queries about a phone fail; nil = never
+	refuses   func(phone int) bool          // reports whether a number is blacklisted; by default, one in a hundred is
+	lag       func(phone int) time.Duration // optional delay until queries find a sent message
+	noAnswer  func(phone int) bool          // optional; reports whether queries about a number fail
 }
 
 // refusingAPI is the fake API for a batchRefusal. Each request takes 30 ms, and no delivery
@@ -45,7 +45,7 @@ func phoneIndex(phone string) int {
 }
 
 func (a *refusingAPI) Send(_ context.Context, c provider.Call) provider.Answer {
-	time.Sleep(30 * time.Millisecond) // in fake time
+	time.Sleep(30 * time.Millisecond)
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	answer := goesWell(c)
@@ -70,7 +70,7 @@ func (a *refusingAPI) Send(_ context.Context, c provider.Call) provider.Answer {
 }
 
 func (a *refusingAPI) Find(_ context.Context, _, outID, phone string, _ time.Time) (provider.Found, error) {
-	time.Sleep(30 * time.Millisecond) // in fake time
+	time.Sleep(30 * time.Millisecond)
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	i := phoneIndex(phone)
@@ -143,11 +143,11 @@ func TestRefusedBatchTakesSeconds(t *testing.T) {
 
 func TestRefusedBatchListedLateIsSentOnce(t *testing.T) {
 	for name, lag := range map[string]func(int) time.Duration{
-		"all by 20 s":              lagOf(20 * time.Second),
-		"all by 4 min":             lagOf(4 * time.Minute),
-		"each later than the last": func(i int) time.Duration { return time.Duration(i) * 2 * time.Second },
-		"only the last":            func(i int) time.Duration { return time.Duration(i/19) * 4 * time.Minute },
-		"all but the reference":    func(i int) time.Duration { return time.Duration(min(i, 1)) * 5 * time.Second },
+		"all listed after 20 s":                               lagOf(20 * time.Second),
+		"all listed after 4 min":                              lagOf(4 * time.Minute),
+		"each message listed later than the previous message": func(i int) time.Duration { return time.Duration(i) * 2 * time.Second },
+		"only the last message listed late":                   func(i int) time.Duration { return time.Duration(i/19) * 4 * time.Minute },
+		"all except the first message listed late":            func(i int) time.Duration { return time.Duration(min(i, 1)) * 5 * time.Second },
 	} {
 		for _, rest := range []bool{false, true} {
 			t.Run(fmt.Sprintf("%s/rest sent %v", name, rest), func(t *testing.T) {
@@ -168,9 +168,10 @@ func TestRefusedBatchWithFailingQueries(t *testing.T) {
 	})
 }
 
-// TestRefusedBatchWaitsForAReference checks that a small rejected batch is resolved only after
-// the route's next accepted call. That call is the reference: when the API lists it, earlier
-// messages should be listed too.
+// TestRefusedBatchWaitsForAReference rejects a small batch. Queries do not find its messages,
+// but query results can lag. So the bridge waits for a later successful call on the route, the
+// reference. When a query finds the reference, it would also find any earlier message that was
+// sent.
 func TestRefusedBatchWaitsForAReference(t *testing.T) {
 	batchRefusal{messages: 8}.play(t, func(r *rig, check func(int, int)) {
 		pass(12 * time.Second)
@@ -185,7 +186,7 @@ func TestRefusedBatchFollowsItsClass(t *testing.T) {
 	for class, want := range map[string][2]int{", wait_after_refusal: true": {19, 1}, ", on_uncertain: report": {0, 0}} {
 		batchRefusal{messages: 20, class: class}.play(t, func(r *rig, check func(int, int)) {
 			pass(time.Second)
-			r.bind("any", smpp.Transmitter).accepted("知hello", to(50)) // a reference call
+			r.bind("any", smpp.Transmitter).accepted("知hello", to(50)) // This successful call shows that the query results are up to date.
 			r.jump(8, 30*time.Second)
 			check(1, 0)
 			r.jump(4, 30*time.Second)
@@ -194,9 +195,9 @@ func TestRefusedBatchFollowsItsClass(t *testing.T) {
 	}
 }
 
-// TestBatchesLeaveAnAccountInArrears covers an Alibaba Cloud account without credit. The API
-// accepts none of its calls, so the bridge cannot use a later call to check that the query
-// results are up to date. The rejected batches must still move to another account.
+// TestBatchesLeaveAnAccountInArrears covers an Alibaba Cloud account without credit. Before it
+// resends a rejected batch, the bridge normally waits for a successful call on the same route.
+// No call succeeds here, but the batches must still move to another account.
 func TestBatchesLeaveAnAccountInArrears(t *testing.T) {
 	for route, within := range map[string]time.Duration{"": 15 * time.Second, " rest_at_once: true,": 3 * time.Second} {
 		batchRefusal{messages: 150, arrears: true, route: route, refuses: func(int) bool { return true }}.play(t, func(_ *rig, check func(int, int)) {
@@ -229,8 +230,9 @@ func TestAccountRefusalOfSomeMembers(t *testing.T) {
 	})
 }
 
-// TestTwoRefusedNumbersInOneBatch uses a batch in which the API lists all messages except two.
-// These two must wait, because one of them could have been sent and appear in the list later.
+// TestTwoRefusedNumbersInOneBatch rejects a batch, but sends all its messages except two. The
+// rejection proves only that one message was not sent. The other message could still appear in
+// a later query. So neither of the two is retried at once.
 func TestTwoRefusedNumbersInOneBatch(t *testing.T) {
 	batchRefusal{messages: 20, sendsRest: true, refuses: func(i int) bool { return i%10 == 7 }}.play(t, func(r *rig, check func(int, int)) {
 		pass(15 * time.Second)

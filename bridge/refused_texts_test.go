@@ -25,7 +25,7 @@ accounts:
 func (r *rig) wantLogged(times int, line string) {
 	r.t.Helper()
 	if got := strings.Count(r.logs.String(), line); got != times {
-		r.t.Errorf("logged %d times, want %d: %s", got, times, line)
+		r.t.Errorf("matching log lines = %d, want %d; searched for: %s", got, times, line)
 	}
 }
 
@@ -33,11 +33,12 @@ func (e *esme) textRefused(text string) {
 	e.r.t.Helper()
 	e.submit(text)
 	if h, _ := e.Expect(smpp.SubmitSMRespID); h.Status == smpp.StatusOK {
-		e.r.t.Fatalf("%q was accepted", text)
+		e.r.t.Fatalf("text %q was accepted, want a refusal", text)
 	}
 }
 
-// The texts contain 4711. The rig fails any test that logs this number.
+// This test also checks that the texts are not logged. They contain 4711, and every test fails
+// if that number appears in the log.
 func TestRefusedTextIsLoggedOnceAMinute(t *testing.T) {
 	inCatalog(t, refusedTextsPolicy, func(t *testing.T, r *rig, _ *fakeCatalogs) {
 		for round, times := range []int{1, 1, 2} {

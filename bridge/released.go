@@ -15,7 +15,7 @@ import (
 // This file contains aliases for backward compatibility. Each name is documented in the package
 // that defines it.
 
-// Types for calling an SMS API and for querying earlier calls.
+// These types are used to call an SMS API and to query earlier calls.
 type (
 	Sender    = provider.Sender
 	Call      = provider.Call
@@ -26,7 +26,7 @@ type (
 	SentSMS   = provider.SentSMS
 )
 
-// Types for passing late answers, delivery reports and incoming messages to a Bridge.
+// These types pass late API answers, delivery reports and incoming messages to a Bridge.
 type (
 	Settler         = provider.Settler
 	Sink            = provider.Sink
@@ -36,7 +36,7 @@ type (
 	IncomingMessage = provider.IncomingMessage
 )
 
-// Templates and signatures of the Alibaba Cloud accounts.
+// These types describe the templates and signatures of the Alibaba Cloud accounts.
 type (
 	CatalogSource    = provider.CatalogSource
 	Catalog          = provider.Catalog
@@ -48,7 +48,7 @@ type (
 	Lacking          = catalog.Lacking
 )
 
-// The audit states of a template or signature.
+// These are the approval states of a template or signature.
 const (
 	AuditPassed    = provider.AuditPassed
 	AuditPending   = provider.AuditPending
@@ -58,7 +58,8 @@ const (
 	AuditOther     = provider.AuditOther
 )
 
-// Types for comparing Alibaba Cloud's daily message counts with the bridge's counts.
+// These types are used to compare Alibaba Cloud's daily message counts with the bridge's
+// counts.
 type (
 	Totaller   = provider.Totaller
 	DayTotal   = provider.DayTotal
@@ -68,7 +69,7 @@ type (
 	Counts     = catalog.Counts
 )
 
-// The template kinds in the daily message counts.
+// These are the template kinds in the daily message counts.
 const (
 	KindAll           = provider.KindAll
 	KindCode          = provider.KindCode
@@ -80,7 +81,7 @@ const (
 // A Brake is a pause of an account, a template or a route.
 type Brake = policy.Pause
 
-// The kinds and modes of a Brake.
+// These are the kinds and modes of a Brake.
 const (
 	BrakeAccount  = policy.PauseAccount
 	BrakeTemplate = policy.PauseTemplate
@@ -90,13 +91,13 @@ const (
 	BrakeRefuse = policy.PauseRefuse
 )
 
-// The cluster interface and the status of a route.
+// These types describe the cluster and the status of a route.
 type (
 	Cluster     = state.Cluster
 	RouteStatus = dispatch.RouteStatus
 )
 
-// Sentinel errors.
+// These errors are defined in the subpackages.
 var (
 	ErrCannotAsk     = provider.ErrCannotAsk
 	ErrCatalogDenied = provider.ErrCatalogDenied

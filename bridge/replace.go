@@ -12,7 +12,8 @@ import (
 	"smppbridge/store"
 )
 
-// replaceTries is the maximum number of attempts if a message keeps changing before the commit.
+// replaceTries is the maximum number of attempts to commit a replacement. An attempt fails if
+// the message changes before the commit.
 const replaceTries = 5
 
 var (
@@ -32,7 +33,7 @@ func (o *operations) replaceSM(ctx context.Context, account string, r *smpp.Repl
 	if len(found.messages) > 1 || m.Segment.Total > 1 {
 		return &smpp.StatusError{Status: smpp.StatusReplaceFail, Err: errNotReplaced}
 	}
-	if ref.FromEcho(m.Echo) != "" { // Replace drops the digest that detects duplicates, so a repeated HTTP request would send a second SMS
+	if ref.FromEcho(m.Echo) != "" { // A ref is the idempotency key of an HTTP request. A replacement would disable it, so repeating the request could send a second SMS.
 		return &smpp.StatusError{Status: smpp.StatusReplaceFail, Err: errHasRef}
 	}
 	var proposed store.Message
@@ -66,14 +67,15 @@ func errReplaceLate() error {
 	return &smpp.StatusError{Status: smpp.StatusReplaceFail, Err: errUnderWay}
 }
 
-// isReplacedBy reports whether m equals r in all fields that a replacement changes.
+// isReplacedBy reports whether the replacement r has been applied to m. It compares all fields
+// that a replacement changes.
 func (m *storedMessage) isReplacedBy(r *store.Message) bool {
 	return m.Text == r.Text && m.Params == r.Params && m.SignName == r.SignName && m.TemplateCode == r.TemplateCode &&
 		m.RegisteredDelivery == r.RegisteredDelivery && m.SendAt == r.SendAt && m.Expires == r.Expires
 }
 
 // replaceOnce tries to commit a replacement for the current revision of m. It stores the new
-// message in *proposed. done is false if m or the policy changed before the commit.
+// message in *proposed. It returns false if m or the policy changed before the commit.
 func (o *operations) replaceOnce(ctx context.Context, m *storedMessage, r *smpp.ReplaceSM, proposed *store.Message) (done bool, err error) {
 	if !m.status.Action.Sends() {
 		return false, errReplaceLate()
@@ -108,7 +110,7 @@ func replacement(a *policy.Account, m *storedMessage, r *smpp.ReplaceSM, now tim
 	msg, err := a.NewMessage(&smpp.SubmitSM{
 		ServiceType:   m.ServiceType,
 		SourceAddrTON: m.Source.TON, SourceAddrNPI: m.Source.NPI, SourceAddr: m.Source.Addr,
-		DestinationAddr: "+" + a.InternationalNumber(&m.Message), // the account's setting for TON 1 may have changed
+		DestinationAddr: "+" + a.InternationalNumber(&m.Message), // the "+" prevents a newer policy from reading the number differently
 		ESMClass:        m.ESMClass &^ smpp.ESMClassUDHI, ProtocolID: m.ProtocolID, PriorityFlag: m.Priority,
 		ScheduleDeliveryTime: r.ScheduleDeliveryTime, ValidityPeriod: r.ValidityPeriod,
 		RegisteredDelivery: r.RegisteredDelivery, DataCoding: m.DataCoding,

@@ -13,8 +13,8 @@ import (
 	"smppbridge/store"
 )
 
-// TestResolvedIsNotAskedAgain checks that a resolved message is not queried again, even if the
-// store shows the change late.
+// TestResolvedIsNotAskedAgain covers calls with an unknown outcome. After a query has found the
+// final state of a message, the API must not be queried again, even if the local store lags.
 func TestResolvedIsNotAskedAgain(t *testing.T) {
 	const messages = 100 // more messages than one round can query
 	inRig(t, func(t *testing.T, r *rig) {
@@ -39,8 +39,9 @@ func TestResolvedIsNotAskedAgain(t *testing.T) {
 	})
 }
 
-// TestDeafRouteHoldsUpNobody checks that many uncertain messages on an unresponsive route do
-// not delay the queries of another route. They are resolved when their route responds again.
+// TestDeafRouteHoldsUpNobody creates many calls with an unknown outcome on a route that does
+// not answer queries. They must not delay the queries of another route. They must get their
+// final states when their route responds again.
 func TestDeafRouteHoldsUpNobody(t *testing.T) {
 	const deaf = 1280 // enough messages for 20 query rounds
 	inRig(t, func(t *testing.T, r *rig) {

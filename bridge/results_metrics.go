@@ -50,7 +50,7 @@ func resultState(e store.Ending) string {
 		return "delivered"
 	case store.EndUnknown:
 		return "unknown"
-	case store.EndDeleted: // a cancelled campaign must not raise the alert for failures
+	case store.EndDeleted: // Cancelled messages are counted separately, so that they do not trigger the alert for failures.
 		return "cancelled"
 	}
 	return "failed"

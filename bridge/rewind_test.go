@@ -18,8 +18,8 @@ func (r *rig) leapAhead() {
 	}
 }
 
-// rewindAfterOutage is like afterOutage, but applies a Rewind command before the new bridge
-// starts.
+// rewindAfterOutage stops the bridge and sets the store's clock back with a Rewind command. It
+// then runs f with a new bridge, four days later.
 func (r *rig) rewindAfterOutage(f func()) {
 	r.stopRun()
 	r.node.Ahead.Store(0)
@@ -29,8 +29,8 @@ func (r *rig) rewindAfterOutage(f func()) {
 	r.afterOutage(false, f)
 }
 
-// A datedList is a fake API that lists one SMS that the store does not know. It lists the SMS
-// only if the query's time range includes it.
+// A datedList is a fake API that has sent one SMS of which the store has no record. A query
+// finds that SMS only if its time range includes the sending time.
 type datedList struct {
 	*api
 	at time.Time
@@ -69,8 +69,9 @@ func TestRewindHidesNoLostCall(t *testing.T) {
 	}
 }
 
-// The node stops before it writes the wrong time to the uptime record. So the record does not
-// reveal that the clock was set back.
+// The node must find a call that was recorded while the clock was a year ahead. In this test,
+// the uptime record never gets the wrong time. So the node cannot learn from that record that
+// the clock was set back.
 func TestRewindHidesNoUncertainCall(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		r.Pause()
@@ -93,7 +94,8 @@ func TestRewindHidesNoUncertainCall(t *testing.T) {
 	}, func(c *Config) { c.Sender = otherDayAPI{c.Sender.(*api)} })
 }
 
-// Neither the clock jump nor the Rewind counts as uptime. Afterwards the uptime grows normally.
+// Receipts expire after 72 hours of uptime. Neither a clock jump nor its correction with Rewind
+// may count as uptime.
 func TestRewindKeepsReceiptsForTheirUptime(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		r.leaveReceipt()

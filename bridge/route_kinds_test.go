@@ -100,7 +100,7 @@ func TestQuerierPollsByBizIDAndNeverCausesAResend(t *testing.T) {
 			r.jump(20, 30*time.Second)
 			for _, n := range numbers {
 				if got, calls := r.status(n).Ending, len(r.api.called()); got != want || calls != 2 {
-					t.Errorf("answer lost = %v: ending = %v, calls = %d; want %v and 2", lost, got, calls, want)
+					t.Errorf("with lost=%v: Ending = %v, API calls = %d; want %v and 2", lost, got, calls, want)
 				}
 			}
 		}, func(c *Config) { c.QuerierOf = func(string) provider.Querier { return bizIDQuerier{} } })

@@ -18,9 +18,10 @@ import (
 // movedPolicy moves the route "main" to another Alibaba Cloud account.
 var movedPolicy = strings.Replace(promisePolicy, "{name: main,", "{name: main, account: another,", 1)
 
-// TestNameGivenAway reassigns a route name to another Alibaba Cloud account, in several ways.
-// The new account has no record of earlier calls, so querying it would cause a second SMS. The
-// node must query the new account only for later calls.
+// TestNameGivenAway moves a route to another Alibaba Cloud account while the outcome of a call
+// is unknown. The new account has no record of that call. If the node queried it, the node
+// would wrongly conclude that the SMS was not sent, and send it again. So the new account must
+// be queried only about later calls.
 func TestNameGivenAway(t *testing.T) {
 	without := strings.Replace(promisePolicy, "{name: main,", "{name: other,", 1)
 	tests := []struct {
@@ -32,7 +33,7 @@ func TestNameGivenAway(t *testing.T) {
 	}{
 		{"kept", []string{promisePolicy}, 2, 0, false},
 		{"another rate", []string{strings.Replace(promisePolicy, "workers: 4, qps: 1000}", "workers: 3, qps: 999}", 1)}, 2, 0, false},
-		{"taken out and put back", []string{without, promisePolicy}, 2, 0, false},
+		{"removed and added again", []string{without, promisePolicy}, 2, 0, false},
 		{"moved", []string{movedPolicy}, 1, store.EndUnknown, false},
 		{"in two steps", []string{without, movedPolicy}, 1, store.EndUnknown, false},
 		{"moved and moved back", []string{movedPolicy, promisePolicy}, 1, store.EndUnknown, false},
@@ -111,8 +112,9 @@ func TestNameGivenAwayMeanwhile(t *testing.T) {
 	}
 }
 
-// TestSenderIsFirst checks that the Sender gets a new policy before the bridge does. So after
-// the node records a route's new account, no new call goes to the old account.
+// TestSenderIsFirst checks that the Sender gets a new policy before the bridge uses it.
+// Otherwise a call could go to a route's old Alibaba Cloud account after the bridge has
+// recorded the new account.
 func TestSenderIsFirst(t *testing.T) {
 	var node *Bridge
 	told := 0
@@ -126,7 +128,7 @@ func TestSenderIsFirst(t *testing.T) {
 	}, func(c *Config) {
 		c.OnPolicy = func(*configs.Policy) error {
 			if node == nil {
-				return nil // the first policy
+				return nil // ignore the initial policy
 			}
 			if told++; node.policy.Load().Routes["main"].Account == "another" {
 				t.Error("the bridge used the new policy before the Sender got it")

@@ -13,13 +13,15 @@ import (
 
 var errCut = errors.New("the node is unreachable")
 
-// A fleetCluster implements Cluster for one simulated process of a fleet member.
+// A fleetCluster implements Cluster for one node of the simulated cluster (see fleet). A
+// restarted node gets a new fleetCluster.
 type fleetCluster struct {
 	m           *member
 	incarnation uint64
 }
 
-// aliveLocked reports whether this incarnation is still running. The caller must hold fleet.mu.
+// aliveLocked reports whether the node is running and has not restarted since s was created.
+// The caller must hold fleet.mu.
 func (s *fleetCluster) aliveLocked() bool { return !s.m.down && s.m.incarnation == s.incarnation }
 
 // Propose implements Cluster. It waits up to two seconds for a leader.

@@ -39,7 +39,7 @@ func TestTemporaryStatuses(t *testing.T) {
 		{"above its rate", "rate", nil, smpp.StatusThrottled},
 		{"beyond its quota", "quota", nil, smpp.StatusThrottled},
 		{"window is full", "window", nil, smpp.StatusMsgQFul},
-		{"above all of its limits", "all", nil, smpp.StatusThrottled}, // ESME_RTHROTTLED has priority, because it fits most of these limits
+		{"above all of its limits", "all", nil, smpp.StatusThrottled}, // ESME_RTHROTTLED takes precedence over ESME_RMSGQFUL.
 		{"no room in the log", "any", noAccept(noRoom), smpp.StatusMsgQFul},
 		{"no leader", "any", noAccept(refused), smpp.StatusSysErr},
 	}

@@ -59,8 +59,8 @@ func TestFailedHereAndFullThere(t *testing.T) {
 	})
 }
 
-// crowd returns waysPolicy with n more accounts that use the given routes. It also adds the
-// account "lone", whose route is the last argument.
+// crowd returns waysPolicy with n additional accounts that use the given routes. It also adds
+// the account "lone", which uses the route in the last argument.
 func crowd(n int, routes, lone string) string {
 	var doc strings.Builder
 	doc.WriteString(waysPolicy)
@@ -71,9 +71,10 @@ func crowd(n int, routes, lone string) string {
 	return doc.String()
 }
 
-// TestProbeIsFoundInACrowd lets 50 accounts wait for a route that stays down. Another account's
-// route recovers and must still be probed. In the second case, the 50 accounts also have the
-// recovered route, but only for other templates.
+// TestProbeIsFoundInACrowd lets 50 accounts wait for a route that stays down. The route of one
+// other account recovers. The dispatcher must find that account's messages and use them to
+// probe the route. In the second case, the 50 accounts can also use the recovered route, but
+// not for their waiting messages.
 func TestProbeIsFoundInACrowd(t *testing.T) {
 	for _, tt := range []struct{ name, routes, lone string }{
 		{"separate routes", "rest", "b1"},
@@ -99,7 +100,7 @@ func probeInACrowd(t *testing.T, doc, route string) {
 		lone := r.bind("lone", smpp.Transmitter)
 		lone.submits("知hello", 5)
 		r.Resume()
-		pass(2 * time.Second) // the lone account has been served by now
+		pass(2 * time.Second) // by now, the calls of the account "lone" have failed
 		for i := range 50 {
 			r.bind(fmt.Sprintf("crowd%d", i), smpp.Transmitter).submits("批hello", 1)
 		}
@@ -114,8 +115,8 @@ func probeInACrowd(t *testing.T, doc, route string) {
 	})
 }
 
-// TestProbeIsFoundBehindOthers checks that a route is probed even if its messages are queued
-// after 100 messages for a route that stays down.
+// TestProbeIsFoundBehindOthers checks that a failed route is probed and used again. Its
+// messages are queued behind 100 messages for another route, which stays down.
 func TestProbeIsFoundBehindOthers(t *testing.T) {
 	inWays(t, func(t *testing.T, r *rig) {
 		var down atomic.Bool
@@ -143,9 +144,10 @@ func TestProbeIsFoundBehindOthers(t *testing.T) {
 	})
 }
 
-// TestLateAccountFaultMovesToAnotherAccount lets a call report an empty balance after its
-// route's circuit has opened. The message must not use the same account's other route. That
-// route stays in use for other messages.
+// TestLateAccountFaultMovesToAnotherAccount lets a slow call fail with "balance too low" after
+// its route's circuit breaker has opened. The message must move to another Alibaba Cloud
+// account, not to another route of the same account. That other route must stay available for
+// other messages.
 func TestLateAccountFaultMovesToAnotherAccount(t *testing.T) {
 	inWays(t, func(t *testing.T, r *rig) {
 		late, answer := r.gate()

@@ -40,7 +40,7 @@ func (r *rig) reportEach(list []store.Number) {
 // within 5 s. A longer delay would mean that they went to another bind first.
 func (e *esme) takesExactly(list []store.Number) {
 	e.r.t.Helper()
-	began := time.Now() // in fake time
+	began := time.Now()
 	for _, n := range list {
 		if got := e.take(smpp.StatusOK).MessageID; got != n.String() || time.Since(began) > 5*time.Second {
 			e.r.t.Fatalf("got the receipt for %s after %v, want %s within 5 s", got, time.Since(began), n)
@@ -48,8 +48,9 @@ func (e *esme) takesExactly(list []store.Number) {
 	}
 }
 
-// TestReceiptGoesToItsBind checks that receipts wait for the submitting bind's window, and do
-// not delay the receipts of other binds.
+// TestReceiptGoesToItsBind checks that a receipt goes to the bind that submitted the message.
+// If that bind's window is full, the receipt waits without delaying the receipts of other
+// binds.
 func TestReceiptGoesToItsBind(t *testing.T) {
 	for _, nodes := range [][2]int{{1, 1}, {2, 3}} {
 		t.Run(fmt.Sprint(nodes), func(t *testing.T) {
@@ -128,8 +129,8 @@ func TestReceiptsLeaveASilentBind(t *testing.T) {
 	}
 }
 
-// TestAnyBindTakesTurns checks that receipt.any_bind spreads receipts over nodes and binds,
-// including binds from before the policy change.
+// TestAnyBindTakesTurns checks that receipt.any_bind spreads receipts over all nodes and binds.
+// The setting also applies to sessions that are already bound.
 func TestAnyBindTakesTurns(t *testing.T) {
 	inLedger(t, 2, func(t *testing.T, f *fleet, l *ledger) {
 		const n = 40
@@ -142,7 +143,7 @@ func TestAnyBindTakesTurns(t *testing.T) {
 		f.at(1).reportEach(list)
 		pass(time.Second)
 		if here, there := l.at(f.at(1)), l.at(f.at(2)); here < n/8 || there < n/4 {
-			t.Errorf("other binds got %d and %d of %d receipts, want a quarter and a half", here, there, n)
+			t.Errorf("the receiver on n1 got %d and the receiver on n2 got %d of %d receipts, want about 25%% and 50%%", here, there, n)
 		}
 	})
 }

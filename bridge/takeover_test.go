@@ -11,8 +11,8 @@ import (
 	"smppbridge/store"
 )
 
-// answering starts a goroutine that responds to enquire_link until the connection ends. The
-// returned function counts these requests.
+// The helper "answering" starts a goroutine that responds to enquire_link until the connection
+// ends. The returned function counts these requests.
 func (e *esme) answering() (asked func() int) {
 	var mu sync.Mutex
 	n := 0
@@ -38,7 +38,8 @@ func (e *esme) answering() (asked func() int) {
 }
 
 // TestChurn lets two ESMEs bind, submit and disconnect 200 times each, with a bind limit of
-// two. No bind may be refused, because a bind waits for pending releases.
+// two. Every bind must succeed, because a new bind waits until the previous session is removed
+// from the store.
 func TestChurn(t *testing.T) {
 	for name, unbinds := range map[string]bool{"unbind": true, "hang up": false} {
 		t.Run(name, func(t *testing.T) {

@@ -14,7 +14,7 @@ import (
 	"smppbridge/store"
 )
 
-// A ledger records the receipts that reach the receivers of all nodes in a fleet.
+// A ledger records all receipts that the nodes of a test cluster deliver.
 type ledger struct {
 	f *fleet
 
@@ -45,8 +45,9 @@ func newLedger(f *fleet) *ledger {
 	return &ledger{f: f, receipts: make(map[string][]*seenReceipt), answered: make(map[string]time.Time)}
 }
 
-// The method "risked" reports whether an outage of the delivering node may have lost the
-// acknowledgement of a deliver_sm. The caller must hold l.mu.
+// The method "risked" reports whether the node that sent a deliver_sm had an outage at about
+// that time. The acknowledgement could then be lost, so a duplicate is allowed. The caller must
+// hold l.mu.
 func (l *ledger) risked(h *seenReceipt) bool {
 	for _, o := range l.outages {
 		if o.node == h.by.node && (o.to.IsZero() || o.to.After(h.at)) && o.from.Before(h.at.Add(smpp.DefaultResponseTimeout)) {
@@ -156,7 +157,7 @@ func (term *terminal) hear(h smpp.Header, body []byte) {
 		return
 	}
 	l.running.Go(func() {
-		time.Sleep(after) // in fake time
+		time.Sleep(after)
 		term.writing.Lock()
 		defer term.writing.Unlock()
 		l.mu.Lock()
@@ -200,8 +201,8 @@ func (term *terminal) drop() {
 	term.conn.Close()
 }
 
-// heard returns how often the receipt of message n was delivered, and how often it was
-// acknowledged.
+// The method "heard" returns how often the receipt of message n was delivered, and how often it
+// was acknowledged.
 func (l *ledger) heard(n store.Number) (times, accepted int) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -214,7 +215,7 @@ func (l *ledger) heard(n store.Number) (times, accepted int) {
 	return times, accepted
 }
 
-// at returns the number of deliver_sm that a node has sent.
+// The method "at" returns the number of deliver_sm that a node has sent.
 func (l *ledger) at(m *member) (count int) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -248,7 +249,7 @@ func (l *ledger) once(n int) {
 func (l *ledger) reports(after func() time.Duration) {
 	l.f.api.send = func(c provider.Call) provider.Answer {
 		l.running.Go(func() {
-			time.Sleep(after()) // in fake time
+			time.Sleep(after())
 			for {
 				m := l.f.at(1 + rand.IntN(len(l.f.members)))
 				ctx, cancel := context.WithTimeout(context.Background(), 5*time.Second)
@@ -281,7 +282,7 @@ func (l *ledger) submitted(m *member, account string, n int) {
 	pass(200 * time.Millisecond)
 }
 
-// inLedger is inFleet with a ledger.
+// inLedger is like inFleet, but also passes a new ledger to the test.
 func inLedger(t *testing.T, nodes int, test func(*testing.T, *fleet, *ledger), change ...func(*Config)) {
 	t.Helper()
 	inFleet(t, nodes, func(t *testing.T, f *fleet) {

@@ -9,8 +9,8 @@ import (
 	"smppbridge/store"
 )
 
-// TestTextsAreKeptOnlyWhereAsked checks that the text of a final message is erased unless its
-// account has keep_texts.
+// TestTextsAreKeptOnlyWhereAsked checks that a message's text is erased when the message
+// reaches a final state, unless its account has keep_texts.
 func TestTextsAreKeptOnlyWhereAsked(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		for account, want := range map[string]string{"any": "", "keep": "hello"} {
@@ -27,7 +27,8 @@ func TestTextsAreKeptOnlyWhereAsked(t *testing.T) {
 	})
 }
 
-// TestWhereShowsNoNumber checks that Where shows neither the text nor the full phone number.
+// TestWhereShowsNoNumber checks that the result of Bridge.Where contains neither the text nor
+// the full phone number.
 func TestWhereShowsNoNumber(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		w, err := r.Where(t.Context(), r.bind("keep", smpp.Transmitter).accepted("hello").String())
@@ -39,7 +40,7 @@ func TestWhereShowsNoNumber(t *testing.T) {
 			t.Fatal(err)
 		}
 		if strings.Contains(string(b), "13800138000") || strings.Contains(string(b), "hello") || !strings.Contains(string(b), "138****8000") {
-			t.Error("Where shows the text or the number, or does not mask it as 138****8000")
+			t.Error("the result of Where must contain 138****8000, and neither the text nor the full number")
 		}
 	})
 }

@@ -130,9 +130,9 @@ func TestTextsGoAlone(t *testing.T) {
 	})
 }
 
-// TestUnaskedIsNotResent covers an uncertain message on a route that does not support queries.
-// A late answer can resolve the message. Otherwise its final state is "unknown", even with
-// "on_uncertain: resend".
+// TestUnaskedIsNotResent lets a call time out on a route that does not support queries. Only a
+// late answer can then show whether the message was sent. Without it, the final state is
+// "unknown", even with "on_uncertain: resend".
 func TestUnaskedIsNotResent(t *testing.T) {
 	for _, tt := range []struct {
 		name   string
@@ -141,7 +141,7 @@ func TestUnaskedIsNotResent(t *testing.T) {
 		state  store.State
 		ending store.Ending
 	}{
-		{"nothing comes", func(*rig, string) error { return nil }, 1, store.StateFinal, store.EndUnknown},
+		{"no late answer", func(*rig, string) error { return nil }, 1, store.StateFinal, store.EndUnknown},
 		{"accepted late", func(r *rig, out string) error {
 			return r.Settle(t.Context(), out, provider.Answer{Kind: store.OutcomeAccepted, BizID: "centre/7"})
 		}, 1, store.StateSent, 0},

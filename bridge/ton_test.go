@@ -11,7 +11,9 @@ import (
 	"smppbridge/store"
 )
 
-// Destinations that tests send with TON 1.
+// The tests send these destinations with type of number (TON) 1, which means "international".
+// Some clients also use TON 1 for national numbers. The bridge detects this from an account's
+// earlier messages.
 const (
 	twoCountries = "13105550123" // a valid number in both California and mainland China
 	onlyMainland = "13800138000"
@@ -46,10 +48,10 @@ func TestTON1FollowsKeyOrEvidence(t *testing.T) {
 		alerts    int
 	}{
 		{"no evidence", "", nil, "abroad", 1},
-		{"addresses that show nothing", "", []string{"+" + with86, "00" + with86, "85291234567", "+" + onlyMainland}, "abroad", 1},
+		{"earlier addresses do not reveal the format", "", []string{"+" + with86, "00" + with86, "85291234567", "+" + onlyMainland}, "abroad", 1},
 		{"with 86", "", []string{with86}, "abroad", 0},
-		{"impossible exchange", "", []string{onlyMainland}, "mainland", 0},
-		{"impossible area code", "", []string{"139 1234 5678", "85291234567"}, "mainland", 0},
+		{"exchange code that is invalid in North America", "", []string{onlyMainland}, "mainland", 0},
+		{"area code that is invalid in North America", "", []string{"139 1234 5678", "85291234567"}, "mainland", 0},
 		{"mixed", "", []string{with86, onlyMainland}, "", 1},
 		{"national", "national", []string{with86}, "mainland", 0},
 		{"international", "international", []string{onlyMainland}, "abroad", 0},
@@ -94,7 +96,7 @@ func TestTON1EvidenceIsSharedAndKept(t *testing.T) {
 		pass(time.Second)
 		bind(3).reaches(t, twoCountries, "mainland")
 		f.at(3).bind("other", smpp.Transmitter).reaches(t, twoCountries, "abroad")
-		bind(3).statusOf("to x", number(with86)) // this message is refused, so only the TON record can preserve its number format
+		bind(3).statusOf("to x", number(with86)) // This message is refused and not stored, but its number format must be remembered.
 		pass(time.Second)
 		f.at(3).crash()
 		f.at(3).start()
@@ -207,8 +209,9 @@ caps: [{name: us, prefix: "+1", per: day, limit: 1}, {name: cn, prefix: "+86131"
 	})
 }
 
-// Two clients share an account. One client submits a few national numbers with TON 1. The other
-// client's messages for California must not go to China as a result.
+// Two clients share an account. The first submits a few Chinese numbers with TON 1 and no
+// country code. The second sends to North America. The bridge must not conclude that the second
+// client's numbers are Chinese too.
 func TestAccountThatWritesToNorthAmericaNeedsMoreEvidence(t *testing.T) {
 	for _, american := range []string{"+14155550123", "0012125550123"} {
 		inRig(t, func(t *testing.T, r *rig) {

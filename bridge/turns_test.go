@@ -25,9 +25,9 @@ accounts:
   - {system_id: any, password_hash: "HASH", sign_name: 测试}
 `
 
-// lanesOf queues n messages for each letter in mix. The letters name the priority lanes: u is
-// urgent, p is preferred, and s is standard. It then resumes sending and returns the lane of
-// each call, in order.
+// lanesOf queues n messages for each letter in mix. Each letter names a priority level (lane):
+// u is urgent, p is preferred, and s is standard. lanesOf then starts sending and returns one
+// letter for each call, in order.
 func lanesOf(t *testing.T, workers, n int, mix string) string {
 	t.Helper()
 	var order strings.Builder
@@ -61,13 +61,13 @@ func lanesOf(t *testing.T, workers, n int, mix string) string {
 	return order.String()
 }
 
-// TestLanes checks that urgent messages go first, then preferred messages. Each lower lane
-// still gets an eighth of the calls, so that no lane starves.
+// TestLanes checks that urgent messages are sent first, and preferred messages second. Each
+// lower priority still gets an eighth of the calls, so that it does not starve.
 func TestLanes(t *testing.T) {
 	const n, first = 100, 80
 	tests := []struct {
 		mix                       string
-		urgent, preferred, others int // approximate counts among the first calls
+		urgent, preferred, others int // approximate number of messages of each priority in the first 80 calls
 	}{
 		{"ups", 60, 10, 10},
 		{"us", 70, 0, 10},
@@ -85,7 +85,7 @@ func TestLanes(t *testing.T) {
 					// The calls of one round start in any order, so the counts need a
 					// tolerance.
 					if got := strings.Count(order[:first], lane); got < want-7-workers/2 || got > want+7+workers/2 {
-						t.Errorf("%d of the first %d calls are %s, want about %d: %s", got, first, lane, want, order[:first])
+						t.Errorf("%d of the first %d calls have priority %s, want about %d; order: %s", got, first, lane, want, order[:first])
 					}
 				}
 			})
@@ -104,7 +104,7 @@ func TestLanesWithoutABacklog(t *testing.T) {
 	}
 }
 
-// TestNextDue checks that a scheduled message is sent on time in every priority lane.
+// TestNextDue checks that a scheduled message is sent on time at every priority.
 func TestNextDue(t *testing.T) {
 	for name, change := range map[string]func(*smpp.SubmitSM){
 		"urgent":    func(m *smpp.SubmitSM) { *m = *submitSM("码4711") },

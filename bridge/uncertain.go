@@ -22,14 +22,16 @@ type Uncertain struct {
 	Messages  int       `json:"messages"` // number of messages in the call
 	Since     time.Time `json:"since"`    // when the call began
 	AskAt     time.Time `json:"ask_at"`   // time of the next query to the API
-	Then      string    `json:"then"`     // the class's on_uncertain (report or resend), used if the queries give no result
+	Then      string    `json:"then"`     // action if the queries give no result: "report" or "resend" (see on_uncertain)
 	Number    uint64    `json:"number"`   // cursor for the next call of Bridge.Uncertain
 }
 
-// Uncertain returns up to limit uncertain messages, in order of acceptance. The parameter
-// "after" is a cursor: only messages with a greater Number are returned. total is the number of
-// all uncertain messages. If this node cannot catch up with the leader, Uncertain returns an
-// error, because the list could be stale.
+// Uncertain returns one page of the uncertain messages, in order of acceptance, and their total
+// number. The parameter "limit" is the page size. The parameter "after" is a cursor: only
+// messages with a greater Number are returned.
+//
+// If this node cannot catch up with the leader, Uncertain returns an error, because the list
+// could be stale.
 func (b *Bridge) Uncertain(ctx context.Context, after uint64, limit int) (list []Uncertain, total int, err error) {
 	syncing, cancel := context.WithTimeout(ctx, syncTimeout)
 	defer cancel()

@@ -10,8 +10,8 @@ import (
 	"smppbridge/store"
 )
 
-// TestUncertainIsListed checks that uncertain messages are listed until they are resolved,
-// without their text or full phone number.
+// TestUncertainIsListed checks that a message is listed while the outcome of its API call is
+// unknown. The list contains neither the text nor the full phone number.
 func TestUncertainIsListed(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		r.api.send = func(provider.Call) provider.Answer { return provider.Answer{Kind: store.OutcomeUncertain, Whole: true} }
@@ -90,7 +90,7 @@ func TestCancelManyCounts(t *testing.T) {
 			{Selection{Account: "any", Class: "many"}, 7},
 			{Selection{Account: "any", Template: "SMS_2", Class: "many"}, 0},
 			{Selection{Account: "any", Before: half}, 607},
-			{Selection{Account: "any", Route: "a1"}, 0}, // this account has other routes too
+			{Selection{Account: "any", Route: "a1"}, 0}, // no match, because these messages can also use other routes
 			{Selection{Account: "main", Route: "a1"}, 3},
 			{Selection{Account: "main", Route: "b1"}, 0},
 			{Selection{Account: "one"}, 0},
@@ -126,12 +126,12 @@ func TestCancelMany(t *testing.T) {
 			t.Errorf("unexpected receipt: %q", text)
 		}
 		if got, err := r.CancelMany(t.Context(), Selection{Account: "any", Template: "SMS_2"}, false); err != nil || got.Messages != 0 {
-			t.Errorf("again: unexpected result of CancelMany: %+v, %v", got, err)
+			t.Errorf("second CancelMany = %+v, %v; want no selected messages", got, err)
 		}
 		r.Resume()
 		pass(10 * time.Second)
 		if two, three := r.callsOf("SMS_2"), r.callsOf("SMS_3"); two != 3 || three != 7 {
-			t.Errorf("sent %d messages of SMS_2 and %d of SMS_3, want 3 from the other account and 7", two, three)
+			t.Errorf("messages sent with SMS_2 = %d, with SMS_3 = %d; want 3 and 7", two, three)
 		}
 		if got := r.count(Selection{Account: "any"}); got != 1 { // the incomplete long message remains
 			t.Errorf("waiting messages = %d, want 1", got)
@@ -174,7 +174,7 @@ func TestCancelManyOrSent(t *testing.T) {
 			}
 		}
 		if deleted != got.Cancelled || sent+deleted != 610 || sent < 4 {
-			t.Errorf("cancelled = %d, sent = %d; want a total of 610 that agrees with %+v", deleted, sent, got)
+			t.Errorf("cancelled = %d, sent = %d; want 610 in total, and as many cancelled as in the result %+v", deleted, sent, got)
 		}
 	})
 }

@@ -11,7 +11,7 @@ import (
 	"smppbridge/store"
 )
 
-// TestRespAfterCommit checks that no submit_sm_resp is sent before the Accept is committed.
+// TestRespAfterCommit checks that no submit_sm_resp is sent before the message is committed.
 func TestRespAfterCommit(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		proposing := make(chan struct{})
@@ -75,8 +75,9 @@ func TestUnknownAcceptIsSettled(t *testing.T) {
 	}
 }
 
-// TestUnknownAcceptBesideOthers commits a second proposal before the first proposal is retried.
-// The store must still return the original result for the retry.
+// TestUnknownAcceptBesideOthers loses the result of a submit's commit, and commits another
+// submit before the retry. The retry must still get the original result instead of storing the
+// message twice.
 func TestUnknownAcceptBesideOthers(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		first := make(chan struct{})
@@ -110,8 +111,8 @@ func TestUnknownAcceptBesideOthers(t *testing.T) {
 	})
 }
 
-// TestUnsettledIsNotAnswered checks that a submit gets an error only if it certainly never
-// entered the log. After an unknown outcome, the session is closed without a response.
+// TestUnsettledIsNotAnswered checks that a submit gets an error only if it is certainly not in
+// the Raft log. If the outcome is unknown, the session is closed without a response.
 func TestUnsettledIsNotAnswered(t *testing.T) {
 	tests := []struct {
 		name   string
@@ -121,10 +122,10 @@ func TestUnsettledIsNotAnswered(t *testing.T) {
 	}{
 		{"never proposed", refused, refused, false},
 		{"unknown", lost, lost, true},
-		{"unknown but happened", hidden, hidden, true},
-		{"unknown at first", lost, refused, true}, // a failed retry does not resolve an unknown outcome
-		{"happened at first", hidden, refused, true},
-		{"unknown at last", refused, lost, true},
+		{"applied, but all results lost", hidden, hidden, true},
+		{"unknown, then refused", lost, refused, true}, // a failed retry does not resolve an unknown outcome
+		{"applied with a lost result, then refused", hidden, refused, true},
+		{"refused, then unknown", refused, lost, true},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
@@ -184,7 +185,7 @@ func TestAnsweredOnceGoneIsNotAnError(t *testing.T) {
 		}
 		e.submit("hello")
 		expectClosedUnanswered(t, e)
-		pass(0) // the session closes first; Run must end by itself before the rig cancels it
+		pass(0) // Let Run return its own error before the test's cleanup cancels it.
 	})
 }
 

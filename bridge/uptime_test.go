@@ -65,7 +65,7 @@ func TestOutboxOutlastsOutages(t *testing.T) {
 					r.jump(1, 25*time.Hour)
 					pass(time.Minute)
 					if got := len(r.state.Store.OutboxAccounts()); got != want {
-						t.Errorf("released %v: %d outboxes after %d h of uptime, want %d", released, got, 25*(i+1), want)
+						t.Errorf("first release's store = %v: non-empty outboxes = %d after %d h of uptime, want %d", released, got, 25*(i+1), want)
 					}
 				})
 			}
@@ -82,8 +82,8 @@ func TestReceiptIsDeliveredAfterLeap(t *testing.T) {
 	})
 }
 
-// After an outage, the node must query the API before it sets a message's final state. This
-// also applies if the network is not available at first.
+// After a long outage, the node must query the API before it gives up on a message. If the
+// network is not available at first, it must retry the query.
 func TestAPIIsAskedAfterOutage(t *testing.T) {
 	for _, answer := range []provider.Answer{{Kind: store.OutcomeAccepted, BizID: "biz^1"}, {Kind: store.OutcomeUncertain}} {
 		for _, released := range []bool{false, true} {
@@ -112,8 +112,8 @@ func TestAPIIsAskedAfterOutage(t *testing.T) {
 	}
 }
 
-// An otherDayAPI is a fake API that lists each call under a different date than the store has.
-// Only a search of all days finds the call.
+// An otherDayAPI is a fake API for a store whose call dates are wrong. A query for the stored
+// date finds nothing. Only a search of all days finds the call.
 type otherDayAPI struct{ *api }
 
 func (otherDayAPI) Find(_ context.Context, _, _, _ string, begun time.Time) (provider.Found, error) {

@@ -96,7 +96,7 @@ func TestPhoneLimitEndsMessageThatCannotWait(t *testing.T) {
 		{"hour", limits(1, 1, 9) + "validity: 5m", 0, "rejected 039"},
 		{"day", limits(1, 1, 1) + "validity: 5m, urgent: true", 0, "rejected 040"},
 		{"alarm", limits(9, 9, 1) + "validity: 24h, batch: 100", 0, "rejected 040"},
-		{"room only outside the hours", limits(1, 1, 9) + `validity: 2h, hours: "08:00-13:00", off_hours: count`, 0, "rejected 039"},
+		{"limit ends outside the sending hours", limits(1, 1, 9) + `validity: 2h, hours: "08:00-13:00", off_hours: count`, 0, "rejected 039"},
 		{"next minute", limits(1, 5, 9) + "validity: 5m", time.Minute, "sent"},
 		{"next day", limits(1, 1, 1) + "validity: 25h", 24 * time.Hour, "sent"},
 		{"on_limit", limits(1, 1, 9) + "validity: 59m50s, on_limit: wait", time.Hour, "expired 117"},
@@ -122,8 +122,8 @@ func TestRefusedMessageWaitsOnlyIfItCanBeSent(t *testing.T) {
 		at, wait         time.Duration
 		want             string
 	}{
-		{"limit outlasts it", "validity: 5m", "知", limit, 12 * h, 0, "rejected 039"},
-		{"limit ends in time", "", "知", limit, 12 * h, h, "sent"},
+		{"message expires before the limit ends", "validity: 5m", "知", limit, 12 * h, 0, "rejected 039"},
+		{"limit ends before the message expires", "", "知", limit, 12 * h, h, "sent"},
 		{"on_limit", "validity: 1h, on_limit: wait", "知", limit, 12 * h, h, "expired 039"},
 		{"promotion in the evening", "", "推", unknown, 20 * h, 12 * h, "sent"},
 		{"promotion with a short validity", "validity: 1h", "推", unknown, 3 * h, 5 * h, "sent"},
@@ -166,7 +166,7 @@ func TestValidityReachesTheNextHours(t *testing.T) {
 			r.wantAfter(n, tt.wait, tt.want)
 		})
 	}
-	inClass(t, "left over when the hours end", hours, 18*time.Hour, func(t *testing.T, r *rig, submit submitText) {
+	inClass(t, "still queued when the sending hours end", hours, 18*time.Hour, func(t *testing.T, r *rig, submit submitText) {
 		r.Pause()
 		n := submit("推")
 		r.jump(1, time.Hour)
@@ -175,15 +175,16 @@ func TestValidityReachesTheNextHours(t *testing.T) {
 	})
 }
 
-// TestWaitingMessagesUseUpTheNextDay checks that waiting messages count against the phone's
-// limit for the next day. Further messages are rejected immediately.
+// TestWaitingMessagesUseUpTheNextDay exceeds the daily limit of a phone number. Messages wait
+// for the next day, but only as many as that day's limit allows. Further messages are rejected
+// immediately.
 func TestWaitingMessagesUseUpTheNextDay(t *testing.T) {
 	inClass(t, "storm", "phone_limits: [{per: day, limit: 2}]", 12*time.Hour, func(t *testing.T, r *rig, submit submitText) {
 		r.wantAfter(submit("知"), 0, "sent")
 		r.jump(1, 3*time.Hour)
 		r.wantAfter(submit("知"), 0, "sent")
 		first := submit("知")
-		r.wantAfter(submit("知"), 0, "rejected 040") // this message would expire before the second slot becomes free
+		r.wantAfter(submit("知"), 0, "rejected 040") // this message would expire before the limit allows it
 		r.jump(1, time.Hour)
 		second := submit("知")
 		r.wantAfter(submit("知"), 0, "rejected 040")

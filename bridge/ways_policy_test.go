@@ -11,8 +11,8 @@ import (
 	"smppbridge/store"
 )
 
-// waysPolicy has routes of several Alibaba Cloud accounts, and ESME accounts with different
-// choices of routes.
+// waysPolicy is the policy for routing tests. Its routes belong to several Alibaba Cloud
+// accounts, and its ESME accounts can use different sets of routes.
 const waysPolicy = `
 signatures: [测试, 别的]
 classes:
@@ -93,7 +93,7 @@ func goesWell(c provider.Call) provider.Answer {
 // unreachable is the answer of a route that is down.
 var unreachable = provider.Answer{Kind: store.OutcomeRetry, Code: "unreachable", Err: "097", Outage: true, Whole: true}
 
-// circuitOf returns the state of a route's circuit.
+// circuitOf returns the state of a route's circuit breaker.
 func (r *rig) circuitOf(route string) string {
 	r.t.Helper()
 	list, ok := r.Routes()

@@ -10,8 +10,8 @@ import (
 	"smppbridge/store"
 )
 
-// TestWaitsFor checks that Where gives the reason for a delay, but only while the message
-// waits.
+// TestWaitsFor checks that Bridge.Where gives the reason for a delay, but only while the
+// message waits.
 func TestWaitsFor(t *testing.T) {
 	const text = "您的验证码是4711。"
 	inRig(t, func(t *testing.T, r *rig) {

@@ -48,7 +48,7 @@ func TestWhereExplainsOnEachNode(t *testing.T) {
 		is(long, "parts")
 		e.accepted("b", sar(1, 2, 2))
 		is(long, "hours")
-		leader.halt(policy.PauseRoute, "part", policy.PauseHold) // not a route of this template
+		leader.halt(policy.PauseRoute, "part", policy.PauseHold) // must not be listed, because the template does not use this route
 		leader.halt(policy.PauseRoute, "rest", policy.PauseHold)
 		is(ad, "hours, route_paused rest")
 		leader.halt(policy.PauseTemplate, "SMS_5", policy.PauseHold)
@@ -66,7 +66,7 @@ func TestWhereExplainsOnEachNode(t *testing.T) {
 		is(stuck, "circuit_open one unreachable")
 		leader.Pause()
 		shared := f.at(3).bind("shared", smpp.Transmitter).accepted("知a")
-		is(shared, "sending_paused") // one working route is enough
+		is(shared, "sending_paused") // a failed route is not listed while another route works
 		leader.halt(policy.PauseRoute, "two", policy.PauseHold)
 		is(shared, "circuit_open one unreachable, route_paused two, sending_paused")
 

@@ -11,9 +11,9 @@ import (
 	"smppbridge/store"
 )
 
-// TestQuestionAboutAnEarlierLife queries a node about a session of its previous process.
-// Session ids are reused after a restart. The node must not confuse that session with a current
-// session that has the same id.
+// TestQuestionAboutAnEarlierLife asks a node whether a session from before its restart has
+// written a submit_sm_resp. Session ids are reused after a restart. The node must not confuse
+// that session with a current session that has the same id.
 func TestQuestionAboutAnEarlierLife(t *testing.T) {
 	inLedger(t, 2, func(t *testing.T, f *fleet, l *ledger) {
 		l.unread(f.at(2), "any", 3)
@@ -31,13 +31,13 @@ func TestQuestionAboutAnEarlierLife(t *testing.T) {
 		}
 		now := b.state.Incarnation.Load()
 		if said, upTo := ask(now, own); said != 0 || upTo >= 3 {
-			t.Errorf("unread response: written = %d, mark = %d; want not written", said, upTo)
+			t.Errorf("response that the ESME has not read: written = %d, written up to = %d; want 0 and less than 3", said, upTo)
 		}
 		if said, upTo := ask(now-1, own); said != 1 || upTo != math.MaxUint64 {
-			t.Errorf("session of an earlier process: written = %d, mark = %d; want no pending responses", said, upTo)
+			t.Errorf("session from before a restart: written = %d, written up to = %d; want 1 and MaxUint64", said, upTo)
 		}
 		if said, upTo := ask(now, own+1); said != 1 || upTo != math.MaxUint64 {
-			t.Errorf("unknown session: written = %d, mark = %d; want no pending responses", said, upTo)
+			t.Errorf("unknown session: written = %d, written up to = %d; want 1 and MaxUint64", said, upTo)
 		}
 	})
 }
@@ -75,7 +75,7 @@ func TestStrangeAnswers(t *testing.T) {
 }
 
 // TestNewsOfAnswersComesSoon checks that a receipt is delivered as soon as another node has
-// written its submit_sm_resp. It does not wait for the mailbox's next periodic check.
+// written its submit_sm_resp. The receipt must not wait for the next periodic check.
 func TestNewsOfAnswersComesSoon(t *testing.T) {
 	inLedger(t, 2, func(t *testing.T, f *fleet, l *ledger) {
 		const n = 10

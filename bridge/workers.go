@@ -13,13 +13,13 @@ type job struct {
 	changes string // message_id of the message to change, or ""; jobs with the same value run in request order
 	large   bool   // true if the job needs more memory than usual
 	// run does the work and responds before ctx ends. Its error argument is non-nil if this
-	// node's store could not catch up.
+	// node's store could not catch up with the leader.
 	run func(ctx context.Context, behind error)
 }
 
-// workers runs jobs. Each job has its own goroutine, so that all waiting jobs can share one
-// request to the leader (cluster.Sync). The number of jobs that read or commit is bounded, per
-// account and in total.
+// workers runs jobs. Each job first waits until this node has caught up with the leader. The
+// jobs wait in parallel, each in its own goroutine, so that they can share one request to the
+// leader. After that, the number of running jobs is limited, per account and in total.
 type workers struct {
 	node       *state.Node
 	running    chan struct{} // semaphore for jobs that read or commit
@@ -43,8 +43,9 @@ func newWorkers(node *state.Node, total, perAccount int, ended chan struct{}) *w
 	return &workers{node: node, running: make(chan struct{}, total), perAccount: perAccount, ended: ended, accounts: make(map[string]*accountJobs)}
 }
 
-// add starts a job. It blocks while the account is at the limit operationsQueued or
-// operationsLarge. It returns false if the node stops before the job can start.
+// add starts a job. It blocks while the account has too many unfinished jobs (see
+// operationsQueued and operationsLarge). It returns false if the node stops before the job can
+// start.
 func (w *workers) add(j *job) bool {
 	a := w.account(j.account)
 	if j.large && !w.acquire(a.large) {

@@ -110,8 +110,8 @@ func (e *esme) flood(n int, request func(i int) smpp.PDU) []smpp.Status {
 	return got
 }
 
-// TestOperationsShareSyncs checks that operations wait for a slow Sync in parallel, so that the
-// cluster can serve them with one request.
+// TestOperationsShareSyncs makes Sync, which catches up with the leader, slow. Many requests
+// must wait for it in parallel, so that they can share one round trip.
 func TestOperationsShareSyncs(t *testing.T) {
 	tests := map[string]func(store.Number) smpp.PDU{
 		"query_sm":  func(n store.Number) smpp.PDU { return &smpp.QuerySM{MessageID: n.String()} },
@@ -143,8 +143,9 @@ func TestOperationsShareSyncs(t *testing.T) {
 	}
 }
 
-// TestQueryIsNoOlderThanItself checks that a query does not share a Sync that is already
-// running. That Sync would miss a message that another node accepted after the Sync began.
+// TestQueryIsNoOlderThanItself sends a query_sm while the node is already catching up with the
+// leader for an earlier query. The new query must start its own Sync. The earlier Sync would
+// miss a message that was accepted after it began.
 func TestQueryIsNoOlderThanItself(t *testing.T) {
 	inFleet(t, 3, func(t *testing.T, f *fleet) {
 		n3 := f.at(3)

@@ -68,18 +68,19 @@ func TestReceiptWaitsForALateResponseOfAnotherNode(t *testing.T) {
 	})
 }
 
-// TestReceiptOfASessionThatIsGone checks that a receipt does not wait for its response if the
-// session was closed or its node has restarted. A node that seems dead may still be running, so
-// its receipts wait until the response deadline has passed.
+// TestReceiptOfASessionThatIsGone covers a submit_sm_resp that will never be written. If the
+// session was closed or its node has restarted, the receipt is delivered at once. An
+// unreachable node could still be running, so in that case the receipt waits until the response
+// deadline has passed.
 func TestReceiptOfASessionThatIsGone(t *testing.T) {
 	tests := []struct {
 		name string
 		goes func(f *fleet, e *esme)
 		here int // number of receipts delivered at once; the others follow after the deadline
 	}{
-		{"hung up", func(_ *fleet, e *esme) { e.Close() }, 10},
+		{"ESME disconnected", func(_ *fleet, e *esme) { e.Close() }, 10},
 		{"node died", func(f *fleet, _ *esme) { f.at(2).crash() }, 0},
-		{"node was reaped", func(f *fleet, _ *esme) { f.at(2).crash(); pass(reapAfter); f.reap(f.at(2)) }, 0},
+		{"the leader removed the node's binds", func(f *fleet, _ *esme) { f.at(2).crash(); pass(reapAfter); f.reap(f.at(2)) }, 0},
 		{"node restarted", func(f *fleet, _ *esme) { f.at(2).crash(); f.at(2).start() }, 10},
 	}
 	for _, tt := range tests {
@@ -99,8 +100,9 @@ func TestReceiptOfASessionThatIsGone(t *testing.T) {
 	}
 }
 
-// TestNodeThatCannotBeAsked makes the submitting node unreachable for the delivering node.
-// Receipts wait until the node is reachable again, or until the response deadline has passed.
+// TestNodeThatCannotBeAsked disconnects the node that accepted the messages from the node that
+// delivers their receipts. The second node cannot find out whether the responses were written.
+// It must wait until the connection is restored or the response deadline has passed.
 func TestNodeThatCannotBeAsked(t *testing.T) {
 	for name, heals := range map[string]bool{"heals": true, "does not heal": false} {
 		t.Run(name, func(t *testing.T) {

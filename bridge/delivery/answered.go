@@ -14,16 +14,19 @@ import (
 	"smppbridge/store"
 )
 
-// subjectWritten names the request that asks another node which submit_sm_resp it has written.
-// A receipt must not arrive before the submit_sm_resp with the same message_id. Only the node
-// of the submitting session knows when that response is written.
+// subjectWritten is the name of a request between nodes. The request asks whether the
+// submit_sm_resp of a message has been written to the ESME. A receipt must not arrive before
+// that response, and only the node that received the submit knows when the response is written.
 //
-// The request has 24 bytes per message: incarnation, session and mark, each as a big-endian
-// uint64. A mark is the position of a submit_sm within its session.
+// The request has three big-endian uint64 values for each message:
 //
-// The answer has 9 bytes per message. The first byte is 0 if the response is still pending. It
-// is 1 if the response is written or will never be written. The other 8 bytes hold a mark. No
-// response of the session up to that mark is pending.
+//   - The incarnation, which changes each time the node restarts.
+//   - The session id.
+//   - The mark, which is the position of the submit_sm within its session.
+//
+// The answer has 9 bytes for each message. The first byte is 0 if the response is still
+// pending, and 1 if it is written or will never be written. The other 8 bytes hold a mark. The
+// session has written all responses up to that mark.
 const subjectWritten = "written"
 
 // These constants limit subjectWritten requests.
@@ -33,13 +36,13 @@ const (
 	questionOctets = 24              // request bytes per message
 	answerOctets   = 9               // answer bytes per message
 	writtenRetry   = 500 * time.Millisecond
-	forgetAfter    = 1024 // number of new sessions that triggers the removal of closed sessions
+	forgetAfter    = 1024 // closed sessions are removed after the cache has grown by at least this many sessions
 )
 
 // A sessionRef names a session of a node.
 type sessionRef struct{ incarnation, session uint64 }
 
-// remoteNodes caches which submit_sm_resp the other nodes have written.
+// remoteNodes caches the answers of other nodes to subjectWritten requests.
 type remoteNodes struct {
 	courier *Courier
 	mu      sync.Mutex
@@ -47,7 +50,8 @@ type remoteNodes struct {
 	nodes map[string]*remoteNode // guarded by mu
 }
 
-// A remoteNode is one other node. remoteNodes.mu guards it.
+// A remoteNode holds the cached answers and pending queries for one other node. remoteNodes.mu
+// guards it.
 type remoteNode struct {
 	node         string
 	sessions     map[sessionRef]*answeredMarks
@@ -57,7 +61,7 @@ type remoteNode struct {
 	failing      bool // whether the last request failed
 }
 
-// answeredMarks lists the submit_sm_resp that a remote session is known to have written.
+// answeredMarks records which submits of a session on another node have been answered.
 type answeredMarks struct {
 	upTo   uint64              // all responses up to this mark are written
 	single map[uint64]struct{} // marks of written responses after upTo
@@ -76,14 +80,14 @@ func (c *Courier) responseWritten(m *mailbox, r *store.Receipt) decision {
 }
 
 // responseWritten implements Courier.responseWritten for a session on another node, by querying
-// that node. A node that has restarted will never write the response.
+// that node. If that node has restarted, it will never write the response, so the receipt does
+// not wait.
 //
-// An unreachable node may be down, or it may be partitioned and write the response later. So
-// the receipt waits until that node's deadline for answering ESME_ROK has passed
-// (answeredWithin).
+// An unreachable node could still be running and write the response later. So the receipt waits
+// until it is too late for that node to respond with ESME_ROK (see answeredWithin).
 //
-// A bind that is missing from the store does not prove that the session has ended. The leader
-// removes the binds of a partitioned node, but the node's sessions stay open.
+// It is not enough to check whether the bind is still in the store. The leader removes the
+// binds of an unreachable node, although the node's sessions may still be open.
 func (rn *remoteNodes) responseWritten(m *mailbox, r *store.Receipt) decision {
 	rn.mu.Lock()
 	defer rn.mu.Unlock()
@@ -113,7 +117,7 @@ func (rn *remoteNodes) responseWritten(m *mailbox, r *store.Receipt) decision {
 }
 
 // answeredWithin returns the maximum time between accepting a message of the account and
-// answering it with ESME_ROK. The accept path enforces this limit.
+// responding with ESME_ROK. Package accept enforces this limit.
 func (c *Courier) answeredWithin(system string) time.Duration {
 	most := state.AcceptTimeout + state.AnswerMargin
 	if a := c.policy.Load().Accounts[system]; a != nil && a.Ack == policy.AckSubmitted {
@@ -205,8 +209,8 @@ func (rn *remoteNodes) noteAnswers(n *remoteNode, origins []store.Origin, answer
 		}
 		if upTo := binary.BigEndian.Uint64(said[1:]); upTo > marks.upTo {
 			marks.upTo = upTo
-			// Free the marks of receipts that moved to another node. They would otherwise stay
-			// in memory forever.
+			// Remove the marks that upTo covers. If another node delivers the receipt,
+			// hasWritten never removes its mark, and the mark would stay in memory forever.
 			maps.DeleteFunc(marks.single, func(mark uint64, _ struct{}) bool { return mark <= upTo })
 		}
 		if said[0] == 1 && o.Mark > marks.upTo {
@@ -218,7 +222,7 @@ func (rn *remoteNodes) noteAnswers(n *remoteNode, origins []store.Origin, answer
 	}
 }
 
-// forgetClosed forgets the sessions of n that have no bind in the state.
+// forgetClosed removes the cached sessions of n that no longer have a bind in the store.
 func (rn *remoteNodes) forgetClosed(n *remoteNode) {
 	there := make(map[sessionRef]bool)
 	for _, v := range rn.courier.node.Store.AllBinds() {
@@ -234,7 +238,7 @@ func (rn *remoteNodes) forgetClosed(n *remoteNode) {
 	n.keptSessions = len(n.sessions)
 }
 
-// answerWritten answers another node's subjectWritten.
+// answerWritten handles a subjectWritten request from another node.
 func (c *Courier) answerWritten(_ context.Context, _ string, request []byte) ([]byte, error) {
 	if len(request)%questionOctets != 0 || len(request) > questionOctets*maxQuestions {
 		return nil, fmt.Errorf("query about written submit_sm_resp: %w", errBadRequest)

@@ -10,8 +10,9 @@ import (
 	"smppbridge/store"
 )
 
-// A mark stays unused if another node delivers its receipt. The mark is removed when all
-// earlier responses are written.
+// A mark is the position of a submit within its session. The mark of a response that was
+// written out of order is cached individually. It must be removed after all earlier responses
+// are written, even if no receipt has used it.
 func TestSingleMarksAreForgotten(t *testing.T) {
 	rn := new(remoteNodes)
 	n := &remoteNode{node: "n2", sessions: make(map[sessionRef]*answeredMarks)}
@@ -68,7 +69,7 @@ func TestClosedSessionsAreForgotten(t *testing.T) {
 	})
 }
 
-// Requests stay within the size limit and together cover all waiting messages.
+// A large number of messages is split into several requests, each within the size limit.
 func TestQuestionsAreBounded(t *testing.T) {
 	const all = 2*maxQuestions + 1
 	n := &remoteNode{wanted: make(map[store.Origin]*mailbox)}
@@ -105,7 +106,7 @@ func TestUsedMarkIsForgotten(t *testing.T) {
 	}
 	rn.noteAnswers(n, []store.Origin{o}, nil, errors.New("no way between the nodes"))
 	if other := (store.Origin{Node: "n2", Incarnation: 1, Session: 1, Mark: 5}); !n.failing || !n.hasWritten(&other) {
-		t.Errorf("n.failing = %t, want true, with the earlier answer still cached", n.failing)
+		t.Errorf("after a failed request: n.failing = %t; want true, and the earlier answer must still be cached", n.failing)
 	}
 }
 

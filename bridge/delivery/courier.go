@@ -19,12 +19,13 @@ import (
 
 // Mailboxes check for work at these intervals.
 const (
-	courierTick = 5 * time.Millisecond   // under load
-	courierIdle = 200 * time.Millisecond // when nothing changes
+	courierTick = 5 * time.Millisecond   // interval under load
+	courierIdle = 200 * time.Millisecond // interval while nothing changes
 )
 
-// A Courier delivers receipts and incoming messages to the sessions of this node. It has a mailbox for each account
-// that has had a receiver here. It implements session.Receivers and provider.Inbox.
+// A Courier delivers receipts and incoming messages to the sessions of this node. It starts one
+// worker for each account, called a mailbox, when the account's first receiver binds. Courier
+// implements session.Receivers and provider.Inbox.
 type Courier struct {
 	node            *state.Node
 	policy          *policy.Current
@@ -34,12 +35,12 @@ type Courier struct {
 
 	mu        sync.Mutex
 	mailboxes map[string]*mailbox // guarded by mu; the key is the account name
-	unstarted []*mailbox          // guarded by mu; mailboxes that do not run yet
+	unstarted []*mailbox          // guarded by mu; mailboxes that Run has not started yet
 
-	contact atomic.Pointer[contactPeriod] // the latest period; nil before the first contact
+	contact atomic.Pointer[contactPeriod] // the latest period of contact with the leader; nil before the first contact
 
 	wake        chan struct{} // signals new mailboxes; capacity 1
-	remoteNodes remoteNodes   // submit_sm_resp that other nodes have written
+	remoteNodes remoteNodes   // caches which submits the other nodes have responded to
 }
 
 // NewCourier makes a Courier for the sessions of a registry.
@@ -113,7 +114,8 @@ func (c *Courier) Run(ctx context.Context) error {
 	}
 }
 
-// newMailboxes returns the mailboxes that do not run yet. The caller runs them.
+// newMailboxes returns the mailboxes that have not been started yet. The caller must start
+// them.
 func (c *Courier) newMailboxes() (boxes []*mailbox) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -32,7 +32,7 @@ func BenchmarkMailbox(b *testing.B) {
 					b.Fatalf("decision is %d, want deliverNow", t)
 				}
 				if p.pinned(nil) || form.deliverSM(p) == nil {
-					b.Fatal("the entry is pinned or has no deliver_sm")
+					b.Fatal("the entry is tied to one receiver, or it has no deliver_sm")
 				}
 				delete(m.known, e.Seq)
 			}

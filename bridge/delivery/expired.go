@@ -8,8 +8,8 @@ import (
 	"smppbridge/store"
 )
 
-// expireMost is the number of entries per outbox that one round checks. A larger command would
-// delay submits.
+// expireMost is the maximum number of entries that DropExpired checks in each outbox. Removing
+// more entries in one command would delay submits.
 const expireMost = 1000
 
 // DropExpired removes receipts and incoming messages that have waited in their outbox for too
@@ -40,7 +40,7 @@ func (c *Courier) DropExpired(ctx context.Context) error {
 			return fmt.Errorf("drop %d receipts: %w", len(old), err)
 		}
 		if account == store.NoOwner {
-			continue // these messages were counted on arrival, and no ESME expects them
+			continue // These messages belong to no account, and the metrics counted them on arrival.
 		}
 		c.node.Log.WarnContext(ctx, "dropped receipts or incoming messages that were not fetched in time",
 			"system_id", account, "count", len(old))
@@ -50,8 +50,9 @@ func (c *Courier) DropExpired(ctx context.Context) error {
 	return nil
 }
 
-// dropped reports whether DropExpired has removed an entry that a mailbox still holds. Only the
-// leader decides about expiry. So an entry that seems too old is looked up in the store.
+// dropped reports whether DropExpired has removed r from the outbox. The age of r does not
+// prove this, because only the leader decides when an entry expires. So if r is old enough,
+// dropped looks it up in the store.
 func (c *Courier) dropped(r *store.Receipt, now time.Time) bool {
 	if now.Sub(store.FromMillis(r.QueuedAt)) <= c.keepFor(r) {
 		return false

@@ -46,8 +46,8 @@ func (f forms) deliverSM(p *pending) *smpp.DeliverSM {
 	return m
 }
 
-// ownKey returns the key that selects the owner node of an entry. The key is the message number
-// for a receipt, and the outbox position for an incoming message.
+// ownKey returns the key that is hashed to choose the node that delivers r. For a receipt, the
+// key is the message number. For an incoming message, it is the position in the outbox.
 func ownKey(r *store.Receipt) store.Number {
 	if r.Incoming {
 		return store.Number(r.Seq)
@@ -65,8 +65,9 @@ func (c *Courier) keepFor(r *store.Receipt) time.Duration {
 	return receiptKept
 }
 
-// pinned reports whether p must go to the receiver that has accepted its first parts. If that receiver is gone, or does
-// not answer, all parts are delivered again, to any receiver.
+// pinned reports whether a receiver has accepted the first parts of the long message p, and
+// must therefore get the remaining parts. If that receiver is gone or unresponsive, pinned
+// resets p to its first part and returns false.
 func (p *pending) pinned(receivers []*receiver) bool {
 	if p.part > 0 && (!slices.Contains(receivers, p.receiver) || p.receiver.suspect()) {
 		p.restart()

@@ -12,44 +12,45 @@ import (
 	"smppbridge/store"
 )
 
-// subjectInFlight is the request that asks another node which entries it is still delivering
-// but no longer owns. A node sends this request when it starts to own receipts of an account.
+// subjectInFlight is the name of a request between nodes. Each outbox entry has one owner, the
+// node that delivers it. When a node gets its first receiver of an account, it takes over some
+// entries from the other nodes. It uses this request to ask them which of these entries they
+// are still delivering.
 //
 // The request holds a Raft log index (8 bytes, big endian) and the account. If the first byte
 // of the answer is 0, the other node has not applied that index yet, and the request must be
-// repeated. If the byte is 1, the Seqs of the entries follow, 8 bytes each.
+// repeated. If the byte is 1, the sequence numbers of the entries follow, 8 bytes each.
 const subjectInFlight = "inflight"
 
 // These constants limit a handover.
 const (
 	handoverWithin = 2 * time.Second        // timeout of one request
-	handoverFirst  = 20 * time.Millisecond  // first backoff between requests; it doubles
+	handoverFirst  = 20 * time.Millisecond  // initial backoff between requests; it doubles after each request
 	handoverLast   = 500 * time.Millisecond // maximum backoff
 	handoverMargin = 2 * time.Second        // extra wait for an unreachable node, after the response timeout
-	handoverMost   = 1 << 16                // maximum number of Seqs in an answer; a mailbox holds far fewer
+	handoverMost   = 1 << 16                // maximum number of entries in an answer; a mailbox holds far fewer
 )
 
 var errBadRequest = errors.New("cannot decode the request of another node")
 
-// A pendingHandover tracks another node that may still be delivering receipts that this node
-// now owns. The handover ends when the other node reports that none of these receipts is in
-// flight.
+// A pendingHandover tracks a previous owner of this node's receipts. That node may still be
+// delivering some of them. The handover ends when it reports that none is in flight.
 //
-// If the other node is unreachable but still has binds in the store, it may be alive. The
-// handover then ends after the response timeout plus handoverMargin. By that time, every
+// An unreachable node could still be running. While it has binds in the store, the handover
+// therefore waits for the response timeout plus handoverMargin. After that time, every
 // deliver_sm of that node is answered or has timed out.
 type pendingHandover struct {
 	node         string
 	asking       bool
 	answered     bool      // the node has answered, so it delivers only the entries in inFlight
-	inFlight     []uint64  // Seqs, ascending
+	inFlight     []uint64  // sequence numbers of the entries, in ascending order
 	askAt        time.Time // time of the next request
 	pause        time.Duration
-	failingSince time.Time // zero = the last request succeeded
+	failingSince time.Time // time of the first failure in a row; zero if the last request succeeded
 }
 
-// blocks reports whether the other node may still be delivering r. The last parameter is the
-// value of ownership.since.
+// blocks reports whether the other node may still be delivering r. The parameter "since" is the
+// time when this node became an owner.
 func (h *pendingHandover) blocks(r *store.Receipt, since int64) bool {
 	if !h.answered {
 		return r.QueuedAt <= since
@@ -91,8 +92,9 @@ func (m *mailbox) addHandoverResult(h handoverResult) {
 	state.Signal(m.wake)
 }
 
-// takeHandoverResults handles the results that have arrived. It ignores results of an earlier
-// generation, because the other node may have begun more deliveries in the meantime.
+// takeHandoverResults handles the results that have arrived. It ignores results from an earlier
+// period of ownership (generation), because the other node may have started more deliveries
+// after it answered.
 func (m *mailbox) takeHandoverResults(list []handoverResult, now time.Time) {
 	for _, n := range list {
 		switch {
@@ -139,7 +141,6 @@ func (m *mailbox) handoverDone(h *pendingHandover, n handoverResult, now time.Ti
 	case n.err != nil && h.failingSince.IsZero():
 		h.failingSince = now
 	case n.err != nil:
-		// The account may have its own response timeout.
 		return now.Sub(h.failingSince) > m.courier.responseTimeoutOf(m.account)+handoverMargin
 	default:
 		h.failingSince = time.Time{}
@@ -206,7 +207,7 @@ func decodeInFlight(answer []byte) (ready bool, seqs []uint64, err error) {
 	return true, seqs, nil
 }
 
-// answerInFlight answers another node's subjectInFlight.
+// answerInFlight handles a subjectInFlight request from another node.
 func (c *Courier) answerInFlight(ctx context.Context, _ string, request []byte) ([]byte, error) {
 	if len(request) < 8 {
 		return nil, fmt.Errorf("query about receipts in flight: %w", errBadRequest)

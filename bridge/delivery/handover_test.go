@@ -18,8 +18,9 @@ func TestDecodeInFlight(t *testing.T) {
 	}
 }
 
-// Answers from an earlier generation are ignored, because the other node may have started more
-// deliveries since then.
+// A node can lose the ownership of receipts and get it back, which starts a new generation. It
+// must ignore answers from an earlier generation, because the other node may have started more
+// deliveries after it answered.
 func TestLateHandoverResult(t *testing.T) {
 	now := time.Now()
 	m := &mailbox{ownership: ownership{self: "n1", generation: 2, phase: owning, handovers: []*pendingHandover{{node: "n2", asking: true}}}}

@@ -27,7 +27,7 @@ import (
 // rigPassword is the password of all accounts of rigPolicy.
 const rigPassword = "secret"
 
-// upPhone is the phone in all messages.
+// upPhone is the phone number of all test messages.
 const upPhone = "13900001234"
 
 const rigPolicy = `
@@ -134,7 +134,7 @@ func pass(d time.Duration) {
 	synctest.Wait()
 }
 
-// apply commits a command of another node.
+// apply commits a command as if another node had proposed it.
 func (r *rig) apply(cmd store.Command) store.Result {
 	r.t.Helper()
 	res, err := r.cluster.Apply(cmd)
@@ -154,8 +154,8 @@ func (r *rig) bindElsewhere(node, account string, id uint64) store.Bind {
 	return b
 }
 
-// queue puts the receipts of n new messages into an account's outbox. Their submit_sm_resp were written by an earlier
-// process of this node.
+// queue puts the receipts of n new messages into an account's outbox. The messages appear to be
+// from before a restart of this node, so the receipts do not wait for a submit_sm_resp.
 func (r *rig) queue(account string, n int) {
 	r.t.Helper()
 	r.queueFrom(store.Origin{Node: r.node.ID}, account, n)
@@ -185,7 +185,7 @@ func (r *rig) queueFrom(from store.Origin, account string, n int) {
 	r.apply(end)
 }
 
-// outbox returns the Seqs of an account's outbox in this node's store.
+// outbox returns the sequence numbers of the entries in an account's outbox.
 func (r *rig) outbox(account string) (seqs []uint64) {
 	r.t.Helper()
 	list, err := r.node.Store.Outbox(account, 0, math.MaxInt)
@@ -238,7 +238,7 @@ func (r *rig) receive(account string, after time.Duration) *esme {
 		r.t.Fatalf("bind_receiver: %v %v", h.Status, err)
 	}
 	e := &esme{t: r.t, conn: conn, after: after, heard: make(map[string]int)}
-	go e.read(frames) // ends with the connection
+	go e.read(frames) // The goroutine ends when the connection closes.
 	return e
 }
 

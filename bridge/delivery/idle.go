@@ -9,16 +9,17 @@ import (
 	"smppbridge/store"
 )
 
-// An idle mailbox stops its timer, so that thousands of idle accounts use no processor time. A
-// mailbox must still notice when the node loses contact with the leader. So the Courier checks
-// this contact for all idle mailboxes.
+// A mailbox is the goroutine that delivers one account's receipts. An idle mailbox stops its
+// timer, so that thousands of idle accounts use no CPU time. Without the timer, it cannot
+// notice that the node has lost contact with the leader. The Courier therefore watches this
+// contact for all mailboxes.
 
 // A contactPeriod is a period in which the contact with the leader was never interrupted for
 // longer than touchGap.
 type contactPeriod struct{ from, until time.Time }
 
-// watchContact updates c.contact until ctx ends. After an interruption, it wakes all mailboxes,
-// so that they start their handovers.
+// watchContact updates c.contact until ctx ends. When contact returns after an interruption, it
+// wakes all mailboxes. They must check whether other nodes have taken over their receipts.
 func (c *Courier) watchContact(ctx context.Context) error {
 	var period contactPeriod
 	for {
@@ -44,8 +45,8 @@ func (c *Courier) wakeAll() {
 	}
 }
 
-// extendContact advances o.inTouchAt to the end of p, unless there is an interruption in between.
-// The period may be nil.
+// extendContact advances the time of the last contact to the end of p. It does nothing if p is
+// nil, or if contact was interrupted before p began.
 func (o *ownership) extendContact(p *contactPeriod) {
 	if p != nil && p.from.Sub(o.inTouchAt) <= touchGap && p.until.After(o.inTouchAt) {
 		o.inTouchAt = p.until

@@ -36,10 +36,10 @@ func TestMailboxWithPendingWorkIsNotIdle(t *testing.T) {
 		m := newMailbox(c, "any")
 		m.receivers, m.ownership.phase = []*receiver{{}}, owning
 		if !c.isIdle(m) {
-			t.Fatal("a mailbox without work is not idle")
+			t.Fatal("isIdle = false for a mailbox without work, want true")
 		}
 		if change(m); c.isIdle(m) {
-			t.Errorf("a mailbox with %s is idle", name)
+			t.Errorf("isIdle = true for a mailbox with %s, want false", name)
 		}
 	}
 }

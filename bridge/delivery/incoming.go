@@ -16,7 +16,7 @@ import (
 
 // These limits apply to incoming messages.
 const (
-	repeatedWithin  = 72 * time.Hour // duplicate detection window; no source repeats a message later
+	repeatedWithin  = 72 * time.Hour // duplicates are detected for this long; providers stop retrying earlier
 	maxIncomingAddr = 20             // SMPP 3.4, 5.2.8
 )
 
@@ -39,7 +39,7 @@ func (c *Courier) Incoming(ctx context.Context, messages []provider.IncomingMess
 			continue
 		}
 		reply := *m
-		if m.Part { // a part is never an opt-out: the last part of "please do not stop" may be "stop"
+		if m.Part { // A single part must not count as an opt-out. The last part of "please do not stop" could be "stop".
 			reply.Text = ""
 		}
 		to, err := c.policy.Assign(pol, &reply, saidAt(m, c.node.Now()))
@@ -52,17 +52,17 @@ func (c *Courier) Incoming(ctx context.Context, messages []provider.IncomingMess
 	if len(cmd.Items) == 0 {
 		return nil
 	}
-	// Opt-outs are committed before the messages. If committing the messages fails, the source
-	// sends them again. Repeating an opt-out is harmless.
+	// Commit the opt-outs first. If the commit of the messages then fails, the provider sends
+	// them again, and a repeated opt-out is harmless.
 	if _, err := c.policy.CommitOptOuts(ctx, choices); err != nil {
 		return err
 	}
 	return c.commitIncoming(ctx, cmd)
 }
 
-// policyOf returns the policy that decides which account owns each message. If a message has no
-// owner, this node first catches up with the leader. A newer policy may name an owner, or the
-// message may be a reply to a recent SMS.
+// policyOf returns the policy that decides which account receives each message. If no account
+// matches a message, this node first catches up with the leader. The node could be missing a
+// newer policy, or the recent SMS that the message replies to.
 func (c *Courier) policyOf(ctx context.Context, messages []provider.IncomingMessage) (*policy.Policy, error) {
 	pol, ok := c.policy.LoadLatest()
 	for i := range messages {
@@ -131,9 +131,9 @@ func incomingItem(to *policy.Assignment, m *provider.IncomingMessage) store.Inco
 // npiISDN is SMPP's numbering plan of telephone numbers, E.164 (SMPP 3.4, 5.2.6).
 const npiISDN = 1
 
-// addressFor formats a phone number so that the account can reply to the address unchanged
-// (policy.NormalizePhone). A mainland number has no country code if the account's country_code
-// is 86.
+// addressFor formats a phone number as a source address. The ESME can use this address
+// unchanged as the destination of a reply. If the account's country_code is 86, a number in
+// mainland China is formatted without the country code.
 func addressFor(a *policy.Account, bare string) store.Address {
 	switch mainland := provider.IsMainlandMobile(bare); {
 	case mainland && a.CountryCode == "86":

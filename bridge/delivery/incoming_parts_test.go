@@ -8,8 +8,9 @@ import (
 	"smppbridge/store"
 )
 
-// Each part of a long text fits into one SMS and has the right header. The reference number is
-// stable. The joined parts equal the text, and no character is split.
+// Each part of a long message must fit into one SMS and have the right header. All parts must
+// have the same reference number. Together they must give the original text, and no character
+// may be split between two parts.
 func TestIncomingParts(t *testing.T) {
 	euro, emoji := strings.Repeat("€", 100), strings.Repeat("好😀", 60)
 	for _, tt := range []struct {
@@ -48,7 +49,7 @@ func TestIncomingParts(t *testing.T) {
 				if want := (smpp.Concat{Ref: 0x34, Total: uint8(tt.parts), Seq: uint8(i + 1)}); err != nil || tt.parts > 1 && place != want {
 					t.Errorf("part %d: header = %+v, err = %v; want %+v", i, place, err, want)
 				}
-				text, err := smpp.DecodeText(m.DataCoding, tt.alphabet, octets) // each part must decode alone
+				text, err := smpp.DecodeText(m.DataCoding, tt.alphabet, octets) // Each part must be valid without the other parts.
 				if err != nil {
 					t.Fatalf("part %d: %v", i, err)
 				}

@@ -39,7 +39,7 @@ func (f incomingForm) deliverSM(r *store.Receipt, n int) (m *smpp.DeliverSM, of 
 		return m, 1
 	}
 	parts, err := smpp.Split(m.DataCoding, f.alphabet, text, size)
-	if f.payload || err != nil { // an error means more than 255 parts
+	if f.payload || err != nil { // Split fails if the text needs more than 255 parts.
 		m.TLVs = m.TLVs.With(smpp.TagMessagePayload, text)
 		return m, 1
 	}

@@ -17,14 +17,15 @@ import (
 const (
 	mailboxRead    = 256             // maximum number of entries per read of the outbox
 	mailboxHeld    = 4096            // maximum number of waiting and in-flight entries in memory
-	firstRedeliver = time.Second     // first backoff between attempts; it doubles
+	firstRedeliver = time.Second     // initial backoff; it doubles after each attempt
 	lastRedeliver  = 5 * time.Minute // maximum backoff
-	receiptKept    = 72 * time.Hour  // older receipts are dropped
+	receiptKept    = 72 * time.Hour  // maximum time that a receipt stays in the outbox
 )
 
 // A mailbox delivers one account's receipts and incoming messages to the account's receivers on
-// this node. It delivers only entries that this node owns (owner.go). The goroutine of
-// mailbox.run does all the work.
+// this node. It reads these entries from the account's outbox, a queue in the replicated store.
+// Each entry has one owner node, and only that node delivers it (see owner.go). The goroutine
+// of mailbox.run does all the work.
 type mailbox struct {
 	courier *Courier
 	account string
@@ -34,22 +35,22 @@ type mailbox struct {
 	mu              sync.Mutex
 	receivers       []*receiver      // guarded by mu
 	hadNoReceiver   bool             // guarded by mu; whether the receiver list became empty after the last round
-	responses       []deliverResult  // guarded by mu; not handled yet
+	responses       []deliverResult  // guarded by mu; results that wait for the next round
 	responseCount   uint64           // guarded by mu; total number of responses
-	settledCount    uint64           // guarded by mu; number of responses whose outbox removals are complete
+	settledCount    uint64           // guarded by mu; number of responses that are fully processed, including the removal from the outbox
 	progress        chan struct{}    // guarded by mu; closed and replaced when settledCount grows
-	handoverResults []handoverResult // guarded by mu; not handled yet
-	inFlightQueries []inFlightQuery  // guarded by mu; not answered yet
+	handoverResults []handoverResult // guarded by mu; results that wait for the next round
+	inFlightQueries []inFlightQuery  // guarded by mu; requests from other nodes that wait for an answer
 
 	// Only the goroutine of mailbox.run uses the following fields.
 	ownership      ownership
-	ownsFromIndex  uint64              // Raft log index at which ownership began; other nodes must apply it before they answer
+	ownsFromIndex  uint64              // Raft log index at which this node became an owner (see subjectInFlight)
 	known          map[uint64]*pending // entries by Seq, including answered entries that are still in the outbox
 	held           []*pending          // entries that wait to be delivered, in order
 	inFlight       int                 // number of deliver_sm without a response
 	nextReceiver   int                 // round-robin position in mailbox.offer
 	toSubmitter    bool                // whether receipts prefer the submitting bind
-	suspendedUntil time.Time           // zero = not suspended (suspend.go)
+	suspendedUntil time.Time           // end of the suspension, or zero if there is none (see suspend.go)
 	round          uint64              // counts the calls of sendHeld
 	reading        readPosition
 	rereadOutbox   bool // the outbox must be read from its beginning
@@ -78,9 +79,9 @@ type pending struct {
 type stage uint8
 
 const (
-	waiting    stage = iota // in mailbox.held
+	waiting    stage = iota // the entry is in mailbox.held
 	unanswered              // its deliver_sm has no response yet
-	answered                // can be removed from the outbox
+	answered                // the entry can be removed from the outbox
 )
 
 // A deliverResult says how a deliver_sm ended.
@@ -190,8 +191,8 @@ func (m *mailbox) takeResponses() {
 	}
 }
 
-// hold adds an entry to the waiting list. A retried entry is out of order, so sendHeld must
-// sort the list.
+// hold appends an entry to the waiting list. If that breaks the order, as it does for a retried
+// entry, hold marks the list for sorting.
 func (m *mailbox) hold(p *pending) {
 	p.stage = waiting
 	if n := len(m.held); n > 0 && m.held[n-1].Seq > p.Seq {
@@ -227,8 +228,8 @@ func (m *mailbox) discard(p *pending, st smpp.Status) {
 	m.finish(p)
 }
 
-// temporary reports whether the status of a deliver_sm_resp calls for a retry. The list has
-// ESME_RX_T_APPN and the codes that other message centres treat as temporary.
+// temporary reports whether a deliver_sm should be retried after a response with status s. The
+// list contains ESME_RX_T_APPN and the codes that other message centres treat as temporary.
 func temporary(s smpp.Status) bool {
 	switch s {
 	case 0x08, 0x14, 0x45, 0x58, 0x64, 0x67, 0xFE, 0xFF:
@@ -251,7 +252,7 @@ func (m *mailbox) updateOwnership() (receivers []*receiver, touch bool) {
 	}
 	now, o := m.courier.node.Now(), &m.ownership
 	touch = m.courier.node.Cluster.InTouch()
-	o.since = min(o.since, m.courier.node.Store.Clock()) // the state's clock may have jumped back
+	o.since = min(o.since, m.courier.node.Store.Clock()) // the store's clock may have jumped back
 	m.updateRule()
 	if o.update(m.courier.node.Store.Binds(m.account)) {
 		m.rereadOutbox, m.tookOver = true, true
@@ -285,8 +286,9 @@ func (m *mailbox) truncateHeld(rest []*pending) {
 	m.held = rest
 }
 
-// answerInFlightQueries answers the requests of other nodes. It must run after updateOwnership.
-// This ensures that no later round starts to deliver an entry that the requesting node owns.
+// answerInFlightQueries tells other nodes which of their entries this mailbox is still
+// delivering. It must run after updateOwnership. Otherwise the mailbox could start to deliver
+// another of these entries after it has answered.
 func (m *mailbox) answerInFlightQueries() {
 	m.mu.Lock()
 	queries := m.inFlightQueries
@@ -317,7 +319,7 @@ func (m *mailbox) sendHeld(receivers []*receiver, began time.Time) time.Duration
 	rest := m.held[:0]
 	for i, p := range m.held {
 		may := m.decide(p, now)
-		if may == deliverNow && time.Since(began) > touchGap { // the process stalled, so its binds may have been removed
+		if may == deliverNow && time.Since(began) > touchGap { // The process has stalled for so long that the leader may have removed its binds.
 			m.truncateHeld(append(rest, m.held[i:]...))
 			return 0
 		}
@@ -332,7 +334,7 @@ func (m *mailbox) sendHeld(receivers []*receiver, began time.Time) time.Duration
 			wait = courierTick
 			rest = append(rest, p)
 			continue
-		case awaitNode: // the answer will wake the mailbox
+		case awaitNode: // The other node's answer will wake the mailbox.
 			waits++
 			rest = append(rest, p)
 			continue
@@ -381,7 +383,8 @@ func (m *mailbox) decide(p *pending, now time.Time) decision {
 		return awaitNode
 	}
 	if !p.responseWritten {
-		// The submit_sm_resp goes first: the ESME learns the message_id from it.
+		// The submit_sm_resp must be written first, because the ESME learns the message_id from
+		// it.
 		if t := m.courier.responseWritten(m, &p.Receipt); t != deliverNow {
 			return t
 		}

@@ -11,7 +11,7 @@ import (
 const (
 	incomingTaken    = "taken"    // stored in its account's outbox
 	incomingRepeated = "repeated" // duplicate of an earlier message
-	incomingNobody   = "nobody"   // no account owns it; it is kept for operators
+	incomingNobody   = "nobody"   // belongs to no account; stored so that operators can inspect it
 	incomingBad      = "bad"      // cannot be encoded as a deliver_sm
 )
 
@@ -32,7 +32,7 @@ func newDeliveryMetrics(reg prometheus.Registerer) *deliveryMetrics {
 	f := promauto.With(reg)
 	m := &deliveryMetrics{
 		receipts: f.NewCounterVec(prometheus.CounterOpts{
-			Name: "smppbridge_bridge_receipts_total", Help: "deliver_sm with a receipt, by result."}, []string{"result"}),
+			Name: "smppbridge_bridge_receipts_total", Help: "Attempts to deliver a receipt, by result."}, []string{"result"}),
 		receiptLag: f.NewHistogram(prometheus.HistogramOpts{
 			Name: "smppbridge_bridge_receipt_lag_seconds", Help: "Time from queuing a receipt to its deliver_sm_resp.",
 			Buckets: []float64{.005, .01, .025, .05, .1, .25, .5, 1, 5, 15, 60, 300, 3600, 86400}}),
@@ -41,7 +41,7 @@ func newDeliveryMetrics(reg prometheus.Registerer) *deliveryMetrics {
 			Help: "Incoming messages (MO) received from providers, by result."}, []string{"result"}),
 		deliveries: f.NewCounterVec(prometheus.CounterOpts{
 			Name: "smppbridge_bridge_incoming_deliveries_total",
-			Help: "deliver_sm with an incoming message or part, by result. The result expired counts whole messages."}, []string{"result"}),
+			Help: "Attempts to deliver an incoming message or one of its parts, by result. An expired message is counted once, even if it has several parts."}, []string{"result"}),
 		incomingLag: f.NewHistogram(prometheus.HistogramOpts{
 			Name: "smppbridge_bridge_incoming_lag_seconds", Help: "Time from queuing an incoming message to its last deliver_sm_resp.",
 			Buckets: []float64{.01, .05, .25, 1, 5, 15, 60, 300, 3600, 86400}}),
@@ -91,8 +91,8 @@ func (m *deliveryMetrics) countQuestion(subject string, err error) {
 	m.asks.WithLabelValues(subject, result).Inc()
 }
 
-// setWaiting updates the gauge of entries that wait for another node. The pointer holds one
-// mailbox's previous count, and n is its new count.
+// setWaiting updates one mailbox's share of the gauge of entries that wait for another node. It
+// replaces the previous count, *was, with n.
 func (m *deliveryMetrics) setWaiting(was *int, n int) {
 	m.waiting.Add(float64(n - *was))
 	*was = n

@@ -12,12 +12,13 @@ import (
 // These constants limit the reading of an outbox.
 const (
 	readMost  = 16 * mailboxRead      // maximum number of entries per round; responses are handled between rounds
-	readAgain = 20 * time.Microsecond // delay before the outbox is reread, per entry read in the last pass
+	readAgain = 20 * time.Microsecond // multiplied by the outbox length, this gives the minimum interval between rereads
 	leaveMost = 64                    // maximum number of removals checked per round
 )
 
-// readPosition says how far a mailbox has read its account's outbox. Entries that other nodes own are skipped. They are
-// read again only when a node has lost its last receiver.
+// readPosition records how far a mailbox has read its account's outbox. The mailbox skips the
+// entries that other nodes deliver. If one of those nodes loses its last receiver, the mailbox
+// reads the outbox again from the beginning.
 type readPosition struct {
 	cursor          uint64    // Seq of the last entry that readOutbox has read
 	ahead           uint64    // Seq of the last entry that readAhead has read
@@ -60,17 +61,18 @@ func (m *mailbox) readOutbox(ctx context.Context) (more bool) {
 	return false
 }
 
-// readAhead continues reading when the mailbox is full, so that a slow bind's backlog does not
-// delay other binds. It skips the entries of sessions that already have many entries waiting.
-// readOutbox loads the skipped entries later. readAhead returns true if more entries may
-// follow.
+// readAhead continues reading although the mailbox is full. Otherwise the entries for one slow
+// bind could fill the mailbox and delay all other binds.
+//
+// It skips the entries of sessions that already have many entries waiting, and readOutbox loads
+// them later. It returns true if there may be more to read.
 func (m *mailbox) readAhead() (more bool) {
 	if n := m.inFlight + len(m.held); n < mailboxHeld || n >= 2*mailboxHeld || m.ownership.phase != owning {
 		return false
 	}
 	r := &m.reading
 	list, err := m.courier.node.Store.Outbox(m.account, max(r.ahead, r.cursor), mailboxRead)
-	if err != nil || len(list) == 0 { // readOutbox logs errors
+	if err != nil || len(list) == 0 { // readOutbox will log the error.
 		return false
 	}
 	held := make(map[uint64]int) // number of waiting entries per session
@@ -87,8 +89,9 @@ func (m *mailbox) readAhead() (more bool) {
 	return len(list) == mailboxRead
 }
 
-// rewind restarts reading at the beginning if rereadOutbox is set. The delay between rereads
-// grows with the outbox length, because ownership may change often.
+// rewind restarts reading at the beginning of the outbox if rereadOutbox is set. The flag can
+// be set often, and a long outbox is expensive to read. So a longer outbox is reread less
+// often.
 func (m *mailbox) rewind() {
 	r := &m.reading
 	if now := time.Now(); m.rereadOutbox && now.Sub(r.began) >= time.Duration(r.readCount)*readAgain {
@@ -127,15 +130,16 @@ func (c *Courier) inOutbox(account string, seq uint64) bool {
 type removal struct {
 	done          []uint64           // entries for the next proposal
 	responsesSeen uint64             // number of handled responses
-	underWay      []uint64           // entries of the current proposal; nil = none is in flight
-	responses     uint64             // responsesSeen when the proposal began
-	marker        uint64             // an entry of the proposal that was in the local outbox; 0 = none
+	underWay      []uint64           // entries of the proposal in flight, or nil
+	responses     uint64             // value of responsesSeen when the proposal began
+	marker        uint64             // the proposal's marker (see committedRemoval), or 0
 	ended         chan bool          // reports whether the proposal was committed
 	committed     []committedRemoval // removals that this node might not have applied yet
 }
 
-// A committedRemoval holds the entries that one command removes. They leave the outbox
-// together. So it is enough to check one of them, the marker.
+// A committedRemoval holds the entries that one command removes. The marker is one of these
+// entries. When the marker has left the local outbox, this node has applied the command, and
+// all the entries are gone.
 type committedRemoval struct {
 	seqs   []uint64
 	marker uint64
@@ -173,7 +177,7 @@ func (c *Courier) removalOf(m *mailbox, seqs []uint64) *store.Delivered {
 	return cmd
 }
 
-// removeEntries removes entries from the outbox.
+// removeEntries commits cmd and reports whether that succeeded.
 func (c *Courier) removeEntries(ctx context.Context, cmd *store.Delivered) bool {
 	_, err := c.node.Commit(ctx, cmd)
 	return err == nil
@@ -206,7 +210,7 @@ func (m *mailbox) forgetRemoved() {
 	r.committed = append(r.committed[:0], r.committed[n:]...)
 }
 
-// progressTo raises the number of settled responses and wakes awaitSettled.
+// progressTo records how many responses are fully processed, and wakes awaitSettled.
 func (m *mailbox) progressTo(answers uint64) {
 	m.mu.Lock()
 	defer m.mu.Unlock()

@@ -7,11 +7,13 @@ import (
 	"smppbridge/store"
 )
 
-// touchGap is how long a node can rely on its binds after it has lost contact with the leader.
-// The leader waits several times longer before it removes the binds (see Cluster.InTouch).
+// touchGap is how long a node without contact to the leader can assume that its binds are still
+// in the store. The leader waits several times longer before it removes them (see
+// Cluster.InTouch).
 const touchGap = time.Second
 
-// A candidate is a node that may own an account's receipts.
+// A candidate is a node that has a receiver of an account. Each receipt of the account is
+// assigned to one candidate, its owner. Only the owner delivers the receipt.
 type candidate struct {
 	node string
 	hash uint64 // hashNode(node)
@@ -82,12 +84,12 @@ const (
 // goroutine uses it.
 type ownership struct {
 	self       string
-	binds      []store.Bind // as last read from the store
+	binds      []store.Bind // the account's binds, as last read from the store
 	nodes      []candidate  // nodes that have a receiver of the account
-	byOrigin   bool         // whether a receipt prefers the node that accepted its message
+	byOrigin   bool         // whether a receipt is preferably assigned to the node that accepted its message
 	phase      phase
 	generation uint64             // increases when ownership ends, so that answers to earlier requests are ignored
-	since      int64              // state clock when ownership began; later entries need no handover
+	since      int64              // store time when this node became an owner; newer entries had no previous owner
 	inTouchAt  time.Time          // time of the last contact with the leader
 	handovers  []*pendingHandover // other nodes that may still be delivering this node's entries
 	epoch      uint64             // increases when another node may have delivered an entry of this node
@@ -107,7 +109,8 @@ func (o *ownership) owns(r *store.Receipt) bool {
 	return o.phase == owning && (len(o.nodes) == 1 || o.ownerOf(r) == o.self)
 }
 
-// leave ends the ownership. Owning entries again requires a new handover.
+// leave gives up the ownership of all entries. Before this node delivers again, it must ask the
+// other nodes which entries they have in flight.
 func (o *ownership) leave() {
 	o.phase, o.handovers = absent, nil
 	o.generation++
@@ -125,7 +128,8 @@ func (o *ownership) blocked(r *store.Receipt) bool {
 }
 
 // update stores an account's current binds. It returns true if a node has lost its last
-// receiver after the previous call. This node may then own receipts of that node.
+// receiver since the previous call. In that case, some receipts of that node can move to this
+// node.
 func (o *ownership) update(binds []store.Bind) (gone bool) {
 	if sameBinds(o.binds, binds) {
 		return false
@@ -140,9 +144,10 @@ func (o *ownership) update(binds []store.Bind) (gone bool) {
 	return gone
 }
 
-// updateRule reads the rule that assigns the account's receipts to nodes. A new rule changes
-// the owners, so this node starts a new handover. All nodes must use the same rule. Older
-// versions can assign receipts only by hash, so the rule depends on the cluster version.
+// updateRule chooses how the account's receipts are assigned to nodes: by hash, or to the node
+// that accepted the message. All nodes must use the same rule. Older versions support only the
+// hash, so the choice depends on the cluster version. A change of the rule moves receipts
+// between nodes and therefore starts a new handover.
 func (m *mailbox) updateRule() {
 	a := m.courier.policy.Load().Accounts[m.account]
 	m.toSubmitter = a == nil || !a.Receipt.AnyBind

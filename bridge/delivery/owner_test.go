@@ -8,8 +8,8 @@ import (
 	"smppbridge/store"
 )
 
-// The owner of a message must be the same in all versions. Each node owns an equal share of the
-// messages.
+// All software versions must assign a receipt to the same node, its owner. Each node must get
+// about the same share of the receipts.
 func TestOwnersAreFixed(t *testing.T) {
 	three := candidates([]store.Bind{
 		{Node: "n1", Receives: true}, {Node: "n1", Session: 2, Receives: true}, {Node: "n2", Receives: true},
@@ -48,7 +48,7 @@ func TestBacklogOfOthersCostsNothing(t *testing.T) {
 		const n = 300
 		there := r.bindElsewhere("n2", "any", 1)
 		r.queueFrom(store.Origin{Node: "n3", Incarnation: 1}, "any", n) // n3 has no receiver
-		var inFlight atomic.Pointer[[]uint64]                           // in flight at n2, which had the only receiver so far
+		var inFlight atomic.Pointer[[]uint64]                           // entries that n2 reports as in flight
 		all := r.outbox("any")
 		inFlight.Store(&all)
 		r.cluster.PlayOthers(func(string, string, []byte) ([]byte, error) { return inFlightAnswer(*inFlight.Load()), nil })

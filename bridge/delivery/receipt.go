@@ -14,16 +14,16 @@ import (
 	"smppbridge/store"
 )
 
-// receiptForm is an account's receipt format. Many clients read only the text and some only the
-// TLVs, so the default is both.
+// receiptForm is an account's receipt format. Some clients read only the text, and others read
+// only the TLVs. So by default a receipt has both.
 type receiptForm struct {
 	text, tlvs bool
 	vendor     bool           // whether to send tagCode; some clients crash on unknown tags
 	zone       *time.Location // time zone of the dates in the text; nil = UTC+8
 }
 
-// newReceiptForm returns an account's receipt format. During an upgrade it uses the first
-// release's defaults, so that all nodes send the same receipts.
+// newReceiptForm returns an account's receipt format. While the cluster is being upgraded, it
+// uses the defaults of the first release. Old and new nodes then send the same receipts.
 func newReceiptForm(a *policy.Account, upgrading bool) receiptForm {
 	c := a.Receipt
 	f := receiptForm{
@@ -99,7 +99,8 @@ func fitAddress(addr string) string {
 const tagCode smpp.Tag = 0x1403
 
 // codeText returns the receipt's "text:" field, which holds the API's error code. A code that
-// contains DELIV is left out, because some clients search the whole receipt for the state.
+// contains "DELIV" is omitted. Some clients search the whole receipt for that word, and would
+// treat the failed message as delivered.
 func codeText(code string) string {
 	if strings.Contains(code, "DELIV") {
 		return ""
@@ -107,9 +108,10 @@ func codeText(code string) string {
 	return code
 }
 
-// networkCentre is the network type for an error code set by the message centre (SMPP 5.0,
-// 4.8.4.42). SMPP 3.4, 5.3.2.31 has no such type. With type 3 (GSM), clients would read our
-// codes as TS 29.002 causes.
+// networkCentre is the network type in network_error_code. It means that the message centre has
+// set the error code (SMPP 5.0, 4.8.4.42). SMPP 3.4 (5.3.2.31) has no such type. Its type 3 is
+// not suitable, because clients would mistake the bridge's codes for GSM error codes (TS
+// 29.002).
 const networkCentre = 8
 
 // networkError returns the value for network_error_code. The value exists only if the receipt's

@@ -45,9 +45,9 @@ func TestReceiptForm(t *testing.T) {
 			"\x00\x1E\x00\x0923456789\x00" + "\x04\x27\x00\x01\x05" + "\x04\x23\x00\x03\x08\x00\x65"},
 		{"decimal", both, func(r *store.Receipt) { r.Shape = store.ShapeDec10 }, spell("4886718345", "000", "UNDELIV", "101"),
 			"\x00\x1E\x00\x0B4886718345\x00" + "\x04\x27\x00\x01\x05" + "\x04\x23\x00\x03\x08\x00\x65"},
-		{"an err with letters", both, func(r *store.Receipt) { r.Err = "MK:0001" }, spell("0123456789", "000", "UNDELIV", "MK:"),
+		{"error code with letters", both, func(r *store.Receipt) { r.Err = "MK:0001" }, spell("0123456789", "000", "UNDELIV", "MK:"),
 			"\x00\x1E\x00\x0B0123456789\x00" + "\x04\x27\x00\x01\x05"},
-		{"a short err", both, func(r *store.Receipt) { r.Err = "7" }, spell("0123456789", "000", "UNDELIV", "007"),
+		{"short error code", both, func(r *store.Receipt) { r.Err = "7" }, spell("0123456789", "000", "UNDELIV", "007"),
 			"\x00\x1E\x00\x0B0123456789\x00" + "\x04\x27\x00\x01\x05" + "\x04\x23\x00\x03\x08\x00\x07"},
 		{"echoed parameters", both, func(r *store.Receipt) { r.Echo = "\x02\x04\x00\x02\x12\x34" }, spell("0123456789", "000", "UNDELIV", "101"),
 			"\x00\x1E\x00\x0B0123456789\x00" + "\x04\x27\x00\x01\x05" + "\x04\x23\x00\x03\x08\x00\x65" + "\x02\x04\x00\x02\x12\x34"},
@@ -82,7 +82,7 @@ func TestReceiptForm(t *testing.T) {
 			from := store.Address{TON: m.SourceAddrTON, NPI: m.SourceAddrNPI, Addr: m.SourceAddr}
 			to := store.Address{TON: m.DestAddrTON, NPI: m.DestAddrNPI, Addr: m.DestinationAddr}
 			if from != r.Dest || to != r.Source {
-				t.Error("the receipt does not have the swapped addresses of the submit_sm")
+				t.Error("the receipt's source and destination are not the submit_sm's destination and source")
 			}
 			if err := m.Check(); err != nil {
 				t.Error(err)

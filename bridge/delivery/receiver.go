@@ -23,11 +23,13 @@ type receiver struct {
 	fullIn   uint64 // last mailbox.round in which the window was full
 }
 
-// suspect reports whether the receiver seems unresponsive. Its ESME may be stuck while the
-// connection is alive. Each receipt sent to it is then delayed by a response timeout.
+// unresponsive reports whether the receiver has stopped responding. An ESME can hang while its
+// connection stays open. Each receipt that is sent to such an ESME is delayed by a response
+// timeout.
 func (r *receiver) suspect() bool { return r.silent >= silentMost }
 
-// noteResponse notes how a deliver_sm ended. Any answer shows that the ESME is alive, even a refusal.
+// noteResponse records the result of a deliver_sm. Even an error response shows that the ESME
+// is alive.
 func (r *receiver) noteResponse(err error) {
 	r.inFlight--
 	switch {
@@ -65,13 +67,14 @@ type offerResult uint8
 const (
 	taken   offerResult = iota
 	full                // all receivers are full; a response will wake the mailbox
-	blocked             // a receiver is full although no deliver_sm is in flight, so its ESME is not reading
+	blocked             // a receiver is full without any deliver_sm in flight, which means that its ESME has stopped reading
 	busy                // the entry's preferred receivers are full, but others may have room
 )
 
-// offer gives p to a receiver that has room. A receipt prefers the submitting bind, then
-// another bind of the same client. It waits for these binds if they are responsive but full.
-// Otherwise receivers take turns, and unresponsive receivers come last.
+// offer sends p to a receiver that has room in its window. The first choice for a receipt is
+// the bind that submitted the message. The second choice is another bind of the same client. If
+// such a bind is responsive but full, the receipt waits for it. Otherwise offer chooses a
+// receiver round-robin, and tries unresponsive receivers last.
 func (m *mailbox) offer(receivers []*receiver, form forms, p *pending) offerResult {
 	if p.pinned(receivers) {
 		if m.send(p.receiver, form, p) {

@@ -6,12 +6,12 @@ import "smppbridge/bridge/session"
 // track their messages per connection, and drop a receipt that arrives on another connection.
 type submitter struct {
 	lookedUp bool
-	known    bool // whether the session belongs or belonged to this process
+	known    bool // whether this process knows the session, which may have ended
 	client   session.Client
 	bind     *receiver // nil if the session is a transmitter or had already ended
 }
 
-// A rank says how well a receiver suits an entry. The lowest is the best.
+// A rank is the priority of a receiver for an outbox entry. Lower ranks are preferred.
 type rank uint8
 
 const (

@@ -23,8 +23,8 @@ func TestBacklogOfOneBindDelaysNoOther(t *testing.T) {
 	})
 }
 
-// During an upgrade, a hash chooses the owner of a receipt. Afterwards, the node that accepted
-// the message is the owner.
+// During an upgrade, a hash decides which node delivers a receipt. After the upgrade, the node
+// that accepted the message delivers it.
 func TestOwnersDuringAnUpgrade(t *testing.T) {
 	inRigAt(t, store.SubmitterVersion-1, func(t *testing.T, r *rig) {
 		const n = 60
@@ -41,7 +41,7 @@ func TestOwnersDuringAnUpgrade(t *testing.T) {
 		r.apply(&store.Raise{Version: store.SubmitterVersion})
 		pass(time.Second)
 		if got := e.receipts(); got != n-1 {
-			t.Errorf("delivered receipts after the upgrade = %d, want %d minus the one in flight at n2", got, n)
+			t.Errorf("delivered receipts after the upgrade = %d, want %d-1, because n2 has one receipt in flight", got, n)
 		}
 	})
 }

@@ -8,10 +8,11 @@ import (
 // suspendFor is how long a node stops delivering if all its receivers are unresponsive.
 const suspendFor = time.Minute
 
-// suspended reports whether this node must stop delivering. That is the case if all its
-// receivers are unresponsive and another node has receivers. When no deliver_sm is in flight,
-// the method marks the binds as not receiving. Other nodes then own the entries, as if the
-// sessions had ended.
+// suspended reports whether this node must stop delivering. It must stop if all its receivers
+// are unresponsive and another node has receivers.
+//
+// As soon as no deliver_sm is in flight, the method marks this node's binds as not receiving.
+// The other nodes then take over its receipts.
 func (m *mailbox) suspended(receivers []*receiver) bool {
 	o, now := &m.ownership, time.Now()
 	answering := slices.ContainsFunc(receivers, func(r *receiver) bool { return !r.suspect() })
@@ -33,8 +34,8 @@ func (m *mailbox) suspended(receivers []*receiver) bool {
 	return wanted
 }
 
-// resume ends a suspension, which requires a new handover. After one more timeout, a receiver
-// counts as unresponsive again.
+// resume ends a suspension. The node must then take its receipts back from the other nodes (see
+// handover.go). A single further timeout marks a receiver as unresponsive again.
 func (m *mailbox) resume(receivers []*receiver) {
 	m.suspendedUntil = time.Time{}
 	for _, r := range receivers {

@@ -21,7 +21,7 @@ type answerMarks struct {
 	keeping bool              // guarded by mu; true if marks are tracked individually in answerMarks.open
 	from    uint64            // guarded by mu; last mark before individual tracking began
 	wire    uint64            // guarded by mu; last assigned wire number
-	open    map[uint64]uint64 // guarded by mu; mark -> wire number of its response, 0 = not queued yet
+	open    map[uint64]uint64 // guarded by mu; maps a mark to its wire number, or to 0 until the response is queued
 	queue   []uint64          // guarded by mu; marks of the queued responses, in sending order
 }
 
@@ -54,8 +54,9 @@ func (s *Session) DropMark(mark uint64) {
 	delete(m.open, mark)
 }
 
-// Answer sends the response to the accepted submission with this mark, by calling the given
-// function. That function must queue the response and pass its wire argument to smpp.Session.
+// Answer responds to the accepted submission with the given mark, by calling the function
+// "queue". That function must queue the response on the smpp.Session, with the wire number that
+// it receives.
 func (s *Session) Answer(queue func(wire uint64), mark uint64) {
 	m := &s.answered
 	m.mu.Lock()
@@ -97,8 +98,8 @@ func (m *answerMarks) forgetWritten(written uint64) {
 	m.queue = m.queue[n:]
 }
 
-// WroteUpTo returns a mark. All responses up to this mark have been written. If responses can
-// be out of order, some later responses may have been written too.
+// WroteUpTo returns a mark up to which all responses have been written. If responses can be out
+// of order, some later responses may have been written too.
 func (s *Session) WroteUpTo() uint64 {
 	m := &s.answered
 	m.mu.Lock()

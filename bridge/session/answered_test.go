@@ -7,8 +7,9 @@ import (
 	"smppbridge/smpp"
 )
 
-// TestMarksOfLateAnswers covers a session with out-of-order responses. The session must keep
-// each mark until its response is written, and then remove the mark.
+// TestMarksOfLateAnswers covers a session with out-of-order responses. Each submit has a
+// sequence number, called its mark. The session must keep each mark until the response is
+// written, and then remove it.
 func TestMarksOfLateAnswers(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		e := r.bind("192.0.2.7", "any", smpp.Transmitter)
@@ -57,8 +58,9 @@ func TestMarksOfLateAnswers(t *testing.T) {
 	})
 }
 
-// TestMarksInFlightWhenLateOnesBegin covers submissions that are in flight at the first call of
-// NextMark(true). Wrote must return false for each of them until its own response is written.
+// TestMarksInFlightWhenLateOnesBegin switches a session to out-of-order responses while earlier
+// submits are unanswered. Wrote must return false for each submit until its own response is
+// written.
 func TestMarksInFlightWhenLateOnesBegin(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		e := r.bind("192.0.2.7", "any", smpp.Transmitter)

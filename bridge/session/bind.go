@@ -30,8 +30,8 @@ func (r *Registry) Bind(ctx context.Context, s *smpp.Session, req *smpp.Bind) (s
 	return r.optionsOf(acct), nil
 }
 
-// recordRefusal completes k and logs the refusal. If the account exists, it also adds the
-// refusal to the Tally.
+// recordRefusal logs a refusal, after adding the reason and the account to k. If the account
+// exists, it also counts the refusal in the account's statistics.
 func (r *Registry) recordRefusal(ctx context.Context, k refusalKind, acct *policy.Account, from net.Addr, err error) {
 	k.reason = policy.RefusalReason(err)
 	if acct != nil {
@@ -70,8 +70,9 @@ func (r *Registry) authenticate(ctx context.Context, peer *policy.Peer, req *smp
 	return acct, err
 }
 
-// checkAccount checks the peer and its password. If strict is true and the source is locked,
-// the password is not hashed.
+// checkAccount checks the peer's access rights and password. Too many wrong passwords lock the
+// peer's address. With strict set, a password from a locked address is never hashed. Otherwise
+// such passwords are verified at a limited rate.
 func (r *Registry) checkAccount(ctx context.Context, peer *policy.Peer, acct *policy.Account, a attempt, strict bool) error {
 	from := source{account: acct.SystemID, network: peer.Network()}
 	trusted := r.lockout.trusts(from) || acct.Access.ListsAddress(peer.Addr)
@@ -122,11 +123,12 @@ func (r *Registry) checkPassword(ctx context.Context, from source, a attempt) er
 	return err
 }
 
-// checkInTurn waits for a turn (see lockout) and then verifies a password from a locked source.
-// A correct password does not use up the turn.
+// checkInTurn verifies a password from a locked address. Such an address gets one attempt per
+// interval, called a turn, and checkInTurn waits for it. A correct password does not use up the
+// turn.
 //
-// A refusal is delayed until after the next turn has begun. An attacker with one connection is
-// still waiting at that time, so another client can take that turn.
+// A refusal is delayed until the next turn has begun. An attacker with one connection is then
+// still waiting for the response, so a legitimate client can take that turn.
 func (r *Registry) checkInTurn(ctx context.Context, from source, a attempt, locked error) (err error) {
 	began := time.Now()
 	a.allowed = func() error {
@@ -142,7 +144,7 @@ func (r *Registry) checkInTurn(ctx context.Context, from source, a attempt, lock
 		}
 		turn = r.lockout.takeTurn(from)
 	}
-	if turn == nil { // check the cache only after the wait, or an attacker could test passwords at full speed
+	if turn == nil { // Check the cache only after the wait. Otherwise an attacker could test passwords at full speed.
 		err = r.checkRemembered(from, a, locked)
 	} else if err = r.checkPassword(ctx, from, a); err == nil {
 		r.lockout.returnTurn(turn)

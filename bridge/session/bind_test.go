@@ -42,10 +42,10 @@ func TestWhoMayBind(t *testing.T) {
 		{"unknown", "nobody", far, smpp.Transceiver, nil, rigPassword, smpp.StatusInvSysID, "unknown_account"},
 		{"wrong password", "any", far, smpp.Transceiver, nil, "wrong", smpp.StatusInvPaswd, "password"},
 		{"near", "near", near, smpp.Transceiver, nil, rigPassword, smpp.StatusOK, ""},
-		{"near, IPv4-mapped IPv6", "near", "::ffff:192.0.2.9", smpp.Transceiver, nil, rigPassword, smpp.StatusOK, ""},
-		{"near, IPv6", "near", "2001:db8:1:2::3", smpp.Transceiver, nil, rigPassword, smpp.StatusOK, ""},
+		{"allowed address, IPv4-mapped IPv6", "near", "::ffff:192.0.2.9", smpp.Transceiver, nil, rigPassword, smpp.StatusOK, ""},
+		{"allowed address, IPv6", "near", "2001:db8:1:2::3", smpp.Transceiver, nil, rigPassword, smpp.StatusOK, ""},
 		{"far", "near", far, smpp.Transceiver, nil, rigPassword, smpp.StatusBindFail, "address"},
-		{"far, IPv6", "near", "2001:db8:2::3", smpp.Transceiver, nil, rigPassword, smpp.StatusBindFail, "address"},
+		{"forbidden address, IPv6", "near", "2001:db8:2::3", smpp.Transceiver, nil, rigPassword, smpp.StatusBindFail, "address"},
 		{"address is checked before the password", "near", far, smpp.Transceiver, nil, "wrong", smpp.StatusBindFail, "address"},
 		{"allowed type", "receiver", far, smpp.Receiver, nil, rigPassword, smpp.StatusOK, ""},
 		{"other type", "receiver", far, smpp.Transceiver, nil, rigPassword, smpp.StatusBindFail, "type"},
@@ -107,11 +107,11 @@ func TestSessionAsThePolicySays(t *testing.T) {
 		began := time.Now()
 		e.Expect(smpp.EnquireLinkID)
 		if took := time.Since(began); took < 2*time.Second || took > 3*time.Second {
-			t.Errorf("enquire_link after %v of silence, want 2 s", took)
+			t.Errorf("idle time before the first enquire_link = %v, want 2 s", took)
 		}
 		e.Expect(smpp.EnquireLinkID)
 		if took := time.Since(began); took < 5*time.Second || took > 6*time.Second {
-			t.Errorf("second enquire_link after %v, want 5 s", took)
+			t.Errorf("idle time before the second enquire_link = %v, want 5 s", took)
 		}
 		e.submit("")
 		h, _ := e.Expect(smpp.SubmitSMRespID)
@@ -184,7 +184,8 @@ func (r *rig) hold(passed <-chan struct{}) {
 	})
 }
 
-// TestDoorMetrics: the metrics of refused binds and lockouts are well formed, and exist from the start.
+// TestDoorMetrics checks that the metrics of refused binds and lockouts are well formed and
+// exist from the start.
 func TestDoorMetrics(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		for i := range 5 {

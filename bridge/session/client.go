@@ -6,7 +6,7 @@ import (
 	"smppbridge/store"
 )
 
-// clientsKept is the maximum length of accountBinds.ended.
+// clientsKept is the maximum number of ended sessions per account whose Client is remembered.
 const clientsKept = 256
 
 // A Client identifies the program that opened a session, based on its address and bind request.
@@ -28,7 +28,7 @@ type endedSession struct {
 	client Client
 }
 
-// ClientOf returns the Client that submitted the message with origin o. ok is false if the
+// ClientOf returns the Client that submitted the message with origin o. It returns false if the
 // session belonged to another process or is no longer tracked.
 func (r *Registry) ClientOf(account string, o store.Origin) (c Client, ok bool) {
 	if o.Node != r.node.ID || o.Incarnation != r.node.Incarnation.Load() {

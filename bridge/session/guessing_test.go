@@ -13,8 +13,9 @@ import (
 	"smppbridge/smpp"
 )
 
-// TestGuessingIsSlowedDown checks that an attacker gets about one guess per turnEvery. Correct
-// passwords from the same address must work, although they are not cached.
+// TestGuessingIsSlowedDown checks that an attacker can try only about one password every four
+// seconds (turnEvery). A correct password from the same address must still work, even on its
+// first use.
 func TestGuessingIsSlowedDown(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		began := time.Now()
@@ -43,7 +44,7 @@ func TestParallelGuessesShareTheTurns(t *testing.T) {
 			synctest.Wait()
 		}
 		if got := r.bindFrom("192.0.2.7", "any", rigPassword); got != smpp.StatusOK {
-			t.Errorf("bind of the account's owner = %v, want ESME_ROK", got)
+			t.Errorf("bind status of the legitimate client = %v, want ESME_ROK", got)
 		}
 		pass(time.Minute)
 		if got := hashed(); got > 8 {
@@ -86,8 +87,8 @@ func (r *rig) countHashes() func() int {
 }
 
 // TestAccountUnderAttack lets 200 addresses try different passwords for one account. After 50
-// guesses, only passwords from trusted addresses are verified. The owner's first bind comes
-// from an address that the policy lists, and is not delayed.
+// guesses, only passwords from trusted addresses are verified. The policy lists the legitimate
+// client's address, so even its first bind must not be delayed.
 func TestAccountUnderAttack(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		passed, open := r.gate()
@@ -110,11 +111,11 @@ func TestAccountUnderAttack(t *testing.T) {
 		synctest.Wait()
 		before := time.Now()
 		if got := r.bindFrom("192.0.2.7", "listed", rigPassword); got != smpp.StatusOK {
-			t.Errorf("bind of the account's owner = %v, want ESME_ROK", got)
+			t.Errorf("bind status of the legitimate client = %v, want ESME_ROK", got)
 		}
 		mu.Lock()
 		if took := time.Since(before); took > 0 || len(begun) > cap(r.passwords.common)+1 || begun[len(begun)-1] != rigPassword {
-			t.Errorf("the owner's bind took %v and followed %d other hashes, want no delay", took, len(begun)-1)
+			t.Errorf("the legitimate bind took %v, and %d other passwords were hashed before it; want no delay", took, len(begun)-1)
 		}
 		mu.Unlock()
 		open()
@@ -127,18 +128,18 @@ func TestAccountUnderAttack(t *testing.T) {
 			t.Errorf("statuses of 200 guesses = %v, want about 50 ESME_RINVPASWD and otherwise ESME_RBINDFAIL", statuses)
 		}
 		if got := r.bindFrom("203.0.113.1", "listed", rigPassword); got != smpp.StatusBindFail {
-			t.Errorf("the right password from a new address: got %v, want ESME_RBINDFAIL", got)
+			t.Errorf("bind status for the correct password from a new address = %v, want ESME_RBINDFAIL", got)
 		}
 		pass(time.Minute)
 		if got := r.bindFrom("203.0.113.1", "listed", rigPassword); got != smpp.StatusOK {
-			t.Errorf("when the attack is over: got %v, want ESME_ROK", got)
+			t.Errorf("bind status after the attack = %v, want ESME_ROK", got)
 		}
 	})
 }
 
-// TestOwnerBehindTheAttackersAddress puts an attacker and an account's owner at the same
-// address. The attacker tries several accounts. The owner has bound from that address before
-// and must not be locked out.
+// TestOwnerBehindTheAttackersAddress puts an attacker and a legitimate client at the same
+// address. The attacker tries several accounts. The legitimate client has bound from that
+// address before and must not be locked out.
 func TestOwnerBehindTheAttackersAddress(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		const nat = "192.0.2.7"
@@ -160,7 +161,7 @@ func TestOwnerBehindTheAttackersAddress(t *testing.T) {
 			t.Errorf("first bind of another account from this address = %v, want ESME_ROK", got)
 		}
 		if got := r.bindFrom(nat, "any", rigPassword); got != smpp.StatusOK {
-			t.Errorf("bind of the account's owner = %v, want ESME_ROK", got)
+			t.Errorf("bind status of the legitimate client = %v, want ESME_ROK", got)
 		}
 	})
 }
@@ -189,7 +190,7 @@ func TestAddressIsLockedOut(t *testing.T) {
 				}
 				pass(time.Second)
 				if got := r.bindFrom(at(20), "any", rigPassword); got != smpp.StatusOK {
-					t.Errorf("a second later: got %v, want ESME_ROK", got)
+					t.Errorf("bind status one second later = %v, want ESME_ROK", got)
 				}
 			})
 		})

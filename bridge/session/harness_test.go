@@ -144,7 +144,8 @@ func (r *rig) putPolicy(doc string) {
 	}
 }
 
-// refusals returns the metric of refused binds for a reason, or 0 if reason is empty.
+// refusals returns the number of binds that were refused for the given reason. It returns 0 for
+// an empty reason.
 func (r *rig) refusals(reason string) int {
 	if reason == "" {
 		return 0
@@ -262,7 +263,7 @@ type esme struct {
 	t *testing.T
 }
 
-// from connects an ESME that has this IP address.
+// The helper "from" connects an ESME from the given IP address.
 func (r *rig) from(addr string) *esme { return r.fromTLS(addr, nil) }
 
 // fromTLS connects an ESME over TLS, or without it if state is nil.
@@ -302,7 +303,7 @@ func (e *esme) submit(text string) {
 	e.Send(&smpp.SubmitSM{DestinationAddr: "13800138000", ShortMessage: text})
 }
 
-// accepted submits a text and expects ESME_ROK.
+// The helper "accepted" submits a text and expects ESME_ROK.
 func (e *esme) accepted(text string) {
 	e.t.Helper()
 	e.submit(text)
@@ -317,8 +318,8 @@ func (e *esme) expectAccepted() {
 	}
 }
 
-// answering starts a goroutine that responds to enquire_link until the connection ends. The
-// returned function counts these requests.
+// The helper "answering" starts a goroutine that responds to enquire_link until the connection
+// ends. The returned function counts these requests.
 func (e *esme) answering() (asked func() int) {
 	var mu sync.Mutex
 	n := 0

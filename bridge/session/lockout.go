@@ -38,12 +38,12 @@ type source struct {
 
 const (
 	turnEvery   = 4 * time.Second         // minimum interval between wrong passwords for a locked pair or address
-	maxTurnWait = 4500 * time.Millisecond // some clients wait only 5 s for a bind_resp
+	maxTurnWait = 4500 * time.Millisecond // maximum wait for a turn; some clients wait only 5 s for a bind_resp
 	turnPoll    = 50 * time.Millisecond   // interval between attempts to take a turn
 	refuseAfter = 5 * time.Second         // delay before a locked source is refused; longer than maxTurnWait plus one verification
 	wrongWithin = time.Minute             // how long a wrong password counts towards the first lock
 	trustedFor  = 30 * 24 * time.Hour     // how long an address stays trusted after its last bind
-	maxTrusted  = 64                      // trusted addresses per account; the least recently used is evicted
+	maxTrusted  = 64                      // maximum trusted addresses per account; the least recently used is evicted
 	maxTallies  = 10_000                  // maximum number of counters of each kind
 )
 
@@ -65,7 +65,8 @@ func (l *lockout) trusts(s source) bool {
 	return ok && l.now().Sub(at) < trustedFor
 }
 
-// addressLocked reports whether an address is locked for too many wrong passwords and unknown system_ids.
+// addressLocked reports whether an address is locked because it has sent too many wrong
+// passwords or unknown system_ids.
 func (l *lockout) addressLocked(n netip.Prefix) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -89,9 +90,11 @@ func (l *lockout) check(s source, trusted bool) error {
 	return nil
 }
 
-// takeTurn reserves a verification for a locked source. It returns the tally that holds the
-// reservation, or nil if the source must wait. A locked pair has its own turns, so that it does
-// not delay other accounts at the same address.
+// takeTurn reserves one password verification for a locked source. It returns the counter that
+// holds the reservation, or nil if the source must wait.
+//
+// If the pair of account and address is locked, the turn is taken from that pair's counter.
+// Other accounts at the same address are then not delayed.
 func (l *lockout) takeTurn(s source) *tally {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -211,7 +214,7 @@ type tallies[K comparable] struct {
 type tally struct {
 	since time.Time     // when the first wrong password was counted
 	wrong int           // number of wrong passwords; not used after the first lock
-	wait  time.Duration // duration of the last lock; 0 = never locked
+	wait  time.Duration // duration of the last lock, or 0 if there was none
 	until time.Time     // end of the last lock
 	turn  time.Time     // earliest time of the next turn
 }
@@ -225,8 +228,8 @@ func (t *tallies[K]) locked(k K, now time.Time) bool {
 	return e != nil && now.Before(e.until)
 }
 
-// add counts a wrong password, and locks k if there were too many. fresh is true if the
-// password was not tried before.
+// add counts a wrong password, and locks k if there were too many. The parameter "fresh" is
+// true if the password was not tried before.
 func (t *tallies[K]) add(k K, now time.Time, fresh bool) {
 	e := t.byKey[k]
 	if e == nil || t.expired(e, now) {
@@ -248,9 +251,9 @@ func (t *tallies[K]) add(k K, now time.Time, fresh bool) {
 	}
 }
 
-// expired reports whether a tally can be removed. A tally that never caused a lock expires
-// after wrongWithin. Any other tally expires when it has been unlocked for the maximum lock
-// duration.
+// expired reports whether a counter can be removed. A counter that never caused a lock expires
+// after wrongWithin. Any other counter expires when t.last has passed since the end of its
+// lock.
 func (t *tallies[K]) expired(e *tally, now time.Time) bool {
 	if e.wait == 0 {
 		return now.Sub(e.since) > wrongWithin

@@ -31,11 +31,12 @@ func TestLockoutIsBounded(t *testing.T) {
 	now = now.Add(trustedFor)
 	l.prune()
 	if n := len(l.pairs.byKey) + len(l.addresses.byKey) + len(l.accounts.byKey) + len(l.trusted); n != 0 {
-		t.Errorf("%d entries never expire", n)
+		t.Errorf("entries after all should have expired = %d, want 0", n)
 	}
 }
 
-// TestLockedTalliesAreKept checks that unlocked tallies are evicted first.
+// TestLockedTalliesAreKept overflows the table of wrong-password counters. A counter with an
+// active lock must not be evicted.
 func TestLockedTalliesAreKept(t *testing.T) {
 	now := time.Unix(1e9, 0)
 	ts := newTallies[int](5, time.Minute, time.Hour)
@@ -92,8 +93,8 @@ func TestGuessThatWaitedIsAskedAgain(t *testing.T) {
 	}
 }
 
-// TestGuessesUnderWayDoNotLengthenALock: passwords that were being verified when a lock began do not count as further
-// guesses.
+// TestGuessesUnderWayDoNotLengthenALock checks that wrong passwords during a lock do not extend
+// it. A wrong password after the lock doubles the next lock's duration.
 func TestGuessesUnderWayDoNotLengthenALock(t *testing.T) {
 	now := time.Unix(1e9, 0)
 	ts := newTallies[int](5, time.Second, time.Hour)

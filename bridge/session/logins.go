@@ -9,8 +9,8 @@ import (
 	"smppbridge/bridge/policy"
 )
 
-// Logins verifies the passwords of operators. It has the lockout rules of binds, but its own
-// counters and verification slots. So logins cannot delay a bind.
+// Logins verifies the passwords of operators. It uses the same lockout rules as SMPP binds. It
+// has separate counters and a separate concurrency limit, so logins cannot delay a bind.
 type Logins struct {
 	lockout   *lockout
 	passwords *passwords

@@ -15,10 +15,10 @@ type metrics struct {
 	oldPassword *prometheus.CounterVec
 }
 
-// Values of the "result" label of rebinds_total.
+// These are the values of the "result" label of rebinds_total.
 const (
 	rebindKept   = "kept"   // the bind of a session was recorded again
-	rebindClosed = "closed" // the account was at its limit: the session was unbound
+	rebindClosed = "closed" // a session was unbound because its account was at the bind limit
 	rebindSwept  = "swept"  // a bind record without a session was removed
 )
 

@@ -6,8 +6,8 @@ import (
 	"smppbridge/bridge/policy"
 )
 
-// notePassword returns the hash that a verified password matches. It counts uses of the
-// account's old password.
+// notePassword takes a correct password and returns the matching hash, which is the account's
+// current or old hash. It counts each use of the old password.
 func (r *Registry) notePassword(acct *policy.Account, password string) (hash string) {
 	if acct.OldPasswordHash == "" || r.passwords.known(acct.PasswordHash, password) {
 		return acct.PasswordHash
@@ -16,8 +16,8 @@ func (r *Registry) notePassword(acct *policy.Account, password string) (hash str
 	return acct.OldPasswordHash
 }
 
-// oldPasswordSessions counts the sessions that were bound with an old password. A session can
-// last for months, so a count of new binds does not show all clients with that password.
+// oldPasswordSessions counts the open sessions that were bound with an old password. Counting
+// only new binds would miss some of these clients, because a session can last for months.
 type oldPasswordSessions struct{ registry *Registry }
 
 func (oldPasswordSessions) desc() *prometheus.Desc {

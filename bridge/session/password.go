@@ -18,8 +18,8 @@ import (
 // simultaneous binds cannot use all CPU time. Results are cached, so a repeated wrong password
 // costs almost nothing.
 //
-// One extra verification slot is reserved for trusted addresses (see lockout). So an account's
-// owner does not wait behind guesses from other addresses.
+// One extra verification slot is reserved for trusted addresses (see lockout). So a legitimate
+// client does not have to wait for an attacker's guesses.
 type passwords struct {
 	secret   [sha256.Size]byte // random per process, so that an attacker cannot compute digests
 	common   chan struct{}     // semaphore for verifications
@@ -34,9 +34,9 @@ type passwords struct {
 // A digest is the cache key for a pair of a hash and a password.
 type digest [sha256.Size]byte
 
-// maxWrong limits the size of passwords.wrong, which is cleared when it is full.
-// passwords.right needs no limit, because it has one entry per hash in the policy. So guesses
-// cannot evict right passwords.
+// maxWrong is the maximum number of cached wrong passwords. That cache is cleared when it is
+// full. Correct passwords have a separate cache, so guesses cannot evict them. It needs no
+// limit, because it has at most one entry per hash in the policy.
 const maxWrong = 10_000
 
 // newPasswords returns a verifier with the given number of common slots, and one extra slot for
@@ -56,16 +56,16 @@ func newPasswords(common int) *passwords {
 // An attempt is a password that an ESME has sent.
 type attempt struct {
 	hash, password string
-	oldHash        string       // a second hash that is accepted; empty = none
+	oldHash        string       // optional second hash that is also accepted
 	unlocks        bool         // true if a correct password resets the count of wrong passwords
-	deadline       time.Time    // end of the wait for a verification slot; zero = no limit
+	deadline       time.Time    // optional deadline for getting a verification slot
 	trusted        bool         // true if the client's address is trusted
-	allowed        func() error // called before hashing: a lockout may have begun while the attempt waited for its slot
+	allowed        func() error // checks for a lockout that began while the attempt waited for a slot
 }
 
-// verify returns nil if the password is right, and policy.RefusedPassword if it is wrong. Any
-// other error means that the password was not verified. fresh is false if the result came from
-// the cache.
+// verify returns nil if the password is correct, and policy.RefusedPassword if it is wrong. Any
+// other error means that the password was not verified. The result "fresh" is false if the
+// answer came from the cache.
 func (p *passwords) verify(ctx context.Context, a attempt) (fresh bool, err error) {
 	if right, ok := p.cached(a); ok {
 		return false, resultOf(right)

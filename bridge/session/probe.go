@@ -62,14 +62,14 @@ func (b *bindRecords) beginLocked(r *probeRound, work func(context.Context)) (en
 	return end
 }
 
-// probe begins a round for an account on all nodes where it has binds.
+// probe starts to probe an account's sessions on all nodes. See beginLocked for the result.
 func (b *bindRecords) probe(account string) (ended <-chan struct{}) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	return b.beginLocked(&b.accountLocked(account).allProbe, func(ctx context.Context) { b.probeNodes(ctx, account) })
 }
 
-// probeOwn begins a round for an account on this node.
+// probeOwn starts to probe an account's sessions on this node. See beginLocked for the result.
 func (b *bindRecords) probeOwn(account string) (ended <-chan struct{}) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -123,7 +123,7 @@ func (b *bindRecords) otherNodes(account string) (nodes []string) {
 	return nodes
 }
 
-// answerProbe answers another node's subjectProbe.
+// answerProbe handles a subjectProbe request from another node.
 func (b *bindRecords) answerProbe(ctx context.Context, _ string, request []byte) ([]byte, error) {
 	if len(request) < 2 || request[0] != probeFormat {
 		return nil, fmt.Errorf("probe request of %d bytes: %w", len(request), errProbe)
@@ -160,7 +160,7 @@ func (b *bindRecords) closeDead(ctx context.Context, sessions []*Session) {
 			"remote", s.RemoteAddr().String())
 		b.registry.metrics.replaced.Inc()
 		s.Close(errDead)
-		b.release(s) // do not wait for Closed: the session may still try to write to an ESME that does not read
+		b.release(s) // Release the bind now. Closed could be called much later if a write to the ESME is blocked.
 	}
 	for i, s := range silent {
 		if dead[i] {
@@ -222,13 +222,13 @@ func silentOf(sessions []*Session) []*Session {
 // alive sends an enquire_link and reports whether any PDU arrives before ctx ends.
 //
 // A session with a full window also counts as alive. The node does not read from such a
-// session, so the response may be waiting unread. s.Silent() does not increase during that
-// time.
+// session, so it could not see the response. This case needs no special code, because
+// s.Silent() does not increase while the window is full.
 func alive(ctx context.Context, s *smpp.Session) bool {
 	before := s.Silent()
 	if err := s.Probe(ctx); err == nil || errors.Is(err, smpp.ErrClosed) {
-		return true // a closed session releases its bind itself
+		return true // A closed session needs no action, because it releases its bind itself.
 	}
-	<-ctx.Done() // Probe returns early if the account has a short response_timeout
+	<-ctx.Done() // Wait for the full time. Probe returns earlier if the account has a short response_timeout.
 	return s.Silent()-before < probeWithin/2
 }

@@ -17,20 +17,21 @@ const (
 	rebindPatience = 2 * time.Second        // timeout of a proposal; the next comparison retries it
 )
 
-// ErrSucceeded means that this process has a successor: another process has started with the
-// same node id. The binds and tokens of this process are then invalid. Do not restart this
-// process while the other process runs, because each start stops the other process.
+// ErrSucceeded means that another process has started with the same node id and has replaced
+// this process. This process can no longer accept binds or messages. Do not restart it while
+// the other process runs, because the restart would stop the other process.
 var ErrSucceeded = errors.New("another process has started with this node's id")
 
-// keepBinds reconciles the sessions of this node with their bind records until ctx ends. It
-// returns ErrSucceeded if a newer process has started with this node's id.
+// keepBinds reconciles the sessions of this node with their bind records in the replicated
+// store, until ctx ends. It returns ErrSucceeded if a newer process has started with this
+// node's id.
 //
 // A session can lose its record. The leader removes the records of an unreachable node, but
 // that node keeps its sessions. When the node reconnects, it records each session again. If the
 // account has reached its bind limit, the node unbinds the session instead.
 //
-// A record can exist without a session. A BindOpen with an unknown outcome can be applied at
-// any later time, for example when a frozen leader resumes.
+// A record can also exist without a session. The BindOpen command that creates the record can
+// time out and still be applied later, for example when a frozen leader resumes.
 //
 // The comparison needs no I/O. A lagging node can see false differences, so the node catches up
 // before it corrects anything.
@@ -56,7 +57,7 @@ func (r *Registry) keepBinds(ctx context.Context) error {
 	}
 }
 
-// correct reconciles sessions and records once.
+// correct compares the sessions with their records and fixes the differences.
 func (b *bindRecords) correct(ctx context.Context) {
 	if lost, outdated, orphans := b.compare(); len(lost)+len(outdated)+len(orphans) == 0 {
 		return

@@ -77,8 +77,10 @@ func (a *accountBinds) notifyLocked() {
 }
 
 // open commits cmd, which records the bind of s. It returns policy.RefusedLimit if the account
-// stays at its bind limit. Before the commit, it reserves a bind slot on this node. So when one
-// slot becomes free, only one of the waiting binds is proposed.
+// stays at its bind limit.
+//
+// Before the commit, open reserves one of the account's bind slots on this node. Without the
+// reservation, all waiting binds would be proposed when a single slot becomes free.
 func (b *bindRecords) open(ctx context.Context, s *Session, cmd *store.BindOpen) error {
 	b.track(s)
 	for try := range bindTries {
@@ -91,9 +93,9 @@ func (b *bindRecords) open(ctx context.Context, s *Session, cmd *store.BindOpen)
 		ok = ok && r.OK
 		b.opened(s, ok)
 		if err != nil {
-			// The outcome is unknown. If cmd is applied later, keepBinds removes the record. Do
-			// not propose a BindClose here. Without a leader, each bind attempt would leave
-			// another pending proposal.
+			// The outcome is unknown. If cmd is applied later, keepBinds removes the record.
+			// Proposing a BindClose here would be harmful: while there is no leader, these
+			// proposals would pile up with each bind attempt.
 			b.untrack(s)
 			return err
 		}
@@ -134,9 +136,9 @@ func (b *bindRecords) opened(s *Session, recorded bool) {
 
 // awaitRoom waits until the account of cmd is below its bind limit, and reserves a slot.
 //
-// The parameter "refused" is true if the cluster has just refused cmd. This means that this
-// node's store lacks some bind records. In that case awaitRoom waits for a probe or for
-// bindPatience before it checks the store.
+// The parameter "refused" is true if the cluster has just refused cmd because of the limit.
+// This node's store then lags and wrongly shows a free slot. So awaitRoom first waits until the
+// probe ends or bindPatience has passed.
 func (b *bindRecords) awaitRoom(ctx context.Context, cmd *store.BindOpen, refused bool) error {
 	if !refused {
 		if _, ok := b.reserve(cmd); ok {
@@ -197,7 +199,7 @@ func (b *bindRecords) release(s *Session) {
 	delete(a.bound, s)
 	a.rememberLocked(s)
 	b.node.Go(func(ctx context.Context) {
-		_ = b.registry.receivers.Settled(ctx, s) // wait, or another node would resend receipts that were already acknowledged
+		_ = b.registry.receivers.Settled(ctx, s) // Commit the acknowledged receipts first, so that no other node resends them.
 		s.bindLock <- struct{}{}                 // a BindOpen from b.rebind must not be applied after the BindClose
 		cmd := &store.BindClose{Node: b.node.ID, Incarnation: b.node.Incarnation.Load(), Session: s.ID()}
 		b.closing <- struct{}{}

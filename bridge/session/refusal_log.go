@@ -22,10 +22,10 @@ type refusalLog struct {
 	overflow int                           // guarded by mu; number of binds refused while the map was full
 }
 
-// Refused binds of one refusalKind are logged together.
+// A refusalKind is the key by which refusals are grouped in the log.
 type refusalKind struct {
 	operation string // refusal.OpBind or refusal.OpHTTP
-	account   string // empty for an unknown system_id, because some clients send their password in that field
+	account   string // empty for an unknown system_id, which could be a password in the wrong field
 	network   netip.Prefix
 	reason    string
 }

@@ -32,7 +32,7 @@ type Session struct {
 	evicted  bool          // guarded by bindRecords.mu; true if the session is being unbound because its record could not be restored
 	released chan struct{} // closed when its bind record has been removed
 	answered answerMarks
-	boundAt  int64 // Unix ms
+	boundAt  int64 // time of the bind, in Unix milliseconds
 
 	suspended  atomic.Bool
 	recordSeen uint64 // guarded by bindRecords.mu; number of the last comparison that found the bind record
@@ -48,7 +48,8 @@ func (s *Session) SuspendReceiving(on bool) { s.suspended.Store(on) }
 // receives returns the correct value of Receives for the bind record.
 func (s *Session) receives() bool { return s.CanReceive() && !s.suspended.Load() }
 
-// Receivers deliver receipts and incoming messages to the sessions that can receive.
+// Receivers is the component that delivers receipts and incoming messages. The Registry tells
+// it which sessions can receive.
 type Receivers interface {
 	// Join adds a session.
 	Join(s *Session)
@@ -77,7 +78,7 @@ type Registry struct {
 	refusals  *refusalLog
 	records   *bindRecords
 	metrics   *metrics
-	sessions  sync.Map // smpp session id (uint64) -> *Session
+	sessions  sync.Map // maps a session id (uint64) to its *Session
 }
 
 // NewRegistry makes a Registry without sessions. DeliverTo must be called before the first bind.
@@ -149,7 +150,7 @@ func (r *Registry) All() (sessions []*Session) {
 func (r *Registry) UsePolicy(p *policy.Policy) {
 	r.passwords.retain(p)
 	for name, a := range p.Accounts {
-		if a.OldPasswordHash != "" { // the counter starts at 0, so that the first use shows as an increase
+		if a.OldPasswordHash != "" { // Create the series with the value 0, so that Prometheus sees the first use as an increase.
 			r.metrics.oldPassword.WithLabelValues(name)
 		}
 	}

@@ -15,15 +15,16 @@ const passwordTimeout = 8 * time.Second
 // A Request holds the credentials of an HTTP request: a password, a signature, or both.
 type Request struct {
 	Peer     *policy.Peer
-	From     net.Addr // the client's address, for the record of refusals
+	From     net.Addr // the client's address; recorded if the request is refused
 	SystemID string
 	Password string
 	// Signature verifies the request's signature. It is nil if the request is not signed.
 	Signature func() error
 }
 
-// Authenticate checks an HTTP request with the rules, lockouts and cached passwords of binds. It
-// logs a refusal and adds it to the Tally.
+// Authenticate checks the credentials of an HTTP request. It uses the same access rules,
+// lockouts and password cache as SMPP binds. A refusal is logged and counted in the account's
+// statistics.
 func (r *Registry) Authenticate(ctx context.Context, req Request) (*policy.Account, error) {
 	pol := r.policy.Load()
 	acct := pol.Accounts[req.SystemID]
@@ -55,8 +56,9 @@ func (r *Registry) checkRequest(ctx context.Context, pol *policy.Policy, acct *p
 		// request from a trusted address waits for a rate-limited password check, like a bind.
 		// The legitimate client then keeps working, but guessing stays slow.
 		trusted := r.lockout.trusts(from) || acct.Access.ListsAddress(req.Peer.Addr)
-		// Unlike a bind, a request does not reset the count of wrong passwords. Requests are so
-		// frequent that the count would never reach its limit.
+		// Unlike a bind, a successful request does not reset the count of wrong passwords. A
+		// legitimate client would reset it so often that an attacker at the same address would
+		// never be locked out.
 		a := attempt{password: req.Password, deadline: time.Now().Add(passwordTimeout)}
 		err = r.checkAccount(ctx, req.Peer, acct, a, pol.Doc.StrictLockout || !trusted)
 	}

@@ -14,8 +14,9 @@ import (
 	"smppbridge/store"
 )
 
-// TestDeadSessionIsReplaced checks that an ESME with a half-open connection can bind again
-// within two seconds. Its healthy session must stay open.
+// TestDeadSessionIsReplaced covers an account at its bind limit, with one half-open connection.
+// A new bind must replace that session within two seconds. The account's healthy session must
+// stay open.
 func TestDeadSessionIsReplaced(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		lives := r.from("192.0.2.7")
@@ -43,8 +44,8 @@ func TestDeadSessionIsReplaced(t *testing.T) {
 	})
 }
 
-// TestPlaceOfTheDeadIsAwaited checks that a new bind waits until the dead session's record is
-// removed, even if that commit takes longer than the probe.
+// TestPlaceOfTheDeadIsAwaited lets a new bind replace a dead session. The bind must wait until
+// the dead session is removed from the store, even if that commit is slow.
 func TestPlaceOfTheDeadIsAwaited(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		for range 2 {
@@ -169,7 +170,7 @@ func TestFloodOfBindsOverTheLimit(t *testing.T) {
 			}
 		}
 		if got := statetest.Proposed[*store.BindOpen](r.cluster) - before; got > 0 {
-			t.Errorf("%d binds proposed, want none: this node sees that the account is at its limit", got)
+			t.Errorf("BindOpen proposals while the account is at its limit = %d, want 0", got)
 		}
 	})
 }
@@ -236,7 +237,7 @@ func TestBindThatFailsIsReleased(t *testing.T) {
 		e.Send(&smpp.Bind{Type: smpp.Receiver, SystemID: "two", Password: rigPassword, InterfaceVersion: 0x34})
 		pass(2 * time.Second)
 		if got := len(r.node.Store.Binds("two")); got != 1 {
-			t.Fatalf("%d binds, want 1: the bind with the unknown outcome", got)
+			t.Fatalf("bind records after the commit = %d, want 1", got)
 		}
 		e.Close()
 		pass(15 * time.Second)
@@ -282,8 +283,9 @@ func TestBindsThatFailLeaveNothing(t *testing.T) {
 	}
 }
 
-// TestProbeOfAnotherForm checks that a probe in an unknown format is refused. A probe for an
-// account that has never bound here succeeds and stores nothing.
+// TestProbeOfAnotherForm covers the request with which another node asks this node to close
+// dead sessions. A request in an unknown format is refused. A request for an account that has
+// never bound here succeeds and stores nothing.
 func TestProbeOfAnotherForm(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		for _, request := range []string{"", "\x01", "\x02any", "any"} {

@@ -9,15 +9,15 @@ import (
 	"smppbridge/smpp"
 )
 
-// lockAddress locks an address for a second.
+// lockAddress sends enough failing binds to lock an address out for one second.
 func (r *rig) lockAddress(addr string) {
 	for range 20 {
 		r.bindFrom(addr, "nobody", "x")
 	}
 }
 
-// TestLockedAddressLearnsNoSystemIDs checks that all refusals have the same status and the same
-// delay.
+// TestLockedAddressLearnsNoSystemIDs checks that a locked-out client cannot find out which
+// accounts exist. All its binds must be refused with the same status and after the same delay.
 func TestLockedAddressLearnsNoSystemIDs(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		times := map[time.Duration]bool{}
@@ -36,8 +36,9 @@ func TestLockedAddressLearnsNoSystemIDs(t *testing.T) {
 	})
 }
 
-// TestRightPasswordsUseUpNoTurns lets many accounts bind simultaneously from a locked address.
-// This can happen after a node restart.
+// TestRightPasswordsUseUpNoTurns lets many accounts bind at once from a locked-out address,
+// which can happen after a node restart. All binds must succeed, because only wrong passwords
+// are rate limited.
 func TestRightPasswordsUseUpNoTurns(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		r.lockAddress("192.0.2.7")
@@ -72,10 +73,10 @@ func TestSustainedGuessing(t *testing.T) {
 				pass(time.Second)
 			}
 			if got := hashed() - before; got > most {
-				t.Errorf("strict %v: %d hashes in the second minute, want at most %d", strict, got, most)
+				t.Errorf("strict_lockout=%v: passwords hashed in the second minute = %d, want at most %d", strict, got, most)
 			}
 			if got := r.bindFrom("192.0.2.7", "any", rigPassword); got != smpp.StatusOK {
-				t.Errorf("strict %v: the owner got %v, want ESME_ROK", strict, got)
+				t.Errorf("strict_lockout=%v: bind status of the legitimate client = %v, want ESME_ROK", strict, got)
 			}
 		})
 	}

@@ -16,7 +16,7 @@ import (
 
 const (
 	maxBytes  = 64 << 20 // limit on the total size of all files
-	blockSize = 4 << 10  // minimum size counted per file; this also limits the number of files
+	blockSize = 4 << 10  // each file counts as at least this many bytes, which limits the number of files
 	extension = ".json"
 )
 
@@ -115,7 +115,7 @@ func (f *files) list() []string {
 }
 
 // remove deletes a file. The deletion is not synced, so the file may reappear after a crash.
-// The store then detects its push as a duplicate.
+// This is harmless, because the store ignores the duplicate.
 func (f *files) remove(path string) error {
 	if err := os.Remove(path); err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return err

@@ -18,8 +18,9 @@ const (
 	replayPause  = 200 * time.Millisecond // delay after a failure
 	// staleAfter is how long the store can detect a duplicate of an incoming message.
 	staleAfter = 72 * time.Hour
-	// replayedWithin is the time that a cluster with a leader needs, at most, to commit a
-	// spooled push. A majority stored the push, so at least one running member has a copy.
+	// replayedWithin is the uptime after which the cluster can be assumed to have committed a
+	// spooled push. A running cluster always has a copy of the push, because a majority of the
+	// nodes has stored it.
 	replayedWithin = time.Hour
 )
 

@@ -13,17 +13,17 @@ import (
 
 const (
 	spoolAfter   = 200 * time.Millisecond // how long to wait for the commit before spooling
-	answerWithin = 600 * time.Millisecond // Alibaba Cloud's 700 ms, minus 100 ms for the network
+	answerWithin = 600 * time.Millisecond // Alibaba Cloud's timeout of 700 ms, minus 100 ms for the network
 )
 
 var errNoMajority = errors.New("no majority of the voters has stored a copy")
 
 // Config configures a Spool. All fields are required.
 type Config struct {
-	Dir    string // created if it is missing
+	Dir    string // directory for the files; created if it is missing
 	NodeID string
 	Sink   provider.Sink   // commits pushes
-	Voters func() []string // the ids of the cluster's voters
+	Voters func() []string // returns the ids of the cluster's voting members
 	// Copy calls [Spool.Keep] on another node.
 	Copy func(ctx context.Context, node string, encoded []byte) error
 	// RanSince returns the total time during which the cluster had a leader, counted from the
@@ -32,16 +32,16 @@ type Config struct {
 	Log      *slog.Logger
 }
 
-// A Spool is a provider.Sink whose calls return within 600 ms. A nil error means that the push
-// is committed, or stored for a later commit.
+// A Spool is a provider.Sink whose calls return within 600 ms. A nil error means that the
+// reports or messages are committed, or are saved on disk for a later commit.
 type Spool struct {
 	cfg   Config
 	files *files
 	wake  chan struct{} // capacity 1; wakes Run when a file is added
 }
 
-// A push holds either delivery reports or incoming messages. It is encoded as JSON, both in
-// files and between nodes.
+// A push is the content of one HTTP callback from Alibaba Cloud: either delivery reports or
+// incoming messages. It is encoded as JSON, both in files and between nodes.
 type push struct {
 	Reports  []provider.IncomingReport  `json:"reports,omitempty"`
 	Messages []provider.IncomingMessage `json:"messages,omitempty"`
@@ -83,7 +83,7 @@ func (s *Spool) take(ctx context.Context, p push) error {
 		running--
 	case <-time.After(spoolAfter):
 	}
-	go func() { results <- s.replicate(ctx, p) }() // cancelled by ctx, but may wait for the local write
+	go func() { results <- s.replicate(ctx, p) }() // exits when ctx is cancelled and the local write has finished
 	for range running {
 		select {
 		case err := <-results:

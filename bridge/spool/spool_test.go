@@ -80,8 +80,8 @@ func runFor(t *testing.T, s *Spool, d time.Duration) {
 	s.Run(ctx)
 }
 
-// Every push is answered within 700 ms. It is acknowledged only if it is committed or stored by
-// a majority.
+// Alibaba Cloud's callback (push) must be answered within 700 ms. It is acknowledged only if it
+// is committed, or if a majority of the nodes has saved it.
 func TestAnswerWithin700ms(t *testing.T) {
 	for _, tt := range []struct {
 		name         string
@@ -176,8 +176,8 @@ func TestOldFiles(t *testing.T) {
 	}
 }
 
-// An old file is not stale if the whole cluster was down, because no member could commit its
-// copy. The file is kept until there is a leader.
+// An old file must not be dropped if the whole cluster was down, because no other node can have
+// committed its copy. The file is committed when there is a leader again.
 func TestFilesOutlastOutage(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		sink := &recorder{link: works}

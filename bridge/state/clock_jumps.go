@@ -5,15 +5,16 @@ import (
 	"time"
 )
 
-// clockJumps computes the real age of events in the state.
+// clockJumps computes the real age of stored events. Their timestamps come from the state
+// clock, which is the time of the replicated state (see Node.Clock).
 //
-// The state clock can jump ahead, for example when a wall clock is set or a virtual machine
-// resumes. A call that began before the jump may still be running. If the bridge treated it as
-// finished, the message could be sent twice. So clockJumps compares the state clock with a
-// monotonic clock, and subtracts each jump from the age of earlier events.
+// That clock can jump ahead, for example when a wall clock is set or a virtual machine resumes.
+// A running API call would then seem to have timed out, and its message could be sent twice. So
+// clockJumps compares the state clock with a monotonic clock, and subtracts each jump from the
+// age of earlier events.
 //
-// Every node tracks jumps from its start. Otherwise a new leader would count the previous
-// leader's jumps as age.
+// Followers track jumps too. Otherwise a new leader would not know about the jumps of the
+// previous leader.
 type clockJumps struct {
 	clock  func() time.Time // the state's clock
 	steady func() time.Time // a monotonic clock
@@ -44,7 +45,7 @@ func newClockJumps(clock, steady func() time.Time) *clockJumps {
 	return a
 }
 
-// since returns the real time that has passed after the given time on the state clock.
+// The method "since" returns the real age of a timestamp from the state clock.
 func (a *clockJumps) since(begun time.Time) time.Duration {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -62,8 +63,9 @@ func (a *clockJumps) since(begun time.Time) time.Duration {
 func (a *clockJumps) checkLocked() {
 	before := a.steady()
 	shown := a.clock().Round(0)
-	// The monotonic interval starts before the last comparison and ends after this one. So a
-	// stall between two readings does not look like a jump.
+	// The monotonic clock was read before the previous reading of the state clock, and is now
+	// read after the current reading. So if the process stalls between two readings, the stall
+	// does not look like a forward jump.
 	until := a.lastClock.Add(a.steady().Sub(a.lastSteady))
 	if by := shown.Sub(until); by > minJump {
 		a.jumps = append(a.jumps, clockJump{until: until, by: by})
@@ -78,8 +80,8 @@ func (a *clockJumps) checkLocked() {
 	a.lastClock, a.lastSteady = shown, before
 }
 
-// takeBackLocked cancels the latest forward jumps after the clock was set back. The arguments
-// are the size of the backward jump and the new time. The caller holds a.mu.
+// takeBackLocked subtracts a backward jump from the recorded forward jumps, newest first. The
+// arguments are the size of the backward jump and the new time. The caller holds a.mu.
 func (a *clockJumps) takeBackLocked(back time.Duration, now time.Time) {
 	for i := len(a.jumps) - 1; i >= 0; i-- {
 		j := &a.jumps[i]

@@ -21,8 +21,8 @@ func TestClockJumps(t *testing.T) {
 		{"at once", 0, 0, 0, 0, 0},
 		{"a second later", s, s, 0, s, s},
 		{"clock jumps ten minutes in one second", 10 * m, s, 0, 2 * s, 2 * s},
-		{"begun between the last call and the jump", 0, 0, 1500 * time.Millisecond, s / 2, 2 * s},
-		{"begun after the jump", 5 * s, 5 * s, 10*m + s, 5 * s, 7 * s},
+		{"event just before the jump", 0, 0, 1500 * time.Millisecond, s / 2, 2 * s},
+		{"event after the jump", 5 * s, 5 * s, 10*m + s, 5 * s, 7 * s},
 		{"another jump", 3 * m, s, 10*m + s, 6 * s, 8 * s},
 		{"clock set back: the age is not negative", -m, s, 0, 0, 0},
 	}
@@ -37,7 +37,8 @@ func TestClockJumps(t *testing.T) {
 	}
 }
 
-// Merging old jumps does not increase any age.
+// When too many jumps are recorded, the oldest jumps are merged. This must not increase any
+// age.
 func TestMergedClockJumps(t *testing.T) {
 	begin := time.Unix(1_900_000_000, 0)
 	clock, steady := begin, begin
@@ -51,8 +52,8 @@ func TestMergedClockJumps(t *testing.T) {
 	}
 }
 
-// A reversed jump is no longer subtracted. Otherwise the age of an uncertain call would stay 0
-// for hours.
+// After a forward jump has been corrected, it must no longer be subtracted from ages. Otherwise
+// the age of an earlier event would stay 0 for hours.
 func TestAgeAfterAJumpIsTakenBack(t *testing.T) {
 	begun := time.Unix(1_800_000_000, 0)
 	now, lead := begun, time.Duration(0)

@@ -24,8 +24,8 @@ const (
 	AcceptTimeout = 8 * time.Second
 
 	// AnswerMargin is added to the deadline for writing a submit_sm_resp. It covers clock skew
-	// between nodes. It also covers the 10 s that pass before the bridge closes the session of
-	// an ESME that does not read.
+	// between nodes. It also covers a blocked write: if an ESME stops reading, its session is
+	// closed only after 10 s.
 	AnswerMargin = 15 * time.Second
 
 	// CatchUpTimeout limits how long CatchUp waits. It is long enough for an election.
@@ -61,8 +61,8 @@ type Cluster interface {
 	// Sync waits until this node's store has applied all commands that were committed before
 	// the call.
 	Sync(ctx context.Context) error
-	// InTouch reports whether this node leads, or has heard from the leader recently. If so, its
-	// binds have not been given to another node.
+	// InTouch reports whether this node is the leader or has recently had contact with the
+	// leader. If so, the leader has not removed this node's binds.
 	InTouch() bool
 	// Ask sends a request to the bridge on a node, which may be this node. After an error, the
 	// node may or may not have handled the request.
@@ -79,7 +79,7 @@ type Options struct {
 	Steady     func() time.Time
 	Store      *store.Store
 	Cluster    Cluster
-	Registerer prometheus.Registerer // nil = metrics are not registered
+	Registerer prometheus.Registerer // optional; if nil, metrics are not registered
 }
 
 // A Node gives access to this node's store, cluster connection and clocks.
@@ -98,7 +98,7 @@ type Node struct {
 
 	wake  chan struct{} // capacity 1; signals new tasks
 	mu    sync.Mutex
-	tasks []func(context.Context) // guarded by mu; not started yet
+	tasks []func(context.Context) // guarded by mu; tasks that RunTasks has not started yet
 }
 
 // NewNode makes a Node. Functions that are passed to [Node.Go] start when [Node.RunTasks] runs.
@@ -115,8 +115,9 @@ func NewNode(o Options) *Node {
 	return n
 }
 
-// Announce tells the cluster that this node has restarted, which invalidates the binds and
-// tokens of its previous process. It returns when the announcement is committed or ctx ends.
+// Announce tells the cluster that this node has started. This invalidates the binds and
+// idempotency tokens from before the restart. It returns when the announcement is committed or
+// ctx ends.
 func (n *Node) Announce(ctx context.Context) error {
 	if err := n.awaitCluster(ctx); err != nil {
 		return fmt.Errorf("announce node %s: %w", n.ID, err)
@@ -137,7 +138,7 @@ func (n *Node) Announce(ctx context.Context) error {
 			n.Incarnation.Store(up.Incarnation)
 			return nil
 		}
-		last = r.Incarnation // the clock of an earlier process was ahead
+		last = r.Incarnation // An earlier process used a higher number because its clock was ahead.
 	}
 }
 
@@ -155,9 +156,9 @@ func (n *Node) awaitCluster(ctx context.Context) error {
 	}
 }
 
-// Commit proposes a command repeatedly until it is committed or ctx ends. The command must be
-// idempotent. Most commands include a revision or an attempt for that purpose. An Accept needs
-// a token.
+// Commit proposes a command repeatedly until it is committed or ctx ends. The command must
+// therefore be idempotent. Most commands achieve this with a revision or attempt number. An
+// Accept command needs an idempotency token.
 func (n *Node) Commit(ctx context.Context, cmd store.Command) (store.Result, error) {
 	for wait := 5 * time.Millisecond; ; wait = min(2*wait, MaxProposePause) {
 		res, err := n.Cluster.Propose(ctx, cmd)
@@ -170,8 +171,8 @@ func (n *Node) Commit(ctx context.Context, cmd store.Command) (store.Result, err
 	}
 }
 
-// Detailed reports whether all nodes understand commands with details for the journal. See
-// store.StepsVersion.
+// Detailed reports whether commands can include extra details for the message journal. This
+// requires all nodes to support store.StepsVersion.
 func (n *Node) Detailed() bool { return n.Store.ClusterVersion() >= store.StepsVersion }
 
 // CatchUp waits until this node's store has applied all commands that were committed before the
@@ -189,7 +190,8 @@ func (n *Node) CatchUp(ctx context.Context) error {
 // proposal: then the store shows whether the proposal was committed.
 func (n *Node) CatchUpAfter(ctx context.Context) error { return n.CatchUp(context.WithoutCancel(ctx)) }
 
-// PutRecord commits a registry record. It returns false if the record already had this value.
+// PutRecord commits a record to the store's key-value registry. It returns false if the record
+// already had this value.
 func (n *Node) PutRecord(ctx context.Context, it store.PutItem) (changed bool, err error) {
 	cmd := &store.Put{Items: []store.PutItem{it}}
 	if n.Store.ClusterVersion() < store.Since(cmd) {
@@ -206,13 +208,14 @@ func (n *Node) PutRecord(ctx context.Context, it store.PutItem) (changed bool, e
 	return r.Changed[0], nil
 }
 
-// Upgrading reports whether the cluster is still at the version of the first release. The
-// policy may then still lack the keys that preserve that release's behaviour. A new cluster
-// skips this version.
+// Upgrading reports whether an upgrade from the first release is still in progress. During that
+// time, callers keep the first release's defaults, because the policy cannot contain the new
+// settings yet. For a newly created cluster, Upgrading returns false.
 func (n *Node) Upgrading() bool { return n.Store.ClusterVersion() == store.FirstReleaseVersion }
 
-// Clock returns the time that decides whether messages are due. It is the maximum of the state
-// clock and Node.Now. So it does not go back when this node's wall clock is set back.
+// Clock returns the time that decides whether messages are due. It is the later of Node.Now and
+// the state clock, which is the newest timestamp in the store. So it does not go back when this
+// node's wall clock is set back.
 func (n *Node) Clock() time.Time {
 	now := n.Now()
 	if state := store.FromMillis(n.Store.Clock()); state.After(now) {

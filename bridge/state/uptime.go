@@ -12,18 +12,18 @@ import (
 )
 
 const (
-	uptimeSpace, uptimeKey = "uptime", "cluster" // location of the record in the registry
+	uptimeSpace, uptimeKey = "uptime", "cluster" // key of the uptime record in the store
 
 	saveUptimeEvery = time.Minute // a leader change can lose up to this much uptime
-	leaderStalled   = time.Minute // a longer pause between two measurements is an outage
+	leaderStalled   = time.Minute // a longer gap between two measurements counts as an outage
 	minOutage       = time.Second
 	minSetBack      = time.Minute // smaller backward clock jumps are ignored
 	maxOutages      = 64          // maximum number of stored outages; the oldest outages are merged
 )
 
-// An Uptime records when the cluster had a working leader. Times are in Unix ms of the state
-// clock. A forward clock jump counts as an outage, and so does all time before the first
-// record.
+// An Uptime records when the cluster had a working leader. Times are Unix milliseconds from
+// Node.Clock. A forward clock jump counts as an outage. All time before the first measurement
+// also counts as an outage.
 type Uptime struct {
 	Until   int64    `json:"until"`   // time of the last measurement
 	Outages []Outage `json:"outages"` // oldest first
@@ -47,8 +47,9 @@ func (u Uptime) Since(at int64) time.Duration {
 	return time.Duration(max(ran, 0)) * time.Millisecond
 }
 
-// advance returns a copy of u that is updated to the given time. The parameter "ran" is the
-// uptime after the last measurement.
+// advance returns a copy of u that is updated to the given time. The parameter "ran" is how
+// long the cluster has run since the last measurement. The rest of that interval is recorded as
+// an outage.
 func (u Uptime) advance(now int64, ran time.Duration) Uptime {
 	if u.Until == 0 {
 		u.DatedFrom = now
@@ -64,7 +65,7 @@ func (u Uptime) advance(now int64, ran time.Duration) Uptime {
 		u.Outages = append(slices.Clone(u.Outages), Outage{From: from, To: now})
 		if first := u.Outages[0]; len(u.Outages) > maxOutages {
 			u.Outages = u.Outages[1:]
-			u.Outages[0].From -= first.To - first.From // safe: merging outages can only reduce the computed ages
+			u.Outages[0].From -= first.To - first.From // Merging can only make an uptime shorter, so nothing expires too early.
 		}
 	}
 	u.Until = now

@@ -12,7 +12,7 @@ import (
 	"smppbridge/smpp"
 )
 
-// Values of the bind counter's result label.
+// These are the values of the "result" label in the metric for binds.
 const (
 	bindDone    = "bound"
 	bindRefused = "refused"
@@ -119,8 +119,8 @@ func printable(s string) string {
 	return s
 }
 
-// bindFault classifies a bind error. It returns the Answer.Code that calls get until the next
-// bind, and a metric label.
+// bindFault classifies a bind error. The first result is the Answer.Code for all calls until
+// the next bind attempt. The second result is a metric label.
 func bindFault(err error) (code, result string) {
 	var refused *smpp.StatusError
 	var unknown x509.UnknownAuthorityError

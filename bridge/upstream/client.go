@@ -46,7 +46,7 @@ type Client struct {
 
 var _ provider.Sender = (*Client)(nil)
 
-// errNoSink says that Run was called before Deliver.
+// errNoSink means that Run was called before Deliver.
 var errNoSink = errors.New("upstream: no Sink is set; call Deliver before Run")
 
 // New makes a Client without routes.
@@ -146,7 +146,7 @@ func (c *Client) Run(ctx context.Context) error {
 // Send submits the call's message and returns the result.
 func (c *Client) Send(ctx context.Context, call provider.Call) provider.Answer {
 	r := (*c.routes.Load())[call.Route]
-	if r == nil { // the policy has changed since the call was planned
+	if r == nil { // A new policy has removed the route after the dispatcher chose it.
 		return answers[codeNoRoute]
 	}
 	a := r.send(ctx, &call)

@@ -5,8 +5,8 @@ import (
 	"smppbridge/smpp"
 )
 
-// encode encodes text with the ESME's data_coding if possible, so that flash messages keep
-// their class. Otherwise it uses the route's default alphabet or UCS-2. The data_coding for GB
+// encode encodes text with the ESME's data_coding if possible, so that a flash SMS stays a
+// flash SMS. Otherwise it uses the route's default alphabet or UCS-2. The data_coding for GB
 // 18030 is always replaced, because it is not standard.
 func encode(wanted byte, zero smpp.Alphabet, text string) (coding byte, octets string, err error) {
 	if wanted != smpp.DataCodingGBK {

@@ -11,7 +11,7 @@ import (
 	"smppbridge/store"
 )
 
-// joined checks that the parts form one message, and returns its text.
+// The helper "joined" checks that the parts form one message, and returns its text.
 func joined(t *testing.T, list []*smpp.SubmitSM, most int) string {
 	t.Helper()
 	var b strings.Builder
@@ -100,7 +100,7 @@ func TestPartsEnd(t *testing.T) {
 				})
 				a := r.submit("o", strings.Repeat("a", 153*3))
 				if n := len(r.centre.got()); a.Kind != tt.want || n != tt.submitted {
-					t.Errorf("got %+v after %d parts, want kind %d after %d", a, n, tt.want, tt.submitted)
+					t.Errorf("answer = %+v, submitted parts = %d; want Kind %d and %d parts", a, n, tt.want, tt.submitted)
 				}
 			})
 		})

@@ -9,12 +9,12 @@ import (
 )
 
 const (
-	deliveriesMost = 1024            // maximum number of queued deliveries per link
+	deliveriesMost = 1024            // maximum number of queued deliveries per connection
 	commitMost     = 128             // maximum number of deliver_sm per commit
-	commitWithin   = 5 * time.Second // commit timeout; a centre waits about 10 s for the response
+	commitWithin   = 5 * time.Second // commit timeout; a message centre waits about 10 s for the response
 )
 
-// Kinds of deliveries. They are also used as metric labels.
+// These are the kinds of deliveries. They are also used as metric labels.
 const (
 	kindReceipt    = "receipt"
 	kindIncoming   = "incoming"
@@ -33,9 +33,9 @@ type delivery struct {
 	answer   provider.Answer
 }
 
-// delivered queues a deliver_sm or data_sm. An unreadable PDU is refused with a permanent
-// error. If the queue is full, the PDU is refused with a temporary error, and the centre
-// resends it.
+// queueDelivery queues a deliver_sm or data_sm. An unreadable PDU is refused with a permanent
+// error. If the queue is full, the PDU is refused with a temporary error, and the message
+// centre resends it.
 func (l *link) delivered(h smpp.Header, body []byte) error {
 	m, err := smpp.DecodeDelivery(h, body)
 	d, ok := delivery{header: h, kind: kindUnreadable}, false
@@ -46,10 +46,10 @@ func (l *link) delivered(h smpp.Header, body []byte) error {
 		d.report, ok = l.r.readReceipt(m)
 	case err == nil:
 		d.kind = kindIncoming
-		d.report, _ = l.r.readReceipt(m) // may be an unmarked receipt; see func recognise
+		d.report, _ = l.r.readReceipt(m) // some receipts are not marked in esm_class; see recognise
 		if d.incoming, ok = l.r.readIncoming(m); !ok && d.report.BizID != "" {
 			d.kind, ok = kindUnreadable, true
-			if m.SourceAddr == "" { // a PDU without a sender cannot come from a phone
+			if m.SourceAddr == "" { // A PDU without a sender cannot come from a phone, so it must be a receipt.
 				d.kind = kindReceipt
 			}
 		}
@@ -69,7 +69,7 @@ func (l *link) delivered(h smpp.Header, body []byte) error {
 	}
 }
 
-// unreadable logs, counts and refuses a delivery.
+// refuseUnreadable logs, counts and refuses a delivery that cannot be parsed.
 func (l *link) unreadable(d *delivery, st smpp.Status) error {
 	l.r.c.log.Warn("deliver_sm not understood", "route", l.r.Name, "kind", d.kind, "octets", d.header.Length, "status", st)
 	d.kind = kindUnreadable
@@ -83,9 +83,9 @@ func (l *link) answer(d *delivery, st smpp.Status) error {
 	return l.respond(d.header, st, smpp.NewPDU(id))
 }
 
-// recognise detects receipts that the centre sent as ordinary incoming messages. A phone could
-// also send a text that looks like a receipt. The ID in the text must therefore belong to a
-// message that was sent to that phone.
+// recognise detects receipts that the message centre sent as ordinary incoming messages. A
+// phone could also send a text that looks like a receipt. So a text counts as a receipt only if
+// it contains the ID of a message that was sent to that phone.
 func recognise(ctx context.Context, sink Sink, batch []delivery) {
 	matcher, ok := sink.(provider.ReportMatcher)
 	if !ok {
@@ -163,9 +163,10 @@ func (l *link) commit(ctx context.Context, batch []delivery) {
 	}
 }
 
-// lateness returns the callback for a response that arrives after its timeout. The callback
-// runs in the reader goroutine. It converts the response with the judge function and queues the
-// result. If the queue is full, the call stays uncertain.
+// lateResponseHandler returns the callback for a response that arrives after its timeout. The
+// callback runs in the reader goroutine. It converts the response to a provider.Answer and
+// queues it. If the queue is full, the response is dropped, and the call's outcome stays
+// unknown.
 func (l *link) lateness(outID string, judge func(response) provider.Answer) func(response) {
 	return func(resp response) {
 		l.r.c.metrics.late.WithLabelValues(l.r.Name).Inc()

@@ -77,8 +77,8 @@ func TestReceipts(t *testing.T) {
 	}
 }
 
-// A response and its receipt give the same BizID, even if one ID is decimal and the other is
-// hexadecimal.
+// A message centre can write a message's ID in decimal in one PDU and in hexadecimal in
+// another. The response and the receipt must still give the same normalized ID (BizID).
 func TestMessageIDs(t *testing.T) {
 	for _, tt := range []struct{ ids, answer, receipt string }{
 		{configs.ReceiptSame, "00Ab", "00Ab"},
@@ -107,7 +107,7 @@ func TestIsReceipt(t *testing.T) {
 		{smpp.DeliverSM{ESMClass: 0x08}, false}, // an acknowledgement from the phone
 	} {
 		if got := isReceipt(&tt.m); got != tt.want {
-			t.Errorf("esm_class %#x: got %v, want %v", tt.m.ESMClass, got, tt.want)
+			t.Errorf("esm_class %#x: isReceipt = %v, want %v", tt.m.ESMClass, got, tt.want)
 		}
 	}
 }
@@ -121,10 +121,10 @@ func TestAnsweredAfterCommit(t *testing.T) {
 		want smpp.Status
 	}{
 		{"receipt", &smpp.DeliverSM{ESMClass: smpp.ESMClassReceipt, ShortMessage: receiptOf("DELIVRD", "000"), SourceAddr: testPhone}, nil, smpp.StatusOK},
-		{"receipt, no majority", &smpp.DeliverSM{ESMClass: smpp.ESMClassReceipt, ShortMessage: receiptOf("DELIVRD", "000")},
+		{"receipt whose commit fails", &smpp.DeliverSM{ESMClass: smpp.ESMClassReceipt, ShortMessage: receiptOf("DELIVRD", "000")},
 			errors.New("not committed"), smpp.StatusXTAppn},
 		{"incoming", &smpp.DeliverSM{ShortMessage: testText, SourceAddr: testPhone, DestinationAddr: "10690001"}, nil, smpp.StatusOK},
-		{"incoming, no majority", &smpp.DeliverSM{ShortMessage: testText, SourceAddr: testPhone}, errors.New("not committed"), smpp.StatusXTAppn},
+		{"incoming message whose commit fails", &smpp.DeliverSM{ShortMessage: testText, SourceAddr: testPhone}, errors.New("not committed"), smpp.StatusXTAppn},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			inRig(t, func(t *testing.T, r *rig) {

@@ -14,12 +14,13 @@ import (
 	"smppbridge/store"
 )
 
-// Matches recognises only the message 0A1b to testPhone.
+// Matches reports whether r is about the only known message, which has the ID 0A1b and was sent
+// to testPhone.
 func (s *sink) Matches(_ context.Context, r provider.IncomingReport) bool {
 	return r.BizID == "acct/0A1b" && r.Phone == testPhone
 }
 
-// Each of these non-standard receipts gives its message a final state.
+// These receipts deviate from the standard, but each must be understood as a failed delivery.
 func TestReceiptDialects(t *testing.T) {
 	text := func(s string, tlvs smpp.TLVs) smpp.PDU {
 		return &smpp.DeliverSM{ESMClass: 4, ShortMessage: s, TLVs: tlvs}
@@ -45,14 +46,15 @@ func TestReceiptDialects(t *testing.T) {
 				r.centre.last().send(smpp.StatusOK, 1, p)
 				pass(time.Second)
 				if got := r.sink.reports; len(got) != 1 || got[0].BizID != "acct/0A1b" || got[0].Ending != store.EndUndeliverable {
-					t.Errorf("got %+v, want 0A1b undeliverable", got)
+					t.Errorf("reports = %+v, want one report that message 0A1b is undeliverable", got)
 				}
 			})
 		})
 	}
 }
 
-// Each message or part is committed immediately. None is mistaken for a receipt.
+// Each incoming message, or part of a message, is committed immediately. It must not be
+// mistaken for a receipt.
 func TestIncomingDialects(t *testing.T) {
 	part := func(seq, coding byte, s string) smpp.DeliverSM {
 		return smpp.DeliverSM{ESMClass: smpp.ESMClassUDHI, DataCoding: coding,
@@ -121,8 +123,8 @@ func TestReceiptAddresses(t *testing.T) {
 	}
 }
 
-// Every unreadable deliver_sm is logged and counted. This includes an unmarked receipt whose ID
-// matches no message.
+// Every unreadable deliver_sm is logged and counted. The last PDU looks like a receipt, but its
+// esm_class does not say so, and its ID matches no message.
 func TestUnreadableIsLoggedAndCounted(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		pass(time.Second)

@@ -9,14 +9,14 @@ import (
 
 // request holds the options for sending a PDU.
 type request struct {
-	before time.Time      // deadline for starting the write; zero = none
+	before time.Time      // optional deadline for starting the write
 	within time.Duration  // response timeout
 	late   func(response) // optional; called if the response arrives after the timeout
 }
 
 // exchange sends a request and waits for the response. The returned code is empty if a response
-// arrived. With codeTooLate or codeNotBound, the centre did not receive the request. With
-// codeLost or codeTimeout, the centre may have received it.
+// arrived. With codeTooLate or codeNotBound, the message centre did not receive the request.
+// With codeLost or codeTimeout, it may have received the request.
 func (l *link) exchange(p smpp.PDU, q request) (resp response, code string) {
 	wait := &pending{unbind: p.CommandID() == smpp.UnbindID, answered: make(chan response, 1)}
 	seq := l.expect(wait)
@@ -115,8 +115,9 @@ func (l *link) read() error {
 	}
 }
 
-// answered passes a submit_sm_resp, unbind_resp or generic_nack to the request with the same
-// sequence_number. It ignores other responses, and responses of the wrong type for the request.
+// handleResponse passes a submit_sm_resp, unbind_resp or generic_nack to the request with the
+// same sequence_number. It ignores all other responses. It also ignores a response whose type
+// does not fit the request.
 func (l *link) answered(h smpp.Header, body []byte) {
 	resp := response{status: h.Status}
 	switch h.ID {
@@ -128,7 +129,7 @@ func (l *link) answered(h smpp.Header, body []byte) {
 		if h.ID == smpp.GenericNackID && h.Status == smpp.StatusOK {
 			resp.status = smpp.StatusUnknownErr
 		}
-	default: // enquire_link_resp needs no action, because l.read has updated l.heard
+	default: // An enquire_link_resp needs no action, because l.read has recorded its arrival time.
 		return
 	}
 	l.mu.Lock()
@@ -150,7 +151,8 @@ func (l *link) answered(h smpp.Header, body []byte) {
 	}
 }
 
-// request answers a request from the centre. An error closes the connection.
+// handleRequest answers a request from the message centre. If it returns an error, the
+// connection is closed.
 func (l *link) request(h smpp.Header, body []byte) error {
 	if h.ID == smpp.DeliverSMID || h.ID == smpp.DataSMID {
 		return l.delivered(h, body)

@@ -54,9 +54,9 @@ func (r *route) decode(coding byte, octets string) (string, bool) {
 	return strings.TrimRight(octets, "\x00"), coding == smpp.DataCodingDefault && utf8.ValidString(octets)
 }
 
-// decodePart decodes one part. An incomplete character at the end moves to the next part. If
-// the first half of a character is missing, for example after a restart, the character becomes
-// U+FFFD.
+// decodePart decodes one part of a long message. A character can be split between two parts.
+// Its first bytes are then saved and prepended to the next part. If those bytes are missing,
+// for example after a restart, the character becomes U+FFFD.
 func (r *route) decodePart(key partKey, coding byte, octets string) (string, bool) {
 	octets = r.tails[key] + octets // keep the map entry, because the centre may resend this part
 	step, heads, tails := 1, maxTail, maxTail

@@ -11,7 +11,7 @@ import (
 	"smppbridge/smpp"
 )
 
-// Timeouts and limits of a link.
+// These are the timeouts and limits of a connection.
 const (
 	writeWithin  = 5 * time.Second  // write timeout, after which the connection is closed
 	answerWithin = 10 * time.Second // timeout for enquire_link_resp, and for pending responses after the centre unbinds
@@ -27,9 +27,12 @@ var (
 	errLeft   = errors.New("the message centre has unbound")
 )
 
-// A link is one bound connection. One goroutine reads PDUs, and another commits deliveries
-// (deliver.go). Both exit when the connection closes. Any goroutine may write. Each PDU is sent
-// with a single Write call, so a short write proves that the centre did not get the whole PDU.
+// A link is one bound connection to a message centre. One goroutine reads PDUs, and another
+// commits the receipts and incoming messages (deliver.go). Both exit when the connection
+// closes.
+//
+// Any goroutine can write. Each PDU is sent with a single Write call, so a short write proves
+// that the centre did not get the whole PDU.
 type link struct {
 	r      *route
 	conn   net.Conn
@@ -40,7 +43,7 @@ type link struct {
 	idle       chan struct{} // capacity 1; signalled when a closing link has no more calls in flight
 	deliveries chan delivery // closed by the reader
 	heard      atomic.Int64  // arrival time of the last PDU, in Unix ns
-	asked      time.Time     // when the pending enquire_link was sent, or zero; used only by l.serve
+	asked      time.Time     // time of the unanswered enquire_link, or zero; used only by l.serve
 
 	writing sync.Mutex // held while a PDU is written
 	broken  error      // guarded by l.writing; if set, all writes fail with this error
@@ -144,7 +147,7 @@ func (l *link) unbind() {
 	l.close(errBroken)
 }
 
-// leave makes the link refuse new calls. It returns the number of calls in flight.
+// drain makes the link refuse new calls. It returns the number of calls in flight.
 func (l *link) leave() int {
 	l.mu.Lock()
 	defer l.mu.Unlock()

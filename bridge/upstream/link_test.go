@@ -14,7 +14,7 @@ import (
 	"smppbridge/store"
 )
 
-// If the route is not bound, a call's outcome is a retry. Answer.Code names the cause.
+// If the route is not bound, Send tells the caller to retry. Answer.Code names the cause.
 func TestNotBound(t *testing.T) {
 	refuse := func(st smpp.Status) func(*centre) {
 		return func(c *centre) {
@@ -58,7 +58,7 @@ func TestNotBound(t *testing.T) {
 	}
 }
 
-// The client backs off while a centre is down, and binds again when the centre is back.
+// The client backs off while a message centre is down, and binds again after it has recovered.
 func TestRebindBacksOff(t *testing.T) {
 	away := func(c *centre) { c.refuse = errors.New("connection refused") }
 	inRigAfter(t, away, func(t *testing.T, r *rig) {
@@ -108,8 +108,7 @@ func TestEnquireLinkAnswered(t *testing.T) {
 	})
 }
 
-// When leadership ends, the client starts no new calls. It unbinds after the calls in flight
-// are answered.
+// A stopping client starts no new calls. It unbinds after the calls in flight are answered.
 func TestEndsInOrder(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		pass(time.Second)

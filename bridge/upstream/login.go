@@ -24,9 +24,9 @@ var (
 )
 
 // FromFile returns the Credentials for a login file. The file holds the system_id and the
-// password, as two plain lines or as named keys. It must be private; see
-// [credfile.ReadPrivate]. The optional caFile holds PEM certificates that replace the system's
-// root CAs. FromFile fails if either file is unreadable.
+// password, either as two plain lines or as key-value pairs. Other users must not be able to
+// read it; see [credfile.ReadPrivate]. The optional caFile holds PEM certificates that replace
+// the system's root CAs. FromFile fails if either file is unreadable.
 func FromFile(file, caFile string) (*Credentials, error) {
 	c := &Credentials{file: file, ca: caFile}
 	if _, err := c.login(); err != nil {
@@ -73,8 +73,8 @@ func (c *Credentials) roots() (*x509.CertPool, error) {
 	return pool, nil
 }
 
-// parseLogin parses a login file with plain lines or named keys. A password may contain any
-// character except line breaks and NUL.
+// parseLogin parses a login file with two plain lines or with key-value pairs. A password can
+// contain any character except line breaks and NUL.
 func parseLogin(content string) (l login, err error) {
 	lines := credfile.Lines(credfile.Text([]byte(content)))
 	if len(lines) == 2 && !hasNames(lines[0], lines[1]) {
@@ -93,8 +93,8 @@ func parseLogin(content string) (l login, err error) {
 	return l, nil
 }
 
-// hasNames reports whether a two-line file uses named keys. It checks both lines, because a
-// plain password can look like "user=1".
+// hasNames reports whether a two-line file consists of key-value pairs. It checks both lines,
+// because a plain password can look like "user=1".
 func hasNames(first, second credfile.Line) bool {
 	return second.Name == "system_id" || first.Name == "system_id" ||
 		first.Name != "" && second.Name != "" && (namesID(first) || namesPassword(first) || namesPassword(second))

@@ -24,8 +24,8 @@ const (
 	codeOther       = "other"
 )
 
-// Values of a receipt's err field. Other kinds of routes use the same values, so an ESME does
-// not need to know which route was used.
+// These are the error codes for a receipt's "err" field. Other kinds of routes use the same
+// codes, so an ESME does not need to know which route was used.
 const (
 	errSystem      = "021"
 	errTemplate    = "031"
@@ -43,7 +43,8 @@ const (
 	errOther       = "199"
 )
 
-// answers maps codes to the Answers for calls that ended without a command_status.
+// answers holds the result for each way in which a call can fail without a response from the
+// message centre.
 var answers = map[string]provider.Answer{
 	codeNoRoute:     retry(codeNoRoute, errNotMade, provider.Answer{}), // the route was removed from the policy; not an account error
 	codeNotBound:    retry(codeNotBound, errUnreachable, provider.Answer{Outage: true}),
@@ -59,8 +60,8 @@ var answers = map[string]provider.Answer{
 	codeLost:        uncertain(codeLost),
 }
 
-// retry returns the Answer for a call that was definitely not executed. The "blame" argument
-// provides flags for the cause, such as Outage.
+// retry returns the Answer for a call that certainly sent nothing. The last argument provides
+// the flags that describe the cause, such as Outage.
 func retry(code, err string, blame provider.Answer) provider.Answer {
 	blame.Kind, blame.Ending, blame.Code, blame.Err, blame.Whole = store.OutcomeRetry, store.EndRejected, code, err, true
 	return blame
@@ -75,8 +76,9 @@ func uncertain(code string) provider.Answer {
 	return provider.Answer{Kind: store.OutcomeUncertain, Code: code, Err: errUncertain, Outage: true, Whole: true}
 }
 
-// statuses maps the error statuses of a submit_sm_resp to Answers (SMPP 3.4, 5.1.3). Unlisted
-// statuses are permanent rejections, because vendor-specific codes usually concern the message.
+// statuses maps the error statuses of a submit_sm_resp to Answers (SMPP 3.4, 5.1.3). Any other
+// status counts as a permanent rejection, because a vendor-specific status usually means that
+// the message itself is invalid.
 var statuses = map[smpp.Status]provider.Answer{
 	smpp.StatusThrottled: retry("", errThrottled, provider.Answer{Throttled: true}),
 	smpp.StatusMsgQFul:   retry("", errThrottled, provider.Answer{Throttled: true}),

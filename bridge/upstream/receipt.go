@@ -13,7 +13,7 @@ import (
 	"smppbridge/store"
 )
 
-// Message types in the esm_class of a deliver_sm (SMPP 3.4, 5.2.12).
+// These are message types in the esm_class of a deliver_sm (SMPP 3.4, 5.2.12).
 const (
 	typeMask    byte = 0x3C
 	typeAck     byte = 0x08 // delivery acknowledgement; some centres use this type for receipts
@@ -24,8 +24,8 @@ const maxID = 128 // maximum length of a message_id in octets; SMPP 3.4 allows o
 
 const codeMost = 64 // maximum length of a report's Code, in bytes
 
-// isReceipt reports whether m is a receipt. Some centres mark receipts only with
-// receipted_message_id.
+// isReceipt reports whether m is a receipt. Some message centres do not set the receipt type in
+// esm_class, so the receipted_message_id TLV also counts.
 func isReceipt(m *smpp.DeliverSM) bool {
 	switch m.ESMClass & typeMask {
 	case smpp.ESMClassReceipt, typeInterim:
@@ -101,7 +101,7 @@ func appendixB(m *smpp.DeliverSM) map[string]string {
 	if payload, ok := m.TLVs.Get(smpp.TagMessagePayload); ok && text == "" {
 		text = payload
 	}
-	if strings.HasPrefix(text, "\x00") { // UCS-2; removing the zero bytes leaves the ASCII fields
+	if strings.HasPrefix(text, "\x00") { // The text is in UCS-2. Removing the zero bytes converts its fields to ASCII.
 		text = strings.ReplaceAll(text, "\x00", "")
 	}
 	text = spacedField.ReplaceAllString(strings.ReplaceAll(text, " date:", "_date:"), "$1$2")
@@ -182,8 +182,8 @@ func isErr(s string) bool {
 }
 
 // receiptPhone returns the recipient's phone number. It is normally the receipt's source_addr,
-// but some centres put it in destination_addr. destination_addr is used if source_addr is the
-// route's sender or a Chinese service number (prefix 106).
+// but some centres swap the two addresses. They are assumed to be swapped if source_addr is the
+// route's own sender address or a Chinese service number (prefix 106).
 func (r *route) receiptPhone(m *smpp.DeliverSM) string {
 	source := phoneOf(m.SourceAddr)
 	if strings.HasPrefix(strings.TrimPrefix(source, "86"), "106") || source != "" && source == phoneOf(r.SMPP.SourceAddr) {
@@ -201,9 +201,9 @@ func phoneOf(addr string) string {
 	return addr
 }
 
-// bizID converts a message_id to a BizID. It prepends the account, because different centres
-// may use the same ids. If base is not 0, it parses id in that base and normalizes it to
-// hexadecimal.
+// bizID converts a centre's message_id to a BizID, the key by which the bridge matches receipts
+// to messages. It prepends the account, because different centres may use the same ids. If base
+// is not 0, it parses id in that base and converts it to hexadecimal.
 func (r *route) bizID(id string, base int) string {
 	if id == "" {
 		return ""

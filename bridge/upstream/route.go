@@ -23,11 +23,11 @@ type Route struct {
 	Endpoint    string // host[:port]; the default port is 2775, or 3550 with TLS
 	Credentials *Credentials
 	QPS         int
-	Timeout     time.Duration // response timeout; after it, a submit_sm is uncertain
+	Timeout     time.Duration // timeout for a submit_sm_resp
 	SMPP        configs.RouteSMPP
 }
 
-// Timing of binds.
+// These constants control the timing of binds.
 const (
 	bindWithin  = 10 * time.Second // timeout for connecting, TLS and binding together
 	firstRebind = 500 * time.Millisecond
@@ -125,9 +125,9 @@ func (r *route) set(l *link, why string) {
 	}
 }
 
-// bound registers a call on the route's link and returns the link. If there is no link, it
-// returns the Answer for the failed call. During the route's first bind attempt, it waits for
-// the result or for the call's deadline.
+// acquireLink registers a call on the route's connection and returns the connection. If the
+// route is not bound, it returns nil and the Answer for the failed call. While the route's
+// first bind is in progress, it waits for that bind until the call's deadline.
 func (r *route) bound(ctx context.Context, before time.Time) (*link, provider.Answer) {
 	select {
 	case <-r.tried:

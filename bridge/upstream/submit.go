@@ -11,11 +11,12 @@ import (
 	"smppbridge/store"
 )
 
-// partsWithin is added to the route's Timeout for a long message. It must be below 10 s, because
-// the bridge treats an attempt as uncertain after that extra time.
+// partsWithin is added to the route's Timeout for a long message. It must be below 10 s,
+// because the bridge stops waiting for a call's result 10 s after the Timeout.
 const partsWithin = 8 * time.Second
 
-// TON and NPI values (SMPP 3.4, 5.2.5 and 5.2.6).
+// These are values for the type of number (TON) and the numbering plan (NPI) of an address
+// (SMPP 3.4, 5.2.5 and 5.2.6).
 const (
 	tonInternational = 1
 	tonAlphanumeric  = 5
@@ -46,7 +47,7 @@ func (r *route) send(ctx context.Context, call *provider.Call) provider.Answer {
 	return r.inParts(l, parts, call)
 }
 
-// single submits a message that fits into one submit_sm.
+// sendSingle submits a message that fits into one submit_sm.
 func (r *route) single(l *link, m *smpp.SubmitSM, call *provider.Call) provider.Answer {
 	resp, code := l.exchange(m, request{before: call.Before, within: r.Timeout, late: l.lateness(call.OutID, r.judge)})
 	if code != "" {
@@ -97,7 +98,7 @@ func (l *link) pause(d time.Duration) {
 	}
 }
 
-// judge converts the response for a whole message to an Answer.
+// toAnswer converts the response for a whole message to an Answer.
 func (r *route) judge(resp response) provider.Answer {
 	if resp.status != smpp.StatusOK {
 		return refusal(resp.status)
@@ -105,8 +106,8 @@ func (r *route) judge(resp response) provider.Answer {
 	return accepted(r.bizID(resp.id, r.answerBase()))
 }
 
-// judgeFirst converts a late response for the first part to an Answer. The other parts were
-// never sent.
+// judgeFirst converts a late response for the first part to an Answer. Even ESME_ROK means
+// failure, because the other parts were never sent.
 func (r *route) judgeFirst(resp response) provider.Answer {
 	if resp.status != smpp.StatusOK {
 		return refusal(resp.status)
@@ -114,8 +115,8 @@ func (r *route) judgeFirst(resp response) provider.Answer {
 	return answers[codePartial]
 }
 
-// judgeRest converts the response for a later part to an Answer. Temporary errors become
-// permanent.
+// judgeRest converts the response for a later part to an Answer. A temporary error becomes
+// permanent, because a retry would send the earlier parts twice.
 func (r *route) judgeRest(resp response) provider.Answer {
 	a := r.judge(resp)
 	if a.Kind == store.OutcomeRetry {

@@ -23,7 +23,7 @@ func TestOriginalText(t *testing.T) {
 		o.Expires = time.Date(2030, 1, 2, 3, 4, 5, 0, time.FixedZone("", 8*3600))
 		a := r.Send(context.Background(), c)
 		if a.Kind != store.OutcomeAccepted || a.BizID != "acct/m1" || a.Code != codeOK {
-			t.Fatalf("got %+v, want accepted as acct/m1", a)
+			t.Fatalf("answer = %+v, want accepted with BizID acct/m1", a)
 		}
 		want := smpp.SubmitSM{
 			ServiceType: "VMN", SourceAddrTON: 3, SourceAddrNPI: 1, SourceAddr: "10690001",
@@ -40,8 +40,8 @@ func TestOriginalText(t *testing.T) {
 	})
 }
 
-// An error status proves that the centre did not accept the message, so the call is never
-// uncertain.
+// An error status proves that the message centre did not accept the message. So the outcome is
+// always a retry or a rejection.
 func TestStatuses(t *testing.T) {
 	tests := []struct {
 		status    smpp.Status
@@ -95,12 +95,13 @@ func TestNackIsAnAnswer(t *testing.T) {
 			return ok
 		})
 		if a := r.submit("o", testText); a.Kind != store.OutcomeRetry || !a.Throttled {
-			t.Errorf("got %+v, want a retry, throttled", a)
+			t.Errorf("answer = %+v, want a retry with Throttled set", a)
 		}
 	})
 }
 
-// A submit_sm without a response is uncertain. A late response decides its outcome.
+// If a submit_sm times out, its outcome is reported as uncertain. A late response then provides
+// the real outcome.
 func TestUnansweredIsUncertain(t *testing.T) {
 	for _, tt := range []struct {
 		name   string
@@ -141,7 +142,8 @@ func TestUnansweredIsUncertain(t *testing.T) {
 	}
 }
 
-// A call is uncertain if its connection ends before the response. Later calls use a new bind.
+// The outcome of a call is uncertain if the connection ends before the response. Later calls
+// use a new bind.
 func TestLostConnection(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		r.centre.does(func(w *wire, _ smpp.Header, p smpp.PDU) bool {
@@ -152,7 +154,7 @@ func TestLostConnection(t *testing.T) {
 			return ok
 		})
 		if a := r.submit("o1", testText); a.Kind != store.OutcomeUncertain || a.Code != codeLost || !a.Outage {
-			t.Errorf("got %+v, want uncertain: the connection was lost", a)
+			t.Errorf("answer = %+v, want an uncertain outcome with code connection_lost", a)
 		}
 		if a := r.submit("o2", testText); a.Kind != store.OutcomeRetry || a.Code != codeNotBound || !a.Outage {
 			t.Errorf("while there is no bind: got %+v, want a retry", a)
@@ -165,8 +167,8 @@ func TestLostConnection(t *testing.T) {
 	})
 }
 
-// faultyConn returns a write error after it has written faultyConn.after bytes of a submit_sm.
-// The value -1 means the whole PDU.
+// faultyConn simulates a write error in a submit_sm. The field "after" is the number of bytes
+// that are written before the error, or -1 for the whole PDU.
 type faultyConn struct {
 	net.Conn
 	after int
@@ -191,7 +193,8 @@ func (c *faultyConn) Write(b []byte) (int, error) {
 	return n, err
 }
 
-// A partly written submit_sm is retried. A fully written submit_sm is uncertain.
+// After a write error, a partly written submit_sm can be retried. If the whole PDU was written,
+// the outcome is uncertain.
 func TestWriteFails(t *testing.T) {
 	for _, tt := range []struct {
 		name  string
@@ -224,7 +227,7 @@ func TestTooLate(t *testing.T) {
 		c := call("o1", testText)
 		c.Before = time.Now().Add(-time.Millisecond)
 		if a := r.Send(context.Background(), c); a.Kind != store.OutcomeRetry || a.Code != codeTooLate || a.Outage {
-			t.Errorf("got %+v, want a retry: too late", a)
+			t.Errorf("answer = %+v, want a retry with code too_late", a)
 		}
 		if n := len(r.centre.got()); n != 0 {
 			t.Errorf("%d messages were submitted, want 0", n)
