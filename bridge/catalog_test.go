@@ -223,7 +223,8 @@ func TestCatalogsThatDoNotCount(t *testing.T) {
 			s.fail("a1", fmt.Errorf("%w: NoPermission", provider.ErrCatalogDenied))
 			s.since()
 			pass(10*time.Minute + 5*time.Second)
-			if got := s.since(); len(got) != 2 || got[0] != "a1" || got[1] != "b1" { // Route a2 is not queried, because it uses the same account as a1.
+			// Route a2 is not queried, because it uses the same account as a1.
+			if got := s.since(); len(got) != 2 || got[0] != "a1" || got[1] != "b1" {
 				t.Errorf("unexpected queries through routes %v", got)
 			}
 			if got := r.metric("catalog_syncs_total", "account=a", "result=denied"); got != 1 {

@@ -55,7 +55,9 @@ func (h httpMessages) Find(ctx context.Context, account, id string) (string, []h
 }
 
 func (h httpMessages) Cancel(ctx context.Context, numbers []store.Number) error {
-	if deadline, ok := ctx.Deadline(); ok { // Reserve some time. After a failed commit, h.cancel waits for the store to catch up with the leader.
+	if deadline, ok := ctx.Deadline(); ok {
+		// Reserve some time. After a failed commit, h.cancel waits for the store to catch up with
+		// the leader.
 		var stop context.CancelFunc
 		ctx, stop = context.WithDeadline(ctx, deadline.Add(-state.CatchUpTimeout))
 		defer stop()

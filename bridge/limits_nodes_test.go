@@ -167,7 +167,7 @@ func TestQuotaOverNodes(t *testing.T) {
 
 // TestOpenWindowOverNodes checks an account's window, which limits its unfinished messages.
 // Together, the nodes must reach the limit but never exceed it. Each delivery report frees one
-// slot, regardless of which node receives it.
+// slot, on any node.
 func TestOpenWindowOverNodes(t *testing.T) {
 	inStorm(t, func(t *testing.T, s *storm) {
 		s.bindAll("open")

@@ -18,11 +18,11 @@ import (
 // Operations spend most of their time waiting for the leader, and many of them share one round
 // trip. The queue size therefore limits the throughput when the leader is slow.
 const (
-	operationWorkers   = 128
-	operationsUnderWay = operationWorkers / 2 // maximum running operations per account; leaves workers for other accounts
-	operationsQueued   = 768                  // maximum unanswered operations per account
-	operationsLarge    = 16                   // maximum unanswered large operations per account
-	largeOperation     = 1 << 10              // an operation is large if its text exceeds this number of bytes
+	operationWorkers  = 128
+	operationsRunning = operationWorkers / 2 // maximum running operations per account; leaves workers for other accounts
+	operationsQueued  = 768                  // maximum unanswered operations per account
+	operationsLarge   = 16                   // maximum unanswered large operations per account
+	largeOperation    = 1 << 10              // an operation is large if its text exceeds this number of bytes
 )
 
 // These errors give the reason for refusing an operation.
@@ -47,7 +47,7 @@ func newOperations(node *state.Node, current *policy.Current) *operations {
 	return &operations{
 		state:   node,
 		policy:  current,
-		workers: newWorkers(node, operationWorkers, operationsUnderWay, ended),
+		workers: newWorkers(node, operationWorkers, operationsRunning, ended),
 		scans:   newWorkers(node, 1, 1, ended),
 		ended:   ended,
 	}
@@ -66,17 +66,17 @@ func (o *operations) run(ctx context.Context) error {
 type operation struct {
 	request smpp.Request
 	changes string                                  // message_id of the message that the operation changes, if any
-	octets  int                                     // length of the request's text, in bytes
+	size    int                                     // length of the request's text, in bytes
 	run     func(context.Context) (smpp.PDU, error) // returns the response body, or nil for an empty body
 }
 
 // do passes op to a worker, which runs op and sends the response. If this node's store cannot
 // catch up, the response is ESME_RSYSERR.
 func (o *operations) do(w *workers, s *session.Session, op operation) {
-	j := &job{account: s.Account, changes: op.changes, large: op.octets > largeOperation}
-	j.run = func(ctx context.Context, behind error) {
+	j := &job{account: s.Account, changes: op.changes, large: op.size > largeOperation}
+	j.run = func(ctx context.Context, syncErr error) {
 		var pdu smpp.PDU
-		err := behind
+		err := syncErr
 		if err == nil {
 			pdu, err = op.run(ctx)
 		}
@@ -121,7 +121,7 @@ func (b *Bridge) Handle(s *smpp.Session, r smpp.Request, p smpp.PDU) {
 			run: func(ctx context.Context) (smpp.PDU, error) { return nil, o.cancelSM(ctx, sess.Account, p) }})
 	case *smpp.ReplaceSM:
 		detach(&p.MessageID, &p.SourceAddr, &p.ScheduleDeliveryTime, &p.ValidityPeriod, &p.ShortMessage, (*string)(&p.TLVs))
-		o.do(o.workers, sess, operation{request: r, changes: p.MessageID, octets: len(p.ShortMessage) + len(p.TLVs),
+		o.do(o.workers, sess, operation{request: r, changes: p.MessageID, size: len(p.ShortMessage) + len(p.TLVs),
 			run: func(ctx context.Context) (smpp.PDU, error) { return nil, o.replaceSM(ctx, sess.Account, p) }})
 	default:
 		s.Respond(r, smpp.StatusInvCmdID, "", 0)

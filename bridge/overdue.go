@@ -17,10 +17,10 @@ const (
 	// overdueReads is the maximum number of messages that one Prometheus scrape reads. After
 	// this limit is reached, the scrape still reads the first message of each remaining queue.
 	overdueReads = 20_000
-	// overdueSettled is how long a message must have been due before its position in the queue
+	// overdueMinAge is how long a message must have been due before its position in the queue
 	// is saved for the next scrape. A retry can still be inserted in front of a more recent
 	// message, and the next scrape would then skip that retry.
-	overdueSettled = 30 * time.Second
+	overdueMinAge = 30 * time.Second
 )
 
 // overdueGauge measures how long the oldest message has been due. Some messages, such as
@@ -100,7 +100,7 @@ func (g *overdueGauge) age(q sendQueue, now time.Time) time.Duration {
 			if opens := now.Add(wait); front.until.IsZero() || opens.Before(front.until) {
 				front.until = opens
 			}
-			if age >= overdueSettled {
+			if age >= overdueMinAge {
 				front.last = store.DueCursor{At: it.DueAt, Number: it.Number}
 				g.skipped[q] = front
 			}

@@ -33,7 +33,9 @@ func (o *operations) replaceSM(ctx context.Context, account string, r *smpp.Repl
 	if len(found.messages) > 1 || m.Segment.Total > 1 {
 		return &smpp.StatusError{Status: smpp.StatusReplaceFail, Err: errNotReplaced}
 	}
-	if ref.FromEcho(m.Echo) != "" { // A ref is the idempotency key of an HTTP request. A replacement would disable it, so repeating the request could send a second SMS.
+	if ref.FromEcho(m.Echo) != "" {
+		// A ref is the idempotency key of an HTTP request. A replacement would disable it, so
+		// repeating the request could send a second SMS.
 		return &smpp.StatusError{Status: smpp.StatusReplaceFail, Err: errHasRef}
 	}
 	var proposed store.Message

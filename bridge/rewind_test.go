@@ -29,8 +29,8 @@ func (r *rig) rewindAfterOutage(f func()) {
 	r.afterOutage(false, f)
 }
 
-// A datedList is a fake API that has sent one SMS of which the store has no record. A query
-// finds that SMS only if its time range includes the sending time.
+// A datedList is a fake API that has sent one SMS. The store has no record of that SMS. A query
+// finds it only if the query's time range includes the sending time.
 type datedList struct {
 	*api
 	at time.Time

@@ -14,7 +14,7 @@ type job struct {
 	large   bool   // true if the job needs more memory than usual
 	// run does the work and responds before ctx ends. Its error argument is non-nil if this
 	// node's store could not catch up with the leader.
-	run func(ctx context.Context, behind error)
+	run func(ctx context.Context, syncErr error)
 }
 
 // workers runs jobs. Each job first waits until this node has caught up with the leader. The
@@ -56,7 +56,7 @@ func (w *workers) add(j *job) bool {
 	}
 	previous, done := w.queueChange(a, j.changes)
 	w.node.Go(func(ctx context.Context) {
-		w.carryOut(ctx, a, j, previous)
+		w.execute(ctx, a, j, previous)
 		done()
 		if <-a.queued; j.large {
 			<-a.large
@@ -115,15 +115,15 @@ func (w *workers) queueChange(a *accountJobs, messageID string) (previous <-chan
 	}
 }
 
-// carryOut waits until this node's store has caught up and the previous change to the message
+// execute waits until this node's store has caught up and the previous change to the message
 // has finished. Then it runs the job.
-func (w *workers) carryOut(ctx context.Context, a *accountJobs, j *job, previous <-chan struct{}) {
-	behind := w.node.CatchUp(ctx)
+func (w *workers) execute(ctx context.Context, a *accountJobs, j *job, previous <-chan struct{}) {
+	syncErr := w.node.CatchUp(ctx)
 	if previous != nil {
 		<-previous // this wait is bounded, because each job has a timeout
 	}
-	if behind != nil {
-		j.run(ctx, behind)
+	if syncErr != nil {
+		j.run(ctx, syncErr)
 		return
 	}
 	for _, bound := range []chan struct{}{a.running, w.running} {

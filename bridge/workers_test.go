@@ -22,7 +22,7 @@ func TestJobsAreBounded(t *testing.T) {
 		t.Run(fmt.Sprintf("large %v", large), func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				ended, gate, done := make(chan struct{}), make(chan struct{}), make(chan struct{})
-				w := newWorkers(statetest.NewNode(t), operationWorkers, operationsUnderWay, ended)
+				w := newWorkers(statetest.NewNode(t), operationWorkers, operationsRunning, ended)
 				var added, underWay atomic.Int32
 				refused := make(chan struct{})
 				go func() {
@@ -32,8 +32,8 @@ func TestJobsAreBounded(t *testing.T) {
 					}
 				}()
 				synctest.Wait()
-				if got, busy := added.Load(), underWay.Load(); got != want || busy != min(want, operationsUnderWay) {
-					t.Errorf("%d jobs are queued and %d are running, want %d and %d", got, busy, want, min(want, operationsUnderWay))
+				if got, busy := added.Load(), underWay.Load(); got != want || busy != min(want, operationsRunning) {
+					t.Errorf("%d jobs are queued and %d are running, want %d and %d", got, busy, want, min(want, operationsRunning))
 				}
 				w.add(&job{account: "other", run: func(context.Context, error) { close(done) }})
 				synctest.Wait()

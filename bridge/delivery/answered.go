@@ -31,10 +31,10 @@ const subjectWritten = "written"
 
 // These constants limit subjectWritten requests.
 const (
-	writtenWithin  = 2 * time.Second // timeout of one request
-	maxQuestions   = 4096            // maximum number of messages per request
-	questionOctets = 24              // request bytes per message
-	answerOctets   = 9               // answer bytes per message
+	writtenTimeout = 2 * time.Second // timeout of one request
+	maxQueries     = 4096            // maximum number of messages per request
+	queryBytes     = 24              // request bytes per message
+	answerBytes    = 9               // answer bytes per message
 	writtenRetry   = 500 * time.Millisecond
 	forgetAfter    = 1024 // closed sessions are removed after the cache has grown by at least this many sessions
 )
@@ -144,7 +144,7 @@ func (n *remoteNode) hasWritten(o *store.Origin) bool {
 // ask queries node n in batches until n.wanted is empty.
 func (rn *remoteNodes) ask(ctx context.Context, n *remoteNode) {
 	for {
-		origins, boxes := rn.nextQuestions(n)
+		origins, boxes := rn.nextQueries(n)
 		if len(origins) == 0 {
 			return
 		}
@@ -155,13 +155,13 @@ func (rn *remoteNodes) ask(ctx context.Context, n *remoteNode) {
 			request = binary.BigEndian.AppendUint64(request, o.Session)
 			request = binary.BigEndian.AppendUint64(request, o.Mark)
 		}
-		asking, cancel := context.WithTimeout(ctx, writtenWithin)
+		asking, cancel := context.WithTimeout(ctx, writtenTimeout)
 		answer, err := rn.courier.node.Cluster.Ask(asking, n.node, subjectWritten, request)
 		cancel()
-		if err == nil && len(answer) != answerOctets*len(origins) {
+		if err == nil && len(answer) != answerBytes*len(origins) {
 			err = fmt.Errorf("the answer about %d submit_sm_resp has %d bytes: %w", len(origins), len(answer), errBadRequest)
 		}
-		rn.courier.metrics.countQuestion(subjectWritten, err)
+		rn.courier.metrics.countQuery(subjectWritten, err)
 		rest := courierTick
 		if err != nil {
 			rest = writtenRetry
@@ -174,12 +174,12 @@ func (rn *remoteNodes) ask(ctx context.Context, n *remoteNode) {
 	}
 }
 
-// nextQuestions takes the next group of messages from n.wanted, with the mailboxes that wait for the answers.
-func (rn *remoteNodes) nextQuestions(n *remoteNode) (origins []store.Origin, boxes []*mailbox) {
+// nextQueries takes the next group of messages from n.wanted, with the mailboxes that wait for the answers.
+func (rn *remoteNodes) nextQueries(n *remoteNode) (origins []store.Origin, boxes []*mailbox) {
 	rn.mu.Lock()
 	defer rn.mu.Unlock()
 	for o, m := range n.wanted {
-		if len(origins) == maxQuestions {
+		if len(origins) == maxQueries {
 			break
 		}
 		delete(n.wanted, o)
@@ -200,7 +200,7 @@ func (rn *remoteNodes) noteAnswers(n *remoteNode, origins []store.Origin, answer
 		return
 	}
 	for i := range origins {
-		o, said := &origins[i], answer[i*answerOctets:]
+		o, said := &origins[i], answer[i*answerBytes:]
 		key := sessionRef{o.Incarnation, o.Session}
 		marks := n.sessions[key]
 		if marks == nil {
@@ -240,11 +240,11 @@ func (rn *remoteNodes) forgetClosed(n *remoteNode) {
 
 // answerWritten handles a subjectWritten request from another node.
 func (c *Courier) answerWritten(_ context.Context, _ string, request []byte) ([]byte, error) {
-	if len(request)%questionOctets != 0 || len(request) > questionOctets*maxQuestions {
+	if len(request)%queryBytes != 0 || len(request) > queryBytes*maxQueries {
 		return nil, fmt.Errorf("query about written submit_sm_resp: %w", errBadRequest)
 	}
-	answer := make([]byte, 0, len(request)/questionOctets*answerOctets)
-	for ; len(request) > 0; request = request[questionOctets:] {
+	answer := make([]byte, 0, len(request)/queryBytes*answerBytes)
+	for ; len(request) > 0; request = request[queryBytes:] {
 		b := sessionRef{binary.BigEndian.Uint64(request), binary.BigEndian.Uint64(request[8:])}
 		said, upTo := c.writtenBySession(b, binary.BigEndian.Uint64(request[16:]))
 		answer = binary.BigEndian.AppendUint64(append(answer, said), upTo)

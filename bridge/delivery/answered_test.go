@@ -71,7 +71,7 @@ func TestClosedSessionsAreForgotten(t *testing.T) {
 
 // A large number of messages is split into several requests, each within the size limit.
 func TestQuestionsAreBounded(t *testing.T) {
-	const all = 2*maxQuestions + 1
+	const all = 2*maxQueries + 1
 	n := &remoteNode{wanted: make(map[store.Origin]*mailbox)}
 	box := &mailbox{}
 	for i := range uint64(all) {
@@ -79,12 +79,12 @@ func TestQuestionsAreBounded(t *testing.T) {
 	}
 	rn, asked := &remoteNodes{}, 0
 	for {
-		origins, boxes := rn.nextQuestions(n)
+		origins, boxes := rn.nextQueries(n)
 		if len(origins) == 0 {
 			break
 		}
-		if len(origins) > maxQuestions || len(boxes) != 1 || !n.asking {
-			t.Fatalf("messages in the request = %d, mailboxes = %d; want at most maxQuestions and 1, with n.asking set", len(origins), len(boxes))
+		if len(origins) > maxQueries || len(boxes) != 1 || !n.asking {
+			t.Fatalf("messages in the request = %d, mailboxes = %d; want at most maxQueries and 1, with n.asking set", len(origins), len(boxes))
 		}
 		asked += len(origins)
 	}
@@ -113,7 +113,7 @@ func TestUsedMarkIsForgotten(t *testing.T) {
 // A malformed request from another node gets an error.
 func TestBadQuestions(t *testing.T) {
 	c, _ := newCourier(t)
-	for _, octets := range []int{1, questionOctets - 1, questionOctets * (maxQuestions + 1)} {
+	for _, octets := range []int{1, queryBytes - 1, queryBytes * (maxQueries + 1)} {
 		if _, err := c.answerWritten(t.Context(), "n2", make([]byte, octets)); !errors.Is(err, errBadRequest) {
 			t.Errorf("subject %s, request of %d bytes: err = %v, want errBadRequest", subjectWritten, octets, err)
 		}

@@ -8,9 +8,9 @@ import (
 	"smppbridge/store"
 )
 
-// expireMost is the maximum number of entries that DropExpired checks in each outbox. Removing
+// expireBatchSize is the maximum number of entries that DropExpired checks in each outbox. Removing
 // more entries in one command would delay submits.
-const expireMost = 1000
+const expireBatchSize = 1000
 
 // DropExpired removes receipts and incoming messages that have waited in their outbox for too
 // long (keepFor). Cluster downtime does not count as waiting time. The leader calls
@@ -18,7 +18,7 @@ const expireMost = 1000
 func (c *Courier) DropExpired(ctx context.Context) error {
 	uptime := c.node.Uptime()
 	for _, account := range c.node.Store.OutboxAccounts() {
-		list, err := c.node.Store.Outbox(account, 0, expireMost)
+		list, err := c.node.Store.Outbox(account, 0, expireBatchSize)
 		if err != nil {
 			return err
 		}

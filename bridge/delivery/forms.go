@@ -46,9 +46,9 @@ func (f forms) deliverSM(p *pending) *smpp.DeliverSM {
 	return m
 }
 
-// ownKey returns the key that is hashed to choose the node that delivers r. For a receipt, the
+// ownerKey returns the key that is hashed to choose the node that delivers r. For a receipt, the
 // key is the message number. For an incoming message, it is the position in the outbox.
-func ownKey(r *store.Receipt) store.Number {
+func ownerKey(r *store.Receipt) store.Number {
 	if r.Incoming {
 		return store.Number(r.Seq)
 	}
@@ -62,14 +62,14 @@ func (c *Courier) keepFor(r *store.Receipt) time.Duration {
 			return a.Incoming.Keep.Std()
 		}
 	}
-	return receiptKept
+	return receiptRetention
 }
 
 // pinned reports whether a receiver has accepted the first parts of the long message p, and
 // must therefore get the remaining parts. If that receiver is gone or unresponsive, pinned
 // resets p to its first part and returns false.
 func (p *pending) pinned(receivers []*receiver) bool {
-	if p.part > 0 && (!slices.Contains(receivers, p.receiver) || p.receiver.suspect()) {
+	if p.part > 0 && (!slices.Contains(receivers, p.receiver) || p.receiver.unresponsive()) {
 		p.restart()
 	}
 	return p.part > 0

@@ -24,11 +24,11 @@ const subjectInFlight = "inflight"
 
 // These constants limit a handover.
 const (
-	handoverWithin = 2 * time.Second        // timeout of one request
-	handoverFirst  = 20 * time.Millisecond  // initial backoff between requests; it doubles after each request
-	handoverLast   = 500 * time.Millisecond // maximum backoff
-	handoverMargin = 2 * time.Second        // extra wait for an unreachable node, after the response timeout
-	handoverMost   = 1 << 16                // maximum number of entries in an answer; a mailbox holds far fewer
+	handoverTimeout    = 2 * time.Second        // timeout of one request
+	minHandoverBackoff = 20 * time.Millisecond  // initial backoff between requests; it doubles after each request
+	maxHandoverBackoff = 500 * time.Millisecond // maximum backoff
+	handoverMargin     = 2 * time.Second        // extra wait for an unreachable node, after the response timeout
+	maxHandoverEntries = 1 << 16                // maximum number of entries in an answer; a mailbox holds far fewer
 )
 
 var errBadRequest = errors.New("cannot decode the request of another node")
@@ -78,7 +78,7 @@ func (m *mailbox) catchUp() {
 	m.ownership.phase = catchingUp
 	n := m.ownership.generation
 	m.courier.node.Go(func(ctx context.Context) {
-		ctx, cancel := context.WithTimeout(ctx, handoverWithin)
+		ctx, cancel := context.WithTimeout(ctx, handoverTimeout)
 		defer cancel()
 		m.addHandoverResult(handoverResult{generation: n, err: m.courier.node.Cluster.Sync(ctx)})
 	})
@@ -125,7 +125,7 @@ func (m *mailbox) startOwning() {
 	m.ownsFromIndex, _ = m.courier.node.Store.Applied()
 	for _, c := range o.nodes {
 		if c.node != o.self {
-			o.handovers = append(o.handovers, &pendingHandover{node: c.node, pause: handoverFirst})
+			o.handovers = append(o.handovers, &pendingHandover{node: c.node, pause: minHandoverBackoff})
 		}
 	}
 	m.tookOver = m.tookOver || len(o.handovers) > 0
@@ -136,7 +136,7 @@ func (m *mailbox) startOwning() {
 // is complete.
 func (m *mailbox) handoverDone(h *pendingHandover, n handoverResult, now time.Time) bool {
 	h.asking = false
-	h.askAt, h.pause = now.Add(h.pause), min(2*h.pause, handoverLast)
+	h.askAt, h.pause = now.Add(h.pause), min(2*h.pause, maxHandoverBackoff)
 	switch {
 	case n.err != nil && h.failingSince.IsZero():
 		h.failingSince = now
@@ -178,10 +178,10 @@ func (m *mailbox) askForHandovers(now time.Time) time.Duration {
 // duplicates. An entry that the other node has delivered is either listed in the result or
 // already removed from this node's outbox.
 func (c *Courier) askInFlight(ctx context.Context, h handoverResult, request []byte) handoverResult {
-	ctx, cancel := context.WithTimeout(ctx, handoverWithin)
+	ctx, cancel := context.WithTimeout(ctx, handoverTimeout)
 	defer cancel()
 	answer, err := c.node.Cluster.Ask(ctx, h.node, subjectInFlight, request)
-	c.metrics.countQuestion(subjectInFlight, err)
+	c.metrics.countQuery(subjectInFlight, err)
 	if err == nil {
 		h.ready, h.seqs, err = decodeInFlight(answer)
 	}
@@ -197,7 +197,7 @@ func decodeInFlight(answer []byte) (ready bool, seqs []uint64, err error) {
 	switch {
 	case len(answer) == 1 && answer[0] == 0:
 		return false, nil, nil
-	case len(answer) == 0 || answer[0] != 1 || len(answer)%8 != 1 || len(answer) > 1+8*handoverMost:
+	case len(answer) == 0 || answer[0] != 1 || len(answer)%8 != 1 || len(answer) > 1+8*maxHandoverEntries:
 		return false, nil, fmt.Errorf("answer about receipts in flight: %w", errBadRequest)
 	}
 	for rest := answer[1:]; len(rest) > 0; rest = rest[8:] {
@@ -222,7 +222,7 @@ func (c *Courier) answerInFlight(ctx context.Context, _ string, request []byte) 
 	if box == nil {
 		return answer, nil
 	}
-	ctx, cancel := context.WithTimeout(ctx, handoverWithin)
+	ctx, cancel := context.WithTimeout(ctx, handoverTimeout)
 	defer cancel()
 	q := inFlightQuery{answer: make(chan []uint64, 1)}
 	box.mu.Lock()

@@ -8,7 +8,7 @@ import (
 
 // A malformed answer from another node is an error.
 func TestDecodeInFlight(t *testing.T) {
-	for _, bad := range [][]byte{nil, {}, {2}, {0, 0}, {1, 2}, make([]byte, 10+8*handoverMost)} {
+	for _, bad := range [][]byte{nil, {}, {2}, {0, 0}, {1, 2}, make([]byte, 10+8*maxHandoverEntries)} {
 		if _, _, err := decodeInFlight(bad); !errors.Is(err, errBadRequest) {
 			t.Errorf("answer with %d bytes: err = %v, want errBadRequest", len(bad), err)
 		}

@@ -15,7 +15,7 @@ import (
 // contact for all mailboxes.
 
 // A contactPeriod is a period in which the contact with the leader was never interrupted for
-// longer than touchGap.
+// longer than maxContactGap.
 type contactPeriod struct{ from, until time.Time }
 
 // watchContact updates c.contact until ctx ends. When contact returns after an interruption, it
@@ -24,7 +24,7 @@ func (c *Courier) watchContact(ctx context.Context) error {
 	var period contactPeriod
 	for {
 		if now := time.Now(); c.node.Cluster.InTouch() {
-			if now.Sub(period.until) > touchGap {
+			if now.Sub(period.until) > maxContactGap {
 				period.from = now
 				c.wakeAll()
 			}
@@ -48,8 +48,8 @@ func (c *Courier) wakeAll() {
 // extendContact advances the time of the last contact to the end of p. It does nothing if p is
 // nil, or if contact was interrupted before p began.
 func (o *ownership) extendContact(p *contactPeriod) {
-	if p != nil && p.from.Sub(o.inTouchAt) <= touchGap && p.until.After(o.inTouchAt) {
-		o.inTouchAt = p.until
+	if p != nil && p.from.Sub(o.lastContact) <= maxContactGap && p.until.After(o.lastContact) {
+		o.lastContact = p.until
 	}
 }
 
@@ -61,5 +61,5 @@ func (c *Courier) isIdle(m *mailbox) bool {
 	}
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	return len(m.receivers) == 0 || m.ownership.phase == owning && !slices.ContainsFunc(m.receivers, (*receiver).suspect)
+	return len(m.receivers) == 0 || m.ownership.phase == owning && !slices.ContainsFunc(m.receivers, (*receiver).unresponsive)
 }

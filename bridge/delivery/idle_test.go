@@ -14,12 +14,12 @@ func TestIdleMailboxNoticesLostContact(t *testing.T) {
 	}{
 		"no contact yet": {nil, idleSince},
 		"uninterrupted":  {&contactPeriod{idleSince.Add(-time.Minute), now}, now},
-		"interrupted":    {&contactPeriod{idleSince.Add(2 * touchGap), now}, idleSince},
+		"interrupted":    {&contactPeriod{idleSince.Add(2 * maxContactGap), now}, idleSince},
 		"older period":   {&contactPeriod{idleSince.Add(-time.Minute), idleSince.Add(-time.Second)}, idleSince},
 	} {
-		o := ownership{inTouchAt: idleSince}
-		if o.extendContact(tt.period); !o.inTouchAt.Equal(tt.want) {
-			t.Errorf("%s: last contact = %v, want %v", name, o.inTouchAt, tt.want)
+		o := ownership{lastContact: idleSince}
+		if o.extendContact(tt.period); !o.lastContact.Equal(tt.want) {
+			t.Errorf("%s: last contact = %v, want %v", name, o.lastContact, tt.want)
 		}
 	}
 }
@@ -31,7 +31,7 @@ func TestMailboxWithPendingWorkIsNotIdle(t *testing.T) {
 		"a handover":               func(m *mailbox) { m.ownership.handovers = []*pendingHandover{{}} },
 		"a suspension":             func(m *mailbox) { m.suspendedUntil = time.Now() },
 		"no ownership":             func(m *mailbox) { m.ownership.leave() },
-		"an unresponsive receiver": func(m *mailbox) { m.receivers[0].silent = silentMost },
+		"an unresponsive receiver": func(m *mailbox) { m.receivers[0].silent = maxTimeouts },
 	} {
 		m := newMailbox(c, "any")
 		m.receivers, m.ownership.phase = []*receiver{{}}, owning

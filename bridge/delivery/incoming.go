@@ -16,7 +16,7 @@ import (
 
 // These limits apply to incoming messages.
 const (
-	repeatedWithin  = 72 * time.Hour // duplicates are detected for this long; providers stop retrying earlier
+	dedupeWindow    = 72 * time.Hour // duplicates are detected for this long; providers stop retrying earlier
 	maxIncomingAddr = 20             // SMPP 3.4, 5.2.8
 )
 
@@ -42,7 +42,7 @@ func (c *Courier) Incoming(ctx context.Context, messages []provider.IncomingMess
 		if m.Part { // A single part must not count as an opt-out. The last part of "please do not stop" could be "stop".
 			reply.Text = ""
 		}
-		to, err := c.policy.Assign(pol, &reply, saidAt(m, c.node.Now()))
+		to, err := c.policy.Assign(pol, &reply, sentTime(m, c.node.Now()))
 		if err != nil {
 			return fmt.Errorf("find the owner of an incoming message: %w", err)
 		}
@@ -111,7 +111,7 @@ func (c *Courier) commitIncoming(ctx context.Context, cmd *store.Incoming) error
 // incomingItem converts an incoming message to an outbox entry.
 func incomingItem(to *policy.Assignment, m *provider.IncomingMessage) store.IncomingItem {
 	it := store.IncomingItem{
-		Account: store.NoOwner, Digest: incomingDigest(m), KeepFor: repeatedWithin.Milliseconds(),
+		Account: store.NoOwner, Digest: incomingDigest(m), KeepFor: dedupeWindow.Milliseconds(),
 		Source: store.Address{Addr: provider.BareNumber(m.Phone)},
 		Dest:   store.Address{Addr: m.DestCode},
 		Text:   encodable(m.Text),
@@ -158,9 +158,9 @@ func encodable(text string) string {
 	}, strings.ToValidUTF8(text, "\uFFFD"))
 }
 
-// saidAt returns the time when m was sent. If that time is unknown, it returns the current
+// sentTime returns the time when m was sent. If that time is unknown, it returns the current
 // time.
-func saidAt(m *provider.IncomingMessage, now time.Time) time.Time {
+func sentTime(m *provider.IncomingMessage, now time.Time) time.Time {
 	if m.SentAt.IsZero() {
 		return now
 	}

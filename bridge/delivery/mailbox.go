@@ -15,11 +15,11 @@ import (
 
 // These limits apply to each mailbox.
 const (
-	mailboxRead    = 256             // maximum number of entries per read of the outbox
-	mailboxHeld    = 4096            // maximum number of waiting and in-flight entries in memory
-	firstRedeliver = time.Second     // initial backoff; it doubles after each attempt
-	lastRedeliver  = 5 * time.Minute // maximum backoff
-	receiptKept    = 72 * time.Hour  // maximum time that a receipt stays in the outbox
+	readBatchSize    = 256             // maximum number of entries per read of the outbox
+	mailboxCapacity  = 4096            // maximum number of waiting and in-flight entries in memory
+	minRetryBackoff  = time.Second     // initial backoff; it doubles after each attempt
+	maxRetryBackoff  = 5 * time.Minute // maximum backoff
+	receiptRetention = 72 * time.Hour  // maximum time that a receipt stays in the outbox
 )
 
 // A mailbox delivers one account's receipts and incoming messages to the account's receivers on
@@ -184,7 +184,7 @@ func (m *mailbox) takeResponses() {
 			m.hold(p)
 		default: // temporary error or response timeout
 			m.courier.countFailure(p, "deferred")
-			p.notBefore = now.Add(min(firstRedeliver<<min(p.tries, 10), lastRedeliver))
+			p.notBefore = now.Add(min(minRetryBackoff<<min(p.tries, 10), maxRetryBackoff))
 			p.tries++
 			m.hold(p)
 		}
@@ -258,12 +258,12 @@ func (m *mailbox) updateOwnership() (receivers []*receiver, touch bool) {
 		m.rereadOutbox, m.tookOver = true, true
 	}
 	o.extendContact(m.courier.contact.Load())
-	if o.phase != absent && (hadNoReceiver || len(receivers) == 0 || !has(o.nodes, o.self) || time.Since(o.inTouchAt) > touchGap) {
+	if o.phase != absent && (hadNoReceiver || len(receivers) == 0 || !has(o.nodes, o.self) || time.Since(o.lastContact) > maxContactGap) {
 		o.leave()
 		m.dropHeld()
 	}
 	if touch {
-		o.inTouchAt = time.Now()
+		o.lastContact = time.Now()
 	}
 	m.takeHandoverResults(results, now)
 	if o.phase == absent && touch && len(receivers) > 0 && has(o.nodes, o.self) {
@@ -319,7 +319,8 @@ func (m *mailbox) sendHeld(receivers []*receiver, began time.Time) time.Duration
 	rest := m.held[:0]
 	for i, p := range m.held {
 		may := m.decide(p, now)
-		if may == deliverNow && time.Since(began) > touchGap { // The process has stalled for so long that the leader may have removed its binds.
+		if may == deliverNow && time.Since(began) > maxContactGap {
+			// The process has stalled for so long that the leader may have removed its binds.
 			m.truncateHeld(append(rest, m.held[i:]...))
 			return 0
 		}

@@ -82,8 +82,8 @@ func (m *deliveryMetrics) countIncoming(result string, n int) {
 	m.incoming.WithLabelValues(result).Add(float64(n))
 }
 
-// countQuestion counts a request to another node.
-func (m *deliveryMetrics) countQuestion(subject string, err error) {
+// countQuery counts a request to another node.
+func (m *deliveryMetrics) countQuery(subject string, err error) {
 	result := "ok"
 	if err != nil {
 		result = "failed"

@@ -11,9 +11,9 @@ import (
 
 // These constants limit the reading of an outbox.
 const (
-	readMost  = 16 * mailboxRead      // maximum number of entries per round; responses are handled between rounds
-	readAgain = 20 * time.Microsecond // multiplied by the outbox length, this gives the minimum interval between rereads
-	leaveMost = 64                    // maximum number of removals checked per round
+	maxReadPerRound  = 16 * readBatchSize    // maximum number of entries per round; responses are handled between rounds
+	rereadDelay      = 20 * time.Microsecond // multiplied by the outbox length, this gives the minimum interval between rereads
+	maxRemovalChecks = 64                    // maximum number of removals checked per round
 )
 
 // readPosition records how far a mailbox has read its account's outbox. The mailbox skips the
@@ -39,11 +39,11 @@ func (m *mailbox) readOutbox(ctx context.Context) (more bool) {
 		return false
 	}
 	m.rewind()
-	for budget := readMost; m.inFlight+len(m.held) < mailboxHeld; budget -= mailboxRead {
+	for budget := maxReadPerRound; m.inFlight+len(m.held) < mailboxCapacity; budget -= readBatchSize {
 		if budget == 0 {
 			return true
 		}
-		list, err := m.courier.node.Store.Outbox(m.account, m.reading.cursor, mailboxRead)
+		list, err := m.courier.node.Store.Outbox(m.account, m.reading.cursor, readBatchSize)
 		if err != nil {
 			m.courier.node.Log.ErrorContext(ctx, "read outbox", "system_id", m.account, "err", err)
 			return false
@@ -53,7 +53,7 @@ func (m *mailbox) readOutbox(ctx context.Context) (more bool) {
 			m.addEntry(&list[i])
 		}
 		m.reading.readCount += len(list)
-		if len(list) < mailboxRead {
+		if len(list) < readBatchSize {
 			m.tookOver = m.tookOver && m.rereadOutbox
 			return false
 		}
@@ -67,11 +67,11 @@ func (m *mailbox) readOutbox(ctx context.Context) (more bool) {
 // It skips the entries of sessions that already have many entries waiting, and readOutbox loads
 // them later. It returns true if there may be more to read.
 func (m *mailbox) readAhead() (more bool) {
-	if n := m.inFlight + len(m.held); n < mailboxHeld || n >= 2*mailboxHeld || m.ownership.phase != owning {
+	if n := m.inFlight + len(m.held); n < mailboxCapacity || n >= 2*mailboxCapacity || m.ownership.phase != owning {
 		return false
 	}
 	r := &m.reading
-	list, err := m.courier.node.Store.Outbox(m.account, max(r.ahead, r.cursor), mailboxRead)
+	list, err := m.courier.node.Store.Outbox(m.account, max(r.ahead, r.cursor), readBatchSize)
 	if err != nil || len(list) == 0 { // readOutbox will log the error.
 		return false
 	}
@@ -82,11 +82,11 @@ func (m *mailbox) readAhead() (more bool) {
 	for i := range list {
 		e := &list[i]
 		r.ahead = e.Seq
-		if held[e.Origin.Session] < mailboxHeld/4 {
+		if held[e.Origin.Session] < mailboxCapacity/4 {
 			m.addEntry(e)
 		}
 	}
-	return len(list) == mailboxRead
+	return len(list) == readBatchSize
 }
 
 // rewind restarts reading at the beginning of the outbox if rereadOutbox is set. The flag can
@@ -94,7 +94,7 @@ func (m *mailbox) readAhead() (more bool) {
 // often.
 func (m *mailbox) rewind() {
 	r := &m.reading
-	if now := time.Now(); m.rereadOutbox && now.Sub(r.began) >= time.Duration(r.readCount)*readAgain {
+	if now := time.Now(); m.rereadOutbox && now.Sub(r.began) >= time.Duration(r.readCount)*rereadDelay {
 		m.rereadOutbox = false
 		r.cursor, r.ahead, r.readCount, r.began = 0, 0, 0, now
 	}
@@ -130,7 +130,7 @@ func (c *Courier) inOutbox(account string, seq uint64) bool {
 type removal struct {
 	done          []uint64           // entries for the next proposal
 	responsesSeen uint64             // number of handled responses
-	underWay      []uint64           // entries of the proposal in flight, or nil
+	proposed      []uint64           // entries of the proposal in flight, or nil
 	responses     uint64             // value of responsesSeen when the proposal began
 	marker        uint64             // the proposal's marker (see committedRemoval), or 0
 	ended         chan bool          // reports whether the proposal was committed
@@ -149,20 +149,20 @@ type committedRemoval struct {
 func (m *mailbox) startRemoval(ctx context.Context) {
 	r := &m.removal
 	switch {
-	case r.underWay != nil:
+	case r.proposed != nil:
 		return
 	case len(r.done) == 0:
 		m.progressTo(r.responsesSeen)
 		return
 	}
-	r.underWay, r.done, r.responses, r.marker = r.done, nil, r.responsesSeen, 0
-	for _, seq := range r.underWay {
+	r.proposed, r.done, r.responses, r.marker = r.done, nil, r.responsesSeen, 0
+	for _, seq := range r.proposed {
 		if m.courier.inOutbox(m.account, seq) {
 			r.marker = seq
 			break
 		}
 	}
-	cmd := m.courier.removalOf(m, r.underWay)
+	cmd := m.courier.removalOf(m, r.proposed)
 	go func() { r.ended <- m.courier.removeEntries(ctx, cmd) }() // mailbox.run receives the result
 }
 
@@ -187,19 +187,19 @@ func (c *Courier) removeEntries(ctx context.Context, cmd *store.Delivered) bool 
 func (m *mailbox) endRemoval(ok bool) {
 	r := &m.removal
 	if ok {
-		r.committed = append(r.committed, committedRemoval{r.underWay, r.marker})
+		r.committed = append(r.committed, committedRemoval{r.proposed, r.marker})
 		m.progressTo(r.responses)
 	} else {
-		r.done = append(r.underWay, r.done...)
+		r.done = append(r.proposed, r.done...)
 	}
-	r.underWay = nil
+	r.proposed = nil
 }
 
 // forgetRemoved deletes entries from m.known after this node's store has applied their removal.
 func (m *mailbox) forgetRemoved() {
 	r := &m.removal
 	n := 0
-	for ; n < len(r.committed) && n < leaveMost; n++ {
+	for ; n < len(r.committed) && n < maxRemovalChecks; n++ {
 		if l := &r.committed[n]; l.marker != 0 && m.courier.inOutbox(m.account, l.marker) {
 			break
 		}
@@ -246,7 +246,7 @@ func (m *mailbox) awaitSettled(ctx context.Context) error {
 func (m *mailbox) flush(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, state.ShutdownGrace)
 	defer cancel()
-	if m.removal.underWay != nil {
+	if m.removal.proposed != nil {
 		m.endRemoval(<-m.removal.ended)
 	}
 	m.takeResponses()

@@ -7,10 +7,10 @@ import (
 	"smppbridge/store"
 )
 
-// touchGap is how long a node without contact to the leader can assume that its binds are still
+// maxContactGap is how long a node without contact to the leader can assume that its binds are still
 // in the store. The leader waits several times longer before it removes them (see
 // Cluster.InTouch).
-const touchGap = time.Second
+const maxContactGap = time.Second
 
 // A candidate is a node that has a receiver of an account. Each receipt of the account is
 // assigned to one candidate, its owner. Only the owner delivers the receipt.
@@ -83,16 +83,16 @@ const (
 // ownership tracks which of an account's receipts this node delivers. Only the mailbox's
 // goroutine uses it.
 type ownership struct {
-	self       string
-	binds      []store.Bind // the account's binds, as last read from the store
-	nodes      []candidate  // nodes that have a receiver of the account
-	byOrigin   bool         // whether a receipt is preferably assigned to the node that accepted its message
-	phase      phase
-	generation uint64             // increases when ownership ends, so that answers to earlier requests are ignored
-	since      int64              // store time when this node became an owner; newer entries had no previous owner
-	inTouchAt  time.Time          // time of the last contact with the leader
-	handovers  []*pendingHandover // other nodes that may still be delivering this node's entries
-	epoch      uint64             // increases when another node may have delivered an entry of this node
+	self        string
+	binds       []store.Bind // the account's binds, as last read from the store
+	nodes       []candidate  // nodes that have a receiver of the account
+	byOrigin    bool         // whether a receipt is preferably assigned to the node that accepted its message
+	phase       phase
+	generation  uint64             // increases when ownership ends, so that answers to earlier requests are ignored
+	since       int64              // store time when this node became an owner; newer entries had no previous owner
+	lastContact time.Time          // time of the last contact with the leader
+	handovers   []*pendingHandover // other nodes that may still be delivering this node's entries
+	epoch       uint64             // increases when another node may have delivered an entry of this node
 }
 
 // ownerOf returns the node that delivers r. A node gains entries in only two cases: it gets its
@@ -101,7 +101,7 @@ func (o *ownership) ownerOf(r *store.Receipt) string {
 	if o.byOrigin && has(o.nodes, r.Origin.Node) {
 		return r.Origin.Node
 	}
-	return owner(o.nodes, ownKey(r))
+	return owner(o.nodes, ownerKey(r))
 }
 
 // owns reports whether this node delivers r.

@@ -61,7 +61,7 @@ func TestBacklogOfOthersCostsNothing(t *testing.T) {
 		pass(10 * time.Second)
 		var began time.Time
 		r.withMailbox("any", func(m *mailbox) {
-			if m.reading.readCount < n || m.reading.readCount > n+mailboxRead || len(m.held) != 0 || len(m.known) != 0 {
+			if m.reading.readCount < n || m.reading.readCount > n+readBatchSize || len(m.held) != 0 || len(m.known) != 0 {
 				t.Errorf("entries read = %d, want about %d; len(held) = %d, len(known) = %d, want 0 and 0", m.reading.readCount, n, len(m.held), len(m.known))
 			}
 			began = m.reading.began

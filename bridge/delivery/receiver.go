@@ -10,9 +10,9 @@ import (
 	"smppbridge/smpp"
 )
 
-// After silentMost timeouts in a row, a receiver has the lowest priority. It gets only one
+// After maxTimeouts timeouts in a row, a receiver has the lowest priority. It gets only one
 // deliver_sm at a time until it answers.
-const silentMost = 3
+const maxTimeouts = 3
 
 // A receiver is a session that accepts deliver_sm. Only the mailbox's goroutine uses the
 // counters.
@@ -26,7 +26,7 @@ type receiver struct {
 // unresponsive reports whether the receiver has stopped responding. An ESME can hang while its
 // connection stays open. Each receipt that is sent to such an ESME is delayed by a response
 // timeout.
-func (r *receiver) suspect() bool { return r.silent >= silentMost }
+func (r *receiver) unresponsive() bool { return r.silent >= maxTimeouts }
 
 // noteResponse records the result of a deliver_sm. Even an error response shows that the ESME
 // is alive.
@@ -88,14 +88,14 @@ func (m *mailbox) offer(receivers []*receiver, form forms, p *pending) offerResu
 		for i := range receivers {
 			at := (m.nextReceiver + 1 + i) % len(receivers)
 			to := receivers[at]
-			if from.rank(to, p.tries) != want || to.suspect() && to.inFlight > 0 {
+			if from.rank(to, p.tries) != want || to.unresponsive() && to.inFlight > 0 {
 				continue
 			}
 			if m.send(to, form, p) {
 				m.nextReceiver = at
 				return taken
 			}
-			wait = wait || want < otherBind && to.fullIn == m.round && !to.suspect()
+			wait = wait || want < otherBind && to.fullIn == m.round && !to.unresponsive()
 		}
 		if wait {
 			if slices.ContainsFunc(receivers, func(r *receiver) bool { return r.fullIn != m.round }) {

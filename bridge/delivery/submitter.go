@@ -45,13 +45,13 @@ func (m *mailbox) submitterOf(p *pending, receivers []*receiver) submitter {
 // detect that the bind has recovered.
 func (s *submitter) rank(to *receiver, tries int) rank {
 	switch {
-	case to == s.bind && (!to.suspect() || tries == 0):
+	case to == s.bind && (!to.unresponsive() || tries == 0):
 		return sameBind
-	case s.known && to.Client == s.client && !to.suspect():
+	case s.known && to.Client == s.client && !to.unresponsive():
 		return sameClient
 	case s.known && to.Client == s.client && tries == 0:
 		return silentClient
-	case to.suspect():
+	case to.unresponsive():
 		return silentBind
 	}
 	return otherBind
@@ -59,5 +59,5 @@ func (s *submitter) rank(to *receiver, tries int) rank {
 
 // windowFull reports whether the submitting bind is responsive but was full in this round.
 func (s *submitter) windowFull(round uint64) bool {
-	return s.bind != nil && s.bind.fullIn == round && !s.bind.suspect()
+	return s.bind != nil && s.bind.fullIn == round && !s.bind.unresponsive()
 }

@@ -12,7 +12,7 @@ func TestBacklogOfOneBindDelaysNoOther(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		r.receive("any", 5*time.Second)
 		quick := r.receive("any", 0)
-		for i, n := range []int{mailboxHeld + 3*mailboxRead, 5} {
+		for i, n := range []int{mailboxCapacity + 3*readBatchSize, 5} {
 			b := r.node.Store.Binds("any")[i]
 			r.queueFrom(store.Origin{Node: b.Node, Incarnation: b.Incarnation, Session: b.Session}, "any", n)
 		}

@@ -15,7 +15,7 @@ const suspendFor = time.Minute
 // The other nodes then take over its receipts.
 func (m *mailbox) suspended(receivers []*receiver) bool {
 	o, now := &m.ownership, time.Now()
-	answering := slices.ContainsFunc(receivers, func(r *receiver) bool { return !r.suspect() })
+	answering := slices.ContainsFunc(receivers, func(r *receiver) bool { return !r.unresponsive() })
 	others := slices.ContainsFunc(o.nodes, func(c candidate) bool { return c.node != o.self })
 	wanted := o.byOrigin && len(receivers) > 0 && !answering && others
 	switch {
@@ -24,7 +24,7 @@ func (m *mailbox) suspended(receivers []*receiver) bool {
 			m.resume(receivers)
 		}
 		return true
-	case wanted && m.inFlight == 0 && m.removal.underWay == nil && len(m.removal.done) == 0:
+	case wanted && m.inFlight == 0 && m.removal.proposed == nil && len(m.removal.done) == 0:
 		m.suspendedUntil = now.Add(suspendFor)
 		m.courier.node.Log.Info("receivers on this node do not answer; other nodes take over delivery", "system_id", m.account)
 		for _, r := range receivers {
@@ -40,7 +40,7 @@ func (m *mailbox) resume(receivers []*receiver) {
 	m.suspendedUntil = time.Time{}
 	for _, r := range receivers {
 		r.SuspendReceiving(false)
-		r.silent = min(r.silent, silentMost-1)
+		r.silent = min(r.silent, maxTimeouts-1)
 	}
 	m.ownership.leave()
 	m.dropHeld()

@@ -88,7 +88,7 @@ func (r *Registry) checkAccount(ctx context.Context, peer *policy.Peer, acct *po
 	case !errors.Is(err, policy.RefusedPairLocked) && !errors.Is(err, policy.RefusedAddressLocked):
 		return err
 	case strict:
-		return r.checkRemembered(from, a, err)
+		return r.checkCached(from, a, err)
 	default:
 		return r.checkInTurn(ctx, from, a, err)
 	}
@@ -145,7 +145,7 @@ func (r *Registry) checkInTurn(ctx context.Context, from source, a attempt, lock
 		turn = r.lockout.takeTurn(from)
 	}
 	if turn == nil { // Check the cache only after the wait. Otherwise an attacker could test passwords at full speed.
-		err = r.checkRemembered(from, a, locked)
+		err = r.checkCached(from, a, locked)
 	} else if err = r.checkPassword(ctx, from, a); err == nil {
 		r.lockout.returnTurn(turn)
 	}
@@ -155,9 +155,9 @@ func (r *Registry) checkInTurn(ctx context.Context, from source, a attempt, lock
 	return err
 }
 
-// checkRemembered returns nil if the address is trusted and the password is cached as correct.
+// checkCached returns nil if the address is trusted and the password is cached as correct.
 // Otherwise it returns the given error.
-func (r *Registry) checkRemembered(from source, a attempt, locked error) error {
+func (r *Registry) checkCached(from source, a attempt, locked error) error {
 	right, _ := r.passwords.cached(a)
 	if trusted := a.trusted || r.lockout.trusts(from); !trusted || !right {
 		return locked

@@ -6,8 +6,8 @@ import (
 	"smppbridge/store"
 )
 
-// clientsKept is the maximum number of ended sessions per account whose Client is remembered.
-const clientsKept = 256
+// maxEndedSessions is the maximum number of ended sessions per account whose Client is remembered.
+const maxEndedSessions = 256
 
 // A Client identifies the program that opened a session, based on its address and bind request.
 // A program's transmitter and receiver have the same Client. The Client stays the same when the
@@ -50,7 +50,7 @@ func (r *Registry) ClientOf(account string, o store.Origin) (c Client, ok bool) 
 
 // rememberLocked keeps the Client of a session that has ended.
 func (a *accountBinds) rememberLocked(s *Session) {
-	if len(a.ended) == clientsKept {
+	if len(a.ended) == maxEndedSessions {
 		a.ended = a.ended[1:]
 	}
 	a.ended = append(a.ended, endedSession{s.ID(), s.Client})

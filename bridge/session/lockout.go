@@ -37,14 +37,14 @@ type source struct {
 }
 
 const (
-	turnEvery   = 4 * time.Second         // minimum interval between wrong passwords for a locked pair or address
-	maxTurnWait = 4500 * time.Millisecond // maximum wait for a turn; some clients wait only 5 s for a bind_resp
-	turnPoll    = 50 * time.Millisecond   // interval between attempts to take a turn
-	refuseAfter = 5 * time.Second         // delay before a locked source is refused; longer than maxTurnWait plus one verification
-	wrongWithin = time.Minute             // how long a wrong password counts towards the first lock
-	trustedFor  = 30 * 24 * time.Hour     // how long an address stays trusted after its last bind
-	maxTrusted  = 64                      // maximum trusted addresses per account; the least recently used is evicted
-	maxTallies  = 10_000                  // maximum number of counters of each kind
+	turnEvery     = 4 * time.Second         // minimum interval between wrong passwords for a locked pair or address
+	maxTurnWait   = 4500 * time.Millisecond // maximum wait for a turn; some clients wait only 5 s for a bind_resp
+	turnPoll      = 50 * time.Millisecond   // interval between attempts to take a turn
+	refuseAfter   = 5 * time.Second         // delay before a locked source is refused; longer than maxTurnWait plus one verification
+	failureWindow = time.Minute             // how long a wrong password counts towards the first lock
+	trustedFor    = 30 * 24 * time.Hour     // how long an address stays trusted after its last bind
+	maxTrusted    = 64                      // maximum trusted addresses per account; the least recently used is evicted
+	maxTallies    = 10_000                  // maximum number of counters of each kind
 )
 
 func newLockout(now func() time.Time) *lockout {
@@ -206,7 +206,7 @@ func (l *lockout) counts() map[string]func() float64 {
 // tallies holds a wrong-password counter and a lock for each key. The key is an address, an
 // account, or both.
 type tallies[K comparable] struct {
-	limit       int           // number of wrong passwords that causes the first lock; see wrongWithin
+	limit       int           // number of wrong passwords that causes the first lock; see failureWindow
 	first, last time.Duration // initial and maximum lock duration; each further guess doubles the duration
 	byKey       map[K]*tally
 }
@@ -252,11 +252,11 @@ func (t *tallies[K]) add(k K, now time.Time, fresh bool) {
 }
 
 // expired reports whether a counter can be removed. A counter that never caused a lock expires
-// after wrongWithin. Any other counter expires when t.last has passed since the end of its
+// after failureWindow. Any other counter expires when t.last has passed since the end of its
 // lock.
 func (t *tallies[K]) expired(e *tally, now time.Time) bool {
 	if e.wait == 0 {
-		return now.Sub(e.since) > wrongWithin
+		return now.Sub(e.since) > failureWindow
 	}
 	return now.Sub(e.until) > t.last
 }

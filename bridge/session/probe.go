@@ -22,10 +22,10 @@ const (
 )
 
 const (
-	probeWithin = time.Second                // timeout for the enquire_link_resp
-	probePause  = time.Second                // minimum interval between two rounds for one account
-	probeMost   = 256                        // maximum number of sessions probed in one round
-	probeOthers = probeWithin + bindPatience // timeout for the other nodes, which may be unreachable
+	probeTimeout       = time.Second                 // timeout for the enquire_link_resp
+	probePause         = time.Second                 // minimum interval between two rounds for one account
+	maxProbes          = 256                         // maximum number of sessions probed in one round
+	remoteProbeTimeout = probeTimeout + bindSlotWait // timeout for the other nodes, which may be unreachable
 )
 
 var (
@@ -88,7 +88,7 @@ func (b *bindRecords) probeOwn(account string) (ended <-chan struct{}) {
 // the nodes.
 func (b *bindRecords) probeNodes(ctx context.Context, account string) {
 	own, others := b.probeOwn(account), b.otherNodes(account)
-	asking, cancel := context.WithTimeout(ctx, probeOthers)
+	asking, cancel := context.WithTimeout(ctx, remoteProbeTimeout)
 	defer cancel()
 	var asked sync.WaitGroup
 	for _, node := range others {
@@ -141,16 +141,16 @@ func (b *bindRecords) answerProbe(ctx context.Context, _ string, request []byte)
 // closeDead sends an enquire_link to all idle sessions in parallel. It closes the sessions that
 // do not respond, and waits until their bind records are removed.
 func (b *bindRecords) closeDead(ctx context.Context, sessions []*Session) {
-	probing, cancel := b.whileRunning(ctx, probeWithin)
+	probing, cancel := b.whileRunning(ctx, probeTimeout)
 	defer cancel()
-	silent := silentOf(sessions)
+	silent := idleSessions(sessions)
 	dead := make([]bool, len(silent))
 	var asked sync.WaitGroup
 	for i, s := range silent {
 		asked.Go(func() { dead[i] = !alive(probing, s.Session) })
 	}
 	asked.Wait()
-	waiting, cancel := context.WithTimeout(ctx, releaseWithin)
+	waiting, cancel := context.WithTimeout(ctx, releaseTimeout)
 	defer cancel()
 	for i, s := range silent {
 		if !dead[i] {
@@ -199,8 +199,8 @@ func (b *bindRecords) whileRunning(ctx context.Context, d time.Duration) (contex
 	return ctx, cancel
 }
 
-// silentOf returns up to probeMost idle sessions, longest idle time first.
-func silentOf(sessions []*Session) []*Session {
+// idleSessions returns up to maxProbes idle sessions, longest idle time first.
+func idleSessions(sessions []*Session) []*Session {
 	type heard struct {
 		s   *Session
 		ago time.Duration
@@ -212,7 +212,7 @@ func silentOf(sessions []*Session) []*Session {
 		}
 	}
 	slices.SortFunc(list, func(a, b heard) int { return cmp.Compare(b.ago, a.ago) })
-	silent := make([]*Session, 0, min(len(list), probeMost))
+	silent := make([]*Session, 0, min(len(list), maxProbes))
 	for _, h := range list[:cap(silent)] {
 		silent = append(silent, h.s)
 	}
@@ -230,5 +230,5 @@ func alive(ctx context.Context, s *smpp.Session) bool {
 		return true // A closed session needs no action, because it releases its bind itself.
 	}
 	<-ctx.Done() // Wait for the full time. Probe returns earlier if the account has a short response_timeout.
-	return s.Silent()-before < probeWithin/2
+	return s.Silent()-before < probeTimeout/2
 }

@@ -12,9 +12,9 @@ import (
 )
 
 const (
-	compareEvery   = 500 * time.Millisecond // how often sessions and bind records are compared
-	rebindAtOnce   = 64                     // maximum number of concurrent proposals; the cluster commits them together
-	rebindPatience = 2 * time.Second        // timeout of a proposal; the next comparison retries it
+	compareEvery  = 500 * time.Millisecond // how often sessions and bind records are compared
+	maxRebinds    = 64                     // maximum number of concurrent proposals; the cluster commits them together
+	rebindTimeout = 2 * time.Second        // timeout of a proposal; the next comparison retries it
 )
 
 // ErrSucceeded means that another process has started with the same node id and has replaced
@@ -72,7 +72,7 @@ func (b *bindRecords) correct(ctx context.Context) {
 		b.node.Log.WarnContext(ctx, "sessions have lost their bind records, recording them again", "sessions", len(lost))
 	}
 	var g errgroup.Group
-	g.SetLimit(rebindAtOnce)
+	g.SetLimit(maxRebinds)
 	for _, s := range lost {
 		g.Go(func() error { b.rebind(ctx, s, true); return nil })
 	}
@@ -129,7 +129,7 @@ func (b *bindRecords) rebind(ctx context.Context, s *Session, lost bool) {
 	if acct == nil || !b.isBound(s) {
 		return
 	}
-	ctx, cancel := context.WithTimeout(ctx, rebindPatience)
+	ctx, cancel := context.WithTimeout(ctx, rebindTimeout)
 	defer cancel()
 	res, err := b.node.Commit(ctx, b.registry.bindOpen(acct, s))
 	r, ok := res.(*store.BindResult)
@@ -165,7 +165,7 @@ func (b *bindRecords) isBoundLocked(s *Session) bool {
 
 // removeOrphan removes a record that has no session.
 func (b *bindRecords) removeOrphan(ctx context.Context, v store.Bind) {
-	ctx, cancel := context.WithTimeout(ctx, rebindPatience)
+	ctx, cancel := context.WithTimeout(ctx, rebindTimeout)
 	defer cancel()
 	cmd := &store.BindClose{Node: v.Node, Incarnation: v.Incarnation, Session: v.Session}
 	if _, err := b.node.Commit(ctx, cmd); err != nil {

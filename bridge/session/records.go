@@ -36,7 +36,7 @@ type bindRecords struct {
 // accountBinds are the binds of one account on this node. They are guarded by bindRecords.mu.
 type accountBinds struct {
 	bound    map[*Session]struct{} // sessions that have a record
-	ended    []endedSession        // up to clientsKept recently ended sessions, oldest first
+	ended    []endedSession        // up to maxEndedSessions recently ended sessions, oldest first
 	opening  int                   // number of BindOpen commands in flight
 	changed  chan struct{}         // closed and replaced whenever a bind slot may have become free
 	ownProbe probeRound            // probes the sessions on this node
@@ -44,10 +44,10 @@ type accountBinds struct {
 }
 
 const (
-	bindPatience  = 500 * time.Millisecond // how long a bind waits while its account is at the limit; longer during a probe
-	bindPoll      = 100 * time.Millisecond // how often a waiting bind checks whether other nodes have removed records
-	bindTries     = 2                      // maximum number of BindOpen commands per bind
-	releaseWithin = 2 * time.Second        // how long a probe waits until the records of dead sessions are removed
+	bindSlotWait   = 500 * time.Millisecond // how long a bind waits while its account is at the limit; longer during a probe
+	bindPoll       = 100 * time.Millisecond // how often a waiting bind checks whether other nodes have removed records
+	bindTries      = 2                      // maximum number of BindOpen commands per bind
+	releaseTimeout = 2 * time.Second        // how long a probe waits until the records of dead sessions are removed
 )
 
 // maxClosing is the maximum number of BindClose commands in flight. Without this limit, a mass
@@ -138,14 +138,14 @@ func (b *bindRecords) opened(s *Session, recorded bool) {
 //
 // The parameter "refused" is true if the cluster has just refused cmd because of the limit.
 // This node's store then lags and wrongly shows a free slot. So awaitRoom first waits until the
-// probe ends or bindPatience has passed.
+// probe ends or bindSlotWait has passed.
 func (b *bindRecords) awaitRoom(ctx context.Context, cmd *store.BindOpen, refused bool) error {
 	if !refused {
 		if _, ok := b.reserve(cmd); ok {
 			return nil
 		}
 	}
-	patience, poll := time.NewTimer(bindPatience), time.NewTicker(bindPoll)
+	patience, poll := time.NewTimer(bindSlotWait), time.NewTicker(bindPoll)
 	defer patience.Stop()
 	defer poll.Stop()
 	probed := b.probe(cmd.Bind.Account)

@@ -13,9 +13,9 @@ import (
 )
 
 const (
-	replayAtOnce = 16                     // number of concurrent replays; they can share one Raft log write
-	replayWithin = 10 * time.Second       // timeout of one attempt to commit a file
-	replayPause  = 200 * time.Millisecond // delay after a failure
+	maxReplays    = 16                     // number of concurrent replays; they can share one Raft log write
+	replayTimeout = 10 * time.Second       // timeout of one attempt to commit a file
+	replayPause   = 200 * time.Millisecond // delay after a failure
 	// staleAfter is how long the store can detect a duplicate of an incoming message.
 	staleAfter = 72 * time.Hour
 	// replayedWithin is the uptime after which the cluster can be assumed to have committed a
@@ -38,7 +38,7 @@ func (s *Spool) Run(ctx context.Context) {
 			case <-ctx.Done():
 			}
 		}
-		for group := range slices.Chunk(paths, replayAtOnce) {
+		for group := range slices.Chunk(paths, maxReplays) {
 			err := s.replayGroup(ctx, group)
 			if err == nil {
 				continue
@@ -58,7 +58,7 @@ func (s *Spool) Run(ctx context.Context) {
 
 // replayGroup replays files concurrently, and returns the first error.
 func (s *Spool) replayGroup(ctx context.Context, paths []string) error {
-	ctx, cancel := context.WithTimeout(ctx, replayWithin)
+	ctx, cancel := context.WithTimeout(ctx, replayTimeout)
 	defer cancel()
 	errs := make([]error, len(paths))
 	var wg sync.WaitGroup

@@ -12,8 +12,8 @@ import (
 )
 
 const (
-	spoolAfter   = 200 * time.Millisecond // how long to wait for the commit before spooling
-	answerWithin = 600 * time.Millisecond // Alibaba Cloud's timeout of 700 ms, minus 100 ms for the network
+	spoolAfter    = 200 * time.Millisecond // how long to wait for the commit before spooling
+	answerTimeout = 600 * time.Millisecond // Alibaba Cloud's timeout of 700 ms, minus 100 ms for the network
 )
 
 var errNoMajority = errors.New("no majority of the voters has stored a copy")
@@ -70,7 +70,7 @@ func (s *Spool) Incoming(ctx context.Context, messages []provider.IncomingMessag
 // take returns nil as soon as p is committed or stored by a majority. It continues if the
 // sender disconnects, because the sender might never retry the push.
 func (s *Spool) take(ctx context.Context, p push) error {
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), answerWithin)
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), answerTimeout)
 	defer cancel()
 	results, running := make(chan error, 2), 2
 	go func() { results <- s.commit(ctx, p) }() // exits when ctx is cancelled

@@ -71,7 +71,7 @@ func (a *clockJumps) checkLocked() {
 		a.jumps = append(a.jumps, clockJump{until: until, by: by})
 	}
 	if back := until.Sub(shown); back > minRewind {
-		a.takeBackLocked(back, shown)
+		a.undoJumpsLocked(back, shown)
 	}
 	if len(a.jumps) > maxJumps {
 		a.jumps[1].by += a.jumps[0].by // underestimates the age of events between the two jumps, which is safe
@@ -80,9 +80,9 @@ func (a *clockJumps) checkLocked() {
 	a.lastClock, a.lastSteady = shown, before
 }
 
-// takeBackLocked subtracts a backward jump from the recorded forward jumps, newest first. The
+// undoJumpsLocked subtracts a backward jump from the recorded forward jumps, newest first. The
 // arguments are the size of the backward jump and the new time. The caller holds a.mu.
-func (a *clockJumps) takeBackLocked(back time.Duration, now time.Time) {
+func (a *clockJumps) undoJumpsLocked(back time.Duration, now time.Time) {
 	for i := len(a.jumps) - 1; i >= 0; i-- {
 		j := &a.jumps[i]
 		undone := min(j.by, back)

@@ -20,9 +20,9 @@ const (
 )
 
 var (
-	errLogin = errors.New("credentials")
-	errTLS   = errors.New("tls")
-	errOdd   = errors.New("unexpected response to bind_transceiver")
+	errLogin        = errors.New("credentials")
+	errTLS          = errors.New("tls")
+	errBindResponse = errors.New("unexpected response to bind_transceiver")
 )
 
 // version is the interface_version of our binds.
@@ -30,7 +30,7 @@ const version = 0x34
 
 // bind connects and binds as a transceiver.
 func (r *route) bind(ctx context.Context) (*link, error) {
-	ctx, cancel := context.WithTimeout(ctx, bindWithin)
+	ctx, cancel := context.WithTimeout(ctx, bindTimeout)
 	defer cancel()
 	login, err := r.Credentials.login()
 	if err != nil {
@@ -86,7 +86,7 @@ func (l *link) bind(login login) error {
 	if err := req.Check(); err != nil {
 		return fmt.Errorf("%w: %w", errLogin, err)
 	}
-	if err := l.conn.SetDeadline(time.Now().Add(bindWithin)); err != nil {
+	if err := l.conn.SetDeadline(time.Now().Add(bindTimeout)); err != nil {
 		return err
 	}
 	seq := l.next()
@@ -103,7 +103,7 @@ func (l *link) bind(login login) error {
 	p, err := smpp.Decode(h, body)
 	resp, ok := p.(*smpp.BindResp)
 	if err != nil || !ok || h.ID != smpp.BindTransceiverRespID || h.Sequence != seq {
-		return fmt.Errorf("%w: %s", errOdd, h.ID)
+		return fmt.Errorf("%w: %s", errBindResponse, h.ID)
 	}
 	l.centre = printable(resp.SystemID)
 	return l.conn.SetDeadline(time.Time{})
@@ -119,9 +119,9 @@ func printable(s string) string {
 	return s
 }
 
-// bindFault classifies a bind error. The first result is the Answer.Code for all calls until
+// classifyBindError classifies a bind error. The first result is the Answer.Code for all calls until
 // the next bind attempt. The second result is a metric label.
-func bindFault(err error) (code, result string) {
+func classifyBindError(err error) (code, result string) {
 	var refused *smpp.StatusError
 	var unknown x509.UnknownAuthorityError
 	switch {

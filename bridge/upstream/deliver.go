@@ -9,9 +9,9 @@ import (
 )
 
 const (
-	deliveriesMost = 1024            // maximum number of queued deliveries per connection
-	commitMost     = 128             // maximum number of deliver_sm per commit
-	commitWithin   = 5 * time.Second // commit timeout; a message centre waits about 10 s for the response
+	maxDeliveries  = 1024            // maximum number of queued deliveries per connection
+	maxCommitBatch = 128             // maximum number of deliver_sm per commit
+	commitTimeout  = 5 * time.Second // commit timeout; a message centre waits about 10 s for the response
 )
 
 // These are the kinds of deliveries. They are also used as metric labels.
@@ -36,7 +36,7 @@ type delivery struct {
 // queueDelivery queues a deliver_sm or data_sm. An unreadable PDU is refused with a permanent
 // error. If the queue is full, the PDU is refused with a temporary error, and the message
 // centre resends it.
-func (l *link) delivered(h smpp.Header, body []byte) error {
+func (l *link) queueDelivery(h smpp.Header, body []byte) error {
 	m, err := smpp.DecodeDelivery(h, body)
 	d, ok := delivery{header: h, kind: kindUnreadable}, false
 	switch {
@@ -59,7 +59,7 @@ func (l *link) delivered(h smpp.Header, body []byte) error {
 		if err != nil {
 			st = smpp.StatusOf(err, st)
 		}
-		return l.unreadable(&d, st)
+		return l.refuseUnreadable(&d, st)
 	}
 	select {
 	case l.deliveries <- d:
@@ -70,7 +70,7 @@ func (l *link) delivered(h smpp.Header, body []byte) error {
 }
 
 // refuseUnreadable logs, counts and refuses a delivery that cannot be parsed.
-func (l *link) unreadable(d *delivery, st smpp.Status) error {
+func (l *link) refuseUnreadable(d *delivery, st smpp.Status) error {
 	l.r.c.log.Warn("deliver_sm not understood", "route", l.r.Name, "kind", d.kind, "octets", d.header.Length, "status", st)
 	d.kind = kindUnreadable
 	return l.answer(d, st)
@@ -91,7 +91,7 @@ func recognise(ctx context.Context, sink Sink, batch []delivery) {
 	if !ok {
 		return
 	}
-	ctx, cancel := context.WithTimeout(ctx, commitWithin/2)
+	ctx, cancel := context.WithTimeout(ctx, commitTimeout/2)
 	defer cancel()
 	for i := range batch {
 		if d := &batch[i]; d.kind != kindReceipt && d.report.BizID != "" && matcher.Matches(ctx, d.report) {
@@ -104,7 +104,7 @@ func recognise(ctx context.Context, sink Sink, batch []delivery) {
 func (l *link) deliver(ctx context.Context) {
 	for first := range l.deliveries {
 		batch := []delivery{first}
-		for more := true; more && len(batch) < commitMost; {
+		for more := true; more && len(batch) < maxCommitBatch; {
 			select {
 			case d, open := <-l.deliveries:
 				if more = open; open {
@@ -121,7 +121,7 @@ func (l *link) deliver(ctx context.Context) {
 // commit commits a batch and answers its PDUs. If the commit fails, the responses carry a
 // temporary error, and the centre resends the PDUs.
 func (l *link) commit(ctx context.Context, batch []delivery) {
-	ctx, cancel := context.WithTimeout(ctx, commitWithin)
+	ctx, cancel := context.WithTimeout(ctx, commitTimeout)
 	defer cancel()
 	sink := *l.r.c.sink.Load()
 	l.settle(ctx, sink, batch)
@@ -154,7 +154,7 @@ func (l *link) commit(ctx context.Context, batch []delivery) {
 		switch d := &batch[i]; {
 		case d.kind == kindLate:
 		case d.kind == kindUnreadable:
-			_ = l.unreadable(d, smpp.StatusXPAppn)
+			_ = l.refuseUnreadable(d, smpp.StatusXPAppn)
 		case failed[d.kind] != nil:
 			_ = l.answer(d, smpp.StatusXTAppn)
 		default:
@@ -167,11 +167,11 @@ func (l *link) commit(ctx context.Context, batch []delivery) {
 // callback runs in the reader goroutine. It converts the response to a provider.Answer and
 // queues it. If the queue is full, the response is dropped, and the call's outcome stays
 // unknown.
-func (l *link) lateness(outID string, judge func(response) provider.Answer) func(response) {
+func (l *link) lateResponseHandler(outID string, toAnswer func(response) provider.Answer) func(response) {
 	return func(resp response) {
 		l.r.c.metrics.late.WithLabelValues(l.r.Name).Inc()
 		select {
-		case l.deliveries <- delivery{kind: kindLate, outID: outID, answer: judge(resp)}:
+		case l.deliveries <- delivery{kind: kindLate, outID: outID, answer: toAnswer(resp)}:
 		default:
 		}
 	}

@@ -219,7 +219,7 @@ func TestFloodOfReceipts(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		pass(time.Second)
 		gate := r.sink.holds(nil)
-		const n = deliveriesMost + commitMost + 200
+		const n = maxDeliveries + maxCommitBatch + 200
 		w := r.centre.last()
 		for i := range n {
 			w.send(smpp.StatusOK, uint32(i+1), &smpp.DeliverSM{ESMClass: smpp.ESMClassReceipt, ShortMessage: receiptOf("DELIVRD", "000")})

@@ -81,7 +81,7 @@ func (l *link) giveUp(seq uint32, wait *pending, late func(response), code strin
 		return resp, ""
 	default:
 	}
-	if late == nil || l.late >= lateMost {
+	if late == nil || l.late >= maxLateResponses {
 		delete(l.pending, seq)
 	} else {
 		wait.late = late
@@ -106,10 +106,10 @@ func (l *link) read() error {
 		}
 		l.heard.Store(time.Now().UnixNano())
 		if h.ID.IsResponse() {
-			l.answered(h, body)
+			l.handleResponse(h, body)
 			continue
 		}
-		if err := l.request(h, body); err != nil {
+		if err := l.handleRequest(h, body); err != nil {
 			return err
 		}
 	}
@@ -118,7 +118,7 @@ func (l *link) read() error {
 // handleResponse passes a submit_sm_resp, unbind_resp or generic_nack to the request with the
 // same sequence_number. It ignores all other responses. It also ignores a response whose type
 // does not fit the request.
-func (l *link) answered(h smpp.Header, body []byte) {
+func (l *link) handleResponse(h smpp.Header, body []byte) {
 	resp := response{status: h.Status}
 	switch h.ID {
 	case smpp.SubmitSMRespID:
@@ -153,9 +153,9 @@ func (l *link) answered(h smpp.Header, body []byte) {
 
 // handleRequest answers a request from the message centre. If it returns an error, the
 // connection is closed.
-func (l *link) request(h smpp.Header, body []byte) error {
+func (l *link) handleRequest(h smpp.Header, body []byte) error {
 	if h.ID == smpp.DeliverSMID || h.ID == smpp.DataSMID {
-		return l.delivered(h, body)
+		return l.queueDelivery(h, body)
 	}
 	p, err := smpp.Decode(h, body)
 	if err != nil {
@@ -165,7 +165,7 @@ func (l *link) request(h smpp.Header, body []byte) error {
 	case *smpp.EnquireLink:
 		return l.respond(h, smpp.StatusOK, new(smpp.EnquireLinkResp))
 	case *smpp.Unbind:
-		l.leave()
+		l.drain()
 		return l.respond(h, smpp.StatusOK, new(smpp.UnbindResp))
 	case *smpp.AlertNotification, *smpp.Outbind: // these PDUs have no response
 		return nil

@@ -13,18 +13,18 @@ import (
 
 // These are the timeouts and limits of a connection.
 const (
-	writeWithin  = 5 * time.Second  // write timeout, after which the connection is closed
-	answerWithin = 10 * time.Second // timeout for enquire_link_resp, and for pending responses after the centre unbinds
-	unbindWithin = time.Second
-	tickEvery    = 500 * time.Millisecond
-	lateMost     = 4096 // maximum number of timed-out submits that wait for a late response
-	lastSequence = 0x7FFFFFFF
+	writeTimeout     = 5 * time.Second  // write timeout, after which the connection is closed
+	answerTimeout    = 10 * time.Second // timeout for enquire_link_resp, and for pending responses after the centre unbinds
+	unbindTimeout    = time.Second
+	tickEvery        = 500 * time.Millisecond
+	maxLateResponses = 4096 // maximum number of timed-out submits that wait for a late response
+	lastSequence     = 0x7FFFFFFF
 )
 
 var (
-	errBroken = errors.New("connection is closed")
-	errSilent = errors.New("enquire_link not answered")
-	errLeft   = errors.New("the message centre has unbound")
+	errBroken  = errors.New("connection is closed")
+	errSilent  = errors.New("enquire_link not answered")
+	errUnbound = errors.New("the message centre has unbound")
 )
 
 // A link is one bound connection to a message centre. One goroutine reads PDUs, and another
@@ -71,7 +71,7 @@ type response struct {
 
 func newLink(r *route, conn net.Conn) *link {
 	l := &link{r: r, conn: conn, frames: smpp.NewReader(conn, smpp.MaxPDU), ended: make(chan struct{}),
-		idle: make(chan struct{}, 1), deliveries: make(chan delivery, deliveriesMost), pending: make(map[uint32]*pending)}
+		idle: make(chan struct{}, 1), deliveries: make(chan delivery, maxDeliveries), pending: make(map[uint32]*pending)}
 	l.heard.Store(time.Now().UnixNano())
 	return l
 }
@@ -115,14 +115,14 @@ func (l *link) keepAlive(now time.Time) error {
 	l.mu.Lock()
 	left, users := l.leaving, l.users
 	l.mu.Unlock()
-	if !left.IsZero() && (users == 0 || now.Sub(left) >= answerWithin) {
-		return errLeft
+	if !left.IsZero() && (users == 0 || now.Sub(left) >= answerTimeout) {
+		return errUnbound
 	}
 	heard := time.Unix(0, l.heard.Load())
 	switch {
 	case !l.asked.IsZero() && !heard.Before(l.asked):
 		l.asked = time.Time{}
-	case !l.asked.IsZero() && now.Sub(l.asked) >= answerWithin:
+	case !l.asked.IsZero() && now.Sub(l.asked) >= answerTimeout:
 		return errSilent
 	}
 	if l.asked.IsZero() && now.Sub(heard) >= l.r.SMPP.EnquireLink.Std() {
@@ -134,21 +134,21 @@ func (l *link) keepAlive(now time.Time) error {
 
 // unbind waits for calls in flight, unbinds (SMPP 3.4, 4.2) and closes the connection.
 func (l *link) unbind() {
-	waiting := time.NewTimer(l.r.Timeout + partsWithin)
+	waiting := time.NewTimer(l.r.Timeout + partsTimeout)
 	defer waiting.Stop()
-	if l.leave() > 0 {
+	if l.drain() > 0 {
 		select {
 		case <-l.idle:
 		case <-l.ended:
 		case <-waiting.C:
 		}
 	}
-	l.exchange(new(smpp.Unbind), request{within: unbindWithin})
+	l.exchange(new(smpp.Unbind), request{within: unbindTimeout})
 	l.close(errBroken)
 }
 
 // drain makes the link refuse new calls. It returns the number of calls in flight.
-func (l *link) leave() int {
+func (l *link) drain() int {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.leaving.IsZero() {
@@ -213,7 +213,7 @@ func (l *link) write(before time.Time, b []byte) error {
 		return errUnwritten{l.broken}
 	}
 	now := time.Now()
-	if err := l.conn.SetWriteDeadline(now.Add(writeWithin)); err != nil {
+	if err := l.conn.SetWriteDeadline(now.Add(writeTimeout)); err != nil {
 		l.broken = err
 		return errUnwritten{err}
 	}

@@ -239,7 +239,7 @@ func TestManyAtOnce(t *testing.T) {
 
 // Memory use stays bounded if a centre never responds.
 func TestLateAnswersAreBounded(t *testing.T) {
-	l := &link{pending: make(map[uint32]*pending), late: lateMost}
+	l := &link{pending: make(map[uint32]*pending), late: maxLateResponses}
 	wait := &pending{answered: make(chan response, 1)}
 	seq := l.expect(wait)
 	if _, code := l.giveUp(seq, wait, func(response) {}, codeTimeout); code != codeTimeout || len(l.pending) != 0 {

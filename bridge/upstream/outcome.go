@@ -62,9 +62,9 @@ var answers = map[string]provider.Answer{
 
 // retry returns the Answer for a call that certainly sent nothing. The last argument provides
 // the flags that describe the cause, such as Outage.
-func retry(code, err string, blame provider.Answer) provider.Answer {
-	blame.Kind, blame.Ending, blame.Code, blame.Err, blame.Whole = store.OutcomeRetry, store.EndRejected, code, err, true
-	return blame
+func retry(code, err string, cause provider.Answer) provider.Answer {
+	cause.Kind, cause.Ending, cause.Code, cause.Err, cause.Whole = store.OutcomeRetry, store.EndRejected, code, err, true
+	return cause
 }
 
 func rejected(code, err string) provider.Answer {

@@ -22,7 +22,7 @@ const (
 
 const maxID = 128 // maximum length of a message_id in octets; SMPP 3.4 allows only 64
 
-const codeMost = 64 // maximum length of a report's Code, in bytes
+const maxCodeLength = 64 // maximum length of a report's Code, in bytes
 
 // isReceipt reports whether m is a receipt. Some message centres do not set the receipt type in
 // esm_class, so the receipted_message_id TLV also counts.
@@ -41,7 +41,7 @@ func isReceipt(m *smpp.DeliverSM) bool {
 // otherwise from the text (SMPP 3.4, Appendix B). It returns false if the ID is missing or the
 // state is not recognised. The dates are ignored, because the centre's time zone is unknown.
 func (r *route) readReceipt(m *smpp.DeliverSM) (report provider.IncomingReport, ok bool) {
-	fields := appendixB(m)
+	fields := receiptFields(m)
 	report = provider.IncomingReport{Phone: r.receiptPhone(m), DoneAt: r.c.cfg.Now()}
 	id, _ := m.TLVs.Get(smpp.TagReceiptedMessageID)
 	report.BizID, report.OtherBizID = r.receiptIDs(strings.TrimRight(id, "\x00"), fields["id"])
@@ -81,7 +81,7 @@ func codeText(stat, err string) string {
 	if err != "" {
 		stat += ":" + err
 	}
-	if len(stat) > codeMost {
+	if len(stat) > maxCodeLength {
 		return ""
 	}
 	return printable(stat)
@@ -94,9 +94,9 @@ var receiptField = regexp.MustCompile(`(?i)(?:^|[\s,;])(id|stat|err|text):([^\s,
 // empty field that is followed by another field.
 var spacedField = regexp.MustCompile(`(?i)\b(id:|stat:) +([\w-]+(?:[\s\x00]|$))`)
 
-// appendixB parses the fields of a receipt's text. The fields and their order vary between
+// receiptFields parses the fields of a receipt's text. The fields and their order vary between
 // centres.
-func appendixB(m *smpp.DeliverSM) map[string]string {
+func receiptFields(m *smpp.DeliverSM) map[string]string {
 	text := m.ShortMessage
 	if payload, ok := m.TLVs.Get(smpp.TagMessagePayload); ok && text == "" {
 		text = payload
@@ -128,8 +128,8 @@ var endings = map[smpp.MessageState]store.Ending{
 	smpp.StateRejected:      store.EndRejected,
 }
 
-// operatorFailure matches the failure codes of Chinese carriers, such as MK:0001.
-var operatorFailure = regexp.MustCompile(`^[A-Z]{2}:\d{4}$`)
+// carrierFailure matches the failure codes of Chinese carriers, such as MK:0001.
+var carrierFailure = regexp.MustCompile(`^[A-Z]{2}:\d{4}$`)
 
 // endingOf parses a receipt's stat field. It returns Ending 0 if the state is not final.
 func endingOf(stat string) (ending store.Ending, known bool) {
@@ -149,7 +149,7 @@ func endingOf(stat string) (ending store.Ending, known bool) {
 	case "ENROUTE", "ACCEPTD", "ACCEPTED", "ACKED", "BUFFRED", "BUFFERED", "SCHEDULED":
 		return 0, true
 	}
-	if operatorFailure.MatchString(stat) {
+	if carrierFailure.MatchString(stat) {
 		return store.EndUndeliverable, true
 	}
 	return 0, false

@@ -29,10 +29,10 @@ type Route struct {
 
 // These constants control the timing of binds.
 const (
-	bindWithin  = 10 * time.Second // timeout for connecting, TLS and binding together
-	firstRebind = 500 * time.Millisecond
-	lastRebind  = time.Minute
-	bindLasts   = 10 * time.Second // a bind that lasts this long resets the backoff
+	bindTimeout      = 10 * time.Second // timeout for connecting, TLS and binding together
+	minRebindBackoff = 500 * time.Millisecond
+	maxRebindBackoff = time.Minute
+	stableBindTime   = 10 * time.Second // a bind that lasts this long resets the backoff
 )
 
 // route is a Route with its connection state.
@@ -77,20 +77,20 @@ func (c *Client) newRoute(cfg Route) (*route, error) {
 // run keeps the route bound until ctx ends.
 func (r *route) run(ctx context.Context) {
 	defer r.set(nil, codeCanceled)
-	wait := firstRebind
+	wait := minRebindBackoff
 	for {
 		lasted, err := r.session(ctx)
 		if ctx.Err() != nil {
 			return
 		}
-		if lasted >= bindLasts {
-			wait = firstRebind
+		if lasted >= stableBindTime {
+			wait = minRebindBackoff
 		}
 		r.c.log.WarnContext(ctx, "upstream not bound", "route", r.Name, "retry_in", wait, "err", err)
 		if !sleep(ctx, wait-time.Duration(rand.Int64N(int64(wait)/4))) {
 			return
 		}
-		wait = min(2*wait, lastRebind)
+		wait = min(2*wait, maxRebindBackoff)
 	}
 }
 
@@ -98,7 +98,7 @@ func (r *route) run(ctx context.Context) {
 func (r *route) session(ctx context.Context) (lasted time.Duration, err error) {
 	l, err := r.bind(ctx)
 	if err != nil {
-		code, result := bindFault(err)
+		code, result := classifyBindError(err)
 		if ctx.Err() == nil {
 			r.c.metrics.bind(r.Name, result)
 			r.set(nil, code)
@@ -128,7 +128,7 @@ func (r *route) set(l *link, why string) {
 // acquireLink registers a call on the route's connection and returns the connection. If the
 // route is not bound, it returns nil and the Answer for the failed call. While the route's
 // first bind is in progress, it waits for that bind until the call's deadline.
-func (r *route) bound(ctx context.Context, before time.Time) (*link, provider.Answer) {
+func (r *route) acquireLink(ctx context.Context, before time.Time) (*link, provider.Answer) {
 	select {
 	case <-r.tried:
 	default:

@@ -11,9 +11,9 @@ import (
 	"smppbridge/store"
 )
 
-// partsWithin is added to the route's Timeout for a long message. It must be below 10 s,
+// partsTimeout is added to the route's Timeout for a long message. It must be below 10 s,
 // because the bridge stops waiting for a call's result 10 s after the Timeout.
-const partsWithin = 8 * time.Second
+const partsTimeout = 8 * time.Second
 
 // These are values for the type of number (TON) and the numbering plan (NPI) of an address
 // (SMPP 3.4, 5.2.5 and 5.2.6).
@@ -34,7 +34,7 @@ func (r *route) send(ctx context.Context, call *provider.Call) provider.Answer {
 	if err != nil {
 		return answers[codeUnsupported]
 	}
-	l, no := r.bound(ctx, call.Before)
+	l, no := r.acquireLink(ctx, call.Before)
 	if l == nil {
 		return no
 	}
@@ -42,24 +42,24 @@ func (r *route) send(ctx context.Context, call *provider.Call) provider.Answer {
 	start := time.Now()
 	defer func() { r.c.metrics.observe(r.Name, time.Since(start)) }()
 	if len(parts) == 1 {
-		return r.single(l, parts[0], call)
+		return r.sendSingle(l, parts[0], call)
 	}
-	return r.inParts(l, parts, call)
+	return r.sendParts(l, parts, call)
 }
 
 // sendSingle submits a message that fits into one submit_sm.
-func (r *route) single(l *link, m *smpp.SubmitSM, call *provider.Call) provider.Answer {
-	resp, code := l.exchange(m, request{before: call.Before, within: r.Timeout, late: l.lateness(call.OutID, r.judge)})
+func (r *route) sendSingle(l *link, m *smpp.SubmitSM, call *provider.Call) provider.Answer {
+	resp, code := l.exchange(m, request{before: call.Before, within: r.Timeout, late: l.lateResponseHandler(call.OutID, r.toAnswer)})
 	if code != "" {
 		return answers[code]
 	}
-	return r.judge(resp)
+	return r.toAnswer(resp)
 }
 
-// inParts submits a long message in several parts. If the second or a later part is rejected,
+// sendParts submits a long message in several parts. If the second or a later part is rejected,
 // the message fails permanently. A retry would send the earlier parts twice.
-func (r *route) inParts(l *link, parts []*smpp.SubmitSM, call *provider.Call) provider.Answer {
-	until := time.Now().Add(r.Timeout + partsWithin)
+func (r *route) sendParts(l *link, parts []*smpp.SubmitSM, call *provider.Call) provider.Answer {
+	until := time.Now().Add(r.Timeout + partsTimeout)
 	before := call.Before
 	for i, m := range parts {
 		if i > 0 {
@@ -69,9 +69,9 @@ func (r *route) inParts(l *link, parts []*smpp.SubmitSM, call *provider.Call) pr
 		q := request{before: before, within: min(r.Timeout, time.Until(until))}
 		switch {
 		case i == 0:
-			q.late = l.lateness(call.OutID, r.judgeFirst)
+			q.late = l.lateResponseHandler(call.OutID, r.firstPartAnswer)
 		case i == len(parts)-1:
-			q.late = l.lateness(call.OutID, r.judgeRest)
+			q.late = l.lateResponseHandler(call.OutID, r.laterPartAnswer)
 		}
 		resp, code := l.exchange(m, q)
 		switch {
@@ -80,9 +80,9 @@ func (r *route) inParts(l *link, parts []*smpp.SubmitSM, call *provider.Call) pr
 		case code != "":
 			return answers[codePartial]
 		case i == 0 && resp.status != smpp.StatusOK:
-			return r.judge(resp)
+			return r.toAnswer(resp)
 		case i == len(parts)-1 || resp.status != smpp.StatusOK:
-			return r.judgeRest(resp)
+			return r.laterPartAnswer(resp)
 		}
 	}
 	return answers[codeUnsupported] // unreachable, because parts is never empty
@@ -99,26 +99,26 @@ func (l *link) pause(d time.Duration) {
 }
 
 // toAnswer converts the response for a whole message to an Answer.
-func (r *route) judge(resp response) provider.Answer {
+func (r *route) toAnswer(resp response) provider.Answer {
 	if resp.status != smpp.StatusOK {
 		return refusal(resp.status)
 	}
 	return accepted(r.bizID(resp.id, r.answerBase()))
 }
 
-// judgeFirst converts a late response for the first part to an Answer. Even ESME_ROK means
+// firstPartAnswer converts a late response for the first part to an Answer. Even ESME_ROK means
 // failure, because the other parts were never sent.
-func (r *route) judgeFirst(resp response) provider.Answer {
+func (r *route) firstPartAnswer(resp response) provider.Answer {
 	if resp.status != smpp.StatusOK {
 		return refusal(resp.status)
 	}
 	return answers[codePartial]
 }
 
-// judgeRest converts the response for a later part to an Answer. A temporary error becomes
+// laterPartAnswer converts the response for a later part to an Answer. A temporary error becomes
 // permanent, because a retry would send the earlier parts twice.
-func (r *route) judgeRest(resp response) provider.Answer {
-	a := r.judge(resp)
+func (r *route) laterPartAnswer(resp response) provider.Answer {
+	a := r.toAnswer(resp)
 	if a.Kind == store.OutcomeRetry {
 		a = rejected(a.Code, a.Err)
 	}
