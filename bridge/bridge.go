@@ -20,6 +20,7 @@ import (
 	"smppbridge/bridge/provider"
 	"smppbridge/bridge/quality"
 	"smppbridge/bridge/refusal"
+	"smppbridge/bridge/secondway"
 	"smppbridge/bridge/session"
 	"smppbridge/bridge/state"
 	"smppbridge/bridge/tracing"
@@ -106,6 +107,7 @@ type Bridge struct {
 	webhooks   *webhook.Poster
 	dispatcher *dispatch.Dispatcher
 	outcomes   *outcome.Outcomes
+	secondWay  *secondway.Watcher
 	catalogs   *catalog.Accounts
 	quality    *quality.Controller
 	operations *operations
@@ -115,11 +117,8 @@ type Bridge struct {
 // New makes a Bridge. Before the caller serves sessions, it must start Run and wait for Announce.
 func New(cfg Config) (*Bridge, error) {
 	cfg.setDefaults()
-	b := &Bridge{
-		state: state.NewNode(state.Options{ID: cfg.NodeID, Log: cfg.Log, Now: cfg.Now, Steady: cfg.Steady, Store: cfg.Store,
-			Cluster: cfg.Cluster, Registerer: cfg.Registerer}),
-		cfg: cfg,
-	}
+	b := &Bridge{cfg: cfg, state: state.NewNode(state.Options{ID: cfg.NodeID, Log: cfg.Log, Now: cfg.Now, Steady: cfg.Steady, Store: cfg.Store,
+		Cluster: cfg.Cluster, Registerer: cfg.Registerer})}
 	b.cfg.Sender = provider.DryRun{Sender: cfg.Sender}
 	b.catalogs = catalog.NewAccounts(b.state, cfg.Catalog, cfg.Registerer)
 	hooks := policy.Hooks{Before: cfg.OnPolicy, Missing: b.catalogs.Missing, After: b.usePolicy}
@@ -144,6 +143,7 @@ func New(cfg Config) (*Bridge, error) {
 	b.quality = quality.NewController(b.state, b.policy, cfg.Quality)
 	b.dispatcher = dispatch.NewDispatcher(dispatch.Options{Node: b.state, Policy: b.policy, Sender: b.cfg.Sender, Outcomes: b.outcomes,
 		Prefer: (&quality.Chooser{Store: cfg.Store}).Prefer, Registerer: cfg.Registerer})
+	b.secondWay = secondway.NewWatcher(b.state, b.policy, func() bool { return b.Paused() || b.outcomes.UncheckedBefore() != 0 }, cfg.Registerer)
 	if cfg.Paused {
 		b.dispatcher.Pause()
 	}
@@ -209,6 +209,7 @@ func (b *Bridge) lead(ctx context.Context) error {
 	g.Go(func() error { return b.dispatcher.Lead(ctx) })
 	g.Go(func() error { return b.outcomes.Lead(ctx) })
 	g.Go(func() error { return b.quality.Lead(ctx) })
+	g.Go(func() error { return b.secondWay.Lead(ctx) })
 	g.Go(func() error { return b.webhooks.Lead(ctx) })
 	g.Go(func() error { return b.yieldUnusable(ctx) })
 	g.Go(func() error { return b.catalogs.Sync(ctx, b.policy) })

@@ -146,11 +146,11 @@ func cancelItem(n store.Number, revision uint32) store.CloseItem {
 
 // cancelItems returns the items that cancel the given messages. late is true if some messages
 // can no longer be cancelled. Cancelling one part cancels the whole long message, because the
-// message cannot be sent with a missing part.
+// message cannot be sent with a missing part. A waiting second SMS is cancelled with its message.
 func (o *operations) cancelItems(numbers []store.Number) (items []store.CloseItem, late bool, err error) {
 	seen := make(map[store.Number]bool, len(numbers))
-	for _, n := range numbers {
-		m, err := o.lookupWhole(n)
+	for queue := slices.Clone(numbers); len(queue) > 0; queue = queue[1:] {
+		m, err := o.lookupWhole(queue[0])
 		if errors.Is(err, store.ErrNotFound) {
 			late = true
 			continue
@@ -166,6 +166,9 @@ func (o *operations) cancelItems(numbers []store.Number) (items []store.CloseIte
 			late = true
 		}
 		seen[m.number] = true
+		if partner := m.status.Partner; partner != 0 && !seen[partner] {
+			queue = append(queue, partner)
+		}
 	}
 	return items, late, nil
 }

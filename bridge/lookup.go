@@ -16,8 +16,9 @@ type storedMessage struct {
 	status store.Status
 }
 
+// lookup returns message n in the state that its client sees.
 func (o *operations) lookup(n store.Number) (storedMessage, error) {
-	m, st, err := o.state.Store.Lookup(n)
+	m, st, err := store.LookupResult(o.state.Store, n)
 	return storedMessage{n, m, st}, err
 }
 
@@ -49,7 +50,7 @@ func (o *operations) findOwn(account, messageID, source string) (submitted, erro
 		if err != nil {
 			return submitted{}, err
 		}
-		if len(messages) > 0 && messages[0].Shape == shape && (source == "" || source == messages[0].Source.Addr) {
+		if len(messages) > 0 && messages[0].Shape == shape && messages[0].AvoidCompany == "" && (source == "" || source == messages[0].Source.Addr) {
 			return submitted{messageID: shape.Spell(n), messages: messages}, nil
 		}
 	}

@@ -33,7 +33,9 @@ type Where struct {
 	Waits      *[]Wait   `json:"waits,omitempty"`     // all reasons for the delay; this is a pointer so that the struct is comparable
 	ExpiresAt  time.Time `json:"expires_at,omitzero"`
 	DoneAt     time.Time `json:"done_at,omitzero"`
-	PartOf     string    `json:"part_of,omitempty"` // id of the whole long message, if this message is one of its parts
+	PartOf     string    `json:"part_of,omitempty"`    // id of the whole long message, if this message is one of its parts
+	SecondSMS  string    `json:"second_sms,omitempty"` // id of the second SMS that second_way created for this message
+	SecondOf   string    `json:"second_of,omitempty"`  // id of the first SMS, if this message is a second SMS
 	// AsOf is set if this node could not reach the leader. The other fields were correct at
 	// that time, and may be stale.
 	AsOf time.Time `json:"as_of,omitzero"`
@@ -88,12 +90,17 @@ func (b *Bridge) where(ctx context.Context, found storedMessage) Where {
 	}
 	if st.Whole != 0 {
 		w.PartOf = st.Whole.String()
-		if wm, ws, err := b.state.Store.Lookup(st.Whole); err == nil {
+		if wm, ws, err := store.LookupResult(b.state.Store, st.Whole); err == nil {
 			m, st = wm, ws
 		}
 	}
 	if list := b.waits.explain(ctx, &m, &st); len(list) > 0 {
 		w.WaitsFor, w.Waits = list[0].Reason, &list
+	}
+	if st.Partner > n {
+		w.SecondSMS = m.Shape.Spell(st.Partner)
+	} else if st.Partner != 0 {
+		w.SecondOf = m.Shape.Spell(st.Partner)
 	}
 	w.Code = m.Code
 	w.Class, w.Template, w.Tries = m.Class, m.TemplateCode, int(st.Tries)

@@ -121,7 +121,7 @@ func (x *waitExplainer) policyWaits(m *store.Message, at time.Time, leader *send
 // policy does not allow the route for the message.
 func routeWaits(r *policy.Route, m *store.Message, pauses *policy.Pauses, leader *senderState) (list []Wait) {
 	template, signature, offered := r.Lacks(m.TemplateCode, m.SignName)
-	if !offered {
+	if !offered || m.AvoidCompany != "" && m.AvoidCompany == r.Company() {
 		return nil
 	}
 	if template != "" {

@@ -32,9 +32,8 @@ func applyRedeliver(t *txn, c *Redeliver) None {
 			continue
 		}
 		raw, _ := t.message(it.Number)
-		m, err := decodeMessage(raw)
-		t.fail(err)
-		s.Receipt = t.queueReceipt(it.Number, raw, &s, m.Code)
+		result, code := finalResult(t, it.Number, s)
+		s.Receipt = t.queueReceipt(it.Number, raw, &result, code)
 		t.writeStatus(it.Number, &s)
 		t.steps.change(it.Number, ReasonRedeliver, &s, &s)
 	}

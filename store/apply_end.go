@@ -36,6 +36,9 @@ func fits(flags uint32, e Ending) bool {
 	return flags&flagFailure != 0
 }
 
+// failed reports whether the message certainly did not reach the phone.
+func (e *end) failed() bool { return e.ending != EndDelivered && e.ending != EndUnknown }
+
 // wanted reports whether message n gets a receipt.
 func (e *end) wanted(n Number, v *messageView) bool {
 	if e.parts && v.flags&flagOneReceipt != 0 {
@@ -49,31 +52,30 @@ func (e *end) wanted(n Number, v *messageView) bool {
 // requested receipt.
 //
 // If n is a joined message, its parts become final too, and only the parts get receipts. No
-// receipt is queued if the submit_sm_resp carries the error.
+// receipt is queued if the submit_sm_resp carries the error. If n has a partner, settlePair
+// handles the receipt, the parts and the count of open messages.
 func (t *txn) final(n Number, was *Status, e end) {
-	if t.err != nil {
-		return
-	}
 	raw, v := t.message(n)
 	if t.err != nil {
 		return
 	}
-	if !e.parts {
+	single := was.Partner == 0
+	if single && !e.parts {
 		t.countFinal(raw, was.Attempt, &e)
 	}
 	next := *was
 	next.State, next.Action, next.Ending, next.Err = StateFinal, 0, e.ending, e.err
-	next.DoneAt, next.Counted = t.at, false
+	next.DoneAt, next.Counted = t.at, was.Counted && !single
 	if e.doneAt > 0 { // The provider's clock may be skewed. Keep the receipt's time between acceptance and now.
 		next.DoneAt = max(min(e.doneAt, t.at), was.AcceptedAt)
 	}
-	next.Refused = e.answers && e.ending != EndDelivered && t.at < v.answerBy
-	if !next.Refused && e.wanted(n, &v) {
+	next.Refused = single && e.answers && e.ending != EndDelivered && t.at < v.answerBy
+	if single && !next.Refused && e.wanted(n, &v) {
 		next.Receipt = t.queueReceipt(n, raw, &next, e.code)
 	}
 	t.steps.ended(n, raw, &next, &e)
 	t.finalReporter.add(n, raw, &next, &e)
-	if v.digest != nil && (next.Refused || e.ending != EndDelivered && e.ending != EndUnknown) {
+	if single && v.digest != nil && (next.Refused || e.failed()) {
 		t.forget(n, &v, was.AcceptedAt) // not delivered, so the client may submit it again
 	}
 	if erase := v.flags&hasTexts != 0 && v.flags&flagKeepText == 0; erase || e.code != "" {
@@ -81,16 +83,17 @@ func (t *txn) final(n Number, was *Status, e end) {
 		t.fail(err)
 		t.put(bktMessages, key8(uint64(n)), kept)
 	}
-	if was.Counted {
+	if single && was.Counted {
 		t.meter(OpenKey(string(v.account))).release(t)
 	}
 	t.move(n, was, next)
 	if was.Attempt != 0 {
 		t.attemptDone(was, &e)
 	}
-	if v.flags&hasParts != 0 {
+	if single && v.flags&hasParts != 0 {
 		t.endParts(n, raw, e)
 	}
+	settlePair(t, n, was.Partner)
 }
 
 // queueReceipt adds the receipt of message n to its account's outbox. The receipt carries the

@@ -55,7 +55,7 @@ func (t *txn) purgeMessages(before int64, limit, looks int) (deleted int, more b
 			break
 		}
 		looks--
-		if s.State == StateFinal && s.ChangedAt < before && !t.receiptWaits(n, &s) {
+		if s.State == StateFinal && s.ChangedAt < before && !t.receiptWaits(n, &s) && !neededByPartner(t, n, &s, before) {
 			gone = append(gone, n)
 		}
 	}

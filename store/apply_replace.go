@@ -2,7 +2,7 @@ package store
 
 func (t *txn) replace(c *Replace) *ReplaceResult {
 	was, ok := t.status(c.Number)
-	if !ok || was.Revision != c.Revision || !was.Action.Sends() {
+	if !ok || was.Revision != c.Revision || !was.Action.Sends() || was.Partner != 0 {
 		return &ReplaceResult{Code: ReplaceLate}
 	}
 	raw, v := t.message(c.Number)

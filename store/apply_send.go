@@ -192,6 +192,7 @@ func (t *txn) applyOutcome(o *Outcome, a *attemptRecord, m *memberRecord, was *S
 	}
 	t.move(m.number, was, next)
 	t.steps.answer(m.number, o, &next)
+	settlePair(t, m.number, was.Partner)
 }
 
 // retry returns the action and due time for a retry. The time is capped at the message's
@@ -249,6 +250,7 @@ func (t *txn) found(c *Found) *FoundResult {
 			continue
 		}
 		t.move(it.Number, &was, t.foundOut(it, &was))
+		settlePair(t, it.Number, was.Partner)
 		if was.State == StateUncertain {
 			t.view.touch(WatchOutcome)
 		}

@@ -38,6 +38,7 @@ const (
 	KindBeginDetailed     Kind = 30
 	KindAudit             Kind = 31
 	KindChangePolicy      Kind = 32
+	KindSecondWay         Kind = 33
 )
 
 // A Command is the content of one entry in the Raft log. It contains no timestamp. The leader

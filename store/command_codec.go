@@ -45,6 +45,7 @@ var newCommand = [...]func() Command{
 	KindDeliveredDetailed: func() Command { return &Delivered{Detailed: true} },
 	KindBeginDetailed:     func() Command { return &Begin{Detailed: true} },
 	KindRedeliver:         func() Command { return &Redeliver{} },
+	KindSecondWay:         func() Command { return &SecondWay{} },
 	KindAudit:             func() Command { return &Audit{} },
 }
 
@@ -168,13 +169,16 @@ func (c *codec) setIndex(v *int, sets [][]Charge) {
 
 func walkCharges(c *codec, sets *[][]Charge) {
 	for i := range length(c, sets, 1) {
-		set := &(*sets)[i]
-		for j := range length(c, set, 3) {
-			(*set)[j].walk(c)
-		}
-		if err := checkCharges(*set); err != nil {
-			c.guard(false, err.Error())
-		}
+		walkChargeSet(c, &(*sets)[i])
+	}
+}
+
+func walkChargeSet(c *codec, set *[]Charge) {
+	for j := range length(c, set, 3) {
+		(*set)[j].walk(c)
+	}
+	if err := checkCharges(*set); err != nil {
+		c.guard(false, err.Error())
 	}
 }
 

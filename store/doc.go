@@ -87,6 +87,10 @@
 // An operator can resend a failed message as a copy (Message.Resends), and queue a receipt again
 // (Redeliver). Neither changes the revision of the final message (again.go).
 //
+// SecondWay creates a second SMS for a message without a report. The two messages form a pair
+// (Status.Partner). Each has its own attempts, final state and day counts. The client gets one
+// result for the pair, which LookupResult returns (second_way.go).
+//
 // # Steps
 //
 // Each change of a message is reported as a Step. The only exception is a Found command that
@@ -174,7 +178,7 @@
 //	tokens    node, incarnation, seq → result of an Accept, kept while the node may retry it
 //	nodes     node → its incarnation
 //	messages  number → the message as it was accepted (message_codec.go)
-//	states    number → Status, of fixed size
+//	states    number → Status
 //	attempts  attempt → route, BizID, members and their charges per phone number
 //	sends     time, seq → a charge on a phone number, kept for 25 h
 //	due       action, account (send actions only), time, number → empty; at most one entry per message

@@ -80,6 +80,12 @@ func (r *finalReporter) add(n Number, raw []byte, status *Status, e *end) {
 		m.OutID = outID(t.cluster, t.epochOf(m.Attempt), m.Attempt)
 	}
 	m.MessageID = t.clientID(&m.Step, raw)
+	if first := status.Partner; first != 0 && first < n { // The client knows only the id of the first SMS.
+		s := Step{Number: first}
+		raw, _ = t.message(first)
+		r.steps.describe(&s, first, raw)
+		m.MessageID = t.clientID(&s, raw)
+	}
 	r.messages = append(r.messages, m)
 }
 

@@ -112,7 +112,7 @@ func (c *openCounts) of(id AttemptID) int {
 func countOpen(tx *bolt.Tx) (*openCounts, error) {
 	c := &openCounts{blocks: map[AttemptID]*[openBlock]uint32{}}
 	return c, scan(bktStates.find(tx), bktStates, func(_, v []byte) error {
-		if len(v) != statusSize {
+		if len(v) < statusSize {
 			return fmt.Errorf("status size: %w", errCodec)
 		}
 		id := AttemptID(binary.BigEndian.Uint64(v[statusAttemptOffset:]))

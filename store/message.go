@@ -103,6 +103,9 @@ type Message struct {
 	// accepted. Further copies are duplicates of the original. It needs AgainVersion.
 	Resends Number
 
+	// AvoidCompany is set for a second SMS (see SecondWay). It names the provider of the first SMS.
+	AvoidCompany string
+
 	Echo string // encoded optional parameters (TLVs) to copy into the receipt
 
 	Segment Segment  // set for a part
@@ -209,6 +212,11 @@ type Status struct {
 
 	// Resent is set if a copy of the message was accepted. See Message.Resends.
 	Resent bool
+
+	// Decisive is set for the SMS of a pair whose final state is the client's result.
+	Decisive bool
+	// Partner is the other SMS of a pair (see SecondWay), or 0. The first SMS has the lower number.
+	Partner Number
 
 	AcceptedAt int64 // Unix ms, like all times here
 	ChangedAt  int64

@@ -10,7 +10,7 @@ import (
 //
 //	flags                  2 bytes, 3 with hasMore
 //	PolicyVersion, Account
-//	Segment, SendAt, Expires, AnswerBy, Digest and DedupeFor, PartsTimeout and RefusedPart, Resends   each only if its flag is set
+//	Segment, SendAt, Expires, AnswerBy, Digest and DedupeFor, PartsTimeout and RefusedPart, Resends, AvoidCompany   each only if its flag is set
 //	Params, Text           only if hasTexts is set; removed to erase them
 //	the rest
 //
@@ -39,7 +39,8 @@ const (
 	hasCode         = 1 << 18 // only in final messages
 	hasPartsTimeout = 1 << 19 // PartsTimeout and RefusedPart are present
 	hasResends      = 1 << 20
-	flagsAll        = 1<<21 - 1
+	hasAvoidCompany = 1 << 21
+	flagsAll        = 1<<22 - 1
 )
 
 // appendMessage appends the stored encoding of m to b.
@@ -70,6 +71,9 @@ func appendMessage(b []byte, m *Message) []byte {
 	}
 	if flags&hasResends != 0 {
 		b = binary.AppendUvarint(b, uint64(m.Resends))
+	}
+	if flags&hasAvoidCompany != 0 {
+		b = appendString(b, m.AvoidCompany, maxString)
 	}
 	if flags&hasTexts != 0 {
 		limit := maxSubmitted
@@ -109,6 +113,7 @@ func messageFlags(m *Message) uint32 {
 	set(hasMore|hasCode, m.Code != "")
 	set(hasMore|hasPartsTimeout, m.PartsTimeout > 0)
 	set(hasMore|hasResends, m.Resends != 0)
+	set(hasMore|hasAvoidCompany, m.AvoidCompany != "")
 	return flags
 }
 
@@ -217,6 +222,7 @@ func decodeMessage(b []byte) (Message, error) {
 		PartsTimeout:  v.partsTimeout,
 		RefusedPart:   v.refusedPart,
 		Resends:       v.resends,
+		AvoidCompany:  string(v.avoidCompany),
 	}
 	copy(m.Digest[:], v.digest)
 	if v.flags&hasTexts != 0 {

@@ -16,6 +16,7 @@ type messageView struct {
 	partsTimeout int64
 	refusedPart  uint64
 	resends      Number
+	avoidCompany []byte
 }
 
 // send returns the send action for the message's priority.
@@ -72,6 +73,11 @@ func (d *decoder) view() messageView {
 	if v.flags&hasResends != 0 {
 		if v.resends = d.number(); v.resends == 0 {
 			d.fail("resends")
+		}
+	}
+	if v.flags&hasAvoidCompany != 0 {
+		if v.avoidCompany = d.octets(maxString); len(v.avoidCompany) == 0 {
+			d.fail("company")
 		}
 	}
 	v.texts = d.off

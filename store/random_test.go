@@ -14,7 +14,7 @@ func allCommands() []Command {
 		&PutPolicy{}, &Purge{}, &Found{}, &Replace{},
 		&Genesis{}, &NodeDown{}, &Raise{}, &Mark{}, &Verify{}, &Recover{}, &Put{}, &Incoming{},
 		&Rewind{}, &Skip{}, &Hold{}, &Finish{Detailed: true}, &Delivered{Detailed: true},
-		&Redeliver{}, &Begin{Detailed: true}, &Audit{}, &ChangePolicy{},
+		&Redeliver{}, &Begin{Detailed: true}, &Audit{}, &ChangePolicy{}, &SecondWay{},
 	}
 }
 
@@ -56,9 +56,9 @@ func randomCommand(rnd *rand.Rand, c Command) Command {
 // laterFields lists the fields that were added after the first release. The function fill skips
 // them, so that the golden files do not change.
 var laterFields = map[string][]string{
-	"Message":     {"PartsTimeout", "RefusedPart", "Resends"},
+	"Message":     {"PartsTimeout", "RefusedPart", "Resends", "AvoidCompany"},
 	"Policy":      {"Reason", "Trial"},
-	"Status":      {"Resent"},
+	"Status":      {"Resent", "Decisive", "Partner"},
 	"Begin":       {"Detailed"},
 	"BeginMember": {"Class", "SignName"},
 	"Finish":      {"Detailed"},

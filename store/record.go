@@ -5,11 +5,14 @@ import (
 )
 
 // statusSize is the size of a record in the states bucket. It is fixed, so that an update never
-// splits a page.
+// splits a page. The only exception is a status with a Partner, which has partnerSize more bytes.
 const statusSize = 9 + 7*8 + 1 + maxErr
 
 // statusAttemptOffset is the position of Status.Attempt in the record.
 const statusAttemptOffset = 9
+
+// partnerSize is the encoded size of Status.Partner and Status.Decisive.
+const partnerSize = 9
 
 // The flags of a status.
 const (
@@ -55,12 +58,23 @@ func appendStatus(b []byte, s *Status) []byte {
 	n := min(len(s.Err), maxErr)
 	b = append(b, byte(n))
 	b = append(b, s.Err[:n]...)
-	return append(b, make([]byte, maxErr-n)...)
+	return appendPartner(append(b, make([]byte, maxErr-n)...), s)
+}
+
+func appendPartner(b []byte, s *Status) []byte {
+	if s.Partner == 0 {
+		return b
+	}
+	b = binary.BigEndian.AppendUint64(b, uint64(s.Partner))
+	if s.Decisive {
+		return append(b, 1)
+	}
+	return append(b, 0)
 }
 
 func decodeStatus(b []byte) (Status, error) {
 	d := decoder{b: b}
-	if len(b) != statusSize {
+	if len(b) != statusSize && len(b) != statusSize+partnerSize {
 		d.fail("status size")
 	}
 	s := Status{
@@ -83,6 +97,13 @@ func decodeStatus(b []byte) (Status, error) {
 		s.Err = string(v[:n])
 	} else {
 		d.fail("err")
+	}
+	if len(b) > statusSize {
+		s.Partner = Number(d.uint64())
+		decisive := d.octet()
+		if s.Decisive = decisive == 1; s.Partner == 0 || decisive > 1 {
+			d.fail("partner")
+		}
 	}
 	if int(s.State) >= stateCount || s.State == 0 || int(s.Action) >= actionCount {
 		d.fail("state")

@@ -33,11 +33,16 @@ const (
 	ReasonPart      Reason = 8  // another part arrived, so the timeout for the missing parts moved to DueAt
 	ReasonClock     Reason = 9  // a Rewind corrected the message's times; see Step.OldAcceptedAt
 	ReasonRedeliver Reason = 10 // the receipt entered the outbox again
+
+	ReasonSecondWay       Reason = 11 // the second SMS, Step.Partner, was created
+	ReasonSecondOf        Reason = 12 // this message is the second SMS of Step.Partner
+	ReasonSecondDelivered Reason = 13 // the delivery of the second SMS became the client's result
 )
 
 // String returns the name that operators see.
 func (r Reason) String() string {
-	return nameOf(uint8(r), "limit", "new_leader", "found", "retry", "replaced", "held", "joined", "next_part", "clock", "redeliver")
+	return nameOf(uint8(r), "limit", "new_leader", "found", "retry", "replaced", "held", "joined", "next_part", "clock", "redeliver",
+		"second_way", "second_of", "second_delivered")
 }
 
 // A ReceiptResult says why a receipt was removed from its outbox. It is 0 if the cluster
@@ -109,6 +114,7 @@ type Step struct {
 
 	Reason        Reason // StepChange
 	OldAcceptedAt int64  // ReasonClock: AcceptedAt of the message's earlier steps
+	Partner       Number // the three reasons about a second SMS; they also set Shape
 
 	Ending  Ending // StepEnded
 	DoneAt  int64  // StepEnded: Status.DoneAt

@@ -130,6 +130,9 @@ func (s *Step) walkChange(c *codec) {
 	case ReasonClock:
 		s.walkDescription(c)
 		c.time(&s.OldAcceptedAt)
+	case ReasonSecondWay, ReasonSecondOf, ReasonSecondDelivered:
+		c.number(&s.Partner)
+		c.octet((*uint8)(&s.Shape))
 	default:
 		c.number(&s.Whole)
 	}

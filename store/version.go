@@ -39,6 +39,8 @@ func since(k Kind) uint64 {
 		return StepsVersion
 	case KindRedeliver:
 		return AgainVersion
+	case KindSecondWay:
+		return SecondWayVersion
 	case KindAudit:
 		return AuditVersion
 	}

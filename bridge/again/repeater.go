@@ -119,7 +119,7 @@ type ended struct {
 // lookup returns message n if it has ended and its account exists. Otherwise it counts the
 // message as skipped and returns nil.
 func (r *request) lookup(n store.Number, p *policy.Policy) (*ended, error) {
-	m, s, err := r.Node.Store.Lookup(n)
+	m, s, err := store.LookupResult(r.Node.Store, n)
 	switch {
 	case errors.Is(err, store.ErrNotFound):
 		r.result.Skipped[skipPurged]++

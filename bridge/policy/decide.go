@@ -217,7 +217,7 @@ func (p *Policy) TemplateAndRoutes(m *store.Message) (*Template, RouteChoice, er
 	if !offered { // a withdrawn template may be approved again, so its messages wait
 		return nil, RouteChoice{}, ErrNoRoute
 	}
-	return t, routes, nil
+	return t, routes.withoutCompany(m.AvoidCompany), nil
 }
 
 // ClassOf returns the class whose rules apply when the outcome of a call is uncertain. If the
@@ -229,7 +229,11 @@ func (p *Policy) ClassOf(m store.Message) configs.Class {
 		}
 	}
 	if t := p.Templates[m.TemplateCode]; t != nil {
-		return t.ClassRules
+		class := t.ClassRules
+		if m.AvoidCompany != "" { // An uncertain second SMS is never repeated.
+			class.OnUncertain = "report"
+		}
+		return class
 	}
 	return configs.Class{OnUncertain: "report"}
 }

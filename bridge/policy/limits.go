@@ -130,6 +130,13 @@ func (a *Account) ChargesWithCaps(caps uint64) []store.Charge {
 	return list
 }
 
+// VolumeCharges returns a message's charges on the daily quota and the caps. It omits the rate
+// and the window, which only pace the client.
+func VolumeCharges(a *Account, m *store.Message) []store.Charge {
+	all := slices.Clone(a.ChargesWithCaps(a.capsOf(m)))
+	return slices.DeleteFunc(all, func(c store.Charge) bool { return c.Rules[0].Kind != store.RuleWindow })
+}
+
 // capAt returns the cap at the given index in the result of ChargesWithCaps. It returns nil if
 // the index belongs to one of the account's own limits.
 func (a *Account) capAt(caps uint64, limit uint8) *compiledCap {

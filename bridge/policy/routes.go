@@ -136,6 +136,19 @@ func (w RouteChoice) All() iter.Seq[*Route] {
 	}
 }
 
+// Empty reports whether w contains no route.
+func (w RouteChoice) Empty() bool { return w.routes == 0 }
+
+// withoutCompany removes the routes of a provider. An empty name removes nothing.
+func (w RouteChoice) withoutCompany(name string) RouteChoice {
+	for i, r := range w.Account.AllowedRoutes {
+		if name != "" && r.Company() == name {
+			w.routes &^= 1 << i
+		}
+	}
+	return w
+}
+
 // MayUseRoute reports whether the account may use the route with this name.
 func (a *Account) MayUseRoute(name string) bool {
 	return slices.ContainsFunc(a.AllowedRoutes, func(r *Route) bool { return r.Name == name })

@@ -68,6 +68,9 @@ func (t *Template) ValidityOf(m *store.Message, s *store.Status) Validity {
 	return v
 }
 
+// Until returns the expiry time in Unix ms, or 0 if the message never expires.
+func (v Validity) Until() int64 { return v.until }
+
 // over reports whether the message has expired at the given time.
 func (v Validity) over(at time.Time) bool { return v.until != 0 && at.UnixMilli() >= v.until }
 

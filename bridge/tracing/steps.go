@@ -73,6 +73,8 @@ func (t *Tracer) Observe(s store.Step) {
 	case m.root == 0:
 	case s.Kind == store.StepAccepted && s.Parts > 0 && s.Part == 0:
 		m.root = 0 // a joined message has no submit span; it is traced only if one of its parts is traced
+	case s.Reason == store.ReasonSecondOf:
+		m.root = 0 // A second SMS has no submit span, so it is not traced.
 	case s.Reason == store.ReasonJoined:
 		if whole := t.remember(s.Whole); whole.root == 0 || whole.root == s.Whole {
 			*whole = *m

@@ -78,7 +78,8 @@ func printWhere(out io.Writer, m *adminapi.Message) error {
 // messageFacts returns name-value pairs for the details that are missing from the message's
 // list of steps.
 func messageFacts(m *adminapi.Message) [][2]string {
-	facts := [][2]string{{"account", m.SystemID}, {"template", m.Template}, {"class", m.Class}, {"part of", m.PartOf}}
+	facts := [][2]string{{"account", m.SystemID}, {"template", m.Template}, {"class", m.Class}, {"part of", m.PartOf},
+		{"second SMS", m.SecondSMS}, {"second SMS of", m.SecondOf}}
 	if len(m.Steps) == 0 || len(m.Missing) > 0 {
 		facts = append(facts, [][2]string{{"accepted", timeCell(m.AcceptedAt)}, {"route", m.Route}, {"out_id", m.OutID}, {"biz_id", m.BizID}}...)
 	}

@@ -52,6 +52,7 @@ type Event struct {
 	Err       string    `json:"err,omitempty"`
 	DoneAt    time.Time `json:"done_at,omitzero"`         // the time in the delivery report
 	Status    string    `json:"command_status,omitempty"` // set if the ESME refused the receipt
+	OtherSMS  string    `json:"other_sms,omitempty"`      // for second_way: the id of the other SMS with the same code
 }
 
 // A Page is the answer to a Query.

@@ -16,7 +16,7 @@ import (
 //	AT accepted NODE
 //	AT call     ROUTE OUT_ID SEGMENTS
 //	AT answer   OUTCOME CODE REQUEST_ID BIZ_ID NEXT_TRY
-//	AT change   STATE WHY NEXT_TRY
+//	AT change   STATE WHY NEXT_TRY OTHER_SMS
 //	AT ended    STATE ERR CODE DONE_AT BIZ_ID
 //	AT receipt  OUTCOME NODE COMMAND_STATUS
 //
@@ -32,7 +32,11 @@ func appendStepLine(lines []byte, s *store.Step) []byte {
 	case store.StepAnswer:
 		l = l.words(outcomeWord(s.Outcome), s.Code, s.RequestID, s.BizID).nextTry(s)
 	case store.StepChange:
-		l = l.words(s.State.String(), s.Reason.String()).nextTry(s)
+		if l = l.words(s.State.String(), s.Reason.String()); s.Partner != 0 {
+			l = l.words("", s.Shape.Spell(s.Partner))
+		} else {
+			l = l.nextTry(s)
+		}
 	case store.StepEnded:
 		l = l.words(stateAfter(s.Ending), s.Err, s.Code).time(s.DoneAt, s)
 		if !bytes.Contains(lines, []byte(s.BizID)) {
@@ -134,7 +138,7 @@ func ParseSteps(accepted int64, lines string) (events []Event) {
 		case "answer":
 			e.Outcome, e.Code, e.RequestID, e.BizID, e.NextAt = f[2], f[3], f[4], f[5], at(f[6])
 		case "change":
-			e.State, e.Why, e.NextAt = f[2], f[3], at(f[4])
+			e.State, e.Why, e.NextAt, e.OtherSMS = f[2], f[3], at(f[4]), f[5]
 		case "ended":
 			e.State, e.Err, e.Code, e.DoneAt, e.BizID = f[2], f[3], f[4], at(f[5]), f[6]
 		case "receipt":

@@ -79,7 +79,7 @@ func (v *messageView) load(r *request) (live adminapi.Message, missing []journal
 	err = r.query("/v1/messages/"+url.PathEscape(id), nil, &live)
 	switch status := statusOf(err); {
 	case err == nil && (v.Number == 0 && number == 0 || live.SystemID == v.Account && (v.Unmasked && number == 0 || live.Phone == v.Phone)):
-		if v.EndedAt.IsZero() {
+		if v.EndedAt.IsZero() || live.SecondSMS != "" { // The journal's record has only the outcome of the first SMS.
 			v.copyState(live)
 		}
 		return live, live.Missing, nil

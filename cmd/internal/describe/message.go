@@ -47,6 +47,9 @@ func ending(m *adminapi.Message) string {
 	case store.EndExpired:
 		reason = "expired"
 	case store.EndDeleted:
+		if m.Code == store.CodeNotNeeded {
+			return "was not sent, because the other SMS with the same code was delivered or cancelled."
+		}
 		if Reason(m.Err, "") == "" { // an err value would mean that the carrier deleted the message
 			return "was cancelled by the ESME or an operator."
 		}
@@ -70,6 +73,10 @@ var changes = map[string]string{
 	"next_part":  "another part arrived",
 	"clock":      "the cluster's clock was set back",
 	"redeliver":  "the receipt is queued again",
+
+	"second_way":       "no report yet, so a second SMS is queued for another provider",
+	"second_of":        "this is the second SMS of a one-time code",
+	"second_delivered": "the second SMS was delivered",
 }
 
 // Step formats the details of a journal event. It omits the event's time and name.
@@ -89,7 +96,7 @@ func Step(e *journal.Event) string {
 		outcome += " to the client" // makes clear that the receipt was delivered, not the SMS
 	}
 	return list(state, cmp.Or(changes[e.Why], e.Why), outcome, e.Code, labelled("err", errCode),
-		labelled("command_status", e.Status), labelled("part", e.Part), labelled("node", e.Node),
+		labelled("command_status", e.Status), labelled("part", e.Part), labelled("node", e.Node), labelled("other SMS", e.OtherSMS),
 		labelled("route", e.Route), segments, labelled("out_id", e.OutID), labelled("request_id", e.RequestID),
 		labelled("biz_id", e.BizID), labelled("done at", dateTime(e.DoneAt)), labelled("due at", dateTime(e.NextAt)))
 }

@@ -113,6 +113,7 @@ func (m Messages) Where(ctx context.Context, messageID string, wait bool) (admin
 		if t.Ending == 0 {
 			answer.Progress = journal.StateUnknown
 		}
+		addSecondWay(&answer)
 	}
 	if !where.AsOf.IsZero() {
 		answer.Missing = append(answer.Missing, m.sinceLastEntry())
@@ -143,7 +144,7 @@ func (m Messages) identify(w bridge.Where) (newest store.Number, phone string) {
 func (m Messages) progress(w bridge.Where) string {
 	state, ending := w.State, store.Ending(w.Ending)
 	if whole, err := store.ParseNumber(w.PartOf); err == nil {
-		if _, status, err := m.Store.Lookup(whole); err == nil {
+		if _, status, err := store.LookupResult(m.Store, whole); err == nil {
 			state, ending = status.State.String(), status.Ending
 		}
 	}
@@ -179,4 +180,19 @@ func purgedWhere(messageID string, t journal.Timeline) bridge.Where {
 		w.BizID, w.DoneAt = cmp.Or(e.BizID, w.BizID), cmp.Or(e.DoneAt, w.DoneAt)
 	}
 	return w
+}
+
+// addSecondWay completes a purged message from its steps about a second SMS.
+func addSecondWay(m *adminapi.Message) {
+	for _, e := range m.Steps {
+		switch e.Why {
+		case store.ReasonSecondWay.String():
+			m.SecondSMS = e.OtherSMS
+		case store.ReasonSecondOf.String():
+			m.SecondOf = e.OtherSMS
+		case store.ReasonSecondDelivered.String():
+			m.Progress, m.Ending, m.DoneAt = journal.StateDelivered, uint8(store.EndDelivered), e.At
+			m.Err, m.Code, m.Route, m.OutID, m.BizID = "000", "", "", "", "" // The old values describe the first SMS.
+		}
+	}
 }

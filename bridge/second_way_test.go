@@ -1,0 +1,160 @@
+package bridge
+
+import (
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"smppbridge/bridge/provider"
+	"smppbridge/smpp"
+	"smppbridge/store"
+)
+
+const secondWayPolicy = `
+signatures: [测试]
+classes:
+  otp: {validity: 5m, cost: 0.1, phone_limits: [{per: minute, limit: 2}]}
+templates:
+  - {code: SMS_1, class: otp, text: "码${code}"}
+routes:
+  - {name: first, endpoint: "127.0.0.1:1", account: a}
+  - {name: same, endpoint: "127.0.0.1:2", account: b, priority: 1}
+  - {name: other, kind: smpp, endpoint: "127.0.0.1:3", credentials: centre, priority: 2}
+accounts:
+  - {system_id: shop, password_hash: "HASH", sign_name: 测试, second_way: 20s, budget: {month: 9}, opt_out: {classes: [otp]}}
+  - {system_id: quick, password_hash: "HASH", sign_name: 测试, second_way: 1s}
+`
+
+// inSecondWay runs f under secondWayPolicy. The edits are pairs of old and new policy text.
+func inSecondWay(t *testing.T, f func(*testing.T, *rig, *esme), edits ...string) {
+	t.Helper()
+	inRig(t, func(t *testing.T, r *rig) {
+		r.putPolicy(strings.NewReplacer(edits...).Replace(secondWayPolicy))
+		pass(10 * time.Second)
+		f(t, r, r.bind("shop", smpp.Transceiver))
+	}, func(c *Config) { c.Session.EnquireLink = time.Hour })
+}
+
+func TestSecondWayDeliversAfterTheFirstSMSFailed(t *testing.T) {
+	inSecondWay(t, func(t *testing.T, r *rig, e *esme) {
+		n := e.accepted("码1234")
+		httpState := func() string { return r.request("shop", "GET messages/"+n.String(), "", 200, 0).Data.Phones[0].State }
+		pass(19 * time.Second)
+		wantRecipients(t, r.api, 1)
+		pass(3 * time.Second)
+		wantValue(t, "calls to the other provider", r.callsOn("other"), 1)
+		r.reportFailure(n, "001")
+		wantValue(t, "message_state after the failure", e.query(n), smpp.StateEnroute)
+		wantValue(t, "HTTP state after the failure", httpState(), "sent")
+		r.report(n + 1)
+		receipt := e.take(smpp.StatusOK)
+		wantValue(t, "receipt id", receipt.MessageID, n.String())
+		wantValue(t, "receipt state", receipt.State, smpp.StateDelivered)
+		wantValue(t, "message_state", e.query(n), smpp.StateDelivered)
+		wantValue(t, "HTTP state", httpState(), "delivered")
+		wantValue(t, "queued second SMS", r.metric("second_way_total", "result=queued"), 1)
+		wantSpent(t, r.Bridge, "0.2")
+		if days, err := r.state.Store.Days("2000", "2001"); len(days) != 2 || days[0].Failed != 1 || days[1].Delivered != 1 {
+			t.Errorf("day counts = %+v, %v; want one failure and one delivery on separate routes", days, err)
+		}
+	})
+}
+
+func TestSecondWayForALongMessage(t *testing.T) {
+	inSecondWay(t, func(t *testing.T, r *rig, e *esme) {
+		parts := []store.Number{e.accepted("码12", sar(1, 2, 1)), e.accepted("34", sar(1, 2, 2))}
+		pass(22 * time.Second)
+		second := r.state.Store.LastNumber()
+		m, _, _ := r.state.Store.Lookup(second)
+		wantValue(t, "parameters of the second SMS", m.Params, `{"code":"1234"}`)
+		r.report(second)
+		e.takesExactly(parts)
+		r.report(second - 1)
+		pass(time.Second)
+		wantValue(t, "receipts after the late report", r.waiting(), 0)
+	})
+}
+
+func TestSecondWayFollowsThePolicy(t *testing.T) {
+	for name, edits := range map[string][]string{
+		"off":          {"second_way: 20s", "second_way: 0s"},
+		"not a code":   {"class: otp", "class: notice"},
+		"expired":      {"validity: 5m", "validity: 15s"},
+		"one provider": {"priority: 2", "only_named: true"},
+		"quota":        {"20s", "20s, daily_quota: 1"},
+		"cap":          {"accounts:", "caps: [{name: all, account: shop, per: day, limit: 1}]\naccounts:"},
+		"phone limit":  {"minute, limit: 2", "day, limit: 1"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			inSecondWay(t, func(t *testing.T, r *rig, e *esme) {
+				n := e.accepted("码1234")
+				pass(time.Minute)
+				wantRecipients(t, r.api, 1)
+				r.report(n)
+				wantValue(t, "receipt state", e.take(smpp.StatusOK).State, smpp.StateDelivered)
+			}, edits...)
+		})
+	}
+}
+
+func TestSecondWayIsStopped(t *testing.T) {
+	for name, stop := range map[string]func(*rig){
+		"report":          func(r *rig) { r.report(1) },
+		"account paused":  func(r *rig) { r.halt(BrakeAccount, "shop", BrakeHold) },
+		"template paused": func(r *rig) { r.halt(BrakeTemplate, "SMS_1", BrakeHold) },
+		"sending paused":  func(r *rig) { r.Pause() },
+		"opt-out":         func(r *rig) { _, _ = r.SetOptOuts(r.t.Context(), "shop", []string{"13900000001"}, true) },
+		"recovery": func(r *rig) {
+			_, _ = r.node.Apply(&store.Recover{Lineage: store.Lineage{9}})
+			_, _ = r.node.Apply(&store.Found{Items: []store.FoundItem{{Number: 1, Revision: r.status(1).Revision, Sent: true}}})
+		},
+	} {
+		for _, queued := range []bool{false, true} {
+			t.Run(name, func(t *testing.T) {
+				inSecondWay(t, func(t *testing.T, r *rig, e *esme) {
+					r.halt(BrakeRoute, "other", BrakeHold)
+					n := e.accepted("码1234", to(1))
+					if pass(time.Second); queued {
+						pass(22 * time.Second)
+					}
+					stop(r)
+					r.letGo(BrakeRoute, "other")
+					pass(time.Minute)
+					wantValue(t, "second SMS was created", r.status(n).Partner != 0, queued)
+					wantRecipients(t, r.api, 1)
+				})
+			})
+		}
+	}
+}
+
+func TestSecondWayIsCancelledWithItsMessage(t *testing.T) {
+	inSecondWay(t, func(t *testing.T, r *rig, e *esme) {
+		r.halt(BrakeRoute, "other", BrakeHold)
+		n := e.accepted("码1234")
+		pass(22 * time.Second)
+		e.refuses("cancel_sm of a sent message", &smpp.CancelSM{MessageID: n.String()}, smpp.StatusCancelFail)
+		wantValue(t, "ending of the second SMS", r.status(n+1).Ending, store.EndDeleted)
+	})
+}
+
+// Both calls are uncertain, and the first SecondWay command fails before or after it is applied.
+func TestSecondWayIsSentOnceDespiteFailures(t *testing.T) {
+	for _, failure := range []fate{lost, hidden} {
+		inSecondWay(t, func(t *testing.T, r *rig, e *esme) {
+			r.api.send = func(provider.Call) provider.Answer { return provider.Answer{Kind: store.OutcomeUncertain} }
+			var failed atomic.Bool
+			r.node.Decide(func(c store.Command) fate {
+				if _, ok := c.(*store.SecondWay); ok && !failed.Swap(true) {
+					return failure
+				}
+				return applied
+			})
+			n := e.accepted("码1234")
+			pass(3 * time.Minute)
+			wantValue(t, "calls to the other provider", r.callsOn("other"), 1)
+			wantValue(t, "ending of the second SMS", r.status(n+1).Ending, store.EndUnknown)
+		}, "validity: 5m", "validity: 5m, on_uncertain: resend, resend_after: 2m")
+	}
+}

@@ -1,0 +1,62 @@
+package secondway
+
+import (
+	"cmp"
+	"errors"
+
+	"smppbridge/bridge/policy"
+	"smppbridge/store"
+)
+
+// decide returns the second SMS of a candidate, or nil if none is due. It sets c.done if the
+// candidate needs no further check.
+func (s *search) decide(c *candidate) (*store.SecondWayItem, error) {
+	age := s.node.Age(c.called)
+	if age < c.delay {
+		return nil, nil
+	}
+	m, status, err := s.node.Store.Lookup(c.number)
+	if err != nil && !errors.Is(err, store.ErrNotFound) {
+		return nil, err
+	}
+	a := s.policy.Accounts[m.Account]
+	if a == nil || a.SecondWay == 0 || a.DryRun || age >= maxAge || !s.eligible(c, &status) {
+		c.done = true
+		return nil, nil
+	}
+	if c.delay = a.SecondWay.Std(); age < c.delay || status.State == store.StateSending {
+		return nil, nil
+	}
+	return s.applyPolicy(c, &m, &status), nil
+}
+
+// eligible reports whether the candidate's attempt is still open and has no second SMS. A message
+// from before a recovery is never eligible, because the lost nodes may have sent its second SMS.
+func (s *search) eligible(c *candidate, status *store.Status) bool {
+	open := status.State == store.StateSending || status.State == store.StateSent || status.State == store.StateUncertain
+	return open && status.Attempt == c.attempt && status.Partner == 0 && status.AcceptedAt > s.recoveredAt
+}
+
+// applyPolicy returns the second SMS if the policy allows it now. The dispatcher checks the policy
+// again before the call.
+func (s *search) applyPolicy(c *candidate, m *store.Message, status *store.Status) *store.SecondWayItem {
+	now := s.node.Clock()
+	m.AvoidCompany = c.company
+	t, routes, end := s.current.MaySend(s.policy, m, status, now)
+	switch {
+	case end != nil:
+		c.done = true
+		return nil
+	case routes.Empty():
+		s.finish(c, resultNoRoute)
+		return nil
+	case routes.MustWait(now) || s.pauses.Has(policy.PauseAccount, m.Account):
+		return nil
+	}
+	latest := c.called.Add(maxAge).UnixMilli()
+	return &store.SecondWayItem{
+		Number: c.number, Attempt: c.attempt, Company: c.company, Charges: policy.VolumeCharges(routes.Account, m),
+		Expires: min(cmp.Or(t.ValidityOf(m, status).Until(), latest), latest),
+		Class:   t.Class, SignName: m.SignName, TemplateCode: t.Code, Params: m.Params, Text: m.Text,
+	}
+}

@@ -1,0 +1,187 @@
+package secondway
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/client_golang/prometheus/promauto"
+
+	"smppbridge/bridge/policy"
+	"smppbridge/bridge/state"
+	"smppbridge/configs"
+	"smppbridge/store"
+)
+
+const (
+	checkInterval = time.Second
+	maxAge        = 15 * time.Minute // maximum time between the first call and the second call
+	maxCandidates = 200_000          // the scan pauses at this number of candidates
+	batchSize     = 256              // attempts per read, and items per command
+)
+
+// The values of the metric's label "result".
+const (
+	resultQueued    = "queued"
+	resultNoRoute   = "no_route"
+	resultOverLimit = "over_limit"
+)
+
+// A Watcher creates the second SMS of one-time codes while this node is the leader.
+type Watcher struct {
+	node    *state.Node
+	current *policy.Current
+	paused  func() bool
+	results *prometheus.CounterVec
+}
+
+// NewWatcher returns a Watcher. It creates no SMS while the function "paused" returns true.
+// reg may be nil.
+func NewWatcher(node *state.Node, current *policy.Current, paused func() bool, reg prometheus.Registerer) *Watcher {
+	results := promauto.With(reg).NewCounterVec(prometheus.CounterOpts{
+		Name: "smppbridge_second_way_total", Help: "One-time codes that were due for a second SMS, by result."}, []string{"result"})
+	for _, result := range []string{resultQueued, resultNoRoute, resultOverLimit} {
+		results.WithLabelValues(result)
+	}
+	return &Watcher{node: node, current: current, paused: paused, results: results}
+}
+
+// Lead runs until ctx ends.
+func (w *Watcher) Lead(ctx context.Context) error {
+	s := &search{}
+	return state.Every(ctx, checkInterval, nil, func() {
+		p, ok := w.current.LoadLatest()
+		if !ok || p == nil {
+			return
+		}
+		if p != s.policy {
+			s = w.newSearch(p)
+		}
+		if s.minDelay == 0 || w.paused() || w.node.Store.ClusterVersion() < store.SecondWayVersion {
+			return
+		}
+		if err := s.round(ctx); err != nil && ctx.Err() == nil {
+			w.node.Log.WarnContext(ctx, "cannot queue the second SMS of one-time codes", "err", err)
+		}
+	})
+}
+
+// A search holds the progress of one leader under one policy.
+type search struct {
+	*Watcher
+	policy     *policy.Policy
+	minDelay   time.Duration // the shortest second_way; 0 if no account sets the key
+	scan       store.AttemptScan
+	candidates []*candidate
+
+	// Each round updates these fields.
+	pauses      *policy.Pauses
+	recoveredAt int64
+}
+
+// A candidate is a one-time code that may need a second SMS.
+type candidate struct {
+	number  store.Number
+	attempt store.AttemptID
+	company string
+	called  time.Time
+	delay   time.Duration // the account's second_way; 0 until the message has been read
+	done    bool
+}
+
+func (w *Watcher) newSearch(p *policy.Policy) *search {
+	s := &search{Watcher: w, policy: p}
+	for _, a := range p.Accounts {
+		if delay := a.SecondWay.Std(); delay > 0 {
+			s.minDelay = min(cmp.Or(s.minDelay, delay), delay)
+		}
+	}
+	s.scan = store.AttemptScan{Since: w.node.Clock().Add(-maxAge).UnixMilli(), Templates: map[string]bool{}}
+	for code, t := range p.Templates {
+		if t.Class == configs.ClassOTP || t.ClassRules.Urgent {
+			s.scan.Templates[code] = true
+		}
+	}
+	return s
+}
+
+// round checks the known candidates, and then the messages of new attempts.
+func (s *search) round(ctx context.Context) (err error) {
+	if s.recoveredAt, err = s.node.Store.Recovered(); err != nil {
+		return err
+	}
+	if s.pauses, err = s.current.LoadPauses(); err != nil {
+		return err
+	}
+	s.candidates, err = s.check(ctx, s.candidates)
+	until := s.node.Clock().Add(-s.minDelay).UnixMilli()
+	for more := true; more && err == nil && len(s.candidates) < maxCandidates; {
+		var attempts []store.Attempt
+		attempts, more, err = s.scan.Read(s.node.Store, until, batchSize)
+		open, checkErr := s.check(ctx, s.candidatesOf(attempts))
+		s.candidates, err = append(s.candidates, open...), errors.Join(err, checkErr, ctx.Err())
+	}
+	return err
+}
+
+func (s *search) candidatesOf(attempts []store.Attempt) (list []*candidate) {
+	for _, a := range attempts {
+		route := s.policy.Routes[a.Route]
+		if route == nil { // The route was removed, so its provider is unknown.
+			continue
+		}
+		for _, m := range a.Members {
+			list = append(list, &candidate{number: m.Number, attempt: a.ID, company: route.Company(), called: store.FromMillis(a.Begun)})
+		}
+	}
+	return list
+}
+
+// check commits the second SMS that are due. It returns the candidates that need another check,
+// also after an error.
+func (s *search) check(ctx context.Context, list []*candidate) (open []*candidate, err error) {
+	for batch := range slices.Chunk(list, batchSize) {
+		if err = s.checkBatch(ctx, batch); err != nil {
+			break
+		}
+	}
+	return slices.DeleteFunc(list, func(c *candidate) bool { return c.done }), err
+}
+
+func (s *search) checkBatch(ctx context.Context, batch []*candidate) error {
+	cmd := &store.SecondWay{PolicyVersion: s.policy.Version}
+	var proposed []*candidate
+	for _, c := range batch {
+		item, err := s.decide(c)
+		if err != nil {
+			return err
+		}
+		if item != nil {
+			cmd.Items, proposed = append(cmd.Items, *item), append(proposed, c)
+		}
+	}
+	if len(proposed) == 0 {
+		return nil
+	}
+	// A failed proposal may still be applied. The next round can safely repeat it.
+	result, err := s.node.Cluster.Propose(ctx, cmd)
+	if r, ok := result.(*store.AcceptResult); ok {
+		for i, item := range r.Items {
+			switch item.Code {
+			case store.AcceptOK:
+				s.finish(proposed[i], resultQueued)
+			case store.AcceptOverLimit:
+				s.finish(proposed[i], resultOverLimit)
+			}
+		}
+	}
+	return err
+}
+
+func (s *search) finish(c *candidate, result string) {
+	c.done = true
+	s.results.WithLabelValues(result).Inc()
+}

@@ -1,0 +1,194 @@
+package store
+
+// SecondWayVersion is the cluster version that SecondWay needs.
+const SecondWayVersion = 4
+
+// SecondWay creates a second SMS for messages that have no delivery report yet. Result:
+// AcceptResult. Its code is AcceptDuplicate if the message already has a second SMS, has
+// expired, or no longer waits for a report on the given attempt.
+type SecondWay struct {
+	PolicyVersion uint64
+	Items         []SecondWayItem
+}
+
+// A SecondWayItem describes the second SMS of one message.
+type SecondWayItem struct {
+	Number  Number
+	Attempt AttemptID
+	Company string // the provider that received the attempt
+	Expires int64
+	Charges []Charge // must not include OpenKey
+
+	// The item carries the content, because a joined message is stored without its template.
+	Class, SignName, TemplateCode, Params, Text string
+}
+
+func (*SecondWay) kind() Kind { return KindSecondWay }
+
+func (m *SecondWay) walk(c *codec) {
+	c.uint64(&m.PolicyVersion)
+	for i := range length(c, &m.Items, 10) {
+		it := &m.Items[i]
+		c.number(&it.Number)
+		c.attempt(&it.Attempt)
+		c.string(&it.Company, maxString)
+		c.time(&it.Expires)
+		walkChargeSet(c, &it.Charges)
+		c.string(&it.Class, maxString)
+		c.string(&it.SignName, maxString)
+		c.string(&it.TemplateCode, maxString)
+		c.string(&it.Params, maxSubmitted)
+		c.string(&it.Text, maxSubmitted)
+	}
+}
+
+func applySecondWay(t *txn, c *SecondWay) *AcceptResult {
+	r := &AcceptResult{Items: make([]AcceptItem, len(c.Items))}
+	for i := range c.Items {
+		r.Items[i].Code = AcceptStalePolicy
+		if c.PolicyVersion == t.meta.policy {
+			r.Items[i] = createSecond(t, &c.Items[i])
+		}
+	}
+	return r
+}
+
+func createSecond(t *txn, it *SecondWayItem) AcceptItem {
+	first, _ := t.status(it.Number)
+	awaitsReport := first.State == StateSent || first.State == StateUncertain && !first.Held
+	if !awaitsReport || first.Attempt != it.Attempt || first.Partner != 0 || it.Expires <= t.at {
+		return AcceptItem{Code: AcceptDuplicate, Number: it.Number}
+	}
+	charges := t.resolve([][]Charge{it.Charges})[0]
+	if limit, _ := charges.room(t.at); limit >= 0 {
+		return AcceptItem{Code: AcceptOverLimit, Limit: uint8(limit)}
+	}
+	charges.add(t)
+	m, err := decodeMessage(t.get(bktMessages, key8(uint64(it.Number))))
+	t.fail(err)
+	raw := appendMessage(nil, &Message{
+		Account: m.Account, Source: m.Source, Dest: m.Dest, Phone: m.Phone, Shape: m.Shape, KeepText: m.KeepText,
+		ServiceType: m.ServiceType, ProtocolID: m.ProtocolID, Priority: m.Priority, DataCoding: m.DataCoding,
+		Class: it.Class, SignName: it.SignName, TemplateCode: it.TemplateCode, Params: it.Params, Text: it.Text,
+		Urgent: true, PolicyVersion: t.meta.policy, Expires: it.Expires, AvoidCompany: it.Company,
+	})
+	n, v := t.number(m.Shape), (&decoder{b: raw}).view()
+	t.put(bktMessages, key8(uint64(n)), raw)
+	second := Status{State: StateAccepted, Action: v.send(), AcceptedAt: t.at, DueAt: t.at, Partner: it.Number}
+	t.create(n, raw, &v, second)
+	t.steps.paired(n, ReasonSecondOf, &second)
+	first.Partner = n
+	t.writeStatus(it.Number, &first) // The revision stays the same, so that a running query remains valid.
+	t.steps.paired(it.Number, ReasonSecondWay, &first)
+	return AcceptItem{Code: AcceptOK, Number: n}
+}
+
+// paired records a step that refers to the other SMS of a pair.
+func (r *stepRecorder) paired(n Number, why Reason, status *Status) {
+	if r != nil {
+		_, v := r.t.message(n)
+		r.add(&Step{Kind: StepChange, Reason: why, Partner: status.Partner, Shape: v.shape()}, n, status)
+	}
+}
+
+// A pairedSMS is the first or the second SMS of a pair.
+type pairedSMS struct {
+	number Number
+	Status
+}
+
+// settlePair must run after message n has become final or has returned to the send queue. It
+// gives the client the pair's result if that result is known. It also cancels a waiting SMS that
+// is no longer needed. It does nothing if partner is 0.
+func settlePair(t *txn, n, partner Number) {
+	if partner == 0 {
+		return
+	}
+	first, second := &pairedSMS{number: min(n, partner)}, &pairedSMS{number: max(n, partner)}
+	first.Status, _ = t.status(first.number)
+	second.Status, _ = t.status(second.number)
+	if decisive := decisiveSMS(first, second); decisive != nil && !first.Decisive && !second.Decisive {
+		publishResult(t, first, decisive)
+	}
+	cancelled := first.Ending == EndDeleted && !first.Booked
+	for _, sms := range []*pairedSMS{first, second} {
+		if sms.Action.Sends() && (first.Decisive || second.Decisive || cancelled) {
+			t.final(sms.number, &sms.Status, end{ending: EndDeleted, err: "000", code: CodeNotNeeded})
+		}
+	}
+}
+
+// CodeNotNeeded is the Message.Code of an SMS that was cancelled because the other SMS of its
+// pair was delivered or cancelled.
+const CodeNotNeeded = "NOT_NEEDED"
+
+// decisiveSMS returns the SMS whose final state is the client's result, or nil if the result is
+// still open. An unknown outcome outranks a failure, because that SMS may have arrived.
+func decisiveSMS(first, second *pairedSMS) *pairedSMS {
+	switch {
+	case first.Ending == EndDelivered:
+		return first
+	case second.Ending == EndDelivered:
+		return second
+	case first.State != StateFinal || second.State != StateFinal:
+		return nil
+	case second.Ending == EndUnknown && first.Ending != EndUnknown:
+		return second
+	}
+	return first
+}
+
+// publishResult does the part of txn.final that the client can see. It runs one time per pair.
+// The first SMS holds the receipt, even if that SMS still waits for its own report.
+func publishResult(t *txn, first, decisive *pairedSMS) {
+	decisive.Decisive = true
+	t.writeStatus(decisive.number, &decisive.Status)
+	result, code := finalResult(t, first.number, first.Status)
+	e := end{ending: result.Ending, err: result.Err, code: code, doneAt: result.DoneAt}
+	raw, v := t.message(first.number)
+	t.countFinal(raw, first.Attempt, &e)
+	if fits(v.flags, e.ending) {
+		first.Receipt = t.queueReceipt(first.number, raw, &result, code)
+	}
+	if v.digest != nil && e.failed() {
+		t.forget(first.number, &v, first.AcceptedAt)
+	}
+	if first.Counted {
+		t.meter(OpenKey(string(v.account))).release(t)
+	}
+	first.Counted = false
+	t.writeStatus(first.number, &first.Status)
+	if decisive != first && e.ending == EndDelivered {
+		t.steps.paired(first.number, ReasonSecondDelivered, &first.Status)
+	}
+	if v.flags&hasParts != 0 {
+		t.endParts(first.number, raw, e)
+	}
+}
+
+// finalResult returns the status and the provider's code for the receipt of message n.
+func finalResult(t *txn, n Number, s Status) (result Status, code string) {
+	if second, _ := t.status(s.Partner); second.Decisive {
+		n, s = s.Partner, s.withResultOf(&second)
+	}
+	m, err := decodeMessage(t.get(bktMessages, key8(uint64(n))))
+	t.fail(err)
+	return s, m.Code
+}
+
+// withResultOf returns s with the final state and the attempt of the second SMS.
+func (s Status) withResultOf(second *Status) Status {
+	s.State, s.Action, s.DueAt, s.Attempt = StateFinal, 0, 0, second.Attempt
+	s.Ending, s.Err, s.DoneAt, s.ChangedAt = second.Ending, second.Err, second.DoneAt, second.ChangedAt
+	return s
+}
+
+// neededByPartner reports whether Purge must keep the final message n. A first SMS is kept until
+// the second SMS is old enough too. A second SMS is kept until the first SMS is deleted.
+func neededByPartner(t *txn, n Number, s *Status, before int64) bool {
+	if s.Partner == 0 {
+		return false
+	}
+	partner, exists := t.status(s.Partner)
+	return exists && (s.Partner < n || partner.State != StateFinal || partner.ChangedAt >= before)
+}

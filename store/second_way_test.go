@@ -1,0 +1,150 @@
+package store
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"testing"
+)
+
+func (h *harness) secondWay(n Number) AcceptItem {
+	item := SecondWayItem{Number: n, Attempt: h.status(n).Attempt, Company: "first", Expires: t0 + 300_000, Text: "1234"}
+	return h.apply(&SecondWay{Items: []SecondWayItem{item}}).(*AcceptResult).Items[0]
+}
+
+// A pairTest applies random events to the two SMS of one message.
+type pairTest struct {
+	*harness
+	rnd  *rand.Rand
+	ids  []Number // the numbers that the client knows
+	pair [2]Number
+}
+
+func newPairTest(t *testing.T, seed uint64) *pairTest {
+	p := &pairTest{harness: newest(t), rnd: rand.New(rand.NewPCG(seed, 28))}
+	c := &Accept{Charges: [][]Charge{{{Key: OpenKey("bank"), Amount: 1, Rules: []Rule{{Kind: RuleLevel, Limit: 9}}}}}}
+	parts := uint8(1 + seed%2)
+	for i := range parts {
+		m := message("bank")
+		if m.Digest, m.DedupeFor, m.AnswerBy = [16]byte{i + 1}, 60_000, t0+60_000; parts > 1 {
+			m.Segment = Segment{Total: parts, Seq: i + 1}
+		}
+		c.Messages, p.ids = append(c.Messages, Submission{Message: m}), append(p.ids, Number(i+1))
+	}
+	p.apply(c)
+	first := p.LastNumber()
+	p.finish(Outcome{Attempt: p.begin(first).ID, Kind: []OutcomeKind{OutcomeAccepted, OutcomeUncertain}[p.rnd.IntN(2)]})
+	p.pair = [2]Number{first, p.secondWay(first).Number}
+	return p
+}
+
+func (p *pairTest) randomEvent() {
+	p.now++
+	n := p.pair[p.rnd.IntN(2)]
+	s := p.status(n)
+	switch event := p.rnd.IntN(16); event {
+	case 0, 1:
+		p.report(DeliveryReport{Number: n, Attempt: s.Attempt, Ending: []Ending{EndDelivered, EndUndeliverable}[event], Code: n.String()})
+	case 2, 3, 4, 5:
+		p.finish(Outcome{Attempt: s.Attempt, Kind: OutcomeKind(event - 1), Ending: EndRejected})
+	case 6, 7:
+		p.apply(&Found{Items: []FoundItem{{Number: n, Revision: s.Revision, Sent: event == 6, Retry: true}}})
+	case 8:
+		p.apply(&Close{Items: []CloseItem{{Number: n, Revision: s.Revision, Ending: []Ending{EndUnknown, EndDeleted}[p.rnd.IntN(2)]}}})
+	case 9:
+		p.restart()
+		p.apply(&Lead{})
+	case 10:
+		p.apply(&Recover{Lineage: Lineage{byte(p.index)}})
+	case 11:
+		if p.secondWay(n).Code == AcceptOK {
+			p.t.Fatal("a third SMS was created")
+		}
+	case 12:
+		p.apply(&Purge{Before: p.now})
+	default:
+		p.begin(n)
+	}
+}
+
+// expectedResult returns the client's result, or 0 if it is still open.
+func (p *pairTest) expectedResult() Ending {
+	endings := []Ending{p.status(p.pair[0]).Ending, p.status(p.pair[1]).Ending}
+	for _, e := range []Ending{EndDelivered, 0, EndUnknown} {
+		if slices.Contains(endings, e) {
+			return e
+		}
+	}
+	return endings[0]
+}
+
+func (p *pairTest) check() {
+	want, receipts, wantReceipts := p.expectedResult(), p.outbox("bank"), 0
+	if want != 0 {
+		wantReceipts = len(p.ids)
+	}
+	if open := int(p.machine.meters[OpenKey("bank")].rules[0].level); len(receipts) != wantReceipts || open != len(p.ids)-wantReceipts {
+		p.t.Fatalf("receipts = %d, open messages = %d; want %d and %d", len(receipts), open, wantReceipts, len(p.ids)-wantReceipts)
+	}
+	for i, id := range p.ids {
+		m, s, err := LookupResult(p.Store, id)
+		if err != nil || s.Ending != want || s.Refused || (s.State == StateFinal) != (want != 0) {
+			p.t.Fatalf("LookupResult = %+v, %v; want ending %d", s, err, want)
+		}
+		if want != 0 && (receipts[i].Number != id || receipts[i].Ending != want || receipts[i].Code != m.Code) {
+			p.t.Fatalf("receipt = %+v, want message %s, ending %d and code %q", receipts[i], id, want, m.Code)
+		}
+	}
+	mayArrive := want == 0 || want == EndDelivered || want == EndUnknown
+	if deduplicates := p.machine.recent.Len() > 0; deduplicates != mayArrive {
+		p.t.Fatalf("duplicate detection = %v with ending %d, want %v", deduplicates, want, mayArrive)
+	}
+	if (want != 0 || p.status(p.pair[0]).Ending == EndDeleted) && len(p.DueAccounts(ActionUrgent))+len(p.DueAccounts(ActionSend)) > 0 {
+		p.t.Fatal("an SMS waits to be sent, although the message is delivered or cancelled")
+	}
+}
+
+func (p *pairTest) takeReceipts() (again *Redeliver) {
+	again = &Redeliver{}
+	for _, r := range p.outbox("bank") {
+		p.apply(&Delivered{Account: "bank", Seqs: []uint64{r.Seq}})
+		again.Items = append(again.Items, RedeliverItem{r.Number, r.Seq})
+	}
+	return again
+}
+
+func TestSecondWayInAnyOrder(t *testing.T) {
+	for seed := range uint64(200) {
+		t.Run(fmt.Sprint(seed), func(t *testing.T) {
+			p := newPairTest(t, seed)
+			for p.status(p.pair[0]).State != StateFinal || p.status(p.pair[1]).State != StateFinal {
+				p.randomEvent()
+				p.check()
+			}
+			p.apply(p.takeReceipts())
+			p.check()
+			p.takeReceipts()
+			for range p.pair {
+				p.apply(&Purge{Before: p.now + 1})
+			}
+			if left := p.Figures().Messages[StateFinal]; left != 0 {
+				t.Errorf("messages after two purges = %d, want 0", left)
+			}
+		})
+	}
+}
+
+func TestSecondWayNeedsAnOpenAttempt(t *testing.T) {
+	for name, event := range map[string]func(*harness){
+		"delivered": func(h *harness) { h.report(DeliveryReport{Number: 1, Attempt: 1, Ending: EndDelivered}) },
+		"not sent":  func(h *harness) { h.finish(Outcome{Attempt: 1, Kind: OutcomeRetry}) },
+		"expired":   func(h *harness) { h.now += 300_000 },
+		"recovered": func(h *harness) { h.apply(&Recover{Lineage: Lineage{2}}) },
+	} {
+		h := newest(t)
+		h.finish(Outcome{Attempt: h.begin(h.accept(message("bank"))...).ID, Kind: OutcomeUncertain})
+		if event(h); h.secondWay(1).Code == AcceptOK {
+			t.Errorf("%s: a second SMS was created", name)
+		}
+	}
+}
