@@ -15,7 +15,7 @@ func (p *Policy) Warnings() []string {
 		classOf[t.Code] = t.Class
 		promotions[t.Class] = promotions[t.Class] || p.IsPromotion(t)
 	}
-	var w []string
+	w := secondWayWarnings(p)
 	for _, name := range slices.Sorted(maps.Keys(promotions)) { // all classes that have a template
 		class := p.Classes[name]
 		hours, _ := ParseHours(class.Hours) // the policy is valid
