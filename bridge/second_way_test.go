@@ -54,7 +54,7 @@ func TestSecondWayDeliversAfterTheFirstSMSFailed(t *testing.T) {
 		wantValue(t, "message_state", e.query(n), smpp.StateDelivered)
 		wantValue(t, "HTTP state", httpState(), "delivered")
 		wantValue(t, "queued second SMS", r.metric("second_way_total", "result=queued"), 1)
-		wantSpent(t, r.Bridge, "0.2")
+		wantSpent(t, r.Bridge, "0.20")
 		if days, err := r.state.Store.Days("2000", "2001"); len(days) != 2 || days[0].Failed != 1 || days[1].Delivered != 1 {
 			t.Errorf("day counts = %+v, %v; want one failure and one delivery on separate routes", days, err)
 		}

@@ -42,7 +42,7 @@ type Watcher struct {
 // reg may be nil.
 func NewWatcher(node *state.Node, current *policy.Current, paused func() bool, reg prometheus.Registerer) *Watcher {
 	results := promauto.With(reg).NewCounterVec(prometheus.CounterOpts{
-		Name: "smppbridge_second_way_total", Help: "One-time codes that were due for a second SMS, by result."}, []string{"result"})
+		Name: "smppbridge_bridge_second_way_total", Help: "One-time codes that were due for a second SMS, by result."}, []string{"result"})
 	for _, result := range []string{resultQueued, resultNoRoute, resultOverLimit} {
 		results.WithLabelValues(result)
 	}
