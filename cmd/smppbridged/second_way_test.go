@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"smppbridge/bridge"
 	"smppbridge/bridge/aliyun/aliyunsim"
 	"smppbridge/bridge/upstream"
 	"smppbridge/smpp"
@@ -32,10 +33,15 @@ func TestSecondWayOverThreeNodes(t *testing.T) {
 	f.start()
 	_, s := f.leader()
 	s.fault(aliyunsim.Fault{Kind: aliyunsim.FaultReportWithhold, Count: 1})
+	// The pause keeps the second call out of the handover, even on a slow machine.
+	want(t, "error of the pause", s.bridge.SetBrake(t.Context(), bridge.Brake{Kind: bridge.BrakeRoute, Name: "centre", Mode: bridge.BrakeHold}), nil)
 	e := s.bind("test", smpp.Transceiver)
 	id := e.mustSubmit(phone, "hello")
 	s.eventually("the first SMS is sent", func() bool { return s.state(id) == store.StateSent })
 	f.handOver()
+	if _, err := s.bridge.ReleaseBrake(t.Context(), bridge.BrakeRoute, "centre"); err != nil {
+		t.Fatal(err)
+	}
 	want(t, "receipt state", e.receipt(id).State, smpp.StateDelivered)
 	m := awaitSteps(s, id, "accepted call answer change change receipt")
 	want(t, "progress", m.Progress, journal.StateDelivered)
@@ -43,7 +49,7 @@ func TestSecondWayOverThreeNodes(t *testing.T) {
 	want(t, "other SMS in the journal", m.Steps[3].OtherSMS, m.SecondSMS)
 
 	f.handOver()
-	want(t, "billed segments", searchMessages[journal.Counts](s, "count", "{}").Total.Segments, 2)
+	want(t, "billed segments", searchMessages[journal.Counts](s, "count", "{}").Total.Segments, int64(2))
 	user := userAt(t, s.httpAddr.String())
 	user.browse(200, "/messages/"+id).shows("reached your phone", "The second SMS was delivered", m.SecondSMS)
 	user.browse(200, "/messages/"+m.SecondSMS).shows("This is the second SMS", id)
