@@ -48,8 +48,7 @@ type proposal struct {
 	command store.Command
 }
 
-// A member is a node of a fleet. It embeds the single-node fixture (rig), but commits to the
-// fleet's shared log.
+// A member is one node of a fleet. Its bridge commits to the shared log.
 type member struct {
 	*rig
 	f      *fleet
@@ -218,8 +217,7 @@ func (f *fleet) putPolicy(doc string) {
 	}
 }
 
-// reap removes a node's binds from the store. A real leader does this after it has lost contact
-// with the node.
+// reap removes the binds of a node. A real leader does this when the node is unreachable.
 func (f *fleet) reap(m *member) {
 	f.t.Helper()
 	for _, v := range f.book.AllBinds() {
