@@ -72,6 +72,9 @@ func (r *Route) has(code, sign string) bool {
 // Reaches reports whether the route can send a template to the phone number of an account's
 // message.
 func (r *Route) Reaches(a *Account, t *Template, m *store.Message) bool {
+	if r.Kind != configs.KindDysmsapi && countryInDoubt(a, t, m) { // The other kinds need the country code.
+		return false
+	}
 	return !counterpart.DependsOnNumber(&r.Route) || counterpart.Reaches(&r.Route, &t.Template, a.InternationalNumber(m))
 }
 

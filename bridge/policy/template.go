@@ -79,8 +79,11 @@ func (n AllowedNumbers) check(phone string, mainland bool) error {
 }
 
 // checkNumber checks the phone number of a long message after its template is known. If changed
-// account settings have made the address invalid, the check is skipped.
+// account settings have made an ambiguous address invalid, the check is skipped.
 func (a *Account) checkNumber(t *Template, m *store.Message) error {
+	if mainland, certain := storedAsMainland(m); certain {
+		return t.AllowedNumbers.check(m.Phone, mainland)
+	}
 	_, mainland, err := a.readAddress(m.Dest)
 	if a.TON1 == "" && a.formOf(m.Dest) == formAmbiguous && a.evidence.shown() == formsMixed {
 		// The node that accepted the parts may have interpreted TON 1 differently.

@@ -81,15 +81,35 @@ func (a *Account) readAddress(to store.Address) (phone string, mainland bool, er
 	return phone, mainland && !abroad, err
 }
 
-// isMainland reports whether an accepted message is for mainland China. The account's
-// interpretation of TON 1 may have changed after the submit. The template shows the original
-// interpretation, because each template accepts an ambiguous number for only one region.
+// isMainland reports whether an accepted message is for mainland China. The account's country
+// code and its interpretation of TON 1 may have changed after the submit. If the address does not
+// show the country, the template does: it accepts an ambiguous number for only one region.
 func (a *Account) isMainland(m *store.Message) bool {
-	if t := a.templateByCode[m.TemplateCode]; t != nil && a.formOf(m.Dest)&(formNational|formAmbiguous) != 0 {
+	if mainland, certain := storedAsMainland(m); certain {
+		return mainland
+	}
+	if t := a.templateByCode[m.TemplateCode]; t != nil {
 		return t.AllowedNumbers != numbersInternational
 	}
 	_, mainland, _ := a.readAddress(m.Dest) // after an error, callers use the stored number unchanged
 	return mainland
+}
+
+// storedAsMainland derives a message's region from its stored fields, without the policy. The
+// result is not certain if the client submitted 11 digits that look like a mainland number.
+func storedAsMainland(m *store.Message) (mainland, certain bool) {
+	if !provider.IsMainlandMobile(m.Phone) {
+		return false, true
+	}
+	digits, plus, _ := stripSeparators(m.Dest.Addr)
+	return strings.TrimPrefix(digits, "00") == "86"+m.Phone, plus || digits != m.Phone
+}
+
+// countryInDoubt reports whether a message has an international template, although its address
+// reads as a mainland number. Either the template or the country code changed after the submit.
+func countryInDoubt(a *Account, t *Template, m *store.Message) bool {
+	_, certain := storedAsMainland(m)
+	return !certain && t.AllowedNumbers == numbersInternational && m.Dest.TON != TONInternational && a.CountryCode == "86"
 }
 
 // InternationalNumber returns a message's number with its country code. The API's form of a
