@@ -61,6 +61,10 @@ func run(m *testing.M) int {
 	for _, name := range []string{"HTTP_PROXY", "HTTPS_PROXY", "http_proxy", "https_proxy", "DEBUG"} {
 		os.Unsetenv(name)
 	}
+	// The tests must not query a real name server. Names in the hosts file still resolve.
+	net.DefaultResolver = &net.Resolver{PreferGo: true, Dial: func(context.Context, string, string) (net.Conn, error) {
+		return nil, net.ErrClosed
+	}}
 	return m.Run()
 }
 
