@@ -1,14 +1,14 @@
 package aliyun
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"net/http"
 	"time"
 
-	"github.com/alibabacloud-go/tea/tea"
-
 	"smppbridge/bridge/aliyun/acs"
+	"smppbridge/bridge/aliyun/sdkcodec"
 )
 
 // apiVersion is the version of Dysmsapi.
@@ -32,6 +32,9 @@ func (r *route) sign(keys Keys, q request) *http.Request {
 		Endpoint: r.url, Action: q.action, Version: apiVersion, Query: q.query, Form: q.form,
 		Time: r.signingTime(), Nonce: acs.NewNonce(),
 	}
+	if r.site != nil {
+		call.Version = r.site.Version
+	}
 	if r.RPCV1 {
 		return call.SignV1(keys.signingKey())
 	}
@@ -48,33 +51,35 @@ func (r *route) signingTime() time.Time {
 	return time.Now()
 }
 
-// query makes one read-only call and decodes the answer into body, which points to a response
-// type of the SDK. Queries do not wait for a free worker. The errors are safe to log.
-func (r *route) query(ctx context.Context, action string, params acs.Params, body any) error {
+// query makes one read-only call. Queries do not wait for a free worker. The errors are safe to log.
+func (r *route) query(ctx context.Context, action string, params acs.Params) (reply, error) {
 	keys, err := r.keys()
 	if err != nil {
-		return &callError{action: action, code: codeNoCredentials, detail: err.Error()}
+		return reply{}, &callError{action: action, code: codeNoCredentials, detail: err.Error()}
 	}
 	got := r.call(ctx, keys, request{action: action, query: params})
 	switch {
 	case got.code == codeOK:
-		return convertFields(action, got.fields, body)
+		return got, nil
 	case errors.Is(ctx.Err(), context.Canceled):
-		return ctx.Err()
+		return reply{}, ctx.Err()
 	}
-	return &callError{action, builtin.lookup(got.code, got.status).code, got.status, got.detail}
+	code := builtin.lookup(got.code, got.status).code
+	if r.site != nil {
+		code = cmp.Or(r.site.Equivalent(got.code), code)
+	}
+	return reply{}, &callError{action, code, got.status, got.detail}
 }
 
-// convertFields fills body with the SDK's decoder, which converts between strings and numbers.
-// The decoder's errors and panics are replaced, because they may quote the answer.
-func convertFields(action string, fields map[string]any, body any) (err error) {
-	defer func() {
-		if recover() != nil {
-			err = &callError{action: action, code: codePanic}
-		}
-	}()
-	if tea.Convert(fields, body) != nil {
-		return &callError{action: action, code: codeBadAnswer}
+// queryBody makes a query and returns the answer as a response type of the SDK.
+func queryBody[T any](ctx context.Context, r *route, action string, params acs.Params, decode func(*sdkcodec.Object) T) (body T, err error) {
+	got, err := r.query(ctx, action, params)
+	if err != nil {
+		return body, err
 	}
-	return nil
+	object := sdkcodec.Object{Fields: got.fields}
+	if body = decode(&object); object.Invalid {
+		err = &callError{action: action, code: codeBadAnswer}
+	}
+	return body, err
 }

@@ -7,14 +7,13 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
 	dysms "github.com/alibabacloud-go/dysmsapi-20170525/v3/client"
 	"github.com/alibabacloud-go/tea/tea"
 
-	"smppbridge/bridge/aliyun/acs"
+	"smppbridge/bridge/aliyun/sdkcodec"
 	"smppbridge/bridge/provider"
 )
 
@@ -119,21 +118,17 @@ func denied(err error) error {
 }
 
 func (r *route) templatePage(ctx context.Context, n int) (items []*templateItem, total int64, err error) {
-	var body dysms.QuerySmsTemplateListResponseBody
-	err = r.query(ctx, templateListAction, pageParams(n), &body)
+	page := dysms.QuerySmsTemplateListRequest{PageIndex: new(int32(n)), PageSize: tea.Int32(listPageSize)}
+	body, err := queryBody(ctx, r, templateListAction, sdkcodec.QuerySmsTemplateList(&page), sdkcodec.TemplateListBody)
 	total = counted(body.TotalCount)
 	return body.SmsTemplateList, total, cmp.Or(err, uncounted(templateListAction, total))
 }
 
 func (r *route) signPage(ctx context.Context, n int) (items []*signItem, total int64, err error) {
-	var body dysms.QuerySmsSignListResponseBody
-	err = r.query(ctx, signListAction, pageParams(n), &body)
+	page := dysms.QuerySmsSignListRequest{PageIndex: new(int32(n)), PageSize: tea.Int32(listPageSize)}
+	body, err := queryBody(ctx, r, signListAction, sdkcodec.QuerySmsSignList(&page), sdkcodec.SignListBody)
 	total = counted(body.TotalCount)
 	return body.SmsSignList, total, cmp.Or(err, uncounted(signListAction, total))
-}
-
-func pageParams(n int) acs.Params {
-	return acs.Params{"PageIndex": strconv.Itoa(n), "PageSize": strconv.Itoa(listPageSize)}
 }
 
 // counted returns the TotalCount of an answer, or -1 if it is missing.

@@ -69,6 +69,9 @@ func (r *route) classify(response httpcall.Response) reply {
 		got.detail = "not JSON"
 		return got
 	}
+	if r.site != nil && (response.Status == http.StatusOK || got.fields["Code"] == nil) {
+		got.fields["Code"] = got.fields[r.site.CodeField]
+	}
 	code := got.text("Code")
 	if response.Status != http.StatusOK {
 		got.status, code = response.Status, got.gatewayCode()

@@ -9,8 +9,10 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/alibabacloud-go/tea/tea"
 	"github.com/prometheus/client_golang/prometheus"
 
+	"smppbridge/bridge/aliyun/sdkcodec"
 	"smppbridge/bridge/provider"
 	"smppbridge/bridge/provider/httpcall"
 	"smppbridge/store"
@@ -24,6 +26,7 @@ type Client struct {
 	dated   func(time.Time)
 	metrics *callMetrics
 
+	site         *Site
 	uniqueOutIDs bool
 	corrected    func() time.Time
 
@@ -50,11 +53,14 @@ type Config struct {
 	// zero otherwise. The Client uses this time to sign calls and to choose the days to search.
 	// Deadlines always use Now.
 	Corrected func() time.Time
+
+	// Site selects another site of Alibaba Cloud. It is nil for the China site.
+	Site *Site
 }
 
 // New returns a Client without contacting the API. It fails if a route is invalid.
 func New(cfg Config) (*Client, error) {
-	c := &Client{log: cfg.Log, now: cfg.Now, dated: cfg.Dated, corrected: cfg.Corrected, uniqueOutIDs: cfg.UniqueOutIDs}
+	c := &Client{log: cfg.Log, now: cfg.Now, dated: cfg.Dated, corrected: cfg.Corrected, uniqueOutIDs: cfg.UniqueOutIDs, site: cfg.Site}
 	c.table.Store(builtin)
 	if c.log == nil {
 		c.log = slog.New(slog.DiscardHandler)
@@ -86,7 +92,7 @@ func (c *Client) SetRoutes(routes []Route) error {
 		if err != nil {
 			return fmt.Errorf("aliyun: route %q: %w", cfg.Name, err)
 		}
-		r.corrected = c.corrected
+		r.corrected, r.site = c.corrected, c.site
 		next[cfg.Name] = r
 	}
 	for name := range next {
@@ -137,7 +143,9 @@ func (c *Client) Send(ctx context.Context, call provider.Call) provider.Answer {
 // answer returns the Answer for a call that ended with f.
 func (c *Client) answer(call provider.Call, f failure) provider.Answer {
 	e := ended{action: sendAction, recipients: len(call.Recipients), failure: f}
-	if e.recipients > 1 {
+	if c.site != nil {
+		e.action = c.site.Action(call)
+	} else if e.recipients > 1 {
 		e.action = batchAction
 	}
 	return c.table.Load().answer(e, c.now())
@@ -145,7 +153,7 @@ func (c *Client) answer(call provider.Call, f failure) provider.Answer {
 
 // send makes the call on route r.
 func (c *Client) send(ctx context.Context, r *route, call provider.Call) provider.Answer {
-	request, err := newRequest(call)
+	request, err := c.requestFor(call)
 	if err != nil {
 		return c.answer(call, failure{code: codeUnsupported, detail: err.Error()})
 	}
@@ -167,17 +175,21 @@ func (c *Client) send(ctx context.Context, r *route, call provider.Call) provide
 	got := r.call(context.WithoutCancel(ctx), keys, request)
 	c.metrics.observe(r.Name, c.now().Sub(start))
 	c.noteDate(got.Header)
+	if c.site != nil {
+		return c.siteAnswer(call, got)
+	}
 	return c.answerFromReply(call, got)
 }
 
 // answerFromReply returns the Answer for a call that was made.
 func (c *Client) answerFromReply(call provider.Call, got reply) provider.Answer {
+	body := sdkcodec.SendSmsBody(&sdkcodec.Object{Fields: got.fields})
 	f, bizID := got.failure, ""
 	switch {
 	case f.code == codeOK:
-		bizID = cleanID(got.text("BizId"))
+		bizID = cleanID(tea.StringValue(body.BizId))
 	case f.code == codePhoneLimit && got.Status == http.StatusOK:
-		f.code = phoneLimitCode(got.text("Message"))
+		f.code = phoneLimitCode(tea.StringValue(body.Message))
 	}
 	if f.detail == "" {
 		f.detail = c.table.Load().describeUnknown(f.code, call.Recipients)

@@ -23,6 +23,7 @@
 //     queue_client.go calls the message service, and queue_token.go fetches its credentials.
 //   - credentials.go, keyfile.go and chain.go provide AccessKeys. credentials_instance.go and
 //     credentials_sts.go fetch a role's credentials, and credentials_temporary.go renews them.
+//   - site.go lets package aliyunintl use the Client for the international site.
 //   - date.go reads the API's time from Date headers. If the node's clock is wrong, calls are
 //     signed with that time.
 //
@@ -43,7 +44,8 @@
 //
 // # The SDK
 //
-// The package uses the official SDK only to decode the answers to queries. The SDK's client needs
-// more CPU time, cannot be cancelled, and puts private data into its errors.
+// Calls use the request and response types of the official SDK, which package sdkcodec converts.
+// This version of the SDK has no types for the calls in filing.go. The SDK's client is not used: it
+// needs more CPU time, cannot be cancelled, and puts private data into its errors.
 // TestRequestsEqualTheSDKs checks that this package and the SDK send the same requests.
 package aliyun

@@ -10,7 +10,7 @@ import (
 	dysms "github.com/alibabacloud-go/dysmsapi-20170525/v3/client"
 	"github.com/alibabacloud-go/tea/tea"
 
-	"smppbridge/bridge/aliyun/acs"
+	"smppbridge/bridge/aliyun/sdkcodec"
 	"smppbridge/bridge/provider"
 	"smppbridge/store"
 )
@@ -133,11 +133,11 @@ type detailPage struct {
 
 // queryDetails fetches one page. An answer without TotalCount is an error, not an empty list.
 func (r *route) queryDetails(ctx context.Context, phone, day string, number int) (detailPage, error) {
-	params := acs.Params{
-		"PhoneNumber": phone, "SendDate": day, "PageSize": strconv.Itoa(findPageSize), "CurrentPage": strconv.Itoa(number),
-	}
-	var body dysms.QuerySendDetailsResponseBody
-	if err := r.query(ctx, queryAction, params, &body); err != nil {
+	params := sdkcodec.QuerySendDetails(&dysms.QuerySendDetailsRequest{
+		PhoneNumber: &phone, SendDate: &day, PageSize: tea.Int64(findPageSize), CurrentPage: new(int64(number)),
+	})
+	body, err := queryBody(ctx, r, queryAction, params, sdkcodec.DetailsBody)
+	if err != nil {
 		return detailPage{}, err
 	}
 	total, err := strconv.Atoi(tea.StringValue(body.TotalCount))

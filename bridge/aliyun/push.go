@@ -45,6 +45,16 @@ const (
 // An empty secret matches nothing. log and reg may be nil. The http.Server must set timeouts
 // for slow requests.
 func PushHandler(s provider.Sink, secret string, log *slog.Logger, reg prometheus.Registerer) http.Handler {
+	return newPush(s, secret, log, reg)
+}
+
+// ReportHandler is like PushHandler, but serves any path. The caller must check the secret.
+func ReportHandler(s provider.Sink, log *slog.Logger, reg prometheus.Registerer) http.Handler {
+	p := newPush(s, "", log, reg)
+	return http.HandlerFunc(func(w http.ResponseWriter, req *http.Request) { p.serve(w, req, "smsreport") })
+}
+
+func newPush(s provider.Sink, secret string, log *slog.Logger, reg prometheus.Registerer) *push {
 	if log == nil {
 		log = slog.New(slog.DiscardHandler)
 	}
@@ -80,6 +90,11 @@ func (p *push) ServeHTTP(w http.ResponseWriter, req *http.Request) {
 		http.Error(w, "not found", http.StatusNotFound)
 		return
 	}
+	p.serve(w, req, what)
+}
+
+// serve answers an authorized request. The last argument is "smsreport" or "smsup".
+func (p *push) serve(w http.ResponseWriter, req *http.Request, what string) {
 	defer prometheus.NewTimer(p.metrics.seconds).ObserveDuration()
 	switch {
 	case req.Method == http.MethodGet || req.Method == http.MethodHead:

@@ -1,6 +1,7 @@
 package aliyun
 
 import (
+	"encoding/json"
 	"time"
 
 	"smppbridge/bridge/provider"
@@ -103,14 +104,24 @@ func elementsAt[T any](body []byte, indexes []int) (picked []T) {
 
 // An internationalReport is the documented report format for international phone numbers.
 type internationalReport struct {
-	To, Status, MessageID, ErrorCode, ReceiveDate looseString
+	To, Status, MessageID, TaskID, ErrorCode, ReceiveDate looseString
+}
+
+// ParseInternationalReport decodes one report in the international format. If the report has no
+// valid time, DoneAt is zero. ok is false if body is not such a report.
+func ParseInternationalReport(body []byte) (report provider.IncomingReport, ok bool) {
+	var r internationalReport
+	if json.Unmarshal(body, &r) != nil || r.Status == "" {
+		return report, false
+	}
+	return r.domestic().incoming(func() time.Time { return time.Time{} }), true
 }
 
 // domestic converts r to the domestic format. It assumes that MessageId is the BizId of
 // SendSms. We have not verified this. If the IDs differ, the report matches no message, and
 // QuerySendDetails provides the final state.
 func (r *internationalReport) domestic() *pushedReport {
-	d := &pushedReport{Phone: r.To, BizID: r.MessageID, ReportTime: r.ReceiveDate}
+	d := &pushedReport{Phone: r.To, BizID: r.MessageID, OutID: r.TaskID, ReportTime: r.ReceiveDate}
 	if at, err := time.Parse("Mon, 2 Jan 2006 15:04:05 -0700", string(r.ReceiveDate)); err == nil {
 		d.ReportTime = looseString(at.Format(time.RFC3339))
 	}

@@ -6,7 +6,10 @@ import (
 	"strings"
 	"time"
 
+	dysms "github.com/alibabacloud-go/dysmsapi-20170525/v3/client"
+
 	"smppbridge/bridge/aliyun/acs"
+	"smppbridge/bridge/aliyun/sdkcodec"
 	"smppbridge/bridge/provider"
 )
 
@@ -42,20 +45,19 @@ func newRequest(call provider.Call) (request, error) {
 	case n > maxBatch:
 		return request{}, errTooMany
 	case n > 1:
-		form, err := newBatch(call)
-		return request{action: batchAction, query: acs.Params{"OutId": call.OutID, "TemplateCode": call.Template}, form: form}, err
+		return newBatch(call)
 	}
-	to := call.Recipients[0]
-	return request{action: sendAction, query: acs.Params{
-		"OutId": call.OutID, "PhoneNumbers": to.Phone, "SignName": to.SignName,
-		"TemplateCode": call.Template, "TemplateParam": to.Params,
-	}}, nil
+	to := &call.Recipients[0]
+	return request{action: sendAction, query: sdkcodec.SendSms(&dysms.SendSmsRequest{
+		OutId: &call.OutID, PhoneNumbers: &to.Phone, SignName: &to.SignName,
+		TemplateCode: &call.Template, TemplateParam: &to.Params,
+	})}, nil
 }
 
 // newBatch encodes the recipients as JSON arrays with one entry per recipient. Each recipient's
 // parameters must be exactly one object. A value such as "{}, {}" would add an entry, and the
 // following recipients would get the wrong messages.
-func newBatch(call provider.Call) (acs.Params, error) {
+func newBatch(call provider.Call) (request, error) {
 	n := len(call.Recipients)
 	phones, signs := make([]string, n), make([]string, n)
 	params := make([]json.RawMessage, n)
@@ -66,20 +68,23 @@ func newBatch(call provider.Call) (acs.Params, error) {
 		bare := bareNumber(to.Phone)
 		switch {
 		case seen[bare]:
-			return nil, errTwice
+			return request{}, errTwice
 		case to.Params == "":
 		case !strings.HasPrefix(strings.TrimLeft(to.Params, " \t\r\n"), "{") || !json.Valid([]byte(to.Params)):
-			return nil, errParams
+			return request{}, errParams
 		default:
 			params[i], some = json.RawMessage(to.Params), true
 		}
 		seen[bare] = true
 	}
-	batch := acs.Params{"PhoneNumberJson": array(phones), "SignNameJson": array(signs)}
-	if some { // a template without variables has no parameters
-		batch["TemplateParamJson"] = array(params)
+	batch := dysms.SendBatchSmsRequest{
+		OutId: &call.OutID, TemplateCode: &call.Template, PhoneNumberJson: new(array(phones)), SignNameJson: new(array(signs)),
 	}
-	return batch, nil
+	if some { // a template without variables has no parameters
+		batch.TemplateParamJson = new(array(params))
+	}
+	query, form := sdkcodec.SendBatchSms(&batch)
+	return request{action: batchAction, query: query, form: form}, nil
 }
 
 // array encodes list as JSON without escaping <, > and &.

@@ -43,6 +43,7 @@ type route struct {
 	busy chan struct{} // holds one element for each Send in progress
 
 	corrected func() time.Time // Config.Corrected
+	site      *Site            // Config.Site
 }
 
 // newRoute validates cfg. It opens no connection.

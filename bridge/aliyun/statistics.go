@@ -2,13 +2,12 @@ package aliyun
 
 import (
 	"context"
-	"strconv"
 	"time"
 
 	dysms "github.com/alibabacloud-go/dysmsapi-20170525/v3/client"
 	"github.com/alibabacloud-go/tea/tea"
 
-	"smppbridge/bridge/aliyun/acs"
+	"smppbridge/bridge/aliyun/sdkcodec"
 	"smppbridge/bridge/provider"
 )
 
@@ -20,8 +19,8 @@ const (
 // A statisticsKind holds the QuerySendStatistics parameters for one kind of template.
 type statisticsKind struct {
 	name  string
-	kind  int
-	globe int // 1: mainland China, 2: abroad
+	kind  int32
+	globe int32 // 1: mainland China, 2: abroad
 }
 
 // statisticsKinds returns all kinds of templates that the bridge uses.
@@ -57,12 +56,12 @@ func (c *Client) Totals(ctx context.Context, routeName string, day time.Time) ([
 // error, not a count of zero.
 func (r *route) total(ctx context.Context, k statisticsKind, day string) (provider.DayTotal, error) {
 	total := provider.DayTotal{Kind: k.name}
-	params := acs.Params{
-		"StartDate": day, "EndDate": day, "IsGlobe": strconv.Itoa(k.globe), "TemplateType": strconv.Itoa(k.kind),
-		"PageIndex": "1", "PageSize": strconv.Itoa(statisticsPage),
-	}
-	var body dysms.QuerySendStatisticsResponseBody
-	if err := r.query(ctx, statisticsAction, params, &body); err != nil {
+	params := sdkcodec.QuerySendStatistics(&dysms.QuerySendStatisticsRequest{
+		StartDate: &day, EndDate: &day, IsGlobe: &k.globe, TemplateType: &k.kind,
+		PageIndex: tea.Int32(1), PageSize: tea.Int32(statisticsPage),
+	})
+	body, err := queryBody(ctx, r, statisticsAction, params, sdkcodec.StatisticsBody)
+	if err != nil {
 		return total, err
 	}
 	if body.Data == nil {

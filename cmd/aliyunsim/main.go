@@ -47,6 +47,8 @@ type options struct {
 	noLimits    bool
 	tls         bool
 	filing      aliyunsim.FilingConfig
+
+	international bool
 }
 
 func command() *cobra.Command {
@@ -77,6 +79,7 @@ func command() *cobra.Command {
 	f.IntVar(&o.qps, "qps", -1, "calls per second for each API and account (negative: no limit, 0: Alibaba Cloud's quotas)")
 	f.IntVar(&o.ledgerLimit, "ledger-limit", 1<<20, "maximum number of messages in the ledger (0: no limit)")
 	f.BoolVar(&o.noLimits, "no-limits", false, "disable the rate limits per phone number")
+	f.BoolVar(&o.international, "international", false, "simulate Alibaba Cloud's international site (Dysmsapi 2018-05-01)")
 	f.BoolVar(&o.tls, "tls", false, "serve HTTPS with a self-signed certificate")
 	f.BoolVar(&o.filing.Approve, "approve", false, "approve filed templates and signatures at once, without waiting for PUT /sim/audit")
 	f.StringSliceVar(&o.filing.RejectWords, "reject-word", nil, "reject filed templates and signatures that contain one of these words")
@@ -137,7 +140,7 @@ func (o options) config() (aliyunsim.Config, error) {
 	cfg.ReportURL, cfg.Reports.Delay, cfg.IncomingURL = o.reportURL, o.reportDelay, o.incomingURL
 	cfg.Reports.Timeout, cfg.Incoming.Timeout, cfg.SkipURLCheck = o.pushTimeout, o.pushTimeout, o.noURLCheck
 	cfg.Seed, cfg.TLS, cfg.LedgerLimit, cfg.Limits.Off = o.seed, o.tls, o.ledgerLimit, o.noLimits
-	cfg.NightCode, cfg.Filing = o.nightCode, o.filing
+	cfg.NightCode, cfg.Filing, cfg.International = o.nightCode, o.filing, o.international
 	if cfg.QPS = map[string]int{"*": o.qps}; o.qps == 0 {
 		cfg.QPS = nil
 	}

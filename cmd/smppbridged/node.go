@@ -19,6 +19,7 @@ import (
 	"smppbridge/bridge"
 	"smppbridge/bridge/accounts"
 	"smppbridge/bridge/aliyun"
+	"smppbridge/bridge/aliyunintl"
 	"smppbridge/bridge/kinds"
 	"smppbridge/bridge/tencent"
 	"smppbridge/bridge/tracing"
@@ -98,6 +99,7 @@ type node struct {
 	journal    *journal.Journal // nil if the journal is disabled
 	cluster    *cluster.Node
 	kinds      *kinds.Table
+	aliyunIntl *aliyunintl.Client
 	sender     *aliyun.Client
 	upstream   *upstream.Client
 	bridge     *bridge.Bridge

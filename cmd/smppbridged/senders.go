@@ -2,8 +2,10 @@ package main
 
 import (
 	"context"
+	"net/http"
 
 	"smppbridge/bridge/aliyun"
+	"smppbridge/bridge/aliyunintl"
 	"smppbridge/bridge/kinds"
 	"smppbridge/bridge/provider"
 	"smppbridge/bridge/tencent"
@@ -17,6 +19,7 @@ func (n *node) startSender(context.Context) error {
 	for _, newKind := range []func(*node) (kinds.Kind, error){
 		newDysmsapiKind, // must be first; see kinds.NewTable
 		newTencentKind,
+		newAliyunIntlKind,
 		newSMPPKind,
 	} {
 		k, err := newKind(n)
@@ -44,14 +47,34 @@ func newDysmsapiKind(n *node) (k kinds.Kind, err error) {
 		SetRoutes: func(list []configs.Route) error {
 			routes := make([]aliyun.Route, len(list))
 			for i, r := range list {
-				routes[i] = aliyun.Route{
-					Name: r.Name, Endpoint: r.Endpoint, Plain: r.Plain, Credentials: n.opts.Credentials[r.Credentials],
-					Workers: r.Workers, Timeout: r.Timeout.Std(),
-				}
+				routes[i] = aliyunRoute(&r, n.opts.Credentials[r.Credentials])
 			}
 			return n.sender.SetRoutes(routes)
 		},
 	}, nil
+}
+
+func newAliyunIntlKind(n *node) (k kinds.Kind, err error) {
+	cfg := aliyun.Config{Registerer: n.registry, Dated: n.cluster.NoteAPIDate, Corrected: n.cluster.CorrectedTime}
+	if n.aliyunIntl, err = aliyunintl.New(cfg); err != nil {
+		return k, err
+	}
+	return kinds.Kind{
+		Name: configs.KindAliyunIntl, Client: n.aliyunIntl,
+		Callback:       func(sink provider.Sink) http.Handler { return aliyun.ReportHandler(sink, n.log, n.registry) },
+		HasCredentials: func(name string) bool { return n.opts.Credentials[name] != nil },
+		SetRoutes: func(list []configs.Route) error {
+			routes := make([]aliyunintl.Route, len(list))
+			for i, r := range list {
+				routes[i] = aliyunintl.Route{Route: aliyunRoute(&r, n.opts.Credentials[r.Credentials]), SenderID: r.AliyunIntl.SenderID}
+			}
+			return n.aliyunIntl.SetRoutes(routes)
+		},
+	}, nil
+}
+
+func aliyunRoute(r *configs.Route, keys aliyun.Credentials) aliyun.Route {
+	return aliyun.Route{Name: r.Name, Endpoint: r.Endpoint, Plain: r.Plain, Credentials: keys, Workers: r.Workers, Timeout: r.Timeout.Std()}
 }
 
 func newSMPPKind(n *node) (k kinds.Kind, err error) {
@@ -99,6 +122,7 @@ func (n *node) setRoutes(p *configs.Policy) error {
 		return err
 	}
 	n.sender.SetOutcomes(table)
+	n.aliyunIntl.SetOutcomes(table)
 	n.policyInUse.Store(p)
 	return n.setQueues(p)
 }

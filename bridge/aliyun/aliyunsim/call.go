@@ -111,6 +111,6 @@ func (c *call) hasPhone(suffix string) bool {
 	if text := c.get("PhoneNumberJson"); text != "" {
 		_ = json.Unmarshal([]byte(text), &numbers) // invalid JSON is rejected later
 	}
-	numbers = append(numbers, c.get("PhoneNumber"))
+	numbers = append(numbers, c.get("PhoneNumber"), c.get("To"))
 	return slices.ContainsFunc(numbers, func(n string) bool { return strings.HasSuffix(n, suffix) })
 }

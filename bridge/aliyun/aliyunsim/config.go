@@ -10,6 +10,8 @@ import (
 type Config struct {
 	// Accounts lists the simulated Alibaba Cloud accounts.
 	Accounts []Account
+	// International simulates the international site (Dysmsapi 2018-05-01) instead of the China site.
+	International bool
 	// ReportURL receives the delivery reports. If it is empty, reports are not pushed.
 	// SetReportURL changes it.
 	ReportURL string
@@ -209,6 +211,9 @@ func (c Config) withDefaults() Config {
 		c.NonceLimit = 1 << 20
 	}
 	c.Limits = c.Limits.withDefaults()
+	if c.International && c.Reports.Retries == nil {
+		c.Reports.Retries = []time.Duration{time.Minute, 5 * time.Minute}
+	}
 	c.Reports = c.Reports.withDefaults()
 	c.Incoming = c.Incoming.withDefaults()
 	c.Queues = c.Queues.withDefaults()

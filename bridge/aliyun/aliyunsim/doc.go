@@ -30,6 +30,12 @@
 // message service (2015-06-06). It checks signatures, supports long polling and redelivers messages
 // that are not deleted in time.
 //
+// # The international site
+//
+// With Config.International, the Server implements SendMessageToGlobe, SendMessageWithTemplate and
+// QueryMessage instead, as described in bridge/aliyunintl/FACTS.md. The gateway, the faults and the
+// ledger are the same. Every phone number in the ledger then has its country code.
+//
 // # Accuracy
 //
 // The simulator has not been compared with a live endpoint. The parameters, signatures, response

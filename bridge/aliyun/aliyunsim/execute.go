@@ -8,8 +8,8 @@ import (
 
 // execute records the messages of a call under one BizId and schedules their reports. The
 // messages count as sent even if the response is lost.
-func (s *Server) execute(c *call, list []checked, biz int64, now time.Time) {
-	outID := strings.Clone(c.get("OutId")) // a substring would keep the whole request in memory
+func (s *Server) execute(c *call, list []checked, outID string, biz int64, now time.Time) {
+	outID = strings.Clone(outID) // a substring would keep the whole request in memory
 	params := ""
 	delay := s.cfg.Reports.Delay + s.faults.jitter(s.cfg.Reports.Jitter)
 	var early batch

@@ -27,7 +27,7 @@ func (s *Server) fail(w http.ResponseWriter, c *call, a *action, f callFault) {
 		out = s.execution(a, c)
 	}
 	if bad := f.refusal(); bad != nil {
-		s.write(w, c, bad.answer(c.id))
+		s.write(w, c, s.errorAnswer(bad, c))
 		return
 	}
 	s.counters.answer(c.action, "fault_"+string(f.Kind))

@@ -68,6 +68,7 @@ type ledger struct {
 	first   int64           // guarded by mu; seq of the first record kept
 	next    int64           // guarded by mu; seq of the next record
 	byPhone map[phone]int64 // guarded by mu; seq of the phone's last record
+	byID    map[int64]int64 // guarded by mu; seq of each MessageId; nil for the China site
 }
 
 func newLedger(limit int) *ledger {
@@ -87,6 +88,9 @@ func (l *ledger) add(r record) (*record, int64) {
 	l.next++
 	r.prev = l.byPhone[r.phone]
 	l.byPhone[r.phone] = seq
+	if l.byID != nil {
+		l.byID[r.biz] = seq
+	}
 	l.chunks[n-1].add(&r)
 	if l.limit > 0 && l.next-l.first > int64(l.limit) && n > 1 {
 		l.forget()
@@ -98,8 +102,10 @@ func (l *ledger) add(r record) (*record, int64) {
 func (l *ledger) forget() {
 	for i := range int64(chunkSize) {
 		seq := l.first + i
-		if p := l.chunks[0].record(i).phone; l.byPhone[p] == seq {
-			delete(l.byPhone, p)
+		r := l.chunks[0].record(i)
+		delete(l.byID, r.biz)
+		if l.byPhone[r.phone] == seq {
+			delete(l.byPhone, r.phone)
 		}
 	}
 	l.chunks[0] = nil
@@ -131,6 +137,14 @@ func (l *ledger) reset() {
 	defer l.mu.Unlock()
 	l.chunks, l.first = nil, l.next
 	clear(l.byPhone)
+	clear(l.byID)
+}
+
+// withID returns a copy of the record with the given MessageId, or nil.
+func (l *ledger) withID(id int64) *record {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.at(l.byID[id])
 }
 
 // ofPhone returns copies of a phone number's records, newest first. The keep function selects

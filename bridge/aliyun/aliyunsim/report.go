@@ -39,6 +39,7 @@ type pusher struct {
 	// enqueue puts a report into its account's queue. It returns false if the account has no
 	// queue.
 	enqueue func(report) bool
+	encode  func([]byte, []report) []byte // appends the body of a push
 	counts  pushCounts
 
 	mu       sync.Mutex
@@ -51,7 +52,7 @@ type pushCounts struct{ pushed, posts, failed, retried, lost atomic.Int64 }
 
 func newPusher(cfg Config, l *ledger) *pusher {
 	return &pusher{cfg: cfg.Reports, ledger: l, log: cfg.Log, wake: make(chan struct{}, 1),
-		callback: newCallback(cfg, cfg.ReportURL, cfg.Reports.Timeout)}
+		encode: appendReports, callback: newCallback(cfg, cfg.ReportURL, cfg.Reports.Timeout)}
 }
 
 // enabled reports whether a report URL is set.
@@ -207,7 +208,7 @@ func (p *pusher) post(ctx context.Context, b batch) {
 		return
 	}
 	p.counts.posts.Add(1)
-	err := p.deliver(ctx, url, appendReports(nil, b.reports))
+	err := p.deliver(ctx, url, p.encode(nil, b.reports))
 	switch {
 	case err == nil:
 		p.counts.pushed.Add(int64(len(b.reports)))

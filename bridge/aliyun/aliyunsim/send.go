@@ -126,7 +126,7 @@ func (s *Server) send(c *call, list []message) (answer, *apiError) {
 	}
 	biz := s.ids.biz(now)
 	if len(good) > 0 {
-		s.execute(c, good, biz, now)
+		s.execute(c, good, c.get("OutId"), biz, now)
 	}
 	if refused != nil {
 		return answer{}, refused

@@ -24,6 +24,7 @@ type Server struct {
 	now       func() time.Time
 	accounts  []*account
 	keys      map[string]*credential
+	version   string
 	actions   map[string]*action
 	outcomes  outcomes
 	ids       *ids
@@ -61,6 +62,7 @@ func New(cfg Config) (*Server, error) {
 	}
 	s := &Server{
 		cfg: cfg, now: cfg.Now, accounts: accounts, keys: keys, actions: actions(), outcomes: results,
+		version:   version,
 		ids:       newIDs(cfg.Seed),
 		nonces:    newNonces(cfg.NonceLimit),
 		frequency: newFrequency(cfg.Limits),
@@ -73,6 +75,9 @@ func New(cfg Config) (*Server, error) {
 		return nil, err
 	}
 	s.pusher = newPusher(cfg, s.ledger)
+	if cfg.International {
+		s.useInternationalSite()
+	}
 	s.ups = newUps(cfg)
 	s.pusher.enqueue = s.enqueueReport
 	s.control = s.controlHandler()
@@ -214,7 +219,7 @@ func (s *Server) serve(w http.ResponseWriter, r *http.Request) {
 func (s *Server) execution(a *action, c *call) answer {
 	out, bad := a.run(s, c)
 	if bad != nil {
-		return bad.answer(c.id)
+		return s.errorAnswer(bad, c)
 	}
 	return out
 }

@@ -102,7 +102,7 @@ func (p *probe) run(ctx context.Context) {
 	case configs.KindTencent:
 		p.checkHTTP(ctx, tencentClockOffset)
 	case configs.KindAliyunIntl:
-		p.checkHTTP(ctx, failClockOffset)
+		p.checkAliyunIntl(ctx)
 	default:
 		p.checkConnection(ctx, target)
 	}
@@ -157,7 +157,7 @@ func (p *probe) checkAPI(ctx context.Context) {
 	p.checkClock(max(began.Sub(apiTime), time.Until(apiTime)), failClockOffset) // the request's duration does not count as clock skew
 	if p.keys != nil && p.awaitKey(ctx) {
 		_, err := client.Sent(ctx, p.Name, probePhone, apiTime, apiTime)
-		p.reportQuery(err)
+		p.reportQuery("QuerySendDetails", err)
 	}
 }
 
@@ -199,7 +199,7 @@ func (p *probe) awaitKey(ctx context.Context) bool {
 	}
 }
 
-func (p *probe) reportQuery(err error) {
+func (p *probe) reportQuery(action string, err error) {
 	result, advice := Fail, ""
 	switch code := aliyun.ErrorCode(err); {
 	case err == nil:
@@ -210,7 +210,7 @@ func (p *probe) reportQuery(err error) {
 	case code == "SignatureDoesNotMatch":
 		advice = "Correct the AccessKey secret of credentials." + p.Credentials + "."
 	case code == "isp.RAM_PERMISSION_DENY", code == "Forbidden", code == "NoPermission":
-		advice = "Grant dysms:QuerySendDetails in the RAM console. The node needs it when an answer or a report is lost."
+		advice = "Grant dysms:" + action + " in the RAM console. The node needs it when an answer or a report is lost."
 	case strings.HasPrefix(code, "Throttling"):
 		result, advice = Warn, "Run this command again later."
 	default:

@@ -1,0 +1,62 @@
+package sdkcodec
+
+import (
+	"cmp"
+	"encoding/json"
+	"strconv"
+)
+
+// An Object is a decoded JSON object. Like the SDK, the decoders accept a number in place of a
+// string, and the reverse. A missing or null field becomes nil.
+type Object struct {
+	Fields  map[string]any // numbers must have the type json.Number
+	Invalid bool           // set by a decoder if a field cannot be converted
+}
+
+func text(o *Object, name string) *string {
+	switch value := o.Fields[name].(type) {
+	case string:
+		return &value
+	case json.Number:
+		return new(value.String())
+	case nil:
+	default:
+		o.Invalid = true
+	}
+	return nil
+}
+
+func number[T int32 | int64](o *Object, name string) *T {
+	s := text(o, name)
+	if s == nil {
+		return nil
+	}
+	n, err := strconv.ParseFloat(cmp.Or(*s, "0"), 64)
+	if err != nil || float64(T(n)) != n {
+		o.Invalid = true
+		return nil
+	}
+	return new(T(n))
+}
+
+func nested[T any](parent *Object, value any, decode func(*Object) T) *T {
+	if value == nil {
+		return nil
+	}
+	fields, isObject := value.(map[string]any)
+	child := Object{Fields: fields, Invalid: !isObject}
+	decoded := decode(&child)
+	parent.Invalid = parent.Invalid || child.Invalid
+	return &decoded
+}
+
+func list[T any](o *Object, name string, decode func(*Object) T) (decoded []*T) {
+	items, isList := o.Fields[name].([]any)
+	if !isList && o.Fields[name] != nil {
+		o.Invalid = true
+	}
+	for _, item := range items {
+		decoded = append(decoded, nested(o, item, decode))
+	}
+	return decoded
+}

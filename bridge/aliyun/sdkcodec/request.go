@@ -1,0 +1,109 @@
+// Package sdkcodec encodes the request types and decodes the response types of Alibaba Cloud's
+// Dysmsapi SDK. Unlike the SDK's own conversions, it uses no reflection.
+//
+//	request.go   converts requests to parameters
+//	response.go  fills response bodies
+//	object.go    reads the fields of a JSON object
+package sdkcodec
+
+import (
+	"strconv"
+
+	dysms "github.com/alibabacloud-go/dysmsapi-20170525/v3/client"
+
+	"smppbridge/bridge/aliyun/acs"
+)
+
+// SendSms returns the parameters for the URL.
+func SendSms(r *dysms.SendSmsRequest) acs.Params {
+	query := acs.Params{}
+	setText(query, "OutId", r.OutId)
+	setNumber(query, "OwnerId", r.OwnerId)
+	setText(query, "PhoneNumbers", r.PhoneNumbers)
+	setText(query, "ResourceOwnerAccount", r.ResourceOwnerAccount)
+	setNumber(query, "ResourceOwnerId", r.ResourceOwnerId)
+	setText(query, "SignName", r.SignName)
+	setText(query, "SmsUpExtendCode", r.SmsUpExtendCode)
+	setText(query, "TemplateCode", r.TemplateCode)
+	setText(query, "TemplateParam", r.TemplateParam)
+	return query
+}
+
+// SendBatchSms returns the parameters for the URL and for the body.
+func SendBatchSms(r *dysms.SendBatchSmsRequest) (query, form acs.Params) {
+	query, form = acs.Params{}, acs.Params{}
+	setText(query, "OutId", r.OutId)
+	setNumber(query, "OwnerId", r.OwnerId)
+	setText(form, "PhoneNumberJson", r.PhoneNumberJson)
+	setText(query, "ResourceOwnerAccount", r.ResourceOwnerAccount)
+	setNumber(query, "ResourceOwnerId", r.ResourceOwnerId)
+	setText(form, "SignNameJson", r.SignNameJson)
+	setText(query, "SmsUpExtendCodeJson", r.SmsUpExtendCodeJson)
+	setText(query, "TemplateCode", r.TemplateCode)
+	setText(form, "TemplateParamJson", r.TemplateParamJson)
+	return query, form
+}
+
+// QuerySendDetails returns the parameters for the URL.
+func QuerySendDetails(r *dysms.QuerySendDetailsRequest) acs.Params {
+	query := acs.Params{}
+	setText(query, "BizId", r.BizId)
+	setNumber(query, "CurrentPage", r.CurrentPage)
+	setNumber(query, "OwnerId", r.OwnerId)
+	setNumber(query, "PageSize", r.PageSize)
+	setText(query, "PhoneNumber", r.PhoneNumber)
+	setText(query, "ResourceOwnerAccount", r.ResourceOwnerAccount)
+	setNumber(query, "ResourceOwnerId", r.ResourceOwnerId)
+	setText(query, "SendDate", r.SendDate)
+	return query
+}
+
+// QuerySendStatistics returns the parameters for the URL.
+func QuerySendStatistics(r *dysms.QuerySendStatisticsRequest) acs.Params {
+	query := acs.Params{}
+	setText(query, "EndDate", r.EndDate)
+	setNumber(query, "IsGlobe", r.IsGlobe)
+	setNumber(query, "OwnerId", r.OwnerId)
+	setNumber(query, "PageIndex", r.PageIndex)
+	setNumber(query, "PageSize", r.PageSize)
+	setText(query, "ResourceOwnerAccount", r.ResourceOwnerAccount)
+	setNumber(query, "ResourceOwnerId", r.ResourceOwnerId)
+	setText(query, "SignName", r.SignName)
+	setText(query, "StartDate", r.StartDate)
+	setNumber(query, "TemplateType", r.TemplateType)
+	return query
+}
+
+// QuerySmsTemplateList returns the parameters for the URL.
+func QuerySmsTemplateList(r *dysms.QuerySmsTemplateListRequest) acs.Params {
+	query := acs.Params{}
+	setNumber(query, "OwnerId", r.OwnerId)
+	setNumber(query, "PageIndex", r.PageIndex)
+	setNumber(query, "PageSize", r.PageSize)
+	setText(query, "ResourceOwnerAccount", r.ResourceOwnerAccount)
+	setNumber(query, "ResourceOwnerId", r.ResourceOwnerId)
+	return query
+}
+
+// QuerySmsSignList returns the parameters for the URL.
+func QuerySmsSignList(r *dysms.QuerySmsSignListRequest) acs.Params {
+	query := acs.Params{}
+	setNumber(query, "OwnerId", r.OwnerId)
+	setNumber(query, "PageIndex", r.PageIndex)
+	setNumber(query, "PageSize", r.PageSize)
+	setText(query, "ResourceOwnerAccount", r.ResourceOwnerAccount)
+	setNumber(query, "ResourceOwnerId", r.ResourceOwnerId)
+	return query
+}
+
+func setText(p acs.Params, name string, value *string) {
+	if value != nil {
+		p[name] = *value
+	}
+}
+
+func setNumber[T int32 | int64](p acs.Params, name string, value *T) {
+	if value != nil {
+		p[name] = strconv.FormatInt(int64(*value), 10)
+	}
+}

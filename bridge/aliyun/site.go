@@ -1,0 +1,67 @@
+package aliyun
+
+import (
+	"context"
+	"net/http"
+	"strings"
+
+	"smppbridge/bridge/aliyun/acs"
+	"smppbridge/bridge/provider"
+)
+
+// A Site describes how another site of Alibaba Cloud differs from the China site. A Client with a
+// Site calls the API only through Send and QueryAction.
+type Site struct {
+	Version   string // the version of Dysmsapi
+	CodeField string // name of the answer's field with the result code
+	IDField   string // name of the answer's field with the message's id
+	// Action returns the name of the action for a call.
+	Action func(provider.Call) string
+	// Params returns the parameters of a call. Its errors must be safe to log.
+	Params func(provider.Call) (acs.Params, error)
+	// Equivalent returns the China site's error code with the same meaning, or "".
+	Equivalent func(code string) string
+}
+
+func (c *Client) requestFor(call provider.Call) (request, error) {
+	if c.site == nil {
+		return newRequest(call)
+	}
+	params, err := c.site.Params(call)
+	return request{action: c.site.Action(call), query: params}, err
+}
+
+// siteAnswer returns the Answer for a call to another site. An unknown code makes the call
+// uncertain, because the list of that site's codes is incomplete.
+func (c *Client) siteAnswer(call provider.Call, got reply) provider.Answer {
+	table, f, said := c.table.Load(), got.failure, ""
+	_, hasRow := table.byCode[f.code]
+	switch equivalent := c.site.Equivalent(f.code); {
+	case hasRow:
+	case equivalent != "":
+		f.code, said = equivalent, f.code
+	case table.lookup(f.code, f.status).code == codeOther && f.status != http.StatusTooManyRequests:
+		// unknownCode checks that the code is safe to log. It expects a prefix.
+		if table.unknownCode("isp."+strings.TrimPrefix(f.code, "isv."), call.Recipients) != "" {
+			said, f.detail = f.code, "unknown code "+f.code
+		}
+		f.code = "isp.UNKNOWN"
+	}
+	a := c.answer(call, f)
+	a.Said, a.RequestID = said, f.requestID
+	if f.code == codeOK {
+		a.BizID = cleanID(got.text(c.site.IDField))
+	}
+	return a
+}
+
+// QueryAction makes one read-only call and returns the JSON of a successful answer. The errors are
+// safe to log, and ErrorCode returns their codes.
+func (c *Client) QueryAction(ctx context.Context, routeName, action string, params acs.Params) ([]byte, error) {
+	r := c.route(routeName)
+	if r == nil {
+		return nil, &callError{action: action, code: codeNoRoute}
+	}
+	got, err := r.query(ctx, action, params)
+	return got.Body, err
+}

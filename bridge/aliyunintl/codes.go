@@ -1,0 +1,78 @@
+package aliyunintl
+
+import "strings"
+
+// codeNotFound means that a query found no message. After a send, its prefix makes the call uncertain.
+const codeNotFound = "isp.DATA_NOT_EXIST"
+
+// equivalent returns the China site's code with the same meaning, or "". Older pages show the
+// codes with the prefix "isv." or "isp.", so the prefix is optional.
+func equivalent(code string) string {
+	return equivalents[strings.TrimPrefix(strings.TrimPrefix(code, "isv."), "isp.")]
+}
+
+// equivalents omits the gateway's codes, which are the same at both sites.
+var equivalents = map[string]string{
+	// The SMS may have been sent.
+	"SYSTEM_ERROR":            "isp.SYSTEM_ERROR",
+	"BILLING_DEDUCTION_ERROR": "isp.SYSTEM_ERROR",
+	"UNKNOWN":                 "isp.UNKNOWN",
+	"GATEWAY_ERROR":           "isp.GATEWAY_ERROR",
+	"DATA_NOT_EXIST":          codeNotFound,
+
+	// A rate limit or a quota was reached.
+	"QPS_LIMIT_CONTROL":             "Throttling.User",
+	"BUSINESS_LIMIT_CONTROL_MINUTE": "isv.BUSINESS_LIMIT_CONTROL.minute",
+	"BUSINESS_LIMIT_HOUR":           "isv.BUSINESS_LIMIT_CONTROL.hour",
+	"BUSINESS_LIMIT_CONTROL":        "isv.BUSINESS_LIMIT_CONTROL",
+	"BUSINESS_LIMIT_DAY":            "isv.BUSINESS_LIMIT_CONTROL",
+	"BUSINESS_LIMIT_CONTROL_PHONE":  "isv.BUSINESS_LIMIT_CONTROL",
+	"DayLimitControl":               "isv.DAY_LIMIT_CONTROL",
+	"MonthLimitControl":             "isv.MONTH_LIMIT_CONTROL",
+
+	// The recipient is invalid or blocked.
+	"MOBILE_NUMBER_ILLEGAL":    "isv.MOBILE_NUMBER_ILLEGAL",
+	"PHONE_NUMBER_ILLEGAL":     "isv.MOBILE_NUMBER_ILLEGAL",
+	"PhoneNumber.Illegal":      "isv.MOBILE_NUMBER_ILLEGAL",
+	"InvalidParameter.To":      "isv.MOBILE_NUMBER_ILLEGAL",
+	"NOT_SUPPORTED_COUNTRY":    "isv.NOT_SUPPORTED_COUNTRY",
+	"Unsupport.CountryCode":    "isv.NOT_SUPPORTED_COUNTRY",
+	"Unknown.CountryCode":      "isv.NOT_SUPPORTED_COUNTRY",
+	"COUNTRY_RESTRICTED":       "isv.COUNTRY_RESTRICTED",
+	"BLACK_KEY_CONTROL_LIMIT":  "isv.BLACK_KEY_CONTROL_LIMIT",
+	"SMS_SECURITY_INTERCEPTED": "isv.BLACK_KEY_CONTROL_LIMIT",
+
+	// The sender, the template or a parameter is invalid.
+	"SMS_SIGN_NAME_ILLEGAL":         "isv.SMS_SIGN_NAME_ILLEGAL",
+	"INVALID_SENDERID":              "isv.SMS_SIGN_NAME_ILLEGAL",
+	"SENDERID_ERROR":                "isv.SMS_SIGN_NAME_ILLEGAL",
+	"InvalidParameter.From":         "isv.SMS_SIGN_NAME_ILLEGAL",
+	"InvalidParameter.SenderId":     "isv.SMS_SIGN_NAME_ILLEGAL",
+	"SMS_CONTENT_CODE_ILLEGAL":      "isv.SMS_TEMPLATE_ILLEGAL",
+	"SMS_CONTENTCODE_ILLEGAL":       "isv.SMS_TEMPLATE_ILLEGAL",
+	"TEMPLATE_MISSING_PARAMETERS":   "isv.TEMPLATE_MISSING_PARAMETERS",
+	"CONTENT_MISSING_PARAMETERS":    "isv.TEMPLATE_MISSING_PARAMETERS",
+	"INVALID_JSON_PARAM":            "isv.INVALID_JSON_PARAM",
+	"PARAM_LENGTH_LIMIT":            "isv.PARAM_LENGTH_LIMIT",
+	"MOBILE_COUNT_OVER_LIMIT":       "isv.MOBILE_COUNT_OVER_LIMIT",
+	"PHONE_NUMBER_COUNT_OVER_LIMIT": "isv.MOBILE_COUNT_OVER_LIMIT",
+	"INVALID_PARAMETERS":            "isv.INVALID_PARAMETERS",
+	"QUERY_DATE_ILLEGAL":            "isv.INVALID_PARAMETERS",
+	"InvalidParameter.Type":         "isv.INVALID_PARAMETERS",
+	"InvalidParameter.Channel":      "isv.INVALID_PARAMETERS",
+	"InvalidParameter.ExternalId":   "isv.INVALID_PARAMETERS",
+
+	// The account cannot send.
+	"AMOUNT_NOT_ENOUGH":    "isv.AMOUNT_NOT_ENOUGH",
+	"Amount.NotEnough":     "isv.AMOUNT_NOT_ENOUGH",
+	"OUT_OF_SERVICE":       "isv.OUT_OF_SERVICE",
+	"OutOfService":         "isv.OUT_OF_SERVICE",
+	"ACCOUNT_NOT_EXISTS":   "isv.ACCOUNT_NOT_EXISTS",
+	"RES_OWNER_ID_UNKNOWN": "isv.ACCOUNT_NOT_EXISTS",
+	"ACCOUNT_ABNORMAL":     "isv.ACCOUNT_ABNORMAL",
+	"Account.Abnormal":     "isv.ACCOUNT_ABNORMAL",
+	"PRODUCT_UN_SUBSCRIPT": "isv.PRODUCT_UN_SUBSCRIPT",
+	"RAM_PERMISSION_DENY":  "isp.RAM_PERMISSION_DENY",
+	"RAM_CHECK_FAILED":     "isp.RAM_PERMISSION_DENY",
+	"FORBIDDEN_ACTION":     "isp.RAM_PERMISSION_DENY",
+}

@@ -1,0 +1,26 @@
+package doctor
+
+import (
+	"context"
+	"slices"
+
+	"smppbridge/bridge/aliyun"
+	"smppbridge/bridge/aliyunintl"
+	"smppbridge/bridge/provider"
+)
+
+// checkAliyunIntl checks the endpoint. It then checks the key by querying a message that does not exist.
+func (p *probe) checkAliyunIntl(ctx context.Context) {
+	p.checkHTTP(ctx, failClockOffset)
+	failed := slices.ContainsFunc(p.findings, func(f Finding) bool { return f.Result == Fail })
+	if failed || p.keys == nil || !p.awaitKey(ctx) {
+		return
+	}
+	client, err := aliyunintl.New(aliyun.Config{
+		Routes: []aliyun.Route{{Name: p.Name, Endpoint: p.Addr, Plain: p.Plain, Credentials: p.keys, Timeout: p.Timeout}},
+	})
+	if err == nil {
+		_, err = client.Query(ctx, provider.Query{Route: p.Name, BizID: "1"})
+	}
+	p.reportQuery("QueryMessage", err)
+}

@@ -1,0 +1,163 @@
+package main
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"smppbridge/bridge/aliyun/aliyunsim"
+	"smppbridge/smpp"
+	"smppbridge/store"
+)
+
+// intlPolicy allows resends. The tests check that an uncertain call is still not repeated.
+const intlPolicy = `
+signatures: [阿里云测试]
+classes:
+  otp: {validity: 1h, on_uncertain: resend, resend_after: 2m, numbers: any}
+templates:
+  - {code: SMS_1, class: otp, text: "您的验证码是${code}，5分钟内有效，请勿泄露。", aliyun_intl: {id: SMS_100000001}}
+accounts:
+  - {system_id: otp, password_hash: "%s", sign_name: 阿里云测试}
+routes:
+  - {name: abroad, kind: aliyun-intl, endpoint: "%s", plain: true, priority: 1, query_qps: 1000, timeout: %v, aliyun_intl: {sender_id: Bank}}
+`
+
+const intlText = "您的验证码是" + privateCode + "，5分钟内有效，请勿泄露。"
+
+// startIntlSystem starts a node and a simulator of Alibaba Cloud's international site.
+func startIntlSystem(t *testing.T, timeout time.Duration, moreRoutes string, faults ...aliyunsim.Fault) *system {
+	t.Helper()
+	cfg := aliyunsim.DevConfig()
+	cfg.International, cfg.Faults, cfg.Seed = true, faults, 28
+	cfg.Reports = aliyunsim.ReportConfig{Delay: 20 * time.Millisecond, Retries: retryEvery(50*time.Millisecond, 1000)}
+	cfg.Outcomes = map[string]aliyunsim.Outcome{"9991": {ErrCode: "INVALID_NUMBER"}, "9992": {ErrCode: "EXPIRED"}, "9993": {Code: "PhoneNumber.Illegal"}}
+	sim, err := aliyunsim.New(cfg)
+	if err != nil {
+		t.Fatal(err)
+	}
+	addr := serveSimulator(t, sim)
+	s := newSystem(t, sim, addr)
+	s.opts.Policy = fmt.Appendf(nil, intlPolicy+moreRoutes, hashOf(t, password), addr, timeout)
+	s.start()
+	s.endWithTest()
+	sim.SetReportURL("http://" + s.callbackAddr.String() + "/callback/" + callbackSecret + "/aliyun-intl")
+	return s
+}
+
+func TestAliyunIntlCarriesCodesAlone(t *testing.T) {
+	t.Parallel()
+	china, addr := newSimulator(t)
+	if err := china.SetFaults(aliyunsim.Faults{{Kind: aliyunsim.FaultBusiness, Code: "isv.OUT_OF_SERVICE"}}); err != nil {
+		t.Fatal(err)
+	}
+	s := startIntlSystem(t, 20*time.Second, `  - {name: china, account: china, plain: true, timeout: 20s, endpoint: "`+addr+`"}`,
+		aliyunsim.Fault{Kind: aliyunsim.FaultDrop, Executed: true, Suffix: "9994"})
+	c := s.bind("otp", smpp.Transceiver)
+	for _, tt := range []struct {
+		number, state string
+		sent          int
+	}{
+		{"8613912345678", "DELIVRD", 1},
+		{"447700900123", "DELIVRD", 1},
+		{"85291239991", "UNDELIV", 1},
+		{"85291239992", "EXPIRED", 1},
+		{"85291239993", "REJECTD", 0},
+		{"85291239994", "DELIVRD", 1}, // The answer is lost, so only the report's TaskId identifies the call.
+	} {
+		r := c.receipt(c.mustSubmit("+"+tt.number, intlText))
+		if r.State.String() != tt.state || s.smsCount(tt.number) != tt.sent {
+			t.Errorf("%s: state = %v, SMS = %d; want %s and %d", tt.number, r.State, s.smsCount(tt.number), tt.state, tt.sent)
+		}
+	}
+	if e := s.sim.Ledger()[1]; e.Sign != "Bank" || !strings.Contains(e.Params, intlText) {
+		t.Errorf("SMS abroad = %+v, want the submitted text from the sender Bank", e)
+	}
+}
+
+// intlFaults returns a mix of faults. If loseRequests is true, it has every kind, including those
+// after which a client cannot know that nothing was sent.
+func intlFaults(loseRequests bool) aliyunsim.Faults {
+	faults := aliyunsim.Faults{{Kind: aliyunsim.FaultGateway, Code: "SignatureNonceUsed", Status: 400}, {Kind: aliyunsim.FaultBusiness, Code: "QPS_LIMIT_CONTROL"}}
+	for kind := range strings.FieldsSeq(`latency hang throttle slow_body report_duplicate report_late report_withhold
+		report_early report_no_out_id report_lose report_unlisted`) {
+		faults = append(faults, aliyunsim.Fault{Kind: aliyunsim.FaultKind(kind), DelayMS: 20})
+	}
+	for kind := range strings.FieldsSeq("drop reset redirect error500 html502 empty503 business truncated garbage") {
+		faults = append(faults, aliyunsim.Fault{Kind: aliyunsim.FaultKind(kind), Executed: true})
+		if loseRequests {
+			faults = append(faults, aliyunsim.Fault{Kind: aliyunsim.FaultKind(kind)})
+		}
+	}
+	if loseRequests {
+		faults = append(faults, aliyunsim.Fault{Kind: aliyunsim.FaultBlackHole}, aliyunsim.Fault{Kind: aliyunsim.FaultIdleClose})
+	}
+	for i := range faults {
+		faults[i].Probability, faults[i].Count = 0.02, 2
+	}
+	return faults
+}
+
+// sendThroughFaults submits codes until every fault has occurred. It then restarts the node with a
+// later clock, so that the queries for missing reports are due. It returns the number of each id.
+func sendThroughFaults(s *system) map[string]string {
+	c, numbers := s.bind("otp", smpp.Transmitter), map[string]string{}
+	for len(s.sim.Faults()) > 0 {
+		var ids []string
+		for range 100 {
+			number := fmt.Sprintf([]string{"8529%07d", "86139%08d"}[len(numbers)%2], len(numbers))
+			id := c.mustSubmit("+"+number, intlText)
+			numbers[id], ids = number, append(ids, id)
+		}
+		for _, id := range ids {
+			s.eventually("the last call of message "+id, func() bool {
+				return slices.Contains([]store.State{store.StateSent, store.StateUncertain, store.StateFinal}, s.state(id))
+			})
+		}
+	}
+	s.sim.ReleaseReports()
+	s.eventually("all pushes", func() bool { return s.sim.Summary().States["pending"] == 0 })
+	s.opts.Now = func() time.Time { return time.Now().Add(3 * time.Minute) }
+	s.restart()
+	return numbers
+}
+
+func TestAliyunIntlSendsOnceUnderFaults(t *testing.T) {
+	t.Parallel()
+	for loseRequests, timeout := range map[bool]time.Duration{false: 20 * time.Second, true: 2 * time.Second} {
+		t.Run(fmt.Sprint("lose requests ", loseRequests), func(t *testing.T) {
+			t.Parallel()
+			s := startIntlSystem(t, timeout, "", intlFaults(loseRequests)...)
+			numbers := sendThroughFaults(s)
+			c, results := s.bind("otp", smpp.Receiver), map[string]int{}
+			for id, number := range numbers {
+				results[fmt.Sprint(c.receipt(id).State, " with SMS count ", s.smsCount(number))]++
+			}
+			t.Log(results)
+			correct := results["DELIVRD with SMS count 1"] + results["UNKNOWN with SMS count 1"]
+			if loseRequests {
+				correct += results["UNKNOWN with SMS count 0"]
+			}
+			if correct != len(numbers) {
+				t.Errorf("results = %v, want no lost or duplicate SMS", results)
+			}
+			if got := results["UNKNOWN with SMS count 1"]; !loseRequests && got > 18 {
+				t.Errorf("UNKNOWN receipts = %d, want at most one for each of the 18 lost answers", got)
+			}
+		})
+	}
+}
+
+func TestAliyunIntlQueriesALostReport(t *testing.T) {
+	t.Parallel()
+	s := startIntlSystem(t, 20*time.Second, "", aliyunsim.Fault{Kind: aliyunsim.FaultReportLose, Count: 10})
+	numbers := sendThroughFaults(s)
+	c := s.bind("otp", smpp.Receiver)
+	for id := range numbers {
+		if got := c.receipt(id).State.String(); got != "DELIVRD" {
+			t.Errorf("state of message %s = %s, want DELIVRD", id, got)
+		}
+	}
+}
