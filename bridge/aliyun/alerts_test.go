@@ -8,7 +8,8 @@ import (
 	"testing"
 )
 
-// The alert must match every account error code and no other code.
+// The alert SmppbridgeRouteStopped must match exactly those error codes that indicate a problem
+// with the Alibaba Cloud account.
 func TestRouteStoppedHasAllAccountFaults(t *testing.T) {
 	rules, err := os.ReadFile("../../configs/alerts.yml")
 	if err != nil {
@@ -21,7 +22,7 @@ func TestRouteStoppedHasAllAccountFaults(t *testing.T) {
 	alert := regexp.MustCompile("^(" + strings.ReplaceAll(found[1], `\\`, `\`) + ")$")
 	for _, r := range slices.Concat(rows, families) {
 		if got, want := alert.MatchString(r.code), r.class == classAccount; got != want {
-			t.Errorf("%s raises the alert: %v, want %v", r.code, got, want)
+			t.Errorf("alert matches code %s = %v, want %v", r.code, got, want)
 		}
 	}
 }

@@ -6,8 +6,9 @@ import (
 	"time"
 )
 
-// When a batch fails with a business error, the API may still have sent some of its messages.
-// Retrying the whole batch could send duplicates.
+// When a batch fails with an "isv." error, the API may still have sent some of its messages.
+// Answer.Whole must therefore be false. Otherwise the bridge could retry the whole batch and
+// send duplicates.
 func TestNoBusinessRefusalHoldsForAWholeBatch(t *testing.T) {
 	table, err := NewTable(map[string]Outcome{"isv.NEW_QUOTA": {Class: "account"}, "isv.NEW_RATE": {Class: "throttle"}})
 	if err != nil {

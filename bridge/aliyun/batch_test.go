@@ -24,8 +24,9 @@ func batchOf(n int) provider.Call {
 	return call
 }
 
-// keep returns a handler that answers OK. It stores the last request's form and query.
-func keep(form, query *url.Values) http.HandlerFunc {
+// recordRequest returns a handler that responds with OK. It stores the last request's form and
+// query.
+func recordRequest(form, query *url.Values) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		body, _ := io.ReadAll(r.Body)
 		*form, _ = url.ParseQuery(string(body))
@@ -36,18 +37,18 @@ func keep(form, query *url.Values) http.HandlerFunc {
 	}
 }
 
-// A call with several recipients uses SendBatchSms. Its form holds JSON arrays with one
-// unchanged entry per recipient. Its query holds TemplateCode and OutId.
+// A call with several recipients uses SendBatchSms. The request body holds JSON arrays with one
+// entry per recipient. TemplateCode and OutId are in the URL.
 func TestBatchOnTheWire(t *testing.T) {
 	var form, query url.Values
-	c := newClient(t, nil, plainRoute(t, serve(t, keep(&form, &query)).URL))
+	c := newClient(t, nil, plainRoute(t, serve(t, recordRequest(&form, &query)).URL))
 	call := batchOf(100)
 	call.Recipients[7].Params = `{"code":"<a&b>, 【\"}] 张"}`
 	call.Recipients[8].Params = " {\n\"code\": \"1\"}"
 	call.Recipients[9].SignName = "阿里云测试"
 	a := send(t, c, call)
 	if a.Kind != store.OutcomeAccepted || a.BizID != "166810747624160111^0" || !a.Whole {
-		t.Errorf("got %+v", a)
+		t.Errorf("answer = %+v, want the whole batch accepted with the server's BizId", a)
 	}
 	for name, want := range map[string]string{"action": "SendBatchSms", "OutId": call.OutID, "TemplateCode": call.Template,
 		"type": "application/x-www-form-urlencoded", "PhoneNumberJson": ""} {
@@ -83,12 +84,12 @@ func TestBatchOnTheWire(t *testing.T) {
 // array is omitted.
 func TestBatchWithoutParameters(t *testing.T) {
 	var form, query url.Values
-	c := newClient(t, nil, plainRoute(t, serve(t, keep(&form, &query)).URL))
+	c := newClient(t, nil, plainRoute(t, serve(t, recordRequest(&form, &query)).URL))
 	call := batchOf(3)
 	call.Recipients[0].Params, call.Recipients[2].Params = "", ""
 	send(t, c, call)
 	if got, want := form.Get("TemplateParamJson"), `[{},{"code":"000001"},{}]`; got != want {
-		t.Errorf("got %s, want %s", got, want)
+		t.Errorf("TemplateParamJson = %s, want %s", got, want)
 	}
 	call.Recipients[1].Params = ""
 	send(t, c, call)
@@ -97,10 +98,10 @@ func TestBatchWithoutParameters(t *testing.T) {
 	}
 }
 
-// An invalid batch is not sent. The error does not apply to all messages, because they may be
-// valid individually.
+// An invalid batch is not sent. Answer.Whole is false, because some of its messages may be
+// valid when they are sent separately.
 func TestBatchNotCalled(t *testing.T) {
-	c := newClient(t, nil, plainRoute(t, serve(t, func(http.ResponseWriter, *http.Request) { t.Error("called") }).URL))
+	c := newClient(t, nil, plainRoute(t, serve(t, func(http.ResponseWriter, *http.Request) { t.Error("an invalid batch reached the server") }).URL))
 	for name, change := range map[string]func(*provider.Call){
 		"too many": func(c *provider.Call) { *c = batchOf(101) },
 		"duplicate phone number": func(c *provider.Call) {
@@ -116,12 +117,13 @@ func TestBatchNotCalled(t *testing.T) {
 		change(&call)
 		a := send(t, c, call)
 		if a.Code != codeUnsupported || a.Whole != (len(call.Recipients) == 0) {
-			t.Errorf("%s: %+v", name, a)
+			t.Errorf("%s: answer = %+v, want codeUnsupported, with Whole set only for an empty batch", name, a)
 		}
 	}
 }
 
-// An answer applies to the whole batch, unless a single recipient may have caused it.
+// Answer.Whole is true if the result applies to all recipients of a batch. It is false if a
+// single recipient may have caused the error.
 func TestBatchScope(t *testing.T) {
 	type scope struct {
 		status int
@@ -179,7 +181,7 @@ func TestAnswerOfTheRoute(t *testing.T) {
 		}
 		c := newClient(t, nil, plainRoute(t, serve(t, respond(tt.status, body)).URL))
 		if a := send(t, c, testCall()); a.Throttled != tt.throttled || a.Outage != tt.outage {
-			t.Errorf("HTTP %d %s: %+v, want throttled %v, outage %v", tt.status, tt.code, a, tt.throttled, tt.outage)
+			t.Errorf("HTTP %d, code %s: answer = %+v, want Throttled=%v Outage=%v", tt.status, tt.code, a, tt.throttled, tt.outage)
 		}
 	}
 	for _, h := range []http.HandlerFunc{respond(502, "<html></html>"), respond(503, ""), respond(200, "x")} {
@@ -188,7 +190,7 @@ func TestAnswerOfTheRoute(t *testing.T) {
 			t.Errorf("unreadable response: answer = %+v, want an uncertain outcome with Outage set", a)
 		}
 	}
-	if a := send(t, newClient(t, nil, plainRoute(t, "http://"+refused(t))), testCall()); !a.Outage || a.Kind != store.OutcomeRetry {
+	if a := send(t, newClient(t, nil, plainRoute(t, "http://"+closedAddress(t))), testCall()); !a.Outage || a.Kind != store.OutcomeRetry {
 		t.Errorf("no connection: answer = %+v, want a retry with Outage set", a)
 	}
 }

@@ -18,9 +18,9 @@ import (
 	"smppbridge/bridge/aliyun/aliyunsim"
 )
 
-// BenchmarkSDKAndSimulator calls the simulator directly through the SDK, with 32 concurrent
-// calls per CPU. Pushed reports are discarded. cmd/smppload/bench.sh uses the result as the
-// baseline for a node that makes one call per message.
+// BenchmarkSDKAndSimulator calls the simulator with Alibaba Cloud's SDK, using 32 concurrent
+// calls per CPU. Delivery reports are discarded. The script cmd/smppload/bench.sh compares the
+// bridge's throughput with this result.
 func BenchmarkSDKAndSimulator(b *testing.B) {
 	var reports atomic.Int64
 	receiver := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, req *http.Request) {
@@ -77,7 +77,7 @@ func benchSimulator(b *testing.B, cfg aliyunsim.Config) string {
 	}
 	ctx, cancel := context.WithCancel(context.Background())
 	ended := make(chan struct{})
-	go func() { // exits when ctx is cancelled
+	go func() { // This goroutine exits when ctx is cancelled.
 		defer close(ended)
 		_ = sim.Run(ctx, l)
 	}()

@@ -17,7 +17,7 @@ import (
 // parallelism is the number of goroutines per CPU in the benchmarks.
 const parallelism = 32
 
-// BenchmarkSDKAlone runs the SDK alone against a server with a fixed answer.
+// BenchmarkSDKAlone measures Alibaba Cloud's SDK against a server with a fixed response.
 func BenchmarkSDKAlone(b *testing.B) {
 	for _, workers := range []int{1, parallelism} {
 		b.Run(fmt.Sprintf("%dx", workers), func(b *testing.B) {
@@ -54,7 +54,8 @@ func BenchmarkSDKAlone(b *testing.B) {
 	}
 }
 
-// BenchmarkClientSend makes the calls of BenchmarkSDKAlone through a Client.
+// BenchmarkClientSend makes the same calls as BenchmarkSDKAlone, but with this package's
+// Client.
 func BenchmarkClientSend(b *testing.B) {
 	for _, workers := range []int{1, parallelism} {
 		b.Run(fmt.Sprintf("%dx", workers), func(b *testing.B) {

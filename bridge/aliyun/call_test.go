@@ -30,7 +30,7 @@ func TestSetRoutesKeepsConnections(t *testing.T) {
 		respond(200, okBody)(w, r)
 	}).URL)
 	c := newClient(t, nil, route)
-	for range 10 { // net/http sometimes discards a connection on a busy machine
+	for range 10 { // Try several times, because net/http can discard a connection on a busy machine.
 		send(t, c, testCall())
 		route.Workers++
 		if err := c.SetRoutes([]Route{route}); err != nil {

@@ -13,7 +13,8 @@ import (
 	"smppbridge/bridge/provider"
 )
 
-// Catalog reads all pages and decodes the audit states.
+// Client.Catalog reads all result pages and decodes the approval state of each template and
+// signature.
 func TestCatalogOfAnAccount(t *testing.T) {
 	sim, client := startSim(t, func(c *aliyunsim.Config) {
 		a := &c.Accounts[0]
@@ -53,7 +54,7 @@ func TestCatalogOfAnAccount(t *testing.T) {
 		}
 	}
 	if got.Templates[0].Text != "您的验证码是${code}，5分钟内有效，请勿泄露。" || got.Templates[0].Name == "" {
-		t.Errorf("got %+v", got.Templates[0])
+		t.Errorf("the first template has the wrong text or no name: %+v", got.Templates[0])
 	}
 	for _, s := range got.Signatures {
 		want := provider.AuditPassed
@@ -66,7 +67,8 @@ func TestCatalogOfAnAccount(t *testing.T) {
 	}
 }
 
-// Catalog returns no partial result. It distinguishes a missing permission from other errors.
+// If any request fails, Client.Catalog returns no templates. A missing permission is reported
+// as ErrCatalogDenied.
 func TestCatalogFails(t *testing.T) {
 	sim, client := startSim(t, nil, false)
 	for _, tt := range []struct {
@@ -88,7 +90,7 @@ func TestCatalogFails(t *testing.T) {
 			}
 			got, err := client.Catalog(context.Background(), "main")
 			if err == nil || errors.Is(err, provider.ErrCatalogDenied) != tt.denied || got.Templates != nil {
-				t.Errorf("%s, %s: %d templates, %v; want denied %v", tt.name, action, len(got.Templates), err, tt.denied)
+				t.Errorf("%s, action %s: templates = %d, error = %v; want no templates, and errors.Is(err, ErrCatalogDenied) = %v", tt.name, action, len(got.Templates), err, tt.denied)
 			}
 		}
 	}
@@ -127,7 +129,7 @@ func TestCatalogOfAPart(t *testing.T) {
 		}
 		got, err := client.Catalog(t.Context(), "main")
 		if err == nil || got.Templates != nil || asked != len(pages) {
-			t.Errorf("%s: %+v, %v, after %d calls, want an error after %d", name, got, err, asked, len(pages))
+			t.Errorf("%s: Catalog = %+v, %v after %d requests; want an error after %d requests", name, got, err, asked, len(pages))
 		}
 		srv.Close()
 	}

@@ -13,17 +13,16 @@ const machineFile = "/sys/class/dmi/id/product_name"
 // errNothing means that the chain found no source of credentials.
 var errNothing = errors.New("credentials chain: found no AccessKey in the environment, OIDC token, profile or ECS instance; configure a source")
 
-// FromChain searches the same sources as Alibaba Cloud's tools, in this order:
+// FromChain looks for credentials in the same places as Alibaba Cloud's tools, in this order:
 //
-//   - an AccessKey in the environment (see FromEnv);
-//   - an OIDC token, which ACK provides through ALIBABA_CLOUD_ROLE_ARN,
-//     ALIBABA_CLOUD_OIDC_PROVIDER_ARN and ALIBABA_CLOUD_OIDC_TOKEN_FILE;
-//   - a profile (see FromProfile);
+//   - an AccessKey in the environment (see [FromEnv]);
+//   - an OIDC token that the environment names (see [OIDCRole]);
+//   - a profile (see [FromProfile]);
 //   - the instance role, if ALIBABA_CLOUD_ECS_METADATA is set or the machine is an ECS
 //     instance.
 //
-// It uses the first source that exists, even if that source currently fails. Another source
-// could belong to another account.
+// It uses the first source that exists, even if that source currently fails. It never falls
+// back to a later source, which could belong to a different account.
 func FromChain(log *slog.Logger) (Credentials, error) { return chain(machineFile, log) }
 
 func chain(machine string, log *slog.Logger) (Credentials, error) {
@@ -46,8 +45,8 @@ func chain(machine string, log *slog.Logger) (Credentials, error) {
 	return nil, errNothing
 }
 
-// temporary converts t to Credentials. On an error it returns a nil interface, not a nil
-// pointer.
+// temporary converts t to the Credentials interface. On an error, it returns a nil interface
+// instead of an interface that holds a nil pointer.
 func temporary(t *Temporary, err error) (Credentials, error) {
 	if err != nil {
 		return nil, err

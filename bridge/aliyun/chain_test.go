@@ -23,10 +23,12 @@ func clearEnv(t *testing.T) {
 	t.Setenv("HOME", t.TempDir())
 }
 
-// noMachine replaces machineFile to simulate a machine outside ECS.
+// noMachine is used in place of machineFile. It simulates a machine that does not run on
+// Alibaba Cloud (ECS).
 const noMachine = "/nonexistent"
 
-// Each step adds a source with a higher priority than the previous sources.
+// Each step configures another source of credentials. The new source must take priority over
+// the earlier sources.
 func TestChainOrder(t *testing.T) {
 	clearEnv(t)
 	dir := t.TempDir()
@@ -74,7 +76,7 @@ func TestChainOrder(t *testing.T) {
 	for _, step := range steps {
 		step.change()
 		if got := what(step.machine); got != step.want {
-			t.Errorf("%s: %s, want %s", step.name, got, step.want)
+			t.Errorf("%s: chosen source = %s, want %s", step.name, got, step.want)
 		}
 	}
 }
@@ -94,7 +96,7 @@ func homeProfile(t *testing.T, text string) {
 // FromChain finds the default profile file, and fails if there is no source.
 func TestFromChain(t *testing.T) {
 	clearEnv(t)
-	t.Setenv(envMetadataOff, "true") // in case the test runs on ECS
+	t.Setenv(envMetadataOff, "true") // The test itself could be running on an ECS instance.
 	if _, err := FromChain(nil); !errors.Is(err, errNothing) {
 		t.Errorf("no source: error = %v, want errNothing", err)
 	}
@@ -182,7 +184,7 @@ func TestProfileChanges(t *testing.T) {
 	}
 	file, ok := c.(*keyFile)
 	if !ok {
-		t.Fatalf("%T", c)
+		t.Fatalf("credentials have type %T, want *keyFile", c)
 	}
 	now := file.checked
 	file.now = func() time.Time { return now }

@@ -30,7 +30,7 @@ func TestSendWritesTheCall(t *testing.T) {
 		route.RPCV1 = old
 		a := send(t, newClient(t, nil, route), testCall())
 		if a.Kind != store.OutcomeAccepted || a.BizID != "166810747624160111^0" {
-			t.Errorf("RPC v1 %v: answer %+v", old, a)
+			t.Errorf("RPCV1=%v: answer = %+v, want it accepted with the server's BizId", old, a)
 		}
 		query, header := <-got, <-headers
 		for name, want := range map[string]string{
@@ -43,7 +43,7 @@ func TestSendWritesTheCall(t *testing.T) {
 		}
 		signedACS3 := strings.HasPrefix(header.Get("Authorization"), "ACS3-HMAC-SHA256 Credential="+testKeyID)
 		if signedACS3 == old || (query.Get("AccessKeyId") == testKeyID) != old {
-			t.Errorf("RPC v1 %v: Authorization %q, AccessKeyId in query %q", old, header.Get("Authorization"), query.Get("AccessKeyId"))
+			t.Errorf("RPCV1=%v: wrong signature algorithm: Authorization = %q, AccessKeyId parameter = %q", old, header.Get("Authorization"), query.Get("AccessKeyId"))
 		}
 	}
 }
@@ -61,7 +61,7 @@ func TestSendWithToken(t *testing.T) {
 	}
 	send(t, newClient(t, nil, route), testCall())
 	if token := <-got; token != "token0123" {
-		t.Errorf("x-acs-security-token = %q", token)
+		t.Errorf("x-acs-security-token = %q, want token0123", token)
 	}
 }
 
@@ -87,14 +87,14 @@ func TestSendNotCalled(t *testing.T) {
 		account bool
 	}{
 		{"too late", nil, func(c *provider.Call) { c.Before = time.Now() }, store.OutcomeRetry, "too_late", false},
-		{"the machine was suspended for an hour", nil, func(c *provider.Call) { c.Before = setBy(time.Now().Add(time.Minute), -time.Hour) },
+		{"the machine was suspended for an hour", nil, func(c *provider.Call) { c.Before = shiftWallClock(time.Now().Add(time.Minute), -time.Hour) },
 			store.OutcomeRetry, "too_late", false},
 		{"context ended", ended, func(*provider.Call) {}, store.OutcomeRetry, "canceled", false},
 		{"unknown route", nil, func(c *provider.Call) { c.Route = "gone" }, store.OutcomeRetry, "no_route", false},
 		{"no keys", nil, func(c *provider.Call) { c.Route = "keyless" }, store.OutcomeRetry, "no_credentials", true},
-		{"zero keys", nil, func(c *provider.Call) { c.Route = "zero" }, store.OutcomeRetry, "no_credentials", true},
+		{"Keys has its zero value", nil, func(c *provider.Call) { c.Route = "zero" }, store.OutcomeRetry, "no_credentials", true},
 		{"no recipient", nil, func(c *provider.Call) { c.Recipients = nil }, store.OutcomeRejected, "unsupported", false},
-		{"two recipients", nil, func(c *provider.Call) { c.Recipients = append(c.Recipients, c.Recipients[0]) },
+		{"the same recipient twice", nil, func(c *provider.Call) { c.Recipients = append(c.Recipients, c.Recipients[0]) },
 			store.OutcomeRejected, "unsupported", false},
 	}
 	for _, tt := range tests {
@@ -107,7 +107,7 @@ func TestSendNotCalled(t *testing.T) {
 			a := c.Send(tt.ctx, call)
 			checkAnswer(t, a)
 			if a.Kind != tt.kind || a.Code != tt.code || a.Account != tt.account {
-				t.Errorf("got %+v, want kind %d, code %s, account %v", a, tt.kind, tt.code, tt.account)
+				t.Errorf("answer = %+v, want Kind=%d Code=%s Account=%v", a, tt.kind, tt.code, tt.account)
 			}
 		})
 	}
@@ -116,9 +116,10 @@ func TestSendNotCalled(t *testing.T) {
 	}
 }
 
-// setBy shifts the wall clock reading of t by d and keeps its monotonic reading. This simulates
-// a clock jump or a suspend. Package time cannot create such a value.
-func setBy(t time.Time, d time.Duration) time.Time {
+// shiftWallClock adds d to the wall clock reading of t, but not to its monotonic reading. This
+// simulates a clock jump or a suspend. It needs package unsafe, because package time cannot
+// create such a value.
+func shiftWallClock(t time.Time, d time.Duration) time.Time {
 	type layout struct {
 		wall uint64 // 1 bit for the monotonic flag, 33 bits of seconds, 30 bits of nanoseconds
 		ext  int64
@@ -128,13 +129,13 @@ func setBy(t time.Time, d time.Duration) time.Time {
 	return t
 }
 
-// noKeys is a Credentials that always fails.
+// noKeys implements Credentials and always returns an error.
 type noKeys struct{}
 
 func (noKeys) Keys() (Keys, error) { return Keys{}, errKeys }
 
-// Send stops waiting for a worker when the deadline passes or the context ends. It then makes
-// no call.
+// If all workers of a route are busy, Send waits. When the deadline passes or the context ends,
+// Send returns without calling the API.
 func TestSendWaitsForAWorker(t *testing.T) {
 	arrived, release := make(chan struct{}), make(chan struct{})
 	var calls atomic.Int32
@@ -170,7 +171,7 @@ func TestSendWaitsForAWorker(t *testing.T) {
 	}
 }
 
-// Send returns the answer even if the context ends first.
+// After the request is sent, Send waits for the response even if the context is cancelled.
 func TestSendOutlivesContext(t *testing.T) {
 	arrived, release := make(chan struct{}), make(chan struct{})
 	srv := serve(t, func(w http.ResponseWriter, r *http.Request) {
@@ -246,14 +247,14 @@ func TestConnectionsAreKept(t *testing.T) {
 	defer srv.Close()
 	route := tlsRoute(t, srv.URL)
 	route.Workers = workers
-	route.Timeout, route.ConnectTimeout = patience, patience
+	route.Timeout, route.ConnectTimeout = testTimeout, testTimeout
 	c := newClient(t, nil, route)
 	sendMany := func(n int) {
 		var group sync.WaitGroup
 		for range n {
 			group.Go(func() {
 				if a := c.Send(context.Background(), testCall()); a.Kind != store.OutcomeAccepted {
-					t.Errorf("%+v", a)
+					t.Errorf("Send = %+v, want OutcomeAccepted", a)
 				}
 			})
 		}
@@ -312,7 +313,7 @@ func TestSetRoutes(t *testing.T) {
 		t.Errorf("after failed SetRoutes calls: answer = %+v, want accepted", a)
 	}
 	if err := c.SetRoutes(nil); err != nil {
-		t.Errorf("no routes: %v", err)
+		t.Errorf("SetRoutes(nil) failed: %v", err)
 	}
 	if a := send(t, c, testCall()); a.Code != "no_route" {
 		t.Errorf("removed route: answer = %+v, want no_route", a)

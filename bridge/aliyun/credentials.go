@@ -18,8 +18,9 @@ type Credentials interface {
 
 // Keys holds a permanent or temporary AccessKey. It always prints as a placeholder.
 //
-// Package fmt prints unexported struct fields without calling their methods. The AccessKey is
-// therefore stored in a closure, which fmt cannot inspect.
+// A String method alone cannot hide the key. If a Keys value is an unexported field of another
+// struct, package fmt prints it without calling its methods. The AccessKey is therefore stored
+// in a closure, which fmt cannot inspect.
 type Keys struct{ reveal func() *accessKey }
 
 type accessKey struct{ id, secret, token string }
@@ -85,8 +86,8 @@ func Static(id, secret, token string) (Credentials, error) {
 // Keys implements Credentials.
 func (s static) Keys() (Keys, error) { return s.keys, nil }
 
-// FromEnv reads these variables. envKeyID is the documented spelling, but this version of the
-// credentials library uses envKeyIDOld.
+// FromEnv reads these environment variables. envKeyID is the documented name. Old versions of
+// Alibaba Cloud's credentials library use envKeyIDOld instead.
 const (
 	envKeyID    = "ALIBABA_CLOUD_ACCESS_KEY_ID"
 	envKeyIDOld = "ALIBABA_CLOUD_ACCESS_KEY_Id"

@@ -32,8 +32,8 @@ func remoteSources(t *testing.T) map[string]func(url string) (*Temporary, error)
 	}
 }
 
-// unusedURL returns a URL without a listener. Its port is the local end of a connection, so no
-// other program can take it.
+// unusedURL returns a URL on which no server listens. An open client connection occupies the
+// port, so no other program can start to listen there.
 func unusedURL(t *testing.T) string {
 	t.Helper()
 	conn, err := net.Dial("tcp", serve(t, respond(200, "")).Listener.Addr().String())
@@ -44,8 +44,8 @@ func unusedURL(t *testing.T) string {
 	return "http://" + conn.LocalAddr().String()
 }
 
-// Each source reports every kind of server failure. The error quotes nothing from the request
-// or response except a code.
+// Each credential source returns an error for every kind of server failure. The error can
+// include the server's error code, but no other data from the request or response.
 func TestSourcesFail(t *testing.T) {
 	// This response is valid for both STS and the metadata service.
 	flat := `"AccessKeyId":"STS.i","AccessKeySecret":"` + testSecret + `","SecurityToken":"` + testToken +
@@ -82,7 +82,7 @@ func TestSourcesFail(t *testing.T) {
 	for prefix, open := range remoteSources(t) {
 		for _, tt := range tests {
 			t.Run(prefix+tt.name, func(t *testing.T) {
-				limit := patience
+				limit := testTimeout
 				if tt.name == "hangs" {
 					limit = 50 * time.Millisecond
 				}
@@ -98,7 +98,7 @@ func TestSourcesFail(t *testing.T) {
 				case tt.want == "" && err == nil:
 					wantSession(t, got, "STS.i", got.expires)
 				case tt.want == "" || err == nil || !strings.HasPrefix(err.Error(), prefix) || !strings.Contains(err.Error(), tt.want):
-					t.Errorf("got %v, want %s… %s", err, prefix, tt.want)
+					t.Errorf("error = %v, want the prefix \"%s\" and the text \"%s\"", err, prefix, tt.want)
 				}
 			})
 		}

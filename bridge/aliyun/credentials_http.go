@@ -14,8 +14,8 @@ import (
 	"time"
 )
 
-// maxKeysAnswer limits the size of an answer. Real answers have a few hundred bytes, plus up to
-// a thousand for the security token.
+// maxKeysAnswer is the maximum size of a response with credentials. Real responses are smaller
+// than 2 KiB.
 const maxKeysAnswer = 64 << 10
 
 // newKeysClient returns an HTTP client for fetching credentials. It keeps no idle connections,
@@ -24,7 +24,7 @@ func newKeysClient(proxy *url.URL) *http.Client {
 	return &http.Client{
 		Transport: &http.Transport{
 			Proxy:                  http.ProxyURL(proxy),
-			DialContext:            (&net.Dialer{Timeout: fetchWithin}).DialContext,
+			DialContext:            (&net.Dialer{Timeout: fetchTimeout}).DialContext,
 			DisableKeepAlives:      true,
 			MaxResponseHeaderBytes: maxKeysAnswer,
 		},
@@ -51,26 +51,26 @@ func (r *refusal) Error() string {
 // codeShape matches the error codes that are safe to log.
 var codeShape = regexp.MustCompile(`^[A-Za-z][A-Za-z0-9._-]{0,63}$`)
 
-// exchange sends a request and returns the response body. It returns a refusal for any status
-// other than 200. Its errors contain no URL, and nothing from the body except the code.
+// exchange sends a request and returns the response body. For a status other than 200, the
+// error is a *refusal. Errors never contain the URL or the response body, only the error code.
 func exchange(client *http.Client, request *http.Request) ([]byte, error) {
 	status, body, err := roundTrip(client, request, maxKeysAnswer)
 	if err != nil {
 		return nil, err
 	}
 	if status != http.StatusOK {
-		var said struct{ Code string }
-		if json.Unmarshal(body, &said) != nil || !codeShape.MatchString(said.Code) {
-			said.Code = ""
+		var response struct{ Code string }
+		if json.Unmarshal(body, &response) != nil || !codeShape.MatchString(response.Code) {
+			response.Code = ""
 		}
-		return nil, &refusal{status, said.Code}
+		return nil, &refusal{status, response.Code}
 	}
 	return body, nil
 }
 
-// roundTrip sends a request and returns the status and body. It fails if the body exceeds limit
-// bytes. Its errors contain no URL and no response data. The caller interprets the status,
-// because its meaning depends on the service.
+// roundTrip sends a request and returns the status and body. It fails if the body is larger
+// than the limit. Its errors contain no URL and no response data. It does not check the status,
+// because each service uses different status codes.
 func roundTrip(client *http.Client, request *http.Request, limit int64) (status int, body []byte, err error) {
 	response, err := client.Do(request)
 	if err != nil {

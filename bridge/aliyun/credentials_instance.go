@@ -19,17 +19,18 @@ const (
 	// metadataTokenLife is the token's lifetime in seconds. Each token is used for only one
 	// fetch.
 	metadataTokenLife = "60"
-	// metadataTokenWithin is the timeout of the token request. The response may never reach a
-	// container, because its IP hop limit is low. A short timeout leaves time to try without a
-	// token.
-	metadataTokenWithin = time.Second
+	// metadataTokenTimeout is the timeout of the token request. The response has a low IP hop
+	// limit, so it may never reach a container. A short timeout leaves time to try again
+	// without a token.
+	metadataTokenTimeout = time.Second
 
 	envMetadataOff  = "ALIBABA_CLOUD_ECS_METADATA_DISABLED"
 	envMetadataV1No = "ALIBABA_CLOUD_IMDSV1_DISABLED"
 	envInstanceRole = "ALIBABA_CLOUD_ECS_METADATA"
 )
 
-// An InstanceRole is the RAM role attached to an ECS instance.
+// An InstanceRole is the role that is attached to an Alibaba Cloud virtual machine (ECS
+// instance).
 type InstanceRole struct {
 	Name     string // if empty, the metadata service provides the name
 	Endpoint string // overrides the metadata service's URL in tests
@@ -55,7 +56,7 @@ func FromInstance(role InstanceRole, log *slog.Logger) (*Temporary, error) {
 	}
 	// The metadata service is local to the host, so never use a proxy.
 	i := &instance{
-		role: role, tokenOnly: isTrue(os.Getenv(envMetadataV1No)), tokenWithin: metadataTokenWithin, client: newKeysClient(nil),
+		role: role, tokenOnly: isTrue(os.Getenv(envMetadataV1No)), tokenTimeout: metadataTokenTimeout, client: newKeysClient(nil),
 	}
 	return newTemporary(i, log), nil
 }
@@ -64,10 +65,10 @@ func isTrue(s string) bool { return strings.EqualFold(s, "true") }
 
 // instance fetches the credentials of an instance's role.
 type instance struct {
-	role        InstanceRole
-	tokenOnly   bool
-	tokenWithin time.Duration
-	client      *http.Client
+	role         InstanceRole
+	tokenOnly    bool
+	tokenTimeout time.Duration
+	client       *http.Client
 }
 
 // fetch implements fetcher. HTTP 404 means that the instance does not have the role.
@@ -91,9 +92,9 @@ func (i *instance) fetch(ctx context.Context) (session, error) {
 
 // token requests a session token from the metadata service.
 func (i *instance) token(ctx context.Context) (string, error) {
-	ctx, cancel := context.WithTimeout(ctx, i.tokenWithin)
+	ctx, cancel := context.WithTimeout(ctx, i.tokenTimeout)
 	defer cancel()
-	token, err := i.ask(ctx, http.MethodPut, "/latest/api/token", "X-aliyun-ecs-metadata-token-ttl-seconds", metadataTokenLife)
+	token, err := i.request(ctx, http.MethodPut, "/latest/api/token", "X-aliyun-ecs-metadata-token-ttl-seconds", metadataTokenLife)
 	if err == nil && (token == "" || !printable(token)) {
 		return "", errors.New("the answer is not a valid token")
 	}
@@ -104,7 +105,7 @@ func (i *instance) token(ctx context.Context) (string, error) {
 // first. The token may be empty.
 func (i *instance) keys(ctx context.Context, token string) (session, error) {
 	get := func(role string) (string, error) {
-		return i.ask(ctx, http.MethodGet, metadataRoles+role, "X-aliyun-ecs-metadata-token", token)
+		return i.request(ctx, http.MethodGet, metadataRoles+role, "X-aliyun-ecs-metadata-token", token)
 	}
 	name := i.role.Name
 	if name == "" {
@@ -131,8 +132,9 @@ func (i *instance) keys(ctx context.Context, token string) (session, error) {
 	return answer.session()
 }
 
-// ask sends a request and returns the response body. It omits the header if value is empty.
-func (i *instance) ask(ctx context.Context, method, path, header, value string) (string, error) {
+// request sends a request to the metadata service and returns the response body. It omits the
+// header if its value is empty.
+func (i *instance) request(ctx context.Context, method, path, header, value string) (string, error) {
 	request, err := http.NewRequestWithContext(ctx, method, i.role.Endpoint+path, nil)
 	if err != nil {
 		return "", errors.New("the endpoint is not a valid URL")

@@ -16,8 +16,8 @@ type metadata struct {
 	role     string // the instance's role, if any
 	expires  time.Time
 	code     string // Code field of the credentials response; defaults to Success
-	tokens   string // token behaviour: "" (normal), "refused", "hangs" or "empty"
-	hardened bool   // requires a token
+	tokens   string // response to token requests: "" (normal), "refused", "hangs" or "empty"
+	hardened bool   // if true, requests without a token are refused
 
 	mu    sync.Mutex
 	asked []string // method and path of each request, plus "+token" if it had a token; guarded by mu
@@ -89,9 +89,9 @@ func TestInstanceRole(t *testing.T) {
 		{name: "token empty", service: &metadata{tokens: "empty"}, role: "ecs", asked: []string{put, keys}},
 		{name: "required token is unavailable", service: &metadata{tokens: "hangs", hardened: true}, role: "ecs", asked: []string{put, keys},
 			err: "instance role: refused with HTTP 403 (and no token: the request timed out)"},
-		{name: "only with a token", service: &metadata{tokens: "refused"}, v1No: "true", asked: []string{put}, err: "metadata token: refused with HTTP 405"},
+		{name: "fallback without a token is disabled", service: &metadata{tokens: "refused"}, v1No: "true", asked: []string{put}, err: "metadata token: refused with HTTP 405"},
 		{name: "another role", role: "other", asked: []string{put, "GET " + metadataRoles + "other+token"}, err: "the instance has no such role"},
-		{name: "no success", service: &metadata{code: "Failed"}, role: "ecs", asked: []string{put, keys + "+token"}, err: errNoSession.Error()},
+		{name: "Code is not Success", service: &metadata{code: "Failed"}, role: "ecs", asked: []string{put, keys + "+token"}, err: errNoSession.Error()},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
@@ -107,7 +107,7 @@ func TestInstanceRole(t *testing.T) {
 				t.Fatal(err)
 			}
 			if i, ok := c.from.(*instance); ok && m.tokens != "hangs" {
-				i.tokenWithin = patience
+				i.tokenTimeout = testTimeout
 			}
 			got, err := fetchOnce(t, c)
 			if tt.err == "" && err == nil {
@@ -144,7 +144,7 @@ func TestInstanceWithoutRole(t *testing.T) {
 	}
 	t.Setenv(envMetadataOff, "true")
 	if _, err := FromInstance(InstanceRole{}, nil); err == nil || !strings.Contains(err.Error(), envMetadataOff) {
-		t.Errorf("metadata service disabled: got %v", err)
+		t.Errorf("metadata service disabled: error = %v, want an error that names the environment variable", err)
 	}
 }
 
@@ -166,9 +166,9 @@ func TestInstanceWithoutProxy(t *testing.T) {
 	}
 	transport, ok := i.client.Transport.(*http.Transport)
 	if !ok {
-		t.Fatalf("%T", i.client.Transport)
+		t.Fatalf("transport has type %T, want *http.Transport", i.client.Transport)
 	}
 	if proxy, err := transport.Proxy(request); proxy != nil || err != nil {
-		t.Errorf("through %v, %v", proxy, err)
+		t.Errorf("proxy = %v, error = %v; want neither", proxy, err)
 	}
 }

@@ -31,13 +31,13 @@ func profilePath() (path string, given bool) {
 	return filepath.Join(home, ".alibabacloud", "credentials"), false
 }
 
-// FromProfile returns the credentials of a profile, which is a section of the INI file that
-// Alibaba Cloud's SDKs use. path defaults to ALIBABA_CLOUD_CREDENTIALS_FILE or
-// ~/.alibabacloud/credentials. name defaults to ALIBABA_CLOUD_PROFILE or "default".
+// FromProfile returns the credentials of a profile. A profile is a section of the INI file that
+// Alibaba Cloud's SDKs use. The default path is $ALIBABA_CLOUD_CREDENTIALS_FILE or
+// ~/.alibabacloud/credentials. The default name is $ALIBABA_CLOUD_PROFILE or "default".
 //
 // The supported types are access_key, sts, ecs_ram_role, ram_role_arn and oidc_role_arn. The
-// AccessKey is reloaded when the file changes. Other settings are read once. The file must be
-// private, as for FromFile.
+// AccessKey is reloaded when the file changes. Other settings are read only once. The file
+// needs the same restricted permissions as for [FromFile].
 func FromProfile(path, name string, log *slog.Logger) (Credentials, error) {
 	if path == "" {
 		path, _ = profilePath()

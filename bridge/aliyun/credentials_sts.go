@@ -24,11 +24,12 @@ import (
 
 const (
 	stsVersion = "2015-04-01"
-	// DefaultSTS is the global STS endpoint. There are also regional endpoints
-	// (sts.cn-hangzhou.aliyuncs.com) and VPC endpoints (sts-vpc.cn-hangzhou.aliyuncs.com).
+	// DefaultSTS is the global endpoint of the Security Token Service (STS). There are also
+	// regional endpoints (sts.cn-hangzhou.aliyuncs.com) and VPC endpoints
+	// (sts-vpc.cn-hangzhou.aliyuncs.com).
 	DefaultSTS = "sts.aliyuncs.com"
-	// DefaultRoleSession is the default session name. ActionTrail lists the role's calls under
-	// this name.
+	// DefaultRoleSession is the default session name. Alibaba Cloud's audit log (ActionTrail)
+	// lists the role's calls under this name.
 	DefaultRoleSession = "smppbridge"
 
 	defaultRoleFor = time.Hour
@@ -39,18 +40,20 @@ const (
 	envOIDCToken   = "ALIBABA_CLOUD_OIDC_TOKEN_FILE"
 )
 
-// A Role is a RAM role. The Security Token Service (STS) issues temporary credentials for it.
+// A Role is a role in Alibaba Cloud's access management (RAM). STS issues temporary credentials
+// for the role.
 type Role struct {
 	ARN         string        // acs:ram::ACCOUNT:role/NAME
 	SessionName string        // defaults to DefaultRoleSession
 	Duration    time.Duration // credential lifetime in whole seconds, up to the role's limit; default 1h
 	ExternalID  string        // for AssumeRole, if the role's trust policy requires it
-	Endpoint    string        // host[:port], default DefaultSTS; tests may use http:// on loopback
+	Endpoint    string        // host[:port], or an http:// URL on loopback; defaults to DefaultSTS
 }
 
-// An OIDCRole is a Role that trusts the tokens of an identity provider, such as RRSA in ACK.
-// ARN, Provider and TokenFile default to the variables that ACK sets in a container:
-// ALIBABA_CLOUD_ROLE_ARN, ALIBABA_CLOUD_OIDC_PROVIDER_ARN and ALIBABA_CLOUD_OIDC_TOKEN_FILE.
+// An OIDCRole is a Role that trusts the tokens of an OpenID Connect identity provider. ARN,
+// Provider and TokenFile default to the environment variables ALIBABA_CLOUD_ROLE_ARN,
+// ALIBABA_CLOUD_OIDC_PROVIDER_ARN and ALIBABA_CLOUD_OIDC_TOKEN_FILE. Alibaba Cloud's Kubernetes
+// service (ACK) sets these variables if its RRSA feature is enabled.
 type OIDCRole struct {
 	Role
 	Provider  string // the provider's ARN: acs:ram::ACCOUNT:oidc-provider/NAME

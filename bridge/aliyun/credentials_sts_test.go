@@ -23,8 +23,8 @@ const (
 	testToken    = "sTsTokensTsToken+/="
 )
 
-// givenKeys returns an STS response with keys that expire at the given time.
-func givenKeys(id string, expires time.Time) string {
+// stsResponse returns an STS response with keys that expire at the given time.
+func stsResponse(id string, expires time.Time) string {
 	b, _ := json.Marshal(map[string]any{
 		"RequestId": "964E0EC5-575B-4FF5-8FD0-D4BD8025602A",
 		"Credentials": map[string]string{
@@ -38,13 +38,13 @@ func givenKeys(id string, expires time.Time) string {
 // inAnHour returns an expiry time in whole seconds.
 func inAnHour() time.Time { return time.Now().Add(time.Hour).Truncate(time.Second) }
 
-// patience is a test timeout that is long enough for a busy machine.
-const patience = 20 * time.Second
+// testTimeout is a test timeout that is long enough for a busy machine.
+const testTimeout = 20 * time.Second
 
 // fetchOnce fetches keys once and checks that any error contains no secrets.
 func fetchOnce(t *testing.T, c *Temporary) (session, error) {
 	t.Helper()
-	return fetchIn(t, c, patience)
+	return fetchIn(t, c, testTimeout)
 }
 
 // fetchIn is like fetchOnce, but uses the given timeout.
@@ -65,7 +65,7 @@ func fetchIn(t *testing.T, c *Temporary, limit time.Duration) (session, error) {
 func wantSession(t *testing.T, got session, id string, expires time.Time) {
 	t.Helper()
 	if got.keys.reveal == nil || *got.keys.reveal() != (accessKey{id, testSecret, testToken}) {
-		t.Error("got the wrong keys")
+		t.Error("the AccessKey has the wrong ID, secret or token")
 	}
 	if !got.expires.Equal(expires) {
 		t.Errorf("the keys expire at %v, want %v", got.expires, expires)
@@ -102,14 +102,14 @@ func checkSignature(t *testing.T, r *http.Request, secret string) {
 	}
 }
 
-// AssumeRole works with both permanent and temporary base keys.
+// The AssumeRole request can be signed with a permanent or a temporary AccessKey.
 func TestAssumeRole(t *testing.T) {
 	expires := inAnHour()
 	for _, token := range []string{"", "base-token"} {
 		var asked *http.Request
 		srv := serve(t, func(w http.ResponseWriter, r *http.Request) {
 			asked = r.Clone(context.Background())
-			respond(200, givenKeys("STS.i", expires))(w, r)
+			respond(200, stsResponse("STS.i", expires))(w, r)
 		})
 		base, err := Static(testKeyID, testSecret, token)
 		if err != nil {
@@ -135,7 +135,7 @@ func TestAssumeRole(t *testing.T) {
 		}
 		sent, err := time.Parse(time.RFC3339, h.Get("X-Acs-Date"))
 		if err != nil || time.Since(sent) > time.Minute || len(h.Get("X-Acs-Signature-Nonce")) != 32 {
-			t.Errorf("date %v (%v), nonce %q", sent, err, h.Get("X-Acs-Signature-Nonce"))
+			t.Errorf("date = %v (error %v), nonce = %q; want the current time and a 32-character nonce", sent, err, h.Get("X-Acs-Signature-Nonce"))
 		}
 		signed := strings.Contains(h.Get("Authorization"), "x-acs-security-token")
 		if signed != (token != "") {
@@ -154,7 +154,7 @@ func TestAssumeRoleWithOIDC(t *testing.T) {
 		asked = r.Clone(context.Background())
 		body, _ := io.ReadAll(r.Body)
 		form, _ = url.ParseQuery(string(body))
-		respond(200, givenKeys("STS.o", expires))(w, r)
+		respond(200, stsResponse("STS.o", expires))(w, r)
 	})
 	file := filepath.Join(t.TempDir(), "token")
 	t.Setenv(envRoleARN, testRoleARN)
@@ -183,7 +183,7 @@ func TestAssumeRoleWithOIDC(t *testing.T) {
 		}
 		q := asked.URL.Query()
 		if q.Get("Action") != "AssumeRoleWithOIDC" || q.Get("Version") != "2015-04-01" || q.Get("Format") != "JSON" || q.Get("Timestamp") == "" {
-			t.Errorf("query %s", asked.URL.RawQuery)
+			t.Errorf("query %s has a wrong Action, Version, Format or Timestamp", asked.URL.RawQuery)
 		}
 		if strings.Contains(asked.URL.RawQuery, "eyJ") || asked.Header.Get("Authorization") != "" {
 			t.Error("the token is in the URL, or the request is signed")
@@ -203,7 +203,7 @@ func TestAssumeRoleWithOIDC(t *testing.T) {
 // STS must present a trusted certificate.
 func TestSTSOverTLS(t *testing.T) {
 	expires := inAnHour()
-	srv := serveTLS(t, trustedTLS(), respond(200, givenKeys("STS.t", expires)))
+	srv := serveTLS(t, trustedTLS(), respond(200, stsResponse("STS.t", expires)))
 	c, err := AssumeRole(testKeys(t), Role{ARN: testRoleARN, Endpoint: strings.TrimPrefix(srv.URL, "https://")}, nil)
 	if err != nil {
 		t.Fatal(err)
@@ -213,7 +213,7 @@ func TestSTSOverTLS(t *testing.T) {
 		t.Fatal(err)
 	}
 	wantSession(t, got, "STS.t", expires)
-	stranger := serveTLS(t, nil, respond(200, givenKeys("STS.t", expires))) // uses httptest's untrusted certificate
+	stranger := serveTLS(t, nil, respond(200, stsResponse("STS.t", expires))) // uses httptest's untrusted certificate
 	if c, err = AssumeRole(testKeys(t), Role{ARN: testRoleARN, Endpoint: strings.TrimPrefix(stranger.URL, "https://")}, nil); err != nil {
 		t.Fatal(err)
 	}
@@ -238,7 +238,7 @@ func TestRolesThatAreRefused(t *testing.T) {
 		bad := good
 		change(&bad)
 		if c, err := AssumeRole(testKeys(t), bad, nil); err == nil || c != nil || !strings.Contains(err.Error(), name) {
-			t.Errorf("%+v: %v, want %s", bad, err, name)
+			t.Errorf("role %+v: error = %v, want an error that contains: %s", bad, err, name)
 		}
 	}
 	if _, err := AssumeRole(nil, good, nil); err == nil {
@@ -248,7 +248,7 @@ func TestRolesThatAreRefused(t *testing.T) {
 		"provider": {Role: good, TokenFile: "/x"}, "no token file": {Role: good, Provider: testProvider}, "must be an ARN": {Provider: testProvider},
 	} {
 		if c, err := AssumeRoleWithOIDC(bad, nil); err == nil || c != nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("%+v: %v, want %s", bad, err, want)
+			t.Errorf("role %+v: error = %v, want an error that contains: %s", bad, err, want)
 		}
 	}
 }

@@ -10,22 +10,23 @@ import (
 )
 
 const (
-	// fetchWithin is the total timeout for all requests of one fetch.
-	fetchWithin = 5 * time.Second
-	// keysWithin is the maximum time that Keys waits for a fetch in progress.
-	keysWithin = 500 * time.Millisecond
-	// soonestRenewal is the minimum time between renewals. It prevents a busy loop if new
+	// fetchTimeout is the total timeout for all requests of one fetch.
+	fetchTimeout = 5 * time.Second
+	// maxKeysWait is the maximum time that Keys waits for a fetch in progress.
+	maxKeysWait = 500 * time.Millisecond
+	// minRenewalInterval is the minimum time between renewals. It prevents a busy loop if new
 	// credentials are about to expire.
-	soonestRenewal = time.Second
-	// The backoff after a failed fetch doubles from firstRetry to lastRetry, with jitter.
+	minRenewalInterval = time.Second
+	// After a failed fetch, the retry delay doubles from firstRetry up to lastRetry. The delay
+	// includes random jitter.
 	firstRetry, lastRetry = time.Second, time.Minute
 	// refreshEvery is the time after a successful fetch during which Refresh does nothing.
 	refreshEvery = 10 * time.Second
 )
 
 var (
-	errNoKeysYet = errors.New("no keys have been fetched yet")
-	errKeysEnded = errors.New("the fetched keys have already expired; check this node's clock")
+	errNoKeysYet   = errors.New("no keys have been fetched yet")
+	errKeysExpired = errors.New("the fetched keys have already expired; check this node's clock")
 )
 
 // A session holds a temporary AccessKey and its expiry time.
@@ -34,15 +35,17 @@ type session struct {
 	expires time.Time
 }
 
-// A fetcher fetches the keys of a role. Its errors are safe to log.
+// A fetcher fetches the temporary AccessKey of a role. Its errors are safe to log.
 //
-// The providers of credentials-go (tested with version 1.4.5) are not used, for these reasons:
+// This package does not use Alibaba Cloud's credentials-go library. Version 1.4.5 of the
+// library has these problems:
 //
-//   - They do not expose the expiry time, and they panic if an answer lacks it.
-//   - Their errors quote security tokens and answers.
-//   - They send the OIDC token to the target of a redirect.
-//   - They use the environment's proxy for the metadata service.
-//   - They cannot be cancelled, and they cannot reach an STS at http://127.0.0.1.
+//   - It does not expose the expiry time, and panics if a response has none.
+//   - Its errors quote security tokens and responses.
+//   - It sends the OIDC token to the target of a redirect.
+//   - It uses the environment's proxy for the metadata service.
+//   - Its requests cannot be cancelled.
+//   - It cannot use a test server at http://127.0.0.1.
 type fetcher interface {
 	fetch(context.Context) (session, error)
 }
@@ -75,25 +78,25 @@ func newTemporary(from fetcher, log *slog.Logger) *Temporary {
 // Keys implements Credentials. If there is no valid AccessKey, it waits up to half a second for
 // a fetch in progress.
 func (t *Temporary) Keys() (Keys, error) {
-	keys, pending, err := t.look()
+	keys, pending, err := t.cached()
 	if pending == nil {
 		return keys, err
 	}
-	timer := time.NewTimer(keysWithin)
+	timer := time.NewTimer(maxKeysWait)
 	defer timer.Stop()
 	select {
 	case <-pending:
 	case <-timer.C:
 	}
-	if keys, pending, err = t.look(); pending != nil {
+	if keys, pending, err = t.cached(); pending != nil {
 		err = errNoKeysYet
 	}
 	return keys, err
 }
 
-// look returns the AccessKey if it is valid. Otherwise it returns t.pending and the last fetch
-// error.
-func (t *Temporary) look() (Keys, <-chan struct{}, error) {
+// cached returns the AccessKey if it is valid. Otherwise it returns t.pending and the last
+// fetch error.
+func (t *Temporary) cached() (Keys, <-chan struct{}, error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if t.current.keys.reveal != nil {
@@ -101,15 +104,16 @@ func (t *Temporary) look() (Keys, <-chan struct{}, error) {
 			return t.current.keys, nil, nil
 		}
 		t.current = session{}
-		if t.err == nil { // the machine was suspended, so the timer in Run is late
-			t.ask()
+		if t.err == nil { // No renewal has failed, so the timer in Run is late. This happens after a suspend.
+			t.triggerFetch()
 		}
 	}
 	return Keys{}, t.pending, t.err
 }
 
-// ask makes Run fetch immediately and makes callers wait for the result. The caller holds mu.
-func (t *Temporary) ask() {
+// triggerFetch makes Run fetch immediately, and makes Keys wait for the result. The caller must
+// hold t.mu.
+func (t *Temporary) triggerFetch() {
 	if t.pending == nil {
 		t.pending = make(chan struct{})
 	}
@@ -129,7 +133,7 @@ func (t *Temporary) Refresh() {
 		return
 	}
 	t.current = session{}
-	t.ask()
+	t.triggerFetch()
 }
 
 // Run fetches and renews the AccessKey until ctx ends.
@@ -160,13 +164,13 @@ func (t *Temporary) Run(ctx context.Context) error {
 
 // renew fetches once and returns the time until the next renewal.
 func (t *Temporary) renew(ctx context.Context) (time.Duration, error) {
-	limited, cancel := context.WithTimeout(ctx, fetchWithin)
+	limited, cancel := context.WithTimeout(ctx, fetchTimeout)
 	defer cancel()
 	got, err := t.from.fetch(limited)
 	now := t.now().Round(0)
 	left := got.expires.Sub(now)
 	if err == nil && left <= 0 {
-		err = errKeysEnded
+		err = errKeysExpired
 	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
@@ -180,10 +184,10 @@ func (t *Temporary) renew(ctx context.Context) (time.Duration, error) {
 		t.current, t.fetched = got, t.now()
 		t.log.InfoContext(ctx, "keys fetched", "expires", got.expires.UTC())
 	case ctx.Err() != nil: // the node is stopping
-	case !now.Before(t.current.expires): // also true if there are no keys
+	case !now.Before(t.current.expires): // The key has expired, or there is none.
 		t.log.ErrorContext(ctx, "no keys", "err", err)
 	default:
 		t.log.WarnContext(ctx, "keys not renewed", "expires", t.current.expires.UTC(), "err", err)
 	}
-	return max(left/2, soonestRenewal), err
+	return max(left/2, minRenewalInterval), err
 }

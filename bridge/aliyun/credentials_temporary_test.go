@@ -18,8 +18,8 @@ type keyService struct {
 	mu      sync.Mutex
 	fetches int           // guarded by mu, like the fields below
 	life    time.Duration // lifetime of the keys
-	away    bool
-	hangs   bool // fetch blocks until its context ends
+	down    bool
+	hangs   bool // if true, fetch blocks until its context ends
 	last    time.Time
 }
 
@@ -27,7 +27,7 @@ func (s *keyService) fetch(ctx context.Context) (session, error) {
 	s.mu.Lock()
 	s.fetches++
 	s.last = time.Now()
-	away, hangs := s.away, s.hangs
+	down, hangs := s.down, s.hangs
 	keys, err := newKeys(fmt.Sprintf("i%d", s.fetches), testSecret, "t")
 	expires := time.Now().Add(s.life)
 	s.mu.Unlock()
@@ -35,7 +35,7 @@ func (s *keyService) fetch(ctx context.Context) (session, error) {
 	case hangs:
 		<-ctx.Done()
 		return session{}, ctx.Err()
-	case away:
+	case down:
 		return session{}, errors.New("the service is down")
 	}
 	return session{keys, expires}, err
@@ -81,7 +81,7 @@ func wantKeyID(t *testing.T, c *Temporary, id string) {
 		return
 	}
 	if got := keys.reveal().id; got != id || time.Since(began) > 0 {
-		t.Errorf("got %s after %v, want %s at once", got, time.Since(began), id)
+		t.Errorf("Keys returned key %s after %v, want key %s immediately", got, time.Since(began), id)
 	}
 }
 
@@ -106,14 +106,14 @@ func TestKeysAreRenewed(t *testing.T) {
 	})
 }
 
-// During an outage, the keys work until they expire, and fetches back off. New keys arrive
-// within a minute after the outage.
+// While the key service is down, the current key is used until it expires. Fetches are retried
+// with a backoff. A new key arrives within a minute after the service recovers.
 func TestKeysOutliveTheirService(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := &keyService{life: time.Hour}
 		c, logged := runKeys(t, s)
 		wantKeyID(t, c, "i1")
-		s.set(func(s *keyService) { s.away = true })
+		s.set(func(s *keyService) { s.down = true })
 		time.Sleep(time.Hour - time.Second)
 		wantKeyID(t, c, "i1")
 		if n := s.count(); n < 30 || n > 75 {
@@ -124,7 +124,7 @@ func TestKeysOutliveTheirService(t *testing.T) {
 		if _, err := c.Keys(); err == nil || err.Error() != "the service is down" || time.Since(began) > 0 {
 			t.Errorf("expired key: error = %v after %v, want the service's error immediately", err, time.Since(began))
 		}
-		s.set(func(s *keyService) { s.away = false })
+		s.set(func(s *keyService) { s.down = false })
 		time.Sleep(lastRetry)
 		wantKeyID(t, c, fmt.Sprintf("i%d", s.count()))
 		for _, want := range []string{`level=WARN msg="keys not renewed"`, `level=ERROR msg="no keys"`} {
@@ -135,25 +135,25 @@ func TestKeysOutliveTheirService(t *testing.T) {
 	})
 }
 
-// Callers wait briefly for the first fetch. If it fails, Keys returns an error without waiting.
-// The errors stop when a fetch succeeds.
+// The Keys method waits briefly for the first fetch. After that fetch has failed, Keys returns
+// an error without waiting, until a later fetch succeeds.
 func TestNoKeysYet(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := &keyService{life: time.Hour, hangs: true}
 		c, _ := runKeys(t, s)
 		for range 3 {
 			began := time.Now()
-			if _, err := c.Keys(); !errors.Is(err, errNoKeysYet) || time.Since(began) != keysWithin {
-				t.Errorf("error = %v after %v, want %v after %v", err, time.Since(began), errNoKeysYet, keysWithin)
+			if _, err := c.Keys(); !errors.Is(err, errNoKeysYet) || time.Since(began) != maxKeysWait {
+				t.Errorf("error = %v after %v, want %v after %v", err, time.Since(began), errNoKeysYet, maxKeysWait)
 			}
 		}
-		time.Sleep(fetchWithin)
+		time.Sleep(fetchTimeout)
 		began := time.Now()
 		if _, err := c.Keys(); err == nil || time.Since(began) > 0 {
 			t.Errorf("error = %v after %v, want an error immediately", err, time.Since(began))
 		}
 		s.set(func(s *keyService) { s.hangs = false })
-		time.Sleep(fetchWithin + 2*firstRetry)
+		time.Sleep(fetchTimeout + 2*firstRetry)
 		wantKeyID(t, c, fmt.Sprintf("i%d", s.count()))
 	})
 }
@@ -172,7 +172,7 @@ func TestRefreshBringsNewKeys(t *testing.T) {
 		wantKeyID(t, c, "i2")
 		c.Refresh() // simulates a late error from a call that used key i1
 		wantKeyID(t, c, "i2")
-		s.set(func(s *keyService) { s.away = true })
+		s.set(func(s *keyService) { s.down = true })
 		time.Sleep(refreshEvery)
 		c.Refresh()
 		if _, err := c.Keys(); err == nil {
@@ -184,7 +184,7 @@ func TestRefreshBringsNewKeys(t *testing.T) {
 	})
 }
 
-// Keys that expire during a suspend are replaced immediately.
+// If a key expires while the machine is suspended, it is replaced at its next use.
 func TestKeysAfterSuspend(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := &keyService{life: time.Hour}
@@ -199,7 +199,7 @@ func TestKeysAfterSuspend(t *testing.T) {
 
 // Expired or very short-lived keys do not cause a busy loop.
 func TestKeysWithoutLife(t *testing.T) {
-	for life, want := range map[time.Duration]string{time.Millisecond: "", -time.Minute: errKeysEnded.Error()} {
+	for life, want := range map[time.Duration]string{time.Millisecond: "", -time.Minute: errKeysExpired.Error()} {
 		synctest.Test(t, func(t *testing.T) {
 			s := &keyService{life: life}
 			c, logged := runKeys(t, s)

@@ -23,11 +23,11 @@ func wantKeys(t *testing.T, c Credentials, id, secret, token string) {
 		return
 	}
 	if got := *keys.reveal(); got != (accessKey{id, secret, token}) {
-		t.Error("got the wrong keys")
+		t.Error("the AccessKey has the wrong ID, secret or token")
 	}
 }
 
-// Printing or logging a value that holds keys never reveals them.
+// Credentials stay hidden when a struct that contains them is printed or logged.
 func TestKeysAreHidden(t *testing.T) {
 	keys, err := newKeys(testKeyID, testSecret, "tok-482913")
 	if err != nil {
@@ -60,7 +60,7 @@ func TestKeysAreHidden(t *testing.T) {
 		checkNoSecret(t, logged.String())
 	}
 	if got := keys.String(); got != "[AccessKey]" {
-		t.Errorf("String() = %q", got)
+		t.Errorf("String() = %q, want [AccessKey]", got)
 	}
 }
 
@@ -84,7 +84,7 @@ func TestStatic(t *testing.T) {
 func TestFromEnv(t *testing.T) {
 	clearEnv(t)
 	if _, err := FromEnv(); err == nil || !strings.Contains(err.Error(), "ALIBABA_CLOUD_ACCESS_KEY_ID") {
-		t.Errorf("empty environment: %v", err)
+		t.Errorf("empty environment: error = %v, want an error that names the missing variable", err)
 	}
 	t.Setenv(envSecret, "s")
 	t.Setenv(envKeyIDOld, "old")
@@ -95,7 +95,7 @@ func TestFromEnv(t *testing.T) {
 	wantKeys(t, c, "old", "s", "")
 	t.Setenv(envKeyID, "new")
 	t.Setenv(envToken, "t")
-	if c, err = FromChain(nil); err != nil { // the chain tries the environment first
+	if c, err = FromChain(nil); err != nil { // FromChain tries the environment first.
 		t.Fatal(err)
 	}
 	wantKeys(t, c, "new", "s", "t")
@@ -122,7 +122,7 @@ func TestFromFileForms(t *testing.T) {
 	clearEnv(t)
 	tests := []struct {
 		text              string
-		id, secret, token string // an empty id means that the file is refused
+		id, secret, token string // expected key; all empty if FromFile must fail
 	}{
 		{"LTAI1\nsecret1\n", "LTAI1", "secret1", ""},
 		{"LTAI1\r\nsecret1", "LTAI1", "secret1", ""},
@@ -171,11 +171,12 @@ func TestFromFilePermissions(t *testing.T) {
 		t.Error("a directory was accepted")
 	}
 	if _, err := FromFile(filepath.Join(dir, "missing")); !errors.Is(err, os.ErrNotExist) {
-		t.Errorf("missing file: %v", err)
+		t.Errorf("missing file: error = %v, want os.ErrNotExist", err)
 	}
 }
 
-// A changed file is reloaded within a second. Keys fails while the file is invalid.
+// A changed key file is reloaded within a second. The Keys method fails while the file is
+// invalid.
 func TestFromFileChanges(t *testing.T) {
 	clearEnv(t)
 	dir := t.TempDir()
@@ -186,7 +187,7 @@ func TestFromFileChanges(t *testing.T) {
 	wantKeys(t, f, "i1", "s1", "")
 	now = now.Add(recheckKeyFile)
 	wantKeys(t, f, "i2-longer", "s2", "")
-	later := time.Now().Add(time.Minute) // the size is unchanged, so change the modification time
+	later := time.Now().Add(time.Minute) // The new file has the same size, so only its modification time shows the change.
 	if err := os.Chtimes(writeKeyFile(t, dir, "i3-longer\ns3\n", 0o600), later, later); err != nil {
 		t.Fatal(err)
 	}
@@ -210,7 +211,7 @@ func TestFromFileChanges(t *testing.T) {
 		}
 		now = now.Add(recheckKeyFile)
 		if _, err := f.Keys(); (err == nil) != step.good {
-			t.Errorf("%s: %v", step.name, err)
+			t.Errorf("step %q: unexpected result of Keys: error = %v", step.name, err)
 		}
 	}
 }

@@ -12,7 +12,8 @@ import (
 	"time"
 )
 
-// Temporary base keys are refreshed when STS reports that they have expired.
+// The credentials that sign AssumeRole can themselves be temporary. They are refreshed when the
+// Security Token Service (STS) reports that they have expired.
 func TestAssumeRoleWithTemporaryKeys(t *testing.T) {
 	expires := inAnHour()
 	srv := serve(t, respond(400, `{"Code":"InvalidSecurityToken.Expired"}`))
@@ -30,7 +31,7 @@ func TestAssumeRoleWithTemporaryKeys(t *testing.T) {
 			t.Fatal(err)
 		}
 		if _, err := fetchOnce(t, c); err == nil || !strings.Contains(err.Error(), "base credentials") {
-			t.Errorf("%T: %v", keyless, err)
+			t.Errorf("base of type %T: error = %v, want an error about the base credentials", keyless, err)
 		}
 	}
 	// Use an instance's role to assume a second role.
@@ -42,7 +43,7 @@ func TestAssumeRoleWithTemporaryKeys(t *testing.T) {
 	var used string
 	sts := serve(t, func(w http.ResponseWriter, r *http.Request) {
 		used = r.Header.Get("X-Acs-Accesskey-Id")
-		respond(200, givenKeys("STS.second", expires))(w, r)
+		respond(200, stsResponse("STS.second", expires))(w, r)
 	})
 	second, err := AssumeRole(first, Role{ARN: testRoleARN, Endpoint: sts.URL}, nil)
 	if err != nil {
@@ -55,7 +56,7 @@ func TestAssumeRoleWithTemporaryKeys(t *testing.T) {
 	}
 }
 
-// runAll runs temporary credentials until the test ends.
+// runAll calls Run on each Temporary in the background, until the test ends.
 func runAll(t *testing.T, all ...*Temporary) {
 	t.Helper()
 	ctx, cancel := context.WithCancel(context.Background())
@@ -80,9 +81,9 @@ func eventualKeys(t *testing.T, c *Temporary) *Temporary {
 // eventually waits until ok returns true, and fails the test on timeout.
 func eventually(t *testing.T, what string, ok func() bool) {
 	t.Helper()
-	for deadline := time.Now().Add(patience); !ok(); wait(t, 5*time.Millisecond) {
+	for deadline := time.Now().Add(testTimeout); !ok(); wait(t, 5*time.Millisecond) {
 		if time.Now().After(deadline) {
-			t.Fatalf("timed out after %v waiting for: %s", patience, what)
+			t.Fatalf("timed out after %v waiting for: %s", testTimeout, what)
 		}
 	}
 }
@@ -98,21 +99,21 @@ func wait(t *testing.T, d time.Duration) {
 	}
 }
 
-// Keys fails while STS is down. After STS recovers, the AccessKey is fetched and renewed.
-// TestKeysAreRenewed checks that a valid key is always available during renewal.
+// Temporary.Keys fails while STS is down. After STS recovers, the AccessKey is fetched and then
+// renewed repeatedly.
 func TestKeysOverTheWire(t *testing.T) {
 	var mu sync.Mutex
-	given, away := 0, true
+	given, down := 0, true
 	srv := serve(t, func(w http.ResponseWriter, r *http.Request) {
 		mu.Lock()
 		defer mu.Unlock()
-		if away {
+		if down {
 			respond(503, `{"Code":"`+testKeyID+` `+testSecret+`"}`)(w, r)
 			return
 		}
 		given++
-		// The expiry time is truncated to seconds, so the keys last at least two seconds.
-		respond(200, givenKeys(fmt.Sprintf("STS.%d", given), time.Now().Add(3*time.Second)))(w, r)
+		// The response drops fractions of a second, so the lifetime is 2 to 3 seconds.
+		respond(200, stsResponse(fmt.Sprintf("STS.%d", given), time.Now().Add(3*time.Second)))(w, r)
 	})
 	var logged bytes.Buffer
 	c, err := AssumeRole(testKeys(t), Role{ARN: testRoleARN, Endpoint: srv.URL}, slog.New(slog.NewTextHandler(&logged, nil)))
@@ -131,7 +132,7 @@ func TestKeysOverTheWire(t *testing.T) {
 		return err != nil && strings.Contains(err.Error(), "HTTP 503")
 	})
 	mu.Lock()
-	away = false
+	down = false
 	mu.Unlock()
 	eventually(t, "the third AccessKey", func() bool {
 		keys, err := c.Keys()

@@ -12,11 +12,13 @@ import (
 	"time"
 )
 
-// Time returns the API's time from the Date header of the first endpoint that answers. The
-// request is an unsigned HEAD, so it needs neither permissions nor a correct clock.
+// Time returns the API's current time. It reads the Date header of the first endpoint that
+// responds to an unsigned HEAD request. This needs neither permissions nor a correct local
+// clock.
 //
 // The error wraps errors.ErrUnsupported if there are no routes, or if an endpoint was reachable
-// but returned no time. In these cases the caller should not wait for the network to come up.
+// but returned no time. Any other error suggests that the network is not ready, so a retry can
+// help.
 func (c *Client) Time(ctx context.Context) (time.Time, error) {
 	err := errors.ErrUnsupported
 	var connected atomic.Bool
@@ -38,11 +40,12 @@ func (c *Client) Time(ctx context.Context) (time.Time, error) {
 	return time.Time{}, fmt.Errorf("aliyun: ask for the time: %w", err)
 }
 
-// date queries the time of the route's endpoint.
+// date queries the current time from the route's endpoint.
 //
-// If the local clock is wrong by months, the endpoint's certificate looks expired. In that case
-// the request is repeated, with the certificate's NotBefore as the current time. The returned
-// time must then be within the certificate's validity period.
+// If the local clock is wrong by months, a valid TLS certificate looks expired. The request is
+// then repeated, and TLS verification uses the certificate's NotBefore as the current time. To
+// exclude a certificate that has really expired, date checks the returned time against the
+// certificate's validity period.
 func (r *route) date(ctx context.Context, conf *tls.Config) (time.Time, error) {
 	now, err := r.head(ctx, conf)
 	var invalid x509.CertificateInvalidError
@@ -94,8 +97,9 @@ func (c *Client) noteDate(header http.Header) {
 	}
 }
 
-// searchNow returns the current time for searches. It must be the same corrected time that
-// signs calls. Otherwise the API would accept a search that covers the wrong days.
+// searchNow returns the current time for searches of sent messages. It applies the same clock
+// correction as request signing. With the uncorrected time, a search would cover the wrong
+// days, and the API would not report an error.
 func (c *Client) searchNow() time.Time {
 	if c.corrected != nil {
 		if now := c.corrected(); !now.IsZero() {

@@ -40,14 +40,15 @@ func TestDateIsReadWithAWrongClock(t *testing.T) {
 		}
 		r := &route{Route: Route{Endpoint: api.Listener.Addr().String(), Timeout: time.Minute}}
 		if got, err := r.date(t.Context(), conf); (err == nil) != test.ok || test.ok && got.Year() != 2027 {
-			t.Errorf("%s: got %v, %v", name, got, err)
+			t.Errorf("%s: unexpected time %v or error %v", name, got, err)
 		}
 		api.Close()
 	}
 }
 
-// Time distinguishes a silent endpoint from an unreachable endpoint. A node retries only in the
-// second case, because its network may still be starting.
+// Client.Time returns different errors for an endpoint that does not respond and an endpoint
+// that is unreachable. A node retries only an unreachable endpoint, because the machine's
+// network may still be starting.
 func TestDateOfASilentEndpoint(t *testing.T) {
 	ctx, giveUp := context.WithCancel(t.Context())
 	defer giveUp()
@@ -56,7 +57,7 @@ func TestDateOfASilentEndpoint(t *testing.T) {
 		<-r.Context().Done()
 	}))
 	defer silent.Close()
-	for _, url := range []string{"http://" + refused(t), silent.URL} {
+	for _, url := range []string{"http://" + closedAddress(t), silent.URL} {
 		c, err := New(Config{Routes: []Route{plainRoute(t, url)}})
 		if err != nil {
 			t.Fatal(err)

@@ -26,9 +26,9 @@ func (l *hookListener) Accept() (net.Conn, error) {
 	return conn, err
 }
 
-// A process that freezes while connecting must not write its request after the deadline.
-// Another node may have sent the message by then. The test advances the clock before the TLS
-// handshake.
+// A process can be paused while it connects. When it resumes after the call's deadline, it must
+// not send the request, because another node may have sent the message already. The test
+// simulates the pause by advancing the clock before the TLS handshake.
 func TestFrozenWhileDialling(t *testing.T) {
 	tests := []struct {
 		name   string
@@ -42,19 +42,19 @@ func TestFrozenWhileDialling(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			var passed atomic.Int64 // how far the clock is ahead
+			var passed atomic.Int64 // duration added to the real time
 			var served atomic.Int32
 			inner, err := tls.Listen("tcp", "127.0.0.1:0", trustedTLS())
 			if err != nil {
 				t.Fatal(err)
 			}
-			door := &hookListener{Listener: inner, then: func() { passed.Store(int64(tt.frozen)) }}
+			listener := &hookListener{Listener: inner, then: func() { passed.Store(int64(tt.frozen)) }}
 			server := &http.Server{Handler: http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 				served.Add(1)
 				respond(200, okBody)(w, r)
 			})}
 			ended := make(chan struct{})
-			go func() { defer close(ended); _ = server.Serve(door) }()
+			go func() { defer close(ended); _ = server.Serve(listener) }()
 			t.Cleanup(func() { _ = server.Close(); <-ended })
 			route := tlsRoute(t, "https://"+inner.Addr().String())
 			route.ConnectTimeout = 20 * time.Second
@@ -65,10 +65,10 @@ func TestFrozenWhileDialling(t *testing.T) {
 			call := testCall()
 			call.Before = time.Now().Add(20 * time.Second)
 			if a := send(t, c, call); a.Kind != tt.kind || a.Code != tt.code {
-				t.Errorf("got %+v, want kind %d, %s", a, tt.kind, tt.code)
+				t.Errorf("answer = %+v, want kind %d and code %s", a, tt.kind, tt.code)
 			}
 			if got := served.Load(); got != tt.served {
-				t.Errorf("%d requests were written, want %d", got, tt.served)
+				t.Errorf("the server received %d requests, want %d", got, tt.served)
 			}
 			// The old deadline does not affect the next call.
 			call.Before = c.now().Add(20 * time.Second)
@@ -92,7 +92,7 @@ func TestKeptConnectionHasNoDeadline(t *testing.T) {
 	call := testCall()
 	call.Before = time.Now().Add(2 * time.Second)
 	if a := send(t, c, call); a.Kind != store.OutcomeAccepted {
-		t.Fatalf("first call: %+v", a)
+		t.Fatalf("first call: answer = %+v, want OutcomeAccepted", a)
 	}
 	<-time.After(time.Until(call.Before.Add(50 * time.Millisecond)))
 	call.Before = time.Time{}

@@ -10,14 +10,14 @@ import (
 	"smppbridge/store"
 )
 
-// A call whose dial times out was certainly not sent. The test takes one second, which is the
-// shortest connect timeout.
+// If connecting times out, the request was not sent and can be retried. The test takes one
+// second, because that is the minimum connect timeout.
 func TestDialHangs(t *testing.T) {
 	route := plainRoute(t, "http://"+fullListener(t))
 	route.ConnectTimeout = time.Millisecond
 	a := send(t, newClient(t, nil, route), testCall())
 	if a.Kind != store.OutcomeRetry || a.Code != "unreachable" {
-		t.Errorf("got kind %d, %v; want retry, unreachable", a.Kind, a.Cause)
+		t.Errorf("outcome kind = %d, cause = %v; want OutcomeRetry with the code unreachable", a.Kind, a.Cause)
 	}
 }
 

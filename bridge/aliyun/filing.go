@@ -9,21 +9,21 @@ import (
 	"smppbridge/bridge/provider"
 )
 
-// A TemplateApplication is a template that is submitted to Alibaba Cloud's audit.
+// A TemplateApplication asks Alibaba Cloud to approve a template.
 type TemplateApplication struct {
-	Code          string // the rejected template to replace; empty for a new template
+	Code          string // code of a rejected template to resubmit; empty for a new template
 	Name, Text    string
 	Class         string // otp, notice or promotion
 	International bool
-	Attributes    map[string]string // the attribute of each variable
+	Attributes    map[string]string // type of each variable, such as "numberCaptcha"
 	Signature     string            // an approved signature
-	Remark        string            // the purpose and a full example
-	Website       string            // ApplySceneContent
-	Contacts      []Contact         // TrafficDriving
-	Proofs        []string          // MoreData: the object keys of uploaded files
+	Remark        string            // note for the reviewer, with the purpose and a complete example
+	Website       string            // sent as the parameter ApplySceneContent
+	Contacts      []Contact         // sent as the parameter TrafficDriving
+	Proofs        []string          // object keys of uploaded documents; sent as the parameter MoreData
 }
 
-// A Contact declares a phone number in a template's fixed text.
+// A Contact names the owner of a phone number that appears in a template's fixed text.
 type Contact struct {
 	Type             string `json:"trafficDrivingType"`
 	Content          string `json:"trafficDrivingContent"`
@@ -31,8 +31,9 @@ type Contact struct {
 	OrganizationCode string `json:"organizationCode"`
 }
 
-// FileTemplate calls CreateSmsTemplate, or UpdateSmsTemplate if a.Code is set. It returns the
-// TemplateCode and the OrderId. Repeating CreateSmsTemplate creates a second template.
+// FileTemplate submits a template for approval, and returns the TemplateCode and the OrderId.
+// It calls UpdateSmsTemplate if a.Code is set, and CreateSmsTemplate otherwise.
+// CreateSmsTemplate is not idempotent: each call creates another template.
 func (c *Client) FileTemplate(ctx context.Context, route string, a TemplateApplication) (code, order string, err error) {
 	action := "CreateSmsTemplate"
 	if a.Code != "" {
@@ -73,7 +74,7 @@ type TemplateDetails struct {
 	Order string
 }
 
-// Template returns the text and the audit state of a template (GetSmsTemplate).
+// Template calls GetSmsTemplate, and returns the template's text and approval state.
 func (c *Client) Template(ctx context.Context, route, code string) (TemplateDetails, error) {
 	var out struct {
 		TemplateName, TemplateContent string
@@ -87,10 +88,11 @@ func (c *Client) Template(ctx context.Context, route, code string) (TemplateDeta
 		State: out.TemplateStatus.auditState(), Reason: out.AuditInfo.RejectInfo}, cleanID(string(out.OrderID))}, nil
 }
 
-// A SignApplication is a signature that is submitted to Alibaba Cloud's audit.
+// A SignApplication asks Alibaba Cloud to approve a signature, which is the sender's name in an
+// SMS.
 type SignApplication struct {
 	Name, Remark  string
-	Qualification string // the ID of an approved qualification
+	Qualification string // ID of an approved Qualification
 	Trademark     string // the TrademarkId; empty if the signature is the company's name
 	Authorization string // the AuthorizationLetterId; empty unless a third party owns the signature
 	Update        bool   // true if the account already has the signature
@@ -118,7 +120,8 @@ func (c *Client) FileSign(ctx context.Context, route string, a SignApplication) 
 type SignDetails struct {
 	provider.CatalogSignature
 	Order string
-	// Registrations is empty if the API does not report the carriers.
+	// Registrations has one entry per mobile carrier. It is empty if the response has no such
+	// list.
 	Registrations []SignRegistration
 }
 
@@ -134,7 +137,8 @@ type SignRegistration struct {
 	}
 }
 
-// Sign returns the audit state of a signature and its registration at the carriers (GetSmsSign).
+// Sign calls GetSmsSign, and returns the signature's approval state and its registrations at
+// the mobile carriers.
 func (c *Client) Sign(ctx context.Context, route, name string) (SignDetails, error) {
 	var out struct {
 		SignStatus, OrderID       scalar
@@ -148,7 +152,7 @@ func (c *Client) Sign(ctx context.Context, route, name string) (SignDetails, err
 		cleanID(string(out.OrderID)), out.SignIspRegisterDetailList}, nil
 }
 
-// A Qualification is a company whose documents Alibaba Cloud has approved.
+// A Qualification identifies a company whose business documents Alibaba Cloud has approved.
 type Qualification struct{ ID, Company string }
 
 // Qualifications returns the approved qualifications (QuerySmsQualificationRecord).

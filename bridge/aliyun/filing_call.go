@@ -12,12 +12,13 @@ import (
 	"smppbridge/bridge/provider"
 )
 
-// A FilingError is the failure of a call that files or queries a template, a signature or a
-// qualification. If a permission is missing, it matches provider.ErrCatalogDenied.
+// A FilingError describes a failed call that submits a template or signature for approval, or
+// queries such an application. If a permission is missing, the error wraps
+// provider.ErrCatalogDenied.
 type FilingError struct {
 	Code string
-	// Message is the API's explanation of a business error. It may quote the request, so Error
-	// omits it.
+	// Message is the API's explanation of the error. It can quote the request, so the Error
+	// method omits it.
 	Message string
 	// Uncertain is true if the API may have executed the call.
 	Uncertain bool
@@ -57,11 +58,11 @@ func (c *Client) callJSON(ctx context.Context, routeName, action string, params 
 	}
 	maps.DeleteFunc(params, func(_, value string) bool { return value == "" })
 	if strings.HasPrefix(action, "Create") || strings.HasPrefix(action, "Update") {
-		ctx = context.WithoutCancel(ctx) // an interrupted change would have an unknown outcome
+		ctx = context.WithoutCancel(ctx) // After a cancellation, the caller would not know whether the change was made.
 	}
 	got := r.call(ctx, keys, request{action: action, query: params})
 	switch {
-	case got.Status != http.StatusOK: // a gateway's message may quote the credentials
+	case got.Status != http.StatusOK: // Omit the gateway's message, because it can quote the credentials.
 		return filingError(action, got.failure, "")
 	case got.code != codeOK:
 		return filingError(action, got.failure, got.text("Message"))

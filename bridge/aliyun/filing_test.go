@@ -48,11 +48,11 @@ func TestFiledTemplateIsSentWhereTheSignatureIsRegistered(t *testing.T) {
 	send("13900000002")
 	send("18900000003")
 	if got := sim.Ledger(); len(got) != 2 || got[0].ErrCode != "DELIVERED" || got[1].ErrCode != "PORT_NOT_REGISTERED" {
-		t.Errorf("ledger = %+v, want DELIVERED and PORT_NOT_REGISTERED", got)
+		t.Errorf("sent messages = %+v, want the results DELIVERED and PORT_NOT_REGISTERED", got)
 	}
 	sign, err := c.Sign(t.Context(), "r", "青禾书店")
 	if r := sign.Registrations; err != nil || sign.State != provider.AuditPassed || len(r) != 3 || *r[0].RegisterStatus != 3 || *r[2].RegisterStatus != -1 {
-		t.Errorf("signature = %+v, %v; want it passed, registered at mobile and in progress at telecom", sign, err)
+		t.Errorf("Sign = %+v, %v; want an approved signature, registered at China Mobile and pending at China Telecom", sign, err)
 	}
 }
 

@@ -22,7 +22,7 @@ import (
 type detailServer struct {
 	mu    sync.Mutex
 	days  map[string][]string // maps a SendDate to its JSON rows
-	asked []string            // "SendDate/CurrentPage" of each request, plus a note for wrong requests
+	asked []string            // "SendDate/CurrentPage" of each request; an invalid request adds an error text
 }
 
 func (d *detailServer) handle(w http.ResponseWriter, r *http.Request) {
@@ -75,7 +75,7 @@ func TestFindMeaning(t *testing.T) {
 		c := newClient(t, nil, plainRoute(t, serve(t, d.handle).URL))
 		got, err := c.Find(context.Background(), "main", "sb-1-77", "+86"+testPhone, time.Date(2026, 3, 4, 12, 0, 0, 0, beijing))
 		if err != nil || got.DoneAt.Equal(tt.want.DoneAt) != true {
-			t.Errorf("SendStatus %d %s: done at %v, %v; want %v", tt.status, tt.errCode, got.DoneAt, err, tt.want.DoneAt)
+			t.Errorf("SendStatus %d, ErrCode %s: DoneAt = %v, error = %v; want %v and nil", tt.status, tt.errCode, got.DoneAt, err, tt.want.DoneAt)
 		}
 		got.DoneAt = tt.want.DoneAt
 		if tt.want.Final {
@@ -116,7 +116,7 @@ func TestFindSearches(t *testing.T) {
 			time.Date(2026, 3, 5, 0, 0, 1, 0, beijing), true, []string{"20260305/1", "20260304/1"}},
 		{"days use Beijing time", map[string][]string{"20260305": many(2, "sb-1-77")},
 			time.Date(2026, 3, 4, 16, 0, 5, 0, time.UTC), true, []string{"20260305/1"}},
-		{"an older row belongs to another cluster", map[string][]string{"20260305": many(2, "sb-1-77")},
+		{"a much older row with the same OutId is ignored", map[string][]string{"20260305": many(2, "sb-1-77")},
 			time.Date(2026, 3, 5, 12, 0, 0, 0, beijing), false, []string{"20260305/1"}},
 	}
 	for _, tt := range tests {
@@ -125,7 +125,7 @@ func TestFindSearches(t *testing.T) {
 			c := newClient(t, nil, plainRoute(t, serve(t, d.handle).URL))
 			got, err := c.Find(context.Background(), "main", "sb-1-77", testPhone, tt.begun)
 			if err != nil || got.Known != tt.known {
-				t.Errorf("got %+v, %v; want known %v", got, err, tt.known)
+				t.Errorf("Find = %+v, %v; want Known=%v", got, err, tt.known)
 			}
 			if !slices.Equal(d.asked, tt.asked) {
 				t.Errorf("requests = %v, want %v", d.asked, tt.asked)
@@ -134,8 +134,8 @@ func TestFindSearches(t *testing.T) {
 	}
 }
 
-// Find fails if the list may be incomplete, because reporting "not found" could cause a
-// duplicate. Errors contain no private data.
+// Find must fail if the API's list may be incomplete. A wrong "not found" result would make the
+// bridge send the message again. The errors must not contain private data.
 func TestFindFailures(t *testing.T) {
 	list := func(total, rows string) string {
 		return `{"TotalCount":` + total + `,"SmsSendDetailDTOs":{"SmsSendDetailDTO":[` + rows + `]},"Code":"OK"}`
@@ -150,7 +150,7 @@ func TestFindFailures(t *testing.T) {
 		{"no permission", 200, business("isp.RAM_PERMISSION_DENY", testPhone), "isp.RAM_PERMISSION_DENY"},
 		{"throttled", 400, gateway("Throttling.User", testPhone), "Throttling.User (HTTP 400)"},
 		{"wrong key", 404, gateway("InvalidAccessKeyId.NotFound", testKeyID), "InvalidAccessKeyId.NotFound (HTTP 404)"},
-		{"hostile code", 400, gateway(testPhone, testPhone), "other (HTTP 400)"},
+		{"phone number in the error code", 400, gateway(testPhone, testPhone), "other (HTTP 400)"},
 		{"HTML", 502, "<html>" + testPhone + "</html>", "bad_answer"},
 		{"empty", 200, "", "bad_answer"},
 		{"string", 200, `"` + testPhone + `"`, "bad_answer"},
@@ -160,7 +160,7 @@ func TestFindFailures(t *testing.T) {
 		{"invalid count", 200, list(`"many"`, ""), "bad_answer"},
 		{"fewer rows than counted", 200, list("2", ""), "fewer rows"},
 		{"count without a list", 200, `{"Code":"OK","TotalCount":2}`, "fewer rows"},
-		{"pages without end", 200, list("999999", detailRow("x", 3, "")), "too many pages"},
+		{"endless list of pages", 200, list("999999", detailRow("x", 3, "")), "too many pages"},
 		{"status 202", 202, list("0", ""), "bad_answer"},
 		{"rows of another type", 200, list("1", `"`+testPhone+`"`), "QuerySendDetails"},
 	}
@@ -176,10 +176,10 @@ func TestFindFailures(t *testing.T) {
 	}
 }
 
-// Find reports errors that occur before any response. The metrics count every result.
+// Find returns an error if it cannot send the query. The metrics count every result.
 func TestFindWithoutAnswer(t *testing.T) {
 	reg := prometheus.NewRegistry()
-	dead := plainRoute(t, "http://"+refused(t))
+	dead := plainRoute(t, "http://"+closedAddress(t))
 	keyless := dead
 	keyless.Name, keyless.Credentials = "keyless", noKeys{}
 	d := &detailServer{days: map[string][]string{"20260304": {detailRow("sb-1-77", 1, "")}}}
@@ -201,7 +201,7 @@ func TestFindWithoutAnswer(t *testing.T) {
 	}
 	for outID, known := range map[string]bool{"sb-1-77": true, "sb-1-78": false} {
 		if got, err := c.Find(context.Background(), "live", outID, testPhone, begun); err != nil || got.Known != known {
-			t.Errorf("%s: %+v, %v", outID, got, err)
+			t.Errorf("Find(%s) returned the unexpected result %+v, %v", outID, got, err)
 		}
 	}
 	want := `

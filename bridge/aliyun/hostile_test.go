@@ -17,8 +17,9 @@ import (
 	"smppbridge/store"
 )
 
-// The server echoes the request in every field that the Client reads. Request data must not reach
-// the Answer, the metrics or the log. An unreadable response must make the call uncertain.
+// The server copies the request into every response field that the Client reads. This private
+// data must not appear in the Answer, the metrics or the log. An unreadable response must give
+// OutcomeUncertain.
 func TestHostileAnswers(t *testing.T) {
 	echo := func(format string, status int, contentType string) http.HandlerFunc {
 		return func(w http.ResponseWriter, r *http.Request) {
@@ -36,13 +37,13 @@ func TestHostileAnswers(t *testing.T) {
 		handle http.HandlerFunc
 		kind   store.OutcomeKind
 	}{
-		{"echo as code", echo(`{"Code":"$","Message":"$"}`, 200, jsonType), rejected},
-		{"echo as business code", echo(`{"Code":"isv.$","Message":"$"}`, 200, jsonType), rejected},
-		{"echo as platform code", echo(`{"Code":"isp.$","Message":"$"}`, 200, jsonType), uncertain},
-		{"echo as limit message", echo(`{"Code":"isv.BUSINESS_LIMIT_CONTROL","Message":"$"}`, 200, jsonType), rejected},
-		{"echo as gateway code", echo(`{"Code":"$","Message":"$","Recommend":"$","AccessDeniedDetail":{"$":"$"}}`, 400, jsonType), retry},
-		{"string to sign", echo(`{"Code":"SignatureDoesNotMatch","Message":"$","HostId":"$"}`, 400, jsonType), retry},
-		{"echo in a 500", echo(`{"Code":"$","Message":"$"}`, 500, jsonType), uncertain},
+		{"request echoed in Code", echo(`{"Code":"$","Message":"$"}`, 200, jsonType), rejected},
+		{"request echoed in an isv code", echo(`{"Code":"isv.$","Message":"$"}`, 200, jsonType), rejected},
+		{"request echoed in an isp code", echo(`{"Code":"isp.$","Message":"$"}`, 200, jsonType), uncertain},
+		{"request echoed in a rate limit message", echo(`{"Code":"isv.BUSINESS_LIMIT_CONTROL","Message":"$"}`, 200, jsonType), rejected},
+		{"request echoed in a gateway error", echo(`{"Code":"$","Message":"$","Recommend":"$","AccessDeniedDetail":{"$":"$"}}`, 400, jsonType), retry},
+		{"request echoed in a signature error", echo(`{"Code":"SignatureDoesNotMatch","Message":"$","HostId":"$"}`, 400, jsonType), retry},
+		{"request echoed with HTTP 500", echo(`{"Code":"$","Message":"$"}`, 500, jsonType), uncertain},
 		{"4xx without a code", echo(`{"error":"$"}`, 404, jsonType), uncertain},
 		{"4xx null code", echo(`{"Code":null,"Message":"$"}`, 400, jsonType), uncertain},
 		{"4xx code of another type", echo(`{"Code":{"a":"$"},"Message":["$"]}`, 400, jsonType), retry},
@@ -56,8 +57,8 @@ func TestHostileAnswers(t *testing.T) {
 		{"empty object", echo(`{}`, 200, jsonType), uncertain},
 		{"code missing", echo(`{"Message":"$"}`, 200, jsonType), uncertain},
 		{"code null", echo(`{"Code":null}`, 200, jsonType), uncertain},
-		{"code an object", echo(`{"Code":{"$":1}}`, 200, jsonType), uncertain},
-		{"code a number", echo(`{"Code":13800001111}`, 200, jsonType), rejected},
+		{"Code is an object", echo(`{"Code":{"$":1}}`, 200, jsonType), uncertain},
+		{"Code is a number", echo(`{"Code":13800001111}`, 200, jsonType), rejected},
 		{"empty", echo(``, 200, jsonType), uncertain},
 		{"garbage", echo(`$ { ] `, 200, jsonType), uncertain},
 		{"truncated", echo(`{"Code":"OK","BizId":"1`, 200, jsonType), uncertain},
@@ -118,7 +119,7 @@ func TestOddBizID(t *testing.T) {
 	} {
 		srv := serve(t, respond(200, fmt.Sprintf(`{"Code":"OK","BizId":"%s"}`, quoteJSON(id))))
 		if a := send(t, newClient(t, nil, plainRoute(t, srv.URL)), testCall()); a.Kind != accepted || a.BizID != want {
-			t.Errorf("BizId %q: got %+v, want %q", id, a, want)
+			t.Errorf("response with BizId %q: answer = %+v, want it accepted with BizID %q", id, a, want)
 		}
 	}
 }

@@ -93,19 +93,20 @@ func (f *keyFile) read() (Keys, error) {
 
 var (
 	errKeyForm = errors.New("want two lines, id and secret, or the keys access_key_id and access_key_secret, or the console's AccessKey.csv")
-	// keyNames lists the parts of an AccessKey. A file that has only values must use this
-	// order.
+	// keyNames lists the parts of an AccessKey. If a file contains the values without names,
+	// they must be in this order.
 	keyNames = [3]string{"access_key_id", "access_key_secret", "security_token"}
-	// fileSyntax matches values that cannot be part of an AccessKey. These are placeholders, or
-	// contain punctuation from an unsupported file format.
+	// fileSyntax matches values that cannot be part of an AccessKey. Examples are placeholders
+	// such as ${SECRET}, and leftover punctuation from an unsupported file format.
 	fileSyntax = regexp.MustCompile(`[,"'<>{}]|^[$\[]|;$|\*\*\*`)
 )
 
 // keyLines holds one line for each entry of keyNames. Line.Raw holds the value.
 type keyLines [len(keyNames)]credfile.Line
 
-// parseKeys parses a key file in any supported format. It refuses an ambiguous file. If it
-// guessed wrong, the node would accept messages but fail to send them.
+// parseKeys parses a key file in any supported format. It returns an error for an ambiguous
+// file instead of guessing. With a wrong key, the node would accept messages but fail to send
+// them.
 func parseKeys(content string) (Keys, error) {
 	found, err := findKey(slices.DeleteFunc(credfile.Lines(credfile.Folded(content)), credfile.Line.IsComment))
 	if err != nil {
@@ -115,7 +116,7 @@ func parseKeys(content string) (Keys, error) {
 	for i, line := range found {
 		values[i] = credfile.Value(line.Raw)
 		if !printable(values[i]) || fileSyntax.MatchString(values[i]) {
-			return Keys{}, fmt.Errorf("line %d: %s has spaces, punctuation or other characters that no key has", line.Number, keyNames[i])
+			return Keys{}, fmt.Errorf("line %d: %s has spaces, punctuation or other characters that are invalid in a key", line.Number, keyNames[i])
 		}
 	}
 	if i := slices.Index(values[:2], ""); i >= 0 {
@@ -154,7 +155,7 @@ func findKey(lines []credfile.Line) (found keyLines, err error) {
 }
 
 // namedKey reads YAML, environment, properties and INI files. If a name is repeated, the last
-// line wins. The spellings in keyNames take priority over others.
+// line is used. The exact names in keyNames take priority over variants such as "AccessKeyId".
 func namedKey(lines []credfile.Line) (found keyLines, err error) {
 	sections := 0
 	for _, line := range lines {

@@ -32,7 +32,7 @@ func TestKeyFilesAsUsersSaveThem(t *testing.T) {
 			}
 			c, err := FromFile(writeKeyFile(t, t.TempDir(), saved, 0o600))
 			if err != nil {
-				t.Errorf("%q in %v: %v", text, e, err)
+				t.Errorf("FromFile failed for %q in encoding %v: %v", text, e, err)
 				continue
 			}
 			wantKeys(t, c, "LTAI1", "s#1", "")

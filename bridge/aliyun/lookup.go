@@ -7,16 +7,16 @@ import (
 	"smppbridge/store"
 )
 
-// A Table maps the API's codes to outcomes. It combines the built-in rows with a policy's
-// overrides, and is immutable.
+// A Table says how the bridge handles each result code of the API. It combines the built-in
+// rows with a policy's overrides, and is immutable.
 type Table struct {
-	rows     []row // if several rows have the same err field, StatusOfErr uses the first
-	byCode   map[string]row
-	families []row // rows that match a code by prefix; tried in order
-	statuses map[string]uint32
-	ofOne    map[string]bool // error codes that may concern only one recipient of a batch
+	rows         []row // rows that match a code exactly
+	byCode       map[string]row
+	families     []row // rows that match a code by prefix; tried in order
+	statuses     map[string]uint32
+	perRecipient map[string]bool // error codes that may concern only one recipient of a batch
 
-	fromPolicy, familiesFromPolicy int // number of entries from the policy; they come first in Table.rows and Table.families
+	fromPolicy, familiesFromPolicy int // number of leading entries in rows and families that come from the policy
 }
 
 // builtin is the default Table, without policy overrides.
@@ -35,7 +35,7 @@ var (
 func compile(rows, families []row) (*Table, error) {
 	t := &Table{
 		rows: rows, byCode: make(map[string]row, len(rows)), families: families,
-		statuses: map[string]uint32{}, ofOne: map[string]bool{codeOther: true},
+		statuses: map[string]uint32{}, perRecipient: map[string]bool{codeOther: true},
 	}
 	for _, r := range rows {
 		if _, twice := t.byCode[r.code]; twice {
@@ -48,7 +48,7 @@ func compile(rows, families []row) (*Table, error) {
 	}
 	for _, list := range [][]row{rows, families} {
 		for _, r := range list {
-			t.ofOne[r.code] = r.mayBeOfOne()
+			t.perRecipient[r.code] = r.isPerRecipient()
 		}
 	}
 	return t, nil
@@ -70,8 +70,8 @@ func (t *Table) lookup(code string, status int) row {
 	}
 	switch {
 	case status >= 500 && (!known || found.class != classThrottle):
-		// The gateway rejects calls with 4xx. After a 5xx, the call may have been executed,
-		// regardless of the code.
+		// Only a 4xx status proves that the gateway rejected the call. After a 5xx, the call
+		// may have been executed, regardless of the code.
 		server := unknownServer
 		if known {
 			server.code = found.code
@@ -104,9 +104,10 @@ func (t *Table) lookupPrefix(code string) (row, bool) {
 // commandStatus maps an Answer.Code to a command_status. See StatusOfErr for its use.
 func (t *Table) commandStatus(code string) uint32 { return t.lookup(code, 0).status }
 
-// StatusOfErr maps a receipt's err field to a command_status. The status is used if
-// submit_sm_resp is delayed until the API answers. Unknown values map to ESME_RSUBMITFAIL. If
-// several rows have the same err field, the first row is used. The policy's rows come first.
+// StatusOfErr maps the "err" field of a receipt to a command_status. The bridge uses the status
+// in a submit_sm_resp that waits for the API's response. Unknown values map to
+// ESME_RSUBMITFAIL. If several rows have the same "err" field, the first row is used. The
+// policy's rows precede the built-in rows.
 func (t *Table) StatusOfErr(err string) uint32 {
 	if st, known := t.statuses[err]; known {
 		return st
@@ -114,12 +115,13 @@ func (t *Table) StatusOfErr(err string) uint32 {
 	return csFail
 }
 
-// whole reports whether the answer to a batch call applies to all recipients. It returns false
-// for errors that a single recipient can cause, because the other messages may have been sent.
-// A gateway rejection applies to all recipients, because the service never saw the call.
-func (t *Table) whole(r row, status int) bool {
+// appliesToAll reports whether the result of a batch call applies to all recipients. If a
+// single recipient can have caused the error, the other messages may have been sent, so the
+// result is false. A rejection by the API gateway applies to all recipients, because the call
+// never reached the SMS service.
+func (t *Table) appliesToAll(r row, status int) bool {
 	switch {
-	case r.class == classUncertain || !t.ofOne[r.code]:
+	case r.class == classUncertain || !t.perRecipient[r.code]:
 		return true
 	case status >= 400:
 		return !strings.HasPrefix(r.code, "isv.")
@@ -127,9 +129,9 @@ func (t *Table) whole(r row, status int) bool {
 	return false
 }
 
-// mayBeOfOne reports whether a single recipient of a batch can cause r's code. This includes
+// isPerRecipient reports whether a single recipient of a batch can cause r's code. This includes
 // account errors with the prefix "isv.". For example, the balance may cover only some of the
 // recipients.
-func (r row) mayBeOfOne() bool {
+func (r row) isPerRecipient() bool {
 	return (r.class == classPermanent || r.class == classPhone || strings.HasPrefix(r.code, "isv.")) && r.code != codeCountOver
 }

@@ -14,14 +14,15 @@ const (
 	maxContent    = 16 << 10 // in bytes; a long message has up to 2,000 characters
 )
 
-// pushedMessage is an incoming message (SmsUp) from a push or a message queue.
+// pushedMessage is an SMS sent by a phone, which Alibaba Cloud calls SmsUp. It arrives in an
+// HTTP callback or from a message queue.
 type pushedMessage struct {
 	Phone      looseString `json:"phone_number"`
 	SendTime   looseString `json:"send_time"`
 	Content    string      `json:"content"`
 	SignName   looseString `json:"sign_name"`
 	DestCode   looseString `json:"dest_code"`
-	SequenceID looseString `json:"sequence_id"` // documented both as a number and as a string
+	SequenceID looseString `json:"sequence_id"` // can be a JSON number or a string
 }
 
 // usable reports whether m is a valid incoming message. A phone number is not enough, because
@@ -42,9 +43,9 @@ func (m *pushedMessage) incoming() provider.IncomingMessage {
 	}
 }
 
-// plainSequenceID formats a sequence_id without an exponent or ".0". The ID is a string in
-// pushes and a floating-point number in queues. Both forms must compare equal, so that
-// duplicates are detected.
+// plainSequenceID formats a sequence_id without an exponent or ".0". HTTP callbacks give the ID
+// as a string, but queues give it as a floating-point number. Duplicate detection needs the
+// same format for both.
 func plainSequenceID(id string) string {
 	if f, err := strconv.ParseFloat(id, 64); err == nil && strings.Contains(id, ".") {
 		return strconv.FormatFloat(f, 'f', -1, 64)

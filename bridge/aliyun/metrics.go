@@ -42,7 +42,8 @@ func newCallMetrics(reg prometheus.Registerer) (*callMetrics, error) {
 	return m, err
 }
 
-// addRoute starts a route's counters at 0, so that the first error shows as an increase.
+// addRoute initializes a route's counters to 0, so that Prometheus sees the first error as an
+// increase.
 func (m *callMetrics) addRoute(name string, t *Table) {
 	for _, list := range [][]row{t.rows, t.families} {
 		for _, r := range list {
@@ -65,15 +66,15 @@ func (m *callMetrics) observe(route string, took time.Duration) {
 
 // Values of the result label for pushed reports.
 const (
-	reportTaken     = "taken"     // committed or spooled
+	reportTaken     = "taken"     // committed, or saved for a later commit
 	reportPending   = "pending"   // a report without a final state
 	reportBad       = "bad"       // an element that is not a report
 	reportRefused   = "refused"   // not committed; Alibaba Cloud is told to retry
-	reportForbidden = "forbidden" // a request without the secret
+	reportForbidden = "forbidden" // the request URL lacks the correct secret
 	reportMalformed = "malformed" // a request with an unreadable body
 )
 
-// pushMetrics counts and times the requests at the callback URLs.
+// pushMetrics records the number and duration of Alibaba Cloud's HTTP callbacks.
 type pushMetrics struct {
 	reports, messages *prometheus.CounterVec
 	seconds           prometheus.Histogram

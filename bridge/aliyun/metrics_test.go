@@ -13,7 +13,7 @@ func TestCallMetrics(t *testing.T) {
 	c := newClient(t, reg, plainRoute(t, serve(t, respond(200, business("isv.SOMETHING_NEW", ""))).URL))
 	m := c.metrics
 	if n, want := testutil.CollectAndCount(m.calls), len(rows)+len(families)+2; n != want {
-		t.Errorf("%d series of calls at the start, want %d", n, want)
+		t.Errorf("initial number of time series in calls_total = %d, want %d", n, want)
 	}
 	send(t, c, testCall())
 	send(t, c, testCall())
@@ -39,7 +39,7 @@ func TestCallMetrics(t *testing.T) {
 // uses a metric's name.
 func TestMetricsTwice(t *testing.T) {
 	reg := prometheus.NewRegistry()
-	a, b := newClient(t, reg, plainRoute(t, "http://"+refused(t))), newClient(t, reg)
+	a, b := newClient(t, reg, plainRoute(t, "http://"+closedAddress(t))), newClient(t, reg)
 	send(t, a, testCall())
 	if got := testutil.ToFloat64(b.metrics.calls.WithLabelValues("main", "unreachable")); got != 1 {
 		t.Errorf("the other client's counter shows %v, want 1", got)

@@ -12,14 +12,14 @@ import (
 	"smppbridge/store"
 )
 
-// A call near midnight (UTC+8) is found as soon as the API lists it. The API may list it on the
-// adjacent day or on a later page.
+// Find locates a call that was made near midnight (UTC+8). The API can list such a call under
+// the previous or the next day, and on any result page.
 func TestFindAroundMidnight(t *testing.T) {
 	midnight := time.Date(2026, 3, 5, 16, 0, 0, 0, time.UTC) // midnight at UTC+8
 	const lag = 30 * time.Second
 	tests := []struct {
 		name         string
-		begun, calls time.Duration // offsets from midnight
+		begun, calls time.Duration // local start time and the API's execution time, relative to midnight
 		others       int           // number of later messages to the phone on the same day
 	}{
 		{"begun before midnight, executed after midnight", -2 * time.Second, time.Second, 0},
@@ -45,7 +45,7 @@ func TestFindAroundMidnight(t *testing.T) {
 			}
 			for i := range tt.others + 1 {
 				if a := client.Send(context.Background(), simCall(i)); a.Kind != store.OutcomeAccepted {
-					t.Fatalf("send: %+v", a)
+					t.Fatalf("Send = %+v, want OutcomeAccepted", a)
 				}
 			}
 			phone := simCall(0).Recipients[0].Phone
@@ -57,12 +57,12 @@ func TestFindAroundMidnight(t *testing.T) {
 				for _, n := range []int{0, tt.others} {
 					found, err := client.Find(context.Background(), "main", fmt.Sprintf("sb-1-%d", n), phone, midnight.Add(tt.begun))
 					if err != nil || found.Known != look.known {
-						t.Errorf("%v after the call: %+v, %v; want known %v", look.after, found, err, look.known)
+						t.Errorf("%v after the call: Find = %+v, %v; want Known=%v", look.after, found, err, look.known)
 					}
 				}
 			}
 			if n := len(sim.Ledger()); n != tt.others+1 {
-				t.Errorf("ledger entries = %d, want one per call", n)
+				t.Errorf("the simulator sent %d messages, want one per call", n)
 			}
 			sent, err := client.Sent(context.Background(), "main", phone, midnight.Add(tt.begun), midnight.Add(tt.begun))
 			if err != nil || len(sent) != tt.others+1 {

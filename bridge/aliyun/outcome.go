@@ -14,38 +14,38 @@ import (
 type class uint8
 
 const (
-	classOK        class = iota // executed
+	classOK        class = iota // the API accepted the message
 	classRetry                  // not executed; retry after a backoff
-	classThrottle               // not executed; the account's QPS quota is exceeded
+	classThrottle               // not executed, because the account made too many calls per second
 	classPermanent              // rejected permanently because of this message
 	classAccount                // rejected because of the account or the route
-	classPhone                  // the phone number reached its rate limit; retry in the next window
+	classPhone                  // the phone number reached its rate limit; retry in the next minute or hour
 	classUncertain              // may or may not have been executed
 )
 
-// These constants are internal codes and API codes. Internal codes describe calls that got no
-// valid answer. The API codes listed here need special handling.
+// These are the result codes that need special handling. The bridge generates the lower-case
+// codes itself, mostly for calls without a valid response. The other codes come from the API.
 const (
 	codeOK    = "OK"
-	codeOther = "other" // any code the table does not have
+	codeOther = "other" // any code that is not in the Table
 
 	codeUnreachable   = httpcall.Unreachable // no connection to the endpoint or proxy
 	codeTLS           = httpcall.TLS         // the TLS handshake failed
 	codeNoRoute       = "no_route"           // the route is not configured
 	codeNoCredentials = "no_credentials"     // no AccessKey
-	codeTooLate       = httpcall.TooLate     // Call.Before had passed
+	codeTooLate       = httpcall.TooLate     // the deadline in Call.Before had passed
 	codeCanceled      = "canceled"           // the context ended before the call
 	codeUnsupported   = httpcall.Unsupported // the caller passed an invalid call
 
 	codeTimeout        = httpcall.Timeout
 	codeConnectionLost = httpcall.ConnectionLost
 	codeRedirected     = httpcall.Redirected
-	codeBadAnswer      = httpcall.BadAnswer // neither the API's JSON nor a gateway error
-	codeServerError    = "server_error"     // HTTP 5xx with a code that the table does not have
+	codeBadAnswer      = httpcall.BadAnswer // the response has an unknown format
+	codeServerError    = "server_error"     // HTTP 5xx with an unknown code
 	codePanic          = "sdk_panic"
 
 	codePhoneLimit   = "isv.BUSINESS_LIMIT_CONTROL" // a phone number's daily limit, or an unrecognised limit
-	codePhoneMinute  = codePhoneLimit + ".minute"   // the suffix is derived from the API's Message
+	codePhoneMinute  = codePhoneLimit + ".minute"   // phoneLimitCode adds the suffix
 	codePhoneHour    = codePhoneLimit + ".hour"
 	codeCountOver    = "isv.MOBILE_COUNT_OVER_LIMIT"
 	codeTokenExpired = "InvalidSecurityToken.Expired"
@@ -58,7 +58,7 @@ type row struct {
 	class  class
 	ending store.Ending // final state in the receipt, if no retry is possible
 	err    string       // err field of that receipt
-	status uint32       // command_status, if submit_sm_resp is delayed until the API answers
+	status uint32       // command_status for a submit_sm_resp that waits for the API's response
 }
 
 // Values of command_status in the table (SMPP 3.4, 5.1.3).
@@ -85,7 +85,7 @@ func (t *Table) answer(e ended, now time.Time) provider.Answer {
 	r := t.lookup(e.code, e.status)
 	a := provider.Answer{
 		Code: r.code, Err: r.err,
-		Whole:     e.recipients <= 1 || t.whole(r, e.status),
+		Whole:     e.recipients <= 1 || t.appliesToAll(r, e.status),
 		Throttled: r.class == classThrottle,
 		Outage:    r.class != classThrottle && outage(r.code, e.status),
 	}
@@ -109,7 +109,7 @@ func (t *Table) answer(e ended, now time.Time) provider.Answer {
 	return a
 }
 
-// lacksPermission reports whether code means that the AccessKey has no RAM permission for the
+// lacksPermission reports whether code means that the AccessKey is not permitted to call the
 // action.
 func lacksPermission(code string) bool {
 	return code == "isp.RAM_PERMISSION_DENY" || strings.HasPrefix(code, "Forbidden") || strings.HasPrefix(code, "NoPermission")
@@ -137,8 +137,8 @@ func phoneLimitCode(message string) string {
 	return codePhoneLimit
 }
 
-// windowGuard is an extra delay after a rate limit window starts. It is needed because the
-// API's clock may lag behind this node's clock.
+// windowGuard is added to the delay until the next rate limit window. If the API's clock is
+// slightly behind this node's clock, the retry would otherwise arrive too early.
 const windowGuard = time.Second
 
 // untilWindow returns the delay until the next rate limit window. For codePhoneMinute, the
@@ -155,8 +155,8 @@ func untilWindow(code string, now time.Time) time.Duration {
 // refreshes reports whether code means that temporary credentials must be renewed.
 func refreshes(code string) bool { return code == codeTokenExpired || code == codeTokenMissing }
 
-// A callError is the Cause of an Answer. It holds only codes and fixed texts. It wraps no other
-// error, because errors may contain phone numbers, texts and keys.
+// A callError is the error in Answer.Cause. It holds only codes and fixed strings. It does not
+// wrap the underlying error, which could contain phone numbers, message texts or credentials.
 type callError struct {
 	action string
 	code   string

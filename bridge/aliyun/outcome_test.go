@@ -69,7 +69,8 @@ var businessCases = []outcomeCase{
 	{"isv.SMS_TEST_NUMBER_LIMIT", rejected, "058", 0x45, ""},
 	{"isv.SMS_TEST_TEMPLATE_PARAMS_ILLEGAL", rejected, "058", 0x45, ""},
 	{"isv.SOMETHING_NEW", rejected, "199", 0x45, "other"},
-	// An internal code from a server is treated as unknown.
+	// "unreachable" is one of the bridge's own codes. If a server sends it, it counts as an
+	// unknown code.
 	{"unreachable", rejected, "199", 0x45, "other"},
 }
 
@@ -128,7 +129,7 @@ var gatewayCases = []struct {
 	{500, outcomeCase{"SignatureNonceUsed", uncertain, "021", 0x08, ""}, false},
 }
 
-// TestOutcomes passes every code from a server through the Client and the table.
+// TestOutcomes makes a test server respond with each code, and checks the Client's Answer.
 func TestOutcomes(t *testing.T) {
 	covered := map[string]bool{}
 	try := func(status int, body string, want outcomeCase, account bool) {
@@ -140,10 +141,10 @@ func TestOutcomes(t *testing.T) {
 		srv := serve(t, respond(status, body))
 		a := send(t, newClient(t, nil, plainRoute(t, srv.URL)), testCall())
 		if a.Kind != want.kind || a.Err != want.err || a.Code != want.label || a.Account != account || a.After != 0 {
-			t.Errorf("HTTP %d %s: got %+v; want kind %d, err %s, code %s, account %v", status, want.code, a, want.kind, want.err, want.label, account)
+			t.Errorf("HTTP %d, code %s: answer = %+v, want Kind=%d Err=%s Code=%s Account=%v", status, want.code, a, want.kind, want.err, want.label, account)
 		}
 		if want.kind == rejected && a.Ending != store.EndRejected {
-			t.Errorf("%s: ending %d, want rejected", want.code, a.Ending)
+			t.Errorf("%s: Ending = %d, want EndRejected", want.code, a.Ending)
 		}
 		if status == 200 {
 			if got := builtin.commandStatus(a.Code); got != want.status {
@@ -164,10 +165,11 @@ func TestOutcomes(t *testing.T) {
 	for _, tt := range gatewayCases {
 		try(tt.status, gateway(tt.code, "server string to sign is:POST&%2F&AccessKeyId%3D"+testKeyID+"%26PhoneNumbers%3D"+testPhone), tt.outcomeCase, tt.account)
 	}
-	// Every row needs a case. Internal codes and per-phone limits have their own tests.
+	// Check that every code in the built-in table was tested. The bridge's own codes and the
+	// limits per phone number have separate tests.
 	for code := range builtin.byCode {
 		if !covered[code] && foreignCode(code) == code && !strings.HasPrefix(code, codePhoneLimit) {
-			t.Errorf("no case for %s", code)
+			t.Errorf("code %s has no test case", code)
 		}
 	}
 	for _, f := range families {
@@ -177,8 +179,8 @@ func TestOutcomes(t *testing.T) {
 	}
 }
 
-// After a minute or hour limit, the call is retried in the next minute or hour. After the daily
-// limit, the message fails.
+// The API limits the messages to a phone number per minute, per hour and per day. The first two
+// limits delay the message until the next minute or hour. The daily limit makes it fail.
 func TestPhoneLimits(t *testing.T) {
 	now := time.Date(2026, 3, 4, 23, 58, 20, 500e6, beijing)
 	tests := []struct {
@@ -203,7 +205,7 @@ func TestPhoneLimits(t *testing.T) {
 		}
 		a := send(t, c, testCall())
 		if a.Kind != tt.kind || a.Code != tt.code || a.After != tt.after || a.Err != tt.err || a.Account {
-			t.Errorf("%q: got %+v, want kind %d, %s, after %v, err %s", tt.message, a, tt.kind, tt.code, tt.after, tt.err)
+			t.Errorf("API message %q: answer = %+v, want Kind=%d Code=%s After=%v Err=%s", tt.message, a, tt.kind, tt.code, tt.after, tt.err)
 		}
 		if got := builtin.commandStatus(a.Code); got != tt.status {
 			t.Errorf("%q: command_status %#x, want %#x", tt.message, got, tt.status)
@@ -211,7 +213,8 @@ func TestPhoneLimits(t *testing.T) {
 	}
 }
 
-// A call that is rejected exactly at the start of a window waits for the next window.
+// A call that hits the per-minute limit exactly at the start of a minute is delayed by a full
+// minute.
 func TestWindowEdge(t *testing.T) {
 	edge := time.Date(2026, 3, 4, 23, 59, 0, 0, beijing)
 	if got := untilWindow(codePhoneMinute, edge); got != time.Minute+windowGuard {

@@ -11,7 +11,7 @@ import (
 	"smppbridge/store"
 )
 
-// classNames holds the names of the classes in the policy and in smppctl.
+// classNames maps each class of result codes to the name that the policy and smppctl use.
 var classNames = map[class]string{
 	classOK: "ok", classRetry: "retry", classThrottle: "throttle", classPermanent: "permanent",
 	classAccount: "account", classPhone: "phone", classUncertain: "uncertain",
@@ -24,13 +24,13 @@ var stats = map[store.Ending]string{
 	store.EndUnknown: "UNKNOWN", store.EndRejected: "REJECTD",
 }
 
-// An Outcome describes how a code is handled. In an override, an empty field keeps the built-in
-// value.
+// An Outcome describes how the bridge handles a result code of the API. In an override, an
+// empty field keeps the built-in value.
 type Outcome struct {
 	Class  string  // retry, throttle, permanent, account, phone or uncertain
-	Status *uint32 // command_status, if submit_sm_resp is delayed until the API answers
-	Stat   string  // receipt field
-	Err    string  // receipt field
+	Status *uint32 // command_status for a submit_sm_resp that waits for the API's response
+	Stat   string  // value of this field in the SMPP receipt
+	Err    string  // value of this field in the SMPP receipt
 }
 
 // A Line is one entry of a Table. A Code that ends in "*" matches all unlisted codes with that
@@ -42,8 +42,8 @@ type Line struct {
 }
 
 // NewTable returns the built-in table with a policy's overrides. A code that ends in a dot,
-// such as "isp.", matches all unlisted codes with that prefix. For calls without an API answer,
-// an override can change Status, Stat and Err, but not Class.
+// such as "isp.", matches all unlisted codes with that prefix. For the bridge's own codes, such
+// as "timeout", the Class cannot be overridden.
 func NewTable(over map[string]Outcome) (*Table, error) {
 	if len(over) == 0 {
 		return builtin, nil
@@ -60,9 +60,9 @@ func NewTable(over map[string]Outcome) (*Table, error) {
 			exact = append(exact, r)
 		}
 	}
-	// The longest prefix wins.
+	// Longer prefixes must be tried first.
 	slices.SortStableFunc(prefixes, func(a, b row) int { return cmp.Compare(len(b.code), len(a.code)) })
-	t, err := compile(append(exact, without(rows, exact)...), append(prefixes, without(families, prefixes)...))
+	t, err := compile(append(exact, excludeRows(rows, exact)...), append(prefixes, excludeRows(families, prefixes)...))
 	if err != nil {
 		return nil, err
 	}
@@ -106,17 +106,16 @@ func override(code string, o Outcome) (row, error) {
 	return r, nil
 }
 
-// keepScopes updates t.ofOne, the set of codes that may concern only one recipient of a batch.
-// Overriding a built-in code does not change whether it is in the set, because the API's
-// behaviour stays the same. A new code from the policy is added if mayBeOfOne returns true or
-// if its class is "retry".
+// keepScopes records which of the policy's codes can concern a single recipient of a batch. A
+// built-in code keeps its built-in setting, because an override does not change how the API
+// behaves. A new code is marked if isPerRecipient returns true or if its class is "retry".
 func (t *Table) keepScopes(lists ...[]row) {
 	for _, list := range lists {
 		for _, r := range list {
-			if known, ok := builtin.ofOne[r.code]; ok {
-				t.ofOne[r.code] = known
+			if known, ok := builtin.perRecipient[r.code]; ok {
+				t.perRecipient[r.code] = known
 			} else {
-				t.ofOne[r.code] = r.mayBeOfOne() || r.class == classRetry
+				t.perRecipient[r.code] = r.isPerRecipient() || r.class == classRetry
 			}
 		}
 	}
@@ -139,9 +138,8 @@ func (r row) line(code string, policy bool) Line {
 	return Line{code, Outcome{classNames[r.class], &status, stats[r.ending], r.err}, policy}
 }
 
-// The function "without" returns the rows of the first list whose codes are not in the second
-// list.
-func without(list, others []row) []row {
+// excludeRows returns the rows of the first list whose codes are not in the second list.
+func excludeRows(list, others []row) []row {
 	return slices.DeleteFunc(slices.Clone(list), func(r row) bool {
 		return slices.ContainsFunc(others, func(o row) bool { return o.code == r.code })
 	})

@@ -18,7 +18,8 @@ func newTable(t *testing.T, over map[string]Outcome) *Table {
 	return table
 }
 
-// A policy's overrides take effect immediately. Omitted fields keep their built-in values.
+// A policy can override how an error code is handled. The override takes effect immediately,
+// and omitted fields keep their built-in values.
 func TestOutcomesOfThePolicy(t *testing.T) {
 	table := newTable(t, map[string]Outcome{
 		"isv.MOBILE_NUMBER_ILLEGAL": {Err: "0A1", Stat: "UNDELIV"},
@@ -46,7 +47,7 @@ func TestOutcomesOfThePolicy(t *testing.T) {
 		{200, "isp.OTHER.ANY", rejected, "isp.OTHER.", "072", store.EndUndeliverable, false},
 		{200, "isp.SYSTEM_ERROR", uncertain, "", "021", 0, false}, // an exact match takes priority over a prefix
 		{400, "SomethingNew", retry, "", "199", 0, false},
-		{500, "isp.ANY", uncertain, "isp.", "021", 0, false}, // a 5xx stays uncertain despite the override
+		{500, "isp.ANY", uncertain, "isp.", "021", 0, false}, // HTTP 5xx always gives OutcomeUncertain, despite the override.
 	} {
 		srv := serve(t, respond(tt.status, business(tt.code, "")))
 		if tt.status != 200 {
@@ -60,7 +61,7 @@ func TestOutcomesOfThePolicy(t *testing.T) {
 		}
 		a := c.Send(t.Context(), testCall())
 		if a.Kind != tt.kind || a.Code != tt.label || a.Err != tt.err || a.Ending != tt.ending || a.Account != tt.account {
-			t.Errorf("HTTP %d %s: answer = %+v, want kind %d, %s, err %s, ending %d, account %v (without overrides: %+v)",
+			t.Errorf("HTTP %d, code %s:\ngot  %+v\nwant Kind=%d Code=%s Err=%s Ending=%d Account=%v\nanswer without overrides: %+v",
 				tt.status, tt.code, a, tt.kind, tt.label, tt.err, tt.ending, tt.account, before)
 		}
 		if a.Throttled != (tt.code == "SomethingNew") {
@@ -74,12 +75,13 @@ func TestOutcomesOfThePolicy(t *testing.T) {
 		t.Errorf("StatusOfErr(0A1) = %#x, want ESME_RINVDSTADR", got)
 	}
 	if got := builtin.StatusOfErr("071"); got != csFail {
-		t.Errorf("the built-in table has changed: %#x", got)
+		t.Errorf("built-in table: StatusOfErr(071) = %#x, want ESME_RSUBMITFAIL", got)
 	}
 }
 
-// An override does not change which recipients a code refers to. Otherwise, retrying a batch
-// could send duplicates.
+// Some errors concern only one recipient of a batch, so the other messages may have been sent.
+// An override must not apply such an error to the whole batch. Otherwise the retry could send
+// duplicates.
 func TestPolicyKeepsTheScope(t *testing.T) {
 	table := newTable(t, map[string]Outcome{
 		"isv.MOBILE_NUMBER_ILLEGAL": {Class: "retry"}, "isv.NEW": {Class: "retry"}, "isv.PLACE": {Class: "account"},
@@ -105,16 +107,16 @@ func TestBadOutcomes(t *testing.T) {
 		"isv.E": {Status: status(csOK)},
 	} {
 		if _, err := NewTable(map[string]Outcome{code: o}); err == nil {
-			t.Errorf("%q: %+v was accepted", code, o)
+			t.Errorf("code %q: NewTable accepted the invalid override %+v", code, o)
 		}
 	}
 	if _, err := NewTable(map[string]Outcome{"timeout": {Err: "100", Status: status(csThrottle)}}); err != nil {
-		t.Errorf("override the err and status of timeout: %v", err)
+		t.Errorf("NewTable refused a valid override of the code \"timeout\": %v", err)
 	}
 }
 
-// Lines lists each code once, with the policy's codes first. Using the lines as overrides gives
-// the same table.
+// Table.Lines lists each code once, with the policy's codes first. Passing the result to
+// NewTable produces an equivalent table.
 func TestLines(t *testing.T) {
 	table := newTable(t, map[string]Outcome{"isv.NEW": {Class: "retry"}, "isp.": {Class: "retry"}, "isv.CODE_ERROR": {Err: "0C0"}})
 	seen := map[string]Line{}
@@ -128,7 +130,7 @@ func TestLines(t *testing.T) {
 			t.Errorf("policy code %s is at index %d, want 0 or 1", l.Code, i)
 		}
 		if l.Class == "" || l.Status == nil || len(l.Err) != 3 || l.Stat == "" && l.Class != "ok" {
-			t.Errorf("%+v is not complete", l)
+			t.Errorf("line %+v has a missing field", l)
 		}
 		if code := strings.TrimSuffix(l.Code, "*"); l.Class != "ok" && code == l.Code && foreignCode(code) == code && code != codeOther {
 			again[code] = l.Outcome
@@ -139,7 +141,7 @@ func TestLines(t *testing.T) {
 	}
 	for code, policy := range map[string]bool{"isv.NEW": true, "isp.*": true, "isv.CODE_ERROR": true, "isv.CODE_EXCEED_LIMIT": false, "Throttling*": false, "other": false} {
 		if l, there := seen[code]; !there || l.Policy != policy {
-			t.Errorf("%s: %+v", code, l)
+			t.Errorf("the line for code %s is missing or has the wrong Policy flag: %+v", code, l)
 		}
 	}
 	same := newTable(t, again)

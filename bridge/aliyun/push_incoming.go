@@ -2,7 +2,8 @@ package aliyun
 
 import "smppbridge/bridge/provider"
 
-// decodeIncoming converts elements to messages and skips invalid elements.
+// decodeIncoming converts the elements of a callback request to incoming messages. It skips
+// invalid elements.
 func decodeIncoming(elements []pushedMessage) []provider.IncomingMessage {
 	messages := make([]provider.IncomingMessage, 0, len(elements))
 	for i := range elements {

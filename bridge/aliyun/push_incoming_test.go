@@ -45,7 +45,7 @@ func TestPushIncoming(t *testing.T) {
 			r := &reporter{}
 			w := pushTo(t, r, nil, post(upPath, tt.body))
 			if w.Code != http.StatusOK || w.Body.String() != `{"code":0,"msg":"接收成功"}` {
-				t.Fatalf("answer %d %s", w.Code, w.Body)
+				t.Fatalf("response = %d %s, want 200 with code 0", w.Code, w.Body)
 			}
 			if len(r.messages) != 1 || len(r.calls) != 0 {
 				t.Fatalf("Incoming calls = %d, Report calls = %d; want 1 and 0", len(r.messages), len(r.calls))
@@ -62,8 +62,8 @@ func TestPushIncoming(t *testing.T) {
 	}
 }
 
-// The handler answers 200 only after the commit, because Alibaba Cloud does not retry after a
-// 200.
+// The handler must not respond with HTTP 200 until the messages are stored, because Alibaba
+// Cloud does not retry after a 200.
 func TestPushIncomingRefused(t *testing.T) {
 	const good = `[{"phone_number":"13800001111","dest_code":"1069","content":"x"}]`
 	tests := []struct {

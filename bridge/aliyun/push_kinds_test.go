@@ -15,12 +15,13 @@ import (
 	"smppbridge/store"
 )
 
-// Alibaba Cloud's URL check succeeds even if the cluster has no leader.
+// Alibaba Cloud checks a callback URL with a GET request. This check must succeed even if the
+// cluster has no leader.
 func TestPushURLCheck(t *testing.T) {
 	for _, path := range []string{reportPath, upPath, reportPath + "?check=1"} {
 		w := pushTo(t, &reporter{err: errors.New("no leader")}, nil, httptest.NewRequest(http.MethodGet, path, nil))
 		if w.Code != http.StatusOK || w.Body.String() != `{"code":0,"msg":"成功"}` {
-			t.Errorf("GET %s: %d %s", path, w.Code, w.Body)
+			t.Errorf("GET %s: response = %d %s, want 200 with code 0", path, w.Code, w.Body)
 		}
 	}
 }
@@ -47,7 +48,7 @@ func TestPushEveryKindAtEitherPath(t *testing.T) {
 			w := pushTo(t, r, nil, post(path, "["+tt.elements+"]"))
 			reports, messages := len(slices.Concat(r.calls...)), len(slices.Concat(r.messages...))
 			if w.Code != http.StatusOK || reports != tt.reports || messages != tt.messages {
-				t.Errorf("%s at %s: status %d, %d reports, %d messages; want %d, %d", tt.elements, path, w.Code, reports, messages, tt.reports, tt.messages)
+				t.Errorf("%s posted to %s: HTTP status = %d, reports = %d, messages = %d; want 200, %d and %d", tt.elements, path, w.Code, reports, messages, tt.reports, tt.messages)
 			}
 		}
 	}
@@ -63,7 +64,7 @@ func TestPushInternationalReport(t *testing.T) {
 		}
 		for _, got := range slices.Concat(r.calls...) {
 			if got.Ending != want || got.BizID != "123" || got.Phone != "85261234567" || !got.DoneAt.Equal(time.Date(2021, 11, 25, 10, 25, 0, 0, beijing)) {
-				t.Errorf("status %d: got %+v, want ending %v", status, got, want)
+				t.Errorf("Status %d: report = %+v, want the final state %v", status, got, want)
 			}
 		}
 	}

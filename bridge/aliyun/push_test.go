@@ -108,7 +108,7 @@ func TestPushReports(t *testing.T) {
 			r := &reporter{}
 			w := pushTo(t, r, nil, post(reportPath, tt.body))
 			if w.Code != http.StatusOK || w.Body.String() != `{"code":0,"msg":"接收成功"}` {
-				t.Fatalf("answer %d %s", w.Code, w.Body)
+				t.Fatalf("response = %d %s, want 200 with code 0", w.Code, w.Body)
 			}
 			if len(r.calls) != 1 {
 				t.Fatalf("%d calls of Report, want 1", len(r.calls))
@@ -138,17 +138,18 @@ func TestPushIsOneReport(t *testing.T) {
 	}
 }
 
-// A report without a valid time gets its arrival time.
+// If report_time is invalid, the handler uses the time at which the report arrived.
 func TestPushWithoutTime(t *testing.T) {
 	r := &reporter{}
 	before := time.Now()
 	pushTo(t, r, nil, post(reportPath, `[{"phone_number":"13800001111","report_time":"yesterday","success":true,"out_id":"x"}]`))
 	if len(r.calls) != 1 || r.calls[0][0].DoneAt.Before(before) || r.calls[0][0].DoneAt.After(time.Now()) {
-		t.Errorf("got %+v", r.calls)
+		t.Errorf("reports = %+v, want one report whose DoneAt is the current time", r.calls)
 	}
 }
 
-// The handler answers 200 only after the commit.
+// The handler responds with an error if the request is invalid or its reports cannot be
+// committed.
 func TestPushRefused(t *testing.T) {
 	const good = `[{"phone_number":"13800001111","success":true,"err_code":"DELIVERED","out_id":"sb-1-77"}]`
 	tests := []struct {
@@ -213,7 +214,7 @@ func TestPushWithoutSecret(t *testing.T) {
 	}
 }
 
-// A wrong secret closes the connection.
+// The handler closes the connection after a request with a wrong secret.
 func TestPushClosesGuesser(t *testing.T) {
 	srv := httptest.NewServer(PushHandler(&reporter{}, pushSecret, nil, nil))
 	defer srv.Close()

@@ -16,7 +16,7 @@ import (
 	"smppbridge/bridge/provider/httpcall"
 )
 
-// Defaults of Queue.
+// These are the default values for the fields of Queue.
 const (
 	// DefaultQueueEndpoint is the message service for accounts in mainland China.
 	DefaultQueueEndpoint = "1943695596114318.mns.cn-hangzhou.aliyuncs.com"
@@ -26,21 +26,22 @@ const (
 	DefaultReceivers = 8
 )
 
-// A Queue configures the message queues for an account's reports and incoming messages. Queues
-// are an alternative to pushes.
+// A Queue configures the message queues from which the bridge reads an account's delivery
+// reports and incoming messages. Queues are an alternative to HTTP callbacks.
 type Queue struct {
 	Name          string // used in metrics and logs
 	Endpoint      string // host[:port] of the message service; defaults to DefaultQueueEndpoint
-	TokenEndpoint string // host[:port] of Dybaseapi; defaults to DefaultTokenEndpoint
+	TokenEndpoint string // host[:port] of the API that issues queue credentials; defaults to DefaultTokenEndpoint
 	Plain         bool   // use HTTP instead of HTTPS, for simulators
 	Credentials   Credentials
 	Reports       string // name of the delivery report queue; optional
 	Incoming      string // name of the incoming message queue; optional
-	Receivers     int    // concurrent long polls per queue; 0 = DefaultReceivers
+	Receivers     int    // concurrent long polls per queue; defaults to DefaultReceivers
 }
 
-// Queues reads message queues and passes each message to a sink at least once. It deletes a
-// message only after the commit. The queue redelivers messages that are not deleted.
+// Queues reads message queues and passes each message to a provider.Sink at least once. It
+// deletes a message only after the sink has committed it. The queue redelivers messages that
+// are not deleted.
 type Queues struct {
 	log     *slog.Logger
 	now     func() time.Time
@@ -51,7 +52,7 @@ type Queues struct {
 	changed chan struct{}  // guarded by mu; closed when readers are replaced
 }
 
-// NewQueues returns an empty Queues. log and reg may be nil.
+// NewQueues returns a Queues value with no queues configured. Both arguments can be nil.
 func NewQueues(log *slog.Logger, reg prometheus.Registerer) (*Queues, error) {
 	if log == nil {
 		log = slog.New(slog.DiscardHandler)

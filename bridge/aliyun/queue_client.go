@@ -16,19 +16,19 @@ import (
 	"time"
 )
 
-// Constants of the message service (MNS). The official client is not used, because it accepts
-// only the real service's addresses.
+// These constants describe Alibaba Cloud's message queue service (MNS). This package does not
+// use the official client, because that client accepts only the addresses of the real service.
 const (
 	mnsVersion = "2015-06-06"
 	mnsType    = "text/xml;charset=utf-8"
-	// mnsMost is the maximum number of messages that one request receives or deletes.
-	mnsMost = 16
-	// mnsWait is the duration of a long poll. It is the service's maximum, and must be whole
-	// seconds.
+	// mnsMaxBatch is the maximum number of messages that one request receives or deletes.
+	mnsMaxBatch = 16
+	// mnsWait is the duration of a long poll. The service accepts whole seconds up to this
+	// value.
 	mnsWait = 30 * time.Second
-	// mnsSlack is the request timeout, not counting the long poll.
-	mnsSlack = 10 * time.Second
-	// maxMNSAnswer limits the size of an answer. One message has at most 64 KiB.
+	// mnsTimeout is the timeout of a request. A long poll gets mnsWait in addition.
+	mnsTimeout = 10 * time.Second
+	// maxMNSAnswer is the maximum size of a response. Each message in it can be up to 64 KiB.
 	maxMNSAnswer = 4 << 20
 )
 
@@ -54,8 +54,8 @@ func newQueueTransport(proxy *url.URL, receivers int) *http.Client {
 	return &http.Client{
 		Transport: &http.Transport{
 			Proxy:                  http.ProxyURL(proxy),
-			DialContext:            (&net.Dialer{Timeout: fetchWithin}).DialContext,
-			TLSHandshakeTimeout:    fetchWithin,
+			DialContext:            (&net.Dialer{Timeout: fetchTimeout}).DialContext,
+			TLSHandshakeTimeout:    fetchTimeout,
 			MaxIdleConnsPerHost:    receivers,
 			IdleConnTimeout:        time.Minute,
 			MaxResponseHeaderBytes: maxKeysAnswer,
@@ -64,14 +64,14 @@ func newQueueTransport(proxy *url.URL, receivers int) *http.Client {
 	}
 }
 
-// receive long-polls for messages. An empty queue is not an error.
+// receive waits up to mnsWait for messages. An empty queue is not an error.
 func (c *queueClient) receive(ctx context.Context, keys Keys) ([]queueMessage, error) {
-	ctx, cancel := context.WithTimeout(ctx, mnsWait+mnsSlack)
+	ctx, cancel := context.WithTimeout(ctx, mnsWait+mnsTimeout)
 	defer cancel()
 	target := *c.url
-	target.RawQuery = "numOfMessages=" + strconv.Itoa(mnsMost) + "&waitseconds=" + strconv.Itoa(int(mnsWait.Seconds()))
+	target.RawQuery = "numOfMessages=" + strconv.Itoa(mnsMaxBatch) + "&waitseconds=" + strconv.Itoa(int(mnsWait.Seconds()))
 	body, err := c.do(ctx, http.MethodGet, &target, nil, keys)
-	if said := new(refusal); errors.As(err, &said) && said.code == mnsEmpty {
+	if ref := new(refusal); errors.As(err, &ref) && ref.code == mnsEmpty {
 		return nil, nil
 	}
 	if err != nil {
@@ -81,7 +81,7 @@ func (c *queueClient) receive(ctx context.Context, keys Keys) ([]queueMessage, e
 		XMLName  xml.Name       `xml:"Messages"`
 		Messages []queueMessage `xml:"Message"`
 	}
-	if err := xml.Unmarshal(body, &list); err != nil || len(list.Messages) > mnsMost {
+	if err := xml.Unmarshal(body, &list); err != nil || len(list.Messages) > mnsMaxBatch {
 		return nil, errors.New("receive: the answer cannot be read")
 	}
 	return list.Messages, nil
@@ -91,7 +91,7 @@ func (c *queueClient) receive(ctx context.Context, keys Keys) ([]queueMessage, e
 // deleted or its visibility timeout has expired. In the second case, the queue delivers the
 // message again.
 func (c *queueClient) remove(ctx context.Context, keys Keys, handles []string) error {
-	ctx, cancel := context.WithTimeout(ctx, mnsSlack)
+	ctx, cancel := context.WithTimeout(ctx, mnsTimeout)
 	defer cancel()
 	body, err := xml.Marshal(struct {
 		XMLName xml.Name `xml:"ReceiptHandles"`
@@ -101,14 +101,14 @@ func (c *queueClient) remove(ctx context.Context, keys Keys, handles []string) e
 		return errors.New("delete: cannot encode the receipt handles")
 	}
 	_, err = c.do(ctx, http.MethodDelete, c.url, body, keys)
-	if said := new(refusal); err != nil && !(errors.As(err, &said) && said.code == mnsEmpty) {
+	if ref := new(refusal); err != nil && !(errors.As(err, &ref) && ref.code == mnsEmpty) {
 		return fmt.Errorf("delete %d messages: %w", len(handles), err)
 	}
 	return nil
 }
 
-// do sends a request and returns the response body. It returns a refusal for any status other
-// than 2xx. Its errors contain no keys, and nothing from the body except the code.
+// do sends a request and returns the response body. For a status other than 2xx, the error is a
+// *refusal. Errors never contain credentials or the response body, only the error code.
 func (c *queueClient) do(ctx context.Context, method string, target *url.URL, body []byte, keys Keys) ([]byte, error) {
 	request, err := http.NewRequestWithContext(ctx, method, target.String(), bytes.NewReader(body))
 	if err != nil {
@@ -125,19 +125,19 @@ func (c *queueClient) do(ctx context.Context, method string, target *url.URL, bo
 	return answer, nil
 }
 
-// mnsCode returns the code of an error response. If several messages failed, it prefers a code
-// other than mnsEmpty.
+// mnsCode returns the code of an error response. A batch deletion can return one code per
+// message. In that case, any other code takes priority over the harmless mnsEmpty.
 func mnsCode(answer []byte) string {
-	var said struct {
+	var response struct {
 		Code   string
 		Errors []struct{ ErrorCode string } `xml:"Error"`
 	}
-	if xml.Unmarshal(answer, &said) != nil {
+	if xml.Unmarshal(answer, &response) != nil {
 		return ""
 	}
-	code := said.Code
-	for i := range said.Errors {
-		if e := said.Errors[i].ErrorCode; code == "" || e != mnsEmpty {
+	code := response.Code
+	for i := range response.Errors {
+		if e := response.Errors[i].ErrorCode; code == "" || e != mnsEmpty {
 			code = e
 		}
 	}

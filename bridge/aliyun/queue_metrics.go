@@ -43,7 +43,7 @@ func newQueueMetrics(reg prometheus.Registerer) (*queueMetrics, error) {
 	return m, errors.Join(register(reg, &m.messages), register(reg, &m.requests))
 }
 
-// add starts the counters of a queue at 0.
+// add initializes the counters of a queue to 0.
 func (m *queueMetrics) add(queue, kind string) {
 	for _, result := range []string{reportTaken, reportPending, reportBad, reportRefused, reportDropped} {
 		m.messages.WithLabelValues(queue, kind, result)

@@ -16,25 +16,26 @@ import (
 )
 
 const (
-	// badAfter is how many times an invalid message is received before it is deleted. This
-	// gives an operator time to inspect it.
-	badAfter = 3
+	// maxInvalidReceives is how many times an invalid message is received before it is deleted.
+	// The delay gives an operator time to inspect the message.
+	maxInvalidReceives = 3
 	// A receiver's backoff after failures doubles from minBackoff to maxBackoff.
 	minBackoff = time.Second
 	maxBackoff = 30 * time.Second
-	// soonestRound is the minimum time between empty polls. It prevents a busy loop if the
+	// minPollInterval is the minimum time between empty polls. It prevents a busy loop if the
 	// service answers immediately.
-	soonestRound = time.Second
-	// commitWithin is the time that a stopping receiver gets to commit its messages. The commit
-	// also works if the node is no longer the leader. Uncommitted messages are delivered again
-	// only after the visibility timeout.
-	commitWithin = time.Second
-	// deleteWithin is the timeout for deleting committed messages. Stopping the receiver does
+	minPollInterval = time.Second
+	// commitGracePeriod is the time that a stopping receiver gets to commit the messages that
+	// it already has. Otherwise these messages would be delayed until the queue redelivers
+	// them. The commit works even if the node is no longer the leader.
+	commitGracePeriod = time.Second
+	// deleteTimeout is the timeout for deleting committed messages. Stopping the receiver does
 	// not cancel the deletion.
-	deleteWithin = 5 * time.Second
+	deleteTimeout = 5 * time.Second
 )
 
-// A queueReader reads one queue with several receivers.
+// A queueReader reads one message queue. Several goroutines, called receivers, poll the queue
+// concurrently.
 type queueReader struct {
 	name, kind string
 	receivers  int
@@ -43,26 +44,26 @@ type queueReader struct {
 	log        *slog.Logger
 	now        func() time.Time
 	metrics    *queueMetrics
-	failing    atomic.Bool // whether the last round failed; only changes are logged
+	failing    atomic.Bool // true if the last poll failed
 }
 
-// run receives until ctx ends.
+// run polls the queue until ctx ends.
 func (r *queueReader) run(ctx context.Context, sink provider.Sink) {
 	backoff := minBackoff
 	for ctx.Err() == nil {
 		began := time.Now()
-		received, err := r.round(ctx, sink)
+		received, err := r.poll(ctx, sink)
 		if ctx.Err() != nil {
 			return
 		}
-		r.say(ctx, err)
+		r.logStateChange(ctx, err)
 		switch {
 		case err != nil:
 			pauseFor(ctx, backoff/2+rand.N(backoff/2))
 			backoff = min(2*backoff, maxBackoff)
 			continue
 		case received == 0:
-			pauseFor(ctx, soonestRound-time.Since(began))
+			pauseFor(ctx, minPollInterval-time.Since(began))
 		}
 		backoff = minBackoff
 	}
@@ -81,19 +82,19 @@ func pauseFor(ctx context.Context, d time.Duration) {
 	}
 }
 
-// outlive returns a context that stays active for the given duration after ctx ends. Calling
-// giveUp cancels it immediately.
-func outlive(ctx context.Context, by time.Duration) (longer context.Context, giveUp func()) {
+// withGracePeriod returns a context that stays active for the given duration after ctx ends.
+// The returned function cancels it immediately.
+func withGracePeriod(ctx context.Context, by time.Duration) (longer context.Context, giveUp func()) {
 	longer, cancel := context.WithCancel(context.WithoutCancel(ctx))
-	stop := context.AfterFunc(ctx, func() { // exits when the returned context ends
+	stop := context.AfterFunc(ctx, func() { // This goroutine exits when the returned context ends.
 		pauseFor(longer, by)
 		cancel()
 	})
 	return longer, func() { stop(); cancel() }
 }
 
-// say logs when reading starts to fail and when it recovers.
-func (r *queueReader) say(ctx context.Context, err error) {
+// logStateChange logs the first failure to read the queue, and the recovery.
+func (r *queueReader) logStateChange(ctx context.Context, err error) {
 	switch was := r.failing.Swap(err != nil); {
 	case err != nil && !was:
 		r.log.WarnContext(ctx, "cannot read the message queue", "err", err)
@@ -102,11 +103,11 @@ func (r *queueReader) say(ctx context.Context, err error) {
 	}
 }
 
-// round receives one batch of messages, commits them and deletes them from the queue.
+// poll receives one batch of messages, commits them and deletes them from the queue.
 //
 // After a crash before the deletion, the queue redelivers the messages. If they were already
 // committed, the store detects the duplicates.
-func (r *queueReader) round(ctx context.Context, sink provider.Sink) (received int, err error) {
+func (r *queueReader) poll(ctx context.Context, sink provider.Sink) (received int, err error) {
 	keys, err := r.token.keys(ctx)
 	if err != nil {
 		return 0, err
@@ -124,7 +125,7 @@ func (r *queueReader) round(ctx context.Context, sink provider.Sink) (received i
 		return len(list), err
 	}
 	// Delete committed messages even if the node is stopping, so that they are not redelivered.
-	ending, cancel := context.WithTimeout(context.WithoutCancel(ctx), deleteWithin)
+	ending, cancel := context.WithTimeout(context.WithoutCancel(ctx), deleteTimeout)
 	defer cancel()
 	deleteErr := r.client.remove(ending, keys, handles)
 	r.metrics.request(r, requestDelete, deleteErr)
@@ -134,13 +135,14 @@ func (r *queueReader) round(ctx context.Context, sink provider.Sink) (received i
 
 // dropRejectedKeys invalidates the credentials if err shows that the service rejected them.
 func (r *queueReader) dropRejectedKeys(keys Keys, err error) {
-	if said := new(refusal); errors.As(err, &said) && (said.status == http.StatusForbidden || said.status == http.StatusUnauthorized) {
-		r.token.void(keys)
+	if ref := new(refusal); errors.As(err, &ref) && (ref.status == http.StatusForbidden || ref.status == http.StatusUnauthorized) {
+		r.token.invalidate(keys)
 	}
 }
 
-// handOver commits the valid messages and returns the receipt handles to delete. An invalid
-// message does not block the others. It is deleted after badAfter deliveries.
+// handOver commits the valid messages. It returns the handles of the messages that the caller
+// should delete from the queue. An invalid message does not block the others. Its handle is
+// returned after it has been received maxInvalidReceives times.
 func (r *queueReader) handOver(ctx context.Context, list []queueMessage, sink provider.Sink) (done []string, err error) {
 	var batch queueBatch
 	for i := range list {
@@ -153,7 +155,7 @@ func (r *queueReader) handOver(ctx context.Context, list []queueMessage, sink pr
 			done = append(done, m.ReceiptHandle)
 		case bodyBad:
 			r.metrics.count(r, reportBad, 1)
-			if m.DequeueCount >= badAfter {
+			if m.DequeueCount >= maxInvalidReceives {
 				r.metrics.count(r, reportDropped, 1)
 				r.log.WarnContext(ctx, "deleted an invalid message from the queue", "received", m.DequeueCount)
 				done = append(done, m.ReceiptHandle)
@@ -163,7 +165,7 @@ func (r *queueReader) handOver(ctx context.Context, list []queueMessage, sink pr
 	if len(batch.handles) == 0 {
 		return done, nil
 	}
-	longer, giveUp := outlive(ctx, commitWithin)
+	longer, giveUp := withGracePeriod(ctx, commitGracePeriod)
 	defer giveUp()
 	if err := batch.commit(longer, sink); err != nil {
 		r.metrics.count(r, reportRefused, len(batch.handles))
@@ -178,7 +180,7 @@ type bodyKind uint8
 
 const (
 	bodyBad     bodyKind = iota
-	bodyPending          // a report that is not final
+	bodyPending          // a report whose delivery result is still pending
 	bodyGood
 )
 
@@ -190,7 +192,7 @@ type queueBatch struct {
 }
 
 // add decodes a message body and adds it to the batch if it is usable. The body is a
-// base64-encoded JSON object with the same fields as a pushed element.
+// base64-encoded JSON object. It has the same fields as the objects in an HTTP callback.
 func (g *queueBatch) add(r *queueReader, body string) bodyKind {
 	text, err := base64.StdEncoding.DecodeString(body)
 	if err != nil {

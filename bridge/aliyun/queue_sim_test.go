@@ -27,14 +27,14 @@ const (
 	upQueue     = "Alicom-Queue-1-SmsUp"
 )
 
-// sink records reports and incoming messages. sink.refuse is the number of Report calls that
-// will fail.
+// sink records reports and incoming messages. Set the field "refuse" to make that number of
+// Report calls fail.
 type sink struct {
 	mu       sync.Mutex
 	refuse   int                                  // guarded by mu
 	reports  map[string][]provider.IncomingReport // guarded by mu; keyed by OutId
 	messages []provider.IncomingMessage           // guarded by mu
-	came     chan struct{}                        // signals each call
+	came     chan struct{}                        // receives a value after each call
 }
 
 func newSink() *sink {
@@ -146,10 +146,10 @@ func simOn(t *testing.T, change func(*aliyunsim.Config)) (*aliyunsim.Server, str
 	return sim, l.Addr().String()
 }
 
-// The helper "until" blocks until ok returns true. It calls ok with the sink's lock held.
-func (r *queueRig) until(t *testing.T, what string, ok func() bool) {
+// waitFor blocks until ok returns true. It calls ok with the sink's lock held.
+func (r *queueRig) waitFor(t *testing.T, what string, ok func() bool) {
 	t.Helper()
-	patience := time.After(20 * time.Second)
+	timeout := time.After(20 * time.Second)
 	look := time.NewTicker(5 * time.Millisecond)
 	defer look.Stop()
 	for {
@@ -162,7 +162,7 @@ func (r *queueRig) until(t *testing.T, what string, ok func() bool) {
 		select {
 		case <-r.sink.came:
 		case <-look.C:
-		case <-patience:
+		case <-timeout:
 			t.Fatalf("timed out after 20 s waiting for: %s; queues = %+v", what, r.sim.Queues())
 		}
 	}
@@ -175,12 +175,12 @@ func (r *queueRig) send(t *testing.T, n int) {
 		c := simCall(i)
 		c.Recipients[0].Phone = fmt.Sprintf("139%08d", i)
 		if a := r.client.Send(context.Background(), c); a.Kind != store.OutcomeAccepted {
-			t.Fatalf("send: %+v", a)
+			t.Fatalf("Send = %+v, want OutcomeAccepted", a)
 		}
 	}
 }
 
-// Despite injected faults, every report reaches the sink before it is deleted.
+// Every report reaches the sink and is then deleted from the queue, even when requests fail.
 func TestQueueHandsOver(t *testing.T) {
 	const n = 60
 	r := readQueues(t, func(c *aliyunsim.Config) {
@@ -197,8 +197,8 @@ func TestQueueHandsOver(t *testing.T) {
 	r.sink.refuse = 3
 	r.sink.mu.Unlock()
 	r.send(t, n)
-	r.until(t, "all reports", func() bool { return len(r.sink.reports) == n })
-	r.until(t, "an empty queue", func() bool { return r.sim.Queues()[reportQueue].Left == 0 })
+	r.waitFor(t, "all reports", func() bool { return len(r.sink.reports) == n })
+	r.waitFor(t, "an empty queue", func() bool { return r.sim.Queues()[reportQueue].Left == 0 })
 	r.stop()
 	for id, list := range r.sink.reports {
 		want := "DELIVERED"
@@ -216,7 +216,8 @@ func TestQueueHandsOver(t *testing.T) {
 	}
 }
 
-// An invalid message does not block other messages, and is deleted after three deliveries.
+// An invalid message does not block other messages. It is deleted after it has been received
+// three times.
 func TestQueueBadMessages(t *testing.T) {
 	r := readQueues(t, func(c *aliyunsim.Config) { c.Queues.Visibility = 200 * time.Millisecond })
 	for range 40 {
@@ -229,11 +230,11 @@ func TestQueueBadMessages(t *testing.T) {
 	if err := r.sim.Enqueue(reportQueue, []byte(pending)); err != nil {
 		t.Fatal(err)
 	}
-	r.until(t, "the valid reports", func() bool { return len(r.sink.reports) == 5 })
-	r.until(t, "an empty queue", func() bool { return r.sim.Queues()[reportQueue].Left == 0 })
+	r.waitFor(t, "the valid reports", func() bool { return len(r.sink.reports) == 5 })
+	r.waitFor(t, "an empty queue", func() bool { return r.sim.Queues()[reportQueue].Left == 0 })
 	r.stop()
-	// If a deletion is slow, the visibility timeout can expire first. The message is then
-	// redelivered and counted again.
+	// The queue redelivers a message if its deletion is slow. The counters can therefore be
+	// higher than the number of messages.
 	count := func(result string) int {
 		return int(queueMessages(t, r.reg, "SmsReport", result))
 	}
@@ -297,7 +298,7 @@ func TestQueueIncoming(t *testing.T) {
 	if err := r.sim.Enqueue(upQueue, body); err != nil {
 		t.Fatal(err)
 	}
-	r.until(t, "the message", func() bool { return len(r.sink.messages) == 1 })
+	r.waitFor(t, "the message", func() bool { return len(r.sink.messages) == 1 })
 	r.stop()
 	got := r.sink.messages[0]
 	at := time.Date(2026, 3, 4, 16, 0, 37, 0, time.UTC)
@@ -315,10 +316,10 @@ func TestQueueIncoming(t *testing.T) {
 func TestQueueRevokedKeys(t *testing.T) {
 	r := readQueues(t, nil)
 	r.send(t, 1)
-	r.until(t, "the first report", func() bool { return len(r.sink.reports) == 1 })
+	r.waitFor(t, "the first report", func() bool { return len(r.sink.reports) == 1 })
 	r.sim.RevokeQueueTokens()
 	r.send(t, 20)
-	r.until(t, "reports after the keys were revoked", func() bool { return len(r.sink.reports) == 20 })
+	r.waitFor(t, "reports after the keys were revoked", func() bool { return len(r.sink.reports) == 20 })
 }
 
 // Credentials are renewed before they expire, so no request is rejected.
@@ -331,7 +332,7 @@ func TestQueueKeysAreRenewed(t *testing.T) {
 		if err := r.sim.Enqueue(reportQueue, fmt.Appendf(nil, `{"phone_number":"13900000001","success":true,"err_code":"DELIVERED","out_id":"x-%d"}`, i)); err != nil {
 			t.Fatal(err)
 		}
-		r.until(t, "a report", func() bool { return len(r.sink.reports) == i+1 })
+		r.waitFor(t, "a report", func() bool { return len(r.sink.reports) == i+1 })
 	}
 	r.stop()
 	if refused := r.sim.Counters().Calls["BatchReceiveMessage"]["InvalidSecurityToken"]; refused != 0 || fetched() > 12 {
@@ -341,14 +342,14 @@ func TestQueueKeysAreRenewed(t *testing.T) {
 
 // Set stops the receivers of removed queues and starts receivers for new queues.
 func TestQueuesAreReplaced(t *testing.T) {
-	// The service may still give a message to a stopped receiver. A short visibility timeout
-	// redelivers it soon.
+	// The queue can still assign a message to the open request of a stopped receiver. With a
+	// short visibility timeout, that message is redelivered soon.
 	r := readQueues(t, func(c *aliyunsim.Config) { c.Queues.Visibility = time.Second })
 	both := r.set
 	if err := r.queues.Set([]aliyun.Queue{{Name: "a"}}); err == nil {
 		t.Error("a queue without credentials was accepted")
 	}
-	r.until(t, "credentials for both queues", func() bool { return r.sim.Counters().Calls["QueryTokenForMnsQueue"]["OK"] == 2 })
+	r.waitFor(t, "credentials for both queues", func() bool { return r.sim.Counters().Calls["QueryTokenForMnsQueue"]["OK"] == 2 })
 	before := r.sim.Counters().Calls["QueryTokenForMnsQueue"]["OK"]
 	one := both
 	one.Reports = ""
@@ -360,13 +361,13 @@ func TestQueuesAreReplaced(t *testing.T) {
 		if err := r.sim.Enqueue(upQueue, fmt.Appendf(nil, `{"phone_number":"13900000001","content":"%d","dest_code":"1"}`, n)); err != nil {
 			t.Fatal(err)
 		}
-		r.until(t, "the message from the remaining queue", func() bool { return len(r.sink.messages) >= n })
+		r.waitFor(t, "the message from the remaining queue", func() bool { return len(r.sink.messages) >= n })
 	}
-	r.until(t, "the new reader to fetch credentials", func() bool { return r.sim.Counters().Calls["QueryTokenForMnsQueue"]["OK"] == before+1 })
+	r.waitFor(t, "the new reader to fetch credentials", func() bool { return r.sim.Counters().Calls["QueryTokenForMnsQueue"]["OK"] == before+1 })
 	up(1)
 	r.send(t, 3)
-	r.until(t, "reports in the queue", func() bool { return r.sim.Queues()[reportQueue].Put == 3 })
-	up(2) // gives any remaining report receiver time to run
+	r.waitFor(t, "reports in the queue", func() bool { return r.sim.Queues()[reportQueue].Put == 3 })
+	up(2) // If a report receiver were still running, it would read the reports during this call.
 	r.sink.mu.Lock()
 	if got := len(r.sink.reports); got != 0 {
 		t.Errorf("received %d reports from a removed queue", got)
@@ -375,5 +376,5 @@ func TestQueuesAreReplaced(t *testing.T) {
 	if err := r.queues.Set([]aliyun.Queue{both}); err != nil {
 		t.Fatal(err)
 	}
-	r.until(t, "all reports", func() bool { return len(r.sink.reports) == 3 })
+	r.waitFor(t, "all reports", func() bool { return len(r.sink.reports) == 3 })
 }

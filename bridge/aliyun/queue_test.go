@@ -47,7 +47,7 @@ func TestQueueSignature(t *testing.T) {
 	}
 }
 
-// Errors quote nothing from a response except its code.
+// A response can contain private data, so errors must include only its status and error code.
 func TestQueueAnswers(t *testing.T) {
 	keys, err := newKeys(testKeyID, testSecret, "")
 	if err != nil {
@@ -88,7 +88,7 @@ func TestQueueAnswers(t *testing.T) {
 				text = err.Error()
 			}
 			if len(list) != tt.want || text != tt.err {
-				t.Errorf("%d messages, %q; want %d, %q", len(list), text, tt.want, tt.err)
+				t.Errorf("messages = %d, error = %q; want %d and %q", len(list), text, tt.want, tt.err)
 			}
 		})
 	}
@@ -119,7 +119,7 @@ func TestQueueDeletes(t *testing.T) {
 			text = err.Error()
 		}
 		if text != want || sent != "DELETE <ReceiptHandles><ReceiptHandle>a&lt;b</ReceiptHandle></ReceiptHandles>" {
-			t.Errorf("got %q, want %q; sent %q", text, want, sent)
+			t.Errorf("error = %q, want %q; the request was %q", text, want, sent)
 		}
 	}
 }
@@ -137,7 +137,7 @@ func TestQueueTokenIsRenewed(t *testing.T) {
 			return
 		}
 		if r.Header.Get("x-acs-action") != "QueryTokenForMnsQueue" || r.URL.Query().Get("QueueName") != "q" || r.URL.Query().Get("MessageType") != "SmsReport" {
-			t.Errorf("asked %s", r.URL.RawQuery)
+			t.Errorf("unexpected token request with the query %s", r.URL.RawQuery)
 		}
 		end := now.Add(time.Hour).In(beijing).Format(time.DateTime)
 		respond(200, `{"Code":"OK","MessageTokenDTO":{"AccessKeyId":"STS.1","AccessKeySecret":"s","SecurityToken":"t","ExpireTime":"`+end+`"}}`)(w, r)
@@ -164,7 +164,7 @@ func TestQueueTokenIsRenewed(t *testing.T) {
 		fails.Store(s.fails)
 		_, err := token.keys(t.Context())
 		if asked.Load() != s.asked || (err == nil) != s.ok {
-			t.Errorf("%s: requests = %d, error = %v; want %d requests, success %v", s.name, asked.Load(), err, s.asked, s.ok)
+			t.Errorf("%s: requests = %d, error = %v; want %d requests and (err == nil) = %v", s.name, asked.Load(), err, s.asked, s.ok)
 		}
 		if err != nil {
 			checkNoSecret(t, err.Error())
@@ -172,7 +172,8 @@ func TestQueueTokenIsRenewed(t *testing.T) {
 	}
 }
 
-// An invalid answer causes an error. The error quotes nothing from the answer except its code.
+// An invalid response causes an error. The error must not include any part of the response
+// except the error code.
 func TestQueueTokenAnswers(t *testing.T) {
 	const good = `"AccessKeyId":"a","AccessKeySecret":"b","SecurityToken":"c"`
 	for body, want := range map[string]string{
@@ -193,7 +194,7 @@ func TestQueueTokenAnswers(t *testing.T) {
 			t.Errorf("expiry time = %v, want %v", s.expires, at)
 		}
 		if text != want {
-			t.Errorf("%s: got %q, want %q", body, text, want)
+			t.Errorf("response %s: error = %q, want %q", body, text, want)
 		}
 	}
 }
@@ -241,7 +242,7 @@ func TestQueueIsNotAskedInALoop(t *testing.T) {
 		var asked atomic.Int32
 		ctx, cancel := context.WithCancel(t.Context())
 		c := queueAt(t, func(w http.ResponseWriter, _ *http.Request) {
-			if asked.Add(1) == 1 { // start the timer at the first request, which may be late
+			if asked.Add(1) == 1 { // Start the timer only now, because the first request can be delayed.
 				time.AfterFunc(1500*time.Millisecond, cancel)
 			}
 			w.WriteHeader(status)
@@ -259,15 +260,15 @@ func TestQueueIsNotAskedInALoop(t *testing.T) {
 	}
 }
 
-// stopsWhenGiven is a sink that stops the receiver during the commit. The commit succeeds
-// unless its own context ends.
-type stopsWhenGiven struct {
+// stoppingSink stops the receiver while the receiver is committing a report. The commit fails
+// only if the context passed to Report is cancelled.
+type stoppingSink struct {
 	stop  func()
-	hangs bool // block until the commit's context ends
+	hangs bool // if true, Report blocks until its context ends
 	given context.Context
 }
 
-func (s *stopsWhenGiven) Report(ctx context.Context, _ []provider.IncomingReport) error {
+func (s *stoppingSink) Report(ctx context.Context, _ []provider.IncomingReport) error {
 	s.given = ctx
 	s.stop()
 	if s.hangs {
@@ -276,7 +277,7 @@ func (s *stopsWhenGiven) Report(ctx context.Context, _ []provider.IncomingReport
 	return ctx.Err()
 }
 
-func (s *stopsWhenGiven) Incoming(context.Context, []provider.IncomingMessage) error { return nil }
+func (s *stoppingSink) Incoming(context.Context, []provider.IncomingMessage) error { return nil }
 
 // A stopping receiver still commits and deletes the messages that it has received. If the
 // commit times out, nothing is deleted.
@@ -294,10 +295,10 @@ func TestQueueEndsWithWhatItHas(t *testing.T) {
 		})
 		r := readerOf(t, c)
 		ctx, cancel := context.WithCancel(t.Context())
-		sink := &stopsWhenGiven{stop: cancel, hangs: hangs}
+		sink := &stoppingSink{stop: cancel, hangs: hangs}
 		r.run(ctx, sink)
 		if got := deleted.Load() == 1; got == hangs || sink.given.Err() == nil {
-			t.Errorf("commit hangs = %v: deleted = %v, context error = %v; want deletion only after a commit, and a cancelled context", hangs, got, sink.given.Err())
+			t.Errorf("hangs=%v: message deleted = %v, context error = %v; want a cancelled context, and a deletion only if the commit succeeded", hangs, got, sink.given.Err())
 		}
 	}
 }

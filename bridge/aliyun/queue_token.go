@@ -12,23 +12,24 @@ import (
 	"smppbridge/bridge/aliyun/acs"
 )
 
-// This API issues temporary credentials for a queue. The customer's own AccessKey does not
-// work, because the queue belongs to the SMS service. The official SDK signs these calls with
-// RPC v1. We assume that this API also accepts ACS3, like the other APIs.
+// QueryTokenForMnsQueue issues temporary credentials for a message queue. The customer's own
+// AccessKey cannot read the queue, because the queue belongs to the SMS service. The official
+// SDK signs this call with the old RPC v1 algorithm. We assume that the newer ACS3 algorithm
+// works too, as it does for the other APIs.
 const (
 	tokenAction  = "QueryTokenForMnsQueue"
 	tokenVersion = "2017-05-25"
 )
 
 const (
-	// tokenSpare is the remaining lifetime at which credentials are renewed. Short-lived
-	// credentials are renewed after two thirds of their lifetime.
-	tokenSpare = 2 * time.Minute
-	// tokenAgain is the retry delay after a failed renewal. It applies only while the old
+	// tokenRenewBefore is how long before their expiry credentials are renewed. Short-lived
+	// credentials are renewed after two thirds of their lifetime instead.
+	tokenRenewBefore = 2 * time.Minute
+	// tokenRetryDelay is the delay after a failed renewal. It applies only while the old
 	// credentials are valid.
-	tokenAgain = 10 * time.Second
-	// tokenWithin is the timeout of one request.
-	tokenWithin = 10 * time.Second
+	tokenRetryDelay = 10 * time.Second
+	// tokenTimeout is the timeout of one request.
+	tokenTimeout = 10 * time.Second
 )
 
 // Values of MessageType in QueryTokenForMnsQueue.
@@ -47,10 +48,10 @@ type queueToken struct {
 	now         func() time.Time
 	fetched     func(err error) // called after each request, for metrics; may be nil
 
-	mu    sync.Mutex    // held during a fetch, so that concurrent callers share its result
-	last  session       // guarded by mu
-	spare time.Duration // guarded by mu; remaining lifetime at which renewal starts
-	again time.Time     // guarded by mu; time of the next retry after a failed renewal
+	mu          sync.Mutex    // held during a fetch, so that concurrent callers share its result
+	last        session       // guarded by mu
+	renewBefore time.Duration // guarded by mu; how long before expiry the renewal starts
+	retryAt     time.Time     // guarded by mu; time of the next retry after a failed renewal
 }
 
 // keys returns valid credentials and renews them if needed. Its errors are safe to log.
@@ -59,7 +60,7 @@ func (t *queueToken) keys(ctx context.Context) (Keys, error) {
 	defer t.mu.Unlock()
 	now := t.now()
 	left := t.last.expires.Sub(now)
-	if t.last.keys.reveal != nil && (left >= t.spare || left > 0 && now.Before(t.again)) {
+	if t.last.keys.reveal != nil && (left >= t.renewBefore || left > 0 && now.Before(t.retryAt)) {
 		return t.last.keys, nil
 	}
 	s, err := t.fetch(ctx)
@@ -68,17 +69,18 @@ func (t *queueToken) keys(ctx context.Context) (Keys, error) {
 	}
 	switch {
 	case err == nil:
-		t.last, t.spare = s, min(tokenSpare, s.expires.Sub(now)/3)
+		t.last, t.renewBefore = s, min(tokenRenewBefore, s.expires.Sub(now)/3)
 	case left <= 0 || ctx.Err() != nil:
 		return Keys{}, err
 	default:
-		t.again = now.Add(tokenAgain)
+		t.retryAt = now.Add(tokenRetryDelay)
 	}
 	return t.last.keys, nil
 }
 
-// void drops credentials that the service rejected, unless they have already been replaced.
-func (t *queueToken) void(keys Keys) {
+// invalidate discards credentials that the service rejected. It does nothing if they have
+// already been replaced.
+func (t *queueToken) invalidate(keys Keys) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if t.last.keys.reveal != nil && t.last.keys.reveal() == keys.reveal() {
@@ -91,7 +93,7 @@ func (t *queueToken) fetch(ctx context.Context) (session, error) {
 	if err != nil {
 		return session{}, fmt.Errorf("%s: %w", tokenAction, err)
 	}
-	ctx, cancel := context.WithTimeout(ctx, tokenWithin)
+	ctx, cancel := context.WithTimeout(ctx, tokenTimeout)
 	defer cancel()
 	request := acs.Call{
 		Endpoint: t.url, Action: tokenAction, Version: tokenVersion,
@@ -108,9 +110,9 @@ func (t *queueToken) fetch(ctx context.Context) (session, error) {
 	return s, nil
 }
 
-// readQueueToken decodes the answer of QueryTokenForMnsQueue. Its times are at UTC+8.
+// readQueueToken decodes a QueryTokenForMnsQueue response. Times in the response are in UTC+8.
 func readQueueToken(body []byte) (session, error) {
-	var said struct {
+	var response struct {
 		Code            string
 		MessageTokenDTO struct {
 			AccessKeyID     string `json:"AccessKeyId"`
@@ -119,16 +121,16 @@ func readQueueToken(body []byte) (session, error) {
 			ExpireTime      string
 		}
 	}
-	if json.Unmarshal(body, &said) != nil {
+	if json.Unmarshal(body, &response) != nil {
 		return session{}, errNoSession
 	}
-	if said.Code != codeOK {
-		if !codeShape.MatchString(said.Code) {
+	if response.Code != codeOK {
+		if !codeShape.MatchString(response.Code) {
 			return session{}, errNoSession
 		}
-		return session{}, &refusal{http.StatusOK, said.Code}
+		return session{}, &refusal{http.StatusOK, response.Code}
 	}
-	dto := &said.MessageTokenDTO
+	dto := &response.MessageTokenDTO
 	keys, err := newKeys(dto.AccessKeyID, dto.AccessKeySecret, dto.SecurityToken)
 	expires := parseTime(dto.ExpireTime)
 	if err != nil || expires.IsZero() {

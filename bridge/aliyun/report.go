@@ -6,16 +6,16 @@ import (
 	"smppbridge/store"
 )
 
-// A reportOutcome is the value of a report's success field.
+// A reportOutcome is the value of the "success" field in a delivery report.
 type reportOutcome uint8
 
 const (
 	outcomeUnsaid    reportOutcome = iota
-	outcomeFailed                  // success is false
-	outcomeDelivered               // success is true
+	outcomeFailed                  // the field is false
+	outcomeDelivered               // the field is true
 )
 
-// Further values of message_state (SMPP 3.4, 5.2.28).
+// These values of message_state (SMPP 3.4, 5.2.28) supplement the constants of package store.
 const (
 	endDeleted  store.Ending = 4
 	endAccepted store.Ending = 6
@@ -25,22 +25,22 @@ const (
 const (
 	deliveredErr = "000"
 	pendingErr   = "118"
-	carrierErr   = "119" // any raw carrier code
+	carrierErr   = "119" // used for all carrier-specific codes
 	unknownErr   = "199"
 )
 
-// A receiptFields holds the final state and the err field of a receipt.
+// receiptFields holds the final state and the "err" field of an SMPP receipt.
 type receiptFields struct {
 	ending store.Ending // 0 if the state is not final
 	err    string
 }
 
-// reportCodes maps the err_code of a delivery report to its receipt.
+// reportCodes maps the err_code of a delivery report to the fields of the SMPP receipt.
 var reportCodes = map[string]receiptFields{
 	"MOBILE_NOT_ON_SERVICE":   {store.EndUndeliverable, "101"},
 	"INVALID_NUMBER":          {store.EndUndeliverable, "102"},
 	"MOBILE_ACCOUNT_ABNORMAL": {store.EndUndeliverable, "103"},
-	"MOBLLE_TERMINAL_ERROR":   {store.EndUndeliverable, "104"}, // the API's spelling
+	"MOBLLE_TERMINAL_ERROR":   {store.EndUndeliverable, "104"}, // The API misspells this code.
 	"MOBILE_TERMINAL_ERROR":   {store.EndUndeliverable, "104"},
 	"MOBILE_SEND_LIMIT":       {store.EndRejected, "105"},
 	"MOBILE_IN_BLACK":         {store.EndRejected, "106"},
@@ -72,9 +72,9 @@ var reportCodes = map[string]receiptFields{
 // failed.
 var carrierPrefixes = []string{"MK:", "MI:", "MN:", "MA:", "MB:", "MC:", "CA:", "CB:", "DB:", "IA:", "IB:", "ID:", "SGIP:", "LT:"}
 
-// meaning returns the final state and the receipt's err field for a report. A known err_code
-// takes priority over the "success" field. However, a message never counts as delivered if
-// "success" is false.
+// meaning converts a delivery report to the final state and the "err" field of an SMPP receipt.
+// A known err_code takes priority over the report's "success" field. However, a message never
+// counts as delivered if "success" is false.
 func meaning(code string, said reportOutcome) (store.Ending, string) {
 	switch code {
 	case "DELIVERED", "DELIVRD", "0":

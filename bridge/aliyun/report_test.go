@@ -16,7 +16,7 @@ func TestMeaning(t *testing.T) {
 	}{
 		{"DELIVERED", yes, store.EndDelivered, "000"},
 		{"DELIVERED", unsaid, store.EndDelivered, "000"},
-		{"DELIVERED", no, store.EndUndeliverable, "199"}, // success contradicts the code
+		{"DELIVERED", no, store.EndUndeliverable, "199"}, // The field "success" is false, which overrides DELIVERED.
 		{"DELIVRD", yes, store.EndDelivered, "000"},
 		{"0", yes, store.EndDelivered, "000"},
 		{"", yes, store.EndDelivered, "000"},
@@ -28,7 +28,7 @@ func TestMeaning(t *testing.T) {
 		{"MOBILE_TERMINAL_ERROR", no, store.EndUndeliverable, "104"},
 		{"MOBILE_SEND_LIMIT", no, store.EndRejected, "105"},
 		{"MOBILE_IN_BLACK", no, store.EndRejected, "106"},
-		{"MOBILE_IN_BLACK", yes, store.EndRejected, "106"}, // a known code takes priority
+		{"MOBILE_IN_BLACK", yes, store.EndRejected, "106"}, // A known failure code overrides the field "success".
 		{"USER_REJECT", no, store.EndRejected, "107"},
 		{"CONTENT_KEYWORD", no, store.EndRejected, "108"},
 		{"CONTENT_ERROR", no, store.EndRejected, "109"},
@@ -65,23 +65,23 @@ func TestMeaning(t *testing.T) {
 		{"", no, store.EndUndeliverable, "199"},
 		{"", unsaid, store.EndUndeliverable, "199"},
 		{"OK", yes, store.EndDelivered, "000"},
-		{"timeout", no, store.EndUndeliverable, "199"}, // internal codes have no meaning in reports
+		{"timeout", no, store.EndUndeliverable, "199"}, // The bridge's own codes count as unknown in a report.
 	}
 	covered := map[string]bool{}
 	for _, tt := range tests {
 		covered[tt.code] = true
 		if ending, err := meaning(tt.code, tt.said); ending != tt.ending || err != tt.err {
-			t.Errorf("%q, success %d: got %d %s, want %d %s", tt.code, tt.said, ending, err, tt.ending, tt.err)
+			t.Errorf("code %q, reportOutcome %d: final state = %d, err = %s; want %d and %s", tt.code, tt.said, ending, err, tt.ending, tt.err)
 		}
 	}
 	for _, prefix := range carrierPrefixes {
 		if ending, err := meaning(prefix+"0099", no); ending != store.EndUndeliverable || err != carrierErr {
-			t.Errorf("%s0099: got %d %s", prefix, ending, err)
+			t.Errorf("code %s0099: final state = %d, err = %s; want EndUndeliverable and carrierErr", prefix, ending, err)
 		}
 	}
 	for code := range reportCodes {
 		if !covered[code] {
-			t.Errorf("no case for %s", code)
+			t.Errorf("report code %s has no test case", code)
 		}
 	}
 }

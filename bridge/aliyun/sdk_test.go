@@ -20,11 +20,13 @@ import (
 // specialText contains characters that are often encoded incorrectly, and invalid UTF-8.
 const specialText = "a b+c*~%7E/é&=\"<张>😀\n\x00\xff\xfe"
 
-// A requestPair makes the same request with the Client and with the SDK. Responses are ignored.
+// A requestPair makes the same request twice: with this package's Client and with Alibaba
+// Cloud's SDK. Responses are ignored.
 type requestPair struct{ client, sdk func() }
 
-// The SDK gets the timestamp and the nonce of the Client's request. The URL, the body and all
-// headers except User-Agent must then be identical. This includes the signature.
+// The test makes the SDK reuse the timestamp and the nonce of the Client's request. The two
+// requests must then have the same URL, body, signature and headers. Only User-Agent can
+// differ.
 func TestRequestsEqualTheSDKs(t *testing.T) {
 	for _, v1 := range []bool{false, true} {
 		for _, token := range []string{"", "a-token+/="} {
@@ -114,7 +116,8 @@ func queryPairs(ctx context.Context, c *Client, sdk *dysms.Client) []requestPair
 	}
 }
 
-// filingPairs uses the SDK's generic CallApi, because the SDK has no methods for these actions.
+// filingPairs returns the requests that manage templates and signatures. The SDK has no methods
+// for them, so its generic CallApi is used.
 func filingPairs(ctx context.Context, c *Client, sdk *dysms.Client) []requestPair {
 	type params = map[string]string
 	callAPI := func(action string, query params) func() {

@@ -19,10 +19,10 @@ const (
 	codeBadDay = "isv.INVALID_PARAMETERS"
 )
 
-// A sendDay is a calendar day (UTC+8) to search for a call.
+// A sendDay is a calendar day (UTC+8) on which an SMS may have been sent.
 type sendDay struct {
 	date  string // in the format of SendDate
-	early bool   // the API may consider this day to be in the future
+	early bool   // true if, by the API's clock, this day may not have begun yet
 }
 
 // notBegun reports whether err means that the API considers d a future day.
@@ -33,11 +33,12 @@ func (d sendDay) notBegun(err error) bool {
 
 func sendDate(t time.Time) string { return t.In(beijing).Format("20060102") }
 
-// undated reports whether a past event's timestamp is unusable. A zero time is unknown, and a
-// future time comes from a wrong clock.
+// undated reports whether the timestamp of a past event is unusable. That is the case if it is
+// zero, or if a wrong clock has put it in the future.
 func undated(at, now time.Time) bool { return at.IsZero() || at.After(now.Add(maxSkew)) }
 
-// sendDays returns the days to search for a call. The most likely day comes first.
+// sendDays returns the days under which the API may have listed a call. The most likely day
+// comes first.
 func sendDays(begun, now time.Time) []sendDay {
 	if undated(begun, now) {
 		days := daysBetween(now.Add(-queryReach), now.Add(maxSkew), now)

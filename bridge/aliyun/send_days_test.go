@@ -10,20 +10,20 @@ import (
 	"smppbridge/store"
 )
 
-// Find works with a wrong clock. It finds an executed call, and reports other calls as unknown
-// without an error.
+// Find works even if the local clock is wrong. It finds a call that was executed. For any other
+// call, it returns Known=false and no error.
 func TestFindWithWrongClock(t *testing.T) {
 	midnight := time.Date(2026, 12, 31, 16, 0, 0, 0, time.UTC) // midnight at UTC+8
 	const minute, hour = time.Minute, time.Hour
 	for _, tt := range []struct {
 		name           string
 		sent, later    time.Duration // time from midnight to the call, and from the call to the query
-		machine, state time.Duration // clock skew of the machine and of the stored start time
+		machine, state time.Duration // errors of the local clock and of the call's stored start time
 		unique         bool
 	}{
 		{"12 minutes ahead", 12 * hour, 5 * minute, 12 * minute, 12 * minute, false},
-		{"ahead, already in the next day", -3 * minute, minute, 14 * minute, 14 * minute, false},
-		{"behind, still in the previous day", minute, 5 * minute, -14 * minute, -14 * minute, false},
+		{"clock is ahead and already shows the next day", -3 * minute, minute, 14 * minute, 14 * minute, false},
+		{"clock is behind and still shows the previous day", minute, 5 * minute, -14 * minute, -14 * minute, false},
 		{"stored time an hour ahead", 12 * hour, 5 * minute, 0, hour, false},
 		{"stored time on the next day", -2 * hour, 5 * minute, 0, 8 * hour, false},
 		{"stored time ten years ahead", 12 * hour, 96 * hour, 0, 87600 * hour, false},
@@ -46,19 +46,19 @@ func TestFindWithWrongClock(t *testing.T) {
 			}
 			call, begun := simCall(0), now().Add(tt.state)
 			if a := client.Send(t.Context(), call); a.Kind != store.OutcomeAccepted {
-				t.Fatalf("send: %+v", a)
+				t.Fatalf("Send = %+v, want OutcomeAccepted", a)
 			}
 			passed.Store(int64(tt.later))
 			phone := call.Recipients[0].Phone
 			for _, at := range []time.Time{begun, {}} {
 				for outID, want := range map[string]bool{call.OutID: true, "sb-1-ff": false} {
 					if got, err := client.Find(t.Context(), "main", outID, phone, at); err != nil || got.Known != want {
-						t.Errorf("%s begun at %v: Known = %v, error = %v; want %v and nil", outID, at, got.Known, err, want)
+						t.Errorf("Find(%s, start time %v): Known = %v, error = %v; want %v and nil", outID, at, got.Known, err, want)
 					}
 				}
 			}
 			if tt.unique {
-				return // Sent filters by time, so it cannot find this call
+				return // Client.Sent filters by time, so it cannot find this call.
 			}
 			if sent, err := client.Sent(t.Context(), "main", phone, begun, begun); err != nil || len(sent) != 1 {
 				t.Errorf("Sent returned %d messages and error %v, want 1 and nil", len(sent), err)

@@ -10,9 +10,12 @@ import (
 	"smppbridge/bridge/provider"
 )
 
-// Sent uses QuerySendDetails to list the messages to a phone number in the interval [from, to].
-// It covers only the days that the API still stores, and fails if a day's list is incomplete. A
-// zero end time means now. A start time in the future indicates a wrong clock and is ignored.
+// Sent lists the messages that were sent to a phone number in a time range. It uses
+// QuerySendDetails, so it covers only the days that the API still stores. It fails if the list
+// for a day is incomplete.
+//
+// A zero end time means now. A start time in the future must come from a wrong clock. In that
+// case, the search begins at the oldest stored day.
 func (c *Client) Sent(ctx context.Context, routeName, phone string, from, to time.Time) ([]provider.SentSMS, error) {
 	r := c.route(routeName)
 	if r == nil {

@@ -11,9 +11,10 @@ import (
 	"smppbridge/store"
 )
 
-// Sent reads every page of the requested days. It skips days that the API no longer stores.
+// Client.Sent reads every result page for the requested days. It skips days that the API no
+// longer stores.
 func TestSentLists(t *testing.T) {
-	now := time.Date(2026, 3, 6, 0, 3, 0, 0, beijing) // the API's clock may still be before midnight
+	now := time.Date(2026, 3, 6, 0, 3, 0, 0, beijing) // So soon after midnight, the previous day is also searched.
 	many := make([]string, 51)
 	for i := range many {
 		many[i] = detailRow(fmt.Sprintf("sb-1-%d", i), 1, "")
@@ -60,12 +61,13 @@ func TestSentLists(t *testing.T) {
 	}
 }
 
-// An incomplete list is an error, because the missing messages would be sent again.
+// Client.Sent must fail if the list is incomplete. Otherwise the caller would consider the
+// missing messages unsent, and would send them again.
 func TestSentFailures(t *testing.T) {
 	for name, body := range map[string]string{
-		"fewer rows than counted": `{"TotalCount":2,"SmsSendDetailDTOs":{"SmsSendDetailDTO":[]},"Code":"OK"}`,
-		"no count":                `{"Code":"OK"}`,
-		"refused":                 business("isp.RAM_PERMISSION_DENY", testPhone),
+		"fewer rows than TotalCount": `{"TotalCount":2,"SmsSendDetailDTOs":{"SmsSendDetailDTO":[]},"Code":"OK"}`,
+		"no count":                   `{"Code":"OK"}`,
+		"refused":                    business("isp.RAM_PERMISSION_DENY", testPhone),
 	} {
 		c := newClient(t, nil, plainRoute(t, serve(t, respond(200, body)).URL))
 		got, err := c.Sent(context.Background(), "main", testPhone, time.Now(), time.Time{})

@@ -23,8 +23,8 @@ import (
 // These helpers sign the raw bytes of a request as Alibaba Cloud documents it ("Request
 // structure and signature", V3 and RPC). They share no code with the SDK or the simulator.
 
-// percent escapes all bytes except letters, digits and -_.~ (RFC 3986).
-func percent(s string) string {
+// percentEncode escapes all bytes except letters, digits and -_.~ (RFC 3986).
+func percentEncode(s string) string {
 	var b strings.Builder
 	for _, c := range []byte(s) {
 		if c >= 'A' && c <= 'Z' || c >= 'a' && c <= 'z' || c >= '0' && c <= '9' || strings.IndexByte("-_.~", c) >= 0 {
@@ -36,8 +36,8 @@ func percent(s string) string {
 	return b.String()
 }
 
-// plain decodes the percent escapes and plus signs of a form or query.
-func plain(t *testing.T, s string) string {
+// percentDecode decodes the percent escapes and plus signs of a form or query.
+func percentDecode(t *testing.T, s string) string {
 	t.Helper()
 	var b []byte
 	for i := 0; i < len(s); i++ {
@@ -66,7 +66,7 @@ func canonical(t *testing.T, raw string) string {
 			continue
 		}
 		name, value, _ := strings.Cut(pair, "=")
-		list = append(list, percent(plain(t, name))+"="+percent(plain(t, value)))
+		list = append(list, percentEncode(percentDecode(t, name))+"="+percentEncode(percentDecode(t, value)))
 	}
 	slices.Sort(list)
 	return strings.Join(list, "&")
@@ -99,11 +99,12 @@ func (c captured) signV3(t *testing.T, secret, signed string) string {
 func signV1(t *testing.T, method, secret, params string) string {
 	t.Helper()
 	mac := hmac.New(sha1.New, []byte(secret+"&"))
-	io.WriteString(mac, method+"&%2F&"+percent(canonical(t, params)))
+	io.WriteString(mac, method+"&%2F&"+percentEncode(canonical(t, params)))
 	return base64.StdEncoding.EncodeToString(mac.Sum(nil))
 }
 
-// The examples from the documentation verify the test's own signing code.
+// This test checks the signing helpers above against the examples in Alibaba Cloud's
+// documentation.
 func TestDocumentedSignatures(t *testing.T) {
 	const nothing = "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855"
 	v3 := captured{"POST", "/?ImageId=win2019_1809_x64_dtc_zh-cn_40G_alibase_20230811.vhd&RegionId=cn-shanghai", map[string]string{
@@ -112,12 +113,12 @@ func TestDocumentedSignatures(t *testing.T) {
 	}, ""}
 	const signed = "host;x-acs-action;x-acs-content-sha256;x-acs-date;x-acs-signature-nonce;x-acs-version"
 	if got, want := v3.signV3(t, "YourAccessKeySecret", signed), "06563a9e1b43f5dfe96b81484da74bceab24a1d853912eee15083a6f0f3283c0"; got != want {
-		t.Errorf("V3: got %s, want %s", got, want)
+		t.Errorf("V3 signature = %s, want %s", got, want)
 	}
 	const v1 = "Timestamp=2016-02-23T12%3A46%3A24Z&Format=XML&AccessKeyId=testid&Action=DescribeRegions&SignatureMethod=HMAC-SHA1" +
 		"&SignatureNonce=3ee8c1b8-83d3-44af-a94f-4e0ad82fd6cf&Version=2014-05-26&SignatureVersion=1.0"
 	if got, want := signV1(t, "GET", "testsecret", v1), "OLeaidS1JvxuMvnyHOwuJ+uX5qY="; got != want {
-		t.Errorf("RPC: got %s, want %s", got, want)
+		t.Errorf("RPC v1 signature = %s, want %s", got, want)
 	}
 }
 
@@ -135,7 +136,7 @@ func TestHandComputedSignature(t *testing.T) {
 		t.Errorf("hash of the canonical request: got %s, want %s", got, handHashed)
 	}
 	if got := c.signV3(t, "hand", signed); got != handSignature {
-		t.Errorf("got %s, want %s", got, handSignature)
+		t.Errorf("signature = %s, want %s", got, handSignature)
 	}
 }
 
@@ -218,11 +219,11 @@ func TestSignatureOnTheWire(t *testing.T) {
 		client := newClient(t, nil, r)
 		for _, c := range []provider.Call{call, batch} {
 			if a := client.Send(context.Background(), c); a.Kind != store.OutcomeAccepted {
-				t.Fatalf("got %+v", a)
+				t.Fatalf("answer = %+v, want OutcomeAccepted", a)
 			}
 			checkV3(t, <-requests, token)
 		}
-		_, _ = client.Find(context.Background(), "main", "x", testPhone, time.Now()) // the answer is invalid for Find; only the request matters
+		_, _ = client.Find(context.Background(), "main", "x", testPhone, time.Now()) // Only the request is checked, so the result is ignored.
 		checkV3(t, <-requests, token)
 	}
 }
@@ -275,7 +276,7 @@ func TestRPCSignatureOnTheWire(t *testing.T) {
 	client := newClient(t, nil, r)
 	for _, call := range []provider.Call{testCall(), batchOf(3)} {
 		if a := client.Send(context.Background(), call); a.Kind != store.OutcomeAccepted {
-			t.Fatalf("got %+v", a)
+			t.Fatalf("answer = %+v, want OutcomeAccepted", a)
 		}
 		c := <-requests
 		_, query, _ := strings.Cut(c.target, "?")
@@ -283,7 +284,7 @@ func TestRPCSignatureOnTheWire(t *testing.T) {
 		signature := ""
 		for _, pair := range strings.Split(query+"&"+c.body, "&") {
 			if value, is := strings.CutPrefix(pair, "Signature="); is {
-				signature = plain(t, value)
+				signature = percentDecode(t, value)
 			} else {
 				params = append(params, pair)
 			}

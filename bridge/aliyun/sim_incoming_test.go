@@ -13,17 +13,18 @@ import (
 	"smppbridge/bridge/provider"
 )
 
-// ups is a sink that fails the first push and sends later messages to a channel.
-type ups struct {
+// incomingSink returns an error for the first push. It sends the messages of later pushes to a
+// channel.
+type incomingSink struct {
 	got    chan []provider.IncomingMessage
 	missed chan struct{} // holds one value until the first push has failed
 }
 
-func (u ups) Report(context.Context, []provider.IncomingReport) error {
+func (u incomingSink) Report(context.Context, []provider.IncomingReport) error {
 	return errors.New("unexpected delivery report")
 }
 
-func (u ups) Incoming(ctx context.Context, list []provider.IncomingMessage) error {
+func (u incomingSink) Incoming(ctx context.Context, list []provider.IncomingMessage) error {
 	select {
 	case <-u.missed:
 		return errors.New("no leader")
@@ -40,7 +41,7 @@ func (u ups) Incoming(ctx context.Context, list []provider.IncomingMessage) erro
 // The handler decodes the simulator's incoming messages. A failed push is retried unchanged.
 func TestSimulatorIncoming(t *testing.T) {
 	const secret = "correct-horse-battery-staple"
-	sink := ups{got: make(chan []provider.IncomingMessage, 4), missed: make(chan struct{}, 1)}
+	sink := incomingSink{got: make(chan []provider.IncomingMessage, 4), missed: make(chan struct{}, 1)}
 	sink.missed <- struct{}{}
 	hook := httptest.NewServer(http.HandlerFunc(aliyun.PushHandler(sink, secret, nil, nil).ServeHTTP))
 	t.Cleanup(hook.Close)
@@ -61,7 +62,7 @@ func TestSimulatorIncoming(t *testing.T) {
 			t.Errorf("got %+v, want %+v", list, want)
 		}
 		if age := time.Since(at); age < -time.Second || age > time.Minute {
-			t.Errorf("sent %v ago: the time was not parsed as UTC+8", age)
+			t.Errorf("SentAt is %v ago, want less than a minute; check that it is parsed as UTC+8", age)
 		}
 	case <-time.After(20 * time.Second):
 		t.Fatal("no incoming message within 20 s")

@@ -63,8 +63,8 @@ func simCall(n int) provider.Call {
 	}
 }
 
-// Find reports an uncertain call as known exactly when the call was executed. The test covers
-// both signature algorithms.
+// After a call with an unknown outcome, Find tells whether the simulator executed the call. The
+// test covers both signature algorithms.
 func TestUncertainIsResolved(t *testing.T) {
 	tests := []struct {
 		fault    aliyunsim.FaultKind
@@ -75,7 +75,7 @@ func TestUncertainIsResolved(t *testing.T) {
 		{aliyunsim.FaultHTML502, true}, {aliyunsim.FaultHTML502, false},
 		{aliyunsim.FaultEmpty503, true}, {aliyunsim.FaultEmpty503, false},
 		{aliyunsim.FaultTruncated, true}, {aliyunsim.FaultGarbage, true},
-		{aliyunsim.FaultBusiness, true}, {aliyunsim.FaultBusiness, false}, // isp.SYSTEM_ERROR
+		{aliyunsim.FaultBusiness, true}, {aliyunsim.FaultBusiness, false}, // The default code is isp.SYSTEM_ERROR.
 	}
 	for _, rpcV1 := range []bool{false, true} {
 		sim, client := startSim(t, nil, rpcV1)
@@ -87,22 +87,22 @@ func TestUncertainIsResolved(t *testing.T) {
 			call, begun, before := simCall(i), time.Now(), len(sim.Ledger())
 			a := client.Send(context.Background(), call)
 			if a.Kind != store.OutcomeUncertain {
-				t.Errorf("RPC v1 %v, %s: got %+v, want uncertain", rpcV1, tt.fault, a)
+				t.Errorf("RPCV1=%v, fault %s: answer = %+v, want OutcomeUncertain", rpcV1, tt.fault, a)
 			}
 			executed := len(sim.Ledger()) - before
 			if (executed == 1) != tt.executed {
-				t.Fatalf("RPC v1 %v, %s: new ledger entries = %d, want executed = %v", rpcV1, tt.fault, executed, tt.executed)
+				t.Fatalf("RPCV1=%v, fault %s: the simulator sent %d messages, which contradicts Fault.Executed=%v", rpcV1, tt.fault, executed, tt.executed)
 			}
 			found, err := client.Find(context.Background(), "main", call.OutID, call.Recipients[0].Phone, begun)
 			if err != nil || found.Known != tt.executed {
-				t.Errorf("RPC v1 %v, %s, executed = %v: unexpected Find result %+v, %v", rpcV1, tt.fault, tt.executed, found, err)
+				t.Errorf("RPCV1=%v, fault %s: Find should return Known=%v, but returned %+v, %v", rpcV1, tt.fault, tt.executed, found, err)
 			}
 		}
 	}
 }
 
-// A batch has one BizId and one ledger entry per recipient. After a lost answer, Find finds
-// each recipient.
+// The simulator records one message for each recipient of a batch, all with the same BizId.
+// Find locates each message, even if the response to the batch was lost.
 func TestBatchIsResolved(t *testing.T) {
 	sim, client := startSim(t, nil, false)
 	call := simCall(1)
@@ -122,11 +122,11 @@ func TestBatchIsResolved(t *testing.T) {
 		}
 		begun, before := time.Now(), len(sim.Ledger())
 		if a := client.Send(context.Background(), call); a.Kind != want || !a.Whole {
-			t.Fatalf("got %+v, want kind %d", a, want)
+			t.Fatalf("answer = %+v, want kind %d for the whole batch", a, want)
 		}
 		entries := sim.Ledger()[before:]
 		if len(entries) != 100 {
-			t.Fatalf("unexpected number of ledger entries: %d", len(entries))
+			t.Fatalf("the simulator sent an unexpected number of messages: %d", len(entries))
 		}
 		for i, e := range entries {
 			to := call.Recipients[i]
@@ -137,7 +137,7 @@ func TestBatchIsResolved(t *testing.T) {
 		for _, i := range []int{0, 57, 99} {
 			found, err := client.Find(context.Background(), "main", call.OutID, call.Recipients[i].Phone, begun)
 			if err != nil || !found.Known {
-				t.Errorf("find %d: %+v, %v", i, found, err)
+				t.Errorf("recipient %d: Find = %+v, %v; want Known=true", i, found, err)
 			}
 		}
 	}
@@ -162,16 +162,16 @@ func TestRetriedIsNotExecuted(t *testing.T) {
 			t.Fatal(err)
 		}
 		if a := client.Send(context.Background(), simCall(i)); a.Kind != store.OutcomeRetry {
-			t.Errorf("%s %s: got %+v, want retry", fault.Kind, fault.Code, a)
+			t.Errorf("fault %s %s: answer = %+v, want OutcomeRetry", fault.Kind, fault.Code, a)
 		}
 	}
 	if entries := sim.Ledger(); len(entries) != 0 {
-		t.Errorf("unexpected number of ledger entries: %d", len(entries))
+		t.Errorf("the simulator sent an unexpected number of messages: %d", len(entries))
 	}
 }
 
-// A per-phone limit delays the message, an unknown template rejects it, and a wrong key is an
-// account error.
+// A message is retried later if its phone number has reached a rate limit. It is rejected if
+// its template is unknown. A wrong access key is reported as an account error.
 func TestSimulatorRefusals(t *testing.T) {
 	_, client := startSim(t, nil, false)
 	otp := func(n int) provider.Call {
@@ -179,8 +179,8 @@ func TestSimulatorRefusals(t *testing.T) {
 		c.Template, c.Recipients[0].Params = "SMS_100000001", `{"code":"482913"}`
 		return c
 	}
-	// The limit is one call per minute. Three calls fall into at most two minutes, so at least
-	// one is rejected.
+	// The limit is one call per calendar minute. Even if the minute changes during the loop,
+	// two of the three calls share a minute. So at least one call is rejected.
 	var refused provider.Answer
 	for i := range 3 {
 		if a := client.Send(context.Background(), otp(i)); a.Kind == store.OutcomeRetry {
@@ -201,7 +201,7 @@ func TestSimulatorRefusals(t *testing.T) {
 	}
 }
 
-// reports is a sink that sends reports to a channel.
+// reports is a channel that receives the delivery reports from PushHandler.
 type reports chan []provider.IncomingReport
 
 func (r reports) Report(ctx context.Context, batch []provider.IncomingReport) error {
@@ -217,8 +217,8 @@ func (r reports) Incoming(context.Context, []provider.IncomingMessage) error {
 	return errors.New("unexpected incoming message")
 }
 
-// The handler decodes the simulator's reports with the IDs of their calls. A failed push is
-// retried.
+// PushHandler decodes the simulator's delivery reports, including the OutId and BizId. The
+// simulator retries a failed push.
 func TestSimulatorReports(t *testing.T) {
 	const secret = "correct-horse-battery-staple"
 	got := make(reports, 16)
@@ -227,7 +227,7 @@ func TestSimulatorReports(t *testing.T) {
 	busy <- struct{}{}
 	hook := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		select {
-		case <-busy: // fail the first push, like a node without a leader
+		case <-busy: // Fail the first push, as a cluster without a leader would.
 			http.Error(w, "come again", http.StatusServiceUnavailable)
 		default:
 			handler.ServeHTTP(w, r)
@@ -236,7 +236,7 @@ func TestSimulatorReports(t *testing.T) {
 	t.Cleanup(hook.Close)
 	_, client := startSim(t, func(c *aliyunsim.Config) {
 		c.ReportURL = hook.URL + "/callback/" + secret + "/smsreport"
-		c.SkipURLCheck = true // otherwise the URL check would fail instead of the first push
+		c.SkipURLCheck = true // Otherwise the simulator's URL check would receive the 503 response.
 		c.Reports.Retries = []time.Duration{time.Millisecond}
 		c.Outcomes = map[string]aliyunsim.Outcome{"2222": {ErrCode: "MOBILE_NOT_ON_SERVICE"}}
 	}, false)
@@ -250,7 +250,7 @@ func TestSimulatorReports(t *testing.T) {
 		begun := time.Now()
 		a := client.Send(context.Background(), call)
 		if a.Kind != store.OutcomeAccepted || a.BizID == "" {
-			t.Fatalf("send: %+v", a)
+			t.Fatalf("Send = %+v, want OutcomeAccepted with a BizID", a)
 		}
 		batch := <-got
 		if len(batch) != 1 {
@@ -265,7 +265,7 @@ func TestSimulatorReports(t *testing.T) {
 		}
 		found, err := client.Find(context.Background(), "main", call.OutID, tt.phone, begun)
 		if err != nil || !found.Final || found.Ending != tt.ending || found.Err != tt.err {
-			t.Errorf("find %d: %+v, %v", i, found, err)
+			t.Errorf("message %d: Find = %+v, %v; want the same final state as in the report", i, found, err)
 		}
 	}
 }

@@ -15,18 +15,18 @@ import (
 	"smppbridge/bridge/provider"
 )
 
-// Totals matches the simulator's ledger for each day at UTC+8.
+// For each day in UTC+8, Totals returns the number of messages that the simulator sent.
 func TestTotals(t *testing.T) {
 	for _, rpcV1 := range []bool{false, true} {
 		sim, c := startSim(t, func(cfg *aliyunsim.Config) { cfg.Outcomes = map[string]aliyunsim.Outcome{"2": {ErrCode: "EXPIRED"}} }, rpcV1)
 		for i := 1; i <= 3; i++ {
 			if a := c.Send(t.Context(), simCall(i)); a.BizID == "" {
-				t.Fatalf("%+v", a)
+				t.Fatalf("Send = %+v, want a BizID", a)
 			}
 		}
 		today := time.Now()
 		for _, day := range []time.Time{today, today.AddDate(0, 0, -1)} {
-			want := int64(0) // stays 0 for yesterday, unless the test runs across midnight
+			want := int64(0) // Yesterday's count is 0, unless the test runs across midnight.
 			for _, e := range sim.Ledger() {
 				if dayOf(e.Time) == dayOf(day) {
 					want++
@@ -65,7 +65,7 @@ func TestTotalsAnswers(t *testing.T) {
 		want   []provider.DayTotal
 		code   string
 	}{
-		"a day":             {200, fmt.Sprintf(form, row("20260304", 7)), []provider.DayTotal{{Kind: provider.KindPromotion, Sent: 7, Delivered: 6, Failed: 1}}, ""},
+		"the requested day": {200, fmt.Sprintf(form, row("20260304", 7)), []provider.DayTotal{{Kind: provider.KindPromotion, Sent: 7, Delivered: 6, Failed: 1}}, ""},
 		"date with hyphens": {200, fmt.Sprintf(form, row("2026-03-04", 7)), []provider.DayTotal{{Kind: provider.KindPromotion, Sent: 7, Delivered: 6, Failed: 1}}, ""},
 		"another day":       {200, fmt.Sprintf(form, row("20260305", 7)), nil, ""},
 		"nothing sent":      {200, fmt.Sprintf(form, ""), nil, ""},
@@ -77,7 +77,7 @@ func TestTotalsAnswers(t *testing.T) {
 			srv := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 				q := r.URL.Query()
 				if q.Get("StartDate") != "20260304" || q.Get("EndDate") != "20260304" || (q.Get("IsGlobe") == "2") != (q.Get("TemplateType") == "3") {
-					t.Errorf("asked %v", q)
+					t.Errorf("unexpected query parameters %v", q)
 				}
 				body := tt.body
 				if tt.code == "" && q.Get("TemplateType") != "2" {
@@ -99,7 +99,7 @@ func TestTotalsAnswers(t *testing.T) {
 			}
 			got, err := c.Totals(context.Background(), "main", day)
 			if !reflect.DeepEqual(got, tt.want) || (err == nil) != (tt.code == "") || err != nil && !strings.Contains(err.Error(), tt.code) {
-				t.Errorf("got %v, %v; want %v, %s", got, err, tt.want, tt.code)
+				t.Errorf("Totals = %v, %v; want %v and the error code %s", got, err, tt.want, tt.code)
 			}
 			if _, err := c.Totals(context.Background(), "other", day); err == nil {
 				t.Error("no error for an unknown route")

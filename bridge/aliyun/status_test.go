@@ -2,7 +2,8 @@ package aliyun
 
 import "testing"
 
-// If several rows have the same err field, the first row provides the command_status.
+// StatusOfErr converts the "err" field of a receipt to an SMPP command_status. If the error
+// table has several rows with that field, the first row is used.
 func TestStatusOfErr(t *testing.T) {
 	for err, want := range map[string]uint32{
 		"033": 0x0B, "090": 0x0B, "026": 0x0B, // recipient errors
@@ -15,12 +16,12 @@ func TestStatusOfErr(t *testing.T) {
 		"199": 0x45, "117": 0x45, "": 0x45, "no such err": 0x45,
 	} {
 		if got := builtin.StatusOfErr(err); got != want {
-			t.Errorf("err %q: command_status %#x, want %#x", err, got, want)
+			t.Errorf("StatusOfErr(%q) = %#x, want %#x", err, got, want)
 		}
 	}
 	for _, r := range rows {
 		if r.class == classPermanent && builtin.StatusOfErr(r.err) == csOK {
-			t.Errorf("err %s of %s maps to ESME_ROK", r.err, r.code)
+			t.Errorf("StatusOfErr(%s) = ESME_ROK, want a failure status for code %s", r.err, r.code)
 		}
 	}
 }

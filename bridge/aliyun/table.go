@@ -2,13 +2,13 @@ package aliyun
 
 import "smppbridge/store"
 
-// rows is the built-in table of codes. It follows the API's documentation. If the documentation
-// leaves open whether a call was executed, the call is uncertain. An example is
-// isp.SYSTEM_ERROR.
+// rows maps each known result code to the way the bridge handles it. It follows the API's
+// documentation. For some codes, such as isp.SYSTEM_ERROR, the documentation does not say
+// whether the SMS was sent. These codes have classUncertain.
 //
-// The err fields use Alibaba Cloud's SMPP error numbers if these are published. The bridge adds
-// 096 to 098 for calls that were not executed. If several rows have the same err field,
-// StatusOfErr uses the first row.
+// The three-digit number is the "err" field of the SMPP receipt. It is Alibaba Cloud's own
+// number where one is published. The bridge adds 096 to 098 for calls that were not executed.
+// If several rows have the same number, StatusOfErr uses the first row.
 var rows = []row{
 	{codeOK, classOK, store.EndDelivered, "000", csOK},
 
@@ -17,11 +17,11 @@ var rows = []row{
 	{codeTLS, classRetry, store.EndRejected, "097", csSysErr},
 	{codeTooLate, classRetry, store.EndRejected, "098", csSysErr},
 	{codeCanceled, classRetry, store.EndRejected, "098", csSysErr},
-	{codeNoRoute, classRetry, store.EndRejected, "098", csSysErr}, // a new policy removed the route; the account is fine
+	{codeNoRoute, classRetry, store.EndRejected, "098", csSysErr}, // A policy change removed the route.
 	{codeNoCredentials, classAccount, store.EndRejected, "060", csSysErr},
 	{codeUnsupported, classPermanent, store.EndRejected, "034", csNumDests},
 
-	// Internal codes for uncertain calls.
+	// Internal codes for calls that may have been executed.
 	{codeTimeout, classUncertain, store.EndUnknown, "099", csSysErr},
 	{codeConnectionLost, classUncertain, store.EndUnknown, "099", csSysErr},
 	{codeRedirected, classUncertain, store.EndUnknown, "099", csSysErr},
@@ -34,8 +34,8 @@ var rows = []row{
 	{"isp.GATEWAY_ERROR", classUncertain, store.EndUndeliverable, "024", csSysErr},
 	{"isp.UNKNOWN", classUncertain, store.EndUndeliverable, "022", csSysErr},
 
-	// Rate limits. A message is retried after a phone number's minute or hour limit. It fails
-	// after the phone number's daily limit.
+	// Rate limits. If a phone number has reached its limit per minute or per hour, the message
+	// is retried later. If it has reached its daily limit, the message fails.
 	{codePhoneMinute, classPhone, store.EndRejected, "038", csThrottle},
 	{codePhoneHour, classPhone, store.EndRejected, "039", csThrottle},
 	{codePhoneLimit, classPermanent, store.EndRejected, "040", csFail},
@@ -96,7 +96,7 @@ var rows = []row{
 	{"isv.DENY_IP_RANGE", classAccount, store.EndRejected, "059", csSysErr},
 	{"isp.RAM_PERMISSION_DENY", classAccount, store.EndRejected, "055", csSysErr},
 
-	// Gateway errors. The call did not reach Dysmsapi.
+	// Errors of Alibaba Cloud's API gateway. The call did not reach the SMS service.
 	{"SignatureDoesNotMatch", classAccount, store.EndRejected, "060", csSysErr},
 	{"IncompleteSignature", classAccount, store.EndRejected, "060", csSysErr},
 	{"InvalidAccessKeyId.NotFound", classAccount, store.EndRejected, "060", csSysErr},
@@ -105,7 +105,7 @@ var rows = []row{
 	// An unknown version or action means that the endpoint belongs to another API.
 	{"InvalidVersion", classAccount, store.EndRejected, "036", csSysErr},
 	{"InvalidAction.NotFound", classAccount, store.EndRejected, "036", csSysErr},
-	// The request was not executed, and the retry has a new nonce.
+	// A retry is safe, because the request was not executed. The retry uses a new nonce.
 	{"SignatureNonceUsed", classRetry, store.EndRejected, "062", csSysErr},
 	{codeTokenMissing, classRetry, store.EndRejected, "060", csSysErr},
 	{codeTokenExpired, classRetry, store.EndRejected, "060", csSysErr},
@@ -113,8 +113,8 @@ var rows = []row{
 	{"Throttling.Api", classThrottle, store.EndRejected, "096", csThrottle},
 }
 
-// families holds prefixes for codes that have no exact row. The first matching prefix is used
-// and becomes the Answer.Code.
+// families classifies codes that are not in rows by their prefix. The first matching prefix is
+// used, and Answer.Code is set to that prefix.
 var families = []row{
 	{"isp.", classUncertain, store.EndUndeliverable, "021", csSysErr},
 	{"Throttling", classThrottle, store.EndRejected, "096", csThrottle},

@@ -55,14 +55,14 @@ func readRequest(conn net.Conn) {
 	}
 }
 
-// The helper "refused" returns an address without a listener. The port is fixed, because
-// another process could take a recently freed port.
-func refused(t *testing.T) string {
+// closedAddress returns an address without a listener. The port is fixed, because another
+// process could take a recently freed port.
+func closedAddress(t *testing.T) string {
 	t.Helper()
 	return "127.0.0.1:1"
 }
 
-// A failed call is retried only if its request was not written.
+// After a network error, a call is retried only if no part of the request was sent.
 func TestTransportFailures(t *testing.T) {
 	reset := func(conn net.Conn) {
 		_ = conn.(*net.TCPConn).SetLinger(0)
@@ -81,9 +81,9 @@ func TestTransportFailures(t *testing.T) {
 		kind  store.OutcomeKind
 		code  string
 	}{
-		{"dial refused", at(refused), store.OutcomeRetry, "unreachable"},
-		{"dial refused, TLS", secure(refused), store.OutcomeRetry, "unreachable"},
-		{"no such name", func(t *testing.T) Route { return plainRoute(t, "http://does-not-exist.invalid") }, store.OutcomeRetry, "unreachable"},
+		{"dial refused", overHTTP(closedAddress), store.OutcomeRetry, "unreachable"},
+		{"dial refused, TLS", overTLS(closedAddress), store.OutcomeRetry, "unreachable"},
+		{"unknown host name", func(t *testing.T) Route { return plainRoute(t, "http://does-not-exist.invalid") }, store.OutcomeRetry, "unreachable"},
 		{"untrusted certificate", func(t *testing.T) Route { return tlsRoute(t, serveTLS(t, nil, respond(200, okBody)).URL) },
 			store.OutcomeRetry, "tls"},
 		{"wrong name in certificate", func(t *testing.T) Route {
@@ -98,25 +98,25 @@ func TestTransportFailures(t *testing.T) {
 		{"plain HTTP where TLS is expected", func(t *testing.T) Route {
 			return tlsRoute(t, "https://"+serve(t, respond(200, okBody)).Listener.Addr().String())
 		}, store.OutcomeRetry, "tls"},
-		{"garbage where TLS is expected", secure(raw(func(conn net.Conn) {
+		{"garbage where TLS is expected", overTLS(raw(func(conn net.Conn) {
 			_, _ = io.WriteString(conn, "220 mail.invalid ESMTP\r\n")
 			_, _ = io.Copy(io.Discard, conn)
 			_ = conn.Close()
 		})), store.OutcomeRetry, "tls"},
-		{"closed during the TLS handshake", secure(raw(func(conn net.Conn) { _ = conn.Close() })), store.OutcomeRetry, "unreachable"},
+		{"closed during the TLS handshake", overTLS(raw(func(conn net.Conn) { _ = conn.Close() })), store.OutcomeRetry, "unreachable"},
 
-		// The server reads one byte before closing. If it closed earlier, the request might
-		// still be unwritten, and the outcome would be a retry.
-		{"closed after the first byte", at(raw(func(conn net.Conn) { _, _ = conn.Read(make([]byte, 1)); _ = conn.Close() })),
+		// The server reads one byte before it closes the connection. This ensures that the
+		// client has started to send the request.
+		{"closed after the first byte", overHTTP(raw(func(conn net.Conn) { _, _ = conn.Read(make([]byte, 1)); _ = conn.Close() })),
 			store.OutcomeUncertain, "connection_lost"},
-		{"reset after the first byte", at(raw(func(conn net.Conn) { _, _ = conn.Read(make([]byte, 1)); reset(conn) })),
+		{"reset after the first byte", overHTTP(raw(func(conn net.Conn) { _, _ = conn.Read(make([]byte, 1)); reset(conn) })),
 			store.OutcomeUncertain, "connection_lost"},
-		{"closed after reading", at(raw(write(""))), store.OutcomeUncertain, "connection_lost"},
-		{"reset after reading", at(raw(func(conn net.Conn) { readRequest(conn); reset(conn) })), store.OutcomeUncertain, "connection_lost"},
-		{"closed in the header", at(raw(write("HTTP/1.1 200 OK\r\nContent-Le"))), store.OutcomeUncertain, "connection_lost"},
-		{"not HTTP", at(raw(write("hello\r\n\r\n"))), store.OutcomeUncertain, "connection_lost"},
-		{"closed in the body", at(raw(write("HTTP/1.1 200 OK\r\nContent-Length: 900\r\n\r\n" + okBody))), store.OutcomeUncertain, "bad_answer"},
-		{"alert after the request", func(t *testing.T) Route { return tlsRoute(t, "https://"+alertAfterRequest(t)) },
+		{"closed after reading", overHTTP(raw(write(""))), store.OutcomeUncertain, "connection_lost"},
+		{"reset after reading", overHTTP(raw(func(conn net.Conn) { readRequest(conn); reset(conn) })), store.OutcomeUncertain, "connection_lost"},
+		{"closed in the header", overHTTP(raw(write("HTTP/1.1 200 OK\r\nContent-Le"))), store.OutcomeUncertain, "connection_lost"},
+		{"not HTTP", overHTTP(raw(write("hello\r\n\r\n"))), store.OutcomeUncertain, "connection_lost"},
+		{"closed in the body", overHTTP(raw(write("HTTP/1.1 200 OK\r\nContent-Length: 900\r\n\r\n" + okBody))), store.OutcomeUncertain, "bad_answer"},
+		{"TLS alert after the request", func(t *testing.T) Route { return tlsRoute(t, "https://"+alertAfterRequest(t)) },
 			store.OutcomeUncertain, "connection_lost"},
 	}
 	for _, tt := range tests {
@@ -126,19 +126,19 @@ func TestTransportFailures(t *testing.T) {
 			for range 2 {
 				a := send(t, c, testCall())
 				if a.Kind != tt.kind || a.Code != tt.code || a.Account {
-					t.Errorf("got kind %d, code %s (%v), want %d, %s", a.Kind, a.Code, a.Cause, tt.kind, tt.code)
+					t.Errorf("outcome kind = %d, code = %s (cause: %v); want %d and %s", a.Kind, a.Code, a.Cause, tt.kind, tt.code)
 				}
 			}
 		})
 	}
 }
 
-// The helper "at" builds a plain HTTP route to an address.
-func at(address func(*testing.T) string) func(*testing.T) Route {
+// overHTTP returns a function that builds a plain HTTP route to an address.
+func overHTTP(address func(*testing.T) string) func(*testing.T) Route {
 	return func(t *testing.T) Route { return plainRoute(t, "http://"+address(t)) }
 }
 
-func secure(address func(*testing.T) string) func(*testing.T) Route {
+func overTLS(address func(*testing.T) string) func(*testing.T) Route {
 	return func(t *testing.T) Route { return tlsRoute(t, "https://"+address(t)) }
 }
 
@@ -157,7 +157,8 @@ func alertAfterRequest(t *testing.T) string {
 	})
 }
 
-// A timeout before the header or within the body makes the call uncertain.
+// If the response header or body times out, the outcome is uncertain: the SMS may have been
+// sent.
 func TestTransportTimeout(t *testing.T) {
 	release := make(chan struct{})
 	defer close(release)
@@ -175,18 +176,18 @@ func TestTransportTimeout(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			route := plainRoute(t, serveImpatiently(t, tt.handle))
-			route.Timeout = time.Second // long enough for dialling on a busy machine
+			route := plainRoute(t, serveWithoutDrain(t, tt.handle))
+			route.Timeout = time.Second // Leave enough time to connect on a busy machine.
 			a := send(t, newClient(t, nil, route), testCall())
 			if a.Kind != store.OutcomeUncertain || a.Code != "timeout" {
-				t.Errorf("got %+v, want uncertain, timeout", a)
+				t.Errorf("answer = %+v, want OutcomeUncertain with the code timeout", a)
 			}
 		})
 	}
 }
 
-// serveImpatiently starts a server whose cleanup does not wait for its handlers.
-func serveImpatiently(t *testing.T, h http.HandlerFunc) (url string) {
+// serveWithoutDrain starts a server whose cleanup does not wait for running handlers.
+func serveWithoutDrain(t *testing.T, h http.HandlerFunc) (url string) {
 	t.Helper()
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -205,7 +206,8 @@ func serveImpatiently(t *testing.T, h http.HandlerFunc) (url string) {
 	return "http://" + l.Addr().String()
 }
 
-// A redirect is not followed. The call is uncertain, because a server has received the request.
+// The client does not follow redirects. The outcome is uncertain, because the server that
+// received the request may have executed it.
 func TestRedirects(t *testing.T) {
 	var second atomic.Int32
 	other := serve(t, func(w http.ResponseWriter, r *http.Request) {
@@ -220,9 +222,9 @@ func TestRedirects(t *testing.T) {
 	}{
 		{"302 to a page", 302, other.URL + "/portal", "redirected"},
 		{"307 to a page", 307, other.URL + "/portal", "redirected"},
-		{"302 to a closed port", 302, "http://" + refused(t) + "/?OutId=sb-1-77", "redirected"},
-		{"307 to a closed port", 307, "http://" + refused(t) + "/?OutId=sb-1-77", "redirected"},
-		{"302 to another scheme", 302, "https://" + refused(t) + "/", "redirected"},
+		{"302 to a closed port", 302, "http://" + closedAddress(t) + "/?OutId=sb-1-77", "redirected"},
+		{"307 to a closed port", 307, "http://" + closedAddress(t) + "/?OutId=sb-1-77", "redirected"},
+		{"302 to another scheme", 302, "https://" + closedAddress(t) + "/", "redirected"},
 		{"302 to itself", 302, "/", "redirected"},
 		{"302 without Location", 302, "", "bad_answer"},
 		{"302 to an invalid URL", 302, "http://%zz/", "redirected"},
@@ -238,7 +240,7 @@ func TestRedirects(t *testing.T) {
 			})
 			a := send(t, newClient(t, nil, plainRoute(t, srv.URL)), testCall())
 			if a.Kind != store.OutcomeUncertain || a.Code != tt.code {
-				t.Errorf("got kind %d, %v; want uncertain, %s", a.Kind, a.Cause, tt.code)
+				t.Errorf("outcome kind = %d, cause = %v; want OutcomeUncertain with the code %s", a.Kind, a.Cause, tt.code)
 			}
 		})
 	}
@@ -256,7 +258,7 @@ func TestProxy(t *testing.T) {
 			return
 		}
 		if r.URL.Host != "dysmsapi.invalid" || r.URL.Query().Get("OutId") != "sb-1-77" {
-			t.Errorf("the proxy was asked for host %q", r.URL.Host)
+			t.Errorf("the proxy received an unexpected request for host %q", r.URL.Host)
 		}
 		respond(200, okBody)(w, r)
 	})
@@ -269,9 +271,9 @@ func TestProxy(t *testing.T) {
 	}{
 		{"plain", true, forwarding.URL, store.OutcomeAccepted, "OK"},
 		{"CONNECT refused", false, forwarding.URL, store.OutcomeRetry, "unreachable"},
-		{"proxy unreachable", false, "http://" + refused(t), store.OutcomeRetry, "unreachable"},
-		{"proxy unreachable, plain HTTP", true, "http://" + refused(t), store.OutcomeRetry, "unreachable"},
-		{"SOCKS proxy unreachable", false, "socks5://" + refused(t), store.OutcomeRetry, "unreachable"},
+		{"proxy unreachable", false, "http://" + closedAddress(t), store.OutcomeRetry, "unreachable"},
+		{"proxy unreachable, plain HTTP", true, "http://" + closedAddress(t), store.OutcomeRetry, "unreachable"},
+		{"SOCKS proxy unreachable", false, "socks5://" + closedAddress(t), store.OutcomeRetry, "unreachable"},
 		{"proxy does not speak SOCKS", false, "socks5://" + listen(t, func(conn net.Conn) {
 			_, _ = io.WriteString(conn, "HTTP/1.1 400 Bad Request\r\n\r\n")
 			_, _ = conn.Read(make([]byte, 16))
@@ -291,7 +293,7 @@ func TestProxy(t *testing.T) {
 			// process.
 			c.route("main").http = httpcall.New(httpcall.Config{Proxy: proxy, Timeout: route.Timeout})
 			if a := send(t, c, testCall()); a.Kind != tt.kind || a.Code != tt.code {
-				t.Errorf("got %+v, want kind %d, %s", a, tt.kind, tt.code)
+				t.Errorf("answer = %+v, want kind %d and code %s", a, tt.kind, tt.code)
 			}
 		})
 	}

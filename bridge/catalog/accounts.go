@@ -27,9 +27,9 @@ const (
 	recheckInterval = time.Minute
 )
 
-// Accounts holds a catalog of templates and signatures for each provider account in the
-// policy. The leader fetches the catalogs from the API and stores them in the registry (Sync).
-// All nodes read them from the registry (Follow).
+// Accounts holds a catalog of templates and signatures for each provider account in the policy.
+// On the leader, [Accounts.Sync] fetches the catalogs from the API and writes them to the
+// replicated store. On every node, [Accounts.Follow] reads them from that store.
 type Accounts struct {
 	node    *state.Node
 	source  provider.CatalogSource // nil disables the sync
@@ -46,8 +46,8 @@ type knownCatalogs struct {
 	mismatches map[string]map[string]mismatch // keyed by account, then by TemplateCode
 }
 
-// NewAccounts returns an Accounts without catalogs. A nil source disables the sync. reg may be
-// nil.
+// NewAccounts returns an Accounts value that has no catalogs yet. A nil source disables the
+// sync. The metrics registerer can be nil.
 func NewAccounts(node *state.Node, source provider.CatalogSource, reg prometheus.Registerer) *Accounts {
 	a := &Accounts{node: node, source: source, metrics: newSyncMetrics(reg)}
 	a.known.Store(&knownCatalogs{})
@@ -92,7 +92,7 @@ func (a *Accounts) read(doc *configs.Policy, last *knownCatalogs) *knownCatalogs
 			a.node.Log.Error("catalog not read", "err", err)
 			continue
 		}
-		if k.Kind != kindOf(doc, account) { // The policy has given the account name to another provider.
+		if k.Kind != kindOf(doc, account) { // The catalog is outdated: the account name now refers to a different provider.
 			continue
 		}
 		k.Heeds = doc.Sync.Every > 0 && now.Sub(k.Seen) < maxCatalogAge
@@ -118,19 +118,20 @@ func (a *Accounts) Follow(ctx context.Context, current *policy.Current) error {
 		if err != nil {
 			a.node.Log.ErrorContext(ctx, "policy not compared with the catalogs", "err", err)
 		}
-		if done || err != nil { // after an error, wait for the next change or for recheckInterval
+		if done || err != nil { // After an error, retry at the next change or after recheckInterval.
 			checkedVersion, checkedAt = version, a.node.Steady()
 		}
 	})
 }
 
-// aliyunAccounts returns the sorted names of the Alibaba Cloud accounts in a policy's routes.
-// doc is nil if there is no policy yet.
+// aliyunAccounts returns the sorted names of the Alibaba Cloud accounts that a policy's routes
+// use. The policy can be nil.
 func aliyunAccounts(doc *configs.Policy) []string {
 	return slices.DeleteFunc(catalogAccounts(doc), func(account string) bool { return kindOf(doc, account) != "" })
 }
 
-// kindOf returns the value of provider.Catalog.Kind for an account.
+// kindOf identifies an account's provider, as in provider.Catalog.Kind. It returns "" for
+// Alibaba Cloud.
 func kindOf(doc *configs.Policy, account string) string {
 	for i := range doc.Routes {
 		if r := &doc.Routes[i]; r.Account == account && r.HasCatalog() && r.Kind != configs.KindDysmsapi {

@@ -11,7 +11,8 @@ import (
 	"smppbridge/configs"
 )
 
-// A KnownCatalog is this node's copy of an account's catalog.
+// A KnownCatalog is this node's copy of the list of templates and signatures in a provider
+// account.
 type KnownCatalog struct {
 	provider.Catalog
 	Seen time.Time `json:"seen"` // time of the last successful sync
@@ -27,12 +28,13 @@ type Status struct {
 	Lacking Lacking  `json:"lacking"`           // templates and signatures of the policy that the account cannot send
 	Differs []string `json:"differs,omitempty"` // TemplateCodes whose text differs between account and policy
 
-	// Registrations holds the known carrier registrations by signature. See [Status.RegistrationsOf].
+	// Registrations maps each signature to its known registrations at the mobile carriers. See
+	// [Status.RegistrationsOf].
 	Registrations map[string][]provider.Registration `json:"registrations,omitempty"`
 }
 
-// Lacking lists the templates and signatures that an account cannot send, with their audit
-// states.
+// Lacking lists the templates and signatures that an account cannot send, each with its
+// approval state.
 type Lacking struct {
 	Templates  map[string]provider.AuditState `json:"templates,omitempty"`
 	Signatures map[string]provider.AuditState `json:"signatures,omitempty"`
@@ -56,9 +58,9 @@ func (a *Accounts) List(pol *policy.Policy) (list []Status) {
 	return list
 }
 
-// missing returns the policy's templates and signatures that the account cannot send. If the
-// catalog's template list or signature list is empty, that list is ignored. The API may have
-// returned it by mistake, and trusting it would block all messages.
+// missing returns the policy's templates and signatures that the account cannot send. It
+// ignores an empty list of templates or signatures in the catalog. The API may have returned
+// the empty list by mistake, and using it would block all messages.
 func (k *KnownCatalog) missing(doc *configs.Policy) *policy.Missing {
 	m := &policy.Missing{Templates: map[string]provider.AuditState{}, Signatures: map[string]provider.AuditState{}}
 	if !k.Heeds {
@@ -91,8 +93,8 @@ func (k *KnownCatalog) missing(doc *configs.Policy) *policy.Missing {
 	return m
 }
 
-// addMissing adds a template or signature to the "missing" map unless the account can send it.
-// The "present" map holds the account's audit states by the provider's ids.
+// addMissing looks up the provider's id of a template or signature in the second map. Unless
+// the item is approved, addMissing adds its name and state to the first map.
 func addMissing(missing, present map[string]provider.AuditState, name, id string) {
 	if len(present) == 0 {
 		return
@@ -106,8 +108,8 @@ func addMissing(missing, present map[string]provider.AuditState, name, id string
 	}
 }
 
-// differs returns the sorted codes of templates whose text differs between account and policy.
-// Phones receive the account's text.
+// differs returns the sorted codes of templates whose text at the provider differs from the
+// text in the policy. Recipients see the provider's version.
 func (k *KnownCatalog) differs(pol *policy.Policy) (codes []string) {
 	texts := make(map[string]string, len(k.Templates))
 	for i := range k.Templates {

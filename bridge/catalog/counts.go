@@ -17,14 +17,14 @@ type Counts struct {
 	Segments  int64 `json:"segments,omitempty"` // number of SMS parts, if known; set only in KindCount.Ours
 	Delivered int64 `json:"delivered"`
 	Failed    int64 `json:"failed"`
-	Open      int64 `json:"open"`                // sent, but not yet in a final state
-	Uncertain int64 `json:"uncertain,omitempty"` // possibly sent; not included in Sent; set only in KindCount.Ours
+	Open      int64 `json:"open"`                // sent messages whose delivery result is still unknown
+	Uncertain int64 `json:"uncertain,omitempty"` // messages that may have been sent; not included in Sent
 }
 
 // A KindCount holds the bridge's and Alibaba Cloud's counts for one kind of template.
 type KindCount struct {
 	Kind   string `json:"kind"`
-	Ours   Counts `json:"ours"`   // counted by the store
+	Ours   Counts `json:"ours"`   // counted by the bridge
 	Theirs Counts `json:"theirs"` // counted by Alibaba Cloud
 }
 
@@ -38,14 +38,14 @@ func (k *KindCount) Difference() int64 {
 	return k.Theirs.Sent - k.Ours.Sent
 }
 
-// explained reports whether the difference could consist of uncertain messages that were
-// actually sent.
+// explained reports whether uncertain messages can account for the difference. Alibaba Cloud
+// may have sent and counted them, while the bridge does not count them as sent.
 func (k *KindCount) explained() bool {
 	d := k.Difference()
 	return d >= 0 && d <= k.Ours.Uncertain
 }
 
-// A Reconciled is the result of comparing one day's counts for an Alibaba Cloud account.
+// Reconciled holds the result of comparing one day's counts for an Alibaba Cloud account.
 type Reconciled struct {
 	Day     string      `json:"day"` // yyyymmdd, in UTC+8
 	Account string      `json:"account"`
@@ -57,9 +57,9 @@ type Reconciled struct {
 // kindUnknown is used if neither the catalog nor the policy gives a template's kind.
 const kindUnknown = "unknown"
 
-// compareCounts pairs our counts for one day with the account's counts, in total and per kind
-// of template. If any template's kind is unknown, it returns only the total, because the counts
-// per kind would be wrong.
+// compareCounts lists the bridge's counts for one day next to Alibaba Cloud's counts. The list
+// has the total and one entry for each kind of template. If the kind of any template is
+// unknown, the counts per kind would be wrong, so only the total is returned.
 func compareCounts(p *policy.Policy, account string, ours []store.DayCount, theirs []provider.DayTotal, kindOf func(code string) string) []KindCount {
 	kinds := []KindCount{{Kind: provider.KindAll}}
 	of := func(name string) *KindCount {

@@ -11,7 +11,8 @@ import (
 	"smppbridge/store"
 )
 
-// The counts of one account are compared per kind, but only if every template's kind is known.
+// An account's counts are compared for each kind of template (one-time code, notice,
+// promotion). If the kind of any template is unknown, only the totals are compared.
 func TestReconcileKinds(t *testing.T) {
 	p := &policy.Policy{
 		Templates: map[string]*policy.Template{
@@ -48,7 +49,7 @@ func TestReconcileKinds(t *testing.T) {
 	}
 	days = append(days, store.DayCount{Route: "r1", Template: "SMS_4", Sent: 1})
 	if got := compareCounts(p, "a", days, totals, func(code string) string { return classKind(p, code) }); len(got) != 1 || got[0].Ours.Sent != 32 {
-		t.Errorf("with a template of an unknown kind: %v, want only the total", got)
+		t.Errorf("with a template of an unknown kind: counts = %v, want only the total", got)
 	}
 	for _, tt := range []struct {
 		ours, theirs, uncertain int64

@@ -24,7 +24,8 @@ func newSyncMetrics(reg prometheus.Registerer) *syncMetrics {
 	}
 }
 
-// init creates the counters for a policy's accounts, so that they are exported from 0.
+// init creates the counters for a policy's accounts, so that they are exported with the value 0
+// before the first sync.
 func (m *syncMetrics) init(doc *configs.Policy) {
 	for _, account := range catalogAccounts(doc) {
 		for _, result := range []string{syncOK, syncDenied, syncFailed} {
@@ -35,8 +36,9 @@ func (m *syncMetrics) init(doc *configs.Policy) {
 
 func (m *syncMetrics) count(account, result string) { m.syncs.WithLabelValues(account, result).Inc() }
 
-// gauges exposes the differences between the policy and the catalogs. Every node computes them
-// at each scrape.
+// gauges exports the differences between the policy and the catalogs. A catalog lists the
+// templates and signatures of a provider account. Every node computes the values at each
+// scrape.
 type gauges struct {
 	accounts *Accounts
 	current  *policy.Current
@@ -105,7 +107,8 @@ type carrierState struct {
 	state   provider.RegistrationState
 }
 
-// countRegistrations counts the policy's signatures by carrier and state, including counts of 0.
+// countRegistrations counts the policy's signatures by carrier and registration state. Every
+// combination has an entry, even if its count is 0.
 func countRegistrations(s *Status, doc *configs.Policy) map[carrierState]int {
 	counts := map[carrierState]int{}
 	for _, carrier := range provider.Carriers() {
@@ -148,8 +151,8 @@ func newReconcileMetrics(reg prometheus.Registerer) *reconcileMetrics {
 	}
 }
 
-// show sets the gauges of an account. The label values are limited to the policy's accounts and
-// the template kinds.
+// show sets the gauges of an account. The number of time series is bounded, because the only
+// labels are the account and the template kind.
 func (m *reconcileMetrics) show(result *Reconciled) {
 	begin, err := time.ParseInLocation(dayFormat, result.Day, chinaTime)
 	if err != nil {

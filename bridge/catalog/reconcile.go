@@ -22,11 +22,11 @@ import (
 const (
 	reconcileInterval = time.Minute      // how often the leader checks whether a comparison is due
 	reconcileRetry    = 10 * time.Minute // retry delay after a failure
-	resultsKept       = 40               // retention in days; the store keeps its counts equally long
+	resultsKept       = 40               // days to keep results; equals the retention of the store's daily counts
 )
 
-// spaceReconcile is the registry namespace for results. Each key is DAY/ACCOUNT, and each value
-// is a JSON-encoded Reconciled.
+// spaceReconcile is the store namespace for comparison results. Each key is DAY/ACCOUNT, and
+// each value is a [Reconciled] struct in JSON.
 const spaceReconcile = "reconcile"
 
 // dayFormat is the store's date layout.
@@ -44,19 +44,19 @@ type Reconciler struct {
 	policy  *policy.Current
 	totals  provider.Totaller
 	metrics *reconcileMetrics
-	tried   map[string]time.Time // Node.Steady time of the last attempt for each DAY/ACCOUNT; used only by Run
+	tried   map[string]time.Time // time of the last attempt for each DAY/ACCOUNT key; only Run uses it
 }
 
-// NewReconciler returns a Reconciler for a node. reg may be nil.
+// NewReconciler returns a Reconciler for a node. The metrics registerer can be nil.
 func NewReconciler(node *state.Node, current *policy.Current, totals provider.Totaller, reg prometheus.Registerer) *Reconciler {
 	return &Reconciler{node: node, policy: current, totals: totals, metrics: newReconcileMetrics(reg)}
 }
 
-// Run compares yesterday's counts once a day, at or after the policy's reconcile time. It runs
+// Run compares yesterday's counts once a day, at the time of day that the policy sets. It runs
 // on the leader until ctx ends.
 func (r *Reconciler) Run(ctx context.Context) error {
 	r.tried = map[string]time.Time{}
-	defer r.metrics.reset() // the next leader exports these gauges
+	defer r.metrics.reset() // Only the current leader exports these gauges.
 	return state.Every(ctx, reconcileInterval, nil, func() {
 		r.compareYesterday(ctx)
 	})
@@ -124,7 +124,8 @@ func (r *Reconciler) record(ctx context.Context, key string, result *Reconciled)
 	return nil
 }
 
-// log logs a result. It logs a warning if uncertain messages cannot explain the difference.
+// log logs a result. Messages whose API call had an unknown outcome can explain a difference
+// between the counts. Any other difference is logged as a warning.
 func (r *Reconciler) log(ctx context.Context, result *Reconciled) {
 	all := &result.Kinds[0]
 	level, msg := slog.LevelInfo, "counts agree with the account's"
@@ -138,8 +139,8 @@ func (r *Reconciler) log(ctx context.Context, result *Reconciled) {
 		"uncertain", all.Ours.Uncertain, "difference", all.Difference())
 }
 
-// Compare compares the counts of all Alibaba Cloud accounts for the day (UTC+8) that contains
-// the given time. It records nothing.
+// Compare compares the counts of all Alibaba Cloud accounts for one day in UTC+8. The argument
+// can be any time on that day. The results are not stored.
 func (r *Reconciler) Compare(ctx context.Context, day time.Time) ([]Reconciled, error) {
 	pol, ok := r.policy.LoadLatest()
 	if !ok {
@@ -182,7 +183,8 @@ func (r *Reconciler) compareAccount(ctx context.Context, pol *policy.Policy, acc
 	return nil, err
 }
 
-// catalogKinds maps the template codes in an account's catalog to their kinds.
+// catalogKinds maps each template code of an account to its message kind, such as
+// provider.KindNotice.
 func (r *Reconciler) catalogKinds(account string) map[string]string {
 	rec, ok := r.node.Store.Record(spaceCatalog, account)
 	if !ok {

@@ -14,14 +14,14 @@ import (
 	"smppbridge/store"
 )
 
-// spaceCatalog is the registry namespace for catalogs. An account has three records:
+// spaceCatalog is the store namespace for catalogs. Each provider account has three records:
 //
-//	ACCOUNT             its provider.Catalog, as compressed JSON
-//	ACCOUNT\x00seen     the time at which it was last read from the API, as RFC 3339
-//	ACCOUNT\x00carriers the carrier registrations by signature, as compressed JSON
+//	ACCOUNT             the provider.Catalog, as compressed JSON
+//	ACCOUNT\x00seen     the time of the last sync with the API, as RFC 3339
+//	ACCOUNT\x00carriers the carrier registrations of each signature, as compressed JSON
 //
-// The time is stored separately, because it changes at every sync. Nodes then need to decode the
-// large record only when the catalog changes.
+// The time has its own record because it changes at every sync. The large catalog record rarely
+// changes, so nodes rarely have to decode it.
 const (
 	spaceCatalog   = "catalog"
 	seenSuffix     = "\x00seen"

@@ -9,7 +9,7 @@ import (
 	"smppbridge/store"
 )
 
-// If a catalog is too large for a record, the texts of unused templates are omitted.
+// If a catalog exceeds store.MaxRecordValue, the texts of unused templates are omitted.
 func TestLargeCatalog(t *testing.T) {
 	var c provider.Catalog
 	for i := range 20_000 {

@@ -20,7 +20,8 @@ const (
 	maxUnusedSignatures = 100
 )
 
-// RegistrationsOf returns one registration for each of [provider.Carriers], in that order.
+// RegistrationsOf returns the registration state of a signature at each mobile carrier, in the
+// order of [provider.Carriers].
 func (s *Status) RegistrationsOf(signature string) (list []provider.Registration) {
 	for _, carrier := range provider.Carriers() {
 		r := provider.Registration{Signature: signature, Carrier: carrier, State: provider.RegistrationUnknown}
@@ -33,8 +34,9 @@ func (s *Status) RegistrationsOf(signature string) (list []provider.Registration
 	return list
 }
 
-// MainlandSignatures returns the policy's signatures that need a registration in an Alibaba Cloud
-// account. A policy with only international templates needs none.
+// MainlandSignatures returns the signatures that an Alibaba Cloud account must register with
+// the carriers in mainland China. It returns nil if the policy has only international
+// templates.
 func MainlandSignatures(doc *configs.Policy, account string) (names []string) {
 	if len(doc.Templates) > 0 && !slices.ContainsFunc(doc.Templates, func(t configs.Template) bool {
 		return cmp.Or(t.Numbers, doc.Classes[t.Class].Numbers) != configs.NumbersInternational
@@ -55,7 +57,7 @@ func MainlandSignatures(doc *configs.Policy, account string) (names []string) {
 // signatures changes. It runs on the leader until ctx ends. The results never affect routing.
 func (a *Accounts) SyncRegistrations(ctx context.Context, current *policy.Current) error {
 	source, supported := a.source.(provider.RegistrationSource)
-	queriedAt, queried := map[string]time.Time{}, map[string][]string{} // by account
+	queriedAt, queried := map[string]time.Time{}, map[string][]string{} // Both maps are keyed by account.
 	return state.Every(ctx, state.IdleScanInterval, nil, func() {
 		doc := current.Load().Doc
 		if !supported || doc == nil {
@@ -82,7 +84,8 @@ func (a *Accounts) SyncRegistrations(ctx context.Context, current *policy.Curren
 	})
 }
 
-// signaturesToQuery returns the account's approved signatures. Those of the policy come first.
+// signaturesToQuery returns the account's approved signatures. The signatures that the policy
+// uses come first.
 func (k *KnownCatalog) signaturesToQuery(doc *configs.Policy) []string {
 	inPolicy := make(map[string]bool, len(doc.Signatures))
 	for _, name := range doc.Signatures {

@@ -25,10 +25,11 @@ const (
 // few pages per second.
 const syncTimeout = 10 * time.Minute
 
-// Sync reads the catalogs of the policy's accounts from the API, and records them for all nodes. It runs on the leader,
-// until ctx ends.
+// Sync periodically fetches the catalog (templates and signatures) of each provider account in
+// the policy. It stores the catalogs in the replicated state. It runs on the leader until ctx
+// ends.
 func (a *Accounts) Sync(ctx context.Context, current *policy.Current) error {
-	tried := map[string]time.Time{} // Node.Steady time of the last attempt for each account
+	tried := map[string]time.Time{} // time of the last attempt for each account, from Node.Steady
 	return state.Every(ctx, state.IdleScanInterval, nil, func() {
 		if pol, ok := current.LoadLatest(); ok && pol.Doc != nil && a.source != nil {
 			a.syncDue(ctx, pol.Doc, tried)
@@ -63,8 +64,9 @@ func (a *Accounts) syncDue(ctx context.Context, doc *configs.Policy, tried map[s
 	}
 }
 
-// syncAccount reads and records the catalog of one account, then counts and logs the result. A
-// missing permission is logged at info level, because sending works without a catalog.
+// syncAccount fetches and stores the catalog of one account. It updates the metrics and logs
+// failures. A missing permission is logged only at info level, because messages can be sent
+// without a catalog.
 func (a *Accounts) syncAccount(ctx context.Context, doc *configs.Policy, account string) {
 	syncing, cancel := context.WithTimeout(ctx, syncTimeout)
 	defer cancel()
@@ -112,7 +114,7 @@ func tryRoutes(doc *configs.Policy, account string, query func(route string) err
 	return err
 }
 
-// record commits a catalog and its sync time to the registry.
+// record commits a catalog and its sync time to the replicated state.
 func (a *Accounts) record(ctx context.Context, doc *configs.Policy, found *provider.Catalog) error {
 	inPolicy := make(map[string]bool, len(doc.Templates))
 	for i := range doc.Templates {

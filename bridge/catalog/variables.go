@@ -10,8 +10,9 @@ import (
 
 var variablePattern = regexp.MustCompile(`\$\{([^{}]+)\}`)
 
-// A mismatch describes a template that has a variable in the account but not in the policy. The
-// bridge never sends that variable, so the API rejects every message with this template.
+// A mismatch describes a template whose approved version at the provider has a variable that
+// the policy's version lacks. The bridge never sends that variable, so the API rejects every
+// message with this template.
 type mismatch struct{ inPolicy, inAccount []string }
 
 // mismatches returns the account's mismatches, keyed by TemplateCode. It checks only templates

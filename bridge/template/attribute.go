@@ -6,9 +6,9 @@ import (
 	"strings"
 )
 
-// attributes maps each variable attribute of Dysmsapi to its rule. Alibaba Cloud documents the
-// limits for one-time codes, times and phone numbers. The other limits come from reports by
-// users of the API.
+// attributes maps each attribute to its rule. An attribute is a variable type of Alibaba
+// Cloud's SMS API (Dysmsapi). Alibaba Cloud documents the limits for one-time codes, times and
+// phone numbers. The other limits were reported by users of the API.
 var attributes = map[string]VarRule{
 	"numberCaptcha":        {Digits, 4, 6},
 	"characterWithNumber2": {Alnum, 4, 6},
@@ -36,8 +36,9 @@ func AttributeRule(attribute string) (VarRule, bool) {
 	return r, ok
 }
 
-// ParseRule returns the rule for a variable of a policy. The kind argument names a general kind
-// or an attribute. "name" and "time" always mean the general kinds.
+// ParseRule returns the rule for a variable in a policy file. The first argument is the name of
+// a [Kind] or of an attribute. The names "name" and "time" exist in both groups, and always
+// select the Kind.
 //
 // For an attribute, the default lengths (1 and 35) are replaced with the attribute's limits.
 // Any other length must be within those limits.
@@ -60,12 +61,13 @@ func ParseRule(kind string, least, most int) (VarRule, error) {
 	return r, nil
 }
 
-// hasForm reports whether the kind requires a format, in addition to characters and length.
+// hasForm reports whether values of this kind must have a specific format, such as an e-mail
+// address.
 func (k Kind) hasForm() bool { return k == nationalPhone || k == trackingNumber || k == emailAddress }
 
-// formFault explains why v does not have the format that the kind requires. It returns "" if
-// the format is valid. The check runs after the text has been split into values.
-func (k Kind) formFault(v string) string {
+// formatProblem explains why v does not have the format that the kind requires. It returns ""
+// if the format is valid.
+func (k Kind) formatProblem(v string) string {
 	switch k {
 	case nationalPhone:
 		if digits := len(v) - strings.Count(v, "-"); digits < 5 || digits > 13 || strings.Trim(v, "0123456789-") != "" {

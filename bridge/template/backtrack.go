@@ -2,15 +2,15 @@ package template
 
 import "unicode/utf8"
 
-// backtrack finds a split in which every value has the right kind and length. It prefers the
-// shortest first value, then the shortest second value, and so on. If such a split exists,
-// backtrack stores it in *ends and returns true. The caller must first check the text with
-// pattern.fits.
+// backtrack splits a text so that the value of every variable has the right kind and length. It
+// prefers the shortest first value, then the shortest second value, and so on. On success, it
+// stores the end offsets of the values in *ends and returns true. The caller must first check
+// the text with pattern.fits.
 //
-// The algorithm is dynamic programming, from the last variable to the first. For each position,
-// it computes whether a value can begin there so that the rest of the text still matches. Only
-// the first usable end of that value matters, and a table provides that end. So each variable
-// costs one pass, even over a repetitive text.
+// The algorithm uses dynamic programming, from the last variable to the first. For each
+// variable, markEnds finds the positions where the value can end so that the rest of the text
+// matches. Then markStarts finds the positions where the value can begin. Both steps take
+// linear time, even for a repetitive text.
 func (p *pattern) backtrack(text string, ends *splits, s *scratch) bool {
 	base, limit := len(p.prefix()), len(text)-len(p.suffix())
 	s.measure(text[base:limit])
@@ -51,9 +51,9 @@ func (s *scratch) measure(text string) {
 	s.offsets = append(s.offsets, int32(len(text)))
 }
 
-// find sets found[at] wherever the literal begins in text. It uses the Knuth-Morris-Pratt
-// algorithm to stay linear on repetitive texts. A literal is valid UTF-8, so it matches only at
-// character boundaries.
+// find records in s.found every position where the literal begins in text. It uses the
+// Knuth-Morris-Pratt algorithm, which takes linear time even for repetitive texts. A literal is
+// valid UTF-8, so it matches only at character boundaries.
 func (s *scratch) find(text, literal string) {
 	s.found = resize(s.found, len(s.offsets))
 	if literal == "" { // The variables are adjacent.
@@ -99,9 +99,9 @@ func (s *scratch) extend(literal string, matched int, c byte) int {
 	return matched
 }
 
-// markEnds fills the table "next". For each position, the table holds the nearest position at
-// which a value can end, searching forward. The entry is -1 if there is none. A value can end
-// where the literal begins, provided that the following value can begin after the literal.
+// markEnds sets next[i] to the first position at or after i where the current value can end, or
+// to -1. A value can end at a position if two conditions are met. The literal must begin there,
+// and the following variable must be able to begin after the literal.
 func (s *scratch) markEnds(text, literal string, next []int32) {
 	s.find(text, literal)
 	chars := utf8.RuneCountInString(literal)
@@ -117,7 +117,7 @@ func (s *scratch) markEnds(text, literal string, next []int32) {
 // markStarts records in s.starts the positions where a valid value can begin. The value must
 // end at one of the positions that markEnds found.
 func (s *scratch) markStarts(text string, rule VarRule, next []int32) {
-	run := len(next) - 1 // end of the current run of allowed characters
+	run := len(next) - 1 // position of the next character that the rule does not allow
 	for at := len(next) - 1; at >= 0; at-- {
 		if at < len(next)-1 {
 			if c, size := utf8.DecodeRuneInString(text[s.offsets[at]:]); !rule.Kind.has(c, size) {

@@ -13,9 +13,9 @@ var words = strings.Fields(`您的 账户 订单 验证码 快递 包裹 已发�
 	支付 成功 失败 预约 时间 地点 医院 门诊 挂号 提醒 登录 密码 修改 申请 审核 通过 拒绝 退款 到账 银行 尾号 信用卡 账单 还款
 	日期 活动 优惠 积分 兑换 航班 车次 座位 出发 到达 课程 老师 学生 家长 通知 会议 系统 维护 服务 电话 联系 感谢 使用`)
 
-// variety returns n different templates with 2 or 3 variables each, to simulate a large
+// variedTemplates returns n different templates with 2 or 3 variables each, to simulate a large
 // account.
-func variety(n int) []Template {
+func variedTemplates(n int) []Template {
 	r := rand.New(rand.NewPCG(1, 2))
 	phrase := func(n int) string {
 		var b strings.Builder
@@ -38,8 +38,8 @@ func variety(n int) []Template {
 	return templates
 }
 
-// alike makes n templates that differ in one place only.
-func alike(n int, format string) []Template {
+// similarTemplates returns n templates that differ in only one place.
+func similarTemplates(n int, format string) []Template {
 	templates := make([]Template, n)
 	for i := range templates {
 		mark := words[i%50] + words[i/50%50] + words[i/2500%50]
@@ -50,13 +50,13 @@ func alike(n int, format string) []Template {
 
 var sample = strings.NewReplacer("${code}", "482913", "${name}", "张三丰", "${time}", "11月21日10:30", "${a}", "甲乙丙", "${b}", "丁")
 
-// texts returns a matching and a non-matching text for every seventh template, up to 512 of
-// each.
+// texts generates one matching and one non-matching text from every seventh template. It stops
+// after 512 pairs.
 func texts(templates []Template) (hits, misses []string) {
 	for i := 0; i < len(templates) && len(hits) < 512; i += 7 {
 		text := "【阿里云】" + sample.Replace(templates[i].Text)
 		hits = append(hits, text)
-		misses = append(misses, strings.TrimSuffix(text, "。")+"吗") // differs at the very end
+		misses = append(misses, strings.TrimSuffix(text, "。")+"吗") // Only the last character differs.
 	}
 	return hits, misses
 }
@@ -77,7 +77,7 @@ func runMatch(b *testing.B, set *Set, texts []string, hit bool) {
 
 func BenchmarkMatch(b *testing.B) {
 	for _, n := range []int{1000, 10000} {
-		templates := variety(n)
+		templates := variedTemplates(n)
 		hits, misses := texts(templates)
 		set := mustNew(b, templates)
 		b.Run(fmt.Sprintf("templates=%d/hit", n), func(b *testing.B) { runMatch(b, set, hits, true) })
@@ -95,14 +95,14 @@ func BenchmarkMatch(b *testing.B) {
 	}
 }
 
-// BenchmarkMatchAlike measures sets whose templates differ in one literal.
+// BenchmarkMatchAlike measures Match for templates that differ in only one fixed part.
 func BenchmarkMatchAlike(b *testing.B) {
 	for _, set := range []struct{ differ, format string }{
 		{"suffix", "尊敬的客户${a}您好，您的订单${b}，请您%s。"},
 		{"prefix", "%s的客户${a}您好，您的订单${b}，请您查收。"},
 		{"middle", "尊敬的客户${a}您好，%s的订单${b}，请您查收。"},
 	} {
-		templates := alike(10000, set.format)
+		templates := similarTemplates(10000, set.format)
 		hits, _ := texts(templates)
 		misses := []string{"【阿里云】" + sample.Replace(fmt.Sprintf(set.format, "没有的标记"))}
 		compiled := mustNew(b, templates)
@@ -111,8 +111,8 @@ func BenchmarkMatchAlike(b *testing.B) {
 	}
 }
 
-// permutations returns templates that the index cannot distinguish. They have the same prefix
-// and suffix, and the same middle literals in every possible order.
+// permutations returns templates that the index cannot distinguish. They consist of the same
+// fixed parts. Only the order of the middle parts differs.
 func permutations(n int) []Template {
 	marks := words[:n]
 	var templates []Template
@@ -145,8 +145,8 @@ func BenchmarkMatchPermuted(b *testing.B) {
 }
 
 // separators returns a template with k comma-separated variables, and a text of n characters.
-// The text has very many splits. All splits fail, because the last variable accepts only
-// digits.
+// The text can be divided into values in many ways. None is valid, because the last variable
+// accepts only digits.
 func separators(k, n int) (Template, string) {
 	t := Template{Code: "SMS_1", Vars: map[string]VarRule{}}
 	for i := range k {
@@ -172,10 +172,11 @@ func BenchmarkBacktrack(b *testing.B) {
 	}
 }
 
-// BenchmarkRegexp is the baseline for the index. It tries one regular expression per template.
+// BenchmarkRegexp measures a naive matcher, for comparison with BenchmarkMatch. It tries one
+// regular expression per template.
 func BenchmarkRegexp(b *testing.B) {
 	for _, n := range []int{1000, 10000} {
-		templates := variety(n)
+		templates := variedTemplates(n)
 		hits, _ := texts(templates)
 		variable := regexp.MustCompile(`\\\$\\\{\w+\\\}`)
 		var compiled []*regexp.Regexp
@@ -202,7 +203,7 @@ func BenchmarkRegexp(b *testing.B) {
 }
 
 func BenchmarkNew(b *testing.B) {
-	templates := variety(10000)
+	templates := variedTemplates(10000)
 	b.ReportAllocs()
 	for b.Loop() {
 		mustNew(b, templates)

@@ -33,8 +33,9 @@ func HasURL(v string) bool {
 	return false
 }
 
-// emailAround returns the end of the e-mail address that contains v[i]. An address with a path
-// or a query counts as a URL.
+// emailAround returns the end offset of the e-mail address that contains v[i]. It returns false
+// if there is none. It also returns false if a path or a query follows the address, because
+// that makes it a URL.
 func emailAround(v string, i int) (end int, ok bool) {
 	start, end := i, i
 	for start > 0 && emailAddress.hasASCII(v[start-1]) {
@@ -61,9 +62,9 @@ func (r VarRule) badCharacter(v string) bool {
 	return r.Kind == Any && strings.ContainsFunc(v, refusedRune)
 }
 
-// refusedRune reports whether the API rejects c in all variables (isv.UNSUPPORTED_CONTENT).
-// This applies to emoji and to the documented brackets and marks. For traditional Chinese, see
-// [RefuseTraditional].
+// refusedRune reports whether the API rejects c in all variables (isv.UNSUPPORTED_CONTENT). The
+// API rejects emoji, and some brackets and symbols that its documentation lists. For
+// traditional Chinese, see [RefuseTraditional].
 func refusedRune(c rune) bool {
 	if 0x3400 <= c && c <= 0x9FFF || c < 0x200D { // the common case
 		return false
@@ -75,7 +76,7 @@ func refusedRune(c rune) bool {
 		return true
 	}
 	switch {
-	case 0x2600 <= c && c <= 0x27BF, // symbols and dingbats, ★ among them
+	case 0x2600 <= c && c <= 0x27BF, // symbols such as ★
 		0x231A <= c && c <= 0x231B,
 		0x23E9 <= c && c <= 0x23FA,
 		0x2B05 <= c && c <= 0x2B07,
@@ -110,9 +111,10 @@ func urlAt(v string, i int) bool {
 	return Digits.hasASCII(v[i-1]) && threeNumbers(rest)
 }
 
-// endsHost reports whether label, the letters after a dot, is the top-level domain of a link.
-// Brand names and abbreviations also contain dots and slashes (A.O.Brook/X1,
-// T.TEST/结核感染, No.CN2026). Upper-case letters distinguish them from links.
+// endsHost reports whether label is the top-level domain of a link. The label consists of the
+// letters after a dot. Brand names and abbreviations can look like links (A.O.Brook/X1,
+// T.TEST/结核感染, No.CN2026). They usually have upper-case letters, so an upper-case label
+// is checked more strictly.
 func endsHost(label, after string) bool {
 	small := !strings.ContainsFunc(label, unicode.IsUpper)
 	if commonDomain(label) {

@@ -50,7 +50,7 @@
 // splitBudget limits the work for one candidate.
 //
 // If no template matches, [Set.Nearest] finds the most similar template (nearest.go). It also
-// detects phrases that are typical of promotions and one-time codes (marks.go). [Set.Explain]
+// detects phrases that are typical of promotions and one-time codes (phrases.go). [Set.Explain]
 // shows the first difference between the text and a template (explain.go).
 //
 // # Alibaba Cloud's rules

@@ -27,8 +27,8 @@ type Candidate struct {
 	Why      string // reason for the mismatch; empty if the template matches
 }
 
-// Explain returns the result of Match, and says why each of the n nearest templates did not
-// match. It is slow, because it compares every template.
+// Explain returns the result of Match. For the n most similar templates, it also says why they
+// did not match. It is slow, because it compares the text with every template.
 func (s *Set) Explain(text string, opts Options, n int) Explanation {
 	var e Explanation
 	if m, err := s.Match(text, opts); err == nil {
@@ -46,34 +46,35 @@ func (s *Set) Explain(text string, opts Options, n int) Explanation {
 	e.Body = r.body
 	normal := normalize(r.body, new(scratch))
 	normal.cutEnding()
-	for _, i := range s.byLikeness(r.body, e.Match)[:min(max(n, 0), len(s.byRank))] {
+	for _, i := range s.bySimilarity(r.body, e.Match)[:min(max(n, 0), len(s.byRank))] {
 		t := &s.templates[i]
 		c := Candidate{Code: t.Code, Template: t.Text}
 		if e.Match == nil || e.Match.Code != t.Code {
-			c.Why = s.why(t, &normal, opts.Allowed, func(part string) string { return part })
+			c.Why = s.mismatchReason(t, &normal, opts.Allowed, func(part string) string { return part })
 		}
 		e.Candidates = append(e.Candidates, c)
 	}
 	return e
 }
 
-// Difference describes the first difference between a text and the template with this code, or
-// returns "". Unlike an Explanation, it shows only the [Shape] of the text.
+// Difference describes the first difference between a text and the template with this code. It
+// returns "" if the template matches. The description quotes only the [Shape] of the text, so
+// it reveals no words or numbers.
 func (s *Set) Difference(code, text string, opts Options) string {
 	i, ok := s.byCode[code]
-	if !ok || !opts.Allowed.of(s) {
+	if !ok || !opts.Allowed.belongsTo(s) {
 		return "the template is not known"
 	}
 	normal := normalize(s.read(text, opts.Allowed, 0).body, new(scratch))
 	normal.cutEnding()
-	return s.why(&s.templates[i], &normal, nil, Shape)
+	return s.mismatchReason(&s.templates[i], &normal, nil, Shape)
 }
 
-// byLikeness returns the indexes of all templates, the most similar first. A template that
-// matched precedes all others.
-func (s *Set) byLikeness(body string, match *Match) []int32 {
+// bySimilarity returns the indexes of all templates, from most to least similar. If a template
+// matched, it comes first.
+func (s *Set) bySimilarity(body string, match *Match) []int32 {
 	scores := make([]float64, len(s.templates))
-	s.words().compare(body, new(scratch), func(p *pattern, l likeness) {
+	s.words().compare(body, new(scratch), func(p *pattern, l similarity) {
 		for _, rank := range p.ranks {
 			scores[s.byRank[rank]] = l.score()
 		}
@@ -110,9 +111,9 @@ func (e Explanation) String() string {
 	return b.String()
 }
 
-// why returns the reason why a template does not match a text, or "" if it matches. The show
-// function is applied to each part of the text that the reason quotes.
-func (s *Set) why(t *compiled, n *normalText, allowed *Subset, show func(string) string) string {
+// mismatchReason explains why a template does not match a text. It returns "" if the template
+// matches. Quoted parts of the text are first passed to the show function, which can mask them.
+func (s *Set) mismatchReason(t *compiled, n *normalText, allowed *Subset, show func(string) string) string {
 	if allowed.first([]int32{t.rank}, t.rank+1) < 0 {
 		return "the account may not use it"
 	}
@@ -128,26 +129,27 @@ func (s *Set) why(t *compiled, n *normalText, allowed *Subset, show func(string)
 	case fitsAll:
 		return ""
 	case fitsNothing:
-		return p.normal.whyLiterals(t.names, n, show)
+		return p.normal.literalMismatch(t.names, n, show)
 	}
 	rule, v := p.rules[bad], found[bad]
 	switch {
 	case !rule.acceptsAnyWidth(v):
-		return fmt.Sprintf("%s = %q: %s", t.names[bad], show(v), rule.why(v, show))
-	case rule.Kind.formFault(v) != "":
-		return fmt.Sprintf("%s = %q: %s", t.names[bad], show(v), rule.Kind.formFault(v))
+		return fmt.Sprintf("%s = %q: %s", t.names[bad], show(v), rule.mismatchReason(v, show))
+	case rule.Kind.formatProblem(v) != "":
+		return fmt.Sprintf("%s = %q: %s", t.names[bad], show(v), rule.Kind.formatProblem(v))
 	case rule.hasURL(v):
 		return fmt.Sprintf("%s = %q: holds a URL or an IP address, which the API rejects in variables", t.names[bad], show(v))
 	}
 	return fmt.Sprintf("%s = %q: holds traditional Chinese characters, which the API rejects in variables", t.names[bad], show(v))
 }
 
-// whyLiterals names the first difference between a pattern and a text, both in the normal form.
-func (p *pattern) whyLiterals(names []string, n *normalText, show func(string) string) string {
+// literalMismatch describes the first difference between a text and the fixed parts of a
+// pattern. Both must be normalized.
+func (p *pattern) literalMismatch(names []string, n *normalText, show func(string) string) string {
 	prefix, written := p.prefix(), p.exact.literals
-	if same := common(n.text, prefix); same != prefix || len(p.rules) == 0 && same != n.text {
+	if same := commonPrefix(n.text, prefix); same != prefix || len(p.rules) == 0 && same != n.text {
 		first := normalize(written[0], new(scratch))
-		at := len(whole(common(n.text, first.text)))
+		at := len(trimPartialRune(commonPrefix(n.text, first.text)))
 		inText, inTemplate := n.offsets[at], first.offsets[at]
 		return fmt.Sprintf("at character %d the template has %s, but the text has %s", utf8.RuneCountInString(n.raw[:inText])+1,
 			excerpt(written[0][inTemplate:], "nothing"), excerpt(show(n.raw[inText:]), "nothing"))
@@ -170,8 +172,8 @@ func (p *pattern) whyLiterals(names []string, n *normalText, show func(string) s
 	return "the text does not show where its values begin and end"
 }
 
-// why returns the reason why the rule refuses v.
-func (r VarRule) why(v string, show func(string) string) string {
+// mismatchReason explains why v breaks the rule.
+func (r VarRule) mismatchReason(v string, show func(string) string) string {
 	for i := 0; i < len(v); {
 		c, size := utf8.DecodeRuneInString(v[i:])
 		if r.Kind == Any && refusedRune(c) {
@@ -199,8 +201,8 @@ func excerpt(s, empty string) string {
 	return fmt.Sprintf("%q", s)
 }
 
-// whole removes an incomplete UTF-8 sequence from the end of s.
-func whole(s string) string {
+// trimPartialRune removes an incomplete UTF-8 sequence from the end of s.
+func trimPartialRune(s string) string {
 	for i := 1; i <= min(len(s), utf8.UTFMax); i++ {
 		if tail := s[len(s)-i:]; utf8.RuneStart(tail[0]) {
 			if !utf8.FullRuneInString(tail) {

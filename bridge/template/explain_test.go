@@ -24,13 +24,13 @@ func TestExplain(t *testing.T) {
 	tests := []struct {
 		name, text string
 		allowed    *Subset
-		code       string // code of the nearest template
+		code       string // code of the most similar template
 		why        string
 	}{
 		{"kind", "您的验证码是12ab，5分钟内有效。", nil, "OTP", `code = "12ab": "a" is not of kind digits`},
 		{"length", "您的验证码是123，5分钟内有效。", nil, "OTP", `code = "123": 3 characters long, not 4 to 6`},
 		{"beginning", "您的校验码是1234，5分钟内有效。", nil, "OTP", `at character 3 the template has "验证码是", but the text has "校验码是1234，5分钟"…`},
-		{"beginning, within a character", "您的髌", nil, "OTP", `at character 3 the template has "验证码是", but the text has "髌"`},
+		{"difference inside a multi-byte character", "您的髌", nil, "OTP", `at character 3 the template has "验证码是", but the text has "髌"`},
 		{"end", "您的验证码是1234，5分钟内失效。", nil, "OTP", `the text does not end with "，5分钟内有效。" after ${code}`},
 		{"middle", "尊敬的张三，您的包裹A1已发货，请查收。", nil, "ORDER", `"，您的订单" does not follow ${name}`},
 		{"fixed text", "系统维护中。请稍候", nil, "FIXED", `at character 7 the template has nothing, but the text has "请稍候"`},

@@ -2,8 +2,8 @@ package template
 
 import "errors"
 
-// Fill puts a whole text into the only variable of a template, such as an account's fallback
-// template. The signature is found as in Match. The error is a *NoMatch.
+// Fill uses the whole text as the value of a template's only variable. Fallback templates work
+// this way. Fill finds the signature in the same way as Match. The error is a *NoMatch.
 func (s *Set) Fill(code, text string, opts Options) (Match, error) {
 	r := s.read(text, opts.Allowed, 0)
 	sign, miss := s.signName(r, opts)
@@ -16,7 +16,7 @@ func (s *Set) Fill(code, text string, opts Options) (Match, error) {
 	}
 	params, err := s.Params(code, map[string]string{s.templates[i].names[0]: r.body})
 	if errors.As(err, &miss) {
-		return Match{}, r.blame(miss)
+		return Match{}, r.refineError(miss)
 	}
 	return Match{SignName: sign, Code: code, Params: params, Index: int(i)}, nil
 }

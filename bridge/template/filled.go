@@ -6,8 +6,9 @@ import (
 	"unicode/utf8"
 )
 
-// Characters returns the length of a filled-in template without its signature, as the API
-// counts it. params is a TemplateParam from Match. ok is false if the code is not in the set.
+// Characters returns the length of a filled-in template without its signature. It counts
+// characters in the same way as the API. The params argument is the JSON from Match.Params. The
+// second result is false if the template code is unknown.
 func (s *Set) Characters(code, params string) (n int, ok bool) {
 	i, ok := s.byCode[code]
 	if !ok {
@@ -17,9 +18,9 @@ func (s *Set) Characters(code, params string) (n int, ok bool) {
 	return t.pattern.chars + valueCharacters(params), true
 }
 
-// valueCharacters counts the characters in the values of a JSON object of strings. It runs for
-// every message, so it saves time by not decoding the JSON. It relies on keys and values
-// alternating. Each escape sequence counts as one character.
+// valueCharacters counts the characters in the values of a JSON object whose values are all
+// strings. It runs for every message, so it avoids the cost of decoding the JSON. Instead, it
+// treats every second string as a value. Each escape sequence counts as one character.
 func valueCharacters(params string) (n int) {
 	inside, value := false, false
 	for i := 0; i < len(params); {
@@ -53,8 +54,8 @@ func valueCharacters(params string) (n int) {
 	return n
 }
 
-// Text returns a filled-in template without its signature. ok is false if the code is not in
-// the set or params is invalid.
+// Text returns a filled-in template without its signature. The second result is false if the
+// template code is unknown or params is invalid JSON.
 func (s *Set) Text(code, params string) (text string, ok bool) {
 	i, ok := s.byCode[code]
 	if !ok {

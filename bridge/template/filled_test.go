@@ -62,7 +62,7 @@ func TestShape(t *testing.T) {
 	}
 }
 
-// TestTraditionalCharacters recomputes the table from Big5 and GB 2312.
+// TestTraditionalCharacters checks traditionalBits against the Big5 and GB 2312 character sets.
 func TestTraditionalCharacters(t *testing.T) {
 	simplified, big5 := simplifiedchinese.HZGB2312.NewEncoder(), traditionalchinese.Big5.NewEncoder()
 	n := 0

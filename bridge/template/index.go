@@ -7,25 +7,25 @@ import (
 	"unicode/utf8"
 )
 
-// A bucket is a part of the index. A small bucket lists patterns, which are tried one by one. A
-// large bucket has a trie that leads to smaller buckets. One literal of each pattern is its key
-// in the trie.
+// A bucket is a node of the index that finds candidate templates for a text. A small bucket
+// lists patterns, which are tried one by one. A large bucket has a trie that leads to smaller
+// buckets. The trie's keys are literals, the fixed parts of the templates.
 type bucket struct {
-	best     int32      // lowest rank in the bucket
-	patterns []*pattern // sorted by rank
+	best     int32      // rank (index in Set.byRank) of the most specific template in the bucket
+	patterns []*pattern // sorted from most to least specific
 	by       stage      // selects the literals that are the trie's keys
 	trie     *trie
 	buckets  []bucket // indexed by the trie's values
-	heads    bits     // first characters of the trie's keys, modulo headBits; only for byMiddle
+	heads    bits     // for byMiddle: bit c%headBits is set if a key begins with character c
 }
 
 // headBits is the size of bucket.heads. It is large enough to avoid most unnecessary trie
 // lookups.
 const headBits = 1024
 
-// The constant "few" is the size limit of a small bucket. newBucket tries to build a trie only
-// if there are more patterns.
-const few = 4
+// maxLeafPatterns is the size limit of a small bucket. With more patterns, newBucket tries to
+// build a trie.
+const maxLeafPatterns = 4
 
 // A stage selects the literal that serves as the key of a trie.
 type stage uint8
@@ -33,7 +33,7 @@ type stage uint8
 const (
 	byPrefix stage = iota // the first literal
 	bySuffix              // the last literal
-	byMiddle              // the rarest middle literal; repeated until all middle literals are used
+	byMiddle              // the middle literal that the fewest patterns share; this stage can repeat
 )
 
 // A branch is a pattern that is being added to the index.
@@ -51,7 +51,7 @@ func newIndex(patterns []*pattern) bucket {
 	return newBucket(branches, byPrefix)
 }
 
-// middles returns the distinct literals between the first and the last.
+// middles returns the pattern's distinct literals, excluding the first and the last literal.
 func (p *pattern) middles() []string {
 	if len(p.rules) < 2 {
 		return nil
@@ -67,7 +67,7 @@ func (p *pattern) middles() []string {
 
 // newBucket indexes branches, starting at the given stage. The branches must be sorted by rank.
 func newBucket(branches []branch, by stage) bucket {
-	if len(branches) <= few {
+	if len(branches) <= maxLeafPatterns {
 		return leaf(branches)
 	}
 	groups := by.group(branches)
@@ -121,8 +121,8 @@ func (by stage) group(branches []branch) map[string][]branch {
 	return groups
 }
 
-// byRarest groups branches by their rarest middle literal. In a tie the longest literal wins.
-// Branches without a middle literal get the key "".
+// byRarest groups branches by their rarest middle literal. Among equally rare literals, it
+// chooses the longest. Branches without a middle literal get the key "".
 func byRarest(branches []branch) map[string][]branch {
 	counts := make(map[string]int)
 	for _, br := range branches {
@@ -170,8 +170,8 @@ func (m *search) visit(b *bucket) {
 	}
 }
 
-// climb visits the buckets of a node and its ancestors. So the longest and most specific
-// literal comes first.
+// climb visits the bucket of a trie node and then the buckets of its ancestors. This order
+// tries the longest literal first.
 func (m *search) climb(b *bucket, at int32) {
 	for at >= 0 {
 		n := &b.trie.nodes[at]

@@ -9,26 +9,28 @@ import (
 
 // A Kind is the set of characters that are allowed in a variable's value.
 //
-// Each general kind covers several variable attributes of Dysmsapi, and can allow more
-// characters than those attributes do. [ParseRule] returns the exact rule of one attribute.
+// Alibaba Cloud's SMS API (Dysmsapi) has its own variable types, called attributes. An exported
+// Kind can stand for several attributes, and can allow more characters than they do. Use
+// [ParseRule] to get the exact rule of one attribute.
 type Kind uint8
 
-// The kinds of variables. Each comment lists the related Dysmsapi attributes in parentheses.
+// These are the possible values of Kind. Each comment lists the related attributes in
+// parentheses.
 const (
 	Any    Kind = iota // any character that the API accepts in a variable (others, address, user_nick, …)
 	Digits             // 0 to 9 (numberCaptcha, verifyTime)
 	Alnum              // ASCII letters and digits (characterWithNumber2, other_number2, …)
-	Number             // an amount: digits . , + - (money)
+	Number             // digits and the characters ".,+-" (money)
 	Time               // a date or a time, in digits or Chinese (time)
-	Phone              // digits + - (phone_number2)
-	Name               // letters of any script, spaces, · . - ' (name)
+	Phone              // digits, "+" and "-" (phone_number2)
+	Name               // letters of any language, spaces and the characters "·.-'" (name)
 	Free               // any text, even characters that the API rejects
 
-	// These kinds belong to one attribute each.
-	nationalPhone  // same characters as Phone, because +86 is removed only after the split
+	// Each of the following kinds corresponds to exactly one attribute.
+	nationalPhone  // same characters as Phone; a "+86" prefix is accepted and removed later
 	trackingNumber // same characters as Alnum
-	unitName       // Chinese characters and （）
-	pickUpCode     // digits - _
+	unitName       // Chinese characters and full-width parentheses
+	pickUpCode     // digits, "-" and "_"
 	emailAddress   // ASCII letters, digits and @ . _ + -
 
 	kinds        // number of kinds
@@ -37,9 +39,9 @@ const (
 
 // Lengths of a value, in characters.
 const (
-	defaultMin  = 1
-	defaultMax  = 35   // the general limit of the API
-	longestRule = 1000 // upper limit of all rules, and the default for Free
+	defaultMin     = 1
+	defaultMax     = 35   // the general limit of the API
+	maxValueLength = 1000 // highest allowed VarRule.Max, and the default maximum for Free
 )
 
 // A VarRule defines the valid values of a variable. Lengths are in characters, not bytes. If
@@ -59,7 +61,7 @@ func DefaultRule() VarRule { return VarRule{Kind: Any, Min: defaultMin, Max: def
 var kindNames = [kinds]string{"any", "digits", "alnum", "number", "time", "phone", "name", "free",
 	"phone_number2", "tracking_number", "unit_name", "pick_up_code", "email_address"}
 
-// String returns the kind's name as [ParseKind] reads it.
+// String returns the kind's name, which [ParseKind] accepts.
 func (k Kind) String() string {
 	if k < kinds {
 		return kindNames[k]
@@ -67,8 +69,8 @@ func (k Kind) String() string {
 	return fmt.Sprintf("Kind(%d)", uint8(k))
 }
 
-// ParseKind returns the kind named s: one of our names ("digits") or a variable
-// attribute of Dysmsapi ("numberCaptcha").
+// ParseKind returns the kind named s. The name can be a kind such as "digits" or an attribute
+// such as "numberCaptcha".
 func ParseKind(s string) (Kind, error) {
 	for k, name := range kindNames {
 		if s == name {
@@ -82,16 +84,16 @@ func ParseKind(s string) (Kind, error) {
 		s, strings.Join(kindNames[:generalKinds], ", "))
 }
 
-// normal returns the rule with its defaults filled in. It returns an error if the rule is
+// withDefaults returns the rule with its defaults filled in. It returns an error if the rule is
 // invalid.
-func (r VarRule) normal() (VarRule, error) {
+func (r VarRule) withDefaults() (VarRule, error) {
 	if r.Min == 0 {
 		r.Min = defaultMin
 	}
 	if r.Max == 0 {
 		r.Max = defaultMax
 		if r.Kind == Free {
-			r.Max = longestRule
+			r.Max = maxValueLength
 		}
 	}
 	switch {
@@ -101,13 +103,13 @@ func (r VarRule) normal() (VarRule, error) {
 		return r, fmt.Errorf("min %d is negative", r.Min)
 	case r.Max < r.Min:
 		return r, fmt.Errorf("max %d is less than min %d", r.Max, r.Min)
-	case r.Max > longestRule:
-		return r, fmt.Errorf("max %d is more than %d", r.Max, longestRule)
+	case r.Max > maxValueLength:
+		return r, fmt.Errorf("max %d is more than %d", r.Max, maxValueLength)
 	}
 	return r, nil
 }
 
-// accepts reports whether v is of the rule's kind and length.
+// accepts reports whether v has only allowed characters and a valid length.
 func (r VarRule) accepts(v string) bool {
 	if len(v) < r.Min || len(v) > r.Max*utf8.UTFMax {
 		return false
@@ -186,8 +188,8 @@ func wideTime(c rune) bool {
 // hasASCII reports whether c is an ASCII character that the kind allows.
 func (k Kind) hasASCII(c byte) bool { return asciiKinds[c]&(1<<k) != 0 }
 
-// hasWide reports whether the kind allows the non-ASCII character c, decoded from size bytes.
-// Invalid UTF-8 is never allowed, because JSON cannot represent it.
+// hasWide reports whether the kind allows the non-ASCII character c. The arguments are the
+// results of utf8.DecodeRune. Invalid UTF-8 is never allowed, because JSON cannot represent it.
 func (k Kind) hasWide(c rune, size int) bool {
 	switch {
 	case c == utf8.RuneError && size <= 1:
@@ -206,7 +208,7 @@ func (k Kind) hasWide(c rune, size int) bool {
 	return false
 }
 
-// has reports whether the kind allows c, decoded from size bytes.
+// has reports whether the kind allows c. The arguments are the results of utf8.DecodeRune.
 func (k Kind) has(c rune, size int) bool {
 	if c < utf8.RuneSelf {
 		return k.hasASCII(byte(c))

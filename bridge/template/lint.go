@@ -9,28 +9,29 @@ import (
 	"unicode/utf8"
 )
 
-// A Purpose is the type of a template. It decides which of Alibaba Cloud's audit rules apply.
+// A Purpose is the type of a template. Alibaba Cloud reviews (audits) each template, and the
+// rules of the audit depend on this type.
 type Purpose uint8
 
-// The purposes.
+// These are the possible values of Purpose.
 const (
 	ForNotice Purpose = iota
 	ForCode
 	ForPromotion
-	ForAbroad // the rules for mainland China do not apply
+	ForAbroad // international messages; the rules for mainland China do not apply
 )
 
 // A Finding is one possible problem with a template or a signature.
 type Finding struct {
-	Warning bool   // true for a broken rule or a likely typo; false if approval depends on an auditor or a carrier
-	Text    string // description without a subject, such as "has a link"
+	Warning bool   // true for a broken rule or a likely typo; false for a mere risk of rejection
+	Text    string // completes the sentence "The template ...", for example "has a link"
 }
 
-// Limits and characters from the audit rules. Alibaba Cloud changes these rules without notice,
-// so a finding never makes a policy invalid.
+// These limits and characters come from the audit rules. Alibaba Cloud changes the rules
+// without notice. Findings are therefore only advice, and never make a policy invalid.
 const (
-	leastFixedPercent = 40
-	mostContacts      = 2
+	minFixedPercent   = 40
+	maxContacts       = 2
 	refusedMarks      = "「」•㎡²³"
 	typographicQuotes = "“”‘’„‟"
 )
@@ -107,7 +108,7 @@ func (a *audit) checkTyping() {
 
 func (a *audit) checkCharacters() {
 	if strings.ContainsAny(a.fixed, "【】") {
-		a.warn("has 【】: Alibaba Cloud keeps these brackets for the signature")
+		a.warn("has 【】: Alibaba Cloud reserves these brackets for the signature")
 	}
 	text := []rune(strings.TrimSpace(a.Text))
 	if strings.ContainsAny(string(text[0])+string(text[len(text)-1]), "[]［］") {
@@ -143,8 +144,8 @@ func (a *audit) checkFixedShare() {
 	switch percent := 100 * a.pattern.chars / total; {
 	case len(a.names) > 0 && wordsOnly(a.fixed) == "":
 		a.warn("has nothing but variables: the fixed text must say what the message is about")
-	case percent < leastFixedPercent:
-		a.note("has little fixed text, about %d%% of a message: an auditor may refuse less than %d%%", percent, leastFixedPercent)
+	case percent < minFixedPercent:
+		a.note("has little fixed text, about %d%% of a message: an auditor may refuse less than %d%%", percent, minFixedPercent)
 	}
 }
 
@@ -152,9 +153,9 @@ func (a *audit) checkLinks(purpose Purpose) {
 	switch {
 	case !HasURL(a.fixed):
 	case purpose == ForCode:
-		a.warn("has a link, which a one-time code may not have")
+		a.warn("has a link, which is not allowed in a message with a one-time code")
 	case slices.ContainsFunc(a.pattern.literals[:len(a.names)], auditHostOpen.MatchString):
-		a.warn("has a variable in the host name of a link: a variable may only be the end of the path")
+		a.warn("has a variable in the host name of a link: a variable is allowed only at the end of the path")
 	default:
 		a.note("has a link: carriers may stop the message unless the domain is declared")
 	}
@@ -177,11 +178,11 @@ func (a *audit) checkContacts(purpose Purpose) {
 	}
 	switch {
 	case mobiles > 0:
-		a.warn("has a mobile number, which the fixed text may not have")
+		a.warn("has a mobile number, which is not allowed in the fixed text")
 	case contacts > 0 && purpose == ForCode:
-		a.warn("has a phone number, which a one-time code may not have")
-	case contacts > mostContacts:
-		a.warn("has %d phone numbers: Alibaba Cloud takes %d", contacts, mostContacts)
+		a.warn("has a phone number, which is not allowed in a message with a one-time code")
+	case contacts > maxContacts:
+		a.warn("has %d phone numbers: Alibaba Cloud allows at most %d", contacts, maxContacts)
 	case contacts > 0:
 		a.note("has a phone number: carriers may stop the message unless the number is declared")
 	}
@@ -234,10 +235,10 @@ var (
 func LintSignature(name string) []Finding {
 	var a audit
 	if n := utf8.RuneCountInString(name); n < 2 || n > 12 {
-		a.warn("is a signature of length %d: Alibaba Cloud takes 2 to 12 characters", n)
+		a.warn("is a signature of length %d: Alibaba Cloud requires 2 to 12 characters", n)
 	}
 	if !signatureForm.MatchString(name) {
-		a.warn("is a signature with blanks or marks: Alibaba Cloud takes Chinese characters, letters and digits")
+		a.warn("is a signature with spaces or symbols: Alibaba Cloud allows only Chinese characters, letters and digits")
 	}
 	if signatureNeutral.MatchString(name) {
 		a.note("looks like a test signature or a generic one: a signature must name a company or a trademark")
@@ -269,7 +270,7 @@ func wordsOnly(s string) string {
 	return strings.Join(strings.FieldsFunc(s, func(c rune) bool { return !unicode.IsLetter(c) && !unicode.IsDigit(c) }), "")
 }
 
-// distinctRunes returns the characters of s that meet a condition, each once.
+// distinctRunes returns the characters of s that meet a condition, without duplicates.
 func distinctRunes(s string, meets func(rune) bool) string {
 	var found []rune
 	for _, c := range s {

@@ -9,7 +9,7 @@ func TestLintFindsEachBrokenRule(t *testing.T) {
 	const notice, code = "您的订单${no}已经发货", "登录验证码${code}，5分钟内有效"
 	for _, tt := range []struct {
 		purpose    Purpose
-		text, want string // want is a substring of the single expected finding; empty means no finding
+		text, want string // want is part of the expected finding, or "" if none is expected
 		warning    bool
 	}{
 		{ForNotice, notice + "，已用微信支付[全额]，单号2013800138000123。", "", false},

@@ -9,8 +9,9 @@ import (
 type Options struct {
 	Sign    string  // default signature for unsigned texts
 	Allowed *Subset // templates and signatures that the account may use; nil allows all
-	// Fallback is the code of the account's fallback template. A more specific template is
-	// preferred to the fallback, even if it matches only in the normal form.
+	// Fallback is the code of the template that the account uses when no other template
+	// matches. A more specific template is preferred, even if its spacing or punctuation
+	// differs from the text.
 	Fallback string
 }
 
@@ -38,7 +39,7 @@ var ErrForeignSubset = errors.New("template: subset of another set")
 // Match finds the signature and the most specific template for text. If nothing matches, the
 // error is a *NoMatch, which contains no part of the text.
 func (s *Set) Match(text string, opts Options) (Match, error) {
-	if !opts.Allowed.of(s) {
+	if !opts.Allowed.belongsTo(s) {
 		return Match{}, ErrForeignSubset
 	}
 	match, miss := s.match(text, opts, nil)
@@ -52,14 +53,15 @@ func (s *Set) Match(text string, opts Options) (Match, error) {
 // considers only that template.
 //
 // In "收款行（速通银行）", the name in brackets can be a signature or a part of the
-// template. So match tries again without removing such a name. The new result wins if its
-// template is more specific and has brackets in that place.
+// template. The first attempt treats the name as a signature and removes it. Another attempt
+// keeps the name. That result is used if its template is more specific and has brackets in the
+// same place.
 func (s *Set) match(text string, opts Options, only *compiled) (Match, *NoMatch) {
 	r := s.read(text, opts.Allowed, 0)
 	m := search{set: s, allowed: opts.Allowed, only: only, best: int32(len(s.byRank)), refused: int32(len(s.byRank))}
 	defer m.release()
 	match, miss := m.run(r, opts)
-	for m.brackets = r.doubtful; m.brackets != 0; m.brackets = (m.brackets - 1) & r.doubtful {
+	for m.brackets = r.ambiguous; m.brackets != 0; m.brackets = (m.brackets - 1) & r.ambiguous {
 		if better, worse := m.run(s.read(text, opts.Allowed, m.brackets), opts); worse == nil {
 			match, miss = better, nil
 		}
@@ -67,27 +69,28 @@ func (s *Set) match(text string, opts Options, only *compiled) (Match, *NoMatch)
 	return match, miss
 }
 
-// A search holds the state of one lookup in the indexes.
+// A search holds the state of one template lookup. Templates are identified by rank, which is
+// their index in Set.byRank. A lower rank means a more specific template.
 type search struct {
 	set      *Set
-	text     string // the text without its signature; normalized in the second pass
+	text     string // original or normalized text, without the signature
 	allowed  *Subset
 	only     *compiled // the template that the client named, or nil
 	brackets sides     // sides (front, back) on which a template must have a bracket
 
-	best       int32 // rank of the best template so far; the number of templates when there is none
+	best       int32 // rank of the best match so far; len(set.byRank) if there is none
 	bestValues values
 
-	refused  int32 // rank of the most specific template that refused a value; initially the number of templates
+	refused  int32 // lowest rank that failed because of an invalid value; len(set.byRank) if there is none
 	reason   Reason
-	variable int // index of the variable that refused the value
+	variable int // index of the variable with the invalid value
 
 	scratch *scratch // nil until it is needed
 }
 
-// run looks for a template that is more specific than the best match so far. It tries an exact
-// match first, and then the normal form.
-func (m *search) run(r reading, opts Options) (Match, *NoMatch) {
+// run looks for a template that is more specific than the best match so far. It first tries the
+// original text, and then the normalized text.
+func (m *search) run(r strippedText, opts Options) (Match, *NoMatch) {
 	s, before := m.set, m.best
 	sign, miss := s.signName(r, opts)
 	if miss != nil {
@@ -155,32 +158,31 @@ func (m *search) refuse(rank int32, reason Reason, variable int) {
 	}
 }
 
-// miss is the error of a search that found nothing.
-func (m *search) miss(r reading) *NoMatch {
+// miss returns the error for a search that found no template.
+func (m *search) miss(r strippedText) *NoMatch {
 	if m.refused == int32(len(m.set.byRank)) {
-		return r.blame(&NoMatch{Reason: NoTemplate})
+		return r.refineError(&NoMatch{Reason: NoTemplate})
 	}
 	t := &m.set.templates[m.set.byRank[m.refused]]
 	miss := &NoMatch{Reason: m.reason, Code: t.Code, Variable: t.names[m.variable]}
 	if t.pattern.hasBrackets(r.label) {
 		return miss
 	}
-	return r.blame(miss)
+	return r.refineError(miss)
 }
 
-// A scratch is reusable memory for the normal form, for backtracking and for lookups by middle
-// literals.
+// A scratch holds reusable buffers for normalization, backtracking and index lookups.
 type scratch struct {
-	seen    []uint64   // stack of bit sets of visited trie nodes
+	seen    []uint64   // visited trie nodes; each nested lookup appends one bit set
 	offsets []int32    // offsets of the characters between prefix and suffix
 	next    []int32    // first possible end of a value, for each variable and position
 	starts  []bool     // positions where a value of the current variable can begin
 	found   []bool     // positions where the current literal begins
 	borders []int32    // Knuth-Morris-Pratt table of the current literal
-	text    normalText // the text of the second pass
+	text    normalText // the normalized text
 	normal  []byte     // buffer for the normalized text
 	origins []int32    // offset in the original text of each normalized byte
-	pairs   []uint64   // the text's pairs of words
+	pairs   []uint64   // hashes of the text's word pairs
 	shared  []int32    // number of pairs that each pattern shares with the text
 }
 

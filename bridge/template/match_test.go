@@ -21,14 +21,14 @@ func TestMostSpecificWins(t *testing.T) {
 		{Code: "F", Text: "订单1已发货"},
 	})
 	for text, want := range map[string]string{
-		"订单2已发货":   "B", // B and E both have 5 characters; the lower code wins
-		"订单1已发货":   "F", // no variable at all
-		"订单1已收货":   "C", // 4 characters
+		"订单2已发货":   "B", // B and E both have 5 fixed characters, so the lower code is chosen.
+		"订单1已发货":   "F", // F has the most fixed characters.
+		"订单1已收货":   "C",
 		"订单1已收货了。": "D",
 		"下单1已发货":   "A",
 		"什么都可以":    "ALL",
 		"【速通银行】什么": "ALL",
-		"订单已发货":    "ALL", // an empty value is too short
+		"订单已发货":    "ALL", // B does not match, because its value would be empty.
 	} {
 		m, err := set.Match(text, Options{Sign: "阿里云"})
 		if err != nil || m.Code != want || set.templates[m.Index].Code != want {
@@ -37,7 +37,8 @@ func TestMostSpecificWins(t *testing.T) {
 	}
 }
 
-// With equal numbers of literal characters, the template with fewer variables wins.
+// If two templates have the same amount of fixed text, Match chooses the template with fewer
+// variables.
 func TestFewerVariables(t *testing.T) {
 	set := mustNew(t, []Template{{Code: "A", Text: "甲${a}乙${b}丙"}, {Code: "B", Text: "甲${a}乙丙"}})
 	if got := describe(set.Match("甲1乙2乙丙", Options{Sign: "阿里云"})); got != `阿里云 B {"a":"1乙2"}` {
@@ -45,7 +46,7 @@ func TestFewerVariables(t *testing.T) {
 	}
 }
 
-// If a rule refuses the leftmost split, other splits are tried.
+// If splitting at the first separator gives an invalid value, Match tries the later separators.
 func TestBacktrack(t *testing.T) {
 	set := mustNew(t, []Template{
 		{Code: "KIND", Text: "甲${a}-${b}", Vars: map[string]VarRule{"b": {Kind: Digits}}},
@@ -60,11 +61,11 @@ func TestBacktrack(t *testing.T) {
 		"乙1-2-3-4-5。":  `阿里云 LENGTH {"a":"1-2","b":"3","c":"4-5"}`,
 		"丙一一一一一一一1":    `阿里云 REPEAT {"a":"一","b":"一一一","c":"1"}`,
 		"丙xx一一一y一1":    `阿里云 REPEAT {"a":"xx","b":"一y","c":"1"}`,
-		"丙一一":          `no_template`, // prefix and literal overlap
+		"丙一一":          `no_template`,
 		"乙1-2。":        `no_template`,
 		"丁一，★，二":       `阿里云 EMOJI {"a":"一，★","b":"二"}`,
 		"丁一，二，★":       `bad_character: template EMOJI, variable b`,
-		"戊一，a.com，二":   `bad_character: template URL, variable b`, // a URL does not change the split
+		"戊一，a.com，二":   `bad_character: template URL, variable b`, // Match does not try another split to avoid a URL.
 		"戊a.com，二":     `阿里云 URL {"a":"a.com","b":"二"}`,
 		"戊一，10:30 1.5": `阿里云 URL {"a":"一","b":"10:30 1.5"}`,
 	} {
@@ -74,7 +75,8 @@ func TestBacktrack(t *testing.T) {
 	}
 }
 
-// TestManySeparators would never finish if Match tried each split separately.
+// The text can be split into values in a huge number of ways. The test would never finish if
+// Match tried each of them.
 func TestManySeparators(t *testing.T) {
 	for _, k := range []int{2, 8, maxVariables} {
 		template, text := separators(k, 6000)
@@ -191,9 +193,9 @@ func TestSubset(t *testing.T) {
 	}{
 		{"nil subset allows all", nil, "您好1。", `阿里云 D {"d":"1"}`},
 		{"nil slices allow all", subset(nil, nil), "您好1。", `阿里云 D {"d":"1"}`},
-		{"without the most specific", subset([]string{"C", "B", "A"}, nil), "您好1。", `阿里云 A {"a":"1。"}`},
+		{"most specific template not allowed", subset([]string{"C", "B", "A"}, nil), "您好1。", `阿里云 A {"a":"1。"}`},
 		{"second of two equal templates", subset([]string{"B", "C"}, nil), "您好1", `阿里云 B {"b":"1"}`},
-		{"the least specific", subset([]string{"C"}, nil), "您好1", `阿里云 C {"c":"您好1"}`},
+		{"only the least specific template allowed", subset([]string{"C"}, nil), "您好1", `阿里云 C {"c":"您好1"}`},
 		{"none", subset([]string{}, nil), "您好1", `no_template`},
 		{"a template outside the subset matches", subset([]string{"D"}, nil), "您1", `no_template`},
 		{"signature", subset(nil, []string{"速通银行"}), "您好1【速通银行】", `速通银行 A {"a":"1"}`},
@@ -258,11 +260,11 @@ func TestErrorsHoldNothingOfTheText(t *testing.T) {
 
 // In large sets of similar templates, concurrent lookups find each template by its text.
 func TestLargeSets(t *testing.T) {
-	sets := map[string][]Template{"various": variety(3000), "permuted": permutations(5)}
+	sets := map[string][]Template{"various": variedTemplates(3000), "permuted": permutations(5)}
 	for name, format := range map[string]string{
 		"prefix": "%s的${a}您好，${b}。", "suffix": "您好${a}，${b}，请%s。", "middle": "您好${a}，%s的订单${b}。", "only a middle literal": "${a}%s${b}",
 	} {
-		sets[name] = alike(3000, format)
+		sets[name] = similarTemplates(3000, format)
 	}
 	for name, templates := range sets {
 		t.Run(name, func(t *testing.T) {
@@ -280,8 +282,8 @@ func TestLargeSets(t *testing.T) {
 	}
 }
 
-// checkOwnText fills in a template and matches the text. The result must be the same template,
-// or one with at least as many literal characters.
+// checkOwnText fills in a template and passes the text to Match. Match must find the same
+// template, or a template with at least as much fixed text.
 func checkOwnText(t *testing.T, set *Set, own Template, r *rand.Rand) {
 	values := map[string]string{}
 	names, _ := set.Variables(own.Code)
@@ -316,14 +318,14 @@ func poolKeeps() bool {
 }
 
 func TestMatchAllocates(t *testing.T) {
-	templates := variety(1000)
+	templates := variedTemplates(1000)
 	set := mustNew(t, templates)
 	hits, misses := texts(templates)
 	if n := testing.AllocsPerRun(100, func() { _, _ = set.Match(hits[1], Options{}) }); n > 1 {
 		t.Errorf("allocations per successful match = %v, want at most 1 (the parameters)", n)
 	}
 	if n := testing.AllocsPerRun(100, func() { _, _ = set.Match(misses[1], Options{}) }); n > 2 && poolKeeps() {
-		t.Errorf("allocations per failed match = %v, want at most 2 (the normal form and the error)", n)
+		t.Errorf("allocations per failed match = %v, want at most 2 (the normalized text and the error)", n)
 	}
 }
 
@@ -339,11 +341,11 @@ func FuzzTrim(f *testing.F) {
 	})
 }
 
-// Templates A and C share a pattern, but A is not allowed. C must keep its own rank, so B must
-// win.
+// The priority order is A, B, C, and the account cannot use A. C has the same text as A, but
+// must not inherit A's priority. So Match must choose B.
 func TestSubsetOfTwins(t *testing.T) {
 	templates := []Template{{Code: "A", Text: "您${x}好"}, {Code: "B", Text: "您好${x}"}, {Code: "C", Text: "您${x}好"}}
-	for i := range few { // Add enough templates to build a trie. The trie finds B first.
+	for i := range maxLeafPatterns { // Add enough templates to build a trie. The trie finds B first.
 		templates = append(templates, Template{Code: fmt.Sprintf("Z%d", i), Text: fmt.Sprintf("%d${x}", i)})
 	}
 	set := mustNew(t, templates)

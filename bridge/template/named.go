@@ -12,7 +12,7 @@ import "unicode/utf8"
 // caller must check that the client may use the template. The error is a *NoMatch, which
 // contains no part of the text.
 func (s *Set) Named(code, text string, opts Options) (Match, error) {
-	if !opts.Allowed.of(s) {
+	if !opts.Allowed.belongsTo(s) {
 		return Match{}, ErrForeignSubset
 	}
 	i, ok := s.byCode[code]
@@ -24,7 +24,7 @@ func (s *Set) Named(code, text string, opts Options) (Match, error) {
 	switch {
 	case miss == nil:
 		return match, nil
-	case len(t.names) == 1: // Try the text as the only value.
+	case len(t.names) == 1: // Use the whole text as the value of the only variable.
 		return s.Fill(code, text, opts)
 	case miss.Reason != NoTemplate:
 		return Match{}, miss
@@ -40,18 +40,18 @@ func (s *Set) Named(code, text string, opts Options) (Match, error) {
 // Named and Fill accept. The bound includes the longest template with its longest values, two
 // signatures and some white space.
 func (s *Set) LongestText() int {
-	const aroundIt = 256 // white space that is trimmed
+	const padding = 256 // extra bytes for white space around the text
 	sign, body := 0, 0
 	for _, name := range s.signNames {
 		sign = max(sign, len(openBracket)+len(name)+len(closeBracket))
 	}
 	for i := range s.templates {
 		p := s.templates[i].pattern
-		n := p.chars * utf8.UTFMax // a client may write the literals in full width
+		n := p.chars * utf8.UTFMax // A client can replace ASCII characters with longer full-width ones.
 		for _, rule := range p.rules {
 			n += rule.Max * utf8.UTFMax
 		}
 		body = max(body, n)
 	}
-	return 2*sign + body + aroundIt
+	return 2*sign + body + padding
 }

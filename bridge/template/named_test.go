@@ -24,22 +24,22 @@ func TestNamed(t *testing.T) {
 	}{
 		{"no variables, no text", "FIXED", "", nil, "速通银行 FIXED {}"},
 		{"no variables, a signature only", "FIXED", "【阿里云】", nil, "阿里云 FIXED {}"},
-		{"no variables, its text", "FIXED", "【阿里云】系统维护中。", nil, "阿里云 FIXED {}"},
-		{"no variables, another text", "FIXED", "系统很好。", nil, "no_template: template FIXED"},
-		{"the value", "OTP", "4711", nil, `速通银行 OTP {"code":"4711"}`},
+		{"no variables, text equals the template", "FIXED", "【阿里云】系统维护中。", nil, "阿里云 FIXED {}"},
+		{"no variables, text differs from the template", "FIXED", "系统很好。", nil, "no_template: template FIXED"},
+		{"text is only the value", "OTP", "4711", nil, `速通银行 OTP {"code":"4711"}`},
 		{"the value with a signature", "OTP", "【阿里云】 4711", nil, `阿里云 OTP {"code":"4711"}`},
-		{"the whole text", "OTP", "您的验证码是4711。", nil, `速通银行 OTP {"code":"4711"}`},
-		{"a value of another kind", "OTP", "abcd", nil, "variable_refused: template OTP, variable code"},
+		{"text is the filled-in template", "OTP", "您的验证码是4711。", nil, `速通银行 OTP {"code":"4711"}`},
+		{"a value of the wrong kind", "OTP", "abcd", nil, "variable_refused: template OTP, variable code"},
 		{"the whole text with a value of the wrong kind", "OTP", "您的验证码是abcd。", nil, "variable_refused: template OTP, variable code"},
 		{"no value", "OTP", "", nil, "variable_refused: template OTP, variable code"},
-		{"a value that is nearly the whole text", "NOTE", "通知 4711", nil, `速通银行 NOTE {"note":"通知 4711"}`},
+		{"a value that resembles the filled-in template", "NOTE", "通知 4711", nil, `速通银行 NOTE {"note":"通知 4711"}`},
 		{"a value with a URL", "NOTE", "见 www.a.com", nil, "bad_character: template NOTE, variable note"},
 		{"a text that fits a more specific template", "ANY", "系统维护中。", nil, `速通银行 ANY {"content":"系统维护中。"}`},
-		{"two values in their text", "TWO", "张三，余额5元。", nil, `速通银行 TWO {"name":"张三","amount":"5"}`},
+		{"filled-in template with two values", "TWO", "张三，余额5元。", nil, `速通银行 TWO {"name":"张三","amount":"5"}`},
 		{"a split that needs backtracking", "TWO", "甲，余额乙，余额5元。", nil, `速通银行 TWO {"name":"甲，余额乙","amount":"5"}`},
 		{"one of two values refused", "TWO", "张三，余额五元。", nil, "variable_refused: template TWO, variable amount"},
-		{"two values without their text", "TWO", "张三 5", nil, "no_template: template TWO"},
-		{"two values and no text", "TWO", "", nil, "no_template: template TWO"},
+		{"two values without the template's fixed text", "TWO", "张三 5", nil, "no_template: template TWO"},
+		{"two variables, empty text", "TWO", "", nil, "no_template: template TWO"},
 		{"unknown code", "NONE", "4711", nil, "unknown_template"},
 		{"unknown signature", "OTP", "【别家】4711", nil, "unknown_signature"},
 		{"a signature outside the subset", "OTP", "【阿里云】4711", own, "signature_not_allowed"},
@@ -54,7 +54,7 @@ func TestNamed(t *testing.T) {
 		})
 	}
 	if _, err := mustNew(t, nil).Named("OTP", "4711", Options{Allowed: own}); err != ErrForeignSubset {
-		t.Errorf("a subset of another set: got %v, want ErrForeignSubset", err)
+		t.Errorf("Named with a Subset of another Set: error = %v, want ErrForeignSubset", err)
 	}
 }
 

@@ -6,28 +6,29 @@ import (
 	"unicode"
 )
 
-// A Resemblance describes a text that matches no template. It contains no part of the text, so
-// it may be logged.
+// A Resemblance describes a text that matches no template. Similarity to a template is measured
+// by shared pairs of consecutive words. A Resemblance contains no part of the text, so it is
+// safe to log.
 type Resemblance struct {
-	Code        string // code of the most similar template; empty if no template shares a pair of words with the text
-	Close       bool   // the text contains at least half of that template's word pairs
-	OptOut      bool   // the text has an opt-out notice, as promotions do
-	HasCode     bool   // the text has a number that could be a one-time code
-	OneTimeCode bool   // HasCode is true, and the wording is typical of one-time codes
+	Code        string // code of the most similar template; empty if none is similar at all
+	Close       bool   // true if the text contains at least half of that template's word pairs
+	OptOut      bool   // true if the text has an opt-out notice, which indicates a promotion
+	HasCode     bool   // true if the text has a number that could be a one-time code
+	OneTimeCode bool   // true if HasCode is set and the wording is typical of one-time codes
 }
 
-// Nearest finds the template in opts.Allowed that is most similar to the text. It ignores
+// Nearest finds the template in opts.Allowed that is most similar to the text. It never chooses
 // opts.Fallback. The running time grows with the number of templates that share words with the
 // text.
 func (s *Set) Nearest(text string, opts Options) (r Resemblance) {
-	if !opts.Allowed.of(s) {
+	if !opts.Allowed.belongsTo(s) {
 		return r
 	}
 	work := s.scratch.Get().(*scratch)
 	defer s.scratch.Put(work)
 	body := s.read(text, opts.Allowed, 0).body
 	best := 0.0
-	s.words().compare(body, work, func(p *pattern, l likeness) {
+	s.words().compare(body, work, func(p *pattern, l similarity) {
 		if l.score() <= best {
 			return
 		}
@@ -38,23 +39,23 @@ func (s *Set) Nearest(text string, opts Options) (r Resemblance) {
 	n := normalize(body, work)
 	n.cutEnding()
 	body = strings.Map(halfWidth, body)
-	r.OptOut, r.HasCode = n.optOut || optOutMarks.in(n.text), codeValue.MatchString(body)
-	r.OneTimeCode = r.HasCode && codeMarks.in(body)
+	r.OptOut, r.HasCode = n.optOut || optOutPhrases.foundIn(n.text), codeValue.MatchString(body)
+	r.OneTimeCode = r.HasCode && codePhrases.foundIn(body)
 	return r
 }
 
 // A wordIndex finds patterns by pairs of consecutive words. Each Chinese character counts as a word.
 type wordIndex struct {
-	patterns []*pattern         // sorted by rank
+	patterns []*pattern         // sorted from most to least specific
 	sizes    []int              // number of distinct pairs in each pattern
-	byPair   map[uint64][]int32 // indexes in patterns
+	byPair   map[uint64][]int32 // maps the hash of a word pair to indexes in patterns
 }
 
 func newWordIndex(patterns []*pattern) *wordIndex {
 	x := &wordIndex{patterns: patterns, sizes: make([]int, len(patterns)), byPair: make(map[uint64][]int32)}
 	for i, p := range patterns {
 		var pairs []uint64
-		for _, literal := range p.normal.spellings { // without the opt-out notice, which all promotions share
+		for _, literal := range p.normal.spellings { // The spellings omit the opt-out notice, which would make all promotions similar.
 			pairs = addPairs(pairs, literal.text)
 		}
 		x.sizes[i] = len(pairs)
@@ -95,8 +96,9 @@ func addPairs(pairs []uint64, text string) []uint64 {
 	return slices.Compact(pairs)
 }
 
-// compare calls visit for each pattern that shares a pair with the text, the most specific first.
-func (x *wordIndex) compare(text string, work *scratch, visit func(*pattern, likeness)) {
+// compare calls visit for each pattern that shares a word pair with the text. More specific
+// patterns come first.
+func (x *wordIndex) compare(text string, work *scratch, visit func(*pattern, similarity)) {
 	work.pairs = addPairs(work.pairs[:0], text)
 	work.shared = resize(work.shared, len(x.patterns))
 	clear(work.shared)
@@ -107,18 +109,18 @@ func (x *wordIndex) compare(text string, work *scratch, visit func(*pattern, lik
 	}
 	for i, shared := range work.shared {
 		if shared > 0 {
-			visit(x.patterns[i], likeness{shared: int(shared), template: x.sizes[i], text: len(work.pairs)})
+			visit(x.patterns[i], similarity{shared: int(shared), template: x.sizes[i], text: len(work.pairs)})
 		}
 	}
 }
 
-// A likeness counts the pairs of words in a template, in a text, and in both.
-type likeness struct{ shared, template, text int }
+// A similarity counts the word pairs in a template, in a text, and in both.
+type similarity struct{ shared, template, text int }
 
-// score is the Dice coefficient, from 0 to 1.
-func (l likeness) score() float64 { return 2 * float64(l.shared) / float64(l.template+l.text) }
+// score returns the Dice coefficient: 0 if no word pairs are shared, and 1 if all are.
+func (l similarity) score() float64 { return 2 * float64(l.shared) / float64(l.template+l.text) }
 
 // close reports whether the text and the template are similar. They must share at least half of
 // the template's word pairs and at least a quarter of the text's word pairs. Without the second
 // condition, a short template would be similar to every text with the same greeting.
-func (l likeness) close() bool { return 2*l.shared >= l.template && 4*l.shared >= l.text }
+func (l similarity) close() bool { return 2*l.shared >= l.template && 4*l.shared >= l.text }

@@ -11,25 +11,25 @@ func TestNewFaults(t *testing.T) {
 	tests := []struct {
 		name string
 		t    Template
-		want string // part of the error, after the code
+		want string // expected substring of the error
 	}{
 		{"empty", Template{Text: " \n"}, "text is empty"},
 		{"not UTF-8", Template{Text: "a\xff"}, "text is not UTF-8"},
-		{"open variable", Template{Text: "a${b"}, "${ of variable 1 is not closed"},
-		{"second open variable", Template{Text: "${a}b${c"}, "${ of variable 2 is not closed"},
+		{"unclosed variable", Template{Text: "a${b"}, "${ of variable 1 is not closed"},
+		{"second variable unclosed", Template{Text: "${a}b${c"}, "${ of variable 2 is not closed"},
 		{"no name", Template{Text: "a${}"}, `variable name ""`},
-		{"odd name", Template{Text: "a${b c}"}, `variable name "b c"`},
+		{"space in a variable name", Template{Text: "a${b c}"}, `variable name "b c"`},
 		{"nested", Template{Text: "a${b${c}}"}, `variable name "b${c"`},
 		{"twice", Template{Text: "${a}b${a}"}, "variable a appears twice"},
-		{"signature in front", Template{Text: "【阿里云】${a}"}, "carries a signature"},
-		{"signature behind", Template{Text: "${a}【阿里云】"}, "carries a signature"},
+		{"leading signature", Template{Text: "【阿里云】${a}"}, "carries a signature"},
+		{"trailing signature", Template{Text: "${a}【阿里云】"}, "carries a signature"},
 		{"too many variables", Template{Text: many}, "at most 32"},
 		{"rule without variable", Template{Text: "a", Vars: map[string]VarRule{"b": {}}}, `rule for "b"`},
 		{"negative", Template{Text: "${a}", Vars: map[string]VarRule{"a": {Min: -1}}}, "variable a: min -1 is negative"},
 		{"min above max", Template{Text: "${a}", Vars: map[string]VarRule{"a": {Min: 5, Max: 4}}}, "max 4 is less than min 5"},
 		{"too long", Template{Text: "${a}", Vars: map[string]VarRule{"a": {Kind: Free, Max: 1001}}}, "max 1001 is more than 1000"},
 		{"no such kind", Template{Text: "${a}", Vars: map[string]VarRule{"a": {Kind: kinds}}}, "unknown kind"},
-		{"side by side", Template{Text: "${a}${b}"}, "nothing tells where ${a} ends and ${b} begins"},
+		{"adjacent variables", Template{Text: "${a}${b}"}, "nothing tells where ${a} ends and ${b} begins"},
 		{"kinds overlap", Template{Text: "${a}${b}", Vars: map[string]VarRule{"a": {Kind: Digits}, "b": {Kind: Alnum}}}, "nothing tells"},
 	}
 	for _, tt := range tests {
@@ -49,7 +49,7 @@ func TestNewReportsAllFaults(t *testing.T) {
 		{Code: "E", Text: "${x}${x}", Vars: map[string]VarRule{"y": {}}},
 	}, []string{"阿里云", "【x】", "", "阿里云", " y"})
 	if err == nil {
-		t.Fatal("New succeeded")
+		t.Fatal("New accepted invalid templates")
 	}
 	for _, want := range []string{
 		"template A: ${ of", "template B: code is used twice", "template number 4: code is empty",
@@ -112,14 +112,14 @@ func TestParseKind(t *testing.T) {
 		t.Errorf("ParseKind(money) = %v, %v", got, err)
 	}
 	if _, err := ParseKind("Digits"); err == nil || !strings.Contains(err.Error(), "digits, alnum") {
-		t.Errorf("ParseKind(Digits) = %v, want the names to choose from", err)
+		t.Errorf("ParseKind(Digits) = %v, want an error that lists the valid names", err)
 	}
 	if got := Kind(200).String(); got != "Kind(200)" {
 		t.Errorf("String = %s, want Kind(200)", got)
 	}
 	for name, rule := range attributes {
-		if got, err := rule.normal(); err != nil || got != rule {
-			t.Errorf("attribute %s: %+v.normal() = %+v, %v; want the same rule", name, rule, got, err)
+		if got, err := rule.withDefaults(); err != nil || got != rule {
+			t.Errorf("attribute %s: %+v.withDefaults() = %+v, %v; want the same rule", name, rule, got, err)
 		}
 	}
 	if got, ok := AttributeRule("numberCaptcha"); !ok || got != (VarRule{Digits, 4, 6}) {
@@ -139,7 +139,7 @@ func TestKinds(t *testing.T) {
 		Free:   {[]string{"【★😀】"}, []string{"\xff"}},
 	}
 	for kind, tt := range tests {
-		rule, _ := VarRule{Kind: kind}.normal()
+		rule, _ := VarRule{Kind: kind}.withDefaults()
 		for _, v := range tt.takes {
 			if !rule.accepts(v) {
 				t.Errorf("kind %s: accepts(%q) = false, want true", kind, v)

@@ -7,18 +7,18 @@ import (
 	"unicode/utf8"
 )
 
-// A normalText is a text in the normal form. This form removes differences in spacing,
-// character width and style of punctuation.
+// A normalText is a normalized text. Normalization removes differences in spacing, character
+// width and style of punctuation.
 type normalText struct {
 	raw     string  // the client's original text
-	text    string  // the normal form
-	offsets []int32 // maps each byte of the normal form to the offset of its original character
-	optOut  bool    // cutEnding has removed an opt-out notice
-	ending  string  // the final punctuation that cutEnding removed, as written
+	text    string  // the normalized text
+	offsets []int32 // for each normalized byte, the offset of its character in raw
+	optOut  bool    // true if cutEnding removed an opt-out notice
+	ending  string  // original form of the punctuation that cutEnding removed
 }
 
-// normalize removes white space and applies fold to all other characters. The result shares
-// memory with the work argument.
+// normalize removes white space and calls fold on all other characters. The result is valid
+// only until the scratch memory is reused.
 func normalize(raw string, work *scratch) normalText {
 	text, offsets := work.normal[:0], work.origins[:0]
 	for i := 0; i < len(raw); {
@@ -54,7 +54,7 @@ func halfWidth(c rune) rune {
 	return c
 }
 
-// fold returns the character that stands for c in the normal form.
+// fold returns the normalized form of c. For example, all opening brackets become "(".
 func fold(c rune) rune {
 	switch c = halfWidth(c); c {
 	case '。', '｡':
@@ -79,26 +79,27 @@ func fold(c rune) rune {
 	return c
 }
 
-// The parts of an opt-out notice in the normal form.
+// These regular expressions match the parts of a normalized opt-out notice.
 const (
 	noticeLeave = `(退订|退訂|拒收|取消订阅)`
 	noticeReply = `[请請]?(回复|回覆|回復|回|发送):?`
 	noticeWord  = `["(]?(?i:TD|QX|T|R|N|STOP|0{1,5})[")]?`
 )
 
-// optOutNotice matches the usual last words of a promotion in the normal form: 拒收请回复R, 退订回T, 回复TD退订.
+// optOutNotice matches a "reply X to unsubscribe" notice at the end of a normalized text.
+// Examples are 拒收请回复R, 退订回T and 回复TD退订.
 var optOutNotice = regexp.MustCompile(`[(/]?((如需|若需)?` + noticeLeave + `,?(` + noticeReply + `)?` + noticeWord +
 	`|(` + noticeReply + noticeWord + `|TD|\bT),?(即?可)?` + noticeLeave + `)\.?\)?$`)
 
-// longestNotice is the maximum size of a match of optOutNotice, in bytes.
-const longestNotice = 36
+// maxNoticeBytes is the maximum size of a match of optOutNotice, in bytes.
+const maxNoticeBytes = 36
 
 // cutEnding removes the full stops and exclamation marks at the end of the text. It also
 // removes a final opt-out notice and the punctuation before the notice.
 func (n *normalText) cutEnding() {
 	end := len(n.text)
 	n.text = strings.TrimRight(n.text, ".!")
-	from := max(0, len(n.text)-longestNotice)
+	from := max(0, len(n.text)-maxNoticeBytes)
 	if tail := n.text[from:]; strings.Contains(tail, "退") || strings.Contains(tail, "拒") || strings.Contains(tail, "阅") {
 		if at := optOutNotice.FindStringIndex(tail); at != nil {
 			end = from + at[0]
@@ -108,7 +109,7 @@ func (n *normalText) cutEnding() {
 	n.ending = n.raw[n.endBefore(len(n.text)):n.endBefore(end)]
 }
 
-// endBefore finds the character before n.text[at], and returns the offset of its end in n.raw.
+// endBefore converts an end offset in n.text to the corresponding end offset in n.raw.
 func (n *normalText) endBefore(at int) int {
 	if at == 0 {
 		return 0
@@ -146,14 +147,14 @@ func (n *normalText) gapAt(at int) gap {
 	return blankGap
 }
 
-// A spelling is the original form of one literal of a template.
+// A spelling is one literal (fixed part) of a template before normalization.
 type spelling struct {
 	text          string // the literal without blanks around it
 	narrow        string // the same literal with half-width punctuation
 	before, after gap
 }
 
-// normalForm returns the pattern with its literals in the normal form.
+// normalForm returns a copy of the pattern with normalized literals.
 func (p *pattern) normalForm(work *scratch) *pattern {
 	literals, spellings := make([]string, len(p.literals)), make([]spelling, len(p.literals))
 	var n normalText

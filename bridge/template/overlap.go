@@ -6,24 +6,24 @@ import (
 	"unicode/utf8"
 )
 
-// An Overlap is a pair of templates that match some of the same texts. Such a text is sent with
-// Winner, or with Loser if the account may not use Winner.
+// An Overlap is a pair of templates that can match the same text. Such a text is sent with the
+// Winner template. Loser is used only if the account is not allowed to use Winner.
 type Overlap struct {
-	Winner, Loser string // TemplateCodes
-	Text          string // a generated text that matches both
-	ByCode        bool   // both are equally specific: the lower code wins
-	Hidden        bool   // Winner matches every text that Loser matches, so an account with both never uses Loser
+	Winner, Loser string // template codes
+	Text          string // generated text that matches both templates
+	ByCode        bool   // true if the templates are equally specific and Winner has the lower code
+	Hidden        bool   // true if Winner matches every text that Loser matches
 }
 
-// Thousands of equal templates would produce millions of overlaps, so the list is limited. The
-// limit per template and severity is overlapBudget divided by the number of templates. It is
-// never less than leastOverlaps.
+// Thousands of equal templates would produce millions of overlaps, so the list is limited. Each
+// template gets an equal share of overlapBudget, but at least minOverlaps entries. The limit
+// applies separately to each severity.
 const (
 	overlapBudget = 50_000
-	leastOverlaps = 2
+	minOverlaps   = 2
 )
 
-// A severity is the reason why one of two overlapping templates loses.
+// A severity is the reason why one of two overlapping templates is not chosen.
 type severity uint8
 
 const (
@@ -33,21 +33,22 @@ const (
 	severities // number of severities
 )
 
-// A rival is a pattern that overlaps with another pattern.
-type rival struct {
-	ranks    []int32 // ranks of the rival's templates
+// A conflict describes a pattern that overlaps with another pattern.
+type conflict struct {
+	ranks    []int32 // templates that use the pattern, as indexes in Set.byRank
 	text     string
 	severity severity
 }
 
-// Overlaps finds pairs of templates that match a common text. The pairs with the most specific
-// winner come first. The function argument reports whether one account may use both templates
-// of a pair. If it is nil, all pairs are considered. In a large Set, the number of listed pairs
-// per template is limited. The second result is the number of omitted pairs.
+// Overlaps finds pairs of templates that can match the same text. The pairs are sorted by
+// Winner, from most to least specific. The function argument reports whether one account may
+// use both templates of a pair. If the function is nil, all pairs are considered. In a large
+// Set, only some pairs are listed for each template. The second result is the number of omitted
+// pairs.
 //
-// Overlaps looks up a sample text of each template in the index (sample.go). Every listed
-// overlap is real, but some overlaps are missed. For example, "甲${a}" and "${b}乙" overlap
-// only if each variable contains the other template's literal. No sample has that form.
+// Overlaps generates a sample text for each template and checks which other templates match it.
+// Every listed overlap is real, but some overlaps are missed. For example, "甲${a}" and
+// "${b}乙" both match "甲乙", but that text is never generated.
 func (s *Set) Overlaps(both func(a, b string) bool) (list []Overlap, undecided int) {
 	return s.overlaps(func(loser *compiled) func(int32) bool {
 		return func(rank int32) bool { return both == nil || both(s.templates[s.byRank[rank]].Code, loser.Code) }
@@ -57,7 +58,7 @@ func (s *Set) Overlaps(both func(a, b string) bool) (list []Overlap, undecided i
 // OverlapsWithin is like [Set.Overlaps], but reports a pair only if both TemplateCodes are in
 // the same list. It is faster than Overlaps if many accounts have equal templates.
 func (s *Set) OverlapsWithin(lists [][]string) (list []Overlap, undecided int) {
-	listsOf := make([][]bits, len(s.templates)) // indexed by rank
+	listsOf := make([][]bits, len(s.templates)) // for each template, the lists that contain it
 	for _, codes := range lists {
 		ranks := newBits(len(s.templates))
 		for _, code := range codes {
@@ -80,16 +81,17 @@ func (s *Set) OverlapsWithin(lists [][]string) (list []Overlap, undecided int) {
 	})
 }
 
-// overlaps lists, for each template, the overlapping templates that take priority over it. The
-// "partners" callback returns a filter that selects, by rank, the templates to compare.
+// overlaps lists, for each template, the overlapping templates that take priority over it. It
+// calls partners once for each template. The returned filter selects the other templates to
+// compare.
 func (s *Set) overlaps(partners func(loser *compiled) func(rank int32) bool) (list []Overlap, omitted int) {
-	rivals := s.rivals()
+	conflicts := s.conflicts()
 	byWinner := make([][]Overlap, len(s.templates))
 	for _, i := range s.byRank {
 		loser := &s.templates[i]
-		counts, share := partners(loser), max(leastOverlaps, overlapBudget/len(s.templates))
+		counts, share := partners(loser), max(minOverlaps, overlapBudget/len(s.templates))
 		var listed [severities]int
-		for _, r := range rivals[loser.pattern] {
+		for _, r := range conflicts[loser.pattern] {
 			for _, rank := range r.ranks {
 				if rank >= loser.rank {
 					break
@@ -109,10 +111,11 @@ func (s *Set) overlaps(partners func(loser *compiled) func(rank int32) bool) (li
 	return slices.Concat(byWinner...), omitted
 }
 
-// rivals returns the rivals of each pattern, the most specific first. A pattern is its own rival, because
-// several templates may share it.
-func (s *Set) rivals() map[*pattern][]rival {
-	rivals := map[*pattern][]rival{}
+// conflicts maps each pattern to the patterns that overlap with it, sorted from most to least
+// specific. Each list includes the pattern itself, because several templates can share one
+// pattern.
+func (s *Set) conflicts() map[*pattern][]conflict {
+	conflicts := map[*pattern][]conflict{}
 	known := map[[2]*pattern]bool{}
 	for _, i := range s.byRank {
 		p := s.templates[i].pattern
@@ -128,21 +131,21 @@ func (s *Set) rivals() map[*pattern][]rival {
 				continue
 			}
 			known[[2]*pattern{p, other}] = true
-			rivals[p] = append(rivals[p], other.against(p, text))
+			conflicts[p] = append(conflicts[p], other.conflictWith(p, text))
 			if other != p {
-				rivals[other] = append(rivals[other], p.against(other, text))
+				conflicts[other] = append(conflicts[other], p.conflictWith(other, text))
 			}
 		}
 	}
-	for _, list := range rivals {
-		slices.SortFunc(list, func(a, b rival) int { return cmp.Compare(a.ranks[0], b.ranks[0]) })
+	for _, list := range conflicts {
+		slices.SortFunc(list, func(a, b conflict) int { return cmp.Compare(a.ranks[0], b.ranks[0]) })
 	}
-	return rivals
+	return conflicts
 }
 
-// The method "against" describes how p overlaps with the losing pattern.
-func (p *pattern) against(loser *pattern, text string) rival {
-	r := rival{ranks: p.ranks, text: text, severity: lessSpecific}
+// conflictWith describes how p overlaps with a pattern of lower priority.
+func (p *pattern) conflictWith(loser *pattern, text string) conflict {
+	r := conflict{ranks: p.ranks, text: text, severity: lessSpecific}
 	switch {
 	case p.covers(loser):
 		r.severity = covered

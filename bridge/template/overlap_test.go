@@ -28,18 +28,18 @@ func TestOverlaps(t *testing.T) {
 	}{
 		{"nothing in common", Template{"A", "甲${v}", nil}, Template{"B", "乙${v}", nil}, "", false, false},
 		{"same prefix", Template{"A", "甲${v}丙", nil}, Template{"B", "甲${v}丁", nil}, "", false, false},
-		{"a catch-all", Template{"A", "${v}", free}, Template{"B", "您的验证码是${v}。", nil}, "B", false, false},
+		{"one template matches every text", Template{"A", "${v}", free}, Template{"B", "您的验证码是${v}。", nil}, "B", false, false},
 		{"different kinds that share digits", Template{"A", "码${v}", digits(1, 6)}, Template{"B", "码${v}",
 			map[string]VarRule{"v": {Kind: Time, Min: 1, Max: 1}}}, "A", false, true},
 		{"disjoint lengths", Template{"A", "码${v}", digits(1, 3)}, Template{"B", "码${v}", digits(4, 6)}, "", false, false},
 		{"only the code differs", Template{"B", "码${v}", nil}, Template{"A", "码${x}", nil}, "A", true, true},
 		{"the wider rule has the lower code", Template{"A", "码${v}", nil}, Template{"B", "码${v}", digits(4, 6)}, "A", true, true},
 		{"the wider rule has the higher code", Template{"B", "码${v}", nil}, Template{"A", "码${v}", digits(4, 6)}, "A", false, true},
-		{"a literal that is a value", Template{"A", "码1234", nil}, Template{"B", "码${v}", digits(4, 4)}, "A", false, false},
+		{"the fixed text of one template is a valid value of the other", Template{"A", "码1234", nil}, Template{"B", "码${v}", digits(4, 4)}, "A", false, false},
 		{"only the winner allows URLs", Template{"A", "见${v}", free}, Template{"B", "见${v}", map[string]VarRule{"v": {Max: 1000}}}, "A", true, true},
 		{"only the loser allows URLs", Template{"B", "见${v}", free}, Template{"A", "见${v}", map[string]VarRule{"v": {Max: 1000}}}, "A", false, true},
-		{"more literals", Template{"A", "尊敬的${v}先生，您好", nil}, Template{"B", "尊敬的${v}，您好", nil}, "A", false, false},
-		{"different middle literals", Template{"A", "甲${v}，乙${w}丁", nil}, Template{"B", "甲${v}，丙${w}丁", nil}, "", false, false},
+		{"one template has more fixed text", Template{"A", "尊敬的${v}先生，您好", nil}, Template{"B", "尊敬的${v}，您好", nil}, "A", false, false},
+		{"different text between the variables", Template{"A", "甲${v}，乙${w}丁", nil}, Template{"B", "甲${v}，丙${w}丁", nil}, "", false, false},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
@@ -57,14 +57,14 @@ func TestOverlaps(t *testing.T) {
 			}
 			m, err := s.Match(o.Text, Options{Sign: "测试"})
 			if err != nil || m.Code != o.Winner {
-				t.Errorf("Match(%q) = %+v, %v; want the winner", o.Text, m, err)
+				t.Errorf("Match(%q) = %+v, %v; want the template in Overlap.Winner", o.Text, m, err)
 			}
 			sub, err := s.Subset([]string{o.Loser}, nil)
 			if err != nil {
 				t.Fatal(err)
 			}
 			if m, err := s.Match(o.Text, Options{Sign: "测试", Allowed: sub}); err != nil || m.Code != o.Loser {
-				t.Errorf("without template %s: Match(%q) = %+v, %v; want the loser", o.Winner, o.Text, m, err)
+				t.Errorf("without template %s: Match(%q) = %+v, %v; want the template in Overlap.Loser", o.Winner, o.Text, m, err)
 			}
 		})
 	}
@@ -80,7 +80,7 @@ func TestOverlapsOfRandomTemplates(t *testing.T) {
 		list, _ := s.Overlaps(nil)
 		onlyLoser, both := "", ""
 		for _, text := range texts {
-			switch a, b := s.takes(s.templates[0].pattern, text), s.takes(s.templates[1].pattern, text); {
+			switch a, b := s.matches(s.templates[0].pattern, text), s.matches(s.templates[1].pattern, text); {
 			case a && b:
 				both = text
 			case len(list) > 0 && (a && list[0].Loser == "A" || b && list[0].Loser == "B"):
@@ -88,9 +88,9 @@ func TestOverlapsOfRandomTemplates(t *testing.T) {
 			}
 		}
 		switch {
-		case len(list) > 0 && !(s.takes(s.templates[0].pattern, list[0].Text) && s.takes(s.templates[1].pattern, list[0].Text)):
-			t.Errorf("%q does not fit both %q and %q", list[0].Text, s.templates[0].Text, s.templates[1].Text)
-		case len(list) == 0 && both != "" && !strings.Contains(both, "-") && // samples have no punctuation
+		case len(list) > 0 && !(s.matches(s.templates[0].pattern, list[0].Text) && s.matches(s.templates[1].pattern, list[0].Text)):
+			t.Errorf("sample text %q does not match both template %q and template %q", list[0].Text, s.templates[0].Text, s.templates[1].Text)
+		case len(list) == 0 && both != "" && !strings.Contains(both, "-") && // Overlaps does not try values that contain punctuation.
 			slices.Equal(s.templates[0].pattern.literals, s.templates[1].pattern.literals) && len(s.templates[0].names) == 1:
 			t.Errorf("%q and %q: no overlap was reported, but %q matches both", s.templates[0].Text, s.templates[1].Text, both)
 		case len(list) > 0 && list[0].Hidden && onlyLoser != "":
@@ -141,7 +141,8 @@ func TestOverlapsOfSomebody(t *testing.T) {
 	}
 }
 
-// Among templates with the same prefix and suffix, only the overlapping pair is compared.
+// All templates have the same prefix and suffix. Overlaps must still compare only the pair that
+// overlaps.
 func TestOverlapsOfMany(t *testing.T) {
 	list := []Template{{Code: "X", Text: "尊敬的${name}先生，您的第0042号订单${order}已发货，请查收。"}}
 	for i := range 2000 {
@@ -150,7 +151,7 @@ func TestOverlapsOfMany(t *testing.T) {
 	pairs := 0
 	got, _ := mustSet(t, list).Overlaps(func(a, b string) bool {
 		if pairs++; pairs > 1 {
-			t.Fatalf("%s and %s were also compared, want only one comparison", a, b)
+			t.Fatalf("templates %s and %s were compared unnecessarily", a, b)
 		}
 		return true
 	})
@@ -176,8 +177,8 @@ func TestOverlapsOfEqualTemplates(t *testing.T) {
 	}
 }
 
-// Overlaps can build a sample value for every attribute. A variable of kind Free accepts all
-// values of each attribute.
+// The test pairs a Free variable with each of Alibaba Cloud's variable types (attributes). Free
+// accepts every value, so Overlaps must report the other template as hidden.
 func TestOverlapsOfAttributes(t *testing.T) {
 	for name, rule := range attributes {
 		s := mustSet(t, []Template{{"A", "码${v}", map[string]VarRule{"v": {Kind: Free}}}, {"B", "码${v}", map[string]VarRule{"v": rule}}})

@@ -8,13 +8,13 @@ import (
 )
 
 // maxVariables is the maximum number of variables in a template. Real templates have at most
-// 500 characters and only a few variables. The fixed limit lets Match keep a split on the
-// stack.
+// 500 characters and only a few variables. With a fixed limit, Match can keep the values in an
+// array on the stack.
 const maxVariables = 32
 
-// parse divides a template's text into literals and variable names. Their order in the text is
-// literals[0], names[0], literals[1], and so on. There is always one more literal than there
-// are variables. A literal can be empty.
+// parse divides a template's text into literals (the fixed parts) and variable names. Their
+// order in the text is literals[0], names[0], literals[1], and so on. The number of literals is
+// always len(names)+1. A literal can be empty.
 func parse(text string) (literals, names []string, err error) {
 	text = strings.TrimSpace(text)
 	switch {
@@ -67,7 +67,7 @@ func checkVariables(t Template, literals, names []string) ([]VarRule, []error) {
 			faults = append(faults, fmt.Errorf("variable %s appears twice", name))
 		}
 		seen[name] = true
-		rule, err := t.Vars[name].normal()
+		rule, err := t.Vars[name].withDefaults()
 		if err != nil {
 			faults = append(faults, fmt.Errorf("variable %s: %w", name, err))
 		}
@@ -82,15 +82,15 @@ func checkVariables(t Template, literals, names []string) ([]VarRule, []error) {
 		return nil, faults
 	}
 	for i := 1; i < len(names); i++ {
-		if literals[i] == "" && !apart(rules[i-1], rules[i]) {
+		if literals[i] == "" && !separable(rules[i-1], rules[i]) {
 			faults = append(faults, fmt.Errorf("nothing tells where ${%s} ends and ${%s} begins", names[i-1], names[i]))
 		}
 	}
 	return rules, faults
 }
 
-// apart reports whether two adjacent values can be separated by their rules alone. This is true
+// separable reports whether two adjacent values can be separated by their rules alone. This is true
 // if the kinds share no character, or if one value has a fixed length.
-func apart(a, b VarRule) bool {
+func separable(a, b VarRule) bool {
 	return a.Kind.disjoint(b.Kind) || a.Min == a.Max || b.Min == b.Max
 }

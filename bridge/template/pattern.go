@@ -6,23 +6,24 @@ import (
 	"unicode/utf8"
 )
 
-// A pattern is a template without its code and variable names.
+// A pattern is a template without its code and variable names. It consists of literals (the
+// fixed parts of the text) and one rule for each variable.
 type pattern struct {
 	literals []string // has len(rules)+1 elements
 	rules    []VarRule
-	chars    int      // characters in the literals
+	chars    int      // total number of characters in the literals
 	best     int32    // copy of ranks[0], for fast access
-	ranks    []int32  // ranks of the templates with this pattern, ascending
-	normal   *pattern // this pattern in the normal form; a normalized pattern points to itself
+	ranks    []int32  // templates that use this pattern, as ascending indexes in Set.byRank
+	normal   *pattern // normalized version of this pattern; a normalized pattern points to itself
 
 	// The following fields are set only in a normalized pattern.
 	exact     *pattern
-	spellings []spelling // one for each literal
-	optOut    bool       // the template ends with an opt-out notice
+	spellings []spelling // original spelling of each literal
+	optOut    bool       // true if the template ends with an opt-out notice
 	ending    string     // the punctuation after the last word or variable
 }
 
-// splits are the offsets in the text at which a template's values end.
+// splits holds the end offset of each value in a text.
 type splits [maxVariables]int32
 
 func newPattern(literals []string, rules []VarRule) *pattern {
@@ -74,15 +75,16 @@ func (s *Set) split(p *pattern, text string, out *values) (reason Reason, variab
 	for i := range p.rules {
 		out[i] = p.tidy(i, p.value(text, &ends, i))
 	}
-	if p.miscut(out) {
+	if p.looksWrong(out) {
 		s.splitAgain(p, text, out)
 	}
 	return s.checkContent(p, out)
 }
 
-// miscut reports whether a split is probably wrong. That is the case if a value is blank, or if
-// the closing bracket of a value was matched as a literal.
-func (p *pattern) miscut(v *values) bool {
+// looksWrong reports whether the text was probably split at the wrong place. This is likely if
+// a value is blank, or if a value lacks its closing bracket and the next literal begins with
+// one.
+func (p *pattern) looksWrong(v *values) bool {
 	for i := range len(p.rules) - 1 {
 		if trim(v[i]) == "" || strings.HasPrefix(p.normal.literals[i+1], ")") && !balanced(v[i]) {
 			return true
@@ -91,15 +93,15 @@ func (p *pattern) miscut(v *values) bool {
 	return false
 }
 
-// splitAgain splits the text in the normal form, and replaces the values if that split is
-// better.
+// splitAgain normalizes the text and splits it again. It replaces the values in *out if the new
+// split is better.
 func (s *Set) splitAgain(p *pattern, text string, out *values) {
 	work := s.scratch.Get().(*scratch)
 	defer s.scratch.Put(work)
 	work.text = normalize(text, work)
 	work.text.cutEnding()
 	var other values
-	if _, variable := s.splitNormal(p.normal, &work.text, &other); variable == fitsAll && !p.miscut(&other) {
+	if _, variable := s.splitNormal(p.normal, &work.text, &other); variable == fitsAll && !p.looksWrong(&other) {
 		*out = other
 	}
 }
@@ -110,8 +112,9 @@ func (s *Set) backtrack(p *pattern, text string, ends *splits) bool {
 	return p.backtrack(text, ends, work)
 }
 
-// fits reports whether text has the pattern's literals in the right order. It does not check
-// the values between them. It stores the leftmost split in *ends.
+// fits reports whether text contains the pattern's literals in the right order. It uses the
+// first occurrence of each literal, and stores the end offsets of the values in *ends. It does
+// not check the values.
 func (p *pattern) fits(text string, ends *splits) bool {
 	prefix, suffix := p.prefix(), p.suffix()
 	if len(p.rules) == 0 {

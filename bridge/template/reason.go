@@ -6,29 +6,34 @@ import "fmt"
 // String can serve as a metric label.
 type Reason uint8
 
-// The reasons.
+// These are the possible values of Reason.
 const (
-	// NoTemplate: the text does not have the literals of any template.
+	// NoTemplate means that the text does not match the fixed parts of any template.
 	NoTemplate Reason = iota
-	// VariableRefused: a template's literals match, but a value has the wrong kind or length.
+	// VariableRefused means that the fixed parts of a template match, but a value has the wrong
+	// kind or length.
 	VariableRefused
-	// BadCharacter: a template's literals match, but the API would reject a value. For example,
-	// the value contains signature brackets, an emoji, a URL or an IP address.
+	// BadCharacter means that the fixed parts of a template match, but the API would reject a
+	// value. For example, the value contains signature brackets, an emoji, a URL or an IP
+	// address.
 	BadCharacter
-	// NoSignature: the text carries no signature and the caller named no default.
+	// NoSignature means that the text has no signature and the caller gave no default.
 	NoSignature
-	// UnknownSignature: the signature of the text, or the caller's default, is not in the set.
+	// UnknownSignature means that the Set does not contain the text's signature or the default
+	// signature.
 	UnknownSignature
-	// SignatureNotAllowed: the signature is in the set, but the account may not use it.
+	// SignatureNotAllowed means that the signature is known, but the account is not allowed to
+	// use it.
 	SignatureNotAllowed
-	// UnknownTemplate: the caller gave a template code that is not in the set.
+	// UnknownTemplate means that the caller gave a template code that is not in the Set.
 	UnknownTemplate
-	// MissingVariable: the caller gave no value for one of the template's variables.
+	// MissingVariable means that the caller gave no value for one of the template's variables.
 	MissingVariable
-	// UnknownVariable: the caller gave a value for a variable that the template does not have.
+	// UnknownVariable means that the caller gave a value for a variable that the template does
+	// not have.
 	UnknownVariable
-	// FallbackRefused: the text matches no template and resembles a promotion or a one-time
-	// code. The account's fallback template must not send such texts.
+	// FallbackRefused means that the text matches no template and looks like a promotion or a
+	// one-time code. Such texts must not be sent with the account's fallback template.
 	FallbackRefused
 
 	reasons // number of reasons
@@ -60,8 +65,9 @@ func Reasons() []Reason {
 // of the text, so it may be logged.
 type NoMatch struct {
 	Reason Reason
-	// Code is the most specific template that refused a value (VariableRefused, BadCharacter),
-	// or the template that the caller named (MissingVariable, UnknownVariable).
+	// Code identifies a template. For VariableRefused and BadCharacter, it is the most specific
+	// template whose fixed parts match. For MissingVariable and UnknownVariable, it is the
+	// template that the caller gave.
 	Code string
 	// Variable names the variable whose value was refused or is missing. It is empty for
 	// UnknownVariable, because a name from the client could contain private data.

@@ -9,10 +9,10 @@ import (
 	"testing"
 )
 
-// reference is a slow and simple matcher that tries every split of every template. It shares
-// only the parser and the value checks with the real matcher.
+// reference is a slow and simple matcher. For each template, it tries every way to split the
+// text into values. It shares only the parser and the value checks with the real matcher.
 type reference struct {
-	templates []Template // the most specific first
+	templates []Template // sorted from most to least specific
 }
 
 func newReference(templates []Template) *reference {
@@ -47,12 +47,12 @@ func (r *reference) match(text string, allowed []string) (code string, values []
 		literals, names, _ := parse(t.Text)
 		rules := make([]VarRule, len(names))
 		for i, name := range names {
-			rules[i], _ = t.Vars[name].normal()
+			rules[i], _ = t.Vars[name].withDefaults()
 		}
 		values := splitSlowly(text, literals, rules, nil)
 		why := BadCharacter
 		if values == nil {
-			why = reasonFor(rules, loosely(text, literals))
+			why = reasonFor(rules, splitUnchecked(text, literals))
 		} else if !anyURL(rules, values) {
 			return t.Code, values, 0
 		}
@@ -72,7 +72,7 @@ func anyURL(rules []VarRule, values []string) bool {
 	return false
 }
 
-// reasonFor returns the reason why the rules refuse the values of the leftmost split.
+// reasonFor returns the Reason for the first invalid value, or NoTemplate if there is none.
 func reasonFor(rules []VarRule, values []string) Reason {
 	for i, v := range values {
 		if !rules[i].accepts(v) {
@@ -85,8 +85,9 @@ func reasonFor(rules []VarRule, values []string) Reason {
 	return NoTemplate
 }
 
-// The helper "loosely" returns the unchecked values of the leftmost split, or nil.
-func loosely(text string, literals []string) []string {
+// splitUnchecked splits text at the first occurrence of each literal, and returns the values
+// without checking them. It returns nil if a literal is missing.
+func splitUnchecked(text string, literals []string) []string {
 	rest, ok := strings.CutPrefix(text, literals[0])
 	last := len(literals) - 1
 	if !ok || last == 0 {
@@ -142,8 +143,8 @@ func (c *choices) pick(n int) int {
 	return int(b) % n
 }
 
-// The method "from" picks up to n of the given strings and concatenates them.
-func (c *choices) from(n int, parts ...string) string {
+// concat picks up to n of the given strings and concatenates them.
+func (c *choices) concat(n int, parts ...string) string {
 	var b strings.Builder
 	for range c.pick(n + 1) {
 		b.WriteString(parts[c.pick(len(parts))])
@@ -151,21 +152,21 @@ func (c *choices) from(n int, parts ...string) string {
 	return b.String()
 }
 
-// template builds a template from a small alphabet, so that many texts are ambiguous. If the
-// alike argument is true, the prefix and suffix are constant.
-func (c *choices) template(code string, alike bool) Template {
+// template builds a template from a small alphabet, so that many texts are ambiguous. If
+// sameEnds is true, the template begins with "a" and ends with "b".
+func (c *choices) template(code string, sameEnds bool) Template {
 	t := Template{Code: code, Vars: map[string]VarRule{}}
-	t.Text = c.from(3, "a", "b", "验", "，", "1", "aa")
-	if alike {
+	t.Text = c.concat(3, "a", "b", "验", "，", "1", "aa")
+	if sameEnds {
 		t.Text = "a"
 	}
 	for i := range c.pick(5) {
 		name := string(rune('p' + i))
 		rule := VarRule{Kind: Kind(c.pick(int(generalKinds))), Min: c.pick(3), Max: 3 + c.pick(4)}
 		t.Vars[name] = rule
-		t.Text += "${" + name + "}" + c.from(3, "a", "b", "验", "，", "1", "ab")
+		t.Text += "${" + name + "}" + c.concat(3, "a", "b", "验", "，", "1", "ab")
 	}
-	if alike {
+	if sameEnds {
 		t.Text += "${z}b"
 	}
 	return t
@@ -173,7 +174,7 @@ func (c *choices) template(code string, alike bool) Template {
 
 // value makes a value that a rule accepts.
 func (c *choices) value(r VarRule) string {
-	r, _ = r.normal()
+	r, _ = r.withDefaults()
 	parts := map[Kind][]string{
 		Digits: {"1", "2"}, Alnum: {"1", "a", "b"}, Number: {"1", ",", "-"}, Time: {"1", "月", ":"},
 		Phone: {"1", "+"}, Name: {"a", "b", "验"}, Any: {"a", "1", "，", "验", "b"}, Free: {"a", "b", "★", "，"},
@@ -213,12 +214,12 @@ func TestMatchAsReference(t *testing.T) {
 			data[i] = byte(r.Uint32())
 		}
 		c := choices(data)
-		checkSet(t, data, c.from(12, "a", "b", "验", "，", "1", "ab"))
+		checkSet(t, data, c.concat(12, "a", "b", "验", "，", "1", "ab"))
 	}
 }
 
-// checkSet builds a set from data. It compares Match with the reference for text and for each
-// filled-in template.
+// checkSet generates a Set from data and compares Match with the reference matcher. It checks
+// the given text and one generated text for each template.
 func checkSet(t *testing.T, data []byte, text string) {
 	if len(text) > 40 || strings.ContainsAny(text, "【】[［(（8.") || strings.ContainsFunc(text, isBlank) {
 		return // Unlike the reference, Match removes signatures, spaces, full stops and the country code 86.
@@ -226,9 +227,9 @@ func checkSet(t *testing.T, data []byte, text string) {
 	c := choices(data)
 	var templates []Template
 	allowed := []string{}
-	alike := c.pick(2) == 1
+	sameEnds := c.pick(2) == 1
 	for i := range 1 + c.pick(40) {
-		one := c.template("T"+string(rune('A'+i)), alike)
+		one := c.template("T"+string(rune('A'+i)), sameEnds)
 		if _, err := New([]Template{one}, nil); err == nil {
 			templates = append(templates, one)
 			if c.pick(3) > 0 {
@@ -253,7 +254,7 @@ func checkSet(t *testing.T, data []byte, text string) {
 		compare(t, set, ref, text, nil)
 		compare(t, set, ref, text, allowed)
 		if m, err := set.Match(text, Options{Sign: "s"}); err != nil {
-			t.Errorf("Match(%q), made from %q: %v", text, one.Text, err)
+			t.Errorf("Match(%q) failed for a text generated from template %q: %v", text, one.Text, err)
 		} else if slices.Index(set.byRank, int32(m.Index)) > slices.Index(set.byRank, set.byCode[one.Code]) {
 			t.Errorf("Match(%q) = %s, want the source template %s or a more specific one", text, m.Code, one.Code)
 		}
@@ -272,12 +273,12 @@ func compare(t *testing.T, set *Set, ref *reference, text string, allowed []stri
 	m, err := set.Match(text, Options{Sign: "s", Allowed: sub})
 	if miss := (*NoMatch)(nil); errors.As(err, &miss) {
 		if code != "" || miss.Reason != reason {
-			t.Fatalf("Match(%q) = %v, want template %q (reason %v) of %+v", text, err, code, reason, ref.templates)
+			t.Fatalf("Match(%q) = %v, want template %q (reason %v); templates: %+v", text, err, code, reason, ref.templates)
 		}
 		return
 	}
 	if err != nil || m.Code != code {
-		t.Fatalf("Match(%q) = %q, %v; want %q (reason %v) of %+v", text, m.Code, err, code, reason, ref.templates)
+		t.Fatalf("Match(%q) = %q, %v; want %q (reason %v); templates: %+v", text, m.Code, err, code, reason, ref.templates)
 	}
 	got := map[string]string{}
 	if err := json.Unmarshal([]byte(m.Params), &got); err != nil {
@@ -286,7 +287,7 @@ func compare(t *testing.T, set *Set, ref *reference, text string, allowed []stri
 	names, _ := set.Variables(code)
 	for i, name := range names {
 		if got[name] != values[i] {
-			t.Errorf("Match(%q) by %s: %s = %q, want %q", text, code, name, got[name], values[i])
+			t.Errorf("Match(%q), template %s: variable %s = %q, want %q", text, code, name, got[name], values[i])
 		}
 	}
 	found, _ := set.Lookup(code)

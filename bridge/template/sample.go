@@ -6,7 +6,8 @@ import (
 	"unicode/utf8"
 )
 
-// fillers are the characters used in sample values. Every kind allows at least one of them.
+// fillers are the characters used in sample values. Every variable Kind allows at least one of
+// them.
 const fillers = "7x中"
 
 // sample fills in the pattern with sample values. Each value repeats the filler character, if
@@ -40,8 +41,8 @@ func (r VarRule) sample(filler rune, n int) string {
 
 func (k Kind) holds(c rune) bool { return k.has(c, utf8.RuneLen(c)) }
 
-// commonSample looks for a sample text of p that both patterns match. It first tries values
-// with the minimum lengths of p, and then with the minimum lengths of the other pattern.
+// commonSample looks for a text that both patterns match. It first fills p with the shortest
+// values that p allows. Then it tries the shortest lengths that the other pattern allows.
 func (s *Set) commonSample(p, other *pattern) (text string, ok bool) {
 	fitted := func(i int) int {
 		if i < len(other.rules) {
@@ -51,7 +52,7 @@ func (s *Set) commonSample(p, other *pattern) (text string, ok bool) {
 	}
 	for _, filler := range fillers {
 		for _, length := range []func(int) int{shortestValue, fitted} {
-			if text := p.sample(filler, length); s.takes(other, text) && s.takes(p, text) {
+			if text := p.sample(filler, length); s.matches(other, text) && s.matches(p, text) {
 				return text, true
 			}
 		}
@@ -61,15 +62,15 @@ func (s *Set) commonSample(p, other *pattern) (text string, ok bool) {
 
 func shortestValue(int) int { return 0 }
 
-// takes reports whether a pattern matches a text.
-func (s *Set) takes(p *pattern, text string) bool {
+// matches reports whether a pattern matches a text.
+func (s *Set) matches(p *pattern, text string) bool {
 	var found values
 	_, variable := s.split(p, text, &found)
 	return variable == fitsAll
 }
 
-// covers reports whether both patterns have the same literals, and p accepts every value that
-// the other pattern accepts.
+// covers reports whether p matches every text of the other pattern. The fixed text must be
+// equal, and p must accept every value that the other pattern accepts.
 func (p *pattern) covers(other *pattern) bool {
 	return slices.Equal(p.literals, other.literals) && slices.EqualFunc(p.rules, other.rules, func(a, b VarRule) bool {
 		return a.Min <= b.Min && b.Max <= a.Max && a.Kind.covers(b.Kind)
@@ -78,12 +79,12 @@ func (p *pattern) covers(other *pattern) bool {
 
 // covers reports whether k allows every value of the other kind.
 func (k Kind) covers(other Kind) bool {
-	const probes = "7xT中甲é（-+,.:'_@ !🙂" // enough to tell any two kinds apart
+	const probes = "7xT中甲é（-+,.:'_@ !🙂" // Any two kinds differ in at least one of these characters.
 	return k == other || !k.hasForm() && !strings.ContainsFunc(probes, func(c rune) bool { return other.holds(c) && !k.holds(c) })
 }
 
-// appendFitting appends each pattern of the bucket whose literals match the text. It does not
-// check the values.
+// appendFitting appends the patterns in b whose fixed parts match the text. It does not check
+// the values of the variables.
 func (b *bucket) appendFitting(list []*pattern, text string) []*pattern {
 	if b.trie == nil {
 		var ends splits

@@ -5,14 +5,14 @@ import (
 	"unicode"
 )
 
-// Shape returns the structure of a text without its names, numbers or codes. Texts of one
-// template have similar shapes.
+// Shape returns the structure of a text without its names, numbers or codes. Texts made from
+// the same template have similar shapes.
 //
-// A run of digits becomes 9, a run of letters becomes a, and a run of Chinese characters
-// becomes 字. White space becomes one space, punctuation stays, and any other run becomes *.
-// The result is cut after 120 characters.
+// A sequence of digits becomes "9", a sequence of letters becomes "a", and a sequence of
+// Chinese characters becomes "字". White space becomes one space. Punctuation is unchanged,
+// and any other sequence becomes "*". The result is truncated to 120 characters.
 func Shape(text string) string {
-	const most = 120
+	const maxChars = 120
 	var b strings.Builder
 	last, n := rune(-1), 0
 	for _, c := range strings.TrimSpace(text) {
@@ -20,7 +20,7 @@ func Shape(text string) string {
 		if runs && c == last {
 			continue
 		}
-		if n++; n > most {
+		if n++; n > maxChars {
 			b.WriteRune('…')
 			break
 		}
@@ -30,7 +30,8 @@ func Shape(text string) string {
 	return b.String()
 }
 
-// shapeOf returns the replacement for c, and whether repeated replacements collapse into one.
+// shapeOf returns the symbol that replaces c. The second result is true if consecutive copies
+// of the symbol are merged.
 func shapeOf(c rune) (shape rune, runs bool) {
 	switch {
 	case unicode.IsDigit(c):

@@ -5,19 +5,20 @@ import (
 	"unicode/utf8"
 )
 
-// The brackets in which the API writes a signature.
+// A signature is the sender's name in an SMS. The API encloses it in these brackets.
 const (
 	openBracket  = "【"
 	closeBracket = "】"
 )
 
-// A bracketPair may enclose a signature.
+// A bracketPair is a pair of brackets that can enclose a signature.
 type bracketPair struct {
 	open, close string
-	round       bool // round brackets often hold a remark, such as the name of a payee's bank
+	round       bool // true for parentheses, which often contain a remark instead of a signature
 }
 
-// signatureBrackets are the pairs that clients use. The API's pair is the first.
+// signatureBrackets lists the brackets that clients put around signatures. The first entry is
+// the pair that the API uses.
 var signatureBrackets = [...]bracketPair{{openBracket, closeBracket, false}, {"[", "]", false}, {"［", "］", false},
 	{"（", "）", true}, {"(", ")", true}}
 
@@ -45,21 +46,22 @@ func (b *bracketPair) cut(text string, side sides) (name, rest string, ok bool) 
 	return "", "", false
 }
 
-// The type "reading" holds a text after its signatures were removed.
-type reading struct {
-	body     string
-	sign     int32 // index in Set.signNames, or -1 if the text has no signature
-	label    sides // sides that have an unknown name in 【】; such a name is not removed
-	doubtful sides // sides where the removed signature could also be a part of a template
+// A strippedText is a text whose signatures were removed.
+type strippedText struct {
+	body      string
+	sign      int32 // index in Set.signNames, or -1 if the text has no signature
+	label     sides // sides that have a name in 【】 that is not a known signature
+	ambiguous sides // sides where the removed name might be template text instead of a signature
 }
 
-// read removes the signatures from both ends of a text. It chooses the first signature in
-// 【】. If there is none, it chooses the first signature in other brackets.
+// read removes the signatures from both ends of a text. The first signature in 【】 becomes
+// the signature of the message. If there is none, the first signature in other brackets is
+// used.
 //
-// The keep argument protects sides of the text. On a protected side, only the chosen signature
-// is removed, and only if it is in 【】.
-func (s *Set) read(text string, allowed *Subset, keep sides) reading {
-	r := reading{body: trim(strings.TrimPrefix(text, "\uFEFF")), sign: -1}
+// On the sides listed in keep, read removes only the message's signature in 【】. All other
+// names in brackets stay there.
+func (s *Set) read(text string, allowed *Subset, keep sides) strippedText {
+	r := strippedText{body: trim(strings.TrimPrefix(text, "\uFEFF")), sign: -1}
 	for side := front; side <= back && r.sign < 0; side++ {
 		if name, rest, ok := signatureBrackets[0].cut(r.body, side); ok {
 			if n, known := s.signNumber(name); known {
@@ -71,16 +73,17 @@ func (s *Set) read(text string, allowed *Subset, keep sides) reading {
 	}
 	for side := front; side <= back; side++ {
 		for keep&side == 0 && s.cutSignature(&r, side, allowed) {
-			r.doubtful |= side
+			r.ambiguous |= side
 		}
 	}
 	if keep&back == 0 && s.cutBeforeNotice(&r) {
-		r.doubtful |= back
+		r.ambiguous |= back
 	}
 	return r
 }
 
-// signNumber finds a signature by its name, which may have blanks between its characters.
+// signNumber returns the index of a signature in s.signNames. It tolerates extra white space
+// inside the name.
 func (s *Set) signNumber(name string) (n int32, known bool) {
 	if n, known = s.signs[name]; !known && strings.ContainsFunc(name, isBlank) {
 		n, known = s.signs[strings.Join(strings.FieldsFunc(name, isBlank), "")]
@@ -91,10 +94,11 @@ func (s *Set) signNumber(name string) (n int32, known bool) {
 // cutStop removes a full stop from the end of a text.
 func cutStop(text string) string { return strings.TrimSuffix(strings.TrimSuffix(text, "。"), ".") }
 
-// cutBeforeNotice removes a signature directly before a final opt-out notice, and reports
-// whether it found one. Gateways append the notice to texts that are already signed.
-func (s *Set) cutBeforeNotice(r *reading) bool {
-	from := max(0, len(r.body)-longestNotice)
+// cutBeforeNotice handles a text that ends with a signature followed by an opt-out notice. This
+// order occurs when a gateway appends the notice to a signed text. It removes the signature and
+// reports whether there was one.
+func (s *Set) cutBeforeNotice(r *strippedText) bool {
+	from := max(0, len(r.body)-maxNoticeBytes)
 	for i := range signatureBrackets {
 		b := &signatureBrackets[i]
 		if b.round {
@@ -121,12 +125,15 @@ func (s *Set) cutBeforeNotice(r *reading) bool {
 	return false
 }
 
-// cutSignature removes one signature from one side of r.body, and reports whether it found a
-// signature. Full stops can follow the signature.
+// cutSignature removes one signature from one side of r.body, and reports whether there was
+// one. It ignores full stops after a final signature.
 //
-// Stricter rules apply to a name in round brackets. No full stop can follow it, the account
-// must be allowed to use it, and the text must not have a different signature.
-func (s *Set) cutSignature(r *reading, side sides, allowed *Subset) bool {
+// A name in parentheses counts as a signature only if:
+//
+//   - no full stop follows it at the end of the text;
+//   - the account is allowed to use it; and
+//   - the text has no other signature.
+func (s *Set) cutSignature(r *strippedText, side sides, allowed *Subset) bool {
 	text := r.body
 	if side == back {
 		text = cutStop(cutStop(text))
@@ -163,11 +170,11 @@ func bracketSides(text string) (found sides) {
 }
 
 // signName returns the SignName for a text.
-func (s *Set) signName(r reading, opts Options) (string, *NoMatch) {
+func (s *Set) signName(r strippedText, opts Options) (string, *NoMatch) {
 	n, known := r.sign, true
 	if n < 0 {
 		if opts.Sign == "" {
-			return "", r.blame(&NoMatch{Reason: NoSignature})
+			return "", r.refineError(&NoMatch{Reason: NoSignature})
 		}
 		n, known = s.signs[opts.Sign]
 	}
@@ -177,13 +184,15 @@ func (s *Set) signName(r reading, opts Options) (string, *NoMatch) {
 	case !opts.Allowed.hasSign(n):
 		return "", &NoMatch{Reason: SignatureNotAllowed}
 	}
-	// Return the set's own string, so that the text can be garbage collected.
+	// A substring of the text would keep the whole text in memory, so return the Set's copy of
+	// the name.
 	return s.signNames[n], nil
 }
 
-// blame chooses the error for a refused text. If an unsigned text has an unknown name in
-// 【】, that name was probably meant as a signature. Then the reason is UnknownSignature.
-func (r reading) blame(miss *NoMatch) *NoMatch {
+// refineError chooses the error for a refused text. If an unsigned text has an unknown name in
+// 【】, the sender probably meant that name as a signature. In that case the reason is
+// UnknownSignature. Otherwise the given error is returned.
+func (r strippedText) refineError(miss *NoMatch) *NoMatch {
 	if r.label != 0 && r.sign < 0 {
 		return &NoMatch{Reason: UnknownSignature}
 	}
@@ -206,7 +215,7 @@ func maySpace(three string, outer byte) bool {
 		return outer <= ' '
 	}
 	if lead := three[0]; lead != 0xE3 {
-		return lead < 0xE4 // There is no white space from U+4000 on.
+		return lead < 0xE4 // Unicode has no white space at or above U+4000.
 	}
 	return three == "\u3000"
 }

@@ -6,12 +6,12 @@ import (
 	"slices"
 )
 
-// A Subset holds the templates and signatures that an account may use. It is compiled by
-// [Set.Subset] and safe for concurrent use. A nil *Subset is the whole set.
+// A Subset holds the templates and signatures that an account may use. Create it with
+// [Set.Subset]. It is safe for concurrent use. A nil *Subset allows everything in the Set.
 type Subset struct {
 	set   *Set
-	ranks sortedSet // ranks of the allowed templates; nil allows all
-	signs sortedSet // numbers of the allowed signatures; nil allows all
+	ranks sortedSet // allowed templates, as indexes in Set.byRank; nil allows all
+	signs sortedSet // allowed signatures, as indexes in Set.signNames; nil allows all
 }
 
 // Subset compiles the templates and signatures that an account may use. A nil slice allows all,
@@ -65,16 +65,15 @@ func (sub *Subset) HasSignature(name string) bool {
 	return ok && sub.hasSign(n)
 }
 
-// The method "of" reports whether the subset was compiled from s. It returns true for a nil
-// subset.
-func (sub *Subset) of(s *Set) bool { return sub == nil || sub.set == s }
+// belongsTo reports whether the subset was compiled from s. It returns true for a nil subset.
+func (sub *Subset) belongsTo(s *Set) bool { return sub == nil || sub.set == s }
 
 func (sub *Subset) hasSign(n int32) bool {
 	return sub == nil || sub.signs == nil || sub.signs.has(n)
 }
 
-// first returns the lowest of the given ranks that is in the subset and below limit, or -1. The
-// ranks must be in ascending order.
+// first returns the first element of ranks that the subset allows and that is less than limit.
+// It returns -1 if there is none. The ranks must be in ascending order.
 func (sub *Subset) first(ranks []int32, limit int32) int32 {
 	if sub == nil || sub.ranks == nil {
 		if ranks[0] < limit {
@@ -97,8 +96,8 @@ func (sub *Subset) first(ranks []int32, limit int32) int32 {
 	return -1
 }
 
-// A sortedSet holds numbers in ascending order. Unlike a bit set, its size does not depend on the
-// number of templates in the policy.
+// A sortedSet holds numbers in ascending order. A bit set would use more memory, because each
+// account would need one bit for every template.
 type sortedSet []int32
 
 func (s sortedSet) has(n int32) bool {

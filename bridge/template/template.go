@@ -10,24 +10,24 @@ import (
 	"sync"
 )
 
-// A Template is one approved template.
+// A Template is an SMS template that the provider has approved.
 type Template struct {
 	Code string             // TemplateCode, e.g. "SMS_154950909"
 	Text string             // content with ${name} variables, e.g. "您的验证码是${code}，5分钟内有效。"
-	Vars map[string]VarRule // rules by variable name; other variables get DefaultRule
+	Vars map[string]VarRule // rules by variable name; a variable without an entry uses DefaultRule
 }
 
 // A Set is a compiled set of templates and signatures. It does not change and is
 // safe for concurrent use.
 type Set struct {
 	templates   []compiled       // in the order passed to New
-	byCode      map[string]int32 // index in templates
-	byRank      []int32          // index in templates, the most specific first
-	signs       map[string]int32 // index in signNames
+	byCode      map[string]int32 // maps a template code to its index in templates
+	byRank      []int32          // indexes of the templates, sorted from most to least specific
+	signs       map[string]int32 // maps a signature to its index in signNames
 	signNames   []string
 	index       bucket
-	normalIndex bucket            // index of the patterns in the normal form
-	words       func() *wordIndex // built at the first call
+	normalIndex bucket            // index of the normalized patterns
+	words       func() *wordIndex // builds the word index on first use
 	scratch     sync.Pool         // holds *scratch values
 
 	anyCharacter, simplifiedOnly bool
@@ -39,23 +39,24 @@ type compiled struct {
 	pattern *pattern
 	rank    int32    // index in byRank
 	names   []string // variable names, in the order of the text
-	keys    []string // JSON text before each value in TemplateParam: {"a":" and then ","b":"
+	keys    []string // JSON text that precedes each value in TemplateParam; see paramKeys
 }
 
-// A SetOption changes how a whole set matches.
+// A SetOption changes the matching rules for all templates of a Set.
 type SetOption func(*Set)
 
 // AnyCharacter allows signature brackets, emoji, URLs and IP addresses in variables. Use it for
 // Alibaba Cloud accounts where the API accepts them.
 func AnyCharacter() SetOption { return func(s *Set) { s.anyCharacter = true } }
 
-// New compiles a set. It does not retain the slices. The error lists all of these problems,
-// each with the template's code:
+// New compiles a Set. It does not retain the slices. The error lists every problem together
+// with the template's code. New detects:
 //
 //   - a missing or repeated code;
 //   - an empty or malformed text;
 //   - a repeated variable;
-//   - a rule that is impossible or has no variable;
+//   - a rule that no value can satisfy;
+//   - a rule for a variable that does not exist;
 //   - adjacent variables with an ambiguous boundary.
 func New(templates []Template, signatures []string, options ...SetOption) (*Set, error) {
 	s := &Set{
@@ -89,7 +90,7 @@ func New(templates []Template, signatures []string, options ...SetOption) (*Set,
 	return s, nil
 }
 
-// buildIndexes indexes the patterns as they are written and in the normal form.
+// buildIndexes builds one index of the original patterns and one of the normalized patterns.
 func (s *Set) buildIndexes() {
 	exact, work := s.patterns(), new(scratch)
 	normal := make([]*pattern, len(exact))
@@ -113,7 +114,7 @@ func (s *Set) addSignature(name string) error {
 	return nil
 }
 
-// addTemplate compiles one template. The error lists all its problems.
+// addTemplate compiles one template. The error lists all problems of the template.
 func (s *Set) addTemplate(t Template) error {
 	var faults []error
 	if t.Code == "" {
@@ -166,8 +167,9 @@ func (s *Set) rank() {
 	})
 }
 
-// patterns returns the distinct patterns with their templates' ranks. Templates that differ
-// only in code and variable names share a pattern, which saves comparisons.
+// patterns returns the distinct patterns, and records in each pattern which templates use it.
+// Templates that differ only in their code and variable names share a pattern, so a text is
+// compared with it only once.
 func (s *Set) patterns() []*pattern {
 	var distinct []*pattern
 	byKey := make(map[string]*pattern, len(s.templates))

@@ -6,37 +6,41 @@ import (
 	"unicode/utf8"
 )
 
-// A normalized text can have more splits than the original. For example, the two commas in
-// "1,000，x" become equal. So each split gets a cost, and the split with the lowest cost wins.
-// In a tie, shorter values are preferred, from left to right.
+// A split divides a text into a template's literals (its fixed parts) and the values of its
+// variables. Normalization can make more splits possible. For example, the two different commas
+// in "1,000，x" become the same character.
+//
+// Each split therefore gets a cost, and the cheapest split is used. If the costs are equal,
+// shorter values are preferred, from left to right.
 const (
 	costSpelling  = 1 // a literal or the white space around it differs from the template
 	costBrackets  = 3 // a value has unbalanced brackets
-	costInNumber  = 3 // a literal begins at a separator inside a number
+	costInNumber  = 3 // the split cuts through a number such as 1,000
 	costForbidden = math.MaxInt32 / 4
 )
 
 // splitBudget is the maximum number of bytes to check for one text and one template. Ordinary
-// texts need a few hundred bytes. When the limit is reached, the best split so far wins.
+// texts need a few hundred bytes. At the limit, the search stops and uses the best split that
+// it has found.
 const splitBudget = 1 << 16
 
-// A splitter finds the values of one pattern in a text, both in the normal form.
+// A splitter extracts the values of a normalized pattern from a normalized text.
 type splitter struct {
 	*normalText
 	pattern *pattern
-	limit   int // where the pattern's suffix begins
+	limit   int // offset in the text of the pattern's last literal
 	budget  int
-	choice  bool // a middle literal occurs more than once, so several splits are possible
-	narrow  bool // the client is assumed to write all literals with half-width punctuation
+	choice  bool // true if the text can be split in more than one way
+	narrow  bool // if true, literals are compared with their half-width spelling
 
 	values, best values
 	bestCost     int
 
-	refused      int // the last variable that refused a value, or fitsNothing
+	refused      int // highest index of a variable with an invalid value, or fitsNothing
 	refusedValue string
 }
 
-// splitNormal is like Set.split, but works on the normal form. If a value breaks its rule, *out
+// splitNormal is like Set.split, but works on a normalized text. If a value is invalid, *out
 // contains that value.
 func (s *Set) splitNormal(p *pattern, n *normalText, out *values) (reason Reason, variable int) {
 	var ends splits
@@ -102,8 +106,8 @@ func (sp *splitter) place(i, from, cost int) {
 	}
 }
 
-// lastValue returns the value of the last variable. If the template ends with this variable, a
-// final full stop may belong to the value, as in "Ltd.".
+// lastValue returns the value of the last variable. If the template ends with this variable,
+// the value can include the final full stop, as in "Ltd.".
 func (sp *splitter) lastValue(from int) string {
 	p := sp.pattern
 	bare := sp.original(from, sp.limit)
@@ -118,8 +122,8 @@ func (sp *splitter) lastValue(from int) string {
 	return v
 }
 
-// cutOwnEnding removes from v the final punctuation that belongs to the template. v is the last
-// value and must end with punctuation.
+// cutOwnEnding removes the template's final punctuation from v. The argument must be the value
+// of the last variable, and must end with punctuation.
 func (p *pattern) cutOwnEnding(v string) string {
 	last, size := utf8.DecodeLastRuneInString(v)
 	switch {
@@ -134,7 +138,7 @@ func (p *pattern) cutOwnEnding(v string) string {
 		}
 		return v
 	case fold(last) == '!' && !p.optOut, strings.HasSuffix(v, "...") && !strings.HasSuffix(v, "...."):
-		return v // the text has no full stop
+		return v // The text ends with "!" or "...", which is part of the value.
 	}
 	return cutSecondStop(strings.TrimRightFunc(v[:len(v)-size], isBlank), v[len(v)-size:])
 }
@@ -179,9 +183,9 @@ func (sp *splitter) literalCost(i, at int) (cost int) {
 	return min(cost+sp.gapCost(at, want.before)+sp.gapCost(end, want.after), costForbidden)
 }
 
-// gapCost returns the cost of a difference in white space at one end of a literal. Extra white
-// space in the text costs nothing. A space in the template must not match the middle of a word
-// or a number.
+// gapCost compares the white space of the text and the template at one end of a literal, and
+// returns the cost of the difference. Extra white space in the text costs nothing. Where the
+// template has a space, the split must not cut through a word or a number.
 func (sp *splitter) gapCost(at int, want gap) int {
 	switch got := sp.gapAt(at); {
 	case got == want || want == noGap || at == 0 || at == len(sp.text):

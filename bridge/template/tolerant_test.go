@@ -42,7 +42,7 @@ func TestSpellings(t *testing.T) {
 		{"余额${number}", "余额12.50.", `{"number":"12.50"}`},
 		{"Dear${a}\nHello", "Dear Ann\r\nHello", `{"a":" Ann"}`},
 
-		// A value has the punctuation that also separates the values.
+		// The same punctuation mark appears inside a value and between the values.
 		{"在${a}，${b}，请取件", "在东门,暴雨，封路,请取件", `{"a":"东门","b":"暴雨，封路"}`},
 		{"在${a}，${b}，请取件", "在东门，\n暴雨，封路，\n请取件", `{"a":"东门","b":"暴雨，封路"}`},
 		{"地址（${a}）${b}停电", "地址（小区（东门））明天停电", `{"a":"小区（东门）","b":"明天"}`},
@@ -60,7 +60,7 @@ func TestSpellings(t *testing.T) {
 		{"送${a}！拒收请回复R", "送大米 回复TD退订。", `{"a":"大米"}`},
 		{"送${a}。拒收请回复R。", "送GIFT（退订请回复“ｔ”）", `{"a":"GIFT"}`},
 
-		// Signatures and labels.
+		// Signatures, and other words in brackets.
 		{"${a}您好。", "[阿 里 云]王伟您好。", `{"a":"王伟"}`},
 		{"地点${a}。", "地点东门。[阿里云]。。", `{"a":"东门"}`},
 		{"${a}您好。", "[阿里云]王**您好。", `{"a":"王**"}`},
@@ -123,18 +123,20 @@ func TestExactMatchWins(t *testing.T) {
 	}
 }
 
-// A speller makes random templates and spellings.
+// A speller generates random templates, and texts that vary in punctuation and spacing.
 type speller struct{ *rand.Rand }
 
 func (s speller) one(of ...string) string { return of[s.IntN(len(of))] }
 
-// body makes a template without its ending. Some templates differ only in the number n.
+// body returns a random template without final punctuation. The template contains the number n,
+// which makes it unique.
 func (s speller) body(n int) string {
 	return fmt.Sprintf("%s${a}%s第%d号%s${b}%s", s.one("", "尊敬的", "VIP提醒："), s.one("，", "您好，", "在ATM", "\n"), n,
 		s.one("订单", "“会员”卡：", "（加急）单、"), s.one("", "元", "，5分钟有效", "；请查收"))
 }
 
-// respell varies the width, punctuation and spacing of a literal, as legacy clients do.
+// respell varies the character width, punctuation and spacing of a template's fixed text, as
+// legacy clients do.
 func (s speller) respell(literal string) string {
 	others := map[rune][]string{'，': {","}, '：': {":"}, '；': {";"}, '、': {","}, '\n': {"\r\n", " "},
 		'“': {`"`, "「", "'"}, '”': {`"`, "」", "'"}, '（': {"(", "["}, '）': {")", "]"}}
@@ -150,7 +152,8 @@ func (s speller) respell(literal string) string {
 	return text
 }
 
-// Every spelling of a filled-in template must match that template and no other.
+// A filled-in template must match only that template, even if its punctuation and spacing
+// change.
 func TestEverySpellingFindsItsTemplate(t *testing.T) {
 	s := speller{rand.New(rand.NewPCG(5, 6))}
 	var templates []Template
@@ -177,7 +180,7 @@ func TestEverySpellingFindsItsTemplate(t *testing.T) {
 			text = s.one(sign+text, text+sign, sign+text+sign)
 			want := fmt.Sprintf(`速通银行 T%d {"a":"%s","b":"%s"}`, n, a, b)
 			if got := describe(set.Match(text, Options{})); got != want {
-				t.Fatalf("Match(%q), made from %q\n got %s\nwant %s", text, template.Text, got, want)
+				t.Fatalf("Match(%q), text generated from template %q\n got %s\nwant %s", text, template.Text, got, want)
 			}
 			if m, err := set.Match(text, Options{Allowed: others}); err == nil {
 				t.Fatalf("text %q of template %q also matches template %q", text, template.Text, templates[m.Index].Text)

@@ -16,8 +16,8 @@ func traditional(c rune) bool {
 	return traditionalBits[(c-first)/64]&(1<<((c-first)%64)) != 0
 }
 
-// hasTraditional reports whether v contains a traditional character. It skips Free variables,
-// and kinds that cannot contain such characters.
+// hasTraditional reports whether v contains a traditional character. It always returns false
+// for the kind Free, which is not checked, and for kinds such as Digits.
 func (r VarRule) hasTraditional(v string) bool {
 	return (r.Kind == Any || r.Kind == Name || r.Kind == unitName) && strings.ContainsFunc(v, traditional)
 }

@@ -14,22 +14,22 @@ type trie struct {
 }
 
 type node struct {
-	label, size uint32 // text[label:][:size] labels the edge from the parent, in reading order
-	next        uint32 // text[next:][:children] holds the byte that selects each child
+	label, size uint32 // position and length in trie.text of the label of the edge from the parent
+	next        uint32 // position in trie.text of a list with one lookup byte per child
 	children    uint32
 	first       int32 // index of the first child; its siblings follow
 	value       int32 // index of the key that ends here, or -1
 	up          int32 // nearest ancestor at which a key ends, or -1
 }
 
-// An entry is a key and its index. The key is reversed for a backward trie.
+// An entry is a key and its index. In a trie that matches suffixes, the key is reversed.
 type entry struct {
 	key   string
 	value int32
 }
 
-// newTrie builds a trie of distinct keys. Use trie.suffix to search a backward trie, and
-// trie.prefix to search a forward trie.
+// newTrie builds a trie. The keys must be distinct. If backward is true, search the trie with
+// the suffix method. Otherwise, use the prefix method.
 func newTrie(keys []string, backward bool) *trie {
 	entries := make([]entry, len(keys))
 	for i, key := range keys {
@@ -39,14 +39,14 @@ func newTrie(keys []string, backward bool) *trie {
 		entries[i] = entry{key, int32(i)}
 	}
 	slices.SortFunc(entries, func(a, b entry) int { return strings.Compare(a.key, b.key) })
-	g := grower{trie: &trie{nodes: []node{{up: -1}}}, backward: backward}
+	g := trieBuilder{trie: &trie{nodes: []node{{up: -1}}}, backward: backward}
 	g.grow(0, entries, 0)
 	g.trie.text = g.text.String()
 	return g.trie
 }
 
-// A grower builds a trie.
-type grower struct {
+// A trieBuilder builds a trie.
+type trieBuilder struct {
 	*trie
 	text     strings.Builder
 	backward bool
@@ -54,7 +54,7 @@ type grower struct {
 
 // grow builds the subtree of node n. The entries must be sorted. They all have the same
 // key[:depth], which is the path to n.
-func (g *grower) grow(n int32, entries []entry, depth int) {
+func (g *trieBuilder) grow(n int32, entries []entry, depth int) {
 	up := g.nodes[n].up
 	g.nodes[n].value = -1
 	if len(entries) > 0 && len(entries[0].key) == depth {
@@ -76,7 +76,7 @@ func (g *grower) grow(n int32, entries []entry, depth int) {
 	first := int32(len(g.nodes))
 	g.nodes[n].first, g.nodes[n].children = first, uint32(len(groups))
 	for _, group := range groups {
-		label := common(group[0].key, group[len(group)-1].key)[depth:]
+		label := commonPrefix(group[0].key, group[len(group)-1].key)[depth:]
 		g.nodes = append(g.nodes, node{label: uint32(g.text.Len()), size: uint32(len(label)), up: up})
 		if g.backward {
 			label = reverse(label)
@@ -109,18 +109,18 @@ func (t *trie) child(n *node, c byte) (child int32, label string, ok bool) {
 	return child, t.text[edge.label : edge.label+edge.size], true
 }
 
-// prefix returns the node of the longest key that text begins with, or -1. node.up leads to the
-// shorter keys.
+// prefix returns the node of the longest key that text begins with, or -1. Follow node.up to
+// find the shorter keys that also match.
 func (t *trie) prefix(text string) int32 {
 	at := int32(0)
 	for {
 		n := &t.nodes[at]
 		if text == "" {
-			return n.ends(at)
+			return n.nearestKey(at)
 		}
 		child, label, ok := t.child(n, text[0])
 		if !ok || !strings.HasPrefix(text, label) {
-			return n.ends(at)
+			return n.nearestKey(at)
 		}
 		text = text[len(label):]
 		at = child
@@ -134,28 +134,28 @@ func (t *trie) suffix(text string) int32 {
 	for {
 		n := &t.nodes[at]
 		if text == "" {
-			return n.ends(at)
+			return n.nearestKey(at)
 		}
 		child, label, ok := t.child(n, text[len(text)-1])
 		if !ok || !strings.HasSuffix(text, label) {
-			return n.ends(at)
+			return n.nearestKey(at)
 		}
 		text = text[:len(text)-len(label)]
 		at = child
 	}
 }
 
-// ends returns the index of n if a key ends at n. Otherwise it returns n.up. The argument must
-// be the index of n.
-func (n *node) ends(at int32) int32 {
+// nearestKey returns the index of n if a key ends at n. Otherwise it returns n.up. The argument
+// must be the index of n.
+func (n *node) nearestKey(at int32) int32 {
 	if n.value >= 0 {
 		return at
 	}
 	return n.up
 }
 
-// common returns the longest common prefix of a and b.
-func common(a, b string) string {
+// commonPrefix returns the longest common prefix of a and b.
+func commonPrefix(a, b string) string {
 	i := 0
 	for i < len(a) && i < len(b) && a[i] == b[i] {
 		i++

@@ -8,12 +8,13 @@ import (
 	"unicode/utf8"
 )
 
-// values are the values of a template's variables, in the order of its text.
+// The values array holds one string for each variable of a template, in the order in which the
+// variables appear.
 type values [maxVariables]string
 
-// tidy cleans up value i of an exact match. It removes white space around the value, and a
-// doubled full stop at the end of the text. It returns the value unchanged if the rule would
-// refuse the result.
+// tidy cleans up v, the value of variable i in an exact match. It removes white space around
+// the value. If the text ends with two full stops, it removes the extra one. If the cleaned
+// value would break the variable's rule, tidy returns v unchanged.
 func (p *pattern) tidy(i int, v string) string {
 	clean := v
 	if i == len(p.rules)-1 && (p.suffix() == "。" || p.suffix() == ".") {
@@ -40,9 +41,9 @@ func (p *pattern) tidy(i int, v string) string {
 // endsWithoutStop reports whether values of this kind never end with a full stop.
 func (r VarRule) endsWithoutStop() bool { return r.Kind == Number || r.Kind == Time }
 
-// needsBlanks returns the sides of value i that must keep their white space. A side keeps it if
-// another value is directly adjacent. In a non-Chinese template, the same applies if a word is
-// directly adjacent, as in "Dear${name}".
+// needsBlanks returns the sides of value i that must keep their white space. The white space is
+// needed between two adjacent variables. In a non-Chinese template, it is also needed between a
+// word and a variable, as in "Dear${name}".
 func (p *pattern) needsBlanks(i int) (keep sides) {
 	before, after := p.literals[i], p.literals[i+1]
 	latin := !slices.ContainsFunc(p.literals, func(s string) bool { return strings.ContainsFunc(s, isChinese) })
@@ -60,9 +61,9 @@ var abbreviation = regexp.MustCompile(`(?i)\b(ltd|inc|co|corp|jr|sr|st|rd|ave|de
 
 func isChinese(c rune) bool { return unicode.Is(unicode.Han, c) }
 
-// cutSecondStop removes a full stop from the end of a value. Call it when the same full stop
-// follows the value. It does not change an ellipsis, an abbreviation, or a value that consists
-// only of the full stop.
+// cutSecondStop removes a full stop from the end of v. Use it when the template has its own
+// full stop after the value. It does not change an ellipsis, an abbreviation, or a value that
+// is only a full stop.
 func cutSecondStop(v, stop string) string {
 	if rest, ok := strings.CutSuffix(v, stop); ok && rest != "" && !strings.HasSuffix(rest, stop) && !abbreviation.MatchString(v) {
 		return strings.TrimRightFunc(rest, isBlank)
@@ -94,8 +95,8 @@ func (r VarRule) acceptsAnyWidth(v string) bool {
 	return r.accepts(v) || !strings.ContainsRune(v, unicode.ReplacementChar) && r.accepts(strings.Map(halfWidth, v))
 }
 
-// narrow converts the values of ASCII-only kinds to half width. It reports whether any value
-// changed.
+// narrow converts full-width characters to ASCII in each variable that allows only ASCII. It
+// reports whether any value changed.
 func (p *pattern) narrow(v *values) (changed bool) {
 	for i, rule := range p.rules {
 		if !rule.Kind.wide() && utf8.RuneCountInString(v[i]) < len(v[i]) {
@@ -105,7 +106,7 @@ func (p *pattern) narrow(v *values) (changed bool) {
 	return changed
 }
 
-// refusal returns the reason for a value that the rule does not accept.
+// refusal returns the reason why the rule does not accept v.
 func (r VarRule) refusal(v string) Reason {
 	if r.badCharacter(v) {
 		return BadCharacter
@@ -113,15 +114,15 @@ func (r VarRule) refusal(v string) Reason {
 	return VariableRefused
 }
 
-// checkContent returns the first variable whose value has a URL, a traditional character or a
-// wrong format. Otherwise it returns fitsAll. These checks run after the split is chosen, and
-// never change it.
+// checkContent returns the index of the first value that has a URL, a traditional Chinese
+// character or a wrong format. It returns fitsAll if all values are valid. These checks run
+// after the text is split into values. A failure does not cause another split to be tried.
 func (s *Set) checkContent(p *pattern, v *values) (reason Reason, variable int) {
 	for i, rule := range p.rules {
 		if s.hasForbidden(rule, v[i]) {
 			return BadCharacter, i
 		}
-		if rule.Kind.hasForm() && rule.Kind.formFault(v[i]) != "" {
+		if rule.Kind.hasForm() && rule.Kind.formatProblem(v[i]) != "" {
 			return VariableRefused, i
 		}
 	}

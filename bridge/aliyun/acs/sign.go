@@ -115,7 +115,8 @@ func (c Call) request(query, body string) *http.Request {
 	if body != "" {
 		req.Header["content-type"] = []string{"application/x-www-form-urlencoded"}
 		req.ContentLength = int64(len(body))
-		// GetBody lets net/http use another connection if it could not write a single byte.
+		// With GetBody, net/http can retry on another connection if nothing was written to the
+		// first.
 		req.GetBody = func() (io.ReadCloser, error) { return io.NopCloser(strings.NewReader(body)), nil }
 		req.Body, _ = req.GetBody()
 	}

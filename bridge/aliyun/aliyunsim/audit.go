@@ -11,8 +11,9 @@ const StatusGone Status = "GONE"
 
 var errNoEntry = errors.New("no such template or signature")
 
-// An Audit sets the audit state of either a signature or a template. The value "*" selects all
-// templates, or all signatures, that are waiting for their audit.
+// An Audit is the result of Alibaba Cloud's review of a template or a signature. Set either
+// Template or Sign. The value "*" selects all templates or all signatures whose review is
+// pending.
 type Audit struct {
 	Account  string `json:"account"`
 	Template string `json:"template,omitempty"` // template code
@@ -68,7 +69,8 @@ func (a *account) status(key auditKey) Status {
 	return StatusGone
 }
 
-// listed reports whether the list APIs show an entry. The caller holds mu.
+// listed reports whether a template or signature appears in list queries at the given time. The
+// caller must hold a.mu.
 func (a *account) listed(key auditKey, now time.Time) bool {
 	return a.status(key) != StatusGone && !now.Before(a.listedFrom[key])
 }

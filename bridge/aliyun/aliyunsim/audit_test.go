@@ -6,18 +6,19 @@ import (
 	"testing"
 )
 
-// A changed audit state affects both sending and the lists. Deleted entries are not listed.
+// Changing the approval state of a template or signature affects SendSms and the list queries.
+// Deleted entries are not listed.
 func TestAudit(t *testing.T) {
 	s := newServer(t, nil)
 	account := s.cfg.Accounts[0].Name
 	code, sign := s.cfg.Accounts[0].Templates[0].Code, s.cfg.Accounts[0].Signs[0].Name
 	send := func() string {
-		return do(t, s, sendSms(with(otp("13900000001"), "TemplateCode", code, "SignName", sign)).v3()).Code
+		return do(t, s, sendSms(withParams(otp("13900000001"), "TemplateCode", code, "SignName", sign)).v3()).Code
 	}
 	list := func(action string) listAnswer {
 		t.Helper()
 		var out listAnswer
-		a := do(t, s, testRequest{action: action, query: with(nil, "PageSize", "50")}.v3())
+		a := do(t, s, testRequest{action: action, query: withParams(nil, "PageSize", "50")}.v3())
 		if err := json.Unmarshal([]byte(a.body), &out); err != nil {
 			t.Fatal(err)
 		}
@@ -30,8 +31,8 @@ func TestAudit(t *testing.T) {
 		{`{"account":"` + account + `","template":"` + code + `","status":"AUDIT_STATE_CANCEL"}`, "isv.SMS_TEMPLATE_ILLEGAL"},
 		{`{"account":"` + account + `","sign":"` + sign + `","status":"AUDIT_STATE_NOT_PASS"}`, "isv.SMS_SIGNATURE_ILLEGAL"},
 	} {
-		if status := ask(t, s, "PUT /sim/audit", tt.body, nil); status != http.StatusNoContent {
-			t.Fatalf("%s: %d", tt.body, status)
+		if status := controlRequest(t, s, "PUT /sim/audit", tt.body, nil); status != http.StatusNoContent {
+			t.Fatalf("PUT %s: status = %d, want 204", tt.body, status)
 		}
 		if got := send(); got != tt.code {
 			t.Errorf("%s: unexpected SendSms code %s", tt.body, got)
@@ -52,7 +53,7 @@ func TestAudit(t *testing.T) {
 	}
 	// Use another phone number, because the first has reached its minute limit.
 	send = func() string {
-		return do(t, s, sendSms(with(otp("13900000002"), "TemplateCode", code, "SignName", sign)).v3()).Code
+		return do(t, s, sendSms(withParams(otp("13900000002"), "TemplateCode", code, "SignName", sign)).v3()).Code
 	}
 	for _, back := range []Audit{{Account: account, Template: code, Status: StatusPass}, {Account: account, Sign: sign, Status: StatusPass}} {
 		if err := s.SetAudit(back); err != nil {
@@ -65,7 +66,7 @@ func TestAudit(t *testing.T) {
 	for _, bad := range []Audit{{Account: account, Template: code, Status: "OK"}, {Account: "x", Template: code, Status: StatusPass},
 		{Account: account, Template: "x", Status: StatusPass}, {Account: account, Sign: sign, Template: code, Status: StatusPass}} {
 		if s.SetAudit(bad) == nil {
-			t.Errorf("%+v was accepted", bad)
+			t.Errorf("SetAudit accepted the invalid value %+v", bad)
 		}
 	}
 }

@@ -38,7 +38,7 @@ func BenchmarkHandler(b *testing.B) {
 					b.StopTimer()
 					requests = requests[:0]
 					for j := range batch {
-						q := sendSms(free(benchNumber(int64(i+j)), "您的账户余额不足，请及时充值。"))
+						q := sendSms(freeText(benchNumber(int64(i+j)), "您的账户余额不足，请及时充值。"))
 						if algorithm == "v1" {
 							requests = append(requests, q.v1())
 						} else {
@@ -63,8 +63,8 @@ func BenchmarkSendSms(b *testing.B) {
 	benchmarkHTTP(b, nil, func(s *Server) http.Handler { return s.Handler() })
 }
 
-// BenchmarkFloor is like BenchmarkSendSms, but uses a fixed answer. It measures the cost of
-// net/http and the client.
+// BenchmarkFloor is like BenchmarkSendSms, but replaces the simulator with a fixed response. It
+// measures the overhead of net/http and the client.
 func BenchmarkFloor(b *testing.B) {
 	body := accepted("C0A0BE93-B44F-4350-BCC8-B677F78C3802", 166810747624160111)
 	benchmarkHTTP(b, []byte(body.body), func(*Server) http.Handler {
@@ -98,7 +98,7 @@ func benchmarkHTTP(b *testing.B, fixed []byte, handler func(*Server) http.Handle
 	b.ResetTimer()
 	b.RunParallel(func(pb *testing.PB) {
 		for pb.Next() {
-			q := sendSms(free(benchNumber(n.Add(1)), "您的账户余额不足，请及时充值。"))
+			q := sendSms(freeText(benchNumber(n.Add(1)), "您的账户余额不足，请及时充值。"))
 			q.host = host
 			res, err := client.Do(q.v3())
 			if err != nil {

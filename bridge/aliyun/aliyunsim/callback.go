@@ -44,8 +44,9 @@ func newCallback(cfg Config, url string, timeout time.Duration) *callback {
 
 func (c *callback) setURL(url string) { c.url.Store(&url) }
 
-// putURL sets the callback URL. Like Alibaba Cloud's console, it rejects a URL that fails the
-// check. However, it accepts a URL that refuses connections, because the node may start later.
+// putURL sets the callback URL. Like Alibaba Cloud's console, it first checks the URL with a
+// GET request and rejects it on failure. A refused connection is tolerated, because the bridge
+// may be started after the simulator.
 func (c *callback) putURL(w http.ResponseWriter, r *http.Request) {
 	var body struct {
 		URL string `json:"url"`
@@ -77,8 +78,9 @@ func (c *callback) check(ctx context.Context, url string) error {
 	return nil
 }
 
-// deliver makes one push. If the URL has not passed its check yet, the check runs first. The
-// push succeeds if the response has a numeric "code" field, regardless of the value.
+// deliver sends one POST request to the callback URL. It first checks the URL, unless an
+// earlier check succeeded. The POST counts as successful if the response has a numeric "code"
+// field with any value.
 func (c *callback) deliver(ctx context.Context, url string, pushed []byte) error {
 	if checked := c.checked.Load(); checked == nil || *checked != url {
 		if err := c.check(ctx, url); err != nil {

@@ -11,8 +11,8 @@ type transportFunc func(*http.Request) (*http.Response, error)
 
 func (f transportFunc) RoundTrip(req *http.Request) (*http.Response, error) { return f(req) }
 
-// A URL is accepted only if it answers a GET with code 0 within 700 ms. Other URLs get no
-// pushes.
+// The simulator checks each callback URL with a GET request. It uses the URL only if the
+// response has "code":0 and arrives within 700 ms.
 func TestURLCheck(t *testing.T) {
 	for _, tt := range []struct {
 		after  time.Duration
@@ -39,12 +39,12 @@ func TestURLCheck(t *testing.T) {
 				return nil, req.Context().Err()
 			}
 		})
-		pushing(t, func(c *Config) { c.Transport, c.IncomingURL = transport, c.ReportURL }, func(t *testing.T, s *Server, _ *receiver) {
+		withReceiver(t, func(c *Config) { c.Transport, c.IncomingURL = transport, c.ReportURL }, func(t *testing.T, s *Server, _ *receiver) {
 			sendTo(t, s, 1)
 			if _, err := s.Receive(SmsUp{Phone: "13900000001", DestCode: "1234"}); err != nil {
 				t.Fatal(err)
 			}
-			pass(time.Hour)
+			advanceTime(time.Hour)
 			wantPosts, wantStatus := int32(0), http.StatusBadRequest
 			if tt.passes {
 				wantPosts, wantStatus = 2, http.StatusNoContent
@@ -53,7 +53,7 @@ func TestURLCheck(t *testing.T) {
 				t.Errorf("%+v: %d pushes, want %d", tt, posts.Load(), wantPosts)
 			}
 			for _, request := range []string{"PUT /sim/reports/url", "PUT /sim/incoming/url"} {
-				if got := ask(t, s, request, `{"url":"http://bridge.test/new"}`, nil); got != wantStatus {
+				if got := controlRequest(t, s, request, `{"url":"http://bridge.test/new"}`, nil); got != wantStatus {
 					t.Errorf("%+v: %s answered %d, want %d", tt, request, got, wantStatus)
 				}
 			}
@@ -63,16 +63,16 @@ func TestURLCheck(t *testing.T) {
 
 // A push times out after 700 ms. The Server assigns a dest_code if the message has none.
 func TestIncomingTimeout(t *testing.T) {
-	pushingUps(t, nil, func(t *testing.T, s *Server, r *receiver) {
+	withIncomingReceiver(t, nil, func(t *testing.T, s *Server, r *receiver) {
 		r.set(nil, true)
 		if _, err := s.Receive(SmsUp{Phone: "13900000001", Content: "R"}); err != nil {
 			t.Error(err)
 		}
-		pass(time.Second)
+		advanceTime(time.Second)
 		r.set(nil, false)
-		pass(time.Hour)
-		if got, want := r.seen(), "1m0.7s 1"; got != want || r.got()[0].reports[0]["dest_code"] == "" {
-			t.Errorf("got %s, want %s with a dest_code", got, want)
+		advanceTime(time.Hour)
+		if got, want := r.timeline(), "1m0.7s 1"; got != want || r.received()[0].reports[0]["dest_code"] == "" {
+			t.Errorf("pushes = %s, want %s and a non-empty dest_code", got, want)
 		}
 	})
 }

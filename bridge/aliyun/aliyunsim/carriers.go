@@ -16,9 +16,10 @@ const (
 	RegisterDone         = 3
 )
 
-// A Registration is the state of a signature at a carrier. The signatures of the Config start with
-// RegisterDone. Messages arrive only with RegisterDone and RegisterUnverified. In the other states,
-// their reports have the code PORT_NOT_REGISTERED.
+// A Registration says whether a mobile carrier has registered an SMS signature. Signatures from
+// the Config have the initial status RegisterDone. Messages are delivered only if the status is
+// RegisterDone or RegisterUnverified. Otherwise their delivery reports have the code
+// PORT_NOT_REGISTERED.
 type Registration struct {
 	Account    string `json:"account"`
 	Sign       string `json:"sign"`
@@ -83,7 +84,7 @@ func (a *account) carrierBlocks(sign string, p phone) bool {
 	return ok && p.mainland() && r.Status != RegisterDone && r.Status != RegisterUnverified
 }
 
-// carrier returns the carrier of a mainland number, judged by its first three digits.
+// carrier derives the carrier of a mainland China number from its first three digits.
 func (p phone) carrier() string {
 	switch p / 100_000_000 {
 	case 130, 131, 132, 145, 146, 155, 156, 166, 167, 171, 175, 176, 185, 186, 196:

@@ -15,8 +15,8 @@ type ledgerPageBody struct {
 	Next    int64   `json:"next"` // value of "since" for the next request
 }
 
-// controlHandler serves the endpoints under /sim/ that the package comment lists. There is no authentication:
-// this is a test tool.
+// controlHandler serves the control API under /sim/, which the package comment describes. It
+// has no authentication, because the simulator is a test tool.
 func (s *Server) controlHandler() http.Handler {
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /sim/faults", func(w http.ResponseWriter, _ *http.Request) {

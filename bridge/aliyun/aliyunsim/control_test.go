@@ -11,16 +11,16 @@ import (
 	"time"
 )
 
-// ask sends a request to a control endpoint and returns the HTTP status. If v is not nil, a 200
-// response is decoded into v.
-func ask(t *testing.T, s *Server, request, body string, v any) int {
+// controlRequest sends a request to the simulator's control API and returns the HTTP status. If
+// the status is 200 and v is not nil, the response is decoded into v.
+func controlRequest(t *testing.T, s *Server, request, body string, v any) int {
 	t.Helper()
 	method, path, _ := strings.Cut(request, " ")
 	w := httptest.NewRecorder()
 	s.Handler().ServeHTTP(w, httptest.NewRequest(method, path, strings.NewReader(body)))
 	if v != nil && w.Code == http.StatusOK {
 		if err := json.Unmarshal(w.Body.Bytes(), v); err != nil {
-			t.Fatalf("%s: %q: %v", request, w.Body, err)
+			t.Fatalf("%s: cannot decode the response %q: %v", request, w.Body, err)
 		}
 	}
 	return w.Code
@@ -29,31 +29,31 @@ func ask(t *testing.T, s *Server, request, body string, v any) int {
 func TestControlFaults(t *testing.T) {
 	s := newServer(t, nil)
 	var got Faults
-	if status := ask(t, s, "GET /sim/faults", "", &got); status != 200 || got == nil || len(got) != 0 {
+	if status := controlRequest(t, s, "GET /sim/faults", "", &got); status != 200 || got == nil || len(got) != 0 {
 		t.Errorf("initial GET: status = %d, faults = %v; want 200 and an empty list", status, got)
 	}
 	body := `[{"kind":"html502","probability":1,"count":3,"executed":true},{"kind":"report_late","delay_ms":5,"jitter_ms":2}]`
-	if status := ask(t, s, "PUT /sim/faults", body, nil); status != 200 {
-		t.Fatalf("PUT: %d", status)
+	if status := controlRequest(t, s, "PUT /sim/faults", body, nil); status != 200 {
+		t.Fatalf("PUT status = %d, want 200", status)
 	}
 	w := httptest.NewRecorder()
-	s.Handler().ServeHTTP(w, sendSms(free("13900000001", "a")).v3())
+	s.Handler().ServeHTTP(w, sendSms(freeText("13900000001", "a")).v3())
 	if w.Code != http.StatusBadGateway || len(s.Ledger()) != 1 {
 		t.Errorf("with the fault: status = %d, ledger entries = %d; want 502 and 1", w.Code, len(s.Ledger()))
 	}
-	ask(t, s, "GET /sim/faults", "", &got)
+	controlRequest(t, s, "GET /sim/faults", "", &got)
 	if len(got) != 2 || got[0].Count != 2 || !got[0].Executed || got[1].DelayMS != 5 {
-		t.Errorf("afterwards: %+v", got)
+		t.Errorf("faults after one call = %+v, want both faults, the first with Count 2", got)
 	}
 	for _, bad := range []string{`[{"kind":"x"}]`, `{"kind":"drop"}`, `[{"kind":"drop","dealy_ms":1}]`, `[`} {
-		if status := ask(t, s, "PUT /sim/faults", bad, nil); status != http.StatusBadRequest {
+		if status := controlRequest(t, s, "PUT /sim/faults", bad, nil); status != http.StatusBadRequest {
 			t.Errorf("%s: status = %d, want 400", bad, status)
 		}
 	}
 	if len(s.Faults()) != 2 {
 		t.Error("a refused PUT changed the faults")
 	}
-	if status := ask(t, s, "DELETE /sim/faults", "", nil); status != http.StatusNoContent || len(s.Faults()) != 0 {
+	if status := controlRequest(t, s, "DELETE /sim/faults", "", nil); status != http.StatusNoContent || len(s.Faults()) != 0 {
 		t.Errorf("DELETE: status = %d, faults = %v; want 204 and none", status, s.Faults())
 	}
 }
@@ -61,7 +61,7 @@ func TestControlFaults(t *testing.T) {
 func TestControlLedger(t *testing.T) {
 	s := newServer(t, func(c *Config) { c.ReportURL = "http://127.0.0.1:9/" })
 	for _, n := range []string{"13900000001", "13900000002", "13900000003"} {
-		if a := do(t, s, sendSms(free(n, "same")).v3()); a.Code != "OK" {
+		if a := do(t, s, sendSms(freeText(n, "same")).v3()); a.Code != "OK" {
 			t.Fatal(a.Code)
 		}
 	}
@@ -69,7 +69,7 @@ func TestControlLedger(t *testing.T) {
 		Entries []map[string]any
 		Next    int64
 	}
-	ask(t, s, "GET /sim/ledger?limit=2", "", &page)
+	controlRequest(t, s, "GET /sim/ledger?limit=2", "", &page)
 	if len(page.Entries) != 2 || page.Next != 3 {
 		t.Fatalf("first page = %+v, want 2 entries and Next 3", page)
 	}
@@ -80,50 +80,50 @@ func TestControlLedger(t *testing.T) {
 			t.Errorf("%s: got %v, want %v", name, got, want)
 		}
 	}
-	ask(t, s, "GET /sim/ledger?since=3", "", &page)
+	controlRequest(t, s, "GET /sim/ledger?since=3", "", &page)
 	if len(page.Entries) != 1 || page.Next != 4 {
 		t.Errorf("second page = %+v, want 1 entry and Next 4", page)
 	}
 	for _, bad := range []string{"since=x", "limit=0", "limit=x", "limit=1000000"} {
-		if status := ask(t, s, "GET /sim/ledger?"+bad, "", nil); status != http.StatusBadRequest {
+		if status := controlRequest(t, s, "GET /sim/ledger?"+bad, "", nil); status != http.StatusBadRequest {
 			t.Errorf("%s: status = %d, want 400", bad, status)
 		}
 	}
 	var summary Summary
-	if ask(t, s, "GET /sim/ledger/summary", "", &summary); summary.Messages != 3 || summary.Repeated != 0 || summary.States["pending"] != 3 {
-		t.Errorf("summary %+v", summary)
+	if controlRequest(t, s, "GET /sim/ledger/summary", "", &summary); summary.Messages != 3 || summary.Repeated != 0 || summary.States["pending"] != 3 {
+		t.Errorf("summary = %+v, want 3 pending messages and no duplicates", summary)
 	}
 	var counts Counters
-	if ask(t, s, "GET /sim/counters", "", &counts); counts.Executed != 3 || counts.Calls["SendSms"]["OK"] != 3 || counts.Reports.Pending != 3 {
-		t.Errorf("counters %+v", counts)
+	if controlRequest(t, s, "GET /sim/counters", "", &counts); counts.Executed != 3 || counts.Calls["SendSms"]["OK"] != 3 || counts.Reports.Pending != 3 {
+		t.Errorf("counters = %+v, want 3 successful calls and 3 pending reports", counts)
 	}
-	if status := ask(t, s, "DELETE /sim/ledger", "", nil); status != http.StatusNoContent || len(s.Ledger()) != 0 {
+	if status := controlRequest(t, s, "DELETE /sim/ledger", "", nil); status != http.StatusNoContent || len(s.Ledger()) != 0 {
 		t.Errorf("DELETE: status = %d, ledger entries = %d; want 204 and 0", status, len(s.Ledger()))
 	}
-	if status := ask(t, s, "GET /sim/nothing", "", nil); status != http.StatusNotFound {
+	if status := controlRequest(t, s, "GET /sim/nothing", "", nil); status != http.StatusNotFound {
 		t.Errorf("unknown endpoint: status = %d, want 404", status)
 	}
 }
 
 func TestControlReports(t *testing.T) {
 	s := newServer(t, func(c *Config) { c.Reports.Timeout = time.Minute })
-	absent := httptest.NewServer(nil) // a node that has not started yet
+	absent := httptest.NewServer(nil) // This closed server stands for a bridge node that has not started yet.
 	absent.Close()
-	if status := ask(t, s, "PUT /sim/reports/url", `{"url":"`+absent.URL+`"}`, nil); status != http.StatusNoContent || !s.pusher.enabled() {
+	if status := controlRequest(t, s, "PUT /sim/reports/url", `{"url":"`+absent.URL+`"}`, nil); status != http.StatusNoContent || !s.pusher.enabled() {
 		t.Errorf("PUT url: status = %d, want 204 and pushes enabled", status)
 	}
 	if err := s.SetFaults(Faults{{Kind: FaultReportWithhold}}); err != nil {
 		t.Fatal(err)
 	}
-	if a := do(t, s, sendSms(free("13900000001", "a")).v3()); a.Code != "OK" {
+	if a := do(t, s, sendSms(freeText("13900000001", "a")).v3()); a.Code != "OK" {
 		t.Fatal(a.Code)
 	}
 	if n := s.Counters().Reports; n.Withheld != 1 || n.Pending != 0 {
-		t.Errorf("counters %+v", n)
+		t.Errorf("counters = %+v, want Withheld 1 and Pending 0", n)
 	}
 	var got map[string]int
-	if ask(t, s, "POST /sim/reports/release", "", &got); got["released"] != 1 {
-		t.Errorf("released %v", got)
+	if controlRequest(t, s, "POST /sim/reports/release", "", &got); got["released"] != 1 {
+		t.Errorf("response = %v, want 1 released report", got)
 	}
 	if n := s.Counters().Reports; n.Withheld != 0 || n.Pending != 1 {
 		t.Errorf("counters after the release = %+v, want Withheld 0 and Pending 1", n)
@@ -135,7 +135,7 @@ func TestTLS(t *testing.T) {
 	host := run(t, s)
 	pool := x509.NewCertPool()
 	pool.AddCert(s.Certificate())
-	q := sendSms(free("13900000001", "a"))
+	q := sendSms(freeText("13900000001", "a"))
 	q.host = host
 	r := q.v3()
 	r.URL.Scheme = "https"

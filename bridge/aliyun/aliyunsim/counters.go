@@ -12,7 +12,7 @@ type Counters struct {
 	// "other". The code is OK, an error code, or "fault_" followed by the kind of the injected
 	// fault.
 	Calls    map[string]map[string]int64 `json:"calls"`
-	Executed int64                       `json:"executed"` // number of messages
+	Executed int64                       `json:"executed"` // number of sent messages
 	Faults   map[string]int              `json:"faults"`   // number of injected faults of each kind
 	Reports  ReportCounters              `json:"reports"`
 }

@@ -23,9 +23,9 @@ type detailQuery struct {
 	size, page int
 }
 
-// querySendDetails lists the messages to one phone number on one day, newest first. The phone
-// number must have the same format as in reports, or nothing is found. A row appears after
-// Config.DetailLag. FaultReportUnlisted adds to this delay. Rows have no BizId.
+// querySendDetails lists the messages to one phone number on one day, newest first. A number in
+// mainland China is found only without its country code. A message appears after
+// Config.DetailLag, or later with FaultReportUnlisted. The rows do not include the BizId.
 func (s *Server) querySendDetails(c *call) (answer, *apiError) {
 	q, ok := s.detailQuery(c)
 	if !ok {
@@ -56,7 +56,8 @@ func (s *Server) querySendDetails(c *call) (answer, *apiError) {
 	return answer{status: 200, body: b, code: codeOK}, nil
 }
 
-// detailQuery decodes c. A phone number in the wrong format is not an error.
+// detailQuery parses the parameters of a QuerySendDetails call. A phone number in the wrong
+// format is accepted, but matches no messages.
 func (s *Server) detailQuery(c *call) (q detailQuery, ok bool) {
 	if number := c.get("PhoneNumber"); len(number) <= 15 {
 		q.phone, _ = digits(number)

@@ -12,7 +12,8 @@ import (
 	"smppbridge/bridge/aliyun/aliyunsim"
 )
 
-// The client gets an error, but the ledger shows that the call was executed.
+// The client gets an error, but the simulator's list of sent messages (the ledger) shows that
+// the SMS was sent.
 func Example() {
 	cfg := aliyunsim.DevConfig()
 	cfg.Faults = aliyunsim.Faults{{Kind: aliyunsim.FaultBusiness, Code: "isp.SYSTEM_ERROR", Executed: true, Count: 1}}

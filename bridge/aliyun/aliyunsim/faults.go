@@ -11,9 +11,10 @@ import (
 // A FaultKind is a type of injected fault for a call or a report.
 type FaultKind string
 
-// These faults affect calls that have passed the gateway's checks. Unless stated otherwise,
-// Fault.Executed decides whether the call is executed. The "delay" of a fault is Fault.DelayMS
-// plus a random time below Fault.JitterMS.
+// These faults affect API calls that have passed the gateway's checks, such as authentication.
+// Unless stated otherwise, Fault.Executed decides whether the call takes effect despite the
+// fault. The delay of a fault is Fault.DelayMS plus a random duration of less than
+// Fault.JitterMS.
 const (
 	// FaultLatency delays the execution of the call.
 	FaultLatency FaultKind = "latency"
@@ -38,7 +39,8 @@ const (
 	// FaultThrottle returns a throttling error from the gateway. Fault.Code defaults to
 	// Throttling.User. Nothing is executed.
 	FaultThrottle FaultKind = "throttle"
-	// FaultBusiness returns Fault.Code as a business error. The default is isp.SYSTEM_ERROR.
+	// FaultBusiness returns HTTP status 200 with the error code Fault.Code. The default code is
+	// isp.SYSTEM_ERROR.
 	FaultBusiness FaultKind = "business"
 	// FaultGateway returns Fault.Code as a gateway error. Fault.Status sets the HTTP status and
 	// defaults to 403. Nothing is executed.
@@ -55,7 +57,8 @@ const (
 	FaultGarbage FaultKind = "garbage"
 )
 
-// These faults affect reports. They are chosen for each message when it is executed.
+// These faults affect delivery reports. They are chosen separately for each message when the
+// message is sent.
 const (
 	// FaultReportDuplicate pushes the report a second time after the fault's delay.
 	FaultReportDuplicate FaultKind = "report_duplicate"
@@ -133,7 +136,7 @@ func (k FaultKind) ofReport() bool { return len(k) > 7 && k[:7] == "report_" }
 type faultSet struct {
 	mu   sync.Mutex
 	rand *rand.Rand     // guarded by mu
-	list Faults         // guarded by mu; holds the remaining counts
+	list Faults         // guarded by mu; Fault.Count decreases as faults occur
 	hits map[string]int // guarded by mu; number of injected faults of each kind
 }
 
@@ -173,7 +176,7 @@ func (s *faultSet) ofCall(name string, a *action, phones func(suffix string) boo
 		if f.Action != "*" && f.Action != name && (f.Action != "" || !a.sends) {
 			continue
 		}
-		if !phones(f.Suffix) || !s.strikes(f) {
+		if !phones(f.Suffix) || !s.trigger(f) {
 			continue
 		}
 		if f.Kind == FaultLatency {
@@ -204,7 +207,7 @@ func (s *faultSet) ofReport(p phone) (out reportFault) {
 	defer s.mu.Unlock()
 	for i := range s.list {
 		f := &s.list[i]
-		if !f.Kind.ofReport() || !p.hasSuffix(f.Suffix) || !s.strikes(f) {
+		if !f.Kind.ofReport() || !p.hasSuffix(f.Suffix) || !s.trigger(f) {
 			continue
 		}
 		switch f.Kind {
@@ -228,9 +231,9 @@ func (s *faultSet) ofReport(p phone) (out reportFault) {
 	return out
 }
 
-// strikes decides at random whether f occurs, and if so decrements f.Count. After the last
-// occurrence it sets f.Count to -1, because 0 means no limit. The caller holds mu.
-func (s *faultSet) strikes(f *Fault) bool {
+// trigger decides at random whether f occurs, and if so decrements f.Count. After the last
+// occurrence it sets f.Count to -1, because 0 means no limit. The caller must hold s.mu.
+func (s *faultSet) trigger(f *Fault) bool {
 	if f.Count < 0 || f.Probability > 0 && s.rand.Float64() >= f.Probability {
 		return false
 	}

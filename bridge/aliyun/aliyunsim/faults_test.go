@@ -23,9 +23,9 @@ type clientResult struct {
 	body   string
 }
 
-// look makes a call over TCP and returns the client's result.
-func look(c *http.Client, host, number string) clientResult {
-	q := sendSms(free(number, "text"))
+// sendOverTCP makes a SendSms call and returns the result that the client sees.
+func sendOverTCP(c *http.Client, host, number string) clientResult {
+	q := sendSms(freeText(number, "text"))
 	q.host = host
 	res, err := c.Do(q.v3())
 	if err != nil {
@@ -36,7 +36,8 @@ func look(c *http.Client, host, number string) clientResult {
 	return clientResult{err, res.StatusCode, res.Header.Get("Content-Type"), string(body)}
 }
 
-// TestCallFaults checks the client's result and the ledger for each fault.
+// TestCallFaults injects each kind of fault into a SendSms call. It checks what the client sees
+// and whether the message was sent.
 func TestCallFaults(t *testing.T) {
 	const jsonType = "application/json;charset=utf-8"
 	code := func(code string) func(clientResult) bool {
@@ -108,11 +109,11 @@ func TestCallFaults(t *testing.T) {
 				t.Fatal(err)
 			}
 			before := len(s.Ledger())
-			if v := look(c, host, "13900000001"); !test.sees(v) {
+			if v := sendOverTCP(c, host, "13900000001"); !test.sees(v) {
 				t.Errorf("unexpected client result %+v", v)
 			}
 			if executed := len(s.Ledger()) - before; (executed == 1) != test.executed || executed > 1 {
-				t.Errorf("new ledger entries = %d, want executed = %v", executed, test.executed)
+				t.Errorf("sent messages = %d; want 1 if the test case's \"executed\" field (%v) is true, and 0 otherwise", executed, test.executed)
 			}
 		})
 	}
@@ -143,8 +144,8 @@ func TestFaultTimes(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				s := newServer(t, func(c *Config) { c.Faults = test.faults })
 				begin := time.Now()
-				if a := do(t, s, sendSms(free("13900000001", "a")).v3()); a.Code != "OK" {
-					t.Fatalf("got %s", a.Code)
+				if a := do(t, s, sendSms(freeText("13900000001", "a")).v3()); a.Code != "OK" {
+					t.Fatalf("response code = %s, want OK", a.Code)
 				}
 				if got := time.Since(begin); got != time.Duration(test.answeredS)*time.Second {
 					t.Errorf("answered after %v, want %d s", got, test.answeredS)
@@ -160,10 +161,10 @@ func TestFaultTimes(t *testing.T) {
 // TestFaultChoice checks the filters Count, Suffix and Action.
 func TestFaultChoice(t *testing.T) {
 	s := newServer(t, nil)
-	send := func(number string) string { return do(t, s, sendSms(free(number, "a")).v3()).Code }
+	send := func(number string) string { return do(t, s, sendSms(freeText(number, "a")).v3()).Code }
 	lists := func() string { return do(t, s, testRequest{action: "QuerySmsSignList"}.v3()).Code }
 	batch := func() string {
-		return do(t, s, testRequest{action: "SendBatchSms", query: with(nil, "PhoneNumberJson", `["13900000001","8613900000002"]`,
+		return do(t, s, testRequest{action: "SendBatchSms", query: withParams(nil, "PhoneNumberJson", `["13900000001","8613900000002"]`,
 			"SignNameJson", `["速通银行","速通银行"]`, "TemplateCode", "SMS_100000003",
 			"TemplateParamJson", `[{"content":"a"},{"content":"b"}]`)}.v3()).Code
 	}
@@ -193,8 +194,8 @@ func TestFaultChoice(t *testing.T) {
 			t.Errorf("%s:\n got %s\nwant %s", test.name, got, want)
 		}
 	}
-	// Only the first matching fault applies. The second fault's count stays unchanged for that
-	// call.
+	// Only the first matching fault applies to a call. The second fault starts when the first
+	// has used up its Count.
 	first, second := Fault{Kind: FaultBusiness, Code: "first", Count: 1}, Fault{Kind: FaultBusiness, Code: "second", Count: 2}
 	if got, want := ask(first, second), "first second second OK OK"; got != want {
 		t.Errorf("two faults: got %s, want %s", got, want)
@@ -229,13 +230,13 @@ func TestFaultsRepeat(t *testing.T) {
 	}
 }
 
-// A call that the gateway rejects does not consume a fault.
+// A call that fails authentication does not reduce Fault.Count.
 func TestFaultsBehindTheGateway(t *testing.T) {
 	s := newServer(t, func(c *Config) { c.Faults = Faults{{Kind: FaultBusiness, Count: 1}} })
-	q := sendSms(free("13900000001", "a"))
+	q := sendSms(freeText("13900000001", "a"))
 	q.keyID, q.secret = "sim-key", "wrong"
 	if a := do(t, s, q.v3()); a.Code != "SignatureDoesNotMatch" {
-		t.Fatalf("got %s", a.Code)
+		t.Fatalf("response code = %s, want SignatureDoesNotMatch", a.Code)
 	}
 	if left := s.Faults(); len(left) != 1 || left[0].Count != 1 {
 		t.Errorf("remaining faults = %+v, want one with Count 1", left)
@@ -255,8 +256,8 @@ func TestFaultsValidate(t *testing.T) {
 	}
 }
 
-// The connection closes without notice after a successful call. The next request on it is not
-// executed.
+// FaultIdleClose closes the connection without warning after a successful call. The next
+// request on that connection is not executed.
 func TestIdleClose(t *testing.T) {
 	s := newServer(t, func(c *Config) { c.Faults = Faults{{Kind: FaultIdleClose, DelayMS: 20, Count: 1}} })
 	host := run(t, s)
@@ -265,7 +266,7 @@ func TestIdleClose(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer func() { _ = conn.Close() }()
-	q := sendSms(free("13900000001", "first"))
+	q := sendSms(freeText("13900000001", "first"))
 	q.host = host
 	if err := q.v3().Write(conn); err != nil {
 		t.Fatal(err)
@@ -273,9 +274,9 @@ func TestIdleClose(t *testing.T) {
 	buf := make([]byte, 4096)
 	n, err := conn.Read(buf)
 	if err != nil || !strings.Contains(string(buf[:n]), `"Code":"OK"`) || !strings.Contains(string(buf[:n]), "Connection: keep-alive") {
-		t.Fatalf("got %q, %v", buf[:n], err)
+		t.Fatalf("response = %q, error = %v; want OK with keep-alive", buf[:n], err)
 	}
-	q.query = free("13900000002", "second")
+	q.query = freeText("13900000002", "second")
 	if err := q.v3().Write(conn); err != nil && !errors.Is(err, syscall.EPIPE) && !errors.Is(err, syscall.ECONNRESET) {
 		t.Fatal(err)
 	}
@@ -283,7 +284,7 @@ func TestIdleClose(t *testing.T) {
 		t.Errorf("got %d bytes and %v, want a closed connection", n, err)
 	}
 	if n := len(s.Ledger()); n != 1 {
-		t.Errorf("%d messages executed, want 1", n)
+		t.Errorf("sent messages = %d, want 1", n)
 	}
 }
 
@@ -297,16 +298,16 @@ func TestRunStopsWhileHanging(t *testing.T) {
 				s = newServer(t, func(c *Config) { c.Faults = Faults{{Kind: name, Suffix: "0001", DelayMS: 3_600_000}} })
 				host := run(t, s)
 				c := &http.Client{Transport: &http.Transport{DisableKeepAlives: true}}
-				go func() { answered <- look(c, host, "13900000001") }()
+				go func() { answered <- sendOverTCP(c, host, "13900000001") }()
 				for s.Counters().Faults[string(name)] == 0 { // wait until the fault is injected
-					_ = look(c, host, "1") // invalid phone number, so nothing is executed
+					_ = sendOverTCP(c, host, "1") // The phone number is invalid, so no message is sent.
 				}
 			}) // the subtest's cleanup stops Run
 			if v := <-answered; name != FaultIdleClose && v.err == nil {
 				t.Errorf("client result = %+v, want an error", v)
 			}
 			if n := len(s.Ledger()); n != executed {
-				t.Errorf("%d messages executed, want %d", n, executed)
+				t.Errorf("sent messages = %d, want %d", n, executed)
 			}
 		})
 	}

@@ -9,29 +9,32 @@ import (
 	"time"
 )
 
-// FilingConfig says how the Server treats templates and signatures that are filed through the API.
+// FilingConfig says how the Server treats templates and signatures that clients submit for
+// approval.
 type FilingConfig struct {
-	// Approve makes every application pass at once, and registers new signatures at all carriers.
-	// Otherwise applications wait for SetAudit, and registrations wait for SetRegistration.
+	// If Approve is true, applications are approved immediately, and new signatures are
+	// registered at all carriers. Otherwise the test must call SetAudit and SetRegistration.
 	Approve bool
-	// RejectWords makes the audit reject at once every text or signature with one of these words.
+	// RejectWords lists forbidden words. A template or signature that contains one is rejected
+	// immediately.
 	RejectWords []string
-	// Quota is the maximum number of templates that an account may file per day (UTC+8). Signatures
-	// have a separate quota of the same size. The default is 100.
+	// Quota is the maximum number of templates that an account can submit per day (UTC+8).
+	// Signatures have a separate quota of the same size. The default is 100.
 	Quota int
-	// Spacing is the minimum time between two templates; 0 means no limit.
+	// Spacing is the minimum time between two template submissions; 0 means no limit.
 	Spacing time.Duration
 	// ListLag is the delay before a new template or signature appears in the list APIs.
 	ListLag time.Duration
 }
 
-// An Application is an executed call that filed a template or a signature.
+// An Application records a successful call that submitted a template or a signature for
+// approval.
 type Application struct {
 	Action string            `json:"action"`
 	At     time.Time         `json:"at"`
 	Order  string            `json:"order"`
 	Params map[string]string `json:"params"`
-	Audit                    // identifies the entry and gives its current audit state
+	Audit                    // the template or signature, and its current approval state
 }
 
 func filingActions() map[string]*action {
@@ -62,8 +65,8 @@ func (s *Server) Applications() []Application {
 	return list
 }
 
-// acceptApplication checks the quota, records the call and starts the audit of the text. It returns
-// the OrderId. The caller holds account.mu.
+// acceptApplication checks the quota, records the application and sets its initial approval
+// state. It returns the OrderId. The caller must hold account.mu.
 func (s *Server) acceptApplication(c *call, entry Audit, text string) (string, *apiError) {
 	a, cfg, now := c.account, s.cfg.Filing, s.now()
 	if bad := cfg.checkQuota(a.applications, entry.Sign != "", now); bad != nil {
@@ -111,7 +114,8 @@ func (cfg FilingConfig) checkQuota(earlier []Application, isSign bool, now time.
 	return businessError("isv.TEMPLATE_COUNT_OVER_LIMIT", "今日申请模板的数量超过限制")
 }
 
-// lastApplication returns the newest application for an entry, or the zero value. The caller holds mu.
+// lastApplication returns the newest application for a template or signature, or the zero
+// value. The caller must hold a.mu.
 func (a *account) lastApplication(key auditKey) Application {
 	for _, filed := range slices.Backward(a.applications) {
 		if filed.key() == key {

@@ -9,7 +9,8 @@ import (
 	"unicode/utf8"
 )
 
-// A Qualification is a company with approved documents. A new signature needs one.
+// A Qualification identifies a company whose business documents are approved. Each new
+// signature must refer to a Qualification.
 type Qualification struct {
 	ID      int    `json:"id"`
 	Company string `json:"company"`

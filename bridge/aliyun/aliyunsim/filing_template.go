@@ -50,7 +50,8 @@ func fileTemplate(s *Server, c *call) (answer, *apiError) {
 	return object{"TemplateCode": t.Code, "TemplateName": t.Name, "OrderId": order}.answer(c)
 }
 
-// parseTemplate returns the template of an application, without a code.
+// parseTemplate validates the parameters of a call and builds a template from them. The caller
+// assigns the template code.
 func parseTemplate(c *call) (*template, *apiError) {
 	for name, limit := range map[string]int{"TemplateName": 30, "TemplateContent": 500, "Remark": 500} {
 		if utf8.RuneCountInString(c.get(name)) > limit {
@@ -74,13 +75,14 @@ func parseTemplate(c *call) (*template, *apiError) {
 	if kind == TypeCode && len(t.variables) != 1 {
 		return nil, businessError("template_parameter_count_illegal", "验证码模板只能有一个变量")
 	}
-	if fault := t.contentFault(); fault != "" {
+	if fault := t.contentProblem(); fault != "" {
 		return nil, businessError("isv.INVALID_PARAMETERS", fault)
 	}
 	return t, nil
 }
 
-// allowedIn reports whether the variable's name and attribute are valid in a type of template.
+// allowedIn reports whether the variable has a valid name, and an attribute that the given
+// template type allows.
 func (v *variable) allowedIn(kind TemplateType) bool {
 	const (
 		code      = "numberCaptcha characterWithNumber2 "
@@ -91,8 +93,9 @@ func (v *variable) allowedIn(kind TemplateType) bool {
 	return variableName.MatchString(v.name) && slices.Contains(strings.Fields(allowed[kind]), v.rule.Attribute)
 }
 
-// contentFault returns the reason why the text is refused before the audit, or "".
-func (t *template) contentFault() string {
+// contentProblem returns the reason why the API refuses the text immediately, without a review.
+// It returns "" for an acceptable text.
+func (t *template) contentProblem() string {
 	text := t.Content
 	switch {
 	case t.length == 0 || strings.Contains(text, "}${"):

@@ -6,15 +6,15 @@ import (
 	"time"
 )
 
-// day is the length of the rolling windows.
+// day is the period of the daily limits, which cover the last 24 hours.
 const day = 24 * time.Hour
 
-// sweepEvery is the minimum size of frequency.windows that triggers the removal of stale
+// Stale entries are removed from frequency.windows only when the map has at least sweepEvery
 // entries.
 const sweepEvery = 1 << 16
 
-// frequency counts the messages sent to each phone number. All accepted messages count, even if
-// delivery fails.
+// frequency enforces the limits on messages per phone number. All accepted messages count, even
+// if delivery fails.
 type frequency struct {
 	limits Limits
 
@@ -23,12 +23,11 @@ type frequency struct {
 	sweep   int                   // guarded by mu; map size that triggers the next removal of stale windows
 }
 
-// A windowKey identifies a counter for a phone number. The fields that are set decide which
-// messages are counted:
+// A windowKey identifies a counter for a phone number.
 //
-//   - sign and template: notices or promotions;
-//   - only sign: one-time codes with that signature;
-//   - neither: all one-time codes.
+//   - If sign and template are set, it counts the notices or promotions that use both.
+//   - If only sign is set, it counts the one-time codes with that signature.
+//   - If neither is set, it counts all one-time codes.
 type windowKey struct {
 	phone    phone
 	account  *account
@@ -140,13 +139,13 @@ func (f *frequency) window(k windowKey, ms int64) *window {
 		w = &window{}
 		f.windows[k] = w
 	}
-	w.turn(ms)
+	w.expire(ms)
 	return w
 }
 
-// turn drops expired counts. It can use UTC, because minutes and hours start at the same time
-// in UTC and UTC+8.
-func (w *window) turn(ms int64) {
+// expire drops counts that are too old. It can use UTC, because minutes and hours start at the
+// same moments in UTC and UTC+8.
+func (w *window) expire(ms int64) {
 	if m := ms / time.Minute.Milliseconds(); m > w.minute {
 		w.minute, w.inMinute = m, 0
 	}
@@ -175,7 +174,7 @@ func (w *window) drop() {
 // forget drops the empty windows.
 func (f *frequency) forget(ms int64) {
 	for k, w := range f.windows {
-		if w.turn(ms); len(w.sent) == 0 {
+		if w.expire(ms); len(w.sent) == 0 {
 			delete(f.windows, k)
 		}
 	}

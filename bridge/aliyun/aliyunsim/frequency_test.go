@@ -5,14 +5,14 @@ import (
 	"time"
 )
 
-// A step is one call. Its time is on 21 or 22 November 2025 (UTC+8).
+// A step is one SendSms call on 21 or 22 November 2025 (UTC+8).
 type step struct {
 	at   string // "15:04:05", or "+15:04:05" for the next day
 	want string // the error message; empty for success
 }
 
-// The minute and hour counters reset at each full minute and hour. The daily limit covers the
-// last 24 hours.
+// TestFrequency checks the limits per phone number. The counters for minutes and hours are
+// reset at the start of each minute and hour. The daily limit covers the last 24 hours.
 func TestFrequency(t *testing.T) {
 	const (
 		minute = "触发分钟级流控Permits:1"
@@ -55,14 +55,14 @@ func TestFrequency(t *testing.T) {
 			s := newServer(t, func(c *Config) { c.Limits = test.limits; c.Now = func() time.Time { return now } })
 			for i, step := range test.steps {
 				now = atBeijing(t, step.at)
-				q := sendSms(with(otp("13900000001"), "TemplateCode", test.template, "TemplateParam", params[test.template]))
+				q := sendSms(withParams(otp("13900000001"), "TemplateCode", test.template, "TemplateParam", params[test.template]))
 				q.now = now
 				a := do(t, s, q.v3())
 				got := ""
 				if a.Code == "isv.BUSINESS_LIMIT_CONTROL" {
 					got = a.Message
 				} else if a.Code != "OK" {
-					t.Fatalf("step %d: %s", i, a.Code)
+					t.Fatalf("step %d: unexpected response code %s", i, a.Code)
 				}
 				if got != step.want {
 					t.Errorf("step %d at %s: got %q, want %q", i, step.at, got, step.want)
@@ -96,24 +96,24 @@ func TestFrequencyKeys(t *testing.T) {
 		a.Templates = append(a.Templates, Template{Code: "SMS_200000001", Content: "另一${code}", Type: TypeCode},
 			Template{Code: "SMS_200000002", Content: "abroad ${code}", Type: TypeInternational})
 	})
-	notice := with(otp("13900000001"), "TemplateCode", "SMS_100000002", "TemplateParam", `{"name":"a","order":"b"}`)
+	notice := withParams(otp("13900000001"), "TemplateCode", "SMS_100000002", "TemplateParam", `{"name":"a","order":"b"}`)
 	for i, step := range []struct {
 		params map[string][]string
 		want   string
 	}{
 		{otp("13900000001"), "OK"},
 		{otp("13900000002"), "OK"}, // another phone
-		{with(otp("13900000001"), "TemplateCode", "SMS_200000001"), "触发分钟级流控Permits:1"}, // templates share their signature's limit
-		{with(otp("13900000001"), "PhoneNumbers", "+8613900000001"), "触发分钟级流控Permits:1"},
-		{with(otp("13900000001"), "SignName", "阿里云测试"), "OK"},
-		{with(otp("13900000001"), "SignName", "三"), "OK"},
-		{with(otp("13900000001"), "SignName", "四"), "触发天级流控Permits:3"}, // limit across all signatures
+		{withParams(otp("13900000001"), "TemplateCode", "SMS_200000001"), "触发分钟级流控Permits:1"}, // All code templates with the same signature share one limit.
+		{withParams(otp("13900000001"), "PhoneNumbers", "+8613900000001"), "触发分钟级流控Permits:1"},
+		{withParams(otp("13900000001"), "SignName", "阿里云测试"), "OK"},
+		{withParams(otp("13900000001"), "SignName", "三"), "OK"},
+		{withParams(otp("13900000001"), "SignName", "四"), "触发天级流控Permits:3"}, // limit across all signatures
 		{notice, "OK"},
 		{notice, "触发天级流控Permits:1"},
-		{with(notice, "SignName", "三"), "OK"},
-		{with(notice, "TemplateCode", "SMS_100000004", "TemplateParam", `{"time":"1","amount":"2","balance":"3"}`), "OK"},
-		{with(otp("85261234567"), "TemplateCode", "SMS_200000002"), "OK"}, // international numbers have no limit
-		{with(otp("85261234567"), "TemplateCode", "SMS_200000002"), "OK"},
+		{withParams(notice, "SignName", "三"), "OK"},
+		{withParams(notice, "TemplateCode", "SMS_100000004", "TemplateParam", `{"time":"1","amount":"2","balance":"3"}`), "OK"},
+		{withParams(otp("85261234567"), "TemplateCode", "SMS_200000002"), "OK"}, // international numbers have no limit
+		{withParams(otp("85261234567"), "TemplateCode", "SMS_200000002"), "OK"},
 	} {
 		q := sendSms(step.params)
 		q.now = clock.now()
@@ -131,7 +131,7 @@ func TestFrequencyAllOrNothing(t *testing.T) {
 	for template, limit := range map[string]string{"SMS_100000001": minute, "SMS_100000002": perDay} {
 		s := newServer(t, func(c *Config) { c.Now, c.Limits.OtherDay = newClock().now, 1 })
 		ask := func(numbers string) string {
-			q := sendSms(with(otp(""), "PhoneNumbers", numbers, "TemplateCode", template,
+			q := sendSms(withParams(otp(""), "PhoneNumbers", numbers, "TemplateCode", template,
 				"TemplateParam", `{"code":"1234","name":"a","order":"b"}`))
 			q.now = start
 			return do(t, s, q.v3()).Message
@@ -167,11 +167,12 @@ func TestFrequencyForgets(t *testing.T) {
 		charges(i*sweepEvery, sweepEvery)
 	}
 	if n := len(f.windows); n > sweepEvery+1 {
-		t.Errorf("windows after three days = %d, want about %d (one day)", n, sweepEvery)
+		t.Errorf("counters in memory after three days = %d, want about %d (those of the last day)", n, sweepEvery)
 	}
 }
 
-// A one-time code needs two windows. The removal of stale windows must not delete either of them.
+// Each one-time code updates two counters. The cleanup of unused counters must not delete the
+// first while the second is being created.
 func TestSweepKeepsTheWindowsOfTheCurrentCall(t *testing.T) {
 	for threshold := range 4 {
 		f := newFrequency(Limits{CodeMinute: 1, CodeHour: -1, CodeDay: -1, CodeAll: -1})

@@ -17,7 +17,7 @@ func TestGatewayChecks(t *testing.T) {
 	good := func() testRequest { return sendSms(otp("13900000001")) }
 	header := func(change func(http.Header)) *http.Request {
 		q := good()
-		q.header = change
+		q.beforeSigning = change
 		return q.v3()
 	}
 	key := func(id, secret, token string) testRequest {
@@ -27,7 +27,7 @@ func TestGatewayChecks(t *testing.T) {
 	}
 	v1 := func(name, value string) *http.Request {
 		q := good()
-		q.unsigned = func(r *http.Request) {
+		q.afterSigning = func(r *http.Request) {
 			v := r.URL.Query()
 			if v.Set(name, value); value == "" {
 				v.Del(name)
@@ -37,7 +37,7 @@ func TestGatewayChecks(t *testing.T) {
 		return q.v1()
 	}
 	action := func(name string) testRequest { q := good(); q.action = name; return q }
-	param := func(changes ...string) testRequest { return sendSms(with(otp("13900000001"), changes...)) }
+	param := func(changes ...string) testRequest { return sendSms(withParams(otp("13900000001"), changes...)) }
 	old := key("nobody", "", "")
 	old.now = time.Now().Add(-time.Hour)
 	expired := good()
@@ -54,15 +54,15 @@ func TestGatewayChecks(t *testing.T) {
 		{"unknown action", action("AddSmsTemplate").v3(), 404, "InvalidAction.NotFound"},
 		{"unknown action, v1", action("AddSmsTemplate").v1(), 404, "InvalidAction.NotFound"},
 		{"no version", header(func(h http.Header) { h.Del("x-acs-version") }), 400, "MissingVersion"},
-		{"other version", header(func(h http.Header) { h.Set("x-acs-version", "2018-05-01") }), 400, "InvalidVersion"},
-		{"other version, v1", v1("Version", "2018-05-01"), 400, "InvalidVersion"},
+		{"unsupported version", header(func(h http.Header) { h.Set("x-acs-version", "2018-05-01") }), 400, "InvalidVersion"},
+		{"unsupported version, v1", v1("Version", "2018-05-01"), 400, "InvalidVersion"},
 		{"no Authorization header", header(func(h http.Header) { h.Set("Authorization", "") }), 400, ""},
 		{"no date", header(func(h http.Header) { h.Del("x-acs-date") }), 400, "MissingTimestamp"},
 		{"no date, v1", v1("Timestamp", ""), 400, "MissingTimestamp"},
 		{"no nonce", header(func(h http.Header) { h.Del("x-acs-signature-nonce") }), 400, "MissingSignatureNonce"},
 		{"no nonce, v1", v1("SignatureNonce", ""), 400, "MissingSignatureNonce"},
 		{"no key, v1", v1("AccessKeyId", ""), 400, "MissingAccessKeyId"},
-		{"other method of signing, v1", v1("SignatureMethod", "HMAC-MD5"), 400, "InvalidSignatureMethod"},
+		{"unsupported SignatureMethod, v1", v1("SignatureMethod", "HMAC-MD5"), 400, "InvalidSignatureMethod"},
 		{"no signature name", param("SignName", "").v3(), 400, "MissingSignName"},
 		{"no phone numbers", param("PhoneNumbers", "").v1(), 400, "MissingPhoneNumbers"},
 		{"no template", param("TemplateCode", "").v3(), 400, "MissingTemplateCode"},
@@ -76,7 +76,7 @@ func TestGatewayChecks(t *testing.T) {
 		{"token", key("sts-key", "sts", "token").v3(), 200, "OK"},
 		{"token, v1", key("sts-key", "sts", "token").v1(), 200, "isv.BUSINESS_LIMIT_CONTROL"},
 		{"no token", key("sts-key", "sts", "").v3(), 400, "MissingSecurityToken"},
-		{"other token", key("sts-key", "sts", "else").v1(), 400, "InvalidSecurityToken.MismatchWithAccessKey"},
+		{"wrong token", key("sts-key", "sts", "else").v1(), 400, "InvalidSecurityToken.MismatchWithAccessKey"},
 		{"expired token", key("late-key", "sts", "token").v3(), 400, "InvalidSecurityToken.Expired"},
 	}
 	s := newServer(t, func(c *Config) {
@@ -123,7 +123,7 @@ func TestNonce(t *testing.T) {
 	clock := newClock()
 	s := newServer(t, func(c *Config) { c.Now = clock.now })
 	ask := func(nonce, secret string) string {
-		q := sendSms(free("13900000001", "a"))
+		q := sendSms(freeText("13900000001", "a"))
 		q.nonce, q.now, q.keyID, q.secret = nonce, clock.now(), "sim-key", secret
 		return do(t, s, q.v3()).Code
 	}
@@ -166,7 +166,7 @@ func TestNoncesAreBounded(t *testing.T) {
 	}
 }
 
-// The QPS quota applies per account and API.
+// Each account has its own limit of calls per second for each API action.
 func TestThrottling(t *testing.T) {
 	clock := newClock()
 	s := newServer(t, func(c *Config) {
@@ -181,7 +181,7 @@ func TestThrottling(t *testing.T) {
 		q.now = clock.now()
 		return do(t, s, q.v3())
 	}
-	send := sendSms(free("13900000001", "a"))
+	send := sendSms(freeText("13900000001", "a"))
 	for range 3 {
 		if a := ask(send); a.Code != "OK" {
 			t.Fatalf("code within the quota = %s, want OK", a.Code)
@@ -212,7 +212,7 @@ func TestThrottling(t *testing.T) {
 		t.Errorf("code in the next second = %s, want OK", a.Code)
 	}
 	if n := len(s.Ledger()); n != 5 {
-		t.Errorf("%d messages executed, want 5", n)
+		t.Errorf("sent messages = %d, want 5", n)
 	}
 }
 
@@ -231,7 +231,7 @@ func TestUnreadableRequests(t *testing.T) {
 		"authorization": func(r *http.Request) { r.Header.Set("Authorization", "Basic Zm9v") },
 	} {
 		q := sendSms(otp("13900000001"))
-		q.unsigned = change
+		q.afterSigning = change
 		if a := do(t, s, q.v3()); a.status < 400 || a.status >= 500 || a.Code == "" {
 			t.Errorf("%s: response = %d %s, want 4xx with a code", name, a.status, a.Code)
 		}

@@ -70,10 +70,10 @@ func run(t testing.TB, s *Server) string {
 	return ln.Addr().String()
 }
 
-// A testRequest is a call that a test signs. Its signing code is deliberately independent of
-// the simulator's.
+// A testRequest builds a signed API request. It shares no signing code with the simulator, so
+// it can reveal mistakes in that code.
 type testRequest struct {
-	method string // POST unless set
+	method string // defaults to POST
 	host   string
 	action string
 	query  url.Values
@@ -83,10 +83,10 @@ type testRequest struct {
 	keyID  string
 	secret string
 	token  string
-	// The callback "unsigned" modifies the request after signing.
-	unsigned func(*http.Request)
-	// The callback "header" modifies the headers before signing.
-	header func(http.Header)
+	// afterSigning modifies the request after it is signed. It can be nil.
+	afterSigning func(*http.Request)
+	// beforeSigning modifies the headers before the request is signed. It can be nil.
+	beforeSigning func(http.Header)
 }
 
 var nonceCounter atomic.Int64
@@ -132,8 +132,8 @@ func (q testRequest) v3() *http.Request {
 	if q.token != "" {
 		h.Set("x-acs-security-token", q.token)
 	}
-	if q.header != nil {
-		q.header(h)
+	if q.beforeSigning != nil {
+		q.beforeSigning(h)
 	}
 	names, lines := []string{"host"}, map[string]string{"host": q.host}
 	for name := range h {
@@ -193,13 +193,13 @@ func (q testRequest) request(query url.Values, body string, h http.Header) *http
 		r.Body, r.ContentLength = http.NoBody, 0
 	}
 	r.Header = h
-	if q.unsigned != nil {
-		q.unsigned(r)
+	if q.afterSigning != nil {
+		q.afterSigning(r)
 	}
 	return r
 }
 
-// A testAnswer is a decoded answer.
+// A testAnswer is a decoded API response.
 type testAnswer struct {
 	status int
 	header http.Header
@@ -225,7 +225,7 @@ func decode(t testing.TB, res *http.Response) testAnswer {
 	}
 	a := testAnswer{status: res.StatusCode, header: res.Header, body: string(body)}
 	if err := json.Unmarshal(body, &a); err != nil {
-		t.Fatalf("answer %q: %v", body, err)
+		t.Fatalf("cannot decode the response %q: %v", body, err)
 	}
 	return a
 }
@@ -236,16 +236,16 @@ func otp(number string) url.Values {
 		"TemplateParam": {`{"code":"123456"}`}, "OutId": {"out-" + number}}
 }
 
-// free returns the parameters for sending a message with the free-text template.
-func free(number, text string) url.Values {
+// freeText returns the SendSms parameters for a template that accepts any text.
+func freeText(number, text string) url.Values {
 	params, _ := json.Marshal(map[string]string{"content": text})
 	return url.Values{"PhoneNumbers": {number}, "SignName": {"速通银行"}, "TemplateCode": {"SMS_100000003"},
 		"TemplateParam": {string(params)}, "OutId": {"out-" + number}}
 }
 
-// The helper "with" returns a modified copy of v. The changes are pairs of name and value. An
-// empty value removes the parameter.
-func with(v url.Values, changes ...string) url.Values {
+// withParams returns a modified copy of v. The changes are pairs of name and value. An empty
+// value removes the parameter.
+func withParams(v url.Values, changes ...string) url.Values {
 	out := url.Values{}
 	for name, values := range v {
 		out[name] = values

@@ -11,8 +11,9 @@ import (
 	"time"
 )
 
-// ownDestCode simulates the dest_code that Alibaba Cloud assigns. It is unrelated to any
-// SmsUpExtendCode.
+// ownDestCode is the default dest_code, which identifies the number that a phone replied to.
+// Alibaba Cloud assigns this code itself. It is unrelated to the SmsUpExtendCode parameter of
+// SendSms.
 const ownDestCode = "7310482"
 
 // An SmsUp is an incoming (mobile-originated) SMS.
@@ -20,15 +21,15 @@ type SmsUp struct {
 	Phone    string `json:"phone_number"`
 	Content  string `json:"content"`
 	DestCode string `json:"dest_code"`           // assigned by the Server if empty
-	SignName string `json:"sign_name,omitempty"` // not in the documented payload; pushed only if it is set
+	SignName string `json:"sign_name,omitempty"` // undocumented field; omitted if empty
 	SendTime string `json:"send_time,omitempty"` // in the API's time format; empty means now
 	// SequenceID is assigned by the Server if it is 0. Reuse an ID to simulate a repeated
 	// delivery.
 	SequenceID int64 `json:"sequence_id,omitempty"`
 	// Queue names the message queue that receives the message. If it is empty, the message is
-	// pushed.
+	// pushed to the callback URL.
 	Queue string `json:"queue,omitempty"`
-	// State is the progress of the push, set by the Server. A queued message counts as pushed.
+	// State is the delivery state, which the Server sets. A message in a queue has StatePushed.
 	State State `json:"state"`
 }
 
@@ -54,13 +55,13 @@ func (c IncomingConfig) withDefaults() IncomingConfig {
 	return c
 }
 
-// ups stores incoming messages and pushes them, one POST at a time.
+// ups stores incoming messages (SmsUp) and pushes them, one POST at a time.
 type ups struct {
 	*callback
 	cfg  IncomingConfig
 	now  func() time.Time
 	log  *slog.Logger
-	wake chan struct{} // wakes ups.run when messages are added
+	wake chan struct{} // wakes the run method when messages are added
 
 	mu    sync.Mutex
 	list  []*SmsUp       // all received messages; mu guards the list and the messages' states
@@ -111,7 +112,7 @@ func (u *ups) add(list []SmsUp, enqueue func(queue string, body []byte) error) (
 	for some := range slices.Chunk(pushed, u.cfg.Batch) {
 		u.queue.push(time.Now(), upBatch{list: some})
 	}
-	u.poke()
+	u.notify()
 	return u.copy(all), nil
 }
 
@@ -124,7 +125,7 @@ func (u *ups) copy(list []*SmsUp) []SmsUp {
 	return out
 }
 
-func (u *ups) poke() {
+func (u *ups) notify() {
 	select {
 	case u.wake <- struct{}{}:
 	default:

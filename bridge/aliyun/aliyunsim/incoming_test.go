@@ -7,9 +7,9 @@ import (
 	"time"
 )
 
-// pushingUps runs f with a Server that pushes incoming messages instead of reports.
-func pushingUps(t *testing.T, change func(*Config), f func(t *testing.T, s *Server, r *receiver)) {
-	pushing(t, func(c *Config) {
+// withIncomingReceiver runs f with a Server that pushes incoming messages to a test receiver.
+func withIncomingReceiver(t *testing.T, change func(*Config), f func(t *testing.T, s *Server, r *receiver)) {
+	withReceiver(t, func(c *Config) {
 		c.ReportURL, c.IncomingURL = "", "http://bridge.test/callback/secret/smsup"
 		if change != nil {
 			change(c)
@@ -27,14 +27,14 @@ func upStates(s *Server) string {
 
 // A push has the documented fields, and its sequence_id is a string.
 func TestIncomingFields(t *testing.T) {
-	pushingUps(t, func(c *Config) { c.Now = newClock().now }, func(t *testing.T, s *Server, r *receiver) {
+	withIncomingReceiver(t, func(c *Config) { c.Now = newClock().now }, func(t *testing.T, s *Server, r *receiver) {
 		got, err := s.Receive(SmsUp{Phone: "13900000001", Content: "退订 \"R\"", DestCode: "10690000", SignName: "速通银行"},
 			SmsUp{Phone: "13900000002", DestCode: "10690000"})
 		if err != nil || len(got) != 2 || got[0].SequenceID != 1 || got[1].SequenceID != 2 {
-			t.Fatalf("got %+v, %v", got, err)
+			t.Fatalf("Receive = %+v, %v; want the sequence IDs 1 and 2", got, err)
 		}
-		pass(time.Second)
-		pushes := r.got()
+		advanceTime(time.Second)
+		pushes := r.received()
 		if len(pushes) != 1 || len(pushes[0].reports) != 2 {
 			t.Fatalf("pushes = %+v, want one push with two messages", pushes)
 		}
@@ -53,30 +53,30 @@ func TestIncomingFields(t *testing.T) {
 			t.Error("the push has a sign_name, but the message has none")
 		}
 		if got := upStates(s); got != "pushed,pushed" {
-			t.Errorf("states %s", got)
+			t.Errorf("message states = %s, want pushed,pushed", got)
 		}
 	})
 }
 
 // A failed push is retried after 1, 5 and 10 minutes, and then dropped.
 func TestIncomingRetries(t *testing.T) {
-	pushingUps(t, nil, func(t *testing.T, s *Server, r *receiver) {
+	withIncomingReceiver(t, nil, func(t *testing.T, s *Server, r *receiver) {
 		r.set(func(try int) (*http.Response, error) {
 			if try == 2 {
-				return respond(200, `{"code":"0"}`) // not a number
+				return respond(200, `{"code":"0"}`) // The push fails, because "code" must be a number.
 			}
 			return respond(503, "come again")
 		}, false)
 		if _, err := s.Receive(SmsUp{Phone: "13900000001", Content: "1", DestCode: "1069"}); err != nil {
 			t.Fatal(err)
 		}
-		pass(15 * time.Minute)
+		advanceTime(15 * time.Minute)
 		if got := upStates(s); got != "pending" {
 			t.Errorf("state before the last attempt = %s, want pending", got)
 		}
-		pass(2 * time.Hour)
+		advanceTime(2 * time.Hour)
 		var when []string
-		for _, p := range r.got() {
+		for _, p := range r.received() {
 			when = append(when, p.after.String())
 		}
 		const want = "0s 1m0s 6m0s 16m0s"
@@ -89,33 +89,34 @@ func TestIncomingRetries(t *testing.T) {
 	})
 }
 
-// The control endpoints can repeat a sequence_id and change the URL.
+// The control API under /sim/incoming can inject messages, reuse a sequence_id and change the
+// callback URL.
 func TestIncomingControl(t *testing.T) {
-	pushingUps(t, func(c *Config) { c.IncomingURL = "" }, func(t *testing.T, s *Server, r *receiver) {
+	withIncomingReceiver(t, func(c *Config) { c.IncomingURL = "" }, func(t *testing.T, s *Server, r *receiver) {
 		const body = `[{"phone_number":"13900000001","content":"a","dest_code":"1069","sequence_id":7}]`
-		if st := ask(t, s, "POST /sim/incoming", body, nil); st != 200 {
-			t.Fatalf("status %d", st)
+		if st := controlRequest(t, s, "POST /sim/incoming", body, nil); st != 200 {
+			t.Fatalf("POST status = %d, want 200", st)
 		}
-		pass(time.Second)
-		if got := upStates(s); got != "none" || len(r.got()) != 0 {
-			t.Errorf("without a URL: state = %s, pushes = %d; want none and 0", got, len(r.got()))
+		advanceTime(time.Second)
+		if got := upStates(s); got != "none" || len(r.received()) != 0 {
+			t.Errorf("without a URL: state = %s, pushes = %d; want none and 0", got, len(r.received()))
 		}
-		if st := ask(t, s, "PUT /sim/incoming/url", `{"url":"http://bridge.test/up"}`, nil); st != http.StatusNoContent {
+		if st := controlRequest(t, s, "PUT /sim/incoming/url", `{"url":"http://bridge.test/up"}`, nil); st != http.StatusNoContent {
 			t.Errorf("PUT url: status = %d, want 204", st)
 		}
-		ask(t, s, "POST /sim/incoming", body, nil)
+		controlRequest(t, s, "POST /sim/incoming", body, nil)
 		var next []map[string]any
-		ask(t, s, "POST /sim/incoming", `[{"phone_number":"13900000002","dest_code":"1069"}]`, &next)
-		pass(time.Second)
+		controlRequest(t, s, "POST /sim/incoming", `[{"phone_number":"13900000002","dest_code":"1069"}]`, &next)
+		advanceTime(time.Second)
 		if len(next) != 1 || next[0]["sequence_id"] != 8.0 || next[0]["state"] != "pending" {
-			t.Errorf("answer %v", next)
+			t.Errorf("POST response = %v, want one pending message with sequence_id 8", next)
 		}
 		var all []map[string]any
-		if st := ask(t, s, "GET /sim/incoming", "", &all); st != 200 || len(all) != 3 || all[1]["state"] != "pushed" || all[1]["sequence_id"] != 7.0 {
-			t.Errorf("status %d, %v", st, all)
+		if st := controlRequest(t, s, "GET /sim/incoming", "", &all); st != 200 || len(all) != 3 || all[1]["state"] != "pushed" || all[1]["sequence_id"] != 7.0 {
+			t.Errorf("GET response = %d %v, want 3 messages, the second pushed with sequence_id 7", st, all)
 		}
 		for _, bad := range []string{`[{"dest_code":"1"}]`, `{}`, `[{"x":1}]`} {
-			if st := ask(t, s, "POST /sim/incoming", bad, nil); st != http.StatusBadRequest {
+			if st := controlRequest(t, s, "POST /sim/incoming", bad, nil); st != http.StatusBadRequest {
 				t.Errorf("%s: status = %d, want 400", bad, st)
 			}
 		}
@@ -125,12 +126,13 @@ func TestIncomingControl(t *testing.T) {
 	})
 }
 
-// A message can be queued instead of pushed. An unknown queue is an error.
+// An incoming message can go to a message queue instead of the callback URL. An unknown queue
+// is an error.
 func TestIncomingQueued(t *testing.T) {
 	s := newServer(t, func(c *Config) { c.Accounts[0].UpQueue = "Alicom-Queue-1-SmsUp" })
 	got, err := s.Receive(SmsUp{Phone: "13900000001", DestCode: "1069", Queue: "Alicom-Queue-1-SmsUp"})
 	if err != nil || len(got) != 1 || got[0].State != StatePushed {
-		t.Errorf("got %+v, %v", got, err)
+		t.Errorf("Receive = %+v, %v; want one message with StatePushed", got, err)
 	}
 	if n := s.Queues()["Alicom-Queue-1-SmsUp"].Put; n != 1 {
 		t.Errorf("%d messages in the queue, want 1", n)

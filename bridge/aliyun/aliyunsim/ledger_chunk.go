@@ -8,10 +8,10 @@ import (
 // chunkSize is the number of records in a chunk. The ledger allocates and drops whole chunks.
 const chunkSize = 4096
 
-// A chunk holds consecutive records of the ledger. It stores them in encoded form, because a load
-// test fills the ledger with a million records.
+// A chunk holds consecutive records of the ledger, which lists all sent messages. The records
+// are encoded to save memory, because a load test creates a million of them.
 type chunk struct {
-	base    int64 // time of the first record; encoded times are differences
+	base    int64 // time of the first record; other times are stored as offsets
 	encoded []byte
 	offsets []uint32 // start of each record in the field "encoded"
 	states  []State

@@ -11,7 +11,8 @@ import (
 	"time"
 )
 
-// Each concurrent call is recorded exactly once.
+// The ledger is the simulator's list of sent messages. It must record each call exactly once,
+// even if calls are concurrent.
 func TestLedgerUnderLoad(t *testing.T) {
 	const workers, calls = 8, 500
 	s := newServer(t, nil)
@@ -20,8 +21,8 @@ func TestLedgerUnderLoad(t *testing.T) {
 		wg.Go(func() {
 			for i := range calls {
 				number := fmt.Sprintf("139%04d%04d", w, i)
-				if a := do(t, s, sendSms(free(number, number)).v3()); a.Code != "OK" {
-					t.Errorf("got %s", a.Code)
+				if a := do(t, s, sendSms(freeText(number, number)).v3()); a.Code != "OK" {
+					t.Errorf("response code = %s, want OK", a.Code)
 				}
 			}
 		})
@@ -35,10 +36,10 @@ func TestLedgerUnderLoad(t *testing.T) {
 		seen[e.Phone], ids[e.BizID] = true, true
 	}
 	if len(seen) != workers*calls || len(ids) != workers*calls {
-		t.Errorf("%d phones and %d BizIds, want %d", len(seen), len(ids), workers*calls)
+		t.Errorf("distinct phone numbers = %d, distinct BizIds = %d; want %d of each", len(seen), len(ids), workers*calls)
 	}
 	if n := s.Counters(); n.Executed != workers*calls || n.Calls["SendSms"]["OK"] != workers*calls {
-		t.Errorf("counters %+v", n)
+		t.Errorf("counters = %+v, want each call counted once", n)
 	}
 }
 
@@ -67,14 +68,14 @@ func TestLedgerBounded(t *testing.T) {
 	}
 	s := l.summary()
 	if s.Messages != len(list) || s.Dropped != first-1 {
-		t.Errorf("summary %+v", s)
+		t.Errorf("summary %+v has the wrong number of stored or dropped messages", s)
 	}
 	rows := l.ofPhone(13900000007, func(*record) (bool, bool) { return true, true })
 	if want := len(list) / 100; len(rows) < want-1 || len(rows) > want+1 {
 		t.Errorf("%d records of one phone, want about %d", len(rows), want)
 	}
 	fill(l, 1)
-	l.setState(1, StateLost) // this record was dropped
+	l.setState(1, StateLost) // Updating a dropped record must not panic.
 	l.reset()
 	if list, _ := l.since(0, n); len(list) != 0 {
 		t.Errorf("records after a reset = %d, want 0", len(list))
@@ -111,7 +112,7 @@ func TestLedgerSince(t *testing.T) {
 func TestSummaryFindsRepeats(t *testing.T) {
 	s := newServer(t, nil)
 	send := func(number, params, outID string) {
-		v := with(free(number, ""), "TemplateParam", params, "OutId", outID)
+		v := withParams(freeText(number, ""), "TemplateParam", params, "OutId", outID)
 		if a := do(t, s, sendSms(v).v3()); a.Code != "OK" {
 			t.Fatal(a.Code)
 		}
@@ -127,15 +128,15 @@ func TestSummaryFindsRepeats(t *testing.T) {
 	}
 	got := s.Summary()
 	if got.Messages != 6 || got.Calls != 5 || got.RepeatedOutIDs != 1 || got.Repeated != 1 || got.Extra != 2 {
-		t.Errorf("summary %+v", got)
+		t.Errorf("summary = %+v, want Messages=6 Calls=5 RepeatedOutIDs=1 Repeated=1 Extra=2", got)
 	}
 	if want := "[{13900000002 [2 3 5]}]"; fmt.Sprint(got.Repeats) != want {
 		t.Errorf("repeats %v, want %s", got.Repeats, want)
 	}
 }
 
-// TestQuerySendDetails checks DetailLag, delivery results, paging and the filters for day and
-// account.
+// TestQuerySendDetails checks the delay before a message is listed, the delivery results, and
+// paging. It also checks the filters for day and account.
 func TestQuerySendDetails(t *testing.T) {
 	clock := newClock()
 	clock.advance(13*time.Hour + 59*time.Minute) // 23:59:30 at UTC+8
@@ -167,7 +168,7 @@ func TestQuerySendDetails(t *testing.T) {
 		return url.Values{"PhoneNumber": {number}, "SendDate": {date}, "PageSize": {"10"}, "CurrentPage": {"1"}}
 	}
 	send := func(number, text string) string {
-		q := sendSms(free(number, text))
+		q := sendSms(freeText(number, text))
 		q.now = clock.now()
 		return do(t, s, q.v3()).BizId
 	}
@@ -183,14 +184,14 @@ func TestQuerySendDetails(t *testing.T) {
 	clock.advance(3 * time.Second)
 	if _, rows, _ := ask("", of("13900000001", today)); len(rows) != 1 || rows[0]["SendStatus"] != 1.0 ||
 		rows[0]["ReceiveDate"] != nil || rows[0]["ErrCode"] != nil {
-		t.Errorf("waiting: %v", rows)
+		t.Errorf("rows before delivery = %v, want one with SendStatus 1 and no result", rows)
 	}
 	clock.advance(3 * time.Second)
 	want := map[string]any{"SendDate": "2025-11-21 23:59:30", "SendStatus": 3.0, "ReceiveDate": "2025-11-21 23:59:34",
 		"ErrCode": "DELIVERED", "TemplateCode": "SMS_100000003", "Content": "【速通银行】before midnight",
 		"PhoneNum": "13900000001", "OutId": "out-13900000001"}
 	if _, rows, _ := ask("", of("13900000001", today)); len(rows) != 1 || fmt.Sprint(rows[0]) != fmt.Sprint(want) {
-		t.Errorf("final:\n got %v\nwant %v", rows, want)
+		t.Errorf("rows after delivery:\n got %v\nwant %v", rows, want)
 	}
 	clock.advance(time.Minute) // past midnight at UTC+8
 	send("13900000001", "after midnight")
@@ -199,12 +200,12 @@ func TestQuerySendDetails(t *testing.T) {
 	clock.advance(time.Minute)
 	count("yesterday", "", of("13900000001", today), 1)
 	count("the new day", "", of("13900000001", tomorrow), 1)
-	count("by BizId", "", with(of("13900000001", today), "BizId", biz), 1)
-	count("by another BizId", "", with(of("13900000001", tomorrow), "BizId", biz), 0)
+	count("by BizId", "", withParams(of("13900000001", today), "BizId", biz), 1)
+	count("by another BizId", "", withParams(of("13900000001", tomorrow), "BizId", biz), 0)
 	count("number with +86", "", of("+8613900000001", today), 0)
 	count("another account", "other", of("13900000001", today), 0)
 	if _, rows, _ := ask("", of("13900000002", tomorrow)); len(rows) != 1 || rows[0]["SendStatus"] != 2.0 || rows[0]["ErrCode"] != "EXPIRED" {
-		t.Errorf("failed: %v", rows)
+		t.Errorf("rows after a failed delivery = %v, want one with SendStatus 2 and EXPIRED", rows)
 	}
 	if _, rows, _ := ask("", of("13900000003", tomorrow)); len(rows) != 1 || rows[0]["SendStatus"] != 1.0 {
 		t.Errorf("no report: rows = %v, want one with SendStatus 1", rows)
@@ -214,11 +215,11 @@ func TestQuerySendDetails(t *testing.T) {
 	}
 	clock.advance(time.Minute)
 	count("first page", "", of("13900000004", tomorrow), 11)
-	if _, rows, _ := ask("", with(of("13900000004", tomorrow), "CurrentPage", "2")); len(rows) != 1 || rows[0]["Content"] != "【速通银行】text 0" {
+	if _, rows, _ := ask("", withParams(of("13900000004", tomorrow), "CurrentPage", "2")); len(rows) != 1 || rows[0]["Content"] != "【速通银行】text 0" {
 		t.Errorf("second page = %v, want only the oldest message", rows)
 	}
 	for _, v := range []url.Values{of("13900000001", "20251021"), of("13900000001", "20251123"), of("13900000001", "2025-11-21"),
-		with(of("13900000001", today), "PageSize", "51"), with(of("13900000001", today), "CurrentPage", "0")} {
+		withParams(of("13900000001", today), "PageSize", "51"), withParams(of("13900000001", today), "CurrentPage", "0")} {
 		if _, _, code := ask("", v); code != "isv.INVALID_PARAMETERS" {
 			t.Errorf("%v: code = %s, want isv.INVALID_PARAMETERS", v, code)
 		}
@@ -237,13 +238,13 @@ func TestLists(t *testing.T) {
 		a := do(t, s, testRequest{action: action, query: v}.v3())
 		var out listAnswer
 		if err := json.Unmarshal([]byte(a.body), &out); err != nil || a.status != http.StatusOK {
-			t.Fatalf("%d, %v", a.status, err)
+			t.Fatalf("status = %d, decoding error = %v; want 200 and nil", a.status, err)
 		}
 		return out
 	}
 	list := ask("QuerySmsTemplateList", nil)
 	if list.TotalCount != 9 || len(list.SmsTemplateList) != 9 || list.CurrentPage != 1 || list.PageSize != 10 {
-		t.Fatalf("templates: %+v", list)
+		t.Fatalf("template list = %+v, want all 9 templates on page 1", list)
 	}
 	for i, want := range []struct {
 		outer, inner int
@@ -257,7 +258,7 @@ func TestLists(t *testing.T) {
 	}
 	if got := ask("QuerySmsSignList", url.Values{"PageIndex": {"2"}, "PageSize": {"3"}}); len(got.SmsSignList) != 1 ||
 		got.TotalCount != 4 || got.SmsSignList[0].SignName != "验证专用" || got.SmsSignList[0].BusinessType != "验证码" {
-		t.Errorf("signatures: %+v", got)
+		t.Errorf("page 2 = %+v, want only the last of 4 signatures", got)
 	}
 	if got := ask("QuerySmsSignList", url.Values{"PageIndex": {"9"}}); got.Code != "OK" || len(got.SmsSignList) != 0 {
 		t.Errorf("page after the last = %+v, want OK and no entries", got)
@@ -282,7 +283,7 @@ func TestUnlisted(t *testing.T) {
 		return strings.Count(do(t, s, q.v3()).body, `"SendDate"`)
 	}
 	for _, text := range []string{"first", "second"} {
-		q := sendSms(free("13900000001", text))
+		q := sendSms(freeText("13900000001", text))
 		q.now = clock.now()
 		if a := do(t, s, q.v3()); a.Code != "OK" {
 			t.Fatal(a.Code)

@@ -10,7 +10,8 @@ import (
 // listDate is the submission date of all simulated templates and signatures.
 const listDate = "2024-01-01 10:00:00"
 
-// A listAnswer is the response of both list APIs. Each API fills one of the lists.
+// A listAnswer is the response of QuerySmsTemplateList or QuerySmsSignList. Only one of its
+// lists is set.
 type listAnswer struct {
 	SmsTemplateList []templateItem `json:",omitempty"`
 	SmsSignList     []signItem     `json:",omitempty"`
@@ -26,7 +27,7 @@ type templateItem struct {
 	TemplateCode      string
 	TemplateName      string
 	TemplateContent   string
-	TemplateType      int // see TemplateType.inList
+	TemplateType      int // numbered differently from OuterTemplateType; see TemplateType.inList
 	OuterTemplateType int
 	AuditStatus       Status
 	CreateDate        string
@@ -84,7 +85,7 @@ func (s *Server) querySmsSignList(c *call) (answer, *apiError) {
 	for i := range pageBounds(len(all), page, size) {
 		g := all[(page-1)*size+i]
 		audit := a.audits[auditKey{sign: g.Name}]
-		if g != a.signs[g.Name] { // A later signature of the Config has the same name.
+		if g != a.signs[g.Name] { // The Config lists this name twice. Only the last entry can change its status.
 			audit = Audit{Status: g.Status}
 		}
 		business := "通用"
@@ -106,7 +107,7 @@ func (l listAnswer) answer(c *call, page, size int) (answer, *apiError) {
 	return answer{status: http.StatusOK, body: body, code: codeOK}, nil
 }
 
-// pageOf decodes PageIndex and PageSize, which have defaults.
+// pageOf parses the parameters PageIndex and PageSize. Their defaults are 1 and 10.
 func pageOf(c *call) (page, size int, ok bool) {
 	page, size = 1, 10
 	var err error

@@ -15,17 +15,18 @@ import (
 	"time"
 )
 
-// mnsPath is the path prefix of the message queues. The real queues have a separate host.
+// mnsPath is the path prefix of the simulated message queue service (MNS). The real service has
+// its own host.
 const mnsPath = "/queues/"
 
 const (
-	mnsVersion = "2015-06-06"
-	mnsSpace   = "http://mns.aliyuncs.com/doc/v1/"
-	mnsMost    = 16 // maximum number of messages per request
-	mnsWait    = 30 // maximum duration of a long poll, in seconds
+	mnsVersion  = "2015-06-06"
+	mnsSpace    = "http://mns.aliyuncs.com/doc/v1/"
+	mnsMaxBatch = 16 // maximum number of messages per request
+	mnsWait     = 30 // maximum duration of a long poll, in seconds
 )
 
-// These names identify queue requests in faults and counters.
+// These action names identify queue requests in injected faults and in counters.
 const (
 	actionReceive = "BatchReceiveMessage"
 	actionDelete  = "BatchDeleteMessage"
@@ -75,7 +76,7 @@ func (s *Server) serveQueue(w http.ResponseWriter, r *http.Request) {
 }
 
 // admitToQueue authenticates a request according to Alibaba Cloud's documentation. The response
-// to expired credentials is not documented.
+// to expired credentials is a guess, because it is not documented.
 func (s *Server) admitToQueue(c *call) (status int, code string) {
 	h := c.r.Header
 	id, signature, ok := strings.Cut(strings.TrimPrefix(h.Get("Authorization"), "MNS "), ":")
@@ -161,7 +162,7 @@ func (s *Server) receiveMessages(c *call) (answer, *apiError) {
 	if text := c.get("waitseconds"); text != "" && err == nil {
 		wait, err = strconv.Atoi(text)
 	}
-	if err != nil || most < 1 || most > mnsMost || wait < 0 || wait > mnsWait {
+	if err != nil || most < 1 || most > mnsMaxBatch || wait < 0 || wait > mnsWait {
 		return mnsRefusal(c, http.StatusBadRequest, "InvalidArgument"), nil
 	}
 	list := s.takeWithin(c.r.Context(), c.queue, most, time.Duration(wait)*time.Second)
@@ -198,7 +199,7 @@ func (s *Server) deleteMessages(c *call) (answer, *apiError) {
 		XMLName xml.Name `xml:"ReceiptHandles"`
 		Handles []string `xml:"ReceiptHandle"`
 	}
-	if err := xml.Unmarshal(c.body, &asked); err != nil || len(asked.Handles) == 0 || len(asked.Handles) > mnsMost {
+	if err := xml.Unmarshal(c.body, &asked); err != nil || len(asked.Handles) == 0 || len(asked.Handles) > mnsMaxBatch {
 		return mnsRefusal(c, http.StatusBadRequest, "MalformedXML"), nil
 	}
 	out := struct {
@@ -222,7 +223,7 @@ func (s *Server) deleteMessages(c *call) (answer, *apiError) {
 	return answer{status: http.StatusNoContent, code: codeOK}, nil
 }
 
-// putMessage is the control endpoint that puts a message into a queue.
+// putMessage handles the control API request that adds a message to a queue.
 func (s *Server) putMessage(w http.ResponseWriter, r *http.Request) {
 	body, err := io.ReadAll(http.MaxBytesReader(w, r.Body, maxBody))
 	if err == nil {

@@ -12,7 +12,7 @@ import (
 
 // A QueueConfig says how the message queues behave.
 type QueueConfig struct {
-	// Visibility is the visibility timeout. A received message is hidden for this time. The
+	// Visibility is how long a received message stays hidden before it is delivered again. The
 	// default is 30 s.
 	Visibility time.Duration
 	// TokenFor is the lifetime of the credentials from QueryTokenForMnsQueue; 0 means one hour.
@@ -33,13 +33,13 @@ func (c QueueConfig) withDefaults() QueueConfig {
 type mnsMessage struct {
 	id       string
 	body     string // wire format, normally base64
-	seq      int64  // a report's sequence number in the ledger; 0 for other messages
+	seq      int64  // for a delivery report, the Entry.Seq of the SMS; otherwise 0
 	enqueued time.Time
-	first    time.Time // when it was received for the first time
-	next     time.Time // when it can be received again
+	first    time.Time // time of the first delivery
+	next     time.Time // earliest time of the next delivery
 	handle   string    // latest receipt handle; older handles are invalid
 	dequeued int
-	gone     bool // deleted
+	gone     bool // true if a client has deleted the message
 }
 
 // An mnsQueue is a queue of Alibaba Cloud's message service. A received message is hidden for
@@ -71,7 +71,7 @@ func newMNSQueue(name, kind string, a *account, visible time.Duration) *mnsQueue
 		received: map[string]*mnsMessage{}, changed: make(chan struct{})}
 }
 
-// put appends a message. body is already in wire format.
+// put appends a message whose body is already encoded.
 func (q *mnsQueue) put(body string, seq int64) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -83,9 +83,9 @@ func (q *mnsQueue) put(body string, seq int64) {
 	q.changed = make(chan struct{})
 }
 
-// take returns the visible messages, up to the given limit, without waiting. If there are none,
-// the returned time says when a hidden message may reappear. It is zero if the queue is empty.
-// The returned channel is closed when a message is added.
+// take returns the visible messages, up to the given limit. It does not wait. The other results
+// tell the caller when to try again. The time says when a hidden message may reappear, and is
+// zero if the queue is empty. The channel is closed when a message is added.
 func (q *mnsQueue) take(most int) (list []mnsMessage, next time.Time, changed <-chan struct{}) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -117,8 +117,7 @@ func (q *mnsQueue) take(most int) (list []mnsMessage, next time.Time, changed <-
 // errReceiptHandle means that a handle is unknown or has expired.
 var errReceiptHandle = errors.New("the receipt handle is not valid")
 
-// remove deletes a message by its latest receipt handle. It returns the message's sequence
-// number in the ledger.
+// remove deletes a message by its latest receipt handle, and returns its mnsMessage.seq.
 func (q *mnsQueue) remove(handle string) (seq int64, err error) {
 	q.mu.Lock()
 	defer q.mu.Unlock()

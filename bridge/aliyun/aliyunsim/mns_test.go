@@ -22,8 +22,8 @@ const (
 	testUpQueue = "Alicom-Queue-1-SmsUp"
 )
 
-// queueing runs f under synctest, with a Server whose account has queues.
-func queueing(t *testing.T, f func(t *testing.T, s *Server), change ...func(*Config)) {
+// withQueues runs f under synctest, with a Server whose account has message queues.
+func withQueues(t *testing.T, f func(t *testing.T, s *Server), change ...func(*Config)) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newServer(t, func(c *Config) {
 			c.Accounts[0].ReportQueue, c.Accounts[0].UpQueue = testQueue, testUpQueue
@@ -77,9 +77,9 @@ type mnsAnswer struct {
 	Errors   []mnsUndeleted `xml:"Error"`
 }
 
-// ask sends a request to a queue. Its signing code is deliberately independent of the
-// simulator's.
-func (k mnsKey) ask(t *testing.T, s *Server, method, target, body string, change ...func(*http.Request)) mnsAnswer {
+// request sends a signed request to a queue. It shares no signing code with the simulator, so
+// it can reveal mistakes in that code.
+func (k mnsKey) request(t *testing.T, s *Server, method, target, body string, change ...func(*http.Request)) mnsAnswer {
 	t.Helper()
 	r := httptest.NewRequest(method, target, strings.NewReader(body))
 	r.Header.Set("x-mns-version", "2015-06-06")
@@ -104,11 +104,11 @@ func (k mnsKey) ask(t *testing.T, s *Server, method, target, body string, change
 		if errors.XMLName.Local == "Error" {
 			var refusal struct{ Code string }
 			if err := xml.Unmarshal(text, &refusal); err != nil {
-				t.Fatalf("%v: %s", err, text)
+				t.Fatalf("cannot decode the response: %v: %s", err, text)
 			}
 			a.Code = refusal.Code
 		} else if err := xml.Unmarshal(text, &a); err != nil {
-			t.Fatalf("%v: %s", err, text)
+			t.Fatalf("cannot decode the response: %v: %s", err, text)
 		}
 	}
 	a.status = w.Code
@@ -117,7 +117,7 @@ func (k mnsKey) ask(t *testing.T, s *Server, method, target, body string, change
 
 func (k mnsKey) receive(t *testing.T, s *Server, queue string, wait int) mnsAnswer {
 	t.Helper()
-	return k.ask(t, s, http.MethodGet, fmt.Sprintf("/queues/%s/messages?numOfMessages=16&waitseconds=%d", queue, wait), "")
+	return k.request(t, s, http.MethodGet, fmt.Sprintf("/queues/%s/messages?numOfMessages=16&waitseconds=%d", queue, wait), "")
 }
 
 func (k mnsKey) remove(t *testing.T, s *Server, queue string, handles ...string) mnsAnswer {
@@ -126,16 +126,16 @@ func (k mnsKey) remove(t *testing.T, s *Server, queue string, handles ...string)
 	for _, h := range handles {
 		body += "<ReceiptHandle>" + h + "</ReceiptHandle>"
 	}
-	return k.ask(t, s, http.MethodDelete, "/queues/"+queue+"/messages", body+"</ReceiptHandles>")
+	return k.request(t, s, http.MethodDelete, "/queues/"+queue+"/messages", body+"</ReceiptHandles>")
 }
 
-// A waiting receiver gets a report as soon as it is due. The report counts as pushed after its
-// deletion.
+// A long poll returns a delivery report as soon as the report is due. The report's state
+// becomes StatePushed only when the client deletes it from the queue.
 func TestQueueReport(t *testing.T) {
-	queueing(t, func(t *testing.T, s *Server) {
+	withQueues(t, func(t *testing.T, s *Server) {
 		k, code := tokenFor(t, s, "SmsReport", testQueue)
 		if code != "OK" {
-			t.Fatalf("token: %s", code)
+			t.Fatalf("token request: code = %s, want OK", code)
 		}
 		if a := k.receive(t, s, testQueue, 5); a.status != 404 || a.Code != "MessageNotExist" {
 			t.Errorf("empty queue: response = %d %s, want 404 MessageNotExist", a.status, a.Code)
@@ -151,10 +151,10 @@ func TestQueueReport(t *testing.T) {
 		body, err := base64.StdEncoding.DecodeString(a.Messages[0].MessageBody)
 		var report map[string]any
 		if err != nil || json.Unmarshal(body, &report) != nil {
-			t.Fatalf("body %q: %v", body, err)
+			t.Fatalf("cannot decode the message body %q: %v", body, err)
 		}
 		if report["out_id"] != "sb-1-7" || report["err_code"] != "DELIVERED" || report["success"] != true {
-			t.Errorf("report %v", report)
+			t.Errorf("report = %v, want a successful delivery of sb-1-7", report)
 		}
 		if got := s.Ledger()[0].State; got != StatePending {
 			t.Errorf("state before the deletion = %v, want pending", got)
@@ -166,21 +166,21 @@ func TestQueueReport(t *testing.T) {
 			t.Errorf("state after the deletion = %v, want pushed", got)
 		}
 		if c := s.Queues()[testQueue]; c != (QueueCounts{Put: 1, Received: 1, Deleted: 1}) {
-			t.Errorf("counts %+v", c)
+			t.Errorf("queue counts = %+v, want one message put, received and deleted", c)
 		}
 	})
 }
 
 // A message that is not deleted in time is delivered again, with a new receipt handle.
 func TestQueueAgain(t *testing.T) {
-	queueing(t, func(t *testing.T, s *Server) {
+	withQueues(t, func(t *testing.T, s *Server) {
 		if err := s.Enqueue(testUpQueue, []byte("{}")); err != nil {
 			t.Fatal(err)
 		}
 		k, _ := tokenFor(t, s, "SmsUp", testUpQueue)
 		first := k.receive(t, s, testUpQueue, 0)
 		if a := k.receive(t, s, testUpQueue, 0); a.Code != "MessageNotExist" {
-			t.Errorf("received a hidden message: %+v", a)
+			t.Errorf("the message was delivered again before its visibility timeout: %+v", a)
 		}
 		again := k.receive(t, s, testUpQueue, 30)
 		if len(first.Messages) != 1 || len(again.Messages) != 1 || again.Messages[0].DequeueCount != 2 {
@@ -192,14 +192,14 @@ func TestQueueAgain(t *testing.T) {
 		if a := k.remove(t, s, testUpQueue, again.Messages[0].ReceiptHandle); a.status != 204 {
 			t.Errorf("delete with the latest handle = %+v, want 204", a)
 		}
-	}, func(c *Config) { c.Queues.Visibility = 20 * time.Second }) // expires during the third receive request
+	}, func(c *Config) { c.Queues.Visibility = 20 * time.Second }) // This timeout expires during the third receive request.
 }
 
 func TestQueueRefusals(t *testing.T) {
 	other := func(c *Config) {
 		c.Accounts = append(c.Accounts, Account{Name: "other", Keys: []Key{{ID: "k2", Secret: "s2"}}, ReportQueue: "q2"})
 	}
-	queueing(t, func(t *testing.T, s *Server) {
+	withQueues(t, func(t *testing.T, s *Server) {
 		if err := s.Enqueue("q3", nil); err == nil {
 			t.Error("Enqueue accepted an unknown queue")
 		}
@@ -225,25 +225,25 @@ func TestQueueRefusals(t *testing.T) {
 			{"secret", wrong.receive(t, s, testQueue, 0), 403, "SignatureDoesNotMatch"},
 			{"key", unknown.receive(t, s, testQueue, 0), 403, "InvalidAccessKeyId"},
 			{"queue", k.receive(t, s, testUpQueue, 0), 403, "AccessDenied"},
-			{"token", k.ask(t, s, "GET", messages, "", drop("security-token")), 403, "InvalidSecurityToken"},
-			{"version", k.ask(t, s, "GET", messages, "", drop("x-mns-version")), 400, "MissingVersionHeader"},
-			{"authorization", k.ask(t, s, "GET", messages, "", drop("authorization")), 400, "MissingAuthorizationHeader"},
-			{"date", k.ask(t, s, "GET", messages, "", drop("date")), 400, "MissingDateHeader"},
-			{"late", k.ask(t, s, "GET", messages, "", late), 408, "TimeExpired"},
-			{"too many", k.ask(t, s, "GET", strings.Replace(messages, "16", "17", 1), ""), 400, "InvalidArgument"},
-			{"too long", k.ask(t, s, "GET", messages+"&waitseconds=31", ""), 400, "InvalidArgument"},
+			{"token", k.request(t, s, "GET", messages, "", drop("security-token")), 403, "InvalidSecurityToken"},
+			{"version", k.request(t, s, "GET", messages, "", drop("x-mns-version")), 400, "MissingVersionHeader"},
+			{"authorization", k.request(t, s, "GET", messages, "", drop("authorization")), 400, "MissingAuthorizationHeader"},
+			{"date", k.request(t, s, "GET", messages, "", drop("date")), 400, "MissingDateHeader"},
+			{"late", k.request(t, s, "GET", messages, "", late), 408, "TimeExpired"},
+			{"too many", k.request(t, s, "GET", strings.Replace(messages, "16", "17", 1), ""), 400, "InvalidArgument"},
+			{"too long", k.request(t, s, "GET", messages+"&waitseconds=31", ""), 400, "InvalidArgument"},
 			{"nothing to delete", k.remove(t, s, testQueue), 400, "MalformedXML"},
-			{"method", k.ask(t, s, "PUT", messages, ""), 400, "InvalidRequestURL"},
+			{"method", k.request(t, s, "PUT", messages, ""), 400, "InvalidRequestURL"},
 		}
 		for _, tt := range tests {
 			if tt.answer.status != tt.status || tt.answer.Code != tt.code {
-				t.Errorf("%s: %d %s, want %d %s", tt.name, tt.answer.status, tt.answer.Code, tt.status, tt.code)
+				t.Errorf("%s: response = %d %s, want %d %s", tt.name, tt.answer.status, tt.answer.Code, tt.status, tt.code)
 			}
 		}
 		if k.ExpireTime != time.Now().Add(time.Hour).In(time.FixedZone("", 8*60*60)).Format("2006-01-02 15:04:05") {
 			t.Errorf("ExpireTime = %s, want one hour from now", k.ExpireTime)
 		}
-		time.Sleep(time.Hour + time.Second) // synthetic time
+		time.Sleep(time.Hour + time.Second)
 		if a := k.receive(t, s, testQueue, 0); a.status != 403 {
 			t.Errorf("expired credentials: response = %d %s, want 403", a.status, a.Code)
 		}

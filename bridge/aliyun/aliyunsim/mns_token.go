@@ -27,8 +27,8 @@ type mnsTokens struct {
 	given int                 // guarded by mu
 }
 
-// give issues new credentials. Older credentials stay valid until they expire.
-func (t *mnsTokens) give(q *mnsQueue, nonce string, expires time.Time) (id string, given mnsToken) {
+// issue creates new credentials. Older credentials stay valid until they expire.
+func (t *mnsTokens) issue(q *mnsQueue, nonce string, expires time.Time) (id string, given mnsToken) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if t.byID == nil {
@@ -56,16 +56,16 @@ func (s *Server) RevokeQueueTokens() {
 	clear(s.tokens.byID)
 }
 
-// queryTokenForMnsQueue issues temporary credentials for one of the account's queues. The
-// response's timestamps use UTC+8. The real action belongs to Dybaseapi, which has a separate
-// endpoint.
+// queryTokenForMnsQueue issues temporary credentials for one of the account's message queues.
+// Times in the response are in UTC+8. At Alibaba Cloud, this action belongs to a separate API
+// (Dybaseapi) with its own endpoint.
 func (s *Server) queryTokenForMnsQueue(c *call) (answer, *apiError) {
 	q := s.queues[c.get("QueueName")]
 	if q == nil || q.account != c.account || q.kind != c.get("MessageType") {
 		return answer{}, businessError("isp.RAM_PERMISSION_DENY", "没有访问权限")
 	}
 	now := s.now()
-	id, given := s.tokens.give(q, s.ids.request(), now.Add(s.cfg.Queues.TokenFor))
+	id, given := s.tokens.issue(q, s.ids.request(), now.Add(s.cfg.Queues.TokenFor))
 	type dto struct {
 		AccessKeyID     string `json:"AccessKeyId"`
 		AccessKeySecret string

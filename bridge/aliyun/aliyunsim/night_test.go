@@ -10,7 +10,7 @@ func TestPromotionsAtNight(t *testing.T) {
 	const night = "isv.INVALID_PARAMETERS"
 	for _, tt := range []struct {
 		kind  TemplateType
-		after time.Duration // offset from synctest's start time, 8:00 at UTC+8
+		after time.Duration // time since 8:00 in UTC+8, where the synctest clock starts
 		want  string
 	}{
 		{TypePromotion, 0, "OK"}, {TypePromotion, 12*time.Hour - time.Second, "OK"}, {TypePromotion, 12 * time.Hour, night},
@@ -19,8 +19,8 @@ func TestPromotionsAtNight(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			time.Sleep(tt.after)
 			s := newServer(t, func(c *Config) { c.NightCode, c.Accounts[0].Templates[2].Type = night, tt.kind })
-			if got := do(t, s, sendSms(free("13900000001", "hello")).v3()).Code; got != tt.want {
-				t.Errorf("type %v, %v after 8:00: got %s, want %s", tt.kind, tt.after, got, tt.want)
+			if got := do(t, s, sendSms(freeText("13900000001", "hello")).v3()).Code; got != tt.want {
+				t.Errorf("template type %v, %v after 8:00: code = %s, want %s", tt.kind, tt.after, got, tt.want)
 			}
 		})
 	}

@@ -8,11 +8,14 @@ import (
 
 const (
 	nonceGenerations = 4
-	nonceSpan        = 5 * time.Minute // length of one generation; a nonce is kept for 15 to 20 minutes
+	nonceSpan        = 5 * time.Minute // period that one generation covers
 )
 
-// nonces remembers the nonces of the last 15 minutes. It stores 64-bit hashes to save memory.
-// With ten million nonces, the chance of a collision is about three in a million.
+// nonces detects repeated request nonces. It groups them into generations of five minutes and
+// drops the oldest generation as a whole. A nonce is therefore kept for 15 to 20 minutes.
+//
+// Only 64-bit hashes are stored, to save memory. With ten million nonces, the chance of a
+// collision is about three in a million.
 type nonces struct {
 	seed  maphash.Seed
 	limit int // maximum number of nonces per generation
@@ -35,10 +38,10 @@ func (n *nonces) use(nonce string, now time.Time) bool {
 		n.sets, n.since = [nonceGenerations]map[uint64]struct{}{{}}, now
 	} else if spans > 0 {
 		n.since = n.since.Add(spans * nonceSpan)
-		n.turn(int(spans))
+		n.rotate(int(spans))
 	} else if len(n.sets[0]) >= n.limit {
 		n.since = now
-		n.turn(1)
+		n.rotate(1)
 	}
 	for _, set := range n.sets {
 		if _, ok := set[h]; ok {
@@ -49,8 +52,9 @@ func (n *nonces) use(nonce string, now time.Time) bool {
 	return true
 }
 
-// turn replaces the oldest generations with empty ones. The caller holds mu.
-func (n *nonces) turn(generations int) {
+// rotate drops the oldest generations and starts the same number of empty ones. The caller must
+// hold n.mu.
+func (n *nonces) rotate(generations int) {
 	for range generations {
 		copy(n.sets[1:], n.sets[:])
 		n.sets[0] = map[uint64]struct{}{}

@@ -13,7 +13,7 @@ import (
 // An OutageKind says how an endpoint fails during an outage.
 type OutageKind string
 
-// The kinds of outages. No call is executed during an outage.
+// These are the kinds of outages. No API call is executed during an outage.
 const (
 	// OutageRefuse closes the listener and all open connections.
 	OutageRefuse OutageKind = "refuse"
@@ -29,9 +29,9 @@ const (
 	OutageEmpty503 OutageKind = "empty503"
 )
 
-// An Outage takes an endpoint down. The paths under /sim/ keep working, except with
-// OutageRefuse. To end an OutageRefuse, set ForMS, use another endpoint, or call
-// Server.EndOutages.
+// An Outage makes an endpoint unavailable. The control API under /sim/ keeps working, except
+// with OutageRefuse. To end an OutageRefuse, set ForMS, use the control API of another
+// endpoint, or call Server.EndOutages.
 type Outage struct {
 	Kind OutageKind `json:"kind"`
 	// Endpoint is the affected host:port; empty means all endpoints.
@@ -126,8 +126,8 @@ func (e *endpoint) Close() error {
 // Addr returns the endpoint's address, even during an outage.
 func (e *endpoint) Addr() net.Addr { return e.addr }
 
-// leave stops listening and closes all connections.
-func (e *endpoint) leave() {
+// stopListening closes the listener and all connections.
+func (e *endpoint) stopListening() {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	if e.ln != nil {
@@ -139,8 +139,8 @@ func (e *endpoint) leave() {
 	}
 }
 
-// comeBack listens on the same address again.
-func (e *endpoint) comeBack() error {
+// resumeListening listens on the same address again.
+func (e *endpoint) resumeListening() error {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	if e.closed || e.ln != nil {
@@ -221,7 +221,7 @@ func (o *outages) begin(out Outage, failed func(error)) error {
 		a := &activeOutage{Outage: out, over: make(chan struct{})}
 		a.Endpoint = e.addr.String()
 		if out.Kind == OutageRefuse {
-			e.leave()
+			e.stopListening()
 		}
 		if out.ForMS > 0 {
 			a.timer = time.AfterFunc(time.Duration(out.ForMS)*time.Millisecond, func() { o.expire(e, a, failed) })
@@ -266,7 +266,7 @@ func (o *outages) end(e *endpoint) error {
 		a.timer.Stop()
 	}
 	close(a.over)
-	return e.comeBack()
+	return e.resumeListening()
 }
 
 // list returns the current outages in the order of the endpoints.
@@ -282,9 +282,9 @@ func (o *outages) list() []Outage {
 	return out
 }
 
-// replace ends all outages and starts the listed outages. An OutageRefuse may close the
-// caller's connection. It therefore starts only after the "answered" callback has sent the
-// response.
+// replace ends all outages and starts the listed ones. The last argument is a callback that
+// sends the HTTP response. An OutageRefuse starts only after that callback, because it can
+// close the connection that the response needs.
 func (o *outages) replace(list []Outage, failed func(error), answered func()) error {
 	o.mu.Lock()
 	for _, out := range list {

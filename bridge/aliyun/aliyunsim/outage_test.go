@@ -35,13 +35,15 @@ func runTwo(t *testing.T, s *Server) (first, second string) {
 	})
 	first, second = list[0].Addr().String(), list[1].Addr().String()
 	for _, host := range []string{first, second} {
-		look(fresh(), host, "13900000000") // waits until the endpoint is serving
+		sendOverTCP(newConnClient(), host, "13900000000") // Wait until the endpoint responds.
 	}
 	return first, second
 }
 
-// fresh returns a client that opens a new connection for each call.
-func fresh() *http.Client { return &http.Client{Transport: &http.Transport{DisableKeepAlives: true}} }
+// newConnClient returns a client that opens a new connection for each call.
+func newConnClient() *http.Client {
+	return &http.Client{Transport: &http.Transport{DisableKeepAlives: true}}
+}
 
 // eventually waits until ok returns true, and fails the test on timeout.
 func eventually(t *testing.T, what string, ok func() bool) {
@@ -74,33 +76,33 @@ func TestOutages(t *testing.T) {
 	} {
 		t.Run(string(test.kind), func(t *testing.T) {
 			before := len(s.Ledger())
-			if v := look(fresh(), first, "13900000001"); v.status != 200 {
-				t.Fatalf("before: %+v", v)
+			if v := sendOverTCP(newConnClient(), first, "13900000001"); v.status != 200 {
+				t.Fatalf("result before the outage = %+v, want status 200", v)
 			}
 			if err := s.BeginOutage(Outage{Kind: test.kind, Endpoint: first}); err != nil {
 				t.Fatal(err)
 			}
-			c := fresh()
+			c := newConnClient()
 			if test.kind == OutageBlackHole {
 				c.Timeout = 100 * time.Millisecond
 			}
-			if v := look(c, first, "13900000002"); !test.sees(v) {
+			if v := sendOverTCP(c, first, "13900000002"); !test.sees(v) {
 				t.Errorf("unexpected client result %+v", v)
 			}
-			if v := look(fresh(), second, "13900000003"); v.status != 200 {
+			if v := sendOverTCP(newConnClient(), second, "13900000003"); v.status != 200 {
 				t.Errorf("other endpoint: result = %+v, want 200", v)
 			}
 			if list := s.Outages(); len(list) != 1 || list[0].Kind != test.kind || list[0].Endpoint != first {
-				t.Errorf("outages: %+v", list)
+				t.Errorf("Outages = %+v, want only the outage of the first endpoint", list)
 			}
 			if err := s.EndOutages(); err != nil {
 				t.Fatal(err)
 			}
-			if v := look(fresh(), first, "13900000004"); v.status != 200 {
-				t.Errorf("afterwards: %+v", v)
+			if v := sendOverTCP(newConnClient(), first, "13900000004"); v.status != 200 {
+				t.Errorf("result after the outage = %+v, want status 200", v)
 			}
 			if n := len(s.Ledger()) - before; n != 3 || len(s.Outages()) != 0 {
-				t.Errorf("%d messages executed, want 3; outages %v", n, s.Outages())
+				t.Errorf("sent messages = %d, outages = %v; want 3 and none", n, s.Outages())
 			}
 		})
 	}
@@ -114,20 +116,20 @@ func TestOutageEndsCalls(t *testing.T) {
 		t.Fatal(err)
 	}
 	waits := make(chan clientResult, 1)
-	go func() { waits <- look(fresh(), host, "13900000001") }()
+	go func() { waits <- sendOverTCP(newConnClient(), host, "13900000001") }()
 	eventually(t, "the call reaches the endpoint", func() bool { return s.Counters().Calls["other"]["outage_black_hole"] == 1 })
 	if err := s.EndOutages(); err != nil {
 		t.Fatal(err)
 	}
 	if v := <-waits; v.err == nil {
-		t.Errorf("got %+v", v)
+		t.Errorf("result of the waiting call = %+v, want an error", v)
 	}
 	conn, err := net.Dial("tcp", host)
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer conn.Close()
-	look(fresh(), host, "13900000002") // ensures that conn has been accepted
+	sendOverTCP(newConnClient(), host, "13900000002") // After this call, the server has also accepted the earlier connection.
 	if err := s.BeginOutage(Outage{Kind: OutageRefuse}); err != nil {
 		t.Fatal(err)
 	}
@@ -136,8 +138,9 @@ func TestOutageEndsCalls(t *testing.T) {
 	}
 }
 
-// An outage ends after for_ms or on DELETE. The request that starts an OutageRefuse still gets
-// its response.
+// An outage ends when its duration (for_ms) has passed, or on DELETE /sim/outages. OutageRefuse
+// closes all connections, but only after the PUT request that starts it has received a
+// response.
 func TestOutageForATime(t *testing.T) {
 	s := newServer(t, nil)
 	first, second := runTwo(t, s)
@@ -159,9 +162,9 @@ func TestOutageForATime(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer conn.Close()
-	look(fresh(), first, "13900000000") // ensures that conn has been accepted
+	sendOverTCP(newConnClient(), first, "13900000000") // After this call, the server has also accepted the earlier connection.
 	if code := put(first, fmt.Sprintf(`[{"kind":"refuse","endpoint":%q,"for_ms":50},{"kind":"html502","endpoint":%q}]`, first, second)); code != 204 {
-		t.Errorf("PUT: %d", code)
+		t.Errorf("PUT status = %d, want 204", code)
 	}
 	if _, err := conn.Read(make([]byte, 1)); err == nil {
 		t.Error("read data, want a closed connection")
@@ -170,10 +173,10 @@ func TestOutageForATime(t *testing.T) {
 		list := s.Outages()
 		return len(list) == 1 && list[0].Endpoint == second
 	})
-	if v := look(fresh(), first, "13900000001"); v.status != 200 {
+	if v := sendOverTCP(newConnClient(), first, "13900000001"); v.status != 200 {
 		t.Errorf("first endpoint: got %+v, want 200", v)
 	}
-	if v := look(fresh(), second, "13900000001"); v.status != 502 {
+	if v := sendOverTCP(newConnClient(), second, "13900000001"); v.status != 502 {
 		t.Errorf("second endpoint: got %+v, want 502", v)
 	}
 	for _, bad := range []string{`[{"kind":"x"}]`, `[{"kind":"refuse","endpoint":"127.0.0.1:1"}]`, `[{"kind":"refuse","for_ms":-1}]`, `{}`} {
@@ -182,10 +185,10 @@ func TestOutageForATime(t *testing.T) {
 		}
 	}
 	var list []Outage
-	if code := ask(t, s, "GET /sim/outages", "", &list); code != 200 || len(list) != 1 || list[0].Kind != OutageHTML502 {
-		t.Errorf("GET: %d %v", code, list)
+	if code := controlRequest(t, s, "GET /sim/outages", "", &list); code != 200 || len(list) != 1 || list[0].Kind != OutageHTML502 {
+		t.Errorf("GET response = %d %v, want 200 and one html502 outage", code, list)
 	}
-	if code := ask(t, s, "DELETE /sim/outages", "", nil); code != http.StatusNoContent || len(s.Outages()) != 0 {
-		t.Errorf("DELETE: %d %v", code, s.Outages())
+	if code := controlRequest(t, s, "DELETE /sim/outages", "", nil); code != http.StatusNoContent || len(s.Outages()) != 0 {
+		t.Errorf("DELETE status = %d, outages = %v; want 204 and none", code, s.Outages())
 	}
 }

@@ -9,7 +9,7 @@ import (
 // codeDelivered is the err_code of a delivered message.
 const codeDelivered = "DELIVERED"
 
-// outcomes finds the Outcome of a phone number by its last digits.
+// outcomes maps the last digits of a phone number to the configured result for its messages.
 type outcomes struct {
 	lengths  []int // suffix lengths, longest first
 	bySuffix map[string]Outcome

@@ -39,7 +39,7 @@ func parseParams(s string) ([]param, bool) {
 	}
 }
 
-// A paramDecoder consumes a JSON text from the start.
+// A paramDecoder holds the unread part of a JSON text.
 type paramDecoder struct{ rest string }
 
 func (d *paramDecoder) space() { d.rest = strings.TrimLeft(d.rest, " \t\r\n") }
@@ -105,7 +105,8 @@ func (t *template) checkParams(sign string, params []param) (length int, bad *ap
 	return length, nil
 }
 
-// check compares a value of n characters with the variable's rule.
+// check validates a value against the variable's rule. The argument n is the value's length in
+// characters.
 func (v *variable) check(value string, n int) *apiError {
 	r := v.rule
 	if r.Attribute == AttributeNumberCaptcha || r.Attribute == AttributeCharacters {
@@ -121,7 +122,7 @@ func (v *variable) check(value string, n int) *apiError {
 		return nil
 	}
 	switch {
-	case matcher.HasURL(value): // uses the bridge's heuristic, because Alibaba Cloud's rule is not published
+	case matcher.HasURL(value): // Alibaba Cloud's rule is not published, so use the bridge's own URL detection.
 		return businessError("isv.PARAM_NOT_SUPPORT_URL", "变量不支持传入URL")
 	case strings.ContainsFunc(value, unsupportedRune):
 		return unsupported()
@@ -139,7 +140,8 @@ func unsupported() *apiError {
 	return businessError("isv.UNSUPPORTED_CONTENT", "短信内容中含有不支持发送的字符")
 }
 
-// inAttribute reports whether the attribute allows all characters of value.
+// inAttribute reports whether all characters of value are allowed for the given variable type
+// (attribute).
 func inAttribute(attribute, value string) bool {
 	allowed := ""
 	switch attribute {

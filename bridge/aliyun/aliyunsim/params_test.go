@@ -22,19 +22,19 @@ func checkParseParams(t *testing.T, s string) {
 	}
 	got, gotOK := parseParams(s)
 	if gotOK && !ok {
-		t.Fatalf("%q was accepted", s)
+		t.Fatalf("parseParams accepted the invalid input %q", s)
 	}
 	if ok && !gotOK {
-		// Allow a difference if there may be duplicate keys. encoding/json keeps only the last
-		// value, but parseParams requires every value to be a string.
+		// The results can differ if a key is repeated. The JSON package sees only the last
+		// value, but parseParams checks all values. More colons than keys indicate this case.
 		if strings.Count(s, ":") <= len(raw) {
-			t.Fatalf("%q was refused", s)
+			t.Fatalf("parseParams refused the valid input %q", s)
 		}
 		return
 	}
 	for name, value := range want {
 		if v, found := find(got, name); ok && (!found || v != value) {
-			t.Fatalf("%q: %q is %q, want %q", s, name, v, value)
+			t.Fatalf("input %q: parameter %q = %q, want %q", s, name, v, value)
 		}
 	}
 }

@@ -5,8 +5,8 @@ import (
 	"strings"
 )
 
-// A phone is a number in the format of reports and QuerySendDetails. Mainland numbers have 11
-// digits. Other numbers begin with their country code.
+// A phone is a phone number in the format that delivery reports use. Numbers in mainland China
+// have 11 digits and no country code. Other numbers begin with their country code.
 type phone uint64
 
 func (p phone) String() string { return strconv.FormatUint(uint64(p), 10) }
@@ -45,7 +45,8 @@ func parseMainland(s string) (phone, bool) {
 	return p, ok && p.mainland()
 }
 
-// parseInternational accepts 7 to 15 digits that do not begin with zero (E.164 without its plus).
+// parseInternational accepts an E.164 number without the plus sign. It must have 7 to 15 digits
+// and must not begin with zero.
 func parseInternational(s string) (phone, bool) {
 	if len(s) < 7 || len(s) > 15 || s[0] == '0' {
 		return 0, false

@@ -39,7 +39,7 @@ func (q *queue[T]) push(at time.Time, it T) (first bool) {
 }
 
 // due removes and returns the first item if its time has been reached. Otherwise it returns
-// only that item's time. The time is zero if the queue is empty.
+// false and the time at which that item is due. The time is zero if the queue is empty.
 func (q *queue[T]) due(now time.Time) (it T, next time.Time, ok bool) {
 	if len(q.items) == 0 {
 		return it, next, false
@@ -53,7 +53,7 @@ func (q *queue[T]) due(now time.Time) (it T, next time.Time, ok bool) {
 	q.items[last] = queued[T]{}
 	q.items = q.items[:last]
 	if last == 0 {
-		q.items = nil // frees the memory of a load peak
+		q.items = nil // Release the array, which can be large after a load peak.
 	}
 	for i := 0; ; {
 		child := 2*i + 1

@@ -10,7 +10,8 @@ import (
 	"unicode/utf8"
 )
 
-// An account is an Account with indexes for lookups.
+// An account holds the configuration and the current state of a simulated Alibaba Cloud
+// account.
 type account struct {
 	*Account
 	rates rates
@@ -19,9 +20,9 @@ type account struct {
 	signs         map[string]*Sign
 	templates     map[string]*template
 	signList      []*Sign  // in the order of creation
-	templateList  []string // the codes, in the order of creation
+	templateList  []string // template codes, in the order of creation
 	audits        map[auditKey]Audit
-	listedFrom    map[auditKey]time.Time // when a filed entry appears in the list APIs
+	listedFrom    map[auditKey]time.Time // time at which a new template or signature appears in list queries
 	registrations map[registrationKey]Registration
 	applications  []Application
 }
@@ -38,7 +39,8 @@ func newCredential(k *Key, a *account) *credential {
 		macs: sync.Pool{New: func() any { return hmac.New(sha256.New, []byte(k.Secret)) }}}
 }
 
-// A template is a Template split into literals and variables.
+// A template is a configured Template whose text is split into fixed parts (literals) and
+// variables.
 type template struct {
 	*Template
 	literals  []string // fixed text around the variables; has len(variables)+1 entries

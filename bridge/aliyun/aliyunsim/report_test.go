@@ -26,7 +26,7 @@ func (l *idleListener) Accept() (net.Conn, error) { <-l.done; return nil, net.Er
 func (l *idleListener) Close() error              { l.once.Do(func() { close(l.done) }); return nil }
 func (l *idleListener) Addr() net.Addr            { return &net.TCPAddr{} }
 
-// A push is one POST that a receiver got.
+// A push is one POST request with delivery reports.
 type push struct {
 	after   time.Duration // time since the start of the test
 	reports []map[string]any
@@ -74,24 +74,25 @@ func (r *receiver) RoundTrip(req *http.Request) (*http.Response, error) {
 	return answer(try)
 }
 
-// set changes how the receiver answers. A silent receiver never answers.
+// set changes how the receiver responds. If silent is true, it never responds.
 func (r *receiver) set(answer func(try int) (*http.Response, error), silent bool) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.answer, r.silent = answer, silent
 }
 
-// The method "got" returns the pushes received so far.
-func (r *receiver) got() []push {
+// received returns the pushes that have arrived so far.
+func (r *receiver) received() []push {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return slices.Clone(r.pushes)
 }
 
-// seen returns the time and the phone numbers of each push.
-func (r *receiver) seen() string {
+// timeline lists the time of each push and the last digits of its phone numbers, for example
+// "350ms 1,2; 430ms 3".
+func (r *receiver) timeline() string {
 	var out []string
-	for _, p := range r.got() {
+	for _, p := range r.received() {
 		var phones []string
 		for _, rep := range p.reports {
 			phones = append(phones, strings.TrimPrefix(fmt.Sprint(rep["phone_number"]), "1390000000"))
@@ -101,8 +102,8 @@ func (r *receiver) seen() string {
 	return strings.Join(out, "; ")
 }
 
-// The helper "pushing" runs f under synctest, with a Server that pushes reports to r.
-func pushing(t *testing.T, change func(*Config), f func(t *testing.T, s *Server, r *receiver)) {
+// withReceiver runs f under synctest, with a Server that pushes its reports to a receiver.
+func withReceiver(t *testing.T, change func(*Config), f func(t *testing.T, s *Server, r *receiver)) {
 	synctest.Test(t, func(t *testing.T) {
 		r := &receiver{t: t, begin: time.Now()}
 		s := newServer(t, func(c *Config) {
@@ -127,15 +128,15 @@ func pushing(t *testing.T, change func(*Config), f func(t *testing.T, s *Server,
 func sendTo(t *testing.T, s *Server, n ...int) {
 	t.Helper()
 	for _, n := range n {
-		q := sendSms(free(fmt.Sprintf("1390000000%d", n), fmt.Sprintf("text %d", n)))
+		q := sendSms(freeText(fmt.Sprintf("1390000000%d", n), fmt.Sprintf("text %d", n)))
 		if a := do(t, s, q.v3()); a.Code != "OK" {
-			t.Fatalf("send: %s", a.Code)
+			t.Fatalf("SendSms code = %s, want OK", a.Code)
 		}
 	}
 }
 
-// pass advances the synctest clock by d.
-func pass(d time.Duration) {
+// advanceTime advances the synctest clock by d.
+func advanceTime(d time.Duration) {
 	<-time.After(d)
 	synctest.Wait()
 }
@@ -149,18 +150,18 @@ func states(s *Server) string {
 }
 
 func TestReportFields(t *testing.T) {
-	pushing(t, func(c *Config) {
+	withReceiver(t, func(c *Config) {
 		c.Outcomes = map[string]Outcome{"2": {ErrCode: "MOBILE_NOT_ON_SERVICE"}, "3": {NoReport: true}}
 	}, func(t *testing.T, s *Server, r *receiver) {
 		sendTo(t, s, 1, 2, 3)
-		noOutID := with(free("13900000004", strings.Repeat("长", 100)), "OutId", "")
+		noOutID := withParams(freeText("13900000004", strings.Repeat("长", 100)), "OutId", "")
 		if a := do(t, s, sendSms(noOutID).v3()); a.Code != "OK" {
 			t.Fatal(a.Code)
 		}
-		pass(time.Second)
+		advanceTime(time.Second)
 		ledger := s.Ledger()
-		if len(r.got()) != 1 || len(r.got()[0].reports) != 3 {
-			t.Fatalf("pushes: %s", r.seen())
+		if len(r.received()) != 1 || len(r.received()[0].reports) != 3 {
+			t.Fatalf("pushes = %s, want one push with 3 reports", r.timeline())
 		}
 		want := []map[string]any{
 			{"phone_number": "13900000001", "send_time": "2000-01-01 08:00:00", "report_time": "2000-01-01 08:00:00",
@@ -172,36 +173,37 @@ func TestReportFields(t *testing.T) {
 			{"phone_number": "13900000004", "send_time": "2000-01-01 08:00:00", "report_time": "2000-01-01 08:00:00",
 				"success": true, "err_code": "DELIVERED", "err_msg": "用户接收成功", "sms_size": "2", "biz_id": ledger[3].BizID},
 		}
-		for i, got := range r.got()[0].reports {
+		for i, got := range r.received()[0].reports {
 			if fmt.Sprint(got) != fmt.Sprint(want[i]) {
 				t.Errorf("report %d:\n got %v\nwant %v", i, got, want[i])
 			}
 		}
 		if got := states(s); got != "pushed,pushed,none,pushed" {
-			t.Errorf("states %s", got)
+			t.Errorf("report states = %s, want pushed,pushed,none,pushed", got)
 		}
 	})
 }
 
 // TestReportBatches checks the ReportConfig fields Delay, Window and Batch.
 func TestReportBatches(t *testing.T) {
-	pushing(t, func(c *Config) { c.Reports.Batch = 3 }, func(t *testing.T, s *Server, r *receiver) {
+	withReceiver(t, func(c *Config) { c.Reports.Batch = 3 }, func(t *testing.T, s *Server, r *receiver) {
 		sendTo(t, s, 1)
-		pass(30 * time.Millisecond)
+		advanceTime(30 * time.Millisecond)
 		sendTo(t, s, 2)
-		pass(100 * time.Millisecond)
+		advanceTime(100 * time.Millisecond)
 		sendTo(t, s, 3, 4, 5, 6, 7)
-		pass(time.Second)
-		// Reports 1 and 2 share a 50 ms window. Reports 3 to 5 fill a batch, and 6 and 7 wait
-		// for the window to end.
-		if got, want := r.seen(), "350ms 1,2; 430ms 3,4,5; 480ms 6,7"; got != want {
-			t.Errorf("got %s, want %s", got, want)
+		advanceTime(time.Second)
+		// Reports 1 and 2 are due within 50 ms of each other, so they are pushed together.
+		// Reports 3 to 5 fill a batch and are pushed immediately. Reports 6 and 7 wait another
+		// 50 ms for more reports.
+		if got, want := r.timeline(), "350ms 1,2; 430ms 3,4,5; 480ms 6,7"; got != want {
+			t.Errorf("pushes = %s, want %s", got, want)
 		}
 	})
 }
 
-// TestReportRetries checks which answers acknowledge a push, and the retry delays of 1, 5 and
-// 10 minutes.
+// TestReportRetries checks which HTTP responses acknowledge a push. After any other response,
+// the simulator retries with delays of 1, 5 and 10 minutes.
 func TestReportRetries(t *testing.T) {
 	const all = "350ms 1; 1m0.35s 1; 6m0.35s 1; 16m0.35s 1"
 	fail := func(status int, body string) func(int) (*http.Response, error) {
@@ -230,23 +232,23 @@ func TestReportRetries(t *testing.T) {
 	}
 	for _, test := range tests {
 		t.Run(test.name, func(t *testing.T) {
-			pushing(t, nil, func(t *testing.T, s *Server, r *receiver) {
+			withReceiver(t, nil, func(t *testing.T, s *Server, r *receiver) {
 				r.set(test.answer, false)
 				sendTo(t, s, 1)
-				pass(time.Minute - time.Second)
-				if len(r.got()) > 1 {
-					t.Errorf("retried too soon: %s", r.seen())
+				advanceTime(time.Minute - time.Second)
+				if len(r.received()) > 1 {
+					t.Errorf("retried too soon: %s", r.timeline())
 				}
-				pass(time.Hour)
-				if got := r.seen(); got != test.want {
-					t.Errorf("got %s, want %s", got, test.want)
+				advanceTime(time.Hour)
+				if got := r.timeline(); got != test.want {
+					t.Errorf("pushes = %s, want %s", got, test.want)
 				}
 				if got := states(s); got != test.state {
 					t.Errorf("state %s, want %s", got, test.state)
 				}
 				n := s.Counters().Reports
-				if n.Pushed+n.Lost != 1 || n.Posts != int64(len(r.got())) || n.Pending != 0 {
-					t.Errorf("counters %+v", n)
+				if n.Pushed+n.Lost != 1 || n.Posts != int64(len(r.received())) || n.Pending != 0 {
+					t.Errorf("counters = %+v, want one pushed or lost report, and each POST counted", n)
 				}
 			})
 		})
@@ -255,26 +257,27 @@ func TestReportRetries(t *testing.T) {
 
 // An unanswered push times out and is retried.
 func TestReportPushTimeout(t *testing.T) {
-	pushing(t, nil, func(t *testing.T, s *Server, r *receiver) {
+	withReceiver(t, nil, func(t *testing.T, s *Server, r *receiver) {
 		r.set(nil, true)
 		sendTo(t, s, 1)
-		pass(time.Second)
+		advanceTime(time.Second)
 		if n := s.Counters().Reports; n.Failed != 0 || n.Posts != 1 {
-			t.Errorf("after 1 s: %+v", n)
+			t.Errorf("counters after 1 s = %+v, want Posts=1 Failed=0", n)
 		}
-		pass(100 * time.Millisecond)
+		advanceTime(100 * time.Millisecond)
 		if n := s.Counters().Reports; n.Failed != 1 || n.Retried != 1 || n.Pending != 1 {
-			t.Errorf("after 1.1 s: %+v", n)
+			t.Errorf("counters after 1.1 s = %+v, want Failed=1 Retried=1 Pending=1", n)
 		}
 		r.set(nil, false)
-		pass(time.Minute)
-		if got, want := r.seen(), "1m1.05s 1"; got != want {
-			t.Errorf("got %s, want %s", got, want)
+		advanceTime(time.Minute)
+		if got, want := r.timeline(), "1m1.05s 1"; got != want {
+			t.Errorf("pushes = %s, want %s", got, want)
 		}
 	})
 }
 
-// TestReportFaults checks the pushes and ledger states for each report fault.
+// TestReportFaults injects each kind of fault that affects delivery reports. It checks the
+// pushes and the recorded report states.
 func TestReportFaults(t *testing.T) {
 	tests := []struct {
 		name   string
@@ -295,9 +298,9 @@ func TestReportFaults(t *testing.T) {
 	}
 	for _, test := range tests {
 		t.Run(test.name, func(t *testing.T) {
-			pushing(t, func(c *Config) { c.Faults = test.faults }, func(t *testing.T, s *Server, r *receiver) {
+			withReceiver(t, func(c *Config) { c.Faults = test.faults }, func(t *testing.T, s *Server, r *receiver) {
 				sendTo(t, s, 1, 2, 3)
-				pass(time.Minute)
+				advanceTime(time.Minute)
 				if got := states(s); got != test.states {
 					t.Errorf("states %s, want %s", got, test.states)
 				}
@@ -305,9 +308,9 @@ func TestReportFaults(t *testing.T) {
 				if got := s.ReleaseReports(); got != withheld {
 					t.Errorf("%d reports released, want %d", got, withheld)
 				}
-				pass(time.Minute)
-				if got := r.seen(); got != test.want {
-					t.Errorf("got %s, want %s", got, test.want)
+				advanceTime(time.Minute)
+				if got := r.timeline(); got != test.want {
+					t.Errorf("pushes = %s, want %s", got, test.want)
 				}
 				if got, want := states(s), strings.ReplaceAll(test.states, "withheld", "pushed"); got != want {
 					t.Errorf("unexpected states after ReleaseReports: %s", got)
@@ -317,13 +320,14 @@ func TestReportFaults(t *testing.T) {
 	}
 }
 
-// An early report is acknowledged before the call is answered.
+// With FaultReportEarly, the simulator responds to SendSms only after the client has
+// acknowledged the delivery report.
 func TestReportEarly(t *testing.T) {
-	pushing(t, func(c *Config) { c.Faults = Faults{{Kind: FaultReportEarly}} }, func(t *testing.T, s *Server, r *receiver) {
+	withReceiver(t, func(c *Config) { c.Faults = Faults{{Kind: FaultReportEarly}} }, func(t *testing.T, s *Server, r *receiver) {
 		gate := make(chan struct{})
 		r.set(func(int) (*http.Response, error) { <-gate; return respond(200, `{"code":0}`) }, false)
 		answered := make(chan testAnswer, 1)
-		go func() { answered <- do(t, s, sendSms(free("13900000001", "a")).v3()) }()
+		go func() { answered <- do(t, s, sendSms(freeText("13900000001", "a")).v3()) }()
 		synctest.Wait()
 		select {
 		case <-answered:
@@ -331,55 +335,55 @@ func TestReportEarly(t *testing.T) {
 		default:
 		}
 		close(gate)
-		if a := <-answered; a.Code != "OK" || a.BizId != r.got()[0].reports[0]["biz_id"] {
-			t.Errorf("code = %s, BizId = %s, pushes = %v; want OK and the same BizId in the push", a.Code, a.BizId, r.got())
+		if a := <-answered; a.Code != "OK" || a.BizId != r.received()[0].reports[0]["biz_id"] {
+			t.Errorf("code = %s, BizId = %s, pushes = %v; want OK and the same BizId in the push", a.Code, a.BizId, r.received())
 		}
 	})
 }
 
 func TestReportWithoutOutID(t *testing.T) {
-	pushing(t, func(c *Config) { c.Faults = Faults{{Kind: FaultReportNoOutID, Suffix: "1"}} },
+	withReceiver(t, func(c *Config) { c.Faults = Faults{{Kind: FaultReportNoOutID, Suffix: "1"}} },
 		func(t *testing.T, s *Server, r *receiver) {
 			sendTo(t, s, 1, 2)
-			pass(time.Second)
-			_, first := r.got()[0].reports[0]["out_id"]
-			_, second := r.got()[0].reports[1]["out_id"]
+			advanceTime(time.Second)
+			_, first := r.received()[0].reports[0]["out_id"]
+			_, second := r.received()[0].reports[1]["out_id"]
 			if first || !second {
 				t.Errorf("out_id present = %v and %v, want false and true", first, second)
 			}
 			if s.Ledger()[0].OutID == "" {
-				t.Error("the ledger lost the OutId")
+				t.Error("the ledger entry has no OutId; only the report should omit it")
 			}
 		})
 }
 
 // Nothing is pushed without a URL. The URL can be set later.
 func TestReportURL(t *testing.T) {
-	pushing(t, func(c *Config) { c.ReportURL = "" }, func(t *testing.T, s *Server, r *receiver) {
+	withReceiver(t, func(c *Config) { c.ReportURL = "" }, func(t *testing.T, s *Server, r *receiver) {
 		sendTo(t, s, 1)
 		s.SetReportURL("http://bridge.test/")
 		sendTo(t, s, 2, 3)
-		pass(time.Second)
+		advanceTime(time.Second)
 		s.SetReportURL("")
 		sendTo(t, s, 4)
-		pass(time.Second)
-		if got, want := r.seen(), "350ms 2,3"; got != want {
-			t.Errorf("got %s, want %s", got, want)
+		advanceTime(time.Second)
+		if got, want := r.timeline(), "350ms 2,3"; got != want {
+			t.Errorf("pushes = %s, want %s", got, want)
 		}
 		if got := states(s); got != "none,pushed,pushed,none" {
-			t.Errorf("states %s", got)
+			t.Errorf("report states = %s, want none,pushed,pushed,none", got)
 		}
 	})
 }
 
-// Run stops without waiting for a hanging receiver. The report stays pending.
+// Server.Run stops even if the receiver of a push never responds. The report stays pending.
 func TestRunStopsWhilePushing(t *testing.T) {
 	var s *Server
-	pushing(t, nil, func(t *testing.T, srv *Server, r *receiver) {
+	withReceiver(t, nil, func(t *testing.T, srv *Server, r *receiver) {
 		s = srv
 		r.set(nil, true)
 		sendTo(t, s, 1)
-		pass(time.Second) // the push hangs until 1.05 s
+		advanceTime(time.Second) // The push is still in progress, because it times out at 1.05 s.
 		t.Cleanup(func() {
 			if took := time.Since(r.begin); took > 3*time.Second {
 				t.Errorf("Run returned after %v, want at most 3s", took)

@@ -81,7 +81,7 @@ func checkDetails(t *testing.T, c *dysmsapi.Client, day time.Time) {
 	}
 	rows := res.Body.SmsSendDetailDTOs.SmsSendDetailDTO
 	if tea.StringValue(res.Body.TotalCount) != "2" || len(rows) != 2 {
-		t.Fatalf("QuerySendDetails: %s", res.Body)
+		t.Fatalf("QuerySendDetails = %s, want 2 rows", res.Body)
 	}
 	if got, want := tea.StringValue(rows[1].Content), "【速通银行】尊敬的张 三*~，您的订单A+1/2=3&4已发货，请注意查收。"; got != want {
 		t.Errorf("content %q, want %q", got, want)
@@ -106,7 +106,7 @@ func checkLists(t *testing.T, c *dysmsapi.Client) {
 		t.Fatal(err)
 	}
 	if len(signs.Body.SmsSignList) != 2 || tea.StringValue(signs.Body.SmsSignList[1].AuditStatus) != "AUDIT_STATE_PASS" {
-		t.Errorf("signatures: %s", signs.Body)
+		t.Errorf("signatures = %s, want 2 approved signatures", signs.Body)
 	}
 }
 

@@ -8,7 +8,8 @@ import (
 	"testing"
 )
 
-// richConfig adds the signatures and templates needed to trigger each business error.
+// richConfig adds the signatures and templates that the tests need to trigger each "isv."
+// error.
 func richConfig(c *Config) {
 	a := &c.Accounts[0]
 	a.Signs = append(a.Signs, Sign{Name: "待审", Status: StatusInit}, Sign{Name: "验证专用", CodeOnly: true})
@@ -24,12 +25,12 @@ func richConfig(c *Config) {
 	c.Outcomes = map[string]Outcome{"9999": {Code: "isv.AMOUNT_NOT_ENOUGH"}}
 }
 
-// Each business error of SendSms has HTTP status 200 and executes nothing.
+// An invalid SendSms call gets HTTP status 200 with an error code, and sends no message.
 func TestSendSmsChecks(t *testing.T) {
 	const n = "13900000001"
 	code := otp(n)
-	notice := with(code, "TemplateCode", "SMS_100000002", "TemplateParam", `{"name":"张三","order":"A1"}`)
-	param := func(v url.Values, json string) url.Values { return with(v, "TemplateParam", json) }
+	notice := withParams(code, "TemplateCode", "SMS_100000002", "TemplateParam", `{"name":"张三","order":"A1"}`)
+	param := func(v url.Values, json string) url.Values { return withParams(v, "TemplateParam", json) }
 	name := func(value string) url.Values { return param(notice, `{"name":"`+value+`","order":"A1"}`) }
 	many := strings.Repeat(n+",", 1000) + n
 
@@ -40,41 +41,41 @@ func TestSendSmsChecks(t *testing.T) {
 	}{
 		{"code", code, "OK"},
 		{"notice", notice, "OK"},
-		{"1000 numbers", with(notice, "PhoneNumbers", many[:len(many)-len(n)-1]), "OK"},
-		{"1001 numbers", with(notice, "PhoneNumbers", many), "isv.MOBILE_COUNT_OVER_LIMIT"},
-		{"bad number", with(code, "PhoneNumbers", "12900000001"), "isv.MOBILE_NUMBER_ILLEGAL"},
-		{"one bad number of two", with(code, "PhoneNumbers", n+",1"), "isv.MOBILE_NUMBER_ILLEGAL"},
-		{"empty number", with(code, "PhoneNumbers", n+","), "isv.MOBILE_NUMBER_ILLEGAL"},
-		{"outcome configured by suffix", with(code, "PhoneNumbers", "+8613900009999"), "isv.AMOUNT_NOT_ENOUGH"},
-		{"unknown signature", with(code, "SignName", "别人"), "isv.SMS_SIGNATURE_ILLEGAL"},
-		{"signature being audited", with(code, "SignName", "待审"), "isv.SMS_SIGNATURE_ILLEGAL"},
-		{"signature for codes", with(code, "SignName", "验证专用"), "OK"},
-		{"notice with a CodeOnly signature", with(notice, "SignName", "验证专用"), "isv.SMS_SIGNATURE_SCENE_ILLEGAL"},
-		{"unknown template", with(code, "TemplateCode", "SMS_1"), "isv.SMS_TEMPLATE_ILLEGAL"},
-		{"rejected template", with(code, "TemplateCode", "SMS_200000001"), "isv.SMS_TEMPLATE_ILLEGAL"},
-		{"international", with(code, "TemplateCode", "SMS_200000002", "PhoneNumbers", "85261234567"), "OK"},
-		{"international to the mainland", with(code, "TemplateCode", "SMS_200000002"), "isv.DOMESTIC_NUMBER_NOT_SUPPORTED"},
-		{"domestic template to a foreign number", with(code, "PhoneNumbers", "85261234567"), "isv.MOBILE_NUMBER_ILLEGAL"},
-		{"extension", with(notice, "SmsUpExtendCode", "123"), "OK"},
-		{"extension of letters", with(notice, "SmsUpExtendCode", "12a"), "isv.EXTEND_CODE_ERROR"},
-		{"long OutId", with(notice, "OutId", strings.Repeat("号", 257)), "isv.INVALID_PARAMETERS"},
-		{"OutId of 256 characters", with(notice, "OutId", strings.Repeat("号", 256)), "OK"},
-		{"no params", with(code, "TemplateParam", ""), "isv.TEMPLATE_MISSING_PARAMETERS"},
-		{"no params needed", with(code, "TemplateCode", "SMS_200000005", "TemplateParam", ""), "OK"},
+		{"1000 numbers", withParams(notice, "PhoneNumbers", many[:len(many)-len(n)-1]), "OK"},
+		{"1001 numbers", withParams(notice, "PhoneNumbers", many), "isv.MOBILE_COUNT_OVER_LIMIT"},
+		{"bad number", withParams(code, "PhoneNumbers", "12900000001"), "isv.MOBILE_NUMBER_ILLEGAL"},
+		{"one bad number of two", withParams(code, "PhoneNumbers", n+",1"), "isv.MOBILE_NUMBER_ILLEGAL"},
+		{"empty number", withParams(code, "PhoneNumbers", n+","), "isv.MOBILE_NUMBER_ILLEGAL"},
+		{"error configured for the number's last digits", withParams(code, "PhoneNumbers", "+8613900009999"), "isv.AMOUNT_NOT_ENOUGH"},
+		{"unknown signature", withParams(code, "SignName", "别人"), "isv.SMS_SIGNATURE_ILLEGAL"},
+		{"signature being audited", withParams(code, "SignName", "待审"), "isv.SMS_SIGNATURE_ILLEGAL"},
+		{"signature for codes", withParams(code, "SignName", "验证专用"), "OK"},
+		{"notice with a CodeOnly signature", withParams(notice, "SignName", "验证专用"), "isv.SMS_SIGNATURE_SCENE_ILLEGAL"},
+		{"unknown template", withParams(code, "TemplateCode", "SMS_1"), "isv.SMS_TEMPLATE_ILLEGAL"},
+		{"rejected template", withParams(code, "TemplateCode", "SMS_200000001"), "isv.SMS_TEMPLATE_ILLEGAL"},
+		{"international", withParams(code, "TemplateCode", "SMS_200000002", "PhoneNumbers", "85261234567"), "OK"},
+		{"international template to a mainland China number", withParams(code, "TemplateCode", "SMS_200000002"), "isv.DOMESTIC_NUMBER_NOT_SUPPORTED"},
+		{"domestic template to a foreign number", withParams(code, "PhoneNumbers", "85261234567"), "isv.MOBILE_NUMBER_ILLEGAL"},
+		{"extension", withParams(notice, "SmsUpExtendCode", "123"), "OK"},
+		{"extension of letters", withParams(notice, "SmsUpExtendCode", "12a"), "isv.EXTEND_CODE_ERROR"},
+		{"long OutId", withParams(notice, "OutId", strings.Repeat("号", 257)), "isv.INVALID_PARAMETERS"},
+		{"OutId of 256 characters", withParams(notice, "OutId", strings.Repeat("号", 256)), "OK"},
+		{"no params", withParams(code, "TemplateParam", ""), "isv.TEMPLATE_MISSING_PARAMETERS"},
+		{"no params needed", withParams(code, "TemplateCode", "SMS_200000005", "TemplateParam", ""), "OK"},
 		{"a param missing", param(notice, `{"name":"张三"}`), "isv.TEMPLATE_MISSING_PARAMETERS"},
 		{"an extra param", param(code, `{"code":"1234","more":"1"}`), "OK"},
 		{"not JSON", param(code, `code=1234`), "isv.INVALID_JSON_PARAM"},
 		{"a number", param(code, `{"code":1234}`), "isv.INVALID_JSON_PARAM"},
 		{"an array", param(code, `["1234"]`), "isv.INVALID_JSON_PARAM"},
-		{"more after the object", param(code, `{"code":"1234"}x`), "isv.INVALID_JSON_PARAM"},
+		{"trailing data after the JSON object", param(code, `{"code":"1234"}x`), "isv.INVALID_JSON_PARAM"},
 		{"code of 3 digits", param(code, `{"code":"123"}`), "isv.TEMPLATE_PARAMS_ILLEGAL"},
 		{"code of 7 digits", param(code, `{"code":"1234567"}`), "isv.TEMPLATE_PARAMS_ILLEGAL"},
 		{"code with a letter", param(code, `{"code":"12a4"}`), "isv.TEMPLATE_PARAMS_ILLEGAL"},
-		{"code with a letter where allowed", with(code, "TemplateCode", "SMS_200000003", "TemplateParam", `{"c":"12aB"}`), "OK"},
-		{"code with a hyphen", with(code, "TemplateCode", "SMS_200000003", "TemplateParam", `{"c":"12-B"}`), "isv.TEMPLATE_PARAMS_ILLEGAL"},
-		{"phone and money", with(code, "TemplateCode", "SMS_200000004", "TemplateParam", `{"phone":"010-12345678","money":"9.50"}`), "OK"},
-		{"bad phone", with(code, "TemplateCode", "SMS_200000004", "TemplateParam", `{"phone":"call me","money":"9"}`), "isv.TEMPLATE_PARAMS_ILLEGAL"},
-		{"bad money", with(code, "TemplateCode", "SMS_200000004", "TemplateParam", `{"phone":"1","money":"9.5.0"}`), "isv.TEMPLATE_PARAMS_ILLEGAL"},
+		{"code with a letter where allowed", withParams(code, "TemplateCode", "SMS_200000003", "TemplateParam", `{"c":"12aB"}`), "OK"},
+		{"code with a hyphen", withParams(code, "TemplateCode", "SMS_200000003", "TemplateParam", `{"c":"12-B"}`), "isv.TEMPLATE_PARAMS_ILLEGAL"},
+		{"phone and money", withParams(code, "TemplateCode", "SMS_200000004", "TemplateParam", `{"phone":"010-12345678","money":"9.50"}`), "OK"},
+		{"bad phone", withParams(code, "TemplateCode", "SMS_200000004", "TemplateParam", `{"phone":"call me","money":"9"}`), "isv.TEMPLATE_PARAMS_ILLEGAL"},
+		{"bad money", withParams(code, "TemplateCode", "SMS_200000004", "TemplateParam", `{"phone":"1","money":"9.5.0"}`), "isv.TEMPLATE_PARAMS_ILLEGAL"},
 		{"35 characters", name(strings.Repeat("字", 35)), "OK"},
 		{"36 characters", name(strings.Repeat("字", 36)), "isv.PARAM_LENGTH_LIMIT"},
 		{"nothing", name(""), "isv.PARAM_LENGTH_LIMIT"},
@@ -86,9 +87,9 @@ func TestSendSmsChecks(t *testing.T) {
 		{"bracket", name("【张三】"), "isv.UNSUPPORTED_CONTENT"},
 		{"emoji", name("张三😀"), "isv.UNSUPPORTED_CONTENT"},
 		{"traditional", name("張學友們"), "isv.UNSUPPORTED_CONTENT"},
-		{"any text", free(n, "见 https://a.cn 【注】"+strings.Repeat("长", 900)), "OK"},
-		{"any text, too long", free(n, strings.Repeat("长", 1001)), "isv.PARAM_LENGTH_LIMIT"},
-		{"any text, emoji", free(n, "好😀"), "OK"},
+		{"any text", freeText(n, "见 https://a.cn 【注】"+strings.Repeat("长", 900)), "OK"},
+		{"any text, too long", freeText(n, strings.Repeat("长", 1001)), "isv.PARAM_LENGTH_LIMIT"},
+		{"any text, emoji", freeText(n, "好😀"), "OK"},
 	}
 	s := newServer(t, richConfig)
 	for _, test := range tests {
@@ -101,13 +102,13 @@ func TestSendSmsChecks(t *testing.T) {
 			checkForm(t, a)
 			executed := len(s.Ledger()) - before
 			if want := strings.Count(test.params.Get("PhoneNumbers"), ",") + 1; test.want == "OK" && executed != want {
-				t.Errorf("%d messages executed, want %d", executed, want)
+				t.Errorf("sent messages = %d, want %d", executed, want)
 			}
 			if test.want != "OK" && (executed != 0 || a.BizId != "") {
 				t.Errorf("ledger entries = %d, BizId = %q after error %s; want 0 and no BizId", executed, a.BizId, a.Code)
 			}
 			if test.want == "OK" && !regexp.MustCompile(`^\d{18}\^0$`).MatchString(a.BizId) {
-				t.Errorf("BizId %q", a.BizId)
+				t.Errorf("BizId = %q, want 18 digits followed by ^0", a.BizId)
 			}
 		})
 	}
@@ -132,10 +133,10 @@ func TestSendBatchSmsChecks(t *testing.T) {
 		{"none", batch("[]", "[]", "[]"), "isv.INVALID_PARAMETERS", 0},
 		{"fewer signatures", batch(list(2, phone), list(1, sign), list(2, param)), "isv.INVALID_PARAMETERS", 0},
 		{"more params", batch(list(2, phone), list(2, sign), list(3, param)), "isv.INVALID_PARAMETERS", 0},
-		{"fewer extensions", with(batch(list(2, phone), list(2, sign), list(2, param)), "SmsUpExtendCodeJson", `["1"]`),
+		{"fewer extensions", withParams(batch(list(2, phone), list(2, sign), list(2, param)), "SmsUpExtendCodeJson", `["1"]`),
 			"isv.INVALID_PARAMETERS", 0},
-		{"extensions", with(batch(list(2, phone), list(2, sign), list(2, param)), "SmsUpExtendCodeJson", `["1","2"]`), "OK", 2},
-		{"no params", with(batch(list(2, phone), list(2, sign), ""), "TemplateParamJson", ""), "isv.TEMPLATE_MISSING_PARAMETERS", 0},
+		{"extensions", withParams(batch(list(2, phone), list(2, sign), list(2, param)), "SmsUpExtendCodeJson", `["1","2"]`), "OK", 2},
+		{"no params", withParams(batch(list(2, phone), list(2, sign), ""), "TemplateParamJson", ""), "isv.TEMPLATE_MISSING_PARAMETERS", 0},
 		{"phones not JSON", batch("13900000001", list(1, sign), list(1, param)), "isv.INVALID_JSON_PARAM", 0},
 		{"phones as numbers", batch("[13900000001]", list(1, sign), list(1, param)), "isv.INVALID_JSON_PARAM", 0},
 		{"params as strings", batch(list(1, phone), list(1, sign), `["{}"]`), "isv.INVALID_JSON_PARAM", 0},
@@ -147,7 +148,7 @@ func TestSendBatchSmsChecks(t *testing.T) {
 			t.Run(test.name+", "+place, func(t *testing.T) {
 				q := testRequest{action: "SendBatchSms", query: test.params}
 				if place == "form" {
-					q.query, q.form = url.Values{"TemplateCode": test.params["TemplateCode"]}, with(test.params, "TemplateCode", "")
+					q.query, q.form = url.Values{"TemplateCode": test.params["TemplateCode"]}, withParams(test.params, "TemplateCode", "")
 				}
 				before := len(s.Ledger())
 				a := do(t, s, q.v3())
@@ -165,20 +166,21 @@ func TestSendBatchSmsChecks(t *testing.T) {
 	}
 }
 
-// With Config.Partial, a failed call still sends to its valid numbers.
+// With Config.Partial, a call with an invalid phone number returns an error, but the valid
+// numbers still get their messages.
 func TestPartial(t *testing.T) {
 	s := newServer(t, func(c *Config) { c.Partial = true })
-	numbers := "13900000001,1,13900000001,13900000002" // the third number exceeds the minute limit
-	a := do(t, s, sendSms(with(otp(""), "PhoneNumbers", numbers)).v3())
+	numbers := "13900000001,1,13900000001,13900000002" // The third number repeats the first, so it exceeds the limit per minute.
+	a := do(t, s, sendSms(withParams(otp(""), "PhoneNumbers", numbers)).v3())
 	if a.Code != "isv.MOBILE_NUMBER_ILLEGAL" || a.BizId != "" {
-		t.Errorf("got %s with BizId %q, want the first error", a.Code, a.BizId)
+		t.Errorf("code = %s, BizId = %q; want isv.MOBILE_NUMBER_ILLEGAL and no BizId", a.Code, a.BizId)
 	}
 	var got []string
 	for _, e := range s.Ledger() {
 		got = append(got, e.Phone)
 	}
 	if fmt.Sprint(got) != "[13900000001 13900000002]" {
-		t.Errorf("executed %v", got)
+		t.Errorf("messages were sent to %v, want one for each valid number", got)
 	}
 }
 

@@ -44,8 +44,8 @@ func parseAuthorization(h string) (a authorization, ok bool) {
 // emptySum is the SHA-256 of an empty body. SendSms requests have no body.
 const emptySum = "e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855"
 
-// verifyACS3 checks the V3 signature of c against cred. On a mismatch it also returns the
-// expected string to sign.
+// verifyACS3 checks the V3 signature of a call. If the signature is wrong, it also returns the
+// text that the client should have signed.
 func verifyACS3(c *call, a authorization, cred *credential) (toSign string, ok bool) {
 	payload := emptySum
 	if len(c.body) > 0 {
@@ -72,7 +72,7 @@ func verifyACS3(c *call, a authorization, cred *credential) (toSign string, ok b
 	mac := cred.macs.Get().(hash.Hash)
 	defer cred.macs.Put(mac)
 	mac.Reset()
-	var short [256]byte // holds the string to sign, and later the signature
+	var short [256]byte // buffer for the signed text, reused for the signature
 	line := append(short[:0], acs3+"\n"...)
 	line = hex.AppendEncode(line, sum[:])
 	mac.Write(line)
@@ -142,8 +142,8 @@ func appendHeaderValues(buf []byte, h http.Header, name string) []byte {
 	return buf
 }
 
-// verifyV1 checks the RPC v1 signature of c against key. On a mismatch it also returns the
-// expected string to sign.
+// verifyV1 checks the RPC v1 signature of a call. If the signature is wrong, it also returns
+// the text that the client should have signed.
 func verifyV1(c *call, key *Key) (toSign string, ok bool) {
 	query := appendCanonicalParams(make([]byte, 0, 1024), c.params, "Signature")
 	buf := make([]byte, 0, 2*len(query)+16)

@@ -12,7 +12,8 @@ import (
 	"time"
 )
 
-// TestACS3Vector uses a canonical request that is written out by hand.
+// TestACS3Vector checks the verification of V3 signatures. The signed text is written out by
+// hand.
 func TestACS3Vector(t *testing.T) {
 	const wire = "/?OutId=a%2Fb&PhoneNumbers=13900000001&SignName=%E9%80%9F%E9%80%9A%E9%93%B6%E8%A1%8C&" +
 		"TemplateCode=SMS_100000002&TemplateParam=%7B%22name%22%3A%22a+b%2A~%22%2C%22order%22%3A%221%22%7D"
@@ -52,7 +53,8 @@ func TestACS3Vector(t *testing.T) {
 	}
 }
 
-// TestRPCv1Vector uses a hand-written string to sign, with parameters in both query and form.
+// TestRPCv1Vector checks the verification of RPC v1 signatures. The signed text is written out
+// by hand. The request has parameters in both the URL and the body.
 func TestRPCv1Vector(t *testing.T) {
 	const toSign = "POST&%2F&AccessKeyId%3Dsim-key%26Action%3DSendSms%26Format%3DJSON%26" +
 		"PhoneNumbers%3D13900000001%26SignName%3D%25E9%2580%259F%25E9%2580%259A%25E9%2593%25B6%25E8%25A1%258C%26" +
@@ -100,22 +102,22 @@ func TestSignatureCovers(t *testing.T) {
 			q.method = http.MethodGet
 			return q.v1()
 		}, "OK"},
-		{"V3, other query", changed(func(r *http.Request) { r.URL.RawQuery += "&SmsUpExtendCode=1" }, testRequest.v3), "SignatureDoesNotMatch"},
-		{"V3, other action header", changed(func(r *http.Request) { r.Header.Set("x-acs-action", "SendBatchSms") }, testRequest.v3), "MissingPhoneNumberJson"},
-		{"V3, other host", changed(func(r *http.Request) { r.Host = "other.test" }, testRequest.v3), "SignatureDoesNotMatch"},
-		{"V3, other method", changed(func(r *http.Request) { r.Method = http.MethodGet }, testRequest.v3), "SignatureDoesNotMatch"},
+		{"V3, modified query", changed(func(r *http.Request) { r.URL.RawQuery += "&SmsUpExtendCode=1" }, testRequest.v3), "SignatureDoesNotMatch"},
+		{"V3, modified action header", changed(func(r *http.Request) { r.Header.Set("x-acs-action", "SendBatchSms") }, testRequest.v3), "MissingPhoneNumberJson"},
+		{"V3, modified host", changed(func(r *http.Request) { r.Host = "other.test" }, testRequest.v3), "SignatureDoesNotMatch"},
+		{"V3, modified method", changed(func(r *http.Request) { r.Method = http.MethodGet }, testRequest.v3), "SignatureDoesNotMatch"},
 		{"V3, unsigned x-acs header", changed(func(r *http.Request) { r.Header.Set("x-acs-more", "1") }, testRequest.v3), "SignatureDoesNotMatch"},
 		{"V3, unsigned content type", changed(func(r *http.Request) { r.Header.Set("content-type", "text/plain") }, testRequest.v3), "SignatureDoesNotMatch"},
 		{"V3, wrong body hash", changed(func(r *http.Request) {
 			r.Header.Set("x-acs-content-sha256", strings.Repeat("0", 64))
 		}, testRequest.v3), "SignatureDoesNotMatch"},
-		{"V3, other nonce", changed(func(r *http.Request) { r.Header.Set("x-acs-signature-nonce", "zzz") }, testRequest.v3), "SignatureDoesNotMatch"},
+		{"V3, modified nonce", changed(func(r *http.Request) { r.Header.Set("x-acs-signature-nonce", "zzz") }, testRequest.v3), "SignatureDoesNotMatch"},
 		{"V3, header signed twice", changed(func(r *http.Request) {
 			h := r.Header.Get("Authorization")
 			r.Header.Set("Authorization", strings.Replace(h, "host;", "host;host;", 1))
 		}, testRequest.v3), "SignatureDoesNotMatch"},
-		{"RPC v1, other query", changed(func(r *http.Request) { r.URL.RawQuery += "&SmsUpExtendCode=1" }, testRequest.v1), "SignatureDoesNotMatch"},
-		{"RPC v1, other method", changed(func(r *http.Request) { r.Method = http.MethodGet }, testRequest.v1), "SignatureDoesNotMatch"},
+		{"RPC v1, modified query", changed(func(r *http.Request) { r.URL.RawQuery += "&SmsUpExtendCode=1" }, testRequest.v1), "SignatureDoesNotMatch"},
+		{"RPC v1, modified method", changed(func(r *http.Request) { r.Method = http.MethodGet }, testRequest.v1), "SignatureDoesNotMatch"},
 	}
 	s := newServer(t, nil)
 	for _, test := range tests {
@@ -126,7 +128,7 @@ func TestSignatureCovers(t *testing.T) {
 				t.Fatalf("got %s, want %s", a.Code, test.want)
 			}
 			if executed := len(s.Ledger()) - before; (executed == 1) != (test.want == "OK") {
-				t.Errorf("new ledger entries = %d with code %s, want 1 for OK and 0 otherwise", executed, a.Code)
+				t.Errorf("sent messages = %d, response code = %s; want one message only if the code is OK", executed, a.Code)
 			}
 		})
 	}
@@ -136,7 +138,7 @@ func TestSignatureCovers(t *testing.T) {
 func changed(change func(*http.Request), sign func(testRequest) *http.Request) func() *http.Request {
 	return func() *http.Request {
 		q := sendSms(otp("13900000009"))
-		q.unsigned = change
+		q.afterSigning = change
 		return sign(q)
 	}
 }
@@ -172,7 +174,7 @@ func TestParseAuthorization(t *testing.T) {
 	}
 	for _, test := range tests {
 		if a, ok := parseAuthorization(test.header); ok != test.ok {
-			t.Errorf("%q: got %+v, %v, want %v", test.header, a, ok, test.ok)
+			t.Errorf("parseAuthorization(%q) = %+v, %v; want ok=%v", test.header, a, ok, test.ok)
 		}
 	}
 }
@@ -193,7 +195,7 @@ func TestTimestamps(t *testing.T) {
 	for _, test := range tests {
 		t.Run(test.name, func(t *testing.T) {
 			s := newServer(t, func(c *Config) { c.Now = newClock().now })
-			q := sendSms(free("13900000001", "a"))
+			q := sendSms(freeText("13900000001", "a"))
 			q.now = start.Add(test.off)
 			for name, r := range map[string]*http.Request{"V3": q.v3(), "RPC v1": q.v1()} {
 				if a := do(t, s, r); a.Code != test.want {

@@ -23,8 +23,8 @@ type statisticsPage struct {
 	TargetList []statisticsRow
 }
 
-// A statisticsRow counts the messages of one day at UTC+8. The documentation does not say
-// whether the real API counts messages or their parts.
+// A statisticsRow counts the messages of one day in UTC+8. A long message counts once. The real
+// API might count each SMS part instead; its documentation does not say.
 type statisticsRow struct {
 	SendDate              string
 	TotalCount            int
@@ -35,7 +35,7 @@ type statisticsRow struct {
 
 // A statisticsQuery is a decoded QuerySendStatistics.
 type statisticsQuery struct {
-	from, to   int64 // Unix ms
+	from, to   int64 // time range in Unix milliseconds
 	globe      bool
 	kind       TemplateType
 	anyKind    bool
@@ -54,7 +54,7 @@ func (s *Server) querySendStatistics(c *call) (answer, *apiError) {
 	rows := map[string]*statisticsRow{}
 	first, last := q.to, q.from
 	s.ledger.each(func(_ int64, r *record) {
-		if r.account != c.account || r.at < q.from || r.at >= q.to || !q.takes(r) {
+		if r.account != c.account || r.at < q.from || r.at >= q.to || !q.matches(r) {
 			return
 		}
 		day := beijing(time.UnixMilli(r.at)).Format(statisticsFormat)
@@ -81,8 +81,8 @@ func (s *Server) querySendStatistics(c *call) (answer, *apiError) {
 	return answer{status: http.StatusOK, body: body, code: codeOK}, nil
 }
 
-// takes reports whether r matches the filters of q.
-func (q *statisticsQuery) takes(r *record) bool {
+// matches reports whether r matches the filters of q.
+func (q *statisticsQuery) matches(r *record) bool {
 	return (r.template.Type == TypeInternational) == q.globe && (q.anyKind || r.template.Type == q.kind) &&
 		(q.sign == "" || r.sign == q.sign)
 }
@@ -100,7 +100,7 @@ func (row *statisticsRow) count(r *record, now int64) {
 	}
 }
 
-// statisticsQuery decodes c.
+// statisticsQuery parses and validates the parameters of a QuerySendStatistics call.
 func (s *Server) statisticsQuery(c *call) (q statisticsQuery, ok bool) {
 	from, err1 := time.Parse(statisticsFormat, c.get("StartDate"))
 	to, err2 := time.Parse(statisticsFormat, c.get("EndDate"))

@@ -41,17 +41,17 @@ func TestQuerySendStatistics(t *testing.T) {
 		}
 		return out.Data.TargetList, out.Code
 	}
-	send(free("13900000001", "before midnight"))
+	send(freeText("13900000001", "before midnight"))
 	clock.advance(time.Minute)
 	for _, phone := range []string{"13900000001", "13900000002", "13900000003"} {
-		send(free(phone, "after midnight"))
+		send(freeText(phone, "after midnight"))
 	}
-	send(with(free("13900000009", ""), "TemplateCode", "SMS_100000001", "TemplateParam", `{"code":"1234"}`))
+	send(withParams(freeText("13900000009", ""), "TemplateCode", "SMS_100000001", "TemplateParam", `{"code":"1234"}`))
 	clock.advance(time.Second)
 	before := []statisticsRow{{"20251122", 4, 0, 0, 4}, {"20251121", 1, 1, 0, 0}}
 	after := []statisticsRow{{"20251122", 4, 2, 1, 1}, {"20251121", 1, 1, 0, 0}}
 	if got, code := ask(""); !reflect.DeepEqual(got, before) || code != "OK" {
-		t.Errorf("%s: got %v, want %v", code, got, before)
+		t.Errorf("response code %s: rows = %v, want %v", code, got, before)
 	}
 	clock.advance(time.Minute)
 	for _, test := range []struct {
@@ -71,12 +71,12 @@ func TestQuerySendStatistics(t *testing.T) {
 	} {
 		got, code := ask(test.key, test.more...)
 		if code != "OK" || len(got) != len(test.want) || len(got) > 0 && !reflect.DeepEqual(got, test.want) {
-			t.Errorf("%s: %s, got %v, want %v", test.name, code, got, test.want)
+			t.Errorf("%s: code = %s, rows = %v; want OK and %v", test.name, code, got, test.want)
 		}
 	}
 	for _, bad := range [][]string{{"StartDate", "2025-11-01"}, {"EndDate", "20251031"}, {"IsGlobe", "3"}, {"PageSize", "51"}, {"TemplateType", "x"}} {
 		if _, code := ask("", bad...); code != "isv.INVALID_PARAMETERS" {
-			t.Errorf("%v: %s", bad, code)
+			t.Errorf("parameter %v: code = %s, want isv.INVALID_PARAMETERS", bad, code)
 		}
 	}
 }

@@ -11,10 +11,10 @@ const maxRepeats = 100
 // A Repeat is a text that was sent to the same phone number more than once.
 type Repeat struct {
 	Phone string  `json:"phone"`
-	Seqs  []int64 `json:"seqs"` // Seq of each ledger entry
+	Seqs  []int64 `json:"seqs"` // Entry.Seq of each copy
 }
 
-// A Summary holds the totals of the ledger.
+// A Summary holds the totals of the ledger, which is the simulator's list of sent messages.
 type Summary struct {
 	Messages int            `json:"messages"`
 	Calls    int            `json:"calls"`
@@ -23,17 +23,19 @@ type Summary struct {
 	Accounts map[string]int `json:"accounts"`
 	// RepeatedOutIDs is the number of OutIds that were used by more than one executed call.
 	RepeatedOutIDs int `json:"repeated_out_ids"`
-	// Repeated counts the texts that were sent to the same phone number more than once. Extra
-	// counts their copies, excluding the first copy of each.
+	// Repeated is the number of texts that were sent to the same phone number more than once.
+	// Extra is the number of duplicates. For example, a text that was sent three times adds 1
+	// to Repeated and 2 to Extra.
 	Repeated int `json:"repeated"`
 	Extra    int `json:"extra"`
 	// Repeats lists the first 100 repeated texts in ledger order.
 	Repeats []Repeat `json:"repeats,omitempty"`
 }
 
-// shown is the map key for finding duplicates. It holds a hash of the text that the phone
-// displays. The API action and the encoding of the parameters therefore do not matter.
-type shown struct {
+// duplicateKey identifies a message by its phone number and a hash of the text that the phone
+// displays. Duplicates have the same key, even if they use different API actions or JSON
+// encodings.
+type duplicateKey struct {
 	phone phone
 	text  uint64
 }
@@ -42,8 +44,8 @@ type shown struct {
 type tally struct {
 	Summary
 	seed    maphash.Seed
-	first   map[shown]int64
-	repeats map[shown][]int64
+	first   map[duplicateKey]int64
+	repeats map[duplicateKey][]int64
 	calls   map[int64]struct{}
 	outIDs  map[string]int // number of calls per OutId
 }
@@ -53,8 +55,8 @@ func (l *ledger) summary() Summary {
 	t := &tally{
 		Summary: Summary{States: map[string]int{}, Accounts: map[string]int{}},
 		seed:    maphash.MakeSeed(),
-		first:   map[shown]int64{},
-		repeats: map[shown][]int64{},
+		first:   map[duplicateKey]int64{},
+		repeats: map[duplicateKey][]int64{},
 		calls:   map[int64]struct{}{},
 		outIDs:  map[string]int{},
 	}
@@ -69,7 +71,7 @@ func (t *tally) count(seq int64, r *record) {
 	t.Messages++
 	t.States[r.state.String()]++
 	t.Accounts[r.account.Name]++
-	k := shown{r.phone, maphash.String(t.seed, r.text())}
+	k := duplicateKey{r.phone, maphash.String(t.seed, r.text())}
 	if first, ok := t.first[k]; !ok {
 		t.first[k] = seq
 	} else if t.repeats[k] == nil {
