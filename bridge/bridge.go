@@ -13,11 +13,13 @@ import (
 	"smppbridge/bridge/accept"
 	"smppbridge/bridge/again"
 	"smppbridge/bridge/catalog"
+	"smppbridge/bridge/deadnumbers"
 	"smppbridge/bridge/delivery"
 	"smppbridge/bridge/dispatch"
 	"smppbridge/bridge/outcome"
 	"smppbridge/bridge/policy"
 	"smppbridge/bridge/provider"
+	"smppbridge/bridge/pumping"
 	"smppbridge/bridge/quality"
 	"smppbridge/bridge/refusal"
 	"smppbridge/bridge/secondway"
@@ -110,6 +112,8 @@ type Bridge struct {
 	secondWay  *secondway.Watcher
 	catalogs   *catalog.Accounts
 	quality    *quality.Controller
+	pumping    *pumping.Detector
+	dead       *deadnumbers.Recorder
 	operations *operations
 	waits      *waitExplainer
 }
@@ -121,11 +125,7 @@ func New(cfg Config) (*Bridge, error) {
 		Cluster: cfg.Cluster, Registerer: cfg.Registerer})}
 	b.cfg.Sender = provider.DryRun{Sender: cfg.Sender}
 	b.catalogs = catalog.NewAccounts(b.state, cfg.Catalog, cfg.Registerer)
-	hooks := policy.Hooks{Before: cfg.OnPolicy, Missing: b.catalogs.Missing, After: b.usePolicy}
-	if cfg.Unmatched != nil {
-		hooks.Unmatched = cfg.Unmatched.Add
-	}
-	b.policy = policy.NewCurrent(b.state, hooks, cfg.Registerer)
+	b.policy = policy.NewCurrent(b.state, policyHooks(b), cfg.Registerer)
 	if cfg.Registerer != nil {
 		cfg.Registerer.MustRegister(catalog.NewGauges(b.catalogs, b.policy), newPauseGauges(b), newOverdueGauge(b.state, b.policy))
 		store.ObserveFinals(cfg.Store, cfg.NodeID, newResultMetrics(b.policy, cfg.Registerer).count)
@@ -134,6 +134,7 @@ func New(cfg Config) (*Bridge, error) {
 	b.acceptor = accept.NewAcceptor(accept.Options{Node: b.state, Policy: b.policy, Sessions: b.sessions, StatusOf: cfg.StatusOf,
 		OnRefusal: cfg.OnRefusal, Tracer: cfg.Tracer, QueueOctets: cfg.QueueOctets, Registerer: cfg.Registerer})
 	b.operations = newOperations(b.state, b.policy)
+	b.pumping, b.dead = pumping.NewDetector(b.state, b.policy, cfg.Registerer), deadnumbers.NewRecorder(b.state)
 	b.Again = &again.Repeater{Node: b.state, Policy: b.policy, Acceptor: b.acceptor}
 	b.courier = delivery.NewCourier(b.state, b.policy, b.sessions, cfg.Session.ResponseTimeout, cfg.Registerer)
 	b.sessions.DeliverTo(b.courier)
@@ -159,12 +160,21 @@ func New(cfg Config) (*Bridge, error) {
 	return b, nil
 }
 
+func policyHooks(b *Bridge) policy.Hooks {
+	hooks := policy.Hooks{Before: b.cfg.OnPolicy, Missing: b.catalogs.Missing, After: b.usePolicy}
+	if b.cfg.Unmatched != nil {
+		hooks.Unmatched = b.cfg.Unmatched.Add
+	}
+	return hooks
+}
+
 // usePolicy passes a new policy to the subpackages.
 func (b *Bridge) usePolicy(p *policy.Policy) {
 	b.acceptor.UsePolicy(p)
 	b.dispatcher.UsePolicy(p)
 	b.sessions.UsePolicy(p)
 	b.quality.PolicyChanged()
+	b.dead.UsePolicy(p.Doc)
 	if b.cfg.Unmatched != nil {
 		b.cfg.Unmatched.UsePolicy(p.Doc)
 	}
@@ -212,6 +222,8 @@ func (b *Bridge) lead(ctx context.Context) error {
 	g.Go(func() error { return b.secondWay.Lead(ctx) })
 	g.Go(func() error { return b.webhooks.Lead(ctx) })
 	g.Go(func() error { return b.yieldUnusable(ctx) })
+	g.Go(func() error { return b.pumping.Lead(ctx) })
+	g.Go(func() error { return b.dead.Lead(ctx) })
 	g.Go(func() error { return b.catalogs.Sync(ctx, b.policy) })
 	g.Go(func() error { return b.catalogs.SyncRegistrations(ctx, b.policy) })
 	for _, run := range b.cfg.Leading {

@@ -94,8 +94,17 @@ func (b *Bridge) checkPause(x *Brake) error {
 		known = pol.Templates[x.Name] != nil
 	case policy.PauseRoute:
 		known = pol.Routes[x.Name] != nil
+	case policy.PausePrefix:
+		account, _ := policy.SplitPrefixName(x.Name)
+		if account == "" {
+			return fmt.Errorf("%w; write the account and the prefix like shop:+234", ErrBadBrake)
+		}
+		if !b.state.Detailed() { // An older node would ignore the pause.
+			return ErrTooOld
+		}
+		known = pol.Accounts[account] != nil
 	default:
-		return fmt.Errorf("kind %q: %w; use account, template or route", x.Kind, ErrBadBrake)
+		return fmt.Errorf("kind %q: %w; use account, template, route or prefix", x.Kind, ErrBadBrake)
 	}
 	switch {
 	case x.Mode != policy.PauseHold && x.Mode != policy.PauseRefuse:

@@ -552,6 +552,14 @@ groups:
           summary: "Numbers with TON 1 of {{ $labels.account }} may be in China or in North America. Set its ton_1."
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#numbers-ambiguous'
 
+      - alert: SmppbridgePumping
+        expr: max by (account, prefix) (smppbridge_pumping_suspected) > 0
+        keep_firing_for: 5m
+        labels: {severity: page}
+        annotations:
+          summary: "Traffic of {{ $labels.account }} to {{ $labels.prefix }} looks like SMS pumping. If it is paused by mistake, run: smppctl resume prefix {{ $labels.account }}:{{ $labels.prefix }}"
+          runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#pumping'
+
       - alert: SmppbridgeCapReached
         expr: sum by (cap) (increase(smppbridge_bridge_caps_refused_total[5m])) > 0
         labels: {severity: page}

@@ -76,6 +76,7 @@ func (s *Store) stage(entries []Entry, results []Result) error {
 	t := s.staged
 	for i := range entries {
 		t.observed = s.finals.observe != nil && s.begins.isLeader(s.finals.node)
+		t.phoneObserver = s.phoneObserver
 		t.steps.beginEntry(entries[i].Index)
 		s.finalReporter.beginEntry(t, entries[i].Index, &s.begins)
 		var err error

@@ -62,6 +62,7 @@ func (t *txn) final(n Number, was *Status, e end) {
 	single := was.Partner == 0
 	if single && !e.parts {
 		t.countFinal(raw, was.Attempt, &e)
+		t.observePhone(raw, v.account, was, &e)
 	}
 	next := *was
 	next.State, next.Action, next.Ending, next.Err = StateFinal, 0, e.ending, e.err

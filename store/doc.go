@@ -109,6 +109,8 @@
 // ReportFinals passes the last step of each message to the message log. It does so only on the
 // leader, and after the commit (final_messages.go).
 //
+// ReadAccepted and ObservePhones show the traffic of selected accounts (traffic.go).
+//
 // # Other data
 //
 // Put sets records in the registry, such as pauses and opt-outs. All records are kept in memory

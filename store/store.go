@@ -74,6 +74,7 @@ type Store struct {
 	registryVersion uint64 // guarded by mu
 
 	finalReporter *finalReporter // guarded by turn; may be nil
+	phoneObserver PhoneObserver  // guarded by turn; may be nil
 
 	buffers writeBuffers // guarded by turn; staged changes that bbolt has not received yet
 

@@ -54,6 +54,7 @@ type txn struct {
 	view      changes     // changes to publish after the commit
 
 	finalReporter *finalReporter // nil if ReportFinals was not called
+	phoneObserver PhoneObserver  // nil if ObservePhones was not called
 
 	observed bool         // the observing node was the leader at this entry; see ObserveFinals
 	finals   []FinalCount // counts to pass to the observer after the commit

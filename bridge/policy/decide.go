@@ -5,6 +5,7 @@ import (
 	"errors"
 	"time"
 
+	"smppbridge/bridge/deadnumbers"
 	"smppbridge/bridge/refusal"
 	"smppbridge/configs"
 	"smppbridge/smpp"
@@ -37,10 +38,24 @@ func (c *Current) MaySubmit(a *Account, msg *store.Message, m *smpp.SubmitSM, no
 	if err = c.checkOptOut(a, msg.Class, msg.Phone); err != nil {
 		return 0, err
 	}
+	if err = c.destinationError(a, msg); err != nil {
+		return 0, err
+	}
 	if err = a.checkBudget(msg, now); err != nil {
 		return 0, err
 	}
 	return a.capsOf(msg), nil
+}
+
+// destinationError refuses a message to a paused prefix or to a dead number.
+func (c *Current) destinationError(a *Account, msg *store.Message) error {
+	if c.paused.Load().PrefixMode(a, msg) == PauseRefuse {
+		return refusal.PrefixPaused.Because(errors.New("the prefix of the number is paused"))
+	}
+	if a.DeadNumbers == configs.DeadNumbersRefuse && deadnumbers.Refused(c.node.Store, a.SystemID, msg.Phone, c.node.Now()) {
+		return refusal.DeadNumber.Because(errors.New("the number is on the account's list of dead numbers"))
+	}
+	return nil
 }
 
 // MaySubmitDraft is like [Current.MaySubmit], but checks a [Draft]. It changes no metrics, so
@@ -55,7 +70,7 @@ func (c *Current) MaySubmitDraft(a *Account, msg *store.Message, d *Draft, now t
 	d.setRef(msg, now)
 	inheritDigest(msg, d.Original)
 	if err = cmp.Or(c.pauseError(PauseAccount, a.SystemID), c.pauseError(PauseTemplate, msg.TemplateCode),
-		c.optOutError(a, msg.Class, msg.Phone), a.checkBudget(msg, now)); err != nil {
+		c.optOutError(a, msg.Class, msg.Phone), c.destinationError(a, msg), a.checkBudget(msg, now)); err != nil {
 		return 0, err
 	}
 	return a.capsOf(msg), nil
@@ -93,6 +108,9 @@ func (c *Current) MaySubmitTo(a *Account, msg *store.Message, to store.Address, 
 	}
 	seen[msg.Phone] = true
 	if err = c.checkOptOut(a, msg.Class, msg.Phone); err != nil {
+		return 0, err
+	}
+	if err = c.destinationError(a, msg); err != nil {
 		return 0, err
 	}
 	return a.capsOf(msg), nil
@@ -174,7 +192,8 @@ func (c *Current) MaySend(p *Policy, m *store.Message, s *store.Status, now time
 	if c.checkOptOut(routes.Account, t.Class, m.Phone) != nil {
 		return nil, RouteChoice{}, &End{store.EndRejected, errCodeOptedOut}
 	}
-	routes.paused = c.paused.Load().Has(PauseTemplate, t.Code)
+	pauses := c.paused.Load()
+	routes.paused = pauses.Has(PauseTemplate, t.Code) || pauses.PrefixMode(routes.Account, m) != ""
 	return t, routes, nil
 }
 

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -23,6 +24,7 @@ const (
 	PauseAccount  = "account"
 	PauseTemplate = "template"
 	PauseRoute    = "route"
+	PausePrefix   = "prefix" // a phone number prefix of one account; see PrefixName
 
 	PauseHold   = "hold"   // accepted messages are not sent
 	PauseRefuse = "refuse" // accepted messages are not sent, and submits are refused
@@ -31,7 +33,7 @@ const (
 // maxPauses is the maximum number of pauses that a node reads. Further pauses are ignored.
 const maxPauses = 10_000
 
-// A Pause says that an operator has paused an account, a template or a route.
+// A Pause says that an account, a template, a route or a prefix is paused.
 type Pause struct {
 	Kind    string    `json:"kind"`
 	Name    string    `json:"name"`
@@ -54,6 +56,37 @@ type pauseRecord struct {
 type Pauses struct {
 	List  []Pause
 	modes map[string]string // maps "kind/name" to the mode; nil = nothing is paused
+
+	prefixes map[string][]pausedPrefix // by account
+}
+
+type pausedPrefix struct{ digits, mode string }
+
+// PrefixName returns the name for a pause of the kind PausePrefix, such as "shop:+234".
+func PrefixName(account, digits string) string { return account + ":+" + digits }
+
+var prefixName = regexp.MustCompile(`^(.+):\+([1-9][0-9]{0,10})$`)
+
+// SplitPrefixName is the inverse of PrefixName. It returns empty strings for a malformed name.
+func SplitPrefixName(name string) (account, digits string) {
+	if m := prefixName.FindStringSubmatch(name); m != nil {
+		return m[1], m[2]
+	}
+	return "", ""
+}
+
+// PrefixMode returns the strictest mode of the prefix pauses that apply to a message, or "".
+func (s *Pauses) PrefixMode(a *Account, m *store.Message) (mode string) {
+	if s == nil || len(s.prefixes[a.SystemID]) == 0 {
+		return ""
+	}
+	phone := a.InternationalNumber(m)
+	for _, p := range s.prefixes[a.SystemID] {
+		if mode != PauseRefuse && strings.HasPrefix(phone, p.digits) {
+			mode = p.mode
+		}
+	}
+	return mode
 }
 
 // mode returns the mode of a pause, or "" if there is no such pause.
@@ -81,10 +114,15 @@ func (c *Current) LoadPauses() (*Pauses, error) {
 		return cur, fmt.Errorf("read the pauses: %w", err)
 	}
 	next := &Pauses{List: make([]Pause, 0, len(records)), modes: make(map[string]string, len(records))}
+	next.prefixes = map[string][]pausedPrefix{}
 	for i := range records {
 		x := parsePause(&records[i])
 		next.List = append(next.List, x)
 		next.modes[records[i].Key] = x.Mode
+		if x.Kind == PausePrefix {
+			account, digits := SplitPrefixName(x.Name)
+			next.prefixes[account] = append(next.prefixes[account], pausedPrefix{digits, x.Mode})
+		}
 	}
 	c.pausesVersion = version
 	if cur != nil && slices.Equal(cur.List, next.List) { // another record of the registry has changed

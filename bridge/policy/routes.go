@@ -101,12 +101,12 @@ type RouteChoice struct {
 	Account  *Account
 	routes   uint64 // bit i stands for the account's i-th route; there are at most configs.MaxRoutes
 	hours    configs.Hours
-	paused   bool // whether the template is paused
+	paused   bool // whether the template or the prefix is paused
 	budgeted bool // whether a spent budget stops the message
 }
 
 // MustWait reports whether the message must wait even if a route is available. It must wait if
-// its template is paused, the time is outside its sending hours, or its account's budget is
+// its template or prefix is paused, the time is outside its sending hours, or its account's budget is
 // spent.
 func (w RouteChoice) MustWait(now time.Time) bool {
 	return w.paused || w.hours.Wait(now) > 0 || w.OverBudget(now)

@@ -26,6 +26,8 @@ var (
 	Draining         = Reason{"draining", smpp.StatusThrottled, "The node is closing the session, so the client must bind again."}
 	Window           = Reason{"window", smpp.StatusMsgQFul, "Too many messages of the account have no final state yet."}
 	OptedOut         = Reason{"opted_out", smpp.StatusInvDstAdr, "The number has opted out."}
+	DeadNumber       = Reason{"dead_number", smpp.StatusInvDstAdr, "The number was reported as nonexistent on three different days."}
+	PrefixPaused     = Reason{"prefix_paused", smpp.StatusSubmitFail, "The prefix of the number is paused for the account."}
 	RepeatedNumber   = Reason{"repeated_number", smpp.StatusInvDstAdr, "The request names the same number twice."}
 	RefReused        = Reason{"ref_reused", smpp.StatusReplaceFail, "The number already has another text with this ref."}
 	NumberNotAllowed = Reason{"number_not_allowed", smpp.StatusInvDstAdr, "The template must not be sent to the country of this number."}
@@ -54,7 +56,7 @@ var badField = Reason{"bad_field", smpp.StatusInvOptParamVal, "A field of the re
 func All() []Reason {
 	named := []Reason{
 		Rate, DailyQuota, Cap, Budget, AccountPaused, TemplatePaused, Draining, Window,
-		OptedOut, RepeatedNumber, RefReused, NumberNotAllowed, Withdrawn, AccountRemoved, SendFailed,
+		OptedOut, DeadNumber, PrefixPaused, RepeatedNumber, RefReused, NumberNotAllowed, Withdrawn, AccountRemoved, SendFailed,
 	}
 	return slices.Concat(named, byStatus, []Reason{badField})
 }

@@ -58,6 +58,7 @@ func adminRoutes(n *node) *http.ServeMux {
 	drainRoutes{n}.addTo(mux)
 	n.handleCopies(mux)
 	n.handleOptOuts(mux)
+	n.handleDeadNumbers(mux)
 	mux.HandleFunc("GET /v1/incoming", n.started(n.incoming))
 	mux.HandleFunc("/debug/pprof/", pprof.Index)
 	mux.HandleFunc("/debug/pprof/profile", pprof.Profile)

@@ -62,6 +62,9 @@ var adminCalls = []adminCall{
 	{"operate", 200, `POST /v1/optouts {"account":"test","add":["PHONE"]}`},
 	{"view", 200, `GET /v1/optouts?account=test`},
 	{"operate", 200, `GET /v1/optouts?account=test&full=true`},
+	{"view", 200, `GET /v1/dead-numbers?account=test`},
+	{"operate", 200, `GET /v1/dead-numbers?account=test&full=true`},
+	{"operate", 200, `POST /v1/dead-numbers {"account":"test","remove":["PHONE"]}`},
 
 	{"operate", 200, `POST /v1/pause`},
 	{"operate", 200, `POST /v1/resume`},

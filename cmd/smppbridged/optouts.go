@@ -32,18 +32,24 @@ func (n *node) handleOptOuts(mux *http.ServeMux) {
 	mux.HandleFunc("POST /v1/optouts", n.started(n.setOptOuts))
 }
 
-// optOuts lists an account's opt-outs, sorted by phone number. The query parameter "limit" is
-// the page size, and "after" is the cursor from the previous page. With full=true, the numbers
-// are not masked.
-func (n *node) optOuts(w http.ResponseWriter, r *http.Request, encrypted access.Cursors) {
+// A numberQuery selects one page from an account's list of phone numbers.
+type numberQuery struct {
+	account, after string
+	limit          int
+	full           bool // the numbers are not masked
+	cursors        access.Cursors
+}
+
+// readNumberQuery parses the query parameters. If it returns false, it has written an error.
+func readNumberQuery(w http.ResponseWriter, r *http.Request, encrypted access.Cursors) (numberQuery, bool) {
 	q := r.URL.Query()
 	account, full := q.Get("account"), q.Get("full") == "true"
 	if full && !access.Permit(w, r, access.Operate) {
-		return
+		return numberQuery{}, false
 	}
 	if account == "" {
 		writeError(w, http.StatusBadRequest, errNoSystemID)
-		return
+		return numberQuery{}, false
 	}
 	var cursors access.Cursors
 	if !full && access.CallerOf(r.Context()).LoggedIn {
@@ -53,26 +59,37 @@ func (n *node) optOuts(w http.ResponseWriter, r *http.Request, encrypted access.
 	after, err := cursors.Decode(q.Get("after"))
 	if err != nil || limit < 1 || limit > maxOptOutPage {
 		writeError(w, http.StatusBadRequest, errOptOutPage)
+		return numberQuery{}, false
+	}
+	return numberQuery{account, after, limit, full, cursors}, true
+}
+
+// optOuts lists an account's opt-outs, sorted by phone number. The query parameter "limit" is
+// the page size, and "after" is the cursor from the previous page. With full=true, the numbers
+// are not masked.
+func (n *node) optOuts(w http.ResponseWriter, r *http.Request, encrypted access.Cursors) {
+	q, ok := readNumberQuery(w, r, encrypted)
+	if !ok {
 		return
 	}
-	list, next, err := n.bridge.OptOuts(account, after, limit)
+	list, next, err := n.bridge.OptOuts(q.account, q.after, q.limit)
 	if err != nil {
 		writeError(w, http.StatusServiceUnavailable, err)
 		return
 	}
-	doc := adminapi.OptOuts{Account: account, OptOuts: make([]adminapi.OptOut, len(list)), Next: cursors.Encode(next)}
+	doc := adminapi.OptOuts{Account: q.account, OptOuts: make([]adminapi.OptOut, len(list)), Next: q.cursors.Encode(next)}
 	var known bool
 	// An account's opt-outs can still be listed after the account was removed from the policy.
-	if doc.CountryCode, known = n.bridge.CountryCode(account); !known && len(list) == 0 {
+	if doc.CountryCode, known = n.bridge.CountryCode(q.account); !known && len(list) == 0 {
 		writeError(w, http.StatusNotFound, bridge.ErrNoAccount)
 		return
 	}
-	if full {
-		n.log.WarnContext(r.Context(), "opt-outs requested with unmasked phone numbers", "remote", r.RemoteAddr, "system_id", account, "count", len(list))
+	if q.full {
+		n.log.WarnContext(r.Context(), "opt-outs requested with unmasked phone numbers", "remote", r.RemoteAddr, "system_id", q.account, "count", len(list))
 	}
 	for i, o := range list {
 		doc.OptOuts[i] = adminapi.OptOut{Phone: o.Phone, Since: o.Since, By: o.By}
-		if !full {
+		if !q.full {
 			doc.OptOuts[i].Phone = bridge.MaskNumber(o.Phone)
 		}
 	}

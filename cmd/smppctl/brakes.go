@@ -16,7 +16,7 @@ import (
 )
 
 // brakeKinds lists the kinds of things that can be paused.
-const brakeKinds = "account|template|route"
+const brakeKinds = "account|template|route|prefix"
 
 func newPause() *cobra.Command {
 	var node adminapi.Client
@@ -24,7 +24,7 @@ func newPause() *cobra.Command {
 	var refuse bool
 	cmd := &cobra.Command{
 		Use:   "pause " + brakeKinds + " NAME",
-		Short: "Pause sending for an account, a template or a route",
+		Short: "Pause sending for an account, a template, a route or a prefix",
 		Long: `Pause sending for an ESME account, a template or a route. The pause applies to all nodes and lasts
 until "smppctl resume". You can send the command to any node.
 
@@ -32,7 +32,10 @@ Accepted messages wait until the pause ends or they expire. API calls in progres
 Messages of a paused route use another route if they have one.
 
 With --refuse, new submits of the account or for the template also get ESME_RTHROTTLED.
-To change the mode of a pause, run the command again.`,
+To change the mode of a pause, run the command again.
+
+A phone number prefix is paused for one account. Write its NAME like shop:+234 or shop:+86170.
+With --refuse, submits to the prefix get ESME_RSUBMITFAIL.`,
 		Args: cobra.ExactArgs(2),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			mode := bridge.BrakeHold
@@ -59,7 +62,7 @@ func newResume() *cobra.Command {
 	var node adminapi.Client
 	cmd := &cobra.Command{
 		Use:   "resume " + brakeKinds + " NAME",
-		Short: "Resume sending for a paused account, template or route",
+		Short: "Resume sending for a paused account, template, route or prefix",
 		Args:  cobra.ExactArgs(2),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			path := "/v1/brakes/" + url.PathEscape(args[0]) + "/" + url.PathEscape(args[1])
@@ -80,8 +83,8 @@ func newBrakes() *cobra.Command {
 	var asJSON bool
 	cmd := &cobra.Command{
 		Use:   "brakes",
-		Short: "List the paused accounts, templates and routes",
-		Long: `List the paused accounts, templates and routes, with the start, author and reason of each pause.
+		Short: "List the paused accounts, templates, routes and prefixes",
+		Long: `List the paused accounts, templates, routes and prefixes, with the start, author and reason of each pause.
 WAITING is the number of unsent messages of a paused account.`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {

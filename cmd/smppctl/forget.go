@@ -15,6 +15,7 @@ func newForget() *cobra.Command {
 		Use:   "forget PHONE",
 		Short: "Hide or erase the journal's records of a phone number",
 		Long: `Hide the messages and refused submits of a phone number on all nodes. With --now, erase them too.
+The number is also removed from all lists of dead numbers.
 Opt-outs and bills stay. Later messages are recorded as usual. This cannot be undone.
 
 The command counts the messages and asks for confirmation. With "-" as PHONE, it reads the number from

@@ -17,7 +17,7 @@ func groupCommands(root *cobra.Command) {
 		{"Find and count messages:", "find where count compare bill incoming reconcile"},
 		{"Investigate problems:", "trace loglevel uncertain outcomes audit"},
 		{"Stop and resume sending:", "pause resume brakes cancel"},
-		{"Handle requests of recipients:", "optout forget"},
+		{"Handle requests of recipients:", "optout dead-numbers forget"},
 		{"Maintain nodes:", "cluster drain undrain journal"},
 	} {
 		root.AddGroup(&cobra.Group{ID: group.title, Title: group.title})

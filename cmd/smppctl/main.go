@@ -83,7 +83,7 @@ func newRoot() *cobra.Command {
 		PersistentPreRun: escapeOutput,
 	}
 	root.AddCommand(newHashPassword(), newConfig(), newPolicy(), newTemplate(), newSend(), newWhere(), newStatus(), newRoutes(), newUncertain(), newPause(), newResume(), newBrakes(), newCancel(),
-		newOutcomes(), newTrace(), newReconcile(), newOptOut(), newIncoming(), newCluster(), newVersion())
+		newOutcomes(), newTrace(), newReconcile(), newOptOut(), newDeadNumbers(), newIncoming(), newCluster(), newVersion())
 	root.AddCommand(newFind(), newCount(), newCompare(), newBill(), newAuditLog(), newJournal(), newDrain(), newUndrain())
 	root.AddCommand(newAccounts(), newBinds(), newKey())
 	root.AddCommand(newResend(), newRedeliver(), newForget())

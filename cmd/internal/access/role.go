@@ -36,7 +36,7 @@ func RoleOf(pattern string) Role {
 	case "GET /metrics", "GET /healthz", "GET /readyz", "GET /manual/", "POST /v1/login", "GET /login/oidc":
 		return None
 	case "GET /v1/status", "GET /v1/outcomes", "GET /v1/routes", "GET /v1/catalog", "GET /v1/brakes",
-		"GET /v1/uncertain", "GET /v1/days", "GET /v1/trace", "GET /v1/optouts", "GET /v1/incoming",
+		"GET /v1/uncertain", "GET /v1/days", "GET /v1/trace", "GET /v1/optouts", "GET /v1/incoming", "GET /v1/dead-numbers",
 		"GET /v1/cluster", "GET /v1/cluster/readiness", "GET /v1/drain", "GET /v1/problems",
 		"GET /v1/policy/history", "GET /v1/policy/trial", "GET /v1/openapi.json", "GET /v1/journal",
 		"GET /v1/accounts", "GET /v1/accounts/{id}", "GET /v1/binds", "GET /v1/templates", "GET /v1/templates/{code}",
@@ -45,7 +45,7 @@ func RoleOf(pattern string) Role {
 		"POST /v1/explain", "POST /v1/password", "POST /v1/logout":
 		return View
 	case "POST /v1/pause", "POST /v1/resume", "POST /v1/cancel", "POST /v1/reconcile", "POST /v1/optouts",
-		"POST /v1/brakes", "DELETE /v1/brakes/{kind}/{name}",
+		"POST /v1/brakes", "DELETE /v1/brakes/{kind}/{name}", "POST /v1/dead-numbers",
 		"POST /v1/trace", "DELETE /v1/trace", "GET /v1/trace/file",
 		"GET /v1/audit", "GET /v1/policy", "POST /v1/policy",
 		"POST /v1/messages/redeliver", "POST /v1/messages/resend":

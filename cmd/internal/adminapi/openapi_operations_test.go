@@ -73,6 +73,8 @@ var operations = []operation{
 	{"GET /v1/unmatched", "listUnmatchedTexts", "Get a sample of the texts that matched no template", "account", nil, api.UnmatchedTexts{}},
 	{"GET /v1/optouts", "listOptOuts", "List an account's opt-outs", "account! limit after full", nil, api.OptOuts{}},
 	{"POST /v1/optouts", "changeOptOuts", "Add or remove opt-outs", "", api.OptOutRequest{}, api.OptOutsChanged{}},
+	{"GET /v1/dead-numbers", "listDeadNumbers", "List an account's dead numbers", "account! limit after full", nil, api.DeadNumbers{}},
+	{"POST /v1/dead-numbers", "removeDeadNumbers", "Remove dead numbers", "", api.DeadNumbersRequest{}, api.DeadNumbersRemoved{}},
 
 	{"GET /v1/problems", "listProblems", "List the current problems of the cluster", "", nil, api.Problems{}},
 	{"GET /v1/outcomes", "listOutcomes", "List how the provider's result codes are handled", "", nil, api.Outcomes{}},

@@ -23,6 +23,8 @@ type accountView struct {
 	Faults         []accounts.Problem // refused binds and failed deliveries
 	Limits         []limitRow
 	Pause          pausePanel
+	Prefixes       []pausedPrefix
+	PauseError     error
 	Cancel, Record panel
 	Recording      *smpptrace.Status
 }
@@ -54,6 +56,7 @@ func accountPage(r *request) error {
 		}
 	}
 	v.Pause, v.Cancel = newPausePanel(r, policy.PauseAccount, id, a.Pause), cancelPanel(r, a)
+	v.Prefixes, v.PauseError = pausedPrefixes(r, id)
 	if v.Cancel.Count > 0 {
 		v.Pause.Effect += " " + r.t("account.waiting", v.Cancel.Count)
 	}

@@ -2,8 +2,10 @@ package console
 
 import (
 	"cmp"
+	"maps"
 	"net/http"
 	"net/url"
+	"slices"
 	"strings"
 
 	"smppbridge/bridge/policy"
@@ -42,6 +44,23 @@ func pausesOf(r *request, kind string) (map[string]*policy.Pause, error) {
 	return pauses, err
 }
 
+// A pausedPrefix is a phone number prefix that is paused for one account.
+type pausedPrefix struct {
+	Digits string
+	Pause  *policy.Pause
+	Resume pausePanel
+}
+
+func pausedPrefixes(r *request, account string) (list []pausedPrefix, err error) {
+	pauses, err := pausesOf(r, policy.PausePrefix)
+	for _, name := range slices.Sorted(maps.Keys(pauses)) {
+		if owner, digits := policy.SplitPrefixName(name); owner == account {
+			list = append(list, pausedPrefix{digits, pauses[name], newPausePanel(r, policy.PausePrefix, name, pauses[name])})
+		}
+	}
+	return list, err
+}
+
 func pauseObject(r *request) error {
 	pause := adminapi.BrakeRequest{
 		Kind: r.PostFormValue("kind"), Name: r.PostFormValue("name"),
@@ -68,6 +87,9 @@ func pausedObjectURL(kind, name string) string {
 		return accountURL(name)
 	case policy.PauseTemplate:
 		return templateURL(name)
+	case policy.PausePrefix:
+		account, _ := policy.SplitPrefixName(name)
+		return accountURL(account)
 	}
 	return "/routes"
 }

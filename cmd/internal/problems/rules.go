@@ -215,6 +215,11 @@ var metricRules = []*rule{{
 	en:    "A cap of the policy refuses messages: {count} in 5 minutes",
 	zh:    "已达到策略中的上限：5 分钟内拒绝了 {count} 条短信",
 }, {
+	name: "Pumping", kind: adminapi.KindAccount, serious: true, keep: 5 * time.Minute,
+	value: gauge("pumping_suspected"),
+	en:    "{object}: unusual traffic to a phone number prefix suggests SMS pumping",
+	zh:    "{object}：发往某号段的短信量异常，疑似短信盗刷",
+}, {
 	name: "BudgetSpent", kind: adminapi.KindAccount, serious: true,
 	value: gauge("bridge_budget_used_ratio"), test: reaches, limit: 1,
 	en: "{object} has spent its budget",

@@ -14,6 +14,7 @@ import (
 	"strings"
 	"time"
 
+	"smppbridge/bridge/deadnumbers"
 	"smppbridge/bridge/policy"
 	"smppbridge/bridge/provider"
 	"smppbridge/bridge/state"
@@ -25,7 +26,7 @@ import (
 // The keys in these registry namespaces are phone numbers. Only the time of a record is used,
 // not its value.
 const (
-	spaceHidden = "forgotten"
+	spaceHidden = deadnumbers.SpaceForgotten
 	spaceErased = "erased"
 )
 
@@ -85,7 +86,11 @@ func (e *Eraser) commit(ctx context.Context, phone string, erase bool) error {
 	ctx, cancel := context.WithTimeout(ctx, state.AcceptTimeout)
 	defer cancel()
 	value := []byte(rand.Text()) // the registry updates a record's time only if the value changes
-	put := &store.Put{Items: []store.PutItem{{Space: spaceHidden, Key: phone, Value: value}}}
+	removals, err := deadnumbers.Removals(e.Store, phone)
+	if err != nil {
+		return err
+	}
+	put := &store.Put{Items: append(removals, store.PutItem{Space: spaceHidden, Key: phone, Value: value})}
 	if erase {
 		put.Items = append(put.Items, store.PutItem{Space: spaceErased, Key: phone, Value: value})
 	}

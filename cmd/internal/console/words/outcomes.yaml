@@ -81,6 +81,7 @@ wait.schedule: ["The scheduled time has not come.", "尚未到定时发送的时
 wait.phone_limit: ["This phone has reached its limit per minute, hour or day.", "该手机已达每分钟、每小时或每日上限。"]
 wait.account_paused: ["An operator has paused the account.", "账号已被操作员暂停。"]
 wait.template_paused: ["An operator has paused the template.", "模板已被操作员暂停。"]
+wait.prefix_paused: ["The prefix of the number is paused for the account.", "该账号发往此号段的短信已暂停。"]
 wait.route_paused: ["An operator has paused the route.", "通道已被操作员暂停。"]
 wait.budget: ["The account's budget is spent.", "账号预算已用完。"]
 wait.hours: ["This class of messages is sent only at certain hours.", "此类短信仅在规定时段发送。"]

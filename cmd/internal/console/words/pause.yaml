@@ -6,6 +6,7 @@ pause.effect.route: ["Nothing is sent through {1} until it is resumed. Messages 
 pause.choose.hold: ["accept new messages; they wait", "继续受理新短信，先不发送"]
 pause.choose.refuse: ["refuse new messages", "拒绝新短信"]
 pause.state: ["paused", "已暂停"]
+pause.prefix: ["Messages to +{1} are paused", "发往 +{1} 的短信已暂停"]
 pause.by: ["Paused by {1} at {2}.", "{1} 于 {2} 暂停。"]
 pause.at: ["Paused at {1}.", "已于 {1} 暂停。"]
 pause.mode.hold: ["New messages are accepted and wait.", "新短信照常受理，暂不发送。"]

@@ -1,0 +1,42 @@
+package bridge
+
+import (
+	"testing"
+	"time"
+
+	"smppbridge/smpp"
+)
+
+func TestDeadNumbers(t *testing.T) {
+	const day = 24 * time.Hour
+	inRig(t, func(t *testing.T, r *rig) {
+		// The function sends one message per day. Each must be accepted, and ends with the given err.
+		daily := func(errs ...string) {
+			t.Helper()
+			for _, err := range errs {
+				r.skip(day)
+				r.post(helloForm, 200, 0)
+				pass(time.Second)
+				if n := r.state.Store.LastNumber(); err == "000" {
+					r.report(n)
+				} else {
+					r.reportFailure(n, err)
+				}
+				pass(2 * time.Second)
+			}
+		}
+		daily("102", "102", "102")
+		r.setAny("dead_numbers: refuse")
+		daily("102", "102", "000", "102", "101", "102", "102")
+		r.skip(29 * day)
+		r.post(helloForm, 400, smpp.StatusInvDstAdr)
+		r.request("keep", "POST send", helloForm, 200, 0)
+		r.setAny(`dead_numbers: "off"`)
+		r.post(helloForm, 200, 0)
+		r.setAny("dead_numbers: refuse")
+		daily("101")
+		if n := r.state.Store.RecordCount("dead"); n != 0 {
+			t.Errorf("records after 30 days = %d, want 0", n)
+		}
+	})
+}

@@ -1,0 +1,121 @@
+// Package deadnumbers keeps each account's list of phone numbers that do not exist. The lists
+// are in the replicated registry. README.md describes the rules.
+//
+//	list.go      checks, lists and removes numbers
+//	recorder.go  updates the lists from the final states of messages
+package deadnumbers
+
+import (
+	"encoding/binary"
+	"strings"
+	"time"
+
+	"smppbridge/store"
+)
+
+const (
+	// space is the registry space of the lists. A key is the account, a NUL and the phone number.
+	space = "dead"
+
+	// SpaceForgotten is the registry space of the phone numbers passed to "smppctl forget".
+	SpaceForgotten = "forgotten"
+
+	dayMillis      = 24 * 3600 * 1000
+	failuresNeeded = 3
+	refusedFor     = 30 * dayMillis
+	failureKeptFor = 100 * dayMillis // long enough for three monthly bills
+	pageSize       = 1000            // records per read and per command
+)
+
+func key(account, phone string) string { return account + "\x00" + phone }
+
+// The type failures is the value of a record. It holds the times of up to three failures, oldest
+// first. Each time is in Unix ms and has 8 bytes.
+type failures []byte
+
+func (f failures) count() int     { return len(f) / 8 }
+func (f failures) at(i int) int64 { return int64(binary.BigEndian.Uint64(f[8*i:])) }
+func (f failures) last() int64    { return f.at(f.count() - 1) }
+
+func (f failures) refused(now int64) bool {
+	return f.count() >= failuresNeeded && now < f.last()+refusedFor
+}
+
+// unexpired returns the failures that still count. All failures expire when a refusal ends.
+func (f failures) unexpired(now int64) failures {
+	if f.refused(now) {
+		return f
+	}
+	if f.count() >= failuresNeeded {
+		return nil
+	}
+	for f.count() > 0 && now >= f.at(0)+failureKeptFor {
+		f = f[8:]
+	}
+	return f
+}
+
+// add returns f with one more failure. Only one failure per day (UTC+8) counts.
+func (f failures) add(at int64) failures {
+	day := func(ms int64) int64 { return (ms + dayMillis/3) / dayMillis }
+	if f = f.unexpired(at); f.refused(at) || f.count() > 0 && day(at) <= day(f.last()) {
+		return f
+	}
+	return binary.BigEndian.AppendUint64(f[:len(f):len(f)], uint64(at))
+}
+
+// Refused reports whether a phone number is on an account's list. It reads only memory.
+func Refused(s *store.Store, account, phone string, now time.Time) bool {
+	r, _ := s.Record(space, key(account, phone))
+	return failures(r.Value).refused(now.UnixMilli())
+}
+
+// A DeadNumber is an entry of an account's list.
+type DeadNumber struct {
+	Phone string    `json:"phone"`
+	Since time.Time `json:"since"`
+	Until time.Time `json:"until"`
+}
+
+// List returns up to limit entries whose phone numbers sort after the cursor "after". The result
+// "next" is the cursor for the next call, or "" at the end. The limit must be positive.
+func List(s *store.Store, account, after string, limit int, now time.Time) (list []DeadNumber, next string, err error) {
+	list = []DeadNumber{}
+	for {
+		records, err := s.Records(space, key(account, after), pageSize)
+		if len(records) == 0 {
+			return list, "", err
+		}
+		for _, r := range records {
+			phone, own := strings.CutPrefix(r.Key, key(account, ""))
+			if !own {
+				return list, "", nil
+			}
+			if f := failures(r.Value); f.refused(now.UnixMilli()) {
+				if len(list) == limit {
+					return list, list[limit-1].Phone, nil
+				}
+				list = append(list, DeadNumber{phone, store.FromMillis(f.last()), store.FromMillis(f.last() + refusedFor)})
+			}
+			after = phone
+		}
+	}
+}
+
+// Removal returns the registry change that deletes an account's record of a phone number.
+func Removal(account, phone string) store.PutItem {
+	return store.PutItem{Space: space, Key: key(account, phone)}
+}
+
+// Removals returns a Removal for each account that has records, even if the account is no
+// longer in the policy.
+func Removals(s *store.Store, phone string) (items []store.PutItem, err error) {
+	for after := ""; ; {
+		records, err := s.Records(space, after, 1)
+		if len(records) == 0 {
+			return items, err
+		}
+		account, _, _ := strings.Cut(records[0].Key, "\x00")
+		items, after = append(items, Removal(account, phone)), account+"\x01"
+	}
+}

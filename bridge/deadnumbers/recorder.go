@@ -1,0 +1,182 @@
+package deadnumbers
+
+import (
+	"bytes"
+	"context"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"smppbridge/bridge/state"
+	"smppbridge/configs"
+	"smppbridge/store"
+)
+
+const (
+	errNoSuchNumber = "102" // the err field of the receipt
+
+	maxPerAccount = 100_000   // maximum number of records of one account
+	maxRecords    = 1_000_000 // maximum number of records of all accounts
+	maxQueued     = 100_000   // maximum length of Recorder.newer
+	replayMillis  = 60_000    // a new leader processes the results of this period again
+)
+
+// A Recorder updates the lists. Only the leader writes. Every node queues the latest results, so
+// that a new leader can write the changes that the old leader has missed.
+type Recorder struct {
+	node     *state.Node
+	settings atomic.Pointer[settings]
+
+	mu           sync.Mutex
+	older, newer []store.PhoneResult // guarded by mu
+
+	counts map[string]int // number of records per account; only Lead uses it
+}
+
+type settings struct {
+	accounts map[string]bool // accounts that have "dead_numbers: refuse"
+	routes   map[string]bool // routes on which errNoSuchNumber has a known meaning
+}
+
+// NewRecorder returns a Recorder that observes the node's store.
+func NewRecorder(node *state.Node) *Recorder {
+	r := &Recorder{node: node}
+	r.settings.Store(&settings{})
+	store.ObservePhones(node.Store, r)
+	return r
+}
+
+// UsePolicy selects the accounts whose results are recorded.
+func (r *Recorder) UsePolicy(p *configs.Policy) {
+	s := &settings{accounts: map[string]bool{}, routes: map[string]bool{}}
+	for i := range p.Accounts {
+		if a := &p.Accounts[i]; a.DeadNumbers == configs.DeadNumbersRefuse {
+			s.accounts[a.SystemID] = true
+		}
+	}
+	for i := range p.Routes { // Each message centre defines its own error codes.
+		s.routes[p.Routes[i].Name] = p.Routes[i].Kind != configs.KindSMPP
+	}
+	r.settings.Store(s)
+}
+
+// Wants implements store.PhoneObserver.
+func (r *Recorder) Wants(account []byte) bool { return r.settings.Load().accounts[string(account)] }
+
+// Observe implements store.PhoneObserver.
+func (r *Recorder) Observe(x store.PhoneResult) {
+	delivered := x.Ending == store.EndDelivered && x.Route != configs.RouteDryRun
+	if !delivered && (x.Err != errNoSuchNumber || !r.settings.Load().routes[x.Route]) {
+		return
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if n := len(r.newer); n == maxQueued || n > 0 && x.At-r.newer[0].At > replayMillis {
+		r.older, r.newer = r.newer, nil
+	}
+	r.newer = append(r.newer, x)
+}
+
+// take empties the queue and returns the results that are not older than the given time.
+func (r *Recorder) take(since int64) []store.PhoneResult {
+	r.mu.Lock()
+	older, newer := r.older, r.newer
+	r.older, r.newer = nil, nil
+	r.mu.Unlock()
+	return slices.DeleteFunc(append(older, newer...), func(x store.PhoneResult) bool { return x.At < since })
+}
+
+// Lead writes the queued results every second, and deletes expired records every hour, until
+// ctx ends.
+func (r *Recorder) Lead(ctx context.Context) error {
+	var purged time.Time
+	since := r.node.Now().UnixMilli() - replayMillis
+	return state.Every(ctx, time.Second, nil, func() {
+		var err error
+		if now := r.node.Steady(); now.Sub(purged) >= time.Hour {
+			purged, err = now, r.purge(ctx)
+		}
+		if err == nil {
+			since, err = 0, r.commit(ctx, r.changes(r.take(since)))
+		}
+		if err != nil && ctx.Err() == nil {
+			r.node.Log.ErrorContext(ctx, "cannot update the dead numbers", "err", err)
+		}
+	})
+}
+
+// changes converts results to changes of the registry.
+func (r *Recorder) changes(results []store.PhoneResult) (items []store.PutItem) {
+	changed, stored := map[string]failures{}, r.node.Store.RecordCount(space)
+	for _, x := range results {
+		k := key(x.Account, x.Phone)
+		old, ok := changed[k]
+		if !ok {
+			record, _ := r.node.Store.Record(space, k)
+			old = record.Value
+		}
+		var next failures
+		if x.Ending != store.EndDelivered {
+			full := r.counts[x.Account] >= maxPerAccount || stored+len(changed) >= maxRecords
+			if old == nil && full || r.forgotten(x.Phone, x.AcceptedAt) {
+				continue
+			}
+			next = old.add(x.At)
+		}
+		if bytes.Equal(old, next) {
+			continue
+		}
+		if old == nil {
+			r.counts[x.Account]++
+		}
+		changed[k], items = next, append(items, store.PutItem{Space: space, Key: k, Value: next})
+	}
+	return items
+}
+
+// forgotten reports whether a request to forget the phone number covers the given time.
+func (r *Recorder) forgotten(phone string, at int64) bool {
+	request, ok := r.node.Store.Record(SpaceForgotten, phone)
+	return ok && at <= request.At
+}
+
+// purge deletes the expired records and counts the others. It also deletes a record that was
+// written while its phone number was being forgotten.
+func (r *Recorder) purge(ctx context.Context) error {
+	r.counts = map[string]int{}
+	for after, now := "", r.node.Now().UnixMilli(); ctx.Err() == nil; {
+		records, err := r.node.Store.Records(space, after, pageSize)
+		if len(records) == 0 {
+			return err
+		}
+		var expired []store.PutItem
+		for _, record := range records {
+			account, phone, _ := strings.Cut(record.Key, "\x00")
+			if f := failures(record.Value).unexpired(now); f.count() == 0 || r.forgotten(phone, f.at(0)) {
+				expired = append(expired, Removal(account, phone))
+			} else {
+				r.counts[account]++
+			}
+			after = record.Key
+		}
+		if err := r.commit(ctx, expired); err != nil {
+			return err
+		}
+	}
+	return ctx.Err()
+}
+
+// commit returns when the changes are visible in this node's store.
+func (r *Recorder) commit(ctx context.Context, items []store.PutItem) error {
+	if len(items) == 0 {
+		return nil
+	}
+	for page := range slices.Chunk(items, pageSize) {
+		if _, err := r.node.Commit(ctx, &store.Put{Items: page}); err != nil {
+			return err
+		}
+	}
+	return r.node.CatchUp(ctx)
+}

@@ -1,0 +1,93 @@
+package bridge
+
+import (
+	"errors"
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+	"github.com/prometheus/client_golang/prometheus/testutil"
+
+	"smppbridge/bridge/policy"
+	"smppbridge/smpp"
+	"smppbridge/store"
+)
+
+// floodBlock submits 600 messages to the block +861380013 within three minutes.
+func (r *rig) floodBlock() {
+	for minute := range 3 {
+		r.skip(time.Minute)
+		phones := ""
+		for i := range 200 {
+			phones += fmt.Sprintf(",1380013%d%03d", minute, i)
+		}
+		r.post("content=hello&phone="+phones[1:], 200, 0)
+	}
+	pass(6 * time.Second)
+}
+
+func (r *rig) wantSuspects(want int) {
+	r.t.Helper()
+	if got, err := testutil.GatherAndCount(r.cfg.Registerer.(prometheus.Gatherer), "smppbridge_pumping_suspected"); got != want {
+		r.t.Errorf("suspected prefixes = %d (%v), want %d", got, err, want)
+	}
+}
+
+func TestPumpingPausesOnePrefixOfOneAccount(t *testing.T) {
+	inRig(t, func(t *testing.T, r *rig) {
+		r.setAny("pumping: pause")
+		pass(6 * time.Second)
+		loseFirstResult[*store.Put](r)
+		r.floodBlock()
+		r.wantSuspects(1)
+		r.post(helloForm, 400, smpp.StatusSubmitFail)
+		r.post("phone=13800148000&content=hello", 200, 0)
+		r.bind("keep", smpp.Transmitter).accepted("hello", toPhone("13800138000"))
+		r.letGo(policy.PausePrefix, "any:+861380013")
+		pass(6 * time.Second)
+		r.floodBlock()
+		r.post(helloForm, 200, 0)
+		r.wantSuspects(0)
+	})
+}
+
+func TestPumpingWithoutPause(t *testing.T) {
+	for mode, suspects := range map[string]int{"alert": 1, `"off"`: 0} {
+		inRig(t, func(t *testing.T, r *rig) {
+			r.setAny("pumping: " + mode)
+			r.floodBlock()
+			r.wantSuspects(suspects)
+			r.post(helloForm, 200, 0)
+			r.skip(time.Hour)
+			pass(6 * time.Second)
+			r.wantSuspects(0)
+		})
+	}
+}
+
+func TestPausedPrefixDelaysOnlyItsMessages(t *testing.T) {
+	inRig(t, func(t *testing.T, r *rig) {
+		for name, want := range map[string]error{"any": ErrBadBrake, "any:138": ErrBadBrake, "any:+": ErrBadBrake, "nobody:+86": ErrUnknownName} {
+			if err := r.SetBrake(t.Context(), Brake{Kind: policy.PausePrefix, Name: name, Mode: policy.PauseHold}); !errors.Is(err, want) {
+				t.Errorf("pause of %q: error = %v, want %v", name, err, want)
+			}
+		}
+		r.halt(policy.PausePrefix, "any:+86170", policy.PauseHold)
+		r.halt(policy.PausePrefix, "any:+1", policy.PauseRefuse) // Mainland numbers also begin with 1.
+		e := r.bind("any", smpp.Transmitter)
+		n := e.accepted("first", toPhone("17000000001"))
+		e.accepted("second")
+		pass(5 * time.Second)
+		r.wantWaits(n, "prefix_paused")
+		if got := r.sentContents(); len(got) != 1 {
+			t.Errorf("texts sent during the pause = %q, want only the second", got)
+		}
+		r.letGo(policy.PausePrefix, "any:+86170")
+		pass(5 * time.Second)
+		r.wantWaits(n, "")
+		if got := r.sentContents(); len(got) != 2 {
+			t.Errorf("sent texts = %q, want both", got)
+		}
+	})
+}

@@ -1,0 +1,67 @@
+package main
+
+import (
+	"bytes"
+	"encoding/binary"
+	"fmt"
+	"testing"
+	"time"
+
+	"smppbridge/bridge/deadnumbers"
+	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/smpp"
+	"smppbridge/store"
+)
+
+// failThirdTime stores two earlier failures of a phone number. It then sends a message to the
+// number and reports that the number does not exist.
+func (s *system) failThirdTime(c *client, to string) {
+	s.t.Helper()
+	record := deadnumbers.Removal("test", to)
+	for _, days := range []int{-3, -2} {
+		record.Value = binary.BigEndian.AppendUint64(record.Value, uint64(time.Now().AddDate(0, 0, days).UnixMilli()))
+	}
+	if _, err := s.cluster.Propose(s.t.Context(), &store.Put{Items: []store.PutItem{record}}); err != nil {
+		s.t.Fatal(err)
+	}
+	id := c.mustSubmit(to, "hello")
+	s.sync()
+	s.eventually("the message is sent", func() bool { return s.state(id) == store.StateSent })
+	ledger := s.sim.Ledger()
+	sent := ledger[len(ledger)-1]
+	s.push("/callback/"+callbackSecret+"/smsreport", fmt.Sprintf(`[{"phone_number":%q,"success":false,"err_code":"INVALID_NUMBER","biz_id":%q,"out_id":%q}]`, to, sent.BizID, sent.OutID))
+	c.receipt(id)
+}
+
+func TestDeadNumbersInACluster(t *testing.T) {
+	t.Parallel()
+	const other = "13900000001"
+	f := startThree(t, func(o *options) {
+		o.Policy = bytes.Replace(o.Policy, []byte("system_id: test,"), []byte("system_id: test, dead_numbers: refuse,"), 1)
+	})
+	_, s := f.leader()
+	s.sim.SetReportURL("")
+	c := s.bind("test", smpp.Transceiver)
+	s.failThirdTime(c, phone)
+	s.failThirdTime(c, other)
+	f.handOver()
+	var list adminapi.DeadNumbers
+	s.eventually("both numbers are listed", func() bool {
+		return s.requestJSON("GET", "/v1/dead-numbers?account=test", "", &list) == 200 && len(list.Numbers) == 2
+	})
+	want(t, "first listed number", list.Numbers[0].Phone, "139****0001")
+
+	s.hangUp()
+	s.restart()
+	c = s.bind("test", smpp.Transmitter)
+	status, _ := c.submit(phone, "hello")
+	want(t, "status of a submit to a dead number", status, smpp.StatusInvDstAdr)
+	s.mustRequest("GET", "/v1/dead-numbers?account=nobody", "", 404, nil)
+	s.mustRequest("POST", "/v1/dead-numbers", `{"account":"test","remove":["`+other+`","x"]}`, 400, nil)
+	var answer adminapi.DeadNumbersRemoved
+	s.mustRequest("POST", "/v1/dead-numbers", `{"account":"test","remove":["+86`+other+`","13900000002"]}`, 200, &answer)
+	want(t, "removed numbers", answer.Removed, 1)
+	c.mustSubmit(other, "hello")
+	s.mustRequest("POST", "/v1/messages/forget", `{"phone":"`+phone+`"}`, 200, nil)
+	c.mustSubmit(phone, "hello")
+}

@@ -1,0 +1,58 @@
+package main
+
+import (
+	"bytes"
+	"fmt"
+	"testing"
+
+	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/smpp"
+)
+
+// Each leader sees too few messages for a pause. Only their sum exceeds the limit.
+func TestPumpingAcrossLeaders(t *testing.T) {
+	t.Parallel()
+	f := startThree(t, func(o *options) {
+		o.Policy = bytes.Replace(o.Policy, []byte("system_id: test,"), []byte("system_id: test, pumping: pause, dry_run: true,"), 1)
+		o.Policy = bytes.Replace(o.Policy, []byte("phone_limit: false,"), []byte("phone_limit: false, numbers: international,"), 1)
+	})
+	_, s := f.leader()
+	s.eventually("the read position is saved", func() bool { return s.store.RecordCount("pumping_position") == 1 })
+	c := s.bind("test", smpp.Transmitter)
+	for i := range 800 {
+		if i == 400 {
+			f.handOver()
+		}
+		c.submit(fmt.Sprintf("+234803%03d0000", i), "hello")
+	}
+	var pauses adminapi.Brakes
+	s.eventually("the prefix is paused", func() bool {
+		return s.requestJSON("GET", "/v1/brakes", "", &pauses) == 200 && len(pauses.Brakes) == 1
+	})
+	want(t, "name of the pause", pauses.Brakes[0].Name, "test:+234")
+
+	f.handOver()
+	s.hangUp()
+	s.restart()
+	c = s.bind("test", smpp.Transmitter)
+	status, _ := c.submit("+2348030000000", "hello")
+	want(t, "status of a submit to the paused prefix", status, smpp.StatusSubmitFail)
+	c.mustSubmit("+85251234567", "hello")
+	s.mustRequest("DELETE", "/v1/brakes/prefix/test:+234", "", 200, nil)
+	s.eventually("the new leader has recorded the resume", func() bool {
+		r, _ := s.store.Record("pumping", "test")
+		return bytes.Contains(r.Value, []byte("trusted_until"))
+	})
+	c.mustSubmit("+2348030000000", "hello")
+}
+
+func TestConsoleResumesAPrefix(t *testing.T) {
+	t.Parallel()
+	s := startSystem(t)
+	c := userAt(t, s.httpAddr.String())
+	s.mustRequest("POST", "/v1/brakes", `{"kind":"prefix","name":"test:+234","reason":"too many"}`, 200, nil)
+	c.browse(200, "/accounts/test").shows("234 are paused", "too many", "Resume test:")
+	c.browse(200, "/accounts/otp").shows("!234 are paused")
+	c.browse(303, "/resume", "kind", "prefix", "name", "test:+234").leadsTo("/accounts/test")
+	c.browse(200, "/accounts/test").shows("!234 are paused")
+}

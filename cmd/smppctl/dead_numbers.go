@@ -1,0 +1,74 @@
+package main
+
+import (
+	"errors"
+	"fmt"
+	"net/http"
+	"net/url"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/numberlist"
+)
+
+type deadNumberFlags struct {
+	node    adminapi.Client
+	account string
+	full    bool
+}
+
+func newDeadNumbers() *cobra.Command {
+	var f deadNumberFlags
+	cmd := &cobra.Command{
+		Use:   "dead-numbers",
+		Short: "List or remove the phone numbers that are refused as nonexistent",
+		Long: `An account with "dead_numbers: refuse" refuses a phone number for 30 days after the number was
+reported as nonexistent on three different days.`,
+	}
+	httpFlag(cmd, &f.node)
+	pf := cmd.PersistentFlags()
+	pf.AddFlagSet(cmd.Flags())
+	pf.StringVar(&f.account, "account", "", "the account's system_id")
+	_ = cmd.MarkPersistentFlagRequired("account")
+	list := &cobra.Command{Use: "list", Short: "List the refused phone numbers", Args: cobra.NoArgs, RunE: f.list}
+	list.Flags().BoolVar(&f.full, "full", false, "print unmasked phone numbers")
+	cmd.AddCommand(list, &cobra.Command{Use: "remove NUMBER...", Short: "Allow phone numbers again", Args: cobra.RangeArgs(1, 100), RunE: f.remove})
+	return cmd
+}
+
+func (f *deadNumberFlags) list(cmd *cobra.Command, _ []string) error {
+	table := newTable(cmd.OutOrStdout())
+	table.rowf("NUMBER\tSINCE (UTC)\tUNTIL (UTC)")
+	q := url.Values{"account": {f.account}}
+	if f.full {
+		q.Set("full", "true")
+	}
+	for {
+		var a adminapi.DeadNumbers
+		err := f.node.Ask(cmd.Context(), http.MethodGet, "/v1/dead-numbers?"+q.Encode(), nil, &a)
+		for _, x := range a.Numbers {
+			table.rowf("%s\t%s\t%s", x.Phone, x.Since.UTC().Format(time.DateTime), x.Until.UTC().Format(time.DateTime))
+		}
+		if err != nil || a.Next == "" {
+			return errors.Join(table.Flush(), err)
+		}
+		q.Set("after", a.Next)
+	}
+}
+
+func (f *deadNumberFlags) remove(cmd *cobra.Command, numbers []string) (err error) {
+	for i := range numbers {
+		if numbers[i], err = numberlist.Clean(numbers[i]); err != nil {
+			return fmt.Errorf("number %d of the list: %w", i+1, err)
+		}
+	}
+	var a adminapi.DeadNumbersRemoved
+	req := adminapi.DeadNumbersRequest{Account: f.account, Remove: numbers}
+	if err := f.node.Ask(cmd.Context(), http.MethodPost, "/v1/dead-numbers", req, &a); err != nil {
+		return err
+	}
+	_, err = fmt.Fprintf(cmd.OutOrStdout(), "%d of %d removed\n", a.Removed, len(numbers))
+	return err
+}

@@ -1,0 +1,73 @@
+package store
+
+import (
+	"encoding/binary"
+
+	bolt "go.etcd.io/bbolt"
+)
+
+// ReadAccepted examines up to limit messages whose numbers are greater than "after", in order.
+// It returns the messages of the wanted accounts, and the last number that it examined. A long
+// message appears once, after its parts are joined.
+func ReadAccepted(s *Store, after Number, limit int, wants func(account []byte) bool) (items []DueItem, last Number, err error) {
+	last = after
+	err = s.read(func(tx *bolt.Tx) error {
+		messages, c := readMessages(tx), bktMessages.find(tx).Cursor()
+		for k, raw := c.Seek(binary.BigEndian.AppendUint64(nil, uint64(after)+1)); k != nil && limit > 0; k, raw = c.Next() {
+			last, limit = Number(binary.BigEndian.Uint64(k)), limit-1
+			d := decoder{b: raw}
+			if v := d.view(); v.flags&hasSegment != 0 || !wants(v.account) {
+				continue
+			}
+			m, st, err := messages.read(last)
+			if err != nil {
+				return err
+			}
+			items = append(items, DueItem{Number: last, DueAt: st.DueAt, Message: m, Status: st})
+		}
+		return nil
+	})
+	return items, last, err
+}
+
+// A PhoneResult is the final state of a message that had at least one attempt.
+type PhoneResult struct {
+	Account, Phone string
+	Route          string // route of the last attempt
+	Ending         Ending
+	Err            string
+	AcceptedAt, At int64 // Unix ms
+}
+
+// A PhoneObserver receives results while commands are applied, on every node. After a crash, it
+// can receive results again. Its methods must not block or call the store.
+type PhoneObserver interface {
+	// Wants reports whether Observe needs the results of an account.
+	Wants(account []byte) bool
+	// Observe receives one result.
+	Observe(PhoneResult)
+}
+
+// ObservePhones registers an observer. It replaces any earlier observer.
+func ObservePhones(s *Store, o PhoneObserver) {
+	s.turn.Lock()
+	defer s.turn.Unlock()
+	s.phoneObserver = o
+}
+
+// observePhone passes a final message to the PhoneObserver. It does not affect the state.
+func (t *txn) observePhone(raw, account []byte, was *Status, e *end) {
+	if t.phoneObserver == nil || was.Attempt == 0 || !t.phoneObserver.Wants(account) {
+		return
+	}
+	if t.get(bktAttempts, key8(uint64(was.Attempt))) == nil { // attemptHead would fail the transaction
+		return
+	}
+	d := decoder{b: raw}
+	d.skipTexts(d.view().flags)
+	d.skipToPhone()
+	t.phoneObserver.Observe(PhoneResult{
+		Account: string(account), Phone: string(d.octets(maxString)), Route: t.attemptHead(was.Attempt).route,
+		Ending: e.ending, Err: e.err, AcceptedAt: was.AcceptedAt, At: t.at,
+	})
+}
