@@ -139,11 +139,11 @@ func TestFollowersDiskIsWaitedFor(t *testing.T) {
 // entry without applying it.
 func TestLeaderLosesItsTail(t *testing.T) {
 	t.Parallel()
-	c, disks, leader, a, b := withSlowDisks(t, fastPolling)
-	before := c.Node(leader).Figures()
+	c, disks, leader, a, b := withSlowDisks(t, stableLeader)
 	c.Isolate(b, clustertest.Reset)
 	release := disks[leader].hold()
 	defer release()
+	before := c.Node(leader).Figures() // no later entry can reach the disk
 	lost := proposed(t, c.Node(leader))
 	c.Eventually("a follower to store the entry", func() bool { return c.Node(a).Figures().LastIndex > before.LastIndex })
 	time.Sleep(commitNotices)

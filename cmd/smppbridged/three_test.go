@@ -33,20 +33,24 @@ func TestThreeNodes(t *testing.T) {
 }
 
 func (f *testCluster) testOneCluster(t *testing.T) {
+	// A node on a busy machine can briefly lose contact. So the test checks the responses that
+	// ended the wait, and does not query the nodes again.
+	docs := make(map[*system]adminapi.Cluster)
 	f.nodes[0].eventually("all nodes know the leader and the three voters", func() bool {
 		leader := f.nodes[0].clusterDoc().Leader
 		return leader != "" && !slices.ContainsFunc(f.nodes, func(s *system) bool {
 			d := s.clusterDoc()
+			docs[s] = d
 			return d.Leader != leader || !d.InTouch || d.Ready != "ready" || len(d.Members) != 3 ||
 				slices.ContainsFunc(d.Members, func(m adminapi.Member) bool { return !m.Voter })
 		})
 	})
-	first := f.nodes[0].clusterDoc()
+	first := docs[f.nodes[0]]
 	if first.ClusterID == "" || first.Epoch != 1 || len(first.Lineage) != 8 || first.Supported != store.Version || first.Term == 0 {
 		t.Errorf("unexpected /v1/cluster response from the first node: %+v", first)
 	}
 	for _, s := range f.nodes {
-		d := s.clusterDoc()
+		d := docs[s]
 		want(t, "node", d.Node, s.opts.NodeID)
 		want(t, "addr", d.Addr, s.opts.Cluster.Advertise)
 		want(t, "ready", d.Ready, "ready")

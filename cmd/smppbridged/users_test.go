@@ -15,6 +15,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/configs"
@@ -177,6 +178,18 @@ func TestUsersNeedTLS(t *testing.T) {
 	}
 }
 
+// removeUser removes a user and returns the HTTP status. It repeats a request that has timed out
+// with status 503. If that request has already removed the user, the result is 200.
+func removeUser(c userClient, name string) int {
+	code := c.try("DELETE /v1/users/" + name).code
+	for deadline := time.Now().Add(waitTimeout); code == 503 && time.Now().Before(deadline); {
+		if code = c.try("DELETE /v1/users/" + name).code; code == 404 {
+			return 200
+		}
+	}
+	return code
+}
+
 func TestUsersRace(t *testing.T) {
 	t.Parallel()
 	f := startThree(t)
@@ -189,7 +202,7 @@ func TestUsersRace(t *testing.T) {
 		}
 		var wg sync.WaitGroup
 		for i, s := range f.nodes {
-			wg.Go(func() { codes[i] = rootOf(s).try(fmt.Sprint("DELETE /v1/users/", i)).code })
+			wg.Go(func() { codes[i] = removeUser(rootOf(s), fmt.Sprint(i)) })
 			wg.Go(func() { rootOf(s).try(fmt.Sprintf(`POST /v1/users/%d {"token":true}`, (i+1)%3)) })
 		}
 		wg.Wait()
