@@ -98,7 +98,7 @@ func (x *waitExplainer) policyWaits(m *store.Message, at time.Time, leader *send
 		list = append(list, Wait{Reason: "template_paused", Detail: "An operator has paused the template."})
 	}
 	if pauses.PrefixMode(choice.Account, m) != "" {
-		list = append(list, Wait{Reason: "prefix_paused", Detail: "The prefix of the number is paused for the account. See smppctl brakes."})
+		list = append(list, Wait{Reason: "prefix_paused", Detail: "The prefix of the number is paused for the account. See smppctl pauses."})
 	}
 	if choice.OverBudget(at) {
 		list = append(list, Wait{Reason: "budget", Detail: "The account's daily or monthly budget is spent."})

@@ -25,7 +25,7 @@ func TestConsoleFindsMessages(t *testing.T) {
 	user.browse(303, "/messages", "q", "+86 139-1234-5678").leadsTo(list)
 	user.browse(303, "/messages", "q", " "+other).leadsTo("/messages/" + other)
 	user.browse(200, "/messages", "q", "139****5678").shows("2 messages", id, other)
-	user.browse(200, "/messages", "q", "13700000001").shows("No message found", "No template fits")
+	user.browse(200, "/messages", "q", "13700000001").shows("the bridge refused", "No template fits")
 	user.browse(200, "/messages", "q", `"><i>`).shows("No message found", "!<i>")
 	user.browse(200, list).shows("1 message to 139****5678", "No template fits", "!137****", "!"+other, "!"+phone)
 	user.browse(200, "/messages?receipt=waiting&account=test").shows("2 messages")
@@ -34,8 +34,9 @@ func TestConsoleFindsMessages(t *testing.T) {
 	user.browse(303, "/messages?since=2026-01-05").leadsTo("/messages?since=2026-01-05T00%3A00")
 	user.browse(400, "/messages?since=soon").shows(`value="soon"`, "Type a time")
 	user.browse(200, "/messages/export.csv?same_phone="+id).shows(id, "139****5678", "!"+other)
-	user.browse(200, "/messages/"+id).shows("Delivered after", "reached your phone", "BizId", "still waits", "!data-refresh", "!"+phone)
+	user.browse(200, "/messages/"+id).shows("Delivered after", "reached your phone", "BizId", "still waits", "has not collected", "!data-refresh", "!"+phone)
 	user.with("Accept-Language", "zh").browse(200, "/messages/"+id).shows("后送达", "可以告诉客户")
+	user.with("Accept-Language", "zh").browse(400, "/messages?slower=x").shows("请输入时长")
 	user.browse(404, "/messages/00000fffff").shows("No message found")
 
 	root := rootOf(s)
@@ -79,4 +80,18 @@ func TestConsoleSendsAgain(t *testing.T) {
 	submit(counted, 200, "count", "1", "confirm", "1").shows("0 messages are queued", "already sent again")
 	user.browse(200, "/v1/audit").shows("same_phone=")
 	s.eventually("the message is resent", func() bool { return s.smsCount(phone) == 1 })
+}
+
+func TestConsoleNamesAPastPause(t *testing.T) {
+	t.Parallel()
+	s := startSystem(t)
+	c, user := s.bind("test", smpp.Transceiver), userAt(t, s.httpAddr.String())
+	user.browse(303, "/pause", "kind", "account", "name", "test")
+	id := c.mustSubmit(phone, "hello")
+	user.browse(200, "/messages/"+id).shows("has paused the account")
+	user.browse(303, "/resume", "kind", "account", "name", "test")
+	c.receipt(id)
+	s.eventually("the outbox is empty", func() bool { return s.store.Figures().Outbox == 0 })
+	s.importAll()
+	user.browse(200, "/messages/"+id).shows("had paused the account", "!has not collected")
 }

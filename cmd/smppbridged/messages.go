@@ -41,6 +41,9 @@ func (h messageRoutes) where(w http.ResponseWriter, r *http.Request) {
 		writeJSON(w, http.StatusNotFound, adminapi.NoMessage(err, m.Missing))
 		return
 	}
+	if err == nil && r.URL.Query().Get("explain") == "true" {
+		h.messages().Explain(r.Context(), &m)
+	}
 	h.answer(w, m, err)
 }
 

@@ -47,14 +47,14 @@ With --refuse, submits to the prefix get ESME_RSUBMITFAIL.`,
 			if err := node.Ask(cmd.Context(), http.MethodPost, "/v1/brakes", body, &answer); err != nil {
 				return err
 			}
-			_, err := fmt.Fprintf(cmd.OutOrStdout(), "%s %s is stopped: %s\n", args[0], args[1], mode)
+			_, err := fmt.Fprintf(cmd.OutOrStdout(), "%s %s is paused: %s\n", args[0], args[1], mode)
 			return err
 		},
 	}
 	httpFlag(cmd, &node)
 	cmd.Flags().BoolVar(&refuse, "refuse", false, "also refuse new submits")
-	cmd.Flags().StringVar(&reason, "reason", "", "reason that smppctl brakes shows; do not include phone numbers or message texts")
-	cmd.Flags().StringVar(&by, "by", os.Getenv("USER"), "your name, which smppctl brakes shows")
+	cmd.Flags().StringVar(&reason, "reason", "", "reason that smppctl pauses shows; do not include phone numbers or message texts")
+	cmd.Flags().StringVar(&by, "by", os.Getenv("USER"), "your name, which smppctl pauses shows")
 	return cmd
 }
 
@@ -70,7 +70,7 @@ func newResume() *cobra.Command {
 			if err := node.Ask(cmd.Context(), http.MethodDelete, path, nil, &answer); err != nil {
 				return err
 			}
-			_, err := fmt.Fprintf(cmd.OutOrStdout(), "%s %s goes on\n", args[0], args[1])
+			_, err := fmt.Fprintf(cmd.OutOrStdout(), "%s %s is resumed\n", args[0], args[1])
 			return err
 		},
 	}
@@ -82,8 +82,9 @@ func newBrakes() *cobra.Command {
 	var node adminapi.Client
 	var asJSON bool
 	cmd := &cobra.Command{
-		Use:   "brakes",
-		Short: "List the paused accounts, templates, routes and prefixes",
+		Use:     "pauses",
+		Aliases: []string{"brakes"},
+		Short:   "List the paused accounts, templates, routes and prefixes",
 		Long: `List the paused accounts, templates, routes and prefixes, with the start, author and reason of each pause.
 WAITING is the number of unsent messages of a paused account.`,
 		Args: cobra.NoArgs,
@@ -108,18 +109,19 @@ func printBrakes(out io.Writer, a *adminapi.Brakes) error {
 		fmt.Fprintln(out, "this node is paused: it sends no messages while it is the leader")
 	}
 	if len(a.Brakes) == 0 {
-		_, err := fmt.Fprintln(out, "nothing is stopped")
+		_, err := fmt.Fprintln(out, "nothing is paused")
 		return err
 	}
 	table := newTable(out)
-	table.rowf("KIND\tNAME\tMODE\tSINCE\tBY\tWAITING\tREASON")
+	zone, suffix := tableZone()
+	table.rowf("KIND\tNAME\tMODE\tSINCE%s\tBY\tWAITING\tREASON", suffix)
 	for i := range a.Brakes {
 		b := &a.Brakes[i]
 		waiting := "-"
 		if b.Kind == "account" {
 			waiting = fmt.Sprint(b.Waiting)
 		}
-		table.rowf("%s\t%s\t%s\t%s\t%s\t%s\t%s", b.Kind, b.Name, b.Mode, b.At.UTC().Format(time.DateTime), or(b.By, "-"),
+		table.rowf("%s\t%s\t%s\t%s\t%s\t%s\t%s", b.Kind, b.Name, b.Mode, b.At.In(zone).Format(time.DateTime), or(b.By, "-"),
 			waiting, or(oneLine(b.Reason), "-"))
 	}
 	return table.Flush()

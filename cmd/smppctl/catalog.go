@@ -81,7 +81,8 @@ func printCatalogs(out io.Writer, a *adminapi.Catalogs) error {
 		if !c.Heeds {
 			note = ", ignored: sync is off, or this list is too old"
 		}
-		table.rowf("account %s, asked at %s%s", c.Account, c.Seen.UTC().Format(time.DateTime), note)
+		zone, suffix := tableZone()
+		table.rowf("account %s, asked at %s%s%s", c.Account, c.Seen.In(zone).Format(time.DateTime), suffix, note)
 		table.rowf("TEMPLATE\tTYPE\tSTATE\tNAME\tREASON")
 		for _, t := range c.Templates {
 			state := string(t.State)

@@ -40,7 +40,7 @@ reported as nonexistent on three different days.`,
 
 func (f *deadNumberFlags) list(cmd *cobra.Command, _ []string) error {
 	table := newTable(cmd.OutOrStdout())
-	table.rowf("NUMBER\tSINCE (UTC)\tUNTIL (UTC)")
+	table.rowf("NUMBER\tSINCE (UTC+8)\tUNTIL (UTC+8)")
 	q := url.Values{"account": {f.account}}
 	if f.full {
 		q.Set("full", "true")
@@ -49,7 +49,7 @@ func (f *deadNumberFlags) list(cmd *cobra.Command, _ []string) error {
 		var a adminapi.DeadNumbers
 		err := f.node.Ask(cmd.Context(), http.MethodGet, "/v1/dead-numbers?"+q.Encode(), nil, &a)
 		for _, x := range a.Numbers {
-			table.rowf("%s\t%s\t%s", x.Phone, x.Since.UTC().Format(time.DateTime), x.Until.UTC().Format(time.DateTime))
+			table.rowf("%s\t%s\t%s", x.Phone, inChina(x.Since).Format(time.DateTime), inChina(x.Until).Format(time.DateTime))
 		}
 		if err != nil || a.Next == "" {
 			return errors.Join(table.Flush(), err)

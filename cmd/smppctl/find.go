@@ -9,6 +9,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/console"
 	"smppbridge/cmd/internal/describe"
 	"smppbridge/store/journal"
 )
@@ -24,7 +25,8 @@ type findFlags struct {
 	limit           uint
 	unmasked, steps bool
 	refused         bool
-	reason          string
+	reason, lang    string
+	wording         console.Wording
 }
 
 func newFind() *cobra.Command {
@@ -38,10 +40,13 @@ Gaps in the journal are reported on standard error.` + timesHelp,
 		Example: `  smppctl find --phone 13800138000 --since today
   smppctl find --refused --account shop
   smppctl find --account shop --state failed --format csv > failed.csv`,
-		Args: cobra.NoArgs,
+		Args: onlyFilterFlags,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			filter, err := f.filter(cmd)
 			if err != nil {
+				return err
+			}
+			if f.wording, err = console.NewWording(f.lang); err != nil {
 				return err
 			}
 			if f.format == formatTable && !cmd.Flags().Changed("limit") {
@@ -58,12 +63,20 @@ Gaps in the journal are reported on standard error.` + timesHelp,
 	}
 	f.add(cmd)
 	f.addRefusedFlags(cmd)
+	langFlag(cmd, &f.lang)
 	httpFlag(cmd, &f.node)
 	formatFlag(cmd, &f.format)
 	cmd.Flags().UintVar(&f.limit, "limit", 0, "maximum number of messages; 0 means all (default: 100 in a table, otherwise all)")
 	cmd.Flags().BoolVar(&f.unmasked, "unmasked", false, "show whole phone numbers, and export stored texts; the node logs the request")
 	cmd.Flags().BoolVar(&f.steps, "steps", false, "add the steps of each message")
 	return cmd
+}
+
+func onlyFilterFlags(_ *cobra.Command, args []string) error {
+	if len(args) > 0 {
+		return errors.New("find accepts only flags; put --phone before a phone number, or --id before an id")
+	}
+	return nil
 }
 
 // run exports each page as it arrives, so the size of an export does not affect memory use.
@@ -157,6 +170,9 @@ func (f *findFlags) columns() []column[messageRow] {
 	}
 	if f.steps {
 		columns = append(columns, column[messageRow]{name: "steps", cell: stepsCell})
+	}
+	if f.lang != english {
+		columns = append(columns, column[messageRow]{name: "说明", cell: func(r *messageRow) string { return f.wording.Outcome(r.Record) }})
 	}
 	return columns
 }

@@ -32,7 +32,7 @@ func (f *findFlags) runRefused(cmd *cobra.Command, filter journal.Filter) error 
 	}
 	query := refusedQuery(filter)
 	query.Reason, query.Unmasked, query.Limit = f.reason, f.unmasked, findPage
-	out, warnings := newExport(cmd.OutOrStdout(), f.format, refusedColumns()), refusedWarnings{}
+	out, warnings := newExport(cmd.OutOrStdout(), f.format, f.refusedColumns()), refusedWarnings{}
 	defer warnings.print(cmd)
 	var found uint
 	for more := true; more; more = query.After != "" && (f.limit == 0 || found < f.limit) {
@@ -93,16 +93,15 @@ func (f *findFlags) noteRefused(cmd *cobra.Command, filter journal.Filter) {
 		return
 	}
 	for _, r := range page.Refused {
-		cmd.PrintErrf("A submit of %s to this number was refused at %s (UTC+8). %s\nAdd --refused to list all refused submits.\n",
-			r.Account, timeCell(r.At), or(r.Sentence, r.Reason))
+		cmd.PrintErrln(f.wording.RefusalNote(r))
 	}
 	for _, u := range page.Unanswered {
 		cmd.PrintErrf("smppctl: warning: node %s did not answer, so its refused submits were not searched\n", u.Node)
 	}
 }
 
-func refusedColumns() []column[refused.Record] {
-	return []column[refused.Record]{
+func (f *findFlags) refusedColumns() []column[refused.Record] {
+	columns := []column[refused.Record]{
 		{name: "refused (UTC+8)", numeric: true, cell: func(r *refused.Record) string { return timeCell(r.At) }},
 		{name: "node", cell: func(r *refused.Record) string { return r.Node }},
 		{name: "account", cell: func(r *refused.Record) string { return r.Account }},
@@ -112,4 +111,8 @@ func refusedColumns() []column[refused.Record] {
 		{name: "detail", cell: func(r *refused.Record) string { return r.Detail }},
 		{name: "meaning", csvOnly: true, cell: func(r *refused.Record) string { return r.Sentence }},
 	}
+	if f.lang != english {
+		columns = append(columns, column[refused.Record]{name: "说明", cell: func(r *refused.Record) string { return f.wording.Refusal(*r) }})
+	}
+	return columns
 }

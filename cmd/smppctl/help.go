@@ -16,7 +16,7 @@ func groupCommands(root *cobra.Command) {
 		{"Watch:", "status problems top accounts binds routes"},
 		{"Find and count messages:", "find where count compare bill incoming reconcile"},
 		{"Investigate problems:", "trace loglevel uncertain outcomes audit"},
-		{"Stop and resume sending:", "pause resume brakes cancel"},
+		{"Pause and resume sending:", "pause resume pauses cancel"},
 		{"Handle requests of recipients:", "optout dead-numbers forget"},
 		{"Maintain nodes:", "cluster drain undrain journal"},
 	} {

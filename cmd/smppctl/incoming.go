@@ -27,7 +27,7 @@ func newIncoming() *cobra.Command {
 		Use:   "incoming",
 		Short: "List the incoming messages that belong to no account",
 		Long: `List the incoming messages that belong to no ESME account, oldest first. They are kept for 72 hours.
-Times are UTC. Opt-outs among these messages are already in force: see "smppctl optout list".`,
+Opt-outs among these messages are already in force: see "smppctl optout list".`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if limit < 1 {
@@ -76,14 +76,15 @@ func printIncoming(out io.Writer, a *adminapi.Incoming, full bool) error {
 		return err
 	}
 	table := newTable(out)
-	table.rowf("RECEIVED\tPHONE\tDEST_CODE\tTEXT")
+	zone, suffix := tableZone()
+	table.rowf("RECEIVED%s\tPHONE\tDEST_CODE\tTEXT", suffix)
 	for _, m := range a.Messages {
 		text := fmt.Sprintf("(length %d)", m.Characters)
 		if full {
 			text = strconv.Quote(m.Text)
 		}
 		dest := strings.Trim(strconv.Quote(or(m.DestCode, "-")), `"`)
-		table.rowf("%s\t%s\t%s\t%s", m.ReceivedAt.UTC().Format(time.DateTime), m.Phone, dest, text)
+		table.rowf("%s\t%s\t%s\t%s", m.ReceivedAt.In(zone).Format(time.DateTime), m.Phone, dest, text)
 	}
 	if more := a.Total - len(a.Messages); more > 0 {
 		table.rowf("and %d more", more)

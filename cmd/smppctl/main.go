@@ -23,7 +23,7 @@
 //	smppctl key new bank-otp
 //	smppctl uncertain
 //	smppctl pause account bank-otp --refuse --reason "codes leak"
-//	smppctl brakes
+//	smppctl pauses
 //	smppctl cancel --account bank-otp
 //	smppctl outcomes
 //	smppctl reconcile 20261120

@@ -64,7 +64,8 @@ not sent, and its receipt has err:107.`,
 // list fetches all pages of the opt-out list and prints them.
 func (f *optOutFlags) list(ctx context.Context, out io.Writer) error {
 	table := newTable(out)
-	table.rowf("NUMBER\tSINCE\tBY")
+	zone, suffix := tableZone()
+	table.rowf("NUMBER\tSINCE%s\tBY", suffix)
 	q := url.Values{"account": {f.account}}
 	if f.full {
 		q.Set("full", "true")
@@ -75,7 +76,7 @@ func (f *optOutFlags) list(ctx context.Context, out io.Writer) error {
 			return errors.Join(table.Flush(), err)
 		}
 		for _, o := range a.OptOuts {
-			table.rowf("%s\t%s\t%s", o.Phone, o.Since.UTC().Format(time.DateTime), o.By)
+			table.rowf("%s\t%s\t%s", o.Phone, o.Since.In(zone).Format(time.DateTime), o.By)
 		}
 		if a.Next == "" {
 			return table.Flush()

@@ -15,7 +15,7 @@ func TestRoutesAndWhereExplainShares(t *testing.T) {
 	choice := quality.Choice{Route: "a", Preferred: "b", Why: quality.Substitute, Decision: d}
 	var out strings.Builder
 	err := errors.Join(printRoutes(&out, &adminapi.Routes{Quality: []quality.Decision{d}}),
-		printWhere(&out, &adminapi.Message{Choices: []quality.Choice{choice}}))
+		printWhere(&out, &adminapi.Message{Choices: []quality.Choice{choice}}, english))
 	text := strings.Join(strings.Fields(out.String()), " ")
 	for part, want := range map[string]int{"bank SMS_1 mobile a 40.0% delivers less 80 of 100 0 4.0 s": 2, "Route a replaced route b.": 1} {
 		if got := strings.Count(text, part); err != nil || got != want {

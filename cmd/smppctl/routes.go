@@ -59,7 +59,8 @@ func routeState(r *dispatch.RouteStatus) string {
 
 func printRoutes(out io.Writer, a *adminapi.Routes) error {
 	table := newTable(out)
-	table.rowf("ROUTE\tACCOUNT\tPRIORITY\tWEIGHT\tCIRCUIT\tSINCE\tWHY\tRATE\tCALLS")
+	zone, suffix := tableZone()
+	table.rowf("ROUTE\tACCOUNT\tPRIORITY\tWEIGHT\tCIRCUIT\tSINCE%s\tWHY\tRATE\tCALLS", suffix)
 	for i := range a.Routes {
 		r := &a.Routes[i]
 		weight := strconv.Itoa(r.Weight)
@@ -67,7 +68,7 @@ func printRoutes(out io.Writer, a *adminapi.Routes) error {
 			weight = strconv.Itoa(*r.Percent) + "%"
 		}
 		table.rowf("%s\t%s\t%d\t%s\t%s\t%s\t%s\t%s of %d\t%d of %d", r.Name, r.Account, r.Priority, weight, routeState(r),
-			r.Since.UTC().Format(time.DateTime), or(r.Code, "-"), strconv.FormatFloat(r.Rate, 'f', -1, 64), r.QPS, r.Running, r.Workers)
+			r.Since.In(zone).Format(time.DateTime), or(r.Code, "-"), strconv.FormatFloat(r.Rate, 'f', -1, 64), r.QPS, r.Running, r.Workers)
 	}
 	if err := table.Flush(); err != nil {
 		return err

@@ -24,7 +24,7 @@ func newUncertain() *cobra.Command {
 		Long: `List the messages whose API call has an unknown outcome, because the response was lost or unclear.
 The node queries the API about each message before it decides whether to send the message again.
 
-  ASKED  time of the next query (UTC)
+  ASKED  time of the next query
   THEN   action if the queries do not find the message, as set by its class:
          resend: the message is sent again
          report: the ESME gets a receipt with the state UNKNOWN
@@ -71,11 +71,12 @@ func printUncertain(out io.Writer, a *adminapi.Uncertain) error {
 		return err
 	}
 	table := newTable(out)
-	table.rowf("MESSAGE_ID\tACCOUNT\tPHONE\tCLASS\tROUTE\tSINCE\tASKED\tTHEN\tCALL")
+	zone, suffix := tableZone()
+	table.rowf("MESSAGE_ID\tACCOUNT\tPHONE\tCLASS\tROUTE\tSINCE%s\tASKED\tTHEN\tCALL", suffix)
 	for i := range a.Messages {
 		m := &a.Messages[i]
 		table.rowf("%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\t%d", m.MessageID, m.SystemID, m.Phone, or(m.Class, "-"), or(m.Route, "-"),
-			m.Since.UTC().Format(time.DateTime), m.AskAt.UTC().Format(time.TimeOnly), m.Then, m.Messages)
+			m.Since.In(zone).Format(time.DateTime), m.AskAt.In(zone).Format(time.TimeOnly), m.Then, m.Messages)
 	}
 	if err := table.Flush(); err != nil {
 		return err

@@ -82,11 +82,11 @@ func (u *userCommands) list() *cobra.Command {
 				return err
 			}
 			table := newTable(cmd.OutOrStdout())
-			table.rowf("NAME\tROLE\tLOGIN\tEXPIRES (UTC)")
+			table.rowf("NAME\tROLE\tLOGIN\tEXPIRES (UTC+8)")
 			for _, user := range all.Users {
 				login, expires := "password", "-"
 				if user.Token {
-					login, expires = "token", user.Expires.UTC().Format(time.DateTime)
+					login, expires = "token", inChina(user.Expires).Format(time.DateTime)
 				}
 				table.rowf("%s\t%s\t%s\t%s", user.Name, user.Role, login, expires)
 			}

@@ -10,12 +10,14 @@ import (
 	"github.com/spf13/cobra"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/console"
 	"smppbridge/cmd/internal/describe"
 )
 
 func newWhere() *cobra.Command {
 	var node adminapi.Client
 	var style styleFlags
+	var lang string
 	cmd := &cobra.Command{
 		Use:   "where MESSAGE_ID",
 		Short: "Explain the state of a message, and list its steps",
@@ -23,30 +25,62 @@ func newWhere() *cobra.Command {
 To get the message_id for a phone number or a BizId, use "smppctl find".`,
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			path := "/v1/messages/" + url.PathEscape(args[0])
+			path := "/v1/messages/" + url.PathEscape(args[0]) + "?explain=true"
 			if !style.wantsText(cmd) {
-				return printAnswer(cmd, node, path)
+				return suggestFind(printAnswer(cmd, node, path))
 			}
 			var m adminapi.Message
-			err := node.Ask(cmd.Context(), http.MethodGet, path+"?wait=true", nil, &m)
-			if adminapi.HasStatus(err, http.StatusNotFound) || adminapi.HasStatus(err, http.StatusBadRequest) {
-				return fmt.Errorf("%w; for a phone number or a BizId, use smppctl find with --phone or --id", err)
-			}
+			err := node.Ask(cmd.Context(), http.MethodGet, path+"&wait=true", nil, &m)
 			if err != nil {
-				return err
+				return suggestFind(err)
 			}
 			defer warnOfGaps(cmd, m.Missing)
-			return printWhere(cmd.OutOrStdout(), &m)
+			return printWhere(cmd.OutOrStdout(), &m, lang)
 		},
 	}
 	httpFlag(cmd, &node)
 	style.add(cmd)
+	langFlag(cmd, &lang)
 	return cmd
 }
 
-func printWhere(out io.Writer, m *adminapi.Message) error {
+// suggestFind adds the next step to an error about an unknown message_id.
+func suggestFind(err error) error {
+	if adminapi.HasStatus(err, http.StatusNotFound) || adminapi.HasStatus(err, http.StatusBadRequest) {
+		return fmt.Errorf("%w; for a phone number or a BizId, use smppctl find with --phone or --id", err)
+	}
+	return err
+}
+
+// summaryLines explains a message in sentences.
+func summaryLines(m adminapi.Message, lang string) ([]string, error) {
+	wording, err := console.NewWording(lang)
+	if err != nil {
+		return nil, err
+	}
+	first := describe.Message(&m)
+	if m.Progress == "" { // nodes of the first release do not send this field
+		return []string{first}, nil
+	}
+	if lang == english {
+		m.Waits = nil // messageFacts lists the waits in English
+	}
+	heading, details := wording.Summary(m, time.Now())
+	if lang != english {
+		first = heading
+	}
+	return append([]string{first}, details...), nil
+}
+
+func printWhere(out io.Writer, m *adminapi.Message, lang string) error {
+	lines, err := summaryLines(*m, lang)
+	if err != nil {
+		return err
+	}
 	table := newTable(out)
-	table.rowf("%s", describe.Message(m))
+	for _, line := range lines {
+		table.rowf("%s", line)
+	}
 	if !m.AsOf.IsZero() {
 		table.rowf("This node cannot reach the leader. It shows the state of %s.", timeCell(m.AsOf))
 	}

@@ -23,6 +23,10 @@ type Message struct {
 	Purged   bool            `json:"purged,omitempty"` // true if the message remains only in the journal
 
 	Choices []quality.Choice `json:"choices,omitempty"` // with "quality: prefer": why each call used its route
+
+	// These fields are set only with explain=true.
+	WaitedFor    []string `json:"waited_for,omitempty"`    // the pauses and sending hours that delayed the message, named as in Waits
+	ReceiptWaits bool     `json:"receipt_waits,omitempty"` // true if the client has not collected the receipt yet
 }
 
 // MessageNotFound is the response to GET /v1/messages/{id} with status 404.

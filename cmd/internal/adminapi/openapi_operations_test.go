@@ -50,7 +50,7 @@ var operations = []operation{
 	{"POST /v1/loglevel", "setLogLevel", "Change the node's log level temporarily", "", api.LogLevelRequest{}, api.LogLevel{}},
 	{"DELETE /v1/loglevel", "resetLogLevel", "Return to the configured log level", "", nil, api.LogLevel{}},
 
-	{"GET /v1/messages/{id}", "getMessage", "Get the state and steps of a message", "wait", nil, byStatus{200: api.Message{}, 404: api.MessageNotFound{}}},
+	{"GET /v1/messages/{id}", "getMessage", "Get the state and steps of a message", "wait explain", nil, byStatus{200: api.Message{}, 404: api.MessageNotFound{}}},
 	{"POST /v1/messages/find", "findMessages", `Search the journal. "unmasked" requires the role operate.`, "", api.FindRequest{}, journal.Page{}},
 	{"POST /v1/messages/count", "countMessages", "Count messages in the journal", "", api.CountRequest{}, journal.Counts{}},
 	{"POST /v1/messages/refused", "findRefused", `Search the refused submits. "unmasked" requires the role operate.`, "", refused.Query{}, refused.Page{}},
@@ -154,5 +154,6 @@ var parameters = map[string]struct{ kind, description string }{
 	"since":   {"string", "The earliest time, in RFC 3339 format."},
 	"to":      {"string", "The last day in UTC+8. The default is today."},
 	"version": {"integer", "A policy version. The default is the version in force."},
+	"explain": {"boolean", "Also set waited_for and receipt_waits, which takes longer."},
 	"wait":    {"boolean", "Wait until the journal has the latest steps."},
 }

@@ -95,7 +95,7 @@ func (r *request) admit(need access.Role) (err error) {
 		return nil
 	}
 	if r.caller, err = r.console.cfg.Guard.Identify(r.Request); err != nil {
-		return &statusError{Status: access.StatusOf(err), Text: err.Error()}
+		return &statusError{Status: access.StatusOf(err), Text: r.apiError(access.StatusOf(err), err.Error())}
 	}
 	if r.caller.Role < need {
 		return r.refuse(http.StatusForbidden, "error.role", r.t("role."+need.String()))

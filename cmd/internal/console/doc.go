@@ -35,6 +35,7 @@
 //	render.go   templates and layout
 //	panel.go    the confirmation panel of a change
 //	words.go    English and Chinese translations
+//	wording.go  the sentences that smppctl shares with the pages
 //	format.go   numbers, times and the template functions
 //	assets.go   style sheet, script and icon
 //	login.go    login, logout, language and theme

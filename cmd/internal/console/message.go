@@ -76,7 +76,7 @@ func (v *messageView) load(r *request) (live adminapi.Message, missing []journal
 		v.Record = list[max(0, slices.IndexFunc(list, func(m journal.Record) bool { return shortRef(m) == ref }))]
 		id = v.MessageID
 	}
-	err = r.query("/v1/messages/"+url.PathEscape(id), nil, &live)
+	err = r.query("/v1/messages/"+url.PathEscape(id)+"?explain=true", nil, &live)
 	switch status := statusOf(err); {
 	case err == nil && (v.Number == 0 && number == 0 || live.SystemID == v.Account && (v.Unmasked && number == 0 || live.Phone == v.Phone)):
 		if v.EndedAt.IsZero() || live.SecondSMS != "" { // The journal's record has only the outcome of the first SMS.

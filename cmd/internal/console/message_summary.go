@@ -38,13 +38,22 @@ func summarizeMessage(r *request, m journal.Record, live adminapi.Message) messa
 			s.Heading = r.t("message.delivered_at_once")
 		}
 		s.Customer = r.t("customer.delivered", accepted, clockOnDay(m.AcceptedAt.Add(deliveryTime(m)), m.AcceptedAt))
-		s.explainDelay(r, m)
+		s.explainDelay(r, m, len(live.WaitedFor) > 0)
 	case m.State == journal.StateSent && (live.State == store.StateUncertain.String() || live.State == store.StateSending.String()):
 		s.Heading, s.Customer = r.t("message.unconfirmed"), r.t("customer.unknown", accepted)
 	case m.State == journal.StateSent:
 		s.Heading = r.t("message.sent", r.duration(r.now.Sub(cmp.Or(lastStepAt(m, store.StepCall), live.ChangedAt, m.AcceptedAt))))
 	case m.State == journal.StateWaiting && live.Waits != nil:
 		s.explainWaits(r, live)
+	}
+	for _, reason := range live.WaitedFor {
+		s.Details = append(s.Details, r.word("message.waited."+reason, reason))
+	}
+	if m.State == journal.StateWaiting && live.Err > "000" {
+		s.Details = append(s.Details, r.t("message.last_error", r.errClause(live.Err)))
+	}
+	if live.ReceiptWaits {
+		s.Details = append(s.Details, r.t("message.receipt_waits", m.Account))
 	}
 	return s
 }
@@ -66,16 +75,21 @@ func (s *messageSummary) explainWaits(r *request, live adminapi.Message) {
 }
 
 // explainDelay names the main cause if a message was late or had to wait for a limit.
-func (s *messageSummary) explainDelay(r *request, m journal.Record) {
+func (s *messageSummary) explainDelay(r *request, m journal.Record, causeKnown bool) {
 	spans := timeSpans(r, m)
 	limited := slices.ContainsFunc(m.Steps, func(e journal.Event) bool { return e.Why == store.ReasonLimit.String() })
-	if len(spans) == 0 || !limited && deliveryTime(m) <= lateDelivery {
+	if len(spans) == 0 || !limited && !causeKnown && deliveryTime(m) <= lateDelivery {
 		return
 	}
 	longest := slices.MaxFunc(spans, func(a, b timeSpan) int { return cmp.Compare(a.length, b.length) })
 	cause := longest.Place
+	if cause != placeBridge && deliveryTime(m) <= lateDelivery {
+		return
+	}
 	switch {
 	case cause != placeBridge:
+	case causeKnown && !limited:
+		cause = "known" // summarizeMessage adds the causes
 	case limited:
 		cause = "limit"
 	case slices.ContainsFunc(m.Steps, func(e journal.Event) bool { return e.Outcome == "retry" || e.Why == store.ReasonRetry.String() }):

@@ -30,6 +30,7 @@ func TestMessageSummaryNamesTheCause(t *testing.T) {
 		{"delivered", "", "3 call\n1000 answer accepted", nil, "carrier took 55 seconds|mobile network"},
 		{"delivered", "", "0 accepted", nil, "56 seconds []"}, // the journal lacks the call, so no cause is known
 		{"sent", "", "1000 call", nil, "Sent 4 seconds ago, no report yet"},
+		{"unknown", "099", "3 call\n90 answer uncertain", nil, "provider f-o 5.0 s"},
 		{"failed", "102", "", nil, "Not delivered: number does not exist|correct number"},
 		{"failed", "X7", "", nil, "Not delivered: X7|We are sorry"},
 		{"unknown", "118", "", nil, "Unknown whether it arrived: no report came"},

@@ -47,7 +47,7 @@ func timeSpans(r *request, m journal.Record) (spans []timeSpan) {
 	ends := [3]time.Duration{total, total, total}
 	// A message that expired between two attempts spent the remaining time in the bridge.
 	if !called.IsZero() && m.State != journal.StateWaiting && (m.Reason != "expired" || m.Segments > 0) {
-		if ends[0] = called.Sub(m.AcceptedAt); !answered.Before(called) {
+		if ends[0] = called.Sub(m.AcceptedAt); !answered.Before(called) && !unconfirmed(m) {
 			ends[1] = answered.Sub(m.AcceptedAt)
 		}
 	}
@@ -60,6 +60,17 @@ func timeSpans(r *request, m journal.Record) (spans []timeSpan) {
 		}
 	}
 	return spans
+}
+
+// unconfirmed reports whether the last call got no clear answer, and nothing shows that the
+// message reached the carrier.
+func unconfirmed(m journal.Record) bool {
+	for _, e := range slices.Backward(m.Steps) {
+		if e.Step == store.StepAnswer.String() || e.Why == store.ReasonFound.String() {
+			return e.Outcome == "uncertain" && (m.State == journal.StateSent || m.State == journal.StateUnknown)
+		}
+	}
+	return false
 }
 
 func lastStepAt(m journal.Record, kind store.StepKind) time.Time {

@@ -40,7 +40,7 @@ func newMessageList(r *request, found journal.Page) messageList {
 	}
 	approvals, _ := templateApprovals(r) // on error, the list shows TemplateCodes instead of names
 	for _, m := range found.Messages {
-		row := messageRow{Record: m, URL: messageURL(m), Outcome: r.word("state."+m.State, m.State), Took: "–"}
+		row := messageRow{Record: m, URL: messageURL(m), Outcome: r.outcome(m), Took: "–"}
 		row.TemplateName = templateName(approvals[m.Template])
 		switch m.State {
 		case journal.StateDelivered:
@@ -50,9 +50,6 @@ func newMessageList(r *request, found journal.Page) messageList {
 			row.Colour = "bad"
 		case journal.StateUnknown:
 			row.Colour = "warn"
-		}
-		if row.Colour != "" {
-			row.Outcome = r.t("messages.because", row.Outcome, r.errClause(failureOf(m)))
 		}
 		list.Rows = append(list.Rows, row)
 	}

@@ -59,6 +59,9 @@ func searchMessages(r *request) (err error) {
 	if notPhone == nil {
 		v.addRefused(r, refused.Query{Phone: input})
 	}
+	if len(v.Rows)+len(v.Notes) == 0 && len(v.Refused.Refused) > 0 {
+		v.Heading = r.t("messages.only_refused")
+	}
 	if since.IsZero() {
 		v.Input = input
 	}

@@ -27,3 +27,12 @@ func failureOf(m journal.Record) string {
 	}
 	return m.Err
 }
+
+// outcome returns the state of a message, with the reason if it ended without a delivery.
+func (l *language) outcome(m journal.Record) string {
+	state := l.word("state."+m.State, m.State)
+	if m.State != journal.StateFailed && m.State != journal.StateUnknown {
+		return state
+	}
+	return l.t("messages.because", state, l.errClause(failureOf(m)))
+}

@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"net/http"
 	"time"
@@ -55,6 +56,9 @@ func (r *request) shared(maxAge time.Duration, path string, body, answer any) er
 		defer cancel()
 		return r.exchange(ctx, queryMethod(body), path, encoded)
 	})
+	if e, ok := errors.AsType[*statusError](err); ok && e.Body != nil {
+		return r.apiRefusal(e.Status, e.Body) // the viewer who started the query may use another language
+	}
 	if err != nil {
 		return err
 	}
@@ -94,12 +98,15 @@ func (r *request) exchange(ctx context.Context, method, path string, body []byte
 		r.w.Header().Add("Set-Cookie", cookie)
 	}
 	if out.status >= http.StatusMultipleChoices {
-		var refusal adminapi.Error
-		_ = json.Unmarshal(out.Bytes(), &refusal) // the mux's own responses are not JSON
-		status := max(out.status, http.StatusBadRequest)
-		return nil, &statusError{status, cmp.Or(refusal.Error, http.StatusText(status)), out.Bytes()}
+		return nil, r.apiRefusal(max(out.status, http.StatusBadRequest), out.Bytes())
 	}
 	return out.Bytes(), nil
+}
+
+func (r *request) apiRefusal(status int, body []byte) error {
+	var refusal adminapi.Error
+	_ = json.Unmarshal(body, &refusal) // the mux's own responses are not JSON
+	return &statusError{status, r.apiError(status, cmp.Or(refusal.Error, http.StatusText(status))), body}
 }
 
 func queryMethod(body any) string {

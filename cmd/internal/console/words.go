@@ -16,6 +16,7 @@ import (
 type language struct {
 	code      string // "en" or "zh"
 	words     map[string]string
+	apiErrors map[string]string // maps a phrase in an error of the admin API to a translation
 	templates *template.Template
 }
 
@@ -27,9 +28,12 @@ var loadLanguages = sync.OnceValues(func() (map[string]*language, error) {
 	}
 	languages := map[string]*language{}
 	for i, code := range []string{"en", "zh"} {
-		l := &language{code: code, words: map[string]string{}}
+		l := &language{code: code, words: map[string]string{}, apiErrors: map[string]string{}}
 		for key, pair := range pairs {
 			l.words[key] = pair[i]
+			if strings.HasPrefix(key, "api_error.") {
+				l.apiErrors[pair[0]] = pair[i]
+			}
 		}
 		if l.templates, err = template.New("").Funcs(l.templateFuncs()).ParseFS(embedded, "templates/*.html"); err != nil {
 			return nil, err
@@ -88,4 +92,20 @@ func (l *language) word(key, fallback string) string {
 		return text
 	}
 	return fallback
+}
+
+// apiError translates an error of the admin API with words/api_errors.yaml. The English text
+// follows the translation, because it has the names and limits.
+func (l *language) apiError(status int, text string) string {
+	if l.code == "en" {
+		return text
+	}
+	var longest string
+	sentence := l.word(fmt.Sprint("api_status.", status), l.t("api_status.other"))
+	for phrase, translation := range l.apiErrors {
+		if len(phrase) > len(longest) && strings.Contains(text, phrase) {
+			longest, sentence = phrase, translation
+		}
+	}
+	return l.t("api_status.original", sentence, text)
 }

@@ -12,6 +12,8 @@ import (
 	"smppbridge/configs/textfile"
 )
 
+var chineseWords = strings.NewReplacer("现在", "now", "今天", "today ", "昨天", "yesterday ")
+
 // Parse reads one of these forms. It returns the zero time for "".
 //
 //	now, 30m, 7d, 2h ago                     a duration before now
@@ -22,7 +24,7 @@ func Parse(s string, now time.Time) (time.Time, error) {
 	if s == "" {
 		return time.Time{}, nil
 	}
-	text := strings.Join(strings.Fields(textfile.Fold(s)), " ")
+	text := strings.Join(strings.Fields(chineseWords.Replace(textfile.Fold(s))), " ")
 	if ago, ok := parseAgo(strings.ToLower(text)); ok {
 		return now.Add(-ago), nil
 	}

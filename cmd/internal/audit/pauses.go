@@ -1,0 +1,76 @@
+package audit
+
+import (
+	"bytes"
+	"encoding/json"
+	"slices"
+	"strings"
+	"time"
+
+	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/store"
+)
+
+// A Pause is a period in which an operator had paused sending.
+type Pause struct {
+	Kind, Name  string    // both are empty for a pause of all sending
+	From, Until time.Time // Until is zero if the log has no end of the pause
+}
+
+// Pauses returns the past and current pauses. It reads the whole audit log.
+func Pauses(s *store.Store) ([]Pause, error) {
+	var entries []adminapi.AuditEntry
+	for after := uint64(0); ; {
+		records, err := store.ReadAudit(s, after, pageSize)
+		if len(records) == 0 {
+			return pausesOf(entries), err
+		}
+		for _, r := range records {
+			after = r.Seq
+			var e adminapi.AuditEntry
+			if mayChangePause(r.Entry) && json.Unmarshal(r.Entry, &e) == nil {
+				entries = append(entries, e)
+			}
+		}
+	}
+}
+
+// mayChangePause is a quick check that avoids decoding most entries.
+func mayChangePause(entry []byte) bool {
+	return bytes.Contains(entry, []byte(" brakes")) || bytes.Contains(entry, []byte("POST pause")) || bytes.Contains(entry, []byte("POST resume"))
+}
+
+func pausesOf(entries []adminapi.AuditEntry) (pauses []Pause) {
+	open := map[string]int{} // maps a target to its index in pauses
+	for _, e := range withoutFailed(entries) {
+		target, _, _ := strings.Cut(e.Target, " mode=")
+		i, paused := open[target]
+		switch {
+		case !paused && (e.Action == "POST brakes" || e.Action == "POST pause"):
+			kind, name, _ := strings.Cut(strings.TrimPrefix(target, "kind="), " name=")
+			open[target] = len(pauses)
+			pauses = append(pauses, Pause{Kind: kind, Name: name, From: e.At})
+		case paused && (strings.HasPrefix(e.Action, "DELETE brakes") || e.Action == "POST resume"):
+			pauses[i].Until = e.At
+			delete(open, target)
+		}
+	}
+	return pauses
+}
+
+// withoutFailed removes both entries of each failed action.
+func withoutFailed(entries []adminapi.AuditEntry) (done []adminapi.AuditEntry) {
+	failures := map[string]int{}
+	for _, e := range slices.Backward(entries) {
+		switch key := e.Action + " " + e.Target; {
+		case e.Failed != "":
+			failures[key]++
+		case failures[key] > 0:
+			failures[key]--
+		default:
+			done = append(done, e)
+		}
+	}
+	slices.Reverse(done)
+	return done
+}

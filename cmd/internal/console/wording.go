@@ -1,0 +1,54 @@
+package console
+
+import (
+	"cmp"
+	"fmt"
+	"time"
+
+	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/store"
+	"smppbridge/store/journal"
+	"smppbridge/store/journal/refused"
+)
+
+// Wording provides the console's sentences about messages to smppctl.
+type Wording struct{ language *language }
+
+// NewWording returns the wording of the language "en" or "zh".
+func NewWording(code string) (Wording, error) {
+	languages, err := loadLanguages()
+	if err == nil && languages[code] == nil {
+		err = fmt.Errorf("unknown language %q; use en or zh", code)
+	}
+	return Wording{languages[code]}, err
+}
+
+// Summary returns the sentences at the top of a message's page. The last detail is the sentence
+// for the customer.
+func (w Wording) Summary(m adminapi.Message, now time.Time) (heading string, details []string) {
+	var v messageView
+	v.copyState(m)
+	if v.Steps = m.Steps; store.Ending(m.Ending) == store.EndDeleted {
+		v.Reason = "cancelled"
+	}
+	r := &request{language: w.language, now: now}
+	s := summarizeMessage(r, v.Record, m)
+	return r.t("message.title", m.MessageID) + " (" + m.Phone + ") " + s.Heading, append(s.Details, r.t("customer.label")+" "+s.Customer)
+}
+
+// Outcome returns the state of a message as the list of messages shows it.
+func (w Wording) Outcome(m journal.Record) string { return w.language.outcome(m) }
+
+// Refusal explains why a submit was refused.
+func (w Wording) Refusal(r refused.Record) string {
+	sentence := cmp.Or(r.Sentence, r.Reason)
+	if w.language.code == "en" {
+		return sentence
+	}
+	return w.language.word("refusal."+r.Reason, sentence)
+}
+
+// RefusalNote describes the latest refused submit to a phone.
+func (w Wording) RefusalNote(r refused.Record) string {
+	return w.language.t("messages.refused_note", r.Account, formatTime(r.At, time.DateTime), w.Refusal(r))
+}

@@ -1,0 +1,76 @@
+package lookup
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"time"
+
+	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/audit"
+	"smppbridge/configs"
+	"smppbridge/store"
+	"smppbridge/store/journal"
+)
+
+// Explain sets WaitedFor and ReceiptWaits in a result of Where. It reads the audit log, an earlier
+// policy and the account's outbox. It omits a fact if its source cannot be read.
+func (m Messages) Explain(ctx context.Context, a *adminapi.Message) {
+	if a.Progress == journal.StateWaiting || len(a.Steps) == 0 {
+		return
+	}
+	pauses, _ := audit.Pauses(m.Store)
+	a.WaitedFor = waitedFor(a, pauses, func() configs.Hours { return m.hoursAt(a.Class, a.AcceptedAt) })
+	if a.Progress != journal.StateSent {
+		page, err := m.Journal.Find(ctx, journal.Query{Limit: 1,
+			Filter: journal.Filter{ID: a.MessageID, Account: a.SystemID, Receipt: "waiting"}})
+		a.ReceiptWaits = err == nil && len(page.Messages) > 0
+	}
+}
+
+// hoursAt returns the sending hours that a class had at a time. It returns the whole day if the
+// policy of that time is not available.
+func (m Messages) hoursAt(class string, at time.Time) (hours configs.Hours) {
+	stored := m.Store.Policy()
+	for stored.At > at.UnixMilli() {
+		var err error
+		if stored, err = m.Store.PolicyVersion(stored.Version - 1); err != nil {
+			return hours
+		}
+	}
+	if p, err := configs.ParseStoredPolicy("policy", stored.Doc); err == nil {
+		hours, _ = configs.ParseHours(p.Classes[class].Hours) // ParseStoredPolicy has checked the value
+	}
+	return hours
+}
+
+// waitedFor names the pauses and sending hours that applied between the acceptance of a message
+// and its last call. For a message without a call, the period lasts until the message ended.
+func waitedFor(a *adminapi.Message, pauses []audit.Pause, hours func() configs.Hours) (reasons []string) {
+	var called, ended time.Time
+	for _, e := range a.Steps {
+		switch e.Step {
+		case store.StepCall.String():
+			called = e.At
+		case store.StepEnded.String():
+			ended = e.At
+		}
+	}
+	until := cmp.Or(called, ended)
+	names := map[string]string{"": "", "account": a.SystemID, "template": a.Template, "route": a.Route}
+	for _, p := range pauses {
+		if name, known := names[p.Kind]; !known || name != p.Name || !p.From.Before(until) {
+			continue
+		}
+		resumed := p.Until.After(a.AcceptedAt) && p.Until.Before(until.Add(time.Second)) // the second covers clock differences
+		// A restart can end a pause of all sending without an audit entry, so that pause needs a known end.
+		endedInPause := called.IsZero() && (p.Until.After(until) || p.Until.IsZero() && p.Kind != "")
+		if reason := cmp.Or(p.Kind, "sending") + "_paused"; (resumed || endedInPause) && !slices.Contains(reasons, reason) {
+			reasons = append(reasons, reason)
+		}
+	}
+	if waited := until.Sub(a.AcceptedAt); waited >= time.Second && hours().FirstPause(a.AcceptedAt, waited) > 0 {
+		reasons = append(reasons, "hours")
+	}
+	return reasons
+}

@@ -1,0 +1,25 @@
+package main
+
+import (
+	"os"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"smppbridge/configs"
+)
+
+const english = "en"
+
+func langFlag(cmd *cobra.Command, lang *string) {
+	cmd.Flags().StringVar(lang, "lang", or(os.Getenv("SMPPCTL_LANG"), english), "language of the explanations: en or zh (中文); SMPPCTL_LANG sets the default")
+}
+
+// tableZone returns the time zone and the heading suffix for the tables of the first release.
+// SMPPCTL_UTC=1 selects their original format.
+func tableZone() (zone *time.Location, suffix string) {
+	if os.Getenv("SMPPCTL_UTC") == "1" {
+		return time.UTC, ""
+	}
+	return configs.ChinaTime, " (UTC+8)"
+}

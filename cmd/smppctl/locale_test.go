@@ -1,0 +1,24 @@
+package main
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestLanguageAndTimeZone(t *testing.T) {
+	t.Setenv("SMPPCTL_UTC", "1")
+	for _, c := range []struct{ command, route, answer, want string }{
+		{"where 1 --text", "GET /v1/messages/1", `{"progress":"failed","waited_for":["hours"]}`, "sending hours"},
+		{"where 1 --text", "GET /v1/messages/1", `{"progress":"delivered","receipt_waits":true}`, "has not collected"},
+		{"where 1 --text --lang zh", "GET /v1/messages/1", `{"progress":"waiting","err":"045"}`, "余额不足"},
+		{"find --lang zh", "POST /v1/messages/find", `{"messages":[{"state":"failed","err":"101"}]}`, "关机"},
+		{"find --refused --lang zh", "POST /v1/messages/refused", `{"refused":[{"reason":"no_template"}]}`, "没有匹配的模板"},
+		{"pauses", "GET /v1/brakes", `{"brakes":[{"at":"2026-11-21T12:16:00Z"}]}`, "12:16:00"},
+	} {
+		addr, _ := played(t, c.route, c.answer)
+		out, err := runCommand(t, "", append(strings.Fields(c.command), "--http", addr)...)
+		if err != nil || !strings.Contains(out, c.want) {
+			t.Errorf("%s: output = %q, error = %v; want the output to contain %q", c.command, out, err, c.want)
+		}
+	}
+}
