@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	"smppbridge/bridge/secondway"
 	"smppbridge/smpp"
 	"smppbridge/store"
 )
@@ -61,13 +62,15 @@ func (o *operations) cancelBetween(ctx context.Context, account string, c *smpp.
 	if c.DestinationAddr == "" {
 		return &smpp.StatusError{Status: smpp.StatusInvDstAdr, Err: errNoSuchMessage}
 	}
-	match := o.cancelMatcher(account, c)
+	recipient := o.cancelMatcher(account, c)
+	match := func(m *store.Message) bool { return m.Source.Addr == c.SourceAddr && recipient(m) }
+	if _, err := o.cancelSecondsMatching(ctx, account, func(it *store.DueItem) bool { return match(&it.Message) }); err != nil {
+		return err
+	}
 	var numbers []store.Number
 	var at store.WaitCursor
 	for more := true; more; {
-		items, next, rest, err := o.state.Store.Waiting(account, at, cancelReadSize, func(m *store.Message) bool {
-			return m.Source.Addr == c.SourceAddr && match(m)
-		})
+		items, next, rest, err := o.state.Store.Waiting(account, at, cancelReadSize, match)
 		if err != nil {
 			return fmt.Errorf("look for messages to cancel: %w", err)
 		}
@@ -103,13 +106,13 @@ func (o *operations) cancel(ctx context.Context, numbers []store.Number) error {
 		case len(items) == 0 && !late:
 			return nil
 		case len(items) == 0:
-			return errCancelLate()
+			return o.cancelLate(ctx, numbers)
 		}
 		var done int
 		done, unknown = o.commitCancel(ctx, items)
 		switch {
 		case done == len(items) && late:
-			return errCancelLate()
+			return o.cancelLate(ctx, numbers)
 		case done == len(items):
 			return nil
 		}
@@ -117,10 +120,46 @@ func (o *operations) cancel(ctx context.Context, numbers []store.Number) error {
 			return errors.Join(unknown, err)
 		}
 	}
-	return errCancelLate()
+	return o.cancelLate(ctx, numbers)
 }
 
-func errCancelLate() error { return &smpp.StatusError{Status: smpp.StatusCancelFail, Err: errUnderWay} }
+// cancelLate handles messages that can no longer be cancelled. It prevents their second SMS, and
+// then returns ESME_RCANCELFAIL.
+func (o *operations) cancelLate(ctx context.Context, numbers []store.Number) error {
+	seconds := o.secondCanceller()
+	var open []store.Number
+	for _, n := range numbers {
+		m, err := o.lookupWhole(n)
+		if err != nil && !errors.Is(err, store.ErrNotFound) {
+			return err
+		}
+		if err == nil && seconds.Enabled(m.Account) && m.status.State != store.StateFinal && !m.status.NoSecond {
+			open = append(open, m.number)
+		}
+	}
+	if err := seconds.Cancel(ctx, open); err != nil {
+		return err
+	}
+	return &smpp.StatusError{Status: smpp.StatusCancelFail, Err: errUnderWay}
+}
+
+func (o *operations) secondCanceller() secondway.Canceller {
+	return secondway.Canceller{Node: o.state, Policy: o.policy.Load()}
+}
+
+// cancelSecondsMatching prevents the second SMS of the account's matching codes. It returns the
+// number of these codes.
+func (o *operations) cancelSecondsMatching(ctx context.Context, account string, match func(*store.DueItem) bool) (int, error) {
+	seconds := o.secondCanceller()
+	numbers, err := seconds.Find(ctx, account, match)
+	if err != nil {
+		return 0, err
+	}
+	if err := seconds.Cancel(ctx, numbers); err != nil {
+		return 0, err
+	}
+	return len(numbers), nil
+}
 
 // commitCancel commits the cancellations and returns the number of confirmed cancellations.
 // Each item includes the message's revision. So an item has no effect if it is a duplicate, or

@@ -32,7 +32,7 @@ var ErrBadSelection = errors.New("invalid selection of messages")
 
 // CancelMany cancels the selected messages. The ESME gets the receipts that it requested, the
 // same as for a cancel_sm. If dry is true, CancelMany only counts the messages. A message that
-// is already being sent is not cancelled.
+// is already being sent is not cancelled. Its future second SMS counts as a waiting message.
 //
 // After an error, the result reports the progress so far. A repeated call cancels the remaining
 // messages.
@@ -53,11 +53,21 @@ func (b *Bridge) CancelMany(ctx context.Context, s Selection, dry bool) (Cancell
 			result.Messages = selected
 		}
 		result.Cancelled += cancelled
-		if err != nil || dry || cancelled == selected {
+		if err != nil {
 			return result, err
 		}
+		if dry || cancelled == selected {
+			break
+		}
 	}
-	return result, nil
+	if dry { // The loop above has counted each second SMS that already exists.
+		planned, err := b.operations.secondCanceller().Find(ctx, s.Account, func(it *store.DueItem) bool { return it.Status.Partner == 0 && match(it) })
+		result.Messages += len(planned)
+		return result, err
+	}
+	n, err := b.operations.cancelSecondsMatching(ctx, s.Account, match)
+	result.Messages, result.Cancelled = result.Messages+n, result.Cancelled+n
+	return result, err
 }
 
 // cancelMatching scans an account's waiting messages once and cancels the matching messages. It

@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"smppbridge/bridge/again"
 	"smppbridge/bridge/provider"
 	"smppbridge/smpp"
 	"smppbridge/store"
@@ -14,7 +15,7 @@ import (
 const secondWayPolicy = `
 signatures: [测试]
 classes:
-  otp: {validity: 5m, cost: 0.1, phone_limits: [{per: minute, limit: 2}]}
+  otp: {validity: 5m, cost: 0.1}
 templates:
   - {code: SMS_1, class: otp, text: "码${code}"}
 routes:
@@ -84,7 +85,6 @@ func TestSecondWayFollowsThePolicy(t *testing.T) {
 		"one provider": {"priority: 2", "only_named: true"},
 		"quota":        {"20s", "20s, daily_quota: 1"},
 		"cap":          {"accounts:", "caps: [{name: all, account: shop, per: day, limit: 1}]\naccounts:"},
-		"phone limit":  {"minute, limit: 2", "day, limit: 1"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			inSecondWay(t, func(t *testing.T, r *rig, e *esme) {
@@ -105,6 +105,15 @@ func TestSecondWayIsStopped(t *testing.T) {
 		"template paused": func(r *rig) { r.halt(BrakeTemplate, "SMS_1", BrakeHold) },
 		"sending paused":  func(r *rig) { r.Pause() },
 		"opt-out":         func(r *rig) { _, _ = r.SetOptOuts(r.t.Context(), "shop", []string{"13900000001"}, true) },
+		"HTTP cancel":     func(r *rig) { r.request("shop", "DELETE messages/0000000001", "", 409, smpp.StatusCancelFail) },
+		"operator's cancel": func(r *rig) {
+			for _, dry := range []bool{true, false} {
+				got, err := r.CancelMany(r.t.Context(), Selection{Account: "shop", Class: "otp"}, dry)
+				if err != nil || got.Messages != 1 {
+					r.t.Errorf("CancelMany with dry=%v returned %+v, %v; want 1 message", dry, got, err)
+				}
+			}
+		},
 		"recovery": func(r *rig) {
 			_, _ = r.node.Apply(&store.Recover{Lineage: store.Lineage{9}})
 			_, _ = r.node.Apply(&store.Found{Items: []store.FoundItem{{Number: 1, Revision: r.status(1).Revision, Sent: true}}})
@@ -156,5 +165,53 @@ func TestSecondWayIsSentOnceDespiteFailures(t *testing.T) {
 			wantValue(t, "calls to the other provider", r.callsOn("other"), 1)
 			wantValue(t, "ending of the second SMS", r.status(n+1).Ending, store.EndUnknown)
 		}, "validity: 5m", "validity: 5m, on_uncertain: resend, resend_after: 2m")
+	}
+}
+
+func TestSecondWayIsPreventedByCancelSM(t *testing.T) {
+	for _, cancel := range []*smpp.CancelSM{{MessageID: "0000000001"}, {SourceAddr: "1069", DestinationAddr: "13900000001"}} {
+		inSecondWay(t, func(t *testing.T, r *rig, e *esme) {
+			from := func(m *smpp.SubmitSM) { m.SourceAddr = "1069" }
+			n, other := e.accepted("码1234", from, to(1)), e.accepted("码5678", from, to(2))
+			pass(time.Second)
+			e.refuses("cancel_sm of a sent message", cancel, smpp.StatusCancelFail)
+			pass(time.Minute)
+			wantValue(t, "the cancelled code has a second SMS", r.status(n).Partner != 0, false)
+			wantValue(t, "the other code has a second SMS", r.status(other).Partner != 0, true)
+		})
+	}
+}
+
+func TestSecondWayDoesNotUseUpPhoneLimits(t *testing.T) {
+	inSecondWay(t, func(t *testing.T, r *rig, e *esme) {
+		for i := range 5 { // The default limits are one code per minute and five per hour.
+			e.accepted("码1234", to(1))
+			pass(22 * time.Second)
+			wantRecipients(t, r.api, 2*(i+1))
+			pass(38 * time.Second)
+		}
+	})
+}
+
+// One SMS fails. The other SMS is open at first, and is then delivered.
+func TestSecondWayGetsNoThirdCopy(t *testing.T) {
+	for _, pair := range [][2]store.Number{{1, 2}, {2, 1}} {
+		inSecondWay(t, func(t *testing.T, r *rig, _ *esme) {
+			submit := func() string {
+				return r.request("shop", "POST send", "phone=13800138000&content=码1234&ref=a", 200, 0).Data.ID
+			}
+			id := submit()
+			pass(22 * time.Second)
+			r.reportFailure(pair[0], "101")
+			for range 2 {
+				wantValue(t, "id of the repeated request", submit(), id)
+				if got, err := r.Again.Resend(t.Context(), pair[:], again.Options{Copies: true}); err != nil || got.Count != 0 {
+					t.Errorf("Resend = %+v, %v; want no copy", got, err)
+				}
+				r.report(pair[1])
+			}
+			pass(2 * time.Minute)
+			wantRecipients(t, r.api, 2)
+		}, "20s", "20s, keep_texts: true")
 	}
 }

@@ -5,17 +5,13 @@ import (
 	"slices"
 )
 
-// secondWayWarnings reports the settings that prevent or delay the second SMS of second_way.
+// secondWayWarnings reports the settings that prevent the second SMS of second_way.
 func secondWayWarnings(p *Policy) (w []string) {
-	used := false
 	for i := range p.Accounts {
 		a := &p.Accounts[i]
-		if used = used || a.SecondWay > 0; a.SecondWay > 0 && countProviders(p.Routes, a) < 2 {
+		if a.SecondWay > 0 && countProviders(p.Routes, a) < 2 {
 			w = append(w, fmt.Sprintf("accounts[%d].second_way: has no effect, because the account needs routes of two providers", i))
 		}
-	}
-	if used && slices.Contains(p.Classes[ClassOTP].PhoneLimits, PhoneLimit{Per: "minute", Limit: 1}) {
-		w = append(w, "classes.otp.phone_limits: a limit of 1 per minute delays the second SMS of second_way; allow 2 per minute")
 	}
 	return w
 }

@@ -8,10 +8,10 @@ func TestSecondWayWarnings(t *testing.T) {
 		Routes:   []Route{{Name: "a", Kind: KindDysmsapi}, {Name: "b", Kind: KindAliyunIntl}},
 		Classes:  map[string]Class{ClassOTP: {PhoneLimits: []PhoneLimit{{Per: "minute", Limit: 1}}}},
 	}
-	if w := p.Warnings(); len(w) != 2 {
-		t.Errorf("warnings = %q, want one about the providers and one about the phone limit", w)
+	if w := p.Warnings(); len(w) != 1 {
+		t.Errorf("warnings = %q, want one about the providers", w)
 	}
-	p.Routes[1].Kind, p.Classes[ClassOTP].PhoneLimits[0].Limit = KindTencent, 2
+	p.Routes[1].Kind = KindTencent
 	if w := p.Warnings(); len(w) != 0 {
 		t.Errorf("warnings after the correction = %q, want none", w)
 	}

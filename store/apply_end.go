@@ -280,6 +280,9 @@ func (t *txn) close(c *Close) *CloseResult {
 			continue // the proposer's clock has jumped, so the message keeps waiting
 		}
 		e := end{ending: it.Ending, err: it.Err, answers: was.Action.Sends()} // only a message that waits for sending is certainly unsent
+		if it.Ending == EndDeleted && was.Partner != 0 && was.Partner < it.Number {
+			e.code = CodeNotNeeded
+		}
 		if was.State == StatePart {
 			t.endSet(it.Number, e)
 		} else {

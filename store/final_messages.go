@@ -64,9 +64,9 @@ func (r *finalReporter) endEntry(at int64) {
 	}
 }
 
-// add collects message n if the receiver wants it.
+// add collects message n if the receiver wants it. It omits the unneeded SMS of a pair.
 func (r *finalReporter) add(n Number, raw []byte, status *Status, e *end) {
-	if r == nil || !r.leads || !r.live || e.parts && n != e.incomplete {
+	if r == nil || !r.leads || !r.live || e.parts && n != e.incomplete || e.code == CodeNotNeeded {
 		return
 	}
 	t := r.steps.t

@@ -213,6 +213,8 @@ type Status struct {
 	// Resent is set if a copy of the message was accepted. See Message.Resends.
 	Resent bool
 
+	// NoSecond is set if the second SMS of this message was cancelled. See SecondWay.Cancel.
+	NoSecond bool
 	// Decisive is set for the SMS of a pair whose final state is the client's result.
 	Decisive bool
 	// Partner is the other SMS of a pair (see SecondWay), or 0. The first SMS has the lower number.

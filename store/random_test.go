@@ -58,7 +58,7 @@ func randomCommand(rnd *rand.Rand, c Command) Command {
 var laterFields = map[string][]string{
 	"Message":     {"PartsTimeout", "RefusedPart", "Resends", "AvoidCompany"},
 	"Policy":      {"Reason", "Trial"},
-	"Status":      {"Resent", "Decisive", "Partner"},
+	"Status":      {"Resent", "NoSecond", "Decisive", "Partner"},
 	"Begin":       {"Detailed"},
 	"BeginMember": {"Class", "SignName"},
 	"Finish":      {"Detailed"},

@@ -16,13 +16,14 @@ const partnerSize = 9
 
 // The flags of a status.
 const (
-	statusCounted = 1 << 0
-	statusRefused = 1 << 1
-	statusHeld    = 1 << 2
-	statusAlone   = 1 << 3
-	statusBooked  = 1 << 4
-	statusResent  = 1 << 5
-	statusFlags   = 1<<6 - 1
+	statusCounted  = 1 << 0
+	statusRefused  = 1 << 1
+	statusHeld     = 1 << 2
+	statusAlone    = 1 << 3
+	statusBooked   = 1 << 4
+	statusResent   = 1 << 5
+	statusNoSecond = 1 << 6
+	statusFlags    = 1<<7 - 1
 )
 
 func appendStatus(b []byte, s *Status) []byte {
@@ -45,6 +46,9 @@ func appendStatus(b []byte, s *Status) []byte {
 	}
 	if s.Resent {
 		flags |= statusResent
+	}
+	if s.NoSecond {
+		flags |= statusNoSecond
 	}
 	b = append(b, flags)
 	b = binary.BigEndian.AppendUint32(b, s.Revision)
@@ -83,6 +87,7 @@ func decodeStatus(b []byte) (Status, error) {
 	flags := d.octet()
 	s.Counted, s.Refused, s.Resent = flags&statusCounted != 0, flags&statusRefused != 0, flags&statusResent != 0
 	s.Held, s.Alone, s.Booked = flags&statusHeld != 0, flags&statusAlone != 0, flags&statusBooked != 0
+	s.NoSecond = flags&statusNoSecond != 0
 	if flags&^statusFlags != 0 {
 		d.fail("flags")
 	}

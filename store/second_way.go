@@ -5,10 +5,14 @@ const SecondWayVersion = 4
 
 // SecondWay creates a second SMS for messages that have no delivery report yet. Result:
 // AcceptResult. Its code is AcceptDuplicate if the message already has a second SMS, has
-// expired, or no longer waits for a report on the given attempt.
+// expired, has Status.NoSecond, or no longer waits for a report on the given attempt.
 type SecondWay struct {
 	PolicyVersion uint64
 	Items         []SecondWayItem
+
+	// Cancel lists messages whose second SMS must not be sent, whether it already exists or not.
+	// It does not depend on PolicyVersion.
+	Cancel []Number
 }
 
 // A SecondWayItem describes the second SMS of one message.
@@ -40,9 +44,19 @@ func (m *SecondWay) walk(c *codec) {
 		c.string(&it.Params, maxSubmitted)
 		c.string(&it.Text, maxSubmitted)
 	}
+	for i := range length(c, &m.Cancel, 1) {
+		c.number(&m.Cancel[i])
+	}
 }
 
 func applySecondWay(t *txn, c *SecondWay) *AcceptResult {
+	for _, n := range c.Cancel {
+		if s, ok := t.status(n); ok {
+			s.NoSecond = true
+			t.writeStatus(n, &s)
+			settlePair(t, n, s.Partner)
+		}
+	}
 	r := &AcceptResult{Items: make([]AcceptItem, len(c.Items))}
 	for i := range c.Items {
 		r.Items[i].Code = AcceptStalePolicy
@@ -56,7 +70,7 @@ func applySecondWay(t *txn, c *SecondWay) *AcceptResult {
 func createSecond(t *txn, it *SecondWayItem) AcceptItem {
 	first, _ := t.status(it.Number)
 	awaitsReport := first.State == StateSent || first.State == StateUncertain && !first.Held
-	if !awaitsReport || first.Attempt != it.Attempt || first.Partner != 0 || it.Expires <= t.at {
+	if !awaitsReport || first.Attempt != it.Attempt || first.Partner != 0 || first.NoSecond || it.Expires <= t.at {
 		return AcceptItem{Code: AcceptDuplicate, Number: it.Number}
 	}
 	charges := t.resolve([][]Charge{it.Charges})[0]
@@ -112,7 +126,7 @@ func settlePair(t *txn, n, partner Number) {
 	}
 	cancelled := first.Ending == EndDeleted && !first.Booked
 	for _, sms := range []*pairedSMS{first, second} {
-		if sms.Action.Sends() && (first.Decisive || second.Decisive || cancelled) {
+		if sms.Action.Sends() && (first.Decisive || second.Decisive || cancelled || sms == second && first.NoSecond) {
 			t.final(sms.number, &sms.Status, end{ending: EndDeleted, err: "000", code: CodeNotNeeded})
 		}
 	}
@@ -147,6 +161,7 @@ func publishResult(t *txn, first, decisive *pairedSMS) {
 	e := end{ending: result.Ending, err: result.Err, code: code, doneAt: result.DoneAt}
 	raw, v := t.message(first.number)
 	t.countFinal(raw, first.Attempt, &e)
+	t.observePhone(raw, v.account, &result, &e)
 	if fits(v.flags, e.ending) {
 		first.Receipt = t.queueReceipt(first.number, raw, &result, code)
 	}

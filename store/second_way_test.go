@@ -42,7 +42,7 @@ func (p *pairTest) randomEvent() {
 	p.now++
 	n := p.pair[p.rnd.IntN(2)]
 	s := p.status(n)
-	switch event := p.rnd.IntN(16); event {
+	switch event := p.rnd.IntN(18); event {
 	case 0, 1:
 		p.report(DeliveryReport{Number: n, Attempt: s.Attempt, Ending: []Ending{EndDelivered, EndUndeliverable}[event], Code: n.String()})
 	case 2, 3, 4, 5:
@@ -62,6 +62,8 @@ func (p *pairTest) randomEvent() {
 		}
 	case 12:
 		p.apply(&Purge{Before: p.now})
+	case 13:
+		p.apply(&SecondWay{Cancel: p.pair[:1]})
 	default:
 		p.begin(n)
 	}
@@ -94,6 +96,9 @@ func (p *pairTest) check() {
 		if want != 0 && (receipts[i].Number != id || receipts[i].Ending != want || receipts[i].Code != m.Code) {
 			p.t.Fatalf("receipt = %+v, want message %s, ending %d and code %q", receipts[i], id, want, m.Code)
 		}
+	}
+	if p.status(p.pair[0]).NoSecond && p.status(p.pair[1]).Action.Sends() {
+		p.t.Fatal("a cancelled second SMS waits to be sent")
 	}
 	mayArrive := want == 0 || want == EndDelivered || want == EndUnknown
 	if deduplicates := p.machine.recent.Len() > 0; deduplicates != mayArrive {
@@ -138,6 +143,7 @@ func TestSecondWayNeedsAnOpenAttempt(t *testing.T) {
 	for name, event := range map[string]func(*harness){
 		"delivered": func(h *harness) { h.report(DeliveryReport{Number: 1, Attempt: 1, Ending: EndDelivered}) },
 		"not sent":  func(h *harness) { h.finish(Outcome{Attempt: 1, Kind: OutcomeRetry}) },
+		"cancelled": func(h *harness) { h.apply(&SecondWay{Cancel: []Number{1, 99}}); h.restart() },
 		"expired":   func(h *harness) { h.now += 300_000 },
 		"recovered": func(h *harness) { h.apply(&Recover{Lineage: Lineage{2}}) },
 	} {
@@ -146,5 +152,26 @@ func TestSecondWayNeedsAnOpenAttempt(t *testing.T) {
 		if event(h); h.secondWay(1).Code == AcceptOK {
 			t.Errorf("%s: a second SMS was created", name)
 		}
+	}
+}
+
+type pairResults []PhoneResult
+
+func (*pairResults) Wants([]byte) bool       { return true }
+func (p *pairResults) Observe(r PhoneResult) { *p = append(*p, r) }
+
+func TestSecondWayIsObservedAsOneMessage(t *testing.T) {
+	p := newPairTest(t, 0)
+	var results pairResults
+	ObservePhones(p.Store, &results)
+	p.begin(p.pair[1])
+	for i, n := range p.pair {
+		p.report(DeliveryReport{Number: n, Attempt: p.status(n).Attempt, Ending: []Ending{EndUndeliverable, EndDelivered}[i]})
+	}
+	if len(results) != 1 || results[0].Ending != EndDelivered {
+		t.Errorf("observed results = %+v, want one delivery", results)
+	}
+	if items, _, err := ReadAccepted(p.Store, 0, 9, results.Wants); len(items) != 1 {
+		t.Errorf("ReadAccepted returned %d messages and the error %v, want 1 message", len(items), err)
 	}
 }

@@ -8,7 +8,8 @@ import (
 
 // ReadAccepted examines up to limit messages whose numbers are greater than "after", in order.
 // It returns the messages of the wanted accounts, and the last number that it examined. A long
-// message appears once, after its parts are joined.
+// message appears once, after its parts are joined. A second SMS is omitted, because no client
+// submitted it.
 func ReadAccepted(s *Store, after Number, limit int, wants func(account []byte) bool) (items []DueItem, last Number, err error) {
 	last = after
 	err = s.read(func(tx *bolt.Tx) error {
@@ -16,7 +17,7 @@ func ReadAccepted(s *Store, after Number, limit int, wants func(account []byte) 
 		for k, raw := c.Seek(binary.BigEndian.AppendUint64(nil, uint64(after)+1)); k != nil && limit > 0; k, raw = c.Next() {
 			last, limit = Number(binary.BigEndian.Uint64(k)), limit-1
 			d := decoder{b: raw}
-			if v := d.view(); v.flags&hasSegment != 0 || !wants(v.account) {
+			if v := d.view(); v.flags&(hasSegment|hasAvoidCompany) != 0 || !wants(v.account) {
 				continue
 			}
 			m, st, err := messages.read(last)

@@ -146,9 +146,10 @@ func (l *leadership) updatePace(calls []*call, begun []store.BegunAttempt) {
 	}
 }
 
-// phoneCharges returns the charges that count message p against the per-phone limits.
+// phoneCharges returns the charges that count message p against the per-phone limits. The second
+// SMS of second_way has no charges, because its one-time code was already counted.
 func (p *plannedMessage) phoneCharges() []store.Charge {
-	if len(p.template.PhoneLimits) == 0 {
+	if len(p.template.PhoneLimits) == 0 || p.Message.AvoidCompany != "" {
 		return nil
 	}
 	key := p.template.PhoneKey(p.Message.SignName, p.Message.Phone)

@@ -33,8 +33,11 @@ func (s *search) decide(c *candidate) (*store.SecondWayItem, error) {
 // eligible reports whether the candidate's attempt is still open and has no second SMS. A message
 // from before a recovery is never eligible, because the lost nodes may have sent its second SMS.
 func (s *search) eligible(c *candidate, status *store.Status) bool {
-	open := status.State == store.StateSending || status.State == store.StateSent || status.State == store.StateUncertain
-	return open && status.Attempt == c.attempt && status.Partner == 0 && status.AcceptedAt > s.recoveredAt
+	return awaitsReport(status) && status.Attempt == c.attempt && status.Partner == 0 && !status.NoSecond && status.AcceptedAt > s.recoveredAt
+}
+
+func awaitsReport(s *store.Status) bool {
+	return s.State == store.StateSending || s.State == store.StateSent || s.State == store.StateUncertain
 }
 
 // applyPolicy returns the second SMS if the policy allows it now. The dispatcher checks the policy

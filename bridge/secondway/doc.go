@@ -8,4 +8,5 @@
 //
 //	watcher.go  finds the codes without a report, and commits their second SMS
 //	decide.go   decides whether a code gets a second SMS
+//	cancel.go   prevents the second SMS of cancelled codes
 package secondway

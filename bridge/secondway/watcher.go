@@ -93,19 +93,24 @@ type candidate struct {
 }
 
 func (w *Watcher) newSearch(p *policy.Policy) *search {
-	s := &search{Watcher: w, policy: p}
+	s := &search{Watcher: w, policy: p, scan: scanCodes(p, w.node.Clock())}
 	for _, a := range p.Accounts {
 		if delay := a.SecondWay.Std(); delay > 0 {
 			s.minDelay = min(cmp.Or(s.minDelay, delay), delay)
 		}
 	}
-	s.scan = store.AttemptScan{Since: w.node.Clock().Add(-maxAge).UnixMilli(), Templates: map[string]bool{}}
+	return s
+}
+
+// scanCodes returns a scan of the recent attempts to send one-time codes.
+func scanCodes(p *policy.Policy, now time.Time) store.AttemptScan {
+	scan := store.AttemptScan{Since: now.Add(-maxAge).UnixMilli(), Templates: map[string]bool{}}
 	for code, t := range p.Templates {
 		if t.Class == configs.ClassOTP || t.ClassRules.Urgent {
-			s.scan.Templates[code] = true
+			scan.Templates[code] = true
 		}
 	}
-	return s
+	return scan
 }
 
 // round checks the known candidates, and then the messages of new attempts.
@@ -121,15 +126,15 @@ func (s *search) round(ctx context.Context) (err error) {
 	for more := true; more && err == nil && len(s.candidates) < maxCandidates; {
 		var attempts []store.Attempt
 		attempts, more, err = s.scan.Read(s.node.Store, until, batchSize)
-		open, checkErr := s.check(ctx, s.candidatesOf(attempts))
+		open, checkErr := s.check(ctx, candidatesOf(s.policy, attempts))
 		s.candidates, err = append(s.candidates, open...), errors.Join(err, checkErr, ctx.Err())
 	}
 	return err
 }
 
-func (s *search) candidatesOf(attempts []store.Attempt) (list []*candidate) {
+func candidatesOf(p *policy.Policy, attempts []store.Attempt) (list []*candidate) {
 	for _, a := range attempts {
-		route := s.policy.Routes[a.Route]
+		route := p.Routes[a.Route]
 		if route == nil { // The route was removed, so its provider is unknown.
 			continue
 		}

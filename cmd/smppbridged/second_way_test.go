@@ -1,23 +1,25 @@
 package main
 
 import (
+	"fmt"
+	"os"
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"smppbridge/bridge"
 	"smppbridge/bridge/aliyun/aliyunsim"
 	"smppbridge/bridge/upstream"
+	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/smpp"
 	"smppbridge/store"
 	"smppbridge/store/journal"
 )
 
-// Alibaba Cloud sends no report, so a message centre sends the second SMS. The leader changes
-// after each SMS.
-func TestSecondWayOverThreeNodes(t *testing.T) {
-	t.Parallel()
-	centre := startSystem(t)
+// prepareSecondWay starts a message centre, and prepares three nodes that use it for second SMS.
+func prepareSecondWay(t *testing.T, change func(*options)) (centre *system, nodes *testCluster) {
+	centre = startSystem(t)
 	file := filepath.Join(t.TempDir(), "login")
 	write(t, file, "test\n"+password+"\n")
 	login, err := upstream.FromFile(file, "")
@@ -25,11 +27,19 @@ func TestSecondWayOverThreeNodes(t *testing.T) {
 		t.Fatal(err)
 	}
 	sim, api := newSimulator(t)
-	f := prepareThreeAt(t, sim, api, func(o *options) {
+	return centre, prepareThreeAt(t, sim, api, func(o *options) {
 		o.Logins = map[string]*upstream.Credentials{"centre": login}
 		o.Policy = []byte(strings.NewReplacer("CENTRE", centre.smppAddr.String(), "ENDPOINT", api, "HASH", hashOf(t, password),
 			"TLS", "false", "LONG", "parts", "class: notice", "class: otp", "workers: 32", "priority: 2", "binds: 5", "second_way: 3s").Replace(upstreamPolicy))
+		change(o)
 	})
+}
+
+// Alibaba Cloud sends no report, so a message centre sends the second SMS. The leader changes
+// after each SMS.
+func TestSecondWayOverThreeNodes(t *testing.T) {
+	t.Parallel()
+	centre, f := prepareSecondWay(t, func(*options) {})
 	f.start()
 	_, s := f.leader()
 	s.fault(aliyunsim.Fault{Kind: aliyunsim.FaultReportWithhold, Count: 1})
@@ -55,4 +65,56 @@ func TestSecondWayOverThreeNodes(t *testing.T) {
 	user.browse(200, "/messages/"+m.SecondSMS).shows("This is the second SMS", id)
 	want(t, "SMS through Alibaba Cloud", s.smsCount(phone), 1)
 	want(t, "SMS through the message centre", centre.smsCount(phone), 1)
+}
+
+// The second SMS of one code is cancelled. The second SMS of another code is delivered.
+func TestSecondWayInWebhooksLogAndJournal(t *testing.T) {
+	h, dir := newHookReceiver(t), t.TempDir()
+	_, f := prepareSecondWay(t, h.option)
+	t.Setenv("LOGS_DIRECTORY", dir)
+	s := f.nodes[0]
+	s.start()
+	newHookKey(s)
+	s.fault(aliyunsim.Fault{Kind: aliyunsim.FaultReportWithhold, Count: 2})
+	want(t, "error of the pause", s.bridge.SetBrake(t.Context(), bridge.Brake{Kind: bridge.BrakeRoute, Name: "centre", Mode: bridge.BrakeHold}), nil)
+	e := s.bind("test", smpp.Transmitter)
+	unneeded := awaitSecondSMS(s, e.mustSubmit(phone, "cancelled"))
+	s.mustRequest("POST", "/v1/cancel", `{"account":"test"}`, 200, nil)
+	awaitSteps(s, unneeded, "ended")
+	userAt(t, s.httpAddr.String()).browse(200, "/messages/"+unneeded).shows("Not sent: the other SMS", "shows whether the code arrived")
+
+	id := e.mustSubmit(phone, "hello")
+	second := awaitSecondSMS(s, id)
+	_, err := s.bridge.ReleaseBrake(t.Context(), bridge.BrakeRoute, "centre")
+	want(t, "error of the release", err, nil)
+	h.await(s, 1, fmt.Sprintf(`{"id":%q,"phone":%q,"state":"delivered"}`, id, phone), true)
+	n, _ := store.ParseNumber(id)
+	_, first, _ := s.store.Lookup(n)
+	_, err = s.cluster.Propose(t.Context(), &store.Report{Reports: []store.DeliveryReport{{Number: n, Attempt: first.Attempt, Ending: store.EndUndeliverable, Err: "101"}}})
+	want(t, "error of the late report", err, nil)
+	awaitSteps(s, id, "receipt ended")
+	for state, count := range map[string]int{"failed": 0, "delivered": 1, "": 1} {
+		got := searchMessages[adminapi.Again](s, "redeliver", `{"account":"test","dry_run":true,"state":"`+state+`"}`)
+		want(t, "receipts to redeliver with the state "+state, got.Count, count)
+	}
+	_, err = s.cluster.Propose(t.Context(), &store.Purge{Before: time.Now().Add(time.Hour).UnixMilli()})
+	want(t, "error of the purge", err, nil)
+	m := awaitSteps(s, id, "ended")
+	want(t, "purged message", fmt.Sprintln(m.Purged, m.Progress, m.Route, m.SecondSMS), fmt.Sprintln(true, "delivered", "centre", second))
+	want(t, "webhook events", len(h.await(s, 1, phone, true)), 1)
+	s.hangUp()
+	s.stop()
+	lines, _ := os.ReadFile(filepath.Join(dir, "messages.log"))
+	for text, count := range map[string]int{"\n": 2, `"message_id":"` + id: 2, `"status":4`: 1} {
+		want(t, fmt.Sprintf("occurrences of %q in the message log", text), strings.Count(string(lines), text), count)
+	}
+}
+
+// awaitSecondSMS waits until a message has a second SMS, and returns the id of that SMS.
+func awaitSecondSMS(s *system, id string) (second string) {
+	s.eventually("the second SMS is queued", func() bool {
+		second = decoded[adminapi.Message](s, "/v1/messages/"+id).SecondSMS
+		return second != ""
+	})
+	return second
 }

@@ -109,5 +109,5 @@ func (c *groupCounter) addMinutes(conn *sqlite3.Conn, d Day) error {
 		what += ", " + sql
 	}
 	// The added columns make the expressions for the messages table valid here.
-	return where.each(conn, what+" FROM (SELECT *, minute * 60000 AS accepted, 0 AS whole FROM minutes)", "", c.addRow)
+	return where.each(conn, what+" FROM (SELECT *, minute * 60000 AS accepted, 0 AS whole, '' AS code FROM minutes)", "", c.addRow)
 }

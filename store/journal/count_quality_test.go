@@ -22,3 +22,25 @@ func TestCountFirstTries(t *testing.T) {
 		t.Errorf("counted messages = %d, want 1", got)
 	}
 }
+
+func TestUnneededSMSIsFoundOnlyByID(t *testing.T) {
+	r := newSearchRig(t, t.TempDir())
+	r.add(store.Step{Number: 1, Account: "shop", Route: "main", Ending: store.EndDelivered})
+	second := store.Step{Number: 2, Account: "shop", Phone: "13900000000", AcceptedAt: searchDay.Start().UnixMilli()}
+	r.add(second)
+	r.commitAndImport()
+	second.Ending, second.Err, second.Code = store.EndDeleted, "000", store.CodeNotNeeded
+	r.step(second, store.StepEnded, store.StateFinal, 5000)
+	r.commitAndImport()
+	for _, by := range []string{"account", "minute", "carrier"} { // Each column is read from a different table.
+		if got := r.count(Filter{Since: searchDay.Start()}, by).Total; got.Accepted != 1 || got.Ended != 1 || got.Failed != 0 {
+			t.Errorf("total by %s = %+v, want only the delivered message", by, got)
+		}
+	}
+	if got := r.find(Query{Filter: Filter{Phone: second.Phone}}).Messages; len(got) != 1 {
+		t.Errorf("messages to the phone = %+v, want only the delivered message", got)
+	}
+	if got := r.find(Query{Filter: Filter{ID: second.Number.String()}}).Messages; len(got) != 1 || got[0].Reason != store.CodeNotNeeded {
+		t.Errorf("messages with the id = %+v, want one with the reason NOT_NEEDED", got)
+	}
+}

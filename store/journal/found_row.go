@@ -17,7 +17,7 @@ import (
 
 // reasonSQL computes Record.Reason. The endings 3 and 4 are store.EndExpired and store.EndDeleted.
 const reasonSQL = `CASE WHEN state NOT IN ('failed', 'unknown') THEN '' WHEN ending = 3 THEN 'expired'
-	WHEN ending = 4 THEN 'cancelled' WHEN code <> '' THEN code ELSE err END`
+	WHEN ending = 4 AND code <> '` + store.CodeNotNeeded + `' THEN 'cancelled' WHEN code <> '' THEN code ELSE err END`
 
 // A foundRow is a row of the messages table. Its Record is unmasked and has no Steps.
 type foundRow struct {

@@ -109,12 +109,21 @@ func (r *messageRow) charge(segments int64) {
 	r.segments, r.cost, r.unpriced = segments, 0, segments > 0
 }
 
+// CountedSQL selects the rows of the messages table that count as messages. It omits the parts of
+// long messages, and an SMS of second_way that was cancelled before it was sent.
+const CountedSQL = "whole = 0 AND (code <> '" + store.CodeNotNeeded + "' OR segments > 0)"
+
+// counted reports whether CountedSQL selects the row.
+func (r *messageRow) counted() bool {
+	return r.whole == 0 && (r.code != store.CodeNotNeeded || r.segments > 0)
+}
+
 // countsChange holds the amounts to add to the counts table, in column order.
 type countsChange map[countsKey]*[8]int64
 
 // add adds a row if sign is 1, and subtracts it if sign is -1.
 func (c countsChange) add(r *messageRow, sign int64) {
-	if r.whole != 0 {
+	if !r.counted() {
 		return
 	}
 	sums := c[r.countsKey]

@@ -35,7 +35,7 @@ type minutesChange map[minuteKey]*minuteSums
 
 // add adds a row if sign is 1, and subtracts it if sign is -1.
 func (c minutesChange) add(r *messageRow, sign int64) {
-	if r.whole != 0 {
+	if !r.counted() {
 		return
 	}
 	minute := r.accepted / minuteMillis

@@ -33,7 +33,7 @@ CREATE TABLE messages (
 CREATE INDEX messages_phone ON messages (phone);
 CREATE INDEX messages_err ON messages (err) WHERE err > '000';
 
-CREATE TABLE counts ( -- the sums of the messages with whole = 0
+CREATE TABLE counts ( -- the sums of the messages that CountedSQL selects
   system_id TEXT, template_code TEXT, sign_name TEXT, class TEXT, route TEXT, err TEXT,
   accepted INTEGER, ended INTEGER, delivered INTEGER, failed INTEGER, unknown INTEGER,
   segments INTEGER, cost INTEGER, handset_ms INTEGER,
@@ -47,7 +47,7 @@ CREATE TABLE imported ( -- the last entry of the Raft log that changed this file
 
 // minutesSchema converts a day file from format 1 to format 2.
 const minutesSchema = `
-CREATE TABLE minutes ( -- the sums of the messages with whole = 0, once for each level
+CREATE TABLE minutes ( -- the sums of the same messages, once for each level
   level INTEGER,  -- 0: all messages, 1: by template, 2: by account and template
   minute INTEGER, -- accepted / 60000
   system_id TEXT, template_code TEXT, err TEXT, state TEXT,

@@ -58,6 +58,7 @@ type search struct {
 	keys          condition // tests the columns that both tables (messages and counts) have
 	details       condition // tests the other columns, except "state" and "accepted"
 	personal      bool      // the filter has a phone number or an id
+	byID          bool      // the filter has an id
 	providerID    string    // if set, only messages with this OutId, BizId or RequestId match
 	gaps          []Gap     // periods whose data is unreadable or not imported yet
 }
@@ -85,7 +86,7 @@ func newSearch(ctx context.Context, j *Journal, f Filter, catchUp bool) (*search
 		return nil, err
 	}
 	isMessageID := false
-	if f.ID != "" {
+	if s.byID = f.ID != ""; s.byID {
 		isMessageID, err = s.addID(ctx, f)
 	}
 	if s.since.IsZero() && !isMessageID {
@@ -159,7 +160,10 @@ func (s *search) messages(d Day) condition {
 	} else if s.state != "" {
 		c = c.and("state = ?", s.state)
 	}
-	return c.with(s.details).and("whole = 0")
+	if s.byID {
+		return c.with(s.details).and("whole = 0")
+	}
+	return c.with(s.details).and(CountedSQL)
 }
 
 // countRows returns a condition for the counts table. It selects the rows that may include

@@ -29,7 +29,12 @@ func summarizeMessage(r *request, m journal.Record, live adminapi.Message) messa
 	accepted := formatTime(m.AcceptedAt, "01-02 15:04")
 	advice := r.t("customer.advice." + cmp.Or(customerAdvice[m.Err], "other"))
 	s := messageSummary{Heading: r.t("message."+m.State, r.errClause(failureOf(m))), Customer: r.t("customer."+m.State, accepted, advice)}
+	if live.SecondOf != "" && m.State != journal.StateDelivered { // The first SMS may have arrived.
+		s.Details, s.Customer = []string{r.t("message.second_of", live.SecondOf)}, ""
+	}
 	switch {
+	case m.Code == store.CodeNotNeeded:
+		s.Heading = r.t("message.not_needed")
 	case m.State == journal.StateDelivered && m.Route == configs.RouteDryRun:
 		s.Heading, s.Customer = r.t("message.dry_run"), r.t("customer.failed", accepted, advice)
 	case m.State == journal.StateDelivered:

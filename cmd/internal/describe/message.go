@@ -48,7 +48,7 @@ func ending(m *adminapi.Message) string {
 		reason = "expired"
 	case store.EndDeleted:
 		if m.Code == store.CodeNotNeeded {
-			return "was not sent, because the other SMS with the same code was delivered or cancelled."
+			return "was not sent, because " + Reason("", m.Code) + "."
 		}
 		if Reason(m.Err, "") == "" { // an err value would mean that the carrier deleted the message
 			return "was cancelled by the ESME or an operator."

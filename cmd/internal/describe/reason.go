@@ -2,10 +2,14 @@
 // The wording may change, so programs must use the fields of the admin API.
 package describe
 
+import "smppbridge/store"
+
 // Reason explains why a message was not delivered. The argument errCode is the err field of the
 // receipt, and reason is the optional journal.Record.Reason. Reason returns "" if there is no error.
 func Reason(errCode, reason string) string {
 	switch meaning, known := meanings[errCode]; {
+	case reason == store.CodeNotNeeded:
+		return "the other SMS with the same code was delivered or cancelled"
 	case reason == "cancelled":
 		return "the ESME or an operator cancelled the message"
 	case reason == "expired" && known && errCode != errExpired:

@@ -113,7 +113,7 @@ func (m Messages) Where(ctx context.Context, messageID string, wait bool) (admin
 		if t.Ending == 0 {
 			answer.Progress = journal.StateUnknown
 		}
-		addSecondWay(&answer)
+		err = cmp.Or(err, m.addSecondWay(ctx, &answer))
 	}
 	if !where.AsOf.IsZero() {
 		answer.Missing = append(answer.Missing, m.sinceLastEntry())
@@ -182,17 +182,28 @@ func purgedWhere(messageID string, t journal.Timeline) bridge.Where {
 	return w
 }
 
-// addSecondWay completes a purged message from its steps about a second SMS.
-func addSecondWay(m *adminapi.Message) {
-	for _, e := range m.Steps {
+// addSecondWay adds the id of the other SMS to a purged message. If the second SMS gave the client
+// its result, that result replaces the outcome of the first SMS.
+func (m Messages) addSecondWay(ctx context.Context, a *adminapi.Message) error {
+	delivered := false
+	for _, e := range a.Steps {
 		switch e.Why {
 		case store.ReasonSecondWay.String():
-			m.SecondSMS = e.OtherSMS
+			a.SecondSMS = e.OtherSMS
 		case store.ReasonSecondOf.String():
-			m.SecondOf = e.OtherSMS
+			a.SecondOf = e.OtherSMS
 		case store.ReasonSecondDelivered.String():
-			m.Progress, m.Ending, m.DoneAt = journal.StateDelivered, uint8(store.EndDelivered), e.At
-			m.Err, m.Code, m.Route, m.OutID, m.BizID = "000", "", "", "", "" // The old values describe the first SMS.
+			a.SecondSMS, delivered = e.OtherSMS, true
 		}
 	}
+	if a.SecondSMS == "" {
+		return nil
+	}
+	t, err := m.Journal.Steps(ctx, journal.StepsQuery{MessageID: a.SecondSMS})
+	if delivered && t.State == journal.StateDelivered || a.Progress == journal.StateFailed && t.State == journal.StateUnknown {
+		w := purgedWhere(a.SecondSMS, t)
+		a.Progress, a.Ending, a.ChangedAt, a.DoneAt = t.State, w.Ending, w.ChangedAt, w.DoneAt
+		a.Err, a.Code, a.Route, a.OutID, a.BizID = w.Err, w.Code, w.Route, w.OutID, w.BizID
+	}
+	return err
 }

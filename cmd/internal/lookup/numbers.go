@@ -20,6 +20,9 @@ const maxNumbers = 2_000_000
 //
 // After a recovery or in a new cluster, the same number can refer to different messages in the
 // store and in the journal. Numbers returns 0 for such a message, and for a purged message.
+//
+// The two SMS of second_way are one message with the number of the first SMS. A filter on the
+// outcome must match the SMS that gave the client its result.
 func (m Messages) Numbers(ctx context.Context, f journal.Filter) (numbers []store.Number, missing []journal.Gap, err error) {
 	missing, f.ExactID = []journal.Gap{}, true
 	var gone []store.Number
@@ -36,8 +39,10 @@ func (m Messages) Numbers(ctx context.Context, f journal.Filter) (numbers []stor
 				return nil, nil, err
 			case err != nil || status.AcceptedAt != r.AcceptedAt.UnixMilli():
 				gone = append(gone, 0)
-			default:
+			case status.Partner == 0:
 				numbers = append(numbers, r.Number)
+			case status.Decisive || f.State+f.Err+f.Code == "":
+				numbers = append(numbers, min(r.Number, status.Partner))
 			}
 		}
 		missing = append(slices.DeleteFunc(missing, func(g journal.Gap) bool { return slices.Contains(page.Missing, g) }), page.Missing...)

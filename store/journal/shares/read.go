@@ -24,7 +24,7 @@ const weekQuery = `SELECT template_code, sum(ended), sum(ended - delivered) FROM
 // recentQuery lists messages, newest first. It deliberately includes messages that are too old.
 // The caller stops at the first such message, so SQLite does not scan the whole table.
 const recentQuery = `SELECT template_code, accepted, ended > 0 AND state != '` + journal.StateDelivered + `'
-	FROM messages WHERE whole = 0 AND ` + called + ` OR accepted < %d ORDER BY number DESC LIMIT %d`
+	FROM messages WHERE ` + journal.CountedSQL + ` AND ` + called + ` OR accepted < %d ORDER BY number DESC LIMIT %d`
 
 // read returns the samples of the templates that were used in the seven days before today. The
 // result is usable even with an error.

@@ -6,6 +6,8 @@ message.unconfirmed: ["May have been sent; the provider has not confirmed it yet
 message.delivered: ["Delivered after {1}", "{1}后送达"]
 message.delivered_at_once: ["Delivered after less than a second", "不到 1 秒后送达"]
 message.dry_run: ["Dry run: no SMS was sent", "试运行：未发送短信"]
+message.not_needed: ["Not sent: the other SMS with the same code was delivered or cancelled", "未发送：同一验证码的另一条短信已送达或已撤销"]
+message.second_of: ["This is a second SMS. Message {1} shows whether the code arrived.", "本条是补发短信。验证码是否送达，请查看短信 {1}。"]
 message.failed: ["Not delivered: {1}", "未送达：{1}"]
 message.unknown: ["Unknown whether it arrived: {1}", "无法确认是否送达：{1}"]
 message.delay.limit: ["It waited {1} in the bridge: this phone had reached its limit of messages.", "在网关中等待了 {1}：该手机的短信数量已达上限。"]

@@ -1,0 +1,80 @@
+package secondway
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"math"
+	"slices"
+
+	"smppbridge/bridge/policy"
+	"smppbridge/bridge/state"
+	"smppbridge/store"
+)
+
+// A Canceller prevents the second SMS of codes that were already sent. It works on any node.
+type Canceller struct {
+	Node   *state.Node
+	Policy *policy.Policy
+}
+
+// Enabled reports whether the account's codes can get a second SMS.
+func (c Canceller) Enabled(account string) bool {
+	a := c.Policy.Accounts[account]
+	return a != nil && a.SecondWay > 0 && !a.DryRun && c.Node.Store.ClusterVersion() >= store.SecondWayVersion
+}
+
+// Find returns the account's matching codes whose second SMS may still be sent. The function
+// "match" receives the first SMS with AvoidCompany set, so it sees the routes of the second SMS.
+func (c Canceller) Find(ctx context.Context, account string, match func(*store.DueItem) bool) (numbers []store.Number, err error) {
+	scan := scanCodes(c.Policy, c.Node.Clock())
+	for more := c.Enabled(account); more; {
+		var attempts []store.Attempt
+		attempts, more, err = scan.Read(c.Node.Store, math.MaxInt64, batchSize)
+		for _, code := range candidatesOf(c.Policy, attempts) {
+			it, readErr := c.pending(code, account)
+			if it != nil && match(it) {
+				numbers = append(numbers, it.Number)
+			}
+			if !errors.Is(readErr, store.ErrNotFound) {
+				err = cmp.Or(err, readErr)
+			}
+		}
+		if err := cmp.Or(err, ctx.Err()); err != nil {
+			return nil, fmt.Errorf("look for second SMS to cancel: %w", err)
+		}
+	}
+	return numbers, nil
+}
+
+// pending returns the candidate's message if it belongs to the account and its second SMS may
+// still be sent. Otherwise it returns nil.
+func (c Canceller) pending(code *candidate, account string) (*store.DueItem, error) {
+	m, status, err := store.LookupResult(c.Node.Store, code.number)
+	if err != nil || m.Account != account || m.AvoidCompany != "" || !awaitsReport(&status) || status.Attempt != code.attempt || status.NoSecond {
+		return nil, err
+	}
+	if status.Partner != 0 {
+		if _, second, err := c.Node.Store.Lookup(status.Partner); !second.Action.Sends() {
+			return nil, err
+		}
+	}
+	m.AvoidCompany = code.company
+	it := &store.DueItem{Number: code.number, Message: m, Status: status}
+	t, routes, refused := c.Policy.TemplateAndRoutes(&m)
+	if refused != nil || routes.Empty() || cmp.Or(t.ValidityOf(&m, &status).Until(), math.MaxInt64) <= c.Node.Clock().UnixMilli() {
+		return nil, nil
+	}
+	return it, nil
+}
+
+// Cancel prevents the second SMS of the given messages. It cannot stop a call that has begun.
+func (c Canceller) Cancel(ctx context.Context, numbers []store.Number) error {
+	for batch := range slices.Chunk(numbers, batchSize) {
+		if _, err := c.Node.Commit(ctx, &store.SecondWay{Cancel: batch}); err != nil {
+			return fmt.Errorf("cancel the second SMS of %d messages: %w", len(batch), err)
+		}
+	}
+	return nil
+}
