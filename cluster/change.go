@@ -186,7 +186,7 @@ func (n *Node) join(ctx context.Context, id, addr string) error {
 }
 
 // maxNodeID is the maximum length of a node id. The id is part of store keys and messages.
-const maxNodeID = 64
+const maxNodeID = min(64, mesh.MaxID)
 
 // probe queries the status of the node at addr. It returns an error if that node cannot join.
 func (n *Node) probe(ctx context.Context, id, addr string) error {

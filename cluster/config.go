@@ -11,7 +11,6 @@ import (
 	"strings"
 	"time"
 
-	"smppbridge/cluster/mesh"
 	"smppbridge/cluster/raftlog"
 	"smppbridge/store"
 )
@@ -215,7 +214,7 @@ func (c Config) validate(st *store.Store) error {
 	}
 	fault(st == nil, "no store")
 	fault(c.NodeID == "", "the node has no id")
-	fault(len(c.NodeID) > mesh.MaxID, "the node's id has %d bytes, more than %d", len(c.NodeID), mesh.MaxID)
+	fault(len(c.NodeID) > maxNodeID, "the node's id has %d bytes, more than %d", len(c.NodeID), maxNodeID)
 	fault(c.Dir == "", "the node has no directory")
 	fault(c.ElectionTimeout < c.HeartbeatTimeout, "election timeout %v is below heartbeat timeout %v", c.ElectionTimeout, c.HeartbeatTimeout)
 	fault(c.LeaderLeaseTimeout > c.HeartbeatTimeout, "leader lease %v is above heartbeat timeout %v", c.LeaderLeaseTimeout, c.HeartbeatTimeout)

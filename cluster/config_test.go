@@ -51,3 +51,10 @@ func TestConfigNamesAllFaults(t *testing.T) {
 		}
 	}
 }
+
+func TestConfigRefusesIDThatCannotJoin(t *testing.T) {
+	_, err := Start(Config{NodeID: strings.Repeat("n", maxNodeID+1)}, nil)
+	if err == nil || !strings.Contains(err.Error(), "id has 65 bytes") {
+		t.Errorf("Start error = %v, want an error about the length of the id", err)
+	}
+}
