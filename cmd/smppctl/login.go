@@ -2,6 +2,7 @@ package main
 
 import (
 	"bufio"
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -16,6 +17,7 @@ import (
 )
 
 const loginHelp = `Ask for name and password, and save a token for 12 hours in ~/.config/smppbridge/token.
+The other commands send this token only to the address of the login.
 
 With OpenID Connect, open /login/oidc of the admin listener in a browser. Then run this command
 with --token, and paste the token from that page.`
@@ -33,7 +35,7 @@ func newLogin() *cobra.Command {
 			if err != nil {
 				return err
 			}
-			if err := node.Tokens.Save(token); err != nil {
+			if err := node.Tokens.Save(token, node.Addr); err != nil {
 				return fmt.Errorf("save the token: %w", err)
 			}
 			if node.Tokens.Value != "" {
@@ -94,6 +96,7 @@ func newLogout() *cobra.Command {
 				return err
 			}
 			node.Socket, node.Tokens = "", adminapi.Tokens{Saved: saved}
+			node.Addr = cmp.Or(node.Tokens.SavedAddr(), node.Addr)
 			revokeErr := node.AskSecret(cmd.Context(), http.MethodPost, "/v1/logout", nil, &struct{}{})
 			if err := os.Remove(saved); err != nil {
 				return err

@@ -52,7 +52,7 @@ func TestUsersAndLogins(t *testing.T) {
 	run("a long new password", "login duty1", "logged in;")
 	saved, err := os.ReadFile(adminapi.UserTokens().Saved)
 	n.check(err)
-	run("", "logout", "logged out")
+	run("", "logout --http missing.sock", "logged out") // The token is revoked at the address of the login.
 	run("", "logout", "not logged in")
 	run(string(saved), "login --token", "401")
 	run("", "optout list --account shop --token-file script", "<nil>")

@@ -71,7 +71,7 @@ func (c Client) send(req *http.Request) (*http.Response, error) {
 	switch {
 	case isSocket(c.Addr): // the admin socket needs no token
 	case isPrivate(req.URL):
-		token, err := c.Tokens.read()
+		token, err := c.Tokens.read(c.Addr)
 		if err != nil {
 			return nil, err
 		}
@@ -143,7 +143,9 @@ func connectionAdvice(err error) string {
 // refusalAdvice returns advice for the operator after a refused request. The text is appended
 // to the error.
 func (c Client) refusalAdvice(req *http.Request, status int, body string) string {
-	switch {
+	switch login := c.Tokens.SavedAddr(); {
+	case status == http.StatusNotFound && strings.HasPrefix(body, "404 page not found"):
+		return ": the node is too old for this command, or --http is not its admin listener"
 	case status == http.StatusBadRequest && strings.Contains(body, "HTTP request to an HTTPS server"):
 		return ": this port uses TLS; use --http https://" + req.URL.Host
 	case status != http.StatusUnauthorized, strings.HasSuffix(req.URL.Path, "/v1/login"):
@@ -152,6 +154,8 @@ func (c Client) refusalAdvice(req *http.Request, status int, body string) string
 		return "; " + ErrUnencrypted.Error()
 	case c.Tokens.explicit():
 		return "; check the token, or get a new one with `smppctl user token NAME`"
+	case login != "" && !sameListener(login, c.Addr):
+		return "; your login is for " + login + "; if this node is in the same cluster, add --token-file " + c.Tokens.Saved
 	case strings.Contains(body, "smppctl login"):
 		return ""
 	}

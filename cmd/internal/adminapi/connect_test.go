@@ -14,11 +14,16 @@ import (
 )
 
 func echoToken(w http.ResponseWriter, r *http.Request) {
-	if r.URL.Path == "/moved/" {
+	switch r.URL.Path {
+	case "/old/":
+		http.NotFound(w, r)
+	case "/locked/":
+		w.WriteHeader(http.StatusUnauthorized)
+	case "/moved/":
 		http.Redirect(w, r, "/", http.StatusTemporaryRedirect)
-		return
+	default:
+		fmt.Fprintf(w, "[%s]", r.Header.Get("Authorization"))
 	}
-	fmt.Fprintf(w, "[%s]", r.Header.Get("Authorization"))
 }
 
 func TestClientConnects(t *testing.T) {
@@ -28,7 +33,7 @@ func TestClientConnects(t *testing.T) {
 	defer secure.Close()
 	saved := Tokens{Saved: "dir/token"}
 	socket, err := net.Listen("unix", SocketName)
-	if err := errors.Join(err, saved.Save("smppb_saved"), os.WriteFile("file", []byte("\ufeffsmppb_file\r\n"), 0o600),
+	if err := errors.Join(err, saved.Save("smppb_saved", plain.URL), os.WriteFile("file", []byte("\ufeffsmppb_file\r\n"), 0o600),
 		os.WriteFile("ca", pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: secure.Certificate().Raw}), 0o600)); err != nil {
 		t.Fatal(err)
 	}
@@ -47,9 +52,13 @@ func TestClientConnects(t *testing.T) {
 		{Client{Addr: plain.URL, Tokens: Tokens{File: "ca"}}, "--token-file: no token"},
 		{Client{Addr: plain.URL, Socket: SocketName, Tokens: saved}, "[]"},
 		{Client{Addr: plain.URL, Socket: "missing.sock", Tokens: saved}, "[Bearer smppb_saved]"},
-		{Client{Addr: plain.URL + "/moved", Tokens: saved}, "307"},
+		{Client{Addr: plain.URL + "/moved", Tokens: Tokens{File: "file"}}, "307"},
+		{Client{Addr: plain.URL + "/old"}, "the node is too old"},
+		{Client{Addr: plain.URL + "/locked", Tokens: saved}, "add --token-file dir/token"},
+		{Client{Addr: strings.Replace(plain.URL, "http://127.0.0.1", "localhost", 1), Tokens: saved}, "[Bearer smppb_saved]"},
 		{Client{Addr: "missing.sock"}, "check that it is running"},
-		{Client{Addr: secure.URL, CAFile: "ca", Tokens: saved}, "[Bearer smppb_saved]"},
+		{Client{Addr: secure.URL, CAFile: "ca", Tokens: saved}, "[]"},
+		{Client{Addr: secure.URL, CAFile: "ca", Tokens: Tokens{File: saved.Saved}}, "[Bearer smppb_saved]"},
 		{Client{Addr: secure.URL}, "with --ca-file"},
 		{Client{Addr: secure.Listener.Addr().String()}, "use --http " + secure.URL},
 		{Client{Addr: "node.test", HTTP: toPlain, Tokens: saved}, "[]"},

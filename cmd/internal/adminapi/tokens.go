@@ -7,6 +7,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"strings"
 
 	"smppbridge/configs/credfile"
 )
@@ -16,6 +17,10 @@ const (
 	TokenEnv = "SMPPCTL_TOKEN"
 	// TokenHeader precedes the token in a token file, so that `curl -H @FILE` can read the file.
 	TokenHeader = "Authorization: Bearer "
+
+	// originLine begins the second line of a saved token's file. The line names the address of the
+	// login. It has the form of a header, so that curl can still read the file.
+	originLine = "\nSmppctl-Login: "
 
 	maxTokenFile = 4096 // maximum size of a token file, in bytes
 )
@@ -40,6 +45,7 @@ func UserTokens() Tokens {
 
 // ParseToken accepts a token with or without [TokenHeader].
 func ParseToken(text string) (string, error) {
+	text, _, _ = strings.Cut(text, originLine)
 	m := tokenLine.FindStringSubmatch(credfile.Folded(text))
 	if m == nil {
 		return "", errors.New("no token found; expected one line with a token that begins with smppb_")
@@ -49,12 +55,31 @@ func ParseToken(text string) (string, error) {
 
 func (t Tokens) explicit() bool { return t.File != "" || t.Value != "" }
 
-// read returns the token, or "" if there is none.
-func (t Tokens) read() (token string, err error) {
+// SavedAddr returns the URL at which the saved token was obtained, or "" if it is unknown.
+func (t Tokens) SavedAddr() string {
+	text, _ := credfile.Read(t.Saved, maxTokenFile) // an unreadable file names no address
+	_, addr, _ := strings.Cut(text, originLine)
+	return strings.TrimSpace(addr)
+}
+
+// sameListener reports whether two addresses are spellings of one admin listener's URL.
+func sameListener(a, b string) bool {
+	normal := func(addr string) string {
+		return strings.Replace(strings.ToLower(baseURL(strings.TrimSpace(addr))), "//localhost:", "//127.0.0.1:", 1)
+	}
+	return normal(a) == normal(b)
+}
+
+// read returns the token for the node at addr, or "" if there is none. A saved token is used only
+// for the address of its login, because another address may belong to another cluster.
+func (t Tokens) read(addr string) (token string, err error) {
 	source, text := TokenEnv, t.Value
 	if t.File != "" || t.Value == "" {
 		source = "--token-file"
 		text, err = credfile.Read(cmp.Or(t.File, t.Saved), maxTokenFile)
+	}
+	if _, login, ok := strings.Cut(text, originLine); ok && !t.explicit() && !sameListener(login, addr) {
+		return "", nil
 	}
 	if err == nil {
 		token, err = ParseToken(text)
@@ -65,8 +90,12 @@ func (t Tokens) read() (token string, err error) {
 	return token, nil // if the saved token is unreadable, the user is treated as logged out
 }
 
-// Save writes the token to the file t.Saved, with mode 0600. It replaces an existing file.
-func (t Tokens) Save(token string) error {
+// Save writes the token and the address of its login to the file t.Saved, with mode 0600.
+// It replaces an existing file.
+func (t Tokens) Save(token, addr string) error {
+	if isSocket(addr) { // the socket itself needs no token
+		addr = DefaultAddr
+	}
 	if t.Saved == "" {
 		return errors.New("set HOME or XDG_CONFIG_HOME")
 	}
@@ -79,7 +108,7 @@ func (t Tokens) Save(token string) error {
 		return err
 	}
 	defer os.Remove(f.Name())
-	_, err = fmt.Fprintln(f, TokenHeader+token)
+	_, err = fmt.Fprintln(f, TokenHeader+token+originLine+baseURL(addr))
 	if err := errors.Join(err, f.Close()); err != nil {
 		return err
 	}
