@@ -92,7 +92,7 @@ func runLint(cmd *cobra.Command, f lintFlags) error {
 	if err != nil {
 		return err
 	}
-	l := &linter{policy: p, set: set, users: newTemplateUsers(p.Accounts), auditRules: f.auditRules}
+	l := &linter{policy: p, set: set, users: newTemplateUsers(p.Accounts), auditRules: f.auditRules, smppFallbacks: smppFallbacks(p)}
 	l.lint()
 	catalogs, err := f.catalogs(cmd)
 	if err != nil {
@@ -135,6 +135,8 @@ type linter struct {
 	users      *templateUsers
 	auditRules bool
 	findings   []finding
+
+	smppFallbacks map[string]bool // the result of smppFallbacks
 }
 
 func (l *linter) warn(name, format string, args ...any) {
@@ -313,6 +315,8 @@ func (l *linter) compare(c *bridge.CatalogStatus) {
 			t.State = bridge.AuditAbsent
 		}
 		switch _, builtin := classes[p.Class]; {
+		case t.State == bridge.AuditAbsent && l.smppFallbacks[p.Code]:
+			l.note(p.Code, "is absent in account %s: an SMPP route sends this fallback template", c.Account)
 		case t.State != bridge.AuditPassed:
 			l.warn(p.Code, "is %s in account %s", t.State, c.Account)
 		case t.Text != "" && strings.TrimSpace(t.Text) != strings.TrimSpace(p.Approved()):

@@ -3,6 +3,7 @@ package main
 import (
 	"cmp"
 	"maps"
+	"slices"
 	"strings"
 
 	"smppbridge/bridge/template"
@@ -21,7 +22,13 @@ func (l *linter) audit() {
 		}
 		purpose := l.purpose(t)
 		mainland = mainland || purpose != template.ForAbroad
-		l.add(t.Code, l.approved(t).Lint(t.Code, purpose))
+		findings := l.approved(t).Lint(t.Code, purpose)
+		if l.smppFallbacks[t.Code] {
+			for i := range findings {
+				findings[i].Warning = false
+			}
+		}
+		l.add(t.Code, findings)
 	}
 	for _, pair := range l.set.Variants() {
 		if l.users.share(pair[0], pair[1]) {
@@ -33,6 +40,23 @@ func (l *linter) audit() {
 			l.add(name, template.LintSignature(name))
 		}
 	}
+}
+
+// smppFallbacks reports for each fallback template whether it works without Alibaba Cloud's
+// approval. This is the case if each account with that fallback has an SMPP route for it.
+func smppFallbacks(p *configs.Policy) map[string]bool {
+	works := map[string]bool{}
+	for i := range p.Accounts {
+		a := &p.Accounts[i]
+		if ok, seen := works[a.FallbackTemplate]; a.FallbackTemplate == "" || seen && !ok {
+			continue
+		}
+		works[a.FallbackTemplate] = slices.ContainsFunc(p.Routes, func(r configs.Route) bool {
+			return r.Kind == configs.KindSMPP && (len(a.Routes) == 0 || slices.Contains(a.Routes, r.Name)) &&
+				(len(r.Templates) == 0 || slices.Contains(r.Templates, a.FallbackTemplate))
+		})
+	}
+	return works
 }
 
 // approved returns a set in which the template has its approved wording. If that wording does not
