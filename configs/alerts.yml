@@ -97,6 +97,21 @@ groups:
           summary: Node {{ $labels.instance }} cannot apply its watched policy file.
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#policy-file-blocked'
 
+      - alert: SmppbridgePolicyTrialUndone
+        expr: max(smppbridge_policy_trial_undone) == 1
+        labels: {severity: warn}
+        annotations:
+          summary: A policy change failed its trial and was undone.
+          runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#policy-trial-undone'
+
+      - alert: SmppbridgeNodeDrained
+        expr: smppbridge_drained == 1
+        for: 30m
+        labels: {severity: warn}
+        annotations:
+          summary: Node {{ $labels.instance }} is drained and serves no clients.
+          runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#node-drained'
+
       - alert: SmppbridgeNodeBehind
         expr: >-
           smppbridge_cluster_commit_index - smppbridge_cluster_applied_index > 10000

@@ -53,6 +53,7 @@ func (n *node) startCluster(context.Context) error {
 	n.undo.add("leave", leaveWithin, n.leave)
 	n.registry.MustRegister(newClusterCollector(started, n.store))
 	n.drainer = drain.New(drain.Config{Cluster: started, Store: n.store, Ready: n.ready, Log: n.log})
+	n.registry.MustRegister(n.drainer.Metric())
 	n.audit.Open(n.cluster, n.store)
 	n.admin.guard.Attach(n.store, started, started.Now, func() bool { return applied == 0 || n.admin.awaitsVote() })
 	n.problems = newProblemMonitor(n)

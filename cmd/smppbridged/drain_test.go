@@ -27,6 +27,7 @@ func TestDrainEmptiesLeaderAndUndrainRestoresIt(t *testing.T) {
 	wantAdminAnswer(s, "POST", "/v1/drain", `{"grace_ms":-1}`, 400, "grace")
 	wantAdminAnswer(s, "POST", "/v1/drain", `{"grace_ms":3600000}`, 200, `"empty": false`)
 	wantAdminAnswer(s, "GET", "/readyz", "", 503, "drained")
+	wantAdminAnswer(s, "GET", "/metrics", "", 200, "\nsmppbridge_drained 1")
 	wantAdminAnswer(s, "GET", "/v1/cluster/readiness", "", 200, "drained")
 	app.send(plainSMS).is(http.StatusOK, 0)
 	wantAdminAnswer(s, "POST", "/v1/undrain", "", 200, `"draining": false`)
@@ -45,6 +46,7 @@ func TestDrainEmptiesLeaderAndUndrainRestoresIt(t *testing.T) {
 	}
 
 	wantAdminAnswer(s, "POST", "/v1/undrain", "", 200, `"draining": false`)
+	wantAdminAnswer(s, "GET", "/metrics", "", 200, "\nsmppbridge_drained 0")
 	s.eventually("readiness", func() bool { return s.node.ready() == nil })
 	s.bind("test", smpp.Transmitter).mustSubmit("13900000001", "hello")
 	app.send(plainSMS).is(http.StatusOK, 0)

@@ -244,6 +244,7 @@ func (n *node) openStore(context.Context) error {
 func (n *node) startBridge(start context.Context) error {
 	n.refused, n.unmatched = n.newRefusedLog(), newUnmatchedRecorder(n)
 	trials := newTrialMonitor(n)
+	n.registry.MustRegister(trials.Metric())
 	b, err := bridge.New(bridge.Config{
 		NodeID:  n.opts.NodeID,
 		Cluster: n.cluster,
@@ -271,8 +272,7 @@ func (n *node) startBridge(start context.Context) error {
 	if err != nil {
 		return err
 	}
-	n.bridge = b
-	n.reconciler = bridge.NewReconciler(b, n.sender, n.registry)
+	n.bridge, n.reconciler = b, bridge.NewReconciler(b, n.sender, n.registry)
 	n.accounts = bridge.NewAccountReporter(b, n.allNodes(), n.journal)
 	n.policies = policychange.New(policychange.Options{Config: &n.opts.Node, Cluster: n.cluster, Store: n.store, Bridge: b, Trials: trials, Log: n.log})
 	n.upstream.Deliver(b)

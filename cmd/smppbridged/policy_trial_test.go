@@ -9,6 +9,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/prometheus/client_golang/prometheus/testutil"
+
 	"smppbridge/bridge/aliyun/aliyunsim"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/smpp"
@@ -100,6 +102,7 @@ func TestTrialPasses(t *testing.T) {
 	running.Go(func() { later.Run(t.Context()) })
 	t.Cleanup(running.Wait)
 	awaitTrialEnd(s, req.Document, "with test passed: 0 of 50")
+	want(t, "metric of undone trials", testutil.ToFloat64(s.policies.Trials.Metric()), 0.0)
 }
 
 func TestTrialWithoutResultsIsUndone(t *testing.T) {
@@ -109,6 +112,13 @@ func TestTrialWithoutResultsIsUndone(t *testing.T) {
 	req.For = "1s"
 	postPolicy(s, req, http.StatusOK)
 	awaitTrialEnd(s, string(s.opts.Policy), "undone: only 0 results")
+	want(t, "metric of undone trials", testutil.ToFloat64(s.policies.Trials.Metric()), 1.0)
+	later := newTrialMonitor(s.node)
+	later.Now = func() time.Time { return s.cluster.Now().Add(25 * time.Hour) }
+	want(t, "metric after 25 hours", testutil.ToFloat64(later.Metric()), 0.0)
+	_, body := postPolicy(s, adminapi.PolicyRequest{Version: 2}, http.StatusOK)
+	want(t, "warning about the trial in "+body, strings.Contains(body, "failed its trial"), true)
+	want(t, "metric of undone trials", testutil.ToFloat64(s.policies.Trials.Metric()), 0.0)
 }
 
 func TestTrialRequests(t *testing.T) {

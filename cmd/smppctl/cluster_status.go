@@ -23,7 +23,7 @@ func newClusterStatus() *cobra.Command {
   HEARD    time since the member last responded to this node
   BEHIND   number of log entries by which the member lags the most up-to-date member
   CLOCK    how far the member's clock is ahead of this node's clock
-  VERSION  highest cluster version that the member supports
+  VERSION  highest cluster version that the member supports; cluster.hold_version keeps it from rising
 
 The cluster version rises when all members support a higher one. Each recovery raises the epoch and
 starts a new lineage. Nodes with different lineages belong to different clusters, even if the clusters

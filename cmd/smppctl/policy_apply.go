@@ -26,7 +26,7 @@ import (
 const applyWithin = 2 * time.Minute
 
 // errPolicyConflict is returned if the cluster's policy changed after the diff was shown.
-var errPolicyConflict = errors.New("nothing was applied: another person has changed the policy meanwhile")
+var errPolicyConflict = errors.New(`nothing was applied: another person or a trial has changed the policy; run "smppctl policy show" and repeat your edit`)
 
 type applyFlags struct {
 	node        adminapi.Client
@@ -48,7 +48,7 @@ The command then updates the line.
 Exit codes:
   0  The policy was applied, or there was nothing to change.
   1  The policy was refused, or the command failed.
-  3  Another person changed the policy in the meantime.`,
+  3  Another person or a trial changed the policy in the meantime.`,
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error { return f.run(cmd, args[0]) },
 	}
@@ -190,8 +190,6 @@ func (f *applyFlags) post(cmd *cobra.Command, req adminapi.PolicyRequest) (answe
 	defer cancel()
 	err = f.node.Post(ctx, "/v1/policy", req, &answer)
 	switch {
-	case adminapi.HasStatus(err, http.StatusNotFound) && req.Version == 0:
-		err = fmt.Errorf("%w: the node is too old for this command; set --http to an upgraded node", err)
 	case adminapi.HasStatus(err, http.StatusConflict): // a change that would end waiting messages gets the same status
 		var h adminapi.PolicyHistory
 		if req.Base != nil && f.node.Ask(ctx, http.MethodGet, "/v1/policy/history", nil, &h) == nil &&

@@ -24,7 +24,7 @@ var (
 	errNoUser    = refusal{http.StatusNotFound, "no such user"}
 	errNoAdmin   = refusal{http.StatusConflict, "at least one user must have the role admin: add an admin first, or run `smppctl user remove --all` to turn logins off"}
 	errFull      = refusal{http.StatusConflict, "there are too many users or tokens; remove some users"}
-	errTooOld    = refusal{http.StatusConflict, "users need cluster version 4; upgrade all members first"}
+	errTooOld    = refusal{http.StatusConflict, "users need cluster version 4; upgrade all members, and remove cluster.hold_version if it is set"}
 )
 
 // StatusOf returns the HTTP status of an error that this package has returned.

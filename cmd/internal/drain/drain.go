@@ -16,6 +16,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/prometheus/client_golang/prometheus"
+
 	"smppbridge/cluster"
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/cmd/internal/service"
@@ -84,6 +86,18 @@ func (d *Drainer) Err() error {
 		return ErrDrained
 	}
 	return nil
+}
+
+// Metric returns the gauge that reports a drain.
+func (d *Drainer) Metric() prometheus.Collector {
+	return prometheus.NewGaugeFunc(prometheus.GaugeOpts{
+		Name: "smppbridge_drained", Help: "1 from the start of a drain until undrain or a restart.",
+	}, func() float64 {
+		if d.draining.Load() {
+			return 1
+		}
+		return 0
+	})
 }
 
 // Start begins a drain, unless one is running. The clients are moved after the grace period.

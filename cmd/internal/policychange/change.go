@@ -128,7 +128,7 @@ func (s *Service) check(ctx context.Context, req adminapi.PolicyRequest) (p plan
 	case key != "" && caller.Role < access.Admin:
 		return p, refuse(http.StatusForbidden, "a change of %s needs the role admin, but %s has the role %s", key, caller.Name, caller.Role)
 	case req.Reason != "" && !s.upgraded():
-		return p, refuse(http.StatusConflict, "a reason cannot be stored until all members are upgraded: leave it out")
+		return p, refuse(http.StatusConflict, "a reason cannot be stored until all members are upgraded and none has cluster.hold_version: leave it out")
 	}
 	members, err := s.checkMembers(ctx, next)
 	if err != nil {
@@ -144,6 +144,9 @@ func (s *Service) check(ctx context.Context, req adminapi.PolicyRequest) (p plan
 	p.command.Reason = req.Reason
 	if req.Version != 0 {
 		p.command.Reason = strings.TrimSuffix(fmt.Sprintf("rollback to %d: %s", req.Version, req.Reason), ": ")
+		if after, err := s.Store.PolicyVersion(req.Version + 1); err == nil && trial.UndoneBy(after) {
+			p.answer.Warnings = append(p.answer.Warnings, "this restores a version that failed its trial ("+after.Reason+")")
+		}
 	}
 	return s.withTrial(p, cur, req)
 }

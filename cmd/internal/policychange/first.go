@@ -46,7 +46,7 @@ func (s *Service) withTrial(p plan, cur store.Policy, req adminapi.PolicyRequest
 	case err != nil:
 		return p, refuse(http.StatusBadRequest, "%v", err)
 	case !s.upgraded():
-		return p, refuse(http.StatusConflict, "a trial cannot begin until all members are upgraded")
+		return p, refuse(http.StatusConflict, "a trial cannot begin until all members are upgraded and none has cluster.hold_version")
 	case s.Trials.Journal == nil:
 		return p, refuse(http.StatusConflict, "%v", trial.ErrNoJournal)
 	case len(cur.Trial) > 0: // undoing a second trial would restore the first trial's policy, which has not passed

@@ -93,6 +93,16 @@ var metricRules = []*rule{{
 	en:    "Node {object} cannot apply its policy file",
 	zh:    "节点 {object} 无法应用其策略文件",
 }, {
+	name: "PolicyTrialUndone", kind: adminapi.KindCluster,
+	value: gauge("policy_trial_undone"),
+	en:    "A policy change failed its trial and was undone",
+	zh:    "策略变更未通过试用，已自动撤销",
+}, {
+	name: "NodeDrained", kind: adminapi.KindNode, wait: 30 * time.Minute,
+	value: gauge("drained"),
+	en:    "Node {object} is drained and serves no clients",
+	zh:    "节点 {object} 已排空，不再为客户端提供服务",
+}, {
 	name: "LogBroken", kind: adminapi.KindNode, wait: 5 * time.Minute,
 	value: gauge("log_broken"),
 	en:    "Node {object} cannot write its log",

@@ -9,6 +9,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/prometheus/client_golang/prometheus"
+
 	"smppbridge/cmd/internal/adminapi"
 	"smppbridge/store"
 	"smppbridge/store/journal"
@@ -16,9 +18,10 @@ import (
 )
 
 const (
-	checkEvery   = 10 * time.Second
-	countWithin  = 2 * time.Minute
-	commitWithin = 15 * time.Second
+	checkEvery      = 10 * time.Second
+	countWithin     = 2 * time.Minute
+	commitWithin    = 15 * time.Second
+	reportUndoneFor = 24 * time.Hour
 
 	// Name is the author that the policy history and the audit log show when a Monitor ends a
 	// trial.
@@ -38,6 +41,24 @@ type Monitor struct {
 	Every  time.Duration // interval between checks; the default is 10 s
 
 	baseline atomic.Pointer[baseline]
+}
+
+// UndoneBy reports whether a Monitor stored the policy version p to undo a trial.
+func UndoneBy(p store.Policy) bool {
+	return strings.HasSuffix(p.Author, "/"+Name) && strings.Contains(p.Reason, " "+string(undone)+": ")
+}
+
+// Metric returns the gauge that reports an undone trial. Its value comes from the stored policy,
+// so it is the same on all nodes and survives restarts.
+func (m *Monitor) Metric() prometheus.Collector {
+	return prometheus.NewGaugeFunc(prometheus.GaugeOpts{
+		Name: "smppbridge_policy_trial_undone", Help: "1 for 24 hours after a policy trial was undone, or until the policy changes again.",
+	}, func() float64 {
+		if p := m.Store.Policy(); UndoneBy(p) && m.Now().Sub(store.FromMillis(p.At)) < reportUndoneFor {
+			return 1
+		}
+		return 0
+	})
 }
 
 // Run checks the running trial until ctx ends. Only the leader calls it.
