@@ -52,7 +52,7 @@ func checkNames(f fields) *Error {
 		}
 	}
 	if unknown != nil {
-		return badField(showName(slices.Min(unknown)), "unknown field")
+		return badField(showName(slices.Min(unknown)), "unknown field; the fields are phone, content, template, params (a JSON object), sign, ref, send_at and ttl")
 	}
 	return nil
 }

@@ -80,7 +80,7 @@ func (h *handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 			h.serveReady(w)
 		}
 	default:
-		WriteError(w, &Error{Code: smpp.StatusInvCmdID, Message: "no such path"})
+		WriteError(w, &Error{Code: smpp.StatusInvCmdID, Message: "no such path; GET /api/sms/openapi.json lists the paths"})
 	}
 }
 

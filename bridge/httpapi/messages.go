@@ -36,7 +36,7 @@ func (h *handler) message(ctx context.Context, c Caller, r *http.Request, _ []by
 	id, found, err := h.Messages.Find(ctx, c.Account, strings.TrimPrefix(r.URL.Path, PathMessages))
 	switch {
 	case err != nil && smpp.StatusOf(err, smpp.StatusSysErr) == smpp.StatusInvMsgID:
-		err = &Error{Code: smpp.StatusInvMsgID, Message: "the account has no such message"}
+		err = &Error{Code: smpp.StatusInvMsgID, Message: "the account has no such message; use the id that the send request returned, not the ref"}
 	case err == nil && r.Method == http.MethodDelete:
 		found, err = h.cancel(ctx, c.Account, id, found)
 	}

@@ -138,7 +138,7 @@ func (h *handler) describe(account string, q *request, err error) (smpp.Status, 
 	miss, _ := errors.AsType[*template.NoMatch](err)
 	switch code := reason.Status; {
 	case policy.IsTemplateError(err):
-		return code, "template: the account has no such template"
+		return code, "template: the account has no such template; ask your operator for your templates"
 	case policy.IsSignatureError(err):
 		return smpp.StatusInvOptParamVal, "sign: must be a signature of the account, and agree with a signature in the text"
 	case miss != nil && miss.Reason == template.UnknownVariable:
@@ -146,7 +146,7 @@ func (h *handler) describe(account string, q *request, err error) (smpp.Status, 
 	case code == smpp.StatusInvOptParamVal:
 		return code, "params: " + refusal.Detail(err)
 	case miss != nil && miss.Reason == template.NoTemplate:
-		return code, "content: no template of the account fits this text"
+		return code, "content: no template of the account fits this text; ask your operator for the exact wording"
 	case miss != nil, code == smpp.StatusInvMsgLen:
 		return code, "content: " + refusal.Detail(err)
 	case code == smpp.StatusInvSched:
@@ -154,7 +154,7 @@ func (h *handler) describe(account string, q *request, err error) (smpp.Status, 
 	case code == smpp.StatusInvExpiry:
 		return code, "ttl: the message would already be expired, because send_at plus ttl is in the past"
 	case reason == refusal.RefReused:
-		return code, "ref: used for another text"
+		return code, "ref: used for another text; use a new ref for each new message"
 	case reason.Name == "bad_number":
 		return code, "not a mobile number"
 	}

@@ -11,6 +11,7 @@ import (
 	"net"
 	"os"
 	"strings"
+	"syscall"
 	"time"
 
 	"github.com/alexedwards/argon2id"
@@ -50,7 +51,7 @@ func newDev() *cobra.Command {
 			if err := f.asNode(cmd.Flags().Changed); err != nil {
 				return usageError{err}
 			}
-			return dev(cmd.Context(), f, cmd.OutOrStdout(), cmd.ErrOrStderr())
+			return withPortAdvice(dev(cmd.Context(), f, cmd.OutOrStdout(), cmd.ErrOrStderr()))
 		},
 	}
 	fl := cmd.Flags()
@@ -67,6 +68,13 @@ func newDev() *cobra.Command {
 	fl.BoolVar(&f.paused, "paused", false, "accept and store messages, but send none until POST /v1/resume")
 	fl.StringVar(&f.logLevel, "log-level", "warn", "debug, info, warn or error")
 	return cmd
+}
+
+func withPortAdvice(err error) error {
+	if errors.Is(err, syscall.EADDRINUSE) {
+		return fmt.Errorf("%w; stop the program that uses the port, or choose another address (see smppbridged dev --help)", err)
+	}
+	return err
 }
 
 // dev runs a node and a simulator of the SMS API until ctx ends.
@@ -186,7 +194,7 @@ func printDevHelp(ctx context.Context, out io.Writer, n *node, sim, fingerprint 
 %[7]sHTTP      http://%[2]s   (/metrics /readyz /v1/status /v1/messages/{message_id})
 console   http://%[2]s/   (open it in a browser)
 simulator http://%[3]s/sim/ledger   (the simulated SMS; /sim/faults injects faults)
-send      SMPP_PASSWORD=secret smppctl send --addr %[4]s --system-id test --to 13800138000 --text 'hello'
+send      SMPP_PASSWORD=secret smppctl send --addr %[4]s --account test --phone 13800138000 --text 'hello'
           or bind any ESME to host %[5]s, port %[6]s; Ctrl-C stops the node
 %[8]sready
 `, n.smppAddr, n.httpAddr, sim, n.smppAddr, host, port, secure, devAPIHelp(ctx, n))

@@ -26,4 +26,4 @@ accounts:
   - {system_id: strict, password_hash: "HASH", binds: 10, sign_name: 阿里云测试, templates: [SMS_100000001, SMS_100000003], ack: submitted}
   - {system_id: dedupe, password_hash: "HASH", binds: 10, sign_name: 阿里云测试, templates: [SMS_100000003], dedupe: 60s}
   # This account uses only the HTTP API. The flag --webhook sets its webhook.
-  - {system_id: web, password_hash: "HASH", sign_name: 阿里云测试, templates: [SMS_100000003], bind: {types: [http]}, webhook: ""}
+  - {system_id: web, password_hash: "HASH", sign_name: 阿里云测试, templates: [SMS_100000001, SMS_100000003], bind: {types: [http]}, webhook: ""}

@@ -65,7 +65,7 @@ var invalidSMSRequests = []struct {
 	{"empty list", "test", plainSMSTo(`[]`), 400, 51, "phone"},
 	{"201 numbers", "test", plainSMSTo("[" + phoneList(201) + "]"), 400, 51, "200"},
 	{"nothing to send", "test", `{"phone":"13800138000"}`, 400, 99, "content"},
-	{"no template fits", "otp", plainSMS, 400, 99, "content"},
+	{"no template fits", "otp", plainSMS, 400, 99, "content: no template of the account fits this text; ask your operator"},
 	{"long content", "test", "phone=13800138000&content=" + strings.Repeat("a", 5000), 400, 1, "content"},
 	{"another account's template", "bank", `{"phone":"13800138000","template":"SMS_100000003","params":{"content":"private"}}`, 400, 196, "template"},
 	{"missing parameter", "bank", shippedSMS(`"name":"private"`), 400, 196, "order"},
@@ -73,7 +73,7 @@ var invalidSMSRequests = []struct {
 	{"long parameter", "bank", shippedSMS(`"name":"a","order":"` + strings.Repeat("private", 20) + `"`), 400, 196, "order"},
 	{"content with template", "test", plainSMSWith(`"template":"SMS_100000003"`), 400, 196, "template"},
 	{"params without a template", "test", `{"phone":"13800138000","params":{"content":"private"}}`, 400, 196, "params"},
-	{"unknown field", "test", plainSMSWith(`"to":"13800138000"`), 400, 196, "to:"},
+	{"unknown field", "test", plainSMSWith(`"to":"13800138000"`), 400, 196, "to: unknown field; the fields are phone"},
 	{"ref with a space", "test", plainSMSWith(`"ref":"private 1"`), 400, 196, "ref"},
 	{"no time zone", "test", plainSMSWith(`"send_at":"` + chinaTimeIn(time.Hour)[:19] + `"`), 400, 97, "send_at"},
 	{"8 days ahead", "test", plainSMSWith(`"send_at":"` + chinaTimeIn(8*24*time.Hour) + `"`), 400, 97, "send_at"},
@@ -144,4 +144,12 @@ func TestHTTPMethodsPathsAndBrowsers(t *testing.T) {
 		}
 	}
 	wantSMS(s, 0)
+}
+
+// The examples for Java and PHP send this request.
+func TestHTTPDevWebAccountSendsCodes(t *testing.T) {
+	t.Parallel()
+	app := newApplication(startSystem(t, devAccounts(t)), devWebAccount)
+	id := app.send(`{"phone":"13800138000","ttl":300,"template":"SMS_100000001","params":{"code":"471153"}}`).id()
+	want(t, "delivered SMS", app.awaitFinal(id).Data.Delivered, 1)
 }

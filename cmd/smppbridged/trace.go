@@ -59,7 +59,7 @@ func (n *node) traceStart(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	if _, known := n.bridge.CountryCode(req.SystemID); !known && req.SystemID != "" && !req.AnySystemID {
-		writeError(w, http.StatusNotFound, fmt.Errorf("%w; to trace its refused binds, add --any-system-id (any_system_id)", bridge.ErrNoAccount))
+		writeError(w, http.StatusNotFound, fmt.Errorf("%w; to trace its refused binds, add --any-account (any_system_id)", bridge.ErrNoAccount))
 		return
 	}
 	s, err := n.tracer.Start(smpptrace.Filter{SystemID: req.SystemID, Number: req.Number}, smpptrace.Options{

@@ -3,47 +3,54 @@ package main
 import (
 	"bufio"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"io"
 	"net/http"
 	"net/url"
+	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/humantime"
 	"smppbridge/cmd/internal/spreadsheet"
 )
 
 func newAuditLog() *cobra.Command {
 	var node adminapi.Client
-	var since, by, format string
+	var since, before, by string
+	var style format
 	cmd := &cobra.Command{
 		Use:   "audit",
 		Short: "List changes, logins and looks at whole phone numbers",
 		Long: `List the audit log of the cluster, oldest first. Times are UTC+8. A name in brackets was not logged in.
 A failed action has a second entry, with its HTTP status.`,
-		Example: "  smppctl audit --since yesterday --by duty1",
+		Example: "  smppctl audit --since yesterday --user duty1",
 		Args:    cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			write := map[string]func(io.Writer, []adminapi.AuditEntry) error{
-				"table": writeAuditTable, "csv": writeAuditCSV, "jsonl": writeAuditJSON,
-			}[format]
-			if write == nil {
-				return errors.New("--format must be table, csv or jsonl")
+			write := map[format]func(io.Writer, []adminapi.AuditEntry) error{
+				formatTable: writeAuditTable, formatCSV: writeAuditCSV, formatJSONL: writeAuditJSON,
+			}[style]
+			end, err := humantime.Parse(before, time.Now())
+			if err != nil {
+				return fmt.Errorf("--before: %w", err)
 			}
 			entries, err := askAuditLog(cmd, node, url.Values{"since": {since}, "by": {by}})
 			if err != nil {
 				return err
+			}
+			if before != "" {
+				entries = slices.DeleteFunc(entries, func(e adminapi.AuditEntry) bool { return !e.At.Before(end) })
 			}
 			return write(cmd.OutOrStdout(), entries)
 		},
 	}
 	httpFlag(cmd, &node)
 	cmd.Flags().Var((*nonEmpty)(&since), "since", "only entries from this time on, such as yesterday or 2026-01-05")
-	cmd.Flags().Var((*nonEmpty)(&by), "by", "only entries with this name")
-	cmd.Flags().StringVar(&format, "format", "table", "table, csv or jsonl")
+	cmd.Flags().Var((*nonEmpty)(&before), "before", "only entries before this time")
+	cmd.Flags().Var((*nonEmpty)(&by), "user", "only entries of this user")
+	formatFlag(cmd, &style)
 	return cmd
 }
 

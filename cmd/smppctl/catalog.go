@@ -139,7 +139,7 @@ A template that is not valid in a policy is printed as a comment, with the reaso
 	}
 	policyFlag(cmd, &f.policy)
 	httpFlag(cmd, &f.node)
-	cmd.Flags().StringVar(&f.account, "account", "", "only this Alibaba Cloud account")
+	cmd.Flags().StringVar(&f.account, "cloud-account", "", "only this Alibaba Cloud account")
 	return cmd
 }
 

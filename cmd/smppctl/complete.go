@@ -19,12 +19,11 @@ const completeTimeout = 3 * time.Second
 // addCompletions makes the shell complete names for all commands below parent. It derives the
 // kind of name from a flag's name, or from the placeholder in the usage line.
 func addCompletions(parent *cobra.Command) {
-	flagKinds := map[string]string{"account": "account", "system-id": "account", "template": "template", "route": "route", "node": "node"}
+	flagKinds := map[string]string{"account": "account", "template": "template", "route": "route", "node": "node"}
 	for _, cmd := range parent.Commands() {
 		addCompletions(cmd)
 		for name, kind := range flagKinds {
-			// The account of `template pull` is an Alibaba Cloud account.
-			if cmd.Flag(name) != nil && cmd.Name() != "pull" {
+			if cmd.Flag(name) != nil {
 				_ = cmd.RegisterFlagCompletionFunc(name, completeName(kind)) // fails only for an inherited flag that is already registered
 			}
 		}

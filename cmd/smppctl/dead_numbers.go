@@ -33,8 +33,8 @@ reported as nonexistent on three different days.`,
 	pf.StringVar(&f.account, "account", "", "the account's system_id")
 	_ = cmd.MarkPersistentFlagRequired("account")
 	list := &cobra.Command{Use: "list", Short: "List the refused phone numbers", Args: cobra.NoArgs, RunE: f.list}
-	list.Flags().BoolVar(&f.full, "full", false, "print unmasked phone numbers")
-	cmd.AddCommand(list, &cobra.Command{Use: "remove NUMBER...", Short: "Allow phone numbers again", Args: cobra.RangeArgs(1, 100), RunE: f.remove})
+	list.Flags().BoolVar(&f.full, "unmasked", false, "show whole phone numbers")
+	cmd.AddCommand(list, &cobra.Command{Use: "remove PHONE...", Short: "Allow phone numbers again", Args: cobra.RangeArgs(1, 100), RunE: f.remove})
 	return cmd
 }
 

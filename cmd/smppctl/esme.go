@@ -41,6 +41,9 @@ func bindESME(ctx context.Context, addr, systemID, password string) (*esme, erro
 	case s := <-status:
 		if s.Status() != gosmpp.Connected {
 			e.close()
+			if s.Status() == gosmpp.ConnectionFailed {
+				return nil, fmt.Errorf("bind to %s: %w; check that the node is running and that --addr is its SMPP listener", addr, s.Error())
+			}
 			return nil, fmt.Errorf("bind to %s: %w", addr, s.Error())
 		}
 	case <-ctx.Done():

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"strconv"
 	"strings"
 	"time"
 
@@ -27,6 +28,14 @@ const (
 func formatFlag(cmd *cobra.Command, f *format) {
 	*f = formatTable
 	cmd.Flags().Var(f, "format", "table, csv (for spreadsheets) or jsonl (for programs)")
+	cmd.Flags().BoolFunc("json", "short for --format jsonl", func(value string) error {
+		on, err := strconv.ParseBool(value)
+		if on {
+			*f = formatJSONL
+		}
+		return err
+	})
+	cmd.MarkFlagsMutuallyExclusive("format", "json")
 }
 
 func (f *format) String() string { return string(*f) }

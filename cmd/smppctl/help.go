@@ -1,11 +1,46 @@
 package main
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 )
+
+const rootHelp = `Manage and inspect smppbridge. Begin with "smppctl status", or open the web console,
+by default at http://127.0.0.1:9775/. To start a trial node, run "smppbridged dev".
+
+Commands share these flags, where they apply:
+  --http             the node's admin listener
+  --account, --phone an account's system_id, and a phone number
+  --since, --before  a time such as today, 10:00, 2026-01-05 or 30m, in UTC+8
+  --unmasked         show whole phone numbers
+  --json             print JSON; exports also have --format csv
+  --dry-run, --yes   only show a change, or make it without a question`
+
+// addUsageToErrors adds the usage line to errors about the arguments and flags of all commands
+// below parent.
+func addUsageToErrors(parent *cobra.Command) {
+	for _, cmd := range parent.Commands() {
+		addUsageToErrors(cmd)
+		flagError := cmd.FlagErrorFunc()
+		cmd.SetFlagErrorFunc(func(cmd *cobra.Command, err error) error { return withUsage(cmd, flagError(cmd, err)) })
+		if check := cmd.Args; check != nil {
+			cmd.Args = func(cmd *cobra.Command, args []string) error { return withUsage(cmd, check(cmd, args)) }
+		}
+	}
+}
+
+func withUsage(cmd *cobra.Command, err error) error {
+	switch {
+	case err == nil:
+		return nil
+	case cmd.HasSubCommands():
+		return fmt.Errorf("%w\nSee: %s --help", err, cmd.CommandPath())
+	}
+	return fmt.Errorf("%w\nUsage: %s\nSee: %s --help", err, cmd.UseLine(), cmd.CommandPath())
+}
 
 // groupCommands arranges the commands in `smppctl --help` by task.
 func groupCommands(root *cobra.Command) {

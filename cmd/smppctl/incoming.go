@@ -45,7 +45,7 @@ Opt-outs among these messages are already in force: see "smppctl optout list".`,
 	}
 	httpFlag(cmd, &node)
 	cmd.Flags().IntVar(&limit, "limit", 1000, "print at most this many messages")
-	cmd.Flags().BoolVar(&full, "full", false, "print unmasked phone numbers and the texts")
+	cmd.Flags().BoolVar(&full, "unmasked", false, "show whole phone numbers and the texts")
 	cmd.Flags().BoolVar(&asJSON, "json", false, "print JSON")
 	return cmd
 }

@@ -11,7 +11,7 @@
 //	smppctl template coverage --policy policy.yaml --account bank-otp texts.txt
 //	smppctl template list
 //	smppctl template pull --policy policy.yaml
-//	SMPP_PASSWORD=... smppctl send --system-id bank-otp --to 13900000000 --text 'TEXT'
+//	SMPP_PASSWORD=... smppctl send --account bank-otp --phone 13900000000 --text 'TEXT'
 //	smppctl find --phone 13900000000 --since today
 //	smppctl count --state failed
 //	smppctl bill --month last
@@ -27,7 +27,7 @@
 //	smppctl cancel --account bank-otp
 //	smppctl outcomes
 //	smppctl reconcile 20261120
-//	smppctl trace --system-id bank-otp --for 60s
+//	smppctl trace --account bank-otp --for 60s
 //	smppctl optout list --account bank-promo
 //	smppctl cluster status
 //
@@ -78,6 +78,8 @@ func newRoot() *cobra.Command {
 	root := &cobra.Command{
 		Use:              "smppctl",
 		Short:            "Manage and inspect smppbridge",
+		Long:             rootHelp,
+		Version:          version(),
 		SilenceUsage:     true,
 		SilenceErrors:    true,
 		PersistentPreRun: escapeOutput,
@@ -95,6 +97,9 @@ func newRoot() *cobra.Command {
 	refuseUnknownSubcommands(root)
 	groupCommands(root)
 	addCompletions(root)
+	acceptOldFlagNames(root)
+	addUsageToErrors(root)
+	root.SetVersionTemplate("smppctl {{.Version}}\n")
 	return root
 }
 

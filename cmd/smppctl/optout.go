@@ -43,16 +43,16 @@ not sent, and its receipt has err:107.`,
 		Args:  cobra.NoArgs,
 		RunE:  func(cmd *cobra.Command, _ []string) error { return f.list(cmd.Context(), cmd.OutOrStdout()) },
 	}
-	list.Flags().BoolVar(&f.full, "full", false, "print unmasked phone numbers")
+	list.Flags().BoolVar(&f.full, "unmasked", false, "show whole phone numbers")
 	cmd.AddCommand(list,
 		&cobra.Command{
-			Use:   "add NUMBER...",
+			Use:   "add PHONE...",
 			Short: "Add phone numbers to the opt-out list",
 			Args:  cobra.MinimumNArgs(1),
 			RunE:  func(cmd *cobra.Command, args []string) error { return f.set(cmd, adminapi.OptOutRequest{Add: args}) },
 		},
 		&cobra.Command{
-			Use:   "remove NUMBER...",
+			Use:   "remove PHONE...",
 			Short: "Remove phone numbers from the opt-out list",
 			Args:  cobra.MinimumNArgs(1),
 			RunE:  func(cmd *cobra.Command, args []string) error { return f.set(cmd, adminapi.OptOutRequest{Remove: args}) },

@@ -51,7 +51,7 @@ ALIBABA_CLOUD_ACCESS_KEY_ID and ALIBABA_CLOUD_ACCESS_KEY_SECRET. The command nee
 	cmd.Flags().StringVar(&f.config, "config", "", "a node's configuration file, which names the credentials")
 	cmd.Flags().StringVar(&f.endpoint, "endpoint", "dysmsapi.aliyuncs.com", "host[:port] of the SMS API")
 	cmd.Flags().BoolVar(&f.plain, "plain", false, "use HTTP instead of HTTPS (only for the simulator)")
-	cmd.Flags().StringVar(&f.systemID, "system-id", "app", "system_id of the ESME account")
+	cmd.Flags().StringVar(&f.systemID, "account", "app", "system_id of the ESME account")
 	return cmd
 }
 

@@ -61,11 +61,15 @@ func isPolicyVersion(arg string) bool {
 
 func newPolicyHistory() *cobra.Command {
 	var node adminapi.Client
+	var asJSON bool
 	cmd := &cobra.Command{
 		Use:   "history",
 		Short: "List the newest 100 versions with time, author and reason",
 		Args:  cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
+			if asJSON {
+				return printAnswer(cmd, node, "/v1/policy/history")
+			}
 			var h adminapi.PolicyHistory
 			if err := node.Ask(cmd.Context(), http.MethodGet, "/v1/policy/history", nil, &h); err != nil {
 				return err
@@ -74,6 +78,7 @@ func newPolicyHistory() *cobra.Command {
 		},
 	}
 	httpFlag(cmd, &node)
+	cmd.Flags().BoolVar(&asJSON, "json", false, "print the node's response as JSON")
 	return cmd
 }
 

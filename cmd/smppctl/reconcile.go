@@ -3,6 +3,7 @@ package main
 import (
 	"io"
 	"net/url"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -15,7 +16,7 @@ func newReconcile() *cobra.Command {
 		Use:   "reconcile [DAY]",
 		Short: "Compare a day's message counts with Alibaba Cloud's statistics",
 		Long: `Compare a day's message counts with the statistics of each Alibaba Cloud account (QuerySendStatistics).
-DAY is a date in UTC+8, such as 2026-11-21. The default is yesterday.
+DAY is today, yesterday, or a date in UTC+8 such as 2026-11-21. The default is yesterday.
 
   OURS        messages that the API accepted, as counted by smppbridge
   SEGMENTS    SMS segments in those messages
@@ -29,7 +30,7 @@ template has the class otp, notice, promotion or international.`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			path := "/v1/reconcile"
 			if len(args) > 0 {
-				path += "?day=" + url.QueryEscape(args[0])
+				path += "?day=" + url.QueryEscape(dateOf(args[0], time.Now()))
 			}
 			var a adminapi.Reconciled
 			if err := node.Post(cmd.Context(), path, nil, &a); err != nil {
@@ -40,6 +41,14 @@ template has the class otp, notice, promotion or international.`,
 	}
 	httpFlag(cmd, &node)
 	return cmd
+}
+
+// dateOf replaces "today" and "yesterday" with the date in UTC+8. The node checks other values.
+func dateOf(day string, now time.Time) string {
+	if offset, ok := map[string]int{"today": 0, "yesterday": -1}[day]; ok {
+		return inChina(now).AddDate(0, 0, offset).Format(time.DateOnly)
+	}
+	return day
 }
 
 func printReconciled(out io.Writer, a *adminapi.Reconciled) error {

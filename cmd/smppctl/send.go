@@ -28,7 +28,7 @@ const passwordEnv = "SMPP_PASSWORD"
 func newSend() *cobra.Command {
 	var f sendFlags
 	cmd := &cobra.Command{
-		Use:   "send --system-id ID (--to PHONE --text TEXT | --list FILE)",
+		Use:   "send --account SYSTEM_ID (--phone PHONE --text TEXT | --list FILE)",
 		Short: "Send one message as an ESME and wait for its receipt, or send a list",
 		Long: `Send one message as an ESME and wait for its receipt. The command binds as a transceiver and submits
 the text, in parts if it is long. It prints each submit_sm_resp and deliver_sm, and then unbinds.
@@ -46,15 +46,15 @@ The password is read from ` + passwordEnv + ` or from --password-file, never fro
 	}
 	flags := cmd.Flags()
 	flags.StringVar(&f.addr, "addr", "127.0.0.1:2775", "address of the node's SMPP listener")
-	flags.StringVar(&f.systemID, "system-id", "", "system_id of the ESME account")
+	flags.StringVar(&f.systemID, "account", "", "system_id of the ESME account")
 	flags.StringVar(&f.passwordFile, "password-file", "", "file with the password; default: the environment variable "+passwordEnv)
 	flags.StringVar(&f.from, "from", "", "sender (source_addr)")
-	flags.StringVar(&f.to, "to", "", "phone number of the recipient (destination_addr)")
+	flags.StringVar(&f.to, "phone", "", "phone number of the recipient (destination_addr)")
 	flags.StringVar(&f.text, "text", "", "text of the message")
 	flags.StringVar(&f.ucs2, "ucs2", "auto", "when to use UCS-2: auto (if GSM 7-bit lacks a character), always or never")
 	flags.DurationVar(&f.wait, "wait", time.Minute, "how long to wait for responses and receipts; 0s requests no receipt")
 	httpFlag(cmd, &f.node)
-	for _, name := range []string{"system-id", "to", "text"} {
+	for _, name := range []string{"account", "phone", "text"} {
 		must(cmd.MarkFlagRequired(name))
 	}
 	addListMode(cmd, &f)

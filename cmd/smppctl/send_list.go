@@ -40,7 +40,7 @@ func addListMode(cmd *cobra.Command, send *sendFlags) {
 	flags.BoolVar(&f.yes, "yes", false, "list: send without asking")
 	flags.BoolVar(&f.dryRun, "dry-run", false, "list: show the examples and the cost, and send nothing")
 	for _, name := range []string{"list", "api", "template", "sign", "var", "column", "sheet", "round", "progress", "each-line", "yes", "dry-run"} {
-		cmd.MarkFlagsMutuallyExclusive("to", name)
+		cmd.MarkFlagsMutuallyExclusive("phone", name)
 	}
 	for _, name := range []string{"addr", "from", "ucs2"} {
 		cmd.MarkFlagsMutuallyExclusive("list", name)
@@ -50,7 +50,7 @@ func addListMode(cmd *cobra.Command, send *sendFlags) {
 		if f.File == "" {
 			return
 		}
-		for _, name := range []string{"to", "text"} {
+		for _, name := range []string{"phone", "text"} {
 			must(flags.SetAnnotation(name, cobra.BashCompOneRequiredFlag, []string{"false"}))
 		}
 		f.Account, f.Text, f.Admin, f.Wait, f.Now = send.systemID, send.text, send.node, send.wait, time.Now

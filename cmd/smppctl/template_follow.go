@@ -32,7 +32,7 @@ With --key-file or --endpoint, the command queries the API itself and needs no n
 	}
 	filingAPIFlags(cmd, &f.Filer)
 	httpFlag(cmd, &f.node)
-	cmd.Flags().StringVar(&f.account, "account", "", "the Alibaba Cloud account, if the node uses several")
+	cmd.Flags().StringVar(&f.account, "cloud-account", "", "the Alibaba Cloud account, if the node uses several")
 	return cmd
 }
 
@@ -69,5 +69,5 @@ func (f *followAuditFlags) followNode(cmd *cobra.Command, file *drafts.File) err
 		}
 		names = append(names, c.Account)
 	}
-	return fmt.Errorf("the node has lists of the accounts %q: choose one with --account, or pass --key-file", names)
+	return fmt.Errorf("the node has lists of the accounts %q: choose one with --cloud-account, or pass --key-file", names)
 }

@@ -27,7 +27,7 @@ type traceFlags struct {
 func newTrace() *cobra.Command {
 	var f traceFlags
 	cmd := &cobra.Command{
-		Use:   "trace --system-id ID | --number NUMBER",
+		Use:   "trace --account SYSTEM_ID | --phone PHONE",
 		Short: "Record the PDUs of an account or phone number for Wireshark",
 		Long: `Record the PDUs of one ESME account or one phone number. With both flags, a PDU must match both.
 The command starts a trace, waits until it ends, and downloads the file. The node logs each trace.
@@ -46,13 +46,13 @@ Wireshark detects SMPP automatically. If it chooses another protocol because of 
 	cmd.Annotations = map[string]string{finishesAfterInterrupt: "yes"}
 	flags := cmd.Flags()
 	httpFlag(cmd, &f.node)
-	flags.StringVar(&f.systemID, "system-id", "", "system_id of the ESME account")
-	flags.BoolVar(&f.anySystemID, "any-system-id", false, "accept a system_id that the policy does not have, to see its refused binds")
-	flags.StringVar(&f.number, "number", "", "source or destination address, in any format")
+	flags.StringVar(&f.systemID, "account", "", "system_id of the ESME account")
+	flags.BoolVar(&f.anySystemID, "any-account", false, "accept a system_id that the policy does not have, to see its refused binds")
+	flags.StringVar(&f.number, "phone", "", "source or destination address, in any format")
 	flags.DurationVar(&f.takes, "for", time.Minute, "duration of the trace, at most 10m")
 	flags.BoolVar(&f.unmasked, "unmasked", false, "do not mask message texts and phone numbers")
 	flags.StringVarP(&f.output, "output", "o", "", "output file (default: the file's name on the node)")
-	cmd.MarkFlagsOneRequired("system-id", "number")
+	cmd.MarkFlagsOneRequired("account", "phone")
 	return cmd
 }
 

@@ -140,7 +140,7 @@ func TestTraceRefused(t *testing.T) {
 		err  string
 	}{
 		{[]string{"--system-id", "x"}, "the node answers 409 Conflict: a trace is running (of bank 139****5678, until 03:04:05)"},
-		{nil, "at least one of the flags in the group [system-id number] is required"},
+		{nil, "at least one of the flags in the group [account phone] is required"},
 		{[]string{"--system-id", "x", "--for", "0s"}, "--for: give whole seconds"},
 		{[]string{"--system-id", "x", "--for", "1500ms"}, "--for: give whole seconds"},
 		{[]string{"--system-id", "x", "--http", "127.0.0.1:1"}, "contact the node: "},

@@ -10,9 +10,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/humantime"
 )
 
-const expiresUsage = "validity of the token, such as 2160h (default: one year)"
+const expiresUsage = "validity of the token, such as 90d (default: one year)"
 
 // userCommands builds the subcommands of "user".
 type userCommands struct{ node adminapi.Client }
@@ -50,7 +51,7 @@ func (u *userCommands) add() *cobra.Command {
 	}
 	cmd.Flags().StringVar(&req.Role, "role", "", "view, operate or admin; the first user must be an admin")
 	cmd.Flags().BoolVar(&req.Token, "token", false, "create a token for scripts instead of a password")
-	cmd.Flags().StringVar(&req.Expires, "expires", "", expiresUsage)
+	cmd.Flags().Var((*validity)(&req.Expires), "expires", expiresUsage)
 	must(cmd.MarkFlagRequired("role"))
 	return cmd
 }
@@ -72,11 +73,15 @@ func (u *userCommands) post(cmd *cobra.Command, path string, body any) error {
 }
 
 func (u *userCommands) list() *cobra.Command {
-	return &cobra.Command{
+	var asJSON bool
+	cmd := &cobra.Command{
 		Use:   "list",
 		Short: "List the users and their roles",
 		Args:  cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
+			if asJSON {
+				return printAnswer(cmd, u.node, "/v1/users")
+			}
 			var all adminapi.Users
 			if err := u.node.Ask(cmd.Context(), http.MethodGet, "/v1/users", nil, &all); err != nil {
 				return err
@@ -93,6 +98,8 @@ func (u *userCommands) list() *cobra.Command {
 			return table.Flush()
 		},
 	}
+	cmd.Flags().BoolVar(&asJSON, "json", false, "print the node's response as JSON")
+	return cmd
 }
 
 func (u *userCommands) role() *cobra.Command {
@@ -114,7 +121,7 @@ func (u *userCommands) token() *cobra.Command {
 		Args:  cobra.ExactArgs(1),
 		RunE:  func(cmd *cobra.Command, args []string) error { return u.post(cmd, userPath(args[0]), change) },
 	}
-	cmd.Flags().StringVar(&change.Expires, "expires", "", expiresUsage)
+	cmd.Flags().Var((*validity)(&change.Expires), "expires", expiresUsage)
 	return cmd
 }
 
@@ -177,4 +184,19 @@ func (u *userCommands) remove() *cobra.Command {
 	}
 	cmd.Flags().BoolVar(&all, "all", false, "remove all users, so that the admin listener needs no login")
 	return cmd
+}
+
+// validity is the value of --expires. It converts days to hours, because the admin API has no
+// unit for days.
+type validity string
+
+func (v *validity) String() string { return string(*v) }
+func (*validity) Type() string     { return "duration" }
+
+func (v *validity) Set(s string) error {
+	if d, ok := humantime.Duration(s); ok {
+		s = d.String()
+	}
+	*v = validity(s) // the node refuses an invalid value
+	return nil
 }

@@ -47,12 +47,17 @@ func parseAgo(s string) (time.Duration, bool) {
 	if s == "now" {
 		return 0, true
 	}
+	return Duration(s)
+}
+
+// Duration reads a duration such as 30m or 7d. It returns false if s is invalid or negative.
+func Duration(s string) (time.Duration, bool) {
 	if days, ok := strings.CutSuffix(s, "d"); ok {
 		n, err := strconv.ParseUint(days, 10, 16)
 		return time.Duration(n) * 24 * time.Hour, err == nil
 	}
-	ago, err := time.ParseDuration(s)
-	return ago, err == nil && ago >= 0
+	d, err := time.ParseDuration(s)
+	return d, err == nil && d >= 0
 }
 
 // withDate replaces "TODAY" or "YESTERDAY" with the date. If s is only a time of day, it adds

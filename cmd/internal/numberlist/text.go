@@ -14,7 +14,7 @@ import (
 
 var (
 	// listHeader matches the first line of `smppctl optout list`.
-	listHeader  = regexp.MustCompile(`^NUMBER +SINCE +BY\b`)
+	listHeader  = regexp.MustCompile(`^NUMBER +SINCE(?: \(UTC\+8\))? +BY\b`)
 	firstDigits = regexp.MustCompile(`(?m)^[1-9]\d+  `)
 	commentLine = regexp.MustCompile(`(?m)^[ \t]*#.*`)
 	// noDelimiters matches the text that findDelimiter ignores: quoted fields, and tabs next to
@@ -82,7 +82,7 @@ func decode(data []byte) (string, error) {
 		return text, err
 	}
 	if strings.Contains(text, "**") {
-		return "", errors.New("the numbers are masked; print the list with --full")
+		return "", errors.New("the numbers are masked; print the list with --unmasked")
 	}
 	return firstDigits.ReplaceAllStringFunc(listHeader.ReplaceAllString(text, ""), func(number string) string {
 		if provider.IsMainlandMobile(strings.TrimSpace(number)) {

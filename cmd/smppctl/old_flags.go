@@ -1,0 +1,33 @@
+package main
+
+import (
+	"cmp"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+)
+
+// oldFlagNames maps the flag names of earlier releases to the current names, for each command.
+var oldFlagNames = map[string]map[string]string{
+	"smppctl audit":             {"by": "user"},
+	"smppctl dead-numbers list": {"full": "unmasked"},
+	"smppctl incoming":          {"full": "unmasked"},
+	"smppctl optout list":       {"full": "unmasked"},
+	"smppctl policy init":       {"system-id": "account"},
+	"smppctl send":              {"system-id": "account", "to": "phone"},
+	"smppctl template follow":   {"account": "cloud-account"},
+	"smppctl template pull":     {"account": "cloud-account"},
+	"smppctl trace":             {"system-id": "account", "number": "phone", "any-system-id": "any-account"},
+}
+
+// acceptOldFlagNames keeps existing scripts working. The help does not show the old names.
+func acceptOldFlagNames(parent *cobra.Command) {
+	for _, cmd := range parent.Commands() {
+		acceptOldFlagNames(cmd)
+		if names := oldFlagNames[cmd.CommandPath()]; names != nil {
+			cmd.Flags().SetNormalizeFunc(func(_ *pflag.FlagSet, name string) pflag.NormalizedName {
+				return pflag.NormalizedName(cmp.Or(names[name], name))
+			})
+		}
+	}
+}

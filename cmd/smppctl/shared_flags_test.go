@@ -1,0 +1,72 @@
+package main
+
+import (
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"testing"
+	"time"
+)
+
+func TestOldFlagNamesAreHiddenAliases(t *testing.T) {
+	for path, names := range oldFlagNames {
+		cmd, _, err := newRoot().Find(strings.Fields(path)[1:])
+		if err != nil {
+			t.Fatal(err)
+		}
+		for old, current := range names {
+			if err := cmd.ParseFlags([]string{"--" + old + "=1"}); err != nil || !cmd.Flags().Changed(current) {
+				t.Errorf("%s --%s did not set --%s; error = %v", path, old, current, err)
+			}
+			if strings.Contains(cmd.Long+cmd.UsageString(), "--"+old+" ") {
+				t.Errorf("the help of %s shows the old flag --%s", path, old)
+			}
+		}
+	}
+}
+
+func TestUsageErrorsNameTheHelp(t *testing.T) {
+	for line, want := range map[string]string{
+		"key new":        "Usage: smppctl key new SYSTEM_ID",
+		"key new --nope": "See: smppctl key new --help",
+		"policy nope":    "See: smppctl policy --help",
+	} {
+		if _, err := runCommand(t, "", strings.Fields(line)...); err == nil || strings.Count(err.Error(), want) != 1 {
+			t.Errorf("%s: error = %v, want it to contain %q once", line, err, want)
+		}
+	}
+}
+
+func TestSharedFormatsAndTimes(t *testing.T) {
+	srv := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+		_, _ = io.WriteString(w, `{"entries":[{"at":"2026-01-05T01:00:00Z"},{"at":"2026-01-05T16:00:00Z"}]}`)
+	}))
+	defer srv.Close()
+	for _, tt := range []struct{ line, want, unwanted string }{
+		{"audit --json --before 2026-01-06", `"2026-01-05T09:00:00+08:00"`, "2026-01-06"},
+		{"policy history --json", `"entries"`, "VERSION"},
+		{"user list --json", `"entries"`, "ROLE"},
+	} {
+		out, err := runCommand(t, "", strings.Fields(tt.line+" --http "+srv.URL)...)
+		if err != nil || !strings.Contains(out, tt.want) || strings.Contains(out, tt.unwanted) {
+			t.Errorf("%s: error = %v, output:\n%s\nwant %s and no %s", tt.line, err, out, tt.want, tt.unwanted)
+		}
+	}
+}
+
+func TestReconcileAcceptsNamedDays(t *testing.T) {
+	now := time.Date(2025, 12, 31, 17, 0, 0, 0, time.UTC)
+	for day, want := range map[string]string{"today": "2026-01-01", "yesterday": "2025-12-31", "20251120": "20251120"} {
+		if got := dateOf(day, now); got != want {
+			t.Errorf("dateOf(%s) = %s, want %s", day, got, want)
+		}
+	}
+}
+
+func TestExpiresAcceptsDays(t *testing.T) {
+	var v validity
+	if err := v.Set("90d"); err != nil || v != "2160h0m0s" {
+		t.Errorf("validity = %s, error = %v; want 2160h0m0s", v, err)
+	}
+}
