@@ -3,6 +3,8 @@ package cluster
 import (
 	"fmt"
 	"time"
+
+	"smppbridge/store"
 )
 
 const (
@@ -10,6 +12,13 @@ const (
 	// caller is waiting for the commit. Without the gap, a busy node would commit every few
 	// milliseconds, and each commit costs two disk syncs.
 	commitGap = 20 * time.Millisecond
+
+	// A steady flow of small commands extends the gap, because a small commit costs almost as much
+	// CPU time as a larger one. maxCommitGap is longer than the dispatcher's interval between two
+	// Finish commands. So a leader that is sending messages needs no additional commits.
+	gapPerEntry      = 8 * time.Millisecond
+	maxCommitGap     = 70 * time.Millisecond
+	smallCommitBytes = 16 << 10
 
 	// maxStagedBytes limits the total size of the commands in one commit. This keeps commits
 	// short.
@@ -32,6 +41,7 @@ func (f *fsm) commit() error {
 	}
 	if now, _ := f.store.Applied(); now != was {
 		f.size.Store(0)
+		f.pending.Store(0)
 		f.committed.Store(new(time.Now()))
 		f.commits.Add(1)
 		f.applyTime.Add(int64(time.Since(begin)))
@@ -49,7 +59,7 @@ func (f *fsm) stuck() time.Duration {
 }
 
 // commitLoop commits the entries that ApplyBatch left uncommitted, until stop is closed. It
-// pauses for commitGap between two commits, unless a caller is waiting.
+// pauses between two commits, unless a caller is waiting.
 func (f *fsm) commitLoop(stop <-chan struct{}) {
 	gap := time.NewTimer(0)
 	defer gap.Stop()
@@ -60,7 +70,7 @@ func (f *fsm) commitLoop(stop <-chan struct{}) {
 			return
 		}
 		for left := f.gapLeft(); left > 0 && f.progress.waiting.Load() == 0; left = f.gapLeft() {
-			gap.Reset(left)
+			gap.Reset(min(left, commitGap)) // a new entry can shorten the gap
 			select {
 			case <-gap.C:
 			case <-f.progress.trigger:
@@ -74,10 +84,18 @@ func (f *fsm) commitLoop(stop <-chan struct{}) {
 	}
 }
 
-// gapLeft returns the time until commitGap has passed since the last commit.
+// gapLeft returns the time until the next commit is due.
 func (f *fsm) gapLeft() time.Duration {
 	if last := f.committed.Load(); last != nil {
-		return commitGap - time.Since(*last)
+		return f.gap() - time.Since(*last)
 	}
 	return 0
+}
+
+// gap returns the time between the last commit and the next one, given the uncommitted entries.
+func (f *fsm) gap() time.Duration {
+	if f.size.Load() > smallCommitBytes || store.ResponsesMayWait(f.store) {
+		return commitGap
+	}
+	return min(max(time.Duration(f.pending.Load())*gapPerEntry, commitGap), maxCommitGap)
 }

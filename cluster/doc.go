@@ -15,7 +15,7 @@
 //   - The leader and its followers append the commands to their logs in parallel.
 //   - When a majority has a command on disk, the store applies it (fsm.go). The result is
 //     final, so Accept, Report and Delivered commands are answered at this point.
-//   - The store commits the changes to the state file within 20 ms, or at once if a caller
+//   - The store commits the changes to the state file within 70 ms, or at once if a caller
 //     waits (commit.go). All other commands are answered at this point, because their proposers
 //     read the store next.
 //

@@ -37,6 +37,7 @@ type fsm struct {
 
 	staged    chan struct{}             // capacity 1; tells commitLoop about uncommitted changes
 	size      atomic.Int64              // total size of the commands applied since the last commit
+	pending   atomic.Int64              // number of entries applied since the last commit
 	committed atomic.Pointer[time.Time] // end of the last commit, or nil
 	progress  progress
 	commits   atomic.Uint64
@@ -121,6 +122,7 @@ func (f *fsm) stage(logs []*raft.Log) ([]store.Result, error) {
 	results, err := f.store.Stage(entries)
 	if err == nil {
 		f.size.Add(int64(size))
+		f.pending.Add(int64(len(logs)))
 		f.entries.Add(uint64(len(logs)))
 	}
 	return results, err

@@ -28,6 +28,7 @@ func (t *txn) accept(body []byte) (Result, error) {
 		if err != nil {
 			return nil, fmt.Errorf("message %d of an accept: %w", i, err)
 		}
+		t.answerBy = max(t.answerBy, v.answerBy)
 		var set *chargeSet
 		var open bool
 		if index >= 0 {

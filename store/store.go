@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	bolt "go.etcd.io/bbolt"
@@ -77,6 +78,8 @@ type Store struct {
 	phoneObserver PhoneObserver  // guarded by turn; may be nil
 
 	buffers writeBuffers // guarded by turn; staged changes that bbolt has not received yet
+
+	answerBy atomic.Int64 // latest Message.AnswerBy that was staged after Open
 
 	begins beginWatches
 	finals finalsObserver // guarded by turn
@@ -282,3 +285,8 @@ func (s *Store) Clock() int64 {
 	defer s.mu.RUnlock()
 	return s.view.meta.clock
 }
+
+// ResponsesMayWait reports whether a submit response on any node may be waiting for its message to
+// be sent (see Message.AnswerBy). Staged messages count too. The result is only a hint for
+// scheduling: it stays true until the state clock has reached the latest deadline.
+func ResponsesMayWait(s *Store) bool { return s.answerBy.Load() > s.Clock() }

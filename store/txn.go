@@ -50,6 +50,7 @@ type txn struct {
 	dirtyDays []*dayCount // day counts to write before the commit
 	lastDay   *dayCount   // the most recently changed day count
 	noted     int         // number of digests that the current Accept has stored so far
+	answerBy  int64       // latest Message.AnswerBy in this transaction
 	multi     run         // the submit_multi that is being accepted
 	view      changes     // changes to publish after the commit
 

@@ -31,7 +31,7 @@
 //	failover.go      schedules retries and moves failed messages to another route
 //	limits.go        ends messages that would expire before a limit resets, and postpones promotions at night
 //	record.go        commits the outcomes with the Finish command
-//	group_commit.go  lets the messages of 20 ms share one Begin and one Finish under a steady load
+//	group_commit.go  lets the messages of 60 ms share one Begin and one Finish under a steady load
 //	late_outcome.go  cancels attempts if the result of Begin is unknown, and retries failed commits of outcomes
 //
 // route_state.go holds the leader's state of each route. expire.go ends messages that expire

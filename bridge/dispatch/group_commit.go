@@ -11,22 +11,23 @@ import (
 // Each Begin and each Finish costs four disk syncs, however few messages it has. So under a steady
 // load, the messages of one groupInterval share these commands.
 const (
-	groupInterval = 20 * time.Millisecond
-	groupBurst    = 10 // number of commands that are not delayed after a quiet period
+	groupInterval  = 60 * time.Millisecond
+	urgentInterval = 20 * time.Millisecond // interval of Begin commands while submit responses wait for calls
+	groupBurst     = 10                    // number of commands that are not delayed after a quiet period
 )
 
-// A commandRate is a token bucket that allows one command per groupInterval.
+// A commandRate is a token bucket that allows one command per interval.
 type commandRate struct {
 	refilled time.Time // when the bucket is full again
 }
 
 // take counts one command and returns how long the command should be delayed. The delay is at most
-// groupInterval.
-func (c *commandRate) take() time.Duration {
+// one interval.
+func (c *commandRate) take(interval time.Duration) time.Duration {
 	now := time.Now()
-	used := min(max(c.refilled.Sub(now), 0), groupBurst*groupInterval) + groupInterval
+	used := min(max(c.refilled.Sub(now), 0), groupBurst*interval) + interval
 	c.refilled = now.Add(used)
-	return max(used-groupBurst*groupInterval, 0)
+	return max(used-groupBurst*interval, 0)
 }
 
 // drained reports whether the round has begun calls and has left no due message waiting.
@@ -42,10 +43,14 @@ func (dr *draft) drained() bool {
 }
 
 // awaitMoreMessages delays the next round until the store commits more messages, but at most for
-// groupInterval. It ignores the messages that were committed together with the last Begin.
+// one interval. It ignores the messages that were committed together with the last Begin.
 // Otherwise each Begin would cause another Begin for one or two messages.
 func (l *leadership) awaitMoreMessages(ctx context.Context) {
-	if l.beginRate.take() == 0 {
+	interval := groupInterval
+	if store.ResponsesMayWait(l.node.Store) {
+		interval = urgentInterval
+	}
+	if l.beginRate.take(interval) == 0 {
 		return
 	}
 	select {
@@ -54,7 +59,7 @@ func (l *leadership) awaitMoreMessages(ctx context.Context) {
 	}
 	select {
 	case <-l.queued:
-	case <-time.After(groupInterval):
+	case <-time.After(interval):
 	case <-ctx.Done():
 	}
 }
@@ -63,7 +68,7 @@ func (l *leadership) awaitMoreMessages(ctx context.Context) {
 // commands are frequent and no outcome is urgent, it waits for more outcomes.
 func (r *recorder) nextBatch(first endedCall) []endedCall {
 	batch := collect(first, r.outcomes, finishMost)
-	delay := r.finishRate.take()
+	delay := r.finishRate.take(groupInterval)
 	if delay == 0 || slices.ContainsFunc(batch, endedCall.urgent) {
 		return batch
 	}

@@ -46,8 +46,8 @@ func TestFrequentOutcomesShareAFinish(t *testing.T) {
 		numbers := r.acceptSteadily()
 		pass(groupInterval)
 		r.wantSent(numbers...)
-		if got := statetest.Proposed[*store.Finish](r.cluster); got > 25 {
-			t.Errorf("Finish commands for 100 calls = %d, want at most 25", got)
+		if got := statetest.Proposed[*store.Finish](r.cluster); got > 16 {
+			t.Errorf("Finish commands for 100 calls = %d, want at most 16", got)
 		}
 	})
 }
@@ -86,9 +86,21 @@ func TestBacklogIsNotDelayed(t *testing.T) {
 }
 
 func TestMessagesThatArriveDuringEachBeginAreDelayedBriefly(t *testing.T) {
+	checkPausesBetweenBegins(t, false, groupInterval)
+}
+
+func TestWaitingResponsesShortenThePauseBetweenBegins(t *testing.T) {
+	checkPausesBetweenBegins(t, true, urgentInterval)
+}
+
+func checkPausesBetweenBegins(t *testing.T, responseWaits bool, want time.Duration) {
 	inRig(t, func(t *testing.T, r *rig) {
 		var begun []time.Time
-		r.acceptTo("main", "知x", 0)
+		s := r.submission("main", "知x", 0)
+		if responseWaits {
+			s.Message.AnswerBy = r.node.Now().Add(time.Minute).UnixMilli()
+		}
+		r.commit([]store.Submission{s})
 		r.cluster.Decide(func(cmd store.Command) statetest.Fate {
 			if _, ok := cmd.(*store.Begin); ok && len(begun) < 3*groupBurst {
 				begun = append(begun, time.Now())
@@ -98,14 +110,14 @@ func TestMessagesThatArriveDuringEachBeginAreDelayedBriefly(t *testing.T) {
 			return statetest.Applied
 		})
 		stop := r.dispatchInBackground()
-		pass(time.Second)
+		pass(3 * time.Second)
 		stop()
 		var pauses []time.Duration
 		for i := 1; i < len(begun); i++ {
 			pauses = append(pauses, begun[i].Sub(begun[i-1])-time.Millisecond)
 		}
-		if len(begun) != 3*groupBurst || pauses[0] != 0 || slices.Max(pauses) != groupInterval {
-			t.Errorf("pauses between Begin commands = %v, want 0 at first and then up to %v", pauses, groupInterval)
+		if len(begun) != 3*groupBurst || pauses[0] != 0 || slices.Max(pauses) != want {
+			t.Errorf("pauses between Begin commands = %v, want 0 at first and then up to %v", pauses, want)
 		}
 	})
 }
