@@ -324,28 +324,32 @@ func TestDrain(t *testing.T) {
 	for i := range n {
 		c.Send(&smpp.SubmitSM{DestinationAddr: fmt.Sprintf("139%08d", i), ShortMessage: "private"})
 	}
-	c.Expect(smpp.SubmitSMRespID)
+	accepted := map[string]bool{}
+	readUntil := func(last smpp.CommandID) smpp.Header {
+		for {
+			h, p := c.take()
+			if resp, ok := p.(*smpp.SubmitSMResp); ok && h.Status == smpp.StatusOK {
+				accepted[resp.MessageID] = true
+			}
+			if p.CommandID() == last {
+				return h
+			}
+		}
+	}
+	c.Send(&smpp.EnquireLink{}) // Its response proves that the node has read all submits.
+	readUntil(smpp.EnquireLinkRespID)
 	stopped := make(chan struct{})
 	go func() { defer close(stopped); s.stop() }()
-	answered := 1
-	for {
-		h, p := c.take()
-		if p.CommandID() == smpp.UnbindID {
-			c.Respond(h.Sequence, smpp.StatusOK, &smpp.UnbindResp{})
-			break
-		}
-		if p.CommandID() == smpp.SubmitSMRespID {
-			answered++
-		}
-	}
+	c.Respond(readUntil(smpp.UnbindID).Sequence, smpp.StatusOK, &smpp.UnbindResp{})
 	<-stopped
-	if answered == 0 || answered > n {
-		t.Errorf("answered submits = %d, want 1 to 50", answered)
-	}
+	want(t, "distinct message_ids before the unbind", len(accepted), n)
 	s.start()
-	if _, err := s.bridge.Where(t.Context(), fmt.Sprintf("%010x", answered)); err != nil {
-		t.Errorf("look up the last accepted message: %v", err)
+	for id := range accepted {
+		if _, err := s.bridge.Where(t.Context(), id); err != nil {
+			t.Errorf("look up the accepted message %s after the restart: %v", id, err)
+		}
 	}
+	want(t, "next message number", s.store.Figures().NextNumber, n+1)
 	if _, err := s.bridge.Where(t.Context(), "00000fffff"); !errors.Is(err, store.ErrNotFound) {
 		t.Errorf("lookup of an unknown message: error = %v, want ErrNotFound", err)
 	}

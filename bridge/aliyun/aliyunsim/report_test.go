@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -36,6 +37,8 @@ type push struct {
 type receiver struct {
 	t     *testing.T
 	begin time.Time
+
+	waiting atomic.Int32 // number of pushes that wait for a silent receiver
 
 	mu     sync.Mutex
 	pushes []push                                // guarded by mu
@@ -66,6 +69,8 @@ func (r *receiver) RoundTrip(req *http.Request) (*http.Response, error) {
 	r.mu.Unlock()
 	switch {
 	case silent:
+		r.waiting.Add(1)
+		defer r.waiting.Add(-1)
 		<-req.Context().Done()
 		return nil, req.Context().Err()
 	case answer == nil:
@@ -376,7 +381,7 @@ func TestReportURL(t *testing.T) {
 	})
 }
 
-// Server.Run stops even if the receiver of a push never responds. The report stays pending.
+// Server.Run stops without waiting for the response to a push. The report stays pending.
 func TestRunStopsWhilePushing(t *testing.T) {
 	var s *Server
 	withReceiver(t, nil, func(t *testing.T, srv *Server, r *receiver) {
@@ -384,9 +389,13 @@ func TestRunStopsWhilePushing(t *testing.T) {
 		r.set(nil, true)
 		sendTo(t, s, 1)
 		advanceTime(time.Second) // The push is still in progress, because it times out at 1.05 s.
-		t.Cleanup(func() {
-			if took := time.Since(r.begin); took > 3*time.Second {
-				t.Errorf("Run returned after %v, want at most 3s", took)
+		if n := r.waiting.Load(); n != 1 {
+			t.Errorf("pushes in progress = %d, want 1", n)
+		}
+		stopped := time.Now()
+		t.Cleanup(func() { // The clock is simulated, so it advances only if Run waits.
+			if took := time.Since(stopped); took != 0 {
+				t.Errorf("Run returned %v after the cancellation, want no delay", took)
 			}
 		})
 	})
