@@ -8,7 +8,7 @@ import (
 )
 
 // credentialSources lists the values of the key "source".
-var credentialSources = []string{"env", "file", "profile", "instance", "oidc", "assume_role", "chain", SourceSMPP, SourceTencent}
+var credentialSources = append([]string{"env", "file", "profile", "instance", "oidc", "assume_role", "chain"}, kindSources()...)
 
 var (
 	arnShape         = regexp.MustCompile(`^acs:ram::[0-9]{1,32}:[A-Za-z0-9._/@-]{1,256}$`)
@@ -42,9 +42,10 @@ func (n *Node) checkCredentials(c *checker) {
 
 // checkUse reports missing settings, and settings that do not apply to the source.
 func (cred *Credential) checkUse(c *checker, key string) {
-	const files, roles = "file profile oidc smpp tencent", "assume_role oidc"
+	const roles = "assume_role oidc"
+	ofKinds := strings.Join(kindSources(), " ")
 	for _, k := range []struct{ name, value, usedBy, neededBy string }{
-		{"file", cred.File, files, "file smpp tencent"},
+		{"file", cred.File, "file profile oidc " + ofKinds, "file " + ofKinds},
 		{"profile", cred.Profile, "profile", ""},
 		{"role_name", cred.RoleName, "instance", ""},
 		{"role_arn", cred.RoleARN, roles, "assume_role"},
@@ -122,8 +123,8 @@ func (n *Node) checkBase(c *checker, name string) {
 		case ok && at == name && n.Credentials[next].Source == SourceSMPP:
 			c.addf(key, "%s has a system_id, and no keys of Alibaba Cloud", quote(next))
 			return
-		case at == name && n.Credentials[next].Source == SourceTencent:
-			c.addf(key, "%s has keys of Tencent Cloud, not of Alibaba Cloud", quote(next))
+		case at == name && slices.Contains(kindSources(), n.Credentials[next].Source):
+			c.addf(key, "%s has keys of %s, not of Alibaba Cloud", quote(next), routeKinds[n.Credentials[next].Source].company)
 			return
 		case left == 0:
 			c.addf(key, "forms a cycle; one of the entries must have another source")

@@ -18,7 +18,7 @@ func (c *policyCheck) checkRoute(key string, r *Route) {
 		c.addf(key+".name", "%s is reserved for accounts with dry_run", quote(r.Name))
 	}
 	c.routes[r.Name] = true
-	c.oneOf(key+".kind", r.Kind, KindDysmsapi, KindSMPP, KindTencent, KindAliyunIntl)
+	c.oneOf(key+".kind", r.Kind, routeKindNames...)
 	c.checkKind(key, r)
 	c.checkTencent(key, r)
 	c.checkAliyunIntl(key, r)

@@ -16,6 +16,9 @@ const (
 	KindAliyunIntl = "aliyun-intl" // the SMS API of Alibaba Cloud's international site
 )
 
+// routeKindNames lists the values of the route key "kind".
+var routeKindNames = []string{KindDysmsapi, KindSMPP, KindTencent, KindAliyunIntl}
+
 // Each of these credential sources serves only the route kind of the same name.
 const (
 	SourceSMPP    = "smpp"
@@ -35,6 +38,11 @@ var routeKinds = map[string]struct {
 	KindTencent:    {company: "Tencent Cloud", endpoint: "sms.tencentcloudapi.com", source: SourceTencent, catalog: true},
 	KindSMPP:       {source: SourceSMPP},
 	RouteDryRun:    {batches: true},
+}
+
+// kindSources lists the credential sources that serve only one kind of route. Each reads a file.
+func kindSources() []string {
+	return slices.DeleteFunc(slices.Clone(routeKindNames), func(kind string) bool { return routeKinds[kind].source == "" })
 }
 
 // Company names the company that operates the route. Both sites of Alibaba Cloud are one

@@ -25,12 +25,15 @@ func ID(kind string, t *configs.Template) string {
 	return t.Code
 }
 
+// SendsOnlyText reports whether a kind of route uses no templates.
+func SendsOnlyText(kind string) bool { return kind == configs.KindSMPP }
+
 func sendsTextAbroad(kind string) bool { return kind == configs.KindAliyunIntl }
 
 // SendsText reports whether a kind of route sends the submitted text to a phone number, instead
 // of a template. The number begins with its country code.
 func SendsText(kind, number string) bool {
-	return kind == configs.KindSMPP || sendsTextAbroad(kind) && !strings.HasPrefix(number, mainlandCode)
+	return SendsOnlyText(kind) || sendsTextAbroad(kind) && !strings.HasPrefix(number, mainlandCode)
 }
 
 // Usable reports whether a kind of route can send a template to any of its allowed destinations.

@@ -55,7 +55,7 @@ func setOf(names []string) map[string]bool {
 
 // TakesTexts reports whether the route sends every message as the submitted text, without
 // templates.
-func (r *Route) TakesTexts() bool { return r.Kind == configs.KindSMPP }
+func (r *Route) TakesTexts() bool { return counterpart.SendsOnlyText(r.Kind) }
 
 // offers reports whether the policy lets messages of a template and signature use the route.
 func (r *Route) offers(code, sign string) bool {
