@@ -16,9 +16,6 @@ const unit = 1_000_000
 // AmountOf converts a price or a budget of the policy.
 func AmountOf(v float64) Amount { return Amount(math.Round(v * unit)) }
 
-// Float returns a in the policy's currency, for metrics.
-func (a Amount) Float() float64 { return float64(a) / unit }
-
 // String formats a exactly, with at least two decimals.
 func (a Amount) String() string {
 	sign, n := "", uint64(a)

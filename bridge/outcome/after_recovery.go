@@ -11,6 +11,7 @@ import (
 	"time"
 	"unicode"
 
+	"smppbridge/bridge/policy"
 	"smppbridge/bridge/provider"
 	"smppbridge/store"
 )
@@ -64,10 +65,6 @@ func (o *Outcomes) decideHeld(ctx context.Context, it *store.DueItem, a *store.A
 // possible routes cannot be queried.
 func (o *Outcomes) findHeld(ctx context.Context, it *store.DueItem, a *store.Attempt) (found provider.Found, own bool, err error) {
 	pol := o.policy.Load()
-	routes := slices.Sorted(maps.Keys(pol.Routes))
-	if a.Route != "" && !slices.Contains(routes, a.Route) {
-		routes = append(routes, a.Route)
-	}
 	m := it.Message
 	acct := pol.Accounts[m.Account]
 	if m.TemplateCode == "" && acct != nil {
@@ -75,7 +72,7 @@ func (o *Outcomes) findHeld(ctx context.Context, it *store.DueItem, a *store.Att
 	}
 	var unasked error
 	since := min(a.Begun, it.Status.AcceptedAt)
-	for _, route := range routes {
+	for _, route := range routesToSearch(pol, a) {
 		switch err := o.routes.checkRoute(pol, route, since); {
 		case errors.Is(err, provider.ErrCannotAsk): // the route may have used another Alibaba Cloud account when the message was accepted
 			unasked = err
@@ -110,6 +107,15 @@ func (o *Outcomes) findHeld(ctx context.Context, it *store.DueItem, a *store.Att
 		return provider.Found{}, false, errNotRecorded
 	}
 	return found, own, unasked
+}
+
+// routesToSearch returns the policy's routes and the attempt's route, which may have been removed.
+func routesToSearch(pol *policy.Policy, a *store.Attempt) []string {
+	routes := slices.Sorted(maps.Keys(pol.Routes))
+	if a.Route != "" && !slices.Contains(routes, a.Route) {
+		routes = append(routes, a.Route)
+	}
+	return routes
 }
 
 // carries reports whether an SMS has the message's template and contains all its parameter

@@ -5,6 +5,8 @@ import (
 	"strings"
 	"unicode"
 	"unicode/utf8"
+
+	"smppbridge/configs/textfile"
 )
 
 // People rarely reply with only the keyword. They copy the instruction (回T退订) or are
@@ -58,12 +60,7 @@ func (p phrases) withSynonyms() phrases {
 // lower case, with punctuation around them, and in the full-width Latin letters of Chinese
 // keyboards.
 func normalizeWord(text string) string {
-	narrow := strings.Map(func(r rune) rune {
-		if r >= '！' && r <= '～' {
-			r -= '！' - '!'
-		}
-		return unicode.ToLower(r)
-	}, text)
+	narrow := strings.ToLower(strings.Map(textfile.HalfWidth, text))
 	return strings.TrimFunc(narrow, func(r rune) bool { return unicode.IsSpace(r) || unicode.IsPunct(r) })
 }
 

@@ -79,7 +79,7 @@ func (acmeSender) Sent(ctx context.Context, route, phone string, from, to time.T
 }
 
 // A custom Sender maps each response of its provider to one of four outcomes.
-// This example calls Send directly. In a real program, set bridge.Config.Sender instead.
+// This example calls Send directly. README.md explains how to add the client to smppbridged.
 func ExampleSender() {
 	var sender provider.Sender = acmeSender{}
 

@@ -4,6 +4,8 @@ import (
 	"slices"
 	"strings"
 	"unicode"
+
+	"smppbridge/configs/textfile"
 )
 
 // A Resemblance describes a text that matches no template. Similarity to a template is measured
@@ -38,7 +40,7 @@ func (s *Set) Nearest(text string, opts Options) (r Resemblance) {
 	})
 	n := normalize(body, work)
 	n.cutEnding()
-	body = strings.Map(halfWidth, body)
+	body = strings.Map(textfile.HalfWidth, body)
 	r.OptOut, r.HasCode = n.optOut || optOutPhrases.foundIn(n.text), codeValue.MatchString(body)
 	r.OneTimeCode = r.HasCode && codePhrases.foundIn(body)
 	return r
@@ -86,7 +88,7 @@ func addPairs(pairs []uint64, text string) []uint64 {
 			word = uint32(c)
 			endWord()
 		case unicode.IsLetter(c):
-			word = word*65599 + uint32(unicode.ToLower(halfWidth(c)))
+			word = word*65599 + uint32(unicode.ToLower(textfile.HalfWidth(c)))
 		default:
 			endWord()
 		}

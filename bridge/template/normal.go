@@ -5,6 +5,8 @@ import (
 	"strings"
 	"unicode"
 	"unicode/utf8"
+
+	"smppbridge/configs/textfile"
 )
 
 // A normalText is a normalized text. Normalization removes differences in spacing, character
@@ -43,20 +45,9 @@ func normalize(raw string, work *scratch) normalText {
 // isBlank reports whether c is white space, a zero-width space or a byte order mark.
 func isBlank(c rune) bool { return unicode.IsSpace(c) || c == '\u200B' || c == '\uFEFF' }
 
-// halfWidth returns the ASCII form of a full-width character, and any other character unchanged.
-func halfWidth(c rune) rune {
-	switch {
-	case '！' <= c && c <= '～':
-		return c - '！' + '!'
-	case c == '\u3000':
-		return ' '
-	}
-	return c
-}
-
 // fold returns the normalized form of c. For example, all opening brackets become "(".
 func fold(c rune) rune {
-	switch c = halfWidth(c); c {
+	switch c = textfile.HalfWidth(c); c {
 	case '。', '｡':
 		return '.'
 	case '、', '､':
@@ -165,7 +156,7 @@ func (p *pattern) normalForm(work *scratch) *pattern {
 		}
 		literals[i] = n.text
 		written := n.original(0, len(n.text))
-		spellings[i] = spelling{written, strings.ReplaceAll(strings.Map(halfWidth, written), "。", "."), n.gapAt(0), n.gapAt(len(n.text))}
+		spellings[i] = spelling{written, strings.ReplaceAll(strings.Map(textfile.HalfWidth, written), "。", "."), n.gapAt(0), n.gapAt(len(n.text))}
 	}
 	normal := newPattern(literals, p.rules)
 	normal.best, normal.ranks = p.best, p.ranks

@@ -6,6 +6,8 @@ import (
 	"strings"
 	"unicode"
 	"unicode/utf8"
+
+	"smppbridge/configs/textfile"
 )
 
 // The values array holds one string for each variable of a template, in the order in which the
@@ -80,7 +82,7 @@ func (r VarRule) national(v string) string {
 	}
 	v = strings.Join(strings.Fields(v), "")
 	for _, country := range [...]string{"+86", "0086", "(+86)", "86"} {
-		if number, ok := strings.CutPrefix(strings.Map(halfWidth, v), country); ok {
+		if number, ok := strings.CutPrefix(strings.Map(textfile.HalfWidth, v), country); ok {
 			if number = strings.ReplaceAll(number, "-", ""); len(number) == 11 && number[0] == '1' {
 				return number
 			}
@@ -92,7 +94,7 @@ func (r VarRule) national(v string) string {
 // acceptsAnyWidth is like VarRule.accepts, but also allows full-width letters, digits and
 // punctuation.
 func (r VarRule) acceptsAnyWidth(v string) bool {
-	return r.accepts(v) || !strings.ContainsRune(v, unicode.ReplacementChar) && r.accepts(strings.Map(halfWidth, v))
+	return r.accepts(v) || !strings.ContainsRune(v, unicode.ReplacementChar) && r.accepts(strings.Map(textfile.HalfWidth, v))
 }
 
 // narrow converts full-width characters to ASCII in each variable that allows only ASCII. It
@@ -100,7 +102,7 @@ func (r VarRule) acceptsAnyWidth(v string) bool {
 func (p *pattern) narrow(v *values) (changed bool) {
 	for i, rule := range p.rules {
 		if !rule.Kind.wide() && utf8.RuneCountInString(v[i]) < len(v[i]) {
-			v[i], changed = strings.Map(halfWidth, v[i]), true
+			v[i], changed = strings.Map(textfile.HalfWidth, v[i]), true
 		}
 	}
 	return changed

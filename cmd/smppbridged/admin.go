@@ -14,6 +14,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promhttp"
 
 	"smppbridge/cmd/internal/adminapi"
+	"smppbridge/cmd/internal/buildinfo"
 	"smppbridge/cmd/internal/manualweb"
 	"smppbridge/cmd/internal/oidclogin"
 	"smppbridge/store"
@@ -155,7 +156,7 @@ func (n *node) status(w http.ResponseWriter, _ *http.Request) {
 	}
 	writeJSON(w, http.StatusOK, adminapi.Status{
 		Node:          n.opts.NodeID,
-		Version:       version(),
+		Version:       buildinfo.Version(),
 		Ready:         ready,
 		Warning:       n.warning(),
 		SMPP:          addrText(n.smppAddr),

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"smppbridge/cmd/internal/access"
+	"smppbridge/cmd/internal/buildinfo"
 	"smppbridge/cmd/internal/console"
 	"smppbridge/cmd/internal/httpserver"
 	"smppbridge/cmd/internal/nodefiles"
@@ -27,7 +28,7 @@ func (a *adminListener) serve(mux *http.ServeMux, h http.Handler) (err error) {
 	n, cfg := a.node, a.node.opts.HTTP
 	pages, err := console.New(console.Config{
 		API: access.Authorize(mux, h), Guard: a.guard, OIDC: cfg.OIDC.Issuer != "",
-		Node: n.opts.NodeID, Version: version(), Log: n.log, Now: time.Now,
+		Node: n.opts.NodeID, Version: buildinfo.Version(), Log: n.log, Now: time.Now,
 	})
 	if err != nil {
 		return err

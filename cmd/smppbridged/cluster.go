@@ -11,9 +11,8 @@ import (
 	"smppbridge/store"
 )
 
-// startCluster opens the cluster port and the Raft log. If the node has data or bootstraps a
-// cluster, it takes part in Raft immediately.
-func (n *node) startCluster(context.Context) error {
+// clusterConfig converts the node's options into the settings of package cluster.
+func clusterConfig(n *node) cluster.Config {
 	c := n.opts.Cluster
 	cfg := cluster.Config{
 		NodeID:    n.opts.NodeID,
@@ -37,6 +36,13 @@ func (n *node) startCluster(context.Context) error {
 	if c.HoldVersion {
 		cfg.Version = max(n.store.ClusterVersion(), store.FirstReleaseVersion)
 	}
+	return cfg
+}
+
+// startCluster opens the cluster port and the Raft log. If the node has data or bootstraps a
+// cluster, it takes part in Raft immediately.
+func (n *node) startCluster(context.Context) error {
+	cfg := clusterConfig(n)
 	if err := n.clockSources(&cfg); err != nil {
 		return err
 	}

@@ -11,6 +11,17 @@
 //	65  The node's data must not be used, or the cluster continues without this node.
 //	78  The configuration or command line is wrong.
 //	1   Any other error occurred.
+//
+// # Main files
+//
+//	run.go, dev*.go, recover.go   the three commands
+//	node.go                       the order in which the components start; read it first
+//	stop.go, teardown.go          the shutdown and its timeouts
+//	smpp.go, api.go, callback.go  the listeners for ESMEs, HTTP clients and providers
+//	admin*.go, guard.go           the admin listener; its handlers are in files named after their topic
+//	senders.go                    the client for each kind of route
+//	cluster*.go, await.go         Raft, membership and snapshots
+//	policy*.go                    loading and changing the policy
 package main
 
 import (
@@ -27,6 +38,7 @@ import (
 
 	"smppbridge/bridge"
 	"smppbridge/cluster"
+	"smppbridge/cmd/internal/buildinfo"
 	"smppbridge/cmd/internal/manpage"
 	"smppbridge/store"
 )
@@ -84,7 +96,7 @@ func newRoot() *cobra.Command {
 		Short:         "An SMPP message centre in front of Alibaba Cloud's SMS API",
 		SilenceUsage:  true,
 		SilenceErrors: true,
-		Version:       version(),
+		Version:       buildinfo.Version(),
 		Args:          noArgs,
 		RunE: func(*cobra.Command, []string) error {
 			return usageError{errors.New("a command is missing: run, dev or recover; see smppbridged --help")}
@@ -101,19 +113,4 @@ func noArgs(cmd *cobra.Command, args []string) error {
 		return usageError{err}
 	}
 	return nil
-}
-
-// version returns the module's version and the commit that it was built from.
-func version() string {
-	info, ok := debug.ReadBuildInfo()
-	if !ok {
-		return "unknown"
-	}
-	v := info.Main.Version
-	for _, s := range info.Settings {
-		if s.Key == "vcs.revision" {
-			v += " " + s.Value[:min(len(s.Value), 12)]
-		}
-	}
-	return v
 }

@@ -163,16 +163,15 @@ func newNode(opts options) *node {
 	return n
 }
 
-// start starts the node's components in dependency order. If one fails, it stops the components
-// that are already running.
-func start(ctx context.Context, opts options) (*node, error) {
-	n := newNode(opts)
-	defer n.releasePorts()
-	defer n.systemd.starting()()
-	for _, part := range []struct {
-		name  string
-		start func(context.Context) error
-	}{
+// A component is one step of a node's start.
+type component struct {
+	name  string
+	start func(context.Context) error
+}
+
+// components lists the steps of a node's start in dependency order.
+func components(n *node) []component {
+	return []component{
 		{"admin HTTP", n.startAdmin},
 		{"store", n.openStore},
 		{"admin socket", n.admin.openSocket},
@@ -195,7 +194,16 @@ func start(ctx context.Context, opts options) (*node, error) {
 		{"certificate expiry", n.watchExpiry},
 		{"trace", n.startTracer},
 		{"journal copies", n.startCopies},
-	} {
+	}
+}
+
+// start starts the node's components in dependency order. If one fails, it stops the components
+// that are already running.
+func start(ctx context.Context, opts options) (*node, error) {
+	n := newNode(opts)
+	defer n.releasePorts()
+	defer n.systemd.starting()()
+	for _, part := range components(n) {
 		if err := part.start(ctx); err != nil {
 			n.abortStart(ctx)
 			return nil, fmt.Errorf("start %s: %w", part.name, err)

@@ -34,6 +34,8 @@
 // It exits with 0 on success and with 1 on failure. Failures include an invalid file, a text without a template and an
 // undelivered message. "policy apply" exits with 3 if another person has changed the policy in the meantime.
 // "cluster status --check" exits with 2 for a degraded cluster and with 3 for an unavailable one.
+//
+// Most files hold the command of the same name. main.go registers the commands, and help.go groups them.
 package main
 
 import (
@@ -41,11 +43,11 @@ import (
 	"fmt"
 	"os"
 	"os/signal"
-	"runtime/debug"
 	"syscall"
 
 	"github.com/spf13/cobra"
 
+	"smppbridge/cmd/internal/buildinfo"
 	"smppbridge/cmd/internal/manpage"
 )
 
@@ -126,23 +128,8 @@ func newVersion() *cobra.Command {
 		Short: "Print the version and the commit it was built from",
 		Args:  cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			_, err := fmt.Fprintln(cmd.OutOrStdout(), "smppctl", version())
+			_, err := fmt.Fprintln(cmd.OutOrStdout(), "smppctl", buildinfo.Version())
 			return err
 		},
 	}
-}
-
-// version returns the module's version and the commit that it was built from.
-func version() string {
-	info, ok := debug.ReadBuildInfo()
-	if !ok {
-		return "unknown"
-	}
-	v := info.Main.Version
-	for _, s := range info.Settings {
-		if s.Key == "vcs.revision" {
-			v += " " + s.Value[:min(len(s.Value), 12)]
-		}
-	}
-	return v
 }

@@ -128,11 +128,9 @@ func fromUTF16(data []byte, order binary.ByteOrder) (text string, complete bool)
 func Fold(s string) string { return strings.Map(fold, s) }
 
 func fold(c rune) rune {
-	switch {
+	switch c = HalfWidth(c); {
 	case c < utf8.RuneSelf:
 		return c
-	case '！' <= c && c <= '～':
-		return c - '！' + '!'
 	case c == '、':
 		return ','
 	case c == '。':
@@ -147,6 +145,17 @@ func fold(c rune) rune {
 		return ' '
 	case unicode.In(c, unicode.Cf, unicode.Variation_Selector, unicode.Other_Default_Ignorable_Code_Point):
 		return -1
+	}
+	return c
+}
+
+// HalfWidth returns the ASCII form of a full-width character, and any other character unchanged.
+func HalfWidth(c rune) rune {
+	switch {
+	case '！' <= c && c <= '～':
+		return c - '！' + '!'
+	case c == '\u3000':
+		return ' '
 	}
 	return c
 }

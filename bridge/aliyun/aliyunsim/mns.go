@@ -63,16 +63,7 @@ func (s *Server) serveQueue(w http.ResponseWriter, r *http.Request) {
 		s.write(w, c, mnsRefusal(c, status, code))
 		return
 	}
-	f := s.faults.ofCall(a.name, a, c.hasPhone)
-	if f.latency > 0 && !s.wait(f.latency, nil) {
-		closeConn(w)
-		return
-	}
-	if f.Kind == "" {
-		s.write(w, c, s.execution(a, c))
-		return
-	}
-	s.fail(w, c, a, f)
+	s.runAction(w, c, a)
 }
 
 // admitToQueue authenticates a request according to Alibaba Cloud's documentation. The response

@@ -203,6 +203,11 @@ func (s *Server) serve(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	c.action = a.name
+	s.runAction(w, c, a)
+}
+
+// runAction answers an authenticated call. It applies the configured latency and faults.
+func (s *Server) runAction(w http.ResponseWriter, c *call, a *action) {
 	f := s.faults.ofCall(a.name, a, c.hasPhone)
 	if f.latency > 0 && !s.wait(f.latency, nil) {
 		closeConn(w)

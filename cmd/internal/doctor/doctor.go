@@ -5,7 +5,7 @@
 //	files.go      configuration, policy, secrets and certificates
 //	machine.go    ports, disk and file limit
 //	endpoints.go  DNS, connections, clock and AccessKeys
-//	providers.go  connections and clock for Tencent Cloud and the international site
+//	providers.go  connections and clock for Tencent Cloud and the international site (aliyun_intl.go)
 package doctor
 
 import (

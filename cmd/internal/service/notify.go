@@ -4,6 +4,7 @@
 //	notify.go     messages to systemd
 //	listeners.go  the listeners that systemd keeps during a restart (file descriptor store)
 //	listener.go   one listener, which can close and reopen its port
+//	drain.go      closed ports while the node is drained
 //	startup.go    more time for a start that makes progress
 //	watchdog.go   the watchdog, and closed ports while a commit hangs
 package service

@@ -6,6 +6,8 @@ import (
 	"strings"
 	"unicode"
 	"unicode/utf8"
+
+	"smppbridge/configs/textfile"
 )
 
 // A token is a character, the hash of a word or a link, or one of the placeholders below.
@@ -87,13 +89,10 @@ func tokenize(text string) (tokens []token, spans []span) {
 
 // narrow returns the ASCII form of a full-width character.
 func narrow(c rune) rune {
-	switch {
-	case c == '。':
+	if c == '。' {
 		return '.'
-	case '！' <= c && c <= '～':
-		return c - '！' + '!'
 	}
-	return c
+	return textfile.HalfWidth(c)
 }
 
 func isDigit(c rune) bool { return '0' <= c && c <= '9' || '０' <= c && c <= '９' }

@@ -1,0 +1,94 @@
+package delivery
+
+import "time"
+
+// sendHeld sends the ready entries to the receivers, in order. It returns the time until the
+// next round.
+func (m *mailbox) sendHeld(receivers []*receiver, began time.Time) time.Duration {
+	form := m.courier.forms(m.account)
+	m.round++
+	m.sortHeld()
+	now, wait := m.courier.node.Now(), courierIdle
+	rest, waits := m.held[:0], 0
+	for i, p := range m.held {
+		may := m.decide(p, now)
+		if may == deliverNow && time.Since(began) > maxContactGap {
+			// The process has stalled for so long that the leader may have removed its binds.
+			m.truncateHeld(append(rest, m.held[i:]...))
+			return 0
+		}
+		switch may {
+		case notOurs:
+			delete(m.known, p.Seq)
+			continue
+		case retryLater, awaitRoom:
+			rest = append(rest, p)
+			continue
+		case awaitResponse:
+			wait = courierTick
+			rest = append(rest, p)
+			continue
+		case awaitNode: // The other node's answer will wake the mailbox.
+			waits++
+			rest = append(rest, p)
+			continue
+		}
+		switch m.offer(receivers, form, p) {
+		case full:
+			m.truncateHeld(append(rest, m.held[i:]...))
+			return wait
+		case blocked:
+			m.truncateHeld(append(rest, m.held[i:]...))
+			return courierTick
+		case busy:
+			wait = courierTick
+			rest = append(rest, p)
+		}
+	}
+	m.courier.metrics.setWaiting(&m.reading.waitingForNodes, waits)
+	m.truncateHeld(rest)
+	return wait
+}
+
+// A decision says whether an entry may be delivered.
+type decision uint8
+
+const (
+	deliverNow    decision = iota
+	retryLater             // the backoff is not over
+	awaitResponse          // a session of this node has not written the submit_sm_resp yet
+	awaitRoom              // the submitting bind has a full window; a response will wake the mailbox
+	awaitNode              // another node must answer a request first
+	notOurs                // another node owns the entry, or it was removed from the outbox
+)
+
+// decide returns deliverNow, or the reason why p cannot be delivered now.
+func (m *mailbox) decide(p *pending, now time.Time) decision {
+	switch {
+	case m.toSubmitter && p.submitter.windowFull(m.round):
+		return awaitRoom
+	case !m.ownership.owns(&p.Receipt):
+		return notOurs
+	case m.courier.dropped(&p.Receipt, now):
+		return notOurs
+	case now.Before(p.notBefore):
+		return retryLater
+	case m.ownership.blocked(&p.Receipt):
+		return awaitNode
+	}
+	if !p.responseWritten {
+		// The submit_sm_resp must be written first, because the ESME learns the message_id from
+		// it.
+		if t := m.courier.responseWritten(m, &p.Receipt); t != deliverNow {
+			return t
+		}
+		p.responseWritten = true
+	}
+	if p.epoch != m.ownership.epoch {
+		if !m.courier.inOutbox(m.account, p.Seq) {
+			return notOurs
+		}
+		p.epoch = m.ownership.epoch
+	}
+	return deliverNow
+}
