@@ -17,7 +17,8 @@
 //	webhook   posts the receipt instead, if the account has a webhook
 //
 // Package state holds this node's store, cluster and clocks. Package provider defines the
-// interface to an SMS API, and packages aliyun and upstream implement it. Package catalog
+// interface to an SMS API, and packages aliyun, aliyunintl, tencent and upstream are its clients.
+// Package kinds selects the client for a route. Package catalog
 // tracks the templates and signatures of the Alibaba Cloud accounts. Package template matches
 // texts against templates.
 //
@@ -25,7 +26,8 @@
 //
 //	bridge.go       creates and runs the components of a Bridge
 //	backend.go      forwards calls to the subpackages
-//	operations.go   handles query_sm, cancel_sm and replace_sm; workers.go runs them, lookup.go finds their messages
+//	operations.go   limits query_sm, cancel_sm and replace_sm; workers.go runs them, lookup.go finds their messages
+//	query.go        answers query_sm; cancel.go and replace.go answer the other two
 //	where.go        describes a message for operators; uncertain.go lists messages whose API call has an unknown outcome
 //	where_waits.go  explains why a message is not sent yet
 //	overdue.go      measures the age of the oldest due message; results_metrics.go counts final states

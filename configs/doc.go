@@ -20,4 +20,13 @@
 // result of [ParseStoredPolicy] therefore depends only on the document.
 //
 // Errors and warnings of this package never contain a password hash or a secret.
+//
+// # Files
+//
+//	node.go, policy.go  the keys of the two documents; a feature such as budget.go has its own file
+//	policy_defaults.go  the policy's defaults
+//	*_check.go          validation, by section
+//	policy_warnings.go  valid settings that are probably mistakes
+//	route_kinds.go      the kinds of routes and their credential sources
+//	load.go, fault.go   the entry points and their errors
 package configs

@@ -20,6 +20,7 @@
 //	session_move.go         moving ESMEs to other servers without refusing submits
 //	buffers.go              the memory limit of all sessions
 //	concat.go, user_data.go user data headers and trailing NULs
+//	receipt.go              the text and the parameters of a receipt
 //	text.go, text_*.go      alphabets and their data_coding values
 //
 // # How a session runs

@@ -12,6 +12,7 @@
 //     codes there. Operators can add them to the policy's outcomes (override.go). lookup.go
 //     reads the table, and outcome.go builds the Answer.
 //   - find.go queries whether an uncertain call was executed.
+//   - sent.go lists the messages to a phone number, and statistics.go reads daily counts.
 //   - send_days.go chooses the days to search, even if a clock was wrong.
 //   - catalog.go lists an account's templates and signatures with their audit states.
 //     registration.go returns a signature's state at each carrier.

@@ -18,6 +18,7 @@
 //	outbox.go    reads this node's entries from the outbox
 //	answered.go  waits until the message's submit_sm_resp is written, and queries another node if necessary
 //	mailbox.go   keeps entries until they can be sent, handles deliver_sm_resp, and schedules retries
+//	send_held.go decides which of these entries can be sent
 //	forms.go     chooses the account's format: see receipt.go for receipts and incoming_sm.go for MO
 //	submitter.go ranks the binds: the submitting bind, the same client's binds, other binds, unresponsive binds
 //	receiver.go  sends the deliver_sm to one of the best-ranked binds, chosen round-robin

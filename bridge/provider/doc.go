@@ -20,4 +20,13 @@
 // guesses. If it cannot know whether the provider has executed a call, it returns
 // store.OutcomeUncertain. The bridge then calls Find before it considers sending the message
 // again.
+//
+// # Files
+//
+//	sender.go, query.go          calls, answers and queries
+//	incoming.go                  delivery reports and messages from phones
+//	catalog.go, registration.go  the states of templates and signatures
+//	totals.go                    the provider's daily counts
+//	phone.go                     phone numbers
+//	dryrun.go                    accounts with dry_run
 package provider

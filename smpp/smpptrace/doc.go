@@ -12,6 +12,7 @@
 //	layout.go     locates the fields of a body
 //	mask.go       overwrites private fields
 //	pcap.go       wraps PDUs in synthetic TCP segments
+//	log.go        logs the headers of PDUs
 //	folder.go     creates and removes the files
 //
 // # Cost

@@ -103,4 +103,14 @@
 // limits. This example takes one endpoint down for ten seconds:
 //
 //	curl -X PUT localhost:18080/sim/outages -d '[{"kind":"refuse","endpoint":"127.0.0.1:18081","for_ms":10000}]'
+//
+// # Main files
+//
+//	config.go, server.go            the settings and the HTTP server; read them first
+//	send.go, details.go             sending and querying messages
+//	ledger*.go                      the record of sent messages
+//	report.go, mns*.go              delivery reports by push and by queue
+//	filing*.go, audit.go, lists.go  templates and signatures
+//	faults.go, fail.go, outage.go   injected faults
+//	control.go                      the control API under /sim/
 package aliyunsim
