@@ -19,8 +19,8 @@ const (
 
 var senderIDShape = regexp.MustCompile(`^([ -~]{0,11}|[0-9]{1,15})$`)
 
-// freeText is the template with which the ledger records the texts of SendMessageToGlobe.
-var freeText = &template{Template: &Template{Type: TypeInternational}, literals: []string{"", ""}, variables: []variable{{name: "text"}}}
+// freeTextTemplate is the template with which the ledger records the texts of SendMessageToGlobe.
+var freeTextTemplate = &template{Template: &Template{Type: TypeInternational}, literals: []string{"", ""}, variables: []variable{{name: "text"}}}
 
 // internationalCodes holds the error codes that have another name at the international site.
 var internationalCodes = map[string]string{
@@ -61,7 +61,7 @@ func (s *Server) sendMessageToGlobe(c *call) (answer, *apiError) {
 	case outcome.Code != "":
 		return answer{}, businessError(outcome.Code, outcome.Code)
 	}
-	m := checked{phone: to, sign: strings.Clone(c.get("From")), template: freeText, outcome: outcome,
+	m := checked{phone: to, sign: strings.Clone(c.get("From")), template: freeTextTemplate, outcome: outcome,
 		params: `{"text":` + string(appendJSON(nil, text)) + "}", length: utf8.RuneCountInString(text)}
 	return s.sendInternational(c, m, c.get("TaskId"))
 }
@@ -113,7 +113,7 @@ func (s *Server) queryMessage(c *call) (answer, *apiError) {
 		return answer{}, businessError("DATA_NOT_EXIST", "No message has this id.")
 	}
 	fields := r.internationalFields(r.errCode != "" && r.due <= now)
-	if fields["Message"] = r.text(); r.template == freeText {
+	if fields["Message"] = r.text(); r.template == freeTextTemplate {
 		fields["Message"] = strings.TrimPrefix(r.text(), "【"+r.sign+"】")
 	}
 	return internationalAnswer(c, codeOK, codeOK, fields), nil
