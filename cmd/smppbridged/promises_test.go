@@ -349,7 +349,7 @@ func TestDrain(t *testing.T) {
 			t.Errorf("look up the accepted message %s after the restart: %v", id, err)
 		}
 	}
-	want(t, "next message number", s.store.Figures().NextNumber, n+1)
+	want(t, "next message number", s.store.Figures().NextNumber, store.Number(n+1))
 	if _, err := s.bridge.Where(t.Context(), "00000fffff"); !errors.Is(err, store.ErrNotFound) {
 		t.Errorf("lookup of an unknown message: error = %v, want ErrNotFound", err)
 	}
