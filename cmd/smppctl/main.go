@@ -81,7 +81,7 @@ func newRoot() *cobra.Command {
 		Use:              "smppctl",
 		Short:            "Manage and inspect smppbridge",
 		Long:             rootHelp,
-		Version:          version(),
+		Version:          buildinfo.Version(),
 		SilenceUsage:     true,
 		SilenceErrors:    true,
 		PersistentPreRun: escapeOutput,
