@@ -215,3 +215,63 @@ func TestSecondWayGetsNoThirdCopy(t *testing.T) {
 		}, "20s", "20s, keep_texts: true")
 	}
 }
+
+// loseAnswers makes all calls of a route uncertain.
+func (r *rig) loseAnswers(route string) {
+	r.onCall(func(c provider.Call) provider.Answer {
+		if c.Route == route {
+			return provider.Answer{Kind: store.OutcomeUncertain, Outage: true}
+		}
+		return provider.Answer{Kind: store.OutcomeAccepted, BizID: c.OutID}
+	})
+}
+
+func TestSecondWayWithAShorterResendAfter(t *testing.T) {
+	inSecondWay(t, func(t *testing.T, r *rig, e *esme) {
+		r.loseAnswers("first")
+		e.accepted("码1234")
+		pass(22 * time.Second)
+		wantValue(t, "calls to the other provider", r.callsOn("other"), 1)
+	}, "validity: 5m", "validity: 5m, resend_after: 10s")
+}
+
+func TestSecondSMSDoesNotProbeAFailedRoute(t *testing.T) {
+	inSecondWay(t, func(t *testing.T, r *rig, e *esme) {
+		r.loseAnswers("other")
+		for i := range 5 { // The second SMS of these codes open the circuit of the route "other".
+			e.accepted("码1234", to(i))
+		}
+		pass(23 * time.Second)
+		e.accepted("码1234", to(5))
+		pass(23 * time.Second)
+		wantValue(t, "calls on the failed route", r.callsOn("other"), 5)
+		wantValue(t, "calls on the healthy route", r.callsOn("spare"), 1)
+	}, "accounts:", "  - {name: spare, kind: smpp, endpoint: \"127.0.0.1:4\", credentials: spare, priority: 3}\naccounts:")
+}
+
+func TestDeliveredSecondSMSClearsTheFailuresOfANumber(t *testing.T) {
+	inSecondWay(t, func(t *testing.T, r *rig, e *esme) {
+		e.accepted("码1234", func(m *smpp.SubmitSM) { m.RegisteredDelivery = 0 })
+		pass(time.Second)
+		r.reportFailure(r.state.Store.LastNumber(), "102")
+		pass(2 * time.Minute)
+		wantValue(t, "tracked numbers after the failure", r.state.Store.RecordCount("dead"), 1)
+		n := e.accepted("码5678")
+		pass(22 * time.Second)
+		r.report(n + 1)
+		r.reportFailure(n, "102")
+		pass(2 * time.Second)
+		wantValue(t, "tracked numbers after the delivery", r.state.Store.RecordCount("dead"), 0)
+	}, "20s", "20s, dead_numbers: refuse")
+}
+
+func TestPumpingDetectorSkipsTheSecondSMS(t *testing.T) {
+	inSecondWay(t, func(t *testing.T, r *rig, e *esme) {
+		n := e.accepted("码1234")
+		pass(22 * time.Second)
+		items, last, err := store.ReadAccepted(r.state.Store, 0, 10, func([]byte) bool { return true })
+		if len(items) != 1 || last != n+1 {
+			t.Errorf("counted messages = %d, last number = %v, error = %v; want 1 and %v", len(items), last, err, n+1)
+		}
+	})
+}

@@ -16,3 +16,13 @@ func TestSecondWayWarnings(t *testing.T) {
 		t.Errorf("warnings after the correction = %q, want none", w)
 	}
 }
+
+func TestRouteCompany(t *testing.T) {
+	for kind, want := range map[string]string{
+		KindDysmsapi: "Alibaba Cloud", KindAliyunIntl: "Alibaba Cloud", KindTencent: "Tencent Cloud", KindSMPP: "centre",
+	} {
+		if got := (&Route{Name: "main", Kind: kind, Account: "centre"}).Company(); got != want {
+			t.Errorf("company of kind %s = %q, want %q", kind, got, want)
+		}
+	}
+}

@@ -138,7 +138,8 @@ func (q *backlog) waitsFor(r *policy.Route) store.DueCursor {
 
 // mayProbe reports whether an urgent or refused message may probe a half-open route. This is
 // allowed if the message has no route with a closed circuit. It is also allowed after the
-// circuit has been half-open for probePatience.
+// circuit has been half-open for probePatience, except for the second SMS of a one-time code. That
+// SMS is the last chance to deliver the code.
 func (s *routeStates) mayProbe(p *plannedMessage, r *policy.Route) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -146,7 +147,7 @@ func (s *routeStates) mayProbe(p *plannedMessage, r *policy.Route) bool {
 		return false
 	}
 	for _, x := range s.healthy(p.group(), nil) {
-		return !x.usable() || s.node.Steady().Sub(s.get(r).circuit.since) >= probePatience
+		return !x.usable() || p.Message.AvoidCompany == "" && s.node.Steady().Sub(s.get(r).circuit.since) >= probePatience
 	}
 	return true
 }

@@ -12,6 +12,7 @@ import (
 	"smppbridge/bridge/policy"
 	"smppbridge/bridge/provider"
 	"smppbridge/bridge/state"
+	"smppbridge/configs"
 	"smppbridge/store"
 )
 
@@ -195,6 +196,9 @@ func (o *Outcomes) decideUnknown(it *store.DueItem, age time.Duration, asked boo
 	class := f.policy.ClassOf(it.Message)
 	item := store.FoundItem{Number: it.Number, Revision: it.Status.Revision}
 	patience := class.ResendAfter.Std()
+	if class.OnUncertain != "resend" {
+		patience = unknownAfter(f.policy, it)
+	}
 	switch {
 	case asked && age >= patience && class.OnUncertain == "resend":
 		item.Retry, item.DueAt = true, o.node.Now().UnixMilli()
@@ -209,16 +213,32 @@ func (o *Outcomes) decideUnknown(it *store.DueItem, age time.Duration, asked boo
 }
 
 // decideUnaskable handles calls of a route that cannot be queried. The message is not sent again, because the call may
-// have succeeded. It waits for a late answer or a report until the resend_after of its class, and then ends as unknown.
+// have succeeded. It waits for a late answer or a report, and then ends as unknown; see unknownAfter.
 // f.mu is held.
 func (o *Outcomes) decideUnaskable(it *store.DueItem, age time.Duration, f *findings) {
-	if left := f.policy.ClassOf(it.Message).ResendAfter.Std() - age; left > 0 {
+	if left := unknownAfter(f.policy, it) - age; left > 0 {
 		f.found = append(f.found, store.FoundItem{
 			Number: it.Number, Revision: it.Status.Revision, DueAt: o.node.Now().Add(left).UnixMilli()})
 		return
 	}
 	f.ending = append(f.ending, store.CloseItem{
 		Number: it.Number, Revision: it.Status.Revision, Ending: store.EndUnknown, Err: errCodeUncertain})
+}
+
+// secondWayMargin gives the leader time to create a second SMS. The leader must first wait for the
+// call's timeout, which is at most one minute.
+const secondWayMargin = 2 * time.Minute
+
+// unknownAfter returns the age at which an uncertain message ends as unknown. This is normally the
+// class's resend_after. A code that may still get a second SMS can wait longer, because a final
+// message gets no second SMS.
+func unknownAfter(p *policy.Policy, it *store.DueItem) time.Duration {
+	class, a := p.ClassOf(it.Message), p.Accounts[it.Message.Account]
+	isCode := class.Urgent || it.Message.Class == configs.ClassOTP
+	if isCode && a != nil && a.SecondWay > 0 && it.Status.Partner == 0 {
+		return max(class.ResendAfter.Std(), a.SecondWay.Std()+secondWayMargin)
+	}
+	return class.ResendAfter.Std()
 }
 
 // nextQuery returns how long to wait before the next query about an attempt of this age.

@@ -12,14 +12,16 @@ func TestCountFirstTries(t *testing.T) {
 		{Kind: store.StepAnswer, Outcome: store.OutcomeAccepted},
 		{Kind: store.StepAnswer, Outcome: store.OutcomeRetry},
 		{Kind: store.StepChange, Reason: store.ReasonRetry},
+		{Kind: store.StepChange, Reason: store.ReasonSecondWay, Partner: 5}, // The first SMS of a pair counts.
+		{Kind: store.StepChange, Reason: store.ReasonSecondOf, Partner: 4},
 	} {
 		extra.Number, extra.AcceptedAt = store.Number(i+1), searchDay.Start().UnixMilli()
 		r.add(store.Step{Number: extra.Number, Account: "shop", Route: "main"})
 		r.step(extra, extra.Kind, store.StateSent, 200)
 	}
 	r.commitAndImport()
-	if got := r.count(Filter{FirstTries: true}, "route").Total.Accepted; got != 1 {
-		t.Errorf("counted messages = %d, want 1", got)
+	if got := r.count(Filter{FirstTries: true}, "route").Total.Accepted; got != 2 {
+		t.Errorf("counted messages = %d, want 2", got)
 	}
 }
 
