@@ -31,14 +31,18 @@ func Named(kind string, t *configs.Template, text string) string {
 	})
 }
 
+// Wording returns the text that the policy expects at a provider, in the policy's notation.
+func Wording(kind string, t *configs.Template) string {
+	if c := t.Counterpart(kind); c != nil && c.Text != "" {
+		return Named(kind, t, c.Text)
+	}
+	return t.Approved()
+}
+
 // Differs reports whether a provider's text of template t differs from the text that the policy
 // expects there. An empty text is unknown and does not differ.
 func Differs(kind string, t *configs.Template, text string) bool {
-	want := t.Approved()
-	if c := t.Counterpart(kind); c != nil && c.Text != "" {
-		want = Named(kind, t, c.Text)
-	}
-	return text != "" && strings.TrimSpace(Named(kind, t, text)) != strings.TrimSpace(want)
+	return text != "" && strings.TrimSpace(Named(kind, t, text)) != strings.TrimSpace(Wording(kind, t))
 }
 
 // Lint compares a template with its counterparts in the policy. Different variables cause a

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"smppbridge/configs"
 	"smppbridge/store"
 )
 
@@ -90,13 +91,14 @@ func (r *recorder) nextBatch(first endedCall) []endedCall {
 }
 
 // urgent reports whether the outcome must be committed at once. This applies if the call has
-// failed, or if a submit_sm_resp waits for the outcome. It also applies to a message centre,
-// because a message centre cannot be queried about an outcome that is lost in a crash.
+// failed, or if a submit_sm_resp waits for the outcome. It also applies to all providers except
+// Dysmsapi, because their queries cannot reliably recover an outcome that is lost in a crash.
 func (e endedCall) urgent() bool {
 	for i := range e.call.members {
 		if e.call.members[i].Message.AnswerBy != 0 {
 			return true
 		}
 	}
-	return e.outcome.Kind != store.OutcomeAccepted || e.call.route.TakesTexts()
+	kind := e.call.route.Kind
+	return e.outcome.Kind != store.OutcomeAccepted || kind != configs.KindDysmsapi && kind != configs.RouteDryRun
 }

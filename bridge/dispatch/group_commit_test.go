@@ -7,7 +7,9 @@ import (
 	"testing"
 	"time"
 
+	"smppbridge/bridge/policy"
 	"smppbridge/bridge/statetest"
+	"smppbridge/configs"
 	"smppbridge/store"
 )
 
@@ -120,4 +122,13 @@ func checkPausesBetweenBegins(t *testing.T, responseWaits bool, want time.Durati
 			t.Errorf("pauses between Begin commands = %v, want 0 at first and then up to %v", pauses, want)
 		}
 	})
+}
+
+func TestOutcomeIsUrgentIfNoQueryCanRecoverIt(t *testing.T) {
+	for kind, want := range map[string]bool{configs.KindDysmsapi: false, configs.KindSMPP: true, configs.KindTencent: true, configs.KindAliyunIntl: true} {
+		e := endedCall{call: &call{route: &policy.Route{Route: configs.Route{Kind: kind}}}}
+		if e.outcome.Kind = store.OutcomeAccepted; e.urgent() != want {
+			t.Errorf("kind %s: urgent = %v, want %v", kind, e.urgent(), want)
+		}
+	}
 }

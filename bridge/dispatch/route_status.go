@@ -13,7 +13,7 @@ import (
 // A RouteStatus is the state of a route on the leader.
 type RouteStatus struct {
 	Name     string    `json:"route"`
-	Account  string    `json:"account"` // the Alibaba Cloud account
+	Account  string    `json:"account"` // the provider account
 	Priority int       `json:"priority"`
 	Weight   int       `json:"weight"`
 	Percent  *int      `json:"percent,omitempty"` // the route's fixed share of the messages

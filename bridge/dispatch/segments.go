@@ -1,9 +1,11 @@
 package dispatch
 
 import (
+	"cmp"
 	"unicode/utf16"
 	"unicode/utf8"
 
+	"smppbridge/bridge/counterpart"
 	"smppbridge/bridge/policy"
 	"smppbridge/bridge/provider"
 	"smppbridge/bridge/template"
@@ -19,12 +21,21 @@ const (
 )
 
 // segments returns the number of billed segments on a route. A message centre gets the client's
-// wording, and the API sends the approved wording.
+// wording, and an API sends the wording and the signature that its provider has approved.
 func (p *plannedMessage) segments(r *policy.Route) int {
-	if r.TakesTexts() {
-		return segmentsWith(p.template.Text, p.routes.Account, p.template, &p.Message)
+	a, t := p.routes.Account, p.template
+	c := t.Counterpart(r.Kind)
+	switch {
+	case r.TakesTexts():
+		return segmentsWith(t.Text, a, t, &p.Message)
+	case c == nil:
+		return Segments(a, t, &p.Message)
+	case counterpart.SendsText(r.Kind, a.InternationalNumber(&p.Message)):
+		return segmentsAbroad(p.original().Text)
 	}
-	return Segments(p.routes.Account, p.template, &p.Message)
+	m := p.Message
+	m.SignName = cmp.Or(c.Signature, m.SignName)
+	return segmentsWith(counterpart.Wording(r.Kind, &t.Template), a, t, &m)
 }
 
 // Segments returns how many segments the API bills for the message. Mainland messages are
@@ -51,6 +62,10 @@ func segmentsWith(wording string, a *policy.Account, t *policy.Template, m *stor
 	if m.SignName != "" {
 		text = "[" + m.SignName + "]" + text // in UCS-2, [] and 【】 have the same length
 	}
+	return segmentsAbroad(text)
+}
+
+func segmentsAbroad(text string) int {
 	if octets, err := smpp.EncodeText(smpp.DataCodingDefault, smpp.AlphabetGSM7, text); err == nil {
 		return segmentsOf(len(octets), oneGSM, eachGSM)
 	}

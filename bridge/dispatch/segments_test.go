@@ -72,3 +72,28 @@ func TestSegmentsFollowTheSentWording(t *testing.T) {
 		}
 	}
 }
+
+func TestSegmentsFollowTheCounterpart(t *testing.T) {
+	pol := newRig(t, strings.NewReplacer(
+		`text: "哪${v}"`, `text: "哪${v}", aliyun_intl: {id: SMS_7, signature: 很长的签名}, tencent: {id: 7, text: "{1}`+strings.Repeat("长", 65)+`"}`,
+		"routes:", "routes:\n  - {name: qq, kind: tencent, credentials: qq, tencent: {app_id: 14}}\n  - {name: globe, kind: aliyun-intl}",
+	).Replace(segmentsPolicy)).current.Load()
+	const home, abroad = "13800138000", "85291234567"
+	for _, tt := range []struct {
+		route, phone string
+		fits         int // the maximum length of the value in one segment
+	}{
+		{"main", home, 65}, {"qq", home, 1}, {"qq", abroad, 1}, {"globe", home, 62},
+		{"globe", abroad, 69}, // The submitted text is sent without a signature.
+	} {
+		for length, want := range map[int]int{tt.fits: 1, tt.fits + 1: 2} {
+			value := strings.Repeat("x", length)
+			p := plannedMessage{template: pol.Templates["SMS_3"], routes: policy.RouteChoice{Account: pol.Accounts["any"]}}
+			p.Message = store.Message{SignName: "测试", Phone: tt.phone, Text: "哪" + value, Params: `{"v":"` + value + `"}`}
+			p.Message.Dest.Addr = map[string]string{home: "+86", abroad: "+"}[tt.phone] + tt.phone
+			if got := p.segments(pol.Routes[tt.route]); got != want {
+				t.Errorf("%d characters to %s on route %s: segments = %d, want %d", length, tt.phone, tt.route, got, want)
+			}
+		}
+	}
+}
