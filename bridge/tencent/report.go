@@ -52,6 +52,8 @@ func (r *report) result(now time.Time) provider.Found {
 // failedDelivery returns the receipt's state and err field for a carrier's code.
 func failedDelivery(code string) (store.Ending, string) {
 	switch code {
+	case "MK:0000", "MK:0001", "MK00001", "MK:0012": // The number does not exist.
+		return store.EndUndeliverable, "102"
 	case "EXPIRED":
 		return store.EndExpired, "117"
 	case "UNDELIV":

@@ -66,3 +66,13 @@ func TestPullKeepsAPageUntilItIsCommitted(t *testing.T) {
 	cancel()
 	want(t, "result of Pull", <-done, context.Canceled)
 }
+
+func TestOnlyNonexistentNumbersGetErr102(t *testing.T) {
+	for code, wantErr := range map[string]string{
+		"MK:0000": "102", "MK:0001": "102", "MK00001": "102", "MK:0012": "102",
+		"MN:0001": "119", "MK:0013": "119", "UNDELIV": "120", // These codes also occur for suspended numbers.
+	} {
+		_, got := failedDelivery(code)
+		want(t, "err for "+code, got, wantErr)
+	}
+}
