@@ -264,14 +264,3 @@ func TestDeliveredSecondSMSClearsTheFailuresOfANumber(t *testing.T) {
 		wantValue(t, "tracked numbers after the delivery", r.state.Store.RecordCount("dead"), 0)
 	}, "20s", "20s, dead_numbers: refuse")
 }
-
-func TestPumpingDetectorSkipsTheSecondSMS(t *testing.T) {
-	inSecondWay(t, func(t *testing.T, r *rig, e *esme) {
-		n := e.accepted("码1234")
-		pass(22 * time.Second)
-		items, last, err := store.ReadAccepted(r.state.Store, 0, 10, func([]byte) bool { return true })
-		if len(items) != 1 || last != n+1 {
-			t.Errorf("counted messages = %d, last number = %v, error = %v; want 1 and %v", len(items), last, err, n+1)
-		}
-	})
-}

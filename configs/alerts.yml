@@ -625,14 +625,14 @@ groups:
         for: 1m
         labels: {severity: page, follows: template}
         annotations:
-          summary: "{{ $value }} {{ $labels.kind }}(s) of the policy cannot be sent: no Alibaba Cloud account has them approved."
+          summary: "{{ $value }} {{ $labels.kind }}(s) of the policy cannot be sent: no provider account has them approved."
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#template-withdrawn'
 
       - alert: SmppbridgeTemplateVariablesDiffer
         expr: max by (account) (smppbridge_bridge_catalog_variable_mismatches) > 0
         labels: {severity: page}
         annotations:
-          summary: "{{ $value }} templates have other variables in the Alibaba Cloud account {{ $labels.account }} than in the policy."
+          summary: "{{ $value }} templates have other variables in the provider account {{ $labels.account }} than in the policy."
           runbook: '{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#template-variables-differ'
 
       - alert: SmppbridgeSignatureUnregistered

@@ -180,7 +180,7 @@ type Class struct {
 	OffHours     string       `yaml:"off_hours"`      // effect of waiting for the sending hours: "extend" (default) = the waiting time is added to the validity; "count" = the validity is not extended
 	OnLimit      string       `yaml:"on_limit"`       // action when a phone limit or the sending hours would delay a message beyond its validity: "end" (default) = fail it immediately; "wait" = wait until it expires
 	Numbers      string       `yaml:"numbers"`        // allowed destinations: mainland, international or any; the default is mainland, except in the class "international"
-	OnWithdrawn  string       `yaml:"on_withdrawn"`   // action when no Alibaba Cloud account has the template and signature: "park" (default) = accept the message and let it wait; "refuse" = refuse it
+	OnWithdrawn  string       `yaml:"on_withdrawn"`   // action when no provider account has the template and signature: "park" (default) = accept the message and let it wait; "refuse" = refuse it
 	Cost         float64      `yaml:"cost"`           // price of one segment, in any currency; 0 = costs are not counted
 
 	WaitAfterRefusal bool `yaml:"wait_after_refusal"` // always wait for resend_after before resending the messages of a rejected batch; default false

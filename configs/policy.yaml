@@ -326,7 +326,7 @@ classes:
     # allowed destinations: mainland, international or any; the default is mainland, except in the class "international"
     # (Other destinations are refused with ESME_RINVDSTADR.)
     numbers: mainland
-    # action when no Alibaba Cloud account has the template and signature: "park" (default) = accept the message and let
+    # action when no provider account has the template and signature: "park" (default) = accept the message and let
     # it wait; "refuse" = refuse it
     # (See the key "sync". A refusal has the status ESME_RINVDFTMSGID. Messages that are already accepted always wait
     # until they can be sent or expire.)

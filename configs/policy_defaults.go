@@ -74,7 +74,7 @@ const (
 	NumbersAny           = "any"
 )
 
-// The values of on_withdrawn. It applies when no Alibaba Cloud account has a message's template
+// The values of on_withdrawn. It applies when no provider account has a message's template
 // and signature.
 const (
 	WithdrawnPark   = "park"   // messages are accepted and wait while they are valid

@@ -55,15 +55,15 @@ func NewGauges(a *Accounts, current *policy.Current) prometheus.Collector {
 	return &gauges{
 		accounts: a,
 		current:  current,
-		lacking:  desc("lacking", "Templates and signatures of the policy that an Alibaba Cloud account cannot send.", "account", "kind", "state"),
-		differs:  desc("differs", "Templates whose text differs between the policy and the Alibaba Cloud account.", "account"),
-		age:      desc("age_seconds", "Time since the templates and signatures of an Alibaba Cloud account were last read.", "account"),
+		lacking:  desc("lacking", "Templates and signatures of the policy that a provider account cannot send.", "account", "kind", "state"),
+		differs:  desc("differs", "Templates whose text differs between the policy and the provider account.", "account"),
+		age:      desc("age_seconds", "Time since the templates and signatures of a provider account were last read.", "account"),
 		mismatches: desc("variable_mismatches",
-			"Templates with a variable that exists in the Alibaba Cloud account but not in the policy.", "account"),
+			"Templates with a variable that exists in the provider account but not in the policy.", "account"),
 		registrations: desc("registrations",
 			"Signatures of the policy by the state of their registration at a carrier.", "account", "carrier", "state"),
 		unsendable: desc("unsendable",
-			"Templates and signatures of the policy that no Alibaba Cloud account of its routes can send.", "kind"),
+			"Templates and signatures of the policy that no provider account of its routes can send.", "kind"),
 	}
 }
 

@@ -235,7 +235,7 @@ const secondWayMargin = 2 * time.Minute
 func unknownAfter(p *policy.Policy, it *store.DueItem) time.Duration {
 	class, a := p.ClassOf(it.Message), p.Accounts[it.Message.Account]
 	isCode := class.Urgent || it.Message.Class == configs.ClassOTP
-	if isCode && a != nil && a.SecondWay > 0 && it.Status.Partner == 0 {
+	if isCode && a != nil && a.SecondWay > 0 && it.Status.Partner == 0 && !it.Status.NoSecond {
 		return max(class.ResendAfter.Std(), a.SecondWay.Std()+secondWayMargin)
 	}
 	return class.ResendAfter.Std()

@@ -90,7 +90,7 @@ func (x *Explainer) Decide(text string) Verdict {
 	}
 	if a.checkWithdrawn(t, msg.SignName) != nil {
 		return Verdict{Refusal: &TextRefusal{Reason: "withdrawn", Template: t.Code},
-			Why: fmt.Sprintf("withdrawn: no Alibaba Cloud account of the routes has template %s with signature %s", t.Code, msg.SignName)}
+			Why: fmt.Sprintf("withdrawn: no provider account of the routes has template %s with signature %s", t.Code, msg.SignName)}
 	}
 	v := Verdict{Match: &TextMatch{Template: t.Code, SignName: msg.SignName, Params: msg.Params}}
 	if found, err := a.MatchText(text); err == nil && found.Params != msg.Params {

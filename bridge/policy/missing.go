@@ -12,11 +12,11 @@ import (
 	"smppbridge/configs"
 )
 
-// errWithdrawn means that no Alibaba Cloud account has both the message's template and its
+// errWithdrawn means that no provider account has both the message's template and its
 // signature.
-var errWithdrawn = errors.New("no Alibaba Cloud account has both the template and the signature")
+var errWithdrawn = errors.New("no provider account has both the template and the signature")
 
-// Missing lists the templates and signatures that an Alibaba Cloud account cannot send, with
+// Missing lists the templates and signatures that a provider account cannot send, with
 // their audit states. A nil *Missing lists nothing.
 type Missing struct {
 	Templates, Signatures map[string]provider.AuditState
@@ -110,7 +110,7 @@ func (p *Policy) unsendable(offers, has func(*Route) bool) bool {
 	return offered
 }
 
-// logMissing logs the templates and signatures that each Alibaba Cloud account has lost or regained.
+// logMissing logs the templates and signatures that each provider account has lost or regained.
 func (p *Policy) logMissing(log *slog.Logger, before map[string]*Missing) {
 	accounts := slices.AppendSeq(slices.Collect(maps.Keys(before)), maps.Keys(p.Missing))
 	slices.Sort(accounts)

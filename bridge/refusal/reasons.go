@@ -31,7 +31,7 @@ var (
 	RepeatedNumber   = Reason{"repeated_number", smpp.StatusInvDstAdr, "The request names the same number twice."}
 	RefReused        = Reason{"ref_reused", smpp.StatusReplaceFail, "The number already has another text with this ref."}
 	NumberNotAllowed = Reason{"number_not_allowed", smpp.StatusInvDstAdr, "The template must not be sent to the country of this number."}
-	Withdrawn        = Reason{"template_withdrawn", smpp.StatusInvDftMsgID, "Alibaba Cloud does not have the template or the signature."}
+	Withdrawn        = Reason{"template_withdrawn", smpp.StatusInvDftMsgID, "The provider does not have the template or the signature."}
 	AccountRemoved   = Reason{"account_removed", smpp.StatusSubmitFail, "The account is no longer in the policy."}
 	SendFailed       = Reason{"send_failed", smpp.StatusSubmitFail, "The message failed while its response waited for the provider."}
 )

@@ -58,7 +58,7 @@ func (n *node) startSpool() (*spool.Spool, error) {
 	})
 	n.registry.MustRegister(prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "smppbridge_spool_pushes",
-		Help: "Pushes from Alibaba Cloud that are stored on this node's disk and not yet committed.",
+		Help: "Pushes from providers that are stored on this node's disk and not yet committed.",
 	}, func() float64 { return float64(s.Len()) }))
 	ctx, cancel := context.WithCancel(context.Background())
 	done := make(chan struct{})

@@ -2,7 +2,7 @@ package main
 
 import (
 	"fmt"
-	"net"
+	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -14,6 +14,7 @@ import (
 	"smppbridge/cmd/internal/nodefiles"
 	"smppbridge/configs"
 	"smppbridge/smpp"
+	"smppbridge/smpp/smpptest"
 	"smppbridge/store"
 )
 
@@ -41,13 +42,7 @@ func startTencentSystem(t *testing.T, edits ...string) (*system, *tencentsim.Ser
 	cfg.ReportDelay, cfg.Queues, cfg.QueryContext, cfg.NoLimits, cfg.Seed = 0, true, true, true, 1
 	cfg.Undeliverable, cfg.PushRetry = map[string]string{"+8613800000000": "MK:0001"}, time.Second
 	sim := tencentsim.New(cfg)
-	ln, err := net.Listen("tcp", "127.0.0.1:0")
-	if err != nil {
-		t.Fatal(err)
-	}
-	done := make(chan error)
-	go func() { done <- sim.Run(t.Context(), ln) }()
-	t.Cleanup(func() { want(t, "error of the simulator", <-done, nil) })
+	addr, _ := serveTencent(t, sim)
 
 	file := filepath.Join(t.TempDir(), "tencent.key")
 	write(t, file, "sim-key\n"+simSecret+"\n")
@@ -55,7 +50,7 @@ func startTencentSystem(t *testing.T, edits ...string) (*system, *tencentsim.Ser
 	if err != nil {
 		t.Fatal(err)
 	}
-	edits = append(edits, "TENCENT", ln.Addr().String(), "HASH", hashOf(t, password))
+	edits = append(edits, "TENCENT", addr, "HASH", hashOf(t, password))
 	return startSystem(t, func(o *options) {
 		o.TencentKeys, o.Policy = keys, []byte(strings.NewReplacer(edits...).Replace(tencentPolicy))
 	}), sim
@@ -101,6 +96,34 @@ func TestTencentCatalogShowsAMissingTemplate(t *testing.T) {
 		accounts := decoded[adminapi.Catalogs](s, "/v1/catalog").Accounts
 		return len(accounts) == 1 && len(accounts[0].Templates) == 3 && len(accounts[0].Lacking.Templates) == 1
 	})
+	userAt(t, s.httpAddr.String()).browse(200, "/templates").shows("!Carrier registration")
+}
+
+// The node's files come from the first two YAML examples of Tencent's page. As the page says, a node
+// without Alibaba Cloud gives Tencent's key the name "default".
+func TestTencentOnlyNodeFromTheManual(t *testing.T) {
+	t.Parallel()
+	page, err := os.ReadFile("../../bridge/tencent/README.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	tencent, dir := simulateTencent(t), t.TempDir()
+	example := func(number int, old, replacement string) string {
+		text, _, _ := strings.Cut(strings.Split(string(page), "```yaml\n")[number], "```")
+		if !strings.Contains(text, old) {
+			t.Fatalf("YAML example %d does not contain %q", number, old)
+		}
+		return strings.NewReplacer(old, replacement, "HASH", hashOf(t, password)).Replace(text)
+	}
+	write(t, filepath.Join(dir, "tencent.key"), "sim-key\n"+simSecret+"\n")
+	s := &system{t: t}
+	s.opts.Policy = []byte(example(2, "credentials: tencent", fmt.Sprintf("credentials: default, endpoint: %q, plain: true", tencent.addr)))
+	s.startProcess(dir, example(1, "  tencent:", "  default:"))
+	tencent.pushTo("http://" + s.opts.Callback.Listen + "/callback/" + callbackSecret)
+	c := &client{ESME: smpptest.Dial(t, s.opts.SMPP.Listen), t: t}
+	c.Timeout = waitTimeout
+	c.MustBind(smpp.Transceiver, "bank", password)
+	want(t, "receipt state", c.receipt(c.mustSubmit(phone, tencentCodeText)).State, smpp.StateDelivered)
 }
 
 func TestTencentLostAnswerIsQueriedAfterARestart(t *testing.T) {

@@ -38,8 +38,8 @@ func newTemplateList() *cobra.Command {
 	var asJSON bool
 	cmd := &cobra.Command{
 		Use:   "list",
-		Short: "List the templates and signatures of the Alibaba Cloud accounts",
-		Long: `List the templates and signatures of the Alibaba Cloud accounts in the current policy.
+		Short: "List the templates and signatures of the provider accounts",
+		Long: `List the templates and signatures of the provider accounts in the current policy.
 You can send the command to any node.
 
 STATE is the result of Alibaba Cloud's audit: passed, pending, rejected or withdrawn. "absent" means
@@ -139,7 +139,7 @@ A template that is not valid in a policy is printed as a comment, with the reaso
 	}
 	policyFlag(cmd, &f.policy)
 	httpFlag(cmd, &f.node)
-	cmd.Flags().StringVar(&f.account, "cloud-account", "", "only this Alibaba Cloud account")
+	cmd.Flags().StringVar(&f.account, "cloud-account", "", "only this provider account")
 	return cmd
 }
 

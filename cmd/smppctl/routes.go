@@ -20,7 +20,7 @@ func newRoutes() *cobra.Command {
 		Short: "Show the state of each route",
 		Long: `Show the state of each route, as the leader sees it. You can send the command to any node.
 
-  ACCOUNT  the Alibaba Cloud account
+  ACCOUNT  the provider account
   CIRCUIT  closed:    the route is in use
            open:      the route is out of use after errors
            half-open: one message at a time probes the route

@@ -21,6 +21,9 @@ func registrationRows(r *request) (rows []registrationRow, omitted int, err erro
 	var catalogs adminapi.Catalogs
 	err = r.shared(statusInterval, "/v1/catalog", nil, &catalogs)
 	for _, c := range catalogs.Accounts {
+		if c.Kind != "" { // Only Alibaba Cloud lists carrier registrations.
+			continue
+		}
 		for _, s := range c.Signatures {
 			if !s.State.Passed() {
 				continue

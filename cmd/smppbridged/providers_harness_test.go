@@ -1,0 +1,257 @@
+package main
+
+import (
+	"context"
+	"fmt"
+	"net"
+	"net/http"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"smppbridge/bridge/aliyun/aliyunsim"
+	"smppbridge/bridge/tencent/tencentsim"
+	"smppbridge/cmd/internal/nodefiles"
+	"smppbridge/configs"
+	"smppbridge/smpp"
+	"smppbridge/store"
+)
+
+// providersPolicy gets one route for each provider. It allows resends, so that the tests can show
+// that only the China site repeats an uncertain call.
+const providersPolicy = `
+signatures: [阿里云测试]
+classes:
+  otp: {validity: 10m, on_uncertain: resend, resend_after: 1s, phone_limits: [{per: minute, limit: 3}]}
+templates:
+  - code: SMS_100000001
+    class: otp
+    text: 您的验证码是${code}，5分钟内有效，请勿泄露。
+    tencent: {id: "1000001", signature: 速通银行}
+    aliyun_intl: {id: SMS_100000001}
+accounts:
+  - {system_id: once, password_hash: "%[1]s", sign_name: 阿里云测试}
+  - {system_id: twice, password_hash: "%[1]s", sign_name: 阿里云测试, second_way: 2s}
+routes:
+`
+
+// A simulatedProvider gives the simulators of all providers one interface.
+type simulatedProvider struct {
+	kind, addr string
+	routeKeys  string // the route's keys that depend on the kind
+
+	setFaults      func(aliyunsim.Faults) error
+	releaseReports func()
+	refuse         func()                 // closes the listener and all connections
+	pushTo         func(baseURL string)   // baseURL ends with the callback secret
+	smsCount       func(phone string) int // phone has no country code
+	faultsUsed     func(total int) bool   // reports whether all faults have occurred; each must have Count 1
+}
+
+func simulateAliyun(t *testing.T, kind, callbackPath string) *simulatedProvider {
+	t.Helper()
+	cfg := aliyunsim.DevConfig()
+	cfg.International = kind == configs.KindAliyunIntl
+	cfg.Reports = aliyunsim.ReportConfig{Delay: 20 * time.Millisecond, Retries: retryEvery(50*time.Millisecond, 1000)}
+	sim, err := aliyunsim.New(cfg)
+	if err != nil {
+		t.Fatal(err)
+	}
+	ledger := &system{sim: sim}
+	return &simulatedProvider{
+		kind: kind, addr: serveSimulator(t, sim), routeKeys: "account: " + kind,
+		setFaults: sim.SetFaults, releaseReports: func() { sim.ReleaseReports() },
+		refuse: func() {
+			want(t, "error of BeginOutage", sim.BeginOutage(aliyunsim.Outage{Kind: aliyunsim.OutageRefuse}), nil)
+		},
+		pushTo:     func(baseURL string) { sim.SetReportURL(baseURL + callbackPath) },
+		smsCount:   func(phone string) int { return ledger.smsCount(phone) + ledger.smsCount("86"+phone) },
+		faultsUsed: func(int) bool { return len(sim.Faults()) == 0 },
+	}
+}
+
+func simulateTencent(t *testing.T) *simulatedProvider {
+	t.Helper()
+	cfg := tencentsim.DevConfig()
+	cfg.ReportDelay, cfg.NoLimits = 20*time.Millisecond, true // Tencent's limit per phone would hide a duplicate.
+	sim := tencentsim.New(cfg)
+	addr, stop := serveTencent(t, sim)
+	return &simulatedProvider{
+		kind: configs.KindTencent, addr: addr, routeKeys: `credentials: tencent, tencent: {app_id: "1400000000"}`,
+		setFaults: sim.SetFaults, releaseReports: sim.ReleaseReports, refuse: stop,
+		pushTo: func(baseURL string) { sim.SetCallbackURL(baseURL + "/tencent") },
+		smsCount: func(phone string) (n int) {
+			for _, sms := range sim.Ledger() {
+				n += strings.Count(sms.Phone, phone)
+			}
+			return n
+		},
+		faultsUsed: func(total int) bool {
+			for _, n := range sim.Injected() {
+				total -= n
+			}
+			return total == 0
+		},
+	}
+}
+
+// serveTencent runs the simulator until the returned function is called or the test ends.
+func serveTencent(t *testing.T, sim *tencentsim.Server) (addr string, stop func()) {
+	t.Helper()
+	ln, err := net.Listen("tcp", freeAddr(t))
+	if err != nil {
+		t.Fatal(err)
+	}
+	ctx, cancel := context.WithCancel(t.Context())
+	done := make(chan error)
+	go func() { done <- sim.Run(ctx, ln) }()
+	stop = sync.OnceFunc(func() {
+		cancel()
+		want(t, "error of the simulator", <-done, nil)
+	})
+	t.Cleanup(stop)
+	return ln.Addr().String(), stop
+}
+
+// A providersRig is a three-node cluster whose policy has routes to all three providers.
+type providersRig struct {
+	*testCluster
+	tested  *simulatedProvider
+	others  []*simulatedProvider
+	keyFile string  // holds a key that all simulators accept
+	entry   *system // the node that serves the clients and receives the reports
+	clients map[string]*client
+}
+
+// forEachProvider runs a subtest for each provider, with nodes that are not started yet. The tested
+// provider's route has priority 1. The routes of the other two providers get otherRouteKeys.
+func forEachProvider(t *testing.T, otherRouteKeys string, test func(*testing.T, *providersRig)) {
+	for _, kind := range []string{configs.KindDysmsapi, configs.KindAliyunIntl, configs.KindTencent} {
+		t.Run(kind, func(t *testing.T) {
+			t.Parallel()
+			test(t, prepareProviders(t, kind, otherRouteKeys))
+		})
+	}
+}
+
+func prepareProviders(t *testing.T, testedKind, otherRouteKeys string) *providersRig {
+	t.Helper()
+	r := &providersRig{keyFile: filepath.Join(t.TempDir(), "key")}
+	policy := fmt.Appendf(nil, providersPolicy, hashOf(t, password))
+	for _, p := range []*simulatedProvider{
+		simulateAliyun(t, configs.KindDysmsapi, "/smsreport"), simulateAliyun(t, configs.KindAliyunIntl, "/aliyun-intl"), simulateTencent(t),
+	} {
+		keys := otherRouteKeys
+		if p.kind == testedKind {
+			r.tested, keys = p, "priority: 1, timeout: 1m"
+		} else {
+			r.others = append(r.others, p)
+		}
+		policy = fmt.Appendf(policy, "  - {name: %s, kind: %[1]s, endpoint: %q, plain: true, %s, %s}\n", p.kind, p.addr, p.routeKeys, keys)
+	}
+	write(t, r.keyFile, "sim-key\n"+simSecret+"\n")
+	keys, err := nodefiles.TencentKeys(map[string]configs.Credential{"tencent": {Source: configs.SourceTencent, File: r.keyFile}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	r.testCluster = prepareThree(t, func(o *options) { o.Policy, o.TencentKeys = policy, keys })
+	return r
+}
+
+// connect binds both accounts to the second node, and directs all reports to that node.
+func (r *providersRig) connect() {
+	r.entry = r.nodes[1]
+	for _, p := range append(r.others, r.tested) {
+		p.pushTo("http://" + r.entry.callbackAddr.String() + "/callback/" + callbackSecret)
+	}
+	r.clients = map[string]*client{"once": r.entry.bind("once", smpp.Transceiver), "twice": r.entry.bind("twice", smpp.Transceiver)}
+}
+
+// startWithLeaderProcess starts the cluster. The first node runs as a process, so that it can be
+// killed.
+func (r *providersRig) startWithLeaderProcess() *exec.Cmd {
+	first := r.nodes[0]
+	process := first.startProcess(filepath.Dir(r.keyFile), "credentials: {default: {source: file, file: key}, tencent: {source: tencent, file: key}}")
+	for _, s := range r.nodes[1:] {
+		started := s.startLater()
+		first.join(s)
+		r.awaitStart(s, started)
+	}
+	first.eventually("the process is the leader", func() bool { // A busy machine may have caused an election.
+		if first.clusterDoc().Leader == "n1" {
+			return true
+		}
+		first.ask(http.MethodPost, "/v1/cluster/transfer", `{"node":"n1"}`)
+		return false
+	})
+	return process
+}
+
+// startProcess writes the configuration and the policy to dir, starts the daemon, and waits until it
+// is ready. The parameter "credentials" is that section of the configuration.
+func (s *system) startProcess(dir, credentials string) *exec.Cmd {
+	s.t.Helper()
+	rig, o := &crashRig{binary: buildDaemon(s.t), config: filepath.Join(dir, "node.yaml")}, &s.opts
+	o.SMPP.Listen, o.HTTP.Listen, o.Callback.Listen = freeAddr(s.t), freeAddr(s.t), freeAddr(s.t)
+	write(s.t, filepath.Join(dir, "policy.yaml"), string(o.Policy))
+	write(s.t, rig.config, fmt.Sprintf(`
+node_id: n1
+data_dir: %s/data
+smpp: {listen: %q}
+http: {listen: %q}
+callback: {listen: %q, secret: %s}
+cluster: {listen: %q}
+log: {level: error, format: text}
+`, dir, o.SMPP.Listen, o.HTTP.Listen, o.Callback.Listen, callbackSecret, freeAddr(s.t))+credentials)
+	process := rig.startNode(s.t)
+	s.t.Cleanup(func() { _, _ = process.Process.Kill(), process.Wait() })
+	s.eventually("the process is ready", func() bool {
+		status, _ := s.ask(http.MethodGet, "/readyz", "")
+		return status == http.StatusOK
+	})
+	return process
+}
+
+// A testCode is a one-time code with a phone number of its own.
+type testCode struct {
+	account, phone, id string
+	fault              aliyunsim.Fault // the fault of its first call, if any
+}
+
+func newTestCode(account string, index int) *testCode {
+	return &testCode{account: account, phone: fmt.Sprintf("139%08d", index)}
+}
+
+// submit repeats a refused submit, because a busy machine can cause an election.
+func (r *providersRig) submit(c *testCode) {
+	r.entry.eventually("the code is accepted", func() bool {
+		status, id := r.clients[c.account].submit(c.phone, tencentCodeText)
+		c.id = id
+		return status == smpp.StatusOK
+	})
+}
+
+// awaitCall waits until a call of the code has succeeded or is uncertain.
+func (r *providersRig) awaitCall(c *testCode) {
+	r.entry.eventually("the call of message "+c.id, func() bool {
+		state := r.entry.state(c.id)
+		return state == store.StateSent || state == store.StateUncertain || state == store.StateFinal
+	})
+}
+
+// result waits for the receipt of a code. It returns the receipt's state, and the number of SMS that
+// each company has sent.
+func (r *providersRig) result(c *testCode) (state string, alibaba, tencent int) {
+	state = r.clients[c.account].receipt(c.id).State.String()
+	for _, p := range append(r.others, r.tested) {
+		if p.kind == configs.KindTencent {
+			tencent += p.smsCount(c.phone)
+		} else {
+			alibaba += p.smsCount(c.phone)
+		}
+	}
+	return state, alibaba, tencent
+}

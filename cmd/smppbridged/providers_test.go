@@ -1,0 +1,165 @@
+package main
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"smppbridge/bridge/aliyun/aliyunsim"
+	"smppbridge/configs"
+)
+
+// The other two providers have the preferred routes.
+func TestEachProviderAloneWhileOthersRefuse(t *testing.T) {
+	t.Parallel()
+	forEachProvider(t, "priority: 0", func(t *testing.T, r *providersRig) {
+		r.start()
+		r.connect()
+		for _, p := range r.others {
+			p.refuse()
+		}
+		for _, c := range r.sendCodes(0, 20) {
+			r.wantResult(c, "DELIVRD with 1 SMS")
+		}
+	})
+}
+
+// The other two providers have the preferred routes, and get codes until their circuits open. Only
+// the codes that they got can end as UNKNOWN.
+func TestEachProviderAloneWhileOthersAreSilent(t *testing.T) {
+	t.Parallel()
+	forEachProvider(t, "priority: 0, timeout: 500ms", func(t *testing.T, r *providersRig) {
+		r.start()
+		r.connect()
+		for _, p := range r.others {
+			want(t, "error of SetFaults", p.setFaults(aliyunsim.Faults{{Kind: aliyunsim.FaultBlackHole}}), nil)
+		}
+		var codes []*testCode
+		unsent := func(c *testCode) bool { return r.tested.smsCount(c.phone) == 0 }
+		r.entry.eventually("the remaining provider sends ten codes in a row", func() bool {
+			batch := r.sendCodes(len(codes), 10)
+			codes = append(codes, batch...)
+			return !slices.ContainsFunc(batch, unsent)
+		})
+		for _, c := range codes {
+			r.wantResult(c, "DELIVRD with 1 SMS", "UNKNOWN with 0 SMS")
+		}
+	})
+}
+
+// sendCodes submits codes without second_way, and waits for their calls.
+func (r *providersRig) sendCodes(firstIndex, count int) (codes []*testCode) {
+	for i := range count {
+		codes = append(codes, newTestCode("once", firstIndex+i))
+		r.submit(codes[i])
+	}
+	for _, c := range codes {
+		r.awaitCall(c)
+	}
+	return codes
+}
+
+func (r *providersRig) wantResult(c *testCode, allowed ...string) {
+	r.t.Helper()
+	state, alibaba, tencent := r.result(c)
+	if got := fmt.Sprintf("%s with %d SMS", state, alibaba+tencent); !slices.Contains(allowed, got) || max(alibaba, tencent) > 1 {
+		r.t.Errorf("account %s, fault %q, executed = %v: result = %s (%d through Tencent); want one of %q, and at most one SMS per company",
+			c.account, c.fault.Kind, c.fault.Executed, got, tencent, allowed)
+	}
+}
+
+// wantResultOfUncertainCall checks the table "Calls without an answer" of bridge/PROMISES.md.
+func (r *providersRig) wantResultOfUncertainCall(c *testCode) {
+	r.t.Helper()
+	switch {
+	case c.account == "twice" || r.tested.kind == configs.KindDysmsapi:
+		r.wantDelivered(c)
+	case !c.fault.Executed:
+		r.wantResult(c, "UNKNOWN with 0 SMS")
+	case r.tested.kind == configs.KindAliyunIntl: // A report for a mainland number has no OutId.
+		r.wantResult(c, "UNKNOWN with 1 SMS")
+	default: // On a busy machine, the report can arrive after resend_after.
+		r.wantResult(c, "DELIVRD with 1 SMS", "UNKNOWN with 1 SMS")
+	}
+}
+
+func (r *providersRig) wantDelivered(c *testCode) {
+	r.t.Helper()
+	if c.account == "twice" {
+		r.wantResult(c, "DELIVRD with 1 SMS", "DELIVRD with 2 SMS")
+	} else {
+		r.wantResult(c, "DELIVRD with 1 SMS")
+	}
+}
+
+// codesWithFaults returns one code for each account and fault. It also returns the faults for the
+// simulator, each limited to one call for its code.
+func codesWithFaults(faults ...aliyunsim.Fault) (codes []*testCode, limited aliyunsim.Faults) {
+	for _, f := range faults {
+		for _, account := range []string{"once", "twice"} {
+			c := newTestCode(account, len(codes))
+			f.Suffix, f.Count = c.phone, 1
+			c.fault = f
+			codes, limited = append(codes, c), append(limited, f)
+		}
+	}
+	return codes, limited
+}
+
+func TestEachProviderUnderFaults(t *testing.T) {
+	t.Parallel()
+	var faults aliyunsim.Faults
+	uncertain := []aliyunsim.FaultKind{"drop", "reset", "redirect", "error500", "html502", "empty503", "business", "truncated", "garbage"}
+	for _, kind := range uncertain {
+		faults = append(faults, aliyunsim.Fault{Kind: kind}, aliyunsim.Fault{Kind: kind, Executed: true})
+	}
+	for kind := range strings.FieldsSeq("latency hang slow_body report_duplicate report_late report_early report_no_out_id report_unlisted throttle") {
+		faults = append(faults, aliyunsim.Fault{Kind: aliyunsim.FaultKind(kind), DelayMS: 20})
+	}
+	forEachProvider(t, "priority: 2, timeout: 1m", func(t *testing.T, r *providersRig) {
+		r.start()
+		r.connect()
+		codes, limited := codesWithFaults(faults...)
+		want(t, "error of SetFaults", r.tested.setFaults(limited), nil)
+		for pair := range slices.Chunk(codes, 2) {
+			for _, c := range pair {
+				r.submit(c)
+				r.awaitCall(c)
+			}
+			codes = append(codes, r.sendCodes(len(codes), 1)...) // A successful call keeps the circuit closed.
+		}
+		want(t, "all faults have occurred", r.tested.faultsUsed(len(limited)), true)
+		for _, c := range codes {
+			if slices.Contains(uncertain, c.fault.Kind) {
+				r.wantResultOfUncertainCall(c)
+			} else {
+				r.wantDelivered(c)
+			}
+		}
+	})
+}
+
+// The leader gets SIGKILL during four calls. The provider has executed two of them.
+func TestEachProviderWhenTheLeaderIsKilled(t *testing.T) {
+	t.Parallel()
+	forEachProvider(t, "priority: 2, timeout: 1m", func(t *testing.T, r *providersRig) {
+		leader := r.startWithLeaderProcess()
+		r.connect()
+		codes, faults := codesWithFaults(
+			aliyunsim.Fault{Kind: aliyunsim.FaultHang, Executed: true, DelayMS: 120_000}, aliyunsim.Fault{Kind: aliyunsim.FaultBlackHole})
+		withhold := aliyunsim.Fault{Kind: aliyunsim.FaultReportWithhold, Count: 1}
+		faults = append(faults, withhold, withhold)
+		want(t, "error of SetFaults", r.tested.setFaults(faults), nil)
+		for _, c := range codes {
+			r.submit(c)
+		}
+		r.entry.eventually("all calls have reached the provider", func() bool { return r.tested.faultsUsed(len(faults)) })
+		want(t, "error of Kill", leader.Process.Kill(), nil)
+		r.tested.releaseReports()
+		for _, c := range codes {
+			r.wantResultOfUncertainCall(c)
+		}
+		r.wantDelivered(r.sendCodes(len(codes), 1)[0])
+	})
+}
