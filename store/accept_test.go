@@ -12,7 +12,7 @@ func tokenAccept(incarnation, seq, lowest uint64) *Accept {
 	}
 }
 
-// A message is accepted only once, even if its proposal is repeated.
+// A node may propose the same Accept command twice. Its messages must be stored only once.
 func TestRepeatedTokenHasFirstResult(t *testing.T) {
 	h := newHarness(t)
 	h.apply(&NodeUp{Node: "n1", Incarnation: 7})
@@ -25,22 +25,22 @@ func TestRepeatedTokenHasFirstResult(t *testing.T) {
 	if h.Figures().NextNumber != next {
 		t.Error("the repeated Accept stored its messages again")
 	}
-	// The result of seq 1 is kept until Token.Lowest exceeds 1.
+	// The store keeps the result for Token.Seq 1 until a later token has Lowest > 1.
 	h.apply(tokenAccept(7, 2, 1))
 	if again := h.apply(tokenAccept(7, 1, 1)); !reflect.DeepEqual(again, first) {
-		t.Errorf("result of seq 1, repeated after seq 2 = %+v, want %+v", again, first)
+		t.Errorf("result of repeating token 1 after token 2 = %+v, want %+v", again, first)
 	}
 	h.apply(tokenAccept(7, 3, 2))
 	wantGone(t, "below Token.Lowest", h.apply(tokenAccept(7, 1, 1)))
 	wantGone(t, "of an earlier incarnation", h.apply(tokenAccept(6, 1, 1)))
-	wantGone(t, "of an incarnation that is not up yet", h.apply(tokenAccept(8, 1, 1)))
+	wantGone(t, "of an incarnation that no NodeUp has registered", h.apply(tokenAccept(8, 1, 1)))
 	h.apply(&NodeUp{Node: "n1", Incarnation: 8})
 	wantGone(t, "of the previous incarnation", h.apply(tokenAccept(7, 2, 2)))
 	if r := h.apply(tokenAccept(8, 1, 1)).(*AcceptResult); r.Items[0].Code != AcceptOK {
 		t.Errorf("result for the first token of the new incarnation = %+v, want AcceptOK", r)
 	}
 	if next := h.Figures().NextNumber; next != 9 {
-		t.Errorf("next number %s, want 9 after four Accepts with two messages each", next)
+		t.Errorf("next message number = %s, want 9 after four Accepts with two messages each", next)
 	}
 }
 
@@ -67,15 +67,15 @@ func TestAllChargesOrNone(t *testing.T) {
 	check := func(want ...AcceptItem) {
 		t.Helper()
 		if got := h.apply(c).(*AcceptResult).Items; !reflect.DeepEqual(got, want) {
-			t.Fatalf("\n got %+v\nwant %+v", got, want)
+			t.Fatalf("results of Accept:\n got %+v\nwant %+v", got, want)
 		}
 	}
 	over := AcceptItem{Code: AcceptOverLimit, Limit: 1}
 	check(AcceptItem{Code: AcceptOK, Number: 1}, AcceptItem{Code: AcceptOK, Number: 2}, AcceptItem{Code: AcceptOK, Number: 3}, over, over)
 	h.restart()
 	check(over, over, over, over, over)
-	// Ending one message frees a slot for another. Refused messages use no tokens, so 6 tokens
-	// remain after the next Accept.
+	// Closing one message makes room for one more open message. Only accepted messages use
+	// tokens of the rate limit, so 6 of the 10 tokens remain after the next Accept.
 	h.apply(&Close{Items: []CloseItem{{Number: 2, Revision: 1, Ending: EndRejected}}})
 	check(AcceptItem{Code: AcceptOK, Number: 4}, over, over, over, over)
 	c.Charges[0][1].Rules[0].Limit = 100
@@ -83,7 +83,7 @@ func TestAllChargesOrNone(t *testing.T) {
 	check(AcceptItem{Code: AcceptOK, Number: 5}, AcceptItem{Code: AcceptOK, Number: 6}, AcceptItem{Code: AcceptOK, Number: 7},
 		AcceptItem{Code: AcceptOK, Number: 8}, AcceptItem{Code: AcceptOK, Number: 9})
 	check(AcceptItem{Code: AcceptOK, Number: 10}, none, none, none, none)
-	h.now += 100 // refills one token
+	h.now += 100 // 100 ms add one token to the bucket
 	check(AcceptItem{Code: AcceptOK, Number: 11}, none, none, none, none)
 }
 
@@ -108,7 +108,7 @@ func TestStalePolicyIsDecidedAgain(t *testing.T) {
 	defer cancel()
 	put(1)
 	if len(wake) != 1 {
-		t.Error("a watcher of the policy was not woken")
+		t.Error("the watcher was not notified of the new policy")
 	}
 	if it := h.apply(c).(*AcceptResult).Items[0]; it.Code != AcceptStalePolicy {
 		t.Errorf("Accept with an old policy version = %+v, want AcceptStalePolicy", it)
@@ -145,7 +145,7 @@ func TestBinds(t *testing.T) {
 	}
 	for _, s := range steps {
 		if s.got != s.want {
-			t.Errorf("%s: %+v, want %+v", s.name, s.got, s.want)
+			t.Errorf("%s: result of BindOpen = %+v, want %+v", s.name, s.got, s.want)
 		}
 	}
 	h.apply(&BindClose{Node: "n1", Incarnation: 1, Session: 1})

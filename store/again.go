@@ -1,9 +1,10 @@
 package store
 
-// AgainVersion is the cluster version that Redeliver and Message.Resends need.
+// AgainVersion is the minimum cluster version for Redeliver and Message.Resends.
 const AgainVersion = 4
 
-// Redeliver puts the receipts of final messages into their outboxes again. Result: None.
+// Redeliver is the command that queues the receipts of final messages again. Its result is
+// None.
 type Redeliver struct{ Items []RedeliverItem }
 
 // A RedeliverItem names a message and its last receipt. The item has no effect if that receipt
@@ -11,7 +12,7 @@ type Redeliver struct{ Items []RedeliverItem }
 // repeat.
 type RedeliverItem struct {
 	Number  Number
-	Receipt uint64 // Status.Receipt
+	Receipt uint64 // expected value of Status.Receipt
 }
 
 func (*Redeliver) kind() Kind { return KindRedeliver }
@@ -40,9 +41,9 @@ func applyRedeliver(t *txn, c *Redeliver) None {
 	return None{}
 }
 
-// acceptCopy accepts a copy of a message that an operator resends (Message.Resends). It sets
-// Status.Resent on the original in the same transaction. A deleted original is treated as
-// already resent, because its status can no longer be checked.
+// acceptCopy accepts the copy that is created when an operator resends a message. It sets
+// Status.Resent on the original message, so that a second copy is refused. If the original was
+// deleted, that flag cannot be checked, and the copy is refused too.
 func acceptCopy(t *txn, raw []byte, v messageView, set *chargeSet, counted bool) AcceptItem {
 	original := v.resends
 	s, ok := t.status(original)
@@ -51,7 +52,7 @@ func acceptCopy(t *txn, raw []byte, v messageView, set *chargeSet, counted bool)
 	}
 	v.resends = 0
 	item := t.acceptMessage(raw, &v, set, counted)
-	if item.Code == AcceptOK || item.Code == AcceptDuplicate { // if the copy is a duplicate, the ESME has already resubmitted the message
+	if item.Code == AcceptOK || item.Code == AcceptDuplicate { // AcceptDuplicate means that the ESME has already resubmitted the message
 		s.Resent = true
 		t.writeStatus(original, &s)
 	}

@@ -15,15 +15,15 @@ func (t *txn) genesis(c *Genesis) None {
 	return None{}
 }
 
-// nodeDown applies a NodeDown. The incarnation stays current, so a node that is still running
-// can register its binds again.
+// nodeDown removes the binds of an unreachable node. The node may still be running, so the id
+// of its process (the incarnation) stays valid. The node can then register its binds again.
 func (t *txn) nodeDown(c *NodeDown) None {
 	t.dropBinds(c.Node, func(incarnation uint64) bool { return incarnation == c.Incarnation })
 	return None{}
 }
 
-// raise applies a Raise. An unknown version stops the node, because the node could not apply
-// later entries correctly.
+// raise increases the cluster version. It returns an error if this release does not know the
+// new version. The node then stops, because it would apply later entries incorrectly.
 func (t *txn) raise(c *Raise) (None, error) {
 	if c.Version <= t.meta.clusterVersion {
 		return None{}, nil
@@ -41,8 +41,8 @@ func (t *txn) mark(index uint64) None {
 	return None{}
 }
 
-// verify applies a Verify. It compares the hashes only if the Verify refers to this node's
-// latest Mark.
+// verify compares this node's state hash with the hash of the majority. The node remembers only
+// the hash at the latest Mark command, so a Verify for any other Mark is ignored.
 func (t *txn) verify(c *Verify) (None, error) {
 	if t.meta.markIndex == c.Mark && t.meta.markHash != c.Hash {
 		return None{}, fmt.Errorf("%w at an entry before %d: this node has hash %016x, the majority has %016x",

@@ -17,7 +17,8 @@ func (v *Bind) key() sessionKey {
 	return sessionKey{node: v.Node, incarnation: v.Incarnation, session: v.Session}
 }
 
-// nodeUp applies a NodeUp. It removes the binds and tokens of the node's earlier incarnations.
+// nodeUp registers a new incarnation of a node, that is, a new run of its process. It removes
+// the binds and proposal tokens of the earlier runs.
 func (t *txn) nodeUp(c *NodeUp) *NodeUpResult {
 	if current, up := t.nodes[c.Node]; up && c.Incarnation <= current {
 		return &NodeUpResult{OK: c.Incarnation == current, Incarnation: current}
@@ -73,8 +74,9 @@ func (t *txn) setBinds(account string, binds []Bind) {
 	t.view.bound(account)
 }
 
-// after returns the smallest key that is greater than all keys with the prefix. A prefix starts
-// with a name, so its bytes are never all 0xff.
+// after returns the smallest key that is greater than all keys with the prefix. Such a key
+// exists unless the prefix consists only of 0xff bytes. That cannot happen, because every
+// prefix starts with a name.
 func after(prefix []byte) []byte {
 	k := slices.Clone(prefix)
 	for k[len(k)-1] == 0xff {
@@ -84,11 +86,13 @@ func after(prefix []byte) []byte {
 	return k
 }
 
-// SubmitterVersion is the cluster version that introduces two behaviours. A receipt belongs to
-// the node that accepted its message. A BindOpen can change Bind.Receives of an existing bind.
+// SubmitterVersion is the minimum cluster version for two behaviours:
+//
+//   - A receipt is assigned to the node that accepted its message.
+//   - A BindOpen can change Bind.Receives of an existing bind.
 const SubmitterVersion = 4
 
-// bindOpen applies a BindOpen. An existing bind is not counted again.
+// bindOpen registers a bind. If the bind is already registered, it is not counted twice.
 func (t *txn) bindOpen(c *BindOpen) *BindResult {
 	key := c.Bind.key()
 	if account, ok := t.sessions[key]; ok {

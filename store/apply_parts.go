@@ -14,8 +14,8 @@ const PartsVersion = 4
 // if the parts have neither a PartsTimeout nor a validity period.
 const keptParts = 24 * 3600 * 1000
 
-// A partSet is a record in the parts bucket. It holds an 8-byte message number for each part,
-// or 0 for a missing part.
+// A partSet lists the received parts of one long message. It holds an 8-byte message number for
+// each part, or 0 for a missing part. It is stored in the parts bucket.
 type partSet []byte
 
 func (s partSet) number(seq uint8) Number { return Number(binary.BigEndian.Uint64(s[8*(int(seq)-1):])) }
@@ -84,14 +84,15 @@ func (t *txn) newestSet(m *Message) (key []byte, set partSet) {
 		return nil, nil
 	}
 	var v []byte
-	k, _ := c.Seek(last) // no set has this number, so the cursor lands after the last set
+	k, _ := c.Seek(last) // this key never exists, so the cursor stops just after the newest set
 	if k == nil {
 		k, v = c.Last()
 	} else {
 		k, v = c.Prev()
 	}
-	// Prev returns nil at each bbolt page that this transaction has emptied. Skip these pages.
-	// Otherwise the result would depend on the page layout, which differs between nodes.
+	// Prev returns nil when it reaches a bbolt page that this transaction has emptied. The page
+	// layout differs between nodes, so these pages must be skipped to get the same result
+	// everywhere.
 	for k == nil && t.meta.clusterVersion >= PartsVersion {
 		k, v = c.Prev()
 	}

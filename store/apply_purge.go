@@ -5,9 +5,9 @@ import (
 	"fmt"
 )
 
-// These constants limit the work of one Purge, so that it does not delay other log entries. A
-// Purge examines about purgeLooks * max(Limit, purgeAtLeast) records per bucket at most. The
-// next Purge continues from the last position.
+// These constants limit the work of one Purge, so that it does not delay other log entries. In
+// each bucket, a Purge stops after about purgeLooks * max(Limit, purgeAtLeast) records. The
+// next Purge continues at that position.
 const (
 	purgeLooks   = 4
 	purgeAtLeast = 256
@@ -80,8 +80,8 @@ func (t *txn) receiptWaits(n Number, s *Status) bool {
 	return t.get(bktOutbox, outboxKey(string(v.account), s.Receipt)) != nil
 }
 
-// purgeAttempts deletes old attempts. An attempt is old if it began before the given time and
-// all its messages ended before that time.
+// purgeAttempts deletes the records of old API calls. A call is old if it began before the
+// given time and all its messages became final before that time.
 func (t *txn) purgeAttempts(before int64, looks int) (more bool) {
 	var gone []AttemptID
 	c := t.bucket(bktAttempts).Cursor()
@@ -122,7 +122,7 @@ func (t *txn) purgeAttempts(before int64, looks int) (more bool) {
 	return more
 }
 
-// allEnded reports whether every member of an attempt is deleted or became final before the
+// allEnded reports whether every message of an API call was deleted or became final before the
 // given time.
 func (t *txn) allEnded(a *attemptRecord, before int64) bool {
 	for i := range a.members {
@@ -134,7 +134,7 @@ func (t *txn) allEnded(a *attemptRecord, before int64) bool {
 	return true
 }
 
-// purgeSends deletes expired charges on phone numbers.
+// purgeSends deletes the usage records that the limits per phone number no longer need.
 func (t *txn) purgeSends(looks int) (more bool) {
 	old := t.meta.clock - chargeRetention
 	return t.purgeFront(bktSends, looks, func(k, raw []byte) bool {
@@ -148,7 +148,7 @@ func (t *txn) purgeSends(looks int) (more bool) {
 	})
 }
 
-// purgeOrphans deletes unmatched reports that are older than keptOrphans.
+// purgeOrphans deletes delivery reports that match no API call and are older than keptOrphans.
 func (t *txn) purgeOrphans(looks int) (more bool) {
 	return t.purgeFront(bktOrphans, looks, func(k, raw []byte) bool {
 		r, at, err := decodeOrphan(raw)

@@ -7,9 +7,9 @@ import (
 	bolt "go.etcd.io/bbolt"
 )
 
-// recover applies a Recover command, which starts a new epoch after the loss of a majority. It
-// records the last known attempt number of the old epoch. Only the lost nodes can have used a
-// higher number in that epoch.
+// recover starts a new epoch after the cluster has lost a majority of its nodes. An epoch is
+// the period between two recoveries. The method records the last known attempt number of the
+// old epoch. If a higher number of that epoch appears later, it must come from the lost nodes.
 func (t *txn) recover(c *Recover) None {
 	m := &t.meta
 	t.put(bktMeta, epochKey(m.epoch), append(key8(m.nextAttempt), key8(uint64(t.at))...))
@@ -24,7 +24,8 @@ func (t *txn) recover(c *Recover) None {
 	return None{}
 }
 
-// epochKey returns the key in the meta bucket for an epoch's last attempt and end time.
+// epochKey returns a key in the meta bucket. Its value holds the epoch's last attempt number
+// and end time.
 func epochKey(epoch uint64) []byte {
 	return binary.BigEndian.AppendUint64([]byte(metaEpoch), epoch)
 }
@@ -48,12 +49,14 @@ func (s *Store) Recovered() (at int64, err error) {
 	return at, err
 }
 
-// LostOutID reports whether an OutId belongs to a lost call. A call is lost if this cluster
-// made it but the state has no record of it. Such a call may have sent a message that has
-// Status.Held.
+// LostOutID reports whether an OutId belongs to a lost API call. A call is lost if this cluster
+// made it but the state has no record of it. Messages marked with Status.Held may have been
+// sent by such a call.
 //
-// A lost call is recognised by its attempt number. Either a Skip command skipped the number, or
-// the number is higher than the last known attempt of a past epoch.
+// The OutId contains an epoch and an attempt number. The call is lost in two cases:
+//
+//   - A Skip command skipped the attempt number.
+//   - The epoch has ended, and the attempt number is higher than its last known number.
 func (s *Store) LostOutID(outID string) (lost bool, err error) {
 	cluster, epoch, id, err := ParseOutID(outID)
 	if err != nil {
@@ -69,8 +72,8 @@ func (s *Store) LostOutID(outID string) (lost bool, err error) {
 	return lost, err
 }
 
-// forgetNodes removes all nodes with their tokens and binds. The surviving nodes register
-// again.
+// forgetNodes removes all nodes with their proposal tokens and binds. The surviving nodes
+// register again later.
 func (t *txn) forgetNodes() {
 	for k, _ := t.bucket(bktNodes).Cursor().First(); k != nil; k, _ = t.bucket(bktNodes).Cursor().First() {
 		d := decode(k)
@@ -107,7 +110,7 @@ func (t *txn) delAll(id bucketID) {
 	}
 }
 
-// sendable lists all open messages, except the parts of long messages.
+// sendable lists all messages that are not final. It omits the parts of long messages.
 func (t *txn) sendable() []Number {
 	var numbers []Number
 	c := t.bucket(bktStates).Cursor()

@@ -6,7 +6,7 @@ func (t *txn) replace(c *Replace) *ReplaceResult {
 		return &ReplaceResult{Code: ReplaceLate}
 	}
 	raw, v := t.message(c.Number)
-	if v.flags&(hasParts|hasSegment) != 0 { // parts and joined messages cannot be replaced
+	if v.flags&(hasParts|hasSegment) != 0 { // a long message and its parts cannot be replaced
 		return &ReplaceResult{Code: ReplaceLate}
 	}
 	if p := c.Message.PolicyVersion; p != 0 && p != t.meta.policy {

@@ -5,7 +5,8 @@ import (
 	"slices"
 )
 
-// begin applies a Begin. It grants or refuses each message separately.
+// begin records new attempts (API calls). It decides separately for each message whether it may
+// be sent.
 func (t *txn) begin(c *Begin) *BeginResult {
 	r := &BeginResult{Attempts: make([]BegunAttempt, len(c.Attempts))}
 	sets := t.resolve(c.Charges)
@@ -22,7 +23,7 @@ func (t *txn) beginAttempt(a *BeginAttempt, sets []chargeSet) BegunAttempt {
 		begun.Members[i].Limit = -1
 	}
 	if t.cluster == "" {
-		return begun // an OutId needs the cluster id, which Genesis sets
+		return begun // an OutId cannot be built until Genesis has set the cluster id
 	}
 	if a.Charges >= 0 {
 		if limit, at := sets[a.Charges].room(t.at); limit >= 0 {
@@ -38,7 +39,7 @@ func (t *txn) beginAttempt(a *BeginAttempt, sets []chargeSet) BegunAttempt {
 	}
 	if len(record.members) > 0 {
 		if a.Charges >= 0 {
-			sets[a.Charges].add(t) // the check above is still valid, because the members use other meters
+			sets[a.Charges].add(t) // the call still fits its limits, because its messages count against different limits
 		}
 		t.meta.nextAttempt = uint64(id)
 		t.put(bktAttempts, key8(uint64(id)), record.encodeIn(t.arena))
@@ -48,7 +49,8 @@ func (t *txn) beginAttempt(a *BeginAttempt, sets []chargeSet) BegunAttempt {
 	return begun
 }
 
-// beginMember adds a member to the attempt record, or returns the reason for refusing it.
+// beginMember adds one message to the record of an API call, or returns the reason why the
+// message cannot be sent now.
 func (t *txn) beginMember(a *BeginAttempt, m *BeginMember, id AttemptID, record *attemptRecord, sets []chargeSet) BegunMember {
 	refused := BegunMember{Limit: -1}
 	status, ok := t.status(m.Number)
@@ -56,12 +58,12 @@ func (t *txn) beginMember(a *BeginAttempt, m *BeginMember, id AttemptID, record 
 		return refused
 	}
 	if status.Alone && len(a.Members) > 1 || record.hasPhone(m.Phone) {
-		return refused // the message stays due for another call
+		return refused // a later call will send the message
 	}
 	_, v := t.message(m.Number)
-	account := string(v.account) // copied, because a put may invalidate v
+	account := string(v.account) // copy the name, because a write to the bucket may invalidate v
 	if v.expires > 0 && v.expires <= t.at {
-		return refused // expired; the message stays due until it is closed
+		return refused // the message has expired, and a Close command will end it
 	}
 	first := t.meta.nextSend
 	if m.Charges >= 0 {
@@ -76,7 +78,7 @@ func (t *txn) beginMember(a *BeginAttempt, m *BeginMember, id AttemptID, record 
 		class: m.Class, signName: m.SignName,
 	})
 	if status.Attempt != 0 {
-		t.bizDone(status.Attempt) // a late response may have added a BizID while the message waited for its retry
+		t.bizDone(status.Attempt) // a late response may have added the previous attempt to the BizID index
 	}
 	next := status
 	next.State, next.Attempt, next.Tries = StateSending, id, min(status.Tries, 254)+1
@@ -94,8 +96,8 @@ func chargeIndex(i int) int8 { return int8(min(i, 127)) }
 // without an expiry time.
 const neverPause = 3600 * 1000
 
-// postpone delays a message until its limits may allow it. If the message expires earlier, it
-// becomes due at its expiry time.
+// postpone delays a message that exceeds a limit until the given time. If the message expires
+// earlier, it becomes due at its expiry time.
 func (t *txn) postpone(n Number, was *Status, at, expires int64) int64 {
 	next := *was
 	next.DueAt = t.again(at, expires)
@@ -133,8 +135,9 @@ func (t *txn) finish(c *Finish) *FinishResult {
 	return r
 }
 
-// outcome applies the outcome of an attempt to its members in StateSending. A late response
-// also applies to members in StateUncertain. The result reports whether anything changed.
+// outcome applies the outcome of an API call to the call's messages in StateSending. A late
+// response also applies to messages in StateUncertain. The method reports whether anything
+// changed.
 func (t *txn) outcome(o *Outcome) bool {
 	a, ok := t.attempt(o.Attempt)
 	if !ok {
@@ -170,7 +173,7 @@ func (t *txn) outcome(o *Outcome) bool {
 	return moved > 0 || recorded && current > 0
 }
 
-// applyOutcome updates the status of one member of a finished attempt.
+// applyOutcome updates the status of one message of a finished API call.
 func (t *txn) applyOutcome(o *Outcome, a *attemptRecord, m *memberRecord, was *Status) {
 	next := *was
 	switch o.Kind {
@@ -205,16 +208,16 @@ func (t *txn) retry(n Number, at int64) (Action, int64) {
 	return v.send(), at
 }
 
-// giveBackMember refunds the charges on a phone number for a call that was certainly not
-// executed.
+// giveBackMember removes a message from the usage counted for its phone number. It is used when
+// the provider certainly did not send the message.
 func (t *txn) giveBackMember(a *attemptRecord, m *memberRecord) {
 	for i := range m.sends {
 		t.refundCharge(a.begun, m.firstSend+i)
 	}
 }
 
-// lead applies a Lead. All unfinished attempts become uncertain, because the previous leader
-// might never record their outcomes.
+// lead handles a change of leader. All unfinished API calls become uncertain, because the
+// previous leader might never record their outcomes.
 func (t *txn) lead(c *Lead) None {
 	for _, n := range t.allDue(ActionCall) {
 		was, ok := t.status(n)
@@ -259,8 +262,8 @@ func (t *txn) found(c *Found) *FoundResult {
 	return r
 }
 
-// foundOut returns the status of a message after a query result. The result refers to the
-// message's last attempt.
+// foundOut returns the new status of a message after the provider was queried about its last
+// attempt.
 func (t *txn) foundOut(it *FoundItem, was *Status) Status {
 	next := *was
 	next.DueAt = it.DueAt

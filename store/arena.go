@@ -1,7 +1,7 @@
 package store
 
-// An arena provides memory for the values of one transaction. bbolt reads the values until the
-// commit. The next transaction then reuses the memory.
+// An arena provides memory for the values of one transaction. bbolt requires these values to
+// stay valid until the commit. The next transaction then reuses the memory.
 type arena struct {
 	chunks [][]byte
 	used   int // number of chunks in use

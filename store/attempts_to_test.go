@@ -6,7 +6,7 @@ import (
 	"testing"
 )
 
-// callEach makes one call for each phone.
+// callEach begins one API call for each phone number.
 func (h *harness) callEach(phones ...int) (ids []AttemptID) {
 	c := &Begin{Charges: [][]Charge{nil}}
 	for i, n := range h.acceptFor(phones...) {
@@ -30,9 +30,9 @@ func TestAttemptsTo(t *testing.T) {
 	}
 }
 
-// BenchmarkAttemptsTo measures the lookup by phone number, which is used when the id in a
-// delivery report has an unexpected format. The phone number has calls in one or four index
-// blocks.
+// BenchmarkAttemptsTo measures the lookup of API calls by phone number. The bridge uses this
+// lookup when the id in a delivery report has an unexpected format. The benchmark runs with one
+// index block and with four.
 func BenchmarkAttemptsTo(b *testing.B) {
 	h, phones := newHarness(b), make([]int, blockPhones)
 	for i := range phones {

@@ -8,21 +8,22 @@ import (
 	bolt "go.etcd.io/bbolt"
 )
 
-// AuditVersion is the cluster version that Audit needs.
+// AuditVersion is the minimum cluster version for the Audit command.
 const AuditVersion = 4
 
 // MaxAuditEntry is the maximum size of Audit.Entry, in bytes.
 const MaxAuditEntry = 16 << 10
 
-// The audit log is part of the meta bucket, so snapshots and backups contain it.
+// These are the keys of the audit log. They are in the meta bucket, so snapshots and backups
+// contain the log. An arrow separates the rest of the key from the value.
 const (
-	metaAuditEntry  = "audit/entry/" // seq → time, id, entry
-	metaAuditID     = "audit/id/"    // id → seq
-	metaAuditSlot   = "audit/slot/"  // slot → seq; a ring buffer of the entries with Audit.Cap set
-	metaAuditSeq    = "audit/seq"    // the last seq
-	metaAuditCapped = "audit/capped" // total number of entries appended with Audit.Cap set
+	metaAuditEntry  = "audit/entry/" // sequence number → time, id, entry
+	metaAuditID     = "audit/id/"    // id → sequence number
+	metaAuditSlot   = "audit/slot/"  // slot → sequence number (ring buffer for entries with Audit.Cap > 0)
+	metaAuditSeq    = "audit/seq"    // last sequence number used
+	metaAuditCapped = "audit/capped" // number of entries ever appended with Audit.Cap > 0
 
-	auditHeader = 16 // size of time and id
+	auditHeader = 16 // bytes used by the time and the id at the start of a value
 
 	// auditPurge is the maximum number of expired entries that one command deletes. If a clock
 	// is far ahead, all entries appear expired. The limit keeps them from being deleted all at
@@ -30,12 +31,13 @@ const (
 	auditPurge = 4
 )
 
-// Audit appends an entry to the audit log, and deletes some expired entries. Result: None.
+// Audit is the command that appends an entry to the audit log. It also deletes a few expired
+// entries. Its result is None.
 type Audit struct {
-	ID      uint64 // the command has no effect if an entry has this id, so it is safe to repeat
-	Entry   []byte // opaque to the store
-	KeepFor int64  // retention of all entries, in ms; 0 deletes nothing
-	Cap     uint64 // if not 0, at most this many entries with Cap set are kept; the oldest is deleted first
+	ID      uint64 // a repeated command with the same ID has no effect
+	Entry   []byte // the store does not interpret these bytes
+	KeepFor int64  // entries older than this many ms are deleted; 0 keeps all entries
+	Cap     uint64 // if not 0, the log keeps only the newest Cap entries that were added with a Cap
 }
 
 // An AuditRecord is a stored entry of the audit log.

@@ -22,11 +22,11 @@ func TestAuditIsBoundedAndSafeToRepeat(t *testing.T) {
 		}
 	}
 	add("abca", 0, "abc")
-	add("12345", 2, "abc45") // exceeding Cap deletes only entries that also have Cap set
+	add("12345", 2, "abc45") // the limit of 2 does not affect a, b and c, which were added without a limit
 	h.restart()
 	h.now += 2000
 	add("d", 0, "5d") // one command deletes at most auditPurge entries
-	add("a", 0, "da") // the id was deleted with its entry
+	add("a", 0, "da") // "a" can be added again, because its first entry was deleted
 }
 
 func TestSnapshotCarriesAuditLog(t *testing.T) {

@@ -145,8 +145,8 @@ func UnpackBackup(path string) (err error) {
 	return f.Truncate(l.stateSize)
 }
 
-// readLabel returns the first valid label. A file without checksums has zeros in place of the
-// first label.
+// readLabel returns the first valid label. If there is none and the first label's position
+// holds only zeros, it returns ErrNoChecksum.
 func readLabel(r io.ReaderAt) (backupLabel, error) {
 	missing := ErrNoChecksum
 	for _, at := range (backupLabel{pageSize: int64(os.Getpagesize())}).offsets() {

@@ -8,7 +8,8 @@ import (
 	"testing"
 )
 
-// acceptFor accepts a message for each phone.
+// acceptFor accepts one message for each argument. batchPhone converts the argument to a phone
+// number.
 func (h *harness) acceptFor(phones ...int) []Number {
 	h.t.Helper()
 	messages := make([]Message, len(phones))
@@ -21,12 +22,14 @@ func (h *harness) acceptFor(phones ...int) []Number {
 
 func batchPhone(i int) string { return fmt.Sprintf("138%08d", i) }
 
-// phoneCharge allows limit messages per minute to a phone number.
+// phoneCharge returns a charge that limits a phone number to the given number of messages per
+// minute.
 func phoneCharge(phone string, limit uint32) []Charge {
 	return []Charge{{Key: PhoneKeyPrefix + phone, Amount: 1, Rules: []Rule{{Kind: RuleWindow, Limit: limit, Period: 60_000, Offset: utc8}}}}
 }
 
-// routeCharge allows a burst of two calls, and then one call per second.
+// routeCharge returns charges that allow a burst of two API calls, and then one call per
+// second.
 func routeCharge() []Charge {
 	return []Charge{
 		{Key: "calls/main", Amount: 1, Rules: []Rule{{Kind: RuleWindow, Limit: 1000, Period: 60_000}}},
@@ -34,7 +37,8 @@ func routeCharge() []Charge {
 	}
 }
 
-// beginCall begins a call with one charge set for the route and one for each phone number.
+// beginCall begins one API call for the given messages. The call counts against the route's
+// limits. Each message counts against the limit of its phone number.
 func (h *harness) beginCall(numbers ...Number) BegunAttempt {
 	h.t.Helper()
 	a := BeginAttempt{Route: "main", CallBy: h.now + 30_000}
@@ -60,33 +64,33 @@ func granted(a BegunAttempt) (which []int) {
 	return which
 }
 
-// A call is charged once, regardless of its number of members. It is not charged if no member
-// is granted.
+// An API call counts once against the route's limit, even if it carries several messages. It
+// does not count if none of its messages may be sent.
 func TestCallIsChargedOnce(t *testing.T) {
 	h := newHarness(t)
 	n := h.acceptFor(1, 2, 1, 2, 3)
 	first := h.beginCall(n[0], n[1])
 	if got := granted(first); !slices.Equal(got, []int{0, 1}) || first.Limit != -1 || first.Again != 0 {
-		t.Fatalf("first call = %+v, want both members granted", first)
+		t.Fatalf("first call = %+v, want both messages granted", first)
 	}
 	if got := h.beginCall(n[0]); got.ID != 0 || got.Limit != -1 {
 		t.Fatalf("call for a message that is already being sent = %+v, want ID 0 and Limit -1", got)
 	}
-	// Both phone numbers are at their limit. The members wait for the next minute, and the call
-	// is not charged.
+	// Both phone numbers have reached their limit. The messages wait for the next minute, and
+	// the call does not count against the route's limit.
 	late := h.beginCall(n[2], n[3])
 	if late.ID != 0 || late.Limit != -1 || late.Members[0].Limit != 0 || late.Members[0].DueAt != t0+60_000 {
-		t.Fatalf("call to phone numbers at their limit = %+v, want the members postponed by one minute", late)
+		t.Fatalf("call to phone numbers that reached their limit = %+v, want the messages postponed by one minute", late)
 	}
 	h.apply(&Finish{Outcomes: []Outcome{{Attempt: first.ID, Kind: OutcomeRetry, DueAt: h.now}}})
-	if second := h.beginCall(n[0], n[1]); len(granted(second)) != 2 { // the phone charges were refunded, and the route has a second token
-		t.Fatalf("second call = %+v, want both members granted", second)
+	if second := h.beginCall(n[0], n[1]); len(granted(second)) != 2 { // the failed call no longer counts for the phone numbers, and the route allows a second call
+		t.Fatalf("second call = %+v, want both messages granted", second)
 	}
 
 	was := h.status(n[4])
 	sum := h.machine.meta.nextSend
 	refused := h.beginCall(n[4])
-	want := BegunAttempt{Limit: 1, Again: t0 + 1000, Members: []BegunMember{{Limit: -1}}} // a retry does not refund the route's token
+	want := BegunAttempt{Limit: 1, Again: t0 + 1000, Members: []BegunMember{{Limit: -1}}} // the failed call still counts against the route's limit
 	if !reflect.DeepEqual(refused, want) {
 		t.Errorf("call above the route's rate limit = %+v, want %+v", refused, want)
 	}
@@ -100,11 +104,11 @@ func TestCallIsChargedOnce(t *testing.T) {
 	}
 	h.now = refused.Again
 	if got := h.beginCall(n[4]); len(granted(got)) != 1 {
-		t.Errorf("call at the retry time = %+v, want one member granted", got)
+		t.Errorf("call at the retry time = %+v, want one message granted", got)
 	}
 }
 
-// If the current limit will never allow a call, the call is still retried later. The operator
+// A call is retried later even if the current limit can never allow it, because the operator
 // might raise the limit.
 func TestCallThatNeverFits(t *testing.T) {
 	h := newHarness(t)
@@ -118,7 +122,8 @@ func TestCallThatNeverFits(t *testing.T) {
 	}
 }
 
-// A batch call has one BizId, but each member has its own report, query and receipt.
+// The messages of a batch call (its members) share one BizId. But each message has its own
+// delivery report, query and receipt.
 func TestBatchIsResolvedOneByOne(t *testing.T) {
 	h := newHarness(t)
 	n := h.acceptFor(0, 1, 2, 3, 4)
@@ -141,7 +146,7 @@ func TestBatchIsResolvedOneByOne(t *testing.T) {
 	h.want(n[2], StateFinal, 0)
 	found := &Found{Items: []FoundItem{
 		{Number: n[0], Sent: true, DueAt: h.now + 100}, {Number: n[1], Retry: true, DueAt: h.now}, {Number: n[3], DueAt: h.now + 200},
-		{Number: n[2], Retry: true, DueAt: h.now}, // already final
+		{Number: n[2], Retry: true, DueAt: h.now}, // this message is already final
 	}}
 	for i := range found.Items {
 		found.Items[i].Revision = h.status(found.Items[i].Number).Revision
@@ -153,7 +158,7 @@ func TestBatchIsResolvedOneByOne(t *testing.T) {
 	h.want(n[1], StateRetry, ActionSend)
 	for i := range n {
 		if h.status(n[i]).Alone {
-			t.Errorf("member %d has Alone set after a lost response, want it unset", i)
+			t.Errorf("member %d: Status.Alone = true after a lost response, want false", i)
 		}
 	}
 	h.want(n[4], StateUncertain, ActionResolve)
@@ -183,16 +188,16 @@ func TestBatchIsResolvedOneByOne(t *testing.T) {
 		t.Errorf("messages with receipts = %v, want %v", receipts, want)
 	}
 
-	again := h.beginCall(n[1]) // its phone charge was refunded
+	again := h.beginCall(n[1]) // the first call no longer counts against this phone number's limit
 	if len(granted(again)) != 1 {
 		t.Fatalf("retry of a single member = %+v, want it granted", again)
 	}
 	if _, err := h.AttemptByBizID("b^0"); !errors.Is(err, ErrNotFound) {
-		t.Errorf("the call has no open messages but is still in the index: %v", err)
+		t.Errorf("AttemptByBizID after all messages of the call are resolved: error = %v, want ErrNotFound", err)
 	}
 }
 
-// A message that is marked Alone never joins a batch call again.
+// A message with Status.Alone is never sent in a batch call again.
 func TestAlone(t *testing.T) {
 	h := newHarness(t)
 	n := h.accept(message("shop"), message("shop"), message("shop"))
@@ -204,46 +209,46 @@ func TestAlone(t *testing.T) {
 	}
 	revision := h.status(n[0]).Revision
 	if got := h.begin(n[0], n[2]); !slices.Equal(granted(got), []int{1}) || got.Members[0].Limit != -1 {
-		t.Errorf("call with an Alone message and a normal message = %+v, want only the second granted", got)
+		t.Errorf("call for two messages, the first with Status.Alone = %+v, want only the second granted", got)
 	}
 	if got := h.begin(n[0], n[1]); got.ID != 0 || h.status(n[0]).Revision != revision {
-		t.Errorf("call with two Alone messages = %+v, want none granted", got)
+		t.Errorf("call for two messages with Status.Alone = %+v, want none granted", got)
 	}
 	a = h.begin(n[0])
 	if len(granted(a)) != 1 {
-		t.Fatalf("call with a single Alone message = %+v, want it granted", a)
+		t.Fatalf("call for one message with Status.Alone = %+v, want it granted", a)
 	}
 	h.finish(Outcome{Attempt: a.ID, Kind: OutcomeRetry, DueAt: h.now})
 	if !h.status(n[0]).Alone {
-		t.Error("a retry cleared Alone")
+		t.Error("a retry cleared Status.Alone")
 	}
 	a = h.begin(n[1])
 	h.finish(Outcome{Attempt: a.ID, Kind: OutcomeUncertain, DueAt: h.now})
 	h.apply(&Found{Items: []FoundItem{{Number: n[1], Revision: h.status(n[1]).Revision, Retry: true, DueAt: h.now}}})
 	if st := h.want(n[1], StateRetry, ActionSend); !st.Alone {
-		t.Error("a Found cleared Alone")
+		t.Error("the Found command cleared Status.Alone")
 	}
-	// An uncertain call with a single member does not set Alone.
+	// If a call for a single message has an unknown outcome, Status.Alone is not set.
 	single := h.accept(message("shop"))[0]
 	a = h.begin(single)
 	h.finish(Outcome{Attempt: a.ID, Kind: OutcomeUncertain, Alone: true, DueAt: h.now})
 	h.apply(&Found{Items: []FoundItem{{Number: single, Revision: h.status(single).Revision, Retry: true, DueAt: h.now}}})
 	if st := h.want(single, StateRetry, ActionSend); st.Alone {
-		t.Error("an uncertain call with one member set Alone")
+		t.Error("Status.Alone = true after an uncertain call for one message, want false")
 	}
-	// An uncertain batch call may have failed because of one member. So unsent members are
-	// retried alone.
+	// One bad message can make a whole batch call fail. So if a query shows that a message of
+	// the batch was not sent, the message is retried in a separate call.
 	several := h.acceptFor(5, 6)
 	a = h.beginCall(several...)
 	h.finish(Outcome{Attempt: a.ID, Kind: OutcomeUncertain, Alone: true, DueAt: h.now})
 	h.apply(&Found{Items: []FoundItem{{Number: several[0], Revision: h.status(several[0]).Revision, Retry: true, DueAt: h.now}}})
 	if st := h.want(several[0], StateRetry, ActionSend); !st.Alone {
-		t.Error("a member of a failed batch call is not marked Alone")
+		t.Error("Status.Alone = false for a message of a failed batch call, want true")
 	}
 }
 
-// A report identifies a message by call and phone number, so a call must not repeat a phone
-// number.
+// A delivery report identifies its message by the API call and the phone number. So a call must
+// not contain the same phone number twice.
 func TestOnePhoneOnceInACall(t *testing.T) {
 	h := newHarness(t)
 	n := h.accept(message("shop"), message("shop"))

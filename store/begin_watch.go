@@ -23,7 +23,7 @@ type beginKey struct{ node, body string }
 // beginWatches holds the watches of a store.
 type beginWatches struct {
 	mu      sync.Mutex
-	leader  string                   // guarded by mu; the node of the last Lead; "" = not known
+	leader  string                   // guarded by mu; node that sent the last Lead command, or "" if unknown
 	waiting map[beginKey]*BeginWatch // guarded by mu
 }
 

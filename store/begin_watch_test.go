@@ -6,20 +6,21 @@ import (
 	"testing"
 )
 
-// WatchBegin must only deliver the result of the watched Begin command. Otherwise the node
-// could report that another command's API call was never made, and the SMS would be sent twice.
+// A watch must receive only the result of its own Begin command. With the result of another
+// Begin, the node could wrongly report that the other API call was never made. The SMS would
+// then be sent twice.
 func TestBeginWatchGetsOnlyItsOwnResult(t *testing.T) {
 	tests := []struct {
 		name   string
 		before func(*harness, *Begin) // runs between the start of the watch and the Begin
 		own    bool
 	}{
-		{"own Begin", func(*harness, *Begin) {}, true},
+		{"the watched Begin", func(*harness, *Begin) {}, true},
 		{"after another Begin", func(h *harness, _ *Begin) { h.begin(h.accept(message("b"))...) }, true},
-		{"later Begin of the message", func(_ *harness, c *Begin) { c.Attempts[0].CallBy++ }, false},
-		{"equal Begin of this node", func(h *harness, c *Begin) { WatchBegin(h.Store, "n1", c) }, false},
-		{"equal Begin of the next leader", func(h *harness, _ *Begin) { h.apply(&Lead{Node: "n2"}) }, false},
-		{"the next leader's Lead is in a snapshot", func(h *harness, _ *Begin) {
+		{"later Begin for the same message", func(_ *harness, c *Begin) { c.Attempts[0].CallBy++ }, false},
+		{"identical Begin from this node", func(h *harness, c *Begin) { WatchBegin(h.Store, "n1", c) }, false},
+		{"identical Begin from the next leader", func(h *harness, _ *Begin) { h.apply(&Lead{Node: "n2"}) }, false},
+		{"leader change received through a snapshot", func(h *harness, _ *Begin) {
 			other := newNamed(h.t)
 			other.apply(&Lead{Node: "n1"})
 			other.accept(message("a"))
@@ -50,7 +51,7 @@ func TestBeginWatchGetsOnlyItsOwnResult(t *testing.T) {
 				want = nil
 			}
 			if got := w.Result(); got != want {
-				t.Errorf("result %+v, want %+v", got, want)
+				t.Errorf("BeginWatch.Result = %+v, want %+v", got, want)
 			}
 		})
 	}

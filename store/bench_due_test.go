@@ -6,8 +6,8 @@ import (
 	"testing"
 )
 
-// manyAccounts accepts n messages for each of 1,000 accounts, round robin, with 400 messages
-// per command.
+// manyAccounts accepts n messages for each of 1,000 accounts. Each command holds 400 messages
+// of different accounts.
 func manyAccounts(b *testing.B, n int) *life {
 	b.Helper()
 	s, err := Open(filepath.Join(b.TempDir(), "state"), Options{ClusterID: "bench", NoSync: true})
@@ -27,7 +27,8 @@ func manyAccounts(b *testing.B, n int) *life {
 	return l
 }
 
-// BenchmarkDue reads the due index with 100,000 messages of 1,000 accounts.
+// BenchmarkDue measures reads of the index of waiting messages. The index holds 100,000
+// messages of 1,000 accounts.
 func BenchmarkDue(b *testing.B) {
 	l := manyAccounts(b, 100)
 	last := l.s.DueAccounts(ActionSend)[999].Account
@@ -47,14 +48,14 @@ func BenchmarkDue(b *testing.B) {
 		}
 		return nil
 	})
-	run("next of one", func() error {
+	run("next due time of one account", func() error {
 		_, ok, err := l.s.NextDueOf(ActionSend, last, l.now)
 		if ok {
 			return fmt.Errorf("NextDueOf found a future due time, want none")
 		}
 		return err
 	})
-	run("next of all", func() error {
+	run("next due time of all accounts", func() error {
 		_, ok, err := l.s.NextDue(ActionSend, 0)
 		if !ok {
 			return fmt.Errorf("NextDue found no due message")

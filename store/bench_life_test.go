@@ -19,9 +19,9 @@ func BenchmarkLifecycle(b *testing.B) {
 // A lifeLoad is one variant of BenchmarkLifecycle.
 type lifeLoad struct {
 	messages int  // number of messages in each command
-	steps    bool // record the journal's steps
-	purge    bool // also delete old messages
-	staging  bool // commit after every five commands, instead of after every command
+	steps    bool // whether to record message changes for the journal
+	purge    bool // whether to delete old messages
+	staging  bool // whether five commands share one commit
 }
 
 func (load lifeLoad) run(b *testing.B) {

@@ -82,14 +82,14 @@ func BenchmarkApplyAccept(b *testing.B) {
 					spent += time.Since(start)
 				}
 				b.ReportMetric(float64(spent.Nanoseconds())/float64(b.N)/float64(n), "ns/message")
-				b.ReportMetric(float64(cpuTime(b)-cpu)/float64(b.N)/float64(n), "cpu-ns/message") // includes Encode
+				b.ReportMetric(float64(cpuTime(b)-cpu)/float64(b.N)/float64(n), "cpu-ns/message") // this time includes Encode
 			})
 		}
 	}
 }
 
-// BenchmarkHash measures the rolling hash for one accepted message. Compare it with
-// BenchmarkApplyAccept.
+// BenchmarkHash measures how long it takes to add one accepted message to the state hash.
+// Compare the result with BenchmarkApplyAccept.
 func BenchmarkHash(b *testing.B) {
 	m, due := benchMessage(1), dueKey(ActionSend, "shop", 1700000000000, 1)
 	raw, status := appendMessage(nil, &m), appendStatus(nil, &Status{State: StateAccepted, Action: ActionSend})
@@ -103,7 +103,8 @@ func BenchmarkHash(b *testing.B) {
 	b.ReportMetric(float64(b.Elapsed().Nanoseconds())/float64(b.N), "ns/message")
 }
 
-// BenchmarkApplyAcceptDedupe simulates 200,000 messages per second with a DedupeFor of 2 s.
+// BenchmarkApplyAcceptDedupe accepts 200,000 messages per simulated second. Duplicates are
+// detected for 2 s.
 func BenchmarkApplyAcceptDedupe(b *testing.B) {
 	s, err := Open(filepath.Join(b.TempDir(), "state"), Options{ClusterID: "bench", NoSync: true})
 	if err != nil {
@@ -121,7 +122,7 @@ func BenchmarkApplyAcceptDedupe(b *testing.B) {
 			binary.BigEndian.PutUint64(m.Digest[:], (l.index*n+uint64(i)+1)*0x9e3779b97f4a7c15)
 			m.DedupeFor = 2000
 		}
-		l.now++ // apply adds another ms, so 400 messages take 2 ms
+		l.now++ // l.apply adds 1 ms more, so the clock advances 2 ms per 400 messages
 		l.apply(c)
 	}
 	b.ReportMetric(float64(cpuTime(b)-start)/float64(b.N)/n, "cpu-ns/message")
@@ -137,7 +138,7 @@ func cpuTime(b *testing.B) int64 {
 	return u.Utime.Nano() + u.Stime.Nano()
 }
 
-// The life struct applies the commands of the message lifecycle in benchmarks.
+// A lifecycleDriver applies the commands that take messages from acceptance to delivery.
 type life struct {
 	b     testing.TB
 	s     *Store
@@ -145,7 +146,7 @@ type life struct {
 	now   int64
 	seq   uint64 // Seq of the last delivered receipt
 
-	staging bool // if true, the caller commits
+	staging bool // if true, the apply method does not call Commit
 }
 
 func (l *life) apply(c Command) Result {
@@ -221,7 +222,8 @@ func (l *life) delivered(n int) {
 	}
 }
 
-// openMillion makes a file with 1,000,000 open messages, half of them sent and waiting for their reports.
+// openMillion creates a state file with 1,000,000 unfinished messages. Half of them are sent
+// and wait for their delivery reports.
 func openMillion(b *testing.B, path string) *life {
 	b.Helper()
 	s, err := Open(path, Options{ClusterID: "bench", NoSync: true})
@@ -238,7 +240,8 @@ func openMillion(b *testing.B, path string) *life {
 	return l
 }
 
-// BenchmarkOpen1M opens a file with 1,000,000 open messages. The file is in the page cache.
+// BenchmarkOpen1M opens a file with 1,000,000 unfinished messages. The file is in the page
+// cache.
 func BenchmarkOpen1M(b *testing.B) {
 	path := filepath.Join(b.TempDir(), "state")
 	s := openMillion(b, path).s
@@ -262,8 +265,8 @@ func BenchmarkOpen1M(b *testing.B) {
 	s.Close()
 }
 
-// BenchmarkRecover1M applies a Recover to 1,000,000 open messages, with fsync. After the first
-// iteration, the messages are already Held.
+// BenchmarkRecover1M applies a Recover command to 1,000,000 unfinished messages, with fsync.
+// Only the first iteration sets Status.Held. Later iterations find it already set.
 func BenchmarkRecover1M(b *testing.B) {
 	path := filepath.Join(b.TempDir(), "state")
 	l := openMillion(b, path)

@@ -25,10 +25,10 @@ func unnamed(t *testing.T) *harness {
 	return h
 }
 
-// After Genesis, all nodes build the same OutIds, regardless of Options.ClusterID. This
-// includes nodes that join from a snapshot.
+// The Genesis command sets the cluster id. After that, all nodes build the same OutIds and
+// ignore Options.ClusterID. This includes nodes that join from a snapshot.
 func TestGenesisNamesTheCluster(t *testing.T) {
-	plain, named := unnamed(t), newHarness(t) // their cluster ids are "" and "test"
+	plain, named := unnamed(t), newHarness(t) // Options.ClusterID is "" for the first store and "test" for the second
 	if got := plain.ClusterID() + named.ClusterID(); got != "" || plain.Lineage() != (Lineage{}) {
 		t.Errorf("before Genesis: cluster id = %q, lineage = %s; want both empty", got, plain.Lineage())
 	}
@@ -85,15 +85,15 @@ func TestNodeUpInOrder(t *testing.T) {
 		want        NodeUpResult
 	}{
 		{5, NodeUpResult{true, 5}},
-		{5, NodeUpResult{true, 5}},  // repeated after a lost response
-		{4, NodeUpResult{false, 5}}, // an outdated incarnation
+		{5, NodeUpResult{true, 5}},  // the node repeats the command after a lost response
+		{4, NodeUpResult{false, 5}}, // this incarnation is an earlier run of the node
 		{9, NodeUpResult{true, 9}},
 		{5, NodeUpResult{false, 9}},
 	} {
 		before := len(h.AllBinds())
 		got := h.apply(&NodeUp{Node: "n1", Incarnation: step.incarnation}).(*NodeUpResult)
 		if *got != step.want || h.Incarnation("n1") != step.want.Incarnation {
-			t.Errorf("NodeUp %d: %+v, want %+v", step.incarnation, *got, step.want)
+			t.Errorf("result of NodeUp for incarnation %d = %+v, want %+v", step.incarnation, *got, step.want)
 		}
 		if after := len(h.AllBinds()); got.OK && step.incarnation != 9 && after != before || !got.OK && after != before {
 			t.Errorf("NodeUp %d changed the number of binds from %d to %d", step.incarnation, before, after)
@@ -106,14 +106,15 @@ func TestNodeUpInOrder(t *testing.T) {
 		}
 	}
 	if got := h.AllBinds(); len(got) != 1 || got[0].Incarnation != 9 {
-		t.Errorf("binds %+v, want one of incarnation 9", got)
+		t.Errorf("binds = %+v, want one bind of incarnation 9", got)
 	}
 	if got := h.Nodes(); !reflect.DeepEqual(got, map[string]uint64{"n1": 9}) {
 		t.Errorf("Nodes = %v, want only n1 with incarnation 9", got)
 	}
 }
 
-// After a NodeDown, the node may still be running. It can repeat its proposals and bind again.
+// A node that the leader has declared down may still be running. It must be able to repeat its
+// proposals and to register its binds again.
 func TestNodeDownTakesBindsOnly(t *testing.T) {
 	h := newHarness(t)
 	h.apply(&Raise{Version: 2})
@@ -132,9 +133,9 @@ func TestNodeDownTakesBindsOnly(t *testing.T) {
 	accept := &Accept{Token: Token{Node: "n1", Incarnation: 5, Seq: 1, Lowest: 1}, Messages: []Submission{{Message: message("shop"), Charges: -1}}}
 	first := h.apply(accept)
 
-	h.apply(&NodeDown{Node: "n1", Incarnation: 4}) // an outdated incarnation
+	h.apply(&NodeDown{Node: "n1", Incarnation: 4}) // this incarnation is an earlier run of the node
 	if got := len(h.NodeBinds("n1")); got != 4 {
-		t.Fatalf("%d binds of n1 after an earlier incarnation's NodeDown, want 4", got)
+		t.Fatalf("binds of n1 after a NodeDown for an earlier incarnation = %d, want 4", got)
 	}
 	h.apply(&NodeDown{Node: "n1", Incarnation: 5})
 	for restarted := range 2 {
@@ -149,13 +150,13 @@ func TestNodeDownTakesBindsOnly(t *testing.T) {
 		t.Errorf("BindOpen of an earlier incarnation after a NodeDown = %+v, want a refusal", *r)
 	}
 	if h.Incarnation("n1") != 5 {
-		t.Errorf("incarnation %d, want 5", h.Incarnation("n1"))
+		t.Errorf("incarnation of n1 = %d, want 5", h.Incarnation("n1"))
 	}
 	if again := h.apply(accept); !reflect.DeepEqual(again, first) {
 		t.Errorf("repeated Accept after a NodeDown = %+v, want the first result %+v", again, first)
 	}
 	open("n2", 3)
-	if r := open("n1", 1); !r.OK || r.Binds != 4 { // n11 has one bind and n2 has two
+	if r := open("n1", 1); !r.OK || r.Binds != 4 { // the account's other three binds are on n11 and n2
 		t.Errorf("BindOpen of a removed session = %+v, want OK and 4 binds", *r)
 	}
 	if r := open("n1", 3); r.OK {
@@ -183,9 +184,9 @@ func TestVersionGates(t *testing.T) {
 		want := h.sum()
 		_, err := h.Apply([]Entry{{Index: 1, Term: 1, Command: Encode(t0, c)}})
 		if gated := Since(c) > 1; gated != errors.Is(err, ErrVersion) {
-			t.Errorf("%T at version 1: error = %v; want ErrVersion exactly for the commands of later versions", c, err)
+			t.Errorf("%T at cluster version 1: error = %v; want ErrVersion if and only if the command needs a later version", c, err)
 		} else if gated && h.sum() != want {
-			t.Errorf("%T at version 1 changed the file", c)
+			t.Errorf("%T was refused at cluster version 1, but changed the file", c)
 		}
 		want2 := c.kind() >= KindNodeDown && c.kind() <= KindRecover && c.kind() != KindRaise
 		want3 := c.kind() == KindPut || c.kind() == KindIncoming
@@ -196,7 +197,7 @@ func TestVersionGates(t *testing.T) {
 	h := newHarness(t)
 	for _, step := range [][2]uint64{{0, 1}, {2, 2}, {1, 2}, {2, 2}} {
 		if h.apply(&Raise{Version: step[0]}); h.ClusterVersion() != step[1] {
-			t.Errorf("raised to %d: version %d, want %d", step[0], h.ClusterVersion(), step[1])
+			t.Errorf("cluster version after a Raise to %d = %d, want %d", step[0], h.ClusterVersion(), step[1])
 		}
 	}
 	h.restart()
@@ -211,7 +212,8 @@ func TestVersionGates(t *testing.T) {
 	}
 }
 
-// later returns a store whose file has a higher cluster version than this program supports.
+// newerVersionStore returns a store whose file has a higher cluster version than this program
+// supports.
 func later(t *testing.T) *harness {
 	t.Helper()
 	h := newHarness(t)
@@ -247,7 +249,7 @@ func TestFileOfALaterVersionIsRefused(t *testing.T) {
 	follower.grow(3, 5)
 }
 
-// randomEntries returns plausible random entries that end with a Mark.
+// randomEntries returns realistic random log entries. The last entry is a Mark command.
 func randomEntries(t *testing.T, seed uint64, n int) []Entry {
 	t.Helper()
 	h := newHarness(t)
@@ -269,7 +271,8 @@ func randomEntries(t *testing.T, seed uint64, n int) []Entry {
 	return entries
 }
 
-// The hash does not depend on batching, restarts or snapshots.
+// The state hash depends only on the log entries. Batching, restarts and snapshots do not
+// change it.
 func TestHashIsOfTheEntries(t *testing.T) {
 	for seed := range uint64(5) {
 		entries := randomEntries(t, seed, 200)
@@ -312,18 +315,18 @@ func TestHashIsOfTheEntries(t *testing.T) {
 	}
 }
 
-// Any difference in writes, deletions or results changes the hash at the next Mark. The Verify
-// then stops the node, and does so again after a restart.
+// If a node writes, deletes or returns anything different from the majority, its state hash
+// differs too. The Verify command then stops the node, also after a restart.
 func TestDivergedNodeStops(t *testing.T) {
 	faults := map[string]func(h *harness, n Number){
-		"none":            func(*harness, Number) {},
-		"corrupt message": func(h *harness, n Number) { h.corrupt(bktMessages, key8(uint64(n))) },
-		"corrupt status":  func(h *harness, n Number) { h.corrupt(bktStates, key8(uint64(n))) },
-		"a counter":       func(h *harness, _ Number) { h.machine.meta.nextReceipt++ },
-		"an idle counter": func(h *harness, _ Number) { h.machine.meta.nextOrphan++ },
-		"a meter":         func(h *harness, _ Number) { h.machine.meters[OpenKey("shop")].rules[0].level++ },
-		"a bind":          func(h *harness, _ Number) { h.machine.addBind(Bind{Node: "n1", Incarnation: 1, Account: "shop"}) },
-		"a number ahead":  func(h *harness, _ Number) { h.machine.meta.nextNumber++ },
+		"none":                  func(*harness, Number) {},
+		"corrupt message":       func(h *harness, n Number) { h.corrupt(bktMessages, key8(uint64(n))) },
+		"corrupt status":        func(h *harness, n Number) { h.corrupt(bktStates, key8(uint64(n))) },
+		"wrong receipt counter": func(h *harness, _ Number) { h.machine.meta.nextReceipt++ },
+		"wrong unused counter":  func(h *harness, _ Number) { h.machine.meta.nextOrphan++ },
+		"wrong usage count":     func(h *harness, _ Number) { h.machine.meters[OpenKey("shop")].rules[0].level++ },
+		"extra bind":            func(h *harness, _ Number) { h.machine.addBind(Bind{Node: "n1", Incarnation: 1, Account: "shop"}) },
+		"wrong message counter": func(h *harness, _ Number) { h.machine.meta.nextNumber++ },
 	}
 	for name, fault := range faults {
 		majority, node := newHarness(t), newHarness(t)
@@ -343,7 +346,7 @@ func TestDivergedNodeStops(t *testing.T) {
 		}
 		index, hash := majority.Marked()
 		majority.apply(&Verify{Mark: index, Hash: hash})
-		majority.apply(&Verify{Mark: index - 1, Hash: hash + 1}) // ignored, because it refers to an older Mark
+		majority.apply(&Verify{Mark: index - 1, Hash: hash + 1}) // this Verify is ignored, because it refers to an older Mark
 		want := node.sum()
 		verify := []Entry{{Index: node.index + 1, Term: 1, Command: Encode(t0, &Verify{Mark: index, Hash: hash})}}
 		for range 2 {
@@ -352,7 +355,7 @@ func TestDivergedNodeStops(t *testing.T) {
 				t.Errorf("fault %q: Verify = %v; want ErrDiverged after a fault, and nil otherwise", name, err)
 			}
 			if name != "none" && node.sum() != want {
-				t.Errorf("%s: the file has changed", name)
+				t.Errorf("%s: the failed Verify changed the file", name)
 			}
 			node.restart()
 		}
@@ -368,7 +371,7 @@ func (h *harness) corrupt(id bucketID, key []byte) {
 	}
 	v := bytes.Clone(id.find(tx).Get(key))
 	if id == bktStates {
-		v[8]++ // the revision
+		v[8]++ // byte 8 is part of Status.Revision
 	} else {
 		v[len(v)-1] ^= 1
 	}

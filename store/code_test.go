@@ -29,7 +29,7 @@ func TestCodeIsKept(t *testing.T) {
 		for _, texts := range []bool{false, true} {
 			h := newNamed(t)
 			m := message("shop")
-			m.KeepText, m.OneReceipt = keep, keep // OneReceipt needs the third byte of flags
+			m.KeepText, m.OneReceipt = keep, keep // with OneReceipt, the encoded flags take three bytes
 			if m.Code = "of nobody"; !texts {
 				m.Text, m.Params = "", ""
 			}
@@ -54,17 +54,18 @@ func TestCodeIsKept(t *testing.T) {
 			long := "isv." + strings.Repeat("X", 60)
 			want := []string{"receipt MK:0001", "receipt " + long, "receipt ", "MK:0001", long, ""}
 			if got := h.codes("shop", numbers...); !slices.Equal(got, want) {
-				t.Errorf("keep %t, texts %t: codes %q, want %q", keep, texts, got, want)
+				t.Errorf("KeepText %t, with texts %t: provider's codes = %q, want %q", keep, texts, got, want)
 			}
 			got, _, err := h.Lookup(numbers[0])
 			if err != nil || (got.Text == m.Text) != (keep || !texts) || got.OneReceipt != keep || got.Phone != m.Phone || got.TemplateCode != m.TemplateCode {
-				t.Errorf("keep %t, texts %t: final message = %+v, %v; want the same fields, with the text only if KeepText is set", keep, texts, got, err)
+				t.Errorf("KeepText %t, with texts %t: final message = %+v, %v; want unchanged fields, and a text only with KeepText", keep, texts, got, err)
 			}
 		}
 	}
 }
 
-// The receipts of the parts carry the code of the joined message.
+// The receipt for each part of a long message carries the provider's code for the whole
+// message.
 func TestCodeOfALongText(t *testing.T) {
 	h := newNamed(t)
 	var parts []Message
@@ -80,11 +81,11 @@ func TestCodeOfALongText(t *testing.T) {
 	h.report(DeliveryReport{Number: whole, Attempt: a.ID, Ending: EndDelivered, Code: "DELIVERED"})
 	want := []string{"receipt DELIVERED", "receipt DELIVERED", "DELIVERED", "DELIVERED", "DELIVERED"}
 	if got := h.codes("shop", numbers[0], numbers[1], whole); !slices.Equal(got, want) {
-		t.Errorf("codes %q, want %q", got, want)
+		t.Errorf("provider's codes = %q, want %q", got, want)
 	}
 }
 
-// An unmatched report keeps its code.
+// A delivery report that matches no API call is stored with the provider's code.
 func TestCodeOfAnOrphan(t *testing.T) {
 	h := newNamed(t)
 	h.report(DeliveryReport{BizID: "b", Phone: "138", Ending: EndDelivered, Code: "DELIVERED"})
@@ -93,7 +94,7 @@ func TestCodeOfAnOrphan(t *testing.T) {
 	}
 }
 
-// A poll without a result only reschedules a sent message.
+// If a query for a sent message finds no result, only the time of the next query changes.
 func TestFoundPollsWhatWasSent(t *testing.T) {
 	h := newNamed(t)
 	n := h.accept(message("shop"))[0]
@@ -110,12 +111,12 @@ func TestFoundPollsWhatWasSent(t *testing.T) {
 		"sent": {Revision: was.Revision, Sent: true}, "retry": {Revision: was.Revision, Retry: true}, "another revision": {Revision: was.Revision - 1},
 	} {
 		if found(it) != 0 || h.status(n) != was {
-			t.Errorf("%s: %+v, want %+v", name, h.status(n), was)
+			t.Errorf("%s: status = %+v, want %+v", name, h.status(n), was)
 		}
 	}
 	h.now += 500
 	if found(FoundItem{Revision: was.Revision}) != 1 {
-		t.Error("a Found with the current revision had no effect")
+		t.Error("a Found command with the current revision had no effect")
 	}
 	want := was
 	want.Revision, want.ChangedAt, want.DueAt = was.Revision+1, t0+500, t0+9000
@@ -124,7 +125,7 @@ func TestFoundPollsWhatWasSent(t *testing.T) {
 	}
 	select {
 	case <-outcome:
-		t.Error("the poll woke a WatchOutcome watcher")
+		t.Error("a query without a result triggered WatchOutcome")
 	default:
 	}
 	if early, err := h.Due(ActionReport, t0+8999, 9); err != nil || len(early) != 0 {

@@ -6,18 +6,18 @@ import (
 	"fmt"
 )
 
-// These are the limits of encoded values. Decode refuses larger values. Encode truncates them,
-// because an entry that cannot be decoded would stop every node at every start. SMPP and the
-// policy have much lower limits.
+// These are the limits of encoded values. Decode refuses larger values. A log entry that cannot
+// be decoded would stop every node, even after a restart. So Encode truncates values to these
+// limits. SMPP and the policy have much lower limits.
 const (
-	maxErr       = 8                  // the err field of a receipt
-	maxCode      = 64                 // the provider's code
-	maxString    = 4096               // names, addresses, keys
-	maxSubmitted = 1 << 18            // a submitted text; enough for 65,535 octets of GSM 7-bit after conversion to UTF-8
-	maxText      = 255 * maxSubmitted // the text of a joined message
-	maxDocument  = 1 << 26            // a policy document
-	maxLeap      = 1 << 40            // Recover.Leap; more numbers than lost nodes could have used, but small enough for 2^23 recoveries
-	maxTime      = 1 << 47            // Unix ms; the year 6429
+	maxErr       = 8                  // length of a receipt's err field
+	maxCode      = 64                 // length of the provider's code
+	maxString    = 4096               // length of a name, address or key
+	maxSubmitted = 1 << 18            // length of a submitted text; 65,535 octets of GSM 7-bit fit after conversion to UTF-8
+	maxText      = 255 * maxSubmitted // length of a long message after its parts are joined
+	maxDocument  = 1 << 26            // length of a policy document
+	maxLeap      = 1 << 40            // numbers that one recovery may skip (Recover.Leap); a counter survives 2^23 such recoveries
+	maxTime      = 1 << 47            // latest time in Unix ms, which is in the year 6429
 )
 
 // errCodec is wrapped by every decoding error.
@@ -98,7 +98,7 @@ func (d *decoder) bool() bool {
 }
 
 func (d *decoder) uvarint() uint64 {
-	if d.off < len(d.b) && d.b[d.off] < 0x80 { // the usual case
+	if d.off < len(d.b) && d.b[d.off] < 0x80 { // most numbers take one byte
 		d.off++
 		return uint64(d.b[d.off-1])
 	}
@@ -107,7 +107,7 @@ func (d *decoder) uvarint() uint64 {
 		d.fail("number")
 		return 0
 	}
-	if d.b[d.off+n-1] == 0 { // a shorter form exists
+	if d.b[d.off+n-1] == 0 { // a final zero byte means that the number has a shorter encoding
 		d.fail("overlong number")
 		return 0
 	}

@@ -39,13 +39,14 @@ func TestDecodeReversesEncode(t *testing.T) {
 			at := rnd.Int64N(maxTime + 1)
 			gotAt, got, err := Decode(Encode(at, want))
 			if err != nil || gotAt != at || !reflect.DeepEqual(got, want) {
-				t.Fatalf("%v\n got %+v\nwant %+v", err, got, want)
+				t.Fatalf("Decode: error = %v\n got %+v\nwant %+v", err, got, want)
 			}
 		}
 	}
 }
 
-// Decode refuses truncated input, trailing bytes and overlong numbers.
+// Decode refuses truncated input, trailing bytes and numbers that are encoded with more bytes
+// than necessary.
 func TestDecodeIsStrict(t *testing.T) {
 	rnd := rand.New(rand.NewPCG(2, 2))
 	for _, empty := range allCommands() {
@@ -76,7 +77,7 @@ func TestDecodeIsStrict(t *testing.T) {
 		Charges:  [][]Charge{{{Key: "k"}}, {{Key: "j"}}},
 		Attempts: []BeginAttempt{{Charges: 0, Members: []BeginMember{{Charges: 1}}}},
 	})
-	bad["key of a call and its member"] = bytes.Replace(apart, []byte("j"), []byte("k"), 1)
+	bad["call and message share a key"] = bytes.Replace(apart, []byte("j"), []byte("k"), 1)
 	for name, b := range bad {
 		if _, c, err := Decode(b); !errors.Is(err, errCodec) {
 			t.Errorf("%s: Decode = %+v, %v; want errCodec", name, c, err)
@@ -104,13 +105,13 @@ func TestEncodeKeepsPoisonOut(t *testing.T) {
 	}
 	phone := PhoneKeyPrefix + "1"
 	for name, c := range map[string]Command{
-		"missing charge set":           &Accept{Messages: []Submission{{Charges: 0}}},
-		"charge set -2":                &Begin{Attempts: []BeginAttempt{{Members: []BeginMember{{Charges: -2}}}}},
-		"rule without kind":            &Accept{Charges: [][]Charge{{{Key: "k", Rules: []Rule{{}}}}}},
-		"bucket on a phone":            &Begin{Charges: [][]Charge{{{Key: phone, Rules: []Rule{{Kind: RuleBucket}}}}}},
-		"key twice in a set":           &Begin{Charges: [][]Charge{{{Key: "k"}, {Key: "k"}}}},
-		"missing charge set of a call": &Begin{Attempts: []BeginAttempt{{Charges: 0}}},
-		"key of a call and its member": &Begin{
+		"missing charge set":              &Accept{Messages: []Submission{{Charges: 0}}},
+		"charge set -2":                   &Begin{Attempts: []BeginAttempt{{Members: []BeginMember{{Charges: -2}}}}},
+		"rule without kind":               &Accept{Charges: [][]Charge{{{Key: "k", Rules: []Rule{{}}}}}},
+		"token bucket for a phone number": &Begin{Charges: [][]Charge{{{Key: phone, Rules: []Rule{{Kind: RuleBucket}}}}}},
+		"key twice in a set":              &Begin{Charges: [][]Charge{{{Key: "k"}, {Key: "k"}}}},
+		"missing charge set of a call":    &Begin{Attempts: []BeginAttempt{{Charges: 0}}},
+		"call and message share a key": &Begin{
 			Charges:  [][]Charge{{{Key: "a"}, {Key: "k"}}, {{Key: "k"}}},
 			Attempts: []BeginAttempt{{Charges: 0, Members: []BeginMember{{Charges: -1}, {Charges: 1}}}},
 		},
@@ -156,7 +157,7 @@ func TestViewAgreesWithMessage(t *testing.T) {
 			}
 			got, err := decodeMessage(b)
 			if err != nil || !reflect.DeepEqual(got, final) || string(b) != string(appendMessage(nil, &final)) {
-				t.Fatalf("final: %v\n got %+v\nwant %+v", err, got, final)
+				t.Fatalf("decoded final message: error = %v\n got %+v\nwant %+v", err, got, final)
 			}
 			if code == "" {
 				continue
@@ -224,7 +225,7 @@ func TestGoldenCommands(t *testing.T) {
 			t.Fatal(err)
 		}
 		if at, c, err := Decode(b); err != nil || string(Encode(at, c)) != string(b) {
-			t.Errorf("%s: changed after decoding and encoding: %v", line, err)
+			t.Errorf("%s: decoding and encoding changed the bytes (error: %v)", line, err)
 		}
 	}
 }
@@ -238,7 +239,7 @@ func TestGoldenRecords(t *testing.T) {
 	var p Policy
 	var b Bind
 	for i, v := range []any{&m, &r, &d, &p, &b} {
-		fill(rand.New(rand.NewPCG(uint64(i), 2)), reflect.ValueOf(v).Elem()) // separate seeds, so that a new field changes only one line
+		fill(rand.New(rand.NewPCG(uint64(i), 2)), reflect.ValueOf(v).Elem()) // each type has its own seed, so a new field changes only one golden line
 	}
 	r.Incoming, r.Text = false, ""
 	heard := Receipt{
@@ -296,13 +297,13 @@ func TestGoldenRecords(t *testing.T) {
 		t.Errorf("decoded receipt = %+v, %v; want the original value", got, err)
 	}
 	if got, err := decodeReceipt("shop", 7, appendReceipt(nil, &heard)); err != nil || got != heard {
-		t.Errorf("decoded incoming = %+v, %v; want the original value", got, err)
+		t.Errorf("decoded incoming message = %+v, %v; want the original value", got, err)
 	}
 	if got, err := decodeRecord(recordKey("optout", "shop\x00138"), appendRecord(nil, t0, []byte("{}"))); err != nil || !reflect.DeepEqual(got, Record{"optout", "shop\x00138", []byte("{}"), t0}) {
 		t.Errorf("decoded record = %+v, %v; want the original value", got, err)
 	}
 	if got, at, err := decodeOrphan(records[4].b); err != nil || got != d || at != t0 {
-		t.Errorf("decoded orphan = %+v, %v; want the original value", got, err)
+		t.Errorf("decoded unmatched report = %+v, %v; want the original value", got, err)
 	}
 	if got, err := decodePolicy(p.Version, records[5].b); err != nil || got.At != p.At || string(got.Doc) != string(p.Doc) {
 		t.Errorf("decoded policy = %+v, %v; want the original value", got, err)

@@ -1,7 +1,8 @@
 package store
 
-// A Kind identifies a type of command in the Raft log. Values are never reused. An unknown Kind
-// stops the node, so that its state cannot diverge.
+// A Kind identifies a type of command in the Raft log. Values are never reused. A node stops
+// when it reads an unknown Kind, because skipping the command would make its state differ from
+// the other nodes.
 type Kind uint8
 
 // The kinds of commands.
@@ -53,82 +54,82 @@ type Command interface {
 type Token struct {
 	Node        string
 	Incarnation uint64
-	Seq         uint64 // ascending; starts at 1 in each incarnation
-	Lowest      uint64 // lowest Seq that the node still waits for; results below it are deleted
+	Seq         uint64 // counts the proposals, starting at 1 each time the node starts
+	Lowest      uint64 // oldest proposal that the node still waits for; older results are deleted
 }
 
 // Accept stores submitted messages before their submit_sm_resp is sent. Result: AcceptResult.
 type Accept struct {
 	Token    Token
-	Charges  [][]Charge // distinct sets of charges
+	Charges  [][]Charge // sets of usage to count against limits; messages refer to them by index
 	Messages []Submission
 }
 
-// A Submission is one message of an Accept. The message is accepted only if its charges exceed
-// no limit.
+// A Submission is one message of an Accept. The message is accepted only if it stays within all
+// limits that its charges specify.
 type Submission struct {
 	Message Message
-	Charges int // index into Accept.Charges; -1 = none
+	Charges int // index into Accept.Charges, or -1 if no limits apply
 }
 
-// Begin records attempts that the leader is about to make. Result: BeginResult.
+// Begin records the API calls (attempts) that the leader is about to make. Result: BeginResult.
 type Begin struct {
-	Charges  [][]Charge // distinct sets of charges
+	Charges  [][]Charge // sets of usage to count against limits; messages refer to them by index
 	Attempts []BeginAttempt
-	Detailed bool // also encode the members' Class and SignName; needs StepsVersion
+	Detailed bool // if true, each member's Class and SignName are encoded; requires StepsVersion
 }
 
 // A BeginAttempt describes one API call.
 type BeginAttempt struct {
 	Route    string
-	Template string // TemplateCode of the call, for DayCount; may be empty
-	CallBy   int64  // Unix ms at which an unfinished attempt becomes uncertain
+	Template string // TemplateCode for the daily statistics (DayCount); may be empty
+	CallBy   int64  // deadline in Unix ms; after it, the outcome of the call counts as unknown
 	Members  []BeginMember
 
-	// Charges selects the charges for the whole call, such as the route's rate limit. It is an
-	// index into Begin.Charges, or -1 for none. These charges must use different meters than
-	// the members' charges.
+	// Charges selects the limits that apply to the whole call, such as the route's rate limit.
+	// It is an index into Begin.Charges, or -1 for none. These charges must have different keys
+	// than the charges of the members.
 	//
-	// The call is charged once if at least one member is granted. This charge is never
-	// refunded. If it would exceed a limit, no member is granted and all members stay due.
+	// The call counts once against these limits if at least one member may be sent. It still
+	// counts if it fails later. If the call would exceed a limit, all members keep waiting.
 	Charges int
 }
 
-// A BeginMember is one message of a call. Begin grants it (allows it to be sent) if it is due,
-// has the given revision, and its charges exceed no limit. If a charge would exceed a limit,
-// the message is postponed.
+// A BeginMember is one message of an API call. Begin grants the message, that is, allows it to
+// be sent, if the message is due and has the given revision. A message that would exceed a
+// limit is postponed instead.
 //
-// A message with Status.Alone is granted only if the call has no other members. If two members
-// have the same phone number, only the first is granted, because reports identify members by
-// phone number.
+// A message with Status.Alone is granted only if the call has no other members. Delivery
+// reports identify a member by its phone number. So if two members have the same phone number,
+// only the first is granted.
 type BeginMember struct {
 	Number   Number
 	Revision uint32
 	Phone    string
-	Segments uint8 // number of segments that the provider bills, for DayCount; 0 = unknown
-	Charges  int   // index into Begin.Charges; -1 = none
+	Segments uint8 // number of SMS segments that the provider bills, or 0 if unknown
+	Charges  int   // index into Begin.Charges, or -1 if no limits apply
 
-	// Class and SignName are set for a joined message, because these fields can be empty in the
-	// stored message.
+	// Class and SignName are set for a message that was joined from several parts. The stored
+	// record of such a message may lack these values.
 	Class, SignName string
 }
 
 // Finish records the outcomes of API calls. Result: FinishResult.
 type Finish struct {
 	Outcomes []Outcome
-	Detailed bool // also encode Outcome.RequestID; needs StepsVersion
+	Detailed bool // if true, Outcome.RequestID is encoded; requires StepsVersion
 }
 
-// An Outcome is the result of an attempt. It applies to all members.
+// An Outcome is the result of an API call. It applies to all messages of the call.
 type Outcome struct {
 	Attempt AttemptID
 	Kind    OutcomeKind
 	BizID   string // set for OutcomeAccepted
 	DueAt   int64  // time of the next action: the report deadline, the retry or the first query, depending on Kind
 	Ending  Ending // set for OutcomeRejected
-	Err     string // the err field of the receipt, for OutcomeRejected
-	Code    string // the provider's code, up to 64 bytes; OutcomeRejected keeps it as Message.Code and Receipt.Code
-	Alone   bool   // sets Status.Alone on the members, for OutcomeRetry and OutcomeUncertain
+	Err     string // err field of the receipt; set for OutcomeRejected
+	Code    string // the provider's code, up to 64 bytes; stored with the message for OutcomeRejected
+	Alone   bool   // if true, each message is retried in a separate call (Status.Alone)
 
 	RequestID string // the provider's id of the request, up to 64 bytes
 }
@@ -140,16 +141,17 @@ type OutcomeKind uint8
 const (
 	OutcomeAccepted  OutcomeKind = 1 // the provider accepted the call
 	OutcomeRejected  OutcomeKind = 2 // the provider rejected the call; its messages become final
-	OutcomeRetry     OutcomeKind = 3 // the call was certainly not executed; the charges on phone numbers are refunded
+	OutcomeRetry     OutcomeKind = 3 // nothing was sent, so the call does not count against the phone numbers' limits
 	OutcomeUncertain OutcomeKind = 4 // the provider may have executed the call
 )
 
 // Report records delivery reports. Result: ReportResult.
 type Report struct{ Reports []DeliveryReport }
 
-// A DeliveryReport ends one message. The proposer looks up Number by phone number and OutId or
-// BizId. Apply verifies that the attempt contains the message. A report with Number 0 has no
-// match yet and is kept as an orphan for 72 h.
+// A DeliveryReport makes one message final. The proposing node finds the message's Number from
+// the phone number and the OutId or BizId. Apply then checks that the message belongs to the
+// attempt. If no message was found, Number is 0. Such an unmatched report (an orphan) is stored
+// for 72 h.
 type DeliveryReport struct {
 	Number  Number
 	Attempt AttemptID // 0 when Number is 0
@@ -160,11 +162,12 @@ type DeliveryReport struct {
 	Err     string
 	Code    string // the provider's code, up to 64 bytes; kept as Message.Code and Receipt.Code
 	DoneAt  int64  // time given in the report, in Unix ms
-	Orphan  uint64 // id of the stored unmatched report, to delete it when the report is applied; 0 = none
+	Orphan  uint64 // id of this report if it was stored as unmatched, or 0; Apply deletes the stored copy
 }
 
-// Found records query results for uncertain attempts. It also schedules the next poll for sent
-// messages without a report. Result: FoundResult.
+// Found records the results of querying the provider about calls with an unknown outcome. It
+// also schedules the next query for sent messages that have no delivery report. Result:
+// FoundResult.
 type Found struct{ Items []FoundItem }
 
 // A FoundItem is the query result for one message. If neither Sent nor Retry is set, the
@@ -178,12 +181,13 @@ type FoundItem struct {
 	DueAt    int64 // time of the next action
 }
 
-// Close ends messages without a delivery report, for example because they have expired or have
-// no template. Result: CloseResult.
+// Close makes messages final without a delivery report, for example because they have expired
+// or have no template. Result: CloseResult.
 //
-// EndExpired, EndDeleted and EndRejected apply only to waiting messages and parts. EndUnknown
-// and EndUndeliverable also apply to sent and uncertain messages. EndExpired has no effect
-// before Expires, or before the deadline of a set of parts.
+// EndExpired, EndDeleted and EndRejected apply only to messages and parts that wait to be sent.
+// EndUnknown and EndUndeliverable also apply to sent and uncertain messages. EndExpired has no
+// effect until Message.Expires has passed. For an incomplete long message, the timeout for its
+// missing parts must have passed.
 type Close struct{ Items []CloseItem }
 
 // A CloseItem ends a message if the message still has the given revision. To end an incomplete
@@ -196,27 +200,28 @@ type CloseItem struct {
 }
 
 // Replace implements replace_sm for a message that waits to be sent. If a Replace and a Begin
-// expect the same revision, only the first of them succeeds. Parts and joined messages cannot
-// be replaced. Result: ReplaceResult.
+// expect the same revision, only the first of them succeeds. A long message and its parts
+// cannot be replaced. Result: ReplaceResult.
 //
-// Replace copies the texts, template, class, Wants, priority, times and policy version from
-// Message. It keeps the number, account, origin, addresses, phone number, AnswerBy, charges and
-// Echo.
+// The field Message supplies the new texts, template, class, requested receipts, priority,
+// times and policy version. All other properties stay unchanged, such as the number, account
+// and addresses.
 type Replace struct {
 	Number   Number
 	Revision uint32
 	Message  Message // the whole new message
 }
 
-// Delivered removes entries from an outbox. Result: DeliveredResult.
+// Delivered removes receipts and incoming messages from an account's outbox. Result:
+// DeliveredResult.
 type Delivered struct {
 	Account string
 	Seqs    []uint64
 
-	Detailed bool     // also encode the following fields; needs StepsVersion
+	Detailed bool     // if true, the following fields are encoded; requires StepsVersion
 	Node     string   // the node that removes the entries
 	Expired  bool     // the entries expired before they could be delivered
-	Statuses []uint32 // the ESME's command_status for each of Seqs; a missing value means ESME_ROK
+	Statuses []uint32 // the ESME's command_status for each entry; a missing value means ESME_ROK
 }
 
 // NodeUp records that a node has started. An incarnation identifies one run of the node's
@@ -242,9 +247,9 @@ type BindClose struct {
 	Session     uint64
 }
 
-// Lead is the first command of a new leader. All unfinished attempts belong to an earlier
-// leader, which may be down. They become uncertain and are due for a query at DueAt. A late
-// Finish still applies to them.
+// Lead is the first command of a new leader. All unfinished API calls belong to an earlier
+// leader, which may be down. So their messages become uncertain, and the provider is queried at
+// DueAt. A late Finish command can still supply their outcome.
 type Lead struct {
 	Node  string
 	DueAt int64
@@ -257,8 +262,9 @@ type PutPolicy struct {
 	Author string
 }
 
-// Purge deletes up to Limit messages that became final before the time Before. It also deletes
-// old attempts without open messages, and expired charges and orphans. Result: PurgeResult.
+// Purge deletes messages that became final earlier than Purge.Before. Limit is the maximum
+// number of messages to delete. Purge also deletes old finished attempts, expired usage records
+// and old unmatched reports. Result: PurgeResult.
 type Purge struct {
 	Before int64
 	Limit  uint32
@@ -282,24 +288,25 @@ type NodeDown struct {
 // A Raise to a lower version has no effect.
 type Raise struct{ Version uint64 }
 
-// Mark makes every node record its rolling hash, up to and including this entry.
+// Mark makes every node record its state hash. The hash covers all log entries up to and
+// including the Mark.
 type Mark struct{}
 
 // Verify announces the hash that most nodes recorded at a Mark. A node with a different hash
 // has diverged. Its Apply fails with ErrDiverged, and it must stop.
 type Verify struct {
-	Mark uint64 // index of the Mark's entry
+	Mark uint64 // log index of the Mark command
 	Hash uint64
 }
 
-// Recover begins a new epoch after the loss of a majority or the restore of a backup. The lost
-// nodes may have made calls that this state does not contain. So all sequence numbers advance
-// by Leap. Every message that may have been sent becomes uncertain and is due for a query at
-// DueAt.
+// Recover is applied after the loss of a majority or the restore of a backup. The lost nodes
+// may have used ids and made calls that this state does not contain. So all sequence numbers
+// are increased by Leap. Every message that may have been sent becomes uncertain, and the
+// provider is queried at DueAt.
 type Recover struct {
 	Leap    uint64
 	DueAt   int64
-	Lineage Lineage // must differ from all earlier lineages
+	Lineage Lineage // random id of this recovery; must be unique
 }
 
 // Put sets and removes registry records in the order of Items. Result: PutResult.
@@ -311,7 +318,7 @@ type PutItem struct {
 	Space  string
 	Key    string
 	Value  []byte // an empty value removes the record
-	Absent bool   // put the record only if it does not exist
+	Absent bool   // if true, an existing record is left unchanged
 }
 
 // Incoming adds incoming messages to the outboxes of their accounts. Incoming messages and
@@ -322,12 +329,12 @@ type Incoming struct{ Items []IncomingItem }
 // ignored as duplicates for the next KeepFor ms.
 type IncomingItem struct {
 	Account      string
-	Digest       [16]byte // zero disables the duplicate check
-	KeepFor      int64    // ms
+	Digest       [16]byte // identifies duplicates; zero disables the check
+	KeepFor      int64    // duration of the duplicate check, in ms
 	Source, Dest Address  // the addresses for the deliver_sm
 	ServiceType  string
 	Text         string // UTF-8
-	At           int64  // Unix ms at which the phone sent it; 0 = not known
+	At           int64  // when the phone sent the message, in Unix ms; 0 if unknown
 }
 
 func (*Accept) kind() Kind    { return KindAccept }

@@ -5,14 +5,14 @@ import (
 	"fmt"
 )
 
-// A log entry starts with an envelope: format, kind and time (8 bytes). The command's body
-// follows.
+// A log entry starts with a header, the envelope. It holds the format (1 byte), the kind (1
+// byte) and the time (8 bytes). The command's body follows.
 const (
 	commandFormat = 1
 	envelopeSize  = 10
 )
 
-// newCommand makes an empty command of each kind.
+// newCommand maps each kind to a function that returns an empty command.
 var newCommand = [...]func() Command{
 	KindAccept:    func() Command { return &Accept{} },
 	KindBegin:     func() Command { return &Begin{} },
@@ -129,7 +129,7 @@ func decodeCommand(kind Kind, body []byte) (Command, error) {
 		return nil, fmt.Errorf("command of unknown kind %d: %w", kind, errCodec)
 	}
 	cmd, c := newCommand[kind](), codec{in: decoder{b: body}, emptyIsNil: true}
-	if kind != KindAccept { // in an Accept, decodeMessage copies the strings of each message
+	if kind != KindAccept { // an Accept needs no copy here, because decodeMessage copies each message
 		c.in.s = string(body)
 	}
 	cmd.walk(&c)
@@ -343,7 +343,8 @@ func (m *Incoming) walk(c *codec) {
 	}
 }
 
-// walk encodes an invalid item as an empty item, which has no effect.
+// walk encodes or decodes the command. An invalid item is encoded as an empty item, which has
+// no effect.
 func (m *Put) walk(c *codec) {
 	for i := range length(c, &m.Items, 4) {
 		it := &m.Items[i]

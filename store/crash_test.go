@@ -18,7 +18,7 @@ import (
 // (partly written). Each such file must open with the old state.
 func TestCrashAtAnyWrite(t *testing.T) {
 	h, victim := newHarness(t), newHarness(t)
-	for _, h := range []*harness{h, victim} { // a small file is quickly copied
+	for _, h := range []*harness{h, victim} { // keep the files small, because the test copies them often
 		h.Store.Close()
 		os.Remove(h.path)
 		h.mmap = 1 << 20
@@ -42,9 +42,9 @@ func TestCrashAtAnyWrite(t *testing.T) {
 		after := read()
 		for _, torn := range []bool{false, true} {
 			crashed := bytes.Clone(after)
-			copy(crashed, before[:2*page]) // the last write of a commit is to one of the first two pages
+			copy(crashed, before[:2*page]) // undo the commit's last write, which goes to one of the two meta pages
 			for i := 2; i < len(before)/page; i++ {
-				if d.chance(50) { // this page's write was lost
+				if d.chance(50) { // simulate that this page was not written
 					copy(crashed[i*page:], before[i*page:(i+1)*page])
 				}
 			}
@@ -55,7 +55,7 @@ func TestCrashAtAnyWrite(t *testing.T) {
 					}
 				}
 				if bytes.Equal(crashed[:2*page], after[:2*page]) {
-					continue // the meta page happens to be complete
+					continue // by chance the whole meta page was written, so the commit succeeded
 				}
 			}
 			victim.Store.Close()
@@ -64,7 +64,7 @@ func TestCrashAtAnyWrite(t *testing.T) {
 			}
 			victim.open()
 			if victim.sum() != want {
-				t.Fatalf("step %d, torn %t: the state after the crash differs from the last commit", step, torn)
+				t.Fatalf("step %d, partly written meta page %t: the state after the crash differs from the last commit", step, torn)
 			}
 		}
 	}

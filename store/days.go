@@ -12,20 +12,20 @@ import (
 )
 
 // A DayCount counts the messages of one day (UTC+8), route and template. A message counts on
-// the day of the attempt that sent it, even if its outcome becomes known later.
+// the day of the API call that sent it, even if its outcome becomes known later.
 type DayCount struct {
 	Day      string // yyyymmdd
-	Route    string // empty if the record of the call was lost before a Recover
-	Template string // BeginAttempt.Template
+	Route    string // empty if the record of the API call was lost in a cluster recovery
+	Template string // TemplateCode of the API call
 
 	Sent      uint64 // messages that the provider accepted
-	Segments  uint64 // sum of BeginMember.Segments over the sent messages
-	Delivered uint64 // Sent includes Delivered, Failed and Unknown; the other sent messages are not final yet
+	Segments  uint64 // billed SMS segments of the sent messages
+	Delivered uint64 // Delivered, Failed and Unknown count the sent messages that are final
 	Failed    uint64
 	Unknown   uint64
 
-	// Uncertain counts messages that were closed while uncertain. They may have been sent, but
-	// Sent does not include them.
+	// Uncertain counts messages that became final while the outcome of their API call was
+	// unknown. They may have been sent, but the field Sent does not include them.
 	Uncertain uint64
 }
 
@@ -48,7 +48,7 @@ type dayKey struct {
 type dayCount struct {
 	dayKey
 	DayCount
-	dirty bool // changed since it was written
+	dirty bool // true if the counts must be written to the file
 }
 
 func (c *dayCount) fileKey() []byte {
@@ -77,7 +77,8 @@ func decodeDay(k, v []byte) (DayCount, error) {
 	return c, cmp.Or(key.end(), d.end())
 }
 
-// day returns the counts for an attempt's messages and marks them dirty.
+// day returns the counts for the day, route and template of an API call. It marks them as
+// changed.
 func (t *txn) day(a *attemptRecord) *dayCount {
 	k := dayKey{day: (a.begun + zone) / (24 * 3600 * 1000), route: a.route, template: a.template}
 	c := t.lastDay
@@ -96,7 +97,7 @@ func (t *txn) day(a *attemptRecord) *dayCount {
 	return c
 }
 
-// book counts a message as sent, at most once per attempt.
+// countSent counts a message as sent, at most once per attempt.
 func (t *txn) book(a *attemptRecord, m *memberRecord, s *Status) {
 	if s.Booked {
 		return
@@ -107,8 +108,8 @@ func (t *txn) book(a *attemptRecord, m *memberRecord, s *Status) {
 	c.Segments += uint64(m.segments)
 }
 
-// unbook removes a message from the sent count, after it is known that the message was not
-// sent. The counts never drop below 0, even if the day's record was purged in the meantime.
+// undoCountSent reverses countSent when the message turns out to be unsent. The day's record
+// may have been deleted in the meantime, so the counts are kept from dropping below 0.
 func (t *txn) unbook(a *attemptRecord, m *memberRecord, s *Status) {
 	if !s.Booked {
 		return
@@ -145,8 +146,8 @@ func (t *txn) flushDays() {
 	t.dirtyDays = t.dirtyDays[:0]
 }
 
-// purgeDays deletes day counts older than keptDays. It flushes first, so that the result does
-// not depend on how Raft batched the entries.
+// purgeDays deletes day counts older than keptDays. It first writes the pending changes.
+// Otherwise the result would depend on which log entries share a transaction.
 func (t *txn) purgeDays(looks int) (more bool) {
 	t.flushDays()
 	oldest := dayName(t.meta.clock - keptDays)

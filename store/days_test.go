@@ -28,7 +28,7 @@ func (h *harness) wantDays(what string, want ...DayCount) {
 	h.t.Helper()
 	got, err := h.Days("00000000", "99999999")
 	if err != nil || !slices.Equal(got, want) {
-		h.t.Errorf("%s:\n got %+v\nwant %+v, %v", what, got, want, err)
+		h.t.Errorf("%s: day counts:\n got %+v\nwant %+v (error: %v)", what, got, want, err)
 	}
 }
 
@@ -117,7 +117,7 @@ func TestDaysCountOnce(t *testing.T) {
 			uncertain(h, id)
 			h.finish(Outcome{Attempt: id, Kind: OutcomeRejected, Ending: EndRejected})
 		}, nil},
-		{"not sent, sent again", func(h *harness, n Number, id AttemptID) {
+		{"retried after a failed call", func(h *harness, n Number, id AttemptID) {
 			h.finish(Outcome{Attempt: id, Kind: OutcomeRetry, DueAt: h.now})
 			accepted(h, h.call("main", "SMS_1", n))
 		}, []DayCount{day(DayCount{Sent: 1})}},
@@ -125,7 +125,7 @@ func TestDaysCountOnce(t *testing.T) {
 			uncertain(h, id)
 			found(h, n, FoundItem{Retry: true, DueAt: h.now})
 			accepted(h, h.call("other", "SMS_1", n))
-			report(h, n, id) // the first attempt was sent after all
+			report(h, n, id) // a late report shows that the first attempt also succeeded
 		}, []DayCount{day(DayCount{Sent: 1, Delivered: 1}), {Day: "20260301", Route: "other", Template: "SMS_1", Sent: 1, Segments: 3}}},
 		{"found after a recovery", func(h *harness, n Number, id AttemptID) {
 			accepted(h, id)
@@ -189,7 +189,8 @@ func TestDaysAreForgotten(t *testing.T) {
 	h.wantDays("after a restart")
 }
 
-// Different day counts give different hashes. Different batching gives the same hash.
+// The state hash covers the day counts. It does not depend on which log entries share a
+// transaction.
 func TestHashSeesDays(t *testing.T) {
 	var hashes []uint64
 	for i := range 3 {
@@ -235,6 +236,6 @@ func TestDaysTravel(t *testing.T) {
 		x.wantDays("after the second report", DayCount{Day: "20260301", Route: "main", Template: "SMS_1", Sent: 2, Segments: 6, Delivered: 2})
 	}
 	if h.sum() != source.sum() {
-		t.Error("the files differ")
+		t.Error("the restored node's file differs from the source's file")
 	}
 }

@@ -27,8 +27,8 @@ func allowedRanges() map[string]string {
 	}
 }
 
-// allowedImports lists the packages that the store is allowed to import. Among them, only the
-// time package can read a clock. The check in forbidden() restricts its use.
+// allowedImports lists the packages that the store may import. The time package could be used
+// to read the clock, so the function "forbidden" restricts its use.
 func allowedImports() []string {
 	return []string{
 		"bytes", "cmp", "encoding/binary", "errors", "fmt", "hash/crc32", "io", "iter", "log/slog", "math", "math/bits", "os", "path/filepath", "slices",
@@ -37,8 +37,9 @@ func allowedImports() []string {
 	}
 }
 
-// This test scans the package's source for clocks, randomness, floating point, goroutines and
-// map iteration. allowedRanges lists the exceptions.
+// Apply must give the same result on every node. So this test searches the package's source for
+// clocks, randomness, floating point, goroutines and map iteration. allowedRanges lists the
+// exceptions.
 func TestApplyIsAFunctionOfStateAndCommand(t *testing.T) {
 	fset := token.NewFileSet()
 	entries, err := os.ReadDir(".")
@@ -173,7 +174,7 @@ func TestBatchingDecidesNothing(t *testing.T) {
 			var got []Result
 			for at := 0; at < len(entries); {
 				n := min(1+rnd.IntN(40), len(entries)-at)
-				again := min(rnd.IntN(3), at) // entries that Raft replays after a crash
+				again := min(rnd.IntN(3), at) // number of entries to apply again, as Raft does after a crash
 				results, err := other.Apply(entries[at-again : at+n])
 				if err != nil {
 					t.Fatalf("seed %d: %v", seed, err)

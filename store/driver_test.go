@@ -22,7 +22,7 @@ type driver struct {
 func (d *driver) pick(n int) int          { return d.rnd.IntN(n) }
 func (d *driver) chance(percent int) bool { return d.rnd.IntN(100) < percent }
 
-// number picks a message, with a bias towards recent ones.
+// number picks a random message number. Recent messages are more likely.
 func (d *driver) number() Number {
 	next := int(d.h.Figures().NextNumber)
 	if d.skips != nil && next > 1 {
@@ -112,7 +112,7 @@ func (d *driver) next() Command {
 	return d.node()
 }
 
-// node makes a command about nodes, binds and the policy.
+// node returns a random command about nodes, binds or the policy.
 func (d *driver) node() Command {
 	session := uint64(d.pick(4))
 	switch d.pick(12) {
@@ -121,7 +121,7 @@ func (d *driver) node() Command {
 		d.seq = 0
 		return &NodeUp{Node: "n1", Incarnation: d.inc}
 	case 6:
-		return &NodeUp{Node: "n1", Incarnation: max(1, d.inc-uint64(d.pick(2)))} // repeated or outdated
+		return &NodeUp{Node: "n1", Incarnation: max(1, d.inc-uint64(d.pick(2)))} // repeats the current incarnation or an earlier one
 	case 7, 8, 9, 10, 11:
 		return d.cluster()
 	case 1:
@@ -232,7 +232,7 @@ func (d *driver) accept() Command {
 	return c
 }
 
-// more sets the rarely used fields of a message at random.
+// setRareFields sets the rarely used fields of a message at random.
 func (d *driver) more(m *Message, place int) {
 	m.Preferred, m.OneReceipt, m.Shape = d.chance(30), d.chance(50), Shape(d.pick(3))
 	m.Grouped = place > 0 && d.chance(40) || d.chance(3)

@@ -10,7 +10,7 @@ import (
 	bolt "go.etcd.io/bbolt"
 )
 
-// A DueItem is a message with a due action.
+// A DueItem is a message that is ready for its next action, such as sending or querying.
 type DueItem struct {
 	Number  Number
 	DueAt   int64
@@ -53,7 +53,7 @@ func (s *Store) DueOf(a Action, account string, after DueCursor, until int64, li
 	var items []DueItem
 	next := after
 	err := s.read(func(tx *bolt.Tx) error {
-		var places []DueCursor // a DueItem is large, so items is allocated with its final size
+		var places []DueCursor // collect the positions first, to allocate the large items only once
 		err := walkDue(tx, duePrefix(a, account), after, func(at int64, n Number) (bool, error) {
 			if at > until || len(places) >= limit {
 				return false, nil
@@ -123,8 +123,8 @@ func (s *Store) NextDueOf(a Action, account string, after int64) (at int64, ok b
 	return at, ok, err
 }
 
-// NextDue is like NextDueOf, but covers all accounts and supports all actions. A send action
-// costs one seek per account with waiting messages.
+// NextDue is like NextDueOf, but covers all accounts and supports all actions. For a send
+// action, it does one index lookup for each account that has waiting messages.
 func (s *Store) NextDue(a Action, after int64) (at int64, ok bool, err error) {
 	accounts := []DueAccount{{}}
 	if a.Sends() {
@@ -158,15 +158,15 @@ func firstDue(c *bolt.Cursor, prefix []byte, after int64) (at int64, ok bool) {
 	return at, true
 }
 
-// dueCounts counts due entries by send action and account. Each list is sorted by account. In
-// view.due, the counts are totals and are never 0. In changes.due, they are the differences
-// that one transaction makes.
+// dueCounts holds the number of waiting messages for each send action and account. Each list is
+// sorted by account. In view.due, the counts are totals and are never 0. In changes.due, they
+// are the changes made by one transaction.
 type dueCounts [len(sendingActions)][]DueAccount
 
-// sendingActions are the actions that begin attempts.
+// sendingActions are the actions that send a message, in order of priority.
 var sendingActions = [...]Action{ActionUrgent, ActionPrefer, ActionSend}
 
-// of returns the list for a send action, and nil for other actions.
+// The method "of" returns the counts for a send action, or nil for any other action.
 func (c *dueCounts) of(a Action) []DueAccount {
 	if i := slices.Index(sendingActions[:], a); i >= 0 {
 		return c[i]
@@ -220,7 +220,7 @@ func (l *loaded) loadDue(tx *bolt.Tx) error {
 			}
 			(*list)[len(*list)-1].Count++
 		}
-		slices.SortFunc(*list, func(a, b DueAccount) int { return strings.Compare(a.Account, b.Account) }) // needed because the bucket sorts the names by length first
+		slices.SortFunc(*list, func(a, b DueAccount) int { return strings.Compare(a.Account, b.Account) }) // the bucket's order is by name length, not alphabetical
 	}
 	return nil
 }

@@ -16,7 +16,7 @@ func TestDueIsByAccount(t *testing.T) {
 	for i := range 4 * len(names) {
 		m := message(names[i%len(names)])
 		m.SendAt = t0 + int64(100-i)
-		want[m.Account] = append([]Number{h.accept(m)[0]}, want[m.Account]...) // later messages are due sooner
+		want[m.Account] = append([]Number{h.accept(m)[0]}, want[m.Account]...) // each message is due before the previous one
 	}
 	check := func() {
 		t.Helper()
@@ -38,10 +38,10 @@ func TestDueIsByAccount(t *testing.T) {
 		}
 		slices.SortFunc(counts, func(a, b DueAccount) int { return strings.Compare(a.Account, b.Account) })
 		if got := h.DueAccounts(ActionSend); !slices.Equal(got, counts) {
-			t.Errorf("accounts: %v, want %v", got, counts)
+			t.Errorf("DueAccounts = %v, want %v", got, counts)
 		}
 		if at, ok, err := h.NextDue(ActionSend, 0); at != nextAfter(all, 0) || !ok || err != nil {
-			t.Errorf("NextDue at t0%+d, want t0%+d: %v", at-t0, nextAfter(all, 0)-t0, err)
+			t.Errorf("NextDue = t0%+d, want t0%+d; error = %v", at-t0, nextAfter(all, 0)-t0, err)
 		}
 	}
 	check()
@@ -127,11 +127,12 @@ func TestDueOfGoesOn(t *testing.T) {
 		t.Errorf("NextDue(ActionCall) = t0%+d, %t, %v; want the call's deadline", at-t0, ok, err)
 	}
 	if _, err := h.Due(ActionSend, t0, 9); !errors.Is(err, errByAccount) {
-		t.Errorf("Due with a send action: %v, want errByAccount", err)
+		t.Errorf("Due with a send action: error = %v, want errByAccount", err)
 	}
 }
 
-// Unresolved lists uncertain messages with their calls, in pages sorted by number.
+// Unresolved lists the messages whose API call has an unknown outcome. The pages are sorted by
+// message number.
 func TestUnresolved(t *testing.T) {
 	h := newHarness(t)
 	var want []Number
@@ -140,7 +141,7 @@ func TestUnresolved(t *testing.T) {
 		h.now++
 		a := h.begin(n...)
 		if i%3 == 0 {
-			h.finish(Outcome{Attempt: a.ID, Kind: OutcomeUncertain, DueAt: h.now + int64(1000-7*i)}) // lower numbers are due later
+			h.finish(Outcome{Attempt: a.ID, Kind: OutcomeUncertain, DueAt: h.now + int64(1000-7*i)}) // each call is due before the previous one
 			want = append(want, n...)
 		}
 	}
@@ -173,7 +174,7 @@ func TestUnresolved(t *testing.T) {
 		t.Errorf("uncertain messages = %v, want %v", numbers, want)
 	}
 	if f := h.Figures(); f.Messages[StateUncertain] != uint64(len(want)) {
-		t.Errorf("figures: %d uncertain, want %d", f.Messages[StateUncertain], len(want))
+		t.Errorf("uncertain messages in Figures = %d, want %d", f.Messages[StateUncertain], len(want))
 	}
 	for _, limit := range []int{0, -1} {
 		if page, err := h.Unresolved(0, limit); len(page) != 0 || err != nil {

@@ -11,20 +11,20 @@ import (
 // the counts.
 type Figures struct {
 	Messages [stateCount]uint64  // number of messages in each State
-	Due      [actionCount]uint64 // number of messages that wait for each Action, whether due yet or not
+	Due      [actionCount]uint64 // number of messages for each next Action, including future actions
 
-	OldestSend   int64 // earliest due time for sending, in Unix ms; may be in the future; 0 = none
+	OldestSend   int64 // earliest send time of any waiting message, in Unix ms; 0 if none waits
 	Outbox       int   // number of receipts in the outboxes
 	Incoming     int   // number of incoming messages in the outboxes
-	OldestOutbox int64 // QueuedAt of the oldest waiting receipt or incoming message; 0 = none
-	Unowned      int   // number of incoming messages without an account; not included in the three fields above
+	OldestOutbox int64 // when the oldest outbox entry was queued; 0 if all outboxes are empty
+	Unowned      int   // number of incoming messages without an account; the other fields exclude them
 	Orphans      int
-	OpenAttempts int // number of calls that have a BizID and open messages
+	OpenAttempts int // number of API calls that have a BizID and messages that are not final
 	Binds        int
 
-	Index, Term uint64 // the last applied entry
+	Index, Term uint64 // position of the last applied Raft log entry
 	Clock       int64
-	NextNumber  Number // the number the next message gets
+	NextNumber  Number // number of the next accepted message
 	Policy      uint64 // current policy version
 	FileSize    int64  // bytes in use, including free pages between used pages
 }

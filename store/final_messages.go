@@ -5,21 +5,22 @@ import "encoding/binary"
 // A FinalMessage describes a message that has become final. A long message is one FinalMessage,
 // even if some of its parts never arrived.
 type FinalMessage struct {
-	Step             // the message's StepEnded, with OutID also set
+	Step             // the message's last step (StepEnded); OutID is filled in too
 	MessageID string // the id that the client received; for a long message, the id of its first part
 }
 
 // A FinalReceiver receives final messages. Its methods are never called concurrently. They must
 // be quick and must not call the store.
 type FinalReceiver interface {
-	// Wants reports whether to build the FinalMessage. The argument "at" is the time of the log
-	// entry, in Unix ms.
+	// Wants reports whether the receiver needs message n. The argument "at" is the time of the
+	// log entry, in Unix ms.
 	Wants(n Number, e Ending, at int64) bool
 	// Receive is called after the commit. It must not retain the slice.
 	Receive([]FinalMessage)
 }
 
-// keptFinals is the maximum capacity of a slice that is reused for the next commit.
+// keptFinals limits the reuse of finalReporter.messages. A slice with a larger capacity is
+// freed after the commit.
 const keptFinals = 8192
 
 // A finalReporter collects the messages for a FinalReceiver. It only reads the state. Its
@@ -28,17 +29,18 @@ type finalReporter struct {
 	to       FinalReceiver
 	node     string
 	started  int64
-	live     bool         // an entry with a time at or after r.started was applied
-	leads    bool         // the node is the leader at the current entry
+	live     bool         // true when the replay of old log entries has finished
+	leads    bool         // true if this node was the leader at the current log entry
 	steps    stepRecorder // builds the steps, but does not encode them
 	messages []FinalMessage
 }
 
 // ReportFinals registers a receiver for the messages that become final while the given node is
-// the leader, as defined at [ObserveFinals]. It does not depend on ReportSteps.
+// the leader. [ObserveFinals] defines this period. ReportFinals works with or without
+// ReportSteps.
 //
 // The argument "started" is the start time of the process, in Unix ms. Older log entries are
-// not reported. So a node that rebuilds its state from the log reports no message again.
+// not reported. So a node that rebuilds its state from the log does not report messages twice.
 func ReportFinals(s *Store, node string, started int64, to FinalReceiver) {
 	s.turn.Lock()
 	defer s.turn.Unlock()
@@ -76,11 +78,11 @@ func (r *finalReporter) add(n Number, raw []byte, status *Status, e *end) {
 	m := FinalMessage{Step: r.steps.endedStep(n, raw, status, e)}
 	m.Index, m.At, m.Number = r.steps.index, t.at, n
 	m.AcceptedAt, m.State, m.Tries = status.AcceptedAt, status.State, status.Tries
-	if m.Route != "" { // the placeholder attempt of a Recover has no route and no OutId
+	if m.Route != "" { // an attempt without a route is a placeholder from a recovery and has no OutId
 		m.OutID = outID(t.cluster, t.epochOf(m.Attempt), m.Attempt)
 	}
 	m.MessageID = t.clientID(&m.Step, raw)
-	if first := status.Partner; first != 0 && first < n { // The client knows only the id of the first SMS.
+	if first := status.Partner; first != 0 && first < n { // This is the second SMS for a message (see SecondWay). The client knows only the id of the first.
 		s := Step{Number: first}
 		raw, _ = t.message(first)
 		r.steps.describe(&s, first, raw)
@@ -89,7 +91,8 @@ func (r *finalReporter) add(n Number, raw []byte, status *Status, e *end) {
 	r.messages = append(r.messages, m)
 }
 
-// epochOf returns the epoch in which an attempt began.
+// epochOf returns the epoch in which an attempt began. Each cluster recovery starts a new
+// epoch.
 func (t *txn) epochOf(id AttemptID) uint64 {
 	epoch := t.meta.epoch
 	for ; epoch > 1; epoch-- {
@@ -100,8 +103,8 @@ func (t *txn) epochOf(id AttemptID) uint64 {
 	return epoch
 }
 
-// clientID returns the message_id that the client knows. The client never sees the number of a
-// joined message.
+// clientID returns the message_id that the client received. For a long message, this is the id
+// of its first part.
 func (t *txn) clientID(s *Step, raw []byte) string {
 	if s.Part == 0 && s.Parts > 0 {
 		if m, err := decodeMessage(raw); err == nil {

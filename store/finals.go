@@ -19,7 +19,7 @@ type finalsObserver struct {
 // ObserveFinals registers a callback for the messages that become final while the given node is
 // the leader. This period runs from the node's Lead command to the next Lead command in the
 // log. If each node passes its own name, no message is observed twice in a cluster. If the
-// leader crashes, no node observes the remaining entries of its period.
+// leader crashes, the last messages of its period may not be observed at all.
 //
 // The callback runs during Commit. It must be quick and must not change the store. It replaces
 // any earlier callback.
@@ -39,10 +39,10 @@ func (t *txn) countFinal(raw []byte, last AttemptID, e *end) {
 	v := d.view()
 	d.skipToTemplate(v.flags)
 	template := d.octets(maxString)
-	if len(template) == 0 && last != 0 { // the template of a joined message is stored only in its attempt
+	if len(template) == 0 && last != 0 { // a long message's template is stored only with its API call
 		template = []byte(t.attemptHead(last).template)
 	}
-	if n := len(t.finals); n > 0 { // the messages of a batch usually end together
+	if n := len(t.finals); n > 0 { // try to reuse the last count, because a batch usually has equal results
 		f := &t.finals[n-1]
 		if f.Account == string(v.account) && f.Template == string(template) && f.Ending == e.ending && f.Err == e.err {
 			f.Count++

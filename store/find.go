@@ -17,8 +17,9 @@ func (s *Store) LastNumber() Number {
 	return Number(s.view.meta.nextNumber)
 }
 
-// NewestNumbers returns the numbers of up to limit newest messages, in ascending order. The
-// list can have gaps, because the commands Skip, Hold and Recover skip numbers.
+// NewestNumbers returns the numbers of the newest messages, in ascending order. The argument
+// limit is the maximum length of the list. The numbers are not always consecutive, because the
+// commands Skip, Hold and Recover leave gaps.
 func NewestNumbers(s *Store, limit int) (numbers []Number, err error) {
 	err = s.read(func(tx *bolt.Tx) error {
 		c := bktStates.find(tx).Cursor()
@@ -31,9 +32,9 @@ func NewestNumbers(s *Store, limit int) (numbers []Number, err error) {
 	return numbers, err
 }
 
-// SetOf takes a part of an incomplete long message and returns the part that arrived first. A
-// Close needs that number to end all the parts. The error wraps ErrNotFound if the message is
-// not in StatePart.
+// SetOf returns the first received part of the incomplete long message that the given part
+// belongs to. A Close command needs that number to end all the parts. The error wraps
+// ErrNotFound if the message is not in StatePart.
 func (s *Store) SetOf(part Number) (first Number, err error) {
 	err = s.read(func(tx *bolt.Tx) error {
 		m, st, err := readMessages(tx).read(part)
@@ -82,8 +83,8 @@ func (s *Store) ByMessageID(account string, shape Shape, id string) (n Number, e
 	err = s.read(func(tx *bolt.Tx) error {
 		messages, groups := bktMessages.find(tx), bktGroups.find(tx)
 		oldest := oldestNumber(messages.Cursor(), groups.Cursor())
-		// The newest matching number may belong to another account that uses longer
-		// message_ids.
+		// Short message_ids wrap around, so several numbers can match the id. The newest one
+		// may belong to another account. In that case, try the older ones.
 		for m := Number(shape.modulus()); ; n -= m {
 			raw := messages.Get(key8(uint64(n)))
 			if list := groups.Get(headKey(n)); raw == nil && len(list) > 0 {
@@ -104,8 +105,9 @@ func (s *Store) ByMessageID(account string, shape Shape, id string) (n Number, e
 	return n, nil
 }
 
-// oldestNumber returns the lowest number of any message or group head, or the maximum Number if
-// there is none. The first cursor may be on the messages bucket or the states bucket.
+// oldestNumber returns the lowest number that identifies a stored message or submit_multi. It
+// returns the maximum Number if there is none. The first cursor can be on the messages bucket
+// or the states bucket.
 func oldestNumber(messages, groups *bolt.Cursor) Number {
 	oldest := ^Number(0)
 	if k, _ := messages.First(); len(k) == 8 {

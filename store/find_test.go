@@ -18,7 +18,7 @@ func TestWaitingLooksAtFew(t *testing.T) {
 			want = append(want, n)
 		}
 	}
-	set := h.accept(part(1, 3, 2, "x"), part(1, 3, 1, "y")) // these parts belong to shop
+	set := h.accept(part(1, 3, 2, "x"), part(1, 3, 1, "y")) // these parts belong to the account "shop"
 	sent := h.accept(message("bank"))[0]
 	h.begin(sent)
 	looked := 0
@@ -27,7 +27,7 @@ func TestWaitingLooksAtFew(t *testing.T) {
 			looked = 0
 			items, next, again, err := h.Waiting(account, cursor, looks, func(*Message) bool { looked++; return true })
 			if err != nil || looked > max(looks, 1) {
-				t.Fatalf("examined %d messages, want at most %d: %v", looked, looks, err)
+				t.Fatalf("Waiting examined %d messages, want at most %d; error = %v", looked, looks, err)
 			}
 			for _, it := range items {
 				got = append(got, it.Number)
@@ -43,7 +43,7 @@ func TestWaitingLooksAtFew(t *testing.T) {
 		}
 	}
 	if got, _ := read("shop", 7); len(got) != 21 || got[20] != set[0] {
-		t.Errorf("messages of shop = %v, want 21 that end with the first received part %s", got, set[0])
+		t.Errorf("waiting messages of shop = %v, want 21, and the last must be part %s", got, set[0])
 	}
 	if got, _ := read("nobody", 7); got != nil {
 		t.Errorf("messages of an unknown account = %v, want none", got)
@@ -57,7 +57,7 @@ func TestWaitingLooksAtFew(t *testing.T) {
 func TestSetOf(t *testing.T) {
 	h := newHarness(t)
 	a := h.accept(part(1, 3, 2, ""), part(1, 3, 1, ""))
-	b := h.accept(part(1, 3, 1, "")) // starts another long message
+	b := h.accept(part(1, 3, 1, "")) // part 1 arrives again, so it starts another long message
 	other := h.accept(part(2, 3, 1, ""))
 	joined := h.accept(part(3, 2, 1, ""), part(3, 2, 2, ""))
 	for part, want := range map[Number]Number{a[0]: a[0], a[1]: a[0], b[0]: b[0], other[0]: other[0]} {
@@ -77,13 +77,13 @@ func TestByMessageID(t *testing.T) {
 	short := message("shop")
 	short.Shape = ShapeHex8
 	first := h.accept(short, short)
-	group := multi("1", "2") // numbers 3 and 4
+	group := multi("1", "2") // these messages get the numbers 3 and 4
 	group[0].Shape, group[1].Shape = ShapeHex8, ShapeHex8
 	h.accept(group...)
 	h.machine.meta.nextNumber = 1 << 32
-	h.accept(message("bank")) // in ShapeHex8, this number has the same message_id as shop's first message
+	h.accept(message("bank")) // shortened to 8 hex digits, this number equals the id of shop's first message
 	mine := h.accept(short)[0]
-	if mine != 1<<32+5 { // the message_ids 2 to 4 are in use
+	if mine != 1<<32+5 { // the message_ids 2 to 4 are still in use, so they are skipped
 		t.Fatalf("shop's first number after the wraparound = %d, want 1<<32 + 5", mine)
 	}
 	h.reject(3)
@@ -98,7 +98,7 @@ func TestByMessageID(t *testing.T) {
 	}{
 		{"shop", ShapeHex8, "00000001", first[0]},
 		{"shop", ShapeHex8, "00000002", first[1]},
-		{"shop", ShapeHex8, "00000003", 3}, // only the group's second member still exists
+		{"shop", ShapeHex8, "00000003", 3}, // message 3 is deleted, but message 4 of the same submit_multi exists
 		{"shop", ShapeHex8, "00000005", mine},
 		{"bank", ShapeHex10, "0100000001", 1<<32 + 1},
 		{"bank", ShapeHex10, "0000000001", 0},
@@ -117,9 +117,9 @@ func TestByMessageID(t *testing.T) {
 	}
 	h.apply(&Delivered{Account: "shop", Seqs: []uint64{2, 3}})
 	h.now += 10
-	h.apply(&Purge{Before: h.now}) // the oldest message is 4 now
+	h.apply(&Purge{Before: h.now}) // this leaves message 4 as the oldest
 	if got, err := h.ByMessageID("shop", ShapeHex8, "00000003"); err != nil || got != 3 {
-		t.Errorf("ByMessageID for a group with a purged head = %d, %v; want 3", got, err)
+		t.Errorf("ByMessageID for a submit_multi whose first message is deleted = %d, %v; want 3", got, err)
 	}
 }
 
@@ -138,7 +138,7 @@ func TestPreferredIsBetweenUrgentAndOthers(t *testing.T) {
 		select {
 		case <-woken:
 		default:
-			t.Errorf("action %d did not wake the watcher", want)
+			t.Errorf("the watcher was not notified of a message with action %d", want)
 		}
 	}
 	h.reject(numbers[3])
@@ -149,7 +149,7 @@ func TestPreferredIsBetweenUrgentAndOthers(t *testing.T) {
 	}
 	h.now = t0 + 99
 	if a := h.begin(numbers[1]); !a.Members[0].Granted {
-		t.Error("a preferred message was not granted")
+		t.Error("Begin did not allow the preferred message to be sent")
 	}
 	h.finish(Outcome{Attempt: h.status(numbers[1]).Attempt, Kind: OutcomeRetry, DueAt: h.now + 5})
 	h.want(numbers[1], StateRetry, ActionPrefer)

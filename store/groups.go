@@ -8,8 +8,9 @@ import (
 	bolt "go.etcd.io/bbolt"
 )
 
-// A groupList is the stored record of a group, which consists of the accepted messages of one
-// submit_multi. It lists the numbers of the remaining messages in order, 8 bytes each.
+// A groupList is the stored record of a group. A group consists of the accepted messages of one
+// submit_multi. The record lists the numbers of the messages that still exist, in order, with 8
+// bytes each.
 type groupList []byte
 
 func (g groupList) at(i int) Number { return Number(binary.BigEndian.Uint64(g[8*i:])) }
@@ -24,16 +25,16 @@ func (g groupList) numbers() []Number {
 	return numbers
 }
 
-// A run collects the accepted messages of one submit_multi within an Accept.
+// A groupBuilder collects the accepted messages of one submit_multi within an Accept.
 type run struct{ members []Number }
 
-// add records the result of a message. The first accepted message is the head. Refused messages
-// and duplicates do not join the group.
+// add records the result of one message. The first accepted message is called the head of the
+// group. Refused messages and duplicates do not join the group.
 func (g *run) add(it *AcceptItem) {
 	switch {
 	case it.Code == AcceptOK:
 		g.members = append(g.members, it.Number)
-	case it.Code == AcceptDuplicate && slices.Contains(g.members, it.Number): // duplicate within this submit_multi
+	case it.Code == AcceptDuplicate && slices.Contains(g.members, it.Number): // the original is in this submit_multi
 		it.Number = g.members[0]
 	}
 }

@@ -34,7 +34,7 @@ func (h *harness) wantGroup(head Number, want ...Number) {
 	}
 }
 
-// reject ends a message.
+// reject makes a message final with EndRejected.
 func (h *harness) reject(n Number) {
 	h.t.Helper()
 	c := &Close{Items: []CloseItem{{Number: n, Revision: h.status(n).Revision, Ending: EndRejected}}}
@@ -43,11 +43,12 @@ func (h *harness) reject(n Number) {
 	}
 }
 
-// A refused message does not join the group and does not affect the other messages.
+// The accepted messages of a submit_multi form a group. A refused message does not join the
+// group and does not affect the other messages.
 func TestGroupGoesByTheFirstAccepted(t *testing.T) {
 	h := newHarness(t)
 	messages := multi("1", "2", "3", "4")
-	messages[0].PolicyVersion, messages[2].PolicyVersion = 99, 99 // an unknown policy version, so these two are refused
+	messages[0].PolicyVersion, messages[2].PolicyVersion = 99, 99 // the unknown policy version makes the store refuse these two
 	messages = append(messages, multi("5")...)
 	messages = append(messages, multi("6", "7")...)
 	messages[6].Shape, messages[6].Echo = ShapeHex8, "e"
@@ -72,12 +73,13 @@ func TestGroupGoesByTheFirstAccepted(t *testing.T) {
 	}
 	for i, r := range h.outbox("shop") {
 		if got := fmt.Sprintf("%s %s %d %s", r.Number, r.Dest.Addr, r.Shape, r.Echo); got != want[i] {
-			t.Errorf("receipt %d: %s, want %s", i, got, want[i])
+			t.Errorf("receipt %d: number, destination, Shape and Echo = %s, want %s", i, got, want[i])
 		}
 	}
 }
 
-// A group never spans two Accepts, even if the second starts with a Grouped message.
+// A group never continues in the next Accept command, even if that command's first message has
+// Grouped set.
 func TestGroupBeginsWithItsAccept(t *testing.T) {
 	h := newHarness(t)
 	first := h.accept(multi("1", "2")...)
@@ -86,7 +88,8 @@ func TestGroupBeginsWithItsAccept(t *testing.T) {
 	h.wantGroup(second[0], second...)
 }
 
-// The remaining members keep the group's message_id after the head is deleted.
+// A group uses the message_id of its first message. The other messages keep that id after the
+// first is deleted.
 func TestGroupOutlivesItsHead(t *testing.T) {
 	h := newHarness(t)
 	n := h.accept(multi("1", "2", "3", "4")...)
@@ -105,7 +108,7 @@ func TestGroupOutlivesItsHead(t *testing.T) {
 	h.restart()
 	h.reject(n[3])
 	if r := h.outbox("shop")[0]; r.Number != n[0] || r.Dest.Addr != "4" {
-		t.Errorf("receipt = %+v, want the head's number and destination 4", r)
+		t.Errorf("receipt = %+v, want the number of the group's first message and destination 4", r)
 	}
 	h.apply(&Delivered{Account: "shop", Seqs: []uint64{3}})
 	h.reject(n[1])
@@ -114,7 +117,7 @@ func TestGroupOutlivesItsHead(t *testing.T) {
 	purge(2)
 	h.wantGroup(n[0])
 	if k, v := h.first(bktGroups); k != nil {
-		t.Errorf("an empty group is still stored: %x %x", k, v)
+		t.Errorf("an empty group is still stored: key = %x, value = %x", k, v)
 	}
 }
 
@@ -140,7 +143,7 @@ func TestPartsOfGroups(t *testing.T) {
 	h.reject(h.status(second[0]).Whole)
 	for i, r := range h.outbox("shop") {
 		if r.Number != heads[i] || r.Dest.Addr != "2" {
-			t.Errorf("receipt %d = %+v, want the head's number and destination 2", i, r)
+			t.Errorf("receipt %d = %+v, want the number of the group's first message and destination 2", i, r)
 		}
 	}
 }

@@ -5,10 +5,13 @@ import (
 	"math/bits"
 )
 
-// The rolling hash covers each command's index, time, written keys and values, deleted keys and
-// result. Meters, day counts and counters are written once per transaction, so they are only
-// hashed at a Mark. This makes the hash independent of how Raft batched the entries. The hash
-// detects disk errors, memory errors and bugs. It does not protect against tampering.
+// Nodes compare a rolling hash to detect disk errors, memory errors and bugs. The hash does not
+// protect against tampering. For each command, it covers the log index, the time, all writes
+// and deletions, and the result.
+//
+// Meters, day counts and counters are written only once per transaction. Nodes group log
+// entries into transactions differently, so these writes differ between nodes. Their values are
+// therefore hashed only when a Mark command is applied.
 
 // These arbitrary odd constants come from the fractional parts of the square roots of 2, 3 and
 // 5.

@@ -3,7 +3,7 @@ package store
 import "testing"
 
 // Nodes of different releases compare their hashes, so the expected value must never change.
-// The commands have more keys than a write buffer holds.
+// The commands are large enough to fill the write buffers.
 func TestHashOfLargeCommandsIsStable(t *testing.T) {
 	const want uint64 = 0xade7cb7bc9b93646
 	for _, staging := range []bool{false, true} {
@@ -22,7 +22,7 @@ func TestHashOfLargeCommandsIsStable(t *testing.T) {
 		l.apply(&Recover{Leap: 100, DueAt: l.now})
 		l.apply(&Mark{})
 		if got := h.machine.meta.hash; got != want {
-			t.Errorf("single transaction = %t: hash = %#x, want %#x", staging, got, want)
+			t.Errorf("with one transaction for all commands (%t): hash = %#x, want %#x", staging, got, want)
 		}
 	}
 }

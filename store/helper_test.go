@@ -11,8 +11,9 @@ import (
 	bolt "go.etcd.io/bbolt"
 )
 
-// testMmap must exceed the size of every test file. Otherwise Apply would block on a snapshot
-// that the same test holds open.
+// testMmap is the size of the memory map, which must exceed every test file. To grow the map,
+// bbolt waits until all snapshots are closed. A test with an open snapshot would then block
+// forever.
 const testMmap = 16 << 20
 
 // t0 is the time at which tests begin: 2026-03-01 12:00:00 at UTC+8.
@@ -36,7 +37,7 @@ func newHarness(t testing.TB) *harness {
 	return h
 }
 
-// newNamed returns a harness that has applied Genesis.
+// newNamed returns a harness whose cluster id has been set by a Genesis command.
 func newNamed(t testing.TB) *harness {
 	t.Helper()
 	h := newHarness(t)
@@ -73,7 +74,7 @@ func (h *harness) apply(c Command) Result {
 	return results[0]
 }
 
-// accept accepts messages without charges and returns their numbers.
+// accept accepts messages without applying any limits, and returns their numbers.
 func (h *harness) accept(messages ...Message) []Number {
 	h.t.Helper()
 	c := &Accept{}
@@ -132,7 +133,7 @@ func (h *harness) want(n Number, state State, action Action) Status {
 	h.t.Helper()
 	st := h.status(n)
 	if st.State != state || st.Action != action {
-		h.t.Fatalf("message %s is %v with action %d, want %v with %d", n, st.State, st.Action, state, action)
+		h.t.Fatalf("message %s: state = %v, action = %d; want %v and %d", n, st.State, st.Action, state, action)
 	}
 	return st
 }

@@ -6,16 +6,16 @@ import "encoding/binary"
 // operators read this outbox.
 const NoOwner = ""
 
-// A heardMessage is used to detect duplicates of an incoming message. It holds the message's
-// outbox Seq and the time at which duplicate detection ends. Expired records are ignored, so it
-// does not matter when they are deleted.
+// An incomingRecord is used to detect duplicates of an incoming message. It holds the message's
+// Seq in the outbox and the time at which duplicate detection ends. Expired records are
+// ignored, so it does not matter when they are deleted.
 type heardMessage struct {
 	seq   uint64
 	until int64
 }
 
-// incoming applies an Incoming. It deletes up to two expired digests per item, so the stored
-// digests are bounded even without a Purge.
+// incoming stores incoming messages. For each message, it also deletes up to two expired
+// digests. This limits the number of stored digests even if no Purge runs.
 func (t *txn) incoming(c *Incoming) *IncomingResult {
 	r := &IncomingResult{Taken: make([]bool, len(c.Items))}
 	for i := range c.Items {
@@ -25,7 +25,7 @@ func (t *txn) incoming(c *Incoming) *IncomingResult {
 	return r
 }
 
-// hear adds an incoming message to its account's outbox, unless it is a duplicate.
+// addIncoming adds an incoming message to its account's outbox, unless it is a duplicate.
 func (t *txn) hear(it *IncomingItem) bool {
 	if h, ok := t.heard[it.Digest]; ok && h.until > t.at {
 		return false

@@ -18,7 +18,7 @@ func (h *harness) hear(items ...IncomingItem) []bool {
 	return h.apply(&Incoming{Items: items}).(*IncomingResult).Taken
 }
 
-// Incoming messages and receipts share one outbox order, and Delivered removes both.
+// Incoming messages and receipts wait in the same queue. The Delivered command removes both.
 func TestIncomingEntersTheOutbox(t *testing.T) {
 	h := newest(t)
 	wake, cancel := h.Watch(WatchOutbox)
@@ -31,12 +31,12 @@ func TestIncomingEntersTheOutbox(t *testing.T) {
 	finish()
 	h.now += 1000
 	if got := h.hear(heard("shop", 1, 1000), heard("bank", 2, 1000)); !slices.Equal(got, []bool{true, true}) {
-		t.Fatalf("Taken = %v, want false only for duplicates", got)
+		t.Fatalf("IncomingResult.Taken = %v, want true for new messages and false for duplicates", got)
 	}
 	select {
 	case <-wake:
 	default:
-		t.Error("the outbox watcher was not woken")
+		t.Error("the watcher was not notified of the new outbox entries")
 	}
 	finish()
 	for range 2 {
@@ -74,7 +74,7 @@ func TestIncomingEntersTheOutbox(t *testing.T) {
 func TestIncomingComesAgain(t *testing.T) {
 	h := newest(t)
 	if got := h.hear(heard("shop", 1, 1000), heard("shop", 1, 1000), heard("bank", 1, 1000), heard("shop", 0, 1000), heard("shop", 0, 1000)); !slices.Equal(got, []bool{true, false, false, true, true}) {
-		t.Errorf("Taken = %v, want false only for duplicates", got)
+		t.Errorf("IncomingResult.Taken = %v, want true for new messages and false for duplicates", got)
 	}
 	for _, step := range []struct {
 		at   int64
@@ -83,7 +83,7 @@ func TestIncomingComesAgain(t *testing.T) {
 		h.now = t0 + step.at
 		h.restart()
 		if got := h.hear(heard("shop", 1, 1000)); got[0] != step.want {
-			t.Errorf("%d ms after the first message: Taken = %t, want the opposite", step.at, got[0])
+			t.Errorf("message repeated after %d ms: unexpected IncomingResult.Taken = %t", step.at, got[0])
 		}
 	}
 	if got := h.hear(heard("shop", 1, 5000)); got[0] {
@@ -102,11 +102,11 @@ func TestIncomingIsForgotten(t *testing.T) {
 		h.hear(heard("shop", 100+i, 1000))
 	}
 	if n := len(h.machine.heard); n != 20-10+5 {
-		t.Errorf("%d digests are kept, want 15", n)
+		t.Errorf("stored digests after Incoming = %d, want 15", n)
 	}
 	h.apply(&Purge{Before: h.now})
 	h.restart()
 	if n := len(h.machine.heard); n != 5 {
-		t.Errorf("%d digests are kept, want 5", n)
+		t.Errorf("stored digests after Purge = %d, want 5", n)
 	}
 }

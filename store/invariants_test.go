@@ -9,8 +9,9 @@ import (
 	"testing"
 )
 
-// TestInvariants applies random commands to a store and to the model. After each command, their
-// results and states must be equal, and the invariants of checkProgress must hold.
+// TestInvariants applies random commands to a store and to the model, a simple reference
+// implementation. After each command, both must have the same result and state. Each status
+// change must also pass checkProgress.
 func TestInvariants(t *testing.T) {
 	seeds, steps := 10, 300
 	if testing.Short() {
@@ -101,7 +102,7 @@ func (m *model) compareDue(h *harness) error {
 		for i, it := range items {
 			got = append(got, it.Number)
 			if i > 0 && it.DueAt < items[i-1].DueAt || it.DueAt != it.Status.DueAt {
-				return fmt.Errorf("action %d: due time of item %d = %d, want its Status.DueAt, in ascending order", a, i, it.DueAt)
+				return fmt.Errorf("action %d, item %d: due time %d is out of order or differs from Status.DueAt", a, i, it.DueAt)
 			}
 		}
 		slices.Sort(want)
@@ -125,7 +126,7 @@ func (m *model) compareOutbox(h *harness) error {
 					AcceptedAt: in.At, QueuedAt: in.queued,
 				}
 				if r != want || account != in.Account || r.Seq <= last {
-					return fmt.Errorf("outbox of %s: %+v, want %+v", account, r, want)
+					return fmt.Errorf("incoming message in the outbox of %s = %+v, want %+v", account, r, want)
 				}
 				last = r.Seq
 				total++
@@ -149,8 +150,8 @@ func (m *model) compareOutbox(h *harness) error {
 	return nil
 }
 
-// compareAttempts checks the attempts, and that the BizID index has every attempt with open
-// messages.
+// compareAttempts checks the stored attempts. Each attempt with a BizID and unfinished messages
+// must also be in the BizID index.
 func (m *model) compareAttempts(h *harness) error {
 	open := 0
 	for _, id := range outside[AttemptID](m.skippedAttempts, m.attemptIDs) {
@@ -201,7 +202,7 @@ func (m *model) compareFigures(h *harness) error {
 	}
 	orphans, err := h.Orphans("early")
 	if err != nil || len(orphans) != len(m.orphans) {
-		return fmt.Errorf("%d orphans, want %d: %v", len(orphans), len(m.orphans), err)
+		return fmt.Errorf("unmatched reports = %d, want %d; error = %v", len(orphans), len(m.orphans), err)
 	}
 	for account, n := range m.open {
 		level := uint64(0)
@@ -235,13 +236,13 @@ func checkProgress(t *testing.T, n Number, was, is *Status, c Command) {
 		bad("entered StateSending without a Begin")
 	}
 	if is.State == StateSending && was.State != StateAccepted && was.State != StateRetry {
-		bad("an attempt began while another was open")
+		bad("an attempt began before the previous attempt was finished")
 	}
 	if was.State == StateUncertain && is.State == StateRetry {
 		_, found := c.(*Found)
 		_, finish := c.(*Finish)
 		if !found && !finish {
-			bad("an uncertain attempt was retried without being resolved")
+			bad("a message was retried while the outcome of its last attempt was unknown")
 		}
 	}
 	if is.State == StateFinal && (is.Ending == EndExpired || is.Ending == EndRejected || is.Ending == EndDeleted) && (was.State == StateSent || was.State == StateUncertain || was.State == StateSending) {
@@ -250,19 +251,19 @@ func checkProgress(t *testing.T, n Number, was, is *Status, c Command) {
 		}
 	}
 	if is.Refused && (is.State != StateFinal || was.State == StateSent || is.Receipt != 0 || is.Ending == EndDelivered) {
-		bad("a Refused message is not final, was sent, or has a receipt")
+		bad("Status.Refused is set, but the message is not final, was sent, or has a receipt")
 	}
 	if _, report := c.(*Report); is.Refused && report {
-		bad("a Report set Refused")
+		bad("a delivery report set Status.Refused")
 	}
 	if _, replaced := c.(*Replace); replaced && (is.State != was.State || is.Attempt != was.Attempt) {
 		bad("a Replace changed the state or attempt")
 	}
 	if holds := c.kind() == KindRecover || c.kind() == KindHold; is.Held != was.Held && is.Held != holds || is.Held && is.State != StateUncertain {
-		bad("only Recover and Hold may set Held, and only in StateUncertain")
+		bad("Status.Held was changed by the wrong command, or is set outside StateUncertain")
 	}
 	if was.Alone && !is.Alone || is.Alone && !was.Alone && is.State != StateRetry && is.State != StateUncertain {
-		bad("Alone was cleared, or was set without a failed call")
+		bad("Status.Alone was cleared, or was set without a failed call")
 	}
 	if is.Counted && is.State == StateFinal {
 		bad("a final message counts as open")

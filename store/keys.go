@@ -80,7 +80,8 @@ func sendKey(at int64, seq uint64) []byte {
 	return binary.BigEndian.AppendUint64(k, seq)
 }
 
-// duePlace is the size of the time and number at the end of a due key.
+// duePlace is the size of the time and the message number at the end of a key in the due
+// bucket.
 const duePlace = 16
 
 // duePrefix returns the prefix of an action's keys in the due bucket. For send actions it
@@ -99,7 +100,7 @@ func appendDuePrefix(k []byte, a Action, account string) []byte {
 
 // dueKey returns a key of the due bucket, which is sorted by action, account and time.
 func dueKey(a Action, account string, at int64, n Number) []byte {
-	return appendDueKey(make([]byte, 0, 64), a, account, at, n) // inlined, so the key can stay on the stack
+	return appendDueKey(make([]byte, 0, 64), a, account, at, n) // this function is inlined, so the key needs no heap allocation
 }
 
 func appendDueKey(k []byte, a Action, account string, at int64, n Number) []byte {
@@ -117,8 +118,8 @@ func parsePlace(k []byte) (at int64, n Number) {
 	return int64(binary.BigEndian.Uint64(k)), Number(binary.BigEndian.Uint64(k[8:]))
 }
 
-// memberKey returns the key that maps a group member to its head. headKey returns the key that
-// maps a head to its members.
+// memberKey returns the key that maps a message of a submit_multi to the first message (the
+// head). headKey returns the key that maps the head to all messages.
 func memberKey(n Number) []byte { return groupKey(0, n) }
 func headKey(n Number) []byte   { return groupKey(1, n) }
 
@@ -132,8 +133,8 @@ func recentKey(until int64, n Number) []byte {
 	return binary.BigEndian.AppendUint64(k, uint64(n))
 }
 
-// named returns a key prefix that contains the name. The name's length is written first, so
-// that one encoded name is never a prefix of another.
+// namePrefix returns a key prefix that contains the name. The name's length is written first,
+// so that one encoded name is never a prefix of another.
 func named(name string, room int) []byte {
 	k := make([]byte, 0, len(name)+3+room)
 	return appendString(k, name, maxString)
@@ -141,7 +142,7 @@ func named(name string, room int) []byte {
 
 // outboxKey returns a key of the outbox bucket, which is sorted by account and seq.
 func outboxKey(account string, seq uint64) []byte {
-	return appendOutboxKey(make([]byte, 0, 64), account, seq) // inlined, so the key can stay on the stack
+	return appendOutboxKey(make([]byte, 0, 64), account, seq) // this function is inlined, so the key needs no heap allocation
 }
 
 func appendOutboxKey(k []byte, account string, seq uint64) []byte {

@@ -52,13 +52,13 @@ func TestLifeOfAMessage(t *testing.T) {
 		t.Fatal("the text of a final message was not erased")
 	}
 	if m.Dest.Addr != "8613800000000" || m.TemplateCode != "SMS_1" {
-		t.Fatalf("more than the text was erased: %+v", m)
+		t.Fatalf("final message = %+v, want its destination and template to be kept", m)
 	}
 	if _, err := h.AttemptByBizID("biz^0"); !errors.Is(err, ErrNotFound) {
-		t.Errorf("a final message's attempt is still in the index: %v", err)
+		t.Errorf("AttemptByBizID after the message is final: error = %v, want ErrNotFound", err)
 	}
 	if code := h.report(r); code != ReportDuplicate {
-		t.Errorf("second report: %d, want ReportDuplicate", code)
+		t.Errorf("result of the repeated report = %d, want ReportDuplicate", code)
 	}
 
 	box := h.outbox("shop")
@@ -84,7 +84,7 @@ func TestLifeOfAMessage(t *testing.T) {
 func TestOutcomes(t *testing.T) {
 	tests := []struct {
 		name      string
-		uncertain bool // a new leader has taken over
+		uncertain bool // whether the leader changes before the outcome arrives
 		outcome   Outcome
 		state     State
 		action    Action
@@ -110,7 +110,7 @@ func TestOutcomes(t *testing.T) {
 			}
 			tt.outcome.Attempt = a.ID
 			if got := h.finish(tt.outcome); got != tt.applied {
-				t.Errorf("applied: %t, want %t", got, tt.applied)
+				t.Errorf("the outcome was applied: %t, want %t", got, tt.applied)
 			}
 			st := h.want(n, tt.state, tt.action)
 			if tt.applied && tt.action != 0 && st.DueAt != t0+5000 {
@@ -138,7 +138,7 @@ func TestRetriedAttemptLeavesNewOneAlone(t *testing.T) {
 		t.Error("the outcome of the first attempt was applied to the second attempt")
 	}
 	h.want(n, StateSending, ActionCall)
-	// A report shows that the first attempt was sent after all.
+	// A late delivery report shows that the first attempt succeeded.
 	if code := h.report(DeliveryReport{Number: n, Attempt: first.ID, Ending: EndDelivered}); code != ReportApplied {
 		t.Errorf("result of the first attempt's report = %d, want ReportApplied", code)
 	}
@@ -170,20 +170,21 @@ func TestBeginGrantsOnlyWhatItNames(t *testing.T) {
 	r := h.apply(&Begin{Attempts: []BeginAttempt{a, {Charges: -1, Members: a.Members[1:]}}}).(*BeginResult)
 	for i, m := range r.Attempts[0].Members {
 		if m.Granted != (i == 0) || m.Limit != -1 {
-			t.Errorf("member %d = %+v, want Limit -1 and only member 0 granted", i, m)
+			t.Errorf("result for message %d = %+v, want Limit -1, and Granted only for message 0", i, m)
 		}
 	}
 	if r.Attempts[1].ID != 0 || r.Attempts[1].OutID != "" {
-		t.Errorf("ID of an attempt without granted members = %d, want 0", r.Attempts[1].ID)
+		t.Errorf("ID of an attempt in which no message may be sent = %d, want 0", r.Attempts[1].ID)
 	}
 	if got, _ := h.Attempt(r.Attempts[0].ID); len(got.Members) != 1 {
-		t.Errorf("stored members = %d, want 1", len(got.Members))
+		t.Errorf("messages in the stored attempt = %d, want 1", len(got.Members))
 	}
 	h.want(n[1], StateAccepted, ActionSend)
 }
 
-// A leader whose clock has jumped ahead of the state clock cannot expire messages early. Joined
-// messages are an exception, because the store does not know the validity of their class.
+// A leader whose clock has jumped forward must not expire messages early. So the store checks
+// the expiry time itself. It cannot check this for a long message, because the message's class
+// may set an earlier expiry that the store does not know.
 func TestExpiredIsNotBeforeItsTime(t *testing.T) {
 	h := newHarness(t)
 	m := message("shop")
@@ -211,8 +212,8 @@ func TestExpiredIsNotBeforeItsTime(t *testing.T) {
 		{"message before its expiry", waits, t0 + 4999, 0},
 		{"joined message before its expiry", whole, t0 + 4999, 1},
 		{"message at its expiry", waits, t0 + 5000, 1},
-		{"set of parts before its deadline", alone, until - 1, 0},
-		{"set of parts at its deadline", alone, until, 1},
+		{"incomplete long message before its deadline", alone, until - 1, 0},
+		{"incomplete long message at its deadline", alone, until, 1},
 	}
 	for _, s := range steps {
 		h.now = s.at
@@ -222,7 +223,8 @@ func TestExpiredIsNotBeforeItsTime(t *testing.T) {
 	}
 }
 
-// TestClose checks which endings are allowed in each state.
+// TestClose checks which final states a Close command can set, depending on the message's
+// current state.
 func TestClose(t *testing.T) {
 	states := map[string]func(h *harness, n Number){
 		"accepted": func(*harness, Number) {},
@@ -282,7 +284,7 @@ func TestReceiptsAsWanted(t *testing.T) {
 				want = 1
 			}
 			if got := len(h.outbox("shop")); got != want {
-				t.Errorf("Wants %b, ending %d: receipts = %d, want %d", wants, e, got, want)
+				t.Errorf("Message.Wants %b, final state %d: receipts = %d, want %d", wants, e, got, want)
 			}
 			if kept, _, _ := h.Lookup(n); kept.Text != m.Text || kept.Params != m.Params {
 				t.Error("KeepText did not keep the text")
@@ -306,15 +308,15 @@ func TestFound(t *testing.T) {
 		a := h.begin(n)
 		tt.item.Number, tt.item.Revision = n, h.status(n).Revision
 		if h.apply(&Found{Items: []FoundItem{tt.item}}).(*FoundResult).Applied != 0 {
-			t.Error("Found applied while the call was running")
+			t.Error("the Found command was applied while the API call was running")
 		}
 		h.finish(Outcome{Attempt: a.ID, Kind: OutcomeUncertain, DueAt: t0})
 		if h.apply(&Found{Items: []FoundItem{tt.item}}).(*FoundResult).Applied != 0 {
-			t.Error("Found applied at the wrong revision")
+			t.Error("a Found command with the wrong revision was applied")
 		}
 		tt.item.Revision = h.status(n).Revision
 		if h.apply(&Found{Items: []FoundItem{tt.item}}).(*FoundResult).Applied != 1 {
-			t.Error("Found did not apply")
+			t.Error("a valid Found command was not applied")
 		}
 		if st := h.want(n, tt.state, tt.action); st.DueAt != t0+9 {
 			t.Errorf("DueAt = t0%+d, want the command's DueAt", st.DueAt-t0)
@@ -322,8 +324,9 @@ func TestFound(t *testing.T) {
 	}
 }
 
-// The done date is kept between the time of acceptance and now. The provider's clock may be
-// skewed, and its reports are only precise to the second.
+// A receipt's done date must lie between the time of acceptance and the current time. The
+// reported time can be outside this range, because the provider's clock may differ and its
+// reports have only whole seconds.
 func TestDoneDateIsPlausible(t *testing.T) {
 	for _, tt := range []struct {
 		name           string
@@ -350,12 +353,12 @@ func TestReportsThatDoNotMatch(t *testing.T) {
 	n := h.accept(message("shop"), message("shop"))
 	a := h.begin(n[0])
 	for _, r := range []DeliveryReport{
-		{Number: n[1], Attempt: a.ID, Ending: EndDelivered}, // not a member
+		{Number: n[1], Attempt: a.ID, Ending: EndDelivered}, // the message does not belong to the attempt
 		{Number: n[0], Attempt: 99, Ending: EndDelivered},   // no such attempt
 		{Number: 999, Attempt: a.ID, Ending: EndDelivered},  // no such message
 	} {
 		if code := h.report(r); code != ReportMismatch {
-			t.Errorf("%+v: code %d, want ReportMismatch", r, code)
+			t.Errorf("result of the report %+v = %d, want ReportMismatch", r, code)
 		}
 	}
 }
@@ -376,23 +379,23 @@ func TestOrphans(t *testing.T) {
 		t.Fatalf("Orphans = %+v, %v; want the early report", got, err)
 	}
 	r := got[0]
-	if code := h.report(r); code != ReportOrphaned { // still without a number
-		t.Errorf("result of an orphan without a message number = %d, want ReportOrphaned", code)
+	if code := h.report(r); code != ReportOrphaned { // the report still has no message number
+		t.Errorf("result of a stored report without a message number = %d, want ReportOrphaned", code)
 	}
 	if f := h.Figures(); f.Orphans != 1 {
-		t.Errorf("orphans after the same report was applied twice = %d, want 1", f.Orphans)
+		t.Errorf("unmatched reports after the same report was applied twice = %d, want 1", f.Orphans)
 	}
 	r.Number, r.Attempt = n, a.ID
 	if code := h.report(r); code != ReportApplied {
-		t.Errorf("result of an orphan with its message number = %d, want ReportApplied", code)
+		t.Errorf("result of a stored report with a message number = %d, want ReportApplied", code)
 	}
 	if got, _ := h.Orphans("b1"); len(got) != 0 {
-		t.Errorf("the applied orphan was not deleted")
+		t.Errorf("the stored report was not deleted after it was applied")
 	}
 	h.report(DeliveryReport{BizID: "b2", Ending: EndDelivered})
 	h.now += keptOrphans + 1
 	h.apply(&Purge{Limit: 10})
 	if got, _ := h.Orphans("b2"); len(got) != 0 {
-		t.Errorf("an orphan older than 72 h was not purged")
+		t.Errorf("Purge did not delete an unmatched report older than 72 h")
 	}
 }

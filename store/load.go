@@ -14,7 +14,7 @@ import (
 	"smppbridge/store/internal/prefetch"
 )
 
-// The loaded struct holds an open file and the in-memory state that was rebuilt from the file.
+// A loadedState holds an open file and the in-memory state that was rebuilt from the file.
 type loaded struct {
 	file    *file
 	machine *machine

@@ -9,8 +9,9 @@ import (
 	"smppbridge/store/internal/multimap"
 )
 
-// The functions in this file rebuild the indexes that can have an entry for every message. They
-// read each bucket in key order and allocate nothing per record.
+// The functions in this file rebuild the large in-memory indexes, which can have an entry for
+// every message. To keep startup fast, they read each bucket in key order and allocate no
+// memory per record.
 
 // scan calls visit for each record of a bucket, in key order.
 func scan(b *bolt.Bucket, id bucketID, visit func(k, v []byte) error) error {
@@ -20,7 +21,7 @@ func scan(b *bolt.Bucket, id bucketID, visit func(k, v []byte) error) error {
 	return nil
 }
 
-// loadCharges reads the charges on phone numbers from the sends bucket.
+// loadCharges reads the recent usage of each phone number from the sends bucket.
 func loadCharges(sends *bolt.Bucket) (*multimap.Map[spent], error) {
 	return multimap.Build(sends.Stats().KeyN, func(add func([]byte, spent)) error {
 		return scan(sends, bktSends, func(k, v []byte) error {
@@ -34,8 +35,8 @@ func loadCharges(sends *bolt.Bucket) (*multimap.Map[spent], error) {
 	})
 }
 
-// loadDigests reads the recent bucket. If two records have the same digest, the record that
-// expires later becomes the newest value.
+// loadDigests builds the index for duplicate detection from the bucket named "recent". If two
+// records have the same digest, lookups return the record that expires later.
 func loadDigests(recent *bolt.Bucket) (*multimap.Map[recentMessage], error) {
 	return multimap.Build(recent.Stats().KeyN, func(add func([]byte, recentMessage)) error {
 		var key []byte
@@ -46,7 +47,7 @@ func loadDigests(recent *bolt.Bucket) (*multimap.Map[recentMessage], error) {
 				return fmt.Errorf("entry: %w", errCodec)
 			}
 			until, n := parsePlace(k)
-			key = append(append(key[:0], dig[:]...), account...) // the layout of digestKey
+			key = append(append(key[:0], dig[:]...), account...) // this must match digestKey
 			add(key, recentMessage{number: n, until: until})
 			return nil
 		})
@@ -92,11 +93,11 @@ func scanAttempt(raw []byte, visit func(phone []byte)) (bizID []byte, err error)
 	return bizID, d.err
 }
 
-// openCounts holds the number of open messages of each attempt. Attempt ids are mostly
-// consecutive, so the counts are stored in blocks.
+// openCounts holds the number of unfinished messages of each attempt (API call). Attempt ids
+// are mostly consecutive, so the counts are stored in arrays of openBlock ids each.
 type openCounts struct {
 	blocks   map[AttemptID]*[openBlock]uint32 // the key is the attempt id divided by openBlock
-	attempts int                              // number of attempts with open messages
+	attempts int                              // number of attempts with unfinished messages
 }
 
 const openBlock = 256
@@ -108,7 +109,7 @@ func (c *openCounts) of(id AttemptID) int {
 	return 0
 }
 
-// countOpen counts each open message for its latest attempt.
+// countOpen counts the messages that are not final, grouped by their latest attempt.
 func countOpen(tx *bolt.Tx) (*openCounts, error) {
 	c := &openCounts{blocks: map[AttemptID]*[openBlock]uint32{}}
 	return c, scan(bktStates.find(tx), bktStates, func(_, v []byte) error {

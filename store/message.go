@@ -10,8 +10,8 @@ import (
 // never reused. The message_id that an ESME sees is derived from the number.
 type Number uint64
 
-// String formats n as the default message_id, in lower-case hexadecimal padded to 10 digits.
-// Many clients parse at most 10 characters.
+// String formats n as the default message_id: 10 lower-case hexadecimal digits. The id is this
+// short because many clients read at most 10 characters.
 func (n Number) String() string { return zeroPadded(uint64(n), 16, 10) }
 
 // ParseNumber parses the output of Number.String.
@@ -29,14 +29,14 @@ type Address struct {
 	Addr     string
 }
 
-// Origin identifies the session that submitted a message, so that the receipt can wait until
-// the submit_sm_resp is written. The receipt stops waiting when the session ends or the node
-// restarts.
+// Origin identifies the session that submitted a message. A receipt must not reach the client
+// before the submit_sm_resp. So the receipt waits until this session has written the response,
+// or until the session has ended.
 type Origin struct {
-	Node        string // node id
-	Incarnation uint64 // the node's incarnation; see NodeUp
-	Session     uint64 // session id within the incarnation
-	Mark        uint64 // position of the submit in the session; used to check whether its response was written
+	Node        string
+	Incarnation uint64 // identifies the run of the node's process; see NodeUp
+	Session     uint64 // session id, unique within that run
+	Mark        uint64 // position of the submit within the session
 }
 
 // Wants selects the final states that produce a receipt.
@@ -44,8 +44,8 @@ type Wants uint8
 
 // The bits of Wants.
 const (
-	WantsSuccess Wants = 1 << iota // a receipt when the message was delivered
-	WantsFailure                   // a receipt for every other final state
+	WantsSuccess Wants = 1 << iota // send a receipt if the message is delivered
+	WantsFailure                   // send a receipt for every other final state
 )
 
 // A Segment is the position of a part in a concatenated message. The zero Segment means that
@@ -53,11 +53,12 @@ const (
 type Segment struct {
 	Ref   uint16 // reference number, the same in all parts
 	Total uint8  // number of parts, 2 or more
-	Seq   uint8  // 1 to Total
+	Seq   uint8  // number of this part, from 1 to Total
 }
 
-// A Message is an accepted message. While it is open, only Replace and Rewind change it. When
-// it becomes final, Code is set, and Text and Params are erased unless KeepText is set.
+// A Message is an accepted message. Until it is final, only the commands Replace and Rewind
+// change it. When it becomes final, the store sets Code. It also erases Text and Params, unless
+// KeepText is true.
 type Message struct {
 	Account string
 	Origin  Origin
@@ -70,24 +71,24 @@ type Message struct {
 	DataCoding         uint8
 	RegisteredDelivery uint8
 
-	Phone        string // normalised phone number; the key for reports and per-phone limits
+	Phone        string // normalised destination; used to match delivery reports and to apply limits
 	Class        string // message class in the policy, e.g. "otp"
-	SignName     string // empty for a joined message, because the leader selects its template later
+	SignName     string // empty for a long message, whose template is selected when it is sent
 	TemplateCode string
-	Params       string // TemplateParam
-	Text         string // UTF-8; parts and joined messages hold the bytes as submitted
+	Params       string // the template's variables, sent as TemplateParam
+	Text         string // UTF-8, except that a long message and its parts keep the submitted bytes
 
 	Wants         Wants
 	Urgent        bool // sent before all other messages
 	Preferred     bool // sent after urgent messages, before all others
-	OneReceipt    bool // for parts: if any part requests a receipt, only the last part gets one
+	OneReceipt    bool // if true, a long message gets one receipt instead of one per part
 	Grouped       bool // belongs to the same submit_multi as the previous message in the Accept
 	Shape         Shape
 	KeepText      bool // do not erase Text and Params when final
 	PolicyVersion uint64
-	SendAt        int64 // earliest send time in Unix ms; 0 = at once
-	Expires       int64 // deadline for sending in Unix ms; 0 = none
-	AnswerBy      int64 // the submit_sm_resp waits for the first attempt until this time, in Unix ms; 0 = no wait. See Status.Refused
+	SendAt        int64 // earliest send time in Unix ms; 0 means immediately
+	Expires       int64 // deadline for sending in Unix ms; 0 means no deadline
+	AnswerBy      int64 // if not 0, the submit_sm_resp waits for the API call until this time (Unix ms)
 
 	// Digest identifies duplicates within an account. Zero disables the check. A submit is a
 	// duplicate if a message with the same Digest was accepted within the last DedupeFor ms.
@@ -99,21 +100,25 @@ type Message struct {
 	Digest    [16]byte
 	DedupeFor int64
 
-	// Resends is the final message that this message is a copy of, or 0. Only one copy is
-	// accepted. Further copies are duplicates of the original. It needs AgainVersion.
+	// Resends is the number of the original message if an operator resends it, and 0 otherwise.
+	// A message can be resent only once. Further copies are refused as duplicates. The field
+	// requires cluster version AgainVersion.
 	Resends Number
 
-	// AvoidCompany is set for a second SMS (see SecondWay). It names the provider of the first SMS.
+	// AvoidCompany is set if this SMS repeats a message that got no delivery report (see
+	// SecondWay). It names the provider that sent the first SMS.
 	AvoidCompany string
 
 	Echo string // encoded optional parameters (TLVs) to copy into the receipt
 
-	Segment Segment  // set for a part
-	Parts   []Number // the parts of a joined message, in order of Seq
+	Segment Segment  // set if the message is a part of a long message
+	Parts   []Number // set if the message was joined from parts; lists them in order
 
 	// PartsTimeout is the maximum time to wait for the next part of a long message, in ms. It
-	// requires cluster version PartsVersion. If it is 0, the part is added to the newest
-	// incomplete long message with the same reference number. That message waits until Expires,
+	// requires cluster version PartsVersion.
+	//
+	// If PartsTimeout is 0, a simpler rule applies. The part joins the newest incomplete long
+	// message with the same reference number. That message waits for its parts until Expires,
 	// or for 24 hours if Expires is 0.
 	PartsTimeout int64
 	// RefusedPart is the PartDigest of a part that the node has already refused, or zero. It
@@ -136,10 +141,10 @@ const (
 	StateSending   State = 2 // an attempt was begun; its outcome is not recorded yet
 	StateSent      State = 3 // accepted by the provider; waits for its delivery report
 	StateRetry     State = 4 // certainly not sent; waits for the next attempt
-	StateUncertain State = 5 // an attempt may or may not have sent it
+	StateUncertain State = 5 // it is unknown whether the last attempt sent the message
 	StateFinal     State = 6
 	StatePart      State = 7 // a part that waits for the other parts of its long message
-	StateJoined    State = 8 // a part whose joined message is not final yet
+	StateJoined    State = 8 // a part of a complete long message that is not final yet
 )
 
 // String returns the name of the state for metrics and operator output.
@@ -173,7 +178,7 @@ type Ending uint8
 const (
 	EndDelivered     Ending = 2
 	EndExpired       Ending = 3
-	EndDeleted       Ending = 4 // cancel_sm
+	EndDeleted       Ending = 4 // the message was cancelled, for example by cancel_sm
 	EndUndeliverable Ending = 5
 	EndUnknown       Ending = 7
 	EndRejected      Ending = 8
@@ -185,29 +190,31 @@ type AttemptID uint64
 // A Status is the small record that tracks the progress of a message.
 type Status struct {
 	State    State
-	Revision uint32    // incremented by every change; commands contain the expected revision
-	Attempt  AttemptID // the latest attempt; 0 = none yet
+	Revision uint32    // incremented by every change, so that outdated commands can be detected
+	Attempt  AttemptID // the latest API call, or 0 if there was none
 	Tries    uint8     // number of attempts so far
 	Ending   Ending
 	Err      string // the err field of the receipt, up to 8 bytes; set in StateFinal and StateRetry
-	Counted  bool   // the message counts against its account's limit on open messages
-	Action   Action // the action that is due at DueAt; 0 = none
-	Whole    Number // the joined message, for a part in StateJoined
-	Receipt  uint64 // outbox Seq of the receipt, kept after delivery; 0 = no receipt
+	Counted  bool   // true while the message counts against its account's limit on unfinished messages
+	Action   Action // what the leader must do at DueAt, or 0 for nothing
+	Whole    Number // for a part in StateJoined, the number of the complete long message
+	Receipt  uint64 // Receipt.Seq of the message's receipt, even after delivery; 0 if there is none
 	// Refused means that the submit_sm_resp carries the error, and there is no receipt. It is
-	// set if a Finish or Close ends a message before Message.AnswerBy and the message was
-	// certainly never sent. So closing a message in StateUncertain does not set Refused.
+	// set if the message fails before Message.AnswerBy and was certainly never sent. A message
+	// that is closed in StateUncertain may have been sent, so it is not marked as Refused.
 	Refused bool
 
-	// Held is set if a Recover or Hold command made the message uncertain. The message may have
-	// been sent by a call whose record was lost (Store.LostOutID).
+	// Held is set if the message became uncertain because the cluster lost part of its state
+	// (see Recover and Hold). The message may have been sent by an API call whose record was
+	// lost.
 	Held bool
 
 	// Alone is set if a call with several messages failed, possibly because of another message.
 	// Retries send this message in a call of its own.
 	Alone bool
 
-	// Booked is set if DayCount.Sent includes the last attempt.
+	// Booked is set if the last attempt is already counted in the daily statistics
+	// (DayCount.Sent).
 	Booked bool
 
 	// Resent is set if a copy of the message was accepted. See Message.Resends.
@@ -217,10 +224,11 @@ type Status struct {
 	NoSecond bool
 	// Decisive is set for the SMS of a pair whose final state is the client's result.
 	Decisive bool
-	// Partner is the other SMS of a pair (see SecondWay), or 0. The first SMS has the lower number.
+	// Partner is the number of the other SMS if the message was sent twice, and 0 otherwise.
+	// The first SMS has the lower number.
 	Partner Number
 
-	AcceptedAt int64 // Unix ms, like all times here
+	AcceptedAt int64 // all four times are in Unix ms
 	ChangedAt  int64
 	DueAt      int64
 	DoneAt     int64 // when the message became final; taken from the delivery report if there is one
@@ -231,11 +239,11 @@ type Action uint8
 
 // The actions. The values are stored, so never reuse one.
 const (
-	ActionSend    Action = 1 // StateAccepted, StateRetry: begin an attempt, or end the message if it has expired
-	ActionCall    Action = 2 // StateSending: the outcome was not recorded in time; make the attempt uncertain
-	ActionResolve Action = 3 // StateUncertain: query the provider, then apply the class's on_uncertain setting
-	ActionReport  Action = 4 // StateSent: the report is late; query the provider, or end the message with EndUnknown
-	ActionParts   Action = 5 // first received part of an incomplete long message: end all its parts as expired
+	ActionSend    Action = 1 // send a waiting message, or end it if it has expired
+	ActionCall    Action = 2 // mark the message as uncertain, because its API call has timed out
+	ActionResolve Action = 3 // query the provider about an uncertain message, then apply on_uncertain
+	ActionReport  Action = 4 // query the provider about a late delivery report, or end with EndUnknown
+	ActionParts   Action = 5 // expire all parts of an incomplete long message
 	ActionUrgent  Action = 6 // like ActionSend, for an urgent message
 	ActionPrefer  Action = 7 // like ActionSend, for a preferred message
 )
@@ -259,34 +267,34 @@ type Member struct {
 	Phone  string
 }
 
-// A Receipt is an entry of an account's outbox: a delivery receipt that waits to be delivered, or an incoming
-// message.
+// A Receipt is an entry in an account's outbox, which is the queue of PDUs to deliver to the
+// ESME. The entry is either a delivery receipt or an incoming message.
 type Receipt struct {
 	Seq     uint64 // position in the outbox; all accounts share one counter
 	Account string
 
-	// Incoming marks a message from a phone. Of the following fields, it uses only Text,
-	// Source, Dest, ServiceType, AcceptedAt (IncomingItem.At) and QueuedAt. Its Source and Dest
-	// are not swapped on delivery.
+	// Incoming is true for a message from a phone. Such an entry uses only the fields Text,
+	// Source, Dest, ServiceType, AcceptedAt and QueuedAt. AcceptedAt is the time at which the
+	// phone sent the message. Source and Dest are not swapped in the deliver_sm.
 	Incoming bool
 	Text     string // text of an incoming message, in UTF-8
 
-	Number Number // the number in the ESME's message_id; for a submit_multi, the first accepted message
+	Number Number // source of the message_id; for a submit_multi, the number of its first message
 	Shape  Shape  // format of the message_id
-	Echo   string // Message.Echo
+	Echo   string // TLVs copied from the submit
 	Origin Origin
 
-	Source, Dest Address // as submitted; swapped on delivery
+	Source, Dest Address // addresses of the submit; the deliver_sm swaps them
 	ServiceType  string
 	DataCoding   uint8
 	ESMClass     uint8
 
 	Ending     Ending
 	Err        string
-	Code       string // Message.Code
-	AcceptedAt int64  // Unix ms; the receipt's submit date
-	DoneAt     int64  // Unix ms; the receipt's done date
-	QueuedAt   int64  // Unix ms; when it entered the outbox
+	Code       string // the provider's code for the final state
+	AcceptedAt int64  // the receipt's submit date, in Unix ms
+	DoneAt     int64  // the receipt's done date, in Unix ms
+	QueuedAt   int64  // when the entry was added to the outbox, in Unix ms
 }
 
 // A Bind is the replicated record of one bound SMPP session.
@@ -295,18 +303,18 @@ type Bind struct {
 	Incarnation uint64
 	Session     uint64
 	Account     string
-	Receives    bool // receiver or transceiver
+	Receives    bool // true if the session can receive deliver_sm
 	Since       int64
 }
 
 // A Policy is one version of the policy document.
 type Policy struct {
-	Version uint64 // 1 is the first; 0 = none yet
+	Version uint64 // starts at 1; 0 means that no policy is stored
 	Doc     []byte // YAML
 	Author  string
 	At      int64
 	Reason  string
-	Trial   []byte // set if this version is a trial with one account; the store does not interpret it
+	Trial   []byte // set if this version is being tested on one account; the store does not interpret it
 }
 
 // FromMillis converts a time in Unix ms, as the store uses it, to a time.Time.

@@ -27,7 +27,7 @@ const (
 	hasParts     = 1 << 7
 	flagUrgent   = 1 << 8
 	flagPrefer   = 1 << 9
-	shapeShift   = 10 // Shape, in two bits
+	shapeShift   = 10 // position of the two bits that hold the Shape
 	flagShape    = 3 << shapeShift
 	hasAnswerBy  = 1 << 12
 	hasDigest    = 1 << 13 // Digest and DedupeFor are present
@@ -236,7 +236,7 @@ func decodeMessage(b []byte) (Message, error) {
 	return m, d.end()
 }
 
-// kept reads the fields that appendKept wrote.
+// The method "kept" reads the fields that appendKept wrote.
 func (d *decoder) kept(m *Message, flags uint32) {
 	m.Origin = d.origin()
 	m.Source = d.address()
@@ -269,8 +269,9 @@ func (d *decoder) kept(m *Message, flags uint32) {
 	}
 }
 
-// finished appends the final form of the encoded message b to dst. It adds the code and, if
-// erase is set, removes Params and Text. The message must not have a code yet.
+// appendFinalMessage appends the final form of the encoded message b to dst. It adds the
+// provider's code, so the message must not have a code yet. If erase is true, it also removes
+// Params and Text.
 func finished(dst, b []byte, v *messageView, erase bool, code string) ([]byte, error) {
 	d := decoder{b: b, off: v.texts}
 	flags := v.flags

@@ -1,6 +1,7 @@
 package store
 
-// A messageView holds the message fields that Apply reads. Its slices point into the record.
+// A messageView holds the message fields that Apply reads. Its slices point into the encoded
+// message.
 type messageView struct {
 	flags     uint32
 	policy    uint64
@@ -32,8 +33,8 @@ func (v *messageView) send() Action {
 
 func (v *messageView) shape() Shape { return Shape(v.flags & flagShape >> shapeShift) }
 
-// concatenated reports whether the message is a part. A message whose part number is out of
-// range is treated as a single message.
+// concatenated reports whether the message is a part of a long message. If its part number is
+// out of range, it is treated as an ordinary message.
 func (v *messageView) concatenated() bool {
 	return v.segment.Total > 1 && v.segment.Seq >= 1 && v.segment.Seq <= v.segment.Total
 }
@@ -113,8 +114,8 @@ func (d *decoder) skipToTemplate(flags uint32) {
 	d.skip(maxString) // signature
 }
 
-// skipToPhone advances from the end of the texts to Phone. It returns Origin.Node and
-// DataCoding, which lie in between.
+// skipToPhone advances from the end of the texts to the field Phone. It returns two of the
+// skipped fields: Origin.Node and DataCoding.
 func (d *decoder) skipToPhone() (node []byte, dataCoding uint8) {
 	node = d.octets(maxString)
 	d.uvarint()

@@ -13,12 +13,12 @@ const schemaVersion = 6
 
 // The keys of the meta bucket.
 const (
-	metaSchema        = "schema"        // 2 bytes
+	metaSchema        = "schema"        // schemaVersion, in 2 bytes
 	metaCluster       = "cluster"       // the cluster id
 	metaState         = "state"         // the encoded meta struct
 	metaConfiguration = "configuration" // the latest Raft configuration
-	metaEpoch         = "epoch"         // key prefix, followed by a past epoch (8 bytes); the value is its last attempt and end time
-	metaGap           = "gap"           // key prefix, followed by the last skipped attempt (8 bytes); the value is an encoded gap
+	metaEpoch         = "epoch"         // prefix of one key for each past epoch; see epochKey
+	metaGap           = "gap"           // prefix of one key for each range of skipped attempt numbers; see Skip
 )
 
 // actionCount and stateCount are the sizes of arrays indexed by Action and State.
@@ -30,11 +30,11 @@ const (
 // meta holds the state's counters and cursors. Every Apply rewrites it.
 type meta struct {
 	clusterVersion uint64
-	epoch          uint64 // part of OutIds; raised by Recover
+	epoch          uint64 // incremented by each cluster recovery; part of every OutId
 
-	index, term uint64 // the last applied entry
+	index, term uint64 // position of the last applied Raft log entry
 	confIndex   uint64 // index of the latest Raft configuration
-	clock       int64  // the state clock: the highest timestamp of all applied entries
+	clock       int64  // highest timestamp of all applied entries
 
 	nextNumber  uint64 // despite their names, these five fields hold the last allocated value
 	nextAttempt uint64
@@ -43,18 +43,18 @@ type meta struct {
 	nextSend    uint64
 	policy      uint64 // current policy version
 
-	purgeMessage uint64 // where the next Purge continues
+	purgeMessage uint64 // message number at which the next Purge continues
 	purgeAttempt uint64
 
 	named     uint64 // 1 if Genesis has set the cluster id, 0 if the id comes from Options
 	hash      uint64 // rolling hash of the applied entries
-	markIndex uint64 // index of the last Mark
-	markHash  uint64 // hash at the last Mark
+	markIndex uint64 // log index of the last Mark command
+	markHash  uint64 // hash at the last Mark command
 
-	lineage Lineage // set by Genesis or the last Recover
+	lineage Lineage // random id, set when the cluster is created or recovered
 
 	states [stateCount]uint64  // number of messages in each State
-	due    [actionCount]uint64 // number of due entries for each Action
+	due    [actionCount]uint64 // number of messages that wait for each Action
 }
 
 // fields lists the numeric fields in their stored order. A new field goes at the end and needs

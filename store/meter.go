@@ -8,7 +8,7 @@ import "strings"
 type Charge struct {
 	Key    string
 	Amount uint32
-	Rules  []Rule // the charge must fit every rule; a key must always use the same kinds of rules
+	Rules  []Rule // all rules apply; every charge with this Key must use the same kinds of rules
 }
 
 // A RuleKind says how a meter counts.
@@ -19,17 +19,17 @@ const (
 	// RuleBucket is a token bucket. It gains Limit tokens every Period ms and holds at most
 	// Burst tokens.
 	RuleBucket RuleKind = 1
-	// RuleWindow counts in calendar windows of Period ms at a fixed offset from UTC, e.g. the
-	// minute, hour or day of UTC+8. A charge within Guard ms of a boundary counts in both
-	// windows.
+	// RuleWindow counts in fixed windows of Period ms, such as the minutes, hours or days of
+	// UTC+8. A charge that is less than Guard ms from the boundary between two windows counts
+	// in both.
 	RuleWindow RuleKind = 2
 	// RuleRolling counts the charges of the last Period + Guard ms. The count is exact for
 	// phone numbers. Other meters round the time of a charge up, by at most 1/1024 of the
 	// period. So their charges can count slightly longer.
 	RuleRolling RuleKind = 3
-	// RuleLevel counts open messages. Each charge must have the amount 1, because the count
-	// drops by 1 when a message becomes final. The store decrements only the meters that
-	// OpenKey names.
+	// RuleLevel counts messages that are not final yet. Each charge must have the amount 1,
+	// because the count drops by 1 when a message becomes final. The store lowers the count
+	// only if the key comes from OpenKey.
 	RuleLevel RuleKind = 4
 )
 
@@ -38,10 +38,10 @@ const (
 type Rule struct {
 	Kind   RuleKind
 	Limit  uint32
-	Burst  uint32 // only for RuleBucket
-	Period int64  // ms
+	Burst  uint32 // capacity of a RuleBucket
+	Period int64  // in milliseconds
 	Offset int64  // for RuleWindow: the time zone's offset from UTC, in ms
-	Guard  int64  // ms
+	Guard  int64  // in milliseconds
 }
 
 // OpenKey returns the key of the RuleLevel meter that counts an account's open messages. Apply
@@ -53,7 +53,7 @@ const openKeyPrefix = "open/"
 // openAccount is the inverse of OpenKey.
 func openAccount(key string) (account string, ok bool) { return strings.CutPrefix(key, openKeyPrefix) }
 
-// PhoneKeyPrefix starts the keys of meters that count per phone number. These meters are
-// numerous and short-lived. Only their charges are stored, for 25 h in the sends bucket. Their
-// counts are rebuilt in memory.
+// PhoneKeyPrefix is the key prefix of meters that count per phone number. There are many such
+// meters, and each is used only briefly. So the file stores only their charges, for 25 h. The
+// counts are computed from these charges in memory.
 const PhoneKeyPrefix = "phone/"

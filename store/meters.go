@@ -4,12 +4,12 @@ import (
 	"strings"
 )
 
-// A counter checks charges against their limits and records them. The types meter and phone
-// implement it.
+// A counter checks usage (a Charge) against rate limits and quotas, and records it. The types
+// meter and phone implement it.
 type counter interface {
-	// room returns the earliest time >= now at which the limits may allow the charge, or the
-	// constant "never". It must not change the counter. Such a change would not be stored, so a
-	// restarted node would differ from the other nodes.
+	// allowedAt returns the earliest time >= now at which the limits may allow the charge, or
+	// the constant "never". It must not change the counter. Such a change would not be stored,
+	// so a restarted node would differ from the other nodes.
 	room(c *Charge, now int64) int64
 	// add records the charge with the time t.at.
 	add(t *txn, c *Charge)
@@ -18,17 +18,17 @@ type counter interface {
 // A meter is a counter that is stored as one record in the meters bucket.
 type meter struct {
 	key   string
-	rules []ruleState // indexed like Charge.Rules
-	dirty bool        // changed since it was written
+	rules []ruleState // one state for each element of Charge.Rules
+	dirty bool        // true if the meter must be written to the file
 }
 
 // A ruleState is a meter's state for one rule.
 type ruleState struct {
 	kind   RuleKind
-	bucket bucket  // RuleBucket
-	level  uint64  // RuleLevel
-	rule   Rule    // Period and Offset of a RuleWindow or RuleRolling, to detect a changed rule
-	counts []spent // spent.at is the window number for RuleWindow, and the time for RuleRolling
+	bucket bucket  // used for RuleBucket
+	level  uint64  // used for RuleLevel
+	rule   Rule    // the rule's last Period and Offset, to detect a change
+	counts []spent // usage by window number (RuleWindow) or by time (RuleRolling)
 }
 
 // state returns the state for rule i. The state is reset if the rule's kind or window has
@@ -62,7 +62,7 @@ func (x *ruleState) room(r *Rule, amount uint32, now int64) int64 {
 	case RuleRolling:
 		return rollingRoom(r, amount, now, x.counts)
 	}
-	if x.level+uint64(amount) > uint64(r.Limit) { // RuleLevel
+	if x.level+uint64(amount) > uint64(r.Limit) { // used for RuleLevel
 		if amount > r.Limit {
 			return never
 		}
@@ -125,9 +125,9 @@ func (x *ruleState) addWindows(r *Rule, amount uint32, now int64) {
 	}
 }
 
-// rollingSlots is the number of time slots in the period of a rolling meter. The charges within
-// a slot are merged, which keeps the meter small. They get the slot's end time, so rounding
-// never lets the meter exceed its limit.
+// rollingSlots is the number of time slots in the period of a RuleRolling. All charges within a
+// slot are merged, which keeps the meter small. Their time is rounded up to the end of the
+// slot. So they expire slightly late, and the limit is never exceeded.
 const rollingSlots = 1024
 
 func (x *ruleState) addRolling(r *Rule, amount uint32, now int64) {
@@ -143,7 +143,8 @@ func (x *ruleState) addRolling(r *Rule, amount uint32, now int64) {
 	x.counts = append(x.counts, spent{at: at, amount: amount})
 }
 
-// release lowers the level of m's RuleLevel rules by one.
+// release decrements the count of each RuleLevel rule. It is called when a message becomes
+// final.
 func (m *meter) release(t *txn) {
 	for i := range m.rules {
 		if x := &m.rules[i]; x.kind == RuleLevel && x.level > 0 {

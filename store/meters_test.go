@@ -8,9 +8,9 @@ import (
 // utc8 is the offset of China Standard Time.
 const utc8 = 8 * 3600 * 1000
 
-// TestPhoneWindows checks the window boundaries. The provider counts a message slightly later
-// than Begin does, and a Guard of one second covers this delay. The time t0 is the start of an
-// hour in UTC+8.
+// TestPhoneWindows checks the limits per phone number at the boundaries of their time windows.
+// The provider counts a message slightly later than the store does. Rule.Guard adds a safety
+// margin of one second for this delay. The time t0 is the start of an hour in UTC+8.
 func TestPhoneWindows(t *testing.T) {
 	minute := Rule{Kind: RuleWindow, Limit: 1, Period: 60_000, Offset: utc8, Guard: 1000}
 	hour := Rule{Kind: RuleWindow, Limit: 5, Period: 3_600_000, Offset: utc8, Guard: 1000}
@@ -22,7 +22,7 @@ func TestPhoneWindows(t *testing.T) {
 		spent  []int64 // times of earlier charges, in ms after t0
 		at     int64
 		amount uint32
-		want   int64 // earliest time at which the charge fits
+		want   int64 // earliest time at which the limit allows the charge
 	}{
 		{"first", minute, nil, 0, 1, 0},
 		{"same minute", minute, []int64{10_000}, 20_000, 1, 61_000},
@@ -81,8 +81,8 @@ func TestMeterAgreesWithPhone(t *testing.T) {
 	}
 }
 
-// After its initial Burst, a bucket allows exactly Limit per Period, regardless of when it is
-// checked.
+// After the initial burst, a token bucket allows exactly Rule.Limit charges per period. How
+// often it is checked makes no difference.
 func TestBucketIsExact(t *testing.T) {
 	for seed := range uint64(100) {
 		rnd := rand.New(rand.NewPCG(seed, 2))
@@ -93,7 +93,7 @@ func TestBucketIsExact(t *testing.T) {
 		now := t0
 		for range 5000 {
 			at := m.room(&c, now)
-			if at > now && rnd.IntN(3) > 0 && at-now > 1 { // an earlier check must give the same time
+			if at > now && rnd.IntN(3) > 0 && at-now > 1 { // checking again while waiting must give the same time
 				if mid := now + 1 + rnd.Int64N(at-now-1); m.room(&c, mid) != at {
 					t.Fatalf("seed %d: the earliest allowed time was %d, but changed when checked again at %d", seed, at, mid)
 				}
@@ -103,9 +103,9 @@ func TestBucketIsExact(t *testing.T) {
 			m.add(tx, &c)
 			passed++
 		}
-		// Each token was taken as soon as it was available. So the bucket never overflowed,
-		// unless one ms refills more than Burst. The expected count is Burst plus the tokens
-		// that were refilled in the elapsed time.
+		// The expected count is Burst plus the tokens that were added in the elapsed time. Each
+		// token was taken immediately, so none was lost to a full bucket. The exception is a
+		// bucket that fills up within 1 ms. For such a bucket, only the upper bound is checked.
 		want := uint64(r.Burst) + uint64(now-t0)*uint64(r.Limit)/uint64(r.Period)
 		perMs := uint64(r.Limit)/uint64(r.Period) + 1
 		roomy := uint64(r.Burst) > perMs
@@ -143,7 +143,7 @@ func TestBucketAtItsBounds(t *testing.T) {
 	}
 }
 
-// TestRollingNeverLetsMorePass compares the meter's rounded count with the exact count.
+// A rolling meter rounds times. It must never allow a charge earlier than an exact count would.
 func TestRollingNeverLetsMorePass(t *testing.T) {
 	for seed := range uint64(100) {
 		rnd := rand.New(rand.NewPCG(seed, 3))
@@ -215,7 +215,7 @@ func TestPhoneLimitPostpones(t *testing.T) {
 	if got := h.phoneBegin(n[0], minute); !got.Granted {
 		t.Fatalf("Begin of the first message = %+v, want it granted", got)
 	}
-	h.restart() // rebuilds the charges in memory from the sends bucket
+	h.restart() // the counts must survive a restart
 	if got, want := h.phoneBegin(n[1], minute), (BegunMember{Limit: 0, DueAt: t0 + 61_000}); got != want {
 		t.Fatalf("Begin of the second message = %+v, want %+v", got, want)
 	}
@@ -228,12 +228,12 @@ func TestPhoneLimitPostpones(t *testing.T) {
 	if at, ok, err := h.NextDue(ActionSend, 0); at != t0+30_000 || !ok || err != nil {
 		t.Errorf("NextDue = %d, %t, %v; want t0+30000", at, ok, err)
 	}
-	// The charge is refunded if the call was certainly not executed.
+	// A call that the provider certainly did not execute does not count against the limit.
 	h.finish(Outcome{Attempt: 1, Kind: OutcomeRetry, DueAt: h.now})
 	if got := h.phoneBegin(n[0], minute); !got.Granted {
 		t.Errorf("Begin after a call that was not executed = %+v, want it granted", got)
 	}
-	// It is also refunded if a query shows that the message was not sent.
+	// The same applies if a query shows that the message was not sent.
 	h.finish(Outcome{Attempt: 2, Kind: OutcomeUncertain, DueAt: h.now})
 	h.apply(&Found{Items: []FoundItem{{Number: n[0], Revision: h.status(n[0]).Revision, Retry: true, DueAt: h.now}}})
 	if got := h.phoneBegin(n[0], minute); !got.Granted {

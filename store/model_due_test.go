@@ -19,7 +19,7 @@ func (m *model) compareDueOf(h *harness) error {
 			all = append(all, want...)
 			got, err := readDueOf(h, a, account, maxTime)
 			if err != nil || !slices.EqualFunc(got, want, func(a, b DueItem) bool { return a.Number == b.Number && a.DueAt == b.DueAt && a.Status == b.Status }) {
-				return fmt.Errorf("action %d of %s:\n got %+v\nwant %+v, %v", a, account, got, want, err)
+				return fmt.Errorf("DueOf(%d, %s):\n got %+v\nwant %+v (error: %v)", a, account, got, want, err)
 			}
 			for _, after := range []int64{0, m.now} {
 				at, ok, err := h.NextDueOf(a, account, after)
@@ -29,7 +29,7 @@ func (m *model) compareDueOf(h *harness) error {
 			}
 		}
 		if got := h.DueAccounts(a); !slices.Equal(got, accounts) {
-			return fmt.Errorf("accounts of action %d: %v, want %v", a, got, accounts)
+			return fmt.Errorf("DueAccounts(%d) = %v, want %v", a, got, accounts)
 		}
 		at, ok, err := h.NextDue(a, m.now)
 		if want := nextAfter(all, m.now); at != want || ok != (want != 0) || err != nil {
@@ -72,7 +72,7 @@ func readDueOf(h *harness, a Action, account string, until int64) (all []DueItem
 	}
 }
 
-// compareUncertain checks Unresolved against the model, in pages of two.
+// compareUncertain checks Store.Unresolved against the model. It reads two messages per page.
 func (m *model) compareUncertain(h *harness) error {
 	var got []Number
 	for after := Number(0); ; after = got[len(got)-1] {

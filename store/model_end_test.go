@@ -62,7 +62,7 @@ type modelEnd struct {
 	surely bool
 }
 
-// end makes a message final, and its parts with it.
+// end makes a message final. For a long message, it also makes the parts final.
 func (m *model) end(n Number, e modelEnd) {
 	x := m.messages[n]
 	x.Refused = e.surely && e.ending != EndDelivered && m.now < x.AnswerBy

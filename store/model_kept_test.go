@@ -16,7 +16,7 @@ type modelIncoming struct {
 	queued int64
 }
 
-// putAll puts the records one by one.
+// putAll applies a Put command to the model.
 func (m *model) putAll(c *Put) Result {
 	r := &PutResult{Changed: []bool{}}
 	for _, it := range c.Items {
@@ -80,7 +80,7 @@ func (m *model) compareRegistry(h *harness) error {
 			key := fmt.Sprint("key", i)
 			got, ok := h.Record(space, key)
 			if want, there := m.records[[2]string{space, key}]; ok != there || !reflect.DeepEqual(got, want) {
-				return fmt.Errorf("record %s of %s: %+v, %t, want %+v", key, space, got, ok, want)
+				return fmt.Errorf("record %s in space %s = %+v, found = %t; want %+v", key, space, got, ok, want)
 			}
 		}
 	}
@@ -91,12 +91,12 @@ func (m *model) compareRegistry(h *harness) error {
 func (m *model) compareHeard(h *harness) error {
 	for dig, until := range m.heard {
 		if until > m.now && h.machine.heard[dig].until != until {
-			return fmt.Errorf("incoming digest: got %+v, want %x until %d", h.machine.heard[dig], dig, until)
+			return fmt.Errorf("record of an incoming message = %+v, want digest %x to expire at %d", h.machine.heard[dig], dig, until)
 		}
 	}
 	for dig, got := range h.machine.heard {
 		if got.until > m.now && m.heard[dig] != got.until {
-			return fmt.Errorf("incoming digest %x is kept until %d, want %d", dig, got.until, m.heard[dig])
+			return fmt.Errorf("expiry of the incoming message's digest %x = %d, want %d", dig, got.until, m.heard[dig])
 		}
 	}
 	return nil
@@ -116,7 +116,7 @@ func (m *model) compareDays(h *harness) error {
 		return cmp.Or(strings.Compare(a.Day, b.Day), strings.Compare(a.Route, b.Route), strings.Compare(a.Template, b.Template))
 	})
 	if !slices.Equal(got, want) {
-		return fmt.Errorf("days\n got %+v\nwant %+v", got, want)
+		return fmt.Errorf("day counts:\n got %+v\nwant %+v", got, want)
 	}
 	for _, c := range got {
 		if c.Delivered+c.Failed+c.Unknown > c.Sent || c.Segments > 9*c.Sent {
@@ -137,7 +137,8 @@ func (m *model) day(id AttemptID) *DayCount {
 	return m.days[key]
 }
 
-// sent counts message n for an attempt, unless it is already counted.
+// The method "sent" adds message n to the day counts of an attempt, unless it is already
+// counted.
 func (m *model) sent(n Number, id AttemptID) {
 	x := m.messages[n]
 	if id == x.Attempt && x.Booked {

@@ -18,8 +18,8 @@ func (m *model) group(members []Number) {
 	}
 }
 
-// head returns the head of message n's group. It returns n if the message is deleted or in no
-// group.
+// head returns the first message of n's submit_multi. It returns n if the message is deleted or
+// belongs to no submit_multi.
 func (m *model) head(n Number) Number {
 	if head := m.heads[n]; head != 0 && m.messages[n] != nil {
 		return head
@@ -55,10 +55,11 @@ func (m *model) replace(c *Replace) ReplaceCode {
 	return ReplaceOK
 }
 
-// compareGroups checks that each group lists exactly its remaining members.
+// compareGroups checks that the record of each submit_multi lists exactly the messages that
+// still exist.
 func (m *model) compareGroups(h *harness) error {
 	if last := h.LastNumber(); last != Number(m.numbers) {
-		return fmt.Errorf("last number %s, want %s", last, Number(m.numbers))
+		return fmt.Errorf("LastNumber = %s, want %s", last, Number(m.numbers))
 	}
 	given := m.givenNumbers()
 	for i, head := range given {
@@ -144,12 +145,13 @@ func (m *model) compareRecent(h *harness) error {
 		}
 	}
 	if len(got) != len(m.recent) {
-		return fmt.Errorf("%d digests are kept, want %d", len(got), len(m.recent))
+		return fmt.Errorf("stored digests = %d, want %d", len(got), len(m.recent))
 	}
 	return nil
 }
 
-// recover clears all node state and marks every possibly sent message as Held.
+// recover forgets all nodes and binds. It sets Status.Held on every message that may have been
+// sent.
 func (m *model) recover(c *Recover) {
 	m.epoch++
 	m.numbers += c.Leap
@@ -164,7 +166,7 @@ func (m *model) recover(c *Recover) {
 	m.hold(c.DueAt, func(Number, State) bool { return true })
 }
 
-// hold marks the chosen messages as Held if they may have been sent.
+// hold sets Status.Held on the selected messages if they may have been sent.
 func (m *model) hold(dueAt int64, chosen func(Number, State) bool) {
 	for _, n := range m.givenNumbers() {
 		x := m.messages[n]

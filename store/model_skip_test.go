@@ -5,11 +5,11 @@ import (
 	"slices"
 )
 
-// modelSkips is the model's record of Skip and Hold.
+// modelSkips records the effects of the commands Skip and Hold in the model.
 type modelSkips struct {
 	skippedNumbers, skippedAttempts []modelRange
 
-	gaps        []*modelGap // the gaps that the store has not deleted yet
+	gaps        []*modelGap // skipped ranges of attempt numbers that the store still remembers
 	recoveredAt int64
 }
 
@@ -27,8 +27,8 @@ type modelGap struct {
 	at, heldAt int64
 }
 
-// outside lists the numbers from 1 to last. It includes only the last number of each skipped
-// range.
+// unskipped lists the numbers from 1 to last. To keep the list short, each skipped range is
+// represented only by its last number.
 func outside[T ~uint64](skipped []modelRange, last uint64) (list []T) {
 	for n := uint64(1); n <= last; n++ {
 		if len(skipped) > 0 && skipped[0].has(n) {
@@ -77,14 +77,14 @@ func (m *model) holdOld(c *Hold) Result {
 	return None{}
 }
 
-// compareGaps checks that SkippedAttempt reports exactly the skipped attempts that have no Hold
-// yet.
+// compareGaps checks SkippedAttempt. It must report a skipped attempt number until a Hold
+// command is applied for that range.
 func (m *model) compareGaps(h *harness) error {
 	for _, r := range m.skippedAttempts {
 		for _, id := range r.edges() {
 			want := slices.ContainsFunc(m.gaps, func(g *modelGap) bool { return g.has(id) && g.heldAt == 0 })
 			if got, err := SkippedAttempt(h.Store, h.OutID(AttemptID(id))); err != nil || (got != 0) != want {
-				return fmt.Errorf("SkippedAttempt(%d) = %d, %v; want skipped = %v", id, got, err, want)
+				return fmt.Errorf("SkippedAttempt(%d) = %d, %v; expected to be nonzero: %v", id, got, err, want)
 			}
 		}
 	}

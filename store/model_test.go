@@ -5,41 +5,42 @@ import (
 	"slices"
 )
 
-// The model is a simple reference implementation of the documented commands. It keeps
-// everything in maps, computes limits from a list of all charges, and finds times by search. It
-// shares the command and result types with Apply, but not the logic.
+// The model is a simple reference implementation of the store's commands. It keeps everything
+// in maps and uses brute force to check limits. It shares the command and result types with
+// Apply, but no logic.
 type model struct {
 	now         int64
 	messages    map[Number]*modelMessage
 	numbers     uint64
 	attempts    map[AttemptID]*modelAttempt
 	attemptIDs  uint64
-	outbox      map[uint64]Number // keyed by Seq
+	outbox      map[uint64]Number // maps a receipt's Seq to its message
 	seqs        uint64
 	sets        []*modelSet // incomplete long messages, oldest first
 	results     map[Token]*AcceptResult
-	lowest      map[uint64]uint64 // Token.Lowest for each incarnation of n1
-	incarnation uint64            // current incarnation of n1; 0 = not up
+	lowest      map[uint64]uint64 // Token.Lowest for each run (incarnation) of node n1
+	incarnation uint64            // current run of node n1, or 0 before it starts
 	binds       map[sessionKey]string
 	policy      uint64
 	phones      map[string][]modelCharge
 	tokens      map[string]*big.Rat // token buckets
 	filled      map[string]int64    // time of each bucket's last refill
-	open        map[string]int      // number of counted open messages per account
+	open        map[string]int      // number of unfinished messages that count against each account's limit
 	orphans     map[uint64]int64
 	orphanIDs   uint64
 	epoch       uint64
-	heads       map[Number]Number // the head of each grouped message
+	heads       map[Number]Number // maps each message of a submit_multi to the first message
 	recent      map[modelContent]modelFirst
 	records     map[[2]string]Record // keyed by space and key
 	incoming    map[uint64]modelIncoming
-	heard       map[[16]byte]int64 // expiry of each incoming digest
+	heard       map[[16]byte]int64 // when duplicate detection ends for each incoming message
 	days        map[[3]string]*DayCount
 
 	modelSkips
 }
 
-// A modelContent identifies duplicates. A modelFirst records the original message.
+// A modelContent is the key by which duplicates are detected. It maps to a modelFirst, which
+// records the original message.
 type modelContent struct {
 	account string
 	digest  [16]byte
@@ -62,7 +63,7 @@ type modelAttempt struct {
 	members  []Number
 	phones   []string
 	segments map[Number]uint8
-	charges  map[Number]modelCharge // charges on phone numbers
+	charges  map[Number]modelCharge // what each message counts against its phone number's limit
 	bizID    string
 }
 

@@ -16,7 +16,7 @@ type format struct {
 	name   string
 	random func(*rand.Rand) any // returns a pointer
 	encode func(any) []byte
-	decode func([]byte, any) (any, error) // the second argument is the value that was written
+	decode func([]byte, any) (any, error) // the second argument is the original value
 }
 
 // recordOf builds a format from a record's encode and decode functions.
@@ -77,7 +77,7 @@ func messageFormats() []format {
 			func(b []byte, _ *DeliveryReport) (DeliveryReport, error) {
 				r, at, err := decodeOrphan(b)
 				if at != t0 {
-					return r, fmt.Errorf("arrival time of the orphan = %d, want %d", at, t0)
+					return r, fmt.Errorf("arrival time of the unmatched report = %d, want %d", at, t0)
 				}
 				return r, err
 			}),
@@ -168,9 +168,10 @@ func randomMeta(rnd *rand.Rand, m *meta) {
 	}
 }
 
-// TestOctets encodes many random values of every type, compares their hash with the released
-// encoding, and decodes them again. A changed line in octets.golden means that a format has
-// changed. To see which bytes differ, use commands.golden, results.golden and records.golden.
+// TestOctets encodes many random values of every type and decodes them again. It also compares
+// a hash of the encoded bytes with octets.golden. A changed line in that file means that a
+// format has changed. To see which bytes differ, use commands.golden, results.golden and
+// records.golden.
 func TestOctets(t *testing.T) {
 	var lines []string
 	for _, f := range formats() {
@@ -180,7 +181,7 @@ func TestOctets(t *testing.T) {
 			b := f.encode(want)
 			fmt.Fprintf(sum, "%x\n", b)
 			if got, err := f.decode(b, want); err != nil || !reflect.DeepEqual(got, want) {
-				t.Fatalf("%s: %v\n got %+v\nwant %+v", f.name, err, got, want)
+				t.Fatalf("decode %s: error = %v\n got %+v\nwant %+v", f.name, err, got, want)
 			}
 		}
 		lines = append(lines, fmt.Sprintf("%s %x", f.name, sum.Sum(nil)[:16]))

@@ -8,16 +8,20 @@ import (
 	bolt "go.etcd.io/bbolt"
 )
 
-// Skip prevents the reuse of OutIds after an operator has restored an old copy of the state. It
-// skips all attempt numbers that a newer copy may have used. A process cannot know whether its
-// data is an old copy, so it always proposes Skip when it first becomes leader. If the provider
-// later lists a skipped OutId, the state must be an old copy. If no message was accepted
-// recently, Skip also skips message numbers.
+// Skip is the command that prevents the reuse of OutIds after an operator has restored an old
+// copy of the state. An OutId contains the number of its attempt (API call). Skip jumps over
+// all attempt numbers that a newer copy may have used. If no message was accepted recently, it
+// also jumps over message numbers.
+//
+// A process cannot know whether its data is an old copy. So it always proposes Skip when it
+// first becomes leader. If the provider later reports a skipped OutId, the state must be an old
+// copy.
 type Skip struct{}
 
-// Hold records that the provider has listed a skipped attempt. This proves that the state was
-// an old copy at the time of the Skip. Waiting messages that were accepted before the Skip
-// become uncertain and get Status.Held. A second Hold for the same Skip has no effect.
+// Hold is the command that is applied when the provider reports a skipped attempt number. This
+// proves that the state was an old copy at the time of the Skip. The newer copy may already
+// have sent the messages that were waiting then. So these messages become uncertain and get
+// Status.Held. A second Hold for the same Skip has no effect.
 type Hold struct{ Attempt AttemptID }
 
 func (*Skip) kind() Kind { return KindSkip }
@@ -27,11 +31,11 @@ func (*Skip) walk(*codec)     {}
 func (m *Hold) walk(c *codec) { c.uint64((*uint64)(&m.Attempt)) }
 
 const (
-	// After a Skip, attempt numbers continue from the current Unix ms * attemptsPerMilli. No
-	// cluster makes that many calls per millisecond. So the new numbers are higher than the
-	// numbers in any other copy of the state, even after repeated restores.
+	// After a Skip, attempt numbers continue from the current time in Unix ms, multiplied by
+	// attemptsPerMilli. No cluster makes that many calls per millisecond. So the new numbers
+	// are higher than the numbers in any other copy of the state, even after repeated restores.
 	attemptsPerMilli = 256
-	fixedAttemptSkip = 1 << 24 // number of attempts to skip if the formula above would not increase the attempt number
+	fixedAttemptSkip = 1 << 24 // fallback increment, if the attempt number is already above that value
 
 	// Message numbers must stay small, because some message_ids have only 8 digits. A Skip
 	// command skips one number for each millisecond since the last message or Skip, up to
@@ -41,15 +45,16 @@ const (
 	maxNumberSkip  = 1 << 20
 	holdNumberSkip = 1 << 24
 
-	gapKept = 30 * 24 * 3600 * 1000 // retention time of a gap, in ms; the provider's API does not list older calls
+	gapKept = 30 * 24 * 3600 * 1000 // how long a Skip is remembered, in ms; the provider lists no older calls
 )
 
-// A gap is the record of a Skip. It is stored in the meta bucket under gapKey(last).
+// A gap records the attempt numbers that one Skip command skipped. It is stored in the meta
+// bucket under gapKey(last).
 type gap struct {
-	after, last uint64 // the attempts in the range (after, last] were skipped
+	after, last uint64 // the skipped numbers n satisfy after < n <= last
 	number      uint64 // last message number before the Skip
 	at          int64
-	heldAt      int64 // time of the Hold command for this gap; 0 = none
+	heldAt      int64 // time of the Hold command for this gap, or 0
 }
 
 func (g *gap) walk(c *codec) {

@@ -3,8 +3,8 @@ package store
 import "testing"
 
 // Two copies of a state are started at different times. The later copy must skip the attempt
-// numbers of the earlier copy, even shortly after another Skip. SkippedAttempt reports such a
-// number until a Hold is applied. A repeated Hold has no effect.
+// numbers that the earlier copy uses. SkippedAttempt reports such a number until a Hold command
+// is applied. A repeated Hold has no effect.
 func TestCopiesSkipApart(t *testing.T) {
 	startedAfter := func(ms int64) *harness {
 		h := newHarness(t)
@@ -42,8 +42,8 @@ func TestCopiesSkipApart(t *testing.T) {
 	check(lost, 0, false)
 }
 
-// Messages from before and after a Skip are found by their message_id, even if the ids wrap
-// around in the skipped range.
+// A Skip command jumps over message numbers, which can make short message_ids wrap around.
+// Messages from before and after the Skip must still be found by their message_id.
 func TestShortIDsSurviveASkip(t *testing.T) {
 	for _, shape := range []Shape{ShapeHex8, ShapeDec10} {
 		h := newHarness(t)

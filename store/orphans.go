@@ -8,8 +8,8 @@ import (
 	bolt "go.etcd.io/bbolt"
 )
 
-// OrphansAfter returns up to limit unmatched delivery reports in ascending order of their ids.
-// It starts after the given id.
+// OrphansAfter returns the unmatched delivery reports whose ids are greater than id, in
+// ascending order. The argument limit is the maximum number of reports.
 func (s *Store) OrphansAfter(id uint64, limit int) ([]DeliveryReport, error) {
 	var reports []DeliveryReport
 	if id == 1<<64-1 {
@@ -33,9 +33,9 @@ func (s *Store) OrphansAfter(id uint64, limit int) ([]DeliveryReport, error) {
 	return reports, nil
 }
 
-// OrphansAnswered finds unmatched delivery reports that can now be applied, and returns their
-// sorted BizIDs. Each BizID belongs to a call with open messages. The reports were missed when
-// the outcome of that call was committed.
+// OrphansAnswered returns the sorted BizIDs of unmatched delivery reports that can now be
+// applied. A report can arrive before the API response that contains its BizID. It can be
+// applied when that BizID is known and the call has messages that are not final.
 func (s *Store) OrphansAnswered() (bizIDs []string) {
 	s.mu.RLock()
 	defer s.mu.RUnlock()

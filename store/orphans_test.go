@@ -37,7 +37,8 @@ func TestOrphansAfter(t *testing.T) {
 	}
 }
 
-// OrphansAnswered returns only the BizIDs that match a call with open messages.
+// OrphansAnswered returns a report's BizID only after an API call has received that BizID, and
+// only until the report is applied.
 func TestOrphansAnswered(t *testing.T) {
 	h := newHarness(t)
 	n := h.accept(message("bank"))[0]

@@ -10,7 +10,8 @@ const (
 // incomingEntry reports whether an entry of an outbox is an incoming message.
 func incomingEntry(b []byte) bool { return len(b) > 0 && b[0] == outboxIncoming }
 
-// appendReceipt appends the outbox record of r. The account and seq are stored in the key.
+// appendReceipt appends the encoded outbox entry r to b. It omits Account and Seq, because they
+// are stored in the key.
 func appendReceipt(b []byte, r *Receipt) []byte {
 	c := codec{writes: true, out: b}
 	r.walk(&c)

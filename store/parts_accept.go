@@ -6,8 +6,9 @@ import (
 	"slices"
 )
 
-// A refused part can create a partsHistory record, but does not count against its account's
-// limits. So a separate rate limit restricts the number of these records.
+// The store remembers refused parts of long messages in partsHistory records. A refused part
+// does not count against its account's limits. So this separate rate limit keeps a client from
+// creating too many records.
 const (
 	refusalsPerSecond = 500
 	refusalsBurst     = 100_000
@@ -19,7 +20,7 @@ type partSubmission struct {
 	raw     []byte
 	view    messageView
 	message Message
-	charges *chargeSet // nil = none
+	charges *chargeSet // limits that apply to the part, or nil
 	counted bool
 }
 
@@ -32,7 +33,7 @@ func (s *partSubmission) apply() AcceptItem {
 		t.fail(err)
 		return AcceptItem{}
 	}
-	dropHistories(t, 2) // each part adds at most one record, so deleting two expired records keeps them from accumulating
+	dropHistories(t, 2) // each part adds at most one record, so deleting up to two is enough
 	h, p := loadHistory(t, &s.message), newArrival(t, &s.message, t.at)
 	i, duplicateOf := s.findText(h, p)
 	x := &h.texts[i]
@@ -43,7 +44,7 @@ func (s *partSubmission) apply() AcceptItem {
 		item, n = AcceptItem{Code: AcceptDuplicate, Number: t.head(seen.number)}, seen.number
 	case s.message.RefusedPart != 0:
 		item.Code = AcceptOverLimit
-	case duplicateOf != 0 && x.set == 0: // if other parts are waiting, this part is not a duplicate: two long messages just end with the same text
+	case duplicateOf != 0 && x.set == 0: // if x has waiting parts, the equal digest only means that two messages share a part
 		item = AcceptItem{Code: AcceptDuplicate, Number: duplicateOf}
 	default:
 		item = s.admit(x)
@@ -117,15 +118,16 @@ func (s *partSubmission) deadline(expires int64) int64 {
 	return min(s.t.at+s.message.PartsTimeout, expires)
 }
 
-// limits returns the part's charges, with an adjusted window (the limit on open messages).
+// limits returns the part's charges with an adjusted window. The window is the account's limit
+// on messages that are not final. Each part uses one slot of the window.
 //
 // After one part of a long message is accepted, the window does not apply to the other parts.
 // No part frees its slot until all have arrived, so a full window would block the message until
 // it expires.
 //
-// If all parts so far were refused, the long message might never be completed. A new part is
-// then accepted only while the window is at most half full. A part that the client resubmits
-// can use the whole window.
+// If all parts so far were refused, the long message might never be completed. Its parts would
+// then waste their slots. So a new part is accepted only while the window is at most half full.
+// A resubmitted part can use the whole window.
 func (s *partSubmission) limits(x *longText) *chargeSet {
 	damaged := x.part(s.message.Segment.Seq) == nil && slices.ContainsFunc(x.parts, func(p seenPart) bool { return p.refused })
 	if x.set == 0 && !damaged {

@@ -5,8 +5,9 @@ import (
 	"slices"
 )
 
-// In addition to partSet records, the parts bucket holds keys with these two prefixes. The keys
-// cannot collide, because no encoded account name starts with these bytes.
+// The parts bucket also holds keys with these two prefixes. They cannot collide with the keys
+// of partSet records, because no encoded account name starts with these bytes. An arrow
+// separates the rest of the key from the value.
 const (
 	historyPrefix = "\xff\xff\xffh" // account, addresses, reference number, total parts → partsHistory
 	expiryPrefix  = "\xff\xff\xffx" // partsHistory.until, partsHistory.key → empty value
@@ -14,7 +15,7 @@ const (
 
 const (
 	maxHistoryParts = 512           // maximum number of parts in a partsHistory; the oldest long messages are dropped first
-	keptHistory     = 5 * 60 * 1000 // lifetime of a partsHistory after its last part, in ms; PartsTimeout applies while parts are waiting
+	keptHistory     = 5 * 60 * 1000 // how long a partsHistory without waiting parts is kept, in ms
 )
 
 // A partsHistory lists the long messages that were recently submitted with one reference
@@ -28,33 +29,33 @@ type partsHistory struct {
 
 // A longText is one long message in a partsHistory.
 type longText struct {
-	set   Number // number of the partSet that holds the accepted parts; 0 = none
+	set   Number // identifies the partSet with the waiting parts, or is 0 if no part waits
 	parts []seenPart
 
 	// These fields describe the last submitted part, whether accepted or not.
 	lastAt   int64
 	lastFrom sessionKey
 	lastSeq  uint8
-	repeated bool // the part had been submitted before
+	repeated bool // true if the part had been submitted before
 
-	unordered bool // the parts arrived out of order
-	spread    bool // the parts came over several sessions
-	abandoned bool // the client has started another long message
+	unordered bool // true if the parts arrived out of order
+	spread    bool // true if the parts arrived on different sessions
+	abandoned bool // true if the client has started another long message
 	joined    bool
 }
 
-// A seenPart records a submitted part. Only a part with the same digest can use its position in
-// the long message.
+// A seenPart records a submitted part. Its position in the long message is reserved for parts
+// with the same digest.
 type seenPart struct {
 	seq     uint8
-	digest  uint64 // 0 means that no part can use the position
-	number  Number // 0 = not accepted
+	digest  uint64 // 0 blocks the position for all parts
+	number  Number // message number, or 0 if the part was not accepted
 	refused bool
 }
 
 // PartDigest returns the digest by which a repeated part is recognised. It is never 0.
 func PartDigest(octets string) uint64 {
-	sum := uint64(14695981039346656037) // FNV-1a is enough, because only parts with the same account and reference number are compared
+	sum := uint64(14695981039346656037) // FNV-1a; a weak hash is enough, because only a few parts of one account are compared
 	for i := range len(octets) {
 		sum = (sum ^ uint64(octets[i])) * 1099511628211
 	}
@@ -153,7 +154,7 @@ func (h *partsHistory) save(t *txn, i int, timeout int64) {
 	last := h.texts[i]
 	h.texts = slices.DeleteFunc(slices.Delete(h.texts, i, i+1), func(x longText) bool {
 		_, bound := t.sessions[x.lastFrom]
-		return last.joined && x.joined && (x.lastFrom == last.lastFrom || !bound) // keep only the last completed long message of each bound session
+		return last.joined && x.joined && (x.lastFrom == last.lastFrom || !bound) // of the completed messages, keep only the last one of each active session
 	})
 	h.texts = append(h.texts, last)
 	kept, parts := int64(keptHistory), 0

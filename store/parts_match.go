@@ -9,11 +9,11 @@ import (
 // starts a new long message. That message may then expire with a failure receipt, which is
 // better than sending a mix of two messages.
 
-// These divisors set the maximum time between two parts of a long message. That time is
-// Message.PartsTimeout divided by the constant.
+// These constants limit the time between two parts of a long message. The limit is
+// Message.PartsTimeout divided by the constant. The examples assume a timeout of 5 minutes.
 const (
-	inOrderFraction    = 5  // 1 minute with a 5-minute timeout; enough for a client to reconnect
-	outOfOrderFraction = 30 // 10 s with a 5-minute timeout; parts are only reordered while both are in flight
+	inOrderFraction    = 5  // 1 minute, which gives a client time to reconnect
+	outOfOrderFraction = 30 // 10 s, because only parts that are sent together can arrive out of order
 )
 
 // backToBack is a threshold in ms. If two parts arrive within this time, the client is assumed
@@ -57,8 +57,9 @@ func (h *partsHistory) match(p *arrival) int {
 	}
 	var begun longText
 	if i := h.newest(p, p.followsRepeat); i >= 0 && !h.texts[i].spread {
-		// The parts before p were treated as resubmitted parts. But p shows that they belong to
-		// a second long message with the same beginning.
+		// The previous parts looked like resubmitted parts of an existing message. But p
+		// differs from that message. So they really belong to a second long message with the
+		// same beginning.
 		x := &h.texts[i]
 		if !slices.ContainsFunc(x.parts, func(s seenPart) bool { return s.seq >= p.seq && s.number != 0 }) {
 			x.parts = x.before(p.seq)
@@ -66,7 +67,7 @@ func (h *partsHistory) match(p *arrival) int {
 		}
 		begun.parts = x.before(p.seq)
 		for j, s := range begun.parts {
-			if s.number != 0 { // the part was assigned to the first message, and the client will not submit it again
+			if s.number != 0 { // the first message has taken this part, so block its position in the second
 				begun.parts[j] = seenPart{seq: s.seq}
 			}
 		}
@@ -129,9 +130,9 @@ func (h *partsHistory) continues(p *arrival, x, older *longText) bool {
 	if !slices.ContainsFunc(x.parts, differs) { // the client is resubmitting the whole long message
 		return true
 	}
-	// There are two possible cases. The client's messages may all contain this same part. Or
-	// the client is resubmitting the refused part between the parts of x. A comparison with a
-	// third message shows which case applies.
+	// There are two explanations. Either all messages of this client contain the same part, or
+	// the client is resubmitting the refused part now. If a third message also contains the
+	// part, the first explanation is assumed.
 	if i := h.newest(p, func(y *longText) bool { return y != x && y != older && y.part(p.seq) != nil }); i >= 0 {
 		return h.texts[i].part(p.seq).digest == p.digest
 	}
@@ -160,7 +161,8 @@ func (p *arrival) equalsAccepted(x *longText) bool {
 	return p.seq > 1 && !x.unordered && s != nil && s.number != 0 && s.digest == p.digest
 }
 
-// followsRepeat reports whether p comes right after a repeated part of x, from a client that submits in order.
+// followsRepeat reports whether p is the next part after a resubmitted part of x. It returns
+// false if the client submits parts out of order.
 func (p *arrival) followsRepeat(x *longText) bool {
 	return x.repeated && !x.unordered && !x.abandoned && p.follows(x) && p.within(x, outOfOrderFraction)
 }
@@ -169,9 +171,9 @@ func (p *arrival) follows(x *longText) bool { return x.lastFrom == p.from && x.l
 
 func (p *arrival) within(x *longText, fraction int64) bool { return p.at-x.lastAt < p.timeout/fraction }
 
-// reconnected reports whether the client seems to have reconnected after the last part of x.
-// This means that the session of that part has ended, and that p's session was bound after that
-// part arrived.
+// reconnected reports whether the client seems to have reconnected after it sent the last part
+// of x. Two conditions must hold: the session of that part has ended, and p's session began
+// after that part arrived.
 func (p *arrival) reconnected(x *longText) bool {
 	_, bound := findBind(p.binds, x.lastFrom)
 	i, found := findBind(p.binds, p.from)

@@ -22,13 +22,13 @@ func refusedPart(m Message) Message {
 }
 
 // offer submits a message and reports whether it is accepted. The argument "window" is the
-// account's limit on open messages.
+// account's limit on messages that are not final.
 func (h *harness) offer(m Message, window uint32) bool {
 	open := [][]Charge{{{Key: OpenKey("shop"), Amount: 1, Rules: []Rule{{Kind: RuleLevel, Limit: window}}}}}
 	return h.apply(&Accept{Charges: open, Messages: []Submission{{Message: m}}}).(*AcceptResult).Items[0].Code == AcceptOK
 }
 
-// endJoined ends the joined messages, and returns their texts.
+// endJoined makes all complete long messages final, and returns their texts.
 func (h *harness) endJoined() (texts []string) {
 	items, err := h.due(ActionSend, "shop", maxTime, 1000)
 	if err != nil {
@@ -59,7 +59,7 @@ func (h *harness) wantNoPartsAfter(ms int64) {
 		h.t.Errorf("records in the parts bucket = %d, %v; want 0", left, err)
 	}
 	if !h.offer(message("shop"), 1) {
-		h.t.Error("the account still has open messages")
+		h.t.Error("the account still has messages that count against its window")
 	}
 }
 
@@ -104,7 +104,7 @@ func TestRandomParts(t *testing.T) {
 			}
 		}
 		if !slices.Equal(got, want) || len(want) == 0 {
-			t.Fatalf("seed %d:\n got %q\nwant %q", seed, got, want)
+			t.Fatalf("seed %d: joined texts:\n got %q\nwant %q", seed, got, want)
 		}
 		h.wantNoPartsAfter(300_000)
 	}
@@ -147,7 +147,7 @@ func TestSetOfARepeatedPart(t *testing.T) {
 	h.offer(refusedPart(timedPart(1, 3, 1, "a1")), 10)
 	repeated := h.accept(timedPart(1, 3, 1, "b1"), timedPart(1, 3, 1, "a1"))[1]
 	if got, err := h.SetOf(repeated); got != first {
-		t.Errorf("SetOf the resubmitted part = %s, %v; want %s", got, err, first)
+		t.Errorf("SetOf(resubmitted part) = %s, %v; want %s", got, err, first)
 	}
 }
 
@@ -173,7 +173,8 @@ func TestHistoryIsBounded(t *testing.T) {
 	}
 }
 
-// newestSet finds a partSet even if the same transaction has emptied the following bbolt pages.
+// newestSet must find the waiting parts of a long message even if the same transaction has
+// emptied the bbolt pages after their record.
 func TestNewestSetBeforeEmptiedPages(t *testing.T) {
 	h := newHarness(t)
 	h.apply(&Raise{Version: PartsVersion})

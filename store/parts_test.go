@@ -35,7 +35,7 @@ func TestPartsAreJoined(t *testing.T) {
 	}
 	for _, n := range []Number{n1, n2, n3} {
 		if st := h.want(n, StateJoined, 0); st.Whole != whole {
-			t.Errorf("Whole of part %s = %s, want the joined message", n, st.Whole)
+			t.Errorf("Status.Whole of part %s = %s, want the number of the joined message", n, st.Whole)
 		}
 	}
 	m, st, err := h.Lookup(whole)
@@ -43,7 +43,7 @@ func TestPartsAreJoined(t *testing.T) {
 		t.Fatalf("joined message = %+v, %v; want the texts of its parts in order", m, err)
 	}
 	if m.Wants != 0 || m.Expires != t0+50_000 || m.SendAt != t0+20 || st.DueAt != t0+20 || st.State != StateAccepted || st.Counted {
-		t.Fatalf("joined message = %+v, status = %+v; want it accepted with the times of part 3", m, st)
+		t.Fatalf("joined message = %+v, status = %+v; want StateAccepted, and the SendAt and Expires of part 3", m, st)
 	}
 
 	h.now += 20
@@ -62,7 +62,7 @@ func TestPartsAreJoined(t *testing.T) {
 	for _, r := range h.outbox("shop") {
 		receipts = append(receipts, r.Number)
 	}
-	if !slices.Equal(receipts, []Number{n2, n3}) { // part 1 requested only failure receipts, and a joined message has no receipt
+	if !slices.Equal(receipts, []Number{n2, n3}) { // only parts get receipts, and part 1 requested one only for a failure
 		t.Errorf("messages with receipts = %v, want parts 2 and 3", receipts)
 	}
 }
@@ -103,11 +103,11 @@ func TestIncompleteSetIsClosed(t *testing.T) {
 		t.Errorf("the incomplete long message has the wrong expiry: t0%+d", st.DueAt-t0)
 	}
 	if h.apply(&Close{Items: []CloseItem{{Number: second, Revision: 1, Ending: EndExpired}}}).(*CloseResult).Applied != 0 {
-		t.Error("a Close of the second received part was applied, want it ignored")
+		t.Error("a Close for the part that arrived second was applied, want it ignored")
 	}
 	h.now = st.DueAt
 	if h.apply(&Close{Items: []CloseItem{{Number: first, Revision: st.Revision, Ending: EndExpired}}}).(*CloseResult).Applied != 1 {
-		t.Fatal("a Close of the first received part had no effect")
+		t.Fatal("a Close for the part that arrived first had no effect")
 	}
 	for _, n := range []Number{first, second} {
 		if st := h.want(n, StateFinal, 0); st.Ending != EndExpired || st.Counted {
@@ -117,7 +117,8 @@ func TestIncompleteSetIsClosed(t *testing.T) {
 	if got := len(h.outbox("shop")); got != 2 {
 		t.Errorf("%d receipts, want 2", got)
 	}
-	// The two parts no longer count as open messages. The next part starts a new long message.
+	// The two closed parts no longer count against the account's limit. The next part starts a
+	// new long message.
 	items = h.apply(c).(*AcceptResult).Items
 	if items[0].Code != AcceptOK || items[1].Code != AcceptOK {
 		t.Errorf("results after the Close = %+v, want the first two accepted", items)

@@ -18,9 +18,9 @@ const (
 	blockProbes = 8
 )
 
-// A phoneIndex finds the attempts for a phone number. It has one Bloom filter per range of
-// attempts, oldest first, and needs two bytes of memory per message. An index in the file would
-// cost a random write per message.
+// A phoneIndex finds the attempts (API calls) for a phone number. It has one Bloom filter per
+// range of attempts, oldest first, and needs two bytes of memory per message. It is kept in
+// memory, because an index in the file would need one random disk write per message.
 type phoneIndex []*phoneBlock
 
 // A phoneBlock is a Bloom filter of the phone numbers in a range of attempts. Only the last
@@ -31,7 +31,7 @@ type phoneBlock struct {
 	bits   *[blockBits / 8]byte
 }
 
-// An attemptRange is an inclusive range of attempts.
+// An attemptRange is a range of attempt ids that includes both ends.
 type attemptRange struct{ first, last AttemptID }
 
 // A phoneEntry pairs an attempt with the hash of one of its phone numbers.
@@ -48,7 +48,7 @@ func phoneBit(hash, i uint64) (octet uint64, mask byte) {
 	return bit / 8, 1 << (bit % 8)
 }
 
-// begun queues a new attempt for the phone index.
+// The method "begun" notes a new attempt, which is added to the phone index after the commit.
 func (c *changes) begun(id AttemptID, a *attemptRecord) {
 	for i := range a.members {
 		c.phones = append(c.phones, phoneEntry{id, phoneHash(a.members[i].phone)})
@@ -81,7 +81,7 @@ func (x *phoneIndex) change(c *changes) {
 		gone++
 	}
 	if gone > 0 {
-		*x = slices.Clone((*x)[gone:]) // readers may still hold the old slice
+		*x = slices.Clone((*x)[gone:]) // make a copy, because readers may still use the old slice
 	}
 }
 
@@ -108,7 +108,7 @@ func (b *phoneBlock) mayHave(hash uint64) bool {
 type SentMessage struct {
 	Message  Message
 	Route    string
-	Template string // TemplateCode of the call; needed because Message.TemplateCode is empty for a joined message
+	Template string // TemplateCode of the API call; a long message does not store its own
 	At       int64  // Unix ms at which the call began
 }
 
@@ -117,7 +117,7 @@ type SentMessage struct {
 func (s *Store) SentTo(phone string, limit int) (sent []SentMessage, err error) {
 	hash := phoneHash(phone)
 	s.mu.RLock()
-	full := s.view.phones[:max(len(s.view.phones)-1, 0)] // these blocks do not change, so they need no lock
+	full := s.view.phones[:max(len(s.view.phones)-1, 0)] // full blocks never change, so they can be read without the lock
 	ranges := s.view.phones[len(full):].ranges(hash)
 	s.mu.RUnlock()
 	for _, r := range append(ranges, full.ranges(hash)...) {
@@ -151,7 +151,7 @@ func (r attemptRange) sentTo(tx *bolt.Tx, phone string, limit int) (sent []SentM
 	return sent, err
 }
 
-// A callToPhone holds an attempt and the member that has the requested phone number.
+// A callToPhone holds an API call and its message to the requested phone number.
 type callToPhone struct {
 	id      AttemptID
 	attempt attemptRecord

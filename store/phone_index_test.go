@@ -11,7 +11,7 @@ import (
 func TestSentTo(t *testing.T) {
 	h := newest(t)
 	var calls []AttemptID
-	for i := range 10 { // each call is for the same 1,000 phones
+	for i := range 10 { // each call goes to the same 1,000 phone numbers
 		calls = append(calls, h.begin(h.accept(slices.Repeat([]Message{message(fmt.Sprint(i))}, 1000)...)...).ID)
 	}
 	reject := func(id AttemptID) { h.finish(Outcome{Attempt: id, Kind: OutcomeRejected, Ending: EndRejected}) }
@@ -23,7 +23,7 @@ func TestSentTo(t *testing.T) {
 			got += s.Message.Account
 		}
 		if err != nil || got != accounts {
-			t.Errorf("%s, limit %d: got accounts %q, %v; want %q", phone, limit, got, err, accounts)
+			t.Errorf("SentTo(%s, %d) returned messages of the accounts %q, error = %v; want %q", phone, limit, got, err, accounts)
 		}
 	}
 	reject(calls[2])
@@ -47,7 +47,7 @@ func TestSentTo(t *testing.T) {
 	}
 }
 
-// BenchmarkPhoneIndex looks for unknown phones among 10,000,000 messages.
+// BenchmarkPhoneIndex looks up unknown phone numbers in an index of 10,000,000 messages.
 func BenchmarkPhoneIndex(b *testing.B) {
 	var x phoneIndex
 	for i := range 10_000_000 {

@@ -7,19 +7,20 @@ import (
 	"strings"
 )
 
-// chargeRetention is the retention time of a charge on a phone number, in ms. It is 24 hours for
-// Alibaba Cloud's daily limit, plus one hour for Rule.Guard. Older charges are ignored, so it
-// does not matter when they are purged.
+// chargeRetention is how long a sent message can count against its phone number's limits, in
+// ms. It is 24 hours for Alibaba Cloud's daily limit, plus a margin of one hour. Older charges
+// are ignored, so it does not matter when they are deleted.
 const chargeRetention = 25 * 3600 * 1000
 
-// A phone is the counter for one phone number. Its charges are in machine.phones, which Open
-// rebuilds from the sends bucket.
+// A phone counts the messages to one phone number. Each message is recorded as a charge in
+// machine.phones. Open rebuilds that map from the sends bucket.
 type phone struct {
 	machine *machine
 	key     string // without PhoneKeyPrefix
 }
 
-// charges returns the charges, oldest first. The slice is valid until the next call for any phone.
+// charges returns the number's charges, oldest first. All phones share one buffer, so the slice
+// is valid only until the next call.
 func (p *phone) charges() []spent {
 	m := p.machine
 	m.charges = m.phones.AppendValues(m.charges[:0], p.key)
@@ -28,7 +29,8 @@ func (p *phone) charges() []spent {
 
 func (p *phone) room(c *Charge, now int64) int64 { return roomAfter(p.charges(), c, now) }
 
-// roomAfter returns the earliest time >= now at which the limits may allow c after the given charges.
+// roomAfter returns the earliest time >= now at which the limits may allow c. The argument
+// "charges" lists the earlier usage.
 func roomAfter(charges []spent, c *Charge, now int64) int64 {
 	for len(charges) > 0 && charges[0].at <= now-chargeRetention {
 		charges = charges[1:]
@@ -53,9 +55,9 @@ func roomAfter(charges []spent, c *Charge, now int64) int64 {
 	return t
 }
 
-// BlockingRules returns one rule for each charge on a phone number: the rule that causes the
-// longest delay. Each charge must have at least one rule. BlockingRules blocks while an Apply
-// or Commit is running.
+// BlockingRules tells which limits delay messages to phone numbers. For each charge, it returns
+// the rule that causes the longest delay. Each charge must have at least one rule. The call
+// waits while an Apply or Commit is running.
 func (s *Store) BlockingRules(charges []Charge) []Rule {
 	s.turn.Lock()
 	defer s.turn.Unlock()
@@ -69,8 +71,8 @@ func (s *Store) BlockingRules(charges []Charge) []Rule {
 }
 
 // RoomBehind returns the time at which the limits of a phone number will allow the charge c, in
-// Unix ms. The argument "ahead" is the number of equal charges that are queued before c.
-// RoomBehind blocks while an Apply or Commit is running.
+// Unix ms. The argument "ahead" is the number of messages to this number that will be sent
+// first. The call waits while an Apply or Commit is running.
 func RoomBehind(s *Store, c Charge, ahead int) int64 {
 	s.turn.Lock()
 	charges := slices.Clone(s.machine.phone(c.Key).charges())
@@ -107,7 +109,8 @@ func (m *machine) phone(key string) *phone {
 	return &phone{machine: m, key: strings.TrimPrefix(key, PhoneKeyPrefix)}
 }
 
-// refundCharge refunds a charge on a phone number, unless the charge was purged.
+// refundCharge removes a charge, so that it no longer counts against its phone number's limits.
+// It does nothing if the charge was already deleted.
 func (t *txn) refundCharge(at int64, seq uint64) {
 	k := sendKey(at, seq)
 	v := t.get(bktSends, k)

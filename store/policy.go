@@ -8,13 +8,13 @@ import (
 const (
 	// KeptPolicies is the minimum number of policy versions that are kept.
 	KeptPolicies = 100
-	// policyGrace is the minimum time for which a replaced version is kept, in ms. A journal
-	// that lags behind the store still needs that version's prices.
+	// policyGrace is the minimum time for which a replaced version is kept, in ms. The journal
+	// computes costs with a delay, so it may still need that version's prices.
 	policyGrace = 7 * 24 * 3600 * 1000
 )
 
-// ChangePolicy is a PutPolicy with more fields. It also deletes old versions. It needs cluster
-// version 4. Result: PolicyResult.
+// ChangePolicy is the command that adds a policy version, like PutPolicy. It also stores a
+// reason and deletes old versions. It requires cluster version 4. Its result is a PolicyResult.
 type ChangePolicy struct {
 	PutPolicy
 	Reason string
@@ -49,9 +49,11 @@ func applyChangePolicy(t *txn, c *ChangePolicy) *PolicyResult {
 	return r
 }
 
-// deletePolicies deletes the versions below keepFrom, unless bills may still need their prices.
-// So it keeps recently replaced versions. It also keeps the version that the oldest stored
-// message uses, and all later versions.
+// deletePolicies deletes the versions below keepFrom. It keeps the versions whose prices may
+// still be needed for bills:
+//
+//   - versions that were replaced recently
+//   - the version that the oldest stored message uses, and all later versions
 func deletePolicies(t *txn, keepFrom uint64) {
 	if _, oldest := t.bucket(bktMessages).Cursor().First(); oldest != nil {
 		d := decoder{b: oldest}

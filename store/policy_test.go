@@ -23,7 +23,7 @@ func TestOldPoliciesAreDeleted(t *testing.T) {
 			t.Errorf("version %d was not deleted", wantOldest-1)
 		}
 		if p, err := h.PolicyVersion(wantOldest); err != nil || p.Reason != "why" || string(p.Trial) != "trial" {
-			t.Errorf("version %d = %+v, %v; want its reason and trial", wantOldest, p, err)
+			t.Errorf("PolicyVersion(%d) = %+v, %v; want the stored Reason and Trial", wantOldest, p, err)
 		}
 	}
 }

@@ -66,7 +66,7 @@ var laterFields = map[string][]string{
 	"Delivered":   {"Detailed", "Node", "Expired", "Statuses"},
 }
 
-// fillDetails fills the additional fields of a detailed command.
+// fillDetails fills the fields that are encoded only if the command's Detailed field is true.
 func fillDetails(rnd *rand.Rand, c Command) {
 	var fields []any
 	switch c := c.(type) {
@@ -134,7 +134,7 @@ func fill(rnd *rand.Rand, v reflect.Value) {
 			m.DedupeFor = 0
 		}
 	case reflect.Array:
-		for i := 0; i < v.Len() && rnd.IntN(8) > 0; i++ { // fills a prefix of random length
+		for i := 0; i < v.Len() && rnd.IntN(8) > 0; i++ { // the remaining elements stay zero
 			fill(rnd, v.Index(i))
 		}
 	case reflect.Slice:

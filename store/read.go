@@ -77,14 +77,14 @@ func (s *Store) AttemptByOutID(outID string) (Attempt, error) {
 		return Attempt{}, fmt.Errorf("attempt by OutId: %w", ErrNotFound)
 	}
 	a, err := s.Attempt(id)
-	if err == nil && a.OutID != outID { // the OutId is from another cluster or epoch
+	if err == nil && a.OutID != outID { // the attempt number matches, but the rest of the OutId differs
 		return Attempt{}, fmt.Errorf("attempt by OutId: %w", ErrNotFound)
 	}
 	return a, err
 }
 
-// AttemptByBizID returns the call whose response had the given BizID. It only finds calls with
-// open messages. Otherwise the error wraps ErrNotFound.
+// AttemptByBizID returns the API call whose response had the given BizID. It finds a call only
+// while some of its messages are not final. The error wraps ErrNotFound if no call is found.
 func (s *Store) AttemptByBizID(bizID string) (Attempt, error) {
 	s.mu.RLock()
 	var id AttemptID
@@ -98,8 +98,8 @@ func (s *Store) AttemptByBizID(bizID string) (Attempt, error) {
 	return s.Attempt(id)
 }
 
-// Outbox returns up to limit entries of an account's outbox with a Seq above afterSeq, in
-// ascending order.
+// Outbox returns the receipts and incoming messages that wait for an account, in ascending
+// order of Seq. It returns at most limit entries, all with Seq > afterSeq.
 func (s *Store) Outbox(account string, afterSeq uint64, limit int) ([]Receipt, error) {
 	var receipts []Receipt
 	err := s.read(func(tx *bolt.Tx) error {
@@ -136,8 +136,9 @@ func (s *Store) OutboxAccounts() []string {
 	return accounts
 }
 
-// Orphans returns the unmatched reports with the given BizID, with their Orphan field set. The
-// caller should apply them again when an API response has that BizID.
+// Orphans returns the unmatched delivery reports with the given BizID, with their Orphan field
+// set. A report can arrive before the API response that contains its BizID. The caller should
+// apply the reports again when that response arrives.
 func (s *Store) Orphans(bizID string) ([]DeliveryReport, error) {
 	var ids []uint64
 	s.mu.RLock()
@@ -229,8 +230,8 @@ func (s *Store) NodeBinds(node string) []Bind {
 	return binds
 }
 
-// Nodes returns the current incarnation of every node that has registered. Recover clears this
-// list.
+// Nodes returns the current incarnation of every registered node. An incarnation identifies one
+// run of the node's process. A Recover command clears this list.
 func (s *Store) Nodes() map[string]uint64 {
 	s.mu.RLock()
 	defer s.mu.RUnlock()

@@ -2,7 +2,7 @@ package store
 
 import "encoding/binary"
 
-// A digest is a Message.Digest.
+// A digest is the hash by which duplicate messages are recognised.
 type digest [16]byte
 
 // A recentMessage is used to detect duplicate submits. It holds the number of the original
@@ -24,7 +24,7 @@ func (t *txn) duplicate(v *messageView) Number {
 	return t.head(first.number)
 }
 
-// note records the digest of an accepted message, in memory and in the recent bucket.
+// rememberDigest records the digest of an accepted message, in memory and in the file.
 func (t *txn) note(n Number, v *messageView) {
 	until := min(t.at+v.dedupeFor, maxTime)
 	t.recent.Set(digestKey(v.account, digest(v.digest)), recentMessage{number: n, until: until})
@@ -33,7 +33,7 @@ func (t *txn) note(n Number, v *messageView) {
 	t.noted++
 }
 
-// recent reads a record of the recent bucket.
+// The method "recent" decodes a record of the bucket bktRecent.
 func (d *decoder) recent() (dig digest, account []byte) {
 	copy(dig[:], d.take(len(dig)))
 	return dig, d.octets(maxString)
@@ -42,8 +42,8 @@ func (d *decoder) recent() (dig digest, account []byte) {
 // digestKey returns a key of machine.recent.
 func digestKey(account []byte, dig digest) string { return string(dig[:]) + string(account) }
 
-// dropMemory removes the digest of message n from memory, unless a later message has replaced
-// it.
+// dropDigestFromMemory removes the digest of message n from memory, unless a later message has
+// replaced it.
 func (m *machine) dropMemory(account []byte, dig digest, n Number) {
 	key := digestKey(account, dig)
 	if r := m.recent.Newest(key); r != nil && r.number == n {
@@ -51,9 +51,9 @@ func (m *machine) dropMemory(account []byte, dig digest, n Number) {
 	}
 }
 
-// forget removes a message's digest, so that the same message can be accepted again. It deletes
-// the stored record even if the digest is not in memory. The digests in memory can differ after
-// a restart, but all nodes must delete the same keys.
+// forget removes a message's digest, so that the same message can be accepted again. All nodes
+// must delete the same keys, but a restart can change which digests are in memory. So the
+// stored record is deleted even if the digest is not in memory.
 func (t *txn) forget(n Number, v *messageView, accepted int64) {
 	t.dropMemory(v.account, digest(v.digest), n)
 	t.del(bktRecent, recentKey(min(accepted+v.dedupeFor, maxTime), n))

@@ -21,7 +21,7 @@ func (h *harness) first(id bucketID) (k, v []byte) {
 	return k, v
 }
 
-// once returns a message with a digest and a DedupeFor of one second.
+// withDigest returns a message whose duplicates are detected for one second.
 func once(account string, content byte) Message {
 	m := message(account)
 	m.Digest, m.DedupeFor = [16]byte{content, 15: 1}, 1000
@@ -41,10 +41,10 @@ func TestDuplicateGetsTheFirstsNumber(t *testing.T) {
 	check := func(what string, m Message, want AcceptItem) {
 		t.Helper()
 		if got := h.item(m); got != want {
-			t.Errorf("%s: %+v, want %+v", what, got, want)
+			t.Errorf("%s: result of Accept = %+v, want %+v", what, got, want)
 		}
 	}
-	check("at once", once("shop", 1), again)
+	check("immediate duplicate", once("shop", 1), again)
 	check("different content", once("shop", 2), AcceptItem{Code: AcceptOK, Number: n + 1})
 	check("another account", once("bank", 1), AcceptItem{Code: AcceptOK, Number: n + 2})
 	plain := once("shop", 1)
@@ -71,7 +71,7 @@ func TestDuplicateGetsTheFirstsNumber(t *testing.T) {
 	check("duplicate of the second message", once("shop", 1), AcceptItem{Code: AcceptDuplicate, Number: n + 4})
 }
 
-// A duplicate is not charged, and is recognised even when a limit is reached.
+// A duplicate does not count against any limit. It is recognised even when a limit is reached.
 func TestDuplicateIsNotCharged(t *testing.T) {
 	h := newHarness(t)
 	c := &Accept{
@@ -85,9 +85,9 @@ func TestDuplicateIsNotCharged(t *testing.T) {
 		{Code: AcceptOK, Number: 1}, {Code: AcceptDuplicate, Number: 1}, {Code: AcceptDuplicate, Number: 1},
 		{Code: AcceptOK, Number: 2}, {Code: AcceptDuplicate, Number: 2}, {Code: AcceptOverLimit},
 	}}
-	for range 2 { // the second round gets the token's stored result
+	for range 2 { // the second round repeats the command and must get the same result
 		if got := h.apply(c); !reflect.DeepEqual(got, want) {
-			t.Fatalf("\n got %+v\nwant %+v", got, want)
+			t.Fatalf("result of Accept:\n got %+v\nwant %+v", got, want)
 		}
 		h.restart()
 	}
@@ -96,8 +96,8 @@ func TestDuplicateIsNotCharged(t *testing.T) {
 	}
 }
 
-// A client can resubmit a failed message. It must not count as a duplicate, because it would
-// then never be sent.
+// A client can resubmit a failed message. The new submit must not count as a duplicate, or the
+// message would never be sent.
 func TestFailedMessageMayComeAgain(t *testing.T) {
 	tests := []struct {
 		name string
@@ -139,8 +139,8 @@ func TestFailedMessageMayComeAgain(t *testing.T) {
 	}
 }
 
-// Two messages have the same digest, and the first message's DedupeFor has passed. If the first
-// message then fails, duplicates of the second are still detected.
+// A second message with the same digest is accepted after the duplicate check for the first has
+// expired. If the first message then fails, duplicates of the second must still be detected.
 func TestLateEndLeavesTheSecondAlone(t *testing.T) {
 	h := newHarness(t)
 	first := h.accept(once("shop", 1))[0]
@@ -171,7 +171,7 @@ func TestDuplicateOfAGroupGoesByItsHead(t *testing.T) {
 	if got, want := h.items(group()...), []AcceptItem{{dup, 1, 0}, {dup, 1, 0}, {dup, 1, 0}, {dup, 1, 0}}; !reflect.DeepEqual(got, want) {
 		t.Fatalf("repeated submit_multi = %+v, want %+v", got, want)
 	}
-	h.reject(1) // message 1 can now be accepted again, outside the old group
+	h.reject(1) // after this failure, the first destination is no longer a duplicate
 	if got, want := h.items(group()...), []AcceptItem{{ok, 4, 0}, {dup, 1, 0}, {dup, 1, 0}, {dup, 1, 0}}; !reflect.DeepEqual(got, want) {
 		t.Fatalf("submit_multi after the first message failed = %+v, want %+v", got, want)
 	}
@@ -208,7 +208,7 @@ func TestRecentIsForgotten(t *testing.T) {
 	for i := range 50 {
 		h.accept(once("bank", byte(i)))
 	}
-	if n := entries(); n != 51 { // each Accept deleted up to two expired digests; the long-lived digest remains
+	if n := entries(); n != 51 { // 50 new digests remain, plus the digest with the long DedupeFor
 		t.Errorf("digests = %d, want 51", n)
 	}
 	h.now += 1000

@@ -4,8 +4,9 @@ import (
 	"encoding/binary"
 )
 
-// statusSize is the size of a record in the states bucket. It is fixed, so that an update never
-// splits a page. The only exception is a status with a Partner, which has partnerSize more bytes.
+// statusSize is the size of an encoded Status. The size is fixed, so that an update never
+// forces bbolt to split a page. The only exception is a status with a Partner, which is
+// partnerSize bytes longer.
 const statusSize = 9 + 7*8 + 1 + maxErr
 
 // statusAttemptOffset is the position of Status.Attempt in the record.
@@ -116,8 +117,8 @@ func decodeStatus(b []byte) (Status, error) {
 	return s, d.end()
 }
 
-// An attemptRecord is the stored form of an Attempt. The members come last, so that the other
-// fields can be read without them.
+// An attemptRecord is the stored form of an Attempt (API call). Its messages are encoded last,
+// so that the other fields can be read without decoding them.
 type attemptRecord struct {
 	id       AttemptID // the record's key; only set by txn.attempt
 	epoch    uint64
@@ -128,9 +129,10 @@ type attemptRecord struct {
 	members  []memberRecord
 }
 
-// A memberRecord is one message of an attempt. Its charges are consecutive entries in the sends
-// bucket. Their keys consist of the attempt's start time and a seq that counts up from
-// firstSend.
+// A memberRecord is one message of an attempt. It also locates the entries in the sends bucket
+// that count the message against its phone number's limits. The field "sends" is the number of
+// these entries. Their keys consist of the attempt's start time and consecutive numbers that
+// begin at firstSend.
 type memberRecord struct {
 	number    Number
 	phone     string
@@ -260,7 +262,8 @@ func decodeBind(b []byte) (v Bind, err error) {
 	return v, c.in.end()
 }
 
-// appendAcceptResult appends the result that is stored with a token.
+// appendAcceptResult encodes the result of an Accept. The result is stored in case the command
+// is repeated.
 func appendAcceptResult(b []byte, r *AcceptResult) []byte {
 	c := codec{writes: true, out: b}
 	r.walk(&c)

@@ -10,7 +10,7 @@ import (
 
 const leap = 1 << 20
 
-// The type "broken" is a harness with one message in each state, ready for a Recover.
+// A recoveryHarness is a harness with one message in each state, ready for a Recover command.
 type broken struct {
 	*harness
 	accepted, scheduled, soon, sending, sent, retry, uncertain, final Number
@@ -56,8 +56,9 @@ func newBroken(t *testing.T) *broken {
 	return h
 }
 
-// Recover sets Status.Held on every open message. The exceptions are parts and messages that
-// are scheduled too far in the future to have been sent.
+// Recover sets Status.Held on every message that is not final, because the lost nodes may have
+// sent it. There are two exceptions: parts of long messages, and messages that are scheduled
+// far in the future.
 func TestRecoverHoldsWhatMayHaveBeenSent(t *testing.T) {
 	h := newBroken(t)
 	h.apply(&Accept{Token: Token{Node: "n1", Incarnation: 5, Seq: 1, Lowest: 1}})
@@ -71,10 +72,10 @@ func TestRecoverHoldsWhatMayHaveBeenSent(t *testing.T) {
 			st := h.want(n, StateUncertain, ActionResolve)
 			a, err := h.Attempt(st.Attempt)
 			if err != nil || !st.Held || st.DueAt != h.now+500 || len(a.Members) != 1 || a.Members[0] != (Member{n, "13800000000"}) {
-				t.Errorf("message %s: status = %+v, attempt = %+v, %v; want it Held, as the attempt's only member", n, st, a, err)
+				t.Errorf("message %s: status = %+v, attempt = %+v, error = %v; want Status.Held and an attempt with only this message", n, st, a, err)
 			}
 			if known := h.outIDs[n]; known != "" && a.OutID != known || known == "" && (a.Route != "" || a.Begun != st.AcceptedAt) {
-				t.Errorf("attempt of message %s = %+v, want the old OutId %q, or a placeholder if that is empty", n, a, known)
+				t.Errorf("attempt of message %s = %+v; want the earlier OutId %q, or no route if the message had no attempt", n, a, known)
 			}
 		}
 		h.want(h.scheduled, StateAccepted, ActionSend)
@@ -83,7 +84,7 @@ func TestRecoverHoldsWhatMayHaveBeenSent(t *testing.T) {
 		h.want(h.joined, StateJoined, 0)
 		if len(h.AllBinds()) != 0 || len(h.Nodes()) != 0 || h.Figures().Binds != 0 || h.Epoch() != 2 || h.ClusterID() != "blue" ||
 			h.Lineage() != lineage {
-			t.Errorf("after %d restarts: binds = %+v, nodes = %v, epoch = %d, lineage = %s; want none, none, 2 and the new lineage", restarted, h.AllBinds(), h.Nodes(), h.Epoch(), h.Lineage())
+			t.Errorf("after %d restarts: binds = %+v, nodes = %v, epoch = %d, lineage = %s; want no binds, no nodes, epoch 2 and the new lineage", restarted, h.AllBinds(), h.Nodes(), h.Epoch(), h.Lineage())
 		}
 		if at, err := h.Recovered(); err != nil || at != h.now {
 			t.Errorf("Recovered = %d, want %d; error = %v", at, h.now, err)
@@ -94,11 +95,11 @@ func TestRecoverHoldsWhatMayHaveBeenSent(t *testing.T) {
 		t.Errorf("outbox entries = %d, want %d", len(h.outbox("shop")), outbox)
 	}
 	if n := h.accept(message("shop"))[0]; n != Number(before.nextNumber+leap+1) {
-		t.Errorf("next message number = %s, want %s + leap + 1", n, Number(before.nextNumber))
+		t.Errorf("next message number = %s, want %s + Recover.Leap + 1", n, Number(before.nextNumber))
 	}
 	if m := h.machine.meta; m.nextAttempt < before.nextAttempt+leap || m.nextReceipt != before.nextReceipt+leap ||
 		m.nextOrphan != before.nextOrphan+leap || m.nextSend != before.nextSend+leap {
-		t.Errorf("counters = %+v, want %+v advanced by leap", m, before)
+		t.Errorf("counters = %+v, want the old counters %+v plus Recover.Leap", m, before)
 	}
 	r := h.apply(&Accept{Token: Token{Node: "n1", Incarnation: 5, Seq: 1, Lowest: 1}, Messages: []Submission{{Message: message("shop"), Charges: -1}}})
 	if items := r.(*AcceptResult).Items; len(items) != 1 || items[0].Code != AcceptOK {
@@ -106,8 +107,9 @@ func TestRecoverHoldsWhatMayHaveBeenSent(t *testing.T) {
 	}
 }
 
-// A query or a delivery report resolves a held message. The report can refer to the original
-// attempt or to the placeholder that Recover created.
+// Status.Held is cleared when a query or a delivery report shows whether the message was sent.
+// The report can refer to the original attempt. If there was none, it refers to the placeholder
+// attempt that Recover created.
 func TestHeldIsResolved(t *testing.T) {
 	h := newBroken(t)
 	h.apply(&Recover{Leap: leap, DueAt: h.now})
@@ -125,7 +127,7 @@ func TestHeldIsResolved(t *testing.T) {
 	}
 	st := h.status(h.accepted)
 	if code := h.report(DeliveryReport{Number: h.accepted, Attempt: st.Attempt, Ending: EndDelivered, DoneAt: h.now}); code != ReportApplied {
-		t.Errorf("result of the report for a held message = %d, want ReportApplied", code)
+		t.Errorf("result of the report for a message with Status.Held = %d, want ReportApplied", code)
 	}
 	if st := h.status(h.accepted); st.Held || st.State != StateFinal {
 		t.Errorf("status after the report = %+v, want StateFinal and Held unset", st)
@@ -136,22 +138,22 @@ func TestHeldIsResolved(t *testing.T) {
 		return h.status(n)
 	}
 	if st := found(h.soon, FoundItem{DueAt: h.now + 9}); !st.Held || st.State != StateUncertain || st.DueAt != h.now+9 {
-		t.Errorf("status after a query without a result = %+v, want it still Held, with the new DueAt", st)
+		t.Errorf("status after a query without a result = %+v, want Held = true and the new DueAt", st)
 	}
 	if st := found(h.soon, FoundItem{Retry: true, DueAt: h.now}); st.Held || st.State != StateRetry {
-		t.Errorf("status after a Found with Retry = %+v, want StateRetry and Held unset", st)
+		t.Errorf("status after a query showed that the message was not sent = %+v, want StateRetry and Held = false", st)
 	}
 	if a := h.begin(h.soon); a.ID <= leap || a.OutID != fmt.Sprintf("blue-2-%x", uint64(a.ID)) {
-		t.Errorf("new attempt = %+v, want an ID above leap and an OutId of epoch 2", a)
+		t.Errorf("new attempt = %+v, want an ID above Recover.Leap and an OutId of epoch 2", a)
 	}
 	if st := found(h.whole, FoundItem{Sent: true, DueAt: h.now}); st.Held || st.State != StateSent {
-		t.Errorf("status after a Found with Sent = %+v, want StateSent and Held unset", st)
+		t.Errorf("status after a query showed that the message was sent = %+v, want StateSent and Held = false", st)
 	}
 }
 
-// A node that missed a recovery refuses the snapshots of the recovered cluster, and vice versa.
-// The indexes do not matter. Two nodes that were recovered separately also refuse each other's
-// snapshots, although they have the same epoch.
+// A recovered node and a node that missed the recovery must refuse each other's snapshots. It
+// does not matter which has the higher log index. Two nodes that were recovered separately must
+// also refuse each other's snapshots.
 func TestSnapshotOfAnotherHistory(t *testing.T) {
 	given, kept, apart := newBroken(t), newBroken(t), newBroken(t)
 	before := kept.snapshot()

@@ -2,7 +2,9 @@ package store
 
 import "testing"
 
-// A message that fails before AnswerBy without being sent is Refused and has no receipt.
+// The submit_sm_resp can wait until Message.AnswerBy. If the message fails before that time and
+// was never sent, the response carries the error. The message then has Status.Refused and gets
+// no receipt.
 func TestRefused(t *testing.T) {
 	finish := func(k OutcomeKind, e Ending) func(h *harness, n Number) {
 		return func(h *harness, n Number) {
@@ -55,13 +57,14 @@ func TestRefused(t *testing.T) {
 				receipts = 0
 			}
 			if st.Refused != tt.refused || len(h.outbox("shop")) != receipts || (st.Receipt != 0) != (receipts == 1) || st.Err != "010" && !tt.refused {
-				t.Errorf("status = %+v, receipts = %d; want Refused = %t, and a receipt only without Refused", st, len(h.outbox("shop")), tt.refused)
+				t.Errorf("status = %+v, receipts = %d; want Refused = %t, and a receipt only if Refused is false", st, len(h.outbox("shop")), tt.refused)
 			}
 		})
 	}
 }
 
-// Each part gets its submit_sm_resp on acceptance, so a later failure needs a receipt.
+// Each part of a long message gets its submit_sm_resp immediately. So a later failure must be
+// reported in a receipt.
 func TestPartsAreNeverRefused(t *testing.T) {
 	h := newHarness(t)
 	one, two := part(1, 2, 1, "a"), part(1, 2, 2, "b")
@@ -79,7 +82,8 @@ func TestPartsAreNeverRefused(t *testing.T) {
 	}
 }
 
-// The ESME got an error for a Refused message, so its resubmission is not a duplicate.
+// If the submit_sm_resp carried an error (Status.Refused), the ESME can submit the message
+// again. That submit is not a duplicate.
 func TestRefusedMessageMayComeAgain(t *testing.T) {
 	h := newHarness(t)
 	m := once("shop", 1)
@@ -101,12 +105,12 @@ func TestOneReceiptForASet(t *testing.T) {
 		wants  [3]Wants
 		one    [3]bool
 		ending Ending
-		want   []int // parts with a receipt
+		want   []int // indexes of the parts that get a receipt
 	}{
 		{"all parts request a receipt", [3]Wants{3, 3, 3}, [3]bool{true, true, true}, EndDelivered, []int{2}},
 		{"only the first part requests a receipt", [3]Wants{WantsSuccess, 0, 0}, [3]bool{true, true, true}, EndDelivered, []int{2}},
-		{"only failures", [3]Wants{0, WantsFailure, 0}, [3]bool{true, true, true}, EndDelivered, nil},
-		{"a failure", [3]Wants{0, WantsFailure, 0}, [3]bool{true, true, true}, EndUndeliverable, []int{2}},
+		{"failure receipt requested, message delivered", [3]Wants{0, WantsFailure, 0}, [3]bool{true, true, true}, EndDelivered, nil},
+		{"failure receipt requested, message failed", [3]Wants{0, WantsFailure, 0}, [3]bool{true, true, true}, EndUndeliverable, []int{2}},
 		{"no part requests a receipt", [3]Wants{}, [3]bool{true, true, true}, EndUndeliverable, nil},
 		{"OneReceipt changes between parts", [3]Wants{3, 3, 3}, [3]bool{true, true, false}, EndDelivered, []int{1, 2}},
 		{"without OneReceipt", [3]Wants{3, 0, 3}, [3]bool{}, EndDelivered, []int{0, 2}},
@@ -136,12 +140,12 @@ func TestOneReceiptForASet(t *testing.T) {
 			}
 			box := h.outbox("shop")
 			if len(box) != len(tt.want) {
-				t.Errorf("%s, complete %t: %d receipts, want %d", tt.name, complete, len(box), len(tt.want))
+				t.Errorf("%s (all parts received: %t): receipts = %d, want %d", tt.name, complete, len(box), len(tt.want))
 				continue
 			}
 			for i, r := range box {
 				if r.Number != numbers[tt.want[i]] || h.status(r.Number).Receipt != r.Seq {
-					t.Errorf("%s, complete %t: receipt %d is for the wrong message %s", tt.name, complete, i, r.Number)
+					t.Errorf("%s (all parts received: %t): receipt %d is for the wrong message %s", tt.name, complete, i, r.Number)
 				}
 			}
 		}

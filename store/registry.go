@@ -16,8 +16,9 @@ const (
 	MaxRecordValue = 256 << 10
 )
 
-// A Record is a small piece of replicated state, such as a pause or an opt-out. Space is the
-// namespace for one kind of record. The store does not interpret records.
+// A Record is an entry of the registry, a replicated key-value store for small data such as
+// pauses and opt-outs. Space is the namespace for one kind of record. The store does not
+// interpret records.
 type Record struct {
 	Space string
 	Key   string
@@ -77,8 +78,8 @@ func (t *txn) putRecord(it *PutItem) bool {
 	return true
 }
 
-// record queues a changed record for the view. An empty value means that the record was
-// removed.
+// record notes a changed record, which becomes visible to readers after the commit. An empty
+// value means that the record was removed.
 func (c *changes) record(r Record) {
 	r.Space, r.Key = strings.Clone(r.Space), strings.Clone(r.Key)
 	c.records = append(c.records, r)
@@ -95,10 +96,10 @@ const (
 // A registry holds the records in memory.
 type registry struct {
 	spaces map[string]map[string]*kept // keyed by space, then by key
-	recent map[int64]*kept             // recently stored values, keyed by time; new records with the same value reuse them
+	recent map[int64]*kept             // recent values by their time, so that equal records can share memory
 }
 
-// The kept struct holds the value and time of one or more records. It is immutable.
+// A sharedValue holds the value and time of one or more records. It is immutable.
 type kept struct {
 	value []byte
 	at    int64

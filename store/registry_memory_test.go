@@ -5,9 +5,9 @@ import (
 	"testing"
 )
 
-// The records of an imported list share one copy of their value. This also works if the records
-// of several imports are mixed, which happens when the file is loaded. Records with different
-// values or times get separate copies.
+// Records with the same value and time, such as an imported opt-out list, share one copy of the
+// value in memory. This must also work if the records of several lists alternate, as they do
+// when the file is loaded.
 func TestRecordsShareValues(t *testing.T) {
 	h := newest(t)
 	item := func(key, value string) PutItem { return PutItem{Space: "optout", Key: key, Value: []byte(value)} }
@@ -15,7 +15,7 @@ func TestRecordsShareValues(t *testing.T) {
 	a, _ := h.Record("optout", "a")
 	b, _ := h.Record("optout", "b")
 	if &a.Value[0] != &b.Value[0] {
-		t.Error("two records of one Put each have a copy of the value")
+		t.Error("two equal records from one Put do not share their value")
 	}
 	h.put(item("a", "in"))
 	for key, want := range map[string]string{"a": "in", "b": "out", "c": "in"} {

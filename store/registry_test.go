@@ -39,8 +39,8 @@ func TestRegistry(t *testing.T) {
 		want bool
 	}{
 		{"remove a missing record", gone, false},
-		{"Absent, record missing", func() PutItem { it := brake("hold"); it.Absent = true; return it }(), true},
-		{"Absent, record exists", absent, false},
+		{"put if absent, record is missing", func() PutItem { it := brake("hold"); it.Absent = true; return it }(), true},
+		{"put if absent, record exists", absent, false},
 		{"same value", brake("hold"), false},
 		{"another value", brake("refuse"), true},
 		{"remove with Absent", goneIfAbsent, false},
@@ -56,10 +56,10 @@ func TestRegistry(t *testing.T) {
 		h.now++
 		version := h.RegistryVersion()
 		if got := h.put(step.item); !slices.Equal(got, []bool{step.want}) {
-			t.Errorf("%s: changed %v, want %t", step.name, got, step.want)
+			t.Errorf("%s: PutResult.Changed = %v, want %t", step.name, got, step.want)
 		}
 		if moved := h.RegistryVersion() > version; moved != step.want {
-			t.Errorf("%s: RegistryVersion increased = %t, want the opposite", step.name, moved)
+			t.Errorf("%s: RegistryVersion must increase exactly when a record changes; increased = %t", step.name, moved)
 		}
 	}
 	for range 2 {
@@ -80,7 +80,7 @@ func TestRegistry(t *testing.T) {
 	}
 }
 
-// Pages of records are sorted by key and contain only the requested space.
+// Pages of records are sorted by key and contain only the requested namespace.
 func TestRecordsInOrder(t *testing.T) {
 	h := newest(t)
 	var items []PutItem
@@ -112,7 +112,7 @@ func TestRecordsInOrder(t *testing.T) {
 	}
 }
 
-// A changed record and a restored snapshot both wake the registry's watchers.
+// The registry's watchers are notified when a record changes and when a snapshot is restored.
 func TestRegistryWakes(t *testing.T) {
 	h, source := newest(t), newest(t)
 	wake, cancel := h.Watch(WatchRegistry)
@@ -128,7 +128,7 @@ func TestRegistryWakes(t *testing.T) {
 	record := PutItem{Space: "brake", Key: "k", Value: []byte("v")}
 	for i, want := range []bool{true, false} {
 		if h.put(record); woken() != want {
-			t.Errorf("Put %d: watcher woken = %t, want the opposite", i, !want)
+			t.Errorf("Put %d: watcher notified = %t; only the first Put must notify it", i, !want)
 		}
 	}
 	for range 9 {
@@ -140,7 +140,7 @@ func TestRegistryWakes(t *testing.T) {
 		t.Fatal(err)
 	}
 	if _, ok := h.Record("brake", "other"); !ok || !woken() || h.RegistryVersion() <= version {
-		t.Errorf("after Restore: record found = %t, version = %d; want true, a higher version and a woken watcher", ok, h.RegistryVersion())
+		t.Errorf("after Restore: record found = %t, version = %d; want the record, a higher version and a notification", ok, h.RegistryVersion())
 	}
 	if _, ok := h.Record("brake", "k"); ok {
 		t.Error("a record that is not in the snapshot still exists")
@@ -161,7 +161,7 @@ func TestRecordAllocatesNothing(t *testing.T) {
 	}
 }
 
-// BenchmarkOptOuts1M opens a file with 1,000,000 opt-outs and looks for phones among them.
+// BenchmarkOptOuts1M opens a file with 1,000,000 opt-outs and looks up phone numbers in it.
 func BenchmarkOptOuts1M(b *testing.B) {
 	path := filepath.Join(b.TempDir(), "state")
 	s, err := Open(path, Options{ClusterID: "bench", NoSync: true})

@@ -29,13 +29,13 @@ func TestReplace(t *testing.T) {
 	h.restart()
 	got, st, err := h.Lookup(n)
 	if err != nil || !reflect.DeepEqual(got, want) {
-		t.Errorf("%v\n got %+v\nwant %+v", err, got, want)
+		t.Errorf("Lookup after Replace: error = %v\n got %+v\nwant %+v", err, got, want)
 	}
 	if st.State != StateAccepted || st.Action != ActionPrefer || st.DueAt != t0+100 || st.Revision != 2 || !st.Counted {
-		t.Errorf("status after Replace = %+v, want it rescheduled in the same state", st)
+		t.Errorf("status after Replace = %+v, want the same State and a new DueAt", st)
 	}
 	if items, err := h.due(ActionSend, "shop", maxTime, 9); err != nil || len(items) != 0 {
-		t.Errorf("the old due entry remains: %+v, %v", items, err)
+		t.Errorf("messages due with the old priority = %+v, %v; want none", items, err)
 	}
 	h.reject(n)
 	if m, _, _ := h.Lookup(n); m.Text != "" {
@@ -46,7 +46,8 @@ func TestReplace(t *testing.T) {
 	}
 }
 
-// If a Replace and a Begin name the same revision, only the first one applies.
+// If a Replace and a Begin expect the same revision of a message, only the first of the two
+// commands takes effect.
 func TestReplaceOrBegin(t *testing.T) {
 	replace := func(h *harness, n Number, revision uint32) ReplaceCode {
 		m := message("shop")
@@ -62,13 +63,13 @@ func TestReplaceOrBegin(t *testing.T) {
 		t.Fatalf("Replace = %d, want ReplaceOK", code)
 	}
 	if a := h.apply(first).(*BeginResult).Attempts[0]; a.Members[0].Granted {
-		t.Error("Begin granted the old revision of a replaced message")
+		t.Error("Begin allowed the old revision of a replaced message to be sent")
 	}
 	h.want(n[0], StateAccepted, ActionSend)
 	select {
 	case <-woken:
 	default:
-		t.Error("Replace did not wake the WatchSend watcher")
+		t.Error("Replace did not trigger WatchSend")
 	}
 
 	h.begin(n[1])
@@ -102,7 +103,7 @@ func TestReplaceIsLate(t *testing.T) {
 	} {
 		_, st, _ := h.Lookup(n)
 		if got := h.apply(&Replace{Number: n, Revision: st.Revision, Message: message("shop")}).(*ReplaceResult); got.Code != ReplaceLate {
-			t.Errorf("%s: code %d, want %d", name, got.Code, ReplaceLate)
+			t.Errorf("%s: result of Replace = %d, want %d", name, got.Code, ReplaceLate)
 		}
 	}
 	stale := message("shop")
@@ -117,11 +118,11 @@ func TestReplaceIsLate(t *testing.T) {
 		t.Errorf("Replace in StateRetry = %d, want ReplaceOK", got.Code)
 	}
 	if st := h.want(retried, StateRetry, ActionSend); st.DueAt != t0 || st.Attempt == 0 || st.Err != "010" {
-		t.Errorf("status after Replace = %+v, want it rescheduled in the same state", st)
+		t.Errorf("status after Replace = %+v, want the same State and a new DueAt", st)
 	}
 	select {
 	case <-woken:
 	default:
-		t.Error("Replace did not wake the WatchSend watcher")
+		t.Error("Replace did not trigger WatchSend")
 	}
 }

@@ -6,7 +6,8 @@ import (
 	"testing"
 )
 
-// residentKiB returns the resident size of the mapping of a file, as the kernel prints it.
+// residentKiB returns how many KiB of a memory-mapped file are resident, as printed in
+// /proc/self/smaps.
 func residentKiB(t *testing.T, path string) string {
 	t.Helper()
 	mappings, err := os.ReadFile("/proc/self/smaps")
@@ -26,7 +27,7 @@ func TestReleasedPagesAreNotResidentAndStayReadable(t *testing.T) {
 		t.Fatal(err)
 	}
 	if after := residentKiB(t, h.Store.path); before == "0" || after != "0" {
-		t.Errorf("resident size = %s KiB before the release and %s KiB after it; want more than 0, and 0", before, after)
+		t.Errorf("resident size = %s KiB before ReleasePages and %s KiB after it; want it to drop to 0", before, after)
 	}
 	h.want(n, StateAccepted, ActionSend)
 }

@@ -9,18 +9,18 @@ import (
 	"testing"
 )
 
-// A notedMark is the index and hash that a node recorded at a Mark.
+// A notedMark is the log index and the state hash that a node recorded at a Mark command.
 type notedMark struct{ index, hash uint64 }
 
-// A history is a log, together with its results on a reference node.
+// A history is a list of Raft log entries, together with their results on a reference node.
 type history struct {
 	entries []Entry
 	results []Result
 	marks   []notedMark
-	files   map[int][]byte // snapshots, keyed by their number of entries
+	files   map[int][]byte // snapshots, keyed by the number of entries applied before them
 	sum     uint64
 	figures Figures
-	seen    string // result of harness.seen
+	seen    string // summary of the final state that readers see
 }
 
 // newHistory applies random commands on a node that never restarts. It adds Mark commands and
@@ -57,7 +57,7 @@ func newHistory(t *testing.T, seed uint64, n int) *history {
 	return x
 }
 
-// seen summarises the state that is visible to readers.
+// The method "seen" summarises the state that is visible to readers.
 func (h *harness) seen(t *testing.T) string {
 	t.Helper()
 	answered := h.OrphansAnswered()
@@ -69,9 +69,10 @@ func (h *harness) seen(t *testing.T) string {
 		h.Clock(), h.LastNumber(), h.Policy(), answered, orphans)
 }
 
-// crowded is like driver.next, but its commands test the expiry of digests. First it accepts
-// many messages and lets all their digests expire together. The store deletes these digests
-// gradually. During that time, the commands resubmit messages and end them in random order.
+// nextWithDigests is like driver.next, but its commands test the digests that detect
+// duplicates. First it accepts many messages and lets all their digests expire together. The
+// store deletes these digests gradually. During that time, the commands resubmit messages and
+// end them in random order.
 func (d *driver) crowded(step int) Command {
 	const cycle, full = 60, 15
 	digest := func() [16]byte { return [16]byte{9: byte(1 + d.pick(30))} }
@@ -106,9 +107,9 @@ func (d *driver) crowded(step int) Command {
 	return d.next()
 }
 
-// follow applies the log on another node and returns that node's Marks. After each batch, it
-// passes the number of applied entries to the callback. The callback returns the position at
-// which to continue.
+// follow applies the log on another node and returns the hashes that this node recorded. After
+// each batch, it passes the number of applied entries to the callback. The callback returns the
+// position at which to continue.
 func (x *history) follow(t *testing.T, h *harness, rnd *rand.Rand, between func(at int) int) (marks []notedMark) {
 	t.Helper()
 	for at := 0; at < len(x.entries); {
@@ -189,7 +190,7 @@ func TestNothingButEntriesDecides(t *testing.T) {
 				t.Errorf("figures\n got %+v\nwant %+v", got, x.figures)
 			}
 			if got := h.seen(t); got != x.seen {
-				t.Errorf("readers see\n got %s\nwant %s", got, x.seen)
+				t.Errorf("state visible to readers:\n got %s\nwant %s", got, x.seen)
 			}
 			if t.Failed() {
 				t.Fatalf("seed %d, %s", seed, name)
@@ -198,8 +199,8 @@ func TestNothingButEntriesDecides(t *testing.T) {
 	}
 }
 
-// checkMarks compares a node's Marks with the Marks of the reference node. A node has no Marks
-// for the entries that it skipped by restoring a snapshot.
+// checkMarks compares a node's recorded hashes with the hashes of the reference node. A node
+// has no hashes for the entries that it skipped by restoring a snapshot.
 func checkMarks(t *testing.T, name string, got, want []notedMark) {
 	t.Helper()
 	noted := map[uint64]uint64{}
@@ -207,11 +208,11 @@ func checkMarks(t *testing.T, name string, got, want []notedMark) {
 		noted[m.index] = m.hash
 	}
 	if len(got) < len(want)/3 {
-		t.Errorf("%s: recorded Marks = %d of %d, want at least a third", name, len(got), len(want))
+		t.Errorf("%s: the node recorded %d of %d hashes, want at least a third", name, len(got), len(want))
 	}
 	for _, m := range got {
 		if noted[m.index] != m.hash {
-			t.Errorf("%s: hash %016x at %d, want %016x", name, m.hash, m.index, noted[m.index])
+			t.Errorf("%s: hash = %016x at log index %d, want %016x", name, m.hash, m.index, noted[m.index])
 		}
 	}
 }

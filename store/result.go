@@ -2,12 +2,12 @@ package store
 
 import "errors"
 
-// ErrNotProposed is wrapped by the error of a proposal that certainly never entered the Raft
-// log. After any other error, the proposal's outcome is unknown.
+// ErrNotProposed means that a command certainly never entered the Raft log. After any other
+// error, it is unknown whether the command will be applied.
 var ErrNotProposed = errors.New("surely not proposed")
 
-// ErrFull is wrapped together with ErrNotProposed if too many proposals are waiting or the disk
-// is nearly full.
+// ErrFull means that too many proposals are waiting or that the disk is nearly full. An error
+// that wraps ErrFull also wraps ErrNotProposed.
 var ErrFull = errors.New("no room")
 
 // A Result is the result of applying one command.
@@ -24,7 +24,7 @@ const (
 	AcceptOK          AcceptCode = 1
 	AcceptOverLimit   AcceptCode = 2 // a limit would be exceeded; see AcceptItem.Limit
 	AcceptStalePolicy AcceptCode = 3 // the message was checked against an outdated policy
-	AcceptTokenGone   AcceptCode = 4 // the token is from another incarnation, or its result was deleted
+	AcceptTokenGone   AcceptCode = 4 // the Token is outdated, or belongs to another run of the node
 	AcceptDuplicate   AcceptCode = 5 // duplicate of a recent message; see Message.Digest
 )
 
@@ -39,33 +39,33 @@ type AcceptItem struct {
 	// submit_multi, Number is the first accepted message of that submit_multi. The ESME knows
 	// only that number.
 	Number Number
-	Limit  uint8 // for AcceptOverLimit: index of the message's charge that exceeded its limit
+	Limit  uint8 // for AcceptOverLimit, the index of the Charge whose limit was exceeded
 }
 
 // BeginResult is the result of Begin, with one item per attempt.
 type BeginResult struct{ Attempts []BegunAttempt }
 
-// A BegunAttempt permits the leader to make an API call. The call must contain only the granted
-// members.
+// A BegunAttempt permits the leader to make an API call. The call must contain only the
+// messages whose BegunMember.Granted is true.
 type BegunAttempt struct {
-	ID      AttemptID // 0 when no member was granted
+	ID      AttemptID // 0 if none of the messages may be sent
 	OutID   string
 	Members []BegunMember
-	Limit   int8  // index of the per-call charge that exceeded its limit; -1 = none
+	Limit   int8  // index of the call's Charge whose limit was exceeded, or -1
 	Again   int64 // earliest time to retry the call; 0 if Limit is -1
 }
 
 // A BegunMember says whether the leader is allowed to send a message.
 type BegunMember struct {
 	Granted bool
-	Limit   int8  // index of the charge that exceeded its limit; -1 = none
+	Limit   int8  // index of the Charge whose limit was exceeded, or -1
 	DueAt   int64 // the message's new due time, if a limit was exceeded
 }
 
 // FinishResult is the result of Finish.
 type FinishResult struct {
 	Applied int // number of outcomes that changed their attempt
-	Late    int // number of outcomes whose attempt was already resolved
+	Late    int // number of outcomes that arrived too late to have an effect
 }
 
 // ReportResult is the result of Report, with one code per report.
@@ -78,7 +78,7 @@ type ReportCode uint8
 const (
 	ReportApplied   ReportCode = 1 // the report made the message final
 	ReportDuplicate ReportCode = 2 // the message was already final
-	ReportOrphaned  ReportCode = 3 // the report has no match yet and is kept
+	ReportOrphaned  ReportCode = 3 // the report matches no message yet and was stored
 	ReportMismatch  ReportCode = 4 // the attempt is unknown or does not contain the message; the report is dropped
 )
 

@@ -24,7 +24,7 @@ const (
 	resultIncoming  = 15
 )
 
-// newResult makes an empty result of each kind.
+// newResult maps each kind to a function that returns an empty result.
 var newResult = [...]func() Result{
 	resultNone:      func() Result { return None{} },
 	resultAccept:    func() Result { return &AcceptResult{} },
@@ -86,7 +86,8 @@ func DecodeResult(b []byte) (Result, error) {
 
 func (None) walk(*codec) {}
 
-// walk encodes each number as the difference from the previous one, which is usually 1.
+// walk encodes or decodes the result. To save space, each message number is stored as the
+// difference from the previous number.
 func (r *AcceptResult) walk(c *codec) {
 	var last Number
 	for i := range length(c, &r.Items, 1) {
@@ -100,7 +101,7 @@ func (r *AcceptResult) walk(c *codec) {
 			if !c.writes {
 				it.Number = last
 			}
-		case AcceptDuplicate: // the number of an earlier message is written in full
+		case AcceptDuplicate: // this number is not consecutive, so it is written in full
 			c.number(&it.Number)
 		case AcceptOverLimit:
 			c.octet(&it.Limit)

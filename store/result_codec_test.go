@@ -91,7 +91,7 @@ func TestDecodeResultReversesEncode(t *testing.T) {
 			want := randomResult(rnd, empty)
 			b := EncodeResult(want)
 			if got, err := DecodeResult(b); err != nil || !reflect.DeepEqual(got, want) {
-				t.Fatalf("%v\n got %+v\nwant %+v", err, got, want)
+				t.Fatalf("DecodeResult: error = %v\n got %+v\nwant %+v", err, got, want)
 			}
 			if _, err := DecodeResult(append(b, 0)); !errors.Is(err, errCodec) {
 				t.Fatalf("DecodeResult of %T with a trailing byte = %v, want errCodec", want, err)
@@ -139,19 +139,19 @@ func TestGoldenResults(t *testing.T) {
 			t.Fatal(err)
 		}
 		if r, err := DecodeResult(b); err != nil || string(EncodeResult(r)) != string(b) {
-			t.Errorf("%s: changed after decoding and encoding: %v", line, err)
+			t.Errorf("%s: decoding and encoding changed the bytes (error: %v)", line, err)
 		}
 	}
 }
 
-// Every result of Apply survives encoding and decoding.
+// Encoding and decoding does not change any result of Apply.
 func TestResultsOfApplyTravel(t *testing.T) {
 	h := newHarness(t)
 	d := &driver{h: h, rnd: rand.New(rand.NewPCG(9, 9)), inc: 1}
 	for range 500 {
 		want := h.apply(d.next())
 		if got, err := DecodeResult(EncodeResult(want)); err != nil || !reflect.DeepEqual(got, want) {
-			t.Fatalf("%v\n got %+v\nwant %+v", err, got, want)
+			t.Fatalf("DecodeResult: error = %v\n got %+v\nwant %+v", err, got, want)
 		}
 	}
 }

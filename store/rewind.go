@@ -5,20 +5,21 @@ import (
 	"encoding/binary"
 )
 
-// Rewind sets the state clock back to the time in the field To. It is needed after a wrong
-// clock has given commands timestamps in the future. No other command lowers the state clock.
+// Rewind is the command that sets the state clock back to Rewind.To. The state clock is the
+// highest timestamp of all applied commands, and no other command lowers it. A Rewind is needed
+// after a wrong clock has produced timestamps in the future.
 //
-// If an event has a timestamp later than To, its true time is unknown. Rewind changes the
-// timestamp to the value of To, so that the event never appears older than it is. The event's
-// deadlines move back by the same amount.
+// The true time of an event with such a timestamp is unknown. The event gets the time
+// Rewind.To, so that it never appears older than it is. The event's deadlines move back by the
+// same amount.
 type Rewind struct{ To int64 }
 
 func (*Rewind) kind() Kind      { return KindRewind }
 func (m *Rewind) walk(c *codec) { c.time(&m.To) }
 
 const (
-	// rewindGrace is the minimum time, in ms, that is left until a deadline after Rewind has
-	// moved it.
+	// rewindGrace keeps deadlines from expiring immediately. A moved deadline is at least this
+	// many ms in the future.
 	rewindGrace = 60_000
 
 	// farAhead is the maximum delay that an ESME is expected to request for a scheduled
@@ -49,7 +50,7 @@ func applyRewind(t *txn, c *Rewind) None {
 	}
 	r := rewinder{txn: t, from: t.at}
 	t.at, t.meta.clock = c.To, c.To
-	r.redateLimits() // must run first, because it needs the old message times
+	r.redateLimits() // this must run first, because it needs the old message times
 	r.each(bktStates, "", r.redateStatus)
 	r.each(bktAttempts, "", r.redateAttempt)
 	r.each(bktOutbox, "", r.redateReceipt)
@@ -62,7 +63,8 @@ func applyRewind(t *txn, c *Rewind) None {
 	return None{}
 }
 
-// each calls f for the entries whose keys begin with prefix. f may change its entry, or move it to a lower key.
+// The method "each" calls f for the entries whose keys begin with prefix. The function f can
+// change its entry, or move it to a lower key.
 func (r rewinder) each(id bucketID, prefix string, f func(k, v []byte)) {
 	c := r.bucket(id).Cursor()
 	var next []byte
@@ -73,13 +75,13 @@ func (r rewinder) each(id bucketID, prefix string, f func(k, v []byte)) {
 	}
 }
 
-// deadline moves a deadline back by the clock error "lead", in ms. A node with a correct clock
-// may have set the deadline. So the deadline is never moved to less than rewindGrace from now.
-func (r rewinder) deadline(at, lead int64) int64 {
-	if at <= r.at+lead { // the deadline is too early to come from the wrong clock
+// deadline moves a deadline back by clockError, in ms. The deadline might be correct, if a node
+// with a correct clock has set it. So it is kept at least rewindGrace in the future.
+func (r rewinder) deadline(at, clockError int64) int64 {
+	if at <= r.at+clockError { // the deadline is too early to come from the wrong clock
 		return at
 	}
-	return min(at, max(at-lead, r.at+rewindGrace))
+	return min(at, max(at-clockError, r.at+rewindGrace))
 }
 
 func (r rewinder) redateStatus(k, raw []byte) {
@@ -92,31 +94,31 @@ func (r rewinder) redateStatus(k, raw []byte) {
 		r.redateMessage(n, was.AcceptedAt-r.at)
 	}
 	next.AcceptedAt, next.DoneAt = min(was.AcceptedAt, r.at), min(was.DoneAt, r.at)
-	switch lead := was.ChangedAt - r.at; {
+	switch clockError := was.ChangedAt - r.at; {
 	case was.Action.Sends(): // the leader decides again whether the message must wait
 		_, v := r.message(n)
 		next.DueAt = sendDue(r.at, &v)
 	case was.Action == ActionParts:
-		next.DueAt = r.deadline(was.DueAt, lead)
+		next.DueAt = r.deadline(was.DueAt, clockError)
 	default:
-		next.DueAt = max(was.DueAt-lead, r.at)
+		next.DueAt = max(was.DueAt-clockError, r.at)
 	}
 	r.move(n, &was, next)
 	r.steps.change(n, ReasonClock, &was, &next)
 }
 
-// redateMessage moves a message's deadlines back by the clock error "lead", in ms. The ESME may
-// have scheduled the message for an absolute time, and the message must not be sent early. So a
-// scheduled message is changed only if lead >= farAhead.
-func (r rewinder) redateMessage(n Number, lead int64) {
+// redateMessage moves a message's deadlines back by clockError, in ms. The ESME may have
+// scheduled the message for an absolute time, and the message must not be sent early. So a
+// scheduled message is changed only if the error is at least farAhead.
+func (r rewinder) redateMessage(n Number, clockError int64) {
 	raw, _ := r.message(n)
 	m, err := decodeMessage(raw)
-	if r.fail(err); err != nil || m.SendAt != 0 && lead < farAhead {
+	if r.fail(err); err != nil || m.SendAt != 0 && clockError < farAhead {
 		return
 	}
-	m.SendAt, m.Expires = r.deadline(m.SendAt, lead), r.deadline(m.Expires, lead)
-	if m.AnswerBy > r.at+lead {
-		m.AnswerBy -= lead
+	m.SendAt, m.Expires = r.deadline(m.SendAt, clockError), r.deadline(m.Expires, clockError)
+	if m.AnswerBy > r.at+clockError {
+		m.AnswerBy -= clockError
 	}
 	r.put(bktMessages, key8(uint64(n)), appendMessage(nil, &m))
 }
@@ -157,16 +159,16 @@ func (r rewinder) redateHistory(k, raw []byte) {
 	h, in := partsHistory{key: k}, reader(raw)
 	h.walk(&in)
 	r.fail(in.in.end())
-	var lead int64
+	var clockError int64
 	for i := range h.texts {
 		x := &h.texts[i]
-		lead, x.lastAt = max(lead, x.lastAt-r.at), min(x.lastAt, r.at)
+		clockError, x.lastAt = max(clockError, x.lastAt-r.at), min(x.lastAt, r.at)
 	}
-	if lead == 0 {
+	if clockError == 0 {
 		return
 	}
 	r.del(bktParts, h.expiryKey())
-	h.until = r.deadline(h.until, lead)
+	h.until = r.deadline(h.until, clockError)
 	r.put(bktParts, h.expiryKey(), nil)
 	out := codec{writes: true}
 	h.walk(&out)
@@ -180,7 +182,7 @@ func (r rewinder) redateEpoch(k, raw []byte) {
 }
 
 // redateGaps corrects the stored times of Skip and Hold commands. This matters because the age
-// of a held message is measured from the Hold.
+// of a message with Status.Held is measured from the time of the Hold.
 func (r rewinder) redateGaps() {
 	gaps, err := readGaps(r.bucket(bktMeta))
 	r.fail(err)

@@ -6,10 +6,10 @@ import (
 	"smppbridge/store/internal/multimap"
 )
 
-// redateLimits applies a Rewind to meters, day counts, digests and charges on phone numbers.
-// Expired digests and charges can become valid again at the earlier time. Each node may have
-// dropped different expired entries from memory. So the entries are reloaded from the file,
-// which has the same records on all nodes.
+// redateLimits corrects the times in rate limits, day counts and duplicate detection after the
+// clock was set back. Expired entries can become valid again at the earlier time. Each node may
+// have dropped different expired entries from memory. So the entries are reloaded from the
+// file, which has the same records on all nodes.
 func (r rewinder) redateLimits() {
 	r.flushMeters()
 	r.each(bktMeters, "", r.redateMeter)
@@ -43,8 +43,8 @@ func (r rewinder) redateMeter(k, _ []byte) {
 	r.touch(m)
 }
 
-// redateDay moves the counts of a future day to today, because Rewind also moves that day's
-// attempts to today.
+// redateDay adds the counts of a future day to today's counts. This matches the API calls of
+// that day, which Rewind also moves to today.
 func (r rewinder) redateDay(k, raw []byte) {
 	later, err := decodeDay(k, raw)
 	if r.fail(err); later.Day <= dayName(r.at) {
@@ -60,8 +60,8 @@ func (r rewinder) redateDay(k, raw []byte) {
 	r.del(bktDays, k)
 }
 
-// redateDigest moves a digest's expiry back together with its message's acceptance time. If two
-// entries have the same digest, the later one is kept.
+// redateDigest moves the end of a message's duplicate detection back by the same amount as its
+// acceptance time. If two entries have the same digest, the later one is kept.
 func (r rewinder) redateDigest(k, raw []byte) {
 	d := decoder{b: raw}
 	dig, account := d.recent()
@@ -81,10 +81,12 @@ func (r rewinder) redateDigest(k, raw []byte) {
 	r.recent.Set(digestKey(account, dig), recentMessage{number: n, until: until})
 }
 
-// redateSend corrects the time of a charge on a phone number. The charge keeps its age.
-// Otherwise a whole day's charges would fall into one hour and exhaust the hourly limit. A very
-// recent charge gets the same time as its attempt instead. Its call may still be running, and a
-// refund finds the charge by the attempt's time.
+// redateSend corrects the time of a charge, which counts one message against a phone number's
+// limits. The charge keeps its age. Otherwise a whole day's charges would fall into one hour
+// and exhaust the hourly limit.
+//
+// A very recent charge is an exception, because its API call may still fail. The charge would
+// then be looked up by the call's start time and removed. So it gets the same time as the call.
 func (r rewinder) redateSend(k, raw []byte) {
 	at := int64(binary.BigEndian.Uint64(k))
 	if at <= r.at {

@@ -8,7 +8,7 @@ import (
 
 func TestRewindMovesDeadlines(t *testing.T) {
 	const hour = 3600_000
-	for _, lead := range []int64{8 * hour, 87600 * hour} {
+	for _, clockError := range []int64{8 * hour, 87600 * hour} {
 		h := newNamed(t)
 		h.apply(&Raise{Version: Version})
 		timed := func(sendAt, expires int64) Message {
@@ -17,7 +17,7 @@ func TestRewindMovesDeadlines(t *testing.T) {
 			return m
 		}
 		before := h.accept(timed(t0+hour, t0+2*hour))[0]
-		h.now += lead
+		h.now += clockError
 		n := h.accept(timed(0, h.now+hour), timed(0, t0+hour), timed(h.now+hour, 0), message("a"), message("a"))
 		h.begin(n[3])
 		h.report(DeliveryReport{Number: n[4], Attempt: h.begin(n[4]).ID, Ending: EndDelivered})
@@ -27,25 +27,25 @@ func TestRewindMovesDeadlines(t *testing.T) {
 		h.apply(limited)
 		h.apply(&Rewind{To: t0})
 		schedule := t0 + hour
-		if lead < farAhead {
-			schedule += lead
+		if clockError < farAhead {
+			schedule += clockError
 		}
 		for number, want := range map[Number][2]int64{
 			before: {t0 + hour, t0 + 2*hour}, n[0]: {t0, t0 + hour}, n[1]: {t0, t0 + hour}, n[2]: {schedule, 0}, n[3]: {t0 + 30_000, 0},
 		} {
 			if m, s, err := h.Lookup(number); err != nil || [2]int64{s.DueAt, m.Expires} != want {
-				t.Errorf("clock jump %d, message %s: DueAt = %d, Expires = %d, error = %v; want %d", lead, number, s.DueAt, m.Expires, err, want)
+				t.Errorf("clock jump of %d ms, message %s: DueAt = %d, Expires = %d, error = %v; want %d", clockError, number, s.DueAt, m.Expires, err, want)
 			}
 		}
 		if r := h.outbox("a")[0]; h.Clock() != t0 || r.QueuedAt != t0 || r.DoneAt != t0 {
-			t.Errorf("clock jump %d: state clock = %d, receipt = %+v; want all times at t0", lead, h.Clock(), r)
+			t.Errorf("clock jump of %d ms: state clock = %d, receipt = %+v; want all times at t0", clockError, h.Clock(), r)
 		}
 		if days, err := h.Days("0", "9"); len(days) != 1 || days[0].Day != dayName(t0) || days[0].Delivered != 1 {
-			t.Errorf("clock jump %d: Days = %+v, %v; want one delivered message on the day of t0", lead, days, err)
+			t.Errorf("clock jump of %d ms: Days = %+v, %v; want one delivered message on the day of t0", clockError, days, err)
 		}
 		for _, h.now = range []int64{t0, t0 + 2*hour} {
 			if ok := h.apply(limited).(*AcceptResult).Items[0].Code == AcceptOK; ok != (h.now > t0) {
-				t.Errorf("clock jump %d: message accepted after %d ms = %t, want the opposite", lead, h.now-t0, ok)
+				t.Errorf("clock jump of %d ms, submit %d ms after the Rewind: accepted = %t; only the later submit must be accepted", clockError, h.now-t0, ok)
 			}
 		}
 	}
@@ -60,7 +60,7 @@ func TestRewindIsTheSameOnAllNodes(t *testing.T) {
 		apply := func(c Command) {
 			restarted.now = h.now
 			if got, want := restarted.apply(c), h.apply(c); !reflect.DeepEqual(got, want) {
-				t.Fatalf("seed %d: %T: got %+v, want %+v", seed, c, got, want)
+				t.Fatalf("seed %d: result of %T on the restarted node = %+v, want %+v", seed, c, got, want)
 			}
 			log = append(log, Entry{Index: h.index, Term: 1, Command: Encode(h.now, c)})
 		}
@@ -76,7 +76,7 @@ func TestRewindIsTheSameOnAllNodes(t *testing.T) {
 			}
 		}
 		if _, err := batched.Apply(log); err != nil || h.sum() != restarted.sum() || h.sum() != batched.sum() {
-			t.Fatalf("seed %d: the files differ: %v", seed, err)
+			t.Fatalf("seed %d: the nodes' state files differ (Apply error: %v)", seed, err)
 		}
 	}
 }
@@ -102,7 +102,7 @@ func TestRewindKeepsEarlyReportsForTheirTime(t *testing.T) {
 		h.now = t0 + keptOrphans - 1 + 2*int64(i)
 		h.apply(&Purge{})
 		if list, err := h.Orphans("biz^1"); err != nil || len(list) != want {
-			t.Errorf("after %d ms: %d reports, %v; want %d", h.now-t0, len(list), err, want)
+			t.Errorf("after %d ms: unmatched reports = %d, error = %v; want %d", h.now-t0, len(list), err, want)
 		}
 	}
 }
@@ -121,7 +121,7 @@ func TestRewindBetweenParts(t *testing.T) {
 	h.now = t0 + 2000
 	h.offer(timedPart(2, 2, 2, "the leap"), 10)
 	if got, want := h.endJoined(), []string{"before the leap", "during the leap"}; !reflect.DeepEqual(got, want) {
-		t.Errorf("joined %q, want %q", got, want)
+		t.Errorf("joined texts = %q, want %q", got, want)
 	}
 	h.wantNoPartsAfter(keptHistory)
 }

@@ -11,8 +11,7 @@ const (
 	// Period fits in 64 bits.
 	maxPeriod = 1 << 32
 
-	// The constant never is returned as the retry time of a charge that its rule will never
-	// allow.
+	// The constant "never" is returned as the retry time if a rule can never allow a charge.
 	never = int64(maxTime)
 
 	// levelPause is the retry delay, in ms, for a charge that exceeds a RuleLevel limit. The
@@ -41,9 +40,9 @@ func checkCharges(set []Charge) error {
 	return nil
 }
 
-// apart reports whether a call and its members charge different meters. Their charges are
-// checked separately. On a shared meter, each charge could pass its check although their sum
-// exceeds the limit.
+// usesSeparateMeters reports whether an API call and its messages count against different
+// meters. This is required, because they are checked separately. With a shared meter, each
+// check could pass although the sum exceeds the limit.
 func (c *Begin) apart(a *BeginAttempt) bool {
 	if a.Charges < 0 {
 		return true
@@ -105,8 +104,8 @@ func windowRoom(r *Rule, amount uint32, now int64, count func(w int64) uint64) i
 	}
 }
 
-// The spent struct records an applied charge. If the charge is in the sends bucket, seq
-// identifies its entry.
+// A usage records an amount that was counted against a limit. If the record is stored in the
+// sends bucket, seq identifies its entry.
 type spent struct {
 	at     int64
 	seq    uint64
@@ -138,8 +137,8 @@ func rollingRoom(r *Rule, amount uint32, now int64, charges []spent) int64 {
 	return t
 }
 
-// A bucket is a token bucket. Its level is the number of tokens multiplied by the period. So
-// the refill per ms is an integer and needs no rounding.
+// A bucket is a token bucket. Its level is the number of tokens multiplied by the period. With
+// this scaling, the level grows by an integer each ms, so there are no rounding errors.
 type bucket struct {
 	at     int64 // time of the last update of level
 	period int64 // the Rule.Period by which level is currently scaled
@@ -179,7 +178,8 @@ func scale(v, mul, div uint64) uint64 {
 	return q
 }
 
-// room returns the earliest time >= now at which the bucket has the given amount of tokens.
+// allowedAt returns the earliest time >= now at which the bucket has the given number of
+// tokens.
 func (b bucket) room(r *Rule, amount uint32, now int64) int64 {
 	b = b.refilled(r, now)
 	cost := uint64(amount) * uint64(r.period())

@@ -1,6 +1,6 @@
 package store
 
-// SecondWayVersion is the cluster version that SecondWay needs.
+// SecondWayVersion is the minimum cluster version for the SecondWay command.
 const SecondWayVersion = 4
 
 // SecondWay creates a second SMS for messages that have no delivery report yet. Result:
@@ -19,11 +19,12 @@ type SecondWay struct {
 type SecondWayItem struct {
 	Number  Number
 	Attempt AttemptID
-	Company string // the provider that received the attempt
+	Company string // the provider that sent the first SMS
 	Expires int64
-	Charges []Charge // must not include OpenKey
+	Charges []Charge // limits for the second SMS; the key must not come from OpenKey
 
-	// The item carries the content, because a joined message is stored without its template.
+	// These fields are the content of the second SMS. They cannot be copied from the first SMS,
+	// because a long message is stored without its template.
 	Class, SignName, TemplateCode, Params, Text string
 }
 
@@ -92,12 +93,12 @@ func createSecond(t *txn, it *SecondWayItem) AcceptItem {
 	t.create(n, raw, &v, second)
 	t.steps.paired(n, ReasonSecondOf, &second)
 	first.Partner = n
-	t.writeStatus(it.Number, &first) // The revision stays the same, so that a running query remains valid.
+	t.writeStatus(it.Number, &first) // keep the revision, so that the result of a running query still applies
 	t.steps.paired(it.Number, ReasonSecondWay, &first)
 	return AcceptItem{Code: AcceptOK, Number: n}
 }
 
-// paired records a step that refers to the other SMS of a pair.
+// The method "paired" records a journal step that refers to the other SMS of a pair.
 func (r *stepRecorder) paired(n Number, why Reason, status *Status) {
 	if r != nil {
 		_, v := r.t.message(n)
@@ -136,8 +137,9 @@ func settlePair(t *txn, n, partner Number) {
 // pair was delivered or cancelled.
 const CodeNotNeeded = "NOT_NEEDED"
 
-// decisiveSMS returns the SMS whose final state is the client's result, or nil if the result is
-// still open. An unknown outcome outranks a failure, because that SMS may have arrived.
+// decisiveSMS returns the SMS whose final state is reported to the client, or nil if that is
+// not decided yet. If one SMS failed and the other has an unknown outcome, the unknown outcome
+// is reported. That SMS may have arrived.
 func decisiveSMS(first, second *pairedSMS) *pairedSMS {
 	switch {
 	case first.Ending == EndDelivered:
@@ -152,8 +154,9 @@ func decisiveSMS(first, second *pairedSMS) *pairedSMS {
 	return first
 }
 
-// publishResult does the part of txn.final that the client can see. It runs one time per pair.
-// The first SMS holds the receipt, even if that SMS still waits for its own report.
+// publishResult reports the result of a pair to the client. It runs once per pair. The receipt
+// is always attached to the first SMS, even if that SMS still waits for its own delivery
+// report.
 func publishResult(t *txn, first, decisive *pairedSMS) {
 	decisive.Decisive = true
 	t.writeStatus(decisive.number, &decisive.Status)

@@ -6,9 +6,9 @@ import (
 	bolt "go.etcd.io/bbolt"
 )
 
-// LookupResult is like Store.Lookup, but returns the state that the client sees. The two differ
-// only for a message with a second SMS. Such a message is final when one SMS is delivered, or
-// when both SMS are final.
+// LookupResult is like Store.Lookup, but returns the state that the client sees. The results
+// differ only for a message that was sent as two SMS (see SecondWay). Such a message is final
+// when one SMS is delivered, or when both SMS are final.
 func LookupResult(s *Store, n Number) (m Message, st Status, err error) {
 	err = s.read(func(tx *bolt.Tx) error {
 		messages := readMessages(tx)
@@ -27,15 +27,16 @@ func LookupResult(s *Store, n Number) (m Message, st Status, err error) {
 	return m, st, err
 }
 
-// An AttemptScan reads the attempts in the order in which they began.
+// An AttemptScan reads the attempts (API calls) in the order in which they began.
 type AttemptScan struct {
 	Since     int64           // attempts that began earlier are skipped
 	Templates map[string]bool // attempts with other templates are skipped
 	next      uint64          // the next attempt to read; 0 before the first call of Read
 }
 
-// Read continues the scan up to the start time "until". It reads at most limit attempts, and
-// reports whether it stopped at that limit. The returned attempts have no OutID.
+// Read returns the next attempts that began at or before the time "until". It examines at most
+// limit attempts, and reports whether it stopped at that limit. The returned attempts have no
+// OutID.
 func (scan *AttemptScan) Read(s *Store, until int64, limit int) (list []Attempt, more bool, err error) {
 	err = s.read(func(tx *bolt.Tx) error {
 		c := bktAttempts.find(tx).Cursor()
@@ -62,8 +63,9 @@ func (scan *AttemptScan) Read(s *Store, until int64, limit int) (list []Attempt,
 	return list, limit == 0, err
 }
 
-// firstAttemptSince finds the start of a scan by binary search. The placeholder attempts of a
-// recovery have older start times, so the search can skip attempts from before a recovery.
+// firstAttemptSince returns the id at which a scan starts. It uses binary search on the start
+// times. A cluster recovery adds placeholder attempts whose start times are out of order. So
+// the search can miss attempts from before a recovery.
 func firstAttemptSince(c *bolt.Cursor, since int64) uint64 {
 	low, high := uint64(1), uint64(1<<63)
 	for low < high {

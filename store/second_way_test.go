@@ -12,11 +12,11 @@ func (h *harness) secondWay(n Number) AcceptItem {
 	return h.apply(&SecondWay{Items: []SecondWayItem{item}}).(*AcceptResult).Items[0]
 }
 
-// A pairTest applies random events to the two SMS of one message.
+// A pairTest tests a message that is sent as two SMS. It applies random events to both.
 type pairTest struct {
 	*harness
 	rnd  *rand.Rand
-	ids  []Number // the numbers that the client knows
+	ids  []Number // the message numbers that the client knows
 	pair [2]Number
 }
 
@@ -69,7 +69,8 @@ func (p *pairTest) randomEvent() {
 	}
 }
 
-// expectedResult returns the client's result, or 0 if it is still open.
+// expectedResult returns the final state that the client must see, or 0 if it is not decided
+// yet.
 func (p *pairTest) expectedResult() Ending {
 	endings := []Ending{p.status(p.pair[0]).Ending, p.status(p.pair[1]).Ending}
 	for _, e := range []Ending{EndDelivered, 0, EndUnknown} {
@@ -102,7 +103,7 @@ func (p *pairTest) check() {
 	}
 	mayArrive := want == 0 || want == EndDelivered || want == EndUnknown
 	if deduplicates := p.machine.recent.Len() > 0; deduplicates != mayArrive {
-		p.t.Fatalf("duplicate detection = %v with ending %d, want %v", deduplicates, want, mayArrive)
+		p.t.Fatalf("duplicate detection active = %v in final state %d, want %v", deduplicates, want, mayArrive)
 	}
 	if (want != 0 || p.status(p.pair[0]).Ending == EndDeleted) && len(p.DueAccounts(ActionUrgent))+len(p.DueAccounts(ActionSend)) > 0 {
 		p.t.Fatal("an SMS waits to be sent, although the message is delivered or cancelled")

@@ -16,7 +16,8 @@ const (
 	ShapeDec10 Shape = 2 // 10 decimal digits: the number modulo 10^10
 )
 
-// modulus returns the number of distinct message_ids in the shape, or 0 if they never repeat.
+// modulus returns the number of distinct message_ids in this format, or 0 if the ids never
+// repeat.
 func (s Shape) modulus() uint64 {
 	switch s {
 	case ShapeHex8:
@@ -38,8 +39,8 @@ func (s Shape) Spell(n Number) string {
 	return n.String()
 }
 
-// zeroPadded formats v with leading zeros. The maximum width is 10. Every response needs a
-// message_id, and fmt.Sprintf is several times slower.
+// zeroPadded formats v with leading zeros, for a width of up to 10. It runs for every submit,
+// so it avoids the slower fmt.Sprintf.
 func zeroPadded(v uint64, base, width int) string {
 	const zeros = "0000000000"
 	b := strconv.AppendUint(append(make([]byte, 0, 32), zeros...), v, base)

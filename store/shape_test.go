@@ -62,7 +62,7 @@ func TestIdInUseIsNotGiven(t *testing.T) {
 		}
 		h.apply(&Delivered{Account: "shop", Seqs: []uint64{1, 2}})
 		h.now += 10
-		h.apply(&Purge{Before: h.now}) // deletes 2 and 6, but message 7 still uses the message_id of 6
+		h.apply(&Purge{Before: h.now}) // deletes 2 and 6, but id 6 stays in use by message 7 of the same submit_multi
 		mod := shape.modulus()
 		h.machine.meta.nextNumber = 3*mod - 1
 		var got []uint64
@@ -76,7 +76,7 @@ func TestIdInUseIsNotGiven(t *testing.T) {
 		}
 		whole := h.status(Number(3*mod + got[5])).Whole
 		got = append(got, uint64(whole)-3*mod)
-		for i, want := range []uint64{0, 2, 8, 9, 10, 12, 14} { // 1, 3 to 7, 11 and 13 are in use
+		for i, want := range []uint64{0, 2, 8, 9, 10, 12, 14} { // the ids 1, 3 to 7, 11 and 13 are in use and must be skipped
 			if got[i] != want {
 				t.Errorf("shape %d: numbers %v after the third wraparound, want %d at index %d", shape, got, want, i)
 			}
@@ -86,7 +86,7 @@ func TestIdInUseIsNotGiven(t *testing.T) {
 		}
 		h.machine.meta.nextNumber = 4 * mod
 		if n := h.accept(message("shop"))[0]; n != Number(4*mod+1) {
-			t.Errorf("number of a message with ShapeHex10 = %d, want the next number without a gap", n)
+			t.Errorf("number of a message with ShapeHex10 = %d, want no numbers to be skipped", n)
 		}
 	}
 }

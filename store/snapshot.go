@@ -9,10 +9,10 @@ import (
 	bolt "go.etcd.io/bbolt"
 )
 
-// A Snapshot is a consistent view of the state at one index. It does not block Apply. While it
-// is open, bbolt cannot reuse freed pages and the file grows, so close it promptly.
+// A Snapshot is a consistent view of the state at one log index. It does not block Apply. Close
+// it promptly: while it is open, bbolt cannot reuse freed pages, so the file grows.
 type Snapshot struct {
-	Index, Term        uint64 // the last applied entry
+	Index, Term        uint64 // position of the last applied Raft log entry
 	ConfigurationIndex uint64
 	Configuration      []byte
 	Size               int64 // exact number of bytes that WriteTo writes
@@ -148,8 +148,8 @@ func (s *Store) takeOver(path string) error {
 	return s.swap(l)
 }
 
-// foreign reports whether a file belongs to another cluster. A node that has not applied
-// Genesis takes the cluster id from its first snapshot.
+// foreign reports whether a file belongs to another cluster. A new node does not know its
+// cluster id yet, and takes it from its first snapshot.
 func (s *Store) foreign(h *header) bool {
 	m := &s.machine.meta
 	if h.cluster == s.machine.cluster || m.index == 0 {

@@ -12,7 +12,7 @@ import (
 	"testing/iotest"
 )
 
-// grow applies random commands.
+// applyRandom applies the given number of random commands.
 func (h *harness) grow(seed uint64, steps int) {
 	h.t.Helper()
 	d := &driver{h: h, rnd: rand.New(rand.NewPCG(seed, 9)), inc: seed, seq: h.index}
@@ -67,7 +67,7 @@ func TestSnapshotIsTheStateAtItsIndex(t *testing.T) {
 	}
 	other.open()
 	if other.sum() != want {
-		t.Error("the snapshot is not the state at its index")
+		t.Error("the snapshot differs from the state at the time when it was taken")
 	}
 	if i, term := other.Applied(); i != index || term != 3 {
 		t.Errorf("applied index = %d, term = %d; want %d and 3", i, term, index)
@@ -84,7 +84,7 @@ func TestRestore(t *testing.T) {
 
 	follower := newHarness(t)
 	follower.grow(3, 20)
-	old, err := follower.Snapshot() // a reader of the old file, which Restore waits for
+	old, err := follower.Snapshot() // Restore must wait for this reader of the old file
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -94,7 +94,7 @@ func TestRestore(t *testing.T) {
 	defer cancel2()
 	done := make(chan error)
 	go func() { done <- follower.Restore(bytes.NewReader(raw)) }()
-	<-wake // the new file is in place
+	<-wake // the signal means that the new file is installed
 	if i, _ := follower.Applied(); i != h.index {
 		t.Errorf("applied index = %d, want %d", i, h.index)
 	}
@@ -108,7 +108,7 @@ func TestRestore(t *testing.T) {
 	select {
 	case <-outcome:
 	default:
-		t.Error("Restore did not wake the WatchOutcome watcher")
+		t.Error("Restore did not trigger WatchOutcome")
 	}
 	if follower.sum() != want || !sameFigures(follower.Figures(), figures) {
 		t.Errorf("figures after Restore = %+v, want %+v and identical state", follower.Figures(), figures)
@@ -155,7 +155,7 @@ func TestRestoreThatFails(t *testing.T) {
 		t.Fatal(err)
 	}
 	foreign.Store = s
-	for range 50 { // random commands could include a Genesis that changes the cluster id
+	for range 50 { // avoid random commands, because they could change the cluster id
 		foreign.accept(message("shop"))
 	}
 	damaged := bytes.Clone(raw)
@@ -196,18 +196,18 @@ func TestRestoreThatFails(t *testing.T) {
 			t.Errorf("%s: RestoreFile = %v, want an error and no change", name, err)
 		}
 		if _, err := os.Stat(path); err != nil {
-			t.Errorf("file %s was removed: %v", name, err)
+			t.Errorf("%s: the refused file no longer exists: %v", name, err)
 		}
 		h.grow(6, 5)
 	}
 }
 
-// Restore detects any damaged page in use before it installs the file.
+// Restore checks every used page before it installs the file.
 func TestRestoreLooksAtEveryPage(t *testing.T) {
 	source := newHarness(t)
 	source.grow(1, 60)
 	for range 30 {
-		source.accept(message("shop"), message("bank"), message("shop")) // several pages of messages
+		source.accept(message("shop"), message("bank"), message("shop")) // fill several pages with messages
 	}
 	raw, want := source.snapshot(), source.sum()
 	page, refused := os.Getpagesize(), 0
@@ -256,7 +256,7 @@ func TestRestoreFileThatCannotBeMoved(t *testing.T) {
 	}
 }
 
-// received writes a snapshot file into the store's directory.
+// writeReceived writes a snapshot file into the store's directory.
 func (h *harness) received(octets []byte) (path string) {
 	h.t.Helper()
 	path = filepath.Join(filepath.Dir(h.path), "received")
@@ -281,7 +281,7 @@ func TestRestoreFileMoves(t *testing.T) {
 		t.Fatal(err)
 	}
 	if _, err := os.Stat(path); !errors.Is(err, os.ErrNotExist) {
-		t.Errorf("the file is still there: %v", err)
+		t.Errorf("Stat of the old path after RestoreFile: error = %v, want ErrNotExist", err)
 	}
 	if is, err := os.Stat(h.path); err != nil || !os.SameFile(is, moved) || is.Mode().Perm() != 0o600 {
 		t.Errorf("state file = %v, %v; want the moved file with mode 0600", is, err)
@@ -299,7 +299,7 @@ func TestRestoreFileMoves(t *testing.T) {
 		h.restart()
 	}
 	want := h.sum()
-	path = h.received(source.snapshot()) // not newer than the state
+	path = h.received(source.snapshot()) // this snapshot is not newer than the state
 	if err := h.RestoreFile(path); err != nil || h.sum() != want {
 		t.Errorf("RestoreFile of an outdated snapshot = %v, want nil and no change", err)
 	}
@@ -320,7 +320,7 @@ func TestCrashWhileRestoring(t *testing.T) {
 	tests := []struct {
 		name     string
 		temp     []byte // content of the temporary file
-		replaced bool   // the rename is on disk
+		replaced bool   // whether the rename happened before the crash
 	}{
 		{"while receiving", raw[:len(raw)/3], false},
 		{"before the rename", raw, false},
@@ -344,7 +344,7 @@ func TestCrashWhileRestoring(t *testing.T) {
 		}
 		h.open()
 		if h.sum() != want {
-			t.Errorf("%s: the state is neither the old nor the new one", tt.name)
+			t.Errorf("crash %s: the store reopened with the wrong state", tt.name)
 		}
 		if left, _ := filepath.Glob(h.path + ".*"); len(left) > 0 {
 			t.Errorf("%s: temporary files = %v, want none", tt.name, left)
@@ -361,7 +361,7 @@ func TestCrashWhileMoving(t *testing.T) {
 		h := newHarness(t)
 		h.grow(5, 20)
 		want := h.sum()
-		h.Store.Close() // RestoreFile writes no data before the rename
+		h.Store.Close() // before the rename, RestoreFile has changed nothing, so closing simulates the crash
 		path := h.received(raw)
 		if moved {
 			if err := os.Rename(path, h.path); err != nil {
@@ -371,7 +371,7 @@ func TestCrashWhileMoving(t *testing.T) {
 		}
 		h.open()
 		if h.sum() != want {
-			t.Errorf("moved %t: the state is neither the old nor the new one", moved)
+			t.Errorf("file renamed = %t: the store reopened with the wrong state", moved)
 		}
 		if moved {
 			continue

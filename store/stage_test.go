@@ -134,8 +134,8 @@ func TestStageThatFailsTakesAllBack(t *testing.T) {
 	}
 }
 
-// A snapshot that is older than the staged entries is ignored, even if it is newer than the
-// file.
+// A snapshot is ignored if it is older than the uncommitted (staged) entries, even if it is
+// newer than the state file.
 func TestRestoreCountsWhatIsStaged(t *testing.T) {
 	h, other := newHarness(t), newHarness(t)
 	var entries []Entry
@@ -158,6 +158,6 @@ func TestRestoreCountsWhatIsStaged(t *testing.T) {
 		t.Fatal(err)
 	}
 	if index, _ := h.Applied(); index != 6 {
-		t.Errorf("applied index %d after restoring index 3, want the staged index 6", index)
+		t.Errorf("applied index after restoring a snapshot of index 3 = %d, want 6", index)
 	}
 }

@@ -5,19 +5,19 @@ import (
 	"testing"
 )
 
-// An oracle computes the expected decisions for one account's limit. It uses a list of all
-// accepted messages.
+// An oracle predicts whether the store accepts a message under one account's limit. It keeps a
+// list of all accepted messages.
 type oracle struct {
 	rule   Rule
-	times  []int64 // acceptance times by the state clock
+	times  []int64 // acceptance times, according to the store's clock
 	open   []Number
 	tokens int64 // tokens of a RuleBucket, multiplied by Period
 	filled int64
 }
 
-// fits reports whether the store is allowed to accept another message at the given time, and
-// whether it is required to. The two results differ only for a rolling limit, because the store
-// rounds its times.
+// fits reports whether the store may accept another message at the given time, and whether it
+// must accept it. The two results differ only for a rolling limit, because the store rounds its
+// times.
 func (o *oracle) fits(now int64) (may, must bool) {
 	count := func(in func(at int64) bool) (n uint32) {
 		for _, at := range o.times {
@@ -44,9 +44,9 @@ func (o *oracle) fits(now int64) (may, must bool) {
 	return uint32(len(o.open)) < r.Limit, uint32(len(o.open)) < r.Limit
 }
 
-// This test simulates leaders whose clocks are skewed, stop or jump. Every limit must still be
-// exact when measured with the state clock. A message is accepted if and only if the limit
-// allows it.
+// This test simulates leaders whose clocks are skewed, stop or jump. The store has its own
+// clock, which is the highest timestamp so far. According to that clock, a message must be
+// accepted if and only if its limit allows it.
 func TestLimitsHoldWhateverTheStamps(t *testing.T) {
 	rules := []Rule{
 		{Kind: RuleBucket, Limit: 3, Burst: 5, Period: 1000},
@@ -116,7 +116,7 @@ func (o *oracle) try(h *harness, i int, now int64, rnd *rand.Rand) (refused int)
 		may, must := o.fits(now)
 		ok := it.Code == AcceptOK
 		if ok && !may || !ok && must {
-			h.t.Fatalf("rule %+v at %d: accepted = %t, but allowed = %t and required = %t; earlier acceptance times: %v", o.rule, now-t0, ok, may, must, o.times)
+			h.t.Fatalf("rule %+v at time %d: accepted = %t, may accept = %t, must accept = %t; earlier acceptance times: %v", o.rule, now-t0, ok, may, must, o.times)
 		}
 		if !ok {
 			refused++

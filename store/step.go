@@ -5,12 +5,12 @@ type StepKind uint8
 
 // The kinds of steps. The values are stored, so never reuse one.
 const (
-	StepAccepted StepKind = 1 // a message, a part or a joined message was created
-	StepCall     StepKind = 2 // an attempt began
-	StepAnswer   StepKind = 3 // the outcome of an attempt was recorded; it may follow StepEnded
+	StepAccepted StepKind = 1 // a message or a part was accepted, or parts were joined
+	StepCall     StepKind = 2 // an API call began
+	StepAnswer   StepKind = 3 // the outcome of an API call was recorded; this can happen after StepEnded
 	StepChange   StepKind = 4 // any other change; see Reason
 	StepEnded    StepKind = 5 // the message became final
-	StepReceipt  StepKind = 6 // the receipt left the outbox
+	StepReceipt  StepKind = 6 // the receipt was delivered, was refused or expired
 )
 
 // String returns the name that operators see.
@@ -26,17 +26,17 @@ const (
 	ReasonLimit     Reason = 1  // a limit was reached, so the message waits until DueAt
 	ReasonLeader    Reason = 2  // the leader changed during the call
 	ReasonFound     Reason = 3  // a query found the message at the provider
-	ReasonRetry     Reason = 4  // an uncertain message will be sent again
+	ReasonRetry     Reason = 4  // the message will be sent again after an unknown outcome
 	ReasonReplaced  Reason = 5  // a replace_sm changed the message; the step contains the new fields
-	ReasonHeld      Reason = 6  // Recover or Hold: an unknown call may have sent the message
+	ReasonHeld      Reason = 6  // the cluster lost data, so the message may already have been sent
 	ReasonJoined    Reason = 7  // the part was joined into the message Step.Whole
-	ReasonPart      Reason = 8  // another part arrived, so the timeout for the missing parts moved to DueAt
-	ReasonClock     Reason = 9  // a Rewind corrected the message's times; see Step.OldAcceptedAt
-	ReasonRedeliver Reason = 10 // the receipt entered the outbox again
+	ReasonPart      Reason = 8  // another part arrived, so the deadline for the missing parts was extended
+	ReasonClock     Reason = 9  // the message's times were corrected after a clock jump
+	ReasonRedeliver Reason = 10 // the receipt was queued again
 
-	ReasonSecondWay       Reason = 11 // the second SMS, Step.Partner, was created
+	ReasonSecondWay       Reason = 11 // a second SMS (Step.Partner) was created for this message
 	ReasonSecondOf        Reason = 12 // this message is the second SMS of Step.Partner
-	ReasonSecondDelivered Reason = 13 // the delivery of the second SMS became the client's result
+	ReasonSecondDelivered Reason = 13 // the second SMS was delivered, so the client sees a delivery
 )
 
 // String returns the name that operators see.
@@ -83,49 +83,50 @@ type Step struct {
 	// These fields describe the message. They are set if Describes returns true.
 	Account       string
 	Phone         string
-	Class         string // also set in the StepCall of a joined message
-	SignName      string // also set in the StepCall of a joined message
-	TemplateCode  string // also set in StepCall; empty for a joined message before its first call
+	Class         string // for a long message, also set in StepCall
+	SignName      string // for a long message, also set in StepCall
+	TemplateCode  string // also set in StepCall; a long message has none before its first call
 	PolicyVersion uint64
 	Shape         Shape
-	Head          Number // first message of the submit_multi, which provides the message_id; 0 = this message
-	Part, Parts   uint8  // position of the part and total number of parts; a joined message sets only Parts
-	Whole         Number // for a part: its joined message, or 0; also set in every StepChange
+	Head          Number // first message of the same submit_multi, or 0 if that is this message
+	Part, Parts   uint8  // part number and total parts; Part is 0 for the joined message
+	Whole         Number // long message that this part was joined into, or 0; also set in StepChange
 
-	Node         string   // StepAccepted, StepReceipt
-	Digest       [16]byte // StepAccepted
-	Text, Params string   // StepAccepted, ReasonReplaced: only if enabled in ReportSteps; encoded like Message.Text
-	DataCoding   uint8    // StepAccepted, ReasonReplaced
+	Node         string   // set in StepAccepted and StepReceipt
+	Digest       [16]byte // set in StepAccepted
+	Text, Params string   // set in StepAccepted and for ReasonReplaced, if ReportSteps enables texts
+	DataCoding   uint8    // set in StepAccepted and for ReasonReplaced
 
-	Attempt  AttemptID // StepCall, StepAnswer, StepEnded; 0 = the message had no attempt
-	OutID    string    // StepCall
-	Route    string    // StepCall, StepEnded
-	Segments uint8     // StepCall, StepEnded: number of SMS segments of the message in that attempt
-	Tries    uint8     // StepCall, StepEnded: number of attempts so far
-	CalledAt int64     // StepEnded: start time of the attempt
-	Sent     bool      // StepEnded: the provider is known to have accepted the message
+	Attempt  AttemptID // set in StepCall, StepAnswer and StepEnded; 0 if no call was made
+	OutID    string    // set in StepCall
+	Route    string    // set in StepCall and StepEnded
+	Segments uint8     // number of SMS segments; set in StepCall and StepEnded
+	Tries    uint8     // number of attempts so far; set in StepCall and StepEnded
+	CalledAt int64     // start time of the attempt; set in StepEnded
+	Sent     bool      // true if the provider certainly accepted the message; set in StepEnded
 
-	Outcome   OutcomeKind // StepAnswer
-	RequestID string      // StepAnswer
-	BizID     string      // StepAnswer, StepEnded
-	Err       string      // StepAnswer, StepEnded: the err field of the receipt
-	Code      string      // StepAnswer, StepEnded: the provider's code
-	DueAt     int64       // StepAccepted, StepAnswer, StepChange: time of the next action; 0 = none
+	Outcome   OutcomeKind // set in StepAnswer
+	RequestID string      // set in StepAnswer
+	BizID     string      // set in StepAnswer and StepEnded
+	Err       string      // err field of the receipt; set in StepAnswer and StepEnded
+	Code      string      // the provider's code; set in StepAnswer and StepEnded
+	DueAt     int64       // time of the next action, or 0; set in StepAccepted, StepAnswer and StepChange
 
-	Reason        Reason // StepChange
-	OldAcceptedAt int64  // ReasonClock: AcceptedAt of the message's earlier steps
-	Partner       Number // the three reasons about a second SMS; they also set Shape
+	Reason        Reason // set in StepChange
+	OldAcceptedAt int64  // AcceptedAt before the correction; set for ReasonClock
+	Partner       Number // the other SMS; set with Shape for the three ReasonSecond values
 
-	Ending  Ending // StepEnded
-	DoneAt  int64  // StepEnded: Status.DoneAt
-	Refused bool   // StepEnded: Status.Refused
-	Queued  bool   // StepEnded: a receipt was added to the outbox
+	Ending  Ending // set in StepEnded
+	DoneAt  int64  // copy of Status.DoneAt; set in StepEnded
+	Refused bool   // copy of Status.Refused; set in StepEnded
+	Queued  bool   // true if a receipt was queued; set in StepEnded
 
-	Result        ReceiptResult // StepReceipt
-	CommandStatus uint32        // StepReceipt with ReceiptRefused
+	Result        ReceiptResult // set in StepReceipt
+	CommandStatus uint32        // the ESME's error code; set if Result is ReceiptRefused
 }
 
-// Describes reports whether the step has the fields from Account to Whole.
+// Describes reports whether the step includes the message's description: the fields
+// Step.Account to Step.Whole.
 func (s *Step) Describes() bool {
 	return s.Kind == StepAccepted || s.Kind == StepEnded || s.Reason == ReasonReplaced || s.Reason == ReasonClock
 }
@@ -134,10 +135,10 @@ func (s *Step) Describes() bool {
 // decides when to commit, so the batch boundaries differ between nodes. After a crash, a batch
 // can repeat steps of earlier batches. Use Step.Index to skip the repeated steps.
 type StepBatch struct {
-	Lineage Lineage // zero before Genesis
+	Lineage Lineage // id of the Raft log; zero until the cluster is created
 
-	// Previous is the lineage of the entry before First. It differs from Lineage if the batch
-	// begins with a Genesis or a Recover.
+	// Previous is the lineage before the batch. It differs from Lineage if the batch begins
+	// with the creation or a recovery of the cluster.
 	Previous Lineage
 
 	// First and Last are the range of log indexes in the batch. The range normally starts right
@@ -145,13 +146,13 @@ type StepBatch struct {
 	// for example by restoring a snapshot.
 	First, Last uint64
 
-	From, Until int64  // the state clock before First and after Last
+	From, Until int64  // the store's time before the first entry and after the last entry
 	Steps       []byte // the encoded steps, possibly none; see the methods Add and All
 }
 
 // stepsReporter holds the arguments of ReportSteps, and a buffer that all commits share.
 type stepsReporter struct {
-	sampler StepSampler // nil = none; see SampleSteps
+	sampler StepSampler // set by SampleSteps; may be nil
 
 	write  func(*StepBatch) error
 	texts  bool

@@ -2,8 +2,8 @@ package store
 
 import "encoding/binary"
 
-// accepted records a StepAccepted for an encoded message. It produces the same bytes as
-// Step.walk. For speed, it copies the encoded fields instead of building a Step.
+// The method "accepted" records a StepAccepted for an encoded message. It must produce the same
+// bytes as Step.walk. For speed, it copies the encoded fields instead of building a Step.
 func (r *stepRecorder) accepted(n Number, raw []byte, v *messageView, status *Status) {
 	if r == nil {
 		return
@@ -17,10 +17,10 @@ func (r *stepRecorder) accepted(n Number, raw []byte, v *messageView, status *St
 	}
 	b := append(r.batch.Steps, byte(StepAccepted))
 	b = appendTime(binary.AppendUvarint(b, r.index), r.t.at)
-	b = append(binary.AppendUvarint(b, uint64(n)), 0, byte(status.State)) // AcceptedAt equals At
+	b = append(binary.AppendUvarint(b, uint64(n)), 0, byte(status.State)) // the 0 means that AcceptedAt equals At
 	b = append(appendOctets(b, v.account, maxString), f.names...)
 	b = append(binary.AppendUvarint(b, v.policy), byte(v.shape()))
-	b = append(binary.AppendUvarint(b, uint64(head)), f.part, f.parts, 0) // Step.Whole is still 0
+	b = append(binary.AppendUvarint(b, uint64(head)), f.part, f.parts, 0) // the 0 is Step.Whole
 	b = append(append(b, f.texts...), f.dataCoding)
 	b = binary.AppendVarint(appendOctets(b, f.node, maxString), status.DueAt-r.t.at)
 	if v.digest == nil {

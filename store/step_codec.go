@@ -48,7 +48,7 @@ func (b *StepBatch) Add(s *Step) {
 }
 
 // All iterates over the steps and stops after the first error. Each iteration overwrites the
-// same Step value. The caller can retain the strings of a step. They all point into one copy of
+// same Step value, but its strings stay valid. The strings of all steps share one copy of
 // b.Steps.
 func (b *StepBatch) All() iter.Seq2[*Step, error] {
 	return func(yield func(*Step, error) bool) {
@@ -99,8 +99,8 @@ func (s *Step) walk(c *codec) {
 	}
 }
 
-// near encodes or decodes a time as its difference from base. The difference usually needs
-// fewer bytes.
+// relativeTime encodes or decodes a time as its difference from base. The difference usually
+// needs fewer bytes.
 func (c *codec) near(v *int64, base int64) {
 	distance := *v - base
 	if c.varint(&distance); !c.writes {

@@ -2,9 +2,9 @@ package store
 
 import "slices"
 
-// StepsVersion is the minimum cluster version for the field Detailed of Begin, Finish and
-// Delivered. A command with Detailed set has its own Kind and carries additional fields for
-// Step records.
+// StepsVersion is the minimum cluster version for setting the Detailed field in the commands
+// Begin, Finish and Delivered. Such a command has its own Kind and carries additional fields
+// for the journal.
 const StepsVersion = 4
 
 func (m *Begin) kind() Kind {

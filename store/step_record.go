@@ -5,8 +5,8 @@ import (
 	"fmt"
 )
 
-// keptStepsBuffer is the maximum size of a buffer that is reused for the next commit. A Recover
-// with a large backlog can exceed this size. Its buffer is then released.
+// keptStepsBuffer is the maximum size of a buffer that is reused for the next commit. A larger
+// buffer is freed. This can happen after a recovery with many waiting messages.
 const keptStepsBuffer = 16 << 20
 
 // A stepRecorder collects the steps of one transaction. A step is an event in a message's
@@ -16,11 +16,11 @@ type stepRecorder struct {
 	*stepsReporter
 	t       *txn
 	batch   StepBatch
-	earlier []StepBatch // the batches of earlier lineages
+	earlier []StepBatch // batches that ended because the Lineage changed
 	index   uint64      // index of the log entry that is being applied
 	start   int         // offset of that entry's steps in the batch
 	account string      // the last account, kept to save allocations
-	member  int         // position in the group at which stepRecorder.owner found its last match
+	member  int         // index at which the method "owner" found its last match
 
 	// Consecutive messages usually belong to the same attempt, so the last attempt is cached.
 	// The cache is cleared for each log entry, and when an API response supplies a BizID.
@@ -44,7 +44,8 @@ func (r *stepRecorder) beginEntry(index uint64) {
 	}
 }
 
-// endEntry adds the entry to the batch. An entry that changed the lineage begins a new batch.
+// endEntry adds the log entry to the batch. An entry that creates or recovers the cluster
+// changes the Lineage, and therefore begins a new batch.
 func (r *stepRecorder) endEntry() {
 	if r == nil {
 		return
@@ -192,13 +193,12 @@ func (r *stepRecorder) receipt(c *Delivered, i int, entry []byte) {
 	r.add(&s, r.owner(&e), &Status{State: StateFinal, AcceptedAt: e.AcceptedAt})
 }
 
-// owner returns the message that a receipt belongs to. For a submit_multi it must search the
-// group, because all receipts carry the number of the first message.
+// owner returns the message that a receipt belongs to. All receipts of a submit_multi carry the
+// number of its first message. In that case, owner searches all messages of the submit_multi.
 func (r *stepRecorder) owner(e *Receipt) Number {
 	group := groupList(r.t.get(bktGroups, headKey(e.Number)))
 	for i := range group.len() {
-		// Receipts are usually delivered in the order of the members, so the search starts at
-		// the previous match.
+		// Receipts are usually delivered in order, so the search starts at the previous match.
 		at := (r.member + i) % group.len()
 		if s, _ := r.t.status(group.at(at)); s.Receipt == e.Seq {
 			r.member = at

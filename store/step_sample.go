@@ -2,16 +2,18 @@ package store
 
 import "bytes"
 
-// TraceTLV is the tag and length of the optional parameter in Message.Echo that holds a client's
-// trace id and span id.
+// TraceTLV is the header (tag and length) of the TLV that holds a client's trace id and span
+// id. The TLV is stored in Message.Echo.
 const TraceTLV = "\x14\x04\x00\x18"
 
-// A StepSampler observes the steps of selected messages while commands are applied. Its methods
-// must not block or call the store. After a crash, it can receive steps again.
+// A StepSampler observes the steps (events) of selected messages, for tracing. Its methods run
+// while commands are applied, so they must not block or call the store. After a crash, it can
+// receive the same steps again.
 type StepSampler interface {
 	// Selects is called for every step. It reports whether Observe needs the step.
 	Selects(kind StepKind, n Number, attempt AttemptID) bool
-	// Observe receives a selected step. A StepAccepted has only the fields from Kind to Whole.
+	// Observe receives a selected step. In a StepAccepted, only the fields Step.Kind to
+	// Step.Whole are set.
 	Observe(Step)
 	// Adopt receives a Message.Echo that probably contains a TraceTLV. It is called before the
 	// message's StepAccepted, and again before its StepEnded.

@@ -16,7 +16,8 @@ type stepLog struct {
 	steps   []Step
 }
 
-// logSteps records the store's batches after a round trip through their encoding.
+// logSteps records the steps that the store reports. It encodes and decodes each batch, to test
+// the encoding too.
 func (h *harness) logSteps(texts bool) *stepLog {
 	l := &stepLog{}
 	ReportSteps(h.Store, texts, func(reported *StepBatch) error {
@@ -129,7 +130,7 @@ func checkSteps(c Command, steps []Step, was, is Status, receiptLeft bool) error
 		StepEnded: was.State != StateFinal && is.State == StateFinal, StepReceipt: receiptLeft,
 	} {
 		if count[kind] > 1 || (count[kind] == 1) != want {
-			return fmt.Errorf("got %d steps of kind %s; step expected = %t", count[kind], kind, want)
+			return fmt.Errorf("got %d steps of kind %s; exactly one expected: %t", count[kind], kind, want)
 		}
 	}
 	_, query := c.(*Found)
@@ -167,7 +168,7 @@ func TestStepsAreTheSameOnAllNodes(t *testing.T) {
 			t.Errorf("seed %d: the replica's %d steps differ from the %d original steps", seed, len(got), len(want.steps))
 		}
 		if _, err := silent.Apply(log); err != nil || silent.sum() != h.sum() {
-			t.Errorf("seed %d: a store without steps has a different state; error = %v", seed, err)
+			t.Errorf("seed %d: a store that reports no steps has a different state; error = %v", seed, err)
 		}
 	}
 }
@@ -187,7 +188,7 @@ func TestStepsDiskFails(t *testing.T) {
 	}
 	h.restart()
 	if index, _ := h.Applied(); index != 1 {
-		t.Fatalf("applied index = %d, want 1: the state must not be ahead of its steps", index)
+		t.Fatalf("applied index = %d, want 1: an entry must not be committed if its steps were not written", index)
 	}
 	l := h.logSteps(false)
 	if _, err := h.Apply(log); err != nil || len(l.steps) != 2 || !bytes.Equal(l.batches[0].Steps, written) {
@@ -304,8 +305,8 @@ func TestHoldHasAStep(t *testing.T) {
 	}
 }
 
-// BenchmarkAcceptedStep measures the step of one accepted message. Compare it with
-// BenchmarkApplyAccept.
+// BenchmarkAcceptedStep measures how long it takes to record a StepAccepted. Compare the result
+// with BenchmarkApplyAccept.
 func BenchmarkAcceptedStep(b *testing.B) {
 	m := benchMessage(1)
 	raw := appendMessage(nil, &m)

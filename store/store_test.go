@@ -55,7 +55,7 @@ func TestOpenRefuses(t *testing.T) {
 			s.Close()
 		}
 		if err == nil || !strings.Contains(err.Error(), tt.want) {
-			t.Errorf("%s: %v, want an error about %q", tt.name, err, tt.want)
+			t.Errorf("%s: Open error = %v, want it to contain %q", tt.name, err, tt.want)
 		}
 	}
 	var se *SchemaError
@@ -101,7 +101,7 @@ func TestFailedApplyChangesNothing(t *testing.T) {
 		}
 		h.restart()
 		if h.sum() != want {
-			t.Errorf("%s: the file has changed", name)
+			t.Errorf("%s: the failed Apply changed the file", name)
 		}
 		if r, err := h.Apply(entries[:1]); err != nil || r[0].(*AcceptResult).Items[0].Code != AcceptOK {
 			t.Errorf("%s: Apply after a restart = %v, want the message accepted", name, err)
@@ -124,11 +124,11 @@ func TestAppliedEntriesAreSkipped(t *testing.T) {
 	}
 	for i, r := range results[:3] {
 		if r != (None{}) {
-			t.Errorf("entry %d: %+v, want None", i, r)
+			t.Errorf("result of the repeated entry %d = %+v, want None", i, r)
 		}
 	}
 	if n := results[3].(*AcceptResult).Items[0].Number; n != 3 {
-		t.Errorf("new entry: number %s, want 3", n)
+		t.Errorf("message number in the new entry = %s, want 3", n)
 	}
 	if i, term := h.Applied(); i != 10 || term != 1 {
 		t.Errorf("applied index = %d, term = %d; want 10 and 1", i, term)
@@ -169,7 +169,7 @@ func TestPurge(t *testing.T) {
 		t.Helper()
 		for i, n := range numbers {
 			if _, _, err := h.Lookup(n); (err == nil) != want[i] {
-				t.Errorf("message %s: %v, want exists = %t", n, err, want[i])
+				t.Errorf("Lookup of message %s: error = %v; message expected to exist: %t", n, err, want[i])
 			}
 		}
 	}
@@ -177,28 +177,28 @@ func TestPurge(t *testing.T) {
 		t.Errorf("Purge with a cutoff before all messages = %+v, want none deleted", r)
 	}
 	if r := purge(t0+1000, 10); r.Messages != 1 || r.More {
-		t.Errorf("Purge with a cutoff before the last message = %+v, want 1 deleted and More unset", r)
+		t.Errorf("Purge with a cutoff before the last message = %+v, want Messages = 1 and More = false", r)
 	}
-	there(false, true, true, true) // message 2 has a waiting receipt, 3 is open, and 4 ended too recently
+	there(false, true, true, true) // message 2 has an undelivered receipt, 3 is not final, and 4 ended too recently
 	if _, err := h.Attempt(1); !errors.Is(err, ErrNotFound) {
 		t.Errorf("Attempt of a purged message = %v, want ErrNotFound", err)
 	}
 	h.apply(&Delivered{Account: "shop", Seqs: []uint64{1}})
 	if r := purge(t0+1001, 1); r.Messages != 1 || !r.More {
-		t.Errorf("first Purge with limit 1 = %+v, want 1 deleted and More set", r)
+		t.Errorf("first Purge with limit 1 = %+v, want Messages = 1 and More = true", r)
 	}
 	h.restart()
 	if r := purge(t0+1001, 1); r.Messages != 1 || r.More {
-		t.Errorf("second Purge with limit 1 = %+v, want 1 deleted and More unset", r)
+		t.Errorf("second Purge with limit 1 = %+v, want Messages = 1 and More = false", r)
 	}
 	there(false, false, true, false)
 	if r := purge(t0+1001, 0); r.Messages != 0 || r.More {
-		t.Errorf("last Purge = %+v, want none deleted and More unset", r)
+		t.Errorf("last Purge = %+v, want Messages = 0 and More = false", r)
 	}
 }
 
-// Each Purge examines a limited number of messages. Repeated Purges still reach a final message
-// that comes after many open messages.
+// Each Purge examines a limited number of messages. Repeated Purges must still reach a final
+// message that is stored after many unfinished messages.
 func TestPurgeIsBounded(t *testing.T) {
 	h := newHarness(t)
 	m := message("shop")
@@ -214,7 +214,7 @@ func TestPurgeIsBounded(t *testing.T) {
 	for round := range 5 {
 		r := h.apply(&Purge{Before: h.now, Limit: 1}).(*PurgeResult)
 		if want := round < 3; r.More != want && round != 3 {
-			t.Errorf("Purge in round %d = %+v, want More set until the scan is complete", round, r)
+			t.Errorf("Purge in round %d = %+v, want More = true until the scan is complete", round, r)
 		}
 		if round < 3 {
 			h.restart()
@@ -249,7 +249,7 @@ func TestWatch(t *testing.T) {
 			default:
 			}
 			if got != want[topic] {
-				t.Errorf("%s: watcher of topic %d woken = %t, want the opposite", what, topic, got)
+				t.Errorf("%s: wrong notification for topic %d: notified = %t", what, topic, got)
 			}
 		}
 	}

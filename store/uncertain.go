@@ -11,14 +11,14 @@ import (
 type Uncertain struct {
 	DueItem        // DueAt is the time of the next query
 	OutID   string // OutId of the call that may have sent the message
-	Route   string // the call's route; empty if the call is unknown after a Recover
+	Route   string // the call's route; empty if the call's record was lost in a recovery
 	Since   int64  // start of the call, in Unix ms
 	Members int    // number of messages in the call
 }
 
-// Unresolved returns up to limit uncertain messages with Number > after, in ascending order.
-// Figures.Messages has their total count. Each call scans all uncertain messages, but its
-// memory use depends only on limit.
+// Unresolved returns the uncertain messages with Number > after, in ascending order. It returns
+// at most limit messages. Their total count is in Figures.Messages. Each call scans all
+// uncertain messages, but its memory use depends only on limit.
 func (s *Store) Unresolved(after Number, limit int) ([]Uncertain, error) {
 	var list []Uncertain
 	err := s.read(func(tx *bolt.Tx) error {
@@ -68,5 +68,6 @@ func unresolved(tx *bolt.Tx, after Number, limit int) (numbers []Number) {
 	return numbers
 }
 
-// maxUnresolved caps the limit of Unresolved, to keep its read transaction short.
+// maxUnresolved is the maximum number of messages that Unresolved returns. It keeps the read
+// transaction short.
 const maxUnresolved = 10_000

@@ -5,12 +5,12 @@ import "cmp"
 // A Usage says how much of a rule's limit is used.
 type Usage struct {
 	Used   uint64
-	Limit  uint64 // for a RuleBucket, its Burst
+	Limit  uint64 // for a token bucket, the bucket's capacity
 	Resets int64  // for a RuleWindow, the start of the next window in Unix ms
 }
 
-// Usages returns the usage of each charge's first rule at the given time (Unix ms). It does not
-// support meters for phone numbers or RuleRolling. It blocks while an Apply or Commit is
+// Usages returns the usage of each charge's first rule at the given time (Unix ms). RuleRolling
+// and limits per phone number are not supported. The call waits while an Apply or Commit is
 // running.
 func Usages(s *Store, charges []Charge, now int64) []Usage {
 	usages := make([]Usage, len(charges))

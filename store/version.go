@@ -16,12 +16,12 @@ const FirstReleaseVersion = 3
 // firstVersion is the cluster version of a new file. Every release supports it.
 const firstVersion = 1
 
-// ErrVersion is wrapped by Open, Restore and Apply if this program does not support a cluster
-// version. Apply also wraps it if a command needs a higher version than the current one.
+// ErrVersion means that this program does not support a cluster version, or that a command
+// needs a higher version than the current one. Open, Restore and Apply wrap it.
 var ErrVersion = errors.New("cluster version")
 
-// ErrDiverged is wrapped by Apply if the hash in a Verify differs from this node's hash. The
-// node must stop, and its data must be replaced from another node.
+// ErrDiverged means that this node's state hash differs from the hash of the majority. Apply
+// wraps it. The node must stop, and its data must be replaced with a copy from another node.
 var ErrDiverged = errors.New("this node's state differs from the majority's")
 
 // Since returns the minimum cluster version that the command c requires.
@@ -62,7 +62,7 @@ func (s *Store) ClusterVersion() uint64 {
 	return s.view.meta.clusterVersion
 }
 
-// ClusterID returns the cluster id, or "" before Genesis.
+// ClusterID returns the cluster id, or "" if the Genesis command has not set it yet.
 func (s *Store) ClusterID() string {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
@@ -72,22 +72,22 @@ func (s *Store) ClusterID() string {
 	return s.view.cluster
 }
 
-// Epoch returns the current epoch. It starts at 1, and each Recover increments it.
+// Epoch returns the current epoch. It starts at 1, and each cluster recovery increments it.
 func (s *Store) Epoch() uint64 {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
 	return s.view.meta.epoch
 }
 
-// A Lineage is a random id that is chosen at Genesis and at each Recover. It distinguishes
-// states that have the same cluster id and epoch but come from different Raft logs. For
-// example, two nodes that were recovered separately have different lineages.
+// A Lineage is a random id that is chosen when a cluster is created and at each recovery. It
+// distinguishes states that have the same cluster id and epoch but come from different Raft
+// logs. For example, two nodes that were recovered separately have different lineages.
 type Lineage [16]byte
 
 // String returns the first four bytes in hexadecimal, for display.
 func (l Lineage) String() string { return fmt.Sprintf("%x", l[:4]) }
 
-// Lineage returns the current lineage. It is zero before Genesis.
+// Lineage returns the current lineage. It is zero until the Genesis command is applied.
 func (s *Store) Lineage() Lineage {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
@@ -103,7 +103,8 @@ func (s *Store) otherLineage(h *header) bool {
 	return m.named != 0 && h.meta.lineage != m.lineage && !past
 }
 
-// Marked returns the index and hash of the last Mark, or zeros if there was none.
+// Marked returns the log index and the state hash that the last Mark command recorded. It
+// returns zeros if there was no Mark.
 func (s *Store) Marked() (index, hash uint64) {
 	s.mu.RLock()
 	defer s.mu.RUnlock()

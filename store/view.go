@@ -10,29 +10,29 @@ import (
 // A view is the in-memory state that readers see. It is updated atomically after each commit,
 // so it only shows durable changes. Apply never depends on it.
 type view struct {
-	cluster       string // the id that OutIds begin with
+	cluster       string // the cluster id
 	meta          meta
 	configuration []byte
 	policy        Policy            // the current policy
-	nodes         map[string]uint64 // current incarnation of each node
+	nodes         map[string]uint64 // id of each node's current run
 	binds         map[string][]Bind // each account's binds, sorted by sessionKey
 	bindCount     int
 	outbox        map[string]int          // size of each account's outbox, if not empty
 	incoming      int                     // number of incoming messages in all outboxes
-	biz           *multimap.Map[bizEntry] // attempts with a BizID and open messages
+	biz           *multimap.Map[bizEntry] // API calls with unfinished messages, keyed by BizID
 	orphans       map[string][]uint64     // ids of the unmatched delivery reports for each BizID, in ascending order
 	due           dueCounts
 	registry      registry
 	phones        phoneIndex
 }
 
-// A bizEntry is an attempt in the BizID index.
+// A bizEntry is one API call in the BizID index.
 type bizEntry struct {
 	attempt AttemptID
-	open    int // number of open messages; the entry is removed at 0
+	open    int // number of messages that are not final; the entry is removed at 0
 }
 
-// changes lists the updates that a transaction makes to the view, in order.
+// The changes struct lists the updates that a transaction makes to the view, in order.
 type changes struct {
 	meta          meta
 	cluster       string // empty if unchanged
@@ -43,11 +43,11 @@ type changes struct {
 	outbox        []outboxChange
 	biz           []bizChange
 	orphans       []orphanChange
-	due           dueCounts // differences, not totals
+	due           dueCounts // amounts to add to view.due
 	records       []Record  // an empty value means removal
 	phones        []phoneEntry
-	oldestAttempt AttemptID // all attempts with lower ids are purged; 0 = unknown
-	topics        uint16    // one bit per Topic
+	oldestAttempt AttemptID // lowest attempt id that still exists after a Purge, or 0
+	topics        uint16    // bit mask of the topics whose watchers must be notified
 }
 
 type nodeChange struct {
@@ -59,12 +59,14 @@ type nodeChange struct {
 type outboxChange struct {
 	account  string
 	by       int
-	incoming int // change in the number of incoming messages; included in the total change "by"
+	incoming int // the part of the change that is due to incoming messages
 }
 
-// A bizChange updates the BizID index. A positive value in the field "open" adds an entry with
-// that many open messages. The value bizFinal subtracts one open message. The value bizDeleted
-// removes the entry.
+// A bizChange updates the BizID index. The field "open" selects the operation:
+//
+//   - A positive value adds an entry with that many unfinished messages.
+//   - bizFinal subtracts one unfinished message.
+//   - bizDeleted removes the entry.
 type bizChange struct {
 	bizID   string
 	attempt AttemptID
@@ -92,7 +94,7 @@ func (c *changes) nodeGone(node string) {
 	c.nodes = append(c.nodes, nodeChange{node: node, gone: true})
 }
 
-// bound records that an account's binds have changed.
+// bindsChanged records that an account's binds have changed.
 func (c *changes) bound(account string) {
 	c.accounts = append(c.accounts, strings.Clone(account))
 }
@@ -103,8 +105,8 @@ func (c *changes) boundAccounts() []string {
 	return slices.Compact(c.accounts)
 }
 
-// queued records a change in the size of an account's outbox. The argument "by" is the total
-// change, and "incoming" is the change in the number of incoming messages.
+// The method "queued" records a change in the size of an account's outbox. The argument "by" is
+// the total change, and "incoming" is the change in the number of incoming messages.
 func (c *changes) queued(account string, by, incoming int) {
 	if by > 0 {
 		c.touch(WatchOutbox)

@@ -10,13 +10,13 @@ import (
 
 // A WaitCursor is the position at which Waiting continues. The zero WaitCursor is the start.
 type WaitCursor struct {
-	list int    // index into sendingActions; len(sendingActions) selects the incomplete long messages
+	list int    // current list: one for each send action, then the incomplete long messages
 	last string // the last key read from that list
 }
 
 // Waiting returns an account's waiting messages for which match returns true. These messages
 // wait either to be sent or for missing parts. For an incomplete long message, it returns only
-// the part that arrived first. Close expects this part.
+// the part that arrived first. A Close command for that part ends the whole message.
 //
 // Each call is one short read transaction that examines up to max(looks, 1) messages. If the
 // result "more" is true, call Waiting again with the returned cursor. A message that changes

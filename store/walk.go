@@ -45,7 +45,7 @@ func (c *codec) guard(ok bool, what string) {
 	c.check(ok, what)
 }
 
-// appendUvarint appends in place, which is faster here than binary.AppendUvarint.
+// appendUvarint appends v to c.out. It is faster here than binary.AppendUvarint.
 func (c *codec) appendUvarint(v uint64) {
 	for v >= 0x80 {
 		c.out = append(c.out, byte(v)|0x80)
@@ -100,7 +100,7 @@ func (c *codec) upTo(v *uint64, limit uint64) {
 	}
 }
 
-// within encodes or decodes a time or duration in ms, between 0 and limit.
+// The method "within" encodes or decodes a time or duration in ms, between 0 and limit.
 func (c *codec) within(v *int64, limit int64) {
 	if c.writes {
 		c.appendUvarint(uint64(min(max(*v, 0), limit)))
@@ -197,7 +197,7 @@ func (c *codec) message(v *Message) {
 	binary.BigEndian.PutUint32(c.out[start-4:], uint32(len(c.out)-start))
 }
 
-// sized reads an encoded message with a 4-byte length prefix.
+// lengthPrefixed reads an encoded message with a 4-byte length prefix.
 func (d *decoder) sized() []byte {
 	if b := d.take(4); b != nil {
 		return d.take(int(binary.BigEndian.Uint32(b)))

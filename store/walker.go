@@ -6,14 +6,15 @@ import (
 	bolt "go.etcd.io/bbolt"
 )
 
-// A walker reads the keys of a bucket. It avoids most searches of the B-tree if the keys are
-// read in ascending order. After a change of the bucket, placed must be set to false.
+// A walker looks up keys in a bbolt bucket. If the keys are requested in ascending order, it
+// usually just advances its cursor instead of searching the B-tree. After the bucket changes,
+// the caller must set the field "placed" to false.
 type walker struct {
 	cursor *bolt.Cursor
-	placed bool // the fields below are valid
+	placed bool // true if the fields below are valid
 
 	last       []byte // a copy of the key that was requested last
-	key, value []byte // the first entry at or after last; nil at the end of the bucket
+	key, value []byte // the first entry with key >= last, or nil if there is none
 }
 
 // get returns the value of a key, or nil.

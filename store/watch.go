@@ -9,7 +9,7 @@ const (
 	WatchOutbox   Topic = 2 // a receipt entered an outbox
 	WatchPolicy   Topic = 3 // a new version of the policy is in force
 	WatchResolve  Topic = 4 // an attempt became uncertain, or its next query was scheduled
-	WatchOutcome  Topic = 5 // a Finish, Close, Found or Report changed a status
+	WatchOutcome  Topic = 5 // the outcome of a message or API call was recorded
 	WatchRegistry Topic = 6 // a record of the registry changed
 )
 

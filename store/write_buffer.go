@@ -26,7 +26,7 @@ type writeBuffer struct {
 
 	writes []bufferedWrite
 	keys   []byte                  // memory for the keys of the writes
-	slots  [2 * maxBuffered]uint16 // hash table with linear probing; index in writes plus 1, or 0 if free
+	slots  [2 * maxBuffered]uint16 // hash table with linear probing; n refers to writes[n-1], and 0 is free
 
 	deletions [][]byte // scratch list for flush
 }
@@ -90,7 +90,7 @@ func (b *writeBuffer) flush() error {
 	}
 	defer b.reset()
 	puts := b.writes[:0]
-	for _, w := range b.writes { // each of the two lists is usually sorted already
+	for _, w := range b.writes { // separate the deletions from the puts; each list is usually sorted already
 		if w.deleted {
 			b.deletions = append(b.deletions, w.key)
 		} else {
@@ -100,7 +100,7 @@ func (b *writeBuffer) flush() error {
 	slices.SortFunc(b.deletions, bytes.Compare)
 	slices.Reverse(b.deletions)
 	for _, key := range b.deletions {
-		// Bucket.Delete would allocate a cursor for each key.
+		// Reuse one cursor, because Bucket.Delete would allocate a new one for each key.
 		if k, _ := b.stored.cursor.Seek(key); bytes.Equal(k, key) {
 			if err := b.stored.cursor.Delete(); err != nil {
 				return err

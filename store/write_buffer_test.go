@@ -67,7 +67,8 @@ func changeRandomRange(t *testing.T, x *txn, rnd *rand.Rand, want map[string][]b
 	}
 }
 
-// bbolt allocates memory for every Put, so the number of allocations shows whether it was called.
+// Repeated changes of a key must stay in the write buffer. bbolt allocates memory for every
+// Put, so zero allocations prove that it was not called.
 func TestRepeatedChangesOfAKeyDoNotAllocate(t *testing.T) {
 	withTxn(newHarness(t), func(x *txn) {
 		key := key8(1)

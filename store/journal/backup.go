@@ -23,7 +23,8 @@ const (
 	restoreDir    = "restore"        // subdirectory of the journal where an operator puts a backup to restore
 )
 
-// Export returns a consistent copy of a day's file. Closing the copy frees its disk space.
+// Export returns a consistent copy of a day's file. The copy is a temporary file that
+// disappears when it is closed.
 func (c *Copies) Export(ctx context.Context, d Day) (*os.File, error) {
 	c.exporting.Lock()
 	defer c.exporting.Unlock()
@@ -39,14 +40,15 @@ func (c *Copies) Export(ctx context.Context, d Day) (*os.File, error) {
 	return file, nil
 }
 
-// A Backup copies a journal's day files to a directory. It never deletes a day.
+// A Backup copies the journal's files, one per day, to a directory. It never deletes a day from
+// the backup.
 type Backup struct {
 	Dir   string
 	Fetch func(Day) (io.ReadCloser, error) // returns the result of Copies.Export
 
 	// Update sets these fields.
 	Copied, Unchanged int
-	Superseded        string // directory for replaced backup files; they may hold messages that are missing from the journal
+	Superseded        string // directory for older backup files that may hold messages missing from the journal
 }
 
 // Update copies the days that changed since the last backup. If copying a day fails, its old
@@ -75,8 +77,8 @@ func (b *Backup) Update(now Inventory) error {
 	return errors.Join(failures, saveInventory(b.Dir, &saved))
 }
 
-// inherit starts the backup's new inventory. For days that exist only in the backup, it copies
-// the gaps from the old inventory.
+// inherit creates the new inventory of the backup. It keeps the days that the journal no longer
+// has. For these days, it also keeps the recorded gaps (periods with missing data).
 func (b *Backup) inherit(old, now *Inventory) Inventory {
 	saved := Inventory{Position: now.Position, Missing: now.lacks(Gap{Until: lastDay.End()})}
 	for _, s := range old.Days {
@@ -123,8 +125,8 @@ func (b *Backup) updateDay(s DaySummary, old, now *Inventory) error {
 	return err
 }
 
-// lacksLineage reports whether the old file has data from a lineage that s does not have. A
-// lineage identifies a cluster's Raft log, so the old file may come from another cluster.
+// lacksLineage reports whether the old file has data from a Raft log (a lineage) that s has no
+// data from. If so, the old file may come from another cluster.
 func lacksLineage(s, old DaySummary) bool {
 	for lineage := range old.Imported {
 		if s.Imported[lineage] == 0 {
@@ -196,7 +198,8 @@ func hasRestore(j *Journal) bool {
 	return err == nil
 }
 
-// restore fills gaps from the backup in restoreDir. It treats the backup like another member.
+// restore fills the journal's gaps from the backup in restoreDir. It reads the backup in the
+// same way as the journal of another cluster member.
 func (c *Copies) restore(ctx context.Context) error {
 	if present := hasRestore(c.j); !present || c.restored {
 		c.restored = present
@@ -224,8 +227,9 @@ func (c *Copies) restore(ctx context.Context) error {
 // A backupSource reads the directory of a Backup.
 type backupSource struct{ files *dayFiles }
 
-// inventory returns the backup's inventory. It adds a gap for each deleted day file. It also
-// adds a gap that starts at the oldest open message and has no end.
+// inventory returns the backup's inventory, with two kinds of additional gaps. Each deleted day
+// file is a gap. The time after the backup is also a gap. That gap starts at the oldest message
+// that was not yet final.
 func (b backupSource) inventory(ctx context.Context, _ copyRequest) (Inventory, error) {
 	inv, err := loadInventory(b.files.dir)
 	if err != nil {

@@ -7,22 +7,23 @@ import (
 )
 
 const (
-	searchWait = 2 * time.Second        // maximum time that a search waits for recent steps to be imported into the journal
-	pollWait   = 250 * time.Millisecond // maximum wait for a poll, which is a lookup that scripts repeat
+	searchWait = 2 * time.Second        // maximum time that a search waits for the import of recent changes
+	pollWait   = 250 * time.Millisecond // the same limit for a poll, which is a lookup that a script repeats often
 
-	// pollBurst is the total time that imports triggered by polls can run without a pause.
-	// After that, each import is followed by a pause, as in Journal.Run.
+	// pollBurst limits the CPU time that polls can use. When their imports have run for this
+	// long in total, each further import is followed by a pause.
 	pollBurst = time.Second
 )
 
-// A catchUp imports recent steps into the journal before a read. The import runs in a
-// goroutine, because Journal.Sync finishes its current file even after the reader's deadline.
+// A catchUp imports recent message changes into the journal before a read. Journal.Sync always
+// finishes its current file, even after a deadline. So the import runs in a goroutine, and the
+// reader can stop waiting for it.
 type catchUp struct {
 	running sync.WaitGroup
 
 	mu        sync.Mutex
 	closed    bool      // guarded by mu
-	restUntil time.Time // guarded by mu; end of the pause that limits how often polls trigger an import
+	restUntil time.Time // guarded by mu; when the pauses for all past imports will be over
 }
 
 // wait starts an import, and reports whether it finished within the time limit.
@@ -60,12 +61,12 @@ func (c *catchUp) poll(ctx context.Context, j *Journal) bool {
 	ok := c.wait(ctx, j, pollWait)
 	worked := time.Since(began)
 	if worked >= pollWait {
-		worked = pollBurst // an estimate, because the import continues
+		worked = pollBurst // the import is still running, so estimate its duration
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	rest := max(c.restUntil.Sub(began), 0) + restFactor*worked
-	c.restUntil = began.Add(min(rest, 2*restFactor*pollBurst)) // concurrent polls wait for the same import
+	c.restUntil = began.Add(min(rest, 2*restFactor*pollBurst)) // cap the pause, because concurrent polls all count the same import
 	return ok
 }
 

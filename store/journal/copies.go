@@ -16,9 +16,9 @@ import (
 )
 
 const (
-	watchEvery    = time.Second      // how often Copies looks for new gaps, damage and a backup to restore
+	watchEvery    = time.Second      // interval between checks for gaps, damaged files and a backup to restore
 	compareEvery  = 10 * time.Minute // interval between comparisons, and maximum backoff after a failure
-	statusTimeout = 3 * time.Second  // timeout in Status; applies separately to importing recent steps and to querying the members
+	statusTimeout = 3 * time.Second  // timeout for each phase of Status: the import, and the queries to other members
 )
 
 // Peers carries requests between nodes. *cluster.Node implements it.
@@ -27,8 +27,9 @@ type Peers interface {
 	Answer(subject string, h func(ctx context.Context, from string, request []byte) ([]byte, error))
 }
 
-// Copies keeps a journal complete. It sets damaged day files aside, and fills gaps from other
-// members or from a backup. It also compares each day with the other members.
+// Copies repairs a node's journal, which has one file per day. It renames damaged files, and
+// copies missing periods (gaps) from other cluster members or from a backup. It also compares
+// each day with the other members.
 type Copies struct {
 	j         *Journal
 	cluster   Peers
@@ -37,22 +38,22 @@ type Copies struct {
 	exporting sync.Mutex // guards the temporary file of Export
 
 	// Only Run uses these fields.
-	tried    map[string]map[Day]string // copyRun.tried for each member
-	imported bool                      // Sync has succeeded after the start or the latest damage
-	restored bool                      // the backup in restoreDir has been merged into the journal
+	tried    map[string]map[Day]string // for each member, the days that were already copied (see copyRun.tried)
+	imported bool                      // true if Sync has succeeded and no damage was found after that
+	restored bool                      // true if the backup in restoreDir has been merged into the journal
 }
 
 // NewCopies returns a Copies and registers its handlers for requests from other members. The
 // function "others" returns the ids of these members.
 func NewCopies(j *Journal, cluster Peers, others func() []string) *Copies {
 	answerMembers(j, cluster)
-	_ = os.Remove(filepath.Join(j.cfg.Dir, exportFile)) // the file exists only after a crash
+	_ = os.Remove(filepath.Join(j.cfg.Dir, exportFile)) // a crash may have left this file behind
 	with := promauto.With(j.cfg.Registerer)
 	opts := func(name, help string) prometheus.GaugeOpts {
 		return prometheus.GaugeOpts{Name: "smppbridge_journal_" + name, Help: help}
 	}
 	with.NewGaugeFunc(opts("damaged_files", "Damaged day files that are not repaired."), func() float64 { return float64(len(daysSetAside(j))) })
-	with.NewGaugeFunc(opts("missing_seconds", "Total length of the gaps within the retention."), func() (seconds float64) {
+	with.NewGaugeFunc(opts("missing_seconds", "Total length of the periods that are missing from the journal."), func() (seconds float64) {
 		for _, g := range j.Missing(time.Time{}, time.Time{}) {
 			seconds += g.Until.Sub(g.From).Seconds()
 		}
@@ -64,9 +65,9 @@ func NewCopies(j *Journal, cluster Peers, others func() []string) *Copies {
 	}
 }
 
-// Run repairs and compares the journal until ctx ends. It logs errors and tries again. Call it
-// after the node has committed an entry, because a gap is detected only when an entry follows
-// it.
+// Run repairs and compares the journal until ctx ends. It logs errors and tries again. The
+// journal notices missing log entries only when it receives a later entry. So call Run after
+// the node has committed an entry.
 func (c *Copies) Run(ctx context.Context) error {
 	watch, compare := time.NewTicker(watchEvery), time.NewTicker(compareEvery)
 	defer watch.Stop()
@@ -158,25 +159,27 @@ func (c *Copies) copyFromMembers(ctx context.Context) (err error) {
 // Status describes a node's journal.
 type Status struct {
 	Inventory
-	BacklogBytes int64        `json:"backlog_bytes"` // size of the steps that are not yet imported into the journal
+	BacklogBytes int64        `json:"backlog_bytes"` // size of the message changes that wait to be imported
 	Damaged      []Day        `json:"damaged"`       // days whose damaged files are not repaired yet
 	Members      []Comparison `json:"members"`
 }
 
-// A Comparison compares this node with a member. It covers only days that are complete on both.
+// A Comparison compares this node's journal with the journal of another member. It covers only
+// days that are complete on both nodes.
 type Comparison struct {
 	Node      string `json:"node"`
 	Same      int    `json:"same"` // number of equal days
 	Different []Day  `json:"different,omitempty"`
-	Missing   []Gap  `json:"missing,omitempty"` // the member's gaps
-	Error     string `json:"error,omitempty"`   // the member is down, or its version has no journal
+	Missing   []Gap  `json:"missing,omitempty"` // periods that the member's journal lacks
+	Error     string `json:"error,omitempty"`   // set if the member is down or runs a release without a journal
 }
 
-// Status imports the waiting steps, lists the days and compares them with the other members.
+// Status imports the pending message changes. It then lists the days and compares them with the
+// other members.
 func (c *Copies) Status(ctx context.Context) (Status, error) {
 	importing, cancel := context.WithTimeout(ctx, statusTimeout)
 	defer cancel()
-	_ = c.j.Sync(importing) // BacklogBytes reports any steps that remain
+	_ = c.j.Sync(importing) // if the import fails, BacklogBytes shows how much remains
 	own, err := takeInventory(ctx, c.j)
 	others := c.others()
 	s := Status{Inventory: own, BacklogBytes: c.j.Backlog(), Damaged: daysSetAside(c.j), Members: make([]Comparison, len(others))}

@@ -20,8 +20,9 @@ import (
 	"smppbridge/store"
 )
 
-// A copyNetwork connects journals. Each node also knows a member named "released", which fails
-// all requests.
+// A copyNetwork connects the journals of several test nodes. Each node also knows a member
+// named "released". It simulates an older release without a journal, so all requests to it
+// fail.
 type copyNetwork struct {
 	log   importRig // assigns the indices of log entries
 	nodes []*copyNode
@@ -94,8 +95,8 @@ func (n *copyNode) expectSame(model *copyNode) {
 	}
 }
 
-// overlappingLives returns the steps of messages that are accepted around midnight, oldest step
-// first.
+// overlappingLives returns the steps (events) of messages that are accepted around midnight,
+// sorted by time.
 func overlappingLives(count int) (steps []store.Step) {
 	for i := range count {
 		steps = append(steps, deliveredLife(1+i, dayAt(importNoon).Start().UnixMilli()+int64(i-10)*301)...)
@@ -120,7 +121,7 @@ func TestJoinedNodeGetsThePast(t *testing.T) {
 			if steps, pages = steps[3:], pages+1; pages == 3 {
 				return errors.New("connection lost")
 			}
-			return a.Sync(t.Context()) // puts the source ahead of the receiver
+			return a.Sync(t.Context()) // the source now has newer data than the receiver
 		}
 		b.repair(time.Minute)
 		net.commit(steps)
@@ -128,7 +129,8 @@ func TestJoinedNodeGetsThePast(t *testing.T) {
 	})
 }
 
-// Each node misses steps of the same messages, and more steps arrive during the copy.
+// Two nodes miss different steps of the same messages. They must complete each other's
+// journals, even though more steps arrive during the copy.
 func TestIncompleteJournalsCompleteEachOther(t *testing.T) {
 	for seed := range uint64(6) {
 		synctest.Test(t, func(t *testing.T) {
@@ -154,8 +156,9 @@ func TestIncompleteJournalsCompleteEachOther(t *testing.T) {
 	}
 }
 
-// The first upgraded node has only the last steps of older messages. The next upgraded node
-// must copy these steps.
+// During an upgrade, the nodes start their journals at different times. Node a has only the
+// last steps of message 1, and node b has none. Node b must copy these steps, but only once,
+// although its gap never closes.
 func TestCommonGapIsCopiedOnce(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		net, life, pages := &copyNetwork{}, deliveredLife(1, importNoon), 0
@@ -200,7 +203,7 @@ func TestDamagedDay(t *testing.T) {
 				alone.repair(3 * compareEvery)
 				alone.expectGaps(day.Start().UnixMilli(), importNoon+4001)
 				if len(daysSetAside(b.Journal)) != 0 || name != "deleted" && len(daysSetAside(alone.Journal)) != 1 || alone.Backlog() != 0 {
-					t.Errorf("days set aside = %v (repaired node) and %v (single node), backlog = %d; want only the single node's damaged file and no backlog", daysSetAside(b.Journal), daysSetAside(alone.Journal), alone.Backlog())
+					t.Errorf("damaged days on the repaired node = %v, want none; on the single node = %v, want one; backlog = %d, want 0", daysSetAside(b.Journal), daysSetAside(alone.Journal), alone.Backlog())
 				}
 			})
 		})
@@ -226,7 +229,7 @@ func TestNodesHaveTheSameJournal(t *testing.T) {
 		expect() // node a has not imported this message yet
 		b.must(b.writeDay(past, func(conn *sqlite3.Conn) error { return conn.Exec("UPDATE counts SET delivered = 0") }))
 		expect(past)
-		b.must(b.swapDay(past, false, func() error { return os.Remove(b.Path(past)) })) // the repair that the runbook describes
+		b.must(b.swapDay(past, false, func() error { return os.Remove(b.Path(past)) })) // delete the file, as the runbook tells operators to do
 		expect()
 		b.expectSame(a)
 	})
@@ -264,7 +267,8 @@ func TestBackupIsRestored(t *testing.T) {
 		net.commit(open[3:])
 		empty := net.add(t, "empty")
 		net.commit(deliveredLife(22, importNoon+9000))
-		// A backup of the empty node must not destroy the only copy.
+		// The backup holds the only copy of the old messages. A new backup from the empty node
+		// must not destroy them.
 		for _, from := range []string{backUp(empty, 1).Superseded, dir} {
 			to := filepath.Join(empty.cfg.Dir, restoreDir)
 			empty.must(os.CopyFS(to, os.DirFS(from)))
@@ -278,7 +282,8 @@ func TestBackupIsRestored(t *testing.T) {
 	})
 }
 
-// A node that has erased a phone number copies from a node that still has it.
+// An erased phone number stays erased when the node copies from a node that still has the
+// number.
 func TestCopyKeepsAnErasure(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		net, life := &copyNetwork{}, deliveredLife(1, importNoon)

@@ -10,9 +10,9 @@ import (
 	"github.com/ncruces/go-sqlite3"
 )
 
-// A copyRun fills this journal's gaps from one source. It merges rows instead of replacing
-// files, so the import can continue and the node keeps its own steps. Two incomplete journals
-// can also complete each other.
+// A copyRun copies the periods that this journal lacks (its gaps) from one source. It merges
+// rows instead of replacing files. So the import can continue, and the node keeps its own data.
+// Two incomplete journals can also complete each other.
 //
 // A gap is closed only after its rows are copied, so an interrupted run is safe to repeat.
 type copyRun struct {
@@ -20,8 +20,9 @@ type copyRun struct {
 	name   string
 	source copySource
 
-	// tried records the gaps of both journals after the last copy of each day. The map is kept
-	// between runs. Otherwise a gap in both journals would cause a new copy in every round.
+	// tried holds, for each copied day, the gaps that both journals had afterwards. The day is
+	// copied again only if these gaps change. Otherwise a gap that both journals share would
+	// cause a new copy in every run.
 	tried map[Day]string
 
 	own, theirs Inventory
@@ -53,8 +54,8 @@ func (r *copyRun) run(ctx context.Context) (err error) {
 	return err
 }
 
-// withoutMessages returns the parts of this journal's gaps that have no messages, according to
-// the source.
+// withoutMessages returns the missing periods in which the source has no messages. There is
+// nothing to copy for them.
 func (r *copyRun) withoutMessages() []Gap {
 	periods := subtractGaps(r.own.Missing, r.theirs.lacks(Gap{Until: lastDay.End()}))
 	for _, s := range r.theirs.Days {
@@ -80,8 +81,9 @@ func (r *copyRun) copyDay(ctx context.Context, s DaySummary) error {
 		began := time.Now()
 		page, outdated, err := r.copyPage(ctx, request)
 		if err == nil && outdated {
-			// The import may have dropped a receipt step because its row did not exist yet. The
-			// rows exist now, so it is enough to copy the page one more time.
+			// The local import is ahead of the page. It may have dropped a receipt because the
+			// message's row did not exist yet. Copy a newer version of the page to get that
+			// receipt. One repetition is enough, because the rows exist now.
 			request.AtLeast = r.j.Position()
 			page, _, err = r.copyPage(ctx, request)
 		}
@@ -110,13 +112,14 @@ func (r *copyRun) copyDay(ctx context.Context, s DaySummary) error {
 	return nil
 }
 
-// copyPage merges one page. The page is outdated if the local day file has later steps.
+// copyPage fetches one page of rows and merges it. The result "outdated" is true if the local
+// file has newer data than the page.
 func (r *copyRun) copyPage(ctx context.Context, request copyRequest) (page rowPage, outdated bool, err error) {
 	if page, err = r.source.rows(ctx, request); err != nil {
 		return page, false, err
 	}
-	// First import up to the page's last entry. Otherwise a later import would add the same
-	// steps again.
+	// The local import must first reach the last log entry that the page covers. Otherwise it
+	// would later add steps that were already copied.
 	lineage := r.own.Position.Lineage
 	if err := importUpTo(ctx, r.j, Position{Lineage: lineage, Index: page.Imported[lineage]}); err != nil {
 		return page, false, err
@@ -140,7 +143,7 @@ func (r *copyRun) write(ctx context.Context, d Day, change func(*sqlite3.Conn) e
 	defer hold.Release()
 	defer r.j.noteDamage(d, &err)
 	if err := r.j.Faults()[d]; err != nil {
-		return err // the local steps of this day are not imported yet
+		return err // the local import of this day has failed and must succeed first
 	}
 	return r.j.writeDay(d, change)
 }

@@ -44,7 +44,7 @@ func (r *messageRow) merge(theirs messageRow) {
 		if r.finality() > theirs.finality() {
 			merged = *r
 		}
-		merged.phone = cmp.Or(r.phone, theirs.phone) // Journal.Erase must still find this row, so that it removes the old data from the file
+		merged.phone = cmp.Or(r.phone, theirs.phone) // keep the number for now, so that Journal.Erase finds the row and wipes its old data
 	case len(onlyOwn) == 0:
 	case len(extraLines(theirs.steps, r.steps)) == 0:
 		merged = *r
@@ -67,7 +67,8 @@ func (r *messageRow) merge(theirs messageRow) {
 	*r = merged
 }
 
-// finality ranks a row: 2 if delivered, 1 for another final state, and 0 for an open message.
+// finality ranks a row. It returns 2 if the message is delivered, 1 for any other final state,
+// and 0 otherwise.
 func (r *messageRow) finality() int {
 	switch {
 	case r.state == StateDelivered:
@@ -87,8 +88,9 @@ func (r *messageRow) fillFrom(o *messageRow) {
 	r.shape, r.policy, r.callSegments = cmp.Or(r.shape, o.shape), cmp.Or(r.policy, o.policy), cmp.Or(r.callSegments, o.callSegments)
 }
 
-// extraLines returns the lines that are in "steps" but not in "other". It compares only time
-// and kind, because the remaining fields depend on earlier lines.
+// extraLines returns the lines that are in "steps" but not in "other". It compares only the
+// time and kind of each line. The remaining fields depend on earlier lines, so they can differ
+// between journals.
 func extraLines(steps, other []byte) (extra []string) {
 	if len(steps) == 0 {
 		return nil

@@ -11,27 +11,27 @@ import (
 	"github.com/ncruces/go-sqlite3"
 )
 
-// These are the subjects of requests between nodes. If storedColumns changes, subjectRows must
-// get a new value.
+// These constants name the types of requests between nodes. The format of a row depends on
+// storedColumns. If the columns change, subjectRows must get a new value.
 const (
 	subjectInventory = "journal.days"
 	subjectRows      = "journal.rows1"
 )
 
 const (
-	rowPageBytes  = 512 << 10 // small enough that a page with one extra row, encoded as base64, fits in a 1 MiB answer
+	rowPageBytes  = 512 << 10 // target size of a page; the response must stay below 1 MiB after base64 encoding
 	memberTimeout = 20 * time.Second
 	importTimeout = 5 * time.Second
 )
 
-// A copySource is a member's journal or a backup.
+// A copySource supplies missing data. It is another cluster member's journal or a backup.
 type copySource interface {
 	inventory(context.Context, copyRequest) (Inventory, error)
 	rows(context.Context, copyRequest) (rowPage, error)
 }
 
 type copyRequest struct {
-	AtLeast Position `json:"at_least,omitzero"` // a member imports up to this entry before it answers
+	AtLeast Position `json:"at_least,omitzero"` // the member must import up to this log entry before it responds
 	Day     Day      `json:"day,omitzero"`
 	After   int64    `json:"after,omitzero"` // the last message number of the previous page
 }
@@ -40,8 +40,8 @@ type copyRequest struct {
 // no state.
 type rowPage struct {
 	Rows     []byte            `json:"rows"`
-	Next     int64             `json:"next"`     // 0 on the last page
-	Imported map[string]uint64 `json:"imported"` // the day's last imported index in each lineage
+	Next     int64             `json:"next"`     // copyRequest.After for the next page, or 0 on the last page
+	Imported map[string]uint64 `json:"imported"` // for each Raft log (lineage), the last index imported into this day
 	Missing  []Gap             `json:"missing"`
 }
 
@@ -98,7 +98,7 @@ func answerMembers(j *Journal, cluster Peers) {
 	})
 }
 
-// importUpTo waits until the node has applied and imported an entry.
+// importUpTo waits until the node has applied the log entry p and imported it into the journal.
 func importUpTo(ctx context.Context, j *Journal, p Position) error {
 	ctx, cancel := context.WithTimeout(ctx, importTimeout)
 	defer cancel()

@@ -17,11 +17,11 @@ import (
 // maxGroups is the maximum number of groups in one call of Count. It limits memory use.
 const maxGroups = 200_000
 
-// Count sums the matching messages, grouped by the given columns. It waits for the import like
-// Find.
+// Count sums the matching messages, grouped by the given columns. Like Find, it first waits
+// briefly until recent changes are imported.
 //
-// The sums include messages to forgotten phone numbers, so that bills stay correct. A filter
-// with a phone number or an id excludes those messages.
+// The sums include messages whose phone number was erased on request, so that bills stay
+// correct. A filter with a phone number or an id excludes those messages.
 func (j *Journal) Count(ctx context.Context, q CountQuery) (_ Counts, err error) {
 	c := groupCounter{by: append([]string{}, q.By...), level: minutesLevel(q), groups: map[string]*groupSums{}}
 	for i, name := range q.By {
@@ -98,18 +98,19 @@ func (g *groupSums) sums() Sums {
 	return Sums{g[0], g[1], g[2], g[3], g[4], g[5], billing.Amount(g[6]), float64(g[7]) / 1000}
 }
 
-// A groupCounter sums rows in a map. GROUP BY would sort all rows of a day first.
+// A groupCounter sums rows in a map. This is faster than SQL's GROUP BY, which would first sort
+// all rows of a day.
 type groupCounter struct {
 	*search
 	by     []string
-	level  int                   // see minutesLevel
-	groups map[string]*groupSums // the key has the values of the columns, each followed by keyEnd
+	level  int                   // level of detail to read from the minutes table; see minutesLevel
+	groups map[string]*groupSums // keyed by the column values, each followed by keyEnd
 }
 
-const keyEnd = "\x00\xff" // sorts before all text, and is not valid UTF-8
+const keyEnd = "\x00\xff" // this separator sorts first and cannot occur in UTF-8 text
 
-// addDay adds one day to the sums. It uses the counts table where possible, and otherwise the
-// minutes or the messages table.
+// addDay adds one day to the sums. It prefers the precomputed sums of the counts table. If
+// these lack the needed detail, it reads the minutes table or the messages table.
 func (c *groupCounter) addDay(conn *sqlite3.Conn, d Day) error {
 	if possible, err := c.mayMatch(conn); !possible {
 		return err
@@ -119,8 +120,8 @@ func (c *groupCounter) addDay(conn *sqlite3.Conn, d Day) error {
 	}
 	needsMessages := len(c.details.with(c.period(d)).terms) > 0 ||
 		slices.ContainsFunc(c.by, func(name string) bool { _, sql := groupColumn(name, d); return sql == "" })
-	// The condition "mixed" finds rows of the counts table that are not detailed enough for
-	// this query. It applies only to rows without an error code.
+	// A row of the counts table can combine messages that this query must separate. The SQL
+	// condition "mixed" finds such rows. It is applied only to rows without an error code.
 	var mixed string
 	switch {
 	case needsMessages:

@@ -5,7 +5,8 @@ import (
 	"strings"
 )
 
-// carrierPrefixes lists the prefixes of the mainland carriers. The first match applies.
+// carrierPrefixes lists the phone number prefixes of the carriers in mainland China. The first
+// match applies.
 var carrierPrefixes = [...]struct {
 	carrier  string
 	digits   int
@@ -19,10 +20,10 @@ var carrierPrefixes = [...]struct {
 	{"broadnet", 3, "192"},
 }
 
-// Carrier derives the mainland carrier from the prefix of a message's phone number. The names are
-// Alibaba Cloud's operator codes, and "broadnet" for China Broadnet. A reseller's prefix counts for
-// its host network, and a ported number counts for its first carrier. Foreign, erased and
-// unlisted numbers are "other".
+// Carrier returns the carrier in mainland China that a phone number's prefix belongs to. The
+// names are Alibaba Cloud's operator codes, plus "broadnet" for China Broadnet. For a virtual
+// operator, it returns the carrier that owns the network. For a ported number, it returns the
+// original carrier. It returns "other" for foreign, erased and unknown numbers.
 func Carrier(phone, class string) string {
 	if len(phone) != 11 || class == "international" {
 		return "other"

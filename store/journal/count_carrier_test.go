@@ -20,7 +20,8 @@ func TestCountByCarrier(t *testing.T) {
 			t.Errorf("Carrier(%q) = %s, want %s", phone, got, want)
 		}
 		n++
-		// The template repeats the phone number, so that each number has its own group.
+		// The phone number is also used as the template code, so that each number gets its own
+		// group.
 		r.add(store.Step{Number: n, AcceptedAt: searchDay.Start().UnixMilli(), Account: "shop", Phone: phone,
 			TemplateCode: phone, Route: "main", Ending: store.EndDelivered, Err: "000"})
 	}

@@ -12,7 +12,9 @@ import (
 // noLevel means that the minutes table lacks a column that the query needs.
 const noLevel = -1
 
-// minutesLevel returns the lowest level of the minutes table that can answer q, or noLevel.
+// minutesLevel returns the least detailed level of the minutes table that can answer q, or
+// noLevel. The table holds sums per minute at three levels: in total, by template and by
+// account.
 func minutesLevel(q CountQuery) int {
 	if q.Filter != (Filter{Account: q.Account, Template: q.Template, State: q.State, Err: q.Err, Since: q.Since, Before: q.Before}) {
 		return noLevel
@@ -49,8 +51,9 @@ func (s *search) millisOf(d Day) (since, before int64) {
 	return since, before
 }
 
-// narrow adds the number range of the searched period to a condition for the messages table.
-// The result matches the same rows, but SQLite reads fewer.
+// narrow speeds up a condition for the messages table. It adds the range of message numbers
+// that were accepted in the searched period. The result matches the same rows, but SQLite has
+// fewer rows to read.
 func (s *search) narrow(conn *sqlite3.Conn, d Day, where condition) (condition, error) {
 	if s.personal || len(s.period(d).terms) == 0 {
 		return where, nil
@@ -78,8 +81,8 @@ func (c *groupCounter) addPeriod(conn *sqlite3.Conn, d Day) error {
 	return c.addMessages(conn, d, where)
 }
 
-// addMinutes reads the whole minutes of the period from the minutes table. It reads a partial
-// minute at either end from the messages table.
+// addMinutes reads the complete minutes of the period from the minutes table. If the period
+// starts or ends within a minute, that minute is read from the messages table.
 func (c *groupCounter) addMinutes(conn *sqlite3.Conn, d Day) error {
 	since, before := c.millisOf(d)
 	whole := []int64{}
@@ -97,7 +100,8 @@ func (c *groupCounter) addMinutes(conn *sqlite3.Conn, d Day) error {
 	if err != nil {
 		return err
 	}
-	// With a list of minutes instead of a range, SQLite can also use the later columns of the key.
+	// List the minutes individually. With a range, SQLite could not use the index for the key
+	// columns after "minute".
 	where := c.messages(d).and(fmt.Sprint("level = ", c.level)).and("minute IN (SELECT value FROM json_each(?))", string(list))
 	if c.level != levelAccount {
 		where = where.and("system_id = ''")

@@ -5,8 +5,9 @@ import (
 	"math"
 )
 
-// TimeLimits lists the values of the column "within", in seconds. A delivered message has the
-// lowest limit that it met. The column is empty for all other messages.
+// TimeLimits lists the values of the column "within", in seconds. The column shows the smallest
+// limit within which a message was delivered. It is empty if the message took longer or was not
+// delivered.
 var TimeLimits = [...]int{5, 10, 30, 60}
 
 func withinSQL() string {
@@ -20,15 +21,15 @@ func withinSQL() string {
 // firstTriesSQL implements Filter.FirstTries. See appendStepLine for the format of the steps.
 const firstTriesSQL = "NOT instr(steps, ' retry') AND NOT instr(steps, ' second_of')"
 
-// DeliversLess reports whether the delivered share of a is significantly lower than that of b.
-// The two confidence intervals must not overlap.
+// DeliversLess reports whether a has a significantly lower delivery rate than b. The difference
+// is significant if the two confidence intervals do not overlap.
 func DeliversLess(a, b Sums) bool {
 	_, high := interval(a)
 	low, _ := interval(b)
 	return high < low
 }
 
-// interval returns the Wilson score interval of the delivered share, for a confidence of 99%.
+// interval returns the 99% confidence interval of the delivery rate (Wilson score interval).
 func interval(s Sums) (low, high float64) {
 	if s.Ended == 0 {
 		return 0, 1

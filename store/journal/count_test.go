@@ -18,8 +18,8 @@ type modelMessage struct {
 	columns map[string]string
 }
 
-// addModelMessages fills three days. Each day has more kinds of messages than the previous
-// one, so that Count reads the days in different ways.
+// addModelMessages adds messages for three days. Each day has more kinds of outcomes than the
+// previous one, so that the days exercise different code paths in Count.
 func addModelMessages(r *searchRig, random *rand.Rand) (list []modelMessage) {
 	kinds := []struct {
 		ending                          store.Ending
@@ -99,14 +99,14 @@ func TestFindAndCountAgreeWithAModel(t *testing.T) {
 			want[fmt.Sprint(key)], total, numbers = m.addTo(want[fmt.Sprint(key)]), m.addTo(total), append(numbers, m.number)
 		}
 		if found := r.numbers(f, 1+random.IntN(50)); found != fmt.Sprintf("%d", numbers) {
-			t.Fatalf("messages of %+v = %s, want %d", f, found, numbers)
+			t.Fatalf("Find with filter %+v = %s, want %d", f, found, numbers)
 		}
 		counts := r.count(f, by...)
 		for _, g := range counts.Groups {
 			got[fmt.Sprint(g.Key)] = g.Sums
 		}
 		if !maps.Equal(got, want) || counts.Total != total || len(counts.Missing) > 0 {
-			t.Fatalf("counts of %+v = %+v, want %+v; log: %s", f, counts, want, &r.logged)
+			t.Fatalf("Count with filter %+v = %+v, want %+v; log: %s", f, counts, want, &r.logged)
 		}
 	}
 }

@@ -28,7 +28,8 @@ func (f *dayFiles) noteDamage(d Day, err *error) {
 	}
 }
 
-// checkPages reads all pages of a file. Its error omits SQLite's findings, which may quote rows.
+// checkPages runs SQLite's integrity check on a file. The error omits the details, because they
+// may contain personal data from the rows.
 func checkPages(conn *sqlite3.Conn) error {
 	sound, err := selectInt(conn, "SELECT quick_check = 'ok' FROM pragma_quick_check")
 	if err == nil && sound == 0 {
@@ -49,7 +50,8 @@ func knownDamage(j *Journal) map[Day]error {
 	return days
 }
 
-// setDamagedAside renames the damaged files and records their days as gaps.
+// setDamagedAside renames the damaged files and records that their days are missing from the
+// journal.
 func setDamagedAside(ctx context.Context, j *Journal) error {
 	hold, err := j.Hold(ctx)
 	if err != nil {
@@ -69,7 +71,7 @@ func setDamagedAside(ctx context.Context, j *Journal) error {
 // daysSetAside returns the days whose damaged file is still kept.
 func daysSetAside(j *Journal) []Day {
 	days := []Day{}
-	entries, _ := os.ReadDir(j.cfg.Dir) // the housekeeping reports this error
+	entries, _ := os.ReadDir(j.cfg.Dir) // the periodic cleanup (housekeeping.go) reports an unreadable directory
 	for _, e := range entries {
 		name, isAside := strings.CutSuffix(e.Name(), ".db"+damagedSuffix)
 		if d, err := ParseDay(name); isAside && err == nil {

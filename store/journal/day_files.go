@@ -23,18 +23,18 @@ var ErrNoDay = errors.New("the journal has no such day")
 
 const (
 	maxReaders   = 8  // maximum number of concurrent calls of Read
-	maxIdleConns = 64 // each connection uses about 1 MiB
+	maxIdleConns = 64 // maximum number of idle connections; each uses about 1 MiB
 	idleConnFor  = time.Minute
 )
 
-// dayFiles owns the day files and the connections to them.
+// dayFiles manages the journal's SQLite files, one per day, and the connections to them.
 type dayFiles struct {
 	dir     string
-	readers chan struct{} // a semaphore
+	readers chan struct{} // semaphore that enforces maxReaders
 	damaged sync.Map      // maps a damaged Day to the error that revealed the damage
 
 	mu    sync.Mutex
-	locks map[Day]*sync.RWMutex // guarded by mu; RLock to use a file, Lock to replace it
+	locks map[Day]*sync.RWMutex // guarded by mu; users of a file take its read lock, and swapDay takes the write lock
 	exist map[Day]bool          // guarded by mu
 	idle  map[Day]idleConn      // guarded by mu; nil after Close
 }
@@ -84,7 +84,7 @@ func (f *dayFiles) lockOf(d Day) *sync.RWMutex {
 	return f.locks[d]
 }
 
-// Read passes a connection to a day's file to the callback. Running statements are interrupted
+// Read calls the callback with a connection to a day's file. Running statements are interrupted
 // when ctx ends. The callback must close its statements. It must not change the file or call
 // Read.
 func (f *dayFiles) Read(ctx context.Context, d Day, read func(*sqlite3.Conn) error) (err error) {
@@ -117,8 +117,8 @@ func (f *dayFiles) Read(ctx context.Context, d Day, read func(*sqlite3.Conn) err
 	return errors.Join(err, closeConn(conn))
 }
 
-// wrapDayError adds the day to *err, and must be deferred. It also turns a panic into an error,
-// because the driver panics when a damaged file exhausts its memory.
+// wrapDayError adds the day to *err. It must be deferred, because it also turns a panic into an
+// error. The SQLite driver panics when a damaged file makes it run out of memory.
 func wrapDayError(d Day, err *error) {
 	if p := recover(); p != nil {
 		*err = fmt.Errorf("panic: %v", p)
@@ -164,7 +164,8 @@ func (f *dayFiles) closeIdle(final bool) (err error) {
 }
 
 // writeDay runs the callback in a durable transaction, and then closes the callback's
-// statements. It creates the file if needed. The caller must have a Hold.
+// statements. It creates the file if needed. The caller must have exclusive write access
+// (Journal.Hold).
 func (f *dayFiles) writeDay(d Day, change func(*sqlite3.Conn) error) (err error) {
 	defer wrapDayError(d, &err)
 	if !f.hasDay(d) {
@@ -205,7 +206,7 @@ func (f *dayFiles) createDay(d Day) error {
 	return f.installDay(d, temp)
 }
 
-// installDay syncs the file at path and makes it the file of d.
+// installDay syncs the file at path and renames it to the file name of day d.
 func (f *dayFiles) installDay(d Day, path string) error {
 	file, err := os.Open(path)
 	if err != nil {
@@ -217,14 +218,14 @@ func (f *dayFiles) installDay(d Day, path string) error {
 	return f.swapDay(d, true, func() error { return os.Rename(path, f.Path(d)) })
 }
 
-// swapDay calls swap while no connection uses the day's file. It first removes the write-ahead
-// log, which SQLite would apply to the next file of that name.
+// swapDay calls swap to replace or remove a day's file while no connection uses it. It first
+// removes the write-ahead log. Otherwise SQLite would apply the old log to the new file.
 func (f *dayFiles) swapDay(d Day, existsAfter bool, swap func() error) error {
 	lock := f.lockOf(d)
 	lock.Lock()
 	defer lock.Unlock()
 	if conn := f.takeIdle(d); conn != nil {
-		_ = closeConn(conn) // the file is being discarded, and may be damaged
+		_ = closeConn(conn) // ignore errors, because the old file is discarded
 	}
 	if err := errors.Join(os.RemoveAll(f.Path(d)+"-wal"), os.RemoveAll(f.Path(d)+"-shm")); err != nil {
 		return err

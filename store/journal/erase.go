@@ -51,8 +51,8 @@ func eraseRows(conn *sqlite3.Conn, phones string) error {
 	if err := s.Exec(); err != nil {
 		return err
 	}
-	// Unused parts of pages may hold old copies of the rows, so VACUUM rebuilds the file.
-	// VACUUM cannot run within a transaction. It needs a temporary file, because a large day
-	// does not fit into memory.
+	// The file's free space may still hold old copies of the rows, so VACUUM rebuilds the file.
+	// VACUUM cannot run within a transaction. It uses a temporary file, because the data of a
+	// busy day does not fit into memory.
 	return conn.Exec("COMMIT; PRAGMA temp_store = FILE; VACUUM; PRAGMA wal_checkpoint(TRUNCATE); BEGIN")
 }

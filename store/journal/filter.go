@@ -32,11 +32,13 @@ type Filter struct {
 	Slower    string `json:"slower,omitempty"`     // a duration such as 30s; selects delivered messages that took longer
 	Receipt   string `json:"receipt,omitempty"`    // waiting, delivered, refused or expired
 
-	// FirstTries excludes retried messages, and the second SMS of a one-time code.
+	// FirstTries excludes retried messages. It also excludes the second SMS that is sent when a
+	// one-time code gets no delivery report.
 	FirstTries bool `json:"-"`
 
-	// ExactID makes an ambiguous ID an error. An ID is ambiguous if it matches only after a
-	// conversion (see convertedSpellings), or if several accounts have received it.
+	// If ExactID is true, an ambiguous ID is an error. An ID is ambiguous if several accounts
+	// have received it. It is also ambiguous if it matches only after a conversion, for example
+	// from decimal to hexadecimal.
 	ExactID bool `json:"-"`
 
 	// A message matches if Since <= its time of acceptance < Before. If Since is zero, a search
@@ -56,8 +58,8 @@ type Query struct {
 	Filter
 	After    string `json:"after,omitempty"`    // Page.Next from the previous page
 	Limit    int    `json:"limit,omitempty"`    // page size, up to MaxLimit; 0 means DefaultLimit
-	Unmasked bool   `json:"unmasked,omitempty"` // return whole phone numbers and stored texts; this is logged
-	Steps    bool   `json:"steps,omitempty"`    // fill Record.Steps
+	Unmasked bool   `json:"unmasked,omitempty"` // if true, full phone numbers and texts are returned, and the query is logged
+	Steps    bool   `json:"steps,omitempty"`    // if true, each message includes its events (Record.Steps)
 	Remote   string `json:"-"`                  // identifies the caller in the log
 }
 

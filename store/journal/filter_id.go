@@ -32,7 +32,7 @@ func cleanID(id string) string {
 	return strings.TrimSpace(strings.TrimPrefix(id, "id:"))
 }
 
-// A spelling is a message_id in one format.
+// A formattedID is a message_id together with its format.
 type spelling struct {
 	shape store.Shape
 	id    string
@@ -48,8 +48,8 @@ func exactSpellings(id string) (list []spelling) {
 	return list
 }
 
-// convertedSpellings returns the message_ids that a client may have turned into id. Clients drop
-// leading zeros, and convert between hexadecimal and decimal.
+// convertedSpellings returns the original message_ids that id may stand for. Some clients drop
+// leading zeros, or convert between hexadecimal and decimal.
 func convertedSpellings(id string) (list []spelling) {
 	id, isHex := strings.CutPrefix(id, "0x")
 	if !isHex && strings.HasPrefix(id, "0") && exactSpellings(id) != nil {
@@ -67,8 +67,8 @@ func convertedSpellings(id string) (list []spelling) {
 }
 
 // addID restricts the search to the messages whose message_id is f.ID. If there are none, it
-// treats f.ID as a provider's id and searches the steps. It reports whether f.ID is a
-// message_id.
+// treats f.ID as a provider's id and looks for it in the "steps" column. It reports whether
+// f.ID is a message_id.
 func (s *search) addID(ctx context.Context, f Filter) (isMessageID bool, err error) {
 	id := cleanID(f.ID)
 	messageID, number := SplitRef(id)
@@ -82,7 +82,7 @@ func (s *search) addID(ctx context.Context, f Filter) (isMessageID bool, err err
 			return false, err
 		}
 		var numbers []store.Number
-		var pairs []string // another day may have the same number in another format
+		var pairs []string // also compare the id format, because another day may have the same number
 		for _, r := range rows {
 			numbers = append(numbers, cmp.Or(r.whole, r.Number))
 			pairs = append(pairs, fmt.Sprintf("(%d, %d)", cmp.Or(r.whole, r.Number), r.shape))
@@ -92,9 +92,11 @@ func (s *search) addID(ctx context.Context, f Filter) (isMessageID bool, err err
 			return true, nil
 		}
 	}
-	// The prefix distinguishes an upstream's id from a message_id with the same digits.
+	// An upstream SMSC's id can look like a message_id. The user can add the prefix "biz_id="
+	// to distinguish them.
 	s.providerID = cmp.Or(strings.TrimPrefix(id, "biz_id="), id)
-	// contains_id rejects most rows quickly, and search.admits checks the others.
+	// The SQL function contains_id excludes most rows quickly. search.admits then checks the
+	// remaining rows exactly.
 	s.details = s.details.and("contains_id(steps)")
 	return false, nil
 }
@@ -122,8 +124,9 @@ func longestWithoutLetters(id []byte) (longest []byte) {
 	return longest
 }
 
-// containsID reports whether steps contains id, ignoring case. The anchor is a substring of id
-// without letters, so a fast exact search can find the candidates.
+// containsID reports whether steps contains id, ignoring case. The anchor must be a substring
+// of id without letters. Case does not matter for the anchor, so the fast bytes.Index can find
+// the possible positions.
 func containsID(steps, id, anchor []byte) bool {
 	offset := bytes.Index(id, anchor)
 	for len(steps) >= len(id) {
@@ -139,8 +142,9 @@ func containsID(steps, id, anchor []byte) bool {
 	return false
 }
 
-// checkExactID implements Filter.ExactID for the rows that have the id. Only the account can
-// resolve an ambiguous id. Another filter, such as the state, could select the wrong message.
+// checkExactID returns an error if an id is ambiguous (see Filter.ExactID). The rows are all
+// matches of the id. Only the account may be used to choose between them. Another filter, such
+// as the state, could select the wrong message.
 func checkExactID(rows []foundRow, account string, converted bool) error {
 	for _, r := range rows {
 		switch {
@@ -153,7 +157,8 @@ func checkExactID(rows []foundRow, account string, converted bool) error {
 	return nil
 }
 
-// hasProviderID reports whether id is the OutId, RequestId or BizId of e. A BizId may lack its "^0".
+// hasProviderID reports whether id is the OutId, RequestId or BizId of e. A BizId also matches
+// without its suffix, such as "^0".
 func (e Event) hasProviderID(id string) bool {
 	short, _, _ := strings.Cut(e.BizID, "^")
 	return slices.ContainsFunc([]string{e.OutID, e.RequestID, e.BizID, short}, func(s string) bool { return strings.EqualFold(s, id) })
@@ -182,8 +187,8 @@ func (s *search) rowsWithID(ctx context.Context, spellings []spelling) (rows []f
 	return rows, nil
 }
 
-// The each method visits a day's rows that have this message_id. In the short formats, several
-// message numbers share one message_id.
+// The method "each" visits a day's rows that have this message_id. Short id formats wrap
+// around, so several message numbers can have the same message_id.
 func (sp spelling) each(conn *sqlite3.Conn, visit func(foundRow) bool) error {
 	for below := store.Number(math.MaxInt64); ; {
 		last, err := selectInt(conn, fmt.Sprint("SELECT max(number) FROM messages WHERE number < ", uint64(below)))

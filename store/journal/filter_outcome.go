@@ -8,10 +8,12 @@ import (
 	"smppbridge/store"
 )
 
-// maxWaitingReceipts bounds the memory of a search for waiting receipts.
+// maxWaitingReceipts is the maximum number of undelivered receipts that a search loads into
+// memory.
 const maxWaitingReceipts = 200_000
 
-// Outboxes reads the receipts that wait for their clients. *store.Store implements it.
+// Outboxes gives access to the receipts that are not yet delivered to the clients. *store.Store
+// implements it.
 type Outboxes interface {
 	OutboxAccounts() []string
 	Outbox(account string, afterSeq uint64, limit int) ([]store.Receipt, error)

@@ -19,8 +19,9 @@ var (
 	maskedPhone = regexp.MustCompile(`^(?:\+|00)?(?:86)?(\d{0,15}\*\d{0,15})$`)
 )
 
-// PhoneCondition converts a typed phone number to an SQL condition on the phone column. The
-// number may be masked. The error wraps ErrBadQuery and never quotes the number.
+// PhoneCondition converts a phone number that a user entered to an SQL condition on the phone
+// column. The number may be masked, as in 138****0000. The error wraps ErrBadQuery and never
+// quotes the number.
 //
 // Only digits and "*" are copied from the input, so the SQL is safe without parameters.
 func PhoneCondition(typed string) (string, error) {
@@ -28,7 +29,7 @@ func PhoneCondition(typed string) (string, error) {
 	s = phoneNoise.ReplaceAllString(phoneFloat.ReplaceAllString(s, "$1"), "")
 	masked := maskedPhone.FindStringSubmatch(phoneMask.ReplaceAllString(s, "*"))
 	switch {
-	case masked != nil && masked[1] == "*": // logs hide all digits of short numbers
+	case masked != nil && masked[1] == "*": // a fully masked number must be short, because only short numbers are masked completely
 		return "length(phone) BETWEEN 1 AND 9", nil
 	case masked != nil:
 		return "phone GLOB '" + masked[1] + "'", nil
@@ -42,8 +43,9 @@ func PhoneCondition(typed string) (string, error) {
 	if s[0] == '+' || strings.HasPrefix(s, "00") || provider.IsMainlandMobile(digits) {
 		return "phone = '" + digits + "'", nil
 	}
-	// An account's country_code may have added up to three digits to this number. The range
-	// skips the mainland numbers in the index, which all begin with 1.
+	// The stored number may have up to three more digits in front, from the account's
+	// country_code. So match the end of the number. To keep this fast, BETWEEN skips the
+	// numbers of mainland China, which all begin with 1.
 	return fmt.Sprintf("(phone IN ('%[1]s', '1%[1]s') OR phone BETWEEN '2' AND ':' AND phone GLOB '*%[1]s' AND length(phone) <= %d)",
 		digits, len(digits)+3), nil
 }

@@ -11,9 +11,11 @@ import (
 	"smppbridge/store"
 )
 
-// Ref returns the message_id, a dot and the message number. Filter.ID and Filter.SamePhone accept
-// this form. It names exactly one message, whereas the destinations of a submit_multi share their
-// message_id, and accounts with different id formats can receive the same one.
+// Ref returns a unique reference to the message: the message_id, a dot and the message number.
+// Filter.ID and Filter.SamePhone accept this form.
+//
+// A message_id alone is not always unique. All destinations of a submit_multi share one id.
+// Accounts with different id formats can also receive the same id.
 func (r Record) Ref() string { return fmt.Sprintf("%s.%d", r.MessageID, uint64(r.Number)) }
 
 // SplitRef reverses Record.Ref. For any other text, it returns that text and 0.

@@ -41,8 +41,8 @@ func (q *Query) position() (p pagePosition, err error) {
 }
 
 // Find returns one page of the matching messages, newest first. For the first page, it waits up
-// to two seconds for the import. If the import takes longer, Page.Missing includes the
-// remaining period.
+// to two seconds until recent changes are imported. If the import takes longer, Page.Missing
+// lists the period that is not imported yet.
 func (j *Journal) Find(ctx context.Context, q Query) (Page, error) {
 	after, err := q.position()
 	if err != nil {
@@ -81,7 +81,8 @@ func (j *Journal) Find(ctx context.Context, q Query) (Page, error) {
 	return page, nil
 }
 
-// newest returns up to limit matching rows that follow the position.
+// newest returns the matching rows after the given position, newest first. The argument limit
+// is the maximum number of rows.
 func (s *search) newest(ctx context.Context, after pagePosition, limit int) (rows []foundRow, err error) {
 	for _, d := range s.days() {
 		where := s.messages(d)

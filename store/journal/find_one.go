@@ -9,9 +9,10 @@ import (
 
 // A StepsQuery names one message for Journal.Steps.
 type StepsQuery struct {
-	MessageID string // exactly as the ESME received it; selects the newest match
+	MessageID string // the id exactly as the ESME received it; the newest match is used
 
-	// Number and AcceptedAt replace MessageID if the caller knows them. They avoid a search of all days.
+	// Number and AcceptedAt can be given instead of MessageID. Then only one day has to be
+	// searched.
 	Number     store.Number
 	AcceptedAt time.Time
 
@@ -22,14 +23,15 @@ type StepsQuery struct {
 
 // A Timeline is the answer to a StepsQuery.
 type Timeline struct {
-	Record               // the message and its steps, with the phone number masked; Number is 0 if the message was not found
-	Ending  store.Ending // 0 while the message is open
-	Carrier string       // see the function Carrier
-	IsPart  bool         // the query named one part; Record describes the whole long message
+	Record               // the message, with a masked phone number; Number is 0 if it was not found
+	Ending  store.Ending // final state, or 0 if the message is not final
+	Carrier string       // mobile network of the phone number
+	IsPart  bool         // true if the query named a part; Record then describes the whole long message
 	Missing []Gap
 }
 
-// Steps returns one message with its steps. For a submit_multi it returns the first destination.
+// Steps returns one message with its steps (events). For a submit_multi it returns the message
+// to the first destination.
 func (j *Journal) Steps(ctx context.Context, q StepsQuery) (t Timeline, err error) {
 	s := &search{journal: j}
 	imported := q.Wait && j.catchUp.wait(ctx, j, searchWait) || !q.Wait && j.catchUp.poll(ctx, j)

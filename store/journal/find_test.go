@@ -67,10 +67,10 @@ func TestFindByIDInEverySpelling(t *testing.T) {
 		}
 	}
 	if got := r.find(Query{Filter: Filter{ID: "0000000050"}}).Messages[0].MessageID; got != "0000000050" {
-		t.Errorf("message_id of the second destination = %s, want the first destination's", got)
+		t.Errorf("message_id of the second destination = %s, want the same id as the first destination", got)
 	}
 	if got := r.numbers(Filter{Phone: "13900000000", State: "waiting"}, 2); strings.HasSuffix(got, " 3]") {
-		t.Errorf("messages in the default period = %s, want no message 3, which is 100 days old", got)
+		t.Errorf("messages in the default period = %s; message 3 is 100 days old and must not be listed", got)
 	}
 }
 
@@ -113,10 +113,10 @@ func TestFindMasksUnlessRequested(t *testing.T) {
 	}
 	q.Unmasked = true
 	if m := r.find(q).Messages[0]; m.Phone != q.Phone || m.Text != "private" {
-		t.Errorf("record = %+v, want its whole number and text", m)
+		t.Errorf("record = %+v, want the full phone number and the text", m)
 	}
 	if log := r.logged.String(); !strings.Contains(log, `unmasked numbers" remote=desk`) || strings.Contains(log, q.Phone) {
-		t.Errorf("log = %q, want the request without the number", log)
+		t.Errorf("log = %q, want a line about the unmasked search that omits the phone number", log)
 	}
 }
 
@@ -132,7 +132,7 @@ func TestHiddenPhoneOnlyStaysInSums(t *testing.T) {
 	}
 	for f, want := range map[Filter]int64{{}: 5, {Phone: r.hidden}: 0, {Phone: "138*"}: 2, {ID: "1"}: 0} {
 		if got := r.count(f).Total.Accepted; got != want {
-			t.Errorf("count of %+v = %d, want %d", f, got, want)
+			t.Errorf("count with filter %+v = %d, want %d", f, got, want)
 		}
 	}
 	if line, err := r.Steps(t.Context(), StepsQuery{MessageID: "0000000001"}); line.Number != 0 || err != nil {
@@ -195,7 +195,7 @@ func TestBadAndCancelledQueriesFail(t *testing.T) {
 		{Filter: Filter{Since: searchDay.End(), Before: searchDay.Start()}},
 	} {
 		if _, err := r.Find(t.Context(), q); !errors.Is(err, ErrBadQuery) || strings.Contains(err.Error(), "38001") {
-			t.Errorf("Find(%+v) = %v, want ErrBadQuery without the number", q, err)
+			t.Errorf("Find(%+v): error = %v, want an ErrBadQuery that omits the phone number", q, err)
 		}
 	}
 	for _, by := range [][]string{{"phone"}, {""}, {"day", "day"}} {
@@ -212,6 +212,6 @@ func TestBadAndCancelledQueriesFail(t *testing.T) {
 	read := 0
 	r.cfg.Hidden = func(string, time.Time) bool { read++; cancel(); return false }
 	if _, err := r.Find(ctx, Query{}); !errors.Is(err, context.Canceled) || read == 50 {
-		t.Errorf("Find = %v after %d rows, want an early cancellation", err, read)
+		t.Errorf("Find returned the error %v after %d rows, want context.Canceled before the last row", err, read)
 	}
 }

@@ -19,7 +19,8 @@ import (
 const reasonSQL = `CASE WHEN state NOT IN ('failed', 'unknown') THEN '' WHEN ending = 3 THEN 'expired'
 	WHEN ending = 4 AND code <> '` + store.CodeNotNeeded + `' THEN 'cancelled' WHEN code <> '' THEN code ELSE err END`
 
-// A foundRow is a row of the messages table. Its Record is unmasked and has no Steps.
+// A foundRow is a row of the messages table. Its Record has the full phone number, and
+// Record.Steps is empty.
 type foundRow struct {
 	Record
 	whole  store.Number
@@ -88,8 +89,8 @@ func (s *search) rowsOf(ctx context.Context, days []Day, numbers ...store.Number
 	return rows, err
 }
 
-// events returns the steps of a message in their order. A long message includes the acceptance
-// and the receipts of its parts.
+// events returns the events of a message in chronological order. For a long message, they
+// include the acceptance and the receipt of each part.
 func (s *search) events(ctx context.Context, r foundRow) ([]Event, error) {
 	parts, err := s.rowsNear(ctx, r.AcceptedAt, r.parts...)
 	var first, last []Event

@@ -12,10 +12,11 @@ import (
 // lastDay is a day far in the future, after the date of any message.
 const lastDay Day = 1 << 20
 
-// Missing returns the gaps in the given period, oldest first. A zero time means no limit. A
-// message that was accepted within a gap may be absent or lack steps.
+// Missing returns the gaps in the given period, oldest first. A zero time means no limit. A gap
+// is a period for which the journal is incomplete. Messages that were accepted in a gap may be
+// missing, or may lack some events.
 //
-// The days that Faults returns are gaps too. The time before FirstDay is not a gap.
+// A day whose import has failed is also a gap. The time before FirstDay is not a gap.
 func (j *Journal) Missing(from, until time.Time) []Gap {
 	gaps := j.progress.get().Gaps
 	for d := range j.Faults() {
@@ -30,7 +31,8 @@ func (j *Journal) Missing(from, until time.Time) []Gap {
 	return gapsWithin(uniteGaps(gaps), Gap{From: from, Until: until})
 }
 
-// Pending returns the period from the last imported entry to the current time.
+// Pending returns the period that is not imported yet. It runs from the last imported log entry
+// to the current time.
 func (j *Journal) Pending() Gap {
 	from := max(j.Position().Clock, j.FirstDay().Start().UnixMilli())
 	return Gap{From: time.UnixMilli(from).UTC(), Until: time.UnixMilli(max(from, j.cfg.Now().UnixMilli()) + 1).UTC()}
@@ -87,9 +89,9 @@ func recordLostDays(saved *progress, f *dayFiles) error {
 	return saved.save(p)
 }
 
-// widenGap moves the start of g back to the oldest open message, because that message's final
-// step may have been lost in the gap. It ignores messages within known gaps, because they may
-// stay open forever.
+// widenGap moves the start of g back to the oldest message that is not final. That message may
+// have become final during the gap. Messages within known gaps are ignored, because their final
+// state may never arrive.
 func widenGap(f *dayFiles, g Gap, known []Gap) Gap {
 	for _, d := range f.Days() {
 		day := gapsWithin([]Gap{{From: d.Start(), Until: d.End()}}, Gap{Until: g.From})
@@ -106,8 +108,9 @@ func widenGap(f *dayFiles, g Gap, known []Gap) Gap {
 	return g
 }
 
-// oldestOpen returns when the first open message of a period was accepted, or 0. It also
-// returns 0 for an unreadable day. Other readers of the day report that error.
+// oldestOpen returns the acceptance time of the period's first message that is not final, or 0.
+// It also returns 0 if the day's file is unreadable. Other readers of the file report that
+// error.
 func oldestOpen(f *dayFiles, d Day, period Gap) (at int64) {
 	_ = f.Read(context.Background(), d, func(conn *sqlite3.Conn) error {
 		open, err := selectInt(conn, "SELECT sum(accepted - ended) FROM counts")

@@ -6,12 +6,12 @@ import (
 	"os"
 )
 
-// A Hold is an exclusive lock for changing day files. It blocks all imports of steps, including
-// Sync. It does not block Append or Read.
+// A Hold is an exclusive lock for changing the journal's SQLite files. It blocks all imports,
+// including Sync. It does not block Append or Read.
 type Hold struct{ j *Journal }
 
-// Hold acquires the lock. A running import finishes its current steps file first. The caller
-// must call Release.
+// Hold acquires the lock. A running import finishes its current file first. The caller must
+// call Release.
 func (j *Journal) Hold(ctx context.Context) (Hold, error) {
 	if err := ctx.Err(); err != nil {
 		return Hold{}, err
@@ -24,10 +24,11 @@ func (j *Journal) Hold(ctx context.Context) (Hold, error) {
 	}
 }
 
-// Release releases the lock, so that steps can be imported again.
+// Release releases the lock, so that imports can continue.
 func (h Hold) Release() { <-h.j.turn }
 
-// SetMissing replaces the gaps within a period.
+// SetMissing records which parts of a period are missing from the journal. It replaces the
+// earlier record for that period.
 func (h Hold) SetMissing(period Gap, missing []Gap) error {
 	p := h.j.progress.get()
 	p.Gaps = uniteGaps(append(gapsOutside(p.Gaps, period), gapsWithin(missing, period)...))
@@ -38,7 +39,8 @@ func (h Hold) SetMissing(period Gap, missing []Gap) error {
 // repaired or expires.
 const damagedSuffix = ".damaged"
 
-// SetAside renames a damaged file and records its period as a gap. The import then begins a new file.
+// SetAside renames a damaged file and records that its day is missing. The next import creates
+// a new file.
 func (h Hold) SetAside(d Day) error {
 	j := h.j
 	if err := h.SetMissing(Gap{From: d.Start(), Until: d.End()}, []Gap{{From: d.Start(), Until: j.progress.get().end()}}); err != nil {

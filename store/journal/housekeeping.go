@@ -13,11 +13,11 @@ import (
 // expireEvery is how often old days are removed.
 const expireEvery = time.Hour
 
-// FirstDay returns the oldest day that the retention keeps.
+// FirstDay returns the oldest day within the retention period.
 func (j *Journal) FirstDay() Day {
 	first := DayOf(j.progress.get().Trusted.Add(-j.cfg.Retention))
-	// The time used for expiry can lag behind the real time. But if there are more files than
-	// days to keep, the oldest files must have expired.
+	// The trusted time (see expire) can lag behind the real time. The number of files gives a
+	// second bound: if there are more files than days to keep, the oldest files have expired.
 	if days, kept := j.Days(), j.cfg.keptDays(); len(days) > kept {
 		first = max(first, days[len(days)-kept-1])
 	}
@@ -33,7 +33,7 @@ type housekeeping struct {
 	last    time.Time // when expire last ran; only the monotonic clock is used
 	started bool
 	free    int64 // free disk space in bytes
-	short   bool  // the disk is too small
+	short   bool  // true if the disk is too small for the retention period
 }
 
 func (h *housekeeping) run(ctx context.Context) {
@@ -48,10 +48,12 @@ func (h *housekeeping) run(ctx context.Context) {
 	}
 }
 
-// expire removes the days before FirstDay. Expiry uses a stored "trusted time" instead of the
-// wall clock. Each call moves that time towards the wall clock, by at most twice the elapsed
-// running time. So a clock jump cannot remove many days early. After a downtime, expired days
-// are removed gradually.
+// expire removes the days before FirstDay.
+//
+// A wall clock that jumps forward must not remove days too early. So expiry uses a stored
+// "trusted time". The trusted time follows the wall clock, but advances at most twice as fast
+// as the process's running time. As a result, days that expired during a downtime are removed
+// gradually.
 func (h *housekeeping) expire(ctx context.Context) error {
 	j, ran := h.j, time.Since(h.last)
 	h.last = time.Now()
@@ -77,8 +79,9 @@ func (h *housekeeping) expire(ctx context.Context) error {
 	return errors.Join(err, readErr)
 }
 
-// remove deletes a day's file and records the day as a gap. Searches report this gap if the
-// retention is raised later. The file is deleted first, because the disk may be full.
+// remove deletes a day's file and records that the day is missing. If the retention is raised
+// later, searches then report the missing day. The file is deleted first, because a full disk
+// would have no space for the record.
 func (h *housekeeping) remove(hold Hold, d Day) error {
 	j, day := h.j, Gap{From: d.Start(), Until: d.End()}
 	err := j.swapDay(d, false, func() error { return errors.Join(os.RemoveAll(j.Path(d)), os.RemoveAll(j.Path(d)+damagedSuffix)) })

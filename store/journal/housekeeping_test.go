@@ -27,7 +27,7 @@ func TestRetentionIgnoresAWrongClock(t *testing.T) {
 			c.Retention, c.ClockFault = 24*time.Hour, func() error { return fault }
 			c.Now = func() time.Time { return time.Now().AddDate(int(years.Load()), 0, 0) }
 		})
-		r.must(r.Append(r.batch(deliveredLife(1, time.Now().UnixMilli())...))) // accepted at 08:00, so the day expires in 40 hours
+		r.must(r.Append(r.batch(deliveredLife(1, time.Now().UnixMilli())...))) // the day ends in 16 hours and expires 24 hours later
 		for _, period := range []struct {
 			years, hours, days int
 			fault              error
@@ -37,7 +37,7 @@ func TestRetentionIgnoresAWrongClock(t *testing.T) {
 			r.restart()
 			r.runFor(time.Duration(period.hours)*time.Hour + time.Second)
 			if len(r.Days()) != period.days {
-				t.Fatalf("unexpected number of days: %v; test case: %+v", r.Days(), period)
+				t.Fatalf("the journal has the days %v, which does not match the test case %+v", r.Days(), period)
 			}
 		}
 		r.expectGaps()
@@ -59,10 +59,10 @@ func TestIdleJournalImportsNothing(t *testing.T) {
 func TestDiskShortfallIsMeasured(t *testing.T) {
 	r := newImportRig(t, func(c *Config) { c.Retention = 100 * 365 * 24 * time.Hour })
 	r.feed(deliveredLife(1, importNoon)...)
-	for size, want := range map[int64]bool{1: false, 1 << 36: true} { // the file is sparse
+	for size, want := range map[int64]bool{1: false, 1 << 36: true} { // the file is sparse, so it uses no disk space
 		r.must(errors.Join(os.Truncate(r.Path(dayAt(importNoon)), size), (&housekeeping{j: r.Journal}).measure()))
 		if got := testutil.ToFloat64(r.metrics.shortfall); (got > 0) != want {
-			t.Errorf("shortfall = %v bytes with %d bytes a day; want a shortfall: %v", got, size, want)
+			t.Errorf("missing disk space = %v bytes for %d bytes per day; expected to be positive: %v", got, size, want)
 		}
 	}
 }

@@ -12,9 +12,9 @@ import (
 	"smppbridge/store"
 )
 
-// importFiles imports steps files in order. After each file it calls the callback, which may
-// sleep. If a day file cannot be written, all later steps of that day wait for the next call.
-// This keeps the steps of each day in order.
+// importFiles moves the steps (message events) from the given files into the SQLite day files.
+// After each file it calls the callback, which may sleep. If a day file cannot be written, all
+// later steps of that day wait for the next call. This keeps the steps of each day in order.
 func importFiles(ctx context.Context, j *Journal, files []*stepsFile, rest func(worked time.Duration)) error {
 	failed := map[Day]bool{}
 	for _, f := range files {
@@ -45,7 +45,7 @@ type fileImport struct {
 
 	days  map[Day][]*store.StepBatch      // for each day, the batches that contain its steps
 	parts map[store.Number][]store.Number // the parts of each long message
-	moved map[[2]Day][]store.Number       // messages that a Rewind moved; the key is the old and the new day
+	moved map[[2]Day][]store.Number       // messages whose date a clock correction changed, by old and new day
 }
 
 // run writes the day files, saves the progress and removes the steps file, in this order. After
@@ -56,13 +56,14 @@ func (im *fileImport) run() error {
 		return err
 	}
 	if unread > 0 && im.file.left == nil {
-		im.j.log.Warn("journal skips the torn end of a steps file", "file", im.file.path, "bytes", unread)
+		im.j.log.Warn("journal skips an incomplete record at the end of a file", "file", im.file.path, "bytes", unread)
 	}
 	if err := im.survey(batches); err != nil {
 		return err
 	}
 	left := []Day{}
-	// Import the newest day first, because a Rewind moves rows from newer days to older days.
+	// Import the newest day first, because a clock correction (store.Rewind) moves rows from
+	// newer days to older days.
 	for _, d := range slices.Backward(slices.Sorted(maps.Keys(im.days))) {
 		if im.failed[d] || !im.importDay(d) {
 			left = append(left, d)
@@ -116,7 +117,7 @@ func (im *fileImport) importDay(d Day) bool {
 	im.failed[d] = true
 	im.j.metrics.errors.Inc()
 	if _, known := im.j.faults.Swap(d, err); !known {
-		im.j.log.Error("journal cannot write a day, so its steps wait", "day", d.String(), "err", err)
+		im.j.log.Error("journal cannot write the file of a day and will retry", "day", d.String(), "err", err)
 	}
 	return false
 }
@@ -137,7 +138,7 @@ func (im *fileImport) applySteps(conn *sqlite3.Conn, d Day) error {
 			last = uint64(n)
 		}
 		newest := last
-		for s := range b.All() { // survey has already checked the batch for errors
+		for s := range b.All() { // groupByDay has already checked the batch for errors
 			if s.Index <= last || dayAt(s.AcceptedAt) != d {
 				continue
 			}
@@ -162,8 +163,8 @@ func (im *fileImport) applyStep(w *rowWriter, s *store.Step) error {
 		return err
 	}
 	if changesDay(s) {
-		// If the old day file cannot be read, build a new row from this step. The step contains
-		// the message's fields.
+		// Errors are ignored. If the old row cannot be read, the step has enough fields to
+		// build a new row.
 		_ = im.j.Read(context.Background(), dayAt(s.OldAcceptedAt), r.copyFrom)
 	}
 	r.apply(s)
@@ -176,7 +177,8 @@ func (im *fileImport) applyStep(w *rowWriter, s *store.Step) error {
 	return nil
 }
 
-// removeMoved deletes moved rows from their old day, if they were written to their new day.
+// removeMoved deletes the old rows of messages whose date was corrected. It keeps a row if the
+// new day could not be written.
 func (im *fileImport) removeMoved() {
 	for move, numbers := range im.moved {
 		if im.failed[move[1]] || !im.j.hasDay(move[0]) {
@@ -188,7 +190,7 @@ func (im *fileImport) removeMoved() {
 		})
 		if err != nil {
 			im.j.metrics.errors.Inc()
-			im.j.log.Error("journal keeps copies of messages under a wrong date", "day", move[0].String(), "err", err)
+			im.j.log.Error("journal cannot delete messages that are stored under a wrong date", "day", move[0].String(), "err", err)
 		}
 	}
 }

@@ -14,7 +14,7 @@ import (
 // importNoon is 2026-01-05 12:00 in UTC+8, in Unix ms.
 const importNoon = 1767585600_000
 
-// An importRig feeds a journal with the steps of invented log entries.
+// An importRig passes steps (message events) to a journal, without a real store.
 type importRig struct {
 	*Journal
 	t    testing.TB
@@ -93,7 +93,8 @@ func (r *importRig) query(at int64, sql string) string {
 	return strings.Join(values, " ")
 }
 
-// expect checks the result of a query, and that the day's counts equal its rows.
+// expect checks the result of a query. It also checks that the day's counts and minutes tables
+// agree with its messages table.
 func (r *importRig) expect(at int64, sql, want string) {
 	r.t.Helper()
 	if got := r.query(at, sql); got != want {
@@ -102,7 +103,7 @@ func (r *importRig) expect(at int64, sql, want string) {
 	rows := r.query(at, `SELECT system_id, template_code, sign_name, class, route, err, count(*), sum(ended > 0), sum(state = 'delivered'),
 		sum(state = 'failed'), sum(state = 'unknown'), sum(segments), sum(cost), sum(handset_ms) FROM messages WHERE whole = 0 GROUP BY 1,2,3,4,5,6`)
 	if counts := r.query(at, "SELECT * FROM counts"); counts != rows {
-		r.t.Errorf("counts = %q, but the rows add up to %q", counts, rows)
+		r.t.Errorf("counts table = %q, but the messages add up to %q", counts, rows)
 	}
 	for level, columns := range []string{"'', ''", "'', template_code", "system_id, template_code"} {
 		rows := r.query(at, "SELECT accepted / 60000, "+columns+`, err, state, count(*), sum(segments), sum(cost), sum(handset_ms)
@@ -110,7 +111,7 @@ func (r *importRig) expect(at int64, sql, want string) {
 		minutes := r.query(at, fmt.Sprint(`SELECT minute, system_id, template_code, err, state, messages, segments, cost, handset_ms
 			FROM minutes WHERE level = `, level))
 		if minutes != rows {
-			r.t.Errorf("minutes of level %d = %q, but the rows add up to %q", level, minutes, rows)
+			r.t.Errorf("minutes table at level %d = %q, but the messages add up to %q", level, minutes, rows)
 		}
 	}
 }

@@ -38,8 +38,8 @@ func TestImportIsRepeated(t *testing.T) {
 	priceErr = nil
 	r.must(r.Sync(t.Context()))
 
-	// After a crash, the imported file exists again. Raft also replays its entries in a longer
-	// batch.
+	// Simulate a crash before the imported file was deleted. Raft then replays some of the same
+	// entries, together with new ones.
 	r.must(os.WriteFile(path, raw, 0o600))
 	r.restart()
 	r.last = store.StepBatch{}
@@ -88,7 +88,7 @@ func TestImportNamesGaps(t *testing.T) {
 	gaps := []int64{r.FirstDay().Start().UnixMilli(), importNoon + 1001, importNoon + 10_000, importNoon + 34_001}
 	r.expectGaps(gaps...)
 
-	r.last.Last -= 10 // an old copy of the state reuses indices
+	r.last.Last -= 10 // simulate a start from an old copy of the state, which repeats log indexes
 	r.feed(deliveredLife(7, importNoon+50_000)...)
 	r.expectGaps(append(gaps, importNoon+44_000, importNoon+54_001)...)
 }

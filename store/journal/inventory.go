@@ -16,7 +16,7 @@ import (
 // An Inventory lists the content of one node's journal.
 type Inventory struct {
 	Position Position     `json:"position"`  // the journal has imported the log at least up to this entry
-	FirstDay Day          `json:"first_day"` // the oldest day that the retention keeps
+	FirstDay Day          `json:"first_day"` // oldest day within the retention period
 	Days     []DaySummary `json:"days"`      // oldest first
 	Missing  []Gap        `json:"missing"`
 }
@@ -29,7 +29,7 @@ type DaySummary struct {
 	Open     int64             `json:"open"`            // messages without a final state
 	Erased   int64             `json:"erased"`          // rows whose phone number was erased
 	Digest   string            `json:"digest"`          // hash of the counts table
-	Imported map[string]uint64 `json:"imported"`        // the last entry of each lineage that changed the day
+	Imported map[string]uint64 `json:"imported"`        // for each Raft log (lineage), the last index that changed the day
 	Error    string            `json:"error,omitempty"` // why the file cannot be read or written
 }
 
@@ -117,7 +117,7 @@ func scanResult(conn *sqlite3.Conn, query string, visit func(*sqlite3.Stmt) bool
 	return s.Err()
 }
 
-// day returns the summary of d, which is zero if d has no file.
+// day returns the summary of d, or the zero value if d has no file.
 func (inv *Inventory) day(d Day) DaySummary {
 	if i := slices.IndexFunc(inv.Days, func(s DaySummary) bool { return s.Day == d }); i >= 0 {
 		return inv.Days[i]
@@ -125,14 +125,15 @@ func (inv *Inventory) day(d Day) DaySummary {
 	return DaySummary{}
 }
 
-// lacks returns the gaps within a period. The time before the oldest retained day also counts
-// as a gap.
+// lacks returns the parts of a period that are missing from the journal. The time before
+// FirstDay also counts as missing.
 func (inv *Inventory) lacks(period Gap) []Gap {
 	return gapsWithin(uniteGaps(append([]Gap{{Until: inv.FirstDay.Start()}}, inv.Missing...)), period)
 }
 
-// overlooked reports whether another journal's day has an entry that this journal has skipped.
-// This happens if a file was deleted, or if a late receipt arrived during a gap.
+// overlooked reports whether another journal's day contains a log entry that this journal has
+// skipped. This happens if a file was deleted. It also happens if this journal missed a late
+// receipt for an older day.
 func (inv *Inventory) overlooked(theirs DaySummary) bool {
 	own := inv.day(theirs.Day)
 	for lineage, index := range theirs.Imported {
@@ -143,8 +144,8 @@ func (inv *Inventory) overlooked(theirs DaySummary) bool {
 	return false
 }
 
-// compare returns the number of equal days, and the days that differ. It checks only days that
-// are complete in both journals and end at the same entry.
+// compare returns the number of equal days, and the days that differ. It checks a day only if
+// both journals have it completely and have imported the same log entries.
 func (inv *Inventory) compare(other *Inventory) (same int, different []Day) {
 	for _, own := range inv.Days {
 		switch theirs, day := other.day(own.Day), own.Day.period(); {

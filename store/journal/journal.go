@@ -19,12 +19,12 @@ import (
 const (
 	defaultRetention = 155 * 24 * time.Hour
 
-	// importEvery is the interval between imports. Most messages end within this time, so their
-	// rows are written only once.
+	// importEvery is the interval at which new steps (message events) are imported into SQLite.
+	// Most messages become final within this time, so their rows are written only once.
 	importEvery = time.Minute
 
-	// After each file, the import pauses for restFactor times its working time. It does not
-	// pause if the backlog has reached maxBacklog bytes.
+	// After each file, the import pauses restFactor times as long as it worked. So it uses at
+	// most 5% of one CPU. It does not pause if the backlog has reached maxBacklog bytes.
 	restFactor = 19
 	maxBacklog = 10 << 30
 )
@@ -32,10 +32,10 @@ const (
 // Config configures a Journal. Only Dir is required.
 type Config struct {
 	Dir       string        // created with mode 0700; only one process may use it
-	Retention time.Duration // how long a day is kept after its end; 0 = 155 days
+	Retention time.Duration // how long a day is kept after its end; the default is 155 days
 
-	// Cost returns the cost of segments that a provider has accepted. After an error, the import
-	// of the day is repeated later.
+	// Cost returns the cost of the SMS segments that a provider has accepted. If it returns an
+	// error, the day's import is retried later.
 	Cost func(policyVersion uint64, template, route string, segments int) (int64, error)
 	// Text returns the SMS text to store for a step. If the function is nil, no text is stored.
 	Text func(*store.Step) string
@@ -46,7 +46,7 @@ type Config struct {
 	Outboxes Outboxes
 
 	Now        func() time.Time
-	ClockFault func() error // no day is removed while it returns an error
+	ClockFault func() error // returns an error if the clock is wrong; no day is removed in that case
 	Log        *slog.Logger
 	Registerer prometheus.Registerer
 }
@@ -99,7 +99,7 @@ func (j *Journal) Close() error {
 	return errors.Join(j.steps.close(), j.closeIdle(true))
 }
 
-// Append writes a batch to disk, with fsync. Pass it to store.ReportSteps.
+// Append writes a batch of steps to disk, with fsync. It is the callback for store.ReportSteps.
 // After a write error, all later calls fail.
 func (j *Journal) Append(b *store.StepBatch) error {
 	if j.progress.record.Load().startsOtherCluster(b) {
@@ -144,8 +144,8 @@ func (j *Journal) Sync(ctx context.Context) error {
 	return importFiles(ctx, j, j.steps.cut(true), func(time.Duration) {})
 }
 
-// Faults returns the days whose last import failed. Their steps stay on disk. The error of a
-// damaged file wraps sqlite3.CORRUPT or sqlite3.NOTADB.
+// Faults returns the days whose last import failed, with their errors. The steps of these days
+// are kept for a retry. The error of a damaged file wraps sqlite3.CORRUPT or sqlite3.NOTADB.
 func (j *Journal) Faults() map[Day]error {
 	faults := map[Day]error{}
 	for d, err := range j.faults.Range {
@@ -154,5 +154,5 @@ func (j *Journal) Faults() map[Day]error {
 	return faults
 }
 
-// Backlog returns the size of the steps files in bytes.
+// Backlog returns the number of bytes that wait to be imported.
 func (j *Journal) Backlog() int64 { return j.steps.backlog() }

@@ -15,8 +15,9 @@ import (
 
 const killedDirVariable = "SMPPBRIDGE_KILLED_JOURNAL"
 
-// A child process commits and imports until it is killed. The next child continues after the
-// state's last entry, as Raft does.
+// A child process applies log entries and imports them into the journal until it is killed.
+// Like Raft, the next child continues after the last applied entry. In the end, the journal
+// must have every message exactly once.
 func TestJournalSurvivesKill(t *testing.T) {
 	if dir := os.Getenv(killedDirVariable); dir != "" {
 		acceptUntilKilled(newImportRig(t, func(c *Config) { c.Dir = dir }))
@@ -51,7 +52,7 @@ func TestJournalSurvivesKill(t *testing.T) {
 
 func acceptUntilKilled(r *importRig) {
 	st := r.openState()
-	go func() { // ends with the process
+	go func() { // this goroutine runs until the process is killed
 		for r.Sync(r.t.Context()) == nil && len(r.Faults()) == 0 {
 		}
 		fmt.Println("import failed", r.Faults())

@@ -20,8 +20,8 @@ type messageRow struct {
 	phone, state, code, parts, text         string
 	steps                                   []byte
 
-	indexed  bool // the row is already stored, with the same phone number
-	unpriced bool // the cost must be computed again
+	indexed  bool // true if the row is already stored with the same phone number
+	unpriced bool // true if the cost must be computed again
 }
 
 // These constants list the columns in the order of messageRow.fields. An update omits the phone
@@ -41,8 +41,8 @@ func (r *messageRow) fields() [storedCount]any {
 	}
 }
 
-// apply adds a step to the row. A row can begin with any kind of step, because earlier steps
-// may have been lost in a gap.
+// apply updates the row with a step, which is one event of the message. The first step can be
+// of any kind, because the journal may have missed the earlier steps.
 func (r *messageRow) apply(s *store.Step) {
 	if s.Kind == store.StepAccepted {
 		*r = messageRow{number: r.number, steps: make([]byte, 0, 208)}
@@ -54,8 +54,8 @@ func (r *messageRow) apply(s *store.Step) {
 	case s.Reason == store.ReasonClock && r.ended != 0:
 		r.ended = min(r.ended, s.At)
 	case r.state == StateDelivered:
-		// A delivered message stays delivered, even if a cluster restored from a backup sends
-		// or ends it again.
+		// A delivered message stays delivered. Later steps can occur if the cluster was
+		// restored from a backup and handles the message again.
 	case s.Kind == store.StepEnded:
 		r.end(s)
 	case s.Kind == store.StepCall:
@@ -77,7 +77,7 @@ func (r *messageRow) apply(s *store.Step) {
 }
 
 // describe copies the account, template and similar fields from a step. The template of a long
-// message is first known in its call step.
+// message is not known until its API call.
 func (r *messageRow) describe(s *store.Step) {
 	r.template, r.sign, r.class = cmp.Or(s.TemplateCode, r.template), cmp.Or(s.SignName, r.sign), cmp.Or(s.Class, r.class)
 	if s.Describes() {
@@ -121,7 +121,7 @@ func (r *messageRow) counted() bool {
 // countsChange holds the amounts to add to the counts table, in column order.
 type countsChange map[countsKey]*[8]int64
 
-// add adds a row if sign is 1, and subtracts it if sign is -1.
+// add adds the row's values to the sums if sign is 1, and subtracts them if sign is -1.
 func (c countsChange) add(r *messageRow, sign int64) {
 	if !r.counted() {
 		return

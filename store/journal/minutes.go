@@ -11,11 +11,12 @@ import (
 
 const minuteMillis = 60_000
 
-// The minutes table counts each message at three levels of detail. A query reads the lowest
-// level that has its columns, so the totals are quick with any number of accounts.
+// The minutes table holds sums per minute, at three levels of detail. A query reads the least
+// detailed level that has the columns it needs. So a query for totals stays fast even with many
+// accounts.
 const (
-	levelTotal    = 0 // system_id and template_code are empty
-	levelTemplate = 1 // system_id is empty
+	levelTotal    = 0 // sums over all accounts and templates
+	levelTemplate = 1 // sums for each template, over all accounts
 	levelAccount  = 2
 )
 
@@ -27,13 +28,13 @@ type minuteKey struct {
 
 type minuteSums struct {
 	messages, segments, cost, handsetMS int64
-	lowest, highest                     int64 // message numbers; only at levelTotal
+	lowest, highest                     int64 // range of message numbers; set only at levelTotal
 }
 
 // minutesChange holds the amounts to add to the minutes table.
 type minutesChange map[minuteKey]*minuteSums
 
-// add adds a row if sign is 1, and subtracts it if sign is -1.
+// add adds the row's values to the sums if sign is 1, and subtracts them if sign is -1.
 func (c minutesChange) add(r *messageRow, sign int64) {
 	if !r.counted() {
 		return
@@ -125,9 +126,9 @@ func ensureMinutes(conn *sqlite3.Conn) error {
 	return change.write(conn)
 }
 
-// numbersWithin returns a condition on the message number. It includes all messages that were
-// accepted in the minutes from first to last. It avoids a scan of the whole day, because the
-// "accepted" column has no index.
+// numbersWithin returns an SQL condition for a range of message numbers. The range includes all
+// messages that were accepted from the minute "first" to the minute "last". The "accepted"
+// column has no index, so without this condition SQLite would scan the whole day.
 func numbersWithin(first, last int64) string {
 	rows := fmt.Sprintf("FROM minutes WHERE level = %d AND minute BETWEEN %d AND %d", levelTotal, first, last)
 	return "number BETWEEN (SELECT min(lowest) " + rows + ") AND (SELECT max(highest) " + rows + ")"

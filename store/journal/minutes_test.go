@@ -12,7 +12,8 @@ import (
 	"smppbridge/store"
 )
 
-// The times are random, so the message numbers are not in the order of acceptance.
+// Counts by minute must be exact with and without the minutes table. The acceptance times are
+// random, so they are not in the order of the message numbers.
 func TestMinutesAreExactInBothFileFormats(t *testing.T) {
 	r, random := newSearchRig(t, t.TempDir()), rand.New(rand.NewPCG(3, 4))
 	randomTime := func() time.Time { return searchDay.Start().Add(time.Duration(random.IntN(60)-30) * 10 * time.Second) }
@@ -41,7 +42,7 @@ func TestMinutesAreExactInBothFileFormats(t *testing.T) {
 				got[g.Key["minute"]] = g.Accepted
 			}
 			if found := len(r.find(Query{Filter: f, Limit: MaxLimit}).Messages); !maps.Equal(got, want) || int64(found) != counts.Total.Accepted {
-				t.Fatalf("%s: counts of %+v = %v, found messages = %d; want %v; log: %s", stage, f, got, found, want, &r.logged)
+				t.Fatalf("%s, filter %+v: counts = %v, found messages = %d; want the counts %v; log: %s", stage, f, got, found, want, &r.logged)
 			}
 		}
 	}
@@ -58,6 +59,6 @@ func TestMinutesAreExactInBothFileFormats(t *testing.T) {
 	compare("converted files")
 	execute("DELETE FROM messages")
 	if got := r.count(Filter{}, "minute").Total.Accepted; got != 200 {
-		t.Errorf("count without message rows = %d, want 200: whole minutes must come from the minutes table", got)
+		t.Errorf("count after emptying the messages table = %d, want 200 from the minutes table", got)
 	}
 }

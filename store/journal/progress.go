@@ -14,27 +14,28 @@ import (
 	"smppbridge/store"
 )
 
-// A Position is an entry of the Raft log.
+// A Position identifies an entry of the Raft log.
 type Position struct {
-	Lineage string `json:"lineage"` // the whole store.Lineage, in hexadecimal
+	Lineage string `json:"lineage"` // id of the Raft log (store.Lineage), in hexadecimal
 	Index   uint64 `json:"index"`
-	Clock   int64  `json:"clock"` // the state clock after the entry, in Unix ms
+	Clock   int64  `json:"clock"` // the store's time after the entry, in Unix ms
 }
 
 func lineageKey(l store.Lineage) string { return hex.EncodeToString(l[:]) }
 
-// Position returns the last imported entry. The days that Faults returns may lack earlier
-// entries.
+// Position returns the last imported log entry. A day whose import has failed (see Faults) may
+// still lack earlier entries.
 func (j *Journal) Position() Position { return j.progress.get().Last }
 
-// A progressRecord is the content of progress.json. The gaps are here and not in the day files,
-// because a day within a gap often has no file.
+// A progressRecord is the content of progress.json. It includes the gaps, which are periods
+// with missing data. The gaps cannot be stored in the day files, because a day within a gap
+// often has no file.
 type progressRecord struct {
-	File     uint64            `json:"file"` // the last steps file that the record covers
+	File     uint64            `json:"file"` // sequence number of the last imported steps file
 	Last     Position          `json:"last"`
-	Lineages map[string]uint64 `json:"lineages"` // the last index of each lineage
-	Gaps     []Gap             `json:"gaps"`     // sorted and disjoint
-	Days     []Day             `json:"days"`     // the days that had a file
+	Lineages map[string]uint64 `json:"lineages"` // last imported index of each Raft log
+	Gaps     []Gap             `json:"gaps"`     // sorted, without overlaps
+	Days     []Day             `json:"days"`     // days that had a file at the last import
 	Trusted  time.Time         `json:"trusted"`  // the time used to expire days; see housekeeping.expire
 }
 
@@ -43,22 +44,23 @@ func (p progressRecord) end() time.Time { return time.UnixMilli(p.Last.Clock + 1
 
 var errOtherCluster = errors.New("the journal has the messages of another cluster")
 
-// startsOtherCluster reports whether the journal already has messages and b begins with the
-// Genesis of an unknown cluster. A new cluster numbers its messages from 1, so it would
-// overwrite existing rows.
+// startsOtherCluster reports whether b is the start of another cluster's log while the journal
+// already has messages. A new cluster numbers its messages from 1, so it would overwrite
+// existing rows.
 func (p progressRecord) startsOtherCluster(b *store.StepBatch) bool {
 	genesis := b.Previous == store.Lineage{} && b.Lineage != b.Previous
 	return genesis && len(p.Days) > 0 && len(p.Lineages) > 0 && p.Last.Lineage != lineageKey(b.Previous) &&
 		p.Lineages[lineageKey(b.Lineage)] == 0
 }
 
-// advance moves p past b. It returns the periods before or within b whose steps are missing.
+// advance records that batch b is imported. It returns any periods before or within b for which
+// data is missing.
 func (p *progressRecord) advance(b *store.StepBatch) (gaps []Gap) {
 	add := func(from, until int64) {
 		gaps = append(gaps, Gap{From: time.UnixMilli(min(from, until)).UTC(), Until: time.UnixMilli(until + 1).UTC()})
 	}
 	if b.First > p.Lineages[lineageKey(b.Previous)]+1 && b.From != 0 {
-		add(p.Last.Clock, b.From) // caused by a snapshot, a disabled journal or a damaged steps file
+		add(p.Last.Clock, b.From) // entries were skipped because of a snapshot, a disabled journal or a damaged file
 	}
 	if b.Previous != b.Lineage && b.Previous != (store.Lineage{}) {
 		add(p.Last.Clock, b.Until) // after a recovery, entries of the lost nodes may be missing
@@ -67,7 +69,7 @@ func (p *progressRecord) advance(b *store.StepBatch) (gaps []Gap) {
 	case b.Last > p.Lineages[key]:
 		p.Lineages[key], p.Last = b.Last, Position{key, b.Last, b.Until}
 	case b.Until > p.Last.Clock:
-		add(p.Last.Clock, b.Until) // the node started from an old copy of the state without a recovery, so log indexes repeat
+		add(p.Last.Clock, b.Until) // log indexes repeat, because the node started from an old copy of the state
 	}
 	return gaps
 }
@@ -87,7 +89,7 @@ func loadProgress(cfg Config) (*progress, error) {
 	var r progressRecord
 	if json.Unmarshal(raw, &r) != nil || r.Lineages == nil {
 		if err == nil {
-			cfg.Log.Error("journal progress is damaged, so the past counts as a gap", "file", p.path)
+			cfg.Log.Error("the journal's progress file is damaged, so all earlier data is marked as incomplete", "file", p.path)
 		}
 		return p, p.save(progressRecord{Lineages: map[string]uint64{}, Trusted: cfg.Now().UTC()})
 	}
@@ -102,7 +104,7 @@ func (p *progress) get() progressRecord {
 	return r
 }
 
-// save replaces the record atomically. The caller must have a Hold.
+// save replaces the record atomically. The caller must hold the lock from Journal.Hold.
 func (p *progress) save(r progressRecord) error {
 	f, err := os.OpenFile(p.path+".new", os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
 	if err != nil {

@@ -7,11 +7,11 @@ import (
 	"smppbridge/store"
 )
 
-// A Record is one message of the journal. A long message is one Record, and a submit_multi has
-// one for each destination.
+// A Record is one message of the journal. A long message has a single Record. A submit_multi
+// has one Record for each destination.
 type Record struct {
-	Number     store.Number   `json:"number"`          // unique, unlike MessageID; a long message has its own number
-	MessageID  string         `json:"message_id"`      // as the ESME received it; a long message uses the id of its first part
+	Number     store.Number   `json:"number"`          // unique internal number of the message
+	MessageID  string         `json:"message_id"`      // id that the ESME received; for a long message, the id of its first part
 	Parts      []string       `json:"parts,omitempty"` // the message_ids of all parts of a long message
 	AcceptedAt time.Time      `json:"accepted_at"`
 	EndedAt    time.Time      `json:"ended_at,omitzero"`
@@ -24,7 +24,7 @@ type Record struct {
 	State      string         `json:"state"` // see Filter.State
 	Err        string         `json:"err"`
 	Code       string         `json:"code"`
-	Reason     string         `json:"reason,omitempty"` // why it was not delivered: "expired", "cancelled", Code or Err
+	Reason     string         `json:"reason,omitempty"` // cause of a failure: "expired", "cancelled", or the value of Code or Err
 	Segments   int64          `json:"segments"`
 	Cost       billing.Amount `json:"cost"`
 	Seconds    float64        `json:"seconds,omitempty"` // the time from acceptance to delivery
@@ -52,17 +52,18 @@ type Event struct {
 	Err       string    `json:"err,omitempty"`
 	DoneAt    time.Time `json:"done_at,omitzero"`         // the time in the delivery report
 	Status    string    `json:"command_status,omitempty"` // set if the ESME refused the receipt
-	OtherSMS  string    `json:"other_sms,omitempty"`      // for second_way: the id of the other SMS with the same code
+	OtherSMS  string    `json:"other_sms,omitempty"`      // if second_way sent the code twice, the id of the other SMS
 }
 
 // A Page is the answer to a Query.
 type Page struct {
 	Messages []Record  `json:"messages"`
-	Next     string    `json:"next,omitempty"` // pass as Query.After; empty on the last page
+	Next     string    `json:"next,omitempty"` // value of Query.After for the next page; empty on the last page
 	Since    time.Time `json:"since,omitzero"` // the start of the period that was searched
-	Missing  []Gap     `json:"missing"`        // the gaps that may affect this answer
+	Missing  []Gap     `json:"missing"`        // periods for which the result may be incomplete
 
-	// KeptFrom is the start of the oldest day that the retention keeps. It is set if Since is earlier.
+	// KeptFrom is the start of the oldest day within the retention period. It is set only if
+	// the search starts before that day.
 	KeptFrom time.Time `json:"kept_from,omitzero"`
 }
 
@@ -88,7 +89,7 @@ type Group struct {
 // Counts is the answer to a CountQuery.
 type Counts struct {
 	By      []string  `json:"by"`
-	Groups  []Group   `json:"groups"` // sorted by their values, in the order of By
+	Groups  []Group   `json:"groups"` // sorted by the columns listed in the field By
 	Total   Sums      `json:"total"`
 	Since   time.Time `json:"since,omitzero"` // the start of the period that was counted
 	Missing []Gap     `json:"missing"`
@@ -96,8 +97,8 @@ type Counts struct {
 	KeptFrom time.Time `json:"kept_from,omitzero"` // see Page.KeptFrom
 }
 
-// A Gap is a period for which this node's journal lacks steps. It includes From and excludes
-// Until.
+// A Gap is a period for which this node's journal is incomplete. It contains the times t with
+// From <= t < Until.
 type Gap struct {
 	From  time.Time `json:"from"`
 	Until time.Time `json:"until"`

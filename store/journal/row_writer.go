@@ -11,20 +11,20 @@ import (
 	"smppbridge/store"
 )
 
-// maxCachedRows bounds the memory of a rowWriter to about 50 MB, without texts.
+// maxCachedRows limits a rowWriter's memory to about 50 MB, plus any stored SMS texts.
 const maxCachedRows = 50_000
 
 const selectStoredRow = "SELECT " + storedColumns + " FROM messages WHERE number = ?"
 
 // A rowWriter collects changed rows within a transaction, so that each is written only once. It
-// subtracts a row from the counts when it reads the row, and adds the row again when it writes
-// it. So the counts and minutes tables always match the messages table.
+// also keeps the sums in the counts and minutes tables correct. It subtracts a row's values
+// when it reads the row, and adds the new values when it writes the row.
 type rowWriter struct {
 	conn                          *sqlite3.Conn
 	cfg                           *Config
 	load, insert, replace, update *sqlite3.Stmt
 
-	highest int64 // the highest number in the file
+	highest int64 // highest message number in the file
 	rows    map[store.Number]*messageRow
 	counts  countsChange
 	minutes minutesChange
@@ -35,8 +35,8 @@ func newRowWriter(conn *sqlite3.Conn, cfg *Config) (*rowWriter, error) {
 	marks := func(n int) string { return "(?" + strings.Repeat(",?", n-1) + ")" }
 	var errs [5]error
 	w.load, _, errs[0] = conn.Prepare(selectStoredRow)
-	// With OR FAIL, SQLite needs no undo journal for each row. An error rolls back the whole
-	// transaction anyway.
+	// OR FAIL is faster than the default, because SQLite does not prepare to undo each
+	// statement. An error rolls back the whole transaction anyway.
 	w.insert, _, errs[1] = conn.Prepare("INSERT OR FAIL INTO messages (" + storedColumns + ") VALUES " + marks(storedCount))
 	w.replace, _, errs[2] = conn.Prepare("REPLACE INTO messages (" + storedColumns + ") VALUES " + marks(storedCount))
 	w.update, _, errs[3] = conn.Prepare("UPDATE OR FAIL messages SET (" + updatedColumns + ") = " + marks(storedCount-2) + " WHERE number = ?")
@@ -44,7 +44,8 @@ func newRowWriter(conn *sqlite3.Conn, cfg *Config) (*rowWriter, error) {
 	return w, errors.Join(errs[:]...)
 }
 
-// row returns the row of a message, which may be new. The caller may change it until the next call.
+// row returns the row of a message, and creates it if needed. The caller can modify the row
+// until it calls this method again.
 func (w *rowWriter) row(n store.Number) (*messageRow, error) {
 	if r := w.rows[n]; r != nil {
 		return r, nil
@@ -82,7 +83,7 @@ func (w *rowWriter) flush() error {
 
 func (w *rowWriter) write(r *messageRow) (err error) {
 	if r.state == "" {
-		return nil // the message ended within a gap or was deleted, and only a late step is known
+		return nil // only a late event such as a receipt is known, which is not enough for a row
 	}
 	if r.unpriced && w.cfg.Cost != nil {
 		if r.cost, err = w.cfg.Cost(uint64(r.policy), r.template, r.route, int(r.segments)); err != nil {

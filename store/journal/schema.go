@@ -7,28 +7,28 @@ const schema = `
 CREATE TABLE messages (
   number        INTEGER PRIMARY KEY,
   accepted      INTEGER NOT NULL,
-  ended         INTEGER NOT NULL DEFAULT 0,  -- 0 while the message is open
+  ended         INTEGER NOT NULL DEFAULT 0,  -- 0 until the message is final
   system_id     TEXT    NOT NULL DEFAULT '',
   phone         TEXT    NOT NULL DEFAULT '',
   template_code TEXT    NOT NULL DEFAULT '',
   sign_name     TEXT    NOT NULL DEFAULT '',
   class         TEXT    NOT NULL DEFAULT '',
-  route         TEXT    NOT NULL DEFAULT '', -- of the last call
+  route         TEXT    NOT NULL DEFAULT '', -- route of the last API call
   state         TEXT    NOT NULL DEFAULT '', -- waiting, sent, delivered, failed or unknown
   ending        INTEGER NOT NULL DEFAULT 0,  -- message_state of SMPP 3.4, 5.2.28
   err           TEXT    NOT NULL DEFAULT '',
   code          TEXT    NOT NULL DEFAULT '',
-  segments      INTEGER NOT NULL DEFAULT 0,  -- that the provider has accepted
-  cost          INTEGER NOT NULL DEFAULT 0,  -- of these segments, in millionths
-  call_segments INTEGER NOT NULL DEFAULT 0,  -- of the last call, whatever its outcome
-  handset_ms    INTEGER NOT NULL DEFAULT 0,  -- from acceptance to the handset, if delivered
-  whole         INTEGER NOT NULL DEFAULT 0,  -- of a part: the joined message
-  parts         TEXT    NOT NULL DEFAULT '', -- of a joined message: decimal numbers, with commas
-  head          INTEGER NOT NULL DEFAULT 0,  -- of a submit_multi: the number in the message_id
+  segments      INTEGER NOT NULL DEFAULT 0,  -- SMS segments that the provider accepted
+  cost          INTEGER NOT NULL DEFAULT 0,  -- cost of these segments, in millionths of the currency
+  call_segments INTEGER NOT NULL DEFAULT 0,  -- segments in the last API call, even if it failed
+  handset_ms    INTEGER NOT NULL DEFAULT 0,  -- time from acceptance to delivery
+  whole         INTEGER NOT NULL DEFAULT 0,  -- for a part, the number of its long message
+  parts         TEXT    NOT NULL DEFAULT '', -- for a long message, the comma-separated numbers of its parts
+  head          INTEGER NOT NULL DEFAULT 0,  -- for a submit_multi, the number of its first message
   shape         INTEGER NOT NULL DEFAULT 0,  -- format of the message_id
   policy        INTEGER NOT NULL DEFAULT 0,  -- policy version at acceptance
-  steps         TEXT    NOT NULL DEFAULT '', -- a line for each step: ms since accepted, step, fields
-  text          TEXT    NOT NULL DEFAULT ''  -- empty without journal.texts
+  steps         TEXT    NOT NULL DEFAULT '', -- one line per event, with ms after acceptance, kind and details
+  text          TEXT    NOT NULL DEFAULT ''  -- empty unless journal.texts is enabled
 );
 CREATE INDEX messages_phone ON messages (phone);
 CREATE INDEX messages_err ON messages (err) WHERE err > '000';
@@ -64,7 +64,7 @@ const schemaVersion = 2
 // The values of the "state" column.
 const (
 	StateWaiting   = "waiting" // the message can still be cancelled
-	StateSent      = "sent"    // the provider has or may have the message
+	StateSent      = "sent"    // the message was sent, or may have been sent, to the provider
 	StateDelivered = "delivered"
 	StateFailed    = "failed"
 	StateUnknown   = "unknown"
@@ -95,7 +95,7 @@ func (d Day) Start() time.Time { return time.UnixMilli(int64(d)*dayMillis - zone
 // End returns the first moment of the next day.
 func (d Day) End() time.Time { return (d + 1).Start() }
 
-func (d Day) String() string { return d.End().Format(time.DateOnly) } // End is 16:00 UTC on the same date
+func (d Day) String() string { return d.End().Format(time.DateOnly) } // in UTC, the day ends at 16:00 on its own date
 
 // MarshalText implements encoding.TextMarshaler.
 func (d Day) MarshalText() ([]byte, error) { return []byte(d.String()), nil }

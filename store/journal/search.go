@@ -26,7 +26,7 @@ func (c condition) with(other condition) condition {
 	return condition{slices.Concat(c.terms, other.terms), slices.Concat(c.args, other.args)}
 }
 
-// The each method runs "SELECT <what> WHERE <c> <order>". It calls visit for each row, until
+// The method "each" runs "SELECT <what> WHERE <c> <order>". It calls visit for each row, until
 // visit returns false.
 func (c condition) each(conn *sqlite3.Conn, what, order string, visit func(*sqlite3.Stmt) bool) error {
 	stmt, _, err := conn.Prepare("SELECT " + what + " WHERE " + cmp.Or(strings.Join(c.terms, " AND "), "true") + " " + order)
@@ -50,7 +50,8 @@ func (c condition) inCounts(conn *sqlite3.Conn) (found bool, err error) {
 	return found, err
 }
 
-// A search is a Filter translated to SQL. It also collects the gaps that affect the answer.
+// A search is a Filter translated to SQL. It also collects the gaps, which are periods for
+// which the result may be incomplete.
 type search struct {
 	journal       *Journal
 	since, before time.Time // a zero time means no limit
@@ -63,8 +64,8 @@ type search struct {
 	gaps          []Gap     // periods whose data is unreadable or not imported yet
 }
 
-// newSearch validates and translates f. If catchUp is true, it waits for the import of the
-// latest steps.
+// newSearch validates and translates f. If catchUp is true, it waits until recent changes are
+// imported.
 func newSearch(ctx context.Context, j *Journal, f Filter, catchUp bool) (*search, error) {
 	s := &search{journal: j, since: f.Since, before: f.Before, state: strings.ToLower(f.State), personal: f.Phone+f.SamePhone+f.ID != ""}
 	switch {
@@ -112,7 +113,7 @@ func (s *search) addColumns(f Filter) error {
 		padded := fmt.Sprintf("%03s", f.Err) // spreadsheets drop the leading zeros
 		s.keys = s.keys.and("err IN (?, ?)", f.Err, padded)
 		if padded > "000" && !s.personal {
-			s.keys = s.keys.and("err > '000'") // lets SQLite use the partial index
+			s.keys = s.keys.and("err > '000'") // this redundant term lets SQLite use the index messages_err
 		}
 	}
 	if f.FirstTries {
@@ -125,7 +126,7 @@ func (s *search) addColumns(f Filter) error {
 		return nil
 	}
 	phone, err := PhoneCondition(f.Phone)
-	// The subquery reads only the index, even for a pattern.
+	// With a subquery, even a masked number needs only a scan of the index, not of the table.
 	s.details = s.details.and("number IN (SELECT number FROM messages INDEXED BY messages_phone WHERE " + phone + ")")
 	return err
 }
@@ -178,8 +179,8 @@ func (s *search) countRows() condition {
 	return s.keys.and(s.state + " > 0")
 }
 
-// read reads one day. An unreadable day becomes a gap, so that the other days can still be
-// searched. It fails only if ctx ends.
+// read runs the callback on one day's file. If the file is unreadable, the day is reported as a
+// gap and the search continues. The method returns an error only if ctx has ended.
 func (s *search) read(ctx context.Context, d Day, read func(*sqlite3.Conn) error) error {
 	err := s.journal.Read(ctx, d, func(conn *sqlite3.Conn) error {
 		if err := s.defineContainsID(conn); err != nil {
@@ -194,10 +195,12 @@ func (s *search) read(ctx context.Context, d Day, read func(*sqlite3.Conn) error
 	return ctx.Err()
 }
 
-// stepsWithin is the usual maximum time between the acceptance of a message and its last step.
+// stepsWithin is the time after acceptance within which a message normally has its last event.
 const stepsWithin = 72 * time.Hour
 
-// addPending records that the latest steps are not imported. They may belong to older messages.
+// addPending reports the period that is not imported yet as a gap. Events in that period can
+// belong to older messages. So the gap is omitted only if the searched period ended at least
+// stepsWithin earlier.
 func (s *search) addPending() {
 	if g := s.journal.Pending(); s.before.IsZero() || g.From.Sub(s.before) < stepsWithin {
 		s.gaps = append(s.gaps, g)

@@ -26,7 +26,8 @@ func searchPhone(n int) string {
 	return fmt.Sprint(13_000_000_000 + int64(n%(*searchMessages/5))*2_654_435_761%7_000_000_000)
 }
 
-// fillForSearch imports messages of 200 templates, four for each account. Four percent of them fail.
+// fillForSearch imports the benchmark's messages. There are 200 templates, and each account
+// uses four. Four percent of the messages fail.
 func fillForSearch(r *searchRig, since time.Time) {
 	random, span := rand.New(rand.NewPCG(1, 2)), int64(*searchDays)*dayMillis
 	for n := range *searchMessages {

@@ -15,7 +15,7 @@ import (
 // of this day.
 const searchDay Day = 20458 // 2026-01-05
 
-// A searchRig fills a journal with steps, for tests of the queries.
+// A searchRig fills a journal with message events (steps) for the query tests.
 type searchRig struct {
 	*Journal
 	tb     testing.TB
@@ -52,7 +52,8 @@ func (r *searchRig) step(m store.Step, kind store.StepKind, state store.State, a
 	r.batch.Add(&m)
 }
 
-// add adds the steps of the message m. It is sent if it has a Route, and ends if it has an Ending.
+// add adds the steps of one message. If m has a Route, the message is sent. If m has an Ending,
+// the message also becomes final.
 func (r *searchRig) add(m store.Step) {
 	m.AcceptedAt, m.Phone = cmp.Or(m.AcceptedAt, searchDay.Start().UnixMilli()), cmp.Or(m.Phone, "13900000000")
 	m.Node, m.Sent, m.Outcome, m.Result = "a", m.Route != "", store.OutcomeAccepted, store.ReceiptDelivered

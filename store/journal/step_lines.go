@@ -125,7 +125,7 @@ func ParseSteps(accepted int64, lines string) (events []Event) {
 		var f [7]string
 		for i, word := range strings.Fields(line) {
 			if i < len(f) && word != "-" {
-				f[i], _ = url.PathUnescape(word) // a damaged field is empty
+				f[i], _ = url.PathUnescape(word) // a field that cannot be decoded stays empty
 			}
 		}
 		e := Event{At: at(f[0]), Step: f[1]}

@@ -17,13 +17,15 @@ import (
 )
 
 // maxStepsFile is the size at which a new steps file is started. The import reads one file at a
-// time, so this size limits its memory use and how long it locks the day files.
+// time. So this size limits the import's memory use and the time for which it holds its lock.
 const maxStepsFile = 8 << 20
 
-// frameHeader is the size of a batch's length and CRC-32, which are big endian.
+// frameHeader is the size of the header before each batch. The header holds the batch's length
+// and CRC-32, both big endian.
 const frameHeader = 8
 
-// A stepsFile is a file of batches that is not completely imported.
+// A stepsFile is a file with batches of steps (message events) that wait to be imported into
+// SQLite.
 type stepsFile struct {
 	seq  uint64
 	path string
@@ -43,8 +45,8 @@ type stepsFiles struct {
 	complete []*stepsFile
 	current  stepsFile
 	file     *os.File // the current file; nil before its first batch
-	news     bool     // the current file has steps, or may reveal a gap
-	next     uint64   // the index that follows the last batch
+	news     bool     // true if the current file has steps, or if log entries were skipped
+	next     uint64   // log index at which the next batch should start
 	header   []byte
 	failed   error
 }
@@ -94,8 +96,8 @@ func (q *stepsFiles) create() (err error) {
 	return store.SyncDir(q.dir)
 }
 
-// write appends a batch and syncs the file, even if the batch has no steps. If a power failure
-// lost an empty batch, the journal would report a false gap.
+// write appends a batch and syncs the file. Even a batch without steps must be synced. If it
+// were lost in a power failure, the journal would wrongly report missing data.
 func (q *stepsFiles) write(b *store.StepBatch) error {
 	h := b.AppendHeader(append(q.header[:0], make([]byte, frameHeader)...))
 	binary.BigEndian.PutUint32(h, uint32(len(h)-frameHeader+len(b.Steps)))
@@ -178,7 +180,7 @@ func (f *stepsFile) read() (batches []store.StepBatch, unread int, err error) {
 		}
 		b, err := store.DecodeStepBatch(body[:size])
 		if err != nil {
-			return nil, 0, err // a newer program wrote it, so the file is kept
+			return nil, 0, err // the checksum is valid, so a newer release wrote this batch; keep the file
 		}
 		batches, raw = append(batches, b), body[size:]
 	}

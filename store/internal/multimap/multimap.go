@@ -21,8 +21,8 @@ type Map[V any] struct {
 	shards [shardCount]shard[V]
 }
 
-// A shard is a hash table with separate chaining. Each chain starts with its newest entry. A
-// link is an index into entries plus 1, and the link 0 ends a chain.
+// A shard is a hash table with separate chaining. Each chain starts with its newest entry. The
+// link n refers to entries[n-1], and the link 0 ends a chain.
 type shard[V any] struct {
 	heads   []uint32   // the first link of each chain; the length is 0 or a power of two
 	entries []entry[V] // oldest first
@@ -42,11 +42,12 @@ type entry[V any] struct {
 // New returns an empty Map.
 func New[V any]() *Map[V] { return &Map[V]{seed: maphash.MakeSeed()} }
 
-// Build returns a Map with the entries that fill passes to its argument. It is much faster than
-// repeated calls of Add. The argument "expected" is an estimate of the number of entries.
+// Build creates a Map from many entries. It calls fill once, and fill calls add for each entry.
+// This is much faster than repeated calls of Map.Add. The argument "expected" is an estimate of
+// the number of entries.
 func Build[V any](expected int, fill func(add func(key []byte, value V)) error) (*Map[V], error) {
 	m := New[V]()
-	capacity := (expected + expected/16) / shardCount // the shards differ slightly in size
+	capacity := (expected + expected/16) / shardCount // add a margin, because the shards differ slightly in size
 	err := fill(func(key []byte, value V) {
 		s, hash := m.locate(maphash.Bytes(m.seed, key))
 		if s.entries == nil {
@@ -121,7 +122,7 @@ func (m *Map[V]) DeleteFunc(key string, drop func(V) bool) {
 			link = &e.next
 		}
 	}
-	const minDeleted = 16 // avoids allocations in a shard that is nearly empty
+	const minDeleted = 16 // without a minimum, a nearly empty shard would be compacted too often
 	if s.deleted > max(minDeleted, len(s.entries)/2) {
 		s.compact()
 	}
@@ -166,7 +167,8 @@ func (s *shard[V]) link(i int) {
 	s.entries[i].next, *head = *head, uint32(i+1)
 }
 
-// relink rebuilds the chains, with more chains than entries.
+// relink rebuilds the chains. It creates more chains than there are entries, to keep them
+// short.
 func (s *shard[V]) relink() {
 	s.heads = make([]uint32, 1<<bits.Len(uint(len(s.entries))))
 	for i := range s.entries {

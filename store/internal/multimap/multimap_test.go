@@ -9,7 +9,7 @@ import (
 
 func TestMapAgreesWithBuiltinMap(t *testing.T) {
 	random, want := rand.New(rand.NewPCG(1, 2)), map[string][]int{}
-	anyKey := func() string { return strconv.Itoa(random.IntN(20_000))[1:] } // includes the empty key
+	anyKey := func() string { return strconv.Itoa(random.IntN(20_000))[1:] } // the key is sometimes empty
 	m, _ := Build(1000, func(add func([]byte, int)) error {
 		for i := range 20_000 {
 			key := anyKey()

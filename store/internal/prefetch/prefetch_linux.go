@@ -9,7 +9,8 @@ import (
 // requestSize is the default readahead size of Linux. The kernel can shorten larger requests.
 const requestSize = 128 << 10
 
-// minSize excludes small files. They can be mostly empty, because bbolt grows a file by 16 MiB.
+// minSize is the size below which a file is not prefetched. A small file can be mostly empty,
+// because bbolt grows files in steps of 16 MiB.
 const minSize = 32 << 20
 
 // File asks the kernel to read a file into the page cache. It fills at most half of the

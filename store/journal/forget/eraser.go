@@ -25,16 +25,16 @@ type Eraser struct {
 	Store        *store.Store
 	Cluster      state.Cluster
 	Journal      *journal.Journal
-	EraseRefused func(until map[string]int64) error // erases refused submits
+	EraseRefused func(until map[string]int64) error // erases the numbers from the records of refused submits
 	Log          *slog.Logger
 
 	mu    sync.Mutex
-	until map[string]int64       // guarded by mu; the last applied requests, in the format of Journal.Erase
-	clean map[journal.Day]string // guarded by mu; fileVersion of each day that has nothing left to erase
+	until map[string]int64       // guarded by mu; for each phone number, the time up to which it was erased
+	clean map[journal.Day]string // guarded by mu; the fileVersion of each day at its last successful check
 }
 
-// Run erases records until ctx ends. It checks a day again after each change, because a late
-// step or a copy from another node can restore an erased phone number.
+// Run erases records until ctx ends. It checks a day's file again whenever the file changes. A
+// late event or a copy from another node can bring an erased phone number back.
 func (e *Eraser) Run(ctx context.Context) {
 	for pause := time.Duration(0); state.Sleep(ctx, pause); {
 		pause = checkEvery
@@ -60,7 +60,8 @@ func (e *Eraser) erase(ctx context.Context) error {
 	}
 	if !maps.Equal(until, e.until) {
 		e.clean = nil
-		// Steps files also contain phone numbers. Sync imports and deletes these files.
+		// The files that wait for import also contain phone numbers. Sync imports and deletes
+		// these files.
 		if err = errors.Join(e.Journal.Sync(ctx), e.EraseRefused(until)); err == nil {
 			e.until = until
 		}

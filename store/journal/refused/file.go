@@ -13,8 +13,8 @@ import (
 	"github.com/ncruces/go-sqlite3"
 )
 
-// schema creates the tables. Times are in Unix ms. A row of "lost" says that records of an
-// account are missing up to a time.
+// schema creates the tables. Times are in Unix ms. The table "lost" holds, for each account,
+// the time of the newest record that was dropped.
 const schema = `
 PRAGMA busy_timeout = 1000;
 PRAGMA journal_mode = WAL;
@@ -71,7 +71,7 @@ func (f *file) open(create bool) error {
 func (f *file) close() error {
 	conn := f.conn
 	f.conn = nil
-	return conn.Close() // does nothing for nil
+	return conn.Close() // Close is safe on a nil connection
 }
 
 func isDamage(err error) bool {
@@ -88,7 +88,8 @@ func (f *file) remove() error {
 	return nil
 }
 
-// write adds a batch, and removes old and surplus records, in one transaction.
+// write adds a batch in one transaction. It also removes expired records, and records that
+// exceed the file's capacity.
 func (f *file) write(b batch, now time.Time) error {
 	if err := f.open(len(b.submits)+len(b.lost) > 0); err != nil || f.conn == nil {
 		return err
@@ -99,7 +100,8 @@ func (f *file) write(b batch, now time.Time) error {
 	if err := f.insert(b); err != nil {
 		return err
 	}
-	// The limit bounds the time and memory of one write. Searches skip old records anyway.
+	// Delete only a limited number of records, to keep the transaction small. Searches skip the
+	// remaining expired records.
 	if _, err := f.delete("at < ? LIMIT ?", now.Add(-retention), maxQueued); err != nil {
 		return err
 	}
@@ -132,8 +134,8 @@ func (f *file) insert(b batch) error {
 	return nil
 }
 
-// trim removes the oldest records of each account that exceeds fairShare. It records the losses
-// in b.
+// trim keeps the file within its capacity. If an account has more records than fairShare
+// allows, its oldest records are removed. The removal is noted in b.lost.
 func (f *file) trim(b *batch) error {
 	share := fairShare(slices.Sorted(maps.Values(f.counts)), f.capacity)
 	for account, n := range f.counts {

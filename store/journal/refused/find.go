@@ -22,13 +22,13 @@ import (
 type Query struct {
 	Account   string    `json:"account,omitempty"`
 	Phone     string    `json:"phone,omitempty"`      // in any common format, or masked like 138****8000
-	SamePhone string    `json:"same_phone,omitempty"` // see journal.Filter; the admin API converts it to Phone
+	SamePhone string    `json:"same_phone,omitempty"` // a message_id; the admin API replaces it with that message's phone number
 	Reason    string    `json:"reason,omitempty"`
 	Since     time.Time `json:"since,omitzero"`
 	Before    time.Time `json:"before,omitzero"`
 	After     string    `json:"after,omitempty"`    // Page.Next from the previous page
 	Limit     int       `json:"limit,omitempty"`    // see journal.Query.Limit
-	Unmasked  bool      `json:"unmasked,omitempty"` // return whole phone numbers; this is logged
+	Unmasked  bool      `json:"unmasked,omitempty"` // if true, full phone numbers are returned, and the query is logged
 	Remote    string    `json:"-"`                  // identifies the caller in the log
 }
 
@@ -41,18 +41,19 @@ type Page struct {
 	Unanswered []gather.Unanswered `json:"unanswered"`
 }
 
-// A Record is a refused submit in an answer.
+// A Record is one refused submit in a search result.
 type Record struct {
 	refusal.Submit
 	Node     string `json:"node"`
 	Sentence string `json:"sentence,omitempty"`
 }
 
-// A Loss says that a node lacks some records up to the time Until. The cause is too many
-// refusals or a damaged file.
+// A Loss reports that a node has dropped some records. The field Until is the time of the
+// newest dropped record. Records are dropped if there are too many refusals or if the file is
+// damaged.
 type Loss struct {
 	Node    string    `json:"node"`
-	Account string    `json:"account,omitempty"` // empty = all accounts
+	Account string    `json:"account,omitempty"` // empty if all accounts are affected
 	Until   time.Time `json:"until"`
 }
 
@@ -69,7 +70,8 @@ type cursor struct {
 	Node   string
 }
 
-// An item is an element of a node's answer: a record with its row id, or a loss.
+// An item is one element of a node's response. It holds either a Record with its row id, or a
+// Loss.
 type item struct {
 	Record *Record `json:"record,omitempty"`
 	ID     int64   `json:"id,omitempty"`
@@ -109,7 +111,7 @@ func (l *Log) Find(ctx context.Context, q Query) (Page, error) {
 	sentences := refusal.Sentences()
 	for _, it := range records {
 		r := *it.Record
-		if l.opts.Hidden(r.Phone, r.At) { // check again, because the node that sent the record may lag
+		if l.opts.Hidden(r.Phone, r.At) { // the sending node may not know yet that the number is hidden
 			continue
 		}
 		r.Sentence = sentences[r.Reason]
@@ -153,8 +155,8 @@ func phoneCondition(typed string) (string, error) {
 	return condition, err
 }
 
-// findLocal returns this node's losses and records. It returns one record more than the limit,
-// which shows that another page follows.
+// findLocal returns this node's matching records and its Loss entries. It returns up to Limit+1
+// records. The extra record shows that another page follows.
 func (l *Log) findLocal(ctx context.Context, s search) (items []item, err error) {
 	if l.opts.Path == "" {
 		return nil, errors.New("the journal is disabled")

@@ -22,7 +22,7 @@ const (
 	reservedQueued = 1000
 
 	writeEvery  = time.Second
-	restFactor  = 19 // after a write, Run pauses for this multiple of the write's duration
+	restFactor  = 19 // after a write, Run pauses this many times as long as the write took
 	longestRest = 30 * time.Second
 )
 
@@ -47,10 +47,10 @@ type Log struct {
 
 	fileMu  sync.Mutex
 	file    file // guarded by fileMu
-	stopped bool // guarded by fileMu; Run has returned
+	stopped bool // guarded by fileMu; true after Run has returned
 }
 
-// A batch holds the refusals between two writes.
+// A batch holds the refusals that were queued since the last write.
 type batch struct {
 	submits []refusal.Submit
 	counts  map[string]int       // number of submits of each account

@@ -49,7 +49,7 @@ func (r *rig) find(q Query, want int) Page {
 	r.t.Helper()
 	page, err := r.Find(r.t.Context(), q)
 	if err != nil || len(page.Refused) != want || len(page.Unanswered) > 0 {
-		r.t.Fatalf("query %+v: %d records, error %v, unanswered %v; want %d records", q, len(page.Refused), err, page.Unanswered, want)
+		r.t.Fatalf("query %+v: records = %d, error = %v, nodes without a response = %v; want %d records", q, len(page.Refused), err, page.Unanswered, want)
 	}
 	return page
 }
@@ -79,7 +79,7 @@ func TestFiltersAndPages(t *testing.T) {
 	first := r.find(Query{Limit: 3}, 3)
 	last := r.find(Query{After: first.Next, Limit: 2, Unmasked: true}, 2)
 	if a, b := first.Refused[2], last.Refused[0]; a.Detail+b.Detail != "21" || a.Phone != "138****8000" || b.Phone != phone || last.Next != "" {
-		t.Errorf("pages = %+v and %+v; want a masked page, then the unmasked rest", first, last)
+		t.Errorf("pages = %+v and %+v; want two consecutive pages, with masked numbers only in the first", first, last)
 	}
 	for _, q := range []Query{{Limit: -1}, {Reason: "x"}, {After: "x"}, {Phone: "1' OR 1"}} {
 		if _, err := r.Find(t.Context(), q); !errors.Is(err, journal.ErrBadQuery) {
@@ -95,10 +95,10 @@ func TestFloodKeepsOtherAccountsInTheFile(t *testing.T) {
 	r.file.capacity = 50
 	r.add(200, "flood", phone)
 	if p := r.find(Query{Account: "quiet"}, 5); len(p.Lost) != 0 {
-		t.Errorf("losses of the quiet account = %v, want none", p.Lost)
+		t.Errorf("Page.Lost for the account with few refusals = %v, want no entry", p.Lost)
 	}
 	if p := r.find(Query{Account: "flood"}, 45); len(p.Lost) != 1 || p.Refused[0].Detail != "199" {
-		t.Errorf("losses = %v, newest record = %v; want one loss and record 199", p.Lost, p.Refused[0])
+		t.Errorf("Page.Lost = %v, newest record = %v; want one entry and record 199", p.Lost, p.Refused[0])
 	}
 }
 
@@ -109,7 +109,7 @@ func TestFloodKeepsOtherAccountsInTheQueue(t *testing.T) {
 	r.add(3*maxQueued, "flood", phone)
 	r.add(5, "quiet", phone)
 	if q := r.queue; q.counts["quiet"] != 5 || len(q.submits) != maxQueued+5 || len(q.lost) != 1 {
-		t.Errorf("queued = %v, lost = %v; want only the flood to lose records", q.counts, q.lost)
+		t.Errorf("queued = %v, dropped = %v; want only the account \"flood\" to lose records", q.counts, q.lost)
 	}
 }
 
@@ -119,7 +119,7 @@ func TestOldRecordsAreDeleted(t *testing.T) {
 	r.now = r.now.Add(retention)
 	r.add(1, "shop", phone)
 	r.find(Query{}, 1)
-	r.now = r.now.Add(-retention) // old records would reappear if they were only hidden
+	r.now = r.now.Add(-retention) // set the clock back to check that the old records are really deleted
 	r.find(Query{}, 1)
 }
 
@@ -130,7 +130,7 @@ func TestDamagedFileIsReplacedAndNamed(t *testing.T) {
 	}
 	r.add(2, "shop", phone)
 	if p := r.find(Query{Account: "shop"}, 2); len(p.Lost) != 1 {
-		t.Errorf("losses = %v, want one", p.Lost)
+		t.Errorf("Page.Lost = %v, want one entry", p.Lost)
 	}
 }
 
@@ -139,7 +139,7 @@ func TestRecordsWaitWhileTheFileCannotBeWritten(t *testing.T) {
 	r.file.path = filepath.Join(r.opts.Path, "no such directory")
 	r.add(2, "shop", phone)
 	if p, _ := r.Find(t.Context(), Query{}); len(p.Unanswered) != 1 {
-		t.Errorf("unanswered = %v, want this node", p.Unanswered)
+		t.Errorf("nodes without a response = %v, want this node", p.Unanswered)
 	}
 	r.file.path = r.opts.Path
 	r.find(Query{}, 2)

@@ -9,9 +9,9 @@ import (
 const (
 	minWeek       = 200  // minimum number of final messages in the last seven days
 	minRecent     = 50   // minimum number of messages in a recent period
-	minExtraLost  = 10   // minimum number of lost messages beyond the expected number
+	minExtraLost  = 10   // minimum number of additional undelivered messages
 	minDeviations = 4    // minimum drop, in standard deviations
-	minDrop       = 0.05 // smaller drops are not exported
+	minDrop       = 0.05 // minimum drop of the delivery rate that is reported
 	maxSeries     = 100
 )
 
@@ -20,12 +20,13 @@ type sample struct{ messages, lost int64 }
 
 func (s sample) share() float64 { return 1 - float64(s.lost)/float64(s.messages) }
 
-// samples holds the counts of one template. The short periods end at the present, and overlap.
+// samples holds the counts of one template. Except for the week, all periods end at the current
+// time.
 type samples struct{ week, tenMinutes, hour, sixHours sample }
 
-// drop returns how far the delivered share has fallen, or 0. The ten-minute sample detects a
+// drop returns how far the delivery rate has fallen, or 0. The ten-minute sample detects a
 // sudden drop early. The one-hour sample includes failures that are reported late. The six-hour
-// sample is only for rarely used templates.
+// sample is used only if the last hour has too few messages.
 func (s *samples) drop() float64 {
 	if s.hour.messages < minRecent {
 		return s.dropIn(s.sixHours)
@@ -53,7 +54,8 @@ type templateDrop struct {
 	size     float64
 }
 
-// largestDrops returns up to maxSeries templates whose share has fallen.
+// largestDrops returns up to maxSeries templates whose delivery rate has fallen, largest drop
+// first.
 func largestDrops(templates map[string]*samples) (drops []templateDrop) {
 	for template, s := range templates {
 		if size := s.drop(); size > 0 {

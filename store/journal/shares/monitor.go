@@ -21,7 +21,7 @@ import (
 	"smppbridge/store/journal"
 )
 
-// interval matches the interval of the journal's import.
+// interval is the time between comparisons. The journal imports new data at the same interval.
 const interval = time.Minute
 
 // A Monitor exports the templates whose delivered share has fallen.

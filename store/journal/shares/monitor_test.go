@@ -63,7 +63,7 @@ func TestDropOfTheDeliveredShare(t *testing.T) {
 	usual, poor := traffic{7 * day, 900, 100, 0, "main"}, traffic{day, 500, 500, 0, "main"}
 	for _, tt := range []struct {
 		name    string
-		hour    int // in UTC+8
+		hour    int // hour of the day in UTC+8
 		traffic []traffic
 		want    float64
 	}{
@@ -91,7 +91,7 @@ func TestDropOfTheDeliveredShare(t *testing.T) {
 					got = families[0].GetMetric()[0].GetGauge().GetValue()
 				}
 				if math.Abs(got-want) > 0.001 {
-					t.Errorf("after %d hours: drop = %.3f, want %.3f", 7*i, got, want)
+					t.Errorf("after %d hours: drop of the delivery rate = %.3f, want %.3f", 7*i, got, want)
 				}
 			}
 		})
@@ -104,6 +104,6 @@ func TestOnlyTheLargestDropsAreExported(t *testing.T) {
 		templates[fmt.Sprint("SMS_", lost)] = &samples{week: sample{1000, 0}, hour: sample{1000, lost}}
 	}
 	if got := largestDrops(templates); len(got) != maxSeries || got[0].template != "SMS_1000" {
-		t.Errorf("drops = %v, want %d, beginning with SMS_1000", got, maxSeries)
+		t.Errorf("largestDrops = %v, want %d templates with SMS_1000 first", got, maxSeries)
 	}
 }

@@ -21,13 +21,15 @@ const called = `route NOT IN ('', '` + configs.RouteDryRun + `')`
 
 const weekQuery = `SELECT template_code, sum(ended), sum(ended - delivered) FROM counts WHERE ` + called + ` GROUP BY 1`
 
-// recentQuery lists messages, newest first. It deliberately includes messages that are too old.
-// The caller stops at the first such message, so SQLite does not scan the whole table.
+// recentQuery lists messages, newest first. It deliberately also matches messages that are too
+// old, so that the caller can stop at the first of them. Otherwise SQLite would scan the whole
+// table for more matches.
 const recentQuery = `SELECT template_code, accepted, ended > 0 AND state != '` + journal.StateDelivered + `'
 	FROM messages WHERE ` + journal.CountedSQL + ` AND ` + called + ` OR accepted < %d ORDER BY number DESC LIMIT %d`
 
-// read returns the samples of the templates that were used in the seven days before today. The
-// result is usable even with an error.
+// read returns the message counts of each template that was used in the seven days before
+// today. If a day is unreadable, it returns the counts of the other days together with the
+// error.
 func read(ctx context.Context, j *journal.Journal, now time.Time) (map[string]*samples, error) {
 	var err error
 	templates, today := map[string]*samples{}, journal.DayOf(now)
@@ -58,7 +60,8 @@ func read(ctx context.Context, j *journal.Journal, now time.Time) (map[string]*s
 	return templates, err
 }
 
-// addRecent counts one message. Pass 1 for a lost message, and 0 otherwise.
+// addRecent counts one message. The argument "lost" is 1 if the message is final but was not
+// delivered, and 0 otherwise.
 func (s *samples) addRecent(age time.Duration, lost int64) {
 	s.sixHours.add(1, lost)
 	if age <= time.Hour {
