@@ -25,10 +25,10 @@ func (t *txn) nodeUp(c *NodeUp) *NodeUpResult {
 	}
 	node := strings.Clone(c.Node)
 	t.nodes[node] = c.Incarnation
-	t.put(bktNodes, named(node, 0), key8(c.Incarnation))
+	t.put(bktNodes, namePrefix(node, 0), key8(c.Incarnation))
 	t.view.node(node, c.Incarnation)
 
-	prefix := named(node, 0)
+	prefix := namePrefix(node, 0)
 	own := tokenKey(node, c.Incarnation, 0)
 	t.delRange(bktTokens, prefix, own)
 	t.delRange(bktTokens, after(own[:len(own)-8]), after(prefix))
@@ -41,7 +41,7 @@ func (t *txn) nodeUp(c *NodeUp) *NodeUpResult {
 // thousands of binds, so each account's list is updated only once.
 func (t *txn) dropBinds(node string, drop func(incarnation uint64) bool) {
 	var gone []sessionKey
-	prefix := named(node, 0)
+	prefix := namePrefix(node, 0)
 	cur := t.bucket(bktBinds).Cursor()
 	for k, raw := cur.Seek(prefix); k != nil && bytes.HasPrefix(k, prefix); k, raw = cur.Next() {
 		v, err := decodeBind(raw)
@@ -71,7 +71,7 @@ func (t *txn) setBinds(account string, binds []Bind) {
 	} else {
 		t.binds[account] = binds
 	}
-	t.view.bound(account)
+	t.view.bindsChanged(account)
 }
 
 // after returns the smallest key that is greater than all keys with the prefix. Such a key
@@ -108,7 +108,7 @@ func (t *txn) bindOpen(c *BindOpen) *BindResult {
 	}
 	t.put(bktBinds, bindKey(key), appendBind(nil, &c.Bind))
 	t.machine.addBind(c.Bind)
-	t.view.bound(c.Bind.Account)
+	t.view.bindsChanged(c.Bind.Account)
 	return &BindResult{OK: true, Binds: len(binds) + 1}
 }
 
@@ -118,7 +118,7 @@ func (t *txn) setReceives(account string, key sessionKey, receives bool) {
 	if v := &t.binds[account][i]; v.Receives != receives {
 		v.Receives = receives
 		t.put(bktBinds, bindKey(key), appendBind(nil, v))
-		t.view.bound(account)
+		t.view.bindsChanged(account)
 	}
 }
 

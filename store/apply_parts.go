@@ -10,9 +10,9 @@ import (
 // PartsVersion is the minimum cluster version for messages with a PartsTimeout.
 const PartsVersion = 4
 
-// keptParts is the default timeout for the missing parts of a long message, in ms. It applies
+// defaultPartsTimeout is the default timeout for the missing parts of a long message, in ms. It applies
 // if the parts have neither a PartsTimeout nor a validity period.
-const keptParts = 24 * 3600 * 1000
+const defaultPartsTimeout = 24 * 3600 * 1000
 
 // A partSet lists the received parts of one long message. It holds an 8-byte message number for
 // each part, or 0 for a missing part. It is stored in the parts bucket.
@@ -54,7 +54,7 @@ func (t *txn) acceptPart(n Number, raw []byte, v *messageView, counted bool) {
 	key, set := t.newestSet(&m)
 	if set == nil || set.number(m.Segment.Seq) != 0 {
 		key, set = partsKey(&m, n), make(partSet, 8*int(m.Segment.Total))
-		status.Action, status.DueAt = ActionParts, t.at+keptParts
+		status.Action, status.DueAt = ActionParts, t.at+defaultPartsTimeout
 		if v.expires > 0 {
 			status.DueAt = v.expires
 		}

@@ -6,36 +6,36 @@ import (
 )
 
 // These constants limit the work of one Purge, so that it does not delay other log entries. In
-// each bucket, a Purge stops after about purgeLooks * max(Limit, purgeAtLeast) records. The
+// each bucket, a Purge stops after about purgeScanFactor * max(Limit, minPurgeScan) records. The
 // next Purge continues at that position.
 const (
-	purgeLooks   = 4
-	purgeAtLeast = 256
-	purgeMost    = 10_000 // upper bound for Purge.Limit
+	purgeScanFactor = 4
+	minPurgeScan    = 256
+	maxPurgeLimit   = 10_000 // upper bound for Purge.Limit
 )
 
 func (t *txn) purge(c *Purge) *PurgeResult {
-	limit := int(min(c.Limit, purgeMost))
+	limit := int(min(c.Limit, maxPurgeLimit))
 	if limit == 0 {
-		limit = purgeMost
+		limit = maxPurgeLimit
 	}
-	looks := purgeLooks * max(limit, purgeAtLeast)
+	maxRecords := purgeScanFactor * max(limit, minPurgeScan)
 	r := &PurgeResult{}
-	r.Messages, r.More = t.purgeMessages(c.Before, limit, looks)
-	r.More = t.purgeAttempts(c.Before, looks) || r.More
-	r.More = t.purgeSends(looks) || r.More
-	r.More = t.purgeOrphans(looks) || r.More
-	r.More = t.dropRecent(looks) || r.More
-	r.More = t.dropHeard(looks) || r.More
-	r.More = dropHistories(t, looks) || r.More
-	r.More = t.purgeDays(looks) || r.More
+	r.Messages, r.More = t.purgeMessages(c.Before, limit, maxRecords)
+	r.More = t.purgeAttempts(c.Before, maxRecords) || r.More
+	r.More = t.purgeSends(maxRecords) || r.More
+	r.More = t.purgeOrphans(maxRecords) || r.More
+	r.More = t.dropRecent(maxRecords) || r.More
+	r.More = t.dropIncomingDigests(maxRecords) || r.More
+	r.More = dropHistories(t, maxRecords) || r.More
+	r.More = t.purgeDays(maxRecords) || r.More
 	return r
 }
 
 // purgeMessages deletes messages that became final before the given time and have no receipt in
 // the outbox. The scan ends at the first message accepted at or after that time. The next purge
 // then starts from the beginning.
-func (t *txn) purgeMessages(before int64, limit, looks int) (deleted int, more bool) {
+func (t *txn) purgeMessages(before int64, limit, maxRecords int) (deleted int, more bool) {
 	var gone []Number
 	c := t.bucket(bktStates).Cursor()
 	k, raw := c.Seek(key8(t.meta.purgeMessage))
@@ -50,11 +50,11 @@ func (t *txn) purgeMessages(before int64, limit, looks int) (deleted int, more b
 			k = nil
 			break
 		}
-		if len(gone) == limit || looks == 0 {
+		if len(gone) == limit || maxRecords == 0 {
 			t.meta.purgeMessage, more = uint64(n), true
 			break
 		}
-		looks--
+		maxRecords--
 		if s.State == StateFinal && s.ChangedAt < before && !t.receiptWaits(n, &s) && !neededByPartner(t, n, &s, before) {
 			gone = append(gone, n)
 		}
@@ -82,7 +82,7 @@ func (t *txn) receiptWaits(n Number, s *Status) bool {
 
 // purgeAttempts deletes the records of old API calls. A call is old if it began before the
 // given time and all its messages became final before that time.
-func (t *txn) purgeAttempts(before int64, looks int) (more bool) {
+func (t *txn) purgeAttempts(before int64, maxRecords int) (more bool) {
 	var gone []AttemptID
 	c := t.bucket(bktAttempts).Cursor()
 	k, raw := c.Seek(key8(t.meta.purgeAttempt))
@@ -97,11 +97,11 @@ func (t *txn) purgeAttempts(before int64, looks int) (more bool) {
 			k = nil
 			break
 		}
-		if looks <= 0 {
+		if maxRecords <= 0 {
 			t.meta.purgeAttempt, more = uint64(id), true
 			break
 		}
-		looks -= len(a.members)
+		maxRecords -= len(a.members)
 		if t.allEnded(&a, before) {
 			gone = append(gone, id)
 			if a.bizID != "" {
@@ -135,9 +135,9 @@ func (t *txn) allEnded(a *attemptRecord, before int64) bool {
 }
 
 // purgeSends deletes the usage records that the limits per phone number no longer need.
-func (t *txn) purgeSends(looks int) (more bool) {
+func (t *txn) purgeSends(maxRecords int) (more bool) {
 	old := t.meta.clock - chargeRetention
-	return t.purgeFront(bktSends, looks, func(k, raw []byte) bool {
+	return t.purgeFront(bktSends, maxRecords, func(k, raw []byte) bool {
 		if int64(binary.BigEndian.Uint64(k)) > old {
 			return false
 		}
@@ -149,8 +149,8 @@ func (t *txn) purgeSends(looks int) (more bool) {
 }
 
 // purgeOrphans deletes delivery reports that match no API call and are older than keptOrphans.
-func (t *txn) purgeOrphans(looks int) (more bool) {
-	return t.purgeFront(bktOrphans, looks, func(k, raw []byte) bool {
+func (t *txn) purgeOrphans(maxRecords int) (more bool) {
+	return t.purgeFront(bktOrphans, maxRecords, func(k, raw []byte) bool {
 		r, at, err := decodeOrphan(raw)
 		t.fail(err)
 		if at > t.meta.clock-keptOrphans {
@@ -162,16 +162,16 @@ func (t *txn) purgeOrphans(looks int) (more bool) {
 }
 
 // purgeFront deletes entries from the start of a bucket until the callback returns false. The
-// argument "looks" is the maximum number of entries to delete.
-func (t *txn) purgeFront(id bucketID, looks int, gone func(k, raw []byte) bool) (more bool) {
-	if looks <= 0 {
+// argument "maxRecords" is the maximum number of entries to delete.
+func (t *txn) purgeFront(id bucketID, maxRecords int, gone func(k, raw []byte) bool) (more bool) {
+	if maxRecords <= 0 {
 		return false
 	}
 	var keys [][]byte
 	c := t.bucket(id).Cursor()
 	for k, raw := c.First(); k != nil && gone(k, raw); k, raw = c.Next() {
 		keys = append(keys, k)
-		if len(keys) == looks {
+		if len(keys) == maxRecords {
 			more = true
 			break
 		}

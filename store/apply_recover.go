@@ -93,7 +93,7 @@ func (t *txn) forgetNodes() {
 		t.fail(err)
 		delete(t.sessions, v.key())
 		delete(t.binds, v.Account)
-		t.view.bound(v.Account)
+		t.view.bindsChanged(v.Account)
 	}
 	t.delAll(bktBinds)
 }

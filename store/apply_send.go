@@ -91,10 +91,10 @@ func (t *txn) beginMember(a *BeginAttempt, m *BeginMember, id AttemptID, record 
 // chargeIndex converts the index of a charge to the type used in results.
 func chargeIndex(i int) int8 { return int8(min(i, 127)) }
 
-// neverPause is the retry delay, in ms, for a message that the current limits will never allow.
+// blockedRetryDelay is the retry delay, in ms, for a message that the current limits will never allow.
 // The operator might raise the limits before the retry. The delay applies only to messages
 // without an expiry time.
-const neverPause = 3600 * 1000
+const blockedRetryDelay = 3600 * 1000
 
 // postpone delays a message that exceeds a limit until the given time. If the message expires
 // earlier, it becomes due at its expiry time.
@@ -111,7 +111,7 @@ func (t *txn) postpone(n Number, was *Status, at, expires int64) int64 {
 // the message's expiry time.
 func (t *txn) again(at, expires int64) int64 {
 	if at >= never {
-		at = t.at + neverPause
+		at = t.at + blockedRetryDelay
 		if expires > 0 {
 			at = expires
 		}
@@ -185,7 +185,7 @@ func (t *txn) applyOutcome(o *Outcome, a *attemptRecord, m *memberRecord, was *S
 		t.final(m.number, was, end{ending: o.Ending, err: o.Err, code: o.Code, answers: true})
 		return
 	case OutcomeRetry:
-		t.giveBackMember(a, m)
+		t.refundMember(a, m)
 		t.unbook(a, m, &next)
 		next.State, next.Err, next.Alone = StateRetry, o.Err, was.Alone || o.Alone
 		next.Action, next.DueAt = t.retry(m.number, o.DueAt)
@@ -208,9 +208,9 @@ func (t *txn) retry(n Number, at int64) (Action, int64) {
 	return v.send(), at
 }
 
-// giveBackMember removes a message from the usage counted for its phone number. It is used when
+// refundMember removes a message from the usage counted for its phone number. It is used when
 // the provider certainly did not send the message.
-func (t *txn) giveBackMember(a *attemptRecord, m *memberRecord) {
+func (t *txn) refundMember(a *attemptRecord, m *memberRecord) {
 	for i := range m.sends {
 		t.refundCharge(a.begun, m.firstSend+i)
 	}
@@ -252,7 +252,7 @@ func (t *txn) found(c *Found) *FoundResult {
 		if !ok || was.Revision != it.Revision || was.State != StateUncertain && !it.polls(&was) {
 			continue
 		}
-		t.move(it.Number, &was, t.foundOut(it, &was))
+		t.move(it.Number, &was, t.statusAfterQuery(it, &was))
 		settlePair(t, it.Number, was.Partner)
 		if was.State == StateUncertain {
 			t.view.touch(WatchOutcome)
@@ -262,9 +262,9 @@ func (t *txn) found(c *Found) *FoundResult {
 	return r
 }
 
-// foundOut returns the new status of a message after the provider was queried about its last
+// statusAfterQuery returns the new status of a message after the provider was queried about its last
 // attempt.
-func (t *txn) foundOut(it *FoundItem, was *Status) Status {
+func (t *txn) statusAfterQuery(it *FoundItem, was *Status) Status {
 	next := *was
 	next.DueAt = it.DueAt
 	if !it.Sent && !it.Retry {
@@ -282,7 +282,7 @@ func (t *txn) foundOut(it *FoundItem, was *Status) Status {
 		t.steps.change(it.Number, ReasonFound, was, &next)
 		return next
 	}
-	t.giveBackMember(&a, m)
+	t.refundMember(&a, m)
 	t.unbook(&a, m, &next)
 	next.State = StateRetry
 	next.Action, next.DueAt = t.retry(it.Number, it.DueAt)

@@ -117,8 +117,8 @@ func TestCallThatNeverFits(t *testing.T) {
 		Charges:  [][]Charge{{{Key: "route/off", Amount: 1, Rules: []Rule{{Kind: RuleBucket, Period: 1000}}}}},
 		Attempts: []BeginAttempt{{Members: []BeginMember{{Number: n, Revision: 1, Charges: -1}}}},
 	}
-	if got := h.apply(c).(*BeginResult).Attempts[0]; got.Limit != 0 || got.Again != h.now+neverPause || got.ID != 0 {
-		t.Errorf("call = %+v, want a refusal with a retry after neverPause", got)
+	if got := h.apply(c).(*BeginResult).Attempts[0]; got.Limit != 0 || got.Again != h.now+blockedRetryDelay || got.ID != 0 {
+		t.Errorf("call = %+v, want a refusal with a retry after blockedRetryDelay", got)
 	}
 }
 

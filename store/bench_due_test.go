@@ -8,14 +8,14 @@ import (
 
 // manyAccounts accepts n messages for each of 1,000 accounts. Each command holds 400 messages
 // of different accounts.
-func manyAccounts(b *testing.B, n int) *life {
+func manyAccounts(b *testing.B, n int) *lifecycleDriver {
 	b.Helper()
 	s, err := Open(filepath.Join(b.TempDir(), "state"), Options{ClusterID: "bench", NoSync: true})
 	if err != nil {
 		b.Fatal(err)
 	}
 	b.Cleanup(func() { s.Close() })
-	l := &life{b: b, s: s, now: 1700000000000}
+	l := &lifecycleDriver{b: b, s: s, now: 1700000000000}
 	for i := 0; i < 1000*n; i += 400 {
 		c := benchAccept(400)
 		c.Token.Seq, c.Token.Lowest = l.index+1, l.index+1

@@ -33,7 +33,7 @@ func (load lifeLoad) run(b *testing.B) {
 	if load.steps {
 		ReportSteps(s, false, func(*StepBatch) error { return nil })
 	}
-	l := &life{b: b, s: s, now: 1700000000000, staging: load.staging}
+	l := &lifecycleDriver{b: b, s: s, now: 1700000000000, staging: load.staging}
 	b.ReportAllocs()
 	start := cpuTime(b)
 	for round := 1; b.Loop(); round++ {

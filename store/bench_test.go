@@ -112,7 +112,7 @@ func BenchmarkApplyAcceptDedupe(b *testing.B) {
 	}
 	defer s.Close()
 	const n = 400
-	l := &life{b: b, s: s, now: 1700000000000}
+	l := &lifecycleDriver{b: b, s: s, now: 1700000000000}
 	c := benchAccept(n)
 	start := cpuTime(b)
 	for b.Loop() {
@@ -139,7 +139,7 @@ func cpuTime(b *testing.B) int64 {
 }
 
 // A lifecycleDriver applies the commands that take messages from acceptance to delivery.
-type life struct {
+type lifecycleDriver struct {
 	b     testing.TB
 	s     *Store
 	index uint64
@@ -149,7 +149,7 @@ type life struct {
 	staging bool // if true, the apply method does not call Commit
 }
 
-func (l *life) apply(c Command) Result {
+func (l *lifecycleDriver) apply(c Command) Result {
 	l.index++
 	l.now++
 	r, err := l.s.Stage([]Entry{{Index: l.index, Term: 1, Command: Encode(l.now, c)}})
@@ -162,7 +162,7 @@ func (l *life) apply(c Command) Result {
 	return r[0]
 }
 
-func (l *life) accept(n int) []Number {
+func (l *lifecycleDriver) accept(n int) []Number {
 	numbers := make([]Number, n)
 	c := benchAccept(n)
 	c.Token.Seq, c.Token.Lowest = l.index+1, l.index+1
@@ -172,7 +172,7 @@ func (l *life) accept(n int) []Number {
 	return numbers
 }
 
-func (l *life) begin(numbers []Number) []AttemptID {
+func (l *lifecycleDriver) begin(numbers []Number) []AttemptID {
 	c := &Begin{Charges: make([][]Charge, 0, len(numbers)), Attempts: make([]BeginAttempt, 0, len(numbers))}
 	for i, n := range numbers {
 		phone := fmt.Sprintf("138%08d", int(n)%100_000_000)
@@ -195,7 +195,7 @@ func (l *life) begin(numbers []Number) []AttemptID {
 	return ids
 }
 
-func (l *life) finish(ids []AttemptID) {
+func (l *lifecycleDriver) finish(ids []AttemptID) {
 	c := &Finish{Outcomes: make([]Outcome, 0, len(ids))}
 	for _, id := range ids {
 		c.Outcomes = append(c.Outcomes, Outcome{Attempt: id, Kind: OutcomeAccepted, BizID: fmt.Sprintf("%018d^0", id), DueAt: l.now + 1e8})
@@ -203,7 +203,7 @@ func (l *life) finish(ids []AttemptID) {
 	l.apply(c)
 }
 
-func (l *life) report(numbers []Number, ids []AttemptID) {
+func (l *lifecycleDriver) report(numbers []Number, ids []AttemptID) {
 	c := &Report{Reports: make([]DeliveryReport, 0, len(ids))}
 	for i, n := range numbers {
 		c.Reports = append(c.Reports, DeliveryReport{Number: n, Attempt: ids[i], Ending: EndDelivered, Err: "000", Code: "DELIVERED", DoneAt: l.now})
@@ -211,7 +211,7 @@ func (l *life) report(numbers []Number, ids []AttemptID) {
 	l.apply(c)
 }
 
-func (l *life) delivered(n int) {
+func (l *lifecycleDriver) delivered(n int) {
 	c := &Delivered{Account: "shop"}
 	for range n {
 		l.seq++
@@ -224,13 +224,13 @@ func (l *life) delivered(n int) {
 
 // openMillion creates a state file with 1,000,000 unfinished messages. Half of them are sent
 // and wait for their delivery reports.
-func openMillion(b *testing.B, path string) *life {
+func openMillion(b *testing.B, path string) *lifecycleDriver {
 	b.Helper()
 	s, err := Open(path, Options{ClusterID: "bench", NoSync: true})
 	if err != nil {
 		b.Fatal(err)
 	}
-	l := &life{b: b, s: s, now: 1700000000000}
+	l := &lifecycleDriver{b: b, s: s, now: 1700000000000}
 	for i := range 2500 {
 		numbers := l.accept(400)
 		if i%2 == 0 {

@@ -214,17 +214,17 @@ func TestVersionGates(t *testing.T) {
 
 // newerVersionStore returns a store whose file has a higher cluster version than this program
 // supports.
-func later(t *testing.T) *harness {
+func newerVersionStore(t *testing.T) *harness {
 	t.Helper()
 	h := newHarness(t)
-	h.grow(1, 50)
+	h.applyRandom(1, 50)
 	h.machine.meta.clusterVersion = Version + 1
 	h.apply(&PutPolicy{Base: 1 << 40})
 	return h
 }
 
 func TestFileOfALaterVersionIsRefused(t *testing.T) {
-	h := later(t)
+	h := newerVersionStore(t)
 	h.Store.Close()
 	before, err := os.ReadFile(h.path)
 	if err != nil {
@@ -238,7 +238,7 @@ func TestFileOfALaterVersionIsRefused(t *testing.T) {
 		t.Errorf("the failed Open changed the file (read error: %v)", err)
 	}
 	follower := newHarness(t)
-	follower.grow(2, 20)
+	follower.applyRandom(2, 20)
 	want := follower.sum()
 	if err := follower.Restore(bytes.NewReader(before)); !errors.Is(err, ErrVersion) || follower.sum() != want {
 		t.Errorf("Restore = %v, want ErrVersion and no change", err)
@@ -246,7 +246,7 @@ func TestFileOfALaterVersionIsRefused(t *testing.T) {
 	if err := follower.RestoreFile(h.path); !errors.Is(err, ErrVersion) || follower.sum() != want {
 		t.Errorf("RestoreFile = %v, want ErrVersion and no change", err)
 	}
-	follower.grow(3, 5)
+	follower.applyRandom(3, 5)
 }
 
 // randomEntries returns realistic random log entries. The last entry is a Mark command.

@@ -32,8 +32,8 @@ func appendString(b []byte, s string, limit int) []byte {
 	return append(b, s...)
 }
 
-// appendOctets is like appendString for a byte slice.
-func appendOctets(b, s []byte, limit int) []byte {
+// appendBytes is like appendString for a byte slice.
+func appendBytes(b, s []byte, limit int) []byte {
 	if len(s) > limit {
 		s = s[:limit]
 	}

@@ -228,7 +228,7 @@ func readAccept(body []byte) *acceptReader {
 // next reads a message and the index of its set of charges.
 func (r *acceptReader) next() (message []byte, set int) {
 	r.setIndex(&set, r.charges)
-	return r.in.sized(), set
+	return r.in.lengthPrefixed(), set
 }
 
 func (m *Begin) walk(c *codec) {

@@ -29,8 +29,8 @@ type DayCount struct {
 	Uncertain uint64
 }
 
-// keptDays is how long day counts are kept, in ms.
-const keptDays = 40 * 24 * 3600 * 1000
+// dayCountRetention is how long day counts are kept, in ms.
+const dayCountRetention = 40 * 24 * 3600 * 1000
 
 // zone is the offset of the time zone UTC+8, in ms.
 const zone = 8 * 3600 * 1000
@@ -97,7 +97,7 @@ func (t *txn) day(a *attemptRecord) *dayCount {
 	return c
 }
 
-// countSent counts a message as sent, at most once per attempt.
+// book counts a message as sent, at most once per attempt.
 func (t *txn) book(a *attemptRecord, m *memberRecord, s *Status) {
 	if s.Booked {
 		return
@@ -108,7 +108,7 @@ func (t *txn) book(a *attemptRecord, m *memberRecord, s *Status) {
 	c.Segments += uint64(m.segments)
 }
 
-// undoCountSent reverses countSent when the message turns out to be unsent. The day's record
+// unbook removes a message from the count when the message turns out to be unsent. The day's record
 // may have been deleted in the meantime, so the counts are kept from dropping below 0.
 func (t *txn) unbook(a *attemptRecord, m *memberRecord, s *Status) {
 	if !s.Booked {
@@ -146,12 +146,12 @@ func (t *txn) flushDays() {
 	t.dirtyDays = t.dirtyDays[:0]
 }
 
-// purgeDays deletes day counts older than keptDays. It first writes the pending changes.
+// purgeDays deletes day counts older than dayCountRetention. It first writes the pending changes.
 // Otherwise the result would depend on which log entries share a transaction.
-func (t *txn) purgeDays(looks int) (more bool) {
+func (t *txn) purgeDays(maxRecords int) (more bool) {
 	t.flushDays()
-	oldest := dayName(t.meta.clock - keptDays)
-	return t.purgeFront(bktDays, looks, func(k, raw []byte) bool {
+	oldest := dayName(t.meta.clock - dayCountRetention)
+	return t.purgeFront(bktDays, maxRecords, func(k, raw []byte) bool {
 		c, err := decodeDay(k, raw)
 		t.fail(err)
 		if err != nil || c.Day >= oldest {
@@ -174,7 +174,7 @@ func (c *DayCount) key() (dayKey, error) {
 	return dayKey{day: at.Unix() / (24 * 3600), route: c.Route, template: c.Template}, nil
 }
 
-func (l *loaded) loadDay(_ *bolt.Tx, k, v []byte) error {
+func (l *loadedState) loadDay(_ *bolt.Tx, k, v []byte) error {
 	c, err := decodeDay(k, v)
 	if err != nil {
 		return err

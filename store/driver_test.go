@@ -26,7 +26,7 @@ func (d *driver) chance(percent int) bool { return d.rnd.IntN(100) < percent }
 func (d *driver) number() Number {
 	next := int(d.h.Figures().NextNumber)
 	if d.skips != nil && next > 1 {
-		given := outside[Number](d.skips.skippedNumbers, uint64(next-1))
+		given := unskipped[Number](d.skips.skippedNumbers, uint64(next-1))
 		return given[len(given)-1-d.pick(1+d.pick(len(given)))]
 	}
 	return Number(max(1, next-1-d.pick(1+d.pick(next))))
@@ -48,7 +48,7 @@ func (d *driver) revision(n Number) uint32 {
 
 func (d *driver) attempt() AttemptID {
 	if d.skips != nil {
-		given := outside[AttemptID](d.skips.skippedAttempts, d.h.machine.meta.nextAttempt+1)
+		given := unskipped[AttemptID](d.skips.skippedAttempts, d.h.machine.meta.nextAttempt+1)
 		return given[d.pick(len(given))]
 	}
 	return AttemptID(1 + d.pick(1+int(d.h.machine.meta.nextAttempt)))
@@ -221,7 +221,7 @@ func (d *driver) accept() Command {
 		if d.chance(10) {
 			m.PolicyVersion = uint64(1 + d.pick(3))
 		}
-		d.more(&m, i)
+		d.setRareFields(&m, i)
 		set := 0
 		if d.chance(10) {
 			set = -1
@@ -233,7 +233,7 @@ func (d *driver) accept() Command {
 }
 
 // setRareFields sets the rarely used fields of a message at random.
-func (d *driver) more(m *Message, place int) {
+func (d *driver) setRareFields(m *Message, place int) {
 	m.Preferred, m.OneReceipt, m.Shape = d.chance(30), d.chance(50), Shape(d.pick(3))
 	m.Grouped = place > 0 && d.chance(40) || d.chance(3)
 	if d.chance(30) {
@@ -264,7 +264,7 @@ func (d *driver) replace() Command {
 	if d.chance(10) {
 		m.PolicyVersion = uint64(1 + d.pick(3))
 	}
-	d.more(&m, 1)
+	d.setRareFields(&m, 1)
 	return &Replace{Number: n, Revision: d.revision(n), Message: m}
 }
 

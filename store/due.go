@@ -203,7 +203,7 @@ func (c *dueCounts) merge(diff *dueCounts) {
 }
 
 // loadDue counts the messages that wait to be sent.
-func (l *loaded) loadDue(tx *bolt.Tx) error {
+func (l *loadedState) loadDue(tx *bolt.Tx) error {
 	c := bktDue.find(tx).Cursor()
 	for i, a := range sendingActions {
 		list := &l.view.due[i]

@@ -70,7 +70,7 @@ func oldestReceipt(tx *bolt.Tx, accounts []string) (int64, error) {
 		if account == NoOwner {
 			continue
 		}
-		prefix := named(account, 0)
+		prefix := namePrefix(account, 0)
 		k, raw := c.Seek(prefix)
 		if !bytes.HasPrefix(k, prefix) {
 			continue // the outbox was emptied in the meantime

@@ -25,7 +25,7 @@ func (g groupList) numbers() []Number {
 	return numbers
 }
 
-// A groupBuilder collects the accepted messages of one submit_multi within an Accept.
+// A run collects the accepted messages of one submit_multi within an Accept.
 type run struct{ members []Number }
 
 // add records the result of one message. The first accepted message is called the head of the

@@ -8,7 +8,7 @@ func TestHashOfLargeCommandsIsStable(t *testing.T) {
 	const want uint64 = 0xade7cb7bc9b93646
 	for _, staging := range []bool{false, true} {
 		h := newHarness(t)
-		l := &life{b: t, s: h.Store, now: t0, staging: staging}
+		l := &lifecycleDriver{b: t, s: h.Store, now: t0, staging: staging}
 		l.apply(&Raise{Version: 4})
 		for _, n := range []int{1500, 3, 700} {
 			numbers := l.accept(n + 50)[:n]

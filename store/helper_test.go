@@ -154,10 +154,10 @@ func (h *harness) sum() uint64 {
 	sum := fnv.New64a()
 	err := h.read(func(tx *bolt.Tx) error {
 		return tx.ForEach(func(name []byte, b *bolt.Bucket) error {
-			hashOctets(sum, name)
+			hashBytes(sum, name)
 			return b.ForEach(func(k, v []byte) error {
-				hashOctets(sum, k)
-				hashOctets(sum, v)
+				hashBytes(sum, k)
+				hashBytes(sum, v)
 				return nil
 			})
 		})
@@ -168,7 +168,7 @@ func (h *harness) sum() uint64 {
 	return sum.Sum64()
 }
 
-func hashOctets(h hash.Hash64, b []byte) {
+func hashBytes(h hash.Hash64, b []byte) {
 	h.Write(binary.AppendUvarint(nil, uint64(len(b))))
 	h.Write(b)
 }

@@ -6,7 +6,7 @@ import "encoding/binary"
 // operators read this outbox.
 const NoOwner = ""
 
-// An incomingRecord is used to detect duplicates of an incoming message. It holds the message's
+// A heardMessage is used to detect duplicates of an incoming message. It holds the message's
 // Seq in the outbox and the time at which duplicate detection ends. Expired records are
 // ignored, so it does not matter when they are deleted.
 type heardMessage struct {
@@ -19,14 +19,14 @@ type heardMessage struct {
 func (t *txn) incoming(c *Incoming) *IncomingResult {
 	r := &IncomingResult{Taken: make([]bool, len(c.Items))}
 	for i := range c.Items {
-		r.Taken[i] = t.hear(&c.Items[i])
+		r.Taken[i] = t.addIncoming(&c.Items[i])
 	}
-	t.dropHeard(2 * len(c.Items))
+	t.dropIncomingDigests(2 * len(c.Items))
 	return r
 }
 
 // addIncoming adds an incoming message to its account's outbox, unless it is a duplicate.
-func (t *txn) hear(it *IncomingItem) bool {
+func (t *txn) addIncoming(it *IncomingItem) bool {
 	if h, ok := t.heard[it.Digest]; ok && h.until > t.at {
 		return false
 	}
@@ -44,10 +44,10 @@ func (t *txn) hear(it *IncomingItem) bool {
 	return true
 }
 
-// dropHeard deletes expired digests of incoming messages. The argument "looks" is the maximum
+// dropIncomingDigests deletes expired digests of incoming messages. The argument "maxRecords" is the maximum
 // number to delete.
-func (t *txn) dropHeard(looks int) (more bool) {
-	return t.purgeFront(bktHeard, looks, func(k, raw []byte) bool {
+func (t *txn) dropIncomingDigests(maxRecords int) (more bool) {
+	return t.purgeFront(bktHeard, maxRecords, func(k, raw []byte) bool {
 		if int64(binary.BigEndian.Uint64(k)) > t.at {
 			return false
 		}

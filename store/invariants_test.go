@@ -154,7 +154,7 @@ func (m *model) compareOutbox(h *harness) error {
 // must also be in the BizID index.
 func (m *model) compareAttempts(h *harness) error {
 	open := 0
-	for _, id := range outside[AttemptID](m.skippedAttempts, m.attemptIDs) {
+	for _, id := range unskipped[AttemptID](m.skippedAttempts, m.attemptIDs) {
 		a, err := h.Attempt(id)
 		x := m.attempts[id]
 		if x == nil {

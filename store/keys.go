@@ -135,7 +135,7 @@ func recentKey(until int64, n Number) []byte {
 
 // namePrefix returns a key prefix that contains the name. The name's length is written first,
 // so that one encoded name is never a prefix of another.
-func named(name string, room int) []byte {
+func namePrefix(name string, room int) []byte {
 	k := make([]byte, 0, len(name)+3+room)
 	return appendString(k, name, maxString)
 }
@@ -152,19 +152,19 @@ func appendOutboxKey(k []byte, account string, seq uint64) []byte {
 // tokenKey returns the key of a proposal's result. The key with seq 0 is special: its value is
 // the node's Token.Lowest.
 func tokenKey(node string, incarnation, seq uint64) []byte {
-	k := binary.BigEndian.AppendUint64(named(node, 16), incarnation)
+	k := binary.BigEndian.AppendUint64(namePrefix(node, 16), incarnation)
 	return binary.BigEndian.AppendUint64(k, seq)
 }
 
 func bindKey(k sessionKey) []byte {
-	b := binary.BigEndian.AppendUint64(named(k.node, 16), k.incarnation)
+	b := binary.BigEndian.AppendUint64(namePrefix(k.node, 16), k.incarnation)
 	return binary.BigEndian.AppendUint64(b, k.session)
 }
 
 // partsKey returns the key of a partSet. The argument "set" is the number of the part that
 // arrived first.
 func partsKey(m *Message, set Number) []byte {
-	k := named(m.Account, 32+len(m.Source.Addr)+len(m.Dest.Addr))
+	k := namePrefix(m.Account, 32+len(m.Source.Addr)+len(m.Dest.Addr))
 	k = appendAddress(k, &m.Source)
 	k = appendAddress(k, &m.Dest)
 	k = binary.BigEndian.AppendUint16(k, m.Segment.Ref)

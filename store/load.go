@@ -15,7 +15,7 @@ import (
 )
 
 // A loadedState holds an open file and the in-memory state that was rebuilt from the file.
-type loaded struct {
+type loadedState struct {
 	file    *file
 	machine *machine
 	view    view
@@ -23,7 +23,7 @@ type loaded struct {
 
 // load opens a complete state file and rebuilds the in-memory state. It does not read the
 // messages bucket.
-func (s *Store) load(path string) (*loaded, error) {
+func (s *Store) load(path string) (*loadedState, error) {
 	if _, err := s.inspect(path, false); err != nil {
 		return nil, err
 	}
@@ -32,7 +32,7 @@ func (s *Store) load(path string) (*loaded, error) {
 	if err != nil {
 		return nil, err
 	}
-	l := &loaded{
+	l := &loadedState{
 		file: &file{db: db, pageSize: db.Info().PageSize},
 		machine: &machine{
 			meters: map[string]*meter{}, nodes: map[string]uint64{},
@@ -101,7 +101,7 @@ func walkAll(tx *bolt.Tx) error {
 	return nil
 }
 
-func (l *loaded) rebuild(tx *bolt.Tx) error {
+func (l *loadedState) rebuild(tx *bolt.Tx) error {
 	h, err := readHeader(tx)
 	if err != nil {
 		return err
@@ -144,7 +144,7 @@ func (l *loaded) rebuild(tx *bolt.Tx) error {
 	return err
 }
 
-func (l *loaded) loadMeter(_ *bolt.Tx, k, v []byte) error {
+func (l *loadedState) loadMeter(_ *bolt.Tx, k, v []byte) error {
 	m, err := decodeMeter(string(k), v)
 	if err == nil {
 		l.machine.meters[m.key] = m
@@ -152,7 +152,7 @@ func (l *loaded) loadMeter(_ *bolt.Tx, k, v []byte) error {
 	return err
 }
 
-func (l *loaded) loadNode(_ *bolt.Tx, k, v []byte) error {
+func (l *loadedState) loadNode(_ *bolt.Tx, k, v []byte) error {
 	d := decode(k)
 	node := d.string(maxString)
 	if err := d.end(); err != nil || len(v) != 8 {
@@ -163,7 +163,7 @@ func (l *loaded) loadNode(_ *bolt.Tx, k, v []byte) error {
 	return nil
 }
 
-func (l *loaded) loadBind(_ *bolt.Tx, _, v []byte) error {
+func (l *loadedState) loadBind(_ *bolt.Tx, _, v []byte) error {
 	bind, err := decodeBind(v)
 	if err == nil {
 		l.machine.addBind(bind)
@@ -171,7 +171,7 @@ func (l *loaded) loadBind(_ *bolt.Tx, _, v []byte) error {
 	return err
 }
 
-func (l *loaded) loadOutboxes(tx *bolt.Tx) error {
+func (l *loadedState) loadOutboxes(tx *bolt.Tx) error {
 	var account string // reused for consecutive entries, to save allocations
 	return scan(bktOutbox.find(tx), bktOutbox, func(k, v []byte) error {
 		d := decoder{b: k}
@@ -187,7 +187,7 @@ func (l *loaded) loadOutboxes(tx *bolt.Tx) error {
 	})
 }
 
-func (l *loaded) loadHeard(_ *bolt.Tx, k, v []byte) error {
+func (l *loadedState) loadHeard(_ *bolt.Tx, k, v []byte) error {
 	var dig digest
 	if len(k) != 16 || len(v) != len(dig) {
 		return fmt.Errorf("entry: %w", errCodec)
@@ -197,7 +197,7 @@ func (l *loaded) loadHeard(_ *bolt.Tx, k, v []byte) error {
 	return nil
 }
 
-func (l *loaded) loadRecord(_ *bolt.Tx, k, v []byte) error {
+func (l *loadedState) loadRecord(_ *bolt.Tx, k, v []byte) error {
 	r, err := decodeRecord(k, v)
 	if err == nil {
 		l.view.registry.change(&r)
@@ -205,7 +205,7 @@ func (l *loaded) loadRecord(_ *bolt.Tx, k, v []byte) error {
 	return err
 }
 
-func (l *loaded) loadOrphan(_ *bolt.Tx, k, v []byte) error {
+func (l *loadedState) loadOrphan(_ *bolt.Tx, k, v []byte) error {
 	r, _, err := decodeOrphan(v)
 	if err == nil {
 		l.view.changeOrphan(orphanChange{bizID: strings.Clone(r.BizID), id: binary.BigEndian.Uint64(k)})

@@ -55,7 +55,7 @@ func loadDigests(recent *bolt.Bucket) (*multimap.Map[recentMessage], error) {
 }
 
 // loadAttempts builds the phone index and the BizID index.
-func (l *loaded) loadAttempts(tx *bolt.Tx) error {
+func (l *loadedState) loadAttempts(tx *bolt.Tx) error {
 	open, err := countOpen(tx)
 	if err != nil {
 		return err

@@ -27,7 +27,7 @@ func TestOpenDoesNotAllocatePerMessage(t *testing.T) {
 		}
 		return s
 	}
-	l := &life{b: t, s: open(), now: t0}
+	l := &lifecycleDriver{b: t, s: open(), now: t0}
 	for range messages / 400 {
 		l.finish(l.begin(l.accept(400)))
 	}

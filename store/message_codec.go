@@ -269,7 +269,7 @@ func (d *decoder) kept(m *Message, flags uint32) {
 	}
 }
 
-// appendFinalMessage appends the final form of the encoded message b to dst. It adds the
+// The function "finished" appends the final form of the encoded message b to dst. It adds the
 // provider's code, so the message must not have a code yet. If erase is true, it also removes
 // Params and Text.
 func finished(dst, b []byte, v *messageView, erase bool, code string) ([]byte, error) {

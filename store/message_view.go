@@ -52,13 +52,13 @@ func (d *decoder) view() messageView {
 		}
 	}
 	if v.flags&hasSendAt != 0 {
-		v.sendAt = d.someTime()
+		v.sendAt = d.nonzeroTime()
 	}
 	if v.flags&hasExpires != 0 {
-		v.expires = d.someTime()
+		v.expires = d.nonzeroTime()
 	}
 	if v.flags&hasAnswerBy != 0 {
-		v.answerBy = d.someTime()
+		v.answerBy = d.nonzeroTime()
 	}
 	if v.flags&hasDigest != 0 {
 		var digest [16]byte
@@ -69,7 +69,7 @@ func (d *decoder) view() messageView {
 		v.dedupeFor = d.time()
 	}
 	if v.flags&hasPartsTimeout != 0 {
-		v.partsTimeout, v.refusedPart = d.someTime(), d.uvarint()
+		v.partsTimeout, v.refusedPart = d.nonzeroTime(), d.uvarint()
 	}
 	if v.flags&hasResends != 0 {
 		if v.resends = d.number(); v.resends == 0 {
@@ -85,9 +85,9 @@ func (d *decoder) view() messageView {
 	return v
 }
 
-// someTime reads a time and fails if it is 0. The encoder omits such a field instead of writing
+// nonzeroTime reads a time and fails if it is 0. The encoder omits such a field instead of writing
 // 0.
-func (d *decoder) someTime() int64 {
+func (d *decoder) nonzeroTime() int64 {
 	t := d.time()
 	if t == 0 {
 		d.fail("time")

@@ -7,7 +7,7 @@ import (
 // A counter checks usage (a Charge) against rate limits and quotas, and records it. The types
 // meter and phone implement it.
 type counter interface {
-	// allowedAt returns the earliest time >= now at which the limits may allow the charge, or
+	// room returns the earliest time >= now at which the limits may allow the charge, or
 	// the constant "never". It must not change the counter. Such a change would not be stored,
 	// so a restarted node would differ from the other nodes.
 	room(c *Charge, now int64) int64
@@ -58,15 +58,15 @@ func (x *ruleState) room(r *Rule, amount uint32, now int64) int64 {
 	case RuleBucket:
 		return x.bucket.room(r, amount, now)
 	case RuleWindow:
-		return windowRoom(r, amount, now, x.inWindow)
+		return windowAllowsAt(r, amount, now, x.inWindow)
 	case RuleRolling:
-		return rollingRoom(r, amount, now, x.counts)
+		return rollingAllowsAt(r, amount, now, x.counts)
 	}
 	if x.level+uint64(amount) > uint64(r.Limit) { // used for RuleLevel
 		if amount > r.Limit {
 			return never
 		}
-		return now + levelPause
+		return now + levelRetryDelay
 	}
 	return now
 }

@@ -50,7 +50,7 @@ func TestPhoneWindows(t *testing.T) {
 			charges = append(charges, spent{at: t0 + at, seq: uint64(i), amount: 1})
 		}
 		c := Charge{Amount: tt.amount, Rules: []Rule{tt.rule}}
-		if got := roomAfter(charges, &c, t0+tt.at) - t0; got != tt.want {
+		if got := phoneAllowsAt(charges, &c, t0+tt.at) - t0; got != tt.want {
 			t.Errorf("%s: earliest allowed time = %d, want %d", tt.name, got, tt.want)
 		}
 	}
@@ -68,7 +68,7 @@ func TestMeterAgreesWithPhone(t *testing.T) {
 		for range 200 {
 			now += rnd.Int64N(r.Period/2 + 2)
 			c := Charge{Amount: rnd.Uint32N(3), Rules: []Rule{r}}
-			got, want := m.room(&c, now), roomAfter(charges, &c, now)
+			got, want := m.room(&c, now), phoneAllowsAt(charges, &c, now)
 			if got != want {
 				t.Fatalf("seed %d: delay of the meter = %d, of the phone counter = %d; want them equal for rule %+v", seed, got-now, want-now, r)
 			}
@@ -153,7 +153,7 @@ func TestRollingNeverLetsMorePass(t *testing.T) {
 		for now, i := t0, 0; i < 500; i++ {
 			now += rnd.Int64N(r.Period/10 + 2)
 			c := Charge{Amount: rnd.Uint32N(4), Rules: []Rule{r}}
-			exact, got := rollingRoom(&r, c.Amount, now, log), m.room(&c, now)
+			exact, got := rollingAllowsAt(&r, c.Amount, now, log), m.room(&c, now)
 			if got < exact || exact == never != (got == never) {
 				t.Fatalf("seed %d: delay of the meter = %d, want at least the exact delay %d; rule %+v", seed, got-now, exact-now, r)
 			}
@@ -264,8 +264,8 @@ func TestChargeThatNeverFits(t *testing.T) {
 	soon.Expires = t0 + 30_000
 	n := h.accept(m, soon)
 	none := Rule{Kind: RuleWindow, Limit: 0, Period: 60_000}
-	if got := h.phoneBegin(n[0], none); got.DueAt != t0+neverPause {
-		t.Errorf("DueAt of a message without an expiry = t0%+d, want t0+neverPause", got.DueAt-t0)
+	if got := h.phoneBegin(n[0], none); got.DueAt != t0+blockedRetryDelay {
+		t.Errorf("DueAt of a message without an expiry = t0%+d, want t0+blockedRetryDelay", got.DueAt-t0)
 	}
 	if got := h.phoneBegin(n[1], none); got.DueAt != t0+30_000 {
 		t.Errorf("DueAt of a message with an expiry = t0%+d, want t0+30000", got.DueAt-t0)

@@ -13,7 +13,7 @@ func TestFileIsTheOwners(t *testing.T) {
 	old := syscall.Umask(0)
 	defer syscall.Umask(old)
 	h, follower := newHarness(t), newHarness(t)
-	h.grow(1, 10)
+	h.applyRandom(1, 10)
 	if err := follower.Restore(bytes.NewReader(h.snapshot())); err != nil {
 		t.Fatal(err)
 	}

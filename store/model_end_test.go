@@ -24,7 +24,7 @@ func (m *model) finish(o Outcome) bool {
 			m.sent(n, o.Attempt)
 		case OutcomeRejected:
 			if x.Booked {
-				m.came(m.day(o.Attempt), o.Ending)
+				m.countFinal(m.day(o.Attempt), o.Ending)
 			}
 			m.end(n, modelEnd{ending: o.Ending, err: o.Err, code: o.Code, surely: true})
 		case OutcomeRetry:
@@ -140,7 +140,7 @@ func (m *model) report(r DeliveryReport) (code ReportCode) {
 	}
 	delete(m.orphans, r.Orphan)
 	m.sent(r.Number, r.Attempt)
-	m.came(m.day(r.Attempt), r.Ending)
+	m.countFinal(m.day(r.Attempt), r.Ending)
 	m.end(r.Number, modelEnd{ending: r.Ending, err: r.Err, code: r.Code, doneAt: r.DoneAt})
 	return ReportApplied
 }
@@ -194,7 +194,7 @@ func (m *model) close(it CloseItem) int {
 			return 0
 		}
 		if c := m.day(x.Attempt); x.Booked {
-			m.came(c, it.Ending)
+			m.countFinal(c, it.Ending)
 		} else {
 			c.Uncertain++
 		}

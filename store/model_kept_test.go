@@ -35,7 +35,7 @@ func (m *model) putAll(c *Put) Result {
 	return r
 }
 
-func (m *model) hearAll(c *Incoming) Result {
+func (m *model) addIncoming(c *Incoming) Result {
 	r := &IncomingResult{Taken: []bool{}}
 	for _, it := range c.Items {
 		until, known := m.heard[it.Digest]
@@ -164,7 +164,7 @@ func (m *model) unsent(n Number) {
 	}
 }
 
-func (m *model) came(c *DayCount, e Ending) {
+func (m *model) countFinal(c *DayCount, e Ending) {
 	switch e {
 	case EndDelivered:
 		c.Delivered++

@@ -29,7 +29,7 @@ type modelGap struct {
 
 // unskipped lists the numbers from 1 to last. To keep the list short, each skipped range is
 // represented only by its last number.
-func outside[T ~uint64](skipped []modelRange, last uint64) (list []T) {
+func unskipped[T ~uint64](skipped []modelRange, last uint64) (list []T) {
 	for n := uint64(1); n <= last; n++ {
 		if len(skipped) > 0 && skipped[0].has(n) {
 			n, skipped = skipped[0].last, skipped[1:]
@@ -39,7 +39,7 @@ func outside[T ~uint64](skipped []modelRange, last uint64) (list []T) {
 	return list
 }
 
-func (m *model) givenNumbers() []Number { return outside[Number](m.skippedNumbers, m.numbers) }
+func (m *model) givenNumbers() []Number { return unskipped[Number](m.skippedNumbers, m.numbers) }
 
 func (m *model) skipNumbers(count uint64) {
 	m.skippedNumbers = append(m.skippedNumbers, modelRange{m.numbers + 1, m.numbers + count})

@@ -115,7 +115,7 @@ func (m *model) apply(now int64, c Command) Result {
 	case *Put:
 		return m.putAll(c)
 	case *Incoming:
-		return m.hearAll(c)
+		return m.addIncoming(c)
 	case *Delivered:
 		if in, ok := m.incoming[c.Seqs[0]]; ok && in.Account == c.Account {
 			delete(m.incoming, c.Seqs[0])

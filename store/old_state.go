@@ -45,7 +45,7 @@ const (
 	maxNumberSkip  = 1 << 20
 	holdNumberSkip = 1 << 24
 
-	gapKept = 30 * 24 * 3600 * 1000 // how long a Skip is remembered, in ms; the provider lists no older calls
+	gapRetention = 30 * 24 * 3600 * 1000 // how long a Skip is remembered, in ms; the provider lists no older calls
 )
 
 // A gap records the attempt numbers that one Skip command skipped. It is stored in the meta
@@ -107,7 +107,7 @@ func (t *txn) skip() None {
 	t.fail(err)
 	for _, g := range gaps {
 		active = max(active, g.at)
-		if max(g.at, g.heldAt) < t.at-gapKept {
+		if max(g.at, g.heldAt) < t.at-gapRetention {
 			t.del(bktMeta, gapKey(g.last))
 		}
 	}

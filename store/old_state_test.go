@@ -37,7 +37,7 @@ func TestCopiesSkipApart(t *testing.T) {
 	}
 	check(lost, 0, true)
 
-	h.now += 2 * gapKept
+	h.now += 2 * gapRetention
 	h.apply(&Skip{})
 	check(lost, 0, false)
 }

@@ -35,8 +35,8 @@ func (s *partSubmission) apply() AcceptItem {
 	}
 	dropHistories(t, 2) // each part adds at most one record, so deleting up to two is enough
 	h, p := loadHistory(t, &s.message), newArrival(t, &s.message, t.at)
-	i, duplicateOf := s.findText(h, p)
-	x := &h.texts[i]
+	i, duplicateOf := s.findMessage(h, p)
+	x := &h.messages[i]
 	var item AcceptItem
 	var n Number
 	switch seen := x.part(p.seq); {
@@ -56,14 +56,14 @@ func (s *partSubmission) apply() AcceptItem {
 	return item
 }
 
-// findText returns the index of the part's long message in h.texts. If a recent message has the
+// findMessage returns the index of the part's long message in h.messages. If a recent message has the
 // same Digest as the part, it also returns that message's number.
-func (s *partSubmission) findText(h *partsHistory, p *arrival) (i int, duplicateOf Number) {
+func (s *partSubmission) findMessage(h *partsHistory, p *arrival) (i int, duplicateOf Number) {
 	if s.view.digest != nil {
 		duplicateOf = s.t.duplicate(&s.view)
 	}
 	if duplicateOf != 0 && h.newest(p, p.fits) < 0 && h.newest(p, p.repeatsRefused) < 0 {
-		i = h.newest(p, func(x *longText) bool {
+		i = h.newest(p, func(x *longMessage) bool {
 			seen := x.part(p.seq)
 			return x.set != 0 && seen != nil && s.t.head(seen.number) == duplicateOf
 		})
@@ -76,7 +76,7 @@ func (s *partSubmission) findText(h *partsHistory, p *arrival) (i int, duplicate
 
 // admit checks the part against the limits. If they allow it, the part is stored and added to
 // the long message x.
-func (s *partSubmission) admit(x *longText) AcceptItem {
+func (s *partSubmission) admit(x *longMessage) AcceptItem {
 	t, m := s.t, &s.message
 	if s.charges != nil {
 		if limit, _ := s.limits(x).room(t.at); limit >= 0 {
@@ -128,7 +128,7 @@ func (s *partSubmission) deadline(expires int64) int64 {
 // If all parts so far were refused, the long message might never be completed. Its parts would
 // then waste their slots. So a new part is accepted only while the window is at most half full.
 // A resubmitted part can use the whole window.
-func (s *partSubmission) limits(x *longText) *chargeSet {
+func (s *partSubmission) limits(x *longMessage) *chargeSet {
 	damaged := x.part(s.message.Segment.Seq) == nil && slices.ContainsFunc(x.parts, func(p seenPart) bool { return p.refused })
 	if x.set == 0 && !damaged {
 		return s.charges

@@ -14,21 +14,21 @@ const (
 )
 
 const (
-	maxHistoryParts = 512           // maximum number of parts in a partsHistory; the oldest long messages are dropped first
-	keptHistory     = 5 * 60 * 1000 // how long a partsHistory without waiting parts is kept, in ms
+	maxHistoryParts  = 512           // maximum number of parts in a partsHistory; the oldest long messages are dropped first
+	historyRetention = 5 * 60 * 1000 // how long a partsHistory without waiting parts is kept, in ms
 )
 
 // A partsHistory lists the long messages that were recently submitted with one reference
 // number. It holds the digests of their accepted and refused parts, but no content. It is used
 // to decide which long message a new part belongs to (parts_match.go).
 type partsHistory struct {
-	key   []byte
-	until int64      // expiry time; 0 if the history is not stored
-	texts []longText // sorted by the time of their last part
+	key      []byte
+	until    int64         // expiry time; 0 if the history is not stored
+	messages []longMessage // sorted by the time of their last part
 }
 
-// A longText is one long message in a partsHistory.
-type longText struct {
+// A longMessage is one long message in a partsHistory.
+type longMessage struct {
 	set   Number // identifies the partSet with the waiting parts, or is 0 if no part waits
 	parts []seenPart
 
@@ -63,7 +63,7 @@ func PartDigest(octets string) uint64 {
 }
 
 // part returns the part at position seq, or nil.
-func (x *longText) part(seq uint8) *seenPart {
+func (x *longMessage) part(seq uint8) *seenPart {
 	for i := range x.parts {
 		if x.parts[i].seq == seq {
 			return &x.parts[i]
@@ -74,8 +74,8 @@ func (x *longText) part(seq uint8) *seenPart {
 
 func (h *partsHistory) walk(c *codec) {
 	c.time(&h.until)
-	for i := range length(c, &h.texts, 12) {
-		x := &h.texts[i]
+	for i := range length(c, &h.messages, 12) {
+		x := &h.messages[i]
 		c.number(&x.set)
 		c.time(&x.lastAt)
 		c.string(&x.lastFrom.node, maxString)
@@ -109,9 +109,9 @@ func loadHistory(t *txn, m *Message) *partsHistory {
 		h.walk(&c)
 		t.fail(c.in.end())
 	}
-	h.texts = slices.DeleteFunc(h.texts, func(x longText) bool { return t.at-x.lastAt >= m.PartsTimeout })
-	for i := range h.texts {
-		if x := &h.texts[i]; x.set != 0 && t.get(bktParts, partsKey(m, x.set)) == nil { // the parts have expired or were cancelled
+	h.messages = slices.DeleteFunc(h.messages, func(x longMessage) bool { return t.at-x.lastAt >= m.PartsTimeout })
+	for i := range h.messages {
+		if x := &h.messages[i]; x.set != 0 && t.get(bktParts, partsKey(m, x.set)) == nil { // the parts have expired or were cancelled
 			x.set = 0
 			for j := range x.parts {
 				x.parts[j].number = 0
@@ -130,11 +130,11 @@ func (h *partsHistory) adoptSet(t *txn, m *Message) {
 	if set == nil {
 		return
 	}
-	i := slices.IndexFunc(h.texts, func(x longText) bool { return x.set == setNumber(key) })
+	i := slices.IndexFunc(h.messages, func(x longMessage) bool { return x.set == setNumber(key) })
 	numbers := set.numbers()
 	slices.Sort(numbers)
 	for _, n := range numbers {
-		if i >= 0 && slices.ContainsFunc(h.texts[i].parts, func(p seenPart) bool { return p.number == n }) {
+		if i >= 0 && slices.ContainsFunc(h.messages[i].parts, func(p seenPart) bool { return p.number == n }) {
 			continue
 		}
 		part, err := decodeMessage(t.get(bktMessages, key8(uint64(n))))
@@ -142,26 +142,26 @@ func (h *partsHistory) adoptSet(t *txn, m *Message) {
 			return
 		}
 		if i < 0 {
-			i, h.texts = len(h.texts), append(h.texts, longText{set: setNumber(key)})
+			i, h.messages = len(h.messages), append(h.messages, longMessage{set: setNumber(key)})
 		}
 		status, _ := t.status(n)
-		h.texts[i].add(newArrival(t, &part, status.AcceptedAt), n)
+		h.messages[i].add(newArrival(t, &part, status.AcceptedAt), n)
 	}
 }
 
-// save stores h after a part was added to h.texts[i].
+// save stores h after a part was added to h.messages[i].
 func (h *partsHistory) save(t *txn, i int, timeout int64) {
-	last := h.texts[i]
-	h.texts = slices.DeleteFunc(slices.Delete(h.texts, i, i+1), func(x longText) bool {
+	last := h.messages[i]
+	h.messages = slices.DeleteFunc(slices.Delete(h.messages, i, i+1), func(x longMessage) bool {
 		_, bound := t.sessions[x.lastFrom]
 		return last.joined && x.joined && (x.lastFrom == last.lastFrom || !bound) // of the completed messages, keep only the last one of each active session
 	})
-	h.texts = append(h.texts, last)
-	kept, parts := int64(keptHistory), 0
-	for j := len(h.texts) - 1; j >= 0; j-- {
-		x := &h.texts[j]
+	h.messages = append(h.messages, last)
+	kept, parts := int64(historyRetention), 0
+	for j := len(h.messages) - 1; j >= 0; j-- {
+		x := &h.messages[j]
 		if parts += len(x.parts); parts > maxHistoryParts {
-			h.texts = h.texts[j+1:]
+			h.messages = h.messages[j+1:]
 			break
 		}
 		if x.set != 0 {
@@ -178,12 +178,12 @@ func (h *partsHistory) save(t *txn, i int, timeout int64) {
 	t.put(bktParts, h.key, c.out)
 }
 
-// dropHistories deletes expired partsHistory records. The argument "looks" is the maximum
+// dropHistories deletes expired partsHistory records. The argument "maxRecords" is the maximum
 // number to delete.
-func dropHistories(t *txn, looks int) (more bool) {
+func dropHistories(t *txn, maxRecords int) (more bool) {
 	var keys [][]byte
 	c := t.bucket(bktParts).Cursor()
-	for k, _ := c.Seek([]byte(expiryPrefix)); k != nil && len(keys) < looks; k, _ = c.Next() {
+	for k, _ := c.Seek([]byte(expiryPrefix)); k != nil && len(keys) < maxRecords; k, _ = c.Next() {
 		if int64(binary.BigEndian.Uint64(k[len(expiryPrefix):])) > t.at {
 			break
 		}
@@ -193,5 +193,5 @@ func dropHistories(t *txn, looks int) (more bool) {
 		t.del(bktParts, k[len(expiryPrefix)+8:])
 		t.del(bktParts, k)
 	}
-	return len(keys) == looks
+	return len(keys) == maxRecords
 }

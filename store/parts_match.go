@@ -41,13 +41,13 @@ func newArrival(t *txn, m *Message, at int64) *arrival {
 	return p
 }
 
-// match returns the index of p's long message in h.texts, and adds a new entry if needed. If
+// match returns the index of p's long message in h.messages, and adds a new entry if needed. If
 // that message already has an accepted part at p's position, p is a duplicate of that part.
 func (h *partsHistory) match(p *arrival) int {
 	open := h.newest(p, p.fits)
 	repeat := h.newest(p, p.repeatsRefused)
 	switch {
-	case repeat >= 0 && (open < repeat || !h.continues(p, &h.texts[open], &h.texts[repeat])):
+	case repeat >= 0 && (open < repeat || !h.continues(p, &h.messages[open], &h.messages[repeat])):
 		return repeat
 	case open >= 0:
 		return open
@@ -55,12 +55,12 @@ func (h *partsHistory) match(p *arrival) int {
 	if i := h.newest(p, p.repeatsAccepted); i >= 0 {
 		return i
 	}
-	var begun longText
-	if i := h.newest(p, p.followsRepeat); i >= 0 && !h.texts[i].spread {
+	var begun longMessage
+	if i := h.newest(p, p.followsRepeat); i >= 0 && !h.messages[i].spread {
 		// The previous parts looked like resubmitted parts of an existing message. But p
 		// differs from that message. So they really belong to a second long message with the
 		// same beginning.
-		x := &h.texts[i]
+		x := &h.messages[i]
 		if !slices.ContainsFunc(x.parts, func(s seenPart) bool { return s.seq >= p.seq && s.number != 0 }) {
 			x.parts = x.before(p.seq)
 			return i
@@ -72,24 +72,24 @@ func (h *partsHistory) match(p *arrival) int {
 			}
 		}
 	} else if i := h.newest(p, p.repeatsJoined); i >= 0 {
-		for _, s := range h.texts[i].before(p.seq) {
+		for _, s := range h.messages[i].before(p.seq) {
 			begun.parts = append(begun.parts, seenPart{seq: s.seq, digest: s.digest})
 		}
 	}
-	for i := range h.texts {
-		x := &h.texts[i]
+	for i := range h.messages {
+		x := &h.messages[i]
 		x.abandoned = x.abandoned || x.lastFrom == p.from || p.reconnected(x)
 	}
-	h.texts = append(h.texts, begun)
-	return len(h.texts) - 1
+	h.messages = append(h.messages, begun)
+	return len(h.messages) - 1
 }
 
 // newest returns the index of the newest long message for which test returns true, or -1. It
 // prefers messages from p's session.
-func (h *partsHistory) newest(p *arrival, test func(*longText) bool) int {
+func (h *partsHistory) newest(p *arrival, test func(*longMessage) bool) int {
 	found := -1
-	for i := len(h.texts) - 1; i >= 0; i-- {
-		switch x := &h.texts[i]; {
+	for i := len(h.messages) - 1; i >= 0; i-- {
+		switch x := &h.messages[i]; {
 		case !test(x):
 		case x.lastFrom == p.from:
 			return i
@@ -101,7 +101,7 @@ func (h *partsHistory) newest(p *arrival, test func(*longText) bool) int {
 }
 
 // fits reports whether p's position in x is available and p has arrived in time.
-func (p *arrival) fits(x *longText) bool {
+func (p *arrival) fits(x *longMessage) bool {
 	if s := x.part(p.seq); x.abandoned || s != nil && (s.number != 0 || s.digest != p.digest) {
 		return false
 	}
@@ -115,14 +115,14 @@ func (p *arrival) fits(x *longText) bool {
 }
 
 // repeatsRefused reports whether p equals a refused part of x.
-func (p *arrival) repeatsRefused(x *longText) bool {
+func (p *arrival) repeatsRefused(x *longMessage) bool {
 	s := x.part(p.seq)
 	return s != nil && s.refused && s.digest == p.digest
 }
 
 // continues decides between two long messages. The part p fits into x, but also equals a
 // refused part of the older message. The result is true if p belongs to x.
-func (h *partsHistory) continues(p *arrival, x, older *longText) bool {
+func (h *partsHistory) continues(p *arrival, x, older *longMessage) bool {
 	differs := func(s seenPart) bool {
 		o := older.part(s.seq)
 		return o == nil || o.digest != s.digest
@@ -133,8 +133,8 @@ func (h *partsHistory) continues(p *arrival, x, older *longText) bool {
 	// There are two explanations. Either all messages of this client contain the same part, or
 	// the client is resubmitting the refused part now. If a third message also contains the
 	// part, the first explanation is assumed.
-	if i := h.newest(p, func(y *longText) bool { return y != x && y != older && y.part(p.seq) != nil }); i >= 0 {
-		return h.texts[i].part(p.seq).digest == p.digest
+	if i := h.newest(p, func(y *longMessage) bool { return y != x && y != older && y.part(p.seq) != nil }); i >= 0 {
+		return h.messages[i].part(p.seq).digest == p.digest
 	}
 	return p.follows(x) && p.at-x.lastAt < backToBack && !older.spread && !older.unordered
 }
@@ -142,7 +142,7 @@ func (h *partsHistory) continues(p *arrival, x, older *longText) bool {
 // repeatsAccepted reports whether p is a copy of an accepted part of x. A client sends such a
 // copy if it has missed the response, or if it resubmits the whole message. Part 1 never counts
 // as a copy, because different messages often have the same beginning.
-func (p *arrival) repeatsAccepted(x *longText) bool {
+func (p *arrival) repeatsAccepted(x *longMessage) bool {
 	if !p.equalsAccepted(x) || x.abandoned || !p.within(x, inOrderFraction) {
 		return false
 	}
@@ -152,41 +152,43 @@ func (p *arrival) repeatsAccepted(x *longText) bool {
 // repeatsJoined reports whether p repeats a part of the completed message x, other than part 1.
 // All parts of x must have arrived in order on p's session. Such a repeated part must not be
 // added to the session's next long message.
-func (p *arrival) repeatsJoined(x *longText) bool {
+func (p *arrival) repeatsJoined(x *longMessage) bool {
 	return x.joined && !x.spread && x.lastFrom == p.from && p.equalsAccepted(x)
 }
 
-func (p *arrival) equalsAccepted(x *longText) bool {
+func (p *arrival) equalsAccepted(x *longMessage) bool {
 	s := x.part(p.seq)
 	return p.seq > 1 && !x.unordered && s != nil && s.number != 0 && s.digest == p.digest
 }
 
 // followsRepeat reports whether p is the next part after a resubmitted part of x. It returns
 // false if the client submits parts out of order.
-func (p *arrival) followsRepeat(x *longText) bool {
+func (p *arrival) followsRepeat(x *longMessage) bool {
 	return x.repeated && !x.unordered && !x.abandoned && p.follows(x) && p.within(x, outOfOrderFraction)
 }
 
-func (p *arrival) follows(x *longText) bool { return x.lastFrom == p.from && x.lastSeq+1 == p.seq }
+func (p *arrival) follows(x *longMessage) bool { return x.lastFrom == p.from && x.lastSeq+1 == p.seq }
 
-func (p *arrival) within(x *longText, fraction int64) bool { return p.at-x.lastAt < p.timeout/fraction }
+func (p *arrival) within(x *longMessage, fraction int64) bool {
+	return p.at-x.lastAt < p.timeout/fraction
+}
 
 // reconnected reports whether the client seems to have reconnected after it sent the last part
 // of x. Two conditions must hold: the session of that part has ended, and p's session began
 // after that part arrived.
-func (p *arrival) reconnected(x *longText) bool {
+func (p *arrival) reconnected(x *longMessage) bool {
 	_, bound := findBind(p.binds, x.lastFrom)
 	i, found := findBind(p.binds, p.from)
 	return !bound && found && p.binds[i].Since >= x.lastAt
 }
 
 // before returns a copy of the parts before position seq.
-func (x *longText) before(seq uint8) []seenPart {
+func (x *longMessage) before(seq uint8) []seenPart {
 	return slices.DeleteFunc(slices.Clone(x.parts), func(s seenPart) bool { return s.seq >= seq })
 }
 
 // add records that p was accepted as message n. If n is 0, it records that p was refused.
-func (x *longText) add(p *arrival, n Number) {
+func (x *longMessage) add(p *arrival, n Number) {
 	seen := seenPart{seq: p.seq, digest: p.digest, number: n, refused: n == 0}
 	s := x.part(p.seq)
 	if x.repeated = s != nil; x.repeated {

@@ -138,7 +138,7 @@ func TestSetsOfVersion3(t *testing.T) {
 	if got := h.endJoined(); !slices.Equal(got, []string{"a1a2a3a4", "c1c2"}) {
 		t.Errorf("joined texts = %q, want a1a2a3a4 and c1c2", got)
 	}
-	h.wantNoPartsAfter(keptParts)
+	h.wantNoPartsAfter(defaultPartsTimeout)
 }
 
 func TestSetOfARepeatedPart(t *testing.T) {
@@ -168,8 +168,8 @@ func TestHistoryIsBounded(t *testing.T) {
 		stored.walk(&in)
 		return in.in.end()
 	})
-	if err != nil || len(stored.texts) != maxHistoryParts || h.LastNumber() != 0 {
-		t.Errorf("partsHistory entries = %d, stored messages = %d, error = %v; want %d and 0", len(stored.texts), h.LastNumber(), err, maxHistoryParts)
+	if err != nil || len(stored.messages) != maxHistoryParts || h.LastNumber() != 0 {
+		t.Errorf("partsHistory entries = %d, stored messages = %d, error = %v; want %d and 0", len(stored.messages), h.LastNumber(), err, maxHistoryParts)
 	}
 }
 

@@ -99,7 +99,7 @@ func TestIncompleteSetIsClosed(t *testing.T) {
 	}
 	first, second := items[0].Number, items[1].Number
 	st := h.want(first, StatePart, ActionParts)
-	if st.DueAt != t0+keptParts {
+	if st.DueAt != t0+defaultPartsTimeout {
 		t.Errorf("the incomplete long message has the wrong expiry: t0%+d", st.DueAt-t0)
 	}
 	if h.apply(&Close{Items: []CloseItem{{Number: second, Revision: 1, Ending: EndExpired}}}).(*CloseResult).Applied != 0 {

@@ -27,11 +27,11 @@ func (p *phone) charges() []spent {
 	return m.charges
 }
 
-func (p *phone) room(c *Charge, now int64) int64 { return roomAfter(p.charges(), c, now) }
+func (p *phone) room(c *Charge, now int64) int64 { return phoneAllowsAt(p.charges(), c, now) }
 
-// roomAfter returns the earliest time >= now at which the limits may allow c. The argument
+// phoneAllowsAt returns the earliest time >= now at which the limits may allow c. The argument
 // "charges" lists the earlier usage.
-func roomAfter(charges []spent, c *Charge, now int64) int64 {
+func phoneAllowsAt(charges []spent, c *Charge, now int64) int64 {
 	for len(charges) > 0 && charges[0].at <= now-chargeRetention {
 		charges = charges[1:]
 	}
@@ -39,10 +39,10 @@ func roomAfter(charges []spent, c *Charge, now int64) int64 {
 	for i := range c.Rules {
 		r := &c.Rules[i]
 		if r.Kind == RuleRolling {
-			t = max(t, rollingRoom(r, c.Amount, now, charges))
+			t = max(t, rollingAllowsAt(r, c.Amount, now, charges))
 			continue
 		}
-		t = max(t, windowRoom(r, c.Amount, now, func(w int64) uint64 {
+		t = max(t, windowAllowsAt(r, c.Amount, now, func(w int64) uint64 {
 			var n uint64
 			for j := range charges {
 				if at := charges[j].at; r.window(at-r.guard()) <= w && w <= r.window(at+r.guard()) {
@@ -78,9 +78,9 @@ func RoomBehind(s *Store, c Charge, ahead int) int64 {
 	charges := slices.Clone(s.machine.phone(c.Key).charges())
 	at := s.machine.meta.clock
 	s.turn.Unlock()
-	for at = roomAfter(charges, &c, at); ahead > 0 && at < never; ahead-- {
+	for at = phoneAllowsAt(charges, &c, at); ahead > 0 && at < never; ahead-- {
 		charges = append(charges, spent{at: at, amount: c.Amount})
-		at = roomAfter(charges, &c, at)
+		at = phoneAllowsAt(charges, &c, at)
 	}
 	return at
 }

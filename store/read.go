@@ -106,7 +106,7 @@ func (s *Store) Outbox(account string, afterSeq uint64, limit int) ([]Receipt, e
 		if afterSeq == 1<<64-1 {
 			return nil
 		}
-		prefix := named(account, 0)
+		prefix := namePrefix(account, 0)
 		c := bktOutbox.find(tx).Cursor()
 		k, v := c.Seek(outboxKey(account, afterSeq+1))
 		for ; bytes.HasPrefix(k, prefix) && len(receipts) < limit; k, v = c.Next() {

@@ -24,12 +24,12 @@ func (t *txn) duplicate(v *messageView) Number {
 	return t.head(first.number)
 }
 
-// rememberDigest records the digest of an accepted message, in memory and in the file.
+// note records the digest of an accepted message, in memory and in the file.
 func (t *txn) note(n Number, v *messageView) {
 	until := min(t.at+v.dedupeFor, maxTime)
 	t.recent.Set(digestKey(v.account, digest(v.digest)), recentMessage{number: n, until: until})
 	record := append(t.arena.empty(len(digest{})+3+len(v.account)), v.digest...)
-	t.put(bktRecent, recentKey(until, n), appendOctets(record, v.account, maxString))
+	t.put(bktRecent, recentKey(until, n), appendBytes(record, v.account, maxString))
 	t.noted++
 }
 
@@ -44,7 +44,7 @@ func digestKey(account []byte, dig digest) string { return string(dig[:]) + stri
 
 // dropDigestFromMemory removes the digest of message n from memory, unless a later message has
 // replaced it.
-func (m *machine) dropMemory(account []byte, dig digest, n Number) {
+func (m *machine) dropDigestFromMemory(account []byte, dig digest, n Number) {
 	key := digestKey(account, dig)
 	if r := m.recent.Newest(key); r != nil && r.number == n {
 		m.recent.Delete(key)
@@ -55,22 +55,22 @@ func (m *machine) dropMemory(account []byte, dig digest, n Number) {
 // must delete the same keys, but a restart can change which digests are in memory. So the
 // stored record is deleted even if the digest is not in memory.
 func (t *txn) forget(n Number, v *messageView, accepted int64) {
-	t.dropMemory(v.account, digest(v.digest), n)
+	t.dropDigestFromMemory(v.account, digest(v.digest), n)
 	t.del(bktRecent, recentKey(min(accepted+v.dedupeFor, maxTime), n))
 }
 
-// dropRecent deletes expired digests. The argument "looks" is the maximum number to delete.
+// dropRecent deletes expired digests. The argument "maxRecords" is the maximum number to delete.
 // Every Accept deletes up to twice as many digests as it adds, so expired digests do not
 // accumulate even without a Purge.
-func (t *txn) dropRecent(looks int) (more bool) {
-	return t.purgeFront(bktRecent, looks, func(k, raw []byte) bool {
+func (t *txn) dropRecent(maxRecords int) (more bool) {
+	return t.purgeFront(bktRecent, maxRecords, func(k, raw []byte) bool {
 		if int64(binary.BigEndian.Uint64(k)) > t.at {
 			return false
 		}
 		d := decoder{b: raw}
 		dig, account := d.recent()
 		t.fail(d.end())
-		t.dropMemory(account, dig, Number(binary.BigEndian.Uint64(k[8:])))
+		t.dropDigestFromMemory(account, dig, Number(binary.BigEndian.Uint64(k[8:])))
 		return true
 	})
 }

@@ -22,7 +22,7 @@ func (h *harness) first(id bucketID) (k, v []byte) {
 }
 
 // withDigest returns a message whose duplicates are detected for one second.
-func once(account string, content byte) Message {
+func withDigest(account string, content byte) Message {
 	m := message(account)
 	m.Digest, m.DedupeFor = [16]byte{content, 15: 1}, 1000
 	return m
@@ -36,7 +36,7 @@ func (h *harness) item(m Message) AcceptItem {
 
 func TestDuplicateGetsTheFirstsNumber(t *testing.T) {
 	h := newHarness(t)
-	n := h.accept(once("shop", 1))[0]
+	n := h.accept(withDigest("shop", 1))[0]
 	again := AcceptItem{Code: AcceptDuplicate, Number: n}
 	check := func(what string, m Message, want AcceptItem) {
 		t.Helper()
@@ -44,31 +44,31 @@ func TestDuplicateGetsTheFirstsNumber(t *testing.T) {
 			t.Errorf("%s: result of Accept = %+v, want %+v", what, got, want)
 		}
 	}
-	check("immediate duplicate", once("shop", 1), again)
-	check("different content", once("shop", 2), AcceptItem{Code: AcceptOK, Number: n + 1})
-	check("another account", once("bank", 1), AcceptItem{Code: AcceptOK, Number: n + 2})
-	plain := once("shop", 1)
+	check("immediate duplicate", withDigest("shop", 1), again)
+	check("different content", withDigest("shop", 2), AcceptItem{Code: AcceptOK, Number: n + 1})
+	check("another account", withDigest("bank", 1), AcceptItem{Code: AcceptOK, Number: n + 2})
+	plain := withDigest("shop", 1)
 	plain.Digest = [16]byte{}
 	check("without a digest", plain, AcceptItem{Code: AcceptOK, Number: n + 3})
-	longer := once("shop", 1)
+	longer := withDigest("shop", 1)
 	longer.DedupeFor = 60_000
 	h.now = t0 + 999
 	check("in the last ms, with a longer DedupeFor", longer, again)
 	h.restart()
-	check("after a restart", once("shop", 1), again)
+	check("after a restart", withDigest("shop", 1), again)
 	follower := newHarness(t)
 	if err := follower.Restore(bytes.NewReader(h.snapshot())); err != nil {
 		t.Fatal(err)
 	}
 	follower.index, follower.now = h.index, h.now
 	for _, h := range []*harness{h, follower} {
-		if got := h.item(once("shop", 1)); got != again {
+		if got := h.item(withDigest("shop", 1)); got != again {
 			t.Errorf("result after a snapshot = %+v, want AcceptDuplicate", got)
 		}
 	}
 	h.now = t0 + 1000
-	check("a second later", once("shop", 1), AcceptItem{Code: AcceptOK, Number: n + 4})
-	check("duplicate of the second message", once("shop", 1), AcceptItem{Code: AcceptDuplicate, Number: n + 4})
+	check("a second later", withDigest("shop", 1), AcceptItem{Code: AcceptOK, Number: n + 4})
+	check("duplicate of the second message", withDigest("shop", 1), AcceptItem{Code: AcceptDuplicate, Number: n + 4})
 }
 
 // A duplicate does not count against any limit. It is recognised even when a limit is reached.
@@ -79,7 +79,7 @@ func TestDuplicateIsNotCharged(t *testing.T) {
 		Charges: [][]Charge{{{Key: "rate/shop", Amount: 1, Rules: []Rule{{Kind: RuleBucket, Limit: 1, Burst: 2, Period: 1e6}}}}},
 	}
 	for _, content := range []byte{1, 1, 1, 2, 2, 3} {
-		c.Messages = append(c.Messages, Submission{Message: once("shop", content)})
+		c.Messages = append(c.Messages, Submission{Message: withDigest("shop", content)})
 	}
 	want := &AcceptResult{Items: []AcceptItem{
 		{Code: AcceptOK, Number: 1}, {Code: AcceptDuplicate, Number: 1}, {Code: AcceptDuplicate, Number: 1},
@@ -122,16 +122,16 @@ func TestFailedMessageMayComeAgain(t *testing.T) {
 			h.apply(&Close{Items: []CloseItem{{Number: n, Revision: 1, Ending: EndDeleted}}})
 		}, AcceptOK},
 		{"replaced", func(h *harness, n Number) {
-			h.apply(&Replace{Number: n, Revision: 1, Message: once("shop", 1)})
+			h.apply(&Replace{Number: n, Revision: 1, Message: withDigest("shop", 1)})
 		}, AcceptOK},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			h := newHarness(t)
-			n := h.accept(once("shop", 1))[0]
+			n := h.accept(withDigest("shop", 1))[0]
 			tt.end(h, n)
 			h.restart()
-			it := h.item(once("shop", 1))
+			it := h.item(withDigest("shop", 1))
 			if it.Code != tt.want || it.Code == AcceptDuplicate && it.Number != n {
 				t.Errorf("result of the second submit = %+v, want code %d", it, tt.want)
 			}
@@ -143,11 +143,11 @@ func TestFailedMessageMayComeAgain(t *testing.T) {
 // expired. If the first message then fails, duplicates of the second must still be detected.
 func TestLateEndLeavesTheSecondAlone(t *testing.T) {
 	h := newHarness(t)
-	first := h.accept(once("shop", 1))[0]
+	first := h.accept(withDigest("shop", 1))[0]
 	h.now += 1000
-	second := h.accept(once("shop", 1))[0]
+	second := h.accept(withDigest("shop", 1))[0]
 	h.reject(first)
-	if it := h.item(once("shop", 1)); it != (AcceptItem{Code: AcceptDuplicate, Number: second}) {
+	if it := h.item(withDigest("shop", 1)); it != (AcceptItem{Code: AcceptDuplicate, Number: second}) {
 		t.Errorf("result = %+v, want a duplicate of %s", it, second)
 	}
 }
@@ -159,7 +159,7 @@ func TestDuplicateOfAGroupGoesByItsHead(t *testing.T) {
 	group := func() []Message {
 		m := multi("1", "2", "3", "4")
 		for i, content := range []byte{1, 2, 2, 3} { // the third message duplicates the second
-			m[i].Digest, m[i].DedupeFor = once("", content).Digest, 1000
+			m[i].Digest, m[i].DedupeFor = withDigest("", content).Digest, 1000
 		}
 		return m
 	}
@@ -183,7 +183,7 @@ func TestDuplicateOfAGroupGoesByItsHead(t *testing.T) {
 func TestRecentIsForgotten(t *testing.T) {
 	h := newHarness(t)
 	for i := range 100 {
-		m := once("shop", byte(i))
+		m := withDigest("shop", byte(i))
 		if i == 50 {
 			m.DedupeFor = 3_600_000
 		}
@@ -206,7 +206,7 @@ func TestRecentIsForgotten(t *testing.T) {
 	}
 	h.now += 1000
 	for i := range 50 {
-		h.accept(once("bank", byte(i)))
+		h.accept(withDigest("bank", byte(i)))
 	}
 	if n := entries(); n != 51 { // 50 new digests remain, plus the digest with the long DedupeFor
 		t.Errorf("digests = %d, want 51", n)
@@ -230,13 +230,13 @@ func TestForgottenDigestIsTheSameAfterRestart(t *testing.T) {
 		h.now = t0
 		var burst []Message
 		for i := byte(1); i <= 8; i++ { // these digests expire together, and one Accept cannot delete them all
-			burst = append(burst, once("shop", i))
+			burst = append(burst, withDigest("shop", i))
 		}
 		n := h.accept(burst...)
 		h.apply(&Raise{Version: 2})
 		first := n[7]
 		h.now = t0 + 2000 // all digests have expired; the next Accept deletes two
-		second := h.accept(once("shop", 8))[0]
+		second := h.accept(withDigest("shop", 8))[0]
 		end := func(n Number) {
 			h.apply(&Close{Items: []CloseItem{{Number: n, Revision: h.status(n).Revision, Ending: EndDeleted}}})
 		}

@@ -11,15 +11,15 @@ import (
 const leap = 1 << 20
 
 // A recoveryHarness is a harness with one message in each state, ready for a Recover command.
-type broken struct {
+type recoveryHarness struct {
 	*harness
 	accepted, scheduled, soon, sending, sent, retry, uncertain, final Number
 	part, joined, whole                                               Number
 	outIDs                                                            map[Number]string
 }
 
-func newBroken(t *testing.T) *broken {
-	h := &broken{harness: newHarness(t), outIDs: map[Number]string{}}
+func newRecoveryHarness(t *testing.T) *recoveryHarness {
+	h := &recoveryHarness{harness: newHarness(t), outIDs: map[Number]string{}}
 	h.apply(&Genesis{ClusterID: "blue", Lineage: Lineage{1}})
 	h.apply(&Raise{Version: 2})
 	h.apply(&NodeUp{Node: "n1", Incarnation: 5})
@@ -60,7 +60,7 @@ func newBroken(t *testing.T) *broken {
 // sent it. There are two exceptions: parts of long messages, and messages that are scheduled
 // far in the future.
 func TestRecoverHoldsWhatMayHaveBeenSent(t *testing.T) {
-	h := newBroken(t)
+	h := newRecoveryHarness(t)
 	h.apply(&Accept{Token: Token{Node: "n1", Incarnation: 5, Seq: 1, Lowest: 1}})
 	before := h.machine.meta
 	outbox := len(h.outbox("shop"))
@@ -111,7 +111,7 @@ func TestRecoverHoldsWhatMayHaveBeenSent(t *testing.T) {
 // The report can refer to the original attempt. If there was none, it refers to the placeholder
 // attempt that Recover created.
 func TestHeldIsResolved(t *testing.T) {
-	h := newBroken(t)
+	h := newRecoveryHarness(t)
 	h.apply(&Recover{Leap: leap, DueAt: h.now})
 	for _, n := range []Number{h.sending, h.sent, h.retry, h.uncertain} {
 		a, err := h.AttemptByOutID(h.outIDs[n])
@@ -155,12 +155,12 @@ func TestHeldIsResolved(t *testing.T) {
 // does not matter which has the higher log index. Two nodes that were recovered separately must
 // also refuse each other's snapshots.
 func TestSnapshotOfAnotherHistory(t *testing.T) {
-	given, kept, apart := newBroken(t), newBroken(t), newBroken(t)
+	given, kept, apart := newRecoveryHarness(t), newRecoveryHarness(t), newRecoveryHarness(t)
 	before := kept.snapshot()
 	kept.apply(&Recover{Leap: leap, DueAt: kept.now, Lineage: Lineage{2}})
 	first := kept.snapshot()
 	apart.apply(&Recover{Leap: leap, DueAt: apart.now, Lineage: Lineage{3}})
-	behind := newBroken(t)
+	behind := newRecoveryHarness(t)
 	for range 5 {
 		given.accept(message("shop"))
 		apart.accept(message("shop"))
@@ -191,7 +191,7 @@ func TestSnapshotOfAnotherHistory(t *testing.T) {
 }
 
 func TestLostOutID(t *testing.T) {
-	h := newBroken(t)
+	h := newRecoveryHarness(t)
 	last := h.machine.meta.nextAttempt
 	check := func(want map[string]bool) {
 		t.Helper()

@@ -86,7 +86,7 @@ func TestPartsAreNeverRefused(t *testing.T) {
 // again. That submit is not a duplicate.
 func TestRefusedMessageMayComeAgain(t *testing.T) {
 	h := newHarness(t)
-	m := once("shop", 1)
+	m := withDigest("shop", 1)
 	m.AnswerBy = t0 + 5000
 	n := h.accept(m)[0]
 	h.apply(&Close{Items: []CloseItem{{Number: n, Revision: 1, Ending: EndUnknown}}})

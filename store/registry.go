@@ -31,7 +31,7 @@ func (it *PutItem) valid() bool {
 	return it.Space != "" && len(it.Space) <= MaxSpace && it.Key != "" && len(it.Key) <= MaxRecordKey && len(it.Value) <= MaxRecordValue
 }
 
-func recordKey(space, key string) []byte { return append(named(space, len(key)), key...) }
+func recordKey(space, key string) []byte { return append(namePrefix(space, len(key)), key...) }
 
 // appendRecord appends the stored form of a record's time and value.
 func appendRecord(b []byte, at int64, value []byte) []byte {
@@ -90,17 +90,17 @@ func (c *changes) record(r Record) {
 // size of one value in bytes.
 const (
 	maxSharedValues = 4096
-	maxSharedOctets = 64
+	maxSharedBytes  = 64
 )
 
 // A registry holds the records in memory.
 type registry struct {
-	spaces map[string]map[string]*kept // keyed by space, then by key
-	recent map[int64]*kept             // recent values by their time, so that equal records can share memory
+	spaces map[string]map[string]*sharedValue // keyed by space, then by key
+	recent map[int64]*sharedValue             // recent values by their time, so that equal records can share memory
 }
 
 // A sharedValue holds the value and time of one or more records. It is immutable.
-type kept struct {
+type sharedValue struct {
 	value []byte
 	at    int64
 }
@@ -108,12 +108,12 @@ type kept struct {
 // change puts or removes a record.
 func (g *registry) change(r *Record) {
 	if g.spaces == nil {
-		g.spaces, g.recent = map[string]map[string]*kept{}, map[int64]*kept{}
+		g.spaces, g.recent = map[string]map[string]*sharedValue{}, map[int64]*sharedValue{}
 	}
 	space := g.spaces[r.Space]
 	if len(r.Value) > 0 {
 		if space == nil {
-			space = map[string]*kept{}
+			space = map[string]*sharedValue{}
 			g.spaces[r.Space] = space
 		}
 		space[r.Key] = g.keep(r)
@@ -126,12 +126,12 @@ func (g *registry) change(r *Record) {
 
 // keep returns the in-memory copy of a record's value and time. Records with the same value and
 // time can share one copy. This saves memory for large imported lists.
-func (g *registry) keep(r *Record) *kept {
+func (g *registry) keep(r *Record) *sharedValue {
 	if k := g.recent[r.At]; k != nil && bytes.Equal(k.value, r.Value) {
 		return k
 	}
-	k := &kept{value: r.Value, at: r.At}
-	if len(r.Value) <= maxSharedOctets {
+	k := &sharedValue{value: r.Value, at: r.At}
+	if len(r.Value) <= maxSharedBytes {
 		if len(g.recent) == maxSharedValues {
 			clear(g.recent)
 		}
@@ -173,7 +173,7 @@ func (s *Store) RegistryVersion() uint64 {
 func (s *Store) Records(space, after string, limit int) ([]Record, error) {
 	var records []Record
 	err := s.read(func(tx *bolt.Tx) error {
-		prefix, from := named(space, 0), recordKey(space, after)
+		prefix, from := namePrefix(space, 0), recordKey(space, after)
 		c := bktRegistry.find(tx).Cursor()
 		k, v := c.Seek(from)
 		if bytes.Equal(k, from) {

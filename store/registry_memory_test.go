@@ -25,7 +25,7 @@ func TestRecordsShareValues(t *testing.T) {
 	}
 
 	var g registry
-	copies := map[*kept]bool{}
+	copies := map[*sharedValue]bool{}
 	for i := range int64(1000) {
 		r := Record{Space: "optout", Key: fmt.Sprint(i), Value: []byte("out"), At: i % 100}
 		g.change(&r)

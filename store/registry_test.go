@@ -168,7 +168,7 @@ func BenchmarkOptOuts1M(b *testing.B) {
 	if err != nil {
 		b.Fatal(err)
 	}
-	l := &life{b: b, s: s, now: t0}
+	l := &lifecycleDriver{b: b, s: s, now: t0}
 	l.apply(&Raise{Version: Version})
 	key := func(i int) string { return fmt.Sprintf("shop\x00138%08d", i) }
 	start := cpuTime(b)

@@ -8,7 +8,7 @@ import (
 // Replace changes the content and the times, but not the account or the addresses.
 func TestReplace(t *testing.T) {
 	h := newHarness(t)
-	old := once("shop", 1)
+	old := withDigest("shop", 1)
 	old.AnswerBy, old.Shape, old.Echo, old.KeepText, old.ProtocolID = t0+5000, ShapeDec10, "echo", true, 3
 	open := [][]Charge{{{Key: OpenKey("shop"), Amount: 1, Rules: []Rule{{Kind: RuleLevel, Limit: 1}}}}}
 	n := h.apply(&Accept{Charges: open, Messages: []Submission{{Message: old}}}).(*AcceptResult).Items[0].Number

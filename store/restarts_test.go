@@ -44,7 +44,7 @@ func newHistory(t *testing.T, seed uint64, n int) *history {
 	}
 	add(&Raise{Version: 2})
 	for step := range n {
-		add(d.crowded(step))
+		add(d.nextWithDigests(step))
 		if d.chance(7) {
 			add(&Mark{})
 		}
@@ -73,7 +73,7 @@ func (h *harness) seen(t *testing.T) string {
 // duplicates. First it accepts many messages and lets all their digests expire together. The
 // store deletes these digests gradually. During that time, the commands resubmit messages and
 // end them in random order.
-func (d *driver) crowded(step int) Command {
+func (d *driver) nextWithDigests(step int) Command {
 	const cycle, full = 60, 15
 	digest := func() [16]byte { return [16]byte{9: byte(1 + d.pick(30))} }
 	several := func(n int) Command {

@@ -22,9 +22,9 @@ const (
 	// many ms in the future.
 	rewindGrace = 60_000
 
-	// farAhead is the maximum delay that an ESME is expected to request for a scheduled
+	// maxScheduleDelay is the maximum delay that an ESME is expected to request for a scheduled
 	// message, in ms.
-	farAhead = 31 * 24 * 3600 * 1000
+	maxScheduleDelay = 31 * 24 * 3600 * 1000
 
 	// This registry record describes the last Rewind. Its time is Rewind.To, and its value is
 	// the state clock before the Rewind.
@@ -109,11 +109,11 @@ func (r rewinder) redateStatus(k, raw []byte) {
 
 // redateMessage moves a message's deadlines back by clockError, in ms. The ESME may have
 // scheduled the message for an absolute time, and the message must not be sent early. So a
-// scheduled message is changed only if the error is at least farAhead.
+// scheduled message is changed only if the error is at least maxScheduleDelay.
 func (r rewinder) redateMessage(n Number, clockError int64) {
 	raw, _ := r.message(n)
 	m, err := decodeMessage(raw)
-	if r.fail(err); err != nil || m.SendAt != 0 && clockError < farAhead {
+	if r.fail(err); err != nil || m.SendAt != 0 && clockError < maxScheduleDelay {
 		return
 	}
 	m.SendAt, m.Expires = r.deadline(m.SendAt, clockError), r.deadline(m.Expires, clockError)
@@ -160,8 +160,8 @@ func (r rewinder) redateHistory(k, raw []byte) {
 	h.walk(&in)
 	r.fail(in.in.end())
 	var clockError int64
-	for i := range h.texts {
-		x := &h.texts[i]
+	for i := range h.messages {
+		x := &h.messages[i]
 		clockError, x.lastAt = max(clockError, x.lastAt-r.at), min(x.lastAt, r.at)
 	}
 	if clockError == 0 {

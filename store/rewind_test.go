@@ -27,7 +27,7 @@ func TestRewindMovesDeadlines(t *testing.T) {
 		h.apply(limited)
 		h.apply(&Rewind{To: t0})
 		schedule := t0 + hour
-		if clockError < farAhead {
+		if clockError < maxScheduleDelay {
 			schedule += clockError
 		}
 		for number, want := range map[Number][2]int64{
@@ -95,7 +95,7 @@ func TestRewindMovesAHold(t *testing.T) {
 
 func TestRewindKeepsEarlyReportsForTheirTime(t *testing.T) {
 	h := newest(t)
-	h.now += 10 * farAhead
+	h.now += 10 * maxScheduleDelay
 	h.apply(&Report{Reports: []DeliveryReport{{BizID: "biz^1", Phone: "13800138000", Ending: EndDelivered}}})
 	h.apply(&Rewind{To: t0})
 	for i, want := range []int{1, 0} {
@@ -110,11 +110,11 @@ func TestRewindKeepsEarlyReportsForTheirTime(t *testing.T) {
 func TestRewindBetweenParts(t *testing.T) {
 	h := newest(t)
 	h.offer(timedPart(1, 2, 1, "before "), 10)
-	h.now += 10 * farAhead
+	h.now += 10 * maxScheduleDelay
 	h.apply(&Rewind{To: t0})
 	h.now = t0
 	h.offer(timedPart(1, 2, 2, "the leap"), 10)
-	h.now += 10 * farAhead
+	h.now += 10 * maxScheduleDelay
 	h.offer(timedPart(2, 2, 1, "during "), 10)
 	h.offer(timedPart(3, 2, 1, "never completed"), 10)
 	h.apply(&Rewind{To: t0 + 1000})
@@ -123,5 +123,5 @@ func TestRewindBetweenParts(t *testing.T) {
 	if got, want := h.endJoined(), []string{"before the leap", "during the leap"}; !reflect.DeepEqual(got, want) {
 		t.Errorf("joined texts = %q, want %q", got, want)
 	}
-	h.wantNoPartsAfter(keptHistory)
+	h.wantNoPartsAfter(historyRetention)
 }

@@ -14,9 +14,9 @@ const (
 	// The constant "never" is returned as the retry time if a rule can never allow a charge.
 	never = int64(maxTime)
 
-	// levelPause is the retry delay, in ms, for a charge that exceeds a RuleLevel limit. The
+	// levelRetryDelay is the retry delay, in ms, for a charge that exceeds a RuleLevel limit. The
 	// delay is fixed, because the store cannot predict when open messages will become final.
-	levelPause = 1000
+	levelRetryDelay = 1000
 )
 
 // checkCharges returns an error for an invalid charge set. Both Encode and Decode use it.
@@ -40,7 +40,7 @@ func checkCharges(set []Charge) error {
 	return nil
 }
 
-// usesSeparateMeters reports whether an API call and its messages count against different
+// The method "apart" reports whether an API call and its messages count against different
 // meters. This is required, because they are checked separately. With a shared meter, each
 // check could pass although the sum exceeds the limit.
 func (c *Begin) apart(a *BeginAttempt) bool {
@@ -83,10 +83,10 @@ func (r *Rule) start(w int64) int64 { return w*r.period() - r.Offset }
 // span is how long a charge counts in a rolling window.
 func (r *Rule) span() int64 { return r.period() + r.Guard }
 
-// windowRoom returns the earliest time >= now at which a RuleWindow allows the amount. Near a
+// windowAllowsAt returns the earliest time >= now at which a RuleWindow allows the amount. Near a
 // window boundary, both windows must allow it. The callback returns the current count of a
 // window.
-func windowRoom(r *Rule, amount uint32, now int64, count func(w int64) uint64) int64 {
+func windowAllowsAt(r *Rule, amount uint32, now int64, count func(w int64) uint64) int64 {
 	if amount > r.Limit {
 		return never
 	}
@@ -104,7 +104,7 @@ func windowRoom(r *Rule, amount uint32, now int64, count func(w int64) uint64) i
 	}
 }
 
-// A usage records an amount that was counted against a limit. If the record is stored in the
+// The struct "spent" records an amount that was counted against a limit. If the record is stored in the
 // sends bucket, seq identifies its entry.
 type spent struct {
 	at     int64
@@ -112,9 +112,9 @@ type spent struct {
 	amount uint32
 }
 
-// rollingRoom returns the earliest time >= now at which a RuleRolling allows the amount. The
+// rollingAllowsAt returns the earliest time >= now at which a RuleRolling allows the amount. The
 // charges must be sorted by time.
-func rollingRoom(r *Rule, amount uint32, now int64, charges []spent) int64 {
+func rollingAllowsAt(r *Rule, amount uint32, now int64, charges []spent) int64 {
 	if amount > r.Limit {
 		return never
 	}
@@ -178,7 +178,7 @@ func scale(v, mul, div uint64) uint64 {
 	return q
 }
 
-// allowedAt returns the earliest time >= now at which the bucket has the given number of
+// room returns the earliest time >= now at which the bucket has the given number of
 // tokens.
 func (b bucket) room(r *Rule, amount uint32, now int64) int64 {
 	b = b.refilled(r, now)

@@ -80,7 +80,7 @@ func (s *Store) Restore(r io.Reader) error {
 	temp := s.path + restoreSuffix
 	err := receive(r, temp)
 	if err == nil {
-		err = s.takeOver(temp)
+		err = s.installSnapshot(temp)
 	}
 	if err != nil {
 		return fmt.Errorf("restore: %w", errors.Join(err, removeLeftovers(s.path)))
@@ -99,7 +99,7 @@ func (s *Store) RestoreFile(path string) error {
 	}
 	err := syncFile(path)
 	if err == nil {
-		err = s.takeOver(path)
+		err = s.installSnapshot(path)
 	}
 	if err != nil {
 		return fmt.Errorf("restore: %w", err)
@@ -116,9 +116,9 @@ func syncFile(path string) error {
 	return errors.Join(f.Chmod(0o600), f.Sync(), f.Close())
 }
 
-// takeOver installs a complete, synced file as the state, if the file is valid and belongs to
+// installSnapshot installs a complete, synced file as the state, if the file is valid and belongs to
 // this cluster. If the file is not newer than the state, it is removed instead.
-func (s *Store) takeOver(path string) error {
+func (s *Store) installSnapshot(path string) error {
 	h, err := s.inspect(path, true)
 	switch {
 	case err != nil:
@@ -171,7 +171,7 @@ func receive(r io.Reader, path string) error {
 }
 
 // swap makes a loaded file the current one. It closes the old file when its readers are done.
-func (s *Store) swap(l *loaded) error {
+func (s *Store) swap(l *loadedState) error {
 	s.begins.setLeader("") // the leader may have changed in the entries that the snapshot covers
 	s.mu.Lock()
 	old := s.file

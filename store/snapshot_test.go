@@ -13,7 +13,7 @@ import (
 )
 
 // applyRandom applies the given number of random commands.
-func (h *harness) grow(seed uint64, steps int) {
+func (h *harness) applyRandom(seed uint64, steps int) {
 	h.t.Helper()
 	d := &driver{h: h, rnd: rand.New(rand.NewPCG(seed, 9)), inc: seed, seq: h.index}
 	for range steps {
@@ -42,7 +42,7 @@ func (h *harness) written(n *Snapshot) []byte {
 
 func TestSnapshotIsTheStateAtItsIndex(t *testing.T) {
 	h := newHarness(t)
-	h.grow(1, 100)
+	h.applyRandom(1, 100)
 	h.index++
 	if _, err := h.Apply([]Entry{{Index: h.index, Term: 3, Configuration: []byte("conf")}}); err != nil {
 		t.Fatal(err)
@@ -52,7 +52,7 @@ func TestSnapshotIsTheStateAtItsIndex(t *testing.T) {
 		t.Fatal(err)
 	}
 	want, index := h.sum(), h.index
-	h.grow(2, 200) // the state changes while the snapshot is open
+	h.applyRandom(2, 200) // the state changes while the snapshot is open
 	if n.Index != index || n.Term != 3 || n.ConfigurationIndex != index || string(n.Configuration) != "conf" {
 		t.Errorf("snapshot %+v, want index %d", n, index)
 	}
@@ -79,11 +79,11 @@ func TestSnapshotIsTheStateAtItsIndex(t *testing.T) {
 
 func TestRestore(t *testing.T) {
 	h := newHarness(t)
-	h.grow(1, 300)
+	h.applyRandom(1, 300)
 	raw, want, figures := h.snapshot(), h.sum(), h.Figures()
 
 	follower := newHarness(t)
-	follower.grow(3, 20)
+	follower.applyRandom(3, 20)
 	old, err := follower.Snapshot() // Restore must wait for this reader of the old file
 	if err != nil {
 		t.Fatal(err)
@@ -116,8 +116,8 @@ func TestRestore(t *testing.T) {
 	// Restore has rebuilt the in-memory state, so further commands have the same effect on both
 	// nodes.
 	follower.index, follower.now = h.index, h.now
-	h.grow(4, 200)
-	follower.grow(4, 200)
+	h.applyRandom(4, 200)
+	follower.applyRandom(4, 200)
 	if h.sum() != follower.sum() {
 		t.Error("the nodes diverged after the restore")
 	}
@@ -129,9 +129,9 @@ func TestRestore(t *testing.T) {
 
 func TestRestoreOfOwnPastChangesNothing(t *testing.T) {
 	h := newNamed(t)
-	h.grow(1, 50)
+	h.applyRandom(1, 50)
 	raw := h.snapshot()
-	h.grow(2, 50)
+	h.applyRandom(2, 50)
 	want := h.sum()
 	if err := h.Restore(bytes.NewReader(raw)); err != nil {
 		t.Fatal(err)
@@ -139,13 +139,13 @@ func TestRestoreOfOwnPastChangesNothing(t *testing.T) {
 	if i, _ := h.Applied(); i != h.index || h.sum() != want {
 		t.Errorf("an old snapshot changed the state: the applied index was %d and is %d", h.index, i)
 	}
-	h.grow(3, 10)
+	h.applyRandom(3, 10)
 }
 
 // After a bad snapshot, the old state is unchanged and still usable.
 func TestRestoreThatFails(t *testing.T) {
 	source := newHarness(t)
-	source.grow(1, 300)
+	source.applyRandom(1, 300)
 	raw := source.snapshot()
 	foreign := newHarness(t)
 	foreign.Store.Close()
@@ -173,7 +173,7 @@ func TestRestoreThatFails(t *testing.T) {
 	}
 	for name, r := range tests {
 		h := newHarness(t)
-		h.grow(5, 20)
+		h.applyRandom(5, 20)
 		want := h.sum()
 		if err := h.Restore(r); err == nil {
 			t.Errorf("%s: Restore succeeded, want an error", name)
@@ -184,28 +184,28 @@ func TestRestoreThatFails(t *testing.T) {
 		if _, err := os.Stat(h.path + restoreSuffix); !errors.Is(err, os.ErrNotExist) {
 			t.Errorf("%s: the received file was not removed: %v", name, err)
 		}
-		h.grow(6, 5)
+		h.applyRandom(6, 5)
 	}
 	for name, octets := range map[string][]byte{
 		"cut short": raw[:len(raw)/2], "nothing": {}, "damaged": damaged, "not a store": []byte(strings.Repeat("x", 1<<15)),
 	} {
 		h := newHarness(t)
-		h.grow(5, 20)
-		want, path := h.sum(), h.received(octets)
+		h.applyRandom(5, 20)
+		want, path := h.sum(), h.writeReceived(octets)
 		if err := h.RestoreFile(path); err == nil || h.sum() != want {
 			t.Errorf("%s: RestoreFile = %v, want an error and no change", name, err)
 		}
 		if _, err := os.Stat(path); err != nil {
 			t.Errorf("%s: the refused file no longer exists: %v", name, err)
 		}
-		h.grow(6, 5)
+		h.applyRandom(6, 5)
 	}
 }
 
 // Restore checks every used page before it installs the file.
 func TestRestoreLooksAtEveryPage(t *testing.T) {
 	source := newHarness(t)
-	source.grow(1, 60)
+	source.applyRandom(1, 60)
 	for range 30 {
 		source.accept(message("shop"), message("bank"), message("shop")) // fill several pages with messages
 	}
@@ -237,17 +237,17 @@ func TestRestoreLooksAtEveryPage(t *testing.T) {
 // A failed rename leaves the state unchanged.
 func TestRestoreFileThatCannotBeMoved(t *testing.T) {
 	source := newHarness(t)
-	source.grow(1, 50)
+	source.applyRandom(1, 50)
 	h := newHarness(t)
-	h.grow(3, 20)
-	want, path := h.sum(), h.received(source.snapshot())
+	h.applyRandom(3, 20)
+	want, path := h.sum(), h.writeReceived(source.snapshot())
 	own := h.Store.path
 	h.Store.path = filepath.Join(filepath.Dir(own), "not there", "state")
 	if err := h.RestoreFile(path); !errors.Is(err, os.ErrNotExist) || h.sum() != want {
 		t.Errorf("RestoreFile into a missing directory = %v, want ErrNotExist and no change", err)
 	}
 	h.Store.path = own
-	h.grow(4, 5)
+	h.applyRandom(4, 5)
 	if err := h.RestoreFile(path); err != nil {
 		t.Errorf("second RestoreFile = %v, want nil", err)
 	}
@@ -257,7 +257,7 @@ func TestRestoreFileThatCannotBeMoved(t *testing.T) {
 }
 
 // writeReceived writes a snapshot file into the store's directory.
-func (h *harness) received(octets []byte) (path string) {
+func (h *harness) writeReceived(octets []byte) (path string) {
 	h.t.Helper()
 	path = filepath.Join(filepath.Dir(h.path), "received")
 	if err := os.WriteFile(path, octets, 0o644); err != nil {
@@ -269,10 +269,10 @@ func (h *harness) received(octets []byte) (path string) {
 // RestoreFile renames the file instead of copying it, and sets its mode to 0600.
 func TestRestoreFileMoves(t *testing.T) {
 	source := newHarness(t)
-	source.grow(1, 300)
+	source.applyRandom(1, 300)
 	h := newHarness(t)
-	h.grow(3, 20)
-	path := h.received(source.snapshot())
+	h.applyRandom(3, 20)
+	path := h.writeReceived(source.snapshot())
 	moved, err := os.Stat(path)
 	if err != nil {
 		t.Fatal(err)
@@ -291,15 +291,15 @@ func TestRestoreFileMoves(t *testing.T) {
 	}
 	h.index, h.now = source.index, source.now
 	for range 2 {
-		source.grow(4, 50)
-		h.grow(4, 50)
+		source.applyRandom(4, 50)
+		h.applyRandom(4, 50)
 		if h.sum() != source.sum() {
 			t.Error("the nodes diverged after the restore")
 		}
 		h.restart()
 	}
 	want := h.sum()
-	path = h.received(source.snapshot()) // this snapshot is not newer than the state
+	path = h.writeReceived(source.snapshot()) // this snapshot is not newer than the state
 	if err := h.RestoreFile(path); err != nil || h.sum() != want {
 		t.Errorf("RestoreFile of an outdated snapshot = %v, want nil and no change", err)
 	}
@@ -309,13 +309,13 @@ func TestRestoreFileMoves(t *testing.T) {
 	if err := h.RestoreFile(path); !errors.Is(err, os.ErrNotExist) {
 		t.Errorf("RestoreFile of a missing file = %v, want ErrNotExist", err)
 	}
-	h.grow(5, 5)
+	h.applyRandom(5, 5)
 }
 
 // TestCrashWhileRestoring recreates the files that a crash leaves at each step of Restore.
 func TestCrashWhileRestoring(t *testing.T) {
 	source := newHarness(t)
-	source.grow(1, 100)
+	source.applyRandom(1, 100)
 	raw := source.snapshot()
 	tests := []struct {
 		name     string
@@ -328,7 +328,7 @@ func TestCrashWhileRestoring(t *testing.T) {
 	}
 	for _, tt := range tests {
 		h := newHarness(t)
-		h.grow(5, 20)
+		h.applyRandom(5, 20)
 		want := h.sum()
 		h.Store.Close()
 		if tt.temp != nil {
@@ -355,14 +355,14 @@ func TestCrashWhileRestoring(t *testing.T) {
 // TestCrashWhileMoving simulates a crash before and after the rename in RestoreFile.
 func TestCrashWhileMoving(t *testing.T) {
 	source := newHarness(t)
-	source.grow(1, 100)
+	source.applyRandom(1, 100)
 	raw := source.snapshot()
 	for _, moved := range []bool{false, true} {
 		h := newHarness(t)
-		h.grow(5, 20)
+		h.applyRandom(5, 20)
 		want := h.sum()
 		h.Store.Close() // before the rename, RestoreFile has changed nothing, so closing simulates the crash
-		path := h.received(raw)
+		path := h.writeReceived(raw)
 		if moved {
 			if err := os.Rename(path, h.path); err != nil {
 				t.Fatal(err)
@@ -385,7 +385,7 @@ func TestCrashWhileMoving(t *testing.T) {
 // An empty node takes the cluster id from its first snapshot.
 func TestJoiningNodeTakesClusterID(t *testing.T) {
 	source := newHarness(t)
-	source.grow(1, 10)
+	source.applyRandom(1, 10)
 	s, err := Open(filepath.Join(t.TempDir(), "state"), Options{ClusterID: "new", NoSync: true, MmapSize: testMmap})
 	if err != nil {
 		t.Fatal(err)

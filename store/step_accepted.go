@@ -18,11 +18,11 @@ func (r *stepRecorder) accepted(n Number, raw []byte, v *messageView, status *St
 	b := append(r.batch.Steps, byte(StepAccepted))
 	b = appendTime(binary.AppendUvarint(b, r.index), r.t.at)
 	b = append(binary.AppendUvarint(b, uint64(n)), 0, byte(status.State)) // the 0 means that AcceptedAt equals At
-	b = append(appendOctets(b, v.account, maxString), f.names...)
+	b = append(appendBytes(b, v.account, maxString), f.names...)
 	b = append(binary.AppendUvarint(b, v.policy), byte(v.shape()))
 	b = append(binary.AppendUvarint(b, uint64(head)), f.part, f.parts, 0) // the 0 is Step.Whole
 	b = append(append(b, f.texts...), f.dataCoding)
-	b = binary.AppendVarint(appendOctets(b, f.node, maxString), status.DueAt-r.t.at)
+	b = binary.AppendVarint(appendBytes(b, f.node, maxString), status.DueAt-r.t.at)
 	if v.digest == nil {
 		r.batch.Steps = append(b, 0)
 	} else {
@@ -43,7 +43,7 @@ func (f *encodedFields) find(raw []byte, v *messageView, texts bool) {
 	d := decoder{b: raw, off: v.texts}
 	if v.flags&hasTexts != 0 {
 		if params, text := d.octets(maxSubmitted), d.octets(maxText); texts {
-			f.texts = appendOctets(appendOctets(nil, text, maxText), params, maxSubmitted)
+			f.texts = appendBytes(appendBytes(nil, text, maxText), params, maxSubmitted)
 		}
 	}
 	f.node, f.dataCoding = d.skipToPhone()

@@ -71,7 +71,7 @@ func (s *Step) walk(c *codec) {
 	c.uint64(&s.Index)
 	c.time(&s.At)
 	c.number(&s.Number)
-	c.near(&s.AcceptedAt, s.At)
+	c.relativeTime(&s.AcceptedAt, s.At)
 	c.octet((*uint8)(&s.State))
 	switch s.Kind {
 	case StepAccepted:
@@ -85,7 +85,7 @@ func (s *Step) walk(c *codec) {
 		c.octet((*uint8)(&s.Outcome))
 		c.string(&s.RequestID, maxCode)
 		s.walkCodes(c)
-		c.near(&s.DueAt, s.At)
+		c.relativeTime(&s.DueAt, s.At)
 	case StepChange:
 		s.walkChange(c)
 	case StepEnded:
@@ -101,7 +101,7 @@ func (s *Step) walk(c *codec) {
 
 // relativeTime encodes or decodes a time as its difference from base. The difference usually
 // needs fewer bytes.
-func (c *codec) near(v *int64, base int64) {
+func (c *codec) relativeTime(v *int64, base int64) {
 	distance := *v - base
 	if c.varint(&distance); !c.writes {
 		*v = base + distance
@@ -113,7 +113,7 @@ func (s *Step) walkAccepted(c *codec) {
 	s.walkDescription(c)
 	s.walkTexts(c)
 	c.string(&s.Node, maxString)
-	c.near(&s.DueAt, s.At)
+	c.relativeTime(&s.DueAt, s.At)
 	digested := s.Digest != [16]byte{}
 	if c.bool(&digested); digested {
 		c.fixed(s.Digest[:])
@@ -122,7 +122,7 @@ func (s *Step) walkAccepted(c *codec) {
 
 func (s *Step) walkChange(c *codec) {
 	c.octet((*uint8)(&s.Reason))
-	c.near(&s.DueAt, s.At)
+	c.relativeTime(&s.DueAt, s.At)
 	switch s.Reason {
 	case ReasonReplaced:
 		s.walkDescription(c)
@@ -143,8 +143,8 @@ func (s *Step) walkEnded(c *codec) {
 	s.walkAttempt(c)
 	s.walkCodes(c)
 	c.ending(&s.Ending)
-	c.near(&s.CalledAt, s.At)
-	c.near(&s.DoneAt, s.At)
+	c.relativeTime(&s.CalledAt, s.At)
+	c.relativeTime(&s.DoneAt, s.At)
 	c.bool(&s.Sent)
 	c.bool(&s.Refused)
 	c.bool(&s.Queued)

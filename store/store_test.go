@@ -17,7 +17,7 @@ import (
 
 func TestOpenRefuses(t *testing.T) {
 	good := newHarness(t)
-	good.grow(1, 100)
+	good.applyRandom(1, 100)
 	raw := good.snapshot()
 	schema := newHarness(t)
 	err := schema.file.db.Update(func(tx *bolt.Tx) error {
@@ -86,7 +86,7 @@ func TestFailedApplyChangesNothing(t *testing.T) {
 	broken[envelopeSize+11] |= hasParts // set the flag although the message has no parts
 	for name, bad := range map[string][]byte{"unknown kind": unknown, "trailing byte": longer, "message": broken, "empty": {}} {
 		h := newHarness(t)
-		h.grow(1, 20)
+		h.applyRandom(1, 20)
 		want := h.sum()
 		entries := []Entry{{Index: h.index + 1, Term: 1, Command: good}, {Index: h.index + 2, Term: 1, Command: bad}}
 		_, err := h.Apply(entries)
@@ -204,7 +204,7 @@ func TestPurgeIsBounded(t *testing.T) {
 	m := message("shop")
 	m.Wants = 0
 	var many []Message
-	for range 3 * purgeLooks * purgeAtLeast {
+	for range 3 * purgeScanFactor * minPurgeScan {
 		many = append(many, m)
 	}
 	h.accept(many...)
@@ -308,7 +308,7 @@ func TestReadersBesideApply(t *testing.T) {
 		})
 	}
 	for seed := range uint64(3) {
-		h.grow(seed+1, 100)
+		h.applyRandom(seed+1, 100)
 	}
 	close(stop)
 	readers.Wait()

@@ -96,7 +96,7 @@ func (s *Store) Lineage() Lineage {
 
 // otherLineage reports whether a file comes from a different Raft log than the state. Indexes
 // from different logs cannot be compared. The result is false for an older snapshot from an
-// earlier epoch. Such a snapshot may be an earlier state of this node, and takeOver ignores it.
+// earlier epoch. Such a snapshot may be an earlier state of this node, and installSnapshot ignores it.
 func (s *Store) otherLineage(h *header) bool {
 	m := &s.machine.meta
 	past := h.meta.epoch < m.epoch && h.meta.index <= m.index

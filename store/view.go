@@ -95,7 +95,7 @@ func (c *changes) nodeGone(node string) {
 }
 
 // bindsChanged records that an account's binds have changed.
-func (c *changes) bound(account string) {
+func (c *changes) bindsChanged(account string) {
 	c.accounts = append(c.accounts, strings.Clone(account))
 }
 

@@ -18,16 +18,16 @@ type WaitCursor struct {
 // wait either to be sent or for missing parts. For an incomplete long message, it returns only
 // the part that arrived first. A Close command for that part ends the whole message.
 //
-// Each call is one short read transaction that examines up to max(looks, 1) messages. If the
+// Each call is one short read transaction that examines up to max(maxRecords, 1) messages. If the
 // result "more" is true, call Waiting again with the returned cursor. A message that changes
 // between two calls may be returned twice or missed.
 func (s *Store) Waiting(
-	account string, after WaitCursor, looks int, match func(*Message) bool,
+	account string, after WaitCursor, maxRecords int, match func(*Message) bool,
 ) (items []DueItem, next WaitCursor, more bool, err error) {
 	next = after
 	err = s.read(func(tx *bolt.Tx) error {
 		messages := readMessages(tx)
-		for left := max(looks, 1); next.list <= len(sendingActions); next = (WaitCursor{list: next.list + 1}) {
+		for left := max(maxRecords, 1); next.list <= len(sendingActions); next = (WaitCursor{list: next.list + 1}) {
 			numbers := next.read(tx, account, left)
 			for _, n := range numbers {
 				m, st, err := messages.read(n)
@@ -54,7 +54,7 @@ func (s *Store) Waiting(
 // read returns up to limit message numbers from the current list, and advances c. In both the
 // due bucket and the parts bucket, a key ends with a message number.
 func (c *WaitCursor) read(tx *bolt.Tx, account string, limit int) (numbers []Number) {
-	bucket, prefix := bktParts, named(account, 0)
+	bucket, prefix := bktParts, namePrefix(account, 0)
 	if c.list < len(sendingActions) {
 		bucket, prefix = bktDue, duePrefix(sendingActions[c.list], account)
 	}

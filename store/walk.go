@@ -158,7 +158,7 @@ func (c *codec) string(v *string, limit int) {
 // copy, or nil for an empty slice.
 func (c *codec) octets(v *[]byte, limit int) {
 	if c.writes {
-		c.out = appendOctets(c.out, *v, limit)
+		c.out = appendBytes(c.out, *v, limit)
 	} else {
 		*v = cloneOctets(c.in.octets(limit))
 	}
@@ -182,7 +182,7 @@ func length[T any](c *codec, list *[]T, size int) int {
 // message encodes or decodes a message with a 4-byte length prefix. It omits Code.
 func (c *codec) message(v *Message) {
 	if !c.writes {
-		if b := c.in.sized(); c.in.err == nil {
+		if b := c.in.lengthPrefixed(); c.in.err == nil {
 			*v, c.in.err = decodeAccepted(b)
 		}
 		return
@@ -198,7 +198,7 @@ func (c *codec) message(v *Message) {
 }
 
 // lengthPrefixed reads an encoded message with a 4-byte length prefix.
-func (d *decoder) sized() []byte {
+func (d *decoder) lengthPrefixed() []byte {
 	if b := d.take(4); b != nil {
 		return d.take(int(binary.BigEndian.Uint32(b)))
 	}

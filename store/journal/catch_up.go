@@ -21,9 +21,9 @@ const (
 type catchUp struct {
 	running sync.WaitGroup
 
-	mu        sync.Mutex
-	closed    bool      // guarded by mu
-	restUntil time.Time // guarded by mu; when the pauses for all past imports will be over
+	mu         sync.Mutex
+	closed     bool      // guarded by mu
+	pauseUntil time.Time // guarded by mu; when the pauses for all past imports will be over
 }
 
 // wait starts an import, and reports whether it finished within the time limit.
@@ -53,7 +53,7 @@ func (c *catchUp) poll(ctx context.Context, j *Journal) bool {
 	}
 	began := time.Now()
 	c.mu.Lock()
-	rests := c.restUntil.Sub(began) > restFactor*pollBurst
+	rests := c.pauseUntil.Sub(began) > pauseFactor*pollBurst
 	c.mu.Unlock()
 	if rests {
 		return false
@@ -65,8 +65,8 @@ func (c *catchUp) poll(ctx context.Context, j *Journal) bool {
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	rest := max(c.restUntil.Sub(began), 0) + restFactor*worked
-	c.restUntil = began.Add(min(rest, 2*restFactor*pollBurst)) // cap the pause, because concurrent polls all count the same import
+	rest := max(c.pauseUntil.Sub(began), 0) + pauseFactor*worked
+	c.pauseUntil = began.Add(min(rest, 2*pauseFactor*pollBurst)) // cap the pause, because concurrent polls all count the same import
 	return ok
 }
 

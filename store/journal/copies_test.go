@@ -95,11 +95,11 @@ func (n *copyNode) expectSame(model *copyNode) {
 	}
 }
 
-// overlappingLives returns the steps (events) of messages that are accepted around midnight,
+// overlappingSteps returns the steps (events) of messages that are accepted around midnight,
 // sorted by time.
-func overlappingLives(count int) (steps []store.Step) {
+func overlappingSteps(count int) (steps []store.Step) {
 	for i := range count {
-		steps = append(steps, deliveredLife(1+i, dayAt(importNoon).Start().UnixMilli()+int64(i-10)*301)...)
+		steps = append(steps, deliveredSteps(1+i, dayAt(importNoon).Start().UnixMilli()+int64(i-10)*301)...)
 	}
 	slices.SortStableFunc(steps, func(a, b store.Step) int { return cmp.Compare(a.At, b.At) })
 	return steps
@@ -107,7 +107,7 @@ func overlappingLives(count int) (steps []store.Step) {
 
 func TestJoinedNodeGetsThePast(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		net, steps, pages := &copyNetwork{}, overlappingLives(4000), 0
+		net, steps, pages := &copyNetwork{}, overlappingSteps(4000), 0
 		a := net.add(t, "a")
 		net.commit(steps[:19_900])
 		b := net.add(t, "b", "a")
@@ -134,7 +134,7 @@ func TestJoinedNodeGetsThePast(t *testing.T) {
 func TestIncompleteJournalsCompleteEachOther(t *testing.T) {
 	for seed := range uint64(6) {
 		synctest.Test(t, func(t *testing.T) {
-			net, steps, random := &copyNetwork{}, overlappingLives(100), rand.New(rand.NewPCG(seed, 1))
+			net, steps, random := &copyNetwork{}, overlappingSteps(100), rand.New(rand.NewPCG(seed, 1))
 			a, b, model := net.add(t, "a", "b"), net.add(t, "b", "a"), net.add(t, "model")
 			next := func(least int, absent ...*copyNode) {
 				n := min(least+random.IntN(20), len(steps))
@@ -161,12 +161,12 @@ func TestIncompleteJournalsCompleteEachOther(t *testing.T) {
 // although its gap never closes.
 func TestCommonGapIsCopiedOnce(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		net, life, pages := &copyNetwork{}, deliveredLife(1, importNoon), 0
+		net, life, pages := &copyNetwork{}, deliveredSteps(1, importNoon), 0
 		net.commit(life[:3])
 		a := net.add(t, "a")
 		net.commit(life[3:])
 		b := net.add(t, "b", "a")
-		net.commit(deliveredLife(2, importNoon+9000))
+		net.commit(deliveredSteps(2, importNoon+9000))
 		net.transit = func() error { pages++; return nil }
 		b.repair(time.Hour)
 		b.expect(importNoon, "SELECT number, state FROM messages", "1 delivered 2 delivered")
@@ -193,11 +193,11 @@ func TestDamagedDay(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
 				net, day := &copyNetwork{}, dayAt(importNoon)
 				a, b, alone := net.add(t, "a"), net.add(t, "b", "a"), net.add(t, "alone")
-				net.commit(overlappingLives(100))
+				net.commit(overlappingSteps(100))
 				for _, n := range []*copyNode{b, alone} {
 					n.must(errors.Join(n.Sync(t.Context()), damage(n.Path(day))))
 				}
-				net.commit(deliveredLife(101, importNoon))
+				net.commit(deliveredSteps(101, importNoon))
 				b.repair(3 * compareEvery)
 				b.expectSame(a)
 				alone.repair(3 * compareEvery)
@@ -223,9 +223,9 @@ func TestNodesHaveTheSameJournal(t *testing.T) {
 				t.Errorf("gauge = %v, members = %+v, error = %v; want the days %v to differ", gauge, m, err, different)
 			}
 		}
-		net.commit(overlappingLives(20))
+		net.commit(overlappingSteps(20))
 		expect()
-		net.commit(deliveredLife(21, importNoon))
+		net.commit(deliveredSteps(21, importNoon))
 		expect() // node a has not imported this message yet
 		b.must(b.writeDay(past, func(conn *sqlite3.Conn) error { return conn.Exec("UPDATE counts SET delivered = 0") }))
 		expect(past)
@@ -253,11 +253,11 @@ func TestBackupIsRestored(t *testing.T) {
 			}
 			return b
 		}
-		a, open := net.add(t, "a"), deliveredLife(21, importNoon)
-		net.commit(overlappingLives(20))
+		a, open := net.add(t, "a"), deliveredSteps(21, importNoon)
+		net.commit(overlappingSteps(20))
 		backUp(a, 2)
 		backUp(a, 0)
-		a.must(a.Erase(t.Context(), dayAt(importNoon)-1, map[string]int64{deliveredLife(1, 0)[0].Phone: importNoon}))
+		a.must(a.Erase(t.Context(), dayAt(importNoon)-1, map[string]int64{deliveredSteps(1, 0)[0].Phone: importNoon}))
 		backUp(a, 1)
 		net.commit(open[:3])
 		cut = true
@@ -266,7 +266,7 @@ func TestBackupIsRestored(t *testing.T) {
 		backUp(a, 1)
 		net.commit(open[3:])
 		empty := net.add(t, "empty")
-		net.commit(deliveredLife(22, importNoon+9000))
+		net.commit(deliveredSteps(22, importNoon+9000))
 		// The backup holds the only copy of the old messages. A new backup from the empty node
 		// must not destroy them.
 		for _, from := range []string{backUp(empty, 1).Superseded, dir} {
@@ -286,11 +286,11 @@ func TestBackupIsRestored(t *testing.T) {
 // number.
 func TestCopyKeepsAnErasure(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		net, life := &copyNetwork{}, deliveredLife(1, importNoon)
+		net, life := &copyNetwork{}, deliveredSteps(1, importNoon)
 		a, b := net.add(t, "a"), net.add(t, "b", "a")
 		net.commit(life[:3])
 		net.commit(life[3:], b)
-		net.commit(deliveredLife(2, importNoon+9000))
+		net.commit(deliveredSteps(2, importNoon+9000))
 		b.must(errors.Join(b.Sync(t.Context()), b.Erase(t.Context(), dayAt(importNoon), map[string]int64{life[0].Phone: importNoon})))
 		b.repair(time.Minute)
 		b.expect(importNoon, "SELECT phone, state, length(steps) FROM messages WHERE number = 1", "erased delivered 0")

@@ -52,14 +52,14 @@ type memberSource struct {
 }
 
 func (m memberSource) inventory(ctx context.Context, r copyRequest) (Inventory, error) {
-	return askMember[Inventory](ctx, m, subjectInventory, r)
+	return queryMember[Inventory](ctx, m, subjectInventory, r)
 }
 
 func (m memberSource) rows(ctx context.Context, r copyRequest) (rowPage, error) {
-	return askMember[rowPage](ctx, m, subjectRows, r)
+	return queryMember[rowPage](ctx, m, subjectRows, r)
 }
 
-func askMember[T any](ctx context.Context, m memberSource, subject string, r copyRequest) (answer T, err error) {
+func queryMember[T any](ctx context.Context, m memberSource, subject string, r copyRequest) (answer T, err error) {
 	ctx, cancel := context.WithTimeout(ctx, memberTimeout)
 	defer cancel()
 	raw, err := json.Marshal(r)

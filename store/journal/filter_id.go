@@ -33,26 +33,26 @@ func cleanID(id string) string {
 }
 
 // A formattedID is a message_id together with its format.
-type spelling struct {
+type formattedID struct {
 	shape store.Shape
 	id    string
 }
 
-// exactSpellings returns the formats in which id is a valid message_id.
-func exactSpellings(id string) (list []spelling) {
+// exactIDs returns the formats in which id is a valid message_id.
+func exactIDs(id string) (list []formattedID) {
 	for shape := range store.ShapeDec10 + 1 {
 		if _, err := shape.Parse(id, 0); err == nil {
-			list = append(list, spelling{shape, id})
+			list = append(list, formattedID{shape, id})
 		}
 	}
 	return list
 }
 
-// convertedSpellings returns the original message_ids that id may stand for. Some clients drop
+// convertedIDs returns the original message_ids that id may stand for. Some clients drop
 // leading zeros, or convert between hexadecimal and decimal.
-func convertedSpellings(id string) (list []spelling) {
+func convertedIDs(id string) (list []formattedID) {
 	id, isHex := strings.CutPrefix(id, "0x")
-	if !isHex && strings.HasPrefix(id, "0") && exactSpellings(id) != nil {
+	if !isHex && strings.HasPrefix(id, "0") && exactIDs(id) != nil {
 		return nil // leading zeros show that the id was not converted
 	}
 	for _, base := range []int{16, 10} {
@@ -60,8 +60,8 @@ func convertedSpellings(id string) (list []spelling) {
 		if err != nil || isHex && base == 10 {
 			continue
 		}
-		list = append(list, spelling{store.ShapeHex10, fmt.Sprintf("%010x", n)},
-			spelling{store.ShapeHex8, fmt.Sprintf("%08x", n)}, spelling{store.ShapeDec10, fmt.Sprintf("%010d", n)})
+		list = append(list, formattedID{store.ShapeHex10, fmt.Sprintf("%010x", n)},
+			formattedID{store.ShapeHex8, fmt.Sprintf("%08x", n)}, formattedID{store.ShapeDec10, fmt.Sprintf("%010d", n)})
 	}
 	return list
 }
@@ -72,7 +72,7 @@ func convertedSpellings(id string) (list []spelling) {
 func (s *search) addID(ctx context.Context, f Filter) (isMessageID bool, err error) {
 	id := cleanID(f.ID)
 	messageID, number := SplitRef(id)
-	for i, spellings := range [][]spelling{exactSpellings(messageID), convertedSpellings(id)} {
+	for i, spellings := range [][]formattedID{exactIDs(messageID), convertedIDs(id)} {
 		rows, err := s.rowsWithID(ctx, spellings)
 		rows = withNumber(rows, number)
 		if err == nil && f.ExactID {
@@ -166,7 +166,7 @@ func (e Event) hasProviderID(id string) bool {
 
 // rowsWithID searches all days for messages and parts with one of the message_ids. The newest
 // rows come first, but the destinations of a submit_multi keep their order.
-func (s *search) rowsWithID(ctx context.Context, spellings []spelling) (rows []foundRow, err error) {
+func (s *search) rowsWithID(ctx context.Context, spellings []formattedID) (rows []foundRow, err error) {
 	if spellings == nil {
 		return nil, nil
 	}
@@ -189,7 +189,7 @@ func (s *search) rowsWithID(ctx context.Context, spellings []spelling) (rows []f
 
 // The method "each" visits a day's rows that have this message_id. Short id formats wrap
 // around, so several message numbers can have the same message_id.
-func (sp spelling) each(conn *sqlite3.Conn, visit func(foundRow) bool) error {
+func (sp formattedID) each(conn *sqlite3.Conn, visit func(foundRow) bool) error {
 	for below := store.Number(math.MaxInt64); ; {
 		last, err := selectInt(conn, fmt.Sprint("SELECT max(number) FROM messages WHERE number < ", uint64(below)))
 		n, badID := sp.shape.Parse(sp.id, store.Number(last))

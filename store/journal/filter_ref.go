@@ -37,7 +37,7 @@ func withNumber(rows []foundRow, n store.Number) []foundRow {
 // The error wraps ErrBadQuery if the journal has no such message.
 func (j *Journal) PhoneOf(ctx context.Context, ref string) (string, error) {
 	id, number := SplitRef(cleanID(ref))
-	rows, err := (&search{journal: j}).rowsWithID(ctx, exactSpellings(id))
+	rows, err := (&search{journal: j}).rowsWithID(ctx, exactIDs(id))
 	if err != nil {
 		return "", err
 	}

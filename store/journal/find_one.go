@@ -39,7 +39,7 @@ func (j *Journal) Steps(ctx context.Context, q StepsQuery) (t Timeline, err erro
 	if q.Number != 0 {
 		rows, err = s.rowsOf(ctx, []Day{DayOf(q.AcceptedAt)}, q.Number)
 	} else {
-		rows, err = s.rowsWithID(ctx, exactSpellings(q.MessageID))
+		rows, err = s.rowsWithID(ctx, exactIDs(q.MessageID))
 	}
 	if len(rows) > 0 && rows[0].whole != 0 {
 		t.IsPart = true

@@ -28,7 +28,7 @@ func (j *Journal) Missing(from, until time.Time) []Gap {
 	if until.IsZero() {
 		until = lastDay.End()
 	}
-	return gapsWithin(uniteGaps(gaps), Gap{From: from, Until: until})
+	return gapsWithin(mergeGaps(gaps), Gap{From: from, Until: until})
 }
 
 // Pending returns the period that is not imported yet. It runs from the last imported log entry
@@ -59,8 +59,8 @@ func gapsOutside(gaps []Gap, period Gap) []Gap {
 	return append(gapsWithin(gaps, Gap{Until: period.From}), gapsWithin(gaps, Gap{From: period.Until, Until: lastDay.End()})...)
 }
 
-// uniteGaps sorts gaps, and merges overlapping or adjacent gaps.
-func uniteGaps(gaps []Gap) (united []Gap) {
+// mergeGaps sorts gaps, and merges overlapping or adjacent gaps.
+func mergeGaps(gaps []Gap) (united []Gap) {
 	slices.SortFunc(gaps, func(a, b Gap) int { return a.From.Compare(b.From) })
 	for _, g := range gaps {
 		switch last := len(united) - 1; {
@@ -85,7 +85,7 @@ func recordLostDays(saved *progress, f *dayFiles) error {
 	if lost == nil {
 		return nil
 	}
-	p.Days, p.Gaps = f.Days(), uniteGaps(append(p.Gaps, gapsWithin(lost, Gap{Until: p.end()})...))
+	p.Days, p.Gaps = f.Days(), mergeGaps(append(p.Gaps, gapsWithin(lost, Gap{Until: p.end()})...))
 	return saved.save(p)
 }
 

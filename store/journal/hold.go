@@ -31,7 +31,7 @@ func (h Hold) Release() { <-h.j.turn }
 // earlier record for that period.
 func (h Hold) SetMissing(period Gap, missing []Gap) error {
 	p := h.j.progress.get()
-	p.Gaps = uniteGaps(append(gapsOutside(p.Gaps, period), gapsWithin(missing, period)...))
+	p.Gaps = mergeGaps(append(gapsOutside(p.Gaps, period), gapsWithin(missing, period)...))
 	return h.j.progress.save(p)
 }
 

@@ -29,11 +29,11 @@ func (c *Config) keptDays() int { return int((c.Retention.Milliseconds()+dayMill
 
 // housekeeping removes old days and watches the disk. Only Journal.Run uses it.
 type housekeeping struct {
-	j       *Journal
-	last    time.Time // when expire last ran; only the monotonic clock is used
-	started bool
-	free    int64 // free disk space in bytes
-	short   bool  // true if the disk is too small for the retention period
+	j            *Journal
+	last         time.Time // when expire last ran; only the monotonic clock is used
+	started      bool
+	free         int64 // free disk space in bytes
+	diskTooSmall bool  // true if the disk is too small for the retention period
 }
 
 func (h *housekeeping) run(ctx context.Context) {
@@ -112,9 +112,9 @@ func (h *housekeeping) measure() error {
 	shortfall := max(recent/max(files, 1)*int64(j.cfg.keptDays())-total-h.free, 0)
 	j.metrics.size.Set(float64(total))
 	j.metrics.shortfall.Set(float64(shortfall))
-	if shortfall > 0 && !h.short {
+	if shortfall > 0 && !h.diskTooSmall {
 		j.log.Warn("the journal will fill the disk: add space or shorten journal.retention", "missing_bytes", shortfall, "free_bytes", h.free)
 	}
-	h.short = shortfall > 0
+	h.diskTooSmall = shortfall > 0
 	return nil
 }

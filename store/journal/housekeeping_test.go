@@ -27,7 +27,7 @@ func TestRetentionIgnoresAWrongClock(t *testing.T) {
 			c.Retention, c.ClockFault = 24*time.Hour, func() error { return fault }
 			c.Now = func() time.Time { return time.Now().AddDate(int(years.Load()), 0, 0) }
 		})
-		r.must(r.Append(r.batch(deliveredLife(1, time.Now().UnixMilli())...))) // the day ends in 16 hours and expires 24 hours later
+		r.must(r.Append(r.batch(deliveredSteps(1, time.Now().UnixMilli())...))) // the day ends in 16 hours and expires 24 hours later
 		for _, period := range []struct {
 			years, hours, days int
 			fault              error
@@ -47,7 +47,7 @@ func TestRetentionIgnoresAWrongClock(t *testing.T) {
 func TestIdleJournalImportsNothing(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		r := newImportRig(t)
-		r.feed(deliveredLife(1, importNoon)...)
+		r.feed(deliveredSteps(1, importNoon)...)
 		r.must(r.Append(r.batch()))
 		r.runFor(5 * time.Minute)
 		if files := r.progress.get().File; files != 1 {
@@ -58,7 +58,7 @@ func TestIdleJournalImportsNothing(t *testing.T) {
 
 func TestDiskShortfallIsMeasured(t *testing.T) {
 	r := newImportRig(t, func(c *Config) { c.Retention = 100 * 365 * 24 * time.Hour })
-	r.feed(deliveredLife(1, importNoon)...)
+	r.feed(deliveredSteps(1, importNoon)...)
 	for size, want := range map[int64]bool{1: false, 1 << 36: true} { // the file is sparse, so it uses no disk space
 		r.must(errors.Join(os.Truncate(r.Path(dayAt(importNoon)), size), (&housekeeping{j: r.Journal}).measure()))
 		if got := testutil.ToFloat64(r.metrics.shortfall); (got > 0) != want {

@@ -58,7 +58,7 @@ func (im *fileImport) run() error {
 	if unread > 0 && im.file.left == nil {
 		im.j.log.Warn("journal skips an incomplete record at the end of a file", "file", im.file.path, "bytes", unread)
 	}
-	if err := im.survey(batches); err != nil {
+	if err := im.groupByDay(batches); err != nil {
 		return err
 	}
 	left := []Day{}
@@ -79,7 +79,7 @@ func (im *fileImport) run() error {
 	return im.j.steps.remove(im.file)
 }
 
-func (im *fileImport) survey(batches []store.StepBatch) error {
+func (im *fileImport) groupByDay(batches []store.StepBatch) error {
 	im.days, im.parts, im.moved = map[Day][]*store.StepBatch{}, map[store.Number][]store.Number{}, map[[2]Day][]store.Number{}
 	for i := range batches {
 		b := &batches[i]
@@ -205,9 +205,9 @@ func (im *fileImport) recordProgress(batches []store.StepBatch) error {
 	for i := range batches {
 		gaps = append(gaps, p.advance(&batches[i])...)
 	}
-	for _, g := range uniteGaps(gaps) {
+	for _, g := range mergeGaps(gaps) {
 		g = widenGap(im.j.dayFiles, g, p.Gaps)
-		p.Gaps = uniteGaps(append(p.Gaps, g))
+		p.Gaps = mergeGaps(append(p.Gaps, g))
 		im.j.log.Info("journal has a gap", "from", g.From, "until", g.Until)
 	}
 	return im.j.progress.save(p)

@@ -13,7 +13,7 @@ func BenchmarkImport(b *testing.B) {
 	r := newImportRig(b)
 	var steps []store.Step
 	for n := 1; n <= b.N; n++ {
-		if steps = append(steps, deliveredLife(n, importNoon+int64(n))...); n%1000 == 0 || n == b.N {
+		if steps = append(steps, deliveredSteps(n, importNoon+int64(n))...); n%1000 == 0 || n == b.N {
 			r.must(r.Append(r.batch(steps...)))
 			steps = steps[:0]
 		}

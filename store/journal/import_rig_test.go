@@ -129,8 +129,8 @@ func (r *importRig) expectGaps(want ...int64) {
 	}
 }
 
-// deliveredLife returns the five steps of a delivered message, one second apart.
-func deliveredLife(n int, accepted int64) (steps []store.Step) {
+// deliveredSteps returns the five steps of a delivered message, one second apart.
+func deliveredSteps(n int, accepted int64) (steps []store.Step) {
 	s := store.Step{
 		Number: store.Number(n), AcceptedAt: accepted, Account: "shop", Phone: fmt.Sprintf("138%08d", int64(n)*48271%100_000_000),
 		Class: "otp", SignName: "速通银行", TemplateCode: "SMS_123456789", PolicyVersion: 1, Node: "a",

@@ -26,7 +26,7 @@ func TestImportIsRepeated(t *testing.T) {
 	r := newImportRig(t, func(c *Config) {
 		c.Cost = func(uint64, string, string, int) (int64, error) { return 90, priceErr }
 	})
-	life := slices.Concat(deliveredLife(1, importNoon)[:1], deliveredLife(2, importNoon))
+	life := slices.Concat(deliveredSteps(1, importNoon)[:1], deliveredSteps(2, importNoon))
 	r.must(r.Append(r.batch(life[:4]...)))
 	path := r.steps.current.path
 	raw, err := os.ReadFile(path)
@@ -60,7 +60,7 @@ func TestTornStepsFile(t *testing.T) {
 		"changed byte":  func(raw []byte, _ int64) []byte { raw[len(raw)-1]++; return raw },
 	} {
 		t.Run(name, func(t *testing.T) {
-			r, life := newImportRig(t), deliveredLife(1, importNoon)
+			r, life := newImportRig(t), deliveredSteps(1, importNoon)
 			r.must(r.Append(r.batch(life[:2]...)))
 			file, torn := r.steps.current, r.batch(life[2:]...)
 			r.must(r.Append(torn))
@@ -75,30 +75,30 @@ func TestTornStepsFile(t *testing.T) {
 }
 
 func TestImportNamesGaps(t *testing.T) {
-	r, old := newImportRig(t), deliveredLife(2, importNoon)
+	r, old := newImportRig(t), deliveredSteps(2, importNoon)
 	r.batch(old[:2]...) // these steps happen before the journal exists
-	r.feed(append(old[2:], deliveredLife(1, importNoon)[4])...)
+	r.feed(append(old[2:], deliveredSteps(1, importNoon)[4])...)
 	r.expect(importNoon, "SELECT number, system_id, phone, state, cost FROM messages", "2 shop 13800096542 delivered 90")
 
-	open := deliveredLife(3, importNoon+10_000)
-	r.feed(slices.Concat(open[:3], deliveredLife(4, importNoon+20_000))...)
-	r.batch(slices.Concat(open[3:], deliveredLife(5, importNoon+30_000))...) // the node gets a snapshot instead of these steps
-	r.feed(deliveredLife(6, importNoon+40_000)...)
+	open := deliveredSteps(3, importNoon+10_000)
+	r.feed(slices.Concat(open[:3], deliveredSteps(4, importNoon+20_000))...)
+	r.batch(slices.Concat(open[3:], deliveredSteps(5, importNoon+30_000))...) // the node gets a snapshot instead of these steps
+	r.feed(deliveredSteps(6, importNoon+40_000)...)
 	r.restart()
 	gaps := []int64{r.FirstDay().Start().UnixMilli(), importNoon + 1001, importNoon + 10_000, importNoon + 34_001}
 	r.expectGaps(gaps...)
 
 	r.last.Last -= 10 // simulate a start from an old copy of the state, which repeats log indexes
-	r.feed(deliveredLife(7, importNoon+50_000)...)
+	r.feed(deliveredSteps(7, importNoon+50_000)...)
 	r.expectGaps(append(gaps, importNoon+44_000, importNoon+54_001)...)
 }
 
 func TestDeletedDayFileIsAGap(t *testing.T) {
 	r, day := newImportRig(t), dayAt(importNoon)
-	r.feed(deliveredLife(1, importNoon)...)
+	r.feed(deliveredSteps(1, importNoon)...)
 	r.must(os.Remove(r.Path(day)))
 	r.restart()
-	r.feed(deliveredLife(2, importNoon+10_000)...)
+	r.feed(deliveredSteps(2, importNoon+10_000)...)
 	r.expectGaps(day.Start().UnixMilli(), importNoon+4001)
 }
 
@@ -107,10 +107,10 @@ func TestImportedCountsEqualTheRows(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 2))
 	var steps []store.Step
 	for n := range 100 {
-		steps = append(steps, deliveredLife(n+1, importNoon)[n%4])
+		steps = append(steps, deliveredSteps(n+1, importNoon)[n%4])
 	}
 	for range 600 {
-		s := deliveredLife(1+random.IntN(100), importNoon)[1+random.IntN(4)]
+		s := deliveredSteps(1+random.IntN(100), importNoon)[1+random.IntN(4)]
 		s.TemplateCode, s.Route, s.Err = "ABC"[random.IntN(4):], "xy"[random.IntN(2):], "012"[random.IntN(3):]
 		s.Ending, s.Sent = store.Ending(2+random.IntN(7)), random.IntN(2) == 0
 		if random.IntN(20) == 0 {
@@ -131,7 +131,7 @@ func TestImportOfASecondEnd(t *testing.T) {
 	for n, ends := range [][2]store.Ending{
 		{store.EndDelivered, store.EndExpired}, {store.EndUndeliverable, store.EndUnknown}, {store.EndUnknown, store.EndDelivered},
 	} {
-		end := deliveredLife(n+1, importNoon)[3]
+		end := deliveredSteps(n+1, importNoon)[3]
 		for _, end.Ending = range ends {
 			r.feed(end)
 		}
@@ -141,7 +141,7 @@ func TestImportOfASecondEnd(t *testing.T) {
 
 func TestImportFollowsARewind(t *testing.T) {
 	const future = importNoon + 400*dayMillis
-	r, life := newImportRig(t), deliveredLife(1, future)
+	r, life := newImportRig(t), deliveredSteps(1, future)
 	clock := life[3]
 	clock.Kind, clock.Reason, clock.OldAcceptedAt, clock.AcceptedAt, clock.At = store.StepChange, store.ReasonClock, future, importNoon, importNoon
 	r.feed(life[:2]...)
@@ -151,12 +151,12 @@ func TestImportFollowsARewind(t *testing.T) {
 }
 
 func TestBadDayDoesNotStopTheImport(t *testing.T) {
-	r, life, day := newImportRig(t), deliveredLife(1, importNoon), dayAt(importNoon)
+	r, life, day := newImportRig(t), deliveredSteps(1, importNoon), dayAt(importNoon)
 	r.feed(life[0])
 	good := r.Path(day) + ".copy"
 	r.must(errors.Join(os.Rename(r.Path(day), good), os.WriteFile(r.Path(day), bytes.Repeat([]byte("bad"), 4096), 0o600)))
 	for i, s := range life[1:] {
-		r.feed(append(deliveredLife(2+i, importNoon+dayMillis), s)...)
+		r.feed(append(deliveredSteps(2+i, importNoon+dayMillis), s)...)
 	}
 	r.expect(importNoon+dayMillis, "SELECT count(*) FROM messages", "4")
 	r.expectGaps(day.Start().UnixMilli(), day.End().UnixMilli())
@@ -177,7 +177,7 @@ func TestErasedPhoneIsInNoFile(t *testing.T) {
 	r := newImportRig(t)
 	var steps []store.Step
 	for n := range 500 {
-		steps = append(steps, deliveredLife(n+1, importNoon)...)
+		steps = append(steps, deliveredSteps(n+1, importNoon)...)
 	}
 	r.feed(steps...)
 	phone := r.query(importNoon, "SELECT phone FROM messages WHERE number = 7")
@@ -195,7 +195,7 @@ func TestErasedPhoneIsInNoFile(t *testing.T) {
 }
 
 func TestStepLineKeepsOddCodes(t *testing.T) {
-	s := deliveredLife(1, importNoon)[2]
+	s := deliveredSteps(1, importNoon)[2]
 	s.State, s.DueAt = store.StateRetry, importNoon+9
 	for _, s.Code = range []string{"", "-", "a -", "100%", "a\n0 ended", "关机\u3000\xff", "\x1b[2J+"} {
 		got := ParseSteps(importNoon, string(appendStepLine(nil, &s)))

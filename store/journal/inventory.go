@@ -51,7 +51,7 @@ func takeInventory(ctx context.Context, j *Journal) (Inventory, error) {
 	inv := Inventory{Position: j.Position(), FirstDay: j.FirstDay(), Missing: j.Missing(time.Time{}, time.Time{})}
 	inv.Days = summarizeDays(ctx, j.dayFiles, j.Faults())
 	// Read the gaps again, because they may have changed while the day files were read.
-	inv.Missing = append([]Gap{}, uniteGaps(append(inv.Missing, j.Missing(time.Time{}, time.Time{})...))...)
+	inv.Missing = append([]Gap{}, mergeGaps(append(inv.Missing, j.Missing(time.Time{}, time.Time{})...))...)
 	return inv, ctx.Err()
 }
 
@@ -128,7 +128,7 @@ func (inv *Inventory) day(d Day) DaySummary {
 // lacks returns the parts of a period that are missing from the journal. The time before
 // FirstDay also counts as missing.
 func (inv *Inventory) lacks(period Gap) []Gap {
-	return gapsWithin(uniteGaps(append([]Gap{{Until: inv.FirstDay.Start()}}, inv.Missing...)), period)
+	return gapsWithin(mergeGaps(append([]Gap{{Until: inv.FirstDay.Start()}}, inv.Missing...)), period)
 }
 
 // overlooked reports whether another journal's day contains a log entry that this journal has

@@ -23,10 +23,10 @@ const (
 	// Most messages become final within this time, so their rows are written only once.
 	importEvery = time.Minute
 
-	// After each file, the import pauses restFactor times as long as it worked. So it uses at
+	// After each file, the import pauses pauseFactor times as long as it worked. So it uses at
 	// most 5% of one CPU. It does not pause if the backlog has reached maxBacklog bytes.
-	restFactor = 19
-	maxBacklog = 10 << 30
+	pauseFactor = 19
+	maxBacklog  = 10 << 30
 )
 
 // Config configures a Journal. Only Dir is required.
@@ -119,7 +119,7 @@ func (j *Journal) Run(ctx context.Context) error {
 			if j.steps.backlog() < min(maxBacklog, care.free) {
 				select {
 				case <-ctx.Done():
-				case <-time.After(min(restFactor*worked, importEvery)):
+				case <-time.After(min(pauseFactor*worked, importEvery)):
 				}
 			}
 		})

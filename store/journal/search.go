@@ -209,7 +209,7 @@ func (s *search) addPending() {
 
 // missing returns the gaps that affect the answer. The result is never nil.
 func (s *search) missing() []Gap {
-	return append([]Gap{}, uniteGaps(append(s.journal.Missing(s.since, s.before), s.gaps...))...)
+	return append([]Gap{}, mergeGaps(append(s.journal.Missing(s.since, s.before), s.gaps...))...)
 }
 
 // admits reports whether a row passes the checks that are not done in SQL.

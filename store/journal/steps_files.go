@@ -41,14 +41,14 @@ type stepsFile struct {
 type stepsFiles struct {
 	dir string
 
-	mu       sync.Mutex // guards all fields below
-	complete []*stepsFile
-	current  stepsFile
-	file     *os.File // the current file; nil before its first batch
-	news     bool     // true if the current file has steps, or if log entries were skipped
-	next     uint64   // log index at which the next batch should start
-	header   []byte
-	failed   error
+	mu          sync.Mutex // guards all fields below
+	complete    []*stepsFile
+	current     stepsFile
+	file        *os.File // the current file; nil before its first batch
+	needsImport bool     // true if the current file has steps, or if log entries were skipped
+	next        uint64   // log index at which the next batch should start
+	header      []byte
+	failed      error
 }
 
 // openStepsFiles lists the files in dir. New files get sequence numbers greater than "used".
@@ -102,7 +102,7 @@ func (q *stepsFiles) write(b *store.StepBatch) error {
 	h := b.AppendHeader(append(q.header[:0], make([]byte, frameHeader)...))
 	binary.BigEndian.PutUint32(h, uint32(len(h)-frameHeader+len(b.Steps)))
 	binary.BigEndian.PutUint32(h[4:], crc32.Update(crc32.ChecksumIEEE(h[frameHeader:]), crc32.IEEETable, b.Steps))
-	q.news = q.news || len(b.Steps) > 0 || b.First != q.next
+	q.needsImport = q.needsImport || len(b.Steps) > 0 || b.First != q.next
 	q.header, q.next = h, b.Last+1
 	for _, part := range [][]byte{h, b.Steps} {
 		if _, err := q.file.Write(part); err != nil {
@@ -120,7 +120,7 @@ func (q *stepsFiles) finish() {
 	}
 	q.failed = cmp.Or(q.failed, q.file.Close())
 	q.complete = append(q.complete, new(q.current))
-	q.file, q.news, q.current.size = nil, false, 0
+	q.file, q.needsImport, q.current.size = nil, false, 0
 }
 
 // cut closes the current file and returns all closed files, oldest first. If "always" is false,
@@ -128,7 +128,7 @@ func (q *stepsFiles) finish() {
 func (q *stepsFiles) cut(always bool) []*stepsFile {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	if always || q.news {
+	if always || q.needsImport {
 		q.finish()
 	}
 	return slices.Clone(q.complete)

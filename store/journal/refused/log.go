@@ -22,8 +22,8 @@ const (
 	reservedQueued = 1000
 
 	writeEvery  = time.Second
-	restFactor  = 19 // after a write, Run pauses this many times as long as the write took
-	longestRest = 30 * time.Second
+	pauseFactor = 19 // after a write, Run pauses this many times as long as the write took
+	maxPause    = 30 * time.Second
 )
 
 // Options configures a Log.
@@ -92,16 +92,16 @@ func (l *Log) Add(s refusal.Submit) {
 // Run writes queued refusals to the file until ctx ends. Then it writes the remaining refusals
 // and closes the file.
 func (l *Log) Run(ctx context.Context) error {
-	for rest := writeEvery; ctx.Err() == nil; {
+	for pause := writeEvery; ctx.Err() == nil; {
 		select {
 		case <-ctx.Done():
-		case <-time.After(rest):
+		case <-time.After(pause):
 			began := time.Now()
 			err := l.withFile(l.write)
-			rest = min(max(writeEvery, restFactor*time.Since(began)), longestRest)
+			pause = min(max(writeEvery, pauseFactor*time.Since(began)), maxPause)
 			if err != nil {
 				l.opts.Log.ErrorContext(ctx, "cannot store refused submits", "err", err)
-				rest = longestRest
+				pause = maxPause
 			}
 		}
 	}
