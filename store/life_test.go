@@ -325,8 +325,7 @@ func TestFound(t *testing.T) {
 }
 
 // A receipt's done date must lie between the time of acceptance and the current time. The
-// reported time can be outside this range, because the provider's clock may differ and its
-// reports have only whole seconds.
+// provider can report a time outside this range, because it has its own clock.
 func TestDoneDateIsPlausible(t *testing.T) {
 	for _, tt := range []struct {
 		name           string

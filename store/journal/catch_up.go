@@ -53,9 +53,9 @@ func (c *catchUp) poll(ctx context.Context, j *Journal) bool {
 	}
 	began := time.Now()
 	c.mu.Lock()
-	rests := c.pauseUntil.Sub(began) > pauseFactor*pollBurst
+	paused := c.pauseUntil.Sub(began) > pauseFactor*pollBurst
 	c.mu.Unlock()
-	if rests {
+	if paused {
 		return false
 	}
 	ok := c.wait(ctx, j, pollWait)
@@ -65,8 +65,8 @@ func (c *catchUp) poll(ctx context.Context, j *Journal) bool {
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	rest := max(c.pauseUntil.Sub(began), 0) + pauseFactor*worked
-	c.pauseUntil = began.Add(min(rest, 2*pauseFactor*pollBurst)) // cap the pause, because concurrent polls all count the same import
+	pause := max(c.pauseUntil.Sub(began), 0) + pauseFactor*worked
+	c.pauseUntil = began.Add(min(pause, 2*pauseFactor*pollBurst)) // cap the pause, because concurrent polls all count the same import
 	return ok
 }
 
