@@ -114,6 +114,8 @@ func TestStalledClusterIsAnswered(t *testing.T) {
 		pass(time.Second)
 		r.node.Decide(func(cmd store.Command) fate {
 			if _, ok := cmd.(*store.Accept); ok {
+				// The blocked readers must time out before the refusal makes room in the queue.
+				time.Sleep(state.AcceptTimeout + time.Millisecond)
 				return refused
 			}
 			return applied
