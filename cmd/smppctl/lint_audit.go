@@ -52,7 +52,7 @@ func smppFallbacks(p *configs.Policy) map[string]bool {
 			continue
 		}
 		works[a.FallbackTemplate] = slices.ContainsFunc(p.Routes, func(r configs.Route) bool {
-			return r.Kind == configs.KindSMPP && (len(a.Routes) == 0 || slices.Contains(a.Routes, r.Name)) &&
+			return r.Kind == configs.KindSMPP && r.Serves(a) &&
 				(len(r.Templates) == 0 || slices.Contains(r.Templates, a.FallbackTemplate))
 		})
 	}

@@ -46,7 +46,7 @@ func newTop() *cobra.Command {
 
 func (v *topView) run(cmd *cobra.Command, _ []string) error {
 	switch {
-	case !slices.Contains(strings.Split(brakeKinds, "|"), v.by):
+	case !slices.Contains([]string{"account", "template", "route"}, v.by):
 		return errors.New("--by must be account, template or route")
 	case v.every < 100*time.Millisecond:
 		return errors.New("--every must be at least 100ms")
