@@ -47,7 +47,7 @@ With --refuse, submits to the prefix get ESME_RSUBMITFAIL.`,
 			if err := node.Ask(cmd.Context(), http.MethodPost, "/v1/brakes", body, &answer); err != nil {
 				return err
 			}
-			_, err := fmt.Fprintf(cmd.OutOrStdout(), "%s %s is paused: %s\n", args[0], args[1], mode)
+			_, err := fmt.Fprintf(cmd.OutOrStdout(), "%s %s is stopped: %s\n", args[0], args[1], mode)
 			return err
 		},
 	}
@@ -70,7 +70,7 @@ func newResume() *cobra.Command {
 			if err := node.Ask(cmd.Context(), http.MethodDelete, path, nil, &answer); err != nil {
 				return err
 			}
-			_, err := fmt.Fprintf(cmd.OutOrStdout(), "%s %s is resumed\n", args[0], args[1])
+			_, err := fmt.Fprintf(cmd.OutOrStdout(), "%s %s goes on\n", args[0], args[1])
 			return err
 		},
 	}
@@ -109,11 +109,11 @@ func printBrakes(out io.Writer, a *adminapi.Brakes) error {
 		fmt.Fprintln(out, "this node is paused: it sends no messages while it is the leader")
 	}
 	if len(a.Brakes) == 0 {
-		_, err := fmt.Fprintln(out, "nothing is paused")
+		_, err := fmt.Fprintln(out, "nothing is stopped")
 		return err
 	}
 	table := newTable(out)
-	zone, suffix := tableZone()
+	zone, suffix := tableZone(out)
 	table.rowf("KIND\tNAME\tMODE\tSINCE%s\tBY\tWAITING\tREASON", suffix)
 	for i := range a.Brakes {
 		b := &a.Brakes[i]

@@ -31,7 +31,7 @@ func TestPauseAndResume(t *testing.T) {
 	if want := `/v1/brakes {"by":"ops","kind":"account","mode":"refuse","name":"bank","reason":"leak"}`; err != nil || len(*got) != 1 || (*got)[0] != want {
 		t.Errorf("error = %v, requests = %q; want %s", err, *got, want)
 	}
-	if out != "account bank is paused: refuse\n" {
+	if out != "account bank is stopped: refuse\n" {
 		t.Errorf("printed %q", out)
 	}
 	if _, err := runCommand(t, "", "pause", "route", "main", "--by", "", "--http", addr); err != nil || !strings.Contains((*got)[1], `"mode":"hold"`) {
@@ -42,7 +42,7 @@ func TestPauseAndResume(t *testing.T) {
 	}
 	addr, got = played(t, "DELETE /v1/brakes/{kind}/{name}", `{}`)
 	out, err = runCommand(t, "", "resume", "template", "SMS_1", "--http", addr)
-	if err != nil || out != "template SMS_1 is resumed\n" || (*got)[0] != "/v1/brakes/template/SMS_1 " {
+	if err != nil || out != "template SMS_1 goes on\n" || (*got)[0] != "/v1/brakes/template/SMS_1 " {
 		t.Errorf("unexpected result of resume: error = %v, output = %q, requests = %q", err, out, *got)
 	}
 }
@@ -52,14 +52,14 @@ func TestBrakes(t *testing.T) {
 		{"kind":"account","name":"bank","mode":"refuse","by":"ops","reason":"codes\n leak","at":"2026-11-21T20:15:00+08:00","waiting":12},
 		{"kind":"route","name":"main","mode":"hold","at":"2026-11-21T12:16:00Z"}]}`, `{"brakes":[]}`)
 	want := `this node is paused: it sends no messages while it is the leader
-KIND     NAME  MODE    SINCE (UTC+8)        BY   WAITING  REASON
-account  bank  refuse  2026-11-21 20:15:00  ops  12       codes leak
-route    main  hold    2026-11-21 20:16:00  -    -        -
+KIND     NAME  MODE    SINCE                BY   WAITING  REASON
+account  bank  refuse  2026-11-21 12:15:00  ops  12       codes leak
+route    main  hold    2026-11-21 12:16:00  -    -        -
 `
-	if out, err := runCommand(t, "", "pauses", "--http", addr); err != nil || out != want {
+	if out, err := runCommand(t, "", "brakes", "--http", addr); err != nil || out != want {
 		t.Errorf("%v\n%s\nwant\n%s", err, out, want)
 	}
-	if out, err := runCommand(t, "", "brakes", "--http", addr); err != nil || out != "nothing is paused\n" {
+	if out, err := runCommand(t, "", "brakes", "--http", addr); err != nil || out != "nothing is stopped\n" {
 		t.Errorf("unexpected result: error = %v, output = %q", err, out)
 	}
 }
@@ -119,10 +119,10 @@ func TestUncertain(t *testing.T) {
 		t.Fatalf("error = %v, requests = %q; want two pages", err, *got)
 	}
 	lines := strings.Split(out, "\n")
-	if want := "MESSAGE_ID  ACCOUNT  PHONE        CLASS  ROUTE  SINCE (UTC+8)        ASKED     THEN    CALL"; lines[0] != want {
+	if want := "MESSAGE_ID  ACCOUNT  PHONE        CLASS  ROUTE  SINCE                ASKED     THEN    CALL"; lines[0] != want {
 		t.Errorf("got  %s\nwant %s", lines[0], want)
 	}
-	if want := "0000000001  bank     139****0000  otp    main   2026-11-21 20:15:00  20:15:45  report  1"; lines[1] != want {
+	if want := "0000000001  bank     139****0000  otp    main   2026-11-21 12:15:00  12:15:45  report  1"; lines[1] != want {
 		t.Errorf("got  %s\nwant %s", lines[1], want)
 	}
 	if len(lines) != 1005 || lines[1003] != "and 1 more" {

@@ -81,7 +81,7 @@ func printCatalogs(out io.Writer, a *adminapi.Catalogs) error {
 		if !c.Heeds {
 			note = ", ignored: sync is off, or this list is too old"
 		}
-		zone, suffix := tableZone()
+		zone, suffix := tableZone(out)
 		table.rowf("account %s, asked at %s%s%s", c.Account, c.Seen.In(zone).Format(time.DateTime), suffix, note)
 		table.rowf("TEMPLATE\tTYPE\tSTATE\tNAME\tREASON")
 		for _, t := range c.Templates {

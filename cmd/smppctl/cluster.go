@@ -139,7 +139,7 @@ Empty its data_dir before you join it again.`,
 			if err != nil {
 				return err
 			}
-			_, err = fmt.Fprintln(cmd.OutOrStdout(), args[0], "was removed from the cluster")
+			_, err = fmt.Fprintln(cmd.OutOrStdout(), args[0], "is no member any more")
 			return err
 		},
 	}

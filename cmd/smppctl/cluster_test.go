@@ -173,7 +173,7 @@ func TestClusterCommands(t *testing.T) {
 		out    string
 		err    string
 	}{
-		{"remove", []string{"remove", "n3"}, `200 {"node":"n3"}`, `POST /v1/cluster/remove {"node":"n3"}`, "n3 was removed from the cluster\n", ""},
+		{"remove", []string{"remove", "n3"}, `200 {"node":"n3"}`, `POST /v1/cluster/remove {"node":"n3"}`, "n3 is no member any more\n", ""},
 		{"remove refused", []string{"remove", "n3"}, `409 {"error":"two would be left"}`, `POST /v1/cluster/remove {"node":"n3"}`, "",
 			"the node answers 409 Conflict: two would be left"},
 		{"transfer", []string{"transfer"}, `200 {"leader":"n2"}`, `POST /v1/cluster/transfer {"node":""}`, "n2 leads\n", ""},

@@ -76,7 +76,7 @@ func printIncoming(out io.Writer, a *adminapi.Incoming, full bool) error {
 		return err
 	}
 	table := newTable(out)
-	zone, suffix := tableZone()
+	zone, suffix := tableZone(out)
 	table.rowf("RECEIVED%s\tPHONE\tDEST_CODE\tTEXT", suffix)
 	for _, m := range a.Messages {
 		text := fmt.Sprintf("(length %d)", m.Characters)

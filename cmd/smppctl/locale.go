@@ -1,6 +1,7 @@
 package main
 
 import (
+	"io"
 	"os"
 	"time"
 
@@ -16,9 +17,10 @@ func langFlag(cmd *cobra.Command, lang *string) {
 }
 
 // tableZone returns the time zone and the heading suffix for the tables of the first release.
-// SMPPCTL_UTC=1 selects their original format.
-func tableZone() (zone *time.Location, suffix string) {
-	if os.Getenv("SMPPCTL_UTC") == "1" {
+// Scripts parse these tables, so they use UTC unless the output is a terminal. SMPPCTL_UTC=1
+// selects UTC on a terminal too.
+func tableZone(out io.Writer) (zone *time.Location, suffix string) {
+	if !isTerminal(out) || os.Getenv("SMPPCTL_UTC") == "1" {
 		return time.UTC, ""
 	}
 	return configs.ChinaTime, " (UTC+8)"

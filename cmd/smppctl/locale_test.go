@@ -6,7 +6,6 @@ import (
 )
 
 func TestLanguageAndTimeZone(t *testing.T) {
-	t.Setenv("SMPPCTL_UTC", "1")
 	for _, c := range []struct{ command, route, answer, want string }{
 		{"where 1 --text", "GET /v1/messages/1", `{"progress":"failed","waited_for":["hours"]}`, "sending hours"},
 		{"where 1 --text", "GET /v1/messages/1", `{"progress":"delivered","receipt_waits":true}`, "has not collected"},

@@ -64,7 +64,7 @@ not sent, and its receipt has err:107.`,
 // list fetches all pages of the opt-out list and prints them.
 func (f *optOutFlags) list(ctx context.Context, out io.Writer) error {
 	table := newTable(out)
-	zone, suffix := tableZone()
+	zone, suffix := tableZone(out)
 	table.rowf("NUMBER\tSINCE%s\tBY", suffix)
 	q := url.Values{"account": {f.account}}
 	if f.full {

@@ -49,8 +49,8 @@ func TestOptOut(t *testing.T) {
 	for _, tt := range []struct {
 		args, want, wrong string
 	}{
-		{"list --account shop", "NUMBER       SINCE (UTC+8)        BY\n139****0001  2026-11-21 20:15:00  message\n139****0001  2026-11-21 20:15:00  message\n", ""},
-		{"list --account shop --full", "NUMBER       SINCE (UTC+8)        BY\n13900000001  2026-11-21 20:15:00  message\n13900000001  2026-11-21 20:15:00  message\n", ""},
+		{"list --account shop", "NUMBER       SINCE                BY\n139****0001  2026-11-21 12:15:00  message\n139****0001  2026-11-21 12:15:00  message\n", ""},
+		{"list --account shop --full", "NUMBER       SINCE                BY\n13900000001  2026-11-21 12:15:00  message\n13900000001  2026-11-21 12:15:00  message\n", ""},
 		{"list --account other", "", "404"},
 		{"list", "", "required flag"},
 		{"add --account shop 13900000001 13900000002", "1 of 2 changed\n", ""},

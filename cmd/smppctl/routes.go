@@ -59,7 +59,7 @@ func routeState(r *dispatch.RouteStatus) string {
 
 func printRoutes(out io.Writer, a *adminapi.Routes) error {
 	table := newTable(out)
-	zone, suffix := tableZone()
+	zone, suffix := tableZone(out)
 	table.rowf("ROUTE\tACCOUNT\tPRIORITY\tWEIGHT\tCIRCUIT\tSINCE%s\tWHY\tRATE\tCALLS", suffix)
 	for i := range a.Routes {
 		r := &a.Routes[i]

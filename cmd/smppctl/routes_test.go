@@ -17,9 +17,9 @@ func TestRoutes(t *testing.T) {
 	mux.HandleFunc("GET /v1/routes", func(w http.ResponseWriter, _ *http.Request) { fmt.Fprint(w, doc) })
 	srv := httptest.NewServer(mux)
 	defer srv.Close()
-	want := `ROUTE  ACCOUNT  PRIORITY  WEIGHT  CIRCUIT  SINCE (UTC+8)        WHY          RATE           CALLS
-main   default  0         3       open     2026-11-21 20:15:00  unreachable  512.5 of 1000  2 of 64
-spare  other    1         1       closed   2026-11-21 20:00:00  -            100 of 100     0 of 8
+	want := `ROUTE  ACCOUNT  PRIORITY  WEIGHT  CIRCUIT  SINCE                WHY          RATE           CALLS
+main   default  0         3       open     2026-11-21 12:15:00  unreachable  512.5 of 1000  2 of 64
+spare  other    1         1       closed   2026-11-21 12:00:00  -            100 of 100     0 of 8
 `
 	if out, err := runCommand(t, "", "routes", "--http", srv.URL); err != nil || out != want {
 		t.Errorf("got %v\n%s\nwant\n%s", err, out, want)

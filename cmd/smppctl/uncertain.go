@@ -71,7 +71,7 @@ func printUncertain(out io.Writer, a *adminapi.Uncertain) error {
 		return err
 	}
 	table := newTable(out)
-	zone, suffix := tableZone()
+	zone, suffix := tableZone(out)
 	table.rowf("MESSAGE_ID\tACCOUNT\tPHONE\tCLASS\tROUTE\tSINCE%s\tASKED\tTHEN\tCALL", suffix)
 	for i := range a.Messages {
 		m := &a.Messages[i]
