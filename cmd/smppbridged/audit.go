@@ -11,7 +11,7 @@ import (
 //
 // If an audit entry cannot be committed, requests from logged-in users are refused. Callers
 // that need no login are still served, so they can take a snapshot of a cluster that has lost
-// its majority. Root needs no login on the admin socket. If no users exist, nobody needs a
+// its majority. Root needs no login on the admin socket. If no users exist, no request needs a
 // login.
 func newAuditLog(opts options) *audit.Log {
 	return audit.New(audit.Config{

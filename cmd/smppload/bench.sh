@@ -242,7 +242,7 @@ http_accepts() {
 }
 
 # sdk_alone measures the SDK's calls and reports against the simulator, without a node. The result is the
-# upper limit for a node.
+# reference for a node.
 sdk_alone() {
 	"$work/aliyun.test" -test.run '^$' -test.bench SDKAndSimulator -test.benchtime 5s |
 		sed -n 's/.* \([0-9.e+-]*\) calls\/s.*/\1/p' >>"$work/sdk.ok_per_second"
