@@ -63,7 +63,8 @@ func (l *leadership) begin(ctx context.Context, dr *draft) (time.Duration, error
 			continue
 		}
 		l.cpuLimit.started++
-		l.startCall(ctx, func() { l.send(ctx, c, a, before) })
+		l.calls.Add(1)
+		go l.send(ctx, c, a, before) // the route's worker count limits these goroutines
 	}
 	return wait, l.endOverLimit(ctx, waiting, dr.now)
 }

@@ -30,8 +30,6 @@ type leadership struct {
 	routes   *routeStates
 	recorder *recorder
 	calls    sync.WaitGroup // calls in flight
-	callers  sync.WaitGroup // goroutines of startCall, including idle ones
-	idle     chan func()    // unbuffered; passes a call to an idle goroutine of startCall
 
 	// Only the method loop uses the following fields.
 	planner   *planner
@@ -49,7 +47,6 @@ func newLeadership(d *Dispatcher) *leadership {
 		recorder: &recorder{node: d.node, results: d.outcomes, routes: routes, outcomes: make(chan endedCall, finishMost)},
 		planner:  &planner{node: d.node, current: d.policy, routes: routes, results: d.outcomes, prefer: d.prefer},
 		cpuLimit: newCPULimit(),
-		idle:     make(chan func()),
 		queues:   make(phoneQueues),
 	}
 }
@@ -66,7 +63,6 @@ func (l *leadership) run(ctx context.Context) error {
 	l.calls.Wait()
 	close(l.recorder.outcomes)
 	<-finished
-	l.callers.Wait()
 	return err
 }
 

@@ -13,32 +13,10 @@ import (
 // firstQuery is the delay between an uncertain call and the first query about it.
 const firstQuery = 5 * time.Second
 
-// startCall runs send in an idle goroutine, or in a new one if all are busy. Goroutines are
-// reused, because growing a new stack for each call is expensive. The routes' worker counts limit
-// their number. They exit when ctx ends.
-func (l *leadership) startCall(ctx context.Context, send func()) {
-	l.calls.Add(1)
-	select {
-	case l.idle <- send:
-		return
-	default:
-	}
-	l.callers.Go(func() {
-		for {
-			send()
-			l.calls.Done()
-			select {
-			case send = <-l.idle:
-			case <-ctx.Done():
-				return
-			}
-		}
-	})
-}
-
 // send makes a call and passes its outcome to the recorder. A crash during the call leaves an
 // attempt without an outcome; see leadership.begin.
 func (l *leadership) send(ctx context.Context, c *call, a store.BegunAttempt, before time.Time) {
+	defer l.calls.Done()
 	answer := l.sender.Send(ctx, c.request(a.OutID, before))
 	alone := len(c.members) > 1 && !answer.Whole && answer.Kind != store.OutcomeAccepted && !c.restsAtOnce(&answer)
 	if alone {
