@@ -8,13 +8,15 @@ import (
 	"time"
 )
 
-// Values of the account key "ton_1".
+// These values of the account key "ton_1" say how to read a phone number whose SMPP type of
+// number (TON) is 1.
 const (
-	TON1National      = "national"      // the client sets TON 1 also on numbers without a country code
-	TON1International = "international" // a number with TON 1 begins with its country code
+	TON1National      = "national"      // The number may lack a country code.
+	TON1International = "international" // The number always begins with its country code.
 )
 
-// These values of the account keys "quality", "pumping" and "dead_numbers" enable a feature.
+// The account keys "quality", "pumping" and "dead_numbers" accept these values in addition to
+// "off".
 const (
 	QualityPrefer     = "prefer"
 	PumpingAlert      = "alert"
@@ -106,20 +108,21 @@ func (c *policyCheck) checkBind(key string, b *AccountBind) {
 func (c *policyCheck) checkSession(key string, s *Session) {
 	c.between(key+".window", s.Window, 1, 100_000)
 	c.between(key+".deliver_window", s.DeliverWindow, 1, 10_000)
-	const hour, least = Duration(time.Hour), Duration(100 * time.Millisecond)
-	c.durationOrZero(key+".enquire_link", "the node's", s.EnquireLink, least, hour)
-	c.durationOrZero(key+".response_timeout", "the node's", s.ResponseTimeout, least, hour)
+	const hour, minTimer = Duration(time.Hour), Duration(100 * time.Millisecond)
+	c.durationOrZero(key+".enquire_link", "the node's", s.EnquireLink, minTimer, hour)
+	c.durationOrZero(key+".response_timeout", "the node's", s.ResponseTimeout, minTimer, hour)
 }
 
-// durationOrZero reports an error unless value is 0 or lo <= value <= hi. The second argument
-// describes the meaning of 0 in the error message.
+// durationOrZero reports an error unless value is 0 or lo <= value <= hi. The error message
+// uses the string zero to explain what 0 means.
 func (c *checker) durationOrZero(key, zero string, value, lo, hi Duration) {
 	if value != 0 && (value < lo || value > hi) {
 		c.addf(key, "%s is out of range; allowed: 0s (%s), or %s to %s", value, zero, lo, hi)
 	}
 }
 
-// checkQuirks checks the settings that adapt an account to its clients.
+// checkQuirks checks the settings that keep the bridge compatible with the account's SMPP
+// clients.
 func (c *policyCheck) checkQuirks(key string, a *Account) {
 	c.oneOf(key+".default_alphabet", a.DefaultAlphabet, "gsm", "ascii", "latin1", "utf8", "gbk")
 	c.oneOf(key+".ack", a.Ack, "stored", "submitted")

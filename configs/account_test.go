@@ -8,7 +8,8 @@ import (
 	"time"
 )
 
-// The document sets keys to non-default values, many at the edge of the allowed range.
+// The test policy sets the account keys to non-default values. Many values are the allowed
+// minimum or maximum.
 func TestAccountKeysAreRead(t *testing.T) {
 	doc := strings.Replace(minimalPolicy, `"}`, `",
     bind: {types: [receiver], from: [192.0.2.7, 10.0.0.0/8, "2001:db8::/32"], tls: certificate, certificates: [Bank Core]},
@@ -43,12 +44,12 @@ func TestParseNetwork(t *testing.T) {
 		"2001:db8::/32": "2001:db8::/32", "::/0": "::/0",
 	} {
 		if got, err := ParseNetwork(in); err != nil || got != netip.MustParsePrefix(want) {
-			t.Errorf("%s: got %v, %v, want %s", in, got, err, want)
+			t.Errorf("ParseNetwork(%q) = %v, %v; want %s", in, got, err, want)
 		}
 	}
 	for _, in := range []string{"", "x", "10.0.0.1/8", "10.0.0.0/-1", "10.0.0.0/08", "::ffff:10.0.0.0/104", "fe80::1%eth0", "10.0.0.1:80", "[::1]"} {
 		if got, err := ParseNetwork(in); err == nil {
-			t.Errorf("%q: got %v, want an error", in, got)
+			t.Errorf("ParseNetwork(%q) = %v, want an error", in, got)
 		}
 	}
 }

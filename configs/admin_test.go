@@ -34,7 +34,7 @@ func TestInvalidAdminKeys(t *testing.T) {
 		"audit: {retention: 90000h}":                      "audit.retention",
 	} {
 		if _, err := ParseNode("n.yaml", []byte(doc)); err == nil || !strings.Contains(err.Error(), ": "+key) {
-			t.Errorf("%q: error = %v, want a fault of %s", doc, err, key)
+			t.Errorf("ParseNode(%q): error = %v, want an error about the key %s", doc, err, key)
 		}
 	}
 }

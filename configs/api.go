@@ -12,22 +12,23 @@ const BindHTTP = "http"
 // API configures the listener of the HTTP API, through which applications send messages.
 type API struct {
 	Listen   string    `yaml:"listen"`   // address of the HTTP API, usually with port 8775; empty = no HTTP API
-	TLS      HTTPTLS   `yaml:"tls"`      // with these files, the port speaks only TLS
+	TLS      HTTPTLS   `yaml:"tls"`      // if these files are set, the listener accepts only HTTPS
 	Proxy    HTTPProxy `yaml:"proxy"`    // HTTP proxies in front of the listener
 	Insecure bool      `yaml:"insecure"` // accept plain HTTP from any address, not only from loopback and proxy.from; default false
 }
 
-// HTTPTLS names the PEM files of an HTTP listener. Paths may be relative to the configuration
-// file, or $CREDENTIALS_DIRECTORY/name. The files are reloaded when they change, and on SIGHUP.
+// HTTPTLS names the PEM files of an HTTP listener. A path can be relative to the configuration
+// file or begin with $CREDENTIALS_DIRECTORY. The node reloads the files when they change and
+// when it receives SIGHUP.
 type HTTPTLS struct {
 	CertFile string `yaml:"cert_file"` // PEM file with the certificate chain; paths and reloading work as in smpp.tls
 	KeyFile  string `yaml:"key_file"`  // PEM file with the private key; other users must not be able to read it
 }
 
-// Used reports whether the listener speaks TLS.
+// Used reports whether the listener uses TLS.
 func (t HTTPTLS) Used() bool { return t != HTTPTLS{} }
 
-// HTTPProxy names the proxies whose headers describe the client.
+// HTTPProxy lists the proxies that are trusted to report the client's address and protocol.
 type HTTPProxy struct {
 	From []string `yaml:"from"` // addresses and networks (CIDR) whose X-Forwarded-For and X-Forwarded-Proto are trusted; empty = none
 }

@@ -9,7 +9,7 @@ import (
 func TestAPISettings(t *testing.T) {
 	for _, c := range []struct {
 		api  API
-		want string // part of an error or a warning; empty = neither
+		want string // substring of the expected error or warning, if any
 	}{
 		{API{Listen: "127.0.0.1:8775"}, ""},
 		{API{Listen: ":8775", TLS: HTTPTLS{"cert", "key"}}, ""},
@@ -30,7 +30,7 @@ func TestAPISettings(t *testing.T) {
 			got = err.Error()
 		}
 		if !strings.Contains(got, c.want) || c.want == "" && got != "" {
-			t.Errorf("%+v: findings = %q, want %q", c.api, got, c.want)
+			t.Errorf("%+v: errors and warnings = %q, want them to contain %q", c.api, got, c.want)
 		}
 	}
 }
@@ -50,7 +50,7 @@ func TestAccountHTTPSettings(t *testing.T) {
 		check := policyCheck{checker: newChecker("")}
 		check.checkHTTP("account", &Account{Webhook: c.webhook, Bind: AccountBind{Types: strings.Fields(c.types), TLS: c.tls}})
 		if got := fmt.Sprint(check.err()); !strings.Contains(got, c.want) || strings.Contains(got, "hidden") {
-			t.Errorf("%+v: error = %s", c, got)
+			t.Errorf("%+v: error = %s, want the expected text without the webhook URL", c, got)
 		}
 	}
 }

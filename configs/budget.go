@@ -26,13 +26,14 @@ const (
 // Limited reports whether the account has a budget.
 func (b *Budget) Limited() bool { return b.Day > 0 || b.Month > 0 }
 
-// Stops reports whether a used-up budget stops the messages of a class. The argument tells
-// whether the class is urgent.
+// Stops reports whether a message is stopped after the budget has been spent. The argument is
+// true if the message belongs to an urgent class, such as one-time codes.
 func (b *Budget) Stops(urgent bool) bool {
 	return b.Limited() && b.Stop != StopNone && (!urgent || b.Stop == StopAll)
 }
 
-// checkBudget checks a budget. Without prices, a budget would never take effect.
+// checkBudget checks a budget. The policy must have prices, because otherwise every message
+// costs 0 and the budget is never reached.
 func (c *policyCheck) checkBudget(key string, b *Budget) {
 	c.money(key+".day", b.Day)
 	c.money(key+".month", b.Month)

@@ -8,11 +8,12 @@ import (
 // MaxCaps is the maximum number of caps in a policy.
 const MaxCaps = 64
 
-// RouteDryRun is the reserved route name for the messages of accounts with dry_run.
+// RouteDryRun is a reserved route name. It marks the messages of accounts that have the option
+// "dry_run".
 const RouteDryRun = "dry-run"
 
-// A cap's prefix must be shorter than a full phone number, so that metrics do not reveal a
-// number. E.164 numbers have up to 15 digits.
+// prefixShape matches the phone number prefix of a cap. The prefix must be shorter than a full
+// number, so that metrics do not reveal a number.
 var prefixShape = regexp.MustCompile(`^\+?[1-9][0-9]{0,10}$`)
 
 func (c *policyCheck) checkCaps() {

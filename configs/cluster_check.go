@@ -58,10 +58,11 @@ func isWildcard(host string) bool {
 	return host == "" || ip != nil && ip.IsUnspecified()
 }
 
-// Used reports whether nodes speak TLS to each other.
+// Used reports whether connections between nodes use TLS.
 func (t ClusterTLS) Used() bool { return t.CertFile != "" || t.KeyFile != "" || t.CAFile != "" }
 
-// check requires all three files or none, because the TLS is mutual.
+// check verifies that the certificate, key and CA files are either all set or all empty. Mutual
+// TLS needs all three.
 func (t *ClusterTLS) check(c *checker) {
 	if t.Used() {
 		for _, file := range []struct{ key, path string }{{"cert_file", t.CertFile}, {"key_file", t.KeyFile}, {"ca_file", t.CAFile}} {
@@ -80,7 +81,8 @@ func (t *ClusterTLS) check(c *checker) {
 	}
 }
 
-// maxCertName is the maximum length of a DNS name (RFC 1035, 2.3.4). Common names are shorter.
+// maxCertName is the maximum length of a name in a certificate. It equals the limit for DNS
+// names (RFC 1035, 2.3.4).
 const maxCertName = 253
 
 // certName reports an error unless name could be a certificate's common name or DNS name.

@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-// TestClustersThatMayBe checks valid cluster settings and their warnings.
+// Each of these cluster configurations is valid, but some cause a warning.
 func TestClustersThatMayBe(t *testing.T) {
 	const files = "tls: {cert_file: a, key_file: b, ca_file: c}"
 	for _, tt := range []struct{ name, cluster, warning string }{
@@ -15,14 +15,14 @@ func TestClustersThatMayBe(t *testing.T) {
 		{"another loopback address is advertised", `listen: "127.0.0.1:0", advertise: "localhost:7775"`, ""},
 		{"insecure on loopback has no effect", `insecure: true`, ""},
 		{"insecure", `listen: "10.0.0.1:7775", insecure: true`, "anyone who reaches 10.0.0.1:7775 can read and write"},
-		{"insecure, advertised", `advertise: "n1.example:7775", insecure: true`, "cluster.insecure: "},
+		{"insecure with an advertised address", `advertise: "n1.example:7775", insecure: true`, "cluster.insecure: "},
 		{"TLS on loopback", files, ""},
 		{"TLS on all addresses", `listen: ":7775", advertise: "n1.example:7775", ` + files, ""},
 		{"TLS on one address", `listen: "10.0.0.1:7775", ` + files, ""},
 		{"TLS with names", `tls: {cert_file: a, key_file: b, ca_file: c, names: [n1, "Node Two"]}`, ""},
-		{"a node that waits to be joined", `bootstrap: false`, ""},
+		{"a node that waits to be added to a cluster", `bootstrap: false`, ""},
 		{"the same port on another address", `listen: "10.0.0.1:9775", ` + files, ""},
-		{"the same port on another family", `listen: "[::1]:2775", ` + files, ""},
+		{"the same port for IPv4 and IPv6", `listen: "[::1]:2775", ` + files, ""},
 	} {
 		n, err := ParseNode("n", []byte("cluster: {"+tt.cluster+"}\n"))
 		if err != nil {
@@ -56,7 +56,7 @@ func TestClusterFilesAreResolved(t *testing.T) {
 		{n.Cluster.TLS.CAFile, "/etc/ca.crt"},
 	} {
 		if tt.got != tt.want {
-			t.Errorf("got %s, want %s", tt.got, tt.want)
+			t.Errorf("resolved path = %s, want %s", tt.got, tt.want)
 		}
 	}
 }

@@ -12,8 +12,9 @@ var (
 	intlCodeShape  = regexp.MustCompile(`^[\w-]{1,64}$`)
 )
 
-// Counterpart returns the template's counterpart for a kind of route. It returns nil if that kind
-// uses no counterparts. The ID is empty if the policy names no counterpart.
+// Counterpart returns the equivalent of t at another provider. The route kind selects the
+// provider. The result is nil for kinds other than KindTencent and KindAliyunIntl. Its ID is
+// empty if the policy configures no equivalent template.
 func (t *Template) Counterpart(kind string) *Counterpart {
 	switch kind {
 	case KindTencent:
@@ -33,7 +34,8 @@ func VariableNames(text string) []string {
 	return names
 }
 
-// Order returns the names of the variables of t that fill {1}, {2} and so on.
+// Order returns the variable names of t in the order of Tencent's numbered placeholders {1},
+// {2} and so on.
 func (c *Counterpart) Order(t *Template) []string {
 	if len(c.Vars) > 0 {
 		return c.Vars

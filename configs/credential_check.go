@@ -19,7 +19,8 @@ var (
 
 const (
 	arnRule = "is not the ARN of a %s; allowed: acs:ram::ACCOUNT:%s/NAME"
-	// STS limits the lifetime of temporary AccessKeys to this range.
+	// Alibaba Cloud's Security Token Service (STS) limits the lifetime of temporary AccessKeys
+	// to this range.
 	minRoleDuration = Duration(15 * time.Minute)
 	maxRoleDuration = Duration(12 * time.Hour)
 )
@@ -32,7 +33,7 @@ func (n *Node) checkCredentials(c *checker) {
 		}
 		c.oneOf(key+".source", cred.Source, credentialSources...)
 		if !slices.Contains(credentialSources, cred.Source) {
-			continue // the other checks depend on the source
+			continue // The remaining checks need a valid source.
 		}
 		cred.checkUse(c, key)
 		cred.checkRole(c, key)
@@ -106,20 +107,21 @@ func isSTSEndpoint(endpoint string) bool {
 	return endpoint == "" || IsHost(endpoint) || valid && host != ""
 }
 
-// checkBase checks the key "base" of an assume_role entry. The base entry must exist, must
-// provide an AccessKey, and must not lead to a cycle.
+// checkBase checks the key "base" of a credential with the source "assume_role". That key names
+// another credential, which must exist and provide an AccessKey. The references must not form a
+// cycle.
 func (n *Node) checkBase(c *checker, name string) {
 	key := "credentials." + name + ".base"
 	for at, left := name, len(n.Credentials); n.Credentials[at].Source == "assume_role"; left-- {
 		next := n.Credentials[at].Base
 		switch _, ok := n.Credentials[next]; {
 		case next == "":
-			return // reported by checkUse
+			return // checkUse reports the missing key.
 		case !ok && at == name:
 			c.addf(key, "%s is not among the credentials; there are: %s", quote(next), strings.Join(sortedKeys(n.Credentials), ", "))
 			return
 		case !ok:
-			return // reported for the entry that names the unknown base
+			return // The check of the other entry reports this error.
 		case ok && at == name && n.Credentials[next].Source == SourceSMPP:
 			c.addf(key, "%s has a system_id, and no keys of Alibaba Cloud", quote(next))
 			return

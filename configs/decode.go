@@ -66,15 +66,15 @@ func (c *checker) document(b []byte) *yaml.Node {
 	return doc.Content[0]
 }
 
-// The YAML parser's errors are untyped. These patterns extract the line or the unknown alias
-// from the text.
+// The YAML parser returns errors as plain strings. These patterns extract the line number or
+// the name of an unknown alias.
 var (
 	syntaxLine  = regexp.MustCompile(`^yaml: (?:line (\d+): )?(.*)$`)
 	unknownName = regexp.MustCompile(`^yaml: unknown anchor '(.*)' referenced$`)
 )
 
-// syntax records a parser error. It omits the name of an alias, because a password that begins
-// with * is parsed as an alias.
+// syntax records a YAML syntax error. YAML reads an unquoted password that begins with * as an
+// alias, so the error never shows the name of an alias.
 func (c *checker) syntax(b []byte, err error) {
 	msg, line := "cannot be read", 0
 	if m := unknownName.FindStringSubmatch(err.Error()); m != nil {
@@ -90,7 +90,7 @@ func (c *checker) syntax(b []byte, err error) {
 
 const aliasRule = "aliases (*name) are not supported; write the value out, or quote it if it begins with *"
 
-// value decodes n into v. It supports only the kinds that Node and Policy use.
+// value decodes n into v. It supports only the Go types that occur in Node and Policy.
 func (c *checker) value(key string, n *yaml.Node, v reflect.Value) {
 	switch {
 	case n.Kind == yaml.AliasNode:
@@ -233,8 +233,8 @@ func (c *checker) scalar(key string, n *yaml.Node, v reflect.Value) {
 	case isNull(n):
 		c.addf(key, `no value; want %s (write "" for an empty text, or remove the key for its default)`, want)
 	case tags != nil && !slices.Contains(tags, n.ShortTag()), n.Decode(v.Addr().Interface()) != nil:
-		// This error can show the value safely. Secrets are in string fields, which accept
-		// every scalar.
+		// The error can show the value, because the value is not a secret. Secrets are in
+		// string fields, and decoding a string never fails.
 		c.addf(key, "%s is wrong; want %s", quote(n.Value), want)
 	}
 }

@@ -54,7 +54,7 @@ func (c *checker) decimal(n *yaml.Node) *yaml.Node {
 	return &yaml.Node{Kind: yaml.ScalarNode, Value: leadingZeros.ReplaceAllString(n.Value, "$1$2")}
 }
 
-// withoutLeadingZeros returns the document without the leading zeros that c.decimal found.
+// withoutLeadingZeros returns the document with the leading zeros removed from its numbers.
 func (c *checker) withoutLeadingZeros() []byte {
 	if len(c.padded) == 0 {
 		return c.text
@@ -80,9 +80,9 @@ func (c *checker) withoutLeadingZeros() []byte {
 // may begin there. After a syntax error it checks all lines, because the parser often reports
 // the wrong line.
 func (c *checker) nameLookalikes() {
-	blamed := map[int]bool{}
+	errorLines := map[int]bool{}
 	for _, f := range c.faults {
-		blamed[f.Line] = true
+		errorLines[f.Line] = true
 	}
 	var causes Faults
 	previous := 0
@@ -90,7 +90,7 @@ func (c *checker) nameLookalikes() {
 		if line = strings.Trim(freeText.ReplaceAllString(line, ""), " \r\n"); line == "" {
 			continue
 		}
-		if name := lookalike(line); name != "" && (c.faulty[""] || blamed[i+1] || blamed[previous]) {
+		if name := lookalike(line); name != "" && (c.faulty[""] || errorLines[i+1] || errorLines[previous]) {
 			causes = append(causes, Fault{File: c.file, Line: i + 1, Msg: name})
 		}
 		previous = i + 1
@@ -98,9 +98,9 @@ func (c *checker) nameLookalikes() {
 	c.faults = slices.Concat(causes, c.faults)
 }
 
-// lookalike describes the first non-ASCII character of the line, if that character is invisible
-// or has an ASCII form. It ignores punctuation after a Chinese character, because such
-// punctuation is part of a value.
+// lookalike returns an error message if the first non-ASCII character of the line is invisible
+// or resembles an ASCII character. Later characters are not checked, because full-width
+// punctuation is normal in Chinese text.
 func lookalike(line string) string {
 	const format = "%s is in this line; replace it with %s"
 	for _, c := range line {

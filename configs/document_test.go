@@ -33,7 +33,7 @@ func TestLeadingZerosAreDecimal(t *testing.T) {
 		if err != nil {
 			t.Errorf("%s: %v", number, err)
 		} else if a := p.Accounts[0]; a.Rate != float64(want) || a.Burst != want || a.SystemID != "007" {
-			t.Errorf("%s: got rate %v, burst %d, system_id %s, want %d and 007", number, a.Rate, a.Burst, a.SystemID, want)
+			t.Errorf("%s: rate = %v, burst = %d, system_id = %s; want %d for rate and burst, and system_id 007", number, a.Rate, a.Burst, a.SystemID, want)
 		}
 	}
 }
@@ -50,7 +50,7 @@ func TestFaultsNameFullWidthCharacters(t *testing.T) {
 		"routes: [{name: r, qps: ５}]\n":                     "p:1: a full-width",
 	} {
 		if _, err := ParsePolicy("p", []byte(doc)); err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("%q: got %v, want %q", doc, err, want)
+			t.Errorf("ParsePolicy(%q): error = %v, want %q", doc, err, want)
 		}
 	}
 	doc := "templates:\n  - text: PIN：${v}\n    code: \"a：\" # b：\n    class: [\n"
@@ -78,7 +78,7 @@ func TestPolicyDocumentIsPlainUTF8AndDecimal(t *testing.T) {
 	clean := strings.ReplaceAll(doc, "@", "")
 	for file, want := range map[string]string{clean: clean, strings.ReplaceAll(doc, "@", "0"): clean, "\uFEFF" + minimalPolicy: minimalPolicy} {
 		if _, got, err := PolicyDocument("p", []byte(file)); string(got) != want || err != nil {
-			t.Errorf("got %q, %v, want %q", got, err, want)
+			t.Errorf("PolicyDocument = %q, %v; want %q", got, err, want)
 		}
 	}
 }
@@ -86,6 +86,6 @@ func TestPolicyDocumentIsPlainUTF8AndDecimal(t *testing.T) {
 func TestStoredPolicyKeepsItsNumbers(t *testing.T) {
 	p, err := ParseStoredPolicy("p", []byte(strings.Replace(minimalPolicy, "v: {}", "v: {min: 011, max: 10}", 1)))
 	if err != nil || p.Templates[0].Vars["v"].Min != 9 {
-		t.Errorf("got %+v, %v, want min 9", p, err)
+		t.Errorf("ParseStoredPolicy = %+v, %v; want a policy in which min is 9 (octal 011)", p, err)
 	}
 }

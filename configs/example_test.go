@@ -43,12 +43,12 @@ func TestExamplePolicyIsValid(t *testing.T) {
 	promotion := want[ClassPromotion]
 	promotion.Hours = "08:00-20:00"
 	want[ClassPromotion] = promotion
-	if !reflect.DeepEqual(normal(t, p.Classes), normal(t, want)) {
+	if !reflect.DeepEqual(asYAML(t, p.Classes), asYAML(t, want)) {
 		t.Errorf("classes: got %+v\nwant the built-in %+v", p.Classes, want)
 	}
 	n := DefaultNode()
 	if err := n.CheckPolicy(p); err != nil {
-		t.Errorf("the two examples do not fit together: %v", err)
+		t.Errorf("smppbridged.yaml lacks credentials that policy.yaml needs: %v", err)
 	}
 }
 
@@ -58,7 +58,7 @@ func TestExamplesCarryTheFieldsComments(t *testing.T) {
 		text := words(strings.ReplaceAll(string(read(t, example)), "#", " "))
 		for key, comment := range fieldComments(t, file) {
 			if !strings.Contains(text, comment) {
-				t.Errorf("%s does not have the comment of %s in %s: %s", example, key, file, comment)
+				t.Errorf("%s lacks the comment of the field %s (%s): %s", example, key, file, comment)
 			}
 		}
 	}
@@ -199,8 +199,8 @@ func read(t *testing.T, file string) []byte {
 	return b
 }
 
-// normal returns v as YAML, in which nil and empty lists are equal.
-func normal(t *testing.T, v any) string {
+// asYAML encodes v for comparison. Nil and empty lists have the same encoding.
+func asYAML(t *testing.T, v any) string {
 	t.Helper()
 	b, err := yaml.Marshal(v)
 	if err != nil {

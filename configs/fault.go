@@ -64,7 +64,7 @@ type checker struct {
 	structs map[reflect.Type]map[string]int // cached results of fieldsByKey
 
 	text   []byte       // the document in UTF-8
-	stored bool         // the document is from the replicated state
+	stored bool         // true for a policy from the cluster's state, false for a file
 	padded []*yaml.Node // numbers with leading zeros, in the order of the document
 }
 
@@ -134,9 +134,9 @@ func (c *checker) durationBetween(key string, value, lo, hi Duration) {
 
 // quote shortens and quotes a value for an error message.
 func quote(s string) string {
-	const most = 40
-	if r := []rune(s); len(r) > most {
-		s = string(r[:most]) + "…"
+	const maxLength = 40
+	if r := []rune(s); len(r) > maxLength {
+		s = string(r[:maxLength]) + "…"
 	}
 	return fmt.Sprintf("%q", s)
 }

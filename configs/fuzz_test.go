@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-// No document causes a panic, and every accepted document is valid.
+// ParseNode must not panic, and every configuration that it accepts must pass Validate.
 func FuzzParseNode(f *testing.F) {
 	seed(f, "smppbridged.yaml", "testdata/bad/node-*.yaml")
 	f.Fuzz(func(t *testing.T, b []byte) {
@@ -22,13 +22,14 @@ func FuzzParseNode(f *testing.F) {
 	})
 }
 
-// No document causes a panic. An accepted policy is valid and equals its stored form.
+// PolicyDocument must not panic. Every policy that it accepts must pass Validate, and parsing
+// the returned document must give the same policy.
 func FuzzParsePolicy(f *testing.F) {
 	seed(f, "policy.yaml", "testdata/bad/policy-*.yaml")
 	f.Fuzz(func(t *testing.T, b []byte) {
 		p, doc, err := PolicyDocument("p", b)
 		if err == nil {
-			if stored, err := ParseStoredPolicy("p", doc); err != nil || normal(t, stored) != normal(t, p) {
+			if stored, err := ParseStoredPolicy("p", doc); err != nil || asYAML(t, stored) != asYAML(t, p) {
 				t.Errorf("the stored document %q does not give the same policy; error = %v", doc, err)
 			}
 			if err := p.Validate(); err != nil {
@@ -44,7 +45,7 @@ func checkFaults(t *testing.T, err error) {
 	t.Helper()
 	var faults Faults
 	if !errors.As(err, &faults) || len(faults) == 0 || faults.Error() == "" {
-		t.Errorf("error = %v, want a non-empty Faults", err)
+		t.Errorf("error = %v, want type Faults with at least one entry", err)
 	}
 }
 

@@ -80,9 +80,9 @@ func (h Hours) OpenFor(now time.Time) time.Duration {
 // pause returns the length of the daily pause, in which sending is not allowed.
 func (h Hours) pause() time.Duration { return (h.From - h.To + day) % day }
 
-// FirstPause returns the length of the next pause, the daily period outside the sending hours.
-// If start is already in a pause, it returns the remaining time of that pause. If the next
-// pause begins at start+d or later, it returns 0.
+// FirstPause returns the length of the first pause that overlaps the interval from start to
+// start+d, or 0 if there is none. A pause is the daily period outside the sending hours. If
+// start is inside a pause, only the rest of that pause counts.
 func (h Hours) FirstPause(start time.Time, d time.Duration) time.Duration {
 	if wait := h.Wait(start); wait > 0 {
 		return wait
@@ -113,7 +113,7 @@ func (p *Policy) IsPromotion(t *Template) bool {
 	return t.Class == ClassPromotion || strings.HasSuffix(strings.TrimRight(t.Approved(), "。. "), "拒收请回复R")
 }
 
-// ExtendsValidity reports whether the wait for the sending hours extends the validity of a
-// message. It is always false for urgent classes, because a one-time code from the evening is
-// useless in the morning.
+// ExtendsValidity reports whether the time spent waiting for the sending hours is added to a
+// message's validity period. It is always false for urgent classes, because a one-time code is
+// useless after a long delay.
 func (c *Class) ExtendsValidity() bool { return !c.Urgent && c.OffHours != OffHoursCount }

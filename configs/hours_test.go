@@ -36,7 +36,7 @@ func TestHours(t *testing.T) {
 		if err != nil {
 			t.Errorf("%q: %v", tt.hours, err)
 		} else if got := h.Wait(at(tt.now)); got != tt.want {
-			t.Errorf("%q at %s: wait %v, want %v", tt.hours, tt.now, got, tt.want)
+			t.Errorf("hours %q: Wait(%s) = %v, want %v", tt.hours, tt.now, got, tt.want)
 		}
 	}
 }

@@ -24,7 +24,7 @@ func ParseNode(name string, b []byte) (*Node, error) {
 
 func parseNode(name string, b []byte) (*Node, *checker) {
 	n, c := DefaultNode(), newChecker(name)
-	n.Callback.SecretFile = "" // the default applies only if no secret is set
+	n.Callback.SecretFile = "" // n.complete restores the default if no secret is set.
 	c.decode(b, &n)
 	n.HTTP.dropEmpty()
 	if !c.faulty[""] {
@@ -42,16 +42,19 @@ func LoadNode(path string) (*Node, error) {
 	return n, err
 }
 
-// LoadStoppedNode reads the configuration for offline work on a node's data. It does not
-// resolve paths, because systemd's credentials directory exists only for the running service.
+// LoadStoppedNode reads the configuration for commands that work on the data of a stopped node.
+// It does not resolve paths, because systemd's credentials directory exists only while the
+// service runs.
 func LoadStoppedNode(path string) (*Node, error) {
 	n, _, err := ReadNode(path, false)
 	return n, err
 }
 
 // ReadNode works like [LoadNode] if the argument "files" is true, and like [LoadStoppedNode]
-// otherwise. The result defaultID is true if the file sets no node_id. The caller should then
-// prefer the id in the data directory to the host name.
+// otherwise.
+//
+// If the file sets no node_id, defaultID is true and n.NodeID is the host name. The caller
+// should then replace n.NodeID with the id stored in the data directory, if there is one.
 func ReadNode(path string, files bool) (n *Node, defaultID bool, err error) {
 	b, err := readDocument(path)
 	if err != nil {
@@ -87,9 +90,10 @@ func PolicyDocument(name string, b []byte) (*Policy, []byte, error) {
 	return p, c.withoutLeadingZeros(), nil
 }
 
-// ParseStoredPolicy parses a policy from the replicated state. Only the first release stored
-// numbers with leading zeros, and it read them as octal. ParseStoredPolicy does the same, so
-// that the policy stays valid and has the same meaning on all nodes.
+// ParseStoredPolicy parses a policy from the replicated state. Unlike [ParsePolicy], it reads
+// numbers with leading zeros as octal. The first release read them in that way, and a policy
+// that it stored must keep its meaning. Later releases remove leading zeros before they store a
+// policy.
 func ParseStoredPolicy(name string, b []byte) (*Policy, error) {
 	c := newChecker(name)
 	c.stored = true

@@ -54,7 +54,7 @@ func TestAlerts(t *testing.T) {
 			}
 			anchor, ok := strings.CutPrefix(r.Annotations["runbook"], runbookLink)
 			if !ok {
-				t.Errorf("%s: runbook %q, want %sheading", r.Alert, r.Annotations["runbook"], runbookLink)
+				t.Errorf("%s: runbook link = %q, want the prefix %s", r.Alert, r.Annotations["runbook"], runbookLink)
 			}
 			if !slices.Contains(headings, anchor) {
 				t.Errorf("%s: configs/RUNBOOK.md has no heading for #%s", r.Alert, anchor)
@@ -69,7 +69,8 @@ func TestAlerts(t *testing.T) {
 
 const runbookLink = `{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#`
 
-// checkCauses checks that alertmanager.yml has an inhibit rule for each cause of an alert.
+// checkCauses checks that alertmanager.yml has an inhibit rule for each value of the alert's
+// labels "cause" and "follows".
 func checkCauses(t *testing.T, alert string, labels map[string]string) {
 	t.Helper()
 	for cause := range strings.FieldsSeq(labels["cause"] + " " + labels["follows"]) {
@@ -112,7 +113,7 @@ func TestDashboard(t *testing.T) {
 	ids, graphs := map[int]bool{}, 0
 	for _, p := range d.Panels {
 		if ids[p.ID] || p.Title == "" || p.GridPos.X+p.GridPos.W > 24 {
-			t.Errorf("panel %d %q: its id is a duplicate, it has no title, or it does not fit", p.ID, p.Title)
+			t.Errorf("panel %d %q has a duplicate id, lacks a title, or extends beyond the dashboard's width", p.ID, p.Title)
 		}
 		ids[p.ID] = true
 		if p.Type == "row" {

@@ -6,8 +6,8 @@ import (
 )
 
 // ParseNetwork parses a network in CIDR notation, or a single address. It refuses IPv4-mapped
-// IPv6 addresses. They would never match, because such peer addresses are converted to IPv4
-// before the comparison.
+// IPv6 addresses such as ::ffff:10.0.0.1. The node converts such peer addresses to IPv4 first,
+// so they would never match.
 func ParseNetwork(s string) (netip.Prefix, error) {
 	p, err := netip.ParsePrefix(s)
 	if err != nil {

@@ -74,18 +74,19 @@ func (p Proxy) Networks() []netip.Prefix {
 	return networks
 }
 
-// HTTP is the admin listener: metrics, health, /v1, pprof. Its lists and maps are behind
-// pointers, so that the type is comparable. A nil pointer means empty.
+// HTTP configures the admin listener, which serves metrics, health checks, the /v1 API and
+// pprof. Lists and maps are stored as pointers, so that HTTP values can be compared with ==. A
+// nil pointer means an empty list or map.
 type HTTP struct {
-	Listen   string     `yaml:"listen"`   // keep it on loopback until the cluster has users (ACCESS.md); default 127.0.0.1:9775
-	Names    *[]string  `yaml:"names"`    // host names that the listener answers to, besides IP addresses and localhost
-	TLS      HTTPTLS    `yaml:"tls"`      // with these files, the port speaks only TLS
+	Listen   string     `yaml:"listen"`   // address of the admin listener; keep it on loopback until you have created users (see ACCESS.md); default 127.0.0.1:9775
+	Names    *[]string  `yaml:"names"`    // host names that are accepted in the Host header, in addition to IP addresses and localhost
+	TLS      HTTPTLS    `yaml:"tls"`      // if these files are set, the listener accepts only HTTPS
 	Proxy    *HTTPProxy `yaml:"proxy"`    // HTTP proxies in front of the listener
 	Insecure bool       `yaml:"insecure"` // accept passwords and tokens over plain HTTP from other hosts; default false
 	OIDC     OIDC       `yaml:"oidc"`     // logins through an OpenID Connect provider
 }
 
-// Callback is the listener that Alibaba Cloud pushes reports to.
+// Callback configures the listener that receives delivery reports from Alibaba Cloud.
 type Callback struct {
 	Listen string `yaml:"listen"` // address for plain HTTP, meant to be behind a TLS proxy; empty = no listener; default 127.0.0.1:9776
 	Secret string `yaml:"secret"` // secret part of the URL path: 16 to 128 letters, digits, "-" and "_"; empty = read it from secret_file
@@ -95,8 +96,8 @@ type Callback struct {
 	// addresses and networks (CIDR) that are allowed to push reports; behind a proxy, list the
 	// proxy's address; empty = any
 	From []string `yaml:"from"`
-	// if a commit is slow, acknowledge the push as soon as a majority of the nodes has it on
-	// disk; false = always wait for the commit; default true
+	// if the Raft commit of pushed reports is slow, acknowledge them as soon as a majority of
+	// the nodes has saved them to disk; false = always wait for the commit; default true
 	Spool bool `yaml:"spool"`
 }
 
@@ -104,21 +105,21 @@ type Callback struct {
 type Cluster struct {
 	Listen    string     `yaml:"listen"`     // address for traffic between nodes, which includes texts and phone numbers; a non-loopback address needs cluster.tls or cluster.insecure; default 127.0.0.1:7775
 	Advertise string     `yaml:"advertise"`  // host:port that the other nodes dial; empty = the listen address
-	ClusterID string     `yaml:"cluster_id"` // part of every OutId, 1 to 8 characters of a-z and 0-9; read only when a cluster is created; empty = random
-	Bootstrap bool       `yaml:"bootstrap"`  // create a new cluster if the node has no data; false = wait to be joined to a cluster; default true
+	ClusterID string     `yaml:"cluster_id"` // identifies this cluster in the message ids sent to Alibaba Cloud (OutId); 1 to 8 characters of a-z and 0-9; read only when a cluster is created; empty = random
+	Bootstrap bool       `yaml:"bootstrap"`  // create a new cluster if the node has no data; false = wait until the node is added to a cluster; default true
 	TLS       ClusterTLS `yaml:"tls"`        // mutual TLS between nodes; empty = no encryption
 	Insecure  bool       `yaml:"insecure"`   // allow unencrypted traffic outside loopback; anyone who can connect can then read and write the state; default false
 
-	HoldVersion bool `yaml:"hold_version"` // do not raise the cluster version, for example until the policy is ready for an upgrade; default false
+	HoldVersion bool `yaml:"hold_version"` // keep the current cluster version after all nodes are upgraded, for example to adapt the policy first; default false
 }
 
-// ClusterTLS names the PEM files for TLS between nodes. Paths may be relative to the
-// configuration file, or $CREDENTIALS_DIRECTORY/name. The files are reloaded when they change,
-// and on SIGHUP. `smppctl cluster certs` creates them.
+// ClusterTLS names the PEM files for TLS between nodes. `smppctl cluster certs` creates these
+// files. A path can be relative to the configuration file or begin with $CREDENTIALS_DIRECTORY.
+// The node reloads the files when they change and when it receives SIGHUP.
 type ClusterTLS struct {
 	CertFile string   `yaml:"cert_file"` // the node's certificate chain, used as both server and client
 	KeyFile  string   `yaml:"key_file"`  // the private key; other users must not be able to read it
-	CAFile   string   `yaml:"ca_file"`   // the CA of the nodes; if it also signs other certificates, set the key "names" too
+	CAFile   string   `yaml:"ca_file"`   // the CA that signs the nodes' certificates; if it also signs other certificates, restrict access with "names"
 	Names    []string `yaml:"names"`     // a node's certificate must have one of these names (DNS or CN); empty = accept every certificate from the CA
 }
 
@@ -174,8 +175,8 @@ type Credential struct {
 	CAFile      string `yaml:"ca_file"` // for smpp: PEM file with the CAs of the upstream message centres; empty = the system's CAs
 }
 
-// DefaultCallbackSecretFile holds the callback secret if the configuration sets neither secret
-// nor secret_file.
+// DefaultCallbackSecretFile is the file that the callback secret is read from if the
+// configuration sets neither "secret" nor "secret_file".
 const DefaultCallbackSecretFile = "callback_secret"
 
 // DefaultNode returns the default configuration, without the machine-dependent values that

@@ -114,7 +114,7 @@ func overlap(a, b string) bool {
 	hostB, portB, _ := splitAddr(b)
 	is6 := func(host string) bool { return strings.Contains(host, ":") }
 	covers := func(wild, host string) bool {
-		return isWildcard(wild) && (wild != "0.0.0.0" || !is6(host)) // "" and :: include IPv4
+		return isWildcard(wild) && (wild != "0.0.0.0" || !is6(host)) // The wildcards "" and "::" also cover IPv4.
 	}
 	return portA == portB && (hostA == hostB || covers(hostA, hostB) || covers(hostB, hostA))
 }
@@ -150,7 +150,8 @@ func (n *Node) Warnings() []string {
 	return w
 }
 
-// systemID reports an error unless id is printable and fits the field. SMPP 3.4, 5.2.1.
+// systemID reports an error unless id consists of 1 to 15 printable ASCII characters without
+// spaces (SMPP 3.4, 5.2.1).
 func (c *checker) systemID(key, id string) {
 	switch {
 	case id == "":
@@ -190,7 +191,7 @@ func isLoopback(addr string) bool {
 }
 
 // CheckPolicy checks that n has suitable credentials for all routes and queues of p. The error
-// is [Faults].
+// has the type [Faults].
 func (n *Node) CheckPolicy(p *Policy) error {
 	c := newChecker("")
 	for i, r := range p.Routes {

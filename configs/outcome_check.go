@@ -8,9 +8,12 @@ var (
 	errShape     = regexp.MustCompile(`^[0-9A-Za-z]{3}$`)
 )
 
-// checkOutcome checks the override for one error code. A policy cannot change how a call
-// without a response is classified. The API may have sent that message, so a retry could send
-// it twice.
+// checkOutcome checks one entry of the policy's "outcomes", which overrides the handling of an
+// API error code.
+//
+// The bridge has its own codes for calls that got no response. Their class cannot be
+// overridden. The provider may have sent the message, so a class such as "retry" could send it
+// twice.
 func (c *policyCheck) checkOutcome(key, code string) {
 	o := c.Outcomes[code]
 	switch {

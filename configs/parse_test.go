@@ -30,7 +30,7 @@ routes:
   - name: r
 `
 
-// marker is part of the secrets in testdata/bad. Errors must not contain it.
+// Every secret in testdata/bad contains marker, so that tests can detect a secret in an error.
 const marker = "SEKRET"
 
 func TestBadFiles(t *testing.T) {
@@ -51,9 +51,9 @@ func TestBadFiles(t *testing.T) {
 			if !errors.As(got, &faults) {
 				t.Fatalf("error = %v, want type Faults", got)
 			}
-			wants := wanted(b)
+			wants := wantedErrors(b)
 			if len(wants) == 0 {
-				t.Fatal("the file does not begin with # want:")
+				t.Fatal("the file does not begin with a \"# want:\" line")
 			}
 			for _, want := range wants {
 				if !strings.Contains(got.Error(), want) {
@@ -75,8 +75,8 @@ func TestBadFiles(t *testing.T) {
 	}
 }
 
-// wanted returns the texts of the "# want:" lines at the top of a bad file.
-func wanted(b []byte) []string {
+// wantedErrors returns the errors that the "# want:" lines at the top of the file expect.
+func wantedErrors(b []byte) []string {
 	var wants []string
 	for line := range bytes.Lines(bytes.TrimPrefix(b, []byte("\xef\xbb\xbf"))) {
 		want, ok := bytes.CutPrefix(line, []byte("# want: "))
@@ -296,7 +296,7 @@ func TestFreeVariableHoldsAWholeText(t *testing.T) {
 		t.Fatal(err)
 	}
 	if got := p.Templates[0]; got.Vars["v"].Max != 1000 || *got.PhoneLimit {
-		t.Errorf("got max %d, phone_limit %v, want 1000, false", got.Vars["v"].Max, *got.PhoneLimit)
+		t.Errorf("max = %d, phone_limit = %v; want 1000 and false", got.Vars["v"].Max, *got.PhoneLimit)
 	}
 }
 
@@ -313,7 +313,7 @@ func TestWrittenPolicyReadsTheSame(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if normal(t, first) != normal(t, second) {
+	if asYAML(t, first) != asYAML(t, second) {
 		t.Errorf("got %+v\nwant %+v", second, first)
 	}
 }
@@ -336,19 +336,19 @@ func TestCheckPolicy(t *testing.T) {
 	p := Policy{Routes: []Route{{Name: "a", Credentials: "default"}, {Name: "b", Credentials: "intl"}}}
 	want := `routes[1].credentials: "intl" is not among this node's credentials; there are: default`
 	if err := n.CheckPolicy(&p); err == nil || err.Error() != want {
-		t.Errorf("got %v, want %s", err, want)
+		t.Errorf("CheckPolicy = %v, want %s", err, want)
 	}
 	p.Routes[1].Credentials = "default"
 	p.Queues = []Queue{{Name: "q", Credentials: "default"}, {Name: "r", Credentials: "intl"}}
 	want = strings.Replace(want, "routes", "queues", 1)
 	if err := n.CheckPolicy(&p); err == nil || err.Error() != want {
-		t.Errorf("got %v, want %s", err, want)
+		t.Errorf("CheckPolicy = %v, want %s", err, want)
 	}
 	p.Queues = nil
 	p.Routes[1] = Route{Name: "b", Kind: KindSMPP, Credentials: "default"}
 	want = `routes[1].credentials: "default" has source: chain, which is not for a route of kind: smpp`
 	if err := n.CheckPolicy(&p); err == nil || err.Error() != want {
-		t.Errorf("got %v, want %s", err, want)
+		t.Errorf("CheckPolicy = %v, want %s", err, want)
 	}
 }
 
@@ -368,12 +368,12 @@ func TestHashParameters(t *testing.T) {
 		{"no threads", "p=1", "p=0", false},
 		{"bcrypt", testHash, "$2y$05$bvIG6Nmid91Mu9RcmmWZfO5HJIMCT8riNW0hEp8f6/FuA2/mHZFpe", false},
 		{"padded", "GHkM3A", "GHkM3A==", false},
-		{"stray bits", "GHkM3A", "GHkM3B", false},
-		{"a line break after it", "GHkM3A", "GHkM3A\n", false},
+		{"non-zero base64 padding bits", "GHkM3A", "GHkM3B", false},
+		{"trailing line break", "GHkM3A", "GHkM3A\n", false},
 	} {
 		err := checkHash(strings.Replace(testHash, tt.old, tt.new, 1))
 		if (err == nil) != tt.ok {
-			t.Errorf("%s: got %v, want ok = %v", tt.name, err, tt.ok)
+			t.Errorf("%s: checkHash returned %v (the hash should be accepted: %v)", tt.name, err, tt.ok)
 		}
 	}
 }
@@ -388,7 +388,7 @@ func TestDurationText(t *testing.T) {
 		}
 		b, err := yaml.Marshal(d)
 		if err != nil || strings.TrimSpace(string(b)) != want {
-			t.Errorf("%s: written as %q (%v), want %s", in, b, err, want)
+			t.Errorf("%s: Marshal = %q, %v; want %s", in, b, err, want)
 		}
 	}
 	for _, in := range []string{"5", "five", "5 m", "[5m]", "{}"} {

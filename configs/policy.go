@@ -14,12 +14,13 @@ type Policy struct {
 	Caps []Cap `yaml:"caps"` // limits on accepted messages by phone number prefix, template or account; empty = none
 
 	Sync              Sync `yaml:"sync"`               // comparison of the policy with the templates and signatures in the Alibaba Cloud accounts
-	RefuseTraditional bool `yaml:"refuse_traditional"` // refuse traditional Chinese characters in variables; it is not known which of them the API refuses
+	RefuseTraditional bool `yaml:"refuse_traditional"` // refuse all traditional Chinese characters in variables, because the API does not document which ones it rejects
 
-	// during a lockout after wrong passwords, refuse binds immediately; even a correct password
-	// is refused if the address has not used it before
+	// during a lockout after too many wrong passwords, refuse binds immediately; the
+	// correct password then works only from addresses that have used it before
 	StrictLockout bool `yaml:"strict_lockout"`
-	// export the submit counters of every account from the start, at 0; by default they appear at first use
+	// export each account's submit counters with the value 0 at startup; by default, a counter
+	// appears when it is first used
 	IdleMetrics bool `yaml:"idle_metrics"`
 
 	Reconcile string `yaml:"reconcile"` // time of day (UTC+8) after which the previous day's message counts are compared with Alibaba Cloud's statistics; empty = never
@@ -47,7 +48,7 @@ type Account struct {
 	Bind    AccountBind `yaml:"bind"`    // restrictions on the account's binds
 	Session Session     `yaml:"session"` // windows and timers of the account's sessions
 
-	Webhook string `yaml:"webhook"` // URL that gets the account's outcomes and incoming messages; needs bind.types without receiver and transceiver; empty = none
+	Webhook string `yaml:"webhook"` // URL that receives the final states of the account's messages, and its incoming messages; bind.types must then exclude receiver and transceiver; empty = none
 
 	SignName         string   `yaml:"sign_name"`         // SignName for texts that contain no signature
 	Templates        []string `yaml:"templates"`         // TemplateCodes that the account may use; empty = all
@@ -72,7 +73,7 @@ type Account struct {
 	TON1            string   `yaml:"ton_1"`            // meaning of TON 1 in a destination: "international" = the number has a country code; "national" = TON 1 is ignored; empty = inferred from the account's traffic
 	Validity        Duration `yaml:"validity"`         // maximum validity of a message; 0 = the validity of its class
 	KeepTexts       bool     `yaml:"keep_texts"`       // keep a message's text after the message has reached a final state
-	Learn           Duration `yaml:"learn"`            // keep a sample of the texts that match no template, each for this long, to draft templates from; 0 = off
+	Learn           Duration `yaml:"learn"`            // how long to keep samples of texts that match no template; the samples are used to propose new templates; 0 = off
 
 	PartsTimeout Duration `yaml:"parts_timeout"` // an incomplete long message fails if no further part is accepted for this long; 0 = 5m
 
@@ -83,8 +84,8 @@ type Account struct {
 	MessageID string   `yaml:"message_id"`    // format of message_ids: hex10 (default) = 10 hexadecimal digits; hex8 = 8 hexadecimal digits; dec10 = 10 decimal digits
 	ErrorBody string   `yaml:"error_body"`    // body of a response with an error status: "usual" (default), "none" (header only) or "empty" (one empty string)
 	Receipt   Receipt  `yaml:"receipt"`
-	// use hex10 message_ids and send sc_interface_version even if a bind's interface_version is
-	// below 0x34; also treat version 0x00 as 0x34
+	// use hex10 message_ids and send sc_interface_version even to clients that bind with an
+	// SMPP version below 3.4; also treat interface_version 0 as SMPP 3.4
 	LaxVersion bool `yaml:"lax_version"`
 
 	Incoming Incoming `yaml:"incoming"` // incoming messages (MO), which the ESME receives as deliver_sm
@@ -122,7 +123,7 @@ type Receipt struct {
 	AnyBind bool `yaml:"any_bind"`
 }
 
-// A Template is an approved template.
+// A Template is a message template that Alibaba Cloud has approved.
 type Template struct {
 	Code       string             `yaml:"code"`        // TemplateCode
 	Text       string             `yaml:"text"`        // approved content with ${name} variables, without the signature
@@ -131,7 +132,7 @@ type Template struct {
 	PhoneLimit *bool              `yaml:"phone_limit"` // apply the class's phone_limits to this template; default true
 	Numbers    string             `yaml:"numbers"`     // allowed destinations: mainland, international or any; empty = the setting of the class
 
-	ApprovedText string `yaml:"approved_text"` // approved content, if the clients send a different wording; "text" then holds the clients' wording; empty = text
+	ApprovedText string `yaml:"approved_text"` // set this to the approved content if the clients send a different wording, and put the clients' wording in "text"; empty = the same as "text"
 
 	Tencent    Counterpart `yaml:"tencent"`     // the same template at Tencent Cloud; routes of kind tencent need it
 	AliyunIntl Counterpart `yaml:"aliyun_intl"` // the same template at Alibaba Cloud's international site; routes of kind aliyun-intl need it only for mainland numbers
@@ -140,7 +141,7 @@ type Template struct {
 // A Counterpart is the version of a template that another provider has approved.
 type Counterpart struct {
 	ID        string   `yaml:"id"`        // the provider's id of the template; empty = the provider does not have the template
-	Text      string   `yaml:"text"`      // approved content at the provider, which lint compares; Tencent's variables are {1}, {2} and so on; empty = the template's text
+	Text      string   `yaml:"text"`      // content that this provider has approved, used by the lint checks; Tencent's variables are {1}, {2} and so on; empty = the template's text
 	Vars      []string `yaml:"vars"`      // only for Tencent: names of the template's variables that fill {1}, {2} and so on; empty = their order in the template's text
 	Signature string   `yaml:"signature"` // signature to use at the provider; empty = the message's signature
 }
@@ -169,8 +170,8 @@ type Sync struct {
 // A Class holds the settings for one kind of traffic.
 type Class struct {
 	Validity     Duration     `yaml:"validity"`       // time after which an unsent message expires; default 24h
-	OnUncertain  string       `yaml:"on_uncertain"`   // action when the outcome of an API call stays uncertain: "resend" (default) = send the message again; "report" = report its state as unknown
-	ResendAfter  Duration     `yaml:"resend_after"`   // how long a call may stay uncertain before on_uncertain applies; default 5m
+	OnUncertain  string       `yaml:"on_uncertain"`   // action if it stays unknown whether an API call sent the message: "resend" (default) = send the message again; "report" = report its state as unknown
+	ResendAfter  Duration     `yaml:"resend_after"`   // how long to wait for the outcome of such a call before on_uncertain applies; default 5m
 	PhoneLimits  []PhoneLimit `yaml:"phone_limits"`   // frequency limits per phone number; empty = none
 	Urgent       bool         `yaml:"urgent"`         // send these messages before the messages of non-urgent classes
 	PhoneLimitBy string       `yaml:"phone_limit_by"` // scope of phone_limits: "sign" (default) = count per signature; "template" = count per signature and template
@@ -211,7 +212,7 @@ type Route struct {
 	Timeout     Duration `yaml:"timeout"`     // timeout of one call; default 5s
 
 	Account    string   `yaml:"account"`    // your name for the route's account at the provider; empty = the name of the credentials
-	Priority   int      `yaml:"priority"`   // the healthy routes with the lowest value are used; default 0
+	Priority   int      `yaml:"priority"`   // messages use the healthy routes that have the lowest priority number; default 0
 	Weight     int      `yaml:"weight"`     // share of the calls among routes of equal priority; default 1
 	Templates  []string `yaml:"templates"`  // TemplateCodes that this route can send; empty = all
 	Signatures []string `yaml:"signatures"` // SignNames that this route can send; empty = all
@@ -221,7 +222,7 @@ type Route struct {
 	Percent *int    `yaml:"percent"` // percentage of the messages that this route gets, regardless of priority and weight; empty = no fixed share
 	Cost    float64 `yaml:"cost"`    // price of one segment on this route; 0 = the cost of the template's class
 
-	RestAtOnce bool `yaml:"rest_at_once"` // after a single account error, open the circuits of all routes that use this Alibaba Cloud account
+	RestAtOnce bool `yaml:"rest_at_once"` // after a single error that concerns the whole Alibaba Cloud account, open the circuit breakers of all routes that use the account
 
 	SMPP       RouteSMPP       `yaml:"smpp"`        // settings for a route of kind smpp
 	Tencent    RouteTencent    `yaml:"tencent"`     // settings for a route of kind tencent

@@ -62,8 +62,8 @@ accounts:
       # timeout for responses to deliver_sm and enquire_link; 0 = the node's setting
       response_timeout: 0s
 
-    # URL that gets the account's outcomes and incoming messages; needs bind.types without receiver and transceiver;
-    # empty = none
+    # URL that receives the final states of the account's messages, and its incoming messages;
+    # bind.types must then exclude receiver and transceiver; empty = none
     webhook: ""
 
     # SignName for texts that contain no signature
@@ -112,7 +112,8 @@ accounts:
     validity: 0s
     # keep a message's text after the message has reached a final state
     keep_texts: false
-    # keep a sample of the texts that match no template, each for this long, to draft templates from; 0 = off
+    # how long to keep samples of texts that match no template; the samples are used to propose new
+    # templates; 0 = off
     learn: 0s
     # an incomplete long message fails if no further part is accepted for this long; 0 = 5m
     parts_timeout: 0s
@@ -132,8 +133,8 @@ accounts:
     message_id: hex10
     # body of a response with an error status: "usual" (default), "none" (header only) or "empty" (one empty string)
     error_body: usual
-    # use hex10 message_ids and send sc_interface_version even if a bind's interface_version is below 0x34; also treat
-    # version 0x00 as 0x34
+    # use hex10 message_ids and send sc_interface_version even to clients that bind with an SMPP
+    # version below 3.4; also treat interface_version 0 as SMPP 3.4
     lax_version: false
 
     # format of the account's receipts; at least one of text and tlvs must be true
@@ -201,7 +202,8 @@ templates:
   - code: SMS_271530001
     # approved content with ${name} variables, without the signature
     text: 您的验证码是${code}，5分钟内有效，请勿泄露给他人。
-    # approved content, if the clients send a different wording; "text" then holds the clients' wording; empty = text
+    # set this to the approved content if the clients send a different wording, and put the clients'
+    # wording in "text"; empty = the same as "text"
     approved_text: ""
     # name of the template's class
     class: otp
@@ -252,8 +254,8 @@ templates:
     tencent:
       # the provider's id of the template; empty = the provider does not have the template
       id: ""
-      # approved content at the provider, which lint compares; Tencent's variables are {1}, {2} and so on; empty = the
-      # template's text
+      # content that this provider has approved, used by the lint checks; Tencent's variables are
+      # {1}, {2} and so on; empty = the template's text
       text: ""
       # only for Tencent: names of the template's variables that fill {1}, {2} and so on; empty = their order in the
       # template's text
@@ -288,10 +290,10 @@ classes:
   otp:
     # time after which an unsent message expires; default 24h
     validity: 5m
-    # action when the outcome of an API call stays uncertain: "resend" (default) = send the message again; "report" =
-    # report its state as unknown
+    # action if it stays unknown whether an API call sent the message: "resend" (default) = send the
+    # message again; "report" = report its state as unknown
     on_uncertain: report
-    # how long a call may stay uncertain before on_uncertain applies; default 5m
+    # how long to wait for the outcome of such a call before on_uncertain applies; default 5m
     resend_after: 5m
     # frequency limits per phone number; empty = none
     phone_limits:
@@ -390,7 +392,7 @@ routes:
     # circuits of all routes of the account open. Rename a route when you change its account or kind. Otherwise its
     # uncertain calls cannot be queried.)
     account: ""
-    # the healthy routes with the lowest value are used; default 0
+    # messages use the healthy routes that have the lowest priority number; default 0
     priority: 0
     # share of the calls among routes of equal priority; default 1
     weight: 1
@@ -406,7 +408,8 @@ routes:
     percent:
     # price of one segment on this route; 0 = the cost of the template's class
     cost: 0
-    # after a single account error, open the circuits of all routes that use this Alibaba Cloud account
+    # after a single error that concerns the whole Alibaba Cloud account, open the circuit breakers
+    # of all routes that use the account
     rest_at_once: false
     # settings for a route of kind smpp
     smpp:
@@ -511,7 +514,8 @@ sync:
   # how often templates and signatures are fetched; 0 = never; default 10m
   every: 10m
 
-# refuse traditional Chinese characters in variables; it is not known which of them the API refuses
+# refuse all traditional Chinese characters in variables, because the API does not document which
+# ones it rejects
 # (Rare characters in personal names may be mistaken for traditional characters.)
 refuse_traditional: false
 
@@ -536,11 +540,12 @@ queues:
     # number of concurrent long polls per queue; default 8
     receivers: 8
 
-# during a lockout after wrong passwords, refuse binds immediately; even a correct password is refused if the address
-# has not used it before
+# during a lockout after too many wrong passwords, refuse binds immediately; the correct
+# password then works only from addresses that have used it before
 strict_lockout: false
 
-# export the submit counters of every account from the start, at 0; by default they appear at first use
+# export each account's submit counters with the value 0 at startup; by default, a counter appears
+# when it is first used
 idle_metrics: false
 
 # time of day (UTC+8) after which the previous day's message counts are compared with Alibaba Cloud's statistics; empty

@@ -18,7 +18,7 @@ const (
 	maxRate  = 1e6
 	minRate  = 0.01
 	maxCount = 1_000_000_000
-	maxCost  = 1_000_000 // per segment
+	maxCost  = 1_000_000 // maximum price of one SMS segment
 )
 
 var (
@@ -34,7 +34,8 @@ func (p *Policy) Validate() error {
 	return c.err()
 }
 
-// A policyCheck validates one policy. It indexes the names that entries can refer to.
+// A policyCheck validates one policy. Its maps hold the names that the policy defines, so that
+// references to them can be checked.
 type policyCheck struct {
 	*checker
 	*Policy
@@ -162,7 +163,8 @@ func (c *policyCheck) checkTemplate(key string, t *Template) {
 	}
 }
 
-// varKinds are the general kinds of variables, followed by Alibaba Cloud's attributes.
+// varKinds lists the values of a variable's key "kind". The values after "free" are Alibaba
+// Cloud's names for variable types.
 var varKinds = []string{"any", "digits", "alnum", "number", "time", "phone", "name", "free",
 	"numberCaptcha", "characterWithNumber2", "verifyTime", "money", "phone_number2", "other_number2", "user_nick", "unit_name",
 	"address", "license_plate_number", "tracking_number", "pick_up_code", "email_address", "link_param", "others"}
@@ -237,7 +239,7 @@ func checkHash(hash string) error {
 			return errHash
 		}
 	}
-	memory, _ := strconv.Atoi(m[1]) // hashShape matches only digits here
+	memory, _ := strconv.Atoi(m[1]) // This cannot fail, because hashShape matched digits.
 	rounds, _ := strconv.Atoi(m[2])
 	threads, _ := strconv.Atoi(m[3])
 	if memory < 8*threads || memory > 256<<10 || rounds < 1 || rounds > 16 || threads < 1 || threads > 16 {

@@ -6,8 +6,8 @@ import (
 	"time"
 )
 
-// Maximum lengths of a variable's value, in characters. Alibaba Cloud's general limit is 35. A
-// variable with "kind: free" can hold a whole message.
+// These constants limit the length of a template variable's value, in characters. Alibaba
+// Cloud's general limit is 35. A variable with "kind: free" can hold a whole message.
 const (
 	varMax     = 35
 	varFreeMax = 1000
@@ -57,7 +57,7 @@ func (p *Policy) setDefaults() {
 // Names of the built-in classes.
 const (
 	ClassOTP           = "otp"           // one-time codes, which must be neither late nor duplicated
-	ClassNotice        = "notice"        // notices
+	ClassNotice        = "notice"        // notifications, such as order updates
 	ClassPromotion     = "promotion"     // advertising
 	ClassInternational = "international" // messages to phone numbers outside the Chinese mainland
 )
@@ -74,23 +74,24 @@ const (
 	NumbersAny           = "any"
 )
 
-// The values of on_withdrawn. It applies when no provider account has a message's template
-// and signature.
+// The class key "on_withdrawn" accepts these values. It decides what happens to a message if
+// its template and signature are not available at any provider account.
 const (
-	WithdrawnPark   = "park"   // messages are accepted and wait while they are valid
-	WithdrawnRefuse = "refuse" // new messages are refused; accepted ones wait
+	WithdrawnPark   = "park"   // The message is accepted and waits, at most until it expires.
+	WithdrawnRefuse = "refuse" // New messages are refused. Messages that were already accepted wait.
 )
 
 // Values of the class key "off_hours", which applies outside the sending hours.
 const (
-	OffHoursExtend = "extend" // the wait for the sending hours is added to the validity
-	OffHoursCount  = "count"  // the validity is not extended, and a promotion rejected at night is not retried
+	OffHoursExtend = "extend" // The waiting time is added to the message's validity period.
+	OffHoursCount  = "count"  // The validity is not extended. A promotion that is rejected at night is not retried.
 )
 
-// Values of the class key "on_limit", which applies when a limit delays a message.
+// The class key "on_limit" accepts these values. It decides what happens if a limit would delay
+// a message beyond its validity period.
 const (
-	LimitEnd  = "end"  // a message that cannot be sent within its validity fails immediately
-	LimitWait = "wait" // such a message waits until it expires
+	LimitEnd  = "end"  // The message fails immediately.
+	LimitWait = "wait" // The message waits until it expires.
 )
 
 // BuiltinClasses returns the classes that every policy has. They use Alibaba Cloud's default
@@ -98,30 +99,30 @@ const (
 // signature. Notices and promotions are limited to 50 a day per signature and template.
 // International messages have no limit.
 func BuiltinClasses() map[string]Class {
-	const fiveMinutes, gather = Duration(5 * time.Minute), Duration(defaultBatchWithin)
+	const fiveMinutes, batchWait = Duration(5 * time.Minute), Duration(defaultBatchWithin)
 	fifty := func() []PhoneLimit { return []PhoneLimit{{Per: "day", Limit: 50}} }
 	return map[string]Class{
 		ClassOTP: {
 			Validity: fiveMinutes, OnUncertain: "report", ResendAfter: fiveMinutes, Urgent: true,
 			PhoneLimits:  []PhoneLimit{{Per: "minute", Limit: 1}, {Per: "hour", Limit: 5}, {Per: "day", Limit: 10}},
-			PhoneLimitBy: "sign", Batch: 1, BatchWithin: gather, Numbers: NumbersMainland, OnWithdrawn: WithdrawnPark,
+			PhoneLimitBy: "sign", Batch: 1, BatchWithin: batchWait, Numbers: NumbersMainland, OnWithdrawn: WithdrawnPark,
 			OffHours: OffHoursExtend, OnLimit: LimitEnd,
 		},
 		ClassNotice: {
 			Validity: Duration(24 * time.Hour), OnUncertain: "resend", ResendAfter: fiveMinutes,
-			PhoneLimits: fifty(), PhoneLimitBy: "template", Batch: MaxBatch, BatchWithin: gather, Numbers: NumbersMainland,
+			PhoneLimits: fifty(), PhoneLimitBy: "template", Batch: MaxBatch, BatchWithin: batchWait, Numbers: NumbersMainland,
 			OnWithdrawn: WithdrawnPark,
 			OffHours:    OffHoursExtend, OnLimit: LimitEnd,
 		},
 		ClassPromotion: {
 			Validity: Duration(12 * time.Hour), OnUncertain: "resend", ResendAfter: fiveMinutes,
-			PhoneLimits: fifty(), PhoneLimitBy: "template", Batch: MaxBatch, BatchWithin: gather, Numbers: NumbersMainland,
+			PhoneLimits: fifty(), PhoneLimitBy: "template", Batch: MaxBatch, BatchWithin: batchWait, Numbers: NumbersMainland,
 			OnWithdrawn: WithdrawnPark,
 			OffHours:    OffHoursExtend, OnLimit: LimitEnd,
 		},
 		ClassInternational: {
 			Validity: Duration(24 * time.Hour), OnUncertain: "resend", ResendAfter: fiveMinutes,
-			PhoneLimitBy: "sign", Batch: 1, BatchWithin: gather, Numbers: NumbersInternational, OnWithdrawn: WithdrawnPark,
+			PhoneLimitBy: "sign", Batch: 1, BatchWithin: batchWait, Numbers: NumbersInternational, OnWithdrawn: WithdrawnPark,
 			OffHours: OffHoursExtend, OnLimit: LimitEnd,
 		},
 	}

@@ -14,9 +14,9 @@ import (
 
 // A PolicySource is the content of a policy file, or of the *.yaml files in a directory.
 type PolicySource struct {
-	Files    []string // paths, in the order of their names
+	Files    []string // paths of the files, sorted by name
 	contents [][]byte
-	dir      string // empty for a single file
+	dir      string // the directory, or "" if the source is a single file
 }
 
 // ReadPolicy returns the document in a policy file or directory. See [PolicySource.Document].
@@ -104,15 +104,15 @@ func (s PolicySource) Document() ([]byte, error) {
 	return b.Bytes(), err
 }
 
-// A policyJoin merges the YAML trees of several files. In the merged tree, each file has its own
-// range of line numbers.
+// A policyJoin merges the YAML trees of several files. It adds a different offset to the line
+// numbers of each file. A line number in the merged tree therefore also identifies the file.
 type policyJoin struct {
 	root    *yaml.Node
 	files   []*checker
 	offsets []int               // for each file, the number that is added to its line numbers
 	next    int                 // offset of the next file
-	owners  map[string]*checker // first file that has a top-level key
-	keys    map[string]int      // index of a top-level key in root.Content
+	owners  map[string]*checker // for each top-level key, the first file that sets it
+	keys    map[string]int      // for each top-level key, its index in root.Content
 }
 
 func (j *policyJoin) add(file string, content []byte) {
@@ -147,8 +147,8 @@ func (j *policyJoin) add(file string, content []byte) {
 }
 
 // prepareForJoin adds offset to all line numbers. It also removes comments, quotes block
-// scalars, and replaces empty values with "null". The YAML encoder does not always reproduce
-// the original forms.
+// scalars, and replaces empty values with "null", because the YAML encoder does not always
+// write these forms correctly.
 func prepareForJoin(n *yaml.Node, offset int) {
 	n.Line += offset
 	n.HeadComment, n.LineComment, n.FootComment = "", "", ""

@@ -46,6 +46,6 @@ func TestDirectoryErrorsNameFileAndLine(t *testing.T) {
 		}
 	}
 	if _, err := LoadPolicy(t.TempDir()); err == nil || !strings.Contains(err.Error(), "no *.yaml") {
-		t.Errorf("error for an empty directory = %v, want one about missing files", err)
+		t.Errorf("empty directory: error = %v, want it to say that there is no *.yaml file", err)
 	}
 }

@@ -6,7 +6,7 @@ import (
 	"slices"
 )
 
-// Warnings returns the settings of a valid policy that are probably mistakes, one line each.
+// Warnings returns one line for each setting that is valid but probably a mistake.
 func (p *Policy) Warnings() []string {
 	promotions := map[string]bool{}
 	classOf := make(map[string]string, len(p.Templates))
@@ -16,9 +16,9 @@ func (p *Policy) Warnings() []string {
 		promotions[t.Class] = promotions[t.Class] || p.IsPromotion(t)
 	}
 	w := secondWayWarnings(p)
-	for _, name := range slices.Sorted(maps.Keys(promotions)) { // all classes that have a template
+	for _, name := range slices.Sorted(maps.Keys(promotions)) { // The map has an entry for every class that a template uses.
 		class := p.Classes[name]
-		hours, _ := ParseHours(class.Hours) // the policy is valid
+		hours, _ := ParseHours(class.Hours) // This cannot fail in a valid policy.
 		if promotions[name] && !hours.within(PromotionHours()) {
 			w = append(w, fmt.Sprintf(`classes.%s.hours: Alibaba Cloud takes promotions only from 8:00 to 20:00 (UTC+8); set hours: "08:00-20:00", or a part of these hours`, name))
 		}

@@ -90,7 +90,9 @@ func (c *policyCheck) checkAccountRoutes() {
 	}
 }
 
-// checkPercentages checks that each route of an account can get exactly its percentage.
+// checkPercentages checks the "percent" values of an account that has several routes with that
+// key. The sum must be 100. It can be lower if a route without "percent" takes the remaining
+// messages.
 func (c *policyCheck) checkPercentages(key string, a *Account) {
 	var names []string
 	sum, hasOthers := 0, false
@@ -108,7 +110,7 @@ func (c *policyCheck) checkPercentages(key string, a *Account) {
 	}
 }
 
-// Serves reports whether the route is one of the account's routes.
+// Serves reports whether the account may use the route.
 func (r *Route) Serves(a *Account) bool {
 	return r.Name == a.Route || slices.Contains(a.Routes, r.Name) || a.Route == "" && len(a.Routes) == 0 && !r.OnlyNamed
 }

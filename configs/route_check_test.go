@@ -23,7 +23,7 @@ accounts: [{system_id: shop, password_hash: "$argon2id$v=19$m=19456,t=2,p=1$AAAA
 		{"b${y}", "", "", "${y} gets no value"},
 	} {
 		if _, err := ParsePolicy("policy", fmt.Appendf(nil, policy, tt.approved, tt.a, tt.b)); !strings.Contains(fmt.Sprint(err), tt.want) {
-			t.Errorf("%+v: error = %v", tt, err)
+			t.Errorf("case %+v: unexpected result of ParsePolicy: %v", tt, err)
 		}
 	}
 }

@@ -8,7 +8,7 @@ import (
 	"strings"
 )
 
-// The kinds of routes.
+// The route key "kind" accepts these values.
 const (
 	KindDysmsapi   = "dysmsapi"    // Alibaba Cloud's SMS API
 	KindSMPP       = "smpp"        // a message centre that this system binds to as an ESME
@@ -19,7 +19,8 @@ const (
 // routeKindNames lists the values of the route key "kind".
 var routeKindNames = []string{KindDysmsapi, KindSMPP, KindTencent, KindAliyunIntl}
 
-// Each of these credential sources serves only the route kind of the same name.
+// These credential sources are specific to one provider. For example, only routes of kind
+// "smpp" can use the source "smpp".
 const (
 	SourceSMPP    = "smpp"
 	SourceTencent = "tencent"
@@ -27,11 +28,11 @@ const (
 
 // routeKinds holds the properties of each kind of route.
 var routeKinds = map[string]struct {
-	company  string // empty if it depends on the route
+	company  string // the provider's name; empty for SMPP, where it differs by route
 	endpoint string // the default endpoint
 	source   string // the required credential source; empty = any source of Alibaba Cloud keys
-	catalog  bool   // see Route.HasCatalog
-	batches  bool   // see Route.Batches
+	catalog  bool   // whether the provider can list its approved templates
+	batches  bool   // whether one call can send several messages
 }{
 	KindDysmsapi:   {company: "Alibaba Cloud", endpoint: "dysmsapi.aliyuncs.com", catalog: true, batches: true},
 	KindAliyunIntl: {company: "Alibaba Cloud", endpoint: "dysmsapi.ap-southeast-1.aliyuncs.com"},
@@ -40,13 +41,14 @@ var routeKinds = map[string]struct {
 	RouteDryRun:    {batches: true},
 }
 
-// kindSources lists the credential sources that serve only one kind of route. Each reads a file.
+// kindSources lists the credential sources that are specific to one kind of route. All of them
+// read their secrets from a file.
 func kindSources() []string {
 	return slices.DeleteFunc(slices.Clone(routeKindNames), func(kind string) bool { return routeKinds[kind].source == "" })
 }
 
-// Company names the company that operates the route. Both sites of Alibaba Cloud are one
-// company. SMPP routes belong to the same company if their key "account" is equal.
+// Company returns the name of the route's provider. Alibaba Cloud's Chinese and international
+// sites count as one company. For an SMPP route, the name is the value of the key "account".
 func (r *Route) Company() string { return cmp.Or(routeKinds[r.Kind].company, r.Account) }
 
 // HasCatalog reports whether the route's provider can list its approved templates.
@@ -86,7 +88,8 @@ func (c *policyCheck) checkTencent(key string, r *Route) {
 		c.addf(key+".tencent.region", "%s is not a region; allowed: a name such as ap-guangzhou", quote(s.Region))
 	}
 	c.checkSenderID(key+".tencent.sender_id", s.SenderID)
-	// Catalogs are stored by account name, so two companies must not share a name.
+	// A provider's list of approved templates is stored under the account name. Two providers
+	// must therefore use different account names.
 	if i := slices.IndexFunc(c.Routes, func(o Route) bool { return o.Kind != r.Kind && o.Account == r.Account }); i >= 0 {
 		c.addf(key+".account", "%s is also the account of route %s, which has another kind; use separate credentials and account names", quote(r.Account), quote(c.Routes[i].Name))
 	}

@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// Values of RouteSMPP's keys.
+// These are the values of RouteSMPP.Long, RouteSMPP.ReceiptIDs and RouteSMPP.Signature.
 const (
 	LongParts      = "parts"
 	LongPayload    = "payload"

@@ -1,7 +1,7 @@
 package configs
 
-// RoutedTemplates returns a function that reports whether any selected route can send a
-// template. The argument selects the routes.
+// RoutedTemplates selects the routes for which chosen returns true. The returned function
+// reports whether any of these routes can send the template with the given code.
 func (p *Policy) RoutedTemplates(chosen func(*Route) bool) func(code string) bool {
 	all, listed := false, map[string]bool{}
 	for i := range p.Routes {

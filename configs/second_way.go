@@ -5,7 +5,8 @@ import (
 	"slices"
 )
 
-// secondWayWarnings reports the settings that prevent the second SMS of second_way.
+// secondWayWarnings warns about accounts that set second_way but have only one provider. The
+// option resends a one-time code through another provider, so it needs two.
 func secondWayWarnings(p *Policy) (w []string) {
 	for i := range p.Accounts {
 		a := &p.Accounts[i]

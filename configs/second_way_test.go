@@ -9,11 +9,11 @@ func TestSecondWayWarnings(t *testing.T) {
 		Classes:  map[string]Class{ClassOTP: {PhoneLimits: []PhoneLimit{{Per: "minute", Limit: 1}}}},
 	}
 	if w := p.Warnings(); len(w) != 1 {
-		t.Errorf("warnings = %q, want one about the providers", w)
+		t.Errorf("warnings with one provider = %q, want exactly one warning", w)
 	}
 	p.Routes[1].Kind = KindTencent
 	if w := p.Warnings(); len(w) != 0 {
-		t.Errorf("warnings after the correction = %q, want none", w)
+		t.Errorf("warnings with two providers = %q, want none", w)
 	}
 }
 

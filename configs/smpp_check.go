@@ -8,25 +8,25 @@ import (
 func (n *Node) checkSMPP(c *checker) {
 	s := &n.SMPP
 	c.systemID("smpp.system_id", s.SystemID)
-	const most = 1_000_000
-	c.between("smpp.max_sessions", s.MaxSessions, 1, most)
-	c.between("smpp.max_unbound", s.MaxUnbound, 1, most)
+	const maxValue = 1_000_000
+	c.between("smpp.max_sessions", s.MaxSessions, 1, maxValue)
+	c.between("smpp.max_unbound", s.MaxUnbound, 1, maxValue)
 	if s.MaxUnbound > s.MaxSessions {
 		c.addf("smpp.max_unbound", "%d is more than smpp.max_sessions (%d)", s.MaxUnbound, s.MaxSessions)
 	}
-	c.between("smpp.max_unbound_per_address", s.MaxUnboundPerAddress, 1, most)
-	c.between("smpp.max_buffered", s.MaxBuffered, 1, most)
-	const hour, least = Duration(time.Hour), Duration(100 * time.Millisecond)
-	c.durationBetween("smpp.bind_timeout", s.BindTimeout, least, hour)
-	c.durationBetween("smpp.enquire_link", s.EnquireLink, least, hour)
-	c.durationBetween("smpp.response_timeout", s.ResponseTimeout, least, hour)
-	c.durationBetween("smpp.write_timeout", s.WriteTimeout, least, hour)
+	c.between("smpp.max_unbound_per_address", s.MaxUnboundPerAddress, 1, maxValue)
+	c.between("smpp.max_buffered", s.MaxBuffered, 1, maxValue)
+	const hour, minTimer = Duration(time.Hour), Duration(100 * time.Millisecond)
+	c.durationBetween("smpp.bind_timeout", s.BindTimeout, minTimer, hour)
+	c.durationBetween("smpp.enquire_link", s.EnquireLink, minTimer, hour)
+	c.durationBetween("smpp.response_timeout", s.ResponseTimeout, minTimer, hour)
+	c.durationBetween("smpp.write_timeout", s.WriteTimeout, minTimer, hour)
 	s.TLS.check(c)
 	s.Proxy.check(c)
 }
 
-// check validates the TLS listener. It allows unused file names, so an operator can switch TLS
-// off by clearing only smpp.tls.listen.
+// check validates the settings of the TLS listener. The file names may stay set while the
+// listener is off. An operator therefore only has to clear smpp.tls.listen to disable TLS.
 func (t *SMPPTLS) check(c *checker) {
 	if t.Listen != "" {
 		for _, file := range []struct{ key, path string }{{"cert_file", t.CertFile}, {"key_file", t.KeyFile}} {

@@ -12,10 +12,10 @@ import (
 func TestSMPPListeners(t *testing.T) {
 	const files = ", cert_file: c, key_file: k}"
 	for _, tt := range []struct{ name, smpp, fault string }{
-		{"TLS beside plain", `tls: {listen: "0.0.0.0:3550"` + files, ""},
+		{"listeners with and without TLS", `tls: {listen: "0.0.0.0:3550"` + files, ""},
 		{"TLS alone", `listen: "", tls: {listen: "0.0.0.0:3550"` + files, ""},
 		{"TLS 1.3, clients with certificates", `tls: {listen: ":3550", minimum: 1.3, clients: required, client_ca: a` + files, ""},
-		{"files of a listener that is switched off", `tls: {listen: ""` + files, ""},
+		{"certificate files are set but TLS is off", `tls: {listen: ""` + files, ""},
 		{"both on port 0", `listen: "127.0.0.1:0", tls: {listen: "127.0.0.1:0"` + files, ""},
 		{"no listener", `listen: ""`, "smpp.listen"},
 	} {
@@ -40,7 +40,7 @@ func TestTLSFilesAreResolved(t *testing.T) {
 	}
 	got := []string{n.SMPP.TLS.CertFile, n.SMPP.TLS.KeyFile, n.SMPP.TLS.ClientCA}
 	if want := []string{filepath.Join(dir, "cert.pem"), "/run/credentials/x/key", "/etc/ca.pem"}; !slices.Equal(got, want) {
-		t.Errorf("got %q, want %q", got, want)
+		t.Errorf("resolved paths = %q, want %q", got, want)
 	}
 }
 
@@ -50,7 +50,7 @@ func TestProxyNetworks(t *testing.T) {
 		t.Fatal(err)
 	}
 	if got, want := fmt.Sprint(n.SMPP.Proxy.Networks()), "[192.0.2.7/32 10.0.0.0/8 2001:db8::/32 ::/0]"; got != want {
-		t.Errorf("got %s, want %s", got, want)
+		t.Errorf("Networks() = %s, want %s", got, want)
 	}
 	if w := n.Warnings(); len(w) != 1 || !strings.HasPrefix(w[0], "smpp.proxy.from: ::/0") {
 		t.Errorf("warnings: got %q, want one about ::/0", w)

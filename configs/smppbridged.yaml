@@ -58,11 +58,12 @@ smpp:
 
 # The admin listener: /metrics, /healthz, /readyz, /v1, /debug/pprof.
 http:
-  # keep it on loopback until the cluster has users (ACCESS.md); default 127.0.0.1:9775
+  # address of the admin listener; keep it on loopback until you have created users (see ACCESS.md);
+  # default 127.0.0.1:9775
   listen: 127.0.0.1:9775
-  # host names that the listener answers to, besides IP addresses and localhost
+  # host names that are accepted in the Host header, in addition to IP addresses and localhost
   names: []
-  # with these files, the port speaks only TLS
+  # if these files are set, the listener accepts only HTTPS
   tls:
     # PEM files; paths and reloading work as in smpp.tls
     cert_file: ""
@@ -95,7 +96,7 @@ audit:
 api:
   # address of the HTTP API, usually with port 8775; empty = no HTTP API
   listen: ""
-  # with these files, the port speaks only TLS
+  # if these files are set, the listener accepts only HTTPS
   tls:
     # PEM file with the certificate chain; paths and reloading work as in smpp.tls
     cert_file: ""
@@ -124,8 +125,8 @@ callback:
   # addresses and networks (CIDR) that are allowed to push reports; behind a proxy, list the proxy's address; empty =
   # any
   from: []
-  # if a commit is slow, acknowledge the push as soon as a majority of the nodes has it on disk; false = always wait for
-  # the commit; default true
+  # if the Raft commit of pushed reports is slow, acknowledge them as soon as a majority of the
+  # nodes has saved them to disk; false = always wait for the commit; default true
   spool: true
 
 # Raft and the connections between nodes. A single node is also a cluster. To add nodes, see cluster/README.md.
@@ -135,9 +136,11 @@ cluster:
   listen: 127.0.0.1:7775
   # host:port that the other nodes dial; empty = the listen address
   advertise: ""
-  # part of every OutId, 1 to 8 characters of a-z and 0-9; read only when a cluster is created; empty = random
+  # identifies this cluster in the message ids sent to Alibaba Cloud (OutId); 1 to 8 characters of
+  # a-z and 0-9; read only when a cluster is created; empty = random
   cluster_id: ""
-  # create a new cluster if the node has no data; false = wait to be joined to a cluster; default true
+  # create a new cluster if the node has no data; false = wait until the node is added to a cluster;
+  # default true
   bootstrap: true
   # mutual TLS between nodes; empty = no encryption
   tls:
@@ -148,13 +151,15 @@ cluster:
     cert_file: ""
     # the private key; other users must not be able to read it
     key_file: ""
-    # the CA of the nodes; if it also signs other certificates, set the key "names" too
+    # the CA that signs the nodes' certificates; if it also signs other certificates, restrict
+    # access with "names"
     ca_file: ""
     # a node's certificate must have one of these names (DNS or CN); empty = accept every certificate from the CA
     names: []
   # allow unencrypted traffic outside loopback; anyone who can connect can then read and write the state; default false
   insecure: false
-  # do not raise the cluster version, for example until the policy is ready for an upgrade; default false
+  # keep the current cluster version after all nodes are upgraded, for example to adapt the policy
+  # first; default false
   hold_version: false
 
 # The policy file.

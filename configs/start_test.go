@@ -34,6 +34,6 @@ func TestStarterPolicyLacksOnlyAPassword(t *testing.T) {
 	}
 	text = bytes.Replace(text, []byte("HASH"), []byte(reference.Accounts[0].PasswordHash), 1)
 	if _, err := ParsePolicy("start", text); err != nil {
-		t.Errorf("with a hash: %v", err)
+		t.Errorf("the policy is still invalid after a password hash was added: %v", err)
 	}
 }

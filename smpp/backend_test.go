@@ -11,8 +11,8 @@ import (
 	"smppbridge/smpp"
 )
 
-// backend is the Backend of most tests. Dialogues select its behaviour by system_id and
-// destination address.
+// backend is the Backend of most tests. Special system_ids such as "slow" and destinations such
+// as "throttled" change its behaviour.
 type backend struct {
 	mu       sync.Mutex
 	session  *smpp.Session   // the most recently bound session
@@ -76,7 +76,7 @@ func (b *backend) SubmitSM(s *smpp.Session, r smpp.Request, m *smpp.SubmitSM) {
 	})
 }
 
-// lastIDLocked is the message_id of the message accepted last.
+// lastIDLocked returns the message_id of the most recently accepted message.
 func (b *backend) lastIDLocked() string { return fmt.Sprintf("%08x", b.answered) }
 
 // answerLater responds immediately if b.hold is false. Otherwise the response stays pending

@@ -105,16 +105,16 @@ func BenchmarkDecodeText(b *testing.B) {
 	}
 }
 
-// atOnce is a minimal backend that responds immediately.
-type atOnce struct{}
+// instantBackend is a minimal backend that responds immediately.
+type instantBackend struct{}
 
-func (atOnce) Bind(context.Context, *Session, *Bind) (Options, error) { return Options{}, nil }
-func (atOnce) Closed(*Session)                                        {}
-func (atOnce) Handle(s *Session, r Request, _ PDU) {
+func (instantBackend) Bind(context.Context, *Session, *Bind) (Options, error) { return Options{}, nil }
+func (instantBackend) Closed(*Session)                                        {}
+func (instantBackend) Handle(s *Session, r Request, _ PDU) {
 	s.Respond(r, StatusInvCmdID, "", 0)
 }
 
-func (atOnce) SubmitSM(s *Session, r Request, _ *SubmitSM) {
+func (instantBackend) SubmitSM(s *Session, r Request, _ *SubmitSM) {
 	s.Respond(r, StatusOK, "00000000ab", uint64(r.Sequence))
 }
 
@@ -124,7 +124,7 @@ func BenchmarkSession(b *testing.B) {
 	if err != nil {
 		b.Fatal(err)
 	}
-	srv := NewServer(Config{}, atOnce{})
+	srv := NewServer(Config{}, instantBackend{})
 	ctx, cancel := context.WithCancel(context.Background())
 	done := make(chan error, 1)
 	go func() { done <- srv.Serve(ctx, l) }()
@@ -179,7 +179,7 @@ func BenchmarkIdleSession(b *testing.B) {
 	if err != nil {
 		b.Fatal(err)
 	}
-	srv := NewServer(Config{MaxUnbound: 10000}, atOnce{})
+	srv := NewServer(Config{MaxUnbound: 10000}, instantBackend{})
 	ctx, cancel := context.WithCancel(context.Background())
 	done := make(chan error, 1)
 	go func() { done <- srv.Serve(ctx, l) }()

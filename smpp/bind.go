@@ -5,9 +5,9 @@ type BindType uint8
 
 // The three kinds of bind (SMPP 3.4, 2.2).
 const (
-	Transmitter BindType = iota + 1 // the ESME submits
-	Receiver                        // the ESME receives
-	Transceiver                     // both
+	Transmitter BindType = iota + 1 // The ESME only submits messages.
+	Receiver                        // The ESME only receives messages.
+	Transceiver                     // The ESME submits and receives messages.
 )
 
 // String returns transmitter, receiver or transceiver.
@@ -23,7 +23,7 @@ func (t BindType) String() string {
 	return "none"
 }
 
-// CommandID returns the request that makes a bind of type t.
+// CommandID returns the command_id of the bind request for type t.
 func (t BindType) CommandID() CommandID {
 	switch t {
 	case Transmitter:
@@ -58,7 +58,7 @@ type Bind struct {
 	AddressRange     string
 }
 
-// CommandID depends on the bind's type.
+// CommandID returns the command_id that corresponds to m.Type.
 func (m *Bind) CommandID() CommandID { return m.Type.CommandID() }
 
 // AppendBody appends the encoded body to b.
@@ -77,9 +77,9 @@ func (m *Bind) Check() error {
 		fieldSystemType.check(m.SystemType), fieldAddressRange.check(m.AddressRange))
 }
 
-// decode does not change m.Type. Some clients omit system_type, or end the bind after the
-// password. Both forms are accepted. Bytes after address_range are ignored, because a bind has
-// no optional parameters.
+// decode reads all fields except m.Type. It tolerates clients that omit system_type or end the
+// PDU after the password. It ignores bytes after address_range, because a bind has no optional
+// parameters.
 func (m *Bind) decode(body string) error {
 	c := cursor{rest: body}
 	m.SystemID = c.cstring(&fieldSystemID)
@@ -116,7 +116,7 @@ type BindResp struct {
 	TLVs     TLVs
 }
 
-// CommandID depends on the bind's type.
+// CommandID returns the command_id that corresponds to m.Type.
 func (m *BindResp) CommandID() CommandID { return m.Type.CommandID() | respBit }
 
 // AppendBody appends the encoded body to b.
@@ -125,7 +125,7 @@ func (m *BindResp) AppendBody(b []byte) []byte {
 	return append(b, m.TLVs...)
 }
 
-// decode accepts an empty body, as in an error response (SMPP 3.4, 4.1.2).
+// decode also accepts an empty body, because an error response has no body (SMPP 3.4, 4.1.2).
 func (m *BindResp) decode(body string) error {
 	if body == "" {
 		return nil

@@ -5,17 +5,18 @@ import (
 	"slices"
 )
 
-// Limits of a session's share, in bytes. The share is the amount of output that one session may
-// buffer.
+// A session's share is the number of output bytes that it may buffer. Half of
+// Config.MaxBuffered is divided equally among the open sessions, within the limits minShare and
+// maxShare.
 //
-// Half of Config.MaxBuffered is divided equally among the open sessions. A session stops
-// reading requests when its unwritten output reaches half of its share. It refuses deliver_sm
-// only when the whole share is used. So a flood of submits cannot block receipts.
+// A session stops reading requests when its unwritten output reaches half of its share. The
+// other half stays free for deliver_sm, so responses to a flood of submits cannot block
+// receipts.
 //
-// The total can still exceed MaxBuffered in three ways:
+// The total of all buffers can still exceed MaxBuffered in three cases:
 //
-//   - Output was queued earlier, when the shares were larger.
-//   - The backend responds to the requests that are already in the windows.
+//   - A session queued its output when there were fewer sessions and its share was larger.
+//   - A session has stopped reading, but the backend still responds to earlier requests.
 //   - Long PDUs arrive slowly and stay in the read buffers.
 //
 // The server then closes the sessions with the largest buffers.
@@ -45,11 +46,11 @@ func (s *Session) held() int64 {
 	if s.state == stateClosed {
 		return 0
 	}
-	return int64(s.heldLocked() + s.frames.beyondIdle())
+	return int64(s.heldLocked() + s.frames.extraBufferSize())
 }
 
-// enforceBufferLimit sums the buffers of the listener's sessions at each tick. It closes sessions if the
-// total of all listeners exceeds MaxBuffered.
+// enforceBufferLimit runs periodically and adds up the buffered bytes of this listener's
+// sessions. It closes sessions if the total of all listeners exceeds MaxBuffered.
 func (v *serving) enforceBufferLimit(sessions []*Session) {
 	var sum int64
 	for _, sess := range sessions {
@@ -67,35 +68,35 @@ func (v *serving) enforceBufferLimit(sessions []*Session) {
 func (s *Server) closeLargest(v *serving) (ours int64) {
 	type holder struct {
 		*Session
-		octets int64
+		size int64
 	}
 	s.mu.Lock()
 	sessions := s.snapshotLocked()
 	s.mu.Unlock()
 	holders := make([]holder, 0, len(sessions))
-	over := -int64(s.cfg.MaxBuffered) // Recount, because the sums of other listeners may be stale.
+	over := -int64(s.cfg.MaxBuffered) // Count again, because s.buffered may be out of date.
 	for _, sess := range sessions {
 		h := holder{sess, sess.held()}
-		over += h.octets
+		over += h.size
 		holders = append(holders, h)
 	}
-	slices.SortFunc(holders, func(a, b holder) int { return cmp.Compare(b.octets, a.octets) })
+	slices.SortFunc(holders, func(a, b holder) int { return cmp.Compare(b.size, a.size) })
 	for _, h := range holders {
-		if over <= 0 || h.octets == 0 {
+		if over <= 0 || h.size == 0 {
 			break
 		}
-		h.cut(endBuffers, nil)
-		over -= h.octets
+		h.abort(endBuffers, nil)
+		over -= h.size
 		if h.serving == v {
-			ours += h.octets
+			ours += h.size
 		}
 	}
 	return ours
 }
 
 // hold records this listener's buffered bytes, and updates the total in Server.buffered.
-func (v *serving) hold(octets int64) {
-	sum := v.srv.buffered.Add(octets - v.held)
+func (v *serving) hold(size int64) {
+	sum := v.srv.buffered.Add(size - v.held)
 	v.srv.metrics.buffered.Set(float64(sum))
-	v.held = octets
+	v.held = size
 }

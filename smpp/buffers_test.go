@@ -40,8 +40,8 @@ func (b *fillingBackend) Bind(_ context.Context, s *smpp.Session, _ *smpp.Bind) 
 
 var long = &smpp.DeliverSM{SourceAddr: "86", TLVs: smpp.TLVs("").With(smpp.TagMessagePayload, strings.Repeat("x", 1000))}
 
-// stuff queues deliver_sm on each session until the session refuses one.
-func (b *fillingBackend) stuff(t *testing.T) {
+// fill queues deliver_sm PDUs on each session until the session refuses one.
+func (b *fillingBackend) fill(t *testing.T) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	for _, s := range b.sessions {
@@ -84,14 +84,14 @@ func TestSlowReadersStayWithinTheBound(t *testing.T) {
 	for range readers {
 		dial().MustBind(smpp.Receiver, "test", "secret")
 	}
-	b.stuff(t)
+	b.fill(t)
 	var took []time.Duration
 	for range 300 {
 		start := time.Now()
 		good.Send(hello)
 		good.Expect(smpp.SubmitSMRespID)
 		took = append(took, time.Since(start))
-		b.stuff(t)
+		b.fill(t)
 	}
 	slices.Sort(took)
 	// Use the median, because a busy machine may delay single responses.
@@ -117,10 +117,10 @@ func TestSlowReadersStayWithinTheBound(t *testing.T) {
 	}
 	grown := int64(memory()) - int64(before)
 	t.Logf("buffered bytes = %.0f, memory growth = %d bytes, slowest response = %v", held, grown, took[len(took)-1])
-	// Up to half of a buffer's capacity can be unused. Each session, with its ESME, needs
-	// another 24 KiB.
-	if most := int64(bound + readers*24<<10); grown > most {
-		t.Errorf("memory growth = %d bytes, want at most %d", grown, most)
+	// The expected output is half of the bound, but buffers can allocate twice their length.
+	// Each session and its ESME need another 24 KiB.
+	if limit := int64(bound + readers*24<<10); grown > limit {
+		t.Errorf("memory growth = %d bytes, want at most %d", grown, limit)
 	}
 }
 
@@ -132,8 +132,9 @@ func memory() uint64 {
 	return m.HeapAlloc + m.StackInuse
 }
 
-// The first sessions get large shares of the buffer memory and fill them. When more sessions
-// arrive, the total exceeds MaxBuffered.
+// While there are few sessions, each may buffer a lot of output. As more sessions fill their
+// buffers, the total exceeds MaxBuffered. The server must then close the sessions with the
+// largest buffers.
 func TestThoseThatHoldMostAreCut(t *testing.T) {
 	const bound = 2 << 20
 	reg := prometheus.NewRegistry()
@@ -155,7 +156,7 @@ func TestThoseThatHoldMostAreCut(t *testing.T) {
 		for range 30 {
 			e := dial()
 			e.MustBind(smpp.Receiver, "test", "secret")
-			b.stuff(t)
+			b.fill(t)
 			slow = append(slow, e)
 		}
 		time.Sleep(time.Second)
@@ -168,7 +169,7 @@ func TestThoseThatHoldMostAreCut(t *testing.T) {
 			t.Errorf("closed sessions = %v (error %v), want 1 to 6", cut, err)
 		}
 		slow[0].ExpectClosed()
-		for _, e := range []*smpptest.ESME{good, slow[len(slow)-1]} { // These sessions have small buffers.
+		for _, e := range []*smpptest.ESME{good, slow[len(slow)-1]} { // These sessions buffer little and must stay open.
 			go func() { _, _ = io.Copy(io.Discard, e.Conn()) }()
 			e.Send(&smpp.EnquireLink{})
 		}
@@ -287,24 +288,24 @@ func TestIdleBindsAreCheap(t *testing.T) {
 	}
 	ours := newAuthority(t)
 	for _, tt := range []struct {
-		name string
-		tr   smpp.Transport
-		most uint64
+		name  string
+		tr    smpp.Transport
+		limit uint64
 	}{
 		{"plain", smpp.Transport{}, 24 << 10},
 		{"TLS", smpp.Transport{TLS: load(t, ours.files(t, "centre")).Config()}, 64 << 10},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			const binds = 300
-			_, addr := through(t, smpp.Config{}, tt.tr)
+			_, addr := serveTransport(t, smpp.Config{}, tt.tr)
 			before := memory()
 			for range binds {
 				idleBind(t, addr, tt.tr.TLS != nil)
 			}
 			var each uint64
 			err := eventually(func() error { // The server frees idle buffers after two ticks of its timer.
-				if each = (memory() - before) / binds; each > tt.most {
-					return fmt.Errorf("bytes per bind = %d, want at most %d", each, tt.most)
+				if each = (memory() - before) / binds; each > tt.limit {
+					return fmt.Errorf("bytes per bind = %d, want at most %d", each, tt.limit)
 				}
 				return nil
 			})

@@ -13,7 +13,7 @@ type CancelSM struct {
 	DestinationAddr string
 }
 
-// CommandID is cancel_sm.
+// CommandID returns the command_id of cancel_sm.
 func (*CancelSM) CommandID() CommandID { return CancelSMID }
 
 // AppendBody appends the encoded body to b.
@@ -52,5 +52,5 @@ func (m *CancelSM) decode(body string) error {
 // A CancelSMResp answers a CancelSM (SMPP 3.4, 4.9.2).
 type CancelSMResp struct{ noBody }
 
-// CommandID is cancel_sm_resp.
+// CommandID returns the command_id of cancel_sm_resp.
 func (*CancelSMResp) CommandID() CommandID { return CancelSMRespID }

@@ -50,7 +50,7 @@ func (id CommandID) Response() (CommandID, bool) {
 	return id | respBit, true
 }
 
-// String returns the standard's name of id.
+// String returns the name of the command in the SMPP specification.
 func (id CommandID) String() string {
 	if i := id.index(); i != commandOther {
 		return commandNames[i]
@@ -71,10 +71,10 @@ func ParseCommandID(name string) (CommandID, bool) {
 // commandOther is the index of every command_id that is not in commandIDs.
 const commandOther = 27
 
-// index returns the position of id in arrays of counters.
+// index returns the position of id in commandIDs, or commandOther.
 func (id CommandID) index() int {
 	switch id {
-	case SubmitSMID: // The frequent commands come first.
+	case SubmitSMID: // The most frequent commands avoid the linear search.
 		return 7
 	case SubmitSMRespID:
 		return 8

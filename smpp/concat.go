@@ -4,13 +4,14 @@ import "encoding/binary"
 
 // A Concat identifies one part of a multipart message.
 type Concat struct {
-	Ref   uint16 // the same for all parts
+	Ref   uint16 // reference number, shared by all parts of the message
 	Total uint8  // number of parts
 	Seq   uint8  // number of this part, starting at 1
 	Wide  bool   // true if Ref has 16 bits; 8-bit and 16-bit references never match each other
 }
 
-// Information elements of a user data header (3GPP TS 23.040, 9.2.3.24).
+// These identifiers mark the concatenation elements in a user data header (3GPP TS 23.040,
+// 9.2.3.24).
 const (
 	ieConcat8  = 0x00
 	ieConcat16 = 0x08
@@ -33,7 +34,7 @@ func ParseUDH(esmClass byte, octets string) (c Concat, rest string, err error) {
 	header, rest := octets[1:n], octets[n:]
 	for header != "" {
 		if len(header) < 2 || int(header[1]) > len(header)-2 {
-			return Concat{}, "", statusErrorf(StatusInvEsmClass, "an element reaches beyond the user data header")
+			return Concat{}, "", statusErrorf(StatusInvEsmClass, "an element extends past the end of the user data header")
 		}
 		id, value := header[0], header[2:2+int(header[1])]
 		header = header[2+len(value):]
@@ -43,20 +44,20 @@ func ParseUDH(esmClass byte, octets string) (c Concat, rest string, err error) {
 		case id == ieConcat16 && len(value) == 4:
 			c = Concat{Ref: uint16(value[0])<<8 | uint16(value[1]), Total: value[2], Seq: value[3], Wide: true}
 		case id == ieConcat8 || id == ieConcat16:
-			return Concat{}, "", statusErrorf(StatusInvEsmClass, "a concatenation element of %d octets", len(value))
+			return Concat{}, "", statusErrorf(StatusInvEsmClass, "the concatenation element has an invalid length of %d octets", len(value))
 		default:
 			continue
 		}
 		if !c.valid() {
-			return Concat{}, "", statusErrorf(StatusInvEsmClass, "part %d of %d", c.Seq, c.Total)
+			return Concat{}, "", statusErrorf(StatusInvEsmClass, "part number %d is invalid for a message of %d parts", c.Seq, c.Total)
 		}
 	}
 	return c, rest, nil
 }
 
-// valid reports whether Seq is in range. TS 23.040 allows a phone to ignore an invalid
-// concatenation element. A gateway must refuse the part instead, because it would otherwise
-// send that part as a complete message.
+// valid reports whether Seq is between 1 and Total. TS 23.040 allows a phone to ignore an
+// invalid concatenation element. If a gateway did that, it would forward one part as if it were
+// the whole message.
 func (c Concat) valid() bool { return c.Seq >= 1 && c.Seq <= c.Total }
 
 // AppendUDH encodes c as a user data header and appends it to b.
@@ -77,19 +78,19 @@ func (t TLVs) sar() (Concat, error) {
 		return Concat{}, nil
 	}
 	if !ok1 || !ok2 || !ok3 {
-		return Concat{}, statusErrorf(StatusMissingOptParam, "not all three of the sar_ parameters")
+		return Concat{}, statusErrorf(StatusMissingOptParam, "sar_msg_ref_num, sar_total_segments and sar_segment_seqnum must be sent together")
 	}
 	if len(ref) != 2 || len(total) != 1 || len(seq) != 1 {
 		return Concat{}, statusErrorf(StatusInvParLen, "a sar_ parameter has a wrong length")
 	}
 	c := Concat{Ref: binary.BigEndian.Uint16([]byte(ref)), Total: total[0], Seq: seq[0], Wide: true}
 	if !c.valid() {
-		return Concat{}, statusErrorf(StatusInvOptParamVal, "segment %d of %d", c.Seq, c.Total)
+		return Concat{}, statusErrorf(StatusInvOptParamVal, "segment number %d is invalid for a message of %d segments", c.Seq, c.Total)
 	}
 	return c, nil
 }
 
-// Segment calls [SubmitSM.SegmentIn] with the GSM alphabet for data_coding 0.
+// Segment is like [SubmitSM.SegmentIn] but assumes that data_coding 0 means the GSM alphabet.
 func (m *SubmitSM) Segment() (c Concat, payload string, ok bool, err error) {
 	return m.SegmentIn(AlphabetGSM7)
 }
@@ -109,7 +110,7 @@ func (m *SubmitSM) Segment() (c Concat, payload string, ok bool, err error) {
 //   - Both short_message and message_payload contain text (ESME_ROPTPARNOTALLWD).
 //   - The text needs a national language table (ESME_RINVDCS). In this case the other results
 //     are still valid, so the caller knows which part was refused.
-func (m *SubmitSM) SegmentIn(zero Alphabet) (c Concat, payload string, ok bool, err error) {
+func (m *SubmitSM) SegmentIn(defaultAlphabet Alphabet) (c Concat, payload string, ok bool, err error) {
 	payload = m.ShortMessage
 	if long, has := m.TLVs.Get(TagMessagePayload); has && long != "" {
 		if payload != "" {
@@ -129,5 +130,5 @@ func (m *SubmitSM) SegmentIn(zero Alphabet) (c Concat, payload string, ok bool, 
 		return Concat{}, "", false, err
 	}
 	header := payload[:len(payload)-len(text)]
-	return c, trimTerminator(m.DataCoding, zero, text), c.Total > 1, checkLanguage(m.DataCoding, header, text)
+	return c, trimTerminator(m.DataCoding, defaultAlphabet, text), c.Total > 1, checkLanguage(m.DataCoding, header, text)
 }

@@ -21,7 +21,7 @@ type DataSM struct {
 	TLVs               TLVs
 }
 
-// CommandID is data_sm.
+// CommandID returns the command_id of data_sm.
 func (*DataSM) CommandID() CommandID { return DataSMID }
 
 // AppendBody appends the encoded body to b.
@@ -59,8 +59,8 @@ func (m *DataSM) decode(body string) error {
 }
 
 // Submit converts m to a submit_sm. The parameter qos_time_to_live becomes validity_period
-// (SMPP 3.4, 5.3.2.9). Addresses that are too long for submit_sm are refused, because they
-// would not fit in a receipt either. The error is a *StatusError.
+// (SMPP 3.4, 5.3.2.9). A data_sm allows longer addresses than a submit_sm. Submit refuses such
+// addresses, because they would not fit in a receipt. The error is a *StatusError.
 func (m *DataSM) Submit() (SubmitSM, error) {
 	s := SubmitSM{
 		ServiceType:   m.ServiceType,
@@ -76,7 +76,7 @@ func (m *DataSM) Submit() (SubmitSM, error) {
 	switch {
 	case !ok:
 	case len(ttl) != 4:
-		return SubmitSM{}, statusErrorf(StatusInvParLen, "qos_time_to_live has %d octets", len(ttl))
+		return SubmitSM{}, statusErrorf(StatusInvParLen, "qos_time_to_live has %d octets instead of 4", len(ttl))
 	default:
 		s.ValidityPeriod = relativeTime(binary.BigEndian.Uint32([]byte(ttl)))
 	}
@@ -97,7 +97,7 @@ type DataSMResp struct {
 	TLVs      TLVs
 }
 
-// CommandID is data_sm_resp.
+// CommandID returns the command_id of data_sm_resp.
 func (*DataSMResp) CommandID() CommandID { return DataSMRespID }
 
 // AppendBody appends the encoded body to b.

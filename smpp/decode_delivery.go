@@ -28,5 +28,5 @@ func DecodeDelivery(h Header, body []byte) (*DeliverSM, error) {
 		}
 		return (*DeliverSM)(&m), err
 	}
-	return nil, firstError(err, statusErrorf(StatusInvCmdID, "%s is no delivery", h.ID))
+	return nil, firstError(err, statusErrorf(StatusInvCmdID, "%s is neither deliver_sm nor data_sm", h.ID))
 }

@@ -5,7 +5,7 @@ package smpp
 // replace_if_present_flag and sm_default_msg_id empty.
 type DeliverSM SubmitSM
 
-// CommandID is deliver_sm.
+// CommandID returns the command_id of deliver_sm.
 func (*DeliverSM) CommandID() CommandID { return DeliverSMID }
 
 // AppendBody appends the encoded body to b.
@@ -26,7 +26,7 @@ type DeliverSMResp struct {
 	TLVs      TLVs
 }
 
-// CommandID is deliver_sm_resp.
+// CommandID returns the command_id of deliver_sm_resp.
 func (*DeliverSMResp) CommandID() CommandID { return DeliverSMRespID }
 
 // AppendBody appends the encoded body to b.

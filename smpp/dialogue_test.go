@@ -19,9 +19,9 @@ import (
 	"smppbridge/smpp/smpptest"
 )
 
-// TestDialogues runs each dialogue in testdata on an in-memory connection with a fake clock.
-// Dialogues that never wait for the clock also run over TCP. This detects data that is lost
-// when the server closes too early.
+// Each dialogue file in testdata describes an exchange of PDUs. The test runs it on an
+// in-memory connection with a fake clock. Dialogues that do not wait for timers also run over
+// TCP, where closing a connection too early can lose data.
 func TestDialogues(t *testing.T) {
 	paths, err := filepath.Glob("testdata/*.txt")
 	if err != nil || len(paths) < 12 {
@@ -89,7 +89,7 @@ func serve(t testing.TB, srv *smpp.Server, l net.Listener) (stop func()) {
 			t.Error("Serve did not return")
 		}
 		if n := srv.Sessions(); n != 0 {
-			t.Errorf("%d sessions left after Serve", n)
+			t.Errorf("open sessions after Serve returned = %d, want 0", n)
 		}
 	}
 }
@@ -100,16 +100,16 @@ var errNames = map[string]error{
 	"ErrWindowFull": smpp.ErrWindowFull, "ErrNotReceiver": smpp.ErrNotReceiver,
 }
 
-// actions implements the dialogues' "!" lines.
+// actions returns the commands that a dialogue file can run in lines that begin with "!".
 func actions(srv *smpp.Server, b *backend, reg *prometheus.Registry) smpptest.Actions {
 	drained := make(chan error, 1)
 	probed := make(chan error, 1)
 	return smpptest.Actions{
 		"hold":    func([]string) error { b.mu.Lock(); defer b.mu.Unlock(); b.hold = true; return nil },
 		"answer":  func(args []string) error { return withInt(args, b.answer) },
-		"taken":   func(args []string) error { return withInt(args, func(n int) error { return b.reached(n, true) }) },
-		"waiting": func(args []string) error { return withInt(args, b.waits) },
-		"closed":  func(args []string) error { return withInt(args, func(n int) error { return b.reached(n, false) }) },
+		"taken":   func(args []string) error { return withInt(args, func(n int) error { return b.waitForCount(n, true) }) },
+		"waiting": func(args []string) error { return withInt(args, b.waitForPending) },
+		"closed":  func(args []string) error { return withInt(args, func(n int) error { return b.waitForCount(n, false) }) },
 		"close":   func([]string) error { b.session.Close(errors.New("outcome unknown")); return nil },
 		"drained": func([]string) error { return <-drained },
 		"drain": func([]string) error {
@@ -143,13 +143,13 @@ func withInt(args []string, do func(int) error) error {
 	return do(n)
 }
 
-// reached waits until a counter has the wanted value. The second argument selects the counter:
-// true for submits, false for closed sessions.
-func (b *backend) reached(want int, submits bool) error {
+// waitForCount waits until a counter has the wanted value. It checks the number of submits if
+// the second argument is true, and the number of closed sessions otherwise.
+func (b *backend) waitForCount(want int, submits bool) error {
 	return eventually(func() error {
 		taken, closed := b.counts()
 		if got := closed; !submits && got != want {
-			return fmt.Errorf("got %d sessions closed, want %d", got, want)
+			return fmt.Errorf("closed sessions = %d, want %d", got, want)
 		}
 		if submits && taken != want {
 			return fmt.Errorf("got %d submits, want %d", taken, want)
@@ -158,8 +158,8 @@ func (b *backend) reached(want int, submits bool) error {
 	})
 }
 
-// waits blocks until exactly the given number of responses is pending.
-func (b *backend) waits(want int) error {
+// waitForPending waits until exactly the given number of responses is pending.
+func (b *backend) waitForPending(want int) error {
 	return eventually(func() error {
 		b.mu.Lock()
 		defer b.mu.Unlock()
@@ -188,7 +188,7 @@ func (b *backend) checkDeliver(args []string) error {
 	}
 	return eventually(func() error {
 		if err := b.deliver(); !errors.Is(err, want) {
-			return fmt.Errorf("got %v, want %v", err, want)
+			return fmt.Errorf("DeliverSM error = %v, want %v", err, want)
 		}
 		return nil
 	})

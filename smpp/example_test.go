@@ -31,7 +31,7 @@ func (c *messageCentre) SubmitSM(s *smpp.Session, r smpp.Request, m *smpp.Submit
 	id := strconv.FormatUint(c.lastID.Add(1), 10)
 	s.Respond(r, smpp.StatusOK, id, 0)
 	if m.RegisteredDelivery&smpp.RegisteredDeliveryMask != smpp.RegisteredDeliveryAlways {
-		return // In SMPP 3.4, no other value requests a receipt for a delivered message.
+		return // The client did not request a receipt for a successful delivery.
 	}
 
 	now := time.Now().UTC()
@@ -90,7 +90,8 @@ func Example() {
 	// client: message 1 is DELIVRD
 }
 
-// sendHello is the ESME. It binds, submits one message, acknowledges the receipt and unbinds.
+// sendHello acts as the client. It binds, submits one message, acknowledges the receipt and
+// unbinds.
 func sendHello(addr, password string) error {
 	conn, err := net.Dial("tcp", addr)
 	if err != nil {

@@ -39,7 +39,7 @@ func TestFaultsHaveTheirOwnStatus(t *testing.T) {
 		{"sm_length", SubmitSMID, fromHex(t, "00 0000 00 0000 00 000000 00 00 00000000 05 41"), StatusInvMsgLen},
 		{"sm_length 255", SubmitSMID, fromHex(t, "00 0000 00 0000 00 000000 00 00 00000000 ff"+strings.Repeat("41", 255)), StatusInvMsgLen},
 		{"parameter", SubmitSMID, submit(func(m *SubmitSM) { m.TLVs = "\x14\x00\x00\x09a" }), StatusInvOptParStream},
-		{"parameter's header", SubmitSMID, submit(func(m *SubmitSM) { m.TLVs = "\x14\x00" }), StatusInvOptParStream},
+		{"truncated parameter header", SubmitSMID, submit(func(m *SubmitSM) { m.TLVs = "\x14\x00" }), StatusInvOptParStream},
 		{"message_id", SubmitSMRespID, []byte(long), StatusInvMsgID},
 		{"submit_multi without destinations", SubmitMultiID, fromHex(t, "00 0000 00 00 000000 00 00 00000000 00"), StatusInvNumDests},
 		{"submit_multi with 255 destinations", SubmitMultiID, fromHex(t, "00 0000 00 ff"), StatusInvNumDests},
@@ -87,7 +87,7 @@ func TestFaultsHaveTheirOwnStatus(t *testing.T) {
 }
 
 // A PDU that passes Check must be unchanged after encoding and decoding. For an invalid PDU,
-// Check must return the status that the peer would send.
+// Check must return the same status that a receiver would respond with.
 func TestChecksAgreeWithDecoding(t *testing.T) {
 	long := strings.Repeat("1", 100)
 	addr20, addr64 := long[:20], long[:64]
@@ -112,8 +112,8 @@ func TestChecksAgreeWithDecoding(t *testing.T) {
 		{"replace_sm", &ReplaceSM{MessageID: addr64, ShortMessage: strings.Repeat("x", 254)}, StatusOK},
 		{"replace_sm text", &ReplaceSM{ShortMessage: strings.Repeat("x", 255)}, StatusInvMsgLen},
 		{"replace_sm parameters", &ReplaceSM{TLVs: "x"}, StatusInvOptParStream},
-		{"bind password of 64", &Bind{Type: Transmitter, Password: addr64}, StatusOK},
-		{"bind password of 65", &Bind{Password: long[:65]}, StatusInvPaswd},
+		{"bind with a password of 64 octets", &Bind{Type: Transmitter, Password: addr64}, StatusOK},
+		{"bind with a password of 65 octets", &Bind{Password: long[:65]}, StatusInvPaswd},
 		{"outbind", &Outbind{SystemID: "a"}, StatusOK},
 		{"outbind system_id", &Outbind{SystemID: long}, StatusInvSysID},
 		{"alert_notification", &AlertNotification{SourceAddr: addr64, ESMEAddr: addr64}, StatusOK},
@@ -133,7 +133,8 @@ func TestChecksAgreeWithDecoding(t *testing.T) {
 	}
 }
 
-// The one-octet count cannot represent 300 destinations.
+// The number of destinations is encoded in one octet, so the encoder must omit destinations
+// beyond MaxDestinations.
 func TestDestinationsBeyondTheLimitAreLeftOut(t *testing.T) {
 	var back SubmitMulti
 	m := SubmitMulti{Destinations: make([]Destination, 300)}
@@ -161,11 +162,11 @@ func TestDataSMAsSubmitSM(t *testing.T) {
 		validity string
 		want     Status
 	}{
-		{"source_addr of 20", DataSM{SourceAddr: strings.Repeat("1", 20)}, "", StatusOK},
-		{"source_addr of 21", DataSM{SourceAddr: strings.Repeat("1", 21)}, "", StatusInvSrcAdr},
-		{"destination_addr of 21", DataSM{DestinationAddr: strings.Repeat("1", 21)}, "", StatusInvDstAdr},
-		{"90,061 s to live", DataSM{TLVs: ttl("\x00\x01\x5F\xCD")}, "000001010101000R", StatusOK},
-		{"136 years to live", DataSM{TLVs: ttl("\xFF\xFF\xFF\xFF")}, "000099000000000R", StatusOK},
+		{"source_addr of 20 digits", DataSM{SourceAddr: strings.Repeat("1", 20)}, "", StatusOK},
+		{"source_addr of 21 digits", DataSM{SourceAddr: strings.Repeat("1", 21)}, "", StatusInvSrcAdr},
+		{"destination_addr of 21 digits", DataSM{DestinationAddr: strings.Repeat("1", 21)}, "", StatusInvDstAdr},
+		{"qos_time_to_live of 90,061 seconds", DataSM{TLVs: ttl("\x00\x01\x5F\xCD")}, "000001010101000R", StatusOK},
+		{"qos_time_to_live of 136 years", DataSM{TLVs: ttl("\xFF\xFF\xFF\xFF")}, "000099000000000R", StatusOK},
 		{"qos_time_to_live of two octets", DataSM{TLVs: ttl("\x00\x01")}, "", StatusInvParLen},
 	} {
 		got, err := tt.m.Submit()
@@ -178,7 +179,7 @@ func TestDataSMAsSubmitSM(t *testing.T) {
 func TestTagNames(t *testing.T) {
 	for tag, name := range tagNames {
 		if back, ok := ParseTag(name); !ok || back != tag || tag.String() != name {
-			t.Errorf("%s does not parse", name)
+			t.Errorf("ParseTag and Tag.String disagree about the tag %s", name)
 		}
 	}
 	if len(tagNames) != 45 {

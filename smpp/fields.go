@@ -4,17 +4,20 @@ import (
 	"strings"
 )
 
-// A field describes a C-octet string: its name, its maximum size including the NUL, and the
-// status for an invalid value.
+// A field describes a NUL-terminated string field of a PDU, which SMPP calls a C-octet string.
+// It holds the field's name, its maximum size including the NUL, and the status for an invalid
+// value.
 type field struct {
 	name   string
 	max    int
 	status Status
 }
 
-// The sizes are from SMPP 3.4, 4.1 to 4.12. The standard defines no status for address_range,
-// final_date and esme_addr. The standard limits a password to 8 octets. This package allows 64,
-// because real clients send longer passwords.
+// The field sizes are from SMPP 3.4, 4.1 to 4.12. The password is an exception: the standard
+// allows 8 octets, but this package allows 64, because real clients send longer passwords.
+//
+// The standard defines no specific error status for address_range, final_date and esme_addr, so
+// these fields use general ones.
 var (
 	fieldSystemID     = field{"system_id", 16, StatusInvSysID}
 	fieldPassword     = field{"password", 65, StatusInvPaswd}
@@ -58,7 +61,8 @@ func (c *cursor) cstring(f *field) string {
 	return s
 }
 
-// failString is a separate function to keep cstring small.
+// failString records the error for a string without a NUL. It is a separate function to keep
+// cstring small.
 //
 //go:noinline
 func (c *cursor) failString(f *field, n int) {
@@ -114,9 +118,10 @@ func (c *cursor) shortMessage() string {
 }
 
 // tlvs reads the optional parameters in the rest of the body. Some clients add a NUL after
-// short_message and do not count it in sm_length. If only one to three NULs remain, they are
-// therefore ignored. If the parameters are malformed and begin with a NUL, they are parsed
-// again without that NUL.
+// short_message and do not count it in sm_length. Two rules tolerate this mistake:
+//
+//   - If the rest consists of one to three NULs, it is ignored.
+//   - If the rest is malformed and begins with a NUL, it is parsed again without that NUL.
 func (c *cursor) tlvs() TLVs {
 	t := TLVs(c.rest)
 	c.rest = ""

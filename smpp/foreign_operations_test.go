@@ -9,7 +9,8 @@ import (
 	linxpdu "github.com/linxGnu/gosmpp/pdu"
 )
 
-// linxSession binds a gosmpp client and returns it with a channel of its responses.
+// linxSession binds a client from the library linxGnu/gosmpp. The returned channel receives the
+// server's responses.
 func linxSession(t *testing.T, addr string) (*linx.Session, <-chan linxpdu.PDU) {
 	t.Helper()
 	answers := make(chan linxpdu.PDU, 10)
@@ -74,7 +75,7 @@ func TestLinxClientOperations(t *testing.T) {
 	cancel.MessageID, cancel.SourceAddr, cancel.DestAddr = "ab", linxAddress(t, "1069"), linxAddress(t, "86")
 	exchange[*linxpdu.CancelSMResp](t, client, answers, cancel, linxdata.ESME_RCANCELFAIL)
 	if got := receive(t, c.texts, "cancel_sm"); got != "ab 1069 86" {
-		t.Errorf("cancel_sm fields = %q, want ab 1069 86", got)
+		t.Errorf("cancel_sm fields = %q, want \"ab 1069 86\"", got)
 	}
 
 	replace := linxpdu.NewReplaceSM().(*linxpdu.ReplaceSM)
@@ -84,11 +85,11 @@ func TestLinxClientOperations(t *testing.T) {
 	}
 	exchange[*linxpdu.ReplaceSMResp](t, client, answers, replace, linxdata.ESME_ROK)
 	if got := receive(t, c.texts, "replace_sm"); got != "ab bye" {
-		t.Errorf("replace_sm fields = %q, want ab bye", got)
+		t.Errorf("replace_sm fields = %q, want \"ab bye\"", got)
 	}
 }
 
-// linxSubmits checks submit_multi and data_sm.
+// linxSubmits sends a submit_multi and a data_sm, and checks the responses.
 func linxSubmits(t *testing.T, c *centre, client *linx.Session, answers <-chan linxpdu.PDU) {
 	t.Helper()
 	multi := linxpdu.NewSubmitMulti().(*linxpdu.SubmitMulti)
@@ -111,7 +112,7 @@ func linxSubmits(t *testing.T, c *centre, client *linx.Session, answers <-chan l
 		t.Errorf("submit_multi_resp = %+v, want message_id 00000000ab and two failed destinations", resp)
 	}
 	if got := receive(t, c.texts, "text"); got != "hello" {
-		t.Errorf("text of submit_multi = %q, want hello", got)
+		t.Errorf("text of submit_multi = %q, want \"hello\"", got)
 	}
 
 	data := linxpdu.NewDataSM().(*linxpdu.DataSM)

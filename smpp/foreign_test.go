@@ -147,7 +147,7 @@ func TestGoSMPPClientSeesWhyItsBindFails(t *testing.T) {
 	status := client.Bind()
 	t.Cleanup(func() { client.Close() })
 	if st := receive(t, status, "status"); st.Status() != gosmpp.BindFailed || st.Error() == nil || st.Error().Error() != "invalid password" {
-		t.Errorf("bind status = %s (error %v), want BindFailed with an invalid password", st.Status(), st.Error())
+		t.Errorf("bind status = %s, error = %v; want BindFailed and \"invalid password\"", st.Status(), st.Error())
 	}
 }
 
@@ -172,7 +172,7 @@ func TestLinxClient(t *testing.T) {
 	}
 	t.Cleanup(func() { client.Close() })
 	if id := client.Transceiver().SystemID(); id != "centre" {
-		t.Errorf("bind_transceiver_resp: system_id = %q, want centre", id)
+		t.Errorf("bind_transceiver_resp: system_id = %q, want \"centre\"", id)
 	}
 	for text, coding := range map[string]linxdata.Encoding{"{code} 1234 @ 5€": linxdata.GSM7BIT, "您的验证码为1234": linxdata.UCS2} {
 		m := linxpdu.NewSubmitSM().(*linxpdu.SubmitSM)

@@ -20,27 +20,27 @@ const (
 // a header or longer than the limit. The stream cannot be read further.
 var ErrFrame = errors.New("command_length out of range")
 
-// notSMPP is the smallest command_length that indicates another protocol. The first bytes of a
-// TLS hello or an HTTP request decode to at least this value.
+// A command_length of notSMPP or more means that the peer uses another protocol. For example,
+// the first four bytes of a TLS hello or an HTTP request give such a value.
 const notSMPP = 1 << 24
 
 // A Reader reads PDUs from a byte stream. Its buffer grows under load and shrinks afterwards,
 // so idle sessions use little memory.
 type Reader struct {
-	r     io.Reader
-	max   uint32
-	buf   []byte // buf[start:end] holds the bytes that Next has not yet returned
-	start int
-	end   int
-	last  int // bytes returned by the last read
-	most  int // size limit of the buffer, unless a single PDU needs more
+	r         io.Reader
+	max       uint32
+	buf       []byte // buf[start:end] holds the bytes that Next has not yet returned
+	start     int
+	end       int
+	last      int // bytes returned by the last read
+	maxBuffer int // size limit of the buffer, unless a single PDU needs more
 
-	size atomic.Int64 // len(buf), for other goroutines
+	size atomic.Int64 // copy of len(buf) that other goroutines can read
 }
 
-// NewReader returns a Reader of PDUs no longer than max octets.
+// NewReader returns a Reader that accepts PDUs of up to max bytes.
 func NewReader(r io.Reader, max int) *Reader {
-	return &Reader{r: r, max: uint32(max), most: maxReadBuffer}
+	return &Reader{r: r, max: uint32(max), maxBuffer: maxReadBuffer}
 }
 
 // SetMax sets the maximum size of the PDUs that Next accepts.
@@ -50,16 +50,17 @@ func (r *Reader) SetMax(max int) { r.max = uint32(max) }
 func (r *Reader) Buffered() int { return r.end - r.start }
 
 // setReadLimit limits how far the buffer grows under load.
-func (r *Reader) setReadLimit(octets int) { r.most = min(octets, maxReadBuffer) }
+func (r *Reader) setReadLimit(size int) { r.maxBuffer = min(size, maxReadBuffer) }
 
-// beyondIdle returns the size of the buffer minus its idle size. It may be called from any
-// goroutine.
-func (r *Reader) beyondIdle() int { return max(0, int(r.size.Load())-minReadBuffer) }
+// extraBufferSize returns the number of bytes by which the buffer exceeds minReadBuffer. It may
+// be called from any goroutine.
+func (r *Reader) extraBufferSize() int { return max(0, int(r.size.Load())-minReadBuffer) }
 
 // Next returns the next PDU's header and body. The body is valid until the next call.
 //
-// The error is io.EOF between two PDUs, io.ErrUnexpectedEOF inside a PDU, ErrFrame, or a read
-// error. With ErrFrame, the header holds the fields read so far.
+// Next returns io.EOF if the stream ends between two PDUs, and io.ErrUnexpectedEOF if it ends
+// inside a PDU. For an invalid length, it returns ErrFrame and the header fields read so far.
+// Read errors are returned unchanged.
 func (r *Reader) Next() (Header, []byte, error) {
 	for {
 		have := r.buf[r.start:r.end]
@@ -108,9 +109,9 @@ func (r *Reader) resize() {
 	switch {
 	case size == 0:
 		size = minReadBuffer
-	case unread == size, r.last > 0 && r.end == size && size < r.most:
+	case unread == size, r.last > 0 && r.end == size && size < r.maxBuffer:
 		size *= 2
-	case unread == 0 && size > minReadBuffer && (r.last < size/8 || size > 2*r.most):
+	case unread == 0 && size > minReadBuffer && (r.last < size/8 || size > 2*r.maxBuffer):
 		size /= 2
 	}
 	if size != len(r.buf) {

@@ -21,8 +21,8 @@ func TestReaderCutsAndJoins(t *testing.T) {
 		want = append(want, len(stream)-before)
 	}
 	for name, r := range map[string]io.Reader{
-		"at once": bytes.NewReader(stream), "octet by octet": iotest.OneByteReader(bytes.NewReader(stream)),
-		"halves": iotest.HalfReader(bytes.NewReader(stream)), "error with data": iotest.DataErrReader(bytes.NewReader(stream)),
+		"full reads": bytes.NewReader(stream), "one byte per read": iotest.OneByteReader(bytes.NewReader(stream)),
+		"halves": iotest.HalfReader(bytes.NewReader(stream)), "last read returns data and EOF": iotest.DataErrReader(bytes.NewReader(stream)),
 	} {
 		frames := NewReader(r, MaxPDU)
 		for i, n := range want {
@@ -76,14 +76,14 @@ func TestReaderGivesBufferBack(t *testing.T) {
 		quiet = append(quiet, bytes.NewReader(link))
 	}
 	frames := NewReader(io.MultiReader(append([]io.Reader{bytes.NewReader(burst)}, quiet...)...), MaxPDU)
-	most := 0
+	peak := 0
 	for range 100010 {
 		if _, _, err := frames.Next(); err != nil {
 			t.Fatal(err)
 		}
-		most = max(most, len(frames.buf))
+		peak = max(peak, len(frames.buf))
 	}
-	if most != maxReadBuffer || len(frames.buf) != minReadBuffer {
-		t.Errorf("peak buffer size = %d, final size = %d; want maxReadBuffer and minReadBuffer", most, len(frames.buf))
+	if peak != maxReadBuffer || len(frames.buf) != minReadBuffer {
+		t.Errorf("peak buffer size = %d, final size = %d; want maxReadBuffer and minReadBuffer", peak, len(frames.buf))
 	}
 }

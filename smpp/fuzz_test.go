@@ -10,8 +10,8 @@ import (
 	"time"
 )
 
-// FuzzDecode checks that decoders never panic, that every error has a status, and that round
-// trips are stable.
+// FuzzDecode checks that decoders never panic and that every error has an SMPP status. Encoding
+// a decoded PDU and decoding it again must give the same PDU.
 func FuzzDecode(f *testing.F) {
 	for _, s := range samples {
 		f.Add(uint32(s.pdu.CommandID()), fromHex(f, s.body))
@@ -29,7 +29,7 @@ func FuzzDecode(f *testing.F) {
 		p, err := Decode(Header{ID: CommandID(id)}, body)
 		if err != nil {
 			if StatusOf(err, StatusOK) == StatusOK {
-				t.Fatalf("%v has no status", err)
+				t.Fatalf("the error has no SMPP status: %v", err)
 			}
 			return
 		}
@@ -51,7 +51,7 @@ func FuzzDecode(f *testing.F) {
 			if sub, err := m.Submit(); err == nil {
 				readAll(t, &sub)
 			} else if StatusOf(err, StatusOK) == StatusOK {
-				t.Fatalf("%v has no status", err)
+				t.Fatalf("the error has no SMPP status: %v", err)
 			}
 		}
 	})
@@ -76,7 +76,7 @@ func readAll(t *testing.T, m *SubmitSM) {
 
 // fuzzBackend is a backend that answers every request and sends a deliver_sm for each submit_sm.
 // For the destination "1", it closes the session. For "2", it responds twice.
-type fuzzBackend struct{ atOnce }
+type fuzzBackend struct{ instantBackend }
 
 func (fuzzBackend) Handle(s *Session, r Request, p PDU) {
 	switch m := p.(type) {
@@ -99,19 +99,20 @@ func (fuzzBackend) SubmitSM(s *Session, r Request, m *SubmitSM) {
 		s.Close(io.ErrUnexpectedEOF)
 	case "2":
 		s.Respond(r, StatusOK, "1", 1)
-		s.Respond(r, StatusOK, "1", 2) // deliberate duplicate
+		s.Respond(r, StatusOK, "1", 2) // The second response is intentional.
 		return
 	}
 	s.Respond(r, StatusOK, m.SourceAddr, uint64(r.Sequence))
 	_ = s.DeliverSM((*DeliverSM)(m), func(Status, error) { _ = s.DeliverSM(&DeliverSM{}, func(Status, error) {}) })
 }
 
-// FuzzSession checks that no input makes a session panic, hang or outlive its connection.
+// FuzzSession checks that no input makes a session panic or hang. The session must end when its
+// connection closes.
 func FuzzSession(f *testing.F) {
 	bind := Append(nil, StatusOK, 1, &Bind{Type: Transceiver, SystemID: "a"})
 	addSessions(f, bind)
 	conns := make(chan net.Conn)
-	l := &pipes{conns: conns, closed: make(chan struct{})}
+	l := &pipeListener{conns: conns, closed: make(chan struct{})}
 	srv := NewServer(Config{}, fuzzBackend{})
 	ctx, cancel := context.WithCancel(context.Background())
 	done := make(chan error, 1)
@@ -134,14 +135,14 @@ func FuzzSession(f *testing.F) {
 		<-read
 		for start := time.Now(); srv.Sessions() > 0; {
 			if time.Since(start) > 10*time.Second {
-				t.Fatal("the session outlives its connection")
+				t.Fatal("the session still exists 10s after its connection was closed")
 			}
 			<-time.After(10 * time.Microsecond)
 		}
 	})
 }
 
-// addSessions seeds FuzzSession.
+// addSessions adds the seed inputs of FuzzSession.
 func addSessions(f *testing.F, bind []byte) {
 	f.Add(false, []byte("GET / HTTP/1.1\r\n\r\n"))
 	f.Add(false, bind)
@@ -163,13 +164,13 @@ func addSessions(f *testing.F, bind []byte) {
 	}
 }
 
-// pipes is a listener of connections in memory.
-type pipes struct {
+// A pipeListener accepts in-memory connections.
+type pipeListener struct {
 	conns  chan net.Conn
 	closed chan struct{}
 }
 
-func (l *pipes) Accept() (net.Conn, error) {
+func (l *pipeListener) Accept() (net.Conn, error) {
 	select {
 	case c := <-l.conns:
 		return c, nil
@@ -178,5 +179,5 @@ func (l *pipes) Accept() (net.Conn, error) {
 	}
 }
 
-func (l *pipes) Close() error   { close(l.closed); return nil }
-func (l *pipes) Addr() net.Addr { return &net.UnixAddr{} }
+func (l *pipeListener) Close() error   { close(l.closed); return nil }
+func (l *pipeListener) Addr() net.Addr { return &net.UnixAddr{} }

@@ -33,7 +33,7 @@ func TestSlowReaderIsCut(t *testing.T) {
 			}
 			good.Send(hello)
 			good.Expect(smpp.SubmitSMRespID)
-			time.Sleep(time.Second) // fake time
+			time.Sleep(time.Second)
 			synctest.Wait()
 		}
 		if n := srv.Sessions(); n != 1 {
@@ -56,7 +56,7 @@ func TestSlowReaderIsCutOverTCP(t *testing.T) {
 		case errors.Is(err, smpp.ErrClosed):
 			return nil
 		case err == nil || errors.Is(err, smpp.ErrWindowFull):
-			return errors.New("still open")
+			return errors.New("the session is still open")
 		default:
 			return err
 		}
@@ -71,7 +71,8 @@ func TestSlowReaderIsCutOverTCP(t *testing.T) {
 	}
 }
 
-// The output for a slow reader stays bounded, because the server stops reading its requests.
+// If an ESME does not read its responses, the server stops reading its requests. This keeps the
+// output buffer bounded.
 func TestSlowReaderStopsBeingRead(t *testing.T) {
 	inMemory(t, smpp.Config{}, func(t *testing.T, _ *smpp.Server, b *backend, dial func() *smpptest.ESME) {
 		e := dial()
@@ -88,8 +89,8 @@ func TestSlowReaderStopsBeingRead(t *testing.T) {
 				break
 			}
 		}
-		if most := 1 << 20; written > most {
-			t.Errorf("%d octets were read from an ESME that reads nothing, want at most %d", written, most)
+		if limit := 1 << 20; written > limit {
+			t.Errorf("the server read %d bytes although the ESME read no responses, want at most %d", written, limit)
 		}
 	})
 }
@@ -106,7 +107,7 @@ func TestConnectionFlood(t *testing.T) {
 		for _, e := range open {
 			e.MustBind(smpp.Receiver, "test", "secret")
 		}
-		for range 2 { // Bound sessions count only towards MaxSessions.
+		for range 2 { // Bound sessions no longer count towards MaxUnbound.
 			dial().MustBind(smpp.Receiver, "test", "secret")
 		}
 		dial().ExpectClosed()
@@ -119,24 +120,24 @@ func TestConnectionFlood(t *testing.T) {
 	})
 }
 
-// later is a backend that responds from another goroutine. It imitates a backend that must
-// commit each message first.
-type later struct {
+// asyncBackend responds from another goroutine. It imitates a backend that must store each
+// message first.
+type asyncBackend struct {
 	backend
 	queue    chan func()
 	accepted atomic.Int64
 }
 
-func (*later) Handle(s *smpp.Session, r smpp.Request, _ smpp.PDU) {
+func (*asyncBackend) Handle(s *smpp.Session, r smpp.Request, _ smpp.PDU) {
 	s.Respond(r, smpp.StatusInvCmdID, "", 0)
 }
 
-func (b *later) SubmitSM(s *smpp.Session, r smpp.Request, _ *smpp.SubmitSM) {
+func (b *asyncBackend) SubmitSM(s *smpp.Session, r smpp.Request, _ *smpp.SubmitSM) {
 	n := b.accepted.Add(1)
 	b.queue <- func() { s.Respond(r, smpp.StatusOK, fmt.Sprint(n), uint64(n)) }
 }
 
-func (b *later) run() {
+func (b *asyncBackend) run() {
 	for answer := range b.queue {
 		answer()
 	}
@@ -145,7 +146,7 @@ func (b *later) run() {
 // Every submit_sm that reaches the backend must get its response before the server's unbind. No
 // submit_sm reaches the backend after the unbind.
 func TestDrainUnderLoad(t *testing.T) {
-	b := &later{queue: make(chan func(), 10000)}
+	b := &asyncBackend{queue: make(chan func(), 10000)}
 	go b.run()
 	defer close(b.queue)
 	srv, addr := startTCP(t, smpp.Config{}, b)
@@ -172,7 +173,7 @@ func TestDrainUnderLoad(t *testing.T) {
 	}
 	wg.Wait()
 	if got := b.accepted.Load(); got != ok.Load() || got == 0 {
-		t.Errorf("submits at the backend = %d, successful responses = %d; want them equal and not 0 (throttled: %d)", got, ok.Load(), throttled.Load())
+		t.Errorf("the backend received %d submits, but the clients got %d successful and %d throttled responses; want one success per received submit, and at least one", got, ok.Load(), throttled.Load())
 	}
 }
 
@@ -196,10 +197,10 @@ func floodUntilUnbind(addr string, started func()) (ok, throttled int, err error
 		switch {
 		case err != nil:
 			close(stop)
-			return ok, throttled, fmt.Errorf("before the unbind: %w", err)
+			return ok, throttled, fmt.Errorf("read failed before the server sent unbind: %w", err)
 		case h.ID == smpp.UnbindID:
 			close(stop)
-			wg.Wait() // Wait for the flood to stop, because it could starve the next write.
+			wg.Wait() // Otherwise the flood's writes could delay the next write indefinitely.
 			_, err = conn.Write(smpp.Append(nil, 0, h.Sequence, &smpp.UnbindResp{}))
 			return ok, throttled, err
 		case h.ID == smpp.SubmitSMRespID && h.Status == smpp.StatusOK:
@@ -230,7 +231,7 @@ func flood(conn net.Conn, stop <-chan struct{}) {
 // Backend.Closed.
 func TestCloseWhileDelivering(t *testing.T) {
 	for round := range 20 {
-		b := &delivering{ended: make(chan struct{})}
+		b := &deliveringBackend{ended: make(chan struct{})}
 		_, addr := startTCP(t, smpp.Config{}, b)
 		e := smpptest.Dial(t, addr)
 		e.MustBind(smpp.Receiver, "test", "secret")
@@ -257,8 +258,8 @@ func TestCloseWhileDelivering(t *testing.T) {
 	}
 }
 
-// delivering is a backend that sends deliver_sm until its session ends.
-type delivering struct {
+// deliveringBackend sends deliver_sm PDUs until its session ends.
+type deliveringBackend struct {
 	session           atomic.Pointer[smpp.Session]
 	taken, done, late atomic.Int64
 	closed            atomic.Bool
@@ -266,7 +267,7 @@ type delivering struct {
 	wg                sync.WaitGroup
 }
 
-func (b *delivering) Bind(_ context.Context, s *smpp.Session, _ *smpp.Bind) (smpp.Options, error) {
+func (b *deliveringBackend) Bind(_ context.Context, s *smpp.Session, _ *smpp.Bind) (smpp.Options, error) {
 	b.session.Store(s)
 	for range 2 {
 		b.wg.Go(func() { b.deliver(s) })
@@ -274,7 +275,7 @@ func (b *delivering) Bind(_ context.Context, s *smpp.Session, _ *smpp.Bind) (smp
 	return smpp.Options{}, nil
 }
 
-func (b *delivering) deliver(s *smpp.Session) {
+func (b *deliveringBackend) deliver(s *smpp.Session) {
 	slot := make(chan struct{}, 1)
 	for {
 		err := s.DeliverSM((*smpp.DeliverSM)(hello), func(smpp.Status, error) {
@@ -302,21 +303,21 @@ func (b *delivering) deliver(s *smpp.Session) {
 	}
 }
 
-func (*delivering) Handle(s *smpp.Session, r smpp.Request, _ smpp.PDU) {
+func (*deliveringBackend) Handle(s *smpp.Session, r smpp.Request, _ smpp.PDU) {
 	s.Respond(r, smpp.StatusInvCmdID, "", 0)
 }
 
-func (b *delivering) SubmitSM(*smpp.Session, smpp.Request, *smpp.SubmitSM) {}
+func (b *deliveringBackend) SubmitSM(*smpp.Session, smpp.Request, *smpp.SubmitSM) {}
 
-func (b *delivering) Closed(*smpp.Session) {
+func (b *deliveringBackend) Closed(*smpp.Session) {
 	if b.closed.Swap(true) {
-		panic("Closed twice")
+		panic("Backend.Closed was called twice")
 	}
 	close(b.ended)
 }
 
-// While the window is full, the server does not read the ESME's responses. This must not make a
-// deliver_sm time out.
+// While the submit window is full, the server stops reading, so it cannot see a
+// deliver_sm_resp. The deliver_sm must not time out in that time.
 func TestStalledReaderIsNotHeldAgainstTheESME(t *testing.T) {
 	inMemory(t, smpp.Config{}, func(t *testing.T, _ *smpp.Server, b *backend, dial func() *smpptest.ESME) {
 		b.hold = true
@@ -331,9 +332,9 @@ func TestStalledReaderIsNotHeldAgainstTheESME(t *testing.T) {
 		}
 		e.Timeout = time.Hour
 		go e.Respond(h.Sequence, smpp.StatusOK, &smpp.DeliverSMResp{})
-		time.Sleep(time.Minute) // in fake time; the response timeout is 10 s
+		time.Sleep(time.Minute) // This is longer than the response timeout of 10 s.
 		if len(b.results) != 0 {
-			t.Fatalf("deliver_sm ended while the reader was blocked: %v", <-b.results)
+			t.Fatalf("the DeliverSM callback ran while the server was not reading: %v", <-b.results)
 		}
 		if err := b.answer(2); err != nil {
 			t.Fatal(err)

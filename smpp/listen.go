@@ -10,7 +10,7 @@ import (
 // A Transport configures the layers between TCP and SMPP.
 type Transport struct {
 	TLS   *tls.Config // nil disables TLS
-	Proxy Proxies     // load balancers; their PROXY header precedes the TLS handshake
+	Proxy Proxies     // trusted load balancers, which send a PROXY header before the TLS handshake
 }
 
 // Proxies are the load balancers that may send a PROXY protocol header, v1 or v2. A header from
@@ -80,8 +80,8 @@ func rawConn(conn net.Conn) net.Conn {
 	}
 }
 
-// headerOf returns the PROXY layer of conn, or nil.
-func headerOf(conn net.Conn) *proxyConn {
+// proxyLayer returns the proxyConn inside conn, or nil if there is none.
+func proxyLayer(conn net.Conn) *proxyConn {
 	if t, ok := conn.(*tls.Conn); ok {
 		conn = t.NetConn()
 	}
@@ -90,16 +90,16 @@ func headerOf(conn net.Conn) *proxyConn {
 }
 
 // open reads the PROXY header and performs the TLS handshake. On failure it ends the session
-// and returns false. It runs on the reader goroutine. If the bind timeout expires first, the
-// ticker goroutine closes the connection.
+// and returns false. It runs on the reader goroutine. It sets no deadline, because Session.tick
+// closes the connection when the bind timeout expires.
 func (s *Session) open() bool {
-	if p := headerOf(s.conn); p != nil {
+	if p := proxyLayer(s.conn); p != nil {
 		if err := p.readHeader(); err != nil {
 			s.finish(endProxy, err)
 			return false
 		}
-		if err := s.srv.located(s); err != nil {
-			s.finish(endCrowd, err)
+		if err := s.srv.admitProxied(s); err != nil {
+			s.finish(endUnboundLimit, err)
 			return false
 		}
 	}

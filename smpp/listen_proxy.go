@@ -10,22 +10,23 @@ import (
 	"github.com/pires/go-proxyproto"
 )
 
-// maxProxyHeader is the size limit of a PROXY header. It leaves room for the parameters of v2,
-// such as TLS details.
+// maxProxyHeader is the size limit of a PROXY header. It leaves room for the optional fields of
+// protocol version 2, such as TLS details.
 const maxProxyHeader = 4 << 10
 
 // Errors for a missing or unsupported PROXY header.
 var (
-	errNoHeader = errors.New("no PROXY header from a load balancer that has to send one")
-	errNotTCP   = errors.New("a PROXY header for something that is not TCP")
+	errNoHeader = errors.New("the load balancer did not send the required PROXY header")
+	errNotTCP   = errors.New("the PROXY header does not describe a TCP connection")
 )
 
-// A proxyConn is a connection from a trusted load balancer.
+// A proxyConn is a connection from a trusted load balancer. Only the session's reader goroutine
+// uses the fields local and rest.
 type proxyConn struct {
 	net.Conn
 	required bool
-	local    bool                        // true for a LOCAL or UNKNOWN header; used only by the reader goroutine
-	rest     []byte                      // bytes read after the header; used only by the reader goroutine
+	local    bool                        // true if the header names no client (LOCAL or UNKNOWN)
+	rest     []byte                      // bytes that were read together with the header
 	client   atomic.Pointer[net.TCPAddr] // the ESME's address; nil until a header provides it
 }
 
@@ -54,7 +55,7 @@ func (c *proxyConn) readHeader() error {
 	}
 	if n := r.Buffered(); n > 0 {
 		c.rest = make([]byte, n)
-		_, err = r.Read(c.rest) // reads only buffered bytes
+		_, err = r.Read(c.rest) // This does not block, because the bytes are buffered.
 		return err
 	}
 	return nil

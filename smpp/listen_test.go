@@ -20,20 +20,21 @@ import (
 	"smppbridge/smpp/smpptest"
 )
 
-// through runs a TCP server with the transport tr until the test ends.
-func through(t testing.TB, cfg smpp.Config, tr smpp.Transport) (b *seeing, addr string) {
+// serveTransport runs a TCP server with the transport tr until the test ends.
+func serveTransport(t testing.TB, cfg smpp.Config, tr smpp.Transport) (b *recordingBackend, addr string) {
 	t.Helper()
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
 	}
-	b = &seeing{binds: make(chan seen, 1000)}
+	b = &recordingBackend{binds: make(chan seen, 1000)}
 	t.Cleanup(serve(t, smpp.NewServer(cfg, b), smpp.NewListener(l, tr)))
 	return b, l.Addr().String()
 }
 
-// seeing is a backend that accepts every bind and reports its address and TLS state.
-type seeing struct {
+// recordingBackend accepts every bind. It sends the client's address and TLS state to a
+// channel.
+type recordingBackend struct {
 	backend
 	binds chan seen
 }
@@ -44,7 +45,7 @@ type seen struct {
 	name   string // common name of the client's certificate
 }
 
-func (b *seeing) Bind(_ context.Context, s *smpp.Session, _ *smpp.Bind) (smpp.Options, error) {
+func (b *recordingBackend) Bind(_ context.Context, s *smpp.Session, _ *smpp.Bind) (smpp.Options, error) {
 	is := seen{remote: s.RemoteAddr().String()}
 	var state, ok = s.TLS()
 	if is.tls = ok && state.HandshakeComplete; is.tls && len(state.PeerCertificates) > 0 {
@@ -54,7 +55,7 @@ func (b *seeing) Bind(_ context.Context, s *smpp.Session, _ *smpp.Bind) (smpp.Op
 	return smpp.Options{}, nil
 }
 
-func (*seeing) SubmitSM(s *smpp.Session, r smpp.Request, _ *smpp.SubmitSM) {
+func (*recordingBackend) SubmitSM(s *smpp.Session, r smpp.Request, _ *smpp.SubmitSM) {
 	s.Respond(r, smpp.StatusOK, "00000001", 1)
 }
 
@@ -74,7 +75,7 @@ func TestProxyHeader(t *testing.T) {
 		name   string
 		proxy  smpp.Proxies
 		header string
-		want   string // expected address; "ours" means the socket's own address, and empty means a refusal
+		want   string // remote address that the backend sees; "ours" = the test's socket; "" = connection refused
 		reason string // why the session ends
 	}{
 		{"v1 IPv4", fromLoopback, "PROXY TCP4 198.51.100.7 127.0.0.1 8080 2775\r\n", "198.51.100.7:8080", ""},
@@ -95,15 +96,15 @@ func TestProxyHeader(t *testing.T) {
 		{"v2 local with addresses", required, headerV2 + "\x20" + v2TCP4[13:], "ours", ""},
 		{"v2 without an address family", fromLoopback, headerV2 + "\x21\x00\x00\x00", "", "proxy_header"},
 		{"v2 UDP", fromLoopback, headerV2 + "\x21\x12\x00\x0C\xC6\x33\x64\x07\x7F\x00\x00\x01\x1F\x90\x0A\xD7", "", "proxy_header"},
-		{"v2 of another version", fromLoopback, headerV2 + "\x31\x11\x00\x0C\xC6\x33\x64\x07\x7F\x00\x00\x01\x1F\x90\x0A\xD7", "", "proxy_header"},
+		{"v2 signature with version number 3", fromLoopback, headerV2 + "\x31\x11\x00\x0C\xC6\x33\x64\x07\x7F\x00\x00\x01\x1F\x90\x0A\xD7", "", "proxy_header"},
 		{"v2 too long", fromLoopback, headerV2 + "\x21\x11\xFF\xFF" + strings.Repeat("x", 8000), "", "proxy_header"},
-		{"v1 without an end", fromLoopback, "PROXY TCP4 " + strings.Repeat("1", 200), "", "proxy_header"},
+		{"v1 without a line end", fromLoopback, "PROXY TCP4 " + strings.Repeat("1", 200), "", "proxy_header"},
 		{"v1 with invalid addresses", fromLoopback, "PROXY TCP4 me you 1 2\r\n", "", "proxy_header"},
 		{"two headers", fromLoopback, v2TCP4 + v2TCP4, "", "protocol_error"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			reg := prometheus.NewRegistry()
-			b, addr := through(t, smpp.Config{Registerer: reg}, smpp.Transport{Proxy: tt.proxy})
+			b, addr := serveTransport(t, smpp.Config{Registerer: reg}, smpp.Transport{Proxy: tt.proxy})
 			e := smpptest.Dial(t, addr)
 			bind := smpp.Append(nil, 0, 1, &smpp.Bind{Type: smpp.Transceiver, InterfaceVersion: 0x34})
 			e.SendRaw(append([]byte(tt.header), bind...)) // Use a single write, to check that the data after the header is not lost.
@@ -142,13 +143,13 @@ func expectSilentEnd(t *testing.T, conn net.Conn) {
 		t.Error("the connection is still open")
 	}
 	if len(got) > 0 {
-		t.Errorf("got %x, want no data", got)
+		t.Errorf("the server sent %x before closing, want no data", got)
 	}
 	conn.Close() // The session stays open until the client closes the connection.
 }
 
-// Connections that stall in the PROXY header or the handshake do not delay other clients. They
-// end at the bind timeout.
+// A connection that stalls during the PROXY header or the TLS handshake does not delay other
+// clients. The server closes it when the bind timeout expires.
 func TestSlowHeadersBlockNobody(t *testing.T) {
 	files := newAuthority(t).files(t, "centre")
 	certificates, err := certs.LoadServer(files, slog.New(slog.DiscardHandler))
@@ -156,7 +157,7 @@ func TestSlowHeadersBlockNobody(t *testing.T) {
 		t.Fatal(err)
 	}
 	const bindTimeout = 5 * time.Second
-	_, addr := through(t, smpp.Config{BindTimeout: bindTimeout}, smpp.Transport{TLS: certificates.Config(), Proxy: fromLoopback})
+	_, addr := serveTransport(t, smpp.Config{BindTimeout: bindTimeout}, smpp.Transport{TLS: certificates.Config(), Proxy: fromLoopback})
 	start := time.Now()
 	var slow []net.Conn
 	for _, octets := range []string{"", "P", "\r\n\r\n\x00", headerV2 + "\x21\x11\x00\x0C", v2TCP4, v2TCP4 + "\x16\x03\x01"} {
@@ -187,7 +188,7 @@ func TestSlowHeadersBlockNobody(t *testing.T) {
 
 func TestUnboundPerAddress(t *testing.T) {
 	reg := prometheus.NewRegistry()
-	_, addr := through(t, smpp.Config{MaxUnboundPerAddress: 3, Registerer: reg}, smpp.Transport{})
+	_, addr := serveTransport(t, smpp.Config{MaxUnboundPerAddress: 3, Registerer: reg}, smpp.Transport{})
 	const refused = "smppbridge_smpp_refused_connections_total{reason=max_unbound_per_address}"
 	open := []*smpptest.ESME{smpptest.Dial(t, addr), smpptest.Dial(t, addr), smpptest.Dial(t, addr)}
 	for range 2 {
@@ -206,7 +207,7 @@ func TestUnboundPerAddress(t *testing.T) {
 	open[1].Close()
 	for range 2 {
 		if err := eventually(func() error { return tryBind(addr) }); err != nil {
-			t.Errorf("bind below the limit: %v", err)
+			t.Errorf("bind failed although the address is below its limit: %v", err)
 		}
 	}
 }
@@ -225,19 +226,20 @@ func tryBind(addr string) error {
 	return err
 }
 
-// The limit per address applies to each ESME's address, not to the load balancer's address.
+// MaxUnboundPerAddress applies to the client address in the PROXY header, not to the load
+// balancer's address.
 func TestUnboundPerAddressBehindAProxy(t *testing.T) {
 	reg := prometheus.NewRegistry()
-	b, addr := through(t, smpp.Config{MaxUnboundPerAddress: 2, Registerer: reg}, smpp.Transport{Proxy: fromLoopback})
+	b, addr := serveTransport(t, smpp.Config{MaxUnboundPerAddress: 2, Registerer: reg}, smpp.Transport{Proxy: fromLoopback})
 	dial := func(from string) *smpptest.ESME {
 		e := smpptest.Dial(t, addr)
 		e.SendRaw([]byte("PROXY TCP6 " + from + " ::1 8080 2775\r\n"))
 		return e
 	}
 	first := dial("2001:db8::1")
-	second := dial("2001:db8::2") // the same network
+	second := dial("2001:db8::2") // All three addresses are in one /64 network.
 	third := dial("2001:db8::3")
-	// One of the three is refused. Which one depends on scheduling.
+	// The limit is two, so the server refuses one connection. It can be any of the three.
 	ended := make(chan struct{}, 3)
 	for _, e := range []*smpptest.ESME{first, second, third} {
 		go func() {
@@ -255,7 +257,7 @@ func TestUnboundPerAddressBehindAProxy(t *testing.T) {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
-	dial("2001:db8:0:1::1").MustBind(smpp.Receiver, "test", "secret") // another network
+	dial("2001:db8:0:1::1").MustBind(smpp.Receiver, "test", "secret") // Another /64 network has its own limit.
 	if is := <-b.binds; is.remote != "[2001:db8:0:1::1]:8080" {
 		t.Errorf("remote address in Bind = %s, want [2001:db8:0:1::1]:8080", is.remote)
 	}
@@ -314,23 +316,24 @@ func TestTLSIsBoundedByTheBindTimeout(t *testing.T) {
 	})
 }
 
-// logged captures log output.
-type logged struct {
+// A logBuffer collects log output.
+type logBuffer struct {
 	mu  sync.Mutex
 	buf bytes.Buffer
 }
 
-func (l *logged) logger() *slog.Logger {
+func (l *logBuffer) logger() *slog.Logger {
 	return slog.New(slog.NewTextHandler(lockedWriter{&l.mu, &l.buf}, &slog.HandlerOptions{Level: slog.LevelDebug}))
 }
 
-func (l *logged) String() string {
+func (l *logBuffer) String() string {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.buf.String()
 }
 
-// Drain must not wait for the bind timeout.
+// Drain must close a connection that is stuck in the TLS handshake, without waiting for the
+// bind timeout.
 func TestDrainDuringAHandshake(t *testing.T) {
 	certificates := load(t, newAuthority(t).files(t, "centre"))
 	synctest.Test(t, func(t *testing.T) {

@@ -119,21 +119,21 @@ func TestClientCertificates(t *testing.T) {
 		by               *authority
 		certificate      string
 		ok               bool
-		sees             string // the name that the backend sees
+		sees             string // certificate name that the backend should see
 		toClient, logged string
 	}{
-		{"optional, given", false, ours, "bank", true, "bank", "", ""},
-		{"optional, not given", false, ours, "", true, "", "", ""},
-		{"optional, unknown CA", false, foreign, "bank", false, "", "unknown certificate authority", "unknown authority"},
-		{"required, given", true, ours, "bank", true, "bank", "", ""},
-		{"required, not given", true, ours, "", false, "", "certificate required", "didn't provide a certificate"},
-		{"required, unknown CA", true, foreign, "bank", false, "", "unknown certificate authority", "unknown authority"},
+		{"certificate optional and sent", false, ours, "bank", true, "bank", "", ""},
+		{"certificate optional and missing", false, ours, "", true, "", "", ""},
+		{"certificate optional and from an unknown CA", false, foreign, "bank", false, "", "unknown certificate authority", "unknown authority"},
+		{"certificate required and sent", true, ours, "bank", true, "bank", "", ""},
+		{"certificate required and missing", true, ours, "", false, "", "certificate required", "didn't provide a certificate"},
+		{"certificate required and from an unknown CA", true, foreign, "bank", false, "", "unknown certificate authority", "unknown authority"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			files := ours.files(t, "centre")
 			files.Required = tt.required
-			reg, log := prometheus.NewRegistry(), new(logged)
-			b, addr := through(t, smpp.Config{Registerer: reg, Log: log.logger()}, smpp.Transport{TLS: load(t, files).Config()})
+			reg, log := prometheus.NewRegistry(), new(logBuffer)
+			b, addr := serveTransport(t, smpp.Config{Registerer: reg, Log: log.logger()}, smpp.Transport{TLS: load(t, files).Config()})
 			conn, err := net.Dial("tcp", addr)
 			if err != nil {
 				t.Fatal(err)
@@ -146,7 +146,7 @@ func TestClientCertificates(t *testing.T) {
 				}
 				return
 			}
-			e.SendRaw(make([]byte, 100_000)) // Unread input must not make the client miss the TLS alert.
+			e.SendRaw(make([]byte, 100_000)) // Closing with unread input could cause a TCP reset, which would discard the TLS alert.
 			if err := e.Conn().SetDeadline(time.Now().Add(smpptest.DefaultTimeout)); err != nil {
 				t.Fatal(err)
 			}
@@ -176,7 +176,7 @@ func TestClientCertificates(t *testing.T) {
 
 func load(t testing.TB, files certs.ServerFiles) *certs.Server {
 	t.Helper()
-	c, err := certs.LoadServer(files, new(logged).logger())
+	c, err := certs.LoadServer(files, new(logBuffer).logger())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -192,16 +192,16 @@ func TestTLSVersions(t *testing.T) {
 		{0, tls.VersionTLS11, false},
 		{0, tls.VersionTLS12, true},
 		{0, tls.VersionTLS13, true},
-		{tls.VersionTLS10, tls.VersionTLS11, false}, // The minimum is never below 1.2.
+		{tls.VersionTLS10, tls.VersionTLS11, false}, // The server raises a lower minimum to TLS 1.2.
 		{tls.VersionTLS13, tls.VersionTLS12, false},
 		{tls.VersionTLS13, tls.VersionTLS13, true},
 	} {
 		files := ours.files(t, "centre")
 		files.Minimum = tt.minimum
-		_, addr := through(t, smpp.Config{}, smpp.Transport{TLS: load(t, files).Config()})
+		_, addr := serveTransport(t, smpp.Config{}, smpp.Transport{TLS: load(t, files).Config()})
 		conn, err := tls.Dial("tcp", addr, &tls.Config{InsecureSkipVerify: true, MinVersion: tls.VersionTLS10, MaxVersion: tt.client})
 		if (err == nil) != tt.ok {
-			t.Errorf("minimum %x, client %x: got %v, want ok = %v", tt.minimum, tt.client, err, tt.ok)
+			t.Errorf("server minimum %x, client version %x: Dial returned %v (the handshake should succeed: %v)", tt.minimum, tt.client, err, tt.ok)
 		}
 		if err == nil {
 			smpptest.New(t, conn).MustBind(smpp.Receiver, "test", "secret")
@@ -214,7 +214,7 @@ func TestTLSVersions(t *testing.T) {
 func TestTheWrongPort(t *testing.T) {
 	ours := newAuthority(t)
 	reg := prometheus.NewRegistry()
-	_, addr := through(t, smpp.Config{Registerer: reg}, smpp.Transport{TLS: load(t, ours.files(t, "centre")).Config()})
+	_, addr := serveTransport(t, smpp.Config{Registerer: reg}, smpp.Transport{TLS: load(t, ours.files(t, "centre")).Config()})
 	e := smpptest.Dial(t, addr)
 	e.Send(&smpp.Bind{Type: smpp.Transmitter, SystemID: "test", Password: "secret"})
 	expectSilentEnd(t, e.Conn())
@@ -223,12 +223,12 @@ func TestTheWrongPort(t *testing.T) {
 	}
 
 	plain := prometheus.NewRegistry()
-	_, addr = through(t, smpp.Config{Registerer: plain}, smpp.Transport{})
+	_, addr = serveTransport(t, smpp.Config{Registerer: plain}, smpp.Transport{})
 	conn, err := net.Dial("tcp", addr)
 	if err != nil {
 		t.Fatal(err)
 	}
-	watch := &watched{Conn: conn}
+	watch := &countingConn{Conn: conn}
 	if err := ours.client(watch, "", true).Handshake(); !errors.Is(err, io.EOF) || watch.n > 0 {
 		t.Errorf("handshake error = %v, bytes received = %d; want io.EOF and 0", err, watch.n)
 	}
@@ -238,13 +238,13 @@ func TestTheWrongPort(t *testing.T) {
 	}
 }
 
-// watched counts the bytes read from a connection.
-type watched struct {
+// A countingConn counts the bytes read from a connection.
+type countingConn struct {
 	net.Conn
 	n int
 }
 
-func (w *watched) Read(p []byte) (int, error) {
+func (w *countingConn) Read(p []byte) (int, error) {
 	n, err := w.Conn.Read(p)
 	w.n += n
 	return n, err
@@ -253,7 +253,7 @@ func (w *watched) Read(p []byte) (int, error) {
 // The PROXY header precedes the TLS handshake. Submit and unbind work through both layers.
 func TestTLSInsideProxy(t *testing.T) {
 	ours := newAuthority(t)
-	b, addr := through(t, smpp.Config{}, smpp.Transport{TLS: load(t, ours.files(t, "centre")).Config(), Proxy: fromLoopback})
+	b, addr := serveTransport(t, smpp.Config{}, smpp.Transport{TLS: load(t, ours.files(t, "centre")).Config(), Proxy: fromLoopback})
 	for i, header := range []string{"PROXY TCP4 198.51.100.7 127.0.0.1 8080 2775\r\n", v2TCP4} {
 		conn, err := net.Dial("tcp", addr)
 		if err != nil {

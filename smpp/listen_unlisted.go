@@ -8,12 +8,12 @@ import (
 	"time"
 )
 
-// maxUnlisted is the maximum number of addresses that are logged per minute. The limit prevents
-// a log flood, because any peer can send a PROXY header.
+// maxUnlisted is the maximum number of addresses that unlistedProxies logs per minute. Without
+// a limit, any peer could flood the log by sending PROXY headers.
 const maxUnlisted = 16
 
-// unlistedProxies logs load balancers that are not listed in Proxies.From. It logs each address
-// at most once a minute.
+// unlistedProxies warns about peers that send a PROXY header but are not listed in
+// Proxies.From. It logs each address at most once a minute.
 type unlistedProxies struct {
 	mu     sync.Mutex
 	since  time.Time           // guarded by mu; the start of the current minute
@@ -23,7 +23,7 @@ type unlistedProxies struct {
 // warn logs a warning if an unlisted peer sent a PROXY header. The last argument holds the
 // first four bytes from the peer.
 func (u *unlistedProxies) warn(log *slog.Logger, conn net.Conn, start []byte) {
-	if s := string(start); s != "PROX" && s != "\r\n\r\n" || headerOf(conn) != nil {
+	if s := string(start); s != "PROX" && s != "\r\n\r\n" || proxyLayer(conn) != nil {
 		return
 	}
 	from := ipOf(conn.RemoteAddr())

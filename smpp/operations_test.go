@@ -7,9 +7,9 @@ import (
 	"smppbridge/smpp/smpptest"
 )
 
-// everyone returns a submit_multi with the maximum number of destinations. The backend accepts
-// only the last.
-func everyone() *smpp.SubmitMulti {
+// largestSubmitMulti returns a submit_multi with the maximum number of destinations. The test
+// backend refuses all destinations except the last one.
+func largestSubmitMulti() *smpp.SubmitMulti {
 	m := &smpp.SubmitMulti{Message: smpp.SubmitSM{SourceAddr: "1069", ShortMessage: "hello"}}
 	for range smpp.MaxDestinations - 1 {
 		m.Destinations = append(m.Destinations, smpp.Destination{TON: 1, NPI: 1, List: "a_name_of_20_octets_"})
@@ -22,7 +22,7 @@ func TestSubmitMultiTo254(t *testing.T) {
 	_, addr := startTCP(t, smpp.Config{}, newBackend())
 	e := smpptest.Dial(t, addr)
 	e.MustBind(smpp.Transmitter, "test", "secret")
-	e.Send(everyone())
+	e.Send(largestSubmitMulti())
 	h, p := e.Expect(smpp.SubmitMultiRespID)
 	resp := p.(*smpp.SubmitMultiResp)
 	if h.Status != smpp.StatusOK || resp.MessageID != "00000001" || len(resp.Failed) != smpp.MaxDestinations-1 {
@@ -30,23 +30,24 @@ func TestSubmitMultiTo254(t *testing.T) {
 	}
 	for i, f := range resp.Failed {
 		if want := (smpp.Unsuccess{Addr: "a_name_of_20_octets_", Status: smpp.StatusCntSubDL}); f != want {
-			t.Fatalf("failure %d: got %+v, want %+v", i, f, want)
+			t.Fatalf("failed destination %d = %+v, want %+v", i, f, want)
 		}
 	}
 }
 
-// A burst of very long responses must not make the server treat the ESME as a slow reader.
+// A burst of long responses fills the output buffer. The server must not disconnect the ESME
+// for that, because the ESME is still reading.
 func TestLongAnswersAtOnceAreNoSlowReader(t *testing.T) {
 	inMemory(t, smpp.Config{}, func(t *testing.T, _ *smpp.Server, b *backend, dial func() *smpptest.ESME) {
 		b.hold = true
 		e := dial()
 		e.MustBind(smpp.Transmitter, "test", "secret")
-		multi := everyone()
+		multi := largestSubmitMulti()
 		const requests = 300
 		for range requests {
 			e.Send(multi)
 		}
-		if err := b.waits(requests); err != nil {
+		if err := b.waitForPending(requests); err != nil {
 			t.Fatal(err)
 		}
 		if err := b.answer(requests); err != nil {

@@ -7,7 +7,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 )
 
-// Defaults of Options and Config.
+// These defaults replace zero fields in Options and Config.
 const (
 	DefaultWindow          = 1000
 	DefaultDeliverWindow   = 100
@@ -25,11 +25,11 @@ const (
 // body, but some clients require one.
 type ErrorBody uint8
 
-// The kinds of error body.
+// These are the values of ErrorBody.
 const (
-	// ErrorBodyUsual suits most clients. submit_sm_resp, data_sm_resp and submit_multi_resp
-	// have an empty message_id. bind_transceiver_resp has an empty system_id. The other bind
-	// responses have no body.
+	// ErrorBodyUsual suits most clients. The responses to submit_sm, data_sm and submit_multi
+	// contain an empty message_id. The response to bind_transceiver contains an empty
+	// system_id. The other bind responses have no body.
 	ErrorBodyUsual ErrorBody = iota
 	ErrorBodyNone            // no body, as the standard specifies
 	ErrorBodyEmpty           // always one empty C-octet string
@@ -42,7 +42,7 @@ type Options struct {
 	DeliverWindow   int           // maximum number of unanswered deliver_sm
 	EnquireLink     time.Duration // idle time before the server sends enquire_link
 	ResponseTimeout time.Duration // timeout for the ESME's response to a request
-	ErrorBody       ErrorBody     // applies to submit_sm_resp, data_sm_resp and submit_multi_resp
+	ErrorBody       ErrorBody     // body of the response to a failed submit_sm, data_sm or submit_multi
 }
 
 func (o Options) withDefaults(cfg *Config) Options {
@@ -65,8 +65,8 @@ type Config struct {
 	MaxUnbound           int           // maximum number of unbound connections
 	MaxUnboundPerAddress int           // maximum number of unbound connections per IPv4 address or IPv6 /64
 	MaxBuffered          int           // maximum bytes in the read and write buffers of all sessions
-	BindErrorBody        ErrorBody     // applies to bind_resp
-	Congestion           func() int    // optional; returns the load, 0 to 100, for SMPP 5.0 clients; must be fast
+	BindErrorBody        ErrorBody     // body of the response to a failed bind
+	Congestion           func() int    // optional, fast function that returns the load (0 to 100) reported to SMPP 5.0 clients
 	Log                  *slog.Logger  // nil disables logging
 	Registerer           prometheus.Registerer
 

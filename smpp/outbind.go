@@ -1,14 +1,14 @@
 package smpp
 
-// An Outbind is a message centre's request for a bind (SMPP 3.4, 4.1.7). Like
-// AlertNotification, it has no response. An ESME that sends either PDU gets a generic_nack
-// (SMPP 3.4, 2.3 and 4.3).
+// An Outbind asks an ESME to bind to the message centre (SMPP 3.4, 4.1.7). It has no response.
+// Only a message centre may send it, so the server answers an outbind from an ESME with
+// generic_nack (SMPP 3.4, 2.3 and 4.3).
 type Outbind struct {
 	SystemID string
 	Password string
 }
 
-// CommandID is outbind.
+// CommandID returns the command_id of outbind.
 func (*Outbind) CommandID() CommandID { return OutbindID }
 
 // AppendBody appends the encoded body to b.
@@ -36,10 +36,10 @@ type AlertNotification struct {
 	ESMEAddrTON   byte
 	ESMEAddrNPI   byte
 	ESMEAddr      string
-	TLVs          TLVs // ms_availability_status
+	TLVs          TLVs // can contain ms_availability_status
 }
 
-// CommandID is alert_notification.
+// CommandID returns the command_id of alert_notification.
 func (*AlertNotification) CommandID() CommandID { return AlertNotificationID }
 
 // AppendBody appends the encoded body to b.

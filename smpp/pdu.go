@@ -26,7 +26,7 @@ func parseHeader(b []byte) Header {
 
 // A PDU is the body of one command. The types of this package implement it.
 type PDU interface {
-	// CommandID is the PDU's command_id.
+	// CommandID returns the PDU's command_id.
 	CommandID() CommandID
 	// AppendBody appends the encoded body to b. Invalid fields can be truncated silently. To
 	// detect invalid fields, call the type's Check method first.
@@ -58,11 +58,11 @@ func setLength(b []byte, start int) []byte {
 	return b
 }
 
-// Decode decodes the body of the PDU with header h. The strings in the result share one copy of
-// body. The error is a *StatusError with the standard's status for the problem, such as
-// StatusInvCmdID for an unknown command.
+// Decode decodes the body of the PDU with header h. It copies body, so the caller may reuse
+// that slice. The error is a *StatusError with the matching SMPP status, such as StatusInvCmdID
+// for an unknown command.
 //
-// [SubmitSM.Decode] reuses a PDU and so saves an allocation.
+// To save an allocation, use [SubmitSM.Decode], which decodes into an existing value.
 func Decode(h Header, body []byte) (PDU, error) {
 	p := NewPDU(h.ID)
 	if p == nil {
@@ -136,8 +136,8 @@ func newResponse(id CommandID) PDU {
 	return nil
 }
 
-// noBody is embedded in the PDUs that consist of a header only. A body from the peer is
-// ignored.
+// noBody is embedded in the PDUs that consist of a header only. If a peer sends a body anyway,
+// the body is ignored.
 type noBody struct{}
 
 // AppendBody returns b unchanged, because the PDU has no body.
@@ -160,17 +160,17 @@ type EnquireLinkResp struct{ noBody }
 // A GenericNack answers an unknown command or an invalid header (SMPP 3.4, 4.3).
 type GenericNack struct{ noBody }
 
-// CommandID is unbind.
+// CommandID returns the command_id of unbind.
 func (*Unbind) CommandID() CommandID { return UnbindID }
 
-// CommandID is unbind_resp.
+// CommandID returns the command_id of unbind_resp.
 func (*UnbindResp) CommandID() CommandID { return UnbindRespID }
 
-// CommandID is enquire_link.
+// CommandID returns the command_id of enquire_link.
 func (*EnquireLink) CommandID() CommandID { return EnquireLinkID }
 
-// CommandID is enquire_link_resp.
+// CommandID returns the command_id of enquire_link_resp.
 func (*EnquireLinkResp) CommandID() CommandID { return EnquireLinkRespID }
 
-// CommandID is generic_nack.
+// CommandID returns the command_id of generic_nack.
 func (*GenericNack) CommandID() CommandID { return GenericNackID }

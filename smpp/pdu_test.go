@@ -8,7 +8,8 @@ import (
 	"testing"
 )
 
-// samples are PDUs and their octets, written by hand from the standard.
+// samples lists PDUs with their encoded bodies. The encodings were derived by hand from the
+// SMPP specification.
 var samples = []struct {
 	name string
 	pdu  PDU
@@ -77,7 +78,7 @@ func TestPDUsAreOnTheWireAsTheStandardWritesThem(t *testing.T) {
 	for _, tt := range samples {
 		t.Run(tt.name, func(t *testing.T) {
 			if name := tt.pdu.CommandID().String(); name != tt.name {
-				t.Errorf("command_id: got %s", name)
+				t.Errorf("CommandID() = %s, want the name of the test case", name)
 			}
 			body := fromHex(t, tt.body)
 			got := Append([]byte("before"), StatusThrottled, 0x01020304, tt.pdu)
@@ -101,8 +102,8 @@ func TestPDUsAreOnTheWireAsTheStandardWritesThem(t *testing.T) {
 	}
 }
 
-// TestEveryCutIsRefused truncates each sample at every length. A missing mandatory field must
-// cause an error. Binds and responses with an empty body are exempt.
+// The test truncates each sample at every length. A missing mandatory field must cause an
+// error. There are two exceptions: a bind may omit fields, and a response may have no body.
 func TestEveryCutIsRefused(t *testing.T) {
 	for _, tt := range samples {
 		body := fromHex(t, tt.body)
@@ -122,7 +123,7 @@ func TestEveryCutIsRefused(t *testing.T) {
 				t.Errorf("%s truncated to %d octets: Decode succeeded, want an error", tt.name, n)
 			}
 			if err != nil && StatusOf(err, StatusOK) == StatusOK {
-				t.Errorf("%s cut to %d octets: %v has no status", tt.name, n, err)
+				t.Errorf("%s truncated to %d octets: the error has no SMPP status: %v", tt.name, n, err)
 			}
 		}
 	}
@@ -157,7 +158,7 @@ func TestNULBehindShortMessageIsForgiven(t *testing.T) {
 		{"one", "\x00", ""},
 		{"three", "\x00\x00\x00", ""},
 		{"before a parameter", "\x00" + string(tlvs), tlvs},
-		{"the NUL of tag 0x0005 is kept", "\x00\x05\x00\x01\x02", "\x00\x05\x00\x01\x02"},
+		{"a tag that begins with a zero byte stays intact", "\x00\x05\x00\x01\x02", "\x00\x05\x00\x01\x02"},
 	} {
 		var got SubmitSM
 		err := got.Decode(append(m.AppendBody(nil), tt.tail...))
@@ -188,7 +189,7 @@ func TestBindWithFieldsLeftOut(t *testing.T) {
 func TestABadFieldNeverShiftsOthers(t *testing.T) {
 	m := &SubmitSM{SourceAddr: "a\x00b", DestinationAddr: "86", ShortMessage: strings.Repeat("x", 300)}
 	if err := m.Check(); StatusOf(err, StatusOK) != StatusInvMsgLen {
-		t.Errorf("Check: %v", err)
+		t.Errorf("Check = %v, want ESME_RINVMSGLEN", err)
 	}
 	var back SubmitSM
 	if err := back.Decode(m.AppendBody(nil)); err != nil || back.SourceAddr != "a" || back.DestinationAddr != "86" || len(back.ShortMessage) != MaxShortMessage {
@@ -216,7 +217,7 @@ func TestCheck(t *testing.T) {
 		}
 	}
 	if err := (&Bind{SystemID: long}).Check(); StatusOf(err, StatusOK) != StatusInvSysID {
-		t.Errorf("bind: %v", err)
+		t.Errorf("Bind.Check = %v, want ESME_RINVSYSID", err)
 	}
 }
 
@@ -245,7 +246,7 @@ func TestTLVs(t *testing.T) {
 		t.Errorf("length after adding a value of 70,000 octets = %d, want 65539", len(long))
 	}
 	if v, _ := TLVs("\x00\x01\x00\x09ab").Get(1); v != "ab" {
-		t.Errorf("Get of a truncated parameter = %q, want ab", v)
+		t.Errorf("Get of a truncated parameter = %q, want \"ab\"", v)
 	}
 }
 
@@ -269,11 +270,11 @@ func TestNamesOfCommandsAndStatuses(t *testing.T) {
 			t.Errorf("%s: index %d, want %d", commandNames[i], id.index(), i)
 		}
 		if back, ok := ParseCommandID(id.String()); !ok || back != id {
-			t.Errorf("%s does not parse", id)
+			t.Errorf("the name %s does not parse to its original value", id)
 		}
 	}
 	if _, ok := AlertNotificationID.Response(); ok || OutbindID.IsResponse() {
-		t.Error("alert_notification has a response or outbind is a response; want neither")
+		t.Error("AlertNotificationID.Response() and OutbindID.IsResponse() must both return false")
 	}
 	if id, ok := DataSMID.Response(); !ok || id != DataSMRespID {
 		t.Errorf("DataSMID.Response() = %v, want data_sm_resp", id)
@@ -283,7 +284,7 @@ func TestNamesOfCommandsAndStatuses(t *testing.T) {
 	}
 	for st, name := range statusNames {
 		if back, ok := ParseStatus(name); !ok || back != st || st.String() != name {
-			t.Errorf("%s does not parse", name)
+			t.Errorf("the name %s does not parse to its original value", name)
 		}
 	}
 	if got := Status(0x400).String(); got != "0x00000400" {

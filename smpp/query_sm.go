@@ -8,7 +8,7 @@ type QuerySM struct {
 	SourceAddr    string
 }
 
-// CommandID is query_sm.
+// CommandID returns the command_id of query_sm.
 func (*QuerySM) CommandID() CommandID { return QuerySMID }
 
 // AppendBody appends the encoded body to b.
@@ -43,7 +43,7 @@ type QuerySMResp struct {
 	TLVs         TLVs
 }
 
-// CommandID is query_sm_resp.
+// CommandID returns the command_id of query_sm_resp.
 func (*QuerySMResp) CommandID() CommandID { return QuerySMRespID }
 
 // AppendBody appends the encoded body to b.
@@ -54,7 +54,7 @@ func (m *QuerySMResp) AppendBody(b []byte) []byte {
 	return append(b, m.TLVs...)
 }
 
-// decode accepts an empty body, as in an error response.
+// decode also accepts an empty body, because an error response has no body.
 func (m *QuerySMResp) decode(body string) error {
 	if body == "" {
 		return nil

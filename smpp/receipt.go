@@ -43,9 +43,9 @@ func (s MessageState) Final() bool { return s != StateEnroute && s != StateAccep
 // A Receipt is the content of a delivery receipt. It is sent in short_message (SMPP 3.4,
 // Appendix B) and in optional parameters.
 type Receipt struct {
-	MessageID  string // exactly as in the submit_sm_resp
-	Sub        int    // messages submitted
-	Dlvrd      int    // messages delivered
+	MessageID  string // the message_id, exactly as it was sent in submit_sm_resp
+	Sub        int    // number of messages submitted
+	Dlvrd      int    // number of messages delivered
 	SubmitDate time.Time
 	DoneDate   time.Time
 	State      MessageState
@@ -59,8 +59,8 @@ const (
 	receiptText     = 20             // maximum number of characters in the text field
 )
 
-// ShortMessage returns the receipt's text in ASCII, for use with data_coding 0. Each time is
-// formatted in its own time zone.
+// ShortMessage returns the receipt's text in ASCII, for use with data_coding 0. It does not
+// convert SubmitDate and DoneDate to another time zone.
 func (r *Receipt) ShortMessage() string {
 	b := make([]byte, 0, 160)
 	b = append(b, "id:"...)
@@ -95,7 +95,8 @@ func appendCount(b []byte, n int) []byte {
 	return append(b, byte('0'+n/100), byte('0'+n/10%10), byte('0'+n%10))
 }
 
-// appendErr writes exactly three characters, because some clients parse the text by column.
+// appendErr pads or truncates the error code to three characters, because some clients expect
+// fields at fixed positions.
 func appendErr(b []byte, err string) []byte {
 	if n := len(err); n < 3 {
 		b = append(b, "000"[n:]...)
@@ -123,11 +124,11 @@ var errReceipt = errors.New("not the text of a receipt")
 // receiptKeys are the field names in a receipt's text, in their standard order.
 var receiptKeys = [...]string{"id:", " sub:", " dlvrd:", " submit date:", " done date:", " stat:", " err:", " text:"}
 
-// ParseReceipt parses a receipt's text and interprets its times in loc. The fields after stat
-// may be missing, and times may have seconds.
+// ParseReceipt parses a receipt's text and interprets its times in loc. The fields "err" and
+// "text" are optional. Times are accepted with or without seconds.
 func ParseReceipt(text string, loc *time.Location) (Receipt, error) {
 	var values [len(receiptKeys)]string
-	lower := lowerASCII(text) // Unlike strings.ToLower, this keeps the length.
+	lower := lowerASCII(text) // strings.ToLower could change the byte offsets.
 	last, at := -1, 0
 	for i, key := range receiptKeys {
 		n := strings.Index(lower[at:], key)

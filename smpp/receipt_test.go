@@ -43,7 +43,7 @@ func TestReceiptTLVs(t *testing.T) {
 	r := Receipt{MessageID: "ab", State: StateUndeliverable}
 	tlvs := r.TLVs()
 	if id, _ := tlvs.Get(TagReceiptedMessageID); id != "ab\x00" {
-		t.Errorf("receipted_message_id = %q, want ab and a NUL", id)
+		t.Errorf("receipted_message_id = %q, want \"ab\" followed by a NUL", id)
 	}
 	if st, _ := tlvs.Get(TagMessageState); st != "\x05" {
 		t.Errorf("message_state = %q, want the octet 5", st)
@@ -75,6 +75,6 @@ func TestMessageStates(t *testing.T) {
 		}
 	}
 	if StateEnroute.Final() || StateAccepted.Final() || !StateExpired.Final() {
-		t.Error("Final returns a wrong result")
+		t.Error("Final must be false for ENROUTE and ACCEPTD, and true for EXPIRED")
 	}
 }

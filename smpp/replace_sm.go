@@ -12,10 +12,10 @@ type ReplaceSM struct {
 	RegisteredDelivery   byte
 	SMDefaultMsgID       byte
 	ShortMessage         string
-	TLVs                 TLVs // none in 3.4; message_payload in 5.0
+	TLVs                 TLVs // Only SMPP 5.0 defines a parameter here: message_payload.
 }
 
-// CommandID is replace_sm.
+// CommandID returns the command_id of replace_sm.
 func (*ReplaceSM) CommandID() CommandID { return ReplaceSMID }
 
 // AppendBody appends the encoded body to b.
@@ -56,5 +56,5 @@ func (m *ReplaceSM) decode(body string) error {
 // A ReplaceSMResp answers a ReplaceSM (SMPP 3.4, 4.10.2).
 type ReplaceSMResp struct{ noBody }
 
-// CommandID is replace_sm_resp.
+// CommandID returns the command_id of replace_sm_resp.
 func (*ReplaceSMResp) CommandID() CommandID { return ReplaceSMRespID }

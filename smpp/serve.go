@@ -17,7 +17,7 @@ type serving struct {
 	mu       sync.Mutex
 	sessions map[*Session]struct{} // guarded by mu
 
-	held int64 // this listener's part of Server.buffered; used only by the ticker goroutine
+	held int64 // bytes buffered by this listener's sessions; only the ticker goroutine uses it
 }
 
 // Serve accepts connections on l until ctx ends or Drain is called. Then it closes l and waits
@@ -55,7 +55,7 @@ func (s *Server) Serve(ctx context.Context, l net.Listener) error {
 	helpers.Go(func() {
 		select {
 		case <-ctx.Done():
-			v.cutAll(ctx.Err())
+			v.abortAll(ctx.Err())
 		case <-idle:
 		}
 	})
@@ -69,7 +69,7 @@ func (s *Server) Serve(ctx context.Context, l net.Listener) error {
 // accept starts a session for each connection until the listener is closed. After other errors,
 // such as too many open files, it retries with backoff.
 func (v *serving) accept(ctx context.Context, l net.Listener) error {
-	const longest = time.Second
+	const maxBackoff = time.Second
 	wait := 5 * time.Millisecond
 	for {
 		conn, err := l.Accept()
@@ -90,7 +90,7 @@ func (v *serving) accept(ctx context.Context, l net.Listener) error {
 		case <-ctx.Done():
 		case <-v.srv.drain:
 		}
-		wait = min(2*wait, longest)
+		wait = min(2*wait, maxBackoff)
 	}
 }
 
@@ -112,7 +112,7 @@ func (v *serving) start(ctx context.Context, conn net.Conn) {
 	if why := v.srv.add(sess); why != admitted {
 		v.srv.metrics.refused[why].Inc()
 		v.srv.log.Debug("connection refused", "remote", conn.RemoteAddr().String(), "reason", why.String())
-		sess.raw.Close() // Closing the TLS layer could block.
+		sess.raw.Close() // Close the socket directly, because closing the TLS layer could block.
 		return
 	}
 	tune(conn)
@@ -130,9 +130,9 @@ func (v *serving) remove(sess *Session, wasBound bool) {
 	v.srv.remove(sess, wasBound)
 }
 
-func (v *serving) cutAll(why error) {
+func (v *serving) abortAll(why error) {
 	for _, sess := range v.snapshot(nil) {
-		sess.cut(endServer, why)
+		sess.abort(endServer, why)
 	}
 }
 
@@ -145,7 +145,7 @@ func (v *serving) snapshot(into []*Session) []*Session {
 	return into
 }
 
-// tick drives the timers of all sessions until stop is closed.
+// tick periodically checks the timeouts of all sessions until stop is closed.
 func (v *serving) tick(stop <-chan struct{}) {
 	every := v.srv.cfg.tick()
 	ticker := time.NewTicker(every)
@@ -159,8 +159,8 @@ func (v *serving) tick(stop <-chan struct{}) {
 		case <-ticker.C:
 		}
 		now := time.Now()
-		// This process may have been suspended. Limit the elapsed time, so that a suspension
-		// does not cause timeouts.
+		// If this process was suspended, the clients are not to blame for the delay. Limit the
+		// elapsed time, so that their sessions do not time out.
 		elapsed := min(now.Sub(last), 4*every)
 		last = now
 		sessions = v.snapshot(sessions[:0])
@@ -175,8 +175,8 @@ func (v *serving) tick(stop <-chan struct{}) {
 // tune enables TCP_NODELAY and keep-alive on the underlying TCP connection.
 func tune(conn net.Conn) {
 	if tcp, ok := rawConn(conn).(*net.TCPConn); ok {
-		// Without TCP_NODELAY, a response can wait 40 ms for an ACK. Both calls fail only on a
-		// broken connection, which the reader detects.
+		// Without TCP_NODELAY, a response can wait 40 ms for an ACK. The errors are ignored:
+		// these calls fail only on a broken connection, and the next read reports that.
 		_ = tcp.SetNoDelay(true)
 		_ = tcp.SetKeepAliveConfig(net.KeepAliveConfig{
 			Enable: true, Idle: 60 * time.Second, Interval: 15 * time.Second, Count: 4,

@@ -28,9 +28,9 @@ type Backend interface {
 	// backend may keep its strings.
 	SubmitSM(s *Session, r Request, m *SubmitSM)
 
-	// Handle handles a *SubmitMulti, *QuerySM, *CancelSM or *ReplaceSM. The rules of SubmitSM
-	// apply, but p may be kept. The backend must call either s.Respond or s.RespondPDU with r
-	// exactly once.
+	// Handle handles a *SubmitMulti, *QuerySM, *CancelSM or *ReplaceSM. Like SubmitSM, it
+	// should not block. The backend may keep p after the call. It must call either s.Respond or
+	// s.RespondPDU with r exactly once.
 	Handle(s *Session, r Request, p PDU)
 
 	// Closed is called exactly once for each session whose Bind succeeded. By then, the session
@@ -56,7 +56,7 @@ type Server struct {
 	metrics *metrics
 	lastID  atomic.Uint64
 	tracer  atomic.Pointer[Tracer]
-	moving  atomic.Bool // see MoveClients
+	moving  atomic.Bool // true while clients are being moved to other servers
 
 	unlisted unlistedProxies
 
@@ -115,7 +115,7 @@ func (s *Server) Drain(ctx context.Context) error {
 	case <-ctx.Done():
 	}
 	for _, sess := range sessions {
-		sess.cut(endServer, ctx.Err())
+		sess.abort(endServer, ctx.Err())
 	}
 	<-s.empty
 	return ctx.Err()
@@ -150,7 +150,7 @@ func (r refusal) String() string { return refusalNames[r] }
 // add registers a new session, or returns the reason for refusing it.
 func (s *Server) add(sess *Session) refusal {
 	var from netip.Addr
-	if headerOf(sess.conn) == nil { // Behind a load balancer, the client's address is not known yet.
+	if proxyLayer(sess.conn) == nil { // Behind a load balancer, the client's address is not known yet.
 		from = addressKey(sess.conn.RemoteAddr())
 	}
 	s.mu.Lock()
@@ -173,15 +173,15 @@ func (s *Server) add(sess *Session) refusal {
 	return admitted
 }
 
-// located applies the per-address limit to a session. Call it after the PROXY header has been
-// read.
-func (s *Server) located(sess *Session) error {
+// admitProxied applies MaxUnboundPerAddress to a session from a load balancer. Call it after
+// the PROXY header has provided the client's address.
+func (s *Server) admitProxied(sess *Session) error {
 	from := addressKey(sess.conn.RemoteAddr())
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.unboundBy[from] >= s.cfg.MaxUnboundPerAddress && from.IsValid() {
 		s.metrics.refused[refusedAddress].Inc()
-		return fmt.Errorf("more than smpp.%s", refusedAddress)
+		return fmt.Errorf("the client's address has reached the limit smpp.%s", refusedAddress)
 	}
 	s.sessions[sess] = from
 	s.countLocked(from, 1)
@@ -215,7 +215,8 @@ func (s *Server) remove(sess *Session, wasBound bool) {
 	s.closeEmptyLocked()
 }
 
-// countLocked adds n to the unbound connections of an address. It ignores the zero Addr.
+// countLocked adds n to the number of unbound connections from an address. It ignores the zero
+// Addr.
 func (s *Server) countLocked(from netip.Addr, n int) {
 	if !from.IsValid() {
 		return

@@ -26,7 +26,7 @@ import (
 // TestMain fails the package when a test leaves a goroutine behind.
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
 
-// startTCP serves b on a free port until the test ends.
+// startTCP runs a server with the backend b on a free port until the test ends.
 func startTCP(t testing.TB, cfg smpp.Config, b smpp.Backend) (*smpp.Server, string) {
 	t.Helper()
 	l, err := net.Listen("tcp", "127.0.0.1:0")
@@ -38,7 +38,7 @@ func startTCP(t testing.TB, cfg smpp.Config, b smpp.Backend) (*smpp.Server, stri
 	return srv, l.Addr().String()
 }
 
-// inMemory runs a test in fake time with a server in memory.
+// inMemory runs a test with a fake clock and a server that uses in-memory connections.
 func inMemory(t *testing.T, cfg smpp.Config, test func(t *testing.T, srv *smpp.Server, b *backend, dial func() *smpptest.ESME)) {
 	t.Helper()
 	synctest.Test(t, func(t *testing.T) {
@@ -61,7 +61,7 @@ var hello = &smpp.SubmitSM{SourceAddr: "1069", DestinationAddr: "8613900000000",
 
 func TestDrainCutsAtItsDeadline(t *testing.T) {
 	inMemory(t, smpp.Config{}, func(t *testing.T, srv *smpp.Server, b *backend, dial func() *smpptest.ESME) {
-		b.hold = true // a submit that is never answered
+		b.hold = true // The backend never answers the submit.
 		e := dial()
 		e.MustBind(smpp.Transmitter, "test", "secret")
 		e.Send(hello)
@@ -86,14 +86,15 @@ func TestDrainCutsAtItsDeadline(t *testing.T) {
 	})
 }
 
-// Session.Written must advance only after the response is written to the socket. Otherwise a
-// receipt could arrive before its submit_sm_resp.
+// Session.Written must advance only after the response is written to the socket. The backend
+// waits for this before it sends a receipt, so that the receipt never arrives before the
+// submit_sm_resp.
 func TestWrittenOnlyAfterTheSocketTookIt(t *testing.T) {
 	inMemory(t, smpp.Config{}, func(t *testing.T, _ *smpp.Server, b *backend, dial func() *smpptest.ESME) {
 		e := dial()
 		e.MustBind(smpp.Transmitter, "test", "secret")
 		e.Send(hello)
-		synctest.Wait() // the response is queued, and the ESME does not read
+		synctest.Wait() // The response is now queued, but the ESME has not read it.
 		if got := b.session.Written(); got != 0 {
 			t.Errorf("Written before the ESME read the response = %d, want 0", got)
 		}
@@ -131,13 +132,13 @@ func TestServeStopsWithItsContextAndCutsSessions(t *testing.T) {
 	})
 }
 
-// failing is a listener whose Accept returns temporary errors and then net.ErrClosed.
-type failing struct {
+// A failingListener returns temporary errors from Accept, and finally net.ErrClosed.
+type failingListener struct {
 	net.Listener
 	left int
 }
 
-func (l *failing) Accept() (net.Conn, error) {
+func (l *failingListener) Accept() (net.Conn, error) {
 	if l.left--; l.left > 0 {
 		return nil, errors.New("too many open files")
 	}
@@ -146,7 +147,7 @@ func (l *failing) Accept() (net.Conn, error) {
 
 func TestServeOutlivesFailingAccepts(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		l := &failing{Listener: smpptest.NewListener(), left: 20}
+		l := &failingListener{Listener: smpptest.NewListener(), left: 20}
 		start := time.Now()
 		err := smpp.NewServer(smpp.Config{}, newBackend()).Serve(t.Context(), l)
 		if !errors.Is(err, net.ErrClosed) || l.left != 0 {
@@ -180,7 +181,7 @@ func TestTLS(t *testing.T) {
 	e.Expect(smpp.UnbindRespID)
 	e.ExpectClosed()
 
-	smpptest.Dial(t, plain.Addr().String()).Close() // a client without TLS that sends nothing
+	smpptest.Dial(t, plain.Addr().String()).Close() // This client disconnects before the handshake.
 	odd := smpptest.Dial(t, plain.Addr().String())
 	odd.Send(&smpp.EnquireLink{})
 	odd.ExpectClosed()

@@ -14,8 +14,9 @@ import (
 // Errors of DeliverSM.
 var (
 	// ErrWindowFull is returned by DeliverSM if the deliver window or the output buffer is
-	// full. The caller should retry after a delay. Waiting only for a DeliverSM callback could
-	// block forever, because the buffer can be full while no deliver_sm is pending.
+	// full. The caller should retry on a timer. It must not wait only for the next DeliverSM
+	// callback. If responses have filled the buffer, there may be no pending deliver_sm and
+	// therefore no callback.
 	ErrWindowFull = errors.New("deliver window full")
 	// ErrClosed is returned by DeliverSM, or passed to its callback, if the session is ending
 	// or has ended.
@@ -30,12 +31,12 @@ var (
 type state uint8
 
 const (
-	stateOpen      state = iota // connected, no bind yet
-	stateBinding                // Backend.Bind is running
-	stateBound                  //
-	stateUnbinding              // the ESME sent unbind or half-closed the connection; pending submits still get responses
-	stateClosing                // reading has stopped; the queued output is being written
-	stateClosed                 // the connection is closed
+	stateOpen      state = iota // The ESME is connected but has not sent a bind.
+	stateBinding                // Backend.Bind is running.
+	stateBound                  // The bind has succeeded.
+	stateUnbinding              // The ESME sent unbind or closed its sending side. Pending submits still get responses.
+	stateClosing                // Reading has stopped, and the queued output is being written.
+	stateClosed                 // The connection is closed.
 )
 
 // A Session is one connection of an ESME.
@@ -53,16 +54,16 @@ type Session struct {
 	// The reader goroutine sets these fields during the bind. They never change afterwards.
 	systemID string
 	bindType BindType
-	version  byte // interface_version
-	strict   bool // see EnforceVersion
+	version  byte // interface_version of the bind request
+	strict   bool // true after EnforceVersion was called
 
 	frames     *Reader       // used only by the reader goroutine
 	submit     SubmitSM      // used only by the reader goroutine; reused for each Backend.SubmitSM call
 	writerDone chan struct{} // closed when the writer has returned
 
-	reads   progress      // the reader's calls of conn.Read
-	writes  progress      // the writer's calls of conn.Write
-	written atomic.Uint64 // see Written
+	reads   progress      // counts the calls of conn.Read, to detect a silent ESME
+	writes  progress      // counts the calls of conn.Write, to detect a blocked write
+	written atomic.Uint64 // the value that Written returns
 
 	mu       sync.Mutex
 	state    state              // guarded by mu
@@ -74,22 +75,22 @@ type Session struct {
 	endErr   error              // guarded by mu; error to log with that reason
 	cancel   context.CancelFunc // guarded by mu; cancels the context of Backend.Bind
 
-	inflight      int       // guarded by mu; number of the ESME's unanswered requests
-	longestAnswer int       // guarded by mu; upper bound on the size of a response, in bytes
-	wakeAt        int       // guarded by mu; wake the reader when inflight <= wakeAt; -1 if the reader is not waiting
-	room          sync.Cond // uses mu; the reader waits here for a window slot or for output buffer space
+	inflight        int       // guarded by mu; number of the ESME's unanswered requests
+	maxResponseSize int       // guarded by mu; upper bound on the size of a response, in bytes
+	wakeAt          int       // guarded by mu; wake the reader when inflight <= wakeAt; -1 if the reader is not waiting
+	room            sync.Cond // uses mu; the reader waits here for a window slot or for output buffer space
 
 	out        []byte    // guarded by mu; encoded PDUs that are queued for the writer
 	writing    int       // guarded by mu; size of the writer's current batch
 	spare      []byte    // guarded by mu; empty buffer that becomes the next s.out
-	early      []byte    // guarded by mu; deliver_sm that must wait for the bind_resp
+	early      []byte    // guarded by mu; deliver_sm PDUs that are held until the bind response is queued
 	outMark    uint64    // guarded by mu; highest mark (see Respond) of the queued responses
 	writerIdle bool      // guarded by mu; true while the writer waits for output
 	more       sync.Cond // uses mu; the writer waits here for output or for the session to end
 
 	nextSeq    uint32             // guarded by mu
-	pending    map[uint32]request // guarded by mu; our unanswered requests; may be nil
-	delivering int                // guarded by mu; number of deliver_sm in pending
+	pending    map[uint32]request // guarded by mu; the server's unanswered requests, by sequence_number; may be nil
+	delivering int                // guarded by mu; number of unanswered deliver_sm PDUs
 	timers     timers             // guarded by mu
 	move       move               // guarded by mu
 }
@@ -109,7 +110,7 @@ func newSession(v *serving, conn net.Conn) *Session {
 		wakeAt:     -1,
 		nextSeq:    firstSequence,
 
-		longestAnswer: usualAnswer,
+		maxResponseSize: baseResponseSize,
 	}
 	s.opts = Options{}.withDefaults(&v.srv.cfg)
 	s.room.L, s.more.L = &s.mu, &s.mu
@@ -125,7 +126,7 @@ func (s *Session) run(ctx context.Context) {
 	s.cancel = cancel
 	s.mu.Unlock()
 
-	go s.write() // The code below waits for this goroutine.
+	go s.write() // run waits for it on s.writerDone.
 	if s.open() {
 		s.read(ctx)
 	}
@@ -164,7 +165,7 @@ func (s *Session) TLS() (state tls.ConnectionState, ok bool) {
 	return c.ConnectionState(), true
 }
 
-// RemoteAddr is the ESME's address.
+// RemoteAddr returns the ESME's address.
 func (s *Session) RemoteAddr() net.Addr { return s.conn.RemoteAddr() }
 
 // Since returns the time when the connection was accepted.
@@ -181,10 +182,9 @@ func (s *Session) Unanswered() (requests, window int) {
 // CanReceive reports whether the session is bound as a receiver or a transceiver.
 func (s *Session) CanReceive() bool { return s.bindType == Receiver || s.bindType == Transceiver }
 
-// Written reports how far the responses have been written to the socket. The backend numbers
-// its responses with the mark argument of Respond, and Written returns the highest mark
-// written. If the backend responds in the order of its marks, all earlier responses have been
-// written too.
+// Written returns the highest mark among the responses that have been written to the socket. A
+// mark is a number that the backend passes to Respond. If the backend uses increasing marks,
+// all responses with lower marks have been written too.
 func (s *Session) Written() uint64 { return s.written.Load() }
 
 // DeliverSM queues a deliver_sm. It does not block, and it does not retain m. The error is

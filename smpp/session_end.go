@@ -10,22 +10,22 @@ import (
 type endReason uint8
 
 const (
-	endNone        endReason = iota
-	endUnbind                // the ESME sent unbind
-	endDrained               // we sent unbind
-	endPeerClosed            // the connection broke or was closed
-	endRefused               // the bind was refused
-	endBindTimeout           // no bind in time
-	endDead                  // two enquire_links unanswered
-	endSlow                  // the ESME did not read
-	endProtocol              // the input was not SMPP
-	endBackend               // the backend closed it
-	endServer                // the server stopped
-	endProxy                 // the PROXY header was missing or wrong
-	endHealthCheck           // a load balancer's health check
-	endTLS                   // the TLS handshake failed
-	endCrowd                 // too many unbound connections from the address in the PROXY header
-	endBuffers               // MaxBuffered was exceeded, and this session buffered the most
+	endNone         endReason = iota
+	endUnbind                 // the ESME sent unbind
+	endDrained                // the server sent unbind
+	endPeerClosed             // the connection broke or was closed
+	endRefused                // the bind was refused
+	endBindTimeout            // the ESME did not bind in time
+	endDead                   // the ESME did not answer two enquire_links in a row
+	endSlow                   // the ESME stopped reading the server's output
+	endProtocol               // the input was not SMPP
+	endBackend                // the backend called Session.Close
+	endServer                 // the server stopped
+	endProxy                  // the PROXY header was missing or wrong
+	endHealthCheck            // the connection was a load balancer's health check
+	endTLS                    // the TLS handshake failed
+	endUnboundLimit           // too many unbound connections from the address in the PROXY header
+	endBuffers                // MaxBuffered was exceeded, and this session buffered the most
 
 	endReasons // number of reasons
 )
@@ -62,14 +62,14 @@ func (s *Session) finishLocked(why endReason, err error) {
 	_ = s.raw.SetReadDeadline(time.Unix(1, 0))
 }
 
-// cut closes the connection at once and discards the queued output.
-func (s *Session) cut(why endReason, err error) {
+// abort closes the connection immediately and discards the queued output.
+func (s *Session) abort(why endReason, err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.cutLocked(why, err)
+	s.abortLocked(why, err)
 }
 
-func (s *Session) cutLocked(why endReason, err error) {
+func (s *Session) abortLocked(why endReason, err error) {
 	if s.state == stateClosed {
 		return
 	}
@@ -106,7 +106,7 @@ func (s *Session) startDrain() {
 		s.finishLocked(endServer, nil)
 		return
 	}
-	s.unbindIfIdleLocked() // finishBind refuses a bind that is in progress.
+	s.unbindIfIdleLocked() // If a bind is in progress, finishBind will refuse it.
 }
 
 // unbindIfIdleLocked sends unbind if the session is draining and all its submits and deliver_sm
@@ -138,7 +138,7 @@ func (s *Session) linger() {
 	if closing {
 		_, _ = io.Copy(io.Discard, readOnly{s.raw})
 	}
-	s.cut(endNone, nil)
+	s.abort(endNone, nil)
 }
 
 // readOnly exposes only the Read method of a connection. This makes io.Copy use a small buffer

@@ -54,12 +54,13 @@ func TestHalfClosedClientIsAnswered(t *testing.T) {
 	}
 }
 
-// TestUnlistedBalancerIsLoggedOnce covers PROXY v1 and v2, with and without TLS.
+// A PROXY header from an untrusted address causes only one warning, even if the peer connects
+// several times.
 func TestUnlistedBalancerIsLoggedOnce(t *testing.T) {
 	for _, tr := range []smpp.Transport{{}, {TLS: load(t, newAuthority(t).files(t, "centre")).Config()}} {
 		for header, want := range map[string]int{"PROXY UNKNOWN\r\n": 1, v2TCP4: 1, "GET / HTTP/1.1\r\n": 0} {
-			var log logged
-			_, addr := through(t, smpp.Config{Log: log.logger()}, tr)
+			var log logBuffer
+			_, addr := serveTransport(t, smpp.Config{Log: log.logger()}, tr)
 			for range 3 {
 				e := smpptest.Dial(t, addr)
 				e.SendRaw([]byte(header))
@@ -67,7 +68,7 @@ func TestUnlistedBalancerIsLoggedOnce(t *testing.T) {
 				e.Close()
 			}
 			if got := strings.Count(log.String(), `smpp.proxy.from" remote=127.0.0.1`); got != want {
-				t.Errorf("%q, TLS %v: got %d warnings, want %d", header, tr.TLS != nil, got, want)
+				t.Errorf("header %q, TLS = %v: logged warnings = %d, want %d", header, tr.TLS != nil, got, want)
 			}
 		}
 	}
@@ -75,7 +76,7 @@ func TestUnlistedBalancerIsLoggedOnce(t *testing.T) {
 
 func TestHealthCheckIsAnsweredAndCounted(t *testing.T) {
 	reg := prometheus.NewRegistry()
-	_, addr := through(t, smpp.Config{Registerer: reg}, smpp.Transport{Proxy: fromLoopback})
+	_, addr := serveTransport(t, smpp.Config{Registerer: reg}, smpp.Transport{Proxy: fromLoopback})
 	e := smpptest.Dial(t, addr)
 	e.SendRaw([]byte("PROXY UNKNOWN\r\n"))
 	e.Send(&smpp.EnquireLink{})

@@ -34,7 +34,7 @@ func (s *Session) logEnd(bound bool) {
 	s.mu.Lock()
 	why, err := s.end, s.endErr
 	s.mu.Unlock()
-	if p := headerOf(s.conn); p != nil && p.local && !bound && (why == endPeerClosed || why == endTLS) {
+	if p := proxyLayer(s.conn); p != nil && p.local && !bound && (why == endPeerClosed || why == endTLS) {
 		why = endHealthCheck
 	}
 	s.metrics.ends[why].Inc()

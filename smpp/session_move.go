@@ -12,28 +12,29 @@ const (
 )
 
 // MoveClients starts or stops moving the ESMEs to other servers. During a move, the server
-// sends no new deliver_sm, and it sends unbind to each session. In contrast to a drain, binds
-// and submits are still accepted. The caller should close the listening ports, so that the
-// ESMEs reconnect elsewhere. The move is complete when [Server.Sessions] returns 0.
+// sends no new deliver_sm, and it sends unbind to each session. Unlike Drain, a move still
+// accepts binds and submits. The caller should close the listening ports, so that the ESMEs
+// reconnect elsewhere. The move is complete when [Server.Sessions] returns 0.
 func (s *Server) MoveClients(on bool) { s.moving.Store(on) }
 
 // A move is the state of one session during Server.MoveClients. Session.mu guards its fields.
 //
-// The session sends unbind when no request is pending, but a submit may already be on its way.
-// Many ESMEs close the connection after unbind, and then repeat their unanswered submits.
-// Accepting the late submit would then send the message twice.
+// The session sends unbind when no request is pending, but the ESME may have just sent another
+// submit. Many ESMEs close the connection as soon as they receive unbind. They never see the
+// response, so they repeat the submit at another server. If this server accepted it too, the
+// message would be sent twice.
 //
-// So the session holds the submit in a queue and sends enquire_link. If the ESME responds, it
-// can still receive a submit_sm_resp, and the submit goes to the backend. If the ESME closes
-// the connection instead, the submit is discarded.
+// The session therefore holds the submit in a queue and sends enquire_link. A response proves
+// that the ESME is still reading, so the submit goes to the backend. If the ESME closes the
+// connection instead, the submit is discarded.
 type move struct {
 	waited    time.Duration // time spent waiting for an idle moment
-	started   bool          // Session.draining was set for a move
-	holding   bool          // new requests are queued in move.held
-	accepting bool          // new requests go to the backend although the session is draining
-	revoked   bool          // Drain was called, so all submits must be refused
-	probing   bool          // the enquire_link is unanswered, or the held requests are being handled
-	over      bool          // the unbind was answered or has timed out
+	started   bool          // true if this move has set Session.draining
+	holding   bool          // true if new requests are added to held
+	accepting bool          // true if new requests go to the backend although the session is draining
+	revoked   bool          // true after Drain was called; all submits must then be refused
+	probing   bool          // true from sending the enquire_link until the held requests are handled
+	over      bool          // true after the unbind was answered or has timed out
 	held      []heldRequest
 	heldBytes int
 }
@@ -86,8 +87,8 @@ func (m *move) advanceLocked(s *Session) {
 	}
 }
 
-// release handles the requests in move.held. If esmeReads is false, it refuses them instead. If
-// esmeReads is true, the caller must be the reader goroutine.
+// release empties move.held. If the ESME is still reading (esmeReads), the requests go to the
+// backend, and the caller must be the reader goroutine. Otherwise the requests are refused.
 func (m *move) release(s *Session, esmeReads bool) {
 	s.mu.Lock()
 	held := m.held

@@ -26,9 +26,10 @@ func (r moveRig) wantResponse(want smpp.Status) {
 	}
 }
 
-// crossUnbind sends a submit_sm after the server has sent unbind. It returns the server's
+// submitAfterUnbind sends a submit_sm after the server has sent unbind. The server then sends
+// enquire_link to check that the ESME is still reading. The result is the header of that
 // enquire_link.
-func (r moveRig) crossUnbind() (probe smpp.Header) {
+func (r moveRig) submitAfterUnbind() (probe smpp.Header) {
 	unbind, _ := r.Expect(smpp.UnbindID)
 	r.submit()
 	r.Respond(unbind.Sequence, smpp.StatusOK, &smpp.UnbindResp{})
@@ -36,8 +37,8 @@ func (r moveRig) crossUnbind() (probe smpp.Header) {
 	return probe
 }
 
-// testMove calls the function "play" during a move. Afterwards, the server must have no
-// sessions and must have accepted the given number of messages.
+// testMove calls Server.MoveClients and then runs the given function. Afterwards, the server
+// must have no sessions and must have accepted the given number of messages.
 func testMove(t *testing.T, accepted int, play func(moveRig)) {
 	synctest.Test(t, func(t *testing.T) {
 		b, l := newBackend(), smpptest.NewListener()
@@ -60,21 +61,21 @@ func testMove(t *testing.T, accepted int, play func(moveRig)) {
 
 func TestMoveAcceptsCrossingSubmit(t *testing.T) {
 	testMove(t, 1, func(r moveRig) {
-		r.Respond(r.crossUnbind().Sequence, smpp.StatusOK, &smpp.EnquireLinkResp{})
+		r.Respond(r.submitAfterUnbind().Sequence, smpp.StatusOK, &smpp.EnquireLinkResp{})
 		r.wantResponse(smpp.StatusOK)
 	})
 }
 
 func TestMoveAcceptsNothingFromClosedESME(t *testing.T) {
 	testMove(t, 0, func(r moveRig) {
-		r.crossUnbind()
+		r.submitAfterUnbind()
 		r.Close()
 	})
 }
 
 func TestMoveRefusesSubmitOfRevokedBind(t *testing.T) {
 	testMove(t, 0, func(r moveRig) {
-		probe := r.crossUnbind()
+		probe := r.submitAfterUnbind()
 		r.backend.session.Drain()
 		r.Respond(probe.Sequence, smpp.StatusOK, &smpp.EnquireLinkResp{})
 		r.wantResponse(smpp.StatusThrottled)

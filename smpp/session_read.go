@@ -14,7 +14,8 @@ const maxUnboundPDU = 1 << 10
 // interfaceVersion is the SMPP version that we announce in sc_interface_version.
 const interfaceVersion = 0x34
 
-// sessionInput reads from the connection and records its progress for the ticker.
+// sessionInput reads from the connection and counts the reads, so that Session.tick can detect
+// a silent ESME.
 type sessionInput struct{ s *Session }
 
 func (in sessionInput) Read(p []byte) (int, error) {
@@ -41,7 +42,7 @@ func (s *Session) read(ctx context.Context) {
 	}
 }
 
-// handle dispatches one PDU. takeSlot checks whether the bind type allows a request.
+// handle dispatches one PDU to the function for its command.
 func (s *Session) handle(ctx context.Context, h *Header, body []byte) {
 	switch h.ID {
 	case SubmitSMID:
@@ -85,7 +86,7 @@ func (s *Session) readFailed(h *Header, err error) {
 		return
 	}
 	if !errors.Is(err, ErrFrame) {
-		s.cutUnlessClosing(err)
+		s.abortUnlessClosing(err)
 		return
 	}
 	// Other protocols, such as TLS or HTTP, get no response. An SMPP peer with a wrong length
@@ -105,13 +106,14 @@ func mayBeHalfClosed(conn net.Conn, err error) bool {
 	return can && (errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF))
 }
 
-// cutUnlessClosing closes the connection after a read error. If Session.finish caused the
-// error, the connection stays open so that the writer can send the remaining output.
-func (s *Session) cutUnlessClosing(err error) {
+// abortUnlessClosing closes the connection after a read error. Session.finish interrupts the
+// read on purpose. In that case the connection stays open, so that the writer can send the
+// remaining output.
+func (s *Session) abortUnlessClosing(err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.state < stateClosing {
-		s.cutLocked(endPeerClosed, err)
+		s.abortLocked(endPeerClosed, err)
 	}
 }
 
@@ -138,7 +140,7 @@ func (s *Session) awaitAnswers() {
 	}
 	s.state = stateUnbinding
 	s.mu.Unlock()
-	s.failPending() // No deliver_sm_resp will be read, so let the backend retry on another session now.
+	s.failPending() // Reading has stopped. Fail the pending deliver_sm now, so that the backend can use another session.
 	s.mu.Lock()
 	s.wakeAt = 0
 	for s.inflight > 0 && s.state == stateUnbinding && !s.timers.unbindOver {

@@ -4,7 +4,7 @@ import "time"
 
 // The server's sequence_numbers start high, so that they differ from the client's numbers. Some
 // clients mistake a deliver_sm for a response if it has the same number as one of their pending
-// requests. The range is valid in SMPP 3.4, 3.2.
+// requests. SMPP 3.4, section 3.2 allows this range.
 const (
 	firstSequence = 0x10000000
 	lastSequence  = 0x7FFFFFFE
@@ -13,11 +13,11 @@ const (
 // A request is a PDU that we sent and the ESME has not answered yet.
 type request struct {
 	resp     CommandID           // the expected response; generic_nack is accepted too
-	done     func(Status, error) // may be nil
-	deadline time.Duration       // compared with timers.clock
+	done     func(Status, error) // optional callback for the response or the failure
+	deadline time.Duration       // value of timers.clock at which the request times out
 }
 
-// requestLocked queues a request without fields.
+// requestLocked queues a request that has no body, such as enquire_link or unbind.
 func (s *Session) requestLocked(p PDU, done func(Status, error)) {
 	resp, _ := p.CommandID().Response()
 	seq := s.expectLocked(resp, done)
@@ -102,8 +102,8 @@ func (s *Session) expiredLocked() []request {
 	return expired
 }
 
-// failPending fails all pending requests with ErrClosed. The session's state must already
-// prevent new requests.
+// failPending fails all pending requests with ErrClosed. Call it only after the session has
+// stopped sending new requests.
 func (s *Session) failPending() {
 	s.mu.Lock()
 	pending := s.pending

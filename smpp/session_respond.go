@@ -1,11 +1,11 @@
 package smpp
 
-// Response sizes in bytes. usualAnswer is the maximum size of a query_sm_resp. Only a
-// submit_multi_resp can be larger. It needs up to failedAnswer more bytes for each failed
-// destination.
+// These constants bound the size of a response in bytes. Every response except
+// submit_multi_resp fits in baseResponseSize. A submit_multi_resp needs up to
+// failedDestinationSize more bytes for each failed destination.
 const (
-	usualAnswer  = HeaderLen + 65 + 17 + 2 + tlvHeaderLen + 1
-	failedAnswer = 2 + 21 + 4
+	baseResponseSize      = HeaderLen + 65 + 17 + 2 + tlvHeaderLen + 1
+	failedDestinationSize = 2 + 21 + 4
 )
 
 // Respond answers r and frees its window slot. Use it to accept a submit_sm, data_sm or
@@ -49,12 +49,12 @@ func (s *Session) RespondPDU(r Request, st Status, p PDU, mark uint64) {
 	s.answeredLocked(start, mark)
 }
 
-// expectAnswer updates s.longestAnswer if p is a submit_multi, whose response can be large.
-func (s *Session) expectAnswer(p PDU) {
+// reserveResponse raises s.maxResponseSize if p is a submit_multi, whose response can be large.
+func (s *Session) reserveResponse(p PDU) {
 	if m, ok := p.(*SubmitMulti); ok {
 		s.mu.Lock()
 		defer s.mu.Unlock()
-		s.longestAnswer = max(s.longestAnswer, usualAnswer+failedAnswer*len(m.Destinations))
+		s.maxResponseSize = max(s.maxResponseSize, baseResponseSize+failedDestinationSize*len(m.Destinations))
 	}
 }
 
@@ -68,7 +68,8 @@ func (s *Session) freeSlotLocked() bool {
 	return s.state < stateClosing
 }
 
-// answeredLocked completes the response in out[start:] and wakes the writer.
+// answeredLocked finishes the response in s.out[start:] and wakes the writer. For SMPP 5.0
+// clients, it adds congestion_state.
 func (s *Session) answeredLocked(start int, mark uint64) {
 	if s.speaks5() && len(s.out)-start > HeaderLen {
 		s.out = appendTLV(s.out, TagCongestionState, string([]byte{s.congestionLocked()}))
@@ -80,8 +81,9 @@ func (s *Session) answeredLocked(start int, mark uint64) {
 	s.unbindIfIdleLocked()
 }
 
-// congestionLocked returns congestion_state, from 0 (idle) to 100 (SMPP 5.0, 4.8.4.18). It is
-// the used percentage of the window or the message centre's load, whichever is higher.
+// congestionLocked returns congestion_state, from 0 (idle) to 100 (SMPP 5.0, 4.8.4.18). The
+// result is the higher of two values: the percentage of the window in use, and
+// Config.Congestion.
 func (s *Session) congestionLocked() byte {
 	load := s.inflight * 100 / s.opts.Window
 	if centre := s.srv.cfg.Congestion; centre != nil {

@@ -47,17 +47,17 @@ func (s *Session) operation(h *Header, body []byte) {
 		s.refuseRequest(h, body, err)
 		return
 	}
-	s.expectAnswer(p)
+	s.reserveResponse(p)
 	s.backend.Handle(s, Request{h.ID, h.Sequence}, p)
 }
 
 // takeSlot waits for a window slot. It returns StatusOK, or the status with which to refuse the
-// request.
+// request. When the window is full, it waits until 1/16 of the window is free, so that the
+// goroutine is not woken for every response.
 //
-// Every request needs a transmitter or transceiver bind. A transceiver may also send
-// replace_sm, although the table in SMPP 3.4, 2.3 does not list this. A draining session
-// accepts only query_sm, because a query changes nothing. To reduce the number of wake-ups, a
-// blocked reader resumes only when 1/16 of the window is free.
+// Every request needs a transmitter or transceiver bind. This includes replace_sm, which SMPP
+// 3.4, 2.3 allows only for transmitters. A draining session accepts only query_sm, because a
+// query changes nothing.
 func (s *Session) takeSlot(id CommandID) Status {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -86,7 +86,7 @@ func (s *Session) refuse(st Status, h *Header, body []byte) {
 		return
 	}
 	s.mu.Lock()
-	s.inflight++ // Respond decrements the count.
+	s.inflight++ // Respond frees a slot, so take one first.
 	s.mu.Unlock()
 	s.refuseRequest(h, body, &StatusError{Status: st})
 }
@@ -102,8 +102,9 @@ func (s *Session) refuseRequest(h *Header, body []byte, err error) {
 	s.Respond(Request{h.ID, h.Sequence}, StatusOf(err, StatusSysErr), "", 0)
 }
 
-// destinationsOf returns at least one destination for a submit, and nil for other requests. It
-// ignores decoding errors, because the fields before the malformed field are still decoded.
+// destinationsOf returns the destinations of a submit, and nil for other requests. If the body
+// is malformed, it uses the fields that could be decoded. The result for a submit always has at
+// least one entry, which can be empty.
 func destinationsOf(id CommandID, body []byte) []Destination {
 	switch id {
 	case SubmitSMID:

@@ -12,7 +12,7 @@ import (
 func boundSession(t *testing.T) *Session {
 	ours, theirs := net.Pipe()
 	t.Cleanup(func() { ours.Close(); theirs.Close() })
-	srv := NewServer(Config{}, atOnce{})
+	srv := NewServer(Config{}, instantBackend{})
 	s := newSession(&serving{srv: srv, sessions: map[*Session]struct{}{}}, theirs)
 	s.bindType, s.state = Transceiver, stateBound
 	return s
@@ -51,18 +51,19 @@ func TestExpiredRequestsAreForgotten(t *testing.T) {
 	if err := s.DeliverSM(&DeliverSM{}, done); err != ErrWindowFull {
 		t.Errorf("DeliverSM with a full window = %v, want ErrWindowFull", err)
 	}
-	s.timers.heardAt = s.timers.clock // Prevent the tick from sending enquire_link.
+	s.timers.lastInputAt = s.timers.clock // Prevent the tick from sending enquire_link.
 	s.tick(0)
 	if want := DefaultDeliverWindow - 10; ended != want || len(s.pending) != 10 || s.delivering != 10 {
-		t.Errorf("timeouts = %d, pending = %d, delivering = %d; want %d, 10 and 10", ended, len(s.pending), s.delivering, want)
+		t.Errorf("timed-out requests = %d, len(s.pending) = %d, s.delivering = %d; want %d, 10 and 10", ended, len(s.pending), s.delivering, want)
 	}
 	if s.timers.nextDeadline != (DefaultDeliverWindow-9+10-1)*time.Second {
 		t.Errorf("next deadline = %v, want the deadline of the oldest pending request", s.timers.nextDeadline)
 	}
 }
 
-// If nothing is written, a session refuses deliver_sm when its share of the buffer memory is
-// full. The session closes when it exceeds the hard output limit.
+// The session has no writer, so its output only grows. DeliverSM must fail when the output
+// reaches maxShare. Further responses must close the session when they exceed the hard output
+// limit.
 func TestOutputIsBounded(t *testing.T) {
 	s := boundSession(t)
 	s.opts.DeliverWindow = 1 << 30
@@ -90,7 +91,7 @@ func TestAccessors(t *testing.T) {
 	s := boundSession(t)
 	s.systemID = "test"
 	if s.ID() == 0 || s.SystemID() != "test" || s.BindType() != Transceiver || s.RemoteAddr() == nil || s.Since().IsZero() {
-		t.Error("an accessor returns a wrong value")
+		t.Error("ID, SystemID, BindType, RemoteAddr or Since returned a wrong value")
 	}
 	if BindType(0).String() != "none" || Transmitter.String() != "transmitter" {
 		t.Error("BindType.String returns a wrong name")
@@ -106,7 +107,7 @@ func TestStatusesInMetrics(t *testing.T) {
 	}
 	for _, st := range []Status{StatusInvSubRep, 0x400, 0xFFFFFFFF} {
 		if m.status(st) != len(countedStatuses) {
-			t.Errorf("%s is not counted as other", st)
+			t.Errorf("status %s is not counted under the label \"other\"", st)
 		}
 	}
 }
@@ -117,7 +118,7 @@ func TestConfigTick(t *testing.T) {
 	} {
 		cfg := Config{BindTimeout: bind}.withDefaults()
 		if got := cfg.tick(); got != want {
-			t.Errorf("bind timeout %v: tick %v, want %v", bind, got, want)
+			t.Errorf("BindTimeout = %v: tick() = %v, want %v", bind, got, want)
 		}
 	}
 }

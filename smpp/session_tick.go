@@ -4,20 +4,20 @@ import "time"
 
 // timers holds a session's timers. Only Session.tick advances them.
 //
-// The clock field counts the time that the session has spent reading. This clock stops while
-// the reader waits for a window slot or for the backend. The server cannot read the ESME's
-// responses during that time, so its requests must not time out.
+// Response timeouts use the field clock instead of real time. That clock stops while the reader
+// goroutine waits for a window slot or for the backend. The server cannot see the ESME's
+// responses during such a wait, so the wait must not cause a timeout.
 type timers struct {
 	clock        time.Duration
 	nextDeadline time.Duration // no pending request expires before this clock value
-	heardAt      time.Duration // clock value at the last input from the ESME
-	asked        int           // number of enquire_links sent after that input
-	askedAt      time.Duration // clock value at the last enquire_link
+	lastInputAt  time.Duration // clock value at the last input from the ESME
+	probesSent   int           // number of enquire_links sent after that input
+	lastProbeAt  time.Duration // clock value at the last enquire_link
 
-	reads, writes uint32        // values of the progress counters at the last tick
+	reads, writes uint32        // values of Session.reads and Session.writes at the last tick
 	waited        time.Duration // time spent waiting for the bind, the unbind or the close
 	stalled       time.Duration // how long the current Write has blocked
-	unbindOver    bool          // awaitAnswers has timed out
+	unbindOver    bool          // true if the wait for pending responses after an unbind has timed out
 }
 
 // tick advances the session's timers. Only the ticker goroutine calls it.
@@ -27,7 +27,7 @@ func (s *Session) tick(elapsed time.Duration) {
 	switch s.state {
 	case stateOpen, stateBinding:
 		if s.overLocked(elapsed, s.srv.cfg.BindTimeout) {
-			s.cutLocked(endBindTimeout, nil)
+			s.abortLocked(endBindTimeout, nil)
 		}
 	case stateBound:
 		s.timers.waited = 0
@@ -40,7 +40,7 @@ func (s *Session) tick(elapsed time.Duration) {
 		}
 	case stateClosing:
 		if s.overLocked(elapsed, lingerTimeout) {
-			s.cutLocked(endNone, nil)
+			s.abortLocked(endNone, nil)
 		}
 	}
 	expired := s.expiredLocked()
@@ -69,35 +69,36 @@ func (s *Session) tickReadLocked(elapsed time.Duration) {
 		t.clock += elapsed
 	}
 	if moved {
-		t.heardAt, t.asked = t.clock, 0
+		t.lastInputAt, t.probesSent = t.clock, 0
 		return
 	}
 	s.releaseLocked()
-	if t.asked == 0 && t.clock-t.heardAt < s.opts.EnquireLink ||
-		t.asked > 0 && t.clock-t.askedAt < s.opts.ResponseTimeout {
+	if t.probesSent == 0 && t.clock-t.lastInputAt < s.opts.EnquireLink ||
+		t.probesSent > 0 && t.clock-t.lastProbeAt < s.opts.ResponseTimeout {
 		return
 	}
-	if t.asked == 2 {
-		s.cutLocked(endDead, ErrTimeout)
+	if t.probesSent == 2 {
+		s.abortLocked(endDead, ErrTimeout)
 		return
 	}
-	t.asked++
-	t.askedAt = t.clock
+	t.probesSent++
+	t.lastProbeAt = t.clock
 	s.requestLocked(&EnquireLink{}, nil)
 }
 
-// Silent returns the time since the last input from the ESME. Its precision is one tick. It
-// excludes the time that the reader spent waiting for a window slot or for the backend.
+// Silent returns the time since the last input from the ESME. The value is updated at least
+// every 250 ms. It excludes the time that the reader spent waiting for a window slot or for the
+// backend.
 func (s *Session) Silent() time.Duration {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.reads.n.Load() != s.timers.reads {
 		return 0 // Input has arrived since the last tick.
 	}
-	return s.timers.clock - s.timers.heardAt
+	return s.timers.clock - s.timers.lastInputAt
 }
 
-// tickWriteLocked disconnects an ESME that does not read.
+// tickWriteLocked closes the connection if a write has blocked for longer than WriteTimeout.
 func (s *Session) tickWriteLocked(elapsed time.Duration) {
 	t := &s.timers
 	writes := s.writes.n.Load()
@@ -106,7 +107,7 @@ func (s *Session) tickWriteLocked(elapsed time.Duration) {
 		return
 	}
 	if t.stalled += elapsed; t.stalled > s.srv.cfg.WriteTimeout {
-		s.cutLocked(endSlow, ErrTimeout)
+		s.abortLocked(endSlow, ErrTimeout)
 	}
 }
 

@@ -23,7 +23,7 @@ func (s *Session) write() {
 			break
 		}
 		if err := s.writeAll(batch); err != nil {
-			s.cut(endPeerClosed, err)
+			s.abort(endPeerClosed, err)
 			return
 		}
 		s.written.Store(mark)
@@ -80,7 +80,7 @@ func (s *Session) closeWrite() {
 			return
 		}
 	}
-	s.cut(endNone, nil)
+	s.abort(endNone, nil)
 }
 
 // queuedLocked wakes the writer. Call it after appending to s.out. It closes the session if the
@@ -88,7 +88,7 @@ func (s *Session) closeWrite() {
 // reading requests much earlier.
 func (s *Session) queuedLocked() {
 	if len(s.out) > s.hardOutputLocked() {
-		s.cutLocked(endSlow, nil)
+		s.abortLocked(endSlow, nil)
 		return
 	}
 	if s.writerIdle {
@@ -97,11 +97,11 @@ func (s *Session) queuedLocked() {
 	}
 }
 
-// hardOutputLocked returns the size of queued output above which the session is closed. This
-// hard output limit leaves room for maxShare, plus a response of maximum size for each window
-// slot.
+// hardOutputLocked returns the hard output limit in bytes. A session that queues more output is
+// closed. The limit leaves room for a full output buffer, plus one response of maximum size for
+// each window slot.
 func (s *Session) hardOutputLocked() int {
-	return 2*maxShare + MaxPDU + s.opts.Window*s.longestAnswer
+	return 2*maxShare + MaxPDU + s.opts.Window*s.maxResponseSize
 }
 
 // respond queues a response without a body.
@@ -132,7 +132,7 @@ func (s *Session) respondPDU(st Status, seq uint32, p PDU) {
 
 // A progress is a counter that is incremented before and after each I/O call. The ticker uses
 // it to detect blocked calls, so the calls need no timers.
-type progress struct{ n atomic.Uint32 } // odd while inside a call
+type progress struct{ n atomic.Uint32 } // n is odd while a call is in progress.
 
 func (p *progress) enter() { p.n.Add(1) }
 func (p *progress) leave() { p.n.Add(1) }

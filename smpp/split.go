@@ -12,30 +12,30 @@ const maxParts = 255
 var errTooManyParts = errors.New("the text has more than 255 parts")
 
 // SMSSize returns the maximum number of text octets in a single SMS, and in one part of a
-// multipart message. A part holds less text, because it also carries the header of
-// [Concat.AppendUDH]. The first two arguments are the same as for [DecodeText]. The last
-// argument selects a 16-bit reference.
+// multipart message. A part holds less text, because it also carries a concatenation header.
+// defaultAlphabet is the alphabet of data_coding 0. If wide is true, the header has a 16-bit
+// reference number.
 //
-// An SMS has 140 octets, or 160 characters of GSM 7-bit. The header uses 6 or 7 octets, which
-// equal 7 or 8 characters (3GPP TS 23.040, 9.2.3.24.1 and 9.2.3.24.8). SMPP uses one octet for
-// each GSM character.
-func SMSSize(dataCoding byte, zero Alphabet, wide bool) (alone, part int) {
-	alone, part = 140, 134
-	if a, err := alphabetOf(dataCoding, zero); err == nil && a == AlphabetGSM7 || dataCoding == DataCodingASCII {
-		alone, part = 160, 153
+// An SMS holds 140 octets, of which the header uses 6 or 7. In GSM 7-bit, it holds 160
+// characters, of which the header uses 7 or 8 (3GPP TS 23.040, 9.2.3.24.1 and 9.2.3.24.8). SMPP
+// sends each GSM character as one octet, so the result can exceed 140.
+func SMSSize(dataCoding byte, defaultAlphabet Alphabet, wide bool) (single, part int) {
+	single, part = 140, 134
+	if a, err := alphabetOf(dataCoding, defaultAlphabet); err == nil && a == AlphabetGSM7 || dataCoding == DataCodingASCII {
+		single, part = 160, 153
 	}
 	if wide {
 		part--
 	}
-	return alone, part
+	return single, part
 }
 
 // Split divides an encoded text into parts with the given maximum size, in octets. It never
 // splits a character, because a phone might show each part separately. The text must come from
 // [EncodeText] with the same data_coding and alphabet. Split returns an error if the text needs
 // more than 255 parts.
-func Split(dataCoding byte, zero Alphabet, octets string, size int) ([]string, error) {
-	a, err := alphabetOf(dataCoding, zero)
+func Split(dataCoding byte, defaultAlphabet Alphabet, octets string, size int) ([]string, error) {
+	a, err := alphabetOf(dataCoding, defaultAlphabet)
 	if err != nil {
 		return nil, err
 	}

@@ -17,17 +17,17 @@ func TestSplit(t *testing.T) {
 		want   []int // lengths of the parts in octets
 	}{
 		{"GSM, two full parts", 0, AlphabetGSM7, false, a[:153] + a[:153], []int{153, 153}},
-		{"GSM, one character more", 0, AlphabetGSM7, false, a[:153] + a[:154], []int{153, 153, 1}},
+		{"GSM, two full parts and one character", 0, AlphabetGSM7, false, a[:153] + a[:154], []int{153, 153, 1}},
 		{"GSM, 16-bit reference", 0, AlphabetGSM7, true, a[:152] + a[:153], []int{152, 152, 1}},
-		{"GSM, an escape pair at the edge", 0, AlphabetGSM7, false, a[:152] + "€" + a[:20], []int{152, 22}},
-		{"GSM, an escape pair before the edge", 0, AlphabetGSM7, false, a[:151] + "€" + a[:20], []int{153, 20}},
-		{"GSM, escape pairs alone", 0, AlphabetGSM7, false, strings.Repeat("€", 100), []int{152, 48}},
+		{"GSM, escape pair across the part boundary", 0, AlphabetGSM7, false, a[:152] + "€" + a[:20], []int{152, 22}},
+		{"GSM, escape pair at the end of a part", 0, AlphabetGSM7, false, a[:151] + "€" + a[:20], []int{153, 20}},
+		{"GSM, only escape pairs", 0, AlphabetGSM7, false, strings.Repeat("€", 100), []int{152, 48}},
 		{"GSM with a message class", 0xF0, AlphabetLatin1, false, a, []int{153, 7}},
 		{"ASCII", DataCodingASCII, AlphabetGSM7, false, a, []int{153, 7}},
 		{"UCS-2", DataCodingUCS2, AlphabetGSM7, false, han, []int{134, 26}},
 		{"UCS-2, 16-bit reference", DataCodingUCS2, AlphabetGSM7, true, han, []int{132, 28}},
-		{"UCS-2, a surrogate pair at the edge", DataCodingUCS2, AlphabetGSM7, false, han[:3*66] + "😀" + han[:3*5], []int{132, 14}},
-		{"UCS-2, a surrogate pair before the edge", DataCodingUCS2, AlphabetGSM7, false, han[:3*65] + "😀" + han[:3*5], []int{134, 10}},
+		{"UCS-2, surrogate pair across the part boundary", DataCodingUCS2, AlphabetGSM7, false, han[:3*66] + "😀" + han[:3*5], []int{132, 14}},
+		{"UCS-2, surrogate pair at the end of a part", DataCodingUCS2, AlphabetGSM7, false, han[:3*65] + "😀" + han[:3*5], []int{134, 10}},
 		{"UCS-2 with a message class", 0x18, AlphabetGSM7, false, han, []int{134, 26}},
 		{"Latin-1", DataCodingLatin1, AlphabetGSM7, false, strings.Repeat("é", 141), []int{134, 7}},
 		{"UTF-8", 0, AlphabetUTF8, false, han[:3*47], []int{132, 9}},
@@ -84,7 +84,7 @@ func TestSMSSize(t *testing.T) {
 	} {
 		alone, part := SMSSize(tt.coding, tt.zero, false)
 		if _, wide := SMSSize(tt.coding, tt.zero, true); alone != tt.alone || part != tt.part || wide != tt.wide {
-			t.Errorf("data_coding %#x, default alphabet %v: single, part and 16-bit part sizes = %d, %d, %d; want %d, %d, %d",
+			t.Errorf("SMSSize(%#x, %v): single SMS = %d, part = %d, part with a 16-bit reference = %d; want %d, %d, %d",
 				tt.coding, tt.zero, alone, part, wide, tt.alone, tt.part, tt.wide)
 		}
 	}
@@ -106,7 +106,7 @@ func FuzzSplit(f *testing.F) {
 		}
 		for i, part := range parts {
 			if _, err := DecodeText(coding, Alphabet(zero), part); err != nil || len(part) > size {
-				t.Errorf("part %d has %d octets, want at most %d; %v", i+1, len(part), size, err)
+				t.Errorf("part %d is too long or cannot be decoded: size = %d, limit = %d, error = %v", i+1, len(part), size, err)
 			}
 		}
 		if strings.Join(parts, "") != octets {

@@ -16,46 +16,46 @@ import (
 	"smppbridge/smpp/smpptest"
 )
 
-// answering is a backend that accepts every submit at once.
-type answering struct{ sessions chan *smpp.Session }
+// acceptingBackend accepts every submit immediately.
+type acceptingBackend struct{ sessions chan *smpp.Session }
 
-func (b *answering) Bind(_ context.Context, s *smpp.Session, _ *smpp.Bind) (smpp.Options, error) {
+func (b *acceptingBackend) Bind(_ context.Context, s *smpp.Session, _ *smpp.Bind) (smpp.Options, error) {
 	b.sessions <- s
 	return smpp.Options{}, nil
 }
 
-func (*answering) SubmitSM(s *smpp.Session, r smpp.Request, _ *smpp.SubmitSM) {
+func (*acceptingBackend) SubmitSM(s *smpp.Session, r smpp.Request, _ *smpp.SubmitSM) {
 	s.Respond(r, smpp.StatusOK, "00000000ab", uint64(r.Sequence))
 }
 
-func (*answering) Handle(s *smpp.Session, r smpp.Request, _ smpp.PDU) {
+func (*acceptingBackend) Handle(s *smpp.Session, r smpp.Request, _ smpp.PDU) {
 	s.Respond(r, smpp.StatusInvCmdID, "", 0)
 }
 
-func (*answering) Closed(*smpp.Session) {}
+func (*acceptingBackend) Closed(*smpp.Session) {}
 
-// flooding is an ESME that submits as fast as it can and answers each deliver_sm.
-type flooding struct {
+// A floodingESME submits as fast as it can and answers each deliver_sm.
+type floodingESME struct {
 	net.Conn
 	each time.Duration // delay before each read of up to 8 KiB
 
 	mu     sync.Mutex
-	sentAt map[string]time.Time // guarded by mu; time of the first attempt of each deliver_sm, keyed by text
+	sentAt map[string]time.Time // guarded by mu; maps the text of each deliver_sm to the time when it was first tried
 	took   []time.Duration      // guarded by mu; latency of each deliver_sm
 
 	answers   chan []byte
 	responses int // number of submit_sm_resp
 }
 
-func (f *flooding) Read(p []byte) (int, error) {
+func (f *floodingESME) Read(p []byte) (int, error) {
 	if f.each > 0 {
-		time.Sleep(f.each) // in fake time
+		time.Sleep(f.each)
 	}
 	return f.Conn.Read(p[:min(len(p), 8<<10)])
 }
 
-// submit writes until the connection is closed.
-func (f *flooding) submit() {
+// submit sends submit_sm PDUs and queued responses until the connection is closed.
+func (f *floodingESME) submit() {
 	octets := bytes.Repeat(smpp.Append(nil, 0, 2, hello), 50)
 	for {
 		next := octets
@@ -71,7 +71,7 @@ func (f *flooding) submit() {
 
 // deliver sends the given number of deliver_sm, one every 10 ms. It retries while the window is
 // full.
-func (f *flooding) deliver(s *smpp.Session, many int) {
+func (f *floodingESME) deliver(s *smpp.Session, many int) {
 	for i := range many {
 		m := &smpp.DeliverSM{SourceAddr: "86", ShortMessage: strconv.Itoa(i)}
 		f.mu.Lock()
@@ -92,7 +92,7 @@ func (f *flooding) deliver(s *smpp.Session, many int) {
 }
 
 // read reads PDUs until the given number of deliver_sm has arrived.
-func (f *flooding) read(many int) error {
+func (f *floodingESME) read(many int) error {
 	frames := smpp.NewReader(f, smpp.MaxPDU)
 	for len(f.took) < many {
 		h, body, err := frames.Next()
@@ -117,7 +117,7 @@ func (f *flooding) read(many int) error {
 
 // play binds and floods the server with submits. It returns the sorted latencies of the
 // deliver_sm.
-func (f *flooding) play(t *testing.T, b *answering, many int) []time.Duration {
+func (f *floodingESME) play(t *testing.T, b *acceptingBackend, many int) []time.Duration {
 	f.sentAt, f.answers = make(map[string]time.Time), make(chan []byte, many)
 	e := smpptest.New(t, f.Conn)
 	e.MustBind(smpp.Transceiver, "test", "secret")
@@ -140,19 +140,19 @@ func (f *flooding) play(t *testing.T, b *answering, many int) []time.Duration {
 	return f.took
 }
 
-// An ESME submits faster than it reads the responses (8 MB/s). Each deliver_sm must still
-// arrive within 100 ms.
+// The ESME reads only 8 MB/s, so responses to its submits pile up in the server. Each
+// deliver_sm must still arrive within 100 ms.
 func TestReceiptsAreNotStarved(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		l := smpptest.NewListener()
-		b := &answering{sessions: make(chan *smpp.Session, 1)}
+		b := &acceptingBackend{sessions: make(chan *smpp.Session, 1)}
 		stop := serve(t, smpp.NewServer(smpp.Config{}, b), l)
 		defer stop()
 		conn, err := l.Dial()
 		if err != nil {
 			t.Fatal(err)
 		}
-		took := (&flooding{Conn: conn, each: time.Millisecond}).play(t, b, 50)
+		took := (&floodingESME{Conn: conn, each: time.Millisecond}).play(t, b, 50)
 		if longest := took[len(took)-1]; longest > 100*time.Millisecond {
 			t.Errorf("maximum latency of %d deliver_sm = %v, want at most 100ms", len(took), longest)
 		}
@@ -162,13 +162,13 @@ func TestReceiptsAreNotStarved(t *testing.T) {
 // This test runs in real time, and the ESME reads at full speed. It checks the median, because
 // a busy machine may delay single receipts.
 func TestReceiptsAreNotStarvedOverTCP(t *testing.T) {
-	b := &answering{sessions: make(chan *smpp.Session, 1)}
+	b := &acceptingBackend{sessions: make(chan *smpp.Session, 1)}
 	_, addr := startTCP(t, smpp.Config{}, b)
 	conn, err := net.Dial("tcp", addr)
 	if err != nil {
 		t.Fatal(err)
 	}
-	took := (&flooding{Conn: conn}).play(t, b, 100)
+	took := (&floodingESME{Conn: conn}).play(t, b, 100)
 	t.Logf("median %v, slowest %v", took[len(took)/2], took[len(took)-1])
 	if median := took[len(took)/2]; median > 100*time.Millisecond {
 		t.Errorf("median latency of %d deliver_sm = %v, want at most 100ms", len(took), median)

@@ -9,8 +9,7 @@ import (
 // SMPP 5.0, 4.7.6.
 type Status uint32
 
-// The statuses of SMPP 3.4, and some additions of SMPP 5.0. String returns the standard's
-// names.
+// These are the statuses of SMPP 3.4, followed by some from SMPP 5.0.
 const (
 	StatusOK                Status = 0x00 // no error
 	StatusInvMsgLen         Status = 0x01 // message length is invalid
@@ -34,7 +33,7 @@ const (
 	StatusInvNumDests       Status = 0x33 // invalid number of destinations
 	StatusInvDLName         Status = 0x34 // invalid distribution list name
 	StatusInvDestFlag       Status = 0x40 // invalid destination flag
-	StatusInvSubRep         Status = 0x42 // submit with replace not supported or allowed
+	StatusInvSubRep         Status = 0x42 // replace_if_present_flag is not supported or not allowed
 	StatusInvEsmClass       Status = 0x43 // invalid esm_class
 	StatusCntSubDL          Status = 0x44 // cannot submit to distribution list
 	StatusSubmitFail        Status = 0x45 // submit_sm failed
@@ -49,9 +48,9 @@ const (
 	StatusInvSched          Status = 0x61 // invalid schedule_delivery_time
 	StatusInvExpiry         Status = 0x62 // invalid validity_period
 	StatusInvDftMsgID       Status = 0x63 // sm_default_msg_id invalid or not found
-	StatusXTAppn            Status = 0x64 // ESME receiver temporary application error
-	StatusXPAppn            Status = 0x65 // ESME receiver permanent application error
-	StatusXRAppn            Status = 0x66 // ESME receiver rejects the message
+	StatusXTAppn            Status = 0x64 // temporary error in the receiving ESME
+	StatusXPAppn            Status = 0x65 // permanent error in the receiving ESME
+	StatusXRAppn            Status = 0x66 // the receiving ESME rejects the message
 	StatusQueryFail         Status = 0x67 // query_sm failed
 	StatusInvOptParStream   Status = 0xC0 // error in the optional part of the PDU
 	StatusOptParNotAllwd    Status = 0xC1 // optional parameter not allowed
@@ -93,7 +92,8 @@ var statusNames = map[Status]string{
 	StatusInvDstAddrSubunit: "ESME_RINVDSTADDRSUBUNIT",
 }
 
-// String returns the standard's name, such as ESME_RTHROTTLED, or the number.
+// String returns the name from the SMPP specification, such as ESME_RTHROTTLED. It formats an
+// unknown status as a hexadecimal number.
 func (s Status) String() string {
 	if name, ok := statusNames[s]; ok {
 		return name
@@ -140,7 +140,8 @@ func StatusOf(err error, fallback Status) Status {
 	return fallback
 }
 
-// statusErrorf makes a StatusError. The message must not contain text from the ESME.
+// statusErrorf returns a *StatusError. The message is logged, so it must not contain text from
+// the ESME.
 func statusErrorf(st Status, format string, args ...any) error {
 	return &StatusError{Status: st, Err: fmt.Errorf(format, args...)}
 }

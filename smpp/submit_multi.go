@@ -16,16 +16,16 @@ const (
 type Destination struct {
 	TON, NPI byte
 	Addr     string
-	List     string // dl_name; if it is set, Addr is empty
+	List     string // name of a distribution list; if it is set, Addr is empty
 }
 
 // A SubmitMulti is a submit_multi (SMPP 3.4, 4.5.1).
 type SubmitMulti struct {
-	Message      SubmitSM // its DestAddrTON, DestAddrNPI and DestinationAddr are not used
+	Message      SubmitSM // The destination fields of Message are not used.
 	Destinations []Destination
 }
 
-// CommandID is submit_multi.
+// CommandID returns the command_id of submit_multi.
 func (*SubmitMulti) CommandID() CommandID { return SubmitMultiID }
 
 // AppendBody appends the encoded body to b. Destinations beyond MaxDestinations are left out.
@@ -44,7 +44,7 @@ func (m *SubmitMulti) AppendBody(b []byte) []byte {
 // Check returns a *StatusError if a field is too long or malformed.
 func (m *SubmitMulti) Check() error {
 	if n := len(m.Destinations); n < 1 || n > MaxDestinations {
-		return statusErrorf(StatusInvNumDests, "%d destinations", n)
+		return statusErrorf(StatusInvNumDests, "the PDU has %d destinations, but must have 1 to 254", n)
 	}
 	for _, d := range m.Destinations {
 		if err := firstError(fieldDestAddr.check(d.Addr), fieldListName.check(d.List)); err != nil {
@@ -62,7 +62,7 @@ func (m *SubmitMulti) decode(body string) error {
 	m.Message.SourceAddr = c.cstring(&fieldSourceAddr)
 	n := int(c.octet())
 	if n < 1 || n > MaxDestinations {
-		c.fail(StatusInvNumDests, "number_of_dests is not 1 to 254")
+		c.fail(StatusInvNumDests, "number_of_dests must be between 1 and 254")
 	}
 	// Limit the allocation to the number of destinations that fit in the body. Each needs at
 	// least three octets.
@@ -112,7 +112,7 @@ type Unsuccess struct {
 	Status   Status
 }
 
-// CommandID is submit_multi_resp.
+// CommandID returns the command_id of submit_multi_resp.
 func (*SubmitMultiResp) CommandID() CommandID { return SubmitMultiRespID }
 
 // AppendBody appends the encoded body to b. Failures beyond MaxDestinations are left out.
@@ -127,7 +127,7 @@ func (m *SubmitMultiResp) AppendBody(b []byte) []byte {
 	return append(b, m.TLVs...)
 }
 
-// decode accepts an empty body, as in an error response.
+// decode also accepts an empty body, because an error response has no body.
 func (m *SubmitMultiResp) decode(body string) error {
 	if body == "" {
 		return nil

@@ -13,12 +13,12 @@ const (
 // Bits of registered_delivery (SMPP 3.4, 5.2.17). RegisteredDeliverySuccess comes from SMPP
 // 5.0.
 const (
-	RegisteredDeliveryMask    byte = 0x03 // the bits that choose a final receipt
+	RegisteredDeliveryMask    byte = 0x03 // the bits that say when a final receipt is sent
 	RegisteredDeliveryNone    byte = 0x00
 	RegisteredDeliveryAlways  byte = 0x01
 	RegisteredDeliveryFailure byte = 0x02
 	RegisteredDeliverySuccess byte = 0x03
-	RegisteredDeliveryInterim byte = 0x10 // intermediate notification wanted
+	RegisteredDeliveryInterim byte = 0x10 // requests intermediate notifications
 )
 
 // A SubmitSM is a submit_sm (SMPP 3.4, 4.4.1). After decoding, its strings share one copy of
@@ -44,7 +44,7 @@ type SubmitSM struct {
 	TLVs                 TLVs
 }
 
-// CommandID is submit_sm.
+// CommandID returns the command_id of submit_sm.
 func (*SubmitSM) CommandID() CommandID { return SubmitSMID }
 
 // AppendBody appends the encoded body to b.
@@ -114,7 +114,7 @@ type SubmitSMResp struct {
 	TLVs      TLVs
 }
 
-// CommandID is submit_sm_resp.
+// CommandID returns the command_id of submit_sm_resp.
 func (*SubmitSMResp) CommandID() CommandID { return SubmitSMRespID }
 
 // AppendBody appends the encoded body to b.
@@ -123,7 +123,7 @@ func (m *SubmitSMResp) AppendBody(b []byte) []byte {
 	return append(b, m.TLVs...)
 }
 
-// decode accepts an empty body, as in an error response.
+// decode also accepts an empty body, because an error response has no body.
 func (m *SubmitSMResp) decode(body string) error {
 	if body == "" {
 		return nil
@@ -135,13 +135,13 @@ func (m *SubmitSMResp) decode(body string) error {
 }
 
 // appendMessageIDResp appends a submit_sm_resp, a data_sm_resp, or a submit_multi_resp without
-// failures. Unlike Append, it makes no interface call.
+// failed destinations. It is faster than Append, because it avoids the PDU interface.
 func appendMessageIDResp(b []byte, id CommandID, st Status, seq uint32, messageID string) []byte {
 	start := len(b)
 	b = AppendHeader(b, id, st, seq)
 	b = appendCString(b, messageID)
 	if id == SubmitMultiRespID {
-		b = append(b, 0) // no_unsuccess
+		b = append(b, 0) // number of failed destinations
 	}
 	return setLength(b, start)
 }

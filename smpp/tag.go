@@ -9,8 +9,8 @@ import (
 // A Tag names an optional parameter (SMPP 3.4, 5.3.2).
 type Tag uint16
 
-// The tags of SMPP 3.4, 5.3.2, and congestion_state of SMPP 5.0. This package interprets only a
-// few of them and passes the others through.
+// These are the tags of SMPP 3.4, 5.3.2, plus congestion_state from SMPP 5.0. This package
+// interprets only a few of them and leaves the others unchanged.
 const (
 	TagDestAddrSubunit          Tag = 0x0005
 	TagDestNetworkType          Tag = 0x0006
@@ -83,7 +83,8 @@ var tagNames = map[Tag]string{
 	TagITSReplyType: "its_reply_type", TagITSSessionInfo: "its_session_info",
 }
 
-// String returns the standard's name, such as message_payload, or the number as 0x1400.
+// String returns the name from the SMPP specification, such as message_payload. It formats an
+// unknown tag as a hexadecimal number, such as 0x1400.
 func (t Tag) String() string {
 	if name, ok := tagNames[t]; ok {
 		return name

@@ -5,10 +5,11 @@ import "fmt"
 // An Alphabet is a character encoding.
 type Alphabet uint8
 
-// The supported alphabets. The zero value is the usual meaning of data_coding 0.
+// These alphabets are supported. The zero value, AlphabetGSM7, is the usual alphabet of
+// data_coding 0.
 const (
 	AlphabetGSM7     Alphabet = iota // GSM 03.38, one septet per octet; 0x1B selects the extension table
-	AlphabetASCII                    // IA5
+	AlphabetASCII                    // called IA5 in the SMPP specification
 	AlphabetLatin1                   // ISO 8859-1
 	AlphabetUCS2                     // UTF-16; big-endian unless a byte order mark says otherwise
 	AlphabetUTF8                     // used by some clients for data_coding 0
@@ -43,7 +44,7 @@ func (e *TextError) Error() string {
 	return fmt.Sprintf("not %s at offset %d", e.Alphabet, e.Offset)
 }
 
-// DecodeText converts an encoded text to UTF-8. The argument "zero" is the alphabet of
+// DecodeText converts an encoded text to UTF-8. defaultAlphabet is the alphabet of
 // data_coding 0. The input must not include a user data header. Join the parts of a multipart
 // message first, because a character can span two parts. Each UCS-2 part can have its own byte
 // order mark.
@@ -53,8 +54,8 @@ func (e *TextError) Error() string {
 //   - ESME_RINVDCS for a binary or unknown data_coding.
 //   - ESME_RINVDCS for an invalid character. This error wraps a *TextError.
 //   - ESME_RINVMSGLEN for UCS-2 with an odd number of octets.
-func DecodeText(dataCoding byte, zero Alphabet, octets string) (string, error) {
-	a, err := alphabetOf(dataCoding, zero)
+func DecodeText(dataCoding byte, defaultAlphabet Alphabet, octets string) (string, error) {
+	a, err := alphabetOf(dataCoding, defaultAlphabet)
 	if err != nil {
 		return "", err
 	}
@@ -80,8 +81,8 @@ func DecodeText(dataCoding byte, zero Alphabet, octets string) (string, error) {
 // EncodeText encodes text in the alphabet of dataCoding. It returns the same kinds of errors as
 // DecodeText. In UCS-2, the character U+FEFF is lost in a round trip, because DecodeText treats
 // it as a byte order mark.
-func EncodeText(dataCoding byte, zero Alphabet, text string) (string, error) {
-	a, err := alphabetOf(dataCoding, zero)
+func EncodeText(dataCoding byte, defaultAlphabet Alphabet, text string) (string, error) {
+	a, err := alphabetOf(dataCoding, defaultAlphabet)
 	if err != nil {
 		return "", err
 	}
@@ -107,17 +108,17 @@ func EncodeText(dataCoding byte, zero Alphabet, text string) (string, error) {
 // CheckPart checks one part of a multipart message before the other parts arrive. It allows a
 // character to span two parts, but a UCS-2 part must have an even length. It returns the same
 // kinds of errors as [DecodeText].
-func CheckPart(dataCoding byte, zero Alphabet, octets string) error {
-	a, err := alphabetOf(dataCoding, zero)
+func CheckPart(dataCoding byte, defaultAlphabet Alphabet, octets string) error {
+	a, err := alphabetOf(dataCoding, defaultAlphabet)
 	if err != nil {
 		return err
 	}
 	switch a {
 	case AlphabetUCS2:
-		return wholeUnits(octets)
+		return checkEvenLength(octets)
 	case AlphabetGSM7, AlphabetASCII:
-		if i := sevenBits(octets); i < len(octets) {
-			return notIn(a, i)
+		if i := asciiPrefixLen(octets); i < len(octets) {
+			return characterError(a, i)
 		}
 	case AlphabetLatin1, AlphabetUTF8, AlphabetGBK:
 	case AlphabetCyrillic, AlphabetHebrew:
@@ -131,14 +132,14 @@ func CheckPart(dataCoding byte, zero Alphabet, octets string) error {
 
 // ChooseDataCoding returns DataCodingDefault if the given alphabet can encode text. Otherwise
 // it returns DataCodingUCS2.
-func ChooseDataCoding(zero Alphabet, text string) byte {
-	if _, err := EncodeText(DataCodingDefault, zero, text); err == nil {
+func ChooseDataCoding(defaultAlphabet Alphabet, text string) byte {
+	if _, err := EncodeText(DataCodingDefault, defaultAlphabet, text); err == nil {
 		return DataCodingDefault
 	}
 	return DataCodingUCS2
 }
 
-// notIn returns the error for a character that is not in alphabet a.
-func notIn(a Alphabet, offset int) error {
+// characterError returns the error for a character that is not in alphabet a.
+func characterError(a Alphabet, offset int) error {
 	return &StatusError{Status: StatusInvDCS, Err: &TextError{Alphabet: a, Offset: offset}}
 }

@@ -2,14 +2,15 @@ package smpp
 
 import "unicode/utf8"
 
-// decodeASCII returns plain ASCII unchanged. If the text has control characters other than
-// white space, it is decoded as GSM 7-bit instead. This is needed because a popular client
-// library sends GSM 7-bit with the data_coding for ASCII. Decoding such a text as ASCII would
-// turn "@" into a NUL and "€" into an escape sequence.
+// decodeASCII returns plain ASCII unchanged.
+//
+// A popular client library labels GSM 7-bit text as ASCII. In such a text, "@" and "€" look
+// like control characters. A text with control characters other than white space is therefore
+// decoded as GSM 7-bit.
 func decodeASCII(s string) (string, error) {
-	i := sevenBits(s)
+	i := asciiPrefixLen(s)
 	if i < len(s) {
-		return "", notIn(AlphabetASCII, i)
+		return "", characterError(AlphabetASCII, i)
 	}
 	if controlOctet(s) < len(s) {
 		return decodeGSM7(s)
@@ -18,8 +19,8 @@ func decodeASCII(s string) (string, error) {
 }
 
 func encodeASCII(text string) (string, error) {
-	if i := min(sevenBits(text), controlOctet(text)); i < len(text) {
-		return "", notIn(AlphabetASCII, i)
+	if i := min(asciiPrefixLen(text), controlOctet(text)); i < len(text) {
+		return "", characterError(AlphabetASCII, i)
 	}
 	return text, nil
 }
@@ -35,8 +36,8 @@ func controlOctet(s string) int {
 	return len(s)
 }
 
-// sevenBits returns the number of leading octets below 0x80.
-func sevenBits(s string) int {
+// asciiPrefixLen returns the number of leading octets below 0x80.
+func asciiPrefixLen(s string) int {
 	for i := range len(s) {
 		if s[i] >= utf8.RuneSelf {
 			return i
@@ -45,14 +46,14 @@ func sevenBits(s string) int {
 	return len(s)
 }
 
-// checkUTF8 returns s if it is valid.
+// checkUTF8 returns s if it is valid UTF-8, and an error otherwise.
 func checkUTF8(s string) (string, error) {
 	for i, r := range s {
 		if r != utf8.RuneError {
 			continue
 		}
 		if _, n := utf8.DecodeRuneInString(s[i:]); n == 1 {
-			return "", notIn(AlphabetUTF8, i)
+			return "", characterError(AlphabetUTF8, i)
 		}
 	}
 	return s, nil

@@ -1,24 +1,24 @@
 package smpp
 
-// Values of data_coding (SMPP 3.4, 5.2.19). GSM's values for text with a message class are
-// supported too. Binary data (2, 4), rare alphabets (5, 9, 10, 13, 14) and reserved values are
-// refused.
+// These values of data_coding are supported (SMPP 3.4, 5.2.19). So are the GSM values that
+// combine an alphabet with a message class, such as 0xF0. Binary data (2, 4), rare alphabets
+// (5, 9, 10, 13, 14) and reserved values are refused.
 const (
-	DataCodingDefault  byte = 0x00 // an alphabet the two sides agreed on
+	DataCodingDefault  byte = 0x00 // The ESME and the server must agree on the alphabet.
 	DataCodingASCII    byte = 0x01
 	DataCodingLatin1   byte = 0x03
 	DataCodingCyrillic byte = 0x06
 	DataCodingHebrew   byte = 0x07
 	DataCodingUCS2     byte = 0x08
-	DataCodingGBK      byte = 0x0F // non-standard; sent by clients made for CMPP
+	DataCodingGBK      byte = 0x0F // non-standard value from CMPP, China Mobile's SMS protocol
 )
 
-// alphabetOf returns the alphabet of a data_coding. For data_coding 0, it returns its second
-// argument. For an unsupported data_coding, the error has the status ESME_RINVDCS.
-func alphabetOf(dataCoding byte, zero Alphabet) (Alphabet, error) {
+// alphabetOf returns the alphabet of a data_coding. For data_coding 0, it returns
+// defaultAlphabet. For an unsupported data_coding, the error has the status ESME_RINVDCS.
+func alphabetOf(dataCoding byte, defaultAlphabet Alphabet) (Alphabet, error) {
 	switch dataCoding {
 	case DataCodingDefault:
-		return zero, nil
+		return defaultAlphabet, nil
 	case DataCodingASCII:
 		return AlphabetASCII, nil
 	case DataCodingLatin1:

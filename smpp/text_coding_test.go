@@ -6,7 +6,8 @@ import (
 	"unicode/utf8"
 )
 
-// TestEveryDataCoding tries all 256 values. Unlisted values must be refused.
+// The test tries all 256 values of data_coding. Every value that is not in the table must be
+// refused.
 func TestEveryDataCoding(t *testing.T) {
 	want := map[byte]Alphabet{
 		0: AlphabetUTF8, 1: AlphabetASCII, 3: AlphabetLatin1, 6: AlphabetCyrillic, 7: AlphabetHebrew,
@@ -43,7 +44,7 @@ func TestEveryCharacterOfUnicodeComesBack(t *testing.T) {
 			}
 			had[coding]++
 			if back, err := DecodeText(coding, 0, octets); err != nil || back != text {
-				t.Fatalf("data_coding %d: %U encodes as %x and decodes as %q %v", coding, r, octets, back, err)
+				t.Fatalf("data_coding %d: %U was encoded as %x but decoded as %q (error %v)", coding, r, octets, back, err)
 			}
 		}
 	}
@@ -51,7 +52,7 @@ func TestEveryCharacterOfUnicodeComesBack(t *testing.T) {
 	want := map[byte]int{DataCodingCyrillic: 224, DataCodingHebrew: 188, DataCodingUCS2: all - 2, DataCodingGBK: all - 2068}
 	for coding, n := range want {
 		if had[coding] != n {
-			t.Errorf("data_coding %d has %d characters, want %d", coding, had[coding], n)
+			t.Errorf("data_coding %d can encode %d characters, want %d", coding, had[coding], n)
 		}
 	}
 }
@@ -80,7 +81,7 @@ func TestTextCutAnywhere(t *testing.T) {
 			first, second := octets[:at], octets[at:]
 			for _, part := range []string{first, second} {
 				if err := CheckPart(tt.coding, tt.zero, part); err != nil {
-					t.Errorf("%s: part %x: %v", tt.name, part, err)
+					t.Errorf("%s: CheckPart(%x) = %v, want nil", tt.name, part, err)
 				}
 			}
 			if got, err := DecodeText(tt.coding, tt.zero, first+second); err != nil || got != tt.text {
@@ -105,13 +106,14 @@ func TestPartsThatCanNeverBeRead(t *testing.T) {
 		{"Hebrew", 7, 0, "a\xA1", StatusInvDCS, 1},
 		{"binary", 4, 0, "x", StatusInvDCS, -1},
 		{"8-bit message class", 0xF4, 0, "x", StatusInvDCS, -1},
-		{"no alphabet", 0, alphabets, "x", StatusInvDCS, -1},
+		{"unknown alphabet", 0, alphabets, "x", StatusInvDCS, -1},
 	} {
 		checkTextError(t, tt.name, CheckPart(tt.coding, tt.zero, tt.octets), tt.want, tt.offset)
 	}
 }
 
-// FuzzText checks round trips in both directions, and that every error has a status.
+// FuzzText checks that encoding and then decoding a text does not change it. It also checks
+// that every error has an SMPP status.
 func FuzzText(f *testing.F) {
 	for _, text := range []string{"", "plain", "您好 €{}", "😀", "a\uFEFFb", "\uFFFE", "\uFFFD", "Ваш", "קוד", "\xFF"} {
 		for _, coding := range []byte{0, 1, 3, 6, 7, 8, 15, 0x10, 0x18, 0xF0, 4} {
@@ -127,18 +129,18 @@ func FuzzText(f *testing.F) {
 				want = strings.ReplaceAll(s, "\uFEFF", "")
 			}
 			if back, err := DecodeText(coding, a, octets); err != nil || back != want {
-				t.Errorf("%q encodes as %x and decodes as %q %v", s, octets, back, err)
+				t.Errorf("%q was encoded as %x but decoded as %q (error %v)", s, octets, back, err)
 			}
 			if err := CheckPart(coding, a, octets); err != nil {
 				t.Errorf("CheckPart(%x): %v", octets, err)
 			}
 		} else if StatusOf(err, StatusOK) == StatusOK {
-			t.Errorf("encode: %v has no status", err)
+			t.Errorf("the error of EncodeText has no SMPP status: %v", err)
 		}
 		text, err := DecodeText(coding, a, s)
 		if err != nil {
 			if StatusOf(err, StatusOK) == StatusOK {
-				t.Errorf("decode: %v has no status", err)
+				t.Errorf("the error of DecodeText has no SMPP status: %v", err)
 			}
 			return
 		}
@@ -149,8 +151,9 @@ func FuzzText(f *testing.F) {
 	})
 }
 
-// checkRoundTrip checks that a decoded text survives a round trip. Encoding may fail for ASCII,
-// because its decoder also accepts GSM 7-bit.
+// checkRoundTrip encodes a text that came from DecodeText, and checks that it decodes to the
+// same text. Encoding may fail for ASCII, because the ASCII decoder also accepts GSM 7-bit and
+// can return characters such as "€".
 func checkRoundTrip(t *testing.T, coding byte, zero Alphabet, text string) {
 	t.Helper()
 	octets, err := EncodeText(coding, zero, text)

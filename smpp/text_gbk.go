@@ -6,32 +6,33 @@ import (
 	"golang.org/x/text/encoding/simplifiedchinese"
 )
 
-// gbkReplacement is U+FFFD in GB 18030. The decoder also returns U+FFFD for invalid input.
+// gbkReplacement is the GB 18030 encoding of U+FFFD. The decoder also returns U+FFFD for
+// invalid input, so decodeGBK checks for these bytes to tell the two cases apart.
 const gbkReplacement = "\x84\x31\xA4\x37"
 
-// decodeGBK decodes GB 18030 and refuses invalid sequences. It checks them itself, because the
-// library's decoder silently replaces or accepts them.
+// decodeGBK decodes GB 18030 and refuses invalid sequences. It validates the input itself,
+// because the decoder in golang.org/x/text does not report invalid sequences.
 func decodeGBK(octets string) (string, error) {
-	i := sevenBits(octets)
+	i := asciiPrefixLen(octets)
 	if i == len(octets) {
 		return octets, nil
 	}
 	for i < len(octets) {
 		n := gbkLength(octets[i:])
 		if n == 0 {
-			return "", notIn(AlphabetGBK, i)
+			return "", characterError(AlphabetGBK, i)
 		}
 		i += n
 	}
 	text, err := simplifiedchinese.GB18030.NewDecoder().String(octets)
 	if err != nil {
-		return "", notIn(AlphabetGBK, 0)
+		return "", characterError(AlphabetGBK, 0)
 	}
 	i = 0
 	for _, r := range text { // Until the first error, each rune corresponds to one input sequence.
 		n := gbkLength(octets[i:])
 		if r == utf8.RuneError && octets[i:i+n] != gbkReplacement || !gbkHas(r) {
-			return "", notIn(AlphabetGBK, i)
+			return "", characterError(AlphabetGBK, i)
 		}
 		i += n
 	}
@@ -44,7 +45,7 @@ func gbkLength(s string) int {
 	lead := func(c byte) bool { return c >= 0x81 && c <= 0xFE }
 	digit := func(c byte) bool { return c >= '0' && c <= '9' }
 	switch {
-	case s[0] <= 0x80: // 0x80 is code page 936's euro sign
+	case s[0] <= 0x80: // Windows code page 936 uses 0x80 for the euro sign.
 		return 1
 	case !lead(s[0]) || len(s) < 2:
 		return 0
@@ -71,7 +72,7 @@ func gbkHas(r rune) bool {
 }
 
 func encodeGBK(text string) (string, error) {
-	i := sevenBits(text)
+	i := asciiPrefixLen(text)
 	if i == len(text) {
 		return text, nil
 	}
@@ -80,12 +81,12 @@ func encodeGBK(text string) (string, error) {
 	}
 	for offset, r := range text[i:] {
 		if !gbkHas(r) {
-			return "", notIn(AlphabetGBK, i+offset)
+			return "", characterError(AlphabetGBK, i+offset)
 		}
 	}
 	octets, err := simplifiedchinese.GB18030.NewEncoder().String(text)
 	if err != nil {
-		return "", notIn(AlphabetGBK, i)
+		return "", characterError(AlphabetGBK, i)
 	}
 	return octets, nil
 }

@@ -78,12 +78,12 @@ func decodeGSM7(octets string) (string, error) {
 		c := octets[i]
 		switch {
 		case c >= 0x80:
-			return "", notIn(AlphabetGSM7, i)
+			return "", characterError(AlphabetGSM7, i)
 		case c == gsm7Escape && i+1 < len(octets):
 			i++
 			r, ok := gsm7Extended(octets[i])
 			if !ok {
-				return "", notIn(AlphabetGSM7, i)
+				return "", characterError(AlphabetGSM7, i)
 			}
 			b = utf8.AppendRune(b, r)
 		default:
@@ -116,7 +116,7 @@ func encodeGSM7(text string) (string, error) {
 	for offset, r := range text[i:] {
 		octets, ok := gsm7Reverse[r]
 		if !ok {
-			return "", notIn(AlphabetGSM7, i+offset)
+			return "", characterError(AlphabetGSM7, i+offset)
 		}
 		b.WriteString(octets)
 	}

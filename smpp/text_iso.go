@@ -15,7 +15,7 @@ func isoTable(a Alphabet) *charmap.Charmap {
 }
 
 func decodeISO(a Alphabet, octets string) (string, error) {
-	i := sevenBits(octets)
+	i := asciiPrefixLen(octets)
 	if i == len(octets) {
 		return octets, nil
 	}
@@ -25,7 +25,7 @@ func decodeISO(a Alphabet, octets string) (string, error) {
 	for ; i < len(octets); i++ {
 		r := table.DecodeByte(octets[i])
 		if r == utf8.RuneError {
-			return "", notIn(a, i)
+			return "", characterError(a, i)
 		}
 		b = utf8.AppendRune(b, r)
 	}
@@ -33,7 +33,7 @@ func decodeISO(a Alphabet, octets string) (string, error) {
 }
 
 func encodeISO(a Alphabet, text string) (string, error) {
-	i := sevenBits(text)
+	i := asciiPrefixLen(text)
 	if i == len(text) {
 		return text, nil
 	}
@@ -43,7 +43,7 @@ func encodeISO(a Alphabet, text string) (string, error) {
 	for offset, r := range text[i:] {
 		c, ok := table.EncodeRune(r)
 		if !ok || r == utf8.RuneError {
-			return "", notIn(a, i+offset)
+			return "", characterError(a, i+offset)
 		}
 		b = append(b, c)
 	}

@@ -2,9 +2,10 @@ package smpp
 
 import "unicode/utf8"
 
-// decodeLatin1 cannot fail, because every octet equals its Unicode code point.
+// decodeLatin1 converts Latin-1 to UTF-8. It cannot fail, because every octet is a valid
+// character.
 func decodeLatin1(octets string) string {
-	i := sevenBits(octets)
+	i := asciiPrefixLen(octets)
 	if i == len(octets) {
 		return octets
 	}
@@ -17,7 +18,7 @@ func decodeLatin1(octets string) string {
 }
 
 func encodeLatin1(text string) (string, error) {
-	i := sevenBits(text)
+	i := asciiPrefixLen(text)
 	if i == len(text) {
 		return text, nil
 	}
@@ -25,7 +26,7 @@ func encodeLatin1(text string) (string, error) {
 	b := append(stack[:0], text[:i]...)
 	for offset, r := range text[i:] {
 		if r > 0xFF {
-			return "", notIn(AlphabetLatin1, i+offset)
+			return "", characterError(AlphabetLatin1, i+offset)
 		}
 		b = append(b, byte(r))
 	}

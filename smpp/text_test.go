@@ -20,19 +20,19 @@ func TestTexts(t *testing.T) {
 		{"GSM extension", 0, AlphabetGSM7, "{[€]}~\\|^\f", "\x1B\x28\x1B\x3C\x1B\x65\x1B\x3E\x1B\x29\x1B\x3D\x1B\x2F\x1B\x40\x1B\x14\x1B\x0A"},
 		{"ASCII by data_coding", 1, AlphabetGSM7, "a@b$_", "a@b$_"},
 		{"ASCII with white space", 1, 0, "a$\t\r\n@", "a$\t\r\n@"},
-		{"ASCII as 0", 0, AlphabetASCII, "a@b", "a@b"},
+		{"ASCII as the default alphabet", 0, AlphabetASCII, "a@b", "a@b"},
 		{"Latin-1", 3, AlphabetGSM7, "für 5£ ÿ", "f\xFCr 5\xA3 \xFF"},
-		{"Latin-1 as 0", 0, AlphabetLatin1, "é", "\xE9"},
-		{"UTF-8 as 0", 0, AlphabetUTF8, "您好", "您好"},
+		{"Latin-1 as the default alphabet", 0, AlphabetLatin1, "é", "\xE9"},
+		{"UTF-8 as the default alphabet", 0, AlphabetUTF8, "您好", "您好"},
 		{"UCS-2", 8, AlphabetGSM7, "【甲】a", "\x30\x10\x75\x32\x30\x11\x00a"},
 		{"emoji", 8, AlphabetGSM7, "😀", "\xD8\x3D\xDE\x00"},
 		{"empty", 8, AlphabetGSM7, "", ""},
 		{"Cyrillic", 6, AlphabetGSM7, "Ваш код 5№ Ё", "\xB2\xD0\xE8 \xDA\xDE\xD4 5\xF0 \xA1"},
 		{"Hebrew", 7, AlphabetGSM7, "קוד 5", "\xF7\xE5\xE3 5"},
 		{"GBK", 15, AlphabetGSM7, "【甲】验证码a", "\xA1\xBE\xBC\xD7\xA1\xBF\xD1\xE9\xD6\xA4\xC2\xEBa"},
-		{"GBK as 0", 0, AlphabetGBK, "您好", "\xC4\xFA\xBA\xC3"},
+		{"GBK as the default alphabet", 0, AlphabetGBK, "您好", "\xC4\xFA\xBA\xC3"},
 		{"GB 18030 with four octets", 15, 0, "€😀", "\xA2\xE3\x94\x39\xFC\x36"},
-		{"GB 18030 of the replacement character", 15, 0, "a\uFFFD", "a\x84\x31\xA4\x37"},
+		{"replacement character in GB 18030", 15, 0, "a\uFFFD", "a\x84\x31\xA4\x37"},
 		{"message class 0x10 ignores the default alphabet", 0x10, AlphabetLatin1, "a@é{", "a\x00\x05\x1B\x28"},
 		{"message class with UCS-2", 0x18, AlphabetGSM7, "您", "\x60\xA8"},
 		{"message class 0xF0", 0xF0, AlphabetUTF8, "@", "\x00"},
@@ -100,7 +100,7 @@ func TestTextFaults(t *testing.T) {
 		{"GBK, no such character", 15, 0, "\xC4\xFA\xFE\x39\xFE\x39", StatusInvDCS, 2},
 		{"Hebrew, no such character", 7, 0, "a\xA1", StatusInvDCS, 1},
 		{"compressed", 0x20, 0, "x", StatusInvDCS, -1},
-		{"no alphabet", 0, 99, "x", StatusInvDCS, -1},
+		{"unknown alphabet", 0, 99, "x", StatusInvDCS, -1},
 	} {
 		got, err := DecodeText(tt.coding, tt.zero, tt.octets)
 		checkTextError(t, tt.name, err, tt.want, tt.offset)
@@ -145,7 +145,7 @@ func TestTextsThatHaveNoOctets(t *testing.T) {
 		{"Hebrew", 7, 0, "\uFFFD", 0},
 		{"class", 0xF0, AlphabetUTF8, "您", 0},
 		{"binary", 4, 0, "x", -1},
-		{"no alphabet", 0, 99, "x", -1},
+		{"unknown alphabet", 0, 99, "x", -1},
 	} {
 		_, err := EncodeText(tt.coding, tt.zero, tt.text)
 		checkTextError(t, "encode "+tt.name, err, StatusInvDCS, tt.offset)
@@ -155,11 +155,11 @@ func TestTextsThatHaveNoOctets(t *testing.T) {
 func checkTextError(t *testing.T, name string, err error, want Status, offset int) {
 	t.Helper()
 	if got := StatusOf(err, StatusOK); got != want {
-		t.Errorf("%s: got %v (%v), want %v", name, got, err, want)
+		t.Errorf("%s: status = %v (error %v), want %v", name, got, err, want)
 	}
 	e, ok := errors.AsType[*TextError](err)
 	if ok != (offset >= 0) || ok && e.Offset != offset {
-		t.Errorf("%s: got %v, want offset %d", name, err, offset)
+		t.Errorf("%s: error = %v, want offset %d", name, err, offset)
 	}
 }
 

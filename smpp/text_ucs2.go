@@ -5,20 +5,20 @@ import (
 	"unicode/utf8"
 )
 
-// The byte order mark, read in the right and in the wrong byte order.
+// The byte order mark is U+FEFF. If it is read with the wrong byte order, it appears as U+FFFE.
 const (
 	byteOrderMark = 0xFEFF
-	wrongOrder    = 0xFFFE // not a character
+	wrongOrder    = 0xFFFE
 )
 
 // decodeUCS2 decodes the input as UTF-16, because clients send emoji as surrogate pairs. The
 // default byte order is big-endian. Each part of a multipart message can have a byte order
 // mark. So a mark is accepted at any position: it sets the byte order and is removed.
 func decodeUCS2(octets string) (string, error) {
-	if err := wholeUnits(octets); err != nil {
+	if err := checkEvenLength(octets); err != nil {
 		return "", err
 	}
-	hi := 0 // index of the high octet within a unit
+	hi := 0 // position of the high byte in each 16-bit unit: 0 or 1
 	unit := func(i int) rune { return rune(octets[i+hi])<<8 | rune(octets[i+1-hi]) }
 	var stack [2 * MaxShortMessage]byte
 	b := stack[:0]
@@ -32,10 +32,10 @@ func decodeUCS2(octets string) (string, error) {
 			continue
 		case utf16.IsSurrogate(r):
 			if i+2 >= len(octets) {
-				return "", notIn(AlphabetUCS2, i)
+				return "", characterError(AlphabetUCS2, i)
 			}
 			if r = utf16.DecodeRune(r, unit(i+2)); r == utf8.RuneError {
-				return "", notIn(AlphabetUCS2, i)
+				return "", characterError(AlphabetUCS2, i)
 			}
 			i += 2
 		}
@@ -44,10 +44,10 @@ func decodeUCS2(octets string) (string, error) {
 	return string(b), nil
 }
 
-// wholeUnits returns an error if a UTF-16 text has an odd number of octets.
-func wholeUnits(octets string) error {
+// checkEvenLength returns an error if a UTF-16 text has an odd number of octets.
+func checkEvenLength(octets string) error {
 	if len(octets)%2 != 0 {
-		return statusErrorf(StatusInvMsgLen, "UCS-2 text of %d octets", len(octets))
+		return statusErrorf(StatusInvMsgLen, "the UCS-2 text has an odd length of %d octets", len(octets))
 	}
 	return nil
 }
@@ -59,7 +59,7 @@ func encodeUCS2(text string) (string, error) {
 	b := make([]byte, 0, 2*len(text))
 	for i, r := range text {
 		if r == wrongOrder {
-			return "", notIn(AlphabetUCS2, i)
+			return "", characterError(AlphabetUCS2, i)
 		}
 		if hi, lo := utf16.EncodeRune(r); hi != utf8.RuneError {
 			b = append(b, byte(hi>>8), byte(hi), byte(lo>>8), byte(lo))

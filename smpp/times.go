@@ -14,7 +14,7 @@ func ParseTime(s string, now time.Time) (time.Time, error) {
 	if s == "" {
 		return time.Time{}, nil
 	}
-	var n [7]int // year, month, day, hour, minute, second, quarter hours
+	var n [7]int // year, month, day, hour, minute, second, and UTC offset in quarter hours
 	if len(s) != 16 || s[12] < '0' || s[12] > '9' {
 		return time.Time{}, errTime
 	}
@@ -49,7 +49,7 @@ func absoluteTime(n [7]int, tenths time.Duration, sign byte) (time.Time, error) 
 	}
 	t := time.Date(2000+n[0], time.Month(n[1]), n[2], n[3], n[4], n[5], int(tenths), time.UTC)
 	if int(t.Month()) != n[1] || t.Day() != n[2] {
-		return time.Time{}, errTime // time.Date has normalized a date that does not exist.
+		return time.Time{}, errTime // The date does not exist, for example 30 February.
 	}
 	return t.Add(-offset), nil
 }

@@ -16,9 +16,9 @@ func TestParseTime(t *testing.T) {
 		{"261231235959032-", "2027-01-01T07:59:59Z"},
 		{"000000000500000R", "2026-01-31T12:05:00Z"},
 		{"000001020304000R", "2026-02-01T14:03:04Z"},
-		{"010203000000000R", "2027-04-03T12:00:00Z"}, // 31 March plus 3 days
+		{"010203000000000R", "2027-04-03T12:00:00Z"}, // now plus 1 year, 2 months and 3 days
 		{"280229000000000+", "2028-02-29T00:00:00Z"},
-		{"260229000000000+", ""}, // no such day
+		{"260229000000000+", ""}, // 2026 is not a leap year
 		{"261301000000000+", ""},
 		{"260001000000000+", ""},
 		{"260101240000000+", ""},
@@ -56,9 +56,9 @@ func TestExpiryAndSchedule(t *testing.T) {
 	}
 	m.ValidityPeriod, m.ScheduleDeliveryTime = "bad", "bad"
 	if _, err := m.Expiry(now); StatusOf(err, StatusOK) != StatusInvExpiry {
-		t.Errorf("Expiry: %v", err)
+		t.Errorf("Expiry error = %v, want ESME_RINVEXPIRY", err)
 	}
 	if _, err := m.Schedule(now); StatusOf(err, StatusOK) != StatusInvSched {
-		t.Errorf("Schedule: %v", err)
+		t.Errorf("Schedule error = %v, want ESME_RINVSCHED", err)
 	}
 }

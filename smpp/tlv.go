@@ -7,7 +7,7 @@ import (
 
 const tlvHeaderLen = 4
 
-// TLVs are the optional parameters of a PDU, in wire format and order. The TLVs of a decoded
+// TLVs holds the optional parameters of a PDU, encoded as they are sent. The TLVs of a decoded
 // PDU are always well-formed.
 type TLVs string
 

@@ -10,7 +10,7 @@ type Tracer interface {
 	PDU(s *Session, sent bool, pdu []byte)
 }
 
-// SetTracer passes all further PDUs of all sessions to t. nil stops tracing.
+// SetTracer passes all further PDUs of all sessions to t. If t is nil, tracing stops.
 func (s *Server) SetTracer(t Tracer) {
 	if t == nil {
 		s.tracer.Store(nil)

@@ -8,7 +8,8 @@ import (
 	"testing"
 )
 
-// The options must be set on the TCP socket, even if TLS and PROXY layers wrap it.
+// Keep-alive and TCP_NODELAY must be set on the TCP socket, even if TLS and PROXY layers wrap
+// it.
 func TestKeepAliveBelowEverything(t *testing.T) {
 	plain, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -29,7 +30,7 @@ func TestKeepAliveBelowEverything(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer rawConn(conn).Close()
-	if headerOf(conn) == nil {
+	if proxyLayer(conn) == nil {
 		t.Error("the connection has no PROXY layer")
 	}
 	tune(conn)
@@ -48,7 +49,7 @@ func TestKeepAliveBelowEverything(t *testing.T) {
 	} {
 		if err := raw.Control(func(fd uintptr) {
 			if got, err := syscall.GetsockoptInt(int(fd), want.level, want.option); err != nil || got != want.value {
-				t.Errorf("option %d of level %d: got %d %v, want %d", want.option, want.level, got, err, want.value)
+				t.Errorf("socket option %d at level %d = %d (error %v), want %d", want.option, want.level, got, err, want.value)
 			}
 		}); err != nil {
 			t.Fatal(err)

@@ -5,7 +5,8 @@ import (
 	"strings"
 )
 
-// Information elements that select a national language table (3GPP TS 23.040, 9.2.3.24.15 and 16).
+// These elements of a user data header select a national language table for GSM 7-bit (3GPP TS
+// 23.040, 9.2.3.24.15 and 16).
 const (
 	ieSingleShift  = 0x24 // replaces the extension table
 	ieLockingShift = 0x25 // replaces the main table
@@ -72,17 +73,17 @@ func checkLanguage(dataCoding byte, header, text string) error {
 // trimTerminator removes trailing NULs from a text, because some clients include the terminator
 // of a C string. It does not change GSM 7-bit text, where 0x00 means "@". It does not change
 // ASCII text either, which might really be GSM 7-bit (see decodeASCII).
-func trimTerminator(dataCoding byte, zero Alphabet, octets string) string {
+func trimTerminator(dataCoding byte, defaultAlphabet Alphabet, octets string) string {
 	if !strings.HasSuffix(octets, "\x00") {
 		return octets
 	}
-	a, err := alphabetOf(dataCoding, zero)
+	a, err := alphabetOf(dataCoding, defaultAlphabet)
 	if err != nil || a == AlphabetGSM7 || a == AlphabetASCII {
 		return octets
 	}
 	end := len(strings.TrimRight(octets, "\x00"))
 	if a == AlphabetUCS2 {
-		end += end % 2 // the last character may end in 0x00
+		end += end % 2 // Keep a zero byte that is the second half of the last character.
 	}
 	return octets[:end]
 }

@@ -11,10 +11,10 @@ func TestUserDataOfOldClients(t *testing.T) {
 		part         bool
 		status       Status
 	}{
-		{name: "ports before the reference", octets: "\x0B\x05\x04\x0B\x84\x23\xF0\x00\x03\x2A\x03\x02x", want: "x", part: true},
-		{name: "the only part", octets: "\x05\x00\x03\x2A\x01\x01x", want: "x"},
+		{name: "port element before the concatenation element", octets: "\x0B\x05\x04\x0B\x84\x23\xF0\x00\x03\x2A\x03\x02x", want: "x", part: true},
+		{name: "part 1 of 1", octets: "\x05\x00\x03\x2A\x01\x01x", want: "x"},
 		{name: "part 0", octets: "\x05\x00\x03\x2A\x02\x00x", status: StatusInvEsmClass},
-		{name: "locking shift with a class", coding: 0xF0, octets: "\x03\x25\x01\x06x", want: "x", status: StatusInvDCS},
+		{name: "national language table with a message class", coding: 0xF0, octets: "\x03\x25\x01\x06x", want: "x", status: StatusInvDCS},
 		{name: "a refused part is still reported as a part", octets: "\x08\x25\x01\x01\x00\x03\x2A\x02\x01x", want: "x", part: true, status: StatusInvDCS},
 		{name: "default table", octets: "\x03\x25\x01\x00x", want: "x"},
 		{name: "UCS-2 needs no table", coding: 8, octets: "\x03\x25\x01\x01\x00x", want: "\x00x"},
@@ -28,7 +28,7 @@ func TestUserDataOfOldClients(t *testing.T) {
 		m := SubmitSM{DataCoding: tt.coding, ShortMessage: tt.octets}
 		_, got, part, err := m.SegmentIn(tt.zero)
 		if got != tt.want || part != tt.part || StatusOf(err, StatusSysErr) != tt.status {
-			t.Errorf("%s: text = %q, is part = %t, error = %v; want %q, %t, %v", tt.name, got, part, err, tt.want, tt.part, tt.status)
+			t.Errorf("%s: text = %q, multipart = %t, error = %v; want %q, %t, %v", tt.name, got, part, err, tt.want, tt.part, tt.status)
 		}
 	}
 }
@@ -38,7 +38,7 @@ func TestTextIsNotTakenForHeaderOrTerminator(t *testing.T) {
 		m := SubmitSM{DataCoding: ChooseDataCoding(AlphabetGSM7, text)}
 		m.ShortMessage, _ = EncodeText(m.DataCoding, AlphabetGSM7, text)
 		if _, got, part, err := m.Segment(); got != m.ShortMessage || part || err != nil {
-			t.Errorf("%q: text = %q, is part = %t, error = %v; want the unchanged text, false, nil", text, got, part, err)
+			t.Errorf("Segment of %q: text = %q, multipart = %t, error = %v; want the unchanged text as a single message", text, got, part, err)
 		}
 	}
 }

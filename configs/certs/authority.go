@@ -17,7 +17,8 @@ import (
 	"smppbridge/configs/credfile"
 )
 
-// Certificates are backdated by clockSkew, because a peer's clock may be slow.
+// A new certificate is valid from clockSkew before its creation, because a peer's clock may be
+// slow.
 const clockSkew = time.Hour
 
 var errNotAuthority = errors.New("the certificate is not a CA certificate")
@@ -47,7 +48,7 @@ func NewAuthority(now time.Time, lasts time.Duration) (*Authority, error) {
 		IsCA:                  true,
 		BasicConstraintsValid: true,
 		MaxPathLen:            0,
-		MaxPathLenZero:        true, // no intermediate CAs
+		MaxPathLenZero:        true, // Intermediate CAs are not allowed.
 	}
 	der, err := x509.CreateCertificate(rand.Reader, template, template, key.Public(), key)
 	if err != nil {
@@ -116,7 +117,7 @@ func (a *Authority) Issue(node string, hosts []string, now time.Time, lasts time
 }
 
 func newSerialAndKey() (*big.Int, *ecdsa.PrivateKey, error) {
-	serial, err := rand.Int(rand.Reader, new(big.Int).Lsh(big.NewInt(1), 127)) // RFC 5280, 4.1.2.2: positive, at most 20 octets
+	serial, err := rand.Int(rand.Reader, new(big.Int).Lsh(big.NewInt(1), 127)) // RFC 5280, 4.1.2.2 allows up to 20 bytes.
 	if err != nil {
 		return nil, nil, fmt.Errorf("make serial number: %w", err)
 	}

@@ -20,21 +20,21 @@ func leaf(t testing.TB, p certs.Pair) *x509.Certificate {
 	return pair.Leaf
 }
 
-// A certificate works for server and client, and has the requested names. It expires no later
-// than its CA.
+// An issued certificate has the requested names, and both servers and clients can use it. It
+// expires no later than its CA.
 func TestAuthorityIssues(t *testing.T) {
 	now := time.Now().Truncate(time.Second)
 	made, err := certs.NewAuthority(now, 100*hour)
 	if err != nil {
 		t.Fatal(err)
 	}
-	a, err := certs.ReadAuthority(ownPair(t, made)) // as a later run of smppctl would read it
+	a, err := certs.ReadAuthority(ownPair(t, made))
 	if err != nil {
 		t.Fatal(err)
 	}
 	ca := leaf(t, ownPair(t, a))
 	if !ca.IsCA || !ca.MaxPathLenZero || ca.MaxPathLen != 0 || ca.KeyUsage != x509.KeyUsageCertSign|x509.KeyUsageCRLSign || !ca.NotAfter.Equal(a.NotAfter()) {
-		t.Errorf("IsCA = %v, path length = %d, key usage = %b, expiry = %v; want true, 0, certificate and CRL signing, and Authority.NotAfter", ca.IsCA, ca.MaxPathLen, ca.KeyUsage, ca.NotAfter)
+		t.Errorf("the CA certificate has a wrong attribute: IsCA = %v, path length = %d, key usage = %b, expiry = %v", ca.IsCA, ca.MaxPathLen, ca.KeyUsage, ca.NotAfter)
 	}
 	p, err := a.Issue("n1", []string{"10.0.0.1", "host1", "fd00::1", "n1"}, now, 50*hour)
 	if err != nil {
@@ -43,10 +43,10 @@ func TestAuthorityIssues(t *testing.T) {
 	node := leaf(t, p)
 	if node.Subject.CommonName != "n1" || !slices.Equal(node.DNSNames, []string{"n1", "host1"}) ||
 		!slices.EqualFunc(node.IPAddresses, []string{"10.0.0.1", "fd00::1"}, func(ip net.IP, s string) bool { return ip.String() == s }) {
-		t.Errorf("names: %s, %v, %v", node.Subject.CommonName, node.DNSNames, node.IPAddresses)
+		t.Errorf("the certificate has wrong names: common name %s, DNS names %v, addresses %v", node.Subject.CommonName, node.DNSNames, node.IPAddresses)
 	}
 	if want := []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth, x509.ExtKeyUsageClientAuth}; !slices.Equal(node.ExtKeyUsage, want) || node.IsCA {
-		t.Errorf("extended key usage = %v, IsCA = %v; want server and client, and false", node.ExtKeyUsage, node.IsCA)
+		t.Errorf("extended key usage = %v (want server and client), IsCA = %v (want false)", node.ExtKeyUsage, node.IsCA)
 	}
 	if !node.NotAfter.Equal(now.Add(50*hour)) || !node.NotBefore.Equal(now.Add(-hour)) {
 		t.Errorf("validity = %v to %v, want now-1h to now+50h", node.NotBefore, node.NotAfter)

@@ -35,7 +35,7 @@ func TestCertificatesAsUsersSaveThem(t *testing.T) {
 			}
 			put(t, file, save(b))
 		}
-		if _, err := certs.LoadServer(files, new(logged).logger()); err != nil {
+		if _, err := certs.LoadServer(files, new(logBuffer).logger()); err != nil {
 			t.Errorf("%s: %v", name, err)
 		}
 	}

@@ -15,7 +15,7 @@ const (
 
 // Expiring returns a warning for each active certificate that has expired or expires within 30
 // days. It also checks intermediate and CA certificates.
-func (f *follower) Expiring(now time.Time) []string {
+func (f *watcher) Expiring(now time.Time) []string {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	var warnings []string

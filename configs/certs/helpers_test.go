@@ -15,8 +15,8 @@ import (
 )
 
 const (
-	hour     = time.Hour
-	patience = 20 * time.Second
+	hour        = time.Hour
+	testTimeout = 20 * time.Second
 )
 
 func newAuthority(t testing.TB) *certs.Authority {
@@ -75,7 +75,7 @@ func peerFiles(t testing.TB, a *certs.Authority, p certs.Pair) certs.PeerFiles {
 
 func loadPeers(t testing.TB, files certs.PeerFiles) *certs.Peers {
 	t.Helper()
-	p, err := certs.LoadPeers(files, new(logged).logger())
+	p, err := certs.LoadPeers(files, new(logBuffer).logger())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -90,9 +90,9 @@ func loadNode(t testing.TB, a *certs.Authority, node string, names ...string) *c
 	return loadPeers(t, files)
 }
 
-// meet connects a client to a server. Like a real node, the server sends one byte to show that
-// it has accepted the client.
-func meet(t testing.TB, server, client *tls.Config) (in, out *tls.Conn, serverErr, clientErr error) {
+// handshake connects a client to a server. Like a real node, the server sends one byte to show
+// that it has accepted the client.
+func handshake(t testing.TB, server, client *tls.Config) (in, out *tls.Conn, serverErr, clientErr error) {
 	t.Helper()
 	l := listen(t)
 	var wg sync.WaitGroup
@@ -102,7 +102,7 @@ func meet(t testing.TB, server, client *tls.Config) (in, out *tls.Conn, serverEr
 			serverErr = err
 			return
 		}
-		_ = conn.SetDeadline(time.Now().Add(patience))
+		_ = conn.SetDeadline(time.Now().Add(testTimeout))
 		in = tls.Server(conn, server)
 		if _, serverErr = in.Write([]byte{1}); serverErr != nil {
 			in.Close()
@@ -135,25 +135,25 @@ func dial(t testing.TB, l net.Listener) net.Conn {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { conn.Close() })
-	_ = conn.SetDeadline(time.Now().Add(patience))
+	_ = conn.SetDeadline(time.Now().Add(testTimeout))
 	return conn
 }
 
-// logged is a log that can be read while it is written.
-type logged struct {
+// A logBuffer collects log output. It is safe for concurrent use.
+type logBuffer struct {
 	mu  sync.Mutex
 	buf bytes.Buffer // guarded by mu
 }
 
-func (l *logged) logger() *slog.Logger { return slog.New(slog.NewTextHandler(l, nil)) }
+func (l *logBuffer) logger() *slog.Logger { return slog.New(slog.NewTextHandler(l, nil)) }
 
-func (l *logged) Write(p []byte) (int, error) {
+func (l *logBuffer) Write(p []byte) (int, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.buf.Write(p)
 }
 
-func (l *logged) String() string {
+func (l *logBuffer) String() string {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.buf.String()

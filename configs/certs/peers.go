@@ -12,7 +12,7 @@ import (
 	"time"
 )
 
-// Reasons to refuse a peer, in addition to the errors of crypto/x509.
+// A peer is refused with one of these errors or with an error from crypto/x509.
 var (
 	errNoCertificate = errors.New("the peer has no certificate")
 	errNotAllowed    = errors.New("none of the allowed names")
@@ -36,12 +36,12 @@ type PeerFiles struct {
 // certificates. A host check would add no protection. Anyone with a valid certificate can
 // already connect to a node and change the state.
 type Peers struct {
-	follower
+	watcher
 	names []string
 	now   atomic.Pointer[identity]
 }
 
-// An identity is one parsed version of the files.
+// An identity holds the parsed certificate, key and CAs. A reload replaces it.
 type identity struct {
 	pair   tls.Certificate
 	cas    *x509.CertPool
@@ -53,7 +53,7 @@ type identity struct {
 // causes a warning, because a single node has no peer that would refuse it.
 func LoadPeers(files PeerFiles, log *slog.Logger) (*Peers, error) {
 	p := &Peers{names: slices.Clone(files.Names)}
-	p.follower = follower{
+	p.watcher = watcher{
 		files: []file{{"certificate", files.Cert}, {"key", files.Key}, {"CA", files.CA}},
 		use:   p.build,
 		ends:  func() time.Time { return p.now.Load().ends },
@@ -90,7 +90,7 @@ func (p *Peers) build(pems [][]byte) error {
 		case err != nil:
 			return fmt.Errorf("TLS certificate %s: other nodes would refuse it as a %s certificate: %w", p.files[certFile].path, role(usage), err)
 		default:
-			is.ends = lastEnd(chains)
+			is.ends = latestExpiry(chains)
 		}
 	}
 	is.server = p.serverConfig(is)
@@ -105,8 +105,9 @@ func role(usage x509.ExtKeyUsage) string {
 	return "client"
 }
 
-// lastEnd returns the latest expiry time of the chains.
-func lastEnd(chains [][]*x509.Certificate) (end time.Time) {
+// latestExpiry returns the time when the last of the chains expires. A chain expires as soon as
+// any of its certificates does.
+func latestExpiry(chains [][]*x509.Certificate) (end time.Time) {
 	for _, chain := range chains {
 		first := slices.MinFunc(chain, func(a, b *x509.Certificate) int { return a.NotAfter.Compare(b.NotAfter) })
 		if first.NotAfter.After(end) {

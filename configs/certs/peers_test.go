@@ -60,8 +60,9 @@ func ownPair(t testing.TB, a *certs.Authority) certs.Pair {
 	return p
 }
 
-// showing returns configurations that trust every peer and present p, if p is not nil.
-func showing(t testing.TB, p *certs.Pair) (server, client *tls.Config) {
+// presenting returns configurations that trust every peer. They present the certificate p
+// unless p is nil.
+func presenting(t testing.TB, p *certs.Pair) (server, client *tls.Config) {
 	t.Helper()
 	client = &tls.Config{InsecureSkipVerify: true}
 	if p == nil {
@@ -75,8 +76,8 @@ func showing(t testing.TB, p *certs.Pair) (server, client *tls.Config) {
 	return &tls.Config{Certificates: []tls.Certificate{pair}, ClientAuth: tls.RequestClientCert}, client
 }
 
-// An invalid certificate is refused in both directions. The refused side gets a less detailed
-// TLS alert.
+// A node refuses an invalid certificate on both incoming and outgoing connections. The peer
+// receives only a TLS alert, which has less detail than the node's error.
 func TestNodesRefuseStrangers(t *testing.T) {
 	ours, foreign := newAuthority(t), newAuthority(t)
 	node := loadNode(t, ours, "n1")
@@ -87,10 +88,10 @@ func TestNodesRefuseStrangers(t *testing.T) {
 	onlyClient := sign(t, ownPair(t, ours), func(c *x509.Certificate) { c.ExtKeyUsage = c.ExtKeyUsage[:1] })
 	byNode := sign(t, issue(t, ours, "n3", 0, hour), func(*x509.Certificate) {})
 	for _, tt := range []struct {
-		name                   string
-		shows                  *certs.Pair
-		atServer, told         string // errors of the node and of the peer when the peer dials
-		atClient, toldToServer string // errors of the node and of the peer when the node dials
+		name                    string
+		shows                   *certs.Pair
+		atServer, peerErr       string // errors of the node and of the peer when the peer dials
+		atClient, peerServerErr string // errors of the node and of the peer when the node dials
 	}{
 		{"another CA", &strange, "signed by unknown authority", "unknown certificate authority", "signed by unknown authority", "bad certificate"},
 		{"expired", &expired, "has expired", "expired certificate", "has expired", "bad certificate"},
@@ -100,33 +101,33 @@ func TestNodesRefuseStrangers(t *testing.T) {
 		{"client usage only", &onlyClient, "", "", "incompatible key usage", "bad certificate"},
 		{"signed by a node", &byNode, "signed by unknown authority", "unknown certificate authority", "signed by unknown authority", "bad certificate"},
 	} {
-		server, client := showing(t, tt.shows)
-		_, _, atServer, told := meet(t, node.Server(), client)
+		server, client := presenting(t, tt.shows)
+		_, _, atServer, peerErr := handshake(t, node.Server(), client)
 		wantErr(t, tt.name+": error of the node as server", atServer, tt.atServer)
-		wantErr(t, tt.name+": error of the peer as client", told, tt.told)
+		wantErr(t, tt.name+": error of the peer as client", peerErr, tt.peerErr)
 		if server == nil {
 			continue
 		}
-		_, _, told, atClient := meet(t, server, node.Client())
+		_, _, peerErr, atClient := handshake(t, server, node.Client())
 		wantErr(t, tt.name+": error of the node as client", atClient, tt.atClient)
-		wantErr(t, tt.name+": error of the peer as server", told, tt.toldToServer)
+		wantErr(t, tt.name+": error of the peer as server", peerErr, tt.peerServerErr)
 	}
 }
 
 func wantErr(t *testing.T, what string, err error, want string) {
 	t.Helper()
 	if (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
-		t.Errorf("%s: got %v, want %q", what, err, want)
+		t.Errorf("%s: error = %v, want %q", what, err, want)
 	}
 }
 
-// All pairs of nodes connect with TLS 1.3, which encrypts the certificates.
+// Nodes use only TLS 1.3, because older versions send the certificates unencrypted.
 func TestNodesShakeHands(t *testing.T) {
 	ours := newAuthority(t)
 	nodes := []*certs.Peers{loadNode(t, ours, "n1"), loadNode(t, ours, "n2"), loadNode(t, ours, "n3", "N3", "n2", "n1")}
 	for i, a := range nodes {
 		for j, b := range nodes {
-			in, out, serverErr, clientErr := meet(t, a.Server(), b.Client())
+			in, out, serverErr, clientErr := handshake(t, a.Server(), b.Client())
 			if serverErr != nil || clientErr != nil {
 				t.Fatalf("connect n%d to n%d: server error = %v, client error = %v", j+1, i+1, serverErr, clientErr)
 			}
@@ -140,13 +141,13 @@ func TestNodesShakeHands(t *testing.T) {
 	}
 	old := nodes[0].Client()
 	old.MinVersion, old.MaxVersion = tls.VersionTLS12, tls.VersionTLS12
-	if _, _, err, _ := meet(t, nodes[1].Server(), old); err == nil {
+	if _, _, err, _ := handshake(t, nodes[1].Server(), old); err == nil {
 		t.Error("the server accepted TLS 1.2")
 	}
 	p := issue(t, ours, "n4", 0, hour)
-	old, _ = showing(t, &p)
+	old, _ = presenting(t, &p)
 	old.MaxVersion = tls.VersionTLS12
-	if _, _, _, err := meet(t, old, nodes[1].Client()); err == nil {
+	if _, _, _, err := handshake(t, old, nodes[1].Client()); err == nil {
 		t.Error("the client accepted TLS 1.2")
 	}
 }
@@ -155,19 +156,19 @@ func TestNodesShakeHands(t *testing.T) {
 // those services out.
 func TestNamesAreAllowed(t *testing.T) {
 	ours := newAuthority(t)
-	picky, n2 := loadNode(t, ours, "n1", "n1", "Node Two"), loadNode(t, ours, "n2")
+	restricted, n2 := loadNode(t, ours, "n1", "n1", "Node Two"), loadNode(t, ours, "n2")
 	const refused = `certificate of "n2": none of the allowed names`
-	_, _, atServer, told := meet(t, picky.Server(), n2.Client())
+	_, _, atServer, peerErr := handshake(t, restricted.Server(), n2.Client())
 	wantErr(t, "dialled by n2", atServer, refused)
-	wantErr(t, "n2", told, "bad certificate")
-	_, _, told, atClient := meet(t, n2.Server(), picky.Client())
+	wantErr(t, "n2", peerErr, "bad certificate")
+	_, _, peerErr, atClient := handshake(t, n2.Server(), restricted.Client())
 	wantErr(t, "dialling n2", atClient, refused)
-	wantErr(t, "n2, dialled", told, "bad certificate")
+	wantErr(t, "n2, dialled", peerErr, "bad certificate")
 	named := sign(t, ownPair(t, ours), func(c *x509.Certificate) { c.Subject.CommonName = "node two" })
-	server, client := showing(t, &named)
-	_, _, atServer, _ = meet(t, picky.Server(), client)
+	server, client := presenting(t, &named)
+	_, _, atServer, _ = handshake(t, restricted.Server(), client)
 	wantErr(t, "client with an allowed common name", atServer, "")
-	_, _, _, atClient = meet(t, server, picky.Client())
+	_, _, _, atClient = handshake(t, server, restricted.Client())
 	wantErr(t, "server with an allowed common name", atClient, "")
 }
 
@@ -183,26 +184,26 @@ func TestPlainAndTLS(t *testing.T) {
 			return
 		}
 		defer conn.Close()
-		_ = conn.SetDeadline(time.Now().Add(patience))
+		_ = conn.SetDeadline(time.Now().Add(testTimeout))
 		done <- tls.Server(conn, node.Server()).Handshake()
 	}()
 	plain := dial(t, l)
 	if _, err := plain.Write([]byte("Rwhatever a plain node says first")); err != nil {
 		t.Fatal(err)
 	}
-	wantErr(t, "plain to the TLS port", <-done, "first record does not look like a TLS handshake")
+	wantErr(t, "unencrypted connection to the TLS port", <-done, "first record does not look like a TLS handshake")
 
 	go func() {
 		conn, err := l.Accept()
 		if err == nil {
-			_, _ = conn.Write([]byte("R")) // the response of a node without TLS
+			_, _ = conn.Write([]byte("R")) // A node without TLS responds with this byte.
 			conn.Close()
 		}
 		done <- err
 	}()
 	err := tls.Client(dial(t, l), node.Client()).Handshake()
 	if err == nil {
-		t.Error("TLS to a plain port: got no error")
+		t.Error("the TLS handshake with a node without TLS succeeded, want an error")
 	}
 	if err := <-done; err != nil {
 		t.Fatal(err)
@@ -215,7 +216,7 @@ func TestRotation(t *testing.T) {
 	old, next := newAuthority(t), newAuthority(t)
 	ids := []string{"n1", "n2", "n3"}
 	files, nodes := make([]certs.PeerFiles, 3), make([]*certs.Peers, 3)
-	servers, clients := make([]*tls.Config, 3), make([]*tls.Config, 3) // created only once, as in a real node
+	servers, clients := make([]*tls.Config, 3), make([]*tls.Config, 3) // A real node also keeps these across reloads.
 	for i, id := range ids {
 		files[i] = peerFiles(t, old, issue(t, old, id, 0, hour))
 		nodes[i] = loadPeers(t, files[i])
@@ -227,7 +228,7 @@ func TestRotation(t *testing.T) {
 			wantReload(t, nodes[i], true, "")
 			for _, server := range servers {
 				for _, client := range clients {
-					if _, _, serverErr, clientErr := meet(t, server, client); serverErr != nil || clientErr != nil {
+					if _, _, serverErr, clientErr := handshake(t, server, client); serverErr != nil || clientErr != nil {
 						t.Fatalf("step %s on %s: server error = %v, client error = %v", step, ids[i], serverErr, clientErr)
 					}
 				}
@@ -249,10 +250,10 @@ func TestRotation(t *testing.T) {
 	}
 	all("old CA removed")
 	late := loadNode(t, old, "n4")
-	if _, _, err, _ := meet(t, servers[0], late.Client()); err == nil {
+	if _, _, err, _ := handshake(t, servers[0], late.Client()); err == nil {
 		t.Error("a client certificate from the old CA is still accepted")
 	}
-	if _, _, _, err := meet(t, late.Server(), clients[0]); err == nil {
+	if _, _, _, err := handshake(t, late.Server(), clients[0]); err == nil {
 		t.Error("a server certificate from the old CA is still accepted")
 	}
 }
@@ -261,13 +262,13 @@ func TestRotation(t *testing.T) {
 func TestPeerFilesThatCannotBeUsed(t *testing.T) {
 	ours, other := newAuthority(t), newAuthority(t)
 	for _, tt := range []struct {
-		name  string
-		spoil func(*certs.PeerFiles)
-		want  string
+		name   string
+		damage func(*certs.PeerFiles)
+		want   string
 	}{
 		{"no certificate", func(f *certs.PeerFiles) { f.Cert += "x" }, "read TLS certificate: "},
 		{"no CA", func(f *certs.PeerFiles) { f.CA += "x" }, "read TLS CA: "},
-		{"a key that all can read", func(f *certs.PeerFiles) { must(t, os.Chmod(f.Key, 0o604)) }, "mode 0604: others can read it"},
+		{"world-readable key", func(f *certs.PeerFiles) { must(t, os.Chmod(f.Key, 0o604)) }, "mode 0604: others can read it"},
 		{"wrong key", func(f *certs.PeerFiles) { put(t, f.Key, issue(t, ours, "n2", 0, hour).Key) }, "does not match"},
 		{"wrong CA", func(f *certs.PeerFiles) { put(t, f.CA, caPEM(t, other)) },
 			"other nodes would refuse it as a server certificate: certificate of \"n1\": x509: certificate signed by unknown authority"},
@@ -279,8 +280,8 @@ func TestPeerFilesThatCannotBeUsed(t *testing.T) {
 		}, "other nodes would refuse it as a client certificate: "},
 	} {
 		files := peerFiles(t, ours, issue(t, ours, "n1", 0, hour))
-		tt.spoil(&files)
-		_, err := certs.LoadPeers(files, new(logged).logger())
+		tt.damage(&files)
+		_, err := certs.LoadPeers(files, new(logBuffer).logger())
 		wantErr(t, tt.name, err, tt.want)
 		if err == nil || strings.Contains(err.Error(), "PRIVATE") {
 			t.Errorf("%s: error = %v, want an error that contains no private key", tt.name, err)
@@ -298,7 +299,7 @@ func must(t testing.TB, err error) {
 // A node starts with an expired certificate and logs a warning. A running node does not replace
 // a valid certificate with an expired one.
 func TestExpiredCertificate(t *testing.T) {
-	ours, log := newAuthority(t), new(logged)
+	ours, log := newAuthority(t), new(logBuffer)
 	expired := issue(t, ours, "n1", 3*hour, -2*hour)
 	files := peerFiles(t, ours, expired)
 	p, err := certs.LoadPeers(files, log.logger())
@@ -306,7 +307,7 @@ func TestExpiredCertificate(t *testing.T) {
 		t.Fatal(err)
 	}
 	if !strings.Contains(log.String(), "level=WARN msg=\"other nodes will refuse this certificate\"") {
-		t.Errorf("logged: %s", log)
+		t.Errorf("the log has no warning about the expired certificate: %s", log)
 	}
 	if left := time.Until(p.NotAfter()); left > -hour || left < -3*hour {
 		t.Errorf("time until expiry = %v, want about -2h", left)
@@ -318,16 +319,16 @@ func TestExpiredCertificate(t *testing.T) {
 	put(t, files.Cert, expired.Cert)
 	put(t, files.Key, expired.Key)
 	wantReload(t, p, true, "has expired")
-	if _, _, serverErr, clientErr := meet(t, p.Server(), p.Client()); serverErr != nil || clientErr != nil {
+	if _, _, serverErr, clientErr := handshake(t, p.Server(), p.Client()); serverErr != nil || clientErr != nil {
 		t.Errorf("the valid certificate was replaced: %v, %v", serverErr, clientErr)
 	}
 }
 
-// The error text contains the current time, so it differs at each check. It must still be
-// logged only once.
+// The error for an expired certificate contains the current time, so its text differs at each
+// check. The error must still be logged only once.
 func TestExpiredCertificateIsToldOnce(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) { // the certificates use the fake clock too
-		ours, log := newAuthority(t), new(logged)
+	synctest.Test(t, func(t *testing.T) {
+		ours, log := newAuthority(t), new(logBuffer)
 		files := peerFiles(t, ours, issue(t, ours, "n1", 0, hour))
 		p, err := certs.LoadPeers(files, log.logger())
 		if err != nil {

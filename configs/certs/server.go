@@ -12,13 +12,13 @@ type ServerFiles struct {
 	Cert     string // the certificate and its chain
 	Key      string // the certificate's private key
 	ClientCA string // CAs of client certificates; if empty, no certificate is requested
-	Required bool   // refuse clients without a certificate; needs ClientCA
+	Required bool   // If true, clients must present a certificate. ClientCA must be set.
 	Minimum  uint16 // lowest TLS version; 0 means 1.2
 }
 
 // A Server provides the configuration of a TLS listener.
 type Server struct {
-	follower
+	watcher
 	files  ServerFiles
 	config atomic.Pointer[tls.Config] // used by the next handshake
 }
@@ -26,14 +26,14 @@ type Server struct {
 // LoadServer reads the files and fails if one is missing or invalid.
 func LoadServer(files ServerFiles, log *slog.Logger) (*Server, error) {
 	s := &Server{files: files}
-	s.follower = follower{
+	s.watcher = watcher{
 		files: []file{{"certificate", files.Cert}, {"key", files.Key}},
 		use:   s.build,
 		ends:  func() time.Time { return s.config.Load().Certificates[0].Leaf.NotAfter },
 		log:   log,
 	}
 	if files.ClientCA != "" {
-		s.follower.files = append(s.follower.files, file{"client CA", files.ClientCA})
+		s.watcher.files = append(s.watcher.files, file{"client CA", files.ClientCA})
 	}
 	if _, err := s.Reload(); err != nil {
 		return nil, err

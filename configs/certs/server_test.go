@@ -39,7 +39,7 @@ func wantReload(t testing.TB, c interface{ Reload() (bool, error) }, wantChanged
 	t.Helper()
 	changed, err := c.Reload()
 	if changed != wantChanged || (err == nil) != (wantErr == "") || err != nil && !strings.Contains(err.Error(), wantErr) {
-		t.Errorf("Reload: got %v %v, want %v %q", changed, err, wantChanged, wantErr)
+		t.Errorf("Reload() = %v, %v; want %v, %q", changed, err, wantChanged, wantErr)
 	}
 }
 
@@ -48,11 +48,11 @@ func TestCertificatesFollowTheirFiles(t *testing.T) {
 	ours, next := newAuthority(t), newAuthority(t)
 	files := serverFiles(t, ours, "centre")
 	files.Required = true
-	s, err := certs.LoadServer(files, new(logged).logger())
+	s, err := certs.LoadServer(files, new(logBuffer).logger())
 	if err != nil {
 		t.Fatal(err)
 	}
-	in, out, _, err := meet(t, s.Config(), client(t, ours))
+	in, out, _, err := handshake(t, s.Config(), client(t, ours))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -61,7 +61,7 @@ func TestCertificatesFollowTheirFiles(t *testing.T) {
 	put(t, files.Cert, p.Cert)
 	wantReload(t, s, true, "does not match") // the key has not been replaced yet
 	wantReload(t, s, false, "does not match")
-	if _, _, _, err := meet(t, s.Config(), client(t, ours)); err != nil {
+	if _, _, _, err := handshake(t, s.Config(), client(t, ours)); err != nil {
 		t.Errorf("the old certificate must stay in use while the new one is invalid: %v", err)
 	}
 	put(t, files.Key, p.Key)
@@ -70,11 +70,11 @@ func TestCertificatesFollowTheirFiles(t *testing.T) {
 	put(t, files.ClientCA, caPEM(t, next))
 	wantReload(t, s, true, "")
 	wantReload(t, s, false, "")
-	if _, _, _, err := meet(t, s.Config(), client(t, next)); err != nil {
+	if _, _, _, err := handshake(t, s.Config(), client(t, next)); err != nil {
 		t.Errorf("handshake with the new certificate: %v", err)
 	}
-	if _, _, _, err := meet(t, s.Config(), client(t, ours)); err == nil {
-		t.Error("a client that trusts only the old CA connected")
+	if _, _, _, err := handshake(t, s.Config(), client(t, ours)); err == nil {
+		t.Error("the handshake succeeded although the client trusts only the old CA")
 	}
 	if left := time.Until(s.NotAfter()); left < 2*hour || left > 3*hour {
 		t.Errorf("time until expiry = %v, want the lifetime of the new certificate", left)
@@ -96,7 +96,7 @@ func TestCertificatesFollowTheirFiles(t *testing.T) {
 func TestFilesAreLookedAt(t *testing.T) {
 	ours := newAuthority(t)
 	files := serverFiles(t, ours, "centre")
-	log := new(logged)
+	log := new(logBuffer)
 	s, err := certs.LoadServer(files, log.logger())
 	if err != nil {
 		t.Fatal(err)
@@ -129,37 +129,37 @@ func TestFilesAreLookedAt(t *testing.T) {
 func TestServerFilesThatCannotBeUsed(t *testing.T) {
 	ours := newAuthority(t)
 	for _, tt := range []struct {
-		name  string
-		spoil func(*certs.ServerFiles)
-		want  string
+		name   string
+		damage func(*certs.ServerFiles)
+		want   string
 	}{
 		{"no certificate", func(f *certs.ServerFiles) { f.Cert += "x" }, "read TLS certificate: "},
 		{"no key", func(f *certs.ServerFiles) { f.Key += "x" }, "read TLS key: "},
 		{"no CA", func(f *certs.ServerFiles) { f.ClientCA += "x" }, "read TLS client CA: "},
 		{"a key in the CA file", func(f *certs.ServerFiles) { f.ClientCA = f.Key }, "item 1 is a PRIVATE KEY, not a certificate"},
 		{"wrong key", func(f *certs.ServerFiles) { f.Key = serverFiles(t, ours, "other").Key }, "does not match"},
-		{"a key that all can read", func(f *certs.ServerFiles) {
+		{"world-readable key", func(f *certs.ServerFiles) {
 			if err := os.Chmod(f.Key, 0o644); err != nil {
 				t.Fatal(err)
 			}
 		}, "mode 0644: others can read it"},
 	} {
 		files := serverFiles(t, ours, "centre")
-		tt.spoil(&files)
-		if _, err := certs.LoadServer(files, new(logged).logger()); err == nil || !strings.Contains(err.Error(), tt.want) {
-			t.Errorf("%s: got %v, want %q", tt.name, err, tt.want)
+		tt.damage(&files)
+		if _, err := certs.LoadServer(files, new(logBuffer).logger()); err == nil || !strings.Contains(err.Error(), tt.want) {
+			t.Errorf("%s: error = %v, want %q", tt.name, err, tt.want)
 		}
 	}
 }
 
-// No certificate in a CA file is skipped silently.
+// A damaged certificate anywhere in the CA file causes an error.
 func TestAuthorityFilesAreReadWhole(t *testing.T) {
 	a, b := newAuthority(t), newAuthority(t)
 	one, two := string(caPEM(t, a)), string(caPEM(t, b))
 	for _, tt := range []struct{ name, ca, want string }{
 		{"two", one + two, ""},
-		{"with remarks", "the old one:\n" + one + "\nthe new one:\n" + two, ""},
-		{"without a line break between", strings.TrimSpace(one) + two, "2 PEM blocks begin, but only "},
+		{"text between the certificates", "the old one:\n" + one + "\nthe new one:\n" + two, ""},
+		{"no line break between the certificates", strings.TrimSpace(one) + two, "2 PEM blocks begin, but only "},
 		{"second certificate truncated", one + two[:len(two)/2], "2 PEM blocks begin, but only 1 are complete"},
 		{"second certificate damaged", one + strings.Replace(two, "MII", "MIX", 1), "item 2: x509: "},
 		{"empty", "", "no certificate in it"},
@@ -167,9 +167,9 @@ func TestAuthorityFilesAreReadWhole(t *testing.T) {
 		files := serverFiles(t, a, "centre")
 		files.ClientCA = filepath.Join(t.TempDir(), "ca")
 		put(t, files.ClientCA, []byte(tt.ca))
-		_, err := certs.LoadServer(files, new(logged).logger())
+		_, err := certs.LoadServer(files, new(logBuffer).logger())
 		if (err == nil) != (tt.want == "") || err != nil && !strings.Contains(err.Error(), tt.want) {
-			t.Errorf("%s: got %v, want %q", tt.name, err, tt.want)
+			t.Errorf("%s: error = %v, want %q", tt.name, err, tt.want)
 		}
 	}
 }

@@ -1,9 +1,8 @@
 // Package credfile reads credential files: AccessKeys, SMPP logins and CA certificates. A file
-// with secrets must be private, or be in the directory that systemd's LoadCredential creates
-// ($CREDENTIALS_DIRECTORY).
+// with secrets must not be readable by other users. [ReadPrivate] lists the exceptions.
 //
-// text.go decodes a file and splits it into names and values, which the caller interprets.
-// Errors of this package contain neither a file's path nor its content.
+// The functions in text.go decode a file and split it into names and values. Errors of this
+// package contain neither a file's path nor its content.
 package credfile
 
 import (
@@ -31,8 +30,8 @@ func Read(path string, limit int64) (string, error) {
 	return read(path, limit, false)
 }
 
-// read checks the permissions after it has opened the file. Otherwise the file could be
-// replaced between the check and the read.
+// read implements Read and ReadPrivate. It checks the permissions of the open file, so that the
+// file cannot be replaced between the check and the read.
 func read(path string, limit int64, private bool) (string, error) {
 	file, err := os.Open(path)
 	if err != nil {

@@ -21,7 +21,7 @@ func writeFile(t *testing.T, dir, text string, mode os.FileMode) string {
 	if err := os.WriteFile(path, []byte(text), mode); err != nil {
 		t.Fatal(err)
 	}
-	if err := os.Chmod(path, mode); err != nil { // overrides the umask
+	if err := os.Chmod(path, mode); err != nil { // The umask may have cleared some bits.
 		t.Fatal(err)
 	}
 	return path
@@ -86,7 +86,7 @@ func TestLimit(t *testing.T) {
 	t.Setenv(credentialsDirectory, "")
 	path := writeFile(t, t.TempDir(), "12345", 0o600)
 	if text, err := ReadPrivate(path, 4); err != nil || text != "1234" {
-		t.Errorf("got %q, %v; want 1234", text, err)
+		t.Errorf("ReadPrivate = %q, %v; want 1234", text, err)
 	}
 }
 
@@ -95,7 +95,7 @@ func TestUnquote(t *testing.T) {
 		`"a"`: "a", `'a'`: "a", `""a""`: `"a"`, `""`: "", `"`: `"`, `"a'`: `"a'`, `"a`: `"a`, `a"`: `a"`, "a": "a", "": "",
 	} {
 		if got := Unquote(s); got != want {
-			t.Errorf("%s: got %s, want %s", s, got, want)
+			t.Errorf("Unquote(%s) = %s, want %s", s, got, want)
 		}
 	}
 }

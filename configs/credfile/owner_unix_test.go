@@ -32,6 +32,6 @@ func TestKubernetesSecretIsRead(t *testing.T) {
 	}
 	defer syscall.Setegid(before)
 	if text, err := ReadPrivate(path, testLimit); text != testText || err != nil {
-		t.Errorf("got %q, %v", text, err)
+		t.Errorf("ReadPrivate = %q, %v; want the content of the file", text, err)
 	}
 }

@@ -26,8 +26,9 @@ func Text(data []byte) string {
 	return strings.ReplaceAll(text, "\r\n", "\n")
 }
 
-// Folded decodes a file whose values are ASCII, and applies [textfile.Fold]. An unknown
-// encoding is not an error, because the undecodable bytes may all be in comments.
+// Folded decodes a file whose values should be ASCII. It uses [textfile.Fold] to replace
+// full-width and similar characters with ASCII. An unknown encoding is not an error, because
+// the undecodable bytes may all be in comments.
 func Folded(content string) string {
 	if text, err := textfile.Decode([]byte(content)); err == nil {
 		content = text
@@ -89,8 +90,8 @@ func (l Line) Section() (name string, ok bool) {
 	return strings.TrimSpace(name), ok
 }
 
-// Value returns s without its quotes, surrounding spaces and comment.
-// After an unquoted value, a comment needs a space before it.
+// Value removes quotes, surrounding spaces and a trailing comment from s. If the value is not
+// quoted, a comment is recognized only after a space.
 func Value(s string) string {
 	s = strings.TrimSpace(s)
 	if m := quoted.FindStringSubmatch(s); m != nil {

@@ -21,7 +21,7 @@ func DecodeLines(data []byte) ([]string, error) {
 func DecodeRecords(data []byte) ([]string, error) {
 	end := "\x00"
 	if utf16Order(data[:min(len(data), 2)]) == nil {
-		end = "\x1e" // replace NUL with the ASCII record separator, because zero bytes would look like UTF-16
+		end = "\x1e" // Use another separator, because NUL bytes would be mistaken for UTF-16.
 		data = bytes.ReplaceAll(data, []byte{0}, []byte(end))
 	}
 	text, err := decodeEach(data, end)

@@ -78,8 +78,9 @@ func damagedUTF8(data []byte) (offset int, damaged bool) {
 	return offset, wide > invalid || bytes.HasPrefix(data, []byte(byteOrderMark))
 }
 
-// utf16Order returns the byte order of UTF-16 text, and nil for other data.
-// Without a byte order mark, the zero bytes of ASCII characters show the order.
+// utf16Order returns the byte order of UTF-16 text, and nil for other data. In UTF-16, each
+// ASCII character has one zero byte. If there is no byte order mark, the position of these zero
+// bytes decides.
 func utf16Order(data []byte) binary.ByteOrder {
 	switch {
 	case bytes.HasPrefix(data, []byte{0xFF, 0xFE}):

@@ -32,7 +32,8 @@ func ReadDialogue(path string) (*Dialogue, error) {
 	return &Dialogue{Name: path, lines: strings.Split(string(text), "\n")}, nil
 }
 
-// Waits reports whether the dialogue has a wait line. Such a dialogue should run in fake time.
+// Waits reports whether the dialogue has a "wait" line. Such a dialogue should run with a fake
+// clock.
 func (d *Dialogue) Waits() bool {
 	for _, line := range d.lines {
 		if strings.HasPrefix(line, "wait ") {
@@ -42,8 +43,8 @@ func (d *Dialogue) Waits() bool {
 	return false
 }
 
-// Run plays the ESME's part on e. It fails the test at the first unexpected behaviour of the
-// server.
+// Run executes the dialogue with e as the client. It fails the test at the first unexpected
+// behaviour of the server.
 func (d *Dialogue) Run(t testing.TB, e *ESME, actions Actions) {
 	t.Helper()
 	p := &player{
@@ -69,14 +70,14 @@ type player struct {
 	vars    variables
 	seq     uint32
 	sent    map[smpp.CommandID][]uint32 // sequence_numbers of unanswered requests, keyed by the response's command_id
-	got     map[smpp.CommandID]uint32   // sequence_number of the server's last request, keyed in the same way
+	got     map[smpp.CommandID]uint32   // sequence_number of the server's latest request, keyed by the response's command_id
 }
 
 func (p *player) play(line string) error {
 	kind, rest, _ := strings.Cut(line, " ")
 	words, err := split(rest)
 	if err != nil || len(words) == 0 {
-		return fmt.Errorf("cannot be read: %v", err)
+		return fmt.Errorf("cannot parse the line: %v", err)
 	}
 	switch kind {
 	case ">":
@@ -95,16 +96,16 @@ func (p *player) play(line string) error {
 		return action(args)
 	case "wait":
 		d, err := time.ParseDuration(words[0])
-		time.Sleep(d) // fake time; see Waits
+		time.Sleep(d)
 		return err
 	}
-	return errors.New("a line begins with >, <, ! or wait")
+	return errors.New("a line must begin with >, <, ! or wait")
 }
 
 func (p *player) send(words []string, rest string) error {
 	switch words[0] {
 	case "raw":
-		b, err := octets(strings.TrimSpace(strings.TrimPrefix(rest, "raw")))
+		b, err := parseRaw(strings.TrimSpace(strings.TrimPrefix(rest, "raw")))
 		if err != nil {
 			return err
 		}
@@ -184,7 +185,7 @@ func timeoutOf(what string, usual time.Duration) time.Duration {
 }
 
 func (p *player) compare(h smpp.Header, pdu smpp.PDU, words []string) error {
-	if err := p.vars.learn(h, pdu, words); err != nil {
+	if err := p.vars.capture(h, pdu, words); err != nil {
 		return err
 	}
 	words, err := p.vars.expandAll(words)
@@ -223,7 +224,7 @@ func compareField(h smpp.Header, pdu smpp.PDU, name, want string) error {
 		case err != nil:
 			return err
 		}
-		return fmt.Errorf("got %s=%q, want none", absent, got)
+		return fmt.Errorf("got %s=%q, want the field to be absent", absent, got)
 	}
 	got, err := fieldOf(h, pdu, name)
 	if err != nil {
@@ -252,7 +253,7 @@ func setHeader(h *smpp.Header, name, value string) (bool, error) {
 	case "status":
 		st, ok := smpp.ParseStatus(value)
 		if !ok {
-			return true, fmt.Errorf("no status %s", value)
+			return true, fmt.Errorf("unknown status %s", value)
 		}
 		h.Status = st
 		return true, nil

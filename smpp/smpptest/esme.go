@@ -52,7 +52,7 @@ func (e *ESME) Send(p smpp.PDU) uint32 {
 	return e.seq
 }
 
-// Respond sends p with status st as the answer to the request numbered seq.
+// Respond sends the response p with the given sequence_number and status.
 func (e *ESME) Respond(seq uint32, st smpp.Status, p smpp.PDU) {
 	e.t.Helper()
 	e.SendRaw(smpp.Append(nil, st, seq, p))
@@ -79,13 +79,14 @@ func (e *ESME) Next() (smpp.Header, smpp.PDU) {
 	e.t.Helper()
 	h, p, err := e.next(e.Timeout)
 	if err != nil {
-		e.t.Fatalf("next PDU: %v", err)
+		e.t.Fatalf("read the next PDU: %v", err)
 	}
 	return h, p
 }
 
 func (e *ESME) next(timeout time.Duration) (smpp.Header, smpp.PDU, error) {
-	// Ignore the error of a closed connection, because buffered PDUs can still be read.
+	// This call can fail on a closed connection. Ignore the error, because buffered PDUs can
+	// still be read.
 	_ = e.conn.SetReadDeadline(time.Now().Add(timeout))
 	h, body, err := e.frames.Next()
 	if err != nil {

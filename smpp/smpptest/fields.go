@@ -32,7 +32,7 @@ func fields(p smpp.PDU) map[string]any {
 	return otherFields(p)
 }
 
-// otherFields returns the field map for the remaining PDU types.
+// otherFields handles the PDU types that the function fields does not handle itself.
 func otherFields(p smpp.PDU) map[string]any {
 	switch m := p.(type) {
 	case *smpp.SubmitMulti:

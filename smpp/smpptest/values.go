@@ -23,7 +23,7 @@ func setField(p smpp.PDU, name, value string) error {
 		t, ok := where["tlv"].(*smpp.TLVs)
 		tag, known := smpp.ParseTag(parameter)
 		if !ok || !known {
-			return fmt.Errorf("no parameter %s here", name)
+			return fmt.Errorf("this PDU supports no parameter %s", name)
 		}
 		*t = t.With(tag, value)
 		return nil
@@ -44,7 +44,7 @@ func setField(p smpp.PDU, name, value string) error {
 		*f = append(*f, u)
 		return err
 	default:
-		return fmt.Errorf("no field %s", name)
+		return fmt.Errorf("unknown field %s", name)
 	}
 	return nil
 }
@@ -58,15 +58,16 @@ func setByte(b *byte, name, value string) error {
 	return nil
 }
 
-// Field returns a field of p in the notation of dialogues. Numbers are decimal, and the items
-// of a list are separated by spaces. It returns an error if p has no such field or parameter.
+// Field returns a field of p as it is written in a dialogue file. Numbers are decimal, and the
+// items of a list are separated by spaces. It returns an error if p has no such field or
+// parameter.
 func Field(p smpp.PDU, name string) (string, error) {
 	where := fields(p)
 	if parameter, ok := strings.CutPrefix(name, "tlv:"); ok {
 		t, ok := where["tlv"].(*smpp.TLVs)
 		tag, known := smpp.ParseTag(parameter)
 		if !ok || !known {
-			return "", fmt.Errorf("no parameter %s here", name)
+			return "", fmt.Errorf("this PDU supports no parameter %s", name)
 		}
 		if v, ok := t.Get(tag); ok {
 			return v, nil
@@ -85,10 +86,10 @@ func Field(p smpp.PDU, name string) (string, error) {
 	case *[]smpp.Unsuccess:
 		return join(*f, formatUnsuccess), nil
 	}
-	return "", fmt.Errorf("no field %s", name)
+	return "", fmt.Errorf("unknown field %s", name)
 }
 
-// parseDestination reads 1/1/8613900000000 (TON, NPI, address) or list:name.
+// parseDestination parses "TON/NPI/address", such as "1/1/8613900000000", or "list:name".
 func parseDestination(s string) (smpp.Destination, error) {
 	if name, ok := strings.CutPrefix(s, "list:"); ok {
 		return smpp.Destination{List: name}, nil
@@ -104,7 +105,7 @@ func formatDestination(d smpp.Destination) string {
 	return fmt.Sprintf("%d/%d/%s", d.TON, d.NPI, d.Addr)
 }
 
-// parseUnsuccess reads 1/1/8613900000000/ESME_RINVDSTADR.
+// parseUnsuccess parses a failed destination in the form "TON/NPI/address/status".
 func parseUnsuccess(s string) (smpp.Unsuccess, error) {
 	i := strings.LastIndexByte(s, '/')
 	if i < 0 {
@@ -112,7 +113,7 @@ func parseUnsuccess(s string) (smpp.Unsuccess, error) {
 	}
 	st, ok := smpp.ParseStatus(s[i+1:])
 	if !ok {
-		return smpp.Unsuccess{}, fmt.Errorf("no status %s", s[i+1:])
+		return smpp.Unsuccess{}, fmt.Errorf("unknown status %s", s[i+1:])
 	}
 	ton, npi, addr, err := parseAddress(s[:i])
 	return smpp.Unsuccess{TON: ton, NPI: npi, Addr: addr, Status: st}, err
@@ -170,8 +171,9 @@ func matches(s string, parts []string) bool {
 	return ok && strings.HasSuffix(s, parts[last])
 }
 
-// octets reads the argument of "> raw": a quoted text or hexadecimal digits.
-func octets(s string) ([]byte, error) {
+// parseRaw parses the argument of a "> raw" line, which is a quoted string or hexadecimal
+// digits.
+func parseRaw(s string) ([]byte, error) {
 	if strings.HasPrefix(s, `"`) {
 		text, err := strconv.Unquote(s)
 		return []byte(text), err

@@ -38,7 +38,7 @@ func (v variables) expand(s string) (string, error) {
 	return s, nil
 }
 
-// expandAll expands each word.
+// expandAll replaces the variables in each word with their values.
 func (v variables) expandAll(words []string) ([]string, error) {
 	out := make([]string, len(words))
 	for i, w := range words {
@@ -50,9 +50,9 @@ func (v variables) expandAll(words []string) ([]string, error) {
 	return out, nil
 }
 
-// learn handles the words of the form field=$name. If the variable is not set yet, it gets the
-// value of that field.
-func (v variables) learn(h smpp.Header, pdu smpp.PDU, words []string) error {
+// capture sets variables from a received PDU. For each word of the form field=$name, it stores
+// the field's value in the variable, unless the variable is already set.
+func (v variables) capture(h smpp.Header, pdu smpp.PDU, words []string) error {
 	for _, word := range words {
 		name, value, _ := strings.Cut(word, "=")
 		if variable.FindString(value) != value || value == "" {

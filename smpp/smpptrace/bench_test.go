@@ -28,11 +28,11 @@ func BenchmarkSubmits(b *testing.B) {
 		log  *slog.Logger
 	}{
 		{"no trace", Filter{}, nil},
-		{"of another account", Filter{SystemID: "other"}, log},
-		{"of another number", Filter{Number: "13700000000"}, log},
-		{"of the account", Filter{SystemID: "bank"}, log},
-		{"of the number", Filter{Number: secretPhone}, log},
-		{"of the account, log off", Filter{SystemID: "bank"}, slog.New(slog.DiscardHandler)},
+		{"trace of another account", Filter{SystemID: "other"}, log},
+		{"trace of another number", Filter{Number: "13700000000"}, log},
+		{"trace of this account", Filter{SystemID: "bank"}, log},
+		{"trace of this number", Filter{Number: secretPhone}, log},
+		{"trace of this account without logging", Filter{SystemID: "bank"}, slog.New(slog.DiscardHandler)},
 	} {
 		b.Run(bench.name, func(b *testing.B) { benchmarkSubmits(b, bench.f, bench.log) })
 	}
@@ -55,7 +55,7 @@ func benchmarkSubmits(b *testing.B, f Filter, log *slog.Logger) {
 		if tr, err = New(f, Options{}, io.Discard, "", log); err != nil {
 			b.Fatal(err)
 		}
-		tr.pcap.most = 1 << 50 // Disable the size limit.
+		tr.pcap.limit = 1 << 50 // Disable the size limit.
 		srv.SetTracer(tr)
 		go func() { traced <- tr.Run(tctx) }()
 	}
@@ -69,7 +69,7 @@ func benchmarkSubmits(b *testing.B, f Filter, log *slog.Logger) {
 	}
 }
 
-// flood sends b.N submit_sm with a window of 1,000.
+// flood sends b.N submit_sm PDUs and keeps at most 1,000 of them unanswered.
 func flood(b *testing.B, addr string) {
 	conn, err := net.Dial("tcp", addr)
 	if err != nil {
@@ -82,7 +82,7 @@ func flood(b *testing.B, addr string) {
 			b.Error(err)
 		}
 	}
-	write(smpp.Append(nil, smpp.StatusOK, 1, &smpp.Bind{Type: smpp.Transceiver, SystemID: "bank", Password: secretWord}))
+	write(smpp.Append(nil, smpp.StatusOK, 1, &smpp.Bind{Type: smpp.Transceiver, SystemID: "bank", Password: secretPassword}))
 	if h, _, err := frames.Next(); err != nil || h.Status != smpp.StatusOK {
 		b.Fatal(h, err)
 	}
@@ -92,7 +92,7 @@ func flood(b *testing.B, addr string) {
 	all := bytes.Repeat(one, group)
 	slots := make(chan struct{}, 5)
 	b.ResetTimer()
-	go func() { // ends after the last submit
+	go func() {
 		for left := b.N; left > 0; left -= group {
 			slots <- struct{}{}
 			write(all[:min(left, group)*len(one)])

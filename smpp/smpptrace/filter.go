@@ -38,10 +38,10 @@ type peer struct {
 	systemID string // empty before the bind
 }
 
-// Size limits of a selector's maps.
+// These constants limit the sizes of selector.awaited and selector.accounts.
 const (
-	mostAwaited  = 1 << 16
-	mostAccounts = 1 << 10
+	maxAwaited  = 1 << 16
+	maxAccounts = 1 << 10
 )
 
 // A selector applies a Filter to the PDUs of all sessions.
@@ -53,12 +53,12 @@ type selector struct {
 	waiting atomic.Int64 // len(awaited), readable without the lock
 
 	mu       sync.Mutex
-	awaited  map[answer]struct{} // guarded by mu; pending responses to selected requests
-	accounts map[string]struct{} // guarded by mu; accounts that have used the phone number
+	awaited  map[responseKey]struct{} // guarded by mu; the responses to traced requests that have not been seen yet
+	accounts map[string]struct{}      // guarded by mu; accounts that have used the phone number
 }
 
-// An answer identifies a response by session, sequence_number and direction.
-type answer struct {
+// A responseKey identifies a response by session, sequence_number and direction.
+type responseKey struct {
 	session  uint64
 	sequence uint32
 	sent     bool
@@ -69,7 +69,7 @@ func newSelector(f Filter) *selector {
 		systemID: f.SystemID,
 		number:   numberOf([]byte(f.Number)),
 		byNumber: f.Number != "",
-		awaited:  make(map[answer]struct{}),
+		awaited:  make(map[responseKey]struct{}),
 		accounts: make(map[string]struct{}),
 	}
 }
@@ -81,9 +81,9 @@ func (f *selector) wants(p peer, sent bool, pdu []byte) (wanted, lost bool) {
 	body := pdu[smpp.HeaderLen:]
 	switch {
 	case h.ID.IsResponse():
-		// A bind_resp is selected if its request was selected. The session's system_id is not
-		// enough, because it can be empty after a refused bind.
-		return f.takeAwaited(answer{p.id, h.Sequence, sent}) ||
+		// Always trace the response to a traced request. Comparing the system_id alone would
+		// miss a refused bind, because that session can have an empty system_id.
+		return f.takeAwaited(responseKey{p.id, h.Sequence, sent}) ||
 			!f.byNumber && p.systemID == f.systemID && p.systemID != "", false
 	case isBind(h.ID) && !sent:
 		if !f.wantsBind(body) {
@@ -92,14 +92,14 @@ func (f *selector) wants(p peer, sent bool, pdu []byte) (wanted, lost bool) {
 	case f.systemID != "" && p.systemID != f.systemID:
 		return false, false
 	case f.byNumber:
-		if !f.names(h.ID, body) {
+		if !f.containsNumber(h.ID, body) {
 			return false, false
 		}
 		f.noteAccount(p.systemID)
 	default:
 		return true, false
 	}
-	return true, !f.await(answer{p.id, h.Sequence, !sent})
+	return true, !f.await(responseKey{p.id, h.Sequence, !sent})
 }
 
 func isBind(id smpp.CommandID) bool {
@@ -119,8 +119,8 @@ func (f *selector) wantsBind(body []byte) bool {
 	return ok
 }
 
-// names reports whether an address in the request is the traced number.
-func (f *selector) names(id smpp.CommandID, body []byte) bool {
+// containsNumber reports whether an address in the request is the traced number.
+func (f *selector) containsNumber(id smpp.CommandID, body []byte) bool {
 	found := false
 	walk(upToAddresses(layoutOf(id)), body, func(k kind, b []byte) {
 		if k == address && !found {
@@ -131,7 +131,8 @@ func (f *selector) names(id smpp.CommandID, body []byte) bool {
 	return found
 }
 
-// upToAddresses truncates a layout after its last address, which saves time on every request.
+// upToAddresses shortens a list of PDU fields so that it ends with the last address. The filter
+// then does not have to parse the remaining fields.
 func upToAddresses(layout []kind) []kind {
 	n := len(layout)
 	for n > 0 && layout[n-1] != address && layout[n-1] != destinations {
@@ -143,17 +144,17 @@ func upToAddresses(layout []kind) []kind {
 func (f *selector) noteAccount(systemID string) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	if _, ok := f.accounts[systemID]; !ok && len(f.accounts) < mostAccounts {
+	if _, ok := f.accounts[systemID]; !ok && len(f.accounts) < maxAccounts {
 		f.accounts[systemID] = struct{}{}
 	}
 }
 
 // await registers an expected response, so that it will be traced. It returns false if too many
 // responses are pending.
-func (f *selector) await(a answer) bool {
+func (f *selector) await(a responseKey) bool {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	if len(f.awaited) >= mostAwaited {
+	if len(f.awaited) >= maxAwaited {
 		return false
 	}
 	f.awaited[a] = struct{}{}
@@ -162,7 +163,7 @@ func (f *selector) await(a answer) bool {
 }
 
 // takeAwaited reports whether a response is in f.awaited, and removes it.
-func (f *selector) takeAwaited(a answer) bool {
+func (f *selector) takeAwaited(a responseKey) bool {
 	if f.waiting.Load() == 0 {
 		return false
 	}

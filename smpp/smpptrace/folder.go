@@ -11,11 +11,11 @@ import (
 	"time"
 )
 
-// Retention limits for trace files. The files must not be kept for long, because they reveal
-// senders and recipients.
+// These constants limit the number and age of trace files. The files must not be kept for long,
+// because they reveal senders and recipients.
 const (
-	mostFiles = 20
-	mostAge   = 24 * time.Hour
+	maxFiles = 20
+	maxAge   = 24 * time.Hour
 )
 
 // ErrNoFile is returned if a trace file does not exist or has been removed.
@@ -26,16 +26,16 @@ type folder struct{ dir string }
 
 // create removes old traces and creates a file that only its owner can read. The first argument
 // becomes part of the file name.
-func (d folder) create(whom string, now time.Time) (*os.File, error) {
+func (d folder) create(label string, now time.Time) (*os.File, error) {
 	if err := os.MkdirAll(d.dir, 0o700); err != nil {
 		return nil, err
 	}
-	if err := d.prune(now, mostFiles-1); err != nil {
+	if err := d.prune(now, maxFiles-1); err != nil {
 		return nil, err
 	}
-	base := filepath.Join(d.dir, "trace-"+fileWord(whom)+"-"+now.UTC().Format("20060102T150405"))
+	base := filepath.Join(d.dir, "trace-"+safeFileName(label)+"-"+now.UTC().Format("20060102T150405"))
 	f, err := createNew(base + ".pcap")
-	for n := 2; errors.Is(err, fs.ErrExist) && n <= mostFiles; n++ { // Another trace started in the same second.
+	for n := 2; errors.Is(err, fs.ErrExist) && n <= maxFiles; n++ { // Another trace started in the same second.
 		f, err = createNew(fmt.Sprintf("%s-%d.pcap", base, n))
 	}
 	if err != nil {
@@ -52,8 +52,8 @@ func createNew(path string) (*os.File, error) {
 	return os.OpenFile(path, os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o600)
 }
 
-// fileWord replaces the characters of a system_id that are unsafe in file names.
-func fileWord(s string) string {
+// safeFileName replaces the characters of a system_id that are unsafe in file names.
+func safeFileName(s string) string {
 	return strings.Map(func(r rune) rune {
 		switch {
 		case r >= 'a' && r <= 'z', r >= 'A' && r <= 'Z', r >= '0' && r <= '9', r == '-', r == '_':
@@ -80,7 +80,7 @@ func (d folder) open(name string) (*os.File, error) {
 }
 
 // prune removes expired files. If too many files remain, it also removes the oldest ones.
-func (d folder) prune(now time.Time, most int) error {
+func (d folder) prune(now time.Time, limit int) error {
 	entries, err := os.ReadDir(d.dir)
 	if errors.Is(err, fs.ErrNotExist) {
 		return nil
@@ -97,7 +97,7 @@ func (d folder) prune(now time.Time, most int) error {
 	slices.SortFunc(traces, func(a, b fs.FileInfo) int { return b.ModTime().Compare(a.ModTime()) })
 	var errs []error
 	for i, info := range traces {
-		if i >= most || now.Sub(info.ModTime()) > mostAge {
+		if i >= limit || now.Sub(info.ModTime()) > maxAge {
 			errs = append(errs, os.Remove(filepath.Join(d.dir, info.Name())))
 		}
 	}

@@ -17,11 +17,11 @@ import (
 	"smppbridge/smpp/smpptest"
 )
 
-// Private data that a masked trace must not reveal.
+// A masked trace must not reveal any of these values.
 const (
-	secretWord  = "pw-7Qx9z"
-	secretPhone = "13912345678"
-	secretText  = "private words 471153"
+	secretPassword = "pw-7Qx9z"
+	secretPhone    = "13912345678"
+	secretText     = "private words 471153"
 )
 
 // centre is a backend that accepts everything. A submit_sm that asks for a receipt gets one at once.
@@ -31,7 +31,7 @@ type centre struct {
 }
 
 func (c *centre) Bind(_ context.Context, _ *smpp.Session, b *smpp.Bind) (smpp.Options, error) {
-	if b.Password != secretWord {
+	if b.Password != secretPassword {
 		return smpp.Options{}, &smpp.StatusError{Status: smpp.StatusInvPaswd, Err: fmt.Errorf("wrong")}
 	}
 	return smpp.Options{SystemID: "centre"}, nil
@@ -54,7 +54,7 @@ func (c *centre) SubmitSM(s *smpp.Session, r smpp.Request, m *smpp.SubmitSM) {
 	}
 	receipt := smpp.Receipt{MessageID: id, Sub: 1, Dlvrd: 1, State: smpp.StateDelivered, Err: "000", Text: secretText,
 		SubmitDate: time.Unix(1e9, 0), DoneDate: time.Unix(1e9, 0)}
-	_ = s.DeliverSM(&smpp.DeliverSM{ // Ignore the error of a session that has ended.
+	_ = s.DeliverSM(&smpp.DeliverSM{ // This fails if the session has ended, which is harmless.
 		SourceAddr: m.DestinationAddr, DestinationAddr: m.SourceAddr, ESMClass: smpp.ESMClassReceipt,
 		ShortMessage: receipt.ShortMessage(), TLVs: receipt.TLVs(),
 	}, func(smpp.Status, error) {})
@@ -74,7 +74,7 @@ func (c *centre) Handle(s *smpp.Session, r smpp.Request, p smpp.PDU) {
 	}
 }
 
-// system is a message centre with a recorder.
+// A system is a test SMPP server with a Recorder.
 type system struct {
 	*Recorder
 	t    testing.TB
@@ -139,7 +139,7 @@ func (s *system) finish() (Status, []byte) {
 func (s *system) bind(account string) *smpptest.ESME {
 	s.t.Helper()
 	e := smpptest.Dial(s.t, s.addr)
-	e.MustBind(smpp.Transceiver, account, secretWord)
+	e.MustBind(smpp.Transceiver, account, secretPassword)
 	return e
 }
 
@@ -151,7 +151,7 @@ func submit(e *smpptest.ESME, to string, registered byte) {
 	if registered != 0 {
 		h, _ := e.Expect(smpp.DeliverSMID)
 		e.Respond(h.Sequence, smpp.StatusOK, &smpp.DeliverSMResp{})
-		e.Send(&smpp.EnquireLink{}) // The response proves that deliver_sm_resp was handled.
+		e.Send(&smpp.EnquireLink{}) // The server handles PDUs in order, so its response shows that it has handled the deliver_sm_resp.
 		e.Expect(smpp.EnquireLinkRespID)
 	}
 }
@@ -173,7 +173,7 @@ func (l *logBuffer) String() string {
 	return l.buf.String()
 }
 
-// traced counts the log's lines about PDUs of a command.
+// traced returns the number of PDUs with the given command that appear in the log.
 func (l *logBuffer) traced(command string) int {
 	return strings.Count(l.String(), ` command=`+command+` `)
 }

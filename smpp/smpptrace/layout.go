@@ -11,26 +11,26 @@ import (
 type kind uint8
 
 const (
-	text          kind = iota + 1 // C-octet string without private data
-	secret                        // C-octet string: password
-	address                       // C-octet string: a phone number or another address
-	messageID                     // C-octet string
+	text          kind = iota + 1 // NUL-terminated string without private data
+	secret                        // NUL-terminated password
+	address                       // NUL-terminated phone number or other address
+	messageID                     // NUL-terminated message_id
 	octet                         // one octet
-	esmClass                      // one octet
-	dataCoding                    // one octet
+	esmClass                      // esm_class, one octet
+	dataCoding                    // data_coding, one octet
 	message                       // sm_length and short_message
-	destinations                  // number_of_dests and dest_address(es)
-	failures                      // no_unsuccess and unsuccess_sme(s)
+	destinations                  // destination list of a submit_multi, with its count
+	failures                      // failed destinations of a submit_multi_resp, with their count
 	parameters                    // optional parameters, which fill the rest of the body
 	mayEnd                        // marks a position at which the body is allowed to end
 	rest                          // trailing bytes of a body without optional parameters
-	lengthOctet                   // sm_length; visited before short_message
+	lengthOctet                   // sm_length, which precedes short_message
 	statusOctets                  // error_status_code of a failed destination
 	strayOctets                   // extra NULs after short_message, not counted in sm_length
-	parameterHead                 // tag and length of an optional parameter; visited before its value
+	parameterHead                 // tag and length of an optional parameter
 )
 
-// The bodies of SMPP 3.4, 4.1 to 4.12.
+// These layouts list the fields of each PDU body in order (SMPP 3.4, 4.1 to 4.12).
 var (
 	bodyBind      = []kind{text, secret, mayEnd, text, octet, octet, octet, address, rest}
 	bodyBindShort = []kind{text, secret, octet, octet, octet, address, rest} // without system_type
@@ -182,8 +182,8 @@ func (w *walker) destinations() {
 
 const tlvHead = 4
 
-// parameters reads the rest of the body. Like package smpp, it tolerates uncounted NULs after
-// short_message.
+// parameters reads the optional parameters in the rest of the body. Some clients add NULs after
+// short_message that sm_length does not include. Like package smpp, this method tolerates them.
 func (w *walker) parameters() {
 	switch b := w.rest; {
 	case wholeParameters(b):

@@ -19,7 +19,7 @@ func logPDU(log *slog.Logger, r *record, h smpp.Header, body []byte) {
 	if r.sent {
 		direction = "sent"
 	}
-	line := slog.NewRecord(r.time(), slog.LevelInfo, "pdu traced", 0) // Use the time of the PDU.
+	line := slog.NewRecord(r.time(), slog.LevelInfo, "pdu traced", 0)
 	line.AddAttrs(
 		slog.Uint64("session", r.session), slog.String("direction", direction),
 		slog.String("command", h.ID.String()), slog.String("status", h.Status.String()),
@@ -27,17 +27,18 @@ func logPDU(log *slog.Logger, r *record, h smpp.Header, body []byte) {
 	if id := idOf(h.ID, r.sent, body); id != "" {
 		line.AddAttrs(slog.String("message_id", id))
 	}
-	_ = log.Handler().Handle(ctx, line) // slog ignores this error too.
+	_ = log.Handler().Handle(ctx, line) // slog.Logger also ignores the errors of its handler.
 }
 
-// idOf returns the message_id in a body or in a receipt. An id from the ESME is returned only
-// if it has our format, because any other value could be private data.
+// idOf returns the message_id in a PDU body or in a receipt. An ESME could put private data in
+// that field. Its value is therefore returned only if it looks like an id that the server
+// generates.
 func idOf(command smpp.CommandID, sent bool, body []byte) (id string) {
 	var receipt, receipted bool
 	walk(layoutOf(command), body, func(k kind, b []byte) {
 		switch k {
 		case messageID:
-			if sent || couldBeOurs(b) {
+			if sent || hasServerIDFormat(b) {
 				id = string(b)
 			}
 		case esmClass:

@@ -9,8 +9,9 @@ import (
 	"smppbridge/smpp"
 )
 
-// Vendor-specific parameters for the template code and the signature. They are not masked. Tag
-// 0x1401 holds the template's values, so it is masked.
+// These vendor-specific parameters hold the template code and the signature, which are not
+// private. All other vendor-specific parameters are masked, including the template's variables
+// in tag 0x1401.
 const (
 	tagTemplateCode smpp.Tag = 0x1400
 	tagSignName     smpp.Tag = 0x1402
@@ -21,33 +22,33 @@ const (
 // mask overwrites the private data of a PDU in place and returns the PDU. If it cannot locate
 // that data, it returns only the header.
 //
-// If the argument "whole" is true, only passwords are masked. Otherwise texts and the middle
-// digits of addresses are masked too. So are all optional parameters, except those known to be
-// harmless. User data headers and the status fields of receipts stay readable.
-func mask(pdu []byte, sent, whole bool) []byte {
+// Passwords are always masked. Unless passwordsOnly is true, mask also overwrites texts, the
+// middle digits of addresses, and optional parameters that could be private. User data headers
+// and the status fields of receipts stay readable.
+func mask(pdu []byte, sent, passwordsOnly bool) []byte {
 	h := headerOf(pdu)
 	body := pdu[smpp.HeaderLen:]
 	layout := layoutOf(h.ID)
-	if whole && !isBind(h.ID) && h.ID != smpp.OutbindID {
+	if passwordsOnly && !isBind(h.ID) && h.ID != smpp.OutbindID {
 		return pdu
 	}
 	if _, err := smpp.Decode(h, body); err != nil || layout == nil {
-		return headerAlone(pdu)
+		return headerOnly(pdu)
 	}
 	nothing := func(kind, []byte) {}
 	if isBind(h.ID) && !walk(layout, body, nothing) {
 		layout = bodyBindShort
 	}
-	m := masker{id: h.ID, sent: sent, whole: whole}
+	m := masker{id: h.ID, sent: sent, passwordsOnly: passwordsOnly}
 	if !walk(layout, body, nothing) || !walk(layout, body, m.field) {
-		return headerAlone(pdu)
+		return headerOnly(pdu)
 	}
 	return pdu
 }
 
-// headerAlone removes the body of a PDU. It corrects command_length, so that Wireshark finds
+// headerOnly removes the body of a PDU. It corrects command_length, so that Wireshark finds
 // the next PDU.
-func headerAlone(pdu []byte) []byte {
+func headerOnly(pdu []byte) []byte {
 	binary.BigEndian.PutUint32(pdu, smpp.HeaderLen)
 	return pdu[:smpp.HeaderLen]
 }
@@ -64,15 +65,15 @@ func headerOf(pdu []byte) smpp.Header {
 
 // A masker masks the fields of one PDU.
 type masker struct {
-	id          smpp.CommandID
-	sent, whole bool
-	esmClass    byte
-	dataCoding  byte
-	tag         smpp.Tag
+	id                  smpp.CommandID
+	sent, passwordsOnly bool
+	esmClass            byte
+	dataCoding          byte
+	tag                 smpp.Tag
 }
 
 func (m *masker) field(k kind, b []byte) {
-	if m.whole {
+	if m.passwordsOnly {
 		if k == secret {
 			fill(b, '*')
 		}
@@ -84,7 +85,7 @@ func (m *masker) field(k kind, b []byte) {
 	case address:
 		maskAddress(b)
 	case messageID:
-		if !m.sent && !couldBeOurs(b) {
+		if !m.sent && !hasServerIDFormat(b) {
 			maskAddress(b)
 		}
 	case esmClass:
@@ -102,10 +103,10 @@ func (m *masker) field(k kind, b []byte) {
 	}
 }
 
-// couldBeOurs reports whether a message_id from an ESME has the server's format: at most 10
+// hasServerIDFormat reports whether a message_id from an ESME has the server's format: at most 10
 // hexadecimal digits. Any other value could be private data. A mobile number in mainland China
 // has 11 digits, so it never matches.
-func couldBeOurs(id []byte) bool {
+func hasServerIDFormat(id []byte) bool {
 	for _, c := range id {
 		if (c < '0' || c > '9') && (c < 'a' || c > 'f') && (c < 'A' || c > 'F') {
 			return false
@@ -123,7 +124,7 @@ func (m *masker) text(b []byte) {
 	if m.esmClass&smpp.ESMClassUDHI != 0 {
 		_, after, err := smpp.ParseUDH(m.esmClass, string(b))
 		if err != nil {
-			fill(b, '*') // The start of the text is unknown.
+			fill(b, '*') // The header is malformed, so the text could start anywhere.
 			return
 		}
 		n := len(b) - len(after)
@@ -139,8 +140,8 @@ func (m *masker) text(b []byte) {
 	}
 }
 
-// isUCS2 reports whether a data_coding means UCS-2, either in SMPP or in GSM's general group
-// (3GPP TS 23.038, 4).
+// isUCS2 reports whether a data_coding means UCS-2. It recognizes both the SMPP value and the
+// GSM values that include a message class (3GPP TS 23.038, 4).
 func isUCS2(dataCoding byte) bool {
 	return dataCoding == smpp.DataCodingUCS2 || dataCoding>>4 == 1 && dataCoding>>2&3 == 2
 }
@@ -185,7 +186,7 @@ func (m *masker) parameter(b []byte) {
 	case smpp.TagCallbackNum: // The digits follow three octets: digit mode, TON and NPI (SMPP 3.4, 5.3.2.36).
 		maskAddress(b[min(3, len(b)):])
 	case smpp.TagReceiptedMessageID:
-		if !m.sent && !couldBeOurs(bytes.TrimSuffix(b, []byte{0})) {
+		if !m.sent && !hasServerIDFormat(bytes.TrimSuffix(b, []byte{0})) {
 			fill(b, '*')
 		}
 	case tagTemplateCode, tagSignName:
@@ -202,5 +203,5 @@ func isNumber(tag smpp.Tag) bool {
 	case smpp.TagAdditionalStatusInfoText, smpp.TagCallbackNumAtag, smpp.TagSourceSubaddress, smpp.TagDestSubaddress:
 		return false
 	}
-	return !strings.HasPrefix(tag.String(), "0x") // Only standard tags have names.
+	return !strings.HasPrefix(tag.String(), "0x") // Tag.String returns a hexadecimal number for non-standard tags.
 }

@@ -28,8 +28,9 @@ func receiptOf(text string) string {
 	return r.ShortMessage()
 }
 
-// private returns PDUs with private data in every possible field, and their masked forms.
-func private() []struct {
+// maskCases returns PDUs that have private data in various fields, together with the expected
+// result of masking.
+func maskCases() []struct {
 	name string
 	sent bool
 	pdu  smpp.PDU
@@ -63,12 +64,12 @@ func private() []struct {
 		want smpp.PDU
 	}{
 		{"bind", false,
-			&smpp.Bind{Type: smpp.Receiver, SystemID: "bank", Password: secretWord, SystemType: "SMPP", InterfaceVersion: 0x34, AddressRange: secretPhone},
+			&smpp.Bind{Type: smpp.Receiver, SystemID: "bank", Password: secretPassword, SystemType: "SMPP", InterfaceVersion: 0x34, AddressRange: secretPhone},
 			&smpp.Bind{Type: smpp.Receiver, SystemID: "bank", Password: "********", SystemType: "SMPP", InterfaceVersion: 0x34, AddressRange: "139****5678"}},
-		{"outbind", false, &smpp.Outbind{SystemID: "bank", Password: secretWord}, &smpp.Outbind{SystemID: "bank", Password: "********"}},
+		{"outbind", false, &smpp.Outbind{SystemID: "bank", Password: secretPassword}, &smpp.Outbind{SystemID: "bank", Password: "********"}},
 		{"text", false, submit(withText(0, 0, secretText)), hidden(withText(0, 0, stars))},
 		{"UCS-2", false, submit(withText(0, 8, ucs2(secretText))), hidden(withText(0, 8, stars2))},
-		{"UCS-2 of a message class", false, submit(withText(0, 0x18, ucs2(secretText))), hidden(withText(0, 0x18, stars2))},
+		{"UCS-2 with a message class", false, submit(withText(0, 0x18, ucs2(secretText))), hidden(withText(0, 0x18, stars2))},
 		{"GBK", false, submit(withText(0, 15, secretText)), hidden(withText(0, 15, stars))},
 		{"part", false, submit(withText(0x40, 8, udh+ucs2(secretText))), hidden(withText(0x40, 8, udh+stars2))},
 		{"broken user data header", false, submit(withText(0x40, 0, "\x7F"+secretText)), hidden(withText(0x40, 0, "*"+stars))},
@@ -86,7 +87,7 @@ func private() []struct {
 			hidden(withTLVs(tlvs(smpp.TagUserMessageReference, "\x12\x34")))},
 		{"callback_num", false, submit(withTLVs(tlvs(smpp.TagCallbackNum, "\x01\x01\x01"+secretPhone))),
 			hidden(withTLVs(tlvs(smpp.TagCallbackNum, "\x01\x01\x01139****5678")))},
-		{"receipted_message_id of an ESME", false, submit(withTLVs(tlvs(smpp.TagReceiptedMessageID, secretPhone+"\x00"))),
+		{"receipted_message_id sent by an ESME", false, submit(withTLVs(tlvs(smpp.TagReceiptedMessageID, secretPhone+"\x00"))),
 			hidden(withTLVs(tlvs(smpp.TagReceiptedMessageID, strings.Repeat("*", 12))))},
 		{"receipt", true, deliver(withText(4, 0, receiptOf(secretText))),
 			hiddenDeliver(withText(4, 0, receiptOf(strings.Repeat("*", len(secretText)))))},
@@ -118,7 +119,7 @@ func private() []struct {
 
 // Masking overwrites the private data and preserves all other bytes and all lengths.
 func TestMaskedPDUsKeepTheirForm(t *testing.T) {
-	for _, tt := range private() {
+	for _, tt := range maskCases() {
 		t.Run(tt.name, func(t *testing.T) {
 			pdu := smpp.Append(nil, smpp.StatusOK, 7, tt.pdu)
 			want := smpp.Append(nil, smpp.StatusOK, 7, tt.want)
@@ -131,29 +132,30 @@ func TestMaskedPDUsKeepTheirForm(t *testing.T) {
 
 // An unmasked trace hides only passwords.
 func TestUnmaskedHidesPasswords(t *testing.T) {
-	for _, tt := range private() {
+	for _, tt := range maskCases() {
 		pdu := smpp.Append(nil, smpp.StatusOK, 7, tt.pdu)
-		want := bytes.ReplaceAll(bytes.Clone(pdu), []byte(secretWord), []byte("********"))
+		want := bytes.ReplaceAll(bytes.Clone(pdu), []byte(secretPassword), []byte("********"))
 		if got := mask(pdu, tt.sent, true); !bytes.Equal(got, want) {
 			t.Errorf("%s: got  %q\nwant %q", tt.name, got, want)
 		}
 	}
 }
 
-// Some clients omit fields or send trailing bytes.
+// Masking must also work for binds that omit fields or have trailing bytes, because some
+// clients send such binds.
 func TestOddBinds(t *testing.T) {
 	for name, tt := range map[string]struct{ body, want string }{
-		"nothing behind the password": {"bank\x00" + secretWord + "\x00", "bank\x00********\x00"},
-		"no system_type":              {"bank\x00" + secretWord + "\x00\x34\x01\x01" + secretPhone + "\x00", "bank\x00********\x00\x34\x01\x01139****5678\x00"},
-		"octets behind":               {"bank\x00" + secretWord + "\x00\x00\x34\x01\x01\x00" + secretWord, "bank\x00********\x00\x00\x34\x01\x01\x00" + strings.Repeat("\x00", len(secretWord))},
+		"no fields after the password": {"bank\x00" + secretPassword + "\x00", "bank\x00********\x00"},
+		"no system_type":               {"bank\x00" + secretPassword + "\x00\x34\x01\x01" + secretPhone + "\x00", "bank\x00********\x00\x34\x01\x01139****5678\x00"},
+		"trailing bytes":               {"bank\x00" + secretPassword + "\x00\x00\x34\x01\x01\x00" + secretPassword, "bank\x00********\x00\x00\x34\x01\x01\x00" + strings.Repeat("\x00", len(secretPassword))},
 	} {
 		for _, whole := range []bool{false, true} {
-			if whole && name != "nothing behind the password" {
+			if whole && name != "no fields after the password" {
 				continue
 			}
 			pdu := withBody(smpp.BindTransceiverID, tt.body)
 			if got := mask(pdu, false, whole)[smpp.HeaderLen:]; string(got) != tt.want {
-				t.Errorf("%s, unmasked trace %v: body = %q, want %q", name, whole, got, tt.want)
+				t.Errorf("%s (mask only passwords: %v): body = %q, want %q", name, whole, got, tt.want)
 			}
 		}
 	}
@@ -171,16 +173,16 @@ func TestUndecodableIsAHeader(t *testing.T) {
 	for name, tt := range map[string]struct {
 		id    smpp.CommandID
 		body  string
-		whole bool // an unmasked trace drops the body too
+		whole bool // true if the body is dropped even from an unmasked trace
 	}{
-		"unterminated password":  {smpp.BindTransmitterID, "bank\x00" + secretWord, true},
-		"unterminated outbind":   {smpp.OutbindID, "bank\x00" + secretWord, true},
-		"unknown command":        {0x00010203, secretText, false},
-		"truncated submit_sm":    {smpp.SubmitSMID, sm[:len(sm)-3], false},
-		"text for service_type":  {smpp.SubmitSMID, secretText + "\x00" + sm, false},
-		"parameter without end":  {smpp.SubmitSMID, sm + "\x04\x24\x00\xFF" + secretText, false},
-		"unknown response":       {0x80010203, secretText, false},
-		"submit_sm without body": {smpp.SubmitSMID, "", false},
+		"unterminated password":        {smpp.BindTransmitterID, "bank\x00" + secretPassword, true},
+		"unterminated outbind":         {smpp.OutbindID, "bank\x00" + secretPassword, true},
+		"unknown command":              {0x00010203, secretText, false},
+		"truncated submit_sm":          {smpp.SubmitSMID, sm[:len(sm)-3], false},
+		"message text in service_type": {smpp.SubmitSMID, secretText + "\x00" + sm, false},
+		"truncated parameter":          {smpp.SubmitSMID, sm + "\x04\x24\x00\xFF" + secretText, false},
+		"unknown response":             {0x80010203, secretText, false},
+		"submit_sm without body":       {smpp.SubmitSMID, "", false},
 	} {
 		header := smpp.AppendHeader(nil, tt.id, smpp.StatusOK, 7)
 		if got := mask(withBody(tt.id, tt.body), false, false); !bytes.Equal(got, header) {
@@ -191,7 +193,7 @@ func TestUndecodableIsAHeader(t *testing.T) {
 			want = header
 		}
 		if got := mask(withBody(tt.id, tt.body), false, true); !bytes.Equal(got, want) {
-			t.Errorf("%s, not masked: got %q, want %q", name, got, want)
+			t.Errorf("%s: PDU in an unmasked trace = %q, want %q", name, got, want)
 		}
 	}
 }
@@ -199,7 +201,7 @@ func TestUndecodableIsAHeader(t *testing.T) {
 // FuzzMask checks that a masked PDU is either a bare header or a valid PDU of the original
 // length. Masking it again must change nothing.
 func FuzzMask(f *testing.F) {
-	for _, tt := range private() {
+	for _, tt := range maskCases() {
 		f.Add(uint32(tt.pdu.CommandID()), tt.sent, tt.pdu.AppendBody(nil))
 	}
 	f.Fuzz(func(t *testing.T, id uint32, sent bool, body []byte) {

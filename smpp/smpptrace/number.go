@@ -15,7 +15,7 @@ type number struct {
 func numberOf(addr []byte) (d number) {
 	for _, c := range addr {
 		switch {
-		case c == '0' && d.n == 0: // the trunk prefix 0 or the international prefix 00
+		case c == '0' && d.n == 0: // Skip leading zeros, which are dialling prefixes.
 		case c >= '0' && c <= '9':
 			if d.n == maxDigits {
 				return number{}
@@ -39,14 +39,16 @@ func isMainlandMobile(digits []byte) bool {
 	return len(digits) == 11 && digits[0] == '1' && digits[1] >= '3'
 }
 
-// Limits for comparing a national number with an international one.
+// These limits apply when a number without a country code is compared with a number that has
+// one.
 const (
-	leastTail   = 7 // minimum digits of the national number
-	mostCountry = 3 // maximum digits of the country code
+	minNationalDigits = 7 // minimum digits of the national number
+	maxCountryDigits  = 3 // maximum digits of the country code
 )
 
-// same reports whether d and o are equal or differ only by a country code. Mainland mobile
-// numbers must be equal, because numberOf has removed their country code.
+// same reports whether d and o are the same phone number. One of them may lack the country
+// code. Mobile numbers of mainland China must match exactly, because numberOf has already
+// removed their country code.
 func (d *number) same(o *number) bool {
 	long, short := d, o
 	if long.n < short.n {
@@ -59,7 +61,7 @@ func (d *number) same(o *number) bool {
 	if more == 0 {
 		return short.n > 0
 	}
-	return short.n >= leastTail && more <= mostCountry &&
+	return short.n >= minNationalDigits && more <= maxCountryDigits &&
 		!isMainlandMobile(long.digits[:long.n]) && !isMainlandMobile(short.digits[:short.n])
 }
 

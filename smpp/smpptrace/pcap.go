@@ -7,26 +7,27 @@ import (
 	"time"
 )
 
-// serverPort is SMPP's registered port. The file always shows it instead of the real port.
+// serverPort is SMPP's registered port. Trace files always show it as the server's port,
+// whichever port the server really uses.
 const serverPort = 2775
 
-// Placeholder addresses for the server and for an ESME without an IP address. They are reserved
-// for documentation (RFC 5737, RFC 3849).
+// Trace files use these placeholder addresses for the server, and for an ESME that has no IP
+// address. The addresses are reserved for documentation (RFC 5737, RFC 3849).
 var (
-	server4 = netip.MustParseAddr("192.0.2.1")
-	server6 = netip.MustParseAddr("2001:db8::1")
-	nobody4 = netip.MustParseAddr("198.51.100.1")
+	server4        = netip.MustParseAddr("192.0.2.1")
+	server6        = netip.MustParseAddr("2001:db8::1")
+	unknownClient4 = netip.MustParseAddr("198.51.100.1")
 )
 
 const (
-	pcapMagic   = 0xA1B2C3D4 // times in microseconds
+	pcapMagic   = 0xA1B2C3D4 // selects the pcap format with microsecond timestamps
 	pcapSnapLen = 1 << 18
 	linkTypeRaw = 101 // a packet begins with its IP header
 
 	fileHeadLen   = 24
 	packetHeadLen = 16
 	tcpHeadLen    = 20
-	mostSegment   = 32 << 10 // an IP packet has at most 64 KiB
+	maxSegment    = 32 << 10 // maximum TCP payload; must fit in an IP packet of 64 KiB
 	maxFlows      = 4096
 )
 
@@ -47,15 +48,15 @@ type flow struct {
 // reassembles it without warnings.
 type pcap struct {
 	w     io.Writer
-	most  int64 // maximum file size in bytes
+	limit int64 // maximum file size in bytes
 	size  int64
 	flows map[uint64]*flow // keyed by session ID
 	isn   uint32           // initial sequence number of the latest flow
 	buf   []byte
 }
 
-func newPcap(w io.Writer, most int64) (*pcap, error) {
-	p := &pcap{w: w, most: most, flows: make(map[uint64]*flow)}
+func newPcap(w io.Writer, limit int64) (*pcap, error) {
+	p := &pcap{w: w, limit: limit, flows: make(map[uint64]*flow)}
 	le := binary.LittleEndian
 	b := le.AppendUint32(nil, pcapMagic)
 	b = le.AppendUint16(b, 2)
@@ -81,7 +82,7 @@ func (p *pcap) write(r *record, pdu []byte) (ok bool, err error) {
 	}
 	client, sent := f.clientNext, f.sentNext
 	for len(pdu) > 0 {
-		segment := pdu[:min(len(pdu), mostSegment)]
+		segment := pdu[:min(len(pdu), maxSegment)]
 		pdu = pdu[len(segment):]
 		if r.sent {
 			p.segment(r.time(), f.server, f.client, tcp{sent, client, flagPSH | flagACK, segment})
@@ -91,7 +92,7 @@ func (p *pcap) write(r *record, pdu []byte) (ok bool, err error) {
 			client += uint32(len(segment))
 		}
 	}
-	if p.size+int64(len(p.buf))+noteRoom > p.most {
+	if p.size+int64(len(p.buf))+noteRoom > p.limit {
 		return false, nil
 	}
 	f.clientNext, f.sentNext = client, sent
@@ -132,7 +133,7 @@ func (p *pcap) note(at time.Time, line string) error {
 	udp := binary.BigEndian.AppendUint16(nil, here.Port())
 	udp = binary.BigEndian.AppendUint16(udp, here.Port())
 	udp = binary.BigEndian.AppendUint16(udp, uint16(8+len(line)))
-	udp = binary.BigEndian.AppendUint16(udp, 0) // no checksum, which IPv4 allows (RFC 768)
+	udp = binary.BigEndian.AppendUint16(udp, 0) // Over IPv4, a zero UDP checksum means "no checksum" (RFC 768).
 	p.buf = p.packet(p.buf[:0], at, ip{here.Addr(), here.Addr(), 17, len(udp) + len(line)})
 	p.buf = append(append(p.buf, udp...), line...)
 	return p.flush()
@@ -156,7 +157,7 @@ func (p *pcap) segment(at time.Time, from, to netip.AddrPort, t tcp) {
 	b = be.AppendUint16(b, to.Port())
 	b = be.AppendUint32(b, t.seq)
 	b = be.AppendUint32(b, t.ack)
-	b = append(b, tcpHeadLen/4<<4, t.flags, 0xFF, 0xFF, 0, 0, 0, 0) // window, checksum, urgent pointer
+	b = append(b, tcpHeadLen/4<<4, t.flags, 0xFF, 0xFF, 0, 0, 0, 0) // header length, flags, window, checksum, urgent pointer
 	b = append(b, t.payload...)
 	sum := sumOf(0, from.Addr().AsSlice())
 	sum = sumOf(sum, to.Addr().AsSlice())
@@ -194,7 +195,7 @@ func (p *pcap) packet(b []byte, at time.Time, h ip) []byte {
 	start := len(b)
 	b = append(b, 4<<4|5, 0)
 	b = be.AppendUint16(b, uint16(length))
-	b = append(b, 0, 0, 0x40, 0, 64, h.protocol, 0, 0) // do not fragment; checksum
+	b = append(b, 0, 0, 0x40, 0, 64, h.protocol, 0, 0) // id, "don't fragment" flag, TTL, protocol, checksum
 	b = append(b, h.from.AsSlice()...)
 	b = append(b, h.to.AsSlice()...)
 	be.PutUint16(b[start+10:], fold(sumOf(0, b[start:])))

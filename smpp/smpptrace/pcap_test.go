@@ -23,7 +23,7 @@ func readPcap(t *testing.T, file []byte) map[string][]byte {
 	t.Helper()
 	le, be := binary.LittleEndian, binary.BigEndian
 	if le.Uint32(file) != pcapMagic || le.Uint32(file[20:]) != linkTypeRaw {
-		t.Fatal("not a pcap of IP packets")
+		t.Fatal("the file header has a wrong magic number or link type")
 	}
 	streams, next := make(map[string][]byte), make(map[string]uint32)
 	last := uint64(0)
@@ -43,7 +43,7 @@ func readPcap(t *testing.T, file []byte) map[string][]byte {
 		pseudo := append(append([]byte(nil), src.AsSlice()...), dst.AsSlice()...)
 		pseudo = be.AppendUint32(be.AppendUint32(pseudo, uint32(len(payload))), 6)
 		if sum := fold(sumOf(sumOf(0, pseudo), payload)); sum != 0 {
-			t.Fatalf("TCP's checksum is off by %#x", sum)
+			t.Fatalf("the TCP checksum is wrong: verification gives %#x, want 0", sum)
 		}
 		key := netip.AddrPortFrom(src, be.Uint16(payload)).String() + ">" + netip.AddrPortFrom(dst, be.Uint16(payload[2:])).String()
 		seq, flags := be.Uint32(payload[4:]), payload[13]
@@ -66,22 +66,23 @@ func splitIP(t *testing.T, packet []byte) (src, dst netip.Addr, protocol byte, p
 	be := binary.BigEndian
 	if packet[0]>>4 == 6 {
 		if int(be.Uint16(packet[4:])) != len(packet)-40 {
-			t.Fatal("IPv6's length is wrong")
+			t.Fatal("the IPv6 header has a wrong payload length")
 		}
 		src, _ = netip.AddrFromSlice(packet[8:24])
 		dst, _ = netip.AddrFromSlice(packet[24:40])
 		return src, dst, packet[6], packet[40:]
 	}
 	if int(be.Uint16(packet[2:])) != len(packet) || fold(sumOf(0, packet[:20])) != 0 {
-		t.Fatal("IPv4's length or checksum is wrong")
+		t.Fatal("the IPv4 header has a wrong length or checksum")
 	}
 	src, _ = netip.AddrFromSlice(packet[12:16])
 	dst, _ = netip.AddrFromSlice(packet[16:20])
 	return src, dst, packet[9], packet[20:]
 }
 
-// TestStreams covers IPv4, IPv6 and peers without an address, in both directions. It includes
-// PDUs longer than a packet, too many flows and a reused port.
+// The file must contain valid TCP streams for IPv4 peers, IPv6 peers and peers without an
+// address. The test also covers PDUs that need several packets, more than maxFlows sessions,
+// and sessions that reuse a port.
 func TestStreams(t *testing.T) {
 	var file bytes.Buffer
 	p, err := newPcap(&file, 1<<30)
@@ -133,7 +134,8 @@ func TestStreams(t *testing.T) {
 	}
 }
 
-// tshark must find every PDU without a port setting, and report no errors.
+// Wireshark's command tshark must recognize every PDU without being told the SMPP port. It must
+// report no errors.
 func TestWiresharkReadsIt(t *testing.T) {
 	tshark, err := exec.LookPath("tshark")
 	if err != nil {
@@ -145,7 +147,7 @@ func TestWiresharkReadsIt(t *testing.T) {
 			s.start(Filter{SystemID: "bank"}, Options{Unmasked: unmasked})
 			n := 0
 			for range 3 {
-				n += s.everything("bank")
+				n += s.runAllOperations("bank")
 			}
 			_, file := s.finish()
 			path := filepath.Join(t.TempDir(), "trace.pcap")
@@ -162,10 +164,10 @@ func TestWiresharkReadsIt(t *testing.T) {
 				analysis
 				severities
 			)
-			got := dissected(t, tshark, path, []string{"smpp.command_id", "smpp.password", "syslog.msg", "_ws.malformed",
+			got := tsharkFields(t, tshark, path, []string{"smpp.command_id", "smpp.password", "syslog.msg", "_ws.malformed",
 				"ip.checksum.status", "tcp.checksum.status", "tcp.analysis.flags", "_ws.expert.severity"})
 			if len(got[commands]) != n {
-				t.Errorf("%d PDUs, want %d", len(got[commands]), n)
+				t.Errorf("PDUs found by tshark = %d, want %d", len(got[commands]), n)
 			}
 			if p := got[passwords]; len(p) != 3 || p[0] != "********" {
 				t.Errorf("passwords = %q, want 3 masked passwords", p)
@@ -189,16 +191,17 @@ func TestWiresharkReadsIt(t *testing.T) {
 	}
 }
 
-// Wireshark's severities.
+// tshark prints these values in the field _ws.expert.severity.
 const (
 	chat    = "2097152"
 	warning = "6291456"
 	severe  = "8388608"
 )
 
-// dissected returns the values that tshark finds for each field. It makes tshark detect the
-// protocol by content first. Otherwise an ESME's random port could select another protocol.
-func dissected(t *testing.T, tshark, file string, fields []string) [][]string {
+// tsharkFields returns the values that tshark finds for each field. It tells tshark to detect
+// the protocol from the content instead of the port. The ESME's random port could be the
+// well-known port of another protocol.
+func tsharkFields(t *testing.T, tshark, file string, fields []string) [][]string {
 	t.Helper()
 	args := []string{"-r", file, "-o", "ip.check_checksum:TRUE", "-o", "tcp.check_checksum:TRUE",
 		"-o", "tcp.try_heuristic_first:TRUE", "-T", "fields", "-E", "separator=|", "-E", "aggregator=;"}

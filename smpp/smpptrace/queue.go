@@ -30,10 +30,11 @@ func newRecord(session uint64, remote net.Addr, sent bool) record {
 	return r
 }
 
-// remote returns the ESME's address and port, or a placeholder.
+// remote returns the ESME's address and port. It returns a placeholder if the connection is not
+// TCP.
 func (r *record) remote() netip.AddrPort {
 	if r.addr == ([16]byte{}) {
-		return netip.AddrPortFrom(nobody4, uint16(1024+r.session%60000))
+		return netip.AddrPortFrom(unknownClient4, uint16(1024+r.session%60000))
 	}
 	return netip.AddrPortFrom(netip.AddrFrom16(r.addr).Unmap(), r.port)
 }
@@ -48,20 +49,21 @@ type batch struct {
 
 // A queue holds PDUs until they are written. Adding a PDU never waits for space.
 type queue struct {
-	most int           // capacity in bytes
-	wake chan struct{} // signals new PDUs; capacity 1
+	limit int           // capacity in bytes
+	wake  chan struct{} // signals new PDUs; capacity 1
 
 	mu      sync.Mutex
 	in      batch  // guarded by mu
-	dropped uint64 // guarded by mu; PDUs that did not fit
+	dropped uint64 // guarded by mu; number of dropped PDUs
 	closed  bool   // guarded by mu
 }
 
-// recordBytes is the queue capacity that each record uses in addition to its PDU, in bytes.
+// recordBytes is the approximate size of a record. It counts towards the queue's capacity, in
+// addition to the size of the PDU.
 const recordBytes = 48
 
 func newQueue(octets int) *queue {
-	return &queue{most: octets, wake: make(chan struct{}, 1)}
+	return &queue{limit: octets, wake: make(chan struct{}, 1)}
 }
 
 // put copies a PDU into the queue. If the queue is full, it counts the PDU as dropped. It sets
@@ -72,7 +74,7 @@ func (q *queue) put(r record, pdu []byte) {
 	case q.closed:
 		q.mu.Unlock()
 		return
-	case len(q.in.octets)+len(pdu)+(len(q.in.records)+1)*recordBytes > q.most:
+	case len(q.in.octets)+len(pdu)+(len(q.in.records)+1)*recordBytes > q.limit:
 		q.dropped++
 		q.mu.Unlock()
 		return

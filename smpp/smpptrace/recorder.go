@@ -25,22 +25,22 @@ var (
 
 // A Server passes the PDUs of its sessions to a tracer. *smpp.Server implements it.
 type Server interface {
-	// SetTracer passes all further PDUs to t. nil stops tracing.
+	// SetTracer passes all further PDUs to t. If t is nil, tracing stops.
 	SetTracer(t smpp.Tracer)
 }
 
-// A Recorder makes traces, one at a time.
+// A Recorder starts and stops traces and manages their files. It runs only one trace at a time.
 type Recorder struct {
 	server Server
 	folder folder
 	log    *slog.Logger
 	now    func() time.Time // clock for the names and ages of files
 
-	mu      sync.Mutex
-	closed  bool               // guarded by mu
-	last    *Trace             // guarded by mu; the running or most recent trace
-	cancel  context.CancelFunc // guarded by mu; stops that trace
-	hasDone chan struct{}      // guarded by mu; closed when that trace has ended and its file is complete
+	mu       sync.Mutex
+	closed   bool               // guarded by mu
+	last     *Trace             // guarded by mu; the running or most recent trace
+	cancel   context.CancelFunc // guarded by mu; stops that trace
+	finished chan struct{}      // guarded by mu; closed when that trace has ended and its file is complete
 }
 
 // NewRecorder returns a Recorder for the sessions of a server. The trace files are stored in
@@ -48,7 +48,7 @@ type Recorder struct {
 func NewRecorder(server Server, dir string, log *slog.Logger) *Recorder {
 	done := make(chan struct{})
 	close(done)
-	return &Recorder{server: server, folder: folder{dir}, log: log, now: time.Now, cancel: func() {}, hasDone: done}
+	return &Recorder{server: server, folder: folder{dir}, log: log, now: time.Now, cancel: func() {}, finished: done}
 }
 
 // sweepEvery is the interval at which expired files are removed.
@@ -59,7 +59,7 @@ func (r *Recorder) Run(ctx context.Context) error {
 	sweep := time.NewTicker(sweepEvery)
 	defer sweep.Stop()
 	for ctx.Err() == nil {
-		if err := r.folder.prune(r.now(), mostFiles); err != nil {
+		if err := r.folder.prune(r.now(), maxFiles); err != nil {
 			r.log.WarnContext(ctx, "cannot remove old traces", "err", err)
 		}
 		select {
@@ -88,11 +88,11 @@ func (r *Recorder) Start(f Filter, o Options) (Status, error) {
 	if _, err := o.withDefaults(); errors.Join(f.Check(), err) != nil {
 		return Status{}, fmt.Errorf("%w: %w", ErrInvalid, errors.Join(f.Check(), err))
 	}
-	whom := f.SystemID
-	if whom == "" {
-		whom = "number"
+	label := f.SystemID
+	if label == "" {
+		label = "number"
 	}
-	file, err := r.folder.create(whom, r.now())
+	file, err := r.folder.create(label, r.now())
 	if err != nil {
 		return Status{}, fmt.Errorf("make a file for the trace: %w", err)
 	}
@@ -113,7 +113,7 @@ func (r *Recorder) Start(f Filter, o Options) (Status, error) {
 func (r *Recorder) startLocked(t *Trace, file *os.File) {
 	ctx, cancel := context.WithCancel(context.Background())
 	done := make(chan struct{})
-	r.last, r.cancel, r.hasDone = t, cancel, done
+	r.last, r.cancel, r.finished = t, cancel, done
 	s := t.Status()
 	level := slog.LevelInfo
 	if s.Unmasked {
@@ -133,10 +133,10 @@ func (r *Recorder) startLocked(t *Trace, file *os.File) {
 	}()
 }
 
-// runsLocked reports whether there is a trace that has not ended.
+// runsLocked reports whether a trace is running.
 func (r *Recorder) runsLocked() bool {
 	select {
-	case <-r.hasDone:
+	case <-r.finished:
 		return false
 	default:
 		return true
@@ -146,7 +146,7 @@ func (r *Recorder) runsLocked() bool {
 // Stop ends the running trace, if any, and waits until its file is complete.
 func (r *Recorder) Stop() {
 	r.mu.Lock()
-	cancel, done := r.cancel, r.hasDone
+	cancel, done := r.cancel, r.finished
 	r.mu.Unlock()
 	cancel()
 	<-done
@@ -157,7 +157,7 @@ func (r *Recorder) Stop() {
 func (r *Recorder) StopFile(name string) bool {
 	r.mu.Lock()
 	ours := r.runsLocked() && r.last.Status().File == name
-	cancel, done := r.cancel, r.hasDone
+	cancel, done := r.cancel, r.finished
 	r.mu.Unlock()
 	if ours {
 		cancel()
@@ -175,7 +175,7 @@ func (r *Recorder) Status() (s Status, ok bool) {
 		return Status{}, false
 	}
 	s = r.last.Status()
-	s.Running = r.runsLocked() // true until the file is closed
+	s.Running = r.runsLocked() // A trace counts as running until its file is closed.
 	return s, true
 }
 

@@ -42,7 +42,7 @@ func TestOneAtATime(t *testing.T) {
 		t.Error("the first trace has ended, want it still running")
 	}
 	if !s.StopFile(first.File) || s.StopFile(first.File) {
-		t.Error("two calls of StopFile did not return true and then false")
+		t.Error("StopFile must return true for the running trace, and false when it is called again")
 	}
 	second := s.start(Filter{SystemID: "bank"}, Options{})
 	if second.File == first.File {
@@ -55,7 +55,7 @@ func TestOneAtATime(t *testing.T) {
 	f.Close()
 }
 
-// An invalid request creates no file.
+// Start refuses an invalid filter or invalid options, and creates no file.
 func TestInvalid(t *testing.T) {
 	s := startSystem(t)
 	for name, tt := range map[string]struct {
@@ -67,13 +67,13 @@ func TestInvalid(t *testing.T) {
 		"invalid number":                 {f: Filter{Number: "bank"}},
 		"two digits":                     {f: Filter{Number: "+00012"}},
 		"account with an invalid number": {f: Filter{SystemID: "bank", Number: "x"}},
-		"too long":                       {f: Filter{SystemID: "bank"}, o: Options{Time: MaxTime + 1}},
+		"duration too long":              {f: Filter{SystemID: "bank"}, o: Options{Time: MaxTime + 1}},
 		"negative":                       {f: Filter{SystemID: "bank"}, o: Options{Time: -1}},
-		"too large":                      {f: Filter{SystemID: "bank"}, o: Options{Size: DefaultSize + 1}},
-		"too small":                      {f: Filter{SystemID: "bank"}, o: Options{Size: 100}},
+		"size too large":                 {f: Filter{SystemID: "bank"}, o: Options{Size: DefaultSize + 1}},
+		"size too small":                 {f: Filter{SystemID: "bank"}, o: Options{Size: 100}},
 	} {
 		if _, err := s.Start(tt.f, tt.o); !errors.Is(err, ErrInvalid) {
-			t.Errorf("%s: %v, want ErrInvalid", name, err)
+			t.Errorf("%s: Start error = %v, want ErrInvalid", name, err)
 		}
 	}
 	if files := s.files(); len(files) > 0 {
@@ -93,7 +93,8 @@ func (s *system) files() (names []string) {
 	return names
 }
 
-// Trace files are private and have safe names. Only the newest 20 are kept.
+// Only the owner can read a trace file, and its name contains no unsafe characters. Only the
+// newest 20 trace files are kept.
 func TestFiles(t *testing.T) {
 	s := startSystem(t)
 	st := s.start(Filter{SystemID: "../b a\x00nk"}, Options{})
@@ -113,8 +114,8 @@ func TestFiles(t *testing.T) {
 	s.touch("trace-mine.txt", now.Add(-100*time.Hour))
 	st = s.start(Filter{Number: secretPhone}, Options{})
 	files := s.files()
-	if len(files) != mostFiles+2 {
-		t.Errorf("%d files, want %d traces and two others: %v", len(files), mostFiles, files)
+	if len(files) != maxFiles+2 {
+		t.Errorf("the directory has %d files, want %d trace files and 2 unrelated files: %v", len(files), maxFiles, files)
 	}
 	for name, want := range map[string]bool{st.File: true, "trace-x00-1.pcap": true, "trace-x18-1.pcap": false, "trace-x24-1.pcap": false} {
 		if _, err := os.Stat(filepath.Join(s.dir, name)); (err == nil) != want {
@@ -139,17 +140,17 @@ func (s *system) touch(name string, at time.Time) {
 	}
 }
 
-// quiet is a server without sessions.
-type quiet struct{ tracer smpp.Tracer }
+// An idleServer is a Server without sessions.
+type idleServer struct{ tracer smpp.Tracer }
 
-func (q *quiet) SetTracer(t smpp.Tracer) { q.tracer = t }
+func (q *idleServer) SetTracer(t smpp.Tracer) { q.tracer = t }
 
 // Expired files are removed within an hour, even if no new trace starts. Stopping the recorder
 // also stops its trace.
 func TestOldFilesGo(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := &system{t: t, dir: t.TempDir()}
-		q := new(quiet)
+		q := new(idleServer)
 		s.Recorder = NewRecorder(q, s.dir, slog.New(slog.DiscardHandler))
 		ctx, stop := context.WithCancel(t.Context())
 		done := make(chan error, 1)
@@ -168,7 +169,7 @@ func TestOldFilesGo(t *testing.T) {
 		}
 		s.start(Filter{SystemID: "bank"}, Options{Time: MaxTime})
 		if q.tracer == nil {
-			t.Error("no tracer is set")
+			t.Error("Start did not set the server's tracer")
 		}
 		stop()
 		if err := <-done; err != nil {
@@ -189,12 +190,12 @@ func TestNoFileNoTrace(t *testing.T) {
 	if err := os.WriteFile(dir, nil, 0o600); err != nil {
 		t.Fatal(err)
 	}
-	q := new(quiet)
+	q := new(idleServer)
 	r := NewRecorder(q, filepath.Join(dir, "traces"), slog.New(slog.DiscardHandler))
 	if _, err := r.Start(Filter{SystemID: "bank"}, Options{}); err == nil || errors.Is(err, ErrInvalid) || errors.Is(err, fs.ErrExist) {
 		t.Errorf("Start error = %v, want a failure to create the directory", err)
 	}
 	if q.tracer != nil {
-		t.Error("a trace runs without a file")
+		t.Error("Start set the server's tracer although it could not create the file")
 	}
 }

@@ -21,7 +21,7 @@ const (
 	MaxTime     = 10 * time.Minute
 	DefaultSize = 64 << 20 // file size in bytes
 
-	queueOctets = 4 << 20
+	queueBytes = 4 << 20
 )
 
 // Options sets the limits and the masking of a trace. Zero values mean the defaults.
@@ -49,7 +49,7 @@ func (o Options) withDefaults() (Options, error) {
 // A Reason says why a trace ended.
 type Reason string
 
-// The reasons.
+// A trace ends for one of these reasons.
 const (
 	EndedTime    Reason = "time is up"
 	EndedSize    Reason = "file is full"
@@ -79,7 +79,7 @@ type Trace struct {
 	log   *slog.Logger
 	sel   *selector
 	queue *queue
-	over  atomic.Bool // the trace has ended
+	over  atomic.Bool // true after the trace has ended
 	out   *bufio.Writer
 	pcap  *pcap
 
@@ -100,7 +100,7 @@ func New(f Filter, o Options, w io.Writer, name string, log *slog.Logger) (*Trac
 	}
 	now := time.Now()
 	return &Trace{
-		opts: o, log: log, sel: newSelector(f), queue: newQueue(queueOctets), out: out, pcap: p,
+		opts: o, log: log, sel: newSelector(f), queue: newQueue(queueBytes), out: out, pcap: p,
 		status: Status{
 			Running: true, File: name, SystemID: f.SystemID, Number: masked(f.Number), Unmasked: o.Unmasked,
 			Started: now, Until: now.Add(o.Time), Octets: p.size,
@@ -124,7 +124,7 @@ func (t *Trace) PDU(s *smpp.Session, sent bool, pdus []byte) {
 	for len(pdus) >= smpp.HeaderLen {
 		n := int(headerOf(pdus).Length)
 		if n < smpp.HeaderLen || n > len(pdus) {
-			return // Sessions pass only complete PDUs.
+			return // This cannot happen, because sessions pass only complete PDUs.
 		}
 		wanted, lost := t.sel.wants(p, sent, pdus[:n])
 		if wanted {
@@ -168,14 +168,14 @@ func (t *Trace) Run(ctx context.Context) error {
 	return nil
 }
 
-// run writes batches until the trace ends. After each batch, it sleeps for the time that the
-// batch took. This limits the trace to half of one CPU core. If that is not enough, PDUs are
-// dropped.
+// run writes batches of PDUs until the trace ends. After each batch, it sleeps as long as the
+// writing took, so it uses at most half of one CPU core. If it cannot keep up, the queue fills
+// and drops PDUs.
 func (t *Trace) run(ctx context.Context, timeUp <-chan time.Time) (Reason, error) {
 	var spare batch
 	rest := time.NewTimer(0)
 	defer rest.Stop()
-	var wake <-chan struct{} // nil while sleeping
+	var wake <-chan struct{} // It is nil during the sleep, which disables its select case.
 	for {
 		select {
 		case <-ctx.Done():

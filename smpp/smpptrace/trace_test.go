@@ -18,8 +18,9 @@ import (
 	"smppbridge/smpp/smpptest"
 )
 
-// everything runs a session with every operation, and returns the total number of PDUs.
-func (s *system) everything(account string) int {
+// runAllOperations binds and sends every kind of request. It returns the number of PDUs sent
+// and received.
+func (s *system) runAllOperations(account string) int {
 	s.t.Helper()
 	e := s.bind(account)
 	long := strings.Repeat(secretText+" ", 2900) // needs two TCP segments
@@ -42,7 +43,7 @@ func (s *system) everything(account string) int {
 		resp, _ := p.CommandID().Response()
 		e.Expect(resp)
 	}
-	submit(e, secretPhone, 1) // six PDUs
+	submit(e, secretPhone, 1) // This exchanges six PDUs.
 	e.Send(&smpp.Unbind{})
 	e.Expect(smpp.UnbindRespID)
 	e.ExpectClosed()
@@ -56,19 +57,19 @@ func TestNothingPrivateIsWritten(t *testing.T) {
 		t.Run(fmt.Sprint("unmasked ", unmasked), func(t *testing.T) {
 			s := startSystem(t)
 			s.start(Filter{SystemID: "bank"}, Options{Unmasked: unmasked})
-			n := s.everything("bank")
+			n := s.runAllOperations("bank")
 			st, file := s.finish()
 			if st.PDUs != uint64(n) || st.Dropped != 0 || st.Reason != EndedStopped {
 				t.Errorf("status = %+v, want a stopped trace with %d PDUs and none dropped", st, n)
 			}
-			wantNone(t, "the file", file, secretWord)
+			wantNone(t, "the file", file, secretPassword)
 			if !unmasked {
 				wantNone(t, "the file", file, secretText, "private", "471153", secretPhone, secretPhone[3:])
 			} else if !bytes.Contains(file, []byte(secretText)) || !bytes.Contains(file, []byte(secretPhone)) {
 				t.Error("the text or the phone number is missing from the unmasked file")
 			}
 			logs := s.logs.String()
-			wantNone(t, "the log", []byte(logs), secretWord, secretText, "private", "471153", secretPhone, secretPhone[3:])
+			wantNone(t, "the log", []byte(logs), secretPassword, secretText, "private", "471153", secretPhone, secretPhone[3:])
 			if got := strings.Count(logs, `msg="pdu traced"`); got != n {
 				t.Errorf("logged PDUs = %d, want %d", got, n)
 			}
@@ -77,11 +78,11 @@ func TestNothingPrivateIsWritten(t *testing.T) {
 				"command=deliver_sm status=ESME_ROK seq=268435456 length=", " message_id=0000000008\n", "reason=stopped",
 			} {
 				if !strings.Contains(logs, want) {
-					t.Errorf("the log has no %q", want)
+					t.Errorf("the log does not contain %q", want)
 				}
 			}
 			if level := map[bool]string{false: "INFO", true: "WARN"}[unmasked]; !strings.Contains(logs, "level="+level+` msg="trace started"`) {
-				t.Errorf("the start was not logged as %s", level)
+				t.Errorf("\"trace started\" was not logged at level %s", level)
 			}
 		})
 	}
@@ -102,7 +103,7 @@ func TestOneAccount(t *testing.T) {
 		t.Fatal(st)
 	}
 	broken := smpptest.Dial(t, s.addr)
-	broken.SendRaw(withBody(smpp.BindTransceiverID, "bank\x00"+secretWord))
+	broken.SendRaw(withBody(smpp.BindTransceiverID, "bank\x00"+secretPassword))
 	broken.ExpectClosed()
 	st, file := s.finish()
 	for command, want := range map[string]int{
@@ -114,9 +115,9 @@ func TestOneAccount(t *testing.T) {
 		}
 	}
 	if st.PDUs != 10 {
-		t.Errorf("%d PDUs, want 10", st.PDUs)
+		t.Errorf("traced PDUs = %d, want 10", st.PDUs)
 	}
-	wantNone(t, "the file", file, "other", "bank2", secretWord, "wrong")
+	wantNone(t, "the file", file, "other", "bank2", secretPassword, "wrong")
 }
 
 // The trace contains the requests and receipts for the phone number, and their responses. The
@@ -126,7 +127,7 @@ func TestOneNumber(t *testing.T) {
 	one, two := s.bind("bank"), s.bind("shop")
 	st := s.start(Filter{Number: "+86 139-1234-5678"}, Options{})
 	submit(one, "13700000000", 1)
-	s.bind("bank") // This account has not used the number yet.
+	s.bind("bank") // This bind is not traced, because the account has not used the number yet.
 	submit(one, secretPhone, 1)
 	submit(two, "0086"+secretPhone, 0)
 	two.Send(&smpp.SubmitMulti{Destinations: []smpp.Destination{{Addr: "13700000000"}, {Addr: "86" + secretPhone}}})
@@ -177,7 +178,7 @@ func TestTimeEndsATrace(t *testing.T) {
 		s.Stop()
 		const takes = 5 * time.Second // shorter than the enquire_link interval
 		s.start(Filter{SystemID: "bank"}, Options{Time: takes})
-		e.MustBind(smpp.Transceiver, "bank", secretWord)
+		e.MustBind(smpp.Transceiver, "bank", secretPassword)
 		submit(e, secretPhone, 0)
 		time.Sleep(takes - time.Nanosecond)
 		synctest.Wait()
@@ -207,7 +208,7 @@ func TestFileHasItsSize(t *testing.T) {
 	for range 100 {
 		submit(e, secretPhone, 0)
 	}
-	<-s.hasDone
+	<-s.finished
 	st, file := s.finish()
 	if st.Reason != EndedSize || len(file) > size || len(file) < size/2 || st.Dropped == 0 && st.PDUs > 30 {
 		t.Errorf("file size = %d, status = %+v; want 2 to 4 KiB and EndedSize", len(file), st)
@@ -228,8 +229,8 @@ func (g *gate) Write(b []byte) (int, error) {
 	return g.Buffer.Write(b)
 }
 
-// A hanging disk does not block sessions. The trace counts the dropped PDUs and reports them at
-// its end.
+// A blocked file write does not block the sessions. The trace drops PDUs instead, and reports
+// their number in its summary.
 func TestOverflowIsCounted(t *testing.T) {
 	s := startSystem(t)
 	e := s.bind("bank")
@@ -243,7 +244,7 @@ func TestOverflowIsCounted(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	go func() { done <- tr.Run(ctx) }()
 	payload := smpp.TLVs("").With(smpp.TagMessagePayload, strings.Repeat("x", 60_000))
-	const n = 200 // 12 MB, more than the queue and the writer's batch hold (4 MiB each)
+	const n = 200 // These 12 MB overflow the queue and the batch being written (4 MiB each).
 	for range n {
 		e.Send(&smpp.SubmitSM{DestinationAddr: secretPhone, TLVs: payload})
 		e.Expect(smpp.SubmitSMRespID)
@@ -253,7 +254,7 @@ func TestOverflowIsCounted(t *testing.T) {
 	dropped := tr.queue.dropped
 	tr.queue.mu.Unlock()
 	if dropped == 0 {
-		t.Error("nothing was dropped")
+		t.Error("no PDU was dropped although the writer was blocked")
 	}
 	close(g.open)
 	cancel()
@@ -262,7 +263,7 @@ func TestOverflowIsCounted(t *testing.T) {
 	}
 	st := tr.Status()
 	if st.Dropped != dropped || st.PDUs+st.Dropped != 2*n {
-		t.Errorf("%d PDUs and %d dropped, want %d and %d", st.PDUs, st.Dropped, 2*n-dropped, dropped)
+		t.Errorf("written PDUs = %d, dropped PDUs = %d; want %d and %d", st.PDUs, st.Dropped, 2*n-dropped, dropped)
 	}
 	if !strings.Contains(g.String(), fmt.Sprintf("%d more dropped", dropped)) {
 		t.Error("the file does not report the dropped PDUs")
@@ -271,10 +272,10 @@ func TestOverflowIsCounted(t *testing.T) {
 
 var errDisk = errors.New("no space left on device")
 
-// full is a writer that fails after a given number of bytes.
-type full struct{ room int }
+// A fullDisk is a writer that fails after a given number of bytes.
+type fullDisk struct{ room int }
 
-func (f *full) Write(b []byte) (int, error) {
+func (f *fullDisk) Write(b []byte) (int, error) {
 	if f.room -= len(b); f.room < 0 {
 		return 0, errDisk
 	}
@@ -285,7 +286,7 @@ func (f *full) Write(b []byte) (int, error) {
 func TestDiskFails(t *testing.T) {
 	s := startSystem(t)
 	e := s.bind("bank")
-	tr, err := New(Filter{SystemID: "bank"}, Options{}, &full{room: 300 << 10}, "a file", slog.New(slog.DiscardHandler))
+	tr, err := New(Filter{SystemID: "bank"}, Options{}, &fullDisk{room: 300 << 10}, "a file", slog.New(slog.DiscardHandler))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -298,7 +299,7 @@ func TestDiskFails(t *testing.T) {
 		e.Expect(smpp.SubmitSMRespID)
 	}
 	if err := <-done; !errors.Is(err, errDisk) {
-		t.Errorf("got %v, want %v", err, errDisk)
+		t.Errorf("Run = %v, want %v", err, errDisk)
 	}
 	if st := tr.Status(); st.Running || st.Reason != EndedFailed {
 		t.Errorf("status = %+v, want a finished trace with EndedFailed", st)
@@ -316,7 +317,7 @@ func TestManySessionsAtOnce(t *testing.T) {
 	for range 8 {
 		all.Go(func() {
 			e := smpptest.Dial(t, s.addr)
-			e.MustBind(smpp.Transceiver, "bank", secretWord)
+			e.MustBind(smpp.Transceiver, "bank", secretPassword)
 			n := 1 + rand.IntN(40)
 			for range n {
 				submit(e, secretPhone, 1)

@@ -29,15 +29,16 @@ var (
 // A file is a watched path, with a description for error messages.
 type file struct{ what, path string }
 
-// Indexes into follower.files and into the result of follower.read.
+// These constants are indexes into watcher.files and into the result of watcher.read.
 const (
 	certFile = iota
 	keyFile
-	caFile // optional
+	caFile // This file is optional.
 )
 
-// A follower watches files and activates their contents when they have changed and are valid.
-type follower struct {
+// A watcher watches certificate files. When they change, it validates the new contents and
+// starts to use them.
+type watcher struct {
 	files []file
 	use   func(pems [][]byte) error // validates and activates the contents
 	ends  func() time.Time          // returns the expiry time of the active certificate
@@ -49,10 +50,10 @@ type follower struct {
 }
 
 // NotAfter returns the time when the active certificate expires.
-func (f *follower) NotAfter() time.Time { return f.ends() }
+func (f *watcher) NotAfter() time.Time { return f.ends() }
 
 // Run reloads the files when they change, until ctx ends. It logs each error once.
-func (f *follower) Run(ctx context.Context) error {
+func (f *watcher) Run(ctx context.Context) error {
 	ticker := time.NewTicker(checkInterval)
 	defer ticker.Stop()
 	for {
@@ -72,7 +73,7 @@ func (f *follower) Run(ctx context.Context) error {
 
 // Reload reads the files and reports whether they have changed since the previous call.
 // Unusable files cause an error even if they have not changed.
-func (f *follower) Reload() (changed bool, err error) {
+func (f *watcher) Reload() (changed bool, err error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	pems, fault := f.read()
@@ -82,7 +83,7 @@ func (f *follower) Reload() (changed bool, err error) {
 	}
 	if fault == nil {
 		if fault = f.use(pems); fault != nil {
-			is[0] ^= 1 // changes the hash, so that the next call validates the same contents again
+			is[0] ^= 1 // A wrong hash makes the next call validate the files again.
 		} else {
 			f.inUse = pems
 		}
@@ -93,7 +94,7 @@ func (f *follower) Reload() (changed bool, err error) {
 }
 
 // read returns the contents of the files, in the order of f.files.
-func (f *follower) read() ([][]byte, error) {
+func (f *watcher) read() ([][]byte, error) {
 	var pems [][]byte
 	for i, file := range f.files {
 		b, err := os.ReadFile(file.path)
@@ -119,7 +120,7 @@ func checkPrivate(path string) error {
 }
 
 // pair parses the certificate and its key.
-func (f *follower) pair(pems [][]byte) (tls.Certificate, error) {
+func (f *watcher) pair(pems [][]byte) (tls.Certificate, error) {
 	pair, err := tls.X509KeyPair(pems[certFile], pems[keyFile])
 	if err != nil {
 		return pair, fmt.Errorf("TLS certificate %s and key %s: %w", f.files[certFile].path, f.files[keyFile].path, err)
@@ -127,10 +128,10 @@ func (f *follower) pair(pems [][]byte) (tls.Certificate, error) {
 	return pair, nil
 }
 
-// pool parses the CA file. Every PEM block must be a valid certificate. If a damaged CA were
-// skipped, the operator would not notice it. The nodes would then lose contact when they start
-// to use that CA's certificates.
-func (f *follower) pool(pems [][]byte) (*x509.CertPool, error) {
+// pool parses the CA file. It fails if any PEM block is not a valid certificate. Skipping a
+// damaged CA would hide the problem until a peer presents a certificate from that CA and is
+// refused.
+func (f *watcher) pool(pems [][]byte) (*x509.CertPool, error) {
 	pool, file, n := x509.NewCertPool(), f.files[caFile], 0
 	rest := pems[caFile]
 	for {
@@ -148,7 +149,7 @@ func (f *follower) pool(pems [][]byte) (*x509.CertPool, error) {
 		}
 		pool.AddCert(cert)
 	}
-	// pem.Decode skips malformed blocks.
+	// pem.Decode silently skips malformed blocks, so count the BEGIN lines to detect them.
 	switch begun := bytes.Count(pems[caFile], []byte("-----BEGIN ")); {
 	case begun != n:
 		return nil, fmt.Errorf("%s %s: %d PEM blocks begin, but only %d are complete", file.what, file.path, begun, n)
