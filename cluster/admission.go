@@ -20,7 +20,7 @@ const notesSince = 4
 type note struct {
 	sender condition
 	seen   uint64   // the highest applied index that the receiver has reported to the sender
-	floor  position // if set, the leader admits the receiver, which can vote again after reaching this position
+	floor  position // set by the leader; the receiver may vote again when its log reaches this position
 }
 
 func (t note) encode() []byte {
@@ -49,7 +49,7 @@ func (s *dataGuard) UsesNotes() bool { return s.node.store.ClusterVersion() >= n
 // Note implements mesh.Admission.
 func (s *dataGuard) Note(l mesh.Link) []byte {
 	t := note{sender: s.own(), seen: s.seen(l.Node)}
-	if l.Dialled && !l.Probe { // on an incoming connection, the peer could be a copy of the member
+	if l.Dialled && !l.Probe { // only an outgoing connection is sure to reach the real member and not a clone
 		t.floor = s.floorFor(l.Node)
 	}
 	return t.encode()
@@ -73,13 +73,14 @@ func (s *dataGuard) floorFor(id string) (floor position) {
 }
 
 // Admit implements mesh.Admission. It refuses a connection if one of the two nodes has lost
-// data. It allows probe connections, because a join needs them.
+// data. Probe connections are an exception, because the leader uses them to check a node that
+// wants to join.
 func (s *dataGuard) Admit(l mesh.Link, encoded []byte) error {
 	if len(encoded) == 0 {
 		if s.own() == dataOutdated {
 			return ErrOutdated
 		}
-		return nil // without notes, voteGate.refuses keeps an empty node from voting
+		return nil // voteGate.refuses still prevents a node without data from voting
 	}
 	t, err := decodeNote(encoded)
 	if err != nil {
@@ -91,7 +92,8 @@ func (s *dataGuard) Admit(l mesh.Link, encoded []byte) error {
 	return errors.Join(s.checkOwn(l, t), s.checkOther(l, t.sender))
 }
 
-// applyNote updates the condition of this node's data from another node's note.
+// applyNote checks this node's log against a received note, and records whether the log is
+// outdated.
 func (s *dataGuard) applyNote(l mesh.Link, t note) error {
 	n := s.node
 	own, last := s.own(), s.lastIndex()

@@ -42,8 +42,8 @@ func (s *testNode) stamps() (list []int64, cmd store.Command) {
 }
 
 // A new leader has unapplied entries whose timestamps are ahead of its clock. It must apply
-// them before it stamps commands or starts its work. Otherwise timestamps would go back, and
-// the dispatcher would read an outdated state.
+// them before it creates new timestamps or calls the work function of Node.Lead. Otherwise
+// timestamps would decrease, and the work function would read an outdated state.
 func TestLeaderBeginsBehindItsPredecessors(t *testing.T) {
 	t.Parallel()
 	var ahead time.Duration
@@ -95,7 +95,7 @@ func TestLeaderBeginsBehindItsPredecessors(t *testing.T) {
 		})
 	}()
 	if got := <-applied; got != lanes {
-		t.Errorf("proposers whose commands were all applied before the work function started = %d, want %d", got, lanes)
+		t.Errorf("the work function saw the last command of %d proposers, want %d", got, lanes)
 	}
 	cancel()
 	if err := <-ended; err != nil {
@@ -104,12 +104,12 @@ func TestLeaderBeginsBehindItsPredecessors(t *testing.T) {
 	stamps, last := s.stamps()
 	lead, ok := last.(*store.Lead)
 	if at := stamps[len(stamps)-1]; !ok || lead.Node != "n1" || (at+s.node.cfg.ResolveDelay.Milliseconds()-lead.DueAt) > 1000 {
-		t.Errorf("the last command before the work is %T %+v at %d, want a Lead that is due after %v", last, last, at, s.node.cfg.ResolveDelay)
+		t.Errorf("last command = %T %+v with timestamp %d, want a Lead command whose DueAt is %v later", last, last, at, s.node.cfg.ResolveDelay)
 	}
 	was := int64(0)
 	for i, at := range stamps {
 		if at < was {
-			t.Fatalf("entry %d is stamped %d ms before the previous entry", i, was-at)
+			t.Fatalf("timestamp of entry %d is %d ms earlier than the previous timestamp", i, was-at)
 		}
 		was = at
 	}

@@ -56,7 +56,7 @@ func BenchmarkCatchUp(b *testing.B) {
 			}
 		})
 		g.stop()
-		b.Logf("file %d MiB, sent and installed in %v, caught up %v later; log up to %d MiB; %d elections", c.Store(leader).Figures().FileSize>>20,
+		b.Logf("a snapshot of %d MiB took %v; the node caught up %v later; log size = %d MiB; elections = %d", c.Store(leader).Figures().FileSize>>20,
 			took.Round(time.Millisecond), (time.Since(begin) - took).Round(time.Millisecond), c.Node(leader).Figures().LogBytes>>20, c.Node(leader).Figures().Reigns-1)
 		for _, w := range []struct {
 			when string
@@ -104,8 +104,8 @@ func fill(b *testing.B, node *cluster.Node, st *store.Store, size int64) (seq ui
 	return seq
 }
 
-// A gauge proposes groups of 50 messages at a steady rate. It measures each group's latency
-// from its scheduled time.
+// A gauge is a load generator that proposes groups of 50 messages at a steady rate. Latency is
+// measured from the time at which a group was scheduled.
 type gauge struct {
 	node *cluster.Node
 	end  context.CancelFunc
@@ -168,7 +168,7 @@ func (g *gauge) during(f func()) window {
 	return w
 }
 
-// p returns a quantile in ms.
+// p returns the q-quantile of the latencies in milliseconds.
 func (w window) p(q float64) float64 {
 	if len(w.waits) == 0 {
 		return 0

@@ -40,7 +40,7 @@ func TestCatchUpUnderLoad(t *testing.T) {
 	})
 	clustertest.Eventually(t, "the snapshot to be counted", func() bool { return c.Node(away).Figures().SnapshotsReceived > 0 })
 	f := c.Node(away).Figures()
-	t.Logf("peak log size = %d bytes, cuts before the restart = %d, snapshots received = %d", peak, cuts, f.SnapshotsReceived)
+	t.Logf("peak log size = %d bytes, log truncations before the restart = %d, snapshots received = %d", peak, cuts, f.SnapshotsReceived)
 	if f.SnapshotsReceived != 1 {
 		t.Errorf("snapshots received = %d, want 1", f.SnapshotsReceived)
 	}

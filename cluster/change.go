@@ -13,7 +13,7 @@ import (
 	"smppbridge/store"
 )
 
-// subjectMembers is the subject of membership change requests, which go to the leader.
+// subjectMembers is the request type for membership changes. These requests go to the leader.
 const subjectMembers = "members"
 
 // These are the kinds of change. The numbers are part of the protocol, so never change or reuse
@@ -27,8 +27,8 @@ const (
 // These are the status codes in the leader's answer.
 const (
 	changeDone    byte = 1
-	changeRefused byte = 2 // followed by the reason
-	changeAgain   byte = 3 // followed by the reason; the sender should retry with the current leader
+	changeRefused byte = 2 // the answer also contains the reason
+	changeAgain   byte = 3 // the sender should retry with the current leader; the answer contains the reason
 	changeAbsent  byte = 4 // the node is not a member
 )
 
@@ -36,7 +36,7 @@ const (
 type change struct {
 	op   byte
 	node string // the node to join, to remove or to make leader
-	addr string // for a join, the node's address; for a transfer, the id of the leader that must hand over
+	addr string // opJoin: the address of the new node; opTransfer: the id of the old leader
 }
 
 func (c change) encode() []byte {
@@ -153,7 +153,7 @@ func refused(format string, args ...any) error {
 	return fmt.Errorf("%w: %w", ErrRefused, fmt.Errorf(format, args...))
 }
 
-// errAbsent is wrapped if the node to remove is not a member.
+// errAbsent means that the node to remove is not a member.
 var errAbsent = errors.New("no such member")
 
 // join checks the node at addr and adds it as a non-voter. The check is needed because Raft
@@ -176,7 +176,7 @@ func (n *Node) join(ctx context.Context, id, addr string) error {
 	if err := n.probe(ctx, id, addr); err != nil {
 		return err
 	}
-	n.peers.done(id, &peerState{}) // forget the node's old status, which could get it promoted to voter too early
+	n.peers.done(id, &peerState{}) // clear the cached status, so that an old value cannot make the node a voter too early
 	if err := n.await(ctx, n.raft.AddNonvoter(raft.ServerID(id), raft.ServerAddress(addr), 0, n.cfg.EnqueueTimeout)); err != nil {
 		return err
 	}
@@ -211,8 +211,8 @@ func (n *Node) probe(ctx context.Context, id, addr string) error {
 	case stranger != nil: // the node joined another cluster after the handshake
 		return refused("node %s at %s: %w", id, addr, stranger)
 	case p.cluster != "" && (p.leads || p.alone) && id != n.cfg.NodeID:
-		// The two logs may have different entries with the same index and term. Raft would
-		// treat them as equal.
+		// A copy of this cluster has written its own log entries. They may have the same index
+		// and term as this cluster's entries, so Raft would not notice the difference.
 		return refused("node %s leads a copy of this cluster: stop it, empty its data directory, start it without bootstrap", id)
 	case p.cluster == "" && p.founded:
 		return refused("node %s is about to begin a cluster of its own: stop it, empty its data directory, start it without bootstrap", id)

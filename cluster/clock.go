@@ -54,8 +54,8 @@ type steadyClock struct {
 	at     time.Time // guarded by mu; monotonic time of that reading
 }
 
-// reset sets the clock to the wall clock's time, or to floor if floor is later. A new leader
-// calls reset after checking its clock. It passes the time of the last command as floor.
+// reset sets the clock to the later of two times: the wall clock's time and the floor argument.
+// A new leader calls reset with the timestamp of the last command.
 func (c *steadyClock) reset(floor time.Time) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -93,10 +93,10 @@ func (n *Node) Now() time.Time { return withMonotonic(n.clock.now()) }
 
 // A clockView is the result of comparing this node's clock with the other voters' clocks.
 type clockView struct {
-	offset   time.Duration // how far this node's clock is ahead of the others' median
-	known    bool          // at least one other clock is known
-	outvoted bool          // a majority of all voters agrees on another time
-	agreed   bool          // this node is part of a majority of voters whose clocks agree
+	offset   time.Duration // this node's time minus the median time of the other voters
+	known    bool          // true if the time of at least one other voter is known
+	outvoted bool          // true if a majority of all voters agrees on a different time
+	agreed   bool          // true if this node belongs to a majority whose clocks agree
 }
 
 // compareWithVoters compares this node's clock with the median of the other voters' clocks. If there
@@ -144,8 +144,9 @@ func compareClocks(ahead []time.Duration, quorum int) clockView {
 
 func (n *Node) outvoted() bool { return n.compareWithVoters().outvoted }
 
-// clockAgrees reports whether a voter's clock is near the median. If this node uses the API's
-// time, a clock near that time also agrees. An unknown clock always agrees.
+// clockAgrees reports whether a voter's clock is near the median of the voters' clocks. If this
+// node takes its time from the SMS API, a clock near the API's time is accepted too. The result
+// is also true if the voter's time is unknown.
 func (n *Node) clockAgrees(p peerState, view clockView) bool {
 	if !view.known || !p.heardWithin(clockMaxAge) {
 		return true
@@ -172,8 +173,8 @@ func (n *Node) watchClock() {
 }
 
 // checkClock makes a new leader hand over if a majority disagrees with its clock. It first
-// waits until every other voter has been polled. The polls do not have to succeed, because a
-// node is often down after an election.
+// waits until this node has tried to read every other voter's clock. A failed attempt is
+// enough, because the previous leader is often down.
 func (n *Node) checkClock(r *leaderTerm) error {
 	ctx, cancel := n.termContext(context.Background(), r)
 	defer cancel()
@@ -214,8 +215,8 @@ func (n *Node) guardClock(_ context.Context, r *leaderTerm) error {
 	return nil
 }
 
-// yieldToRightClock hands leadership over if this node's clock differs from the API's time. The
-// new leader must be a voter whose clock matches that time.
+// yieldToRightClock hands leadership over if this node's clock differs from the time of the SMS
+// API. It does so only if another voter's clock matches the API.
 func (n *Node) yieldToRightClock(r *leaderTerm) error {
 	if n.checked.status().source != sourceAPI {
 		return nil

@@ -16,8 +16,8 @@ const (
 	// larger gap is treated as a possible clock jump.
 	maxDowntime = 5 * time.Minute
 
-	// If no other source knows the time, a clock jump is accepted after these delays. The delay
-	// for a forward jump is short, because no messages are sent during it.
+	// If no other time source is available, a clock jump is accepted after these delays. The
+	// delay for a forward jump is shorter, because the leader sends no messages while it waits.
 	forwardJumpDelay  = time.Minute
 	backwardJumpDelay = 5 * time.Minute
 
@@ -64,13 +64,13 @@ type checkedClock struct {
 type clockDoubt struct {
 	since   time.Duration // uptime when the doubt began
 	forward bool
-	atStart bool // the jump was found at startup, so the node may just have been down
-	asked   bool // the sources were queried, and none knew the time
+	atStart bool // true if the jump was found at startup, where downtime could explain it
+	asked   bool // true if the time sources were queried without a result
 }
 
 // clockEvidence holds the answers of the other time sources.
 type clockEvidence struct {
-	jumps        int       // checkedClock.jumps before the sources were queried
+	jumps        int       // value of checkedClock.jumps before the sources were queried
 	api          time.Time // origin of the API's clock; zero if the API did not answer
 	noAPI        bool      // there is no API, or its response has no time
 	synchronized bool      // NTP has synchronized the wall clock
@@ -134,7 +134,7 @@ func (c *checkedClock) settleLocked(origin time.Time, source string) {
 	if !withinMaxJump(origin, c.believed) {
 		c.stopWork()
 	}
-	if source != "" && origin.Sub(c.believed).Abs() <= time.Second { // sources are only accurate to a second
+	if source != "" && origin.Sub(c.believed).Abs() <= time.Second { // ignore a small difference, because the sources are only accurate to a second
 		origin = c.believed
 	}
 	c.believed, c.source, c.doubt, c.sureUntil = origin, source, nil, c.uptime()+maxJump
@@ -196,9 +196,9 @@ func (c *checkedClock) sure() bool {
 	return c.doubt == nil
 }
 
-// admit reports whether the leader's work may begin. The clock calls the stop function when the
-// work must end. If no source can verify a backward jump, the work continues and uses the
-// state's time.
+// admit reports whether the leader may start sending messages. If it may, the clock saves the
+// stop function and calls it when sending must end. A backward jump that no source can verify
+// does not block sending. The leader then continues from the timestamp of the last command.
 func (c *checkedClock) admit(stop context.CancelFunc) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -250,7 +250,7 @@ func (c *checkedClock) status() clockStatus {
 	return s
 }
 
-// fault describes the wall clock's error, if it has one.
+// fault returns an error that says how the wall clock is wrong, or nil if it is right.
 func (s clockStatus) fault() error {
 	switch {
 	case s.doubted && s.ahead.Abs() > maxJump:

@@ -38,7 +38,7 @@ func TestClockVerdicts(t *testing.T) {
 		c.admit(func() { stopped = true })
 		off = test.jump
 		if c.now(); stopped != (off.Abs() > maxJump) {
-			t.Errorf("%s: work stopped = %t, want the opposite", name, stopped)
+			t.Errorf("%s: stop function called = %t, want the opposite", name, stopped)
 		}
 		if test.restart {
 			c = newCheckedClock(wall, uptime, start.UnixMilli())
@@ -47,7 +47,7 @@ func TestClockVerdicts(t *testing.T) {
 		c.judge(test.evidence)
 		shown, works, fault := c.now().Sub(start)-up, c.admit(func() {}), c.status().fault()
 		if shown != test.shown || works != test.works || (fault != nil) != test.fault {
-			t.Errorf("%s: (clock offset, work allowed, error) = (%v, %t, %v), want (%v, %t, error expected: %t)",
+			t.Errorf("%s: offset = %v, admit = %t, fault = %v; want offset = %v, admit = %t, fault present = %t",
 				name, shown, works, fault, test.shown, test.works, test.fault)
 		}
 	}
@@ -58,7 +58,7 @@ func TestWithMonotonic(t *testing.T) {
 		want := time.Date(year, 1, 1, 0, 0, 0, 7, time.UTC)
 		before, got, after := time.Now(), withMonotonic(want), time.Now()
 		if !got.Equal(want) || got.Before(before) || got.After(after) {
-			t.Errorf("got %v, want %v with a monotonic reading between %v and %v", got, want, before, after)
+			t.Errorf("withMonotonic = %v, want %v with a monotonic reading between %v and %v", got, want, before, after)
 		}
 	}
 }

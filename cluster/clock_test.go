@@ -19,8 +19,8 @@ func TestClocksAreCompared(t *testing.T) {
 		{"all agree", []time.Duration{s / 10, s / 5}, 3, -s / 10, false},
 		{"this node is ahead of both", []time.Duration{-5 * s, -6 * s}, 3, 5 * s, true},
 		{"this node is behind both", []time.Duration{3 * s, 4 * s}, 3, -3 * s, true},
-		{"one of two others is off", []time.Duration{time.Hour, s / 2}, 3, -s / 2, false},
-		{"one of two others is off the other way", []time.Duration{-time.Hour, -s / 2}, 3, s / 2, false},
+		{"one of the two other clocks is ahead", []time.Duration{time.Hour, s / 2}, 3, -s / 2, false},
+		{"one of the two other clocks is behind", []time.Duration{-time.Hour, -s / 2}, 3, s / 2, false},
 		{"all three differ", []time.Duration{5 * s, 10 * s}, 3, -5 * s, false},
 		{"only one other clock is known", []time.Duration{-time.Hour}, 3, time.Hour, false},
 		{"two nodes", []time.Duration{-time.Hour}, 2, time.Hour, false},
@@ -56,21 +56,22 @@ func TestSteadyClockDoesNotFollowALeap(t *testing.T) {
 		}
 		near("first reading", begin)
 		off, outvoted = jump, true
-		near("after a jump that the others disagree with", begin)
+		near("after only this clock has jumped", begin)
 		first := c.now()
 		if later := c.now(); !later.After(first) {
 			t.Errorf("second reading = %v, want later than %v", later, first)
 		}
 		outvoted = false
-		near("after a jump that the others have made too", begin.Add(jump))
+		near("after all clocks have jumped", begin.Add(jump))
 		off, outvoted = 0, true
 		c.reset(time.Time{})
 		near("in another term", begin)
 	}
 }
 
-// After the wall clock is set back, the leader's clock must not follow it, because timestamps
-// cannot decrease. It must not stop either, because rate limits would then not refill.
+// After the wall clock is set back, the leader's clock must not go back, because timestamps
+// cannot decrease. The leader's clock must also keep running, because rate limits need the time
+// to advance.
 func TestSteadyClockOfALeaderNeverGoesBack(t *testing.T) {
 	var off time.Duration
 	leading := true

@@ -37,7 +37,8 @@ func (n *Node) CorrectedTime() time.Time {
 	return n.checked.now()
 }
 
-// ClockFault describes an error of this node's clock or of the state's time. It returns nil if both are right.
+// ClockFault returns an error if this node's clock is wrong, or if the timestamp of the last
+// command is in the future.
 func (n *Node) ClockFault() error {
 	if err := n.checked.status().fault(); err != nil {
 		return err
@@ -61,7 +62,8 @@ func (n *Node) AwaitClock(ctx context.Context) {
 	}
 }
 
-// stateLead returns how far the state's clock is ahead of this node's time.
+// stateLead returns how far the state's clock is ahead of this node's time. The state's clock
+// is the timestamp of the last applied command.
 func (n *Node) stateLead() time.Duration {
 	return store.FromMillis(n.store.Clock()).Sub(n.checked.now())
 }
@@ -129,7 +131,7 @@ func (w *clockWatch) askAPI(ctx context.Context) (origin time.Time, none bool) {
 	began := time.Now()
 	now, err := n.cfg.APITime(ctx)
 	origin = n.checked.originOf(now)
-	if err != nil || time.Since(began) > apiTimeout { // a late answer is outdated, for example if this process was suspended
+	if err != nil || time.Since(began) > apiTimeout { // after a long delay, such as a suspension of this process, the time is outdated
 		n.log.DebugContext(ctx, "time of the SMS API not known", "err", err)
 		return time.Time{}, errors.Is(err, errors.ErrUnsupported)
 	}
@@ -165,7 +167,7 @@ func (n *Node) mustRewind() bool {
 // The stop function must cancel ctx. awaitTime returns false if ctx has ended.
 func (n *Node) awaitTime(ctx context.Context, r *leaderTerm, stop context.CancelFunc) bool {
 	if n.stateLead() > maxJump {
-		_ = n.raise(ctx, r) // a Rewind needs a recent cluster version; a failure is retried later
+		_ = n.raise(ctx, r) // Rewind needs a recent cluster version; if raising it fails, the leader retries later
 	}
 	for {
 		if n.mustRewind() {

@@ -72,7 +72,8 @@ func TestThreeNodesHoldTheSame(t *testing.T) {
 	}
 }
 
-// outcomes collects the outcomes of proposals.
+// An outcomes value sorts proposals into three groups: acknowledged, certainly not applied, and
+// unknown.
 type outcomes struct {
 	mu                   sync.Mutex
 	acked, sure, unknown map[string]*store.Accept // guarded by mu; keyed by message text
@@ -91,9 +92,9 @@ func (o *outcomes) note(text string, cmd *store.Accept, err error) {
 	}
 }
 
-// lanes proposes from eight goroutines. Each goroutine ends at its first error. The first
-// returned function waits for a number of acknowledgements, or until all goroutines have ended.
-// The second waits until all goroutines have ended.
+// lanes starts eight goroutines that propose commands until their first error. The returned
+// function warm waits for the given number of acknowledgements, or until all goroutines have
+// ended. The returned function wait blocks until all goroutines have ended.
 func (o *outcomes) lanes(ctx context.Context, node *cluster.Node) (warm func(acks int), wait func()) {
 	var wg sync.WaitGroup
 	acks := make(chan struct{}, 1000)
@@ -127,8 +128,9 @@ func (o *outcomes) lanes(ctx context.Context, node *cluster.Node) (warm func(ack
 	return warm, func() { <-ended }
 }
 
-// The leader crashes under load. Acknowledged messages must be on every node once, and refused
-// messages on no node. A retry with the same token resolves each unknown outcome.
+// The leader crashes under load. Every node must store each acknowledged message exactly once,
+// and no node may store a refused message. Commands with an unknown outcome are retried with
+// the same deduplication token.
 func TestLeaderLossClassifiesOutcomes(t *testing.T) {
 	t.Parallel()
 	c := clustertest.New(t, 3, nil)
@@ -186,17 +188,17 @@ func TestLeaderWorkMovesWithLeadership(t *testing.T) {
 				return nil
 			})
 			if err != nil {
-				t.Errorf("node %d: %v", i, err)
+				t.Errorf("Lead on node %d = %v, want nil", i, err)
 			}
 		})
 	}
 	first := <-began
 	c.Crash(first)
 	if got := <-ended; got != first {
-		t.Errorf("the work of node %d ended, want node %d", got, first)
+		t.Errorf("the work function returned on node %d, want node %d", got, first)
 	}
 	if second := <-began; second == first {
-		t.Errorf("node %d leads after its crash", second)
+		t.Errorf("node %d is still the leader after its crash", second)
 	}
 }
 
@@ -217,10 +219,10 @@ func TestFollowerThatWasAwayGetsTheFile(t *testing.T) {
 	add(5)
 	c.Stop(away)
 	add(100)
-	c.Eventually("the log to be cut", func() bool { return c.Node(c.Leader()).Figures().LogFirstIndex >= 20 })
+	c.Eventually("the log to be truncated", func() bool { return c.Node(c.Leader()).Figures().LogFirstIndex >= 20 })
 	c.Start(away)
 	c.Agree()
-	c.Eventually("a snapshot restored", func() bool { return c.Node(away).Figures().SnapshotsReceived > 0 })
+	c.Eventually("the follower to receive a snapshot", func() bool { return c.Node(away).Figures().SnapshotsReceived > 0 })
 	add(10) // these messages need no snapshot
 	c.Agree()
 	c.Stop(away)

@@ -13,9 +13,11 @@ const (
 	// milliseconds, and each commit costs two disk syncs.
 	commitGap = 20 * time.Millisecond
 
-	// A steady flow of small commands extends the gap, because a small commit costs almost as much
-	// CPU time as a larger one. maxCommitGap is longer than the dispatcher's interval between two
-	// Finish commands. So a leader that is sending messages needs no additional commits.
+	// A small commit costs almost as much CPU time as a large commit. So while the uncommitted
+	// commands are small, the gap grows with their number, up to maxCommitGap.
+	//
+	// A leader that is sending messages commits their results (store.Finish) more often than
+	// maxCommitGap. The small commands become part of those commits.
 	gapPerEntry      = 8 * time.Millisecond
 	maxCommitGap     = 70 * time.Millisecond
 	smallCommitBytes = 16 << 10
@@ -92,7 +94,8 @@ func (f *fsm) gapLeft() time.Duration {
 	return 0
 }
 
-// gap returns the time between the last commit and the next one, given the uncommitted entries.
+// gap returns the time between the last commit and the next. It depends on the number and size
+// of the uncommitted entries.
 func (f *fsm) gap() time.Duration {
 	if f.size.Load() > smallCommitBytes || store.ResponsesMayWait(f.store) {
 		return commitGap

@@ -42,11 +42,11 @@ func TestOnlyFrequentSmallCommandsExtendTheCommitGap(t *testing.T) {
 		answerBy  int64
 		want      time.Duration
 	}{
-		"frequent":         {every: 3 * ms, want: maxCommitGap},
-		"rare":             {every: 15 * ms, want: commitGap},
-		"large":            {every: 3 * ms, textBytes: 4000, want: commitGap},
-		"a response waits": {every: 3 * ms, answerBy: 1000, want: commitGap},
-		"deadline is over": {every: 3 * ms, answerBy: 1, want: maxCommitGap},
+		"frequent":                     {every: 3 * ms, want: maxCommitGap},
+		"rare":                         {every: 15 * ms, want: commitGap},
+		"large":                        {every: 3 * ms, textBytes: 4000, want: commitGap},
+		"an SMPP response is pending":  {every: 3 * ms, answerBy: 1000, want: commitGap},
+		"response deadline has passed": {every: 3 * ms, answerBy: 1, want: maxCommitGap},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := newTestNode(t, nil)

@@ -15,8 +15,8 @@ func stamped(index uint64, cmd store.Command) *raft.Log {
 	return &raft.Log{Index: index, Term: 1, Type: raft.LogCommand, Data: store.Encode(int64(index), cmd)}
 }
 
-// An Accept is answered before readers can see it. If a proposer waits for the commit, its
-// command and all earlier commands are committed at once.
+// An Accept command returns its result before the store commits it. If the caller of another
+// command waits for the commit, that command and all earlier commands are committed at once.
 func TestAcceptIsAnsweredBeforeTheCommit(t *testing.T) {
 	t.Parallel()
 	s := newTestNode(t, nil)
@@ -35,7 +35,7 @@ func TestAcceptIsAnsweredBeforeTheCommit(t *testing.T) {
 	for i := range uint64(3) {
 		answers := f.ApplyBatch([]*raft.Log{stamped(i+1, acceptCommand(i+1, text(i+1)))})
 		if r, ok := answers[0].(*store.AcceptResult); !ok || r.Items[0].Code != store.AcceptOK {
-			t.Fatalf("answer %+v", answers[0])
+			t.Fatalf("ApplyBatch result = %+v, want an accepted message", answers[0])
 		}
 	}
 	if index, _ := s.store.Applied(); index != 0 || len(told) != 3 || len(f.staged) != 1 {
@@ -61,7 +61,8 @@ func TestAcceptIsAnsweredBeforeTheCommit(t *testing.T) {
 	}
 }
 
-// The proposer of a command such as NodeUp can read its effect on the leader without a Sync.
+// When Propose returns for a command such as NodeUp, the leader's store already shows the
+// change. No call of Sync is needed.
 func TestProposalsAreSeenWhenAnswered(t *testing.T) {
 	t.Parallel()
 	s := newTestNode(t, nil)
@@ -70,7 +71,7 @@ func TestProposalsAreSeenWhenAnswered(t *testing.T) {
 	defer cancel()
 	stop := make(chan struct{})
 	ended := make(chan struct{})
-	go func() { // concurrent Accepts share the transactions
+	go func() { // these Accept commands share transactions with the NodeUp commands
 		defer close(ended)
 		for seq := uint64(1); ; seq++ {
 			select {
@@ -134,9 +135,9 @@ func TestShutdownCommits(t *testing.T) {
 	s.node, s.store = nil, nil
 }
 
-// An Accept is answered when it is applied, and a later Raft error does not change the result.
-// Other commands wait for the commit. An identical entry from another node is not mistaken for
-// a local proposal.
+// An Accept command gets its result as soon as it is applied, and a later Raft error does not
+// change the result. Other commands wait for the commit. An identical entry from another node
+// is not mistaken for a local proposal.
 func TestDecidedIsTold(t *testing.T) {
 	q := newQueue(Config{}, nil)
 	hand := func() *proposal {
@@ -154,7 +155,7 @@ func TestDecidedIsTold(t *testing.T) {
 	}
 	p := hand()
 	if q.decided(&raft.Log{Data: []byte{1, 2, 3}}, &store.AcceptResult{}) || told(p) {
-		t.Error("another node's entry answered the proposal")
+		t.Error("the local proposal got the result of another node's entry")
 	}
 	if q.decided(&raft.Log{Data: p.encoded}, &store.AcceptResult{}) || !told(p) {
 		t.Error("the Accept was not answered before the commit")
@@ -167,6 +168,6 @@ func TestDecidedIsTold(t *testing.T) {
 		t.Error("a command other than Accept did not wait for the commit")
 	}
 	if q.decided(&raft.Log{Type: raft.LogConfiguration}, store.None{}) || len(q.handed) != 0 {
-		t.Errorf("a configuration entry waits for the commit, or %d proposals are left; want neither", len(q.handed))
+		t.Errorf("decided returned true for a configuration entry, or proposals remain (%d); want false and 0", len(q.handed))
 	}
 }

@@ -10,10 +10,10 @@ import (
 // compactInterval is how often the size of the log is checked when nothing is appended.
 const compactInterval = 5 * time.Second
 
-// compactLoop deletes old log entries when the log's size is within two segments of
-// Config.MaxLogBytes. To do so it requests a Raft snapshot, which copies no data. Raft then
-// calls raftlog.Log.DeleteRange, which chooses the entries to delete. The loop ends when stop
-// is closed.
+// compactLoop deletes old log entries when fewer than two more segments would fit into
+// Config.MaxLogBytes. Raft deletes entries only after a snapshot, so the loop requests a
+// snapshot. This copies no data. Raft then calls raftlog.Log.DeleteRange, which chooses the
+// entries to delete. The loop ends when stop is closed.
 func (n *Node) compactLoop(stop <-chan struct{}) {
 	high := n.cfg.MaxLogBytes - 2*n.cfg.SegmentBytes
 	tick := time.NewTicker(compactInterval)

@@ -16,23 +16,23 @@ func TestLogIsBounded(t *testing.T) {
 	peak := int64(0)
 	for seq := uint64(1); seq <= n; seq++ {
 		// Old entries are deleted in the background, and a busy machine may delay that.
-		eventually(t, "room for a further segment", func() bool { return s.node.Figures().LogBytes <= 1<<20-64<<10 })
+		eventually(t, "the log to have room for another segment", func() bool { return s.node.Figures().LogBytes <= 1<<20-64<<10 })
 		s.accept(seq, text(seq)+string(filler))
 		peak = max(peak, s.node.Figures().LogBytes)
 	}
 	f := s.node.Figures()
-	t.Logf("appended %d bytes in %d entries; peak log size = %d, size = %d, first index = %d, cuts = %d",
+	t.Logf("appended %d bytes in %d entries; peak log size = %d, size = %d, first index = %d, truncations = %d",
 		f.AppendedBytes, f.AppendedEntries, peak, f.LogBytes, f.LogFirstIndex, f.LogCuts)
 	if peak > 1<<20 {
 		t.Errorf("peak log size = %d bytes, want at most %d", peak, 1<<20)
 	}
 	if f.LogCuts == 0 || f.LogFirstIndex < n/2 {
-		t.Errorf("first log index = %d after %d cuts, want at least half of the entries deleted", f.LogFirstIndex, f.LogCuts)
+		t.Errorf("first log index = %d after %d truncations, want at least half of the entries deleted", f.LogFirstIndex, f.LogCuts)
 	}
 	index, _ := s.store.Applied()
 	s.stop()
 	s.start()
-	if got, _ := s.store.Applied(); got < index { // the node's new address may have added an entry
+	if got, _ := s.store.Applied(); got < index { // the node may have appended an entry to record its new address
 		t.Errorf("applied index after the restart = %d, want at least %d", got, index)
 	}
 	if got := count(t, s.store); len(got) != n {

@@ -51,8 +51,9 @@ type Peer struct {
 type Config struct {
 	// NodeID identifies the node in the cluster. It cannot change while the node has data.
 	NodeID string
-	// PreferStoredID applies if the id stored in the node's data differs from NodeID. If it is
-	// true, the node uses the stored id. Otherwise the node does not start.
+	// PreferStoredID decides what happens if the id stored in the node's data differs from
+	// NodeID. If PreferStoredID is true, the node uses the stored id. Otherwise the node does
+	// not start.
 	PreferStoredID bool
 
 	// Dir is the directory for the Raft log and for incoming snapshots. It is created with mode
@@ -64,9 +65,10 @@ type Config struct {
 	Addr   string
 	Listen string
 
-	// Peers are the initial voters of a bootstrap, including this node. An empty list means
-	// this node alone. After the bootstrap, Raft's configuration defines the members. An
-	// address in Peers overrides the address in that configuration, so that nodes can move.
+	// Peers lists the voters of a new cluster, including this node. An empty list creates a
+	// single-node cluster. After the bootstrap, Raft's configuration defines the members. An
+	// address in Peers overrides the address in that configuration, so that a node's address
+	// can be changed.
 	Peers []Peer
 
 	// Bootstrap lets a node without data create a cluster. It has no effect on a node with
@@ -100,8 +102,9 @@ type Config struct {
 	SnapshotRate int64
 
 	// MaxWaiting and MaxWaitingBytes limit the number and the total size of waiting proposals.
-	// Above these limits, Accept commands are refused with ErrBacklog. Other commands finish
-	// existing work, so their limits are twice as high.
+	// Above these limits, Accept commands are refused with ErrBacklog. The limits for other
+	// commands are twice as high, because those commands are needed to finish messages that
+	// were already accepted.
 	MaxWaiting      int64
 	MaxWaitingBytes int64
 
@@ -155,7 +158,7 @@ type Config struct {
 	Listener net.Listener
 	Dial     func(addr string, timeout time.Duration) (net.Conn, error)
 
-	// step is called at the places in crash_points.go, where tests end the process.
+	// step is a test hook. It is called at each point listed in crash_points.go.
 	step func(place string)
 }
 
@@ -219,7 +222,7 @@ func (c Config) validate(st *store.Store) error {
 	fault(c.ElectionTimeout < c.HeartbeatTimeout, "election timeout %v is below heartbeat timeout %v", c.ElectionTimeout, c.HeartbeatTimeout)
 	fault(c.LeaderLeaseTimeout > c.HeartbeatTimeout, "leader lease %v is above heartbeat timeout %v", c.LeaderLeaseTimeout, c.HeartbeatTimeout)
 	fault(c.SegmentBytes < 64<<10 || c.SegmentBytes > 1<<30, "log segments of %d bytes: not between 64 KiB and 1 GiB", c.SegmentBytes)
-	fault(c.MaxLogBytes < 4*c.SegmentBytes, "log bound of %d bytes is below four segments of %d", c.MaxLogBytes, c.SegmentBytes)
+	fault(c.MaxLogBytes < 4*c.SegmentBytes, "the log's size limit of %d bytes is less than four segments of %d bytes", c.MaxLogBytes, c.SegmentBytes)
 	fault(c.MaxWaiting < 0 || c.MaxWaitingBytes < 0 || c.MinFreeBytes < 0 || c.SnapshotRate < 0, "a size or rate limit is negative")
 	fault(strings.Trim(c.ClusterID, clusterIDChars) != "" || len(c.ClusterID) > 8,
 		"cluster id %q must have 1 to 8 characters from a-z and 0-9", c.ClusterID)
@@ -243,8 +246,8 @@ func (c Config) validate(st *store.Store) error {
 func (c Config) anyHost() bool { return c.Insecure || c.ServerTLS != nil && c.ClientTLS != nil }
 
 // checkAddr refuses an address that other nodes cannot dial. If the argument "open" is false,
-// it also refuses non-loopback addresses. This keeps SMS texts and phone numbers off
-// unencrypted networks.
+// it also refuses non-loopback addresses. This prevents SMS texts and phone numbers from
+// crossing a network unencrypted.
 func checkAddr(addr string, open bool) error {
 	host, _, err := net.SplitHostPort(addr)
 	if err != nil {

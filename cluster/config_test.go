@@ -29,7 +29,7 @@ func TestPlainAddressesAreLoopback(t *testing.T) {
 	for _, test := range tests {
 		err := checkAddr(test.addr, test.insecure)
 		if (err == nil) != test.ok || test.want != nil && !errors.Is(err, test.want) {
-			t.Errorf("checkAddr(%q, %v) = %v (success expected: %v, specific error expected: %v)", test.addr, test.insecure, err, test.ok, test.want)
+			t.Errorf("checkAddr(%q, %v) = %v; want success = %v, wrapped error = %v", test.addr, test.insecure, err, test.ok, test.want)
 		}
 	}
 }

@@ -17,11 +17,11 @@ import (
 //     member on each new connection (admission.go). A member whose log ends before that index
 //     is "outdated". An outdated or empty node is disconnected, so it cannot be part of a
 //     majority.
-//   - The leader admits such a node only after its demotion to non-voter is committed
-//     (rejoin.go).
-//   - The leader gives the node a "floor". This is a committed log position after all entries
-//     that the node acknowledged as a voter. The node votes only for candidates whose log
-//     reaches the floor (vote_gate.go).
+//   - The leader first makes such a node a non-voter. The node may reconnect only after that
+//     change is committed (rejoin.go).
+//   - The leader gives the node a committed log position, called the "floor". All entries that
+//     the node acknowledged earlier come before the floor. The node votes only for candidates
+//     whose log reaches the floor (vote_gate.go).
 
 // ErrOutdated means that this node has fewer log entries than it reported to another member
 // earlier. Either its data was replaced by an old copy, or a second node uses the same id.
@@ -37,7 +37,7 @@ type condition byte
 
 const (
 	dataIntact   condition = 0
-	dataEmpty    condition = 1 // the node has no entries, and no leader has admitted it
+	dataEmpty    condition = 1 // the log is empty, and no leader has added the node to its cluster
 	dataOutdated condition = 2
 )
 
@@ -68,7 +68,7 @@ type dataGuard struct {
 	node *Node
 	run  string // random value that distinguishes processes with the same node id
 
-	saving sync.Mutex // serializes updates; separate from mu, so readers do not wait for the disk
+	saving sync.Mutex // serializes updates, so that mu is not held during a disk write
 
 	mu     sync.Mutex
 	record guardRecord          // guarded by mu; the Seen map is never modified in place
@@ -132,7 +132,7 @@ func (s *dataGuard) lastIndex() uint64 {
 	return max(last, applied, s.get().Floor.Index)
 }
 
-// own returns the condition of this node.
+// own returns the condition of this node's data.
 func (s *dataGuard) own() condition {
 	switch {
 	case s.get().Outdated:
@@ -143,7 +143,7 @@ func (s *dataGuard) own() condition {
 	return dataIntact
 }
 
-// of returns the last known condition of a member.
+// The method "of" returns the last known condition of a member's data.
 func (s *dataGuard) of(id string) condition {
 	if id == s.node.cfg.NodeID {
 		return s.own()
@@ -158,7 +158,8 @@ func (s *dataGuard) seen(id string) uint64 {
 	return max(s.get().Seen[id], s.node.peers.get(id).status.applied)
 }
 
-// recordLoop saves the members' progress every Config.PulseInterval, and once more when stop is closed.
+// recordLoop saves the members' applied indexes every Config.PulseInterval. It saves them a
+// last time when stop is closed.
 func (s *dataGuard) recordLoop(stop <-chan struct{}) {
 	tick := time.NewTicker(s.node.cfg.PulseInterval)
 	defer tick.Stop()

@@ -14,7 +14,8 @@ import (
 	"smppbridge/store"
 )
 
-// A repairRig is a cluster whose nodes lose data, move and are copied.
+// A repairRig is a test cluster. Tests use it to delete or copy a node's data, and to change a
+// node's address.
 type repairRig struct {
 	*clustertest.Cluster
 	t        *testing.T
@@ -22,7 +23,7 @@ type repairRig struct {
 	accepted uint64
 }
 
-// newRepairRig starts n1 alone.
+// newRepairRig starts a cluster whose only node is n1.
 func newRepairRig(t *testing.T, version uint64) *repairRig {
 	t.Parallel()
 	r := &repairRig{t: t, logs: map[string]*nodeLog{"n1": {}, "n2": {}, "n3": {}, "n4": {}}}
@@ -33,7 +34,7 @@ func newRepairRig(t *testing.T, version uint64) *repairRig {
 			cfg.NodeID = "n3" // the fourth node is a copy of n3
 		}
 	})
-	r.Eventually("the cluster version", func() bool { return r.Store(0).ClusterVersion() == version })
+	r.Eventually("the cluster to reach the requested version", func() bool { return r.Store(0).ClusterVersion() == version })
 	return r
 }
 
@@ -62,8 +63,8 @@ func (r *repairRig) accept() {
 	r.Agree()
 }
 
-// awaitSeenBy commits a message. It then waits until the node with the given index sees that member
-// id has applied the message.
+// awaitSeenBy commits a message. It then waits until the member with the given id has reported
+// the new applied index to the node with the given number.
 func (r *repairRig) awaitSeenBy(place int, id string) {
 	r.accept()
 	index, _ := r.Store(place).Applied()
@@ -139,21 +140,22 @@ func TestEmptiedNodeWaitsToBeJoined(t *testing.T) {
 	r.Stop(0)
 	r.Empty(0)
 	if err := r.Node(r.Leader()).Join(timeoutContext(t), "n1", r.Peer(0).Addr); !errors.Is(err, cluster.ErrRefused) {
-		t.Errorf("join a member that does not run: %v, want ErrRefused", err)
+		t.Errorf("Join of a stopped member = %v, want ErrRefused", err)
 	}
 	r.Start(0)
 	r.awaitLog("no vote until it is joined again", 0)
 	r.awaitLog("a node that has lost data is cut off", 1, 2)
 	index, _ := r.Store(0).Applied()
 	if m, _ := member(r.Node(1), "n1"); m.Voter || index != 0 {
-		t.Errorf("before the join: voter %t, index %d, want false and 0", m.Voter, index)
+		t.Errorf("before the join: voter = %t, applied index = %d; want false and 0", m.Voter, index)
 	}
 	r.join("n1", 0)
 	r.hasAll(0)
 }
 
-// n2 is restored from an old copy. It must not vote for n3, which also lacks a message. n3
-// remembers the earlier index of n2, so the data loss is detected.
+// n3 is stopped and misses a message. n2 loses the same message, because its data is replaced
+// by an old copy. If n2 voted for n3, the message would be lost. n3 remembers the earlier log
+// index of n2, so n2 detects its data loss and does not vote.
 func TestOldCopyGrantsNoVote(t *testing.T) {
 	r := newRepairRig(t, store.Version).grow()
 	old := r.save(1)
@@ -164,14 +166,14 @@ func TestOldCopyGrantsNoVote(t *testing.T) {
 	r.restore(1, old)
 	r.Start(2)
 	if index, term := r.Store(2).Applied(); r.Node(2).AskVote(r.Peer(1), index, term) {
-		t.Fatal("the old copy votes for a node that lacks a message")
+		t.Fatal("the node with outdated data voted for a node that lacks a message")
 	}
 	r.awaitLog("old copy", 1, 2)
 	r.Stop(2)
 	r.Stop(1)
 	r.Start(1)
 	if err := r.Node(1).Ready(); !errors.Is(err, cluster.ErrOutdated) {
-		t.Errorf("ready after a restart: %v, want ErrOutdated", err)
+		t.Errorf("Ready after a restart = %v, want ErrOutdated", err)
 	}
 	r.Start(2)
 	r.Start(0)
@@ -198,7 +200,7 @@ func TestCopyOfALoneFounderStops(t *testing.T) {
 	old := r.save(0)
 	r.grow().awaitSeenBy(1, "n1")
 	r.restore(0, old)
-	r.Eventually("the copy to stop", func() bool { return errors.Is(r.Fatal(0), cluster.ErrOutdated) })
+	r.Eventually("the node with outdated data to stop", func() bool { return errors.Is(r.Fatal(0), cluster.ErrOutdated) })
 }
 
 func TestCopyBesideTheOriginalIsRefused(t *testing.T) {
@@ -206,7 +208,7 @@ func TestCopyBesideTheOriginalIsRefused(t *testing.T) {
 	r.restore(r.Add(), r.save(2))
 	err := r.Node(0).Join(timeoutContext(t), "n3", r.Peer(3).Addr)
 	if !errors.Is(err, cluster.ErrRefused) || !strings.Contains(err.Error(), "still runs at "+r.Peer(2).Addr) {
-		t.Fatalf("join: %v, want a refusal that names the original", err)
+		t.Fatalf("Join = %v, want a refusal that contains the address of the original node", err)
 	}
 	r.awaitLog("two nodes have the same node_id", 2, 3)
 }
@@ -219,7 +221,7 @@ func TestOriginalIsCutOffAfterAMove(t *testing.T) {
 	r.join("n3", 3)
 	r.hasAll(3)
 	r.Start(2)
-	r.Eventually("the original to be cut off", func() bool { return errors.Is(r.Node(2).Ready(), cluster.ErrOutdated) })
+	r.Eventually("the original node to report ErrOutdated", func() bool { return errors.Is(r.Node(2).Ready(), cluster.ErrOutdated) })
 	r.awaitLog("second node", 0, 2)
 	r.Stop(2)
 	r.hasAll(3)

@@ -9,8 +9,8 @@ import (
 	"smppbridge/store"
 )
 
-// Accept, Report and Delivered commands are answered before the store commits them. Other
-// commands wait for the commit, because their proposers read the store next.
+// Accept, Report and Delivered commands return before the store commits them. Other commands
+// wait for the commit, because their callers read the store afterwards.
 func TestWhoWaitsForTheCommit(t *testing.T) {
 	tests := []struct {
 		result store.Result
@@ -38,7 +38,7 @@ func TestWhoWaitsForTheCommit(t *testing.T) {
 			t.Errorf("%s: unexpected outcome: waits for the commit = %v, answered = %v", name, waits, p.told.Load())
 		}
 		if q.decided(&raft.Log{Data: []byte("a command")}, test.result) {
-			t.Errorf("%s: another node's proposer waits for this node's commit", name)
+			t.Errorf("%s: decided = true for another node's entry, want false", name)
 		}
 	}
 }

@@ -8,8 +8,8 @@ import (
 	"smppbridge/cluster"
 )
 
-// The leader reaches the other nodes, but they report a later term. Its state may be outdated,
-// so Sync must not succeed on the leader or on its followers.
+// The leader can reach the other nodes, but they report a later term. The leader's state may
+// therefore be outdated. Sync must fail on the leader and on its followers.
 func TestDeposedLeaderAnswersNoReads(t *testing.T) {
 	t.Parallel()
 	c := startWithLeader(t, func(cfg *cluster.Config) { firstLeads(cfg); cfg.EnqueueTimeout = shortTimeout })
@@ -24,7 +24,7 @@ func TestDeposedLeaderAnswersNoReads(t *testing.T) {
 		ctx, cancel := context.WithTimeout(context.Background(), shortTimeout)
 		defer cancel()
 		if err := c.Node(i).Sync(ctx); !errors.Is(err, context.DeadlineExceeded) {
-			t.Errorf("sync on n%d with a deposed leader: %v, want a timeout", i+1, err)
+			t.Errorf("Sync on n%d while the leader's term is outdated = %v, want a timeout", i+1, err)
 		}
 	}
 	c.Eventually("the leader to report lost contact", func() bool { return !c.Node(leader).InTouch() })
@@ -34,7 +34,7 @@ func TestDeposedLeaderAnswersNoReads(t *testing.T) {
 	}
 }
 
-// A heartbeat must not change a node's term or role, or a leader could append entries in
+// A heartbeat must not change a node's term or role. Otherwise a leader could append entries in
 // another leader's term. Followers still accept heartbeats of their own term.
 func TestHeartbeatDeposesNobody(t *testing.T) {
 	t.Parallel()

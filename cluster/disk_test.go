@@ -107,10 +107,11 @@ func TestSnapshotThatDoesNotFit(t *testing.T) {
 	l.stop(t, c.Store(0), c.Store(1))
 }
 
-// A leader with a nearly full disk hands over to a node with space. A transfer back is refused.
+// A leader with a nearly full disk hands leadership over to a node with free space. A request
+// to make the first node leader again is refused.
 func TestLowDiskHandsOver(t *testing.T) {
 	t.Parallel()
-	const low = 90 << 20 // leaves space for the writes until the next disk check
+	const low = 90 << 20 // the disk must not fill up completely between two checks
 	small := onDisk("n1", smallDisk(t, 96<<20), low)
 	c := startWithLeader(t, func(cfg *cluster.Config) { stableLeader(cfg); small(cfg) })
 	l := startLoad(t, 8, 32<<10, c.Node(0), c.Node(1), c.Node(2)) // large messages fill the disk with few syncs
@@ -127,7 +128,7 @@ func TestLowDiskHandsOver(t *testing.T) {
 		if !errors.Is(err, cluster.ErrRefused) {
 			t.Fatal("transfer back to n1: want ErrRefused, got", err)
 		}
-		return strings.Contains(err.Error(), "disk") // retry if n1 was refused only for answering too slowly
+		return strings.Contains(err.Error(), "disk") // another reason, such as a slow answer from n1, causes a retry
 	})
 	c.Agree()
 	l.stop(t, c.Store(0), c.Store(1), c.Store(2))

@@ -5,7 +5,8 @@ import (
 	"time"
 )
 
-// Figures holds the metrics of a node. Counts and durations only grow, except for the gauges.
+// Figures holds the metrics of a node. A field marked "gauge" is a current value. The other
+// counts and durations are totals that never decrease.
 type Figures struct {
 	State       string // "leader", "candidate", "follower" or "shutdown"
 	Term        uint64
@@ -24,11 +25,11 @@ type Figures struct {
 	Waiting      int64 // gauge: number of proposals that are waiting for their result
 	WaitingBytes int64 // gauge
 	Proposed     uint64
-	Forwarded    uint64 // commands forwarded to the leader
-	Refused      uint64 // proposals refused before they reached Raft
-	Unknown      uint64 // proposals whose caller stopped waiting
+	Forwarded    uint64 // number of commands forwarded to the leader
+	Refused      uint64 // number of proposals refused before they reached Raft
+	Unknown      uint64 // number of proposals whose caller stopped waiting
 
-	Appends         uint64 // synced appends to the log
+	Appends         uint64 // number of synced appends to the log
 	AppendedEntries uint64
 	AppendedBytes   uint64
 	AppendTime      time.Duration
@@ -42,14 +43,14 @@ type Figures struct {
 	Members        int           // gauge: members in Raft's configuration
 	Voters         int           // gauge: members with a vote
 	Heard          int           // gauge: members that answered recently, including this node
-	ClockWrong     bool          // gauge: Node.ClockFault returns an error
+	ClockWrong     bool          // gauge: true if Node.ClockFault returns an error
 	ClockOffset    time.Duration // gauge: how far this node's clock is ahead of the other voters' clocks
-	Diverged       int64         // gauge, leader only: members whose state differed at the last comparison
+	Diverged       int64         // gauge: number of members whose state differed at the leader's last comparison
 	Undecided      uint64        // number of state comparisons in which no majority had the same hash
 	Reaped         uint64        // number of times that the binds of an unreachable or removed node were deleted
 
-	SnapshotsSent     uint64 // snapshot transfers started
-	SnapshotsReceived uint64 // snapshots restored
+	SnapshotsSent     uint64 // number of snapshot transfers started
+	SnapshotsReceived uint64 // number of snapshots restored
 }
 
 // Figures returns the node's current metrics.

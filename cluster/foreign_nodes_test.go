@@ -38,16 +38,16 @@ func TestStrangersAreLeftOnceJoined(t *testing.T) {
 	ask := func() error { _, err := stranger.Ask(ctx, "n2", "greeting", nil); return err }
 	other.node.Answer("greeting", func(context.Context, string, []byte) ([]byte, error) { return nil, nil })
 	if err := ask(); err != nil {
-		t.Fatalf("before n2 belongs to a cluster: %v", err)
+		t.Fatalf("request to n2 before it joined a cluster: %v", err)
 	}
 	if err := s.node.Join(ctx, "n2", other.node.Addr()); err != nil {
 		t.Fatal(err)
 	}
-	// n2 would still answer if it kept the old connection.
-	eventually(t, "another cluster's connection to end", func() bool { return errors.Is(ask(), mesh.ErrForeign) })
-	eventually(t, "n2 to have its cluster's lineage", func() bool { return other.store.Lineage() == s.store.Lineage() })
+	// If n2 kept the old connection open, the request would still succeed.
+	eventually(t, "n2 to refuse the node of the other cluster", func() bool { return errors.Is(ask(), mesh.ErrForeign) })
+	eventually(t, "n2 to store the same Lineage value as n1", func() bool { return other.store.Lineage() == s.store.Lineage() })
 	if s.store.Lineage() == (store.Lineage{}) {
-		t.Error("the cluster has no lineage")
+		t.Error("Lineage is zero, want a random value")
 	}
 }
 

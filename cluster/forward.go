@@ -13,7 +13,7 @@ import (
 	"smppbridge/store"
 )
 
-// subjectPropose is the subject of requests that forward a command to the leader.
+// subjectPropose is the request type for forwarding a command to the leader.
 const subjectPropose = "propose"
 
 // errLeaderChanged cancels a request whose target is no longer the leader.
@@ -58,8 +58,8 @@ func (n *Node) forward(ctx context.Context, leader string, encoded []byte) (stor
 // answerPropose proposes a forwarded command. If this node is not the leader, it refuses the
 // command, and the sender looks for the leader again.
 //
-// The command is decoded first. An undecodable log entry would stop every node, even after a
-// restart.
+// answerPropose first checks that the command can be decoded. An undecodable log entry would
+// stop every node, even after a restart.
 func (n *Node) answerPropose(ctx context.Context, _ string, encoded []byte) ([]byte, error) {
 	_, cmd, err := store.Decode(encoded)
 	if err == nil && leaderOnly(cmd) {
@@ -226,7 +226,7 @@ func (l *knownLeader) set(id string) {
 	}
 }
 
-// whileLeads returns a context that ends when a node other than id is known to lead.
+// whileLeads returns a context that is cancelled when the given node is replaced as leader.
 func (l *knownLeader) whileLeads(ctx context.Context, id string) (context.Context, context.CancelFunc) {
 	ctx, cancel := context.WithCancelCause(ctx)
 	l.mu.Lock()
@@ -243,8 +243,8 @@ func (l *knownLeader) whileLeads(ctx context.Context, id string) (context.Contex
 	}
 }
 
-// watchLeaders keeps n.known up to date until stop is closed. It reads the current leader after
-// each notification from Raft, so notifications can safely be merged.
+// watchLeaders keeps n.known up to date until stop is closed. Raft drops a notification if
+// another is still pending. This is harmless, because the loop always reads the current leader.
 func (n *Node) watchLeaders(stop <-chan struct{}) {
 	notices := make(chan raft.Observation, 1)
 	o := raft.NewObserver(notices, false, func(o *raft.Observation) bool {

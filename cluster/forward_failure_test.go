@@ -42,7 +42,7 @@ type breakingConn struct {
 	way *connBreaker
 }
 
-// Write implements net.Conn. A forwarded command begins with its subject.
+// Write implements net.Conn. It recognizes a forwarded command by the request type "propose".
 func (c breakingConn) Write(p []byte) (int, error) {
 	n, err := c.Conn.Write(p)
 	if err == nil && strings.HasPrefix(string(p), "\x07propose") && c.way.armed.CompareAndSwap(true, false) {
@@ -53,8 +53,9 @@ func (c breakingConn) Write(p []byte) (int, error) {
 	return n, err
 }
 
-// A failed write may still have reached the leader. If it counted as "not sent", the ESME would
-// get a refusal for an accepted message.
+// A forwarded command may reach the leader even if the write returns an error. Propose must
+// then report an unknown outcome. Otherwise the ESME would get a refusal for an accepted
+// message.
 func TestForwardThatFailedMayHaveHappened(t *testing.T) {
 	t.Parallel()
 	var ways [3]connBreaker
@@ -78,12 +79,12 @@ func TestForwardThatFailedMayHaveHappened(t *testing.T) {
 	way.armed.Store(true)
 	_, err := c.Node(follower).Propose(context.Background(), acceptCommand("x", 2, "forwarded"))
 	if err == nil || errors.Is(err, store.ErrNotProposed) {
-		t.Errorf("propose: %v, want an unknown outcome", err)
+		t.Errorf("Propose error = %v, want an error that does not wrap ErrNotProposed", err)
 	}
 	if !way.torn.Load() || !has("forwarded") {
 		t.Fatalf("test setup: connection broken = %t, command applied = %t; want both true", way.torn.Load(), has("forwarded"))
 	}
-	// A command that cannot be sent at all is certainly not proposed.
+	// If no connection can be opened, the command cannot have reached the leader.
 	if _, err := c.Node(follower).Propose(context.Background(), acceptCommand("x", 3, "not sent")); !errors.Is(err, store.ErrNotProposed) {
 		t.Errorf("propose while all dials fail: %v, want ErrNotProposed", err)
 	}

@@ -15,9 +15,9 @@ import (
 	"smppbridge/store"
 )
 
-// A proposerGroup proposes from two goroutines on each node, as a bridge does. It retries a command
-// with an unknown outcome until it has a result. It drops a command that certainly never
-// entered the log.
+// A proposerGroup proposes commands from two goroutines on each node, like a real bridge. If an
+// outcome is unknown, it retries the command until it gets a result. It does not retry a
+// command that is known not to be in the log.
 type proposerGroup struct {
 	t    *testing.T
 	c    *clustertest.Cluster
@@ -80,7 +80,7 @@ func (w *proposerGroup) note(i int, text string, res store.Result, err error) bo
 	switch {
 	case errors.Is(err, store.ErrNotProposed):
 		w.sure[i]++
-		w.refused[text] = !w.tried[text] // an earlier attempt may still succeed
+		w.refused[text] = !w.tried[text] // a refusal is final only if no earlier attempt had an unknown outcome
 		return w.refused[text]
 	case err != nil:
 		w.unknown[i]++
@@ -131,7 +131,7 @@ func (w *proposerGroup) end() {
 		for text, number := range w.acked {
 			m, _, err := w.c.Store(i).Lookup(number)
 			if err != nil || m.Text != text {
-				w.t.Errorf("n%d: text = %q, error = %v for message %v; want %q", i+1, m.Text, err, number, text)
+				w.t.Errorf("n%d: Lookup returned text %q and error %v for message %v, want text %q", i+1, m.Text, err, number, text)
 			}
 		}
 	}
@@ -149,9 +149,9 @@ func TestProposeOnEveryNode(t *testing.T) {
 	}
 	for i := range 3 {
 		if f := c.Node(i).Figures(); (f.Forwarded > 0) != (i != leader) {
-			t.Errorf("n%d: %+v", i+1, f)
+			t.Errorf("n%d: figures = %+v, want Forwarded > 0 only on followers", i+1, f)
 		}
-		c.Eventually("no proposals to be pending", func() bool { // the count drops slightly after the answers, and includes the leader's own commands
+		c.Eventually("no proposals to be pending", func() bool { // the count includes the leader's own commands, and decreases shortly after Propose returns
 			f := c.Node(i).Figures()
 			return f.Waiting == 0 && f.WaitingBytes == 0
 		})
@@ -167,7 +167,8 @@ func TestProposeOnEveryNode(t *testing.T) {
 }
 
 // The leader loses packets in one or both directions, or its connections are reset. The other
-// nodes continue, and no proposal hangs. After healing, no message is lost or duplicated.
+// nodes continue, and no proposal hangs. After the network is restored, no message is missing
+// or duplicated.
 func TestLeaderCutOff(t *testing.T) {
 	t.Parallel()
 	for _, tt := range []struct {
@@ -224,9 +225,8 @@ func TestFollowerCutOff(t *testing.T) {
 	w.end()
 }
 
-// The leader crashes repeatedly while all nodes propose. Proposals on the crashed node are not
-// retried, so only the acknowledged ones must be stored. The test mostly waits for elections,
-// so it runs two clusters in parallel.
+// The leader crashes repeatedly while all nodes propose commands. Every acknowledged command
+// must be stored. The test mostly waits for elections, so it runs two clusters in parallel.
 func TestLeaderKilledUnderLoad(t *testing.T) {
 	t.Parallel()
 	rounds := 10
@@ -279,13 +279,13 @@ func TestLeadersOwnCommandsStay(t *testing.T) {
 	for i := range 3 {
 		_, err := c.Node(i).Propose(context.Background(), &store.Mark{})
 		if !errors.Is(err, store.ErrNotProposed) || !errors.Is(err, cluster.ErrVersion) {
-			t.Errorf("a command of cluster version 2 on n%d: %v, want ErrNotProposed and ErrVersion", i+1, err)
+			t.Errorf("n%d: Propose of a command that needs cluster version 2 = %v, want ErrNotProposed and ErrVersion", i+1, err)
 		}
 	}
 }
 
-// Without a leader, a proposal waits for EnqueueTimeout. A retry succeeds once there is a
-// leader.
+// Without a leader, a proposal fails after EnqueueTimeout. A retry succeeds after a leader has
+// been elected.
 func TestProposeWaitsForALeader(t *testing.T) {
 	t.Parallel()
 	c := clustertest.New(t, 3, func(cfg *cluster.Config) { cfg.EnqueueTimeout = 400 * time.Millisecond })
@@ -294,7 +294,7 @@ func TestProposeWaitsForALeader(t *testing.T) {
 	c.Crash(leader)
 	c.Crash((leader + 2) % 3)
 	node := c.Node(alone)
-	c.Eventually("no leader known", func() bool { return node.LeaderID() == "" && !node.IsLeader() })
+	c.Eventually("the node to notice that there is no leader", func() bool { return node.LeaderID() == "" && !node.IsLeader() })
 	begin := time.Now()
 	_, err := node.Propose(context.Background(), acceptCommand("x", 1, "one"))
 	if !errors.Is(err, store.ErrNotProposed) || !errors.Is(err, cluster.ErrNotLeader) {
@@ -306,7 +306,7 @@ func TestProposeWaitsForALeader(t *testing.T) {
 	ctx, cancel := context.WithTimeout(context.Background(), 50*time.Millisecond)
 	defer cancel()
 	if _, err := node.Propose(ctx, acceptCommand("x", 1, "one")); !errors.Is(err, store.ErrNotProposed) {
-		t.Errorf("propose until a deadline: %v, want ErrNotProposed", err)
+		t.Errorf("Propose with a short deadline = %v, want ErrNotProposed", err)
 	}
 	c.Start(leader)
 	number(t, c.ProposeOn(alone, acceptCommand("x", 1, "one")))

@@ -24,21 +24,22 @@ type fsm struct {
 
 	keepLog func() // makes the log ignore Raft's next request to empty it
 
-	// synced waits until the log is on this node's disk up to index. It returns an error if a
-	// write has failed.
+	// synced waits until all log entries up to the given index are on this node's disk. It
+	// returns an error if a write has failed.
 	synced func(index uint64) error
 
 	// decided is called with each result before the commit. It returns true if a proposer waits for the commit.
 	decided func(l *raft.Log, r store.Result) (awaited bool)
 
-	// fileMu serializes commit and install, so that a slow install does not count as a hanging commit.
+	// fileMu serializes the methods commit and install. The time spent waiting for fileMu does
+	// not count as commit time.
 	fileMu      sync.Mutex
-	commitBegan atomic.Pointer[time.Time] // start of the running commit, or nil
+	commitBegan atomic.Pointer[time.Time] // time at which the running commit began, or nil
 
 	staged    chan struct{}             // capacity 1; tells commitLoop about uncommitted changes
 	size      atomic.Int64              // total size of the commands applied since the last commit
 	pending   atomic.Int64              // number of entries applied since the last commit
-	committed atomic.Pointer[time.Time] // end of the last commit, or nil
+	committed atomic.Pointer[time.Time] // time at which the last commit ended, or nil
 	progress  progress
 	commits   atomic.Uint64
 	entries   atomic.Uint64
@@ -189,13 +190,13 @@ func (f *fsm) Restore(rc io.ReadCloser) error {
 	}
 	want := received.meta
 	if index, _ := f.store.Applied(); want.Index <= index {
-		return fmt.Errorf("restore snapshot %d over %d: %w", want.Index, index, errOldSnapshot)
+		return fmt.Errorf("restore snapshot %d while the applied index is %d: %w", want.Index, index, errOldSnapshot)
 	}
 	if err := f.install(received); err != nil {
 		return f.fault.Fail(fmt.Errorf("restore snapshot %d: %w", want.Index, err))
 	}
 	if index, term := f.store.Applied(); index != want.Index || term != want.Term {
-		return f.fault.Fail(fmt.Errorf("restored snapshot %d of term %d holds %d of term %d", want.Index, want.Term, index, term))
+		return f.fault.Fail(fmt.Errorf("the restored snapshot should end at index %d, term %d, but ends at index %d, term %d", want.Index, want.Term, index, term))
 	}
 	f.progress.wake()
 	f.restores.Add(1)
@@ -203,14 +204,14 @@ func (f *fsm) Restore(rc io.ReadCloser) error {
 }
 
 // confirm accepts a snapshot that equals the current state file. The leader resends a snapshot
-// if this node installed it but crashed before answering. If confirm refused it, the leader
-// would resend it forever.
+// if this node installed it but crashed before answering. If confirm returned an error, the
+// leader would resend the snapshot forever.
 //
-// Raft normally empties the log after a snapshot. Here the log matches the state file, so
-// confirm keeps it.
+// Raft normally empties the log after a snapshot. Here the log matches the state file, so the
+// log is kept.
 func (f *fsm) confirm(meta *raft.SnapshotMeta) error {
 	if index, term := f.store.Applied(); index != meta.Index || term != meta.Term {
-		return fmt.Errorf("restore snapshot %d over %d: %w", meta.Index, index, errOldSnapshot)
+		return fmt.Errorf("restore snapshot %d while the applied index is %d: %w", meta.Index, index, errOldSnapshot)
 	}
 	f.keepLog()
 	return nil

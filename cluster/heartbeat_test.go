@@ -17,12 +17,12 @@ func TestHeartbeatsChangeNothing(t *testing.T) {
 		beat    uint64
 		handled bool
 	}{
-		{"to a follower", 3, true, 3, true},
-		{"to a follower of a later term", 3, true, 2, true},
-		{"to a follower of an earlier term", 3, true, 4, false},
-		{"to a leader of an earlier term", 3, false, 4, false},
-		{"to a candidate of the term", 3, false, 3, false},
-		{"to a node that is starting", 0, false, 3, false},
+		{"follower has the same term", 3, true, 3, true},
+		{"follower has a later term", 3, true, 2, true},
+		{"follower has an earlier term", 3, true, 4, false},
+		{"leader has an earlier term", 3, false, 4, false},
+		{"candidate has the same term", 3, false, 3, false},
+		{"node is starting", 0, false, 3, false},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {

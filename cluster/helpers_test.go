@@ -18,8 +18,9 @@ import (
 
 // TestMain runs the tests, or acts as a test's child process.
 //
-// A test that starts a process must not call t.Parallel. Between fork and exec, the child holds
-// the directory locks and ports of all running tests.
+// A test that starts a process must not call t.Parallel. Between fork and exec, the child
+// inherits the directory locks and ports of all running tests. Those tests could then fail to
+// restart their nodes.
 func TestMain(m *testing.M) {
 	if dir := os.Getenv(childDir); dir != "" {
 		os.Exit(child(dir, os.Stdin, os.Stdout))
@@ -141,8 +142,8 @@ func (s *testNode) stop() {
 	}
 }
 
-// accept proposes one message and waits until it is stored. The sequence number seq goes into
-// the command's token, which the store uses to detect retries. It returns the message number.
+// accept proposes one message, waits until it is stored, and returns the message number. The
+// store uses the sequence number seq to detect retries.
 func (s *testNode) accept(seq uint64, text string) store.Number {
 	s.t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), waitTimeout)
@@ -157,7 +158,7 @@ func (s *testNode) accept(seq uint64, text string) store.Number {
 	return got
 }
 
-// accepts proposes one message for each token in [from, to].
+// accepts proposes one message for each sequence number in [from, to].
 func (s *testNode) accepts(from, to uint64) {
 	s.t.Helper()
 	for seq := from; seq <= to; seq++ {
@@ -165,13 +166,13 @@ func (s *testNode) accepts(from, to uint64) {
 	}
 }
 
-// check verifies that the store has exactly one message for each token in [from, to].
+// check verifies that the store has exactly one message for each sequence number in [from, to].
 func (s *testNode) check(from, to uint64) {
 	s.t.Helper()
 	found := count(s.t, s.store)
 	for seq := from; seq <= to; seq++ {
 		if got := found[text(seq)]; got != 1 {
-			s.t.Errorf("the message of token %d is in the store %d times, want once", seq, got)
+			s.t.Errorf("the message with sequence number %d is stored %d times, want once", seq, got)
 		}
 	}
 }

@@ -21,8 +21,8 @@ import (
 	"smppbridge/store"
 )
 
-// These environment variables turn the test binary into a node that dies at a crash point while
-// it installs a snapshot.
+// If these environment variables are set, the test binary runs a node. The node kills itself at
+// a chosen step while it installs a snapshot.
 const (
 	installDir  = "SMPPBRIDGE_CLUSTER_TEST_INSTALL"
 	installAddr = "SMPPBRIDGE_CLUSTER_TEST_INSTALL_ADDR"
@@ -166,10 +166,10 @@ func (p *nodePair) join() {
 	})
 }
 
-// votes waits until the second node has caught up and has a vote.
+// votes waits until the second node has caught up and has become a voter.
 func (p *nodePair) votes() {
 	p.t.Helper()
-	eventually(p.t, "the second node to have a vote", func() bool {
+	eventually(p.t, "the second node to become a voter", func() bool {
 		for _, m := range p.node.Members() {
 			if m.ID == "n2" && m.Voter {
 				return true
@@ -216,7 +216,7 @@ func TestKilledAtEachStepOfInstall(t *testing.T) {
 			p.agree()
 			p.lead()
 			if got := errors.Join(append(p.faults(), p.other.faults()...)...); got != nil {
-				t.Errorf("faults: %v", got)
+				t.Errorf("fatal errors = %v, want none", got)
 			}
 		})
 	}
@@ -253,8 +253,8 @@ func (p *nodePair) dieAt(at string) {
 	}
 }
 
-// checkInstalled checks that the snapshot is installed only if the crash point comes after the
-// rename.
+// checkInstalled checks the state file after the crash. The snapshot must be installed if the
+// received file was renamed before the crash, and not otherwise.
 func checkInstalled(t *testing.T, p *nodePair, at string) {
 	t.Helper()
 	p.other.openStore()

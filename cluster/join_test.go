@@ -11,9 +11,9 @@ import (
 	"smppbridge/store"
 )
 
-// A node that was bootstrapped with a copied configuration has the same cluster_id but a
-// separate log. It holds different messages under the same numbers. So it must not join, even
-// if it is not a leader at the moment.
+// Two nodes are bootstrapped separately with the same cluster_id. They store different messages
+// under the same message numbers. So one node must not join the other, even if it is not a
+// leader at the moment.
 func TestFounderIsNotJoined(t *testing.T) {
 	t.Parallel()
 	for _, leads := range []bool{true, false} {
@@ -59,6 +59,6 @@ func TestNobodyIsPromotedDuringAChange(t *testing.T) {
 		t.Errorf("promote during a membership change: error = %v, voter = %t; want nil and false", err, votes())
 	}
 	<-n.changing
-	_ = n.promote(ctx, n.lead.current()) // never committed, because the second voter does not exist
+	_ = n.promote(ctx, n.lead.current()) // this change is never committed, because n2 does not exist
 	eventually(t, "n2 to become a voter after the change", votes)
 }

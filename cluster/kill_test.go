@@ -25,9 +25,8 @@ const childDir = "SMPPBRIDGE_CLUSTER_TEST_CHILD"
 // killRounds is the number of kills. The first rounds kill the node during startup.
 const killRounds = 36
 
-// child runs a node in dir and proposes messages from two goroutines, like the bridge's
-// batcher. It reads the first sequence number from its input, and prints each acknowledged
-// sequence number.
+// child runs a node in dir and proposes messages from two goroutines. It reads the first
+// sequence number from its input, and prints each acknowledged sequence number.
 func child(dir string, in io.Reader, out io.Writer) int {
 	if err := runChild(dir, in, out); err != nil {
 		fmt.Fprintln(os.Stderr, err)
@@ -52,7 +51,7 @@ func runChild(dir string, in io.Reader, out io.Writer) error {
 	}
 	n, err := Start(Config{
 		NodeID: "n1", Dir: filepath.Join(dir, "raft"), Addr: "127.0.0.1:0", Bootstrap: true,
-		SegmentBytes: 64 << 10, MaxLogBytes: 256 << 10, // a small log, so that some kills interrupt the deletion of old entries
+		SegmentBytes: 64 << 10, MaxLogBytes: 256 << 10, // with a small log, some kills interrupt the deletion of old entries
 		Fatal: func(err error) { fatal <- err },
 	}, st)
 	if err != nil {
@@ -142,16 +141,16 @@ func paddedText(seq uint64) string {
 	return text(seq) + strings.Repeat(" and its padding", int(seq%40))
 }
 
-// A killPlan describes one run of a child: its first token, the number of acknowledgements to wait
-// for, and the delay before the kill.
+// A killPlan describes one run of the child process. It holds the first sequence number, the
+// number of acknowledgements to wait for, and the delay before the kill.
 type killPlan struct {
 	first uint64
 	acks  int
 	after time.Duration
 }
 
-// killOnce runs a child process and kills it. It returns the highest seq that the child may
-// have proposed.
+// killOnce runs a child process and kills it. It returns the highest sequence number that the
+// child may have proposed.
 func killOnce(t *testing.T, dir string, how killPlan, acked map[uint64]bool) uint64 {
 	t.Helper()
 	cmd := exec.Command(os.Args[0], "-test.run=^$")
@@ -195,15 +194,15 @@ func killOnce(t *testing.T, dir string, how killPlan, acked map[uint64]bool) uin
 	return last + 4
 }
 
-// checkAll verifies that the store has exactly one message for each token up to last, and no
-// other messages.
+// checkAll verifies that the store has exactly one message for each sequence number in [1,
+// last], and no other messages.
 func checkAll(t *testing.T, s *testNode, last uint64) {
 	t.Helper()
 	found := count(t, s.store)
 	sum := 0
 	for seq := uint64(1); seq <= last; seq++ {
 		if got := found[paddedText(seq)]; got != 1 {
-			t.Errorf("the message of token %d is in the store %d times, want once", seq, got)
+			t.Errorf("the message with sequence number %d is stored %d times, want once", seq, got)
 		}
 	}
 	for _, n := range found {

@@ -47,9 +47,9 @@ func (n *Node) runLeaderTasks(r *leaderTerm) {
 	}
 }
 
-// promote turns members that have caught up into voters. It skips lagging and unreachable
-// members, which would make a majority harder to reach. It does nothing during a membership
-// change, because it could add back a node that is being removed.
+// promote makes each member a voter after it has caught up. A lagging or unreachable voter
+// would make a majority harder to reach. promote does nothing during a membership change,
+// because it could add back a node that is being removed.
 func (n *Node) promote(ctx context.Context, _ *leaderTerm) error {
 	select {
 	case n.changing <- struct{}{}:

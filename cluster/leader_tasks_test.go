@@ -40,7 +40,7 @@ func TestRollingUpgrade(t *testing.T) {
 			t.Fatalf("cluster version = %d with %d upgraded nodes, want 1", v, i)
 		}
 		if _, err := c.Node(c.Leader()).Propose(timeoutContext(t), down); !errors.Is(err, store.ErrVersion) || !errors.Is(err, store.ErrNotProposed) {
-			t.Fatalf("propose a command of version 2: %v, want ErrVersion and ErrNotProposed", err)
+			t.Fatalf("Propose of a command that needs cluster version 2 = %v, want ErrVersion and ErrNotProposed", err)
 		}
 		c.Stop(i)
 		versions[i].Store(2)
@@ -56,7 +56,7 @@ func TestRollingUpgrade(t *testing.T) {
 	c.Propose(down)
 	// A node with the old version can no longer join.
 	if i := c.Add(); i != 3 {
-		t.Fatal(i)
+		t.Fatalf("index of the new node = %d, want 3", i)
 	}
 	err := c.Node(0).Join(timeoutContext(t), "n4", c.Peer(3).Addr)
 	if !errors.Is(err, cluster.ErrRefused) || !strings.Contains(err.Error(), "version") {
@@ -83,8 +83,8 @@ func awaitPolls(t *testing.T, c *clustertest.Cluster) {
 	}
 }
 
-// inSync waits until the node's store shows all committed commands. Finding a message is not
-// enough, because Lookup can see a commit before the state's clock is updated.
+// inSync waits until the node's store shows all committed commands. Waiting for Lookup to find
+// a message is not enough, because Store.Clock is updated slightly later.
 func inSync(t *testing.T, node *cluster.Node) {
 	t.Helper()
 	if err := node.Sync(timeoutContext(t)); err != nil {
@@ -92,7 +92,8 @@ func inSync(t *testing.T, node *cluster.Node) {
 	}
 }
 
-// A timestamp that is an hour ahead would keep the state's clock wrong for an hour.
+// A new leader with a wrong clock hands over before it writes a timestamp. Timestamps never
+// decrease, so one timestamp that is an hour ahead would affect the whole next hour.
 func TestLeaderOfAWrongClockHandsOverBeforeItStamps(t *testing.T) {
 	t.Parallel()
 	for _, off := range []time.Duration{time.Hour, -time.Hour} {
@@ -117,7 +118,7 @@ func TestLeaderOfAWrongClockHandsOverBeforeItStamps(t *testing.T) {
 					t.Errorf("node %d holds %d messages, want 1", i, n)
 				}
 				if d := time.UnixMilli(c.Store(i).Clock()).Sub(begin); d.Abs() > time.Minute {
-					t.Errorf("the state's clock is off by %v", d)
+					t.Errorf("Store.Clock is wrong by %v", d)
 				}
 			}
 			clustertest.Eventually(t, "ClockOffset to show the skew", func() bool {
@@ -156,7 +157,7 @@ func TestLeaderWhoseClockLeapsHandsOver(t *testing.T) {
 	for i := range 3 {
 		inSync(t, c.Node(i))
 		if d := time.Until(time.UnixMilli(c.Store(i).Clock())); d.Abs() > time.Minute {
-			t.Errorf("the state's clock on node %d is off by %v", i, d)
+			t.Errorf("Store.Clock on node %d is wrong by %v", i, d)
 		}
 	}
 	off[old].Store(0)
@@ -194,7 +195,7 @@ func TestBindsOfTheRemovedGoAtOnce(t *testing.T) {
 	t.Parallel()
 	c := startWithLeader(t, func(cfg *cluster.Config) {
 		stableLeader(cfg)
-		cfg.ReapAfter = waitTimeout // only Remove can delete the binds this early
+		cfg.ReapAfter = waitTimeout // with this long delay, only Remove can delete the binds
 	})
 	leader := c.Leader()
 	awaitVersion(t, c.Store(leader), store.Version)
@@ -264,7 +265,7 @@ func TestDivergedNodeStops(t *testing.T) {
 	}
 }
 
-// The transfer fails because its target is down.
+// A leadership transfer fails because its target is down. The old leader must keep working.
 func TestFailedTransferLeavesAWorkingLeader(t *testing.T) {
 	t.Parallel()
 	c := startWithLeader(t, stableLeader)

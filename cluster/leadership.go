@@ -36,8 +36,8 @@ func (r *leaderTerm) awaitReady(ctx context.Context) error {
 	return ctx.Err()
 }
 
-// A leadership tracks whether this node is the leader. Raft sends each change in order and
-// blocks until it is received. So even a very short term is noticed.
+// The leadership type tracks whether this node is the leader. Raft sends each change in order
+// and blocks until it is received. So even a very short term is noticed.
 type leadership struct {
 	mu      sync.Mutex
 	term    *leaderTerm   // guarded by mu; nil if this node is not the leader
@@ -261,7 +261,7 @@ func (n *Node) retryStep(r *leaderTerm, step func(*leaderTerm) error) bool {
 }
 
 // barrier waits until the store has applied all commands of earlier leaders. The new leader
-// must know their timestamps, so that it does not issue earlier ones.
+// needs the last timestamp, because timestamps must not decrease.
 func (n *Node) barrier(r *leaderTerm) error {
 	if err := n.queue.do(r, func() raft.Future { return n.raft.Barrier(n.cfg.EnqueueTimeout) }); err != nil {
 		return err
@@ -269,16 +269,17 @@ func (n *Node) barrier(r *leaderTerm) error {
 	return n.fsm.commit()
 }
 
-// genesis gives the cluster an id if it has none. The id is replicated through the log, because
-// all members must send the same id to the SMS API as part of each OutId.
+// genesis gives the cluster an id if it has none. The id is part of the message reference
+// (OutId) in each call to the SMS API. All members must use the same id, so it is replicated
+// through the log.
 func (n *Node) genesis(r *leaderTerm) error {
 	if n.store.ClusterID() != "" {
 		return nil
 	}
 	id := n.cfg.ClusterID
 	if id == "" {
-		// A random id keeps late delivery reports for an earlier cluster from matching this
-		// cluster's messages.
+		// The id is random, so that late delivery reports for an earlier cluster cannot match
+		// this cluster's messages.
 		id = strings.ToLower(rand.Text()[:8])
 	}
 	if _, err := n.commit(r, &store.Genesis{ClusterID: id, Lineage: newLineage()}); err != nil {
@@ -288,8 +289,8 @@ func (n *Node) genesis(r *leaderTerm) error {
 	return nil
 }
 
-// commit proposes a leader-only command in the term r, even if the term is not ready yet. The
-// command is not forwarded, because it may be wrong in another term.
+// commit proposes a command in the term r, even if the term is not ready yet. The command is
+// never forwarded to another leader, because it may be outdated by then.
 func (n *Node) commit(r *leaderTerm, cmd store.Command) (store.Result, error) {
 	p := &proposal{encoded: store.Encode(0, cmd), term: r, done: make(chan struct{})}
 	if err := n.queue.add(p, false); err != nil {

@@ -6,8 +6,8 @@ import (
 	"testing"
 )
 
-// The Lead command marks an earlier leader's unfinished send attempts as uncertain. It must be
-// committed before the work function is called.
+// The store.Lead command records that the outcome of an earlier leader's unfinished API calls
+// is unknown. Node.Lead must commit this command before it calls the work function.
 func TestLeadCommitsLeadBeforeWork(t *testing.T) {
 	t.Parallel()
 	s := newTestNode(t, nil)

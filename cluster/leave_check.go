@@ -12,8 +12,8 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// subjectLeave is the subject of requests for permission to leave the cluster. An empty answer
-// means yes. Any other answer is the reason for the refusal.
+// subjectLeave is the request type that asks for permission to leave the cluster. An empty
+// answer means yes. Any other answer is the reason for the refusal.
 const subjectLeave = "leave"
 
 // CheckLeave returns nil if Leave would succeed now. It changes nothing, so a node can call it

@@ -9,7 +9,8 @@ import (
 	"smppbridge/store"
 )
 
-// judge compares the clients' results with the final state and with the models.
+// judge compares the clients' results with the stored messages. It also checks the results
+// against a sequential model of each rate limit.
 func (s *limitsRun) judge() {
 	s.t.Helper()
 	s.cluster.LeaderOf(0, 1, 2)
@@ -35,9 +36,9 @@ func (s *limitsRun) judge() {
 			}
 			history = append(history, r.operation())
 		}
-		s.t.Logf("%s: %d requests, %d units granted, %d refused; %d abandoned requests took effect", b.name, len(history), granted, refused, given)
+		s.t.Logf("%s: %d requests; %d messages allowed, %d refused; %d requests took effect after the client gave up", b.name, len(history), granted, refused, given)
 		if granted < 10 || refused < minRefused {
-			s.t.Errorf("limits of %q: %d units granted, %d refused: too few for a valid test", b.name, granted, refused)
+			s.t.Errorf("limits of %q: %d messages allowed and %d refused, which is too few for a valid test", b.name, granted, refused)
 		}
 		b.check(s.t, history)
 	}
@@ -61,8 +62,8 @@ func (s *limitsRun) found(st *store.Store) map[string][]store.Number {
 	return found
 }
 
-// settle fills in a request's outcome from the final state. It reports whether the request had
-// an effect or an answer.
+// settle looks up the outcome of a request in the store. It returns false if the request had no
+// effect and the client got no result.
 func (s *limitsRun) settle(r *request, st *store.Store, found map[string][]store.Number) bool {
 	s.t.Helper()
 	switch {
@@ -130,8 +131,8 @@ func (s *limitsRun) settleBegin(r *request, st *store.Store) bool {
 	return true
 }
 
-// operation converts a request for porcupine. An abandoned request may take effect at any later
-// time.
+// operation converts a request for the linearizability checker porcupine. If the client got no
+// result, the request may take effect at any later time.
 func (r *request) operation() porcupine.Operation {
 	op := porcupine.Operation{ClientId: r.lane, Input: r.budgetRequest, Output: r.answer, Call: int64(r.call), Return: int64(r.back)}
 	if r.outcome != told {

@@ -16,20 +16,22 @@ import (
 )
 
 // A budget is a set of rate limits and quotas that clients share. It is a simple model of how
-// the store enforces them. The limits count "units", which are messages or API calls.
+// the store enforces them. Each store.Charge describes one limit. The limits count "units",
+// which are messages or API calls.
 type budget struct {
 	name    string
 	charges []store.Charge
 }
 
-// A budgetRequest is a client's request to a budget. It was applied while the state's clock was in
-// [from, until].
+// A budgetRequest is a client's request to a budget. The timestamp of its log entry lies in the
+// interval [from, until].
 type budgetRequest struct {
-	end         bool // releases one unit instead of requesting units
+	end         bool // true if the request finishes a message, which releases one unit
 	from, until int64
 }
 
-// An answer holds the outcome of each unit, from the client's result or from the final state.
+// An answer holds the outcome of each requested unit. If the client got no result, the outcomes
+// are read from the store at the end of the test.
 type answer struct {
 	units []unit
 }
@@ -38,16 +40,16 @@ type answer struct {
 type unit struct {
 	number uint64
 	at     int64
-	limit  int // index of the charge that refused the unit; unknownLimit if the answer was lost
+	limit  int // index of the limit that refused the unit, or unknownLimit if the result was lost
 }
 
 const unknownLimit = -2
 
 // A ledger is the state of a budget. Each step works on a copy.
 type ledger struct {
-	now  int64   // lower bound of the state's clock
+	now  int64   // earliest possible timestamp of the next entry
 	last uint64  // highest number granted so far
-	made []int64 // when units were granted
+	made []int64 // times at which units were granted
 	open int     // number of units granted and not yet released
 }
 
@@ -95,16 +97,16 @@ func (b *budget) step(s *ledger, w budgetRequest, a answer) bool {
 	return true
 }
 
-// The "when" method returns the time of a log entry. If a unit was granted, the store has
-// recorded the time.
+// The "when" method returns the timestamp of a log entry. If a unit was granted, the store has
+// recorded the timestamp.
 //
-// Otherwise the method chooses the earliest possible time, which restricts later entries the
-// least. The store checks the limits in order. So at the chosen time, every limit before the
-// one that refused the unit must have capacity. Capacity only grows with time, so a binary
-// search finds that time.
+// Otherwise the timestamp is unknown. The method then chooses the earliest possible time,
+// because this leaves the most choices for later entries. The store checks the limits in order
+// and reports the first limit that is full. So all earlier limits must have had capacity at
+// that time. Capacity only grows with time, so a binary search finds the earliest such time.
 func (b *budget) when(s *ledger, w budgetRequest, a answer) int64 {
 	earliest := max(s.now, w.from)
-	first := 0 // index of the refusing charge
+	first := 0 // index of the limit that refused the request
 	for _, u := range a.units {
 		if u.number != 0 {
 			return u.at
@@ -122,7 +124,7 @@ func (b *budget) when(s *ledger, w budgetRequest, a answer) int64 {
 	}))
 }
 
-// full returns the index of the first charge that is at its limit, or -1 if there is none.
+// full returns the index of the first limit that has no capacity left, or -1 if there is none.
 func (b *budget) full(s *ledger) int {
 	for i, c := range b.charges {
 		for _, r := range c.Rules {
@@ -134,8 +136,8 @@ func (b *budget) full(s *ledger) int {
 	return -1
 }
 
-// hasRoom implements the documented rules of package store, using the list of all granted
-// units.
+// hasRoom reports whether the rule allows another unit. It follows the documentation of package
+// store, but computes the result from the list of all granted units.
 func hasRoom(r store.Rule, s *ledger) bool {
 	if r.Kind == store.RuleLevel {
 		return s.open < int(r.Limit)
@@ -203,7 +205,7 @@ func (b *budget) check(t *testing.T, history []porcupine.Operation) {
 	b.logUnplaced(t, longest, history)
 }
 
-// logUnplaced logs the requests that cannot follow the longest valid order.
+// logUnplaced logs the first requests that the checker could not fit into a valid order.
 func (b *budget) logUnplaced(t *testing.T, order, history []porcupine.Operation) {
 	t.Helper()
 	var s ledger
@@ -218,12 +220,12 @@ func (b *budget) logUnplaced(t *testing.T, order, history []porcupine.Operation)
 	slices.SortFunc(left, func(a, b porcupine.Operation) int { return cmp.Compare(a.Call, b.Call) })
 	t.Logf("state after the longest valid order: %+v; next requests:", s)
 	for _, op := range left[:min(len(left), 8)] {
-		t.Logf("lane %d, between %v and %v: %+v -> %+v", op.ClientId, time.Duration(op.Call), time.Duration(op.Return), op.Input, op.Output)
+		t.Logf("client %d, between %v and %v: %+v -> %+v", op.ClientId, time.Duration(op.Call), time.Duration(op.Return), op.Input, op.Output)
 	}
 }
 
-// budgets returns one budget for each kind of rule, one with all rules, and one for Begin
-// commands.
+// budgets returns one budget for each kind of rule. It adds a budget that combines all rules,
+// and a budget for API calls.
 func budgets() []*budget {
 	bucket := store.Rule{Kind: store.RuleBucket, Limit: 20, Burst: 6, Period: 1000}
 	window := store.Rule{Kind: store.RuleWindow, Limit: 12, Period: 1000, Offset: 300, Guard: 150}
@@ -247,7 +249,7 @@ func budgets() []*budget {
 // belong to accounts.
 const calls = "calls"
 
-// The model accepts valid histories and rejects invalid ones.
+// The model accepts valid sequences of requests and results, and rejects invalid sequences.
 func TestHistoriesOfLimits(t *testing.T) {
 	t.Parallel()
 	tests := []struct {
@@ -273,14 +275,14 @@ func TestHistoriesOfLimits(t *testing.T) {
 		{"granted after the rolling period", "rolling", "0-0 1 2 3 4 5 6 7 8 9 10 11 12/1099-1099 x/1100-1100 13", true},
 		{"granted within the rolling period", "rolling", "0-0 1 2 3 4 5 6 7 8 9 10 11 12/1099-1099 13", false},
 		{"places", "level", "0-0 1 2 3 4 5 6 7 8 9 10 11 12 13 14 15 x/0-0 end/0-0 16 x", true},
-		{"level exceeded", "level", "0-0 1 2 3 4 5 6 7 8 9 10 11 12 13 14 15/0-0 16", false},
-		{"level not lowered after an end", "level", "0-0 1 2 3 4 5 6 7 8 9 10 11 12 13 14 15/0-0 end/0-0 x", false},
-		{"the rate refuses first", "all", "0-0 1 2 3 4 5 6 x0", true},
+		{"too many unfinished messages", "level", "0-0 1 2 3 4 5 6 7 8 9 10 11 12 13 14 15/0-0 16", false},
+		{"refused although a message has finished", "level", "0-0 1 2 3 4 5 6 7 8 9 10 11 12 13 14 15/0-0 end/0-0 x", false},
+		{"the rate limit is checked first", "all", "0-0 1 2 3 4 5 6 x0", true},
 		{"the wrong limit refuses", "all", "0-0 1 2 3 4 5 6 x2", false},
 		{"the quota refuses", "all", "0-0 1 2 3 4 5 6/300-300 7 8 9 10 11 12/350-350 x1", true},
-		{"the quota refuses, at the last moment", "all", "0-0 1 2 3 4 5 6/300-300 7 8 9 10 11 12/300-350 x1/350-350 x1", true},
-		{"the quota refuses, before the rate has room", "all", "0-0 1 2 3 4 5 6/300-300 7 8 9 10 11 12/300-349 x1", false},
-		{"time passed when the quota refused", "all", "0-0 1 2 3 4 5 6/300-300 7 8 9 10 11 12/300-350 x1/350-350 x0", false},
+		{"refused by the quota at the end of the time range", "all", "0-0 1 2 3 4 5 6/300-300 7 8 9 10 11 12/300-350 x1/350-350 x1", true},
+		{"refused by the quota while the rate limit is still full", "all", "0-0 1 2 3 4 5 6/300-300 7 8 9 10 11 12/300-349 x1", false},
+		{"refused by the rate limit after it has refilled", "all", "0-0 1 2 3 4 5 6/300-300 7 8 9 10 11 12/300-350 x1/350-350 x0", false},
 	}
 	for _, tt := range tests {
 		for _, b := range budgets() {
@@ -294,9 +296,10 @@ func TestHistoriesOfLimits(t *testing.T) {
 	}
 }
 
-// script parses a list of requests. Each request has a time range and a list of units. A
-// granted unit is written as its number. A refused unit is "x", followed by the index of the
-// limit. Requests with the same non-empty time range are concurrent.
+// script parses a list of requests separated by "/". Each request has a time range and a list
+// of units. A granted unit is written as its number. A refused unit is "x", followed by the
+// index of the limit. Consecutive requests are concurrent if they have the same time range and
+// its length is not zero.
 func script(t *testing.T, text string) (history []porcupine.Operation) {
 	t.Helper()
 	calm := int64(0)

@@ -17,12 +17,13 @@ import (
 	"smppbridge/store"
 )
 
-// Clients on all nodes use the same rate limits and quotas during handovers, partitions and
-// crashes. There must be one order of all requests that explains their results. In that order,
-// each request takes effect once, between its start and its end.
+// Clients on all nodes share the same rate limits and quotas during handovers, partitions and
+// crashes. The results must be linearizable: executing the requests one by one, in some order,
+// must give the same results. In that order, each request takes effect once, between its start
+// and its end.
 //
-// Proposals with an unknown outcome are retried or abandoned. The final state shows the outcome
-// of the abandoned proposals.
+// If the outcome of a proposal is unknown, the client either retries or gives up. At the end,
+// the test reads the missing outcomes from the store.
 func TestLimitsAreLinearizable(t *testing.T) {
 	t.Parallel()
 	c := clustertest.New(t, 3, func(cfg *cluster.Config) {
@@ -55,8 +56,8 @@ type limitsRun struct {
 	budgets []*budget
 	handles [3]atomic.Pointer[nodeHandle] // nil while the node is down
 	began   time.Time
-	done    atomic.Int64 // requests whose outcome is known
-	doubts  atomic.Int64 // proposals whose outcome was unknown at first
+	done    atomic.Int64 // number of finished requests
+	doubts  atomic.Int64 // number of proposals whose outcome was unknown at first
 
 	mu       sync.Mutex
 	requests []*request // guarded by mu
@@ -135,10 +136,12 @@ func (s *limitsRun) disturb() {
 	}
 }
 
-// minRefused is the minimum number of refusals per budget for a meaningful test.
+// minRefused is the minimum number of refusals for each set of limits. With fewer refusals, the
+// test would prove little.
 const minRefused = 5
 
-// allRefused reports whether each budget has refused minRefused units.
+// allRefused reports whether each set of limits has refused at least minRefused messages or API
+// calls.
 func (s *limitsRun) allRefused() bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -153,7 +156,7 @@ func (s *limitsRun) allRefused() bool {
 	return !slices.ContainsFunc(s.budgets, func(b *budget) bool { return refused[b] < minRefused })
 }
 
-// progress waits until a number of further requests are done.
+// progress waits until the given number of additional requests have finished.
 func (s *limitsRun) progress(requests int64) {
 	s.t.Helper()
 	from := s.done.Load()
@@ -172,7 +175,7 @@ type lane struct {
 func (l *lane) run(ctx context.Context) {
 	l.open = make(map[*budget][]store.Number)
 	for ctx.Err() == nil {
-		b := l.budgets[l.rand.IntN(len(l.budgets)-1)] // the last budget is only for Begin commands
+		b := l.budgets[l.rand.IntN(len(l.budgets)-1)] // skip the last set of limits, which applies to API calls
 		open := l.open[b]
 		if n := len(open); n > 0 && l.rand.IntN(10) < 4 {
 			k := l.rand.IntN(n)
@@ -211,8 +214,8 @@ func (l *lane) note(r *request) {
 // errLost simulates an answer that never reached the client.
 var errLost = errors.New("the answer got lost")
 
-// propose retries cmd on random nodes until its outcome is known. It randomly loses some
-// answers and abandons some commands.
+// propose retries cmd on random nodes until its outcome is known. At random, it discards some
+// results and gives up on some commands.
 func (l *lane) propose(cmd store.Command) (store.Result, outcome) {
 	unknown := false
 	for {
@@ -341,7 +344,7 @@ func (l *lane) begin(n store.Number) {
 		default:
 			a := res.(*store.BeginResult).Attempts[0]
 			if !a.Members[0].Granted && a.Members[0].Limit < 0 {
-				l.t.Errorf("message %v was not granted, but no limit refused it", n)
+				l.t.Errorf("the send attempt of message %v was refused, but the result names no limit", n)
 			}
 			r.answer.units = []unit{{number: uint64(a.ID), limit: int(a.Members[0].Limit)}}
 		}

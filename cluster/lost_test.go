@@ -11,8 +11,9 @@ import (
 	"smppbridge/store"
 )
 
-// Two of three nodes are lost under load. The third is recovered with all acknowledged
-// messages. It refuses nodes with data from before the recovery, but empty nodes can join it.
+// Two of three nodes crash under load. Recover turns the third node into a new cluster that has
+// all acknowledged messages. This cluster refuses nodes with data from before the recovery, but
+// empty nodes can join it.
 func TestLostMajority(t *testing.T) {
 	t.Parallel()
 	c := clustertest.New(t, 3, fastPolling)
@@ -21,12 +22,12 @@ func TestLostMajority(t *testing.T) {
 	l.more(t, 50)
 	first, last := (leader+1)%3, (leader+2)%3
 	c.Crash(first)
-	l.more(t, 50) // the surviving node must now store every acknowledged message
+	l.more(t, 50) // with only two nodes running, both store every acknowledged message
 	c.Crash(leader)
 	c.Stop(last)
 	rep := recoverNode(t, c, last)
 	if rep.Epoch != 2 || len(rep.Members) != 3 {
-		t.Errorf("unexpected report %+v", rep)
+		t.Errorf("recovery report = %+v, want epoch 2 and 3 members", rep)
 	}
 	c.Start(last)
 	if got := c.Leader(); got != last {
@@ -45,7 +46,7 @@ func TestLostMajority(t *testing.T) {
 		t.Errorf("epoch of an old node = %d, want 1", e)
 	}
 	if err := c.Node(last).Join(timeoutContext(t), c.Peer(leader).ID, c.Peer(leader).Addr); err == nil {
-		t.Error("a node with data of the old epoch has joined")
+		t.Error("Join of a node with data from before the recovery succeeded, want an error")
 	}
 	c.Stop(leader)
 	c.Stop(first)
@@ -79,14 +80,14 @@ func TestSurvivorsRecoveredApart(t *testing.T) {
 	c.Agree()
 	lineage := c.Store(0).Lineage()
 	if lineage == (store.Lineage{}) || lineage != c.Store(1).Lineage() || lineage != c.Store(2).Lineage() {
-		t.Errorf("lineages %s, %s, %s", lineage, c.Store(1).Lineage(), c.Store(2).Lineage())
+		t.Errorf("Lineage of the three nodes = %s, %s and %s; want the same non-zero value", lineage, c.Store(1).Lineage(), c.Store(2).Lineage())
 	}
 	for i := range 3 {
 		c.Stop(i)
 	}
 	a, b := recoverNode(t, c, 0), recoverNode(t, c, 1)
 	if a.Epoch != b.Epoch || a.ClusterID != b.ClusterID || a.Lineage == b.Lineage || a.Lineage == lineage || b.Lineage == lineage {
-		t.Fatalf("reports = %+v and %+v, want equal epochs and ids but distinct new lineages", a, b)
+		t.Fatalf("recovery reports = %+v and %+v; want the same Epoch and ClusterID, and a new Lineage in each", a, b)
 	}
 	for i := range 3 { // the third node was not recovered
 		c.Start(i)
@@ -102,7 +103,7 @@ func TestSurvivorsRecoveredApart(t *testing.T) {
 		err := join(i, 1-i)
 		for _, part := range []string{"each was recovered by itself", "empty the data directory", a.Lineage.String(), b.Lineage.String()} {
 			if !errors.Is(err, cluster.ErrRefused) || !strings.Contains(err.Error(), part) || strings.Contains(err.Error(), "no answer") {
-				t.Errorf("node %d joins node %d: %v, want ErrRefused that says %q", i, 1-i, err, part)
+				t.Errorf("node %d: Join of node %d = %v, want ErrRefused containing %q", i, 1-i, err, part)
 			}
 		}
 		err = join(i, 2)

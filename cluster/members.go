@@ -32,9 +32,9 @@ type Member struct {
 	Voter   bool          `json:"voter"`
 	Leader  bool          `json:"leader"`
 	Heard   time.Duration `json:"heard"`   // time since the member last answered this node, or -1 if it never did
-	Applied uint64        `json:"applied"` // its applied index in that answer
-	Version uint64        `json:"version"` // highest cluster version that it supports
-	Clock   time.Duration `json:"clock"`   // how far its clock is ahead of this node's clock
+	Applied uint64        `json:"applied"` // applied index in the member's last answer
+	Version uint64        `json:"version"` // highest cluster version that the member supports
+	Clock   time.Duration `json:"clock"`   // how far the member's clock is ahead of this node's clock
 }
 
 // membership is the part of a Node that tracks the members and their clocks.
@@ -43,12 +43,12 @@ type membership struct {
 	clock *steadyClock
 
 	checked     *checkedClock
-	dateDiffers atomic.Bool // the date of an SMS API response differed from the wall clock
+	dateDiffers atomic.Bool // true if the date of an SMS API response differed from the wall clock
 
 	dataGuard *dataGuard // set when the log is open
 
-	left    atomic.Bool // Leave has succeeded
-	removed atomic.Bool // the leader reports that this node is not a member
+	left    atomic.Bool // true after Leave has succeeded
+	removed atomic.Bool // true if the leader reports that this node is not a member
 
 	changing chan struct{} // capacity 1; serializes membership changes
 
@@ -146,8 +146,9 @@ func (n *Node) Join(ctx context.Context, id, addr string) error {
 	return nil
 }
 
-// Remove removes a member and its binds. The member may be running or down. If it is the
-// leader, it hands leadership over first. A removed node may be joined again with its data.
+// Remove removes a member and the records of its SMPP binds. The member may be running or down.
+// If it is the leader, it hands leadership over first. A removed node can join again without
+// deleting its data.
 //
 // The last voter cannot be removed. A majority of the remaining voters must be reachable,
 // because Raft needs them to commit the change. So remove dead nodes first. If the majority is

@@ -191,7 +191,7 @@ func TestClusterGrowsAndReplacesUnderLoad(t *testing.T) {
 	l.more(t, 200)
 	for i := 1; i <= 2; i++ {
 		if got := c.Add(); got != i {
-			t.Fatal("index", got)
+			t.Fatal("Add returned the unexpected node index", got)
 		}
 		if err := first.Join(timeoutContext(t), c.Peer(i).ID, c.Peer(i).Addr); err != nil {
 			t.Fatal(err)
@@ -212,7 +212,7 @@ func TestClusterGrowsAndReplacesUnderLoad(t *testing.T) {
 		t.Fatal(err)
 	}
 	if got := c.Add(); got != 3 {
-		t.Fatal("index", got)
+		t.Fatal("Add returned the unexpected node index", got)
 	}
 	if err := c.Node(1).Join(timeoutContext(t), "n4", c.Peer(3).Addr); err != nil {
 		t.Fatal(err)
@@ -221,7 +221,7 @@ func TestClusterGrowsAndReplacesUnderLoad(t *testing.T) {
 	l.use(c.Node(0), c.Node(1), c.Node(3))
 	l.more(t, 100)
 
-	// After another crash, the majority depends on the replacement.
+	// After another crash, a majority is possible only with the new node n4.
 	leader := c.Leader()
 	other := 1 - min(leader, 1)
 	if leader == 3 {
@@ -266,7 +266,7 @@ func TestJoinRefuses(t *testing.T) {
 		t.Run(test.name, func(t *testing.T) {
 			err := c.Node(0).Join(timeoutContext(t), test.id, test.addr)
 			if !errors.Is(err, cluster.ErrRefused) || !strings.Contains(err.Error(), test.says) {
-				t.Errorf("join: %v, want ErrRefused that says %q", err, test.says)
+				t.Errorf("Join = %v, want ErrRefused containing %q", err, test.says)
 			}
 			if got := c.Node(0).Members(); len(got) != 1 || got[0].Addr != c.Peer(0).Addr {
 				t.Errorf("members = %+v, want only n1", got)
@@ -317,7 +317,7 @@ func TestRemoveRefuses(t *testing.T) {
 		}
 	}
 	if c.Leader() != leader {
-		t.Error("the last node does not lead")
+		t.Error("the only remaining node is not the leader")
 	}
 }
 
@@ -348,8 +348,8 @@ func TestRemovedNodeDoesNotDisturb(t *testing.T) {
 	clustertest.Eventually(t, "the node to know that it was removed", func() bool {
 		return errors.Is(c.Node(away).Ready(), cluster.ErrRemoved)
 	})
-	// The node is a candidate only briefly, so check its log. It never becomes a candidate if
-	// it has received the entry that removes it.
+	// The node is a candidate too briefly to observe, so check its log messages. If it has
+	// already received the entry that removes it, it skips the election.
 	clustertest.Eventually(t, "the node to start or skip an election", func() bool {
 		return log.has("entering candidate state") || log.has("not part of stable configuration")
 	})
@@ -370,7 +370,7 @@ func TestRemovedNodeDoesNotDisturb(t *testing.T) {
 	})
 }
 
-// Transfers lose no messages, duplicate none, and cause few extra elections.
+// Leadership transfers do not lose or duplicate messages, and they cause few extra elections.
 func TestTransferBackAndForth(t *testing.T) {
 	t.Parallel()
 	c := startWithLeader(t, stableLeader)
@@ -401,7 +401,8 @@ func TestTransferBackAndForth(t *testing.T) {
 	l.stop(t, c.Store(0), c.Store(1), c.Store(2))
 }
 
-// The leader keeps leading after the refusal.
+// A leadership transfer to a crashed or unknown node is refused, and the leader does not
+// change.
 func TestTransferToTheDeadIsRefused(t *testing.T) {
 	t.Parallel()
 	c := startWithLeader(t, stableLeader)
@@ -439,12 +440,13 @@ func TestStepDown(t *testing.T) {
 	}
 }
 
-// The followers get a new leader without waiting for a timeout.
+// When the leader shuts down, the followers get a new leader without waiting for the election
+// timeout.
 func TestShutdownHandsOver(t *testing.T) {
 	t.Parallel()
 	c := startWithLeader(t, firstLeads)
 	awaitHeard(t, c.Node(0))
-	c.Stop(0) // without a handover, the test would time out before an election
+	c.Stop(0) // the election timeout is very long, so only a handover can produce a new leader
 	number(t, c.Propose(acceptCommand("x", 1, "under the next leader")))
 }
 

@@ -41,10 +41,10 @@ func TestNodesAskEachOther(t *testing.T) {
 		for j := range 3 {
 			want := fmt.Sprintf("n%d heard %q of n%d", j+1, "hello", i+1)
 			if got, err := ask(i, j, "echo", "hello"); got != want || err != nil {
-				t.Errorf("n%d asked n%d: %q, %v, want %q", i+1, j+1, got, err, want)
+				t.Errorf("request from n%d to n%d: answer = %q, error = %v; want %q", i+1, j+1, got, err, want)
 			}
 			if _, err := ask(i, j, "refuse", ""); err == nil || !strings.Contains(err.Error(), "no such thing") {
-				t.Errorf("n%d asked n%d: %v, want the handler's error", i+1, j+1, err)
+				t.Errorf("request from n%d to n%d: error = %v, want the handler's error", i+1, j+1, err)
 			}
 			if _, err := ask(i, j, "nothing", ""); err == nil {
 				t.Errorf("request from n%d to n%d with an unknown subject succeeded", i+1, j+1)
@@ -98,7 +98,7 @@ func TestWhoAsksCanLeave(t *testing.T) {
 	}
 	select {
 	case <-began:
-		t.Error("more than 256 requests are answered at a time")
+		t.Error("more than 256 handlers ran concurrently")
 	default:
 	}
 	cancel()
@@ -140,7 +140,7 @@ func TestDeadPeerIsNoticed(t *testing.T) {
 	}
 	<-hold // the handler's context is cancelled, too
 	c.Heal()
-	c.Eventually("an answer again", func() bool {
+	c.Eventually("a request to succeed again", func() bool {
 		ctx, cancel := context.WithTimeout(context.Background(), time.Second)
 		defer cancel()
 		got, err := c.Node(0).Ask(ctx, "n2", "echo", []byte("x"))
@@ -148,7 +148,8 @@ func TestDeadPeerIsNoticed(t *testing.T) {
 	})
 }
 
-// One cluster is configured with the address of another cluster's n3.
+// By mistake, one cluster is configured with the address of a node in another cluster. Both
+// clusters must log a warning and keep their data separate.
 func TestTwoClustersStayTwo(t *testing.T) {
 	t.Parallel()
 	var logs, theirLogs nodeLog
@@ -178,8 +179,8 @@ func TestTwoClustersStayTwo(t *testing.T) {
 	ours.Start(1)
 	number(t, ours.Propose(acceptCommand("x", 2, "ours too")))
 	number(t, theirs.Propose(acceptCommand("x", 2, "theirs too")))
-	ours.Eventually("a warning in our log", func() bool { return logs.has("of another cluster than") && logs.has("of cluster theirs") })
-	ours.Eventually("a warning in their log", func() bool { return theirLogs.has("of another cluster than") && theirLogs.has("of cluster ours") })
+	ours.Eventually("a warning in the log of the misconfigured cluster", func() bool { return logs.has("of another cluster than") && logs.has("of cluster theirs") })
+	ours.Eventually("a warning in the log of the other cluster", func() bool { return theirLogs.has("of another cluster than") && theirLogs.has("of cluster ours") })
 	theirs.Agree()
 	if got := texts(t, theirs.Store(2)); len(got) != 2 || got["theirs"] != 1 || got["theirs too"] != 1 {
 		t.Errorf("messages on n3 of the other cluster = %v, want only that cluster's two messages", got)

@@ -38,8 +38,8 @@ type Node struct {
 	lead  *leadership
 	reach *reachability
 
-	// running holds the same pointer as the raft field, or nil before Raft has started. It is
-	// safe to read during startup.
+	// The field "running" holds the same pointer as the field "raft", or nil before Raft has
+	// started. Other goroutines can read it safely during startup.
 	running atomic.Pointer[raft.Raft]
 
 	known     *knownLeader
@@ -155,16 +155,16 @@ func (n *Node) transport() raft.Transport {
 	return gate
 }
 
-// replicates reports whether this node leads and has followers. If so, the log syncs entries in
-// the background. The result must never be true on a follower, which has to sync entries before
-// acknowledging them.
+// replicates reports whether this node is the leader and has followers. If so, the log writes
+// entries to disk in the background. The result must never be true on a follower, because a
+// follower must have an entry on disk before it acknowledges it.
 func (n *Node) replicates() bool {
 	r := n.running.Load()
 	return r != nil && r.State() == raft.Leader && len(r.GetConfiguration().Configuration().Servers) > 1
 }
 
-// identity returns this node's identity. It reads the cluster id first. If that id is set, the
-// fields that are read after it are also set.
+// identity returns this node's identity. The node may be joining a cluster concurrently, so the
+// cluster id is read first. If the id is set, the other fields are already valid.
 func (n *Node) identity() mesh.Identity {
 	id := mesh.Identity{Node: n.cfg.NodeID, Cluster: n.store.ClusterID()}
 	id.Epoch, id.Lineage = n.store.Epoch(), n.store.Lineage()
@@ -241,7 +241,7 @@ func (n *Node) startElectionIfAlone() {
 		ProtocolVersion: raft.ProtocolVersionMax, ID: []byte(id), Addr: []byte(n.trans.LocalAddr()),
 	}}
 	if err := n.trans.TimeoutNow(id, n.trans.LocalAddr(), req, &raft.TimeoutNowResponse{}); err != nil {
-		n.log.Debug("cannot start the election early", "err", err) // the election timer will start it
+		n.log.Debug("cannot start the election early", "err", err) // the election then starts after the usual timeout
 	}
 }
 
@@ -257,8 +257,7 @@ func (n *Node) LeaderID() string {
 // Addr returns the address of the node's cluster port.
 func (n *Node) Addr() string { return string(n.trans.LocalAddr()) }
 
-// stuckAfter is the longest normal wait for a proposal. If a proposal waits longer, Ready
-// returns an error.
+// stuckAfter is how long a proposal may wait before Ready returns an error.
 const stuckAfter = 5 * time.Second
 
 // Ready returns nil if the node could accept a message now, or an error that says why not.
@@ -290,9 +289,9 @@ func (n *Node) Ready() error {
 	}
 }
 
-// Stuck returns how long the oldest proposal, log write or commit of the state file has been
-// waiting, or 0 if none waits. Log writes and commits are included to detect a hanging disk on
-// a follower.
+// Stuck returns the age of the oldest unfinished operation, or 0 if there is none. It considers
+// proposals, log writes and commits of the state file. The last two reveal a hanging disk on a
+// follower.
 func (n *Node) Stuck() time.Duration { return max(n.queue.stuck(), n.wal.Stuck(), n.fsm.stuck()) }
 
 // whyNotFollowing returns the reason why this node cannot forward messages to the leader, or

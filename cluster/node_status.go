@@ -14,7 +14,7 @@ import (
 	"smppbridge/store"
 )
 
-// subjectStatus is the subject of requests for another node's status report.
+// subjectStatus is the request type that queries another node's status report.
 const subjectStatus = "pulse"
 
 // A nodeStatus describes a node's identity, progress and health. The members poll each other
@@ -32,7 +32,7 @@ type nodeStatus struct {
 
 	founded      bool // the node has a Raft configuration
 	leads        bool // the node leads and has applied all commands of earlier leaders
-	askerUnknown bool // the polling node is not a member; reliable only in the leader's status report
+	askerUnknown bool // the node that sent the request is not a member; only the leader knows this reliably
 	full         bool // the node's disk is nearly full, so the node should not lead
 	alone        bool // the node is the only voter in its configuration
 }
@@ -41,8 +41,9 @@ func (p *nodeStatus) identity() mesh.Identity {
 	return mesh.Identity{Node: p.node, Cluster: p.cluster, Epoch: p.epoch, Lineage: p.lineage}
 }
 
-// statusFormat is the first byte of a status report. A later version that needs more fields must use a
-// new subject. Otherwise old nodes could not decode its status reports during an upgrade.
+// statusFormat is the first byte of a status report. If a later version needs more fields, it
+// must use a new request type. Otherwise old nodes could not decode the status reports during
+// an upgrade.
 const statusFormat = 1
 
 // These flags are stored in the second byte of a status report.
@@ -89,8 +90,8 @@ func decodeStatus(b []byte) (p nodeStatus, err error) {
 	return p, nil
 }
 
-// errFields is wrapped when a message of another node cannot be decoded.
-var errFields = errors.New("not understood, perhaps of another version of the program")
+// errFields means that a message from another node cannot be decoded.
+var errFields = errors.New("cannot decode the message; the sender may run another version of the program")
 
 // maxField is the maximum length of a string field in a message between nodes.
 const maxField = 1024
@@ -101,8 +102,8 @@ func appendField(b []byte, s string) []byte {
 	return append(b, s...)
 }
 
-// fields decodes a message field by field. After the first error, its methods return zero
-// values and fields.end returns false.
+// The fields type decodes a message field by field. After the first error, its methods return
+// zero values and fields.end returns false.
 type fields struct {
 	b   []byte
 	bad bool
@@ -217,7 +218,7 @@ func (p peerState) heardWithin(d time.Duration) bool {
 type peerStates struct {
 	mu     sync.Mutex
 	known  map[string]peerState // guarded by mu; keyed by node id
-	asking map[string]bool      // guarded by mu; a request is in progress
+	asking map[string]bool      // guarded by mu; ids of the nodes with a request in progress
 	wake   chan struct{}        // capacity 1; makes pollLoop poll immediately
 }
 
@@ -326,7 +327,7 @@ func (n *Node) queryStatus(ctx context.Context, id string) (peerState, error) {
 		return peerState{}, err
 	}
 	if p.node != id {
-		return peerState{}, fmt.Errorf("node %q answers for %q", p.node, id)
+		return peerState{}, fmt.Errorf("node %q answered a request that was meant for node %q", p.node, id)
 	}
 	if err := n.mesh.RecheckNode(p.identity()); err != nil {
 		return peerState{}, err

@@ -31,7 +31,7 @@ func TestProposeReturnsAppliesResult(t *testing.T) {
 		t.Errorf("Lookup(%v) = %+v, state %v, error %v; want the accepted message", first, m, status.State, err)
 	}
 	if again := s.accept(1, "one"); again != first {
-		t.Errorf("message number for a repeated token = %v, want %v", again, first)
+		t.Errorf("message number after a retry = %v, want %v", again, first)
 	}
 }
 
@@ -66,7 +66,7 @@ func TestFirstAcceptIsQuick(t *testing.T) {
 	s.start()
 	s.accept(2, "two")
 	again := time.Since(begin)
-	t.Logf("first accept %v after a new start, %v after a restart", first, again)
+	t.Logf("time until the first message was accepted: %v after bootstrap, %v after a restart", first, again)
 	if first > waitTimeout/4 || again > waitTimeout/4 {
 		t.Errorf("the first Accept took %v after bootstrap and %v after a restart; it should not wait for an election timeout", first, again)
 	}
@@ -92,7 +92,8 @@ func TestRestartKeepsStateAndAppliesNothingAgain(t *testing.T) {
 	s.check(1, 60)
 }
 
-// This simulates a power loss after the log was synced, but before the state file was synced.
+// A power loss can leave a state file that is older than the log. The node must apply the
+// missing entries from the log.
 func TestOlderFileCatchesUpFromTheLog(t *testing.T) {
 	t.Parallel()
 	s := newTestNode(t, nil)
@@ -112,7 +113,8 @@ func TestOlderFileCatchesUpFromTheLog(t *testing.T) {
 	s.check(1, 30)
 }
 
-// This simulates a crash between installing a snapshot and emptying the log.
+// A crash right after a snapshot is installed leaves a log that is older than the state file.
+// The node must empty this log at the next start.
 func TestLogThatEndsBelowTheFileIsEmptied(t *testing.T) {
 	t.Parallel()
 	s := newTestNode(t, nil)
@@ -133,7 +135,8 @@ func TestLogThatEndsBelowTheFileIsEmptied(t *testing.T) {
 	}
 }
 
-// The log and the state file have different terms at the applied index.
+// The log and the state file have different terms at the applied index. The node must keep the
+// state file and empty the log.
 func TestLogOfAnotherHistoryIsEmptied(t *testing.T) {
 	t.Parallel()
 	s := newTestNode(t, nil)
@@ -165,12 +168,12 @@ func TestStartRefusesWhatDoesNotBelongTogether(t *testing.T) {
 			editLog(t, s, func(w *wal.WAL) error { return w.DeleteRange(1, index-3) })
 			writeFile(t, s.file(), old)
 		}},
-		{"log's folder is gone", func(t *testing.T, s *testNode, _ []byte, _ uint64) {
+		{"log directory is missing", func(t *testing.T, s *testNode, _ []byte, _ uint64) {
 			if err := os.RemoveAll(filepath.Join(s.dir, "raft")); err != nil {
 				t.Fatal(err)
 			}
 		}},
-		{"file is gone and the log was cut", func(t *testing.T, s *testNode, _ []byte, index uint64) {
+		{"state file is missing and the log was truncated", func(t *testing.T, s *testNode, _ []byte, index uint64) {
 			editLog(t, s, func(w *wal.WAL) error { return w.DeleteRange(1, index-3) })
 			if err := os.Remove(s.file()); err != nil {
 				t.Fatal(err)
@@ -196,7 +199,7 @@ func TestStartRefusesWhatDoesNotBelongTogether(t *testing.T) {
 	}
 }
 
-// The state file is lost, but the log is complete.
+// If the state file is lost but the log is complete, the node rebuilds the file from the log.
 func TestLogAloneRebuildsTheFile(t *testing.T) {
 	t.Parallel()
 	s := newTestNode(t, nil)

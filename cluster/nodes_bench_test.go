@@ -82,8 +82,8 @@ func propose(b *testing.B, node *cluster.Node, lanes int) {
 	b.ReportMetric(float64((cpuTime(b)-cpu).Microseconds())/float64(b.N), "cpu-µs/op")
 }
 
-// BenchmarkFollowersHear measures the delay between the leader's answer and the update of the
-// followers' stores. It also measures the CPU use of an idle cluster.
+// BenchmarkFollowersHear measures the time from the return of Propose until the followers have
+// stored the command. It also measures the CPU use of an idle cluster.
 func BenchmarkFollowersHear(b *testing.B) {
 	c := clustertest.New(b, 3, asInProduction)
 	leader := c.LeaderOf(0, 1, 2)

@@ -26,16 +26,16 @@ func TestOutcomesTravel(t *testing.T) {
 		{"too large", notProposed(ErrTooLarge), true, []error{ErrTooLarge}},
 		{"version", notProposed(ErrVersion), true, []error{ErrVersion, store.ErrVersion}},
 		{"shutdown", notProposed(ErrShutdown), true, []error{ErrNotLeader}},
-		{"given up in its queue", notProposed(context.Canceled), true, nil},
+		{"cancelled in the leader's queue", notProposed(context.Canceled), true, nil},
 		{"unknown", unknown, false, nil},
-		{"unknown, wrapping a reason for refusals", errors.Join(unknown, ErrNotLeader), false, nil},
+		{"unknown outcome that wraps ErrNotLeader", errors.Join(unknown, ErrNotLeader), false, nil},
 		{"unknown, with a long text", errors.New(strings.Repeat("x", 10000)), false, nil},
 	}
 	for _, test := range tests {
 		encoded := encodeOutcome(nil, test.err)
 		res, err := decodeOutcome(encoded)
 		if err == nil || res != nil || errors.Is(err, store.ErrNotProposed) != test.sure {
-			t.Errorf("%s: result = %v, error = %v; want only an error (should wrap ErrNotProposed: %v)", test.name, res, err, test.sure)
+			t.Errorf("%s: result = %v, error = %v; want no result, and an error with errors.Is(err, ErrNotProposed) = %v", test.name, res, err, test.sure)
 		}
 		for _, is := range test.is {
 			if !errors.Is(err, is) {
@@ -43,7 +43,7 @@ func TestOutcomesTravel(t *testing.T) {
 			}
 		}
 		for _, r := range refusals {
-			if (test.err == unknown || test.name == "given up in its queue") && errors.Is(err, r.err) {
+			if (test.err == unknown || test.name == "cancelled in the leader's queue") && errors.Is(err, r.err) {
 				t.Errorf("%s: error = %v, which must not wrap %v", test.name, err, r.err)
 			}
 		}
@@ -56,12 +56,12 @@ func TestOutcomesTravel(t *testing.T) {
 		&store.AcceptResult{Items: []store.AcceptItem{{Code: store.AcceptOK, Number: 7}, {Code: store.AcceptOverLimit, Limit: 2}}},
 	} {
 		if got, err := decodeOutcome(encodeOutcome(want, nil)); err != nil || !reflect.DeepEqual(got, want) {
-			t.Errorf("result %#v: %#v, %v", want, got, err)
+			t.Errorf("round trip of %#v = %#v, %v; want the same result", want, got, err)
 		}
 	}
 	for _, in := range []string{"", "\x00", "\x00\xff\xff", "\x01", "\x02", "\x03x", "\xff"} {
 		if res, err := decodeOutcome([]byte(in)); err == nil || res != nil || errors.Is(err, store.ErrNotProposed) {
-			t.Errorf("malformed %q: %v, %v, want an unknown outcome", in, res, err)
+			t.Errorf("decodeOutcome(%q) = %v, %v; want an error that does not wrap ErrNotProposed", in, res, err)
 		}
 	}
 	if _, err := decodeOutcome([]byte{outcomeRefused, 99, 'x'}); !errors.Is(err, store.ErrNotProposed) {
@@ -74,7 +74,7 @@ func TestForeignCommandsAreChecked(t *testing.T) {
 	t.Parallel()
 	s := newTestNode(t, nil)
 	s.start()
-	eventually(t, "the cluster version", func() bool { return s.store.ClusterVersion() == store.Version })
+	eventually(t, "the cluster to reach the latest version", func() bool { return s.store.ClusterVersion() == store.Version })
 	last := s.node.raft.LastIndex()
 	cut := store.Encode(0, acceptCommand(1, "one"))
 	for name, encoded := range map[string][]byte{
@@ -97,7 +97,7 @@ func TestForeignCommandsAreChecked(t *testing.T) {
 		t.Fatal(err)
 	}
 	if res, err := decodeOutcome(answer); err != nil || len(res.(*store.AcceptResult).Items) != 1 {
-		t.Errorf("valid command: %v, %v", res, err)
+		t.Errorf("result of a valid command = %v, %v; want one item", res, err)
 	}
 }
 
@@ -146,15 +146,16 @@ func TestSyncsShareRounds(t *testing.T) {
 	}
 	second := s.join()
 	if second == first || s.join() != second {
-		t.Error("callers during a round do not share the next one")
+		t.Error("two callers that arrived during a round did not share the next round")
 	}
 	if s.take() != second || s.take() != nil {
-		t.Error("want exactly one more round")
+		t.Error("take did not return the second round and then nil")
 	}
 	<-s.wake
 }
 
-// A waiter must not miss a commit between its check and its sleep.
+// A commit may happen after progress.wait has checked its condition, but before it blocks. The
+// waiter must still wake up.
 func TestProgressWakes(t *testing.T) {
 	var p progress
 	looks, applied := 0, false
@@ -172,7 +173,7 @@ func TestProgressWakes(t *testing.T) {
 	ctx, cancel := context.WithCancel(context.Background())
 	cancel()
 	if err := p.wait(ctx, func() bool { return false }); !errors.Is(err, context.Canceled) {
-		t.Errorf("wait: %v", err)
+		t.Errorf("wait = %v, want context.Canceled", err)
 	}
 	p.wake()
 	if p.waiting.Load() != 0 {

@@ -61,9 +61,9 @@ func (d *nodeData) owner(cfg Config) (string, error) {
 // ownerAmongMembers infers from the member list which node wrote the data. It is needed for
 // data from the first release, which did not record the node's id.
 //
-// Even if the list has only one member, the data may belong to a different node. This happens
-// after a removal or during a join. If that node adopted the member's id, it would become the
-// leader of a second cluster.
+// A list with only one member does not prove that this member wrote the data. A node that was
+// removed, or that is still joining, can have such a list too. If that node adopted the
+// member's id, it would become the leader of a second cluster.
 func (d *nodeData) ownerAmongMembers(cfg Config) (string, error) {
 	index, servers, err := d.lastConfiguration()
 	ids := serverIDs(servers)

@@ -17,9 +17,9 @@ func TestStoredID(t *testing.T) {
 		want        string
 	}{
 		{"recorded", []string{lastVoteTermKey}, false, "n1"},
-		{"first release, founder", []string{guardKey}, false, "n1"},
-		{"first release, by address", []string{guardKey, lastVoteTermKey}, true, "n1"},
-		{"first release, just joined to n1", []string{guardKey, lastVoteTermKey}, false, "host"},
+		{"no stored id, node created the cluster", []string{guardKey}, false, "n1"},
+		{"no stored id, address matches a member", []string{guardKey, lastVoteTermKey}, true, "n1"},
+		{"no stored id, node is still joining", []string{guardKey, lastVoteTermKey}, false, "host"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			s := newTestNode(t, nil)
@@ -34,7 +34,7 @@ func TestStoredID(t *testing.T) {
 			s.tune = func(c *Config) { c.NodeID, c.PreferStoredID, c.Addr, c.Listen = "host", prefer, addr, "127.0.0.1:0" }
 			if tt.want == "n1" {
 				if err := s.try(); !errors.Is(err, ErrOtherNode) || !strings.Contains(err.Error(), "node_id to n1") {
-					t.Fatalf("start under another id: %v, want ErrOtherNode with the old name", err)
+					t.Fatalf("Start with a different id = %v, want ErrOtherNode that names the stored id", err)
 				}
 			}
 			prefer = true

@@ -17,8 +17,8 @@ type pacer struct {
 // minSleep is the minimum sleep. Shorter delays accumulate until they reach it.
 const minSleep = 2 * time.Millisecond
 
-// maxSleep is the maximum length of one sleep. Closing the stream has to wait for the sleep
-// to end.
+// maxSleep is the maximum length of one sleep. It is short, because a snapshot transfer cannot
+// be cancelled during a sleep.
 const maxSleep = 100 * time.Millisecond
 
 func newPacer(rate int64, busy func() bool) *pacer {

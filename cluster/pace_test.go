@@ -5,8 +5,8 @@ import (
 	"time"
 )
 
-// A transfer stays within its rate limit. While proposals wait, it sleeps at least half of the
-// time.
+// A snapshot transfer stays within its rate limit. While proposals are waiting, the sender
+// sleeps at least half of the time.
 func TestPacer(t *testing.T) {
 	tests := []struct {
 		name string
@@ -15,12 +15,12 @@ func TestPacer(t *testing.T) {
 		work time.Duration // time to send each of 100 pieces of 64 KiB
 		want time.Duration // total duration
 	}{
-		{"at its rate", 1 << 20, false, 0, 6250 * time.Millisecond},
+		{"at the rate limit", 1 << 20, false, 0, 6250 * time.Millisecond},
 		{"sending time shortens the sleep", 1 << 20, false, 10 * time.Millisecond, 6250 * time.Millisecond},
-		{"slower than its rate", 1 << 20, false, 100 * time.Millisecond, 10 * time.Second},
+		{"below the rate limit", 1 << 20, false, 100 * time.Millisecond, 10 * time.Second},
 		{"proposals wait", 1 << 30, true, 10 * time.Millisecond, 2 * time.Second},
 		{"proposals wait, but the rate limit is stricter", 1 << 20, true, 10 * time.Millisecond, 6250 * time.Millisecond},
-		{"small pieces of work add up", 1 << 30, true, 100 * time.Microsecond, 20 * time.Millisecond},
+		{"short delays accumulate", 1 << 30, true, 100 * time.Microsecond, 20 * time.Millisecond},
 	}
 	for _, test := range tests {
 		clock := time.Unix(0, 0)

@@ -10,8 +10,8 @@ import (
 // commitNotice is the delay before an idle leader sends the commit index to its followers.
 // Under load, the index is sent with the next entries.
 //
-// A follower's store lags by up to twice this delay. Raft's default of 50 ms would therefore
-// slow down each Sync and each receipt.
+// Raft adds a random extra delay, so a follower's store lags by up to twice this value. Raft's
+// default of 50 ms would slow down Node.Sync and delay receipts on followers.
 const commitNotice = 5 * time.Millisecond
 
 // raftTransport wraps Raft's transport with three workarounds. They concern hanging pipelines
@@ -58,9 +58,10 @@ type pipeline struct {
 // connection before the next entry is sent.
 const resendInterval = 100 * time.Millisecond
 
-// AppendEntries implements raft.AppendPipeline. Raft calls it after each commitNotice, even if
-// nothing has changed. Such duplicates are sent only once per resendInterval interval. A skipped
-// call returns a nil future, which is safe because Raft uses only the error.
+// AppendEntries implements raft.AppendPipeline. Raft calls it every few milliseconds
+// (commitNotice), even if nothing has changed. An unchanged request is sent at most once per
+// resendInterval. A skipped call returns a nil future, which is safe because Raft uses only the
+// error.
 func (p *pipeline) AppendEntries(args *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) (raft.AppendFuture, error) {
 	args = p.safeCommit(args)
 	last, now := args.PrevLogEntry+uint64(len(args.Entries)), time.Now()

@@ -9,8 +9,8 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// Raft stops reading answers after a rejection or a later term. The sender must then get an
-// error instead of blocking forever.
+// Raft stops reading from a pipeline when the follower rejects entries or reports a later term.
+// The sender must then get an error instead of blocking forever.
 func TestPipelineEndsWithItsReader(t *testing.T) {
 	tests := []struct {
 		name   string
@@ -98,7 +98,7 @@ func TestPipelineTellsNewsOnly(t *testing.T) {
 				t.Fatal(err)
 			}
 			if got := len(sent.reqs) > before; got != step.news {
-				t.Errorf("step %d: sent %v, want %v", i, got, step.news)
+				t.Errorf("step %d: request was sent = %v, want %v", i, got, step.news)
 			}
 		}
 	})

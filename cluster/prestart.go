@@ -26,8 +26,8 @@ type state struct {
 // fresh reports whether the node has never been in a cluster.
 func (s state) fresh() bool { return s.last == 0 && s.term == 0 && s.applied == 0 }
 
-// checkState checks that the log and the state file belong together, before Raft starts. It
-// empties the log if a crash has left it older than the file.
+// checkState checks that the log matches the state file. It runs before Raft starts. After a
+// crash the log may be older than the state file, and checkState then empties the log.
 func checkState(l *raftlog.Log, applied func() (index, term uint64), log *slog.Logger) (state, error) {
 	s, err := readState(l, applied)
 	if err != nil {
@@ -45,8 +45,9 @@ func checkState(l *raftlog.Log, applied func() (index, term uint64), log *slog.L
 	if err != nil || !stale {
 		return s, err
 	}
-	// The node crashed after installing a snapshot but before emptying the log. The log must be
-	// emptied, because raft-wal cannot append after a gap. This loses no committed entry.
+	// The node crashed after installing a snapshot but before emptying the log. The next entry
+	// would leave a gap in the log, which raft-wal does not allow. Emptying the log is safe,
+	// because the snapshot contains all its committed entries.
 	log.Warn("raft log emptied: the store's file is newer", "index", s.applied, "term", s.appliedTerm,
 		"log_first", s.first, "log_last", s.last)
 	if err := l.Empty(); err != nil {

@@ -14,7 +14,7 @@ func TestWhoMayJoin(t *testing.T) {
 	t.Parallel()
 	s := newTestNode(t, nil)
 	s.start()
-	eventually(t, "the cluster version", func() bool { return s.store.ClusterVersion() == store.Version })
+	eventually(t, "the cluster to reach the latest version", func() bool { return s.store.ClusterVersion() == store.Version })
 	other := newTestNode(t, func(c *Config) { c.NodeID, c.Bootstrap = "n2", false })
 	if err := other.try(); err != nil {
 		t.Fatal(err)
@@ -31,10 +31,10 @@ func TestWhoMayJoin(t *testing.T) {
 		{"another id", nodeStatus{node: "n3", version: store.Version}, "is n3"},
 		{"member of another cluster", nodeStatus{node: "n2", version: store.Version, cluster: own + "x", epoch: epoch, lineage: lineage},
 			"is of another cluster"},
-		{"of an earlier epoch", nodeStatus{node: "n2", version: store.Version, cluster: own, epoch: epoch - 1, lineage: lineage}, "from before a recovery"},
-		{"of another lineage", nodeStatus{node: "n2", version: store.Version, cluster: own, epoch: epoch}, "by itself"},
-		{"a copy that leads", leads, "leads a copy"},
-		{"a copy that will lead", alone, "leads a copy"},
+		{"data from before a recovery", nodeStatus{node: "n2", version: store.Version, cluster: own, epoch: epoch - 1, lineage: lineage}, "from before a recovery"},
+		{"separate cluster with the same id", nodeStatus{node: "n2", version: store.Version, cluster: own, epoch: epoch}, "by itself"},
+		{"leader of a copy of the cluster", leads, "leads a copy"},
+		{"only voter of a copy of the cluster", alone, "leads a copy"},
 		{"a removed node", ours, ""},
 		{"bootstrapped separately", nodeStatus{node: "n2", version: store.Version, founded: true}, "of its own"},
 		{"an older version", nodeStatus{node: "n2", version: store.Version - 1}, "upgrade the node"},
@@ -47,7 +47,7 @@ func TestWhoMayJoin(t *testing.T) {
 			t.Errorf("%s: probe = %v, want nil", test.name, err)
 		}
 		if test.says != "" && (!errors.Is(err, ErrRefused) || !strings.Contains(err.Error(), test.says)) {
-			t.Errorf("%s: %v, want ErrRefused that says %q", test.name, err, test.says)
+			t.Errorf("%s: probe = %v, want ErrRefused containing %q", test.name, err, test.says)
 		}
 	}
 }

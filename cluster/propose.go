@@ -74,7 +74,7 @@ func (n *Node) allowed(cmd store.Command) error {
 		return ErrDiskFull
 	}
 	if since, now := store.Since(cmd), n.store.ClusterVersion(); since > now {
-		return fmt.Errorf("%w: the command needs %d, %d is in force", ErrVersion, since, now)
+		return fmt.Errorf("%w: the command needs version %d, but the cluster is at version %d", ErrVersion, since, now)
 	}
 	return nil
 }
@@ -90,7 +90,7 @@ func (n *Node) proposeHere(ctx context.Context, r *leaderTerm, encoded []byte, a
 		return p.result, p.err
 	case <-ctx.Done():
 		err = ctx.Err()
-	case <-n.fault.Done(): // Raft may have ended without an answer
+	case <-n.fault.Done(): // after a fatal error, Raft may never answer
 		err = n.fault.Get()
 	}
 	if n.queue.withdraw(p) {
@@ -104,8 +104,9 @@ func notProposed(err error) error {
 	return fmt.Errorf("propose: %w: %w", store.ErrNotProposed, err)
 }
 
-// outcome waits for f and returns its result. Raft assigns an index when it appends a proposal
-// to the log. So a refusal without an index proves that the command was not proposed.
+// outcome waits for f and returns its result. Raft assigns an index when it appends a command
+// to the log. So if Raft refuses a command and the index is 0, the command is certainly not in
+// the log.
 func outcome(f raft.Future) (store.Result, error) {
 	err := f.Error()
 	if err == nil {

@@ -101,7 +101,7 @@ func TestBacklogRefusesAcceptsFirst(t *testing.T) {
 			t.Errorf("%s: Finish error = %v, want %v", test.name, ferr, test.finish)
 		}
 		if (ready == nil) != (test.accept == nil) {
-			t.Errorf("%s: Ready = %v, want an error exactly when Accept is refused", test.name, ready)
+			t.Errorf("%s: Ready = %v; it must fail if and only if Accept commands are refused", test.name, ready)
 		}
 	}
 }
@@ -162,8 +162,8 @@ func TestEndedContextIsNotProposed(t *testing.T) {
 	}
 }
 
-// The proposer gives up after its command has left the queue. A retry with the same token
-// resolves the outcome.
+// If the caller gives up after its command has left the queue, the outcome is unknown. A retry
+// of the same command does not store the message twice.
 func TestAbandonedProposalIsUnknown(t *testing.T) {
 	t.Parallel()
 	s := newTestNode(t, nil)
@@ -174,12 +174,12 @@ func TestAbandonedProposalIsUnknown(t *testing.T) {
 	hold := make(chan struct{})
 	blocked := func() raft.Future { return slowFuture{hold} }
 	r := s.node.lead.current()
-	for range roundsInFlight { // occupy all slots for batches (rounds), so that new proposals stay in the queue
+	for range roundsInFlight { // fill every slot for a batch, so that new proposals stay in the queue
 		p := &proposal{call: blocked, term: r, done: make(chan struct{})}
 		if err := s.node.queue.add(p, false); err != nil {
 			t.Fatal(err)
 		}
-		eventually(t, "the round to be handed over", func() bool {
+		eventually(t, "the batch to be passed to Raft", func() bool {
 			s.node.queue.mu.Lock()
 			defer s.node.queue.mu.Unlock()
 			return p.handed
@@ -191,8 +191,8 @@ func TestAbandonedProposalIsUnknown(t *testing.T) {
 	if !errors.Is(err, store.ErrNotProposed) || !errors.Is(err, context.DeadlineExceeded) {
 		t.Errorf("error of a proposal cancelled in the queue = %v, want ErrNotProposed", err)
 	}
-	<-s.node.queue.rounds        // allow one more round
-	s.node.queue.handedMu.Lock() // block that round before it reaches Raft
+	<-s.node.queue.rounds        // allow one more batch
+	s.node.queue.handedMu.Lock() // block that batch before it reaches Raft
 	ctx, cancel = context.WithCancel(context.Background())
 	defer cancel()
 	gaveUp := make(chan error, 1)
@@ -229,7 +229,7 @@ func TestStamp(t *testing.T) {
 	stamp(encoded, 1_900_000_000_123)
 	at, got, err := store.Decode(encoded)
 	if err != nil || at != 1_900_000_000_123 || !reflect.DeepEqual(got, store.Command(want)) {
-		t.Errorf("decoded %d %+v, %v", at, got, err)
+		t.Errorf("Decode = %d, %+v, %v; want the new timestamp and the original command", at, got, err)
 	}
 }
 
@@ -249,7 +249,7 @@ func TestConcurrentProposals(t *testing.T) {
 				cmd.Token.Lowest = 1
 				res, err := s.node.Propose(context.Background(), cmd)
 				if err != nil {
-					t.Errorf("token %d: %v", seq, err)
+					t.Errorf("proposal %d failed: %v", seq, err)
 					return
 				}
 				numbers[seq-1] = res.(*store.AcceptResult).Items[0].Number
@@ -263,14 +263,14 @@ func TestConcurrentProposals(t *testing.T) {
 	for i, number := range numbers {
 		seq := uint64(i) + 1
 		if m, _, err := s.store.Lookup(number); err != nil || m.Text != text(seq) {
-			t.Errorf("token %d: the returned number has the wrong text %q (error: %v)", seq, m.Text, err)
+			t.Errorf("proposal %d: the returned message number belongs to the text %q (error: %v)", seq, m.Text, err)
 		}
 	}
-	eventually(t, "no proposals to be pending", func() bool { return s.node.Figures().Waiting == 0 }) // the count drops slightly after the last answer
+	eventually(t, "no proposals to be pending", func() bool { return s.node.Figures().Waiting == 0 }) // the count decreases shortly after Propose returns
 	f := s.node.Figures()
 	t.Logf("%d entries in %d appends and %d transactions", f.AppendedEntries, f.Appends, f.Batches)
 	if f.Batches > lanes*each/2 || f.Waiting != 0 || f.WaitingBytes != 0 {
-		t.Errorf("figures: %+v", f)
+		t.Errorf("figures = %+v, want at most one transaction per two proposals, and no waiting proposals", f)
 	}
 }
 
@@ -297,8 +297,8 @@ func TestAppendErrorIsFatal(t *testing.T) {
 	checkFault(t, s)
 }
 
-// A failed write of the term is an ordinary fatal error. Raft must not panic, because the
-// sessions still need their responses.
+// If Raft's term cannot be written, the node stops with a fatal error. Raft must not panic,
+// because the process still has to send responses to its SMPP clients.
 func TestTermThatCannotBeWritten(t *testing.T) {
 	s := startWithBrokenLog(t)
 	stable := s.node.wal.StableStore()

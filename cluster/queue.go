@@ -33,8 +33,8 @@ type queue struct {
 	lead  *leadership
 
 	mu         sync.Mutex
-	pending    []*proposal // guarded by mu; not yet handed to Raft
-	closed     bool        // guarded by mu; new proposals are refused
+	pending    []*proposal // guarded by mu; proposals that were not passed to Raft yet
+	closed     bool        // guarded by mu; if true, new proposals are refused
 	forwarding int         // guarded by mu; number of forwarded commands without an answer
 
 	handedMu sync.Mutex
@@ -63,7 +63,7 @@ type proposal struct {
 	call    func() raft.Future // Raft call to make if encoded is nil
 	term    *leaderTerm        // the term in which it was proposed
 
-	handed bool // guarded by queue.mu; the proposal is in a round and cannot be withdrawn
+	handed bool // guarded by queue.mu; if true, the proposal is in a round and cannot be withdrawn
 
 	// queue.pump writes these fields, and deliverOutcomes then reads them.
 	refused error       // reason why the proposal was not passed to Raft
@@ -147,7 +147,8 @@ func (q *queue) add(p *proposal, accept bool) error {
 	return nil
 }
 
-// beginForward counts a forwarded command as waiting, until endForward is called.
+// beginForward adds a forwarded command to the count of waiting proposals. endForward removes
+// it again.
 func (q *queue) beginForward(size int64) error {
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -178,7 +179,7 @@ func (q *queue) checkReturned() {
 }
 
 // room returns an error if too many proposals are waiting. Accept commands have a lower limit,
-// because they add work and the other commands finish work.
+// because they add new messages. Other commands are needed to finish existing messages.
 func (q *queue) room(accept bool) error {
 	factor := int64(2)
 	if accept {
@@ -188,7 +189,7 @@ func (q *queue) room(accept bool) error {
 	if entries < factor*q.cfg.MaxWaiting && size < factor*q.cfg.MaxWaitingBytes {
 		return nil
 	}
-	return fmt.Errorf("%w: %d with %d bytes", ErrBacklog, entries, size)
+	return fmt.Errorf("%w: %d proposals with a total of %d bytes", ErrBacklog, entries, size)
 }
 
 func (q *queue) notLeading() error {
@@ -270,8 +271,9 @@ func (q *queue) gathered() []*proposal {
 	return batch
 }
 
-// handToRaft passes p to Raft, unless p's term has ended. After the term, another leader may
-// have issued later timestamps that this node has not seen.
+// handToRaft adds a timestamp to p and passes it to Raft. It refuses p if this node has lost
+// leadership after p was queued. Another leader may have issued later timestamps in the
+// meantime.
 func (q *queue) handToRaft(p *proposal) {
 	p.at = time.Now()
 	select {

@@ -12,15 +12,15 @@ import (
 	"smppbridge/cluster/mesh"
 )
 
-// subjectReach is the subject of dial-back requests. The receiver tests whether it can connect
+// subjectReach is the request type for a "dial-back": the receiver tests whether it can connect
 // to the sender. The request contains the sender's advertised address.
 const subjectReach = "reach"
 
 // reachVersion is the lowest Config.Version of a node that answers subjectReach and subjectLeave.
 const reachVersion = 4
 
-// unreachedRetention is how long a failed dial-back is remembered. It must be longer than a round of
-// checks in which all dials time out.
+// unreachedRetention is how long a failed dial-back is remembered. The record must last until
+// the next check, even if every dial runs into its timeout.
 const unreachedRetention = 5 * probeTimeout
 
 // A dialBack is the answer to a dial-back request. An empty error text means that the address
@@ -30,7 +30,7 @@ type dialBack struct {
 	addrErr       string
 	advertisedErr string // error for the address in the request
 
-	links   uint64 // number of voters connected with the answering node in both directions
+	links   uint64 // number of voters that can reach the answering node and be reached by it
 	blocked string // names a voter that cannot reach the answering node; "" if there is none
 }
 
@@ -57,17 +57,17 @@ type link struct {
 	err      error // error of the request; if set, dialBack is empty
 	dialBack       // the voter's answer
 
-	since  time.Time // when this state began
-	steady bool      // the state has lasted too long to be caused by a quick restart
+	since  time.Time // time at which the connectivity last changed
+	steady bool      // true if this state has lasted longer than a quick restart would take
 }
 
 func (l link) failures() [3]bool {
 	return [3]bool{l.err != nil, l.addrErr != "", l.advertisedErr != ""}
 }
 
-// reachability checks whether the other voters can connect to this node. Raft does not check
-// this, because a leader only needs outgoing connections. So a node can lead although no
-// follower can forward a command to it.
+// The reachability type checks whether the other voters can connect to this node. Raft does not
+// check this, because a leader only needs outgoing connections. Without the check, a node could
+// stay leader although no follower can forward commands to it.
 type reachability struct {
 	node   *Node
 	logged map[string]time.Time // when each current problem was last logged; only run uses it
@@ -107,9 +107,8 @@ func (r *reachability) check(ctx context.Context, id string) link {
 	return l
 }
 
-// ask sends a dial-back request to a voter, unless the voter's version is too old for it. For
-// an old voter, this node tests its own advertised address instead, but only if the address has
-// changed.
+// ask sends a dial-back request to a voter. Older versions do not support this request. In that
+// case this node dials its own advertised address instead, but only if the address has changed.
 func (r *reachability) ask(ctx context.Context, id string) (dialBack, error) {
 	n := r.node
 	ctx, cancel := context.WithTimeout(ctx, 3*probeTimeout)

@@ -26,8 +26,9 @@ func (n *Node) AddressFault() error {
 		"with `smppctl cluster join %s %s` at another member", n.Addr(), recorded, n.cfg.NodeID, n.Addr())
 }
 
-// explain returns the reason why this node has no contact with a leader. The reason is
-// AddressFault, or the given error if the address is fine. The unreachable voters are appended.
+// explain returns the reason why this node has no contact with a leader. It uses the error of
+// Node.AddressFault if there is one, and the given error otherwise. It adds the voters that
+// this node cannot reach to the error text.
 func (r *reachability) explain(symptom error) error {
 	err := r.node.AddressFault()
 	if err == nil {

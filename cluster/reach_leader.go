@@ -44,9 +44,9 @@ func (r *reachability) announce(_ context.Context, term *leaderTerm) error {
 // both directions. If a link works in only one direction, the leader hands over to the voter
 // with the most working links.
 //
-// That voter needs enough links to win the election. It also needs more links than this node,
-// so that leadership cannot go back and forth. Without such a voter, this node keeps leading
-// and serves at least its own clients.
+// That voter must reach enough nodes to win the election. It must also have more working links
+// than this node, so that leadership cannot go back and forth. If there is no such voter, this
+// node stays leader. It can then at least serve its own clients.
 func (r *reachability) guard(_ context.Context, term *leaderTerm) error {
 	n := r.node
 	blocked, ok := r.blockedLink()

@@ -36,7 +36,7 @@ func newReachRig(t *testing.T, version uint64) *reachRig {
 	r.Cluster = clustertest.New(t, 1, func(cfg *cluster.Config) {
 		id, dial := cfg.NodeID, cfg.Dial
 		cfg.Peers, cfg.Insecure, cfg.Version = nil, true, version
-		cfg.PulseInterval, cfg.ReapAfter = 100*time.Millisecond, 3*time.Second // Ready needs answers within ReapAfter/3
+		cfg.PulseInterval, cfg.ReapAfter = 100*time.Millisecond, 3*time.Second // a node is ready only if the leader answers within a third of ReapAfter
 		cfg.Log = slog.New(slog.NewTextHandler(r, nil))
 		if addr := r.advertise[id]; addr != "" {
 			cfg.Addr, cfg.Listen = addr, cfg.Addr
@@ -69,7 +69,7 @@ func newReachRig(t *testing.T, version uint64) *reachRig {
 	r.Leader()
 	for range 2 {
 		p := r.Peer(r.Add())
-		r.Eventually("the join", func() bool { return r.Node(0).Join(t.Context(), p.ID, p.Addr) == nil })
+		r.Eventually("Join to succeed", func() bool { return r.Node(0).Join(t.Context(), p.ID, p.Addr) == nil })
 	}
 	for i := range 3 {
 		r.Eventually("three voters", func() bool { f := r.Node(i).Figures(); return f.Voters == 3 && f.Heard == 3 })
@@ -83,8 +83,8 @@ func (r *reachRig) Write(b []byte) (int, error) {
 	return r.log.Write(b)
 }
 
-// block makes the dials of the given nodes to one target fail, and closes their connections
-// to it.
+// block prevents the nodes in "from" from dialling the node "to". It also closes their existing
+// connections to that node.
 func (r *reachRig) block(to int, from ...int) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -112,7 +112,7 @@ func (r *reachRig) restartAs(addr string, works bool) {
 
 func (r *reachRig) elect(i int) {
 	r.t.Helper()
-	r.Eventually("the transfer", func() bool {
+	r.Eventually("the leadership transfer to succeed", func() bool {
 		return r.Node(i).IsLeader() || r.Node(r.Leader()).Transfer(r.t.Context(), r.Peer(i).ID) == nil && r.Node(i).IsLeader()
 	})
 }
@@ -156,7 +156,7 @@ func TestWorkingAddressIsAnnounced(t *testing.T) {
 		t.Run(fmt.Sprint(version), func(t *testing.T) {
 			r := newReachRig(t, version)
 			r.restartAs("new.invalid:7775", true)
-			r.Eventually("the new address", func() bool { r.elect(2); return r.Node(0).Members()[2].Addr == "new.invalid:7775" })
+			r.Eventually("n1 to list the new address of n3", func() bool { r.elect(2); return r.Node(0).Members()[2].Addr == "new.invalid:7775" })
 		})
 	}
 }
@@ -204,13 +204,13 @@ func TestMovedNodeAsksForAJoin(t *testing.T) {
 	r.restartAs("new.invalid:7775", true)
 	r.awaitText(r.Node(2).Ready, "smppctl cluster join n3 new.invalid:7775")
 	r.awaitLog("must be joined again")
-	r.Eventually("the join", func() bool { return r.Node(0).Join(t.Context(), "n3", "new.invalid:7775") == nil })
+	r.Eventually("Join to succeed", func() bool { return r.Node(0).Join(t.Context(), "n3", "new.invalid:7775") == nil })
 	r.Eventually("n3 works", func() bool { return r.Node(2).Ready() == nil && r.Node(2).AddressFault() == nil })
 }
 
 func TestCheckLeaveSeesARecentDeath(t *testing.T) {
 	for _, version := range []uint64{0, 3} {
-		for asker := range 2 { // the leader and a follower
+		for asker := range 2 { // call CheckLeave on the leader and on a follower
 			t.Run(fmt.Sprint(version, asker), func(t *testing.T) {
 				r := newReachRig(t, version)
 				check := func() error { return r.Node(asker).CheckLeave(t.Context()) }
@@ -219,7 +219,7 @@ func TestCheckLeaveSeesARecentDeath(t *testing.T) {
 				var err error
 				r.Eventually("CheckLeave to succeed or be refused", func() bool { err = check(); return err == nil || errors.Is(err, cluster.ErrRefused) })
 				if !strings.Contains(fmt.Sprint(err), "n3 first") {
-					t.Errorf("got %v, want a refusal that names n3", err)
+					t.Errorf("error = %v, want a refusal that names n3", err)
 				}
 			})
 		}
@@ -233,7 +233,7 @@ func TestRemoveSeesARecentDeath(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 	defer cancel()
 	if err := r.Node(0).Remove(ctx, "n2"); !errors.Is(err, cluster.ErrRefused) || !strings.Contains(err.Error(), "n3 first") {
-		t.Fatalf("got %v, want a refusal that names n3", err)
+		t.Fatalf("error = %v, want a refusal that names n3", err)
 	}
 	r.Eventually("the removal of the dead node", func() bool { return r.Node(0).Remove(ctx, "n3") == nil })
 }

@@ -21,8 +21,8 @@ func (d fixedTermLog) GetLog(index uint64, l *raft.Log) error {
 }
 
 // A leader does not know the commit index until it has committed an entry in its own term.
-// readIndex must check this even if the leader is ready. Raft may have lost and regained
-// leadership before the node has noticed.
+// readIndex must check this on every call, because Raft may have lost and regained leadership
+// before the Node is notified.
 func TestReadsWaitForAnEntryOfTheTerm(t *testing.T) {
 	t.Parallel()
 	s := newTestNode(t, nil)
@@ -43,12 +43,12 @@ func TestReadsWaitForAnEntryOfTheTerm(t *testing.T) {
 		}
 	}
 	if _, err := s.node.readIndex(t.Context(), nil); !errors.Is(err, ErrNotLeader) {
-		t.Errorf("readIndex error without a term = %v, want ErrNotLeader", err)
+		t.Errorf("readIndex error on a non-leader = %v, want ErrNotLeader", err)
 	}
 	notReady := &leaderTerm{ready: make(chan struct{}), ended: make(chan struct{})}
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
 	if _, err := s.node.readIndex(ctx, notReady); !errors.Is(err, context.Canceled) {
-		t.Errorf("before the term is ready: %v, want context.Canceled", err)
+		t.Errorf("readIndex error while the new leader is not ready = %v, want context.Canceled", err)
 	}
 }

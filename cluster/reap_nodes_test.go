@@ -7,8 +7,9 @@ import (
 	"smppbridge/store"
 )
 
-// The leader keeps the binds of reachable nodes. It checks nodes in the order of their ids.
-// When the binds of "zz" are gone, all other nodes have been checked.
+// The leader keeps the SMPP binds of reachable nodes. It checks nodes in the order of their
+// ids, so the non-member "zz" comes last. When the binds of "zz" are gone, the test knows that
+// all other nodes have been checked.
 func TestBindsOfTheLivingStay(t *testing.T) {
 	t.Parallel()
 	c := clustertest.New(t, 3, fastPolling)

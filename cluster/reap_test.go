@@ -15,7 +15,7 @@ func TestReaperHasToHaveListened(t *testing.T) {
 	t.Parallel()
 	s := newTestNode(t, func(c *Config) { c.ReapAfter = time.Hour })
 	s.start()
-	eventually(t, "the cluster version", func() bool { return s.store.ClusterVersion() == store.Version })
+	eventually(t, "the cluster to reach the latest version", func() bool { return s.store.ClusterVersion() == store.Version })
 	for _, cmd := range []store.Command{
 		&store.NodeUp{Node: "gone", Incarnation: 1},
 		&store.BindOpen{Bind: store.Bind{Node: "gone", Incarnation: 1, Session: 1, Account: "a"}},
@@ -32,7 +32,7 @@ func TestReaperHasToHaveListened(t *testing.T) {
 		left        int
 	}{
 		{"a new leader", now, now, 1},
-		{"frozen since the last check", long, long, 1},
+		{"suspended after the last check", long, long, 1},
 		{"running for longer than ReapAfter", long, now, 0},
 	}
 	for _, test := range tests {
@@ -52,7 +52,7 @@ func TestEarlierProgramDoesNotStart(t *testing.T) {
 	version := uint64(store.Version)
 	s := newTestNode(t, func(c *Config) { c.Version = version })
 	s.start()
-	eventually(t, "the cluster version", func() bool { return s.store.ClusterVersion() == store.Version })
+	eventually(t, "the cluster to reach the latest version", func() bool { return s.store.ClusterVersion() == store.Version })
 	s.stop()
 	version--
 	if err := s.try(); err == nil {

@@ -21,12 +21,12 @@ var ErrNothingToRecover = errors.New("nothing to recover")
 type RecoverReport struct {
 	NodeID string // the only member of the recovered cluster
 
-	Backup    bool     // there is a state file but no log
+	Backup    bool     // true if there is a state file but no log
 	ClusterID string   // "" if the cluster never got an id
 	Members   []string // members of the old cluster
 	Applied   uint64   // last index in the state file
 	LogLast   uint64   // last index in the log; 0 if the log is empty
-	LastTerm  uint64   // term of the last entry; to find the most up-to-date node, compare terms first and then indexes
+	LastTerm  uint64   // term of the last entry; a node with a higher term has newer data, whatever its index
 	Replayed  int      // number of log entries that were missing from the state file
 	Clock     int64    // time of the last entry applied, Unix ms
 
@@ -34,11 +34,11 @@ type RecoverReport struct {
 	Epoch       uint64        // counter that each recovery increments
 	Lineage     store.Lineage // random value that identifies this recovery; PlanRecovery leaves it zero
 	Leap        uint64        // how many message numbers are skipped
-	Uncertain   uint64        // messages that may or may not have been sent
+	Uncertain   uint64        // number of messages that may or may not have been sent
 }
 
-// PlanRecovery reports what Recover would do. It changes nothing, apart from the repairs that
-// every start makes.
+// PlanRecovery reports what Recover would do. It changes no data, except that it repairs the
+// log after a crash, as Start does.
 func PlanRecovery(cfg Config, st *store.Store) (RecoverReport, error) {
 	return newRecovery(cfg, st).run(func(*recovery) error { return nil })
 }
@@ -102,7 +102,7 @@ func (r *recovery) look() (err error) {
 	s := &r.state
 	r.report.Backup = s.term == 0 && s.last == 0
 	if s.applied == 0 && s.last == 0 {
-		return fmt.Errorf("%w: neither file nor log holds anything", ErrNothingToRecover)
+		return fmt.Errorf("%w: the state file and the log are both empty", ErrNothingToRecover)
 	}
 	if !r.report.Backup {
 		if *s, err = checkState(r.wal, r.store.Applied, r.cfg.Log); err != nil {
@@ -112,7 +112,7 @@ func (r *recovery) look() (err error) {
 	rep := &r.report
 	rep.ClusterID, rep.Applied, rep.LogLast = r.store.ClusterID(), s.applied, s.last
 	rep.Index = max(s.applied, s.last) + 1
-	rep.Term = max(s.term, s.appliedTerm) + 1 // a new term distinguishes new entries from entries of the old epoch
+	rep.Term = max(s.term, s.appliedTerm) + 1 // a new term distinguishes new entries from the old cluster's entries
 	rep.Epoch = r.store.Epoch() + 1
 	rep.LastTerm = s.appliedTerm
 	if err := r.eachEntry(func(e *raft.Log) error { rep.Replayed++; rep.LastTerm = e.Term; return nil }); err != nil {
@@ -162,9 +162,9 @@ func (r *recovery) check() error {
 	return nil
 }
 
-// carryOut performs the recovery. A single transaction begins the new epoch. After a crash
-// before that transaction, the node is still in the old epoch, possibly with a higher term.
-// After a later crash, the next start empties the old log.
+// carryOut performs the recovery. The switch to the new cluster is a single transaction in
+// beginEpoch. If the process crashes before it, the node still belongs to the old cluster,
+// possibly with a higher term. If it crashes afterwards, the next start empties the old log.
 func (r *recovery) carryOut() error {
 	if err := r.replay(); err != nil {
 		return err
@@ -209,7 +209,7 @@ func (r *recovery) replay() error {
 		switch l.Type {
 		case raft.LogCommand:
 			e.Command = l.Data
-			if _, cmd, _ := store.Decode(l.Data); isVerify(cmd) { // a Verify may fail, so save the earlier entries first
+			if _, cmd, _ := store.Decode(l.Data); isVerify(cmd) { // a Verify command may fail, so commit the earlier entries first
 				if err := apply(); err != nil {
 					return err
 				}
@@ -272,9 +272,11 @@ func newLineage() (l store.Lineage) {
 }
 
 // A recovery skips message numbers that the lost nodes may have used. It skips leapPerMilli
-// numbers per millisecond since the state file's last entry. That is far more than a cluster
-// can use. The maximum is maxLeap, because a larger step could repeat an old message_id of 8
-// or 10 digits.
+// numbers for each millisecond that has passed after the state file's last entry. That is far
+// more than a cluster can use.
+//
+// The step is limited to maxLeap. A message_id of 8 or 10 digits wraps around, so a larger step
+// could repeat a recent id.
 const (
 	leapPerMilli = 100
 	minLeap      = 1 << 24

@@ -7,8 +7,8 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// The plan reports the term of the last log entry. The state file's term may be lower, and the
-// node's current term may be higher.
+// PlanRecovery reports the term of the last log entry. The state file's term may be lower, and
+// the node's current term may be higher.
 func TestPlanNamesTheTermOfTheLastEntry(t *testing.T) {
 	t.Parallel()
 	s := newTestNode(t, nil)
@@ -22,6 +22,6 @@ func TestPlanNamesTheTermOfTheLastEntry(t *testing.T) {
 	s.openStore()
 	plan, err := PlanRecovery(s.config(), s.store)
 	if err := errors.Join(err, s.store.Close()); err != nil || plan.LastTerm != 70 {
-		t.Errorf("got last term %d, %v; want 70", plan.LastTerm, err)
+		t.Errorf("LastTerm = %d, error = %v; want 70", plan.LastTerm, err)
 	}
 }

@@ -70,8 +70,8 @@ func (s *testNode) recovers() (RecoverReport, error) {
 	return rep, err
 }
 
-// Recover applies the whole log and starts a single-node cluster in the next epoch. Messages
-// that may have been sent become uncertain.
+// Recover applies the whole log and creates a single-node cluster. It increments the epoch,
+// which counts recoveries. Messages that may have been sent get the state "uncertain".
 func TestRecover(t *testing.T) {
 	t.Parallel()
 	s := newTestNode(t, nil)
@@ -94,7 +94,7 @@ func TestRecover(t *testing.T) {
 		t.Errorf("unexpected report %+v for plan %+v", rep, plan)
 	}
 	if _, err := s.recovers(); !errors.Is(err, ErrNothingToRecover) {
-		t.Errorf("recovered again: %v, want ErrNothingToRecover", err)
+		t.Errorf("second Recover = %v, want ErrNothingToRecover", err)
 	}
 	s.start()
 	checkRecovered(t, s, acked)
@@ -103,7 +103,7 @@ func TestRecover(t *testing.T) {
 	s.stop()
 	s.start()
 	if m, _, err := s.store.Lookup(n); err != nil || m.Text != "of the new epoch" || n <= store.Number(rep.Leap) {
-		t.Errorf("message %v: text = %q, error = %v; want the new message, numbered above Leap", n, m.Text, err)
+		t.Errorf("message %v: text = %q, error = %v; want the new message with a number above RecoverReport.Leap", n, m.Text, err)
 	}
 	checkRecovered(t, s, acked)
 }
@@ -127,7 +127,8 @@ func checkRecovered(t *testing.T, s *testNode, acked uint64) {
 	}
 }
 
-// These environment variables make the test binary run a Recover that dies at a crash point.
+// If these environment variables are set, the test binary calls Recover and kills itself at a
+// chosen step.
 const (
 	recoverDir = "SMPPBRIDGE_CLUSTER_TEST_RECOVER"
 	recoverAt  = "SMPPBRIDGE_CLUSTER_TEST_RECOVER_AT"
@@ -178,7 +179,7 @@ func TestRecoverKilledAtEachStep(t *testing.T) {
 	}
 }
 
-// A backup is a state file without a log.
+// Recover restores a backup, which is a state file without a log.
 func TestRecoverOfBackup(t *testing.T) {
 	t.Parallel()
 	s := newTestNode(t, nil)
@@ -205,7 +206,7 @@ func TestRecoverOfBackup(t *testing.T) {
 	}
 	rep, err := to.recovers()
 	if err != nil || !rep.Backup || rep.ClusterID != id {
-		t.Fatalf("report %+v, %v", rep, err)
+		t.Fatalf("Recover = %+v, %v; want Backup = true and the original cluster id", rep, err)
 	}
 	to.start()
 	checkRecovered(t, to, 20)
@@ -214,13 +215,13 @@ func TestRecoverOfBackup(t *testing.T) {
 	}
 }
 
-// The node's log shows that the majority had a different state. Recover refuses and suggests a
-// remedy: the state file can be recovered without the log.
+// A Verify entry in the log shows that this node's state differs from the majority's state.
+// Recover fails, and its error suggests recovering from the state file without the log.
 func TestRecoverOfADivergedNode(t *testing.T) {
 	t.Parallel()
 	s := newTestNode(t, nil)
 	s.start()
-	eventually(t, "the cluster version", func() bool { return s.store.ClusterVersion() == store.Version })
+	eventually(t, "the cluster to reach the latest version", func() bool { return s.store.ClusterVersion() == store.Version })
 	s.stop()
 	acked := makeSoleSurvivor(t, s)
 	l := reopenLog(t, s)
@@ -269,7 +270,7 @@ func saveSnapshot(t *testing.T, st *store.Store, to string) {
 
 func TestRecoverRefuses(t *testing.T) {
 	t.Parallel()
-	t.Run("nothing there", func(t *testing.T) {
+	t.Run("no data", func(t *testing.T) {
 		if _, err := newTestNode(t, nil).recovers(); !errors.Is(err, ErrNothingToRecover) {
 			t.Errorf("Recover = %v, want ErrNothingToRecover", err)
 		}

@@ -74,15 +74,15 @@ func (s *dataGuard) rejoin(ctx context.Context, was raft.Server, addr string) er
 		if err := n.await(ctx, n.raft.AddNonvoter(was.ID, raft.ServerAddress(addr), 0, n.cfg.EnqueueTimeout)); err != nil {
 			return err
 		}
-		n.mesh.Hangup(id, errMoved) // Raft would keep sending entries to the old address
+		n.mesh.Hangup(id, errMoved) // otherwise Raft would keep sending entries to the old address
 	}
 	n.log.Info("node joined", "node", id, "addr", addr, "was", string(was.Address))
 	n.peers.trigger()
 	return nil
 }
 
-// demote turns a member that has lost data into a non-voter. The member is admitted on the next
-// connection. Node.promote makes it a voter again when it has caught up.
+// demote turns a member that has lost data into a non-voter. The leader then accepts
+// connections with the member again. Node.promote makes it a voter when it has caught up.
 func (s *dataGuard) demote(ctx context.Context, id string) error {
 	n := s.node
 	if _, err := n.verifyLeader(ctx); err != nil { // the other voters must form a majority without this member
@@ -97,8 +97,8 @@ func (s *dataGuard) demote(ctx context.Context, id string) error {
 }
 
 // refuseDuplicate refuses a member's new address if a different process with the same id still
-// answers at the old address. If neither process supports subjectInstance, they cannot be
-// distinguished. In that case Node.rejoin disconnects the process at the old address.
+// answers at the old address. Two processes of an older release cannot be told apart. In that
+// case the new address is accepted, and rejoin disconnects the process at the old address.
 func (s *dataGuard) refuseDuplicate(ctx context.Context, was raft.Server, addr string, joiner instance) error {
 	id, old := string(was.ID), string(was.Address)
 	first := instance{run: s.run}
@@ -108,7 +108,7 @@ func (s *dataGuard) refuseDuplicate(ctx context.Context, was raft.Server, addr s
 		}
 		first = s.instanceAt(ctx, id, old)
 	}
-	if first.run == joiner.run { // one process has both addresses
+	if first.run == joiner.run { // both addresses lead to the same process
 		return nil
 	}
 	s.logDuplicate(id, old, addr)
@@ -134,9 +134,11 @@ func (s *dataGuard) logDuplicate(id, first, second string) {
 	s.warn("two nodes have the same node_id: the second one is refused", id, "addr", first, "second_addr", second)
 }
 
-// rejoinLoop runs until ctx ends. On the leader, it rejoins members whose data is outdated. On
-// a node without a leader, it opens new connections to the other voters. Their handshakes
-// reveal whether a copy of this node has replaced it in the cluster.
+// rejoinLoop runs until ctx ends. On the leader, it rejoins members whose data is outdated.
+//
+// A node that knows no leader may have been replaced by a copy of itself. Only the handshake of
+// a new connection reveals this. So on such a node, the loop opens new connections to the other
+// voters.
 func (s *dataGuard) rejoinLoop(ctx context.Context) {
 	n := s.node
 	tick := time.NewTicker(n.cfg.PulseInterval)
@@ -172,7 +174,7 @@ func (s *dataGuard) rejoinOutdated(ctx context.Context, id string) {
 		return
 	}
 	s.mu.Lock()
-	delete(s.others, id) // try only once per refused connection, because the node may be down by now
+	delete(s.others, id) // the node may have stopped, so try again only after its next connection
 	s.mu.Unlock()
 	if err := s.rejoin(ctx, m, string(m.Address)); err != nil && ctx.Err() == nil {
 		s.warn("cannot rejoin a node that has an old copy of its data", id, "err", err)

@@ -6,8 +6,9 @@ import (
 )
 
 const (
-	// snapshotGrace is how long the entries after a snapshot are kept even if the receiver does
-	// not answer. The period starts with the transfer, and restarts when the transfer ends.
+	// snapshotGrace is how long log entries are kept for the receiver of a snapshot, even if it
+	// does not report its progress. The period starts when the transfer begins, and starts
+	// again when the transfer ends.
 	snapshotGrace = 10 * time.Second
 	// stalledAfter is how long entries are kept for a member that makes no progress.
 	stalledAfter = 10 * time.Second
@@ -30,7 +31,7 @@ type logRetention struct {
 // A snapshotHold protects the log entries after one snapshot from deletion. It has no node id,
 // because Raft does not say which member receives the snapshot.
 type snapshotHold struct {
-	index   uint64    // the receiver will need the term of this entry, and all later entries
+	index   uint64    // index of the snapshot; this entry and all later entries are kept
 	touched time.Time // when the transfer began or ended
 	ended   bool
 }
@@ -70,9 +71,10 @@ type memberProgress struct {
 	applied uint64
 }
 
-// neededFrom returns the lowest index that another node needs. Its arguments are the reachable
-// members, and the first and last index that would be deleted. After snapshotGrace, a
-// snapshot's entries are kept only if a reachable member is still below the snapshot's index.
+// neededFrom returns the lowest log index that another node needs. Its arguments are the
+// reachable members, and the first and last index that would be deleted. When snapshotGrace has
+// passed, the entries after a snapshot are kept only if a reachable member has not reached the
+// snapshot's index.
 func (h *logRetention) neededFrom(members []memberProgress, first, cut uint64, now time.Time) (index uint64, ok bool) {
 	h.mu.Lock()
 	defer h.mu.Unlock()

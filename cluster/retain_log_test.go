@@ -5,7 +5,7 @@ import (
 	"time"
 )
 
-// TestHolds checks for which members the log is kept, and for how long.
+// TestHolds checks how long log entries are kept for a member that receives a snapshot.
 func TestHolds(t *testing.T) {
 	begin := time.Now()
 	long := begin.Add(10 * snapshotGrace)
@@ -25,13 +25,13 @@ func TestHolds(t *testing.T) {
 		want    uint64 // lowest retained index; 0 if nothing is retained
 	}{
 		{"no members", func(*logRetention) {}, nil, begin, 0},
-		{"a stream that has just begun", streaming, nil, begin, 50},
-		{"a stream whose receiver answers", streaming, []memberProgress{{"a", 3}}, long, 50},
-		{"a stream, but only an up-to-date member answers", streaming, []memberProgress{{"a", 70}}, long, 0},
-		{"a stream whose receiver is silent", streaming, nil, long, 0},
-		{"a stream that has just ended", ended, []memberProgress{{"a", 3}}, begin, 50},
-		{"a stream that has ended long ago", ended, []memberProgress{{"a", 3}}, long, 0},
-		{"a stream that never began", func(h *logRetention) { h.begin(src, 50); h.end(src, false) }, nil, begin, 0},
+		{"the transfer has just begun", streaming, nil, begin, 50},
+		{"the receiver answers during the transfer", streaming, []memberProgress{{"a", 3}}, long, 50},
+		{"only an up-to-date member answers during the transfer", streaming, []memberProgress{{"a", 70}}, long, 0},
+		{"the receiver is silent during the transfer", streaming, nil, long, 0},
+		{"the transfer has just ended", ended, []memberProgress{{"a", 3}}, begin, 50},
+		{"the transfer ended long ago", ended, []memberProgress{{"a", 3}}, long, 0},
+		{"the transfer never began", func(h *logRetention) { h.begin(src, 50); h.end(src, false) }, nil, begin, 0},
 		{"a member catches up after its snapshot", sent, []memberProgress{{"a", 51}, {"b", 55}}, long, 51},
 		{"a member has caught up", sent, []memberProgress{{"a", 91}}, long, 0},
 		{"a member needs another snapshot", sent, []memberProgress{{"a", 19}}, long, 0},

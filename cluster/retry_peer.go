@@ -14,10 +14,10 @@ import (
 // if the peer is reachable again. If another node failed during that time, nothing could be
 // committed.
 //
-// To keep the backoff short, the next request after a failure blocks until the peer answers a
-// heartbeat.
+// So after a failure, the next request blocks until the peer answers a heartbeat. Raft then
+// sees no further failures, and its backoff stays short.
 type unreachablePeers struct {
-	abandoned func(id raft.ServerID, term uint64) bool // reports whether to give up a request from this term
+	abandoned func(id raft.ServerID, term uint64) bool // reports whether a blocked request should give up
 
 	mu    sync.Mutex
 	peers map[raft.ServerID]chan struct{} // guarded by mu; closed when the peer answers
@@ -26,7 +26,7 @@ type unreachablePeers struct {
 // retryCheckInterval is how often a blocked request checks whether to give up.
 const retryCheckInterval = 100 * time.Millisecond
 
-var errPeerUnreachable = errors.New("the peer stayed unreachable while this node led")
+var errPeerUnreachable = errors.New("gave up waiting for an unreachable peer")
 
 func newUnreachablePeers(abandoned func(id raft.ServerID, term uint64) bool) *unreachablePeers {
 	return &unreachablePeers{abandoned: abandoned, peers: make(map[raft.ServerID]chan struct{})}
@@ -108,8 +108,9 @@ func (a *unreachablePeers) note(id raft.ServerID, failed bool) {
 	}
 }
 
-// retryAbandoned reports whether to stop sending a term's entries to a peer. This is the case
-// if this node is stopping or no longer leads in that term, or if the peer was removed.
+// retryAbandoned reports whether a blocked request to a peer should give up. This is the case
+// if this node is stopping, if it is no longer the leader in the given term, or if the peer was
+// removed.
 func (n *Node) retryAbandoned(id raft.ServerID, term uint64) bool {
 	select {
 	case <-n.stop:

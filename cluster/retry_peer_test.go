@@ -10,8 +10,9 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// After a failure, the next attempt waits until the peer answers a heartbeat, so Raft's backoff
-// does not grow. The wait ends early if the attempt becomes useless.
+// After a failed AppendEntries request, the next request waits until the peer answers a
+// heartbeat. This keeps Raft's backoff short. The wait ends early if the request is no longer
+// needed.
 func TestEntriesWaitForAPeerThatIsAway(t *testing.T) {
 	from, err := raft.NewTCPTransport("127.0.0.1:0", nil, 1, waitTimeout, nil)
 	if err != nil {
@@ -92,7 +93,7 @@ func TestCommitIndexIsProven(t *testing.T) {
 		{"within the entries", entries, 7, 8, math.MaxUint64, 8},
 		{"the last entry", entries, 7, 9, math.MaxUint64, 9},
 		{"beyond the entries", entries, 7, 12, math.MaxUint64, 9},
-		{"beyond, without entries", nil, 7, 9, math.MaxUint64, 7},
+		{"beyond the previous index, without entries", nil, 7, 9, math.MaxUint64, 7},
 		{"beyond the leader's disk", entries, 7, 9, 8, 8},
 		{"beyond the leader's disk, without entries", nil, 9, 9, 8, 8},
 		{"on the leader's disk", entries, 7, 8, 8, 8},
@@ -122,7 +123,7 @@ func TestCommitIndexIsProven(t *testing.T) {
 				}
 			}
 			if req.LeaderCommitIndex != tt.commit {
-				t.Error("raft's own request was changed")
+				t.Error("the transport modified the caller's request")
 			}
 		})
 	}

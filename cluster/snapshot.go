@@ -27,7 +27,7 @@ type snapshotStore struct {
 	received  map[string]*receivedSnapshot // guarded by mu; complete snapshots not yet restored, keyed by id
 	retention *logRetention
 	step      func(place string)
-	pace      func() *pacer // returns the pacer for one transfer
+	pace      func() *pacer // returns a rate limiter for one transfer
 	fail      func(error) error
 	sent      atomic.Uint64
 	next      atomic.Uint64 // counter for the ids of received snapshots
@@ -110,7 +110,8 @@ func (s *snapshotStore) Open(id string) (*raft.SnapshotMeta, io.ReadCloser, erro
 		return s.openReceived(id)
 	}
 	src := &fileSource{store: s, pacer: s.pace()}
-	// Retain the log first, so that no entry after the snapshot can be deleted.
+	// Protect the log entries before opening the snapshot. Otherwise the entries after the
+	// snapshot could be deleted in between.
 	index, _ := s.store.Applied()
 	s.retention.begin(src, index)
 	snap, err := s.store.Snapshot()
@@ -153,7 +154,7 @@ type snapshotSink struct {
 	store    *snapshotStore
 	snapshot receivedSnapshot
 	own      bool // true for a local snapshot, which writes no data
-	same     bool // the snapshot equals the state file, so nothing is written
+	same     bool // true if the snapshot equals the state file; nothing is written then
 	file     *os.File
 	unsynced int // bytes written since the last sync
 }
@@ -177,7 +178,7 @@ func (s *snapshotSink) Write(b []byte) (int, error) {
 		index, term := s.store.store.Applied()
 		s.same = s.snapshot.meta.Index == index && s.snapshot.meta.Term == term
 		if s.own || s.snapshot.meta.Index <= index && !s.same {
-			return 0, fmt.Errorf("receive snapshot %d over %d: %w", s.snapshot.meta.Index, index, errOldSnapshot)
+			return 0, fmt.Errorf("receive snapshot %d while the applied index is %d: %w", s.snapshot.meta.Index, index, errOldSnapshot)
 		}
 	}
 	if s.same {

@@ -23,7 +23,7 @@ func TestFileIsTheSnapshot(t *testing.T) {
 	s.accepts(1, 30)
 	list, err := s.node.snaps.List()
 	if err != nil || len(list) != 1 {
-		t.Fatalf("list: %v, %v", list, err)
+		t.Fatalf("List = %v, %v; want one snapshot", list, err)
 	}
 	meta, src, err := s.node.snaps.Open(list[0].ID)
 	if err != nil {
@@ -84,7 +84,7 @@ func install(f *fsm, dir string, meta *raft.SnapshotMeta, src io.Reader) error {
 	return f.Restore(rc)
 }
 
-// The applied index is never lowered.
+// An older snapshot is refused, because the applied index must never decrease.
 func TestOlderSnapshotIsRefused(t *testing.T) {
 	t.Parallel()
 	s := newTestNode(t, nil)
@@ -98,7 +98,7 @@ func TestOlderSnapshotIsRefused(t *testing.T) {
 	s.accepts(6, 10)
 	index, _ := s.store.Applied()
 	if err := install(s.node.fsm, t.TempDir(), meta, src); !errors.Is(err, errOldSnapshot) {
-		t.Errorf("install %d over %d: %v, want errOldSnapshot", meta.Index, index, err)
+		t.Errorf("installing snapshot %d at applied index %d: error = %v, want errOldSnapshot", meta.Index, index, err)
 	}
 	// A snapshot can also become outdated after it is received and before it is installed.
 	f, err := os.Create(filepath.Join(t.TempDir(), "received"))
@@ -107,7 +107,7 @@ func TestOlderSnapshotIsRefused(t *testing.T) {
 	}
 	late := &receivedSource{File: f, meta: *meta}
 	if err := s.node.fsm.Restore(late); !errors.Is(err, errOldSnapshot) {
-		t.Errorf("restore %d over %d: %v, want errOldSnapshot", meta.Index, index, err)
+		t.Errorf("restoring snapshot %d at applied index %d: error = %v, want errOldSnapshot", meta.Index, index, err)
 	}
 	if err := late.Close(); err != nil {
 		t.Error(err)
@@ -145,7 +145,7 @@ func TestSameSnapshotIsConfirmed(t *testing.T) {
 	other := *meta
 	other.Term++
 	if err := s.node.fsm.Restore(&sameSource{meta: other}); !errors.Is(err, errOldSnapshot) {
-		t.Errorf("confirm index %d of another term: %v, want errOldSnapshot", other.Index, err)
+		t.Errorf("restoring snapshot %d with a different term: error = %v, want errOldSnapshot", other.Index, err)
 	}
 	if err := s.node.fsm.Restore(&sameSource{meta: *meta}); err != nil {
 		t.Error(err)
@@ -154,7 +154,7 @@ func TestSameSnapshotIsConfirmed(t *testing.T) {
 	s.check(1, 6)
 }
 
-// Raft may ask the node to restore its own state file.
+// Raft may ask the node to restore its own state file. This must change nothing.
 func TestOwnFileRestoresToItself(t *testing.T) {
 	t.Parallel()
 	s := newTestNode(t, nil)
@@ -177,7 +177,7 @@ func TestOwnFileRestoresToItself(t *testing.T) {
 	s.check(1, 5)
 }
 
-// The received data is not a valid state file.
+// If a received snapshot is not a valid state file, the node stops with a fatal error.
 func TestDamagedSnapshotIsFatal(t *testing.T) {
 	t.Parallel()
 	s := newTestNode(t, nil)
@@ -228,7 +228,7 @@ func TestEmptySnapshotIsRefused(t *testing.T) {
 	}
 }
 
-// This simulates a crash while a snapshot was being received.
+// A crash while a snapshot is being received leaves a partial file. The next start removes it.
 func TestReceivedLeftoversAreRemoved(t *testing.T) {
 	t.Parallel()
 	s := newTestNode(t, nil)

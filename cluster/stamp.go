@@ -7,15 +7,16 @@ import (
 	"smppbridge/store"
 )
 
-// A stamper assigns timestamps to commands. They never decrease, except after a store.Rewind.
+// A stamper assigns timestamps to commands. The timestamps never decrease, except after a
+// store.Rewind command, which corrects a time that was too far ahead.
 type stamper struct {
 	term *leaderTerm // term of the last command
 	last int64
 }
 
-// stamp sets p's timestamp. It reads the store's clock only at the start of a term. Later in
-// the term, a Rewind command may be in the log but not yet applied. The store's clock would
-// then still show the wrong time.
+// stamp sets p's timestamp. It reads the last timestamp from the store only at the start of a
+// term, and then tracks it itself. The store's value is unreliable during the term, because a
+// Rewind command may be in the log but not yet applied.
 func (s *stamper) stamp(p *proposal, st *store.Store, now time.Time) {
 	if p.term != s.term {
 		s.term, s.last = p.term, st.Clock()

@@ -12,7 +12,7 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// Followers send requests with these subjects to the leader.
+// Followers send these types of request to the leader.
 const (
 	subjectIndex = "index" // requests the index that a store must reach to be up to date
 	subjectLease = "lease" // requests the age of the leader's lease
@@ -128,7 +128,7 @@ func (n *Node) askNumber(ctx context.Context, leader, subject string) (uint64, e
 		return 0, err
 	}
 	if len(answer) != 8 {
-		return 0, fmt.Errorf("ask %s: an answer of %d bytes", leader, len(answer))
+		return 0, fmt.Errorf("the answer of node %s has %d bytes instead of 8", leader, len(answer))
 	}
 	return binary.BigEndian.Uint64(answer), nil
 }
@@ -139,8 +139,8 @@ func (n *Node) answerIndex(ctx context.Context, _ string, _ []byte) ([]byte, err
 }
 
 // readIndex returns the index that a store must reach to hold all committed commands. It waits
-// until the term is ready and reads the index. Then a majority must confirm that this node
-// still leads.
+// until this leader has applied all earlier commands, and reads the commit index. Then a
+// majority must confirm that this node is still the leader.
 func (n *Node) readIndex(ctx context.Context, r *leaderTerm) (uint64, error) {
 	if err := r.awaitReady(ctx); err != nil {
 		return 0, err
@@ -164,9 +164,9 @@ func (n *Node) readIndex(ctx context.Context, r *leaderTerm) (uint64, error) {
 // must not take effect yet.
 func (n *Node) committed() uint64 { return min(n.raft.CommitIndex(), n.wal.Synced()) }
 
-// reachable returns the index that the store will have after it has caught up with l. It skips
-// Raft's internal entries, such as the first entry of a term. The store never receives these
-// entries, so waiting for their index could block forever.
+// reachable returns the index of the last entry up to l that the store will apply. The store
+// never receives Raft's internal entries, such as the first entry of a term. Waiting for the
+// index of such an entry could block forever.
 func (n *Node) reachable(l raft.Log) (uint64, error) {
 	for {
 		applied, _ := n.store.Applied()
@@ -252,9 +252,9 @@ func (l *lease) age() time.Duration {
 	return time.Duration(1<<63 - 1)
 }
 
-// InTouch reports whether this node had contact with the leader within the last third of
-// Config.ReapAfter. On the leader, it reports contact with a majority. While it is true, the
-// leader has not removed this node's binds.
+// InTouch reports whether this node has had recent contact with the leader. Recent means within
+// one third of Config.ReapAfter. On the leader, it reports recent contact with a majority.
+// While InTouch returns true, the leader has not removed this node's SMPP binds.
 func (n *Node) InTouch() bool { return n.lease.age() < n.cfg.ReapAfter/3 }
 
 // leaseLoop renews the lease every ReapAfter/12 and whenever the leader changes. It runs until
@@ -301,10 +301,11 @@ func (n *Node) touch(ctx context.Context, seen leaderView) error {
 	return nil
 }
 
-// answerLease tells a follower the age of the leader's lease. The follower then assumes that
-// the leader will keep its SMPP binds for at least ReapAfter/3. So answerLease returns an error
-// if the leader could remove the binds sooner. This happens if the follower can send requests
-// but does not answer the leader's polls.
+// answerLease tells a follower the age of the leader's lease. After a successful answer, the
+// follower assumes that its SMPP binds stay in the store for at least ReapAfter/3.
+//
+// The leader removes the binds of a follower that does not answer its status polls. So
+// answerLease returns an error if the follower has not answered recently.
 func (n *Node) answerLease(_ context.Context, from string, _ []byte) ([]byte, error) {
 	if n.lead.current() == nil {
 		return nil, ErrNotLeader

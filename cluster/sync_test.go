@@ -11,7 +11,7 @@ import (
 	"smppbridge/cluster/clustertest"
 )
 
-// A command that was answered on one node is visible on every node after a Sync.
+// After Propose has returned on one node, Sync makes the command visible on any other node.
 func TestSyncSeesWhatWasAnswered(t *testing.T) {
 	t.Parallel()
 	c := clustertest.New(t, 3, nil)
@@ -21,8 +21,8 @@ func TestSyncSeesWhatWasAnswered(t *testing.T) {
 	c.LeaderOf((old+1)%3, (old+2)%3)
 	c.Start(old)
 	for i := range 3 {
-		if err := c.Node(i).Sync(timeoutContext(t)); err != nil { // the log ends with Raft's own entries
-			t.Errorf("n%d: %v", i+1, err)
+		if err := c.Node(i).Sync(timeoutContext(t)); err != nil { // Sync must return although the log ends with Raft's internal entries
+			t.Errorf("Sync on n%d: %v", i+1, err)
 		}
 	}
 	c.Lag(2*time.Millisecond, 0, 0)
@@ -49,8 +49,9 @@ func TestSyncSeesWhatWasAnswered(t *testing.T) {
 	wg.Wait()
 }
 
-// A node reaches the leader but does not answer the leader's polls. The leader will remove the
-// node's binds and send receipts elsewhere. InTouch must become false before that.
+// A follower can reach the leader, but does not answer the leader's status polls. The leader
+// will remove the follower's SMPP binds and send receipts to other nodes. InTouch must return
+// false on the follower before that happens.
 func TestOnlyWhoAnswersIsInTouch(t *testing.T) {
 	t.Parallel()
 	c := clustertest.New(t, 3, fastPolling)
@@ -63,14 +64,15 @@ func TestOnlyWhoAnswersIsInTouch(t *testing.T) {
 	})
 	clustertest.Eventually(t, "the node's binds to be removed", func() bool {
 		gone := len(c.Store(leader).NodeBinds(c.Peer(deaf).ID)) == 0
-		if gone && c.Node(deaf).InTouch() { // check the binds first, because contact is lost before they are removed
+		if gone && c.Node(deaf).InTouch() { // InTouch is read after the binds, because it must change first
 			t.Error("the node's binds are gone, but InTouch is true")
 		}
 		return gone
 	})
 }
 
-// An isolated leader may not have noticed the partition yet, so its state may be outdated.
+// Sync must not succeed on an isolated leader. That leader may not have noticed the partition
+// yet, so its state may be outdated.
 func TestSyncNeedsAMajority(t *testing.T) {
 	t.Parallel()
 	c := clustertest.New(t, 3, nil)

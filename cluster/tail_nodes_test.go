@@ -48,13 +48,13 @@ func withSlowDisks(t *testing.T, tune func(*cluster.Config)) (c *clustertest.Clu
 		cfg.BeforeAppend(disks[cfg.NodeID[1]-'1'].append)
 	})
 	leader = c.Leader()
-	awaitVersion(t, c.Store(leader), store.Version) // wait for the leader's own command that raises the version
+	awaitVersion(t, c.Store(leader), store.Version) // a new leader proposes one command of its own, to raise the cluster version
 	c.Propose(acceptText(1))
 	c.Agree()
 	return c, disks, leader, (leader + 1) % 3, (leader + 2) % 3
 }
 
-// acceptText returns an Accept command with one message and the token seq.
+// acceptText returns an Accept command with one message and the sequence number seq.
 func acceptText(seq uint64) store.Command {
 	return acceptCommand("x", seq, fmt.Sprint("message ", seq))
 }
@@ -73,8 +73,8 @@ func proposed(t *testing.T, node *cluster.Node) <-chan error {
 // times.
 const commitNotices = 200 * time.Millisecond
 
-// Followers may store an entry before the leader's disk does. Until its own write ends, the
-// leader neither answers the proposer nor announces the commit.
+// Followers may have an entry on disk before the leader does. Until the leader's own write has
+// finished, Propose does not return and no node treats the entry as committed.
 func TestLeadersDiskIsWaitedFor(t *testing.T) {
 	t.Parallel()
 	c, disks, leader, a, b := withSlowDisks(t, stableLeader)
@@ -96,7 +96,7 @@ func TestLeadersDiskIsWaitedFor(t *testing.T) {
 		t.Fatalf("Propose returned %v before the entry was on the leader's disk", err)
 	default:
 	}
-	if err := c.Node(leader).Sync(timeoutContext(t)); err != nil { // Sync does not wait for the unanswered entry
+	if err := c.Node(leader).Sync(timeoutContext(t)); err != nil { // Sync does not wait for an uncommitted entry
 		t.Errorf("sync: %v", err)
 	}
 	release()
@@ -143,7 +143,7 @@ func TestLeaderLosesItsTail(t *testing.T) {
 	c.Isolate(b, clustertest.Reset)
 	release := disks[leader].hold()
 	defer release()
-	before := c.Node(leader).Figures() // no later entry can reach the disk
+	before := c.Node(leader).Figures() // the disk is blocked, so LastIndex is the last entry on it
 	lost := proposed(t, c.Node(leader))
 	c.Eventually("a follower to store the entry", func() bool { return c.Node(a).Figures().LastIndex > before.LastIndex })
 	time.Sleep(commitNotices)

@@ -196,7 +196,7 @@ func TestCARotation(t *testing.T) {
 			c.Crash(i)
 			c.Start(i)
 			index, _ := c.Store(leader).Applied()
-			c.Eventually(fmt.Sprintf("%s: %s is back", step, node), func() bool {
+			c.Eventually(fmt.Sprintf("%s: %s to catch up after its restart", step, node), func() bool {
 				has, _ := c.Store(i).Applied()
 				return has >= index
 			})
@@ -238,7 +238,7 @@ func acceptAtLeader(t *testing.T, node *cluster.Node) (accepted *int, stop func(
 		for seq := uint64(1); ctx.Err() == nil; seq++ {
 			res, err := node.Propose(context.Background(), acceptCommand("x", seq, fmt.Sprint("message ", seq)))
 			if r, ok := res.(*store.AcceptResult); err != nil || !ok || r.Items[0].Code != store.AcceptOK {
-				t.Errorf("message %d: %v %v", seq, res, err)
+				t.Errorf("message %d: Propose = %v, %v; want an accepted message", seq, res, err)
 				if errors.Is(err, store.ErrNotProposed) || err != nil {
 					return
 				}
@@ -249,7 +249,8 @@ func acceptAtLeader(t *testing.T, node *cluster.Node) (accepted *int, stop func(
 	return accepted, func() { cancel(); <-done }
 }
 
-// TLS permits addresses other than loopback. TLS in only one direction is an error.
+// With TLS, non-loopback addresses are allowed. Configuring TLS for only one direction is an
+// error.
 func TestTLSIsBothOrNone(t *testing.T) {
 	t.Parallel()
 	creds := newCredentials(t, newAuthority(t))

@@ -12,7 +12,8 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// maxLag is the maximum lag, in entries, of a node that becomes a voter or the leader.
+// maxLag is the maximum number of log entries that a node may lack when it becomes a voter or
+// the leader.
 const maxLag = 1000
 
 // handOver hands leadership to the given voter. An empty id selects the most up-to-date voter.
@@ -56,8 +57,8 @@ func (n *Node) handOver(ctx context.Context, id string) error {
 }
 
 // yield hands leadership over. The leader's periodic tasks call it. It does not use the task's
-// context, because a successful transfer cancels that context and would then look like a
-// failure.
+// context, because that context is cancelled when leadership ends. A successful transfer would
+// then look like a failure.
 //
 // yield also returns if the node stops, because Raft 1.7.3 never completes a transfer after its
 // shutdown.

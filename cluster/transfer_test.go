@@ -13,9 +13,9 @@ import (
 	"smppbridge/store"
 )
 
-// Leadership never goes to a node whose status report shows a problem. This holds even if the caller
-// selects that node or it is the most up to date. Without a healthy successor, the leader keeps
-// leading.
+// Leadership never goes to a node whose status report shows a problem. This is true even if the
+// caller names that node, or if it has the newest data. If no healthy voter exists, the leader
+// does not change.
 func TestUnfitNodesAreNotHandedTheLead(t *testing.T) {
 	tests := []struct {
 		name, says string
@@ -23,8 +23,8 @@ func TestUnfitNodesAreNotHandedTheLead(t *testing.T) {
 	}{
 		{"far behind", "behind", func(p *cluster.ReportedStatus) { p.Applied = 1 }},
 		{"its disk is nearly full", "disk", func(p *cluster.ReportedStatus) { p.Full = true }},
-		{"its clock is off", "clock", func(p *cluster.ReportedStatus) { p.Clock += int64(time.Hour) }},
-		{"its clock is off the other way", "clock", func(p *cluster.ReportedStatus) { p.Clock -= int64(time.Hour) }},
+		{"its clock is ahead", "clock", func(p *cluster.ReportedStatus) { p.Clock += int64(time.Hour) }},
+		{"its clock is behind", "clock", func(p *cluster.ReportedStatus) { p.Clock -= int64(time.Hour) }},
 	}
 	t.Parallel()
 	c := startWithLeader(t, firstLeads)
@@ -35,7 +35,7 @@ func TestUnfitNodesAreNotHandedTheLead(t *testing.T) {
 	for _, test := range tests {
 		c.Node(1).AnswerStatus(test.status)
 		var err error
-		c.Eventually("n2 to answer within a second", func() bool { // a busy machine may stall for that long
+		c.Eventually("n2 to answer within a second", func() bool { // retry, because a busy machine may delay the answer
 			err = first.Transfer(timeoutContext(t), "n2")
 			return err == nil || !strings.Contains(err.Error(), "does not answer")
 		})
@@ -58,7 +58,7 @@ func TestUnfitNodesAreNotHandedTheLead(t *testing.T) {
 		}
 		c.Node(1).AnswerStatus(func(*cluster.ReportedStatus) {})
 		if handTo(t, c.Node(2), "n1"); c.Leader() != 0 {
-			t.Fatal("n1 does not lead again")
+			t.Fatal("n1 did not become the leader again")
 		}
 	}
 }
@@ -106,7 +106,7 @@ func manyEntries(t *testing.T, c *clustertest.Cluster, n int) {
 						break
 					}
 					if ctx.Err() != nil {
-						t.Errorf("entry %d of lane %d: %v", i, lane, err)
+						t.Errorf("entry %d of goroutine %d: %v", i, lane, err)
 						return
 					}
 				}

@@ -22,7 +22,8 @@ func stableLeader(cfg *cluster.Config) {
 	cfg.HeartbeatTimeout, cfg.ElectionTimeout, cfg.LeaderLeaseTimeout = 3*time.Second, 3*time.Second, 3*time.Second
 }
 
-// firstLeads is like stableLeader, but nodes other than n1 lead only after a handover.
+// firstLeads is like stableLeader, but only n1 starts elections. Other nodes can become leader
+// only through a handover.
 func firstLeads(cfg *cluster.Config) {
 	stableLeader(cfg)
 	if cfg.NodeID != "n1" {

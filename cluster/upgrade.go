@@ -7,9 +7,10 @@ import (
 	"smppbridge/store"
 )
 
-// raise increases the cluster version when every member supports a higher one. It runs
+// raise increases the cluster version when every member supports a higher version. It runs
 // periodically on the leader. A higher version permits commands that older programs cannot
-// apply. So an unreachable member blocks the increase until it answers or is removed.
+// apply. An unreachable member may still run an older program, so it blocks the increase until
+// it answers or is removed.
 func (n *Node) raise(_ context.Context, r *leaderTerm) error {
 	lowest := n.cfg.Version
 	for _, s := range n.servers() {

@@ -48,7 +48,7 @@ func (a *auditor) audit(_ context.Context, r *leaderTerm) error {
 func (a *auditor) countVotes(r *leaderTerm, others []raft.Server, quorum int) error {
 	n := a.node
 	mark, own := n.store.Marked()
-	if mark != a.mark { // a Mark of an earlier leader was applied later
+	if mark != a.mark { // a delayed Mark command of an earlier leader has replaced this one
 		a.mark = 0
 		return nil
 	}

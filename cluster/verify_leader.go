@@ -9,7 +9,7 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// subjectTerm is the subject of requests for a node's current term.
+// subjectTerm is the request type that queries a node's current term.
 const subjectTerm = "term"
 
 // verifyLeader confirms that this node was the leader at the time of the call, and returns its
@@ -86,7 +86,7 @@ func (n *Node) askTerm(ctx context.Context, id string, term uint64) error {
 		return err
 	}
 	if len(answer) != 8 {
-		return fmt.Errorf("ask %s: an answer of %d bytes", id, len(answer))
+		return fmt.Errorf("the answer of node %s has %d bytes instead of 8", id, len(answer))
 	}
 	if got := binary.BigEndian.Uint64(answer); got != term {
 		return fmt.Errorf("node %s is in term %d, not %d", id, got, term)

@@ -35,7 +35,7 @@ func TestMajorityOfAMark(t *testing.T) {
 		t.Run(test.name, func(t *testing.T) {
 			s := newTestNode(t, func(c *Config) { c.PulseInterval = time.Hour })
 			s.start()
-			eventually(t, "the cluster version", func() bool { return s.store.ClusterVersion() == store.Version })
+			eventually(t, "the cluster to reach the latest version", func() bool { return s.store.ClusterVersion() == store.Version })
 			n, r := s.node, s.node.lead.current()
 			if _, err := n.commit(r, &store.Mark{}); err != nil {
 				t.Fatal(err)
@@ -62,7 +62,7 @@ func TestMajorityOfAMark(t *testing.T) {
 			if (f.Undecided == 1) != test.undecided || f.Diverged != test.diverged {
 				t.Errorf("unexpected figures: Undecided = %d, Diverged = %d", f.Undecided, f.Diverged)
 			}
-			if test.fatal { // Fatal may be called after the proposer has its answer
+			if test.fatal { // Config.Fatal may be called after countVotes has returned
 				eventually(t, "a fatal error", func() bool { return len(s.faults()) > 0 })
 			}
 			if got := s.faults(); (len(got) == 1 && errors.Is(got[0], store.ErrDiverged)) != test.fatal {

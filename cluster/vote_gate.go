@@ -13,7 +13,7 @@ func (s *dataGuard) mayVoteFor(last position) bool {
 }
 
 // A voteGate wraps Raft's transport and refuses the vote requests that this node must not
-// grant. Without the gate, an empty node would vote for any candidate.
+// grant. Without the gate, a node that has lost its data would vote for any candidate.
 type voteGate struct {
 	raftTransport
 	dataGuard *dataGuard
@@ -58,9 +58,10 @@ func (g voteGate) refuses(rpc raft.RPC) bool {
 			return true
 		}
 	case *raft.AppendEntriesRequest:
-		// An empty node may vote only for candidates whose log reaches a minimum position, the
-		// Floor. Below cluster version 4, the leader does not send that position. So it is
-		// taken from the leader's first request.
+		// A node that started without data must not vote for a candidate that lacks committed
+		// entries. guardRecord.Floor holds the log position that a candidate must have reached.
+		// Below cluster version 4, the leader does not send this position. So it is taken from
+		// the leader's first AppendEntries request.
 		if s.own() == dataEmpty {
 			if err := s.update(func(r *guardRecord) { r.Floor = position{req.PrevLogEntry, req.PrevLogTerm} }); err != nil {
 				rpc.Respond(nil, err)
@@ -74,11 +75,13 @@ func (g voteGate) refuses(rpc raft.RPC) bool {
 // lastVoteKey is where Raft keeps the address of the candidate that it has voted for.
 const lastVoteKey = "LastVoteCand"
 
-var errNoOwnVote = errors.New("this node has lost data, and does not lead before it has caught up")
+var errNoOwnVote = errors.New("this node has lost data, so it cannot become leader until it has caught up")
 
-// A gatedStable wraps Raft's stable store. It applies mayVoteFor when the node votes for
-// itself. If that vote is refused, Raft abandons the election. The check is needed because a
-// node that is catching up may see an old configuration in which it is the only voter.
+// A gatedStable wraps Raft's stable store. It calls mayVoteFor before the node stores a vote
+// for itself. If the vote is refused, Raft abandons the election.
+//
+// A node that is catching up may see an old configuration in which it is the only voter.
+// Without this check, it would elect itself.
 type gatedStable struct {
 	raft.StableStore
 	dataGuard *dataGuard

@@ -14,7 +14,7 @@ func TestDirectoryOfAnotherNodeIsRefused(t *testing.T) {
 	s.stop()
 	s.tune = func(c *Config) { c.NodeID = "n2" }
 	if err := s.try(); !errors.Is(err, ErrOtherNode) {
-		t.Fatalf("start under another id: %v, want ErrOtherNode", err)
+		t.Fatalf("Start with a different id = %v, want ErrOtherNode", err)
 	}
 	s.tune = nil
 	s.start()
@@ -41,7 +41,7 @@ func TestNoVoteBelowTheFloor(t *testing.T) {
 	}
 	for last, want := range map[position]bool{{499, 7}: false, {900, 6}: false, {500, 7}: true, {501, 8}: true} {
 		if got := n.AskVote(Peer{"n1", n.Addr()}, last.Index, last.Term); got != want {
-			t.Errorf("vote for a log that ends at %+v: %t, want %t", last, got, want)
+			t.Errorf("vote granted to a candidate whose log ends at %+v = %t, want %t", last, got, want)
 		}
 	}
 }

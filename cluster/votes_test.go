@@ -30,12 +30,12 @@ func (s *testNode) heard(ago time.Duration, p nodeStatus) {
 	s.node.peers.done("n2", &peerState{heard: time.Now().Add(-ago), status: p})
 }
 
-// A node gets no vote if it lags, does not answer or has an old version. As a voter it could
-// block all commits.
+// A node does not become a voter if it lags, does not answer or runs an old version. Such a
+// voter could block all commits.
 func TestWhoGetsAVote(t *testing.T) {
 	t.Parallel()
 	s := startWithNonvoter(t, store.Version)
-	s.heard(0, nodeStatus{version: store.Version}) // n2 is empty, but does not lag much, because the log is still short
+	s.heard(0, nodeStatus{version: store.Version}) // n2 has no data, but the log is so short that n2 is within maxLag
 	if err := s.node.promote(t.Context(), s.node.lead.current()); err != nil {
 		t.Error(err)
 	}
@@ -64,7 +64,7 @@ func TestWhoGetsAVote(t *testing.T) {
 		{"n2 lags", 0, nodeStatus{applied: own - maxLag - 1, version: store.Version}, false},
 		{"n2 is unreachable", fresh + time.Minute, nodeStatus{applied: own, version: store.Version}, false},
 		{"n2 has an older version", 0, nodeStatus{applied: own, version: store.Version - 1}, false},
-		{"n2 has caught up", 0, nodeStatus{applied: own - maxLag, version: store.Version}, true}, // must be last, because the leader then loses its majority
+		{"n2 has caught up", 0, nodeStatus{applied: own - maxLag, version: store.Version}, true}, // this case must be last, because the leader loses its majority
 	}
 	for _, test := range tests {
 		s.heard(test.ago, test.status)
@@ -80,8 +80,9 @@ func TestWhoGetsAVote(t *testing.T) {
 	}
 }
 
-// The cluster version is not raised while any member might not support the new version. A
-// command of the new version would stop such members, and they could be the majority.
+// The cluster version is not raised while any member might not support the new version. Such a
+// member stops when it receives a command of the new version. The cluster could then lose its
+// majority.
 func TestVersionIsRaisedForAll(t *testing.T) {
 	t.Parallel()
 	s := startWithNonvoter(t, store.Version-1)

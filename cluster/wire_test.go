@@ -9,7 +9,7 @@ import (
 	"smppbridge/store"
 )
 
-// The numbers must not change, because nodes of different versions exchange them.
+// The reason codes must not change, because nodes of different versions exchange them.
 func TestRefusalsKeepTheirNumbers(t *testing.T) {
 	for code, reason := range []error{1: ErrNotLeader, 2: ErrBacklog, 3: ErrDiskFull, 4: ErrTooLarge, 5: ErrVersion, 6: store.ErrFull} {
 		if reason == nil {
@@ -21,7 +21,7 @@ func TestRefusalsKeepTheirNumbers(t *testing.T) {
 	}
 	for got, want := range map[byte]byte{outcomeResult: 0, outcomeUnknown: 1, outcomeRefused: 2} {
 		if got != want {
-			t.Errorf("outcome %d, want %d", got, want)
+			t.Errorf("outcome code = %d, want %d", got, want)
 		}
 	}
 }
@@ -39,7 +39,7 @@ func TestWhoseCommands(t *testing.T) {
 	}
 	s := newTestNode(t, nil)
 	s.start()
-	eventually(t, "the cluster version", func() bool { return s.store.ClusterVersion() == store.Version })
+	eventually(t, "the cluster to reach the latest version", func() bool { return s.store.ClusterVersion() == store.Version })
 	for _, cmd := range everyones {
 		if leaderOnly(cmd) {
 			t.Errorf("%T should not be leader-only", cmd)
@@ -63,8 +63,8 @@ func TestWhoseCommands(t *testing.T) {
 	}
 }
 
-// A removal with an unknown outcome is retried. "No such member" means success on a retry, but
-// is an error on the first try.
+// A removal with an unknown outcome is retried. On a retry, the answer "no such member" counts
+// as success, because the first attempt may have worked. On the first attempt it is an error.
 func TestRepeatedOrderIsDone(t *testing.T) {
 	t.Parallel()
 	tests := []struct {
@@ -96,7 +96,7 @@ func TestRepeatedOrderIsDone(t *testing.T) {
 	}
 }
 
-// A leader with a full disk also refuses forwarded Accepts.
+// A leader with a full disk also refuses Accept commands that followers have forwarded.
 func TestFullDiskOfTheLeader(t *testing.T) {
 	t.Parallel()
 	s := newTestNode(t, nil)

@@ -95,7 +95,8 @@ func listenAtNewPort() (l net.Listener, err error) {
 		if l, err = net.Listen("tcp", host+":0"); err != nil {
 			return nil, err
 		}
-		// The attempts are limited, because a long run with -count uses up all ports.
+		// Accept a used port after 100 attempts, because a long run with -count uses up all
+		// ports.
 		if _, used := usedAddrs.LoadOrStore(l.Addr().String(), nil); !used || try == 100 {
 			return l, nil
 		}
@@ -142,7 +143,7 @@ func (c *Cluster) Start(i int) {
 		Listener: l, Dial: m.net.dial, Fatal: m.fail,
 		// Long timeouts keep a slow leader from losing leadership on a busy machine.
 		HeartbeatTimeout: time.Second, ElectionTimeout: time.Second, LeaderLeaseTimeout: time.Second,
-		SegmentBytes: 4 << 20, // small segments start faster, because a new log fills one segment with zeros
+		SegmentBytes: 4 << 20, // a small segment speeds up the start, which fills one segment with zeros
 	}
 	if m.alone {
 		cfg.Peers, cfg.Bootstrap = nil, false
@@ -222,8 +223,8 @@ func (c *Cluster) Leader() int {
 	return leader
 }
 
-// Propose proposes cmd on the current leader, and retries until it has a result. A command with
-// a token is applied only once.
+// Propose proposes cmd on the current leader, and retries until it has a result. If cmd has a
+// store.Token, it is applied only once despite the retries.
 func (c *Cluster) Propose(cmd store.Command) store.Result {
 	c.t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), waitTimeout)
@@ -250,7 +251,7 @@ func (c *Cluster) Agree() {
 		c.t.Fatalf("sync on node %s: %v", c.peers[leader].ID, err)
 	}
 	index, _ := c.Store(leader).Applied()
-	c.Eventually(fmt.Sprintf("all nodes at index %d", index), func() bool {
+	c.Eventually(fmt.Sprintf("all nodes to reach index %d", index), func() bool {
 		low, high := ^uint64(0), uint64(0)
 		for _, m := range c.nodes {
 			if m.store != nil {

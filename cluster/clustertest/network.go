@@ -12,14 +12,14 @@ import (
 	"time"
 )
 
-// A Loss describes how a link between two nodes fails.
+// A Loss is the failure mode of a link between two nodes.
 type Loss int
 
 const (
 	// None delivers all data.
 	None Loss = iota
-	// Drop silently delivers nothing, like a pulled cable. Connections hang, and resume if the
-	// link is healed before they time out.
+	// Drop blocks all data without an error, like an unplugged cable. Connections hang. They
+	// resume if the link is restored before they time out.
 	Drop
 	// Reset breaks connections at once and refuses new ones.
 	Reset
@@ -66,7 +66,8 @@ func (f *fabric) notify() {
 	f.changed = make(chan struct{})
 }
 
-// set sets the loss of all links from the nodes in from to the nodes in to.
+// set sets the failure mode of every link that starts at a node in "from" and ends at a node in
+// "to".
 func (f *fabric) set(how Loss, from, to []int) {
 	f.change(func() {
 		for _, a := range from {
@@ -88,7 +89,8 @@ func (f *fabric) set(how Loss, from, to []int) {
 	})
 }
 
-// look returns the loss of a link, and a channel that is closed when the loss may have changed.
+// look returns the failure mode of a link. The returned channel is closed when the mode may
+// have changed.
 func (f *fabric) look(l link) (Loss, <-chan struct{}) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -106,8 +108,8 @@ func (f *fabric) lag() time.Duration {
 	return d
 }
 
-// A network connects one node to the fabric. While it is cut, it carries no data in either
-// direction.
+// A network is one node's interface to the fabric. After a call of the cut method, it carries
+// no data in either direction.
 type network struct {
 	fabric *fabric
 	node   int
@@ -244,9 +246,9 @@ type conn struct {
 	mu       sync.Mutex
 	deadline time.Time // guarded by mu; read deadline
 
-	held    []byte // data read but not yet delivered; only Read uses these three fields
-	heldErr error  // error to return after that data
-	holds   bool   // true if held and heldErr are valid
+	held    []byte // data that was read but not yet delivered
+	heldErr error  // error that Read returns after that data
+	holds   bool   // true if the two fields above are valid; only Read uses them
 }
 
 // other returns the node at the other end, or -1 if it is not known yet. For an incoming

@@ -8,12 +8,12 @@ import (
 	"smppbridge/store"
 )
 
-// Cut cuts the links from each node in the first list to each node in the second. Reset breaks
-// connections in both directions.
+// Cut cuts the links from each node in the first list to each node in the second. If the
+// failure mode is Reset, connections break in both directions.
 func (c *Cluster) Cut(how Loss, from, to []int) { c.net.set(how, from, to) }
 
-// Isolate cuts node i off from all other nodes in both directions. With Drop, the node appears
-// frozen to them.
+// Isolate cuts all links to and from node i. If the failure mode is Drop, the node appears
+// frozen to the other nodes.
 func (c *Cluster) Isolate(i int, how Loss) {
 	c.Cut(how, []int{i}, c.others(i))
 	c.Cut(how, c.others(i), []int{i})
@@ -33,9 +33,9 @@ func (c *Cluster) Heal() {
 	})
 }
 
-// Lag delays every read by d. To simulate packet loss, a read is also delayed by the stall
-// duration with the given probability. One read returns at most about 64 KiB, so Lag also
-// limits throughput.
+// Lag delays every read by d. It also simulates packet loss: with the given probability, a read
+// is delayed by the additional duration "stall". One read returns at most about 64 KiB, so Lag
+// also limits throughput.
 func (c *Cluster) Lag(d time.Duration, chance float64, stall time.Duration) {
 	c.net.change(func() { c.net.delay, c.net.stalls, c.net.stall = d, chance, stall })
 }

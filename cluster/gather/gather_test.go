@@ -49,7 +49,7 @@ func TestLongListsArriveWholeAndSilentNodesAreNamed(t *testing.T) {
 			t.Errorf("got %d words, sorted = %v; want 10000 sorted words", len(words), slices.IsSorted(words))
 		}
 		if len(unanswered) != 1 || unanswered[0].Node != "frozen" {
-			t.Errorf("unanswered = %v, want only frozen", unanswered)
+			t.Errorf("unanswered = %v, want only the node \"frozen\"", unanswered)
 		}
 	})
 }

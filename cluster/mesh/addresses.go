@@ -41,12 +41,12 @@ func (m *Mesh) AddrOf(node string) string {
 
 // nodeAt returns the id of the node expected at addr, or "" if it is unknown.
 func (b *addressBook) nodeAt(addr string) string {
-	for _, s := range b.servers() { // members come first, because a member may have taken over an address in Peers
+	for _, s := range b.servers() { // check the members first, because Options.Peers may list an old owner of addr
 		if at, err := b.ServerAddr(s.ID); err == nil && s.ID != b.self && string(at) == addr {
 			return string(s.ID)
 		}
 	}
-	if addr == b.port.Addr().String() { // checked second, because this node may advertise another member's address by mistake
+	if addr == b.port.Addr().String() { // checked after the members, because this node may be misconfigured with a member's address
 		return string(b.self)
 	}
 	for id, at := range b.peers {

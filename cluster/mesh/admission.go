@@ -24,11 +24,11 @@ type Link struct {
 	Node    string // id of the other node
 	Remote  string // remote address of the connection
 	Dialled bool   // true for an outgoing connection
-	Probe   bool   // the connection carries a single AskAt request
+	Probe   bool   // true for a temporary connection that carries one AskAt request
 }
 
-// For these kinds of connections, notes follow the hello. Each note has a one-byte length
-// prefix.
+// These connection kinds indicate that the nodes exchange notes after the hello. Each note has
+// a one-byte length prefix.
 const (
 	notedRaft  byte = 'r'
 	notedMesh  byte = 'm'

@@ -12,14 +12,15 @@ import (
 	"smppbridge/store"
 )
 
-// A connection to the cluster port begins with a hello of the node that dials. The listener answers it before anything
-// else is sent:
+// Each connection to the cluster port begins with a handshake. The dialling node sends a
+// message called the "hello", and the listening node answers it. The numbers are sizes in
+// bytes, and 1+n is a string with a length byte:
 //
 //	hello   kind (1)   format (1)  node (1+n)  cluster id (1+n)  epoch (8)  lineage (16)  wanted node (1+n)
 //	answer  status (1)             node (1+n)  cluster id (1+n)  epoch (8)  lineage (16)
 //
-// The kind says what the connection carries, and whether notes follow (admission.go). If the port has TLS, the hello
-// is encrypted, too.
+// The kind says whether the connection carries Raft's messages or other requests. It also says
+// whether the check in admission.go follows. If the port uses TLS, the hello is encrypted too.
 const (
 	streamRaft byte = 'R'
 	streamMesh byte = 'M'
@@ -31,7 +32,7 @@ const (
 const (
 	helloWelcome byte = 0
 	helloForeign byte = 1 // the cluster id, epoch or lineage differs
-	helloMissed  byte = 2 // the listener is not the wanted node
+	helloMissed  byte = 2 // the dialling node expected a different node id
 	helloUnknown byte = 3 // unsupported kind or format
 	helloPlain   byte = 4 // the dialling node uses TLS, but the port does not
 )
@@ -47,9 +48,8 @@ const (
 // one byte.
 const MaxID = 255
 
-// ErrForeign is wrapped when a connection is refused because the two nodes do not belong
-// together. For example, they are in different clusters, the wrong node answers, or only one
-// node uses TLS.
+// ErrForeign means that a connection was refused because the two nodes do not match. For
+// example, they are in different clusters, the wrong node answers, or only one node uses TLS.
 var ErrForeign = errors.New("connection refused")
 
 // An Identity identifies a node and its cluster. Epoch and Lineage are valid only if Cluster is
@@ -99,8 +99,8 @@ func differentEpochs(old, recovered Identity) error {
 }
 
 // differentLineages returns the error for two separate clusters with the same id and epoch.
-// They may have different entries with the same index and term, which Raft would treat as
-// equal.
+// Their nodes must not connect. Their logs may have different entries with the same index and
+// term, and Raft would not notice the difference.
 func differentLineages(a, b Identity) error {
 	how := "each was recovered by itself"
 	if a.Epoch <= 1 {
@@ -156,7 +156,7 @@ func sendHello(c io.ReadWriter, kind byte, self Identity, wantNode string) (Iden
 		return Identity{}, fmt.Errorf("%w: the cluster port there speaks TLS, this node does not", ErrForeign)
 	}
 	if status[0] == helloUnknown { // the rest of the answer may have another format
-		return Identity{}, fmt.Errorf("%w: the node there runs another version of the program, which has another hello", ErrForeign)
+		return Identity{}, fmt.Errorf("%w: the other node runs another version of the program, with an incompatible handshake", ErrForeign)
 	}
 	peer, err := readIdentity(c)
 	if err != nil {
@@ -209,7 +209,7 @@ func answerHello(c io.ReadWriter, self Identity) (kind byte, peer Identity, err 
 		return answer(helloPlain, fmt.Errorf("%w: TLS is spoken to this node's plain cluster port", ErrForeign))
 	}
 	if kind != streamRaft && kind != streamMesh && !hasNotes(kind) || head[1] != helloFormat {
-		return answer(helloUnknown, fmt.Errorf("%w: no hello, or one of another version of the program", ErrForeign))
+		return answer(helloUnknown, fmt.Errorf("%w: the handshake is invalid or comes from another version of the program", ErrForeign))
 	}
 	if peer, err = readIdentity(c); err != nil {
 		return kind, peer, err

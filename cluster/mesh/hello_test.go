@@ -15,8 +15,9 @@ import (
 	"smppbridge/store"
 )
 
-// Nodes of different clusters or epochs refuse each other, and both log the refusal once a
-// minute. A node without a cluster may connect to any node.
+// Nodes of different clusters refuse each other. So do nodes with data from before and after a
+// recovery. Both nodes log the refusal once a minute. A node without a cluster may connect to
+// any node.
 func TestWhoMayConnect(t *testing.T) {
 	none, old, recovered, elsewhere := store.Lineage{}, store.Lineage{1}, store.Lineage{2}, store.Lineage{2, 15: 1}
 	abc1 := Identity{"n1", "abc", 1, old}
@@ -76,7 +77,7 @@ func TestStrangersAreLoggedOnce(t *testing.T) {
 	for i := range 20 {
 		d := openPort(t, Identity{Node: fmt.Sprint("x", i), Cluster: "theirs"})
 		if _, err := d.connect(streamMesh, l.Addr().String(), "n1", waitTimeout); err == nil {
-			t.Fatal("a foreign node was accepted")
+			t.Fatal("a node of another cluster was accepted")
 		}
 	}
 	_ = l.Close()
@@ -85,8 +86,8 @@ func TestStrangersAreLoggedOnce(t *testing.T) {
 	}
 }
 
-// checkConnected verifies that both ends know each other, and that no bytes of the hello remain
-// unread.
+// checkConnected verifies that each end has the other's node id, and that no bytes of the
+// handshake remain unread.
 func checkConnected(t *testing.T, l *port, kind byte, out *portConn, err error) {
 	t.Helper()
 	if err != nil {
@@ -106,12 +107,12 @@ func checkConnected(t *testing.T, l *port, kind byte, out *portConn, err error) 
 	}
 	got := make([]byte, 1)
 	if _, err := io.ReadFull(in, got); err != nil || got[0] != 'x' {
-		t.Errorf("read %q, %v", got, err)
+		t.Errorf("first byte after the handshake = %q, error = %v; want \"x\"", got, err)
 	}
 }
 
-// n1 listens at the address configured for n3. The connection must fail, or n1's
-// acknowledgements would count for n3.
+// n1 listens at the address configured for n3. The connection must fail. Otherwise Raft would
+// count the acknowledgements of n1 as coming from n3.
 func TestRaftReachesTheNodeItMeans(t *testing.T) {
 	l := openPort(t, Identity{Node: "n1"})
 	d := openPort(t, Identity{Node: "n2"})
@@ -131,15 +132,15 @@ func TestRaftReachesTheNodeItMeans(t *testing.T) {
 	}
 	addr := l.Addr().String()
 	if _, err := d.connect(streamRaft, addr, "", waitTimeout); err != nil {
-		t.Errorf("dial for any node: %v", err)
+		t.Errorf("connect without an expected node id: %v", err)
 	}
 	if _, err := d.connect(streamRaft, addr, d.nodeAt(addr), waitTimeout); !errors.Is(err, ErrForeign) {
 		t.Errorf("dial to n3 at the address of n1 = %v, want ErrForeign", err)
 	}
 }
 
-// Silent connections cannot block the port. The oldest ones are dropped, and a real node
-// connects at once.
+// Connections that send nothing cannot block the port. The port closes the oldest of them, so a
+// real node can connect at once.
 func TestSilenceDoesNotShutOut(t *testing.T) {
 	l := openPort(t, Identity{Node: "n1"})
 	d := openPort(t, Identity{Node: "n2"})
@@ -163,7 +164,7 @@ func TestSilenceDoesNotShutOut(t *testing.T) {
 	waiting := len(l.pending)
 	l.mu.Unlock()
 	if waiting > maxPending {
-		t.Errorf("%d connections wait for their hello, want at most %d", waiting, maxPending)
+		t.Errorf("unfinished handshakes = %d, want at most %d", waiting, maxPending)
 	}
 }
 
@@ -175,7 +176,7 @@ type duplex struct {
 
 func (d *duplex) Read(p []byte) (int, error) { return d.Reader.Read(p) }
 
-// FuzzHello checks that only well-formed hellos are accepted.
+// FuzzHello checks that only well-formed handshake messages are accepted.
 func FuzzHello(f *testing.F) {
 	self := Identity{"n1", "abc", 1, store.Lineage{1}}
 	f.Add(appendName(Identity{"n2", "abc", 1, store.Lineage{1}}.append([]byte{streamRaft, helloFormat}), "n1"))

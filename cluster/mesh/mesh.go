@@ -16,15 +16,17 @@ import (
 	"github.com/hashicorp/yamux"
 )
 
-// maxBodyBytes is the size limit of requests and answers whose subject is not in Options.Limits.
+// maxBodyBytes is the default size limit of requests and answers. Options.Limits can override
+// it.
 const maxBodyBytes = 1 << 20
 
 // maxRequests is the maximum number of concurrent requests to one node. Further calls to Ask
 // wait.
 const maxRequests = 256
 
-// A Handler answers the requests of other nodes about one subject. Its context ends when the caller of Ask gives up, or
-// when either node stops.
+// A Handler answers one type of request from other nodes. The name of that type is called the
+// subject. The handler's context ends when the caller of Ask gives up, or when either node
+// stops.
 type Handler func(ctx context.Context, from string, request []byte) ([]byte, error)
 
 var (
@@ -71,7 +73,7 @@ type Mesh struct {
 	mux  yamux.Config
 
 	stop chan struct{}  // closed by Close
-	wg   sync.WaitGroup // goroutines for dials, requests and incoming connections; Close ends them
+	wg   sync.WaitGroup // tracks the goroutines of dials, requests and incoming connections
 
 	mu       sync.Mutex
 	handlers map[string]Handler // guarded by mu
@@ -98,8 +100,8 @@ func newMesh(opts Options, p *port) *Mesh {
 		book: &addressBook{self: raft.ServerID(opts.Node), port: p, peers: opts.Peers, servers: opts.Servers},
 		stop: make(chan struct{}), handlers: make(map[string]Handler), peers: make(map[string]*peer),
 	}
-	// Close a connection that is silent for two heartbeat timeouts. By then a silent leader has
-	// been replaced.
+	// Close a connection that is silent for two heartbeat timeouts. If the peer was the leader,
+	// Raft has started an election by then.
 	m.mux.KeepAliveInterval = opts.HeartbeatTimeout / 2
 	m.mux.ConnectionWriteTimeout = opts.HeartbeatTimeout * 3 / 2
 	m.mux.AcceptBacklog = 2 * maxRequests // leaves room for cancelled requests that are still in the backlog
@@ -199,7 +201,7 @@ func (m *Mesh) Ask(ctx context.Context, node, subject string, request []byte) ([
 		return m.askSelf(ctx, subject, request)
 	}
 	if len(request) > m.opts.limit(subject) {
-		return nil, fmt.Errorf("ask %s: %w: a request of %d bytes", node, ErrNotSent, len(request))
+		return nil, fmt.Errorf("ask %s: %w: the request is too large (%d bytes)", node, ErrNotSent, len(request))
 	}
 	p := m.peer(node)
 	select {
@@ -221,7 +223,7 @@ func (m *Mesh) Ask(ctx context.Context, node, subject string, request []byte) ([
 func (m *Mesh) await(ctx context.Context, c *call, run func(ctx context.Context, c *call)) ([]byte, error) {
 	if !m.Go(func() { run(ctx, c) }) {
 		c.state.Store(callGivenUp)
-		run(ctx, c) // the cancelled call sends nothing, but releases its slot
+		run(ctx, c) // the cancelled call sends nothing, and only frees its place in peer.slots
 		return nil, errPeerClosed
 	}
 	select {

@@ -49,7 +49,7 @@ type peer struct {
 	addr     string         // guarded by mu; remote address of session
 	dialing  chan struct{}  // guarded by mu; closed when the current dial ends; nil if not dialling
 	err      error          // guarded by mu; error of the last dial
-	failures int            // guarded by mu; failed dials in a row
+	failures int            // guarded by mu; number of consecutive failed dials
 	retryAt  time.Time      // guarded by mu; earliest time of the next dial
 }
 
@@ -165,7 +165,7 @@ func (p *peer) open() (*yamux.Session, string, error) {
 		return nil, addr, err
 	}
 	select {
-	case <-p.mesh.stop: // Close may have missed this new session
+	case <-p.mesh.stop: // Mesh.Close has started, and may not know about this new session
 		_ = session.Close()
 		return nil, addr, errPeerClosed
 	default:
@@ -197,8 +197,8 @@ func (p *peer) connectedElsewhere(addr string) bool {
 	return p.session != nil && p.addr != addr
 }
 
-// A muxLog logs the output of yamux at level Debug. Failures already appear in the errors of
-// requests.
+// A muxLog logs the output of yamux at level Debug. A higher level is not needed, because each
+// failed request returns its own error.
 type muxLog struct{ log *slog.Logger }
 
 // Print implements yamux.Logger.

@@ -20,8 +20,9 @@ var (
 	errElsewhere = errors.New("the request is no longer needed")
 )
 
-// A failingConn is a connection that fails each write whose data starts with c.begins. It writes
-// c.after bytes before it fails.
+// A failingConn simulates a partial write. If the data starts with the prefix in the field
+// "begins", Write sends only the number of bytes in the field "after". It then returns an
+// error.
 type failingConn struct {
 	net.Conn
 	begins string
@@ -100,8 +101,8 @@ func (l *testLink) arrived() string {
 	return l.read
 }
 
-// ErrNotSent is allowed only if no byte of the request can have reached the other node. A
-// proposer relies on it to report that nothing was accepted.
+// ErrNotSent is allowed only if no byte of the request can have reached the other node. Callers
+// rely on this when they tell a client that its message was refused.
 func TestNotSentIsSure(t *testing.T) {
 	const request = "the octets"
 	whole := string(encodeRequest("x", []byte(request)))
@@ -174,7 +175,7 @@ func TestNotSentIsSure(t *testing.T) {
 			l.peer.slots <- struct{}{}
 			_, err := l.mesh.await(ctx, c, l.peer.exchange)
 			if err == nil || errors.Is(err, ErrNotSent) != test.sure {
-				t.Errorf("error = %v, want a non-nil error (should wrap ErrNotSent: %t)", err, test.sure)
+				t.Errorf("error = %v, want a non-nil error with errors.Is(err, ErrNotSent) = %t", err, test.sure)
 			}
 			<-c.done // nothing can be sent after this point
 			l.peer.drop()
@@ -191,8 +192,9 @@ func TestNotSentIsSure(t *testing.T) {
 	}
 }
 
-// A request that is cancelled while it waits for a slot fails with ErrNotSent and the cause. So
-// the caller can retry at a new leader.
+// A request waits because too many requests are in progress, and is then cancelled. The error
+// must wrap ErrNotSent and the cause of the cancellation, so that the caller can retry with a
+// new leader.
 func TestPlacesAreWaitedFor(t *testing.T) {
 	l := newTestLink(t)
 	for range cap(l.peer.slots) {
@@ -204,7 +206,7 @@ func TestPlacesAreWaitedFor(t *testing.T) {
 		t.Errorf("Ask = %v, want ErrNotSent and the cause", err)
 	}
 	if _, err := l.mesh.Ask(t.Context(), "n2", "x", make([]byte, maxBodyBytes+1)); !errors.Is(err, ErrNotSent) {
-		t.Errorf("too large: %v, want ErrNotSent", err)
+		t.Errorf("Ask with an oversized request = %v, want ErrNotSent", err)
 	}
 	for range cap(l.peer.slots) {
 		<-l.peer.slots

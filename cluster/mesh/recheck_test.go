@@ -27,7 +27,7 @@ func TestConnectionsAreLookedAtAgain(t *testing.T) {
 	theirs := Identity{"n2", "abc", 2, store.Lineage{2}}
 	tests := []struct {
 		name   string
-		hello  Identity // n2's hello, sent while n1 has no cluster
+		hello  Identity // identity that n2 sends while n1 has no cluster
 		learns func(l *port) error
 		ends   bool
 	}{
@@ -53,7 +53,7 @@ func TestConnectionsAreLookedAtAgain(t *testing.T) {
 			self.Store(&ours)
 			err = test.learns(l)
 			if test.ends != (strings.Contains(logs.String(), "each was recovered by itself")) {
-				t.Errorf("logged %q", logs.String())
+				t.Errorf("log = %q, want a refusal if and only if the connection is closed", logs.String())
 			}
 			if test.ends {
 				if !ended(t, out) {
@@ -68,7 +68,8 @@ func TestConnectionsAreLookedAtAgain(t *testing.T) {
 	}
 }
 
-// A listener that does not know the hello's format answers in its own format.
+// A node of another version may not know the handshake format, and answers in its own format.
+// The error must still name the version as the cause.
 func TestAnotherVersionsAnswer(t *testing.T) {
 	short := appendName(appendName([]byte{helloUnknown}, "n1"), "abc")
 	_, err := sendHello(&duplex{Reader: bytes.NewReader(short)}, streamMesh, Identity{Node: "n2"}, "n1")

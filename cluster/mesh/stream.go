@@ -12,8 +12,9 @@ import (
 	"github.com/hashicorp/yamux"
 )
 
-// Each stream carries one request and its answer. If the status is answerError, the answer's
-// body is the error text.
+// Each stream carries one request and its answer. The subject names the type of the request. If
+// the status is answerError, the answer's body is the error text. The numbers are sizes in
+// bytes, and 4+n means a 4-byte length followed by the data.
 //
 //	request  subject (1+n)  body (4+n)
 //	answer   status (1)     body (4+n)
@@ -91,7 +92,7 @@ func readAnswer(r io.Reader, limit int) ([]byte, error) {
 	case status[0] == answerError:
 		return nil, fmt.Errorf("answered: %s", answer)
 	}
-	return nil, fmt.Errorf("answer of status %d", status[0])
+	return nil, fmt.Errorf("the answer has the unknown status %d", status[0])
 }
 
 // accept serves incoming connections until ctx ends.
@@ -157,7 +158,7 @@ func (m *Mesh) answer(ctx context.Context, from string, stream *yamux.Stream) {
 	defer cancel()
 	var wg sync.WaitGroup
 	defer wg.Wait()
-	wg.Go(func() { // detects a closed stream; the deferred deadline below ends the read
+	wg.Go(func() { // this read returns when the peer closes the stream, or when this method returns
 		_, _ = stream.Read(make([]byte, 1))
 		cancel()
 	})

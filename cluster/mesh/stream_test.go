@@ -12,7 +12,7 @@ import (
 func TestOctetsAreBounded(t *testing.T) {
 	in := strings.NewReader("\xff\xff\xff\xff")
 	if _, err := readBody(in, 100); err == nil || errors.Is(err, io.ErrUnexpectedEOF) {
-		t.Errorf("4 GiB: %v", err)
+		t.Errorf("readBody with a length of 4 GiB = %v, want an error about the size limit", err)
 	}
 	opts := Options{Limits: map[string]int{"large": 4 * maxBodyBytes}}
 	if x, large := opts.limit("x"), opts.limit("large"); x != maxBodyBytes || large != 4*maxBodyBytes {

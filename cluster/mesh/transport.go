@@ -17,14 +17,14 @@ import (
 )
 
 const (
-	helloTimeout = 5 * time.Second // timeout of the TLS handshake and hello on an incoming connection
+	helloTimeout = 5 * time.Second // timeout of the handshake (TLS and hello.go) on an incoming connection
 	dialTimeout  = 2 * time.Second // applies separately to the dial and to the handshake
 	rpcTimeout   = 5 * time.Second // timeout of a Raft request, or of each 256 KiB of a snapshot
 )
 
-// maxPending is the maximum number of connections that have not sent a hello yet. At the limit,
-// the oldest connection is closed. It is probably not from a node, because nodes send their
-// hello within milliseconds.
+// maxPending is the maximum number of incoming connections that have not sent their first
+// message, the "hello". At the limit, the oldest connection is closed. It is probably not from
+// a node, because nodes send the hello within milliseconds.
 const maxPending = 64
 
 // A port is the node's cluster port. It holds the TCP listener and all connections with other
@@ -117,7 +117,7 @@ func (p *port) receive(c net.Conn) {
 		conn.Conn = tls.Server(c, p.opts.ServerTLS)
 	}
 	kind, peer, err := answerHello(conn, p.opts.Self())
-	admitted := err == nil && p.admit(conn, kind, Link{Node: peer.Node}) == nil // the Admission logs its refusals
+	admitted := err == nil && p.admit(conn, kind, Link{Node: peer.Node}) == nil // Options.Admission logs its own refusals
 	p.identified(conn, peer)
 	if err != nil {
 		p.logRefusal("refused a connection to the cluster port", c.RemoteAddr(), err)
@@ -196,7 +196,7 @@ func (p *port) connect(kind byte, addr, wantNode string, timeout time.Duration) 
 		err = p.admit(conn, kind, Link{Node: peer.Node, Dialled: true})
 	}
 	if err != nil {
-		err = fmt.Errorf("greet %s: %w", addr, err)
+		err = fmt.Errorf("handshake with %s: %w", addr, err)
 		if errors.Is(err, ErrForeign) {
 			p.logRefusal("the node at a cluster address does not match this node's configuration", c.RemoteAddr(), err)
 		}
@@ -293,8 +293,8 @@ func (p *port) identified(conn *portConn, peer Identity) {
 const tcpUserTimeout = 18
 
 // limitSilence makes the kernel close a connection if sent data is not acknowledged within
-// rpcTimeout. During a network partition, TCP retransmits at growing intervals. An old
-// connection could therefore stay stalled for many seconds after the partition ends.
+// rpcTimeout. During a network partition, TCP retransmits at growing intervals. Without the
+// limit, a connection could stay stalled for many seconds after the partition ends.
 func limitSilence(c net.Conn) {
 	sc, ok := c.(syscall.Conn)
 	if !ok {
@@ -312,9 +312,9 @@ func limitSilence(c net.Conn) {
 // A portConn is a connection that its port tracks and can close.
 type portConn struct {
 	net.Conn
-	tcp   net.Conn // the underlying connection; equal to Conn without TLS
+	tcp   net.Conn // the TCP connection; if TLS is off, it is the same as Conn
 	port  *port
-	probe bool     // the connection carries an AskAt request; set before the peer field
+	probe bool     // true for a temporary connection of AskAt; set before the peer field
 	peer  Identity // identity from the hello; set under port.mu before the connection is used
 }
 

@@ -33,8 +33,8 @@ func openPortOf(t *testing.T, self func() Identity, log io.Writer) *port {
 	return p
 }
 
-// A connection with an invalid hello is closed. A silent connection does not delay other
-// connections.
+// A connection with an invalid handshake is closed. A connection that sends nothing does not
+// delay other connections.
 func TestPortDropsStrangers(t *testing.T) {
 	p := openPort(t, Identity{Node: "n1"})
 	connect := func() net.Conn {
@@ -56,7 +56,8 @@ func TestPortDropsStrangers(t *testing.T) {
 	}
 }
 
-// Raft does not see the hello, and Close ends all open connections.
+// The port consumes the handshake before it passes a connection to Raft. Close ends all open
+// connections.
 func TestPortCarriesRaft(t *testing.T) {
 	p := openPort(t, Identity{Node: "n1"})
 	self := raft.ServerAddress(p.Addr().String())
@@ -73,7 +74,7 @@ func TestPortCarriesRaft(t *testing.T) {
 	}
 	var got [1]byte
 	if _, err := io.ReadFull(in, got[:]); err != nil || got[0] != 'x' {
-		t.Errorf("read %q, %v: the hello was not consumed", got, err)
+		t.Errorf("first byte after the handshake = %q, error = %v; want \"x\"", got, err)
 	}
 	if err := p.Close(); err != nil {
 		t.Error(err)

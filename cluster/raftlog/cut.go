@@ -66,14 +66,15 @@ func (l *Log) Empty() error {
 // cutAt returns the last index that may be deleted. The argument "to" is the last index that
 // Raft wants to delete. These entries are kept:
 //
-//   - Entries after the state file's index. Raft's applied index can be higher, because it also
-//     counts barriers.
+//   - Entries after the last index in the state file. Raft may consider a higher index applied,
+//     because it also counts its internal barrier entries.
 //   - The newest MaxBytes/2 bytes, for followers that lag a little.
 //   - Entries that a node needs to catch up after a snapshot. Without them, a node in a busy
 //     cluster would need one snapshot after another. These entries may exceed MaxBytes while
 //     the disk has space.
 //
-// The result is at a segment boundary, because only deleting whole segments frees disk space.
+// The result is at the end of a segment file, because only deleting a whole file frees disk
+// space.
 func (l *Log) cutAt(first, to uint64) (uint64, error) {
 	segments, err := listSegments(l.opts.Dir)
 	if err != nil {

@@ -67,8 +67,8 @@ func TestKeptOnce(t *testing.T) {
 		want          bool // whether the entries remain
 	}{
 		{"kept", true, false, true},
-		{"the second time", false, false, false},
-		{"kept, then appended to", true, true, false},
+		{"second DeleteRange after KeepOnce", false, false, false},
+		{"append after KeepOnce", true, true, false},
 	} {
 		add := func() {
 			if err := l.StoreLogs(commandsAt(next, next)); err != nil {
@@ -91,7 +91,7 @@ func TestKeptOnce(t *testing.T) {
 			t.Fatal(err)
 		}
 		if got, err := l.LastIndex(); err != nil || (got == last) != test.want {
-			t.Errorf("%s: last index = %d (error: %v), previously %d (entries should be kept: %t)", test.name, got, err, last, test.want)
+			t.Errorf("%s: last index after DeleteRange = %d (error: %v), before = %d; want entries kept = %t", test.name, got, err, last, test.want)
 		}
 	}
 }

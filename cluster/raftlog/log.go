@@ -23,11 +23,12 @@ type Options struct {
 	Fault        *Fault // receives the first write error
 	Log          *slog.Logger
 
-	// Raft needs the functions below. A log that is only read or emptied works without them.
+	// The functions below are required while Raft runs. They may be nil if the log is only read
+	// or emptied.
 
-	Applied    func() uint64 // index of the last entry in the state file
-	Replicates func() bool   // whether this node leads and has followers
-	Room       func() bool   // whether the disk has space for more than MaxBytes
+	Applied    func() uint64 // returns the index of the last entry in the state file
+	Replicates func() bool   // reports whether this node is the leader and has followers
+	Room       func() bool   // reports whether the disk has space for more than MaxBytes
 
 	// Held returns the lowest index that other nodes still need. Its arguments are the first
 	// and the last index that would be deleted.
@@ -191,7 +192,8 @@ func (l *Log) GetLog(index uint64, e *raft.Log) error {
 }
 
 // LastIndex implements raft.LogStore. It includes buffered entries that are not on disk yet.
-// FirstIndex can ignore these entries, because the first entry of a term is never buffered.
+// FirstIndex needs no such handling. The first entry of a term is always written at once, so
+// the log never begins with a buffered entry.
 func (l *Log) LastIndex() (uint64, error) {
 	if last := l.tail.last(); last != 0 {
 		return last, nil

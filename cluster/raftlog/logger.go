@@ -59,7 +59,8 @@ func (s *slogSink) Accept(_ string, level hclog.Level, msg string, args ...any) 
 	s.log.LogAttrs(ctx, to, "raft", attrs...)
 }
 
-// raftKey converts a log key of Raft to this program's spelling.
+// raftKey converts one of Raft's log keys to this program's style, for example "leader-id" to
+// "leader_id".
 func raftKey(k any) string {
 	key := strings.ReplaceAll(fmt.Sprint(k), "-", "_")
 	if key == "error" {

@@ -34,7 +34,7 @@ type segmentFiles struct {
 	stopped  chan struct{}
 
 	mu    sync.Mutex
-	ready bool // guarded by mu; the spare file is complete and not in use
+	ready bool // guarded by mu; true if the spare file is complete and not in use
 }
 
 // spareName is the name of the spare file, which will become the next segment. raft-wal ignores
@@ -97,8 +97,9 @@ func (f *segmentFiles) close() {
 	<-f.stopped
 }
 
-// prepare makes a spare file unless there is one. An error is only logged, because the log works without a spare. If
-// the disk is full or broken, the next append will report that.
+// prepare creates a spare file if none exists. An error is only logged, because the Raft log
+// also works without a spare file. If the disk is full or broken, the next append will report
+// that.
 func (f *segmentFiles) prepare(pause time.Duration) {
 	f.mu.Lock()
 	ready := f.ready
@@ -161,7 +162,8 @@ func (f *segmentFiles) Create(dir, name string, size uint64) (types.WritableFile
 	return openSegmentFile(dir, path)
 }
 
-// take renames the spare file to path and opens it. It returns nil if there is no spare of this size.
+// take renames the spare file to path and opens it. It returns nil if there is no spare file of
+// this size.
 func (f *segmentFiles) take(path string, size int64) (types.WritableFile, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -187,7 +189,7 @@ func (f *segmentFiles) OpenWriter(dir, name string) (types.WritableFile, error) 
 type segmentFile struct {
 	*os.File
 	dir   string
-	named bool // the directory entry is on disk; only Sync uses it
+	named bool // true after the directory entry has been synced; only Sync uses this field
 }
 
 func openSegmentFile(dir, path string) (types.WritableFile, error) {

@@ -45,9 +45,9 @@ func written(t *testing.T, path string) bool {
 	return hole == info.Size()
 }
 
-// The first segment is filled with zeros in advance, and so is each segment that is made from a
-// spare file. Other segments are only allocated. All have the right size and contain no old
-// data.
+// A "spare file" is filled with zeros in advance and becomes the next segment. The first
+// segment is always made this way. If no spare file is ready, a segment is only allocated.
+// Every segment must have the right size and contain no old data.
 func TestSegmentsArePrepared(t *testing.T) {
 	const size = 1<<20 + 7
 	dir := t.TempDir()
@@ -59,11 +59,11 @@ func TestSegmentsArePrepared(t *testing.T) {
 			t.Fatal(err)
 		}
 		if prepared && !written(t, filepath.Join(dir, name)) { // check before reading, because cached pages count as written
-			t.Errorf("%s was not prepared", name)
+			t.Errorf("%s was not filled with zeros in advance", name)
 		}
 		b, err := os.ReadFile(filepath.Join(dir, name))
 		if err != nil || len(b) != size || len(bytes.Trim(b, "\x00")) != 0 {
-			t.Errorf("%s has %d bytes, %v; want the full size and only zeros", name, len(b), err)
+			t.Errorf("%s: size = %d, error = %v; want the full size and only zeros", name, len(b), err)
 		}
 		if _, err := w.WriteAt([]byte("entries"), size-7); err != nil {
 			t.Error(err)
@@ -79,12 +79,12 @@ func TestSegmentsArePrepared(t *testing.T) {
 	create("2.wal", true)
 	create("3.wal", false) // no spare was requested
 	if _, err := f.Create(dir, "3.wal", size); !errors.Is(err, os.ErrExist) {
-		t.Errorf("create an existing segment: %v, want ErrExist", err)
+		t.Errorf("Create of an existing segment = %v, want ErrExist", err)
 	}
 	f.want()
 	eventually(t, "a spare file", func() bool { f.mu.Lock(); defer f.mu.Unlock(); return f.ready })
 	if _, err := f.Create(dir, "3.wal", size); !errors.Is(err, os.ErrExist) {
-		t.Errorf("create an existing segment from the spare: %v, want ErrExist", err)
+		t.Errorf("Create of an existing segment while a spare file is ready = %v, want ErrExist", err)
 	}
 	if w, err := f.Create(dir, "4.wal", 2*size); err != nil {
 		t.Error(err)
@@ -95,8 +95,8 @@ func TestSegmentsArePrepared(t *testing.T) {
 	}
 }
 
-// The spare file is prepared in advance to become the next segment. After a crash it may be
-// incomplete. It may even contain entries, if its rename did not reach the disk.
+// A spare file that is left after a crash must not be used. It may be incomplete. It may even
+// contain entries, if it had become a segment but the rename was not synced.
 func TestSpareOfACrashIsNotUsed(t *testing.T) {
 	dir := t.TempDir()
 	for _, name := range []string{spareName, "00000000000000000001-0000000000000001.wal"} {
@@ -106,7 +106,7 @@ func TestSpareOfACrashIsNotUsed(t *testing.T) {
 	}
 	f := openTestSegments(t, dir, 700)
 	if _, err := os.Stat(filepath.Join(dir, spareName)); !errors.Is(err, os.ErrNotExist) {
-		t.Errorf("the spare is still there: %v", err)
+		t.Errorf("Stat of the old spare file = %v, want ErrNotExist", err)
 	}
 	w, err := f.Create(dir, "2.wal", 700)
 	if err != nil {
@@ -119,7 +119,8 @@ func TestSpareOfACrashIsNotUsed(t *testing.T) {
 	}
 }
 
-// A spare that cannot be written is removed, and the next segment is allocated as usual.
+// If the spare file cannot be written, it is removed. The next segment is then allocated as
+// usual.
 func TestLogGoesOnWithoutASpare(t *testing.T) {
 	dir := t.TempDir()
 	f := openTestSegments(t, dir, 64<<10)
@@ -134,12 +135,12 @@ func TestLogGoesOnWithoutASpare(t *testing.T) {
 			t.Fatal(err)
 		}
 		f.want()
-		eventually(t, "the failed spare to be removed", func() bool { _, err := os.Stat(spare); return errors.Is(err, os.ErrNotExist) })
+		eventually(t, "the unusable spare file to be removed", func() bool { _, err := os.Stat(spare); return errors.Is(err, os.ErrNotExist) })
 	}
 }
 
-// When half of a segment is used the log prepares the next one. Close does not wait until
-// that is complete, and the log can be opened again.
+// When half of a segment is used, the log starts to prepare the next segment. Close does not
+// wait for this work to finish. The log can be opened again afterwards.
 func TestLogWantsItsNextSegment(t *testing.T) {
 	opts := Options{
 		Dir: t.TempDir(), SegmentBytes: 8 << 20, MaxBytes: 64 << 20, Fault: NewFault(nil), Log: slog.New(slog.DiscardHandler),

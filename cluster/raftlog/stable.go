@@ -28,21 +28,22 @@ func (l *Log) SetUint64(key []byte, value uint64) error {
 	return nil
 }
 
-// A runningStable is the stable store for a running Raft. If writing the term fails, it hides
-// the error from Raft. Raft would otherwise panic before the clients get their responses.
+// A runningStable is the stable store that Raft uses while it runs. If writing the term fails,
+// it hides the error from Raft. Otherwise Raft would panic, and the SMPP clients would not get
+// their pending responses.
 //
-// The error is recorded in the node's Fault, and the node soon stops Raft. Until then Raft uses
-// a term that is not on disk. This is safe, because Set and StoreLogs still fail. The node can
-// neither vote nor acknowledge entries in that term, so losing the term at a restart does no
-// harm.
+// The error is recorded in Options.Fault, and the node soon stops Raft. Until then Raft uses a
+// term that is not on disk. This is safe, because Set and StoreLogs fail from then on. The node
+// can neither vote nor acknowledge entries in that term, so losing the term at a restart does
+// no harm.
 type runningStable struct{ *Log }
 
-// StableStore returns the stable store to pass to raft.NewRaft. For offline work, use the Log
-// directly.
+// StableStore returns the stable store to pass to raft.NewRaft. While Raft is not running, use
+// the Log directly.
 func (l *Log) StableStore() raft.StableStore { return runningStable{l} }
 
 // SetUint64 implements raft.StableStore.
 func (s runningStable) SetUint64(key []byte, value uint64) error {
-	_ = s.Log.SetUint64(key, value) // the error is in the node's Fault
+	_ = s.Log.SetUint64(key, value) // SetUint64 records any error in Options.Fault
 	return nil
 }

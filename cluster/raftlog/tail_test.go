@@ -40,13 +40,13 @@ func TestTail(t *testing.T) {
 		var e raft.Log
 		for i := uint64(3); i <= 11; i++ {
 			if got := tl.get(i, &e); got != (i >= 5 && i <= 9) || got && e.Index != i {
-				t.Errorf("entry %d: %v, %+v", i, got, e)
+				t.Errorf("get(%d) = %v, entry = %+v; want to find only entries 5 to 9", i, got, e)
 			}
 		}
 		ended := make(chan uint64, 4)
 		wait := func(name uint64, wait func() error) {
 			if err := wait(); err != nil {
-				t.Errorf("the wait for %d: %v", name, err)
+				t.Errorf("waiting for index %d: %v", name, err)
 			}
 			ended <- name
 		}
@@ -92,7 +92,8 @@ func TestTail(t *testing.T) {
 	})
 }
 
-// After a failed write, current and later waits for the unwritten entries return the error.
+// After a write has failed, every wait for an unwritten entry returns the error. This includes
+// waits that begin later.
 func TestTailThatCannotBeWritten(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		broken := errors.New("broken")
@@ -101,11 +102,11 @@ func TestTailThatCannotBeWritten(t *testing.T) {
 		got := make(chan error, 1)
 		go func() { got <- tl.await(6) }()
 		if err := <-got; !errors.Is(err, broken) {
-			t.Errorf("await: %v", err)
+			t.Errorf("await = %v, want the write error", err)
 		}
 		tl.add(commandsAt(7, 7))
 		if err := tl.settle(); !errors.Is(err, broken) {
-			t.Errorf("settle: %v", err)
+			t.Errorf("settle = %v, want the write error", err)
 		}
 		if err := tl.await(4); err != nil {
 			t.Errorf("await an earlier entry: %v", err)
@@ -159,15 +160,15 @@ func TestOnlyALeadersCommandsAreWrittenLate(t *testing.T) {
 			select {
 			case <-held:
 			case <-limit:
-				t.Fatalf("%s: nothing is appended", what)
+				t.Fatalf("%s: no disk write was started", what)
 			}
 			select {
 			case err := <-done:
-				t.Fatalf("%s: did not wait for the disk: %v", what, err)
+				t.Fatalf("%s: returned before the disk write, with error %v", what, err)
 			default:
 			}
 		}
-		for { // the change may wait for several appends
+		for { // the operation may need more than one disk write
 			select {
 			case goOn <- struct{}{}:
 			case err := <-done:
@@ -187,7 +188,7 @@ func TestOnlyALeadersCommandsAreWrittenLate(t *testing.T) {
 	late("a leader's command", true, store(raft.Log{Index: 3, Term: 2, Data: []byte("b")}))
 	var e raft.Log
 	if err := l.GetLog(3, &e); err != nil || string(e.Data) != "b" {
-		t.Errorf("entry 3: %q, %v", e.Data, err)
+		t.Errorf("data of entry 3 = %q, error = %v; want \"b\"", e.Data, err)
 	}
 	if last, err := l.LastIndex(); last != 3 || err != nil {
 		t.Errorf("unexpected LastIndex = %d, %v", last, err)

@@ -17,10 +17,10 @@ import (
 // repairTail repairs a log that raft-wal 0.4.2 can no longer append to. It reports whether a
 // repair was needed.
 //
-// When an append fills a segment, raft-wal seals the segment. It then records the seal and the
-// next segment in its meta store. After a crash between these steps, the segment is sealed but
-// the meta store lists it as open. Every further append fails. A crash during the append can
-// have the same effect.
+// When a segment file is full, raft-wal "seals" it, which makes it read-only. It then records
+// this and the next segment in its metadata database, the meta store. After a crash between
+// these steps, the segment is sealed but the meta store lists it as open. Every further append
+// fails. A crash during the last append can have the same effect.
 //
 // The repair copies the segment's entries to a new file. One transaction then replaces the old
 // file with the new file in the meta store. A crash before that transaction leaves an unused

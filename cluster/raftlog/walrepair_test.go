@@ -70,9 +70,9 @@ func sealedTail(t *testing.T, dir string, cut bool) (last uint64, file string) {
 	for segments() < 3 {
 		add()
 	}
-	add() // waits for the last rotation; two files are sealed, and the third is the tail
+	add() // this append waits for the last rotation; two segments are then full
 	if cut {
-		if err := w.DeleteRange(1, last-1); err != nil { // the log now begins inside the tail segment
+		if err := w.DeleteRange(1, last-1); err != nil { // the log now begins inside the last segment
 			t.Fatal(err)
 		}
 	}
@@ -104,10 +104,10 @@ func TestCrashBetweenSegments(t *testing.T) {
 		damage func(b []byte) // damages the written part of the file
 		lost   uint64         // number of entries lost in the crash
 	}{
-		{"after the seal", false, func([]byte) {}, 0},
-		{"after the seal, the log was cut", true, func([]byte) {}, 0},
-		{"within the last append, its end is missing", false, func(b []byte) { clear(b[len(b)-16:]) }, 1},
-		{"within the last append, a block is missing", false, func(b []byte) { clear(b[len(b)-900 : len(b)-400]) }, 1},
+		{"crash after the segment was sealed", false, func([]byte) {}, 0},
+		{"crash after the segment was sealed, in a truncated log", true, func([]byte) {}, 0},
+		{"the end of the last append is missing", false, func(b []byte) { clear(b[len(b)-16:]) }, 1},
+		{"a block inside the last append is missing", false, func(b []byte) { clear(b[len(b)-900 : len(b)-400]) }, 1},
 	}
 	for _, test := range tests {
 		t.Run(test.name, func(t *testing.T) {
@@ -125,18 +125,18 @@ func TestCrashBetweenSegments(t *testing.T) {
 
 			w := openWAL(t, dir, &metadb.BoltMetaDB{})
 			if err := w.StoreLog(walEntry(last + 1)); !errors.Is(err, wal.ErrSealed) {
-				t.Fatalf("append before the repair: %v, want ErrSealed: the test setup is wrong", err)
+				t.Fatalf("test setup: StoreLog before the repair = %v, want ErrSealed", err)
 			}
 			first, err := w.FirstIndex()
 			if err := errors.Join(err, w.Close()); err != nil {
 				t.Fatal(err)
 			}
 			if repaired, err := repairTail(dir); err != nil || !repaired {
-				t.Fatalf("repair: %v, %v", repaired, err)
+				t.Fatalf("repairTail = %v, %v; want true, nil", repaired, err)
 			}
 			checkWAL(t, dir, first, last)
 			if repaired, err := repairTail(dir); err != nil || repaired {
-				t.Errorf("a second repair: %v, %v, want nothing to repair", repaired, err)
+				t.Errorf("second repairTail = %v, %v; want false, nil", repaired, err)
 			}
 			checkWAL(t, dir, first, last+10)
 		})
@@ -161,7 +161,7 @@ func checkWAL(t *testing.T, dir string, first, last uint64) {
 		}
 		var got raft.Log
 		if err := w.GetLog(i, &got); err != nil || !bytes.Equal(got.Data, walEntry(i).Data) || got.Index != i {
-			t.Fatalf("entry %d: %v %.20q", i, err, got.Data)
+			t.Fatalf("GetLog(%d): error = %v, data = %.20q; want the original entry", i, err, got.Data)
 		}
 	}
 }
@@ -175,7 +175,7 @@ func TestInterruptedRepair(t *testing.T) {
 		t.Fatal(err)
 	}
 	if repaired, err := repairTail(dir); err != nil || !repaired {
-		t.Fatalf("repair: %v, %v", repaired, err)
+		t.Fatalf("repairTail = %v, %v; want true, nil", repaired, err)
 	}
 	checkWAL(t, dir, 1, last)
 	if _, err := os.Stat(file); !errors.Is(err, os.ErrNotExist) {

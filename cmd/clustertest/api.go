@@ -18,15 +18,17 @@ import (
 	"smppbridge/bridge/aliyun/aliyunsim"
 )
 
-// Settings of the API that the policy refers to.
+// The policy refers to these settings of the simulated SMS API.
 const (
 	apiPort = "8080"
-	apiQPS  = 700 // This is twice the normal load, so the nodes reach it only after an outage.
-	// templateCapped is for one-time codes that exceed the API's limit per phone number.
+	apiQPS  = 700 // rate limit; it is twice the normal load, so only a backlog reaches it
+	// templateCapped is the template of the one-time codes that test the API's limit per phone
+	// number.
 	templateCapped = "SMS_100000005"
 )
 
-// An api is the simulated API with a load balancer for the nodes' callback listeners.
+// An api is the simulated SMS API. It pushes delivery reports to the nodes through a load
+// balancer.
 type api struct {
 	sim      *aliyunsim.Server
 	password string // hash of the accounts' password
@@ -44,7 +46,7 @@ func newAPI(ctx context.Context, o options) (*api, error) {
 		return nil, err
 	}
 	a := &api{password: hash, balancer: newBalancer(), done: make(chan error, 1)}
-	cfg := aliyunsim.DevConfig() // the simulator has no rate limit, so its ledger also records excess calls
+	cfg := aliyunsim.DevConfig() // the simulator has no rate limit, so it also records calls above apiQPS
 	cfg.Accounts[0].Templates = append(cfg.Accounts[0].Templates, aliyunsim.Template{
 		Code: templateCapped, Content: "动态密码${code}，请勿转发。", Type: aliyunsim.TypeCode,
 	})
@@ -76,7 +78,7 @@ func newAPI(ctx context.Context, o options) (*api, error) {
 		}
 		list = append(list, ln)
 	}
-	go func() { a.done <- a.sim.Run(ctx, list[0], list[1:]...) }() // ends with ctx
+	go func() { a.done <- a.sim.Run(ctx, list[0], list[1:]...) }() // the goroutine ends when ctx ends
 	return a, nil
 }
 
@@ -194,8 +196,8 @@ func unavailable(req *http.Request) *http.Response {
 	return &http.Response{Request: req, StatusCode: http.StatusServiceUnavailable, Body: http.NoBody, Header: http.Header{}}
 }
 
-// mark returns the position that the next message will have in the ledger, the simulator's list
-// of sent messages.
+// mark returns the current end of the ledger. The ledger is the simulator's list of sent
+// messages.
 func (a *api) mark() int64 {
 	_, a.last = a.sim.LedgerSince(a.last, 1<<30)
 	return a.last

@@ -28,7 +28,8 @@ func nodeIP(index int) net.IP { return net.IPv4(10, 77, 0, byte(index+1)) }
 func esmeIP() net.IP { return net.IPv4(10, 77, 0, 100) }
 func apiIP() net.IP  { return net.IPv4(10, 77, 0, 200) }
 
-// A lab is the environment of the clusters: the network, the API and the nodes' namespaces.
+// A lab is the environment that all test clusters share. It consists of the network, the
+// simulated SMS API and the nodes' namespaces.
 type lab struct {
 	dir    string
 	bin    programs
@@ -67,7 +68,7 @@ func newLab(ctx context.Context, o options, dir string) (*lab, error) {
 	if err != nil {
 		return nil, err
 	}
-	go func() { l.probed <- l.probe.run(ctx, dir) }() // ends with ctx
+	go func() { l.probed <- l.probe.run(ctx, dir) }() // the goroutine ends when ctx ends
 	return l, os.WriteFile(filepath.Join(dir, "policy.yaml"), []byte(l.api.policy()), 0o600)
 }
 
@@ -142,7 +143,7 @@ func (c *cluster) add(ctx context.Context, index int) (*node, error) {
 	return n, c.awaitReady(ctx, n)
 }
 
-// join makes n a voter, and retries while n is starting.
+// join adds n to the cluster as a voter. It retries while n is starting.
 func (c *cluster) join(ctx context.Context, n *node) error { return c.joinAt(ctx, c.nodes[0], n) }
 
 // joinAt is like join but sends the request to the given member.
@@ -232,7 +233,7 @@ func (c *cluster) agreed(ctx context.Context, except []*node) *node {
 	return nil
 }
 
-// without returns a copy of all with the given nodes removed.
+// without returns a copy of the list that omits the given nodes.
 func without(all []*node, some ...*node) []*node {
 	var list []*node
 	for _, n := range all {

@@ -114,7 +114,7 @@ func (d *disk) unmount(ctx context.Context) error {
 	deadline := time.Now().Add(defaultTimeout)
 	for {
 		err := unix.Unmount(d.dir, 0)
-		if err == nil || errors.Is(err, unix.EINVAL) { // not mounted
+		if err == nil || errors.Is(err, unix.EINVAL) { // EINVAL means that the disk is not mounted
 			return nil
 		}
 		if !errors.Is(err, unix.EBUSY) || time.Now().After(deadline) {

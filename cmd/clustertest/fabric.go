@@ -20,8 +20,8 @@ type condition struct {
 	delay, jitter time.Duration
 }
 
-// A fabric forwards IPv4 packets between namespaces. It can drop or delay them per link. It
-// replaces netem, which some kernels lack.
+// A fabric forwards IPv4 packets between namespaces. It can drop or delay the packets of each
+// link. Linux's netem could do the same, but some kernels lack it.
 type fabric struct {
 	mu    sync.RWMutex
 	ports map[netip.Addr]*os.File // guarded by mu; the TUN device of each address
@@ -38,7 +38,7 @@ type direction struct{ from, to netip.Addr }
 type link struct {
 	cond    atomic.Pointer[condition]
 	queue   chan delayedPacket // packets on a delayed link, in order
-	waiting atomic.Int32       // number of packets in the queue or in deliverLate
+	waiting atomic.Int32       // number of delayed packets that have not been delivered yet
 	dropped atomic.Int64
 }
 

@@ -14,7 +14,7 @@ import (
 	"smppbridge/store/journal"
 )
 
-// A listing is the content of one node's journal.
+// A listing is the content of one node's message journal.
 type listing struct {
 	byID map[string]journal.Record // a long message is listed under the message_id of each part
 	gaps []journal.Gap
@@ -33,7 +33,7 @@ func (p *player) checkJournals(ctx context.Context) error {
 				return err
 			}
 			if verdict = p.book.judgeJournal(l, sent); verdict != nil {
-				return errors.Join(errors.New("the journal differs from the API's ledger"), pause(ctx, time.Second))
+				return errors.Join(errors.New("the journal differs from the messages that the API has sent"), pause(ctx, time.Second))
 			}
 			return nil
 		})
@@ -65,17 +65,17 @@ func (n *node) listJournal(ctx context.Context) (listing, error) {
 	}
 }
 
-// allowLosses allows the messages submitted so far to be missing from a journal. The node must
-// report a gap for those messages.
+// allowLosses permits a journal to lack the messages that were submitted so far. The node must
+// then report their time range as a gap in its journal.
 func (b *book) allowLosses() {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	b.gapsUntil, b.lossesUntil = time.Now(), time.Now()
 }
 
-// allowGaps allows journals to report gaps that begin before the current time. The journals
-// must still contain all messages. A recovered node cannot know whether the lost nodes had
-// newer entries, so it always reports a gap.
+// allowGaps permits journals to report gaps that begin before the current time, but no message
+// may actually be missing. This is needed after a recovery. A recovered node cannot know
+// whether the lost nodes had newer entries, so it always reports a gap.
 func (b *book) allowGaps() {
 	b.mu.Lock()
 	defer b.mu.Unlock()

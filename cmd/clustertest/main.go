@@ -74,7 +74,7 @@ func parse() options {
 	flag.BoolVar(&o.install, "install", false, "install missing tools from Debian (needs root)")
 	flag.BoolVar(&o.maybe, "optional", false, "print a notice and exit with 0 if namespaces or disks cannot be created")
 	flag.IntVar(&o.nodes, "nodes", 3, "number of nodes")
-	flag.IntVar(&o.rounds, "rounds", 20, "rounds per scene; below 5, only the core scenes run unless --only is given")
+	flag.IntVar(&o.rounds, "rounds", 20, "number of runs of each fault scenario (scene); with fewer than 5, only the core scenes run unless --only is given")
 	flag.StringVar(&o.only, "only", "", "run only the scenes that match this regular expression")
 	flag.StringVar(&o.skip, "skip", "", "skip the scenes that match this regular expression")
 	flag.BoolVar(&o.long, "long", false, "also run the slow scenes")
@@ -86,8 +86,8 @@ func parse() options {
 	return o
 }
 
-// outside runs outside the sandbox. It checks the machine's requirements and starts the
-// sandbox.
+// The function "outside" is the part of the program that runs before the sandbox exists. It
+// checks the machine's requirements and starts the sandbox.
 func outside(o options) (int, error) {
 	if os.Geteuid() != 0 {
 		return 0, fmt.Errorf("%w: namespaces, devices and mounts need root", errUnsupportedHost)
@@ -101,7 +101,8 @@ func outside(o options) (int, error) {
 	return enter()
 }
 
-// inside runs the scenes in the sandbox and returns the exit code.
+// The function "inside" runs the fault scenarios (scenes) in the sandbox, and returns the exit
+// code.
 func inside(o options) int {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()

@@ -12,8 +12,8 @@ import (
 	"smppbridge/smpp"
 )
 
-// A message is submitted only once, in one or more parts. Its phone number and text identify
-// it.
+// A message is a test SMS with one or more parts. It is never submitted twice. Its phone number
+// and text identify it.
 type message struct {
 	account string
 	phone   string
@@ -66,7 +66,7 @@ func (m *message) whole() bool {
 	return true
 }
 
-// key identifies the message in the API's ledger.
+// key identifies the message in the simulated API's list of sent messages.
 func (m *message) key() string { return m.phone + "/" + m.content }
 
 // A book records all submits, responses and receipts of one cluster.
@@ -80,7 +80,7 @@ type book struct {
 	restores int                  // guarded by mu
 	open     int                  // guarded by mu; number of parts that wait for a response
 	oks      []okay               // guarded by mu
-	stall    time.Duration        // guarded by mu; longest machine stall in this round
+	stall    time.Duration        // guarded by mu; longest time for which the test machine was unresponsive in this round
 
 	gapsUntil   time.Time // guarded by mu; see allowGaps
 	lossesUntil time.Time // guarded by mu; see allowLosses
@@ -88,7 +88,7 @@ type book struct {
 	numbers *atomic.Int64 // message counter; shared by all books, so that a new cluster uses new phone numbers
 }
 
-// The type okay records when an ESME_ROK arrived, and from which node.
+// The type "okay" records when an ESME_ROK arrived, and from which node.
 type okay struct {
 	at   time.Time
 	node int
@@ -101,7 +101,7 @@ func newBook(numbers *atomic.Int64) *book {
 // number returns a unique message number.
 func (b *book) number() int { return int(b.numbers.Add(1)) }
 
-// begin starts a round, and returns its number.
+// begin starts a round, which is one run of a fault scenario. It returns the round's number.
 func (b *book) begin() int {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -205,7 +205,7 @@ func (m *message) withoutReceipt() (n int) {
 	return n
 }
 
-// The method since counts the submits that a node accepted after t.
+// The method "since" counts the submits that a node accepted after t.
 func (b *book) since(t time.Time, node int) (n int) {
 	b.mu.Lock()
 	defer b.mu.Unlock()

@@ -15,12 +15,13 @@ import (
 	"smppbridge/smpp"
 )
 
-// Settings of the test scene "mix", which injects all kinds of API faults together.
+// These settings belong to the test scenario "mix", which injects all kinds of API faults
+// together.
 const (
 	mixResendAfter  = "8s"            // A sent message appears in the API's query results within this time.
-	mixDrain        = 4 * time.Minute // timeout for the last receipts; long enough for all messages to expire
-	mixMinDelivered = 0.7             // minimum share of DELIVRD receipts, so that a run fails if most messages expire
-	mixShort        = time.Minute     // Only longer runs drop reports, because a node waits two minutes before it queries a missing report.
+	mixDrain        = 4 * time.Minute // The test waits this long for the last receipts. All messages expire within this time.
+	mixMinDelivered = 0.7             // A run fails if the share of DELIVRD receipts is lower than this.
+	mixShort        = time.Minute     // A run of up to this length drops no reports. A node needs two minutes to notice a missing report.
 	mixMinInterval  = 3 * time.Second // minimum time between changes of the faults
 	mixMaxInterval  = 7 * time.Second
 )
@@ -80,8 +81,8 @@ func (a *api) clearFaults() error {
 	return err
 }
 
-// injectFaults activates a random set of faults. If the argument lose is true, the API also drops
-// some reports.
+// injectFaults activates a random set of faults. If the last argument is true, the API also
+// drops some delivery reports.
 func (a *api) injectFaults(random *rand.Rand, lose bool) error {
 	faults := append(callFaults(), reportFaults()...)
 	if lose {
@@ -107,8 +108,8 @@ func outage(random *rand.Rand) aliyunsim.Outage {
 		ForMS: 1000 + random.IntN(5000)}
 }
 
-// bursts returns a fault that affects only some of the next calls. The other calls succeed, so
-// a route's circuit breaker can close again.
+// bursts returns a random fault that affects only some of the next API calls. The other calls
+// succeed, so the bridge does not stop using the route for long.
 func bursts(random *rand.Rand) aliyunsim.Faults {
 	all := aliyunsim.Faults{
 		{Kind: aliyunsim.FaultThrottle, Count: 8, Probability: 0.5},

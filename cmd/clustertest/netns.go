@@ -48,7 +48,7 @@ func newNamespace(ip net.IP) (*namespace, error) {
 func onThread(f func() error) error {
 	done := make(chan error)
 	go func() {
-		runtime.LockOSThread() // never unlocked: the thread ends with the goroutine
+		runtime.LockOSThread() // without an unlock, the thread ends together with the goroutine
 		done <- f()
 	}()
 	return <-done
@@ -103,7 +103,7 @@ func newTUN(ips ...net.IP) (*os.File, error) {
 			return nil, err
 		}
 	}
-	return os.NewFile(uintptr(fd), name), nil // the descriptor can be polled only after TUNSETIFF
+	return os.NewFile(uintptr(fd), name), nil // os.NewFile must come last, because polling works only after TUNSETIFF
 }
 
 // loopbackUp brings the loopback device of the calling thread's namespace up.

@@ -24,7 +24,7 @@ const (
 	clusterPort    = "7775"
 	adminAddr      = "127.0.0.1:9775"
 	callbackSecret = "0123456789abcdef"
-	certsDir       = "certs" // in the same parent directory as the clusters
+	certsDir       = "certs" // this directory is next to the clusters' directories
 )
 
 // A node is a daemon in its own network namespace, with a disk of its own.
@@ -84,7 +84,7 @@ func (n *node) rename(id string) error {
 // configure writes the node's configuration.
 func (n *node) configure() error { return os.WriteFile(n.configFile(), []byte(n.config()), 0o600) }
 
-// config returns the node's configuration. Short timeouts keep the rounds short.
+// config returns the node's configuration. It uses short timeouts to speed up the test.
 func (n *node) config() string {
 	cluster := filepath.Dir(n.home)
 	policy := ""

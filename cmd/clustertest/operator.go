@@ -13,12 +13,13 @@ import (
 	"time"
 )
 
-// An operator runs maintenance steps on a cluster in random order. In this scene, the type node
-// represents a host, and node ids and data move between hosts. After each step, all members are
-// voters and are ready. The spare host is then stopped and has no data.
+// An operator runs maintenance steps on a cluster in random order. The steps move node ids and
+// data between hosts, so a *node value represents a host here. There is one spare host. After
+// each step, all members are voters and are ready, and the spare host is stopped and has no
+// data.
 type operator struct {
 	*round
-	choices *rand.Rand // not shared with other scenes, so that --only does not change the steps
+	choices *rand.Rand // a separate generator, so that a seed gives the same steps with or without --only
 	spare   *node
 	ids     int // number of node ids used so far
 }
@@ -78,7 +79,7 @@ func each(nodes []*node, f func(context.Context, *node) error) action {
 	}
 }
 
-// eventually repeats f until it succeeds or the general timeout expires.
+// eventually repeats f until it succeeds or defaultTimeout expires.
 func eventually(ctx context.Context, f func() error) error {
 	ctx, cancel := context.WithTimeout(ctx, defaultTimeout)
 	defer cancel()
@@ -204,8 +205,8 @@ func (o *operator) awaitTraffic(ctx context.Context) error {
 }
 
 // operatorFleet returns one node's ESMEs for notices and one-time codes. It omits the other
-// accounts, because they would fail the checks even with a correct daemon. A restore resets
-// their rate counters, and their messages can expire during the restore.
+// test accounts, because they would fail the checks even with a correct daemon. Restoring a
+// backup resets their rate counters. It also takes so long that their messages can expire.
 func (t *traffic) operatorFleet(home int) []*esme {
 	return slices.DeleteFunc(t.fleet(home), func(e *esme) bool {
 		return !slices.Contains([]string{"notice", "pair", "otp"}, e.account)

@@ -16,8 +16,8 @@ import (
 	"time"
 )
 
-// A step is a procedure from cluster/README.md or cluster/RECOVERY.md, or a mistake and its
-// repair. It acts on a random member.
+// A step is a maintenance procedure from cluster/README.md or cluster/RECOVERY.md. Some steps
+// make an operator's mistake and then repair it. Each step acts on a random member.
 type step struct {
 	name string
 	play func(*operator, context.Context, *node) error
@@ -76,8 +76,8 @@ func (o *operator) moveNode(ctx context.Context, n *node) error {
 	return inOrder(ctx, o.stop(n), clone(n, o.spare), start(o.spare), o.join(o.others(n)[0], o.spare), o.swap(n))
 }
 
-// copyNode checks that a copy of n cannot join while n runs. It then stops one of the two
-// permanently.
+// copyNode checks that a copy of n cannot join while n is running. It then permanently stops
+// either the copy or the original.
 func (o *operator) copyNode(ctx context.Context, n *node) error {
 	member, second := o.others(n)[0], o.spare
 	refused := func(ctx context.Context) error {
@@ -108,8 +108,8 @@ func (o *operator) revertNode(ctx context.Context, n *node) error {
 		o.stop(n), putBack(n), start(n), o.join(o.others(n)[0], n))
 }
 
-// electionTime is how long loseDisk checks that no leader is elected. A slow machine can hide a
-// bug from this check, but cannot make the check fail.
+// electionTime is how long loseDisk checks that no leader is elected. On a slow machine the
+// check may miss a bug, but it never fails without a bug.
 const electionTime = 4 * time.Second
 
 // loseDisk stops a minority of the nodes, so that they miss some messages. It then stops the
@@ -150,9 +150,9 @@ func (o *operator) restoreCopies(ctx context.Context, _ *node) error {
 	return inOrder(ctx, o.buildBacklog, kill(all...), keepCopy(all...), o.sendSome(start(all...)), putBack(all...), o.recoverNewest(all))
 }
 
-// buildBacklog pauses sending, waits for a backlog, and stops the submits. The submits stay
-// stopped until sendSome has killed the nodes. Otherwise the restore would lose the messages
-// accepted after the backup.
+// buildBacklog pauses sending and waits until a backlog exists. It then stops the ESMEs from
+// submitting, because the restore would lose any message accepted after the backup. sendSome
+// lets the ESMEs continue.
 func (o *operator) buildBacklog(ctx context.Context) error {
 	if err := inOrder(ctx, post("/v1/pause", o.cluster.nodes[0]), o.awaitTraffic, o.awaitTraffic); err != nil {
 		return err
@@ -191,8 +191,8 @@ func post(path string, nodes ...*node) action {
 	})
 }
 
-// lastEntry matches the output of "smppbridged recover". The released daemon prints no Raft
-// term.
+// lastEntry matches the term and the index in the output of "smppbridged recover". The term is
+// optional, because the previous release does not print it.
 var lastEntry = regexp.MustCompile(`(?m)^(?:term +(\d+)\n)?index +(\d+)`)
 
 // recoverNewest recovers the node with the newest Raft log. It compares terms first, then
@@ -201,7 +201,7 @@ func (o *operator) recoverNewest(nodes []*node) action {
 	return func(ctx context.Context) error {
 		best, highest := nodes[0], []int{0, 0}
 		for _, n := range nodes {
-			// Without --yes the exit code is never 0.
+			// Without --yes, the command only prints its plan and exits with an error.
 			out, err := exec.CommandContext(ctx, o.cluster.bin.daemon, "recover", "--config", n.configFile()).CombinedOutput()
 			m := lastEntry.FindSubmatch(out)
 			if m == nil {

@@ -13,7 +13,7 @@ import (
 	"sync/atomic"
 )
 
-// errFound means that a round failed. The table has the details.
+// errFound means that a check has failed. The printed result table has the details.
 var errFound = errors.New("guarantees were violated; see the table")
 
 // A player runs scenes in sequence. A scene is one kind of fault, and a round is one run of a
@@ -28,7 +28,7 @@ type player struct {
 	clusters int
 	cluster  *cluster
 	book     *book
-	mark     int64 // position of the cluster's first message in the API's ledger
+	mark     int64 // position of this cluster's first message in the API's list of sent messages
 }
 
 // playAll runs all selected scenes and keeps their files in dir.
@@ -116,8 +116,8 @@ func (p *player) scene(ctx context.Context, s scene) error {
 	return nil
 }
 
-// late checks all rounds of the cluster again, to find messages that were sent after their
-// round.
+// late checks all messages of the cluster again. It counts duplicates and refused messages that
+// the API sent, even if they were sent after their round had ended.
 func (p *player) late() int {
 	if p.cluster == nil {
 		return 0

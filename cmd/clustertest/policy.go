@@ -9,10 +9,11 @@ import (
 	"smppbridge/bridge/aliyun/aliyunsim"
 )
 
-// mixValidity is short, so that messages delayed by faults expire and the round can end.
+// mixValidity is a short validity period. Messages that are delayed by faults expire soon, so
+// the test does not wait long for their receipts.
 const mixValidity = "150s"
 
-// Templates of the scene "mix".
+// The test scenario "mix" (mix.go) uses these templates.
 const (
 	templateMixCode   = "SMS_100000011"
 	templateMixCapped = "SMS_100000012"
@@ -20,7 +21,7 @@ const (
 	templateMixAdvert = "SMS_100000014"
 )
 
-// The scene "mix" uses two endpoints, each with its own Alibaba Cloud account.
+// The scenario "mix" uses two endpoints, each with its own Alibaba Cloud account.
 const (
 	mixPortA = "8081"
 	mixPortB = "8082"
@@ -32,7 +33,7 @@ const (
 // Delivery fails for phone numbers that end in failingSuffix.
 const failingSuffix = "77"
 
-// mixTemplates returns the simulator's templates for the scene "mix".
+// mixTemplates returns the simulator's templates for the scenario "mix".
 func mixTemplates() []aliyunsim.Template {
 	free := map[string]aliyunsim.Variable{"content": {Attribute: aliyunsim.AttributeAny, Max: 1000}}
 	return []aliyunsim.Template{
@@ -51,8 +52,8 @@ func secondAccount(first aliyunsim.Account) aliyunsim.Account {
 	return first
 }
 
-// policy returns the nodes' policy. Its resend_after and validity values are short, to keep
-// rounds short.
+// policy returns the nodes' policy. Its resend_after and validity values are short, to speed up
+// the test.
 func (a *api) policy() string {
 	return strings.NewReplacer(
 		"RESEND", resendAfter, "AFTER", mixResendAfter, "VALIDITY", mixValidity, "HASH", a.password,
@@ -61,8 +62,8 @@ func (a *api) policy() string {
 	).Replace(policyText)
 }
 
-// policyText is the policy with upper-case placeholders. The test scene "mix" has its own
-// accounts and routes, so its route failures do not affect other scenes.
+// policyText is the policy with upper-case placeholders. The scenario "mix" has its own
+// accounts and routes, so its route failures do not affect other scenarios.
 const policyText = `signatures: [阿里云测试]
 classes:
   notice: {resend_after: RESEND}

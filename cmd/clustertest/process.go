@@ -28,8 +28,8 @@ type process struct {
 	cmd     *exec.Cmd     // guarded by mu; nil while the daemon is not running
 	exited  chan struct{} // guarded by mu; closed when cmd has ended
 	env     []string      // guarded by mu; additional environment variables
-	wanted  bool          // guarded by mu; the daemon should be running
-	asked   bool          // guarded by mu; cmd is expected to exit
+	wanted  bool          // guarded by mu; true if the daemon should be running
+	asked   bool          // guarded by mu; true if cmd is expected to exit
 	endings []ending      // guarded by mu; unexpected exits
 	watch   sync.WaitGroup
 }

@@ -14,7 +14,8 @@ type report struct {
 	rows  []*row
 }
 
-// A row holds the results of one scene.
+// A row holds the results of one fault scenario (a scene). Each run of the scene is called a
+// round.
 type row struct {
 	scene   scene
 	rounds  int

@@ -12,7 +12,7 @@ import (
 	"time"
 )
 
-// Timeouts and limits of a round.
+// These timeouts and limits apply to a round, which is one run of a fault scenario.
 const (
 	flowTimeout       = defaultTimeout         // timeout for traffic to start on every node
 	flowCount         = 15                     // messages that each node must accept before the fault
@@ -40,15 +40,15 @@ type round struct {
 	stall        time.Duration // longest time for which the test machine was unresponsive
 }
 
-// A scene is a kind of fault.
+// A scene is a test scenario with one kind of fault.
 type scene struct {
 	name    string
-	nodes   int  // minimum cluster size
-	core    bool // included in short runs
-	long    bool // runs only with --long
-	quiet   bool // ESMEs on nodes without a fault must see no errors
+	nodes   int  // The scene needs at least this many nodes.
+	core    bool // The scene runs even if --rounds is small.
+	long    bool // The scene runs only with --long.
+	quiet   bool // ESMEs on nodes without a fault must see no errors.
 	mixed   bool // The scene runs once and uses the settings of mix.go.
-	upgrade bool // each round begins with a new cluster of the released daemon
+	upgrade bool // Each round starts with a new cluster that runs the previous release.
 	drains  bool // The scene drains nodes, and every submit must be accepted.
 	moves   bool // Nodes change ids and hosts. The scene runs once, and its cluster is not reused.
 	play    func(ctx context.Context, r *round) error
@@ -135,7 +135,8 @@ func (r *round) play(ctx context.Context, s scene, load float64) (tally, error) 
 	return t, err
 }
 
-// quiet reports whether errors on nodes without a fault fail the round.
+// quiet reports whether the round fails if an ESME gets an error from a healthy node. Such
+// errors are tolerated if the test machine has stalled.
 func (r *round) quiet(s scene) bool { return s.quiet && r.stall < stalled }
 
 // flow waits until messages are accepted through every node.
@@ -165,7 +166,7 @@ func (r *round) settle(ctx context.Context, s scene) error {
 	r.traffic.stop()
 	if err := r.drained(ctx, answerSlack, func() error {
 		if answers, _ := r.book.waiting(); answers > 0 {
-			return fmt.Errorf("%d submit_sm without answer", answers)
+			return fmt.Errorf("%d submit_sm have no response", answers)
 		}
 		return nil
 	}); err != nil {
@@ -177,10 +178,10 @@ func (r *round) settle(ctx context.Context, s scene) error {
 	}
 	return r.drained(ctx, within, func() error {
 		if _, receipts := r.book.waiting(); receipts > 0 {
-			return fmt.Errorf("%d receipts missing", receipts)
+			return fmt.Errorf("%d receipts are missing", receipts)
 		}
 		if n := r.cluster.lab.api.unreported(); n > 0 {
-			return fmt.Errorf("%d reports not pushed", n)
+			return fmt.Errorf("the API has not pushed %d delivery reports", n)
 		}
 		return nil
 	})
@@ -214,8 +215,9 @@ func (r *round) endings() error {
 	return fmt.Errorf("unexpected exits: %s", strings.Join(list, "; "))
 }
 
-// measure computes the outage: the longest wait of an ESME on a node without a fault. If the
-// fault hit all nodes, it is the longest time without an accepted message.
+// measure computes the length of the outage. This is the longest time that an ESME waited for a
+// response from a healthy node. If the fault affected all nodes, it is the longest time without
+// an accepted message.
 func (r *round) measure() {
 	if r.faultStart.IsZero() {
 		return

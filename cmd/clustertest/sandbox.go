@@ -21,7 +21,7 @@ const insideEnv = "SMPPBRIDGE_CLUSTERTEST_INSIDE"
 // When the new process exits or crashes, the kernel removes its devices, mounts and child
 // processes.
 func enter() (int, error) {
-	runtime.LockOSThread() // Pdeathsig fires when the parent thread ends
+	runtime.LockOSThread() // keep this thread alive, because its end would trigger Pdeathsig in the child
 	defer runtime.UnlockOSThread()
 	cmd := exec.Command("/proc/self/exe", os.Args[1:]...)
 	cmd.Env = append(os.Environ(), insideEnv+"=1")
@@ -29,7 +29,7 @@ func enter() (int, error) {
 	cmd.SysProcAttr = &syscall.SysProcAttr{
 		Cloneflags: syscall.CLONE_NEWNET | syscall.CLONE_NEWNS | syscall.CLONE_NEWPID,
 		Pdeathsig:  syscall.SIGKILL,
-		Setpgid:    true, // signals are forwarded below, and the child must not get Ctrl-C twice
+		Setpgid:    true, // otherwise the child would get Ctrl-C from both the terminal and the loop below
 	}
 	signals := make(chan os.Signal, 1)
 	signal.Notify(signals, os.Interrupt, syscall.SIGTERM)
@@ -39,7 +39,7 @@ func enter() (int, error) {
 	}
 	done := make(chan struct{})
 	defer close(done)
-	go func() { // ends when done is closed
+	go func() { // the goroutine ends when this function returns
 		for {
 			select {
 			case s := <-signals:

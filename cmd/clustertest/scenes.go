@@ -57,7 +57,7 @@ func scenes() []scene {
 	}
 }
 
-// The function nothing injects no fault. Its scene is the baseline.
+// The function "nothing" injects no fault. It shows the results of a healthy cluster.
 func nothing(ctx context.Context, _ *round) error { return pause(ctx, 2*time.Second) }
 
 // onLeader applies the fault f to the leader.
@@ -126,8 +126,8 @@ func killAll(ctx context.Context, r *round) error {
 	return err
 }
 
-// powerLoss kills a node and drops its unsynced writes. The node is frozen first, so that it
-// cannot respond after its disk has stopped.
+// powerLoss kills a node and drops its unsynced writes. The process is suspended first, so that
+// it cannot respond after its disk has stopped.
 func powerLoss(ctx context.Context, r *round, n *node) error {
 	r.beginFault(n)
 	if err := unplug(n); err != nil {
@@ -141,8 +141,8 @@ func powerLoss(ctx context.Context, r *round, n *node) error {
 
 var errRunning = errors.New("the process is still running")
 
-// diskErrors makes all disk operations of a running node fail. The node must exit without
-// giving a false response.
+// diskErrors makes all disk operations of a running node fail. The node must exit, and must not
+// acknowledge a message that was not stored.
 func diskErrors(ctx context.Context, r *round, n *node) error {
 	r.beginFault(n)
 	r.exitsAllowed = true
@@ -193,8 +193,8 @@ func powerLossAll(ctx context.Context, r *round) error {
 	return nil
 }
 
-// powerLossLeaderLast restarts the followers first after a power loss. Their own disks must
-// hold every message that the leader accepted.
+// powerLossLeaderLast cuts the power of all nodes, and restarts the followers before the
+// leader. The followers' disks must hold every message that the leader accepted.
 func powerLossLeaderLast(ctx context.Context, r *round) error {
 	leader, err := r.cluster.leader(ctx)
 	if err != nil {

@@ -194,7 +194,7 @@ func recoverTwo(ctx context.Context, r *round) error {
 func refuses(ctx context.Context, member, n *node) error {
 	err := member.smppctl(ctx, "cluster", "join", n.id, n.clusterAddr())
 	if err == nil || !strings.Contains(err.Error(), "each was recovered by itself") {
-		return fmt.Errorf("%s must refuse the separately recovered node %s; result of the join: %w", member.id, n.id, cmp.Or(err, errors.New("done")))
+		return fmt.Errorf("%s did not refuse node %s as separately recovered; result of the join: %w", member.id, n.id, cmp.Or(err, errors.New("done")))
 	}
 	return nil
 }
@@ -213,7 +213,7 @@ func unsoundAPI(ctx context.Context, r *round) error {
 		{Kind: aliyunsim.FaultLatency, Probability: 0.2, DelayMS: 100, JitterMS: 300},
 		{Kind: aliyunsim.FaultReportEarly, Probability: 0.1},
 		{Kind: aliyunsim.FaultReportNoOutID, Probability: 0.05},
-		{Kind: aliyunsim.FaultReportLate, Probability: 0.3, DelayMS: 4500}, // later than resend_after, so a query is needed
+		{Kind: aliyunsim.FaultReportLate, Probability: 0.3, DelayMS: 4500}, // the report comes after resend_after, so the node must query the status
 		{Kind: aliyunsim.FaultReportDuplicate, Probability: 0.1, DelayMS: 50},
 	}); err != nil {
 		return err

@@ -35,8 +35,9 @@ func partition(d time.Duration, c cut) func(context.Context, *round, *node) erro
 	}
 }
 
-// unplugged disconnects a node completely, for less than resend_after. A longer interruption
-// could duplicate messages, because the kernel retransmits pending API requests.
+// unplugged disconnects a node completely, for less time than the policy's resend_after. After
+// that time, another node could resend a message. The kernel would still retransmit the
+// original API request later, so the message would be sent twice.
 func unplugged(ctx context.Context, r *round, n *node) error {
 	r.beginFault(n)
 	set := func(down bool) {
@@ -74,7 +75,7 @@ func flapping(ctx context.Context, r *round, n *node) error {
 	return nil
 }
 
-// between applies c to all links between nodes for the duration d.
+// The function "between" applies c to all links between nodes for the duration d.
 func between(d time.Duration, c condition) func(context.Context, *round) error {
 	return func(ctx context.Context, r *round) error {
 		r.beginFault(r.cluster.nodes...)

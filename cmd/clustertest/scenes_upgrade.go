@@ -11,7 +11,7 @@ import (
 	"smppbridge/smpp"
 )
 
-// rollingUpgrade replaces the released daemon with the daemon under test, node by node. During
+// rollingUpgrade replaces the previous release with the daemon under test, node by node. During
 // the upgrade, old and new nodes take turns as leader. At the end, the cluster version must
 // increase.
 func rollingUpgrade(ctx context.Context, r *round) error {
@@ -43,14 +43,14 @@ func rollingUpgrade(ctx context.Context, r *round) error {
 }
 
 // upgrade restarts a node with the daemon under test. The first node is killed instead of
-// stopped. This checks that the new daemon can open the data after a crash of the released
-// daemon.
+// stopped. This checks that the new daemon can open the data after a crash of the previous
+// release.
 func upgrade(ctx context.Context, r *round, n *node) error {
 	r.beginFault(n)
 	defer r.endFault(n)
 	if n.index == 0 {
 		n.proc.kill()
-		r.book.allowLosses() // the released daemon has no journal
+		r.book.allowLosses() // the previous release keeps no message journal
 	} else if err := n.proc.terminate(ctx, stopTimeout); err != nil {
 		return err
 	}
@@ -91,7 +91,8 @@ func drainedUpgrade(ctx context.Context, r *round) error {
 	return r.book.allAccepted(r.number)
 }
 
-// allAccepted returns an error if a submit of the round was refused or lost its response.
+// allAccepted returns an error if any submit in the given test round was refused or got no
+// response.
 func (b *book) allAccepted(round int) error {
 	b.mu.Lock()
 	defer b.mu.Unlock()

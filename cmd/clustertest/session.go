@@ -13,7 +13,7 @@ import (
 	"smppbridge/smpp"
 )
 
-// The ESME's timeouts are shorter than a real client's, to keep rounds short.
+// The ESME's timeouts are shorter than a real client's, to speed up the test.
 const (
 	dialTimeout   = time.Second
 	bindTimeout   = 3 * time.Second
@@ -40,8 +40,8 @@ type session struct {
 	heard   time.Time        // guarded by mu
 	asked   time.Time        // guarded by mu; time of the last enquire_link
 	ended   time.Time        // guarded by mu
-	unbound bool             // guarded by mu; the node has sent unbind, so the ESME submits no more
-	wanted  bool             // guarded by mu; the ESME itself ended the session
+	unbound bool             // guarded by mu; true after the node has sent unbind
+	wanted  bool             // guarded by mu; true if the ESME itself ended the session
 }
 
 // connect dials and binds.
@@ -148,7 +148,7 @@ func (s *session) keep(ctx context.Context, gone <-chan struct{}) {
 	}
 }
 
-// step sends the due requests. It returns false after a timeout or a write error.
+// step sends the requests that are due. It returns false after a timeout or a write error.
 func (s *session) step(now time.Time) bool {
 	s.writing.Lock()
 	defer s.writing.Unlock()

@@ -10,13 +10,14 @@ import (
 	"time"
 )
 
-// If the machine stalls for this long, the test allows refusals and disconnects. An election
-// needs about six disk syncs in a row, so it can then take more than two seconds. A node
-// refuses a submit after two seconds without a leader.
+// If the test machine is unresponsive for this long, the test tolerates refusals and
+// disconnects. An election needs about six disk syncs in a row. If each sync takes this long,
+// the election takes more than two seconds. After two seconds without a leader, a node refuses
+// submits.
 const stalled = 400 * time.Millisecond
 
-// A probe detects machine stalls. It measures timer delays and sync times on the disk that
-// holds the nodes' images. On a shared machine, both can reach seconds.
+// A probe detects periods in which the test machine is unresponsive. It measures how late a
+// timer fires and how long a disk sync takes. On a shared machine, each can take seconds.
 type probe struct {
 	mu    sync.Mutex
 	worst time.Duration // guarded by mu; longest stall since the last call of probe.take

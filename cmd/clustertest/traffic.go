@@ -14,14 +14,14 @@ import (
 	"smppbridge/smpp"
 )
 
-// Values for the policy.
+// These values are inserted into the nodes' policy.
 const (
 	resendAfter = "3s"
 	ratedRate   = 15 // messages per second for the account "rated", over the whole cluster
 	ratedBurst  = 15
 )
 
-// traffic runs the ESMEs of one round.
+// The traffic type runs the ESMEs during one run of a fault scenario.
 type traffic struct {
 	addrs    []string // the nodes' SMPP addresses
 	book     *book
@@ -132,8 +132,9 @@ func (t *traffic) code(account, text string) func() (*part, *smpp.SubmitSM) {
 // phone returns a unique phone number for message n.
 func phone(n int) string { return fmt.Sprintf("139%08d", n) }
 
-// capped generates three one-time codes for each phone number. They are submitted through
-// different nodes. The API allows only one code per minute.
+// The type "capped" generates three one-time codes for each phone number, and submits them
+// through different nodes. The API allows only one code per phone number and minute, so the
+// cluster must enforce that limit.
 type capped struct {
 	book    *book
 	account string
@@ -158,7 +159,7 @@ func (c *capped) next() (*part, *smpp.SubmitSM) {
 	return m.parts[0], sm
 }
 
-// longs generates long messages whose parts are submitted through different nodes.
+// The type "longs" generates long messages whose parts are submitted through different nodes.
 type longs struct {
 	book    *book
 	account string
@@ -166,7 +167,7 @@ type longs struct {
 	queues  [][]waiting // guarded by mu; indexed by the ESME's home node
 }
 
-// The type waiting is a message part in an ESME's queue.
+// The type "waiting" holds a message part that an ESME has not submitted yet.
 type waiting struct {
 	part *part
 	sm   *smpp.SubmitSM
@@ -232,8 +233,8 @@ func (t *traffic) stop() { t.stopped.Store(true) }
 // resume restarts the submits after traffic.stop.
 func (t *traffic) resume() { t.stopped.Store(false) }
 
-// answered reports whether all sessions have received their submit_sm_resp. While the traffic
-// is stopped, the result cannot change back to false.
+// answered reports whether every submit_sm has received its response. While the traffic is
+// stopped, the result cannot change back to false.
 func (t *traffic) answered() bool {
 	t.sessions.mu.Lock()
 	defer t.sessions.mu.Unlock()

@@ -13,7 +13,7 @@ import (
 	"smppbridge/smpp"
 )
 
-// Timing tolerances.
+// The checks use these timing tolerances.
 const (
 	// If a session or node fails within ackLossPeriod after a receipt, the ESME's acknowledgement can
 	// be lost. The value is long enough for a response timeout and an election.
@@ -29,11 +29,11 @@ type disturbance struct {
 	from, to time.Time // the end time is zero while the fault lasts
 }
 
-// A tally holds the counts of a round or a whole scene. The package comment explains them.
+// A tally holds the counts of one or more test rounds. The package comment explains the counts.
 type tally struct {
-	accepted, sent         int // accepted submit_sm; sent messages
+	accepted, sent         int // numbers of accepted submit_sm and of sent messages
 	refusals, unanswered   int // counted per submit_sm
-	lost, doubled, ghosts  int // counted per message
+	lost, doubled, ghosts  int // numbers of messages; a ghost is a message that was sent although it was refused
 	missing                int // submit_sm without a receipt
 	extraAllowed, extra    int
 	early, late, wrong     int // counted per receipt
@@ -49,7 +49,7 @@ type tally struct {
 // nodes without a fault count too.
 func (t *tally) bad(errors bool) int {
 	n := t.lost + t.doubled + t.ghosts + t.missing + t.extra + t.early + t.wrong + t.overRate + t.overPhone
-	if t.callsPerSecond > 2*apiQPS+apiQPS/10 { // a call may start a second late, so the calls of two seconds can arrive together
+	if t.callsPerSecond > 2*apiQPS+apiQPS/10 { // calls may start up to a second late, so the API may see twice its rate limit
 		n++
 	}
 	if errors {
@@ -72,8 +72,8 @@ func (t *tally) example(what string, p *part) {
 
 func clock(t time.Time) string { return t.Format("15:04:05.000") }
 
-// judge compares the responses and receipts of a round with the API's ledger. Round 0 means all
-// rounds.
+// judge compares the responses and receipts of a round with the messages that the API has sent.
+// Round 0 means all rounds.
 func (b *book) judge(round int, sent map[string][]aliyunsim.Entry, disturbances []disturbance) tally {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -163,8 +163,9 @@ func (p *part) mayBeRefused() bool {
 	return p.of.account == "rated" && p.status == smpp.StatusThrottled || p.of.account == "mix-submitted"
 }
 
-// checkState checks that the first receipt agrees with the API's result. It checks only messages
-// that were sent exactly once. UNKNOWN is always allowed in classes that do not resend.
+// checkState checks that the first receipt agrees with the API's result. It checks only
+// messages that were sent exactly once. The state UNKNOWN is always allowed if the message's
+// class has "on_uncertain: report".
 func (t *tally) checkState(p *part, sent []aliyunsim.Entry) {
 	if p.answer != accepted || len(p.receipts) == 0 {
 		return
@@ -181,7 +182,7 @@ func (t *tally) checkState(p *part, sent []aliyunsim.Entry) {
 	}
 	if (state == smpp.StateDelivered) != (sent[0].ErrCode == "DELIVERED") {
 		t.wrong++
-		t.example(fmt.Sprintf("sent with result %s, receipt says %v", sent[0].ErrCode, state), p)
+		t.example(fmt.Sprintf("result at the API = %s, state in the receipt = %v", sent[0].ErrCode, state), p)
 	}
 }
 
@@ -202,7 +203,7 @@ func (t *tally) receipts(p *part, disturbances []disturbance) {
 			t.late++
 		} else if ahead > slack {
 			t.early++
-			t.example(fmt.Sprintf("receipt on n%d, %s before the answer", r.session.node+1, ahead), p)
+			t.example(fmt.Sprintf("the receipt arrived on n%d, %s before the submit_sm_resp", r.session.node+1, ahead), p)
 		}
 		if r.phone != p.of.phone || !agree(p.receipts[0], r) {
 			t.wrong++
@@ -246,8 +247,8 @@ func disturbed(disturbances []disturbance, node int, from, to time.Time) bool {
 	})
 }
 
-// strays checks the receipts with unknown message_ids. They are allowed only for unanswered
-// submit_sm.
+// strays checks the receipts with unknown message_ids. Such a receipt is allowed only if a
+// submit_sm to the same phone number got no response. The ESME then never learned the id.
 func (t *tally) strays(b *book, round int, sent map[string][]aliyunsim.Entry) {
 	open := map[string]bool{}
 	for _, m := range b.messages {
@@ -302,7 +303,7 @@ func overRate(messages []*message, round int) int {
 	return most
 }
 
-// byKey groups the API's ledger by message.
+// byKey groups the API's records of sent messages by phone number and text.
 func byKey(entries []aliyunsim.Entry) map[string][]aliyunsim.Entry {
 	sent := map[string][]aliyunsim.Entry{}
 	for _, e := range entries {

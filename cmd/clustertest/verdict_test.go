@@ -118,7 +118,7 @@ var verdicts = []struct {
 		s.book.answered(m.parts[0], smpp.StatusThrottled, "")
 		s.execute(m)
 	}, func(t *tally) int { return t.ghosts }, true},
-	{"unanswered, sent", func(s *story) {
+	{"sent although the response was lost", func(s *story) {
 		m := s.submit("notice", s.session(0, 10), 0, 1)
 		s.book.abandoned(m.parts[0])
 		s.execute(m)
@@ -126,18 +126,18 @@ var verdicts = []struct {
 	}, func(t *tally) int { return t.unanswered }, false},
 	{"no receipt", func(s *story) { s.execute(s.ok(s.submit("notice", s.session(0, 0), 0, 1), 10)) },
 		func(t *tally) int { return t.missing }, true},
-	{"early on another session", func(s *story) {
+	{"receipt before the response, on another session", func(s *story) {
 		m := s.ok(s.submit("notice", s.session(0, 0), 0, 1), 1000)
 		s.execute(m)
 		s.receipt(m, s.session(1, 0), 600, smpp.StateDelivered)
 	}, func(t *tally) int { return t.early }, true},
-	{"early on another session, during a machine stall", func(s *story) {
+	{"receipt before the response, during a machine stall", func(s *story) {
 		s.book.stalled(500 * time.Millisecond)
 		m := s.ok(s.submit("notice", s.session(0, 0), 0, 1), 1000)
 		s.execute(m)
 		s.receipt(m, s.session(1, 0), 600, smpp.StateDelivered)
 	}, func(t *tally) int { return t.accepted }, false},
-	{"late, from a faulted node", func(s *story) {
+	{"response delayed by a fault", func(s *story) {
 		s.disturbances = []disturbance{{node: 0, from: s.at(100), to: s.at(950)}}
 		m := s.ok(s.submit("notice", s.session(0, 0), 0, 1), 1000)
 		s.execute(m)
@@ -160,7 +160,7 @@ var verdicts = []struct {
 		s.good(s.session(0, 0))
 		s.book.received(receipt{id: "unheard of", phone: "13900000000", session: s.session(0, 0)})
 	}, func(t *tally) int { return t.wrong }, true},
-	{"another message's phone", func(s *story) {
+	{"receipt with the wrong phone number", func(s *story) {
 		m := s.ok(s.submit("notice", s.session(0, 0), 0, 1), 10)
 		s.execute(m)
 		s.book.received(receipt{id: m.parts[0].id, phone: "13900000000", state: smpp.StateDelivered, at: s.at(500), session: m.parts[0].session})
@@ -204,7 +204,8 @@ func TestVerdicts(t *testing.T) {
 	}
 }
 
-// Errors and disconnects count only on nodes without a fault, and only if scene.quiet is true.
+// Errors and disconnects are violations only on nodes without a fault, and only if the argument
+// of tally.bad is true.
 func TestQuiet(t *testing.T) {
 	s := newStory(t)
 	for _, node := range []int{0, 1} {
