@@ -1,5 +1,6 @@
-// Package adopt adds approved drafts (proposed templates) to a policy file or directory. It only
-// appends to lists, so comments and later manual changes stay, and a second run changes nothing.
+// Package adopt adds approved drafts (proposed templates) to a policy file or directory. It
+// only appends missing entries to lists, so it preserves comments and manual changes. Running
+// it a second time changes nothing.
 package adopt
 
 import (
@@ -15,8 +16,9 @@ import (
 	"smppbridge/configs"
 )
 
-// Options name the accounts and routes whose lists of templates and signatures are extended. The
-// only account and the only Alibaba Cloud route of a policy need not be named.
+// Options lists the accounts and routes that should be allowed to use the new templates and
+// signatures. If the policy has only one account, that account is selected automatically. The
+// same applies to a single Alibaba Cloud route.
 type Options struct {
 	Accounts, Routes []string
 	Rehearsal        bool // accept template codes that come from the simulator
@@ -26,11 +28,12 @@ type Options struct {
 type Change struct {
 	Policy *configs.Policy // the new policy
 	Added  int             // number of new templates
-	Notes  []string        // sentences for the operator
+	Notes  []string        // messages to show to the operator
 
 	old   *configs.Policy
 	files []*policyFile
-	// These lists include the templates and signatures that an earlier run has adopted.
+	// These are all approved template codes and signatures, including any that are already in
+	// the policy.
 	codes, signatures []string
 }
 
@@ -89,7 +92,8 @@ func (c *Change) selectTemplates(content *drafts.Content) (entries []string) {
 			c.note("%s has another text in the policy than draft %d. It stays unchanged.", d.Code, d.ID)
 		}
 		c.codes = append(c.codes, d.Code)
-		// A mainland template can only be filed with an approved signature.
+		// Alibaba Cloud accepts a mainland template only with an approved signature. This
+		// template is approved, so its signature must be approved too.
 		if s := content.Signature(d.Signature); d.Signature != "" && !d.International && (s == nil || s.State == drafts.Unfiled) {
 			c.signatures = append(c.signatures, d.Signature)
 		}
@@ -102,7 +106,7 @@ func templateEntry(d *drafts.Draft) string {
 	if d.ClientText != "" {
 		lines = append(lines, "approved_text: "+strconv.Quote(d.Text))
 	}
-	if d.International && d.Class == drafts.OTP { // The class otp keeps the messages urgent.
+	if d.International && d.Class == drafts.OTP { // Keep the class "otp", so that the messages keep their high priority.
 		lines = append(lines, "class: "+d.Class, "numbers: "+configs.NumbersInternational)
 	} else {
 		lines = append(lines, "class: "+d.Type())
@@ -135,7 +139,8 @@ func (c *Change) selectSignatures(content *drafts.Content) {
 	}
 }
 
-// missing returns the wanted names that are not in the list, as YAML.
+// missing returns the wanted names that are not in the list. Each name is quoted for YAML if
+// necessary.
 func missing(list, wanted []string) (entries []string) {
 	for i, name := range wanted {
 		if !slices.Contains(list, name) && slices.Index(wanted, name) == i {

@@ -8,9 +8,9 @@ import (
 	"smppbridge/cmd/internal/onboard/drafts"
 )
 
-// Coverage estimates the share of the original texts that match a policy, and returns it as one
-// line. The samples of a draft represent all its texts. A draft without samples is tested with
-// an invented text.
+// Coverage estimates which percentage of the logged texts the policy matches, and returns one
+// line of output. It tests the sample texts of each draft and scales the result to the draft's
+// number of texts. For a draft without samples, it tests a generated example.
 func Coverage(x *policy.Explainer, content *drafts.Content) string {
 	total, matched := 0, 0.0
 	for _, d := range content.Drafts {

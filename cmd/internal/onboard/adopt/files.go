@@ -20,7 +20,7 @@ import (
 type policyFile struct {
 	path      string
 	raw       []byte
-	old, next string // UTF-8 with LF line ends
+	old, next string // content before and after the change, as UTF-8 with LF line ends
 }
 
 func (c *Change) read(path string) error {
@@ -43,7 +43,7 @@ func (c *Change) read(path string) error {
 	return err
 }
 
-// validate joins the new files and compiles the result in the same way as a node.
+// validate merges the edited files into one policy and runs the checks that a node would run.
 func (c *Change) validate() error {
 	joined := &yaml.Node{Kind: yaml.MappingNode}
 	for _, f := range c.files {
@@ -85,7 +85,7 @@ func (c *Change) Diff() string {
 
 // Write replaces the changed files. They keep their mode, owner and line ends.
 func (c *Change) Write() error {
-	// Definitions are written before the accounts and routes that refer to them.
+	// Write the signatures and templates first, because accounts and routes refer to them.
 	for _, f := range slices.Concat([]*policyFile{c.fileFor("signatures"), c.fileFor("templates")}, c.files) {
 		if err := f.write(); err != nil {
 			return fmt.Errorf("write %s: %w", f.path, err)
@@ -116,7 +116,8 @@ func (f *policyFile) write() error {
 	})
 }
 
-// fileFor returns the first file with a top-level key. The default is the first file with content.
+// fileFor returns the first file that has the given top-level key. If no file has the key, it
+// returns the first non-empty file.
 func (c *Change) fileFor(key string) *policyFile {
 	i := slices.IndexFunc(c.files, func(f *policyFile) bool { return field(parse(f.next), key) != nil })
 	if i < 0 {
@@ -125,7 +126,8 @@ func (c *Change) fileFor(key string) *policyFile {
 	return c.files[max(i, 0)]
 }
 
-// A locator finds a mapping below the root of a file. It returns nil if the file lacks it.
+// A locator finds a particular YAML mapping in a file. It returns nil if the file does not
+// contain that mapping.
 type locator func(root *yaml.Node) *yaml.Node
 
 func listEntry(list, nameKey, name string) locator {

@@ -11,9 +11,9 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-// appendEntries appends YAML entries to the list under a key. It edits the text directly, which
-// keeps the layout, and verifies the result. For an unusual layout it encodes the whole document
-// again, which keeps only the comments.
+// appendEntries appends YAML entries to the list under a key. To preserve the formatting, it
+// first edits the text directly and verifies the result. If that fails, it encodes the whole
+// document again. This fallback keeps the comments but loses the formatting.
 func appendEntries(text string, find locator, key string, entries []string) (string, error) {
 	var doc yaml.Node
 	if err := yaml.Unmarshal([]byte(text), &doc); err != nil {
@@ -48,14 +48,15 @@ var (
 	plainWord = regexp.MustCompile(`^\pL[\pL\d_]*$`)
 )
 
-// insertText handles the usual layouts of a list. Only a top-level list can be missing or empty.
+// insertText inserts the entries by editing the YAML text. It supports only the common list
+// formats. It assumes that a missing or empty list is at the top level.
 func insertText(text, key string, list *yaml.Node, entries []string) string {
 	text = strings.TrimSuffix(text, "\n") + "\n"
 	lines := strings.SplitAfter(text, "\n")
 	switch {
 	case list == nil:
 		return text + "\n" + key + ":\n" + blockEntries(entries, 2)
-	case lastNode(list).Line > len(lines): // YAML has more kinds of line ends.
+	case lastNode(list).Line > len(lines): // YAML counted line breaks other than \n, so the line numbers are unusable.
 	case len(list.Content) == 0:
 		lines[list.Line-1] = emptyList.ReplaceAllString(lines[list.Line-1], "$1") + blockEntries(entries, 2)
 	case list.Style&yaml.FlowStyle != 0:
@@ -100,7 +101,8 @@ func parse(text string) *yaml.Node {
 	return doc.Content[0]
 }
 
-// removeLayout removes the forms that the YAML encoder does not always reproduce.
+// removeLayout removes comments and normalizes strings and nulls. The YAML encoder does not
+// always write their original forms correctly.
 func removeLayout(n *yaml.Node) {
 	n.HeadComment, n.LineComment, n.FootComment = "", "", ""
 	switch n.Tag {

@@ -1,5 +1,5 @@
-// Package compare compares routes by delivered share, time to the handset and cost. It works on
-// the sums that journal.Journal.Count returns.
+// Package compare compares routes by delivery rate, delivery time and cost. Its input is the
+// totals that journal.Journal.Count returns.
 package compare
 
 import (
@@ -14,16 +14,16 @@ import (
 
 // Options describes a comparison.
 type Options struct {
-	By            []string                  // columns such as carrier; routes are compared for each combination of their values
-	Prices        map[string]billing.Amount // price of one segment by route; other routes keep the cost in the journal
+	By            []string                  // columns to group by, such as "carrier"; routes are compared within each group
+	Prices        map[string]billing.Amount // segment price for each route; an unlisted route uses the cost from the journal
 	SameTemplates bool                      // ignore templates that only one route has sent
 }
 
-// A Row has the figures of one route for one combination of the columns in Options.By.
+// A Row holds the statistics of one route within one group. Options.By defines the groups.
 type Row struct {
 	journal.Group
 	Traffic float64 // the route's share of the compared messages, from 0 to 1
-	Worse   bool    // whether another route has a significantly higher delivered share
+	Worse   bool    // true if another route has a significantly higher delivery rate
 }
 
 // Columns returns the key columns of the rows. The last one is "route".
@@ -31,7 +31,8 @@ func (o Options) Columns() []string {
 	return append(slices.DeleteFunc(slices.Clone(o.By), func(name string) bool { return name == "route" }), "route")
 }
 
-// Query returns the query whose groups Rows needs.
+// Query returns the journal query for the comparison. Pass the result of that query to
+// [Options.Rows].
 func (o Options) Query(f journal.Filter) journal.CountQuery {
 	q := journal.CountQuery{Filter: f, By: o.Columns()}
 	if o.SameTemplates && !slices.Contains(q.By, "template") {
@@ -68,7 +69,8 @@ func (o Options) Rows(groups []journal.Group) (rows []Row) {
 	return rows
 }
 
-// sumByRoute merges groups that differ only in their template. The groups are sorted by route.
+// sumByRoute merges groups that differ only in their template. The input must be sorted by
+// route.
 func (o Options) sumByRoute(groups []journal.Group) (routes []journal.Group) {
 	routeCount := map[string]int{}
 	for _, g := range groups {

@@ -8,16 +8,16 @@ import (
 	"smppbridge/bridge/template"
 )
 
-// An Attribute is a type of variable at Alibaba Cloud.
+// An Attribute is one of Alibaba Cloud's types for template variables.
 type Attribute struct {
 	Name     string
-	Classes  []string // classes that allow the attribute
-	Min, Max int      // length of a value in characters
+	Classes  []string // message classes that allow the attribute
+	Min, Max int      // length limits of a value, in characters
 	Example  string   // an invented value
 	form     *regexp.Regexp
 }
 
-// attributes is ordered from narrow to wide.
+// attributes lists all attributes. The most restrictive ones come first.
 var attributes = []Attribute{
 	newAttribute("numberCaptcha", `\d+`, "123456", OTP),
 	newAttribute("characterWithNumber2", `[[:alnum:]]+`, "A1B2C3", OTP),
@@ -42,7 +42,8 @@ func newAttribute(name, form, example string, classes ...string) Attribute {
 	return Attribute{name, classes, rule.Min, rule.Max, example, regexp.MustCompile(`(?s)^(?:` + form + `)$`)}
 }
 
-// Attributes returns the attributes that a class allows, from narrow to wide.
+// Attributes returns the attributes that a message class allows. The most restrictive ones come
+// first.
 func Attributes(class string) []Attribute {
 	return slices.DeleteFunc(slices.Clone(attributes), func(a Attribute) bool { return !slices.Contains(a.Classes, class) })
 }
@@ -57,14 +58,14 @@ func LookupAttribute(class, name string) (Attribute, bool) {
 	return Attribute{}, false
 }
 
-// Fits reports whether the value has the length and the form of the attribute.
+// Fits reports whether the attribute allows the value's length and format.
 func (a Attribute) Fits(value string) bool {
 	n := utf8.RuneCountInString(value)
 	return a.form != nil && a.Min <= n && n <= a.Max && a.form.MatchString(value) && !template.HasURL(value)
 }
 
-// ChooseAttribute returns the first candidate that the class allows and that all values fit.
-// If there is none, it returns the widest attribute of the class.
+// ChooseAttribute returns the first candidate that is allowed for the message class and accepts
+// all values. If there is none, it returns the least restrictive attribute of the class.
 func ChooseAttribute(class string, values []string, candidates ...string) string {
 	for _, name := range candidates {
 		if a, ok := LookupAttribute(class, name); ok && !slices.ContainsFunc(values, func(v string) bool { return !a.Fits(v) }) {

@@ -1,5 +1,6 @@
-// Package drafts reads and writes drafts.yaml. A draft is a proposed template. The file holds
-// the whole state of each draft, from the review to the result of Alibaba Cloud's audit.
+// Package drafts reads and writes drafts.yaml. A draft is a proposed template. The user reviews
+// a draft and then files it, which means submitting it to Alibaba Cloud for an audit. The YAML
+// file records the progress of each draft through these steps.
 //
 //   - drafts.go: the content of the file
 //   - attribute.go: the variable attributes of Alibaba Cloud
@@ -19,20 +20,20 @@ import (
 	"smppbridge/bridge/template"
 )
 
-// The classes of drafts. They equal the built-in classes of a policy.
+// These are the message classes of drafts. A policy has built-in classes with the same names.
 const (
 	OTP       = "otp"
 	Notice    = "notice"
 	Promotion = "promotion"
 )
 
-// A State is the progress of a draft or a signature at Alibaba Cloud.
+// A State is the approval status of a draft or a signature at Alibaba Cloud.
 type State string
 
-// The states of a draft or a signature.
+// These are the states of a draft or a signature.
 const (
 	Unfiled   State = ""
-	Filing    State = "filing" // saved before the API call; the result of the call is unknown
+	Filing    State = "filing" // The API call may have been made, but no result is saved yet.
 	InAudit   State = "in_audit"
 	Approved  State = "approved"
 	Rejected  State = "rejected"
@@ -47,14 +48,15 @@ type Content struct {
 	Drafts     []*Draft     `yaml:"drafts"`
 }
 
-// Calls records the use of the API, so that its limits hold across runs.
+// Calls records recent API use, so that the next run of the command also respects the API's
+// limits.
 type Calls struct {
 	Last      time.Time `yaml:"last,omitempty"`      // time of the last call
-	Templates int       `yaml:"templates,omitempty"` // number of templates filed on that day (UTC+8)
-	Simulator bool      `yaml:"simulator,omitempty"` // the codes in the file come from the simulator
+	Templates int       `yaml:"templates,omitempty"` // number of templates submitted on the day of the last call (UTC+8)
+	Simulator bool      `yaml:"simulator,omitempty"` // true if the template codes come from the simulator
 }
 
-// A Signature is a signature that occurs in the texts.
+// A Signature is a sender name, such as 【Shop】, that occurs in the texts.
 type Signature struct {
 	Name    string    `yaml:"name"`
 	Texts   int       `yaml:"texts,omitempty"` // number of texts with this signature
@@ -70,24 +72,24 @@ type Draft struct {
 	Text        string     `yaml:"text"`                  // content with ${name} variables, without the signature
 	ClientText  string     `yaml:"client_text,omitempty"` // wording that the clients send, if Text does not match it
 	Class       string     `yaml:"class"`
-	Signature   string     `yaml:"signature,omitempty"`   // signature that is named in the audit
+	Signature   string     `yaml:"signature,omitempty"`   // signature that is submitted with the template
 	Description string     `yaml:"description,omitempty"` // purpose of the template, for the auditor
 	Texts       int        `yaml:"texts,omitempty"`       // number of texts that match
 	Variables   []Variable `yaml:"variables,omitempty"`
 	Samples     []string   `yaml:"samples,omitempty"` // real texts without the signature; never sent to Alibaba Cloud
-	Notes       []string   `yaml:"notes,omitempty"`   // warnings from drafting
-	Agreed      bool       `yaml:"agreed"`            // a person has allowed filing
+	Notes       []string   `yaml:"notes,omitempty"`   // warnings produced when the draft was created
+	Agreed      bool       `yaml:"agreed"`            // true if the user has agreed to submit the draft
 
-	International bool `yaml:"international,omitempty"` // the template is for numbers outside mainland China
+	International bool `yaml:"international,omitempty"` // true if the template is for numbers outside mainland China
 
 	State     State     `yaml:"state,omitempty"`
-	Code      string    `yaml:"code,omitempty"`       // TemplateCode
+	Code      string    `yaml:"code,omitempty"`       // TemplateCode that Alibaba Cloud assigned
 	Order     string    `yaml:"order,omitempty"`      // OrderId of the audit
 	FiledAt   time.Time `yaml:"filed_at,omitempty"`   // start of the last API call
-	FiledText string    `yaml:"filed_text,omitempty"` // Text in the last API call
+	FiledText string    `yaml:"filed_text,omitempty"` // template text that the last API call submitted
 	Reason    string    `yaml:"reason,omitempty"`     // reason for a rejection
 
-	Line int `yaml:"-"` // line of the draft when the file was read
+	Line int `yaml:"-"` // line number of the draft when the file was read
 }
 
 // A Variable describes the values of one variable.
@@ -96,16 +98,16 @@ type Variable struct {
 	Kind      string   `yaml:"kind,omitempty"` // Kind, Min and Max become the rule in the policy
 	Min       int      `yaml:"min,omitempty"`
 	Max       int      `yaml:"max,omitempty"`
-	Attribute string   `yaml:"attribute,omitempty"` // attribute in TemplateRule
+	Attribute string   `yaml:"attribute,omitempty"` // Alibaba Cloud's variable type, sent in TemplateRule
 	Seen      int      `yaml:"seen,omitempty"`      // number of different values
-	Values    []string `yaml:"values,omitempty"`    // the values, if there are at most three; private like Samples
+	Values    []string `yaml:"values,omitempty"`    // observed values, if there are at most three; never sent to Alibaba Cloud
 	TooLong   int      `yaml:"too_long,omitempty"`  // number of texts whose value is too long for the attribute
 }
 
-// Placeholder matches a variable in a text. Its group is the variable's name.
+// Placeholder matches a ${name} variable. The first submatch is the name.
 var Placeholder = regexp.MustCompile(`\$\{([^{}]*)\}`)
 
-// TemplateName returns the name under which a text is filed.
+// TemplateName returns the template name that is used to submit the text to Alibaba Cloud.
 func TemplateName(text string) string {
 	sum := sha256.Sum256([]byte(text))
 	return fmt.Sprintf("smpp-%x", sum[:4])
@@ -139,12 +141,12 @@ func (d *Draft) Type() string {
 	return d.Class
 }
 
-// Reject records a rejection. It withdraws the agreement, so the draft is filed again only after
-// a new review. Call it once per rejection.
+// Reject records that Alibaba Cloud rejected the draft. It clears d.Agreed, so the user must
+// review the draft before it is submitted again. Call it only one time for each rejection.
 func (d *Draft) Reject(reason string) { d.State, d.Reason, d.Agreed = Rejected, reason, false }
 
-// UsedVariables returns the variables that occur in Text, in their order. A variable without an
-// attribute gets the widest attribute of the class.
+// UsedVariables returns the variables of d.Text in order of appearance. If a variable has no
+// attribute, it gets the least restrictive attribute that the draft's class allows.
 func (d *Draft) UsedVariables() (used []Variable) {
 	for _, m := range Placeholder.FindAllStringSubmatch(d.Text, -1) {
 		v := Variable{Name: m[1]}
@@ -159,7 +161,7 @@ func (d *Draft) UsedVariables() (used []Variable) {
 	return used
 }
 
-// Template converts the draft for the matcher and gives it the code.
+// Template converts the draft to a template.Template with the given template code.
 func (d *Draft) Template(code string) (template.Template, error) {
 	t := template.Template{Code: code, Text: d.Text, Vars: map[string]template.VarRule{}}
 	for _, v := range d.UsedVariables() {

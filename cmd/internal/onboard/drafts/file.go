@@ -18,12 +18,13 @@ const emptyFile = `# Proposed templates. You can edit this file and add comments
 drafts: []
 `
 
-// A File is a drafts file that is locked against other commands. People can still edit it.
+// A File is an open drafts file. A lock prevents other commands from opening it, but a user can
+// still change it in an editor.
 type File struct {
 	Content
 	path   string
 	lock   *os.File
-	saved  *yaml.Node // Content at the last Save or Reload
+	saved  *yaml.Node // copy of f.Content from the last call of Save or Reload
 	lastID int        // highest draft ID seen so far
 }
 
@@ -50,7 +51,8 @@ func Open(path string) (*File, error) {
 
 // OpenOrCreate is like Open, but treats a missing file as empty. Save creates the file.
 func OpenOrCreate(path string) (*File, error) {
-	// The lock is a separate file, because editors and Save replace the drafts file.
+	// Lock a separate file. Saving replaces the drafts file, so a lock on that file would be
+	// lost.
 	dir, name := filepath.Split(followLinks(path))
 	lock, err := os.OpenFile(filepath.Join(dir, "."+name+".lock"), os.O_CREATE|os.O_RDWR, 0o600)
 	if err != nil {
@@ -72,8 +74,8 @@ func OpenOrCreate(path string) (*File, error) {
 // Close releases the lock. It does not save.
 func (f *File) Close() error { return f.lock.Close() }
 
-// Reload replaces Content with the content on disk, including manual edits. Earlier pointers to
-// drafts and signatures no longer belong to the file.
+// Reload reads f.Content from disk again, including manual edits. Pointers to drafts and
+// signatures from before the call become stale.
 func (f *File) Reload() error {
 	doc, err := f.read()
 	if err != nil {
@@ -138,8 +140,8 @@ func (f *File) write(doc *document) error {
 	return ReplaceFile(f.path, out.Bytes(), func(*os.File) error { return nil })
 }
 
-// ReplaceFile replaces a file atomically and syncs it. A crash leaves the old or the new
-// content. The new file has mode 0600, unless the function prepare changes the mode.
+// ReplaceFile replaces a file atomically and syncs it. After a crash, the file has either the
+// old or the new content. The new file has mode 0600, but the callback can change the mode.
 func ReplaceFile(path string, data []byte, prepare func(*os.File) error) error {
 	path = followLinks(path)
 	dir, err := os.Open(filepath.Dir(path))

@@ -82,7 +82,7 @@ func TestErrorsNameTheLine(t *testing.T) {
 		"- {id: 1, text: b, class: otp}", "- {text: b, class: code}", "- {class: otp}", "---\ndrafts: []"} {
 		_, err := Load(writeFile(t, "drafts:\n- id: 1\n  text: a\n  class: otp\n"+line+"\n"))
 		if err == nil || !strings.Contains(err.Error(), "line 5") || strings.Contains(err.Error(), "secret") {
-			t.Errorf("%q: error = %v, want line 5 and no value", line, err)
+			t.Errorf("%q: error = %v; it must mention line 5 and must not quote the value", line, err)
 		}
 	}
 }
@@ -95,7 +95,7 @@ func TestAttributes(t *testing.T) {
 	}
 	for name, value := range map[string]string{"name": "*伟", "other_number2": "2026-00123", "pick_up_code": "12-3-4056", "numberCaptcha": "1234"} {
 		if got := ChooseAttribute(Notice, []string{value}, name); got != "others" {
-			t.Errorf("attribute of %q in a notice = %s, want others", value, got)
+			t.Errorf("attribute of %q in a notice = %s, want \"others\"", value, got)
 		}
 	}
 }

@@ -9,7 +9,8 @@ import (
 
 // encode converts the content to YAML nodes, with one line per variable.
 func encode(c *Content) (*yaml.Node, error) {
-	// Flow style avoids block scalars, in which the YAML package damages leading white space.
+	// The YAML package corrupts leading white space in block scalars. Encoding in flow style
+	// avoids block scalars.
 	var wrapper yaml.Node
 	err := wrapper.Encode(struct {
 		Content *Content `yaml:"content,flow"`
@@ -34,8 +35,8 @@ func setStyle(n *yaml.Node) {
 	}
 }
 
-// merge applies the differences between base and current to the node disk. A nil base means
-// that the node is new.
+// merge performs a three-way merge. It finds the changes from the base node to the current
+// node, and applies them to the node that was read from disk. The base is nil for a new node.
 func merge(disk, base, current *yaml.Node) {
 	if base == nil {
 		base = &yaml.Node{}
@@ -70,8 +71,8 @@ func mergeFields(disk, base, current *yaml.Node) {
 	}
 }
 
-// mergeItems merges lists. It restores a manually deleted entry if the command changed that
-// entry, because the entry may record an API call.
+// mergeItems merges lists. If the user deleted an entry that the command has changed, the entry
+// is restored. It may be the only record of an API call.
 func mergeItems(disk, base, current *yaml.Node) {
 	onDisk, before, after := byIdentity(disk), byIdentity(base), byIdentity(current)
 	disk.Content = slices.DeleteFunc(disk.Content, func(n *yaml.Node) bool {
@@ -94,7 +95,8 @@ func byIdentity(list *yaml.Node) map[string]*yaml.Node {
 	return items
 }
 
-// identity returns the ID of a draft, the name of a variable or signature, or a scalar's value.
+// identity returns the key that identifies a list entry. Drafts use their ID, variables and
+// signatures use their name, and scalars use their value.
 func identity(n *yaml.Node) string {
 	for _, key := range []string{"id", "name"} {
 		if value := field(n, key); value != nil {

@@ -19,11 +19,12 @@ import (
 type document struct {
 	node     yaml.Node
 	content  Content
-	missing  bool // the file is missing or empty
-	addedIDs bool // some drafts have no ID on disk
+	missing  bool // true if the file is missing or empty
+	addedIDs bool // true if parsing assigned draft IDs that are not on disk yet
 }
 
-// parse decodes and validates a file. Drafts without an ID get one above lastID.
+// parse decodes and validates a file. Each draft without an ID gets a new ID that is greater
+// than lastID.
 func parse(path string, data []byte, lastID int) (*document, error) {
 	doc := &document{missing: len(bytes.TrimSpace(data)) == 0}
 	if doc.missing {
@@ -42,7 +43,8 @@ func parse(path string, data []byte, lastID int) (*document, error) {
 	return doc, nil
 }
 
-// The errors of the YAML package name Go types and quote values, which can be private.
+// These patterns are used to reword errors of the YAML package. The original errors mention Go
+// types, and they quote values that can be private.
 var (
 	unknownKey = regexp.MustCompile(`field (.*) not found in type .*`)
 	wrongType  = regexp.MustCompile(`(?s)cannot unmarshal .* into (\S+)$`)
@@ -73,7 +75,8 @@ func (doc *document) decode(text string) error {
 	return err
 }
 
-// checkNodes rejects YAML that Save cannot merge, and invalid times.
+// checkNodes returns an error for an invalid time or an empty list entry. It also rejects the
+// YAML features that File.Save cannot merge.
 func checkNodes(n *yaml.Node) error {
 	if at := field(n, "filed_at"); at != nil && at.Decode(&new(Draft).FiledAt) != nil {
 		return fmt.Errorf("line %d: filed_at must be a time such as 2026-01-02T09:30:00Z", at.Line)

@@ -18,8 +18,8 @@ func uncertain(err error) bool {
 	return ok && e.Uncertain
 }
 
-// concernsEntry reports whether the API refused only this template or signature. Other errors
-// would also fail the next call.
+// concernsEntry reports whether the error applies only to the submitted template or signature.
+// Other errors, such as a suspended account, would make the next call fail too.
 func concernsEntry(err error) bool {
 	code := aliyun.ErrorCode(err)
 	ofAccount := []string{codeQuota, "isv.INTERFACE_OFFLINE", "isv.OUT_OF_SERVICE", "isv.AMOUNT_NOT_ENOUGH", "isv.DENY_IP_RANGE",
@@ -27,7 +27,7 @@ func concernsEntry(err error) bool {
 	return (strings.HasPrefix(code, "isv.") || strings.HasPrefix(code, "template_")) && !uncertain(err) && !slices.Contains(ofAccount, code)
 }
 
-// explain adds the API's message and the next step to an error.
+// explain extends an error with the API's message and with advice for the user.
 func explain(err error) error {
 	if e, ok := errors.AsType[*aliyun.FilingError](err); ok && e.Message != "" && e.Message != e.Code {
 		err = fmt.Errorf("%w %q", err, e.Message)

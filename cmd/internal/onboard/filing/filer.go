@@ -1,12 +1,14 @@
-// Package filing submits agreed drafts (proposed templates) and signatures to Alibaba Cloud's audit.
+// Package filing submits drafts (proposed templates) and signatures to Alibaba Cloud for
+// approval. Submitting is called filing.
 //
-// CreateSmsTemplate is not idempotent, so a draft is saved in the state "filing" before the call.
-// It leaves that state when the answer arrives or when the account's list shows the template. If the
-// list still lacks the template after Filer.ListLag, a later run offers to file the draft again.
+// Repeating a CreateSmsTemplate call would create a duplicate. A draft is therefore saved in
+// the state "filing" before the call. It leaves that state when the response arrives, or when
+// the template appears in the account's template list. If the template has not appeared after
+// Filer.ListLag, a later run offers to file the draft again.
 //
 //   - filer.go: the connection and the settings
-//   - plan.go: choosing the drafts and building their applications
-//   - templates.go: the calls, their interval and the daily quota
+//   - plan.go: choosing the drafts and building their API requests
+//   - templates.go: filing templates within the rate limit and the daily quota
 //   - signature.go: filing a signature
 //   - follow.go: copying audit results into the drafts file
 //   - errors.go: explaining the API's errors
@@ -38,21 +40,21 @@ var errNotConfirmed = errors.New("not confirmed; nothing was filed")
 // Connect.
 type Filer struct {
 	Endpoint  string
-	KeyFile   string // optional for the simulator
-	Simulator bool   // use HTTP instead of HTTPS
+	KeyFile   string // path of the AccessKey file; optional for the simulator
+	Simulator bool   // true if the endpoint is the simulator, which uses plain HTTP
 
 	Quota    int           // maximum number of templates per day (UTC+8)
-	Interval time.Duration // minimum time between two templates
+	Interval time.Duration // minimum time between two template submissions
 	ListLag  time.Duration // maximum time until the account's list shows a new entry
 	Wait     bool          // wait for the next day when the quota is used up
 
-	Website          string   // shows the business to the auditor
-	Company          string   // owner of the phone numbers in the fixed texts
+	Website          string   // company website, which Alibaba Cloud's auditor checks
+	Company          string   // company that owns any phone numbers written in the templates
 	OrganizationCode string   // the company's unified social credit code
 	Proofs           []string // uploaded proofs that the recipients agreed to promotions
 
 	Out     io.Writer
-	Confirm func() bool // asks a person to approve the printed plan
+	Confirm func() bool // callback that asks the user to confirm the printed plan
 
 	api   *aliyun.Client
 	now   func() time.Time
@@ -81,7 +83,8 @@ func (f *Filer) Connect() (err error) {
 	return err
 }
 
-// checkEndpoint keeps the simulator's codes and Alibaba Cloud's codes in separate files.
+// checkEndpoint prevents one drafts file from being used with both the simulator and Alibaba
+// Cloud. Their template codes must not be mixed.
 func (f *Filer) checkEndpoint(c *drafts.Content) error {
 	switch {
 	case c.Calls.Last.IsZero() || c.Calls.Simulator == f.Simulator:
@@ -92,7 +95,8 @@ func (f *Filer) checkEndpoint(c *drafts.Content) error {
 	return errors.New("this file holds the simulator's codes; remove them with `smppctl template file --end-rehearsal FILE`")
 }
 
-// EndRehearsal removes the simulator's codes and audit results. It keeps the texts and agreements.
+// EndRehearsal resets a drafts file after a trial run with the simulator. It removes the
+// template codes and audit results, and keeps the texts and the user's decisions.
 func EndRehearsal(file *drafts.File) error {
 	if !file.Calls.Simulator {
 		return errors.New("this file was not filed at the simulator; nothing was changed")

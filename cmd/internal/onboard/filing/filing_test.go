@@ -58,7 +58,7 @@ func TestInvalidDuplicateAndExistingDraftsAreNotFiled(t *testing.T) {
 		r.want(1, ",,in_audit,,approved")
 	}
 	if calls := r.sim.Counters().Calls[create]; len(calls) != 1 {
-		t.Errorf("answers = %v, want only OK", calls)
+		t.Errorf("result codes of CreateSmsTemplate = %v, want only OK", calls)
 	}
 }
 
@@ -72,7 +72,7 @@ func TestQuotaAndIntervalHoldAcrossRuns(t *testing.T) {
 	r.must(r.run())
 	r.want(3, "in_audit,in_audit,in_audit")
 	if calls := r.sim.Counters().Calls[create]; len(calls) != 1 {
-		t.Errorf("answers = %v, want only OK", calls)
+		t.Errorf("result codes of CreateSmsTemplate = %v, want only OK", calls)
 	}
 }
 
@@ -117,8 +117,8 @@ func TestCrashDuringACallFilesNothingTwice(t *testing.T) {
 	r.wantError(r.withFile(func(f *drafts.File) error { return r.Templates(ctx, f) }), "interrupted")
 	r.want(1, "in_audit,")
 	r.onCall.Store(nil)
-	r.must(os.WriteFile(r.path, <-duringCall, 0o600)) // A crash would have left this content.
-	_ = r.run()                                       // The result of draft 1 is still unknown.
+	r.must(os.WriteFile(r.path, <-duringCall, 0o600)) // Restore the file as a crash during the call would have left it.
+	_ = r.run()                                       // This run fails, because the result for draft 1 is still unknown.
 	r.want(2, "filing,in_audit")
 	r.advance(time.Minute)
 	r.must(r.run())
@@ -157,7 +157,7 @@ func TestRejectedDraftIsUpdatedOnceAfterANewAgreement(t *testing.T) {
 			})
 			r.failOnce("UpdateSmsTemplate", aliyunsim.Fault{Kind: aliyunsim.FaultDrop, Executed: executed})
 			if err := r.run(); (err == nil) != executed {
-				t.Fatalf("error = %v, want an error only if the call was not executed", err)
+				t.Fatalf("error = %v; want nil if the simulator executed the call, and an error otherwise", err)
 			}
 			r.advance(time.Hour)
 			r.must(r.run())

@@ -15,7 +15,8 @@ import (
 	"smppbridge/cmd/internal/onboard/drafts"
 )
 
-// A rig connects a Filer to the simulator. Their common clock advances when the Filer waits.
+// A rig is a test fixture that connects a Filer to the simulator. Both use one fake clock,
+// which advances when the Filer waits.
 type rig struct {
 	Filer
 	t       *testing.T
@@ -26,7 +27,7 @@ type rig struct {
 	onCall  atomic.Pointer[func(action string)]
 }
 
-// newRig creates a file with n agreed drafts.
+// newRig returns a fixture whose file has n drafts that are ready to be submitted.
 func newRig(t *testing.T, n int, filing aliyunsim.FilingConfig) *rig {
 	t.Parallel()
 	r := &rig{t: t, path: filepath.Join(t.TempDir(), "drafts.yaml")}
@@ -72,7 +73,7 @@ func (r *rig) must(err error) {
 func (r *rig) wantError(err error, text string) {
 	r.t.Helper()
 	if err == nil || !strings.Contains(err.Error(), text) {
-		r.t.Fatalf("error = %v, want one with %q\n%s", err, text, &r.out)
+		r.t.Fatalf("error = %v, want an error that contains %q\n%s", err, text, &r.out)
 	}
 }
 
@@ -96,7 +97,8 @@ func (r *rig) failOnce(action string, f aliyunsim.Fault) {
 	r.must(r.sim.SetFaults(aliyunsim.Faults{f}))
 }
 
-// want checks the number of executed applications and the comma-separated states of the drafts.
+// want checks how many applications for approval the simulator has accepted. It also compares
+// the states of the drafts with a comma-separated list.
 func (r *rig) want(applications int, states string) {
 	r.t.Helper()
 	c, err := drafts.Load(r.path)

@@ -13,12 +13,14 @@ import (
 	"smppbridge/cmd/internal/onboard/drafts"
 )
 
-const maxSignRemark = 200 // characters
+const maxSignRemark = 200 // maximum length of a signature's description, in characters
 
-// Signature asks for approval and files a new or rejected signature. It files an approved
-// signature again only if a.Update is set. The file may be nil.
+// Signature submits a new or rejected signature to Alibaba Cloud, after the user has confirmed.
+// An approved signature is submitted again only if a.Update is set. The file argument can be
+// nil.
 //
-// A repeated run files nothing twice, because GetSmsSign finds a signature by its name.
+// It is safe to repeat the call, because it first looks up the signature by name with
+// GetSmsSign.
 func (f *Filer) Signature(ctx context.Context, file *drafts.File, a aliyun.SignApplication) error {
 	if file != nil {
 		if err := f.checkEndpoint(&file.Content); err != nil {
@@ -64,8 +66,9 @@ func (f *Filer) fileSignature(ctx context.Context, a aliyun.SignApplication, bef
 	return after, nil
 }
 
-// querySignature returns the state AuditAbsent if the account lacks the signature. The error code
-// for this case is not documented, so the account's list must confirm it.
+// querySignature looks up a signature. If the account does not have it, the returned state is
+// AuditAbsent. Alibaba Cloud documents no error code for a missing signature. When the lookup
+// is rejected, the function therefore searches the account's signature list.
 func (f *Filer) querySignature(ctx context.Context, name string) (aliyun.SignDetails, error) {
 	known, err := f.api.Sign(ctx, route, name)
 	if err != nil && !uncertain(err) && !errors.Is(err, provider.ErrCatalogDenied) {
@@ -76,7 +79,8 @@ func (f *Filer) querySignature(ctx context.Context, name string) (aliyun.SignDet
 	return known, explain(err)
 }
 
-// planSignature checks the application, chooses its qualification and prints it.
+// planSignature validates and prints the application. It also chooses the qualification, which
+// is the verified company record that the signature belongs to.
 func (f *Filer) planSignature(ctx context.Context, a *aliyun.SignApplication) error {
 	for _, finding := range template.LintSignature(a.Name) {
 		if finding.Warning {

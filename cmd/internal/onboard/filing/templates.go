@@ -14,11 +14,12 @@ import (
 	"smppbridge/configs"
 )
 
-// maxFailures is the number of consecutive unanswered or throttled calls that ends a run.
+// The command stops after maxFailures consecutive API calls were unanswered or throttled.
 const maxFailures = 3
 
-// Templates prints a plan, asks for approval and files the agreed drafts. It returns an error if an
-// agreed draft stays unfiled for a reason other than the daily quota.
+// Templates submits the drafts (proposed templates) that the user has agreed to. It first
+// prints a plan and asks for confirmation. It returns an error if a draft could not be
+// submitted. Reaching the daily quota is not an error.
 func (f *Filer) Templates(ctx context.Context, file *drafts.File) error {
 	switch {
 	case f.Quota < 1 || f.ListLag < 0:
@@ -55,10 +56,12 @@ func (f *Filer) Templates(ctx context.Context, file *drafts.File) error {
 
 func unanswered(d *drafts.Draft) bool { return d.State == drafts.Filing }
 
-// fileAll returns the number of steps that must wait for another day.
+// fileAll submits the planned drafts. It returns the number of drafts that are postponed
+// because the daily quota is used up.
 func (f *Filer) fileAll(ctx context.Context, file *drafts.File, steps []step) (postponed int, _ error) {
 	for failures := 0; len(steps) > 0; {
-		// The limit protects against a saved time that lies in the future.
+		// Never wait longer than f.Interval, even if the saved time of the last call is in the
+		// future.
 		delay := min(f.Interval, file.Calls.Last.Add(f.Interval).Sub(f.now()))
 		if f.quotaLeft(&file.Content) == 0 {
 			if !f.Wait {
@@ -66,7 +69,7 @@ func (f *Filer) fileAll(ctx context.Context, file *drafts.File, steps []step) (p
 				break
 			}
 			printLine(f.Out, "Today's quota is used up. Waiting until midnight (UTC+8).")
-			// The extra minute covers a small difference from Alibaba Cloud's clock.
+			// Wait one extra minute, in case Alibaba Cloud's clock is behind ours.
 			delay = max(delay, startOfDay(f.now()).AddDate(0, 0, 1).Sub(f.now())+time.Minute)
 		}
 		if err := f.sleep(ctx, delay); err != nil {
@@ -95,7 +98,7 @@ func (f *Filer) fileAll(ctx context.Context, file *drafts.File, steps []step) (p
 	return len(steps), nil
 }
 
-// fileOne makes one call. It saves the file before and after the call.
+// fileOne submits one draft. It saves the drafts file before and after the API call.
 func (f *Filer) fileOne(ctx context.Context, file *drafts.File, s step) error {
 	if err := file.Reload(); err != nil {
 		return err
@@ -111,7 +114,8 @@ func (f *Filer) fileOne(ctx context.Context, file *drafts.File, s step) error {
 	if err := file.Save(); err != nil {
 		return err
 	}
-	// A crash before the next Save leaves the state "filing". Refresh then finds out what happened.
+	// If the process crashes before the next Save, the draft stays in the state "filing". In
+	// the next run, f.Refresh checks whether the call succeeded.
 	code, order, err := f.api.FileTemplate(ctx, route, s.application)
 	switch {
 	case err == nil:
@@ -130,7 +134,8 @@ func (f *Filer) fileOne(ctx context.Context, file *drafts.File, s step) error {
 	return err
 }
 
-// recordCall stores the current time and adds to today's number of templates.
+// recordCall records the time of an API call. It also adds the given number to today's count of
+// submitted templates.
 func (f *Filer) recordCall(c *drafts.Content, templates int) {
 	c.Calls = drafts.Calls{Last: f.now().UTC(), Templates: f.filedToday(c) + templates, Simulator: f.Simulator}
 }

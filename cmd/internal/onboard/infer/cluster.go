@@ -37,23 +37,24 @@ func countTexts(entries []*entry) (n int) {
 	return n
 }
 
-// A cluster is a pattern with entries that match it.
+// A cluster is a group of similar texts, together with a pattern that matches all of them.
 type cluster struct {
 	pattern pattern
 	entries []*entry
-	damaged bool // the texts are damaged texts of a larger cluster
+	damaged bool // true if the texts are incomplete versions of a larger cluster's texts
 }
 
 const (
-	minTextShare    = 0.42 // minimum share of a text that it must have in common with its cluster
-	minPatternShare = 0.55 // minimum share of a cluster's pattern that remains when a text joins
+	minTextShare    = 0.42 // minimum fraction of a text that must equal the fixed parts of its cluster
+	minPatternShare = 0.55 // minimum fraction of a cluster's pattern that must remain after a text is added
 	maxCandidates   = 5    // maximum number of clusters that one text is compared with
 	maxPerKey       = 24   // maximum number of clusters for one key of the index
 	maxIndexKeys    = 1 << 19
 )
 
-// clusterEntries groups similar entries. The second pass compares patterns instead of texts. It
-// joins clusters whose long values made their texts look different.
+// clusterEntries groups similar entries in two passes. The first pass compares texts. It can
+// split one template into several clusters, because long variable values make texts look
+// different. The second pass compares the patterns of the clusters and merges similar ones.
 func clusterEntries(entries []*entry, al *aligner) []cluster {
 	texts, patterns := clusterIndex{aligner: al, byKey: map[uint64][]int32{}}, clusterIndex{aligner: al, byKey: map[uint64][]int32{}}
 	for _, e := range entries {
@@ -72,10 +73,11 @@ type clusterIndex struct {
 	*aligner
 	clusters []cluster
 	byKey    map[uint64][]int32
-	shared   []int // for each cluster, a counter that is zero outside the method candidates
+	shared   []int // scratch space in which candidates() counts the matching keys of each cluster
 }
 
-// add joins c with the most similar cluster, or stores it as a new cluster.
+// add merges c into the most similar cluster. If no cluster is similar enough, it stores c as a
+// new cluster.
 func (x *clusterIndex) add(c cluster) {
 	keys := indexKeys(c.pattern)
 	var best *cluster
@@ -99,7 +101,8 @@ func (x *clusterIndex) add(c cluster) {
 	x.clusters, x.shared = append(x.clusters, c), append(x.shared, 0)
 }
 
-// minWeight returns the weight that the pattern must keep when another cluster joins.
+// minWeight limits how much fixed text c can lose in a merge. It returns the minimum weight of
+// the merged pattern.
 func (c *cluster) minWeight() float32 {
 	if len(c.entries) == 1 {
 		return minTextShare * c.pattern.weight()
@@ -107,7 +110,8 @@ func (c *cluster) minWeight() float32 {
 	return minPatternShare * c.pattern.weight()
 }
 
-// candidates returns the clusters that have the most of these keys.
+// candidates returns the indexes of the clusters that match the largest number of the given
+// keys.
 func (x *clusterIndex) candidates(keys []uint64) (found []int32) {
 	needed := 1 + len(keys)/5
 	for _, key := range keys {
@@ -126,7 +130,8 @@ func (x *clusterIndex) candidates(keys []uint64) (found []int32) {
 	return found[:min(len(found), maxCandidates)]
 }
 
-// indexKeys hashes each pair of adjacent tokens together with the punctuation of the whole pattern.
+// indexKeys returns a hash for each pair of adjacent tokens. Each hash also includes the
+// punctuation of the whole pattern, so only patterns with the same punctuation share keys.
 func indexKeys(p pattern) []uint64 {
 	const prime = 1099511628211
 	var punctuation, previous uint64

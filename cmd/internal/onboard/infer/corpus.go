@@ -16,7 +16,7 @@ import (
 const (
 	maxSampleTexts = 100_000
 	maxSampleBytes = 16 << 20
-	maxTextLength  = 1000 // longer texts are counted, but not analysed; in characters
+	maxTextLength  = 1000 // maximum number of characters in an analysed text; longer texts are only counted
 )
 
 // A Corpus collects texts. It keeps a bounded sample in memory, and all texts in a temporary file.
@@ -28,7 +28,7 @@ type Corpus struct {
 	random      *rand.Rand
 	sample      []string // texts without their signatures
 	sampleBytes int
-	capacity    int // maximum length of sample; shrinks if the texts are long
+	capacity    int // maximum number of texts in the sample; reduced if the texts are long
 }
 
 // NewCorpus returns an empty corpus. The caller must close it.
@@ -37,7 +37,8 @@ func NewCorpus() (*Corpus, error) {
 	if err != nil {
 		return nil, fmt.Errorf("create a temporary file for the texts: %w", err)
 	}
-	// The open file stays usable, and no texts remain on disk after a crash.
+	// Remove the file now, so that no texts remain on disk after a crash. The open file stays
+	// usable.
 	if err := os.Remove(file.Name()); err != nil {
 		return nil, errors.Join(err, file.Close())
 	}
@@ -77,7 +78,7 @@ func (c *Corpus) Add(text string) {
 	}
 }
 
-// replay calls visit for each text in the order of Add.
+// replay passes all texts to the callback, in the order in which they were added.
 func (c *Corpus) replay(visit func(text string)) error {
 	if err := c.writer.Flush(); err != nil {
 		return err
@@ -106,7 +107,8 @@ var (
 	afterSignature    = regexp.MustCompile(`^([。.]*|` + optOutForm + `)$`)
 )
 
-// cutSignature removes the signature from the start or the end of a text, or from both.
+// cutSignature separates the signature (the sender name in brackets) from the rest of a text.
+// The signature can be at the start, at the end, or in both places.
 func cutSignature(text string) (signature, body string) {
 	body = strings.TrimSpace(strings.TrimPrefix(text, "\uFEFF"))
 	accept := func(name string) bool {
@@ -132,7 +134,8 @@ func cutSignature(text string) (signature, body string) {
 	return signature, body
 }
 
-// isSignature distinguishes a name from other values in brackets, such as a one-time code.
+// isSignature reports whether a string found in brackets looks like a sender name. Brackets can
+// also contain other values, such as a one-time code.
 func isSignature(name string) bool {
 	n := utf8.RuneCountInString(name)
 	isCode := n == len(name) && strings.ContainsFunc(name, isDigit)

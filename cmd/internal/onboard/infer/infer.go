@@ -13,28 +13,29 @@ import (
 	"smppbridge/cmd/internal/onboard/drafts"
 )
 
-// DefaultMinPercent is the usual value of Options.MinPercent.
+// DefaultMinPercent is the recommended value of Options.MinPercent.
 const DefaultMinPercent = 0.05
 
 const (
 	maxSamples    = 3
-	maxSignatures = 1000 // texts with further signatures are counted as unsigned
+	maxSignatures = 1000 // maximum number of distinct signatures; texts with any other signature count as unsigned
 )
 
-// Options control Infer.
+// Options holds the settings for [Corpus.Infer].
 type Options struct {
-	MinPercent float64           // minimum percentage of the texts for a new draft
+	MinPercent float64           // minimum percentage of the texts that a new draft must match
 	NoSamples  bool              // omit real texts and values from new drafts
-	Existing   []*drafts.Draft   // texts that match these drafts get no new draft
-	Rest       func(text string) // if not nil, receives each text that matches no draft
+	Existing   []*drafts.Draft   // drafts from an earlier run; texts that match them produce no new draft
+	Rest       func(text string) // optional callback for each text that matches no draft
 }
 
-// A Result describes all texts of a corpus. Its lists begin with the most frequent element.
+// A Result holds the drafts (proposed templates) and statistics for a corpus. Each list is
+// sorted by frequency, highest first.
 type Result struct {
 	Texts      int
 	Matched    int             // number of texts that match a draft
 	Unsigned   int             // number of texts without a signature
-	Drafts     []*drafts.Draft // new drafts, which have the ID 0, and copies of the existing drafts
+	Drafts     []*drafts.Draft // new drafts (with ID 0) and copies of the existing drafts
 	Signatures []*drafts.Signature
 	Omitted    []Omitted
 }
@@ -42,7 +43,7 @@ type Result struct {
 // Omitted is a frequent wording that is not usable as a template.
 type Omitted struct {
 	Text, Reason string
-	Texts        int // estimated from the sample
+	Texts        int // number of texts, estimated from the sample
 }
 
 // Infer proposes drafts for the texts that were added.
@@ -73,8 +74,8 @@ func (c *Corpus) Infer(o Options) (*Result, error) {
 	return r, nil
 }
 
-// propose returns drafts for the clusters that have the needed number of texts. It records
-// unusable wordings in r.Omitted.
+// propose returns a draft for each cluster of similar texts that is large enough. Wordings that
+// cannot be templates go to r.Omitted instead.
 func (c *Corpus) propose(r *Result, needed int) (list []*drafts.Draft) {
 	known := map[string]bool{}
 	for _, d := range r.Drafts {
@@ -105,8 +106,9 @@ func (c *Corpus) propose(r *Result, needed int) (list []*drafts.Draft) {
 // formalWord matches words that are typical of a company's messages.
 var formalWord = regexp.MustCompile(`(?i)您|尊敬|成功|失败|通知|提醒|告警|码|\b(your|dear|code)\b`)
 
-// whyUnusable explains why the cluster's draft is not a template, or returns "". People repeat
-// short phrases too, so a short wording needs a number, a time, a formal word or punctuation.
+// whyUnusable returns the reason why d cannot be a template, or "" if it can. Short phrases
+// also repeat in handwritten messages. A short draft is therefore accepted only if it looks
+// machine-generated: it must contain a number, a time, a formal word or punctuation.
 func (c cluster) whyUnusable(d *drafts.Draft) string {
 	withNumbers := slices.DeleteFunc(slices.Clone(c.entries), func(e *entry) bool { return !slices.ContainsFunc(e.tokens, token.isPlaceholder) })
 	var needed float32 = 12
@@ -136,7 +138,8 @@ func (c cluster) whyUnusable(d *drafts.Draft) string {
 	return ""
 }
 
-// keepFrequent selects the drafts that receive the needed number of texts from the sample.
+// keepFrequent drops the drafts that match too few texts of the sample. It returns a matcher
+// for the remaining drafts.
 func (c *Corpus) keepFrequent(list []*drafts.Draft, existing matcher, needed int) (matcher, error) {
 	all, err := newMatcher(list)
 	if err != nil {
@@ -151,7 +154,8 @@ func (c *Corpus) keepFrequent(list []*drafts.Draft, existing matcher, needed int
 	return newMatcher(slices.DeleteFunc(list, func(d *drafts.Draft) bool { return counts[d] < needed }))
 }
 
-// count matches all texts. Each new draft gets samples and its most frequent signature.
+// count counts the texts that each draft matches in the whole corpus. It also stores example
+// texts and the most frequent signature in each new draft.
 func (c *Corpus) count(r *Result, o Options, existing, proposed matcher) error {
 	signatures, byDraft := map[string]*drafts.Signature{}, map[*drafts.Draft]map[string]int{}
 	for _, d := range proposed.drafts {
@@ -187,7 +191,9 @@ func (c *Corpus) count(r *Result, o Options, existing, proposed matcher) error {
 	return err
 }
 
-// countSignature counts one text. It returns nil if the text counts as unsigned.
+// countSignature increments the text count of the named signature and returns that signature.
+// If the name is empty or there are too many signatures, it increments r.Unsigned and returns
+// nil.
 func (r *Result) countSignature(known map[string]*drafts.Signature, name string) *drafts.Signature {
 	s := known[name]
 	if s == nil {
@@ -229,13 +235,15 @@ func removeSamples(list []*drafts.Draft) {
 	}
 }
 
-// A matcher matches texts without signatures in the same way as a node.
+// A matcher finds the draft for a text, using the same rules as a running node. The text's
+// signature must already be removed.
 type matcher struct {
 	drafts []*drafts.Draft
 	set    *template.Set
 }
 
-// defaultSignature satisfies template.Set, which requires a signature for each text.
+// defaultSignature is a dummy value. It is needed because template.Set requires a signature for
+// each text.
 const defaultSignature = "\x00"
 
 func newMatcher(list []*drafts.Draft) (m matcher, err error) {

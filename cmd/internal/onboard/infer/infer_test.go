@@ -9,7 +9,8 @@ import (
 	"testing"
 )
 
-// inferForms infers drafts from 600 texts. In a form, # is a random digit and <a|b> is a random choice.
+// inferForms generates 600 texts from the given patterns and infers drafts from them. In a
+// pattern, # stands for a random digit, and <a|b> stands for either a or b.
 func inferForms(t *testing.T, forms ...string) *Result {
 	t.Helper()
 	random, choice, c := rand.New(rand.NewPCG(1, 2)), regexp.MustCompile(`<.*?>`), newCorpus(t)
@@ -38,11 +39,11 @@ func TestWordings(t *testing.T) {
 			"您的校园饭卡于#月#日领取<助学金|补贴|退款|红包|稿费>共##元。"},
 			list{"notice 您的校园饭卡于${time}向${name}转出${amount}元。", "notice 您的校园饭卡于${time}在${text}支付${amount}元。",
 				"notice 您的校园饭卡于${time}领取${text}共${amount}元。"}},
-		{"dependent gaps", list{"您的宿舍上周用电##度，请节约。", "您的宿舍上周用水##吨，请节约。"},
+		{"two words that change together", list{"您的宿舍上周用电##度，请节约。", "您的宿舍上周用水##吨，请节约。"},
 			list{"notice 您的宿舍上周用水${number}吨，请节约。", "notice 您的宿舍上周用电${number}度，请节约。"}},
 		{"dependent clauses", list{"您的孩子已在#点上车，请您放心。", "您的孩子已在#点下车，请您接送。"},
 			list{"notice 您的孩子已在${time}上车，请您放心。", "notice 您的孩子已在${time}下车，请您接送。"}},
-		{"the date of the log stays variable", list{"您在3月8日借的雨伞####请在24小时内归还。"},
+		{"a date is a variable even if it never changes", list{"您在3月8日借的雨伞####请在24小时内归还。"},
 			list{"notice 您在${time}借的雨伞${number}请在24小时内归还。"}},
 		{"code with a second variable", list{"验证码【######】，<5|10>分钟内有效。"},
 			list{"otp 验证码（${code}），10分钟内有效。", "otp 验证码（${code}），5分钟内有效。"}},
@@ -110,7 +111,7 @@ func TestSampleIsBoundedAndEven(t *testing.T) {
 		}
 		n, late := len(c.sample), frequencies(c.sample)["1"+strings.Repeat("x", tt.size)]
 		if n > maxSampleTexts || n*tt.size > maxSampleBytes || late < n*45/100 || late > n*55/100 {
-			t.Errorf("%+v: sampled texts = %d, from the second half = %d; want a bounded, even sample", tt, n, late)
+			t.Errorf("%+v: sample size = %d, of which %d are from the second half of the input; want a size within the limits and about 50%% from each half", tt, n, late)
 		}
 	}
 }

@@ -7,12 +7,13 @@ import (
 )
 
 const (
-	damagedRatio       = 15 // minimum number of intact texts for each text with one kind of damage
-	minTruncatedLength = 30 // no system truncates texts to fewer characters
+	damagedRatio       = 15 // A cluster counts as damaged only if the intact cluster is this many times larger.
+	minTruncatedLength = 30 // Texts with fewer characters are assumed to be complete.
 )
 
-// markDamaged marks the clusters that hold damaged texts of a much larger cluster. The clusters
-// must be sorted by size.
+// markDamaged marks each cluster (group of similar texts) that is only a damaged version of a
+// much larger cluster. A text is damaged if it is truncated or has an empty variable. The
+// largest clusters must come first.
 func markDamaged(clusters []cluster) {
 	sizes := make([]int, len(clusters))
 	for i := range clusters {
@@ -25,7 +26,8 @@ func markDamaged(clusters []cluster) {
 	}
 }
 
-// isDamagedIn reports whether e is a text of this pattern that is truncated or has an empty value.
+// isDamagedIn reports whether e fails to match p only because e is truncated or has an empty
+// variable.
 func (p pattern) isDamagedIn(e *entry) bool {
 	if p.match(e.tokens, nil) {
 		return false
@@ -46,8 +48,8 @@ func (p pattern) isDamagedIn(e *entry) bool {
 	return false
 }
 
-// withEmptyValue returns the pattern without the variable that is empty in e. It returns nil if e
-// differs in another way.
+// withEmptyValue tries to make p match e by removing one variable. It returns the shorter
+// pattern, or nil if no removal helps.
 func (p pattern) withEmptyValue(e *entry) pattern {
 	for from := range p {
 		for to := from; to < len(p) && p[to].isPlaceholder(); to++ {
@@ -63,8 +65,9 @@ func mayBeTruncated(text string) bool {
 	return utf8.RuneCountInString(text) >= minTruncatedLength && !strings.HasSuffix(text, "。") && !strings.HasSuffix(text, "！")
 }
 
-// mergeSpecialCases moves each cluster into a more general cluster of the same template. Special
-// cases arise if one value of a variable is very frequent.
+// mergeSpecialCases merges each cluster into a more general cluster of the same template, if
+// there is one. Such special cases arise when one value of a variable is so frequent that it
+// looks like fixed text.
 func mergeSpecialCases(clusters []cluster) []cluster {
 	for i := range clusters {
 		special := &clusters[i]
@@ -80,7 +83,8 @@ func mergeSpecialCases(clusters []cluster) []cluster {
 	return clusters
 }
 
-// absorb adds the entries of a special case to c, and reports whether it did so.
+// absorb adds the entries of the other cluster to c if that cluster is a special case of c. It
+// reports whether it added them.
 func (c *cluster) absorb(special cluster) bool {
 	if c.damaged || special.damaged || !c.pattern.match(special.pattern, nil) {
 		return false
@@ -91,7 +95,8 @@ func (c *cluster) absorb(special cluster) bool {
 	if tooGeneral || kept < all && 50*size < specialSize {
 		return false
 	}
-	// A few unusual texts must not remove the words between two variables.
+	// The merge would combine two variables and lose the fixed words between them. A few
+	// unusual texts in c do not justify that.
 	if c.pattern.variables() < special.pattern.variables() && 5*size < specialSize {
 		return false
 	}

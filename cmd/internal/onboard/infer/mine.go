@@ -11,9 +11,9 @@ const (
 	maxRounds   = 6    // maximum number of times that an entry is clustered
 	maxSplits   = 48   // maximum number of splits of one cluster
 	maxClusters = 3000 // maximum number of clusters that are compared with each other
-	voteTries   = 12   // number of random sequences of entries in a vote
-	voteLength  = 64   // maximum length of such a sequence
-	maxVoters   = 1500 // maximum number of texts that rate the patterns of a vote
+	voteTries   = 12   // number of attempts that miner.vote makes to build a pattern
+	voteLength  = 64   // maximum number of random entries used in one attempt
+	maxVoters   = 1500 // maximum number of texts used to score a pattern
 )
 
 // A miner finds the patterns of texts.
@@ -25,10 +25,10 @@ type miner struct {
 	splitsLeft int
 }
 
-// mine returns one cluster for each template that it finds in the texts.
+// mine groups the texts by template. It returns one cluster for each template that it finds.
 func mine(texts []string) []cluster {
 	m := miner{random: rand.New(rand.NewPCG(1, 1)), unmatched: newEntries(texts)}
-	var clustering aligner // has its own budget, so that it cannot use up the budget for votes
+	var clustering aligner // A separate aligner keeps clustering from using up the CPU budget of m.vote.
 	for range maxRounds {
 		clusters := clusterEntries(m.unmatched, &clustering)
 		m.unmatched = nil
@@ -71,8 +71,9 @@ func (m *miner) refine(entries []*entry) {
 	m.found = append(m.found, c)
 }
 
-// setAside keeps the entries that do not match c for the next round. Rare texts with an empty value
-// are marked as damaged instead. Together they would produce a pattern that is too general.
+// setAside saves the entries that do not match c for the next round of clustering. The
+// exception is rare texts that differ from c only by an empty variable. They are marked as
+// damaged, because clustering them would produce a pattern that is too general.
 func (m *miner) setAside(c cluster, others []*entry) {
 	var damaged []cluster
 	for _, e := range others {
@@ -96,8 +97,9 @@ func (m *miner) setAside(c cluster, others []*entry) {
 	}
 }
 
-// vote builds patterns from random entries. It returns the pattern with the highest product of
-// matching texts and weight. So a few unusual texts cannot turn fixed text into a gap.
+// vote builds candidate patterns from random entries and returns the best one. The score of a
+// pattern is its weight (amount of fixed text) times the number of matching texts. This score
+// prevents a few unusual texts from turning fixed text into a variable.
 func (m *miner) vote(entries []*entry) (best pattern) {
 	voters := evenSample(entries)
 	var bestScore float32
@@ -125,7 +127,8 @@ func (m *miner) vote(entries []*entry) (best pattern) {
 	return best
 }
 
-// evenSample returns at most maxVoters entries. An entry is repeated in proportion to its texts.
+// evenSample returns a sample of at most maxVoters entries. The more texts an entry has, the
+// more often it appears in the sample.
 func evenSample(entries []*entry) (sample []*entry) {
 	step, seen := 1+countTexts(entries)/maxVoters, 0
 	for _, e := range entries {

@@ -6,7 +6,8 @@ import (
 	"strings"
 )
 
-// A pattern is a sequence of tokens that can contain gaps.
+// A pattern is a sequence of tokens that can contain gaps. A gap is a wildcard that matches one
+// or more tokens.
 type pattern []token
 
 func (p pattern) weight() (sum float32) {
@@ -71,27 +72,30 @@ func (p pattern) match(tokens []token, starts []int) bool {
 }
 
 const (
-	gapCost    = 0.7 // less than a character, so that one character can separate two variables
+	gapCost    = 0.7 // penalty for a gap; it is below 1, so that keeping one character between two gaps improves the score
 	impossible = -1e9
-	// maxAlignment limits the product of the lengths of two clauses that are aligned.
+	// maxAlignment is the maximum cost of aligning two clauses. The cost is the product of
+	// their lengths.
 	maxAlignment = 100 * 100
-	// Alignments above shortAlignment share a budget. When it is spent, a long clause can still
-	// match a known pattern, but cannot form a new one.
+	// An alignment that costs more than shortAlignment is charged to longBudget, which limits
+	// the total CPU time. After the budget is used up, long clauses can still match known
+	// patterns, but they create no new patterns.
 	shortAlignment = 30 * 30
 	longBudget     = 150_000_000
 )
 
 // An aligner finds the common pattern of two patterns. It reuses its tables.
 type aligner struct {
-	// These are the best scores of two prefixes whose alignment ends with an equal token, or
-	// with a gap.
+	// These tables hold the best alignment score for each pair of prefixes. The first table is
+	// for alignments that end with a common token. The second is for alignments that end with a
+	// gap.
 	equal, gapped []float32
 
-	spent int // the part of longBudget that is used
+	spent int // total cost charged to longBudget so far
 }
 
-// common returns the most specific pattern that matches both a and b. It returns nil if their
-// clauses do not correspond.
+// common returns the most specific pattern that matches both a and b. It compares them clause
+// by clause, and returns nil if the clauses cannot be aligned.
 func (al *aligner) common(a, b pattern) pattern {
 	out := make(pattern, 0, len(a))
 	for {
@@ -162,7 +166,8 @@ func (al *aligner) score(a, b pattern) {
 	al.equal, al.gapped = equal, gapped
 }
 
-// nameEndings are the usual last words of names and of the parts of addresses.
+// nameEndings lists common suffixes of place and company names, such as 路 (road) and 公司
+// (company).
 var nameEndings = func() (endings []pattern) {
 	for word := range strings.FieldsSeq(`省 市 区 县 镇 路 街 大道 栋 楼 室 单元 店 酒店 院 医院 站 支行 分行 科 班
 		停车场 机场 有限公司 公司 大厦 小区 号楼`) {
@@ -172,8 +177,9 @@ var nameEndings = func() (endings []pattern) {
 	return append(endings, pattern{number, '号'})
 }()
 
-// widenGaps moves tokens into a gap if they belong to the value, although all values share them.
-// These are the endings of names, unpaired closing brackets, and the * of masked names.
+// widenGaps extends each gap over neighbouring tokens that are really part of the variable.
+// Such tokens look like fixed text because all observed values contain them. They are name
+// suffixes, unpaired closing brackets, and the * in masked names.
 func (p pattern) widenGaps() pattern {
 	out := make(pattern, 0, len(p))
 	for i := 0; i < len(p); i++ {

@@ -13,9 +13,9 @@ func TestLongAlignmentsHaveABudget(t *testing.T) {
 	}
 	known := al.common(text(90, "甲"), text(90, "乙"))
 	if al.common(text(90, "甲"), text(90, "乙")) != nil {
-		t.Error("long clauses were aligned after the budget was spent")
+		t.Error("common() returned a new pattern for long clauses, want nil after longBudget is used up")
 	}
 	if al.common(known, text(90, "丙")) == nil || al.common(text(9, "甲"), text(9, "乙")) == nil {
-		t.Error("known patterns and short clauses must not need the budget")
+		t.Error("common() = nil for a known pattern or for short clauses, want a pattern even after longBudget is used up")
 	}
 }

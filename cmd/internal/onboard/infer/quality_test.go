@@ -72,7 +72,8 @@ func inferDay(t testing.TB, g *textgen.Generator, day textgen.Options) *Result {
 	return mustInfer(t, c)
 }
 
-// TestQuality infers drafts from one day and matches the next day. With -v, it prints the figures.
+// TestQuality infers templates from one day's texts and checks how many of the next day's texts
+// they match. With -v, it prints the results.
 func TestQuality(t *testing.T) {
 	clean := measure(t, 0)
 	if clean < 95 {
@@ -80,7 +81,7 @@ func TestQuality(t *testing.T) {
 	}
 	if *dirtFlag > 0 {
 		if loss := clean - measure(t, *dirtFlag); loss > 100**dirtFlag {
-			t.Errorf("loss through damaged texts = %.2f%%, want at most their share", loss)
+			t.Errorf("damaged texts lowered the match rate by %.2f%%, want at most the percentage of damaged texts", loss)
 		}
 	}
 }
@@ -105,12 +106,12 @@ func measure(t *testing.T, dirt float64) float64 {
 	}
 	percent, ratio := 100*float64(matched)/float64(day.Count), float64(len(r.Drafts))/float64(len(templates))
 	exact := countExact(t, r, templates)
-	status, _ := os.ReadFile("/proc/self/status") // exists only on Linux
+	status, _ := os.ReadFile("/proc/self/status") // This file exists only on Linux.
 	t.Logf("dirt %g: %d drafts for %d templates (%.2f), %d exact; same day %.2f%%, next day %.2f%%; lint errors %d; %v; %s",
 		dirt, len(r.Drafts), len(templates), ratio, exact, 100*float64(r.Matched)/float64(r.Texts), percent,
 		lint(t, r), elapsed, regexp.MustCompile(`VmHWM.*`).Find(status))
 	if ratio > 1.3 || 2*exact < len(templates) {
-		t.Errorf("drafts per template = %.2f, exact drafts = %d; want at most 1.3, and at least half of the templates", ratio, exact)
+		t.Errorf("drafts per template = %.2f (want at most 1.3); templates inferred exactly = %d (want at least half)", ratio, exact)
 	}
 	return percent
 }

@@ -6,11 +6,12 @@ import (
 )
 
 const (
-	maxWordings = 4  // a gap with more different values than this is a variable
-	minEvidence = 12 // minimum number of texts for a conclusion about the values of a gap
+	maxWordings = 4  // A gap (wildcard) with more distinct values than this is a real variable.
+	minEvidence = 12 // minimum number of texts needed to judge the values of a gap
 )
 
-// An edge is the first or the last token of a gap's value, in each entry of a cluster.
+// An edge describes one end of a gap. For each entry of a cluster, it stores the token at that
+// end of the gap's value.
 type edge struct {
 	at     int // index of the gap in the pattern
 	tokens []token
@@ -25,7 +26,8 @@ func (e *edge) add(t token, texts int) {
 	}
 }
 
-// split divides a cluster that holds more than one template. Otherwise it returns nil.
+// split checks whether a cluster of similar texts comes from more than one template. If so, it
+// divides the entries into two groups. Otherwise it returns nil.
 func (c cluster) split() (first, second []*entry) {
 	if countTexts(c.entries) < minEvidence {
 		return nil, nil
@@ -46,7 +48,9 @@ func (c cluster) split() (first, second []*entry) {
 		for _, e := range []edge{front, back} {
 			switch {
 			case len(e.counts) == 1 && !e.top.isPlaceholder():
-				// A value that is only the shared token shows that the other words are optional.
+				// All values have the same token at this end. If some values consist of only
+				// that token, the remaining words are optional. Texts with and without those
+				// words need separate templates.
 				first, second = c.divide(func(i int) bool { return len(values[i]) == 1 })
 			case c.isWording(at, values), isPhraseWithNumber(values):
 				first, second = c.divide(func(i int) bool { return e.tokens[i] == e.top })
@@ -65,7 +69,8 @@ func (c cluster) split() (first, second []*entry) {
 	return nil, nil
 }
 
-// gapValues returns the values of all entries for each position of the pattern that is a gap.
+// gapValues returns the tokens that each gap matches. The result is indexed first by position
+// in the pattern, and then by entry.
 func (c cluster) gapValues() [][]pattern {
 	values, starts := make([][]pattern, len(c.pattern)), make([]int, len(c.pattern)+1)
 	for _, e := range c.entries {
@@ -79,7 +84,8 @@ func (c cluster) gapValues() [][]pattern {
 	return values
 }
 
-// divide separates the entries by their index. It returns nil if one part would be empty.
+// divide splits the entries into two groups, according to inFirst. It returns nil if one group
+// would be empty.
 func (c cluster) divide(inFirst func(i int) bool) (first, second []*entry) {
 	for i, e := range c.entries {
 		if inFirst(i) {
@@ -94,8 +100,9 @@ func (c cluster) divide(inFirst func(i int) bool) (first, second []*entry) {
 	return first, second
 }
 
-// isWording reports whether a gap holds the fixed words of different templates. Such a gap has
-// few different endings, and it is a whole clause or stands between two variables.
+// isWording reports whether a gap is not a real variable, but covers fixed words that differ
+// between templates. Such a gap is a whole clause or lies between two variables. Its values
+// also have only a few different endings.
 func (c cluster) isWording(at int, values []pattern) bool {
 	before, after := token(','), token(',')
 	if at > 0 {
@@ -125,9 +132,12 @@ func (c cluster) isWording(at int, values []pattern) bool {
 	return len(sizes) > 1 && 100*covered >= 97*countTexts(c.entries)
 }
 
-// beginsWithWording reports whether the values of a gap begin with the fixed words of different
-// templates, such as 在…支付 and 向…转出. Many values then share few first characters. The rule applies
-// only where one wide variable is harmful: between two variables, and in one-time codes.
+// beginsWithWording reports whether a gap starts with fixed words that differ between
+// templates. Examples are 在…支付 ("paid at …") and 向…转出 ("sent to …"). Such a
+// gap has many different values, but few different first characters.
+//
+// The check applies only between two variables and in texts with a one-time code. Elsewhere it
+// is harmless to leave these words inside the variable.
 func (c cluster) beginsWithWording(front edge, values []pattern) bool {
 	p, at, beginnings := c.pattern, front.at, len(front.counts)
 	if beginnings == 1 || beginnings > 3*maxWordings || !front.top.isLetter() {
@@ -145,8 +155,9 @@ func (c cluster) beginsWithWording(front edge, values []pattern) bool {
 	return len(distinct) >= 3*beginnings
 }
 
-// isPhraseWithNumber reports whether the values are a few phrases, and one of them surrounds a
-// number. An example is 尚欠100元 and 已还清. Addresses do not count.
+// isPhraseWithNumber reports whether the values are a few distinct phrases, at least one of
+// which contains a number. Examples are 尚欠100元 ("100 yuan due") and 已还清 ("paid
+// off"). Numbers in addresses are ignored.
 func isPhraseWithNumber(values []pattern) bool {
 	distinct, hasNumber := map[string]bool{}, false
 	for _, v := range values {
@@ -160,8 +171,9 @@ func isPhraseWithNumber(values []pattern) bool {
 	return hasNumber
 }
 
-// determines reports whether the most frequent token of e predicts the token at another gap, as
-// 电 predicts 度 in bills for electricity and water.
+// determines reports whether the most frequent token of e predicts the token at another gap.
+// For example, in utility bills the word 电 (electricity) always comes with the unit 度
+// (kWh).
 func (c cluster) determines(e, other edge) bool {
 	with := e.counts[e.top]
 	if e.at == other.at || with < minEvidence {

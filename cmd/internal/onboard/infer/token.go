@@ -10,11 +10,12 @@ import (
 	"smppbridge/configs/textfile"
 )
 
-// A token is a character, the hash of a word or a link, or one of the placeholders below.
+// A token is the unit in which texts are compared. Its value is a single character, a hash (for
+// words and links), or one of the placeholders below.
 type token uint32
 
 const (
-	gap      token = unicode.MaxRune + 1 + iota // one or more tokens; occurs only in patterns
+	gap      token = unicode.MaxRune + 1 + iota // a wildcard in a pattern; it matches one or more tokens
 	number                                      // a number, an identifier or an e-mail address
 	dateTime                                    // a date, a time or both
 
@@ -25,12 +26,13 @@ const (
 func (t token) isPlaceholder() bool { return gap <= t && t <= dateTime }
 func (t token) isLetter() bool      { return t >= wordBit || t < gap && unicode.IsLetter(rune(t)) }
 
-// endsClause reports whether t separates clauses. A gap never contains such a token.
+// endsClause reports whether t separates clauses. A gap (wildcard) never matches such a token.
 func (t token) endsClause() bool {
 	return t == ',' || t == '.' || t == '!' || t == '?' || t == ';' || t >= linkBit
 }
 
-// weight measures how much a token says about the template. A Chinese character weighs 1.
+// weight returns how much a token counts when texts are compared. A Chinese character has
+// weight 1.
 func (t token) weight() float32 {
 	switch {
 	case 0x3400 <= t && t < gap:
@@ -49,7 +51,7 @@ func (t token) weight() float32 {
 type span struct{ from, to int }
 
 const (
-	longestTime = 48 // in bytes
+	longestTime = 48 // maximum length of a date with a time, in bytes
 	clockForm   = `(\d\d?[:：]\d\d([:：]\d\d)?( ?[AaPp][Mm]\b)?|\d\d? ?[AaPp][Mm]\b|\d\d?[点时](\d\d?分(\d\d?秒)?|半)?)`
 	monthForm   = `(Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec)(uary|ruary|ch|il|e|y|ust|tember|ober|ember)?`
 	dateForm    = `(\d{4}[-/.]\d\d?[-/.]\d\d?|\d\d?/\d\d?/\d{2,4}|(\d{2,4}年)?\d\d?月(\d\d?[日号])?|` +
@@ -59,14 +61,15 @@ const (
 var (
 	timePrefix = regexp.MustCompile(`^(` + dateForm + `([ T]?` + clockForm + `)?|(\d\d?日)?` + clockForm + `)`)
 	linkPrefix = regexp.MustCompile(`^((https?://|www\.)[\w-]+(\.[\w-]+)*(:\d+)?/?|[\w-]+(\.[\w-]+)*\.[a-z]{2,6}/)([a-z#]+/)*`)
-	// wordPrefix finds a currency code before an amount, or an abbreviation with its dot.
+	// wordPrefix matches a currency code before an amount ("USD5") or an abbreviation such as
+	// "Mr.".
 	wordPrefix = regexp.MustCompile(`^(?:(RMB|CNY|USD|HKD|EUR|GBP)\d|((?:Mrs?|Ms|Dr|No)\.).)`)
 	// amountPrefix finds a number with thousands separators.
 	amountPrefix = regexp.MustCompile(`^\d{1,3}(,\d{3})+(\.\d+)?\b`)
 )
 
-// tokenize returns the tokens of a text and their positions. Like the matcher, it ignores white
-// space, the width of punctuation, and final full stops.
+// tokenize returns the tokens of a text and their positions. It ignores white space and final
+// full stops, and treats full-width punctuation as ASCII. The template matcher does the same.
 func tokenize(text string) (tokens []token, spans []span) {
 	tokens, spans = make([]token, 0, len(text)/3+1), make([]span, 0, len(text)/3+1)
 	for at := 0; at < len(text); {
@@ -100,7 +103,8 @@ func isDigit(c rune) bool { return '0' <= c && c <= '9' || '０' <= c && c <= '�
 // inWord reports whether c is a digit, or a letter of a script that puts spaces between words.
 func inWord(c rune) bool { return isDigit(c) || c < 0x0E00 && unicode.IsLetter(c) }
 
-// scanWord returns the first token of s and its size. s must begin with a letter or a digit.
+// scanWord returns the first token of s and its length in bytes. The string must begin with a
+// letter or a digit.
 func scanWord(s string) (token, int) {
 	size := wordSize(s)
 	if found := timePrefix.FindString(s[:min(len(s), longestTime)]); len(found) >= size {
@@ -124,8 +128,9 @@ func scanWord(s string) (token, int) {
 	return wordBit | hash(s[:size]), size
 }
 
-// wordSize returns the size of the letters and digits at the start of s. Single connecting marks
-// belong to the word, as in db-prod-07 and 12.50.
+// wordSize returns the length in bytes of the word at the start of s. A word consists of
+// letters and digits, which single punctuation marks can connect. Examples are "db-prod-07" and
+// "12.50".
 func wordSize(s string) int {
 	var previous rune
 	for i, c := range s {

@@ -10,12 +10,13 @@ import (
 	"smppbridge/cmd/internal/onboard/drafts"
 )
 
-// A meaning is a possible interpretation of a variable. The form alone is not sufficient, because
-// auditors also compare the attribute with the text.
+// A meaning is a possible purpose of a variable, such as an amount or a phone number. It
+// determines the variable's attribute (its type at Alibaba Cloud). The surrounding text matters
+// too, because Alibaba Cloud's auditors check that the attribute suits it.
 type meaning struct {
 	name, attribute string
-	values          *regexp.Regexp // must match most values
-	context         *regexp.Regexp // must match the surrounding fixed text, in which § marks the variable
+	values          *regexp.Regexp // pattern that most values must match
+	context         *regexp.Regexp // pattern for the surrounding fixed text; § stands for the variable
 }
 
 func newMeaning(name, attribute, values, context string) meaning {
@@ -33,7 +34,7 @@ var (
 	codeValue   = regexp.MustCompile(`^[[:alnum:]]{4,6}$`)
 	amountValue = regexp.MustCompile(amountForm)
 
-	// meanings is ordered from narrow to wide.
+	// meanings lists the most specific meanings first.
 	meanings = []meaning{
 		newMeaning("code", "numberCaptcha", ``, ``),
 		newMeaning("link", "link_param", ``, `\.[a-z]+/[!-~]*§`),
@@ -72,8 +73,9 @@ func most(values []string, form *regexp.Regexp) bool {
 	return 5*matches >= 4*tested
 }
 
-// describeVariable chooses the first meaning whose attribute accepts all values. The lengths are
-// the limits of that attribute, so that the next day's values fit too.
+// describeVariable chooses a name and an attribute for a variable. It uses the first matching
+// entry of meanings whose attribute accepts all values. The length limits come from the
+// attribute instead of the observed values, so that future values fit too.
 func describeVariable(class, before, after string, values []string) drafts.Variable {
 	counts := frequencies(values)
 	distinct := slices.Collect(maps.Keys(counts))

@@ -11,13 +11,14 @@ import (
 	"smppbridge/cmd/internal/onboard/drafts"
 )
 
-// A layout divides the texts of a cluster into fixed parts and values.
+// A layout divides a group of similar texts into fixed parts and variable values.
 type layout struct {
 	fixed  []string   // fixed[i] precedes variable i; the last element ends the text
 	values [][]string // values[i][j] is the value of variable i in text j
 }
 
-// newLayout cuts the texts at each placeholder. A fixed part gets its most frequent spelling.
+// newLayout splits the cluster's texts at each placeholder. If the texts spell a fixed part
+// differently, the most frequent spelling is used.
 func newLayout(c cluster) layout {
 	var positions []int
 	for at, t := range c.pattern {
@@ -62,7 +63,8 @@ func mostFrequent(counts map[string]int) (top string) {
 	return top
 }
 
-// withFixed returns a layout in which the value replaces variable i.
+// withFixed returns a copy of the layout in which variable i is replaced by the given fixed
+// text.
 func (l layout) withFixed(i int, value string) layout {
 	return layout{
 		fixed:  slices.Concat(l.fixed[:i], []string{l.fixed[i] + value + l.fixed[i+1]}, l.fixed[i+2:]),
@@ -71,15 +73,16 @@ func (l layout) withFixed(i int, value string) layout {
 }
 
 var (
-	// neverFixed matches dates, which are often equal throughout one day's log. It also matches
-	// mobile numbers, which Alibaba Cloud refuses in the fixed text.
+	// neverFixed matches dates and mobile numbers, which must remain variables. A date only
+	// looks constant because a log often covers a single day. Alibaba Cloud rejects mobile
+	// numbers in fixed text.
 	neverFixed   = regexp.MustCompile(`^(` + dateForm + `|\d\d?日|(20\d\d[01]\d([0-3]\d)?|\d\d[-/]\d\d|(86)?1[3-9]\d{9})$)`)
 	dateUnit     = regexp.MustCompile(`^日($|[^内])`)
 	durationUnit = regexp.MustCompile(`^ ?(分钟|小时|个工作日|[天日]内|min|hour)`)
 )
 
-// fixConstants turns numbers that never change into fixed text. The last value can be truncated
-// in some texts, so a few exceptions are allowed there.
+// fixConstants turns variables whose value never changes into fixed text. For a variable at the
+// end of the text, it tolerates a few different values, because some texts may be truncated.
 func (l layout) fixConstants() layout {
 	const minRepeats = 8
 	for i := len(l.values) - 1; i >= 0; i-- {
@@ -94,7 +97,8 @@ func (l layout) fixConstants() layout {
 	return l
 }
 
-// joinAdjacent joins variables without words between them, because Alibaba Cloud refuses them.
+// joinAdjacent merges variables that have no words between them. Alibaba Cloud rejects
+// templates with adjacent variables.
 func (l layout) joinAdjacent() layout {
 	for i := len(l.values) - 1; i > 0; i-- {
 		if strings.TrimSpace(l.fixed[i]) == "" {
@@ -109,14 +113,16 @@ func (l layout) joinAdjacent() layout {
 
 const (
 	optOutForm = `[(（]?((退订|拒收)[，,]?请?回复? ?(?i:TD|QX|T|R|N)|回复? ?(?i:TD|QX|T|R|N) ?(退订|拒收))[)）]?[。.]?`
-	// maxVersions is the maximum number of drafts that replace a one-time code with extra variables.
+	// maxVersions is the maximum number of layouts that layout.versions creates from one
+	// layout.
 	maxVersions = 8
 )
 
 var (
 	optOutEnding = regexp.MustCompile(optOutForm + `$`)
 	codeWord     = regexp.MustCompile(`验证码|注册码|校验码|动态码|动态密码`)
-	// acceptedMarks replaces refused marks with marks that the matcher treats as equal.
+	// acceptedMarks replaces punctuation that Alibaba Cloud rejects. The template matcher
+	// treats each replacement like the original, so the clients' texts still match.
 	acceptedMarks = strings.NewReplacer("【", "（", "】", "）", "〖", "（", "〗", "）", "[", "(", "]", ")", "［", "（", "］", "）",
 		"「", `"`, "」", `"`, "『", `"`, "』", `"`, "“", `"`, "”", `"`, "‘", "'", "’", "'", "•", "·")
 )
@@ -136,14 +142,16 @@ func (l layout) codeVariable() int {
 	return found
 }
 
-// versions returns one layout for each combination of the extra values in a one-time code. The
-// class otp allows only one variable. All other layouts are returned unchanged.
+// versions splits a layout that has a one-time code and other variables, because the class
+// "otp" allows only one variable. It returns one layout for each combination of the other
+// values, with those values as fixed text. If no split is needed or possible, it returns only
+// l.
 func (l layout) versions() (list []layout) {
 	code := l.codeVariable()
 	if code < 0 || len(l.values) == 1 {
 		return []layout{l}
 	}
-	codes := map[string][]string{} // the key is the two fixed parts with NUL between them
+	codes := map[string][]string{} // Each key is the text before the code, a NUL, and the text after the code.
 	for j, value := range l.values[code] {
 		version := l
 		for i := len(l.values) - 1; i >= 0; i-- {
@@ -166,7 +174,7 @@ func (l layout) versions() (list []layout) {
 	return list
 }
 
-// draft writes the text and describes its variables.
+// draft converts the layout to a proposed template.
 func (l layout) draft() *drafts.Draft {
 	d := &drafts.Draft{Class: drafts.Notice}
 	ending, code := l.fixed[len(l.values)], l.codeVariable()

@@ -12,7 +12,8 @@ import (
 
 var errUnknownAnswer = errors.New("unknown answer")
 
-// change applies an answer that changes the draft. After an error the draft is unchanged.
+// change runs the user's editing command on a draft (a proposed template). If it returns an
+// error, the draft is unchanged.
 func (r *dialogue) change(d *drafts.Draft, answer, argument string) error {
 	switch answer {
 	case "e", "edit":
@@ -36,8 +37,9 @@ func (r *dialogue) change(d *drafts.Draft, answer, argument string) error {
 	return nil
 }
 
-// edit replaces the text. Clients often cannot be changed, so the draft keeps their wording if
-// the new text does not match it.
+// edit replaces the template text. SMPP clients often cannot be changed and will still send the
+// old wording. If the new text does not match that wording, the draft keeps the old text in
+// ClientText.
 func (r *dialogue) edit(d *drafts.Draft, text string) error {
 	if text == "" {
 		text = r.ask("New text")
@@ -55,7 +57,8 @@ func (r *dialogue) edit(d *drafts.Draft, text string) error {
 	case matchesAll(&next, clientTexts(d)) && len(next.UsedVariables()) >= len(d.ForClients().UsedVariables()):
 		next.ClientText = ""
 	case dropped:
-		// A fixed "paid in" must not silently replace a value that can also be "paid out".
+		// The user must confirm the removal of a variable, because it can change the meaning.
+		// For example, a fixed "paid in" would also be sent when the client wrote "paid out".
 		r.say("The new text leaves out a variable of the clients' texts.")
 		switch r.ask("Send it for [a]ll these texts, or [o]nly for texts that match it") {
 		case "a", "all":
@@ -72,7 +75,8 @@ func (r *dialogue) edit(d *drafts.Draft, text string) error {
 	return nil
 }
 
-// renameVariables keeps the rules of a variable whose name alone has changed.
+// renameVariables detects variables that the user has renamed, and moves their rules to the new
+// names.
 func renameVariables(d *drafts.Draft, before []drafts.Variable) {
 	after := d.UsedVariables()
 	if len(after) != len(before) {
@@ -93,7 +97,8 @@ func (r *dialogue) matchOnlyNewText(d *drafts.Draft) {
 	r.say("Texts in another wording need their own draft or a fallback_template. Otherwise they are refused.")
 }
 
-// clientTexts returns texts that the draft matches. One is invented, because samples are optional.
+// clientTexts returns example messages that the draft matches. It always adds one generated
+// example, because a draft can have no samples.
 func clientTexts(d *drafts.Draft) []string {
 	client := d.ForClients()
 	return append(check.Matching(client, d.Samples), check.Example(client))
@@ -121,7 +126,8 @@ func setAttribute(d *drafts.Draft, name, attribute string) error {
 	if _, ok := drafts.LookupAttribute(d.Class, attribute); !ok {
 		return fmt.Errorf("the class %s does not allow the attribute %q", d.Class, attribute)
 	}
-	// The old rule may allow values that the API rejects for the new attribute.
+	// Reset the variable's kind and length limits. They could allow values that the API rejects
+	// for the new attribute.
 	next := drafts.Variable{Name: name, Attribute: attribute}
 	if i := slices.IndexFunc(d.Variables, func(v drafts.Variable) bool { return v.Name == name }); i >= 0 {
 		next.Seen, next.Values = d.Variables[i].Seen, d.Variables[i].Values

@@ -12,7 +12,8 @@ import (
 	"smppbridge/cmd/internal/onboard/drafts"
 )
 
-// join makes d match the texts of another draft, and removes that draft.
+// join merges another draft (a proposed template) into d. Afterwards d matches the messages of
+// both drafts, and the other draft is removed.
 func (r *dialogue) join(d *drafts.Draft, argument string) error {
 	others := slices.DeleteFunc(slices.Clone(r.file.Drafts), func(o *drafts.Draft) bool {
 		return o == d || o.Class != d.Class || o.State != drafts.Unfiled
@@ -50,10 +51,11 @@ func (r *dialogue) join(d *drafts.Draft, argument string) error {
 // token matches a variable, a word or number, or one other character.
 var token = regexp.MustCompile(`(?s)\$\{\w+\}|[[:alnum:]]+|.`)
 
-// commonText replaces the part in which two texts differ with one new variable.
+// commonText returns a template for both texts. It keeps their common prefix and suffix, and
+// puts one new variable between them.
 func commonText(first, second string) string {
 	a, b := token.FindAllString(first, -1), token.FindAllString(second, -1)
-	limit := min(len(a), len(b)) - 1 // A variable is never empty.
+	limit := min(len(a), len(b)) - 1 // Leave at least one token for the variable.
 	head, tail := 0, 0
 	for head < limit && a[head] == b[head] {
 		head++
@@ -61,7 +63,8 @@ func commonText(first, second string) string {
 	for head+tail < limit && a[len(a)-1-tail] == b[len(b)-1-tail] {
 		tail++
 	}
-	// Variables must not stand side by side.
+	// Two variables must not be adjacent, so the new variable also replaces a neighbouring
+	// variable.
 	if head > 0 && drafts.Placeholder.MatchString(a[head-1]) {
 		head--
 	}
@@ -75,7 +78,8 @@ func commonText(first, second string) string {
 	return strings.Join(a[:head], "") + variable + strings.Join(a[len(a)-tail:], "")
 }
 
-// joinVariables returns rules for the variables of d that allow the values of both lists.
+// joinVariables returns the variables of d with merged rules. Each rule allows the values that
+// the variable has in either of the two lists.
 func joinVariables(d *drafts.Draft, a, b []drafts.Variable) []drafts.Variable {
 	joined := d.UsedVariables()
 	for i := range joined {

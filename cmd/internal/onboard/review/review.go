@@ -1,5 +1,5 @@
-// Package review asks a person which drafts (proposed templates) may be filed. It reads one
-// answer per line, so the input can be a terminal or a pipe.
+// Package review asks the user which drafts (proposed templates) should be submitted to Alibaba
+// Cloud for approval. It reads one answer per line, so the input can be a terminal or a pipe.
 package review
 
 import (
@@ -17,7 +17,7 @@ import (
 	"smppbridge/configs/textfile"
 )
 
-// Help lists the answers.
+// Help lists the answers that the user can give.
 const Help = `  y                     agree: the draft may be filed
   e [TEXT]              edit the text; write \n for a line break
   s                     skip the draft
@@ -30,12 +30,12 @@ const Help = `  y                     agree: the draft may be filed
   signature NAME        set the signature for the audit
   description TEXT      explain the purpose to the auditor`
 
-// Options select the drafts.
+// Options control which drafts are reviewed, and how.
 type Options struct {
 	Rejected  bool // review rejected and cancelled drafts instead of new ones
-	AgreeOver int  // agree to new drafts that have more texts than this and no finding; 0 = off
+	AgreeOver int  // if positive, agree automatically to new drafts with more texts than this and no warning or error
 
-	International bool // the drafts that the person agrees to are for numbers outside mainland China
+	International bool // mark each agreed draft as a template for numbers outside mainland China
 }
 
 func (o Options) selects(d *drafts.Draft) bool {
@@ -96,7 +96,8 @@ func (r *dialogue) agreeOver(texts int) error {
 	return r.file.Save()
 }
 
-// review handles one draft. It returns false if the draft must be read and shown again.
+// review shows one draft and processes the user's answers. It returns false if the draft must
+// be reloaded and shown again.
 func (r *dialogue) review(d *drafts.Draft, international bool) (done bool, err error) {
 	original := *d
 	d.Variables = slices.Clone(d.Variables)
@@ -133,8 +134,9 @@ func (r *dialogue) review(d *drafts.Draft, international bool) (done bool, err e
 	}
 }
 
-// save saves the file unless a person has edited the draft there during the question. An answer
-// must not apply to a text that was never shown.
+// save writes the drafts file. If the draft was edited on disk while the prompt was waiting,
+// save writes nothing and returns false. Otherwise the user's answer could apply to a text that
+// the user never saw.
 func (r *dialogue) save(original drafts.Draft) (saved bool, err error) {
 	content, err := drafts.Load(r.path)
 	if err != nil {

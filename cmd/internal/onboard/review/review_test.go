@@ -25,7 +25,8 @@ func write(t *testing.T, path, text string) {
 	}
 }
 
-// run returns the output, the saved file and the IDs of the agreed drafts.
+// run reviews the test drafts with the given input. It returns one string with the output, the
+// saved drafts and the IDs of the drafts that the user agreed to.
 func run(t *testing.T, path string, in io.Reader, o Options) string {
 	write(t, path, file)
 	var out strings.Builder
@@ -76,7 +77,7 @@ func TestAnswers(t *testing.T) {
 	}
 }
 
-// onRead is an empty reader that calls the function.
+// An onRead is an io.Reader whose Read method calls the function and returns io.EOF.
 type onRead func()
 
 func (f onRead) Read([]byte) (int, error) { f(); return 0, io.EOF }
@@ -86,6 +87,6 @@ func TestYesDoesNotApplyToATextThatWasNotShown(t *testing.T) {
 	edit := onRead(func() { write(t, path, strings.Replace(file, "发货", "丢失", 1)) })
 	got := run(t, path, io.MultiReader(edit, strings.NewReader("y\n")), Options{})
 	if !strings.Contains(got, "draft:   您的订单${a}已经丢失") || !strings.HasSuffix(got, "agreed []") {
-		t.Errorf("want the edited draft shown and no agreement; got:\n%s", got)
+		t.Errorf("the output must show the edited draft, and no draft must be marked as agreed; output:\n%s", got)
 	}
 }

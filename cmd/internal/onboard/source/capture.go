@@ -13,7 +13,8 @@ import (
 	"smppbridge/smpp"
 )
 
-// maxPDU leaves room for the largest message_payload and the other fields.
+// maxPDU is the maximum PDU size in bytes. It is enough for the largest message_payload plus
+// the other fields.
 const maxPDU = 72 << 10
 
 func isPcapng(head string) bool {
@@ -96,8 +97,9 @@ func hasMessage(id smpp.CommandID) bool {
 	return id == smpp.SubmitSMID || id == smpp.SubmitMultiID || id == smpp.DataSMID || id == smpp.DeliverSMID
 }
 
-// parseHeader reports whether b starts with a header. Unless b directly follows a PDU, it accepts
-// only the header of a message, which makes a match by chance less likely.
+// parseHeader parses the start of b as a PDU header and reports whether the header is
+// plausible. If followsPDU is false, b may point into the middle of a PDU. In that case only
+// commands that carry a message are accepted, so that random bytes rarely match.
 func parseHeader(b []byte, followsPDU bool) (smpp.Header, bool) {
 	h := smpp.Header{Length: binary.BigEndian.Uint32(b), ID: smpp.CommandID(binary.BigEndian.Uint32(b[4:]))}
 	status := binary.BigEndian.Uint32(b[8:])
@@ -105,7 +107,7 @@ func parseHeader(b []byte, followsPDU bool) (smpp.Header, bool) {
 }
 
 func (r *reader) readPDU(hosts string, h smpp.Header, body []byte) {
-	const messageTypeBits = 0x3c // of esm_class (SMPP 3.4, 5.2.12)
+	const messageTypeBits = 0x3c // mask for the message type in esm_class (SMPP 3.4, 5.2.12)
 	pdu, err := smpp.Decode(h, body)
 	if err != nil {
 		r.skip(skipMalformed)

@@ -17,8 +17,8 @@ import (
 	"smppbridge/smpp"
 )
 
-// capture writes one TCP stream. A segment without data is a SYN. The variant selects the file
-// format, the IP version and the link type.
+// capture returns a capture file with one TCP stream. A segment without data is written as a
+// SYN. The variant selects the file format, the IP version and the link type.
 func capture(variant int, segments []segment) string {
 	var ip gopacket.SerializableLayer = &layers.IPv4{Version: 4, Protocol: layers.IPProtocolTCP, SrcIP: net.IP{127, 0, 0, 1}, DstIP: net.IP{127, 0, 0, 2}}
 	etherType := "\x08\x00"
@@ -43,7 +43,8 @@ func capture(variant int, segments []segment) string {
 	return []string{classic.String(), ng.String()}[variant%2]
 }
 
-// submissions encodes each text in a random one of the ways that SMPP offers.
+// submissions encodes the texts as SMPP PDUs. It chooses the encoding and the PDU type of each
+// text at random.
 func submissions(r *rand.Rand, texts []string) (b []byte) {
 	add := func(p smpp.PDU) { b = smpp.Append(b, 0, uint32(len(b)+1), p) }
 	for i, text := range texts {

@@ -10,19 +10,22 @@ import (
 	"strings"
 )
 
-// noDelimiter is the delimiter of a file with one column. It does not occur in texts.
+// noDelimiter is used as the delimiter if a file has only one column. This character does not
+// occur in texts, so no line is split.
 const noDelimiter = '\x1f'
 
 func (r *reader) newCSV(in io.Reader, delimiter rune) *csv.Reader {
 	c := csv.NewReader(in)
 	c.Comma, c.FieldsPerRecord, c.LazyQuotes = delimiter, -1, true
-	// Keep the spaces after commas in unquoted texts, unless the file puts spaces before quotes.
+	// A space after a comma may belong to an unquoted text. Trim such spaces only if the file
+	// also has spaces between delimiters and opening quotes.
 	c.TrimLeadingSpace = delimiter != '\t' && strings.Contains(r.head, string(delimiter)+` "`)
 	return c
 }
 
-// findDelimiter returns the most likely delimiter. Plain texts contain commas too, so the result
-// is certain only if the file has a header, or a column of phone numbers, dates or row numbers.
+// findDelimiter returns the most likely delimiter and reports whether the file is certainly a
+// table. Commas alone do not prove that, because message texts contain commas too. The file
+// must also have a header, or a column of phone numbers, dates or row numbers.
 func (r *reader) findDelimiter() (delimiter rune, certain bool) {
 	lines := r.headLines()
 	lines = lines[:min(len(lines), sampleRows)]
@@ -31,7 +34,7 @@ func (r *reader) findDelimiter() (delimiter rune, certain bool) {
 	}
 	delimiter = noDelimiter
 	for _, d := range "\t;|," {
-		rows, _ := r.newCSV(strings.NewReader(strings.Join(lines, "\n")), d).ReadAll() // LazyQuotes accepts all input.
+		rows, _ := r.newCSV(strings.NewReader(strings.Join(lines, "\n")), d).ReadAll() // With LazyQuotes, parsing cannot fail.
 		rows = slices.DeleteFunc(rows, func(row []string) bool { return filledCells(row) == 0 })
 		width, regular, data := commonWidth(rows), 0, 0
 		if len(rows) > 1 && len(rows[0]) == 1 && isTextHeader(rows[0][0]) && !isASCII(rows[0][0]) {
@@ -80,10 +83,11 @@ func (r *reader) readCSV() error {
 	return nil
 }
 
-// csvRows returns a function that reads the next non-empty row. An unclosed quote sets r.err,
-// because the following rows would become part of one cell.
+// csvRows returns a function that reads the next non-empty row. That function stores errors in
+// r.err. An unclosed quote is an error, because all following rows would become part of one
+// cell.
 func (r *reader) csvRows(delimiter rune) func() []string {
-	var lines, quotes int // counted in the current row
+	var lines, quotes int // number of lines and quotes in the current row
 	c := r.newCSV(&chunkReader{next: func() (string, error) {
 		line, ok := r.nextLine()
 		if !ok || lines > maxTextLines {
@@ -93,7 +97,7 @@ func (r *reader) csvRows(delimiter rune) func() []string {
 			lines++
 		}
 		quotes += strings.Count(line, `"`)
-		line, _ = r.decode(line) // readRow skips a text that is still invalid.
+		line, _ = r.decode(line) // If decoding fails, readRow skips the text later.
 		return line + "\n", nil
 	}}, delimiter)
 	return func() []string {

@@ -25,8 +25,9 @@ var (
 	fieldEnd    = regexp.MustCompile(`\] \[\w+:|\]\s*$`)
 )
 
-// readKannel reads the entries of either bearerbox or smsbox. Both programs log each message,
-// and they can share one file.
+// readKannel reads a log of the Kannel gateway. Kannel's programs bearerbox and smsbox both log
+// each message, sometimes to the same file. To avoid duplicates, only the entries of one
+// program are read.
 func (r *reader) readKannel(format string) {
 	if format == "smsbox" || format == "kannel" && strings.Contains(r.head, smsboxMarker) {
 		r.readSmsbox()
@@ -53,7 +54,8 @@ func (r *reader) readKannel(format string) {
 	}
 }
 
-// bearerboxMessage reads one message. The arguments are the line before and after "[msg:".
+// bearerboxMessage reads the message in one log line. The arguments are the parts of the line
+// before and after "[msg:".
 func (r *reader) bearerboxMessage(fields, rest string) {
 	_, flags, hasFlags := strings.Cut(logField(fields, "flags"), ":")
 	coding, _, _ := strings.Cut(flags, ":")
@@ -135,7 +137,8 @@ func (r *reader) readSmsbox() {
 	}
 }
 
-// smsboxRequest emits the text of a request. The text ends at the last quote that ends a line.
+// smsboxRequest emits the message text of a logged request. The text can contain quotes, so the
+// function searches backwards for a line that ends with the closing quote.
 func (r *reader) smsboxRequest(lines []string) {
 	for ; len(lines) > 1 && !requestEnd.MatchString(lines[len(lines)-1]); lines = lines[:len(lines)-1] {
 		if !isBlank(lines[len(lines)-1]) {
@@ -148,7 +151,8 @@ func (r *reader) smsboxRequest(lines []string) {
 		r.skip(skipMalformed)
 		return
 	}
-	// Smsbox logs a text only up to its first zero octet, so UCS-2 texts are incomplete.
+	// Smsbox stops logging a text at the first zero byte. UCS-2 texts often contain zero bytes,
+	// so they can be incomplete.
 	if raw := quoted[:end[0]]; raw == "<< UDH >>" || looksLikeUTF16(raw) || looksLikeUTF16(raw+"\x00") && !utf8.ValidString(raw) {
 		r.skip(skipNotLogged)
 	} else {

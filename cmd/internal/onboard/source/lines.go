@@ -15,8 +15,9 @@ import (
 // These are the byte order marks of UTF-16.
 const littleEndian, bigEndian = "\xff\xfe", "\xfe\xff"
 
-// prepareLines detects the encoding and the line end. It converts UTF-16 only. Other encodings
-// are decoded text by text, because a log can mix them.
+// prepareLines detects the encoding and the line terminator. UTF-16 input is converted to UTF-8
+// here. With other encodings, each text is decoded separately later, because one log can mix
+// encodings.
 func (r *reader) prepareLines() {
 	if mark := r.utf16Mark(); mark != "" {
 		r.utf16 = true
@@ -34,7 +35,8 @@ func (r *reader) prepareLines() {
 	r.gbk = isGB18030(strings.Join(r.headLines(), "\n"))
 }
 
-// utf16Mark returns the byte order mark that fits the input, or "" if the input is not UTF-16.
+// utf16Mark detects the byte order of UTF-16 input and returns the matching byte order mark. It
+// returns "" if the input is not UTF-16.
 func (r *reader) utf16Mark() string {
 	if hasPrefix(r.head, littleEndian, bigEndian) {
 		return r.head[:2]
@@ -72,7 +74,7 @@ func fromUTF16(in *bufio.Reader, mark string) io.Reader {
 		data := append([]byte(mark), chunk...)
 		records, err := textfile.DecodeRecords(data)
 		if err != nil {
-			_, err = textfile.DecodeLines(data) // This error counts lines instead of records.
+			_, err = textfile.DecodeLines(data) // Decode again to get an error with a line number.
 			damaged, _ := errors.AsType[textfile.EncodingError](err)
 			return "", textfile.EncodingError{Line: lines + damaged.Line}
 		}
@@ -102,7 +104,7 @@ func (c *chunkReader) Read(p []byte) (int, error) {
 	return n, nil
 }
 
-// headLines returns the complete lines of the head.
+// headLines returns the complete lines in r.head, which holds the first bytes of the input.
 func (r *reader) headLines() []string {
 	lines := strings.Split(strings.TrimLeft(r.head, spreadsheet.BOM), string(r.lineEnd))
 	if len(r.head) == headSize {

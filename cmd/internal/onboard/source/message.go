@@ -20,14 +20,15 @@ var alphabets = map[string]smpp.Alphabet{
 	"utf8": smpp.AlphabetUTF8, "gbk": smpp.AlphabetGBK,
 }
 
-// A partKey is equal for all parts of one long message.
+// A partKey identifies the long message that a part belongs to.
 type partKey struct {
 	addresses string
-	concat    smpp.Concat // with Seq set to 0
+	concat    smpp.Concat // Seq is always 0, so that all parts have the same key.
 }
 
-// message emits the text of m. For a long message, it emits the text after the last part.
-// The sender identifies the client or connector.
+// message decodes m and emits its text. If m is a part of a long message, the text is emitted
+// when all parts have arrived. The sender argument keeps the parts of different clients
+// separate.
 func (r *reader) message(sender string, m *smpp.SubmitSM) {
 	concat, octets, isPart, err := m.SegmentIn(alphabets[r.opts.Alphabet])
 	if err != nil {
@@ -86,7 +87,7 @@ func (r *reader) removeParts(key partKey) string {
 	return whole.String()
 }
 
-// dropParts skips all incomplete messages.
+// dropParts discards all incomplete messages and counts them as skipped.
 func (r *reader) dropParts() {
 	for key := range r.parts {
 		r.removeParts(key)
@@ -94,7 +95,8 @@ func (r *reader) dropParts() {
 	}
 }
 
-// decodeMessage detects the encoding if neither data_coding nor the options name one.
+// decodeMessage converts a message body to UTF-8. If neither data_coding nor the options
+// specify an encoding, it detects the encoding.
 func (r *reader) decodeMessage(dataCoding byte, octets string) (string, bool) {
 	zero, chosen := alphabets[r.opts.Alphabet]
 	isBinary := dataCoding == 2 || dataCoding == 4
@@ -120,8 +122,9 @@ func (r *reader) decodeMessage(dataCoding byte, octets string) (string, bool) {
 	return strings.TrimRight(text, "\x00"), err == nil
 }
 
-// looksLikeUTF16 reports whether the octets are probably UTF-16BE. Two ASCII letters also form a
-// valid Chinese character, so some of the octets must be unprintable in ASCII.
+// looksLikeUTF16 reports whether the octets are probably UTF-16BE. Successful decoding is not
+// enough, because two ASCII letters can also decode to a Chinese character. The function
+// therefore requires some octets outside printable ASCII.
 func looksLikeUTF16(octets string) bool {
 	if len(octets)%2 != 0 || utf8.ValidString(octets) && !strings.ContainsFunc(octets, isControl) {
 		return false
@@ -129,7 +132,7 @@ func looksLikeUTF16(octets string) bool {
 	unprintable := 0
 	for i, b := range []byte(octets) {
 		if i%2 == 0 && (0xa0 <= b && b < 0xd8 || 0xe0 <= b && b < 0xfe) {
-			return false // These octets are common in GBK and UTF-8, but start no Chinese character in UTF-16.
+			return false // This byte is common in GBK and UTF-8, but rarely starts a Chinese character in UTF-16.
 		}
 		if b < ' ' || b > '~' {
 			unprintable++
@@ -139,12 +142,15 @@ func looksLikeUTF16(octets string) bool {
 	return err == nil && unprintable*6 >= len(octets)
 }
 
-// decode converts UTF-8 or GB18030. For other input, it returns the input and false.
+// decode converts UTF-8 or GB18030 text to UTF-8. For other encodings, it returns the unchanged
+// input and false.
 func (r *reader) decode(raw string) (string, bool) {
 	if isASCII(raw) {
 		return raw, true
 	}
-	// A short GBK text can be valid UTF-8 by chance. It then decodes to two-byte characters.
+	// A short GBK text can be valid UTF-8 by chance, but then it usually has only two-byte
+	// characters. In a GBK file, a text therefore counts as UTF-8 only if it has a longer
+	// character.
 	if utf8.ValidString(raw) && (!r.gbk || strings.ContainsFunc(raw, func(c rune) bool { return utf8.RuneLen(c) > 2 })) {
 		if !r.utf16 {
 			r.summary.addEncoding("UTF-8")
@@ -162,7 +168,8 @@ func (r *reader) decode(raw string) (string, bool) {
 	return text, true
 }
 
-// isGB18030 returns false for UTF-8, even if it is damaged. Damaged UTF-8 is often valid GB18030.
+// isGB18030 reports whether s is GB18030 text. It returns false for damaged UTF-8, although
+// such bytes are often valid GB18030.
 func isGB18030(s string) bool {
 	_, err := textfile.Decode([]byte(strings.ReplaceAll(s, "\x00", "")))
 	return err == nil && !utf8.ValidString(s)

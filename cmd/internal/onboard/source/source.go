@@ -13,21 +13,23 @@ import (
 	"strings"
 )
 
-// headSize is the number of bytes that detection examines. It is also the maximum line length.
+// headSize is the number of bytes that are read to detect the format and the encoding. It is
+// also the maximum line length.
 const headSize = 256 << 10
 
 const formatNames = "kannel, bearerbox, smsbox, jasmin, pcap, text, csv or xlsx"
 
-// Options say how to read a file. With the zero value, everything is detected.
+// Options control how a file is read. With the zero value, the format, column, sheet and
+// alphabet are detected automatically.
 type Options struct {
 	Format   string // one of the names in formatNames
 	Column   string // name or number of the column that has the texts
 	Sheet    string // name of the sheet of an .xlsx file
-	Null     bool   // each text ends with NUL and may contain line breaks
-	Alphabet string // alphabet of data_coding 0 in a capture, named as in an account's default_alphabet
+	Null     bool   // true if texts end with a NUL byte instead of a line break
+	Alphabet string // alphabet of captured messages with data_coding 0; see alphabetNames
 
-	// Damaged, if set, receives the lines of a plain text file that cannot be decoded.
-	// Otherwise these lines are skipped.
+	// Damaged is an optional callback for plain text files. It receives each line that cannot
+	// be decoded. If it is nil, such lines are skipped.
 	Damaged func(line int, raw string)
 
 	namedCSV bool // true if the file name ends with .csv or .tsv
@@ -48,7 +50,8 @@ func (o *Options) AddFlags(flags FlagSet) {
 	flags.BoolVar(&o.Null, "null", false, "each text ends with NUL and may contain line breaks")
 }
 
-// ReadFile is like [Read] for a named file. The name "-" means stdin. Errors name the file.
+// ReadFile is like [Read], but opens the named file. The name "-" means stdin. Errors include
+// the file name.
 func ReadFile(name string, stdin io.Reader, o Options, each func(text string)) (Summary, error) {
 	in := stdin
 	if name != "-" {
@@ -81,10 +84,10 @@ type reader struct {
 	lineEnd byte
 	line    int  // number of the last line that was read
 	utf16   bool // true if the input is converted from UTF-16
-	gbk     bool // true if the head is GB18030
+	gbk     bool // true if the first bytes of the input are GB18030 text
 
 	parts     map[partKey]map[uint8]string // received parts of incomplete messages
-	partBytes int                          // estimated memory of the parts
+	partBytes int                          // estimated memory use of the stored parts
 }
 
 // Read passes every text of the input to the callback. Blank texts are omitted.
@@ -124,7 +127,7 @@ func (r *reader) setInput(in io.Reader) {
 	head, err := r.in.Peek(headSize)
 	r.head = string(head)
 	if err == io.EOF {
-		r.in.Reset(strings.NewReader(r.head)) // A terminal reports the end of its input only one time.
+		r.in.Reset(strings.NewReader(r.head)) // Do not read again: a terminal would wait for more input.
 	} else {
 		r.err = cmp.Or(r.err, err)
 	}

@@ -46,7 +46,8 @@ type Summary struct {
 	Skipped    map[string]int // number of skipped items for each reason
 }
 
-// String describes the file in one line, followed by one line for each reason for skipping.
+// String formats the summary. The first line describes the file. Each further line gives the
+// number of items that were skipped for one reason.
 func (s Summary) String() string {
 	line := "read as " + s.Format
 	if len(s.Encodings) > 0 {

@@ -15,14 +15,14 @@ import (
 )
 
 const (
-	sampleRows = 500 // number of rows that detection examines
+	sampleRows = 500 // number of rows used to detect the header and the text column
 	maxTitles  = 20  // maximum number of rows above the header
 )
 
 var (
 	textHeader = regexp.MustCompile(`(?i)^(?:(?:短信|发送|消息|信息|下发)?(?:内容|正文|文本)|` +
 		`(?:sms|msg|message|short|send)?[ _-]?(?:content|text|body|message|msg|msgdata))$`)
-	// phoneOrDate matches a cell that marks its row as data.
+	// phoneOrDate matches a phone number or a date. A row with such a cell cannot be a header.
 	phoneOrDate = regexp.MustCompile(`^['="]*(?:\+?\d[\d* -]{6,}|\d\.\d+E\+\d+|\d{1,4}[-/.]\d\d?[-/.]\d{1,4}(?:[ T][\d:.+Z]+)?)"?$`)
 )
 
@@ -32,8 +32,8 @@ type table struct {
 	start     int      // index of the first row below the header
 	width     int      // expected number of cells in a row
 	column    int      // index of the text column
-	score     int      // amount of varied text in that column
-	delimiter string   // empty for a sheet
+	score     int      // result of scoreColumn for the text column
+	delimiter string   // CSV delimiter; empty for an .xlsx sheet
 }
 
 func cleanCell(cell string) string   { return strings.TrimSpace(textfile.Fold(cell)) }
@@ -50,7 +50,8 @@ func filledCells(row []string) (n int) {
 	return n
 }
 
-// findTable examines the first rows of a table. The column is a name, a number or "".
+// findTable finds the header and the text column in the first rows of a table. The column
+// argument is a column name or number. If it is empty, the column is detected.
 func findTable(rows [][]string, column string) (table, error) {
 	number, err := strconv.Atoi(column)
 	byName := column != "" && err != nil
@@ -87,8 +88,9 @@ func findTable(rows [][]string, column string) (table, error) {
 	return t, nil
 }
 
-// findHeader returns the index of the header, or -1. The header is a row that names the text
-// column. Otherwise it is a row of short labels above the data.
+// findHeader returns the index of the header row, or -1. It first looks for a row that contains
+// the name of the text column. If there is none, it looks for a row of short labels above the
+// data.
 func findHeader(rows [][]string, isName func(string) bool) int {
 	minCells := min(2, commonWidth(rows))
 	rows = rows[:min(len(rows), maxTitles+1)]
@@ -114,8 +116,8 @@ func findHeader(rows [][]string, isName func(string) bool) int {
 	return -1
 }
 
-// commonWidth returns the number of cells that nine of ten rows reach. It ignores rows with a
-// single cell, such as titles.
+// commonWidth returns the usual number of cells in a row: 90% of the rows have at least this
+// many cells. It ignores rows with a single cell, such as titles.
 func commonWidth(rows [][]string) int {
 	var widths []int
 	for _, row := range rows {
@@ -130,8 +132,9 @@ func commonWidth(rows [][]string) int {
 	return widths[len(widths)/10]
 }
 
-// scoreColumn adds up the letters of a column's distinct values. It ignores ASCII values without
-// spaces, because they are usually identifiers.
+// scoreColumn rates how likely a column is to contain message texts. The score grows with the
+// number of letters in the column's distinct values. ASCII values without spaces are ignored,
+// because they are usually identifiers.
 func (t table) scoreColumn(rows [][]string, column int) (score int) {
 	named := column < len(t.header) && isTextHeader(t.header[column])
 	seen := map[string]bool{}
@@ -156,8 +159,8 @@ func (t table) scoreColumn(rows [][]string, column int) (score int) {
 	return score
 }
 
-// readTable emits the texts of the sample and of the remaining rows. The function next returns
-// nil after the last row.
+// readTable emits the texts of the sample rows, and then calls next() for each remaining row. A
+// nil row marks the end.
 func (r *reader) readTable(t table, sample [][]string, next func() []string) {
 	r.summary.Column = t.column + 1
 	if t.header != nil {
@@ -180,7 +183,7 @@ func (r *reader) readRow(t table, row []string) {
 			r.skip(skipWide)
 			return
 		}
-		row[t.column] = strings.Join(row[t.column:], t.delimiter) // The export did not quote its last column.
+		row[t.column] = strings.Join(row[t.column:], t.delimiter) // An unquoted text was split at its delimiters.
 	}
 	switch {
 	case t.column >= len(row) || row[t.column] == "NULL" || row[t.column] == `\N`:

@@ -20,7 +20,7 @@ const (
 type assembler struct {
 	reader   *reader
 	streams  map[streamKey]*stream
-	order    []*stream // in order of appearance, so that a file always gives the same result
+	order    []*stream // streams in order of appearance, which keeps the output deterministic
 	buffered int
 }
 
@@ -32,7 +32,7 @@ type stream struct {
 	started       bool      // true if the next sequence number is known
 	initial       uint32    // sequence number of the first byte after SYN
 	next          uint32    // sequence number of the next expected byte
-	waiting       []segment // sorted by sequence number
+	waiting       []segment // unprocessed segments, sorted by sequence number
 	buffer        []byte    // reassembled bytes that do not form a whole PDU yet
 	aligned       bool      // true if the buffer starts at the beginning of a PDU
 	isSMPP, isTLS bool
@@ -72,8 +72,9 @@ func (a *assembler) add(hosts gopacket.Flow, tcp *layers.TCP) {
 	a.advance(s, maxWaiting)
 }
 
-// advance reads the segments that continue the stream. If the number of waiting segments exceeds
-// the limit, it treats the missing bytes as lost.
+// advance processes the waiting segments up to the first gap in the stream. If the number of
+// waiting segments exceeds the limit, it treats the missing bytes as lost and continues after
+// the gap.
 func (a *assembler) advance(s *stream, limit int) {
 	a.buffered -= len(s.buffer)
 	for len(s.waiting) > 0 {

@@ -15,7 +15,8 @@ import (
 // maxWorkbook is the maximum size of an .xlsx file. This format cannot be read as a stream.
 const maxWorkbook = 256 << 20
 
-// readWorkbook reads the sheet that the options name, or else the sheet with the most text.
+// readWorkbook reads the sheet Options.Sheet. By default, it reads the sheet with the most
+// text.
 func (r *reader) readWorkbook() error {
 	r.summary.Format = "xlsx"
 	data, err := io.ReadAll(io.LimitReader(r.in, maxWorkbook+1))
@@ -66,8 +67,9 @@ func (r *reader) chooseSheet(book *excelize.File) (string, error) {
 	return chosen, nil
 }
 
-// sheetRows returns a function that reads the next non-empty row. An error sets r.err.
-// The iterator needs no Close, because OpenWorkbook uses no temporary files.
+// sheetRows returns a function that reads the next non-empty row. That function stores errors
+// in r.err. The row iterator does not have to be closed, because OpenWorkbook uses no temporary
+// files.
 func (r *reader) sheetRows(book *excelize.File, name string) func() []string {
 	rows, err := book.Rows(name)
 	return func() []string {

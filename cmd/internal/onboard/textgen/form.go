@@ -12,7 +12,7 @@ import (
 // A form generates the values of one kind of variable.
 type form func(*rand.Rand) string
 
-// oneOf chooses evenly from a list that is separated by "|".
+// oneOf chooses a random entry from a "|"-separated list. All entries are equally likely.
 func oneOf(list string) form {
 	words := strings.Split(list, "|")
 	return func(r *rand.Rand) string { return words[r.IntN(len(words))] }
@@ -29,13 +29,13 @@ func either(choices ...form) form {
 	return func(r *rand.Rand) string { return choices[r.IntN(len(choices))](r) }
 }
 
-// compose replaces each "_" in the layout with a value of the corresponding form.
+// compose replaces the nth "_" in the layout with a value from the nth generator.
 func compose(layout string, values ...form) form {
 	p := pattern{fixed: strings.Split(layout, "_"), variables: values}
 	return func(r *rand.Rand) string { return strings.Join(p.fill(make([]string, 0, 12), r), "") }
 }
 
-// chars generates n characters of the alphabet.
+// chars generates strings of n random characters from the given alphabet.
 func chars(n int, alphabet string) form {
 	choices := []rune(alphabet)
 	return func(r *rand.Rand) string {
@@ -77,7 +77,7 @@ func grouped(number form) form {
 	}
 }
 
-// instant formats a random minute of one year with a layout of package time.
+// instant generates random times in the year 2026. The layout is passed to time.Time.Format.
 func instant(layout string) form {
 	return func(r *rand.Rand) string {
 		return time.Date(2026, 1, 1, 0, r.IntN(365*24*60), 0, 0, time.UTC).Format(layout)

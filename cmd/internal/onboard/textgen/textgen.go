@@ -1,8 +1,8 @@
 // Package textgen generates SMS texts from templates. Tests use the texts to measure how well
 // templates are inferred from a log.
 //
-// The frequency of a template is proportional to 1/rank (Zipf's law). The name of a variable
-// selects the form of its values: see values.go.
+// Template frequencies follow Zipf's law: the nth most frequent template is used 1/n times as
+// often as the first. The name of a variable determines which values it gets; see values.go.
 package textgen
 
 import (
@@ -17,7 +17,7 @@ import (
 // Chatter is the template index of a text that was not made from a template.
 const Chatter = -1
 
-// UsualChatter is the share of chatter in a typical log.
+// UsualChatter is the fraction of texts in a typical log that follow no template.
 const UsualChatter = 0.02
 
 // A Text is one generated message.
@@ -30,12 +30,13 @@ type Text struct {
 // Options describe the texts of one day.
 type Options struct {
 	Count   int     // number of texts
-	Day     int     // all days have the same template ranks, but different values
-	Chatter float64 // share of texts without a template, from 0 to 1
-	Dirt    float64 // share of damaged texts, from 0 to 1; the other texts do not depend on it
+	Day     int     // day number; it changes the variable values, but not the template frequencies
+	Chatter float64 // fraction of texts without a template, from 0 to 1
+	Dirt    float64 // fraction of texts that are damaged on purpose, from 0 to 1
 }
 
-// A Generator fills templates with values. Equal seeds and options give equal texts.
+// A Generator fills templates with values. The same seed and options always produce the same
+// texts.
 type Generator struct {
 	seed      uint64
 	templates []pattern
@@ -43,7 +44,8 @@ type Generator struct {
 	ranks     zipf
 }
 
-// A pattern is a parsed template. It has one more fixed part than variables.
+// A pattern is a parsed template. Fixed parts and variables alternate, and the first and last
+// elements are fixed parts.
 type pattern struct {
 	fixed     []string
 	variables []form
@@ -121,7 +123,8 @@ func (g *Generator) Strings(o Options) []string {
 	return texts
 }
 
-// fill appends the fixed parts and new values in text order. Values have odd indexes.
+// fill generates a value for each variable. It appends the fixed parts and the values to the
+// slice alternately, starting with a fixed part.
 func (p pattern) fill(parts []string, r *rand.Rand) []string {
 	for i, value := range p.variables {
 		parts = append(parts, p.fixed[i], value(r))

@@ -42,7 +42,7 @@ func TestFrequenciesAndDirt(t *testing.T) {
 		counts, dirty := map[int]int{}, 0
 		for i, text := range slices.Collect(g.Texts(Options{Count: 20000, Day: day, Chatter: UsualChatter, Dirt: 0.05})) {
 			if text.Dirty == (text.Text == clean[i]) {
-				t.Fatalf("text = %+v, clean text = %q; want a difference exactly if Dirty is set", text, clean[i])
+				t.Fatalf("text = %+v, undamaged text = %q; they must differ if Dirty is true, and be equal otherwise", text, clean[i])
 			}
 			if text.Template != Chatter && !strings.HasPrefix(text.Text, g.templates[text.Template].fixed[0]) {
 				t.Fatalf("text %+v has the wrong template index", text)
@@ -54,7 +54,7 @@ func TestFrequenciesAndDirt(t *testing.T) {
 		got := []int{counts[g.byRank[0]], counts[g.byRank[1]], counts[g.byRank[2]], counts[Chatter], dirty}
 		for i, want := range []int{10690, 5345, 3563, 400, 1000} {
 			if got[i] < want*85/100 || got[i] > want*115/100 {
-				t.Errorf("counts of three ranks, chatter and dirt = %v, want about %d at index %d", got, want, i)
+				t.Errorf("text counts (three templates, no template, damaged) = %v, want about %d at index %d", got, want, i)
 			}
 		}
 	}

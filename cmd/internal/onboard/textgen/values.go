@@ -2,7 +2,7 @@ package textgen
 
 const capitals = "ABCDEFGHJKLMNPQRSTUVWXYZ"
 
-// These forms are parts of several values.
+// These generators are building blocks for the variable values below.
 var (
 	surname  = ranked("王|李|张|刘|陈|杨|黄|赵|吴|周|徐|孙|马|朱|胡|郭|何|高|林|罗|郑|梁|谢|宋|唐|许|韩|冯|邓|曹|彭|曾|肖|田|董|袁|潘|于|蒋|蔡|欧阳|司马")
 	given    = chars(1, "伟芳娜敏静丽强磊军洋勇艳杰娟涛明超秀霞平刚桂英华玉萍红玲文建国志海晓宇浩欣怡梓涵子轩雨婷俊峰思佳成安")
@@ -16,7 +16,7 @@ var (
 	door     = compose("_0_", between(1, 28), between(1, 9))
 )
 
-// chatter generates texts that people typed by hand.
+// chatter generates texts that look handwritten and follow no template.
 var chatter = either(sentence, sentence, sentence, sentence, compose("_，_", sentence, sentence),
 	compose("_，_", fullName, sentence), compose("__", sentence, oneOf("。|！|？")), ranked("test|????|测试|123|hello|ok"))
 
@@ -26,7 +26,7 @@ var sentence = compose("____",
 	oneOf("开会|吃饭|回家|出差|加班|到公司|打电话|发邮件|去机场|取快递|看合同|请假|过来|买菜|交报告|修电脑|接人|对账|带钥匙|改方案"),
 	oneOf("||了|吗|吧|呢|啊|没有"))
 
-// forms has the form of each variable name.
+// forms maps each variable name to the generator of its values.
 var forms = map[string]form{
 	"code":     digits(6),
 	"pin":      digits(4),
