@@ -35,14 +35,14 @@ func (f *Filer) Refresh(ctx context.Context, file *drafts.File) (provider.Catalo
 			return account, fmt.Errorf("draft %d: %w", d.ID, explain(err))
 		}
 		if d.Code != "" && file.Calls.Last.IsZero() {
-			f.recordCall(&file.Content, 0) // records whether the code is the simulator's
+			f.recordCall(&file.Content, 0) // Record whether the template code comes from the simulator.
 		}
 	}
 	return account, file.Save()
 }
 
-// findCode looks for an existing template with the draft's text. The argument "overdue" says that
-// the list must already show the result of the last call.
+// findCode looks for an existing template with the draft's text. If overdue is true, the last
+// API call is so old that its template would be listed by now.
 func (f *Filer) findCode(c *drafts.Content, d *drafts.Draft, account provider.Catalog, overdue bool) {
 	text := d.Text
 	if unanswered(d) {
@@ -65,8 +65,8 @@ func (f *Filer) findCode(c *drafts.Content, d *drafts.Draft, account provider.Ca
 	}
 }
 
-// refreshFiled updates a draft that has a code. The list can be out of date, so GetSmsTemplate
-// decides about every draft that is not approved.
+// refreshFiled updates the state of a draft that has a template code. The account's template
+// list can be out of date, so it calls GetSmsTemplate unless the draft is already approved.
 func (f *Filer) refreshFiled(ctx context.Context, d *drafts.Draft, account provider.Catalog, overdue bool) error {
 	if d.State == drafts.Approved && findTemplate(account, d.Code).State == provider.AuditPassed {
 		return nil
@@ -75,13 +75,14 @@ func (f *Filer) refreshFiled(ctx context.Context, d *drafts.Draft, account provi
 	if err != nil {
 		return err
 	}
-	// After UpdateSmsTemplate got no answer, the same OrderId means that this is the old rejection.
+	// The UpdateSmsTemplate call got no response. If the OrderId is unchanged, this rejection
+	// is from before that call.
 	if unanswered(d) && t.State == provider.AuditRejected && (t.Order == d.Order || d.Order == "") {
 		if !overdue {
 			return nil
 		}
 		if t.Text != d.FiledText {
-			d.State = drafts.Rejected // The new text never arrived, so its agreement stays valid.
+			d.State = drafts.Rejected // Alibaba Cloud never received the new text, so d.Agreed stays set.
 		}
 	}
 	setState(d, t.CatalogTemplate)
@@ -122,7 +123,8 @@ func followSignatures(c *drafts.Content, account provider.Catalog, listedAt time
 	}
 }
 
-// setState copies a template's state. A new rejection or cancellation withdraws the agreement.
+// setState copies a template's state to the draft. A new rejection or cancellation clears
+// d.Agreed, so the user must review the draft again.
 func setState(d *drafts.Draft, t provider.CatalogTemplate) {
 	d.Code, d.FiledText = t.Code, cmp.Or(t.Text, d.FiledText)
 	switch state := stateOf(t.State); state {

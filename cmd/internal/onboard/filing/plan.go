@@ -15,20 +15,20 @@ import (
 	"smppbridge/cmd/internal/onboard/drafts"
 )
 
-const maxRemark = 500 // characters
+const maxRemark = 500 // maximum length of a template's description, in characters
 
-// A step is the planned application for one draft.
+// A step is the planned API request for one draft (proposed template).
 type step struct {
 	id          int
 	application aliyun.TemplateApplication
 }
 
-// due reports whether a draft is agreed and still has to be filed.
+// due reports whether the user has agreed to a draft that still has to be submitted.
 func due(d *drafts.Draft) bool {
 	return d.Agreed && slices.Contains([]drafts.State{drafts.Unfiled, drafts.Rejected, drafts.Cancelled}, d.State)
 }
 
-// plan prints and returns the applications, the most frequent drafts first.
+// plan prints and returns the planned requests. Drafts that match the most texts come first.
 func (f *Filer) plan(c *drafts.Content, account provider.Catalog) (steps []step) {
 	var anySignature string
 	if i := slices.IndexFunc(account.Signatures, func(s provider.CatalogSignature) bool { return s.State == provider.AuditPassed }); i >= 0 {
@@ -91,7 +91,8 @@ func (f *Filer) checkApplication(a aliyun.TemplateApplication, account provider.
 	return nil
 }
 
-// application builds the request for a draft. It uses neither the samples nor the values of real texts.
+// application builds the API request for a draft. The request contains no sample texts or real
+// variable values.
 func (f *Filer) application(d *drafts.Draft, defaultSignature string) aliyun.TemplateApplication {
 	a := aliyun.TemplateApplication{Name: templateName(d.Text, d), Text: d.Text, Class: d.Class, International: d.International,
 		Signature: cmp.Or(d.Signature, defaultSignature), Website: f.Website, Remark: remark(d), Attributes: map[string]string{}}
@@ -118,7 +119,8 @@ func templateName(text string, d *drafts.Draft) string {
 	return drafts.TemplateName(text)
 }
 
-// remark returns an invented example and the description. If they are too long, the end is cut off.
+// remark returns the note for Alibaba Cloud's auditor: a generated example, followed by the
+// description. The note is truncated to maxRemark characters.
 func remark(d *drafts.Draft) string {
 	purposes := map[string]string{
 		drafts.OTP: "用户本人操作时验证其身份。", drafts.Notice: "向本公司客户通知其业务的状态。", drafts.Promotion: "向已同意接收的会员介绍活动。",

@@ -33,7 +33,8 @@ func want(t *testing.T, what, expected string, got ...any) {
 	}
 }
 
-// importFiles takes pairs of a name and a content, and imports the first file. "|" ends a line.
+// importFiles writes files and imports the first one. The arguments alternate between file name
+// and content. In the content, "|" stands for a line break.
 func importFiles(t *testing.T, files ...string) imported {
 	t.Helper()
 	dir := t.TempDir()
@@ -45,7 +46,8 @@ func importFiles(t *testing.T, files ...string) imported {
 	return importPath(t, filepath.Join(dir, files[0]), nil)
 }
 
-// importPath also checks that no password is shown. All test passwords contain "secret".
+// importPath imports a path and checks that the result reveals no password. All test passwords
+// contain "secret".
 func importPath(t *testing.T, path string, passwords map[string]string) (r imported) {
 	t.Helper()
 	var err error

@@ -8,7 +8,7 @@ import (
 	"strings"
 )
 
-// These are the prefixes of a user's keys in jcli.
+// These are prefixes of user settings in jcli, Jasmin's management console.
 const (
 	mtAuthorization = "mt_messaging_cred authorization "
 	mtQuota         = "mt_messaging_cred quota "
@@ -97,7 +97,8 @@ func (c *conversion) convertConnector(s *section) {
 	}
 }
 
-// keyComplete marks an object whose full definition was read. A row of a jcli table is not enough.
+// keyComplete marks an object whose full definition was read. Objects that appear only in a
+// jcli table lack this key.
 const keyComplete = "complete definition"
 
 func (s *section) markComplete() { s.settings[keyComplete] = &setting{used: true} }
@@ -176,7 +177,8 @@ func restrictsNothing(key, value string) bool {
 	return isUnset(value)
 }
 
-// jasminRoutes returns the connectors of the first MT route that takes all messages of the user.
+// jasminRoutes finds the first MT (outgoing) route that matches all messages of the user. It
+// returns the names of that route's connectors.
 func (c *conversion) jasminRoutes(user *section, table []*section) (names []string) {
 	if len(table) == 0 {
 		for _, r := range c.routes {

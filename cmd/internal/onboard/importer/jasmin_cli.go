@@ -8,12 +8,12 @@ import (
 	"strings"
 )
 
-// A jcliReader replays the commands of a script or a transcript.
+// A jcliReader parses a script or a session transcript of jcli, Jasmin's management console.
 type jcliReader struct {
 	*conversion
 	pending *section // the object that is being added, updated or shown
-	shown   bool     // pending is the output of "-s", which does not end with "ok"
-	listing string   // the kind in the last "-l" command
+	shown   bool     // true if the pending object comes from "-s" output, which has no final "ok"
+	listing string   // kind of object that the last "-l" command listed
 	table   string   // the kind of the objects in the current table
 }
 

@@ -78,7 +78,8 @@ func (c *conversion) readStore(path string, content []byte) error {
 	return nil
 }
 
-// unpickle hides the library's errors, because they can quote passwords.
+// unpickle decodes a Python pickle. It replaces the library's errors with errStore, because
+// they can contain passwords.
 func unpickle(body []byte) (root any, err error) {
 	defer func() {
 		if recover() != nil { // the library panics on some damaged files

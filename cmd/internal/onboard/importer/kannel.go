@@ -101,8 +101,9 @@ func (c *conversion) convertSMSC(s *section) {
 	}
 }
 
-// limitPrefixes converts allowed-prefix if each prefix certainly begins with a country code. It does
-// nothing if denied-prefix is set, because Kannel then also allows the numbers in neither list.
+// limitPrefixes converts Kannel's allowed-prefix setting to r.Countries, if every prefix
+// clearly begins with a country code. It does nothing if denied-prefix is also set. In that
+// case Kannel allows numbers that are in neither list, which r.Countries cannot express.
 func (r *route) limitPrefixes() {
 	allowed := r.source.settings["allowed-prefix"]
 	if allowed == nil || r.source.settings["denied-prefix"] != nil {

@@ -56,8 +56,8 @@ func (r *kannelReader) parse(path, text string) {
 	}
 }
 
-// hasGroupLine reports whether the lines before the next empty line name a group. If they do not,
-// they continue the previous group.
+// hasGroupLine reports whether there is a "group =" line before the next empty line. Without
+// such a line, the settings belong to the previous group.
 func hasGroupLine(lines []string) bool {
 	for _, line := range lines {
 		if strings.TrimSpace(line) == "" {
@@ -101,8 +101,9 @@ func (r *kannelReader) add(key, value string, at Position) {
 	}
 }
 
-// locate finds a file that the configuration names. The configuration may be a copy from another
-// machine, so locate also looks next to it, and drops the leading directories one by one.
+// locate finds a file that the configuration refers to. The path can be wrong if the
+// configuration was copied from another machine. The function therefore also tries shorter and
+// shorter suffixes of the path in the configuration's directory.
 func (r *kannelReader) locate(name string, at Position) string {
 	var candidates []string
 	if filepath.IsAbs(name) {
@@ -131,8 +132,8 @@ func (r *kannelReader) include(path string, at Position) {
 	}
 }
 
-// includeFile reads a file with groups only once. A file without groups holds shared settings, and
-// several groups can include it.
+// includeFile parses an included file. A file that defines groups is parsed only the first
+// time. Other files hold shared settings and are parsed each time.
 func (r *kannelReader) includeFile(path string, at Position) {
 	content, err := readFile(path)
 	switch text := credfile.Text(content); {

@@ -8,8 +8,9 @@ import (
 	"smppbridge/configs"
 )
 
-// kannelNetworks converts a user's IP lists into bind.from. Kannel refuses an address only if the
-// deny list contains it and the allow list does not. The result ok is false if no address remains.
+// kannelNetworks converts a user's IP lists into bind.from. Kannel refuses an address only if
+// it is in the deny list and not in the allow list. The function returns false if no address is
+// allowed.
 func (c *conversion) kannelNetworks(s *section) (from []string, ok bool) {
 	const allowKey, denyKey = "user-allow-ip", "user-deny-ip"
 	if s.use(denyKey) == "" {
@@ -25,7 +26,8 @@ func (c *conversion) kannelNetworks(s *section) (from []string, ok bool) {
 	return formatNetworks(allowed), len(allowed) > 0
 }
 
-// networks parses an IP list. The result complete is false if an entry is left out.
+// networks parses an IP list. It skips invalid entries and reports whether all entries were
+// valid.
 func (c *conversion) networks(s *section, key string) (list []netip.Prefix, complete bool) {
 	complete = true
 	for i, pattern := range splitList(s.use(key)) {

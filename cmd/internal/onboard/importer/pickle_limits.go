@@ -17,7 +17,7 @@ const (
 var (
 	// The index is the size of the argument in bytes.
 	fixedOpcodes = []string{1: "Khq\x80\x82", 2: "M\x83", 4: "Jjr\x84", 8: "G"}
-	// The index is the size of the length that precedes the argument.
+	// The argument starts with a length field. The index is the size of that field in bytes.
 	countedOpcodes = []string{1: "UC\x8a\x8c", 4: "TXB\x8b", 8: "\x8d\x8e\x95\x96"}
 	// The index is the number of lines in the argument.
 	lineOpcodes = []string{1: "FILPSVgp", 2: "ci"}
@@ -55,7 +55,8 @@ func skipArgument(opcode byte, rest []byte) []byte {
 	return rest[size:]
 }
 
-// tableIndex returns 0 if the table does not list the opcode.
+// tableIndex returns the index of the table entry that contains the opcode, or 0 if there is
+// none.
 func tableIndex(table []string, opcode byte) int {
 	for i, opcodes := range table {
 		if strings.IndexByte(opcodes, opcode) >= 0 {

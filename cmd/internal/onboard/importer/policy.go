@@ -34,8 +34,8 @@ func (r *route) valid() bool {
 	return err == nil
 }
 
-// fault explains why a policy cannot hold the account, or returns "". It ignores the password hash
-// and the routes, because they are added later.
+// fault returns the reason why the account is invalid, or "" if it is valid. It ignores the
+// password hash and the routes, because they are added later.
 func (a *account) fault() string {
 	_, err := policy{Accounts: []*account{a}}.encode()
 	faults, _ := errors.AsType[configs.Faults](err)
@@ -47,8 +47,8 @@ func (a *account) fault() string {
 	return ""
 }
 
-// document returns the policy. Its opening comment repeats the notes about wider access, so that a
-// reviewer of the file sees them.
+// document returns the policy as YAML. A comment at the top warns reviewers of each case in
+// which the policy allows more than the old gateway.
 func (c *conversion) document() ([]byte, error) {
 	body, err := policy{c.accounts, c.routes}.encode()
 	if err != nil {

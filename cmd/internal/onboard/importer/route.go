@@ -93,7 +93,8 @@ func (c *conversion) routeName(id string) string {
 	return name
 }
 
-// tuneRoute copies the optional settings. A value that the policy cannot hold is reported.
+// tuneRoute copies the optional settings to the route. It adds a note to the report for each
+// unsupported value.
 func (c *conversion) tuneRoute(r *route, keys routeKeys) {
 	s := r.source
 	apply := func(key string, ifInvalid Kind, change func(value string)) {
@@ -123,7 +124,8 @@ func (c *conversion) tuneRoute(r *route, keys routeKeys) {
 	})
 }
 
-// number parses a limit. It returns -1, which no limit accepts, for an invalid value.
+// number parses a numeric limit. For an invalid value it returns -1, so that policy validation
+// fails later.
 func number(value string) float64 {
 	if n, err := strconv.ParseFloat(value, 64); err == nil && n >= 0 && n < 1<<31 {
 		return n
@@ -135,8 +137,8 @@ func (c *conversion) noteTransceiver(s *section) {
 	c.note(Action, s.at, "%s: the bridge binds as a transceiver; check that the message centre allows this", s.label())
 }
 
-// addFallbackRoute gives a route to Alibaba Cloud to the accounts without a route. In a policy, an
-// empty list of routes would allow all routes.
+// addFallbackRoute assigns an Alibaba Cloud route to each account that has no route. Leaving
+// the list empty would let the account use all routes.
 func (c *conversion) addFallbackRoute() {
 	needed := false
 	for _, a := range c.accounts {

@@ -7,7 +7,8 @@ import (
 	"strings"
 )
 
-// A section is a group of Kannel, or an object of Jasmin such as a user.
+// A section is a block of settings: a Kannel configuration group, or a Jasmin object such as a
+// user.
 type section struct {
 	kind     string // Kannel's group name, or jcli's command name
 	id       string // the uid, gid, cid, fid or order of a Jasmin object
@@ -17,7 +18,7 @@ type section struct {
 	parent   *section // for a login of opensmppbox, the group that names the logins file
 	shown    bool     // the section comes from the output of "-s" in jcli
 	imported bool     // the section became an account or a route
-	skipped  bool     // a note already covers the whole section
+	skipped  bool     // true if the report should not list the section's unused settings
 }
 
 type setting struct {
@@ -26,7 +27,7 @@ type setting struct {
 	used  bool
 }
 
-// keyShape matches the names that a note may print.
+// keyShape matches strings that look like setting names and are therefore safe to print.
 var keyShape = regexp.MustCompile(`^[A-Za-z][A-Za-z0-9_-]{0,47}$`)
 
 func newSection(kind string, at Position) *section {
@@ -72,7 +73,8 @@ func (s *section) position(key string) Position {
 	return s.at
 }
 
-// allows reports whether a switch is on. A missing switch is on, and an unreadable one is off.
+// allows reports whether a boolean setting is true. A missing setting counts as true, and an
+// invalid value counts as false.
 func (s *section) allows(key string) bool { return s.use(key) == "" || isTrue(s.use(key)) }
 
 func isTrue(value string) bool {
