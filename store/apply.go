@@ -94,9 +94,9 @@ func (s *Store) stage(entries []Entry, results []Result) error {
 	return nil
 }
 
-// Commit writes the staged changes to disk and makes them visible to readers. A crash before
-// its last write leaves the file unchanged, and Raft replays the entries. After that write,
-// replayed entries are skipped.
+// Commit writes the staged changes to disk atomically and makes them visible to readers. If the
+// process crashes before the commit completes, the stored state is unchanged and Raft replays
+// the entries. Stage skips any replayed entries that were already committed.
 func (s *Store) Commit() error {
 	s.turn.Lock()
 	defer s.turn.Unlock()

@@ -5,7 +5,7 @@ import (
 	"fmt"
 )
 
-// accept applies an Accept. It stores the encoded messages without decoding them.
+// accept applies an Accept command. It stores the messages in their encoded form.
 func (t *txn) accept(body []byte) (Result, error) {
 	r := readAccept(body)
 	if r.in.err != nil {
@@ -52,8 +52,8 @@ func (t *txn) accept(body []byte) (Result, error) {
 	return result, nil
 }
 
-// openSets returns one account name for each charge set. If the set contains a charge on
-// OpenKey(account), the name is that account. Otherwise the name is empty.
+// openSets finds the charge sets that count towards an account's limit on unfinished messages
+// (see OpenKey). For each set it returns the name of that account, or "" if there is none.
 func openSets(sets [][]Charge) []string {
 	accounts := make([]string, len(sets))
 	for i, set := range sets {
@@ -118,7 +118,8 @@ func (t *txn) number(s Shape) Number {
 	return Number(t.meta.nextNumber)
 }
 
-// spelt reports whether the number of an existing message or group is congruent to n modulo m.
+// spelt reports whether the message_id for number n is already in use. Two numbers have the
+// same message_id if they are equal modulo m.
 func (t *txn) spelt(n, m uint64) bool {
 	oldest := uint64(oldestNumber(t.bucket(bktStates).Cursor(), t.bucket(bktGroups).Cursor()))
 	for n > m && n-m >= oldest {
@@ -140,8 +141,9 @@ func sendDue(at int64, v *messageView) int64 {
 	return at
 }
 
-// known returns the stored result if the token was already applied. If the token is outdated,
-// it returns n items with AcceptTokenGone. For a new token it returns nil.
+// known detects a repeated Accept command by its token. If the command was already applied, it
+// returns the stored result. If the token is outdated, it returns n items with AcceptTokenGone.
+// For a new token it returns nil.
 func (t *txn) known(token *Token, n int) (Result, error) {
 	if v := t.get(bktTokens, tokenKey(token.Node, token.Incarnation, token.Seq)); v != nil {
 		r, err := decodeAcceptResult(v)
@@ -170,8 +172,9 @@ func (t *txn) lowest(token *Token) uint64 {
 	return binary.BigEndian.Uint64(v)
 }
 
-// remember stores the result of a token and deletes the results that its node no longer needs.
-// There are few to delete, because a node has at most two proposals in flight.
+// remember stores the result of an Accept command, so that a retry gets the same result. It
+// also deletes older results that the proposing node no longer needs. This is cheap, because a
+// node has at most two proposals in flight.
 func (t *txn) remember(token *Token, r *AcceptResult) {
 	lowest := min(token.Lowest, token.Seq)
 	if known := t.lowest(token); lowest > known {

@@ -11,9 +11,9 @@ type end struct {
 	ending Ending
 	err    string
 	code   string // the provider's code
-	doneAt int64  // time in the delivery report; 0 = now
+	doneAt int64  // time from the delivery report; 0 means now
 
-	attempt *attemptRecord // the attempt that the delivery report refers to; nil = the message's last attempt, if any
+	attempt *attemptRecord // the attempt that the delivery report refers to; nil means the last attempt
 
 	// The field "answers" is true if the message was certainly not sent. In that case a pending
 	// submit_sm_resp carries the error.
@@ -25,10 +25,10 @@ type end struct {
 	parts bool
 	one   Number
 
-	incomplete Number // the part that represents an incomplete long message in ReportFinals, or 0
+	incomplete Number // number of the part under which ReportFinals reports an incomplete long message, or 0
 }
 
-// fits reports whether the message flags request a receipt for ending e.
+// fits reports whether the message flags request a receipt for the final state e.
 func fits(flags uint32, e Ending) bool {
 	if e == EndDelivered {
 		return flags&flagSuccess != 0
@@ -77,7 +77,7 @@ func (t *txn) final(n Number, was *Status, e end) {
 	t.steps.ended(n, raw, &next, &e)
 	t.finalReporter.add(n, raw, &next, &e)
 	if single && v.digest != nil && (next.Refused || e.failed()) {
-		t.forget(n, &v, was.AcceptedAt) // not delivered, so the client may submit it again
+		t.forget(n, &v, was.AcceptedAt) // The message was not delivered, so a resubmission must not count as a duplicate.
 	}
 	if erase := v.flags&hasTexts != 0 && v.flags&flagKeepText == 0; erase || e.code != "" {
 		kept, err := finished(t.arena.empty(len(raw)+2+len(e.code)), raw, &v, erase, e.code)
@@ -125,7 +125,8 @@ func (t *txn) queueReceipt(n Number, raw []byte, s *Status, code string) (seq ui
 	return r.Seq
 }
 
-// attemptDone updates the BizID index and the day counts for a message that has become final.
+// attemptDone updates the BizID index and the daily statistics after a message has reached its
+// final state.
 func (t *txn) attemptDone(was *Status, e *end) {
 	last := e.attempt
 	if last == nil || last.id != was.Attempt {
@@ -148,7 +149,7 @@ func (t *txn) bizDone(id AttemptID) {
 	}
 }
 
-// attemptHead reads the record of an attempt without its members.
+// attemptHead reads the record of a send attempt, but not its list of messages.
 func (t *txn) attemptHead(id AttemptID) attemptRecord {
 	var a attemptRecord
 	c := codec{in: decoder{b: t.get(bktAttempts, key8(uint64(id)))}}
@@ -277,9 +278,9 @@ func (t *txn) close(c *Close) *CloseResult {
 			continue
 		}
 		if it.Ending == EndExpired && t.early(it.Number, &was) {
-			continue // the proposer's clock has jumped, so the message keeps waiting
+			continue // The message has not expired. The proposing node's clock must have jumped.
 		}
-		e := end{ending: it.Ending, err: it.Err, answers: was.Action.Sends()} // only a message that waits for sending is certainly unsent
+		e := end{ending: it.Ending, err: it.Err, answers: was.Action.Sends()} // If the message is still queued for sending, it was certainly not sent.
 		if it.Ending == EndDeleted && was.Partner != 0 && was.Partner < it.Number {
 			e.code = CodeNotNeeded
 		}
@@ -294,8 +295,8 @@ func (t *txn) close(c *Close) *CloseResult {
 	return r
 }
 
-// closes reports whether a Close with ending e may end a message. A message that may have been
-// sent can only be closed as unknown or undeliverable.
+// closes reports whether a Close command is allowed to give a message the final state e. If the
+// message was possibly sent, only EndUnknown and EndUndeliverable are allowed.
 func closes(e Ending, s *Status) bool {
 	switch {
 	case s.Action.Sends() || s.Action == ActionParts:

@@ -29,9 +29,9 @@ var (
 
 // Options configures Open.
 type Options struct {
-	// ClusterID is the cluster id used in OutIds until Genesis replaces it. It has 1 to 8
-	// lower-case letters and digits. It only applies when the file is created. If it is empty,
-	// no attempt begins before Genesis.
+	// ClusterID is the initial cluster id, which is part of the OutId of each API call. It has
+	// 1 to 8 lower-case letters and digits, and is used only when the file is created. The
+	// Genesis command replaces it. If it is empty, no message is sent before that command.
 	ClusterID string
 
 	// NoSync skips the fsync of each commit. Use it only in tests and benchmarks, because a
@@ -90,7 +90,7 @@ type Store struct {
 type file struct {
 	pageSize int
 	db       *bolt.DB
-	readers  sync.WaitGroup // incremented under Store.mu, and only while the file is current
+	readers  sync.WaitGroup // active readers; call Add only on Store.file, with Store.mu held
 }
 
 // close waits for the readers, then closes the file.

@@ -6,10 +6,12 @@ import (
 	bolt "go.etcd.io/bbolt"
 )
 
-// ReadAccepted examines up to limit messages whose numbers are greater than "after", in order.
-// It returns the messages of the wanted accounts, and the last number that it examined. A long
-// message appears once, after its parts are joined. A second SMS is omitted, because no client
-// submitted it.
+// ReadAccepted scans the stored messages in order, starting after the given number. The limit
+// is the maximum number of messages to scan. It returns the messages of the wanted accounts and
+// the last number scanned.
+//
+// A long message is returned only after its parts are joined. Extra copies that the bridge
+// itself created for a second delivery are omitted.
 func ReadAccepted(s *Store, after Number, limit int, wants func(account []byte) bool) (items []DueItem, last Number, err error) {
 	last = after
 	err = s.read(func(tx *bolt.Tx) error {
@@ -31,7 +33,7 @@ func ReadAccepted(s *Store, after Number, limit int, wants func(account []byte) 
 	return items, last, err
 }
 
-// A PhoneResult is the final state of a message that had at least one attempt.
+// A PhoneResult is the final state of a message that the bridge tried to send.
 type PhoneResult struct {
 	Account, Phone string
 	Route          string // route of the last attempt
@@ -40,8 +42,9 @@ type PhoneResult struct {
 	AcceptedAt, At int64 // Unix ms
 }
 
-// A PhoneObserver receives results while commands are applied, on every node. After a crash, it
-// can receive results again. Its methods must not block or call the store.
+// A PhoneObserver receives the final states of messages. It is called on every node while
+// commands are applied. After a crash, it can receive the same result twice. Its methods must
+// not block or call the store.
 type PhoneObserver interface {
 	// Wants reports whether Observe needs the results of an account.
 	Wants(account []byte) bool
@@ -61,7 +64,7 @@ func (t *txn) observePhone(raw, account []byte, was *Status, e *end) {
 	if t.phoneObserver == nil || was.Attempt == 0 || !t.phoneObserver.Wants(account) {
 		return
 	}
-	if t.get(bktAttempts, key8(uint64(was.Attempt))) == nil { // attemptHead would fail the transaction
+	if t.get(bktAttempts, key8(uint64(was.Attempt))) == nil { // Without this record, attemptHead below would fail the transaction.
 		return
 	}
 	d := decoder{b: raw}

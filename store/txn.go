@@ -10,17 +10,17 @@ import (
 )
 
 // A machine is the in-memory state that Apply works on. It is guarded by Store.turn. Commit
-// writes its changes to the file, and Open rebuilds it. After a failed Stage, it may contain
-// changes that are not in the file. So no further entries are applied.
+// saves this state to the file, and Open rebuilds it. If Stage fails, this state can differ
+// from the file, so the store applies no further entries.
 type machine struct {
 	cluster  string
 	meta     meta
 	meters   map[string]*meter
-	phones   *multimap.Map[spent] // charges on phone numbers; the keys have no PhoneKeyPrefix
+	phones   *multimap.Map[spent] // rate limit usage of each phone number; the keys omit PhoneKeyPrefix
 	nodes    map[string]uint64    // current incarnation of each node
 	binds    map[string][]Bind    // each account's binds, sorted by sessionKey
 	sessions map[sessionKey]string
-	recent   *multimap.Map[recentMessage] // keyed by digestKey; only the newest value counts
+	recent   *multimap.Map[recentMessage] // recent messages for duplicate detection; only the newest value of each digestKey is used
 	heard    map[digest]heardMessage
 	days     map[dayKey]*dayCount
 	charges  []spent // scratch buffer for phone.charges
@@ -57,7 +57,7 @@ type txn struct {
 	finalReporter *finalReporter // nil if ReportFinals was not called
 	phoneObserver PhoneObserver  // nil if ObservePhones was not called
 
-	observed bool         // the observing node was the leader at this entry; see ObserveFinals
+	observed bool         // true if this node was the leader at the current entry; see ObserveFinals
 	finals   []FinalCount // counts to pass to the observer after the commit
 
 	steps *stepRecorder // nil if ReportSteps was not called
@@ -162,7 +162,8 @@ func (t *txn) move(n Number, was *Status, s Status) {
 	t.moveOf(n, account, was, s)
 }
 
-// moves reports whether a status change affects the due entry.
+// moves reports whether a status change affects the message's entry in bktDue, the index of
+// scheduled actions.
 func moves(was, s *Status) bool {
 	return was.Action != s.Action || was.DueAt != s.DueAt && s.Action != 0
 }
@@ -243,7 +244,7 @@ func (t *txn) counter(key string) counter {
 	return t.meter(key)
 }
 
-// A chargeSet is a set of charges with its counters.
+// A chargeSet holds the limits that a message counts against, and the counter of each limit.
 type chargeSet struct {
 	charges  []Charge
 	counters []counter

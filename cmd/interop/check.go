@@ -7,7 +7,7 @@ import (
 	"unicode/utf8"
 )
 
-// appendixB is the text of a receipt (SMPP 3.4, appendix B).
+// appendixB matches the text of a receipt (SMPP 3.4, appendix B).
 var appendixB = regexp.MustCompile(`^id:(\S+) sub:001 dlvrd:(\d{3}) submit date:\d{10} done date:\d{10} stat:(\S{7}) err:(\S{3}) text:`)
 
 // Field values in the receipt of a delivered message.

@@ -72,7 +72,7 @@ func TestRefusedIsRefused(t *testing.T) {
 func TestVerdict(t *testing.T) {
 	for r, ok := range map[report]bool{{}: false, {passed: 1}: true, {passed: 9, failed: 1}: false} {
 		if err := r.verdict(); (err == nil) != ok {
-			t.Errorf("%+v: %v", r, err)
+			t.Errorf("verdict() of %+v = %v, expected success: %t", r, err, ok)
 		}
 	}
 }

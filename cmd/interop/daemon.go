@@ -29,7 +29,7 @@ type daemon struct {
 	cmd    *exec.Cmd
 	log    string // path of the log file
 	smpp   string // its SMPP address
-	ledger string // URL of the simulator's ledger
+	ledger string // URL of the simulator's list of sent messages
 }
 
 // startDaemon starts the daemon on free ports and reads the addresses from its output.
@@ -66,7 +66,7 @@ func startDaemon(ctx context.Context, path, dir string) (*daemon, error) {
 		_ = d.stop()
 		return nil, errors.New("the daemon did not say where it listens; see its log (--keep)")
 	}
-	go func() { _, _ = io.Copy(io.Discard, out) }() // ends with the daemon
+	go func() { _, _ = io.Copy(io.Discard, out) }() // This goroutine ends when the daemon exits.
 	return d, nil
 }
 

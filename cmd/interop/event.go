@@ -5,7 +5,8 @@ import (
 	"sync"
 )
 
-// The kinds of event. Each comment lists the fields that are set.
+// These are the kinds of event. Each comment names the received PDU, followed by the event
+// fields that are set.
 const (
 	eventBind        = "bind"         // a bind_resp: Status
 	eventRefusedBind = "refused_bind" // the answer to a wrong password: Status

@@ -14,7 +14,7 @@ import (
 	"github.com/fiorix/go-smpp/smpp/pdu/pdutlv"
 )
 
-// fiorix is fiorix's go-smpp as an ESME.
+// fiorix is a test client that uses the library fiorix/go-smpp.
 type fiorix struct {
 	job    job
 	events *tracker
@@ -108,7 +108,7 @@ func (f *fiorix) submit(tx submitter, m message) error {
 	switch m.Form {
 	case "parts":
 		return f.submitParts(tx, m.Name, sm)
-	case "payload": // The empty short_message sets data_coding.
+	case "payload": // The library takes data_coding from sm.Text, so set an empty UCS-2 text.
 		sm.TLVFields = pdutlv.Fields{pdutlv.TagMessagePayload: sm.Text.Encode()}
 		sm.Text = pdutext.UCS2("")
 	}

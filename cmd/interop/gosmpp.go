@@ -11,8 +11,8 @@ import (
 	"github.com/linxGnu/gosmpp/pdu"
 )
 
-// linx is linxGnu's gosmpp as an ESME. The library gives all parts of a message the same
-// sequence_number, so linx sends one message at a time.
+// linx is a test client that uses the library linxGnu/gosmpp. The library gives all parts of a
+// message the same sequence_number, so this client sends one message at a time.
 type linx struct {
 	job    job
 	events *tracker

@@ -31,7 +31,7 @@ func startServer(ctx context.Context, cmd *exec.Cmd, port int) (*server, error) 
 	if err := s.cmd.Start(); err != nil {
 		return nil, err
 	}
-	go func() { // ends with the program
+	go func() { // This goroutine ends when the program exits.
 		defer close(s.ended)
 		s.err = s.cmd.Wait()
 	}()

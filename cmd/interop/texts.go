@@ -5,8 +5,8 @@ import (
 	"strings"
 )
 
-// A message is one text to one phone number. Each message has its own number, which identifies
-// it in the simulator's ledger.
+// A message is one test SMS. Each message uses a different phone number, so it can be found in
+// the simulator's list of sent messages.
 type message struct {
 	Name   string `json:"name"`
 	To     string `json:"to"`

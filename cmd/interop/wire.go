@@ -104,7 +104,7 @@ func (w *wire) add(packet *node, port string) {
 	frame := w.complain(packet, limit)
 	count := w.octets[to]
 	if n := at("tcp.len"); n > 0 {
-		count.tcp = max(count.tcp, at("tcp.seq")+n-1) // tcp.seq starts at 1; a retransmission adds nothing
+		count.tcp = max(count.tcp, at("tcp.seq")+n-1) // tcp.seq starts at 1. Using the maximum avoids counting retransmissions.
 	}
 	for _, s := range smpp {
 		p := wirePDU{frame: frame, stream: to.stream, ours: to.ours, fields: map[string]node{}}

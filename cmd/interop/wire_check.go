@@ -83,7 +83,7 @@ func (w *wire) checkMessages(records []record) error {
 	}
 	for _, rec := range records {
 		for _, m := range rec.messages {
-			if m.status != statusOK { // All refused messages have the same address.
+			if m.status != statusOK { // Refused messages share one address, so they cannot be told apart.
 				continue
 			}
 			if err := checkForm(m, to[m.To]); err != nil {
@@ -127,7 +127,7 @@ func checkForm(m message, got []*wirePDU) error {
 // error.
 func (w *wire) checkReceipts() error {
 	type request struct{ stream, seq int64 }
-	asked := map[request][]bool{} // a queue, because gosmpp reuses sequence numbers
+	asked := map[request][]bool{} // whether each pending request wants a receipt; gosmpp can have several with one sequence number
 	waiting := map[string]bool{}
 	version := map[int64]int64{} // interface_version by connection
 	for i := range w.pdus {

@@ -14,15 +14,15 @@ import (
 )
 
 const (
-	maxContent = 500 // characters in a template
-	oneSMS     = 70  // characters that are billed as one SMS
+	maxContent = 500 // maximum number of characters in a template
+	oneSMS     = 70  // maximum number of characters that are billed as one SMS
 	fewValues  = 3   // a variable with at most this many values could be fixed text
-	manyTexts  = 8   // fewer texts say nothing about the number of values
+	manyTexts  = 8   // minimum number of texts before the fewValues warning applies
 )
 
 // A Finding is one problem of a draft.
 type Finding struct {
-	Error bool   // the draft must not be filed; false means a warning
+	Error bool   // true if the problem prevents submission; false for a warning
 	Text  string // description without a subject, such as "has a link"
 }
 
@@ -106,7 +106,8 @@ func Draft(d *drafts.Draft) (fs Findings) {
 var plainQuotes = strings.NewReplacer("“", `"`, "”", `"`, "‘", "'", "’", "'")
 
 func (fs *Findings) wording(d *drafts.Draft) {
-	// Lint reports typographic quotes as a typing mistake. In a draft they come from real texts.
+	// Lint would report curly quotes as a typing mistake. A draft copies them from real texts,
+	// so replace them before the check.
 	plain := *d
 	plain.Text = plainQuotes.Replace(d.Text)
 	set, err := compile(&plain)

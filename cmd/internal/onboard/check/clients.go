@@ -10,7 +10,7 @@ import (
 	"smppbridge/cmd/internal/onboard/drafts"
 )
 
-// A set with a single draft uses this code and this default signature.
+// These dummy values are used to compile a single draft into a template.Set.
 const (
 	onlyCode    = "draft"
 	defaultSign = "签名"
@@ -28,7 +28,7 @@ func compile(d *drafts.Draft) (*template.Set, error) {
 	return set, nil
 }
 
-// Clients checks that the texts of the clients can be sent with the template that is filed.
+// Clients checks that the submitted template can carry the texts that the SMPP clients send.
 func Clients(d *drafts.Draft) (fs Findings) {
 	if (d.State == drafts.InAudit || d.State == drafts.Approved) && cmp.Or(d.FiledText, d.Text) != d.Text {
 		fs.fail("was edited after filing: copy filed_text back to text, and add a new draft for the new wording")

@@ -17,7 +17,7 @@ func Report(out io.Writer, path string, c *drafts.Content, approved func(signatu
 	if approved == nil {
 		approved = func(name string) bool {
 			s := c.Signature(name)
-			return s == nil || s.State == drafts.Unfiled || s.State == drafts.Approved // It may exist already.
+			return s == nil || s.State == drafts.Unfiled || s.State == drafts.Approved // A signature that we never submitted may already exist in the account.
 		}
 	}
 	var b strings.Builder

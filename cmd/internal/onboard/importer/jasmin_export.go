@@ -17,7 +17,8 @@ var exportKinds = map[string]string{
 	"mtroute": "mtrouter", "moroute": "morouter",
 }
 
-// maxExportDepth limits the nesting of keys, and so ends loops of YAML aliases.
+// maxExportDepth is the maximum nesting depth of keys. It prevents endless recursion through
+// YAML aliases.
 const maxExportDepth = 5
 
 // readExport reads JSON or YAML with lists of objects that have jcli's keys.
@@ -87,7 +88,8 @@ func (c *conversion) addExported(s *section) {
 	c.mergeObject(s)
 }
 
-// flatten stores nested keys as jcli writes them, separated by spaces.
+// flatten stores nested YAML values as flat settings. It joins the keys with spaces, like
+// Jasmin's console jcli.
 func (s *section) flatten(key string, node *yaml.Node, depth int) {
 	at := Position{s.at.File, node.Line}
 	if node.Alias != nil {
@@ -106,7 +108,7 @@ func (s *section) flatten(key string, node *yaml.Node, depth int) {
 			if item.Kind == yaml.ScalarNode {
 				items = append(items, item.Value)
 			} else {
-				items = append(items, "?") // an unreadable filter or network must not count as absent
+				items = append(items, "?") // Keep a placeholder, because dropping a filter or network could allow more access.
 			}
 		}
 		s.set(key, strings.Join(items, ";"), at)
