@@ -14,23 +14,25 @@ import (
 )
 
 const (
-	// space is the registry space of the lists. A key is the account, a NUL and the phone number.
+	// space is the registry namespace that holds the lists. Each key consists of the account, a
+	// NUL byte and the phone number.
 	space = "dead"
 
-	// SpaceForgotten is the registry space of the phone numbers passed to "smppctl forget".
+	// SpaceForgotten is the registry namespace that holds the phone numbers passed to "smppctl
+	// forget".
 	SpaceForgotten = "forgotten"
 
 	dayMillis      = 24 * 3600 * 1000
 	failuresNeeded = 3
 	refusedFor     = 30 * dayMillis
-	failureKeptFor = 100 * dayMillis // long enough for three monthly bills
+	failureKeptFor = 100 * dayMillis // long enough to collect three failures at one message per month
 	pageSize       = 1000            // records per read and per command
 )
 
 func key(account, phone string) string { return account + "\x00" + phone }
 
-// The type failures is the value of a record. It holds the times of up to three failures, oldest
-// first. Each time is in Unix ms and has 8 bytes.
+// A failures value is the stored record of one phone number. It holds the times of up to three
+// failed deliveries, oldest first. Each time is an 8-byte count of Unix milliseconds.
 type failures []byte
 
 func (f failures) count() int     { return len(f) / 8 }
@@ -41,7 +43,8 @@ func (f failures) refused(now int64) bool {
 	return f.count() >= failuresNeeded && now < f.last()+refusedFor
 }
 
-// unexpired returns the failures that still count. All failures expire when a refusal ends.
+// unexpired returns the failures that have not expired. After three failures, a phone number is
+// refused for 30 days. At the end of that time, all its failures expire together.
 func (f failures) unexpired(now int64) failures {
 	if f.refused(now) {
 		return f
@@ -55,7 +58,8 @@ func (f failures) unexpired(now int64) failures {
 	return f
 }
 
-// add returns f with one more failure. Only one failure per day (UTC+8) counts.
+// add returns f with one more failure. At most one failure is recorded per calendar day in
+// UTC+8.
 func (f failures) add(at int64) failures {
 	day := func(ms int64) int64 { return (ms + dayMillis/3) / dayMillis }
 	if f = f.unexpired(at); f.refused(at) || f.count() > 0 && day(at) <= day(f.last()) {
@@ -64,7 +68,7 @@ func (f failures) add(at int64) failures {
 	return binary.BigEndian.AppendUint64(f[:len(f):len(f)], uint64(at))
 }
 
-// Refused reports whether a phone number is on an account's list. It reads only memory.
+// Refused reports whether a phone number is on an account's list. It does not access the disk.
 func Refused(s *store.Store, account, phone string, now time.Time) bool {
 	r, _ := s.Record(space, key(account, phone))
 	return failures(r.Value).refused(now.UnixMilli())
@@ -107,8 +111,8 @@ func Removal(account, phone string) store.PutItem {
 	return store.PutItem{Space: space, Key: key(account, phone)}
 }
 
-// Removals returns a Removal for each account that has records, even if the account is no
-// longer in the policy.
+// Removals returns the changes that delete a phone number from the lists of all accounts. This
+// includes accounts that are no longer in the policy.
 func Removals(s *store.Store, phone string) (items []store.PutItem, err error) {
 	for after := ""; ; {
 		records, err := s.Records(space, after, 1)

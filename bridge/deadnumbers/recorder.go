@@ -15,16 +15,17 @@ import (
 )
 
 const (
-	errNoSuchNumber = "102" // the err field of the receipt
+	errNoSuchNumber = "102" // value of the receipt's err field if the phone number does not exist
 
 	maxPerAccount = 100_000   // maximum number of records of one account
 	maxRecords    = 1_000_000 // maximum number of records of all accounts
 	maxQueued     = 100_000   // maximum length of Recorder.newer
-	replayMillis  = 60_000    // a new leader processes the results of this period again
+	replayMillis  = 60_000    // A new leader processes the results of the last minute again.
 )
 
-// A Recorder updates the lists. Only the leader writes. Every node queues the latest results, so
-// that a new leader can write the changes that the old leader has missed.
+// A Recorder updates each account's list of nonexistent phone numbers. Only the leader writes
+// to the lists. However, every node queues the latest delivery results, so that a new leader
+// can write the changes that the old leader missed.
 type Recorder struct {
 	node     *state.Node
 	settings atomic.Pointer[settings]
@@ -37,7 +38,7 @@ type Recorder struct {
 
 type settings struct {
 	accounts map[string]bool // accounts that have "dead_numbers: refuse"
-	routes   map[string]bool // routes on which errNoSuchNumber has a known meaning
+	routes   map[string]bool // routes on which errNoSuchNumber really means "no such number"
 }
 
 // NewRecorder returns a Recorder that observes the node's store.
@@ -56,7 +57,7 @@ func (r *Recorder) UsePolicy(p *configs.Policy) {
 			s.accounts[a.SystemID] = true
 		}
 	}
-	for i := range p.Routes { // Each message centre defines its own error codes.
+	for i := range p.Routes { // SMPP routes are excluded, because each SMSC defines its own error codes.
 		s.routes[p.Routes[i].Name] = p.Routes[i].Kind != configs.KindSMPP
 	}
 	r.settings.Store(s)
@@ -107,7 +108,8 @@ func (r *Recorder) Lead(ctx context.Context) error {
 	})
 }
 
-// changes converts results to changes of the registry.
+// changes converts delivery results to store writes. A failure is added to the record of its
+// phone number. A successful delivery deletes that record.
 func (r *Recorder) changes(results []store.PhoneResult) (items []store.PutItem) {
 	changed, stored := map[string]failures{}, r.node.Store.RecordCount(space)
 	for _, x := range results {
@@ -136,14 +138,15 @@ func (r *Recorder) changes(results []store.PhoneResult) (items []store.PutItem) 
 	return items
 }
 
-// forgotten reports whether a request to forget the phone number covers the given time.
+// forgotten reports whether "smppctl forget" was run for the phone number at or after the given
+// time.
 func (r *Recorder) forgotten(phone string, at int64) bool {
 	request, ok := r.node.Store.Record(SpaceForgotten, phone)
 	return ok && at <= request.At
 }
 
-// purge deletes the expired records and counts the others. It also deletes a record that was
-// written while its phone number was being forgotten.
+// purge deletes the expired records and counts the remaining records. It also deletes any
+// record that was written while "smppctl forget" was erasing its phone number.
 func (r *Recorder) purge(ctx context.Context) error {
 	r.counts = map[string]int{}
 	for after, now := "", r.node.Now().UnixMilli(); ctx.Err() == nil; {
@@ -168,7 +171,7 @@ func (r *Recorder) purge(ctx context.Context) error {
 	return ctx.Err()
 }
 
-// commit returns when the changes are visible in this node's store.
+// commit stores the changes and waits until they are visible in this node's store.
 func (r *Recorder) commit(ctx context.Context, items []store.PutItem) error {
 	if len(items) == 0 {
 		return nil

@@ -14,7 +14,7 @@ import (
 
 func TestFailuresByDay(t *testing.T) {
 	for _, tt := range []struct {
-		hours []int64 // times of the failures; a day in UTC+8 begins at hour 16
+		hours []int64 // failure times in hours since the Unix epoch; hour 16 is midnight in UTC+8
 		now   int64
 		want  bool
 	}{
@@ -31,7 +31,7 @@ func TestFailuresByDay(t *testing.T) {
 			f = f.add(h * 3600_000)
 		}
 		if got := f.refused(tt.now * 3600_000); got != tt.want {
-			t.Errorf("failures at hours %v: refused at hour %d = %v, want %v", tt.hours, tt.now, got, tt.want)
+			t.Errorf("after failures at hours %v: refused(hour %d) = %v, want %v", tt.hours, tt.now, got, tt.want)
 		}
 	}
 }
@@ -82,7 +82,7 @@ func TestListHasOnlyTheAccountsDeadNumbers(t *testing.T) {
 			got += x.Phone + " "
 		}
 		if got += "next=" + next; err != nil || got != want {
-			t.Errorf("page after %q = %q (%v), want %q", after, got, err, want)
+			t.Errorf("List with cursor %q = %q, error = %v; want %q", after, got, err, want)
 		}
 	}
 }

@@ -1,11 +1,12 @@
-// Package pumping detects SMS pumping, a fraud in which an attacker triggers messages to phone
-// numbers that earn the attacker money. README.md describes the rules.
+// Package pumping detects SMS pumping. In this fraud, an attacker triggers many messages to
+// certain phone numbers and receives part of the fees. README.md describes the rules.
 //
-// The leader reads accepted messages from the store, so the accept path does no counting. It
-// saves the counts and its read position in the registry. A new leader continues from there.
+// The leader counts accepted messages in the background by reading them from the store, so
+// counting does not slow down submits. The leader saves the counts and its read position in the
+// registry, the replicated key-value store. A new leader continues from the saved position.
 //
-//	detector.go  reads messages, pauses prefixes and saves the counts
-//	traffic.go   counts an account's messages by prefix, and keeps the baseline
+//	detector.go  reads messages, pauses phone number prefixes and saves the counts
+//	traffic.go   counts an account's messages by prefix, and learns the usual traffic (the baseline)
 //	limits.go    decides which prefixes have too much traffic
 package pumping
 
@@ -26,8 +27,8 @@ import (
 )
 
 const (
-	spaceTraffic  = "pumping"          // the registry space with one record per account
-	spacePosition = "pumping_position" // the registry space with the read position
+	spaceTraffic  = "pumping"          // registry namespace with one record per account
+	spacePosition = "pumping_position" // registry namespace for the read position
 	keyPosition   = "last"
 
 	checkEvery = 5 * time.Second
@@ -35,18 +36,18 @@ const (
 	readSize   = 1000 // messages per read transaction
 
 	maxSuspects = 100  // maximum number of reported prefixes per account
-	maxPauses   = 5000 // no pause is added if the cluster has this many, which leaves room for operators
+	maxPauses   = 5000 // The detector stops adding pauses at this total, so that operators can still add some.
 )
 
-// A Detector checks the traffic of the accounts that have the key "pumping".
+// A Detector checks the traffic of the accounts that enable "pumping" in the policy.
 type Detector struct {
 	node   *state.Node
 	policy *policy.Current
 	gauge  *prometheus.GaugeVec
 
 	// Only Lead uses these fields.
-	accounts map[string]*traffic // nil = not loaded
-	last     store.Number        // the read position
+	accounts map[string]*traffic // nil until the saved counts are loaded
+	last     store.Number        // the read position: the last message that was read
 	saved    time.Time
 	reported map[series]bool
 }
@@ -112,7 +113,7 @@ func (d *Detector) load() error {
 	records, err := d.node.Store.Records(spaceTraffic, "", math.MaxInt)
 	d.accounts, d.last = map[string]*traffic{}, d.node.Store.LastNumber()
 	for _, r := range records {
-		if t := new(traffic); json.Unmarshal(r.Value, t) == nil { // Otherwise the account starts without a baseline.
+		if t := new(traffic); json.Unmarshal(r.Value, t) == nil { // If the record is invalid, the account starts with empty counts.
 			d.accounts[r.Key] = t
 		}
 	}
@@ -123,8 +124,8 @@ func (d *Detector) load() error {
 	return err
 }
 
-// selectAccounts adds the accounts that have enabled detection, and deletes the counts of all
-// other accounts.
+// selectAccounts starts tracking the accounts that have detection enabled. It deletes the
+// counts of all other accounts.
 func (d *Detector) selectAccounts(ctx context.Context, p *policy.Policy) error {
 	enabled := func(a *policy.Account) bool {
 		return a != nil && (a.Pumping == configs.PumpingAlert || a.Pumping == configs.PumpingPause)
@@ -166,8 +167,9 @@ func (d *Detector) read(ctx context.Context, p *policy.Policy) error {
 	return ctx.Err()
 }
 
-// check handles an account's resumed and suspected prefixes. It adds the paused and suspected
-// prefixes to the map.
+// check looks for prefixes to which an account sends too many messages, and pauses them if the
+// policy says so. It also notices when an operator has resumed a prefix. It adds all paused and
+// suspected prefixes to the map "found".
 func (d *Detector) check(ctx context.Context, a *policy.Account, t *traffic, found map[series]bool) error {
 	pauses, err := d.policy.LoadPauses()
 	if err != nil {
@@ -200,7 +202,7 @@ func (d *Detector) check(ctx context.Context, a *policy.Account, t *traffic, fou
 		if err != nil {
 			return err
 		}
-		item.Absent = true // An operator's pause of the same prefix stays unchanged.
+		item.Absent = true // Do not overwrite a pause that an operator has set for this prefix.
 		items = append(items, item)
 		t.pause(s.prefix)
 	}
@@ -210,8 +212,9 @@ func (d *Detector) check(ctx context.Context, a *policy.Account, t *traffic, fou
 	return d.save(ctx, a.SystemID, t, items)
 }
 
-// save commits an account's counts and its new pauses in one command. So if the counts mark a
-// prefix as paused and the pause is missing, an operator has resumed the prefix.
+// save commits an account's counts and its new pauses in one command. The flag prefix.Paused is
+// therefore never stored without its pause. If the pause is missing later, an operator must
+// have removed it.
 func (d *Detector) save(ctx context.Context, account string, t *traffic, pauses []store.PutItem) error {
 	value, err := t.encode()
 	if err != nil {
@@ -226,8 +229,9 @@ func (d *Detector) save(ctx context.Context, account string, t *traffic, pauses 
 	return d.node.CatchUp(ctx)
 }
 
-// saveAll saves all changed counts and then the read position. After a crash between the two,
-// traffic.Last prevents messages from being counted twice.
+// saveAll first saves all changed counts and then saves the read position. If the node crashes
+// between these steps, some messages are read again. The field traffic.Last prevents them from
+// being counted twice.
 func (d *Detector) saveAll(ctx context.Context) error {
 	for id, t := range d.accounts {
 		if t.unsaved {
@@ -241,7 +245,7 @@ func (d *Detector) saveAll(ctx context.Context) error {
 	return err
 }
 
-// report replaces the series of the gauge.
+// report sets the gauge to 1 for the given prefixes and deletes all its other series.
 func (d *Detector) report(found map[series]bool) {
 	for s := range found {
 		d.gauge.WithLabelValues(s.account, "+"+s.digits).Set(1)

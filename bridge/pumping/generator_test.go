@@ -8,13 +8,13 @@ import (
 	"strings"
 )
 
-// A simulation generates the traffic of one made-up account, minute by minute.
+// A simulation generates the traffic of one fictional account, minute by minute.
 type simulation struct {
 	*rand.Rand
 	traffic   *traffic
-	daily     float64 // messages on an ordinary day
-	abroad    float64 // share of the messages that go to usualCountries
-	blocks    int     // number of mainland blocks that have customers
+	daily     float64 // number of messages on a normal day
+	abroad    float64 // fraction of the messages that go to usualCountries
+	blocks    int     // number of blocks (10,000 mainland phone numbers each) that contain customers
 	dayFactor float64
 
 	attackSent int
@@ -38,7 +38,7 @@ func (s *simulation) repeat(mean float64, f func()) {
 
 func block(i int) string { return strconv.Itoa(861300000 + i) }
 
-// number fills a prefix with random digits.
+// number returns a random phone number that starts with the prefix.
 func (s *simulation) number(prefix string) string {
 	length := 11
 	if strings.HasPrefix(prefix, "86") {
@@ -53,7 +53,8 @@ func (s *simulation) skewed(n int) int { return int(float64(n) * s.Float64() * s
 func (s *simulation) toMainland() { s.traffic.add(block(s.skewed(s.blocks)) + "0000") }
 func (s *simulation) toAbroad()   { s.traffic.add(s.number(usualCountries[s.IntN(len(usualCountries))])) }
 
-// ordinary starts the next minute and sends a multiple of its usual traffic.
+// ordinary advances the time by one minute. It sends the usual traffic for that minute,
+// multiplied by the factor.
 func (s *simulation) ordinary(factor float64) {
 	s.traffic.advance(s.traffic.Minute + 1)
 	minute := s.traffic.Minute % dayMinutes
@@ -65,14 +66,15 @@ func (s *simulation) ordinary(factor float64) {
 	s.repeat(mean*s.abroad, s.toAbroad)
 }
 
-// A scene is an attack or an ordinary peak.
+// A scene is a test scenario: either an attack or a legitimate traffic peak.
 type scene struct {
 	minutes int
 	targets []string // the attacked prefixes
 	step    func(minute int)
 }
 
-// attack sends messages at a rate per minute and target. The factor multiplies the usual traffic.
+// attack returns a scenario in which each target prefix gets "rate" messages per minute. The
+// usual traffic continues and is multiplied by the factor.
 func (s *simulation) attack(minutes int, rate, factor float64, targets ...string) scene {
 	return scene{minutes, targets, func(int) {
 		s.ordinary(factor)
@@ -91,7 +93,8 @@ func (s *simulation) isPaused(digits string) bool {
 	return slices.ContainsFunc(s.paused, func(p string) bool { return strings.HasPrefix(digits, p) })
 }
 
-// peak multiplies the usual traffic by a factor, and spreads extra calls of send over the minutes.
+// peak returns a scenario without an attack. The usual traffic is multiplied by the factor. In
+// addition, the send function is called about "extra" times during the scenario.
 func (s *simulation) peak(minutes int, factor, extra float64, send func()) scene {
 	return scene{minutes: minutes, step: func(int) { s.ordinary(factor); s.repeat(extra/float64(minutes), send) }}
 }
@@ -102,7 +105,8 @@ func (s *simulation) anyTarget() string {
 	return []string{s.anyBlock(), s.newCountry(), usualCountries[s.IntN(len(usualCountries))]}[s.IntN(3)]
 }
 
-// The detector is known to make errors in the scenes that are marked as hard.
+// scenes lists the test scenarios. The field "hard" marks scenarios in which the detector is
+// known to miss attacks or to raise false alarms.
 var scenes = []struct {
 	name string
 	hard bool
@@ -130,7 +134,7 @@ var scenes = []struct {
 	{"New Year", false, func(s *simulation) scene {
 		return s.peak(60, s.between(10, 40), s.daily*s.abroad*s.between(0.2, 1), s.toAbroad)
 	}},
-	{"monthly bills", false, func(s *simulation) scene { // The list is sorted by phone number.
+	{"monthly bills", false, func(s *simulation) scene { // The bills are sent in the order of the phone numbers.
 		total, sent := s.daily*s.between(1, 5), 0.0
 		return s.peak(int(s.between(10, 120)), 1, total, func() {
 			sent++

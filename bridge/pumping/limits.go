@@ -8,21 +8,25 @@ import (
 	"strings"
 )
 
-// README.md explains these constants. Measure the error rates again after changing one.
+// README.md explains these constants. After changing one, measure the error rates again with
+// TestErrorRates.
+//
+// A block is a range of 10,000 phone numbers. The baseline is an account's usual traffic. An
+// account is "learning" until it has a baseline.
 const (
-	shortMargin = 100 // messages that every prefix may get in the short window
-	longMargin  = 200 // the same for the long window
-	peakFactor  = 3   // allowed multiple of the baseline
+	shortMargin = 100 // number of messages per prefix that is always allowed in 15 minutes
+	longMargin  = 200 // number of messages per prefix that is always allowed in 6 hours
+	peakFactor  = 3   // Traffic may reach this multiple of the baseline.
 
-	peerRank      = 12 // a block is compared with the block that has this rank by traffic
+	peerRank      = 12 // Each block is compared with the account's 12th busiest block.
 	peerFactor    = 5
-	activeMinutes = 3 // a sorted list passes through a block in fewer minutes than this
+	activeMinutes = 3 // Shorter bursts to a block are ignored, because sorted mailing lists cause them.
 
 	learningDays   = 3
-	learningFactor = 5    // multiplies the margins of an account without a baseline
-	learningShare  = 0.25 // such an account may also send this share of its main traffic to any country
+	learningFactor = 5    // The margins of a learning account are multiplied by this factor.
+	learningShare  = 0.25 // extra margin per country while learning, as a fraction of the main country's traffic
 
-	trustMinutes = dayMinutes // a resumed prefix is not checked for this time
+	trustMinutes = dayMinutes // time during which a resumed prefix is not checked
 )
 
 // A suspect is a prefix whose traffic exceeds its limit.
@@ -31,15 +35,16 @@ type suspect struct {
 	reason string
 }
 
-// A comparison holds the values that all limits of an account depend on.
+// A comparison holds the reference values from which an account's limits are computed.
 type comparison struct {
 	main     *prefix // the country with the most traffic in the baseline
-	peer     level   // the level of the block at peerRank
-	learning bool    // the account has no baseline yet
+	peer     level   // traffic level of the block whose rank is peerRank
+	learning bool    // true if the account has no baseline yet
 }
 
-// suspects returns the prefixes that exceed their limits. The home country and the main country
-// are never returned as a whole. Neither is a country whose excess comes from suspected blocks.
+// suspects returns the prefixes that exceed their limits. In the account's home country and in
+// its main (busiest) country, only single blocks can be suspects. For any other country, the
+// traffic of its suspected blocks is subtracted before the country is checked.
 func (t *traffic) suspects(home string) (list []suspect) {
 	var busy []*prefix
 	for _, p := range t.Prefixes {
@@ -90,7 +95,7 @@ func (t *traffic) compare(home string) comparison {
 	return c
 }
 
-// limit returns the highest level that is ordinary for a prefix.
+// limit returns the highest traffic level that is still considered normal for a prefix.
 func (c *comparison) limit(p *prefix, window int) float32 {
 	margin, others := level{shortMargin, longMargin}[window], c.main.Level[window]
 	if strings.HasPrefix(p.Digits, c.main.Digits) {
@@ -104,7 +109,8 @@ func (c *comparison) limit(p *prefix, window int) float32 {
 	} else if c.learning {
 		margin += learningShare * others
 	}
-	// If the account's other traffic has grown, for example in a sale, the prefix may grow too.
+	// If the account's other traffic has grown, for example during a sales campaign, the limit
+	// of this prefix grows too.
 	ordinary, _ := c.main.peaks(window)
 	lowest, highest := p.peaks(window)
 	return margin + peakFactor*max(highest, lowest*others/cmp.Or(ordinary, 1))
@@ -125,8 +131,9 @@ func (t *traffic) pause(p *prefix) {
 	p.Paused = true
 }
 
-// resume suspends the checks of a prefix. It also suspends those of its country, if the prefix's
-// traffic could get that country paused.
+// resume marks a prefix as no longer paused and exempts it from checks for a day. The resumed
+// traffic could cause a pause of the whole country, so the country is exempted too. This is
+// unnecessary for the home country and the main country, which are never paused.
 func (t *traffic) resume(p *prefix, home string) {
 	p.Paused, p.TrustedUntil = false, t.Minute+trustMinutes
 	if country := t.prefix(countryOf(p.Digits)); country.Digits != home && country != t.compare(home).main {

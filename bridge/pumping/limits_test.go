@@ -13,10 +13,11 @@ import (
 
 var (
 	firstSeed = flag.Uint64("first-seed", 1, "first seed of TestErrorRates")
-	seeds     = flag.Uint64("seeds", 1, "number of accounts in TestErrorRates; with more than one, it only reports")
+	seeds     = flag.Uint64("seeds", 1, "number of simulated accounts in TestErrorRates; if above 1, the error rates are logged but not checked")
 )
 
-// newSimulation returns an account that has had ordinary traffic for some days.
+// newSimulation returns a simulated account that has sent normal traffic for the given number
+// of days.
 func newSimulation(seed uint64, days int) *simulation {
 	s := &simulation{Rand: rand.New(rand.NewPCG(seed, 0)), traffic: &traffic{Minute: 29_000_000}, dayFactor: 1}
 	s.daily, s.abroad, s.blocks = s.between(500, 50_000), s.between(0.002, 0.2), int(s.between(200, 200_000))
@@ -26,7 +27,8 @@ func newSimulation(seed uint64, days int) *simulation {
 	return s
 }
 
-// restarted returns a copy that has only the saved counts.
+// restarted simulates a restart. It returns a copy of s whose counts have been saved and loaded
+// again.
 func (s *simulation) restarted(t *testing.T) *simulation {
 	next := *s
 	next.traffic = new(traffic)
@@ -37,8 +39,9 @@ func (s *simulation) restarted(t *testing.T) *simulation {
 	return &next
 }
 
-// play returns the minutes until all targets were paused, or 0 if a target was missed. It also
-// reports whether a prefix without an attack was paused.
+// play runs a scenario. It returns the number of minutes until all attacked prefixes were
+// paused, or 0 if the detector missed one. It also reports whether the detector paused a prefix
+// that was not attacked.
 func (s *simulation) play(sc scene) (minutes int, falseAlarm bool) {
 	for minute := range sc.minutes {
 		sc.step(minute)
@@ -75,7 +78,7 @@ func TestErrorRates(t *testing.T) {
 				missed++
 			}
 		}
-		t.Logf("%-24s missed: %d, false alarms: %d, median and maximum of minutes: %v, of messages: %v",
+		t.Logf("%-24s missed attacks: %d, false alarms: %d, minutes until the pause [median max]: %v, attack messages sent [median max]: %v",
 			kind.name, missed, falseAlarms, medianAndMax(times), medianAndMax(sent))
 		if *seeds == 1 && !kind.hard && missed+falseAlarms > 0 {
 			t.Errorf("%s: missed attacks = %d, false alarms = %d; want 0 and 0", kind.name, missed, falseAlarms)
@@ -97,7 +100,7 @@ func TestResumedTrafficBecomesTheBaseline(t *testing.T) {
 			t.Helper()
 			s.paused = nil
 			if s.play(s.attack(minutes, rate, 1, target)); len(s.paused) > 0 != want {
-				t.Fatalf("traffic to +%s %s: paused prefixes = %v, want a pause: %v", target, when, s.paused, want)
+				t.Fatalf("traffic to +%s %s: paused prefixes = %v; pause expected = %v", target, when, s.paused, want)
 			}
 			for _, digits := range s.paused {
 				s.traffic.resume(s.traffic.prefix(digits), "86")
@@ -107,7 +110,7 @@ func TestResumedTrafficBecomesTheBaseline(t *testing.T) {
 		wantPause("for the first time", 60, 20, true)
 		s.traffic.advance(s.traffic.Minute + 3*dayMinutes)
 		wantPause("after three quiet days", 60, 20, true)
-		wantPause("right after the resume", 2*dayMinutes, 20, false)
+		wantPause("right after the prefix was resumed", 2*dayMinutes, 20, false)
 		s.traffic.advance(s.traffic.Minute + 31*dayMinutes)
 		wantPause("a month later", 60, 20, false)
 		s.traffic.advance(s.traffic.Minute + 50*dayMinutes)

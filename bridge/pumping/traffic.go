@@ -12,14 +12,14 @@ import (
 
 const (
 	dayMinutes = 24 * 60
-	weeks      = 6 // the current week and five whole weeks
+	weeks      = 6 // The baseline covers the current week and the five weeks before it.
 
 	maxPrefixes   = 4096 // maximum number of prefixes in memory, per account
-	savedPrefixes = 600  // maximum number of prefixes in an account's record
+	savedPrefixes = 600  // maximum number of prefixes that are saved per account
 )
 
-// A level holds two message counts that decay exponentially. They approximate the messages of
-// the last 15 minutes and of the last 6 hours.
+// A level holds two message counts that decay exponentially. They approximate the number of
+// messages in the last 15 minutes and in the last 6 hours.
 type level [2]float32
 
 // These constants are the indexes of a level.
@@ -30,13 +30,15 @@ const (
 
 func (l *level) raise(to level) { l[short], l[long] = max(l[short], to[short]), max(l[long], to[long]) }
 
-// A prefix is a country, or a block of 10,000 consecutive phone numbers. Times are Unix minutes.
+// A prefix holds the message counts for a country, or for a block of 10,000 consecutive phone
+// numbers. Times are in minutes since the Unix epoch.
 type prefix struct {
-	Digits string `json:"digits"` // begins with the country code
+	Digits string `json:"digits"` // leading digits of the phone numbers, including the country code
 	Level  level  `json:"level"`
 
-	// Pending holds the peaks of today and yesterday. They are not part of the baseline yet, so
-	// that a running attack does not raise its own limit.
+	// Pending holds the peak levels of today and yesterday. They are added to the baseline (the
+	// usual traffic) only later. Otherwise an ongoing attack would raise the limit that should
+	// detect it.
 	Pending [2]level     `json:"pending,omitzero"`
 	Weeks   [weeks]level `json:"weeks,omitzero"` // the baseline: each week's peak, newest first
 
@@ -47,7 +49,8 @@ type prefix struct {
 
 func (p *prefix) isCountry() bool { return len(p.Digits) <= 3 }
 
-// peaks returns the lowest and the highest weekly peak. Weeks without traffic are skipped.
+// peaks returns the lowest and the highest weekly peak. It skips weeks without traffic. The
+// window is one of the constants "short" and "long".
 func (p *prefix) peaks(window int) (lowest, highest float32) {
 	for _, week := range p.Weeks {
 		if v := week[window]; v >= 1 {
@@ -70,9 +73,9 @@ func countryOf(digits string) string {
 	return digits[:3]
 }
 
-// The type traffic holds the counts of one account. Its JSON form is the account's record.
+// A traffic value holds the message counts of one account. It is stored as JSON.
 type traffic struct {
-	Minute   int64        `json:"minute"` // the Unix minute to which the levels have decayed
+	Minute   int64        `json:"minute"` // time of the last decay step, in Unix minutes
 	Days     int          `json:"days"`   // number of finished days that had traffic
 	Last     store.Number `json:"last"`   // the last message that was counted
 	Prefixes []*prefix    `json:"prefixes"`
@@ -81,7 +84,7 @@ type traffic struct {
 	unsaved  bool
 }
 
-// add counts one message. The phone number begins with its country code.
+// add counts one message. The phone number must begin with its country code.
 func (t *traffic) add(phone string) {
 	if len(phone) < 8 {
 		return
@@ -98,7 +101,7 @@ func (t *traffic) add(phone string) {
 		p.Level[long]++
 		p.Active |= 1
 		switch {
-		case p != country && p.Level[long] < 10: // Most blocks are too quiet to need a baseline.
+		case p != country && p.Level[long] < 10: // Blocks with so little traffic need no baseline.
 		case t.Minute < max(p.TrustedUntil, country.TrustedUntil):
 			p.Weeks[0].raise(p.Level)
 		default:
@@ -123,7 +126,7 @@ func (t *traffic) prefix(digits string) *prefix {
 	return p
 }
 
-// advance lets the levels decay until the given minute.
+// advance moves the time forward to the given minute and applies the decay to all levels.
 func (t *traffic) advance(minute int64) {
 	elapsed := minute - t.Minute
 	if elapsed < -5 { // The clock was set back.
@@ -163,7 +166,8 @@ func (t *traffic) endDay(endsWeek bool) {
 	}
 }
 
-// important returns the prefixes that are worth saving, and all others.
+// important selects the prefixes to save and returns the others separately. It prefers paused
+// and recently resumed prefixes, followed by the prefixes with the highest peaks.
 func (t *traffic) important() (kept, others []*prefix) {
 	weight := func(p *prefix) float32 {
 		if p.Paused || p.TrustedUntil > t.Minute {
@@ -187,14 +191,15 @@ func (t *traffic) important() (kept, others []*prefix) {
 	return kept[:n], append(others, kept[n:]...)
 }
 
-// prune keeps the important prefixes and the busiest of the others.
+// prune frees memory. It keeps the prefixes that would be saved, plus the maxPrefixes/4 busiest
+// remaining prefixes.
 func (t *traffic) prune() {
 	kept, others := t.important()
 	slices.SortFunc(others, func(a, b *prefix) int { return cmp.Compare(b.Level[long], a.Level[long]) })
 	t.Prefixes, t.byDigits = append(kept, others[:maxPrefixes/4]...), nil
 }
 
-// encode returns the account's record.
+// encode returns the JSON to store for the account. It includes at most savedPrefixes prefixes.
 func (t *traffic) encode() ([]byte, error) {
 	saved := *t
 	saved.Prefixes, _ = t.important()

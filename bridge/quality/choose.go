@@ -11,20 +11,21 @@ import (
 	"smppbridge/store/journal"
 )
 
-// maxCached is the maximum number of decisions in a Chooser.
+// maxCached is the maximum number of decisions that a Chooser caches.
 const maxCached = 10_000
 
-// A Chooser applies the decisions in its Store to messages.
+// A Chooser selects a route for each message. It follows the stored decisions, which assign a
+// percentage of the traffic (a share) to each route.
 type Chooser struct {
 	Store *store.Store
 
 	mu      sync.Mutex
-	version uint64             // guarded by mu; registry version of the cache
+	version uint64             // guarded by mu; the store's RegistryVersion when the cache was created
 	cache   map[Scope]Decision // guarded by mu
 }
 
-// Prefer returns the route that a message should use if that route is healthy and has room. It
-// returns nil if there is no preference.
+// Prefer returns the preferred route for a message, or nil if there is no preference. The
+// caller should use that route only if it is healthy and has free capacity.
 func (c *Chooser) Prefer(routes policy.RouteChoice, t *policy.Template, n store.Number, phone string) *policy.Route {
 	if !enabled(routes.Account) {
 		return nil
@@ -33,7 +34,8 @@ func (c *Chooser) Prefer(routes policy.RouteChoice, t *policy.Template, n store.
 	candidates := d.candidates(routes)
 	point, _ := points(n)
 	for i, percent := range weightPercents(candidates) {
-		// A route that is not measured yet gets the share of its weight.
+		// This route may be missing from the decision because it has not been measured yet. In
+		// that case, its configured weight determines its share.
 		if d.share(candidates[i].Name) == nil {
 			if point -= percent; point < 0 {
 				return candidates[i]
@@ -47,8 +49,9 @@ func (c *Chooser) Prefer(routes policy.RouteChoice, t *policy.Template, n store.
 	return nil
 }
 
-// candidates returns a message's routes that have the same priority as the routes of d. If the
-// message can use no route of d, it returns the routes with the lowest priority value.
+// candidates returns the routes that the message can use and that have the same priority as the
+// routes in d. If the message cannot use any route in d, candidates returns the message's
+// routes with the lowest priority value.
 func (d *Decision) candidates(routes policy.RouteChoice) []*policy.Route {
 	list := slices.DeleteFunc(slices.Collect(routes.All()), func(r *policy.Route) bool { return r.Percent != nil })
 	if len(list) == 0 {
@@ -74,13 +77,13 @@ func (c *Chooser) decision(s Scope) Decision {
 }
 
 // points returns two independent pseudo-random values from 0 to 100. They depend only on the
-// message number, so Explain can repeat the choice.
+// message number, so Explain can later compute which route was preferred.
 func points(n store.Number) (forWeights, forShares float64) {
 	bits := rand.NewPCG(uint64(n), uint64(n)).Uint64()
 	return float64(uint32(bits)) * 100 / (1 << 32), float64(bits>>32) * 100 / (1 << 32)
 }
 
-// routeOf returns the route whose share includes message n, or "" if d has no shares.
+// routeOf returns the route to which d assigns message n, or "" if d has no shares.
 func (d *Decision) routeOf(n store.Number) (route string) {
 	_, point := points(n)
 	for _, s := range d.Shares {
@@ -93,9 +96,9 @@ func (d *Decision) routeOf(n store.Number) (route string) {
 
 // These are the values of Choice.Why.
 const (
-	ByShare     = "share"        // the message was in the route's share
-	Substitute  = "substitute"   // the message was in the share of another route
-	NotCompared = "not_compared" // the route was not part of the decision
+	ByShare     = "share"        // The decision assigned the message to this route.
+	Substitute  = "substitute"   // The decision assigned the message to another route.
+	NotCompared = "not_compared" // The route was not part of the decision.
 )
 
 // A Choice explains the route of one call.
@@ -107,7 +110,8 @@ type Choice struct {
 	Decision  Decision  `json:"decision"`  // the decision that was in force at the time of the call
 }
 
-// Explain returns a Choice for each call of a message that was made under a stored decision.
+// Explain returns a Choice for each attempt to send a message. It skips an attempt if no
+// decision is stored for the time of that attempt.
 func Explain(st *store.Store, t journal.Timeline) (choices []Choice, err error) {
 	for _, e := range t.Steps {
 		if e.Step != store.StepCall.String() {

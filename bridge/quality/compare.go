@@ -2,15 +2,17 @@ package quality
 
 import "smppbridge/store/journal"
 
-// A difference must be significant and must also reach these sizes.
+// A route counts as worse only if the difference is statistically significant and reaches these
+// minimum values.
 const (
-	minResults      = 20   // delivered or failed messages of each route
-	minDeliveredGap = 0.01 // difference of the delivered shares
-	minInTimeGap    = 0.1  // difference of the shares that arrive within a time limit
-	minSecondsGap   = 2    // difference of the mean times to the phone
+	minResults      = 20   // number of delivered or failed messages that each route needs
+	minDeliveredGap = 0.01 // difference between the delivery rates
+	minInTimeGap    = 0.1  // difference between the fractions of messages delivered within a time limit
+	minSecondsGap   = 2    // difference between the mean delivery times, in seconds
 )
 
-// windows lists the numbers of recent periods over which routes are compared.
+// windows lists the time spans over which routes are compared. Each value is a number of
+// ten-minute periods, counted back from the newest period.
 var windows = [...]int{1, 3, 6, 18, periodCount}
 
 // A tally counts the messages of one route.
@@ -18,7 +20,7 @@ type tally struct {
 	delivered, failed int64
 	unreported        int64                          // sent messages whose outcome is not known
 	inTime            [len(journal.TimeLimits)]int64 // messages delivered within each time limit
-	seconds           float64                        // total time to the phone
+	seconds           float64                        // sum of the delivery times
 }
 
 func (t tally) results() int64 { return t.delivered + t.failed }
@@ -44,15 +46,20 @@ func sum(periods []tally) (total tally) {
 	return total
 }
 
-// deliversLess reports whether a delivers less than b, whatever the missing reports will say.
+// deliversLess reports whether route a has a lower delivery rate than route b. Missing delivery
+// reports must not cause a wrong verdict. So they count as successes for route a and as
+// failures for route b.
 func deliversLess(a, b tally) bool {
 	best := journal.Sums{Ended: a.sent(), Delivered: a.delivered + a.unreported}
 	worst := journal.Sums{Ended: b.sent(), Delivered: b.delivered}
 	return min(a.results(), b.results()) >= minResults && isLower(best, worst, minDeliveredGap)
 }
 
-// isSlower reports whether a is slower than b, whatever the missing reports will say. It compares
-// the shares that arrive in time, because a few switched-off phones can dominate a mean.
+// isSlower reports whether route a is slower than route b. Messages without a report count as
+// fast for route a and as slow for route b.
+//
+// The mean delivery time is not enough, because a few switched-off phones can distort it. So
+// isSlower also compares the fractions of messages that arrive within each time limit.
 func isSlower(a, b tally) bool {
 	if min(a.delivered, b.delivered) < minResults || a.meanSeconds() < b.meanSeconds()+minSecondsGap {
 		return false
@@ -71,23 +78,24 @@ func isLower(a, b journal.Sums, gap float64) bool {
 	return ratio(a.Delivered, a.Ended)+gap <= ratio(b.Delivered, b.Ended) && journal.DeliversLess(a, b)
 }
 
-// worseWindow returns the shortest window in which a is worse than b, or 0. Both routes are
-// judged over the same periods, so an outage of the carrier affects both.
+// worseWindow returns the shortest window in which route a is worse than route b, or 0 if there
+// is none. Both routes are compared over the same periods, so a carrier outage affects both.
 func worseWindow(a, b *series, worse func(a, b tally) bool) int {
 	for _, n := range windows {
 		recent, other := sum(a[:n]), sum(b[:n])
 		switch {
 		case worse(recent, other):
 			return n
-		case worse(other, recent), worse(sum(a[n:]), recent): // The older results of a are out of date.
+		case worse(other, recent), worse(sum(a[n:]), recent): // Route a has recently done better than route b, or better than before. Its older results are therefore out of date.
 			return 0
 		}
 	}
 	return 0
 }
 
-// compare returns why a is worse than b, and the window that shows it. The window is 0 if a is not
-// worse. The delivered share takes precedence over the time.
+// compare returns the reason why route a is worse than route b, and the window in which the
+// difference was found. The window is 0 if route a is not worse. The delivery rate takes
+// precedence over the delivery time.
 func compare(a, b *series) (verdict string, window int) {
 	if n := worseWindow(a, b, deliversLess); n > 0 {
 		return DeliversLess, n

@@ -12,19 +12,21 @@ import (
 )
 
 const (
-	refreshAfter = time.Hour // age at which an unchanged decision gets new figures
-	itemsPerPut  = 256       // must be even, so that both items of a replacement share one commit
+	refreshAfter = time.Hour // After this time, an unchanged decision is saved with new statistics.
+	itemsPerPut  = 256       // This must be even, so that each pair from replace is committed together.
 )
 
 // Options configures a Controller.
 type Options struct {
-	Journal Counter // nil = nothing is measured, and the shares return to the weights
+	Journal Counter // If it is nil, nothing is measured, and traffic returns to the configured weights.
 
-	// Updates is for tests. Each value starts an additional update that measures up to that time.
+	// Updates lets tests trigger additional updates. The update uses the received value as the
+	// current time.
 	Updates <-chan time.Time
 }
 
-// A Controller updates the decisions while its node leads the cluster.
+// A Controller periodically decides which share of the traffic each route gets. It works only
+// while its node is the leader.
 type Controller struct {
 	opts      Options
 	node      *state.Node
@@ -32,7 +34,7 @@ type Controller struct {
 	newPolicy chan struct{}
 }
 
-// NewController makes a Controller. It does nothing until Lead is called.
+// NewController returns a Controller, which does nothing until Lead is called.
 func NewController(node *state.Node, p *policy.Current, o Options) *Controller {
 	return &Controller{opts: o, node: node, policy: p, newPolicy: make(chan struct{}, 1)}
 }
@@ -40,8 +42,9 @@ func NewController(node *state.Node, p *policy.Current, o Options) *Controller {
 // PolicyChanged tells the Controller that a new policy is in force.
 func (c *Controller) PolicyChanged() { state.Signal(c.newPolicy) }
 
-// Lead updates the decisions until ctx ends. It waits a full period before each update, including
-// the first. So neither a leader change nor a wrong clock can shorten the time between two steps.
+// Lead updates the decisions until ctx ends. It waits a full period before each update,
+// including the first. Updates are therefore at least one period apart, even after a leader
+// change or a clock jump.
 func (c *Controller) Lead(ctx context.Context) error {
 	m := &meter{journal: c.opts.Journal}
 	timer := time.NewTimer(period)
@@ -67,7 +70,8 @@ func (c *Controller) Lead(ctx context.Context) error {
 
 func enabled(a *policy.Account) bool { return a != nil && a.Quality == configs.QualityPrefer }
 
-// removeDisabled ends the decisions of accounts that no longer have "quality: prefer".
+// removeDisabled removes the decisions of accounts that no longer have the setting "quality:
+// prefer".
 func (c *Controller) removeDisabled(ctx context.Context) error {
 	decisions, err := Decisions(c.node.Store)
 	if err != nil {
@@ -108,7 +112,8 @@ func (c *Controller) update(ctx context.Context, m *meter, now time.Time) error 
 	return c.commit(ctx, append(items, removals...))
 }
 
-// changes returns the items that store the changed decisions.
+// changes computes the next decisions. It returns the store writes for the decisions that have
+// changed.
 func (c *Controller) changes(pol *policy.Policy, m *meter, now time.Time) (items []store.PutItem, err error) {
 	decisions, err := Decisions(c.node.Store)
 	for scope := range m.results {
@@ -131,7 +136,8 @@ func (c *Controller) changes(pol *policy.Policy, m *meter, now time.Time) (items
 	return items, err
 }
 
-// commit stores the items. They hold absolute percentages, so a repeated commit changes nothing.
+// commit stores the items. They contain the new percentages and not differences, so committing
+// them twice is harmless.
 func (c *Controller) commit(ctx context.Context, items []store.PutItem) error {
 	if len(items) == 0 {
 		return nil

@@ -20,8 +20,9 @@ routes: [{name: a, endpoint: "127.0.0.1:1"}, {name: b, endpoint: "127.0.0.1:1"}]
 accounts: [{system_id: bank, password_hash: "$argon2id$v=19$m=65536,t=1,p=2$c29tZXNhbHRzb21lc2FsdA$RdescudvJCsgt3ub+b27dEdhdTFzDjBqC4e1AYuGmm0", sign_name: 测试, quality: prefer}]
 `
 
-// newTestController returns a Controller without a journal. Route a starts at 2%, so each update
-// moves it towards its weight.
+// newTestController returns a Controller that has no journal and therefore measures nothing.
+// Route "a" starts with 2% of the traffic. Each update moves it towards the 50% that the
+// weights specify.
 func newTestController(t *testing.T) *Controller {
 	node := statetest.NewNode(t)
 	if _, err := node.Commit(t.Context(), &store.PutPolicy{Doc: []byte(testPolicy)}); err != nil {
@@ -52,17 +53,17 @@ func TestStepsAreTenMinutesApartAcrossLeaders(t *testing.T) {
 		}
 		for minute, want := range map[time.Duration]float64{-1: 0, 0: 2, 9: 2, 11: 12, 22: 12, 24: 22, 32: 22, 34: 32, 54: 50, 64: 0} {
 			d, err := decisionAt(c.node.Store, testScope, start.Add(minute*time.Minute))
-			var got float64 // stays 0 without a decision
+			var got float64 // This stays 0 if there is no decision.
 			if s := d.share("a"); s != nil {
 				got = s.Percent
 			}
 			if err != nil || got != want {
-				t.Errorf("share in minute %d = %v, error = %v; want %v", minute, got, err, want)
+				t.Errorf("minute %d: traffic share of the first route = %v, error = %v; want %v", minute, got, err, want)
 			}
 		}
 		lead(keepReplaced)
 		if n := c.node.Store.RecordCount(spaceReplaced); n != 0 {
-			t.Errorf("replaced decisions after 30 days = %d, want 0", n)
+			t.Errorf("number of archived decisions after 30 days = %d, want 0", n)
 		}
 	})
 }

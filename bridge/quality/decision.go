@@ -10,13 +10,13 @@ import (
 
 const (
 	maxStep    = 10.0 // maximum percentage of the traffic that one update moves
-	minPercent = 2.0  // percentage that a worse route keeps
+	minPercent = 2.0  // minimum percentage of the traffic that a worse route keeps
 )
 
 // These are the values of Share.Verdict.
 const (
 	Better       = "better"
-	Equal        = "equal" // no significant difference
+	Equal        = "equal" // The route does not differ significantly from the others.
 	DeliversLess = "delivers_less"
 	Slower       = "slower"
 	FewReports   = "few_reports"
@@ -58,8 +58,9 @@ func (d *Decision) share(route string) *Share {
 	return nil
 }
 
-// decide returns the decision that follows old. The result has no shares if the scope needs no
-// decision. The allowed routes are sorted by priority.
+// decide computes the next decision from the old decision and the measured results. It returns
+// a Decision without shares if none is needed, for example if only one route is in use. The
+// allowed routes must be sorted by priority.
 func decide(old Decision, allowed []*policy.Route, results map[string]*series) Decision {
 	var routes []*policy.Route
 	for _, r := range allowed {
@@ -81,7 +82,8 @@ func decide(old Decision, allowed []*policy.Route, results map[string]*series) D
 	return next
 }
 
-// judge creates the shares with their verdicts and figures.
+// judge compares each route with the others. It adds one Share per route to d, with the verdict
+// and the statistics but without a percentage.
 func (d *Decision) judge(routes []*policy.Route, results map[string]*series) {
 	all := make([]series, len(routes))
 	for i, r := range routes {
@@ -127,8 +129,9 @@ func weightPercents(routes []*policy.Route) (percents []float64) {
 	return percents
 }
 
-// continueFrom sets the percentages that the routes get under the old decision. A new route starts
-// at its weight. The share of a removed route is divided by weight.
+// continueFrom takes the starting percentages from the old decision. A new route starts with
+// the percentage that corresponds to its weight. The share of a removed route goes to the
+// remaining routes, in proportion to their weights.
 func (d *Decision) continueFrom(old Decision, weights []float64) {
 	keptWeight, removed := 0.0, 100.0
 	for i, s := range d.Shares {
@@ -145,7 +148,8 @@ func (d *Decision) continueFrom(old Decision, weights []float64) {
 	}
 }
 
-// targets returns the final percentages for the verdicts. Only better routes gain traffic.
+// targets returns the percentage that each route should eventually reach. Worse routes lose
+// traffic, and only routes with the verdict Better receive that traffic.
 func (d *Decision) targets(weights []float64) []float64 {
 	targets := slices.Clone(weights)
 	var freed, betterWeight float64
@@ -157,7 +161,7 @@ func (d *Decision) targets(weights []float64) []float64 {
 			betterWeight += weights[i]
 		}
 	}
-	if betterWeight == 0 { // With three routes, each route can be worse than another.
+	if betterWeight == 0 { // No route is better. This also happens if the comparisons form a cycle, in which every route is worse than some other route.
 		return weights
 	}
 	for i, s := range d.Shares {
@@ -168,7 +172,8 @@ func (d *Decision) targets(weights []float64) []float64 {
 	return targets
 }
 
-// moveTowards moves at most maxStep percent of the traffic. It reports whether any traffic moved.
+// moveTowards brings the shares closer to the targets. It moves at most maxStep percent of the
+// traffic, and reports whether any traffic moved.
 func (d *Decision) moveTowards(targets []float64) bool {
 	distance := 0.0
 	for i, s := range d.Shares {

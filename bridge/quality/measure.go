@@ -12,22 +12,23 @@ import (
 const (
 	period      = 10 * time.Minute
 	periodCount = 36              // number of periods that are kept
-	reportWait  = 3 * time.Minute // time between the end of a period and its reading
-	maxRead     = 100_000         // a period with more messages is sampled
+	reportWait  = 3 * time.Minute // time to wait for delivery reports before a finished period is read
+	maxRead     = 100_000         // If a period has more messages, only its last minutes are read.
 	maxScopes   = 500             // maximum number of scopes per account
 )
 
-// A Counter sums messages. *journal.Journal implements it.
+// A Counter returns message statistics. *journal.Journal implements it.
 type Counter interface {
 	Count(context.Context, journal.CountQuery) (journal.Counts, error)
 }
 
-// A meter keeps the results of recent periods, so that each period is read only once.
+// A meter caches the delivery statistics of recent periods, so that each period is read from
+// the journal only once.
 type meter struct {
 	journal  Counter // nil if the journal is disabled
 	accounts []string
 	end      time.Time                    // end of the newest period that was read
-	results  map[Scope]map[string]*series // the inner key is the route
+	results  map[Scope]map[string]*series // indexed by scope and then by route name
 }
 
 // advance reads the periods that have ended since the last call. The accounts must be sorted.
@@ -47,8 +48,10 @@ func (m *meter) advance(ctx context.Context, accounts []string, now time.Time) e
 	return nil
 }
 
-// read counts the messages of a period. The first query uses only the journal's sums by minute. It
-// limits the second query to maxRead messages, or to one minute if that minute has more.
+// read counts the messages of a period with two queries. The first query is cheap and returns
+// only the total of each minute. The second query returns the details. To limit its cost, read
+// skips the oldest minutes until at most maxRead messages remain. The last minute is never
+// skipped.
 func (m *meter) read(ctx context.Context, f journal.Filter) ([]journal.Group, error) {
 	minutes, err := m.journal.Count(ctx, journal.CountQuery{Filter: f, By: []string{"minute"}})
 	if err != nil || minutes.Total.Accepted == 0 {
@@ -89,7 +92,8 @@ func (m *meter) addPeriod(groups []journal.Group) {
 	}
 }
 
-// dropOldest makes room for a new period. It returns the number of remaining scopes by account.
+// dropOldest discards the oldest period and deletes the scopes that become empty. It returns
+// the number of scopes that each account still has.
 func (m *meter) dropOldest() map[string]int {
 	scopes := map[string]int{}
 	for scope, routes := range m.results {

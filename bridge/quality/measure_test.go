@@ -8,7 +8,8 @@ import (
 	"smppbridge/store/journal"
 )
 
-// A busyJournal has 30,000 messages in each minute. It adds up the time that detailed queries cover.
+// A busyJournal is a fake journal with 30,000 messages per minute. It adds up the time ranges
+// of all detailed queries, which are queries that group by several columns.
 type busyJournal struct{ read time.Duration }
 
 func (j *busyJournal) Count(_ context.Context, q journal.CountQuery) (c journal.Counts, _ error) {
@@ -33,7 +34,7 @@ func TestEachPeriodIsSampledOnce(t *testing.T) {
 	}{{nil, 0}, {[]string{"bank"}, periodCount * 3 * time.Minute}, {[]string{"bank"}, 3 * time.Minute}} {
 		j.read, now = 0, now.Add(period)
 		if err := m.advance(t.Context(), tt.accounts, now); err != nil || j.read != tt.want {
-			t.Errorf("accounts %v: time read in detail = %v, error = %v; want %v", tt.accounts, j.read, err, tt.want)
+			t.Errorf("accounts %v: total time range of the detailed queries = %v, error = %v; want %v", tt.accounts, j.read, err, tt.want)
 		}
 	}
 }

@@ -11,10 +11,11 @@ import (
 	"smppbridge/store"
 )
 
-// These registry namespaces hold decisions as JSON.
+// Decisions are stored as JSON in these namespaces of the registry, the replicated key-value
+// store.
 const (
 	spaceCurrent  = "quality"
-	spaceReplaced = "quality-replaced" // Record.At is the time of the replacement
+	spaceReplaced = "quality-replaced" // Record.At is the time when the decision was replaced.
 )
 
 // These constants limit the age and the number of replaced decisions.
@@ -25,12 +26,14 @@ const (
 
 func (s Scope) key() string { return s.Account + "\x00" + s.Template + "\x00" + s.Carrier + "\x00" }
 
-// replacedKey sorts the decisions of a scope from the newest to the oldest.
+// replacedKey returns the key for a replaced decision. The keys of one scope sort from the
+// newest decision to the oldest.
 func (s Scope) replacedKey(since time.Time) string {
 	return fmt.Sprintf("%s%016x", s.key(), math.MaxInt64-since.UnixMilli())
 }
 
-// decode returns a Decision without shares if the record is missing or unreadable.
+// decode parses a stored decision. It returns an empty Decision if the record is missing or
+// invalid.
 func decode(r store.Record) (d Decision) {
 	if json.Unmarshal(r.Value, &d) != nil {
 		return Decision{}
@@ -44,7 +47,7 @@ func current(st *store.Store, s Scope) Decision {
 	return decode(r)
 }
 
-// Decisions returns the decisions in force, sorted by account, template and carrier.
+// Decisions returns the current decisions, sorted by account, template and carrier.
 func Decisions(st *store.Store) (list []Decision, err error) {
 	records, err := st.Records(spaceCurrent, "", math.MaxInt)
 	for _, r := range records {
@@ -53,7 +56,8 @@ func Decisions(st *store.Store) (list []Decision, err error) {
 	return list, err
 }
 
-// decisionAt returns the decision that was in force at a time. It has no shares if none is stored.
+// decisionAt returns the decision that applied at the given time. It returns an empty Decision
+// if no such decision is stored.
 func decisionAt(st *store.Store, s Scope, at time.Time) (Decision, error) {
 	if d := current(st, s); len(d.Shares) > 0 && !d.Since.After(at) {
 		return d, nil
@@ -67,7 +71,8 @@ func decisionAt(st *store.Store, s Scope, at time.Time) (Decision, error) {
 	return Decision{}, err
 }
 
-// replace returns the two items that archive old and put next in force.
+// replace returns two store writes. The first archives the old decision, and the second stores
+// the new decision.
 func replace(old, next Decision) []store.PutItem {
 	return []store.PutItem{
 		{Space: spaceReplaced, Key: old.replacedKey(old.Since), Value: encode(old)},
@@ -75,7 +80,7 @@ func replace(old, next Decision) []store.PutItem {
 	}
 }
 
-// encode returns nil for a Decision without shares. That value removes a record.
+// encode returns d as JSON, or nil if d has no shares. Storing a nil value deletes the record.
 func encode(d Decision) []byte {
 	if len(d.Shares) == 0 {
 		return nil
@@ -84,7 +89,8 @@ func encode(d Decision) []byte {
 	return value
 }
 
-// expired returns the items that remove the oldest replaced decisions.
+// expired returns the store writes that delete replaced decisions beyond the age limit or the
+// count limit.
 func expired(st *store.Store, now time.Time) (items []store.PutItem, err error) {
 	records, err := st.Records(spaceReplaced, "", math.MaxInt)
 	slices.SortFunc(records, func(a, b store.Record) int { return cmp.Compare(b.At, a.At) })

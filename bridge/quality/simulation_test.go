@@ -17,13 +17,14 @@ var testScope = Scope{"bank", "SMS_1", "mobile"}
 // A model describes the behaviour of a simulated route.
 type model struct {
 	delivers, seconds float64
-	unreported        float64 // share of the messages without a report
-	lateFailures      bool    // failures have no report yet
+	unreported        float64 // fraction of the messages that get no delivery report
+	lateFailures      bool    // If true, failed messages have no delivery report yet.
 }
 
 var good, bad = model{delivers: 0.95, seconds: 4}, model{delivers: 0.8, seconds: 4}
 
-// send returns the result of one message, with its value in the journal's column "within".
+// send simulates one message. It returns the message's counts and the lowest of
+// journal.TimeLimits that the delivery met. The limit is "" if the message met none.
 func (m model) send(rnd *rand.Rand) (within string, s journal.Sums) {
 	switch delivered := rnd.Float64() < m.delivers; {
 	case rnd.Float64() < m.unreported, !delivered && m.lateFailures:
@@ -65,7 +66,8 @@ func newSimulation(t *testing.T, seed uint64, routes int) *simulation {
 	return s
 }
 
-// run returns the first route's percentage after each period. It checks the limits of each step.
+// run simulates several periods and returns the first route's traffic share after each period.
+// It fails the test if an update moves too much traffic or produces invalid shares.
 func (s *simulation) run(periods, messages int, models ...model) (percents []float64) {
 	for range periods {
 		s.meter.addPeriod(s.traffic(messages, models))
@@ -75,7 +77,7 @@ func (s *simulation) run(periods, messages int, models ...model) (percents []flo
 			moved, total, least = moved+max(share.Percent-s.decision.Shares[i].Percent, 0), total+share.Percent, min(least, share.Percent)
 		}
 		if moved > 10.001 || least < 2 || total < 99.999 || total > 100.001 {
-			s.t.Fatalf("moved = %v, smallest share = %v, total = %v; want at most 10, at least 2, and 100", moved, least, total)
+			s.t.Fatalf("moved traffic = %v (want at most 10), smallest share = %v (want at least 2), sum of shares = %v (want 100)", moved, least, total)
 		}
 		s.decision, percents = next, append(percents, next.Shares[0].Percent)
 	}
@@ -102,10 +104,10 @@ const periodsPerDay = 144
 
 func TestEqualRoutesDoNotDrift(t *testing.T) {
 	for name, other := range map[string]model{
-		"same behaviour":      good,
-		"no reports":          {unreported: 1},
-		"half of the reports": {delivers: 0.95, seconds: 4, unreported: 0.5},
-		"late failures":       {delivers: 0.95, seconds: 4, lateFailures: true},
+		"same behaviour":              good,
+		"no reports":                  {unreported: 1},
+		"half of the reports missing": {delivers: 0.95, seconds: 4, unreported: 0.5},
+		"late failures":               {delivers: 0.95, seconds: 4, lateFailures: true},
 	} {
 		var all []float64
 		for seed := range uint64(30) {
@@ -113,9 +115,9 @@ func TestEqualRoutesDoNotDrift(t *testing.T) {
 		}
 		total := len(all)
 		moved := slices.DeleteFunc(all, func(p float64) bool { return p == 50 })
-		t.Logf("%s: shares other than 50%% in %d periods: %v", name, total, moved)
+		t.Logf("%s: simulated %d periods; these shares differed from 50%%: %v", name, total, moved)
 		if len(moved) > total/200 {
-			t.Errorf("%s: periods with moved traffic = %d, want at most %d", name, len(moved), total/200)
+			t.Errorf("%s: number of periods with unequal shares = %d, want at most %d", name, len(moved), total/200)
 		}
 	}
 }
@@ -134,19 +136,19 @@ func TestWorseRouteLosesTrafficAndRecovers(t *testing.T) {
 			s.run(periodCount, 1000, good, good)
 			percents := s.run(periodsPerDay, 1000, worse, good)
 			if !slices.Contains(percents[:8], 2) {
-				t.Errorf("%s, seed %d: first shares = %v, want a fall to 2", name, seed, percents[:8])
+				t.Errorf("%s, seed %d: shares of the worse route = %v, want them to fall to 2%%", name, seed, percents[:8])
 			}
 			for _, p := range percents {
 				mean += p / periodsPerDay / 10
 			}
 			percents = s.run(periodCount+6, 1000, good, good)
 			if recovery = max(recovery, slices.Index(percents, 50)+1); !slices.Contains(percents, 50) {
-				t.Errorf("%s, seed %d: shares after the repair = %v, want a return to 50", name, seed, percents)
+				t.Errorf("%s, seed %d: shares after the route recovered = %v, want them to return to 50%%", name, seed, percents)
 			}
 		}
 		t.Logf("%s: mean share = %.1f%%, longest recovery = %d periods", name, mean, recovery)
 		if mean > 4 {
-			t.Errorf("%s: mean share = %.1f%%, want at most 4%%", name, mean)
+			t.Errorf("%s: mean share of the worse route = %.1f%%, want at most 4%%", name, mean)
 		}
 	}
 }
@@ -155,7 +157,7 @@ func TestShortOutageCostsOneStep(t *testing.T) {
 	s := newSimulation(t, 1, 2)
 	got := append(s.run(1, 1000, model{}, good), s.run(periodCount, 1000, good, good)...)
 	if got[0] != 40 || slices.Min(got[1:]) != 50 {
-		t.Errorf("shares = %v, want 40 and then always 50", got)
+		t.Errorf("shares of the first route = %v, want 40 after the outage and 50 in all later periods", got)
 	}
 }
 

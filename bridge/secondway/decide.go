@@ -8,8 +8,8 @@ import (
 	"smppbridge/store"
 )
 
-// decide returns the second SMS of a candidate, or nil if none is due. It sets c.done if the
-// candidate needs no further check.
+// decide returns the second SMS to send for a one-time code, or nil if none is needed now. It
+// sets c.done if the candidate needs no further check.
 func (s *search) decide(c *candidate) (*store.SecondWayItem, error) {
 	age := s.node.Age(c.called)
 	if age < c.delay {
@@ -30,8 +30,9 @@ func (s *search) decide(c *candidate) (*store.SecondWayItem, error) {
 	return s.applyPolicy(c, &m, &status), nil
 }
 
-// eligible reports whether the candidate's attempt is still open and has no second SMS. A message
-// from before a recovery is never eligible, because the lost nodes may have sent its second SMS.
+// eligible reports whether the candidate's send attempt still awaits a delivery report and has
+// no second SMS. A message that was accepted before a cluster recovery is never eligible. The
+// nodes that were lost may already have sent its second SMS.
 func (s *search) eligible(c *candidate, status *store.Status) bool {
 	return awaitsReport(status) && status.Attempt == c.attempt && status.Partner == 0 && !status.NoSecond && status.AcceptedAt > s.recoveredAt
 }
@@ -40,8 +41,8 @@ func awaitsReport(s *store.Status) bool {
 	return s.State == store.StateSending || s.State == store.StateSent || s.State == store.StateUncertain
 }
 
-// applyPolicy returns the second SMS if the policy allows it now. The dispatcher checks the policy
-// again before the call.
+// applyPolicy returns the second SMS if the policy allows sending it now, and nil otherwise.
+// The dispatcher checks the policy again before it calls the provider.
 func (s *search) applyPolicy(c *candidate, m *store.Message, status *store.Status) *store.SecondWayItem {
 	now := s.node.Clock()
 	m.AvoidCompany = c.company

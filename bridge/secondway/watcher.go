@@ -18,19 +18,20 @@ import (
 
 const (
 	checkInterval = time.Second
-	maxAge        = 15 * time.Minute // maximum time between the first call and the second call
-	maxCandidates = 200_000          // the scan pauses at this number of candidates
+	maxAge        = 15 * time.Minute // maximum time between sending the first and the second SMS
+	maxCandidates = 200_000          // No more attempts are read while this many candidates are waiting.
 	batchSize     = 256              // attempts per read, and items per command
 )
 
-// The values of the metric's label "result".
+// These are the values of the metric label "result".
 const (
 	resultQueued    = "queued"
 	resultNoRoute   = "no_route"
 	resultOverLimit = "over_limit"
 )
 
-// A Watcher creates the second SMS of one-time codes while this node is the leader.
+// A Watcher finds one-time codes whose delivery report is late, and queues a second SMS through
+// another provider. It works only while this node is the leader.
 type Watcher struct {
 	node    *state.Node
 	current *policy.Current
@@ -38,8 +39,8 @@ type Watcher struct {
 	results *prometheus.CounterVec
 }
 
-// NewWatcher returns a Watcher. It creates no SMS while the function "paused" returns true.
-// reg may be nil.
+// NewWatcher returns a Watcher. The Watcher queues no SMS while the function "paused" returns
+// true. The registerer may be nil.
 func NewWatcher(node *state.Node, current *policy.Current, paused func() bool, reg prometheus.Registerer) *Watcher {
 	results := promauto.With(reg).NewCounterVec(prometheus.CounterOpts{
 		Name: "smppbridge_bridge_second_way_total", Help: "One-time codes that were due for a second SMS, by result."}, []string{"result"})
@@ -49,7 +50,7 @@ func NewWatcher(node *state.Node, current *policy.Current, paused func() bool, r
 	return &Watcher{node: node, current: current, paused: paused, results: results}
 }
 
-// Lead runs until ctx ends.
+// Lead checks for late delivery reports every second until ctx ends.
 func (w *Watcher) Lead(ctx context.Context) error {
 	s := &search{}
 	return state.Every(ctx, checkInterval, nil, func() {
@@ -69,11 +70,12 @@ func (w *Watcher) Lead(ctx context.Context) error {
 	})
 }
 
-// A search holds the progress of one leader under one policy.
+// A search holds the Watcher's progress. A new search starts when the leader or the policy
+// changes.
 type search struct {
 	*Watcher
 	policy     *policy.Policy
-	minDelay   time.Duration // the shortest second_way; 0 if no account sets the key
+	minDelay   time.Duration // smallest second_way delay of all accounts; 0 if no account has one
 	scan       store.AttemptScan
 	candidates []*candidate
 
@@ -88,7 +90,7 @@ type candidate struct {
 	attempt store.AttemptID
 	company string
 	called  time.Time
-	delay   time.Duration // the account's second_way; 0 until the message has been read
+	delay   time.Duration // the account's second_way setting; 0 until the message has been read
 	done    bool
 }
 
@@ -113,7 +115,8 @@ func scanCodes(p *policy.Policy, now time.Time) store.AttemptScan {
 	return scan
 }
 
-// round checks the known candidates, and then the messages of new attempts.
+// round first checks the known candidates. Then it reads new send attempts from the store and
+// checks their messages.
 func (s *search) round(ctx context.Context) (err error) {
 	if s.recoveredAt, err = s.node.Store.Recovered(); err != nil {
 		return err
@@ -145,8 +148,8 @@ func candidatesOf(p *policy.Policy, attempts []store.Attempt) (list []*candidate
 	return list
 }
 
-// check commits the second SMS that are due. It returns the candidates that need another check,
-// also after an error.
+// check queues a second SMS for each candidate that needs one now. It returns the candidates
+// that must be checked again later. That list is valid even if there is an error.
 func (s *search) check(ctx context.Context, list []*candidate) (open []*candidate, err error) {
 	for batch := range slices.Chunk(list, batchSize) {
 		if err = s.checkBatch(ctx, batch); err != nil {
@@ -171,7 +174,8 @@ func (s *search) checkBatch(ctx context.Context, batch []*candidate) error {
 	if len(proposed) == 0 {
 		return nil
 	}
-	// A failed proposal may still be applied. The next round can safely repeat it.
+	// The command may be applied even if Propose returns an error. The next round can safely
+	// repeat it, because the store creates at most one second SMS per message.
 	result, err := s.node.Cluster.Propose(ctx, cmd)
 	if r, ok := result.(*store.AcceptResult); ok {
 		for i, item := range r.Items {
