@@ -1,11 +1,12 @@
 // Package aliyunintl sends messages through Alibaba Cloud's international site (Dysmsapi
 // 2018-05-01). README.md explains the setup, and FACTS.md describes the API.
 //
-// Both sites use the same gateway. Package aliyun therefore provides the credentials, the signed
-// calls, the metrics and the handler for reports. Package aliyunsim simulates both sites.
+// The international site and the China site use the same API gateway. This package therefore
+// relies on package aliyun for credentials, request signing, metrics and delivery reports.
+// Package aliyunsim simulates both sites.
 //
 //	client.go  sends messages and queries their states
-//	codes.go   maps error codes to those of the China site
+//	codes.go   translates error codes to the China site's error codes
 package aliyunintl
 
 import (
@@ -22,10 +23,10 @@ import (
 // A Route is an endpoint of the international site with the credentials of an account.
 type Route struct {
 	aliyun.Route
-	SenderID string // optional sender of messages to numbers outside mainland China
+	SenderID string // optional sender ID for messages to numbers outside mainland China
 }
 
-// A Client calls the API over named routes. It is safe for concurrent use.
+// A Client calls the API of the international site. It is safe for concurrent use.
 type Client struct {
 	api *aliyun.Client
 
@@ -49,7 +50,7 @@ func New(cfg aliyun.Config) (*Client, error) {
 	return c, nil
 }
 
-// SetRoutes replaces all routes. On an error, nothing changes.
+// SetRoutes replaces all routes. If it returns an error, the old routes stay in use.
 func (c *Client) SetRoutes(routes []Route) error {
 	list, senderIDs := make([]aliyun.Route, len(routes)), map[string]string{}
 	for i, r := range routes {
@@ -98,8 +99,8 @@ func (c *Client) senderID(route string) string {
 	return c.senderIDs[route]
 }
 
-// Query implements provider.Querier. QueryMessage needs the MessageId, so it cannot find a call
-// whose answer was lost.
+// Query implements provider.Querier. The QueryMessage API needs the MessageId from the response
+// to the send request. If that response was lost, the message cannot be queried.
 func (c *Client) Query(ctx context.Context, q provider.Query) (provider.Found, error) {
 	if q.BizID == "" {
 		return provider.Found{}, provider.ErrCannotAsk

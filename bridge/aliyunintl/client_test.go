@@ -71,11 +71,11 @@ func TestBothActionsReachThePhone(t *testing.T) {
 	} {
 		c, sim := simulate(t, "sim-secret")
 		if a := c.Send(t.Context(), call); a.Kind != store.OutcomeAccepted || a.BizID == "" || a.RequestID == "" {
-			t.Fatalf("answer = %+v, want an accepted call with both ids", a)
+			t.Fatalf("answer = %+v, want an accepted call with a BizID and a RequestID", a)
 		}
 		e := sim.Ledger()[0]
 		if got := strings.Join([]string{e.API, e.Phone, e.Sign, e.Params, e.OutID}, " "); got != want {
-			t.Errorf("ledger entry = %q, want %q", got, want)
+			t.Errorf("SMS recorded by the simulator = %q, want %q", got, want)
 		}
 	}
 }
@@ -91,7 +91,7 @@ func TestInvalidCallsAreRefused(t *testing.T) {
 		"035": templateCall("8613800138000", "SMS_100000002"),
 	} {
 		if a := c.Send(t.Context(), call); a.Kind != store.OutcomeRejected || a.Err != want {
-			t.Errorf("answer = %+v, want a rejection with err %s", a, want)
+			t.Errorf("answer = %+v, want a rejection with the receipt error code %s", a, want)
 		}
 	}
 	if got := len(sim.Ledger()); got != 20 {
@@ -120,7 +120,7 @@ func TestEveryDocumentedCodeHasItsOutcome(t *testing.T) {
 			for status, format := range map[int]string{200: `{"ResponseCode":%q}`, 400: `{"Code":%q}`} {
 				a := respond(t, status, fmt.Sprintf(format, code[1])).Send(t.Context(), textCall("6591234567"))
 				if a.Cause == nil || (a.Kind == store.OutcomeUncertain) != maybeSent || a.Account != ofAccount || a.Throttled != (cause == "Call rate") {
-					t.Errorf("%s with HTTP %d: answer %+v does not match the row %q", code[1], status, a, cause)
+					t.Errorf("code %s with HTTP status %d: answer %+v does not match the row %q of FACTS.md", code[1], status, a, cause)
 				}
 			}
 		}
@@ -135,7 +135,7 @@ func TestUnclearAnswersAreUncertain(t *testing.T) {
 	} {
 		a := respond(t, status, body).Send(t.Context(), textCall("6591234567"))
 		if a.Kind != store.OutcomeUncertain || strings.Contains(fmt.Sprint(a), "471153") {
-			t.Errorf("HTTP %d %s: answer = %+v, want an uncertain outcome without the one-time code", status, body, a)
+			t.Errorf("HTTP status %d, body %s: answer = %+v, want an uncertain outcome that does not reveal the one-time code", status, body, a)
 		}
 	}
 }
@@ -145,17 +145,17 @@ func TestQuery(t *testing.T) {
 	for number, want := range map[string]store.Ending{"6591234561": store.EndDelivered, "6591234562": store.EndUndeliverable, "6591234563": 0} {
 		got, err := c.Query(t.Context(), provider.Query{Route: "abroad", BizID: c.Send(t.Context(), textCall(number)).BizID})
 		if err != nil || !got.Known || got.Ending != want || got.Final != (want != 0) || got.Final == got.DoneAt.IsZero() {
-			t.Errorf("%s: result = %+v, error = %v; want ending %v", number, got, err, want)
+			t.Errorf("phone %s: query result = %+v, error = %v; want final state %v", number, got, err, want)
 		}
 	}
 	q := provider.Query{Route: "abroad", BizID: "7"}
 	if got, err := c.Query(t.Context(), q); got.Known || err != nil {
-		t.Errorf("unknown id: result = %+v, error = %v; want zero values", got, err)
+		t.Errorf("query for an unknown BizID: result = %+v, error = %v; want an empty result and no error", got, err)
 	}
 	if _, err := respond(t, 200, `{"ResponseCode":"OK","MessageId":"8","Status":"1"}`).Query(t.Context(), q); err == nil {
-		t.Error("Query accepted the status of another message")
+		t.Error("Query returned no error for a response about a different message")
 	}
 	if _, err := c.Query(t.Context(), provider.Query{Route: "abroad"}); !errors.Is(err, provider.ErrCannotAsk) {
-		t.Errorf("error without an id = %v, want ErrCannotAsk", err)
+		t.Errorf("query without a BizID: error = %v, want ErrCannotAsk", err)
 	}
 }

@@ -2,16 +2,19 @@ package aliyunintl
 
 import "strings"
 
-// codeNotFound means that a query found no message. After a send, its prefix makes the call uncertain.
+// codeNotFound means that a query found no message. The prefix "isp." marks a server-side
+// error. So if a send request ever returns this code, its outcome is treated as unknown.
 const codeNotFound = "isp.DATA_NOT_EXIST"
 
-// equivalent returns the China site's code with the same meaning, or "". Older pages show the
-// codes with the prefix "isv." or "isp.", so the prefix is optional.
+// equivalent translates an error code of the international site to the China site's code. It
+// returns "" if there is no translation. It ignores the prefixes "isv." and "isp.", which
+// appear in older Alibaba Cloud documentation.
 func equivalent(code string) string {
 	return equivalents[strings.TrimPrefix(strings.TrimPrefix(code, "isv."), "isp.")]
 }
 
-// equivalents omits the gateway's codes, which are the same at both sites.
+// equivalents maps the international site's error codes to the China site's codes. It omits the
+// API gateway's codes, which are the same at both sites.
 var equivalents = map[string]string{
 	// The SMS may have been sent.
 	"SYSTEM_ERROR":            "isp.SYSTEM_ERROR",

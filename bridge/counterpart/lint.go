@@ -11,13 +11,14 @@ import (
 	"smppbridge/configs"
 )
 
-// maxTencentCode is the maximum number of digits in a value of Tencent's verification templates.
+// maxTencentCode is the maximum number of digits that Tencent allows in a one-time code.
 const maxTencentCode = 6
 
 var numberedVariable = regexp.MustCompile(`\{[0-9]+\}`)
 
-// Named converts a provider's text of template t to the policy's notation. It replaces {1} with
-// ${name}. If no variable of t fills {1}, the replacement is ${1}.
+// Named converts a provider's version of template t to the policy's notation. It replaces
+// numbered variables such as {1} with named variables such as ${code}. If t has no
+// corresponding variable, {1} becomes ${1}.
 func Named(kind string, t *configs.Template, text string) string {
 	if kind != configs.KindTencent {
 		return text
@@ -31,7 +32,8 @@ func Named(kind string, t *configs.Template, text string) string {
 	})
 }
 
-// Wording returns the text that the policy expects at a provider, in the policy's notation.
+// Wording returns the text that template t should have at a provider, according to the policy.
+// Variables are written as ${name}.
 func Wording(kind string, t *configs.Template) string {
 	if c := t.Counterpart(kind); c != nil && c.Text != "" {
 		return Named(kind, t, c.Text)
@@ -39,14 +41,16 @@ func Wording(kind string, t *configs.Template) string {
 	return t.Approved()
 }
 
-// Differs reports whether a provider's text of template t differs from the text that the policy
-// expects there. An empty text is unknown and does not differ.
+// Differs reports whether a provider's text for template t differs from the result of
+// [Wording]. An empty text means that the provider's text is unknown, and Differs then returns
+// false.
 func Differs(kind string, t *configs.Template, text string) bool {
 	return text != "" && strings.TrimSpace(Named(kind, t, text)) != strings.TrimSpace(Wording(kind, t))
 }
 
-// Lint compares a template with its counterparts in the policy. Different variables cause a
-// warning. Different wording causes only a note, because providers can require it.
+// Lint compares a template with its counterparts, which are its versions for other providers.
+// Different variables cause a warning. Different wording causes only a note, because a provider
+// may insist on its own wording.
 func Lint(t *configs.Template) (warnings, notes []string) {
 	for _, kind := range []string{configs.KindTencent, configs.KindAliyunIntl} {
 		c := t.Counterpart(kind)
@@ -75,8 +79,9 @@ func isShortNumber(r configs.VarRule) bool {
 	return r.Kind == "digits" && r.Max <= maxTencentCode || r.Kind == "numberCaptcha" || r.Kind == "verifyTime"
 }
 
-// variableProblem describes the first difference between the variables of t and those of a
-// provider's text. It returns "" if there is none. An empty text is unknown.
+// variableProblem compares the variables of t with the variables in a provider's text. It
+// describes the first difference, or returns "" if there is none. If the text is empty, it
+// checks the counterpart's variable list from the policy instead.
 func variableProblem(kind string, t *configs.Template, text string) string {
 	ours, theirs := configs.VariableNames(t.Text), t.Counterpart(kind).Order(t)
 	if text != "" {
@@ -106,8 +111,9 @@ func withoutVariables(text string) string {
 	return text
 }
 
-// LintCatalog compares the policy's counterparts with a provider's catalog. It returns at most one
-// warning per TemplateCode, and skips templates that no route of the catalog's account can send.
+// LintCatalog compares the policy's counterparts with the templates that a provider account
+// really has. It returns at most one warning per TemplateCode. It checks only the templates
+// that the policy routes through that account.
 func LintCatalog(doc *configs.Policy, catalog *provider.Catalog) map[string]string {
 	kind := catalog.Kind
 	routed := doc.RoutedTemplates(func(r *configs.Route) bool { return r.Account == catalog.Account && r.Kind == kind })

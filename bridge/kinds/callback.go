@@ -11,8 +11,9 @@ import (
 
 const maxCallbackBody = 4 << 20
 
-// Callbacks serves /callback/SECRET/KIND for each kind that has a Callback. All other requests,
-// including those with a wrong secret, go to the fallback handler. An empty secret matches nothing.
+// Callbacks returns a handler that serves /callback/SECRET/KIND for each kind that has a
+// Callback. All other requests go to the fallback handler, including requests with a wrong
+// secret. If the secret is empty, every request goes to the fallback handler.
 func (t *Table) Callbacks(sink provider.Sink, secret string, fallback http.Handler) http.Handler {
 	handlers := map[string]http.Handler{}
 	for _, k := range t.kinds {
@@ -20,7 +21,7 @@ func (t *Table) Callbacks(sink provider.Sink, secret string, fallback http.Handl
 			handlers[k.Name] = http.MaxBytesHandler(k.Callback(sink), maxCallbackBody)
 		}
 	}
-	want := sha256.Sum256([]byte(secret)) // Comparing hashes takes the same time for any length.
+	want := sha256.Sum256([]byte(secret)) // Hashing keeps the comparison time independent of the secret's length.
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		rest, isCallback := strings.CutPrefix(r.URL.Path, "/callback/")
 		given, rest, _ := strings.Cut(rest, "/")

@@ -1,4 +1,5 @@
-// Package kinds passes each call, query and callback to the client for the route's kind. See
+// Package kinds selects the provider client for each API call, query and callback. Every route
+// has a kind, such as "tencent" or "smpp", and every kind has one client. See
 // bridge/provider/README.md for how to add a kind.
 //
 //	kinds.go     the table of kinds and their routes
@@ -19,19 +20,20 @@ import (
 	"smppbridge/configs"
 )
 
-// A Client sends the messages of one kind of route. To support queries, it also implements
-// provider.Querier or provider.Sender. It may implement provider.CatalogSource and
-// provider.RegistrationSource.
+// A Client sends messages for all routes of one kind. A Client that supports status queries
+// must also implement provider.Querier or provider.Sender. Implementing provider.CatalogSource
+// and provider.RegistrationSource is optional.
 type Client interface {
-	// Send has the contract of provider.Sender's method Send.
+	// Send must behave as documented for provider.Sender.Send.
 	Send(ctx context.Context, c provider.Call) provider.Answer
 }
 
-// A Kind connects a kind of route to its client.
+// A Kind holds the client and the hooks for one type of provider.
 type Kind struct {
-	Name   string // value of the route key "kind"
+	Name   string // value of a route's "kind" setting in the policy
 	Client Client
-	// HasCredentials reports whether this node has suitable credentials with this name.
+	// HasCredentials reports whether the named credentials exist on this node and suit this
+	// kind.
 	HasCredentials func(name string) bool
 	// SetRoutes receives the routes of this kind whenever a policy is loaded.
 	SetRoutes func([]configs.Route) error
@@ -48,15 +50,16 @@ type Table struct {
 	byRoute atomic.Pointer[map[string]*Kind]
 }
 
-// NewTable returns a Table without routes. The first kind also gets the calls and queries for
-// routes that were removed from the policy.
+// NewTable returns a Table without routes. The first kind is the default. It handles calls and
+// queries for routes that are no longer in the policy.
 func NewTable(kinds ...Kind) *Table {
 	t := &Table{kinds: kinds}
 	t.byRoute.Store(&map[string]*Kind{})
 	return t
 }
 
-// SetRoutes gives each client its routes. If a kind or a credential is unknown, nothing changes.
+// SetRoutes gives each client its routes. If a route has an unknown kind or unknown
+// credentials, SetRoutes returns an error and changes nothing.
 func (t *Table) SetRoutes(routes []configs.Route) error {
 	byRoute, byKind := map[string]*Kind{}, map[string][]configs.Route{}
 	for _, r := range routes {

@@ -42,15 +42,15 @@ func TestCallsReachOnlyTheirKind(t *testing.T) {
 		}
 	}
 	if a := table.Send(t.Context(), provider.Call{Route: "r", Kind: "b"}); a.BizID != "b" {
-		t.Errorf("client = %q, want b", a.BizID)
+		t.Errorf("the call reached client %q, want \"b\"", a.BizID)
 	}
 	if a := table.Send(t.Context(), provider.Call{Route: "r", Kind: "a"}); a.Kind != store.OutcomeRetry {
-		t.Errorf("outcome of a call planned for another kind = %v, want a retry", a.Kind)
+		t.Errorf("outcome of a call whose kind differs from the route's kind = %v, want a retry", a.Kind)
 	}
 	_, findErr := table.Find(t.Context(), "r", "", "", time.Time{})
 	_, sentErr := table.Sent(t.Context(), "r", "", time.Time{}, time.Time{})
 	if !errors.Is(findErr, provider.ErrCannotAsk) || !errors.Is(sentErr, provider.ErrCannotAsk) {
-		t.Errorf("errors of Find and Sent = %v and %v, want ErrCannotAsk", findErr, sentErr)
+		t.Errorf("Find error = %v, Sent error = %v; want ErrCannotAsk for both", findErr, sentErr)
 	}
 }
 

@@ -13,20 +13,24 @@ import (
 	"smppbridge/store"
 )
 
-// A Canceller prevents the second SMS of codes that were already sent. It works on any node.
+// A Canceller prevents one-time codes that were already sent from being sent a second time. It
+// works on any node.
 type Canceller struct {
 	Node   *state.Node
 	Policy *policy.Policy
 }
 
-// Enabled reports whether the account's codes can get a second SMS.
+// Enabled reports whether the account's one-time codes can be sent a second time.
 func (c Canceller) Enabled(account string) bool {
 	a := c.Policy.Accounts[account]
 	return a != nil && a.SecondWay > 0 && !a.DryRun && c.Node.Store.ClusterVersion() >= store.SecondWayVersion
 }
 
-// Find returns the account's matching codes whose second SMS may still be sent. The function
-// "match" receives the first SMS with AvoidCompany set, so it sees the routes of the second SMS.
+// Find returns the account's one-time codes that could still be sent a second time and that the
+// match function accepts.
+//
+// Before calling match, Find sets the message's AvoidCompany to the provider of the first SMS.
+// A filter by route therefore applies to the routes that the second SMS would use.
 func (c Canceller) Find(ctx context.Context, account string, match func(*store.DueItem) bool) (numbers []store.Number, err error) {
 	scan := scanCodes(c.Policy, c.Node.Clock())
 	for more := c.Enabled(account); more; {
@@ -69,7 +73,8 @@ func (c Canceller) pending(code *candidate, account string) (*store.DueItem, err
 	return it, nil
 }
 
-// Cancel prevents the second SMS of the given messages. It cannot stop a call that has begun.
+// Cancel prevents the given messages from being sent a second time. It cannot stop an API call
+// that has already begun.
 func (c Canceller) Cancel(ctx context.Context, numbers []store.Number) error {
 	for batch := range slices.Chunk(numbers, batchSize) {
 		if _, err := c.Node.Commit(ctx, &store.SecondWay{Cancel: batch}); err != nil {

@@ -1,12 +1,15 @@
 // Package secondway sends a one-time code a second time, through another provider, if its
-// delivery report is late. The account's key second_way sets the delay.
+// delivery report is late. The account setting second_way specifies how long to wait for the
+// report.
 //
-// The leader reads the recent attempts from the store and proposes store.SecondWay for the codes
-// without a report. The dispatcher sends the second SMS like any other message. The store allows
-// only one second SMS per message, and combines both outcomes into one receipt. So this package
-// stores nothing: a new leader reads the recent attempts again.
+// The leader reads the recent send attempts from the store. For the codes that have no report,
+// it commits a store.SecondWay command, which queues the second SMS. The dispatcher sends that
+// SMS like any other message. The store combines the outcomes of both SMS into one receipt.
 //
-//	watcher.go  finds the codes without a report, and commits their second SMS
+// This package does not save its progress, so a new leader reads the recent attempts again.
+// That is safe, because the store creates at most one second SMS per message.
+//
+//	watcher.go  finds the codes without a report, and queues their second SMS
 //	decide.go   decides whether a code gets a second SMS
 //	cancel.go   prevents the second SMS of cancelled codes
 package secondway

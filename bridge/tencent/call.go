@@ -25,11 +25,11 @@ var requestIDShape = regexp.MustCompile(`^[[:xdigit:]]{8}(-[[:xdigit:]]{4}){3}-[
 type request struct {
 	action  string
 	params  map[string]any
-	writeBy time.Time // deadline for writing the request; zero = none
+	writeBy time.Time // deadline for writing the request; zero means no deadline
 }
 
-// A response has the fields of all actions. Error messages are not decoded, because they can quote
-// phone numbers and texts.
+// A response combines the response fields of all API actions. Error messages are not decoded,
+// because they can contain phone numbers and message texts.
 type response struct {
 	RequestID string `json:"RequestId"`
 	Error     *struct{ Code string }
@@ -43,8 +43,8 @@ type response struct {
 
 // A callError describes a failed call. It is safe to log.
 type callError struct {
-	code    string // a key of the table "rules"
-	apiCode string // Tencent's code, if the table does not have it
+	code    string // error code; always a key of the map "rules"
+	apiCode string // Tencent's original error code; set only if it is missing from "rules"
 	detail  string
 }
 
@@ -105,8 +105,9 @@ func (r *route) signedRequest(req request, k key, now time.Time) (*http.Request,
 	return out, nil
 }
 
-// decodeResponse requires HTTP status 200, which the API also uses for errors. Any other status
-// may come from a proxy that has already forwarded the request.
+// decodeResponse parses an API response. The API uses HTTP status 200 even for errors. Any
+// other status may come from a proxy that has already forwarded the request, so the outcome is
+// unknown.
 func decodeResponse(got httpcall.Response) (response, *callError) {
 	if got.Status != http.StatusOK {
 		return response{}, &callError{code: httpcall.BadAnswer, detail: "HTTP status " + strconv.Itoa(got.Status)}

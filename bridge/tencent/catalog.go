@@ -48,7 +48,8 @@ func (c *Client) Catalog(ctx context.Context, routeName string) (catalog provide
 	return catalog, nil
 }
 
-// readList adds all pages of a list to entries. If a name occurs twice, an approved entry is kept.
+// readList reads all pages of a template or signature list into the map. If a name occurs
+// twice, the approved entry takes precedence.
 func (c *Client) readList(ctx context.Context, r *route, action string, international int, entries map[string]catalogEntry) error {
 	for offset := 0; offset <= maxCatalogEntries; offset += pageSize {
 		params := map[string]any{"International": international, "Limit": pageSize, "Offset": offset}

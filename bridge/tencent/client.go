@@ -26,11 +26,13 @@ type Config struct {
 	Keys       map[string]*KeyFile // keyed by the name of the credentials
 	Log        *slog.Logger
 	Registerer prometheus.Registerer
-	// Corrected returns the true time if the node's clock is known to be wrong, and otherwise zero.
+	// Corrected returns the correct time if the node's clock is known to be wrong. Otherwise it
+	// returns the zero time.
 	Corrected func() time.Time
 }
 
-// A Client serves all routes of kind tencent. It is safe for concurrent use.
+// A Client calls Tencent Cloud's SMS API for all routes with "kind: tencent". It is safe for
+// concurrent use.
 type Client struct {
 	cfg    Config
 	routes atomic.Pointer[map[string]*route]
@@ -45,7 +47,8 @@ type route struct {
 	http *httpcall.Client
 }
 
-// If a new policy leaves the routeSettings unchanged, the route keeps its connections.
+// routeSettings holds the configuration of a route. If a new policy leaves these settings
+// unchanged, the route keeps its connections.
 type routeSettings struct {
 	configs.RouteTencent
 	name    string
@@ -80,7 +83,8 @@ func New(cfg Config) *Client {
 // HasCredentials reports whether the Client has a key file with this name.
 func (c *Client) HasCredentials(name string) bool { return c.cfg.Keys[name] != nil }
 
-// SetRoutes replaces all routes. It does not interrupt calls. After an error, nothing has changed.
+// SetRoutes replaces all routes without interrupting running calls. If it returns an error, the
+// old routes stay in use.
 func (c *Client) SetRoutes(list []configs.Route) error {
 	routes := make(map[string]*route, len(list))
 	for i := range list {
@@ -116,7 +120,7 @@ func (c *Client) prepareRoute(cfg *configs.Route) (*route, error) {
 	if err != nil {
 		return nil, err
 	}
-	for code, rule := range rules { // Counters start at 0, so that the first error shows as an increase.
+	for code, rule := range rules { // Create each counter now, so that Prometheus sees the first error as an increase from 0.
 		c.calls.WithLabelValues(s.name, string(rule.class), code)
 	}
 	return &route{s, httpcall.New(httpcall.Config{Proxy: proxy, Timeout: s.timeout, ConnectTimeout: connectTimeout})}, nil

@@ -19,7 +19,8 @@ import (
 
 const testPhone = "8613912345678"
 
-// A rig is a Client and a simulator. They share a clock that only the test advances.
+// A rig connects a Client to a Tencent Cloud simulator. They share a clock that only the test
+// advances.
 type rig struct {
 	*Client
 	t     *testing.T
@@ -77,11 +78,11 @@ func (r *rig) send(changes ...func(*provider.Call)) provider.Answer {
 	return r.Send(r.t.Context(), call)
 }
 
-// A channelSink passes its input to the test.
+// A channelSink passes the received reports and replies to the test through channels.
 type channelSink struct {
 	reports  chan provider.IncomingReport
 	replies  chan provider.IncomingMessage
-	failures atomic.Int32 // number of calls of Report that still have to fail
+	failures atomic.Int32 // Report fails this many more times before it succeeds.
 }
 
 func newSink(failures int32) *channelSink {

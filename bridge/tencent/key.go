@@ -25,12 +25,14 @@ var (
 // A key is an API key. Only temporary keys have a token.
 type key struct{ id, secret, token string }
 
-// A KeyFile provides the API key from a private file. A changed file takes effect within a second.
+// A KeyFile reads the API key from a file with restricted permissions. Changes to the file take
+// effect within a second.
 type KeyFile struct {
-	load func() (key, error) // The closure hides the key from fmt and slog.
+	load func() (key, error) // The key is kept in a closure so that fmt and slog cannot print it.
 }
 
-// OpenKeyFile checks the file at path. Its errors never contain a part of the key.
+// OpenKeyFile reads and validates the key file at path. The returned error never contains any
+// part of the key.
 func OpenKeyFile(path string) (*KeyFile, error) {
 	cached, err := readKey(path)
 	if err != nil {
@@ -57,7 +59,8 @@ func readKey(path string) (key, error) {
 	return parseKey(text)
 }
 
-// parseKey accepts named values, or unnamed values in the order ID, secret, token.
+// parseKey parses a key file. Each line holds either a name and a value, or only a value.
+// Values without names must be in this order: ID, secret, token.
 func parseKey(text string) (key, error) {
 	lines := expandCSV(slices.DeleteFunc(credfile.Lines(credfile.Folded(text)), credfile.Line.IsComment))
 	named := slices.ContainsFunc(lines, func(l credfile.Line) bool { return keyPartIndex(l.Name) >= 0 })

@@ -12,17 +12,19 @@ const (
 	queryAction   = "PullSmsSendStatusByPhoneNumber"
 	maxClockSkew  = 5 * time.Minute
 	maxQueryAge   = 7*24*time.Hour - 2*maxClockSkew
-	maxQueryCalls = 16                    // maximum number of calls for one Query
+	maxQueryCalls = 16                    // maximum number of API requests per call of Query
 	pagePause     = 60 * time.Millisecond // Tencent allows 20 calls per second for queries and lists.
 )
 
-// A timeRange holds Unix times. An end of 0 means Tencent's current time.
+// A timeRange holds two times in Unix seconds. If end is 0, the range extends to the current
+// time on Tencent's clock.
 type timeRange struct{ begin, end int64 }
 
-// Query implements provider.Querier. It finds only messages that have a carrier's report.
+// Query implements provider.Querier. It finds a message only after the carrier has sent its
+// delivery report.
 //
-// The API returns at most 100 reports and has no paging. If a response is full and lacks the
-// message, Query searches both halves of the time range.
+// The API returns at most 100 reports and has no paging. If the message is not among 100
+// returned reports, Query splits the time range and searches both halves.
 func (c *Client) Query(ctx context.Context, q provider.Query) (provider.Found, error) {
 	r := c.route(q.Route)
 	if r == nil {
@@ -75,13 +77,15 @@ func (c *Client) listReports(ctx context.Context, r *route, q *provider.Query, s
 	case failure == nil:
 		return resp.PullSmsSendStatusSet, nil
 	case q.BizID == "" && (failure.lacksPermission() || rules[failure.code].class == classRejected):
-		// Retries would fail too, and would delay the receipt of an uncertain message for days.
+		// This error is permanent. Retrying the query would only delay the message's receipt
+		// for days.
 		return nil, fmt.Errorf("%w: %w", provider.ErrCannotAsk, failure)
 	}
 	return nil, fmt.Errorf("%s: %w", queryAction, failure)
 }
 
-// belongsTo compares only ids. Matching by time could confuse two messages to the same phone.
+// belongsTo reports whether r is the report for the queried message. It compares only IDs,
+// because matching by time could confuse two messages to the same phone.
 func (r *report) belongsTo(q *provider.Query) bool {
 	if q.BizID != "" {
 		return r.SerialNo == q.BizID

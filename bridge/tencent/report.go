@@ -18,7 +18,7 @@ var (
 	reportCodeShape = regexp.MustCompile(`^[\w:.-]{1,32}$`)
 )
 
-// A report is a delivery report with the field names of the query actions.
+// A report is a delivery report, in the format that Tencent's query APIs return.
 type report struct {
 	SerialNo, SessionContext, PhoneNumber string
 	ReportStatus                          string
@@ -26,13 +26,14 @@ type report struct {
 	UserReceiveTime                       int64
 }
 
-// A reply is an incoming message with the field names of PullSmsReplyStatus.
+// A reply is an incoming message, in the format that PullSmsReplyStatus returns.
 type reply struct {
 	PhoneNumber, ReplyContent, SignName, ExtendCode string
 	ReplyTime                                       int64
 }
 
-// result returns the state that r reports. Only ReportStatus decides whether the SMS was delivered.
+// result converts the report to a message state. Only ReportStatus determines whether the SMS
+// was delivered.
 func (r *report) result(now time.Time) provider.Found {
 	f := provider.Found{Known: true, Final: true, Code: reportCodeShape.FindString(r.Description), DoneAt: now}
 	if r.UserReceiveTime > 0 && r.UserReceiveTime <= now.Unix() {
@@ -70,7 +71,8 @@ func failedDelivery(code string) (store.Ending, string) {
 	return store.EndUndeliverable, "119"
 }
 
-// A batch holds the reports and replies from one callback or one read of a queue.
+// A batch holds the reports and replies from one callback, or from one poll of Tencent's
+// queues.
 type batch struct {
 	reports []provider.IncomingReport
 	replies []provider.IncomingMessage
@@ -106,7 +108,8 @@ func (b *batch) addReply(r reply) {
 	b.replies = append(b.replies, m)
 }
 
-// commit passes b to the sink. It is safe to repeat, because the sink ignores duplicates.
+// commit passes the batch to the sink, which stores it. Calling commit again is safe, because
+// the sink ignores duplicates.
 func (c *Client) commit(ctx context.Context, sink provider.Sink, b *batch) (err error) {
 	if b.invalid > 0 {
 		c.cfg.Log.WarnContext(ctx, "skipped invalid reports or replies from Tencent Cloud", "count", b.invalid)

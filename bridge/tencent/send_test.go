@@ -22,11 +22,12 @@ func TestSenderIDIsUsedOnlyAbroad(t *testing.T) {
 	r.send(func(c *provider.Call) { c.Template, c.Recipients[0].International = "1000003", "85251234567" })
 	sent := r.sim.Ledger()
 	want(t, "outcome and BizID", []any{a.Kind, a.BizID}, []any{store.OutcomeAccepted, sent[0].SerialNo})
-	want(t, "sender ID on the mainland", sent[0].SenderID, "")
-	want(t, "SMS abroad", []string{sent[1].Phone, sent[1].SenderID, sent[1].Text}, "[+85251234567 Bank 【速通银行】Your code is 471153.]")
+	want(t, "sender ID of the mainland SMS", sent[0].SenderID, "")
+	want(t, "phone, sender ID and text of the international SMS", []string{sent[1].Phone, sent[1].SenderID, sent[1].Text}, "[+85251234567 Bank 【速通银行】Your code is 471153.]")
 }
 
-// Each code in the error table of FACTS.md is injected for the whole call and for the recipient.
+// The test injects each code from the error table of FACTS.md twice: as an error of the whole
+// call, and as an error for one recipient.
 func TestCodesFollowTheFacts(t *testing.T) {
 	facts, err := os.ReadFile("FACTS.md")
 	check(t, err)
@@ -43,13 +44,13 @@ func TestCodesFollowTheFacts(t *testing.T) {
 			for _, kind := range []aliyunsim.FaultKind{aliyunsim.FaultGateway, aliyunsim.FaultBusiness} {
 				r.inject(aliyunsim.Fault{Kind: kind, Code: code})
 				a := r.send()
-				want(t, code+" is uncertain", a.Kind == store.OutcomeUncertain, row[1] != "no")
+				want(t, code+": outcome is uncertain", a.Kind == store.OutcomeUncertain, row[1] != "no")
 				want(t, "recorded code", a.Outcome(0).Code, code)
 			}
 		}
 	}
 	if count < 80 {
-		t.Errorf("codes in FACTS.md = %d, want at least 80", count)
+		t.Errorf("number of error codes in FACTS.md = %d, want at least 80", count)
 	}
 }
 
@@ -74,7 +75,7 @@ func TestAmbiguousAnswersAreUncertain(t *testing.T) {
 		a := r.send()
 		server.Close()
 		if a.Kind != store.OutcomeUncertain || strings.Contains(fmt.Sprint(a), "471153") {
-			t.Errorf("answer for %s = %+v, want an uncertain answer without the one-time code", fields, a)
+			t.Errorf("response %s: answer = %+v, want an uncertain outcome that does not reveal the one-time code", fields, a)
 		}
 	}
 }
@@ -87,7 +88,7 @@ func TestAccountErrorsAllowAnotherRoute(t *testing.T) {
 		"UnauthorizedOperation.SmsSdkAppIdVerifyFail": func(c *tencentsim.Config) { c.AppID = "1" },
 	} {
 		a := newRig(t, change).send()
-		want(t, "outcome, Account and code", []any{a.Kind, a.Account, a.Outcome(0).Code}, []any{store.OutcomeRetry, true, code})
+		want(t, "outcome, Answer.Account and error code", []any{a.Kind, a.Account, a.Outcome(0).Code}, []any{store.OutcomeRetry, true, code})
 	}
 }
 
@@ -103,22 +104,22 @@ func TestInvalidCallsSendNothing(t *testing.T) {
 		"090": func(c *provider.Call) { c.Recipients[0].International = "85251234567" },
 	} {
 		a := r.send(change)
-		want(t, "outcome and err", []any{a.Kind, a.Err}, []any{store.OutcomeRejected, errField})
+		want(t, "outcome and receipt error code", []any{a.Kind, a.Err}, []any{store.OutcomeRejected, errField})
 	}
 	want(t, "outcome after the deadline", r.send(func(c *provider.Call) { c.Before = time.Now() }).Kind, store.OutcomeRetry)
-	want(t, "SMS sent", len(r.sim.Ledger()), 0)
+	want(t, "number of sent SMS", len(r.sim.Ledger()), 0)
 }
 
 func TestLimitsDelayOrReject(t *testing.T) {
 	r := newRig(t, func(c *tencentsim.Config) { c.NoLimits, c.Templates[0].Type = false, "marketing" })
 	a := r.send()
-	want(t, "delay of a promotion at 23:00", a.After, "9h0m1s")
+	want(t, "retry delay for a marketing SMS at 23:00", a.After, "9h0m1s")
 	for range 10 {
 		r.unix.Add(int64(a.After.Seconds()))
 		want(t, "outcome after the delay", r.send().Kind, store.OutcomeAccepted)
 		a = r.send()
-		want(t, "delay of a repeated text", a.After, "31s")
+		want(t, "retry delay for a repeated text", a.After, "31s")
 	}
 	r.unix.Add(60)
-	want(t, "err of the day's eleventh SMS", r.send().Err, "040")
+	want(t, "receipt error code for the eleventh SMS in one day", r.send().Err, "040")
 }

@@ -11,8 +11,9 @@ import (
 	"smppbridge/cluster/gather"
 )
 
-// Collect merges the samples of all nodes, and lists the nodes that did not answer. An empty name
-// selects all accounts. Collect fails only if no selected account has the option "learn".
+// Collect returns the merged samples of all nodes, and lists the nodes that did not answer. An
+// empty account name selects all accounts. At least one selected account must have the option
+// "learn". Otherwise Collect returns an error.
 func (r *Recorder) Collect(ctx context.Context, account string) ([]string, []gather.Unanswered, error) {
 	switch samples := r.samples(); {
 	case account != "" && samples[account] == nil:
@@ -39,14 +40,14 @@ func (r *Recorder) local(_ context.Context, account string) (all []entry, _ erro
 	return lowestRanks(all), nil
 }
 
-// lowestRanks reduces the entries to the size of one sample. It measures the texts as JSON, because
-// clients limit the size of a response.
+// lowestRanks removes duplicates and returns the lowest-ranked entries that fit in one sample.
+// It uses the JSON-encoded size of each text, because API clients limit the size of a response.
 func lowestRanks(entries []entry) []entry {
 	slices.SortFunc(entries, func(a, b entry) int { return cmp.Compare(a.Rank, b.Rank) })
 	entries = slices.CompactFunc(entries, func(a, b entry) bool { return a.Rank == b.Rank })
 	size := 0
 	for i, e := range entries {
-		encoded, _ := json.Marshal(e.Text) // encoding a string cannot fail
+		encoded, _ := json.Marshal(e.Text) // Encoding a string cannot fail.
 		if size += len(encoded) + entryOverhead; i == maxTexts || size > maxSampleBytes {
 			return entries[:i]
 		}

@@ -13,25 +13,26 @@ import (
 
 const fileSuffix = ".jsonl"
 
-// path returns the account's file. The name is hexadecimal, because a system_id can contain a slash.
+// path returns the path of the account's sample file. The file name is the hex-encoded
+// system_id, because a system_id can contain a slash.
 func (r *Recorder) path(account string) string {
 	return filepath.Join(r.opts.Dir, hex.EncodeToString([]byte(account))+fileSuffix)
 }
 
-// writeFile replaces a file with one line of JSON per entry. It does not sync the file, because a
-// sync would delay the commits on the same disk.
+// writeFile replaces the file at path. It writes one line of JSON per entry. It does not call
+// fsync, because that would delay Raft commits on the same disk.
 func writeFile(path string, entries []entry) error {
 	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
 		return err
 	}
-	f, err := os.CreateTemp(filepath.Dir(path), "new-*"+fileSuffix) // the mode is 0600
+	f, err := os.CreateTemp(filepath.Dir(path), "new-*"+fileSuffix) // CreateTemp uses mode 0600.
 	if err != nil {
 		return err
 	}
 	w := bufio.NewWriter(f)
 	encoder := json.NewEncoder(w)
 	for _, e := range entries {
-		_ = encoder.Encode(e) // Flush reports write errors
+		_ = encoder.Encode(e) // Flush reports any write error below.
 	}
 	if err := errors.Join(w.Flush(), f.Close()); err != nil {
 		return err

@@ -18,19 +18,20 @@ const saveInterval = time.Minute
 
 // Options configures a Recorder.
 type Options struct {
-	Dir   string // folder of the files; it is created when needed
+	Dir   string // directory for the sample files; created when needed
 	Nodes gather.Nodes
 	Log   *slog.Logger
 	Now   func() time.Time
 }
 
-// A Recorder holds the samples of one node.
+// A Recorder keeps a random sample of the message texts that match no template. It has one
+// sample per account, and covers only this node.
 type Recorder struct {
 	opts      Options
 	list      *gather.List[string, entry]
-	byAccount atomic.Pointer[map[string]*sample] // nil until the first policy; the map is immutable
+	byAccount atomic.Pointer[map[string]*sample] // nil until UsePolicy is called; the map is never modified
 	newPolicy chan struct{}
-	saved     map[*sample]uint64 // sample.changes at the last write; only Run uses the map
+	saved     map[*sample]uint64 // each sample's change counter when it was last saved; used only by Run
 }
 
 // New returns a Recorder. It keeps no texts until UsePolicy is called.
@@ -47,8 +48,9 @@ func (r *Recorder) samples() map[string]*sample {
 	return nil
 }
 
-// UsePolicy starts and ends the sampling of accounts. The first call reads their files. Calls must
-// not be concurrent.
+// UsePolicy starts sampling for the accounts that have the setting "learn", and stops sampling
+// for all others. The first call also loads the saved samples. UsePolicy must not be called
+// concurrently.
 func (r *Recorder) UsePolicy(p *configs.Policy) {
 	retentions := map[string]time.Duration{}
 	for i := range p.Accounts {
@@ -75,8 +77,12 @@ func (r *Recorder) UsePolicy(p *configs.Policy) {
 	state.Signal(r.newPolicy)
 }
 
-// Add offers a text to the account's sample. The message number is 0 for a refused text. Any other
-// number determines the rank, so a message counts once even if several leaders try to send it.
+// Add gives a text a random rank and adds it to the account's sample. A full sample keeps only
+// the texts with the lowest ranks.
+//
+// The argument n is the message number, or 0 if the message was refused. If n is not 0, the
+// rank is derived from n. The message then has the same rank on all nodes, so it is counted
+// only once even if several leaders try to send it.
 func (r *Recorder) Add(account, text string, n store.Number) {
 	s := r.samples()[account]
 	if s == nil || len(text) > maxTextBytes || strings.TrimSpace(text) == "" {
@@ -89,14 +95,14 @@ func (r *Recorder) Add(account, text string, n store.Number) {
 	s.add(entry{Rank: rank, At: r.opts.Now().Unix(), Text: text})
 }
 
-// Run updates the files until ctx ends, and once more before it returns.
+// Run saves the samples periodically until ctx ends. It saves them once more before it returns.
 func (r *Recorder) Run(ctx context.Context) error {
 	defer r.save()
 	return state.Every(ctx, saveInterval, r.newPolicy, r.save)
 }
 
-// save writes the changed samples and deletes all files that are not up to date. So expired texts
-// are deleted even if the disk is full.
+// save writes the changed samples and deletes all files that are not up to date. If a write
+// fails, the old file is deleted too. This removes expired texts even if the disk is full.
 func (r *Recorder) save() {
 	samples := r.samples()
 	if samples == nil {

@@ -21,7 +21,7 @@ import (
 
 type handler = func(context.Context, string, []byte) ([]byte, error)
 
-// A link connects one node to the handlers of all nodes.
+// A link is an in-memory transport that lets one node call the handlers of all nodes.
 type link struct {
 	self     string
 	handlers map[string]handler
@@ -63,7 +63,7 @@ func wantTexts(t *testing.T, r *Recorder, account string, want ...string) {
 	t.Helper()
 	got, _, err := r.Collect(t.Context(), account)
 	if slices.Sort(got); err != nil || !slices.Equal(got, want) {
-		t.Errorf("texts of account %q = %q, %v; want %q", account, got, err, want)
+		t.Errorf("texts of account %q = %q, error = %v; want %q", account, got, err, want)
 	}
 }
 
@@ -80,7 +80,7 @@ func wantStored(t *testing.T, dir string, want int) {
 		}
 	}
 	if got != want {
-		t.Errorf("texts on disk = %d, want %d", got, want)
+		t.Errorf("number of texts on disk = %d, want %d", got, want)
 	}
 }
 
@@ -110,7 +110,7 @@ func TestTextsSurviveRestartAndExpire(t *testing.T) {
 
 func TestPolicyChangeDeletesTexts(t *testing.T) {
 	for name, p := range map[string]*configs.Policy{
-		"key removed": policyWith(0, "shop"), "account removed": policyWith(time.Hour), "shorter time": policyWith(time.Minute, "shop"),
+		"learn setting removed": policyWith(0, "shop"), "account removed": policyWith(time.Hour), "shorter retention": policyWith(time.Minute, "shop"),
 	} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -136,7 +136,7 @@ func TestFailedWriteAndDamagedFile(t *testing.T) {
 			}
 		}
 		dir := filepath.Join(t.TempDir(), "unmatched")
-		check(os.WriteFile(dir, nil, 0o600)) // the file prevents the creation of the folder
+		check(os.WriteFile(dir, nil, 0o600)) // This file prevents the directory from being created.
 		r, stop := start(t, dir)
 		r.Add("shop", "text", 0)
 		time.Sleep(90 * time.Second)
@@ -157,17 +157,17 @@ func TestSampleIsEvenOverTimeAndNodes(t *testing.T) {
 		if n < 90_000 {
 			busy.Add("shop", fmt.Sprint(uint64(n/10_000)), n+1)
 		}
-		if n >= 80_000 { // both nodes see 10,000 of the messages
+		if n >= 80_000 { // Messages 80,000 to 89,999 are added on both nodes.
 			idle.Add("shop", fmt.Sprint(uint64(n/10_000)), n+1)
 		}
 	}
 	texts, unanswered, _ := idle.Collect(t.Context(), "shop")
 	if kept := len(busy.samples()["shop"].entries); kept != maxTexts || len(texts) != maxTexts || len(unanswered) != 1 {
-		t.Fatalf("texts on n1 = %d, merged texts = %d, unanswered nodes = %v; want 20000, 20000 and n3", kept, len(texts), unanswered)
+		t.Fatalf("texts on n1 = %d (want 20000), merged texts = %d (want 20000), nodes that did not answer = %v (want n3)", kept, len(texts), unanswered)
 	}
 	for tenth := range 10 {
 		if got := strings.Count(strings.Join(texts, ""), fmt.Sprint(tenth)); got < 1800 || got > 2200 {
-			t.Errorf("texts from tenth %d of the traffic = %d, want about 2000", tenth, got)
+			t.Errorf("number of sampled texts from message group %d = %d, want about 2000", tenth, got)
 		}
 	}
 }
@@ -183,6 +183,6 @@ func TestMemoryAndResponseAreBounded(t *testing.T) {
 	}
 	r.UsePolicy(policyWith(time.Hour, strings.Fields("shop a b c d e f g h i j k l m n o")...))
 	if got := len(r.samples()["shop"].entries) * maxTextBytes; got == 0 || got > maxNodeBytes/16 {
-		t.Errorf("sample size with 16 accounts = %d, want 1 to %d", got, maxNodeBytes/16)
+		t.Errorf("with 16 accounts, one sample has %d bytes; want between 1 and %d", got, maxNodeBytes/16)
 	}
 }

@@ -10,16 +10,16 @@ import (
 )
 
 const (
-	maxTexts       = 20_000   // per account, and per merged sample
-	maxTextBytes   = 2048     // a longer text exceeds the 500 characters of a template
-	maxSampleBytes = 8 << 20  // per account, and per merged sample
-	maxNodeBytes   = 64 << 20 // divided equally among the accounts that have a sample
-	entryOverhead  = 64       // approximate memory of an entry without its text, in bytes
+	maxTexts       = 20_000   // applies to each account, and to the result of Collect
+	maxTextBytes   = 2048     // A longer text cannot fit a template, which has at most 500 characters.
+	maxSampleBytes = 8 << 20  // applies to each account, and to the result of Collect
+	maxNodeBytes   = 64 << 20 // total for all accounts, which get equal parts
+	entryOverhead  = 64       // approximate size in bytes of an entry without its text
 )
 
 // An entry is a sampled text.
 type entry struct {
-	Rank uint64 `json:"rank"` // entries with equal ranks are the same message
+	Rank uint64 `json:"rank"` // random value that also identifies the message
 	At   int64  `json:"at"`   // Unix seconds
 	Text string `json:"text"`
 }
@@ -29,13 +29,14 @@ func (e entry) Key() string { return strconv.FormatUint(e.Rank, 16) }
 
 func (e entry) size() int { return len(e.Text) + entryOverhead }
 
-// A sample holds the entries of one account that have the lowest ranks.
+// A sample holds a random selection of one account's texts. When it is full, it keeps the
+// entries with the lowest ranks.
 type sample struct {
 	mu        sync.Mutex // guards all fields
 	retention time.Duration
 	maxBytes  int
 	entries   rankHeap
-	ranks     map[uint64]bool // the ranks of the entries
+	ranks     map[uint64]bool // set of the entries' ranks, used to detect duplicates
 	bytes     int
 	changes   uint64 // number of entries that were added or removed
 }
@@ -53,7 +54,7 @@ func (s *sample) add(e entry) {
 	if s.ranks[e.Rank] || len(s.entries) == maxTexts && e.Rank > s.entries[0].Rank {
 		return
 	}
-	e.Text = strings.Clone(e.Text) // a substring would keep the whole PDU in memory
+	e.Text = strings.Clone(e.Text) // Without a copy, the text would keep the whole PDU in memory.
 	heap.Push(&s.entries, e)
 	s.ranks[e.Rank] = true
 	s.bytes += e.size()
@@ -61,7 +62,8 @@ func (s *sample) add(e entry) {
 	s.trim()
 }
 
-// trim removes the highest ranks until the sample is within its limits. The caller holds s.mu.
+// trim removes the entries with the highest ranks until the sample is within its limits. The
+// caller must hold s.mu.
 func (s *sample) trim() {
 	for len(s.entries) > maxTexts || s.bytes > s.maxBytes {
 		s.countRemoval(heap.Pop(&s.entries).(entry))
@@ -74,8 +76,9 @@ func (s *sample) countRemoval(e entry) {
 	s.changes++
 }
 
-// unexpired removes the expired entries and returns a copy of the others. An entry far in the
-// future also expires, because it comes from a wrong clock.
+// unexpired removes the expired entries and returns a copy of the others. It also removes
+// entries whose timestamps are far in the future, because those timestamps come from a wrong
+// clock.
 func (s *sample) unexpired(now time.Time) (_ []entry, changes uint64) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
