@@ -10,8 +10,9 @@ import (
 	"smppbridge/bridge/provider"
 )
 
-// Callback returns the handler for pushed reports and replies. It acknowledges a push only after
-// the sink has accepted it. The caller must authenticate requests and limit their size.
+// Callback returns the HTTP handler for the delivery reports and replies that Tencent pushes.
+// The handler acknowledges a request only after the sink has accepted its entries. The caller
+// must authenticate requests and limit their size.
 func (c *Client) Callback(sink provider.Sink) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, req *http.Request) {
 		status, result := http.StatusOK, 0
@@ -32,7 +33,8 @@ func (c *Client) Callback(sink provider.Sink) http.Handler {
 	})
 }
 
-// acceptPush commits a JSON array or a single object, and returns the HTTP status.
+// acceptPush commits the entries in a request and returns the HTTP status for the response. The
+// request body is a JSON array or a single JSON object.
 func (c *Client) acceptPush(req *http.Request, sink provider.Sink) int {
 	body, err := io.ReadAll(req.Body)
 	if err != nil {
@@ -56,7 +58,8 @@ func (c *Client) acceptPush(req *http.Request, sink provider.Sink) int {
 	return http.StatusOK
 }
 
-// A pushedEntry is a report or a reply. The json.Number fields accept numbers and quoted numbers.
+// A pushedEntry is a delivery report or a reply in a callback. Fields of type json.Number
+// accept numbers with or without quotes.
 type pushedEntry struct {
 	NationCode json.Number `json:"nationcode"`
 	Mobile     string      `json:"mobile"`

@@ -12,18 +12,19 @@ type class string
 
 const (
 	classOK          class = "ok"
-	classRetry       class = "retry"       // not sent; retried after a backoff
-	classUnreachable class = "unreachable" // not sent; the route may be down
-	classThrottled   class = "throttled"   // not sent; the route slows down
-	classDelayed     class = "delayed"     // not sent; retried when a limit has ended
-	classAccount     class = "account"     // not sent; retried with another account if possible
-	classRejected    class = "rejected"    // not sent, and never retried
-	classUncertain   class = "uncertain"   // possibly sent, and never retried
+	classRetry       class = "retry"       // The SMS was not sent. It is retried after a backoff.
+	classUnreachable class = "unreachable" // The SMS was not sent. The route may be down.
+	classThrottled   class = "throttled"   // The SMS was not sent. The bridge lowers the route's rate.
+	classDelayed     class = "delayed"     // The SMS was not sent. It is retried when Tencent's limit resets.
+	classAccount     class = "account"     // The SMS was not sent. Another provider account is tried if possible.
+	classRejected    class = "rejected"    // The SMS was not sent and is never retried.
+	classUncertain   class = "uncertain"   // The SMS may have been sent, so it is never retried.
 )
 
-// The client's own codes begin with a lower-case letter, unlike Tencent's codes.
+// Codes that this client generates begin with a lower-case letter. Tencent's codes begin with
+// an upper-case letter.
 const (
-	codeOther         = "other" // any code that the table does not have
+	codeOther         = "other" // replaces any code that is missing from the map "rules"
 	codeNoRoute       = "no_route"
 	codeNoCredentials = "no_credentials"
 	codeCanceled      = "canceled"
@@ -36,8 +37,9 @@ const (
 // apiCodeShape allows no digits, so a logged code cannot contain a phone number or one-time code.
 var apiCodeShape = regexp.MustCompile(`^[A-Z][A-Za-z.]{2,63}$`)
 
-// apiError converts an error code from Tencent. The result of an unknown code is uncertain, unless
-// the code belongs to the gateway's authentication or rate limit.
+// apiError converts a Tencent error code to a callError. After an unknown code, the SMS counts
+// as possibly sent. The exceptions are authentication and rate limit errors, which are
+// recognized by their prefix.
 func apiError(code string) *callError {
 	code = apiCodeShape.FindString(strings.TrimSuffix(code, "."))
 	if _, known := rules[code]; known {
@@ -53,8 +55,9 @@ func apiError(code string) *callError {
 // lacksPermission reports whether the key or the account is not allowed to call the action.
 func (e *callError) lacksPermission() bool { return rules[e.code].err == "055" }
 
-// rules gives the class and the receipt's err field for each code. The err fields equal those of
-// Alibaba Cloud routes for the same cause. The misspelled codes are Tencent's.
+// rules maps each result code to its class and to the value of the receipt's err field. The
+// same cause gets the same err value as on Alibaba Cloud routes. The spelling mistakes in some
+// codes come from Tencent's API.
 var rules = map[string]struct {
 	class class
 	err   string
@@ -100,7 +103,7 @@ var rules = map[string]struct {
 	"LimitExceeded.AppCountryOrRegionDailyLimit":     {classAccount, "048"},
 	"LimitExceeded.DailyLimit":                       {classAccount, "048"},
 
-	// The recipient was refused.
+	// Tencent rejected the recipient.
 	"InvalidParameterValue.IncorrectPhoneNumber":                {classRejected, "033"},
 	"FailedOperation.PhoneNumberInBlacklist":                    {classRejected, "043"},
 	"UnsupportedOperation.UnsupportedRegion":                    {classRejected, "026"},
@@ -109,7 +112,7 @@ var rules = map[string]struct {
 	"UnsupportedOperation.GlobalTemplateToChineseMainlandPhone": {classRejected, "090"},
 	"LimitExceeded.AppCountryOrRegionInBlacklist":               {classRejected, "090"},
 
-	// The template, the signature or a value was refused.
+	// Tencent rejected the template, the signature or a variable's value.
 	"FailedOperation.TemplateIncorrectOrUnapproved":                  {classRejected, "031"},
 	"FailedOperation.TemplateUnapprovedOrNotExist":                   {classRejected, "031"},
 	"FailedOperation.SignatureIncorrectOrUnapproved":                 {classRejected, "032"},

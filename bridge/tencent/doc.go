@@ -1,8 +1,9 @@
-// Package tencent is the client for Tencent Cloud SMS, API version 2021-01-11. README.md explains
-// the setup, and FACTS.md describes the API.
+// Package tencent is the client for Tencent Cloud SMS, API version 2021-01-11. README.md
+// explains the setup, and FACTS.md describes the API.
 //
-// The API has no idempotency token, and its queries cannot prove that an SMS was not sent. The
-// client therefore allows a retry only after errors that are known to prevent the SMS.
+// The API has no idempotency token, so repeating a request can send a duplicate SMS. Queries do
+// not help, because they cannot prove that an SMS was not sent. The client therefore allows a
+// retry only if the error shows that nothing was sent.
 //
 //	client.go    the Client, its routes and its metrics
 //	key.go       the key file

@@ -15,14 +15,14 @@ func TestKeyFileFormats(t *testing.T) {
 		"export TENCENTCLOUD_SECRET_ID=AKID1\nexport TENCENTCLOUD_SECRET_KEY=hidden", "Username,SecretId,SecretKey\nsms,AKID1,hidden\n",
 	} {
 		k, err := parseKey(text)
-		want(t, fmt.Sprintf("key and error for %q", text), []any{k, err}, []any{key{id: "AKID1", secret: "hidden"}, nil})
+		want(t, fmt.Sprintf("parseKey(%q)", text), []any{k, err}, []any{key{id: "AKID1", secret: "hidden"}, nil})
 	}
 	for _, text := range []string{
 		"", "hidden", "AKID1\nhidden value", "AKID1\n<hidden>", "a\nb\nc\nhidden", "access_key_id: a\naccess_key_secret: hidden",
 		"secret_id: a\nsecret_key: hidden\nsecret_id: b", "SecretId,SecretKey\na,hidden\nb,hidden",
 	} {
 		if _, err := parseKey(text); err == nil || strings.Contains(err.Error(), "hidden") {
-			t.Errorf("error for %q = %v, want an error that does not quote the key", text, err)
+			t.Errorf("parseKey(%q): error = %v, want an error that does not contain the secret", text, err)
 		}
 	}
 }
@@ -33,7 +33,7 @@ func TestKeyFileIsReloaded(t *testing.T) {
 		check(t, os.Remove(path))
 		time.Sleep(reloadInterval)
 		_, err := f.load()
-		want(t, "a missing file is an error", err != nil, true)
+		want(t, "loading the deleted file failed", err != nil, true)
 		check(t, os.WriteFile(path, []byte("new\nsecret"), 0o600))
 		time.Sleep(reloadInterval)
 		k, err := f.load()

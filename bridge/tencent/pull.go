@@ -9,9 +9,9 @@ import (
 )
 
 const (
-	pullInterval = time.Second            // wait after an empty queue or an error
-	pullPause    = 10 * time.Millisecond  // wait after a full page; Tencent allows 100 calls per second
-	pullGrace    = 500 * time.Millisecond // time to commit a page after the node stops leading
+	pullInterval = time.Second            // delay after an error or when the queue is empty
+	pullPause    = 10 * time.Millisecond  // delay after a full page; Tencent allows 100 calls per second
+	pullGrace    = 500 * time.Millisecond // extra time to commit the last page after the node loses leadership
 )
 
 // Pull reads the report queue and the reply queue of each route with "pull: true" until ctx ends.
@@ -34,7 +34,7 @@ func (c *Client) Pull(ctx context.Context, sink provider.Sink) error {
 	}
 }
 
-// readQueue runs until ctx ends or a new policy replaces r.
+// readQueue polls one of Tencent's queues until ctx ends or a new policy replaces the route.
 func (c *Client) readQueue(ctx context.Context, r *route, action string, sink provider.Sink) {
 	pageCtx, cancel := context.WithCancel(context.WithoutCancel(ctx))
 	defer cancel()
@@ -54,9 +54,10 @@ func (c *Client) readQueue(ctx context.Context, r *route, action string, sink pr
 	}
 }
 
-// readPage returns the number of entries that it has read. Tencent returns each entry only once,
-// so a failed commit is retried until ctx ends. If the node crashes here, Query recovers the
-// reports, but the replies are lost.
+// readPage reads and commits one page of a queue, and returns the number of entries. Tencent
+// returns each entry only once, so a failed commit is retried until ctx ends. If the node
+// crashes before the commit, the page's replies are lost. Its delivery reports can still be
+// fetched with Query.
 func (c *Client) readPage(ctx context.Context, r *route, action string, sink provider.Sink) (int, *callError) {
 	resp, failure := c.call(ctx, r, request{action: action, params: map[string]any{"SmsSdkAppId": r.AppID, "Limit": pageSize}})
 	if failure != nil {

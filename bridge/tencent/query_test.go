@@ -37,10 +37,10 @@ func TestQueryAfterALostAnswer(t *testing.T) {
 		r := newRig(t, func(c *tencentsim.Config) { c.QueryContext, c.ReportDelay = enabled, time.Minute })
 		r.inject(aliyunsim.Fault{Kind: aliyunsim.FaultDrop, Executed: true})
 		want(t, "outcome", r.send().Kind, store.OutcomeUncertain)
-		want(t, "call is found before its report", r.query("", "out-1", r.now()).Known, false)
+		want(t, "Found.Known before the report exists", r.query("", "out-1", r.now()).Known, false)
 		r.unix.Add(60)
-		want(t, "call is found after its report", r.query("", "out-1", time.Time{}).Final, enabled)
-		want(t, "another call is found", r.query("", "out-2", r.now()).Known, false)
+		want(t, "Found.Final after the report exists", r.query("", "out-1", time.Time{}).Final, enabled)
+		want(t, "Found.Known for a different OutID", r.query("", "out-2", r.now()).Known, false)
 	}
 }
 
@@ -71,7 +71,7 @@ func TestCatalogMergesAllPages(t *testing.T) {
 	for _, template := range catalog.Templates {
 		states[template.State]++
 	}
-	want(t, "templates by state", states, "map[passed:53 pending:100 rejected:50]")
+	want(t, "number of templates in each state", states, "map[passed:53 pending:100 rejected:50]")
 	want(t, "text of the international template", catalog.Templates[2].Text, "Your code is {1}.")
 	want(t, "signatures", catalog.Signatures, "[{速通银行 passed }]")
 }

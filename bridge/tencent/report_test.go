@@ -26,11 +26,11 @@ func TestCallbackAcknowledgesOnlyCommittedEntries(t *testing.T) {
 	} {
 		w := httptest.NewRecorder()
 		handler.ServeHTTP(w, httptest.NewRequest("POST", "/", strings.NewReader(tt.body)))
-		want(t, "status for "+tt.body, w.Code, tt.status)
-		want(t, "push is acknowledged", w.Body.String() == `{"result":0,"errmsg":"OK"}`, tt.status == 200)
+		want(t, "HTTP status for the body "+tt.body, w.Code, tt.status)
+		want(t, "response reports success", w.Body.String() == `{"result":0,"errmsg":"OK"}`, tt.status == 200)
 	}
 	if len(sink.reports) != 1 || len(sink.replies) != 1 {
-		t.Fatalf("reports = %d, replies = %d; want 1 and 1", len(sink.reports), len(sink.replies))
+		t.Fatalf("the sink received %d reports and %d replies, want 1 of each", len(sink.reports), len(sink.replies))
 	}
 	r, m := <-sink.reports, <-sink.replies
 	want(t, "report", []any{r.BizID, r.Phone, r.Code, r.Ending, r.DoneAt.Unix()}, []any{"5:1", "13912345678", "MK:0001", store.EndUndeliverable, 1570526317})
@@ -70,9 +70,9 @@ func TestPullKeepsAPageUntilItIsCommitted(t *testing.T) {
 func TestOnlyNonexistentNumbersGetErr102(t *testing.T) {
 	for code, wantErr := range map[string]string{
 		"MK:0000": "102", "MK:0001": "102", "MK00001": "102", "MK:0012": "102",
-		"MN:0001": "119", "MK:0013": "119", "UNDELIV": "120", // These codes also occur for suspended numbers.
+		"MN:0001": "119", "MK:0013": "119", "UNDELIV": "120", // Carriers also use these codes for numbers that exist but are suspended.
 	} {
 		_, got := failedDelivery(code)
-		want(t, "err for "+code, got, wantErr)
+		want(t, "receipt error code for "+code, got, wantErr)
 	}
 }

@@ -22,7 +22,8 @@ func (r *recordingTransport) RoundTrip(req *http.Request) (*http.Response, error
 	return http.DefaultTransport.RoundTrip(req)
 }
 
-// The SDK sends through the simulator, so this test also checks the simulator's signature code.
+// Tencent's official SDK sends its requests to the simulator. So this test also checks that the
+// simulator accepts correctly signed requests.
 func TestRequestsEqualThoseOfTheSDK(t *testing.T) {
 	r := newRig(t, func(c *tencentsim.Config) { c.Now = time.Now })
 	route := r.Client.route("r")
@@ -47,7 +48,7 @@ func TestRequestsEqualThoseOfTheSDK(t *testing.T) {
 		want(t, "headers", ours.Header, sdk.last.Header)
 		want(t, "URL and body", urlAndBody(t, ours), urlAndBody(t, sdk.last))
 	}
-	want(t, "SMS sent by the SDK", len(r.sim.Ledger()), 2)
+	want(t, "number of SMS sent by the SDK", len(r.sim.Ledger()), 2)
 }
 
 func urlAndBody(t *testing.T, req *http.Request) string {

@@ -11,8 +11,8 @@ import (
 	"smppbridge/store"
 )
 
-// Send sends one message. Cancelling ctx does not interrupt a started call, because its outcome
-// would then be unknown.
+// Send sends one message. Cancelling ctx does not interrupt a request that has started, because
+// an interrupted request would have an unknown outcome.
 func (c *Client) Send(ctx context.Context, call provider.Call) provider.Answer {
 	r := c.route(call.Route)
 	switch {
@@ -57,7 +57,8 @@ func (r *route) sendParams(call *provider.Call) map[string]any {
 	return params
 }
 
-// serialNumber returns Tencent's id of the SMS, or the error for the call's only recipient.
+// serialNumber returns the ID that Tencent assigned to the SMS. It returns an error if the
+// response does not report success for the recipient.
 func (r *response) serialNumber() (string, *callError) {
 	if len(r.SendStatusSet) != 1 {
 		return "", &callError{code: httpcall.BadAnswer, detail: "the answer does not list exactly one recipient"}
@@ -67,7 +68,7 @@ func (r *response) serialNumber() (string, *callError) {
 		return idShape.FindString(status.SerialNo), nil
 	}
 	failure := apiError(status.Code)
-	if status.SerialNo != "" { // A refused SMS has no serial number, so this SMS may have been sent.
+	if status.SerialNo != "" { // Tencent assigns no serial number to a rejected SMS. So this SMS may have been sent despite the error.
 		failure = &callError{code: codeOther, detail: "the answer has a serial number and the error " + failure.Error()}
 	}
 	return "", failure
@@ -83,7 +84,8 @@ func (c *Client) failedAnswer(e *callError) provider.Answer {
 	case classRejected:
 		a.Kind, a.Ending = store.OutcomeRejected, store.EndRejected
 	case classUncertain:
-		// An unknown code may concern only this message, so it must not open the route's circuit.
+		// An unknown error code may concern only this message. It therefore does not count as
+		// an outage, which could open the route's circuit breaker.
 		a.Kind, a.Outage = store.OutcomeUncertain, e.code != codeOther
 	case classDelayed:
 		a.After, a.LimitEnding = retryDelay(e.code, c.now()), store.EndRejected
@@ -91,15 +93,16 @@ func (c *Client) failedAnswer(e *callError) provider.Answer {
 	return a
 }
 
-// retryDelay returns the time to wait after a code of classDelayed.
+// retryDelay returns the time to wait before a retry, for an error code in classDelayed.
 func retryDelay(code string, now time.Time) time.Duration {
 	const day, margin = 24 * time.Hour, time.Second
 	switch code {
 	case codeHourLimit:
 		return time.Hour + margin
 	case codeMarketingHours:
-		// Marketing hours begin at 08:00 in China, which is midnight in UTC. The delay is short during
-		// the first hour, because Tencent's clock may be behind.
+		// Marketing messages are allowed from 08:00 in China, which is midnight in UTC, so wait
+		// until then. A rejection between 08:00 and 09:00 probably means that Tencent's clock
+		// lags behind ours. In that case, retry soon instead of waiting a day.
 		if sinceStart := now.Sub(now.Truncate(day)); sinceStart > time.Hour {
 			return day - sinceStart + margin
 		}

@@ -19,15 +19,15 @@ type param struct{ name, value string }
 // A call is a decoded API request.
 type call struct {
 	r      *http.Request
-	id     string // RequestId
+	id     string // RequestId for the response
 	action string
-	v1     bool    // signed with RPC v1, which uses parameters instead of headers
+	v1     bool    // true for an RPC v1 signature, which is in the parameters instead of the headers
 	query  []param // URL parameters, sorted by name
 	params []param // URL and form parameters, sorted by name
 	body   []byte
 
 	account *account
-	queue   *mnsQueue // set for a request to a message queue
+	queue   *mnsQueue // nil unless the request is for a message queue
 }
 
 var errBadEncoding = errors.New("parameters are not well encoded")
@@ -64,8 +64,8 @@ func isForm(h http.Header) bool {
 	return strings.HasPrefix(strings.ToLower(h.Get("Content-Type")), "application/x-www-form-urlencoded")
 }
 
-// appendParams appends the name=value pairs of raw to list. It sorts the result by name and
-// then by value, as both signature algorithms require.
+// appendParams parses URL-encoded parameters and appends them to the list. It sorts the list by
+// name and then by value, because both signature algorithms require that order.
 func appendParams(list []param, raw string) ([]param, error) {
 	for raw != "" {
 		var pair string
@@ -92,7 +92,7 @@ func appendParams(list []param, raw string) ([]param, error) {
 	return list, nil
 }
 
-// get returns the parameter called name, or "".
+// get returns the value of the named parameter, or "" if it is missing.
 func (c *call) get(name string) string {
 	for i := range c.params {
 		if c.params[i].name == name {
@@ -109,7 +109,7 @@ func (c *call) hasPhone(suffix string) bool {
 	}
 	numbers := strings.Split(c.get("PhoneNumbers"), ",")
 	if text := c.get("PhoneNumberJson"); text != "" {
-		_ = json.Unmarshal([]byte(text), &numbers) // invalid JSON is rejected later
+		_ = json.Unmarshal([]byte(text), &numbers) // Invalid JSON is rejected later.
 	}
 	numbers = append(numbers, c.get("PhoneNumber"), c.get("To"))
 	return slices.ContainsFunc(numbers, func(n string) bool { return strings.HasSuffix(n, suffix) })

@@ -15,21 +15,21 @@ type Config struct {
 	// ReportURL receives the delivery reports. If it is empty, reports are not pushed.
 	// SetReportURL changes it.
 	ReportURL string
-	// Reports says when and how reports are pushed.
+	// Reports configures when and how delivery reports are pushed.
 	Reports ReportConfig
-	// Queues says how the accounts' message queues behave.
+	// Queues configures the accounts' message queues.
 	Queues QueueConfig
 	// IncomingURL receives the incoming messages. If it is empty, they are not pushed.
 	// SetIncomingURL changes it.
 	IncomingURL string
-	// Incoming says how incoming messages are pushed.
+	// Incoming configures how incoming messages are pushed.
 	Incoming IncomingConfig
 	// SkipURLCheck disables the GET request that checks a callback URL.
 	SkipURLCheck bool
 	// Outcomes maps phone number suffixes to the outcomes of messages. The longest matching
 	// suffix wins. Without a match, a message is DELIVERED.
 	Outcomes map[string]Outcome
-	// Filing says how new templates and signatures are limited and audited.
+	// Filing configures the quota and the review for new templates and signatures.
 	Filing FilingConfig
 	// Limits holds the rate limits per phone number.
 	Limits Limits
@@ -37,21 +37,22 @@ type Config struct {
 	// "*" matches all unlisted actions. A negative number means no limit. The default is
 	// Alibaba Cloud's published quota.
 	QPS map[string]int
-	// Partial applies when one phone number of a call is rejected. If it is set, the Server
-	// sends to the other numbers and then returns the error. By default it sends nothing. The
-	// behaviour of the real API is unknown.
+	// Partial controls a call with several phone numbers when one number is rejected. If
+	// Partial is true, the Server sends to the other numbers and then returns the error.
+	// Otherwise it sends nothing. The behaviour of the real API is unknown.
 	Partial bool
 
-	// NightCode is the error code for promotions between 20:00 and 8:00 (UTC+8). If it is
-	// empty, promotions are accepted at any time.
+	// NightCode is the error code for marketing messages between 20:00 and 8:00 (UTC+8). If it
+	// is empty, they are accepted at any time.
 	NightCode string
 	// DetailLag is the delay before a sent message appears in QuerySendDetails.
 	DetailLag time.Duration
-	// LedgerLimit is the maximum number of messages in the ledger; 0 means no limit.
+	// LedgerLimit is the maximum size of the ledger, which is the list of sent messages. Zero
+	// means no limit.
 	LedgerLimit int
-	// NonceLimit is the maximum number of nonces in one generation. A generation is a set of
-	// nonces that expire together. A new generation starts every five minutes, or earlier if
-	// the limit is reached. The default is 1,048,576.
+	// NonceLimit limits the memory for detecting replayed requests. The Server stores request
+	// nonces in groups that expire together. It starts a new group every five minutes, or when
+	// the current group has NonceLimit nonces. The default is 1,048,576.
 	NonceLimit int
 	// IdleTimeout is how long an idle connection stays open; 0 means no limit.
 	IdleTimeout time.Duration
@@ -64,10 +65,11 @@ type Config struct {
 	// Now provides the time for timestamps, rate limits and the ledger. It defaults to
 	// time.Now. Delays do not use this clock.
 	Now func() time.Time
-	// AnyTime accepts requests with any timestamp. Use it when the client's clock differs from
-	// Now.
+	// AnyTime disables the check of request timestamps. Use it when the client's clock differs
+	// from Config.Now.
 	AnyTime bool
-	// Transport sends the pushes. If it is nil, the Server creates a transport.
+	// Transport sends the HTTP requests to the callback URLs. If it is nil, the Server creates
+	// a transport.
 	Transport http.RoundTripper
 	// Log receives errors; nil discards them. Texts and phone numbers are never logged.
 	Log *slog.Logger
@@ -79,7 +81,7 @@ type Account struct {
 	Keys      []Key      `json:"keys"`
 	Signs     []Sign     `json:"signs"`
 	Templates []Template `json:"templates"`
-	// Qualifications lists the companies for which the account may file signatures.
+	// Qualifications lists the companies in whose name the account can request SMS signatures.
 	Qualifications []Qualification `json:"qualifications,omitempty"`
 	// ReportQueue and UpQueue name optional message queues for the account's reports and
 	// incoming messages. If ReportQueue is set, reports are not pushed.
@@ -99,10 +101,11 @@ type Key struct {
 	Inactive      bool      `json:"inactive,omitempty"`
 }
 
-// A Status is the audit state of a signature or template, as the list APIs return it.
+// A Status is the result of Alibaba Cloud's review of a signature or template, in the format of
+// the list APIs.
 type Status string
 
-// The audit states. The empty Status counts as StatusPass.
+// These are the review states. An empty Status is treated as StatusPass.
 const (
 	StatusInit    Status = "AUDIT_STATE_INIT"
 	StatusPass    Status = "AUDIT_STATE_PASS"
@@ -116,13 +119,13 @@ func (s Status) approved() bool { return s == "" || s == StatusPass }
 type Sign struct {
 	Name     string `json:"name"`
 	Status   Status `json:"status,omitempty"`
-	CodeOnly bool   `json:"code_only,omitempty"` // valid only with templates of TypeCode
+	CodeOnly bool   `json:"code_only,omitempty"` // If true, the signature is valid only with templates of TypeCode.
 }
 
 // A TemplateType is the kind of a template. Its values match the API's OuterTemplateType.
 type TemplateType int
 
-// The kinds of templates.
+// These are the template types.
 const (
 	TypeCode          TemplateType = 0
 	TypeNotice        TemplateType = 1
@@ -156,22 +159,23 @@ type Variable struct {
 	Max       int    `json:"max,omitempty"` // maximum length in characters; 0 means 35 (6 for one-time codes)
 }
 
-// Values of Variable.Attribute.
+// These are the values of Variable.Attribute.
 const (
 	AttributeNumberCaptcha = "numberCaptcha"        // 4 to 6 digits
 	AttributeCharacters    = "characterWithNumber2" // 4 to 6 letters or digits
 	AttributePhone         = "phone_number2"        // digits and hyphens
 	AttributeMoney         = "money"                // digits and an optional decimal point
-	AttributeAny           = "any"                  // simulator only; also allows emoji and URLs
+	AttributeAny           = "any"                  // any text, including emoji and URLs; not offered by the real API
 )
 
 // An Outcome is a configured result for a message.
 type Outcome struct {
-	// If Code is set, the call fails with this business error, and the message is not sent.
+	// If Code is set, the call returns this error code with HTTP status 200, and the message is
+	// not sent.
 	Code string `json:"code,omitempty"`
 	// ErrCode is the err_code of the report; empty means DELIVERED.
 	ErrCode string `json:"err_code,omitempty"`
-	// NoReport means that the message never gets a result.
+	// NoReport means that the message never gets a delivery report.
 	NoReport bool `json:"no_report,omitempty"`
 }
 
@@ -187,7 +191,7 @@ type Limits struct {
 	OtherDay   int  // notices or promotions per signature, template and day; default 50
 }
 
-// ReportConfig says when and how delivery reports are pushed.
+// ReportConfig configures when and how delivery reports are pushed.
 type ReportConfig struct {
 	Delay   time.Duration // time from the call to the report
 	Jitter  time.Duration // maximum random time added to Delay
@@ -251,9 +255,9 @@ func (r ReportConfig) withDefaults() ReportConfig {
 	return r
 }
 
-// DevConfig returns a configuration for development. `smppbridged dev` and the demo use it, and
-// it is the default of the aliyunsim command. It also suits load tests, because QPS is
-// unlimited and the ledger's size is bounded.
+// DevConfig returns a configuration for development. It is used by `smppbridged dev`, by the
+// demo, and by default by the aliyunsim command. It also suits load tests, because it has no
+// API rate limit and keeps a limited number of sent messages.
 func DevConfig() Config {
 	return Config{
 		Accounts: []Account{{

@@ -11,19 +11,20 @@
 // fields HostId and Recommend. Answers are always JSON.
 //
 // The service implements SendSms, SendBatchSms, QuerySendDetails, QuerySendStatistics,
-// QuerySmsTemplateList and QuerySmsSignList. Business errors have HTTP status 200. Each phone
+// QuerySmsTemplateList and QuerySmsSignList. Errors of the service have HTTP status 200. Each phone
 // number has limits per minute, hour and day (see Limits). Each call gets one BizId. Reports are
 // pushed in batches.
 //
-// Clients file templates and signatures with CreateSmsTemplate, UpdateSmsTemplate, CreateSmsSign and
-// UpdateSmsSign. They query them with GetSmsTemplate, GetSmsSign and QuerySmsQualificationRecord.
-// See FilingConfig for the quota and the audit, and Registration for the carriers.
+// Clients submit templates and SMS signatures for review with CreateSmsTemplate, UpdateSmsTemplate,
+// CreateSmsSign and UpdateSmsSign. They query the results with GetSmsTemplate, GetSmsSign and
+// QuerySmsQualificationRecord. FilingConfig configures the quota and the review. Registration
+// describes a signature's state at the carriers.
 //
-// A callback URL gets pushes only after it has answered a GET with code 0. The check and each push
-// time out after 700 ms. A failed push is retried after 1, 5 and 10 minutes, and then dropped. The
-// PUT endpoints below reject a URL that fails the check. Unlike Alibaba Cloud, the Server accepts a
-// URL on which nothing is listening yet. It then checks the URL before the first push, and a failed
-// check counts as a failed push.
+// The Server checks each callback URL with a GET request, and expects "code":0 in the response. The
+// check and each push time out after 700 ms. A failed push is retried after 1, 5 and 10 minutes,
+// and then dropped. The PUT endpoints below reject a URL that fails the check. Unlike Alibaba
+// Cloud, the Server accepts a URL on which nothing is listening yet. It then checks the URL before
+// the first push, and a failed check counts as a failed push.
 //
 // Message queues can hold reports and incoming messages. The Server implements Dybaseapi's
 // QueryTokenForMnsQueue. It also implements BatchReceiveMessage and BatchDeleteMessage of the
@@ -34,7 +35,8 @@
 //
 // With Config.International, the Server implements SendMessageToGlobe, SendMessageWithTemplate and
 // QueryMessage instead, as described in bridge/aliyunintl/FACTS.md. The gateway, the faults and the
-// ledger are the same. Every phone number in the ledger then has its country code.
+// ledger are the same as for the China site. Every phone number in the ledger then has its country
+// code.
 //
 // # Accuracy
 //
@@ -42,7 +44,7 @@
 // bodies, codes, limits, report fields and retries follow the documentation or published examples
 // of real traffic.
 //
-// These details are inferred:
+// These details are not documented, and were inferred:
 //
 //   - the order of the gateway's checks;
 //   - HTTP status 404 for InvalidAction.NotFound, and 400 for InvalidTimeStamp.* and
@@ -55,7 +57,7 @@
 //   - the order of the service's checks;
 //   - the Message texts, except for rate limit errors (clients should match codes);
 //   - whether one invalid number fails the whole call (yes, unless Config.Partial is set);
-//   - the code for a promotion at night (Config.NightCode);
+//   - the code for a marketing message at night (Config.NightCode);
 //   - the code for a foreign number with a domestic template (isv.MOBILE_NUMBER_ILLEGAL);
 //   - how URLs and traditional Chinese characters are detected;
 //   - the codes for temporary credentials and expired queue credentials;
@@ -65,10 +67,10 @@
 //   - the code for query values out of range (isv.INVALID_PARAMETERS);
 //   - the order of rows in QuerySendDetails (newest first), and when they appear
 //     (Config.DetailLag);
-//   - which faults of a new template are refused before the audit, and their codes;
-//   - the codes for a duplicate signature and for templates that are filed too quickly;
+//   - which mistakes in a new template cause an immediate error, and the error codes;
+//   - the codes for a duplicate signature and for templates that are submitted too quickly;
 //   - the size of a push (ReportConfig);
-//   - the code for another account's queue (isp.RAM_PERMISSION_DENY).
+//   - the code for access to another account's queue (isp.RAM_PERMISSION_DENY).
 //
 // # Control
 //
@@ -78,7 +80,7 @@
 //	GET, PUT, DELETE /sim/faults         a JSON array of Fault, with the remaining counts
 //	GET, PUT, DELETE /sim/outages        a JSON array of Outage: endpoints that are down for a time or until DELETE
 //	PUT    /sim/audit                    an Audit: the new audit state of a template or signature
-//	GET    /sim/applications             a JSON array of Application: the filed templates and signatures
+//	GET    /sim/applications             a JSON array of Application: the submitted templates and signatures
 //	PUT    /sim/carriers                 a Registration: the new state of a signature at the carriers
 //	GET    /sim/ledger?since=N&limit=M   {"entries":[…],"next":N}
 //	GET    /sim/ledger/summary           a Summary: totals and duplicates

@@ -9,7 +9,7 @@ import (
 // execute records the messages of a call under one BizId and schedules their reports. The
 // messages count as sent even if the response is lost.
 func (s *Server) execute(c *call, list []checked, outID string, biz int64, now time.Time) {
-	outID = strings.Clone(outID) // a substring would keep the whole request in memory
+	outID = strings.Clone(outID) // Without a copy, the string would keep the whole request in memory.
 	params := ""
 	delay := s.cfg.Reports.Delay + s.faults.jitter(s.cfg.Reports.Jitter)
 	var early batch
@@ -61,8 +61,9 @@ func (s *Server) firstState(a *account, f reportFault) State {
 	return StatePending
 }
 
-// schedule queues a report and its duplicate, if any. For an early report it queues only the
-// duplicate, because Server.execute sends the original.
+// schedule queues a delivery report. It also queues a duplicate if an injected fault requires
+// one. With f.early, the original report is not queued, because Server.execute sends it before
+// the API response.
 func (s *Server) schedule(r report, f reportFault, wait time.Duration) {
 	switch {
 	case f.early:

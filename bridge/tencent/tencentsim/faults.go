@@ -15,7 +15,8 @@ import (
 	"smppbridge/bridge/aliyun/aliyunsim"
 )
 
-// The fault kinds are those of aliyunsim. A call gets at most one fault from each group.
+// This simulator reuses the injected faults of package aliyunsim. At most one fault from each
+// of these lists affects a call.
 var (
 	latencyFaults = []aliyunsim.FaultKind{aliyunsim.FaultLatency}
 	answerFaults  = []aliyunsim.FaultKind{
@@ -34,8 +35,9 @@ func FaultKinds() []aliyunsim.FaultKind {
 	return slices.Concat(latencyFaults, answerFaults, reportFaults)
 }
 
-// SetFaults replaces the injected faults. The kind "business" puts its code into SendStatusSet, and
-// the kind "gateway" puts it into Error. Fault.Status and Fault.Message are ignored.
+// SetFaults replaces the injected faults. A "business" fault returns its error code for each
+// recipient, in SendStatusSet. A "gateway" fault returns its code for the whole call, in the
+// Error field. Fault.Status and Fault.Message are ignored.
 func (s *Server) SetFaults(faults aliyunsim.Faults) error {
 	for i, f := range faults {
 		switch {
@@ -64,7 +66,8 @@ type chosenFault struct {
 	delay time.Duration
 }
 
-// chooseFault returns the first fault of the given kinds that occurs for a call. s.mu is held.
+// chooseFault selects the fault to inject into a call, if any. It tries the configured faults
+// of the given kinds in order, each with its probability. The caller must hold s.mu.
 func (s *Server) chooseFault(kinds []aliyunsim.FaultKind, action string, phones []string) chosenFault {
 	for i, f := range s.faults {
 		applies := slices.Contains(kinds, f.Kind) && (f.Action == "*" || cmp.Or(f.Action, "SendSms") == action) &&
@@ -83,7 +86,8 @@ func (s *Server) chooseFault(kinds []aliyunsim.FaultKind, action string, phones 
 	return chosenFault{}
 }
 
-// answer executes a valid call and writes its response, unless a fault prevents either step.
+// answer executes a valid call and writes its response. An injected fault can prevent either
+// step.
 func (s *Server) answer(ctx context.Context, w http.ResponseWriter, c *call) {
 	phones := append([]string{c.PhoneNumber}, c.PhoneNumberSet...)
 	s.mu.Lock()
@@ -110,7 +114,8 @@ func (f *chosenFault) executes() bool {
 	return f.Executed
 }
 
-// replace returns the fault's error response, or the given response if the fault has none.
+// replace returns the error response that the fault injects. For other kinds of faults, it
+// returns the given response unchanged.
 func (f *chosenFault) replace(c *call, response object) object {
 	switch f.Kind {
 	case aliyunsim.FaultThrottle, aliyunsim.FaultGateway:
@@ -131,7 +136,7 @@ func (f *chosenFault) replace(c *call, response object) object {
 	return response
 }
 
-// write sends body and applies the faults of the HTTP and TCP layers.
+// write sends the response body and injects any HTTP or TCP fault.
 func (f *chosenFault) write(ctx context.Context, w http.ResponseWriter, body []byte) {
 	status := http.StatusOK
 	switch f.Kind {
@@ -159,7 +164,7 @@ func (f *chosenFault) write(ctx context.Context, w http.ResponseWriter, body []b
 	w.WriteHeader(status)
 	_, _ = w.Write(body[:len(body)/2])
 	if f.Kind == aliyunsim.FaultTruncated {
-		return // net/http closes the connection, because the body is shorter than announced.
+		return // net/http closes the connection, because the body is shorter than Content-Length.
 	}
 	if f.Kind == aliyunsim.FaultSlowBody {
 		f.flushAndWait(ctx, w)

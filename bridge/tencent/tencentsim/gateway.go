@@ -17,7 +17,7 @@ import (
 	"time"
 )
 
-// A call holds the parameters of any action, with the API's names.
+// A call is a decoded API request. It combines the parameters of all API actions.
 type call struct {
 	AppID                            string `json:"SmsSdkAppId"`
 	TemplateID                       string `json:"TemplateId"`
@@ -32,8 +32,8 @@ type call struct {
 	earlyReports []push // reports to push before the call is answered
 }
 
-// actions holds each action's calls per second, its parameters and its handler. The handlers run
-// with Server.mu held.
+// actions describes the supported API actions. Each has a rate limit in calls per second, its
+// parameter names and a handler. The handlers run while Server.mu is locked.
 var actions = map[string]struct {
 	rate               int
 	required, optional string
@@ -105,7 +105,8 @@ func hmacOf(key []byte, text string) []byte {
 	return mac.Sum(nil)
 }
 
-// parse fills c. It returns an error code, or "" if the parameters suit the action.
+// parse decodes the request into c. It returns an error code, or "" if the parameters are valid
+// for the action.
 func (c *call) parse(h http.Header, body []byte) string {
 	action, known := actions[c.action]
 	var given object
@@ -132,7 +133,8 @@ func (c *call) parse(h http.Header, body []byte) string {
 	return ""
 }
 
-// admit checks the application and the call rate. It returns an error code or "".
+// admit checks the application ID and the rate limit. It returns an error code, or "" if the
+// call is allowed.
 func (s *Server) admit(c *call) string {
 	action := actions[c.action]
 	if strings.Contains(action.required, "SmsSdkAppId") && c.AppID != s.cfg.AppID {

@@ -28,7 +28,7 @@ func splitPhone(phone string) (country, number string) {
 	return country, phone[1+len(country):]
 }
 
-// A push is a report or a reply that waits for its callback.
+// A push is a delivery report or a reply that is waiting to be posted to the callback URL.
 type push struct {
 	entry             object
 	due               time.Time
@@ -38,13 +38,14 @@ type push struct {
 
 // A Reply is a message from a phone.
 type Reply struct {
-	Phone    string `json:"phone"` // with "+" and the country code
+	Phone    string `json:"phone"` // starts with "+" and the country code
 	Text     string `json:"text"`
 	SignName string `json:"sign"`
 	Extend   string `json:"extend"`
 }
 
-// Receive passes a reply to the callback and to the reply queue.
+// Receive simulates an SMS from a phone. It schedules a callback and adds the SMS to the reply
+// queue.
 func (s *Server) Receive(r Reply) error {
 	if !phoneShape.MatchString(r.Phone) {
 		return errors.New("the phone number must have the form +8613800138000")
@@ -65,7 +66,7 @@ func (s *Server) SetCallbackURL(url string) {
 	s.callbackURL = url
 }
 
-// ReleaseReports pushes the reports that the fault report_withhold has delayed.
+// ReleaseReports pushes the reports that were delayed by the injected fault "report_withhold".
 func (s *Server) ReleaseReports() {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -74,14 +75,15 @@ func (s *Server) ReleaseReports() {
 	}
 }
 
-// enqueue schedules a callback. s.mu is held.
+// enqueue schedules a callback. The caller must hold s.mu.
 func (s *Server) enqueue(p push) {
 	if s.callbackURL != "" {
 		s.pushes = appendBounded(s.pushes, p)
 	}
 }
 
-// scheduleReport creates the report for m and applies at most one report fault. s.mu is held.
+// scheduleReport creates the delivery report for m. At most one injected fault affects the
+// report. The caller must hold s.mu.
 func (s *Server) scheduleReport(c *call, m *SMS) {
 	m.listedAt = m.SentAt.Add(s.cfg.ReportDelay)
 	s.reportQueue = appendBounded(s.reportQueue, m)
@@ -143,7 +145,8 @@ func (s *Server) pushReports(ctx context.Context, reports []push) {
 	}
 }
 
-// deliver posts body to the callback URL. After a failure, it schedules the retries of pushes.
+// deliver posts the body to the callback URL. If that fails, it queues the given pushes again,
+// up to pushRetries times each.
 func (s *Server) deliver(ctx context.Context, body any, pushes []push) {
 	s.mu.Lock()
 	url := s.callbackURL
@@ -161,7 +164,7 @@ func (s *Server) deliver(ctx context.Context, body any, pushes []push) {
 	}
 }
 
-// post reports whether the receiver acknowledged the callback with result 0.
+// post sends one callback. It reports whether the receiver acknowledged it with {"result":0}.
 func post(ctx context.Context, url string, body []byte) bool {
 	req, err := http.NewRequestWithContext(ctx, http.MethodPost, url, bytes.NewReader(body))
 	if err != nil {

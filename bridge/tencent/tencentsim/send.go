@@ -13,8 +13,8 @@ import (
 )
 
 const (
-	maxEntries = 200_000 // maximum length of the ledger and of each queue
-	dailyLimit = 10      // messages per phone number and day
+	maxEntries = 200_000 // maximum number of entries in Server.ledger and in each queue
+	dailyLimit = 10      // maximum number of messages to one phone number per day
 )
 
 var (
@@ -27,17 +27,17 @@ var (
 // An SMS is a message that the real API would have sent.
 type SMS struct {
 	SerialNo       string    `json:"serial_no"`
-	Phone          string    `json:"phone"` // with "+" and the country code
-	Text           string    `json:"text"`  // with the signature
+	Phone          string    `json:"phone"` // starts with "+" and the country code
+	Text           string    `json:"text"`  // includes the SMS signature
 	SenderID       string    `json:"sender_id,omitempty"`
 	SessionContext string    `json:"session_context"`
-	Code           string    `json:"code"` // the carrier's code in the report
+	Code           string    `json:"code"` // the carrier's status code in the delivery report
 	SentAt         time.Time `json:"sent_at"`
 
 	listedAt time.Time // time at which queries begin to return the report
 }
 
-// Ledger returns the most recent messages, oldest first.
+// Ledger returns the most recently sent messages, oldest first.
 func (s *Server) Ledger() []SMS {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -72,13 +72,14 @@ func (s *Server) send(c *call) object {
 	return object{"SendStatusSet": statuses}
 }
 
-// status returns an entry of SendStatusSet. Its Message quotes private data, so that tests can
-// detect a client that logs it.
+// status returns an entry of SendStatusSet. The Message field deliberately contains private
+// data, so that tests can detect a client that logs this field.
 func (c *call) status(phone, code string) object {
 	return object{"PhoneNumber": phone, "Code": code, "SerialNo": "", "SessionContext": c.SessionContext, "Message": fmt.Sprint(phone, c.TemplateParamSet)}
 }
 
-// international returns 0 for a mainland number and 1 for other numbers, like the API.
+// international returns the API's "International" value for a phone number: 0 for mainland
+// China, and 1 otherwise.
 func international(phone string) int {
 	if strings.HasPrefix(phone, "+86") {
 		return 0
@@ -150,7 +151,7 @@ func (s *Server) checkPhone(phone, text string) string {
 	return ""
 }
 
-// record adds an SMS to the ledger and returns its serial number.
+// record stores a sent SMS, schedules its delivery report and returns its serial number.
 func (s *Server) record(c *call, phone, text string) string {
 	m := &SMS{
 		SerialNo: fmt.Sprintf("5000:%028d", rand.Uint64()), Phone: phone, Text: text, SenderID: c.SenderID,

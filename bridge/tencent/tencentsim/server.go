@@ -18,12 +18,12 @@ type Config struct {
 	SecretID, SecretKey, AppID string
 	Registry
 
-	CallbackURL  string        // receives reports and replies; empty = no callbacks
-	ReportDelay  time.Duration // time from a call to its report
-	PushRetry    time.Duration // wait before each of the two retries of a callback
+	CallbackURL  string        // URL for reports and replies; if it is empty, no callbacks are made
+	ReportDelay  time.Duration // time between a send request and its delivery report
+	PushRetry    time.Duration // delay before a failed callback is retried
 	Queues       bool          // enables PullSmsSendStatus and PullSmsReplyStatus
-	QueryContext bool          // includes SessionContext in queried reports
-	NoLimits     bool          // disables call rates and the limits per phone number
+	QueryContext bool          // If true, query results include SessionContext.
+	NoLimits     bool          // disables the API rate limits and the limits per phone number
 	Seed         uint64        // seed for injected faults
 	Now          func() time.Time
 }
@@ -32,20 +32,22 @@ type Config struct {
 type Registry struct {
 	Templates  []Template  `json:"templates"`
 	Signatures []Signature `json:"signatures"`
-	// Undeliverable maps phone numbers with "+" to the carrier's code in their reports.
+	// Undeliverable lists the phone numbers to which delivery fails. Each key is a number that
+	// starts with "+". The value is the carrier's error code for the delivery report.
 	Undeliverable map[string]string `json:"undeliverable"`
 }
 
-// A Template has a text with the variables {1}, {2} and so on.
+// A Template is a message text with the variables {1}, {2} and so on.
 type Template struct {
 	ID            uint64 `json:"id"`
 	Text          string `json:"text"`
 	Type          string `json:"type"`          // "otp", "marketing", or empty for a notice
-	International int    `json:"international"` // 0 mainland, 1 abroad, 3 both
-	Status        int    `json:"status"`        // 0 usable, 1 or 2 pending, -1 rejected
+	International int    `json:"international"` // destinations: 0 = mainland China, 1 = abroad, 3 = both
+	Status        int    `json:"status"`        // review status: 0 = usable, 1 or 2 = pending, -1 = rejected
 }
 
-// A Signature is valid either for the mainland or abroad. See Template for the field values.
+// A Signature is the sender name at the start of an SMS. It is valid either in mainland China
+// or abroad. See Template for the values of International and Status.
 type Signature struct {
 	Name          string `json:"name"`
 	International int    `json:"international"`
@@ -77,8 +79,8 @@ type Server struct {
 	faults      aliyunsim.Faults
 	injected    map[aliyunsim.FaultKind]int
 	random      *rand.Rand
-	second      int64          // the Unix time that "calls" refers to
-	calls       map[string]int // number of calls per action
+	second      int64          // the second (Unix time) for which calls are being counted
+	calls       map[string]int // number of calls per action in that second
 	ledger      []*SMS
 	byPhone     map[string][]*SMS
 	reportQueue []*SMS
@@ -88,7 +90,7 @@ type Server struct {
 
 type object = map[string]any
 
-// New returns a Server. Start from DevConfig, which sets all required fields.
+// New returns a Server. Base the configuration on DevConfig, which sets all required fields.
 func New(cfg Config) *Server {
 	return &Server{
 		cfg: cfg, callbackURL: cfg.CallbackURL, random: rand.New(rand.NewPCG(cfg.Seed, 0)),
