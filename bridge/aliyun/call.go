@@ -11,7 +11,7 @@ import (
 	"smppbridge/bridge/aliyun/sdkcodec"
 )
 
-// apiVersion is the version of Dysmsapi.
+// apiVersion is the version of Dysmsapi, Alibaba Cloud's SMS API.
 const apiVersion = "2017-05-25"
 
 // call signs and sends one request. Every call of Dysmsapi uses this method.
@@ -51,7 +51,8 @@ func (r *route) signingTime() time.Time {
 	return time.Now()
 }
 
-// query makes one read-only call. Queries do not wait for a free worker. The errors are safe to log.
+// query makes one read-only API call. Queries do not count towards the concurrency limit
+// Route.Workers. The returned error contains no private data, so it is safe to log.
 func (r *route) query(ctx context.Context, action string, params acs.Params) (reply, error) {
 	keys, err := r.keys()
 	if err != nil {
@@ -71,7 +72,8 @@ func (r *route) query(ctx context.Context, action string, params acs.Params) (re
 	return reply{}, &callError{action, code, got.status, got.detail}
 }
 
-// queryBody makes a query and returns the answer as a response type of the SDK.
+// queryBody makes a query and decodes the response into T, a response type of Alibaba Cloud's
+// SDK.
 func queryBody[T any](ctx context.Context, r *route, action string, params acs.Params, decode func(*sdkcodec.Object) T) (body T, err error) {
 	got, err := r.query(ctx, action, params)
 	if err != nil {

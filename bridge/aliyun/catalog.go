@@ -20,7 +20,7 @@ import (
 const (
 	templateListAction = "QuerySmsTemplateList"
 	signListAction     = "QuerySmsSignList"
-	listPageSize       = 50                     // the API's maximum
+	listPageSize       = 50                     // largest page size that the API allows
 	listEvery          = 200 * time.Millisecond // delay between calls; each account may make 10 calls per second
 	maxListPages       = 1000
 )
@@ -62,8 +62,8 @@ func (c *Client) Catalog(ctx context.Context, routeName string) (provider.Catalo
 	if err != nil {
 		return provider.Catalog{}, denied(err)
 	}
-	// Remove duplicates, which appear if the list changes between pages. The fixed order also
-	// lets callers compare two catalogs.
+	// Sort the lists and remove duplicates. Duplicates appear if a list changes while its pages
+	// are being read. Sorting also lets callers compare two catalogs.
 	slices.SortStableFunc(out.Templates, func(a, b provider.CatalogTemplate) int { return strings.Compare(a.Code, b.Code) })
 	out.Templates = slices.CompactFunc(out.Templates, func(a, b provider.CatalogTemplate) bool { return a.Code == b.Code })
 	slices.SortStableFunc(out.Signatures, func(a, b provider.CatalogSignature) int {
@@ -73,8 +73,9 @@ func (c *Client) Catalog(ctx context.Context, routeName string) (provider.Catalo
 	return out, nil
 }
 
-// pages reads a list page by page. It fails if it gets fewer items than TotalCount. Otherwise
-// the caller would assume that the missing items were deleted.
+// pages reads a list page by page. It returns an error if it gets fewer items than the API's
+// TotalCount. With an incomplete list, the caller would assume that the missing items were
+// deleted.
 func pages(ctx context.Context, action string, page func(number int) (items int, total int64, err error)) error {
 	seen := int64(0)
 	for n := 1; n <= maxListPages; n++ {
@@ -108,7 +109,8 @@ func pause(ctx context.Context, d time.Duration) error {
 	}
 }
 
-// denied wraps a permission error in provider.ErrCatalogDenied.
+// denied marks a permission error as provider.ErrCatalogDenied. It returns other errors
+// unchanged.
 func denied(err error) error {
 	if e := new(callError); errors.As(err, &e) && (e.status == http.StatusForbidden || slices.Contains(
 		[]string{"isp.RAM_PERMISSION_DENY", "Forbidden", "NoPermission"}, e.code)) {
@@ -121,14 +123,14 @@ func (r *route) templatePage(ctx context.Context, n int) (items []*templateItem,
 	page := dysms.QuerySmsTemplateListRequest{PageIndex: new(int32(n)), PageSize: tea.Int32(listPageSize)}
 	body, err := queryBody(ctx, r, templateListAction, sdkcodec.QuerySmsTemplateList(&page), sdkcodec.TemplateListBody)
 	total = counted(body.TotalCount)
-	return body.SmsTemplateList, total, cmp.Or(err, uncounted(templateListAction, total))
+	return body.SmsTemplateList, total, cmp.Or(err, requireTotalCount(templateListAction, total))
 }
 
 func (r *route) signPage(ctx context.Context, n int) (items []*signItem, total int64, err error) {
 	page := dysms.QuerySmsSignListRequest{PageIndex: new(int32(n)), PageSize: tea.Int32(listPageSize)}
 	body, err := queryBody(ctx, r, signListAction, sdkcodec.QuerySmsSignList(&page), sdkcodec.SignListBody)
 	total = counted(body.TotalCount)
-	return body.SmsSignList, total, cmp.Or(err, uncounted(signListAction, total))
+	return body.SmsSignList, total, cmp.Or(err, requireTotalCount(signListAction, total))
 }
 
 // counted returns the TotalCount of an answer, or -1 if it is missing.
@@ -139,7 +141,7 @@ func counted(total *int64) int64 {
 	return *total
 }
 
-func uncounted(action string, total int64) error {
+func requireTotalCount(action string, total int64) error {
 	if total < 0 {
 		return &callError{action: action, code: codeBadAnswer, detail: "no TotalCount"}
 	}

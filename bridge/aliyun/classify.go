@@ -16,16 +16,16 @@ import (
 // A failure is the part of a call's result that is safe to log. It holds no data
 // from the request.
 type failure struct {
-	code   string // the API's code or an internal code; not yet checked against the table
+	code   string // code from the API or from this package; it may be missing from the outcome Table
 	status int    // HTTP status; 0 if it is unknown or 200
 	detail string // a constant from this package, or the text of a system error
 
 	requestID string // the API's RequestId; may be empty
 }
 
-// foreignCode checks a code that a server returned. It replaces this package's internal codes
-// with codeOther. Otherwise a server that answers "unreachable" would make the request look
-// unsent.
+// foreignCode sanitizes an error code that a server returned. If the code equals one of this
+// package's internal codes, the result is codeOther. Without this check, a server could answer
+// "unreachable", and the client would wrongly conclude that the request was never sent.
 func foreignCode(code string) string {
 	switch code {
 	case codeUnreachable, codeTLS, codeNoRoute, codeNoCredentials, codeTooLate, codeCanceled, codeUnsupported,
@@ -38,15 +38,16 @@ func foreignCode(code string) string {
 // xmlContentType is the Content-Type of gateway errors in XML.
 const xmlContentType = "text/xml;charset=utf-8"
 
-// A reply is the result of a call. Only its failure is safe to log. After a successful call, the
-// failure's code is codeOK.
+// A reply is the result of an API call. Only the embedded failure struct is safe to log. That
+// struct is set even after a successful call, with the code codeOK.
 type reply struct {
 	failure
 	httpcall.Response
 	fields map[string]any // the decoded body
 }
 
-// text returns a field of the body. It returns "" unless the field is a string or a number.
+// text returns a string or number field of the response body. It returns "" if the field is
+// missing or has another type.
 func (p reply) text(name string) string {
 	switch value := p.fields[name].(type) {
 	case string:
@@ -82,8 +83,9 @@ func (r *route) classify(response httpcall.Response) reply {
 	return got
 }
 
-// gatewayCode returns the error code of a 4xx or 5xx response, or "". The gateway always includes
-// an error code, so a response without one came from another server.
+// gatewayCode returns the error code of a 4xx or 5xx response, or "". Alibaba Cloud's API
+// gateway always includes an error code. A response without a code therefore came from another
+// server, such as a proxy.
 func (p reply) gatewayCode() string {
 	code := cmp.Or(p.fields["Code"], p.fields["code"])
 	if p.Status < 400 || code == nil || code == codeOK {
@@ -97,7 +99,7 @@ func jsonFields(body []byte) map[string]any {
 	decoder := json.NewDecoder(bytes.NewReader(body))
 	decoder.UseNumber()
 	var value any
-	_ = decoder.Decode(&value) // value stays nil after an error
+	_ = decoder.Decode(&value) // After an error, the value stays nil.
 	fields, _ := value.(map[string]any)
 	return fields
 }
@@ -123,9 +125,9 @@ func (t *Table) describeUnknown(code string, to []provider.Recipient) string {
 	return "unknown code " + code
 }
 
-// unknownCode returns code if it is missing from the table and safe to log. Otherwise it
-// returns "". A code is safe if it looks like a Dysmsapi business code and repeats no template
-// parameter.
+// unknownCode returns the given code if it is missing from the table and safe to log. Otherwise
+// it returns "". A safe code has the form isv.NAME or isp.NAME and does not reveal the value of
+// a template parameter.
 func (t *Table) unknownCode(code string, to []provider.Recipient) string {
 	name, found := strings.CutPrefix(code, "isv.")
 	if !found {
@@ -140,16 +142,16 @@ func (t *Table) unknownCode(code string, to []provider.Recipient) string {
 		}
 	}
 	for i := range to {
-		if sharesWord(name, to[i].Params) {
+		if revealsParam(name, to[i].Params) {
 			return ""
 		}
 	}
 	return code
 }
 
-// sharesWord reports whether name contains a value of params, or a value contains name. It also
-// returns true if params is invalid.
-func sharesWord(name, params string) bool {
+// revealsParam reports whether the name contains a parameter value or is part of a parameter
+// value. To be safe, it also returns true if the parameters cannot be decoded.
+func revealsParam(name, params string) bool {
 	var values map[string]string
 	if err := json.Unmarshal([]byte(params), &values); err != nil {
 		return true
@@ -163,8 +165,8 @@ func sharesWord(name, params string) bool {
 	return false
 }
 
-// cleanRequestID returns id if it looks like a UUID, and otherwise "". Any other value may
-// repeat private data of the request.
+// cleanRequestID returns id if it looks like a UUID, and otherwise "". A value in another
+// format could contain private data from the request.
 func cleanRequestID(id string) string {
 	if len(id) != 36 || strings.Count(id, "-") != 4 || strings.Trim(id, "0123456789ABCDEFabcdef-") != "" {
 		return ""
@@ -172,8 +174,8 @@ func cleanRequestID(id string) string {
 	return id
 }
 
-// cleanID returns an ID from the API, or "" if it is too long or not printable. The check is
-// needed because IDs are stored and logged.
+// cleanID returns id unchanged, or "" if it is too long or not printable. The check is needed
+// because IDs from the API are stored and logged.
 func cleanID(id string) string {
 	if len(id) > 64 {
 		return ""

@@ -18,8 +18,9 @@ import (
 	"smppbridge/store"
 )
 
-// Client calls Dysmsapi over named routes. It implements provider.Sender and is safe for
-// concurrent use.
+// A Client calls Dysmsapi, Alibaba Cloud's SMS API. Each call names a Route, which provides the
+// endpoint and the credentials. A Client implements provider.Sender and is safe for concurrent
+// use.
 type Client struct {
 	log     *slog.Logger
 	now     func() time.Time
@@ -39,8 +40,9 @@ var _ provider.Sender = (*Client)(nil)
 
 // Config configures a Client.
 type Config struct {
-	// UniqueOutIDs is true if no earlier cluster can have used the same OutIds. Find then
-	// matches calls by OutId alone and ignores their send time.
+	// UniqueOutIDs states that no earlier installation of the bridge can have used the same
+	// OutIds. An OutId is the ID that the bridge gives to a call. If UniqueOutIDs is true,
+	// Client.Find matches calls by OutId alone and ignores their send time.
 	UniqueOutIDs bool
 
 	Routes     []Route
@@ -49,12 +51,13 @@ type Config struct {
 	Now        func() time.Time      // defaults to time.Now
 	Dated      func(time.Time)       // optional; called with the Date header of each response to Send
 
-	// Corrected is optional. It returns the API's time if the machine's clock is wrong, and
-	// zero otherwise. The Client uses this time to sign calls and to choose the days to search.
-	// Deadlines always use Now.
+	// Corrected is optional. It returns the API server's time if the machine's clock is wrong,
+	// and the zero time otherwise. The Client uses this time to sign requests and to choose the
+	// dates in queries. Deadlines always use Config.Now.
 	Corrected func() time.Time
 
-	// Site selects another site of Alibaba Cloud. It is nil for the China site.
+	// Site adapts the Client to Alibaba Cloud's international site. It is nil for the China
+	// site.
 	Site *Site
 }
 
@@ -78,8 +81,8 @@ func New(cfg Config) (*Client, error) {
 	return c, nil
 }
 
-// SetRoutes replaces all routes. Calls in progress finish on their old route. On an error,
-// nothing changes.
+// SetRoutes replaces all routes. Calls in progress finish on their old route. If SetRoutes
+// returns an error, the old routes stay in use.
 func (c *Client) SetRoutes(routes []Route) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -119,19 +122,19 @@ func (c *Client) SetOutcomes(t *Table) {
 	}
 }
 
-// Outcomes returns the current table.
+// Outcomes returns the table that currently maps the API's codes to outcomes.
 func (c *Client) Outcomes() *Table { return c.table.Load() }
 
 // route returns the named route, or nil if it does not exist.
 func (c *Client) route(name string) *route { return (*c.routes.Load())[name] }
 
-// Send makes the call and returns its outcome. It uses SendSms for one recipient and
+// Send makes the API call and returns its outcome. It uses SendSms for one recipient and
 // SendBatchSms for several. Cancelling ctx does not interrupt a call that has started, because
-// its outcome would then be unknown.
+// an interrupted call would have an unknown outcome.
 func (c *Client) Send(ctx context.Context, call provider.Call) provider.Answer {
 	r := c.route(call.Route)
 	if r == nil {
-		// The policy has changed since the call was planned.
+		// A new policy removed the route after the call was prepared.
 		c.metrics.count(codeOther, codeNoRoute)
 		return c.answer(call, failure{code: codeNoRoute})
 	}
@@ -140,7 +143,7 @@ func (c *Client) Send(ctx context.Context, call provider.Call) provider.Answer {
 	return a
 }
 
-// answer returns the Answer for a call that ended with f.
+// answer converts the result code in f to an Answer.
 func (c *Client) answer(call provider.Call, f failure) provider.Answer {
 	e := ended{action: sendAction, recipients: len(call.Recipients), failure: f}
 	if c.site != nil {
@@ -151,7 +154,6 @@ func (c *Client) answer(call provider.Call, f failure) provider.Answer {
 	return c.table.Load().answer(e, c.now())
 }
 
-// send makes the call on route r.
 func (c *Client) send(ctx context.Context, r *route, call provider.Call) provider.Answer {
 	request, err := c.requestFor(call)
 	if err != nil {
@@ -181,7 +183,7 @@ func (c *Client) send(ctx context.Context, r *route, call provider.Call) provide
 	return c.answerFromReply(call, got)
 }
 
-// answerFromReply returns the Answer for a call that was made.
+// answerFromReply converts the result of an HTTP request to an Answer.
 func (c *Client) answerFromReply(call provider.Call, got reply) provider.Answer {
 	body := sdkcodec.SendSmsBody(&sdkcodec.Object{Fields: got.fields})
 	f, bizID := got.failure, ""

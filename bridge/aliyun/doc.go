@@ -1,7 +1,7 @@
 // Package aliyun sends messages through Alibaba Cloud's SMS API (Dysmsapi, version 2017-05-25)
 // and receives its delivery reports. Its errors contain no phone numbers, texts or keys.
 //
-// The main files follow the path of a message:
+// These are the main files, in the order in which a message passes through them:
 //
 //   - client.go makes calls (Client.Send) and replaces routes at run time (Client.SetRoutes).
 //   - route.go holds a route's connections and limits its concurrent calls.
@@ -11,15 +11,15 @@
 //   - table.go maps each code to an outcome: accepted, rejected, retry or uncertain. Add new
 //     codes there. Operators can add them to the policy's outcomes (override.go). lookup.go
 //     reads the table, and outcome.go builds the Answer.
-//   - find.go queries whether an uncertain call was executed.
+//   - find.go queries whether a call with an unknown outcome was executed.
 //   - sent.go lists the messages to a phone number, and statistics.go reads daily counts.
-//   - send_days.go chooses the days to search, even if a clock was wrong.
-//   - catalog.go lists an account's templates and signatures with their audit states.
+//   - send_days.go chooses the dates that these queries search, and tolerates wrong clocks.
+//   - catalog.go lists an account's templates and signatures with their review states.
 //     registration.go returns a signature's state at each carrier.
-//   - filing.go submits templates and signatures to the audit, and queries their states.
+//   - filing.go submits templates and signatures for review, and queries their states.
 //     filing_call.go makes these calls.
 //   - push.go receives pushed delivery reports, and report.go interprets their codes.
-//     push_kinds.go distinguishes reports, incoming messages and audit results.
+//     push_kinds.go distinguishes reports, incoming messages and review results.
 //   - queue.go and queue_read.go read reports and incoming messages from a message queue.
 //     queue_client.go calls the message service, and queue_token.go fetches its credentials.
 //   - credentials.go, keyfile.go and chain.go provide AccessKeys. credentials_instance.go and
@@ -34,10 +34,11 @@
 // therefore retried only in these cases:
 //
 //   - The error proves that no request was written, for example a dial or certificate error.
-//   - The call never had a connection.
+//   - No connection was established for the call.
 //   - The API itself rejected the call with a code.
 //
-// Timeouts, lost connections, 5xx responses and unreadable answers make a call uncertain.
+// After a timeout, a lost connection, a 5xx response or an unreadable response, the SMS may or may
+// not have been sent. This outcome is called uncertain.
 //
 // A business error is an error code in an HTTP 200 response. In a batch call, it usually concerns
 // one recipient. The API does not say which one, or whether the other messages were sent

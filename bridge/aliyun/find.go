@@ -20,11 +20,11 @@ var beijing = time.FixedZone("UTC+8", 8*60*60)
 
 const (
 	queryAction  = "QuerySendDetails"
-	findPageSize = 50 // the API's maximum
+	findPageSize = 50 // largest page size that the API allows
 	maxFindPages = 100
 )
 
-// Values of SendStatus.
+// These are the values of the response field SendStatus.
 const (
 	sendStatusWaiting   = 1
 	sendStatusFailed    = 2
@@ -37,12 +37,12 @@ var errTooManyPages = errors.New("QuerySendDetails: too many pages for one phone
 type sendDetail = dysms.QuerySendDetailsResponseBodySmsSendDetailDTOsSmsSendDetailDTO
 
 // Find checks whether the API executed the call with the given outID and phone number. It uses
-// QuerySendDetails and searches the day (UTC+8) on which the call began. Near midnight it also
-// searches the adjacent day. If the time "begun" is zero or in the future, Find searches all
-// days that the API stores.
+// QuerySendDetails and searches the day (UTC+8) on which the call began. If the call began near
+// midnight, Find also searches the adjacent day. If the start time is zero or in the future,
+// Find searches all days that the API stores.
 //
-// Find reports a call as unknown only after reading the complete lists. An unknown call may
-// still appear later. Alibaba Cloud does not document how soon calls are listed.
+// Find reports that a call was not found only after it has read all result pages. Even then,
+// the call may appear later, because Alibaba Cloud does not document how soon calls are listed.
 func (c *Client) Find(ctx context.Context, routeName, outID, phone string, begun time.Time) (provider.Found, error) {
 	r := c.route(routeName)
 	if r == nil {
@@ -79,10 +79,10 @@ func (r *route) find(ctx context.Context, phone string, call wanted, days []send
 	return nil, nil
 }
 
-// wanted identifies the call to find.
+// A wanted value identifies the call to find.
 type wanted struct {
 	outID string
-	after time.Time // if set, older rows are ignored; an earlier cluster may have used the same OutId
+	after time.Time // Older rows are ignored, because an earlier installation may have used the same OutId.
 }
 
 // matches reports whether row belongs to the wanted call.
@@ -118,7 +118,8 @@ func (r *route) findOn(ctx context.Context, day sendDay, phone string, matches f
 		case seen >= page.total:
 			return nil, nil
 		case len(page.rows) == 0:
-			// The list is incomplete. Reporting "not found" could cause a duplicate.
+			// The list is incomplete. Reporting "not found" could make the bridge send the SMS
+			// again.
 			return nil, &callError{action: queryAction, code: codeBadAnswer, detail: "fewer rows than TotalCount"}
 		}
 	}
@@ -150,7 +151,7 @@ func (r *route) queryDetails(ctx context.Context, phone, day string, number int)
 	return detailPage{body.SmsSendDetailDTOs.SmsSendDetailDTO, total}, nil
 }
 
-// foundFrom interprets a row of QuerySendDetails.
+// foundFrom converts a result row of QuerySendDetails to a message state.
 func foundFrom(detail *sendDetail) provider.Found {
 	found := provider.Found{Known: true}
 	code := tea.StringValue(detail.ErrCode)

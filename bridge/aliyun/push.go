@@ -22,28 +22,30 @@ import (
 
 const (
 	maxPushBody = 4 << 20
-	// pushTaken is the documented answer to a push. Alibaba Cloud requires a numeric "code"
-	// field.
-	pushTaken = `{"code":0,"msg":"接收成功"}`
-	// checkPassed is the documented answer to a URL check.
+	// pushAccepted is the response that acknowledges a push. Alibaba Cloud requires a numeric
+	// "code" field.
+	pushAccepted = `{"code":0,"msg":"接收成功"}`
+	// checkPassed is the response that Alibaba Cloud expects when it tests a callback URL.
 	checkPassed = `{"code":0,"msg":"成功"}`
 	maxOutID    = 256
 	maxPhone    = 32
 )
 
-// PushHandler serves the callback URLs /callback/{secret}/smsreport and …/smsup. Both URLs
-// accept every kind of push, and answer the GET request that Alibaba Cloud uses to check a URL.
+// PushHandler returns the handler to which Alibaba Cloud pushes delivery reports and incoming
+// messages. It serves /callback/{secret}/smsreport and /callback/{secret}/smsup. Both URLs
+// accept every kind of push. They also answer the GET request that Alibaba Cloud uses to test a
+// URL.
 //
-// The handler passes a request's reports to one call of s.Report, and its incoming messages to
-// one call of s.Incoming. The calls may run concurrently. It answers 200 if both succeed, and
-// 503 otherwise. Alibaba Cloud waits only 700 ms; package spool ensures an answer in that time.
-// Failed pushes are retried after 1, 5 and 10 minutes.
+// The handler passes a request's reports to s.Report and its incoming messages to s.Incoming.
+// These two calls may run concurrently. The HTTP status is 200 if both succeed, and 503
+// otherwise. Alibaba Cloud waits only 700 ms for the response. Package spool provides a sink
+// that returns within that time. Alibaba Cloud retries a failed push after 1, 5 and 10 minutes.
 //
-// Pushes are not signed, so use a long secret and TLS. A request without the secret gets a 404,
-// and its connection is closed.
+// Pushes are not signed, so use a long secret and TLS. A request without the secret gets status
+// 404, and its connection is closed. If the secret is empty, all requests are refused.
 //
-// An empty secret matches nothing. log and reg may be nil. The http.Server must set timeouts
-// for slow requests.
+// The logger and the registerer may be nil. The http.Server must set timeouts for slow
+// requests.
 func PushHandler(s provider.Sink, secret string, log *slog.Logger, reg prometheus.Registerer) http.Handler {
 	return newPush(s, secret, log, reg)
 }
@@ -71,7 +73,7 @@ func newPush(s provider.Sink, secret string, log *slog.Logger, reg prometheus.Re
 type push struct {
 	sink    provider.Sink
 	enabled bool
-	secret  [sha256.Size]byte // hashed, so that comparing takes the same time for any length
+	secret  [sha256.Size]byte // Hashing keeps the comparison time independent of the secret's length.
 	log     *slog.Logger
 	metrics *pushMetrics
 	now     func() time.Time
@@ -123,13 +125,13 @@ func (p *push) authorize(path string) (what string, ok bool) {
 	return what, found && match && p.enabled
 }
 
-// take handles one push. ofPath is the counter for the request's URL path. Unrecognised input
-// is counted there.
-func (p *push) take(w http.ResponseWriter, req *http.Request, ofPath *prometheus.CounterVec) {
+// take decodes and commits one push. Invalid input is counted in pathCounter, the metric for the
+// request's URL path.
+func (p *push) take(w http.ResponseWriter, req *http.Request, pathCounter *prometheus.CounterVec) {
 	ctx := req.Context()
 	d, status := p.read(w, req)
 	if status != http.StatusOK {
-		ofPath.WithLabelValues(reportMalformed).Inc()
+		pathCounter.WithLabelValues(reportMalformed).Inc()
 		p.log.WarnContext(ctx, "push unreadable", "status", status)
 		http.Error(w, http.StatusText(status), status)
 		return
@@ -138,8 +140,8 @@ func (p *push) take(w http.ResponseWriter, req *http.Request, ofPath *prometheus
 	if d.audits > 0 {
 		p.log.InfoContext(ctx, "pushed audit results ignored: the next sync of the catalog reads them", "count", d.audits)
 	}
-	if d.bad > 0 { // a retry would not fix these elements
-		ofPath.WithLabelValues(reportBad).Add(float64(d.bad))
+	if d.bad > 0 { // Skip invalid elements, because a retry would not fix them.
+		pathCounter.WithLabelValues(reportBad).Add(float64(d.bad))
 		p.log.WarnContext(ctx, "pushed elements skipped", "bad", d.bad, "of", d.elements)
 		if d.bad == d.elements {
 			http.Error(w, "no element understood", http.StatusBadRequest)
@@ -151,7 +153,7 @@ func (p *push) take(w http.ResponseWriter, req *http.Request, ofPath *prometheus
 		http.Error(w, "try again later", http.StatusServiceUnavailable)
 		return
 	}
-	acknowledge(w, pushTaken)
+	acknowledge(w, pushAccepted)
 }
 
 // commit passes reports and incoming messages to the sink. The two calls run concurrently to
@@ -171,8 +173,8 @@ func (p *push) commit(ctx context.Context, d *decodedPush) error {
 	return errors.Join(reportsErr, messagesErr)
 }
 
-// read decodes a body that holds an array or a single object. If the returned status is not
-// 200, the caller responds with it.
+// read decodes a request body that holds a JSON array or a single object. It returns status 200
+// on success, and otherwise the HTTP error status for the response.
 func (p *push) read(w http.ResponseWriter, req *http.Request) (d decodedPush, status int) {
 	body, err := io.ReadAll(http.MaxBytesReader(w, req.Body, maxPushBody))
 	if tooLarge := new(http.MaxBytesError); errors.As(err, &tooLarge) {
@@ -197,7 +199,7 @@ func decodeElements[T any](body []byte) (elements []T, ok bool) {
 	if json.Unmarshal(body, &elements) == nil {
 		return elements, true
 	}
-	var each []json.RawMessage // decode the elements one by one to find the invalid ones
+	var each []json.RawMessage // Decode each element separately, so that the valid elements are kept.
 	if err := json.Unmarshal(body, &each); err != nil {
 		return nil, false
 	}
@@ -215,7 +217,7 @@ func decodeElements[T any](body []byte) (elements []T, ok bool) {
 type pushedReport struct {
 	Phone      looseString `json:"phone_number"`
 	ReportTime looseString `json:"report_time"`
-	Success    looseString `json:"success"` // documented as a bool
+	Success    looseString `json:"success"` // Alibaba Cloud documents this field as a boolean.
 	ErrCode    looseString `json:"err_code"`
 	BizID      looseString `json:"biz_id"`
 	OutID      looseString `json:"out_id"`
@@ -251,7 +253,8 @@ func (r *pushedReport) incoming(now func() time.Time) provider.IncomingReport {
 	return report
 }
 
-// A looseString accepts any JSON scalar. The same field may arrive with or without quotes.
+// A looseString decodes any JSON scalar as a string. It is needed because the same field can
+// arrive with or without quotes.
 type looseString string
 
 // plainASCII reports whether a quoted JSON string is printable ASCII without escapes.
@@ -269,7 +272,7 @@ func (s *looseString) UnmarshalJSON(raw []byte) error {
 	switch {
 	case len(raw) == 0 || raw[0] == '{' || raw[0] == '[':
 		return errors.New("not a scalar")
-	case raw[0] == '"' && plainASCII(raw): // fast path; a push may have hundreds of strings
+	case raw[0] == '"' && plainASCII(raw): // This fast path matters because a push can contain hundreds of strings.
 		*s = looseString(strings.TrimSpace(string(raw[1 : len(raw)-1])))
 	case raw[0] == '"':
 		var text string

@@ -7,11 +7,13 @@ import (
 	"smppbridge/bridge/provider"
 )
 
-// Delivery reports, incoming messages and audit results arrive at the same callback URL. They
-// have no type field, so the kind of each element is inferred from its other fields.
+// Alibaba Cloud pushes three kinds of data to the same callback URL: delivery reports, incoming
+// messages, and results of template or signature reviews (audits). A push is a JSON array. Its
+// elements have no type field, so the kind of an element is inferred from the fields that it
+// has.
 
-// A pushedElement is decoded as a report, the most common kind. The additional fields identify
-// other kinds.
+// A pushedElement is one element of a push. It is decoded as a delivery report, which is the
+// most common kind. The additional fields only serve to recognize the other kinds.
 type pushedElement struct {
 	pushedReport
 	Content      present `json:"content"`
@@ -52,8 +54,8 @@ type decodedPush struct {
 	bad      int // number of unrecognised elements
 }
 
-// decodePush groups the elements of a JSON array by kind. An array with only domestic reports
-// is decoded in one pass. ok is false if body is not an array.
+// decodePush groups the elements of a JSON array by kind. It parses the body only once if all
+// elements are reports for mainland China. It returns false if the body is not an array.
 func decodePush(body []byte, now func() time.Time) (d decodedPush, ok bool) {
 	elements, ok := decodeElements[pushedElement](body)
 	d = decodedPush{elements: len(elements), reports: make([]provider.IncomingReport, 0, len(elements))}
@@ -108,7 +110,7 @@ type internationalReport struct {
 }
 
 // ParseInternationalReport decodes one report in the international format. If the report has no
-// valid time, DoneAt is zero. ok is false if body is not such a report.
+// valid time, DoneAt is zero. The function returns false if the body is not such a report.
 func ParseInternationalReport(body []byte) (report provider.IncomingReport, ok bool) {
 	var r internationalReport
 	if json.Unmarshal(body, &r) != nil || r.Status == "" {
@@ -117,9 +119,9 @@ func ParseInternationalReport(body []byte) (report provider.IncomingReport, ok b
 	return r.domestic().incoming(func() time.Time { return time.Time{} }), true
 }
 
-// domestic converts r to the domestic format. It assumes that MessageId is the BizId of
-// SendSms. We have not verified this. If the IDs differ, the report matches no message, and
-// QuerySendDetails provides the final state.
+// domestic converts r to the report format for mainland China. It assumes that MessageId equals
+// the BizId that SendSms returned. We have not verified this. If the IDs differ, the report
+// matches no message. The bridge then gets the final state from QuerySendDetails.
 func (r *internationalReport) domestic() *pushedReport {
 	d := &pushedReport{Phone: r.To, BizID: r.MessageID, OutID: r.TaskID, ReportTime: r.ReceiveDate}
 	if at, err := time.Parse("Mon, 2 Jan 2006 15:04:05 -0700", string(r.ReceiveDate)); err == nil {
@@ -132,7 +134,7 @@ func (r *internationalReport) domestic() *pushedReport {
 		d.Success, d.ErrCode = "false", r.ErrorCode
 	case "6":
 		d.ErrCode = "EXPIRED"
-	default: // not final
+	default: // The message has no final state yet.
 		d.ErrCode = "REQUEST_SUCCESS"
 	}
 	return d

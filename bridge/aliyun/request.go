@@ -13,7 +13,7 @@ import (
 	"smppbridge/bridge/provider"
 )
 
-// Names of the API actions that send messages.
+// These API actions send messages.
 const (
 	sendAction  = "SendSms"
 	batchAction = "SendBatchSms"
@@ -24,13 +24,13 @@ const maxBatch = 100
 
 // These errors mean that the caller passed an invalid call.
 var (
-	errNobody  = errors.New("no recipient")
-	errTooMany = errors.New("more recipients than SendBatchSms takes")
-	errTwice   = errors.New("duplicate phone number: its reports would be ambiguous")
-	errParams  = errors.New("the parameters are not a JSON object")
+	errNoRecipient    = errors.New("no recipient")
+	errTooMany        = errors.New("more recipients than SendBatchSms takes")
+	errDuplicatePhone = errors.New("duplicate phone number: its reports would be ambiguous")
+	errParams         = errors.New("the parameters are not a JSON object")
 )
 
-// A request is an unsigned call of Dysmsapi.
+// A request is an API request that has not been signed yet.
 type request struct {
 	action      string
 	query, form acs.Params // the parameters in the URL and in the body
@@ -41,7 +41,7 @@ type request struct {
 func newRequest(call provider.Call) (request, error) {
 	switch n := len(call.Recipients); {
 	case n == 0:
-		return request{}, errNobody
+		return request{}, errNoRecipient
 	case n > maxBatch:
 		return request{}, errTooMany
 	case n > 1:
@@ -54,33 +54,33 @@ func newRequest(call provider.Call) (request, error) {
 	})}, nil
 }
 
-// newBatch encodes the recipients as JSON arrays with one entry per recipient. Each recipient's
-// parameters must be exactly one object. A value such as "{}, {}" would add an entry, and the
-// following recipients would get the wrong messages.
+// newBatch builds a SendBatchSms request, which has parallel JSON arrays with one entry per
+// recipient. Each recipient's parameters must be exactly one JSON object. A value such as "{},
+// {}" would shift all later entries, so later recipients would get the wrong messages.
 func newBatch(call provider.Call) (request, error) {
 	n := len(call.Recipients)
 	phones, signs := make([]string, n), make([]string, n)
 	params := make([]json.RawMessage, n)
 	seen := make(map[string]bool, n)
-	some := false
+	hasParams := false
 	for i, to := range call.Recipients {
 		phones[i], signs[i], params[i] = to.Phone, to.SignName, json.RawMessage("{}")
 		bare := bareNumber(to.Phone)
 		switch {
 		case seen[bare]:
-			return request{}, errTwice
+			return request{}, errDuplicatePhone
 		case to.Params == "":
 		case !strings.HasPrefix(strings.TrimLeft(to.Params, " \t\r\n"), "{") || !json.Valid([]byte(to.Params)):
 			return request{}, errParams
 		default:
-			params[i], some = json.RawMessage(to.Params), true
+			params[i], hasParams = json.RawMessage(to.Params), true
 		}
 		seen[bare] = true
 	}
 	batch := dysms.SendBatchSmsRequest{
 		OutId: &call.OutID, TemplateCode: &call.Template, PhoneNumberJson: new(array(phones)), SignNameJson: new(array(signs)),
 	}
-	if some { // a template without variables has no parameters
+	if hasParams { // The field is omitted if the template has no variables.
 		batch.TemplateParamJson = new(array(params))
 	}
 	query, form := sdkcodec.SendBatchSms(&batch)
@@ -92,6 +92,6 @@ func array[T any](list []T) string {
 	var b strings.Builder
 	enc := json.NewEncoder(&b)
 	enc.SetEscapeHTML(false)
-	_ = enc.Encode(list) // strings and valid JSON always encode
+	_ = enc.Encode(list) // Encoding strings or valid JSON cannot fail.
 	return strings.TrimSuffix(b.String(), "\n")
 }

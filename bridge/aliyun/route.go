@@ -10,7 +10,7 @@ import (
 	"smppbridge/bridge/provider/httpcall"
 )
 
-// Defaults of Route.
+// These are the default values for the fields of Route.
 const (
 	DefaultWorkers        = 64
 	DefaultTimeout        = 5 * time.Second
@@ -24,8 +24,8 @@ const MaxWorkers = 4096
 type Route struct {
 	Name        string
 	Endpoint    string // host[:port]
-	Plain       bool   // use HTTP instead of HTTPS, for simulators
-	RPCV1       bool   // sign like the old SDKs (HMAC-SHA1, parameters in the query) instead of ACS3
+	Plain       bool   // selects HTTP instead of HTTPS; meant for simulators
+	RPCV1       bool   // selects the older RPC v1 request signature (HMAC-SHA1) instead of ACS3
 	Credentials Credentials
 	Workers     int           // maximum number of concurrent calls; 0 = DefaultWorkers
 	Timeout     time.Duration // time limit for a whole call; 0 = DefaultTimeout
@@ -40,13 +40,13 @@ type route struct {
 	Route
 	url  *url.URL
 	http *httpcall.Client
-	busy chan struct{} // holds one element for each Send in progress
+	busy chan struct{} // semaphore that limits concurrent calls of Send
 
-	corrected func() time.Time // Config.Corrected
-	site      *Site            // Config.Site
+	corrected func() time.Time // copied from Config.Corrected
+	site      *Site            // copied from Config.Site
 }
 
-// newRoute validates cfg. It opens no connection.
+// newRoute validates cfg and returns a route. It opens no connection.
 func newRoute(cfg Route, now func() time.Time) (*route, error) {
 	if err := cfg.complete(); err != nil {
 		return nil, err
@@ -109,8 +109,8 @@ func (cfg *Route) scheme() string {
 	return "https"
 }
 
-// acquire reserves a worker, or returns an error code. If all workers are busy, it waits
-// until the deadline passes or ctx ends.
+// acquire reserves one of the route's slots for concurrent calls, and waits if none is free. It
+// returns an error code if the deadline passes or ctx ends first.
 func (r *route) acquire(ctx context.Context, before time.Time, now func() time.Time) (code string) {
 	if ctx.Err() != nil {
 		return codeCanceled
@@ -136,7 +136,7 @@ func (r *route) acquire(ctx context.Context, before time.Time, now func() time.T
 	}
 }
 
-// release frees the worker that acquire reserved.
+// release frees the slot that r.acquire reserved.
 func (r *route) release() { <-r.busy }
 
 // keys returns the AccessKey for the next call. Its errors are safe to log.

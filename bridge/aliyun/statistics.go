@@ -13,14 +13,14 @@ import (
 
 const (
 	statisticsAction = "QuerySendStatistics"
-	statisticsPage   = 50 // the API's maximum
+	statisticsPage   = 50 // largest page size that the API allows
 )
 
 // A statisticsKind holds the QuerySendStatistics parameters for one kind of template.
 type statisticsKind struct {
 	name  string
 	kind  int32
-	globe int32 // 1: mainland China, 2: abroad
+	globe int32 // the IsGlobe parameter: 1 for mainland China, 2 for abroad
 }
 
 // statisticsKinds returns all kinds of templates that the bridge uses.
@@ -52,8 +52,8 @@ func (c *Client) Totals(ctx context.Context, routeName string, day time.Time) ([
 	return list, nil
 }
 
-// total queries the counts for one kind of template and one day. An answer without Data is an
-// error, not a count of zero.
+// total queries the counts for one kind of template and one day. If the response has no Data
+// field, total returns an error instead of zero counts.
 func (r *route) total(ctx context.Context, k statisticsKind, day string) (provider.DayTotal, error) {
 	total := provider.DayTotal{Kind: k.name}
 	params := sdkcodec.QuerySendStatistics(&dysms.QuerySendStatisticsRequest{
@@ -79,13 +79,13 @@ func (r *route) total(ctx context.Context, k statisticsKind, day string) (provid
 	return total, nil
 }
 
-// sameDay reports whether a row's date equals day. It ignores separators, because the
-// documented format is 20060102, but related APIs use 2006-01-02.
-func sameDay(spelled, day string) bool {
+// sameDay reports whether the date in a result row is the given day. It ignores separators in
+// the date. The documented format is 20060102, but related APIs use 2006-01-02.
+func sameDay(rowDate, day string) bool {
 	var digits []byte
-	for i := range len(spelled) {
-		if spelled[i] >= '0' && spelled[i] <= '9' {
-			digits = append(digits, spelled[i])
+	for i := range len(rowDate) {
+		if rowDate[i] >= '0' && rowDate[i] <= '9' {
+			digits = append(digits, rowDate[i])
 		}
 	}
 	return len(digits) >= len(day) && string(digits[:len(day)]) == day

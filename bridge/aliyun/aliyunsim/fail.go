@@ -14,7 +14,7 @@ const slowPieces = 8
 const htmlError = "<html>\r\n<head><title>502 Bad Gateway</title></head>\r\n<body>\r\n" +
 	"<center><h1>502 Bad Gateway</h1></center>\r\n<hr><center>Tengine</center>\r\n</body>\r\n</html>\r\n"
 
-// loginPath is the target of FaultRedirect.
+// FaultRedirect redirects the client to this login page.
 const (
 	loginPath = "/login"
 	loginPage = "<html><body>Please log in to use this network.</body></html>\n"
@@ -144,7 +144,7 @@ func (s *Server) sendSlowly(w http.ResponseWriter, c *call, a answer, d time.Dur
 // closeConn closes the connection of w without a response.
 func closeConn(w http.ResponseWriter) {
 	conn, _, err := http.NewResponseController(w).Hijack()
-	if err != nil { // w has no connection, for example in a test with a recorder
+	if err != nil { // The writer has no connection; it may be an httptest.ResponseRecorder.
 		w.WriteHeader(http.StatusBadGateway)
 		return
 	}
@@ -158,7 +158,7 @@ func resetConn(w http.ResponseWriter) {
 		w.WriteHeader(http.StatusBadGateway)
 		return
 	}
-	if below, ok := conn.(interface{ NetConn() net.Conn }); ok { // unwrap a TLS connection
+	if below, ok := conn.(interface{ NetConn() net.Conn }); ok { // Get the TCP connection below the TLS layer.
 		conn = below.NetConn()
 	}
 	if tcp, ok := conn.(*net.TCPConn); ok {
@@ -167,9 +167,9 @@ func resetConn(w http.ResponseWriter) {
 	_ = conn.Close()
 }
 
-// sendAndClose responds with keep-alive, but closes the connection after d. A gateway does this
-// if its idle timeout is shorter than the client's. Further requests on the connection are
-// never read.
+// sendAndClose sends a keep-alive response, but closes the connection after the delay d. It
+// reads no further requests from that connection. This simulates a gateway whose idle timeout
+// is shorter than the client's.
 func (s *Server) sendAndClose(w http.ResponseWriter, c *call, a answer, d time.Duration) {
 	conn, rw, err := http.NewResponseController(w).Hijack()
 	if err != nil {

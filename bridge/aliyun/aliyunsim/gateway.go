@@ -16,8 +16,8 @@ const clockSkew = 15 * time.Minute
 // An action is a supported API operation.
 type action struct {
 	name     string
-	required []string // parameters that are mandatory
-	qps      int      // Alibaba's published quota per account
+	required []string // names of the mandatory parameters
+	qps      int      // calls per second that Alibaba Cloud allows each account
 	sends    bool
 	run      func(*Server, *call) (answer, *apiError)
 }
@@ -85,7 +85,7 @@ func (s *Server) admit(c *call) (*action, *apiError) {
 	return a, s.throttle(c, a)
 }
 
-// route finds the action that c names.
+// route returns the API action that the call requests.
 func (s *Server) route(c *call) (*action, *apiError) {
 	notFound := gatewayError(http.StatusNotFound, "InvalidAction.NotFound",
 		"Specified api is not found, please check your url and method")
@@ -195,7 +195,7 @@ func (s *Server) checkTime(date, nonce string) *apiError {
 	return nil
 }
 
-// throttle counts c against the quota of its account.
+// throttle counts the call, and returns an error if the account has exceeded its rate limit.
 func (s *Server) throttle(c *call, a *action) *apiError {
 	limit := a.qps
 	for _, qps := range []map[string]int{s.cfg.QPS, c.account.QPS} {

@@ -5,16 +5,16 @@ import (
 	"time"
 )
 
-// A State is the progress of a push.
+// A State tells whether a report or an incoming message has been pushed to its receiver.
 type State uint8
 
-// The states of a report.
+// These are the values of State.
 const (
-	StateNone     State = iota // no push, because there is no URL or no result
-	StatePending               // not yet due, or waiting for a batch or a retry
-	StateWithheld              // delayed by FaultReportWithhold until ReleaseReports is called
-	StatePushed                // acknowledged by the receiver
-	StateLost                  // dropped after the last retry, or by FaultReportLose
+	StateNone     State = iota // Nothing is pushed, because there is no callback URL or no report.
+	StatePending               // The report waits for its due time, for a batch or for a retry.
+	StateWithheld              // FaultReportWithhold delays the report until ReleaseReports is called.
+	StatePushed                // The receiver has acknowledged the report.
+	StateLost                  // The last retry failed, or FaultReportLose dropped the report.
 )
 
 // String returns the state in lower case.
@@ -27,18 +27,18 @@ func (s State) MarshalText() ([]byte, error) { return []byte(s.String()), nil }
 
 // An Entry records one sent message. An executed call has one Entry per phone number.
 type Entry struct {
-	Seq      int64     `json:"seq"` // ascending from 1
+	Seq      int64     `json:"seq"` // sequence number, starting at 1
 	Time     time.Time `json:"time"`
 	Account  string    `json:"account"`
 	API      string    `json:"api"`
 	Sign     string    `json:"sign"`
 	Template string    `json:"template"`
 	Params   string    `json:"params"` // unchanged JSON from the request
-	Phone    string    `json:"phone"`  // in the format used by reports
+	Phone    string    `json:"phone"`  // phone number in the format of delivery reports
 	OutID    string    `json:"out_id"`
 	BizID    string    `json:"biz_id"`
-	ErrCode  string    `json:"err_code"` // the report's err_code; empty without a report
-	State    State     `json:"state"`    // progress of the report
+	ErrCode  string    `json:"err_code"` // the report's err_code; empty if there is no report
+	State    State     `json:"state"`    // whether the delivery report has been pushed
 }
 
 // A record is the internal form of an Entry.
@@ -59,23 +59,23 @@ type record struct {
 	state    State
 }
 
-// A ledger records the executed messages.
+// A ledger records the messages that the real API would have sent.
 type ledger struct {
 	limit int // maximum number of records; 0 means no limit
 
 	mu      sync.Mutex
 	chunks  []*chunk        // guarded by mu; only the last chunk has free space
-	first   int64           // guarded by mu; seq of the first record kept
-	next    int64           // guarded by mu; seq of the next record
-	byPhone map[phone]int64 // guarded by mu; seq of the phone's last record
-	byID    map[int64]int64 // guarded by mu; seq of each MessageId; nil for the China site
+	first   int64           // guarded by mu; sequence number of the oldest record
+	next    int64           // guarded by mu; sequence number of the next record
+	byPhone map[phone]int64 // guarded by mu; sequence number of each phone's newest record
+	byID    map[int64]int64 // guarded by mu; maps MessageId to sequence number; nil unless Config.International is set
 }
 
 func newLedger(limit int) *ledger {
 	return &ledger{limit: limit, first: 1, next: 1, byPhone: map[phone]int64{}}
 }
 
-// add records an executed message. It returns a copy of the record and its sequence number.
+// add records a sent message. It returns a copy of the record and its sequence number.
 func (l *ledger) add(r record) (*record, int64) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -147,8 +147,8 @@ func (l *ledger) withID(id int64) *record {
 	return l.at(l.byID[id])
 }
 
-// ofPhone returns copies of a phone number's records, newest first. The keep function selects
-// the records and decides when to stop.
+// ofPhone returns copies of a phone number's records, newest first. For each record, the
+// callback reports whether to include it and whether to continue.
 func (l *ledger) ofPhone(p phone, keep func(*record) (take, more bool)) []record {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -165,8 +165,8 @@ func (l *ledger) ofPhone(p phone, keep func(*record) (take, more bool)) []record
 	return out
 }
 
-// since returns copies of the records that start at seq, up to the given limit. It also returns
-// the first record's sequence number.
+// since returns copies of up to limit records, starting at sequence number seq. It also returns
+// the sequence number of the first returned record.
 func (l *ledger) since(seq int64, limit int) ([]record, int64) {
 	l.mu.Lock()
 	defer l.mu.Unlock()

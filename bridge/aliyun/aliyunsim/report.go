@@ -18,7 +18,7 @@ func beijing(t time.Time) time.Time { return t.UTC().Add(8 * time.Hour) }
 // A report is the delivery report of one message.
 type report struct {
 	*record
-	seq     int64 // position in the ledger
+	seq     int64 // sequence number in the ledger, the list of sent messages
 	noOutID bool
 }
 
@@ -28,8 +28,9 @@ type batch struct {
 	tries   int
 }
 
-// A pusher pushes reports when they are due. One goroutine collects batches, and workers post
-// them. A failed batch is queued for a retry.
+// A pusher posts delivery reports to the callback URL when they are due. One goroutine groups
+// the reports into batches, and worker goroutines post the batches. A failed batch is queued
+// for a retry.
 type pusher struct {
 	*callback
 	cfg    ReportConfig
@@ -39,7 +40,7 @@ type pusher struct {
 	// enqueue puts a report into its account's queue. It returns false if the account has no
 	// queue.
 	enqueue func(report) bool
-	encode  func([]byte, []report) []byte // appends the body of a push
+	encode  func([]byte, []report) []byte // appends the encoded reports to a buffer
 	counts  pushCounts
 
 	mu       sync.Mutex
@@ -58,17 +59,17 @@ func newPusher(cfg Config, l *ledger) *pusher {
 // enabled reports whether a report URL is set.
 func (p *pusher) enabled() bool { return *p.url.Load() != "" }
 
-// add schedules r.
+// add schedules a report to be pushed after the delay.
 func (p *pusher) add(r report, delay time.Duration) {
 	p.mu.Lock()
 	first := p.pending.push(time.Now().Add(delay), r)
 	p.mu.Unlock()
 	if first {
-		p.poke()
+		p.wakeUp()
 	}
 }
 
-func (p *pusher) poke() {
+func (p *pusher) wakeUp() {
 	select {
 	case p.wake <- struct{}{}:
 	default:
@@ -89,7 +90,7 @@ func (p *pusher) release() int {
 	p.withheld = nil
 	p.mu.Unlock()
 	for i := range released {
-		p.ledger.setState(released[i].seq, StatePending) // set the state before scheduling the push, to avoid overwriting StatePushed
+		p.ledger.setState(released[i].seq, StatePending) // Do this before p.add, or it could overwrite StatePushed.
 		p.add(released[i], 0)
 	}
 	return len(released)
@@ -142,7 +143,7 @@ func (p *pusher) gather(ctx context.Context, out chan<- batch) {
 		if len(open.reports) >= p.cfg.Batch || !flushAt.IsZero() && !flushAt.After(now) {
 			ready = append(ready, open)
 			open, flushAt = batch{}, time.Time{}
-			next = now // more reports may be due
+			next = now // Check again immediately, because more reports may be due.
 		}
 		for _, b := range ready {
 			select {
@@ -172,8 +173,8 @@ func pause(now, a, b time.Time) time.Duration {
 	return a.Sub(now)
 }
 
-// collect adds due reports to the open batch. It returns the batches to retry now, and the next
-// due time.
+// collect adds the reports that are due to the unfinished batch. It returns the batches to
+// retry now, and the time when the next report or retry is due.
 func (p *pusher) collect(open *batch, now time.Time) (again []batch, next time.Time) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -213,7 +214,7 @@ func (p *pusher) post(ctx context.Context, b batch) {
 	case err == nil:
 		p.counts.pushed.Add(int64(len(b.reports)))
 		p.mark(b, StatePushed)
-	case ctx.Err() != nil: // the Server is stopping; the reports stay pending in the ledger
+	case ctx.Err() != nil: // The Server is stopping. The reports keep StatePending.
 	case b.tries >= len(p.cfg.Retries):
 		p.counts.failed.Add(1)
 		p.counts.lost.Add(int64(len(b.reports)))
@@ -227,7 +228,7 @@ func (p *pusher) post(ctx context.Context, b batch) {
 		p.mu.Lock()
 		p.retries.push(time.Now().Add(wait), b)
 		p.mu.Unlock()
-		p.poke()
+		p.wakeUp()
 	}
 }
 

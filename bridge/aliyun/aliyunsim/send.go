@@ -6,7 +6,7 @@ import (
 	"unicode/utf8"
 )
 
-// Limits on the recipients of one call and on the length of an OutId.
+// These constants limit the number of recipients in one call and the length of an OutId.
 const (
 	maxPhones = 1000
 	maxBatch  = 100
@@ -25,7 +25,7 @@ type message struct {
 	extend   string
 }
 
-// The type checked holds a message that has passed validation.
+// A checked value is a message that has passed validation.
 type checked struct {
 	phone    phone
 	sign     string
@@ -92,8 +92,8 @@ func (s *Server) sendBatchSms(c *call) (answer, *apiError) {
 	return s.send(c, list)
 }
 
-// send validates and executes the messages of a call. One rejected message fails the call.
-// Config.Partial decides whether the other messages are still sent.
+// send validates and sends the messages of a call. If any message is rejected, the call returns
+// an error. Config.Partial decides whether the other messages are still sent.
 func (s *Server) send(c *call, list []message) (answer, *apiError) {
 	if utf8.RuneCountInString(c.get("OutId")) > maxOutID {
 		return answer{}, invalidParameters()
@@ -162,7 +162,7 @@ func (s *Server) check(a *account, m message) (checked, *apiError) {
 		return out, businessError("isv.SMS_SIGNATURE_SCENE_ILLEGAL", "签名的适用场景与短信类型不匹配")
 	case p.mainland() && t.Type == TypeInternational:
 		return out, businessError("isv.DOMESTIC_NUMBER_NOT_SUPPORTED", "国际/港澳台消息模板不支持发送境内号码")
-	case !p.mainland() && t.Type != TypeInternational: // the real API's code is unknown
+	case !p.mainland() && t.Type != TypeInternational: // This error code is a guess.
 		return out, businessError("isv.MOBILE_NUMBER_ILLEGAL", "非法手机号")
 	case t.Type == TypePromotion && s.cfg.NightCode != "" && s.now().UTC().Hour() >= 12: // 20:00 to 8:00 in UTC+8
 		return out, businessError(s.cfg.NightCode, messageOf(s.cfg.NightCode))
@@ -189,7 +189,7 @@ func extendCode(s string) bool {
 	return ok
 }
 
-// messageOf returns the Message field for a configured business error.
+// messageOf returns the text of the response's Message field for an error code.
 func messageOf(code string) string {
 	switch code {
 	case "isv.BUSINESS_LIMIT_CONTROL":

@@ -15,10 +15,11 @@ import (
 // controlPath is the path prefix of the control endpoints.
 const controlPath = "/sim/"
 
-// stopTimeout is the time that calls in progress get to finish during shutdown.
+// stopTimeout is how long a shutdown waits for running calls to finish.
 const stopTimeout = 2 * time.Second
 
-// A Server simulates Dysmsapi. Create it with New and start it with Run.
+// A Server simulates Dysmsapi, Alibaba Cloud's SMS API. Create it with New and start it with
+// Run.
 type Server struct {
 	cfg       Config
 	now       func() time.Time
@@ -105,11 +106,11 @@ func (s *Server) Run(ctx context.Context, ln net.Listener, more ...net.Listener)
 	for i, ln := range listeners {
 		e := s.outages.add(ln)
 		servers[i] = s.server(e)
-		go func() { served <- servers[i].Serve(s.secure(e)) }() // stopped by Shutdown or Close below
+		go func() { served <- servers[i].Serve(s.secure(e)) }() // Shutdown or Close below ends this goroutine.
 	}
 	select {
 	case <-ctx.Done():
-	case err := <-served: // a listener broke
+	case err := <-served: // A listener has failed.
 		served <- err
 	}
 	s.calls.shut()
@@ -178,7 +179,7 @@ func (s *Server) Handler() http.Handler {
 		if w.Header().Get("Date") == "" {
 			w.Header().Set("Date", s.now().UTC().Format(http.TimeFormat))
 		}
-		if r.Method == http.MethodHead { // a time query, not an API call
+		if r.Method == http.MethodHead { // Clients use HEAD only to read the time from the Date header.
 			w.WriteHeader(http.StatusBadRequest)
 			return
 		}
@@ -229,7 +230,7 @@ func (s *Server) execution(a *action, c *call) answer {
 	return out
 }
 
-// write counts and sends an answer.
+// write sends a response and updates the response counters.
 func (s *Server) write(w http.ResponseWriter, c *call, a answer) {
 	name := c.action
 	if s.actions[name] == nil && name != actionReceive && name != actionDelete {
@@ -238,7 +239,7 @@ func (s *Server) write(w http.ResponseWriter, c *call, a answer) {
 	s.counters.answer(name, a.code)
 	a.setHeader(w.Header(), c.id)
 	w.WriteHeader(a.status)
-	_, _ = w.Write(a.body) // the client may have disconnected
+	_, _ = w.Write(a.body) // The error is ignored, because the client may have disconnected.
 }
 
 // wait sleeps for d and returns true. It returns false early if the channel is closed or Run
@@ -263,8 +264,8 @@ func (s *Server) hold(gone <-chan struct{}) {
 	}
 }
 
-// SetFaults replaces the faults. If a fault is invalid, it returns an error and changes
-// nothing.
+// SetFaults replaces the injected faults. If a fault is invalid, SetFaults returns an error and
+// changes nothing.
 func (s *Server) SetFaults(f Faults) error {
 	if err := f.validate(); err != nil {
 		return err
@@ -273,7 +274,7 @@ func (s *Server) SetFaults(f Faults) error {
 	return nil
 }
 
-// Faults returns the active faults with their remaining counts.
+// Faults returns the active injected faults. Each Count is the number of remaining occurrences.
 func (s *Server) Faults() Faults { return s.faults.get() }
 
 // SetReportURL changes the URL for future and pending reports. An empty URL stops the pushes.
@@ -282,15 +283,16 @@ func (s *Server) SetReportURL(url string) { s.pusher.setURL(url) }
 // ReleaseReports pushes the reports that FaultReportWithhold delayed, and returns their count.
 func (s *Server) ReleaseReports() int { return s.pusher.release() }
 
-// Ledger returns all executed messages that the ledger still holds.
+// Ledger returns the messages that the real API would have sent. Config.LedgerLimit limits how
+// many are kept.
 func (s *Server) Ledger() []Entry {
 	var out []Entry
 	s.ledger.each(func(seq int64, r *record) { out = append(out, r.entry(seq)) })
 	return out
 }
 
-// LedgerSince returns the entries that start at seq, up to the given limit. It also returns the
-// seq for the next call.
+// LedgerSince returns up to limit entries, starting at sequence number seq. It also returns the
+// sequence number to pass to the next call.
 func (s *Server) LedgerSince(seq int64, limit int) ([]Entry, int64) {
 	list, first := s.ledger.since(seq, limit)
 	out := make([]Entry, len(list))
