@@ -21,15 +21,16 @@ type Options struct {
 	Node     *state.Node
 	Policy   *policy.Current
 	Sessions *session.Registry
-	// StatusOf maps the "err" field of a receipt to a command_status. It is used for submits
-	// that wait for the API's answer (ack: submitted). If StatusOf is nil or returns ESME_ROK,
-	// the status is ESME_RSUBMITFAIL.
+	// StatusOf maps the "err" field of a receipt to a command_status. It is used for accounts
+	// with "ack: submitted", where the submit_sm_resp reports the provider's result. If
+	// StatusOf is nil or returns ESME_ROK, the status is ESME_RSUBMITFAIL.
 	StatusOf func(err string) smpp.Status
 	// OnRefusal is an optional callback for each refused submit. It must not block.
 	OnRefusal func(refusal.Submit)
 	Tracer    *tracing.Tracer // nil = no traces
-	// QueueOctets is the memory limit for unanswered submits, in bytes; 0 = 64 MiB. At the
-	// limit, the node stops reading from sessions that send further submits.
+	// QueueOctets is the memory limit for unanswered submits, in bytes. The default is 64 MiB.
+	// When the limit is reached, the node stops reading from sessions that send further
+	// submits.
 	QueueOctets int64
 	Registerer  prometheus.Registerer // nil = no metrics
 }
@@ -84,8 +85,8 @@ func (a *Acceptor) SubmitSM(s *smpp.Session, r smpp.Request, m *smpp.SubmitSM) {
 }
 
 // An arrivalClock provides the arrival times of submits. Reading the node's clock for every
-// submit is too slow, because it takes two locks and checks for jumps. So arrivalClock caches a
-// reading for maxReadingAge and adds the elapsed monotonic time.
+// submit would be too slow, because each read takes two locks and checks for clock jumps. So
+// arrivalClock caches the time for maxReadingAge and adds the elapsed monotonic time.
 type arrivalClock struct{ reading atomic.Pointer[time.Time] }
 
 const maxReadingAge = 500 * time.Microsecond
@@ -105,7 +106,7 @@ func (c *arrivalClock) now(read func() time.Time) time.Time {
 func (a *Acceptor) take(sub *submission) {
 	if a.decideSubmission(sub) {
 		a.batcher.add(sub)
-	} else if parts := a.refusedParts(sub); parts != nil { // queue the refused part too, so that the store sees the parts in order
+	} else if parts := a.refusedParts(sub); parts != nil { // the store must learn of refused parts of a long message, in the order of arrival
 		a.batcher.add(&submission{session: sub.session, at: sub.at, refused: parts})
 	}
 }
@@ -133,9 +134,9 @@ func (a *Acceptor) decideSubmission(sub *submission) bool {
 	return true
 }
 
-// awaitNewerPolicy waits until this node's store has a newer policy than the version used for
-// s. This is needed because a follower receives a policy later than the leader. The wait also
-// delays later submissions, but most of them need the new policy too.
+// awaitNewerPolicy waits until this node has a newer policy than the version that s was checked
+// against. A follower needs this wait because it receives each policy later than the leader.
+// The wait also delays later submissions, but most of them need the new policy too.
 func (a *Acceptor) awaitNewerPolicy(s *submission) {
 	ctx, cancel := context.WithTimeout(context.Background(), state.AcceptTimeout-a.node.Now().Sub(s.at))
 	defer cancel()
@@ -146,9 +147,9 @@ func (a *Acceptor) awaitNewerPolicy(s *submission) {
 	}
 }
 
-// decideAgain repeats the policy check for a submission, because the policy changed before the
-// commit. It ignores the queue's size limit. Waiting for space would deadlock: space is freed
-// only after the submission's group has been answered.
+// decideAgain checks a submission again after a policy change, and puts it back into the queue.
+// It ignores the queue's size limit. Waiting for space would deadlock, because the caller frees
+// the space only after decideAgain returns.
 func (a *Acceptor) decideAgain(s *submission) {
 	a.awaitNewerPolicy(s)
 	if err := a.policy.Reload(); err != nil || a.policy.Load().Version == s.account.Version {
@@ -156,7 +157,7 @@ func (a *Acceptor) decideAgain(s *submission) {
 		a.refuseUncommitted(s, smpp.StatusSysErr, err)
 		return
 	}
-	s.session.DropMark(s.message.Origin.Mark) // the next proposal assigns a new mark
+	s.session.DropMark(s.message.Origin.Mark) // s gets a new position in the session's response order when it is proposed again
 	if !a.decideSubmission(s) {
 		parts := a.refusedParts(s)
 		if parts == nil {
@@ -164,15 +165,15 @@ func (a *Acceptor) decideAgain(s *submission) {
 		}
 		s = &submission{session: s.session, at: s.at, order: s.order, refused: parts}
 	}
-	s.countOctets()
+	s.estimateMemory()
 	a.batcher.queue.addAgain(s)
 	state.Signal(a.batcher.wake)
 }
 
 // Congestion returns the load of the Acceptor in percent, for congestion_state (SMPP 5.0,
-// 4.8.4.18). The load is 0 when the Acceptor is idle. It reaches 75 when two groups are in
-// flight and a third is waiting. It then grows with the queue, and is 100 when the queue is
-// full.
+// 4.8.4.18). The load is 0 when the Acceptor is idle. It reaches 75 when two batches are being
+// committed and a third batch is waiting. It then grows with the queue, and is 100 when the
+// queue is full.
 func (a *Acceptor) Congestion() int {
 	q := a.batcher
 	flowing := 25*len(q.slots) + int(min(25, 25*q.queue.length.Load()/maxGroup))

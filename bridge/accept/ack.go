@@ -17,24 +17,26 @@ import (
 	"smppbridge/store"
 )
 
-// Timing of submissions that wait for the API's answer.
+// These constants control how often the waiting submissions are checked.
 const (
-	ackIdle       = time.Minute           // check interval while no submission waits
-	advanceEvery  = 50 * time.Millisecond // check interval when AnswerBy has passed on this node's clock but not on the store's clock
-	advanceWithin = time.Second
-	ackRest       = 4 // sleep after a full check, as a multiple of the check's duration
-	ackRestMost   = 50 * time.Millisecond
+	ackIdle        = time.Minute           // check interval while no submission waits
+	advanceEvery   = 50 * time.Millisecond // check interval while waiting for the store's clock to reach a deadline
+	advanceWithin  = time.Second
+	ackSleepFactor = 4 // the sleep after a check lasts this many times as long as the check
+	maxAckSleep    = 50 * time.Millisecond
 )
 
 // acks responds to the submits of accounts with "ack: submitted". Their messages are accepted
-// and sent as usual. But the submit_sm_resp is delayed until the API accepts the message or the
-// message fails. The deadline for the response is Message.AnswerBy.
+// and sent as usual. But the submit_sm_resp is delayed until the provider's API accepts the
+// message or the message fails. The deadline for the response is Message.AnswerBy.
 //
-// The store decides which submits get an error. If a message fails before AnswerBy and the API
-// never accepted it, the store marks it as Refused and creates no receipt. The store compares
-// AnswerBy with its own clock, which is the timestamp of the last command. So ESME_ROK is safe
-// after the API has accepted the message, or after the store's clock has passed AnswerBy. The
-// receipt then reports the final state.
+// The store decides which submits get an error response. It marks a message as Refused if the
+// message fails before AnswerBy and the API never accepted it. Such a message gets no receipt,
+// so it must not get ESME_ROK.
+//
+// A message can no longer be marked as Refused after the API has accepted it, or after the
+// store's clock has passed AnswerBy. The store's clock is the timestamp of the last command. In
+// both cases acks responds with ESME_ROK, and the receipt reports the final state.
 //
 // If this node stops or crashes while a submission waits, the ESME sees a broken connection and
 // gets no response. The message is still sent. If it fails before AnswerBy, it gets no receipt,
@@ -60,7 +62,7 @@ type acks struct {
 type waiter struct {
 	sub      *submission
 	number   store.Number
-	answerBy time.Time // the message's AnswerBy
+	answerBy time.Time // deadline for the response
 }
 
 func newAcks(a *Acceptor, reg prometheus.Registerer) *acks {
@@ -89,7 +91,7 @@ func (a *acks) await(sub *submission, n store.Number) {
 }
 
 // run responds to submissions until ctx ends. It then closes the sessions that still have
-// waiting submissions. A drained session has no waiting submissions.
+// waiting submissions.
 func (a *acks) run(ctx context.Context) error {
 	changed, stop := a.acceptor.node.Store.Watch(store.WatchOutcome)
 	defer stop()
@@ -129,7 +131,7 @@ func (a *acks) round(all bool) time.Duration {
 	a.mu.Unlock()
 	a.waiting = append(a.waiting, a.answerDecided(fresh)...)
 	if took := time.Since(began); all && took > time.Millisecond {
-		return min(ackRest*took, ackRestMost)
+		return min(ackSleepFactor*took, maxAckSleep)
 	}
 	return 0
 }
@@ -142,9 +144,9 @@ func (a *acks) answerDecided(list []waiter) []waiter {
 	for i := range list {
 		w := &list[i]
 		what, errCode := a.decide(w, clock)
-		deadline := store.FromMillis(w.sub.message.AnswerBy) // w.answerBy is unsuitable here: for a duplicate, it comes from an older message or a resent copy
+		deadline := store.FromMillis(w.sub.message.AnswerBy) // do not use w.answerBy, because for a duplicate it is the deadline of another message
 		if what != ackRefused && a.acceptor.node.Now().Sub(deadline) >= state.AcceptTimeout {
-			what = ackUnsettled // too late, for example after a process freeze: other nodes no longer wait for this response
+			what = ackUnsettled // the response would be too late, because other nodes may already have delivered the receipt
 		}
 		if what == ackPending {
 			rest = append(rest, *w)
@@ -239,8 +241,9 @@ func (a *Acceptor) statusFor(errCode string) smpp.Status {
 	return st
 }
 
-// advanceClock proposes an empty command if the earliest AnswerBy has passed, because only
-// commands advance the store's clock. It returns the delay until the next check.
+// advanceClock moves the store's clock forward when the earliest response deadline has passed.
+// Only commands move that clock, so advanceClock proposes an empty command. It returns the
+// delay until the next check.
 func (a *acks) advanceClock(ctx context.Context) time.Duration {
 	if len(a.waiting) == 0 {
 		return ackIdle

@@ -10,8 +10,8 @@ import (
 	"smppbridge/store"
 )
 
-// answerGroup responds to the submissions of a group. res and err are the result of the group's
-// Accept command.
+// answerGroup responds to a batch of submissions. The parameters res and err are the result of
+// the batch's Accept command.
 func (q *batcher) answerGroup(group []*submission, res *store.AcceptResult, err error) {
 	switch {
 	case errors.Is(err, ErrUnsettled):
@@ -41,7 +41,7 @@ func (q *batcher) answerGroup(group []*submission, res *store.AcceptResult, err 
 	q.answerCommitted(group, res.Items)
 }
 
-// answerCommitted responds to the submissions of a group whose Accept was committed.
+// answerCommitted responds to a batch of submissions after their Accept command was committed.
 func (q *batcher) answerCommitted(group []*submission, items []store.AcceptItem) {
 	now := q.acceptor.node.Now()
 	var early []earlyDuplicate
@@ -63,7 +63,7 @@ func (q *batcher) answerCommitted(group []*submission, items []store.AcceptItem)
 	}
 }
 
-// answerItems responds to a submission. items are the results for its messages.
+// answerItems responds to a submission, given the store's result for each of its messages.
 func (q *batcher) answerItems(s *submission, items []store.AcceptItem, now time.Time) {
 	if s.multi != nil {
 		q.acceptor.answerMulti(s, items, now)
@@ -72,7 +72,7 @@ func (q *batcher) answerItems(s *submission, items []store.AcceptItem, now time.
 	q.answerOne(s, items[0], now)
 }
 
-// answerOne responds to a submit_sm or data_sm. item is the result for its message.
+// answerOne responds to a submit_sm or data_sm, given the store's result for its message.
 func (q *batcher) answerOne(s *submission, item store.AcceptItem, now time.Time) {
 	switch item.Code {
 	case store.AcceptOK, store.AcceptDuplicate:
@@ -90,7 +90,7 @@ func (q *batcher) answerOne(s *submission, item store.AcceptItem, now time.Time)
 		q.acceptor.refuse(s, q.acceptor.policy.OverLimitError(s.account, s.caps, item.Limit))
 	case store.AcceptStalePolicy:
 		q.acceptor.decideAgain(s)
-	default: // AcceptTokenGone
+	default: // the only remaining code is store.AcceptTokenGone
 		s.session.Close(ErrUnsettled)
 		state.Signal(q.acceptor.node.Superseded)
 	}
@@ -112,8 +112,8 @@ type earlyDuplicate struct {
 	items []store.AcceptItem
 }
 
-// duplicatePatience is the maximum time that an earlyDuplicate waits for its original message.
-const duplicatePatience = 2 * time.Second
+// duplicateTimeout is the maximum time that an earlyDuplicate waits for its original message.
+const duplicateTimeout = 2 * time.Second
 
 // repeatsUnapplied reports whether the items are duplicates of a message that this node has not
 // applied yet. It reads the store only for duplicates.
@@ -135,7 +135,7 @@ func (a *Acceptor) repeatsUnapplied(items []store.AcceptItem) bool {
 func (q *batcher) answerAfterCatchUp(early []earlyDuplicate) {
 	node := q.acceptor.node
 	node.Go(func(ctx context.Context) {
-		ctx, cancel := context.WithTimeout(ctx, duplicatePatience)
+		ctx, cancel := context.WithTimeout(ctx, duplicateTimeout)
 		defer cancel()
 		_ = node.CatchUp(ctx) // the messages are accepted, so they get ESME_ROK even if this node still lags
 		for _, d := range early {

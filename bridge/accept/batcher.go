@@ -25,20 +25,20 @@ const (
 	maxGroup      = 400
 	maxGroupBytes = 128 << 10
 	maxInFlight   = 2
-	lingerBelow   = 64 // a group below this size waits for more submissions if another group is in flight
+	lingerBelow   = 64 // a smaller group waits for more submissions while another group is being committed
 	linger        = 5 * time.Millisecond
 )
 
 // Minimum and maximum of the exponential backoff between two proposals of a group. The backoff
 // is short because it delays all submits, for example after a leader failure.
 const (
-	firstRepeat = 2 * time.Millisecond
-	lastRepeat  = 50 * time.Millisecond
+	minBackoff = 2 * time.Millisecond
+	maxBackoff = 50 * time.Millisecond
 )
 
-// fullPatience is how long a group is retried after store.ErrFull. The group is then refused,
+// storeFullTimeout is how long a group is retried after store.ErrFull. The group is then refused,
 // and the clients can retry later.
-const fullPatience = time.Second
+const storeFullTimeout = time.Second
 
 // batcher groups submissions into Accept commands. It collects the next group while earlier
 // groups are in flight.
@@ -47,7 +47,7 @@ type batcher struct {
 	queue    *queue
 
 	mu   sync.Mutex
-	open []uint64 // guarded by mu; token sequence numbers of the groups in flight, ascending
+	open []uint64 // guarded by mu; sorted Token.Seq values of the groups that are being committed
 
 	wake    chan struct{} // capacity 1; signals that the queue is not empty
 	recheck chan struct{} // capacity 1; signals that the result of shouldLinger may have changed
@@ -56,18 +56,18 @@ type batcher struct {
 	spare   sync.Pool // pool of finished *store.Accept commands, kept to reuse their Messages slices
 
 	// Only the goroutine of the run method uses these fields.
-	seq      uint64        // sequence number of the last token
+	seq      uint64        // the most recently assigned Token.Seq
 	previous chan struct{} // closed when the last group has been answered
 }
 
-func newBatcher(a *Acceptor, octets int64, reg prometheus.Registerer) *batcher {
+func newBatcher(a *Acceptor, memBytes int64, reg prometheus.Registerer) *batcher {
 	first := make(chan struct{})
 	close(first)
-	queue := newQueue(octets)
+	queue := newQueue(memBytes)
 	promauto.With(reg).NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "smppbridge_bridge_queue_bytes",
 		Help: "Memory used by submits that have no response yet. At the limit, the node stops reading from sessions.",
-	}, func() float64 { return float64(queue.octets.Load()) })
+	}, func() float64 { return float64(queue.memBytes.Load()) })
 	return &batcher{
 		acceptor: a,
 		queue:    queue,
@@ -80,7 +80,7 @@ func newBatcher(a *Acceptor, octets int64, reg prometheus.Registerer) *batcher {
 
 // add queues a submission. It blocks the session's reader goroutine while the queue is full.
 func (q *batcher) add(s *submission) {
-	s.countOctets()
+	s.estimateMemory()
 	switch err := q.queue.add(s, state.AcceptTimeout); {
 	case errors.Is(err, session.ErrStopping):
 		s.session.Close(err)
@@ -172,12 +172,12 @@ func (q *batcher) refuseLate(late []*submission) {
 	for _, s := range late {
 		q.acceptor.refuseUncommitted(s, smpp.StatusSysErr, errStalled)
 	}
-	q.queue.release(octetsOf(late))
+	q.queue.release(memoryOf(late))
 }
 
-// awaitMore lets a small group grow until the group in flight has been answered. So the rate of
-// commits follows the speed of the disks and the network. If no group is in flight, awaitMore
-// returns at once.
+// awaitMore delays a small group until the previous group has been answered, so that more
+// submissions can join it. Slow disks or networks therefore lead to fewer and larger commits.
+// If no group is in flight, awaitMore returns immediately.
 func (q *batcher) awaitMore(ctx context.Context) {
 	if !q.shouldLinger() {
 		return
@@ -196,19 +196,20 @@ func (q *batcher) awaitMore(ctx context.Context) {
 }
 
 // shouldLinger reports whether the next group is small and another group is in flight. The next
-// group already holds one slot.
+// group itself holds one of q.slots, so a second used slot means that another group is in
+// flight.
 func (q *batcher) shouldLinger() bool { return len(q.slots) > 1 && q.queue.length.Load() < lingerBelow }
 
 // startGroup starts a goroutine that proposes a group and sends its responses. Groups are
-// answered in order, because a session must write its responses in the order of their marks
-// (see [session.Session.NextMark]).
+// answered in the order in which they were started. This is needed because each session numbers
+// its responses and must write them in that order (see [session.Session.NextMark]).
 //
 // If the node crashes before the commit, no message is stored and no response is sent. If it
 // crashes after the commit, the messages are sent, even if the responses are lost.
 func (q *batcher) startGroup(ctx context.Context, group []*submission) {
 	cmd := q.command(group)
 	q.acceptor.attachParents(group, cmd.Messages)
-	octets := octetsOf(group)
+	memBytes := memoryOf(group)
 	before, after := q.previous, make(chan struct{})
 	q.previous = after
 	q.running.Add(1)
@@ -218,8 +219,9 @@ func (q *batcher) startGroup(ctx context.Context, group []*submission) {
 		res, err := q.propose(ctx, cmd)
 		<-before
 		if err == nil && time.Since(began) > state.AcceptTimeout+state.AnswerMargin/3 {
-			// This process was frozen. Other nodes may have stopped waiting for the responses
-			// and delivered the receipts. A response must not follow its receipt.
+			// The result is so late that this process must have been suspended. Meanwhile,
+			// other nodes may have delivered the receipts. An ESME must not get a response
+			// after the receipt, so no response is sent.
 			err = fmt.Errorf("accept %d messages: result arrived too late: %w", len(cmd.Messages), ErrUnsettled)
 		}
 		if res != nil && q.acceptor.tracer != nil {
@@ -227,9 +229,9 @@ func (q *batcher) startGroup(ctx context.Context, group []*submission) {
 		}
 		q.answerGroup(group, res, err)
 		close(after)
-		q.queue.release(octets)
+		q.queue.release(memBytes)
 		q.closeToken(cmd.Token.Seq)
-		clear(cmd.Messages) // Propose keeps only the encoded command
+		clear(cmd.Messages) // cmd can be reused, because Propose keeps only an encoded copy
 		q.spare.Put(cmd)
 		<-q.slots
 		if q.queue.finish(group) {
@@ -239,8 +241,8 @@ func (q *batcher) startGroup(ctx context.Context, group []*submission) {
 	}()
 }
 
-// newToken returns an idempotency token for the next proposal. Token.Lowest tells the store
-// which is the oldest proposal that can still be retried.
+// newToken returns an idempotency token for the next proposal. Token.Lowest identifies the
+// oldest proposal that this node may still retry.
 func (q *batcher) newToken() store.Token {
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -312,15 +314,15 @@ func chargeSet(cmd *store.Accept, sets map[chargeKey]int, key chargeKey) int {
 	return set
 }
 
-// propose proposes a group and retries with the same token until the outcome is known. If one
-// attempt has an unknown outcome, a failed retry does not show whether that attempt was
-// committed. Only a successful retry makes the outcome known.
+// propose proposes a group and retries with the same token until the outcome is known. An
+// attempt that returns an error may still have been committed. After such an attempt, further
+// errors prove nothing. Only a successful retry then shows whether the messages were accepted.
 func (q *batcher) propose(ctx context.Context, cmd *store.Accept) (*store.AcceptResult, error) {
 	// Wait for the outcome even while the bridge stops.
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), state.AcceptTimeout)
 	defer cancel()
 	unknown, began := false, time.Now()
-	for wait := firstRepeat; ; wait = min(2*wait, lastRepeat) {
+	for wait := minBackoff; ; wait = min(2*wait, maxBackoff) {
 		res, err := q.acceptor.node.Cluster.Propose(ctx, cmd)
 		if err == nil {
 			accepted, ok := res.(*store.AcceptResult)
@@ -330,16 +332,16 @@ func (q *batcher) propose(ctx context.Context, cmd *store.Accept) (*store.Accept
 			return accepted, nil
 		}
 		if !errors.Is(err, store.ErrNotProposed) && !unknown {
-			unknown, wait = true, 0 // the leader has probably failed; Propose itself waits for a new leader
+			unknown, wait = true, 0 // retry immediately: the leader has probably failed, and Propose waits for a new leader
 		}
-		full := !unknown && errors.Is(err, store.ErrFull) && time.Since(began) > fullPatience
+		full := !unknown && errors.Is(err, store.ErrFull) && time.Since(began) > storeFullTimeout
 		if full || !state.Sleep(ctx, wait) {
 			if unknown {
 				return nil, fmt.Errorf("accept %d messages: %w", len(cmd.Messages), ErrUnsettled)
 			}
 			return nil, fmt.Errorf("accept %d messages: %w", len(cmd.Messages), err)
 		}
-		wait = max(wait, firstRepeat/2)
+		wait = max(wait, minBackoff/2)
 	}
 }
 

@@ -17,28 +17,28 @@ const MaxDrafts = 200
 
 // A Result reports whether [Acceptor.Submit] accepted a message.
 type Result struct {
-	Number    store.Number // the new message, or the original of a duplicate
+	Number    store.Number // number of the new message; for a duplicate, number of the original message
 	Shape     store.Shape  // format of the message_id
 	Duplicate bool
 	Err       error // a *smpp.StatusError with the reason for the refusal
 	OverLimit bool  // a limit caused the refusal, so a later retry can succeed
 }
 
-// direct holds the messages of a submission without a session. Only the results are changed
-// after the submission has entered the queue.
+// direct holds messages that were submitted without an SMPP session. After they have entered
+// the queue, only the results field is modified.
 type direct struct {
 	client   Client // set only by SubmitList
 	messages []directMessage
-	results  []Result    // one for each draft or destination
-	size     int         // estimated size in an Accept, in bytes
-	done     chan commit // capacity 1
+	results  []Result    // one result for each requested message
+	size     int         // estimated encoded size of the messages, in bytes
+	done     chan commit // receives the result of the commit; capacity 1
 }
 
 type directMessage struct {
 	store.Message
 	caps   uint64 // bit mask of the caps that apply
 	result int    // index in direct.results
-	probe  bool   // see probeCharges
+	probe  bool   // true for a placeholder that only detects duplicates; see probeCharges
 }
 
 // A commit holds the result of the Accept command for a submission without a session.
@@ -71,8 +71,9 @@ func (a *Acceptor) Submit(ctx context.Context, account string, drafts []policy.D
 	return sub.direct.results, nil
 }
 
-// submitDirect commits the messages that the decide function adds to a submission, and fills in
-// the results. It starts again if the policy has changed. The timeout channel is optional.
+// submitDirect creates a submission and calls the decide function to add messages to it. It
+// then commits the messages and fills in the results. It starts again if the policy has
+// changed. The timeout channel is optional.
 func (a *Acceptor) submitDirect(ctx context.Context, account string, timeout <-chan struct{}, decide func(*submission)) (*submission, error) {
 	for at := a.arrivals.now(a.node.Now); ctx.Err() == nil; {
 		sub := &submission{account: a.policy.Load().Accounts[account], at: at, direct: &direct{done: make(chan commit, 1)}}
@@ -125,7 +126,7 @@ func (q *batcher) commitDirect(s *submission, timeout <-chan struct{}) commit {
 	if len(s.direct.messages) == 0 {
 		return commit{}
 	}
-	s.octets = int64(submissionOctets*len(s.direct.messages) + s.direct.size)
+	s.memBytes = int64(submissionBytes*len(s.direct.messages) + s.direct.size)
 	switch err := q.queue.add(s, state.AcceptTimeout); {
 	case errors.Is(err, errNoRoom):
 		return commit{err: &smpp.StatusError{Status: smpp.StatusMsgQFul, Err: err}}
@@ -160,8 +161,8 @@ func (s *submission) appendDirect(cmd *store.Accept, sets map[chargeKey]int) {
 	}
 }
 
-// fillResults copies the store's decisions into the results of s. A refused probe (see
-// probeCharges) keeps the error from the policy check.
+// fillResults copies the store's decisions into the results of s. If the store refuses a
+// placeholder (see probeCharges), the result keeps the error from the policy check.
 func (a *Acceptor) fillResults(s *submission, items []store.AcceptItem) {
 	for i, item := range items {
 		m := &s.direct.messages[i]

@@ -7,35 +7,38 @@ import (
 	"time"
 )
 
-// fairQueue holds the submissions that wait for a group, in one queue per session. Groups are
-// filled round robin. So a session with one submission gets into the next group, even if
-// another session has a thousand waiting.
+// fairQueue holds the submissions that wait to be committed, in one queue per session.
+// Submissions are committed in batches, called groups. Groups are filled round robin. So a
+// session with one submission gets into the next group, even if another session has a thousand
+// waiting.
 //
-// The store needs a session's parts of long messages in their order, but the groups in flight
-// can be committed in any order. So only one group at a time contains parts of a session. The
-// session's next part, and the submissions behind it, wait until that group has been answered.
+// The store must receive the parts of long messages in the order in which a session sent them.
+// But concurrent groups can be committed in any order. So a session can have parts in only one
+// group at a time. If the session's next submission is also a part, its queue waits until that
+// group has been answered.
 type fairQueue struct {
 	ring      []*sessionQueue       // non-empty queues; the first is served next
-	bySession map[any]*sessionQueue // index of the queues in fairQueue.ring
+	bySession map[any]*sessionQueue // the same queues as in fairQueue.ring, by session
 	free      []*sessionQueue       // empty queues for reuse
 	length    int                   // total number of queued submissions
 	added     uint64                // number of calls of fairQueue.add
 
-	// partsInFlight maps a session to the unanswered group that contains parts of it.
+	// partsInFlight maps a session to the unanswered group that contains message parts from
+	// that session.
 	partsInFlight map[any][]*submission
 }
 
 // sessionQueue holds the submissions of one session, the oldest first.
 type sessionQueue struct {
-	session any // see submission.sender
+	session any // the key that submission.sender returns
 	list    []*submission
 	head    int // index of the oldest remaining submission
 }
 
 // Limits for the memory that is kept for reuse.
 const (
-	maxKeptRoom   = 1024 // maximum capacity of an empty queue
-	maxKeptQueues = 64   // maximum number of empty queues
+	maxKeptCapacity = 1024 // maximum capacity of an empty queue
+	maxKeptQueues   = 64   // maximum number of empty queues
 )
 
 // add appends s to the queue of its session.
@@ -52,7 +55,7 @@ func (l *fairQueue) add(s *submission) {
 	l.length++
 }
 
-// putBack inserts a submission from a group ahead of the later submissions of its session.
+// putBack returns s to its session's queue, at its original position in the order of arrival.
 func (l *fairQueue) putBack(s *submission) {
 	own := l.queueOf(s.sender())
 	i, _ := slices.BinarySearchFunc(own.list[own.head:], s, func(a, b *submission) int { return cmp.Compare(a.order, b.order) })
@@ -101,7 +104,7 @@ func (n *sessionQueue) pop() *submission {
 
 func (n *sessionQueue) reset() {
 	n.list, n.head = n.list[:0], 0
-	if cap(n.list) > maxKeptRoom {
+	if cap(n.list) > maxKeptCapacity {
 		n.list = nil
 	}
 }
@@ -146,7 +149,7 @@ func (l *fairQueue) ready(own *sessionQueue) bool {
 // anyReady reports whether any submission can join the next group.
 func (l *fairQueue) anyReady() bool { return slices.ContainsFunc(l.ring, l.ready) }
 
-// begin adds the sessions that have parts in a new group to l.partsInFlight.
+// begin records which sessions have parts of long messages in a new group.
 func (l *fairQueue) begin(group []*submission) {
 	if l.partsInFlight == nil {
 		l.partsInFlight = make(map[any][]*submission)
@@ -178,7 +181,7 @@ func (l *fairQueue) endTurn() {
 	}
 }
 
-// takeOverdue removes the submissions that came before the cutoff.
+// takeOverdue removes and returns the submissions that arrived before cutoff.
 func (l *fairQueue) takeOverdue(cutoff time.Time) (late []*submission) {
 	for _, own := range l.ring {
 		own.list = slices.DeleteFunc(own.list[own.head:], func(s *submission) bool {

@@ -31,7 +31,7 @@ func TestGroupsTakeTurns(t *testing.T) {
 		found = found || sub == single
 	}
 	if !found {
-		t.Error("the next group lacks the single submission that was queued after 2,600 others")
+		t.Error("a session's only submission is not in the next group; it must not wait behind other sessions")
 	}
 	taken := append(first, second...)
 	for l.length > 0 {
@@ -52,7 +52,7 @@ func TestGroupsTakeTurns(t *testing.T) {
 		next[sub.session]++
 	}
 	if len(taken) != 3*each+1 || l.ring != nil {
-		t.Errorf("removed submissions = %d, want %d and an empty ring", len(taken), 3*each+1)
+		t.Errorf("removed submissions = %d, want %d and no remaining session queues", len(taken), 3*each+1)
 	}
 }
 

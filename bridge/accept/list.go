@@ -13,15 +13,16 @@ import (
 
 var errRefReused = errors.New("ref is in use for another text, template or time")
 
-// SubmitList accepts one draft for up to MaxDrafts destinations, like a submit_multi. It returns
-// one Result for each destination, and records the refusals. The first new message gives its
-// message_id to all new messages. Receipts are requested if the account has a webhook.
+// SubmitList accepts the same content for up to MaxDrafts destinations, like a submit_multi. It
+// returns one Result for each destination, and records the refusals. All new messages share the
+// message_id of the first new message. Receipts are requested if the account has a webhook.
 //
-// If the draft's ref is in use for other content, the Result has the reason
-// [refusal.RefReused] and the Number of the original.
+// The draft d can have a ref, which is the client's idempotency key. If an earlier message has
+// the same ref but different content, the Result has the reason [refusal.RefReused] and the
+// Number of that message.
 //
-// The errors are those of [Acceptor.Submit]. If ctx ends during the commit, the error is
-// [ErrUnsettled].
+// SubmitList returns the same errors as [Acceptor.Submit]. If ctx ends during the commit, the
+// error is [ErrUnsettled].
 func (a *Acceptor) SubmitList(ctx context.Context, c Client, d policy.Draft, to []string) ([]Result, error) {
 	sub, err := a.submitDirect(ctx, c.Account, ctx.Done(), func(s *submission) {
 		s.direct.client = c
@@ -49,8 +50,9 @@ func (a *Acceptor) SubmitList(ctx context.Context, c Client, d policy.Draft, to 
 }
 
 // decideList adds a message to s for each destination that the policy allows. If the draft has
-// a ref, each valid but refused phone number gets a probe. A probe is a placeholder message
-// that only detects duplicates; see probeCharges.
+// an idempotency key (ref), decideList also adds a probe for each valid phone number that the
+// policy refuses. A probe is a placeholder message that only detects duplicates; see
+// probeCharges.
 func (s *submission) decideList(p *policy.Current, draft policy.Draft, to []string) {
 	if s.account.Webhook != "" {
 		draft.Wants = store.WantsSuccess | store.WantsFailure
@@ -70,12 +72,15 @@ func (s *submission) decideList(p *policy.Current, draft policy.Draft, to []stri
 	}
 }
 
-// probeCharges returns the index in cmd.Charges of a charge that always exceeds its limit.
+// probeCharges returns the index of an entry in cmd.Charges that always exceeds its limit. The
+// store therefore never accepts a message that uses this entry. Such a message is called a
+// probe.
 //
-// The policy can refuse a repeated request whose original was accepted, for example after the
-// original has used up the budget. That refusal would tell the caller that no SMS is sent. So a
-// probe takes the place of the refused message. The store checks for a duplicate before it checks
-// the limits. It therefore reports the original if there is one, and never stores the probe.
+// Probes are needed when a client repeats a request. The policy may refuse the repetition, for
+// example because the first request used up the budget. The client would then wrongly conclude
+// that no SMS is sent. To prevent this, a probe is proposed instead of the refused message. The
+// store looks for duplicates before it checks the limits, so it returns the original message if
+// one exists.
 func probeCharges(cmd *store.Accept, sets map[chargeKey]int) int {
 	set, ok := sets[chargeKey{}]
 	if !ok {
@@ -120,7 +125,8 @@ func (a *Acceptor) compareOriginals(ctx context.Context, d *direct) error {
 	return nil
 }
 
-// original returns message n. If n was purged, it returns another message of the same list.
+// original returns message n. If n was purged, it returns another message from the same
+// request.
 func (a *Acceptor) original(n store.Number) (store.Message, error) {
 	m, _, err := a.node.Store.Lookup(n)
 	if !errors.Is(err, store.ErrNotFound) {

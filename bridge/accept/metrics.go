@@ -42,7 +42,7 @@ func newAcceptMetrics(reg prometheus.Registerer) *acceptMetrics {
 	}
 }
 
-// start creates the counters of a policy's accounts at 0, if the policy has idle_metrics.
+// start initializes each account's counters to 0 if the policy enables idle_metrics.
 func (m *acceptMetrics) start(p *policy.Policy) {
 	if !p.Doc.IdleMetrics {
 		return

@@ -17,15 +17,15 @@ var errList = errors.New("distribution lists are not supported")
 const errorBodyNone = "none"
 
 // multi holds the extra fields of a submit_multi (SMPP 3.4, 4.5.1). Each destination becomes a
-// message that is accepted or refused separately. The messages are adjacent in one Accept, and
-// the store keeps them as a group. All their receipts carry the message_id of the first
-// accepted message.
+// message that is accepted or refused separately. The messages are committed in one Accept
+// command, and the store links them together. All their receipts carry the message_id of the
+// first accepted message.
 type multi struct {
 	pdu          *smpp.SubmitMulti
 	messages     []store.Message // one message for each destination that passed the policy check
 	destinations []int           // the index of each message's destination
 	caps         []uint64        // for each message, the bit mask of the caps that apply
-	refusals     []error         // error of each destination; nil = not refused
+	refusals     []error         // for each destination, the reason for its refusal, or nil
 }
 
 // SubmitMulti is like SubmitSM, but for a submit_multi.
@@ -33,8 +33,8 @@ func (a *Acceptor) SubmitMulti(s *session.Session, r smpp.Request, m *smpp.Submi
 	a.take(&submission{session: s, request: r, multi: &multi{pdu: m}, at: a.node.Now()})
 }
 
-// octets estimates the memory use of m, in bytes.
-func (m *multi) octets() int64 {
+// memBytes estimates the memory use of m, in bytes.
+func (m *multi) memBytes() int64 {
 	n := 1024*len(m.messages) + 64*len(m.pdu.Destinations) + len(m.pdu.Message.ShortMessage) + len(m.pdu.Message.TLVs)
 	if len(m.messages) > 0 { // all messages share one copy of the text
 		n += len(m.messages[0].Text) + len(m.messages[0].Params)
@@ -42,8 +42,8 @@ func (m *multi) octets() int64 {
 	return int64(n)
 }
 
-// encodedSize estimates how many bytes m adds to an Accept, where each message has its own copy
-// of the text.
+// encodedSize estimates how many bytes m adds to an Accept command. In the command, each
+// message has its own copy of the text.
 func (m *multi) encodedSize() int {
 	if len(m.messages) == 0 {
 		return 0
@@ -80,7 +80,7 @@ func (a *Acceptor) decideMulti(sub *submission) bool {
 	n := len(m.pdu.Destinations)
 	m.messages, m.destinations, m.refusals = make([]store.Message, 0, n), make([]int, 0, n), make([]error, n)
 	m.caps = make([]uint64, 0, n)
-	for _, d := range m.pdu.Destinations { // scan all destinations first, because any of them can reveal the client's number format
+	for _, d := range m.pdu.Destinations { // first learn from all destinations how this client formats phone numbers
 		acct.LearnTON(store.Address{TON: d.TON, Addr: d.Addr}, content.TemplateCode)
 	}
 	seen := make(map[string]bool, n)
@@ -101,8 +101,8 @@ func (a *Acceptor) decideMulti(sub *submission) bool {
 	return true
 }
 
-// decideDestination checks destination i and stores it in msg. seen holds the phone numbers of
-// the earlier destinations.
+// decideDestination checks destination i and stores it in msg. The map "seen" holds the phone
+// numbers of the earlier destinations.
 func (a *Acceptor) decideDestination(sub *submission, msg *store.Message, i int, seen map[string]bool) (caps uint64, err error) {
 	d := &sub.multi.pdu.Destinations[i]
 	if d.List != "" {
@@ -112,7 +112,7 @@ func (a *Acceptor) decideDestination(sub *submission, msg *store.Message, i int,
 	return a.policy.MaySubmitTo(sub.account, msg, to, sub.multi.pdu.Message.ScheduleDeliveryTime, seen)
 }
 
-// answerMulti answers a submit_multi. items are the results for its messages.
+// answerMulti responds to a submit_multi, given the store's result for each of its messages.
 func (a *Acceptor) answerMulti(sub *submission, items []store.AcceptItem, now time.Time) {
 	switch items[0].Code { // these two codes apply to the whole submission
 	case store.AcceptStalePolicy:
@@ -137,7 +137,7 @@ func (a *Acceptor) answerMulti(sub *submission, items []store.AcceptItem, now ti
 			if repeated == 0 {
 				repeated = item.Number
 			}
-		default: // AcceptOverLimit
+		default: // the only remaining code is store.AcceptOverLimit
 			sub.multi.refusals[sub.multi.destinations[i]] = a.policy.OverLimitError(sub.account, sub.multi.caps[i], item.Limit)
 		}
 	}

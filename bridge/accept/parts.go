@@ -12,9 +12,9 @@ import (
 	"smppbridge/store"
 )
 
-// The store must be told when a part of a long message is refused. Otherwise it could replace
-// the missing part with a part of another message. If a part exceeds a limit, the store refuses
-// the part itself and needs no report. This file reports all other refused parts.
+// This file tells the store when a part of a long message is refused. Without that information,
+// the store could fill the gap with a part of another message. Parts that exceed a limit are
+// not reported here, because the store itself refuses them.
 
 // defaultPartsTimeout applies to accounts without parts_timeout.
 const defaultPartsTimeout = 5 * time.Minute
@@ -83,10 +83,10 @@ func (a *Acceptor) refuseUncommitted(s *submission, status smpp.Status, err erro
 	a.refuse(s, &smpp.StatusError{Status: status, Err: err})
 }
 
-// unreported holds refused parts until the next Accept.
+// unreported holds refused parts until the next Accept command reports them to the store.
 type unreported struct {
 	mu   sync.Mutex
-	list []*submission // guarded by mu; each has one refused part
+	list []*submission // guarded by mu; each submission holds one refused part
 }
 
 func (u *unreported) add(s *submission, parts []store.Message) {
@@ -98,8 +98,8 @@ func (u *unreported) add(s *submission, parts []store.Message) {
 	u.list = u.list[max(0, len(u.list)-maxUnreported):]
 }
 
-// prependTo moves the unreported parts to the front of a group. It drops parts whose
-// PartsTimeout has passed.
+// prependTo moves the unreported parts to the front of a batch of submissions. It drops parts
+// whose PartsTimeout has passed.
 func (u *unreported) prependTo(group []*submission, now time.Time) []*submission {
 	u.mu.Lock()
 	list := u.list

@@ -21,17 +21,17 @@ var (
 )
 
 // queue holds the submissions of all sessions from the policy check until the response. Its
-// memory is bounded.
+// memory is bounded. Submissions are committed in batches, called groups.
 //
-// If there is no room, a submission blocks the goroutine that reads its session. Blocked
-// readers are admitted in order of arrival, with one submission each, so a flooding session
-// cannot starve the others. A reader is blocked for at most state.AcceptTimeout. Its submission
-// is then refused without being proposed.
+// If the queue is full, adding a submission blocks the session's reader goroutine. Blocked
+// readers continue in order of arrival, and each adds only one submission. So a very busy
+// session cannot starve the others. A reader is blocked for at most state.AcceptTimeout. After
+// that time, its submission is refused.
 type queue struct {
-	limit  int64
-	octets atomic.Int64 // bytes in use; writers must hold mu
-	length atomic.Int64 // copy of waiting.length that can be read without mu
-	gates  sync.Map     // system_id -> chan struct{} with capacity 1; see add
+	limit    int64
+	memBytes atomic.Int64 // bytes in use; writers must hold mu
+	length   atomic.Int64 // copy of waiting.length that can be read without mu
+	gates    sync.Map     // one semaphore (chan struct{}) for each system_id; see queue.add
 
 	mu      sync.Mutex
 	waiting fairQueue        // guarded by mu; submissions that are in no group yet
@@ -41,8 +41,8 @@ type queue struct {
 
 // A blockedReader is a session's reader goroutine that waits for space in the queue.
 type blockedReader struct {
-	octets int64
-	room   chan error // capacity 1: receives nil when there is room, or an error when the queue closes
+	memBytes int64
+	room     chan error // capacity 1: receives nil when there is room, or an error when the queue closes
 }
 
 func newQueue(limit int64) *queue {
@@ -55,47 +55,48 @@ func newQueue(limit int64) *queue {
 // add puts s into the queue. If the queue is full, add waits for space, up to the given
 // timeout.
 //
-// An account can have a thousand concurrent requests without a session. Only one of them at a
-// time becomes a blocked reader, so that they cannot starve other accounts.
-func (q *queue) add(s *submission, patience time.Duration) error {
+// Requests without an SMPP session need an extra limit, because one account can have a thousand
+// of them in progress. Only one such request per account waits in q.blocked, so other accounts
+// are not starved. The account's other requests wait for its semaphore in q.gates.
+func (q *queue) add(s *submission, timeout time.Duration) error {
 	if s.direct == nil {
-		return q.addOrBlock(s, patience)
+		return q.addOrBlock(s, timeout)
 	}
 	if err := q.addOrBlock(s, 0); !errors.Is(err, errNoRoom) {
 		return err
 	}
-	deadline := time.Now().Add(patience)
+	deadline := time.Now().Add(timeout)
 	entry, _ := q.gates.LoadOrStore(s.account.SystemID, make(chan struct{}, 1))
 	gate := entry.(chan struct{})
-	gate <- struct{}{} // needs no timeout, because the earlier requests have earlier deadlines
+	gate <- struct{}{} // no timeout is needed, because the requests ahead of this one time out first
 	defer func() { <-gate }()
 	return q.addOrBlock(s, time.Until(deadline))
 }
 
 // addOrBlock puts s into the queue. If necessary, it waits as a blocked reader.
-func (q *queue) addOrBlock(s *submission, patience time.Duration) error {
+func (q *queue) addOrBlock(s *submission, timeout time.Duration) error {
 	q.mu.Lock()
 	switch {
 	case q.closed:
 		q.mu.Unlock()
 		return session.ErrStopping
-	case len(q.blocked) == 0 && q.fits(s.octets):
+	case len(q.blocked) == 0 && q.fits(s.memBytes):
 		q.push(s)
 		q.mu.Unlock()
 		return nil
-	case patience <= 0:
+	case timeout <= 0:
 		q.mu.Unlock()
 		return errNoRoom
 	}
-	r := &blockedReader{octets: s.octets, room: make(chan error, 1)}
+	r := &blockedReader{memBytes: s.memBytes, room: make(chan error, 1)}
 	q.blocked = append(q.blocked, r)
 	q.mu.Unlock()
-	if err := q.awaitRoom(r, patience); err != nil {
+	if err := q.awaitRoom(r, timeout); err != nil {
 		return err
 	}
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	q.octets.Add(-s.octets) // undo the reservation, because q.push adds these bytes again
+	q.memBytes.Add(-s.memBytes) // undo the reservation, because q.push adds these bytes again
 	if q.closed {
 		return session.ErrStopping
 	}
@@ -104,8 +105,8 @@ func (q *queue) addOrBlock(s *submission, patience time.Duration) error {
 }
 
 // awaitRoom waits until memory has been reserved for r.
-func (q *queue) awaitRoom(r *blockedReader, patience time.Duration) error {
-	timer := time.NewTimer(patience)
+func (q *queue) awaitRoom(r *blockedReader, timeout time.Duration) error {
+	timer := time.NewTimer(timeout)
 	defer timer.Stop()
 	select {
 	case err := <-r.room:
@@ -124,14 +125,14 @@ func (q *queue) awaitRoom(r *blockedReader, patience time.Duration) error {
 
 // fits reports whether there is room. A submission that is larger than the whole queue fits when the queue is
 // empty.
-func (q *queue) fits(octets int64) bool {
-	held := q.octets.Load()
-	return held == 0 || held+octets <= q.limit
+func (q *queue) fits(memBytes int64) bool {
+	held := q.memBytes.Load()
+	return held == 0 || held+memBytes <= q.limit
 }
 
 // push puts s into the queue. The caller must hold q.mu.
 func (q *queue) push(s *submission) {
-	q.octets.Add(s.octets)
+	q.memBytes.Add(s.memBytes)
 	q.waiting.add(s)
 	q.length.Store(int64(q.waiting.length))
 }
@@ -140,8 +141,8 @@ func (q *queue) push(s *submission) {
 // hold q.mu.
 func (q *queue) admitBlocked() {
 	n := 0
-	for n < len(q.blocked) && q.fits(q.blocked[n].octets) {
-		q.octets.Add(q.blocked[n].octets)
+	for n < len(q.blocked) && q.fits(q.blocked[n].memBytes) {
+		q.memBytes.Add(q.blocked[n].memBytes)
 		q.blocked[n].room <- nil
 		n++
 	}
@@ -153,7 +154,7 @@ func (q *queue) admitBlocked() {
 func (q *queue) addAgain(s *submission) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	q.octets.Add(s.octets)
+	q.memBytes.Add(s.memBytes)
 	q.waiting.putBack(s)
 	q.length.Store(int64(q.waiting.length))
 }
@@ -174,10 +175,10 @@ func (q *queue) finish(group []*submission) (more bool) {
 }
 
 // release frees the memory of submissions that have been answered.
-func (q *queue) release(octets int64) {
+func (q *queue) release(memBytes int64) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	q.octets.Add(-octets)
+	q.memBytes.Add(-memBytes)
 	q.admitBlocked()
 }
 
@@ -191,7 +192,7 @@ func (q *queue) takeGroup(cutoff time.Time) (group, late []*submission, more boo
 	return group, late, q.waiting.anyReady()
 }
 
-// takeOverdue removes the submissions that came before the cutoff.
+// takeOverdue removes and returns the submissions that arrived before cutoff.
 func (q *queue) takeOverdue(cutoff time.Time) []*submission {
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -214,4 +215,4 @@ func (q *queue) close() []*submission {
 }
 
 // percentFull returns the queue's memory use as a percentage from 0 to 100.
-func (q *queue) percentFull() int { return int(min(100, q.octets.Load()*100/q.limit)) }
+func (q *queue) percentFull() int { return int(min(100, q.memBytes.Load()*100/q.limit)) }

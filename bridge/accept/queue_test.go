@@ -14,9 +14,9 @@ import (
 )
 
 // addAsync adds a submission of n bytes in a goroutine, which blocks if there is no room.
-func addAsync(q *queue, n int64, patience time.Duration) <-chan error {
+func addAsync(q *queue, n int64, timeout time.Duration) <-chan error {
 	result := make(chan error, 1)
-	go func() { result <- q.add(&submission{session: new(session.Session), octets: n}, patience) }()
+	go func() { result <- q.add(&submission{session: new(session.Session), memBytes: n}, timeout) }()
 	synctest.Wait()
 	return result
 }
@@ -34,13 +34,14 @@ func got(c <-chan error) error {
 
 var errPending = errors.New("still waiting")
 
-// TestRoomComesInTurn checks that blocked readers are admitted in order of arrival, whatever
-// their size. A submission that is larger than the queue is admitted when the queue is empty.
+// TestRoomComesInTurn checks that blocked submissions enter the queue in order of arrival,
+// regardless of their size. A submission that exceeds the queue's limit can enter only when the
+// queue is empty.
 func TestRoomComesInTurn(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		q := newQueue(1000)
 		for range 2 {
-			if err := q.add(&submission{session: new(session.Session), octets: 500}, time.Minute); err != nil {
+			if err := q.add(&submission{session: new(session.Session), memBytes: 500}, time.Minute); err != nil {
 				t.Fatal(err)
 			}
 		}
@@ -55,12 +56,12 @@ func TestRoomComesInTurn(t *testing.T) {
 		q.release(500)
 		q.release(100)
 		if got(large) != nil || got(last) != errPending {
-			t.Error("an empty queue must admit only the large submission")
+			t.Error("after the queue became empty, the large submission must enter it and the last one must still wait")
 		}
 		time.Sleep(2 * time.Second)
 		q.release(5000)
-		if got(last) != nil || q.octets.Load() != 1 || q.waiting.length != 5 {
-			t.Errorf("final queue size = %d bytes and %d submissions, want 1 and 5", q.octets.Load(), q.waiting.length)
+		if got(last) != nil || q.memBytes.Load() != 1 || q.waiting.length != 5 {
+			t.Errorf("final queue size = %d bytes and %d submissions, want 1 and 5", q.memBytes.Load(), q.waiting.length)
 		}
 	})
 }
@@ -70,7 +71,7 @@ func TestRoomComesInTurn(t *testing.T) {
 func TestRoomIsWaitedForInPatience(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		q := newQueue(1000)
-		if err := q.add(&submission{session: new(session.Session), octets: 600}, time.Minute); err != nil {
+		if err := q.add(&submission{session: new(session.Session), memBytes: 600}, time.Minute); err != nil {
 			t.Fatal(err)
 		}
 		large, small := addAsync(q, 700, 8*time.Second), addAsync(q, 300, time.Hour)
@@ -80,10 +81,10 @@ func TestRoomIsWaitedForInPatience(t *testing.T) {
 		}
 		time.Sleep(time.Second)
 		if err := got(large); err != errNoRoom {
-			t.Errorf("after the timeout: got %v, want %v", err, errNoRoom)
+			t.Errorf("add after the timeout = %v, want %v", err, errNoRoom)
 		}
-		if err := got(small); err != nil || q.octets.Load() != 900 {
-			t.Errorf("next submission: got %v and %d bytes in use, want nil and 900", err, q.octets.Load())
+		if err := got(small); err != nil || q.memBytes.Load() != 900 {
+			t.Errorf("add of the next submission = %v, bytes in use = %d; want nil and 900", err, q.memBytes.Load())
 		}
 	})
 }
@@ -93,7 +94,7 @@ func TestRoomIsWaitedForInPatience(t *testing.T) {
 func TestQueueCloses(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		q := newQueue(1000)
-		if err := q.add(&submission{session: new(session.Session), octets: 1000}, time.Minute); err != nil {
+		if err := q.add(&submission{session: new(session.Session), memBytes: 1000}, time.Minute); err != nil {
 			t.Fatal(err)
 		}
 		waits := addAsync(q, 1, time.Hour)
@@ -139,11 +140,11 @@ func TestGroupsAreBounded(t *testing.T) {
 			for i, want := range tt.want {
 				group, _, more := q.takeGroup(time.Time{})
 				if len(group) != want || more != (i < len(tt.want)-1) {
-					t.Errorf("group %d: size = %d, more = %v; want size %d", i, len(group), more, want)
+					t.Errorf("group %d: size = %d, more groups waiting = %v; want size %d", i, len(group), more, want)
 				}
 			}
 			if q.waiting.ring != nil || q.length.Load() != 0 {
-				t.Errorf("queue length = %d, want 0 and an empty ring", q.length.Load())
+				t.Errorf("queue length = %d, want 0 and no remaining session queues", q.length.Load())
 			}
 		})
 	}
@@ -162,7 +163,7 @@ func TestConcurrentRequestsOfAnAccountDoNotStarveASession(t *testing.T) {
 		results, began := make(chan error, 100), time.Now()
 		for range cap(results) {
 			go func() {
-				results <- q.add(&submission{account: account, direct: new(direct), octets: 1000}, time.Minute)
+				results <- q.add(&submission{account: account, direct: new(direct), memBytes: 1000}, time.Minute)
 			}()
 		}
 		synctest.Wait()
@@ -172,7 +173,7 @@ func TestConcurrentRequestsOfAnAccountDoNotStarveASession(t *testing.T) {
 			synctest.Wait()
 		}
 		if err := got(other); err != nil {
-			t.Errorf("result for the session after two requests = %v, want nil", err)
+			t.Errorf("add of the session's submission = %v, want nil after space was freed twice", err)
 		}
 		q.release(1000)
 		admitted := 0

@@ -39,7 +39,7 @@ func (a *Acceptor) refuse(sub *submission, err error) {
 }
 
 // SessionRefused records a submit that package smpp has refused; see [smpp.Config.Refused]. It
-// ignores submits before a bind, because they have no account.
+// ignores submits from unbound sessions, because these sessions have no account.
 func (a *Acceptor) SessionRefused(s *smpp.Session, to smpp.Destination, err error) {
 	sess, ok := a.sessions.Find(s.ID())
 	if !ok {
@@ -90,8 +90,9 @@ func (a *Acceptor) recordRefusal(c Client, phone string, err error) {
 	}
 }
 
-// phoneOf normalizes a destination. It keeps only the digits of an invalid destination, because
-// a faulty client can put any text into that field.
+// phoneOf returns the normalized phone number for a destination address. If the address is
+// invalid, phoneOf returns only its digits. The other characters are dropped because a faulty
+// client can put any text into that field.
 func (a *Acceptor) phoneOf(account string, ton uint8, addr string) string {
 	if acct := a.policy.Load().Accounts[account]; acct != nil {
 		if phone, err := policy.NormalizePhone(addr, ton, acct.CountryCode); err == nil {

@@ -12,32 +12,33 @@ import (
 
 // A submission is a submit_sm, data_sm or submit_multi that has no response yet.
 type submission struct {
-	session *session.Session
-	request smpp.Request
-	pdu     smpp.SubmitSM // kept so that it can be checked again after a policy change
-	at      time.Time
-	account *policy.Account
-	message store.Message
-	caps    uint64  // bit mask of the caps that apply to the message
-	multi   *multi  // set only for a submit_multi
-	direct  *direct // set only by Acceptor.Submit; the session and request fields are then empty
-	octets  int64   // bytes counted against the queue's limit
-	order   uint64  // position in the order of arrival; set by fairQueue.add
+	session  *session.Session
+	request  smpp.Request
+	pdu      smpp.SubmitSM // kept so that it can be checked again after a policy change
+	at       time.Time
+	account  *policy.Account
+	message  store.Message
+	caps     uint64  // bit mask of the policy's caps (limits) that apply to the message
+	multi    *multi  // set only for a submit_multi
+	direct   *direct // set only by Acceptor.Submit; the session and request fields are then empty
+	memBytes int64   // bytes counted against the queue's limit
+	order    uint64  // position in the order of arrival; set by fairQueue.add
 
-	// refused holds refused parts that must be reported to the store (see parts.go). If it is
-	// set, the request and message fields are empty.
+	// The refused field lists refused parts of long messages, which must be reported to the
+	// store (see parts.go). If it is set, the request and message fields are empty.
 	refused []store.Message
 }
 
-// submissionOctets is the estimated size of a submission without its texts, in bytes.
-const submissionOctets = 1024
+// submissionBytes is the estimated size of a submission without its texts, in bytes.
+const submissionBytes = 1024
 
-// countOctets sets s.octets. It is called after each policy check.
-func (s *submission) countOctets() {
+// estimateMemory estimates the memory use of s and stores it in s.memBytes. It is called after each
+// policy check.
+func (s *submission) estimateMemory() {
 	texts := len(s.pdu.ShortMessage) + len(s.pdu.TLVs) + len(s.message.Text) + len(s.message.Params)
-	s.octets = int64(submissionOctets*(1+len(s.refused)) + texts)
+	s.memBytes = int64(submissionBytes*(1+len(s.refused)) + texts)
 	if s.multi != nil {
-		s.octets += s.multi.octets()
+		s.memBytes += s.multi.memBytes()
 	}
 }
 
@@ -49,7 +50,7 @@ func (s *submission) dropTexts() {
 	s.pdu, s.message = smpp.SubmitSM{}, store.Message{Shape: m.Shape, AnswerBy: m.AnswerBy, Origin: m.Origin, Phone: strings.Clone(m.Phone)}
 }
 
-// messages returns how many messages s adds to an Accept.
+// messages returns the number of messages that s adds to a store.Accept command.
 func (s *submission) messages() int {
 	if s.direct != nil {
 		return len(s.direct.messages)
@@ -60,7 +61,7 @@ func (s *submission) messages() int {
 	return max(1, len(s.refused))
 }
 
-// isPart reports whether s is a part of a long message, or reports a refused part.
+// isPart reports whether s holds a part of a long message. Refused parts count too.
 func (s *submission) isPart() bool {
 	if s.multi != nil {
 		return len(s.multi.messages) > 0 && s.multi.messages[0].Segment.Total > 0
@@ -68,7 +69,7 @@ func (s *submission) isPart() bool {
 	return s.refused != nil || s.message.Segment.Total > 0
 }
 
-// encodedSize estimates how many bytes s adds to an Accept.
+// encodedSize estimates how many bytes s adds to a store.Accept command.
 func (s *submission) encodedSize() int {
 	if s.direct != nil {
 		return s.direct.size
@@ -79,12 +80,12 @@ func (s *submission) encodedSize() int {
 	return 200*s.messages() + len(s.message.Text) + len(s.message.Params)
 }
 
-// octetsOf returns the total size of the submissions, as counted against the queue's limit.
-func octetsOf(list []*submission) (octets int64) {
+// memoryOf returns the total size of the submissions, as counted against the queue's limit.
+func memoryOf(list []*submission) (memBytes int64) {
 	for _, s := range list {
-		octets += s.octets
+		memBytes += s.memBytes
 	}
-	return octets
+	return memBytes
 }
 
 // accepted sends a response with ESME_ROK and the message_id.

@@ -23,14 +23,14 @@ accounts:
   - {system_id: any, password_hash: "$argon2id$v=19$m=65536,t=1,p=2$c29tZXNhbHRzb21lc2FsdA$RdescudvJCsgt3ub+b27dEdhdTFzDjBqC4e1AYuGmm0", sign_name: 测试}
 `
 
-// TestSubmissionCountsEnough checks that countOctets does not underestimate the memory of a
+// TestSubmissionCountsEnough checks that estimateMemory does not underestimate the memory of a
 // submission.
 func TestSubmissionCountsEnough(t *testing.T) {
 	current := inForce(t, submissionPolicy)
 	acct := current.Load().Accounts["any"]
 	const n = 10_000
 	list := make([]*submission, n)
-	var octets int64
+	var memBytes int64
 	before := heap()
 	for i := range list {
 		text, err := smpp.EncodeText(smpp.DataCodingUCS2, smpp.AlphabetGSM7, fmt.Sprintf("%0100d", i))
@@ -45,12 +45,12 @@ func TestSubmissionCountsEnough(t *testing.T) {
 		if _, err := current.MaySubmit(acct, &s.message, &s.pdu, time.Now()); err != nil {
 			t.Fatal(err)
 		}
-		s.countOctets()
-		octets += s.octets
+		s.estimateMemory()
+		memBytes += s.memBytes
 		list[i] = s
 	}
-	if grown := int64(heap() - before); grown > octets {
-		t.Errorf("the heap grew by %d bytes, but only %d were counted", grown, octets)
+	if grown := int64(heap() - before); grown > memBytes {
+		t.Errorf("the heap grew by %d bytes, but only %d were counted", grown, memBytes)
 	}
 	runtime.KeepAlive(list)
 }
@@ -68,7 +68,7 @@ func inForce(t *testing.T, doc string) *policy.Current {
 	node := statetest.NewNode(t)
 	res, err := node.Cluster.Propose(t.Context(), &store.PutPolicy{Doc: []byte(doc)})
 	if err != nil || !res.(*store.PolicyResult).OK {
-		t.Fatalf("put policy: %v %v", res, err)
+		t.Fatalf("PutPolicy = %v, %v; want success", res, err)
 	}
 	current := policy.NewCurrent(node, policy.Hooks{
 		Missing: func(*configs.Policy) map[string]*policy.Missing { return nil },

@@ -9,11 +9,12 @@ import (
 	"smppbridge/store"
 )
 
-// httpSpan is the name of the submit span of SubmitList.
+// httpSpan is the span name for messages that arrive through SubmitList.
 const httpSpan = "POST /api/sms/send"
 
-// attachParents adds the clients' trace contexts to the messages of a group's command. It does
-// nothing below cluster version 4, because older nodes would copy the context into receipts.
+// attachParents copies each client's trace context into the Echo field of its messages. It does
+// nothing if the cluster version is below 4, because older nodes would copy the context into
+// receipts.
 func (a *Acceptor) attachParents(group []*submission, messages []store.Submission) {
 	if a.tracer == nil || !a.node.Detailed() {
 		return
@@ -30,11 +31,11 @@ func (a *Acceptor) attachParents(group []*submission, messages []store.Submissio
 	}
 }
 
-// traceGroup exports the spans of the traced messages in a committed group.
+// traceGroup exports spans for the traced messages in a committed batch.
 func (a *Acceptor) traceGroup(group []*submission, messages []store.Submission, items []store.AcceptItem, took time.Duration) {
 	for _, s := range group {
 		n := s.messages()
-		var head store.Number // provides the message_id
+		var head store.Number // the request's first accepted message, whose message_id the others share
 		for i, item := range items[:n] {
 			m := &messages[i].Message
 			if !m.Grouped {

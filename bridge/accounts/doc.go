@@ -1,12 +1,13 @@
 // Package accounts reports the state of accounts and their binds, for the whole cluster. It
-// explains why an account is throttled, and what its client does wrong.
+// explains why an account is throttled, and which errors its client causes.
 //
-// Limits, pauses and outboxes come from the replicated state. Sessions and the counts of
-// refusals come from the memory of all nodes. Failed messages come from this node's journal.
+// Limits, pauses and the queues of undelivered receipts are read from the replicated state.
+// Sessions and refusal counts are collected from the memory of all nodes. Failed messages are
+// counted in this node's journal.
 //
-//	types.go     defines the answers
+//	types.go     defines the report types
 //	reporter.go  assembles the report
-//	nodes.go     lists this node's sessions and problems for all nodes
+//	nodes.go     answers queries about this node's sessions and problems
 //	messages.go  counts an account's messages in the journal
-//	findings.go  turns an account's figures into sentences
+//	findings.go  describes an account's problems in sentences
 package accounts

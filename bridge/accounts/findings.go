@@ -11,11 +11,12 @@ import (
 	"smppbridge/configs"
 )
 
-// slowOutbox is how long a receipt can wait for a bound receiver before the report mentions it.
+// A receipt that waits longer than slowOutbox is reported as a problem, even if a receiver is
+// bound.
 const slowOutbox = time.Minute
 
-// findings returns sentences about an account: first its current problems, then the problems of
-// the last 24 hours.
+// findings describes an account's problems in sentences. Current problems come first, followed
+// by the problems of the last 24 hours.
 func findings(a *Account, now time.Time) []string {
 	list := []string{pauseFinding(a.Pause)}
 	for _, l := range a.Limits {

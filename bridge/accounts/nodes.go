@@ -13,7 +13,8 @@ func (b Bind) Key() string { return fmt.Sprintf("%s\x00%s\x00%020d", b.Account, 
 // Key implements gather.Item.
 func (p Problem) Key() string { return p.Account + "\x00" + p.Operation + "\x00" + p.Reason }
 
-// localBinds returns an account's sessions on this node. An empty account selects all accounts.
+// localBinds returns an account's sessions on this node. If account is "", it returns the
+// sessions of all accounts.
 func (r *Reporter) localBinds(_ context.Context, account string) (binds []Bind, _ error) {
 	for _, s := range r.opts.Sessions.All() {
 		if account != "" && s.Account != account {
@@ -31,8 +32,8 @@ func (r *Reporter) localBinds(_ context.Context, account string) (binds []Bind, 
 	return binds, nil
 }
 
-// localProblems returns an account's problems on this node. An empty account selects all
-// accounts, and omits the details of the latest events.
+// localProblems returns an account's problems on this node. If account is "", it returns the
+// problems of all accounts, without the details of the latest events.
 func (r *Reporter) localProblems(_ context.Context, account string) (problems []Problem, _ error) {
 	for _, t := range r.opts.Sessions.Tally.Totals(account, r.opts.Node.Now()) {
 		e := t.Last

@@ -45,8 +45,8 @@ func NewReporter(o Options) *Reporter {
 	return r
 }
 
-// Binds lists the sessions of an account. An empty account selects all accounts. The only
-// possible error wraps policy.ErrUnknownAccount.
+// Binds lists the sessions of an account, or of all accounts if account is "". It fails only
+// for an unknown account, with an error that wraps policy.ErrUnknownAccount.
 func (r *Reporter) Binds(ctx context.Context, account string) (Binds, error) {
 	if account != "" && r.opts.Policy.Load().Accounts[account] == nil {
 		return Binds{}, fmt.Errorf("%q: %w", account, policy.ErrUnknownAccount)
@@ -85,8 +85,8 @@ func (r *Reporter) All(ctx context.Context) Report {
 	return report
 }
 
-// One returns all details of one account. The only possible error wraps
-// policy.ErrUnknownAccount.
+// One returns all details of one account. It fails only for an unknown account, with an error
+// that wraps policy.ErrUnknownAccount.
 func (r *Reporter) One(ctx context.Context, systemID string) (Report, error) {
 	return r.details(ctx, systemID, true)
 }
@@ -184,8 +184,8 @@ func (r *Reporter) accountPauses() (map[string]*policy.Pause, error) {
 	return byAccount, err
 }
 
-// usages returns how much of each account limit is used. The map key is the limit's key in the
-// store. usages locks the store only once, and reads a shared cap only once.
+// usages returns how much of each account limit is used, indexed by Charge.Key. It locks the
+// store only once. A limit that several accounts share is read only once.
 func (r *Reporter) usages(accounts []*policy.Account) map[string]store.Usage {
 	byKey := make(map[string]store.Charge)
 	for _, acct := range accounts {
@@ -211,7 +211,8 @@ func (a *Account) addLimit(l policy.Limit, u store.Usage) {
 	}
 }
 
-// setBudget sets the spending. If "stops" is true, a spent budget blocks the account's submits.
+// setBudget records the account's spending. If the budget is used up and the parameter "stops"
+// is true, it also marks the account as blocked.
 func (a *Account) setBudget(s billing.Spending, stops bool) {
 	a.Budget = &s
 	if stops && s.State == billing.StateSpent {

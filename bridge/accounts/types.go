@@ -11,7 +11,7 @@ import (
 // A Report describes accounts, sorted by system_id.
 type Report struct {
 	Accounts   []Account           `json:"accounts"`
-	Unanswered []gather.Unanswered `json:"unanswered"`         // the sessions and problems of these nodes are missing
+	Unanswered []gather.Unanswered `json:"unanswered"`         // nodes that did not answer; the report lacks their sessions and problems
 	Warnings   []string            `json:"warnings,omitempty"` // other reasons why the report is incomplete
 }
 
@@ -22,27 +22,28 @@ type Account struct {
 	Pause     *policy.Pause     `json:"pause,omitempty"`
 	Bound     int               `json:"bound"`
 	BindLimit int               `json:"bind_limit"`
-	Receivers int               `json:"receivers"`         // binds that can get deliver_sm
+	Receivers int               `json:"receivers"`         // number of binds that can receive deliver_sm
 	Rate      float64           `json:"rate"`              // allowed messages per second; 0 = unlimited
-	Limits    []Limit           `json:"limits,omitempty"`  // includes caps only in the report of one account
-	Budget    *billing.Spending `json:"budget,omitempty"`  // nil without a budget
-	Outbox    int               `json:"outbox"`            // waiting receipts and incoming messages
-	Refused   int               `json:"refused"`           // refused submits in the last 24 hours
-	Webhook   bool              `json:"webhook,omitempty"` // whether the outbox goes to a webhook
+	Limits    []Limit           `json:"limits,omitempty"`  // caps are listed only in a single-account report
+	Budget    *billing.Spending `json:"budget,omitempty"`  // nil if the account has no budget
+	Outbox    int               `json:"outbox"`            // number of receipts and incoming messages that wait for delivery
+	Refused   int               `json:"refused"`           // number of refused submits in the last 24 hours
+	Webhook   bool              `json:"webhook,omitempty"` // whether receipts and incoming messages are posted to a webhook
 	HTTP      bool              `json:"http,omitempty"`    // whether bind.types includes "http"; such an account needs no SMPP bind
 	Keys      int               `json:"keys,omitempty"`    // number of valid signing keys
 	// Problem is the operation and reason of the most frequent problem, such as "bind password".
 	Problem string `json:"problem,omitempty"`
 
-	// Only the report of one account has the following fields.
-	Findings    []string  `json:"findings,omitempty"` // sentences for the account's owner
+	// The following fields are set only in a single-account report.
+	Findings    []string  `json:"findings,omitempty"` // the account's problems, described in sentences
 	Binds       []Bind    `json:"binds,omitempty"`
 	Problems    []Problem `json:"problems,omitempty"`    // most frequent first
-	OutboxSince time.Time `json:"outbox_since,omitzero"` // when the oldest entry was queued
+	OutboxSince time.Time `json:"outbox_since,omitzero"` // when the oldest waiting receipt or incoming message was queued
 	Messages    *Messages `json:"messages,omitempty"`
 }
 
-// A Limit says how much of a limit is used. For a rate limit, the numbers describe the burst.
+// A Limit reports how much of a limit is used. For a rate limit, the Limit field is the burst
+// size.
 type Limit struct {
 	Name      string    `json:"name"` // name of the refusal.Reason for this limit
 	Cap       string    `json:"cap,omitempty"`

@@ -16,14 +16,16 @@ import (
 	"smppbridge/store"
 )
 
-// A class whose validity is at most codeValidity counts as a class of one-time codes.
+// If a message class has a validity of codeValidity or less, its messages are treated as
+// one-time codes.
 const codeValidity = 30 * time.Minute
 
-// refMargin ensures that a ref does not expire between the check of a copy and its commit.
+// A message is not resent if its ref (the client's idempotency key) expires within refMargin.
+// Otherwise the ref could expire before the copy is committed.
 const refMargin = time.Minute
 
-// codeWords matches typical words of one-time codes. It finds codes in other classes, such as
-// "international".
+// codeWords matches typical words of one-time codes. It detects codes whose message class does
+// not identify them, such as the class "international".
 var codeWords = regexp.MustCompile(`(?i)验证码|驗證碼|校验码|动态码|动态密码|动态口令|\b(otp|passcode|(verification|security|login|your) code|one.time (code|password))\b`)
 
 // A candidate is a copy of a failed message. The copy has passed the checks of the current
@@ -55,7 +57,7 @@ func (r *request) candidate(n store.Number) (*candidate, error) {
 }
 
 // whyNotResend returns the reason to skip e, or "".
-func (e *ended) whyNotResend(p *policy.Policy, copies bool, now time.Time) string {
+func (e *finalMessage) whyNotResend(p *policy.Policy, copies bool, now time.Time) string {
 	switch m, s := &e.message, &e.status; {
 	case s.Ending == store.EndDelivered:
 		return skipDelivered
@@ -89,7 +91,7 @@ func mayBeCode(p *policy.Policy, m *store.Message) bool {
 }
 
 // decide checks the copy of e against the policy. It returns the copy or the reason to skip it.
-func (r *request) decide(p *policy.Policy, e *ended) (*candidate, string) {
+func (r *request) decide(p *policy.Policy, e *finalMessage) (*candidate, string) {
 	a := p.Accounts[e.message.Account]
 	var m store.Message
 	draft, err := e.draft(a, r.cameByHTTP(e.message))
@@ -109,9 +111,9 @@ func (r *request) decide(p *policy.Policy, e *ended) (*candidate, string) {
 	return &candidate{a.SystemID, draft, segments, a.Price(t) * billing.Amount(segments)}, ""
 }
 
-// cameByHTTP reports whether m was submitted without an SMPP session. If m is a resent copy, it
-// checks the original message. If the original was purged, it returns true, so that the new
-// copy keeps the SMS signature of m.
+// cameByHTTP reports whether m was submitted without an SMPP session. If m is a resent copy,
+// cameByHTTP checks the original message instead. If the original was purged, the result is
+// true, because the new copy then keeps the SMS signature of m.
 func (r *request) cameByHTTP(m store.Message) bool {
 	for m.Resends != 0 {
 		var err error
@@ -123,12 +125,13 @@ func (r *request) cameByHTTP(m store.Message) bool {
 }
 
 // draft returns a copy of e that can be submitted. The text is matched against the templates
-// again, because the operator may have replaced the template or the signature. If the client
-// could have chosen the template or signature explicitly, the copy keeps that choice.
+// again, because the operator may have replaced the template or the signature. But if the
+// client was allowed to name a template or signature, the copy keeps the original value.
 //
-// The copy requests no receipt, because the client does not know its message_id. A copy with a
-// ref is the exception: the ref identifies it in the webhook.
-func (e *ended) draft(a *policy.Account, byHTTP bool) (d policy.Draft, err error) {
+// The copy normally requests no receipt, because the client does not know the copy's
+// message_id. It does request one if the account has a webhook and the message has a ref. The
+// client can then recognize the webhook event by the ref.
+func (e *finalMessage) draft(a *policy.Account, byHTTP bool) (d policy.Draft, err error) {
 	m := &e.message
 	d = policy.Draft{Source: m.Source, Dest: m.Dest, ServiceType: m.ServiceType, DataCoding: m.DataCoding, Text: m.Text, Resends: e.number, Original: m}
 	named := a.VendorTLVs || slices.Contains(slices.Collect(maps.Values(a.DefaultMsgIDs)), m.TemplateCode)

@@ -10,7 +10,7 @@ import (
 )
 
 func TestMessageWithAnExpiredRefIsSkipped(t *testing.T) {
-	e := ended{
+	e := finalMessage{
 		message: store.Message{Text: "hello", Echo: ref.Echo("order-1"), DedupeFor: ref.Period.Milliseconds()},
 		status:  store.Status{Ending: store.EndRejected},
 	}

@@ -23,23 +23,25 @@ type Repeater struct {
 // Options modify a request.
 type Options struct {
 	DryRun bool `json:"dry_run,omitempty"` // count the messages, but change nothing
-	// Messages that ended after EndedBy are skipped. Pass the value from a dry run to act only
-	// on the messages that it counted. The zero value means the current time.
+	// Messages that reached their final state after EndedBy are skipped. To process exactly the
+	// messages that a dry run counted, pass the Result.EndedBy of that run. The zero value
+	// means the current time.
 	EndedBy time.Time `json:"ended_by,omitzero"`
-	Copies  bool      `json:"copies,omitempty"` // also resend the failed copies of an earlier Resend
+	Copies  bool      `json:"copies,omitempty"` // also resend messages that are themselves copies from an earlier Resend
 }
 
-// A Result counts messages for Resend, and receipts for Redeliver.
+// A Result reports what a request did. Resend counts messages, and Redeliver counts receipts.
 type Result struct {
 	EndedBy  time.Time      `json:"ended_by"`
-	Count    int            `json:"count"` // number sent again; in a dry run, the number that qualify
+	Count    int            `json:"count"` // number of items that were sent again, or would be sent in a dry run
 	Segments int            `json:"segments"`
 	Cost     billing.Amount `json:"cost"`
-	Skipped  map[string]int `json:"skipped"` // counts by reason; see SkipSentence
+	Skipped  map[string]int `json:"skipped"` // number of skipped items for each reason; see SkipSentence
 	Left     map[string]int `json:"left"`    // messages not resent because of a limit; the key is the limit's name
 }
 
-// The reasons to skip a message. Scripts read them, so they never change.
+// These are the reasons to skip a message. Do not change the values, because scripts depend on
+// them.
 const (
 	skipPurged    = "purged"
 	skipOpen      = "open"
@@ -109,16 +111,16 @@ func (r *Repeater) begin(ctx context.Context, o Options) (*request, error) {
 	return &request{r, o, result}, errors.Join(err, r.Policy.Reload())
 }
 
-// The type ended holds a message that is in a final state.
-type ended struct {
+// A finalMessage is a message that has reached its final state.
+type finalMessage struct {
 	number  store.Number
 	message store.Message
 	status  store.Status
 }
 
-// lookup returns message n if it has ended and its account exists. Otherwise it counts the
-// message as skipped and returns nil.
-func (r *request) lookup(n store.Number, p *policy.Policy) (*ended, error) {
+// lookup returns message n if it is in a final state and its account exists. Otherwise it
+// counts the message as skipped and returns nil.
+func (r *request) lookup(n store.Number, p *policy.Policy) (*finalMessage, error) {
 	m, s, err := store.LookupResult(r.Node.Store, n)
 	switch {
 	case errors.Is(err, store.ErrNotFound):
@@ -130,7 +132,7 @@ func (r *request) lookup(n store.Number, p *policy.Policy) (*ended, error) {
 	case p.Accounts[m.Account] == nil:
 		r.result.Skipped[refusal.AccountRemoved.Name]++
 	default:
-		return &ended{n, m, s}, nil
+		return &finalMessage{n, m, s}, nil
 	}
 	return nil, nil
 }

@@ -14,9 +14,9 @@ import (
 )
 
 const (
-	maxRate       = 1000 // maximum copies per second for one account
-	limitPause    = time.Second
-	limitPatience = 5 * time.Minute // Resend gives up on an account after this time without progress
+	maxRate      = 1000 // maximum copies per second for one account
+	limitPause   = time.Second
+	limitTimeout = 5 * time.Minute // Resend gives up on an account after this time without progress
 )
 
 // A backlog holds the messages of one account that wait to be resent.
@@ -27,8 +27,8 @@ type backlog struct {
 	progress time.Time // when a message last left the backlog
 }
 
-// Resend submits copies of the given messages, if they have certainly failed. If an account
-// reaches a limit, Resend waits. It returns when all copies are accepted or counted in
+// Resend submits a copy of each given message that is known to have failed. If an account
+// reaches a limit, Resend waits. It returns when each copy has been accepted or counted in
 // Result.Left. After an error, the result reports the progress so far.
 func (r *Repeater) Resend(ctx context.Context, numbers []store.Number, o Options) (Result, error) {
 	req, err := r.begin(ctx, o)
@@ -80,8 +80,8 @@ func (r *Result) add(c *candidate) {
 	r.Cost += c.cost
 }
 
-// pace returns the number of copies for one submit, and the pause after it. Copies use half of
-// the account's rate and burst, so that its clients can still submit.
+// pace returns the batch size and the pause between batches. Resending uses at most half of the
+// account's rate and burst, so that the account's clients can still submit.
 func pace(a *policy.Account) (size int, pause time.Duration) {
 	rate, burst := float64(maxRate), maxRate
 	if a != nil && a.Rate > 0 {
@@ -105,7 +105,7 @@ func (r *request) submitNext(ctx context.Context, b *backlog) error {
 	switch {
 	case len(over) < size:
 		b.progress = time.Now()
-	case time.Since(b.progress) > limitPatience:
+	case time.Since(b.progress) > limitTimeout:
 		r.result.Left[limit] += len(b.numbers)
 		b.numbers = nil
 	default:
@@ -115,8 +115,9 @@ func (r *request) submitNext(ctx context.Context, b *backlog) error {
 	return nil
 }
 
-// submit checks the messages again, because they may have waited long, and submits their copies.
-// It returns the messages that are over a limit, and the name of that limit.
+// submit submits copies of the messages. It checks each message again first, because the
+// earlier check may be out of date. It returns the messages that exceed a limit, and the name
+// of that limit.
 func (r *request) submit(ctx context.Context, account string, numbers []store.Number) (over []store.Number, limit string, err error) {
 	var copies []*candidate
 	var drafts []policy.Draft

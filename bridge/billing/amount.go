@@ -8,15 +8,16 @@ import (
 )
 
 // An Amount is money in millionths of the policy's currency. Sums of integers are exact, so all
-// nodes compute the same bill. JSON uses whole currency units, such as 0.045.
+// nodes compute the same bill. In JSON, an Amount is a decimal number of currency units, such
+// as 0.045.
 type Amount int64
 
 const unit = 1_000_000
 
-// AmountOf converts a price or a budget of the policy.
+// AmountOf converts a price or a budget from the policy to an Amount.
 func AmountOf(v float64) Amount { return Amount(math.Round(v * unit)) }
 
-// String formats a exactly, with at least two decimals.
+// String formats the amount without rounding, with at least two decimal places.
 func (a Amount) String() string {
 	sign, n := "", uint64(a)
 	if a < 0 {

@@ -17,17 +17,18 @@ import (
 	"smppbridge/store"
 )
 
-// space is the registry namespace that holds the totals. Keys have the form "node/system_id".
+// space is the namespace for spending totals in the store's key-value registry. Keys have the
+// form "node/system_id".
 const space = "spending"
 
 const (
 	saveInterval    = time.Second
-	saveAllInterval = time.Minute           // interval for saving all accounts; an account without a budget may get one later
+	saveAllInterval = time.Minute           // accounts without a budget are saved at this interval, in case they get a budget later
 	minPause        = 20 * time.Millisecond // minimum time between two saves or two loads
 	saveTimeout     = time.Second
 )
 
-// Budgets holds the meters of all accounts.
+// Budgets tracks the spending of all accounts, with one Meter for each account.
 type Budgets struct {
 	node    *state.Node
 	saveNow chan struct{} // capacity 1
@@ -67,7 +68,8 @@ func (b *Budgets) all() []*Meter {
 	return slices.Collect(maps.Values(b.meters))
 }
 
-// UsePolicy sets the budgets. A removed account loses its budget, so that its alerts end.
+// UsePolicy takes the budgets from doc. It clears the budget of each removed account, so that
+// alerts for that account stop firing.
 func (b *Budgets) UsePolicy(doc *configs.Policy) {
 	budgets := make(map[*Meter]configs.Budget, len(doc.Accounts))
 	for i := range doc.Accounts {
@@ -122,7 +124,7 @@ func (b *Budgets) save(ctx context.Context, all bool) {
 func (b *Budgets) follow(ctx context.Context) {
 	changed, stop := b.node.Store.Watch(store.WatchRegistry)
 	defer stop()
-	_ = state.Every(ctx, saveInterval, changed, func() { // the only error is the end of ctx
+	_ = state.Every(ctx, saveInterval, changed, func() { // Every fails only when ctx ends
 		if err := b.load(); err != nil {
 			b.node.Log.ErrorContext(ctx, "budgets are out of date", "err", err)
 		}
@@ -132,7 +134,7 @@ func (b *Budgets) follow(ctx context.Context) {
 }
 
 // PrepareLead loads the totals that earlier leaders have committed. A new leader must call it
-// before its first charge.
+// before it calls Meter.Charge.
 func (b *Budgets) PrepareLead(ctx context.Context) error {
 	for slices.ContainsFunc(b.all(), (*Meter).limited) && b.node.CatchUp(ctx) != nil {
 		if !state.Sleep(ctx, minPause) {

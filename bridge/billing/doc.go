@@ -1,12 +1,13 @@
 // Package billing computes the cost of messages and enforces the budgets of accounts.
 //
-// Bills come from the journal, which asks [Prices] for each sent message. Budgets cannot use the
-// journal, because its import can lag by minutes. So the leader charges each message to the
-// account's [Meter] before the API call, and refunds it if the call certainly sent nothing.
+// Bills are computed from the journal, which gets the cost of each sent message from [Prices].
+// The journal can lag by minutes, which is too slow for enforcing budgets. So the leader also
+// adds the cost of each message to the account's [Meter] before the API call. It refunds the
+// cost if it knows that the call sent nothing.
 //
-// Each node saves its own totals in the store's registry. An account's spending is the sum over all
-// nodes. A record has only one writer, so a repeated commit or a leader change cannot count a
-// charge twice.
+// Each node saves its own totals in the store's key-value registry. An account's spending is
+// the sum over all nodes. A node only overwrites its own records, so a repeated commit or a
+// leader change cannot count a cost twice.
 //
 // # Files of this package
 //

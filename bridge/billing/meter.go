@@ -14,7 +14,7 @@ import (
 // The states of a budget.
 const (
 	StateOK      = "ok"
-	StateWarning = "warning" // warn_percent is reached
+	StateWarning = "warning" // the spending has reached warn_percent of the budget
 	StateSpent   = "spent"
 )
 
@@ -118,7 +118,8 @@ func (m *Meter) setBudget(b configs.Budget) {
 	m.budget = b
 }
 
-// load reads the record of a node. An unreadable record returns an error only the first time.
+// load parses the saved totals of a node. If the same invalid record is loaded repeatedly, only
+// the first call returns an error.
 func (m *Meter) load(node string, record []byte) error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -134,8 +135,9 @@ func (m *Meter) load(node string, record []byte) error {
 	return nil
 }
 
-// takeUnsaved returns this node's record if it must be saved, or nil. An account without a
-// budget is saved only if "all" is true.
+// takeUnsaved returns this node's encoded totals and marks them as saved. It returns nil if
+// they have not changed. For an account without a budget, it also returns nil unless the
+// parameter "all" is true.
 func (m *Meter) takeUnsaved(all bool) []byte {
 	m.mu.Lock()
 	defer m.mu.Unlock()

@@ -2,7 +2,8 @@ package billing
 
 import "github.com/prometheus/client_golang/prometheus"
 
-// gauges exports the budgets. An account has no series until it has spent part of a budget.
+// gauges exports budget metrics. An account appears only if it has a budget and has spent
+// money.
 type gauges struct {
 	budgets       *Budgets
 	used, warning *prometheus.Desc
@@ -12,9 +13,9 @@ func newGauges(b *Budgets) *gauges {
 	return &gauges{
 		budgets: b,
 		used: prometheus.NewDesc("smppbridge_bridge_budget_used_ratio",
-			"Spent share of the account's daily or monthly budget, whichever is higher.", []string{"account"}, nil),
+			"Fraction of the account's budget that is spent. The value is the higher of the daily and monthly fractions.", []string{"account"}, nil),
 		warning: prometheus.NewDesc("smppbridge_bridge_budget_warning",
-			"1 while the account is between warn_percent and the end of a budget; otherwise absent.", []string{"account"}, nil),
+			"1 while the account has spent at least warn_percent of a budget, but not all of it. Otherwise the series is absent.", []string{"account"}, nil),
 	}
 }
 
@@ -38,7 +39,7 @@ func (g *gauges) Collect(ch chan<- prometheus.Metric) {
 	}
 }
 
-// ratio returns the spent share of the budget, or 0 without a budget.
+// ratio returns the fraction of the budget that is spent, or 0 if there is no budget.
 func (u Usage) ratio() float64 {
 	if u.Budget == 0 {
 		return 0

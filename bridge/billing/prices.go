@@ -30,7 +30,7 @@ type Prices struct {
 // A firstMiss records when a policy version was first found to be missing.
 type firstMiss struct {
 	at    time.Time
-	index uint64 // the store's last applied entry
+	index uint64 // index of the last applied log entry at that time
 }
 
 // A priceList holds the prices of one segment, by TemplateCode and by route name.
@@ -41,15 +41,17 @@ func NewPrices(s *store.Store) *Prices {
 	return &Prices{store: s, lists: map[uint64]priceList{}, missing: map[uint64]firstMiss{}}
 }
 
-// Cost returns the cost of segments that a provider has accepted. The route's price applies, or
-// else the price of the template's class. Pass the policy version that was current when the
-// bridge accepted the message. Dry runs are free.
+// Cost returns the cost of segments that a provider has accepted. It uses the route's price. If
+// the route has no price, it uses the price of the template's class. Pass the policy version
+// that was current when the bridge accepted the message. Dry runs are free.
 //
-// A long message gets its template only when it is sent, so that version may lack the template.
-// Cost then uses the first later version that has it.
+// The template of a long message is chosen only when the message is sent. So the template may
+// be newer than the given version. Cost then uses the first later version that has the
+// template.
 //
-// The journal can be ahead of the store, so a missing version is an error and the caller must
-// try again. If the version is lost, for example after a restore from a backup, the cost is 0.
+// If the store does not have the given version yet, Cost returns an error and the caller must
+// try again. This happens when the journal is ahead of the store. If the version is permanently
+// lost, for example after a restore from a backup, the cost is 0.
 func (p *Prices) Cost(version uint64, template, route string, segments int) (Amount, error) {
 	if route == configs.RouteDryRun || template == "" || segments == 0 {
 		return 0, nil

@@ -17,10 +17,11 @@ func periodsAt(t time.Time) (day, month period) {
 }
 
 // keptPeriods is the maximum number of days in a totals map, and also the maximum number of
-// months. With only one period, a temporary clock jump would reset a budget.
+// months. Keeping several periods protects against clock jumps. Otherwise a brief jump to
+// another day would delete today's total.
 const keptPeriods = 3
 
-// totals holds the money that one node has charged to one account. The registry stores it as JSON.
+// totals holds the amounts that one node has charged to one account. It is stored as JSON.
 type totals map[period]Amount
 
 // add adds an amount to period p. If t then has too many periods, add deletes the period

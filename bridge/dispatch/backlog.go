@@ -9,30 +9,32 @@ import (
 	"smppbridge/store"
 )
 
-// These constants limit the reading of a backlog.
+// These constants control how a backlog is read. A round is one iteration of the dispatcher's
+// loop.
 const (
-	readMost     = 128              // maximum number of messages per read
+	maxRead      = 128              // maximum number of messages per read
 	backlogReads = 1024             // maximum number of messages read from one backlog per round
-	rewindAge    = 2 * time.Second  // once a second, messages that became due within this time are read again
+	rewindAge    = 2 * time.Second  // how far backlog.readTo moves back from the current time, once per second
 	rewindAll    = 30 * time.Second // interval at which all messages are read again, in case one was missed
 )
 
-// A backlog tracks the due messages of one account in one lane. A message that cannot be sent
-// now stays in the store. It is not read again until one of its routes has free capacity. So
-// messages for a route with an open circuit cost no CPU time and do not delay messages for
+// A backlog tracks the due messages of one account in one lane (priority level). A message that
+// cannot be sent now stays in the store. It is not read again until one of its routes has free
+// capacity. So messages for an unavailable route cost no CPU time and do not delay messages for
 // other routes.
 //
 // Messages are read in the order of their due times, with two kinds of cursors. The cursor
-// readTo marks how far all messages have been read. In addition, each group of messages (see
-// the type group) has a cursor at its first waiting message.
+// readTo marks how far all messages have been read. In addition, waiting messages are grouped
+// by the routes that they can use. Each group has a cursor at its first message.
 //
-// A message can appear before readTo if its command is applied late, or if it fails over to
-// another route. Therefore readTo moves back to the due time of each recorded retry. It also
-// moves back periodically; see rewindAge and rewindAll.
+// A message can be inserted at a position that readTo has already passed. This happens if its
+// command is applied late, or if it fails over to another route. To find such messages, readTo
+// moves back to the due time of each recorded retry. It also moves back periodically; see
+// rewindAge and rewindAll.
 type backlog struct {
 	name     string // account name
 	lane     store.Action
-	lastTurn uint64 // see fairShare.turn
+	lastTurn uint64 // value of fairShare.turn when this backlog was last served
 
 	readTo    store.DueCursor
 	waiting   map[group]store.DueCursor // cursor before the first waiting message of each group
@@ -41,15 +43,15 @@ type backlog struct {
 
 	// The following fields are valid for one round.
 	ready   []plannedMessage // messages that may be sent
-	tried   int              // index of the next message to try in ready
+	tried   int              // index in backlog.ready of the next message to try
 	reads   int              // number of messages read
 	sources []source
 	done    bool // nothing more can be sent
 }
 
-// A source is a cursor from which a round reads a backlog.
+// A source is a position in a backlog from which messages are read during one round.
 type source struct {
-	routes *group // group whose waiting messages are read; nil = all new messages after readTo
+	routes *group // the group to read; if nil, all messages after backlog.readTo are read
 	at     store.DueCursor
 }
 
@@ -94,16 +96,16 @@ func (q *backlog) startRound(pl *planner, acct *policy.Account, now time.Time) {
 			delete(q.waiting, w) // endRound restores the cursor if messages remain
 		}
 	}
-	if all := (source{at: q.readTo}); pl.mayGo(&all, acct, now) {
+	if all := (source{at: q.readTo}); pl.canSend(&all, acct, now) {
 		q.sources = append(q.sources, all)
 	}
 	q.done = len(q.sources) == 0
 }
 
-// mayGo reports whether messages from a source can be sent now. It is called before each read,
-// because routes fill up during a round. Messages of a removed account are always read, so that
-// they can be ended.
-func (pl *planner) mayGo(s *source, acct *policy.Account, now time.Time) bool {
+// canSend reports whether messages from a source can be sent now. It is called before each read,
+// because routes can run out of capacity during a round. Messages of a removed account are
+// always read, so that they can get a final state.
+func (pl *planner) canSend(s *source, acct *policy.Account, now time.Time) bool {
 	if s.routes != nil {
 		return pl.routes.hasRoom(*s.routes, now)
 	}
@@ -130,11 +132,11 @@ func (q *backlog) endRound() {
 }
 
 // read reads up to limit more messages into q.ready. It reports whether it found a sendable
-// message. Messages that must end without being sent are added to dr.closing.
-func (pl *planner) read(dr *draft, q *backlog, limit int) (bool, error) {
+// message. Messages that can never be sent are added to dr.closing.
+func (pl *planner) read(dr *roundPlan, q *backlog, limit int) (bool, error) {
 	for i := 0; i < len(q.sources); {
 		s := &q.sources[i]
-		if !pl.mayGo(s, dr.policy.Accounts[q.name], dr.now) {
+		if !pl.canSend(s, dr.policy.Accounts[q.name], dr.now) {
 			i++
 			continue
 		}
@@ -142,8 +144,8 @@ func (pl *planner) read(dr *draft, q *backlog, limit int) (bool, error) {
 			dr.more = true
 			return false, nil
 		}
-		limit = min(limit, readMost, backlogReads-q.reads)
-		if s.at.At < pl.unchecked { // skip messages that may have been sent before a restore, so that they do not delay new messages
+		limit = min(limit, maxRead, backlogReads-q.reads)
+		if s.at.At < pl.unchecked { // after a restore, older messages may already have been sent; skip them so that they do not delay new messages
 			s.at = store.DueCursor{At: pl.unchecked}
 		}
 		items, next, err := pl.node.Store.DueOf(q.lane, q.name, s.at, dr.now.UnixMilli(), limit)
@@ -168,9 +170,9 @@ func (pl *planner) read(dr *draft, q *backlog, limit int) (bool, error) {
 	return false, nil
 }
 
-// classify adds sendable messages to q.ready. It adds messages that must end to dr.closing. It
-// reports whether it found a sendable message.
-func (pl *planner) classify(dr *draft, q *backlog, s *source, items []store.DueItem) (found bool) {
+// classify adds sendable messages to q.ready, and messages that can never be sent to
+// dr.closing. It reports whether it found a sendable message.
+func (pl *planner) classify(dr *roundPlan, q *backlog, s *source, items []store.DueItem) (found bool) {
 	for i := range items {
 		it := &items[i]
 		if dr.seen[it.Number] || it.Status.AcceptedAt < pl.unchecked {
@@ -182,7 +184,7 @@ func (pl *planner) classify(dr *draft, q *backlog, s *source, items []store.DueI
 		case !ok:
 			dr.seen[it.Number] = true
 			dr.closing = append(dr.closing, end)
-		case s.routes == nil || *s.routes == p.group(): // other groups have their own source, or their routes are full
+		case s.routes == nil || *s.routes == p.group(): // messages of other groups are read through their own cursors
 			dr.seen[it.Number] = true
 			p.from = q
 			if pl.prefer != nil && p.assigned == nil {

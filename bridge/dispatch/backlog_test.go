@@ -9,17 +9,18 @@ import (
 	"smppbridge/store"
 )
 
-// behindFull makes the planner read five messages of the account "mixed" while their route is
-// full. The account's other route has room.
-func (r *rig) behindFull() {
+// queueOnFullRoute makes the planner read five messages of the account "mixed" while all workers of
+// their route are busy. The account's other route has free workers.
+func (r *rig) queueOnFullRoute() {
 	r.t.Helper()
 	r.accept("mixed", "知hello", 5)
 	r.setRunning("part", 4)
-	r.drafted(64)
+	r.planRound(64)
 }
 
-// A long backlog waits for a route that has room for one more call. The search ends at the
-// first message. The same round finds the account's messages for another route.
+// A long backlog waits for a route that has one free worker. The planner must stop reading that
+// backlog when the worker is taken. In the same round, it must find the account's message for
+// another route.
 func TestFullRouteIsNotSearched(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		for range 5 {
@@ -27,11 +28,11 @@ func TestFullRouteIsNotSearched(t *testing.T) {
 		}
 		r.setRunning("part", 4)
 		for range 3 {
-			r.drafted(64) // reads the whole backlog, but can send nothing
+			r.planRound(64) // reads the whole backlog, but can send nothing
 		}
 		r.accept("mixed", "批hello", 1)
 		r.setRunning("part", 3)
-		dr := r.drafted(64)
+		dr := r.planRound(64)
 		if len(dr.calls) != 2 || dr.reads > 64+2 {
 			t.Errorf("calls = %d, messages read = %d; want 2 and at most 66", len(dr.calls), dr.reads)
 		}
@@ -47,7 +48,7 @@ func TestWaitingIsNotReadAgain(t *testing.T) {
 		r.trip("a1")
 		r.trip("part")
 		for i, want := range []int{200, 0, 0} {
-			dr := r.newDraft(64)
+			dr := r.newPlan(64)
 			r.planner.prepare(dr)
 			if err := r.planner.planCalls(dr); err != nil {
 				t.Fatal(err)
@@ -66,15 +67,15 @@ func TestWaitingIsNotReadAgain(t *testing.T) {
 // Messages that were read to fill a batch, but did not fit, are sent in the next call.
 func TestReadWhileGatheringIsKept(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
-		r.behindFull()
+		r.queueOnFullRoute()
 		for i := range 3 {
 			r.acceptTo("mixed", "批hello", i)
 			r.acceptTo("mixed", "众hello", i)
 		}
-		if got := callsOf(r.drafted(1)); got != "SMS_3:3" {
+		if got := callsOf(r.planRound(1)); got != "SMS_3:3" {
 			t.Fatalf("first call = %s, want SMS_3:3", got)
 		}
-		if got := callsOf(r.drafted(1)); got != "SMS_4:3" {
+		if got := callsOf(r.planRound(1)); got != "SMS_4:3" {
 			t.Errorf("second call = %q, want SMS_4:3", got)
 		}
 	})
@@ -84,18 +85,18 @@ func TestReadWhileGatheringIsKept(t *testing.T) {
 // full. No message is in two calls.
 func TestRestOfBacklogIsReadOn(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
-		r.behindFull()
+		r.queueOnFullRoute()
 		r.accept("mixed", "批hello", 1)
-		r.setRunning("rest", 4) // the account waits for both routes
-		r.drafted(64)
+		r.setRunning("rest", 4) // now both routes of the account are full
+		r.planRound(64)
 		seen := make(map[store.Number]bool)
 		for i, n := range []int{1, 1, 3} {
 			if i == 2 {
-				pass(state.IdleScanInterval) // recent messages are read again
-				clear(seen)                  // the calls of the first rounds were not begun
+				pass(state.IdleScanInterval) // after this time, the planner reads recent messages again
+				clear(seen)                  // the earlier calls were never committed, so their messages may appear again
 			}
 			r.setRunning("part", 4-n)
-			dr := r.drafted(n)
+			dr := r.planRound(n)
 			if len(dr.calls) != n {
 				t.Errorf("round %d: calls = %d, want %d", i, len(dr.calls), n)
 			}
@@ -114,7 +115,7 @@ func TestRestOfBacklogIsReadOn(t *testing.T) {
 // store does not grant the call, or the round's plan is discarded.
 func TestNotBegunIsDraftedAgain(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
-		r.behindFull()
+		r.queueOnFullRoute()
 		r.accept("mixed", "批hello", 3)
 		for _, giveUp := range []func(*call){
 			func(c *call) { r.abandon([]*call{c}) },
@@ -124,7 +125,7 @@ func TestNotBegunIsDraftedAgain(t *testing.T) {
 			},
 			func(*call) {},
 		} {
-			dr := r.drafted(64)
+			dr := r.planRound(64)
 			if got := callsOf(dr); got != "SMS_3:3" {
 				t.Fatalf("calls = %q, want SMS_3:3", got)
 			}
@@ -133,8 +134,9 @@ func TestNotBegunIsDraftedAgain(t *testing.T) {
 	})
 }
 
-// A message can get a due time before the read cursor. The planner finds it within about a
-// second if that time is recent, and otherwise within 30 seconds.
+// A retry can place a message at a position that the planner has already read. If the message's
+// due time is recent, the planner finds it within about a second. Otherwise it finds the
+// message within 30 seconds.
 func TestDueBeforeOthersThatWereRead(t *testing.T) {
 	t.Run("recent", func(t *testing.T) { dueBefore(t, 300*time.Millisecond, state.IdleScanInterval) })
 	t.Run("long", func(t *testing.T) { dueBefore(t, 10*time.Second, 30*time.Second) })
@@ -143,7 +145,7 @@ func TestDueBeforeOthersThatWereRead(t *testing.T) {
 func dueBefore(t *testing.T, by, within time.Duration) {
 	t.Helper()
 	inRig(t, func(t *testing.T, r *rig) {
-		r.behindFull()
+		r.queueOnFullRoute()
 		n := r.acceptTo("mixed", "批hello", 1)
 		st := r.status(n)
 		begun, err := r.cluster.Apply(&store.Begin{Attempts: []store.BeginAttempt{{Route: "rest", Charges: -1,
@@ -153,15 +155,15 @@ func dueBefore(t *testing.T, by, within time.Duration) {
 		}
 		pass(by)
 		r.acceptTo("mixed", "众hello", 2)
-		if got := callsOf(r.drafted(64)); got != "SMS_4:1" {
-			t.Fatalf("calls: %q", got)
+		if got := callsOf(r.planRound(64)); got != "SMS_4:1" {
+			t.Fatalf("calls = %q, want SMS_4:1", got)
 		}
 		retry := store.Outcome{Attempt: begun.(*store.BeginResult).Attempts[0].ID, Kind: store.OutcomeRetry, DueAt: st.DueAt}
 		if _, err := r.cluster.Apply(&store.Finish{Outcomes: []store.Outcome{retry}}); err != nil {
 			t.Fatal(err)
 		}
 		pass(within)
-		if got := callsOf(r.drafted(64)); !strings.Contains(got, "SMS_3:1") {
+		if got := callsOf(r.planRound(64)); !strings.Contains(got, "SMS_3:1") {
 			t.Errorf("after %v: calls = %q, want them to include SMS_3:1", within, got)
 		}
 	})

@@ -9,9 +9,9 @@ import (
 	"smppbridge/store"
 )
 
-// BenchmarkRound measures a round while 100,000 messages of 100 accounts wait for an open
-// circuit. The second case adds one message for another route. The case "expire" measures a
-// round of the expirer.
+// BenchmarkRound measures one iteration of the dispatcher's loop. 100,000 messages of 100
+// accounts are waiting, because the circuit of their route is open. The second case adds one
+// message for another route. The case "expire" measures the scan for expired messages.
 func BenchmarkRound(b *testing.B) {
 	const accounts, messages, group = 100, 100_000, 250
 	var doc strings.Builder
@@ -29,7 +29,7 @@ func BenchmarkRound(b *testing.B) {
 		r.commit(list)
 	}
 	r.trip("a1").until = time.Now().Add(time.Hour)
-	b.Run("nothing can go", func(b *testing.B) {
+	b.Run("no sendable message", func(b *testing.B) {
 		b.ReportAllocs()
 		for b.Loop() {
 			if _, err := r.round(b.Context()); err != nil {
@@ -37,7 +37,7 @@ func BenchmarkRound(b *testing.B) {
 			}
 		}
 	})
-	b.Run("one goes another way", func(b *testing.B) {
+	b.Run("one message for another route", func(b *testing.B) {
 		b.ReportAllocs()
 		for range b.N {
 			b.StopTimer()

@@ -9,9 +9,10 @@ import (
 	"smppbridge/store"
 )
 
-// chargeBudgets charges the planned messages to their accounts. A budget can run out within a
-// round. The remaining messages then return to their backlog, and empty calls are dropped.
-func (l *leadership) chargeBudgets(dr *draft) {
+// chargeBudgets adds the cost of each planned message to its account's spending. If an
+// account's budget runs out, its remaining messages return to the backlog. Calls that have no
+// messages left are dropped.
+func (l *leadership) chargeBudgets(dr *roundPlan) {
 	dr.calls = slices.DeleteFunc(dr.calls, func(c *call) bool {
 		charged := c.members[:0]
 		for i := range c.members {
@@ -34,7 +35,7 @@ func (l *leadership) chargeBudgets(dr *draft) {
 func (p *plannedMessage) charge(r *policy.Route, now time.Time) {
 	p.size = p.segments(r)
 	if s := &p.Status; s.Alone && s.State == store.StateRetry && s.Err == "" {
-		return // p was already charged in a batch with an uncertain outcome, and got no refund
+		return // p was charged in an earlier batch; that batch had an unknown outcome, so the charge was kept
 	}
 	p.cost, p.chargedAt = p.routes.Account.PriceOn(r, p.template)*billing.Amount(p.size), now
 	p.routes.Account.Meter.Charge(p.cost, now)

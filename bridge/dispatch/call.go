@@ -12,12 +12,12 @@ import (
 // A call is one request to the SMS API. All of its messages have the same account, template and
 // route.
 type call struct {
-	members    []plannedMessage // at most one per phone number, so that delivery reports are unambiguous
+	members    []plannedMessage // at most one message per phone number, so that each delivery report matches only one message
 	route      *policy.Route
 	key        batchKey
 	probe      bool   // whether the call probes a half-open circuit
-	generation uint64 // circuit generation when the call was planned
-	drafted    time.Time
+	generation uint64 // value of circuit.generation when the call was planned
+	planned    time.Time
 }
 
 // Messages can share a call only if they have the same batchKey and route.
@@ -35,9 +35,9 @@ func newCall(p *plannedMessage, r *policy.Route) *call {
 }
 
 // nextCall builds a call from the next messages of a backlog. It returns nil if none of them
-// can be sent now. The parameter share is the maximum number of calls for this backlog in this
-// round. It also limits the number of messages per read.
-func (pl *planner) nextCall(dr *draft, q *backlog, share int) (*call, error) {
+// can be sent now. The parameter "share" is the maximum number of calls for this backlog in
+// this round. nextCall reads that many messages at a time.
+func (pl *planner) nextCall(dr *roundPlan, q *backlog, share int) (*call, error) {
 	for {
 		for ; q.tried < len(q.ready); q.tried++ {
 			p := &q.ready[q.tried]
@@ -63,26 +63,26 @@ func (pl *planner) nextCall(dr *draft, q *backlog, share int) (*call, error) {
 
 // fillCall builds a call on route r from q.ready[i] and other matching messages. It returns nil
 // if the batch should wait for more messages.
-func (pl *planner) fillCall(dr *draft, q *backlog, i int, r *policy.Route) (*call, error) {
-	first := q.ready[i] // a copy, because q.ready grows
-	most := min(first.batchSize(), beginMost-dr.members)
+func (pl *planner) fillCall(dr *roundPlan, q *backlog, i int, r *policy.Route) (*call, error) {
+	first := q.ready[i] // copy the element, because q.ready may be reallocated below
+	maxCount := min(first.batchSize(), maxRoundMessages-dr.members)
 	c := newCall(&q.ready[i], r)
-	if most <= 1 || !pl.routes.takesBatches(r, &first) {
+	if maxCount <= 1 || !pl.routes.takesBatches(r, &first) {
 		return c, nil
 	}
-	c.members = slices.Grow(c.members, min(most, len(q.ready)-i)-1) // the following messages will probably join this call
+	c.members = slices.Grow(c.members, min(maxCount, len(q.ready)-i)-1) // the following messages will probably join this call
 	phones := map[string]bool{provider.BareNumber(first.Message.Phone): true}
 	taken := []int{i}
-	for at := i + 1; len(c.members) < most; at++ {
+	for at := i + 1; len(c.members) < maxCount; at++ {
 		if at == len(q.ready) {
-			more, err := pl.read(dr, q, most-len(c.members))
+			more, err := pl.read(dr, q, maxCount-len(c.members))
 			if err != nil {
 				return nil, err
 			}
 			if !more {
 				break
 			}
-			c.members = slices.Grow(c.members, min(most-len(c.members), len(q.ready)-at))
+			c.members = slices.Grow(c.members, min(maxCount-len(c.members), len(q.ready)-at))
 		}
 		p := &q.ready[at]
 		phone := provider.BareNumber(p.Message.Phone)
@@ -93,7 +93,7 @@ func (pl *planner) fillCall(dr *draft, q *backlog, i int, r *policy.Route) (*cal
 			taken = append(taken, at)
 		}
 	}
-	if len(c.members) < most && !dr.more && pl.waitsForMore(dr, c) {
+	if len(c.members) < maxCount && !dr.more && pl.waitsForMore(dr, c) {
 		for _, at := range taken {
 			q.ready[at].state = waits
 		}
@@ -104,9 +104,10 @@ func (pl *planner) fillCall(dr *draft, q *backlog, i int, r *policy.Route) (*cal
 }
 
 // waitsForMore reports whether a partly filled call should wait for more messages. The call
-// waits only while another call with the same key is in flight, so a lone message is never
-// delayed. The template's class limits the wait.
-func (pl *planner) waitsForMore(dr *draft, c *call) bool {
+// waits only while another call for the same account and template is in flight. So a single
+// message on an idle bridge is never delayed. The maximum wait is the batch_within setting of
+// the template's class.
+func (pl *planner) waitsForMore(dr *roundPlan, c *call) bool {
 	if pl.routes.callsUnderWay(c.key) == 0 {
 		return false
 	}
@@ -119,12 +120,15 @@ func (pl *planner) waitsForMore(dr *draft, c *call) bool {
 	return true
 }
 
-// smallBatch is the maximum size of a batch that is sent without a reference call.
+// splitReference does not split batches with smallBatch or fewer messages.
 const smallBatch = 10
 
-// splitReference reduces a batch to its first message if the route has accepted no call
-// recently. The other messages go into the next call. If the API refuses that batch, package
-// outcome uses the first call as a reference to resolve the batch quickly.
+// splitReference reduces a large batch to its first message if no call on the route has
+// succeeded recently. The other messages go into the next call.
+//
+// The single message is called the reference. If the API returns an error for the batch,
+// package outcome must find out whether any message was sent. The reference shows whether the
+// API's query results are up to date, which makes that check faster.
 //
 // The parameter "taken" holds the indexes of the batch's messages in q.ready.
 func (pl *planner) splitReference(c *call, q *backlog, taken []int) {

@@ -12,7 +12,7 @@ import (
 // A group identifies messages that have the same choice of routes.
 type group struct {
 	policy.RouteChoice
-	refused  bool // whether the last attempt of the messages was refused
+	refused  bool // whether the provider refused the previous attempt to send these messages
 	abroad   bool
 	assigned *policy.Route // see assignedRoute
 }
@@ -29,12 +29,12 @@ func (p *plannedMessage) abroad() bool { return !provider.IsMainlandMobile(p.pho
 // These ranks say how well a route suits a message. A lower rank is better.
 const (
 	rankClosed = iota
-	rankExempt // the circuit is open or half-open, but an exemption lets the message use the route
+	rankExempt // the circuit is open or half-open, but the message may still use the route; see the type exemption
 	rankFailed // the message has just failed on the route
 	rankUnusable
 )
 
-// rank returns how well a route suits a message. s.mu is held.
+// rank returns how well a route suits a message. The caller must hold s.mu.
 func (s *routeStates) rank(r *policy.Route, w group, failed []string) int {
 	switch x := s.get(r); {
 	case x.paused || !x.circuit.closed() && !x.circuit.exempt.covers(w):
@@ -47,9 +47,9 @@ func (s *routeStates) rank(r *policy.Route, w group, failed []string) int {
 	return rankClosed
 }
 
-// healthy yields the routes that a message can use now, including full routes. It selects by
-// rank first, then by priority. If the message's assigned route has the best rank, healthy yields
-// only that route. s.mu is held.
+// healthy yields the best routes for a message, even if they have no free capacity. These are
+// the routes with the best rank and, among them, the best priority. If w.assigned has the best
+// rank, healthy yields only that route. The caller must hold s.mu.
 func (s *routeStates) healthy(w group, failed []string) iter.Seq2[*policy.Route, *routeState] {
 	best, priority := rankUnusable, 0
 	for r := range w.All() {
@@ -70,8 +70,9 @@ func (s *routeStates) healthy(w group, failed []string) iter.Seq2[*policy.Route,
 	}
 }
 
-// paced reports whether the rate limit for retries of refused messages delays group w on a
-// route. s.mu is held.
+// paced reports whether group w must wait before it uses a route. Only messages that the
+// provider has refused must wait, because their retries are rate limited. The caller must hold
+// s.mu.
 func (s *routeStates) paced(x *routeState, w group) bool {
 	return w.refused && s.node.Steady().Before(x.refusedUntil)
 }
@@ -114,18 +115,19 @@ func (s *routeStates) choose(p *plannedMessage, now time.Time) *policy.Route {
 		return p.preferred
 	}
 	best := s.withMostCredit(p.group(), failed, now)
-	if best == nil && len(failed) > 0 { // the other routes may stay full, so retry the failed route
+	if best == nil && len(failed) > 0 { // the other routes have no capacity and may stay busy, so allow the failed route again
 		best = s.withMostCredit(p.group(), nil, now)
 	}
 	return best
 }
 
-// withMostCredit chooses a route by smooth weighted round-robin. Each route with room adds its
-// weight to its credit. The route with the most credit wins, and its credit drops by the sum of
-// the weights. s.mu is held.
+// withMostCredit chooses a route by smooth weighted round-robin. Each route has a counter,
+// called its credit. First, each route with free capacity adds its weight to its credit. Then
+// the route with the highest credit is chosen, and the sum of the weights is subtracted from
+// its credit. The caller must hold s.mu.
 func (s *routeStates) withMostCredit(w group, failed []string, now time.Time) *policy.Route {
 	var best *policy.Route
-	var pays *routeState
+	var bestState *routeState
 	total := 0
 	for r, x := range s.healthy(w, failed) {
 		if x.room(r, now) == 0 || s.paced(x, w) {
@@ -133,12 +135,12 @@ func (s *routeStates) withMostCredit(w group, failed []string, now time.Time) *p
 		}
 		x.credit += r.Weight
 		total += r.Weight
-		if best == nil || x.credit > pays.credit {
-			best, pays = r, x
+		if best == nil || x.credit > bestState.credit {
+			best, bestState = r, x
 		}
 	}
 	if best != nil {
-		pays.credit -= total
+		bestState.credit -= total
 	}
 	return best
 }

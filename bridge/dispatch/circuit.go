@@ -4,22 +4,22 @@ import "time"
 
 // A circuit counts consecutive failures. It does not use a failure rate, because no time window
 // suits both 1 call a minute and 1,000 calls a second. Even if only half of the calls fail, the
-// count soon reaches the threshold. The threshold is low, because each failed call makes a
-// message late or uncertain.
+// count soon reaches the threshold. The threshold is low, because each failed call delays a
+// message or leaves its outcome unknown.
 const (
 	circuitFailures  = 5               // number of failures in a row that open the circuit
 	circuitSuccesses = 2               // number of successful probes in a row that close the circuit
-	circuitFirst     = 5 * time.Second // first open period; it doubles each time
-	circuitMost      = time.Minute     // maximum open period
+	firstOpenPeriod  = 5 * time.Second // how long the circuit stays open the first time
+	maxOpenPeriod    = time.Minute     // maximum open period
 )
 
 // circuitState says which messages may use a route.
 type circuitState uint8
 
 const (
-	circuitClosed   circuitState = iota // all messages
-	circuitOpen                         // only exempt messages
-	circuitHalfOpen                     // exempt messages, and one probe at a time
+	circuitClosed   circuitState = iota // all messages may use the route
+	circuitOpen                         // only messages with an exemption may use the route
+	circuitHalfOpen                     // like circuitOpen, but one probe at a time is also allowed
 )
 
 // circuitNames are the names of the states in metrics, logs and the admin API.
@@ -33,8 +33,8 @@ type exemption uint8
 
 const (
 	exemptNone      exemption = iota
-	exemptMainland            // mainland messages are exempt, because only international calls failed
-	exemptUnrefused           // refusals opened the circuit; each new message gets one attempt, because a refusal loses no message
+	exemptMainland            // messages to mainland China are exempt, because only international calls failed
+	exemptUnrefused           // messages that were not refused yet are exempt, because a refused call can safely be retried
 )
 
 func (e exemption) covers(g group) bool {
@@ -54,8 +54,9 @@ type circuit struct {
 	code      string        // API error code that opened the circuit
 	exempt    exemption     // exemptNone while the circuit is closed
 
-	// generation increases with each state change. Calls of an older generation are ignored.
-	// Otherwise their late failures would keep the circuit open for longer.
+	// generation increases with each state change. The result of a call is ignored if the state
+	// has changed since the call began. Otherwise late failures would keep the circuit open for
+	// longer.
 	generation uint64
 }
 
@@ -87,14 +88,13 @@ func (c *circuit) trip(now time.Time, why string) bool {
 	if c.state == circuitOpen {
 		return false
 	}
-	c.openFor = min(max(2*c.openFor, circuitFirst), circuitMost)
+	c.openFor = min(max(2*c.openFor, firstOpenPeriod), maxOpenPeriod)
 	c.code, c.until = why, now.Add(c.openFor)
 	c.become(circuitOpen, now)
 	return true
 }
 
-// failure counts a call that failed because of the route. Like success and noResult, it reports
-// whether the state changed.
+// failure counts a call that failed because of the route. It reports whether the state changed.
 func (c *circuit) failure(turn uint64, now time.Time, why string) bool {
 	if turn != c.generation {
 		return false
@@ -103,7 +103,8 @@ func (c *circuit) failure(turn uint64, now time.Time, why string) bool {
 	return (c.state == circuitHalfOpen || c.failures >= circuitFailures) && c.trip(now, why)
 }
 
-// success counts a call that the API answered, even if the API rejected the message.
+// success counts a call that the API answered, even if the API rejected the message. It reports
+// whether the state changed.
 func (c *circuit) success(turn uint64, now time.Time) bool {
 	if turn != c.generation {
 		return false
@@ -132,14 +133,14 @@ func (c *circuit) skip(ended *call) {
 	}
 }
 
-// noResult counts an uncertain call that does not show whether the route works. A half-open
-// circuit opens again for the same period. An immediate second probe could make another message
-// uncertain.
+// noResult handles a call whose outcome is unknown and that does not show whether the route
+// works. A half-open circuit opens again for the same period, because an immediate second probe
+// could put another message at risk. noResult reports whether the state changed.
 func (c *circuit) noResult(turn uint64, now time.Time) bool {
 	if turn != c.generation || c.state != circuitHalfOpen {
 		return false
 	}
-	c.until = now.Add(max(c.openFor, circuitFirst))
+	c.until = now.Add(max(c.openFor, firstOpenPeriod))
 	c.become(circuitOpen, now)
 	return true
 }

@@ -25,10 +25,10 @@ func TestCircuit(t *testing.T) {
 			c.failure(late, now, "timeout") // a half-open circuit opens at the first failure
 		}
 		if c.state != circuitOpen || c.until.Sub(now) != want || c.code != "timeout" {
-			t.Fatalf("opening %d: state = %v, period = %v, code = %q; want open, %v, timeout", i, c.state, c.until.Sub(now), c.code, want)
+			t.Fatalf("cycle %d: state = %v, open period = %v, code = %q; want open, %v, timeout", i, c.state, c.until.Sub(now), c.code, want)
 		}
 		if c.success(late, now); c.state != circuitOpen {
-			t.Fatal("a call from an older generation closed the circuit")
+			t.Fatal("the circuit was closed by a call that began before the circuit opened")
 		}
 		if c.tryHalfOpen(c.until.Add(-1)) || !c.tryHalfOpen(c.until) || !c.wantsProbe() {
 			t.Fatal("the circuit did not become half-open exactly at the end of its open period")
@@ -38,11 +38,11 @@ func TestCircuit(t *testing.T) {
 	if c.success(c.generation, now) || !c.success(c.generation, now) || !c.closed() {
 		t.Fatalf("circuit is %v after two successful probes, want closed", c.state)
 	}
-	if c.trip(now, "keys"); c.until.Sub(now) != circuitFirst {
-		t.Errorf("next open period is %v, want %v", c.until.Sub(now), circuitFirst)
+	if c.trip(now, "keys"); c.until.Sub(now) != firstOpenPeriod {
+		t.Errorf("next open period is %v, want %v", c.until.Sub(now), firstOpenPeriod)
 	}
 	c.tryHalfOpen(c.until)
-	if c.noResult(c.generation, now); c.state != circuitOpen || c.openFor != circuitFirst {
-		t.Errorf("after an uncertain probe: state = %v, period = %v; want open and an unchanged period", c.state, c.openFor)
+	if c.noResult(c.generation, now); c.state != circuitOpen || c.openFor != firstOpenPeriod {
+		t.Errorf("after a probe with an unknown outcome: state = %v, open period = %v; want open and an unchanged period", c.state, c.openFor)
 	}
 }

@@ -14,17 +14,17 @@ import (
 // A call is dropped if it does not start within these times, because another leader may have
 // taken over its messages.
 const (
-	callWithin  = time.Second     // counted from the commit of the call's Begin
-	beginWithin = 2 * time.Second // counted from the proposal, because the process can freeze while it waits for the commit
+	callWithin  = time.Second     // measured from the commit of the Begin command
+	beginWithin = 2 * time.Second // measured from the proposal, in case the process is suspended while it waits for the commit
 )
 
-// begin commits the planned attempts and starts the calls that the store granted. It returns
-// how long to wait before the next round.
+// begin commits a Begin command, which records each planned call as an attempt. It then starts
+// the calls that the store allowed. It returns how long to wait before the next round.
 //
 // A crash before the commit leaves the messages unchanged. A crash after the commit leaves
-// attempts without an outcome. These attempts become uncertain at their CallBy time, and are
-// resolved before any retry.
-func (l *leadership) begin(ctx context.Context, dr *draft) (time.Duration, error) {
+// attempts without an outcome. After their deadline (CallBy), package outcome checks whether
+// the messages were sent. They are not retried before that check.
+func (l *leadership) begin(ctx context.Context, dr *roundPlan) (time.Duration, error) {
 	if l.chargeBudgets(dr); len(dr.calls) == 0 {
 		return 0, nil
 	}
@@ -50,7 +50,7 @@ func (l *leadership) begin(ctx context.Context, dr *draft) (time.Duration, error
 	}
 	l.updatePace(dr.calls, begun.Attempts)
 	waiting := postponed(dr.calls, begun.Attempts)
-	wait := faultRest // used if the store grants nothing because its clock lags
+	wait := errorDelay // avoids a busy loop if the store's clock lags and the store allows no call
 	for i := range begun.Attempts {
 		a, c := begun.Attempts[i], dr.calls[i]
 		l.metrics.deferred(c.route.Name, &a)
@@ -104,8 +104,9 @@ func (l *leadership) command(calls []*call) *store.Begin {
 	return cmd
 }
 
-// keepGranted removes from c the messages that the store did not grant. They return to their
-// backlog, unless the store has given them a new due time because of a limit.
+// keepGranted removes from c the messages that the store did not allow to be sent. If the store
+// postponed a message because of a limit, the message waits for its new due time. The other
+// removed messages return to their backlog.
 func (c *call) keepGranted(begun []store.BegunMember) {
 	granted := c.members[:0]
 	for i := range c.members {
@@ -147,8 +148,9 @@ func (l *leadership) updatePace(calls []*call, begun []store.BegunAttempt) {
 	}
 }
 
-// phoneCharges returns the charges that count message p against the per-phone limits. The second
-// SMS of second_way has no charges, because its one-time code was already counted.
+// phoneCharges returns the charges that count message p against the per-phone limits. The
+// option second_way sends a one-time code again through another provider. That second SMS has
+// no charges, because the first SMS was already counted.
 func (p *plannedMessage) phoneCharges() []store.Charge {
 	if len(p.template.PhoneLimits) == 0 || p.Message.AvoidCompany != "" {
 		return nil

@@ -12,11 +12,11 @@ import (
 // processor. This also delays the goroutines that accept messages.
 const (
 	limitEvery    = 50 * time.Millisecond
-	limitLeast    = 8                    // number of concurrent calls that is always allowed
+	minCallLimit  = 8                    // number of concurrent calls that is always allowed
 	limitSlow     = 500                  // calls per second; below this rate, sending is not the cause of the load
 	limitQuiet    = time.Second          // after this time without new messages, sending is no longer slowed down
-	waitTooLong   = 3 * time.Millisecond // scheduling latency (90th percentile) that lowers the limit
-	waitGoodAgain = 1 * time.Millisecond // scheduling latency that raises the limit
+	waitTooLong   = 3 * time.Millisecond // the limit is lowered if the scheduling latency (90th percentile) reaches this value
+	waitGoodAgain = 1 * time.Millisecond // the limit is raised if the scheduling latency falls to this value
 )
 
 // cpuLimit limits the number of concurrent calls based on the scheduling latency of goroutines.
@@ -26,12 +26,12 @@ const (
 // The limit never slows sending below limitSlow calls a second. Otherwise another busy program
 // could block sending for hours.
 type cpuLimit struct {
-	limit   float64
-	most    float64
-	started int       // number of calls started after the last measurement
-	at      time.Time // time of the last measurement
+	limit    float64
+	maxCount float64
+	started  int       // number of calls started after the last measurement
+	at       time.Time // time of the last measurement
 
-	accepted store.Number // the last message accepted
+	accepted store.Number // number of the most recently accepted message
 	quiet    time.Time    // time when the field "accepted" last changed
 
 	next  time.Time // time of the next measurement
@@ -41,32 +41,33 @@ type cpuLimit struct {
 
 func newCPULimit() *cpuLimit {
 	return &cpuLimit{
-		limit: 4 * limitLeast,
+		limit: 4 * minCallLimit,
 		waits: []rtmetrics.Sample{{Name: "/sched/latencies:seconds"}},
 	}
 }
 
-// allow returns the maximum number of concurrent calls. The parameter "most" is the total
+// allow returns the maximum number of concurrent calls. The parameter maxCount is the total
 // number of workers. The parameter "accepted" identifies the last accepted message.
-func (g *cpuLimit) allow(now time.Time, most int, accepted store.Number) int {
-	g.most = float64(most)
+func (g *cpuLimit) allow(now time.Time, maxCount int, accepted store.Number) int {
+	g.maxCount = float64(maxCount)
 	if accepted != g.accepted {
 		g.accepted, g.quiet = accepted, now
 	}
 	if now.Before(g.next) {
-		return int(min(g.limit, g.most))
+		return int(min(g.limit, g.maxCount))
 	}
 	perSecond := float64(g.started) / max(now.Sub(g.at), limitEvery).Seconds()
 	g.started, g.at, g.next = 0, now, now.Add(limitEvery)
 	rtmetrics.Read(g.waits)
 	if h := g.waits[0].Value; h.Kind() == rtmetrics.KindFloat64Histogram {
-		g.adjust(g.effectiveWait(now, g.ninthDecile(h.Float64Histogram())), perSecond)
+		g.adjust(g.effectiveWait(now, g.percentile90(h.Float64Histogram())), perSecond)
 	}
-	return int(min(g.limit, g.most))
+	return int(min(g.limit, g.maxCount))
 }
 
 // effectiveWait returns the scheduling latency that the limit should react to. It returns 0 if
-// no message was accepted recently, because sending then delays no ESME.
+// no message was accepted recently. In that case no ESME is waiting for a response, so high
+// latency does no harm.
 func (g *cpuLimit) effectiveWait(now time.Time, wait time.Duration) time.Duration {
 	if now.Sub(g.quiet) >= limitQuiet {
 		return 0
@@ -80,15 +81,15 @@ func (g *cpuLimit) effectiveWait(now time.Time, wait time.Duration) time.Duratio
 func (g *cpuLimit) adjust(wait time.Duration, perSecond float64) {
 	switch {
 	case wait >= waitTooLong && perSecond > limitSlow:
-		g.limit = max(g.limit*3/4, limitLeast)
+		g.limit = max(g.limit*3/4, minCallLimit)
 	case wait <= waitGoodAgain || wait >= waitTooLong && perSecond > 0:
-		g.limit = min(max(g.limit*9/8, g.limit+1), max(g.most, limitLeast))
+		g.limit = min(max(g.limit*9/8, g.limit+1), max(g.maxCount, minCallLimit))
 	}
 }
 
-// ninthDecile returns the 90th percentile of the samples that were added to h since the last
+// percentile90 returns the 90th percentile of the samples that were added to h since the last
 // call.
-func (g *cpuLimit) ninthDecile(h *rtmetrics.Float64Histogram) time.Duration {
+func (g *cpuLimit) percentile90(h *rtmetrics.Float64Histogram) time.Duration {
 	if len(g.last) != len(h.Counts) {
 		g.last = make([]uint64, len(h.Counts))
 	}

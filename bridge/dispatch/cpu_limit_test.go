@@ -10,7 +10,7 @@ import (
 
 func TestSendingGivesWayToAccepting(t *testing.T) {
 	g := newCPULimit()
-	g.most = 256
+	g.maxCount = 256
 	for range 50 {
 		g.adjust(100*time.Microsecond, 0)
 	}
@@ -24,11 +24,11 @@ func TestSendingGivesWayToAccepting(t *testing.T) {
 	for range 50 {
 		g.adjust(20*time.Millisecond, 5000)
 	}
-	if g.limit != limitLeast {
-		t.Errorf("with busy processors the limit is %v, want %d", g.limit, limitLeast)
+	if g.limit != minCallLimit {
+		t.Errorf("with busy processors the limit is %v, want %d", g.limit, minCallLimit)
 	}
 	g.adjust(0, 5000)
-	if g.limit <= limitLeast {
+	if g.limit <= minCallLimit {
 		t.Error("the limit did not rise again")
 	}
 }
@@ -53,8 +53,8 @@ func TestFewCallsAreNotLimited(t *testing.T) {
 		g.adjust(20*time.Millisecond, 2000)
 		now = now.Add(limitEvery)
 	}
-	if g.limit > 2*limitLeast {
-		t.Errorf("limit with many calls and busy processors = %v, want at most 2*limitLeast", g.limit)
+	if g.limit > 2*minCallLimit {
+		t.Errorf("limit with many calls and busy processors = %v, want at most 2*minCallLimit", g.limit)
 	}
 }
 
@@ -67,17 +67,17 @@ func TestGovernorNinthDecile(t *testing.T) {
 		want time.Duration
 	}{
 		{"nothing", [4]uint64{}, 0},
-		{"all short", [4]uint64{100, 0, 0, 0}, 0},
-		{"one in twenty long", [4]uint64{95, 0, 0, 5}, 0},
-		{"one in five long", [4]uint64{80, 0, 20, 0}, 10 * time.Millisecond},
+		{"only short waits", [4]uint64{100, 0, 0, 0}, 0},
+		{"5 percent long waits", [4]uint64{95, 0, 0, 5}, 0},
+		{"20 percent long waits", [4]uint64{80, 0, 20, 0}, 10 * time.Millisecond},
 		{"long waits in several buckets", [4]uint64{80, 8, 6, 6}, 10 * time.Millisecond},
-		{"all long", [4]uint64{0, 0, 0, 7}, 100 * time.Millisecond},
+		{"only long waits", [4]uint64{0, 0, 0, 7}, 100 * time.Millisecond},
 	}
 	for _, tt := range tests {
 		for i, n := range tt.add {
 			h.Counts[i] += n
 		}
-		if got := g.ninthDecile(h); got != tt.want {
+		if got := g.percentile90(h); got != tt.want {
 			t.Errorf("%s: 90th percentile = %v, want %v", tt.name, got, tt.want)
 		}
 	}

@@ -10,18 +10,22 @@
 //
 // # How a message is sent
 //
+// Before each API call, the leader commits a Begin command, which records the call as an
+// attempt. After the call, it commits a Finish command with the outcome. An attempt is
+// uncertain if it is unknown whether the provider sent its messages.
+//
 // Messages wait in the store until they are due. The leader sends them in rounds. Each round
 // has these steps:
 //
 //	leadership.go    starts a round after each change, and computes how many calls can start
 //	cpu_limit.go     allows fewer calls while the processors are busy, because accepting messages has priority
-//	plan.go          defines the round's plan (type draft): the calls to make and the messages to end
+//	plan.go          defines the round's plan: the calls to make and the messages that can never be sent
 //	probe.go         plans one call for each half-open route, to find out whether the route works again
 //	fair_share.go    divides the calls among priority levels (lanes) and among accounts
 //	backlog.go       reads an account's due messages and skips messages whose routes are full
 //	choose_route.go  chooses a healthy route with free capacity, by priority and weight
 //	percentages.go   gives a route a fixed percentage of the messages, or the share that package quality sets
-//	call.go          puts messages with the same template into one call, and sends one message ahead of a large batch
+//	call.go          puts messages with the same template into one call
 //	budget.go        charges messages to their accounts, and delays them if the budget is spent
 //	commit.go        commits the Begin command, which checks the limits of routes and phone numbers
 //	send.go          makes the calls concurrently
@@ -29,25 +33,25 @@
 //	refusal.go       decides whether refusals affect only some messages or the whole Alibaba Cloud account
 //	one_by_one.go    splits refused batches, and disables batches if the access key lacks the permission
 //	failover.go      schedules retries and moves failed messages to another route
-//	limits.go        ends messages that would expire before a limit resets, and postpones promotions at night
+//	limits.go        fails messages that would expire before a limit resets, and postpones promotions at night
 //	record.go        commits the outcomes with the Finish command
-//	group_commit.go  lets the messages of 60 ms share one Begin and one Finish under a steady load
+//	group_commit.go  collects messages for up to 60 ms under a steady load, so that fewer commits are needed
 //	late_outcome.go  cancels attempts if the result of Begin is unknown, and retries failed commits of outcomes
 //
-// route_state.go holds the leader's state of each route. expire.go ends messages that expire
-// while they wait. original.go converts a call to the form that its provider needs.
-// segments.go counts the billed segments. route_status.go and metrics.go report to operators.
+// route_state.go holds the leader's state of each route. expire.go finds messages that expire
+// while they wait. original.go converts a call to the form that its provider needs. segments.go
+// counts the billed segments. route_status.go and metrics.go report to operators.
 //
-// # Promises
+// # Guarantees
 //
-//   - A call starts only shortly after its Begin is committed. So the next leader knows every
-//     call that might have been made. It queries the API before it sends the messages of such a
-//     call again.
+//   - A call never starts before its Begin is committed, and it is dropped if it cannot start
+//     soon afterwards. So the next leader knows every call that might have been made. That
+//     leader queries the API before it sends the messages of such a call again.
 //   - If a call was definitely not executed, its messages are retried until they expire. A node
 //     that has lost leadership reports such calls to the next leader.
 //   - A route that is slow, full or down does not delay messages that can use another route.
-//   - A refused message does not delay other messages, unless the route has the option
-//     rest_at_once.
+//   - If the provider refuses one message, other messages are not delayed. The exception is a
+//     route with the option rest_at_once, whose circuit opens at the first refusal.
 //   - A backlog in one account or lane does not block other accounts or lanes. Accounts take
 //     turns, and each lower lane gets at least an eighth of the calls.
 //
@@ -63,15 +67,15 @@
 //   - The backoff between attempts grows from 1 s to 1 minute.
 //   - Five consecutive failures open a route's circuit. The open period starts at 5 s and
 //     doubles each time, up to 1 minute. Two consecutive successful probes close the circuit.
-//     If refusals opened the circuit, one accepted call is enough.
+//     If the circuit opened because the provider refused messages, one accepted call closes it.
 //   - Circuits, rates and backlog cursors exist only in the leader's memory. A new leader
 //     starts without them.
 //
-// # A new kind of route
+// # Adding a provider
 //
 // This package works with any [provider.Sender]. bridge/provider/README.md lists the steps.
 //
-// Delivery reports do not pass through this package. The client gives them to a
-// provider.Reporter. It gives late answers to a provider.Settler. The Bridge implements both
-// interfaces.
+// Delivery reports do not pass through this package. The provider's client passes them to a
+// provider.Reporter. If an answer arrives after its call has timed out, the client passes it to
+// a provider.Settler. The Bridge implements both interfaces.
 package dispatch

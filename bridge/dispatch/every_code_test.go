@@ -39,8 +39,9 @@ func apiAnswer(t *testing.T, code string, status, recipients int) provider.Answe
 	return client.Send(t.Context(), c)
 }
 
-// answerOfLine returns the answer for a line of `smppctl outcomes`. Some codes come from the
-// client and not from the API. For these codes, the answer is built from the line's fields.
+// answerOfLine returns the answer for one row of the error code table. Some codes are generated
+// by the client, so the API cannot return them. For these codes, the answer is built from the
+// row's fields.
 func answerOfLine(t *testing.T, line aliyun.Line) provider.Answer {
 	t.Helper()
 	code := strings.TrimSuffix(line.Code, "*")
@@ -73,8 +74,8 @@ func TestEveryCodeForOneMessage(t *testing.T) {
 			for _, idle := range []time.Duration{atOnce, 10 * time.Second, time.Minute} {
 				pass(idle)
 				r.wantSent(atOnce, r.accept("main", "知hello", 3)...)
-				r.wantRest("a1", false)
-				r.wantRest("a2", false)
+				r.wantOpen("a1", false)
+				r.wantOpen("a2", false)
 			}
 			if r.failed == 0 {
 				t.Error("the API never returned the code")

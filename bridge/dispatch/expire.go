@@ -12,16 +12,16 @@ import (
 	"smppbridge/store"
 )
 
-// The planner does not read messages whose routes are full or unusable. So the expirer checks
-// whether these messages have expired.
+// These constants control the scan for expired messages.
 const (
-	expireEvery = time.Second
-	expireMost  = 5000            // approximate maximum number of messages per round
-	expireAge   = 2 * time.Second // a message is checked only after it has been due for this long; most are sent earlier
+	expireEvery    = time.Second
+	maxExpireReads = 5000            // approximate maximum number of messages per round
+	expireAge      = 2 * time.Second // a message is checked only after it has been due for this long; most are sent earlier
 )
 
-// An expirer ends messages that have waited for too long. It scans all due messages, one
-// account after another.
+// An expirer marks messages as expired. It scans all due messages, one account after another.
+// This separate scan is needed because the planner does not read messages whose routes are full
+// or unusable.
 type expirer struct {
 	node    *state.Node
 	current *policy.Current
@@ -29,11 +29,11 @@ type expirer struct {
 	paused  *atomic.Bool // see Dispatcher.Pause
 
 	lane    int
-	account string // "" = before the lane's first account
+	account string // account that is being scanned; "" at the start of a lane
 	at      store.DueCursor
 }
 
-// run does a round every second until ctx ends.
+// run scans for expired messages once per second until ctx ends.
 func (s *expirer) run(ctx context.Context) error {
 	tick := time.NewTicker(expireEvery)
 	defer tick.Stop()
@@ -51,12 +51,12 @@ func (s *expirer) run(ctx context.Context) error {
 	}
 }
 
-// round reads about expireMost messages. The next round continues after them. If the policy
+// round reads about maxExpireReads messages. The next round continues after them. If the policy
 // changes during a round, that round expires no messages.
 func (s *expirer) round(ctx context.Context) error {
 	pol, now := s.current.Load(), s.node.Clock()
 	var closing []store.CloseItem
-	for looks := 0; looks < expireMost; {
+	for looks := 0; looks < maxExpireReads; {
 		items, err := s.read(now)
 		if err != nil {
 			return err
@@ -67,7 +67,7 @@ func (s *expirer) round(ctx context.Context) error {
 				closing = append(closing, end)
 			}
 		}
-		if len(items) < readMost && !s.nextAccount() {
+		if len(items) < maxRead && !s.nextAccount() {
 			break
 		}
 	}
@@ -85,7 +85,7 @@ func (s *expirer) read(now time.Time) (items []store.DueItem, err error) {
 	if s.account == "" {
 		return nil, nil
 	}
-	items, s.at, err = s.node.Store.DueOf(Lanes[s.lane], s.account, s.at, now.Add(-expireAge).UnixMilli(), readMost)
+	items, s.at, err = s.node.Store.DueOf(Lanes[s.lane], s.account, s.at, now.Add(-expireAge).UnixMilli(), maxRead)
 	return items, err
 }
 

@@ -13,15 +13,16 @@ import (
 )
 
 const (
-	lastRetry  = time.Minute // maximum backoff between two attempts
-	failedMost = 10_000      // maximum number of messages in routeStates.failed
+	maxBackoff = time.Minute // maximum backoff between two attempts
+	maxFailed  = 10_000      // maximum number of messages in routeStates.failed
 )
 
 // planRetry schedules the retry of a call that was definitely not executed.
 func (s *routeStates) planRetry(o *store.Outcome, c *call, a *provider.Answer, now time.Time) {
 	o.Alone = c.mustSplit(a)
 	if o.Alone && isRefusal(a) {
-		// A message is marked as refused only if it was sent alone, not in a batch.
+		// It is unknown which message of the batch caused the refusal, so no error code is
+		// recorded.
 		o.Err, o.DueAt = "", now.Add(a.After).UnixMilli()
 		return
 	}
@@ -54,7 +55,7 @@ func (s *routeStates) forgetFailures(c *call) {
 	s.forgetFailuresLocked(c)
 }
 
-// forgetFailuresLocked is forgetFailures with s.mu held.
+// forgetFailuresLocked is like forgetFailures, but the caller must hold s.mu.
 func (s *routeStates) forgetFailuresLocked(c *call) {
 	for i := range c.members {
 		delete(s.failed, c.members[i].Number)
@@ -62,15 +63,15 @@ func (s *routeStates) forgetFailuresLocked(c *call) {
 }
 
 // moveToOtherRoute reports whether each message of a failed call has another healthy route. If
-// so, it records the routes that these messages should avoid. s.mu is held.
+// so, it records the routes that these messages should avoid. The caller must hold s.mu.
 func (s *routeStates) moveToOtherRoute(c *call, a *provider.Answer) bool {
-	blamed := s.blamed(c, a)
+	affectedRoutes := s.affectedRoutes(c, a)
 	for i := range c.members {
 		before := s.failed[c.members[i].Number]
-		if slices.Contains(before, c.route.Name) { // the message reused this route because the others were full
+		if slices.Contains(before, c.route.Name) { // the message had already failed on this route, and the other routes were full
 			return false
 		}
-		failed := slices.Concat(before, blamed)
+		failed := slices.Concat(before, affectedRoutes)
 		w := c.members[i].group()
 		w.refused = isRefusal(a)
 		other := false
@@ -81,12 +82,12 @@ func (s *routeStates) moveToOtherRoute(c *call, a *provider.Answer) bool {
 			return false
 		}
 	}
-	if len(s.failed)+len(c.members) > failedMost {
+	if len(s.failed)+len(c.members) > maxFailed {
 		clear(s.failed) // at worst, a message fails on the same route once more
 	}
 	for i := range c.members {
 		n := c.members[i].Number
-		s.failed[n] = append(s.failed[n], blamed...)
+		s.failed[n] = append(s.failed[n], affectedRoutes...)
 	}
 	return true
 }
@@ -99,8 +100,9 @@ func (s *routeStates) hasFailed(n store.Number, r *policy.Route) bool {
 }
 
 // backoff returns the delay before the next attempt. The delay doubles from outcome.FirstRetry
-// up to lastRetry. Jitter of up to 25% spreads messages that failed together.
+// up to maxBackoff. It has up to 25% jitter, so that messages that failed together are not
+// retried together.
 func backoff(tries int) time.Duration {
-	d := min(outcome.FirstRetry<<min(tries, 10), lastRetry)
+	d := min(outcome.FirstRetry<<min(tries, 10), maxBackoff)
 	return d - time.Duration(rand.Int64N(int64(d)/4))
 }

@@ -6,10 +6,10 @@ import (
 )
 
 func TestBackoff(t *testing.T) {
-	for tries, most := range map[int]time.Duration{0: time.Second, 1: 2 * time.Second, 5: 32 * time.Second, 6: time.Minute, 200: time.Minute} {
+	for tries, maxCount := range map[int]time.Duration{0: time.Second, 1: 2 * time.Second, 5: 32 * time.Second, 6: time.Minute, 200: time.Minute} {
 		for range 100 {
-			if d := backoff(tries); d > most || d < most*3/4 {
-				t.Fatalf("backoff(%d) = %v, want between %v and %v", tries, d, most*3/4, most)
+			if d := backoff(tries); d > maxCount || d < maxCount*3/4 {
+				t.Fatalf("backoff(%d) = %v, want between %v and %v", tries, d, maxCount*3/4, maxCount)
 			}
 		}
 	}

@@ -10,10 +10,10 @@ import (
 	"smppbridge/store"
 )
 
-// Lanes lists the priority levels of due messages, highest first. They keep a backlog of
-// notices from delaying one-time codes. A lower lane with due messages still gets an eighth of
-// the calls, so a full higher lane cannot block it. Within a lane, the accounts take turns with
-// one call each.
+// Lanes lists the priority levels of due messages, highest first. Priorities ensure that a
+// backlog of notices does not delay one-time codes. A lower lane with due messages still gets
+// an eighth of the calls, so a busy higher lane cannot block it. Within a lane, the accounts
+// take turns with one call each.
 var Lanes = [3]store.Action{store.ActionUrgent, store.ActionPrefer, store.ActionSend}
 
 // A lower lane gets at least 1/laneShare of the calls.
@@ -21,9 +21,9 @@ const laneShare = 8
 
 // fairShare divides the calls among lanes and accounts, over many rounds.
 type fairShare struct {
-	// owed is the deficit of each lane: the number of calls that the lane should still get,
-	// multiplied by laneShare. Calls for other lanes increase the deficit. The lane's own calls
-	// reduce it.
+	// The field "owed" holds each lane's deficit. The deficit is the number of calls that the
+	// lane should still get, multiplied by laneShare. Calls for other lanes increase the
+	// deficit. The lane's own calls reduce it.
 	owed     [len(Lanes)]int
 	backlogs [len(Lanes)]map[string]*backlog
 	turn     uint64 // counter that increases each time a backlog is served
@@ -34,12 +34,12 @@ type fairShare struct {
 type laneQueue struct {
 	backlogs []*backlog
 	next     int // index of the backlog whose turn it is
-	waiting  int // number of backlogs that are not done
+	waiting  int // number of backlogs that may still have sendable messages
 }
 
 // prepare queues the backlogs of all accounts that have due messages, and calls startRound on
 // each backlog. It skips paused accounts.
-func (pl *planner) prepare(dr *draft) {
+func (pl *planner) prepare(dr *roundPlan) {
 	for i, lane := range Lanes {
 		l := &dr.lanes[i]
 		if pl.share.backlogs[i] == nil {
@@ -64,9 +64,10 @@ func (pl *planner) prepare(dr *draft) {
 	}
 }
 
-// planCalls adds calls to the plan. Lower lanes with a deficit go first, because a higher lane
-// could fill the route. Then the lanes are served by priority.
-func (pl *planner) planCalls(dr *draft) error {
+// planCalls adds calls to the plan. It first serves lower lanes that have received less than
+// their share, because a higher lane could otherwise use all workers. It then serves all lanes
+// in order of priority.
+func (pl *planner) planCalls(dr *roundPlan) error {
 	t := &pl.share
 	for i := 1; i < len(Lanes); i++ {
 		share := min(t.owed[i]/laneShare, max(1, dr.free/laneShare))
@@ -90,9 +91,9 @@ func (pl *planner) planCalls(dr *draft) error {
 
 // serveLane serves the backlogs of a lane in turn. It stops after the given number of calls, or
 // when nothing more can be sent.
-func (pl *planner) serveLane(dr *draft, lane, most int) error {
+func (pl *planner) serveLane(dr *roundPlan, lane, maxCount int) error {
 	l, looked := &dr.lanes[lane], dr.reads
-	for left := most; left > 0 && l.waiting > 0 && !dr.full(); {
+	for left := maxCount; left > 0 && l.waiting > 0 && !dr.full(); {
 		if dr.reads-looked >= laneReads { // the limit is per lane, so a long search does not delay other lanes
 			dr.more = true
 			return nil
@@ -112,7 +113,7 @@ func (pl *planner) serveLane(dr *draft, lane, most int) error {
 		if c == nil && q.reads < backlogReads {
 			continue
 		}
-		pl.share.turn++ // a long search counts as a turn, too
+		pl.share.turn++ // a backlog that reached its read limit also uses up its turn
 		q.lastTurn = pl.share.turn
 		if c == nil {
 			continue
@@ -125,7 +126,7 @@ func (pl *planner) serveLane(dr *draft, lane, most int) error {
 }
 
 // add appends a call to the plan and reserves a worker of the call's route.
-func (pl *planner) add(dr *draft, c *call) {
+func (pl *planner) add(dr *roundPlan, c *call) {
 	pl.routes.claim(c)
 	dr.calls = append(dr.calls, c)
 	dr.members += len(c.members)
@@ -139,7 +140,7 @@ func (t *fairShare) countCalls(served [len(Lanes)]int) {
 		all += n
 	}
 	for i := 1; i < len(Lanes); i++ {
-		t.owed[i] = min(max(t.owed[i]+all-laneShare*served[i], 0), laneShare*callsMost)
+		t.owed[i] = min(max(t.owed[i]+all-laneShare*served[i], 0), laneShare*maxRoundCalls)
 	}
 }
 

@@ -35,7 +35,7 @@ func (s *routeStates) learn(c *call, a *provider.Answer) {
 	}
 }
 
-// learnSuccess counts a call that shows that the route works. s.mu is held.
+// learnSuccess counts a call that shows that the route works. The caller must hold s.mu.
 func (s *routeStates) learnSuccess(x *routeState, c *call, a *provider.Answer, now time.Time) {
 	x.outages, x.refusals = nil, nil
 	switch {
@@ -47,9 +47,9 @@ func (s *routeStates) learnSuccess(x *routeState, c *call, a *provider.Answer, n
 	}
 }
 
-// learnOutage counts a call that got no usable answer. If the request was written, the message
-// itself may have caused the failure. In that case, each phone number counts only once. A
-// failure to connect always counts. s.mu is held.
+// learnOutage counts a call that got no usable answer as a failure of the route. A failure to
+// connect always counts. But if the request was sent, one bad message could be the cause. Such
+// failures therefore count only once for each phone number. The caller must hold s.mu.
 func (s *routeStates) learnOutage(x *routeState, c *call, a *provider.Answer, now time.Time) {
 	p, written := &c.members[0], a.Kind != store.OutcomeRetry
 	counts := x.outages.add(p.phone()) || !written
@@ -69,7 +69,7 @@ func (s *routeStates) learnOutage(x *routeState, c *call, a *provider.Answer, no
 	}
 }
 
-// logCircuit logs a change of a circuit. s.mu is held.
+// logCircuit logs a change of a circuit. The caller must hold s.mu.
 func (s *routeStates) logCircuit(route string, x *routeState) {
 	switch x.circuit.state {
 	case circuitOpen:

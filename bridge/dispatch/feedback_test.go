@@ -13,7 +13,7 @@ func TestOldAccountFault(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		r.accept("main", "知hello", circuitFailures)
 		r.current.Load().Routes["a1"].Workers = circuitFailures
-		calls := r.drafted(64).calls
+		calls := r.planRound(64).calls
 		pass(time.Second)
 		other := r.trip("a2")
 		other.tryHalfOpen(other.until)

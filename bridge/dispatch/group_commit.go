@@ -9,11 +9,12 @@ import (
 	"smppbridge/store"
 )
 
-// Each Begin and each Finish costs four disk syncs, however few messages it has. So under a steady
-// load, the messages of one groupInterval share these commands.
+// A Begin command is committed before API calls, and a Finish command after them. Each command
+// costs four disk syncs, regardless of its size. So under a steady load, messages are collected
+// for groupInterval and share one command.
 const (
 	groupInterval  = 60 * time.Millisecond
-	urgentInterval = 20 * time.Millisecond // interval of Begin commands while submit responses wait for calls
+	urgentInterval = 20 * time.Millisecond // shorter interval for Begin, used while a submit_sm_resp waits for an API call
 	groupBurst     = 10                    // number of commands that are not delayed after a quiet period
 )
 
@@ -31,8 +32,8 @@ func (c *commandRate) take(interval time.Duration) time.Duration {
 	return max(used-groupBurst*interval, 0)
 }
 
-// drained reports whether the round has begun calls and has left no due message waiting.
-func (dr *draft) drained() bool {
+// drained reports whether the plan has calls and includes all due messages.
+func (dr *roundPlan) drained() bool {
 	for i := range dr.lanes {
 		for _, q := range dr.lanes[i].backlogs {
 			if len(q.sources) > 0 || len(q.waiting) > 0 || q.reads == 0 {
@@ -43,9 +44,9 @@ func (dr *draft) drained() bool {
 	return len(dr.calls) > 0
 }
 
-// awaitMoreMessages delays the next round until the store commits more messages, but at most for
-// one interval. It ignores the messages that were committed together with the last Begin.
-// Otherwise each Begin would cause another Begin for one or two messages.
+// awaitMoreMessages delays the next round until more messages are accepted, but at most for one
+// interval. Messages that were accepted during the last Begin do not end the wait. Otherwise
+// each Begin would immediately be followed by another Begin with only one or two messages.
 func (l *leadership) awaitMoreMessages(ctx context.Context) {
 	interval := groupInterval
 	if store.ResponsesMayWait(l.node.Store) {
@@ -68,13 +69,13 @@ func (l *leadership) awaitMoreMessages(ctx context.Context) {
 // nextBatch returns the outcomes for one Finish, starting with the given outcome. If Finish
 // commands are frequent and no outcome is urgent, it waits for more outcomes.
 func (r *recorder) nextBatch(first endedCall) []endedCall {
-	batch := collect(first, r.outcomes, finishMost)
+	batch := collect(first, r.outcomes, maxOutcomes)
 	delay := r.finishRate.take(groupInterval)
 	if delay == 0 || slices.ContainsFunc(batch, endedCall.urgent) {
 		return batch
 	}
 	timeout := time.After(delay)
-	for len(batch) < finishMost {
+	for len(batch) < maxOutcomes {
 		select {
 		case e, ok := <-r.outcomes:
 			if !ok {
@@ -90,9 +91,13 @@ func (r *recorder) nextBatch(first endedCall) []endedCall {
 	return batch
 }
 
-// urgent reports whether the outcome must be committed at once. This applies if the call has
-// failed, or if a submit_sm_resp waits for the outcome. It also applies to all providers except
-// Dysmsapi, because their queries cannot reliably recover an outcome that is lost in a crash.
+// urgent reports whether the outcome must be committed immediately. This is true in three
+// cases:
+//
+//   - The call has failed.
+//   - A submit_sm_resp waits for the outcome.
+//   - The provider is not Dysmsapi. If a crash loses an outcome, only Dysmsapi can reliably be
+//     queried for it.
 func (e endedCall) urgent() bool {
 	for i := range e.call.members {
 		if e.call.members[i].Message.AnswerBy != 0 {

@@ -13,7 +13,7 @@ import (
 	"smppbridge/store"
 )
 
-// dispatchInBackground runs the rounds and the recorder until the returned function is called.
+// dispatchInBackground runs the dispatcher until the returned function is called.
 func (r *rig) dispatchInBackground() (stop func()) {
 	ctx, cancel := context.WithCancel(r.t.Context())
 	var running sync.WaitGroup
@@ -107,7 +107,7 @@ func checkPausesBetweenBegins(t *testing.T, responseWaits bool, want time.Durati
 			if _, ok := cmd.(*store.Begin); ok && len(begun) < 3*groupBurst {
 				begun = append(begun, time.Now())
 				r.acceptTo("main", "知x", len(begun))
-				time.Sleep(time.Millisecond) // the commit takes this much fake time
+				time.Sleep(time.Millisecond) // simulates the duration of the commit
 			}
 			return statetest.Applied
 		})

@@ -11,12 +11,13 @@ import (
 // errCodeNotCalled is the receipt error code of a message whose call was not made.
 const errCodeNotCalled = "098"
 
-// withdraw handles a Begin whose proposal ended without a result. Only this node knows that
-// none of the calls was made. If the Begin is committed after all, withdraw records the
-// attempts as not executed. The messages are then sent instead of staying uncertain.
+// withdraw cancels a Begin command whose commit has an unknown result. This node made none of
+// the command's API calls, but other nodes cannot know that. So if the Begin was committed,
+// withdraw records its attempts as not executed. The messages can then safely be retried.
 //
-// withdraw waits briefly even if ctx has ended, because the process may be stopping. It then
-// continues in the background, even after the node has lost leadership.
+// withdraw first tries synchronously for a short time, even if ctx has ended, because the
+// process may exit soon. If that fails, it retries in the background, even after the node has
+// lost leadership.
 func (l *leadership) withdraw(ctx context.Context, watch *store.BeginWatch) {
 	node := l.node
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), state.ShutdownGrace)
@@ -64,8 +65,9 @@ func (r *recorder) recordLater(outcomes []store.Outcome) {
 }
 
 // finishLate proposes outcomes, without retries. The outcomes do not change messages that have
-// ended or have a later attempt. A due time in the past is set to the current time, because the
-// leader rarely rereads the older part of a backlog.
+// a final state or a later attempt. Due times in the past are replaced by the current time.
+// Otherwise the leader would find the messages late, because it rarely rereads the older part
+// of a backlog.
 func finishLate(ctx context.Context, node *state.Node, outcomes []store.Outcome) error {
 	cmd := &store.Finish{Detailed: node.Detailed()}
 	now := node.Clock().UnixMilli()
@@ -79,9 +81,9 @@ func finishLate(ctx context.Context, node *state.Node, outcomes []store.Outcome)
 	return nil
 }
 
-// retryInBackground repeats step until it succeeds or the node stops. The number of these
-// goroutines stays small, because a node that cannot commit loses leadership and begins no more
-// attempts.
+// retryInBackground calls the step function in a goroutine until it succeeds or the node stops.
+// These goroutines cannot accumulate. A node that cannot commit loses leadership, and then
+// makes no more calls.
 func retryInBackground(node *state.Node, step func(context.Context) error) {
 	node.Go(func(ctx context.Context) {
 		for err := step(ctx); err != nil; err = step(ctx) {

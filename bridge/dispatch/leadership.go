@@ -15,11 +15,11 @@ import (
 	"smppbridge/store"
 )
 
-// faultRest is the delay after a round that failed or could begin no attempt.
-const faultRest = 100 * time.Millisecond
+// errorDelay is the delay after a round that failed or made no progress.
+const errorDelay = 100 * time.Millisecond
 
 // A leadership sends due messages during one term of this node as leader. It works in rounds.
-// Each round plans calls, commits their Begin, and starts them.
+// Each round plans API calls, records them with a Begin command, and starts them.
 type leadership struct {
 	node    *state.Node
 	current *policy.Current
@@ -31,7 +31,7 @@ type leadership struct {
 	recorder *recorder
 	calls    sync.WaitGroup // calls in flight
 
-	// Only the method loop uses the following fields.
+	// Only leadership.loop uses the following fields.
 	planner   *planner
 	cpuLimit  *cpuLimit
 	queues    phoneQueues
@@ -44,7 +44,7 @@ func newLeadership(d *Dispatcher) *leadership {
 	return &leadership{
 		node: d.node, current: d.policy, sender: d.sender, metrics: d.metrics, paused: &d.paused,
 		routes:   routes,
-		recorder: &recorder{node: d.node, results: d.outcomes, routes: routes, outcomes: make(chan endedCall, finishMost)},
+		recorder: &recorder{node: d.node, results: d.outcomes, routes: routes, outcomes: make(chan endedCall, maxOutcomes)},
 		planner:  &planner{node: d.node, current: d.policy, routes: routes, results: d.outcomes, prefer: d.prefer},
 		cpuLimit: newCPULimit(),
 		queues:   make(phoneQueues),
@@ -66,8 +66,8 @@ func (l *leadership) run(ctx context.Context) error {
 	return err
 }
 
-// loop does one round after another. Between two rounds it waits until something changes: a message becomes due, a
-// call ends, a route has room again, or the policy or a pause changes.
+// loop runs rounds until ctx ends. Between two rounds it waits for an event: a message becomes
+// due, a call ends, a route has free capacity again, or the policy or a pause changes.
 func (l *leadership) loop(ctx context.Context) error {
 	var stop func()
 	l.queued, stop = l.node.Store.Watch(store.WatchSend)
@@ -85,7 +85,7 @@ func (l *leadership) loop(ctx context.Context) error {
 				level = slog.LevelInfo
 			}
 			l.node.Log.Log(ctx, level, "dispatch", "err", err)
-			state.Sleep(ctx, faultRest) // do not wake early, because the next round would also fail
+			state.Sleep(ctx, errorDelay) // do not wake early, because the next round would also fail
 			continue
 		}
 		if wait == 0 {
@@ -117,14 +117,14 @@ func (l *leadership) round(ctx context.Context) (time.Duration, error) {
 	}
 	l.planner.usePolicy(pol, now)
 	l.planner.rewind(l.recorder.takeRetries())
-	dr := &draft{policy: pol, now: l.node.Clock(), seen: make(map[store.Number]bool), wait: state.IdleScanInterval}
+	dr := &roundPlan{policy: pol, now: l.node.Clock(), seen: make(map[store.Number]bool), wait: state.IdleScanInterval}
 	free, tries := l.freeCalls()
 	if free+tries == 0 {
 		return l.routes.untilRoom(), nil
 	}
 	l.planner.prepare(dr)
 	err = l.planner.planProbes(dr)
-	if dr.free = len(dr.calls) + min(free, callsMost); err == nil {
+	if dr.free = len(dr.calls) + min(free, maxRoundCalls); err == nil {
 		err = l.planner.planCalls(dr)
 	}
 	dr.endRound()
@@ -150,9 +150,9 @@ func (l *leadership) freeCalls() (free, tries int) {
 
 // stillValid reports whether the policy and the pauses are unchanged since the round was
 // planned. If they changed, it returns how long to wait before planning again.
-func (l *leadership) stillValid(dr *draft) (time.Duration, bool) {
+func (l *leadership) stillValid(dr *roundPlan) (time.Duration, bool) {
 	cur, ok := l.current.LoadLatest()
-	if !ok { // the messages may belong to accounts that this node does not know yet
+	if !ok { // this node has not loaded the latest policy, so it may not know the messages' accounts
 		return state.IdleScanInterval, false
 	}
 	now, err := l.current.LoadPauses()
@@ -171,8 +171,8 @@ func (l *leadership) abandon(calls []*call) {
 	}
 }
 
-// execute ends the messages in dr.closing and begins the calls in dr.calls.
-func (l *leadership) execute(ctx context.Context, dr *draft) (time.Duration, error) {
+// execute sets the final state of the messages in dr.closing, and starts the calls in dr.calls.
+func (l *leadership) execute(ctx context.Context, dr *roundPlan) (time.Duration, error) {
 	if len(dr.closing) > 0 {
 		wait, err := l.close(ctx, dr.closing)
 		if err != nil {
@@ -197,14 +197,15 @@ func (l *leadership) execute(ctx context.Context, dr *draft) (time.Duration, err
 	return min(next, dr.wait, l.routes.untilRoom()), err
 }
 
-// close ends messages without sending them. It returns how long to wait if the round has nothing else to do.
+// close gives messages a final state without sending them. It returns how long to wait if the
+// round has nothing else to do.
 func (l *leadership) close(ctx context.Context, items []store.CloseItem) (time.Duration, error) {
 	res, err := l.node.Cluster.Propose(ctx, &store.Close{Items: items})
 	if err != nil {
 		return 0, fmt.Errorf("close %d messages: %w", len(items), err)
 	}
 	if r, ok := res.(*store.CloseResult); ok && r.Applied == 0 {
-		return faultRest, nil // the store's clock lags, so the messages have not expired there yet
+		return errorDelay, nil // the store's clock lags, so the store does not consider the messages expired yet
 	}
 	return 0, nil
 }

@@ -15,8 +15,8 @@ func (p *plannedMessage) validity() policy.Validity {
 	return p.template.ValidityOf(&p.Message, &p.Status)
 }
 
-// postponed returns the messages that Begin postponed because of a per-phone limit. They have
-// their new due times.
+// postponed returns the messages that the store postponed because of a per-phone limit. DueAt
+// is updated in the returned messages.
 func postponed(calls []*call, begun []store.BegunAttempt) (list []plannedMessage) {
 	for i, c := range calls {
 		for j, b := range begun[i].Members {
@@ -31,13 +31,13 @@ func postponed(calls []*call, begun []store.BegunAttempt) (list []plannedMessage
 
 // These constants limit the size of phoneQueues.
 const (
-	queuesMost = 4096 // maximum number of queues
-	queueMost  = 100  // maximum number of messages per queue
+	maxQueues      = 4096 // maximum number of queues
+	maxQueueLength = 100  // maximum number of messages per queue
 )
 
-// phoneQueues lists, per phone number, the messages that wait until the daily limit resets. A
-// new leader starts with empty queues. This is safe: a message that cannot be sent in time then
-// only gets its error later.
+// phoneQueues lists, per phone number, the messages that wait until the daily limit resets. The
+// lists are used to fail a message early if it cannot be sent before it expires. A new leader
+// starts with empty lists. The only effect is that some messages fail later.
 type phoneQueues map[string][]store.Number
 
 // admit reports whether a postponed message can be sent in time. It assumes that older messages
@@ -48,8 +48,8 @@ func (all phoneQueues) admit(st *store.Store, p *plannedMessage, now time.Time) 
 		return !ends
 	}
 	charge := p.phoneCharges()[0]
-	key := charge.Key + "/" + p.template.Class // one queue per class, because classes can overtake each other
-	if all[key] == nil && len(all) >= queuesMost {
+	key := charge.Key + "/" + p.template.Class // one queue per class, because messages of different classes are not sent in order of arrival
+	if all[key] == nil && len(all) >= maxQueues {
 		clear(all)
 	}
 	all[key] = slices.DeleteFunc(all[key], func(n store.Number) bool {
@@ -60,15 +60,15 @@ func (all phoneQueues) admit(st *store.Store, p *plannedMessage, now time.Time) 
 	if ahead > 0 && p.validity().EndsByPhoneLimit(store.FromMillis(store.RoomBehind(st, charge, ahead)), now) {
 		return false
 	}
-	if len(all[key]) < queueMost {
+	if len(all[key]) < maxQueueLength {
 		all[key] = slices.Insert(all[key], ahead, p.Number)
 	}
 	return true
 }
 
-// endOverLimit ends the postponed messages that cannot be sent in time. Each message gets the
-// error code of the limit that blocks it. After a failure or a crash, the messages stay
-// postponed. They still end when they expire.
+// endOverLimit rejects the postponed messages that cannot be sent in time. Each message gets
+// the error code of the limit that blocks it. If the commit fails or the node crashes, the
+// messages stay postponed until they expire.
 func (l *leadership) endOverLimit(ctx context.Context, waiting []plannedMessage, now time.Time) error {
 	over := slices.DeleteFunc(waiting, func(p plannedMessage) bool { return l.queues.admit(l.node.Store, &p, now) })
 	if len(over) == 0 {
@@ -81,7 +81,7 @@ func (l *leadership) endOverLimit(ctx context.Context, waiting []plannedMessage,
 	items := make([]store.CloseItem, len(over))
 	for i, rule := range l.node.Store.BlockingRules(charges) {
 		items[i] = store.CloseItem{
-			Number: over[i].Number, Revision: over[i].Status.Revision + 1, // postponing increased the revision
+			Number: over[i].Number, Revision: over[i].Status.Revision + 1, // the store incremented the revision when it postponed the message
 			Ending: store.EndRejected, Err: policy.PhoneLimitErr(rule),
 		}
 	}

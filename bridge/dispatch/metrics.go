@@ -62,7 +62,7 @@ func (m *dispatchMetrics) start(p *policy.Policy) {
 	}
 }
 
-// outcome counts an ended call and its messages.
+// outcome counts a completed call and records its number of messages.
 func (m *dispatchMetrics) outcome(route string, k store.OutcomeKind, messages int) {
 	m.outcomes.WithLabelValues(route, outcomeName(k)).Inc()
 	m.batches.Observe(float64(messages))

@@ -21,7 +21,7 @@ type batchDenial struct {
 }
 
 // learnBatchDenial detects that a route's access key has permission for single messages but not
-// for batches. s.mu is held.
+// for batches. The caller must hold s.mu.
 func (s *routeStates) learnBatchDenial(d *batchDenial, c *call, a *provider.Answer, now time.Time) {
 	switch denied := now.Before(d.until); {
 	case len(c.members) > 1:
@@ -54,7 +54,7 @@ func (s *routeStates) takesBatches(r *policy.Route, p *plannedMessage) bool {
 // way. Batches are not split during an outage or throttling, because more calls would increase
 // the load.
 func (c *call) mustSplit(a *provider.Answer) bool {
-	if len(c.members) == 1 || a.Outage || a.Throttled || c.restsAtOnce(a) {
+	if len(c.members) == 1 || a.Outage || a.Throttled || c.opensImmediately(a) {
 		return false
 	}
 	return isRefusal(a) || c.repeats(a)

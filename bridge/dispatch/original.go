@@ -45,7 +45,7 @@ func (p *plannedMessage) original() *provider.Original {
 	return o
 }
 
-// filled renders a template's wording with the message's parameters, as the API would.
+// filled inserts the message's parameters into a template text, in the same way as the API.
 func filled(wording string, m *store.Message) string {
 	var params map[string]string
 	if json.Unmarshal([]byte(m.Params), &params) != nil { // the message has no parameters

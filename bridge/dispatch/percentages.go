@@ -10,11 +10,13 @@ import (
 )
 
 // goldenRatio is 2^64 divided by the golden ratio (Fibonacci hashing). Its multiples spread
-// evenly over all uint64 values, so even a short run of messages is divided accurately.
+// evenly over all uint64 values. So the percentages are accurate even for a small number of
+// messages.
 const goldenRatio = 0x9E3779B97F4A7C15
 
-// assignedRoute returns the route that message n must use while that route is healthy. It returns
-// nil if the message is outside the percentages of all its routes.
+// assignedRoute implements the route option "percent", which gives a route a fixed share of the
+// messages. It returns the route whose share includes message n, or nil if there is none. The
+// message must use that route while the route is healthy.
 //
 // The choice depends only on the message number. So batches, full routes and a new leader do
 // not change the percentages.
@@ -41,11 +43,12 @@ func priorityOf(r *policy.Route) int {
 	return r.Priority
 }
 
-// A PreferFunc returns the preferred route of a message, or nil. Unlike an assigned route, a
-// preferred route does not override priorities, and the message does not wait for it.
+// A PreferFunc returns the preferred route of a message, or nil. The preference is weaker than
+// the result of assignedRoute. It does not override route priorities, and the message uses
+// another route if the preferred route is busy.
 type PreferFunc func(routes policy.RouteChoice, t *policy.Template, n store.Number, phone string) *policy.Route
 
-// canUsePreferred reports whether a message's preferred route is healthy and has room. s.mu is held.
+// canUsePreferred reports whether a message's preferred route is healthy and has room. The caller must hold s.mu.
 func (s *routeStates) canUsePreferred(p *plannedMessage, failed []string, now time.Time) bool {
 	for r, x := range s.healthy(p.group(), failed) {
 		if r == p.preferred {

@@ -9,8 +9,9 @@ import (
 	"smppbridge/store"
 )
 
-// movePolicy has a slow message centre and a fast API with the given keys. Only the message
-// centre can send SMS_OTHER.
+// movePolicy returns a policy with two routes: a slow message centre (SMSC) and a fast API. The
+// arguments are extra YAML settings for these routes. Only the message centre can send
+// SMS_OTHER.
 func movePolicy(centre, api string) string {
 	return fmt.Sprintf(`
 signatures: [测试]
@@ -28,7 +29,7 @@ accounts:
 `, centre, api)
 }
 
-func (r *refusingRig) wantSentByAPI(least, most int) {
+func (r *refusingRig) wantSentByAPI(minCount, maxCount int) {
 	r.t.Helper()
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -38,31 +39,31 @@ func (r *refusingRig) wantSentByAPI(least, most int) {
 			got += len(c.Recipients)
 		}
 	}
-	if got < least || got > most {
-		r.t.Errorf("messages sent by the API = %d, want %d to %d", got, least, most)
+	if got < minCount || got > maxCount {
+		r.t.Errorf("messages sent by the API = %d, want %d to %d", got, minCount, maxCount)
 	}
 }
 
 func TestPercentagesCountMessages(t *testing.T) {
 	for _, tt := range []struct {
 		name, text, centre, api string
-		least, most             int
+		minCount, maxCount      int
 	}{
 		{"0 percent", "批1", "priority: 1", "percent: 0", 0, 0},
 		{"5 percent with batches", "批1", "", "percent: 5", 18, 22},
 		{"50 percent on both routes", "批1", "percent: 50", "percent: 50", 197, 203},
 		{"5 percent for the message centre", "批1", "percent: 5", "weight: 1", 378, 382},
 		{"100 percent", "批1", "", "percent: 100, priority: 1", 400, 400},
-		{"5 percent with a full message centre", "知1", "", "percent: 5", 18, 22},
+		{"5 percent while the message centre is at its rate limit", "知1", "", "percent: 5", 18, 22},
 		{"texts without a template", "hello", "", "percent: 50", 0, 0},
-		{"weights let a full route overflow", "知1", "weight: 95", "weight: 5", 200, 400},
+		{"with weights, the API takes the excess of a busy route", "知1", "weight: 95", "weight: 5", 200, 400},
 	} {
 		inRefusingRig(t, tt.name, movePolicy(tt.centre, tt.api), func(_ *testing.T, r *refusingRig) {
 			r.wantSent(10*time.Second, r.accept("main", tt.text, 400)...)
-			r.wantSentByAPI(tt.least, tt.most)
+			r.wantSentByAPI(tt.minCount, tt.maxCount)
 		})
 	}
-	inRefusingRig(t, "low traffic beside another account", movePolicy("", "percent: 5"), func(_ *testing.T, r *refusingRig) {
+	inRefusingRig(t, "low traffic mixed with the traffic of another account", movePolicy("", "percent: 5"), func(_ *testing.T, r *refusingRig) {
 		for phone := range 60 {
 			r.wantSent(atOnce, r.acceptTo("main", "批1", phone), r.acceptTo("later", "批1", phone))
 		}

@@ -11,11 +11,11 @@ import (
 	"smppbridge/store"
 )
 
-// These constants limit the work of one round.
+// These constants limit the work of one round, which is one iteration of leadership.loop.
 const (
-	callsMost = 256  // maximum number of calls per Begin
-	beginMost = 1024 // maximum number of messages per Begin
-	laneReads = 4096 // maximum number of messages read per lane
+	maxRoundCalls    = 256  // maximum number of API calls
+	maxRoundMessages = 1024 // maximum total number of messages in these calls
+	laneReads        = 4096 // maximum number of messages read per priority level
 )
 
 // planner decides what a round does: which messages are sent, by which routes, and which of them share a call.
@@ -27,15 +27,15 @@ type planner struct {
 	results *outcome.Outcomes
 	prefer  PreferFunc
 	share   fairShare
-	inForce *policy.Policy // value in the last round
-	pauses  *policy.Pauses // value in the last round
+	inForce *policy.Policy // the value that the previous round used
+	pauses  *policy.Pauses // the value that the previous round used
 
-	unchecked int64 // outcome.Outcomes.UncheckedBefore in the last round
+	unchecked int64 // result of Outcomes.UncheckedBefore in the previous round
 }
 
-// usePolicy discards the backlogs if the policy or a pause has changed. It also discards them
-// when the old-state check has ended (see outcome.Outcomes.UncheckedBefore). All due messages
-// are then read again.
+// usePolicy discards the read positions of all backlogs if the policy or a pause has changed.
+// It also does so when the result of Outcomes.UncheckedBefore changes. All due messages are
+// then read again.
 func (pl *planner) usePolicy(pol *policy.Policy, now *policy.Pauses) {
 	unchecked := pl.results.UncheckedBefore()
 	if pl.inForce == pol && pl.pauses == now && pl.unchecked == unchecked {
@@ -66,7 +66,7 @@ type plannedMessage struct {
 	preferred *policy.Route // see PreferFunc
 	from      *backlog      // backlog to which an unsent message returns
 	state     roundState
-	refused   bool // see routeStates.wasRefused
+	refused   bool // whether the provider refused the previous attempt
 	size      int  // number of segments; set when the call begins
 
 	cost      billing.Amount // amount charged to the account's budget
@@ -83,7 +83,7 @@ const (
 )
 
 // examine checks whether the policy still allows a due message to be sent. If ok is false, the
-// returned CloseItem says how the message ends.
+// returned CloseItem holds the message's final state.
 func examine(current *policy.Current, pol *policy.Policy, it *store.DueItem, now time.Time) (p plannedMessage, closing store.CloseItem, ok bool) {
 	p.DueItem = *it
 	t, routes, end := current.MaySend(pol, &p.Message, &p.Status, now)
@@ -104,14 +104,14 @@ func (p *plannedMessage) batchSize() int {
 	return max(1, p.template.ClassRules.Batch)
 }
 
-// A draft is the plan of one round.
-type draft struct {
+// A roundPlan lists the calls that one round makes, and the messages that can never be sent.
+type roundPlan struct {
 	policy  *policy.Policy
 	now     time.Time
 	free    int // maximum number of calls
 	calls   []*call
 	closing []store.CloseItem
-	seen    map[store.Number]bool // messages already read, so that none is in two calls
+	seen    map[store.Number]bool // messages that were already read; prevents adding a message to two calls
 	members int                   // total number of messages in the calls
 	reads   int                   // number of messages read
 	more    bool                  // a read limit was reached, so the next round starts at once
@@ -121,13 +121,13 @@ type draft struct {
 }
 
 // full reports whether the round can begin no further call.
-func (dr *draft) full() bool { return len(dr.calls) >= dr.free || dr.members >= beginMost }
+func (dr *roundPlan) full() bool { return len(dr.calls) >= dr.free || dr.members >= maxRoundMessages }
 
 // wakeIn limits the wait before the next round to d.
-func (dr *draft) wakeIn(d time.Duration) { dr.wait = min(dr.wait, max(d, time.Millisecond)) }
+func (dr *roundPlan) wakeIn(d time.Duration) { dr.wait = min(dr.wait, max(d, time.Millisecond)) }
 
 // endRound puts the unsent messages of this round back into their backlogs.
-func (dr *draft) endRound() {
+func (dr *roundPlan) endRound() {
 	for i := range dr.lanes {
 		for _, q := range dr.lanes[i].backlogs {
 			q.endRound()

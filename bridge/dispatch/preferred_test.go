@@ -10,7 +10,7 @@ import (
 	"smppbridge/store"
 )
 
-// preferCentre prefers the message centre for four of five messages.
+// preferCentre is a PreferFunc that selects the message centre for 80% of the messages.
 func preferCentre(routes policy.RouteChoice, _ *policy.Template, n store.Number, _ string) *policy.Route {
 	for r := range routes.All() {
 		if (r.Name == "api") == (n%5 == 1) {
@@ -22,21 +22,21 @@ func preferCentre(routes policy.RouteChoice, _ *policy.Template, n store.Number,
 
 func TestPreferredRoute(t *testing.T) {
 	for _, tt := range []struct {
-		name, centre, api, broken string
-		messages, least, most     int
+		name, centre, api, broken    string
+		messages, minCount, maxCount int
 	}{
-		{"batches keep the shares", "", "weight: 9", "", 5, 1, 1},
+		{"batching respects the preference of each message", "", "weight: 9", "", 5, 1, 1},
 		{"priority takes precedence", "priority: 1", "weight: 1", "", 20, 20, 20},
 		{"percent takes precedence", "", "percent: 100", "", 20, 20, 20},
 		{"failover", "", "weight: 1", "old", 20, 20, 20},
-		{"a full route overflows", "", "weight: 1", "", 400, 200, 400},
+		{"another route is used if the preferred route is busy", "", "weight: 1", "", 400, 200, 400},
 	} {
 		inRefusingRig(t, tt.name, movePolicy(tt.centre, tt.api), func(_ *testing.T, r *refusingRig) {
 			synctest.Wait()
 			r.planner.prefer = preferCentre
 			r.fail(provider.Answer{Kind: store.OutcomeRetry, Outage: true}, func(c provider.Call) bool { return c.Route == tt.broken })
 			r.wantSent(3*time.Second, r.accept("main", "批1", tt.messages)...)
-			r.wantSentByAPI(tt.least, tt.most)
+			r.wantSentByAPI(tt.minCount, tt.maxCount)
 		})
 	}
 }

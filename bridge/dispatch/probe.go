@@ -10,16 +10,17 @@ import (
 	"smppbridge/store"
 )
 
-// These constants limit the search for a probe message. A probe may become late or uncertain,
-// so the search takes the least important message.
+// A probe is a real message that tests whether a failed route works again. It may be delayed or
+// lost, so the least important message is chosen. These constants limit the search for that
+// message.
 const (
-	probeReads    = 64               // maximum number of messages read per backlog
-	probeBacklogs = 32               // maximum number of backlogs searched per lane
-	probePatience = 10 * time.Second // when the circuit has been half-open this long, any urgent message can be the probe; see mayProbe
+	probeReads       = 64               // maximum number of messages read per backlog
+	probeBacklogs    = 32               // maximum number of backlogs searched per lane
+	urgentProbeDelay = 10 * time.Second // how long to wait for a non-urgent probe before an urgent message may be used; see mayProbe
 )
 
 // planProbes adds a call with one message for each half-open route that has no probe in flight.
-func (pl *planner) planProbes(dr *draft) error {
+func (pl *planner) planProbes(dr *roundPlan) error {
 	for _, name := range slices.Sorted(maps.Keys(dr.policy.Routes)) {
 		r := dr.policy.Routes[name]
 		if !pl.routes.wantsProbe(r, dr.now) {
@@ -53,13 +54,14 @@ func (s *routeStates) wantsProbe(r *policy.Route, now time.Time) bool {
 // batched, then other non-urgent messages. Urgent messages, such as one-time codes, come last;
 // see mayProbe.
 //
-// If only refused messages wait, one of them is used, because they would otherwise wait
-// forever. Another refusal of that message does not count against the route.
-func (pl *planner) probeCandidate(dr *draft, r *policy.Route) (*plannedMessage, error) {
+// If the provider has already refused all waiting messages, one of them is used. Without a
+// probe, they would wait forever. If that message is refused again, the refusal is not counted
+// as a failure of the route.
+func (pl *planner) probeCandidate(dr *roundPlan, r *policy.Route) (*plannedMessage, error) {
 	var second, retry *plannedMessage
 	turn := pl.routes.searchTurn(r)
 	for i := len(Lanes) - 1; i >= 0; i-- {
-		for _, q := range dr.using(i, r, turn) {
+		for _, q := range dr.backlogsFor(i, r, turn) {
 			from := q.waitsFor(r)
 			if from.At < pl.unchecked { // skip messages that may have been sent before a restore
 				from = store.DueCursor{At: pl.unchecked}
@@ -101,9 +103,9 @@ func (s *routeStates) searchTurn(r *policy.Route) int {
 	return x.searches - 1
 }
 
-// using returns the lane's backlogs for accounts that may use route r. It returns at most
+// backlogsFor returns the lane's backlogs for accounts that may use route r. It returns at most
 // probeBacklogs of them.
-func (dr *draft) using(lane int, r *policy.Route, turn int) []*backlog {
+func (dr *roundPlan) backlogsFor(lane int, r *policy.Route, turn int) []*backlog {
 	var list []*backlog
 	for _, q := range dr.lanes[lane].backlogs {
 		if acct := dr.policy.Accounts[q.name]; acct != nil && slices.Contains(acct.AllowedRoutes, r) {
@@ -136,10 +138,13 @@ func (q *backlog) waitsFor(r *policy.Route) store.DueCursor {
 	return first
 }
 
-// mayProbe reports whether an urgent or refused message may probe a half-open route. This is
-// allowed if the message has no route with a closed circuit. It is also allowed after the
-// circuit has been half-open for probePatience, except for the second SMS of a one-time code. That
-// SMS is the last chance to deliver the code.
+// mayProbe reports whether an urgent or previously refused message may probe a half-open route.
+// This is allowed in two cases:
+//
+//   - The message has no route with a closed circuit.
+//   - The circuit has been half-open for urgentProbeDelay. This case excludes a one-time code that
+//     is being resent through another provider, because that SMS is the last chance to deliver
+//     the code.
 func (s *routeStates) mayProbe(p *plannedMessage, r *policy.Route) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -147,7 +152,7 @@ func (s *routeStates) mayProbe(p *plannedMessage, r *policy.Route) bool {
 		return false
 	}
 	for _, x := range s.healthy(p.group(), nil) {
-		return !x.usable() || p.Message.AvoidCompany == "" && s.node.Steady().Sub(s.get(r).circuit.since) >= probePatience
+		return !x.usable() || p.Message.AvoidCompany == "" && s.node.Steady().Sub(s.get(r).circuit.since) >= urgentProbeDelay
 	}
 	return true
 }

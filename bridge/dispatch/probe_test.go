@@ -5,18 +5,19 @@ import (
 	"time"
 )
 
-// An abandoned probe is replaced. A route never has two probes at a time.
+// If a planned probe is cancelled, the next round plans a new one. A route never has two probes
+// at a time.
 func TestAbandonedProbeIsRepeated(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		r.accept("main", "知hello", 3)
 		c := r.trip("a1")
 		c.tryHalfOpen(c.until)
 		for range 2 {
-			dr := r.drafted(64)
+			dr := r.planRound(64)
 			if len(dr.calls) != 1 || !dr.calls[0].probe {
 				t.Fatalf("calls = %d, want 1 call that is a probe", len(dr.calls))
 			}
-			if again := r.drafted(64); len(again.calls) != 0 {
+			if again := r.planRound(64); len(again.calls) != 0 {
 				t.Fatalf("%d calls while the probe is in flight, want 0", len(again.calls))
 			}
 			r.abandon(dr.calls)
@@ -30,8 +31,8 @@ func TestProbeGoesWhenAllCallsAreTaken(t *testing.T) {
 		r.accept("main", "知hello", 3)
 		r.accept("one", "知hello", 3)
 		r.cpuLimit.next = r.node.Now().Add(time.Hour)
-		r.cpuLimit.limit = limitLeast
-		r.routes.running = limitLeast
+		r.cpuLimit.limit = minCallLimit
+		r.routes.running = minCallLimit
 		c := r.trip("a1")
 		c.until = r.node.Steady()
 		for range 3 {

@@ -7,11 +7,12 @@ import (
 	"smppbridge/store"
 )
 
-// A throttling answer halves the rate of a route. Then the rate grows by a tenth of the route's qps each second.
+// When the provider throttles a call, the route's rate is halved. The rate then grows each
+// second by a tenth of the configured qps.
 const (
 	rateScale        = 1000                   // the store's unit is 1/1000 call per second
-	rateCreep        = 0.1                    // increase per second, as a fraction of qps
-	rateLeast        = 0.01                   // lowest rate, as a fraction of qps; a lower rate would recover too slowly
+	rateIncrease     = 0.1                    // increase per second, as a fraction of qps
+	minRate          = 0.01                   // lowest rate, as a fraction of qps; a lower rate would recover too slowly
 	throttleTogether = 500 * time.Millisecond // throttled calls within this time count only once
 )
 
@@ -28,20 +29,20 @@ func (t *rate) now(qps int, at time.Time) float64 {
 	if !t.halved {
 		return float64(qps)
 	}
-	return min(float64(qps), t.base+rateCreep*float64(qps)*at.Sub(t.at).Seconds())
+	return min(float64(qps), t.base+rateIncrease*float64(qps)*at.Sub(t.at).Seconds())
 }
 
-// halve halves the rate after a throttling answer.
+// halve halves the rate after the provider has throttled a call.
 func (t *rate) halve(qps int, at time.Time) {
 	if t.halved && at.Sub(t.at) < throttleTogether {
 		return
 	}
-	t.base, t.at, t.halved = max(t.now(qps, at)/2, rateLeast*float64(qps)), at, true
+	t.base, t.at, t.halved = max(t.now(qps, at)/2, minRate*float64(qps)), at, true
 }
 
-// charge returns the charge of one call against the route's rate limit. The store counts
-// charges, so the limit applies to the whole cluster. The charge includes the limit itself,
-// because the store does not read the policy.
+// charge returns the store.Charge that counts one call against the route's rate limit. The
+// replicated store enforces the limit, so it applies to the whole cluster. The Charge also
+// contains the value of the limit, because the store does not read the policy.
 func (s *routeStates) charge(r *configs.Route) []store.Charge {
 	s.mu.Lock()
 	perSecond := float64(r.QPS)

@@ -14,8 +14,8 @@ import (
 )
 
 const (
-	finishMost = 256              // maximum number of outcomes per Finish
-	callMargin = 10 * time.Second // time after a call's timeout until an attempt without an outcome becomes uncertain
+	maxOutcomes = 256              // maximum number of outcomes per store.Finish command
+	callMargin  = 10 * time.Second // extra time, after a call's timeout, for committing its outcome
 )
 
 // A recorder commits the outcomes of calls, and tells the planner which messages must be sent again.
@@ -39,10 +39,10 @@ func (r *recorder) run(ctx context.Context) {
 }
 
 // record commits a batch of outcomes. It retries the commit, because an outcome may be the only
-// record of a sent SMS. After a timeout it keeps retrying in the background. After a timeout or
-// a crash, the attempts become uncertain and the leader queries the API.
+// record of a sent SMS. After a timeout, it keeps retrying in the background. If the outcomes
+// are not committed in time, the leader queries the API to find out what was sent.
 func (r *recorder) record(ctx context.Context, batch []endedCall) {
-	ctx, cancel := context.WithTimeout(ctx, callMargin) // by then the attempts are uncertain anyway
+	ctx, cancel := context.WithTimeout(ctx, callMargin) // after this time, the leader treats the outcomes as unknown anyway
 	defer cancel()
 	cmd := &store.Finish{Outcomes: make([]store.Outcome, len(batch)), Detailed: r.node.Detailed()}
 	var bizIDs []string
@@ -51,7 +51,7 @@ func (r *recorder) record(ctx context.Context, batch []endedCall) {
 		switch o := &cmd.Outcomes[i]; {
 		case o.Kind == store.OutcomeAccepted:
 			r.results.NoteAccepted(batch[i].call.route.Name, o.Attempt)
-		case o.Kind == store.OutcomeUncertain && o.Alone: // the API has refused the batch, so the call is surely over
+		case o.Kind == store.OutcomeUncertain && o.Alone: // the API has answered the batch with an error, so it can be queried early
 			o.DueAt = r.node.Now().Add(outcome.FirstBatchQuery).UnixMilli()
 		}
 		if id := batch[i].outcome.BizID; id != "" {

@@ -11,8 +11,8 @@ import (
 // Retries of refused messages are rate-limited, so that the route has capacity for other
 // messages.
 const (
-	refusedShare   = 10          // failing retries can use at most 1/refusedShare of the route's qps
-	refusedResting = time.Second // minimum interval between these retries while the circuit is not closed
+	refusedShare      = 10          // failing retries can use at most 1/refusedShare of the route's qps
+	openRetryInterval = time.Second // minimum interval between these retries while the circuit is not closed
 )
 
 // isRefusal reports whether the provider refused a call because of an account error or an
@@ -31,13 +31,13 @@ func (s *routeStates) wasRefused(st *store.Status) bool {
 	return s.refusalErrs[st.Err]
 }
 
-// A streak holds up to circuitFailures distinct phone numbers whose calls have failed since the
-// last success.
-type streak []string
+// failedPhones lists distinct phone numbers whose calls have failed since the last success. It
+// holds at most circuitFailures numbers.
+type failedPhones []string
 
-// add adds a phone number unless it is already present or the streak is full. It reports
-// whether the number was added.
-func (k *streak) add(phone string) bool {
+// add adds a phone number unless it is already present or the list is full. It reports whether
+// the number was added.
+func (k *failedPhones) add(phone string) bool {
 	if k.full() || slices.Contains(*k, phone) {
 		return false
 	}
@@ -45,20 +45,22 @@ func (k *streak) add(phone string) bool {
 	return true
 }
 
-func (k *streak) full() bool { return len(*k) >= circuitFailures }
+func (k *failedPhones) full() bool { return len(*k) >= circuitFailures }
 
-// learnRefusal counts a refused call. s.mu is held. The circuit opens when several phone
-// numbers are refused with the same code. Three kinds of calls do not count:
+// learnRefusal counts a refused call. The circuit opens when several phone numbers are refused
+// with the same code. Three kinds of calls are not counted:
 //
-//   - A retry of a refused message gives no new information.
-//   - A batch may fail because of one member. Messages with its template are then sent one by
-//     one.
-//   - An international message uses separate credit and permissions.
+//   - Retries of a refused message, because they give no new information.
+//   - Batches, because one message may have caused the refusal. Messages with the same template
+//     are then sent one by one.
+//   - International messages, because they have separate credit and permissions.
+//
+// The caller must hold s.mu.
 func (s *routeStates) learnRefusal(x *routeState, c *call, a *provider.Answer, now time.Time) {
 	p := &c.members[0]
 	s.refusalErrs[a.Err] = true
-	if c.restsAtOnce(a) {
-		s.rest(c, a, now, exemptNone)
+	if c.opensImmediately(a) {
+		s.openCircuits(c, a, now, exemptNone)
 		return
 	}
 	if len(c.members) > 1 {
@@ -69,24 +71,25 @@ func (s *routeStates) learnRefusal(x *routeState, c *call, a *provider.Answer, n
 	}
 	switch {
 	case c.generation != x.circuit.generation:
-	case c.probe && x.circuit.exempt != exemptUnrefused: // an outage opened the circuit, and the provider answers again
+	case c.probe && x.circuit.exempt != exemptUnrefused: // the circuit opened because the provider was unreachable, so even a refusal shows recovery
 		s.learnSuccess(x, c, a, now)
 	case p.refused || len(c.members) > 1 || p.abroad():
 		x.circuit.skip(c)
 	case c.probe:
-		s.rest(c, a, now, exemptUnrefused)
+		s.openCircuits(c, a, now, exemptUnrefused)
 	case x.circuit.closed():
 		if a.Code != x.refusalCode {
 			x.refusalCode, x.refusals = a.Code, nil
 		}
 		if x.refusals.add(p.Message.Phone); x.refusals.full() {
-			s.rest(c, a, now, exemptUnrefused)
+			s.openCircuits(c, a, now, exemptUnrefused)
 		}
 	}
 }
 
-// restsAtOnce reports whether the route option rest_at_once applies to an answer.
-func (c *call) restsAtOnce(a *provider.Answer) bool {
+// opensImmediately reports whether this one answer must open the circuit, because the route has the
+// option rest_at_once.
+func (c *call) opensImmediately(a *provider.Answer) bool {
 	return c.route.RestAtOnce && a.Account && !a.BatchDenied
 }
 
@@ -94,17 +97,17 @@ func (c *call) restsAtOnce(a *provider.Answer) bool {
 func (x *routeState) paceRefused(qps int, now time.Time) {
 	gap := refusedShare * time.Second / time.Duration(max(qps, 1))
 	if !x.circuit.closed() {
-		gap = max(gap, refusedResting)
+		gap = max(gap, openRetryInterval)
 	}
-	x.refusedUntil = now.Add(min(max(x.refusedUntil.Sub(now), 0)+gap, lastRetry))
+	x.refusedUntil = now.Add(min(max(x.refusedUntil.Sub(now), 0)+gap, maxBackoff))
 }
 
-// rest opens the circuits of the routes that an answer affects. It skips circuits that have
-// changed since the call was planned. s.mu is held.
-func (s *routeStates) rest(c *call, a *provider.Answer, now time.Time, exempt exemption) {
-	for _, name := range s.blamed(c, a) {
+// openCircuits opens the circuits of the routes that an answer affects. It skips circuits that
+// have changed since the call was planned. The caller must hold s.mu.
+func (s *routeStates) openCircuits(c *call, a *provider.Answer, now time.Time, exempt exemption) {
+	for _, name := range s.affectedRoutes(c, a) {
 		x := s.states[name]
-		changed := x.circuit.since.After(c.drafted)
+		changed := x.circuit.since.After(c.planned)
 		if name == c.route.Name {
 			changed = x.circuit.generation != c.generation
 		}
@@ -120,10 +123,10 @@ func (s *routeStates) rest(c *call, a *provider.Answer, now time.Time, exempt ex
 	}
 }
 
-// blamed returns the routes that a failed call affects, and creates their states. An account
+// affectedRoutes returns the routes that a failed call affects, and creates their states. An account
 // error affects all routes of the Alibaba Cloud account. Other errors affect only the call's
-// route. s.mu is held.
-func (s *routeStates) blamed(c *call, a *provider.Answer) []string {
+// route. The caller must hold s.mu.
+func (s *routeStates) affectedRoutes(c *call, a *provider.Answer) []string {
 	names := []string{c.route.Name}
 	for name, r := range s.current.Load().Routes {
 		if a.Account && r.Account == c.route.Account && name != c.route.Name {

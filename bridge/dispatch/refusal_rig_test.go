@@ -15,7 +15,8 @@ import (
 	"smppbridge/store"
 )
 
-// A refusingRig runs its rounds in the background, against an API that fails selected calls.
+// A refusingRig is a test fixture that runs the dispatcher in the background. Its fake API
+// fails selected calls.
 type refusingRig struct {
 	*rig
 	log bytes.Buffer
@@ -86,7 +87,7 @@ func (r *refusingRig) acceptWithPrefix(prefix, text string, n int) []store.Numbe
 	return r.commit(messages)
 }
 
-// atOnce is shorter than any back-off.
+// A message that is sent within atOnce was not delayed, because every backoff is longer.
 const atOnce = 300 * time.Millisecond
 
 func (r *refusingRig) wantSent(within time.Duration, numbers ...store.Number) {
@@ -99,20 +100,20 @@ func (r *refusingRig) wantSent(within time.Duration, numbers ...store.Number) {
 	}
 }
 
-func (r *refusingRig) wantRest(route string, want bool) {
+func (r *refusingRig) wantOpen(route string, want bool) {
 	r.t.Helper()
 	r.routes.mu.Lock()
 	defer r.routes.mu.Unlock()
 	if got := !r.routes.states[route].circuit.closed(); got != want {
-		r.t.Fatalf("circuit of route %s is open or half-open: %v, want %v", route, got, want)
+		r.t.Fatalf("route %s: circuit is open or half-open = %v, want %v", route, got, want)
 	}
 }
 
-func (r *refusingRig) wantFailedAtMost(most int) {
+func (r *refusingRig) wantFailedAtMost(maxCount int) {
 	r.t.Helper()
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.failed > most {
-		r.t.Errorf("%d calls failed, want at most %d", r.failed, most)
+	if r.failed > maxCount {
+		r.t.Errorf("%d calls failed, want at most %d", r.failed, maxCount)
 	}
 }

@@ -25,21 +25,21 @@ func TestManyRefusedPhones(t *testing.T) {
 	for _, tt := range []struct {
 		name, prefix, text string
 		answer             provider.Answer
-		rests              bool
+		opens              bool
 	}{
 		{"abroad", "852", "知hello", noCredit, false},
-		{"abroad in batches", "852", "批hello", noCredit, false},
-		{"abroad by a message centre", "852", "知hello", centreError, false},
-		{"abroad with 5xx", "852", "知hello", serverError, true},
+		{"international numbers in batches", "852", "批hello", noCredit, false},
+		{"international numbers refused by a message centre", "852", "知hello", centreError, false},
+		{"international numbers with HTTP 5xx", "852", "知hello", serverError, true},
 		{"mainland", "137", "知hello", noCredit, true},
-		{"mainland in batches", "137", "批hello", noCredit, true},
-		{"mainland by a message centre", "137", "知hello", centreError, true},
+		{"mainland numbers in batches", "137", "批hello", noCredit, true},
+		{"mainland numbers refused by a message centre", "137", "知hello", centreError, true},
 	} {
 		inRefusingRig(t, tt.name, refusalPolicy, func(_ *testing.T, r *refusingRig) {
 			r.fail(tt.answer, callsTo(tt.prefix))
 			r.acceptWithPrefix(tt.prefix, tt.text, 40)
 			pass(time.Second)
-			r.wantRest("a1", tt.rests)
+			r.wantOpen("a1", tt.opens)
 			for range 8 {
 				r.wantSent(atOnce, r.accept("main", "知hello", 5)...)
 				pass(7 * time.Second)
@@ -56,7 +56,7 @@ func TestOnePhoneOpensNoCircuit(t *testing.T) {
 			for range 10 {
 				r.acceptTo("main", "知hello", 1)
 				pass(time.Second)
-				r.wantRest("a1", false)
+				r.wantOpen("a1", false)
 			}
 		})
 	}
@@ -75,8 +75,9 @@ func TestRefusedPhoneLeavesItsBatch(t *testing.T) {
 	}
 }
 
-// Few calls are made for an account without credit. After it has credit again, the circuit
-// closes without a new message, even though the API still refuses the oldest messages.
+// While the provider account has no credit, the dispatcher makes few calls. When the credit is
+// restored, retries of the waiting messages must close the circuit. This must work even if the
+// API still refuses the oldest messages.
 func TestRefusedAccountRestsAndRecovers(t *testing.T) {
 	inRefusingRig(t, "no credit", refusalPolicy, func(_ *testing.T, r *refusingRig) {
 		r.fail(noCredit, allCalls)
@@ -84,13 +85,13 @@ func TestRefusedAccountRestsAndRecovers(t *testing.T) {
 		pass(time.Second)
 		waiting := r.accept("main", "知hello", 100)
 		pass(2 * time.Minute)
-		r.wantRest("a1", true)
-		r.wantRest("a2", true)
-		r.wantRest("b1", false)
+		r.wantOpen("a1", true)
+		r.wantOpen("a2", true)
+		r.wantOpen("b1", false)
 		r.wantFailedAtMost(110 + 120) // one call per message, plus one retry per second
 		r.fail(noCredit, callsTo("137"))
 		r.wantSent(20*time.Second, waiting...)
-		r.wantRest("a1", false)
+		r.wantOpen("a1", false)
 	})
 }
 
@@ -106,14 +107,15 @@ func TestSingleMessageOutlastsAFault(t *testing.T) {
 			}
 			n := r.acceptTo("main", "知hello", 1)
 			pass(3 * time.Minute)
-			r.wantRest("a1", a == noConnection)
+			r.wantOpen("a1", a == noConnection)
 			r.fail(a, noCalls)
 			r.wantSent(62*time.Second, n)
 		})
 	}
 }
 
-// After a mainland message has failed, the open circuit also blocks mainland messages.
+// If only international calls have failed, mainland messages may bypass the open circuit. This
+// exemption ends when a mainland message fails too.
 func TestOutageAbroadAndOnTheMainland(t *testing.T) {
 	inRefusingRig(t, "5xx", refusalPolicy, func(_ *testing.T, r *refusingRig) {
 		r.fail(serverError, allCalls)
@@ -144,7 +146,7 @@ func TestPostponedProbeIsReplaced(t *testing.T) {
 	inRefusingRig(t, "retry", refusalPolicy, func(_ *testing.T, r *refusingRig) {
 		r.trip("a1")
 		r.fail(nonceUsed, callsTo("13900000000"))
-		r.wantSent(circuitFirst+atOnce, r.accept("main", "知hello", 4)[1:]...)
+		r.wantSent(firstOpenPeriod+atOnce, r.accept("main", "知hello", 4)[1:]...)
 	})
 }
 
@@ -176,10 +178,10 @@ func TestRestAtOnce(t *testing.T) {
 		pass(time.Second)
 		second := r.acceptTo("main", "知hello", 2)
 		pass(time.Second)
-		r.wantRest("a2", true)
+		r.wantOpen("a2", true)
 		r.wantFailedAtMost(1)
 		r.fail(noCredit, noCalls)
-		r.wantSent(circuitFirst, first, second)
+		r.wantSent(firstOpenPeriod, first, second)
 	})
 }
 
@@ -212,9 +214,9 @@ func TestKeysWithoutBatches(t *testing.T) {
 			r.fail(denied, allCalls)
 			waiting := r.accept("main", "批hello", 10)
 			pass(time.Second)
-			r.wantRest("a1", true)
+			r.wantOpen("a1", true)
 			r.fail(denied, noCalls)
-			r.wantSent(circuitFirst, waiting...)
+			r.wantSent(firstOpenPeriod, waiting...)
 			if strings.Contains(r.log.String(), line) {
 				t.Error("the log warns about SendBatchSms, want no such warning because SendSms was also denied")
 			}
@@ -222,18 +224,19 @@ func TestKeysWithoutBatches(t *testing.T) {
 	}
 }
 
-// The API may have sent a part of a refused batch, so the batch's messages are uncertain.
-// Batching must then stop. Otherwise missing credit would make the whole backlog uncertain.
+// If the API refuses a batch, it may still have sent some of the messages. So the outcome of
+// each message is unknown. The dispatcher must then stop batching. Otherwise an account without
+// credit would leave its whole backlog with unknown outcomes.
 func TestRefusedBatchStopsBatches(t *testing.T) {
 	inRefusingRig(t, "no credit", refusalPolicy, func(t *testing.T, r *refusingRig) {
 		partly := noCredit
 		partly.Whole = false
 		r.fail(partly, allCalls)
-		waiting := r.accept("main", "批hello", 100)[40:] // each of the 4 workers has begun a batch
+		waiting := r.accept("main", "批hello", 100)[40:] // skip the first 40 messages, which the 4 workers have already sent in batches
 		pass(time.Second)
-		r.wantRest("a1", true)
+		r.wantOpen("a1", true)
 		r.fail(partly, noCalls)
-		r.wantSent(circuitFirst, waiting...)
+		r.wantSent(firstOpenPeriod, waiting...)
 		r.wantSent(atOnce, r.accept("main", "批hello", 10)...)
 		if got := len(r.sent[len(r.sent)-1].Recipients); got != 10 {
 			t.Errorf("the last call has %d messages, want a batch of 10", got)

@@ -42,7 +42,7 @@ accounts:
   - {system_id: mixed, password_hash: "HASH", sign_name: 测试, routes: [part, rest]}
 `
 
-// testHash is the password hash of all accounts. No test binds.
+// testHash is the password hash of all accounts. The tests do not need the password.
 const testHash = "$argon2id$v=19$m=65536,t=1,p=2$c29tZXNhbHRzb21lc2FsdA$RdescudvJCsgt3ub+b27dEdhdTFzDjBqC4e1AYuGmm0"
 
 // A rig is a test fixture that dispatches messages from a real store. The test runs the rounds
@@ -72,7 +72,7 @@ func newRig(t testing.TB, doc string) *rig {
 	}
 	res, err := r.cluster.Apply(&store.PutPolicy{Doc: []byte(strings.ReplaceAll(doc, "HASH", testHash))})
 	if err != nil || !res.(*store.PolicyResult).OK {
-		t.Fatalf("put policy: %v %v", res, err)
+		t.Fatalf("PutPolicy = %v, %v; want success", res, err)
 	}
 	current := policy.NewCurrent(node, policy.Hooks{
 		Missing: func(*configs.Policy) map[string]*policy.Missing { return nil },
@@ -113,7 +113,7 @@ func pass(d time.Duration) {
 	synctest.Wait()
 }
 
-// accept accepts n messages in one command. They go to the phones 0 to n-1.
+// accept accepts n messages in one command. Their phone numbers end in 0 to n-1.
 func (r *rig) accept(account, text string, n int) []store.Number {
 	r.t.Helper()
 	messages := make([]store.Submission, n)
@@ -155,7 +155,7 @@ func (r *rig) commit(messages []store.Submission) (numbers []store.Number) {
 	}
 	for _, it := range res.(*store.AcceptResult).Items {
 		if it.Code != store.AcceptOK {
-			r.t.Fatalf("accept: %v", it.Code)
+			r.t.Fatalf("accept result = %v, want AcceptOK", it.Code)
 		}
 		numbers = append(numbers, it.Number)
 	}
@@ -187,10 +187,10 @@ func (r *rig) trip(route string) *circuit {
 	return c
 }
 
-// drafted plans a round but does not begin its calls.
-func (r *rig) drafted(free int) *draft {
+// planRound plans a round but does not start its calls.
+func (r *rig) planRound(free int) *roundPlan {
 	r.t.Helper()
-	dr := r.newDraft(free)
+	dr := r.newPlan(free)
 	r.planner.prepare(dr)
 	err := r.planner.planProbes(dr)
 	if err == nil {
@@ -203,12 +203,12 @@ func (r *rig) drafted(free int) *draft {
 	return dr
 }
 
-func (r *rig) newDraft(free int) *draft {
-	return &draft{policy: r.current.Load(), now: r.node.Clock(), free: free, seen: make(map[store.Number]bool), wait: time.Second}
+func (r *rig) newPlan(free int) *roundPlan {
+	return &roundPlan{policy: r.current.Load(), now: r.node.Clock(), free: free, seen: make(map[store.Number]bool), wait: time.Second}
 }
 
-// callsOf lists the template and the message count of each call in a draft.
-func callsOf(dr *draft) string {
+// callsOf lists the template and the message count of each planned call.
+func callsOf(dr *roundPlan) string {
 	var list []string
 	for _, c := range dr.calls {
 		list = append(list, fmt.Sprintf("%s:%d", c.members[0].template.Code, len(c.members)))

@@ -14,23 +14,24 @@ type routeState struct {
 	running int // calls in flight
 	circuit circuit
 	rate    rate
-	credit  int  // round-robin credit; see withMostCredit
+	credit  int  // counter for the weighted round-robin; see withMostCredit
 	paused  bool // whether an operator has paused the route
 
 	paceUntil time.Time // time when the rate limit allows the next call
 	pace      int       // maximum number of calls per round; 0 = limited only by the workers
-	drafted   int       // number of calls planned in this round
+	planned   int       // number of calls planned in this round
 	searches  int       // number of searches for a probe message
 
-	outages      streak // phone numbers whose calls got no usable answer
-	refusals     streak // phone numbers whose calls were refused with refusalCode
+	outages      failedPhones // phone numbers whose calls got no usable answer
+	refusals     failedPhones // phone numbers whose calls were refused with refusalCode
 	refusalCode  string
 	refusedUntil time.Time // earliest time for the next retry of a refused message
 	batchDenial  batchDenial
-	singly       map[string]bool // templates that are sent one by one after a refused batch, until a call is accepted
+	singly       map[string]bool // templates whose batch was refused; they are not batched until a call succeeds
 }
 
-// routeStates holds the state of all routes. The rounds and the call goroutines share it.
+// routeStates holds the state of all routes. It is shared by the dispatcher's loop and the
+// goroutines that make calls.
 type routeStates struct {
 	node    *state.Node
 	current *policy.Current
@@ -42,7 +43,7 @@ type routeStates struct {
 	batches map[batchKey]int          // guarded by mu; number of calls in flight per key
 	failed  map[store.Number][]string // guarded by mu; the routes on which messages have just failed
 
-	refusalErrs map[string]bool // guarded by mu; receipt error codes seen in refusals (only a few exist)
+	refusalErrs map[string]bool // guarded by mu; set of the error codes with which the provider has refused calls
 }
 
 func newRouteStates(node *state.Node, current *policy.Current) *routeStates {
@@ -57,7 +58,7 @@ func newRouteStates(node *state.Node, current *policy.Current) *routeStates {
 	}
 }
 
-// get returns the state of a route, and creates it if needed. s.mu is held.
+// get returns the state of a route, and creates it if needed. The caller must hold s.mu.
 func (s *routeStates) get(r *policy.Route) *routeState {
 	x := s.states[r.Name]
 	if x == nil {
@@ -77,7 +78,7 @@ func (x *routeState) room(r *policy.Route, now time.Time) int {
 	}
 	n := r.Workers - x.running
 	if x.pace > 0 {
-		n = min(n, x.pace-x.drafted)
+		n = min(n, x.pace-x.planned)
 	}
 	return max(n, 0)
 }
@@ -99,7 +100,7 @@ func (s *routeStates) startRound(pol *policy.Policy, paused *policy.Pauses) (c c
 	c.running = s.running
 	for _, r := range pol.Routes {
 		x := s.get(r)
-		x.drafted, x.paused = 0, paused.Has(policy.PauseRoute, r.Name)
+		x.planned, x.paused = 0, paused.Has(policy.PauseRoute, r.Name)
 		if x.circuit.tryHalfOpen(steady) {
 			s.logCircuit(r.Name, x)
 		}
@@ -146,9 +147,9 @@ func (s *routeStates) untilRoom() time.Duration {
 	return wait
 }
 
-// setPace adapts the number of calls per round to the number that the rate limit granted.
-// Planning many more calls would waste work. The parameter "again" is the time when the rate
-// limit allows the next call.
+// setPace limits the number of calls that the next rounds plan for a route. The limit follows
+// the number of calls that the store's rate limit granted, because planning more would waste
+// work. The parameter "again" is the time when the rate limit allows the next call.
 func (s *routeStates) setPace(route string, granted, asked int, again time.Time) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -167,10 +168,10 @@ func (s *routeStates) claim(c *call) {
 	defer s.mu.Unlock()
 	x := s.get(c.route)
 	x.running++
-	x.drafted++
+	x.planned++
 	s.running++
 	s.batches[c.key]++
-	c.generation, c.drafted = x.circuit.generation, s.node.Steady()
+	c.generation, c.planned = x.circuit.generation, s.node.Steady()
 	if c.probe {
 		x.circuit.probing = true
 	}

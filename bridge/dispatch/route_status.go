@@ -28,7 +28,8 @@ type RouteStatus struct {
 	Stopped  bool      `json:"stopped,omitempty"` // whether an operator has paused the route
 }
 
-// Routes returns the state of the policy's routes. Only the leader knows it: ok is false on other nodes.
+// Routes returns the state of the policy's routes. Only the leader has this state, so ok is
+// false on other nodes.
 func (d *Dispatcher) Routes() (list []RouteStatus, ok bool) {
 	sending := d.leading.Load()
 	if sending == nil {
@@ -74,7 +75,7 @@ func newRouteGauges(d *Dispatcher) *routeGauges {
 		circuit:    desc("route_circuit", "1 for the current state of a route's circuit, 0 for other states. Leader only.", "route", "state"),
 		rate:       desc("route_rate", "Calls per second that a route may make now. Leader only.", "route"),
 		running:    desc("route_calls", "API calls in flight. Leader only.", "route"),
-		stranded:   desc("stranded_messages", "Waiting messages of accounts whose routes are all paused, open or half-open. Leader only."),
+		stranded:   desc("stranded_messages", "Waiting messages whose account has no usable route. A route is unusable if it is paused or its circuit is not closed. Leader only."),
 	}
 }
 

@@ -20,8 +20,9 @@ const (
 	oneGSM, eachGSM         = 160, 153 // septets, for international messages
 )
 
-// segments returns the number of billed segments on a route. A message centre gets the client's
-// wording, and an API sends the wording and the signature that its provider has approved.
+// segments returns the number of billed segments on a route. The number depends on the route,
+// because routes send different texts. An SMPP route sends the client's text. An API route
+// sends the template text and signature that the provider has approved.
 func (p *plannedMessage) segments(r *policy.Route) int {
 	a, t := p.routes.Account, p.template
 	c := t.Counterpart(r.Kind)

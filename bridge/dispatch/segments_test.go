@@ -44,16 +44,16 @@ func TestSegments(t *testing.T) {
 		{"SMS_3", home, "测试", "x", 65, 1}, {"SMS_3", home, "测试", "x", 66, 2}, // 哪 and 【测试】 add 5 characters
 		{"SMS_3", home, "测试", "x", 129, 2}, {"SMS_3", home, "测试", "x", 130, 3},
 		{"SMS_3", abroad, "测试", "中", 65, 1}, {"SMS_3", abroad, "测试", "中", 66, 2},
-		{"SMS_2", abroad, "测试", "x", 63, 1}, {"SMS_2", abroad, "测试", "x", 64, 2}, // the signature makes it UCS-2
+		{"SMS_2", abroad, "测试", "x", 63, 1}, {"SMS_2", abroad, "测试", "x", 64, 2}, // the Chinese signature requires UCS-2
 		{"SMS_2", abroad, "Bank", "x", 149, 1}, {"SMS_2", abroad, "Bank", "x", 150, 2}, // [Bank] has 8 septets
 		{"SMS_2", abroad, "Bank", "x", 295, 2}, {"SMS_2", abroad, "Bank", "x", 296, 3},
-		{"SMS_2", abroad, "Bank", "€", 74, 1}, {"SMS_2", abroad, "Bank", "€", 75, 2}, // two septets each
+		{"SMS_2", abroad, "Bank", "€", 74, 1}, {"SMS_2", abroad, "Bank", "€", 75, 2}, // each € needs two septets
 		{"SMS_2", abroad, "Bank", "中", 61, 1}, {"SMS_2", abroad, "Bank", "中", 62, 2},
 		{"SMS_2", abroad, "Bank", "🙂", 30, 1}, {"SMS_2", abroad, "Bank", "🙂", 31, 2},
 		{"SMS_2", abroad, "", "x", 157, 1}, {"SMS_2", abroad, "", "x", 158, 2},
 	} {
 		if got := of(tt.code, tt.phone, tt.sign, strings.Repeat(tt.unit, tt.n)); got != tt.want {
-			t.Errorf("template %s, signature %q, %d times %q: segments = %d, want %d", tt.code, tt.sign, tt.n, tt.unit, got, tt.want)
+			t.Errorf("template %s, signature %q, value of %d copies of %q: segments = %d, want %d", tt.code, tt.sign, tt.n, tt.unit, got, tt.want)
 		}
 	}
 }
@@ -67,7 +67,7 @@ func TestSegmentsFollowTheSentWording(t *testing.T) {
 			p := plannedMessage{template: pol.Templates["SMS_3"], routes: policy.RouteChoice{Account: pol.Accounts["any"]}}
 			p.Message = store.Message{SignName: "测试", Phone: phone, Params: `{"v":"` + value + `","omitted":"y"}`}
 			if api, centre := p.segments(pol.Routes["main"]), p.segments(pol.Routes["old"]); api != want || centre != 1 {
-				t.Errorf("%q to %s: segments = %d at the API and %d at the message centre, want %d and 1", value, phone, api, centre, want)
+				t.Errorf("value %q, phone %s: segments = %d on the API route and %d on the SMPP route, want %d and 1", value, phone, api, centre, want)
 			}
 		}
 	}
@@ -81,7 +81,7 @@ func TestSegmentsFollowTheCounterpart(t *testing.T) {
 	const home, abroad = "13800138000", "85291234567"
 	for _, tt := range []struct {
 		route, phone string
-		fits         int // the maximum length of the value in one segment
+		fits         int // longest variable value for which the message fits into one segment
 	}{
 		{"main", home, 65}, {"qq", home, 1}, {"qq", abroad, 1}, {"globe", home, 62},
 		{"globe", abroad, 69}, // The submitted text is sent without a signature.

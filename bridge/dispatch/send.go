@@ -10,7 +10,7 @@ import (
 	"smppbridge/store"
 )
 
-// firstQuery is the delay between an uncertain call and the first query about it.
+// If the outcome of a call is unknown, the provider is first queried after firstQuery.
 const firstQuery = 5 * time.Second
 
 // send makes a call and passes its outcome to the recorder. A crash during the call leaves an
@@ -18,7 +18,7 @@ const firstQuery = 5 * time.Second
 func (l *leadership) send(ctx context.Context, c *call, a store.BegunAttempt, before time.Time) {
 	defer l.calls.Done()
 	answer := l.sender.Send(ctx, c.request(a.OutID, before))
-	alone := len(c.members) > 1 && !answer.Whole && answer.Kind != store.OutcomeAccepted && !c.restsAtOnce(&answer)
+	alone := len(c.members) > 1 && !answer.Whole && answer.Kind != store.OutcomeAccepted && !c.opensImmediately(&answer)
 	if alone {
 		// The error may concern only one recipient, and the API does not say which. The other
 		// recipients may have received their SMS. So each message is resolved separately, and

@@ -13,7 +13,8 @@ import (
 
 func TestPromotionPostponedAtNightIsLoggedAsRetry(t *testing.T) {
 	doc := strings.Replace(refusalPolicy, "SMS_2, class: single", "SMS_2, class: promotion", 1)
-	// Fake time starts at 08:00 in China. The API's clock may already show 22:00 a few seconds early.
+	// Promotions are forbidden from 22:00 China time, and fake time starts at 08:00. The
+	// "retry" case sends at 21:59:55, when the API's clock may already show 22:00.
 	for want, after := range map[string]time.Duration{"rejected": 4 * time.Hour, "retry": 14*time.Hour - 5*time.Second} {
 		inRefusingRig(t, want, doc, func(t *testing.T, r *refusingRig) {
 			r.fail(provider.Answer{Kind: store.OutcomeRejected, Ending: store.EndRejected, Code: "other", Err: "199", Whole: true}, allCalls)

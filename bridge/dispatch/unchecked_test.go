@@ -5,8 +5,8 @@ import (
 	"time"
 )
 
-// If the state file is an old copy, its messages may have been sent already. Until they are
-// checked, only a new message can be the probe.
+// If the state file was restored from an old copy, its messages may have been sent already.
+// They must not be used to probe a route before they have been checked.
 func TestProbeSkipsUncheckedMessages(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		r.accept("main", "知hello", probeReads+1)
@@ -14,7 +14,7 @@ func TestProbeSkipsUncheckedMessages(t *testing.T) {
 		fresh := r.acceptTo("main", "知hello", 999)
 		c := r.trip("a1")
 		c.tryHalfOpen(c.until)
-		dr := r.newDraft(64)
+		dr := r.newPlan(64)
 		r.planner.prepare(dr)
 		r.planner.unchecked = r.status(fresh).AcceptedAt
 		if err := r.planner.planProbes(dr); err != nil || len(dr.calls) != 1 {

@@ -16,12 +16,14 @@ import (
 	"smppbridge/store"
 )
 
-// decideHeld resolves a message that store.Recover or store.Hold has put on hold. A lost node
-// may have sent the message, and the store may have no record of that call. So decideHeld
-// queries every route for the SMS sent to the phone number after the message was accepted.
+// decideHeld determines whether a message was sent before the cluster was recovered from old
+// data. store.Recover and store.Hold put such messages on hold. A lost node may have sent the
+// message, and the store may have no record of that call. So decideHeld queries every route for
+// all SMS to the phone number since the message was accepted.
 //
-// If the store has lost the OutId of such an SMS, the SMS is matched by template and
-// parameters. One SMS can therefore match two identical messages.
+// An SMS is normally identified by its OutId, the call ID that the bridge passes to the API. If
+// the store has lost that ID, the SMS is matched by template and parameters. One SMS can then
+// match two identical messages.
 //
 // The age of the message is measured from the recovery, because a lost call may have been made
 // just before the recovery.
@@ -52,17 +54,17 @@ func (o *Outcomes) decideHeld(ctx context.Context, it *store.DueItem, a *store.A
 		item.Sent, item.DueAt = true, o.node.Now().Add(NextPoll(o.node.Age(store.FromMillis(a.Begun)))).UnixMilli()
 		f.found = append(f.found, item)
 	case unasked && !found.Known:
-		o.decideUnaskable(it, age, f)
-	default: // includes an SMS whose OutId was lost: it must be polled, because its report cannot be matched
+		o.decideWithoutQuery(it, age, f)
+	default: // if the OutId was lost, pushed delivery reports cannot be matched, so the SMS must be polled
 		o.decideOpen(it, age, reply{err == nil, found.Known}, f)
 	}
 	return nil
 }
 
 // findHeld looks for the message among the SMS sent to its phone number. The result "own" is
-// true if the OutId of the message's recorded attempt was found. After an error, the message
-// may have been sent even if it was not found. ErrCannotAsk means that one of the message's
-// possible routes cannot be queried.
+// true if one of these SMS came from the given attempt. If findHeld returns an error, the
+// search was incomplete, so the message may have been sent. ErrCannotAsk means that one of the
+// message's possible routes cannot be queried.
 func (o *Outcomes) findHeld(ctx context.Context, it *store.DueItem, a *store.Attempt) (found provider.Found, own bool, err error) {
 	pol := o.policy.Load()
 	m := it.Message
@@ -109,7 +111,8 @@ func (o *Outcomes) findHeld(ctx context.Context, it *store.DueItem, a *store.Att
 	return found, own, unasked
 }
 
-// routesToSearch returns the policy's routes and the attempt's route, which may have been removed.
+// routesToSearch returns all routes of the policy. It adds the attempt's route if the policy no
+// longer has that route.
 func routesToSearch(pol *policy.Policy, a *store.Attempt) []string {
 	routes := slices.Sorted(maps.Keys(pol.Routes))
 	if a.Route != "" && !slices.Contains(routes, a.Route) {

@@ -22,9 +22,9 @@ func (o *Outcomes) callTime(a *store.Attempt) time.Time {
 	return o.searchTime(a.Begun)
 }
 
-// searchTime converts a stored time for an API query. If store.Rewind may have changed that
-// time, it returns the zero time, so that all days are searched. If the query missed an SMS,
-// that SMS would be sent twice.
+// searchTime converts a stored time for an API query. After a clock jump, store.Rewind may have
+// changed the stored time. searchTime then returns the zero time, so that all days are
+// searched. Searching the wrong day would miss the SMS, and it would be sent twice.
 func (o *Outcomes) searchTime(at int64) time.Time {
 	if store.Redated(o.node.Store, at) {
 		return time.Time{}
@@ -32,10 +32,11 @@ func (o *Outcomes) searchTime(at int64) time.Time {
 	return store.FromMillis(at)
 }
 
-// waited returns the age of a message without the time of cluster outages. This age decides
-// when to give up after failed queries. After an outage, a grace period is also subtracted. The
-// reason is that the network may return later than the node, and many queries may be due at
-// once.
+// waited returns the age of a message, excluding the time during which the cluster was down.
+// The result is used to decide when to stop retrying failed queries.
+//
+// After an outage, a grace period is also subtracted. The queries need this extra time, because
+// the network may still be down and many queries may be due at once.
 func (o *Outcomes) waited(since int64) time.Duration {
 	up := o.node.Uptime()
 	ran := up.Since(since)

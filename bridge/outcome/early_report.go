@@ -9,8 +9,9 @@ import (
 	"smppbridge/store"
 )
 
-// A delivery report can arrive before the answer to its call is committed. The store keeps such
-// an early report until one of three searches finds its message:
+// A delivery report can arrive before the API's answer to the call is committed. That answer
+// contains the BizId, which is the provider's ID for the call. The store keeps such an early
+// report until one of three searches finds its message:
 //
 //   - The leader scans new reports (adoptNew). This finds reports that were committed after the
 //     answer.
@@ -19,12 +20,12 @@ import (
 //   - The leader scans all early reports whose BizId is known. This is needed because the node
 //     that committed the answer may lag or crash.
 //
-// Only the leader's searches are reliable, because a follower might not have applied both
-// commands yet.
+// Only the leader's searches are reliable. A follower might not have applied both the report
+// and the answer yet.
 const (
-	earlyEvery = time.Second // interval between scans of new reports
-	earlyAll   = 10          // a full scan runs once per this many scans of new reports
-	earlyMost  = 256         // maximum number of reports per read
+	earlyEvery      = time.Second // interval between scans of new reports
+	earlyAll        = 10          // every tenth scan also covers older reports
+	maxEarlyReports = 256         // maximum number of reports per read
 )
 
 // adoptEarly matches early reports with their messages while this node leads.
@@ -33,7 +34,7 @@ func (o *Outcomes) adoptEarly(ctx context.Context) error {
 	var marks [3]uint64     // scan positions at the last three full scans, oldest first
 	return state.Every(ctx, earlyEvery, nil, func() {
 		n++
-		if n%earlyAll == 0 { // read recent reports again: Adopt misses a report if the answer spells its BizId differently
+		if n%earlyAll == 0 { // reread recent reports, because Adopt finds only exact BizId matches
 			seen, marks = marks[0], [3]uint64{marks[1], marks[2], seen}
 		}
 		var err error
@@ -50,7 +51,7 @@ func (o *Outcomes) adoptEarly(ctx context.Context) error {
 // last report that it read.
 func (o *Outcomes) adoptNew(ctx context.Context, seen uint64) (uint64, error) {
 	for ctx.Err() == nil {
-		list, err := o.node.Store.OrphansAfter(seen, earlyMost)
+		list, err := o.node.Store.OrphansAfter(seen, maxEarlyReports)
 		if err != nil || len(list) == 0 {
 			return seen, err
 		}

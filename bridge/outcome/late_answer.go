@@ -8,8 +8,9 @@ import (
 	"smppbridge/store"
 )
 
-// Settle records an answer that arrived after Send had reported the call as uncertain. Messages resolved since then are
-// not changed. It implements provider.Settler.
+// Settle records an answer that arrived after Send had already returned with an unknown
+// outcome. It does not change messages whose outcome has been determined in the meantime. It
+// implements provider.Settler.
 func (o *Outcomes) Settle(ctx context.Context, outID string, a provider.Answer) error {
 	at, err := o.node.Store.AttemptByOutID(outID)
 	if err != nil {
@@ -23,7 +24,7 @@ func (o *Outcomes) Settle(ctx context.Context, outID string, a provider.Answer) 
 		late.DueAt = o.node.Now().Add(max(a.After, FirstRetry)).UnixMilli()
 	default:
 		if a.Kind != store.OutcomeRejected {
-			return nil // the call stays uncertain
+			return nil // the outcome is still unknown
 		}
 	}
 	if _, err := o.node.Commit(ctx, &store.Finish{Outcomes: []store.Outcome{late}, Detailed: o.node.Detailed()}); err != nil {

@@ -10,8 +10,8 @@ import (
 // These are the possible results of polling a message that has no delivery report.
 const (
 	pollEnded   = "ended"
-	pollWaiting = "waiting" // the API has no report either
-	pollUnknown = "unknown" // the API does not know the call
+	pollWaiting = "waiting" // the API has no delivery result yet
+	pollUnknown = "unknown" // the API has no record of the call
 	pollFailed  = "failed"  // the query failed
 )
 
@@ -56,7 +56,7 @@ func (m *outcomeMetrics) polled(result string) { m.polls.WithLabelValues(result)
 // unreported counts a message that still has no report at the given age.
 func (m *outcomeMetrics) unreported(age time.Duration) { m.ages.WithLabelValues(ageLabel(age)).Inc() }
 
-// ageLabel returns the label of the last age in pollAfter that has been reached.
+// ageLabel rounds age down to an entry of pollAfter and returns that entry's label.
 func ageLabel(age time.Duration) string {
 	label := pollAfter[0].label
 	for _, after := range pollAfter {

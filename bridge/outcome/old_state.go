@@ -18,7 +18,7 @@ import (
 	"smppbridge/store"
 )
 
-// These constants limit the old-state check; see stateCheck.
+// These constants limit the check for a restored state file; see stateCheck.
 const (
 	checkWait    = 3 * time.Second // maximum time that messages wait for the check
 	checkSample  = 16              // number of messages to query; at least one per queue
@@ -28,26 +28,28 @@ const (
 	checkRetryIn = 5 * time.Second
 )
 
-// A stateCheck (the old-state check) detects whether this process was started on an old copy of
-// the state, such as a restored volume. The waiting messages of such a copy may have been sent
-// already, so the leader queries a sample of them.
+// A stateCheck detects whether this process was started on an old copy of the state, such as a
+// restored volume. The waiting messages of such a copy may have been sent already, so the
+// leader queries a sample of them.
 //
-// First, the leader skips a range of OutIds (store.Skip). If the API knows an SMS with a
-// skipped OutId, the copy is old. All waiting messages are then put on hold (store.Hold), and
-// resolved in the same way as after a recovery.
+// Each API call carries a sequential ID, the OutId. The leader first skips the next range of
+// these IDs (store.Skip), so this process never uses them. If the API still has an SMS with a
+// skipped ID, an earlier process sent it after the copy was made. All waiting messages are then
+// put on hold (store.Hold) until each has been queried.
 //
-// The check covers only messages accepted before the process started. So a failover to a
-// running node delays no new message.
+// The check covers only messages accepted before the process started. So if a running node
+// becomes the leader, new messages are not delayed.
 type stateCheck struct {
-	started int64                     // process start in Unix ms; later than all stored times, even with a wrong clock
-	skipped atomic.Bool               // this process has committed its Skip
+	started int64                     // start time of the process in Unix ms, raised if needed to be later than all stored times
+	skipped atomic.Bool               // whether this process has committed store.Skip
 	done    atomic.Bool               // the check has ended
-	holding atomic.Bool               // a Hold is being committed
-	until   atomic.Pointer[time.Time] // steady-clock time until which unchecked messages wait; nil = no wait
+	holding atomic.Bool               // whether store.Hold is being committed
+	until   atomic.Pointer[time.Time] // unchecked messages wait until this time on Node.Steady; nil if they need not wait
 }
 
-// UncheckedBefore returns a time in Unix ms. Messages accepted before that time wait for the
-// old-state check, and must not be sent or ended yet. The result is 0 if no message must wait.
+// UncheckedBefore returns a time in Unix ms. Messages accepted before that time must not be
+// sent or given a final state yet. They wait while the leader checks whether the state is an
+// old copy. The result is 0 if no message must wait.
 func (o *Outcomes) UncheckedBefore() int64 {
 	if until := o.check.until.Load(); o.check.holding.Load() || until != nil && o.node.Steady().Before(*until) {
 		return o.check.started
@@ -55,8 +57,8 @@ func (o *Outcomes) UncheckedBefore() int64 {
 	return 0
 }
 
-// PrepareLead begins the old-state check, and Lead completes it. The leader calls PrepareLead
-// before it sends any message.
+// PrepareLead starts to check whether the state is an old copy. Lead completes the check. The
+// leader calls PrepareLead before it sends any message.
 func (o *Outcomes) PrepareLead(ctx context.Context) error {
 	c, skip := &o.check, &store.Skip{}
 	if o.node.Store.LastNumber() == 0 || o.node.Store.ClusterVersion() < store.Since(skip) {
@@ -76,8 +78,8 @@ func (o *Outcomes) PrepareLead(ctx context.Context) error {
 	return nil
 }
 
-// checkState repeats the check until the API answers, at most checkRounds times. Messages wait
-// only for the first round.
+// checkState repeats the check until the API answers, at most checkRounds times. Messages are
+// delayed only during the first try.
 func (o *Outcomes) checkState(ctx context.Context) error {
 	for round := 1; !o.check.done.Load(); round++ {
 		err := o.checkOnce(ctx)
@@ -154,8 +156,8 @@ func (o *Outcomes) askSample(ctx context.Context, pol *policy.Policy, route stri
 	return g.Wait()
 }
 
-// holdOld commits the Hold command. If leadership ends before the commit, the next leader finds
-// the same evidence.
+// holdOld puts all waiting messages on hold. If this node loses leadership before the commit,
+// the next leader's check finds the same SMS.
 func (o *Outcomes) holdOld(ctx context.Context, id store.AttemptID) {
 	o.check.holding.Store(true)
 	defer o.check.holding.Store(false)
@@ -165,8 +167,8 @@ func (o *Outcomes) holdOld(ctx context.Context, id store.AttemptID) {
 }
 
 // sampleWaiting chooses due messages that were accepted before this process started. It takes
-// the same number from each queue. There is one queue per account and lane, and one for the
-// uncertain messages.
+// the same number from each queue. Each account has one queue per priority level. One more
+// queue holds the messages whose outcome is unknown.
 func (o *Outcomes) sampleWaiting() (sample []store.DueItem, err error) {
 	type queue struct {
 		action  store.Action
@@ -179,7 +181,7 @@ func (o *Outcomes) sampleWaiting() (sample []store.DueItem, err error) {
 		}
 	}
 	queues = spread(queues, checkQueues)
-	until := o.node.Clock().Add(time.Minute).UnixMilli() // includes the attempts that Lead has made uncertain
+	until := o.node.Clock().Add(time.Minute).UnixMilli() // the extra minute includes calls that were interrupted by the leader change
 	for _, q := range queues {
 		items, _, err := o.node.Store.DueOf(q.action, q.account, store.DueCursor{}, until, checkDepth/len(queues))
 		if err != nil {

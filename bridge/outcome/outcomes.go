@@ -71,9 +71,13 @@ func NewOutcomes(o Options) *Outcomes {
 	}
 }
 
-// Lead runs the leader's tasks until ctx ends. It resolves uncertain calls, polls for missing
-// reports, matches early reports, and expires and purges messages. It also records route
-// identities and finishes the check that PrepareLead began.
+// Lead runs the leader's tasks until ctx ends:
+//
+//   - It queries calls whose outcome is unknown.
+//   - It polls for missing delivery reports, and matches reports that arrived early.
+//   - It expires and purges messages.
+//   - It records which provider account each route uses.
+//   - It finishes the check that PrepareLead began.
 func (o *Outcomes) Lead(ctx context.Context) error {
 	g, ctx := errgroup.WithContext(ctx)
 	for _, work := range []func(context.Context) error{

@@ -17,14 +17,14 @@ import (
 
 // These constants control the polling of sent messages that have no delivery report.
 const (
-	pollEvery   = time.Second
-	pollPage    = 256 // messages per page; each round reads two pages (see pollOnce)
-	pollLeast   = time.Minute
-	pollMost    = time.Hour
-	pollShare   = 8              // the backoff after a failed query is the attempt's age divided by this number
-	groupMost   = 100            // maximum number of messages per query
-	queryWindow = time.Second    // a route's query budget accumulates for at most this time
-	queryDay    = 24 * time.Hour // the API lists the SMS to a phone number per calendar day (UTC+8)
+	pollEvery      = time.Second
+	pollPage       = 256 // messages per page; each round reads two pages (see pollOnce)
+	minPollBackoff = time.Minute
+	maxPollBackoff = time.Hour
+	pollAgeDivisor = 8              // the backoff after a failed query is the attempt's age divided by this number
+	maxGroupSize   = 100            // maximum number of messages per query
+	queryWindow    = time.Second    // a route can save up unused queries for at most this time
+	queryDay       = 24 * time.Hour // one query covers the SMS to one phone number on one calendar day (UTC+8)
 )
 
 // pollAfter lists the ages at which an attempt without a report is polled. Most reports arrive
@@ -35,7 +35,7 @@ var pollAfter = [...]struct {
 	label string // metric label
 }{
 	{2 * time.Minute, "2m"}, {10 * time.Minute, "10m"}, {time.Hour, "1h"}, {6 * time.Hour, "6h"}, {24 * time.Hour, "24h"},
-	{48 * time.Hour, "48h"}, {reportWithin, "72h"}, // at the last age, the message ends as unknown
+	{48 * time.Hour, "48h"}, {reportWithin, "72h"}, // at this age, the message gets the final state "unknown"
 }
 
 // NextPoll returns how long to wait until the next query about an attempt of this age.
@@ -50,11 +50,11 @@ func NextPoll(age time.Duration) time.Duration {
 
 // retryPoll returns how long to wait after a query that failed.
 func retryPoll(age time.Duration) time.Duration {
-	return min(max(age/pollShare, pollLeast), pollMost)
+	return min(max(age/pollAgeDivisor, minPollBackoff), maxPollBackoff)
 }
 
-// A poller queries messages that have no delivery report. It ends them as unknown after
-// reportWithin.
+// A poller queries the API about messages that have no delivery report. After reportWithin, it
+// gives them the final state "unknown".
 type poller struct {
 	outcomes *Outcomes
 	cursor   store.DueCursor // start of the next round's second page
@@ -92,9 +92,9 @@ type pollRound struct {
 	groups map[queryKey][]unreported
 }
 
-// pollOnce polls two pages of due messages. The first page holds the oldest messages. The
-// second page advances in each round, so that a route with an empty query budget does not block
-// other messages.
+// pollOnce polls two pages of due messages. The first page holds the oldest messages. These may
+// all belong to a route that has reached its query limit. So the second page moves through the
+// remaining messages, one page per round.
 func (p *poller) pollOnce(ctx context.Context) error {
 	pol, ok := p.outcomes.policy.LoadLatest()
 	if !ok {
@@ -148,21 +148,21 @@ func (p *poller) addToGroup(r *pollRound, it *store.DueItem) error {
 	if len(r.groups[key]) == 0 {
 		r.order = append(r.order, key)
 	}
-	if len(r.groups[key]) < groupMost {
+	if len(r.groups[key]) < maxGroupSize {
 		r.groups[key] = append(r.groups[key], u)
 	}
 	return nil
 }
 
-// endUnknown ends a message as unknown.
+// endUnknown gives a message the final state "unknown".
 func (p *poller) endUnknown(r *pollRound, u *unreported) {
 	p.outcomes.metrics.unreported(reportWithin)
 	r.ending = append(r.ending, store.CloseItem{
 		Number: u.Number, Revision: u.Status.Revision, Ending: store.EndUnknown, Err: errCodeUncertain})
 }
 
-// askGroups makes one query per group, within the query budget of each route. It skips routes
-// that do not answer. Skipped groups stay due.
+// askGroups makes one query per group, within the query rate limit of each route. It skips
+// routes that do not answer. Skipped groups are tried again in a later round.
 func (p *poller) askGroups(ctx context.Context, r *pollRound) error {
 	g, gctx := errgroup.WithContext(ctx)
 	g.SetLimit(findParallel)
@@ -195,8 +195,8 @@ func (p *poller) askGroup(ctx context.Context, r *pollRound, key queryKey) error
 	return nil
 }
 
-// find queries the calls of a group and returns the results by OutId. A missing entry means
-// that the API does not know the call.
+// find queries the calls of a group and returns the results by OutId. If the API has no record
+// of a call, the map has no entry for it.
 func (p *poller) find(ctx context.Context, pol *policy.Policy, key queryKey, group []unreported) (map[string]provider.Found, error) {
 	first, last := group[0].attempt.Begun, group[0].attempt.Begun
 	if len(group) == 1 {
@@ -222,12 +222,12 @@ func (p *poller) find(ctx context.Context, pol *policy.Policy, key queryKey, gro
 }
 
 // decide records the next step for a message after a query. The message is never sent again,
-// because the API has accepted it. r.mu is held.
+// because the API has accepted it. The caller must hold r.mu.
 func (p *poller) decide(r *pollRound, u *unreported, found provider.Found, err error) {
 	item := store.FoundItem{Number: u.Number, Revision: u.Status.Revision}
 	wait := NextPoll(u.age)
 	switch {
-	case errors.Is(err, provider.ErrCannotAsk): // only a delivery report can bring the result
+	case errors.Is(err, provider.ErrCannotAsk): // the route cannot be queried, so wait for a delivery report
 		wait = reportWithin - u.waited
 	case err != nil:
 		p.outcomes.metrics.polled(pollFailed)

@@ -8,7 +8,8 @@ import (
 	"smppbridge/bridge/provider"
 )
 
-// Queries about uncertain attempts reduce the polling budget for at most one second.
+// The method spend can make a route's query budget negative. The budget must return to zero
+// within one second.
 func TestQueries(t *testing.T) {
 	now := time.Unix(0, 0)
 	q := newQueries(func() time.Time { return now })
@@ -42,7 +43,7 @@ func TestQueries(t *testing.T) {
 	}
 }
 
-// After silentAfter unanswered queries in a row, a route is skipped for silentRest. Each
+// After maxUnanswered unanswered queries in a row, a route is skipped for skipPeriod. Each
 // further unanswered query restarts that period.
 func TestSilentRoute(t *testing.T) {
 	now := time.Unix(0, 0)
@@ -50,7 +51,7 @@ func TestSilentRoute(t *testing.T) {
 	asks := func(err error, n int) {
 		for range n {
 			q.spend("r", 10)
-			q.noteResult("r", err, silentQuery)
+			q.noteResult("r", err, slowQuery)
 		}
 	}
 	silence := errors.New("timeout")
@@ -61,19 +62,19 @@ func TestSilentRoute(t *testing.T) {
 		}
 	}
 	responsive(true)
-	asks(silence, silentAfter-1)
+	asks(silence, maxUnanswered-1)
 	responsive(true)
 	asks(nil, 1)
-	asks(silence, silentAfter-1)
+	asks(silence, maxUnanswered-1)
 	responsive(true)
 	asks(provider.ErrCannotAsk, 1)
-	asks(silence, silentAfter-1)
-	q.noteResult("r", errors.New("refused at once"), silentQuery-1)
-	asks(silence, silentAfter-1)
+	asks(silence, maxUnanswered-1)
+	q.noteResult("r", errors.New("refused at once"), slowQuery-1)
+	asks(silence, maxUnanswered-1)
 	responsive(true)
 	asks(silence, 1)
 	responsive(false)
-	now = now.Add(silentRest - time.Millisecond)
+	now = now.Add(skipPeriod - time.Millisecond)
 	responsive(false)
 	now = now.Add(time.Millisecond)
 	responsive(true)

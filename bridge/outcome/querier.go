@@ -8,7 +8,7 @@ import (
 	"smppbridge/store"
 )
 
-// newQuery describes the call of a message for a provider.Querier.
+// newQuery builds the provider.Query for the call that sent message m.
 func newQuery(pol *policy.Policy, a *store.Attempt, m *store.Message, begun time.Time) provider.Query {
 	q := provider.Query{Route: a.Route, BizID: a.BizID, OutID: a.OutID, International: m.Phone, Begun: begun}
 	if account := pol.Accounts[m.Account]; account != nil {

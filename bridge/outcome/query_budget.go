@@ -10,24 +10,23 @@ import (
 )
 
 const (
-	// After silentAfter consecutive unanswered queries, a route is skipped for the period
-	// silentRest. Its slow queries would otherwise delay the uncertain messages of all routes.
-	// The period is shorter than queryRetry, so it ends before the route's messages are due
-	// again.
-	silentAfter = findParallel
-	silentRest  = queryRetry / 2
+	// After maxUnanswered consecutive unanswered queries, a route is skipped for skipPeriod.
+	// Otherwise its slow queries would delay the queries on other routes. skipPeriod is shorter
+	// than queryRetry, so the route is available again when the failed queries are retried.
+	maxUnanswered = findParallel
+	skipPeriod    = queryRetry / 2
 
-	// A failed query counts as unanswered if it took at least silentQuery. A faster failure
+	// A failed query counts as unanswered if it took at least slowQuery. A faster failure
 	// does not delay other queries.
-	silentQuery = time.Second
+	slowQuery = time.Second
 )
 
-// errSilent means that a query was skipped because the route has not answered recently.
-var errSilent = errors.New("the route does not answer queries")
+// errUnresponsive means that a query was skipped because the route has not answered recently.
+var errUnresponsive = errors.New("the route does not answer queries")
 
-// A queryBudget limits the queries per second of each route. Queries about uncertain attempts
-// are always allowed, but count against the budget. Polls for missing reports get the
-// remainder. The budget also tracks unresponsive routes.
+// A queryBudget limits the queries per second of each route. Queries about calls with an
+// unknown outcome are always allowed, but count against the limit. Polls for missing delivery
+// reports can use only the remaining capacity. A queryBudget also tracks unresponsive routes.
 type queryBudget struct {
 	steady func() time.Time
 
@@ -39,8 +38,8 @@ type queryBucket struct {
 	left float64
 	at   time.Time // time of the last refill
 
-	unanswered  int       // number of unanswered queries in a row
-	silentUntil time.Time // steady-clock time until which the route is skipped
+	unanswered int       // number of unanswered queries in a row
+	skipUntil  time.Time // the route is skipped until this time
 }
 
 func newQueries(steady func() time.Time) *queryBudget {
@@ -67,12 +66,13 @@ func (q *queryBudget) spend(route string, qps int) {
 	b.left = max(b.left-1, -float64(qps)) // a negative budget returns to 0 within a second
 }
 
-// responsive reports whether a route may be queried. It returns false during silentRest.
+// responsive reports whether a route may be queried. It returns false while the route is
+// skipped because of unanswered queries.
 func (q *queryBudget) responsive(route string) bool {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	b := q.buckets[route]
-	return b == nil || !q.steady().Before(b.silentUntil)
+	return b == nil || !q.steady().Before(b.skipUntil)
 }
 
 // noteResult records the result and duration of a query. The caller must have called q.take or
@@ -81,17 +81,17 @@ func (q *queryBudget) noteResult(route string, err error, took time.Duration) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	b := q.buckets[route]
-	if err == nil || errors.Is(err, provider.ErrCannotAsk) || took < silentQuery {
-		b.unanswered, b.silentUntil = 0, time.Time{}
+	if err == nil || errors.Is(err, provider.ErrCannotAsk) || took < slowQuery {
+		b.unanswered, b.skipUntil = 0, time.Time{}
 		return
 	}
-	if b.unanswered++; b.unanswered >= silentAfter {
-		b.silentUntil = q.steady().Add(silentRest)
+	if b.unanswered++; b.unanswered >= maxUnanswered {
+		b.skipUntil = q.steady().Add(skipPeriod)
 	}
 }
 
 // fill refills and returns a route's token bucket. The bucket holds at most the tokens of one
-// queryWindow. q.mu is held.
+// queryWindow. The caller must hold q.mu.
 func (q *queryBudget) fill(route string, qps int) *queryBucket {
 	now := q.steady()
 	b := q.buckets[route]
@@ -110,8 +110,8 @@ func queryQPS(p *policy.Policy, route string) int {
 	if r := p.Routes[route]; r != nil && r.QueryQPS > 0 {
 		return r.QueryQPS
 	}
-	return queryUsual
+	return defaultQueryQPS
 }
 
-// queryUsual is the default of a route's query_qps.
-const queryUsual = 20
+// defaultQueryQPS is the default of a route's query_qps.
+const defaultQueryQPS = 20

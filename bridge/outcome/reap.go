@@ -13,21 +13,22 @@ import (
 // These constants set the reaper's intervals and batch sizes.
 const (
 	reapEvery  = time.Second
-	reapMost   = 500
+	maxReaped  = 500
 	purgeEvery = 10 * time.Second
-	purgeMost  = 1000 // maximum number of messages per command; a larger command would delay submits
+	maxPurged  = 1000 // maximum number of messages per command; a larger command would delay submits
 	purgeRound = 100  // maximum number of commands per purge
 )
 
-// A reaper ends messages that have waited for too long, and purges old ones.
+// A reaper handles timeouts and deletes old messages.
 type reaper struct {
 	node      *state.Node
 	retention time.Duration                   // see Options
 	expire    func(ctx context.Context) error // see Options
 }
 
-// reap handles timeouts while this node leads. Calls without a recorded outcome become
-// uncertain, incomplete long messages expire, and old final messages are purged.
+// reap runs while this node is the leader. It marks calls as uncertain if no outcome was
+// recorded in time. It expires long messages with missing parts. It also deletes finished
+// messages after their retention period.
 func (rp *reaper) reap(ctx context.Context) error {
 	rp.node.Uptime() // starts the uptime measurement of this leader
 	purged := rp.node.Steady()
@@ -68,11 +69,11 @@ func (rp *reaper) reapOnce(ctx context.Context) error {
 	return rp.closeDue(ctx, store.ActionParts, store.EndExpired, policy.ErrCodeExpired)
 }
 
-// markLostCalls marks overdue attempts without an outcome as uncertain, so that they are
-// resolved.
+// markLostCalls finds calls whose outcome was not recorded in time. It marks them as uncertain,
+// so that the leader queries the API about them.
 func (rp *reaper) markLostCalls(ctx context.Context) error {
 	now := rp.node.Clock()
-	items, err := rp.node.Store.Due(store.ActionCall, now.UnixMilli(), reapMost)
+	items, err := rp.node.Store.Due(store.ActionCall, now.UnixMilli(), maxReaped)
 	if err != nil || len(items) == 0 {
 		return err
 	}
@@ -87,9 +88,9 @@ func (rp *reaper) markLostCalls(ctx context.Context) error {
 	return nil
 }
 
-// closeDue ends the messages for which the given action is due.
+// closeDue sets the given final state on all messages for which the action is due.
 func (rp *reaper) closeDue(ctx context.Context, a store.Action, end store.Ending, errCode string) error {
-	items, err := rp.node.Store.Due(a, rp.node.Clock().UnixMilli(), reapMost)
+	items, err := rp.node.Store.Due(a, rp.node.Clock().UnixMilli(), maxReaped)
 	if err != nil || len(items) == 0 {
 		return err
 	}
@@ -107,7 +108,7 @@ func (rp *reaper) closeDue(ctx context.Context, a store.Action, end store.Ending
 // purge deletes messages that have been final for longer than the retention.
 func (rp *reaper) purge(ctx context.Context) (more bool, err error) {
 	before := rp.node.Now().Add(-rp.retention).UnixMilli()
-	res, err := rp.node.Cluster.Propose(ctx, &store.Purge{Before: before, Limit: purgeMost})
+	res, err := rp.node.Cluster.Propose(ctx, &store.Purge{Before: before, Limit: maxPurged})
 	if err != nil {
 		return false, err
 	}

@@ -12,14 +12,14 @@ import (
 )
 
 const (
-	maxPaddedID     = 64               // characters
+	maxPaddedID     = 64               // maximum length of an id with leading zeros, in characters
 	receiptLookBack = 64               // number of recent calls to a phone that are searched
-	answerExpected  = 10 * time.Second // within this time after a call, its receipt can arrive before its answer
+	answerExpected  = 10 * time.Second // how long after a call the submit_sm_resp is still expected
 	matchEvery      = 20 * time.Millisecond
 )
 
-// numericID matches a result of foldID that is a decimal number, a long hexadecimal number or a
-// UUID. In such an id, letter case and leading zeros have no meaning.
+// numericID matches ids that are a decimal number, a long hexadecimal number or a UUID. Its
+// input is the result of foldID. In these ids, letter case and leading zeros have no meaning.
 var numericID = regexp.MustCompile(`/(\d+|[\da-f-]{6,})$`)
 
 // Matches implements provider.ReportMatcher.
@@ -38,15 +38,17 @@ func (o *Outcomes) Matches(ctx context.Context, r provider.IncomingReport) bool 
 }
 
 // attemptByPhone finds the call that belongs to a message centre's receipt. It searches the
-// recent calls to the receipt's phone number.
+// recent calls to the receipt's phone number, and tries three comparisons in this order:
 //
-// An exact id match has priority, even if its message has ended. So a repeated receipt cannot
-// end another message. Without an exact match, the id is compared regardless of letter case and
-// leading zeros. The receipt's second id (OtherBizID) is tried last. These inexact matches must
-// be unique.
+//   - The ids are equal. This match wins even if its message already has a final state, so a
+//     repeated receipt is never applied to another message.
+//   - The ids are equal except for letter case and leading zeros.
+//   - The receipt's second id (OtherBizID) matches in the same way.
 //
-// The result "wait" is true if a call still waits for its answer, which may contain the exact
-// id.
+// The last two comparisons must match exactly one call.
+//
+// The result "wait" is true if a recent call has no response yet. That response may contain the
+// exact id, so the caller should try again.
 func (af *attemptFinder) attemptByPhone(d *store.DeliveryReport) (found store.Attempt, wait bool) {
 	id, other := foldID(d.BizID), foldID(d.OutID)
 	if id == "" || d.Phone == "" {
@@ -104,8 +106,8 @@ func (af *attemptFinder) openAttempts(d *store.DeliveryReport, bizIDs ...string)
 // attemptWithoutPhone finds the unfinished call for a receipt that has no phone number. Letter
 // case is ignored only in numeric ids, because other ids may be case-sensitive.
 //
-// The receipt's second id is ignored if both ids are numbers, because they could be one number
-// in decimal and hexadecimal form. A repeated receipt could then end another message.
+// A receipt can have two ids. If both are numbers, the second id is ignored. It may be the
+// first id in another base, and could then equal the id of an unrelated message by chance.
 func (af *attemptFinder) attemptWithoutPhone(d *store.DeliveryReport) store.Attempt {
 	ids := []string{d.BizID}
 	if d.OutID != "" && !(isNumber(d.BizID) && isNumber(d.OutID)) {

@@ -10,10 +10,11 @@ import (
 	"smppbridge/store"
 )
 
-// A sent message appears in the API's query results after an undocumented delay. A reference
-// call measures this delay for a refused batch. It is a call that the same route accepted
-// shortly before the batch, or after it. When the API lists the reference call, the query
-// results are recent enough to cover the batch.
+// After the API has refused a batch, the bridge queries which of its messages were sent. But a
+// sent message appears in the query results only after an undocumented delay. A reference call
+// shows when that delay has passed. It is a call that the same route accepted shortly before
+// the batch, or after it. When the reference call appears in the results, the sent messages of
+// the batch should appear too.
 const (
 	referenceFresh = 2 * time.Second    // minimum interval between two reference calls on a route
 	referenceLead  = 2 * referenceFresh // maximum time by which a reference call can precede its batch
@@ -28,7 +29,7 @@ type referenceCalls struct {
 
 type referenceCall struct {
 	attempt store.AttemptID // 0 = none yet
-	at      time.Time       // steady-clock time when a call was last accepted or requested
+	at      time.Time       // when a call was last accepted or requested, according to Node.Steady
 }
 
 // NoteAccepted notes that a route has accepted a call.
@@ -68,9 +69,10 @@ func (r *referenceCalls) last(route string) store.AttemptID {
 	return r.routes[route].attempt
 }
 
-// listedReference returns the start time of a reference call for b, if the API lists such a
-// call. It remembers the first candidate and queries it each time. The latest call alone would
-// not be enough: on a busy route, that call is always too recent to be listed.
+// listedReference returns the start time of a reference call for b, if the API's query results
+// include such a call. It queries the route's latest call, and also the first candidate that it
+// saw for b. The older candidate is needed on a busy route, where the latest call is always too
+// new to appear in the results.
 func (o *Outcomes) listedReference(ctx context.Context, pol *policy.Policy, b *refusedBatch) (begun time.Time, ok bool) {
 	candidates := []store.AttemptID{b.reference}
 	if last := o.references.last(b.attempt.Route); last != b.reference {

@@ -17,24 +17,26 @@ import (
 // that member, and it may have sent the others. If a member is missing from the query results,
 // either it was not sent or the results are delayed. Two patterns show that it was not sent:
 //
-//   - All members except one were sent. So the API refused the missing member.
-//   - No member is listed or has a report, but a reference call is listed. So the API refused
-//     the whole batch. An account without credit cannot make a reference call. In that case,
-//     the evidence is a single message that got the same refusal.
+//   - All other members were sent. So the missing member caused the refusal.
+//   - No member appears in the results or has a delivery report, but another call from about
+//     the same time does appear (see reference_call.go). So the API refused the whole batch. If
+//     the account has no credit, no other call succeeds. It is then enough that a single
+//     message was refused with the same error.
 //
-// The pattern is checked again after a safety margin. If it is unchanged, each missing member
-// is sent again in its own call. A refused member then gets its own error. If no pattern
-// matches, the members wait for resend_after, like other uncertain messages.
+// The pattern is checked again after a short wait, the safety margin. If the pattern is
+// unchanged, each missing member is sent again in its own call. The member that caused the
+// refusal then gets its own error. If no pattern matches, the members are retried only after
+// the resend_after time of their class.
 const (
 	// FirstBatchQuery is the delay between the refusal of a batch and the first query about it.
 	FirstBatchQuery = 2 * time.Second
 
-	batchMargin   = 4 * time.Second // minimum margin; for a slow API the margin is half of the listing delay
+	batchMargin   = 4 * time.Second // minimum safety margin; it grows if the API's query results are slow to update
 	batchParallel = 32              // maximum number of concurrent queries per batch
-	batchesMost   = 4096            // maximum number of tracked batches; others wait for resend_after
+	maxBatches    = 4096            // maximum number of tracked batches; further batches are retried after resend_after
 )
 
-// A batchPattern explains why members of a refused batch are missing in the API's lists.
+// A batchPattern explains why members of a refused batch are missing from the query results.
 type batchPattern uint8
 
 const (
@@ -43,15 +45,15 @@ const (
 	patternAllRefused
 )
 
-// A refusedBatch is the leader's in-memory state of a refused batch. A new leader starts
-// without it, which only delays the result.
+// A refusedBatch is the leader's in-memory state of a refused batch. After a leader change, the
+// check of the batch starts again.
 type refusedBatch struct {
 	attempt   store.Attempt
 	answered  time.Time       // latest possible time of the API's answer, on the store's clock
-	forgetAt  time.Time       // steady-clock time
+	forgetAt  time.Time       // when the batch stops being tracked, according to Node.Steady
 	reference store.AttemptID // 0 = none yet
 	pattern   batchPattern
-	confirmAt time.Time // steady-clock time when the safety margin ends
+	confirmAt time.Time // end of the safety margin, according to Node.Steady
 	released  bool      // whether the missing members were scheduled for a retry
 }
 
@@ -72,11 +74,12 @@ func (o *Outcomes) refusedBatchOf(it *store.DueItem, pol *policy.Policy, all ref
 	if !it.Status.Alone || it.Status.Held || !class.ResendsRefusedBatch() {
 		return nil
 	}
-	if b := all[it.Status.Attempt]; b != nil || len(all) >= batchesMost {
+	if b := all[it.Status.Attempt]; b != nil || len(all) >= maxBatches {
 		return b
 	}
-	// A message with the flag Status.Alone is never added to a batch. So if its last call was a
-	// batch, the flag was set later, when that batch was refused.
+	// The message has the flag Status.Alone, which excludes it from batches. If its last call
+	// was a batch anyway, the flag was set after that call. This happens only if the batch was
+	// refused.
 	a, err := o.node.Store.Attempt(it.Status.Attempt)
 	if err != nil || len(a.Members) == 1 { // resolveOne reports the error
 		return nil
@@ -117,7 +120,7 @@ func (o *Outcomes) resolveBatch(ctx context.Context, b *refusedBatch, f *finding
 
 // beginMargin records a new pattern and the end of its safety margin.
 func (o *Outcomes) beginMargin(ctx context.Context, pol *policy.Policy, b *refusedBatch, p batchPattern) {
-	listed, ok := store.FromMillis(b.attempt.Begun), true // start time of a call that the API lists
+	listed, ok := store.FromMillis(b.attempt.Begun), true // start time of a call that appears in the query results
 	if p == patternAllRefused {
 		listed, ok = o.listedReference(ctx, pol, b)
 	}
@@ -172,7 +175,7 @@ func (o *Outcomes) askMembers(ctx context.Context, pol *policy.Policy, a *store.
 
 // A memberCount counts the members of a refused batch. Members whose query failed are not counted.
 type memberCount struct {
-	known   int // members that are listed, have a report, or have ended
+	known   int // members that appear in the query results, have a delivery report or have a final state
 	sent    int // known members that definitely did not cause the refusal
 	missing int // members that a successful query did not find
 }

@@ -18,13 +18,13 @@ func (o *Outcomes) Report(ctx context.Context, reports []provider.IncomingReport
 	known := make(map[string]store.Attempt, 8) // cache by OutId; up to 100 reports of one call arrive together
 	for i := range reports {
 		r := &reports[i]
-		if r.Ending == 0 { // not final: a later report will say how the message ended
+		if r.Ending == 0 { // this is an interim report; a later report has the final state
 			o.metrics.reports.WithLabelValues("interim").Inc()
 			continue
 		}
 		d := store.DeliveryReport{
-			// Receipts from a message centre have no OutId, so this field stores their second
-			// id.
+			// Receipts from an SMPP message centre have no OutId, so the field is reused for
+			// OtherBizID.
 			OutID: cmp.Or(r.OutID, r.OtherBizID), BizID: r.BizID, Phone: r.Phone,
 			Ending: r.Ending, Err: r.Err, Code: r.Code, DoneAt: r.DoneAt.UnixMilli(),
 		}
@@ -65,9 +65,10 @@ func (af *attemptFinder) findAgain(ctx context.Context, cmd *store.Report) {
 	}
 }
 
-// CommitReports commits delivery reports. The store keeps a report that matches no call. If the
-// call's answer was committed meanwhile, this node proposes the report again. If this node
-// lags, the leader proposes the report instead (early_report.go).
+// CommitReports commits delivery reports. If a report matches no call, the store keeps it for
+// later. The missing call ID may have been committed in the meantime, so CommitReports tries
+// once more to match such reports. The leader handles any reports that remain (see
+// early_report.go).
 func (o *Outcomes) CommitReports(ctx context.Context, cmd *store.Report) error {
 	res, err := o.node.Commit(ctx, cmd)
 	if err != nil {
@@ -98,8 +99,9 @@ func (o *Outcomes) CommitReports(ctx context.Context, cmd *store.Report) error {
 	return o.Adopt(ctx, again)
 }
 
-// find looks up the message of a report by OutId, then by BizId. It returns zeros if there is
-// no match yet. Apply verifies the result.
+// find looks up the message of a report. It tries the bridge's call ID (OutId) first, then the
+// provider's (BizId). It returns zeros if there is no match yet. The store verifies the match
+// when it applies the report.
 func (af *attemptFinder) find(d *store.DeliveryReport) (store.AttemptID, store.Number) {
 	a, _ := af.attemptOf(d.OutID, d.BizID)
 	if id, n := memberOf(&a, d.Phone); n != 0 {
@@ -135,7 +137,8 @@ func memberOf(a *store.Attempt, phone string) (store.AttemptID, store.Number) {
 	return 0, 0
 }
 
-// Adopt matches and commits the stored early reports that have the given BizIds.
+// Adopt handles reports that arrived before the API's answer to their call. It looks up the
+// stored reports with the given BizIds, matches them with their messages, and commits them.
 func (o *Outcomes) Adopt(ctx context.Context, bizIDs []string) error {
 	cmd := &store.Report{}
 	for _, bizID := range bizIDs {

@@ -16,21 +16,22 @@ import (
 	"smppbridge/store"
 )
 
-// These constants control the queries about uncertain attempts.
+// An attempt is one API call. It is uncertain if the bridge does not know whether the provider
+// executed it. These constants control the queries about uncertain attempts.
 const (
-	findMost     = 64               // maximum number of due messages read per round
-	findParallel = 8                // maximum number of concurrent queries
-	giveUp       = 72 * time.Hour   // age at which a message ends as unknown
-	queryRetry   = 30 * time.Second // backoff after a failed query
-	knownShare   = 4                // if the API knows a call, the next query waits at least age/knownShare
+	maxResolved     = 64               // maximum number of due messages read per round
+	findParallel    = 8                // maximum number of concurrent queries
+	giveUp          = 72 * time.Hour   // age at which a message gets the final state "unknown"
+	queryRetry      = 30 * time.Second // backoff after a failed query
+	foundAgeDivisor = 4                // after a call was found, the minimum query interval is its age divided by this number
 )
 
 // queryAfter lists the ages at which an uncertain attempt is queried. Further queries follow
 // every two minutes.
 var queryAfter = [...]time.Duration{5 * time.Second, 15 * time.Second, 45 * time.Second, 2 * time.Minute}
 
-// resolve queries the API about uncertain attempts while this node leads. A message is sent again only after the API has
-// answered that it does not know the attempt's OutId.
+// resolve queries the API about uncertain attempts while this node is the leader. A message is
+// sent again only after the API has confirmed that it has no record of the call.
 func (o *Outcomes) resolve(ctx context.Context) error {
 	changed, stop := o.node.Store.Watch(store.WatchResolve)
 	defer stop()
@@ -57,7 +58,7 @@ func (o *Outcomes) resolve(ctx context.Context) error {
 
 // findings are the results of queries. They are committed together.
 type findings struct {
-	policy *policy.Policy // at least as recent as all the messages
+	policy *policy.Policy // loaded after the messages, so it is not older than any of them
 
 	mu      sync.Mutex
 	found   []store.FoundItem
@@ -66,7 +67,7 @@ type findings struct {
 }
 
 func (o *Outcomes) resolveOnce(ctx context.Context, batches refusedBatches) (more bool, err error) {
-	items, err := o.node.Store.Due(store.ActionResolve, o.node.Clock().UnixMilli(), findMost)
+	items, err := o.node.Store.Due(store.ActionResolve, o.node.Clock().UnixMilli(), maxResolved)
 	if err != nil || len(items) == 0 {
 		return false, err
 	}
@@ -94,7 +95,7 @@ func (o *Outcomes) resolveOnce(ctx context.Context, batches refusedBatches) (mor
 		return false, err
 	}
 	o.metrics.unresolved.Add(float64(len(f.ending)))
-	return len(items) == findMost, nil
+	return len(items) == maxResolved, nil
 }
 
 // resolveOne queries one message and decides its next step.
@@ -123,17 +124,17 @@ type query struct {
 	err   error
 }
 
-// decide records the next step for a message after its query. f.mu is held.
+// decide records the next step for a message after its query. The caller must hold f.mu.
 func (o *Outcomes) decide(ctx context.Context, q *query, a *store.Attempt, f *findings) {
 	age := o.node.Age(store.FromMillis(a.Begun))
 	if errors.Is(q.err, provider.ErrCannotAsk) {
-		o.decideUnaskable(q.DueItem, age, f)
+		o.decideWithoutQuery(q.DueItem, age, f)
 		return
 	}
 	if q.err != nil {
 		age = o.waited(a.Begun)
 	}
-	if q.err != nil && !errors.Is(q.err, errSilent) {
+	if q.err != nil && !errors.Is(q.err, errUnresponsive) {
 		o.node.Log.InfoContext(ctx, "cannot query an uncertain attempt", "message_id", q.Number.String(), "err", q.err)
 	}
 	switch {
@@ -154,7 +155,7 @@ func (o *Outcomes) ask(ctx context.Context, pol *policy.Policy, a *store.Attempt
 		return provider.Found{}, err
 	}
 	if !o.queries.responsive(a.Route) {
-		return provider.Found{}, errSilent
+		return provider.Found{}, errUnresponsive
 	}
 	o.queries.spend(a.Route, queryQPS(pol, a.Route))
 	began := o.node.Steady()
@@ -172,50 +173,51 @@ func (o *Outcomes) ask(ctx context.Context, pol *policy.Policy, a *store.Attempt
 	return found, err
 }
 
-// A reply says whether the API has answered a query, and whether it knows the call.
+// A reply says whether the API has answered a query, and whether it has a record of the call.
 type reply struct{ answered, known bool }
 
-// decideOpen handles a query that gave no final status. The query failed, the API does not know
-// the call, or delivery is still pending. f.mu is held.
+// decideOpen handles a query that gave no final status. Either the query failed, the API has no
+// record of the call, or delivery is still pending. The caller must hold f.mu.
 //
-// A call that the API knows is not repeated. It is polled until it ends, because its delivery
-// report might not be matched. The call's BizId was lost, and some reports have no OutId.
+// If the API has a record of the call, the call is not repeated. It is polled until it has a
+// final status. Waiting for a delivery report is not enough. Some reports identify the call
+// only by its BizId, and the answer with that ID was lost.
 func (o *Outcomes) decideOpen(it *store.DueItem, age time.Duration, api reply, f *findings) {
 	if api.known && age < giveUp {
 		item := store.FoundItem{Number: it.Number, Revision: it.Status.Revision}
-		item.DueAt = o.node.Now().Add(max(nextQuery(age, 0, true), age/knownShare)).UnixMilli()
+		item.DueAt = o.node.Now().Add(max(nextQuery(age, 0, true), age/foundAgeDivisor)).UnixMilli()
 		f.found = append(f.found, item)
 		return
 	}
 	o.decideUnknown(it, age, api.answered && !api.known, f)
 }
 
-// decideUnknown handles a call that was not found. If the parameter "asked" is true, the API
-// does not know the call. Otherwise the query failed. f.mu is held.
+// decideUnknown handles a call that was not found. The parameter "asked" is true if the query
+// succeeded, so the API has no record of the call. The caller must hold f.mu.
 func (o *Outcomes) decideUnknown(it *store.DueItem, age time.Duration, asked bool, f *findings) {
 	class := f.policy.ClassOf(it.Message)
 	item := store.FoundItem{Number: it.Number, Revision: it.Status.Revision}
-	patience := class.ResendAfter.Std()
+	maxAge := class.ResendAfter.Std()
 	if class.OnUncertain != "resend" {
-		patience = unknownAfter(f.policy, it)
+		maxAge = unknownAfter(f.policy, it)
 	}
 	switch {
-	case asked && age >= patience && class.OnUncertain == "resend":
+	case asked && age >= maxAge && class.OnUncertain == "resend":
 		item.Retry, item.DueAt = true, o.node.Now().UnixMilli()
 		f.found = append(f.found, item)
-	case asked && age >= patience, age >= giveUp:
+	case asked && age >= maxAge, age >= giveUp:
 		f.ending = append(f.ending, store.CloseItem{
 			Number: it.Number, Revision: it.Status.Revision, Ending: store.EndUnknown, Err: errCodeUncertain})
 	default:
-		item.DueAt = o.node.Now().Add(nextQuery(age, patience, asked)).UnixMilli()
+		item.DueAt = o.node.Now().Add(nextQuery(age, maxAge, asked)).UnixMilli()
 		f.found = append(f.found, item)
 	}
 }
 
-// decideUnaskable handles calls of a route that cannot be queried. The message is not sent again, because the call may
-// have succeeded. It waits for a late answer or a report, and then ends as unknown; see unknownAfter.
-// f.mu is held.
-func (o *Outcomes) decideUnaskable(it *store.DueItem, age time.Duration, f *findings) {
+// decideWithoutQuery handles calls on a route that cannot be queried. The message is not sent
+// again, because the call may have succeeded. If no late answer or delivery report arrives
+// within unknownAfter, the message gets the final state "unknown". The caller must hold f.mu.
+func (o *Outcomes) decideWithoutQuery(it *store.DueItem, age time.Duration, f *findings) {
 	if left := unknownAfter(f.policy, it) - age; left > 0 {
 		f.found = append(f.found, store.FoundItem{
 			Number: it.Number, Revision: it.Status.Revision, DueAt: o.node.Now().Add(left).UnixMilli()})
@@ -225,13 +227,14 @@ func (o *Outcomes) decideUnaskable(it *store.DueItem, age time.Duration, f *find
 		Number: it.Number, Revision: it.Status.Revision, Ending: store.EndUnknown, Err: errCodeUncertain})
 }
 
-// secondWayMargin gives the leader time to create a second SMS. The leader must first wait for the
-// call's timeout, which is at most one minute.
+// secondWayMargin gives the leader time to resend a one-time code through another provider
+// (option second_way). The leader must first wait for the call's timeout, which is at most one
+// minute.
 const secondWayMargin = 2 * time.Minute
 
-// unknownAfter returns the age at which an uncertain message ends as unknown. This is normally the
-// class's resend_after. A code that may still get a second SMS can wait longer, because a final
-// message gets no second SMS.
+// unknownAfter returns the age at which an uncertain message gets the final state "unknown".
+// This is normally the resend_after setting of its class. The age is higher for a one-time code
+// that second_way may still resend, because a final state would prevent the resend.
 func unknownAfter(p *policy.Policy, it *store.DueItem) time.Duration {
 	class, a := p.ClassOf(it.Message), p.Accounts[it.Message.Account]
 	isCode := class.Urgent || it.Message.Class == configs.ClassOTP
@@ -242,7 +245,7 @@ func unknownAfter(p *policy.Policy, it *store.DueItem) time.Duration {
 }
 
 // nextQuery returns how long to wait before the next query about an attempt of this age.
-func nextQuery(age, patience time.Duration, asked bool) time.Duration {
+func nextQuery(age, maxAge time.Duration, asked bool) time.Duration {
 	if !asked {
 		return queryRetry
 	}
@@ -253,7 +256,7 @@ func nextQuery(age, patience time.Duration, asked bool) time.Duration {
 			break
 		}
 	}
-	if left := patience - age; left > 0 {
+	if left := maxAge - age; left > 0 {
 		next = min(next, left)
 	}
 	return next

@@ -14,8 +14,9 @@ import (
 	"smppbridge/store"
 )
 
-// spaceRoutes is the registry space for route identities. A record holds the kind and the
-// account of a route. Calls that began before the record's time may have used another account.
+// spaceRoutes is a namespace in the store's key-value registry. For each route name, it records
+// the route's identity: its kind and its provider account. Calls made before the record was
+// written may have used another account.
 const spaceRoutes = "routes"
 
 // reusedSuffix marks the record of a route whose identity has changed.
@@ -41,11 +42,11 @@ type routeNames struct {
 	policy *policy.Current
 }
 
-// recordRoutes updates the route identities while this node leads.
+// recordRoutes updates the route identities while this node is the leader.
 //
-// Every call under the old policy begins before the time of the new record. There are two
-// reasons. Only the leader makes calls, and the leader's Sender uses a new policy before
-// recordRoutes sees it.
+// A new record is always written after the start of the last call under the old policy. This
+// holds because only the leader makes calls, and its Sender switches to a new policy before
+// recordRoutes does.
 func (rn *routeNames) recordRoutes(ctx context.Context) error {
 	changed, stop := rn.node.Store.Watch(store.WatchPolicy)
 	defer stop()
@@ -91,9 +92,9 @@ func (rn *routeNames) recordedIdentity(route string) (s routeIdentity, known boo
 	return s, known
 }
 
-// checkRoute returns nil if the route's identity has not changed after the given time (Unix
-// ms). It returns ErrCannotAsk if the call may have used another account. A query with the
-// current account would not find the call, and the message would be sent twice.
+// checkRoute checks whether a call that began at the given time (Unix ms) can still be queried.
+// It returns ErrCannotAsk if the route may have used another account at that time. A query with
+// the current account would not find the call, and the message would be sent twice.
 func (rn *routeNames) checkRoute(pol *policy.Policy, route string, begun int64) error {
 	r := pol.Routes[route]
 	if r == nil {

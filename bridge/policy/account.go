@@ -20,7 +20,7 @@ type Account struct {
 	Alphabet   smpp.Alphabet // alphabet of data_coding 0
 	Shape      store.Shape   // message_id format
 	OptOutRule OptOutRule    // opt-out keywords, and the classes that an opt-out blocks
-	evidence   *tonEvidence  // how the account's clients use TON 1
+	evidence   *tonEvidence  // tracks whether the clients include a country code in numbers with TON 1
 
 	ReceiptZone *time.Location // time zone of the dates in receipts
 
@@ -33,13 +33,13 @@ type Account struct {
 	maxText        int                  // length in bytes of the longest text that any template can match
 
 	// These fields are used for limits.
-	Charges      []store.Charge      // charges of one message against the account's limits; see addCharges
+	Charges      []store.Charge      // the account's limits, and the amount that one message uses; see addCharges
 	chargeErrors []*smpp.StatusError // error for exceeding each limit in Charges
-	Meter        *billing.Meter      // the account's spending; set when the policy comes into force
+	Meter        *billing.Meter      // the account's spending; set when the policy takes effect
 	caps         accountCaps         // the policy's caps, which apply in addition to Charges
 
 	AllowedRoutes []*Route // routes that the account may use, by ascending priority value
-	hasMissing    bool     // whether an Alibaba Cloud account of these routes lacks a template or signature
+	hasMissing    bool     // whether a template or signature is unavailable on one of these routes
 }
 
 // These constants are values of account options in the policy.
@@ -122,7 +122,7 @@ func (a *Account) ShapeFor(short bool) store.Shape {
 	return a.Shape
 }
 
-// nameDefaults compiles the table of sm_default_msg_id.
+// nameDefaults builds the map from sm_default_msg_id values to template codes.
 func (a *Account) nameDefaults() error {
 	a.defaultMsgs = make(map[uint8]string, len(a.DefaultMsgIDs))
 	for key, code := range a.DefaultMsgIDs {

@@ -131,8 +131,8 @@ func (a *Access) Check(p *Peer) error {
 }
 
 // ListsAddress reports whether the account's bind.from lists exactly this address. A network
-// that contains the address does not count. A listed address is still trusted while other
-// addresses are locked out.
+// that contains the address does not count. When wrong passwords lock an account, a listed
+// address may still bind.
 func (a *Access) ListsAddress(addr netip.Addr) bool {
 	return slices.ContainsFunc(a.from, func(n netip.Prefix) bool { return n.IsSingleIP() && n.Addr() == addr })
 }
@@ -188,8 +188,8 @@ func addrOf(a net.Addr) netip.Addr {
 	return ap.Addr().Unmap().WithZone("")
 }
 
-// Network returns the address range that a lockout applies to: a single IPv4 address, or an
-// IPv6 /64. One attacker is assumed to control that range.
+// Network returns the address range that is locked out after repeated failed binds. The range
+// is a single IPv4 address or an IPv6 /64, because one attacker can control a whole /64.
 func (p *Peer) Network() netip.Prefix {
 	n, err := p.Addr.Prefix(min(p.Addr.BitLen(), 64))
 	if err != nil { // no IP address: all such peers share one network

@@ -44,8 +44,9 @@ func (a *Account) budgetStops(t *Template) bool {
 	return a.Budget.Stops(t.ClassRules.Urgent) && slices.ContainsFunc(a.AllowedRoutes, func(r *Route) bool { return a.PriceOn(r, t) > 0 })
 }
 
-// checkBudget refuses a submit while a budget is spent. A part of a long message may have no
-// template yet. It is accepted, because it could belong to a one-time code.
+// checkBudget refuses a submit if the account's budget is used up. A part of a long message is
+// accepted if its template is still unknown. That message could be a one-time code, and budgets
+// can exempt such codes.
 func (a *Account) checkBudget(m *store.Message, now time.Time) error {
 	if !a.Budget.Limited() {
 		return nil

@@ -22,8 +22,8 @@ const retryInterval = 5 * time.Second
 
 // Hooks are the callbacks of a Current.
 type Hooks struct {
-	// Before is called before a policy comes into force, for example to set up routes. If it
-	// returns an error, the policy is not used. nil = none.
+	// Before is an optional callback that runs before a policy takes effect, for example to set
+	// up routes. If it returns an error, the policy is not used.
 	Before func(*configs.Policy) error
 	// Missing returns, for each Alibaba Cloud account, the policy's templates and signatures
 	// that the account lacks.
@@ -57,8 +57,8 @@ type Current struct {
 	pausesVersion uint64     // guarded by pausesMu; registry version of the loaded pauses
 }
 
-// An unusablePolicy is a version of the policy that this node could not put into force. For
-// example, the document is for a newer build, or names credentials that only other nodes have.
+// An unusablePolicy is a policy version that this node could not load. For example, the policy
+// needs a newer release, or names credentials that only other nodes have.
 type unusablePolicy struct {
 	version uint64
 	err     error
@@ -81,21 +81,20 @@ func NewCurrent(node *state.Node, hooks Hooks, reg prometheus.Registerer) *Curre
 // loaded.
 func (c *Current) Load() *Policy { return c.inForce.Load() }
 
-// LoadLatest returns the policy in force on this node. ok is false if the store has a newer
-// policy.
+// LoadLatest returns this node's current policy. ok is false if the store has a newer policy.
 //
 // Nodes load a policy at different times. So another node may have accepted a message under a
-// policy that this node has not loaded yet. Code that ends messages because of the policy must
-// first read the messages and then call LoadLatest. If ok is false, it must not end the
-// messages.
+// policy that this node has not loaded yet. The old policy must not be used to reject that
+// message. To avoid this, read the messages first and then call LoadLatest. Reject nothing if
+// ok is false.
 func (c *Current) LoadLatest() (p *Policy, ok bool) {
 	version := c.node.Store.Policy().Version
 	p = c.Load()
 	return p, p.Version >= version
 }
 
-// WhyUnusable returns the reason why this node could not put the state's policy into force. It
-// returns nil if the policy is in force or has not been tried yet.
+// WhyUnusable returns the error that prevented this node from loading the latest stored policy.
+// It returns nil if that policy is loaded or has not been tried yet.
 func (c *Current) WhyUnusable() error {
 	if u := c.unusable.Load(); u != nil && u.version == c.node.Store.Policy().Version {
 		return u.err
@@ -103,7 +102,7 @@ func (c *Current) WhyUnusable() error {
 	return nil
 }
 
-// Follow puts each new version of the policy into force, until ctx ends.
+// Follow loads each new version of the policy until ctx ends.
 func (c *Current) Follow(ctx context.Context) error {
 	changed, stop := c.node.Store.Watch(store.WatchPolicy)
 	defer stop()
@@ -121,8 +120,8 @@ func (c *Current) Follow(ctx context.Context) error {
 	}
 }
 
-// Reload puts the state's policy into force on this node, if necessary. It retries an unusable
-// policy at most once per [retryInterval], because each submit may call Reload.
+// Reload loads the latest stored policy if this node does not use it yet. After a failure, it
+// retries at most once per [retryInterval], because each submit may call Reload.
 func (c *Current) Reload() error {
 	c.loadMu.Lock()
 	defer c.loadMu.Unlock()

@@ -16,7 +16,7 @@ const (
 	// ErrCodeExpired is the receipt error code of a message that expired before it was sent.
 	ErrCodeExpired = "117"
 
-	errCodeNoTemplate = "031" // no account, template or route in the policy
+	errCodeNoTemplate = "031" // the policy lacks the message's account, template or route
 )
 
 // errRepeated refuses a destination that a submit_multi names twice.
@@ -47,7 +47,8 @@ func (c *Current) MaySubmit(a *Account, msg *store.Message, m *smpp.SubmitSM, no
 	return a.capsOf(msg), nil
 }
 
-// destinationError refuses a message to a paused prefix or to a dead number.
+// destinationError returns an error if sending to the number's prefix is paused, or if the
+// account refuses the number because it is known to be unreachable.
 func (c *Current) destinationError(a *Account, msg *store.Message) error {
 	if c.paused.Load().PrefixMode(a, msg) == PauseRefuse {
 		return refusal.PrefixPaused.Because(errors.New("the prefix of the number is paused"))
@@ -116,8 +117,7 @@ func (c *Current) MaySubmitTo(a *Account, msg *store.Message, to store.Address, 
 	return a.capsOf(msg), nil
 }
 
-// A List holds the decision about a draft for several destinations. The checks are those of a
-// submit_multi.
+// A List checks one Draft for several destinations, in the same way as a submit_multi.
 type List struct {
 	current *Current
 	account *Account
@@ -125,10 +125,11 @@ type List struct {
 	now     time.Time
 	content store.Message
 	err     error           // if set, every destination is refused with this error
-	seen    map[string]bool // see MaySubmitTo
+	seen    map[string]bool // phone numbers of the destinations that were already checked
 }
 
-// NewList checks all fields of d except Dest. [List.MaySubmitTo] returns the decisions.
+// NewList checks all fields of d except Dest. Any error is returned later, by
+// [List.MaySubmitTo].
 func (c *Current) NewList(a *Account, d *Draft, now time.Time) *List {
 	l := &List{current: c, account: a, draft: d, now: now, seen: make(map[string]bool)}
 	if l.err = c.checkPause(PauseAccount, a.SystemID); l.err != nil {
@@ -167,11 +168,11 @@ type End struct {
 	Err    string // err field of the receipt
 }
 
-// MaySend checks a due message again, under policy p. It returns either the message's template
-// and routes, or its final state.
+// MaySend checks a due message again, under policy p. If the message may be sent, it returns
+// the template and the routes. Otherwise it returns the message's final state.
 //
-// A long message is matched here, because matching needs the joined text. MaySend stores the
-// match in m.
+// MaySend also finds the template of a long message and stores it in m. This cannot happen
+// earlier, because it needs the text of all parts.
 func (c *Current) MaySend(p *Policy, m *store.Message, s *store.Status, now time.Time) (*Template, RouteChoice, *End) {
 	if m.Expires != 0 && now.UnixMilli() >= m.Expires {
 		return nil, RouteChoice{}, expired(s)
@@ -233,7 +234,7 @@ func (p *Policy) TemplateAndRoutes(m *store.Message) (*Template, RouteChoice, er
 		return nil, RouteChoice{}, errUnknownTemplate
 	}
 	routes, offered := a.routesFor(t, m)
-	if !offered { // a withdrawn template may be approved again, so its messages wait
+	if !offered { // this excludes templates that lost their approval; their messages wait, because approval may return
 		return nil, RouteChoice{}, ErrNoRoute
 	}
 	return t, routes.withoutCompany(m.AvoidCompany), nil
@@ -249,7 +250,7 @@ func (p *Policy) ClassOf(m store.Message) configs.Class {
 	}
 	if t := p.Templates[m.TemplateCode]; t != nil {
 		class := t.ClassRules
-		if m.AvoidCompany != "" { // An uncertain second SMS is never repeated.
+		if m.AvoidCompany != "" { // This message is already a resend through another provider, so it is never repeated.
 			class.OnUncertain = "report"
 		}
 		return class

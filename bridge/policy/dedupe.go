@@ -16,9 +16,10 @@ import (
 //
 //   - The submitted schedule_delivery_time. Two equal reminders for different times are not
 //     duplicates.
-//   - Whether the response waits for the API. If the API rejects such a submit_sm, no receipt
-//     is sent. A submit_multi is answered immediately, so its ESME expects a receipt. It must
-//     therefore not count as a duplicate of that submit_sm.
+//   - Whether the response waits for the API ("ack: submitted"). If such a message fails, the
+//     response reports the error and no receipt is sent. But a submit_multi never waits for the
+//     API. If it counted as a duplicate of such a message, its ESME would never learn of the
+//     failure.
 //
 // Each field is prefixed with its length, so that the encoding is unambiguous.
 func dedupeDigest(m *store.Message, schedule string) [16]byte {
@@ -46,8 +47,9 @@ func (d *Draft) schedule() string {
 	return strconv.FormatInt(d.SendAt.UnixMilli(), 10)
 }
 
-// setRef replaces the dedupe digest of msg if the draft has a ref. The content hash covers the
-// request instead of the matched template, so a policy change does not affect it.
+// setRef derives the dedupe digest from d.Ref, the client's idempotency key, if that key is
+// set. It also stores a hash of the content in msg.Echo. The hash is computed from the request
+// and not from the matched template, so a policy change does not affect it.
 func (d *Draft) setRef(msg *store.Message, now time.Time) {
 	if d.Ref == "" {
 		return

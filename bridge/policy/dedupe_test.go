@@ -48,10 +48,10 @@ func TestDigest(t *testing.T) {
 	}
 	first := of(func(*smpp.SubmitSM) {}, 0)
 	for name, change := range map[string]func(*smpp.SubmitSM){
-		"again":                  func(*smpp.SubmitSM) {},
-		"another receipt wanted": func(m *smpp.SubmitSM) { m.RegisteredDelivery = 1 },
-		"the number with +86":    func(m *smpp.SubmitSM) { m.DestinationAddr = "+8613800138000" },
-		"another reference":      func(m *smpp.SubmitSM) { m.TLVs = m.TLVs.With(smpp.TagUserMessageReference, "ab") },
+		"again":                            func(*smpp.SubmitSM) {},
+		"different registered_delivery":    func(m *smpp.SubmitSM) { m.RegisteredDelivery = 1 },
+		"the number with +86":              func(m *smpp.SubmitSM) { m.DestinationAddr = "+8613800138000" },
+		"different user_message_reference": func(m *smpp.SubmitSM) { m.TLVs = m.TLVs.With(smpp.TagUserMessageReference, "ab") },
 	} {
 		if of(change, 10*time.Second) != first {
 			t.Errorf("%s: the digest changed", name)

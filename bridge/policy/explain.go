@@ -31,7 +31,8 @@ type TextMatch struct {
 	SignName string `json:"sign_name"`
 	Params   string `json:"params"`             // TemplateParam, a JSON object
 	Fallback bool   `json:"fallback,omitempty"` // no template matches, so the whole text is sent with the fallback template
-	// SentParams replaces Params in the API call if a code, an amount or a phone number has full-width characters.
+	// SentParams is Params with full-width characters converted to half-width in codes, amounts
+	// and phone numbers. The API receives this value. It is empty if it equals Params.
 	SentParams string `json:"sent_params,omitempty"`
 }
 

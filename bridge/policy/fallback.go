@@ -15,9 +15,10 @@ func (a *Account) MatchText(text string) (template.Match, error) {
 	return a.matchOrFallBack(text, a.matchOptions)
 }
 
-// matchOrFallBack returns the template that matches the text, or else the account's fallback
-// template. A fallback template such as "${content}" can also match in the normal way. The
-// restrictions of the fallback apply in both cases.
+// matchOrFallBack returns the template that matches the text. If none matches, it uses the
+// account's fallback template. The fallback is refused for texts that resemble a promotion or a
+// one-time code. This check also applies if the text matches the fallback template directly, as
+// any text matches "${content}".
 func (a *Account) matchOrFallBack(text string, opts template.Options) (template.Match, error) {
 	match, err := a.TemplateSet.Match(text, opts)
 	if a.fallback == nil || err == nil && match.Code != a.fallback.Code {
@@ -37,9 +38,9 @@ func (a *Account) matchOrFallBack(text string, opts template.Options) (template.
 	return match, nil
 }
 
-// bypassesRules reports whether the fallback template would bypass the rules for a text. A
-// promotion would lose its opt-outs and sending hours. A one-time code would lose its short
-// validity.
+// bypassesRules reports whether sending a text with the fallback template would bypass the
+// rules of its proper class. A promotion would be sent regardless of opt-outs and sending
+// hours. A one-time code would not expire quickly.
 func (a *Account) bypassesRules(like template.Resemblance) bool {
 	promotion, code := like.OptOut, like.OneTimeCode
 	if nearest := a.templateByCode[like.Code]; like.Close {

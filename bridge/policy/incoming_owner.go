@@ -68,8 +68,9 @@ func (in *IncomingOwners) Find(dest, sign string) *Account {
 var commonWords = newOptOutRule(&configs.OptOut{Words: []string{"R", "TD", "T", "退订", "STOP"}, In: []string{"START"}})
 
 // chooseUnowned handles a text that is not a reply to a known promotion. It passes each opt-out
-// and opt-in to the callback. A keyword of commonWords applies to [AllAccounts]. Any other
-// opt-out keyword applies to the accounts that define it. Other opt-in keywords are ignored.
+// and opt-in to the callback. Standard keywords such as STOP (see commonWords) apply to all
+// accounts. A custom opt-out keyword applies to the accounts that define it. Custom opt-in
+// keywords are ignored.
 func (in *IncomingOwners) chooseUnowned(text string, choose func(account string, out bool)) {
 	commonOut, common := commonWords.Match(text)
 	for _, accounts := range in.byWords {

@@ -20,7 +20,7 @@ func TestIncomingOwner(t *testing.T) {
 	}
 	for _, tt := range []struct{ dest, sign, want string }{
 		{"10690001", "", "bank"},
-		{"106900011", "", "deep"}, // 10690001 has no *
+		{"106900011", "", "deep"}, // the bank's code 10690001 has no wildcard, so it does not match
 		{"10690002", "", "bank"},
 		{"1069000276", "", "bank"},
 		{"1069000277", "", "deep"},
@@ -28,7 +28,7 @@ func TestIncomingOwner(t *testing.T) {
 		{"1069", "", "deep"},
 		{"106", "", ""},
 		{"30690000", "商店", "shop"},
-		{"10690001", "商店", "bank"}, // the number has priority
+		{"10690001", "商店", "bank"}, // the number takes precedence over the signature
 		{"30690000", "测试", ""},     // three accounts may use this signature
 		{"30690000", "别人", ""},
 	} {

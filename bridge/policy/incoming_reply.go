@@ -13,15 +13,15 @@ const (
 	// replyLookBack is the number of recent messages to a phone that are searched for each
 	// reply.
 	replyLookBack = 200
-	// replySkew is the tolerance for the source's clock, which counts whole seconds and may
-	// lag.
+	// replySkew is the tolerance for the timestamp of a reply. The provider's clock counts
+	// whole seconds and may lag.
 	replySkew = 5 * time.Second
 )
 
 // An Assignment holds the owner of an incoming message and its effect on opt-outs.
 type Assignment struct {
 	Owner   *Account       // account that gets the deliver_sm, or nil
-	Source  store.Address  // source_addr of the original message, if that message decided the owner
+	Source  store.Address  // source_addr of the SMS that is replied to; set only if that SMS identified the owner
 	Choices []OptOutChoice // opt-outs or opt-ins that the text requests
 }
 
@@ -85,8 +85,8 @@ func (to *Assignment) reply(p *Policy, sent []store.SentMessage, text string, ch
 	}
 }
 
-// answers makes the account that sent s the owner of the reply. If that account was removed or
-// ignores replies, the reply has no owner. No other account should see it.
+// answers assigns the reply to the account that sent s. If that account was removed or ignores
+// replies, the reply stays unassigned, because no other account may see it.
 func (to *Assignment) answers(p *Policy, s *store.SentMessage) {
 	if a := p.Accounts[s.Message.Account]; a != nil && !a.Incoming.IgnoreReplies {
 		to.Owner, to.Source = a, s.Message.Source

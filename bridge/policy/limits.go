@@ -15,9 +15,9 @@ import (
 	"smppbridge/store"
 )
 
-// addCharges sets the account's rate limit, window and daily quota. Exceeding the rate limit or
-// the quota gives ESME_RTHROTTLED. Exceeding the window gives ESME_RMSGQFUL. Clients treat the
-// two statuses differently.
+// addCharges sets the account's rate limit, window and daily quota. The window is the maximum
+// number of messages without a final state. Exceeding the window gives ESME_RMSGQFUL. Exceeding
+// the rate limit or the quota gives ESME_RTHROTTLED.
 func (a *Account) addCharges() {
 	if a.Rate > 0 {
 		burst := a.Burst
@@ -43,8 +43,9 @@ func (a *Account) charge(over *smpp.StatusError, key string, r store.Rule) {
 	a.chargeErrors = append(a.chargeErrors, over)
 }
 
-// A compiledCap is one of the policy's caps. It counts the accepted messages of all matching
-// accounts and templates, across the cluster. Caps limit the damage from SMS pumping fraud.
+// A compiledCap limits the number of messages per minute, hour or day. It counts the accepted
+// messages of all matching accounts and templates, across the cluster. Caps limit the cost of
+// fraud in which an attacker triggers many SMS.
 type compiledCap struct {
 	configs.Cap
 	digits string // the prefix without "+"
@@ -130,8 +131,9 @@ func (a *Account) ChargesWithCaps(caps uint64) []store.Charge {
 	return list
 }
 
-// VolumeCharges returns a message's charges on the daily quota and the caps. It omits the rate
-// and the window, which only pace the client.
+// VolumeCharges returns the charges that count a message against the daily quota and the caps.
+// It omits the rate limit and the window, because they only control how fast the client
+// submits.
 func VolumeCharges(a *Account, m *store.Message) []store.Charge {
 	all := slices.Clone(a.ChargesWithCaps(a.capsOf(m)))
 	return slices.DeleteFunc(all, func(c store.Charge) bool { return c.Rules[0].Kind != store.RuleWindow })
