@@ -46,16 +46,17 @@ type Config struct {
 	Catalog provider.CatalogSource
 	// Session holds the default session options. An account's policy overrides them.
 	Session smpp.Options
-	// StatusOf maps the "err" field of a receipt to a command_status. It is used for submits
-	// that wait for the API's answer (ack: submitted). If StatusOf is nil or returns ESME_ROK,
-	// the status is ESME_RSUBMITFAIL.
+	// StatusOf maps the "err" field of a receipt to a command_status. It is used for accounts
+	// with "ack: submitted", where the submit_sm_resp reports the provider's result. If
+	// StatusOf is nil or returns ESME_ROK, the status is ESME_RSUBMITFAIL.
 	StatusOf func(err string) smpp.Status
 	// OnPolicy is called before each policy takes effect, for example to set up routes.
 	OnPolicy func(*configs.Policy) error
 	// OnRefusal is an optional callback for each refused submit. It must not block.
 	OnRefusal func(refusal.Submit)
 	Tracer    *tracing.Tracer // nil = no traces
-	// Unmatched samples the texts that match no template. It is optional. The bridge runs it.
+	// Unmatched is an optional recorder for samples of texts that match no template. Bridge.Run
+	// starts the recorder.
 	Unmatched *unmatched.Recorder
 	// Quality configures the measurement of routes for accounts with "quality: prefer".
 	Quality quality.Options
@@ -118,7 +119,8 @@ type Bridge struct {
 	waits      *waitExplainer
 }
 
-// New makes a Bridge. Before the caller serves sessions, it must start Run and wait for Announce.
+// New returns a Bridge. Before serving sessions, the caller must start Run, call Announce and
+// wait for Announce to return.
 func New(cfg Config) (*Bridge, error) {
 	cfg.setDefaults()
 	b := &Bridge{cfg: cfg, state: state.NewNode(state.Options{ID: cfg.NodeID, Log: cfg.Log, Now: cfg.Now, Steady: cfg.Steady, Store: cfg.Store,
@@ -206,8 +208,8 @@ func (b *Bridge) Run(ctx context.Context) error {
 	return nil
 }
 
-// lead does the leader's work until ctx ends. The cluster calls it after the Lead command is
-// committed.
+// lead runs the leader's tasks until ctx ends. The cluster calls it each time this node becomes
+// the leader.
 func (b *Bridge) lead(ctx context.Context) error {
 	if err := b.outcomes.PrepareLead(ctx); err != nil {
 		return err

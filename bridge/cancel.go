@@ -13,7 +13,7 @@ import (
 
 // Limits for cancelling messages.
 const (
-	cancelTries     = 5    // maximum attempts if a message keeps changing before the commit
+	cancelTries     = 5    // maximum number of tries; a try fails if a message changes before the commit
 	cancelReadSize  = 512  // waiting messages per read transaction
 	cancelBatchSize = 1024 // messages per command
 )
@@ -22,8 +22,8 @@ const (
 const errCodeDeleted = "000"
 
 // cancelSM handles a cancel_sm (SMPP 3.4, 4.9). The request selects messages by message_id, or
-// by source and destination address. Each store command includes the message's revision, so a
-// message cannot be both cancelled and sent.
+// by source and destination address. The store ignores a cancellation if the message has
+// changed since it was read. So a message cannot be both cancelled and sent.
 func (o *operations) cancelSM(ctx context.Context, account string, c *smpp.CancelSM) error {
 	if c.MessageID == "" {
 		return o.cancelBetween(ctx, account, c)
@@ -123,8 +123,9 @@ func (o *operations) cancel(ctx context.Context, numbers []store.Number) error {
 	return o.cancelLate(ctx, numbers)
 }
 
-// cancelLate handles messages that can no longer be cancelled. It prevents their second SMS, and
-// then returns ESME_RCANCELFAIL.
+// cancelLate handles messages that can no longer be cancelled, and returns ESME_RCANCELFAIL.
+// With the option second_way, an undelivered one-time code is sent again through another
+// provider. cancelLate prevents this second SMS.
 func (o *operations) cancelLate(ctx context.Context, numbers []store.Number) error {
 	seconds := o.secondCanceller()
 	var open []store.Number
@@ -147,8 +148,8 @@ func (o *operations) secondCanceller() secondway.Canceller {
 	return secondway.Canceller{Node: o.state, Policy: o.policy.Load()}
 }
 
-// cancelSecondsMatching prevents the second SMS of the account's matching codes. It returns the
-// number of these codes.
+// cancelSecondsMatching prevents second_way from resending the account's matching one-time
+// codes. It returns the number of affected messages.
 func (o *operations) cancelSecondsMatching(ctx context.Context, account string, match func(*store.DueItem) bool) (int, error) {
 	seconds := o.secondCanceller()
 	numbers, err := seconds.Find(ctx, account, match)
@@ -161,9 +162,8 @@ func (o *operations) cancelSecondsMatching(ctx context.Context, account string, 
 	return len(numbers), nil
 }
 
-// commitCancel commits the cancellations and returns the number of confirmed cancellations.
-// Each item includes the message's revision. So an item has no effect if it is a duplicate, or
-// if the dispatcher's Begin command was applied first.
+// commitCancel commits the cancellations and returns how many took effect. An item has no
+// effect if its message has changed since it was read, for example because sending has started.
 func (o *operations) commitCancel(ctx context.Context, items []store.CloseItem) (done int, err error) {
 	for batch := range slices.Chunk(items, cancelBatchSize) {
 		res, err := o.state.Commit(ctx, &store.Close{Items: batch})
@@ -183,9 +183,10 @@ func cancelItem(n store.Number, revision uint32) store.CloseItem {
 	return store.CloseItem{Number: n, Revision: revision, Ending: store.EndDeleted, Err: errCodeDeleted}
 }
 
-// cancelItems returns the items that cancel the given messages. late is true if some messages
-// can no longer be cancelled. Cancelling one part cancels the whole long message, because the
-// message cannot be sent with a missing part. A waiting second SMS is cancelled with its message.
+// cancelItems returns the items that cancel the given messages. The result "late" is true if
+// some messages can no longer be cancelled. Cancelling one part cancels the whole long message,
+// because the message cannot be sent with a missing part. If second_way has queued a copy of a
+// message, the copy is cancelled too.
 func (o *operations) cancelItems(numbers []store.Number) (items []store.CloseItem, late bool, err error) {
 	seen := make(map[store.Number]bool, len(numbers))
 	for queue := slices.Clone(numbers); len(queue) > 0; queue = queue[1:] {

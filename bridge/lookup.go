@@ -16,7 +16,7 @@ type storedMessage struct {
 	status store.Status
 }
 
-// lookup returns message n in the state that its client sees.
+// lookup returns message n with the status that is reported to its client.
 func (o *operations) lookup(n store.Number) (storedMessage, error) {
 	m, st, err := store.LookupResult(o.state.Store, n)
 	return storedMessage{n, m, st}, err

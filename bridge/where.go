@@ -34,10 +34,10 @@ type Where struct {
 	ExpiresAt  time.Time `json:"expires_at,omitzero"`
 	DoneAt     time.Time `json:"done_at,omitzero"`
 	PartOf     string    `json:"part_of,omitempty"`    // id of the whole long message, if this message is one of its parts
-	SecondSMS  string    `json:"second_sms,omitempty"` // id of the second SMS that second_way created for this message
-	SecondOf   string    `json:"second_of,omitempty"`  // id of the first SMS, if this message is a second SMS
-	// AsOf is set if this node could not reach the leader. The other fields were correct at
-	// that time, and may be stale.
+	SecondSMS  string    `json:"second_sms,omitempty"` // id of the copy that the option second_way sent through another provider
+	SecondOf   string    `json:"second_of,omitempty"`  // id of the original message, if this message is such a copy
+	// AsOf is set only if this node could not reach the leader. It is the time of the node's
+	// last update. The other fields may have changed after that time.
 	AsOf time.Time `json:"as_of,omitzero"`
 }
 

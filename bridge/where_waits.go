@@ -22,7 +22,7 @@ type Wait struct {
 	Reason string    `json:"reason"`
 	Detail string    `json:"detail"` // a sentence for operators
 	Route  string    `json:"route,omitempty"`
-	Code   string    `json:"code,omitempty"` // the API error code that opened the circuit, or the audit state of the template or signature
+	Code   string    `json:"code,omitempty"` // for an open circuit, the API's error code; for a missing template or signature, its approval state
 	Until  time.Time `json:"until,omitzero"`
 }
 
@@ -74,7 +74,7 @@ func notDue(m *store.Message, st *store.Status) Wait {
 		return Wait{Reason: "retry", Until: until, Detail: "The last attempt sent nothing and will be repeated."}
 	case st.DueAt <= m.SendAt:
 		return Wait{Reason: "schedule", Until: until, Detail: "The schedule_delivery_time has not come."}
-	default: // before the first attempt, this is the only other reason for a delay
+	default: // only a per-phone limit can postpone an unscheduled message before its first attempt
 		return Wait{Reason: "phone_limit", Until: until, Detail: "The phone has reached its limit per minute, hour or day."}
 	}
 }

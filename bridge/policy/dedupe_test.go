@@ -80,7 +80,7 @@ func TestNamedMessagesAreNotDuplicates(t *testing.T) {
 		m.TLVs = smpp.TLVs("").With(tagTemplateCode, code).With(tagTemplateParam, params).With(tagSignName, sign)
 		got, err := acct.NewMessage(m, fieldNow)
 		if err != nil || got.Digest == [16]byte{} {
-			t.Fatalf("digest %x (%v)", got.Digest, err)
+			t.Fatalf("digest = %x, err = %v; want a non-zero digest", got.Digest, err)
 		}
 		return got.Digest
 	}

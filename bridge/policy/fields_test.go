@@ -61,7 +61,7 @@ func TestFields(t *testing.T) {
 			tt.change(m)
 			_, err := compile1(t, fieldPolicy, tt.account).NewMessage(m, fieldNow)
 			if got := smpp.StatusOf(err, smpp.StatusUnknownErr); got != tt.want {
-				t.Errorf("got %v (%v), want %v", got, err, tt.want)
+				t.Errorf("status = %v (err = %v), want %v", got, err, tt.want)
 			}
 		})
 	}

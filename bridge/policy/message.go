@@ -79,8 +79,8 @@ func (a *Account) fillContent(msg *store.Message, m *smpp.SubmitSM, now time.Tim
 	return a.setTimes(msg, m, now, t)
 }
 
-// fillText sets the template and parameters of msg, or stores one part of a long message. It
-// returns the template, or nil for a part.
+// fillText sets the template and parameters of msg, and returns the template. If m is one part
+// of a long message, fillText only stores that part and returns nil.
 func (a *Account) fillText(msg *store.Message, m *smpp.SubmitSM, n namedContent) (*Template, error) {
 	concat, payload, part, err := m.SegmentIn(a.Alphabet)
 	if err != nil {
@@ -100,7 +100,8 @@ func (a *Account) fillDestination(msg *store.Message, to store.Address, schedule
 	return a.setDestination(msg, to, scheduled)
 }
 
-// setDestination is like fillDestination, but does not call LearnTON.
+// setDestination is like fillDestination, but does not record which number format the client
+// uses.
 func (a *Account) setDestination(msg *store.Message, to store.Address, scheduled string) (err error) {
 	msg.Dest = to
 	var mainland bool
@@ -174,8 +175,8 @@ func (a *Account) fillFromText(msg *store.Message, text string, n namedContent) 
 	return t, nil
 }
 
-// findTemplate returns the template that the ESME named. Without a name, it returns the best
-// match or the account's fallback template.
+// findTemplate returns the template that the ESME specified. If the ESME specified none, it
+// returns the best match or the account's fallback template.
 func (a *Account) findTemplate(text string, n namedContent) (template.Match, error) {
 	opts := a.matchOptions
 	if n.sign != "" {
@@ -213,7 +214,8 @@ func (a *Account) setTimes(msg *store.Message, m *smpp.SubmitSM, now time.Time, 
 	return nil
 }
 
-// receiptsFor returns the outcomes that get a receipt. A webhook gets all outcomes.
+// receiptsFor returns the outcomes that get a receipt. An account with a webhook gets receipts
+// for all outcomes.
 func (a *Account) receiptsFor(registeredDelivery uint8) store.Wants {
 	if a.Webhook != "" {
 		return store.WantsSuccess | store.WantsFailure
@@ -221,7 +223,7 @@ func (a *Account) receiptsFor(registeredDelivery uint8) store.Wants {
 	return wantedReceipts(registeredDelivery)
 }
 
-// wantedReceipts translates registered_delivery.
+// wantedReceipts returns the outcomes for which registered_delivery requests a receipt.
 func wantedReceipts(registeredDelivery uint8) store.Wants {
 	switch registeredDelivery & smpp.RegisteredDeliveryMask {
 	case smpp.RegisteredDeliveryAlways:
@@ -244,7 +246,8 @@ func (a *Account) MatchJoined(m *store.Message) (*Template, error) {
 	return a.fillFromText(m, text, namedContent{code: m.TemplateCode, sign: m.SignName})
 }
 
-// A Draft is a whole message that does not come from an SMPP session.
+// A Draft is a request to send a message that does not come from an SMPP session. It always
+// holds the complete content, never a part.
 type Draft struct {
 	Source, Dest store.Address
 	ServiceType  string
@@ -254,11 +257,11 @@ type Draft struct {
 	SignName     string // "" = use the signature in Text, or the account's sign_name
 	Params       string // JSON object; requires TemplateCode; "" = extract the parameters from Text
 	Wants        store.Wants
-	Resends      store.Number   // see store.Message
+	Resends      store.Number   // number of the failed message that this message repeats, or 0
 	SendAt       time.Time      // zero = at once
-	TTL          time.Duration  // shortens the validity; it counts from SendAt if that is set
-	Ref          string         // see package ref
-	Original     *store.Message // the message that Resends names, or nil
+	TTL          time.Duration  // optional limit on the validity, measured from SendAt or else from the submit
+	Ref          string         // the client's idempotency key; see package ref
+	Original     *store.Message // the failed message that this message repeats, or nil
 }
 
 // fillDraft overwrites msg with the content and the times of a draft. It sets no destination.
@@ -314,8 +317,8 @@ func (a *Account) setDraftTimes(msg *store.Message, d *Draft, now time.Time, t *
 // IsTemplateError reports whether a message was refused because of the template that it names.
 func IsTemplateError(err error) bool { return errors.Is(err, errTemplateCode) }
 
-// IsSignatureError reports whether a message was refused because of the signature that it names,
-// or because it needs to name a signature.
+// IsSignatureError reports whether a message was refused because its SMS signature is missing
+// or invalid.
 func IsSignatureError(err error) bool {
 	return errors.Is(err, errSignName) || errors.Is(err, errOtherSign)
 }

@@ -157,8 +157,8 @@ func TestPreferred(t *testing.T) {
 	}
 }
 
-// TestAnswerBy: the response waits for the API only if the message is sent at once and is not a
-// part.
+// With "ack: submitted", the response waits for the API. Scheduled messages and parts of long
+// messages are the exceptions.
 func TestAnswerBy(t *testing.T) {
 	part := func(m *smpp.SubmitSM) {
 		m.ESMClass, m.ShortMessage = smpp.ESMClassUDHI, "\x05\x00\x03\x01\x02\x01"+m.ShortMessage

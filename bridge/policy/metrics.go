@@ -33,7 +33,7 @@ func newPolicyMetrics(reg prometheus.Registerer, pauseKinds, choosers []string) 
 			Help: "Opt-outs and opt-ins, by origin: a message from the phone or an operator."}, []string{"choice", "by"}),
 		optRefused: f.NewCounter(prometheus.CounterOpts{
 			Name: "smppbridge_bridge_optout_refused_total",
-			Help: "Messages refused, or ended before they were sent, because their number has opted out."}),
+			Help: "Messages that were not sent because the recipient has opted out."}),
 	}
 	for _, kind := range pauseKinds {
 		m.paused.WithLabelValues(kind)
@@ -45,8 +45,8 @@ func newPolicyMetrics(reg prometheus.Registerer, pauseKinds, choosers []string) 
 	return m
 }
 
-// start creates the counters of a policy's caps at 0. With idle_metrics, it also creates the
-// counters of the accounts.
+// start initializes the counter of each cap to 0. If the policy enables idle_metrics, it also
+// initializes the counters of each account.
 func (m *policyMetrics) start(p *Policy) {
 	for _, name := range p.capNames() {
 		m.capped.WithLabelValues(name)

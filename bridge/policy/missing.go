@@ -16,8 +16,8 @@ import (
 // signature.
 var errWithdrawn = errors.New("no provider account has both the template and the signature")
 
-// Missing lists the templates and signatures that a provider account cannot send, with
-// their audit states. A nil *Missing lists nothing.
+// Missing lists the templates and signatures that a provider account cannot send, with their
+// approval states. A nil *Missing lists nothing.
 type Missing struct {
 	Templates, Signatures map[string]provider.AuditState
 }
@@ -40,8 +40,9 @@ func (p *Policy) setMissing(missing map[string]*Missing) {
 	}
 }
 
-// withdrawn reports whether a template or signature is missing at Alibaba Cloud on every route
-// that the account could use for them. It returns false if there is no such route.
+// withdrawn reports whether the providers have made a template or signature unusable for this
+// account. It checks the account's routes that are configured for both. The result is true if
+// there is such a route, and each of them lacks the template or the signature.
 func (a *Account) withdrawn(code, sign string) bool {
 	if !a.hasMissing {
 		return false

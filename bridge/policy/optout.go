@@ -14,10 +14,11 @@ import (
 	"smppbridge/store"
 )
 
-// SpaceOptOut is the registry space for opt-outs. [OptOutKey] builds the keys.
+// SpaceOptOut is the namespace for opt-outs in the store's key-value registry. [OptOutKey]
+// builds the keys.
 //
-// A value holds the choice, its time in Unix ms and its origin: "out 1763712000000 message". An
-// opt-in also has a record ("in …"), so that a late or repeated older message cannot undo it.
+// A value holds "out" or "in", a time in Unix ms and the origin, for example "out 1763712000000
+// message". Opt-ins are stored too, so that an older opt-out that arrives late can be ignored.
 // Records are never removed.
 const SpaceOptOut = "optout"
 
@@ -38,7 +39,7 @@ const (
 type OptOutRule struct {
 	words   map[string]bool // true for opt-out keywords, false for opt-in keywords
 	classes map[string]bool // classes that an opt-out blocks
-	out, in phrases         // keywords for matching longer replies; empty if the option "exact" is true
+	out, in phrases         // keywords that may appear inside a short phrase; empty if the option "exact" is true
 }
 
 // optOutRules lets accounts with equal opt_out sections share one compiled rule.
@@ -136,7 +137,7 @@ func ParseOptOutChoice(value []byte) (out bool, at time.Time, by string) {
 	ms, by, _ := strings.Cut(rest, " ")
 	n, err := strconv.ParseInt(ms, 10, 64)
 	if err != nil {
-		n = 0 // a malformed time counts as the oldest
+		n = 0 // a record with a malformed time is treated as older than all others
 	}
 	return word == "out", store.FromMillis(n), by
 }

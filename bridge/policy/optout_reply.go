@@ -9,10 +9,10 @@ import (
 	"smppbridge/configs/textfile"
 )
 
-// People rarely reply with only the keyword. They copy the instruction (回T退订) or are
-// polite ("Stop. Thank you"). A reply matches if it contains only the account's keywords and
-// the phrases below. Any other word, such as a negation or a question, makes it an ordinary
-// message.
+// People rarely opt out with only the keyword. They copy the whole instruction (回T退订,
+// "reply T to unsubscribe") or add polite words ("Stop. Thank you"). A reply matches if it
+// contains only the account's keywords and the phrases below. A reply with any other word, such
+// as a negation, is an ordinary message.
 var (
 	// leadIns may precede a keyword.
 	leadIns = phrasesOf("回", "回复", "发送", "请", "麻烦", "我", "要", "想", "申请", "确认", "确定", "帮我", "帮忙", "给我",
@@ -87,7 +87,7 @@ func (p phrases) makeUp(reply string) bool {
 	if strings.ContainsAny(reply, "?？") {
 		return false
 	}
-	var letters, words int // numbers of matched single-character and longer phrases
+	var letters, words int // counts of the matched keywords: single characters, and longer words
 	complete := false
 	for rest := spaceWords(reply); rest != ""; {
 		word, leadIn, closing := p.longestPrefix(rest), leadIns.longestPrefix(rest), 0
@@ -105,7 +105,7 @@ func (p phrases) makeUp(reply string) bool {
 		}
 		complete, rest = n == word || n == closing, rest[n:]
 	}
-	return complete && (words > 0 || letters == 1) // several single letters are no opt-out: "T_T" is an emoticon
+	return complete && (words > 0 || letters == 1) // a reply of several single letters does not match, because "T_T" is an emoticon
 }
 
 // longestPrefix returns the length of the longest phrase at the start of the text, or 0.

@@ -9,14 +9,15 @@ import (
 )
 
 // AllAccounts is the account name for an opt-out whose account is unknown. Such a shared
-// opt-out applies to every account without a later opt-in. It never blocks one-time codes.
+// opt-out applies to every account, unless the recipient later opts in to that account. It
+// never blocks one-time codes.
 const AllAccounts = ""
 
 // HeedsOptOuts reports whether an opt-out stops any messages of the account.
 func (a *Account) HeedsOptOuts() bool { return len(a.OptOutRule.classes) > 0 }
 
-// optedOut reports whether an opt-out blocks an account's message to a phone number. The class
-// must be one that is subject to the account's opt-outs.
+// optedOut reports whether an opt-out blocks an account's message to a phone number. The caller
+// must first check that opt-outs apply to the class.
 func (c *Current) optedOut(account, class, phone string) bool {
 	if r, _ := c.node.Store.Record(SpaceOptOut, OptOutKey(account, phone)); isOut(r.Value) {
 		return true
@@ -37,7 +38,7 @@ func (c *Current) SharedOptOut(account, phone string) bool {
 
 // chosenAt returns the time of a stored opt-out or opt-in. If that time is more than a minute
 // after the record was written, it comes from a wrong clock. chosenAt then returns the write
-// time, which store.Rewind can correct.
+// time instead, because the store corrects write times after a clock jump.
 func chosenAt(r store.Record) time.Time {
 	_, at, _ := ParseOptOutChoice(r.Value)
 	if put := store.FromMillis(r.At); at.Sub(put) > time.Minute {
@@ -54,7 +55,7 @@ func (c *Current) needsRecord(x *OptOutChoice) bool {
 	case ok && chosenAt(r).After(x.At):
 		return false
 	case account == AllAccounts, !x.Out && c.SharedOptOut(account, phone):
-		return true // store the new time, because the later of the shared record and the account's record wins
+		return true // the time must be updated, because SharedOptOut compares the times of two records
 	case ok:
 		return isOut(r.Value) != x.Out
 	}

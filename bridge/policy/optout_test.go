@@ -22,7 +22,7 @@ func TestOptOutWords(t *testing.T) {
 	}
 	off := newOptOutRule(&configs.OptOut{Enabled: new(false), Words: []string{"R"}, Classes: []string{"promotion"}})
 	if _, says := off.Match("R"); says || off.classes["promotion"] {
-		t.Error("a disabled rule has words or classes")
+		t.Error("the rule matches a keyword or blocks a class, although opt-outs are disabled")
 	}
 }
 

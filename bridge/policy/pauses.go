@@ -16,7 +16,8 @@ import (
 	"smppbridge/store"
 )
 
-// SpacePause is the registry space for pauses. A key has the form "kind/name".
+// SpacePause is the namespace for pauses in the store's key-value registry. A key has the form
+// "kind/name".
 const SpacePause = "brake"
 
 // Kinds and modes of pauses.
@@ -26,7 +27,7 @@ const (
 	PauseRoute    = "route"
 	PausePrefix   = "prefix" // a phone number prefix of one account; see PrefixName
 
-	PauseHold   = "hold"   // accepted messages are not sent
+	PauseHold   = "hold"   // submits are accepted, but messages are not sent
 	PauseRefuse = "refuse" // accepted messages are not sent, and submits are refused
 )
 
@@ -57,7 +58,7 @@ type Pauses struct {
 	List  []Pause
 	modes map[string]string // maps "kind/name" to the mode; nil = nothing is paused
 
-	prefixes map[string][]pausedPrefix // by account
+	prefixes map[string][]pausedPrefix // the key is the account's system_id
 }
 
 type pausedPrefix struct{ digits, mode string }
@@ -125,7 +126,7 @@ func (c *Current) LoadPauses() (*Pauses, error) {
 		}
 	}
 	c.pausesVersion = version
-	if cur != nil && slices.Equal(cur.List, next.List) { // another record of the registry has changed
+	if cur != nil && slices.Equal(cur.List, next.List) { // the registry change did not affect the pauses
 		return cur, nil
 	}
 	c.paused.Store(next)

@@ -14,13 +14,13 @@ func TestNormalizePhone(t *testing.T) {
 		cc         string
 		want       string // empty if the number must be refused
 	}{
-		{"bare mainland", "13800138000", 0, "86", "13800138000"},
+		{"mainland number without country code", "13800138000", 0, "86", "13800138000"},
 		{"plus 86", "+8613800138000", 0, "86", "13800138000"},
 		{"0086", "008613800138000", 0, "86", "13800138000"},
 		{"86 without plus", "8613800138000", 0, "86", "13800138000"},
 		{"86, TON international", "8613800138000", 1, "86", "13800138000"},
-		{"bare mainland, TON international", "13800138000", 1, "86", "13800138000"},
-		{"as people write it", "+86 138-0013-8000", 0, "86", "13800138000"},
+		{"mainland number without country code, TON international", "13800138000", 1, "86", "13800138000"},
+		{"spaces and dashes", "+86 138-0013-8000", 0, "86", "13800138000"},
 		{"Hong Kong with plus", "+85291234567", 0, "86", "85291234567"},
 		{"Hong Kong with 00", "0085291234567", 0, "86", "85291234567"},
 		{"Hong Kong, TON international", "85291234567", 1, "86", "85291234567"},
@@ -66,8 +66,7 @@ func TestNumbersAbroad(t *testing.T) {
 	}
 }
 
-// TestNumbersOfTheAccountsCountry: only numbers without a country code get the account's
-// country_code.
+// The account's country_code is added only to numbers that have no country code.
 func TestNumbersOfTheAccountsCountry(t *testing.T) {
 	doc := replaceOne(t, fieldPolicy, "system_id: any,", `system_id: any, country_code: "852",`)
 	acct := compile1(t, replaceOne(t, doc, `text: "${content}",`, `text: "${content}", numbers: any,`), "any")

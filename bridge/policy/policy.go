@@ -21,7 +21,7 @@ type Policy struct {
 	Routes         map[string]*Route
 	IncomingOwners IncomingOwners      // which account owns an incoming message
 	Missing        map[string]*Missing // missing templates and signatures, by Alibaba Cloud account
-	ReconcileAt    time.Duration       // time of day at which daily counts are compared; negative = never
+	ReconcileAt    time.Duration       // time of day for comparing the daily message counts with the provider's; negative = never
 
 	templateSet *template.Set
 	maxText     int // length in bytes of the longest text that templateSet can match

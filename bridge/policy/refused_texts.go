@@ -23,13 +23,13 @@ type TextRefusal struct {
 	Reason   string `json:"reason"`                  // a template.Reason, no_text, too_long or withdrawn
 	Template string `json:"template_code,omitempty"` // the most similar template, if there is one
 	Variable string `json:"variable,omitempty"`      // name of the template variable that has an invalid value
-	// Nearest is set only if Template is the fallback template, which is tried for every text.
-	// It names the most similar of the other templates.
+	// Nearest is the most similar template other than the fallback template. It is set only if
+	// the Template field holds the fallback template.
 	Nearest string `json:"nearest,omitempty"`
 }
 
-// A textError is the error for a refused text. It searches for the nearest template only on
-// demand.
+// A textError is the error for a refused text. The search for the most similar template is
+// slow, so it runs only when addNearest is called.
 type textError struct {
 	error
 	text       string             // only for Hooks.Unmatched; it must not be logged
@@ -57,7 +57,7 @@ func (a *Account) refuseText(err error, text, namedCode string) error {
 }
 
 // refusalOf converts an error to a TextRefusal. Reason is empty if the error is not about a
-// text. addNearest is nil if r is complete.
+// text. If the returned function is not nil, calling it adds the most similar template to r.
 func refusalOf(err error) (r TextRefusal, addNearest func(*TextRefusal)) {
 	switch miss, ok := errors.AsType[*template.NoMatch](err); {
 	case ok:

@@ -17,7 +17,7 @@ type Route struct {
 	configs.Route
 	templates, signatures map[string]bool // nil = all
 	missing               *Missing        // templates and signatures that its provider account lacks; nil = none
-	ownSignature          map[string]bool // codes of the templates whose counterpart replaces the signature
+	ownSignature          map[string]bool // codes of the templates that use a different signature with this provider
 }
 
 // newRoute compiles a route of the policy.
@@ -25,13 +25,14 @@ func newRoute(c *configs.Route) *Route {
 	return &Route{Route: *c, templates: setOf(c.Templates), signatures: setOf(c.Signatures)}
 }
 
-// useCounterparts limits the route to the templates that its kind can send.
+// useCounterparts limits the route to the templates that its provider can send. Some providers
+// need their own version of each template, called a counterpart.
 func (r *Route) useCounterparts(doc *configs.Policy) {
 	usable, ownSignature := map[string]bool{}, map[string]bool{}
 	for i := range doc.Templates {
 		t := &doc.Templates[i]
 		c := t.Counterpart(r.Kind)
-		if c == nil { // This kind uses no counterparts.
+		if c == nil { // This provider can use all templates as they are.
 			return
 		}
 		if (r.templates == nil || r.templates[t.Code]) && counterpart.Usable(doc, r.Kind, t) {
@@ -69,18 +70,17 @@ func (r *Route) has(code, sign string) bool {
 	return offered && template == "" && signature == ""
 }
 
-// Reaches reports whether the route can send a template to the phone number of an account's
-// message.
+// Reaches reports whether the route can send template t to the phone number of message m.
 func (r *Route) Reaches(a *Account, t *Template, m *store.Message) bool {
-	if r.Kind != configs.KindDysmsapi && countryInDoubt(a, t, m) { // The other kinds need the country code.
+	if r.Kind != configs.KindDysmsapi && countryInDoubt(a, t, m) { // All other providers need to know the country code.
 		return false
 	}
 	return !counterpart.DependsOnNumber(&r.Route) || counterpart.Reaches(&r.Route, &t.Template, a.InternationalNumber(m))
 }
 
-// routesOf returns the routes that an account names. If it names none, routesOf returns all
-// routes without only_named. The result is sorted by ascending priority value, then by position
-// in the policy.
+// routesOf returns the routes that an account lists. If it lists none, routesOf returns all
+// routes except those with the option only_named. The result is sorted by ascending priority
+// value, then by position in the policy.
 func (p *Policy) routesOf(c *configs.Account, doc *configs.Policy) []*Route {
 	if c.DryRun {
 		return []*Route{p.Routes[configs.RouteDryRun]}
@@ -101,8 +101,8 @@ type RouteChoice struct {
 	Account  *Account
 	routes   uint64 // bit i stands for the account's i-th route; there are at most configs.MaxRoutes
 	hours    configs.Hours
-	paused   bool // whether the template or the prefix is paused
-	budgeted bool // whether a spent budget stops the message
+	paused   bool // whether the template or the phone number prefix is paused
+	budgeted bool // whether the message must wait when the budget is used up
 }
 
 // MustWait reports whether the message must wait even if a route is available. It must wait if

@@ -40,7 +40,7 @@ type AllowedNumbers uint8
 const (
 	NumbersMainland      AllowedNumbers = iota // mainland China only
 	numbersInternational                       // all other countries
-	NumbersAny                                 // both
+	NumbersAny                                 // all countries
 )
 
 // allowedNumbers returns the template's "numbers" setting, which defaults to the setting of its
@@ -78,8 +78,9 @@ func (n AllowedNumbers) check(phone string, mainland bool) error {
 	return nil
 }
 
-// checkNumber checks the phone number of a long message after its template is known. If changed
-// account settings have made an ambiguous address invalid, the check is skipped.
+// checkNumber checks the phone number of a long message after its template is known. If the
+// country is ambiguous, the submitted address is parsed again. That can fail if the account's
+// settings have changed, and the check is then skipped.
 func (a *Account) checkNumber(t *Template, m *store.Message) error {
 	if mainland, certain := storedAsMainland(m); certain {
 		return t.AllowedNumbers.check(m.Phone, mainland)

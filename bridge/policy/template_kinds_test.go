@@ -59,7 +59,7 @@ func TestAttributesBringTheirCharactersAndLengths(t *testing.T) {
 			_, named := set.Params("SMS_1", map[string]string{"v": v})
 			want := slices.Contains(strings.Fields(tt.takes), v)
 			if (exact == nil) != want || (tolerant == nil) != want || (named == nil) != want {
-				t.Errorf("kind %s, value %q: errors of exact match, tolerant match and Params = %v, %v, %v; want accepted = %v", tt.kind, v, exact, tolerant, named, want)
+				t.Errorf("kind %s, value %q: exact match error = %v, tolerant match error = %v, Params error = %v; want accepted = %v", tt.kind, v, exact, tolerant, named, want)
 			}
 		}
 	}

@@ -10,11 +10,11 @@ import (
 	"smppbridge/store"
 )
 
-// TON 1 means that an address begins with its country code. Kannel relies on this and removes
-// the "+", so 13105550123 is a phone in California. Other clients set TON 1 on every address.
-// For them the same digits are a phone in mainland China. The account's key ton_1 selects the
-// interpretation. Without the key, the bridge infers it from the account's other addresses; see
-// ton_evidence.go.
+// In SMPP, type of number (TON) 1 means that an address begins with its country code. The SMS
+// gateway Kannel follows this rule and removes the "+", so 13105550123 is a phone in
+// California. Other clients set TON 1 on every address. For them, the same digits are a phone
+// in mainland China. The account option ton_1 selects the interpretation. If the option is not
+// set, the bridge infers it from the account's other addresses; see ton_evidence.go.
 
 // errMixedTON refuses an ambiguous address of an account that uses TON 1 in both ways.
 var errMixedTON = errors.New("destination with TON 1 may be in mainland China or North America, and the account has no ton_1")
@@ -81,9 +81,10 @@ func (a *Account) readAddress(to store.Address) (phone string, mainland bool, er
 	return phone, mainland && !abroad, err
 }
 
-// isMainland reports whether an accepted message is for mainland China. The account's country
-// code and its interpretation of TON 1 may have changed after the submit. If the address does not
-// show the country, the template does: it accepts an ambiguous number for only one region.
+// isMainland reports whether an accepted message is for mainland China. It avoids using the
+// account's settings, because they may have changed after the submit. It first tries the stored
+// address. If the address is ambiguous, the template decides, because each template accepts
+// such an address for only one region.
 func (a *Account) isMainland(m *store.Message) bool {
 	if mainland, certain := storedAsMainland(m); certain {
 		return mainland
@@ -105,8 +106,9 @@ func storedAsMainland(m *store.Message) (mainland, certain bool) {
 	return strings.TrimPrefix(digits, "00") == "86"+m.Phone, plus || digits != m.Phone
 }
 
-// countryInDoubt reports whether a message has an international template, although its address
-// reads as a mainland number. Either the template or the country code changed after the submit.
+// countryInDoubt reports whether a message has an international template but appears to have a
+// mainland number. This happens if the template or the account's country code changed after the
+// submit.
 func countryInDoubt(a *Account, t *Template, m *store.Message) bool {
 	_, certain := storedAsMainland(m)
 	return !certain && t.AllowedNumbers == numbersInternational && m.Dest.TON != TONInternational && a.CountryCode == "86"

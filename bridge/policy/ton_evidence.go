@@ -11,9 +11,9 @@ import (
 	"smppbridge/store"
 )
 
-// These registry spaces record which accounts have sent an address of formNational or
-// formInternational. The key is the system_id. Each form has its own record, so that two nodes
-// never overwrite each other's evidence.
+// These namespaces in the store's registry record how accounts write mainland numbers with TON
+// 1: without the country code (national) or with it (international). The key is the system_id.
+// Each form has its own record, so that two nodes never overwrite each other's observations.
 const (
 	spaceTONNational      = "ton1-national"
 	spaceTONInternational = "ton1-international"
@@ -23,14 +23,14 @@ const (
 // accounts use TON 1.
 const recallMessages = 20_000
 
-// End users type their own numbers, so a client can occasionally send an address in its unusual
-// form (a stray address). To tolerate this, the usual form has a score, tonEvidence.lead. Each
+// End users type their own numbers, so a client occasionally sends an address that differs from
+// its usual form. A score, tonEvidence.lead, is used to tolerate such stray addresses. Each
 // usual address adds 1, and each stray address subtracts strayWeight. Stray addresses are
-// ignored while the score is at least strayWeight. The score is capped at leadMost, so 4
-// addresses from a different kind of client reset it to 0.
+// ignored while the score is at least strayWeight. The score is capped at maxScore, so four
+// stray addresses in a row always reduce it to 0.
 const (
 	strayWeight = 50
-	leadMost    = 4 * strayWeight
+	maxScore    = 4 * strayWeight
 )
 
 // A tonEvidence holds the address forms that an account has sent with TON 1. New evidence
@@ -42,7 +42,7 @@ type tonEvidence struct {
 	account string
 	seen    atomic.Uint32 // the set of tonForms that this process has seen
 	lead    atomic.Int32  // this node's score; positive for formNational, negative for formInternational
-	warned  atomic.Uint32 // bit n is set after the warning for shown() == n was logged
+	warned  atomic.Uint32 // warnings already logged, with one bit for each result of tonEvidence.shown
 	plusOne atomic.Bool   // whether this process has seen a destination with +1 from the account
 }
 
@@ -62,9 +62,9 @@ func (c *Current) attachEvidence(p *Policy) {
 	}
 }
 
-// recallEvidence learns from the newest stored messages, so that a missing record does not
-// cause refusals. A record can be missing after a crash, or after an upgrade from the first
-// release.
+// recallEvidence examines the newest stored messages to learn how each account uses TON 1. This
+// information can be missing from the registry after a crash, or after an upgrade from the
+// first release. Without it, valid numbers could be refused.
 func (c *Current) recallEvidence(p *Policy) {
 	numbers, err := store.NewestNumbers(c.node.Store, recallMessages)
 	if err != nil {
@@ -125,7 +125,7 @@ func (e *tonEvidence) add(form tonForm) {
 func (e *tonEvidence) weigh(sign int32) {
 	for {
 		old := e.lead.Load()
-		own := min(old*sign+1, leadMost)
+		own := min(old*sign+1, maxScore)
 		if old*sign < 0 {
 			own = min(old*sign+strayWeight, 0)
 		}
@@ -135,7 +135,8 @@ func (e *tonEvidence) weigh(sign int32) {
 	}
 }
 
-// reading is like [tonEvidence.shown], but ignores stray addresses.
+// The method reading is like [tonEvidence.shown], but ignores rare deviations from the
+// account's usual form.
 func (e *tonEvidence) reading() tonForm {
 	shown := e.shown()
 	switch {
@@ -170,7 +171,7 @@ func (e *tonEvidence) commit(form tonForm) {
 	})
 }
 
-// recorded returns the forms that have a record.
+// recorded returns the forms that are stored in the registry for this account.
 func (e *tonEvidence) recorded() (forms tonForm) {
 	if _, ok := e.node.Store.Record(spaceTONNational, e.account); ok {
 		forms |= formNational
@@ -184,9 +185,9 @@ func (e *tonEvidence) recorded() (forms tonForm) {
 // shown returns the forms that any node has seen: formNational, formInternational, both or
 // none.
 //
-// An account that sends to North America may have several clients, and one of them may remove
-// the "+". A few national numbers do not exclude this. So the result for such an account is
-// formsMixed until the score reaches strayWeight.
+// An account that has sent a number with +1 needs more evidence. It may have a second client
+// that sends North American numbers without the "+". So the result for such an account is
+// formsMixed instead of formNational until the score reaches strayWeight.
 func (e *tonEvidence) shown() tonForm {
 	if e == nil {
 		return 0
@@ -212,7 +213,7 @@ type tonGauge struct {
 
 func newTONGauge(c *Current) tonGauge {
 	return tonGauge{c, prometheus.NewDesc("smppbridge_bridge_ton_ambiguous",
-		"1 for an account without ton_1 whose numbers with TON 1 are ambiguous.", []string{"account"}, nil)}
+		"1 if the account needs the option ton_1, because the country of its numbers with TON 1 is unclear.", []string{"account"}, nil)}
 }
 
 // Describe implements prometheus.Collector.

@@ -45,7 +45,7 @@ accounts: [{system_id: a, password_hash: "HASH", sign_name: 测试, country_code
 		}
 		for code, changed := range accounts {
 			if got := changed.InternationalNumber(&m); got != tt.want {
-				t.Errorf("%+v: number after a change to country_code %s = %s", tt, code, got)
+				t.Errorf("case %+v: after country_code changed to %s, InternationalNumber = %s; want it unchanged", tt, code, got)
 			}
 		}
 	}

@@ -19,8 +19,9 @@ const (
 )
 
 // validUntil returns the expiry time that the class sets for a message with the given due time.
-// The result is in Unix ms, and 0 means never. The first period outside the sending hours does
-// not count. So a message that waits overnight is still valid in the morning.
+// The result is in Unix ms, and 0 means never. By default, the validity is extended by the
+// first gap in the class's sending hours. So a message that waits overnight is still valid in
+// the morning.
 func (t *Template) validUntil(start time.Time) int64 {
 	v := t.ClassRules.Validity.Std()
 	if v == 0 {
@@ -62,7 +63,7 @@ type Validity struct {
 // ValidityOf returns the validity of a message with this template.
 func (t *Template) ValidityOf(m *store.Message, s *store.Status) Validity {
 	v := Validity{template: t, from: max(s.AcceptedAt, m.SendAt), until: m.Expires}
-	if len(m.Parts) > 0 { // the parts had no class when they were accepted
+	if len(m.Parts) > 0 { // the class of a long message was unknown at submit time, so apply its validity now
 		v.until = earlier(v.until, t.validUntil(store.FromMillis(v.from)))
 	}
 	return v
@@ -86,9 +87,10 @@ func (v Validity) EndsByLimit(free time.Time) bool {
 
 // EndsByPhoneLimit is like EndsByLimit, for the phone_limits of the class.
 //
-// Only the daily limit causes a wait of more than an hour. After such a wait, at least 1% of
-// the validity must remain. Otherwise an alarm that follows a burst of alarms would arrive
-// almost 24 hours late. An immediate error is more useful to the sender.
+// It is stricter for waits of more than an hour, which only the daily limit causes. After such
+// a wait, at least 1% of the validity must remain. For example, a burst of alarms can use up a
+// phone's daily limit. Without this rule, the next alarm would arrive almost 24 hours late,
+// just before it expires. An immediate error is more useful to the sender.
 func (v Validity) EndsByPhoneLimit(free, now time.Time) bool {
 	if v.until != 0 && free.Sub(now) > time.Hour {
 		v.until -= (v.until - v.from) / 100
@@ -129,10 +131,10 @@ func (v Validity) UntilMorning(a *provider.Answer, now time.Time) time.Duration 
 	return wait
 }
 
-// mayMeanNight reports whether the time of day may have caused a rejection. Alibaba Cloud does
-// not document its answer to a promotion at night. So mayMeanNight accepts unknown codes and
-// the generic codes for parameters (036), frequency (040) and content (051). Other rejections
-// would recur in the morning.
+// mayMeanNight reports whether a promotion may have been rejected because it was sent at night.
+// Alibaba Cloud does not document the error code for this case. So the result is true for
+// unknown codes, and for the generic errors about parameters (036), frequency (040) and content
+// (051).
 func mayMeanNight(a *provider.Answer) bool {
 	return a.Code == "other" || a.Err == "036" || a.Err == errCodePhoneDay || a.Err == "051"
 }

@@ -12,9 +12,9 @@ import (
 	"smppbridge/store"
 )
 
-// With these optional parameters an ESME names the template, its parameters and the signature.
-// They are read only for accounts with vendor_tlvs, because other vendors use the tags
-// differently (SMPP 3.4, 5.3.2). A trailing NUL is removed.
+// These optional parameters (TLVs) let an ESME specify the template, its parameters and the
+// signature. They are read only for accounts with the option vendor_tlvs, because other vendors
+// use the tags differently (SMPP 3.4, 5.3.2). A trailing NUL is removed.
 const (
 	tagTemplateCode  smpp.Tag = 0x1400 // TemplateCode
 	tagTemplateParam smpp.Tag = 0x1401 // TemplateParam, a JSON object of strings and numbers
@@ -42,9 +42,10 @@ type namedContent struct {
 	params *string // unparsed parameters; nil = extract them from the text
 }
 
-// readNamedContent reads the template, signature and parameters that m names. The template comes
-// from sm_default_msg_id (SMPP 3.4, 5.2.20) and the account's table, or from an optional parameter.
-// In the second case the account must be allowed to use it.
+// readNamedContent reads the template, signature and parameters that m specifies. There are two
+// ways to specify a template. The field sm_default_msg_id (SMPP 3.4, 5.2.20) selects an entry
+// of the account's default_msg_ids. Alternatively, a TLV holds the code of a template that the
+// account may use.
 func (a *Account) readNamedContent(m *smpp.SubmitSM) (n namedContent, err error) {
 	if m.SMDefaultMsgID != 0 {
 		if n.code = a.defaultMsgs[m.SMDefaultMsgID]; n.code == "" {

@@ -46,7 +46,7 @@ func TestDefaultMsgID(t *testing.T) {
 	}
 }
 
-// none marks a parameter that is not sent.
+// The constant "none" marks a TLV that the test omits.
 const none = "\x01"
 
 // vendorTests are combinations of template, parameters and signature that an ESME names.
@@ -55,7 +55,7 @@ var vendorTests = []struct {
 	status                         smpp.Status
 	want                           string
 }{
-	{"all three", "SMS_4", `{"name":"张三","amount":5.50}`, "别的", "", smpp.StatusOK, `别的 SMS_4 {"name":"张三","amount":"5.50"}`},
+	{"template, parameters and signature", "SMS_4", `{"name":"张三","amount":5.50}`, "别的", "", smpp.StatusOK, `别的 SMS_4 {"name":"张三","amount":"5.50"}`},
 	{"with NULs", "SMS_1\x00", "{\"code\":\"4711\"}\x00", "别的\x00", "", smpp.StatusOK, `别的 SMS_1 {"code":"4711"}`},
 	{"the account's signature", "SMS_1", `{"code":4711}`, none, "", smpp.StatusOK, `测试 SMS_1 {"code":"4711"}`},
 	{"a text beside parameters", "SMS_1", `{"code":"4711"}`, none, "whatever", smpp.StatusOK, `测试 SMS_1 {"code":"4711"}`},
@@ -77,8 +77,8 @@ var vendorTests = []struct {
 	{"not JSON", "SMS_1", `code=4711`, none, "", smpp.StatusInvOptParamVal, ""},
 }
 
-// TestVendorParameters: with vendor_tlvs an ESME can name template, parameters and signature, if
-// its account may use them.
+// With the option vendor_tlvs, an ESME can specify the template, parameters and signature. Its
+// account must be allowed to use them.
 func TestVendorParameters(t *testing.T) {
 	acct := compile1(t, fieldPolicy, "named")
 	for _, tt := range vendorTests {

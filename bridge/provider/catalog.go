@@ -10,7 +10,8 @@ type Catalog struct {
 	Account    string             `json:"account"`
 	Templates  []CatalogTemplate  `json:"templates"`
 	Signatures []CatalogSignature `json:"signatures"`
-	// Kind is the kind of the account's routes. It is empty for dysmsapi. The bridge sets it.
+	// Kind identifies the provider's API. It is empty for Alibaba Cloud's Dysmsapi. The bridge
+	// sets this field, so a CatalogSource can leave it empty.
 	Kind string `json:"kind,omitempty"`
 }
 

@@ -67,8 +67,8 @@ func (acmeSender) Send(ctx context.Context, c provider.Call) provider.Answer {
 	}
 }
 
-// Find queries the outcome of an earlier call. This provider does not support queries. So a
-// message that stays uncertain ends as unknown, and the bridge does not resend it.
+// Find queries the outcome of an earlier call. This provider does not support queries. So after
+// a lost response, the message gets the final state "unknown" and is not resent.
 func (acmeSender) Find(ctx context.Context, route, outID, phone string, begun time.Time) (provider.Found, error) {
 	return provider.Found{}, provider.ErrCannotAsk
 }

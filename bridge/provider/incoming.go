@@ -18,7 +18,7 @@ type IncomingReport struct {
 	Code   string       // the provider's code, such as DELIVERED or MK:0001; at most 64 printable ASCII characters
 	DoneAt time.Time
 
-	OtherBizID string `json:",omitempty"` // the second id, if a message centre's receipt has two
+	OtherBizID string `json:",omitempty"` // set if an SMPP receipt contains a second, different message id
 }
 
 // A ReportMatcher distinguishes delivery reports from incoming messages that look like reports.
@@ -52,7 +52,7 @@ type IncomingMessage struct {
 // These limits apply to incoming messages.
 const (
 	maxIncomingText  = 16 << 10 // bytes; fits into 255 parts in any alphabet
-	maxIncomingPhone = 18       // digits; an SMPP address then has room for a country code
+	maxIncomingPhone = 18       // digits; leaves space for a country code in an SMPP address
 )
 
 // Deliverable reports whether an Inbox can accept m. The sender must be a phone number, and the

@@ -14,8 +14,9 @@ type Query struct {
 	Begun         time.Time // start of the call; zero = unknown
 }
 
-// A Querier queries a provider that cannot prove that a call was not executed. It replaces the
-// methods Find and Sent of [Sender]. No result of a Querier causes a message to be sent again.
+// A Querier looks up earlier calls at a provider whose query results can be incomplete. For
+// such a provider, it replaces the methods Find and Sent of [Sender]. A call that is not found
+// may still have been executed, so the bridge does not resend its message.
 type Querier interface {
 	// Query returns the state of a call. It returns a zero Found if the provider shows no such
 	// call, and ErrCannotAsk if q lacks the id that the provider needs.

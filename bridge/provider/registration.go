@@ -38,7 +38,7 @@ func (s RegistrationState) Failed() bool {
 
 // A RegistrationSource is an optional extension of a CatalogSource. *aliyun.Client implements it.
 type RegistrationSource interface {
-	// Registrations returns the known registrations of a signature, without the field Seen. If a
-	// permission is missing, the error matches ErrCatalogDenied.
+	// Registrations returns the known registrations of a signature. It does not set
+	// Registration.Seen. If a permission is missing, the error matches ErrCatalogDenied.
 	Registrations(ctx context.Context, route, signature string) ([]Registration, error)
 }

@@ -20,7 +20,8 @@ type Call struct {
 	// Before is the deadline for starting the call. After the deadline, the Sender must return
 	// OutcomeRetry without making the call, because another attempt may have replaced this one.
 	Before time.Time // includes a monotonic clock reading
-	// Kind is the kind that the route had when the call was planned.
+	// Kind is the route's provider type, such as "dysmsapi", at the time when the call was
+	// planned.
 	Kind string
 }
 
@@ -66,9 +67,9 @@ type Answer struct {
 	// invalid credentials or a missing permission. Even so, the problem might affect only this
 	// message. The message is retried, with another account if possible.
 	Account bool
-	// LimitEnding is set for OutcomeRetry if a limit blocks the message for the duration in the
-	// field After. If the message would expire during that time, it ends immediately with this
-	// final state.
+	// LimitEnding is set together with OutcomeRetry if the message has reached a limit at the
+	// provider. Answer.After is then the time until the limit resets. If the message would
+	// expire before the reset, it immediately gets LimitEnding as its final state.
 	LimitEnding store.Ending
 	// BatchDenied is true if a call with several recipients lacked a permission. Account is
 	// then also true. Calls with one recipient may still be allowed.
@@ -83,9 +84,10 @@ type Answer struct {
 	// Outage is then also true, and Kind is OutcomeRetry. The error might affect only this
 	// message.
 	Declined bool
-	// Whole is true if the answer applies to all recipients of the call. It is false if an error may
-	// refer to just one unnamed recipient. The bridge then treats the call as uncertain. Whole does
-	// not matter for OutcomeAccepted, or for a call with a single recipient.
+	// Whole is true if the answer applies to all recipients of the call. It is false if an
+	// error may concern only one recipient and the provider does not say which. The bridge then
+	// checks for each recipient whether the SMS was sent. Whole is ignored for OutcomeAccepted
+	// and for calls with a single recipient.
 	Whole bool
 	// Cause is only logged. It must not contain a message text, a phone number or credentials.
 	Cause error
@@ -99,8 +101,8 @@ func (a *Answer) Outcome(id store.AttemptID) store.Outcome {
 }
 
 // ErrCannotAsk is returned by Find and Sent if a route does not support queries about earlier
-// calls. On such a route, a message that stays uncertain is reported as unknown. It is not sent
-// again, regardless of its class.
+// calls. If the outcome of a call on such a route stays unknown, its messages get the final
+// state "unknown". They are never sent again.
 var ErrCannotAsk = errors.New("the route does not support queries about earlier calls")
 
 // A Sender calls an SMS API. *aliyun.Client implements it, and so does *upstream.Client for other

@@ -9,7 +9,7 @@ import (
 
 // A Reason says why a submit is refused.
 type Reason struct {
-	Name     string      // stored and shown to scripts, so it never changes
+	Name     string      // must not change, because it is stored and scripts depend on it
 	Status   smpp.Status // the usual command_status; the function Of sets the actual status
 	Sentence string
 }
@@ -36,7 +36,7 @@ var (
 	SendFailed       = Reason{"send_failed", smpp.StatusSubmitFail, "The message failed while its response waited for the provider."}
 )
 
-// byStatus holds the reasons of errors that have only a command_status.
+// byStatus lists the reasons that are identified by the command_status alone.
 var byStatus = []Reason{
 	{"bad_number", smpp.StatusInvDstAdr, "The destination is not a valid mobile number."},
 	{"no_template", smpp.StatusInvDftMsgID, "The text matches no template of the account."},
@@ -75,7 +75,8 @@ func (r Reason) Because(cause error) *smpp.StatusError {
 	return &smpp.StatusError{Status: r.Status, Err: &reasonError{cause, r}}
 }
 
-// Of returns the reason of an error that refuses a submit, with the status that the client gets.
+// Of returns the Reason for a refused submit, given its error. The Status field is the
+// command_status that the client receives.
 func Of(err error) Reason {
 	r, status := badField, smpp.StatusOf(err, smpp.StatusSysErr)
 	if named, ok := errors.AsType[*reasonError](err); ok {

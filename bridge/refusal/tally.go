@@ -9,7 +9,7 @@ import (
 	"smppbridge/smpp"
 )
 
-// The operations of an Event.
+// These are the values of Event.Operation.
 const (
 	OpSubmit  = "submit"
 	OpBind    = "bind"
@@ -22,8 +22,8 @@ const (
 const (
 	DeliverUnanswered   = "unanswered"   // no response in time
 	DeliverDisconnected = "disconnected" // the session ended before the response
-	DeliverDeferred     = "deferred"     // a temporary error
-	DeliverRejected     = "rejected"     // a permanent error
+	DeliverDeferred     = "deferred"     // the client responded with a temporary error
+	DeliverRejected     = "rejected"     // the client responded with a permanent error
 )
 
 // tallyHours is the number of clock hours that a Tally covers, including the current hour.
@@ -95,8 +95,8 @@ type Total struct {
 	Last  Event
 }
 
-// Totals returns the totals of an account, in no particular order. An empty account selects all
-// accounts.
+// Totals returns the totals of an account, in no particular order. If account is "", it returns
+// the totals of all accounts.
 func (t *Tally) Totals(account string, now time.Time) (totals []Total) {
 	t.mu.Lock()
 	defer t.mu.Unlock()

@@ -7,9 +7,9 @@ import (
 	"time"
 )
 
-// A writeGuard prevents a request from being written after its deadline. A process can freeze
-// after it checks the deadline, for example while dialling. When it resumes, another node may
-// already have sent the message.
+// A writeGuard prevents a request from being written after its deadline. Checking the deadline
+// once is not enough, because the process can be suspended after the check. When it resumes,
+// another node may already have sent the message.
 type writeGuard struct {
 	by  time.Time // deadline for writing the request; zero means none
 	now func() time.Time
@@ -18,7 +18,7 @@ type writeGuard struct {
 	conn    net.Conn // guarded by mu
 	begun   bool     // guarded by mu; writing began in time, so the API may get the request
 	refused bool     // guarded by mu; the guard closed the connection to prevent a late write
-	judged  bool     // guarded by mu; the call has a result, so writing must not begin
+	judged  bool     // guarded by mu; the result was already returned, so the request must not be written
 }
 
 func (x *writeGuard) trace() *httptrace.ClientTrace {
@@ -46,7 +46,8 @@ func (x *writeGuard) wroteHeaderField(string, []string) {
 	x.begun = x.begun || x.admitLocked()
 }
 
-// admitLocked reports whether the request may still be written. If not, it closes the connection. x.mu is held.
+// admitLocked reports whether the request may still be written. If not, it closes the
+// connection. The caller must hold x.mu.
 func (x *writeGuard) admitLocked() bool {
 	if x.refused || x.judged || !x.by.IsZero() && Past(x.by, x.now()) {
 		x.refused = true
@@ -64,8 +65,9 @@ func (x *writeGuard) wroteRequest(httptrace.WroteRequestInfo) {
 	}
 }
 
-// judge returns the call's final result. If the request was never written, it replaces an
-// uncertain failure with a failure that is safe to retry. f is nil if a response was read.
+// judge returns the call's final result. A timeout or lost connection normally leaves the
+// outcome unknown. But if the request was never written, judge returns a failure that is safe
+// to retry. f is nil if a response was read.
 func (x *writeGuard) judge(f *Failure) *Failure {
 	x.mu.Lock()
 	defer x.mu.Unlock()
