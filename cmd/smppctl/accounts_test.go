@@ -34,7 +34,7 @@ func TestAccountsBindsAndRefusals(t *testing.T) {
 		out, err := runCommand(t, "", append(strings.Fields(command), "--http", srv.URL)...)
 		for _, phrase := range append(phrases, "node c did not answer") {
 			if err != nil || !strings.Contains(strings.Join(strings.Fields(out), " "), phrase) {
-				t.Errorf("%s: error = %v, and the output must contain %q:\n%s", command, err, phrase, out)
+				t.Errorf("smppctl %s: error = %v; want no error and %q in the output:\n%s", command, err, phrase, out)
 			}
 		}
 	}

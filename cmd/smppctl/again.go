@@ -39,8 +39,8 @@ func (f *actionFlags) add(cmd *cobra.Command) {
 	}
 }
 
-// postJSON posts a request to the command's path in the admin API, and prints the response as
-// JSON.
+// postJSON posts a request to /v1/messages/NAME, where NAME is the name of the command. It
+// prints the response as JSON.
 func (f *actionFlags) postJSON(cmd *cobra.Command, request, answer any) error {
 	if err := f.post(cmd, request, answer); err != nil {
 		return err
@@ -57,7 +57,7 @@ type repeatCommand struct {
 	actionFlags
 	filters       filterFlags
 	copies        bool
-	counted, done string // text that follows the message count, before and after the confirmation
+	counted, done string // texts printed after the number of messages, such as "messages resent"
 }
 
 func newResend() *cobra.Command {
@@ -121,7 +121,7 @@ func (c *repeatCommand) countAndAsk(cmd *cobra.Command, req adminapi.AgainReques
 		return err
 	}
 	if done.Count == counted.Count {
-		done.Skipped = nil // already printed
+		done.Skipped = nil // The skipped messages were already listed after the dry run.
 	}
 	return printRepeated(cmd.OutOrStdout(), c.done, done.Result)
 }

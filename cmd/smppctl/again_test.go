@@ -22,7 +22,7 @@ func TestActionsCountAndAsk(t *testing.T) {
 			addr, got := played(t, "POST /v1/messages/"+args[0], answer)
 			out, err := runCommand(t, mode.input, append(args, "--http", addr)...)
 			if !errors.Is(err, mode.err) || len(*got) != mode.requests {
-				t.Fatalf("%v with input %q: %v, sent %q", args, mode.input, err, *got)
+				t.Fatalf("smppctl %v with input %q: unexpected error or number of requests: error = %v, requests = %q", args, mode.input, err, *got)
 			}
 			wantParts(t, out, tt.prints)
 			wantParts(t, (*got)[0], `"dry_run":true`)
@@ -37,7 +37,7 @@ func TestResendFailsIfMessagesAreLeft(t *testing.T) {
 	addr, _ := played(t, "POST /v1/messages/resend", `{"count":2}`, `{"count":1,"left":{"daily_quota":1}}`)
 	out, err := runCommand(t, "", "resend", "--account", "shop", "--yes", "--http", addr)
 	if !errors.Is(err, errMessagesLeft) {
-		t.Errorf("got %v, want %v", err, errMessagesLeft)
+		t.Errorf("error = %v, want %v", err, errMessagesLeft)
 	}
 	wantParts(t, out, "1 messages resent", "1 left: The account has used up its daily quota.")
 }

@@ -54,7 +54,7 @@ A failed action has a second entry, with its HTTP status.`,
 	return cmd
 }
 
-// askAuditLog fetches all pages.
+// askAuditLog fetches all audit log entries that match the query, page by page.
 func askAuditLog(cmd *cobra.Command, node adminapi.Client, query url.Values) (entries []adminapi.AuditEntry, _ error) {
 	for {
 		var page adminapi.Audit

@@ -8,7 +8,8 @@ import (
 	"testing"
 )
 
-// The command reads all pages. A reason cannot forge a line or become a formula.
+// The command reads all pages of the audit log. It escapes the "reason" field, so that the
+// field cannot add a line to the table or a formula to the CSV file.
 func TestAuditLogFormats(t *testing.T) {
 	pages := map[string]string{
 		"by=duty1&since=today":         `{"entries":[{"at":"2026-01-05T01:00:00Z"}],"next":1}`,
@@ -21,7 +22,7 @@ func TestAuditLogFormats(t *testing.T) {
 	for format, want := range map[string]string{"table": `=a\`, "csv": `'=a`, "jsonl": `"=a\nb"`} {
 		out, err := runCommand(t, "", "audit", "--http", srv.URL, "--by", "duty1", "--since", "today", "--format", format)
 		if err != nil || !strings.Contains(out, want) || !strings.Contains(out, "09:00:00") {
-			t.Errorf("%s: error = %v, output:\n%s\nwant 09:00:00 and %s", format, err, out, want)
+			t.Errorf("format %s: error = %v, output:\n%s\nwant the output to contain 09:00:00 and %s", format, err, out, want)
 		}
 	}
 }

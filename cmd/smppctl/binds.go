@@ -43,7 +43,7 @@ PENDING is the number of the client's requests without a response, and the sessi
 func addBindRows(table *textTable, binds []accounts.Bind) {
 	table.rowf("ACCOUNT\tNODE\tADDRESS\tTYPE\tSINCE (UTC+8)\tSMPP\tSYSTEM_TYPE\tPENDING")
 	for _, b := range binds {
-		if b.Address == "" { // the node with this bind did not respond
+		if b.Address == "" { // The details are unknown, because the session's node did not respond.
 			table.rowf("%s\t%s\t?\t?\t%s\t?\t?\t?", b.Account, b.Node, timeCell(b.Since))
 			continue
 		}

@@ -9,8 +9,8 @@ import (
 	"testing"
 )
 
-// played starts a fake node that serves one path. The node returns the given answers in order
-// and records the requests.
+// played starts a fake node that serves one path. The node sends the given responses in order,
+// and records the requests in *got.
 func played(t *testing.T, pattern string, answers ...string) (addr string, got *[]string) {
 	t.Helper()
 	got = new([]string)
@@ -35,10 +35,10 @@ func TestPauseAndResume(t *testing.T) {
 		t.Errorf("printed %q", out)
 	}
 	if _, err := runCommand(t, "", "pause", "route", "main", "--by", "", "--http", addr); err != nil || !strings.Contains((*got)[1], `"mode":"hold"`) {
-		t.Errorf("error = %v, requests = %q; want the mode hold", err, *got)
+		t.Errorf("error = %v, requests = %q; want mode \"hold\" in the second request", err, *got)
 	}
 	if _, err := runCommand(t, "", "pause", "account", "--http", addr); err == nil {
-		t.Error("pause without a name succeeded, want an error")
+		t.Error("smppctl pause succeeded without an account name, want an error")
 	}
 	addr, got = played(t, "DELETE /v1/brakes/{kind}/{name}", `{}`)
 	out, err = runCommand(t, "", "resume", "template", "SMS_1", "--http", addr)
@@ -89,7 +89,7 @@ func TestCancel(t *testing.T) {
 	addr, got = played(t, "POST /v1/cancel", counted, done)
 	if out, err := runCommand(t, "", args(addr, "--yes", "--before", "2026-11-21T20:00:00+08:00")...); err != nil || !strings.HasSuffix(out, "2 cancelled\n") ||
 		!strings.Contains((*got)[0], `"before":"2026-11-21T20:00:00+08:00"`) {
-		t.Errorf("--yes: error = %v, output = %q, requests = %q; want 2 cancelled messages and the given time", err, out, *got)
+		t.Errorf("with --yes and --before: error = %v, output = %q, requests = %q; want \"2 cancelled\" in the output and the --before time in the first request", err, out, *got)
 	}
 	addr, got = played(t, "POST /v1/cancel", `{"messages":0}`)
 	if out, err := runCommand(t, "", args(addr)...); err != nil || out != "0 messages wait\n" || len(*got) != 1 {
@@ -102,7 +102,7 @@ func TestCancel(t *testing.T) {
 	}
 }
 
-// The command reads all pages and prints a table.
+// "smppctl uncertain" fetches the messages page by page, up to --limit, and prints one table.
 func TestUncertain(t *testing.T) {
 	const line = `{"message_id":"%010x","system_id":"bank","phone":"139****0000","class":"otp","route":"main","messages":1,
 		"since":"2026-11-21T20:15:00+08:00","ask_at":"2026-11-21T20:15:45+08:00","then":"report","number":%d}`
@@ -116,7 +116,7 @@ func TestUncertain(t *testing.T) {
 	addr, got := played(t, "GET /v1/uncertain", page(1, 1000), page(1001, 2))
 	out, err := runCommand(t, "", "uncertain", "--limit", "1002", "--http", addr)
 	if err != nil || len(*got) != 2 || (*got)[0] != "/v1/uncertain?after=0&limit=1000 " || (*got)[1] != "/v1/uncertain?after=1000&limit=2 " {
-		t.Fatalf("error = %v, requests = %q; want two pages", err, *got)
+		t.Fatalf("error = %v, requests = %q; want two requests, one for each page", err, *got)
 	}
 	lines := strings.Split(out, "\n")
 	if want := "MESSAGE_ID  ACCOUNT  PHONE        CLASS  ROUTE  SINCE                ASKED     THEN    CALL"; lines[0] != want {

@@ -47,7 +47,7 @@ To keep new messages from being sent, pause the account first.` + timesHelp,
 	f.StringVar(&req.Class, "class", "", "only messages whose template has this class")
 	f.StringVar(&before, "before", "", "only messages accepted before this time")
 	f.BoolVar(&yes, "yes", false, "do not ask for confirmation")
-	_ = cmd.MarkFlagRequired("account") // fails only for an undefined flag
+	_ = cmd.MarkFlagRequired("account") // This fails only if the flag is not defined.
 	return cmd
 }
 
@@ -65,7 +65,7 @@ func runCancel(cmd *cobra.Command, node adminapi.Client, req adminapi.CancelRequ
 	if !yes && !confirm(cmd, "cancel them?") {
 		return errNotConfirmed
 	}
-	req.DryRun, req.Before = false, a.Before // cancel only the counted messages
+	req.DryRun, req.Before = false, a.Before // Do not cancel messages that arrived after the dry run.
 	if err := node.Post(cmd.Context(), "/v1/cancel", req, &a); err != nil {
 		return err
 	}

@@ -21,8 +21,9 @@ import (
 	"smppbridge/configs"
 )
 
-// signatureState returns the audit state of a signature, or "absent" if the account lacks it.
-// If several entries have the name and one has passed, it returns "passed".
+// signatureState returns the result of the provider's review of a signature. It returns
+// "absent" if the provider account has no such signature. Several signatures can have the same
+// name. The result is "passed" if at least one of them has passed.
 func signatureState(c *bridge.CatalogStatus, name string) bridge.AuditState {
 	state := bridge.AuditAbsent
 	for _, s := range c.Signatures {
@@ -190,8 +191,8 @@ func quoted(s string) string {
 	return fmt.Sprintf("%q", s)
 }
 
-// pull writes YAML for an account's approved templates and signatures. It skips the entries in
-// the map "known", and adds the written entries to that map.
+// pull writes the approved templates and signatures of a provider account as YAML. It skips
+// names that are in the map "known". It adds each name that it writes to that map.
 func pull(b *bytes.Buffer, c *bridge.CatalogStatus, known map[string]bool) {
 	var signs, templates []string
 	for _, s := range c.Signatures {
@@ -233,7 +234,8 @@ func templateYAML(t *bridge.CatalogTemplate) string {
 	return b.String()
 }
 
-// templateFault returns the reason why the template is not valid in a policy, or "".
+// templateFault returns the reason why a policy cannot use the template. It returns "" if the
+// template is valid.
 func templateFault(t *bridge.CatalogTemplate) string {
 	if t.Text == "" {
 		return "its text was not stored, because the account has too many templates"
@@ -244,12 +246,13 @@ func templateFault(t *bridge.CatalogTemplate) string {
 	return ""
 }
 
-// scalar formats text as a one-line YAML scalar. Every JSON string is valid YAML.
+// scalar formats text as a one-line YAML scalar. It uses the JSON encoder, because every JSON
+// string is also valid YAML.
 func scalar(text string) string {
 	var b strings.Builder
 	enc := json.NewEncoder(&b)
 	enc.SetEscapeHTML(false)
-	_ = enc.Encode(text) // encoding a string cannot fail
+	_ = enc.Encode(text) // Encoding a string cannot fail.
 	return strings.TrimSuffix(b.String(), "\n")
 }
 

@@ -54,7 +54,8 @@ func TestTemplateList(t *testing.T) {
 	}
 }
 
-// The output is a valid policy with the same texts as the catalog.
+// "template pull" prints a valid policy. The template texts in that policy equal the provider's
+// texts.
 func TestTemplatePull(t *testing.T) {
 	url := startCatalog(t)
 	policy := filepath.Join(t.TempDir(), "policy.yaml")
@@ -67,7 +68,7 @@ func TestTemplatePull(t *testing.T) {
 		t.Fatal(err)
 	}
 	if strings.Contains(out, "SMS_1\n") || strings.Contains(out, "SMS_2") || strings.Contains(out, "乙") || strings.Count(out, "SMS_5") != 1 {
-		t.Errorf("the output has a known, rejected or duplicate entry:\n%s", out)
+		t.Errorf("the output has an entry that is rejected, printed twice or already in the policy:\n%s", out)
 	}
 	if !strings.Contains(out, "# needs editing: ") || !strings.Contains(out, "# - code: SMS_4\n") {
 		t.Errorf("the template with adjacent variables is not commented out:\n%s", out)
@@ -94,7 +95,7 @@ func TestTemplatePull(t *testing.T) {
 	}
 	if out, err := runCommand(t, "", "template", "pull", "--policy", policy, "--http", url, "--account", "b"); err != nil ||
 		!strings.Contains(out, "has all of them") {
-		t.Errorf("nothing to pull: %v\n%s", err, out)
+		t.Errorf("error = %v, want the output to say that the policy already has all templates:\n%s", err, out)
 	}
 	out, err = runCommand(t, "", "template", "lint", "--policy", policy, "--ask", "--http", url)
 	if err != nil && err != errLint || !strings.Contains(out, "2 templates") {

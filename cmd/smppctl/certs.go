@@ -87,7 +87,7 @@ func newClusterCerts() *cobra.Command {
 	cmd.Flags().IntVar(&task.days, "days", 730, "validity of the node certificates, in days")
 	cmd.Flags().BoolVar(&task.renew, "renew", false, "replace the existing certificates and keys of these nodes")
 	if err := cmd.MarkFlagRequired("dir"); err != nil {
-		panic(err) // happens only if the flag is not defined
+		panic(err) // This happens only if the flag is not defined.
 	}
 	return cmd
 }
@@ -95,7 +95,7 @@ func newClusterCerts() *cobra.Command {
 // parseNodes reads NODE=HOST,HOST arguments.
 func parseNodes(args []string) ([]nodeName, error) {
 	var nodes []nodeName
-	seen := map[string]bool{"ca": true} // a node named "ca" would overwrite the CA's files
+	seen := map[string]bool{"ca": true} // A node named "ca" would overwrite the CA's files.
 	for _, arg := range args {
 		id, hosts, named := strings.Cut(arg, "=")
 		switch {
@@ -149,7 +149,8 @@ func (t *certsTask) run(out io.Writer) error {
 	return t.tell(out, ca, files)
 }
 
-// free returns an error if the node already has files and --renew is not set.
+// free returns an error if the node already has a certificate or key file, unless --renew is
+// set.
 func (t *certsTask) free(node string) error {
 	for _, ext := range []string{".crt", ".key"} {
 		name := filepath.Join(t.dir, node+ext)
@@ -164,8 +165,8 @@ func (t *certsTask) free(node string) error {
 	return nil
 }
 
-// authority loads the CA from the directory. If there is no CA, it creates one and also returns
-// the files to write.
+// authority loads the CA from t.dir. If the directory has no CA, authority creates one in
+// memory and returns its files for the caller to write.
 func (t *certsTask) authority() (*certs.Authority, []outFile, error) {
 	crt, key := filepath.Join(t.dir, "ca.crt"), filepath.Join(t.dir, "ca.key")
 	certPEM, certErr := os.ReadFile(crt)
@@ -207,7 +208,7 @@ func (t *certsTask) files(name string, p certs.Pair) []outFile {
 
 // write replaces the file atomically. A crash leaves either the old or the new content.
 func (f outFile) write() (err error) {
-	tmp, err := os.CreateTemp(filepath.Dir(f.path), "."+filepath.Base(f.path)+".*") // mode 0600
+	tmp, err := os.CreateTemp(filepath.Dir(f.path), "."+filepath.Base(f.path)+".*") // CreateTemp uses mode 0600.
 	if err != nil {
 		return err
 	}

@@ -14,7 +14,8 @@ import (
 	"smppbridge/configs/certs"
 )
 
-// A node can load the printed configuration and the generated files unchanged.
+// The command generates certificate files and prints a configuration. A node can load both
+// without manual edits.
 func TestCertsFitNodes(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "tls")
 	out, err := runCommand(t, "", "cluster", "certs", "--dir", dir, "n1=127.0.0.1,host1", "n2=::1")
@@ -33,7 +34,7 @@ func TestCertsFitNodes(t *testing.T) {
 		}
 		n, err := configs.LoadNode(file)
 		if err != nil {
-			t.Fatalf("%v in\n%s", err, doc)
+			t.Fatalf("cannot load the printed configuration: %v\n%s", err, doc)
 		}
 		c := n.Cluster.TLS
 		p, err := certs.LoadPeers(certs.PeerFiles{Cert: c.CertFile, Key: c.KeyFile, CA: c.CAFile, Names: []string{node}}, slog.New(slog.DiscardHandler))
@@ -64,7 +65,7 @@ func TestCertsFitNodes(t *testing.T) {
 	}
 }
 
-// Certificates expire no later than their CA. An expired CA signs nothing.
+// A certificate never stays valid longer than its CA. The command refuses to use an expired CA.
 func TestCertsOfAnOldCA(t *testing.T) {
 	dir := t.TempDir()
 	at := func(after time.Duration) *certsTask {
@@ -86,6 +87,6 @@ func TestCertsOfAnOldCA(t *testing.T) {
 		t.Errorf("the certificate expires on %s (in %v), want the CA's expiry date; output:\n%s", ends, left, out.String())
 	}
 	if err := at(3651 * day).run(&out); err == nil || !strings.Contains(err.Error(), "expired on "+ends+": create a new CA in another directory") {
-		t.Errorf("error for an expired CA = %v, want the expiry date and advice", err)
+		t.Errorf("error for an expired CA = %v, want the expiry date and the advice to create a new CA", err)
 	}
 }

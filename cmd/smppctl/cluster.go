@@ -25,14 +25,15 @@ The exception is "leave": send it to the node that should leave.`,
 	return cmd
 }
 
-// changeWithin is the timeout of a cluster change. voteEvery is the polling interval of
-// awaitVote.
+// changeWithin is the timeout of a request that changes the members or the leader. voteEvery is
+// the polling interval of awaitVote.
 const (
 	changeWithin = 45 * time.Second
 	voteEvery    = 500 * time.Millisecond
 )
 
-// change posts a cluster change to a member, with a timeout.
+// change posts a request that changes the members or the leader. The request times out after
+// changeWithin.
 func change(ctx context.Context, node adminapi.Client, path string, body, answer any) error {
 	ctx, cancel := context.WithTimeout(ctx, changeWithin)
 	defer cancel()
@@ -87,9 +88,10 @@ func runJoin(cmd *cobra.Command, f joinFlags, id, addr string) error {
 	return nil
 }
 
-// awaitVote polls until the new member is a voter, and regularly prints how far the member
-// lags. It retries failed requests, because the polled node may be restarting. At the timeout,
-// it finishes the current request and reports that result.
+// awaitVote polls the cluster status until the new member is a voter. Every 10 seconds, it
+// prints how far the member lags. It retries failed requests, because the polled node may be
+// restarting. The --within timeout does not interrupt a request, so the error always shows the
+// result of the last poll.
 func awaitVote(ctx context.Context, f joinFlags, id string, out io.Writer) error {
 	over, tick := time.NewTimer(f.within), time.NewTicker(voteEvery)
 	defer over.Stop()

@@ -10,19 +10,20 @@ import (
 	"smppbridge/cmd/internal/adminapi"
 )
 
-// These results of `cluster status --check` have their own exit codes.
+// `cluster status --check` returns these errors. Each error has its own exit code.
 var (
 	errDegraded    = errors.New("the cluster is degraded")
 	errUnavailable = errors.New("the cluster accepts no messages, as far as this node can see")
 )
 
-// Limits for a healthy member.
+// A member is unhealthy if it exceeds one of these limits.
 const (
-	healthyLag     = 1000 // log entries
+	healthyLag     = 1000 // maximum lag, in Raft log entries
 	healthyHeardMS = 3000
 )
 
-// checkCluster returns nil if there is a leader and all members are ready, up-to-date voters.
+// checkCluster returns nil if the cluster is healthy. A healthy cluster has a leader, and every
+// member is a voter, ready and up to date.
 func checkCluster(ctx context.Context, node adminapi.Client, c *adminapi.Cluster) error {
 	var members []adminapi.Readiness
 	if err := node.Ask(ctx, http.MethodGet, "/v1/cluster/readiness", nil, &members); adminapi.HasStatus(err, http.StatusNotFound) {
@@ -62,7 +63,8 @@ func checkCluster(ctx context.Context, node adminapi.Client, c *adminapi.Cluster
 	return nil
 }
 
-// estimateReadiness is for nodes of the first release, which cannot query the other members.
+// estimateReadiness estimates the readiness of each member from the cluster status. It is
+// needed for nodes of the first release, which do not serve /v1/cluster/readiness.
 func estimateReadiness(c *adminapi.Cluster) (list []adminapi.Readiness) {
 	for _, m := range c.Members {
 		r := adminapi.Readiness{Node: m.ID, Ready: "ready", Applied: m.Applied}

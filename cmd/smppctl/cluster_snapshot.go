@@ -53,10 +53,10 @@ func saveSnapshot(cmd *cobra.Command, node adminapi.Client, name string) error {
 	return err
 }
 
-// writeNew writes a backup to a temporary file. It verifies and syncs the file, and then gives
-// it its final name.
+// writeNew writes a backup to a temporary file. The file gets its final name only after it is
+// verified and synced.
 func writeNew(ctx context.Context, name string, r io.Reader) (size int64, err error) {
-	temp, err := os.CreateTemp(filepath.Dir(name), filepath.Base(name)+".part-*") // mode 0600
+	temp, err := os.CreateTemp(filepath.Dir(name), filepath.Base(name)+".part-*") // CreateTemp uses mode 0600.
 	if err != nil {
 		return 0, err
 	}
@@ -68,12 +68,13 @@ func writeNew(ctx context.Context, name string, r io.Reader) (size int64, err er
 	if err == nil {
 		err = store.CheckBackup(temp, size)
 	}
-	if errors.Is(err, store.ErrNoChecksum) { // nodes of the first release send no checksums
+	if errors.Is(err, store.ErrNoChecksum) { // Nodes of the first release send no checksums.
 		err = nil
 	}
 	if err := errors.Join(err, temp.Sync(), temp.Close()); err != nil {
 		return 0, err
 	}
-	// Link, unlike Rename, does not overwrite a file that was created in the meantime.
+	// Another process may have created the target file in the meantime. os.Rename would
+	// overwrite that file, but os.Link fails.
 	return size, os.Link(temp.Name(), name)
 }

@@ -101,7 +101,7 @@ func memberRole(m *adminapi.Member) string {
 func heard(c *adminapi.Cluster, m *adminapi.Member) string {
 	switch {
 	case m.ID == c.Node:
-		return "-" // the reporting node itself
+		return "-" // A node does not contact itself.
 	case m.HeardMS < 0:
 		return "never"
 	}

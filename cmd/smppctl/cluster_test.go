@@ -15,15 +15,15 @@ import (
 	"smppbridge/cmd/internal/adminapi"
 )
 
-// clusterNode is a fake admin listener with scripted responses.
+// A clusterNode is a fake admin API that sends prepared responses.
 type clusterNode struct {
 	mu      sync.Mutex
-	asked   []string // guarded by mu; method, path and body of each request
+	asked   []string // method, path and body of each received request; guarded by mu
 	answers map[string][]string
 }
 
 // newClusterNode starts a clusterNode. Each path has a list of responses in the form "STATUS
-// BODY". The last one repeats.
+// BODY". The node sends them in order, and then repeats the last response.
 func newClusterNode(t *testing.T, answers map[string][]string) (*clusterNode, string) {
 	n := &clusterNode{answers: answers}
 	srv := httptest.NewServer(n)
@@ -58,7 +58,7 @@ func (n *clusterNode) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	fmt.Fprint(w, strings.TrimPrefix(list[0], fmt.Sprint(code, " ")))
 }
 
-// statusOf formats c as a scripted response.
+// statusOf formats c as a response for newClusterNode.
 func statusOf(t *testing.T, c adminapi.Cluster) string {
 	t.Helper()
 	b, err := json.Marshal(c)
@@ -68,7 +68,8 @@ func statusOf(t *testing.T, c adminapi.Cluster) string {
 	return "200 " + string(b)
 }
 
-// three returns a cluster whose third member is joining.
+// three returns the status of a cluster with three members. If vote is false, the third member
+// is still joining.
 func three(vote bool) adminapi.Cluster {
 	return adminapi.Cluster{
 		Node: "n1", Addr: "10.0.0.1:7775", Ready: "ready", ClusterID: "ab12", Epoch: 1, Lineage: "0123abcd", Version: 1, Supported: 2, Leader: "n2", Term: 5, InTouch: true,
@@ -80,7 +81,8 @@ func three(vote bool) adminapi.Cluster {
 	}
 }
 
-// run runs smppctl cluster and returns the output and the error text.
+// run executes "smppctl cluster" with the given arguments. It returns the output and the error
+// text.
 func (n *clusterNode) run(t *testing.T, addr string, args ...string) (string, string) {
 	t.Helper()
 	out, err := runCommand(t, "", append(append([]string{"cluster"}, args...), "--http", addr)...)
@@ -112,7 +114,7 @@ n1    10.0.0.1:7775  voter  -      10       -        2
 n2    10.0.0.2:7775  voter  300ms  0        -12ms    2
 n3    10.0.0.3:7775  voter  never  unknown  unknown  unknown
 `},
-		{"a node that waits", waits, `n4 is not a member of a cluster. To add it, run on a member: smppctl cluster join n4 10.0.0.4:7775
+		{"node has not joined yet", waits, `n4 is not a member of a cluster. To add it, run on a member: smppctl cluster join n4 10.0.0.4:7775
 n4 is not ready: starting: waiting for the cluster: not a member
 `},
 	} {
@@ -129,7 +131,8 @@ n4 is not ready: starting: waiting for the cluster: not a member
 	}
 }
 
-// The command returns when the new member has a vote, or reports why it has none.
+// "cluster join" waits until the new member is a voter. If that does not happen, the command
+// reports the reason.
 func TestClusterJoinWaitsForTheVote(t *testing.T) {
 	gone := three(false)
 	gone.Members = gone.Members[:2]
@@ -204,7 +207,7 @@ func TestClusterSnapshotIsWhole(t *testing.T) {
 	broken := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		w.Header().Set("Content-Length", "100")
 		fmt.Fprint(w, "half")
-		_ = http.NewResponseController(w).Flush() // the abort would discard buffered data
+		_ = http.NewResponseController(w).Flush() // Flush first, because the abort discards buffered data.
 		panic(http.ErrAbortHandler)
 	}))
 	defer broken.Close()
@@ -213,11 +216,11 @@ func TestClusterSnapshotIsWhole(t *testing.T) {
 	file := filepath.Join(dir, "backup")
 	out, err := n.run(t, broken.URL, "snapshot", file)
 	if entries, _ := os.ReadDir(dir); out != "" || !strings.HasPrefix(err, "write the snapshot: unexpected EOF") || len(entries) > 0 {
-		t.Errorf("truncated snapshot: output = %q, error = %q, files = %d; want only an error", out, err, len(entries))
+		t.Errorf("truncated snapshot: output = %q, error = %q, files = %d; want no output, an EOF error and no file", out, err, len(entries))
 	}
 	out, err = n.run(t, addr, "snapshot", file)
 	if err != "" || out != file+": 5 octets, all up to entry 77 of the log\n" {
-		t.Errorf("complete snapshot: output = %q, error = %q; want its size and index", out, err)
+		t.Errorf("complete snapshot: output = %q, error = %q; want the snapshot's size and log index in the output", out, err)
 	}
 	if info, err := os.Stat(file); err != nil || info.Mode().Perm() != 0o600 || info.Size() != 5 {
 		t.Errorf("Stat of the backup = %v, %v; want mode 0600 and 5 bytes", info, err)
@@ -226,6 +229,6 @@ func TestClusterSnapshotIsWhole(t *testing.T) {
 		t.Errorf("second snapshot: output = %q, error = %q; want an error that the file exists", out, err)
 	}
 	if entries, _ := os.ReadDir(dir); len(entries) != 1 {
-		t.Errorf("%d files, want one", len(entries))
+		t.Errorf("files in the backup directory = %d, want 1", len(entries))
 	}
 }

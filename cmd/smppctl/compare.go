@@ -94,11 +94,11 @@ func parsePrices(typed map[string]string) (map[string]billing.Amount, error) {
 	return prices, nil
 }
 
-// A compareRow is a compare.Row in an export.
+// A compareRow is one row in the output of "smppctl compare".
 type compareRow struct {
 	groupRow
 	Traffic      float64         `json:"traffic"`
-	PerDelivered *billing.Amount `json:"per_delivered,omitempty"` // nil if no message was delivered
+	PerDelivered *billing.Amount `json:"per_delivered,omitempty"` // cost per delivered message; nil if no message was delivered
 	Note         string          `json:"note,omitempty"`
 }
 

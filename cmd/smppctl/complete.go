@@ -13,18 +13,21 @@ import (
 	"smppbridge/configs"
 )
 
-// completeTimeout limits the time for which an unreachable node blocks the shell.
+// completeTimeout is the timeout of the request for names. It is short because the user's shell
+// waits for the result.
 const completeTimeout = 3 * time.Second
 
-// addCompletions makes the shell complete names for all commands below parent. It derives the
-// kind of name from a flag's name, or from the placeholder in the usage line.
+// addCompletions adds shell completion to all subcommands of parent. The shell can then
+// complete the names of accounts, templates, routes and nodes. For a flag, the flag's name
+// determines which names are offered. For an argument, the placeholder in the usage line
+// determines this.
 func addCompletions(parent *cobra.Command) {
 	flagKinds := map[string]string{"account": "account", "template": "template", "route": "route", "node": "node"}
 	for _, cmd := range parent.Commands() {
 		addCompletions(cmd)
 		for name, kind := range flagKinds {
 			if cmd.Flag(name) != nil {
-				_ = cmd.RegisterFlagCompletionFunc(name, completeName(kind)) // fails only for an inherited flag that is already registered
+				_ = cmd.RegisterFlagCompletionFunc(name, completeName(kind)) // This fails only if an inherited flag already has completion.
 			}
 		}
 		switch _, arguments, _ := strings.Cut(cmd.Use, " "); strings.Trim(arguments, "[]") {
@@ -60,15 +63,17 @@ func completeName(kind string) cobra.CompletionFunc {
 	}
 }
 
-// completions selects the names with the prefix. It omits names that a shell could expand.
+// completions returns the names that start with prefix. It omits names with control characters
+// or with special shell characters such as "$".
 func completions(names []string, prefix string) ([]string, cobra.ShellCompDirective) {
 	return slices.DeleteFunc(names, func(name string) bool {
 		return !strings.HasPrefix(name, prefix) || strings.ContainsAny(name, "$`<>") || escapeControls(name) != name
 	}), cobra.ShellCompDirectiveNoFileComp
 }
 
-// knownNames reads the file in --policy, or else queries the node. After an error it returns no
-// names, because an error message would disturb the command line.
+// knownNames returns the names for shell completion. It reads them from the --policy file if
+// that flag is set, and from the node otherwise. It ignores errors, because an error message
+// would appear in the line that the user is typing.
 func knownNames(cmd *cobra.Command) (names adminapi.Names) {
 	if file := cmd.Flag("policy"); file != nil && file.Changed {
 		if p, err := configs.LoadPolicy(file.Value.String()); err == nil {

@@ -22,7 +22,7 @@ Messages are grouped by account. With --state failed or unknown, they are groupe
 
 The formats csv and jsonl also have segments and cost.` + timesHelp
 
-// countFlags are the flags that count and bill share.
+// countFlags holds the common flags of the commands "count" and "bill".
 type countFlags struct {
 	node   adminapi.Client
 	format format
@@ -70,14 +70,15 @@ func newCount() *cobra.Command {
 	return cmd
 }
 
-// print runs a query, prints one row for each group, and returns the total. Only a table has a
-// row for the total, because such a row would double the sums in a spreadsheet.
+// print runs a query, prints one row for each group of messages, and returns the total. It
+// prints the total only in the table format. In a CSV file, a user who sums a column would add
+// the total row too.
 func (f *countFlags) print(cmd *cobra.Command, query journal.CountQuery, figures []column[groupRow]) (journal.Sums, error) {
 	if i := slices.Index(query.By, "error"); i >= 0 {
 		query.By[i] = "err"
 	}
 	if slices.Contains(query.By, "reason") && !slices.Contains(query.By, "err") {
-		query.By = append(query.By, "err") // describe.Reason needs this column
+		query.By = append(query.By, "err") // describe.Reason needs the "err" value too.
 	}
 	var counts journal.Counts
 	if err := f.node.Post(cmd.Context(), "/v1/messages/count", query, &counts); err != nil {
@@ -107,10 +108,10 @@ func (f *countFlags) print(cmd *cobra.Command, query journal.CountQuery, figures
 	return counts.Total, nil
 }
 
-// A groupRow is a group of messages in an export.
+// A groupRow is one output row with the statistics of a group of messages.
 type groupRow struct {
 	journal.Group
-	Handset *float64 `json:"handset_s,omitempty"` // average seconds; nil if no message was delivered
+	Handset *float64 `json:"handset_s,omitempty"` // average seconds until delivery; nil if no message was delivered
 	Meaning string   `json:"meaning,omitempty"`
 }
 
@@ -147,7 +148,8 @@ func deliveryColumns() []column[groupRow] {
 	}
 }
 
-// shareCell rounds down, so 100.0% means that every message was delivered.
+// shareCell formats the percentage of finished messages that were delivered. It rounds down, so
+// 100.0% means that all of them were delivered.
 func shareCell(r *groupRow) string {
 	if r.Ended == 0 {
 		return ""

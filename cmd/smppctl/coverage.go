@@ -71,7 +71,7 @@ func runCoverage(cmd *cobra.Command, f coverageFlags, path string) error {
 	return nil
 }
 
-// coverage counts matched and refused texts.
+// A coverage counts how many message texts match a template, and how many the policy refuses.
 type coverage struct {
 	explainer *policy.Explainer
 
@@ -80,10 +80,11 @@ type coverage struct {
 	missed        map[missKey]*miss
 }
 
-// A missKey identifies a group of refused texts. It contains none of their content.
+// A missKey identifies a group of similar texts that the policy refuses. The key does not
+// reveal the content of the texts.
 type missKey struct {
 	shape, why string
-	nearest    string // the most similar template and its first difference; empty if no template is similar
+	nearest    string // code of the most similar template, and where the text differs from it; may be empty
 }
 
 type miss struct {
@@ -92,7 +93,8 @@ type miss struct {
 	example string
 }
 
-// read counts the texts of a file. Unless the file is plain text, it reports how the file was read.
+// read matches each text in a file against the templates. It prints a summary to standard error
+// if the file is not plain text or if entries were skipped.
 func (c *coverage) read(cmd *cobra.Command, path string, opts source.Options) error {
 	var damaged []int
 	opts.Damaged = func(line int, raw string) {

@@ -24,7 +24,7 @@ func TestCoverageReadsEncodings(t *testing.T) {
 				args = append(args, "--null")
 			}
 			if out, err := runCommand(t, file, args...); err != nil || !strings.HasPrefix(out, "2 texts: 1 taken") {
-				t.Errorf("%v with %q: got %.20q, %v; want 1 of 2 texts taken", enc, end, out, err)
+				t.Errorf("encoding %v, line ending %q: output = %.20q, error = %v; want 1 of 2 texts to match", enc, end, out, err)
 			}
 		}
 	}
@@ -45,7 +45,7 @@ func TestCoverageCountsEachLineOnce(t *testing.T) {
 	} {
 		args := strings.Fields("template coverage --policy ../../configs/policy.yaml --account bank-otp - " + tt.flags)
 		if out, err := runCommand(t, tt.file, args...); err != nil || !strings.Contains(out, tt.want) {
-			t.Errorf("%q: got %.20q, %v; want %s", tt.file, out, err, tt.want)
+			t.Errorf("input %q: output = %.20q, error = %v; want the output to contain %s", tt.file, out, err, tt.want)
 		}
 	}
 }
@@ -58,10 +58,10 @@ func TestCoverageReadsLogsAndExports(t *testing.T) {
 		"2026-03-01 08:00:00 send-SMS request added - sender:u:1069 127.0.0.1 target:13800138000 request: '" + text + "'\n",
 	} {
 		if out, err := runCommand(t, file, args...); err != nil || !strings.Contains(out, "1 texts: 1 taken") {
-			t.Errorf("%q: got %q, %v; want 1 of 1 texts taken", file, out, err)
+			t.Errorf("input %q: output = %q, error = %v; want the only text to match", file, out, err)
 		}
 	}
 	if _, err := runCommand(t, "SMS-MT [cid:a] [content:** 9 byte content **]\n", args...); err == nil {
-		t.Error("coverage succeeded for a log without texts, want an error")
+		t.Error("the command succeeded for a log without message texts, want an error")
 	}
 }

@@ -24,7 +24,7 @@ func TestDeadNumbers(t *testing.T) {
 	for args, want := range map[string]string{"list --full": "13900000002", "remove 13900000001 13900000003": "1 of 2 removed"} {
 		out, err := runCommand(t, "", strings.Fields("dead-numbers "+args+" --account shop --http "+srv.URL)...)
 		if err != nil || !strings.Contains(out, want) {
-			t.Errorf("%s: output = %q (%v), want it to contain %q", args, out, err, want)
+			t.Errorf("dead-numbers %s: output = %q, error = %v; want the output to contain %q", args, out, err, want)
 		}
 	}
 }

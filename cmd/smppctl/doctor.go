@@ -42,7 +42,7 @@ func newDoctor() *cobra.Command {
 				return errors.New("--timeout must be at least 1s")
 			}
 			if o.File = cmp.Or(append(args, serviceConfig)...); o.File == serviceConfig {
-				o.User, _ = user.Lookup("smppbridge") // nil if the service's user does not exist
+				o.User, _ = user.Lookup("smppbridge") // User stays nil if this system user does not exist.
 			}
 			findings := doctor.Run(cmd.Context(), o)
 			if err := cmp.Or(cmd.Context().Err(), printChecks(cmd.OutOrStdout(), findings, asJSON)); err != nil {

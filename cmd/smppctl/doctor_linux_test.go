@@ -28,7 +28,9 @@ callback: {listen: "127.0.0.1:0", secret_file: $CREDENTIALS_DIRECTORY/secret}
 credentials: {default: {source: file, file: $CREDENTIALS_DIRECTORY/access_key}}
 `
 
-// writeNodeFiles returns the path of a new configuration. It applies the replacements to all files.
+// writeNodeFiles writes a node's configuration, policy, keys and certificates, and returns the
+// path of the configuration. The replacements are pairs of old and new text, and apply to all
+// files.
 func writeNodeFiles(t *testing.T, endpoint string, replacements ...string) string {
 	t.Setenv("CREDENTIALS_DIRECTORY", "")
 	dir := t.TempDir()
@@ -50,7 +52,7 @@ func writeNodeFiles(t *testing.T, endpoint string, replacements ...string) strin
 }
 
 var doctorCases = []struct {
-	old, new     string // SIM stands for the simulator's address
+	old, new     string // text to replace in the node's files; "SIM" stands for the simulator's address
 	free         int64
 	skew         time.Duration
 	want, detail string
@@ -75,7 +77,8 @@ var doctorCases = []struct {
 	{skew: -10 * time.Minute, want: "warn clock", detail: "differs"},
 }
 
-// Before the first start, each fault leads to at most one failed check, with advice.
+// The test runs the checks for a node that has never started. Each setup problem must fail at
+// most one check. Each warning or failure must include advice.
 func TestDoctorNamesTheCause(t *testing.T) {
 	for _, c := range doctorCases {
 		cfg := aliyunsim.DevConfig()
@@ -100,16 +103,17 @@ func TestDoctorNamesTheCause(t *testing.T) {
 			wanted := f.Result+" "+f.Check == c.want && strings.Contains(f.Text+f.Advice, c.detail)
 			found = found || wanted
 			if !wanted && f.Result == doctor.Fail || (f.Result == doctor.OK) != (f.Advice == "") || strings.Contains(f.Text, "bad-secret") {
-				t.Errorf("%+v: unexpected finding %+v", c, f)
+				t.Errorf("case %+v: unexpected finding %+v", c, f)
 			}
 		}
 		if !found || len(sim.Ledger()) > 0 {
-			t.Errorf("%+v: findings = %v, sent messages = %d; want the finding and no message", c, findings, len(sim.Ledger()))
+			t.Errorf("case %+v: findings = %v, sent SMS = %d; want the finding named in the case, and no SMS", c, findings, len(sim.Ledger()))
 		}
 	}
 }
 
-// All commands find the node through SMPPCTL_HTTP, except doctor, which uses the configuration.
+// The test runs diagnostic commands against a running node. "doctor" reads the node's address
+// from the configuration file. The other commands read it from SMPPCTL_HTTP.
 func TestObserveRunningNode(t *testing.T) {
 	n := startDevNode(t)
 	n.usePricedPolicy()

@@ -36,13 +36,13 @@ func TestClusterCheckExitCodes(t *testing.T) {
 		vote      bool
 		exit      int
 	}{
-		"healthy":                    {members("ready", "ready", 4990), true, 0},
-		"no answer":                  {[]string{"503 {}"}, true, 1},
-		"drained":                    {members("ready", "drained", 5000), true, 2},
-		"behind":                     {members("ready", "ready", 10), true, 2},
-		"no vote":                    {members("ready", "ready", 5000), false, 2},
-		"first release, member down": {nil, true, 2},
-		"no majority":                {members("no leader", "no response", 0), true, 3},
+		"healthy":               {members("ready", "ready", 4990), true, 0},
+		"no answer":             {[]string{"503 {}"}, true, 1},
+		"drained":               {members("ready", "drained", 5000), true, 2},
+		"behind":                {members("ready", "ready", 10), true, 2},
+		"member is not a voter": {members("ready", "ready", 5000), false, 2},
+		"node of the first release reports that a member is down": {nil, true, 2},
+		"no majority": {members("no leader", "no response", 0), true, 3},
 	} {
 		_, addr := newClusterNode(t, map[string][]string{"/v1/cluster": {statusOf(t, three(tt.vote))}, "/v1/cluster/readiness": tt.readiness})
 		for _, format := range []string{"--json=false", "--json"} {

@@ -17,8 +17,8 @@ import (
 	"github.com/fiorix/go-smpp/smpp/pdu/pdutlv"
 )
 
-// An esme is a client that is bound as a transceiver. It uses a third-party library, so that
-// `smppctl send` tests the node like an independent client.
+// An esme is an SMPP client that is bound as a transceiver. It uses the third-party library
+// go-smpp, so `smppctl send` tests the node with an independent SMPP implementation.
 type esme struct {
 	tc       *gosmpp.Transceiver
 	receipts chan receipt
@@ -27,12 +27,12 @@ type esme struct {
 	textRefused bool // true if a receipt suggests that the node refused the text
 }
 
-// responseWithin is the timeout for a submit_sm_resp. It is long because a late response is
-// still useful.
+// responseWithin is the timeout for a submit_sm_resp. It is long because even a late response
+// tells the user whether the node accepted the message.
 const responseWithin = time.Minute
 
-// bindESME connects and binds. It prevents go-smpp from reconnecting, because receipts could be
-// missed between two binds.
+// bindESME connects and binds. The client does not reconnect after a lost connection, because
+// it could have missed receipts while it was disconnected.
 func bindESME(ctx context.Context, addr, systemID, password string) (*esme, error) {
 	e := &esme{receipts: make(chan receipt, 1024), lost: make(chan error, 1)}
 	e.tc = &gosmpp.Transceiver{Addr: addr, User: systemID, Passwd: password, RespTimeout: responseWithin, Handler: e.handle}
@@ -54,7 +54,8 @@ func bindESME(ctx context.Context, addr, systemID, password string) (*esme, erro
 	return e, nil
 }
 
-// watch closes the client when the connection ends, and reports the error.
+// watch waits until the connection ends. Then it closes the client and sends the error to
+// e.lost.
 func (e *esme) watch(status <-chan gosmpp.ConnStatus) {
 	s, ok := <-status
 	e.close()
@@ -66,8 +67,9 @@ func (e *esme) watch(status <-chan gosmpp.ConnStatus) {
 // close unbinds. It ignores the error, which only means that the connection is already closed.
 func (e *esme) close() { _ = e.tc.Close() }
 
-// newMessage builds the message and encodes its text. It assumes that data_coding 0 means GSM
-// 7-bit for the account (see default_alphabet).
+// newMessage builds the message and encodes its text. It assumes that the node decodes
+// data_coding 0 as GSM 7-bit. The account's policy key "default_alphabet" can change that
+// decoding.
 func newMessage(f sendFlags) (*gosmpp.ShortMessage, error) {
 	_, err := encoding.GSM7(false).NewEncoder().String(f.text)
 	gsm := err == nil
@@ -91,8 +93,8 @@ func newMessage(f sendFlags) (*gosmpp.ShortMessage, error) {
 	return m, nil
 }
 
-// The maximum length of a single message in octets: 160 unpacked GSM 7-bit characters, or 70
-// UCS-2 characters.
+// These are the maximum lengths, in octets, of a message that needs no splitting. They equal
+// 160 unpacked GSM 7-bit characters and 70 UCS-2 characters.
 const (
 	singleGSM  = 160
 	singleUCS2 = 140
@@ -151,7 +153,7 @@ type receipt struct {
 
 const statDelivered = "DELIVRD"
 
-// final reports whether the receipt has a final state. SMPP 3.4, Appendix B.
+// final reports whether the receipt has a final state (SMPP 3.4, Appendix B).
 func (r receipt) final() bool { return r.stat != "ENROUTE" && r.stat != "ACCEPTD" }
 
 func (r receipt) String() string {
@@ -161,18 +163,19 @@ func (r receipt) String() string {
 	return fmt.Sprintf("id=%s stat=%s err=%s", r.id, r.stat, r.err)
 }
 
-// receiptField finds one field of a receipt's text. SMPP 3.4, Appendix B.
+// receiptField matches one field in the text of a receipt (SMPP 3.4, Appendix B).
 var receiptField = regexp.MustCompile(`\b(id|stat|err):(\S+)`)
 
-// handle queues each deliver_sm. go-smpp sends the response afterwards.
+// handle parses each deliver_sm and sends the result to e.receipts. The library sends the
+// deliver_sm_resp after handle returns.
 func (e *esme) handle(p pdu.Body) {
 	if p.Header().ID == pdu.DeliverSMID {
 		e.receipts <- parseReceipt(p)
 	}
 }
 
-// parseReceipt reads the receipt's text. It falls back to the TLVs, because some accounts get
-// receipts without text.
+// parseReceipt reads the fields from the receipt's text. It reads missing fields from the TLVs,
+// because some accounts get receipts without text.
 func parseReceipt(p pdu.Body) receipt {
 	var r receipt
 	if sm := p.Fields()[pdufield.ShortMessage]; sm != nil {
@@ -198,7 +201,8 @@ func parseReceipt(p pdu.Body) receipt {
 	return r
 }
 
-// stateName returns the stat for a message_state. SMPP 3.4, 5.2.28 and Appendix B.
+// stateName converts a message_state to the value of a receipt's "stat" field (SMPP 3.4, 5.2.28
+// and Appendix B).
 func stateName(state byte) string {
 	names := [...]string{1: "ENROUTE", 2: statDelivered, 3: "EXPIRED", 4: "DELETED", 5: "UNDELIV", 6: "ACCEPTD", 7: "UNKNOWN", 8: "REJECTD"}
 	if int(state) < len(names) && names[state] != "" {

@@ -45,7 +45,8 @@ It exits with 1 if the text would be refused.`,
 	return explain
 }
 
-// must panics on a programming error, such as marking an undefined flag.
+// must panics if err is not nil. Use it only for programming errors, such as a misspelled flag
+// name.
 func must(err error) {
 	if err != nil {
 		panic(err)
@@ -69,7 +70,8 @@ func runExplain(cmd *cobra.Command, f explainFlags, text string) error {
 	return errNoMatch
 }
 
-// explain uses the policy file if there is one. Otherwise it queries the node.
+// explain matches text against the --policy file. If that flag is not set, it sends the text to
+// the node for matching.
 func (f explainFlags) explain(ctx context.Context, text string) (e adminapi.Explanation, err error) {
 	if f.policy == "" {
 		req := adminapi.ExplainRequest{Text: text, Account: f.account, SignName: f.sign, Candidates: f.candidates}
@@ -99,7 +101,8 @@ func (f explainFlags) loadExplainer() (*policy.Explainer, error) {
 	return x, nil
 }
 
-// printExplanation writes an explanation. Scripts depend on the format of the first line.
+// printExplanation prints which template a text matches, or why no template matches. Scripts
+// depend on the format of the first line.
 func printExplanation(out io.Writer, e *adminapi.Explanation) error {
 	var b strings.Builder
 	line := func(format string, args ...any) { b.WriteString(escapeInvisible(fmt.Sprintf(format, args...)) + "\n") }

@@ -27,7 +27,8 @@ accounts:
   - {system_id: shop, password_hash: "HASH", sign_name: 测试, templates: [SMS_1, SMS_3], fallback_template: SMS_2}
 `
 
-// serveExplain writes explainPolicy to a file, and serves /v1/explain from it.
+// serveExplain writes explainPolicy to a file. It also starts a fake node that uses this policy
+// to serve /v1/explain.
 func serveExplain(t *testing.T) (path, url string) {
 	t.Helper()
 	const hash = "$argon2id$v=19$m=19456,t=2,p=1$TUmwdKYoly25RRHpGqe0wA$cXHxpbfW2HEob3kXQPqQs3XahwkVpoKcE9uC4GHkM3A"
@@ -62,7 +63,7 @@ func TestExplainByFileAndByNode(t *testing.T) {
 		for _, source := range []string{"--policy=" + path, "--http=" + url} {
 			out, err := runCommand(t, "", "template", "explain", source, "--account", tt.account, tt.text)
 			if !errors.Is(err, tt.err) || !strings.Contains(out, tt.want) || strings.ContainsAny(out, "\x1b\u009b\u202e") {
-				t.Errorf("%s %.30q: got %.300q and %v, want %q and %v", source, tt.text, out, err, tt.want, tt.err)
+				t.Errorf("%s, text %.30q: output = %.300q, error = %v; want %q in the output and error %v", source, tt.text, out, err, tt.want, tt.err)
 			}
 		}
 	}
@@ -77,11 +78,11 @@ func TestCoverageNamesNearestTemplateAndDifference(t *testing.T) {
 	} {
 		out, err := runCommand(t, texts, "template", "coverage", "--policy", path, "--account", account, "-")
 		if err != nil || strings.Contains(out, "471") || strings.ContainsAny(out, "张为进") {
-			t.Errorf("%s: got %v and\n%swant no part of a text", account, err, out)
+			t.Errorf("account %s: error = %v, output:\n%swant no error and no message content in the output", account, err, out)
 		}
 		for _, want := range wants {
 			if strings.Count(out, want) != 1 {
-				t.Errorf("%s: got\n%swant once: %s", account, out, want)
+				t.Errorf("account %s: output:\n%swant exactly one occurrence of: %s", account, out, want)
 			}
 		}
 	}
@@ -95,14 +96,14 @@ func TestSendExplainsRefusedText(t *testing.T) {
 		centre               *centre
 		url, text, want, err string
 	}{
-		"refused at submit":      {&centre{status: 0x63}, url, text, explained, "submit: status 0x00000063"},
-		"refused in the receipt": {&centre{receipt: rejected}, url, strings.Repeat(text, 5), explained, "not delivered"},
-		"node lacks /v1/explain": {&centre{status: 0x63}, url + "/old", text, "no explanation: the node answers 404", "submit: status 0x00000063"},
-		"another reason":         {&centre{receipt: rejected}, url, "您的验证码是4711，请勿泄露。", "finds template SMS_1", "not delivered"},
+		"refused at submit":                   {&centre{status: 0x63}, url, text, explained, "submit: status 0x00000063"},
+		"refused in the receipt":              {&centre{receipt: rejected}, url, strings.Repeat(text, 5), explained, "not delivered"},
+		"node lacks /v1/explain":              {&centre{status: 0x63}, url + "/old", text, "no explanation: the node answers 404", "submit: status 0x00000063"},
+		"refused although a template matches": {&centre{receipt: rejected}, url, "您的验证码是4711，请勿泄露。", "finds template SMS_1", "not delivered"},
 	} {
 		out, err := startCentre(t, tt.centre).send(t, "--http", tt.url, "--text", tt.text)
 		if strings.Count(out, tt.want) != 1 || err == nil || !strings.HasPrefix(err.Error(), tt.err) {
-			t.Errorf("%s: got %v and\n%swant %q and %q", name, err, out, tt.err, tt.want)
+			t.Errorf("%s: error = %v, output:\n%swant %q in the error and %q in the output", name, err, out, tt.err, tt.want)
 		}
 	}
 }

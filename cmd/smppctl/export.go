@@ -53,21 +53,21 @@ func (f *format) Set(s string) error {
 type column[T any] struct {
 	name    string
 	cell    func(*T) string
-	numeric bool // true for numbers and times, which a spreadsheet may convert; never set it for user input
-	csvOnly bool // true if tables omit the column
+	numeric bool // true if the CSV cell is not escaped (numbers and times); never set it for user input
+	csvOnly bool // true if the table format omits the column
 }
 
 // An export prints rows in one format. The jsonl format ignores the columns and prints all
 // fields of T.
 type export[T any] struct {
-	out     *bufio.Writer // write errors are reported by Flush
+	out     *bufio.Writer // Flush reports the errors of earlier writes.
 	format  format
 	columns []column[T]
 	table   *textTable
 }
 
-// newExport returns an export that buffers its header until the first write. So the output
-// stays empty if the first request fails.
+// newExport returns an export that prints to out. The header is not printed until the caller
+// writes rows. So the output stays empty if the caller cannot fetch any rows.
 func newExport[T any](out io.Writer, f format, columns []column[T]) *export[T] {
 	e := &export[T]{out: bufio.NewWriter(out), format: f}
 	e.table = newTable(e.out)
@@ -126,7 +126,7 @@ func (e *export[T]) close() error {
 	return e.out.Flush()
 }
 
-// inChina returns t in UTC+8. The journal and Alibaba Cloud's bills use that time zone.
+// inChina returns t in UTC+8. The message journal and Alibaba Cloud's bills use that time zone.
 func inChina(t time.Time) time.Time { return t.In(configs.ChinaTime) }
 
 // timeCell formats t in UTC+8. It returns "" for the zero time.

@@ -22,14 +22,15 @@ const timesHelp = `
 Times say when a message was accepted. Examples: today, yesterday, 10:00, "yesterday 18:30", 2026-01-05
 (all in UTC+8), 2026-01-05T02:00:00Z, or a duration before now such as 30m or 7d.`
 
-// filterFlags are the flags that select messages of the journal.
+// filterFlags holds the flags that select messages from the journal. The journal is a node's
+// searchable history of messages.
 type filterFlags struct {
 	fields        journal.Filter
 	since, before string
 }
 
-// A nonEmpty is a string flag that refuses an empty value. Otherwise an unset shell variable
-// would select all messages.
+// A nonEmpty is a string flag that refuses an empty value. An empty filter selects all
+// messages, so --account "$NAME" would be dangerous if NAME were unset.
 type nonEmpty string
 
 func (v *nonEmpty) String() string { return string(*v) }
@@ -94,7 +95,8 @@ func readOnePhone(in io.Reader) (string, error) {
 	return phone, nil
 }
 
-// warnOfGaps prints a warning to standard error for each gap in the node's journal.
+// warnOfGaps prints a warning to standard error for each period that is missing from the node's
+// journal.
 func warnOfGaps(cmd *cobra.Command, gaps []journal.Gap) {
 	for _, g := range gaps {
 		g = g.Rounded()
@@ -116,7 +118,7 @@ func periodText(since, before time.Time) string {
 	return fmt.Sprintf("from %s until %s (UTC+8)", or(timeCell(since), "the beginning"), or(timeCell(before), "now"))
 }
 
-// journalError adds an explanation to err if the node is too old to have a journal.
+// journalError adds an explanation to err if the node runs an old version that has no journal.
 func journalError(err error) error {
 	if adminapi.HasStatus(err, http.StatusMethodNotAllowed) {
 		return fmt.Errorf("%w; it runs a version without the journal", err)

@@ -14,8 +14,8 @@ import (
 	"smppbridge/store/journal"
 )
 
-// findPage is the maximum number of messages per request. Even with long texts, a page must fit
-// in the response limit of adminapi.Client.
+// findPage is the maximum number of messages per request. It is small enough that the response
+// fits the size limit of adminapi.Client, even if the messages are long.
 const findPage = 1000
 
 type findFlags struct {
@@ -79,7 +79,8 @@ func onlyFilterFlags(_ *cobra.Command, args []string) error {
 	return nil
 }
 
-// run exports each page as it arrives, so the size of an export does not affect memory use.
+// run fetches the matching messages page by page. In the CSV and JSONL formats, it prints each
+// page immediately, so a large export needs little memory.
 func (f *findFlags) run(cmd *cobra.Command, filter journal.Filter) error {
 	query := journal.Query{Filter: filter, Limit: findPage, Unmasked: f.unmasked, Steps: f.steps}
 	out := newExport(cmd.OutOrStdout(), f.format, f.columns())
@@ -104,7 +105,7 @@ func (f *findFlags) run(cmd *cobra.Command, filter journal.Filter) error {
 		}
 		found += uint(len(page.Messages))
 		gaps = mergeGaps(append(gaps, page.Missing...))
-		query.After, query.Since = page.Next, page.Since // all pages must use the same search period
+		query.After, query.Since = page.Next, page.Since // All pages must use the same search period.
 	}
 	if err := out.close(); err != nil {
 		return err
@@ -119,7 +120,8 @@ func (f *findFlags) run(cmd *cobra.Command, filter journal.Filter) error {
 	return nil
 }
 
-// mergeGaps joins overlapping gaps, because every page repeats the gaps.
+// mergeGaps merges overlapping gaps. A gap is a period that is missing from the node's message
+// journal. Several pages of a search can report the same gap.
 func mergeGaps(gaps []journal.Gap) (merged []journal.Gap) {
 	slices.SortFunc(gaps, func(a, b journal.Gap) int { return a.From.Compare(b.From) })
 	for _, g := range gaps {
@@ -132,7 +134,7 @@ func mergeGaps(gaps []journal.Gap) (merged []journal.Gap) {
 	return merged
 }
 
-// A messageRow is a message in an export.
+// A messageRow is one row in the output of "smppctl find".
 type messageRow struct {
 	journal.Record
 	Meaning string `json:"meaning,omitempty"`
@@ -177,7 +179,8 @@ func (f *findFlags) columns() []column[messageRow] {
 	return columns
 }
 
-// codeCell shows "cancelled" or "expired" for a message that ended without a provider's code.
+// codeCell returns the provider's result code. If there is no such code, it returns the reason
+// why the message ended, such as "cancelled" or "expired".
 func codeCell(r *messageRow) string {
 	if r.Code == "" && r.Reason != r.Err {
 		return r.Reason

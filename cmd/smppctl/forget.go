@@ -39,7 +39,8 @@ standard input, and needs --yes.`,
 }
 
 // runForget counts the messages, asks for confirmation and sends the request. It continues even
-// if the count is 0, because the count excludes refused submits and hidden messages.
+// if it counts no messages. The node may still store refused submits or hidden messages for the
+// phone number, and the count does not include them.
 func runForget(cmd *cobra.Command, flags *actionFlags, req forget.Request) error {
 	var r forget.Result
 	req.DryRun = true

@@ -19,8 +19,8 @@ Commands share these flags, where they apply:
   --json             print JSON; exports also have --format csv
   --dry-run, --yes   only show a change, or make it without a question`
 
-// addUsageToErrors adds the usage line to errors about the arguments and flags of all commands
-// below parent.
+// addUsageToErrors makes all subcommands of parent print their usage line after an invalid
+// argument or flag.
 func addUsageToErrors(parent *cobra.Command) {
 	for _, cmd := range parent.Commands() {
 		addUsageToErrors(cmd)

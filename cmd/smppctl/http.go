@@ -17,7 +17,8 @@ const (
 	caEnv   = "SMPPCTL_CA_FILE"
 )
 
-// httpFlag adds --http and the other flags that configure node.
+// httpFlag adds the flags --http, --token-file and --ca-file to cmd. The flags configure the
+// given admin API client.
 func httpFlag(cmd *cobra.Command, node *adminapi.Client) {
 	if node.Addr = os.Getenv(httpEnv); node.Addr == "" {
 		node.Addr, node.Socket = adminapi.DefaultAddr, adminapi.DefaultSocket
@@ -32,7 +33,8 @@ func credentialFlags(cmd *cobra.Command, node *adminapi.Client) {
 	cmd.Flags().StringVar(&node.CAFile, "ca-file", os.Getenv(caEnv), "PEM file of the CA that signed the admin listener's certificate; "+caEnv+" sets the default")
 }
 
-// nodeAddress is the value of --http. Setting it turns off the default socket.
+// A nodeAddress is the value of --http. If the user sets the flag, the client does not use the
+// default Unix socket.
 type nodeAddress struct{ *adminapi.Client }
 
 func (a nodeAddress) String() string { return a.Addr }
@@ -43,7 +45,8 @@ func (a nodeAddress) Set(addr string) error {
 	return nil
 }
 
-// printAnswer prints the node's JSON response with indentation. Numbers keep their exact form.
+// printAnswer sends a GET request and prints the JSON response with indentation. It does not
+// decode the JSON, so large numbers are not rounded.
 func printAnswer(cmd *cobra.Command, node adminapi.Client, path string) error {
 	body, err := node.Get(cmd.Context(), path)
 	if err != nil {

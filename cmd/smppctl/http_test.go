@@ -33,13 +33,13 @@ func TestWhereAndStatus(t *testing.T) {
 		args       []string
 		out, err   string
 	}{
-		{"a message", bare, []string{"where", "000000002a"}, "{\n  \"message_id\": \"000000002a\"\n}\n", ""},
-		{"an id is one element of the path", bare, []string{"where", "a/b"}, "{\n  \"message_id\": \"a/b\"\n}\n", ""},
+		{"known message", bare, []string{"where", "000000002a"}, "{\n  \"message_id\": \"000000002a\"\n}\n", ""},
+		{"slash in the id is escaped", bare, []string{"where", "a/b"}, "{\n  \"message_id\": \"a/b\"\n}\n", ""},
 		{"address with scheme", srv.URL + "/", []string{"where", "000000002a"}, "{\n  \"message_id\": \"000000002a\"\n}\n", ""},
 		{"numbers are not rounded", bare, []string{"status"},
 			"{\n  \"ready\": \"ready\",\n  \"cluster\": {\n    \"CommitIndex\": 18446744073709551615\n  }\n}\n", ""},
 		{"unknown message", bare, []string{"where", "x"}, "", "the node answers 404 Not Found: no such message"},
-		{"no reason given", bare, []string{"where", "busy"}, "", "the node answers 503 Service Unavailable"},
+		{"error response without a body", bare, []string{"where", "busy"}, "", "the node answers 503 Service Unavailable"},
 		{"not JSON", bare, []string{"where", "broken"}, "", "read the node's response: invalid character"},
 		{"node is down", "127.0.0.1:1", []string{"status"}, "", "contact the node: "},
 	} {
@@ -49,7 +49,7 @@ func TestWhereAndStatus(t *testing.T) {
 				t.Errorf("got  %q\nwant %q", out, tt.out)
 			}
 			if (err == nil) != (tt.err == "") || err != nil && !strings.HasPrefix(err.Error(), tt.err) {
-				t.Errorf("got error %v, want %q", err, tt.err)
+				t.Errorf("error = %v, want prefix %q", err, tt.err)
 			}
 		})
 	}

@@ -73,7 +73,8 @@ func (f *gatewayImport) run(cmd *cobra.Command, paths []string) (err error) {
 	return err
 }
 
-// printImportNotes returns the number of notes about wider access.
+// printImportNotes prints the importer's notes, grouped by kind. It returns the number of cases
+// in which the new policy allows more than the old gateway.
 func printImportNotes(out io.Writer, notes []importer.Note) (wider int) {
 	for i, note := range notes {
 		if i == 0 || note.Kind != notes[i-1].Kind {
@@ -91,7 +92,9 @@ func (f *gatewayImport) loginPath(login importer.Login) string {
 	return filepath.Join(f.credentials, login.Name+".password")
 }
 
-// writeFiles creates all files or none, so that the command can be repeated after an error.
+// writeFiles creates the policy file and the login files. After an error, it removes the files
+// that it has created. Otherwise a second run would fail, because the command never overwrites
+// a file.
 func (f *gatewayImport) writeFiles(result *importer.Result) (err error) {
 	files := map[string][]byte{}
 	if f.output != "" {

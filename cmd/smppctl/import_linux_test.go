@@ -36,7 +36,7 @@ templates: [{code: SMS_100000003, class: notice, text: "${content}"}]
 		send := n.command("send --to 13800138000 --text 【速通银行】hello --addr " + n.addrs["SMPP"] + " --system-id " + test[0])
 		send.Stderr = nil
 		if out, err := send.CombinedOutput(); !strings.Contains(string(out), test[1]) {
-			t.Errorf("send as %s printed %q, error %v; want %s", test[0], out, err, test[1])
+			t.Errorf("smppctl send with account %s: output = %q, error = %v; want %s in the output", test[0], out, err, test[1])
 		}
 	}
 }
@@ -62,7 +62,7 @@ func TestImportWritesAllFilesOrNone(t *testing.T) {
 	}
 	wantParts(t, out, "kannel.conf:7: smsc: allowed-prefix is not enforced", "logins/smsc.password")
 	if info, err := os.Stat("logins/smsc.password"); err != nil || info.Mode().Perm() != 0o600 {
-		t.Errorf("login file = %v, error %v; want mode 0600", info, err)
+		t.Errorf("os.Stat of the login file = %v, %v; want mode 0600", info, err)
 	}
 	if _, err := runCommand(t, "", "policy", "check", "policy.yaml"); err != nil {
 		t.Error(err)

@@ -69,7 +69,8 @@ func askIncoming(ctx context.Context, node adminapi.Client, limit int, full bool
 	return all, nil
 }
 
-// printIncoming writes a table. The messages are untrusted, so control characters are escaped.
+// printIncoming prints incoming messages as a table. Anyone can send such a message, so the
+// function escapes control characters.
 func printIncoming(out io.Writer, a *adminapi.Incoming, full bool) error {
 	if len(a.Messages) == 0 {
 		_, err := fmt.Fprintln(out, "none")

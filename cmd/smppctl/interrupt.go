@@ -10,20 +10,21 @@ import (
 	"github.com/spf13/cobra"
 )
 
-// cleanupTime is the time that an interrupted command gets to remove its files and report its
-// progress.
+// cleanupTime is how long smppctl waits for a command after Ctrl-C. The command can use this
+// time to remove temporary files and report its progress.
 const cleanupTime = 200 * time.Millisecond
 
-// finishesAfterInterrupt is the annotation of a command that completes its work after the first Ctrl-C.
+// finishesAfterInterrupt is a Cobra annotation. A command with this annotation is allowed to
+// complete its work after the first Ctrl-C.
 const finishesAfterInterrupt = "finishes-after-interrupt"
 
 var errInterrupted = errors.New("interrupted")
 
-// finishesKey is the context key of the flag that finishAfterInterrupt sets.
+// finishesKey is the context key of the *atomic.Bool that finishAfterInterrupt sets.
 type finishesKey struct{}
 
-// finishAfterInterrupt lets the running command complete its work after the first Ctrl-C, as if
-// it had the annotation finishesAfterInterrupt.
+// finishAfterInterrupt allows the running command to complete its work after the first Ctrl-C.
+// It has the same effect as the annotation above.
 func finishAfterInterrupt(ctx context.Context) {
 	if finishes, ok := ctx.Value(finishesKey{}).(*atomic.Bool); ok {
 		finishes.Store(true)
@@ -37,11 +38,11 @@ func execute(root *cobra.Command, args []string, signals <-chan os.Signal) error
 	var finishes atomic.Bool
 	ctx, cancel := context.WithCancel(context.WithValue(context.Background(), finishesKey{}, &finishes))
 	defer cancel()
-	cmd, _, err := root.Find(args) // ExecuteContext reports the same error
+	cmd, _, err := root.Find(args) // If Find fails, ExecuteContext reports the same error below.
 	finishes.Store(err == nil && cmd.Annotations[finishesAfterInterrupt] != "")
 	root.SetArgs(args)
 	done := make(chan error, 1)
-	go func() { done <- root.ExecuteContext(ctx) }() // may still be running when the process exits
+	go func() { done <- root.ExecuteContext(ctx) }() // The process may exit before this goroutine ends.
 	select {
 	case err := <-done:
 		return err

@@ -12,7 +12,8 @@ import (
 	"github.com/spf13/cobra"
 )
 
-// TestInterrupt gives each command a minute of work that ignores the context.
+// TestInterrupt replaces each command with a function that sleeps for a minute and ignores
+// cancellation. One signal must interrupt most commands, but "trace" needs two.
 func TestInterrupt(t *testing.T) {
 	for _, tt := range []struct {
 		command string
@@ -39,10 +40,10 @@ func TestInterrupt(t *testing.T) {
 				return nil
 			}
 			if err := execute(root, args, signals); !errors.Is(err, tt.want) {
-				t.Errorf("%s, %d signals: got %v, want %v", tt.command, tt.signals, err, tt.want)
+				t.Errorf("%s after %d signals: error = %v, want %v", tt.command, tt.signals, err, tt.want)
 			}
 			if got := <-cancelled; got != (tt.signals > 0) {
-				t.Errorf("%s, %d signals: context cancelled = %t", tt.command, tt.signals, got)
+				t.Errorf("%s after %d signals: context cancelled = %t, want it cancelled only by a signal", tt.command, tt.signals, got)
 			}
 		})
 	}

@@ -30,6 +30,6 @@ node d    not compared: timeout
 	}
 	_, err := runCommand(t, "", "journal", "backup", t.TempDir(), "--http", srv.URL)
 	if err == nil || strings.Count(err.Error(), "404") != 2 {
-		t.Errorf("backup of two days that the node does not serve: got %v, want an error for each", err)
+		t.Errorf("backup error = %v, want a 404 error for each of the two days", err)
 	}
 }

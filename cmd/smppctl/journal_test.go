@@ -6,7 +6,8 @@ import (
 	"time"
 )
 
-// wantParts checks that the output contains each part exactly once. Runs of spaces count as one space.
+// wantParts checks that the output contains each given string exactly once. It treats
+// consecutive spaces in the output as one space.
 func wantParts(t *testing.T, out string, parts ...string) {
 	t.Helper()
 	squeezed := strings.Join(strings.FieldsFunc(out, func(r rune) bool { return r == ' ' }), " ")

@@ -27,7 +27,8 @@ The account's password stays valid.`,
 	return cmd
 }
 
-// withKeyRequest makes cmd send a request to the route of an account's keys.
+// withKeyRequest makes cmd send a request with the given HTTP method to
+// /v1/accounts/SYSTEM_ID/keys.
 func withKeyRequest(method string, cmd *cobra.Command) *cobra.Command {
 	var node adminapi.Client
 	httpFlag(cmd, &node)

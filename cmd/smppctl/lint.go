@@ -108,8 +108,8 @@ func runLint(cmd *cobra.Command, f lintFlags) error {
 	return l.print(cmd.OutOrStdout(), f.policy)
 }
 
-// catalogs returns the catalogs of the Alibaba Cloud accounts. It returns nil if neither
-// --catalog nor --ask is set.
+// catalogs returns the templates and signatures that exist in each provider account. It returns
+// nil if neither --catalog nor --ask is set.
 func (f lintFlags) catalogs(cmd *cobra.Command) ([]bridge.CatalogStatus, error) {
 	switch {
 	case f.catalog != "":
@@ -121,7 +121,7 @@ func (f lintFlags) catalogs(cmd *cobra.Command) ([]bridge.CatalogStatus, error) 
 	return nil, nil
 }
 
-// A finding is a warning or a note.
+// A finding is a warning or a note about a template or a signature.
 type finding struct {
 	name    string // template code or signature
 	warning bool
@@ -136,7 +136,7 @@ type linter struct {
 	auditRules bool
 	findings   []finding
 
-	smppFallbacks map[string]bool // the result of smppFallbacks
+	smppFallbacks map[string]bool // fallback templates that work without Alibaba Cloud's approval
 }
 
 func (l *linter) warn(name, format string, args ...any) {
@@ -147,7 +147,8 @@ func (l *linter) note(name, format string, args ...any) {
 	l.findings = append(l.findings, finding{name, false, fmt.Sprintf(format, args...)})
 }
 
-// print writes the findings in the order of the policy's templates, signatures last.
+// print writes the findings in the order of the policy's templates. Findings about signatures
+// come last.
 func (l *linter) print(out io.Writer, path string) error {
 	order := make(map[string]int, len(l.policy.Templates))
 	for i := range l.policy.Templates {
@@ -222,16 +223,17 @@ func (l *linter) overlaps() {
 	}
 }
 
-// These limits are in characters. The first two are the API's limits for a text and for a
-// variable's value. oneSMS is the maximum length that is billed as one SMS in mainland China.
+// These limits are in characters. contentMost is Alibaba Cloud's limit for a whole text, and
+// valueMost is its limit for the value of one variable. oneSMS is the maximum length that is
+// billed as one SMS in mainland China.
 const (
 	contentMost = 500
 	valueMost   = 35
 	oneSMS      = 70
 )
 
-// lengths checks the minimum and maximum length of a template's texts. The sign argument is the
-// length of the longest signature.
+// lengths checks the shortest and the longest text that a template can produce. The parameter
+// "sign" is the length of the policy's longest signature.
 func (l *linter) lengths(t *configs.Template, sign int) {
 	least, most, _ := l.approved(t).Lengths(t.Code)
 	switch {
@@ -258,10 +260,11 @@ func sortedNames[V any](m map[string]V) []string {
 	return names
 }
 
-// optOut is the opt-out notice that every promotion must end with.
+// optOut is the opt-out notice ("reply R to unsubscribe"). Every promotional message must end
+// with it.
 const optOut = "拒收请回复R"
 
-// wording checks the rules for the template's class.
+// wording checks the special rules for promotions and one-time codes.
 func (l *linter) wording(t *configs.Template) {
 	if l.purpose(t) == template.ForAbroad {
 		return
@@ -273,10 +276,10 @@ func (l *linter) wording(t *configs.Template) {
 			l.warn(t.Code, "is a promotion and does not end with %s", optOut)
 		}
 	case configs.ClassOTP:
-		if len(names) != 1 && !l.auditRules { // the audit rules already report this
+		if len(names) != 1 && !l.auditRules { // With --audit-rules, l.audit reports this problem.
 			l.note(t.Code, "is a one-time code with %d variables: the API requires exactly one", len(names))
 		}
-		compiled, _ := l.set.Lookup(t.Code) // includes the lengths that the variable's kind implies
+		compiled, _ := l.set.Lookup(t.Code) // The compiled rules include the default lengths of each variable kind.
 		for _, name := range names {
 			if r := compiled.Vars[name]; len(names) == 1 && (r.Min < 4 || r.Max == 0 || r.Max > 6) {
 				l.note(t.Code, "${%s} may have other lengths than 4 to 6: the API rejects such codes", name)
@@ -296,8 +299,8 @@ func (l *linter) usable(code string, routed bool) {
 	}
 }
 
-// compare compares the policy with an Alibaba Cloud account. It skips templates and signatures
-// that no route of the account uses.
+// compare compares the policy's templates and signatures with those in an Alibaba Cloud
+// account. It checks an entry only if a route sends it through that account.
 func (l *linter) compare(c *bridge.CatalogStatus) {
 	ofAccount := func(r *configs.Route) bool { return r.Account == c.Account && r.Kind == configs.KindDysmsapi }
 	routed, classes := l.policy.RoutedTemplates(ofAccount), configs.BuiltinClasses()

@@ -42,8 +42,9 @@ func (l *linter) audit() {
 	}
 }
 
-// smppFallbacks reports for each fallback template whether it works without Alibaba Cloud's
-// approval. This is the case if each account with that fallback has an SMPP route for it.
+// smppFallbacks finds the fallback templates that work without Alibaba Cloud's approval. An
+// account uses its fallback template for texts that match no other template. No approval is
+// needed if every account that uses the template can send it through an SMPP route.
 func smppFallbacks(p *configs.Policy) map[string]bool {
 	works := map[string]bool{}
 	for i := range p.Accounts {
@@ -59,8 +60,9 @@ func smppFallbacks(p *configs.Policy) map[string]bool {
 	return works
 }
 
-// approved returns a set in which the template has its approved wording. If that wording does not
-// compile, the set has the clients' wording.
+// approved returns a template.Set that contains t with the text that the provider approved.
+// That text can differ from t.Text, which clients submit. If the approved text does not
+// compile, the result contains t.Text instead.
 func (l *linter) approved(t *configs.Template) *template.Set {
 	if t.ApprovedText == "" {
 		return l.set

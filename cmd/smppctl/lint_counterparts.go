@@ -5,7 +5,8 @@ import (
 	"smppbridge/configs"
 )
 
-// counterparts compares a template with its versions at the other providers.
+// counterparts compares a template with the equivalent templates at other providers, such as
+// Tencent Cloud.
 func (l *linter) counterparts(t *configs.Template) {
 	warnings, notes := counterpart.Lint(t)
 	for _, text := range warnings {

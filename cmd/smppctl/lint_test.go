@@ -37,12 +37,12 @@ func TestLintOfManyAccounts(t *testing.T) {
 		path := writeLargePolicy(t, 30, [2]string{"商户#的订单${a}", "商户#的订单${b}"}, restricted)
 		out, err := runCommand(t, "", "template", "lint", "--policy", path)
 		if !errors.Is(err, errLint) || !strings.Contains(out, want) || !strings.Contains(out, " 30 warnings") {
-			t.Errorf("want 30 warnings and %q, got %v:\n%s", want, err, out)
+			t.Errorf("the output must contain 30 warnings and %q; error = %v, output:\n%s", want, err, out)
 		}
 	}
 }
 
-// BenchmarkLint lints 10,000 accounts and 20,000 templates.
+// BenchmarkLint checks a policy with 10,000 accounts and 20,000 templates.
 func BenchmarkLint(b *testing.B) {
 	const order = "尊敬的${name}，您在商户#的订单${order}已发货，请查收。"
 	for name, texts := range map[string][2]string{

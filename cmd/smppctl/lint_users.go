@@ -8,11 +8,12 @@ import (
 	"smppbridge/configs"
 )
 
-// maxNamedAccounts is the maximum number of accounts listed in one finding.
+// maxNamedAccounts is the maximum number of accounts that one warning or note lists.
 const maxNamedAccounts = 10
 
-// templateUsers records which accounts may use each template. Each []int is a sorted list of
-// indexes into the accounts field.
+// templateUsers records which accounts may use each template. An account is restricted if the
+// policy gives it a list of allowed templates. Each []int holds sorted indexes into the
+// accounts slice.
 type templateUsers struct {
 	accounts     []configs.Account
 	unrestricted []int            // accounts that may use all templates
@@ -43,7 +44,7 @@ func (u *templateUsers) allShared() bool { return len(u.accounts) == 0 || len(u.
 // share reports whether any account may use both templates.
 func (u *templateUsers) share(a, b string) bool { return u.allShared() || len(u.listing(a, b)) > 0 }
 
-// listing returns the accounts that list both templates.
+// listing returns the indexes of the restricted accounts that may use both templates.
 func (u *templateUsers) listing(a, b string) (both []int) {
 	few, many := u.byCode[a], u.byCode[b]
 	if len(few) > len(many) {

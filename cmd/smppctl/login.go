@@ -50,8 +50,9 @@ func newLogin() *cobra.Command {
 	return cmd
 }
 
-// obtainToken asks for credentials, and returns a token that the node accepts. A token can also
-// be pasted in place of the name.
+// obtainToken prompts for a name and a password, logs in, and returns the token. The user can
+// also paste a token at the name prompt. In that case, obtainToken checks the token with the
+// node.
 func obtainToken(p prompter, node adminapi.Client, args []string, paste bool) (_ string, err error) {
 	var answer string
 	switch {
@@ -134,7 +135,8 @@ func (p prompter) visible(label string) (string, error) {
 	return strings.TrimPrefix(p.lines.Text(), "\ufeff"), nil
 }
 
-// hidden reads an answer without echo. Ctrl-C turns the echo on again.
+// hidden reads a line without showing it on the terminal. If the user presses Ctrl-C, it
+// restores the terminal's settings.
 func (p prompter) hidden(label string) (string, error) {
 	if !p.terminal {
 		return p.visible(label)

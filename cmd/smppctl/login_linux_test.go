@@ -9,8 +9,9 @@ import (
 	"smppbridge/cmd/internal/adminapi"
 )
 
-// loginShell starts a node. The returned function runs smppctl, and checks its output and error
-// text for want. A successful command's text ends with "<nil>".
+// loginShell starts a node and returns a function that runs smppctl. That function appends the
+// error to the output and checks that the result contains the string want. To check only for
+// success, pass "<nil>".
 func loginShell(t *testing.T) (*devNode, func(stdin, args, want string) string) {
 	n := startDevNode(t)
 	t.Setenv(httpEnv, n.addrs["HTTP"])
@@ -21,7 +22,7 @@ func loginShell(t *testing.T) (*devNode, func(stdin, args, want string) string) 
 		t.Helper()
 		out, err := runCommand(t, stdin, strings.Fields(args)...)
 		if !strings.Contains(oneLine(fmt.Sprint(out, err)), want) {
-			t.Fatalf("%s: output %q, error %v; want %q", args, out, err, want)
+			t.Fatalf("smppctl %s: output = %q, error = %v; want one of them to contain %q", args, out, err, want)
 		}
 		return out
 	}
@@ -39,7 +40,7 @@ func TestUsersAndLogins(t *testing.T) {
 	run("wrong\n", "login duty1", "401")
 	run("duty1\r\n"+password+"\r\n", "login", "logged in;")
 	if info, err := os.Stat(adminapi.UserTokens().Saved); err != nil || info.Mode() != 0o600 {
-		t.Fatalf("saved token: %v, %v; want mode 0600", info, err)
+		t.Fatalf("os.Stat of the token file = %v, %v; want mode 0600", info, err)
 	}
 	run("", "cluster snapshot copy", "<nil>")
 	token := run("", "user add script --role view --token --expires 48h", "Authorization: Bearer smppb_")
@@ -52,7 +53,7 @@ func TestUsersAndLogins(t *testing.T) {
 	run("a long new password", "login duty1", "logged in;")
 	saved, err := os.ReadFile(adminapi.UserTokens().Saved)
 	n.check(err)
-	run("", "logout --http missing.sock", "logged out") // The token is revoked at the address of the login.
+	run("", "logout --http missing.sock", "logged out") // "logout" ignores --http and contacts the node that issued the token.
 	run("", "logout", "not logged in")
 	run(string(saved), "login --token", "401")
 	run("", "optout list --account shop --token-file script", "<nil>")

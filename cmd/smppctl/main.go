@@ -57,7 +57,7 @@ func run() int {
 	signals := make(chan os.Signal, 2)
 	signal.Notify(signals, syscall.SIGTERM, os.Interrupt)
 	err := execute(newRoot(), os.Args[1:], signals)
-	signal.Stop(signals) // Ctrl-C must still work if the write below blocks
+	signal.Stop(signals) // Ctrl-C must still work if the write below blocks.
 	if err != nil {
 		fmt.Fprintln(&escapingWriter{out: os.Stderr}, "smppctl:", err)
 	}
@@ -105,9 +105,9 @@ func newRoot() *cobra.Command {
 	return root
 }
 
-// refuseUnknownSubcommands makes an unknown subcommand an error in all command groups below
-// parent. Cobra does this only for the root command. A group that is run without a subcommand
-// prints its help.
+// refuseUnknownSubcommands makes each command group, such as "smppctl cluster", fail for an
+// unknown subcommand. By default, Cobra does this only for the root command. Without a
+// subcommand, a group prints its help.
 func refuseUnknownSubcommands(parent *cobra.Command) {
 	for _, group := range parent.Commands() {
 		refuseUnknownSubcommands(group)
@@ -115,8 +115,8 @@ func refuseUnknownSubcommands(parent *cobra.Command) {
 			continue
 		}
 		group.Args = cobra.NoArgs
-		// The help must appear even if required flags are missing. Cobra skips that check if
-		// flag parsing is off.
+		// The help must appear even if required flags are missing. DisableFlagParsing makes
+		// Cobra skip its check for required flags.
 		group.PreRun = func(cmd *cobra.Command, _ []string) { cmd.DisableFlagParsing = true }
 		group.RunE = func(cmd *cobra.Command, _ []string) error { return cmd.Help() }
 	}

@@ -19,8 +19,8 @@ import (
 	"smppbridge/smpp"
 )
 
-// This test runs every code block of MIGRATION.md, and compares the output with the page. A second
-// node plays the old message centre.
+// This test runs every code block of MIGRATION.md, and compares the real output with the
+// documented output. A second node acts as the user's old SMSC.
 func TestMigrationPage(t *testing.T) {
 	m := newMigration(t)
 	for _, s := range pageSteps(t, m.readWithAddresses("MIGRATION.md")) {
@@ -33,16 +33,16 @@ func TestMigrationPage(t *testing.T) {
 			m.run(s)
 		}
 	}
-	lint, _ := m.shell("smppctl template lint --policy policy.yaml --ask").CombinedOutput() // it fails because of SMS_OTHER
+	lint, _ := m.shell("smppctl template lint --policy policy.yaml --ask").CombinedOutput() // An error is expected, because the simulator has no template SMS_OTHER.
 	if !strings.Contains(string(lint), "is absent in account") || strings.Contains(string(lint), "has another text") {
-		t.Errorf("lint must report the absent template, but not the reworded one:\n%s", lint)
+		t.Errorf("lint must report the missing template, and must not report a text difference for the reworded template:\n%s", lint)
 	}
 	var calls []string
 	for _, a := range m.sim.Applications() {
 		calls = append(calls, a.Action)
 	}
 	if want := strings.Fields("CreateSmsSign CreateSmsTemplate CreateSmsTemplate CreateSmsTemplate UpdateSmsTemplate"); !slices.Equal(calls, want) {
-		t.Fatalf("filing calls = %v, want %v", calls, want)
+		t.Fatalf("API calls that request approval = %v, want %v", calls, want)
 	}
 	sent := m.sim.Ledger()
 	if len(sent) != 7 {
@@ -69,7 +69,7 @@ credentials:
 `
 )
 
-// A migration holds the files and servers that MIGRATION.md assumes.
+// A migration holds the files and servers that the commands in MIGRATION.md need.
 type migration struct {
 	t         *testing.T
 	check     func(error)
@@ -77,8 +77,8 @@ type migration struct {
 	env       []string
 	sim       *aliyunsim.Server
 	reportURL string
-	addresses *strings.Replacer  // replaces the page's addresses with those of the test
-	reserved  []*httptest.Server // these servers hold the node's ports until it starts
+	addresses *strings.Replacer  // replaces the addresses in MIGRATION.md with those of the test servers
+	reserved  []*httptest.Server // These servers reserve the node's ports until the node starts.
 }
 
 func newMigration(t *testing.T) *migration {
@@ -110,8 +110,9 @@ func (m *migration) reservePort() string {
 	return server.Listener.Addr().String()
 }
 
-// startSimulator returns the address of an API without templates or signatures. The API loses its
-// first answer to CreateSmsTemplate, and its audit rejects one word.
+// startSimulator starts a simulated Alibaba Cloud API and returns its address. The simulator
+// starts without templates or signatures. It drops its first response to CreateSmsTemplate, and
+// it rejects templates that contain the word 小二.
 func (m *migration) startSimulator() string {
 	cfg := aliyunsim.DevConfig()
 	account := &cfg.Accounts[0]
@@ -136,7 +137,8 @@ func (m *migration) readWithAddresses(path string) string {
 	return m.addresses.Replace(string(content))
 }
 
-// accessLog returns a log of Kannel's bearerbox with three kinds of texts.
+// accessLog generates a Kannel access log with login codes, shipping notices and refund
+// notices.
 func (m *migration) accessLog() string {
 	var log strings.Builder
 	random := rand.New(rand.NewPCG(1, 2))
@@ -162,7 +164,8 @@ func (m *migration) shell(command string) *exec.Cmd {
 	return cmd
 }
 
-// polledCommand matches the read-only commands whose output can lag. The test repeats them.
+// polledCommand matches the read-only commands that may show a change only after a delay. The
+// test repeats such a command until it prints the expected output.
 var polledCommand = regexp.MustCompile(`^smppctl (status|compare|count|template list)`)
 
 func (m *migration) run(s pageStep) {
@@ -199,7 +202,7 @@ func (m *migration) startNode(command string) {
 	node := m.shell("exec " + command)
 	node.Stderr = m.t.Output()
 	m.check(node.Start())
-	m.t.Cleanup(func() { _ = node.Wait() }) // the end of the test's context kills the process
+	m.t.Cleanup(func() { _ = node.Wait() }) // The process is killed when the test's context ends.
 	m.run(pageStep{command: "smppctl status", output: []string{`"ready": "ready"…`}})
 	m.sim.SetReportURL(m.reportURL)
 }

@@ -11,14 +11,15 @@ var (
 	pageAnswer = regexp.MustCompile(`(?:\[y/N\]|\[\?\]:) (.*\n)`)
 )
 
-// A pageStep is either a command of a manual page or a change of the policy file.
+// A pageStep is one step in a Markdown guide. The step either runs a command or edits the
+// policy file.
 type pageStep struct {
 	command, input string
 	output         []string // lines that the command must print, in this order
-	before, after  string   // lines of the policy file
+	before, after  string   // lines of the policy file before and after the edit
 }
 
-// pageSteps extracts the steps from the code blocks of a page.
+// pageSteps extracts the steps from the code blocks of a Markdown guide.
 func pageSteps(t *testing.T, page string) (steps []pageStep) {
 	for _, block := range pageBlock.FindAllStringSubmatch(page, -1) {
 		switch block[1] {
@@ -64,8 +65,9 @@ func diffStep(hunk string) pageStep {
 	return s
 }
 
-// missingLine returns the first expected line that the output lacks, or "". In an expected line,
-// "…" matches any text, and the number of spaces does not matter.
+// missingLine returns the first expected line that is missing from the output. It returns "" if
+// all lines are present. In an expected line, "…" matches any text, and the number of spaces
+// does not matter.
 func (s pageStep) missingLine(output string) string {
 	for _, line := range s.output {
 		pattern := strings.Join(strings.Fields(regexp.QuoteMeta(line)), " +")

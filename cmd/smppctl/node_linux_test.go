@@ -24,7 +24,8 @@ routes: [{name: simulator, kind: dysmsapi, endpoint: %q, plain: true}]
 accounts: [{system_id: shop, password_hash: %q, sign_name: 速通银行, templates: [SMS_100000003]}]
 `
 
-// The real smppctl finds and explains the messages of a real node.
+// This test runs smppctl and a node as separate processes. It sends three messages, and then
+// checks the commands that search, count and explain messages.
 func TestOperatorFindsMessages(t *testing.T) {
 	n := startDevNode(t)
 	n.usePricedPolicy()
@@ -39,7 +40,7 @@ func TestOperatorFindsMessages(t *testing.T) {
 	wantParts(t, n.run("find --limit 1"), "shop", "138****0002")
 	wantParts(t, n.run("find --state failed --format csv --unmasked"), "\ufeff", "\"0000000002\t\"", "13800130001\t\"", "速通银行")
 	wantParts(t, n.run("find --id 0000000003 --format jsonl"), "\n", `"segments":2`, `"cost":0.09`)
-	if n.run("bill --month last --format jsonl") == "" { // skip the check if a new month began during the test
+	if n.run("bill --month last --format jsonl") == "" { // Skip the check if a new month began during the test.
 		wantParts(t, n.run("bill")+n.run("bill --month last"), "shop 3 2 1 0 3 0.135\n")
 	}
 	for _, args := range []string{"bill --month 2020-01", "find --since 2020-01"} {
@@ -62,7 +63,7 @@ func TestOperatorFindsMessages(t *testing.T) {
 	wantParts(t, n.onTerminal("status --json"), `"ready": "ready"`)
 }
 
-// A devNode is a running `smppbridged dev`.
+// A devNode is a running `smppbridged dev` process.
 type devNode struct {
 	t       *testing.T
 	addrs   map[string]string // host:port of "SMPP", "HTTP" and "simulator"
@@ -80,7 +81,7 @@ func startDevNode(t *testing.T) *devNode {
 	daemon := exec.CommandContext(ctx, filepath.Join(dir, "smppbridged"), "dev", "--smpp", "127.0.0.1:0", "--http", "127.0.0.1:0", "--data", dir+"/data")
 	daemon.Stderr = t.Output()
 	n := &devNode{t: t, dataDir: dir + "/data", addrs: map[string]string{}}
-	n.command = func(args string) *exec.Cmd { // TestMain puts smppctl on the PATH
+	n.command = func(args string) *exec.Cmd { // TestMain puts smppctl on the PATH.
 		cmd := exec.CommandContext(ctx, "smppctl", append(strings.Fields(args), "--http", n.addrs["HTTP"])...)
 		cmd.Env, cmd.Stderr = append(os.Environ(), passwordEnv+"=secret"), t.Output()
 		return cmd
@@ -88,7 +89,7 @@ func startDevNode(t *testing.T) *devNode {
 	out, err := daemon.StdoutPipe()
 	n.check(err)
 	n.check(daemon.Start())
-	t.Cleanup(func() { _ = daemon.Wait() }) // cancelling ctx kills the process
+	t.Cleanup(func() { _ = daemon.Wait() }) // The process is killed when ctx is cancelled.
 	for lines := bufio.NewScanner(out); lines.Scan() && lines.Text() != "ready"; {
 		if words := strings.Fields(lines.Text()); len(words) > 1 {
 			n.addrs[words[0]], _, _ = strings.Cut(strings.TrimPrefix(words[1], "http://"), "/")
@@ -129,11 +130,12 @@ func (n *devNode) send(to, text, wantStat string) {
 	n.t.Helper()
 	out, err := n.command("send --system-id shop --addr " + n.addrs["SMPP"] + " --to " + to + " --text " + text).Output()
 	if !strings.Contains(string(out), wantStat) {
-		n.t.Fatalf("send printed %q, error %v; want a receipt with %s", out, err, wantStat)
+		n.t.Fatalf("smppctl send: output = %q, error = %v; want a receipt with stat %s", out, err, wantStat)
 	}
 }
 
-// run runs smppctl with a pipe as its standard output, and returns that output.
+// run executes smppctl and returns its standard output. The output goes to a pipe, not to a
+// terminal.
 func (n *devNode) run(args string) string {
 	n.t.Helper()
 	out, err := n.command(args).Output()
@@ -141,8 +143,8 @@ func (n *devNode) run(args string) string {
 	return string(out)
 }
 
-// eventually repeats a command until its output contains the wanted text. New messages can
-// appear in the journal with a delay.
+// eventually repeats a command until its output contains the wanted text. This is needed
+// because searches find a new message only after a short delay.
 func (n *devNode) eventually(args, want string) (out string) {
 	n.t.Helper()
 	for deadline := time.Now().Add(time.Minute); time.Now().Before(deadline); {
@@ -169,7 +171,7 @@ func (n *devNode) onTerminal(args string) string {
 	cmd.Stdout = terminal
 	n.check(cmd.Start())
 	n.check(terminal.Close())
-	out, _ := io.ReadAll(screen) // Linux returns EIO when the program has exited
+	out, _ := io.ReadAll(screen) // The error is expected: Linux returns EIO after the program exits.
 	n.check(cmd.Wait())
 	return string(out)
 }

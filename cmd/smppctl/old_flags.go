@@ -20,7 +20,8 @@ var oldFlagNames = map[string]map[string]string{
 	"smppctl trace":             {"system-id": "account", "number": "phone", "any-system-id": "any-account"},
 }
 
-// acceptOldFlagNames keeps existing scripts working. The help does not show the old names.
+// acceptOldFlagNames makes all subcommands of parent accept their old flag names, so that
+// existing scripts still work. The help does not show the old names.
 func acceptOldFlagNames(parent *cobra.Command) {
 	for _, cmd := range parent.Commands() {
 		acceptOldFlagNames(cmd)

@@ -85,7 +85,7 @@ func (f *optOutFlags) list(ctx context.Context, out io.Writer) error {
 	}
 }
 
-// set adds numbers to the list, or removes them.
+// set adds phone numbers to the opt-out list, or removes them from it.
 func (f *optOutFlags) set(cmd *cobra.Command, req adminapi.OptOutRequest) error {
 	for _, numbers := range [][]string{req.Add, req.Remove} {
 		for i, typed := range numbers {

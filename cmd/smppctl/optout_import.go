@@ -15,7 +15,7 @@ import (
 	"smppbridge/cmd/internal/numberlist"
 )
 
-// optOutChunk is the maximum count of phone numbers per request.
+// optOutChunk limits how many phone numbers one request contains.
 const optOutChunk = 1000
 
 func newOptOutImport(f *optOutFlags) *cobra.Command {
@@ -68,8 +68,8 @@ func (f *optOutFlags) readList(cmd *cobra.Command, name string, opts numberlist.
 	return list, nil
 }
 
-// describeList prints the columns that were read, a sample of the numbers, and the lines that
-// the operator should check.
+// describeList prints a summary of an imported file. The summary shows the columns that were
+// read, a few phone numbers, and the lines that the operator should check.
 func describeList(out io.Writer, list *numberlist.List) {
 	fmt.Fprintf(out, "numbers read: %d", len(list.Numbers))
 	if len(list.Columns) > 0 {
@@ -110,7 +110,8 @@ func firstPositions(positions []int) string {
 	return strings.Join(words, ", ")
 }
 
-// addList adds the numbers to the opt-out list in chunks.
+// addList adds the phone numbers to the opt-out list. It splits a long list into several
+// requests.
 func (f *optOutFlags) addList(cmd *cobra.Command, numbers []numberlist.Number) error {
 	changed := 0
 	for chunk := range slices.Chunk(numbers, optOutChunk) {

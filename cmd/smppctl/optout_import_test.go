@@ -19,7 +19,7 @@ func TestOptOutSendsTheNumbersThatWereMeant(t *testing.T) {
 		srv, bodies := optOutNode(t)
 		out, err := runCommand(t, tt.file, strings.Fields("optout "+tt.args+" --account shop --http "+srv.URL)...)
 		if sent := fmt.Sprint(*bodies); !strings.Contains(sent, tt.sent) || !strings.Contains(fmt.Sprint(out, err), tt.said) {
-			t.Errorf("%s: requests = %.80s, output = %q, error = %v; want %s and %q", tt.args, sent, out, err, tt.sent, tt.said)
+			t.Errorf("optout %s: requests = %.80s, output = %q, error = %v; want %s in the requests, and %q in the output or the error", tt.args, sent, out, err, tt.sent, tt.said)
 		}
 	}
 }

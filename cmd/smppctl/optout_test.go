@@ -11,7 +11,8 @@ import (
 	"testing"
 )
 
-// optOutNode starts a fake node whose opt-out list has two pages. It records the POST bodies.
+// optOutNode starts a fake node that returns its opt-out list in two pages. The node records
+// the body of each POST request.
 func optOutNode(t *testing.T) (srv *httptest.Server, bodies *[]map[string]any) {
 	t.Helper()
 	bodies = new([]map[string]any)
@@ -61,7 +62,7 @@ func TestOptOut(t *testing.T) {
 		out, err := runCommand(t, "", append([]string{"optout"}, append(strings.Fields(tt.args), "--http", srv.URL)...)...)
 		switch {
 		case tt.wrong != "" && (err == nil || !strings.Contains(err.Error(), tt.wrong)):
-			t.Errorf("%s: %v, want %s", tt.args, err, tt.wrong)
+			t.Errorf("optout %s: error = %v, want it to contain %s", tt.args, err, tt.wrong)
 		case tt.wrong == "" && (err != nil || out != tt.want):
 			t.Errorf("%s: %v\n%s\nwant\n%s", tt.args, err, out, tt.want)
 		}
@@ -72,7 +73,8 @@ func TestOptOut(t *testing.T) {
 	}
 }
 
-// A spreadsheet export is imported in chunks. An error names the lines of the failed chunk.
+// The command splits a large CSV file into several requests. If a request fails, the error
+// shows which lines of the file the request contained.
 func TestOptOutImport(t *testing.T) {
 	srv, bodies := optOutNode(t)
 	file := filepath.Join(t.TempDir(), "numbers.csv")
@@ -88,7 +90,7 @@ func TestOptOutImport(t *testing.T) {
 		t.Errorf("%v\n%s", err, out)
 	}
 	if len(*bodies) != 2 {
-		t.Fatalf("%d requests, want 2", len(*bodies))
+		t.Fatalf("requests = %d, want 2", len(*bodies))
 	}
 	first := (*bodies)[0]["add"].([]any)
 	if len(first) != optOutChunk || first[0] != "13900000001" || first[1] != "+8613900000002" {

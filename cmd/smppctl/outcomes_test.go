@@ -22,12 +22,12 @@ func TestOutcomes(t *testing.T) {
 		"isv.NEW  account  ESME_RSYSERR  REJECTD  071  policy\n" +
 		"OK       ok       ESME_ROK      -        000  built in\n"
 	if err != nil || out != want {
-		t.Errorf("got\n%s%v, want\n%s", out, err, want)
+		t.Errorf("output:\n%serror = %v; want output:\n%s", out, err, want)
 	}
 	if out, err = runCommand(t, "", "outcomes", "--json", "--http", srv.URL); err != nil || out[0] != '{' {
 		t.Errorf("got %s, %v", out, err)
 	}
 	if _, err = runCommand(t, "", "outcomes", "--http", "127.0.0.1:1"); err == nil {
-		t.Error("no error although the node is down")
+		t.Error("the command succeeded although the node is down")
 	}
 }

@@ -9,8 +9,8 @@ import (
 	"github.com/spf13/cobra"
 )
 
-// escapeOutput escapes control characters in all output of cmd. Untrusted names, reasons and
-// errors could otherwise control the terminal.
+// escapeOutput escapes control characters in all output of cmd. The output contains untrusted
+// text, which could otherwise send escape sequences to the terminal.
 func escapeOutput(cmd *cobra.Command, _ []string) {
 	cmd.SetOut(&escapingWriter{out: cmd.OutOrStdout()})
 	cmd.SetErr(&escapingWriter{out: cmd.ErrOrStderr()})

@@ -17,7 +17,7 @@ func TestControlCharactersArePrintedAsText(t *testing.T) {
 	for _, command := range []string{"brakes", "brakes --json", "routes", "status", "cluster status", "cluster transfer", "cluster leave"} {
 		out, err := runCommand(t, "", append(strings.Fields(command), "--http", node.URL)...)
 		if err != nil || !strings.Contains(out, escaped) || strings.ContainsAny(out, "\x1b\a\u009b\u202e\x7f") {
-			t.Errorf("%s: got %q, %v; want %s", command, out, err, escaped)
+			t.Errorf("smppctl %s: output = %q, error = %v; want the escaped text %s and no control characters", command, out, err, escaped)
 		}
 	}
 }
@@ -31,7 +31,7 @@ func TestEscapingWriterJoinsSplitCharacters(t *testing.T) {
 		}
 	}
 	if want := "银行\t" + `\u009b\x9b\u000d` + "😀\n"; out.String() != want {
-		t.Errorf("got %q, want %q", out.String(), want)
+		t.Errorf("output = %q, want %q", out.String(), want)
 	}
 }
 
@@ -45,6 +45,6 @@ func TestTableStaysAligned(t *testing.T) {
 	table.rowf("a\t\tb")
 	want := "NAME      1\n速通银行  1\nＡ，      1\ne\u0301         1\na\\u0009b  1\na\\u000ab  1\na long heading\na    b\n"
 	if err := table.Flush(); err != nil || out.String() != want {
-		t.Errorf("got %v and\n%swant\n%s", err, out.String(), want)
+		t.Errorf("error = %v, table:\n%swant table:\n%s", err, out.String(), want)
 	}
 }

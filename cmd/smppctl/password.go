@@ -13,17 +13,17 @@ import (
 	"smppbridge/configs/textfile"
 )
 
-// hashParams returns OWASP's low-memory parameters for argon2id. One check costs about 20 ms
-// and 19 MiB. A node caches successful checks.
+// hashParams returns the argon2id parameters that OWASP recommends for low memory use.
+// Verifying one password takes about 20 ms and 19 MiB. A node caches successful verifications.
 func hashParams() *argon2id.Params {
 	return &argon2id.Params{Memory: 19 * 1024, Iterations: 2, Parallelism: 1, SaltLength: 16, KeyLength: 32}
 }
 
-// passwordMax is the maximum password length in octets, without the closing NUL. SMPP 3.4,
-// 5.2.2. A node accepts longer passwords, but some clients cannot send them.
+// passwordMax is the maximum length of an SMPP password in octets, without the terminating NUL
+// (SMPP 3.4, 5.2.2). A node accepts longer passwords, but some clients cannot send them.
 const passwordMax = 8
 
-// maxPassword is the maximum size of the input in bytes.
+// maxPassword is the maximum number of bytes that readPassword accepts.
 const maxPassword = 256
 
 func newHashPassword() *cobra.Command {

@@ -20,7 +20,7 @@ func TestHashFitsAPolicy(t *testing.T) {
 		t.Errorf("ComparePasswordAndHash with the right password = %v, %v; want true", ok, err)
 	}
 	if ok, _ := argon2id.ComparePasswordAndHash("secret\n", hash); ok {
-		t.Error("the line break is part of the password")
+		t.Error("the hash includes the line break after the password, want the line break removed")
 	}
 	doc := "accounts:\n  - system_id: a\n    password_hash: " + hash + "\nroutes: [{name: r}]\n"
 	if _, err := configs.ParsePolicy("p", []byte(doc)); err != nil {

@@ -21,8 +21,8 @@ import (
 	"smppbridge/configs/textfile"
 )
 
-// applyWithin is the timeout of one request. In that time, the node checks the policy, commits
-// it and waits for the members to load it.
+// applyWithin is the timeout of a request that applies a policy. It is long because the node
+// must check the policy, commit it, and wait until the members have loaded it.
 const applyWithin = 2 * time.Minute
 
 // errPolicyConflict is returned if the cluster's policy changed after the diff was shown.
@@ -95,7 +95,7 @@ func (f *applyFlags) add(cmd *cobra.Command) {
 }
 
 func (f *applyFlags) run(cmd *cobra.Command, path string) error {
-	if cmd.Flags().Changed("first") && f.request.First == "" { // refuse an empty --first (such as an unset shell variable), which would skip the trial
+	if cmd.Flags().Changed("first") && f.request.First == "" { // An empty --first, for example from an unset shell variable, would change all accounts at once.
 		return errors.New("--first needs a system_id")
 	}
 	doc, err := readPolicyText(path)
@@ -113,8 +113,9 @@ func (f *applyFlags) run(cmd *cobra.Command, path string) error {
 	return err
 }
 
-// change shows the diff, asks for confirmation and sends f.request. It returns the policy
-// version that holds the requested document, or 0 if there is none.
+// change shows the diff, asks for confirmation and sends f.request. It returns the version
+// number under which the cluster stores the requested policy. It returns 0 if that policy was
+// not applied.
 func (f *applyFlags) change(cmd *cobra.Command) (version uint64, err error) {
 	out, req := cmd.OutOrStdout(), f.request
 	req.DryRun = true
@@ -149,8 +150,9 @@ func (f *applyFlags) change(cmd *cobra.Command) (version uint64, err error) {
 	return done.Version, printApplied(out, done)
 }
 
-// updateVersionLine rewrites a regular file in place, so that its owner, mode and links stay. It
-// does not empty the file first, so a full disk cannot destroy the content.
+// updateVersionLine updates the version number in the first line of a policy file. It
+// overwrites the file in place to preserve its owner, mode and links. It truncates the file
+// only after writing, so a full disk cannot leave the file empty.
 func updateVersionLine(path string, from, to uint64) error {
 	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() {
 		return err
@@ -170,8 +172,8 @@ func updateVersionLine(path string, from, to uint64) error {
 	return errors.Join(err, file.Close())
 }
 
-// readPolicyText returns the text of a valid policy file. It reads the file only once, so the
-// file can be a pipe.
+// readPolicyText reads a policy file, validates it and returns its text. It reads the file only
+// once, so the file can be a pipe.
 func readPolicyText(path string) (string, error) {
 	b, err := configs.ReadPolicy(path)
 	if err != nil {
@@ -190,7 +192,7 @@ func (f *applyFlags) post(cmd *cobra.Command, req adminapi.PolicyRequest) (answe
 	defer cancel()
 	err = f.node.Post(ctx, "/v1/policy", req, &answer)
 	switch {
-	case adminapi.HasStatus(err, http.StatusConflict): // a change that would end waiting messages gets the same status
+	case adminapi.HasStatus(err, http.StatusConflict): // Status 409 can have other causes, so check whether the version has changed.
 		var h adminapi.PolicyHistory
 		if req.Base != nil && f.node.Ask(ctx, http.MethodGet, "/v1/policy/history", nil, &h) == nil &&
 			len(h.Versions) > 0 && h.Versions[0].Version != *req.Base {
@@ -205,12 +207,12 @@ func (f *applyFlags) post(cmd *cobra.Command, req adminapi.PolicyRequest) (answe
 // confirm asks a question and reports whether the answer is "yes".
 func confirm(cmd *cobra.Command, question string) bool {
 	fmt.Fprint(cmd.OutOrStdout(), question, " (yes) ")
-	line, _ := bufio.NewReader(cmd.InOrStdin()).ReadString('\n') // a missing answer counts as "no"
+	line, _ := bufio.NewReader(cmd.InOrStdin()).ReadString('\n') // A missing answer counts as "no".
 	return strings.TrimSpace(line) == "yes"
 }
 
-// printApplied prints which members use the new policy. It returns an error if a reachable
-// member does not.
+// printApplied prints which cluster members use the new policy. It returns an error if a member
+// is reachable but does not use the new policy.
 func printApplied(out io.Writer, done adminapi.PolicyChange) error {
 	byState := make(map[string][]string)
 	for _, node := range slices.Sorted(maps.Keys(done.Nodes)) {

@@ -14,8 +14,8 @@ import (
 func TestPolicyApply(t *testing.T) {
 	for _, tt := range []struct {
 		flags, answer, diff string
-		status              int    // HTTP status for the apply request; 0 = no such request is expected
-		nodeB               string // the state of node b
+		status              int    // HTTP status of the response to the apply request; 0 if no such request is expected
+		nodeB               string // state of the new policy on node b
 		exit                int
 		want                string
 	}{
@@ -37,7 +37,7 @@ func TestPolicyApply(t *testing.T) {
 			case req.DryRun:
 				fmt.Fprintf(w, `{"version":14,"diff":%q,"warnings":["w"]}`, tt.diff)
 			case err != nil || tt.status == 0 || req.Base == nil || *req.Base != 14:
-				t.Errorf("%+v: unexpected request (%v)", tt, err)
+				t.Errorf("case %+v: unexpected request (decoding error: %v)", tt, err)
 			default:
 				w.WriteHeader(tt.status)
 				fmt.Fprintf(w, `{"version":15,"nodes":{"a":"in force","b":%q}}`, tt.nodeB)
@@ -46,7 +46,7 @@ func TestPolicyApply(t *testing.T) {
 		out, err := runCommand(t, tt.answer, strings.Fields("policy apply ../../configs/policy.yaml --http "+node.URL+" "+tt.flags)...)
 		node.Close()
 		if exitCode(err) != tt.exit || !strings.Contains(fmt.Sprint(out, err), tt.want) {
-			t.Errorf("%+v: got %q, %v", tt, out, err)
+			t.Errorf("case %+v: wrong output or exit code: output = %q, error = %v", tt, out, err)
 		}
 	}
 }

@@ -33,7 +33,7 @@ func TestPolicyInit(t *testing.T) {
 
 	t.Setenv("ALIBABA_CLOUD_ACCESS_KEY_SECRET", "wrong-secret")
 	if out, err := runCommand(t, "", args...); err == nil || out != "" {
-		t.Errorf("with a wrong key: output = %q, error = %v; want only an error", out, err)
+		t.Errorf("with a wrong AccessKey secret: output = %q, error = %v; want an error and no output", out, err)
 	}
 
 	for name, text := range map[string]string{
@@ -70,6 +70,6 @@ func checkPolicyInit(t *testing.T, args []string) {
 		t.Errorf("the password in %q does not match the hash: %v", &stderr, err)
 	}
 	if r := p.Routes[0]; r.Endpoint != args[3] || !r.Plain {
-		t.Errorf("route = %+v, want the simulator", r)
+		t.Errorf("route = %+v, want plain HTTP to the simulator's endpoint", r)
 	}
 }

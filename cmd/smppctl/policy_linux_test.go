@@ -17,7 +17,7 @@ func TestOperatorsChangeThePolicy(t *testing.T) {
 		t.Helper()
 		out, err := runCommand(t, "yes\n", append(append([]string{"policy"}, args...), "--http", n.addrs["HTTP"])...)
 		if exitCode(err) != wantExit {
-			t.Fatalf("policy %v printed %q, error %v; want exit code %d", args, out, err, wantExit)
+			t.Fatalf("policy %v: output = %q, error = %v; want exit code %d", args, out, err, wantExit)
 		}
 		return out
 	}
@@ -39,12 +39,12 @@ func TestOperatorsChangeThePolicy(t *testing.T) {
 		wantParts(t, policy(3, "apply", theirs), "shop: 300/s")
 		policy(0, "diff", mine)
 		if got, _ := os.ReadFile(mine); string(got) != string(encode(policy(0, "show"))) {
-			t.Errorf("%v: the file begins with %.80q, want the new version in the same encoding", enc, got)
+			t.Errorf("encoding %v: the applied file begins with %.80q, want an updated version line and an unchanged encoding", enc, got)
 		}
 		policy(0, "rollback")
 	}
 	if got := policy(0, "show"); got != strings.Replace(first, "version 1\n", "version 9\n", 1) {
-		t.Errorf("policy after the rollbacks = %q, want the first document", got)
+		t.Errorf("policy after the rollbacks = %q, want the original policy as version 9", got)
 	}
 	wantParts(t, policy(0, "history"), "rollback to 7", "[file on dev]")
 	policy(0, "diff", "1", "9")

@@ -15,7 +15,7 @@ import (
 	"smppbridge/configs"
 )
 
-// errCannotCompare gives "policy diff" the exit code 2.
+// errCannotCompare makes "policy diff" exit with code 2.
 var errCannotCompare = errors.New("cannot compare")
 
 func newPolicyShow() *cobra.Command {
@@ -31,7 +31,7 @@ func newPolicyShow() *cobra.Command {
 			}
 			out := cmd.OutOrStdout()
 			if w, ok := out.(*escapingWriter); ok && !isTerminal(out) {
-				out = w.out // escaping the output would alter the templates in a saved copy
+				out = w.out // The user may save this output, and escaping would change the template texts.
 			}
 			_, err = fmt.Fprintf(out, "%s\n%s", policychange.VersionLine(p.Version), p.Document)
 			return err
@@ -41,7 +41,8 @@ func newPolicyShow() *cobra.Command {
 	return cmd
 }
 
-// fetchPolicy returns the version in args[0]. Without arguments, it returns the policy in force.
+// fetchPolicy fetches the policy whose version number is args[0]. If args is empty, it fetches
+// the current policy.
 func fetchPolicy(ctx context.Context, node adminapi.Client, args []string) (p adminapi.PolicyDocument, err error) {
 	path := "/v1/policy"
 	if len(args) > 0 {
@@ -131,7 +132,8 @@ func comparePolicies(ctx context.Context, node adminapi.Client, args []string) (
 	return policychange.Diff(policychange.Text(old), policychange.Text(next), policychange.Parse(old), policychange.Parse(next)), nil
 }
 
-// comparedDocument is like fetchPolicy, but also accepts a file. It returns the file in its stored form.
+// comparedDocument is like fetchPolicy, but args[0] can also be a file name. It converts the
+// file to the form in which a node would store the policy.
 func comparedDocument(ctx context.Context, node adminapi.Client, args []string) ([]byte, error) {
 	if len(args) == 0 || isPolicyVersion(args[0]) {
 		p, err := fetchPolicy(ctx, node, args)

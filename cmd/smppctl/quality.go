@@ -7,7 +7,8 @@ import (
 	"smppbridge/cmd/internal/describe"
 )
 
-// printDecisions prints the shares of routes below a heading. It prints nothing without decisions.
+// printDecisions prints a table with the percentage of traffic that each route gets, and the
+// measured delivery quality of the route. It prints nothing if the list is empty.
 func printDecisions(out io.Writer, heading string, decisions ...quality.Decision) error {
 	if len(decisions) == 0 {
 		return nil

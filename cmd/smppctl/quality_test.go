@@ -19,7 +19,7 @@ func TestRoutesAndWhereExplainShares(t *testing.T) {
 	text := strings.Join(strings.Fields(out.String()), " ")
 	for part, want := range map[string]int{"bank SMS_1 mobile a 40.0% delivers less 80 of 100 0 4.0 s": 2, "Route a replaced route b.": 1} {
 		if got := strings.Count(text, part); err != nil || got != want {
-			t.Errorf("occurrences of %q = %d, error = %v; want %d in:\n%s", part, got, err, want, &out)
+			t.Errorf("the output contains %q %d times (error: %v), want %d times:\n%s", part, got, err, want, &out)
 		}
 	}
 }

@@ -43,7 +43,8 @@ template has the class otp, notice, promotion or international.`,
 	return cmd
 }
 
-// dateOf replaces "today" and "yesterday" with the date in UTC+8. The node checks other values.
+// dateOf converts "today" and "yesterday" to a date in UTC+8. It returns other values
+// unchanged, because the node validates them.
 func dateOf(day string, now time.Time) string {
 	if offset, ok := map[string]int{"today": 0, "yesterday": -1}[day]; ok {
 		return inChina(now).AddDate(0, 0, offset).Format(time.DateOnly)

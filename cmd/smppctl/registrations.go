@@ -8,7 +8,8 @@ import (
 	"smppbridge/bridge/provider"
 )
 
-// printRegistrations prints the state of each approved signature at each carrier.
+// printRegistrations prints whether each approved SMS signature is registered with each of
+// China's three mobile carriers.
 func printRegistrations(out io.Writer, accounts []catalog.Status) error {
 	table := newTable(out)
 	for i := range accounts {
@@ -39,7 +40,8 @@ func printRegistrations(out io.Writer, accounts []catalog.Status) error {
 	return table.Flush()
 }
 
-// registrations reports the policy's signatures that a carrier may block.
+// registrations reports the policy's signatures that are not fully registered with a carrier.
+// The carrier may block messages with such a signature.
 func (l *linter) registrations(c *catalog.Status) {
 	for _, name := range catalog.MainlandSignatures(l.policy, c.Account) {
 		for _, r := range c.RegistrationsOf(name) {

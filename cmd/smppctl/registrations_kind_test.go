@@ -13,6 +13,6 @@ func TestTencentAccountHasNoRegistrations(t *testing.T) {
 	account.Kind = configs.KindTencent
 	var out strings.Builder
 	if err := printRegistrations(&out, []catalog.Status{account}); err != nil || out.Len() > 0 {
-		t.Errorf("output = %q, error = %v; want neither", out.String(), err)
+		t.Errorf("output = %q, error = %v; want no output and no error", out.String(), err)
 	}
 }

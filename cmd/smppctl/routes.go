@@ -49,7 +49,8 @@ For accounts with "quality: prefer", a second table shows each route's share and
 	return cmd
 }
 
-// routeState returns the state of a route's circuit, or "stopped" if the route is paused.
+// routeState returns the state of a route's circuit breaker, or "stopped" if the route is
+// paused.
 func routeState(r *dispatch.RouteStatus) string {
 	if r.Stopped {
 		return "stopped"

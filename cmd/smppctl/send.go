@@ -81,7 +81,7 @@ func runSend(cmd *cobra.Command, f sendFlags) error {
 		return err
 	}
 	defer e.close()
-	defer context.AfterFunc(ctx, e.close)() // go-smpp's Submit takes no context
+	defer context.AfterFunc(ctx, e.close)() // Submit has no context parameter, so closing the client is the only way to cancel it.
 	fmt.Fprintf(out, "bound to %s as %s\n", f.addr, f.systemID)
 	ids, err := e.submit(out, message)
 	if err != nil && ctx.Err() != nil {
@@ -115,8 +115,9 @@ func (f sendFlags) password() (string, error) {
 
 var errNotDelivered = errors.New("not delivered")
 
-// await waits until each id has a final receipt. It returns errNotDelivered unless all are
-// DELIVRD. Receipts for the account's earlier messages may arrive too.
+// await waits for a final receipt for each message_id. It returns errNotDelivered if any of
+// these receipts has a stat other than DELIVRD. It also prints receipts for other messages of
+// the account, but they do not affect the result.
 func (e *esme) await(ctx context.Context, out io.Writer, ids []string) error {
 	open := make(map[string]bool, len(ids))
 	for _, id := range ids {
@@ -128,7 +129,7 @@ func (e *esme) await(ctx context.Context, out io.Writer, ids []string) error {
 		case <-ctx.Done():
 			return fmt.Errorf("no receipt for %d of %d message_ids: %w", len(open), len(ids), ctx.Err())
 		case err := <-e.lost:
-			if len(e.receipts) > 0 { // first handle the receipts that arrived before the error
+			if len(e.receipts) > 0 { // First handle the receipts that arrived before the error.
 				e.lost <- err
 				continue
 			}

@@ -19,16 +19,18 @@ func refusesText(err error) bool {
 	return smpp.Status(status) == smpp.StatusInvDftMsgID || smpp.Status(status) == smpp.StatusInvMsgLen
 }
 
-// refusesText reports whether the message may have failed because of its text. The node matches
-// a long message against the templates only after it has accepted all parts. So only the
-// receipt shows such a refusal. A receipt that has only TLVs lacks the err field, so its state
-// decides.
+// refusesText reports whether the receipt suggests that the node refused the message's text.
+// This happens with multipart messages: the node accepts each part before it can check the
+// whole text, so it must report the refusal in a receipt.
+//
+// Such a receipt has err:031. A receipt that consists only of TLVs has no "err" field, so the
+// function checks for the state REJECTD instead.
 func (r receipt) refusesText() bool { return r.err == "031" || r.err == "" && r.stat == "REJECTD" }
 
 // explainRefusal queries the node for the reason why it refuses the text, and prints that
 // reason. It does not affect the command's exit code.
 func explainRefusal(cmd *cobra.Command, f sendFlags) {
-	if !cmd.Flags().Changed("http") && os.Getenv(httpEnv) == "" && !isLocal(f.addr) { // the default --http address would reach a local node, which may have another policy
+	if !cmd.Flags().Changed("http") && os.Getenv(httpEnv) == "" && !isLocal(f.addr) { // The SMPP node is remote, but --http defaults to a local node, which may have a different policy.
 		cmd.PrintErrln("no explanation: name the node's admin listener with --http, or run smppctl template explain on its machine")
 		return
 	}
@@ -48,7 +50,7 @@ func explainRefusal(cmd *cobra.Command, f sendFlags) {
 
 // isLocal reports whether host:port is known to be on this machine.
 func isLocal(addr string) bool {
-	host, _, _ := net.SplitHostPort(addr) // addr is valid, because the command has already connected to it
+	host, _, _ := net.SplitHostPort(addr) // This cannot fail, because the command has already connected to addr.
 	ip := net.ParseIP(host)
 	return host == "" || host == "localhost" || ip.IsLoopback() || ip.IsUnspecified()
 }

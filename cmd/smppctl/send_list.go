@@ -23,7 +23,7 @@ type listFlags struct {
 	yes, dryRun bool
 }
 
-// addListMode adds --list and its flags to the send command.
+// addListMode adds --list and the related flags to the "send" command.
 func addListMode(cmd *cobra.Command, send *sendFlags) {
 	var f listFlags
 	flags := cmd.Flags()
@@ -46,7 +46,7 @@ func addListMode(cmd *cobra.Command, send *sendFlags) {
 		cmd.MarkFlagsMutuallyExclusive("list", name)
 	}
 	cmd.Long += listHelp
-	cmd.PreRun = func(cmd *cobra.Command, _ []string) { // Cobra checks the required flags after PreRun
+	cmd.PreRun = func(cmd *cobra.Command, _ []string) { // PreRun can make flags optional, because Cobra checks them later.
 		if f.File == "" {
 			return
 		}

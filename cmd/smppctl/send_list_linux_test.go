@@ -18,7 +18,8 @@ import (
 	"testing"
 )
 
-// A listRig runs smppctl in its own directory, with a proxy in front of a real node's HTTP API.
+// A listRig runs "smppctl send --list" in a temporary directory. The requests reach a real node
+// through a proxy, which can drop a response.
 type listRig struct {
 	*testing.T
 	node     *devNode
@@ -28,7 +29,7 @@ type listRig struct {
 	ids      map[string]bool // the message_ids that the node has returned
 	requests int
 	process  *os.Process
-	loseAt   int       // number of the request whose answer is lost
+	loseAt   int       // The proxy drops the response to this request, counted from 1.
 	signal   os.Signal // optional signal to send to smppctl when the response is dropped
 }
 
@@ -36,7 +37,7 @@ func TestSendList(t *testing.T) {
 	node := startDevNode(t)
 	for name, test := range map[string]func(*listRig){
 		"failures and rounds": (*listRig).failuresAndRounds,
-		"lost answer":         func(r *listRig) { r.continues("lost", nil) },
+		"lost response":       func(r *listRig) { r.continues("lost", nil) },
 		"Ctrl-C":              func(r *listRig) { r.continues("interrupted", os.Interrupt) },
 		"kill":                func(r *listRig) { r.continues("killed", os.Kill) },
 		"corrected text":      (*listRig).correctedText,
@@ -108,8 +109,9 @@ func (r *listRig) daysLater() {
 	r.loseAnswer(2, nil)
 	r.run("--text late --wait 0s", 1, "1 accepted", "1 remaining")
 	r.write("password", "wrong")
-	r.run("--text late --password-file password", 1, "code 14") // the result of the first request stays unknown
-	// Backdate the progress entries, and give them refs that the node does not know.
+	r.run("--text late --password-file password", 1, "code 14") // This failed run must not change the unknown result of line 2.
+	// Simulate a run many days later: make the entries in the progress file old. Also change
+	// their deduplication keys, as if the node had forgotten them.
 	old := regexp.MustCompile(`"at":\d+`).ReplaceAllString(r.read("a.progress"), `"at":1000`)
 	r.write("a.progress", strings.ReplaceAll(old, "list-", "old-"))
 	r.write("a.csv", "13800138002\n13800138001\n13800138000")
@@ -124,14 +126,14 @@ func (r *listRig) refusals() {
 	r.run("--template SMS_100000002", 1, "no such template")
 	r.run("--text hi --system-id otp", 1, "7 failed")
 	r.run("--text hi --progress a.csv", 1, "line 1 is damaged")
-	r.run("--text hi --system-id slow", 0, "7 accepted") // the rate is 5 per second
+	r.run("--text hi --system-id slow", 0, "7 accepted") // This account is limited to 5 messages per second.
 	r.wantMessages(7)
 	r.write("b.csv", strings.Join(listOfNumbers(1000), "\n"))
 	r.run("--list b.csv --dry-run --text "+strings.Repeat("长", 70), 0, "segments: 2000, cost: 80.00")
 }
 
-// observe records the message_id of each response, and drops the response that the test has
-// chosen.
+// observe records the message_id of each response. It drops the response to request number
+// r.loseAt.
 func (r *listRig) observe(resp *http.Response) error {
 	body, err := io.ReadAll(resp.Body)
 	resp.Body = io.NopCloser(bytes.NewReader(body))
@@ -163,7 +165,7 @@ func (r *listRig) execute(args string) (output string, exitCode int) {
 	cmd := r.node.command("send --yes --system-id test --list a.csv --api " + r.api + " " + args)
 	cmd.Dir, cmd.Stdout, cmd.Stderr = r.dir, &out, &out
 	r.start(cmd)
-	_ = cmd.Wait() // the caller checks the exit code
+	_ = cmd.Wait() // The caller checks the exit code.
 	return out.String(), cmd.ProcessState.ExitCode()
 }
 

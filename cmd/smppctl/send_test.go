@@ -15,7 +15,7 @@ import (
 	"github.com/fiorix/go-smpp/smpp/smpptest"
 )
 
-// A centre is a fake message centre with configurable responses.
+// A fakeSMSC is an SMPP server with configurable responses.
 type centre struct {
 	*smpptest.Server
 	receipt func(id string) []pdu.Body // returns the PDUs to send after the submit_sm_resp
@@ -25,7 +25,7 @@ type centre struct {
 
 	mu   sync.Mutex
 	got  []submitted // guarded by mu
-	acks int         // guarded by mu; number of deliver_sm_resp
+	acks int         // number of received deliver_sm_resp PDUs; guarded by mu
 }
 
 // submitted holds the fields of a received submit_sm.
@@ -75,11 +75,12 @@ func (c *centre) handle(conn smpptest.Conn, p pdu.Body) {
 	case pdu.UnbindID:
 		resp := pdu.NewUnbindResp()
 		resp.Header().Seq = p.Header().Seq
-		_ = conn.Write(resp) // the client may have disconnected
+		_ = conn.Write(resp) // The client may have disconnected.
 	}
 }
 
-// A frame is an encoded PDU. It is needed because go-smpp encodes deliver_sm with an extra NUL.
+// A frame is a PDU that the test encodes itself. The test cannot use go-smpp's encoder, which
+// adds an extra NUL to a deliver_sm.
 type frame struct {
 	pdu.Body
 	octets []byte
@@ -91,9 +92,9 @@ func (f frame) SerializeTo(w io.Writer) error {
 	return err
 }
 
-// deliverSM returns a deliver_sm with a receipt's esm_class. SMPP 3.4, 4.6.1.
+// deliverSM returns a deliver_sm whose esm_class marks it as a receipt (SMPP 3.4, 4.6.1).
 func deliverSM(sequence uint32, text string, tlvs ...byte) pdu.Body {
-	body := make([]byte, 7, 64) // service_type, source and destination: empty
+	body := make([]byte, 7, 64) // The service_type and both addresses are empty.
 	body = append(body, 0x04, 0, 0, 0, 0, 0, 0, 0, 0, byte(len(text)))
 	body = append(append(body, text...), tlvs...)
 	b := binary.BigEndian.AppendUint32(nil, uint32(16+len(body)))
@@ -109,7 +110,7 @@ func textReceipt(id, stat string) pdu.Body {
 	return deliverSM(1, "id:"+id+" sub:001 dlvrd:001 submit date:2601021504 done date:2601021505 stat:"+stat+" err:000 text:stat:UNDELIV id:x")
 }
 
-// tlvReceipt is a receipt without text.
+// tlvReceipt returns a receipt that has TLVs but no text.
 func tlvReceipt(id string, state byte) pdu.Body {
 	tlvs := append([]byte{0x00, 0x1e, 0, byte(len(id) + 1)}, id...)
 	return deliverSM(2, "", append(tlvs, 0, 0x04, 0x27, 0, 1, state)...)
@@ -132,13 +133,13 @@ func TestSend(t *testing.T) {
 		err     string
 		coding  byte
 		parts   int
-		receipt byte // registered_delivery
+		receipt byte // expected value of registered_delivery
 	}{
 		{"delivered", &centre{receipt: each("DELIVRD")}, []string{"--text", "hello @ [x]", "--from", "1069"},
 			"deliver_sm      id=0000000001 stat=DELIVRD err=000", "", 0, 1, 1},
 		{"Chinese", &centre{receipt: each("DELIVRD")}, []string{"--text", "您好"},
 			"deliver_sm      id=0000000001 stat=DELIVRD err=000", "", 8, 1, 1},
-		{"UCS-2 asked for", &centre{receipt: each("DELIVRD")}, []string{"--text", "hello", "--ucs2", "always"},
+		{"UCS-2 is forced", &centre{receipt: each("DELIVRD")}, []string{"--text", "hello", "--ucs2", "always"},
 			"deliver_sm      id=0000000001 stat=DELIVRD err=000", "", 8, 1, 1},
 		{"long", &centre{receipt: each("DELIVRD")}, []string{"--text", strings.Repeat("长", 100)},
 			"deliver_sm      id=0000000002 stat=DELIVRD err=000", "", 8, 2, 1},
@@ -148,23 +149,23 @@ func TestSend(t *testing.T) {
 			"deliver_sm      id=0000000001 stat=UNDELIV err=000", "not delivered: UNDELIV", 0, 1, 1},
 		{"receipt in TLVs", &centre{receipt: func(id string) []pdu.Body { return []pdu.Body{tlvReceipt(id, 2)} }}, []string{"--text", "hello"},
 			"deliver_sm      id=0000000001 stat=DELIVRD err=", "", 0, 1, 1},
-		{"expired, in TLVs", &centre{receipt: func(id string) []pdu.Body { return []pdu.Body{tlvReceipt(id, 3)} }}, []string{"--text", "hello"},
+		{"EXPIRED receipt in TLVs", &centre{receipt: func(id string) []pdu.Body { return []pdu.Body{tlvReceipt(id, 3)} }}, []string{"--text", "hello"},
 			"deliver_sm      id=0000000001 stat=EXPIRED err=", "not delivered: EXPIRED", 0, 1, 1},
-		{"on the way, then delivered", &centre{receipt: func(id string) []pdu.Body {
+		{"ENROUTE receipt before DELIVRD receipt", &centre{receipt: func(id string) []pdu.Body {
 			return []pdu.Body{textReceipt(id, "ENROUTE"), textReceipt(id, "DELIVRD")}
 		}}, []string{"--text", "hello"}, "deliver_sm      id=0000000001 stat=DELIVRD err=000", "", 0, 1, 1},
-		{"another message's receipt first", &centre{receipt: func(id string) []pdu.Body {
+		{"receipt for another message arrives first", &centre{receipt: func(id string) []pdu.Body {
 			return []pdu.Body{textReceipt("old", "UNDELIV"), textReceipt(id, "DELIVRD")}
 		}}, []string{"--text", "hello"}, "deliver_sm      id=0000000001 stat=DELIVRD err=000", "", 0, 1, 1},
 		{"refused", &centre{status: 0x58}, []string{"--text", "hello"},
 			"submit_sm_resp  status=0x00000058 (throttling error)", "submit: status 0x00000058", 0, 1, 1},
-		{"no receipt asked for", &centre{}, []string{"--text", "hello", "--wait", "0s"},
+		{"no receipt is requested", &centre{}, []string{"--text", "hello", "--wait", "0s"},
 			"submit_sm_resp  status=0x00000000 message_id=0000000001", "", 0, 1, 0},
-		{"no receipt comes", &centre{}, []string{"--text", "hello", "--wait", "2s"},
+		{"no receipt arrives", &centre{}, []string{"--text", "hello", "--wait", "2s"},
 			"submit_sm_resp  status=0x00000000 message_id=0000000001", "no receipt for 1 of 1 message_ids", 0, 1, 1},
 		{"the connection breaks", &centre{hangUp: true}, []string{"--text", "hello"},
 			"submit_sm_resp  status=0x00000000 message_id=0000000001", "connection lost: ", 0, 1, 1},
-		{"no answer", &centre{silent: true}, []string{"--text", "hello", "--wait", "2s"},
+		{"no submit_sm_resp arrives", &centre{silent: true}, []string{"--text", "hello", "--wait", "2s"},
 			"submit_sm       data_coding=0 octets=5", "wait for submit_sm_resp: context deadline exceeded", 0, 1, 1},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
@@ -174,12 +175,12 @@ func TestSend(t *testing.T) {
 				t.Errorf("output:\n%swant the last line %q", out, tt.out)
 			}
 			if (err == nil) != (tt.err == "") || err != nil && !strings.HasPrefix(err.Error(), tt.err) {
-				t.Errorf("got error %v, want %q", err, tt.err)
+				t.Errorf("error = %v, want prefix %q", err, tt.err)
 			}
 			c.mu.Lock()
 			defer c.mu.Unlock()
 			if len(c.got) != tt.parts {
-				t.Fatalf("got %d submit_sm, want %d", len(c.got), tt.parts)
+				t.Fatalf("received submit_sm PDUs = %d, want %d", len(c.got), tt.parts)
 			}
 			if got := c.got[0]; got.to != "13900000000" || got.coding != tt.coding || got.registered != tt.receipt || (got.esmClass == 0x40) != (tt.parts > 1) {
 				t.Errorf("unexpected submit_sm %+v", got)
@@ -188,7 +189,8 @@ func TestSend(t *testing.T) {
 	}
 }
 
-// The text is encoded in GSM 7-bit, including the extension table.
+// "smppctl send" encodes the text in GSM 7-bit. This includes characters from the extension
+// table, such as "[".
 func TestSendEncodes(t *testing.T) {
 	c := startCentre(t, &centre{})
 	if _, err := c.send(t, "--text", "a@[", "--from", "1069", "--wait", "0s"); err != nil {
@@ -197,7 +199,7 @@ func TestSendEncodes(t *testing.T) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if got, want := string(c.got[0].text), "a\x00\x1b\x3c"; got != want || c.got[0].from != "1069" {
-		t.Errorf("got %q from %q, want %q from 1069", got, c.got[0].from, want)
+		t.Errorf("short_message = %q, source_addr = %q; want %q and 1069", got, c.got[0].from, want)
 	}
 }
 
@@ -207,7 +209,7 @@ func TestSendIsRefusedBeforeItBegins(t *testing.T) {
 	if err := os.WriteFile(file, []byte("secret\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	const closed = "127.0.0.1:1" // a fixed port, because another test could reuse a freshly closed one
+	const closed = "127.0.0.1:1" // Port 1 is always closed. Another test could reuse a random port.
 	for _, tt := range []struct {
 		name string
 		args []string
@@ -216,7 +218,7 @@ func TestSendIsRefusedBeforeItBegins(t *testing.T) {
 		{"no password", []string{"--system-id", "a", "--to", "1", "--text", "x"}, "no password: set SMPP_PASSWORD or --password-file"},
 		{"no such file", []string{"--system-id", "a", "--to", "1", "--text", "x", "--password-file", dir + "/none"}, "read password: "},
 		{"no text", []string{"--system-id", "a", "--to", "1", "--text", "", "--password-file", file}, "the text is empty"},
-		{"not GSM", []string{"--system-id", "a", "--to", "1", "--text", "您", "--ucs2", "never", "--password-file", file}, "the text has characters that GSM 7-bit does not have"},
+		{"text does not fit GSM 7-bit", []string{"--system-id", "a", "--to", "1", "--text", "您", "--ucs2", "never", "--password-file", file}, "the text has characters that GSM 7-bit does not have"},
 		{"invalid --ucs2", []string{"--system-id", "a", "--to", "1", "--text", "x", "--ucs2", "yes", "--password-file", file}, "--ucs2 yes: want auto, always or never"},
 		{"no flags", nil, "required flag(s)"},
 		{"node is down", []string{"--addr", closed, "--system-id", "a", "--to", "1", "--text", "x", "--password-file", file}, "bind to " + closed + ": "},
@@ -224,7 +226,7 @@ func TestSendIsRefusedBeforeItBegins(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			_, err := runCommand(t, "", append([]string{"send"}, tt.args...)...)
 			if err == nil || !strings.HasPrefix(err.Error(), tt.err) {
-				t.Errorf("got %v, want %q", err, tt.err)
+				t.Errorf("error = %v, want prefix %q", err, tt.err)
 			}
 		})
 	}
@@ -235,6 +237,6 @@ func TestSendWithWrongPassword(t *testing.T) {
 	t.Setenv(passwordEnv, "hunter2")
 	_, err := c.send(t, "--text", "x", "--wait", "20s")
 	if err == nil || !strings.HasPrefix(err.Error(), "bind to ") || strings.Contains(err.Error(), "hunter2") {
-		t.Errorf("got %v, want a refused bind", err)
+		t.Errorf("error = %v, want a bind error that does not contain the password", err)
 	}
 }

@@ -50,7 +50,7 @@ func TestSharedFormatsAndTimes(t *testing.T) {
 	} {
 		out, err := runCommand(t, "", strings.Fields(tt.line+" --http "+srv.URL)...)
 		if err != nil || !strings.Contains(out, tt.want) || strings.Contains(out, tt.unwanted) {
-			t.Errorf("%s: error = %v, output:\n%s\nwant %s and no %s", tt.line, err, out, tt.want, tt.unwanted)
+			t.Errorf("smppctl %s: error = %v, output:\n%s\nthe output must contain %s and must not contain %s", tt.line, err, out, tt.want, tt.unwanted)
 		}
 	}
 }

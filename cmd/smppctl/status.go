@@ -15,8 +15,8 @@ import (
 	"smppbridge/store/journal"
 )
 
-// statusDetailsTimeout is the timeout for the optional requests of `smppctl status`. They can
-// block while the cluster has no leader.
+// statusDetailsTimeout is the timeout of the requests for pauses, routes and message counts.
+// These requests can block while the cluster has no leader.
 const statusDetailsTimeout = 5 * time.Second
 
 func newStatus() *cobra.Command {
@@ -38,7 +38,8 @@ func newStatus() *cobra.Command {
 	return cmd
 }
 
-// printStatus prints ten lines. If an optional request fails, its line shows the error.
+// printStatus prints a ten-line summary of the node and the cluster. If the request for pauses,
+// routes or message counts fails, the corresponding line shows the error.
 func printStatus(ctx context.Context, out io.Writer, node adminapi.Client) error {
 	var s adminapi.Status
 	if err := node.Ask(ctx, http.MethodGet, "/v1/status", nil, &s); err != nil {
@@ -79,8 +80,8 @@ func nodeSummary(s *adminapi.Status) string {
 	return oneLine(line)
 }
 
-// oldestNote formats the waiting time of the oldest entry in a queue. The argument is the
-// entry's due time in Unix milliseconds.
+// oldestNote formats how long the oldest entry of a queue has been waiting. The parameter dueAt
+// is the time when that entry became due, in Unix milliseconds.
 func oldestNote(dueAt int64) string {
 	age := time.Since(time.UnixMilli(dueAt)).Truncate(time.Second)
 	if dueAt == 0 || age <= 0 {

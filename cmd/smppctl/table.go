@@ -14,7 +14,8 @@ import (
 // columnGap is the minimum number of spaces between two cells.
 const columnGap = 2
 
-// A textTable aligns cells by their width in a terminal, where a Chinese character takes two columns.
+// A textTable prints rows with aligned columns. It measures each cell by its width in a
+// terminal, where a Chinese character is twice as wide as a Latin letter.
 type textTable struct {
 	out  io.Writer
 	rows [][]string
@@ -23,8 +24,10 @@ type textTable struct {
 func newTable(out io.Writer) *textTable { return &textTable{out: out} }
 
 // rowf adds a row. Tabs in the format string separate the cells. Tabs and line breaks in string
-// arguments are escaped. A row with one cell is a heading. It starts a new section with its own
-// column widths.
+// arguments are escaped.
+//
+// A row with only one cell is a heading. Column widths are calculated separately for the rows
+// below each heading.
 func (t *textTable) rowf(format string, args ...any) {
 	escaped := make([]any, len(args))
 	for i, arg := range args {
@@ -38,7 +41,7 @@ func (t *textTable) rowf(format string, args ...any) {
 
 // Flush writes the rows.
 func (t *textTable) Flush() error {
-	w := bufio.NewWriter(t.out) // write errors are reported by w.Flush
+	w := bufio.NewWriter(t.out) // w.Flush reports the errors of earlier writes.
 	var widths []int
 	for i, row := range t.rows {
 		if i == 0 || len(t.rows[i-1]) == 1 {
@@ -54,7 +57,8 @@ func (t *textTable) Flush() error {
 	return w.Flush()
 }
 
-// columnWidths measures the rows up to the next heading. The last cell of a row does not count.
+// columnWidths returns the width of each column for the rows before the next heading. It
+// ignores the last cell of each row, because that cell needs no padding.
 func columnWidths(rows [][]string) (widths []int) {
 	for _, row := range rows {
 		if len(row) == 1 {
@@ -74,7 +78,7 @@ func columnWidths(rows [][]string) (widths []int) {
 func displayWidth(s string) (columns int) {
 	for _, r := range s {
 		switch kind := width.LookupRune(r).Kind(); {
-		case r > unicode.MaxLatin1 && unicode.In(r, unicode.Mn, unicode.Me, unicode.Cf): // accents and joiners have no width
+		case r > unicode.MaxLatin1 && unicode.In(r, unicode.Mn, unicode.Me, unicode.Cf): // Combining accents and joiners have no width.
 		case kind == width.EastAsianWide, kind == width.EastAsianFullwidth:
 			columns += 2
 		default:

@@ -16,7 +16,8 @@ import (
 	"smppbridge/cmd/internal/onboard/source"
 )
 
-// fromNode is the value of --from that selects a node's unmatched texts.
+// fromNode is a special value of --from. It makes the command fetch the texts for which a
+// running node found no template.
 const fromNode = "node"
 
 type draftFlags struct {
@@ -108,7 +109,8 @@ func (f *draftFlags) validate(paths []string) error {
 	return nil
 }
 
-// namesSameFile reports whether two paths lead to one file. The file need not exist.
+// namesSameFile reports whether two paths refer to the same file. It also works if the file
+// does not exist yet.
 func namesSameFile(a, b string) bool {
 	same := func(a, b string) bool {
 		infoA, errA := os.Stat(a)
@@ -137,7 +139,8 @@ func (f *draftFlags) read(cmd *cobra.Command, paths []string, corpus *infer.Corp
 	return nil
 }
 
-// inferWithRest infers the drafts and writes the file of --rest.
+// inferWithRest derives draft templates from the texts in the corpus. If --rest is set, it
+// writes the texts that match no draft to that file.
 func (f *draftFlags) inferWithRest(corpus *infer.Corpus) (*infer.Result, error) {
 	if f.rest == "" {
 		return corpus.Infer(f.infer)
@@ -146,7 +149,7 @@ func (f *draftFlags) inferWithRest(corpus *infer.Corpus) (*infer.Result, error) 
 	if err != nil {
 		return nil, err
 	}
-	w := bufio.NewWriter(file) // write errors are reported by w.Flush
+	w := bufio.NewWriter(file) // w.Flush reports the errors of earlier writes.
 	lineBreaks := strings.NewReplacer("\r", " ", "\n", " ")
 	f.infer.Rest = func(text string) { w.WriteString(lineBreaks.Replace(text) + "\n") }
 	result, err := corpus.Infer(f.infer)

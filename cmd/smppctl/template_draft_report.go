@@ -35,7 +35,8 @@ func addDraftSummary(table *textTable, r *infer.Result, restFile string) {
 	}
 }
 
-// addDraftRows lists the drafts, each with its findings below it, and then the omitted wordings.
+// addDraftRows adds the proposed templates (drafts) and their warnings to the table. Then it
+// adds the groups of texts for which no template was proposed.
 func addDraftRows(table *textTable, r *infer.Result) {
 	if len(r.Drafts) > 0 {
 		table.rowf("")
@@ -61,8 +62,8 @@ func addDraftRows(table *textTable, r *infer.Result) {
 	}
 }
 
-// addDraftSignatures lists the signatures. If the node answers, there is one row for each signature
-// and Alibaba Cloud account.
+// addDraftSignatures adds the SMS signatures found in the texts to the table. If the node
+// responds, the table also shows the state of each signature in each Alibaba Cloud account.
 func addDraftSignatures(cmd *cobra.Command, table *textTable, node adminapi.Client, r *infer.Result) {
 	var catalogs adminapi.Catalogs
 	var err error

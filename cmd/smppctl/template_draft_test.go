@@ -20,7 +20,8 @@ func numberedTexts(format string) (lines string) {
 	return lines
 }
 
-// startDraftNode changes to an empty directory, and returns a function that runs "template draft".
+// startDraftNode starts a fake node and makes an empty directory the working directory. The
+// returned function runs "template draft" and checks its output.
 func startDraftNode(t *testing.T) (*httptest.Server, func(stdin, args string, want ...string)) {
 	t.Chdir(t.TempDir())
 	mux := http.NewServeMux()
@@ -68,12 +69,12 @@ func TestDraftReportsDraftsAndSignatures(t *testing.T) {
 		t.Errorf("rest.txt = %q, want %q", rest, chatter)
 	}
 	if file := readPrivateFile(t, "drafts.yaml"); !strings.Contains(file, "471100") || !strings.Contains(file, "signature: 远山") {
-		t.Errorf("the drafts lack samples or signatures:\n%s", file)
+		t.Errorf("drafts.yaml lacks the sample texts or the signatures:\n%s", file)
 	}
 	srv.Close()
 	draft(texts, "- --no-samples -o bare.yaml", "青禾 20 远山 20", "carriers are unknown", "2 drafts added", "error: <nil>")
 	if file := readPrivateFile(t, "bare.yaml"); strings.Contains(file, "4711") {
-		t.Errorf("--no-samples stored a value:\n%s", file)
+		t.Errorf("the drafts file contains a sample value despite --no-samples:\n%s", file)
 	}
 }
 

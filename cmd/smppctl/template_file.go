@@ -92,10 +92,11 @@ func (f *filingFlags) run(cmd *cobra.Command, args []string) (err error) {
 	return f.Templates(cmd.Context(), file)
 }
 
-// confirmFiling asks for approval. After the question, Ctrl-C waits for the call in progress.
+// confirmFiling asks the user to confirm the submission to Alibaba Cloud. If the user presses
+// Ctrl-C after answering, smppctl finishes the current API call before it exits.
 func confirmFiling(cmd *cobra.Command) bool {
 	fmt.Fprint(cmd.OutOrStdout(), "Go on? [y/N] ")
-	line, _ := bufio.NewReader(cmd.InOrStdin()).ReadString('\n') // a missing answer counts as "no"
+	line, _ := bufio.NewReader(cmd.InOrStdin()).ReadString('\n') // A missing answer counts as "no".
 	fmt.Fprintln(cmd.OutOrStdout())
 	finishAfterInterrupt(cmd.Context())
 	return slices.Contains([]string{"y", "yes"}, strings.ToLower(strings.TrimSpace(line)))

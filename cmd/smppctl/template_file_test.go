@@ -11,7 +11,8 @@ import (
 	"smppbridge/configs"
 )
 
-// startRehearsal starts a simulator, and changes to a new directory with the given files.
+// startRehearsal starts a simulated Alibaba Cloud API. It also writes the given files to a new
+// working directory.
 func startRehearsal(t *testing.T, files map[string]string) (sim *aliyunsim.Server, endpoint string) {
 	cfg := aliyunsim.DevConfig()
 	cfg.Filing = aliyunsim.FilingConfig{Approve: true, RejectWords: []string{"柜台"}}
@@ -48,7 +49,7 @@ func TestFilingCanBeRehearsed(t *testing.T) {
 	} {
 		out, err := runCommand(t, step.answer, strings.Fields("template "+step.args+" --endpoint "+endpoint)...)
 		if !strings.Contains(fmt.Sprint(out, err), step.want) {
-			t.Fatalf("%s: output = %s, error = %v; want %q", step.args, out, err, step.want)
+			t.Fatalf("template %s: output = %s, error = %v; want one of them to contain %q", step.args, out, err, step.want)
 		}
 	}
 }
@@ -58,7 +59,7 @@ func wantTemplateOutput(t *testing.T, args, answers string, want ...string) {
 	out, err := runCommand(t, answers, strings.Fields("template "+args)...)
 	for _, text := range want {
 		if !strings.Contains(fmt.Sprint(out, err), text) {
-			t.Fatalf("%s: output = %s, error = %v; want %q", args, out, err, text)
+			t.Fatalf("template %s: output = %s, error = %v; want one of them to contain %q", args, out, err, text)
 		}
 	}
 }
@@ -85,7 +86,7 @@ func TestFilingOptionsReachTheAPI(t *testing.T) {
 		last := calls[len(calls)-1]
 		for want := range strings.FieldsSeq(step.want) {
 			if got := fmt.Sprint(last.Action, last.Params); !strings.Contains(got, want) {
-				t.Errorf("%s: last call = %s, want %s", step.args, got, want)
+				t.Errorf("template file %s: last API call = %s, want it to contain %s", step.args, got, want)
 			}
 		}
 	}

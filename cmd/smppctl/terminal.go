@@ -8,7 +8,7 @@ import (
 	"github.com/spf13/cobra"
 )
 
-// styleFlags choose between text for people and JSON for scripts.
+// styleFlags holds the flags --text and --json, which select the output format.
 type styleFlags struct{ text, json bool }
 
 func (f *styleFlags) add(cmd *cobra.Command) {

@@ -22,14 +22,14 @@ const topHelp = `Show the node's status and the busiest accounts, templates or r
 The table counts the whole cluster's messages that were accepted today (UTC+8). It needs the journal.
 Rates appear from the second frame on. In a pipe or file, the default is two frames.`
 
-// A topView draws the frames of `smppctl top`.
+// A topView prints the output of `smppctl top`. Each refresh of the screen is called a frame.
 type topView struct {
 	node         adminapi.Client
 	by           string
 	every        time.Duration
 	frames, rows int
 
-	last   journal.Counts // the counts of the previous frame
+	last   journal.Counts // message counts at the previous frame
 	lastAt time.Time
 }
 
@@ -64,7 +64,7 @@ func (v *topView) run(cmd *cobra.Command, _ []string) error {
 			return nil
 		case err != nil && (number == 1 || number == v.frames):
 			return err
-		case err != nil: // the node may be restarting
+		case err != nil: // Show the error and continue, because the node may be restarting.
 			fmt.Fprintln(&frame, err)
 		}
 		clearScreen(out)
@@ -79,7 +79,7 @@ func (v *topView) run(cmd *cobra.Command, _ []string) error {
 	return nil
 }
 
-// clearScreen does nothing unless out is a terminal.
+// clearScreen clears the screen if out is a terminal.
 func clearScreen(out io.Writer) {
 	if w, ok := out.(*escapingWriter); ok && isTerminal(out) {
 		fmt.Fprint(w.out, "\x1b[H\x1b[J")
@@ -102,8 +102,8 @@ func (v *topView) draw(ctx context.Context, out io.Writer) error {
 	return table.Flush()
 }
 
-// addRates adds the total and the groups with the most new messages. It keeps the counts for
-// the next frame.
+// addRates adds a row for the total, and rows for the accounts, templates or routes with the
+// most new messages. It saves the counts, so that the next frame can calculate rates.
 func (v *topView) addRates(table *textTable, counts journal.Counts, now time.Time) {
 	before := map[string]journal.Sums{}
 	for _, g := range v.last.Groups {
@@ -114,7 +114,7 @@ func (v *topView) addRates(table *textTable, counts journal.Counts, now time.Tim
 		return cmp.Or(cmp.Compare(growth(b), growth(a)), cmp.Compare(b.Accepted, a.Accepted))
 	})
 	rate := func(messages int64) string {
-		if v.lastAt.IsZero() || !v.last.Since.Equal(counts.Since) { // the counts restart at midnight
+		if v.lastAt.IsZero() || !v.last.Since.Equal(counts.Since) { // The counts restart at midnight, so they cannot be compared across days.
 			return "-"
 		}
 		return fmt.Sprintf("%.1f", float64(max(messages, 0))/now.Sub(v.lastAt).Seconds())

@@ -89,7 +89,7 @@ func runTrace(cmd *cobra.Command, f traceFlags) error {
 	return nil
 }
 
-// await waits for the end of the trace. It stops the trace when ctx ends.
+// await waits until the trace ends. If ctx is cancelled first, it stops the trace.
 func (f traceFlags) await(ctx context.Context, s *smpptrace.Status, file string) error {
 	tick := time.NewTicker(lookEvery)
 	defer tick.Stop()
@@ -107,7 +107,7 @@ func (f traceFlags) await(ctx context.Context, s *smpptrace.Status, file string)
 		if err != nil {
 			return err
 		}
-		if s.File != file { // our trace has ended, and another has already started
+		if s.File != file { // Our trace has ended, and another trace has already started.
 			*s = last
 			s.Running, s.Reason = false, "ended"
 		}
@@ -133,7 +133,7 @@ func (f traceFlags) download(ctx context.Context, file string) (string, error) {
 	defer resp.Body.Close()
 	name := f.output
 	if name == "" {
-		name = filepath.Base(file) // the node must not choose the directory
+		name = filepath.Base(file) // Use only the base name, so that the node cannot choose the directory.
 	}
 	to, err := os.OpenFile(name, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
 	if err != nil {

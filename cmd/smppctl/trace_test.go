@@ -17,14 +17,14 @@ import (
 
 const traceName = "trace-bank-20260102T030405.pcap"
 
-// tracingNode fakes the trace paths of the admin listener.
+// A tracingNode is a fake admin API that serves /v1/trace.
 type tracingNode struct {
 	mu      sync.Mutex
-	asked   []string // guarded by mu; method, path and body of each request
-	looks   int      // guarded by mu; number of polls until the trace ends
-	other   bool     // guarded by mu; another trace starts when this one ends
+	asked   []string // method, path and body of each received request; guarded by mu
+	looks   int      // number of status requests until the trace ends; guarded by mu
+	other   bool     // if true, a second trace starts after the first; guarded by mu
 	dropped int
-	looked  chan struct{} // closed at the first poll
+	looked  chan struct{} // closed at the first status request
 }
 
 func (n *tracingNode) ServeHTTP(w http.ResponseWriter, r *http.Request) {
@@ -67,9 +67,9 @@ func TestTrace(t *testing.T) {
 		start string
 		out   string
 	}{
-		{"of an account", &tracingNode{looks: 2}, []string{"--system-id", "bank"},
+		{"trace of an account", &tracingNode{looks: 2}, []string{"--system-id", "bank"},
 			`{"number":"","seconds":60,"system_id":"bank","unmasked":false}`, "tracing for 1m0s; Ctrl-C ends it\ntime is up: 7 PDUs\n%s\n"},
-		{"of a number, unmasked", &tracingNode{looks: 1, dropped: 3}, []string{"--number", "+86139", "--for", "5s", "--unmasked"},
+		{"unmasked trace of a phone number", &tracingNode{looks: 1, dropped: 3}, []string{"--number", "+86139", "--for", "5s", "--unmasked"},
 			`{"number":"+86139","seconds":5,"system_id":"","unmasked":true}`,
 			"tracing for 5s; Ctrl-C ends it\ntime is up: 7 PDUs\n3 more were dropped: they came faster than they could be written\n%s\n"},
 		{"another trace starts afterwards", &tracingNode{looks: 1, other: true}, []string{"--system-id", "bank"},
@@ -105,8 +105,8 @@ func wantFile(t *testing.T, path string) {
 	}
 }
 
-// Ctrl-C stops only the command's own trace. The file is saved under the name that the node
-// gave it.
+// Ctrl-C stops only the trace that this command started. The command still downloads the file,
+// and uses the node's name for it.
 func TestTraceInterrupted(t *testing.T) {
 	n := &tracingNode{looks: 1000, looked: make(chan struct{})}
 	srv := httptest.NewServer(n)
@@ -127,7 +127,8 @@ func TestTraceInterrupted(t *testing.T) {
 	wantFile(t, traceName)
 }
 
-// The error includes the node's reason and describes the running trace.
+// If another trace is running, the error describes that trace. Invalid flags and an unreachable
+// node also cause errors.
 func TestTraceRefused(t *testing.T) {
 	srv := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
 		w.WriteHeader(http.StatusConflict)
@@ -147,7 +148,7 @@ func TestTraceRefused(t *testing.T) {
 	} {
 		_, err := runCommand(t, "", append([]string{"trace", "--http", srv.URL}, tt.args...)...)
 		if err == nil || !strings.HasPrefix(err.Error(), tt.err) {
-			t.Errorf("%v: got %v, want %s", tt.args, err, tt.err)
+			t.Errorf("trace %v: error = %v, want prefix %s", tt.args, err, tt.err)
 		}
 	}
 }

@@ -47,7 +47,8 @@ The node queries the API about each message before it decides whether to send th
 	return cmd
 }
 
-// askUncertain fetches uncertain messages page by page, up to the given limit.
+// askUncertain fetches the messages whose API call has an unknown outcome. It reads page by
+// page, up to the given limit.
 func askUncertain(cmd *cobra.Command, node adminapi.Client, limit int) (all adminapi.Uncertain, err error) {
 	for after := uint64(0); len(all.Messages) < limit; {
 		var a adminapi.Uncertain

@@ -153,7 +153,7 @@ func (u *userCommands) changeOwnPassword(cmd *cobra.Command) (err error) {
 			return errors.New("the new passwords differ; nothing was changed")
 		}
 	}
-	u.node.Socket = "" // requests on the socket belong to no user
+	u.node.Socket = "" // Do not use the Unix socket, because it does not identify the user.
 	if err := u.node.AskSecret(cmd.Context(), http.MethodPost, "/v1/password", req, &struct{}{}); err != nil {
 		return err
 	}
@@ -186,8 +186,8 @@ func (u *userCommands) remove() *cobra.Command {
 	return cmd
 }
 
-// validity is the value of --expires. It converts days to hours, because the admin API has no
-// unit for days.
+// A validity is the value of --expires. Its Set method converts days to hours, because the
+// admin API does not accept days.
 type validity string
 
 func (v *validity) String() string { return string(*v) }
@@ -197,6 +197,6 @@ func (v *validity) Set(s string) error {
 	if d, ok := humantime.Duration(s); ok {
 		s = d.String()
 	}
-	*v = validity(s) // the node refuses an invalid value
+	*v = validity(s) // The node validates the value.
 	return nil
 }

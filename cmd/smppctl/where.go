@@ -44,7 +44,8 @@ To get the message_id for a phone number or a BizId, use "smppctl find".`,
 	return cmd
 }
 
-// suggestFind adds the next step to an error about an unknown message_id.
+// suggestFind adds a hint about "smppctl find" to an error about an unknown or invalid
+// message_id.
 func suggestFind(err error) error {
 	if adminapi.HasStatus(err, http.StatusNotFound) || adminapi.HasStatus(err, http.StatusBadRequest) {
 		return fmt.Errorf("%w; for a phone number or a BizId, use smppctl find with --phone or --id", err)
@@ -52,18 +53,18 @@ func suggestFind(err error) error {
 	return err
 }
 
-// summaryLines explains a message in sentences.
+// summaryLines returns sentences that describe the state of a message, in the given language.
 func summaryLines(m adminapi.Message, lang string) ([]string, error) {
 	wording, err := console.NewWording(lang)
 	if err != nil {
 		return nil, err
 	}
 	first := describe.Message(&m)
-	if m.Progress == "" { // nodes of the first release do not send this field
+	if m.Progress == "" { // Nodes of the first release do not send this field.
 		return []string{first}, nil
 	}
 	if lang == english {
-		m.Waits = nil // messageFacts lists the waits in English
+		m.Waits = nil // Avoid repetition: messageFacts already explains in English why the message waits.
 	}
 	heading, details := wording.Summary(m, time.Now())
 	if lang != english {
@@ -109,8 +110,8 @@ func printWhere(out io.Writer, m *adminapi.Message, lang string) error {
 	return printChoices(out, m.Choices)
 }
 
-// messageFacts returns name-value pairs for the details that are missing from the message's
-// list of steps.
+// messageFacts returns details of a message as name-value pairs. It omits details that the
+// message's history (m.Steps) already shows.
 func messageFacts(m *adminapi.Message) [][2]string {
 	facts := [][2]string{{"account", m.SystemID}, {"template", m.Template}, {"class", m.Class}, {"part of", m.PartOf},
 		{"second SMS", m.SecondSMS}, {"second SMS of", m.SecondOf}}

@@ -7,7 +7,7 @@ import (
 	"smppbridge/smpp"
 )
 
-// BenchmarkSubmit measures the cost of a submit_sm without I/O.
+// BenchmarkSubmit measures the time to build a submit_sm, without network I/O.
 func BenchmarkSubmit(b *testing.B) {
 	all, err := newTexts(messageOptions{text: "load test {n}", source: "1069", destPrefix: "138"}, 0)
 	if err != nil {
@@ -29,7 +29,7 @@ func BenchmarkSubmit(b *testing.B) {
 	}
 }
 
-// BenchmarkAnswers measures the cost of a submit_sm_resp without I/O.
+// BenchmarkAnswers measures the time to record a submit_sm_resp, without network I/O.
 func BenchmarkAnswers(b *testing.B) {
 	for _, registered := range []bool{false, true} {
 		name := "alone"

@@ -15,49 +15,51 @@ import (
 )
 
 const (
-	bindTimeout = 30 * time.Second // password checks are deliberately slow and run one at a time
-	maxWrite    = 32 << 10         // size in bytes at which collected submit_sm are written
+	bindTimeout = 30 * time.Second // This is long because the server checks passwords slowly, one at a time.
+	maxWrite    = 32 << 10         // The writer flushes its buffer at this size, in bytes.
 )
 
-// A bind is one SMPP session, including its reconnects. The reader goroutine holds mu except
-// while it waits for input. All PDUs from one Read call are therefore handled together, and one
-// Write call sends all their responses.
+// A bind is one SMPP session, which can continue over several connections. It has a reader
+// goroutine and a writer goroutine.
+//
+// The reader holds mu except while it waits for input. So it handles all PDUs from one Read
+// call without interruption, and the writer can send all responses to them in one Write call.
 type bind struct {
 	run    *run
 	kind   smpp.BindType
 	wake   chan struct{}  // tells the writer that something changed
-	batch  batch          // owned by the reader
-	deliv  smpp.DeliverSM // owned by the reader
-	frames *smpp.Reader   // owned by the reader
-	retry  backoff        // owned by the reader
-	at     int            // owned by the reader; address index, incremented after a failed dial
+	batch  batch          // used only by the reader
+	deliv  smpp.DeliverSM // used only by the reader
+	frames *smpp.Reader   // used only by the reader
+	retry  backoff        // used only by the reader
+	at     int            // index of the server address to dial; used only by the reader
 	out    net.Conn       // the writer's private copy of conn
 
-	idle  chan struct{} // closed when all submits are answered, or the session is over
-	ended chan struct{} // closed when the session is over
+	idle  chan struct{} // closed after the response to the last submit, or when the session ends
+	ended chan struct{} // closed when the session ends
 
 	mu          sync.Mutex
-	conn        net.Conn  // guarded by mu; only the reader sets it
-	ring        []request // guarded by mu; unanswered submit_sm by sequence_number
-	unanswered  int       // guarded by mu
-	seq         uint32    // guarded by mu; the last sequence_number used
-	next        int64     // guarded by mu; number of the next message
-	part        int       // guarded by mu; index of the next part of that message
-	again       []request // guarded by mu; resubmits, sent before new messages
-	submitted   uint64    // guarded by mu; number of submit_sm written
-	messages    uint64    // guarded by mu; number of completely submitted messages
-	resubmitted uint64    // guarded by mu
-	phase       phase     // guarded by mu
-	down        bool      // guarded by mu; a reconnect is in progress
-	told        bool      // guarded by mu; the server sent unbind, so submits must stop on this connection
-	replies     []byte    // guarded by mu; our responses, not written yet
-	writerWaits bool      // guarded by mu; the writer sleeps and must be woken for new work
-	broken      int       // guarded by mu; number of broken connections
-	remade      int       // guarded by mu; number of successful reconnects
-	err         error     // guarded by mu; the first connection error, or nil
+	conn        net.Conn  // set only by the reader
+	ring        []request // unanswered submits, indexed by the low bits of the sequence_number
+	unanswered  int
+	seq         uint32    // last sequence_number used
+	next        int64     // number of the next message
+	part        int       // index of the next part of that message
+	again       []request // submits to send again, before any new messages
+	submitted   uint64    // number of submit_sm PDUs written
+	messages    uint64    // number of messages whose parts have all been submitted
+	resubmitted uint64
+	phase       phase
+	down        bool   // true during a reconnect
+	told        bool   // true if the server sent unbind on this connection
+	replies     []byte // encoded responses that wait to be written
+	writerWaits bool   // true if the writer is sleeping and must be woken for new work
+	broken      int    // number of broken connections
+	remade      int    // number of successful reconnects
+	err         error  // first connection error, or nil
 }
 
-// A request is an unanswered submit_sm. seq is 0 in a free slot.
+// A request is a submit_sm that waits for its response. An unused entry in bind.ring has seq 0.
 type request struct {
 	seq   uint32
 	late  uint32        // microseconds between the intended send time and the write
@@ -65,20 +67,20 @@ type request struct {
 	piece piece
 }
 
-// A phase is a stage in a session's life.
+// A phase is the state of a session. A session passes through the phases in order.
 type phase uint8
 
 const (
 	submitting phase = iota
-	finishing        // no new submits; responses and receipts are still read
-	unbinding        // unbind is queued
-	over             // unbound, lost or closed
+	finishing        // The session sends no new messages, but still reads responses and receipts.
+	unbinding        // The session has queued its unbind request.
+	over             // The session was unbound, lost or closed.
 )
 
-// A run holds the state that all binds share.
+// A run holds the state that all sessions of a load test share.
 type run struct {
 	dialer    *dialer
-	request   smpp.Bind // each session sets its own Type
+	request   smpp.Bind // bind request; each session sets the Type in its own copy
 	texts     *texts
 	schedule  schedule
 	window    int
@@ -87,11 +89,11 @@ type run struct {
 	backoff   time.Duration // initial wait before a reconnect
 	ledger    *ledger
 	clock     func() time.Duration // returns the time since the start of the run
-	conns     atomic.Uint32        // the number of the last connection
+	conns     atomic.Uint32        // counter that gives each connection an ID
 }
 
-// dial connects and binds. The argument "at" is the index of the address. The argument "turn"
-// is the bind's index in the schedule, or negative if the bind does not submit.
+// dial connects and binds. addrIndex selects the server address. bindIndex determines which
+// messages the session submits. It is negative for a session that submits nothing.
 func dial(ctx context.Context, r *run, kind smpp.BindType, turn int64, at int) (*bind, error) {
 	b := newBind(r, kind, turn)
 	b.at = at
@@ -101,7 +103,8 @@ func dial(ctx context.Context, r *run, kind smpp.BindType, turn int64, at int) (
 	return b, nil
 }
 
-// newBind returns an unconnected bind with mu locked for the reader.
+// newBind returns a bind that is not connected yet. Its mutex is locked, and the reader
+// goroutine takes over that lock.
 func newBind(r *run, kind smpp.BindType, turn int64) *bind {
 	b := &bind{
 		run: r, kind: kind,
@@ -119,8 +122,8 @@ func newBind(r *run, kind smpp.BindType, turn int64) *bind {
 	return b
 }
 
-// ringSize returns the number of request slots. There are more slots than the window needs, so
-// that new sequence numbers rarely collide with slow requests.
+// ringSize returns the length of bind.ring. The ring is several times larger than the window.
+// So a new sequence_number rarely maps to a slot that an old request still occupies.
 func ringSize(window int) int { return 1 << bits.Len(uint(4*window)) }
 
 // connectLocked connects and binds. It releases the lock while it waits.
@@ -133,13 +136,13 @@ func (b *bind) connectLocked(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	b.conn, b.seq = conn, 1 // the bind request has sequence_number 1
+	b.conn, b.seq = conn, 1 // The bind request has sequence_number 1.
 	b.batch.conn = b.run.conns.Add(1)
 	b.frames = smpp.NewReader(input{b}, smpp.MaxPDU)
 	stop := context.AfterFunc(ctx, func() { conn.Close() })
 	err = b.handshakeLocked()
 	if !stop() {
-		err = context.Cause(ctx) // ctx has ended, and AfterFunc closes the connection
+		err = context.Cause(ctx) // The context has ended, so AfterFunc closes the connection.
 	}
 	if err != nil {
 		conn.Close()
@@ -169,14 +172,15 @@ func (b *bind) handshakeLocked() error {
 	return nil
 }
 
-// start runs the reader and the writer. Both end when the session is over. ctx cancels only
-// reconnects.
+// start starts the reader and writer goroutines. Both run until the session ends. Cancelling
+// ctx does not end the session; it only stops attempts to reconnect.
 func (b *bind) start(ctx context.Context, wg *sync.WaitGroup) {
 	wg.Go(func() { b.read(ctx) })
 	wg.Go(b.write)
 }
 
-// stop stops the submits. The channel b.idle is closed when all pending submits are answered.
+// stop makes the session stop submitting. The channel b.idle is closed when all pending submits
+// have a response.
 func (b *bind) stop() {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -200,7 +204,7 @@ func (b *bind) advanceLocked(to phase) {
 	b.phase = to
 	switch {
 	case to == unbinding && b.down:
-		b.phase = over // there is no connection to unbind
+		b.phase = over // There is no connection to unbind.
 	case to == unbinding:
 		b.replies = smpp.Append(b.replies, smpp.StatusOK, b.nextSeqLocked(), &smpp.Unbind{})
 	}
@@ -219,9 +223,9 @@ func (b *bind) close() {
 	b.conn.Close()
 }
 
-// settleLocked closes the channels b.idle and b.ended if their conditions are met. The reader
-// calls it after recording the received PDUs, so all responses are counted before b.idle is
-// closed.
+// settleLocked closes b.idle if the session has finished its submits, and b.ended if the
+// session has ended. The reader records received PDUs before it calls settleLocked. So all
+// responses are already counted when b.idle is closed.
 func (b *bind) settleLocked() {
 	closeIf(b.idle, b.phase > submitting && b.unanswered == 0 && len(b.again) == 0 || b.phase == over)
 	closeIf(b.ended, b.phase == over)
@@ -247,8 +251,8 @@ func (b *bind) wakeLocked() {
 	}
 }
 
-// nextSeqLocked returns the next sequence_number whose slot is free. A free slot exists because
-// the ring is larger than the window.
+// nextSeqLocked returns the next sequence_number whose slot in b.ring is free. There is always
+// a free slot, because the ring is larger than the window.
 func (b *bind) nextSeqLocked() uint32 {
 	for {
 		if b.seq++; b.seq > 0x7FFFFFFF {

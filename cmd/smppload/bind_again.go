@@ -9,8 +9,8 @@ import (
 	"time"
 )
 
-// maxBackoff limits the backoff before a reconnect. A connection that lasts longer than
-// this resets the backoff.
+// maxBackoff is the maximum backoff before a reconnect, without jitter. If a connection stays
+// open for longer than maxBackoff, the backoff returns to its initial value.
 const maxBackoff = 5 * time.Second
 
 // A backoff computes the wait before a reconnect. The zero value is ready to use.
@@ -30,11 +30,11 @@ func (r *backoff) next(first, now time.Duration) time.Duration {
 	return r.wait/2 + rand.N(r.wait)
 }
 
-// breakLocked handles the failure of conn. Both reader and writer may call it. A failure after
-// our unbind is not counted.
+// breakLocked handles the failure of conn. Both the reader and the writer goroutine call it.
+// After this client has sent unbind, a closed connection does not count as a failure.
 func (b *bind) breakLocked(conn net.Conn, err error) {
 	if conn != b.conn || b.down || b.phase == over {
-		return // already handled
+		return // This failure was already handled.
 	}
 	conn.Close()
 	if b.phase < unbinding {
@@ -54,8 +54,8 @@ func (b *bind) breakLocked(conn net.Conn, err error) {
 	b.wakeLocked()
 }
 
-// abandonLocked counts the unanswered submits of a broken connection as unknown. With
-// --resubmit, it queues them again.
+// abandonLocked handles the submits that had no response when the connection broke. It records
+// their outcome as unknown. With --resubmit, it also queues them to be sent again.
 func (b *bind) abandonLocked() {
 	left := b.takeUnansweredLocked()
 	pieces := make([]piece, len(left))
@@ -84,8 +84,8 @@ func (b *bind) takeUnansweredLocked() []request {
 	return left
 }
 
-// reconnectLocked reconnects, and tries the next address after each failure. It returns false if
-// ctx or the run ends first.
+// reconnectLocked tries to reconnect until it succeeds. It switches to the next server address
+// after each failure. It returns false if ctx is cancelled or the load test ends.
 func (b *bind) reconnectLocked(ctx context.Context) bool {
 	for b.down && b.phase < unbinding && ctx.Err() == nil {
 		if !b.pauseLocked(ctx, b.retry.next(b.run.backoff, b.run.clock())) {
@@ -93,11 +93,11 @@ func (b *bind) reconnectLocked(ctx context.Context) bool {
 		}
 		if err := b.connectLocked(ctx); err != nil {
 			b.at++
-			continue // b.err keeps the original error
+			continue // Drop this error, so that the original error in b.err is reported.
 		}
 		b.retry.since = b.run.clock()
 		if b.phase >= unbinding {
-			b.conn.Close() // the run has ended meanwhile
+			b.conn.Close() // The load test ended during the reconnect.
 			break
 		}
 		b.down, b.told = false, false

@@ -10,14 +10,15 @@ import (
 	"smppbridge/smpp"
 )
 
-// Errors for sessions that end with an unbind.
+// These errors report that a session ended with an unbind.
 var (
 	errUnbound    = errors.New("the server sent unbind")
 	errUnbindResp = errors.New("the server answered unbind")
 )
 
-// input wraps the connection for the frame reader. Each Read first records the batch of PDUs
-// from the previous Read. It releases the lock while it blocks.
+// An input is the io.Reader from which a session reads its PDUs. Each Read call first adds the
+// PDUs from the previous call to the results. Then it releases the session's lock and reads
+// from the connection.
 type input struct{ b *bind }
 
 func (in input) Read(p []byte) (int, error) {
@@ -31,8 +32,8 @@ func (in input) Read(p []byte) (int, error) {
 	return n, err
 }
 
-// endBatchLocked adds the received PDUs to the run's results, and wakes the writer if it has
-// work.
+// endBatchLocked adds the received PDUs to the results of the load test. It wakes the writer
+// goroutine if there is something to write.
 func (b *bind) endBatchLocked() {
 	b.run.ledger.enter(&b.batch)
 	b.batch.reset()
@@ -70,7 +71,6 @@ func (b *bind) serveLocked() error {
 	}
 }
 
-// handleLocked handles one PDU.
 func (b *bind) handleLocked(h *smpp.Header, body []byte) error {
 	switch h.ID {
 	case smpp.SubmitSMRespID, smpp.GenericNackID:
@@ -107,8 +107,8 @@ func (b *bind) unboundLocked(h *smpp.Header) {
 	}
 }
 
-// answeredLocked records a response and frees its window slot. A generic_nack counts as the
-// response to the request with the same sequence_number.
+// answeredLocked records the response to a submit_sm, which makes room in the window. It treats
+// a generic_nack as an error response to the request with the same sequence_number.
 func (b *bind) answeredLocked(h *smpp.Header, body []byte) {
 	if len(b.ring) == 0 {
 		b.batch.stray++
@@ -163,8 +163,9 @@ func (b *bind) deliveredLocked(h *smpp.Header, body []byte) {
 	b.batch.receipts = append(b.batch.receipts, r)
 }
 
-// readReceipt reads a receipt from its TLVs, which is fast, and checks that the text agrees. If
-// the TLVs are missing, it parses the text.
+// readReceipt returns the message_id and the state of a receipt. It prefers the TLVs, because
+// they are faster to read, and checks that the receipt's text has the same values. If the TLVs
+// are missing, it parses the text instead.
 func readReceipt(m *smpp.DeliverSM) (receipt, bool) {
 	id, hasID := m.TLVs.Get(smpp.TagReceiptedMessageID)
 	state, hasState := m.TLVs.Get(smpp.TagMessageState)

@@ -6,8 +6,8 @@ import (
 	"smppbridge/smpp"
 )
 
-// write is the session's writer goroutine. It combines due submits and queued responses into
-// one write.
+// write is the session's writer goroutine. It sends all submits and responses that are ready in
+// a single Write call.
 func (b *bind) write() {
 	timer := time.NewTimer(0)
 	defer timer.Stop()
@@ -34,8 +34,8 @@ func (b *bind) write() {
 	}
 }
 
-// gather appends the PDUs that are ready for b.out. If there are none, it returns how long to
-// wait. A negative wait means that the session is over.
+// gather appends the PDUs that are ready to be sent. If no PDU is ready, the second result is
+// the time to wait. That result is negative if the session has ended.
 func (b *bind) gather(out []byte) ([]byte, time.Duration) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -59,12 +59,13 @@ func (b *bind) gather(out []byte) ([]byte, time.Duration) {
 	return out, wait
 }
 
-// submitsLocked reports whether the session is in a state in which it can submit.
+// submitsLocked reports whether the session can currently submit messages.
 func (b *bind) submitsLocked() bool {
 	return (b.phase == submitting || b.phase == finishing && len(b.again) > 0) && !b.told && !b.down
 }
 
-// submitLocked appends the messages that are due, until the window is full.
+// submitLocked appends a submit_sm for each message whose send time has come. It stops when the
+// window is full.
 func (b *bind) submitLocked(out []byte) ([]byte, time.Duration) {
 	now := b.run.clock()
 	for len(out) < maxWrite {
@@ -99,7 +100,7 @@ func (b *bind) submitLocked(out []byte) ([]byte, time.Duration) {
 	return out, 0
 }
 
-// resubmitLocked appends the next resubmit.
+// resubmitLocked appends the next submit_sm that must be sent again after a reconnect.
 func (b *bind) resubmitLocked(out []byte, now time.Duration) []byte {
 	r := b.again[0]
 	b.again = b.again[1:]
@@ -117,8 +118,9 @@ func (b *bind) putLocked(out []byte, now time.Duration, r request) []byte {
 	return b.run.texts.appendTo(out, r.seq, r.piece)
 }
 
-// roomLocked reports whether the window allows another submit. In a run without a fixed rate, a
-// write begins only when 1/8 of the window is free. Each write then carries several submits.
+// roomLocked reports whether the window has room for another submit. Without a fixed rate, the
+// first submit of a Write call must wait until 1/8 of the window is free. This lets each Write
+// call carry several submits.
 func (b *bind) roomLocked(begun bool) bool {
 	room := b.run.window - b.unanswered
 	if begun || b.run.schedule.timed() {
@@ -127,7 +129,8 @@ func (b *bind) roomLocked(begun bool) bool {
 	return room >= max(1, b.run.window/8)
 }
 
-// replyLocked queues a response. The reader wakes the writer at the end of the batch.
+// replyLocked queues a response. The reader goroutine wakes the writer later, after it has
+// handled all received PDUs.
 func (b *bind) replyLocked(id smpp.CommandID, st smpp.Status, seq uint32) {
 	if id == smpp.DeliverSMRespID {
 		b.replies = smpp.Append(b.replies, st, seq, &emptyDeliverResp)
@@ -136,6 +139,6 @@ func (b *bind) replyLocked(id smpp.CommandID, st smpp.Status, seq uint32) {
 	b.replies = smpp.AppendHeader(b.replies, id, st, seq)
 }
 
-// emptyDeliverResp is the body of all our deliver_sm_resp: message_id is unused
-// (SMPP 3.4, 4.6.2).
+// emptyDeliverResp is the body of every deliver_sm_resp. It is empty because its only field,
+// message_id, is unused (SMPP 3.4, 4.6.2).
 var emptyDeliverResp smpp.DeliverSMResp

@@ -24,35 +24,36 @@ func TestMain(m *testing.M) {
 	goleak.VerifyTestMain(m)
 }
 
-// A centre is a message centre for tests. It answers each submit_sm at once. Receipts go to the
-// submitting session, or to any receiver if that session is a transmitter.
+// A fakeSMSC is an SMPP server for tests. It responds to each submit_sm immediately. It sends
+// the receipt on the same session. If that session is a transmitter, it uses any receiver
+// session instead.
 type centre struct {
 	password string
-	// judge decides how message n is handled, counting from 1. The zero verdict accepts and
-	// delivers it.
+	// judge returns how to handle message n. The first message has n = 1. With a zero result,
+	// the message is accepted and delivered.
 	judge func(n int) verdict
 
-	forced    bool // send receipts even if they were not requested
-	redeliver bool // resend unanswered receipts on another session
-	version   byte // required interface_version; 0 = any
+	forced    bool // if true, send receipts even if they were not requested
+	redeliver bool // if true, resend unacknowledged receipts on another session
+	version   byte // required interface_version; 0 accepts any version
 	tls       *tls.Config
 	server    *smpp.Server
 
 	mu       sync.Mutex
-	accepted int                                 // guarded by mu
-	queues   map[*smpp.Session][]*smpp.DeliverSM // guarded by mu
-	phones   map[string]int                      // guarded by mu; number of submits per phone number
-	texts    map[string]int                      // guarded by mu; number of submits per text
-	marked   int                                 // guarded by mu; number of submit_sm with user_message_reference
-	bound    []*smpp.Session                     // guarded by mu
-	binds    int                                 // guarded by mu; total number of binds so far
-	parked   []*smpp.DeliverSM                   // guarded by mu; receipts that wait for the next bind
+	accepted int
+	queues   map[*smpp.Session][]*smpp.DeliverSM
+	phones   map[string]int // number of submits per phone number
+	texts    map[string]int // number of submits per text
+	marked   int            // number of submits that have a user_message_reference
+	bound    []*smpp.Session
+	binds    int               // total number of binds so far
+	parked   []*smpp.DeliverSM // receipts that wait for the next bind
 }
 
-// A verdict tells a centre how to handle one message.
+// A verdict tells a fakeSMSC how to handle one message.
 type verdict struct {
 	status    smpp.Status
-	receipts  int // number of extra receipts; -1 = no receipt
+	receipts  int // number of extra receipts; -1 means that no receipt is sent
 	unknown   bool
 	textOnly  bool
 	odd       bool
@@ -60,9 +61,9 @@ type verdict struct {
 	silent    bool
 	early     bool // send the receipt before the response
 	from      string
-	state     smpp.MessageState // state in the receipt; 0 = delivered
-	word      smpp.MessageState // state in the receipt's text; 0 = the same as in the TLV
-	lost      bool              // accept, but close the connection before the response
+	state     smpp.MessageState // state in the receipt; 0 means delivered
+	word      smpp.MessageState // state in the receipt's text; 0 means the same state as in the TLV
+	lost      bool              // accept the message, but close the connection before the response
 	cut       bool              // close the connection after the receipt
 }
 

@@ -9,28 +9,28 @@ import (
 	"smppbridge/smpp"
 )
 
-// A checks value verifies the state and addresses of each receipt. It also verifies that the
+// A receiptChecker verifies the state and addresses of each receipt. It also verifies that the
 // receipt arrives after its submit_sm_resp.
 type checks struct {
 	texts  *texts
 	expect states
 
-	early          uint64 // receipts before their submit_sm_resp on the same connection
-	overtook       uint64 // receipts before their submit_sm_resp on another connection; this is allowed
+	early          uint64 // receipts that arrived before their submit_sm_resp on the same connection
+	overtook       uint64 // receipts that arrived early on a different connection, which is allowed
 	wrongAddresses uint64
 	wrongState     uint64
-	interim        uint64 // unrequested intermediate notifications
+	interim        uint64 // receipts with a non-final state, which the client never requests
 
-	held   map[messageID]receipt    // receipts that have no submit_sm_resp yet
+	held   map[messageID]receipt    // receipts whose submit_sm_resp has not arrived yet
 	lost   map[uint64]int           // number of unanswered submit_sm per phone number
 	broken map[uint32]time.Duration // time at which each connection broke
 	again  []repeat
 }
 
-// A repeat is a duplicate receipt.
+// A duplicateReceipt records that another copy of a receipt arrived.
 type repeat struct {
-	before uint32 // connection of the previous receipt
-	conn   uint32 // connection of this receipt
+	before uint32 // ID of the connection that carried the previous copy
+	conn   uint32 // ID of the connection that carried this copy
 	at     time.Duration
 }
 
@@ -41,21 +41,23 @@ func newChecks(t *texts, expect states) *checks {
 	}
 }
 
-// state checks that r has an expected state, and that its text and parameters agree.
+// state checks that the receipt has an expected state, and that its text and its TLV show the
+// same state.
 func (c *checks) state(r *receipt) {
 	if !c.expect.has(r.state) || r.otherWord {
 		c.wrongState++
 	}
 }
 
-// addresses checks that the addresses of r match the submit p.
+// addresses checks that the receipt has the addresses of the submit_sm that p identifies.
 func (c *checks) addresses(r *receipt, p piece) {
 	if !r.ours || r.phone != c.texts.phoneOf(p) {
 		c.wrongAddresses++
 	}
 }
 
-// answered handles the submit_sm_resp for p when its receipt has arrived first.
+// answered handles a submit_sm_resp. If the message's receipt has already arrived, it counts
+// that receipt as early and checks its addresses.
 func (c *checks) answered(id messageID, p piece, conn uint32) {
 	r, ok := c.held[id]
 	if !ok {
@@ -70,12 +72,12 @@ func (c *checks) answered(id messageID, p piece, conn uint32) {
 	c.addresses(&r, p)
 }
 
-// unanswered records a submit_sm with an unknown outcome.
+// unanswered records a submit_sm that got no response.
 func (c *checks) unanswered(p piece) { c.lost[c.texts.phoneOf(p)]++ }
 
-// ofUnanswered counts the receipts whose message_id is unknown because the submit_sm_resp was
-// lost. It counts at most one receipt per lost response. Call it only once, at the end of the
-// run.
+// ofUnanswered counts the receipts that belong to a submit_sm whose response was lost. The
+// client never learned the message_id of such a submit, so it matches by phone number. Each
+// submit matches at most one receipt. Call this method only once, at the end of the load test.
 func (c *checks) ofUnanswered() uint64 {
 	var n uint64
 	for _, r := range c.held {
@@ -87,13 +89,14 @@ func (c *checks) ofUnanswered() uint64 {
 	return n
 }
 
-// The server may detect a broken connection before this client does. This constant is the
-// maximum time between the two detections.
+// The server may notice a broken connection earlier than this client. maxDetectionLag is the
+// maximum difference that the checks tolerate.
 const maxDetectionLag = time.Second
 
 // redelivered counts the duplicate receipts that were caused by a broken connection. The server
-// repeats a receipt if its deliver_sm_resp was lost. This client may read the two copies in
-// either order, so it checks whether either connection broke.
+// sends a receipt again if the deliver_sm_resp was lost. The two copies arrive on different
+// connections, and the client cannot tell which copy was sent first. So it is enough that one
+// of the two connections broke.
 func (c *checks) redelivered() uint64 {
 	var n uint64
 	for _, r := range c.again {

@@ -8,7 +8,7 @@ import (
 	"smppbridge/smpp"
 )
 
-// every returns a function for centre.judge that applies v to every hundredth message.
+// every returns a function that makes the fake server apply v to every hundredth message.
 func every(v verdict) func(int) verdict {
 	return func(n int) verdict {
 		if n%100 == 7 {
@@ -18,13 +18,14 @@ func every(v verdict) func(int) verdict {
 	}
 }
 
-// Each case injects one fault into 20 of 2,000 receipts. Only the matching counters may change.
+// In each case, the server makes the same mistake in 20 of 2,000 receipts. Only the counters
+// for that mistake must change.
 func TestEachFaultOfAReceiptIsCounted(t *testing.T) {
 	t.Parallel()
 	tests := []struct {
 		name  string
 		fault verdict
-		want  receiptSummary // only the counters are compared
+		want  receiptSummary // Only the counters are compared.
 		says  string
 	}{
 		{"none", verdict{}, receiptSummary{Received: 2000}, ""},
@@ -32,13 +33,13 @@ func TestEachFaultOfAReceiptIsCounted(t *testing.T) {
 		{"twice", verdict{receipts: 1}, receiptSummary{Received: 2000, Duplicate: 20}, "20 receipts came twice"},
 		{"unknown message_id", verdict{unknown: true}, receiptSummary{Received: 1980, Missing: 20, Unknown: 20}, "20 receipts missing"},
 		{"before the submit_sm_resp", verdict{early: true}, receiptSummary{Received: 2000, Early: 20}, "20 receipts before their submit_sm_resp"},
-		{"from another phone", verdict{from: "13899999999"}, receiptSummary{Received: 2000, WrongAddresses: 20}, "20 receipts with wrong addresses"},
+		{"wrong phone number", verdict{from: "13899999999"}, receiptSummary{Received: 2000, WrongAddresses: 20}, "20 receipts with wrong addresses"},
 		{"phone number with a plus sign", verdict{from: "+8613800000001"}, receiptSummary{Received: 2000, WrongAddresses: 20}, "20 receipts with wrong addresses"},
-		{"early from another phone", verdict{early: true, from: "13899999999"}, receiptSummary{Received: 2000, Early: 20, WrongAddresses: 20}, "20 receipts before"},
+		{"too early and with a wrong phone number", verdict{early: true, from: "13899999999"}, receiptSummary{Received: 2000, Early: 20, WrongAddresses: 20}, "20 receipts before"},
 		{"undelivered", verdict{state: smpp.StateUndeliverable}, receiptSummary{Received: 2000, WrongState: 20}, "20 receipts with a wrong state"},
-		{"another state in the text", verdict{word: smpp.StateExpired}, receiptSummary{Received: 2000, WrongState: 20}, "20 receipts with a wrong state"},
-		{"another id in the text", verdict{odd: true}, receiptSummary{Received: 2000, Odd: 20}, "20 receipts whose text"},
-		{"not final", verdict{state: smpp.StateEnroute}, receiptSummary{Received: 1980, Missing: 20, Interim: 20}, "20 receipts missing"},
+		{"text and TLV have different states", verdict{word: smpp.StateExpired}, receiptSummary{Received: 2000, WrongState: 20}, "20 receipts with a wrong state"},
+		{"text and TLV have different ids", verdict{odd: true}, receiptSummary{Received: 2000, Odd: 20}, "20 receipts whose text"},
+		{"state is not final", verdict{state: smpp.StateEnroute}, receiptSummary{Received: 1980, Missing: 20, Interim: 20}, "20 receipts missing"},
 		{"no TLVs", verdict{textOnly: true}, receiptSummary{Received: 2000}, ""},
 	}
 	for _, tt := range tests {
@@ -48,7 +49,7 @@ func TestEachFaultOfAReceiptIsCounted(t *testing.T) {
 			o := optionsFor(c.serve(t))
 			o.strict = true
 			if tt.want.Missing > 0 {
-				o.receipts = 5 * time.Second // enough for the receipts that do arrive
+				o.receipts = 5 * time.Second // Shorten the wait, because some receipts never arrive.
 			}
 			s := mustLoad(t, t.Context(), o)
 			if got := countersOf(s.Receipts); got != countersOf(&tt.want) {
@@ -99,13 +100,14 @@ func TestAnyStateMeansAnyFinalOne(t *testing.T) {
 	for st := smpp.MessageState(0); st < 20; st++ {
 		final := st >= smpp.StateDelivered && st <= smpp.StateRejected && st != smpp.StateAccepted
 		if s.has(st) != final {
-			t.Errorf("\"any\" includes state %d = %v, want %v", st, s.has(st), final)
+			t.Errorf("after Set(\"any\"): has(%d) = %v, want %v", st, s.has(st), final)
 		}
 	}
 }
 
-// A receipt may arrive before its submit_sm_resp if they use different connections. On one
-// connection this order is an error, even if a single read returns both PDUs.
+// A receipt is allowed to arrive before its submit_sm_resp if the two PDUs use different
+// connections. On the same connection, this order is an error, even if a single Read call
+// returns both PDUs.
 func TestOvertakingIsNoFault(t *testing.T) {
 	all := mustTexts(t, messageOptions{text: "x", destPrefix: "138", registered: true})
 	id := func(n uint64) messageID { return messageID{numeric: true, number: n} }
@@ -119,13 +121,13 @@ func TestOvertakingIsNoFault(t *testing.T) {
 	}, receipts: []receipt{got(2, 1, 2), got(3, 1, 2)}})
 	c := l.checks
 	if c.overtook != 1 || c.early != 1 || c.wrongAddresses != 0 || len(c.held) != 0 || l.matches.both != 3 {
-		t.Errorf("overtook = %d, early = %d, wrongAddresses = %d, held = %d, matched = %d; want 1, 1, 0, 0 and 3",
+		t.Errorf("early on another connection = %d, early on the same connection = %d, wrong addresses = %d, unmatched = %d, matched = %d; want 1, 1, 0, 0 and 3",
 			c.overtook, c.early, c.wrongAddresses, len(c.held), l.matches.both)
 	}
 }
 
-// Three receipts with unknown ids arrive for a phone number that has only one unanswered
-// submit_sm.
+// One submit_sm gets no response. Then three receipts with unknown message_ids arrive for its
+// phone number. Only one of them can belong to that submit_sm.
 func TestEachLostAnswerExplainsOneReceipt(t *testing.T) {
 	c := newChecks(mustTexts(t, messageOptions{text: "x", destPrefix: "138"}), 0)
 	l := newLedger(c, nil)
@@ -136,7 +138,7 @@ func TestEachLostAnswerExplainsOneReceipt(t *testing.T) {
 	}
 	r := l.receiptSummaryLocked(true)
 	if r.OfUnanswered != 1 || r.Unknown != 2 || l.unknown != 1 {
-		t.Errorf("OfUnanswered = %d, receipts with unknown ids = %d, unanswered submit_sm = %d; want 1, 2 and 1", r.OfUnanswered, r.Unknown, l.unknown)
+		t.Errorf("receipts for unanswered submits = %d, receipts with unknown ids = %d, unanswered submits = %d; want 1, 2 and 1", r.OfUnanswered, r.Unknown, l.unknown)
 	}
 }
 
@@ -176,7 +178,7 @@ func TestSeriesHasEachSecondsOwn(t *testing.T) {
 		l.enter(&b)
 	}
 	enter(500*ms, smpp.StatusOK, smpp.StatusThrottled)
-	enter(1100*ms, smpp.StatusOK) // written at 900 ms
+	enter(1100*ms, smpp.StatusOK) // This submit_sm was written at 900 ms, so it counts as submitted in second 0.
 	l.enter(&batch{now: 3200 * ms, receipts: []receipt{{state: smpp.StateDelivered, id: messageID{numeric: true}}}})
 	want := []second{
 		{Second: 0, Submitted: 3, Accepted: 1, Refused: 1, RespP50: 300, RespP99: 300, RespMax: 300},
@@ -186,7 +188,7 @@ func TestSeriesHasEachSecondsOwn(t *testing.T) {
 	}
 	got := l.series.result()
 	if len(got) != len(want) {
-		t.Fatalf("%d rows, want %d: %+v", len(got), len(want), got)
+		t.Fatalf("number of rows = %d, want %d: %+v", len(got), len(want), got)
 	}
 	for i := range want {
 		if got[i] != want[i] {

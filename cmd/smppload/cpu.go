@@ -8,8 +8,8 @@ import (
 	"time"
 )
 
-// cpuTime returns the CPU time of this process. It is part of the result, because the generator
-// shares the CPUs with the server.
+// cpuTime returns the CPU time that this process has used. The results include it, because
+// smppload and the server may compete for the same CPUs.
 func cpuTime() time.Duration {
 	var u syscall.Rusage
 	if err := syscall.Getrusage(syscall.RUSAGE_SELF, &u); err != nil {

@@ -15,14 +15,14 @@ import (
 // A dialer opens connections to one or more nodes.
 type dialer struct {
 	addrs []string
-	tls   *tls.Config // nil without TLS; dial sets ServerName
+	tls   *tls.Config // nil if TLS is off
 }
 
 // tlsOptions holds the TLS flags.
 type tlsOptions struct {
 	on       bool
-	ca       string // CA file; "" = the system's CAs
-	insecure bool   // accept any certificate
+	ca       string // path of the CA file; if empty, the system's CAs are used
+	insecure bool   // if true, accept any certificate
 }
 
 // newDialer checks the comma-separated addresses and reads the CA file.

@@ -13,9 +13,9 @@ import (
 	"smppbridge/smpp"
 )
 
-// An echo is a minimal message centre. It accepts every bind and answers each submit_sm at
-// once, without storing it. Its throughput is the upper bound for a real node on the same
-// machine.
+// An echo is a minimal SMPP server. It accepts every bind, and responds to each submit_sm
+// immediately without storing the message. A real node on the same machine cannot be faster
+// than this server.
 type echo struct {
 	window int
 	last   atomic.Uint64 // last assigned message number
@@ -83,7 +83,7 @@ func serveEcho(ctx context.Context, f echoFlags, out, errOut io.Writer) error {
 	log := slog.New(slog.NewTextHandler(errOut, &slog.HandlerOptions{Level: slog.LevelWarn}))
 	srv := smpp.NewServer(smpp.Config{SystemID: "echo", Log: log}, &echo{window: f.window})
 	if err := srv.Serve(ctx, l); err != nil {
-		_ = stop() // the server's error is more important
+		_ = stop() // Ignore this error, because the server's error is more important.
 		return err
 	}
 	return stop()

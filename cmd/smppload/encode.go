@@ -10,8 +10,8 @@ import (
 	"smppbridge/smpp"
 )
 
-// A coding is the data_coding of a run's texts. The zero value chooses GSM 7-bit where
-// possible, and UCS-2 otherwise.
+// A coding is the value of --data-coding. The zero value selects GSM 7-bit where possible, and
+// UCS-2 otherwise.
 type coding struct {
 	forced bool
 	value  byte
@@ -42,25 +42,25 @@ func (c *coding) Set(s string) error {
 // Type returns the placeholder for the flag's value in the help text.
 func (*coding) Type() string { return "auto|NUMBER" }
 
-// A longForm is a way to submit a text that exceeds one SMS.
+// A longForm is a way to submit a text that is too long for one SMS.
 type longForm uint8
 
 const (
-	longPayload longForm = iota // in one PDU: in short_message if the text fits, otherwise in message_payload
-	longUDH8                    // in parts, with a user data header that has an 8-bit reference
+	longPayload longForm = iota // a single PDU, which uses message_payload if short_message is too small
+	longUDH8                    // several parts, each with a user data header that has an 8-bit reference
 	longUDH16                   // like longUDH8, with a 16-bit reference
-	longSAR                     // in parts, with the sar_* TLVs
+	longSAR                     // several parts, each with the sar_* TLVs
 )
 
-// longForms holds the names, indexed by longForm.
+// longForms holds the allowed values of --long, indexed by longForm.
 var longForms = []string{"payload", "udh8", "udh16", "sar"}
 
-// encoded is an encoded text with the positions of its placeholders, which are filled with
-// zeros.
+// An encodedText is a message text in its wire encoding. The placeholders {n} and {code} are
+// filled with zeros, which are overwritten for each message.
 type encoded struct {
 	octets string
 	coding byte
-	places []place // offsets are relative to the start of the text
+	places []place // positions of the placeholders, relative to the start of the text
 }
 
 // A segment is the part of an encoded text that goes into one submit_sm.
@@ -69,7 +69,7 @@ type segment struct {
 	places []place
 }
 
-// encode encodes text. Its errors never contain the text.
+// encode converts text to its wire encoding. For privacy, its errors never contain the text.
 func encode(text string, c coding) (*encoded, error) {
 	if !c.forced {
 		c.value = smpp.ChooseDataCoding(smpp.AlphabetGSM7, text)
@@ -103,7 +103,8 @@ func encode(text string, c coding) (*encoded, error) {
 	return e, nil
 }
 
-// nextPlace cuts text at its first placeholder. If there is none, p.digits is 0.
+// nextPlace splits text at the first {n} or {code}. If the text has no placeholder, p.digits is
+// 0.
 func nextPlace(text string) (piece, rest string, p place) {
 	n, code := strings.Index(text, "{n}"), strings.Index(text, "{code}")
 	switch {
@@ -115,14 +116,14 @@ func nextPlace(text string) (piece, rest string, p place) {
 	return text, "", place{}
 }
 
-// split cuts e into the texts of several submit_sm.
+// split splits the text into segments, one for each submit_sm.
 func (e *encoded) split(f longForm) ([]segment, error) {
 	coding := e.coding
-	if coding >= 0x10 { // if data_coding has a message class, even GSM text uses the part size of 8-bit text
+	if coding >= 0x10 { // If data_coding includes a message class, use the size limits of 8-bit text, even for GSM text.
 		coding = smpp.DataCodingLatin1
 	}
-	// Parts with sar_* TLVs have the same size as parts with a 16-bit reference. The message
-	// centre converts the TLVs to such a header.
+	// The SMSC converts sar_* TLVs to a user data header with a 16-bit reference. So parts with
+	// these TLVs must leave room for that header.
 	alone, size := smpp.SMSSize(coding, smpp.AlphabetGSM7, f != longUDH8)
 	if f == longPayload || len(e.octets) <= alone {
 		return []segment{{octets: e.octets, places: e.places}}, nil
@@ -140,8 +141,8 @@ func (e *encoded) split(f longForm) ([]segment, error) {
 	return segments, nil
 }
 
-// segment returns the octets from start to end. A placeholder that crosses a boundary is split
-// between two segments.
+// segment returns the segment for e.octets[start:end]. If a placeholder lies only partly in
+// this range, the segment gets only the digits inside the range.
 func (e *encoded) segment(start, end int) segment {
 	s := segment{octets: e.octets[start:end]}
 	for _, p := range e.places {

@@ -11,7 +11,7 @@ import (
 	"smppbridge/smpp"
 )
 
-// joined decodes all parts of message n and puts their texts together.
+// joined builds and decodes all parts of message n. It returns the whole text and the PDUs.
 func joined(t *testing.T, all *texts, n int64) (string, []*smpp.SubmitSM) {
 	t.Helper()
 	var text strings.Builder
@@ -46,7 +46,7 @@ func TestLongTextIsCutIntoParts(t *testing.T) {
 		name  string
 		text  string
 		long  longForm
-		sizes []int // octets of text in each part
+		sizes []int // expected text length of each part, in octets
 	}{
 		{"fits", gsm[:160], longUDH8, []int{160}},
 		{"one character too long", gsm[:161], longUDH8, []int{153, 8}},
@@ -81,8 +81,8 @@ func TestLongTextIsCutIntoParts(t *testing.T) {
 	}
 }
 
-// checkPart checks the submit_sm of one part. The argument size is the expected text length in
-// octets.
+// checkPart checks the submit_sm of one part. The parameter "size" is the expected text length
+// in octets.
 func checkPart(t *testing.T, sm *smpp.SubmitSM, want smpp.Concat, size int) {
 	t.Helper()
 	c, octets, part, err := sm.Segment()
@@ -97,7 +97,8 @@ func checkPart(t *testing.T, sm *smpp.SubmitSM, want smpp.Concat, size int) {
 	}
 }
 
-// TestNumbersCrossParts puts placeholders at every offset around a part boundary.
+// TestNumbersCrossParts checks placeholders whose digits are split between two parts of a long
+// message. It tries every offset near the boundary.
 func TestNumbersCrossParts(t *testing.T) {
 	const n = 123456789
 	for _, letter := range []string{"x", "码"} {
@@ -105,7 +106,7 @@ func TestNumbersCrossParts(t *testing.T) {
 			o := messageOptions{text: strings.Repeat(letter, lead) + "{n}" + letter + "{code}" + strings.Repeat(letter, 90), long: longUDH8, destPrefix: "138"}
 			all := mustTexts(t, o)
 			want := strings.NewReplacer("{n}", "123456789", "{code}", fmt.Sprint(codeOf(n))).Replace(o.text)
-			joined(t, all, 999_999_999) // must not affect the next message
+			joined(t, all, 999_999_999) // The digits of this message must not remain in the next message.
 			got, _ := joined(t, all, n)
 			if got != want {
 				t.Fatalf("with %d characters before the number: text = %q\nwant %q", lead, got, want)
@@ -137,7 +138,7 @@ func TestDataCodingIsChosenByText(t *testing.T) {
 func TestErrorsShowNoText(t *testing.T) {
 	_, err := newTexts(messageOptions{texts: []string{"x", "geheim 码"}, coding: coding{forced: true}, destPrefix: "138"}, 0)
 	if err == nil || strings.Contains(err.Error(), "geheim") || !strings.Contains(err.Error(), "text 2") {
-		t.Errorf("error = %v, want \"text 2\" but not the content of the text", err)
+		t.Errorf("error = %v; it must contain \"text 2\" and must not reveal the message text", err)
 	}
 }
 
@@ -148,11 +149,11 @@ func TestSubmittedAgainIsMarked(t *testing.T) {
 		h, body, err := smpp.NewReader(strings.NewReader(string(pdu)), smpp.MaxPDU).Next()
 		var sm smpp.SubmitSM
 		if err != nil || h.Sequence != 7 || sm.Decode(body) != nil {
-			t.Fatalf("plain = %v: header = %+v, error = %v; want a valid PDU with sequence_number 7", plain, h, err)
+			t.Fatalf("TLVs disabled = %v: header = %+v, error = %v; want a valid PDU with sequence_number 7", plain, h, err)
 		}
 		value, marked := sm.TLVs.Get(tagUserMessageReference)
 		if marked == plain || marked && value != "\x00\x01" || sm.ShortMessage != "000000042" {
-			t.Errorf("plain = %v: user_message_reference = %q (present = %v), text = %q; want reference 1 (none if plain) and text 000000042", plain, value, marked, sm.ShortMessage)
+			t.Errorf("TLVs disabled = %v: user_message_reference = %q (present = %v), text = %q; want text 000000042, and reference 1 only if TLVs are enabled", plain, value, marked, sm.ShortMessage)
 		}
 	}
 }
@@ -197,7 +198,7 @@ func TestReadTexts(t *testing.T) {
 	got, err := readTexts(path)
 	want := []string{"one", " two \n lines\\n", "【签名】三"}
 	if err != nil || strings.Join(got, "|") != strings.Join(want, "|") {
-		t.Errorf("readTexts: %q, %v; want %q", got, err, want)
+		t.Errorf("readTexts = %q, %v; want %q", got, err, want)
 	}
 }
 
@@ -205,19 +206,19 @@ func TestPhoneInIsStrict(t *testing.T) {
 	all := mustTexts(t, messageOptions{text: "x", source: "1069", destPrefix: "138"})
 	right := smpp.DeliverSM{SourceAddr: "13800000042", SourceAddrTON: destTON, SourceAddrNPI: destNPI, DestinationAddr: "1069"}
 	if n, ok := all.phoneIn(&right); !ok || n != 42 {
-		t.Errorf("phoneIn: %d, %v; want 42", n, ok)
+		t.Errorf("phoneIn = %d, %v; want 42, true", n, ok)
 	}
 	for name, change := range map[string]func(*smpp.DeliverSM){
-		"plus":            func(m *smpp.DeliverSM) { m.SourceAddr = "+8613800000042" },
-		"other prefix":    func(m *smpp.DeliverSM) { m.SourceAddr = "13900000042" },
-		"shorter":         func(m *smpp.DeliverSM) { m.SourceAddr = "1380000042" },
-		"letter":          func(m *smpp.DeliverSM) { m.SourceAddr = "1380000004x" },
-		"not swapped":     func(m *smpp.DeliverSM) { m.SourceAddr, m.DestinationAddr = "1069", "13800000042" },
-		"destination":     func(m *smpp.DeliverSM) { m.DestinationAddr = "10690" },
-		"source TON":      func(m *smpp.DeliverSM) { m.SourceAddrTON = 0 },
-		"source NPI":      func(m *smpp.DeliverSM) { m.SourceAddrNPI = 0 },
-		"destination TON": func(m *smpp.DeliverSM) { m.DestAddrTON = 5 },
-		"destination NPI": func(m *smpp.DeliverSM) { m.DestAddrNPI = 1 },
+		"plus":                                   func(m *smpp.DeliverSM) { m.SourceAddr = "+8613800000042" },
+		"other prefix":                           func(m *smpp.DeliverSM) { m.SourceAddr = "13900000042" },
+		"shorter":                                func(m *smpp.DeliverSM) { m.SourceAddr = "1380000042" },
+		"letter":                                 func(m *smpp.DeliverSM) { m.SourceAddr = "1380000004x" },
+		"source and destination are not swapped": func(m *smpp.DeliverSM) { m.SourceAddr, m.DestinationAddr = "1069", "13800000042" },
+		"destination":                            func(m *smpp.DeliverSM) { m.DestinationAddr = "10690" },
+		"source TON":                             func(m *smpp.DeliverSM) { m.SourceAddrTON = 0 },
+		"source NPI":                             func(m *smpp.DeliverSM) { m.SourceAddrNPI = 0 },
+		"destination TON":                        func(m *smpp.DeliverSM) { m.DestAddrTON = 5 },
+		"destination NPI":                        func(m *smpp.DeliverSM) { m.DestAddrNPI = 1 },
 	} {
 		m := right
 		change(&m)
@@ -240,7 +241,7 @@ func FuzzSplit(f *testing.F) {
 			return
 		}
 		if strings.Contains(text, "\uFEFF") || strings.Contains(text, "\uFFFE") {
-			return // the decoder treats these as byte order marks
+			return // The decoder treats these characters as byte order marks.
 		}
 		want := strings.NewReplacer("{n}", "000000000", "{code}", "100000").Replace(text)
 		if got, _ := joined(t, all, 0); got != want {

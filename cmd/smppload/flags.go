@@ -10,7 +10,7 @@ import (
 	"github.com/spf13/cobra"
 )
 
-// loadFlags holds the command-line flags of a run.
+// loadFlags holds the command-line flags of a load test.
 type loadFlags struct {
 	fleetOptions
 	bindMode string
@@ -24,7 +24,7 @@ type loadFlags struct {
 	json     bool
 }
 
-// Allowed values of --bind-mode and --version.
+// These are the allowed values of --bind-mode and --version.
 var (
 	bindModes = []string{"trx", "pair"}
 	versions  = []string{"0x34", "0x50", "0x33"}
@@ -102,7 +102,7 @@ func (f *loadFlags) defineReceipts(cmd *cobra.Command) {
 	fl.BoolVar(&f.message.registered, "registered", false, "request a receipt for every submit_sm")
 	fl.DurationVar(&f.receipts, "receipts-within", 30*time.Second, "how long to wait for requested receipts at the end; 0 = do not wait")
 	fl.DurationVar(&f.receipts, "wait-receipts", 30*time.Second, "the former name of --receipts-within")
-	_ = fl.MarkHidden("wait-receipts") // cannot fail: the flag exists
+	_ = fl.MarkHidden("wait-receipts") // This cannot fail, because the flag exists.
 	fl.Var(&f.expect, "expect-states", "the final states that a receipt may have, such as DELIVRD,UNDELIV, or any")
 	fl.BoolVar(&f.strict, "strict", false, "fail on any wrong receipt, not only on a missing receipt")
 	fl.BoolVar(&f.json, "json", false, "print JSON")
@@ -119,7 +119,7 @@ func runLoad(cmd *cobra.Command, f loadFlags) error {
 		return usageError{err}
 	}
 	if f.progressTo = cmd.OutOrStdout(); f.json {
-		f.progressTo = cmd.ErrOrStderr() // keep stdout valid JSON
+		f.progressTo = cmd.ErrOrStderr() // Standard output must contain only JSON.
 	}
 	stop, err := profile(f.profile)
 	if err != nil {
@@ -139,8 +139,8 @@ func runLoad(cmd *cobra.Command, f loadFlags) error {
 	return s.failed()
 }
 
-// complete converts the flags to options. Its function argument reports whether the user set a
-// flag.
+// complete validates the flags and fills in f.fleetOptions. The function "given" reports
+// whether the user set a flag.
 func (f *loadFlags) complete(given func(flag string) bool) error {
 	if err := f.checkTogether(given); err != nil {
 		return err
@@ -183,7 +183,8 @@ func (f *loadFlags) complete(given func(flag string) bool) error {
 	return f.check()
 }
 
-// checkTogether reports flags that conflict or that require another flag.
+// checkTogether returns an error if two flags conflict, or if a flag needs another flag that is
+// missing.
 func (f *loadFlags) checkTogether(given func(flag string) bool) error {
 	for _, flags := range [][2]string{
 		{"schedule", "rate"}, {"schedule", "duration"}, {"texts", "text"}, {"ucs2", "data-coding"},
@@ -204,7 +205,8 @@ func (f *loadFlags) checkTogether(given func(flag string) bool) error {
 	return nil
 }
 
-// check reports values out of range, texts that cannot be encoded, and missing files.
+// check returns an error if a value is out of range, a text cannot be encoded, or a file is
+// missing.
 func (o *fleetOptions) check() error {
 	if err := checkRanges([]flagRange{
 		{"binds", int64(o.binds), 1, 100_000},
@@ -228,7 +230,7 @@ type flagRange struct {
 	value, least, most int64
 }
 
-// checkRanges reports the first flag that is out of range.
+// checkRanges returns an error for the first flag that is out of range.
 func checkRanges(ranges []flagRange) error {
 	for _, r := range ranges {
 		if r.value < r.least || r.value > r.most {

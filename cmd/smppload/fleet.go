@@ -13,54 +13,56 @@ import (
 	"smppbridge/smpp"
 )
 
-// Limits for starting and ending a run. A shorter --patience overrides the timeouts.
+// These limits apply at the start and the end of a load test. If --patience is shorter than one
+// of the timeouts, it replaces that timeout.
 const (
 	interruptWithin = 2 * time.Second // how long to wait for responses after an interrupt
 	unbindWithin    = 3 * time.Second
-	dialsAtOnce     = 32 // more parallel dials could overflow the server's listen backlog
+	dialsAtOnce     = 32 // More parallel dials could overflow the server's listen backlog.
 )
 
-// fleetOptions describe a run.
+// fleetOptions holds the settings of one load test.
 type fleetOptions struct {
 	addr       string
 	tls        tlsOptions
 	systemID   string
 	password   string
-	version    byte // interface_version; 0 = 3.4
-	pair       bool // each bind is a transmitter and a receiver
+	version    byte // interface_version; 0 means SMPP 3.4
+	pair       bool // if true, use a transmitter and a receiver instead of each transceiver
 	binds      int
 	window     int
 	first      int64
 	schedule   schedule
 	message    messageOptions
 	reconnect  bool
-	resubmit   bool          // resend unanswered submits after a reconnect
-	backoff    time.Duration // initial wait before a reconnect; 0 = default
-	patience   time.Duration // give up after this long without any response
-	receipts   time.Duration // how long to wait for receipts at the end; 0 = do not wait
+	resubmit   bool          // if true, send unanswered submits again after a reconnect
+	backoff    time.Duration // initial wait before a reconnect; 0 means defaultBackoff
+	patience   time.Duration // maximum time without any response from the server (--patience)
+	receipts   time.Duration // how long to wait for receipts at the end; 0 means no wait
 	expect     states        // expected final states
-	strict     bool          // any wrong receipt fails the run
-	series     bool          // keep a row for each second
-	hold       bool          // keep the sessions idle for schedule.duration
-	progressTo io.Writer     // output for the line that --idle prints when all sessions are bound
+	strict     bool          // if true, any wrong receipt makes the load test fail
+	series     bool          // if true, record statistics for each second
+	hold       bool          // if true, bind but submit nothing (--idle)
+	progressTo io.Writer     // With --idle, a line is printed here when all sessions are bound.
 }
 
-// Defaults of fleetOptions.
+// These defaults replace zero values in fleetOptions.
 const (
 	defaultVersion = 0x34 // SMPP 3.4, 5.2.4
 	defaultBackoff = 100 * time.Millisecond
 )
 
-// A fleet holds all sessions of one run.
+// A fleet holds all SMPP sessions of one load test.
 type fleet struct {
 	opts  fleetOptions
 	run   *run
 	binds []*bind
-	over  chan struct{} // closed when all sessions are over
+	over  chan struct{} // closed when all sessions have ended
 }
 
-// load binds, runs the schedule and returns the results. If ctx ends, it stops early without an
-// error. An error means that the run did not begin.
+// load binds all sessions, sends the messages and returns the results. If ctx is cancelled, it
+// stops early and returns the results so far. It returns an error only if the load test could
+// not start.
 func load(ctx context.Context, o fleetOptions) (*summary, error) {
 	f, err := newFleet(o)
 	if err != nil {
@@ -72,7 +74,7 @@ func load(ctx context.Context, o fleetOptions) (*summary, error) {
 		return nil, err
 	}
 	bound := time.Since(start)
-	start = time.Now() // no other goroutine reads this variable yet
+	start = time.Now() // This is safe, because no other goroutine uses the clock yet.
 	cpu := cpuTime()
 	making, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -130,14 +132,14 @@ func newFleet(o fleetOptions) (*fleet, error) {
 	return &fleet{opts: o, run: r, over: make(chan struct{})}, nil
 }
 
-// A role is a session's bind type and its index in the schedule.
+// A role describes how a session binds and which messages it submits.
 type role struct {
 	kind smpp.BindType
-	turn int64 // negative if the session does not submit
+	turn int64 // index among the submitting sessions; negative if the session submits nothing
 }
 
-// roles lists the sessions in dial order. Receivers come first, so that the first receipt can
-// be delivered.
+// roles returns the role of each session, in the order in which the sessions connect. Receivers
+// connect first, so that they are ready for the first receipt.
 func (f *fleet) roles() []role {
 	var all []role
 	kind := smpp.Transceiver
@@ -156,7 +158,7 @@ func (f *fleet) roles() []role {
 	return all
 }
 
-// dial binds all sessions. If one fails, it closes the others.
+// dial connects and binds all sessions. If any session fails, dial closes all other sessions.
 func (f *fleet) dial(ctx context.Context) error {
 	roles := f.roles()
 	f.binds = make([]*bind, len(roles))
@@ -176,14 +178,14 @@ func (f *fleet) dial(ctx context.Context) error {
 	}
 	for _, b := range f.binds {
 		if b != nil {
-			b.conn.Close() // the session's goroutines have not started yet
+			b.conn.Close() // No lock is needed, because the session's goroutines have not started.
 		}
 	}
 	return err
 }
 
-// hold keeps the sessions open until ctx ends, the duration has passed, or all sessions are
-// lost.
+// hold keeps the sessions open without submitting. It returns when ctx is cancelled, --duration
+// has passed, or all sessions are lost.
 func (f *fleet) hold(ctx context.Context, bound time.Duration) {
 	fmt.Fprintf(f.opts.progressTo, "bound %d sessions in %.3f s\n", len(f.binds), bound.Seconds())
 	if d := f.opts.schedule.duration; d > 0 {
@@ -207,7 +209,7 @@ func (f *fleet) wait(ctx context.Context) bool {
 		}
 		within, cancel := context.WithTimeout(context.WithoutCancel(ctx), min(interruptWithin, f.opts.patience))
 		defer cancel()
-		_ = f.allIdle(within) // the summary counts any unanswered submits
+		_ = f.allIdle(within) // Ignore the error, because the summary reports unanswered submits.
 		return false
 	}
 	if f.opts.receipts == 0 || !f.opts.message.registered {
@@ -219,13 +221,13 @@ func (f *fleet) wait(ctx context.Context) bool {
 	case <-f.run.ledger.await():
 		return true
 	case <-f.over:
-		return true // no session is left to receive receipts
+		return true // No session is left to receive receipts.
 	case <-ctx.Done():
 		return errors.Is(ctx.Err(), context.DeadlineExceeded)
 	}
 }
 
-// errStalled ends a run against a server that has stopped answering.
+// errStalled reports that the server has stopped responding.
 var errStalled = errors.New("no answer for too long")
 
 // allIdle waits until all messages are submitted and answered. It gives up if the server stops
@@ -266,7 +268,8 @@ func (f *fleet) stuck() bool {
 	return false
 }
 
-// unbindAll unbinds all sessions, and closes the remaining ones after a timeout.
+// unbindAll unbinds all sessions. If a session does not end before the timeout, unbindAll
+// closes its connection.
 func (f *fleet) unbindAll() {
 	for _, b := range f.binds {
 		b.unbind()
@@ -277,7 +280,7 @@ func (f *fleet) unbindAll() {
 		select {
 		case <-b.ended:
 		case <-timeout.C:
-			timeout.Reset(0) // the timeout has expired for the other sessions too
+			timeout.Reset(0) // Do not wait for the remaining sessions either.
 			b.close()
 		}
 	}

@@ -24,17 +24,17 @@ func TestEveryReceiptIsMatched(t *testing.T) {
 	c := &centre{password: "secret"}
 	s := mustLoad(t, t.Context(), optionsFor(c.serve(t)))
 	if s.Submitted != 2000 || s.OK != 2000 || s.Statuses["ESME_ROK"] != 2000 || s.Unanswered != 0 || s.Repeated != 0 || s.Stray != 0 {
-		t.Errorf("summary %+v, want 2000 of 2000 accepted and nothing else", s)
+		t.Errorf("summary = %+v, want all 2000 submits accepted and all error counters 0", s)
 	}
 	r := s.Receipts
 	if r == nil || r.Received != 2000 || r.Missing+r.Duplicate+r.Unknown+r.Odd+r.Incoming != 0 || !r.Awaited || r.States["DELIVRD"] != 2000 {
-		t.Errorf("receipts %+v, want 2000 DELIVRD and nothing else", r)
+		t.Errorf("receipts = %+v, want 2000 DELIVRD receipts and all error counters 0", r)
 	}
 	if err := s.failed(); err != nil {
 		t.Errorf("failed: %v", err)
 	}
 	if !(0 < s.P50 && s.P50 <= s.P99 && s.P99 <= s.P999 && s.P999 <= s.Max && r.P50 > 0) {
-		t.Errorf("latencies %v %v %v %v, receipts %v: want them ascending", s.P50, s.P99, s.P999, s.Max, r.P50)
+		t.Errorf("response latency: p50 = %v, p99 = %v, p99.9 = %v, max = %v; receipt p50 = %v; want positive values and ascending response percentiles", s.P50, s.P99, s.P999, s.Max, r.P50)
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -65,14 +65,14 @@ func TestWhatGoesWrongIsCounted(t *testing.T) {
 		return verdict{}
 	}}
 	o := optionsFor(c.serve(t))
-	o.receipts = 5 * time.Second // short, because some receipts never arrive
+	o.receipts = 5 * time.Second // Shorten the wait, because some receipts never arrive.
 	s := mustLoad(t, t.Context(), o)
 	if s.OK != 1960 || s.Statuses["ESME_RTHROTTLED"] != 20 || s.Statuses["0x00000400"] != 20 {
 		t.Errorf("statuses = %v, want 1960 ESME_ROK, 20 ESME_RTHROTTLED and 20 0x00000400", s.Statuses)
 	}
 	r := *s.Receipts
 	if r.Received != 1920 || r.Missing != 40 || r.Duplicate != 40 || r.Unknown != 20 || r.Odd != 20 || r.States["DELIVRD"] != 1980 {
-		t.Errorf("receipts %+v, want 1920 received, 40 missing, 40 duplicate, 20 unknown, 20 odd, 1980 DELIVRD", r)
+		t.Errorf("receipts = %+v, want Received = 1920, Missing = 40, Duplicate = 40, Unknown = 20, Odd = 20 and 1980 DELIVRD states", r)
 	}
 	if err := s.failed(); err == nil || !strings.Contains(err.Error(), "40 receipts missing") {
 		t.Errorf("failed() = %v, want an error about 40 missing receipts", err)
@@ -83,7 +83,7 @@ func TestRefusalsAloneAreNoFailure(t *testing.T) {
 	c := &centre{password: "secret", judge: func(int) verdict { return verdict{status: smpp.StatusMsgQFul} }}
 	s := mustLoad(t, t.Context(), optionsFor(c.serve(t)))
 	if s.OK != 0 || s.Statuses["ESME_RMSGQFUL"] != 2000 || s.OKRate != 0 {
-		t.Errorf("summary %+v, want 2000 ESME_RMSGQFUL", s)
+		t.Errorf("summary = %+v, want 2000 responses with ESME_RMSGQFUL", s)
 	}
 	if err := s.failed(); err != nil {
 		t.Errorf("failed() = %v, want nil", err)
@@ -96,9 +96,9 @@ func TestLostSessionFailsTheRun(t *testing.T) {
 	o.receipts = 0
 	s := mustLoad(t, t.Context(), o)
 	if s.SessionsLost != 1 || s.Unanswered == 0 || s.LostBecause == "" {
-		t.Errorf("lost sessions = %d, unanswered = %d, reason = %q; want 1, at least 1 and a reason", s.SessionsLost, s.Unanswered, s.LostBecause)
+		t.Errorf("lost sessions = %d (want 1), unanswered submits = %d (want at least 1), reason = %q (want non-empty)", s.SessionsLost, s.Unanswered, s.LostBecause)
 	}
-	if s.OK < 1500 { // the other three sessions continue
+	if s.OK < 1500 { // The other three sessions continue and send 500 messages each.
 		t.Errorf("accepted = %d, want at least 1500", s.OK)
 	}
 	if s.failed() == nil {
@@ -112,14 +112,15 @@ func TestRatePlaysItsSchedule(t *testing.T) {
 	o.schedule = schedule{rate: 4000, duration: 500 * time.Millisecond}
 	s := mustLoad(t, t.Context(), o)
 	if s.OK != 2000 || s.Receipts.Missing != 0 {
-		t.Errorf("%d accepted, %d receipts missing; want 2000, 0", s.OK, s.Receipts.Missing)
+		t.Errorf("accepted submits = %d, missing receipts = %d; want 2000 and 0", s.OK, s.Receipts.Missing)
 	}
 	if s.Seconds < 0.499 {
-		t.Errorf("2000 messages at 4000/s took only %v s", s.Seconds)
+		t.Errorf("sending 2000 messages at 4000/s took %v s, want at least 0.5 s", s.Seconds)
 	}
 }
 
-// If the server stalls, the latency of each delayed message must include its delay.
+// If the server stalls, some messages are sent later than scheduled. Their measured latency
+// must include this delay.
 func TestRateChargesTheStall(t *testing.T) {
 	var now time.Duration
 	b := clockedBind(t, &now)
@@ -146,7 +147,7 @@ func TestRateChargesTheStall(t *testing.T) {
 	b.batch.now = 900 * time.Millisecond
 	b.run.ledger.enter(&b.batch)
 	if got := b.run.ledger.latency.max; got != 900*time.Millisecond {
-		t.Errorf("the first message's latency is %v, want 900ms from its intended send time", got)
+		t.Errorf("latency of the first message = %v, want 900ms, measured from its intended send time", got)
 	}
 	if got := b.run.ledger.late.max; got != 880*time.Millisecond {
 		t.Errorf("maximum write delay = %v, want 880ms", got)
@@ -159,8 +160,9 @@ func TestRateChargesTheStall(t *testing.T) {
 	}
 }
 
-// clockedBind returns a bind with a schedule of 100/s for one second and a window of 50. The
-// test acts as its reader and writer.
+// clockedBind returns a bind that reads the time from *now. It sends 100 messages in one
+// second, with a window of 50. No goroutines run, so the test must call the bind's methods
+// itself.
 func clockedBind(t *testing.T, now *time.Duration) *bind {
 	t.Helper()
 	b := newBind(&run{
@@ -168,12 +170,13 @@ func clockedBind(t *testing.T, now *time.Duration) *bind {
 		clock:    func() time.Duration { return *now },
 		schedule: schedule{rate: 100, duration: time.Second, binds: 1},
 	}, smpp.Transceiver, 0)
-	b.seq = 1     // the bind request has used this sequence_number
-	b.mu.Unlock() // newBind locks mu for the reader, which does not run here
+	b.seq = 1     // The bind request has used this sequence_number.
+	b.mu.Unlock() // newBind locks mu for the reader goroutine, which does not run here.
 	return b
 }
 
-// A request that is never answered keeps its slot while sequence numbers advance.
+// Pending requests are stored in a ring buffer. New requests must not overwrite an old request
+// that never gets a response.
 func TestSequenceNumbersPassAnOverdueAnswer(t *testing.T) {
 	b := newBind(&run{window: 2, ledger: newLedger(nil, nil), schedule: schedule{binds: 1}}, smpp.Transceiver, 0)
 	b.seq = 0x7FFFFFFF - 100
@@ -201,10 +204,10 @@ func TestInterruptStopsSoon(t *testing.T) {
 		return verdict{receipts: -1}
 	}}
 	o := optionsFor(c.serve(t))
-	o.schedule = schedule{} // unlimited
+	o.schedule = schedule{} // Send without a limit on messages or time.
 	s := mustLoad(t, ctx, o)
 	if s.OK < 300 || s.Unanswered != 0 || s.SessionsLost != 0 {
-		t.Errorf("summary %+v, want 300 accepted or more, all answered", s)
+		t.Errorf("summary = %+v, want at least 300 accepted submits and no unanswered submits", s)
 	}
 	if s.Receipts.Missing == 0 || s.Receipts.Awaited {
 		t.Errorf("receipts = %+v, want Missing > 0 and Awaited = false", s.Receipts)
@@ -234,8 +237,8 @@ func TestSilentServerEndsTheRun(t *testing.T) {
 	t.Parallel()
 	c := &centre{password: "secret", judge: func(n int) verdict { return verdict{silent: n > 100} }}
 	o := optionsFor(c.serve(t))
-	o.patience = 3 * time.Second // A busy machine must not trigger this timeout.
-	o.schedule = schedule{}      // unlimited
+	o.patience = 3 * time.Second // This must be long enough for a busy machine.
+	o.schedule = schedule{}      // Send without a limit on messages or time.
 	s := mustLoad(t, t.Context(), o)
 	if s.OK != 100 || s.Unanswered != 80 || s.SessionsLost != 0 {
 		t.Errorf("accepted = %d, unanswered = %d, lost sessions = %d; want 100, 80 and 0", s.OK, s.Unanswered, s.SessionsLost)
@@ -254,7 +257,7 @@ func TestDrainedServerAnswersEverything(t *testing.T) {
 		return verdict{}
 	}
 	o := optionsFor(c.serve(t))
-	o.schedule = schedule{} // unlimited
+	o.schedule = schedule{} // Send without a limit on messages or time.
 	o.message.registered = false
 	s := mustLoad(t, t.Context(), o)
 	if err := <-drained; err != nil {
@@ -271,7 +274,7 @@ func TestReceiptsOfAnotherRunAreNotMissing(t *testing.T) {
 	o.message.registered = false
 	s := mustLoad(t, t.Context(), o)
 	if s.Receipts == nil || s.Receipts.Missing != 0 || len(s.Receipts.States) == 0 || s.failed() != nil {
-		t.Errorf("receipts = %+v, failed() = %v; want some receipts, none missing, and nil", s.Receipts, s.failed())
+		t.Errorf("receipts = %+v, failed() = %v; want some received receipts, no missing receipts and no error", s.Receipts, s.failed())
 	}
 }
 
@@ -290,7 +293,7 @@ func TestRefusedBindIsAnError(t *testing.T) {
 	_, err := load(t.Context(), optionsFor(c.serve(t)))
 	var st *smpp.StatusError
 	if !errors.As(err, &st) || st.Status != smpp.StatusInvPaswd {
-		t.Errorf("load: %v, want ESME_RINVPASWD", err)
+		t.Errorf("load error = %v, want ESME_RINVPASWD", err)
 	}
 	if err != nil && strings.Contains(err.Error(), "secret") {
 		t.Errorf("the error shows the password: %v", err)

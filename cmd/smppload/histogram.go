@@ -5,8 +5,9 @@ import (
 	"time"
 )
 
-// A histogram counts durations in buckets. The width of a bucket is at most 1/128 of its
-// values, so quantiles have an error below 0.8%. The zero value is an empty histogram.
+// A histogram counts durations in buckets. Larger values use wider buckets, but a bucket is
+// never wider than 1/128 of its lowest value. So the error of a quantile is below 0.8%. The
+// zero value is an empty histogram.
 type histogram struct {
 	buckets [histogramBuckets]uint64
 	count   uint64
@@ -14,12 +15,12 @@ type histogram struct {
 }
 
 const (
-	subBits          = 7 // 2^7 buckets for each power of two
+	subBits          = 7 // Each range between two powers of two has 2^7 buckets.
 	subBuckets       = 1 << subBits
 	histogramBuckets = (64 - subBits + 1) * subBuckets
 )
 
-// add counts d. A negative duration counts as 0.
+// add records the duration d. A negative duration is recorded as 0.
 func (h *histogram) add(d time.Duration) {
 	d = max(d, 0)
 	h.buckets[bucketOf(uint64(d))]++
@@ -43,14 +44,14 @@ func (h *histogram) quantile(q float64) time.Duration {
 	return h.max
 }
 
-// bucketOf returns the bucket of v. Buckets have width 1 below 2*subBuckets. Above that, the
-// width doubles with each power of two.
+// bucketOf returns the index of the bucket for v. Each value below 2*subBuckets has its own
+// bucket. For larger values, the bucket width doubles at each power of two.
 func bucketOf(v uint64) int {
 	shift := max(bits.Len64(v)-subBits-1, 0)
 	return shift*subBuckets + int(v>>shift)
 }
 
-// bucketEnd is the largest value in bucket i.
+// bucketEnd returns the largest value in bucket i.
 func bucketEnd(i int) time.Duration {
 	shift := max(i/subBuckets-1, 0)
 	top := uint64(i-shift*subBuckets) + 1

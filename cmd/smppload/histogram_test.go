@@ -13,7 +13,7 @@ func TestQuantileAgainstExact(t *testing.T) {
 	draws := map[string]func() time.Duration{
 		"uniform":     func() time.Duration { return time.Duration(rnd.Int64N(int64(time.Second))) },
 		"exponential": func() time.Duration { return time.Duration(rnd.ExpFloat64() * 3e6) },
-		"two humps": func() time.Duration {
+		"two peaks": func() time.Duration {
 			return time.Duration(1e6 + rnd.Int64N(1e5) + int64(rnd.IntN(50)/49)*4e8)
 		},
 		"tiny":  func() time.Duration { return time.Duration(rnd.IntN(300)) },
@@ -50,7 +50,7 @@ func TestHistogramEdges(t *testing.T) {
 	h.add(-time.Second)
 	h.add(math.MaxInt64)
 	if got := h.quantile(0.5); got != 0 {
-		t.Errorf("a negative value counts as %v, want 0", got)
+		t.Errorf("a negative duration was recorded as %v, want 0", got)
 	}
 	if got := h.quantile(1); got != math.MaxInt64 {
 		t.Errorf("largest value = %v, want %v", got, time.Duration(math.MaxInt64))

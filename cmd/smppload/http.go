@@ -8,7 +8,7 @@ import (
 	"github.com/spf13/cobra"
 )
 
-// httpOptions describe a run against the HTTP API.
+// httpOptions holds the settings of a load test of the HTTP API.
 type httpOptions struct {
 	addr        string
 	tls         tlsOptions

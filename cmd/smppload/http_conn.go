@@ -15,15 +15,16 @@ import (
 	"time"
 )
 
-// An httpConn is a keep-alive connection to the HTTP API. It writes a prepared request in which
-// only digits change. An http.Client would take too much CPU time from a node on the same machine.
+// An httpConn is a keep-alive connection to the HTTP API. It builds its request once, and
+// overwrites only a few digits for each message. An http.Client would use more CPU time, which
+// would slow down a node on the same machine.
 type httpConn struct {
 	net.Conn
 	in       *bufio.Reader
 	patience time.Duration
-	headers  string  // header lines of all requests
-	request  []byte  // a complete POST
-	places   []place // positions of the variable numbers in request
+	headers  string  // header lines that all requests share
+	request  []byte  // complete POST request, including the body
+	places   []place // positions of the digits that change for each message
 }
 
 var httpPlaceholder = regexp.MustCompile(`\{n\}|\{code\}`)
@@ -46,10 +47,11 @@ func newHTTPConn(conn net.Conn, host string, o *httpOptions) *httpConn {
 func (c *httpConn) appendBody(o *httpOptions) {
 	c.appendNumber(`{"phone":"`+o.destPrefix, phoneDigits-len(o.destPrefix), false)
 	if o.ref {
-		// The random prefix prevents a second run from being treated as a repetition of the first.
+		// The node uses "ref" to detect duplicates. The random prefix keeps the values unique
+		// across load tests.
 		c.appendNumber(`","ref":"`+rand.Text()[:8]+"-", numberDigits, false)
 	}
-	text, _ := json.Marshal(o.text) // cannot fail for a string
+	text, _ := json.Marshal(o.text) // Encoding a string cannot fail.
 	rest := `","content":` + string(text) + "}"
 	for _, name := range httpPlaceholder.FindAllString(rest, -1) {
 		var before string
@@ -63,14 +65,16 @@ func (c *httpConn) appendBody(o *httpOptions) {
 	c.request = append(c.request, rest...)
 }
 
-// appendNumber appends a fixed prefix and the space for a variable number.
+// appendNumber appends the prefix to the request, followed by zeros. The send method later
+// overwrites the zeros with a number.
 func (c *httpConn) appendNumber(prefix string, digits int, code bool) {
 	c.request = append(c.request, prefix+strings.Repeat("0", digits)...)
 	c.places = append(c.places, place{at: len(c.request) - 1, digits: digits, stride: 1, code: code, beyond: 1})
 }
 
-// logIn checks the credentials by querying a message that does not exist. A node's first check of
-// a password is deliberately slow, and must not be part of the measurement.
+// logIn checks the credentials by querying a message that does not exist. A node verifies a
+// password slowly the first time, and then caches the result. Calling logIn first keeps that
+// delay out of the measurement.
 func (c *httpConn) logIn() error {
 	var body bytes.Buffer
 	status, err := c.roundTrip([]byte("GET /api/sms/messages/0 HTTP/1.1\r\n"+c.headers+"\r\n"), &body)

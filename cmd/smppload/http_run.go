@@ -9,18 +9,18 @@ import (
 	"time"
 )
 
-// An httpRun is one run against the HTTP API. Each connection has a goroutine that takes the next
-// message from the channel "due". The first broken connection ends the run.
+// An httpRun is one load test of the HTTP API. Each connection has a goroutine that receives
+// messages from the channel "due" and sends them. The load test ends if any connection breaks.
 type httpRun struct {
 	start time.Time
 	due   chan dueMessage
-	timed bool // messages have fixed send times
+	timed bool // true if messages have fixed send times (--rate)
 
 	mu            sync.Mutex
-	statuses      map[int]uint64 // guarded by mu; number of responses by HTTP status
-	latency, late histogram      // guarded by mu
-	lastOK, gap   time.Duration  // guarded by mu
-	broken        []error        // guarded by mu; one error for each broken connection
+	statuses      map[int]uint64 // number of responses by HTTP status
+	latency, late histogram
+	lastOK, gap   time.Duration
+	broken        []error // one error for each broken connection
 }
 
 // A dueMessage is a message's number and its intended send time.
@@ -29,7 +29,7 @@ type dueMessage struct {
 	at time.Duration
 }
 
-// loadHTTP is like load, for the HTTP API.
+// loadHTTP opens the connections, sends the messages and returns the results.
 func loadHTTP(ctx context.Context, o *httpOptions, d *dialer) (*summary, error) {
 	conns := make([]*httpConn, o.connections)
 	for i := range conns {
@@ -75,7 +75,8 @@ func sendAll(ctx context.Context, conns []*httpConn, times schedule) *summary {
 	return s
 }
 
-// pace passes each message to a free connection at its send time, or as soon as possible after it.
+// pace waits until each message's send time, and then passes the message to the next free
+// connection.
 func (r *httpRun) pace(ctx context.Context, times schedule) {
 	defer close(r.due)
 	for n := int64(0); ctx.Err() == nil; n++ {
@@ -84,7 +85,7 @@ func (r *httpRun) pace(ctx context.Context, times schedule) {
 		if !ok {
 			return
 		}
-		time.Sleep(at - now) // at most a second, at the lowest rate
+		time.Sleep(at - now) // This sleeps for at most one second, because the lowest rate is 1/s.
 		select {
 		case r.due <- dueMessage{n, at}:
 		case <-ctx.Done():
@@ -124,7 +125,7 @@ func (r *httpRun) record(m dueMessage, written time.Duration, status int, err er
 	}
 }
 
-// summary computes the results. All goroutines of the run must have ended.
+// summary computes the results. Call it only after all goroutines of the load test have ended.
 func (r *httpRun) summary() *summary {
 	ok, unanswered := r.statuses[http.StatusOK], uint64(len(r.broken))
 	s := &summary{

@@ -86,7 +86,8 @@ func TestHTTPLatencyIncludesTheWaitForAConnection(t *testing.T) {
 		}()
 		conn := newHTTPConn(client, "node", &httpOptions{patience: time.Minute})
 		s := sendAll(t.Context(), []*httpConn{conn}, schedule{rate: 100, duration: 100 * time.Millisecond})
-		// The tenth message is due after 90 ms and answered after 300 ms.
+		// The tenth message is scheduled at 90 ms. Each request takes 30 ms, so the tenth
+		// response arrives at 300 ms. The latency is therefore 210 ms.
 		if s.OK != 10 || s.Max != 210 {
 			t.Errorf("accepted = %d, maximum latency = %v ms; want 10 and 210", s.OK, s.Max)
 		}

@@ -7,8 +7,9 @@ import (
 	"smppbridge/smpp"
 )
 
-// A messageID is a message_id. An id of 10 lower-case hexadecimal digits is stored as a number,
-// and any other id as text. Two spellings of the same number are therefore different ids.
+// A messageID holds an SMPP message_id. To save memory, an id of exactly 10 lower-case
+// hexadecimal digits is stored as a number. Any other id is stored as text. So "000000002a" and
+// "2A" are different ids.
 type messageID struct {
 	numeric bool
 	number  uint64 // value of a numeric id
@@ -18,7 +19,7 @@ type messageID struct {
 // messageIDDigits is the length of a numeric message_id.
 const messageIDDigits = 10
 
-// parseMessageID does not allocate for a numeric id.
+// parseMessageID converts s to a messageID. It does not allocate memory for a numeric id.
 func parseMessageID[T string | []byte](s T) messageID {
 	if len(s) != messageIDDigits {
 		return messageID{text: string(s)}
@@ -38,8 +39,8 @@ func parseMessageID[T string | []byte](s T) messageID {
 	return messageID{numeric: true, number: n}
 }
 
-// A piece identifies a submit_sm. It packs the message's index in the run, the part index and a
-// resubmit flag.
+// A piece identifies one submit_sm. It packs three values: the message number, the index of the
+// part, and a bit that is set if the submit_sm is being sent again.
 type piece uint64
 
 func newPiece(n int64, part int) piece { return piece(n)<<9 | piece(part)<<1 }
@@ -49,35 +50,35 @@ func (p piece) part() int        { return int(p >> 1 & 0xFF) }
 func (p piece) again() bool      { return p&1 != 0 }
 func (p piece) sentAgain() piece { return p | 1 }
 
-// An answer is a submit_sm_resp.
+// An answer holds a received submit_sm_resp and the send time of its request.
 type answer struct {
 	status smpp.Status
 	id     messageID // set only if the status is ESME_ROK
 	piece  piece
 	at     time.Duration // intended send time of the submit_sm
-	late   time.Duration // time from the intended send time to the write
+	late   time.Duration // delay between the intended and the actual send time
 }
 
-// A receipt holds the checked fields of a received receipt.
+// A receipt holds the fields of a delivery receipt that smppload checks.
 type receipt struct {
 	id        messageID
 	state     smpp.MessageState
-	odd       bool   // the text and the TLVs have different message_ids
-	otherWord bool   // the text and the TLVs have different states
-	ours      bool   // the addresses have the form that this run uses
-	phone     uint64 // digits after the prefix; valid only if receipt.ours is true
-	conn      uint32 // number of the connection on which the receipt arrived
+	odd       bool   // true if the text and the TLVs have different message_ids
+	otherWord bool   // true if the text and the TLVs have different states
+	ours      bool   // true if the addresses have the format that this load test uses
+	phone     uint64 // phone number without --dest-prefix; set only if validAddrs is true
+	conn      uint32 // ID of the connection on which the receipt arrived
 	after     int    // number of responses before this receipt in the batch
 }
 
-// A batch holds the PDUs from one read. The ledger records them together.
+// A batch holds the PDUs that one Read call returned. They are added to the results together.
 type batch struct {
-	conn     uint32        // the connection's number
-	now      time.Duration // when the read returned
+	conn     uint32        // ID of the connection
+	now      time.Duration // time at which the Read call returned
 	answers  []answer
 	receipts []receipt
-	incoming uint64 // deliver_sm that are not receipts
-	stray    uint64 // unsolicited responses and invalid requests
+	incoming uint64 // number of deliver_sm PDUs that are not receipts
+	stray    uint64 // number of unexpected responses and invalid requests
 }
 
 func (b *batch) reset() {
@@ -89,28 +90,28 @@ func (b *batch) empty() bool {
 	return len(b.answers) == 0 && len(b.receipts) == 0 && b.incoming == 0 && b.stray == 0
 }
 
-// A ledger records the results of a run. All binds share it, because a receipt and its
-// submit_sm_resp may arrive on different binds, in any order.
+// A ledger records the results of a load test. All sessions share one ledger, because a receipt
+// and its submit_sm_resp can arrive on different sessions.
 type ledger struct {
 	mu       sync.Mutex
-	matches  matches                      // guarded by mu
-	statuses map[smpp.Status]uint64       // guarded by mu
-	states   map[smpp.MessageState]uint64 // guarded by mu; receipts by state, including duplicates
-	latency  histogram                    // guarded by mu; from the intended send time to the submit_sm_resp
-	late     histogram                    // guarded by mu; from the intended send time to the write
-	delay    histogram                    // guarded by mu; from the intended send time to the receipt
-	lastOK   time.Duration                // guarded by mu
-	gap      time.Duration                // guarded by mu; the longest time from one ESME_ROK to the next
-	lastDone time.Duration                // guarded by mu; time at which a message was last completed
-	odd      uint64                       // guarded by mu
-	incoming uint64                       // guarded by mu
-	stray    uint64                       // guarded by mu
-	unknown  uint64                       // guarded by mu; submit_sm unanswered when their connection broke
-	checks   *checks                      // guarded by mu; nil without --registered
-	series   *series                      // guarded by mu; nil without --series
+	matches  matches
+	statuses map[smpp.Status]uint64
+	states   map[smpp.MessageState]uint64 // number of receipts by state, including duplicates
+	latency  histogram                    // time from the intended send time to the submit_sm_resp
+	late     histogram                    // time from the intended send time to the actual send time
+	delay    histogram                    // time from the intended send time to the receipt
+	lastOK   time.Duration
+	gap      time.Duration // longest time between two ESME_ROK responses
+	lastDone time.Duration // last time at which a receipt was matched with its response
+	odd      uint64
+	incoming uint64
+	stray    uint64
+	unknown  uint64  // number of submits that had no response when their connection broke
+	checks   *checks // nil without --registered
+	series   *series // nil without --series
 
-	awaiting bool          // guarded by mu; no more submit_sm_resp will come
-	complete chan struct{} // closed when ledger.await was called and no receipt is missing
+	awaiting bool          // true if no more submit_sm_resp PDUs will arrive
+	complete chan struct{} // closed when awaiting is true and no receipt is missing
 }
 
 // newLedger returns an empty ledger. Either argument may be nil.
@@ -184,7 +185,7 @@ func (l *ledger) receiptLocked(r *receipt, now time.Duration) {
 		l.odd++
 	}
 	c := l.checks
-	if !r.state.Final() { // an intermediate notification does not complete a message
+	if !r.state.Final() { // A receipt with a non-final state does not complete a message.
 		if c != nil {
 			c.interim++
 		}
@@ -208,7 +209,8 @@ func (l *ledger) receiptLocked(r *receipt, now time.Duration) {
 	}
 }
 
-// completedLocked counts a message that has both its answer and its receipt.
+// completedLocked records that both the submit_sm_resp and the receipt of a message have
+// arrived.
 func (l *ledger) completedLocked(now, at time.Duration) {
 	l.delay.add(now - at)
 	l.lastDone = max(l.lastDone, now)
@@ -226,7 +228,7 @@ func (l *ledger) broke(conn uint32, now time.Duration) {
 	}
 }
 
-// abandon records the unanswered submit_sm of a broken connection.
+// abandon records the submits that had no response when their connection broke.
 func (l *ledger) abandon(pieces []piece) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -239,7 +241,7 @@ func (l *ledger) abandon(pieces []piece) {
 	}
 }
 
-// answered returns the number of received submit_sm_resp.
+// answered returns the number of submit_sm_resp PDUs received so far.
 func (l *ledger) answered() uint64 {
 	l.mu.Lock()
 	defer l.mu.Unlock()

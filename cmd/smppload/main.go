@@ -49,14 +49,14 @@ import (
 	"syscall"
 )
 
-// Exit codes.
+// These are the exit codes for a failed load test and for an invalid command line.
 const (
 	exitFailed = 1
 	exitUsage  = 2
 )
 
-// passwordEnv names the environment variable for the password. Command arguments are visible to
-// all users of a machine.
+// passwordEnv is the environment variable that holds the password. It is safer than a flag,
+// because all users of a machine can see command arguments.
 const passwordEnv = "SMPP_PASSWORD"
 
 // usageError marks an error in the command line.
@@ -69,7 +69,7 @@ func main() { os.Exit(exitCode()) }
 func exitCode() int {
 	ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM, os.Interrupt)
 	defer stop()
-	context.AfterFunc(ctx, stop) // a second signal kills the process
+	context.AfterFunc(ctx, stop) // Restore the default handling, so that a second signal kills the process.
 	err := newRoot().ExecuteContext(ctx)
 	if err == nil {
 		return 0

@@ -32,11 +32,11 @@ func TestJSONHasOneLineToAField(t *testing.T) {
 		t.Fatal(err)
 	}
 	if s.OK != 100 || s.Binds != 2 || s.Receipts == nil || s.Receipts.Received != 100 {
-		t.Errorf("summary %+v, want 100 accepted and received on 2 binds", s)
+		t.Errorf("summary = %+v, want 2 binds, 100 accepted submits and 100 receipts", s)
 	}
 	for _, field := range []string{"ok_per_second", "p50_ms", "p99_ms", "completed_per_second", "cpu_us_per_message", "missing"} {
 		if n := strings.Count(out, "\n  \""+field+"\": ") + strings.Count(out, "\n    \""+field+"\": "); n != 1 {
-			t.Errorf("%s is on %d lines, want 1:\n%s", field, n, out)
+			t.Errorf("field %s appears on %d lines, want 1:\n%s", field, n, out)
 		}
 	}
 }
@@ -98,7 +98,7 @@ func TestWrongCommandLines(t *testing.T) {
 		{"echo", "--nonsense"},
 	} {
 		if _, err := execute(t, args...); !errors.As(err, new(usageError)) {
-			t.Errorf("%q: %v, want a usage error", args, err)
+			t.Errorf("arguments %q: error = %v, want a usage error", args, err)
 		}
 	}
 }

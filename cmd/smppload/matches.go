@@ -7,29 +7,30 @@ import (
 	"time"
 )
 
-// A matches value links each accepted message to its receipt. Servers usually assign ascending
-// message_ids, so the ids are stored in pages of consecutive ids. A message needs about 4
-// bytes, and 16 more if receipts are checked. If a server assigns random numeric ids, each id
-// needs a whole page.
+// A receiptMatcher links each accepted message to its receipt by message_id.
+//
+// Servers usually assign ascending ids, so the matcher stores them in pages of 1024 consecutive
+// ids. Each message then needs about 4 bytes, or 20 bytes if receipts are checked. Random
+// numeric ids need much more memory, because each of them allocates a new page.
 type matches struct {
-	tracking bool // whether page.origins is recorded
+	tracking bool // if true, store the origin of each id
 	pages    map[uint64]*page
-	last     *page // most recently used page; matches.at is its number
+	last     *page // most recently used page; lastKey is its key in the map
 	at       uint64
 	other    map[string]*entry // entries for non-numeric message_ids
 
-	accepted  uint64 // distinct ids in submit_sm_resp
-	receipted uint64 // distinct ids in receipts
-	both      uint64 // distinct ids in both a submit_sm_resp and a receipt
-	repeated  uint64 // submit_sm_resp with a duplicate id
-	doubled   uint64 // duplicate receipts
+	accepted  uint64 // number of distinct ids seen in a submit_sm_resp
+	receipted uint64 // number of distinct ids seen in a receipt
+	both      uint64 // number of distinct ids seen in both PDUs
+	repeated  uint64 // number of submit_sm_resp PDUs with a duplicate id
+	doubled   uint64 // number of duplicate receipts
 }
 
 const pageSize = 1024 // ids per page
 
 type page struct {
 	marks   [pageSize]mark
-	origins []origin // same indexes as marks; nil if matches.tracking is false
+	origins []origin // origins[i] belongs to marks[i]; nil if tracking is off
 }
 
 type entry struct {
@@ -37,17 +38,18 @@ type entry struct {
 	origin origin
 }
 
-// A mark is the state of one message_id. The low 31 bits are 0 until the message is accepted.
-// After that, they hold the intended send time in ticks, plus 1. The top bit is set when a
-// receipt arrives.
+// A mark is the state of one message_id. The top bit is set when a receipt arrives. The other
+// 31 bits hold the intended send time, in units of the constant "tick". The time is stored plus
+// 1, because 0 means that no submit_sm_resp has arrived.
 type mark uint32
 
 const (
 	receiptMark = mark(1) << 31
-	tick        = 10 * time.Microsecond // with this unit, 31 bits hold about six hours
+	tick        = 10 * time.Microsecond // With this unit, 31 bits hold about six hours.
 )
 
-// An origin records the submit_sm that got an id, and the connection of its latest receipt.
+// An origin records which submit_sm a message_id belongs to. It also records the connection
+// that carried the latest receipt for that id.
 type origin struct {
 	piece piece
 	conn  uint32
@@ -89,8 +91,8 @@ func (m *matches) find(id messageID) (*mark, *origin) {
 	return &m.last.marks[i], &m.last.origins[i]
 }
 
-// accept records that the submit_sm_resp for p contained id. It reports whether the receipt has
-// already arrived.
+// accept records that the server accepted the submit_sm p and assigned the given id. It reports
+// whether the receipt has already arrived.
 func (m *matches) accept(id messageID, at time.Duration, p piece) bool {
 	k, from := m.find(id)
 	if *k&^receiptMark != 0 {
@@ -109,7 +111,7 @@ func (m *matches) accept(id messageID, at time.Duration, p piece) bool {
 	return true
 }
 
-// A match classifies a receipt.
+// A match is the result of looking up a receipt's message_id.
 type match uint8
 
 const (
@@ -118,8 +120,9 @@ const (
 	matchRepeat              // duplicate receipt
 )
 
-// receive records a receipt for id on connection conn. For matchFirst, it returns the intended
-// send time. If tracking is on, it also returns the previous origin.
+// receive records that a receipt for id arrived on connection conn. The second result is the
+// message's intended send time, and is set only for matchFirst. The third result is the id's
+// origin before this call, and is set only if tracking is on.
 func (m *matches) receive(id messageID, conn uint32) (match, time.Duration, origin) {
 	k, from := m.find(id)
 	var before origin
@@ -146,8 +149,8 @@ func (m *matches) missing() uint64 { return m.accepted - m.both }
 // unknown returns the number of ids with a receipt but no submit_sm_resp.
 func (m *matches) unknown() uint64 { return m.receipted - m.both }
 
-// missingIDs returns the lowest accepted ids without a receipt, up to the given number. The
-// user can look them up on the server.
+// missingIDs returns some ids of accepted messages that have no receipt, lowest first. The
+// argument limits their number. The user can look up these ids on the server.
 func (m *matches) missingIDs(most int) []string {
 	var ids []string
 	open := func(k mark) bool { return k != 0 && k&receiptMark == 0 && len(ids) < most }

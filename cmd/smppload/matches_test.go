@@ -17,7 +17,7 @@ func TestParseMessageID(t *testing.T) {
 		{"0000000000", messageID{numeric: true}},
 		{"000000002a", messageID{numeric: true, number: 42}},
 		{"ffffffffff", messageID{numeric: true, number: 1<<40 - 1}},
-		{"000000002A", messageID{text: "000000002A"}}, // ids are case-sensitive
+		{"000000002A", messageID{text: "000000002A"}}, // Upper-case ids are stored as text.
 		{"2a", messageID{text: "2a"}},
 		{"00000000002a", messageID{text: "00000000002a"}},
 		{"00000000-a", messageID{text: "00000000-a"}},
@@ -91,7 +91,7 @@ func TestMatchesEveryOrder(t *testing.T) {
 		got := [...]uint64{m.missing(), m.unknown(), m.both, m.doubled, early, m.repeated}
 		want := [...]uint64{uint64(len(accepted)) - both, uint64(len(receipted)) - both, both, doubled, wantEarly, 0}
 		if got != want {
-			t.Fatalf("round %d: missing, unknown, both, doubled, early, repeated = %v, want %v", round, got, want)
+			t.Fatalf("round %d: counters (missing receipts, unknown ids, matched, duplicate receipts, early receipts, duplicate ids) = %v, want %v", round, got, want)
 		}
 	}
 }
@@ -105,7 +105,7 @@ func TestRepeatedIDIsNotedOnce(t *testing.T) {
 		t.Errorf("send time = %v, match = %v; want 0 (the first message) and matchFirst", at, match)
 	}
 	if m.repeated != 1 || m.accepted != 1 || m.missing() != 0 {
-		t.Errorf("repeated %d, accepted %d, missing %d; want 1, 1, 0", m.repeated, m.accepted, m.missing())
+		t.Errorf("duplicate ids = %d, accepted messages = %d, missing receipts = %d; want 1, 1 and 0", m.repeated, m.accepted, m.missing())
 	}
 }
 
@@ -116,7 +116,7 @@ func TestMissingIDsAreSpelledAsGiven(t *testing.T) {
 	}
 	m.receive(parseMessageID("0000000001"), 0)
 	m.receive(parseMessageID("another"), 0)
-	m.receive(parseMessageID("00000000ff"), 0) // unknown id
+	m.receive(parseMessageID("00000000ff"), 0) // No accepted message has this id.
 	if got := fmt.Sprint(m.missingIDs(5)); got != "[00000004d1 00000004d2 a-uuid]" {
 		t.Errorf("missingIDs(5) = %s, want [00000004d1 00000004d2 a-uuid]", got)
 	}

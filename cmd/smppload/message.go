@@ -10,15 +10,16 @@ import (
 	"smppbridge/smpp"
 )
 
-// The variable fields have fixed widths. A message can therefore be built by copying an encoded
-// PDU and overwriting some digits.
+// The numbers that change for each message have a fixed number of digits. So smppload can build
+// a message by copying an encoded PDU and overwriting those digits.
 const (
-	phoneDigits  = 11 // a mainland number, without country code
-	numberDigits = 9  // width of {n}
-	codeDigits   = 6  // width of {code}
+	phoneDigits  = 11 // length of a Chinese mobile number, without country code
+	numberDigits = 9  // length of the number that replaces {n} in the text
+	codeDigits   = 6  // length of the number that replaces {code} in the text
 )
 
-// Destinations have a non-zero TON and NPI, to detect receipts that fail to copy them.
+// Destination addresses use a non-zero TON and NPI. This reveals a server that does not copy
+// these fields to the receipt.
 const (
 	destTON = 2 // national: the numbers have no country code (SMPP 3.4, 5.2.5)
 	destNPI = 1 // ISDN (SMPP 3.4, 5.2.6)
@@ -36,32 +37,34 @@ type part struct {
 	pdu    []byte
 	phone  place
 	places []place
-	ref    int // offset of the last octet of the concatenation reference; 0 = none
+	ref    int // offset of the last octet of the concatenation reference; 0 for a single-part message
 	wide   bool
 }
 
-// A place is the position of a decimal number in a PDU or an HTTP request.
+// A place is the position of a decimal number that changes for each message. The number is in
+// an encoded PDU or in an HTTP request.
 type place struct {
 	at, digits, stride int // offset of the last octet, number of digits, octets per digit
 	code               bool
-	beyond             int64 // 10^k if the number's last k digits are in the next part; otherwise 1
+	beyond             int64 // 10^k if the number's last k digits are in the next part of a long message; otherwise 1
 }
 
-// messageOptions apply to all messages of a run.
+// messageOptions holds the settings for all messages of a load test.
 type messageOptions struct {
-	text       string   // {n} and {code} are replaced
-	texts      []string // if set, used instead of the single text
-	random     bool     // choose texts at random instead of in order
+	text       string   // message text, which can contain the placeholders {n} and {code}
+	texts      []string // if not empty, these texts replace the field above
+	random     bool     // if true, choose texts at random instead of in order
 	seed       uint64
 	coding     coding
 	long       longForm
-	plain      bool // send no TLVs, because SMPP 3.3 has none
+	plain      bool // true for SMPP 3.3, which has no TLVs
 	registered bool
 	source     string
 	destPrefix string
 }
 
-// newMessage encodes text, with zeros in the variable fields.
+// newMessage builds the PDUs for a text. It writes zeros for the digits that change for each
+// message.
 func newMessage(o *messageOptions, text string) (*message, error) {
 	e, err := encode(text, o.coding)
 	if err != nil {
@@ -91,7 +94,7 @@ func newPart(o *messageOptions, dataCoding byte, s segment, c smpp.Concat) (part
 	if o.registered {
 		sm.RegisteredDelivery = smpp.RegisteredDeliveryAlways
 	}
-	behind := 0 // octets after the text
+	behind := 0 // number of octets that follow the text in the PDU
 	switch {
 	case c.Total > 1 && o.long == longSAR:
 		sm.TLVs = smpp.TLVs("").With(smpp.TagSARMsgRefNum, "\x00\x00").
@@ -118,10 +121,10 @@ func newPart(o *messageOptions, dataCoding byte, s segment, c smpp.Concat) (part
 	case behind > 0:
 		p.ref, p.wide = len(p.pdu)-behind+5, true // second octet of the value of sar_msg_ref_num
 	case c.Total > 1:
-		p.ref, p.wide = text-3, c.Wide // both UDH formats end with the reference, the part count and the part number
+		p.ref, p.wide = text-3, c.Wide // Both UDH formats end with the reference, the part count and the part number.
 	}
-	// The search for the phone number is safe, because no field between destination_addr and
-	// the text can contain it.
+	// Search backwards from the text to find destination_addr. The fields in between cannot
+	// contain a phone number, so there is no false match.
 	phone := bytes.LastIndex(p.pdu[:text], append([]byte(sm.DestinationAddr), 0))
 	p.phone = place{at: phone + phoneDigits - 1, digits: phoneDigits - len(o.destPrefix), stride: 1, beyond: 1}
 	return p, nil
@@ -164,7 +167,8 @@ func markResubmit(b []byte, start int) []byte {
 	return b
 }
 
-// putAll writes the number or the code of message n to each place.
+// putAll fills in all placeholders for message n. It writes codeOf(n) for {code}, and n for the
+// other placeholders.
 func putAll(b []byte, places []place, n int64) {
 	for i := range places {
 		if at := &places[i]; at.code {
@@ -175,8 +179,8 @@ func putAll(b []byte, places []place, n int64) {
 	}
 }
 
-// put writes the last p.digits decimal digits of n/p.beyond. This function uses half of the CPU
-// time of a submit_sm. For speed, it computes two digits with each division.
+// put writes the last p.digits decimal digits of n/p.divisor to b. This takes half of the time
+// needed to build a submit_sm. To be faster, the loop handles two digits at a time.
 func (p *place) put(b []byte, n int64) {
 	v := uint64(n)
 	if p.beyond > 1 {

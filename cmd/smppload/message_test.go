@@ -7,7 +7,7 @@ import (
 	"smppbridge/smpp"
 )
 
-// ucs2 is --data-coding 8.
+// ucs2 is the parsed value of "--data-coding 8".
 var ucs2 = coding{forced: true, value: smpp.DataCodingUCS2}
 
 // mustTexts encodes the texts of o. Message numbers start at 0.
@@ -65,15 +65,15 @@ func TestMessage(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			tt.o.text = strings.ReplaceAll(tt.o.text, "\x00", "@") // GSM 7-bit encodes @ as a zero byte
+			tt.o.text = strings.ReplaceAll(tt.o.text, "\x00", "@") // GSM 7-bit encodes @ as a zero byte.
 			m := mustTexts(t, tt.o)
-			for _, n := range []int64{tt.n + 1, tt.n} { // one message must not affect the next
+			for _, n := range []int64{tt.n + 1, tt.n} { // Build another message first, to check that it leaves no digits behind.
 				sm, text := submitOf(t, m, 0x01020304, n)
 				if n == tt.n && (sm.DestinationAddr != tt.phone || text != tt.text) {
 					t.Errorf("to %q: %q\nwant %q: %q", sm.DestinationAddr, text, tt.phone, tt.text)
 				}
 				if sm.SourceAddr != tt.o.source || sm.RegisteredDelivery != 0 {
-					t.Errorf("source %q, registered %d; want %q, 0", sm.SourceAddr, sm.RegisteredDelivery, tt.o.source)
+					t.Errorf("source_addr = %q, registered_delivery = %d; want %q and 0", sm.SourceAddr, sm.RegisteredDelivery, tt.o.source)
 				}
 			}
 		})
@@ -83,26 +83,26 @@ func TestMessage(t *testing.T) {
 func TestMessageRegistered(t *testing.T) {
 	m := mustTexts(t, messageOptions{text: "x", registered: true, destPrefix: "138"})
 	if sm, _ := submitOf(t, m, 1, 0); sm.RegisteredDelivery != smpp.RegisteredDeliveryAlways {
-		t.Errorf("registered_delivery %d, want 1", sm.RegisteredDelivery)
+		t.Errorf("registered_delivery = %d, want 1", sm.RegisteredDelivery)
 	}
 }
 
 func TestMessageRefuses(t *testing.T) {
 	for name, o := range map[string]messageOptions{
-		"not GSM":        {text: "码", destPrefix: "138", coding: coding{forced: true}},
-		"no such coding": {text: "x", destPrefix: "138", coding: coding{forced: true, value: 4}},
-		"3.3 and long":   {text: strings.Repeat("x", 255), destPrefix: "138", plain: true},
-		"too many parts": {text: strings.Repeat("x", 153*255+1), destPrefix: "138", long: longUDH8},
-		"second text":    {texts: []string{"x", "\xff"}, destPrefix: "138"},
-		"letters":        {text: "x", destPrefix: "13a"},
-		"long prefix":    {text: "x", destPrefix: "13800000"},
-		"long source":    {text: "x", destPrefix: "138", source: strings.Repeat("1", 21)},
-		"text too long":  {text: strings.Repeat("x", 70_000), destPrefix: "138"},
-		"invalid UTF-8":  {text: "\xff", destPrefix: "138"},
-		"invalid in UCS": {text: "\xff", destPrefix: "138", coding: ucs2},
+		"text does not fit GSM 7-bit": {text: "码", destPrefix: "138", coding: coding{forced: true}},
+		"unsupported data_coding":     {text: "x", destPrefix: "138", coding: coding{forced: true, value: 4}},
+		"text too long for SMPP 3.3":  {text: strings.Repeat("x", 255), destPrefix: "138", plain: true},
+		"too many parts":              {text: strings.Repeat("x", 153*255+1), destPrefix: "138", long: longUDH8},
+		"second text is invalid":      {texts: []string{"x", "\xff"}, destPrefix: "138"},
+		"letters":                     {text: "x", destPrefix: "13a"},
+		"long prefix":                 {text: "x", destPrefix: "13800000"},
+		"long source":                 {text: "x", destPrefix: "138", source: strings.Repeat("1", 21)},
+		"text too long":               {text: strings.Repeat("x", 70_000), destPrefix: "138"},
+		"invalid UTF-8":               {text: "\xff", destPrefix: "138"},
+		"invalid UTF-8 with UCS-2":    {text: "\xff", destPrefix: "138", coding: ucs2},
 	} {
 		if _, err := newTexts(o, 0); err == nil {
-			t.Errorf("%s: no error", name)
+			t.Errorf("%s: newTexts succeeded, want an error", name)
 		}
 	}
 }

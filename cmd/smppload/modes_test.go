@@ -28,7 +28,7 @@ func TestPairsReceiveOverAnotherConnection(t *testing.T) {
 	o.pair, o.strict = true, true
 	s := mustLoad(t, t.Context(), o)
 	if s.OK != 2000 || s.Receipts.Received != 2000 || s.Stray != 0 || s.failed() != nil {
-		t.Errorf("summary = %+v, receipts = %+v, failed() = %v; want 2000 accepted, 2000 receipts and nil", s, s.Receipts, s.failed())
+		t.Errorf("summary = %+v, receipts = %+v, failed() = %v; want 2000 accepted submits, 2000 receipts and no error", s, s.Receipts, s.failed())
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -55,7 +55,7 @@ func TestVersionIsTheBinds(t *testing.T) {
 		t.Setenv(passwordEnv, "secret")
 		out, err := execute(t, "--addr", c.serve(t), "--messages", "10", "--version", text, "--json")
 		if err != nil || !strings.Contains(out, `"interface_version": "`+text+`"`) {
-			t.Errorf("--version %s: error = %v, want nil and this version in the output:\n%s", text, err, out)
+			t.Errorf("--version %s: error = %v, want no error and this version in the output:\n%s", text, err, out)
 		}
 	}
 }
@@ -70,7 +70,7 @@ func TestLongTextsGetAReceiptForEachPart(t *testing.T) {
 			o.schedule.messages, o.strict = 300, true
 			want := uint64(300)
 			if o.message.long != longPayload {
-				want = 300 + 100*2 + 100 // the texts have 3, 1 and 2 parts
+				want = 300 + 100*2 + 100 // Each text is sent 100 times. The texts have 3, 1 and 2 parts.
 			}
 			s := mustLoad(t, t.Context(), o)
 			if s.Messages != 300 || s.Submitted != want || s.OK != want || s.Receipts.Received != want || s.failed() != nil {
@@ -82,7 +82,7 @@ func TestLongTextsGetAReceiptForEachPart(t *testing.T) {
 			c.mu.Lock()
 			defer c.mu.Unlock()
 			if len(c.phones) != 300 {
-				t.Errorf("%d phones, want 300", len(c.phones))
+				t.Errorf("distinct phone numbers = %d, want 300", len(c.phones))
 			}
 		})
 	}
@@ -134,7 +134,7 @@ func TestTLS(t *testing.T) {
 				return
 			}
 			if err != nil || s.OK != 2000 || s.Receipts.Received != 2000 || s.failed() != nil || !s.Config.TLS {
-				t.Errorf("load: %+v, %v; want 2000 accepted", s, err)
+				t.Errorf("summary = %+v, error = %v; want 2000 accepted submits", s, err)
 			}
 		})
 	}
@@ -147,7 +147,7 @@ func TestTLSReconnects(t *testing.T) {
 	o.tls, o.reconnect, o.resubmit = tlsOptions{ca: path}, true, true
 	s := mustLoad(t, t.Context(), o)
 	if s.OK != 2000 || s.Remade != 1 || s.Receipts.Missing != 0 {
-		t.Errorf("%d accepted, %d reconnects, %d receipts missing; want 2000, 1, 0", s.OK, s.Remade, s.Receipts.Missing)
+		t.Errorf("accepted submits = %d, reconnects = %d, missing receipts = %d; want 2000, 1 and 0", s.OK, s.Remade, s.Receipts.Missing)
 	}
 }
 
@@ -168,10 +168,10 @@ func TestIdleFleetHoldsItsSessions(t *testing.T) {
 		done <- result{s, err}
 	}()
 	if line := <-out.line; !strings.HasPrefix(line, "bound 50 sessions in ") {
-		t.Errorf("got output %q, want 50 bound sessions", line)
+		t.Errorf("output = %q, want it to report 50 bound sessions", line)
 	}
 	if n := c.server.Sessions(); n != 50 {
-		t.Errorf("%d sessions, want 50", n)
+		t.Errorf("sessions on the server = %d, want 50", n)
 	}
 	c.mu.Lock()
 	held := c.bound[7]
@@ -182,7 +182,7 @@ func TestIdleFleetHoldsItsSessions(t *testing.T) {
 	cancel()
 	r := <-done
 	if r.err != nil || r.s.Submitted != 0 || r.s.SessionsLost != 0 || r.s.failed() != nil {
-		t.Errorf("load: %+v, %v; want nothing submitted and nothing lost", r.s, r.err)
+		t.Errorf("summary = %+v, error = %v; want no submits and no lost sessions", r.s, r.err)
 	}
 }
 
@@ -195,7 +195,7 @@ func TestIdleEndsByItself(t *testing.T) {
 	}
 }
 
-// TestJSONIsOneObject uses all flags that add to the output.
+// The output of --json must be a single JSON object, even with all flags that add more output.
 func TestJSONIsOneObject(t *testing.T) {
 	c := &centre{password: "secret"}
 	t.Setenv(passwordEnv, "secret")
@@ -218,9 +218,9 @@ func TestJSONIsOneObject(t *testing.T) {
 		t.Errorf("summary = %+v, config = %+v; want 300 accepted, duration 0.5 s and seed 5", s, s.Config)
 	}
 	if r := s.Receipts; !(0 < r.P50 && r.P50 <= r.P90 && r.P90 <= r.P99 && r.P99 <= r.P999 && r.P999 <= r.Max) {
-		t.Errorf("receipt latencies %v %v %v %v %v, want them ascending", r.P50, r.P90, r.P99, r.P999, r.Max)
+		t.Errorf("receipt latency: p50 = %v, p90 = %v, p99 = %v, p99.9 = %v, max = %v; want ascending values", r.P50, r.P90, r.P99, r.P999, r.Max)
 	}
 	if strings.Contains(out, "geheim") || strings.Contains(out, "secret") {
-		t.Errorf("a text or the password is in the output:\n%s", out)
+		t.Errorf("the output reveals a message text or the password:\n%s", out)
 	}
 }

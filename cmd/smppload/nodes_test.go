@@ -11,21 +11,22 @@ import (
 func TestSessionsGoRoundTheNodes(t *testing.T) {
 	one, two := &centre{password: "secret"}, &centre{password: "secret"}
 	o := optionsFor(one.serve(t) + "," + two.serve(t))
-	o.message.registered = false // receipts could not be matched, because both centres assign the same message_ids
+	o.message.registered = false // Request no receipts, because both servers assign the same message_ids.
 	s := mustLoad(t, t.Context(), o)
 	if s.OK != 2000 || s.SessionsLost != 0 {
-		t.Errorf("%d accepted, %d sessions lost; want 2000, 0", s.OK, s.SessionsLost)
+		t.Errorf("accepted submits = %d, lost sessions = %d; want 2000 and 0", s.OK, s.SessionsLost)
 	}
 	for i, c := range []*centre{one, two} {
 		c.mu.Lock()
 		if c.binds != 2 || c.accepted != 1000 {
-			t.Errorf("node %d: %d binds, %d submit_sm; want 2, 1000", i+1, c.binds, c.accepted)
+			t.Errorf("node %d: binds = %d, submits = %d; want 2 and 1000", i+1, c.binds, c.accepted)
 		}
 		c.mu.Unlock()
 	}
 }
 
-// The first node accepts one bind and then goes down.
+// The first node accepts one bind and then goes down. That session must reconnect to the second
+// node.
 func TestReconnectFindsAnotherNode(t *testing.T) {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -38,10 +39,10 @@ func TestReconnectFindsAnotherNode(t *testing.T) {
 	o.binds, o.reconnect, o.resubmit = 2, true, true
 	s := mustLoad(t, t.Context(), o)
 	if err := <-died; err != nil {
-		t.Errorf("the first node: %v", err)
+		t.Errorf("the first node failed to accept the bind: %v", err)
 	}
 	if s.OK != 2000 || s.Remade != 1 || s.SessionsLost != 0 {
-		t.Errorf("%d accepted, %d reconnected, %d lost; want 2000, 1, 0", s.OK, s.Remade, s.SessionsLost)
+		t.Errorf("accepted submits = %d, reconnects = %d, lost sessions = %d; want 2000, 1 and 0", s.OK, s.Remade, s.SessionsLost)
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -75,7 +76,7 @@ func TestAddressesMustHavePorts(t *testing.T) {
 
 func TestLongestGapIsBetweenTwoOK(t *testing.T) {
 	l := newLedger(nil, nil)
-	for i, at := range []time.Duration{2000, 2500, 4000, 4100, 9000} { // ms
+	for i, at := range []time.Duration{2000, 2500, 4000, 4100, 9000} { // arrival times of the responses, in milliseconds
 		b := batch{now: at * time.Millisecond, answers: []answer{{id: messageID{numeric: true, number: uint64(i)}, piece: newPiece(int64(i), 0)}}}
 		if i == 4 {
 			b.answers[0].status = smpp.StatusSysErr
@@ -83,6 +84,6 @@ func TestLongestGapIsBetweenTwoOK(t *testing.T) {
 		l.enter(&b)
 	}
 	if l.gap != 1500*time.Millisecond {
-		t.Errorf("the longest gap is %v, want 1.5s; only gaps between two ESME_ROK count", l.gap)
+		t.Errorf("longest time between two ESME_ROK responses = %v, want 1.5s", l.gap)
 	}
 }

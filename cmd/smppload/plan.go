@@ -10,29 +10,31 @@ import (
 	"time"
 )
 
-// A plan is the parsed value of --schedule. It is a sequence of stretches: periods with a
-// constant rate, a ramp or a pause. Message counts at the boundaries are exact, so rounding
-// cannot lose or duplicate a message.
+// A plan is the parsed value of --schedule. It is a sequence of stages. A stage is a period in
+// which the rate is constant, rises or falls.
+//
+// The number of messages in each stage is calculated with integers, so rounding errors cannot
+// lose or duplicate a message.
 type plan struct {
 	text      string
 	stretches []stretch
 	total     int64 // number of messages
 }
 
-// A stretch is a part of a plan in which the rate is constant or changes linearly.
+// A stage is a period in which the rate is constant or changes linearly.
 type stretch struct {
 	start, length time.Duration
-	from, to      int64 // messages per second at the start and at the end of the stretch
-	base          int64 // fixed-point units before this stretch; see the constant "due"
+	from, to      int64 // messages per second at the start and at the end of the stage
+	base          int64 // total units of all earlier stages; see unitsPerMessage
 	first, end    int64 // range of message numbers: [first, end)
 }
 
-// A plan counts messages in fixed-point units, and the constant "due" is the number of units
-// per message. With this scale, each stretch has a whole number of units: (start rate + end
-// rate) * milliseconds.
+// A stage can contain a fraction of a message, so a plan counts in units of 1/2000 message. A
+// stage has (start rate + end rate) / 2 * milliseconds / 1000 messages. That equals (start rate
+// + end rate) * milliseconds units, which is always an integer.
 const due = 2000
 
-// These bounds keep a plan's total number of units well within an int64.
+// These limits ensure that the number of units in a plan cannot overflow an int64.
 const (
 	mostStretches = 1000
 	mostRate      = 10_000_000
@@ -53,7 +55,7 @@ func parsePlan(text string) (*plan, error) {
 		start += s.length
 		base += (s.from + s.to) * s.length.Milliseconds()
 		s.first, s.end = wholeDue(s.base), wholeDue(base)
-		if s.end > s.first { // not a pause
+		if s.end > s.first { // Stages without messages are not stored.
 			p.stretches = append(p.stretches, s)
 		}
 		if start > longestPlan || len(p.stretches) > mostStretches {
@@ -66,8 +68,8 @@ func parsePlan(text string) (*plan, error) {
 	return p, nil
 }
 
-// wholeDue converts fixed-point units to messages. It rounds up, because the first message is
-// sent at time 0.
+// wholeDue converts units to a number of messages. It rounds up, because a message is sent as
+// soon as its first unit is due.
 func wholeDue(units int64) int64 { return (units + due - 1) / due }
 
 // parseStretch parses RATE:DURATION or FROM-TO:DURATION. A rate may end in /s.
@@ -114,8 +116,8 @@ func (p *plan) length() time.Duration {
 	return last.start + last.length
 }
 
-// from returns the first message number >= n that the given bind sends. It returns p.total if
-// there is none.
+// from returns the number of the next message for the given bind, starting the search at
+// message n. It returns p.total if the bind has no more messages.
 func (p *plan) from(n, turn, binds int64) int64 {
 	for n < p.total {
 		s := p.stretch(n)
@@ -133,17 +135,18 @@ func (p *plan) turn(n, binds int64) int64 {
 	return s.share(n) % binds
 }
 
-// stretch returns the stretch that contains message n.
+// stretch returns the stage that contains message n.
 func (p *plan) stretch(n int64) *stretch {
 	i := sort.Search(len(p.stretches), func(i int) bool { return n < p.stretches[i].end })
 	return &p.stretches[i]
 }
 
-// bySlice reports whether the binds take turns per time slice instead of per message.
+// bySlice reports whether one bind sends all messages of a time slice (one millisecond).
+// Otherwise the sending bind changes after each message.
 func (s *stretch) bySlice() bool { return max(s.from, s.to) > int64(time.Second/slice) }
 
-// share returns the number that selects the bind for message n. At high rates, this is the
-// index of the message's time slice in the run. Otherwise it is n.
+// share returns a number that, modulo the number of binds, selects the bind for message n. At
+// high rates, the result is the index of the message's time slice. At low rates, it is n.
 func (s *stretch) share(n int64) int64 {
 	if s.bySlice() {
 		return int64(s.start/slice) + int64(s.slice(n))
@@ -151,8 +154,8 @@ func (s *stretch) share(n int64) int64 {
 	return n
 }
 
-// next is like plan.from, but searches only the stretch s. If it finds no message, the result
-// is s.end or higher.
+// next is like plan.nextMessage, but searches only this stage. If it finds no message, the
+// result is s.end or higher.
 func (s *stretch) next(n, turn, binds int64) int64 {
 	for n < s.end {
 		share := s.share(n)
@@ -178,24 +181,26 @@ func (s *stretch) time(n int64) time.Duration {
 		perMilli := 2 * s.from
 		return time.Duration(u/perMilli)*time.Millisecond + time.Duration(u%perMilli*int64(time.Millisecond)/perMilli)
 	}
-	// After t milliseconds, 2*from*t + slope*t*t units are due. The code solves this quadratic
-	// equation for t. It avoids subtracting nearly equal numbers, which would lose precision.
+	// After t milliseconds, 2*s.from*t + slope*t*t units are due. Set this equal to u and solve
+	// for t. The formula below avoids subtracting nearly equal numbers, which would lose
+	// precision.
 	slope := float64(s.to-s.from) / float64(s.length.Milliseconds())
 	from := float64(s.from)
 	root := from + math.Sqrt(max(from*from+slope*float64(u), 0))
 	if root == 0 {
-		return 0 // first message of a ramp from 0
+		return 0 // This is the first message of a stage that starts at rate 0.
 	}
 	return min(time.Duration(float64(u)/root*float64(time.Millisecond)), s.length-1)
 }
 
-// sliceStart returns the first message in or after time slice k of s.
+// sliceStart returns the number of the first message that is sent in time slice k of this
+// stage, or later.
 func (s *stretch) sliceStart(k time.Duration) int64 {
 	t := float64(k*slice) / float64(time.Millisecond)
 	slope := float64(s.to-s.from) / float64(s.length.Milliseconds())
 	n := (s.base + int64(2*float64(s.from)*t+slope*t*t)) / due
 	n = min(max(n, s.first), s.end)
-	// Correct the estimate's rounding error, so that it agrees with s.time.
+	// So far, n is an estimate with rounding errors. Adjust it until it agrees with s.time.
 	for n < s.end && s.slice(n) < k {
 		n++
 	}

@@ -37,7 +37,8 @@ func TestPlanPlaysItsRates(t *testing.T) {
 		{"100/s:1s,1000/s:2s,0:2s,50/s:1s", []int{100, 1000, 1000, 0, 0, 50}},
 		{"0:1s,7:1s,0:1s", []int{0, 7}},
 		{"5000/s:1s,3/s:2s", []int{5000, 3, 3}},
-		// Fractions of a message carry over to the next stretch.
+		// If a stage ends with a fraction of a message, the next stage continues from that
+		// fraction.
 		{"1/s:1250ms,1/s:1250ms,1/s:1500ms", []int{1, 1, 1, 1}},
 		{"1/s:1500ms", []int{1, 1}},
 		{"0-100/s:2s", []int{25, 75}},
@@ -50,7 +51,7 @@ func TestPlanPlaysItsRates(t *testing.T) {
 			t.Run(fmt.Sprintf("%s on %d binds", tt.plan, binds), func(t *testing.T) {
 				times := play(t, schedule{plan: mustPlan(t, tt.plan), binds: binds})
 				if got := perSecondOf(times); fmt.Sprint(got) != fmt.Sprint(tt.want) {
-					t.Errorf("messages per second %v, want %v", got, tt.want)
+					t.Errorf("messages per second = %v, want %v", got, tt.want)
 				}
 				for n := 1; n < len(times); n++ {
 					if times[n] < times[n-1] {
@@ -62,7 +63,8 @@ func TestPlanPlaysItsRates(t *testing.T) {
 	}
 }
 
-// TestRampIsEven compares the send times with the integral of the rate.
+// TestRampIsEven checks the send times while the rate rises or falls. At the send time of
+// message n, the integral of the rate must be n.
 func TestRampIsEven(t *testing.T) {
 	for _, r := range [][2]float64{{100, 1000}, {1000, 100}, {0, 20_000}, {20_000, 0}, {900, 901}} {
 		p := mustPlan(t, fmt.Sprintf("%.0f-%.0f/s:10s", r[0], r[1]))
@@ -72,7 +74,7 @@ func TestRampIsEven(t *testing.T) {
 		for n := int64(0); n < p.total; n++ {
 			at := p.stretches[0].time(n).Seconds()
 			if due := r[0]*at + (r[1]-r[0])*at*at/20; math.Abs(due-float64(n)) > 0.01 {
-				t.Fatalf("%s: message %d is sent at %v s, but the integral of the rate is %v at that time", p.text, n, at, due)
+				t.Fatalf("%s: message %d is sent at %v s, but %v messages should have been sent by then", p.text, n, at, due)
 			}
 		}
 	}
@@ -82,7 +84,7 @@ func TestPlanSharesSlicesOut(t *testing.T) {
 	s := schedule{plan: mustPlan(t, "20000/s:1s"), binds: 8}
 	for turn := range s.binds {
 		if at, _ := s.at(s.first(turn), 0); at != time.Duration(turn)*slice {
-			t.Errorf("bind %d begins at %v, want %v", turn, at, time.Duration(turn)*slice)
+			t.Errorf("first send time of bind %d = %v, want %v", turn, at, time.Duration(turn)*slice)
 		}
 	}
 	slow := schedule{plan: mustPlan(t, "100/s:1s"), binds: 3}
@@ -98,7 +100,7 @@ func TestPlanSharesSlicesOut(t *testing.T) {
 func TestPlanHeedsTheLimit(t *testing.T) {
 	s := schedule{plan: mustPlan(t, "100/s:1s"), messages: 10, binds: 1}
 	if got := len(play(t, s)); got != 10 {
-		t.Errorf("%d messages, want 10", got)
+		t.Errorf("scheduled messages = %d, want 10", got)
 	}
 }
 
@@ -106,13 +108,13 @@ func TestPlanDoesNotOverflow(t *testing.T) {
 	p := mustPlan(t, "10000000/s:160h,10000000-0/s:1h,1/s:1s")
 	last := p.total - 1
 	if want := int64(160*3600*1e7 + 1800*1e7 + 1); p.total != want {
-		t.Errorf("%d messages, want %d", p.total, want)
+		t.Errorf("scheduled messages = %d, want %d", p.total, want)
 	}
 	if got := p.at(last); got != 161*time.Hour {
 		t.Errorf("the last message is due at %v, want 161h", got)
 	}
 	if got := p.from(last, p.turn(last, 8), 8); got != last {
-		t.Errorf("plan.from for the last message = %d, want %d", got, last)
+		t.Errorf("nextMessage, starting at the last message = %d, want %d", got, last)
 	}
 }
 

@@ -17,13 +17,13 @@ import (
 func checkReconnected(t *testing.T, c *centre, s *summary, connections int) {
 	t.Helper()
 	if s.Broken != connections || s.Remade != connections || s.SessionsLost != 0 || s.Unanswered != 0 {
-		t.Errorf("%d broken, %d reconnected, %d lost, %d unanswered; want %d, %d, 0, 0",
+		t.Errorf("broken connections = %d, reconnects = %d, lost sessions = %d, unanswered submits = %d; want %d, %d, 0 and 0",
 			s.Broken, s.Remade, s.SessionsLost, s.Unanswered, connections, connections)
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.binds != 4+connections {
-		t.Errorf("%d binds, want %d", c.binds, 4+connections)
+		t.Errorf("binds received by the server = %d, want %d", c.binds, 4+connections)
 	}
 }
 
@@ -34,11 +34,11 @@ func TestBrokenConnectionIsMadeAgain(t *testing.T) {
 	s := mustLoad(t, t.Context(), o)
 	checkReconnected(t, c, s, 1)
 	if s.Submitted != 2000 || s.Unknown == 0 || s.Unknown > 20 || s.OK+s.Unknown != 2000 || s.Resubmitted != 0 {
-		t.Errorf("%d submitted, %d accepted, %d unknown, %d resubmitted; want 2000 submitted, 1 to 20 unknown, the rest accepted, none resubmitted",
+		t.Errorf("submitted = %d (want 2000), accepted = %d (want 2000 minus unknown), unknown = %d (want 1 to 20), resubmitted = %d (want 0)",
 			s.Submitted, s.OK, s.Unknown, s.Resubmitted)
 	}
 	if s.LostBecause == "" || s.failed() != nil {
-		t.Errorf("LostBecause = %q, failed() = %v; want a reason and nil", s.LostBecause, s.failed())
+		t.Errorf("LostBecause = %q, failed() = %v; want a non-empty reason and no error", s.LostBecause, s.failed())
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -59,7 +59,7 @@ func TestResubmittingIsWantedAndMarked(t *testing.T) {
 	s := mustLoad(t, t.Context(), o)
 	checkReconnected(t, c, s, 1)
 	if s.OK != 2000 || s.Messages != 2000 || s.Unknown == 0 || s.Resubmitted != s.Unknown || s.Submitted != 2000+s.Unknown {
-		t.Errorf("submitted = %d, messages = %d, accepted = %d, unknown = %d, resubmitted = %d; want 2000 accepted and resubmitted = unknown > 0",
+		t.Errorf("submitted = %d, messages = %d, accepted = %d, unknown = %d, resubmitted = %d; want 2000 accepted, at least 1 unknown, and each unknown submit sent again",
 			s.Submitted, s.Messages, s.OK, s.Unknown, s.Resubmitted)
 	}
 	if err := s.failed(); err != nil {
@@ -72,8 +72,8 @@ func TestResubmittingIsWantedAndMarked(t *testing.T) {
 	}
 }
 
-// The connection breaks before the submit_sm_resp, so the receipt has an id that the client
-// never saw.
+// The connection breaks before the submit_sm_resp, so the client never learns the message_id.
+// The client must still recognize the receipt for that message.
 func TestReceiptOfALostAnswerIsNoUnknownID(t *testing.T) {
 	for name, reconnect := range map[string]bool{"reconnected": true, "lost": false} {
 		t.Run(name, func(t *testing.T) {
@@ -83,7 +83,7 @@ func TestReceiptOfALostAnswerIsNoUnknownID(t *testing.T) {
 			s := mustLoad(t, t.Context(), o)
 			r := s.Receipts
 			if r.OfUnanswered != 1 || r.Unknown != 0 || r.Missing != 0 || r.Received != s.OK {
-				t.Errorf("receipts = %+v, want OfUnanswered = 1, Unknown = 0 and Missing = 0", r)
+				t.Errorf("receipts = %+v, want one receipt for an unanswered submit, and no unknown or missing receipts", r)
 			}
 			if lost := s.failed() != nil; lost == reconnect {
 				t.Errorf("failed() = %v with reconnect = %v, want an error only without reconnect", s.failed(), reconnect)
@@ -100,13 +100,14 @@ func TestReceiptAfterABreakMayComeTwice(t *testing.T) {
 	s := mustLoad(t, t.Context(), o)
 	r := s.Receipts
 	if r.Redelivered == 0 || r.Duplicate != 0 || r.Missing != 0 || s.failed() != nil {
-		t.Errorf("receipts = %+v, failed() = %v; want Redelivered > 0, Duplicate = 0, Missing = 0 and nil", r, s.failed())
+		t.Errorf("receipts = %+v, failed() = %v; want Redelivered > 0, Duplicate = 0, Missing = 0 and no error", r, s.failed())
 	}
 }
 
 func TestReconnectAfterUnbind(t *testing.T) {
 	t.Parallel()
-	// The server stops listening, so the client gives up after its timeout.
+	// The server unbinds all sessions and stops listening. The client tries to reconnect until
+	// its timeout expires.
 	c, drained := &centre{password: "secret"}, make(chan error, 1)
 	c.judge = func(n int) verdict {
 		if n == 1000 {
@@ -115,7 +116,7 @@ func TestReconnectAfterUnbind(t *testing.T) {
 		return verdict{}
 	}
 	o := optionsFor(c.serve(t))
-	o.schedule = schedule{} // unlimited
+	o.schedule = schedule{} // Send without a limit on messages or time.
 	o.reconnect, o.patience = true, 3*time.Second
 	s := mustLoad(t, t.Context(), o)
 	if err := <-drained; err != nil {
@@ -132,14 +133,14 @@ func TestEveryConnectionBreaks(t *testing.T) {
 	o.reconnect, o.resubmit = true, true
 	s := mustLoad(t, t.Context(), o)
 	if s.OK != 2000 || s.SessionsLost != 0 || s.Unanswered != 0 || s.Receipts.Missing != 0 || s.Remade < 8 || s.Remade != s.Broken {
-		t.Errorf("summary %+v, receipts %+v; want all 2000 accepted over many connections, none missing", s, s.Receipts)
+		t.Errorf("summary = %+v, receipts = %+v; want 2000 accepted submits, at least 8 reconnects and no missing receipts", s, s.Receipts)
 	}
 	if r := s.Receipts; r.Unknown != 0 || r.OfUnanswered == 0 || r.Duplicate != 0 || r.WrongAddresses != 0 || r.Early != 0 {
-		t.Errorf("receipts = %+v, want OfUnanswered > 0 and no wrong receipts", r)
+		t.Errorf("receipts = %+v, want some receipts for unanswered submits, and no wrong receipts", r)
 	}
 }
 
-// An interrupt ends the wait for a bind response.
+// Ctrl-C must end the load test even while a reconnecting session waits for its bind response.
 func TestInterruptWhileReconnecting(t *testing.T) {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -156,7 +157,7 @@ func TestInterruptWhileReconnecting(t *testing.T) {
 		t.Errorf("the second connection ends with %v, want EOF", err)
 	}
 	if s.SessionsLost != 1 || s.Broken != 1 || s.Remade != 0 {
-		t.Errorf("%d lost, %d broken, %d reconnected; want 1, 1, 0", s.SessionsLost, s.Broken, s.Remade)
+		t.Errorf("lost sessions = %d, broken connections = %d, reconnects = %d; want 1, 1 and 0", s.SessionsLost, s.Broken, s.Remade)
 	}
 }
 
@@ -188,8 +189,9 @@ func bindOnceThen(l net.Listener, interrupt func()) error {
 	}
 }
 
-// The connection breaks after the last new message. At that time, the ring buffer holds the
-// requests in reverse order. They must still be resubmitted in their original order.
+// The connection breaks while the last three submits have no response. The test stores these
+// submits in reverse order. After the reconnect, they must be sent again in their original
+// order.
 func TestBreakKeepsTheOrder(t *testing.T) {
 	var now time.Duration
 	b := clockedBind(t, &now)
@@ -203,7 +205,7 @@ func TestBreakKeepsTheOrder(t *testing.T) {
 		*b.slotLocked(uint32(10 + i)) = request{seq: uint32(10 + i), piece: newPiece(int64(9-i), 0)}
 	}
 	b.breakLocked(here, io.EOF)
-	b.breakLocked(here, io.ErrUnexpectedEOF) // the second goroutine reports the same broken connection
+	b.breakLocked(here, io.ErrUnexpectedEOF) // Both the reader and the writer report the broken connection.
 	closed := func() bool {
 		select {
 		case <-b.idle:
@@ -213,9 +215,9 @@ func TestBreakKeepsTheOrder(t *testing.T) {
 		}
 	}
 	if closed() || !b.down || b.broken != 1 || !errors.Is(b.err, io.EOF) || b.run.ledger.unknown != 3 {
-		t.Fatalf("idle = %v, down = %v, broken = %d, error = %v, unknown = %d; want false, true, 1, EOF and 3", closed(), b.down, b.broken, b.err, b.run.ledger.unknown)
+		t.Fatalf("finished = %v, reconnecting = %v, broken connections = %d, error = %v, unknown outcomes = %d; want false, true, 1, EOF and 3", closed(), b.down, b.broken, b.err, b.run.ledger.unknown)
 	}
-	b.conn, b.down = nil, false // simulate the reconnect
+	b.conn, b.down = nil, false // Simulate the reconnect.
 	out, _ := b.submitLocked(nil)
 	if got, want := strings.Join(destinations(t, out), " "), "13800000007 13800000008 13800000009"; got != want {
 		t.Errorf("destinations of the resubmits = %s, want %s", got, want)
@@ -259,6 +261,6 @@ func TestBackoffGrowsAndForgets(t *testing.T) {
 	}
 	between(r.next(first, 0), 2500*time.Millisecond, 7500*time.Millisecond)
 	r.since = time.Minute
-	between(r.next(first, time.Minute+time.Second), 2500*time.Millisecond, 7500*time.Millisecond) // a short-lived connection does not reset the backoff
+	between(r.next(first, time.Minute+time.Second), 2500*time.Millisecond, 7500*time.Millisecond) // A short-lived connection does not reset the backoff.
 	between(r.next(first, 2*time.Minute), 50*time.Millisecond, 150*time.Millisecond)
 }

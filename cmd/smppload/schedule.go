@@ -5,27 +5,29 @@ import (
 	"time"
 )
 
-// slice is the length of a time slice, the resolution of a schedule. All messages of a time
-// slice are sent at its start. Timers are not precise enough for a finer resolution.
+// slice is the resolution of a schedule. All messages that fall into the same time slice are
+// sent at the start of that slice. Timers are not precise enough for shorter slices.
 const slice = time.Millisecond
 
-// forever is an unlimited wait.
+// forever is the duration of a wait that has no timeout.
 const forever = time.Duration(math.MaxInt64)
 
-// A schedule assigns a bind and a send time to each message. Times are relative to the start of
-// the run. With a rate, the times are fixed in advance, and late messages are still sent.
-// Latency is measured from the intended send time, so it includes any wait during a server
-// stall.
+// A schedule determines when each message is sent, and which bind sends it. Times are relative
+// to the start of the load test.
 //
-// One bind sends all messages of a time slice, and the binds take turns. This saves system
-// calls, which matters because the generator shares the CPUs with the server. At 1000 messages
-// per second or less, the binds take turns after each message.
+// If a rate is set, the send times are fixed in advance. A message that misses its time is sent
+// late, not skipped. Its latency is measured from the intended send time, so it includes the
+// delay.
+//
+// Up to 1000 messages per second, the sending bind changes after each message. At higher rates,
+// it changes after each time slice. One Write call can then carry several messages, which
+// leaves more CPU time for a server on the same machine.
 type schedule struct {
-	rate     int64         // messages per second; 0 = whenever a window has room
-	duration time.Duration // 0 = unlimited
-	messages int64         // 0 = unlimited
+	rate     int64         // messages per second; 0 means as fast as the SMPP windows allow
+	duration time.Duration // 0 means no limit
+	messages int64         // 0 means no limit
 	binds    int64
-	plan     *plan // if set, replaces rate and duration
+	plan     *plan // parsed --schedule; if set, rate and duration are ignored
 }
 
 // timed reports whether messages have fixed send times.
@@ -42,7 +44,7 @@ func (s schedule) first(turn int64) int64 {
 	return turn
 }
 
-// next returns the message that the same bind sends after message n.
+// next returns the number of the next message for the bind that sends message n.
 func (s schedule) next(n int64) int64 {
 	if s.plan != nil {
 		return s.plan.from(n+1, s.plan.turn(n, s.binds), s.binds)
@@ -57,8 +59,8 @@ func (s schedule) next(n int64) int64 {
 	return s.sliceStart(k + s.binds)
 }
 
-// at returns the send time of message n, and whether the message exists. Without a rate, it
-// returns the current time.
+// at returns the send time of message n. The second result is false if the schedule ends before
+// that message. If no rate is set, the send time is the current time.
 func (s schedule) at(n int64, now time.Duration) (time.Duration, bool) {
 	if s.messages > 0 && n >= s.messages {
 		return 0, false
@@ -77,7 +79,8 @@ func (s schedule) at(n int64, now time.Duration) (time.Duration, bool) {
 	return at, s.duration == 0 || at < s.duration
 }
 
-// bySlice reports whether the binds take turns per time slice instead of per message.
+// bySlice reports whether one bind sends all messages of a time slice. Otherwise the sending
+// bind changes after each message.
 func (s schedule) bySlice() bool { return s.rate > int64(time.Second/slice) }
 
 // time returns the time needed to send n messages at s.rate. It divides before it multiplies,
@@ -86,7 +89,7 @@ func (s schedule) time(n int64) time.Duration {
 	return time.Duration(n/s.rate)*time.Second + time.Duration(n%s.rate)*time.Second/time.Duration(s.rate)
 }
 
-// sliceStart returns the first message in or after time slice k.
+// sliceStart returns the number of the first message that is sent in time slice k or later.
 func (s schedule) sliceStart(k int64) int64 {
 	const slices = int64(time.Second / slice)
 	return k/slices*s.rate + (k%slices*s.rate+slices-1)/slices

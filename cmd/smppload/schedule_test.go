@@ -6,8 +6,8 @@ import (
 	"time"
 )
 
-// play returns the send time of each message. It checks that exactly one bind sends each
-// message, in order.
+// play returns the send time of each message. It checks that each message is sent exactly once,
+// and that each bind's send times never decrease.
 func play(t *testing.T, s schedule) []time.Duration {
 	t.Helper()
 	times := make(map[int64]time.Duration)
@@ -44,7 +44,7 @@ func TestScheduleIsEven(t *testing.T) {
 				const duration = time.Second
 				times := play(t, schedule{rate: rate, duration: duration, binds: binds})
 				if got, want := int64(len(times)), rate; got != want {
-					t.Fatalf("%d messages, want %d", got, want)
+					t.Fatalf("scheduled messages = %d, want %d", got, want)
 				}
 				perSlice := make([]int64, duration/slice)
 				for n, at := range times {
@@ -57,7 +57,7 @@ func TestScheduleIsEven(t *testing.T) {
 				least := rate / int64(time.Second/slice)
 				for k, n := range perSlice {
 					if n < least || n > least+1 {
-						t.Fatalf("slice %d has %d messages, want %d or %d", k, n, least, least+1)
+						t.Fatalf("messages in millisecond %d = %d, want %d or %d", k, n, least, least+1)
 					}
 				}
 			})
@@ -70,7 +70,7 @@ func TestScheduleSharesSlicesOut(t *testing.T) {
 	for turn := range s.binds {
 		at, _ := s.at(s.first(turn), 0)
 		if want := time.Duration(turn) * slice; at != want {
-			t.Errorf("bind %d begins at %v, want %v", turn, at, want)
+			t.Errorf("first send time of bind %d = %v, want %v", turn, at, want)
 		}
 	}
 	slow := schedule{rate: 100, duration: time.Second, binds: 3}
@@ -91,8 +91,8 @@ func TestScheduleEnds(t *testing.T) {
 		{"above the message limit", schedule{messages: 10}, 10, 0, false},
 		{"before the end", schedule{duration: time.Second}, 1 << 40, time.Second - 1, true},
 		{"at the end", schedule{duration: time.Second}, 0, time.Second, false},
-		// A message that is scheduled before the end is sent, even if the generator is very
-		// late.
+		// If a message is scheduled before the end of the load test, it is sent even when
+		// smppload is running very late.
 		{"last scheduled message, sent late", schedule{rate: 10, duration: time.Second}, 9, time.Hour, true},
 		{"after the last scheduled message", schedule{rate: 10, duration: time.Second}, 10, 0, false},
 		{"message limit reached before the end", schedule{rate: 10, duration: time.Second, messages: 5}, 5, 0, false},
@@ -107,7 +107,7 @@ func TestScheduleEnds(t *testing.T) {
 
 func TestScheduleDoesNotOverflow(t *testing.T) {
 	s := schedule{rate: 10_000_000, binds: 8}
-	at, ok := s.at(1e12, 0) // 100,000 seconds
+	at, ok := s.at(1e12, 0) // At this rate, 1e12 messages take 100,000 seconds.
 	if want := 100_000 * time.Second; at != want || !ok {
 		t.Errorf("at(1e12) = %v, %v; want %v, true", at, ok, want)
 	}

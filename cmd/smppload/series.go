@@ -6,25 +6,25 @@ import (
 	"smppbridge/smpp"
 )
 
-// A series holds statistics for each second of the run.
+// A series holds statistics for each second of a load test.
 type series struct {
 	rows  []second
 	resp  *histogram // submit_sm_resp latencies in the current second
 	whole *histogram // receipt latencies in the current second
 }
 
-// The type "second" is one row of a series. A latency is recorded in the row for the time at
-// which the PDU was read.
+// A seriesRow holds the statistics of one second. A latency belongs to the second in which the
+// response or receipt arrived.
 type second struct {
 	Second    int     `json:"second"`    // seconds since the start of the run
-	Submitted uint64  `json:"submitted"` // number of submit_sm that were written in this second and got a response
+	Submitted uint64  `json:"submitted"` // submits written in this second, excluding those that never got a response
 	Accepted  uint64  `json:"accepted"`
 	Refused   uint64  `json:"refused"`
 	Receipts  uint64  `json:"receipts"` // number of messages that got their final receipt
-	RespP50   float64 `json:"resp_p50"` // milliseconds from the intended time to the submit_sm_resp
+	RespP50   float64 `json:"resp_p50"` // milliseconds from the intended send time to the submit_sm_resp
 	RespP99   float64 `json:"resp_p99"`
 	RespMax   float64 `json:"resp_max"`
-	DoneP50   float64 `json:"done_p50"` // milliseconds from the intended time to the receipt
+	DoneP50   float64 `json:"done_p50"` // milliseconds from the intended send time to the receipt
 	DoneP99   float64 `json:"done_p99"`
 }
 
@@ -32,8 +32,8 @@ func newSeries() *series {
 	return &series{rows: []second{{}}, resp: new(histogram), whole: new(histogram)}
 }
 
-// advance adds rows up to the given time. If a bind reports results late, they are added to the
-// newest row.
+// advance adds rows until the last row covers the given time. It never returns to an earlier
+// row, so results that are recorded late go into the last row.
 func (s *series) advance(now time.Duration) {
 	for len(s.rows) <= int(now/time.Second) {
 		s.finish()
@@ -54,8 +54,8 @@ func (s *series) finish() {
 	}
 }
 
-// answered counts a submit_sm_resp in the current row. It counts the submit_sm in the row for
-// the time at which it was written.
+// answered counts a submit_sm_resp in the current row. It also counts the matching submit_sm,
+// in the row for the second in which that PDU was sent.
 func (s *series) answered(now time.Duration, a *answer) {
 	row := &s.rows[len(s.rows)-1]
 	if a.status == smpp.StatusOK {
@@ -69,7 +69,7 @@ func (s *series) answered(now time.Duration, a *answer) {
 	}
 }
 
-// completed counts a message whose receipt came.
+// completed counts a message whose receipt has arrived.
 func (s *series) completed(delay time.Duration) {
 	s.rows[len(s.rows)-1].Receipts++
 	s.whole.add(delay)

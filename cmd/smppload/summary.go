@@ -7,40 +7,40 @@ import (
 	"time"
 )
 
-// A summary holds the results of a run. The flag --json prints one field per line, so scripts
-// need no JSON parser. Fields that end in _ms are in milliseconds, and percentiles are accurate
-// to 0.8%. The field "receipts" is omitted if no receipts were requested or received. The field
-// "series" appears only with --series.
+// A summary holds the results of a load test. The flag --json prints one field per line, so
+// scripts need no JSON parser. Fields that end in _ms are in milliseconds. Percentiles are
+// accurate to 0.8%. The field "receipts" is omitted if no receipts were requested or received.
+// The field "series" appears only with --series.
 //
-// For "smppload http", a connection counts as a bind, a request as a submit_sm, and HTTP 200 as
-// ESME_ROK.
+// "smppload http" uses the same fields. Binds is then the number of connections, Submitted is
+// the number of requests, and OK is the number of HTTP 200 responses.
 type summary struct {
 	Config config `json:"config"`
 
 	Binds       int               `json:"binds"`
 	Window      int               `json:"window"`
-	Rate        int64             `json:"rate"`          // requested messages per second; 0 = unlimited, or set by a schedule
+	Rate        int64             `json:"rate"`          // requested messages per second; 0 if --rate is not set
 	Seconds     float64           `json:"seconds"`       // time from the start to the last ESME_ROK
 	Messages    uint64            `json:"messages"`      // messages whose parts were all written
-	Submitted   uint64            `json:"submitted"`     // submit_sm written, including resubmits
-	OK          uint64            `json:"ok"`            // submit_sm answered with ESME_ROK
+	Submitted   uint64            `json:"submitted"`     // submit_sm PDUs written, including those sent again
+	OK          uint64            `json:"ok"`            // submits answered with ESME_ROK
 	OKRate      float64           `json:"ok_per_second"` // OK divided by Seconds
-	Statuses    map[string]uint64 `json:"statuses"`      // responses by command_status
-	Unanswered  uint64            `json:"unanswered"`    // submit_sm without an answer at the end
-	Unknown     uint64            `json:"unknown"`       // submit_sm whose response was lost in a reconnect
-	Resubmitted uint64            `json:"resubmitted"`   // submit_sm written again after a reconnect
-	Repeated    uint64            `json:"repeated_ids"`  // submit_sm_resp with a duplicate message_id
+	Statuses    map[string]uint64 `json:"statuses"`      // number of responses by command_status
+	Unanswered  uint64            `json:"unanswered"`    // submits that still had no response when the load test ended
+	Unknown     uint64            `json:"unknown"`       // submits whose response was lost when a connection broke
+	Resubmitted uint64            `json:"resubmitted"`   // submits sent again after a reconnect
+	Repeated    uint64            `json:"repeated_ids"`  // responses with a duplicate message_id
 
-	P50  float64 `json:"p50_ms"` // latency from the intended time to the submit_sm_resp
+	P50  float64 `json:"p50_ms"` // latency from the intended send time to the submit_sm_resp
 	P90  float64 `json:"p90_ms"`
 	P99  float64 `json:"p99_ms"`
 	P999 float64 `json:"p999_ms"`
 	Max  float64 `json:"max_ms"`
-	// LateP99 is the generator's own delay, from the intended send time to the write. The
-	// latencies include this delay. If it makes up most of the latency, the server was not the
-	// bottleneck.
+	// LateP99 is the 99th percentile of the delay between the intended and the actual send
+	// time. The latencies above include this delay. If LateP99 is close to P99, the messages
+	// spent most of that time waiting in smppload.
 	LateP99 float64 `json:"late_p99_ms"`
-	Gap     float64 `json:"longest_gap_ms"` // longest time between two ESME_ROK, over all binds
+	Gap     float64 `json:"longest_gap_ms"` // longest time in which no session received an ESME_ROK
 
 	Receipts *receiptSummary `json:"receipts,omitempty"`
 
@@ -49,32 +49,33 @@ type summary struct {
 	Broken       int     `json:"connections_broken"`
 	Remade       int     `json:"connections_remade"`
 	Stray        uint64  `json:"stray"`              // PDUs that are unsolicited, malformed or on the wrong bind
-	CPU          float64 `json:"cpu_us_per_message"` // the generator's CPU time per submit_sm
+	CPU          float64 `json:"cpu_us_per_message"` // CPU time of smppload per submit_sm, in microseconds
 
 	Series []second `json:"series,omitempty"`
 
 	strict bool
 }
 
-// A config holds the options that affect the measurement. It contains no text and no password.
+// A config holds the options that affect the measurement. It contains no message text and no
+// password.
 type config struct {
-	HTTP           bool           `json:"http,omitempty"` // the run used the HTTP API
+	HTTP           bool           `json:"http,omitempty"` // true if the load test used the HTTP API
 	Addr           string         `json:"addr"`
 	TLS            bool           `json:"tls"`
 	SystemID       string         `json:"system_id"`
 	Version        string         `json:"interface_version"`
 	BindMode       string         `json:"bind_mode"`          // trx or pair
-	Idle           bool           `json:"idle"`               // nothing is submitted
+	Idle           bool           `json:"idle"`               // true if the sessions only bind and submit nothing
 	Schedule       string         `json:"schedule,omitempty"` // value of --schedule
-	Duration       float64        `json:"duration_seconds"`   // length of the schedule; 0 = unlimited
-	Limit          int64          `json:"message_limit"`      // maximum number of messages; 0 = unlimited
+	Duration       float64        `json:"duration_seconds"`   // planned duration; 0 means no limit
+	Limit          int64          `json:"message_limit"`      // maximum number of messages; 0 means no limit
 	First          int64          `json:"first"`              // number of the first message
 	Texts          int            `json:"texts"`              // number of different texts
 	Seed           *uint64        `json:"seed,omitempty"`     // set if texts are chosen at random
 	DataCodings    map[string]int `json:"data_codings"`       // number of texts per data_coding
 	Long           string         `json:"long"`               // payload, udh8, udh16 or sar
 	MostParts      int            `json:"most_parts"`         // number of parts of the longest text
-	Registered     bool           `json:"registered"`         // receipts are requested
+	Registered     bool           `json:"registered"`         // true if receipts are requested
 	ReceiptsWithin float64        `json:"receipts_within_seconds"`
 	ExpectStates   string         `json:"expect_states"`
 	Strict         bool           `json:"strict"`
@@ -83,26 +84,26 @@ type config struct {
 }
 
 // A receiptSummary holds the results of matching receipts to submits by message_id. Each
-// accepted submit_sm should get exactly one receipt. Contents are checked only if receipts were
-// requested.
+// accepted submit_sm should get exactly one receipt. The state and the addresses of a receipt
+// are checked only with --registered.
 type receiptSummary struct {
-	Received       uint64            `json:"received"`              // submit_sm that got a receipt
-	Missing        uint64            `json:"missing"`               // accepted submit_sm without a receipt
+	Received       uint64            `json:"received"`              // submits that got a receipt
+	Missing        uint64            `json:"missing"`               // accepted submits without a receipt
 	MissingIDs     []string          `json:"missing_ids,omitempty"` // sample of the message_ids without a receipt
-	Awaited        bool              `json:"awaited"`               // the run waited for receipts
+	Awaited        bool              `json:"awaited"`               // true if smppload waited for receipts at the end
 	Duplicate      uint64            `json:"duplicate"`             // additional receipts for the same submit_sm
 	Redelivered    uint64            `json:"redelivered"`           // receipts repeated because a connection broke; not counted in Duplicate
 	Unknown        uint64            `json:"unknown_ids"`           // receipts whose message_id was not assigned in this run
 	OfUnanswered   uint64            `json:"of_unanswered"`         // receipts for a submit_sm whose response was lost; not counted in Unknown
 	Early          uint64            `json:"early"`                 // receipts read before their submit_sm_resp on the same connection
-	Overtook       uint64            `json:"overtook"`              // like Early, but on another connection; this is allowed
+	Overtook       uint64            `json:"overtook"`              // receipts read before their submit_sm_resp on another connection (allowed)
 	Odd            uint64            `json:"odd"`                   // receipts whose text and TLVs have different message_ids
 	WrongAddresses uint64            `json:"wrong_addresses"`       // receipts whose addresses do not match the submit_sm
 	WrongState     uint64            `json:"wrong_state"`           // receipts whose state is unexpected, or differs between text and TLVs
 	Interim        uint64            `json:"interim"`               // receipts with a non-final state; smppload never requests them
-	Incoming       uint64            `json:"incoming"`              // deliver_sm that were not receipts
-	States         map[string]uint64 `json:"states"`                // all receipts by message_state
-	P50            float64           `json:"receipt_p50_ms"`        // latency from the submit_sm's intended time to its first receipt
+	Incoming       uint64            `json:"incoming"`              // deliver_sm PDUs that were not receipts
+	States         map[string]uint64 `json:"states"`                // number of receipts by message_state
+	P50            float64           `json:"receipt_p50_ms"`        // latency from the intended send time to the first receipt
 	P90            float64           `json:"receipt_p90_ms"`
 	P99            float64           `json:"receipt_p99_ms"`
 	P999           float64           `json:"receipt_p999_ms"`
@@ -111,7 +112,7 @@ type receiptSummary struct {
 	AllSeconds     float64           `json:"completed_seconds"`    // time from the start to the last receipt that was not a duplicate
 }
 
-// summary computes the results. All goroutines of the run must have ended.
+// summary computes the results. Call it only after all goroutines of the load test have ended.
 func (f *fleet) summary(awaited bool, cpu time.Duration) *summary {
 	l := f.run.ledger
 	l.mu.Lock()
@@ -145,13 +146,14 @@ func (f *fleet) summary(awaited bool, cpu time.Duration) *summary {
 	return s
 }
 
-// setLatencies sets the percentiles of the latency and of the generator's own delay.
+// setLatencies sets the latency percentiles and LateP99.
 func (s *summary) setLatencies(latency, late *histogram) {
 	s.P50, s.P90, s.P99 = ms(latency.quantile(0.5)), ms(latency.quantile(0.9)), ms(latency.quantile(0.99))
 	s.P999, s.Max, s.LateP99 = ms(latency.quantile(0.999)), ms(latency.max), ms(late.quantile(0.99))
 }
 
-// addBind adds the counters of b. It passes the unanswered submits to c, unless c is nil.
+// addBind adds the counters of one session to the summary. If c is not nil, it also records the
+// session's unanswered submits in c.
 func (s *summary) addBind(b *bind, c *checks) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -203,7 +205,8 @@ func (f *fleet) config() config {
 // someIDs is the maximum number of message_ids in a summary.
 const someIDs = 5
 
-// receiptSummaryLocked must be called only once.
+// receiptSummaryLocked computes the receipt statistics. Call it only once, because it modifies
+// the counters in l.checks.
 func (l *ledger) receiptSummaryLocked(awaited bool) *receiptSummary {
 	m := &l.matches
 	r := &receiptSummary{
@@ -215,11 +218,11 @@ func (l *ledger) receiptSummaryLocked(awaited bool) *receiptSummary {
 		EndToEnd: perSecond(m.both, l.lastDone), AllSeconds: l.lastDone.Seconds(),
 	}
 	for st, n := range l.states {
-		r.States[st.String()] += n // all non-standard states share one name
+		r.States[st.String()] += n // Add, because all non-standard states have the same name.
 	}
 	c := l.checks
 	if c == nil {
-		r.Missing = 0 // no receipts were requested; the received ones belong to another run
+		r.Missing = 0 // This load test requested no receipts, so none can be missing.
 		return r
 	}
 	r.MissingIDs = m.missingIDs(someIDs)
@@ -230,9 +233,9 @@ func (l *ledger) receiptSummaryLocked(awaited bool) *receiptSummary {
 	return r
 }
 
-// failed returns the reason for exit code 1, or nil. A run fails if a session was lost, a
-// submit_sm was not answered, or awaited receipts are missing. A strict run also fails on any
-// wrong receipt.
+// failed returns an error if the load test failed. That is the case if a session was lost, a
+// submit_sm got no response, or receipts did not arrive in time. With --strict, any wrong
+// receipt is also a failure.
 func (s *summary) failed() error {
 	switch {
 	case s.Config.HTTP && s.Unanswered > 0:
@@ -249,7 +252,7 @@ func (s *summary) failed() error {
 	return nil
 }
 
-// wrong returns the first problem that fails a strict run.
+// wrong runs the additional checks of --strict, and returns the first error.
 func (s *summary) wrong() error {
 	r := s.Receipts
 	if r == nil {
@@ -277,7 +280,7 @@ func (s *summary) wrong() error {
 	return nil
 }
 
-// writeJSON writes s for scripts.
+// writeJSON writes the summary as indented JSON.
 func (s *summary) writeJSON(w io.Writer) error {
 	e := json.NewEncoder(w)
 	e.SetIndent("", "  ")

@@ -9,7 +9,8 @@ import (
 	"smppbridge/smpp"
 )
 
-// texts holds the encoded messages of a run. It is read-only after newTexts.
+// A textSet holds the encoded message texts of a load test. It is read-only after newTexts
+// returns.
 type texts struct {
 	messages []*message
 	first    int64 // number of the run's first message
@@ -54,8 +55,8 @@ func newTexts(o messageOptions, first int64) (*texts, error) {
 	return t, nil
 }
 
-// The method "of" returns message number n. The choice is deterministic, so a repeated run
-// sends the same texts.
+// of returns the encoded text for message number n. The choice is deterministic, so a repeated
+// load test sends the same texts.
 func (t *texts) of(n int64) *message {
 	if len(t.messages) == 1 {
 		return t.messages[0]
@@ -71,8 +72,8 @@ func (t *texts) choose(n uint64) *message {
 	return t.messages[n%uint64(len(t.messages))]
 }
 
-// scatter is the output function of SplitMix64. It maps consecutive numbers to pseudo-random
-// ones, so the binds need no shared generator.
+// scatter is the output function of the SplitMix64 generator. It maps consecutive numbers to
+// pseudo-random numbers. It has no state, so all sessions can call it without a lock.
 func scatter(x uint64) uint64 {
 	x += 0x9E3779B97F4A7C15
 	x = (x ^ x>>30) * 0xBF58476D1CE4E5B9
@@ -89,7 +90,7 @@ func (t *texts) maxPartCount() int {
 	return most
 }
 
-// appendTo appends p as a PDU.
+// appendTo appends the submit_sm that p identifies, with sequence_number seq.
 func (t *texts) appendTo(b []byte, seq uint32, p piece) []byte {
 	start := len(b)
 	b = t.of(p.number()).parts[p.part()].appendTo(b, seq, t.first+p.number())
@@ -99,11 +100,13 @@ func (t *texts) appendTo(b []byte, seq uint32, p piece) []byte {
 	return b
 }
 
-// phoneOf returns the digits after the prefix in p's destination, as a number.
+// phoneOf returns the destination phone number of a submit_sm, without the digits of
+// --dest-prefix.
 func (t *texts) phoneOf(p piece) uint64 { return uint64(t.first+p.number()) % t.phones }
 
-// phoneIn is like phoneOf, but for a receipt. It returns true only if the receipt has the
-// addresses of a submit, with source and destination swapped.
+// phoneIn returns the phone number in a receipt, without the digits of --dest-prefix. A receipt
+// must have the addresses of its submit_sm, with source and destination swapped. The second
+// result is false if the addresses have any other format.
 func (t *texts) phoneIn(m *smpp.DeliverSM) (uint64, bool) {
 	digits, ok := strings.CutPrefix(m.SourceAddr, t.prefix)
 	if !ok || len(m.SourceAddr) != phoneDigits || m.SourceAddrTON != destTON || m.SourceAddrNPI != destNPI ||
