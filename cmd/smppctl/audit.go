@@ -36,7 +36,7 @@ A failed action has a second entry, with its HTTP status.`,
 			if err != nil {
 				return fmt.Errorf("--before: %w", err)
 			}
-			entries, err := askAuditLog(cmd, node, url.Values{"since": {since}, "by": {by}})
+			entries, err := fetchAuditLog(cmd, node, url.Values{"since": {since}, "by": {by}})
 			if err != nil {
 				return err
 			}
@@ -54,8 +54,8 @@ A failed action has a second entry, with its HTTP status.`,
 	return cmd
 }
 
-// askAuditLog fetches all audit log entries that match the query, page by page.
-func askAuditLog(cmd *cobra.Command, node adminapi.Client, query url.Values) (entries []adminapi.AuditEntry, _ error) {
+// fetchAuditLog fetches all audit log entries that match the query, page by page.
+func fetchAuditLog(cmd *cobra.Command, node adminapi.Client, query url.Values) (entries []adminapi.AuditEntry, _ error) {
 	for {
 		var page adminapi.Audit
 		if err := node.Ask(cmd.Context(), http.MethodGet, "/v1/audit?"+query.Encode(), nil, &page); err != nil {

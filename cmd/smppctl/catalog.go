@@ -56,7 +56,7 @@ while the state is pending, not_submitted, refused or lapsed.`,
 			if asJSON {
 				return printAnswer(cmd, node, "/v1/catalog")
 			}
-			a, err := askCatalog(cmd, node)
+			a, err := fetchCatalog(cmd, node)
 			if err != nil {
 				return err
 			}
@@ -68,7 +68,7 @@ while the state is pending, not_submitted, refused or lapsed.`,
 	return cmd
 }
 
-func askCatalog(cmd *cobra.Command, node adminapi.Client) (adminapi.Catalogs, error) {
+func fetchCatalog(cmd *cobra.Command, node adminapi.Client) (adminapi.Catalogs, error) {
 	var a adminapi.Catalogs
 	err := node.Ask(cmd.Context(), http.MethodGet, "/v1/catalog", nil, &a)
 	return a, err
@@ -92,14 +92,14 @@ func printCatalogs(out io.Writer, a *adminapi.Catalogs) error {
 			}
 			table.rowf("%s\t%s\t%s\t%s\t%s", t.Code, t.Type, state, or(oneLine(t.Name), "-"), or(oneLine(t.Reason), "-"))
 		}
-		for _, code := range lackingOnes(c.Lacking.Templates) {
+		for _, code := range absentNames(c.Lacking.Templates) {
 			table.rowf("%s\t-\tabsent\t-\t-", code)
 		}
 		table.rowf("SIGNATURE\t\tSTATE\t\tREASON")
 		for _, s := range c.Signatures {
 			table.rowf("%s\t\t%s\t\t%s", s.Name, s.State, or(oneLine(s.Reason), "-"))
 		}
-		for _, name := range lackingOnes(c.Lacking.Signatures) {
+		for _, name := range absentNames(c.Lacking.Signatures) {
 			table.rowf("%s\t\tabsent\t\t-", name)
 		}
 	}
@@ -109,8 +109,8 @@ func printCatalogs(out io.Writer, a *adminapi.Catalogs) error {
 	return printRegistrations(out, a.Accounts)
 }
 
-// lackingOnes returns the sorted names whose state is "absent".
-func lackingOnes(states map[string]bridge.AuditState) (names []string) {
+// absentNames returns the sorted names whose state is "absent".
+func absentNames(states map[string]bridge.AuditState) (names []string) {
 	for name, state := range states {
 		if state == bridge.AuditAbsent {
 			names = append(names, name)
@@ -149,7 +149,7 @@ func runPull(cmd *cobra.Command, f pullFlags) error {
 	if err != nil {
 		return err
 	}
-	a, err := askCatalog(cmd, f.node)
+	a, err := fetchCatalog(cmd, f.node)
 	if err != nil {
 		return err
 	}
@@ -226,7 +226,7 @@ func templateYAML(t *bridge.CatalogTemplate) string {
 		class, comment = configs.ClassNotice, " # type in the account: "+cmp.Or(t.Type, "nothing")
 	}
 	prefix := "  "
-	if fault := templateFault(t); fault != "" {
+	if fault := templateProblem(t); fault != "" {
 		fmt.Fprintf(&b, "  # needs editing: %s\n", strings.ReplaceAll(fault, "\n", "; "))
 		prefix = "  # "
 	}
@@ -234,9 +234,9 @@ func templateYAML(t *bridge.CatalogTemplate) string {
 	return b.String()
 }
 
-// templateFault returns the reason why a policy cannot use the template. It returns "" if the
+// templateProblem returns the reason why a policy cannot use the template. It returns "" if the
 // template is valid.
-func templateFault(t *bridge.CatalogTemplate) string {
+func templateProblem(t *bridge.CatalogTemplate) string {
 	if t.Text == "" {
 		return "its text was not stored, because the account has too many templates"
 	}

@@ -50,7 +50,7 @@ func TestTemplateList(t *testing.T) {
 		}
 	}
 	if out, err := runCommand(t, "", "template", "list", "--json", "--http", url); err != nil || !strings.Contains(out, `"SMS_9": "absent"`) {
-		t.Errorf("--json: %v\n%s", err, out)
+		t.Errorf("unexpected result with --json: error = %v, output:\n%s", err, out)
 	}
 }
 
@@ -75,16 +75,16 @@ func TestTemplatePull(t *testing.T) {
 	}
 	p, err := configs.ParsePolicy("pulled", []byte(out))
 	if err != nil {
-		t.Fatalf("%v\n%s", err, out)
+		t.Fatalf("unexpected result: error = %v, output:\n%s", err, out)
 	}
 	if len(p.Signatures) != 1 || p.Signatures[0] != "丙: # 丁" || len(p.Templates) != 2 {
-		t.Fatalf("pulled %+v %+v", p.Signatures, p.Templates)
+		t.Fatalf("signatures = %+v, templates = %+v; want one signature and two templates", p.Signatures, p.Templates)
 	}
 	if got := p.Templates[0]; got.Code != "SMS_3" || got.Text != "\"促销\"：${what}\n拒收请回复R" || got.Class != "promotion" {
-		t.Errorf("pulled %+v", got)
+		t.Errorf("unexpected template in the output: %+v", got)
 	}
 	if got := p.Templates[1]; got.Code != "SMS_5" || got.Class != "international" {
-		t.Errorf("pulled %+v", got)
+		t.Errorf("unexpected template in the output: %+v", got)
 	}
 	if err := os.WriteFile(policy, []byte(out), 0o600); err != nil {
 		t.Fatal(err)
@@ -99,6 +99,6 @@ func TestTemplatePull(t *testing.T) {
 	}
 	out, err = runCommand(t, "", "template", "lint", "--policy", policy, "--ask", "--http", url)
 	if err != nil && err != errLint || !strings.Contains(out, "2 templates") {
-		t.Errorf("lint: %v\n%s", err, out)
+		t.Errorf("template lint: error = %v, want 2 templates in the output:\n%s", err, out)
 	}
 }

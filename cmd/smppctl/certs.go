@@ -17,9 +17,9 @@ import (
 )
 
 const (
-	day      = 24 * time.Hour
-	caLasts  = 3650 * day
-	mostDays = 3650
+	day         = 24 * time.Hour
+	caLifetime  = 3650 * day
+	maxCertDays = 3650
 )
 
 const certsHelp = `Create a CA and certificates for the nodes of a cluster. Use this command if you have no CA.
@@ -76,8 +76,8 @@ func newClusterCerts() *cobra.Command {
 			if task.nodes, err = parseNodes(args); err != nil {
 				return err
 			}
-			if task.days < 1 || task.days > mostDays {
-				return fmt.Errorf("--days %d is out of range; allowed: 1 to %d", task.days, mostDays)
+			if task.days < 1 || task.days > maxCertDays {
+				return fmt.Errorf("--days %d is out of range; allowed: 1 to %d", task.days, maxCertDays)
 			}
 			task.now = time.Now()
 			return task.run(cmd.OutOrStdout())
@@ -123,7 +123,7 @@ func parseNodes(args []string) ([]nodeName, error) {
 // certificate, it writes nothing.
 func (t *certsTask) run(out io.Writer) error {
 	for _, n := range t.nodes {
-		if err := t.free(n.id); err != nil {
+		if err := t.checkNoOverwrite(n.id); err != nil {
 			return err
 		}
 	}
@@ -146,12 +146,12 @@ func (t *certsTask) run(out io.Writer) error {
 			return err
 		}
 	}
-	return t.tell(out, ca, files)
+	return t.printNextSteps(out, ca, files)
 }
 
-// free returns an error if the node already has a certificate or key file, unless --renew is
+// checkNoOverwrite returns an error if the node already has a certificate or key file, unless --renew is
 // set.
-func (t *certsTask) free(node string) error {
+func (t *certsTask) checkNoOverwrite(node string) error {
 	for _, ext := range []string{".crt", ".key"} {
 		name := filepath.Join(t.dir, node+ext)
 		switch _, err := os.Lstat(name); {
@@ -172,7 +172,7 @@ func (t *certsTask) authority() (*certs.Authority, []outFile, error) {
 	certPEM, certErr := os.ReadFile(crt)
 	keyPEM, keyErr := os.ReadFile(key)
 	if errors.Is(certErr, fs.ErrNotExist) && errors.Is(keyErr, fs.ErrNotExist) {
-		ca, err := certs.NewAuthority(t.now, caLasts)
+		ca, err := certs.NewAuthority(t.now, caLifetime)
 		if err != nil {
 			return nil, nil, err
 		}
@@ -224,8 +224,8 @@ func (f outFile) write() (err error) {
 	return os.Rename(tmp.Name(), f.path)
 }
 
-// tell prints the names of the written files and the operator's next steps.
-func (t *certsTask) tell(out io.Writer, ca *certs.Authority, files []outFile) error {
+// printNextSteps prints the names of the written files and the operator's next steps.
+func (t *certsTask) printNextSteps(out io.Writer, ca *certs.Authority, files []outFile) error {
 	var b strings.Builder
 	for _, f := range files {
 		fmt.Fprintf(&b, "wrote %s\n", f.path)

@@ -25,17 +25,17 @@ The exception is "leave": send it to the node that should leave.`,
 	return cmd
 }
 
-// changeWithin is the timeout of a request that changes the members or the leader. voteEvery is
+// clusterChangeTimeout is the timeout of a request that changes the members or the leader. votePollInterval is
 // the polling interval of awaitVote.
 const (
-	changeWithin = 45 * time.Second
-	voteEvery    = 500 * time.Millisecond
+	clusterChangeTimeout = 45 * time.Second
+	votePollInterval     = 500 * time.Millisecond
 )
 
-// change posts a request that changes the members or the leader. The request times out after
-// changeWithin.
-func change(ctx context.Context, node adminapi.Client, path string, body, answer any) error {
-	ctx, cancel := context.WithTimeout(ctx, changeWithin)
+// postClusterChange posts a request that changes the members or the leader. The request times out after
+// clusterChangeTimeout.
+func postClusterChange(ctx context.Context, node adminapi.Client, path string, body, answer any) error {
+	ctx, cancel := context.WithTimeout(ctx, clusterChangeTimeout)
 	defer cancel()
 	return node.Post(ctx, path, body, answer)
 }
@@ -73,7 +73,7 @@ Join a member again in these cases:
 func runJoin(cmd *cobra.Command, f joinFlags, id, addr string) error {
 	ctx, out := cmd.Context(), cmd.OutOrStdout()
 	var answer struct{}
-	if err := change(ctx, f.node, "/v1/cluster/join", adminapi.MemberRequest{Node: id, Addr: addr}, &answer); err != nil {
+	if err := postClusterChange(ctx, f.node, "/v1/cluster/join", adminapi.MemberRequest{Node: id, Addr: addr}, &answer); err != nil {
 		return err
 	}
 	if f.noWait {
@@ -93,10 +93,10 @@ func runJoin(cmd *cobra.Command, f joinFlags, id, addr string) error {
 // restarting. The --within timeout does not interrupt a request, so the error always shows the
 // result of the last poll.
 func awaitVote(ctx context.Context, f joinFlags, id string, out io.Writer) error {
-	over, tick := time.NewTimer(f.within), time.NewTicker(voteEvery)
+	over, tick := time.NewTimer(f.within), time.NewTicker(votePollInterval)
 	defer over.Stop()
 	defer tick.Stop()
-	told := time.Now()
+	lastPrinted := time.Now()
 	for {
 		var last error
 		var c adminapi.Cluster
@@ -108,10 +108,10 @@ func awaitVote(ctx context.Context, f joinFlags, id string, out io.Writer) error
 		case c.Member(id).Voter:
 			return nil
 		default:
-			last = fmt.Errorf("its lag in log entries is %s", behind(&c, c.Member(id)))
+			last = fmt.Errorf("its lag in log entries is %s", lagCell(&c, c.Member(id)))
 		}
-		if time.Since(told) > 10*time.Second {
-			told = time.Now()
+		if time.Since(lastPrinted) > 10*time.Second {
+			lastPrinted = time.Now()
 			fmt.Fprintf(out, "%s has no vote yet: %v\n", id, last)
 		}
 		select {
@@ -137,7 +137,7 @@ Empty its data_dir before you join it again.`,
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			var answer struct{}
-			err := change(cmd.Context(), node, "/v1/cluster/remove", adminapi.MemberRequest{Node: args[0]}, &answer)
+			err := postClusterChange(cmd.Context(), node, "/v1/cluster/remove", adminapi.MemberRequest{Node: args[0]}, &answer)
 			if err != nil {
 				return err
 			}
@@ -161,7 +161,7 @@ func newClusterTransfer() *cobra.Command {
 				to.Node = args[0]
 			}
 			var answer adminapi.Leader
-			err := change(cmd.Context(), node, "/v1/cluster/transfer", to, &answer)
+			err := postClusterChange(cmd.Context(), node, "/v1/cluster/transfer", to, &answer)
 			if err != nil {
 				return err
 			}
@@ -176,9 +176,9 @@ func newClusterTransfer() *cobra.Command {
 	return cmd
 }
 
-// leaveWithin is the timeout of `smppctl cluster leave`. It is long because the node drains its
+// leaveTimeout is the timeout of `smppctl cluster leave`. It is long because the node drains its
 // sessions first.
-const leaveWithin = 15 * time.Minute
+const leaveTimeout = 15 * time.Minute
 
 func newClusterLeave() *cobra.Command {
 	var node adminapi.Client
@@ -194,7 +194,7 @@ Empty the node's data_dir before you join it again.
 For maintenance, just stop the node. It stays a member and catches up when it starts again.`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			ctx, cancel := context.WithTimeout(cmd.Context(), leaveWithin)
+			ctx, cancel := context.WithTimeout(cmd.Context(), leaveTimeout)
 			defer cancel()
 			var answer adminapi.Left
 			if err := node.Post(ctx, "/v1/cluster/leave", struct{}{}, &answer); err != nil {

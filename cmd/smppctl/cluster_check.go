@@ -18,8 +18,8 @@ var (
 
 // A member is unhealthy if it exceeds one of these limits.
 const (
-	healthyLag     = 1000 // maximum lag, in Raft log entries
-	healthyHeardMS = 3000
+	maxHealthyLag = 1000 // maximum lag, in Raft log entries
+	maxSilenceMS  = 3000
 )
 
 // checkCluster returns nil if the cluster is healthy. A healthy cluster has a leader, and every
@@ -49,7 +49,7 @@ func checkCluster(ctx context.Context, node adminapi.Client, c *adminapi.Cluster
 			continue
 		case m == nil || !m.Voter:
 			findings = append(findings, r.Node+" has no vote")
-		case newest-r.Applied > healthyLag:
+		case newest-r.Applied > maxHealthyLag:
 			findings = append(findings, fmt.Sprintf("%s is %d entries behind", r.Node, newest-r.Applied))
 		}
 		ready++
@@ -71,7 +71,7 @@ func estimateReadiness(c *adminapi.Cluster) (list []adminapi.Readiness) {
 		switch {
 		case m.ID == c.Node:
 			r.Ready = c.Ready
-		case m.HeardMS < 0 || m.HeardMS > healthyHeardMS:
+		case m.HeardMS < 0 || m.HeardMS > maxSilenceMS:
 			r.Ready = "no response"
 		case c.Leader == "":
 			r.Ready = "no leader"

@@ -83,7 +83,7 @@ func printCluster(out io.Writer, c *adminapi.Cluster) error {
 	table.rowf("NODE\tADDRESS\tROLE\tHEARD\tBEHIND\tCLOCK\tVERSION")
 	for i := range c.Members {
 		m := &c.Members[i]
-		table.rowf("%s\t%s\t%s\t%s\t%s\t%s\t%s", m.ID, m.Addr, memberRole(m), heard(c, m), behind(c, m), clockAhead(c, m), memberVersion(m))
+		table.rowf("%s\t%s\t%s\t%s\t%s\t%s\t%s", m.ID, m.Addr, memberRole(m), lastContactCell(c, m), lagCell(c, m), clockAhead(c, m), memberVersion(m))
 	}
 	return table.Flush()
 }
@@ -98,7 +98,7 @@ func memberRole(m *adminapi.Member) string {
 	return "catching up"
 }
 
-func heard(c *adminapi.Cluster, m *adminapi.Member) string {
+func lastContactCell(c *adminapi.Cluster, m *adminapi.Member) string {
 	switch {
 	case m.ID == c.Node:
 		return "-" // A node does not contact itself.
@@ -108,8 +108,8 @@ func heard(c *adminapi.Cluster, m *adminapi.Member) string {
 	return (time.Duration(m.HeardMS) * time.Millisecond).Round(100 * time.Millisecond).String()
 }
 
-// behind returns the number of log entries by which m lags the most up-to-date member.
-func behind(c *adminapi.Cluster, m *adminapi.Member) string {
+// lagCell returns the number of log entries by which m lags the most up-to-date member.
+func lagCell(c *adminapi.Cluster, m *adminapi.Member) string {
 	if m.HeardMS < 0 && m.ID != c.Node {
 		return "unknown"
 	}

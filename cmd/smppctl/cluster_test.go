@@ -17,9 +17,9 @@ import (
 
 // A clusterNode is a fake admin API that sends prepared responses.
 type clusterNode struct {
-	mu      sync.Mutex
-	asked   []string // method, path and body of each received request; guarded by mu
-	answers map[string][]string
+	mu       sync.Mutex
+	requests []string // method, path and body of each received request; guarded by mu
+	answers  map[string][]string
 }
 
 // newClusterNode starts a clusterNode. Each path has a list of responses in the form "STATUS
@@ -39,7 +39,7 @@ func (n *clusterNode) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	n.asked = append(n.asked, strings.TrimSpace(r.Method+" "+r.URL.Path+" "+string(body)))
+	n.requests = append(n.requests, strings.TrimSpace(r.Method+" "+r.URL.Path+" "+string(body)))
 	list := n.answers[r.URL.Path]
 	if len(list) == 0 {
 		w.WriteHeader(http.StatusNotFound)
@@ -68,9 +68,9 @@ func statusOf(t *testing.T, c adminapi.Cluster) string {
 	return "200 " + string(b)
 }
 
-// three returns the status of a cluster with three members. If vote is false, the third member
+// threeNodeCluster returns the status of a cluster with three members. If vote is false, the third member
 // is still joining.
-func three(vote bool) adminapi.Cluster {
+func threeNodeCluster(vote bool) adminapi.Cluster {
 	return adminapi.Cluster{
 		Node: "n1", Addr: "10.0.0.1:7775", Ready: "ready", ClusterID: "ab12", Epoch: 1, Lineage: "0123abcd", Version: 1, Supported: 2, Leader: "n2", Term: 5, InTouch: true,
 		Members: []adminapi.Member{
@@ -94,14 +94,14 @@ func (n *clusterNode) run(t *testing.T, addr string, args ...string) (string, st
 
 func TestClusterStatus(t *testing.T) {
 	waits := adminapi.Cluster{Node: "n4", Addr: "10.0.0.4:7775", Ready: "starting: waiting for the cluster: not a member"}
-	lost := three(true)
+	lost := threeNodeCluster(true)
 	lost.Leader, lost.Ready, lost.Members[1].Leader = "", "no node leads", false
 	for _, tt := range []struct {
 		name string
 		doc  adminapi.Cluster
 		want string
 	}{
-		{"three members", three(false), `cluster ab12, epoch 1, lineage 0123abcd, version 1, leader n2, term 5
+		{"three members", threeNodeCluster(false), `cluster ab12, epoch 1, lineage 0123abcd, version 1, leader n2, term 5
 NODE  ADDRESS        ROLE         HEARD  BEHIND   CLOCK    VERSION
 n1    10.0.0.1:7775  voter        -      10       -        2
 n2    10.0.0.2:7775  leader       300ms  0        -12ms    2
@@ -121,20 +121,20 @@ n4 is not ready: starting: waiting for the cluster: not a member
 		t.Run(tt.name, func(t *testing.T) {
 			n, addr := newClusterNode(t, map[string][]string{"/v1/cluster": {statusOf(t, tt.doc)}})
 			if out, err := n.run(t, addr, "status"); err != "" || out != tt.want {
-				t.Errorf("got %s\n%s\nwant\n%s", err, out, tt.want)
+				t.Errorf("error = %s, output:\n%s\nwant output:\n%s", err, out, tt.want)
 			}
 		})
 	}
 	n, addr := newClusterNode(t, map[string][]string{"/v1/cluster": {`200 {"term":18446744073709551615}`}})
 	if out, err := n.run(t, addr, "status", "--json"); err != "" || out != "{\n  \"term\": 18446744073709551615\n}\n" {
-		t.Errorf("--json: %s %s", out, err)
+		t.Errorf("unexpected result with --json: output = %s, error = %s", out, err)
 	}
 }
 
 // "cluster join" waits until the new member is a voter. If that does not happen, the command
 // reports the reason.
 func TestClusterJoinWaitsForTheVote(t *testing.T) {
-	gone := three(false)
+	gone := threeNodeCluster(false)
 	gone.Members = gone.Members[:2]
 	const joined = `200 {"node":"n3"}`
 	for _, tt := range []struct {
@@ -145,12 +145,12 @@ func TestClusterJoinWaitsForTheVote(t *testing.T) {
 		out    string
 		err    string
 	}{
-		{"becomes a voter", []string{statusOf(t, three(false)), "503 ", statusOf(t, three(true))}, joined, nil,
+		{"becomes a voter", []string{statusOf(t, threeNodeCluster(false)), "503 ", statusOf(t, threeNodeCluster(true))}, joined, nil,
 			"n3 is a member and catches up\nn3 has a vote\n", ""},
 		{"with --no-wait", nil, joined, []string{"--no-wait"}, "n3 is a member; it gets a vote when it has caught up\n", ""},
-		{"removed while joining", []string{statusOf(t, three(false)), statusOf(t, gone)}, joined, nil,
+		{"removed while joining", []string{statusOf(t, threeNodeCluster(false)), statusOf(t, gone)}, joined, nil,
 			"n3 is a member and catches up\n", "n3 was removed from the cluster while it was joining"},
-		{"timeout", []string{statusOf(t, three(false))}, joined, []string{"--within", "1ms"},
+		{"timeout", []string{statusOf(t, threeNodeCluster(false))}, joined, []string{"--within", "1ms"},
 			"n3 is a member and catches up\n", "n3 has no vote yet: its lag in log entries is unknown; it continues to join, see `smppctl cluster status`"},
 		{"refused", nil, `409 {"error":"10.0.0.3:7775 is n7"}`, nil, "", "the node answers 409 Conflict: 10.0.0.3:7775 is n7"},
 	} {
@@ -158,10 +158,10 @@ func TestClusterJoinWaitsForTheVote(t *testing.T) {
 			n, addr := newClusterNode(t, map[string][]string{"/v1/cluster": tt.status, "/v1/cluster/join": {tt.join}})
 			out, err := n.run(t, addr, append([]string{"join", "n3", "10.0.0.3:7775"}, tt.args...)...)
 			if out != tt.out || err != tt.err {
-				t.Errorf("got  %q, %q\nwant %q, %q", out, err, tt.out, tt.err)
+				t.Errorf("output = %q, error = %q; want %q and %q", out, err, tt.out, tt.err)
 			}
-			if want := `POST /v1/cluster/join {"addr":"10.0.0.3:7775","node":"n3"}`; n.asked[0] != want {
-				t.Errorf("asked %s\nwant  %s", n.asked[0], want)
+			if want := `POST /v1/cluster/join {"addr":"10.0.0.3:7775","node":"n3"}`; n.requests[0] != want {
+				t.Errorf("the node received %s, want %s", n.requests[0], want)
 			}
 		})
 	}
@@ -188,10 +188,10 @@ func TestClusterCommands(t *testing.T) {
 			n, addr := newClusterNode(t, map[string][]string{"/v1/cluster/" + tt.args[0]: {tt.answer}})
 			out, err := n.run(t, addr, tt.args...)
 			if out != tt.out || err != tt.err {
-				t.Errorf("got  %q, %q\nwant %q, %q", out, err, tt.out, tt.err)
+				t.Errorf("output = %q, error = %q; want %q and %q", out, err, tt.out, tt.err)
 			}
-			if n.asked[0] != tt.asked {
-				t.Errorf("asked %s\nwant  %s", n.asked[0], tt.asked)
+			if n.requests[0] != tt.asked {
+				t.Errorf("the node received %s, want %s", n.requests[0], tt.asked)
 			}
 		})
 	}

@@ -35,7 +35,7 @@ func addCompletions(parent *cobra.Command) {
 			cmd.ValidArgsFunction = firstArgument(completeName("account"))
 		case "NODE":
 			cmd.ValidArgsFunction = firstArgument(completeName("node"))
-		case brakeKinds + " NAME":
+		case pauseKinds + " NAME":
 			cmd.ValidArgsFunction = completeKindAndName
 		}
 	}
@@ -52,7 +52,7 @@ func firstArgument(complete cobra.CompletionFunc) cobra.CompletionFunc {
 
 func completeKindAndName(cmd *cobra.Command, args []string, prefix string) ([]string, cobra.ShellCompDirective) {
 	if len(args) == 0 {
-		return completions(strings.Split(brakeKinds, "|"), prefix)
+		return completions(strings.Split(pauseKinds, "|"), prefix)
 	}
 	return firstArgument(completeName(args[0]))(cmd, args[1:], prefix)
 }

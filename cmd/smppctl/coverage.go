@@ -58,7 +58,7 @@ func runCoverage(cmd *cobra.Command, f coverageFlags, path string) error {
 	if err != nil {
 		return err
 	}
-	c := &coverage{explainer: x, taken: map[string]int{}, missed: map[missKey]*miss{}}
+	c := &coverage{explainer: x, matched: map[string]int{}, missed: map[missKey]*miss{}}
 	if err := c.read(cmd, path, f.source); err != nil {
 		return err
 	}
@@ -76,7 +76,7 @@ type coverage struct {
 	explainer *policy.Explainer
 
 	total, misses int
-	taken         map[string]int // number of matches for each template
+	matched       map[string]int // number of matches for each template
 	missed        map[missKey]*miss
 }
 
@@ -125,7 +125,7 @@ func (c *coverage) count(text string) {
 		if m.Fallback {
 			name += " (fallback)"
 		}
-		c.taken[name]++
+		c.matched[name]++
 		return
 	}
 	c.misses++
@@ -143,13 +143,13 @@ func (c *coverage) print(out io.Writer, f coverageFlags) error {
 	share := func(n int) string { return fmt.Sprintf("%.1f%%", 100*float64(n)/float64(max(c.total, 1))) }
 	table := newTable(out)
 	table.rowf("%d texts: %d taken (%s), %d not", c.total, c.total-c.misses, share(c.total-c.misses), c.misses)
-	if len(c.taken) > 0 {
+	if len(c.matched) > 0 {
 		table.rowf("TEMPLATE\tTEXTS\tSHARE")
 	}
-	codes := sortedNames(c.taken)
-	slices.SortStableFunc(codes, func(a, b string) int { return cmp.Compare(c.taken[b], c.taken[a]) })
+	codes := sortedNames(c.matched)
+	slices.SortStableFunc(codes, func(a, b string) int { return cmp.Compare(c.matched[b], c.matched[a]) })
 	for _, code := range codes {
-		table.rowf("%s\t%d\t%s", code, c.taken[code], share(c.taken[code]))
+		table.rowf("%s\t%d\t%s", code, c.matched[code], share(c.matched[code]))
 	}
 	list := make([]*miss, 0, len(c.missed))
 	for _, m := range c.missed {

@@ -44,7 +44,7 @@ func TestClusterCheckExitCodes(t *testing.T) {
 		"node of the first release reports that a member is down": {nil, true, 2},
 		"no majority": {members("no leader", "no response", 0), true, 3},
 	} {
-		_, addr := newClusterNode(t, map[string][]string{"/v1/cluster": {statusOf(t, three(tt.vote))}, "/v1/cluster/readiness": tt.readiness})
+		_, addr := newClusterNode(t, map[string][]string{"/v1/cluster": {statusOf(t, threeNodeCluster(tt.vote))}, "/v1/cluster/readiness": tt.readiness})
 		for _, format := range []string{"--json=false", "--json"} {
 			if _, err := runCommand(t, "", "cluster", "status", "--check", format, "--http", addr); exitCode(err) != tt.exit {
 				t.Errorf("%s, %s: exit code = %d (%v), want %d", name, format, exitCode(err), err, tt.exit)

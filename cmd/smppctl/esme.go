@@ -27,15 +27,15 @@ type esme struct {
 	textRefused bool // true if a receipt suggests that the node refused the text
 }
 
-// responseWithin is the timeout for a submit_sm_resp. It is long because even a late response
+// responseTimeout is the timeout for a submit_sm_resp. It is long because even a late response
 // tells the user whether the node accepted the message.
-const responseWithin = time.Minute
+const responseTimeout = time.Minute
 
 // bindESME connects and binds. The client does not reconnect after a lost connection, because
 // it could have missed receipts while it was disconnected.
 func bindESME(ctx context.Context, addr, systemID, password string) (*esme, error) {
 	e := &esme{receipts: make(chan receipt, 1024), lost: make(chan error, 1)}
-	e.tc = &gosmpp.Transceiver{Addr: addr, User: systemID, Passwd: password, RespTimeout: responseWithin, Handler: e.handle}
+	e.tc = &gosmpp.Transceiver{Addr: addr, User: systemID, Passwd: password, RespTimeout: responseTimeout, Handler: e.handle}
 	status := e.tc.Bind()
 	select {
 	case s := <-status:

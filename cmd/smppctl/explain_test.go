@@ -93,15 +93,15 @@ func TestSendExplainsRefusedText(t *testing.T) {
 	rejected := func(id string) []pdu.Body { return []pdu.Body{deliverSM(1, "id:"+id+" stat:REJECTD err:031 text:")} }
 	const text, explained = "您的验证码为4711，请勿泄露。", "at character 6"
 	for name, tt := range map[string]struct {
-		centre               *centre
+		smsc                 *fakeSMSC
 		url, text, want, err string
 	}{
-		"refused at submit":                   {&centre{status: 0x63}, url, text, explained, "submit: status 0x00000063"},
-		"refused in the receipt":              {&centre{receipt: rejected}, url, strings.Repeat(text, 5), explained, "not delivered"},
-		"node lacks /v1/explain":              {&centre{status: 0x63}, url + "/old", text, "no explanation: the node answers 404", "submit: status 0x00000063"},
-		"refused although a template matches": {&centre{receipt: rejected}, url, "您的验证码是4711，请勿泄露。", "finds template SMS_1", "not delivered"},
+		"refused at submit":                   {&fakeSMSC{status: 0x63}, url, text, explained, "submit: status 0x00000063"},
+		"refused in the receipt":              {&fakeSMSC{receipt: rejected}, url, strings.Repeat(text, 5), explained, "not delivered"},
+		"node lacks /v1/explain":              {&fakeSMSC{status: 0x63}, url + "/old", text, "no explanation: the node answers 404", "submit: status 0x00000063"},
+		"refused although a template matches": {&fakeSMSC{receipt: rejected}, url, "您的验证码是4711，请勿泄露。", "finds template SMS_1", "not delivered"},
 	} {
-		out, err := startCentre(t, tt.centre).send(t, "--http", tt.url, "--text", tt.text)
+		out, err := startSMSC(t, tt.smsc).send(t, "--http", tt.url, "--text", tt.text)
 		if strings.Count(out, tt.want) != 1 || err == nil || !strings.HasPrefix(err.Error(), tt.err) {
 			t.Errorf("%s: error = %v, output:\n%swant %q in the error and %q in the output", name, err, out, tt.err, tt.want)
 		}

@@ -46,7 +46,7 @@ func TestWhereAndStatus(t *testing.T) {
 		t.Run(tt.name, func(t *testing.T) {
 			out, err := runCommand(t, "", append(tt.args, "--http", tt.addr)...)
 			if out != tt.out {
-				t.Errorf("got  %q\nwant %q", out, tt.out)
+				t.Errorf("output = %q, want %q", out, tt.out)
 			}
 			if (err == nil) != (tt.err == "") || err != nil && !strings.HasPrefix(err.Error(), tt.err) {
 				t.Errorf("error = %v, want prefix %q", err, tt.err)
@@ -57,6 +57,6 @@ func TestWhereAndStatus(t *testing.T) {
 
 func TestVersion(t *testing.T) {
 	if out, err := runCommand(t, "", "version"); err != nil || !strings.HasPrefix(out, "smppctl ") || len(out) < len("smppctl x\n") {
-		t.Errorf("got %q, %v", out, err)
+		t.Errorf("unexpected result: output = %q, error = %v", out, err)
 	}
 }

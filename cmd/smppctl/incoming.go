@@ -33,7 +33,7 @@ Opt-outs among these messages are already in force: see "smppctl optout list".`,
 			if limit < 1 {
 				return errors.New("--limit must be 1 or more")
 			}
-			a, err := askIncoming(cmd.Context(), node, limit, full)
+			a, err := fetchIncoming(cmd.Context(), node, limit, full)
 			if err != nil {
 				return err
 			}
@@ -50,8 +50,8 @@ Opt-outs among these messages are already in force: see "smppctl optout list".`,
 	return cmd
 }
 
-// askIncoming fetches incoming messages page by page, up to the given limit.
-func askIncoming(ctx context.Context, node adminapi.Client, limit int, full bool) (adminapi.Incoming, error) {
+// fetchIncoming fetches incoming messages page by page, up to the given limit.
+func fetchIncoming(ctx context.Context, node adminapi.Client, limit int, full bool) (adminapi.Incoming, error) {
 	all := adminapi.Incoming{Messages: []adminapi.IncomingMessage{}}
 	for after := uint64(0); len(all.Messages) < limit; {
 		var page adminapi.Incoming

@@ -26,7 +26,7 @@ node c    DIFFERS on [2026-01-04]
 node d    not compared: timeout
 `
 	if out, err := runCommand(t, "", "journal", "--http", srv.URL); err != nil || out != want {
-		t.Errorf("got %v\n%s\nwant\n%s", err, out, want)
+		t.Errorf("error = %v, output:\n%s\nwant output:\n%s", err, out, want)
 	}
 	_, err := runCommand(t, "", "journal", "backup", t.TempDir(), "--http", srv.URL)
 	if err == nil || strings.Count(err.Error(), "404") != 2 {

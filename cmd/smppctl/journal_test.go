@@ -31,7 +31,7 @@ func TestExportReadsAllPages(t *testing.T) {
 		"jsonl": {`"0000001e10"`, `"=cmd\u001b"`, `"cost":0.045`},
 		"table": {"MESSAGE_ID", "000 cancelled", `0000001e10 =cmd\u001b`},
 	} {
-		addr, requests := played(t, "POST /v1/messages/find", firstPage, lastPage)
+		addr, requests := startFakeNode(t, "POST /v1/messages/find", firstPage, lastPage)
 		var stdout, stderr strings.Builder
 		root := newRoot()
 		root.SetOut(&stdout)
@@ -46,7 +46,7 @@ func TestExportReadsAllPages(t *testing.T) {
 }
 
 func TestBrokenExportFails(t *testing.T) {
-	addr, _ := played(t, "POST /v1/messages/find", firstPage, `{"messages":[`)
+	addr, _ := startFakeNode(t, "POST /v1/messages/find", firstPage, `{"messages":[`)
 	out, err := runCommand(t, "", "find", "--http", addr, "--format", "csv")
 	if err == nil {
 		t.Error("the export succeeded although its second page was cut off")
@@ -55,7 +55,7 @@ func TestBrokenExportFails(t *testing.T) {
 }
 
 func TestBadFiltersAreRefused(t *testing.T) {
-	addr, _ := played(t, "POST /v1/messages/find", lastPage)
+	addr, _ := startFakeNode(t, "POST /v1/messages/find", lastPage)
 	for args, want := range map[string]string{
 		"--phone=": "is empty", "--phone -": "one phone number", "--since soon": "--since", "--format xls": "want table",
 		"--since today --before yesterday": "not earlier", "--limit -1": "--limit",
@@ -68,7 +68,7 @@ func TestBadFiltersAreRefused(t *testing.T) {
 }
 
 func TestCountShowsShareAndHandsetTime(t *testing.T) {
-	addr, _ := played(t, "POST /v1/messages/count", `{"by":["account"],"groups":[{"key":{"account":"idle"},"accepted":1},
+	addr, _ := startFakeNode(t, "POST /v1/messages/count", `{"by":["account"],"groups":[{"key":{"account":"idle"},"accepted":1},
 		{"key":{"account":"shop"},"accepted":20000,"ended":10001,"delivered":10000,"failed":1,"seconds":25000}],`+gapJSON+`}`)
 	out, err := runCommand(t, "", "count", "--http", addr)
 	if err != nil {
@@ -87,7 +87,7 @@ func TestMonthsAreInChinaTime(t *testing.T) {
 }
 
 func TestCancelReadsHumanTimes(t *testing.T) {
-	addr, requests := played(t, "POST /v1/cancel", `{}`)
+	addr, requests := startFakeNode(t, "POST /v1/cancel", `{}`)
 	if _, err := runCommand(t, "", "cancel", "--http", addr, "--account", "shop", "--before", "2026-01-05 10:00"); err != nil {
 		t.Fatal(err)
 	}
@@ -95,7 +95,7 @@ func TestCancelReadsHumanTimes(t *testing.T) {
 }
 
 func TestStatusOfANodeInTrouble(t *testing.T) {
-	addr, _ := played(t, "GET /v1/status", `{"node":"a","ready":"no leader","warning":"clock\ncertificate"}`)
+	addr, _ := startFakeNode(t, "GET /v1/status", `{"node":"a","ready":"no leader","warning":"clock\ncertificate"}`)
 	out, err := runCommand(t, "", "status", "--http", addr, "--text")
 	if lines := strings.Count(out, "\n"); err != nil || lines != 10 {
 		t.Errorf("lines = %d, error = %v; want 10 lines", lines, err)

@@ -103,7 +103,7 @@ func runLint(cmd *cobra.Command, f lintFlags) error {
 		for code, text := range counterpart.LintCatalog(p, &catalogs[i].Catalog) {
 			l.warn(code, "%s", text)
 		}
-		l.registrations(&catalogs[i])
+		l.checkRegistrations(&catalogs[i])
 	}
 	return l.print(cmd.OutOrStdout(), f.policy)
 }
@@ -115,7 +115,7 @@ func (f lintFlags) catalogs(cmd *cobra.Command) ([]bridge.CatalogStatus, error) 
 	case f.catalog != "":
 		return loadCatalogs(f.catalog)
 	case f.ask:
-		a, err := askCatalog(cmd, f.node)
+		a, err := fetchCatalog(cmd, f.node)
 		return a.Accounts, err
 	}
 	return nil, nil
@@ -181,7 +181,7 @@ func (l *linter) lint() {
 	for _, n := range l.set.Neighbours() {
 		l.warn(n.Code, "has no fixed text between ${%s} and ${%s}: only their kinds and lengths separate the values", n.First, n.Second)
 	}
-	l.overlaps()
+	l.checkOverlaps()
 	routed := routedTemplates(l.policy)
 	sign := 0
 	for _, s := range l.policy.Signatures {
@@ -189,18 +189,18 @@ func (l *linter) lint() {
 	}
 	for i := range l.policy.Templates {
 		t := &l.policy.Templates[i]
-		l.lengths(t, sign)
-		l.wording(t)
-		l.counterparts(t)
-		l.usable(t.Code, routed[t.Code])
+		l.checkLengths(t, sign)
+		l.checkClassRules(t)
+		l.checkCounterparts(t)
+		l.checkUsable(t.Code, routed[t.Code])
 	}
 	if l.auditRules {
 		l.audit()
 	}
 }
 
-// overlaps reports pairs of templates that match the same text.
-func (l *linter) overlaps() {
+// checkOverlaps reports pairs of templates that match the same text.
+func (l *linter) checkOverlaps() {
 	var list []template.Overlap
 	var omitted int
 	if l.users.allShared() {
@@ -223,30 +223,30 @@ func (l *linter) overlaps() {
 	}
 }
 
-// These limits are in characters. contentMost is Alibaba Cloud's limit for a whole text, and
-// valueMost is its limit for the value of one variable. oneSMS is the maximum length that is
+// These limits are in characters. maxTextLength is Alibaba Cloud's limit for a whole text, and
+// maxValueLength is its limit for the value of one variable. oneSMS is the maximum length that is
 // billed as one SMS in mainland China.
 const (
-	contentMost = 500
-	valueMost   = 35
-	oneSMS      = 70
+	maxTextLength  = 500
+	maxValueLength = 35
+	oneSMS         = 70
 )
 
-// lengths checks the shortest and the longest text that a template can produce. The parameter
+// checkLengths checks the shortest and the longest text that a template can produce. The parameter
 // "sign" is the length of the policy's longest signature.
-func (l *linter) lengths(t *configs.Template, sign int) {
-	least, most, _ := l.approved(t).Lengths(t.Code)
+func (l *linter) checkLengths(t *configs.Template, sign int) {
+	least, most, _ := l.approvedSet(t).Lengths(t.Code)
 	switch {
-	case least+sign > contentMost:
-		l.warn(t.Code, "has %d characters with the longest signature: the API allows %d", least+sign, contentMost)
+	case least+sign > maxTextLength:
+		l.warn(t.Code, "has %d characters with the longest signature: the API allows %d", least+sign, maxTextLength)
 	case least+sign > oneSMS:
 		l.note(t.Code, "is always billed as several SMS: %d characters at least with the longest signature", least+sign)
-	case most+sign > contentMost:
-		l.note(t.Code, "may have %d characters with its variables: the API allows %d", most+sign, contentMost)
+	case most+sign > maxTextLength:
+		l.note(t.Code, "may have %d characters with its variables: the API allows %d", most+sign, maxTextLength)
 	}
 	for _, name := range sortedNames(t.Vars) {
-		if r := t.Vars[name]; r.Max > valueMost {
-			l.note(t.Code, "${%s} may have %d characters: the API's documentation allows %d", name, r.Max, valueMost)
+		if r := t.Vars[name]; r.Max > maxValueLength {
+			l.note(t.Code, "${%s} may have %d characters: the API's documentation allows %d", name, r.Max, maxValueLength)
 		}
 	}
 }
@@ -264,12 +264,12 @@ func sortedNames[V any](m map[string]V) []string {
 // with it.
 const optOut = "拒收请回复R"
 
-// wording checks the special rules for promotions and one-time codes.
-func (l *linter) wording(t *configs.Template) {
+// checkClassRules checks the special rules for promotions and one-time codes.
+func (l *linter) checkClassRules(t *configs.Template) {
 	if l.purpose(t) == template.ForAbroad {
 		return
 	}
-	names, _ := l.approved(t).Variables(t.Code)
+	names, _ := l.approvedSet(t).Variables(t.Code)
 	switch t.Class {
 	case configs.ClassPromotion:
 		if !strings.HasSuffix(strings.TrimSpace(t.Approved()), optOut) {
@@ -288,8 +288,8 @@ func (l *linter) wording(t *configs.Template) {
 	}
 }
 
-// usable checks that at least one account and one route can use the template.
-func (l *linter) usable(code string, routed bool) {
+// checkUsable checks that at least one account and one route can use the template.
+func (l *linter) checkUsable(code string, routed bool) {
 	switch {
 	case len(l.policy.Accounts) == 0:
 	case !l.users.share(code, code):

@@ -22,7 +22,7 @@ func (l *linter) audit() {
 		}
 		purpose := l.purpose(t)
 		mainland = mainland || purpose != template.ForAbroad
-		findings := l.approved(t).Lint(t.Code, purpose)
+		findings := l.approvedSet(t).Lint(t.Code, purpose)
 		if l.smppFallbacks[t.Code] {
 			for i := range findings {
 				findings[i].Warning = false
@@ -60,10 +60,10 @@ func smppFallbacks(p *configs.Policy) map[string]bool {
 	return works
 }
 
-// approved returns a template.Set that contains t with the text that the provider approved.
+// approvedSet returns a template.Set that contains t with the text that the provider approved.
 // That text can differ from t.Text, which clients submit. If the approved text does not
 // compile, the result contains t.Text instead.
-func (l *linter) approved(t *configs.Template) *template.Set {
+func (l *linter) approvedSet(t *configs.Template) *template.Set {
 	if t.ApprovedText == "" {
 		return l.set
 	}

@@ -5,9 +5,9 @@ import (
 	"smppbridge/configs"
 )
 
-// counterparts compares a template with the equivalent templates at other providers, such as
+// checkCounterparts compares a template with the equivalent templates at other providers, such as
 // Tencent Cloud.
-func (l *linter) counterparts(t *configs.Template) {
+func (l *linter) checkCounterparts(t *configs.Template) {
 	warnings, notes := counterpart.Lint(t)
 	for _, text := range warnings {
 		l.warn(t.Code, "%s", text)

@@ -42,10 +42,12 @@ func newTemplateUsers(accounts []configs.Account) *templateUsers {
 func (u *templateUsers) allShared() bool { return len(u.accounts) == 0 || len(u.unrestricted) > 0 }
 
 // share reports whether any account may use both templates.
-func (u *templateUsers) share(a, b string) bool { return u.allShared() || len(u.listing(a, b)) > 0 }
+func (u *templateUsers) share(a, b string) bool {
+	return u.allShared() || len(u.restrictedUsers(a, b)) > 0
+}
 
-// listing returns the indexes of the restricted accounts that may use both templates.
-func (u *templateUsers) listing(a, b string) (both []int) {
+// restrictedUsers returns the indexes of the restricted accounts that may use both templates.
+func (u *templateUsers) restrictedUsers(a, b string) (both []int) {
 	few, many := u.byCode[a], u.byCode[b]
 	if len(few) > len(many) {
 		few, many = many, few
@@ -61,7 +63,7 @@ func (u *templateUsers) listing(a, b string) (both []int) {
 // names formats the system_ids of the accounts that may use both templates. A long list is
 // shortened with "and N more".
 func (u *templateUsers) names(a, b string) string {
-	both := u.listing(a, b)
+	both := u.restrictedUsers(a, b)
 	total := len(both) + len(u.unrestricted)
 	both = append(both, u.unrestricted[:min(len(u.unrestricted), maxNamedAccounts)]...)
 	slices.Sort(both)

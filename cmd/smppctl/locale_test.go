@@ -14,7 +14,7 @@ func TestLanguageAndTimeZone(t *testing.T) {
 		{"find --refused --lang zh", "POST /v1/messages/refused", `{"refused":[{"reason":"no_template"}]}`, "没有匹配的模板"},
 		{"pauses", "GET /v1/brakes", `{"brakes":[{"at":"2026-11-21T12:16:00Z"}]}`, "12:16:00"},
 	} {
-		addr, _ := played(t, c.route, c.answer)
+		addr, _ := startFakeNode(t, c.route, c.answer)
 		out, err := runCommand(t, "", append(strings.Fields(c.command), "--http", addr)...)
 		if err != nil || !strings.Contains(out, c.want) {
 			t.Errorf("%s: output = %q, error = %v; want the output to contain %q", c.command, out, err, c.want)

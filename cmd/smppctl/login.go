@@ -57,9 +57,9 @@ func obtainToken(p prompter, node adminapi.Client, args []string, paste bool) (_
 	var answer string
 	switch {
 	case paste:
-		answer, err = p.hidden("token")
+		answer, err = p.readHidden("token")
 	case len(args) == 0:
-		answer, err = p.visible("name")
+		answer, err = p.readVisible("name")
 	default:
 		answer = args[0]
 	}
@@ -76,7 +76,7 @@ func obtainToken(p prompter, node adminapi.Client, args []string, paste bool) (_
 		return "", err
 	}
 	req := adminapi.LoginRequest{Name: strings.TrimSpace(answer)}
-	if req.Password, err = p.hidden("password"); err != nil {
+	if req.Password, err = p.readHidden("password"); err != nil {
 		return "", err
 	}
 	var login adminapi.Login
@@ -125,7 +125,7 @@ func newPrompter(cmd *cobra.Command) prompter {
 	return prompter{cmd, bufio.NewScanner(in), in == os.Stdin && isTerminal(os.Stdin)}
 }
 
-func (p prompter) visible(label string) (string, error) {
+func (p prompter) readVisible(label string) (string, error) {
 	if p.terminal {
 		p.cmd.PrintErr(label, ": ")
 	}
@@ -135,11 +135,11 @@ func (p prompter) visible(label string) (string, error) {
 	return strings.TrimPrefix(p.lines.Text(), "\ufeff"), nil
 }
 
-// hidden reads a line without showing it on the terminal. If the user presses Ctrl-C, it
+// readHidden reads a line without showing it on the terminal. If the user presses Ctrl-C, it
 // restores the terminal's settings.
-func (p prompter) hidden(label string) (string, error) {
+func (p prompter) readHidden(label string) (string, error) {
 	if !p.terminal {
-		return p.visible(label)
+		return p.readVisible(label)
 	}
 	fd := int(os.Stdin.Fd())
 	state, err := term.GetState(fd)

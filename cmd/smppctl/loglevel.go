@@ -13,7 +13,7 @@ import (
 
 func newLogLevel() *cobra.Command {
 	var node adminapi.Client
-	var lasts time.Duration
+	var duration time.Duration
 	cmd := &cobra.Command{
 		Use:   "loglevel [debug|info|warn|error|reset]",
 		Short: "Show one node's log level, or change it for a limited time",
@@ -25,7 +25,7 @@ when the time is over, after "reset", and after a restart.`,
 			method, body := http.MethodGet, any(nil)
 			switch {
 			case len(args) == 1 && args[0] != "reset":
-				method, body = http.MethodPost, adminapi.LogLevelRequest{Level: args[0], Seconds: int(lasts / time.Second)}
+				method, body = http.MethodPost, adminapi.LogLevelRequest{Level: args[0], Seconds: int(duration / time.Second)}
 			case cmd.Flags().Changed("for"):
 				return errors.New("--for needs a level, such as debug")
 			case len(args) == 1:
@@ -44,6 +44,6 @@ when the time is over, after "reset", and after a restart.`,
 		},
 	}
 	httpFlag(cmd, &node)
-	cmd.Flags().DurationVar(&lasts, "for", 10*time.Minute, "duration of the change, at most 24h")
+	cmd.Flags().DurationVar(&duration, "for", 10*time.Minute, "duration of the change, at most 24h")
 	return cmd
 }

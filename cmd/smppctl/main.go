@@ -86,7 +86,7 @@ func newRoot() *cobra.Command {
 		SilenceErrors:    true,
 		PersistentPreRun: escapeOutput,
 	}
-	root.AddCommand(newHashPassword(), newConfig(), newPolicy(), newTemplate(), newSend(), newWhere(), newStatus(), newRoutes(), newUncertain(), newPause(), newResume(), newBrakes(), newCancel(),
+	root.AddCommand(newHashPassword(), newConfig(), newPolicy(), newTemplate(), newSend(), newWhere(), newStatus(), newRoutes(), newUncertain(), newPause(), newResume(), newPauses(), newCancel(),
 		newOutcomes(), newTrace(), newReconcile(), newOptOut(), newDeadNumbers(), newIncoming(), newCluster(), newVersion())
 	root.AddCommand(newFind(), newCount(), newCompare(), newBill(), newAuditLog(), newJournal(), newDrain(), newUndrain())
 	root.AddCommand(newAccounts(), newBinds(), newKey())

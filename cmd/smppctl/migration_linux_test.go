@@ -82,13 +82,13 @@ type migration struct {
 }
 
 func newMigration(t *testing.T) *migration {
-	centre := startDevNode(t)
-	m := &migration{t: t, check: centre.check, dir: t.TempDir()}
+	smsc := startDevNode(t)
+	m := &migration{t: t, check: smsc.check, dir: t.TempDir()}
 	smppAddr, admin, callback := m.reservePort(), m.reservePort(), m.reservePort()
-	_, centrePort, _ := strings.Cut(centre.addrs["SMPP"], ":")
+	_, centrePort, _ := strings.Cut(smsc.addrs["SMPP"], ":")
 	m.addresses = strings.NewReplacer("127.0.0.1:18080", m.startSimulator(), "127.0.0.1:2775", smppAddr, "port = 2776", "port = "+centrePort)
 	m.reportURL = "http://" + callback + "/callback/" + migrationSecret + "/smsreport"
-	m.env = []string{"PATH=" + filepath.Dir(centre.dataDir) + ":" + os.Getenv("PATH"), "HOME=" + m.dir, httpEnv + "=" + admin}
+	m.env = []string{"PATH=" + filepath.Dir(smsc.dataDir) + ":" + os.Getenv("PATH"), "HOME=" + m.dir, httpEnv + "=" + admin}
 	for name, content := range map[string]string{
 		"kannel.conf":      m.readWithAddresses("testdata/migration/kannel.conf"),
 		"smpplogins.txt":   m.readWithAddresses("testdata/migration/smpplogins.txt"),

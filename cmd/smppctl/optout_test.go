@@ -64,12 +64,12 @@ func TestOptOut(t *testing.T) {
 		case tt.wrong != "" && (err == nil || !strings.Contains(err.Error(), tt.wrong)):
 			t.Errorf("optout %s: error = %v, want it to contain %s", tt.args, err, tt.wrong)
 		case tt.wrong == "" && (err != nil || out != tt.want):
-			t.Errorf("%s: %v\n%s\nwant\n%s", tt.args, err, out, tt.want)
+			t.Errorf("%s: error = %v, output:\n%s\nwant output:\n%s", tt.args, err, out, tt.want)
 		}
 	}
 	want := `[map[account:shop add:[13900000001 13900000002]] map[account:shop remove:[13900000001]] map[account:shop add:[13900000001 nobody]]]`
 	if got := fmt.Sprint(*bodies); got != want {
-		t.Errorf("asked %s\nwant  %s", got, want)
+		t.Errorf("the node received %s, want %s", got, want)
 	}
 }
 
@@ -87,7 +87,7 @@ func TestOptOutImport(t *testing.T) {
 	}
 	out, err := runCommand(t, "", "optout", "import", "--account", "shop", "--http", srv.URL, file)
 	if err != nil || !strings.HasSuffix(out, "\n2 of 1002 changed\n") {
-		t.Errorf("%v\n%s", err, out)
+		t.Errorf("unexpected result: error = %v, output:\n%s", err, out)
 	}
 	if len(*bodies) != 2 {
 		t.Fatalf("requests = %d, want 2", len(*bodies))
@@ -98,7 +98,7 @@ func TestOptOutImport(t *testing.T) {
 	}
 	_, err = runCommand(t, strings.Repeat("13900000001\n", optOutChunk)+"13999999999\n", "optout", "import", "--account", "shop", "--http", srv.URL, "-")
 	if err == nil || !strings.Contains(err.Error(), "lines 1001 to 1001, with 1 numbers") {
-		t.Errorf("got %v", err)
+		t.Errorf("error = %v, want it to name line 1001", err)
 	}
 	if _, err := runCommand(t, "", "optout", "import", "--account", "shop", file+"x"); err == nil {
 		t.Error("import of a missing file succeeded, want an error")

@@ -25,7 +25,7 @@ func TestOutcomes(t *testing.T) {
 		t.Errorf("output:\n%serror = %v; want output:\n%s", out, err, want)
 	}
 	if out, err = runCommand(t, "", "outcomes", "--json", "--http", srv.URL); err != nil || out[0] != '{' {
-		t.Errorf("got %s, %v", out, err)
+		t.Errorf("output = %s, error = %v; want JSON", out, err)
 	}
 	if _, err = runCommand(t, "", "outcomes", "--http", "127.0.0.1:1"); err == nil {
 		t.Error("the command succeeded although the node is down")

@@ -19,12 +19,12 @@ func hashParams() *argon2id.Params {
 	return &argon2id.Params{Memory: 19 * 1024, Iterations: 2, Parallelism: 1, SaltLength: 16, KeyLength: 32}
 }
 
-// passwordMax is the maximum length of an SMPP password in octets, without the terminating NUL
+// maxSMPPPassword is the maximum length of an SMPP password in octets, without the terminating NUL
 // (SMPP 3.4, 5.2.2). A node accepts longer passwords, but some clients cannot send them.
-const passwordMax = 8
+const maxSMPPPassword = 8
 
-// maxPassword is the maximum number of bytes that readPassword accepts.
-const maxPassword = 256
+// maxPasswordInput is the maximum number of bytes that readPassword accepts.
+const maxPasswordInput = 256
 
 func newHashPassword() *cobra.Command {
 	return &cobra.Command{
@@ -42,9 +42,9 @@ To type the password without showing it, run:
 			if err != nil {
 				return err
 			}
-			if len(password) > passwordMax {
+			if len(password) > maxSMPPPassword {
 				fmt.Fprintf(cmd.ErrOrStderr(), "smppctl: the password has %d octets; SMPP 3.4 allows %d, and some clients cannot send more\n",
-					len(password), passwordMax)
+					len(password), maxSMPPPassword)
 			}
 			if credfile.Unquote(strings.TrimSpace(textfile.Fold(password))) != password {
 				fmt.Fprintln(cmd.ErrOrStderr(), "smppctl: the password has quotes or spaces around it, or unusual characters; clients must send them too")
@@ -61,7 +61,7 @@ To type the password without showing it, run:
 
 // readPassword reads one line. Its errors never contain the password.
 func readPassword(r io.Reader) (string, error) {
-	b, err := io.ReadAll(io.LimitReader(r, maxPassword+1))
+	b, err := io.ReadAll(io.LimitReader(r, maxPasswordInput+1))
 	if err != nil {
 		return "", fmt.Errorf("read password: %w", err)
 	}
@@ -69,8 +69,8 @@ func readPassword(r io.Reader) (string, error) {
 	switch {
 	case password == "":
 		return "", errors.New("read password: the input is empty")
-	case len(b) > maxPassword:
-		return "", fmt.Errorf("read password: more than %d bytes", maxPassword)
+	case len(b) > maxPasswordInput:
+		return "", fmt.Errorf("read password: more than %d bytes", maxPasswordInput)
 	case strings.ContainsAny(password, "\x00\r\n"):
 		return "", errors.New("read password: it has more than one line, or a NUL")
 	}

@@ -33,7 +33,7 @@ func TestReadPasswordIsBounded(t *testing.T) {
 		t.Error("readPassword accepted 257 bytes, want an error")
 	}
 	if got, err := readPassword(strings.NewReader("päss wörd\r\n")); err != nil || got != "päss wörd" {
-		t.Errorf("got %q, %v", got, err)
+		t.Errorf("unexpected result: output = %q, error = %v", got, err)
 	}
 }
 

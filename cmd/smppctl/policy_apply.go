@@ -21,9 +21,9 @@ import (
 	"smppbridge/configs/textfile"
 )
 
-// applyWithin is the timeout of a request that applies a policy. It is long because the node
+// applyTimeout is the timeout of a request that applies a policy. It is long because the node
 // must check the policy, commit it, and wait until the members have loaded it.
-const applyWithin = 2 * time.Minute
+const applyTimeout = 2 * time.Minute
 
 // errPolicyConflict is returned if the cluster's policy changed after the diff was shown.
 var errPolicyConflict = errors.New(`nothing was applied: another person or a trial has changed the policy; run "smppctl policy show" and repeat your edit`)
@@ -188,7 +188,7 @@ func readPolicyText(path string) (string, error) {
 }
 
 func (f *applyFlags) post(cmd *cobra.Command, req adminapi.PolicyRequest) (answer adminapi.PolicyChange, err error) {
-	ctx, cancel := context.WithTimeout(cmd.Context(), applyWithin)
+	ctx, cancel := context.WithTimeout(cmd.Context(), applyTimeout)
 	defer cancel()
 	err = f.node.Post(ctx, "/v1/policy", req, &answer)
 	switch {

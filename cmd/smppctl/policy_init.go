@@ -63,7 +63,7 @@ func (f initFlags) run(cmd *cobra.Command) error {
 	if err != nil {
 		return fmt.Errorf("list the signatures and templates: %w", err)
 	}
-	password := rand.Text()[:passwordMax]
+	password := rand.Text()[:maxSMPPPassword]
 	hash, err := argon2id.CreateHash(password, hashParams())
 	if err != nil {
 		return fmt.Errorf("hash password: %w", err)

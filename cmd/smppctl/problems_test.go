@@ -22,7 +22,7 @@ serious   20s (pending)  SmppbridgeNodeDown  Node c does not answer
 		srv := httptest.NewServer(mux)
 		t.Cleanup(srv.Close)
 		if out, err := runCommand(t, "", "problems", "--http", srv.URL); err != nil || out != c.want {
-			t.Errorf("got %v\n%s\nwant\n%s", err, out, c.want)
+			t.Errorf("error = %v, output:\n%s\nwant output:\n%s", err, out, c.want)
 		}
 	}
 }

@@ -24,7 +24,7 @@ default  20261120  otp   30    0         0          29      -1          28/28   
 `
 	for _, args := range [][]string{{"reconcile"}, {"reconcile", "20261120"}} {
 		if out, err := runCommand(t, "", append(args, "--http", srv.URL)...); err != nil || out != want {
-			t.Errorf("got %v\n%s\nwant\n%s", err, out, want)
+			t.Errorf("error = %v, output:\n%s\nwant output:\n%s", err, out, want)
 		}
 		if len(args) > 1 && asked != args[1] || len(args) == 1 && asked != "" {
 			t.Errorf("%v requested the wrong day %q", args, asked)

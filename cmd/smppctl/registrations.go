@@ -40,9 +40,9 @@ func printRegistrations(out io.Writer, accounts []catalog.Status) error {
 	return table.Flush()
 }
 
-// registrations reports the policy's signatures that are not fully registered with a carrier.
+// checkRegistrations reports the policy's signatures that are not fully registered with a carrier.
 // The carrier may block messages with such a signature.
-func (l *linter) registrations(c *catalog.Status) {
+func (l *linter) checkRegistrations(c *catalog.Status) {
 	for _, name := range catalog.MainlandSignatures(l.policy, c.Account) {
 		for _, r := range c.RegistrationsOf(name) {
 			where := "at the carrier " + r.Carrier + " in account " + c.Account

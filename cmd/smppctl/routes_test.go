@@ -22,10 +22,10 @@ main   default  0         3       open     2026-11-21 12:15:00  unreachable  512
 spare  other    1         1       closed   2026-11-21 12:00:00  -            100 of 100     0 of 8
 `
 	if out, err := runCommand(t, "", "routes", "--http", srv.URL); err != nil || out != want {
-		t.Errorf("got %v\n%s\nwant\n%s", err, out, want)
+		t.Errorf("error = %v, output:\n%s\nwant output:\n%s", err, out, want)
 	}
 	out, err := runCommand(t, "", "routes", "--json", "--http", srv.URL)
 	if err != nil || !strings.Contains(out, `"until": "2026-11-21T20:15:05+08:00"`) {
-		t.Errorf("--json: %v\n%s", err, out)
+		t.Errorf("unexpected result with --json: error = %v, output:\n%s", err, out)
 	}
 }

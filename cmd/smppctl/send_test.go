@@ -16,7 +16,7 @@ import (
 )
 
 // A fakeSMSC is an SMPP server with configurable responses.
-type centre struct {
+type fakeSMSC struct {
 	*smpptest.Server
 	receipt func(id string) []pdu.Body // returns the PDUs to send after the submit_sm_resp
 	status  pdu.Status
@@ -35,7 +35,7 @@ type submitted struct {
 	coding, registered, esmClass byte
 }
 
-func startCentre(t *testing.T, c *centre) *centre {
+func startSMSC(t *testing.T, c *fakeSMSC) *fakeSMSC {
 	t.Helper()
 	c.Server = smpptest.NewUnstartedServer()
 	c.Handler = c.handle
@@ -45,7 +45,7 @@ func startCentre(t *testing.T, c *centre) *centre {
 	return c
 }
 
-func (c *centre) handle(conn smpptest.Conn, p pdu.Body) {
+func (c *fakeSMSC) handle(conn smpptest.Conn, p pdu.Body) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	f := p.Fields()
@@ -116,7 +116,7 @@ func tlvReceipt(id string, state byte) pdu.Body {
 	return deliverSM(2, "", append(tlvs, 0, 0x04, 0x27, 0, 1, state)...)
 }
 
-func (c *centre) send(t *testing.T, args ...string) (string, error) {
+func (c *fakeSMSC) send(t *testing.T, args ...string) (string, error) {
 	t.Helper()
 	return runCommand(t, "", append([]string{"send", "--addr", c.Addr(), "--system-id", "client", "--to", "13900000000"}, args...)...)
 }
@@ -127,7 +127,7 @@ func TestSend(t *testing.T) {
 	}
 	for _, tt := range []struct {
 		name    string
-		centre  *centre
+		smsc    *fakeSMSC
 		args    []string
 		out     string // expected last line of the output
 		err     string
@@ -135,41 +135,41 @@ func TestSend(t *testing.T) {
 		parts   int
 		receipt byte // expected value of registered_delivery
 	}{
-		{"delivered", &centre{receipt: each("DELIVRD")}, []string{"--text", "hello @ [x]", "--from", "1069"},
+		{"delivered", &fakeSMSC{receipt: each("DELIVRD")}, []string{"--text", "hello @ [x]", "--from", "1069"},
 			"deliver_sm      id=0000000001 stat=DELIVRD err=000", "", 0, 1, 1},
-		{"Chinese", &centre{receipt: each("DELIVRD")}, []string{"--text", "您好"},
+		{"Chinese", &fakeSMSC{receipt: each("DELIVRD")}, []string{"--text", "您好"},
 			"deliver_sm      id=0000000001 stat=DELIVRD err=000", "", 8, 1, 1},
-		{"UCS-2 is forced", &centre{receipt: each("DELIVRD")}, []string{"--text", "hello", "--ucs2", "always"},
+		{"UCS-2 is forced", &fakeSMSC{receipt: each("DELIVRD")}, []string{"--text", "hello", "--ucs2", "always"},
 			"deliver_sm      id=0000000001 stat=DELIVRD err=000", "", 8, 1, 1},
-		{"long", &centre{receipt: each("DELIVRD")}, []string{"--text", strings.Repeat("长", 100)},
+		{"long", &fakeSMSC{receipt: each("DELIVRD")}, []string{"--text", strings.Repeat("长", 100)},
 			"deliver_sm      id=0000000002 stat=DELIVRD err=000", "", 8, 2, 1},
-		{"maximum length of a single message", &centre{receipt: each("DELIVRD")}, []string{"--text", strings.Repeat("长", 70)},
+		{"maximum length of a single message", &fakeSMSC{receipt: each("DELIVRD")}, []string{"--text", strings.Repeat("长", 70)},
 			"deliver_sm      id=0000000001 stat=DELIVRD err=000", "", 8, 1, 1},
-		{"not delivered", &centre{receipt: each("UNDELIV")}, []string{"--text", "hello"},
+		{"not delivered", &fakeSMSC{receipt: each("UNDELIV")}, []string{"--text", "hello"},
 			"deliver_sm      id=0000000001 stat=UNDELIV err=000", "not delivered: UNDELIV", 0, 1, 1},
-		{"receipt in TLVs", &centre{receipt: func(id string) []pdu.Body { return []pdu.Body{tlvReceipt(id, 2)} }}, []string{"--text", "hello"},
+		{"receipt in TLVs", &fakeSMSC{receipt: func(id string) []pdu.Body { return []pdu.Body{tlvReceipt(id, 2)} }}, []string{"--text", "hello"},
 			"deliver_sm      id=0000000001 stat=DELIVRD err=", "", 0, 1, 1},
-		{"EXPIRED receipt in TLVs", &centre{receipt: func(id string) []pdu.Body { return []pdu.Body{tlvReceipt(id, 3)} }}, []string{"--text", "hello"},
+		{"EXPIRED receipt in TLVs", &fakeSMSC{receipt: func(id string) []pdu.Body { return []pdu.Body{tlvReceipt(id, 3)} }}, []string{"--text", "hello"},
 			"deliver_sm      id=0000000001 stat=EXPIRED err=", "not delivered: EXPIRED", 0, 1, 1},
-		{"ENROUTE receipt before DELIVRD receipt", &centre{receipt: func(id string) []pdu.Body {
+		{"ENROUTE receipt before DELIVRD receipt", &fakeSMSC{receipt: func(id string) []pdu.Body {
 			return []pdu.Body{textReceipt(id, "ENROUTE"), textReceipt(id, "DELIVRD")}
 		}}, []string{"--text", "hello"}, "deliver_sm      id=0000000001 stat=DELIVRD err=000", "", 0, 1, 1},
-		{"receipt for another message arrives first", &centre{receipt: func(id string) []pdu.Body {
+		{"receipt for another message arrives first", &fakeSMSC{receipt: func(id string) []pdu.Body {
 			return []pdu.Body{textReceipt("old", "UNDELIV"), textReceipt(id, "DELIVRD")}
 		}}, []string{"--text", "hello"}, "deliver_sm      id=0000000001 stat=DELIVRD err=000", "", 0, 1, 1},
-		{"refused", &centre{status: 0x58}, []string{"--text", "hello"},
+		{"refused", &fakeSMSC{status: 0x58}, []string{"--text", "hello"},
 			"submit_sm_resp  status=0x00000058 (throttling error)", "submit: status 0x00000058", 0, 1, 1},
-		{"no receipt is requested", &centre{}, []string{"--text", "hello", "--wait", "0s"},
+		{"no receipt is requested", &fakeSMSC{}, []string{"--text", "hello", "--wait", "0s"},
 			"submit_sm_resp  status=0x00000000 message_id=0000000001", "", 0, 1, 0},
-		{"no receipt arrives", &centre{}, []string{"--text", "hello", "--wait", "2s"},
+		{"no receipt arrives", &fakeSMSC{}, []string{"--text", "hello", "--wait", "2s"},
 			"submit_sm_resp  status=0x00000000 message_id=0000000001", "no receipt for 1 of 1 message_ids", 0, 1, 1},
-		{"the connection breaks", &centre{hangUp: true}, []string{"--text", "hello"},
+		{"the connection breaks", &fakeSMSC{hangUp: true}, []string{"--text", "hello"},
 			"submit_sm_resp  status=0x00000000 message_id=0000000001", "connection lost: ", 0, 1, 1},
-		{"no submit_sm_resp arrives", &centre{silent: true}, []string{"--text", "hello", "--wait", "2s"},
+		{"no submit_sm_resp arrives", &fakeSMSC{silent: true}, []string{"--text", "hello", "--wait", "2s"},
 			"submit_sm       data_coding=0 octets=5", "wait for submit_sm_resp: context deadline exceeded", 0, 1, 1},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
-			c := startCentre(t, tt.centre)
+			c := startSMSC(t, tt.smsc)
 			out, err := c.send(t, tt.args...)
 			if lines := strings.Split(strings.TrimSpace(out), "\n"); lines[len(lines)-1] != tt.out {
 				t.Errorf("output:\n%swant the last line %q", out, tt.out)
@@ -192,7 +192,7 @@ func TestSend(t *testing.T) {
 // "smppctl send" encodes the text in GSM 7-bit. This includes characters from the extension
 // table, such as "[".
 func TestSendEncodes(t *testing.T) {
-	c := startCentre(t, &centre{})
+	c := startSMSC(t, &fakeSMSC{})
 	if _, err := c.send(t, "--text", "a@[", "--from", "1069", "--wait", "0s"); err != nil {
 		t.Fatal(err)
 	}
@@ -233,7 +233,7 @@ func TestSendIsRefusedBeforeItBegins(t *testing.T) {
 }
 
 func TestSendWithWrongPassword(t *testing.T) {
-	c := startCentre(t, &centre{})
+	c := startSMSC(t, &fakeSMSC{})
 	t.Setenv(passwordEnv, "hunter2")
 	_, err := c.send(t, "--text", "x", "--wait", "20s")
 	if err == nil || !strings.HasPrefix(err.Error(), "bind to ") || strings.Contains(err.Error(), "hunter2") {

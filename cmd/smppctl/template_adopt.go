@@ -98,7 +98,7 @@ func (f adoptFlags) coverage(cmd *cobra.Command, p *configs.Policy, content *dra
 	if err != nil {
 		return err
 	}
-	c := &coverage{explainer: x, taken: map[string]int{}, missed: map[missKey]*miss{}}
+	c := &coverage{explainer: x, matched: map[string]int{}, missed: map[missKey]*miss{}}
 	if f.texts == "" {
 		fmt.Fprintln(cmd.OutOrStdout(), adopt.Coverage(x, content))
 		return nil

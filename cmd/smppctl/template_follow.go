@@ -55,7 +55,7 @@ func (f *followAuditFlags) run(cmd *cobra.Command, args []string) error {
 }
 
 func (f *followAuditFlags) followNode(cmd *cobra.Command, file *drafts.File) error {
-	catalogs, err := askCatalog(cmd, f.node)
+	catalogs, err := fetchCatalog(cmd, f.node)
 	if err != nil {
 		return fmt.Errorf("%w; without a node, pass --key-file", err)
 	}

@@ -20,7 +20,7 @@ import (
 type traceFlags struct {
 	node                     adminapi.Client
 	systemID, number, output string
-	takes                    time.Duration
+	duration                 time.Duration
 	unmasked, anySystemID    bool
 }
 
@@ -49,29 +49,29 @@ Wireshark detects SMPP automatically. If it chooses another protocol because of 
 	flags.StringVar(&f.systemID, "account", "", "system_id of the ESME account")
 	flags.BoolVar(&f.anySystemID, "any-account", false, "accept a system_id that the policy does not have, to see its refused binds")
 	flags.StringVar(&f.number, "phone", "", "source or destination address, in any format")
-	flags.DurationVar(&f.takes, "for", time.Minute, "duration of the trace, at most 10m")
+	flags.DurationVar(&f.duration, "for", time.Minute, "duration of the trace, at most 10m")
 	flags.BoolVar(&f.unmasked, "unmasked", false, "do not mask message texts and phone numbers")
 	flags.StringVarP(&f.output, "output", "o", "", "output file (default: the file's name on the node)")
 	cmd.MarkFlagsOneRequired("account", "phone")
 	return cmd
 }
 
-// lookEvery is the interval at which the trace's status is polled.
-const lookEvery = 250 * time.Millisecond
+// tracePollInterval is the interval at which the trace's status is polled.
+const tracePollInterval = 250 * time.Millisecond
 
 // runTrace starts a trace, waits for its end, and downloads it.
 func runTrace(cmd *cobra.Command, f traceFlags) error {
-	if f.takes < time.Second || f.takes%time.Second != 0 {
+	if f.duration < time.Second || f.duration%time.Second != 0 {
 		return errors.New("--for: give whole seconds, at least one")
 	}
-	body := adminapi.TraceRequest{SystemID: f.systemID, Number: f.number, Seconds: int(f.takes.Seconds()), Unmasked: f.unmasked}
+	body := adminapi.TraceRequest{SystemID: f.systemID, Number: f.number, Seconds: int(f.duration.Seconds()), Unmasked: f.unmasked}
 	body.AnySystemID = f.anySystemID
 	ctx, out := cmd.Context(), cmd.OutOrStdout()
 	var s smpptrace.Status
 	if err := f.node.Ask(ctx, http.MethodPost, "/v1/trace", body, &s); err != nil {
 		return err
 	}
-	fmt.Fprintf(out, "tracing for %s; Ctrl-C ends it\n", f.takes)
+	fmt.Fprintf(out, "tracing for %s; Ctrl-C ends it\n", f.duration)
 	file := s.File
 	if err := f.await(ctx, &s, file); err != nil {
 		return err
@@ -91,7 +91,7 @@ func runTrace(cmd *cobra.Command, f traceFlags) error {
 
 // await waits until the trace ends. If ctx is cancelled first, it stops the trace.
 func (f traceFlags) await(ctx context.Context, s *smpptrace.Status, file string) error {
-	tick := time.NewTicker(lookEvery)
+	tick := time.NewTicker(tracePollInterval)
 	defer tick.Stop()
 	for s.Running {
 		select {
@@ -119,12 +119,12 @@ func (f traceFlags) stop(ctx context.Context, s *smpptrace.Status, file string) 
 	return f.node.Ask(ctx, http.MethodDelete, "/v1/trace?file="+url.QueryEscape(file), nil, s)
 }
 
-// downloadWithin is the timeout for downloading a trace file.
-const downloadWithin = 5 * time.Minute
+// downloadTimeout is the timeout for downloading a trace file.
+const downloadTimeout = 5 * time.Minute
 
 // download saves the file of a trace and returns its path.
 func (f traceFlags) download(ctx context.Context, file string) (string, error) {
-	ctx, cancel := context.WithTimeout(ctx, downloadWithin)
+	ctx, cancel := context.WithTimeout(ctx, downloadTimeout)
 	defer cancel()
 	resp, err := f.node.Do(ctx, http.MethodGet, "/v1/trace/file?file="+url.QueryEscape(file), nil)
 	if err != nil {

@@ -19,19 +19,19 @@ const traceName = "trace-bank-20260102T030405.pcap"
 
 // A tracingNode is a fake admin API that serves /v1/trace.
 type tracingNode struct {
-	mu      sync.Mutex
-	asked   []string // method, path and body of each received request; guarded by mu
-	looks   int      // number of status requests until the trace ends; guarded by mu
-	other   bool     // if true, a second trace starts after the first; guarded by mu
-	dropped int
-	looked  chan struct{} // closed at the first status request
+	mu        sync.Mutex
+	requests  []string // method, path and body of each received request; guarded by mu
+	pollsLeft int      // number of status requests until the trace ends; guarded by mu
+	other     bool     // if true, a second trace starts after the first; guarded by mu
+	dropped   int
+	polled    chan struct{} // closed at the first status request
 }
 
 func (n *tracingNode) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	body, _ := io.ReadAll(r.Body)
-	n.asked = append(n.asked, strings.TrimSpace(r.Method+" "+r.URL.RequestURI()+" "+string(body)))
+	n.requests = append(n.requests, strings.TrimSpace(r.Method+" "+r.URL.RequestURI()+" "+string(body)))
 	status := func(running bool, file, reason string) {
 		fmt.Fprintf(w, `{"running":%v,"file":%q,"reason":%q,"pdus":7,"dropped":%d}`, running, file, reason, n.dropped)
 	}
@@ -44,10 +44,10 @@ func (n *tracingNode) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	case r.URL.Path == "/v1/trace/file":
 		fmt.Fprint(w, "the file's octets")
 	default:
-		if n.looks--; n.looks > 0 || n.looks < -1 {
-			if n.looked != nil {
-				close(n.looked)
-				n.looked = nil
+		if n.pollsLeft--; n.pollsLeft > 0 || n.pollsLeft < -1 {
+			if n.polled != nil {
+				close(n.polled)
+				n.polled = nil
 			}
 			status(true, traceName, "")
 		} else if n.other {
@@ -67,12 +67,12 @@ func TestTrace(t *testing.T) {
 		start string
 		out   string
 	}{
-		{"trace of an account", &tracingNode{looks: 2}, []string{"--system-id", "bank"},
+		{"trace of an account", &tracingNode{pollsLeft: 2}, []string{"--system-id", "bank"},
 			`{"number":"","seconds":60,"system_id":"bank","unmasked":false}`, "tracing for 1m0s; Ctrl-C ends it\ntime is up: 7 PDUs\n%s\n"},
-		{"unmasked trace of a phone number", &tracingNode{looks: 1, dropped: 3}, []string{"--number", "+86139", "--for", "5s", "--unmasked"},
+		{"unmasked trace of a phone number", &tracingNode{pollsLeft: 1, dropped: 3}, []string{"--number", "+86139", "--for", "5s", "--unmasked"},
 			`{"number":"+86139","seconds":5,"system_id":"","unmasked":true}`,
 			"tracing for 5s; Ctrl-C ends it\ntime is up: 7 PDUs\n3 more were dropped: they came faster than they could be written\n%s\n"},
-		{"another trace starts afterwards", &tracingNode{looks: 1, other: true}, []string{"--system-id", "bank"},
+		{"another trace starts afterwards", &tracingNode{pollsLeft: 1, other: true}, []string{"--system-id", "bank"},
 			`{"number":"","seconds":60,"system_id":"bank","unmasked":false}`, "tracing for 1m0s; Ctrl-C ends it\nended: 7 PDUs\n%s\n"},
 	} {
 		t.Run(tt.name, func(t *testing.T) {
@@ -81,13 +81,13 @@ func TestTrace(t *testing.T) {
 			file := filepath.Join(t.TempDir(), "x.pcap")
 			out, err := runCommand(t, "", append([]string{"trace", "--http", srv.URL, "-o", file}, tt.args...)...)
 			if want := fmt.Sprintf(tt.out, file); err != nil || out != want {
-				t.Errorf("got  %q, %v\nwant %q", out, err, want)
+				t.Errorf("output = %q, error = %v; want output %q", out, err, want)
 			}
-			if got, want := tt.node.asked[0], "POST /v1/trace "+tt.start; got != want {
-				t.Errorf("asked %s\nwant  %s", got, want)
+			if got, want := tt.node.requests[0], "POST /v1/trace "+tt.start; got != want {
+				t.Errorf("the node received %s, want %s", got, want)
 			}
-			if got, want := tt.node.asked[len(tt.node.asked)-1], "GET /v1/trace/file?file="+traceName; got != want {
-				t.Errorf("asked %s\nwant  %s", got, want)
+			if got, want := tt.node.requests[len(tt.node.requests)-1], "GET /v1/trace/file?file="+traceName; got != want {
+				t.Errorf("the node received %s, want %s", got, want)
 			}
 			wantFile(t, file)
 		})
@@ -108,20 +108,20 @@ func wantFile(t *testing.T, path string) {
 // Ctrl-C stops only the trace that this command started. The command still downloads the file,
 // and uses the node's name for it.
 func TestTraceInterrupted(t *testing.T) {
-	n := &tracingNode{looks: 1000, looked: make(chan struct{})}
+	n := &tracingNode{pollsLeft: 1000, polled: make(chan struct{})}
 	srv := httptest.NewServer(n)
 	defer srv.Close()
 	t.Chdir(t.TempDir())
 	ctx, interrupt := context.WithCancel(t.Context())
-	go func(looked <-chan struct{}) { <-looked; interrupt() }(n.looked)
+	go func(looked <-chan struct{}) { <-looked; interrupt() }(n.polled)
 	var out bytes.Buffer
 	root := newRoot()
 	root.SetArgs([]string{"trace", "--system-id", "bank", "--http", srv.URL})
 	root.SetOut(&out)
 	if err := root.ExecuteContext(ctx); err != nil || !strings.Contains(out.String(), "stopped: 7 PDUs\n"+traceName+"\n") {
-		t.Errorf("got %q, %v", out.String(), err)
+		t.Errorf("unexpected result: output = %q, error = %v", out.String(), err)
 	}
-	if got, want := n.asked[len(n.asked)-2], "DELETE /v1/trace?file="+traceName; got != want {
+	if got, want := n.requests[len(n.requests)-2], "DELETE /v1/trace?file="+traceName; got != want {
 		t.Errorf("request = %s, want %s", got, want)
 	}
 	wantFile(t, traceName)

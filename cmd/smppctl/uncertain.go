@@ -34,7 +34,7 @@ The node queries the API about each message before it decides whether to send th
 			if asJSON {
 				return printAnswer(cmd, node, fmt.Sprintf("/v1/uncertain?limit=%d", limit))
 			}
-			a, err := askUncertain(cmd, node, limit)
+			a, err := fetchUncertain(cmd, node, limit)
 			if err != nil {
 				return err
 			}
@@ -47,9 +47,9 @@ The node queries the API about each message before it decides whether to send th
 	return cmd
 }
 
-// askUncertain fetches the messages whose API call has an unknown outcome. It reads page by
+// fetchUncertain fetches the messages whose API call has an unknown outcome. It reads page by
 // page, up to the given limit.
-func askUncertain(cmd *cobra.Command, node adminapi.Client, limit int) (all adminapi.Uncertain, err error) {
+func fetchUncertain(cmd *cobra.Command, node adminapi.Client, limit int) (all adminapi.Uncertain, err error) {
 	for after := uint64(0); len(all.Messages) < limit; {
 		var a adminapi.Uncertain
 		most := min(limit-len(all.Messages), uncertainPage)

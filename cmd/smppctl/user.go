@@ -142,14 +142,14 @@ func (u *userCommands) password() *cobra.Command {
 func (u *userCommands) changeOwnPassword(cmd *cobra.Command) (err error) {
 	var req adminapi.PasswordRequest
 	p := newPrompter(cmd)
-	if req.Old, err = p.hidden("old password"); err != nil {
+	if req.Old, err = p.readHidden("old password"); err != nil {
 		return err
 	}
-	if req.New, err = p.hidden("new password"); err != nil {
+	if req.New, err = p.readHidden("new password"); err != nil {
 		return err
 	}
 	if p.terminal {
-		if again, err := p.hidden("new password again"); err != nil || again != req.New {
+		if again, err := p.readHidden("new password again"); err != nil || again != req.New {
 			return errors.New("the new passwords differ; nothing was changed")
 		}
 	}

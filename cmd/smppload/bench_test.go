@@ -55,14 +55,14 @@ func benchmarkAnswers(b *testing.B, registered bool) {
 		in.reset()
 		for i := range 200 {
 			id := messageID{numeric: true, number: uint64(n + i)}
-			p := newPiece(int64(n+i), 0)
-			in.answers = append(in.answers, answer{id: id, piece: p, at: time.Duration(n)})
+			p := newSubmitKey(int64(n+i), 0)
+			in.answers = append(in.answers, answer{id: id, key: p, at: time.Duration(n)})
 			if registered {
-				in.receipts = append(in.receipts, receipt{id: id, state: smpp.StateDelivered, ours: true, phone: all.phoneOf(p), conn: 1, after: i + 1})
+				in.receipts = append(in.receipts, receipt{id: id, state: smpp.StateDelivered, validAddrs: true, phone: all.phoneOf(p), conn: 1, after: i + 1})
 			}
 		}
 		in.now = time.Duration(n + 1000)
-		l.enter(&in)
+		l.record(&in)
 	}
 	if registered && l.matches.missing() > 0 {
 		b.Errorf("missing receipts = %d, want 0", l.matches.missing())

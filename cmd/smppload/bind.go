@@ -25,46 +25,46 @@ const (
 // The reader holds mu except while it waits for input. So it handles all PDUs from one Read
 // call without interruption, and the writer can send all responses to them in one Write call.
 type bind struct {
-	run    *run
-	kind   smpp.BindType
-	wake   chan struct{}  // tells the writer that something changed
-	batch  batch          // used only by the reader
-	deliv  smpp.DeliverSM // used only by the reader
-	frames *smpp.Reader   // used only by the reader
-	retry  backoff        // used only by the reader
-	at     int            // index of the server address to dial; used only by the reader
-	out    net.Conn       // the writer's private copy of conn
+	run       *run
+	kind      smpp.BindType
+	wake      chan struct{}  // tells the writer that something changed
+	batch     batch          // used only by the reader
+	deliv     smpp.DeliverSM // used only by the reader
+	frames    *smpp.Reader   // used only by the reader
+	retry     backoff        // used only by the reader
+	addrIndex int            // index of the server address to dial; used only by the reader
+	out       net.Conn       // the writer's private copy of conn
 
 	idle  chan struct{} // closed after the response to the last submit, or when the session ends
 	ended chan struct{} // closed when the session ends
 
-	mu          sync.Mutex
-	conn        net.Conn  // set only by the reader
-	ring        []request // unanswered submits, indexed by the low bits of the sequence_number
-	unanswered  int
-	seq         uint32    // last sequence_number used
-	next        int64     // number of the next message
-	part        int       // index of the next part of that message
-	again       []request // submits to send again, before any new messages
-	submitted   uint64    // number of submit_sm PDUs written
-	messages    uint64    // number of messages whose parts have all been submitted
-	resubmitted uint64
-	phase       phase
-	down        bool   // true during a reconnect
-	told        bool   // true if the server sent unbind on this connection
-	replies     []byte // encoded responses that wait to be written
-	writerWaits bool   // true if the writer is sleeping and must be woken for new work
-	broken      int    // number of broken connections
-	remade      int    // number of successful reconnects
-	err         error  // first connection error, or nil
+	mu           sync.Mutex // guards the fields below
+	conn         net.Conn   // set only by the reader
+	ring         []request  // unanswered submits, indexed by the low bits of the sequence_number
+	unanswered   int
+	seq          uint32    // last sequence_number used
+	next         int64     // number of the next message
+	part         int       // index of the next part of that message
+	resubmits    []request // submits to send again, before any new messages
+	submitted    uint64    // number of submit_sm PDUs written
+	messages     uint64    // number of messages whose parts have all been submitted
+	resubmitted  uint64
+	phase        phase
+	reconnecting bool   // true during a reconnect
+	gotUnbind    bool   // true if the server sent unbind on this connection
+	replies      []byte // encoded responses that wait to be written
+	writerWaits  bool   // true if the writer is sleeping and must be woken for new work
+	broken       int    // number of broken connections
+	reconnects   int    // number of successful reconnects
+	err          error  // first connection error, or nil
 }
 
 // A request is a submit_sm that waits for its response. An unused entry in bind.ring has seq 0.
 type request struct {
-	seq   uint32
-	late  uint32        // microseconds between the intended send time and the write
-	at    time.Duration // intended send time
-	piece piece
+	seq  uint32
+	late uint32        // microseconds between the intended send time and the write
+	at   time.Duration // intended send time
+	key  submitKey
 }
 
 // A phase is the state of a session. A session passes through the phases in order.
@@ -81,7 +81,7 @@ const (
 type run struct {
 	dialer    *dialer
 	request   smpp.Bind // bind request; each session sets the Type in its own copy
-	texts     *texts
+	texts     *textSet
 	schedule  schedule
 	window    int
 	reconnect bool
@@ -94,9 +94,9 @@ type run struct {
 
 // dial connects and binds. addrIndex selects the server address. bindIndex determines which
 // messages the session submits. It is negative for a session that submits nothing.
-func dial(ctx context.Context, r *run, kind smpp.BindType, turn int64, at int) (*bind, error) {
-	b := newBind(r, kind, turn)
-	b.at = at
+func dial(ctx context.Context, r *run, kind smpp.BindType, bindIndex int64, addrIndex int) (*bind, error) {
+	b := newBind(r, kind, bindIndex)
+	b.addrIndex = addrIndex
 	if err := b.connectLocked(ctx); err != nil {
 		return nil, err
 	}
@@ -105,7 +105,7 @@ func dial(ctx context.Context, r *run, kind smpp.BindType, turn int64, at int) (
 
 // newBind returns a bind that is not connected yet. Its mutex is locked, and the reader
 // goroutine takes over that lock.
-func newBind(r *run, kind smpp.BindType, turn int64) *bind {
+func newBind(r *run, kind smpp.BindType, bindIndex int64) *bind {
 	b := &bind{
 		run: r, kind: kind,
 		wake:  make(chan struct{}, 1),
@@ -113,11 +113,11 @@ func newBind(r *run, kind smpp.BindType, turn int64) *bind {
 		ended: make(chan struct{}),
 	}
 	b.mu.Lock()
-	if turn < 0 {
+	if bindIndex < 0 {
 		b.phase = finishing
 		return b
 	}
-	b.next = r.schedule.first(turn)
+	b.next = r.schedule.first(bindIndex)
 	b.ring = make([]request, ringSize(r.window))
 	return b
 }
@@ -131,7 +131,7 @@ func (b *bind) connectLocked(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, bindTimeout)
 	defer cancel()
 	b.mu.Unlock()
-	conn, err := b.run.dialer.dial(ctx, b.at)
+	conn, err := b.run.dialer.dial(ctx, b.addrIndex)
 	b.mu.Lock()
 	if err != nil {
 		return err
@@ -184,9 +184,9 @@ func (b *bind) start(ctx context.Context, wg *sync.WaitGroup) {
 func (b *bind) stop() {
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	b.again = nil
+	b.resubmits = nil
 	b.advanceLocked(finishing)
-	b.settleLocked()
+	b.signalDoneLocked()
 }
 
 // unbind queues an unbind request.
@@ -203,18 +203,18 @@ func (b *bind) advanceLocked(to phase) {
 	}
 	b.phase = to
 	switch {
-	case to == unbinding && b.down:
+	case to == unbinding && b.reconnecting:
 		b.phase = over // There is no connection to unbind.
 	case to == unbinding:
 		b.replies = smpp.Append(b.replies, smpp.StatusOK, b.nextSeqLocked(), &smpp.Unbind{})
 	}
-	b.settleLocked()
+	b.signalDoneLocked()
 	b.wakeLocked()
 }
 
 // lostLocked reports whether the session was lost before the end of the run.
 func (b *bind) lostLocked() bool {
-	return b.err != nil && (b.down || b.told || !b.run.reconnect)
+	return b.err != nil && (b.reconnecting || b.gotUnbind || !b.run.reconnect)
 }
 
 func (b *bind) close() {
@@ -223,11 +223,11 @@ func (b *bind) close() {
 	b.conn.Close()
 }
 
-// settleLocked closes b.idle if the session has finished its submits, and b.ended if the
-// session has ended. The reader records received PDUs before it calls settleLocked. So all
+// signalDoneLocked closes b.idle if the session has finished its submits, and b.ended if the
+// session has ended. The reader records received PDUs before it calls signalDoneLocked. So all
 // responses are already counted when b.idle is closed.
-func (b *bind) settleLocked() {
-	closeIf(b.idle, b.phase > submitting && b.unanswered == 0 && len(b.again) == 0 || b.phase == over)
+func (b *bind) signalDoneLocked() {
+	closeIf(b.idle, b.phase > submitting && b.unanswered == 0 && len(b.resubmits) == 0 || b.phase == over)
 	closeIf(b.ended, b.phase == over)
 }
 

@@ -35,10 +35,10 @@ func (in input) Read(p []byte) (int, error) {
 // endBatchLocked adds the received PDUs to the results of the load test. It wakes the writer
 // goroutine if there is something to write.
 func (b *bind) endBatchLocked() {
-	b.run.ledger.enter(&b.batch)
+	b.run.ledger.record(&b.batch)
 	b.batch.reset()
-	b.settleLocked()
-	if b.writerWaits && (len(b.replies) > 0 || b.submitsLocked() && b.roomLocked(false)) {
+	b.signalDoneLocked()
+	if b.writerWaits && (len(b.replies) > 0 || b.canSubmitLocked() && b.hasRoomLocked(false)) {
 		b.writerWaits = false
 		b.wakeLocked()
 	}
@@ -102,7 +102,7 @@ func (b *bind) unboundLocked(h *smpp.Header) {
 	if b.err == nil {
 		b.err = errUnbound
 	}
-	if b.told = true; !b.run.reconnect {
+	if b.gotUnbind = true; !b.run.reconnect {
 		b.phase = finishing
 	}
 }
@@ -119,7 +119,7 @@ func (b *bind) answeredLocked(h *smpp.Header, body []byte) {
 		b.batch.stray++
 		return
 	}
-	a := answer{status: h.Status, piece: slot.piece, at: slot.at, late: time.Duration(slot.late) * time.Microsecond}
+	a := answer{status: h.Status, key: slot.key, at: slot.at, late: time.Duration(slot.late) * time.Microsecond}
 	switch {
 	case h.ID == smpp.GenericNackID:
 		if a.status == smpp.StatusOK {
@@ -159,7 +159,7 @@ func (b *bind) deliveredLocked(h *smpp.Header, body []byte) {
 		return
 	}
 	r.conn, r.after = b.batch.conn, len(b.batch.answers)
-	r.phone, r.ours = b.run.texts.phoneIn(&b.deliv)
+	r.phone, r.validAddrs = b.run.texts.phoneIn(&b.deliv)
 	b.batch.receipts = append(b.batch.receipts, r)
 }
 
@@ -179,8 +179,8 @@ func readReceipt(m *smpp.DeliverSM) (receipt, bool) {
 	if !hasText {
 		return r, true
 	}
-	r.odd = !(strings.HasPrefix(text, id) && strings.HasPrefix(text[len(id):], " "))
+	r.idMismatch = !(strings.HasPrefix(text, id) && strings.HasPrefix(text[len(id):], " "))
 	_, word, _ := strings.Cut(text, " stat:")
-	r.otherWord = !strings.HasPrefix(word, r.state.String())
+	r.stateMismatch = !strings.HasPrefix(word, r.state.String())
 	return r, true
 }

@@ -44,13 +44,13 @@ func (b *bind) gather(out []byte) ([]byte, time.Duration) {
 	switch {
 	case b.phase == over:
 		return nil, -1
-	case b.down:
+	case b.reconnecting:
 		b.writerWaits = true
 		return out, wait
 	}
 	out = append(out, b.replies...)
 	b.replies = b.replies[:0]
-	if b.submitsLocked() {
+	if b.canSubmitLocked() {
 		out, wait = b.submitLocked(out)
 	}
 	if len(out) == 0 {
@@ -59,9 +59,9 @@ func (b *bind) gather(out []byte) ([]byte, time.Duration) {
 	return out, wait
 }
 
-// submitsLocked reports whether the session can currently submit messages.
-func (b *bind) submitsLocked() bool {
-	return (b.phase == submitting || b.phase == finishing && len(b.again) > 0) && !b.told && !b.down
+// canSubmitLocked reports whether the session can currently submit messages.
+func (b *bind) canSubmitLocked() bool {
+	return (b.phase == submitting || b.phase == finishing && len(b.resubmits) > 0) && !b.gotUnbind && !b.reconnecting
 }
 
 // submitLocked appends a submit_sm for each message whose send time has come. It stops when the
@@ -69,8 +69,8 @@ func (b *bind) submitsLocked() bool {
 func (b *bind) submitLocked(out []byte) ([]byte, time.Duration) {
 	now := b.run.clock()
 	for len(out) < maxWrite {
-		if len(b.again) > 0 {
-			if !b.roomLocked(len(out) > 0) {
+		if len(b.resubmits) > 0 {
+			if !b.hasRoomLocked(len(out) > 0) {
 				return out, forever
 			}
 			out = b.resubmitLocked(out, now)
@@ -84,15 +84,15 @@ func (b *bind) submitLocked(out []byte) ([]byte, time.Duration) {
 		switch {
 		case !ok:
 			b.phase = finishing
-			b.settleLocked()
+			b.signalDoneLocked()
 			return out, forever
 		case at > now:
 			return out, at - now
-		case !b.roomLocked(len(out) > 0):
+		case !b.hasRoomLocked(len(out) > 0):
 			return out, forever
 		}
-		out = b.putLocked(out, now, request{at: at, piece: newPiece(n, b.part)})
-		if b.part++; b.part == len(b.run.texts.of(n).parts) {
+		out = b.putLocked(out, now, request{at: at, key: newSubmitKey(n, b.part)})
+		if b.part++; b.part == len(b.run.texts.forMessage(n).parts) {
 			b.part, b.next = 0, b.run.schedule.next(n)
 			b.messages++
 		}
@@ -102,10 +102,10 @@ func (b *bind) submitLocked(out []byte) ([]byte, time.Duration) {
 
 // resubmitLocked appends the next submit_sm that must be sent again after a reconnect.
 func (b *bind) resubmitLocked(out []byte, now time.Duration) []byte {
-	r := b.again[0]
-	b.again = b.again[1:]
+	r := b.resubmits[0]
+	b.resubmits = b.resubmits[1:]
 	b.resubmitted++
-	r.piece = r.piece.sentAgain()
+	r.key = r.key.asResubmit()
 	return b.putLocked(out, now, r)
 }
 
@@ -115,13 +115,13 @@ func (b *bind) putLocked(out []byte, now time.Duration, r request) []byte {
 	*b.slotLocked(r.seq) = r
 	b.unanswered++
 	b.submitted++
-	return b.run.texts.appendTo(out, r.seq, r.piece)
+	return b.run.texts.appendTo(out, r.seq, r.key)
 }
 
-// roomLocked reports whether the window has room for another submit. Without a fixed rate, the
+// hasRoomLocked reports whether the window has room for another submit. Without a fixed rate, the
 // first submit of a Write call must wait until 1/8 of the window is free. This lets each Write
 // call carry several submits.
-func (b *bind) roomLocked(begun bool) bool {
+func (b *bind) hasRoomLocked(begun bool) bool {
 	room := b.run.window - b.unanswered
 	if begun || b.run.schedule.timed() {
 		return room > 0

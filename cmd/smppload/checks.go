@@ -11,8 +11,8 @@ import (
 
 // A receiptChecker verifies the state and addresses of each receipt. It also verifies that the
 // receipt arrives after its submit_sm_resp.
-type checks struct {
-	texts  *texts
+type receiptChecker struct {
+	texts  *textSet
 	expect states
 
 	early          uint64 // receipts that arrived before their submit_sm_resp on the same connection
@@ -21,44 +21,44 @@ type checks struct {
 	wrongState     uint64
 	interim        uint64 // receipts with a non-final state, which the client never requests
 
-	held   map[messageID]receipt    // receipts whose submit_sm_resp has not arrived yet
-	lost   map[uint64]int           // number of unanswered submit_sm per phone number
-	broken map[uint32]time.Duration // time at which each connection broke
-	again  []repeat
+	held       map[messageID]receipt    // receipts whose submit_sm_resp has not arrived yet
+	lost       map[uint64]int           // number of unanswered submit_sm per phone number
+	broken     map[uint32]time.Duration // time at which each connection broke
+	duplicates []duplicateReceipt
 }
 
 // A duplicateReceipt records that another copy of a receipt arrived.
-type repeat struct {
+type duplicateReceipt struct {
 	before uint32 // ID of the connection that carried the previous copy
 	conn   uint32 // ID of the connection that carried this copy
 	at     time.Duration
 }
 
-func newChecks(t *texts, expect states) *checks {
-	return &checks{
+func newChecks(t *textSet, expect states) *receiptChecker {
+	return &receiptChecker{
 		texts: t, expect: expect,
 		held: make(map[messageID]receipt), lost: make(map[uint64]int), broken: make(map[uint32]time.Duration),
 	}
 }
 
-// state checks that the receipt has an expected state, and that its text and its TLV show the
+// checkState checks that the receipt has an expected state, and that its text and its TLV show the
 // same state.
-func (c *checks) state(r *receipt) {
-	if !c.expect.has(r.state) || r.otherWord {
+func (c *receiptChecker) checkState(r *receipt) {
+	if !c.expect.has(r.state) || r.stateMismatch {
 		c.wrongState++
 	}
 }
 
-// addresses checks that the receipt has the addresses of the submit_sm that p identifies.
-func (c *checks) addresses(r *receipt, p piece) {
-	if !r.ours || r.phone != c.texts.phoneOf(p) {
+// checkAddresses checks that the receipt has the addresses of the submit_sm that p identifies.
+func (c *receiptChecker) checkAddresses(r *receipt, p submitKey) {
+	if !r.validAddrs || r.phone != c.texts.phoneOf(p) {
 		c.wrongAddresses++
 	}
 }
 
-// answered handles a submit_sm_resp. If the message's receipt has already arrived, it counts
+// recordResponse handles a submit_sm_resp. If the message's receipt has already arrived, it counts
 // that receipt as early and checks its addresses.
-func (c *checks) answered(id messageID, p piece, conn uint32) {
+func (c *receiptChecker) recordResponse(id messageID, p submitKey, conn uint32) {
 	r, ok := c.held[id]
 	if !ok {
 		return
@@ -69,19 +69,19 @@ func (c *checks) answered(id messageID, p piece, conn uint32) {
 	} else {
 		c.overtook++
 	}
-	c.addresses(&r, p)
+	c.checkAddresses(&r, p)
 }
 
-// unanswered records a submit_sm that got no response.
-func (c *checks) unanswered(p piece) { c.lost[c.texts.phoneOf(p)]++ }
+// recordUnanswered records a submit_sm that got no response.
+func (c *receiptChecker) recordUnanswered(p submitKey) { c.lost[c.texts.phoneOf(p)]++ }
 
-// ofUnanswered counts the receipts that belong to a submit_sm whose response was lost. The
+// countForLostResponses counts the receipts that belong to a submit_sm whose response was lost. The
 // client never learned the message_id of such a submit, so it matches by phone number. Each
 // submit matches at most one receipt. Call this method only once, at the end of the load test.
-func (c *checks) ofUnanswered() uint64 {
+func (c *receiptChecker) countForLostResponses() uint64 {
 	var n uint64
 	for _, r := range c.held {
-		if r.ours && c.lost[r.phone] > 0 {
+		if r.validAddrs && c.lost[r.phone] > 0 {
 			c.lost[r.phone]--
 			n++
 		}
@@ -93,13 +93,13 @@ func (c *checks) ofUnanswered() uint64 {
 // maximum difference that the checks tolerate.
 const maxDetectionLag = time.Second
 
-// redelivered counts the duplicate receipts that were caused by a broken connection. The server
+// countRedelivered counts the duplicate receipts that were caused by a broken connection. The server
 // sends a receipt again if the deliver_sm_resp was lost. The two copies arrive on different
 // connections, and the client cannot tell which copy was sent first. So it is enough that one
 // of the two connections broke.
-func (c *checks) redelivered() uint64 {
+func (c *receiptChecker) countRedelivered() uint64 {
 	var n uint64
-	for _, r := range c.again {
+	for _, r := range c.duplicates {
 		if c.brokeBy(r.before, r.at+maxDetectionLag) || c.brokeBy(r.conn, r.at+maxDetectionLag) {
 			n++
 		}
@@ -107,7 +107,7 @@ func (c *checks) redelivered() uint64 {
 	return n
 }
 
-func (c *checks) brokeBy(conn uint32, when time.Duration) bool {
+func (c *receiptChecker) brokeBy(conn uint32, when time.Duration) bool {
 	at, ok := c.broken[conn]
 	return ok && at <= when
 }

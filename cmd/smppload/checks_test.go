@@ -8,13 +8,13 @@ import (
 	"smppbridge/smpp"
 )
 
-// every returns a function that makes the fake server apply v to every hundredth message.
-func every(v verdict) func(int) verdict {
-	return func(n int) verdict {
+// everyHundredth returns a function that makes the fake server apply v to every hundredth message.
+func everyHundredth(v reaction) func(int) reaction {
+	return func(n int) reaction {
 		if n%100 == 7 {
 			return v
 		}
-		return verdict{}
+		return reaction{}
 	}
 }
 
@@ -24,28 +24,28 @@ func TestEachFaultOfAReceiptIsCounted(t *testing.T) {
 	t.Parallel()
 	tests := []struct {
 		name  string
-		fault verdict
+		fault reaction
 		want  receiptSummary // Only the counters are compared.
 		says  string
 	}{
-		{"none", verdict{}, receiptSummary{Received: 2000}, ""},
-		{"lost", verdict{receipts: -1}, receiptSummary{Received: 1980, Missing: 20}, "20 receipts missing"},
-		{"twice", verdict{receipts: 1}, receiptSummary{Received: 2000, Duplicate: 20}, "20 receipts came twice"},
-		{"unknown message_id", verdict{unknown: true}, receiptSummary{Received: 1980, Missing: 20, Unknown: 20}, "20 receipts missing"},
-		{"before the submit_sm_resp", verdict{early: true}, receiptSummary{Received: 2000, Early: 20}, "20 receipts before their submit_sm_resp"},
-		{"wrong phone number", verdict{from: "13899999999"}, receiptSummary{Received: 2000, WrongAddresses: 20}, "20 receipts with wrong addresses"},
-		{"phone number with a plus sign", verdict{from: "+8613800000001"}, receiptSummary{Received: 2000, WrongAddresses: 20}, "20 receipts with wrong addresses"},
-		{"too early and with a wrong phone number", verdict{early: true, from: "13899999999"}, receiptSummary{Received: 2000, Early: 20, WrongAddresses: 20}, "20 receipts before"},
-		{"undelivered", verdict{state: smpp.StateUndeliverable}, receiptSummary{Received: 2000, WrongState: 20}, "20 receipts with a wrong state"},
-		{"text and TLV have different states", verdict{word: smpp.StateExpired}, receiptSummary{Received: 2000, WrongState: 20}, "20 receipts with a wrong state"},
-		{"text and TLV have different ids", verdict{odd: true}, receiptSummary{Received: 2000, Odd: 20}, "20 receipts whose text"},
-		{"state is not final", verdict{state: smpp.StateEnroute}, receiptSummary{Received: 1980, Missing: 20, Interim: 20}, "20 receipts missing"},
-		{"no TLVs", verdict{textOnly: true}, receiptSummary{Received: 2000}, ""},
+		{"none", reaction{}, receiptSummary{Received: 2000}, ""},
+		{"lost", reaction{receipts: -1}, receiptSummary{Received: 1980, Missing: 20}, "20 receipts missing"},
+		{"twice", reaction{receipts: 1}, receiptSummary{Received: 2000, Duplicate: 20}, "20 receipts came twice"},
+		{"unknown message_id", reaction{unknown: true}, receiptSummary{Received: 1980, Missing: 20, Unknown: 20}, "20 receipts missing"},
+		{"before the submit_sm_resp", reaction{early: true}, receiptSummary{Received: 2000, Early: 20}, "20 receipts before their submit_sm_resp"},
+		{"wrong phone number", reaction{from: "13899999999"}, receiptSummary{Received: 2000, WrongAddresses: 20}, "20 receipts with wrong addresses"},
+		{"phone number with a plus sign", reaction{from: "+8613800000001"}, receiptSummary{Received: 2000, WrongAddresses: 20}, "20 receipts with wrong addresses"},
+		{"too early and with a wrong phone number", reaction{early: true, from: "13899999999"}, receiptSummary{Received: 2000, Early: 20, WrongAddresses: 20}, "20 receipts before"},
+		{"undelivered", reaction{state: smpp.StateUndeliverable}, receiptSummary{Received: 2000, WrongState: 20}, "20 receipts with a wrong state"},
+		{"text and TLV have different states", reaction{textState: smpp.StateExpired}, receiptSummary{Received: 2000, WrongState: 20}, "20 receipts with a wrong state"},
+		{"text and TLV have different ids", reaction{wrongTextID: true}, receiptSummary{Received: 2000, Odd: 20}, "20 receipts whose text"},
+		{"state is not final", reaction{state: smpp.StateEnroute}, receiptSummary{Received: 1980, Missing: 20, Interim: 20}, "20 receipts missing"},
+		{"no TLVs", reaction{textOnly: true}, receiptSummary{Received: 2000}, ""},
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			t.Parallel()
-			c := &centre{password: "secret", judge: every(tt.fault)}
+			c := &fakeSMSC{password: "secret", decide: everyHundredth(tt.fault)}
 			o := optionsFor(c.serve(t))
 			o.strict = true
 			if tt.want.Missing > 0 {
@@ -53,7 +53,7 @@ func TestEachFaultOfAReceiptIsCounted(t *testing.T) {
 			}
 			s := mustLoad(t, t.Context(), o)
 			if got := countersOf(s.Receipts); got != countersOf(&tt.want) {
-				t.Errorf("counters %+v\nwant %+v", got, countersOf(&tt.want))
+				t.Errorf("receipt counters = %+v, want %+v", got, countersOf(&tt.want))
 			}
 			err := s.failed()
 			if tt.says == "" && err != nil || tt.says != "" && (err == nil || !strings.Contains(err.Error(), tt.says)) {
@@ -75,8 +75,8 @@ func countersOf(r *receiptSummary) [12]uint64 {
 }
 
 func TestExpectedStatesAreRight(t *testing.T) {
-	c := &centre{password: "secret", judge: func(n int) verdict {
-		return verdict{state: []smpp.MessageState{smpp.StateDelivered, smpp.StateUndeliverable, smpp.StateExpired}[n%3]}
+	c := &fakeSMSC{password: "secret", decide: func(n int) reaction {
+		return reaction{state: []smpp.MessageState{smpp.StateDelivered, smpp.StateUndeliverable, smpp.StateExpired}[n%3]}
 	}}
 	o := optionsFor(c.serve(t))
 	o.schedule.messages = 300
@@ -113,11 +113,11 @@ func TestOvertakingIsNoFault(t *testing.T) {
 	id := func(n uint64) messageID { return messageID{numeric: true, number: n} }
 	l := newLedger(newChecks(all, 0), nil)
 	got := func(n, conn uint32, after int) receipt {
-		return receipt{id: id(uint64(n)), state: smpp.StateDelivered, ours: true, phone: uint64(n), conn: conn, after: after}
+		return receipt{id: id(uint64(n)), state: smpp.StateDelivered, validAddrs: true, phone: uint64(n), conn: conn, after: after}
 	}
-	l.enter(&batch{conn: 2, receipts: []receipt{got(1, 2, 0)}})
-	l.enter(&batch{conn: 1, answers: []answer{
-		{id: id(1), piece: newPiece(1, 0)}, {id: id(2), piece: newPiece(2, 0)}, {id: id(3), piece: newPiece(3, 0)},
+	l.record(&batch{conn: 2, receipts: []receipt{got(1, 2, 0)}})
+	l.record(&batch{conn: 1, answers: []answer{
+		{id: id(1), key: newSubmitKey(1, 0)}, {id: id(2), key: newSubmitKey(2, 0)}, {id: id(3), key: newSubmitKey(3, 0)},
 	}, receipts: []receipt{got(2, 1, 2), got(3, 1, 2)}})
 	c := l.checks
 	if c.overtook != 1 || c.early != 1 || c.wrongAddresses != 0 || len(c.held) != 0 || l.matches.both != 3 {
@@ -131,10 +131,10 @@ func TestOvertakingIsNoFault(t *testing.T) {
 func TestEachLostAnswerExplainsOneReceipt(t *testing.T) {
 	c := newChecks(mustTexts(t, messageOptions{text: "x", destPrefix: "138"}), 0)
 	l := newLedger(c, nil)
-	l.abandon([]piece{newPiece(7, 0)})
+	l.abandon([]submitKey{newSubmitKey(7, 0)})
 	for n := range uint64(3) {
-		r := receipt{id: messageID{numeric: true, number: n}, state: smpp.StateDelivered, ours: true, phone: 7}
-		l.enter(&batch{receipts: []receipt{r}})
+		r := receipt{id: messageID{numeric: true, number: n}, state: smpp.StateDelivered, validAddrs: true, phone: 7}
+		l.record(&batch{receipts: []receipt{r}})
 	}
 	r := l.receiptSummaryLocked(true)
 	if r.OfUnanswered != 1 || r.Unknown != 2 || l.unknown != 1 {
@@ -143,12 +143,12 @@ func TestEachLostAnswerExplainsOneReceipt(t *testing.T) {
 }
 
 func TestSeriesAddsUp(t *testing.T) {
-	c := &centre{password: "secret", judge: every(verdict{status: smpp.StatusThrottled})}
+	c := &fakeSMSC{password: "secret", decide: everyHundredth(reaction{status: smpp.StatusThrottled})}
 	o := optionsFor(c.serve(t))
 	o.series = true
 	o.schedule = schedule{plan: mustPlan(t, "500/s:1s,2000/s:200ms")}
 	s := mustLoad(t, t.Context(), o)
-	var sum second
+	var sum seriesRow
 	for i, row := range s.Series {
 		if row.Second != i {
 			t.Errorf("Series[%d].Second = %d, want the row's index", i, row.Second)
@@ -158,7 +158,7 @@ func TestSeriesAddsUp(t *testing.T) {
 		sum.Refused += row.Refused
 		sum.Receipts += row.Receipts
 	}
-	if sum != (second{Submitted: 900, Accepted: 891, Refused: 9, Receipts: 891}) {
+	if sum != (seriesRow{Submitted: 900, Accepted: 891, Refused: 9, Receipts: 891}) {
 		t.Errorf("the rows add up to %+v; want 900 submitted, 891 accepted, 9 refused, 891 receipts", sum)
 	}
 	if len(s.Series) < 2 {
@@ -175,12 +175,12 @@ func TestSeriesHasEachSecondsOwn(t *testing.T) {
 			n := l.latency.count + uint64(i)
 			b.answers = append(b.answers, answer{status: st, id: messageID{numeric: true, number: n}, at: now - 300*ms, late: 100 * ms})
 		}
-		l.enter(&b)
+		l.record(&b)
 	}
 	enter(500*ms, smpp.StatusOK, smpp.StatusThrottled)
 	enter(1100*ms, smpp.StatusOK) // This submit_sm was written at 900 ms, so it counts as submitted in second 0.
-	l.enter(&batch{now: 3200 * ms, receipts: []receipt{{state: smpp.StateDelivered, id: messageID{numeric: true}}}})
-	want := []second{
+	l.record(&batch{now: 3200 * ms, receipts: []receipt{{state: smpp.StateDelivered, id: messageID{numeric: true}}}})
+	want := []seriesRow{
 		{Second: 0, Submitted: 3, Accepted: 1, Refused: 1, RespP50: 300, RespP99: 300, RespMax: 300},
 		{Second: 1, Accepted: 1, RespP50: 300, RespP99: 300, RespMax: 300},
 		{Second: 2},
@@ -192,7 +192,7 @@ func TestSeriesHasEachSecondsOwn(t *testing.T) {
 	}
 	for i := range want {
 		if got[i] != want[i] {
-			t.Errorf("row %+v\nwant %+v", got[i], want[i])
+			t.Errorf("row = %+v\nwant %+v", got[i], want[i])
 		}
 	}
 }

@@ -52,8 +52,8 @@ func newDialer(addrs string, o tlsOptions) (*dialer, error) {
 }
 
 // dial connects to the address with the given index, modulo the number of addresses.
-func (d *dialer) dial(ctx context.Context, turn int) (net.Conn, error) {
-	addr := d.addrs[turn%len(d.addrs)]
+func (d *dialer) dial(ctx context.Context, bindIndex int) (net.Conn, error) {
+	addr := d.addrs[bindIndex%len(d.addrs)]
 	conn, err := new(net.Dialer).DialContext(ctx, "tcp", addr)
 	if err != nil || d.tls == nil {
 		return conn, err

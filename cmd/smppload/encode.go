@@ -57,20 +57,20 @@ var longForms = []string{"payload", "udh8", "udh16", "sar"}
 
 // An encodedText is a message text in its wire encoding. The placeholders {n} and {code} are
 // filled with zeros, which are overwritten for each message.
-type encoded struct {
+type encodedText struct {
 	octets string
 	coding byte
-	places []place // positions of the placeholders, relative to the start of the text
+	places []placeholder // positions of the placeholders, relative to the start of the text
 }
 
 // A segment is the part of an encoded text that goes into one submit_sm.
 type segment struct {
 	octets string
-	places []place
+	places []placeholder
 }
 
 // encode converts text to its wire encoding. For privacy, its errors never contain the text.
-func encode(text string, c coding) (*encoded, error) {
+func encode(text string, c coding) (*encodedText, error) {
 	if !c.forced {
 		c.value = smpp.ChooseDataCoding(smpp.AlphabetGSM7, text)
 	}
@@ -81,10 +81,10 @@ func encode(text string, c coding) (*encoded, error) {
 	if err != nil {
 		return nil, fmt.Errorf("data_coding %d: %w", c.value, err)
 	}
-	e := &encoded{coding: c.value}
+	e := &encodedText{coding: c.value}
 	var b []byte
 	for text != "" {
-		piece, rest, p := nextPlace(text)
+		piece, rest, p := nextPlaceholder(text)
 		text = rest
 		octets, err := smpp.EncodeText(c.value, smpp.AlphabetGSM7, piece+strings.Repeat("0", p.digits))
 		if err != nil {
@@ -92,7 +92,7 @@ func encode(text string, c coding) (*encoded, error) {
 		}
 		b = append(b, octets...)
 		if p.digits > 0 {
-			p.at, p.stride, p.beyond = len(b)-1, len(digit), 1
+			p.at, p.stride, p.divisor = len(b)-1, len(digit), 1
 			e.places = append(e.places, p)
 		}
 	}
@@ -103,21 +103,21 @@ func encode(text string, c coding) (*encoded, error) {
 	return e, nil
 }
 
-// nextPlace splits text at the first {n} or {code}. If the text has no placeholder, p.digits is
+// nextPlaceholder splits text at the first {n} or {code}. If the text has no placeholder, p.digits is
 // 0.
-func nextPlace(text string) (piece, rest string, p place) {
+func nextPlaceholder(text string) (piece, rest string, p placeholder) {
 	n, code := strings.Index(text, "{n}"), strings.Index(text, "{code}")
 	switch {
 	case n >= 0 && (code < 0 || n < code):
-		return text[:n], text[n+len("{n}"):], place{digits: numberDigits}
+		return text[:n], text[n+len("{n}"):], placeholder{digits: numberDigits}
 	case code >= 0:
-		return text[:code], text[code+len("{code}"):], place{digits: codeDigits, code: true}
+		return text[:code], text[code+len("{code}"):], placeholder{digits: codeDigits, code: true}
 	}
-	return text, "", place{}
+	return text, "", placeholder{}
 }
 
 // split splits the text into segments, one for each submit_sm.
-func (e *encoded) split(f longForm) ([]segment, error) {
+func (e *encodedText) split(f longForm) ([]segment, error) {
 	coding := e.coding
 	if coding >= 0x10 { // If data_coding includes a message class, use the size limits of 8-bit text, even for GSM text.
 		coding = smpp.DataCodingLatin1
@@ -143,18 +143,18 @@ func (e *encoded) split(f longForm) ([]segment, error) {
 
 // segment returns the segment for e.octets[start:end]. If a placeholder lies only partly in
 // this range, the segment gets only the digits inside the range.
-func (e *encoded) segment(start, end int) segment {
+func (e *encodedText) segment(start, end int) segment {
 	s := segment{octets: e.octets[start:end]}
 	for _, p := range e.places {
-		at, beyond, digits := p.at, int64(1), p.digits
+		at, divisor, digits := p.at, int64(1), p.digits
 		for digits > 0 && at >= end {
-			at, digits, beyond = at-p.stride, digits-1, beyond*10
+			at, digits, divisor = at-p.stride, digits-1, divisor*10
 		}
 		for digits > 0 && at-(digits-1)*p.stride < start {
 			digits--
 		}
 		if digits > 0 {
-			s.places = append(s.places, place{at: at - start, digits: digits, stride: p.stride, code: p.code, beyond: beyond})
+			s.places = append(s.places, placeholder{at: at - start, digits: digits, stride: p.stride, code: p.code, divisor: divisor})
 		}
 	}
 	return s

@@ -11,13 +11,13 @@ import (
 	"smppbridge/smpp"
 )
 
-// joined builds and decodes all parts of message n. It returns the whole text and the PDUs.
-func joined(t *testing.T, all *texts, n int64) (string, []*smpp.SubmitSM) {
+// decodeParts builds and decodes all parts of message n. It returns the whole text and the PDUs.
+func decodeParts(t *testing.T, all *textSet, n int64) (string, []*smpp.SubmitSM) {
 	t.Helper()
 	var text strings.Builder
 	var pdus []*smpp.SubmitSM
-	for i := range all.of(n).parts {
-		pdu := all.appendTo(nil, uint32(i+1), newPiece(n, i))
+	for i := range all.forMessage(n).parts {
+		pdu := all.appendTo(nil, uint32(i+1), newSubmitKey(n, i))
 		h, body, err := smpp.NewReader(strings.NewReader(string(pdu)), smpp.MaxPDU).Next()
 		if err != nil || int(h.Length) != len(pdu) {
 			t.Fatalf("part %d: command_length = %d, want %d; error = %v", i, h.Length, len(pdu), err)
@@ -63,9 +63,9 @@ func TestLongTextIsCutIntoParts(t *testing.T) {
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			all := mustTexts(t, messageOptions{text: tt.text, long: tt.long, destPrefix: "138", registered: true})
-			text, parts := joined(t, all, 0x1234)
+			text, parts := decodeParts(t, all, 0x1234)
 			if text != tt.text {
-				t.Errorf("joined: %q\nwant %q", text, tt.text)
+				t.Errorf("text of all parts = %q\nwant %q", text, tt.text)
 			}
 			if len(parts) != len(tt.sizes) {
 				t.Fatalf("number of parts = %d, want parts of sizes %v", len(parts), tt.sizes)
@@ -106,8 +106,8 @@ func TestNumbersCrossParts(t *testing.T) {
 			o := messageOptions{text: strings.Repeat(letter, lead) + "{n}" + letter + "{code}" + strings.Repeat(letter, 90), long: longUDH8, destPrefix: "138"}
 			all := mustTexts(t, o)
 			want := strings.NewReplacer("{n}", "123456789", "{code}", fmt.Sprint(codeOf(n))).Replace(o.text)
-			joined(t, all, 999_999_999) // The digits of this message must not remain in the next message.
-			got, _ := joined(t, all, n)
+			decodeParts(t, all, 999_999_999) // The digits of this message must not remain in the next message.
+			got, _ := decodeParts(t, all, n)
 			if got != want {
 				t.Fatalf("with %d characters before the number: text = %q\nwant %q", lead, got, want)
 			}
@@ -128,7 +128,7 @@ func TestDataCodingIsChosenByText(t *testing.T) {
 		{"café", coding{forced: true, value: smpp.DataCodingLatin1}, smpp.DataCodingLatin1},
 	} {
 		all := mustTexts(t, messageOptions{text: tt.text, coding: tt.coding, destPrefix: "138"})
-		text, parts := joined(t, all, 0)
+		text, parts := decodeParts(t, all, 0)
 		if parts[0].DataCoding != tt.want || text != strings.ReplaceAll(tt.text, "{n}", "000000000") {
 			t.Errorf("%q: data_coding = %d, decoded text = %q; want %d and the same text", tt.text, parts[0].DataCoding, text, tt.want)
 		}
@@ -143,17 +143,17 @@ func TestErrorsShowNoText(t *testing.T) {
 }
 
 func TestSubmittedAgainIsMarked(t *testing.T) {
-	for _, plain := range []bool{false, true} {
-		all := mustTexts(t, messageOptions{text: "{n}", destPrefix: "138", plain: plain})
-		pdu := all.appendTo(nil, 7, newPiece(42, 0).sentAgain())
+	for _, noTLVs := range []bool{false, true} {
+		all := mustTexts(t, messageOptions{text: "{n}", destPrefix: "138", noTLVs: noTLVs})
+		pdu := all.appendTo(nil, 7, newSubmitKey(42, 0).asResubmit())
 		h, body, err := smpp.NewReader(strings.NewReader(string(pdu)), smpp.MaxPDU).Next()
 		var sm smpp.SubmitSM
 		if err != nil || h.Sequence != 7 || sm.Decode(body) != nil {
-			t.Fatalf("TLVs disabled = %v: header = %+v, error = %v; want a valid PDU with sequence_number 7", plain, h, err)
+			t.Fatalf("TLVs disabled = %v: header = %+v, error = %v; want a valid PDU with sequence_number 7", noTLVs, h, err)
 		}
 		value, marked := sm.TLVs.Get(tagUserMessageReference)
-		if marked == plain || marked && value != "\x00\x01" || sm.ShortMessage != "000000042" {
-			t.Errorf("TLVs disabled = %v: user_message_reference = %q (present = %v), text = %q; want text 000000042, and reference 1 only if TLVs are enabled", plain, value, marked, sm.ShortMessage)
+		if marked == noTLVs || marked && value != "\x00\x01" || sm.ShortMessage != "000000042" {
+			t.Errorf("TLVs disabled = %v: user_message_reference = %q (present = %v), text = %q; want text 000000042, and reference 1 only if TLVs are enabled", noTLVs, value, marked, sm.ShortMessage)
 		}
 	}
 }
@@ -162,7 +162,7 @@ func TestTextsTakeTurnsOrAreDrawn(t *testing.T) {
 	set := []string{"a", "b", "c", "d"}
 	turns := mustTexts(t, messageOptions{texts: set, destPrefix: "138"})
 	for n := range int64(9) {
-		if got, _ := joined(t, turns, n); got != set[n%4] {
+		if got, _ := decodeParts(t, turns, n); got != set[n%4] {
 			t.Errorf("text of message %d = %q, want %q", n, got, set[n%4])
 		}
 	}
@@ -170,7 +170,7 @@ func TestTextsTakeTurnsOrAreDrawn(t *testing.T) {
 		all := mustTexts(t, messageOptions{texts: set, destPrefix: "138", random: true, seed: seed})
 		counts = make(map[string]int)
 		for n := range int64(4000) {
-			text, _ := joined(t, all, n)
+			text, _ := decodeParts(t, all, n)
 			drawn += text
 			counts[text]++
 		}
@@ -244,8 +244,8 @@ func FuzzSplit(f *testing.F) {
 			return // The decoder treats these characters as byte order marks.
 		}
 		want := strings.NewReplacer("{n}", "000000000", "{code}", "100000").Replace(text)
-		if got, _ := joined(t, all, 0); got != want {
-			t.Fatalf("%q\nwant %q", got, want)
+		if got, _ := decodeParts(t, all, 0); got != want {
+			t.Fatalf("text of all parts = %q\nwant %q", got, want)
 		}
 	})
 }

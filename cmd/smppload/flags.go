@@ -70,7 +70,7 @@ func (f *loadFlags) defineBinds(cmd *cobra.Command) {
 	fl.IntVar(&f.idle, "idle", 0, "bind this many sessions and keep them idle until an interrupt, or for --duration if it is given")
 	fl.BoolVar(&f.reconnect, "reconnect", false, "reconnect broken sessions; their unanswered submits count as unknown")
 	fl.BoolVar(&f.resubmit, "resubmit", false, "with --reconnect: send unanswered submits again, with user_message_reference 1")
-	fl.DurationVar(&f.patience, "patience", 30*time.Second, "give up after waiting this long without any response from the server")
+	fl.DurationVar(&f.timeout, "patience", 30*time.Second, "give up after waiting this long without any response from the server")
 }
 
 func (o *tlsOptions) define(cmd *cobra.Command) {
@@ -153,7 +153,7 @@ func (f *loadFlags) complete(given func(flag string) bool) error {
 	}
 	switch f.version {
 	case "0x33":
-		f.fleetOptions.version, f.message.plain = 0x33, true
+		f.fleetOptions.version, f.message.noTLVs = 0x33, true
 	case "0x50":
 		f.fleetOptions.version = 0x50
 	}
@@ -211,11 +211,11 @@ func (o *fleetOptions) check() error {
 	if err := checkRanges([]flagRange{
 		{"binds", int64(o.binds), 1, 100_000},
 		{"window", int64(o.window), 1, 100_000},
-		{"rate", o.schedule.rate, 0, mostRate},
+		{"rate", o.schedule.rate, 0, maxRate},
 		{"messages", o.schedule.messages, 0, 1e12},
 		{"first", o.first, 0, 1e12},
 		{"duration", int64(o.schedule.duration), 0, int64(24 * time.Hour)},
-		{"patience", int64(o.patience), int64(time.Millisecond), int64(24 * time.Hour)},
+		{"patience", int64(o.timeout), int64(time.Millisecond), int64(24 * time.Hour)},
 		{"receipts-within", int64(o.receipts), 0, int64(24 * time.Hour)},
 	}); err != nil {
 		return err
@@ -226,14 +226,14 @@ func (o *fleetOptions) check() error {
 
 // A flagRange is a flag's value with its minimum and maximum.
 type flagRange struct {
-	flag               string
-	value, least, most int64
+	flag            string
+	value, min, max int64
 }
 
 // checkRanges returns an error for the first flag that is out of range.
 func checkRanges(ranges []flagRange) error {
 	for _, r := range ranges {
-		if r.value < r.least || r.value > r.most {
+		if r.value < r.min || r.value > r.max {
 			return fmt.Errorf("--%s: out of range", r.flag)
 		}
 	}

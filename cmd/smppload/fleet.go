@@ -16,9 +16,9 @@ import (
 // These limits apply at the start and the end of a load test. If --patience is shorter than one
 // of the timeouts, it replaces that timeout.
 const (
-	interruptWithin = 2 * time.Second // how long to wait for responses after an interrupt
-	unbindWithin    = 3 * time.Second
-	dialsAtOnce     = 32 // More parallel dials could overflow the server's listen backlog.
+	interruptTimeout = 2 * time.Second // how long to wait for responses after an interrupt
+	unbindTimeout    = 3 * time.Second
+	maxParallelDials = 32 // More parallel dials could overflow the server's listen backlog.
 )
 
 // fleetOptions holds the settings of one load test.
@@ -37,7 +37,7 @@ type fleetOptions struct {
 	reconnect  bool
 	resubmit   bool          // if true, send unanswered submits again after a reconnect
 	backoff    time.Duration // initial wait before a reconnect; 0 means defaultBackoff
-	patience   time.Duration // maximum time without any response from the server (--patience)
+	timeout    time.Duration // maximum time without any response from the server (--patience)
 	receipts   time.Duration // how long to wait for receipts at the end; 0 means no wait
 	expect     states        // expected final states
 	strict     bool          // if true, any wrong receipt makes the load test fail
@@ -76,16 +76,16 @@ func load(ctx context.Context, o fleetOptions) (*summary, error) {
 	bound := time.Since(start)
 	start = time.Now() // This is safe, because no other goroutine uses the clock yet.
 	cpu := cpuTime()
-	making, cancel := context.WithCancel(ctx)
+	reconnectCtx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	var wg sync.WaitGroup
 	for _, b := range f.binds {
-		b.start(making, &wg)
+		b.start(reconnectCtx, &wg)
 	}
 	go func() { wg.Wait(); close(f.over) }()
 	var waited bool
 	if o.hold {
-		f.hold(ctx, bound)
+		f.stayIdle(ctx, bound)
 	} else {
 		waited = f.wait(ctx)
 	}
@@ -113,7 +113,7 @@ func newFleet(o fleetOptions) (*fleet, error) {
 	if err != nil {
 		return nil, err
 	}
-	var c *checks
+	var c *receiptChecker
 	if o.message.registered {
 		c = newChecks(t, o.expect)
 	}
@@ -134,8 +134,8 @@ func newFleet(o fleetOptions) (*fleet, error) {
 
 // A role describes how a session binds and which messages it submits.
 type role struct {
-	kind smpp.BindType
-	turn int64 // index among the submitting sessions; negative if the session submits nothing
+	kind      smpp.BindType
+	bindIndex int64 // index among the submitting sessions; negative if the session submits nothing
 }
 
 // roles returns the role of each session, in the order in which the sessions connect. Receivers
@@ -163,10 +163,10 @@ func (f *fleet) dial(ctx context.Context) error {
 	roles := f.roles()
 	f.binds = make([]*bind, len(roles))
 	g, ctx := errgroup.WithContext(ctx)
-	g.SetLimit(dialsAtOnce)
+	g.SetLimit(maxParallelDials)
 	for i, r := range roles {
 		g.Go(func() (err error) {
-			if f.binds[i], err = dial(ctx, f.run, r.kind, r.turn, i); err != nil {
+			if f.binds[i], err = dial(ctx, f.run, r.kind, r.bindIndex, i); err != nil {
 				return fmt.Errorf("bind %d of %d to %s: %w", i+1, len(roles), f.run.dialer.addrs[i%len(f.run.dialer.addrs)], err)
 			}
 			return nil
@@ -184,9 +184,9 @@ func (f *fleet) dial(ctx context.Context) error {
 	return err
 }
 
-// hold keeps the sessions open without submitting. It returns when ctx is cancelled, --duration
+// stayIdle keeps the sessions open without submitting. It returns when ctx is cancelled, --duration
 // has passed, or all sessions are lost.
-func (f *fleet) hold(ctx context.Context, bound time.Duration) {
+func (f *fleet) stayIdle(ctx context.Context, bound time.Duration) {
 	fmt.Fprintf(f.opts.progressTo, "bound %d sessions in %.3f s\n", len(f.binds), bound.Seconds())
 	if d := f.opts.schedule.duration; d > 0 {
 		var cancel context.CancelFunc
@@ -202,14 +202,14 @@ func (f *fleet) hold(ctx context.Context, bound time.Duration) {
 // wait waits for all responses and receipts. It returns false if the wait for receipts was
 // skipped or interrupted.
 func (f *fleet) wait(ctx context.Context) bool {
-	err := f.allIdle(ctx)
+	err := f.awaitResponses(ctx)
 	if err != nil {
 		for _, b := range f.binds {
 			b.stop()
 		}
-		within, cancel := context.WithTimeout(context.WithoutCancel(ctx), min(interruptWithin, f.opts.patience))
+		within, cancel := context.WithTimeout(context.WithoutCancel(ctx), min(interruptTimeout, f.opts.timeout))
 		defer cancel()
-		_ = f.allIdle(within) // Ignore the error, because the summary reports unanswered submits.
+		_ = f.awaitResponses(within) // Ignore the error, because the summary reports unanswered submits.
 		return false
 	}
 	if f.opts.receipts == 0 || !f.opts.message.registered {
@@ -230,20 +230,20 @@ func (f *fleet) wait(ctx context.Context) bool {
 // errStalled reports that the server has stopped responding.
 var errStalled = errors.New("no answer for too long")
 
-// allIdle waits until all messages are submitted and answered. It gives up if the server stops
+// awaitResponses waits until all messages are submitted and answered. It gives up if the server stops
 // responding.
-func (f *fleet) allIdle(ctx context.Context) error {
-	look := time.NewTicker(f.opts.patience)
-	defer look.Stop()
-	last := f.run.ledger.answered()
+func (f *fleet) awaitResponses(ctx context.Context) error {
+	ticker := time.NewTicker(f.opts.timeout)
+	defer ticker.Stop()
+	last := f.run.ledger.responseCount()
 	for _, b := range f.binds {
 		for idle := false; !idle; {
 			select {
 			case <-b.idle:
 				idle = true
-			case <-look.C:
-				now := f.run.ledger.answered()
-				if now == last && f.stuck() {
+			case <-ticker.C:
+				now := f.run.ledger.responseCount()
+				if now == last && f.anyWaiting() {
 					return errStalled
 				}
 				last = now
@@ -255,11 +255,11 @@ func (f *fleet) allIdle(ctx context.Context) error {
 	return nil
 }
 
-// stuck reports whether any session waits for a response or a reconnect.
-func (f *fleet) stuck() bool {
+// anyWaiting reports whether any session waits for a response or a reconnect.
+func (f *fleet) anyWaiting() bool {
 	for _, b := range f.binds {
 		b.mu.Lock()
-		waits := b.unanswered > 0 || b.down || b.told
+		waits := b.unanswered > 0 || b.reconnecting || b.gotUnbind
 		b.mu.Unlock()
 		if waits {
 			return true
@@ -268,13 +268,13 @@ func (f *fleet) stuck() bool {
 	return false
 }
 
-// unbindAll unbinds all sessions. If a session does not end before the timeout, unbindAll
+// disconnect unbinds all sessions. If a session does not end before the timeout, disconnect
 // closes its connection.
 func (f *fleet) unbindAll() {
 	for _, b := range f.binds {
 		b.unbind()
 	}
-	timeout := time.NewTimer(min(unbindWithin, f.opts.patience))
+	timeout := time.NewTimer(min(unbindTimeout, f.opts.timeout))
 	defer timeout.Stop()
 	for _, b := range f.binds {
 		select {

@@ -21,7 +21,7 @@ func mustLoad(t *testing.T, ctx context.Context, o fleetOptions) *summary {
 }
 
 func TestEveryReceiptIsMatched(t *testing.T) {
-	c := &centre{password: "secret"}
+	c := &fakeSMSC{password: "secret"}
 	s := mustLoad(t, t.Context(), optionsFor(c.serve(t)))
 	if s.Submitted != 2000 || s.OK != 2000 || s.Statuses["ESME_ROK"] != 2000 || s.Unanswered != 0 || s.Repeated != 0 || s.Stray != 0 {
 		t.Errorf("summary = %+v, want all 2000 submits accepted and all error counters 0", s)
@@ -31,7 +31,7 @@ func TestEveryReceiptIsMatched(t *testing.T) {
 		t.Errorf("receipts = %+v, want 2000 DELIVRD receipts and all error counters 0", r)
 	}
 	if err := s.failed(); err != nil {
-		t.Errorf("failed: %v", err)
+		t.Errorf("the load test failed: %v", err)
 	}
 	if !(0 < s.P50 && s.P50 <= s.P99 && s.P99 <= s.P999 && s.P999 <= s.Max && r.P50 > 0) {
 		t.Errorf("response latency: p50 = %v, p99 = %v, p99.9 = %v, max = %v; receipt p50 = %v; want positive values and ascending response percentiles", s.P50, s.P99, s.P999, s.Max, r.P50)
@@ -45,24 +45,24 @@ func TestEveryReceiptIsMatched(t *testing.T) {
 
 func TestWhatGoesWrongIsCounted(t *testing.T) {
 	t.Parallel()
-	c := &centre{password: "secret", judge: func(n int) verdict {
+	c := &fakeSMSC{password: "secret", decide: func(n int) reaction {
 		switch n % 100 {
 		case 0:
-			return verdict{status: smpp.StatusThrottled}
+			return reaction{status: smpp.StatusThrottled}
 		case 1:
-			return verdict{status: smpp.Status(0x400)}
+			return reaction{status: smpp.Status(0x400)}
 		case 2:
-			return verdict{receipts: -1}
+			return reaction{receipts: -1}
 		case 3:
-			return verdict{receipts: 2}
+			return reaction{receipts: 2}
 		case 4:
-			return verdict{unknown: true}
+			return reaction{unknown: true}
 		case 5:
-			return verdict{odd: true}
+			return reaction{wrongTextID: true}
 		case 6:
-			return verdict{textOnly: true}
+			return reaction{textOnly: true}
 		}
-		return verdict{}
+		return reaction{}
 	}}
 	o := optionsFor(c.serve(t))
 	o.receipts = 5 * time.Second // Shorten the wait, because some receipts never arrive.
@@ -80,7 +80,7 @@ func TestWhatGoesWrongIsCounted(t *testing.T) {
 }
 
 func TestRefusalsAloneAreNoFailure(t *testing.T) {
-	c := &centre{password: "secret", judge: func(int) verdict { return verdict{status: smpp.StatusMsgQFul} }}
+	c := &fakeSMSC{password: "secret", decide: func(int) reaction { return reaction{status: smpp.StatusMsgQFul} }}
 	s := mustLoad(t, t.Context(), optionsFor(c.serve(t)))
 	if s.OK != 0 || s.Statuses["ESME_RMSGQFUL"] != 2000 || s.OKRate != 0 {
 		t.Errorf("summary = %+v, want 2000 responses with ESME_RMSGQFUL", s)
@@ -91,7 +91,7 @@ func TestRefusalsAloneAreNoFailure(t *testing.T) {
 }
 
 func TestLostSessionFailsTheRun(t *testing.T) {
-	c := &centre{password: "secret", judge: func(n int) verdict { return verdict{unbindAll: n == 500} }}
+	c := &fakeSMSC{password: "secret", decide: func(n int) reaction { return reaction{disconnect: n == 500} }}
 	o := optionsFor(c.serve(t))
 	o.receipts = 0
 	s := mustLoad(t, t.Context(), o)
@@ -107,7 +107,7 @@ func TestLostSessionFailsTheRun(t *testing.T) {
 }
 
 func TestRatePlaysItsSchedule(t *testing.T) {
-	c := &centre{password: "secret"}
+	c := &fakeSMSC{password: "secret"}
 	o := optionsFor(c.serve(t))
 	o.schedule = schedule{rate: 4000, duration: 500 * time.Millisecond}
 	s := mustLoad(t, t.Context(), o)
@@ -127,7 +127,7 @@ func TestRateChargesTheStall(t *testing.T) {
 	take := func(at time.Duration) (submits int, wait time.Duration) {
 		now = at
 		out, wait := b.gather(nil)
-		return len(out) / len(b.run.texts.of(0).parts[0].pdu), wait
+		return len(out) / len(b.run.texts.forMessage(0).parts[0].pdu), wait
 	}
 	if n, _ := take(0); n != 1 {
 		t.Errorf("submits at the start = %d, want 1", n)
@@ -145,7 +145,7 @@ func TestRateChargesTheStall(t *testing.T) {
 		b.answeredLocked(&smpp.Header{ID: smpp.SubmitSMRespID, Sequence: seq}, []byte("0000000001\x00"))
 	}
 	b.batch.now = 900 * time.Millisecond
-	b.run.ledger.enter(&b.batch)
+	b.run.ledger.record(&b.batch)
 	if got := b.run.ledger.latency.max; got != 900*time.Millisecond {
 		t.Errorf("latency of the first message = %v, want 900ms, measured from its intended send time", got)
 	}
@@ -197,11 +197,11 @@ func TestSequenceNumbersPassAnOverdueAnswer(t *testing.T) {
 
 func TestInterruptStopsSoon(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
-	c := &centre{password: "secret", judge: func(n int) verdict {
+	c := &fakeSMSC{password: "secret", decide: func(n int) reaction {
 		if n == 300 {
 			cancel()
 		}
-		return verdict{receipts: -1}
+		return reaction{receipts: -1}
 	}}
 	o := optionsFor(c.serve(t))
 	o.schedule = schedule{} // Send without a limit on messages or time.
@@ -219,11 +219,11 @@ func TestInterruptStopsSoon(t *testing.T) {
 
 func TestInterruptEndsTheWaitForReceipts(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
-	c := &centre{password: "secret", judge: func(n int) verdict {
+	c := &fakeSMSC{password: "secret", decide: func(n int) reaction {
 		if n == 2000 {
 			cancel()
 		}
-		return verdict{receipts: -1}
+		return reaction{receipts: -1}
 	}}
 	o := optionsFor(c.serve(t))
 	o.receipts = time.Hour
@@ -235,10 +235,10 @@ func TestInterruptEndsTheWaitForReceipts(t *testing.T) {
 
 func TestSilentServerEndsTheRun(t *testing.T) {
 	t.Parallel()
-	c := &centre{password: "secret", judge: func(n int) verdict { return verdict{silent: n > 100} }}
+	c := &fakeSMSC{password: "secret", decide: func(n int) reaction { return reaction{silent: n > 100} }}
 	o := optionsFor(c.serve(t))
-	o.patience = 3 * time.Second // This must be long enough for a busy machine.
-	o.schedule = schedule{}      // Send without a limit on messages or time.
+	o.timeout = 3 * time.Second // This must be long enough for a busy machine.
+	o.schedule = schedule{}     // Send without a limit on messages or time.
 	s := mustLoad(t, t.Context(), o)
 	if s.OK != 100 || s.Unanswered != 80 || s.SessionsLost != 0 {
 		t.Errorf("accepted = %d, unanswered = %d, lost sessions = %d; want 100, 80 and 0", s.OK, s.Unanswered, s.SessionsLost)
@@ -249,12 +249,12 @@ func TestSilentServerEndsTheRun(t *testing.T) {
 }
 
 func TestDrainedServerAnswersEverything(t *testing.T) {
-	c, drained := &centre{password: "secret"}, make(chan error, 1)
-	c.judge = func(n int) verdict {
+	c, drained := &fakeSMSC{password: "secret"}, make(chan error, 1)
+	c.decide = func(n int) reaction {
 		if n == 1000 {
 			go func() { drained <- c.server.Drain(context.Background()) }()
 		}
-		return verdict{}
+		return reaction{}
 	}
 	o := optionsFor(c.serve(t))
 	o.schedule = schedule{} // Send without a limit on messages or time.
@@ -269,7 +269,7 @@ func TestDrainedServerAnswersEverything(t *testing.T) {
 }
 
 func TestReceiptsOfAnotherRunAreNotMissing(t *testing.T) {
-	c := &centre{password: "secret", forced: true}
+	c := &fakeSMSC{password: "secret", forced: true}
 	o := optionsFor(c.serve(t))
 	o.message.registered = false
 	s := mustLoad(t, t.Context(), o)
@@ -279,7 +279,7 @@ func TestReceiptsOfAnotherRunAreNotMissing(t *testing.T) {
 }
 
 func TestNoReceiptsAreAwaitedWithoutSessions(t *testing.T) {
-	c := &centre{password: "secret", judge: func(n int) verdict { return verdict{unbindAll: n%10 == 0} }}
+	c := &fakeSMSC{password: "secret", decide: func(n int) reaction { return reaction{disconnect: n%10 == 0} }}
 	o := optionsFor(c.serve(t))
 	o.receipts = time.Hour
 	s := mustLoad(t, t.Context(), o)
@@ -289,7 +289,7 @@ func TestNoReceiptsAreAwaitedWithoutSessions(t *testing.T) {
 }
 
 func TestRefusedBindIsAnError(t *testing.T) {
-	c := &centre{password: "other"}
+	c := &fakeSMSC{password: "other"}
 	_, err := load(t.Context(), optionsFor(c.serve(t)))
 	var st *smpp.StatusError
 	if !errors.As(err, &st) || st.Status != smpp.StatusInvPaswd {

@@ -19,7 +19,7 @@ type httpOptions struct {
 	text        string
 	destPrefix  string
 	ref         bool
-	patience    time.Duration
+	timeout     time.Duration
 	json        bool
 }
 
@@ -45,7 +45,7 @@ func newHTTP() *cobra.Command {
 	fl.StringVar(&o.text, "text", "load test {n}", "text; {n} becomes the message's number (9 digits), {code} a six-digit code")
 	fl.StringVar(&o.destPrefix, "dest-prefix", "138", "prefix of the ascending 11-digit phone numbers")
 	fl.BoolVar(&o.ref, "ref", true, "give each request a unique ref")
-	fl.DurationVar(&o.patience, "patience", 30*time.Second, "maximum time to wait for a response")
+	fl.DurationVar(&o.timeout, "patience", 30*time.Second, "maximum time to wait for a response")
 	fl.BoolVar(&o.json, "json", false, "print JSON")
 	return cmd
 }
@@ -56,10 +56,10 @@ func runHTTP(cmd *cobra.Command, o httpOptions) error {
 	d, err := newDialer(o.addr, o.tls)
 	if err := errors.Join(err, checkPrefix(o.destPrefix), checkRanges([]flagRange{
 		{"connections", int64(o.connections), 1, 100_000},
-		{"rate", o.schedule.rate, 0, mostRate},
+		{"rate", o.schedule.rate, 0, maxRate},
 		{"messages", o.schedule.messages, 0, 1e12},
 		{"duration", int64(o.schedule.duration), 0, int64(24 * time.Hour)},
-		{"patience", int64(o.patience), int64(time.Millisecond), int64(24 * time.Hour)},
+		{"patience", int64(o.timeout), int64(time.Millisecond), int64(24 * time.Hour)},
 	})); err != nil {
 		return usageError{err}
 	}

@@ -20,17 +20,17 @@ import (
 // would slow down a node on the same machine.
 type httpConn struct {
 	net.Conn
-	in       *bufio.Reader
-	patience time.Duration
-	headers  string  // header lines that all requests share
-	request  []byte  // complete POST request, including the body
-	places   []place // positions of the digits that change for each message
+	in      *bufio.Reader
+	timeout time.Duration
+	headers string        // header lines that all requests share
+	request []byte        // complete POST request, including the body
+	places  []placeholder // positions of the digits that change for each message
 }
 
 var httpPlaceholder = regexp.MustCompile(`\{n\}|\{code\}`)
 
 func newHTTPConn(conn net.Conn, host string, o *httpOptions) *httpConn {
-	c := &httpConn{Conn: conn, in: bufio.NewReader(conn), patience: o.patience}
+	c := &httpConn{Conn: conn, in: bufio.NewReader(conn), timeout: o.timeout}
 	credentials := base64.StdEncoding.EncodeToString([]byte(o.systemID + ":" + o.password))
 	c.headers = "Host: " + host + "\r\nAuthorization: Basic " + credentials + "\r\n"
 	c.appendBody(o)
@@ -69,7 +69,7 @@ func (c *httpConn) appendBody(o *httpOptions) {
 // overwrites the zeros with a number.
 func (c *httpConn) appendNumber(prefix string, digits int, code bool) {
 	c.request = append(c.request, prefix+strings.Repeat("0", digits)...)
-	c.places = append(c.places, place{at: len(c.request) - 1, digits: digits, stride: 1, code: code, beyond: 1})
+	c.places = append(c.places, placeholder{at: len(c.request) - 1, digits: digits, stride: 1, code: code, divisor: 1})
 }
 
 // logIn checks the credentials by querying a message that does not exist. A node verifies a
@@ -92,7 +92,7 @@ func (c *httpConn) send(n int64) (int, error) {
 
 // roundTrip writes a request, copies the response's body to the writer, and returns the status.
 func (c *httpConn) roundTrip(request []byte, body io.Writer) (int, error) {
-	if err := c.SetDeadline(time.Now().Add(c.patience)); err != nil {
+	if err := c.SetDeadline(time.Now().Add(c.timeout)); err != nil {
 		return 0, err
 	}
 	if _, err := c.Write(request); err != nil {

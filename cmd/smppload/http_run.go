@@ -16,7 +16,7 @@ type httpRun struct {
 	due   chan dueMessage
 	timed bool // true if messages have fixed send times (--rate)
 
-	mu            sync.Mutex
+	mu            sync.Mutex     // guards the fields below
 	statuses      map[int]uint64 // number of responses by HTTP status
 	latency, late histogram
 	lastOK, gap   time.Duration
@@ -34,7 +34,7 @@ func loadHTTP(ctx context.Context, o *httpOptions, d *dialer) (*summary, error) 
 	conns := make([]*httpConn, o.connections)
 	for i := range conns {
 		addr := d.addrs[i%len(d.addrs)]
-		dialing, cancel := context.WithTimeout(ctx, o.patience)
+		dialing, cancel := context.WithTimeout(ctx, o.timeout)
 		conn, err := d.dial(dialing, i)
 		cancel()
 		if err != nil {

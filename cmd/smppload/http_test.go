@@ -84,7 +84,7 @@ func TestHTTPLatencyIncludesTheWaitForAConnection(t *testing.T) {
 				io.WriteString(server, "HTTP/1.1 200 OK\r\nContent-Length: 0\r\n\r\n")
 			}
 		}()
-		conn := newHTTPConn(client, "node", &httpOptions{patience: time.Minute})
+		conn := newHTTPConn(client, "node", &httpOptions{timeout: time.Minute})
 		s := sendAll(t.Context(), []*httpConn{conn}, schedule{rate: 100, duration: 100 * time.Millisecond})
 		// The tenth message is scheduled at 90 ms. Each request takes 30 ms, so the tenth
 		// response arrives at 300 ms. The latency is therefore 210 ms.

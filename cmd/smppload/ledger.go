@@ -39,36 +39,36 @@ func parseMessageID[T string | []byte](s T) messageID {
 	return messageID{numeric: true, number: n}
 }
 
-// A piece identifies one submit_sm. It packs three values: the message number, the index of the
+// A submitKey identifies one submit_sm. It packs three values: the message number, the index of the
 // part, and a bit that is set if the submit_sm is being sent again.
-type piece uint64
+type submitKey uint64
 
-func newPiece(n int64, part int) piece { return piece(n)<<9 | piece(part)<<1 }
+func newSubmitKey(n int64, part int) submitKey { return submitKey(n)<<9 | submitKey(part)<<1 }
 
-func (p piece) number() int64    { return int64(p >> 9) }
-func (p piece) part() int        { return int(p >> 1 & 0xFF) }
-func (p piece) again() bool      { return p&1 != 0 }
-func (p piece) sentAgain() piece { return p | 1 }
+func (p submitKey) number() int64         { return int64(p >> 9) }
+func (p submitKey) part() int             { return int(p >> 1 & 0xFF) }
+func (p submitKey) isResubmit() bool      { return p&1 != 0 }
+func (p submitKey) asResubmit() submitKey { return p | 1 }
 
 // An answer holds a received submit_sm_resp and the send time of its request.
 type answer struct {
 	status smpp.Status
 	id     messageID // set only if the status is ESME_ROK
-	piece  piece
+	key    submitKey
 	at     time.Duration // intended send time of the submit_sm
 	late   time.Duration // delay between the intended and the actual send time
 }
 
 // A receipt holds the fields of a delivery receipt that smppload checks.
 type receipt struct {
-	id        messageID
-	state     smpp.MessageState
-	odd       bool   // true if the text and the TLVs have different message_ids
-	otherWord bool   // true if the text and the TLVs have different states
-	ours      bool   // true if the addresses have the format that this load test uses
-	phone     uint64 // phone number without --dest-prefix; set only if validAddrs is true
-	conn      uint32 // ID of the connection on which the receipt arrived
-	after     int    // number of responses before this receipt in the batch
+	id            messageID
+	state         smpp.MessageState
+	idMismatch    bool   // true if the text and the TLVs have different message_ids
+	stateMismatch bool   // true if the text and the TLVs have different states
+	validAddrs    bool   // true if the addresses have the format that this load test uses
+	phone         uint64 // phone number without --dest-prefix; set only if validAddrs is true
+	conn          uint32 // ID of the connection on which the receipt arrived
+	after         int    // number of responses before this receipt in the batch
 }
 
 // A batch holds the PDUs that one Read call returned. They are added to the results together.
@@ -93,29 +93,29 @@ func (b *batch) empty() bool {
 // A ledger records the results of a load test. All sessions share one ledger, because a receipt
 // and its submit_sm_resp can arrive on different sessions.
 type ledger struct {
-	mu       sync.Mutex
-	matches  matches
-	statuses map[smpp.Status]uint64
-	states   map[smpp.MessageState]uint64 // number of receipts by state, including duplicates
-	latency  histogram                    // time from the intended send time to the submit_sm_resp
-	late     histogram                    // time from the intended send time to the actual send time
-	delay    histogram                    // time from the intended send time to the receipt
-	lastOK   time.Duration
-	gap      time.Duration // longest time between two ESME_ROK responses
-	lastDone time.Duration // last time at which a receipt was matched with its response
-	odd      uint64
-	incoming uint64
-	stray    uint64
-	unknown  uint64  // number of submits that had no response when their connection broke
-	checks   *checks // nil without --registered
-	series   *series // nil without --series
+	mu           sync.Mutex // guards the fields below
+	matches      receiptMatcher
+	statuses     map[smpp.Status]uint64
+	states       map[smpp.MessageState]uint64 // number of receipts by state, including duplicates
+	latency      histogram                    // time from the intended send time to the submit_sm_resp
+	late         histogram                    // time from the intended send time to the actual send time
+	delay        histogram                    // time from the intended send time to the receipt
+	lastOK       time.Duration
+	gap          time.Duration // longest time between two ESME_ROK responses
+	lastDone     time.Duration // last time at which a receipt was matched with its response
+	idMismatches uint64
+	incoming     uint64
+	stray        uint64
+	unknown      uint64          // number of submits that had no response when their connection broke
+	checks       *receiptChecker // nil without --registered
+	series       *series         // nil without --series
 
 	awaiting bool          // true if no more submit_sm_resp PDUs will arrive
 	complete chan struct{} // closed when awaiting is true and no receipt is missing
 }
 
 // newLedger returns an empty ledger. Either argument may be nil.
-func newLedger(c *checks, s *series) *ledger {
+func newLedger(c *receiptChecker, s *series) *ledger {
 	return &ledger{
 		matches:  newMatches(c != nil),
 		statuses: make(map[smpp.Status]uint64),
@@ -125,8 +125,8 @@ func newLedger(c *checks, s *series) *ledger {
 	}
 }
 
-// enter records a batch in the order in which its PDUs were read.
-func (l *ledger) enter(b *batch) {
+// record records a batch in the order in which its PDUs were read.
+func (l *ledger) record(b *batch) {
 	if b.empty() {
 		return
 	}
@@ -156,16 +156,16 @@ func (l *ledger) answersLocked(b *batch, from, to int) {
 		l.latency.add(b.now - a.at)
 		l.late.add(a.late)
 		if l.series != nil {
-			l.series.answered(b.now, a)
+			l.series.addResponse(b.now, a)
 		}
 		if a.status != smpp.StatusOK {
 			l.statuses[a.status]++
 			continue
 		}
 		ok++
-		if l.matches.accept(a.id, a.at, a.piece) {
+		if l.matches.accept(a.id, a.at, a.key) {
 			if l.checks != nil {
-				l.checks.answered(a.id, a.piece, b.conn)
+				l.checks.recordResponse(a.id, a.key, b.conn)
 			}
 			l.completedLocked(b.now, a.at)
 		}
@@ -181,8 +181,8 @@ func (l *ledger) answersLocked(b *batch, from, to int) {
 
 func (l *ledger) receiptLocked(r *receipt, now time.Duration) {
 	l.states[r.state]++
-	if r.odd {
-		l.odd++
+	if r.idMismatch {
+		l.idMismatches++
 	}
 	c := l.checks
 	if !r.state.Final() { // A receipt with a non-final state does not complete a message.
@@ -198,14 +198,14 @@ func (l *ledger) receiptLocked(r *receipt, now time.Duration) {
 	if c == nil {
 		return
 	}
-	c.state(r)
+	c.checkState(r)
 	switch match {
 	case matchFirst:
-		c.addresses(r, from.piece)
+		c.checkAddresses(r, from.key)
 	case matchEarly:
 		c.held[r.id] = *r
 	case matchRepeat:
-		c.again = append(c.again, repeat{before: from.conn, conn: r.conn, at: now})
+		c.duplicates = append(c.duplicates, duplicateReceipt{before: from.conn, conn: r.conn, at: now})
 	}
 }
 
@@ -215,12 +215,12 @@ func (l *ledger) completedLocked(now, at time.Duration) {
 	l.delay.add(now - at)
 	l.lastDone = max(l.lastDone, now)
 	if l.series != nil {
-		l.series.completed(now - at)
+		l.series.addReceipt(now - at)
 	}
 }
 
-// broke records that a connection ended unexpectedly.
-func (l *ledger) broke(conn uint32, now time.Duration) {
+// recordDisconnect records that a connection ended unexpectedly.
+func (l *ledger) recordDisconnect(conn uint32, now time.Duration) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.checks != nil {
@@ -229,20 +229,20 @@ func (l *ledger) broke(conn uint32, now time.Duration) {
 }
 
 // abandon records the submits that had no response when their connection broke.
-func (l *ledger) abandon(pieces []piece) {
+func (l *ledger) abandon(keys []submitKey) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.unknown += uint64(len(pieces))
+	l.unknown += uint64(len(keys))
 	if l.checks == nil {
 		return
 	}
-	for _, p := range pieces {
-		l.checks.unanswered(p)
+	for _, p := range keys {
+		l.checks.recordUnanswered(p)
 	}
 }
 
-// answered returns the number of submit_sm_resp PDUs received so far.
-func (l *ledger) answered() uint64 {
+// responseCount returns the number of submit_sm_resp PDUs received so far.
+func (l *ledger) responseCount() uint64 {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	return l.latency.count

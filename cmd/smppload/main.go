@@ -1,4 +1,4 @@
-// Smppload runs a fleet of ESMEs to measure a message centre:
+// Smppload is a load generator. It opens many SMPP sessions and measures a server:
 //
 //	SMPP_PASSWORD=secret smppload --binds 8 --window 200 --duration 10s
 //	SMPP_PASSWORD=secret smppload --binds 8 --rate 20000 --duration 10s
@@ -14,25 +14,25 @@
 // Latency is measured from the intended send time, so it includes any wait for the window.
 // Rates are in messages per second. A long message may need several submit_sm.
 //
-// Receipts are matched with submits across all binds. Each message_id must get exactly one
-// receipt, with swapped addresses and an expected state. The receipt must not precede the
-// submit_sm_resp on the same connection. Each kind of error has its own counter.
+// Smppload checks that each accepted message gets exactly one receipt, on any session. The
+// receipt must have an expected state. It must also have the addresses of the submit_sm, with
+// source and destination swapped. On a single connection, the submit_sm_resp must arrive before
+// the receipt. Each kind of error has its own counter.
 //
-// With --reconnect, a broken session reconnects with a backoff from about 100 ms to 5 s. Its
-// unanswered submits count as unknown, because the server may have accepted them. --resubmit
-// sends them again with user_message_reference 1. As with a real client, this can duplicate
-// messages.
+// With --reconnect, a broken session reconnects. The backoff grows from about 100 ms to 5 s.
+// Submits that had no response are counted as "unknown", because the server may have accepted
+// them. The flag --resubmit sends them again, with user_message_reference 1. This can cause
+// duplicate messages.
 //
-// The exit code is 1 if a session was lost, a submit_sm was not answered, or awaited receipts
-// are missing. With --strict, any wrong receipt also gives 1. A usage error gives 2. An
-// interrupt ends the run early and prints the results, and a second interrupt exits at once.
-// The file summary.go documents the output of --json.
+// The exit code is 1 if a session was lost, a submit_sm got no response, or receipts did not
+// arrive in time. With --strict, it is also 1 if any receipt is wrong. The exit code is 2 for an
+// invalid command line. Ctrl-C ends the load test early and prints the results. A second Ctrl-C
+// exits immediately. The file summary.go documents the output of --json.
 //
 // Read the files in this order:
 //
-//   - fleet.go: one run, from bind to unbind
-//   - bind.go, bind_write.go, bind_read.go, bind_again.go: one session, its two goroutines, and
-//     reconnects
+//   - fleet.go: one load test, from bind to unbind
+//   - bind.go, bind_write.go, bind_read.go, bind_reconnect.go: one SMPP session
 //   - schedule.go, plan.go: send times
 //   - texts.go, message.go, encode.go: message contents
 //   - ledger.go, matches.go, checks.go: counters and receipt checks

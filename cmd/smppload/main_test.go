@@ -21,7 +21,7 @@ func execute(t *testing.T, args ...string) (string, error) {
 }
 
 func TestJSONHasOneLineToAField(t *testing.T) {
-	c := &centre{password: "secret"}
+	c := &fakeSMSC{password: "secret"}
 	t.Setenv(passwordEnv, "secret")
 	out, err := execute(t, "--addr", c.serve(t), "--messages", "100", "--binds", "2", "--registered", "--json")
 	if err != nil {
@@ -42,11 +42,11 @@ func TestJSONHasOneLineToAField(t *testing.T) {
 }
 
 func TestTextNamesWhatMatters(t *testing.T) {
-	c := &centre{password: "secret", judge: func(n int) verdict {
+	c := &fakeSMSC{password: "secret", decide: func(n int) reaction {
 		if n == 1 {
-			return verdict{receipts: -1}
+			return reaction{receipts: -1}
 		}
-		return verdict{}
+		return reaction{}
 	}}
 	t.Setenv(passwordEnv, "secret")
 	out, err := execute(t, "--addr", c.serve(t), "--messages", "100", "--registered", "--wait-receipts", "5s")

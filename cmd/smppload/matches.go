@@ -12,18 +12,18 @@ import (
 // Servers usually assign ascending ids, so the matcher stores them in pages of 1024 consecutive
 // ids. Each message then needs about 4 bytes, or 20 bytes if receipts are checked. Random
 // numeric ids need much more memory, because each of them allocates a new page.
-type matches struct {
+type receiptMatcher struct {
 	tracking bool // if true, store the origin of each id
 	pages    map[uint64]*page
 	last     *page // most recently used page; lastKey is its key in the map
-	at       uint64
+	lastKey  uint64
 	other    map[string]*entry // entries for non-numeric message_ids
 
-	accepted  uint64 // number of distinct ids seen in a submit_sm_resp
-	receipted uint64 // number of distinct ids seen in a receipt
-	both      uint64 // number of distinct ids seen in both PDUs
-	repeated  uint64 // number of submit_sm_resp PDUs with a duplicate id
-	doubled   uint64 // number of duplicate receipts
+	accepted   uint64 // number of distinct ids seen in a submit_sm_resp
+	receipted  uint64 // number of distinct ids seen in a receipt
+	both       uint64 // number of distinct ids seen in both PDUs
+	repeated   uint64 // number of submit_sm_resp PDUs with a duplicate id
+	duplicates uint64 // number of duplicate receipts
 }
 
 const pageSize = 1024 // ids per page
@@ -51,17 +51,17 @@ const (
 // An origin records which submit_sm a message_id belongs to. It also records the connection
 // that carried the latest receipt for that id.
 type origin struct {
-	piece piece
-	conn  uint32
+	key  submitKey
+	conn uint32
 }
 
-func newMatches(tracking bool) matches {
-	return matches{tracking: tracking, pages: make(map[uint64]*page), other: make(map[string]*entry)}
+func newMatches(tracking bool) receiptMatcher {
+	return receiptMatcher{tracking: tracking, pages: make(map[uint64]*page), other: make(map[string]*entry)}
 }
 
 // find returns the mark and origin of id, and creates them if needed. The origin is nil unless
 // tracking is on.
-func (m *matches) find(id messageID) (*mark, *origin) {
+func (m *receiptMatcher) find(id messageID) (*mark, *origin) {
 	if !id.numeric {
 		e, ok := m.other[id.text]
 		if !ok {
@@ -73,7 +73,7 @@ func (m *matches) find(id messageID) (*mark, *origin) {
 		}
 		return &e.mark, &e.origin
 	}
-	if n := id.number / pageSize; m.last == nil || n != m.at {
+	if n := id.number / pageSize; m.last == nil || n != m.lastKey {
 		p, ok := m.pages[n]
 		if !ok {
 			p = new(page)
@@ -82,7 +82,7 @@ func (m *matches) find(id messageID) (*mark, *origin) {
 			}
 			m.pages[n] = p
 		}
-		m.last, m.at = p, n
+		m.last, m.lastKey = p, n
 	}
 	i := id.number % pageSize
 	if !m.tracking {
@@ -93,7 +93,7 @@ func (m *matches) find(id messageID) (*mark, *origin) {
 
 // accept records that the server accepted the submit_sm p and assigned the given id. It reports
 // whether the receipt has already arrived.
-func (m *matches) accept(id messageID, at time.Duration, p piece) bool {
+func (m *receiptMatcher) accept(id messageID, at time.Duration, p submitKey) bool {
 	k, from := m.find(id)
 	if *k&^receiptMark != 0 {
 		m.repeated++
@@ -102,7 +102,7 @@ func (m *matches) accept(id messageID, at time.Duration, p piece) bool {
 	*k |= mark(min(at/tick+1, time.Duration(receiptMark-1)))
 	m.accepted++
 	if from != nil {
-		from.piece = p
+		from.key = p
 	}
 	if *k&receiptMark == 0 {
 		return false
@@ -123,14 +123,14 @@ const (
 // receive records that a receipt for id arrived on connection conn. The second result is the
 // message's intended send time, and is set only for matchFirst. The third result is the id's
 // origin before this call, and is set only if tracking is on.
-func (m *matches) receive(id messageID, conn uint32) (match, time.Duration, origin) {
+func (m *receiptMatcher) receive(id messageID, conn uint32) (match, time.Duration, origin) {
 	k, from := m.find(id)
 	var before origin
 	if from != nil {
 		before, from.conn = *from, conn
 	}
 	if *k&receiptMark != 0 {
-		m.doubled++
+		m.duplicates++
 		return matchRepeat, 0, before
 	}
 	*k |= receiptMark
@@ -144,14 +144,14 @@ func (m *matches) receive(id messageID, conn uint32) (match, time.Duration, orig
 }
 
 // missing returns the number of accepted messages without a receipt.
-func (m *matches) missing() uint64 { return m.accepted - m.both }
+func (m *receiptMatcher) missing() uint64 { return m.accepted - m.both }
 
 // unknown returns the number of ids with a receipt but no submit_sm_resp.
-func (m *matches) unknown() uint64 { return m.receipted - m.both }
+func (m *receiptMatcher) unknown() uint64 { return m.receipted - m.both }
 
 // missingIDs returns some ids of accepted messages that have no receipt, lowest first. The
 // argument limits their number. The user can look up these ids on the server.
-func (m *matches) missingIDs(most int) []string {
+func (m *receiptMatcher) missingIDs(most int) []string {
 	var ids []string
 	open := func(k mark) bool { return k != 0 && k&receiptMark == 0 && len(ids) < most }
 	for _, n := range slices.Sorted(maps.Keys(m.pages)) {

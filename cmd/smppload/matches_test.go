@@ -88,7 +88,7 @@ func TestMatchesEveryOrder(t *testing.T) {
 				both++
 			}
 		}
-		got := [...]uint64{m.missing(), m.unknown(), m.both, m.doubled, early, m.repeated}
+		got := [...]uint64{m.missing(), m.unknown(), m.both, m.duplicates, early, m.repeated}
 		want := [...]uint64{uint64(len(accepted)) - both, uint64(len(receipted)) - both, both, doubled, wantEarly, 0}
 		if got != want {
 			t.Fatalf("round %d: counters (missing receipts, unknown ids, matched, duplicate receipts, early receipts, duplicate ids) = %v, want %v", round, got, want)
@@ -128,26 +128,26 @@ func TestMissingIDsAreSpelledAsGiven(t *testing.T) {
 func TestLedgerCompletesOnce(t *testing.T) {
 	l := newLedger(nil, nil)
 	id := messageID{numeric: true, number: 1}
-	l.enter(&batch{answers: []answer{{id: id, at: time.Second}}, now: 2 * time.Second})
+	l.record(&batch{answers: []answer{{id: id, at: time.Second}}, now: 2 * time.Second})
 	done := l.await()
 	select {
 	case <-done:
 		t.Fatal("the wait ended although a receipt is missing")
 	default:
 	}
-	l.enter(&batch{receipts: []receipt{{id: id, state: smpp.StateEnroute}}, now: 3 * time.Second})
+	l.record(&batch{receipts: []receipt{{id: id, state: smpp.StateEnroute}}, now: 3 * time.Second})
 	select {
 	case <-done:
 		t.Fatal("an intermediate notification was counted as the final receipt")
 	default:
 	}
-	l.enter(&batch{receipts: []receipt{{id: id, state: smpp.StateDelivered}}, now: 4 * time.Second})
+	l.record(&batch{receipts: []receipt{{id: id, state: smpp.StateDelivered}}, now: 4 * time.Second})
 	<-done
-	l.enter(&batch{receipts: []receipt{{id: id, state: smpp.StateDelivered}}, now: 5 * time.Second})
+	l.record(&batch{receipts: []receipt{{id: id, state: smpp.StateDelivered}}, now: 5 * time.Second})
 	if got := l.delay.quantile(1); got != 3*time.Second {
 		t.Errorf("receipt latency = %v, want 3s", got)
 	}
-	if l.matches.doubled != 1 || l.states[smpp.StateDelivered] != 2 {
-		t.Errorf("duplicate receipts = %d, DELIVRD receipts = %d; want 1 and 2", l.matches.doubled, l.states[smpp.StateDelivered])
+	if l.matches.duplicates != 1 || l.states[smpp.StateDelivered] != 2 {
+		t.Errorf("duplicate receipts = %d, DELIVRD receipts = %d; want 1 and 2", l.matches.duplicates, l.states[smpp.StateDelivered])
 	}
 }

@@ -35,18 +35,18 @@ type message struct {
 // A part is an encoded submit_sm with the positions of its variable fields.
 type part struct {
 	pdu    []byte
-	phone  place
-	places []place
+	phone  placeholder
+	places []placeholder
 	ref    int // offset of the last octet of the concatenation reference; 0 for a single-part message
 	wide   bool
 }
 
-// A place is the position of a decimal number that changes for each message. The number is in
+// A placeholder is the position of a decimal number that changes for each message. The number is in
 // an encoded PDU or in an HTTP request.
-type place struct {
+type placeholder struct {
 	at, digits, stride int // offset of the last octet, number of digits, octets per digit
 	code               bool
-	beyond             int64 // 10^k if the number's last k digits are in the next part of a long message; otherwise 1
+	divisor            int64 // 10^k if the number's last k digits are in the next part of a long message; otherwise 1
 }
 
 // messageOptions holds the settings for all messages of a load test.
@@ -57,7 +57,7 @@ type messageOptions struct {
 	seed       uint64
 	coding     coding
 	long       longForm
-	plain      bool // true for SMPP 3.3, which has no TLVs
+	noTLVs     bool // true for SMPP 3.3, which has no TLVs
 	registered bool
 	source     string
 	destPrefix string
@@ -106,7 +106,7 @@ func newPart(o *messageOptions, dataCoding byte, s segment, c smpp.Concat) (part
 	case len(s.octets) > smpp.MaxShortMessage:
 		sm.ShortMessage, sm.TLVs = "", smpp.TLVs("").With(smpp.TagMessagePayload, s.octets)
 	}
-	if o.plain && sm.TLVs != "" {
+	if o.noTLVs && sm.TLVs != "" {
 		return part{}, errors.New("the text is too long for SMPP 3.3; use --long udh8 or udh16")
 	}
 	if err := sm.Check(); err != nil {
@@ -126,7 +126,7 @@ func newPart(o *messageOptions, dataCoding byte, s segment, c smpp.Concat) (part
 	// Search backwards from the text to find destination_addr. The fields in between cannot
 	// contain a phone number, so there is no false match.
 	phone := bytes.LastIndex(p.pdu[:text], append([]byte(sm.DestinationAddr), 0))
-	p.phone = place{at: phone + phoneDigits - 1, digits: phoneDigits - len(o.destPrefix), stride: 1, beyond: 1}
+	p.phone = placeholder{at: phone + phoneDigits - 1, digits: phoneDigits - len(o.destPrefix), stride: 1, divisor: 1}
 	return p, nil
 }
 
@@ -169,7 +169,7 @@ func markResubmit(b []byte, start int) []byte {
 
 // putAll fills in all placeholders for message n. It writes codeOf(n) for {code}, and n for the
 // other placeholders.
-func putAll(b []byte, places []place, n int64) {
+func putAll(b []byte, places []placeholder, n int64) {
 	for i := range places {
 		if at := &places[i]; at.code {
 			at.put(b, codeOf(n))
@@ -181,10 +181,10 @@ func putAll(b []byte, places []place, n int64) {
 
 // put writes the last p.digits decimal digits of n/p.divisor to b. This takes half of the time
 // needed to build a submit_sm. To be faster, the loop handles two digits at a time.
-func (p *place) put(b []byte, n int64) {
+func (p *placeholder) put(b []byte, n int64) {
 	v := uint64(n)
-	if p.beyond > 1 {
-		v /= uint64(p.beyond)
+	if p.divisor > 1 {
+		v /= uint64(p.divisor)
 	}
 	at, digits := p.at, p.digits
 	for ; digits >= 2; digits -= 2 {

@@ -11,7 +11,7 @@ import (
 var ucs2 = coding{forced: true, value: smpp.DataCodingUCS2}
 
 // mustTexts encodes the texts of o. Message numbers start at 0.
-func mustTexts(t *testing.T, o messageOptions) *texts {
+func mustTexts(t *testing.T, o messageOptions) *textSet {
 	t.Helper()
 	all, err := newTexts(o, 0)
 	if err != nil {
@@ -21,9 +21,9 @@ func mustTexts(t *testing.T, o messageOptions) *texts {
 }
 
 // submitOf returns the submit_sm of message n and its decoded text.
-func submitOf(t *testing.T, m *texts, seq uint32, n int64) (*smpp.SubmitSM, string) {
+func submitOf(t *testing.T, m *textSet, seq uint32, n int64) (*smpp.SubmitSM, string) {
 	t.Helper()
-	pdu := m.appendTo([]byte("before"), seq, newPiece(n, 0))[len("before"):]
+	pdu := m.appendTo([]byte("before"), seq, newSubmitKey(n, 0))[len("before"):]
 	r := smpp.NewReader(strings.NewReader(string(pdu)), smpp.MaxPDU)
 	h, body, err := r.Next()
 	if err != nil || h.ID != smpp.SubmitSMID || h.Sequence != seq {
@@ -70,7 +70,7 @@ func TestMessage(t *testing.T) {
 			for _, n := range []int64{tt.n + 1, tt.n} { // Build another message first, to check that it leaves no digits behind.
 				sm, text := submitOf(t, m, 0x01020304, n)
 				if n == tt.n && (sm.DestinationAddr != tt.phone || text != tt.text) {
-					t.Errorf("to %q: %q\nwant %q: %q", sm.DestinationAddr, text, tt.phone, tt.text)
+					t.Errorf("destination = %q, text = %q; want %q and %q", sm.DestinationAddr, text, tt.phone, tt.text)
 				}
 				if sm.SourceAddr != tt.o.source || sm.RegisteredDelivery != 0 {
 					t.Errorf("source_addr = %q, registered_delivery = %d; want %q and 0", sm.SourceAddr, sm.RegisteredDelivery, tt.o.source)
@@ -91,7 +91,7 @@ func TestMessageRefuses(t *testing.T) {
 	for name, o := range map[string]messageOptions{
 		"text does not fit GSM 7-bit": {text: "码", destPrefix: "138", coding: coding{forced: true}},
 		"unsupported data_coding":     {text: "x", destPrefix: "138", coding: coding{forced: true, value: 4}},
-		"text too long for SMPP 3.3":  {text: strings.Repeat("x", 255), destPrefix: "138", plain: true},
+		"text too long for SMPP 3.3":  {text: strings.Repeat("x", 255), destPrefix: "138", noTLVs: true},
 		"too many parts":              {text: strings.Repeat("x", 153*255+1), destPrefix: "138", long: longUDH8},
 		"second text is invalid":      {texts: []string{"x", "\xff"}, destPrefix: "138"},
 		"letters":                     {text: "x", destPrefix: "13a"},

@@ -23,7 +23,7 @@ import (
 )
 
 func TestPairsReceiveOverAnotherConnection(t *testing.T) {
-	c := &centre{password: "secret"}
+	c := &fakeSMSC{password: "secret"}
 	o := optionsFor(c.serve(t))
 	o.pair, o.strict = true, true
 	s := mustLoad(t, t.Context(), o)
@@ -51,7 +51,7 @@ func TestTransmitterRefusesReceipts(t *testing.T) {
 
 func TestVersionIsTheBinds(t *testing.T) {
 	for text, version := range map[string]byte{"0x33": 0x33, "0x34": 0x34, "0x50": 0x50} {
-		c := &centre{password: "secret", version: version}
+		c := &fakeSMSC{password: "secret", version: version}
 		t.Setenv(passwordEnv, "secret")
 		out, err := execute(t, "--addr", c.serve(t), "--messages", "10", "--version", text, "--json")
 		if err != nil || !strings.Contains(out, `"interface_version": "`+text+`"`) {
@@ -64,7 +64,7 @@ func TestLongTextsGetAReceiptForEachPart(t *testing.T) {
 	set := []string{strings.Repeat("x", 400) + "{n}", "short {n}", strings.Repeat("码", 100)}
 	for i, long := range longForms {
 		t.Run(long, func(t *testing.T) {
-			c := &centre{password: "secret"}
+			c := &fakeSMSC{password: "secret"}
 			o := optionsFor(c.serve(t))
 			o.message.text, o.message.texts, o.message.long = "", set, longForm(i)
 			o.schedule.messages, o.strict = 300, true
@@ -123,7 +123,7 @@ func TestTLS(t *testing.T) {
 	}
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
-			c := &centre{password: "secret", tls: &tls.Config{Certificates: []tls.Certificate{cert}}}
+			c := &fakeSMSC{password: "secret", tls: &tls.Config{Certificates: []tls.Certificate{cert}}}
 			o := optionsFor(c.serve(t))
 			o.tls = tt.tls
 			s, err := load(t.Context(), o)
@@ -142,7 +142,7 @@ func TestTLS(t *testing.T) {
 
 func TestTLSReconnects(t *testing.T) {
 	cert, path := certificate(t)
-	c := &centre{password: "secret", tls: &tls.Config{Certificates: []tls.Certificate{cert}}, judge: func(n int) verdict { return verdict{unbindAll: n == 500} }}
+	c := &fakeSMSC{password: "secret", tls: &tls.Config{Certificates: []tls.Certificate{cert}}, decide: func(n int) reaction { return reaction{disconnect: n == 500} }}
 	o := optionsFor(c.serve(t))
 	o.tls, o.reconnect, o.resubmit = tlsOptions{ca: path}, true, true
 	s := mustLoad(t, t.Context(), o)
@@ -152,7 +152,7 @@ func TestTLSReconnects(t *testing.T) {
 }
 
 func TestIdleFleetHoldsItsSessions(t *testing.T) {
-	c := &centre{password: "secret"}
+	c := &fakeSMSC{password: "secret"}
 	addr := c.serve(t)
 	ctx, cancel := context.WithCancel(t.Context())
 	out := &firstLine{line: make(chan string, 1)}
@@ -187,17 +187,17 @@ func TestIdleFleetHoldsItsSessions(t *testing.T) {
 }
 
 func TestIdleEndsByItself(t *testing.T) {
-	c := &centre{password: "secret"}
+	c := &fakeSMSC{password: "secret"}
 	t.Setenv(passwordEnv, "secret")
 	out, err := execute(t, "--addr", c.serve(t), "--idle", "3", "--bind-mode", "pair", "--duration", "50ms")
 	if err != nil || !strings.HasPrefix(out, "bound 6 sessions in ") || !strings.Contains(out, "sessions     3, 0 lost") {
-		t.Errorf("%v:\n%s", err, out)
+		t.Errorf("unexpected result: error = %v, output:\n%s", err, out)
 	}
 }
 
 // The output of --json must be a single JSON object, even with all flags that add more output.
 func TestJSONIsOneObject(t *testing.T) {
-	c := &centre{password: "secret"}
+	c := &fakeSMSC{password: "secret"}
 	t.Setenv(passwordEnv, "secret")
 	texts := filepath.Join(t.TempDir(), "texts")
 	if err := os.WriteFile(texts, []byte("geheim {n}\n码\n"), 0o600); err != nil {

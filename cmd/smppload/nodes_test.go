@@ -9,14 +9,14 @@ import (
 )
 
 func TestSessionsGoRoundTheNodes(t *testing.T) {
-	one, two := &centre{password: "secret"}, &centre{password: "secret"}
+	one, two := &fakeSMSC{password: "secret"}, &fakeSMSC{password: "secret"}
 	o := optionsFor(one.serve(t) + "," + two.serve(t))
 	o.message.registered = false // Request no receipts, because both servers assign the same message_ids.
 	s := mustLoad(t, t.Context(), o)
 	if s.OK != 2000 || s.SessionsLost != 0 {
 		t.Errorf("accepted submits = %d, lost sessions = %d; want 2000 and 0", s.OK, s.SessionsLost)
 	}
-	for i, c := range []*centre{one, two} {
+	for i, c := range []*fakeSMSC{one, two} {
 		c.mu.Lock()
 		if c.binds != 2 || c.accepted != 1000 {
 			t.Errorf("node %d: binds = %d, submits = %d; want 2 and 1000", i+1, c.binds, c.accepted)
@@ -34,7 +34,7 @@ func TestReconnectFindsAnotherNode(t *testing.T) {
 	}
 	died := make(chan error, 1)
 	go func() { died <- bindAndClose(l) }()
-	c := &centre{password: "secret"}
+	c := &fakeSMSC{password: "secret"}
 	o := optionsFor(l.Addr().String() + "," + c.serve(t))
 	o.binds, o.reconnect, o.resubmit = 2, true, true
 	s := mustLoad(t, t.Context(), o)
@@ -77,11 +77,11 @@ func TestAddressesMustHavePorts(t *testing.T) {
 func TestLongestGapIsBetweenTwoOK(t *testing.T) {
 	l := newLedger(nil, nil)
 	for i, at := range []time.Duration{2000, 2500, 4000, 4100, 9000} { // arrival times of the responses, in milliseconds
-		b := batch{now: at * time.Millisecond, answers: []answer{{id: messageID{numeric: true, number: uint64(i)}, piece: newPiece(int64(i), 0)}}}
+		b := batch{now: at * time.Millisecond, answers: []answer{{id: messageID{numeric: true, number: uint64(i)}, key: newSubmitKey(int64(i), 0)}}}
 		if i == 4 {
 			b.answers[0].status = smpp.StatusSysErr
 		}
-		l.enter(&b)
+		l.record(&b)
 	}
 	if l.gap != 1500*time.Millisecond {
 		t.Errorf("longest time between two ESME_ROK responses = %v, want 1.5s", l.gap)

@@ -49,7 +49,7 @@ func TestPlanPlaysItsRates(t *testing.T) {
 	for _, tt := range tests {
 		for _, binds := range []int64{1, 3, 8} {
 			t.Run(fmt.Sprintf("%s on %d binds", tt.plan, binds), func(t *testing.T) {
-				times := play(t, schedule{plan: mustPlan(t, tt.plan), binds: binds})
+				times := sendTimes(t, schedule{plan: mustPlan(t, tt.plan), binds: binds})
 				if got := perSecondOf(times); fmt.Sprint(got) != fmt.Sprint(tt.want) {
 					t.Errorf("messages per second = %v, want %v", got, tt.want)
 				}
@@ -72,7 +72,7 @@ func TestRampIsEven(t *testing.T) {
 			t.Errorf("%s has %d messages, want %d", p.text, p.total, want)
 		}
 		for n := int64(0); n < p.total; n++ {
-			at := p.stretches[0].time(n).Seconds()
+			at := p.stages[0].time(n).Seconds()
 			if due := r[0]*at + (r[1]-r[0])*at*at/20; math.Abs(due-float64(n)) > 0.01 {
 				t.Fatalf("%s: message %d is sent at %v s, but %v messages should have been sent by then", p.text, n, at, due)
 			}
@@ -82,9 +82,9 @@ func TestRampIsEven(t *testing.T) {
 
 func TestPlanSharesSlicesOut(t *testing.T) {
 	s := schedule{plan: mustPlan(t, "20000/s:1s"), binds: 8}
-	for turn := range s.binds {
-		if at, _ := s.at(s.first(turn), 0); at != time.Duration(turn)*slice {
-			t.Errorf("first send time of bind %d = %v, want %v", turn, at, time.Duration(turn)*slice)
+	for bindIndex := range s.binds {
+		if at, _ := s.at(s.first(bindIndex), 0); at != time.Duration(bindIndex)*timeSlice {
+			t.Errorf("first send time of bind %d = %v, want %v", bindIndex, at, time.Duration(bindIndex)*timeSlice)
 		}
 	}
 	slow := schedule{plan: mustPlan(t, "100/s:1s"), binds: 3}
@@ -99,7 +99,7 @@ func TestPlanSharesSlicesOut(t *testing.T) {
 
 func TestPlanHeedsTheLimit(t *testing.T) {
 	s := schedule{plan: mustPlan(t, "100/s:1s"), messages: 10, binds: 1}
-	if got := len(play(t, s)); got != 10 {
+	if got := len(sendTimes(t, s)); got != 10 {
 		t.Errorf("scheduled messages = %d, want 10", got)
 	}
 }
@@ -110,10 +110,10 @@ func TestPlanDoesNotOverflow(t *testing.T) {
 	if want := int64(160*3600*1e7 + 1800*1e7 + 1); p.total != want {
 		t.Errorf("scheduled messages = %d, want %d", p.total, want)
 	}
-	if got := p.at(last); got != 161*time.Hour {
+	if got := p.sendTime(last); got != 161*time.Hour {
 		t.Errorf("the last message is due at %v, want 161h", got)
 	}
-	if got := p.from(last, p.turn(last, 8), 8); got != last {
+	if got := p.nextMessage(last, p.bindOf(last, 8), 8); got != last {
 		t.Errorf("nextMessage, starting at the last message = %d, want %d", got, last)
 	}
 }

@@ -14,7 +14,7 @@ import (
 )
 
 // checkReconnected checks that the given number of connections broke and reconnected.
-func checkReconnected(t *testing.T, c *centre, s *summary, connections int) {
+func checkReconnected(t *testing.T, c *fakeSMSC, s *summary, connections int) {
 	t.Helper()
 	if s.Broken != connections || s.Remade != connections || s.SessionsLost != 0 || s.Unanswered != 0 {
 		t.Errorf("broken connections = %d, reconnects = %d, lost sessions = %d, unanswered submits = %d; want %d, %d, 0 and 0",
@@ -28,7 +28,7 @@ func checkReconnected(t *testing.T, c *centre, s *summary, connections int) {
 }
 
 func TestBrokenConnectionIsMadeAgain(t *testing.T) {
-	c := &centre{password: "secret", judge: func(n int) verdict { return verdict{unbindAll: n == 500} }}
+	c := &fakeSMSC{password: "secret", decide: func(n int) reaction { return reaction{disconnect: n == 500} }}
 	o := optionsFor(c.serve(t))
 	o.reconnect, o.strict = true, true
 	s := mustLoad(t, t.Context(), o)
@@ -53,7 +53,7 @@ func TestBrokenConnectionIsMadeAgain(t *testing.T) {
 }
 
 func TestResubmittingIsWantedAndMarked(t *testing.T) {
-	c := &centre{password: "secret", judge: func(n int) verdict { return verdict{unbindAll: n == 500} }}
+	c := &fakeSMSC{password: "secret", decide: func(n int) reaction { return reaction{disconnect: n == 500} }}
 	o := optionsFor(c.serve(t))
 	o.reconnect, o.resubmit, o.strict = true, true, true
 	s := mustLoad(t, t.Context(), o)
@@ -63,7 +63,7 @@ func TestResubmittingIsWantedAndMarked(t *testing.T) {
 			s.Submitted, s.Messages, s.OK, s.Unknown, s.Resubmitted)
 	}
 	if err := s.failed(); err != nil {
-		t.Errorf("failed: %v", err)
+		t.Errorf("the load test failed: %v", err)
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -77,7 +77,7 @@ func TestResubmittingIsWantedAndMarked(t *testing.T) {
 func TestReceiptOfALostAnswerIsNoUnknownID(t *testing.T) {
 	for name, reconnect := range map[string]bool{"reconnected": true, "lost": false} {
 		t.Run(name, func(t *testing.T) {
-			c := &centre{password: "secret", redeliver: true, judge: func(n int) verdict { return verdict{lost: n == 500} }}
+			c := &fakeSMSC{password: "secret", redeliver: true, decide: func(n int) reaction { return reaction{lost: n == 500} }}
 			o := optionsFor(c.serve(t))
 			o.reconnect = reconnect
 			s := mustLoad(t, t.Context(), o)
@@ -94,7 +94,7 @@ func TestReceiptOfALostAnswerIsNoUnknownID(t *testing.T) {
 
 // The connection breaks before the deliver_sm_resp, so the server repeats the receipt.
 func TestReceiptAfterABreakMayComeTwice(t *testing.T) {
-	c := &centre{password: "secret", redeliver: true, judge: func(n int) verdict { return verdict{cut: n == 1000} }}
+	c := &fakeSMSC{password: "secret", redeliver: true, decide: func(n int) reaction { return reaction{cut: n == 1000} }}
 	o := optionsFor(c.serve(t))
 	o.reconnect, o.strict = true, true
 	s := mustLoad(t, t.Context(), o)
@@ -108,16 +108,16 @@ func TestReconnectAfterUnbind(t *testing.T) {
 	t.Parallel()
 	// The server unbinds all sessions and stops listening. The client tries to reconnect until
 	// its timeout expires.
-	c, drained := &centre{password: "secret"}, make(chan error, 1)
-	c.judge = func(n int) verdict {
+	c, drained := &fakeSMSC{password: "secret"}, make(chan error, 1)
+	c.decide = func(n int) reaction {
 		if n == 1000 {
 			go func() { drained <- c.server.Drain(context.Background()) }()
 		}
-		return verdict{}
+		return reaction{}
 	}
 	o := optionsFor(c.serve(t))
 	o.schedule = schedule{} // Send without a limit on messages or time.
-	o.reconnect, o.patience = true, 3*time.Second
+	o.reconnect, o.timeout = true, 3*time.Second
 	s := mustLoad(t, t.Context(), o)
 	if err := <-drained; err != nil {
 		t.Errorf("drain: %v", err)
@@ -128,7 +128,7 @@ func TestReconnectAfterUnbind(t *testing.T) {
 }
 
 func TestEveryConnectionBreaks(t *testing.T) {
-	c := &centre{password: "secret", redeliver: true, judge: func(n int) verdict { return verdict{unbindAll: n%300 == 0, lost: n%350 == 0} }}
+	c := &fakeSMSC{password: "secret", redeliver: true, decide: func(n int) reaction { return reaction{disconnect: n%300 == 0, lost: n%350 == 0} }}
 	o := optionsFor(c.serve(t))
 	o.reconnect, o.resubmit = true, true
 	s := mustLoad(t, t.Context(), o)
@@ -202,7 +202,7 @@ func TestBreakKeepsTheOrder(t *testing.T) {
 	defer b.mu.Unlock()
 	b.conn, b.phase, b.unanswered = here, finishing, 3
 	for i := range 3 {
-		*b.slotLocked(uint32(10 + i)) = request{seq: uint32(10 + i), piece: newPiece(int64(9-i), 0)}
+		*b.slotLocked(uint32(10 + i)) = request{seq: uint32(10 + i), key: newSubmitKey(int64(9-i), 0)}
 	}
 	b.breakLocked(here, io.EOF)
 	b.breakLocked(here, io.ErrUnexpectedEOF) // Both the reader and the writer report the broken connection.
@@ -214,15 +214,15 @@ func TestBreakKeepsTheOrder(t *testing.T) {
 			return false
 		}
 	}
-	if closed() || !b.down || b.broken != 1 || !errors.Is(b.err, io.EOF) || b.run.ledger.unknown != 3 {
-		t.Fatalf("finished = %v, reconnecting = %v, broken connections = %d, error = %v, unknown outcomes = %d; want false, true, 1, EOF and 3", closed(), b.down, b.broken, b.err, b.run.ledger.unknown)
+	if closed() || !b.reconnecting || b.broken != 1 || !errors.Is(b.err, io.EOF) || b.run.ledger.unknown != 3 {
+		t.Fatalf("finished = %v, reconnecting = %v, broken connections = %d, error = %v, unknown outcomes = %d; want false, true, 1, EOF and 3", closed(), b.reconnecting, b.broken, b.err, b.run.ledger.unknown)
 	}
-	b.conn, b.down = nil, false // Simulate the reconnect.
+	b.conn, b.reconnecting = nil, false // Simulate the reconnect.
 	out, _ := b.submitLocked(nil)
 	if got, want := strings.Join(destinations(t, out), " "), "13800000007 13800000008 13800000009"; got != want {
 		t.Errorf("destinations of the resubmits = %s, want %s", got, want)
 	}
-	b.settleLocked()
+	b.signalDoneLocked()
 	if closed() || b.unanswered != 3 || b.resubmitted != 3 {
 		t.Errorf("idle = %v, unanswered = %d, resubmitted = %d; want false, 3 and 3", closed(), b.unanswered, b.resubmitted)
 	}

@@ -5,9 +5,9 @@ import (
 	"time"
 )
 
-// slice is the resolution of a schedule. All messages that fall into the same time slice are
+// timeSlice is the resolution of a schedule. All messages that fall into the same time slice are
 // sent at the start of that slice. Timers are not precise enough for shorter slices.
-const slice = time.Millisecond
+const timeSlice = time.Millisecond
 
 // forever is the duration of a wait that has no timeout.
 const forever = time.Duration(math.MaxInt64)
@@ -34,25 +34,25 @@ type schedule struct {
 func (s schedule) timed() bool { return s.rate > 0 || s.plan != nil }
 
 // first returns the number of the first message that the given bind sends.
-func (s schedule) first(turn int64) int64 {
+func (s schedule) first(bindIndex int64) int64 {
 	if s.plan != nil {
-		return s.plan.from(0, turn, s.binds)
+		return s.plan.nextMessage(0, bindIndex, s.binds)
 	}
 	if s.bySlice() {
-		return s.sliceStart(turn)
+		return s.sliceStart(bindIndex)
 	}
-	return turn
+	return bindIndex
 }
 
 // next returns the number of the next message for the bind that sends message n.
 func (s schedule) next(n int64) int64 {
 	if s.plan != nil {
-		return s.plan.from(n+1, s.plan.turn(n, s.binds), s.binds)
+		return s.plan.nextMessage(n+1, s.plan.bindOf(n, s.binds), s.binds)
 	}
 	if !s.bySlice() {
 		return n + s.binds
 	}
-	k := int64(s.time(n) / slice)
+	k := int64(s.time(n) / timeSlice)
 	if n+1 < s.sliceStart(k+1) {
 		return n + 1
 	}
@@ -69,19 +69,19 @@ func (s schedule) at(n int64, now time.Duration) (time.Duration, bool) {
 		if n >= s.plan.total {
 			return 0, false
 		}
-		return s.plan.at(n), true
+		return s.plan.sendTime(n), true
 	}
 	at := now
 	if s.rate > 0 {
 		at = s.time(n)
-		at -= at % slice
+		at -= at % timeSlice
 	}
 	return at, s.duration == 0 || at < s.duration
 }
 
 // bySlice reports whether one bind sends all messages of a time slice. Otherwise the sending
 // bind changes after each message.
-func (s schedule) bySlice() bool { return s.rate > int64(time.Second/slice) }
+func (s schedule) bySlice() bool { return s.rate > int64(time.Second/timeSlice) }
 
 // time returns the time needed to send n messages at s.rate. It divides before it multiplies,
 // to avoid an overflow.
@@ -91,6 +91,6 @@ func (s schedule) time(n int64) time.Duration {
 
 // sliceStart returns the number of the first message that is sent in time slice k or later.
 func (s schedule) sliceStart(k int64) int64 {
-	const slices = int64(time.Second / slice)
+	const slices = int64(time.Second / timeSlice)
 	return k/slices*s.rate + (k%slices*s.rate+slices-1)/slices
 }

@@ -6,14 +6,14 @@ import (
 	"time"
 )
 
-// play returns the send time of each message. It checks that each message is sent exactly once,
+// sendTimes returns the send time of each message. It checks that each message is sent exactly once,
 // and that each bind's send times never decrease.
-func play(t *testing.T, s schedule) []time.Duration {
+func sendTimes(t *testing.T, s schedule) []time.Duration {
 	t.Helper()
 	times := make(map[int64]time.Duration)
-	for turn := range s.binds {
+	for bindIndex := range s.binds {
 		last := time.Duration(-1)
-		for n := s.first(turn); ; n = s.next(n) {
+		for n := s.first(bindIndex); ; n = s.next(n) {
 			at, ok := s.at(n, 0)
 			if !ok {
 				break
@@ -22,7 +22,7 @@ func play(t *testing.T, s schedule) []time.Duration {
 				t.Fatalf("message %d is sent twice", n)
 			}
 			if at < last {
-				t.Fatalf("bind %d: send time of message %d = %v, want at least %v (the previous message)", turn, n, at, last)
+				t.Fatalf("bind %d: send time of message %d = %v, want at least %v (the previous message)", bindIndex, n, at, last)
 			}
 			times[n], last = at, at
 		}
@@ -42,19 +42,19 @@ func TestScheduleIsEven(t *testing.T) {
 		for _, binds := range []int64{1, 3, 8} {
 			t.Run(fmt.Sprintf("%d/s on %d binds", rate, binds), func(t *testing.T) {
 				const duration = time.Second
-				times := play(t, schedule{rate: rate, duration: duration, binds: binds})
+				times := sendTimes(t, schedule{rate: rate, duration: duration, binds: binds})
 				if got, want := int64(len(times)), rate; got != want {
 					t.Fatalf("scheduled messages = %d, want %d", got, want)
 				}
-				perSlice := make([]int64, duration/slice)
+				perSlice := make([]int64, duration/timeSlice)
 				for n, at := range times {
 					exact := time.Duration(float64(n) / float64(rate) * 1e9)
-					if at%slice != 0 || at > exact+1 || exact-at > slice {
+					if at%timeSlice != 0 || at > exact+1 || exact-at > timeSlice {
 						t.Fatalf("send time of message %d = %v, want %v rounded down to a millisecond", n, at, exact)
 					}
-					perSlice[at/slice]++
+					perSlice[at/timeSlice]++
 				}
-				least := rate / int64(time.Second/slice)
+				least := rate / int64(time.Second/timeSlice)
 				for k, n := range perSlice {
 					if n < least || n > least+1 {
 						t.Fatalf("messages in millisecond %d = %d, want %d or %d", k, n, least, least+1)
@@ -67,10 +67,10 @@ func TestScheduleIsEven(t *testing.T) {
 
 func TestScheduleSharesSlicesOut(t *testing.T) {
 	s := schedule{rate: 20_000, duration: time.Second, binds: 8}
-	for turn := range s.binds {
-		at, _ := s.at(s.first(turn), 0)
-		if want := time.Duration(turn) * slice; at != want {
-			t.Errorf("first send time of bind %d = %v, want %v", turn, at, want)
+	for bindIndex := range s.binds {
+		at, _ := s.at(s.first(bindIndex), 0)
+		if want := time.Duration(bindIndex) * timeSlice; at != want {
+			t.Errorf("first send time of bind %d = %v, want %v", bindIndex, at, want)
 		}
 	}
 	slow := schedule{rate: 100, duration: time.Second, binds: 3}

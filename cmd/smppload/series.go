@@ -8,14 +8,14 @@ import (
 
 // A series holds statistics for each second of a load test.
 type series struct {
-	rows  []second
-	resp  *histogram // submit_sm_resp latencies in the current second
-	whole *histogram // receipt latencies in the current second
+	rows    []seriesRow
+	resp    *histogram // submit_sm_resp latencies in the current second
+	receipt *histogram // receipt latencies in the current second
 }
 
 // A seriesRow holds the statistics of one second. A latency belongs to the second in which the
 // response or receipt arrived.
-type second struct {
+type seriesRow struct {
 	Second    int     `json:"second"`    // seconds since the start of the run
 	Submitted uint64  `json:"submitted"` // submits written in this second, excluding those that never got a response
 	Accepted  uint64  `json:"accepted"`
@@ -29,7 +29,7 @@ type second struct {
 }
 
 func newSeries() *series {
-	return &series{rows: []second{{}}, resp: new(histogram), whole: new(histogram)}
+	return &series{rows: []seriesRow{{}}, resp: new(histogram), receipt: new(histogram)}
 }
 
 // advance adds rows until the last row covers the given time. It never returns to an earlier
@@ -37,7 +37,7 @@ func newSeries() *series {
 func (s *series) advance(now time.Duration) {
 	for len(s.rows) <= int(now/time.Second) {
 		s.finish()
-		s.rows = append(s.rows, second{Second: len(s.rows)})
+		s.rows = append(s.rows, seriesRow{Second: len(s.rows)})
 	}
 }
 
@@ -45,18 +45,18 @@ func (s *series) advance(now time.Duration) {
 func (s *series) finish() {
 	row := &s.rows[len(s.rows)-1]
 	row.RespP50, row.RespP99, row.RespMax = ms(s.resp.quantile(0.5)), ms(s.resp.quantile(0.99)), ms(s.resp.max)
-	row.DoneP50, row.DoneP99 = ms(s.whole.quantile(0.5)), ms(s.whole.quantile(0.99))
+	row.DoneP50, row.DoneP99 = ms(s.receipt.quantile(0.5)), ms(s.receipt.quantile(0.99))
 	if s.resp.count > 0 {
 		*s.resp = histogram{}
 	}
-	if s.whole.count > 0 {
-		*s.whole = histogram{}
+	if s.receipt.count > 0 {
+		*s.receipt = histogram{}
 	}
 }
 
-// answered counts a submit_sm_resp in the current row. It also counts the matching submit_sm,
+// addResponse counts a submit_sm_resp in the current row. It also counts the matching submit_sm,
 // in the row for the second in which that PDU was sent.
-func (s *series) answered(now time.Duration, a *answer) {
+func (s *series) addResponse(now time.Duration, a *answer) {
 	row := &s.rows[len(s.rows)-1]
 	if a.status == smpp.StatusOK {
 		row.Accepted++
@@ -69,14 +69,14 @@ func (s *series) answered(now time.Duration, a *answer) {
 	}
 }
 
-// completed counts a message whose receipt has arrived.
-func (s *series) completed(delay time.Duration) {
+// addReceipt counts a message whose receipt has arrived.
+func (s *series) addReceipt(delay time.Duration) {
 	s.rows[len(s.rows)-1].Receipts++
-	s.whole.add(delay)
+	s.receipt.add(delay)
 }
 
 // result returns all rows. Call it once, at the end of the run.
-func (s *series) result() []second {
+func (s *series) result() []seriesRow {
 	s.finish()
 	return s.rows
 }

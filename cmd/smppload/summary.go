@@ -51,7 +51,7 @@ type summary struct {
 	Stray        uint64  `json:"stray"`              // PDUs that are unsolicited, malformed or on the wrong bind
 	CPU          float64 `json:"cpu_us_per_message"` // CPU time of smppload per submit_sm, in microseconds
 
-	Series []second `json:"series,omitempty"`
+	Series []seriesRow `json:"series,omitempty"`
 
 	strict bool
 }
@@ -154,14 +154,14 @@ func (s *summary) setLatencies(latency, late *histogram) {
 
 // addBind adds the counters of one session to the summary. If c is not nil, it also records the
 // session's unanswered submits in c.
-func (s *summary) addBind(b *bind, c *checks) {
+func (s *summary) addBind(b *bind, c *receiptChecker) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	s.Messages += b.messages
 	s.Submitted += b.submitted
 	s.Resubmitted += b.resubmitted
 	s.Broken += b.broken
-	s.Remade += b.remade
+	s.Remade += b.reconnects
 	if b.lostLocked() {
 		s.SessionsLost++
 	}
@@ -171,7 +171,7 @@ func (s *summary) addBind(b *bind, c *checks) {
 	for _, r := range b.takeUnansweredLocked() {
 		s.Unanswered++
 		if c != nil {
-			c.unanswered(r.piece)
+			c.recordUnanswered(r.key)
 		}
 	}
 }
@@ -202,8 +202,8 @@ func (f *fleet) config() config {
 	return c
 }
 
-// someIDs is the maximum number of message_ids in a summary.
-const someIDs = 5
+// maxMissingIDs is the maximum number of message_ids in a summary.
+const maxMissingIDs = 5
 
 // receiptSummaryLocked computes the receipt statistics. Call it only once, because it modifies
 // the counters in l.checks.
@@ -211,7 +211,7 @@ func (l *ledger) receiptSummaryLocked(awaited bool) *receiptSummary {
 	m := &l.matches
 	r := &receiptSummary{
 		Received: m.both, Missing: m.missing(), Awaited: awaited,
-		Duplicate: m.doubled, Unknown: m.unknown(), Odd: l.odd, Incoming: l.incoming,
+		Duplicate: m.duplicates, Unknown: m.unknown(), Odd: l.idMismatches, Incoming: l.incoming,
 		States: make(map[string]uint64),
 		P50:    ms(l.delay.quantile(0.5)), P90: ms(l.delay.quantile(0.9)), P99: ms(l.delay.quantile(0.99)),
 		P999: ms(l.delay.quantile(0.999)), Max: ms(l.delay.max),
@@ -225,8 +225,8 @@ func (l *ledger) receiptSummaryLocked(awaited bool) *receiptSummary {
 		r.Missing = 0 // This load test requested no receipts, so none can be missing.
 		return r
 	}
-	r.MissingIDs = m.missingIDs(someIDs)
-	r.OfUnanswered, r.Redelivered = c.ofUnanswered(), c.redelivered()
+	r.MissingIDs = m.missingIDs(maxMissingIDs)
+	r.OfUnanswered, r.Redelivered = c.countForLostResponses(), c.countRedelivered()
 	r.Unknown -= r.OfUnanswered
 	r.Duplicate -= r.Redelivered
 	r.Early, r.Overtook, r.WrongAddresses, r.WrongState, r.Interim = c.early, c.overtook, c.wrongAddresses, c.wrongState, c.interim
@@ -247,13 +247,13 @@ func (s *summary) failed() error {
 	case s.Receipts != nil && s.Receipts.Awaited && s.Receipts.Missing > 0:
 		return fmt.Errorf("%d receipts missing", s.Receipts.Missing)
 	case s.strict:
-		return s.wrong()
+		return s.strictError()
 	}
 	return nil
 }
 
-// wrong runs the additional checks of --strict, and returns the first error.
-func (s *summary) wrong() error {
+// strictError runs the additional checks of --strict, and returns the first error.
+func (s *summary) strictError() error {
 	r := s.Receipts
 	if r == nil {
 		r = new(receiptSummary)

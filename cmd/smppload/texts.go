@@ -11,12 +11,12 @@ import (
 
 // A textSet holds the encoded message texts of a load test. It is read-only after newTexts
 // returns.
-type texts struct {
+type textSet struct {
 	messages []*message
 	first    int64 // number of the run's first message
 	random   bool
 	seed     uint64
-	plain    bool
+	noTLVs   bool
 	codings  map[byte]int // number of texts by data_coding
 
 	// These fields are used to check the addresses in receipts.
@@ -26,12 +26,12 @@ type texts struct {
 }
 
 // newTexts encodes all texts of o. The second argument is the number of the first message.
-func newTexts(o messageOptions, first int64) (*texts, error) {
+func newTexts(o messageOptions, first int64) (*textSet, error) {
 	if err := checkPrefix(o.destPrefix); err != nil {
 		return nil, err
 	}
-	t := &texts{
-		first: first, random: o.random, seed: o.seed, plain: o.plain, codings: make(map[byte]int),
+	t := &textSet{
+		first: first, random: o.random, seed: o.seed, noTLVs: o.noTLVs, codings: make(map[byte]int),
 		source: o.source, prefix: o.destPrefix, phones: 1,
 	}
 	for range phoneDigits - len(o.destPrefix) {
@@ -55,9 +55,9 @@ func newTexts(o messageOptions, first int64) (*texts, error) {
 	return t, nil
 }
 
-// of returns the encoded text for message number n. The choice is deterministic, so a repeated
+// forMessage returns the encoded text for message number n. The choice is deterministic, so a repeated
 // load test sends the same texts.
-func (t *texts) of(n int64) *message {
+func (t *textSet) forMessage(n int64) *message {
 	if len(t.messages) == 1 {
 		return t.messages[0]
 	}
@@ -65,16 +65,16 @@ func (t *texts) of(n int64) *message {
 }
 
 // choose picks one of several texts for message number n.
-func (t *texts) choose(n uint64) *message {
+func (t *textSet) choose(n uint64) *message {
 	if t.random {
-		n = scatter(n ^ scatter(t.seed))
+		n = splitMix64(n ^ splitMix64(t.seed))
 	}
 	return t.messages[n%uint64(len(t.messages))]
 }
 
-// scatter is the output function of the SplitMix64 generator. It maps consecutive numbers to
+// splitMix64 is the output function of the SplitMix64 generator. It maps consecutive numbers to
 // pseudo-random numbers. It has no state, so all sessions can call it without a lock.
-func scatter(x uint64) uint64 {
+func splitMix64(x uint64) uint64 {
 	x += 0x9E3779B97F4A7C15
 	x = (x ^ x>>30) * 0xBF58476D1CE4E5B9
 	x = (x ^ x>>27) * 0x94D049BB133111EB
@@ -82,7 +82,7 @@ func scatter(x uint64) uint64 {
 }
 
 // maxPartCount returns the number of parts of the longest text.
-func (t *texts) maxPartCount() int {
+func (t *textSet) maxPartCount() int {
 	var most int
 	for _, m := range t.messages {
 		most = max(most, len(m.parts))
@@ -91,10 +91,10 @@ func (t *texts) maxPartCount() int {
 }
 
 // appendTo appends the submit_sm that p identifies, with sequence_number seq.
-func (t *texts) appendTo(b []byte, seq uint32, p piece) []byte {
+func (t *textSet) appendTo(b []byte, seq uint32, p submitKey) []byte {
 	start := len(b)
-	b = t.of(p.number()).parts[p.part()].appendTo(b, seq, t.first+p.number())
-	if p.again() && !t.plain {
+	b = t.forMessage(p.number()).parts[p.part()].appendTo(b, seq, t.first+p.number())
+	if p.isResubmit() && !t.noTLVs {
 		b = markResubmit(b, start)
 	}
 	return b
@@ -102,12 +102,12 @@ func (t *texts) appendTo(b []byte, seq uint32, p piece) []byte {
 
 // phoneOf returns the destination phone number of a submit_sm, without the digits of
 // --dest-prefix.
-func (t *texts) phoneOf(p piece) uint64 { return uint64(t.first+p.number()) % t.phones }
+func (t *textSet) phoneOf(p submitKey) uint64 { return uint64(t.first+p.number()) % t.phones }
 
 // phoneIn returns the phone number in a receipt, without the digits of --dest-prefix. A receipt
 // must have the addresses of its submit_sm, with source and destination swapped. The second
 // result is false if the addresses have any other format.
-func (t *texts) phoneIn(m *smpp.DeliverSM) (uint64, bool) {
+func (t *textSet) phoneIn(m *smpp.DeliverSM) (uint64, bool) {
 	digits, ok := strings.CutPrefix(m.SourceAddr, t.prefix)
 	if !ok || len(m.SourceAddr) != phoneDigits || m.SourceAddrTON != destTON || m.SourceAddrNPI != destNPI ||
 		m.DestinationAddr != t.source || m.DestAddrTON != 0 || m.DestAddrNPI != 0 {

@@ -15,15 +15,15 @@ import (
 	"smppbridge/cmd/internal/adminapi"
 )
 
-// brakeKinds lists the kinds of things that can be paused.
-const brakeKinds = "account|template|route|prefix"
+// pauseKinds lists the kinds of things that can be paused.
+const pauseKinds = "account|template|route|prefix"
 
 func newPause() *cobra.Command {
 	var node adminapi.Client
 	var reason, by string
 	var refuse bool
 	cmd := &cobra.Command{
-		Use:   "pause " + brakeKinds + " NAME",
+		Use:   "pause " + pauseKinds + " NAME",
 		Short: "Pause sending for an account, a template, a route or a prefix",
 		Long: `Pause sending for an ESME account, a template or a route. The pause applies to all nodes and lasts
 until "smppctl resume". You can send the command to any node.
@@ -61,7 +61,7 @@ With --refuse, submits to the prefix get ESME_RSUBMITFAIL.`,
 func newResume() *cobra.Command {
 	var node adminapi.Client
 	cmd := &cobra.Command{
-		Use:   "resume " + brakeKinds + " NAME",
+		Use:   "resume " + pauseKinds + " NAME",
 		Short: "Resume sending for a paused account, template, route or prefix",
 		Args:  cobra.ExactArgs(2),
 		RunE: func(cmd *cobra.Command, args []string) error {
@@ -78,7 +78,7 @@ func newResume() *cobra.Command {
 	return cmd
 }
 
-func newBrakes() *cobra.Command {
+func newPauses() *cobra.Command {
 	var node adminapi.Client
 	var asJSON bool
 	cmd := &cobra.Command{
@@ -96,7 +96,7 @@ WAITING is the number of unsent messages of a paused account.`,
 			if err := node.Ask(cmd.Context(), http.MethodGet, "/v1/brakes", nil, &a); err != nil {
 				return err
 			}
-			return printBrakes(cmd.OutOrStdout(), &a)
+			return printPauses(cmd.OutOrStdout(), &a)
 		},
 	}
 	httpFlag(cmd, &node)
@@ -104,7 +104,7 @@ WAITING is the number of unsent messages of a paused account.`,
 	return cmd
 }
 
-func printBrakes(out io.Writer, a *adminapi.Brakes) error {
+func printPauses(out io.Writer, a *adminapi.Brakes) error {
 	if a.Paused {
 		fmt.Fprintln(out, "this node is paused: it sends no messages while it is the leader")
 	}

@@ -9,9 +9,9 @@ import (
 	"testing"
 )
 
-// played starts a fake node that serves one path. The node sends the given responses in order,
+// startFakeNode starts a fake node that serves one path. The node sends the given responses in order,
 // and records the requests in *got.
-func played(t *testing.T, pattern string, answers ...string) (addr string, got *[]string) {
+func startFakeNode(t *testing.T, pattern string, answers ...string) (addr string, got *[]string) {
 	t.Helper()
 	got = new([]string)
 	mux := http.NewServeMux()
@@ -26,7 +26,7 @@ func played(t *testing.T, pattern string, answers ...string) (addr string, got *
 }
 
 func TestPauseAndResume(t *testing.T) {
-	addr, got := played(t, "POST /v1/brakes", `{}`)
+	addr, got := startFakeNode(t, "POST /v1/brakes", `{}`)
 	out, err := runCommand(t, "", "pause", "account", "bank", "--refuse", "--reason", "leak", "--by", "ops", "--http", addr)
 	if want := `/v1/brakes {"by":"ops","kind":"account","mode":"refuse","name":"bank","reason":"leak"}`; err != nil || len(*got) != 1 || (*got)[0] != want {
 		t.Errorf("error = %v, requests = %q; want %s", err, *got, want)
@@ -40,7 +40,7 @@ func TestPauseAndResume(t *testing.T) {
 	if _, err := runCommand(t, "", "pause", "account", "--http", addr); err == nil {
 		t.Error("smppctl pause succeeded without an account name, want an error")
 	}
-	addr, got = played(t, "DELETE /v1/brakes/{kind}/{name}", `{}`)
+	addr, got = startFakeNode(t, "DELETE /v1/brakes/{kind}/{name}", `{}`)
 	out, err = runCommand(t, "", "resume", "template", "SMS_1", "--http", addr)
 	if err != nil || out != "template SMS_1 goes on\n" || (*got)[0] != "/v1/brakes/template/SMS_1 " {
 		t.Errorf("unexpected result of resume: error = %v, output = %q, requests = %q", err, out, *got)
@@ -48,7 +48,7 @@ func TestPauseAndResume(t *testing.T) {
 }
 
 func TestBrakes(t *testing.T) {
-	addr, _ := played(t, "GET /v1/brakes", `{"paused":true,"brakes":[
+	addr, _ := startFakeNode(t, "GET /v1/brakes", `{"paused":true,"brakes":[
 		{"kind":"account","name":"bank","mode":"refuse","by":"ops","reason":"codes\n leak","at":"2026-11-21T20:15:00+08:00","waiting":12},
 		{"kind":"route","name":"main","mode":"hold","at":"2026-11-21T12:16:00Z"}]}`, `{"brakes":[]}`)
 	want := `this node is paused: it sends no messages while it is the leader
@@ -71,27 +71,27 @@ func TestCancel(t *testing.T) {
 	args := func(addr string, more ...string) []string {
 		return append([]string{"cancel", "--account", "bank", "--template", "SMS_1", "--http", addr}, more...)
 	}
-	addr, got := played(t, "POST /v1/cancel", counted, done)
+	addr, got := startFakeNode(t, "POST /v1/cancel", counted, done)
 	out, err := runCommand(t, "yes\n", args(addr)...)
 	if err != nil || out != "3 messages wait\ncancel them? (yes) 2 cancelled\n" {
 		t.Errorf("unexpected result: error = %v, output = %q", err, out)
 	}
 	if want := `/v1/cancel {"account":"bank","template":"SMS_1","before":"2026-11-21T12:15:00Z","dry_run":false}`; len(*got) != 2 || (*got)[1] != want ||
 		!strings.Contains((*got)[0], `"dry_run":true`) {
-		t.Errorf("sent %q", *got)
+		t.Errorf("requests = %q, want a dry run and then the real request", *got)
 	}
 	for _, answer := range []string{"no\n", "y\n", ""} {
-		addr, got = played(t, "POST /v1/cancel", counted, done)
+		addr, got = startFakeNode(t, "POST /v1/cancel", counted, done)
 		if _, err := runCommand(t, answer, args(addr)...); err == nil || len(*got) != 1 {
 			t.Errorf("input %q: error = %v, requests = %q; want an error and one request", answer, err, *got)
 		}
 	}
-	addr, got = played(t, "POST /v1/cancel", counted, done)
+	addr, got = startFakeNode(t, "POST /v1/cancel", counted, done)
 	if out, err := runCommand(t, "", args(addr, "--yes", "--before", "2026-11-21T20:00:00+08:00")...); err != nil || !strings.HasSuffix(out, "2 cancelled\n") ||
 		!strings.Contains((*got)[0], `"before":"2026-11-21T20:00:00+08:00"`) {
 		t.Errorf("with --yes and --before: error = %v, output = %q, requests = %q; want \"2 cancelled\" in the output and the --before time in the first request", err, out, *got)
 	}
-	addr, got = played(t, "POST /v1/cancel", `{"messages":0}`)
+	addr, got = startFakeNode(t, "POST /v1/cancel", `{"messages":0}`)
 	if out, err := runCommand(t, "", args(addr)...); err != nil || out != "0 messages wait\n" || len(*got) != 1 {
 		t.Errorf("without waiting messages: error = %v, output = %q, requests = %q; want a count of 0 and one request", err, out, *got)
 	}
@@ -113,7 +113,7 @@ func TestUncertain(t *testing.T) {
 		}
 		return `{"total":1003,"messages":[` + strings.Join(lines, ",") + `]}`
 	}
-	addr, got := played(t, "GET /v1/uncertain", page(1, 1000), page(1001, 2))
+	addr, got := startFakeNode(t, "GET /v1/uncertain", page(1, 1000), page(1001, 2))
 	out, err := runCommand(t, "", "uncertain", "--limit", "1002", "--http", addr)
 	if err != nil || len(*got) != 2 || (*got)[0] != "/v1/uncertain?after=0&limit=1000 " || (*got)[1] != "/v1/uncertain?after=1000&limit=2 " {
 		t.Fatalf("error = %v, requests = %q; want two requests, one for each page", err, *got)
@@ -128,7 +128,7 @@ func TestUncertain(t *testing.T) {
 	if len(lines) != 1005 || lines[1003] != "and 1 more" {
 		t.Errorf("lines = %d, last line = %q; want 1005 and \"and 1 more\"", len(lines), lines[len(lines)-2])
 	}
-	addr, _ = played(t, "GET /v1/uncertain", `{"total":0,"messages":[]}`)
+	addr, _ = startFakeNode(t, "GET /v1/uncertain", `{"total":0,"messages":[]}`)
 	if out, err := runCommand(t, "", "uncertain", "--http", addr); err != nil || out != "none\n" {
 		t.Errorf("unexpected result: error = %v, output = %q", err, out)
 	}

@@ -19,7 +19,7 @@ func TestActionsCountAndAsk(t *testing.T) {
 			err          error
 		}{{"", "yes\n", 2, nil}, {"", "", 1, errNothingChanged}, {"--yes", "", 2, nil}, {"--yes --dry-run", "", 1, nil}} {
 			args := strings.Fields(tt.args + " " + mode.flags)
-			addr, got := played(t, "POST /v1/messages/"+args[0], answer)
+			addr, got := startFakeNode(t, "POST /v1/messages/"+args[0], answer)
 			out, err := runCommand(t, mode.input, append(args, "--http", addr)...)
 			if !errors.Is(err, mode.err) || len(*got) != mode.requests {
 				t.Fatalf("smppctl %v with input %q: unexpected error or number of requests: error = %v, requests = %q", args, mode.input, err, *got)
@@ -34,7 +34,7 @@ func TestActionsCountAndAsk(t *testing.T) {
 }
 
 func TestResendFailsIfMessagesAreLeft(t *testing.T) {
-	addr, _ := played(t, "POST /v1/messages/resend", `{"count":2}`, `{"count":1,"left":{"daily_quota":1}}`)
+	addr, _ := startFakeNode(t, "POST /v1/messages/resend", `{"count":2}`, `{"count":1,"left":{"daily_quota":1}}`)
 	out, err := runCommand(t, "", "resend", "--account", "shop", "--yes", "--http", addr)
 	if !errors.Is(err, errMessagesLeft) {
 		t.Errorf("error = %v, want %v", err, errMessagesLeft)

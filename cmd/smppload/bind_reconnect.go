@@ -33,7 +33,7 @@ func (r *backoff) next(first, now time.Duration) time.Duration {
 // breakLocked handles the failure of conn. Both the reader and the writer goroutine call it.
 // After this client has sent unbind, a closed connection does not count as a failure.
 func (b *bind) breakLocked(conn net.Conn, err error) {
-	if conn != b.conn || b.down || b.phase == over {
+	if conn != b.conn || b.reconnecting || b.phase == over {
 		return // This failure was already handled.
 	}
 	conn.Close()
@@ -42,15 +42,15 @@ func (b *bind) breakLocked(conn net.Conn, err error) {
 		if b.err == nil {
 			b.err = err
 		}
-		b.run.ledger.broke(b.batch.conn, b.run.clock())
+		b.run.ledger.recordDisconnect(b.batch.conn, b.run.clock())
 	}
 	if b.phase < unbinding && b.run.reconnect {
-		b.down = true
+		b.reconnecting = true
 		b.abandonLocked()
 	} else {
 		b.phase = over
 	}
-	b.settleLocked()
+	b.signalDoneLocked()
 	b.wakeLocked()
 }
 
@@ -58,14 +58,14 @@ func (b *bind) breakLocked(conn net.Conn, err error) {
 // their outcome as unknown. With --resubmit, it also queues them to be sent again.
 func (b *bind) abandonLocked() {
 	left := b.takeUnansweredLocked()
-	pieces := make([]piece, len(left))
+	keys := make([]submitKey, len(left))
 	for i := range left {
-		pieces[i] = left[i].piece
+		keys[i] = left[i].key
 	}
-	b.run.ledger.abandon(pieces)
+	b.run.ledger.abandon(keys)
 	b.replies = b.replies[:0]
 	if b.run.resubmit {
-		b.again = append(left, b.again...)
+		b.resubmits = append(left, b.resubmits...)
 	}
 }
 
@@ -80,19 +80,19 @@ func (b *bind) takeUnansweredLocked() []request {
 		}
 	}
 	b.unanswered = 0
-	slices.SortFunc(left, func(x, y request) int { return cmp.Compare(x.piece, y.piece) })
+	slices.SortFunc(left, func(x, y request) int { return cmp.Compare(x.key, y.key) })
 	return left
 }
 
 // reconnectLocked tries to reconnect until it succeeds. It switches to the next server address
 // after each failure. It returns false if ctx is cancelled or the load test ends.
 func (b *bind) reconnectLocked(ctx context.Context) bool {
-	for b.down && b.phase < unbinding && ctx.Err() == nil {
+	for b.reconnecting && b.phase < unbinding && ctx.Err() == nil {
 		if !b.pauseLocked(ctx, b.retry.next(b.run.backoff, b.run.clock())) {
 			break
 		}
 		if err := b.connectLocked(ctx); err != nil {
-			b.at++
+			b.addrIndex++
 			continue // Drop this error, so that the original error in b.err is reported.
 		}
 		b.retry.since = b.run.clock()
@@ -100,13 +100,13 @@ func (b *bind) reconnectLocked(ctx context.Context) bool {
 			b.conn.Close() // The load test ended during the reconnect.
 			break
 		}
-		b.down, b.told = false, false
-		b.remade++
+		b.reconnecting, b.gotUnbind = false, false
+		b.reconnects++
 		b.wakeLocked()
 		return true
 	}
 	b.phase = over
-	b.settleLocked()
+	b.signalDoneLocked()
 	b.wakeLocked()
 	return false
 }

@@ -27,11 +27,11 @@ func TestMain(m *testing.M) {
 // A fakeSMSC is an SMPP server for tests. It responds to each submit_sm immediately. It sends
 // the receipt on the same session. If that session is a transmitter, it uses any receiver
 // session instead.
-type centre struct {
+type fakeSMSC struct {
 	password string
-	// judge returns how to handle message n. The first message has n = 1. With a zero result,
+	// decide returns how to handle message n. The first message has n = 1. With a zero result,
 	// the message is accepted and delivered.
-	judge func(n int) verdict
+	decide func(n int) reaction
 
 	forced    bool // if true, send receipts even if they were not requested
 	redeliver bool // if true, resend unacknowledged receipts on another session
@@ -39,7 +39,7 @@ type centre struct {
 	tls       *tls.Config
 	server    *smpp.Server
 
-	mu       sync.Mutex
+	mu       sync.Mutex // guards the fields below
 	accepted int
 	queues   map[*smpp.Session][]*smpp.DeliverSM
 	phones   map[string]int // number of submits per phone number
@@ -50,25 +50,25 @@ type centre struct {
 	parked   []*smpp.DeliverSM // receipts that wait for the next bind
 }
 
-// A verdict tells a fakeSMSC how to handle one message.
-type verdict struct {
-	status    smpp.Status
-	receipts  int // number of extra receipts; -1 means that no receipt is sent
-	unknown   bool
-	textOnly  bool
-	odd       bool
-	unbindAll bool // close the connection without accepting the message
-	silent    bool
-	early     bool // send the receipt before the response
-	from      string
-	state     smpp.MessageState // state in the receipt; 0 means delivered
-	word      smpp.MessageState // state in the receipt's text; 0 means the same state as in the TLV
-	lost      bool              // accept the message, but close the connection before the response
-	cut       bool              // close the connection after the receipt
+// A reaction tells a fakeSMSC how to handle one message.
+type reaction struct {
+	status      smpp.Status
+	receipts    int // number of extra receipts; -1 means that no receipt is sent
+	unknown     bool
+	textOnly    bool
+	wrongTextID bool
+	disconnect  bool // close the connection without accepting the message
+	silent      bool
+	early       bool // send the receipt before the response
+	from        string
+	state       smpp.MessageState // state in the receipt; 0 means delivered
+	textState   smpp.MessageState // state in the receipt's text; 0 means the same state as in the TLV
+	lost        bool              // accept the message, but close the connection before the response
+	cut         bool              // close the connection after the receipt
 }
 
 // serve runs c until the test ends, and returns its address.
-func (c *centre) serve(t *testing.T) string {
+func (c *fakeSMSC) serve(t *testing.T) string {
 	t.Helper()
 	c.queues = make(map[*smpp.Session][]*smpp.DeliverSM)
 	c.phones, c.texts = make(map[string]int), make(map[string]int)
@@ -92,7 +92,7 @@ func (c *centre) serve(t *testing.T) string {
 	return l.Addr().String()
 }
 
-func (c *centre) Bind(_ context.Context, s *smpp.Session, req *smpp.Bind) (smpp.Options, error) {
+func (c *fakeSMSC) Bind(_ context.Context, s *smpp.Session, req *smpp.Bind) (smpp.Options, error) {
 	if req.Password != c.password {
 		return smpp.Options{}, &smpp.StatusError{Status: smpp.StatusInvPaswd, Err: errors.New("wrong password")}
 	}
@@ -111,23 +111,23 @@ func (c *centre) Bind(_ context.Context, s *smpp.Session, req *smpp.Bind) (smpp.
 	return smpp.Options{}, nil
 }
 
-func (*centre) Handle(s *smpp.Session, r smpp.Request, _ smpp.PDU) {
+func (*fakeSMSC) Handle(s *smpp.Session, r smpp.Request, _ smpp.PDU) {
 	s.Respond(r, smpp.StatusInvCmdID, "", 0)
 }
 
-func (c *centre) SubmitSM(s *smpp.Session, r smpp.Request, m *smpp.SubmitSM) {
+func (c *fakeSMSC) SubmitSM(s *smpp.Session, r smpp.Request, m *smpp.SubmitSM) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.accepted++
 	c.noteLocked(m)
-	var v verdict
-	if c.judge != nil {
-		v = c.judge(c.accepted)
+	var v reaction
+	if c.decide != nil {
+		v = c.decide(c.accepted)
 	}
 	id := fmt.Sprintf("%010x", c.accepted)
 	answer := func() { s.Respond(r, smpp.StatusOK, id, 0) }
 	switch {
-	case v.unbindAll:
+	case v.disconnect:
 		s.Close(errors.New("test"))
 		return
 	case v.silent:
@@ -152,7 +152,7 @@ func (c *centre) SubmitSM(s *smpp.Session, r smpp.Request, m *smpp.SubmitSM) {
 }
 
 // noteLocked records m for the test's assertions.
-func (c *centre) noteLocked(m *smpp.SubmitSM) {
+func (c *fakeSMSC) noteLocked(m *smpp.SubmitSM) {
 	c.phones[m.DestinationAddr]++
 	if _, ok := m.TLVs.Get(tagUserMessageReference); ok {
 		c.marked++
@@ -165,7 +165,7 @@ func (c *centre) noteLocked(m *smpp.SubmitSM) {
 }
 
 // receiptsLocked sends the receipts that v specifies.
-func (c *centre) receiptsLocked(s *smpp.Session, m *smpp.SubmitSM, id string, v verdict) {
+func (c *fakeSMSC) receiptsLocked(s *smpp.Session, m *smpp.SubmitSM, id string, v reaction) {
 	if m.RegisteredDelivery == 0 && !c.forced {
 		return
 	}
@@ -178,7 +178,7 @@ func (c *centre) receiptsLocked(s *smpp.Session, m *smpp.SubmitSM, id string, v 
 }
 
 // queueLocked sends d on s, or on another session if s cannot receive.
-func (c *centre) queueLocked(s *smpp.Session, d *smpp.DeliverSM) {
+func (c *fakeSMSC) queueLocked(s *smpp.Session, d *smpp.DeliverSM) {
 	for _, other := range c.bound {
 		if s == nil || !s.CanReceive() {
 			s = other
@@ -189,10 +189,10 @@ func (c *centre) queueLocked(s *smpp.Session, d *smpp.DeliverSM) {
 		return
 	}
 	c.queues[s] = append(c.queues[s], d)
-	c.pumpLocked(s)
+	c.flushLocked(s)
 }
 
-func receiptFor(m *smpp.SubmitSM, id string, v verdict) *smpp.DeliverSM {
+func receiptFor(m *smpp.SubmitSM, id string, v reaction) *smpp.DeliverSM {
 	r := smpp.Receipt{MessageID: id, Sub: 1, Dlvrd: 1, State: smpp.StateDelivered, Err: "000"}
 	if v.state != 0 {
 		r.State = v.state
@@ -208,32 +208,32 @@ func receiptFor(m *smpp.SubmitSM, id string, v verdict) *smpp.DeliverSM {
 	if !v.textOnly {
 		d.TLVs = r.TLVs()
 	}
-	if v.odd {
+	if v.wrongTextID {
 		r.MessageID = "0000000000"
 	}
-	if v.word != 0 {
-		r.State = v.word
+	if v.textState != 0 {
+		r.State = v.textState
 	}
 	d.ShortMessage = r.ShortMessage()
 	return d
 }
 
-// pumpLocked sends queued receipts until the window is full.
-func (c *centre) pumpLocked(s *smpp.Session) {
+// flushLocked sends queued receipts until the window is full.
+func (c *fakeSMSC) flushLocked(s *smpp.Session) {
 	for q := c.queues[s]; len(q) > 0; q = c.queues[s] {
 		d := q[0]
 		err := s.DeliverSM(d, func(_ smpp.Status, err error) {
 			c.mu.Lock()
 			defer c.mu.Unlock()
 			if err != nil && c.redeliver {
-				c.leftLocked(s)
+				c.removeLocked(s)
 				c.queueLocked(nil, d)
 				return
 			}
-			c.pumpLocked(s)
+			c.flushLocked(s)
 		})
 		if errors.Is(err, smpp.ErrClosed) && c.redeliver {
-			c.leftLocked(s)
+			c.removeLocked(s)
 			for _, d := range q {
 				c.queueLocked(nil, d)
 			}
@@ -246,16 +246,16 @@ func (c *centre) pumpLocked(s *smpp.Session) {
 	}
 }
 
-// leftLocked removes the session and its queue.
-func (c *centre) leftLocked(s *smpp.Session) {
+// removeLocked removes the session and its queue.
+func (c *fakeSMSC) removeLocked(s *smpp.Session) {
 	delete(c.queues, s)
 	c.bound = slices.DeleteFunc(slices.Clone(c.bound), func(other *smpp.Session) bool { return s == other })
 }
 
-func (c *centre) Closed(s *smpp.Session) {
+func (c *fakeSMSC) Closed(s *smpp.Session) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.leftLocked(s)
+	c.removeLocked(s)
 }
 
 // optionsFor returns the options for a small run with receipts.
@@ -264,6 +264,6 @@ func optionsFor(addr string) fleetOptions {
 		addr: addr, systemID: "test", password: "secret", binds: 4, window: 20,
 		schedule: schedule{messages: 2000},
 		message:  messageOptions{text: "{n}", registered: true, destPrefix: "138"},
-		receipts: 20 * time.Second, patience: 20 * time.Second, backoff: time.Millisecond,
+		receipts: 20 * time.Second, timeout: 20 * time.Second, backoff: time.Millisecond,
 	}
 }
