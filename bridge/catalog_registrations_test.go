@@ -11,7 +11,8 @@ import (
 	"smppbridge/smpp"
 )
 
-// fakeCarriers reports that the carrier "telecom" has refused all signatures.
+// fakeCarriers is a provider catalog in which the carrier "telecom" has refused every SMS
+// signature (sender name).
 type fakeCarriers struct {
 	fakeCatalogs
 	queries int // guarded by mu
@@ -38,7 +39,7 @@ func TestCarrierRegistrations(t *testing.T) {
 			s.queries = 0
 		}
 		pass(55 * time.Minute)
-		check("first hour", 2, 1) // both signatures are queried, but the metric counts only the signature in the policy
+		check("first hour", 2, 1) // The provider lists two signatures, and both are queried. The metric counts only the one that the policy contains.
 		if got := r.metric("catalog_registrations", "carrier=mobile", "state=unknown"); got != 1 {
 			t.Errorf("signatures with an unknown state at the carrier \"mobile\" = %v, want 1", got)
 		}

@@ -9,8 +9,8 @@ import (
 	"smppbridge/smpp"
 )
 
-// TestIncomingPayload checks that an account can receive long messages in message_payload. An
-// SMPP 3.3 session receives them in parts instead.
+// TestIncomingPayload checks that an account can receive long messages in message_payload. SMPP
+// 3.3 has no TLVs, so a 3.3 session receives them in parts instead.
 func TestIncomingPayload(t *testing.T) {
 	inIncomingRig(t, func(t *testing.T, r *rig) {
 		long := strings.Repeat("长", 500)
@@ -52,9 +52,9 @@ func (e *esme) part() (seq uint32, place smpp.Concat) {
 
 var threeParts = strings.Repeat("长", 180)
 
-// TestIncomingPartsAreOne checks that parts arrive in order, even with a window of 1. After a
-// temporary error only the refused part is repeated. The message leaves the outbox when its
-// last part is acknowledged.
+// TestIncomingPartsAreOne checks that the parts of a long incoming message arrive in order,
+// even with a window of 1. After a temporary error only the refused part is repeated. The
+// message stays in the account's delivery queue (outbox) until its last part is acknowledged.
 func TestIncomingPartsAreOne(t *testing.T) {
 	inIncomingRig(t, func(t *testing.T, r *rig) {
 		e := r.bind("shop", smpp.Receiver)
@@ -151,12 +151,12 @@ func TestIncomingPartsStayTogether(t *testing.T) {
 	}
 }
 
-// TestIncomingDoesNotHoldUpReceipts blocks a long message on a receiver with a full window.
-// Receipts must still reach other receivers.
+// In TestIncomingDoesNotHoldUpReceipts, a long incoming message is stuck because its receiver
+// has a full window. Receipts must still reach the account's other receiver.
 func TestIncomingDoesNotHoldUpReceipts(t *testing.T) {
 	inIncomingRig(t, func(t *testing.T, r *rig) {
 		shop := func(m *provider.IncomingMessage) { m.DestCode, m.SignName = "3069", "商店" }
-		a := r.bind("shop", smpp.Receiver) // window 1
+		a := r.bind("shop", smpp.Receiver) // This account allows only one unanswered deliver_sm per session.
 		r.comes(up(threeParts, shop))
 		seq, _ := a.part()
 		a.Respond(seq, smpp.StatusOK, &smpp.DeliverSMResp{})

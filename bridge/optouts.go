@@ -29,14 +29,15 @@ func (e *BadNumber) Error() string {
 type OptOut struct {
 	Phone string
 	Since time.Time
-	By    string // source of the opt-out: "message" or "operator"
+	By    string // "message" if the phone's user opted out by SMS, or "operator"
 }
 
 // optOutReadSize is the number of records per read.
 const optOutReadSize = 1000
 
-// OptOuts returns one page of an account's opt-outs, sorted by phone number. The list includes
-// opt-outs from all accounts ([policy.AllAccounts]) if they apply to this account.
+// OptOuts returns one page of an account's opt-outs, sorted by phone number. An opt-out whose
+// account is unknown is stored under [policy.AllAccounts]. The list includes such an opt-out if
+// it applies to this account.
 //
 // The parameter "limit" is the page size. The parameter "after" is a cursor: only greater
 // numbers are returned. The result "next" is the cursor for the next page, or "" after the last
@@ -65,8 +66,8 @@ func (b *Bridge) OptOuts(account, after string, limit int) (list []OptOut, next 
 	return list[:limit], list[limit-1].Phone, nil
 }
 
-// readOptOuts reads one page of an account's opt-outs, starting after the cursor. It skips a
-// phone number if counts(phone) is false.
+// readOptOuts reads up to limit opt-outs of an account, starting after the given phone number.
+// It skips a phone number if counts(phone) is false.
 func readOptOuts(st *store.Store, account, after string, limit int, counts func(phone string) bool) ([]OptOut, error) {
 	var list []OptOut
 	prefix := policy.OptOutKey(account, "")
@@ -112,8 +113,8 @@ func (b *Bridge) SetOptOuts(ctx context.Context, system string, numbers []string
 	if a == nil {
 		return 0, ErrNoAccount
 	}
-	// CommitOptOuts compares the new settings with this node's store. So the store must include
-	// recent changes from other nodes.
+	// CommitOptOuts below reads this node's store to find out which settings change. So the
+	// store must first catch up with the cluster.
 	if err := b.state.CatchUp(ctx); err != nil {
 		return 0, fmt.Errorf("set opt-outs: %w", err)
 	}
@@ -121,8 +122,9 @@ func (b *Bridge) SetOptOuts(ctx context.Context, system string, numbers []string
 	choices := make([]policy.OptOutChoice, len(numbers))
 	for i, n := range numbers {
 		phone, err := policy.NormalizePhone(n, 0, a.CountryCode)
-		// Numbers in mainland China and North America start with 1 and have 11 digits. The
-		// length is not checked on removal, so that an invalid stored number can be removed.
+		// Mobile numbers of mainland China (without 86) and North American numbers (with their
+		// country code) start with 1 and have 11 digits. The length is not checked on removal,
+		// so that an invalid stored number can be removed.
 		if err != nil || decimalNumber.MatchString(n) || out && phone[0] == '1' && len(phone) != 11 {
 			return 0, &BadNumber{i}
 		}

@@ -32,9 +32,9 @@ func answersAfter(after time.Duration) func(string) (time.Duration, smpp.Status,
 	return func(string) (time.Duration, smpp.Status, bool) { return after, smpp.StatusOK, true }
 }
 
-// TestNewBindMovesNothingInFlight binds a receiver to a second node. Each receipt has one
-// owner, the node that must deliver it, and the second node becomes the owner of some receipts.
-// It must not deliver a receipt while the first node still waits for the deliver_sm_resp.
+// Each receipt has one owner, the node that must deliver it. When a receiver binds to a second
+// node, that node becomes the owner of some receipts. It must not deliver such a receipt while
+// the first node still waits for the deliver_sm_resp.
 func TestNewBindMovesNothingInFlight(t *testing.T) {
 	inLedger(t, 3, func(t *testing.T, f *fleet, l *ledger) {
 		const n = 40
@@ -75,12 +75,12 @@ func TestNewBindMovesNothingInFlight(t *testing.T) {
 	})
 }
 
-// TestNewOwnerWaitsForOneThatLags binds a receiver to n2 while n1 lags. n1 does not see the new
-// bind and keeps delivering all receipts. To avoid duplicates, n2 must wait until n1 has caught
-// up.
+// TestNewOwnerWaitsForOneThatLags binds a receiver to node n2 while node n1 is behind in
+// applying the log. So n1 does not see the new bind and keeps delivering all receipts. To avoid
+// duplicates, n2 must wait until n1 has caught up.
 func TestNewOwnerWaitsForOneThatLags(t *testing.T) {
 	inLedger(t, 3, func(t *testing.T, f *fleet, l *ledger) {
-		slow := l.terminal(f.at(1), "one", answersAfter(300*time.Millisecond)) // this account's deliver_window is 1
+		slow := l.terminal(f.at(1), "one", answersAfter(300*time.Millisecond)) // The account "one" has a deliver_window of 1, so its receipts arrive one at a time.
 		_ = slow
 		l.submitted(f.at(3), "one", 20)
 		f.lead(f.at(2))
@@ -131,8 +131,9 @@ func TestBindGoesBehindItsAnswers(t *testing.T) {
 	})
 }
 
-// TestReceiptsMoveWhenABindGoes checks that receipts move to another node as soon as a bind
-// record is removed. The old node does not need to respond.
+// TestReceiptsMoveWhenABindGoes checks that receipts move to another node as soon as their
+// owner's bind is removed from the store. This must work even if the previous owner has
+// crashed.
 func TestReceiptsMoveWhenABindGoes(t *testing.T) {
 	for name, crash := range map[string]bool{"unbind": false, "crash": true} {
 		t.Run(name, func(t *testing.T) {
@@ -171,7 +172,7 @@ func TestReceiptsMoveWhenABindGoes(t *testing.T) {
 func TestNoDeliveryOutOfTouch(t *testing.T) {
 	inLedger(t, 3, func(t *testing.T, f *fleet, l *ledger) {
 		const n = 20
-		l.terminal(f.at(3), "one", answersAfter(200*time.Millisecond)) // this account's deliver_window is 1
+		l.terminal(f.at(3), "one", answersAfter(200*time.Millisecond)) // The account "one" has a deliver_window of 1, so its receipts arrive one at a time.
 		l.submitted(f.at(1), "one", n)
 		f.at(3).cut(refused)
 		pass(reapAfter / 3)
@@ -200,7 +201,7 @@ func TestNodeThatComesBackCatchesUp(t *testing.T) {
 		l.terminal(f.at(2), "one", takesAll)
 		pass(5 * time.Second)
 		f.mu.Lock()
-		f.at(3).cutOff = false // the node is connected but still applies nothing
+		f.at(3).cutOff = false // Reconnect n3. It applies no log entries until the call to release below.
 		f.tellLocked()
 		f.mu.Unlock()
 		pass(5 * time.Second)
@@ -228,13 +229,13 @@ func TestNodeThatComesBackCatchesUp(t *testing.T) {
 	})
 }
 
-// reapAfterAnswers is the maximum number of receipts that a disconnected node delivers before
-// it notices the problem. It assumes 200 ms per acknowledgement.
+// reapAfterAnswers is the maximum number of receipts that a node delivers between losing
+// contact with the leader and noticing the loss. The value assumes 200 ms per acknowledgement.
 const reapAfterAnswers = 7
 
-// TestUnreachableNodeIsWaitedFor uses two nodes that can reach the leader but not each other.
-// One node takes over some receipts of the other node. It must wait as long as these receipts
-// could be in flight, but must deliver newer receipts at once.
+// In TestUnreachableNodeIsWaitedFor, n2 and n3 can reach the leader but not each other. Node n3
+// takes over some receipts from n2, but cannot ask whether they are in flight. So n3 must hold
+// them back for as long as they could be in flight. It must deliver newer receipts at once.
 func TestUnreachableNodeIsWaitedFor(t *testing.T) {
 	inLedger(t, 3, func(t *testing.T, f *fleet, l *ledger) {
 		const n = 20

@@ -11,7 +11,7 @@ import (
 )
 
 // resultMetrics counts messages by final state. Each series is created on first use, because
-// there are too many combinations of account and error.
+// there are too many combinations of account and error to create in advance.
 type resultMetrics struct {
 	policy                *policy.Current
 	byAccount, byTemplate *prometheus.CounterVec
@@ -30,8 +30,8 @@ func newResultMetrics(current *policy.Current, reg prometheus.Registerer) *resul
 	}
 }
 
-// count adds messages to both counters. f.Template can come from an ESME, and f.Err can come
-// from an upstream SMSC. So both are checked before they are used as label values.
+// count adds messages to both counters. An ESME can choose f.Template, and an upstream SMSC can
+// choose f.Err. Unexpected values are replaced with "other", to limit the number of series.
 func (m *resultMetrics) count(f store.FinalCount) {
 	if p := m.policy.Load(); p == nil || p.Templates[f.Template] == nil {
 		f.Template = "other"

@@ -21,7 +21,7 @@
 //
 // If an error of Propose wraps store.ErrNotProposed, the command never entered the log. After
 // any other error the outcome is unknown, because a later leader may still commit the command.
-// A retry with the same token returns the original result.
+// If the command has an idempotency token (store.Token), a retry returns the original result.
 //
 // # Files
 //
@@ -70,12 +70,12 @@
 // this, a new leader applies all commands of earlier leaders before it accepts new commands.
 //
 // A follower never passes a forwarded command on, so a command cannot loop. Commands that only
-// a leader may issue (Begin, Lead, NodeDown and others) are never forwarded, because the next
-// leader would carry out an outdated decision.
+// a leader may issue (Begin, Lead, NodeDown and others) are never forwarded. Otherwise a
+// deposed leader could make its successor carry out an outdated decision.
 //
 // A failed write to the log or the state file stops the node (Config.Fatal). The node also
-// stops if it cannot apply a command, or if its state differs from the majority's. Raft
-// itself would keep running in all these cases.
+// stops if it cannot apply a command, or if its state differs from the majority's. This package
+// must stop the node itself, because hashicorp/raft would keep running in all these cases.
 //
 // A node can restart after a crash at any point. The state and its applied index are written in
 // one transaction. At the restart Raft replays the log, and the store skips the entries that it
@@ -84,8 +84,8 @@
 // # Bounds
 //
 // When the log's size is within two segments of Config.MaxLogBytes (512 MiB), it is cut to half
-// of that limit. The log can exceed the limit while a follower catches up. This requires free
-// disk space of twice Config.MinFreeBytes.
+// of that limit. The log can exceed the limit while a follower catches up, as long as the free
+// disk space is at least twice Config.MinFreeBytes.
 //
 // Three more things use disk space:
 //

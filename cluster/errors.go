@@ -7,8 +7,8 @@ import (
 	"smppbridge/store"
 )
 
-// These errors mean that a proposal never entered the log. Propose wraps them together with
-// store.ErrNotProposed.
+// These errors mean that a proposed command never entered the Raft log. An error from Propose
+// that matches one of them also matches store.ErrNotProposed.
 var (
 	// ErrNotLeader means that another node leads, or that there is no leader.
 	ErrNotLeader = errors.New("this node does not lead")
@@ -27,7 +27,7 @@ var (
 // ErrNotEncrypted means that a non-loopback address is used without TLS. Start wraps it.
 var ErrNotEncrypted = errors.New("not a loopback address, and the transport is not encrypted: permit it explicitly (insecure) or use loopback")
 
-// ErrLogLost means that the log does not match the state file. Start wraps it. Log entries or
-// the node's past votes are missing. If the node started, committed commands could be lost or
-// the nodes' states could diverge.
+// ErrLogLost means that the Raft log does not match the store's state file: log entries or the
+// node's past votes are missing. Start fails with an error that wraps ErrLogLost. Running such
+// a node could lose committed commands or make the nodes' states diverge.
 var ErrLogLost = errors.New("raft's log does not continue the store's file")

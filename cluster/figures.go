@@ -20,7 +20,7 @@ type Figures struct {
 	LogBytes      int64 // gauge: size of the log files
 	LogCuts       uint64
 	DiskFree      int64  // gauge
-	DiskYields    uint64 // number of handovers caused by low disk space
+	DiskYields    uint64 // number of times that this node gave up the leadership because of low disk space
 
 	Waiting      int64 // gauge: number of proposals that are waiting for their result
 	WaitingBytes int64 // gauge
@@ -45,7 +45,7 @@ type Figures struct {
 	Heard          int           // gauge: members that answered recently, including this node
 	ClockWrong     bool          // gauge: true if Node.ClockFault returns an error
 	ClockOffset    time.Duration // gauge: how far this node's clock is ahead of the other voters' clocks
-	Diverged       int64         // gauge: number of members whose state differed at the leader's last comparison
+	Diverged       int64         // gauge: number of members whose state hash differed when the leader last compared the hashes
 	Undecided      uint64        // number of state comparisons in which no majority had the same hash
 	Reaped         uint64        // number of times that the binds of an unreachable or removed node were deleted
 

@@ -6,8 +6,9 @@ import (
 	"testing"
 )
 
-// The store.Lead command records that the outcome of an earlier leader's unfinished API calls
-// is unknown. Node.Lead must commit this command before it calls the work function.
+// A new leader does not know the outcome of its predecessor's unfinished API calls. The command
+// store.Lead marks these calls as uncertain. The method Node.Lead must commit that command
+// before it runs its callback.
 func TestLeadCommitsLeadBeforeWork(t *testing.T) {
 	t.Parallel()
 	s := newTestNode(t, nil)

@@ -54,8 +54,8 @@ type pipeline struct {
 	told         time.Time
 }
 
-// resendInterval is how often an idle leader resends the commit index. This detects a broken
-// connection before the next entry is sent.
+// resendInterval is how often an idle leader resends an unchanged commit index. Resending
+// reveals a broken connection early, so that the next entry is not delayed by it.
 const resendInterval = 100 * time.Millisecond
 
 // AppendEntries implements raft.AppendPipeline. Raft calls it every few milliseconds
@@ -84,7 +84,7 @@ func (p *pipeline) pass() {
 				return
 			}
 			if resp := a.Response(); !resp.Success || resp.Term > a.Request().Term {
-				_ = p.AppendPipeline.Close() // Raft reads no more answers
+				_ = p.AppendPipeline.Close() // Raft stops reading after this answer. Closing the pipeline unblocks a waiting sender.
 				return
 			}
 		case <-p.closed:

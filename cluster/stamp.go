@@ -14,8 +14,8 @@ type stamper struct {
 	last int64
 }
 
-// stamp sets p's timestamp. It reads the last timestamp from the store only at the start of a
-// term, and then tracks it itself. The store's value is unreliable during the term, because a
+// stamp sets p's timestamp. At the start of a term, the stamper reads the last timestamp from
+// the store. After that, it relies on s.last. The store's clock could be too high, because a
 // Rewind command may be in the log but not yet applied.
 func (s *stamper) stamp(p *proposal, st *store.Store, now time.Time) {
 	if p.term != s.term {
@@ -28,7 +28,8 @@ func (s *stamper) stamp(p *proposal, st *store.Store, now time.Time) {
 	}
 }
 
-// stampAt is the offset of the time in an encoded command, after its format and its kind.
+// stampAt is the offset of the timestamp in an encoded command. A format byte and a kind byte
+// come before it.
 const stampAt = 2
 
 // stamp writes the leader's time into an encoded command.

@@ -15,8 +15,8 @@ const (
 	TON1International = "international" // The number always begins with its country code.
 )
 
-// The account keys "quality", "pumping" and "dead_numbers" accept these values in addition to
-// "off".
+// These are values of the account keys "quality", "pumping" and "dead_numbers". Each of these
+// keys also accepts "off".
 const (
 	QualityPrefer     = "prefer"
 	PumpingAlert      = "alert"
@@ -27,7 +27,7 @@ const (
 func (c *policyCheck) checkAccount(key string, a *Account) {
 	c.systemID(key+".system_id", a.SystemID)
 	switch err := checkHash(a.PasswordHash); {
-	case c.faulty[key+".password"]: // The error for the key "password" already tells the user to set a hash.
+	case c.faulty[key+".password"]: // The account has a plain "password" key. That mistake was already reported, with the advice to set a hash.
 	case a.PasswordHash == "":
 		c.addf(key+".password_hash", "is missing; `smppctl hash-password` makes one")
 	case err != nil:
@@ -113,8 +113,8 @@ func (c *policyCheck) checkSession(key string, s *Session) {
 	c.durationOrZero(key+".response_timeout", "the node's", s.ResponseTimeout, minTimer, hour)
 }
 
-// durationOrZero reports an error unless value is 0 or lo <= value <= hi. The error message
-// uses the string zero to explain what 0 means.
+// durationOrZero reports an error unless value is 0 or lo <= value <= hi. The parameter zero
+// gives the meaning of 0 for the error message, for example "off".
 func (c *checker) durationOrZero(key, zero string, value, lo, hi Duration) {
 	if value != 0 && (value < lo || value > hi) {
 		c.addf(key, "%s is out of range; allowed: 0s (%s), or %s to %s", value, zero, lo, hi)
@@ -156,7 +156,8 @@ func (c *policyCheck) checkDefaultMsgIDs(key string, a *Account) {
 	}
 }
 
-// checkReferences checks the templates and signatures that an account refers to.
+// checkReferences checks the templates and SMS signatures (sender names) that an account refers
+// to.
 func (c *policyCheck) checkReferences(key string, a *Account) {
 	c.list(key+".templates", a.Templates, "template", func(code string) bool { return c.templates[code] != nil })
 	c.list(key+".signatures", a.Signatures, "signature", func(s string) bool { return c.signatures[s] })

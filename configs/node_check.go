@@ -114,7 +114,7 @@ func overlap(a, b string) bool {
 	hostB, portB, _ := splitAddr(b)
 	is6 := func(host string) bool { return strings.Contains(host, ":") }
 	covers := func(wild, host string) bool {
-		return isWildcard(wild) && (wild != "0.0.0.0" || !is6(host)) // The wildcards "" and "::" also cover IPv4.
+		return isWildcard(wild) && (wild != "0.0.0.0" || !is6(host)) // "0.0.0.0" covers only IPv4, while "" and "::" cover both IPv4 and IPv6.
 	}
 	return portA == portB && (hostA == hostB || covers(hostA, hostB) || covers(hostB, hostA))
 }

@@ -35,9 +35,9 @@ func ReadPolicySource(path string) (PolicySource, error) {
 		b, err := readDocument(path)
 		return PolicySource{Files: []string{path}, contents: [][]byte{b}}, err
 	}
-	// Kubernetes updates a mounted ConfigMap by replacing the symbolic link "..data". It adds
-	// and removes the links to the individual files later. Read through "..data" to get a
-	// consistent set of files.
+	// In a mounted Kubernetes ConfigMap, each file is a link into the directory "..data". An
+	// update replaces "..data" atomically, but adds and removes the file links only later. So
+	// read "..data" itself, and start again if it was replaced during the read.
 	link := filepath.Join(path, "..data")
 	for {
 		before, err := os.Readlink(link)
@@ -146,9 +146,9 @@ func (j *policyJoin) add(file string, content []byte) {
 	}
 }
 
-// prepareForJoin adds offset to all line numbers. It also removes comments, quotes block
-// scalars, and replaces empty values with "null", because the YAML encoder does not always
-// write these forms correctly.
+// prepareForJoin adds offset to all line numbers. It also avoids three forms that the YAML
+// encoder sometimes writes incorrectly: it removes comments, turns block scalars into quoted
+// strings, and replaces empty values with "null".
 func prepareForJoin(n *yaml.Node, offset int) {
 	n.Line += offset
 	n.HeadComment, n.LineComment, n.FootComment = "", "", ""
@@ -180,7 +180,7 @@ func (j *policyJoin) check(dir string) error {
 	for _, f := range whole.faults {
 		if i, _ := slices.BinarySearch(j.offsets, f.Line); i > 0 {
 			j.files[i-1].addAt(f.Line-j.offsets[i-1], f.Key, f.Msg)
-		} else { // the error is about a key that no file sets
+		} else { // The error concerns a key that no file sets, so it is reported for the directory.
 			faults = append(faults, f)
 		}
 	}

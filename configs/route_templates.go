@@ -1,7 +1,7 @@
 package configs
 
-// RoutedTemplates selects the routes for which chosen returns true. The returned function
-// reports whether any of these routes can send the template with the given code.
+// RoutedTemplates returns a function that reports whether some route can send the template with
+// a given code. A route r is considered only if chosen(r) is true.
 func (p *Policy) RoutedTemplates(chosen func(*Route) bool) func(code string) bool {
 	all, listed := false, map[string]bool{}
 	for i := range p.Routes {

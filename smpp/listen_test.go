@@ -107,7 +107,7 @@ func TestProxyHeader(t *testing.T) {
 			b, addr := serveTransport(t, smpp.Config{Registerer: reg}, smpp.Transport{Proxy: tt.proxy})
 			e := smpptest.Dial(t, addr)
 			bind := smpp.Append(nil, 0, 1, &smpp.Bind{Type: smpp.Transceiver, InterfaceVersion: 0x34})
-			e.SendRaw(append([]byte(tt.header), bind...)) // Use a single write, to check that the data after the header is not lost.
+			e.SendRaw(append([]byte(tt.header), bind...)) // The header and the bind arrive in one write. Parsing the header must not consume the bind.
 			if tt.want == "" {
 				expectSilentEnd(t, e.Conn())
 				if err := checkMetric(reg, "smppbridge_smpp_session_ends_total{reason="+tt.reason+"}", "1"); err != nil {
@@ -145,7 +145,7 @@ func expectSilentEnd(t *testing.T, conn net.Conn) {
 	if len(got) > 0 {
 		t.Errorf("the server sent %x before closing, want no data", got)
 	}
-	conn.Close() // The session stays open until the client closes the connection.
+	conn.Close() // The server ends its session only after the client has closed its side too.
 }
 
 // A connection that stalls during the PROXY header or the TLS handshake does not delay other
@@ -176,7 +176,7 @@ func TestSlowHeadersBlockNobody(t *testing.T) {
 	}
 	good := smpptest.New(t, newAuthority(t).client(conn, "", true))
 	good.MustBind(smpp.Transceiver, "test", "secret")
-	if took := time.Since(start); took >= bindTimeout { // The bind must finish while the slow connections are open.
+	if took := time.Since(start); took >= bindTimeout {
 		t.Errorf("the other client's bind took %v, want less than the bind timeout", took)
 	}
 	for _, conn := range slow {
@@ -203,7 +203,7 @@ func TestUnboundPerAddress(t *testing.T) {
 		t.Fatal(err)
 	}
 	smpptest.New(t, conn).MustBind(smpp.Receiver, "test", "secret")
-	open[0].MustBind(smpp.Receiver, "test", "secret") // This frees one slot for unbound connections.
+	open[0].MustBind(smpp.Receiver, "test", "secret") // A bound connection no longer counts towards the limit.
 	open[1].Close()
 	for range 2 {
 		if err := eventually(func() error { return tryBind(addr) }); err != nil {
@@ -237,7 +237,7 @@ func TestUnboundPerAddressBehindAProxy(t *testing.T) {
 		return e
 	}
 	first := dial("2001:db8::1")
-	second := dial("2001:db8::2") // All three addresses are in one /64 network.
+	second := dial("2001:db8::2") // IPv6 addresses in the same /64 network share one limit.
 	third := dial("2001:db8::3")
 	// The limit is two, so the server refuses one connection. It can be any of the three.
 	ended := make(chan struct{}, 3)

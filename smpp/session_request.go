@@ -2,9 +2,9 @@ package smpp
 
 import "time"
 
-// The server's sequence_numbers start high, so that they differ from the client's numbers. Some
-// clients mistake a deliver_sm for a response if it has the same number as one of their pending
-// requests. SMPP 3.4, section 3.2 allows this range.
+// Some clients mistake a deliver_sm for a response if it has the same sequence_number as one of
+// their pending requests. To avoid this, the server's sequence_numbers start high. SMPP 3.4,
+// section 3.2 allows this range.
 const (
 	firstSequence = 0x10000000
 	lastSequence  = 0x7FFFFFFE
@@ -82,8 +82,8 @@ func (s *Session) forgetLocked(seq uint32, r request) {
 	}
 }
 
-// expiredLocked removes and returns the requests that timed out. It skips the search until
-// timers.nextDeadline is reached.
+// expiredLocked removes and returns the requests that timed out. No request expires before
+// timers.nextDeadline, so s.pending is not scanned before then.
 func (s *Session) expiredLocked() []request {
 	if len(s.pending) == 0 || s.timers.clock < s.timers.nextDeadline {
 		return nil

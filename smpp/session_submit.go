@@ -13,7 +13,7 @@ func (s *Session) submitSM(h *Header, body []byte) {
 	}
 	s.backend.SubmitSM(s, Request{h.ID, h.Sequence}, &s.submit)
 	if len(body) > 2*MaxShortMessage {
-		s.submit = SubmitSM{} // Let a long text be garbage collected.
+		s.submit = SubmitSM{} // s.submit is reused. Clear it, so that it does not keep a long text in memory.
 	}
 }
 
@@ -55,9 +55,9 @@ func (s *Session) operation(h *Header, body []byte) {
 // request. When the window is full, it waits until 1/16 of the window is free, so that the
 // goroutine is not woken for every response.
 //
-// Every request needs a transmitter or transceiver bind. This includes replace_sm, which SMPP
-// 3.4, 2.3 allows only for transmitters. A draining session accepts only query_sm, because a
-// query changes nothing.
+// Every request needs a transmitter or transceiver bind. A transceiver may also send
+// replace_sm, although SMPP 3.4, 2.3 allows it only for transmitters. A draining session
+// accepts only query_sm, because a query changes nothing.
 func (s *Session) takeSlot(id CommandID) Status {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -79,8 +79,8 @@ func (s *Session) takeSlot(id CommandID) Status {
 	return StatusOK
 }
 
-// refuse sends an error response to a request that has no window slot. During
-// Server.MoveClients, it may queue the request instead (see move.hold).
+// refuse sends an error response to a request that has no window slot. While Server.MoveClients
+// moves the ESMEs to other servers, refuse may queue the request instead (see move.hold).
 func (s *Session) refuse(st Status, h *Header, body []byte) {
 	if st == StatusThrottled && s.move.hold(s, h, body) {
 		return
@@ -102,9 +102,9 @@ func (s *Session) refuseRequest(h *Header, body []byte, err error) {
 	s.Respond(Request{h.ID, h.Sequence}, StatusOf(err, StatusSysErr), "", 0)
 }
 
-// destinationsOf returns the destinations of a submit, and nil for other requests. If the body
-// is malformed, it uses the fields that could be decoded. The result for a submit always has at
-// least one entry, which can be empty.
+// destinationsOf returns the destinations of a submit_sm, data_sm or submit_multi, and nil for
+// other requests. If the body is malformed, it uses the fields that could be decoded. If no
+// destination could be decoded, it returns one empty Destination.
 func destinationsOf(id CommandID, body []byte) []Destination {
 	switch id {
 	case SubmitSMID:

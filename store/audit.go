@@ -15,7 +15,8 @@ const AuditVersion = 4
 const MaxAuditEntry = 16 << 10
 
 // These are the keys of the audit log. They are in the meta bucket, so snapshots and backups
-// contain the log. An arrow separates the rest of the key from the value.
+// contain the log. The first three are prefixes, and their comments have the form "rest of the
+// key → value".
 const (
 	metaAuditEntry  = "audit/entry/" // sequence number → time, id, entry
 	metaAuditID     = "audit/id/"    // id → sequence number
@@ -25,9 +26,9 @@ const (
 
 	auditHeader = 16 // bytes used by the time and the id at the start of a value
 
-	// auditPurge is the maximum number of expired entries that one command deletes. If a clock
-	// is far ahead, all entries appear expired. The limit keeps them from being deleted all at
-	// once.
+	// Each Audit command adds one entry and deletes up to auditPurge expired entries. If the
+	// leader's clock is far ahead, all entries appear expired. The limit keeps one command from
+	// deleting the whole log.
 	auditPurge = 4
 )
 
@@ -37,7 +38,7 @@ type Audit struct {
 	ID      uint64 // a repeated command with the same ID has no effect
 	Entry   []byte // the store does not interpret these bytes
 	KeepFor int64  // entries older than this many ms are deleted; 0 keeps all entries
-	Cap     uint64 // if not 0, the log keeps only the newest Cap entries that were added with a Cap
+	Cap     uint64 // 0 means uncapped; of all capped entries, the log keeps only the newest Cap
 }
 
 // An AuditRecord is a stored entry of the audit log.
@@ -73,7 +74,7 @@ func applyAudit(t *txn, c *Audit) None {
 		t.put(bktMeta, slot, key8(seq))
 	}
 	for range auditPurge {
-		k, v := t.bucket(bktMeta).Cursor().Seek([]byte(metaAuditEntry)) // the log is never empty here, because an entry was just added
+		k, v := t.bucket(bktMeta).Cursor().Seek([]byte(metaAuditEntry)) // Seek finds the oldest entry. There is at least one, because an entry was just added.
 		if c.KeepFor == 0 || len(v) < auditHeader || int64(binary.BigEndian.Uint64(v)) >= t.at-c.KeepFor {
 			break
 		}

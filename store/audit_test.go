@@ -22,11 +22,11 @@ func TestAuditIsBoundedAndSafeToRepeat(t *testing.T) {
 		}
 	}
 	add("abca", 0, "abc")
-	add("12345", 2, "abc45") // the limit of 2 does not affect a, b and c, which were added without a limit
+	add("12345", 2, "abc45") // Of the entries added with Cap 2, only the newest two remain. The uncapped a, b and c are not affected.
 	h.restart()
 	h.now += 2000
-	add("d", 0, "5d") // one command deletes at most auditPurge entries
-	add("a", 0, "da") // "a" can be added again, because its first entry was deleted
+	add("d", 0, "5d") // All five old entries have expired. Adding "d" deletes only the oldest four (auditPurge).
+	add("a", 0, "da") // The first "a" was deleted, so this "a" is not a duplicate. Adding it also deletes the expired "5".
 }
 
 func TestSnapshotCarriesAuditLog(t *testing.T) {

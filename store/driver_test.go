@@ -7,8 +7,8 @@ import (
 	"strings"
 )
 
-// A driver generates random commands. Most of them refer to messages, revisions and attempts
-// that exist.
+// A driver generates random store commands. Most commands refer to existing messages, revisions
+// and send attempts.
 type driver struct {
 	h    *harness
 	rnd  *rand.Rand
@@ -121,7 +121,7 @@ func (d *driver) node() Command {
 		d.seq = 0
 		return &NodeUp{Node: "n1", Incarnation: d.inc}
 	case 6:
-		return &NodeUp{Node: "n1", Incarnation: max(1, d.inc-uint64(d.pick(2)))} // repeats the current incarnation or an earlier one
+		return &NodeUp{Node: "n1", Incarnation: max(1, d.inc-uint64(d.pick(2)))} // announces the current or the previous start of the node again
 	case 7, 8, 9, 10, 11:
 		return d.cluster()
 	case 1:
@@ -149,7 +149,7 @@ func (d *driver) cluster() Command {
 	case 3:
 		index, hash := d.h.Marked()
 		if d.chance(30) {
-			index, hash = index+1, hash+1 // a Verify for another Mark is ignored
+			index, hash = index+1, hash+1 // The store must ignore this wrong hash, because the index is not that of the last Mark command.
 		}
 		return &Verify{Mark: index, Hash: hash}
 	case 4:
@@ -185,7 +185,7 @@ func (d *driver) incoming() Command {
 	return c
 }
 
-// lineage returns a unique Lineage.
+// lineage returns a different Lineage for each log index.
 func (d *driver) lineage() (l Lineage) {
 	binary.BigEndian.PutUint64(l[:], d.h.index+1)
 	return l

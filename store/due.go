@@ -25,14 +25,15 @@ type DueCursor struct {
 	Number Number
 }
 
-// A DueAccount is the number of an account's messages that wait for an action. It includes
+// A DueAccount says how many messages of an account wait for an action. The count includes
 // messages that are not due yet.
 type DueAccount struct {
 	Account string
 	Count   int
 }
 
-// errByAccount is returned when Due is called with a send action.
+// errByAccount is returned when Due is called with a send action, that is, one of
+// sendingActions. Messages that wait to be sent are indexed by account.
 var errByAccount = errors.New("a send action needs an account; use DueOf")
 
 // Due returns the messages that wait for the given action and have DueAt <= until. It returns
@@ -53,7 +54,7 @@ func (s *Store) DueOf(a Action, account string, after DueCursor, until int64, li
 	var items []DueItem
 	next := after
 	err := s.read(func(tx *bolt.Tx) error {
-		var places []DueCursor // collect the positions first, to allocate the large items only once
+		var places []DueCursor // Collect the positions first, so that the slice of large DueItems can be allocated at its final size.
 		err := walkDue(tx, duePrefix(a, account), after, func(at int64, n Number) (bool, error) {
 			if at > until || len(places) >= limit {
 				return false, nil
@@ -105,7 +106,8 @@ func dueUnder(k, prefix []byte) bool {
 }
 
 // DueAccounts returns the accounts whose messages wait for the given send action, sorted by
-// name. It includes messages that are not due yet. It does not read the file.
+// name. The counts include messages that are not due yet. They come from memory, so the call is
+// cheap.
 func (s *Store) DueAccounts(a Action) []DueAccount {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
@@ -159,8 +161,9 @@ func firstDue(c *bolt.Cursor, prefix []byte, after int64) (at int64, ok bool) {
 }
 
 // dueCounts holds the number of waiting messages for each send action and account. Each list is
-// sorted by account. In view.due, the counts are totals and are never 0. In changes.due, they
-// are the changes made by one transaction.
+// sorted by account. The type has two uses. The field view.due holds totals, and omits accounts
+// without waiting messages. The field changes.due holds the differences that one transaction
+// made.
 type dueCounts [len(sendingActions)][]DueAccount
 
 // sendingActions are the actions that send a message, in order of priority.
@@ -220,7 +223,7 @@ func (l *loadedState) loadDue(tx *bolt.Tx) error {
 			}
 			(*list)[len(*list)-1].Count++
 		}
-		slices.SortFunc(*list, func(a, b DueAccount) int { return strings.Compare(a.Account, b.Account) }) // the bucket's order is by name length, not alphabetical
+		slices.SortFunc(*list, func(a, b DueAccount) int { return strings.Compare(a.Account, b.Account) }) // Each key stores the length of the name before the name, so the bucket is not in alphabetical order.
 	}
 	return nil
 }

@@ -83,7 +83,8 @@ func (m *model) compare(h *harness) error {
 	return nil
 }
 
-// compareDue checks that each message is listed once for its action, in order of due time.
+// compareDue checks Store.Due for each action that does not send. Due must list every message
+// that waits for the action exactly once, in order of due time.
 func (m *model) compareDue(h *harness) error {
 	for a := ActionSend; a <= ActionPrefer; a++ {
 		if a.Sends() {
@@ -150,8 +151,8 @@ func (m *model) compareOutbox(h *harness) error {
 	return nil
 }
 
-// compareAttempts checks the stored attempts. Each attempt with a BizID and unfinished messages
-// must also be in the BizID index.
+// compareAttempts checks the stored send attempts. A BizID is the provider's ID for an attempt.
+// If an attempt has a BizID and unfinished messages, AttemptByBizID must find the attempt.
 func (m *model) compareAttempts(h *harness) error {
 	open := 0
 	for _, id := range unskipped[AttemptID](m.skippedAttempts, m.attemptIDs) {
@@ -247,7 +248,7 @@ func checkProgress(t *testing.T, n Number, was, is *Status, c Command) {
 	}
 	if is.State == StateFinal && (is.Ending == EndExpired || is.Ending == EndRejected || is.Ending == EndDeleted) && (was.State == StateSent || was.State == StateUncertain || was.State == StateSending) {
 		if _, closed := c.(*Close); closed {
-			bad("a possibly sent message was closed as unsent")
+			bad("Close marked a message as unsent, although it may have been sent")
 		}
 	}
 	if is.Refused && (is.State != StateFinal || was.State == StateSent || is.Receipt != 0 || is.Ending == EndDelivered) {

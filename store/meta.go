@@ -30,13 +30,13 @@ const (
 // meta holds the state's counters and cursors. Every Apply rewrites it.
 type meta struct {
 	clusterVersion uint64
-	epoch          uint64 // incremented by each cluster recovery; part of every OutId
+	epoch          uint64 // incremented by each cluster recovery; part of the ID (OutId) of every API call
 
 	index, term uint64 // position of the last applied Raft log entry
 	confIndex   uint64 // index of the latest Raft configuration
 	clock       int64  // highest timestamp of all applied entries
 
-	nextNumber  uint64 // despite their names, these five fields hold the last allocated value
+	nextNumber  uint64 // despite their names, the five "next" fields hold the last value used
 	nextAttempt uint64
 	nextReceipt uint64
 	nextOrphan  uint64
@@ -46,9 +46,9 @@ type meta struct {
 	purgeMessage uint64 // message number at which the next Purge continues
 	purgeAttempt uint64
 
-	named     uint64 // 1 if Genesis has set the cluster id, 0 if the id comes from Options
+	named     uint64 // 1 if the Genesis command has set the cluster id, 0 if the id comes from Options.ClusterID
 	hash      uint64 // rolling hash of the applied entries
-	markIndex uint64 // log index of the last Mark command
+	markIndex uint64 // log index of the last Mark command, which fixes the point at which nodes compare their hashes
 	markHash  uint64 // hash at the last Mark command
 
 	lineage Lineage // random id, set when the cluster is created or recovered

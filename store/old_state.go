@@ -8,20 +8,20 @@ import (
 	bolt "go.etcd.io/bbolt"
 )
 
-// Skip is the command that prevents the reuse of OutIds after an operator has restored an old
-// copy of the state. An OutId contains the number of its attempt (API call). Skip jumps over
-// all attempt numbers that a newer copy may have used. If no message was accepted recently, it
-// also jumps over message numbers.
+// Skip is the command that prevents the reuse of IDs after an operator has restored an old copy
+// of the state. Each API call (attempt) has a number, which the provider receives in the
+// parameter OutId. Skip jumps over all attempt numbers that may have been used after the copy
+// was made. If no message was accepted recently, it also jumps over message numbers.
 //
 // A process cannot know whether its data is an old copy. So it always proposes Skip when it
 // first becomes leader. If the provider later reports a skipped OutId, the state must be an old
 // copy.
 type Skip struct{}
 
-// Hold is the command that is applied when the provider reports a skipped attempt number. This
-// proves that the state was an old copy at the time of the Skip. The newer copy may already
-// have sent the messages that were waiting then. So these messages become uncertain and get
-// Status.Held. A second Hold for the same Skip has no effect.
+// Hold is the command that is applied when the provider reports a skipped attempt number. Such
+// a report proves that the state was an old copy at the time of the Skip. The messages that
+// were waiting then may have been sent before the restore. So Hold moves them to StateUncertain
+// and sets Status.Held. A second Hold for the same Skip has no effect.
 type Hold struct{ Attempt AttemptID }
 
 func (*Skip) kind() Kind { return KindSkip }
@@ -35,17 +35,17 @@ const (
 	// attemptsPerMilli. No cluster makes that many calls per millisecond. So the new numbers
 	// are higher than the numbers in any other copy of the state, even after repeated restores.
 	attemptsPerMilli = 256
-	fixedAttemptSkip = 1 << 24 // fallback increment, if the attempt number is already above that value
+	fixedAttemptSkip = 1 << 24 // number of attempts to skip if the time-based value would not be an increase
 
-	// Message numbers must stay small, because some message_ids have only 8 digits. A Skip
-	// command skips one number for each millisecond since the last message or Skip, up to
-	// maxNumberSkip. It skips nothing if the result is below minNumberSkip. A Hold command
-	// skips holdNumberSkip numbers.
+	// Message numbers must stay small, because some message_ids have only 8 digits. So a Skip
+	// command skips only one number for each millisecond since the last message or the last
+	// Skip, up to maxNumberSkip. If fewer than minNumberSkip milliseconds have passed, it skips
+	// none. A Hold command skips holdNumberSkip numbers.
 	minNumberSkip  = 60_000
 	maxNumberSkip  = 1 << 20
 	holdNumberSkip = 1 << 24
 
-	gapRetention = 30 * 24 * 3600 * 1000 // how long a Skip is remembered, in ms; the provider lists no older calls
+	gapRetention = 30 * 24 * 3600 * 1000 // how long a Skip is remembered, in ms; the provider also keeps its calls for only 30 days
 )
 
 // A gap records the attempt numbers that one Skip command skipped. It is stored in the meta
@@ -141,9 +141,9 @@ func (t *txn) holdOld(c *Hold) None {
 	return None{}
 }
 
-// SkippedAttempt checks whether an OutId proves that the state is an old copy. This is the case
-// if a Skip command skipped the OutId's attempt number, and no Hold or Recover has followed. It
-// then returns the attempt number. Otherwise it returns 0.
+// SkippedAttempt returns the attempt number in outID if that number proves that the state is an
+// old copy. Otherwise it returns 0. A number is proof if a Skip command skipped it, and no Hold
+// or Recover command has dealt with that Skip yet.
 func SkippedAttempt(s *Store, outID string) (skipped AttemptID, err error) {
 	cluster, epoch, id, err := ParseOutID(outID)
 	if err != nil || epoch < s.Epoch() {

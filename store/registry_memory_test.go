@@ -5,9 +5,9 @@ import (
 	"testing"
 )
 
-// Records with the same value and time, such as an imported opt-out list, share one copy of the
-// value in memory. This must also work if the records of several lists alternate, as they do
-// when the file is loaded.
+// Records with the same value and time, such as the entries of one imported opt-out list, share
+// one copy of the value in memory. Sharing must also work if the records of several imports are
+// interleaved. That happens at startup, when the records are loaded in key order.
 func TestRecordsShareValues(t *testing.T) {
 	h := newest(t)
 	item := func(key, value string) PutItem { return PutItem{Space: "optout", Key: key, Value: []byte(value)} }

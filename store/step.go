@@ -5,7 +5,7 @@ type StepKind uint8
 
 // The kinds of steps. The values are stored, so never reuse one.
 const (
-	StepAccepted StepKind = 1 // a message or a part was accepted, or parts were joined
+	StepAccepted StepKind = 1 // a message or one part of a long message was accepted, or the parts were joined into one message
 	StepCall     StepKind = 2 // an API call began
 	StepAnswer   StepKind = 3 // the outcome of an API call was recorded; this can happen after StepEnded
 	StepChange   StepKind = 4 // any other change; see Reason
@@ -34,9 +34,9 @@ const (
 	ReasonClock     Reason = 9  // the message's times were corrected after a clock jump
 	ReasonRedeliver Reason = 10 // the receipt was queued again
 
-	ReasonSecondWay       Reason = 11 // a second SMS (Step.Partner) was created for this message
+	ReasonSecondWay       Reason = 11 // a second SMS (Step.Partner) was created to try this message on another route
 	ReasonSecondOf        Reason = 12 // this message is the second SMS of Step.Partner
-	ReasonSecondDelivered Reason = 13 // the second SMS was delivered, so the client sees a delivery
+	ReasonSecondDelivered Reason = 13 // the second SMS was delivered, so this message is reported to the client as delivered
 )
 
 // String returns the name that operators see.
@@ -45,8 +45,8 @@ func (r Reason) String() string {
 		"second_way", "second_of", "second_delivered")
 }
 
-// A ReceiptResult says why a receipt was removed from its outbox. It is 0 if the cluster
-// version is below StepsVersion.
+// A ReceiptResult says why a receipt left its account's delivery queue. Clusters with a version
+// below StepsVersion do not record the reason, so the value is 0 there.
 type ReceiptResult uint8
 
 // The results. The values are stored, so never reuse one.
@@ -85,10 +85,10 @@ type Step struct {
 	Phone         string
 	Class         string // for a long message, also set in StepCall
 	SignName      string // for a long message, also set in StepCall
-	TemplateCode  string // also set in StepCall; a long message has none before its first call
+	TemplateCode  string // also set in StepCall; empty for a long message until its first API call
 	PolicyVersion uint64
 	Shape         Shape
-	Head          Number // first message of the same submit_multi, or 0 if that is this message
+	Head          Number // first message of the same submit_multi; 0 in the first message itself
 	Part, Parts   uint8  // part number and total parts; Part is 0 for the joined message
 	Whole         Number // long message that this part was joined into, or 0; also set in StepChange
 
@@ -114,7 +114,7 @@ type Step struct {
 
 	Reason        Reason // set in StepChange
 	OldAcceptedAt int64  // AcceptedAt before the correction; set for ReasonClock
-	Partner       Number // the other SMS; set with Shape for the three ReasonSecond values
+	Partner       Number // links a message and its second SMS; the three ReasonSecond reasons set this field and Shape
 
 	Ending  Ending // set in StepEnded
 	DoneAt  int64  // copy of Status.DoneAt; set in StepEnded
@@ -125,15 +125,15 @@ type Step struct {
 	CommandStatus uint32        // the ESME's error code; set if Result is ReceiptRefused
 }
 
-// Describes reports whether the step includes the message's description: the fields
-// Step.Account to Step.Whole.
+// Describes reports whether the step has the fields that describe the message, from Account to
+// Whole.
 func (s *Step) Describes() bool {
 	return s.Kind == StepAccepted || s.Kind == StepEnded || s.Reason == ReasonReplaced || s.Reason == ReasonClock
 }
 
-// A StepBatch holds the steps of consecutive log entries that have the same Lineage. Each node
-// decides when to commit, so the batch boundaries differ between nodes. After a crash, a batch
-// can repeat steps of earlier batches. Use Step.Index to skip the repeated steps.
+// A StepBatch holds the steps of consecutive entries of one Raft log. A batch ends when the
+// node commits its state file, so the batch boundaries differ between nodes. After a crash, a
+// batch can repeat steps of earlier batches. Use Step.Index to skip the repeated steps.
 type StepBatch struct {
 	Lineage Lineage // id of the Raft log; zero until the cluster is created
 
@@ -150,7 +150,8 @@ type StepBatch struct {
 	Steps       []byte // the encoded steps, possibly none; see the methods Add and All
 }
 
-// stepsReporter holds the arguments of ReportSteps, and a buffer that all commits share.
+// stepsReporter holds the arguments of ReportSteps, and a buffer that is reused for each
+// commit.
 type stepsReporter struct {
 	sampler StepSampler // set by SampleSteps; may be nil
 
@@ -160,9 +161,10 @@ type stepsReporter struct {
 }
 
 // ReportSteps registers a callback that receives the steps before each commit. The callback
-// runs even if the commit has no steps. If a commit changes the lineage, the callback runs once
-// for each lineage. If it fails, nothing is committed and the store applies no further entries.
-// If the argument "texts" is true, the steps include Text and Params.
+// runs even if the commit has no steps. If a commit has entries of several lineages, the
+// callback runs once for each lineage. If the callback fails, nothing is committed and the
+// store applies no further entries. If the argument "texts" is true, the steps include Text and
+// Params.
 //
 // The callback must not retain the batch or its Steps, and must not change the store. Call
 // ReportSteps before the first Stage, because a transaction that is already open reports no

@@ -29,9 +29,10 @@ var (
 
 // Options configures Open.
 type Options struct {
-	// ClusterID is the initial cluster id, which is part of the OutId of each API call. It has
-	// 1 to 8 lower-case letters and digits, and is used only when the file is created. The
-	// Genesis command replaces it. If it is empty, no message is sent before that command.
+	// ClusterID is the initial cluster id: 1 to 8 lower-case letters and digits. The id becomes
+	// part of the reference (OutId) that each call to the SMS API carries. This option is used
+	// only when the file is created, and the Genesis command replaces the id later. If
+	// ClusterID is empty, no message is sent before that command.
 	ClusterID string
 
 	// NoSync skips the fsync of each commit. Use it only in tests and benchmarks, because a
@@ -79,7 +80,7 @@ type Store struct {
 
 	buffers writeBuffers // guarded by turn; staged changes that bbolt has not received yet
 
-	answerBy atomic.Int64 // latest Message.AnswerBy that was staged after Open
+	answerBy atomic.Int64 // highest Message.AnswerBy deadline of all messages staged since Open
 
 	begins beginWatches
 	finals finalsObserver // guarded by turn
@@ -90,7 +91,7 @@ type Store struct {
 type file struct {
 	pageSize int
 	db       *bolt.DB
-	readers  sync.WaitGroup // active readers; call Add only on Store.file, with Store.mu held
+	readers  sync.WaitGroup // counts active readers; Add may be called only on the store's current file, with Store.mu held
 }
 
 // close waits for the readers, then closes the file.
@@ -192,7 +193,7 @@ func SyncDir(path string) error {
 func (s *Store) boltOptions() bolt.Options {
 	return bolt.Options{
 		Timeout:         lockTimeout,
-		NoFreelistSync:  true, // the freelist is rebuilt at Open instead
+		NoFreelistSync:  true, // Do not write the list of free pages at each commit. bbolt rebuilds it when it opens the file.
 		FreelistType:    bolt.FreelistMapType,
 		InitialMmapSize: s.options.MmapSize,
 		NoSync:          s.options.NoSync,
@@ -236,7 +237,7 @@ func (s *Store) Close() error {
 	s.failed = ErrClosed
 	var err error
 	if s.staged != nil {
-		err = s.staged.tx.Rollback() // otherwise closing the database would block
+		err = s.staged.tx.Rollback() // An open transaction would block the closing of the database.
 		s.staged = nil
 	}
 	return errors.Join(err, s.file.close())
@@ -286,7 +287,8 @@ func (s *Store) Clock() int64 {
 	return s.view.meta.clock
 }
 
-// ResponsesMayWait reports whether a submit response on any node may be waiting for its message to
-// be sent (see Message.AnswerBy). Staged messages count too. The result is only a hint for
-// scheduling: it stays true until the state clock has reached the latest deadline.
+// ResponsesMayWait reports whether any node may be delaying a submit response until the message
+// is sent. Such a message has a deadline, Message.AnswerBy. The result is only a hint for
+// scheduling. It becomes true as soon as such a message is staged, and stays true until the
+// state clock reaches the latest deadline.
 func ResponsesMayWait(s *Store) bool { return s.answerBy.Load() > s.Clock() }

@@ -15,7 +15,7 @@ const maxBuffered = 1024
 // work in three ways:
 //
 //   - A key that changes several times is written once.
-//   - The B-tree does not change between flushes, so a walker can read it.
+//   - The B-tree does not change between flushes, so reads can reuse one cursor (see walker).
 //   - The changes are sorted, so bbolt moves fewer entries within a page.
 //
 // All transactions reuse the buffer's memory. The buffer has its own hash table, because a Go
@@ -26,7 +26,7 @@ type writeBuffer struct {
 
 	writes []bufferedWrite
 	keys   []byte                  // memory for the keys of the writes
-	slots  [2 * maxBuffered]uint16 // hash table with linear probing; n refers to writes[n-1], and 0 is free
+	slots  [2 * maxBuffered]uint16 // hash table with linear probing; a slot holds an index into writes plus 1, or 0 if it is free
 
 	deletions [][]byte // scratch list for flush
 }
@@ -83,14 +83,15 @@ func (b *writeBuffer) write(key, value []byte, deleted bool) error {
 }
 
 // flush passes the changes to bbolt. For each insertion or deletion, bbolt moves all later
-// entries of the page. So flush deletes in descending order, and then inserts in ascending order.
+// entries of the page. To minimise these moves, flush deletes in descending key order, and then
+// inserts in ascending key order.
 func (b *writeBuffer) flush() error {
 	if len(b.writes) == 0 {
 		return nil
 	}
 	defer b.reset()
 	puts := b.writes[:0]
-	for _, w := range b.writes { // separate the deletions from the puts; each list is usually sorted already
+	for _, w := range b.writes { // Deletions and puts are sorted separately. That is fast, because each list is usually in order already.
 		if w.deleted {
 			b.deletions = append(b.deletions, w.key)
 		} else {

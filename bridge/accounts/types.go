@@ -24,13 +24,13 @@ type Account struct {
 	BindLimit int               `json:"bind_limit"`
 	Receivers int               `json:"receivers"`         // number of binds that can receive deliver_sm
 	Rate      float64           `json:"rate"`              // allowed messages per second; 0 = unlimited
-	Limits    []Limit           `json:"limits,omitempty"`  // caps are listed only in a single-account report
+	Limits    []Limit           `json:"limits,omitempty"`  // the limits under the policy key "caps" appear only in a single-account report
 	Budget    *billing.Spending `json:"budget,omitempty"`  // nil if the account has no budget
 	Outbox    int               `json:"outbox"`            // number of receipts and incoming messages that wait for delivery
 	Refused   int               `json:"refused"`           // number of refused submits in the last 24 hours
 	Webhook   bool              `json:"webhook,omitempty"` // whether receipts and incoming messages are posted to a webhook
 	HTTP      bool              `json:"http,omitempty"`    // whether bind.types includes "http"; such an account needs no SMPP bind
-	Keys      int               `json:"keys,omitempty"`    // number of valid signing keys
+	Keys      int               `json:"keys,omitempty"`    // number of valid keys for signing webhook requests
 	// Problem is the operation and reason of the most frequent problem, such as "bind password".
 	Problem string `json:"problem,omitempty"`
 
@@ -96,7 +96,7 @@ type Messages struct {
 	Failed     int64     `json:"failed"`
 	Unknown    int64     `json:"unknown"`
 	Failures   []Failure `json:"failures,omitempty"`   // most frequent first
-	Incomplete bool      `json:"incomplete,omitempty"` // the journal has a gap in this period
+	Incomplete bool      `json:"incomplete,omitempty"` // true if the message history (journal) lacks part of these 24 hours
 }
 
 // A Failure counts the messages that failed for the same reason.

@@ -11,8 +11,9 @@ import (
 	"smppbridge/store"
 )
 
-// An account's counts are compared for each kind of template (one-time code, notice,
-// promotion). If the kind of any template is unknown, only the totals are compared.
+// compareCounts compares the bridge's SMS counts with the provider's counts, for each kind of
+// template (one-time code, notice, promotion). If the kind of any template is unknown, it
+// compares only the totals.
 func TestReconcileKinds(t *testing.T) {
 	p := &policy.Policy{
 		Templates: map[string]*policy.Template{
@@ -44,7 +45,7 @@ func TestReconcileKinds(t *testing.T) {
 	for i := range got {
 		differences = append(differences, got[i].Difference())
 	}
-	if want := []int64{20, 0, 2, 3}; !slices.Equal(differences, want) { // 0 for notices, because the API's count equals the segment count
+	if want := []int64{20, 0, 2, 3}; !slices.Equal(differences, want) { // The notices do not differ: the provider counts 36, and the bridge sent 36 segments in 21 messages.
 		t.Errorf("differences %v, want %v", differences, want)
 	}
 	days = append(days, store.DayCount{Route: "r1", Template: "SMS_4", Sent: 1})

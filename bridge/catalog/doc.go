@@ -1,12 +1,13 @@
 // Package catalog compares the bridge's policy and message counts with the Alibaba Cloud
-// accounts. A catalog is the list of an account's templates and signatures. The package answers
-// two questions:
+// accounts. A catalog is the list of an account's templates and SMS signatures (sender names).
+// The package answers two questions:
 //
 //   - Which of the policy's templates and signatures are missing or unapproved in an account?
 //   - Did the account send as many messages on a day as the bridge counted?
 //
-// Tencent Cloud accounts also have catalogs, which are compared with the templates' counterparts.
-// Their message counts are not compared.
+// Tencent Cloud accounts also have catalogs. A template of the policy can name an equivalent
+// Tencent template, which is looked up there. Message counts are not compared for Tencent
+// Cloud.
 //
 // # How a catalog gets to all nodes
 //
@@ -23,13 +24,15 @@
 // If syncs fail, the last catalog stays in use for 24 hours. Without a catalog, the bridge
 // assumes that nothing is missing, and the API rejects messages that it cannot send.
 //
-// registrations.go queries the registration of each signature at the carriers, once an hour.
+// registrations.go asks the SMS API once an hour whether each mobile carrier has approved each
+// signature.
 //
 // # How counts are compared
 //
-// Each day, at the policy's reconcile time, the leader queries each account for yesterday's counts.
-// It compares them with the counts in the store. Both sides count days in UTC+8. Missed days are
-// not compared automatically. Operators can compare them with "smppctl reconcile".
+// Each day, at the policy's reconcile time, the leader queries each account for yesterday's
+// counts. It compares them with the counts in the store. Both sides count days in UTC+8. If the
+// comparison did not run on some day, it is not made up automatically. Operators can run it
+// with "smppctl reconcile".
 //
 //	reconcile.go  runs each account's daily comparison, then stores and logs the result
 //	counts.go     pairs the counts, in total and per kind of template

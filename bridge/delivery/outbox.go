@@ -9,16 +9,17 @@ import (
 	"smppbridge/store"
 )
 
-// These constants limit the reading of an outbox.
+// An outbox is an account's replicated queue of receipts and incoming messages. A mailbox reads
+// the outbox on one node and delivers the entries. These constants limit that reading.
 const (
-	maxReadPerRound  = 16 * readBatchSize    // maximum number of entries per round; responses are handled between rounds
-	rereadDelay      = 20 * time.Microsecond // multiplied by the outbox length, this gives the minimum interval between rereads
-	maxRemovalChecks = 64                    // maximum number of removals checked per round
+	maxReadPerRound  = 16 * readBatchSize    // maximum number of entries that one readOutbox call reads
+	rereadDelay      = 20 * time.Microsecond // minimum time between two passes over the outbox, per entry read (see rewind)
+	maxRemovalChecks = 64                    // maximum number of removals that one forgetRemoved call checks
 )
 
-// readPosition records how far a mailbox has read its account's outbox. The mailbox skips the
-// entries that other nodes deliver. If one of those nodes loses its last receiver, the mailbox
-// reads the outbox again from the beginning.
+// readPosition records how far a mailbox has read its account's outbox. Each entry is delivered
+// by one node, its owner, and the other nodes skip it. If a node loses its last receiver bind,
+// its entries get new owners. The mailbox must then read the outbox again from the beginning.
 type readPosition struct {
 	cursor          uint64    // Seq of the last entry that readOutbox has read
 	ahead           uint64    // Seq of the last entry that readAhead has read
@@ -72,7 +73,7 @@ func (m *mailbox) readAhead() (more bool) {
 	}
 	r := &m.reading
 	list, err := m.courier.node.Store.Outbox(m.account, max(r.ahead, r.cursor), readBatchSize)
-	if err != nil || len(list) == 0 { // readOutbox will log the error.
+	if err != nil || len(list) == 0 { // The error is ignored here, because readOutbox makes the same call and logs its errors.
 		return false
 	}
 	held := make(map[uint64]int) // number of waiting entries per session
@@ -89,9 +90,9 @@ func (m *mailbox) readAhead() (more bool) {
 	return len(list) == readBatchSize
 }
 
-// rewind restarts reading at the beginning of the outbox if rereadOutbox is set. The flag can
-// be set often, and a long outbox is expensive to read. So a longer outbox is reread less
-// often.
+// rewind restarts reading at the beginning of the outbox if m.rereadOutbox is set. A long
+// outbox is expensive to read, so the minimum time between restarts grows with the number of
+// entries read.
 func (m *mailbox) rewind() {
 	r := &m.reading
 	if now := time.Now(); m.rereadOutbox && now.Sub(r.began) >= time.Duration(r.readCount)*rereadDelay {
@@ -122,8 +123,9 @@ func (c *Courier) inOutbox(account string, seq uint64) bool {
 	return err == nil && len(list) == 1 && list[0].Seq == seq
 }
 
-// A removal removes answered entries from the outbox. Only one proposal is in flight at a time.
-// Further entries wait for the next proposal.
+// A removal removes entries from the outbox after the client has answered them. It does so by
+// proposing a Raft command. Only one proposal is in flight at a time. Further entries wait for
+// the next proposal.
 //
 // The mailbox remembers removed entries until its own store has applied the command. A lagging
 // node would otherwise read these entries again and deliver them twice.
@@ -137,9 +139,9 @@ type removal struct {
 	committed     []committedRemoval // removals that this node might not have applied yet
 }
 
-// A committedRemoval holds the entries that one command removes. The marker is one of these
-// entries. When the marker has left the local outbox, this node has applied the command, and
-// all the entries are gone.
+// A committedRemoval lists the entries that one committed command removes. One of these entries
+// serves as a marker. When the marker disappears from the local outbox, the mailbox knows that
+// this node has applied the command.
 type committedRemoval struct {
 	seqs   []uint64
 	marker uint64
@@ -221,7 +223,8 @@ func (m *mailbox) progressTo(answers uint64) {
 	}
 }
 
-// awaitSettled waits until all entries answered so far are out of the outbox, or ctx ends.
+// awaitSettled waits until every entry that the client has answered so far is removed from the
+// outbox, or until ctx ends.
 func (m *mailbox) awaitSettled(ctx context.Context) error {
 	m.mu.Lock()
 	until := m.responseCount

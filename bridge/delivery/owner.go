@@ -7,13 +7,14 @@ import (
 	"smppbridge/store"
 )
 
-// maxContactGap is how long a node without contact to the leader can assume that its binds are still
-// in the store. The leader waits several times longer before it removes them (see
-// Cluster.InTouch).
+// The leader removes the binds of a node that it cannot reach. For maxContactGap after its last
+// contact with the leader, a node can assume that its binds still exist. This is safe, because
+// the leader waits several times longer (see Cluster.InTouch).
 const maxContactGap = time.Second
 
-// A candidate is a node that has a receiver of an account. Each receipt of the account is
-// assigned to one candidate, its owner. Only the owner delivers the receipt.
+// A candidate is a node on which an account has a receiver, that is, a bind that accepts
+// deliver_sm. Each receipt of the account is assigned to one candidate, its owner. Only the
+// owner delivers the receipt.
 type candidate struct {
 	node string
 	hash uint64 // hashNode(node)
@@ -47,7 +48,7 @@ func owner(list []candidate, n store.Number) string {
 }
 
 // hashNode returns the 64-bit FNV-1a hash of a node's id. hashNode and weigh must never change,
-// because all versions must compute the same owner.
+// because nodes that run different releases must compute the same owner.
 func hashNode(node string) uint64 {
 	h := uint64(0xcbf29ce484222325)
 	for i := range len(node) {
@@ -65,8 +66,8 @@ func weigh(node uint64, n store.Number) uint64 {
 	return x ^ x>>31
 }
 
-// sameBinds reports whether two results of store.Binds are the same slice. If so, the account's
-// binds have not changed.
+// sameBinds reports whether two results of store.Binds are the same slice. The store creates a
+// new slice for each change, so the same slice means unchanged binds.
 func sameBinds(a, b []store.Bind) bool {
 	return len(a) == len(b) && (len(a) == 0 || &a[0] == &b[0])
 }
@@ -77,7 +78,7 @@ type phase uint8
 const (
 	absent     phase = iota // the node has no receiver of the account, or has lost contact with the leader
 	catchingUp              // the node is catching up with the leader
-	owning                  // the node delivers its entries
+	owning                  // the node delivers the receipts that it owns
 )
 
 // ownership tracks which of an account's receipts this node delivers. Only the mailbox's
@@ -88,15 +89,16 @@ type ownership struct {
 	nodes       []candidate  // nodes that have a receiver of the account
 	byOrigin    bool         // whether a receipt is preferably assigned to the node that accepted its message
 	phase       phase
-	generation  uint64             // increases when ownership ends, so that answers to earlier requests are ignored
-	since       int64              // store time when this node became an owner; newer entries had no previous owner
+	generation  uint64             // increases when ownership ends, so that late replies from other nodes are ignored
+	since       int64              // store time when this node became an owner; newer receipts had no previous owner
 	lastContact time.Time          // time of the last contact with the leader
-	handovers   []*pendingHandover // other nodes that may still be delivering this node's entries
-	epoch       uint64             // increases when another node may have delivered an entry of this node
+	handovers   []*pendingHandover // previous owners that may still be delivering receipts that this node now owns
+	epoch       uint64             // increases whenever another node may have delivered a receipt that this node owns
 }
 
-// ownerOf returns the node that delivers r. A node gains entries in only two cases: it gets its
-// first receiver, or another node loses its last receiver. Handovers rely on this property.
+// ownerOf returns the node that delivers r. Receipts move to a node in only two cases: that
+// node gets its first receiver, or another node loses its last receiver. The code that hands
+// receipts over between nodes handles only these two cases.
 func (o *ownership) ownerOf(r *store.Receipt) string {
 	if o.byOrigin && has(o.nodes, r.Origin.Node) {
 		return r.Origin.Node
@@ -109,8 +111,8 @@ func (o *ownership) owns(r *store.Receipt) bool {
 	return o.phase == owning && (len(o.nodes) == 1 || o.ownerOf(r) == o.self)
 }
 
-// leave gives up the ownership of all entries. Before this node delivers again, it must ask the
-// other nodes which entries they have in flight.
+// leave gives up the ownership of all receipts. Before this node delivers again, it must ask
+// the other nodes which receipts they have in flight.
 func (o *ownership) leave() {
 	o.phase, o.handovers = absent, nil
 	o.generation++
@@ -145,9 +147,9 @@ func (o *ownership) update(binds []store.Bind) (gone bool) {
 }
 
 // updateRule chooses how the account's receipts are assigned to nodes: by hash, or to the node
-// that accepted the message. All nodes must use the same rule. Older versions support only the
-// hash, so the choice depends on the cluster version. A change of the rule moves receipts
-// between nodes and therefore starts a new handover.
+// that accepted the message. All nodes must use the same rule. Older releases support only the
+// hash, so the second rule requires that all nodes are upgraded. When the rule changes,
+// receipts get new owners, so this node gives up its receipts and starts over.
 func (m *mailbox) updateRule() {
 	a := m.courier.policy.Load().Accounts[m.account]
 	m.toSubmitter = a == nil || !a.Receipt.AnyBind

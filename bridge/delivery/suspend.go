@@ -5,7 +5,8 @@ import (
 	"time"
 )
 
-// suspendFor is how long a node stops delivering if all its receivers are unresponsive.
+// suspendFor is how long a node stops delivering an account's receipts if none of the account's
+// receiver binds on that node answers.
 const suspendFor = time.Minute
 
 // suspended reports whether this node must stop delivering. It must stop if all its receivers
@@ -35,7 +36,8 @@ func (m *mailbox) suspended(receivers []*receiver) bool {
 }
 
 // resume ends a suspension. The node must then take its receipts back from the other nodes (see
-// handover.go). A single further timeout marks a receiver as unresponsive again.
+// handover.go). Each unresponsive receiver gets one more chance: its next timeout marks it as
+// unresponsive again.
 func (m *mailbox) resume(receivers []*receiver) {
 	m.suspendedUntil = time.Time{}
 	for _, r := range receivers {

@@ -2,13 +2,13 @@ package dispatch
 
 import "time"
 
-// A circuit counts consecutive failures. It does not use a failure rate, because no time window
-// suits both 1 call a minute and 1,000 calls a second. Even if only half of the calls fail, the
-// count soon reaches the threshold. The threshold is low, because each failed call delays a
-// message or leaves its outcome unknown.
+// A route's circuit breaker opens after several API calls in a row have failed. It does not
+// measure a failure rate, because no time window suits both 1 call a minute and 1,000 calls a
+// second. A route that fails only half of its calls also soon has enough failures in a row. The
+// threshold is low, because each failed call delays a message or leaves its outcome unknown.
 const (
 	circuitFailures  = 5               // number of failures in a row that open the circuit
-	circuitSuccesses = 2               // number of successful probes in a row that close the circuit
+	circuitSuccesses = 2               // number of successful probes (trial calls) in a row that close the circuit
 	firstOpenPeriod  = 5 * time.Second // how long the circuit stays open the first time
 	maxOpenPeriod    = time.Minute     // maximum open period
 )
@@ -27,14 +27,14 @@ var circuitNames = [...]string{circuitClosed: "closed", circuitOpen: "open", cir
 
 func (s circuitState) String() string { return circuitNames[s] }
 
-// An exemption lets some messages use an open or half-open route if they have no other route.
-// These messages might succeed although other calls have failed.
+// An exemption lets some messages use a route although its circuit is open or half-open. It
+// applies only to messages that have no other route and might still succeed on this one.
 type exemption uint8
 
 const (
 	exemptNone      exemption = iota
 	exemptMainland            // messages to mainland China are exempt, because only international calls failed
-	exemptUnrefused           // messages that were not refused yet are exempt, because a refused call can safely be retried
+	exemptUnrefused           // a message is exempt until the API refuses it; trying is safe, because a refused call sends nothing
 )
 
 func (e exemption) covers(g group) bool {
@@ -125,17 +125,18 @@ func (c *circuit) close(now time.Time) {
 	c.become(circuitClosed, now)
 }
 
-// skip handles a call that was definitely not executed and does not show whether the route
-// works. If the call was the probe, skip allows a new probe.
+// skip handles a call that sent no SMS and counts as neither a success nor a failure of the
+// route. If the call was the probe, skip allows a new probe.
 func (c *circuit) skip(ended *call) {
 	if ended.probe && ended.generation == c.generation {
 		c.probing = false
 	}
 }
 
-// noResult handles a call whose outcome is unknown and that does not show whether the route
-// works. A half-open circuit opens again for the same period, because an immediate second probe
-// could put another message at risk. noResult reports whether the state changed.
+// noResult handles a call that may have sent its SMS, and counts as neither a success nor a
+// failure of the route. A half-open circuit opens again for the same period, because an
+// immediate second probe could leave another message with an unknown outcome. noResult reports
+// whether the state changed.
 func (c *circuit) noResult(turn uint64, now time.Time) bool {
 	if turn != c.generation || c.state != circuitHalfOpen {
 		return false

@@ -9,7 +9,7 @@ import (
 	"strconv"
 )
 
-// fileMode lets a log collector in the node's group read the files.
+// fileMode lets a log collector read the files if it is in the daemon's Unix group.
 const fileMode = 0o640
 
 // A rotatingFile is a log file together with its rotated files path.1, path.2 and so on. The
@@ -32,9 +32,9 @@ func (r *rotatingFile) append(lines []byte) error {
 	}
 	var last [1]byte
 	if size == 0 {
-		_ = f.Chmod(fileMode) // overrides the umask; fails harmlessly if another user owns the file
+		_ = f.Chmod(fileMode) // The umask may have removed permissions. The error is ignored, because another user may own the file.
 	} else if n, _ := f.ReadAt(last[:], size-1); n == 1 && last[0] != '\n' {
-		lines = append([]byte{'\n'}, lines...) // a crash left an incomplete line
+		lines = append([]byte{'\n'}, lines...) // End the incomplete line that a crash left behind.
 	}
 	if _, err = f.Write(lines); err != nil {
 		err = errors.Join(err, f.Truncate(size))
@@ -51,7 +51,7 @@ func (r *rotatingFile) prepare(n int64) (size int64, err error) {
 		return 0, os.MkdirAll(filepath.Dir(r.path), 0o700)
 	case err != nil:
 		return 0, err
-	case !info.Mode().IsRegular(): // rotation must not rename a device or a link
+	case !info.Mode().IsRegular(): // Refuse a device or a symbolic link, because rotation would rename it.
 		return 0, fmt.Errorf("%s is not a regular file", r.path)
 	case info.Size()+n > r.maxSize:
 		return 0, r.rotate()

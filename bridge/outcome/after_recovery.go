@@ -16,17 +16,17 @@ import (
 	"smppbridge/store"
 )
 
-// decideHeld determines whether a message was sent before the cluster was recovered from old
-// data. store.Recover and store.Hold put such messages on hold. A lost node may have sent the
-// message, and the store may have no record of that call. So decideHeld queries every route for
-// all SMS to the phone number since the message was accepted.
+// decideHeld determines whether a message on hold was already sent. Waiting messages are put on
+// hold when the cluster is recovered from old data (store.Recover, store.Hold). Such a message
+// may have been sent by an API call that the old data does not record. So decideHeld queries
+// every route for all SMS to the phone number since the message was accepted.
 //
 // An SMS is normally identified by its OutId, the call ID that the bridge passes to the API. If
-// the store has lost that ID, the SMS is matched by template and parameters. One SMS can then
-// match two identical messages.
+// the store has lost that ID, the SMS is matched by template and parameters. This is less
+// exact: if two held messages are identical, one SMS makes both count as sent.
 //
-// The age of the message is measured from the recovery, because a lost call may have been made
-// just before the recovery.
+// The provider lists an SMS only after a delay. The wait for it is counted from the recovery,
+// because an unrecorded call may have been made just before the recovery.
 func (o *Outcomes) decideHeld(ctx context.Context, it *store.DueItem, a *store.Attempt, f *findings) error {
 	recovered, err := o.node.Store.Recovered()
 	if err != nil {
@@ -50,12 +50,12 @@ func (o *Outcomes) decideHeld(ctx context.Context, it *store.DueItem, a *store.A
 	switch {
 	case found.Known && found.Final:
 		f.reports = append(f.reports, reportFound(it, a, found))
-	case (own || !found.Known && (err == nil || unasked)) && a.BizID != "": // the recorded call was made, so a report may still arrive
+	case (own || !found.Known && (err == nil || unasked)) && a.BizID != "": // The provider accepted the stored attempt (it has a BizID), so a delivery report may still arrive.
 		item.Sent, item.DueAt = true, o.node.Now().Add(NextPoll(o.node.Age(store.FromMillis(a.Begun)))).UnixMilli()
 		f.found = append(f.found, item)
 	case unasked && !found.Known:
 		o.decideWithoutQuery(it, age, f)
-	default: // if the OutId was lost, pushed delivery reports cannot be matched, so the SMS must be polled
+	default: // A pushed delivery report cannot be matched to a lost OutId, so only queries can reveal the result.
 		o.decideOpen(it, age, reply{err == nil, found.Known}, f)
 	}
 	return nil
@@ -70,13 +70,13 @@ func (o *Outcomes) findHeld(ctx context.Context, it *store.DueItem, a *store.Att
 	m := it.Message
 	acct := pol.Accounts[m.Account]
 	if m.TemplateCode == "" && acct != nil {
-		_, _ = acct.MatchJoined(&m) // the error is irrelevant: a message without a matching template was never sent
+		_, _ = acct.MatchJoined(&m) // This fills in the template. The error is ignored, because a message that matches no template cannot have been sent.
 	}
 	var unasked error
 	since := min(a.Begun, it.Status.AcceptedAt)
 	for _, route := range routesToSearch(pol, a) {
 		switch err := o.routes.checkRoute(pol, route, since); {
-		case errors.Is(err, provider.ErrCannotAsk): // the route may have used another Alibaba Cloud account when the message was accepted
+		case errors.Is(err, provider.ErrCannotAsk): // The route may have switched to another Alibaba Cloud account, so the query below may miss the SMS.
 			unasked = err
 		case err != nil:
 			return found, own, err

@@ -18,7 +18,7 @@ import (
 	"smppbridge/store"
 )
 
-// These constants limit the check for a restored state file; see stateCheck.
+// These constants limit the check that detects an old copy of the state file; see stateCheck.
 const (
 	checkWait    = 3 * time.Second // maximum time that messages wait for the check
 	checkSample  = 16              // number of messages to query; at least one per queue
@@ -30,21 +30,21 @@ const (
 
 // A stateCheck detects whether this process was started on an old copy of the state, such as a
 // restored volume. The waiting messages of such a copy may have been sent already, so the
-// leader queries a sample of them.
+// leader asks the SMS API about a sample of them.
 //
 // Each API call carries a sequential ID, the OutId. The leader first skips the next range of
-// these IDs (store.Skip), so this process never uses them. If the API still has an SMS with a
-// skipped ID, an earlier process sent it after the copy was made. All waiting messages are then
-// put on hold (store.Hold) until each has been queried.
+// these IDs (store.Skip), so this process never uses them. If the API nevertheless reports an
+// SMS with a skipped ID, an earlier process sent it after the copy was made. All waiting
+// messages are then put on hold (store.Hold) until each has been queried.
 //
 // The check covers only messages accepted before the process started. So if a running node
 // becomes the leader, new messages are not delayed.
 type stateCheck struct {
-	started int64                     // start time of the process in Unix ms, raised if needed to be later than all stored times
+	started int64                     // start time of the process in Unix ms, or just after the latest time in the store if that is later
 	skipped atomic.Bool               // whether this process has committed store.Skip
 	done    atomic.Bool               // the check has ended
 	holding atomic.Bool               // whether store.Hold is being committed
-	until   atomic.Pointer[time.Time] // unchecked messages wait until this time on Node.Steady; nil if they need not wait
+	until   atomic.Pointer[time.Time] // time on the Node.Steady clock at which messages stop waiting for the check; nil if they do not wait
 }
 
 // UncheckedBefore returns a time in Unix ms. Messages accepted before that time must not be
@@ -134,7 +134,7 @@ func (o *Outcomes) askSample(ctx context.Context, pol *policy.Policy, route stri
 			continue
 		}
 		if m.TemplateCode == "" {
-			_, _ = acct.MatchJoined(&m) // the error is irrelevant: a message without a matching template was never sent
+			_, _ = acct.MatchJoined(&m) // This fills in the template. The error is ignored, because a message that matches no template cannot have been sent.
 		}
 		g.Go(func() error {
 			o.queries.spend(route, queryQPS(pol, route))
@@ -156,8 +156,9 @@ func (o *Outcomes) askSample(ctx context.Context, pol *policy.Policy, route stri
 	return g.Wait()
 }
 
-// holdOld puts all waiting messages on hold. If this node loses leadership before the commit,
-// the next leader's check finds the same SMS.
+// holdOld puts all waiting messages on hold, after an SMS with the skipped ID id has proved
+// that the state is an old copy. If this node loses leadership before the commit, the next
+// leader's check finds the same SMS.
 func (o *Outcomes) holdOld(ctx context.Context, id store.AttemptID) {
 	o.check.holding.Store(true)
 	defer o.check.holding.Store(false)
@@ -181,7 +182,7 @@ func (o *Outcomes) sampleWaiting() (sample []store.DueItem, err error) {
 		}
 	}
 	queues = spread(queues, checkQueues)
-	until := o.node.Clock().Add(time.Minute).UnixMilli() // the extra minute includes calls that were interrupted by the leader change
+	until := o.node.Clock().Add(time.Minute).UnixMilli() // Messages whose API call was interrupted by the leader change become due a little later. The extra minute includes them.
 	for _, q := range queues {
 		items, _, err := o.node.Store.DueOf(q.action, q.account, store.DueCursor{}, until, checkDepth/len(queues))
 		if err != nil {
@@ -193,9 +194,9 @@ func (o *Outcomes) sampleWaiting() (sample []store.DueItem, err error) {
 	return sample, nil
 }
 
-// spread chooses n elements of a list. Half of them come from the front, because these messages
-// are sent first. The others are evenly spaced, because the front may have been blocked, for
-// example by a pause.
+// spread chooses a sample of n elements from a queue. Half of them come from the front, because
+// an earlier process would have sent those messages first. The others are evenly spaced over
+// the rest, because the front messages may have been held back, for example by a pause.
 func spread[T any](list []T, n int) []T {
 	if len(list) <= n {
 		return list

@@ -8,8 +8,9 @@ import (
 	"smppbridge/bridge/provider"
 )
 
-// The method spend can make a route's query budget negative. The budget must return to zero
-// within one second.
+// Each route has a budget of status queries per second. The method take respects the budget,
+// but spend can overdraw it. However large the overdraft, it must block take for at most one
+// second.
 func TestQueries(t *testing.T) {
 	now := time.Unix(0, 0)
 	q := newQueries(func() time.Time { return now })

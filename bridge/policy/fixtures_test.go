@@ -51,7 +51,7 @@ accounts:
   - {system_id: unsigned, password_hash: "HASH", vendor_tlvs: true}
 `
 
-// incomingPolicy has an account for each way of assigning incoming messages.
+// incomingPolicy has an account for each rule that assigns an incoming SMS to an account.
 const incomingPolicy = `
 signatures: [测试, 商店]
 templates:
@@ -67,7 +67,8 @@ accounts:
   - {system_id: none, password_hash: "HASH", sign_name: 测试, templates: [SMS_3], signatures: [测试], opt_out: {enabled: false}, country_code: "852", incoming: {dest_codes: ["20690009"]}}
 `
 
-// numbersPolicy has a template for each kind of allowed numbers.
+// numbersPolicy has templates that allow different destinations: mainland China, international
+// numbers, or both.
 const numbersPolicy = `
 signatures: [测试]
 classes:
@@ -84,7 +85,8 @@ accounts:
   - {system_id: hongkong, password_hash: "HASH", sign_name: 测试, country_code: "852"}
 `
 
-// replaceOne replaces a text that the policy contains exactly once.
+// replaceOne replaces old in the policy text doc. It fails the test unless old occurs exactly
+// once.
 func replaceOne(t *testing.T, doc, old, with string) string {
 	t.Helper()
 	if strings.Count(doc, old) != 1 {

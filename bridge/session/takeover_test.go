@@ -15,8 +15,8 @@ import (
 )
 
 // TestDeadSessionIsReplaced covers an account at its bind limit, with one half-open connection.
-// A new bind must replace that session within two seconds. The account's healthy session must
-// stay open.
+// A new bind makes the node probe the existing sessions with enquire_link. The new bind must
+// replace the dead session within two seconds, and the healthy session must stay open.
 func TestDeadSessionIsReplaced(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		lives := r.from("192.0.2.7")
@@ -24,7 +24,7 @@ func TestDeadSessionIsReplaced(t *testing.T) {
 		asked := lives.answering()
 		dead := r.from("192.0.2.7")
 		dead.MustBind(smpp.Transceiver, "two", rigPassword)
-		pass(5 * time.Second) // the dead session's ESME does not read
+		pass(5 * time.Second) // The ESME "dead" never reads, so it will not answer the probe.
 		began := time.Now()
 		r.from("192.0.2.7").MustBind(smpp.Transceiver, "two", rigPassword)
 		if took := time.Since(began); took > 2*time.Second {
@@ -51,7 +51,7 @@ func TestPlaceOfTheDeadIsAwaited(t *testing.T) {
 		for range 2 {
 			r.from("192.0.2.7").MustBind(smpp.Transceiver, "two", rigPassword)
 		}
-		pass(5 * time.Second) // the ESMEs do not read
+		pass(5 * time.Second) // Both ESMEs never read, so they will not answer the probe.
 		r.cluster.Decide(func(c store.Command) statetest.Fate {
 			if _, ok := c.(*store.BindClose); ok {
 				time.Sleep(time.Second) // a slow commit, in fake time
@@ -87,8 +87,8 @@ func TestLiveSessionIsNeverReplaced(t *testing.T) {
 	})
 }
 
-// TestPauseIsNotDeath freezes the node's machine repeatedly, so that an enquire_link_resp is
-// read late. The session must stay open.
+// TestPauseIsNotDeath simulates repeated freezes of the node's machine during a probe. The node
+// reads the enquire_link_resp late through no fault of the ESME, so the session must stay open.
 func TestPauseIsNotDeath(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		slow := r.from("192.0.2.7")
@@ -113,8 +113,8 @@ func TestPauseIsNotDeath(t *testing.T) {
 	})
 }
 
-// TestFullWindowIsNotDeath fills a session's window, so that the node stops reading from it. A
-// probe must not close that session.
+// TestFullWindowIsNotDeath fills a session's window, so that the node stops reading from it.
+// The node then cannot see an answer to its probe, so it must not close the session as dead.
 func TestFullWindowIsNotDeath(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		r.backend.hold()
@@ -138,7 +138,8 @@ func TestFullWindowIsNotDeath(t *testing.T) {
 }
 
 // TestFloodOfBindsOverTheLimit sends many binds while the account is at its bind limit. The
-// sessions must be probed at most once per second, and no bind may be proposed.
+// node must probe the existing sessions at most once per second, and must refuse the binds
+// without writing to the Raft log.
 func TestFloodOfBindsOverTheLimit(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		var asked []func() int
@@ -205,7 +206,7 @@ func TestOthersHaveTheBinds(t *testing.T) {
 func TestRefusedProposals(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		r.ends = ErrSucceeded
-		up := &store.NodeUp{Node: "n1", Incarnation: r.node.Incarnation.Load() + 1} // after this command, the store refuses binds from this process
+		up := &store.NodeUp{Node: "n1", Incarnation: r.node.Incarnation.Load() + 1} // This announces a newer process of the same node, so the store refuses binds from the current process.
 		if _, err := r.cluster.Apply(up); err != nil {
 			t.Fatal(err)
 		}
@@ -223,8 +224,8 @@ func TestRefusedProposals(t *testing.T) {
 	})
 }
 
-// TestBindThatFailsIsReleased commits a bind but hides the result from the node. The record
-// must be removed after the ESME disconnects.
+// TestBindThatFailsIsReleased lets the cluster store a bind, but hides that result from the
+// node. The stored bind must still be removed after the ESME disconnects.
 func TestBindThatFailsIsReleased(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		r.cluster.Decide(func(c store.Command) statetest.Fate {
@@ -283,9 +284,9 @@ func TestBindsThatFailLeaveNothing(t *testing.T) {
 	}
 }
 
-// TestProbeOfAnotherForm covers the request with which another node asks this node to close
-// dead sessions. A request in an unknown format is refused. A request for an account that has
-// never bound here succeeds and stores nothing.
+// A node can ask another node to probe an account's sessions. The request is the format byte 1,
+// followed by the account's name. A request in any other format must be refused. A request for
+// an unknown account must succeed without creating an entry for that account.
 func TestProbeOfAnotherForm(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		for _, request := range []string{"", "\x01", "\x02any", "any"} {

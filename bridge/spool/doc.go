@@ -7,9 +7,10 @@
 // The push is acknowledged when it is committed, or when a majority of the voters has the file. In
 // both cases it survives the loss of a node. If neither happens within 600 ms, the push is refused.
 //
-// Each node commits its own files, even for refused pushes, and then deletes them. The store
-// detects duplicates, so each report or message is delivered only once. Nodes that run the first
-// release cannot store copies. The other nodes must then form the majority.
+// Each node later commits the pushes in its files, even the refused ones, and then deletes the
+// files. The store detects duplicates, so each report or message is delivered only once. A node
+// that runs the first release of smppbridge cannot store these files. During an upgrade, the
+// upgraded nodes alone must therefore form the majority.
 //
 //	spool.go    commits a push, or stores it on the voters
 //	files.go    stores each push as a JSON file, named after its arrival time

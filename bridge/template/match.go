@@ -7,11 +7,10 @@ import (
 
 // Options are the account's settings for a match.
 type Options struct {
-	Sign    string  // default signature for unsigned texts
+	Sign    string  // SMS signature (sender name) to use if the text contains none
 	Allowed *Subset // templates and signatures that the account may use; nil allows all
-	// Fallback is the code of the template that the account uses when no other template
-	// matches. A more specific template is preferred, even if its spacing or punctuation
-	// differs from the text.
+	// Fallback is the code of the account's catch-all template. It is used only if no more
+	// specific template matches, not even with differences in spacing and punctuation ignored.
 	Fallback string
 }
 
@@ -28,8 +27,9 @@ type Match struct {
 	narrowParams string // the result of APIParams, if it differs from Params
 }
 
-// APIParams returns Params with codes, amounts and phone numbers converted to half-width
-// characters. The API rejects full-width characters in these values.
+// APIParams returns Params with verification codes, amounts and phone numbers converted to
+// half-width characters, for example "１２" to "12". The API rejects full-width characters in
+// these values.
 func (m Match) APIParams() string { return cmp.Or(m.narrowParams, m.Params) }
 
 // ErrForeignSubset is returned by Match if Options.Allowed was compiled from another set, for
@@ -49,13 +49,12 @@ func (s *Set) Match(text string, opts Options) (Match, error) {
 	return match, nil
 }
 
-// match compares a text with the allowed templates. If the last argument is not nil, match
+// match compares a text with the allowed templates. If the argument "only" is not nil, match
 // considers only that template.
 //
-// In "收款行（速通银行）", the name in brackets can be a signature or a part of the
-// template. The first attempt treats the name as a signature and removes it. Another attempt
-// keeps the name. That result is used if its template is more specific and has brackets in the
-// same place.
+// A name in brackets at either end of a text is ambiguous, as in "收款行（速通银行）". It can be the
+// signature or a part of the message. So match first searches without the name, and then with
+// it. The second result wins if its template is more specific and has brackets at the same end.
 func (s *Set) match(text string, opts Options, only *compiled) (Match, *NoMatch) {
 	r := s.read(text, opts.Allowed, 0)
 	m := search{set: s, allowed: opts.Allowed, only: only, best: int32(len(s.byRank)), refused: int32(len(s.byRank))}
@@ -76,12 +75,12 @@ type search struct {
 	text     string // original or normalized text, without the signature
 	allowed  *Subset
 	only     *compiled // the template that the client named, or nil
-	brackets sides     // sides (front, back) on which a template must have a bracket
+	brackets sides     // only templates with a bracket at these ends of their text (front, back) are considered
 
 	best       int32 // rank of the best match so far; len(set.byRank) if there is none
 	bestValues values
 
-	refused  int32 // lowest rank that failed because of an invalid value; len(set.byRank) if there is none
+	refused  int32 // rank of the most specific template that refused a variable's value; len(set.byRank) if there is none
 	reason   Reason
 	variable int // index of the variable with the invalid value
 
@@ -174,16 +173,16 @@ func (m *search) miss(r strippedText) *NoMatch {
 // A scratch holds reusable buffers for normalization, backtracking and index lookups.
 type scratch struct {
 	seen    []uint64   // visited trie nodes; each nested lookup appends one bit set
-	offsets []int32    // offsets of the characters between prefix and suffix
+	offsets []int32    // offsets of the text's characters, except those in the template's fixed beginning and end
 	next    []int32    // first possible end of a value, for each variable and position
 	starts  []bool     // positions where a value of the current variable can begin
-	found   []bool     // positions where the current literal begins
+	found   []bool     // positions where the current literal (a fixed part of the template) begins
 	borders []int32    // Knuth-Morris-Pratt table of the current literal
 	text    normalText // the normalized text
 	normal  []byte     // buffer for the normalized text
 	origins []int32    // offset in the original text of each normalized byte
 	pairs   []uint64   // hashes of the text's word pairs
-	shared  []int32    // number of pairs that each pattern shares with the text
+	shared  []int32    // number of word pairs that each pattern shares with the text
 }
 
 // work returns the search's scratch memory.

@@ -12,7 +12,7 @@ import (
 
 const maxCatalogEntries = 20_000
 
-// A catalogEntry is a template or a signature.
+// A catalogEntry is a template or an SMS signature (sender name).
 type catalogEntry struct {
 	TemplateID                    uint64 `json:"TemplateId"`
 	TemplateName, TemplateContent string
@@ -21,7 +21,8 @@ type catalogEntry struct {
 	ReviewReply                   string
 }
 
-// Catalog implements provider.CatalogSource. It merges the mainland and international lists.
+// Catalog implements provider.CatalogSource. Tencent Cloud has separate lists for mainland
+// China and for international SMS, and Catalog merges them.
 func (c *Client) Catalog(ctx context.Context, routeName string) (catalog provider.Catalog, err error) {
 	r := c.route(routeName)
 	if r == nil {
@@ -57,7 +58,7 @@ func (c *Client) readList(ctx context.Context, r *route, action string, internat
 		switch {
 		case failure == nil:
 		case failure.apiCode == "FailedOperation.MissingTemplateList", failure.apiCode == "FailedOperation.MissingSignatureList":
-			return nil // The list is empty.
+			return nil // The API reports an empty list with these error codes.
 		case failure.lacksPermission():
 			return fmt.Errorf("%s: %w: %w", action, provider.ErrCatalogDenied, failure)
 		default:

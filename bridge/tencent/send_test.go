@@ -26,8 +26,9 @@ func TestSenderIDIsUsedOnlyAbroad(t *testing.T) {
 	want(t, "phone, sender ID and text of the international SMS", []string{sent[1].Phone, sent[1].SenderID, sent[1].Text}, "[+85251234567 Bank 【速通银行】Your code is 471153.]")
 }
 
-// The test injects each code from the error table of FACTS.md twice: as an error of the whole
-// call, and as an error for one recipient.
+// A table in FACTS.md says for each error code whether the SMS may have been sent. The client
+// must agree with that table. The test injects each code twice: as an error of the whole call,
+// and as an error for one recipient.
 func TestCodesFollowTheFacts(t *testing.T) {
 	facts, err := os.ReadFile("FACTS.md")
 	check(t, err)

@@ -11,10 +11,11 @@ import (
 // A Submit describes a client's request.
 type Submit struct {
 	Name, Account           string    // Name is the span's name
-	Arrived, Proposed, Done time.Time // Proposed is the start of the commit
+	Arrived, Proposed, Done time.Time // Proposed is when the node began to commit the message to the Raft log
 }
 
-// Traces reports whether a new message with the given Message.Echo is traced.
+// Traces reports whether the new message n is traced. That is the case if sampling selects n,
+// or if echo (the message's Echo field) contains a trace context from the client.
 func (t *Tracer) Traces(n store.Number, echo string) bool {
 	return t.sampled(n) || echo != "" && fromEcho(echo) != ""
 }
@@ -31,7 +32,7 @@ func (t *Tracer) Accepted(s Submit, n store.Number, echo, messageID string) {
 	t.add(commit)
 }
 
-// Refused exports the span of a refused submit that belongs to a client's trace.
+// Refused exports the span of a refused submit, as a child of the client's span p.
 func (t *Tracer) Refused(s Submit, p Parent, reason string) {
 	root := s.span(t.spanID(p, 0, "refused", rand.Uint64()), p)
 	root.fail(reason)

@@ -6,8 +6,8 @@ import (
 )
 
 // encode encodes text with the ESME's data_coding if possible, so that a flash SMS stays a
-// flash SMS. Otherwise it uses the route's default alphabet or UCS-2. The data_coding for GB
-// 18030 is always replaced, because it is not standard.
+// flash SMS. Otherwise it uses the route's default alphabet or UCS-2. It never uses
+// smpp.DataCodingGBK, because that value is not standard SMPP.
 func encode(wanted byte, zero smpp.Alphabet, text string) (coding byte, octets string, err error) {
 	if wanted != smpp.DataCodingGBK {
 		if octets, err = smpp.EncodeText(wanted, zero, text); err == nil {
@@ -19,8 +19,8 @@ func encode(wanted byte, zero smpp.Alphabet, text string) (coding byte, octets s
 	return coding, octets, err
 }
 
-// cut builds one or more submit_sm PDUs for the encoded text. The "head" PDU provides all other
-// fields. Only the last part requests a receipt.
+// cut builds one or more submit_sm PDUs for the encoded text. Each PDU is a copy of head with
+// the text, or a part of it, added. Only the last part can request a receipt.
 func (r *route) cut(head *smpp.SubmitSM, octets string) ([]*smpp.SubmitSM, error) {
 	alone, size := smpp.SMSSize(head.DataCoding, r.alphabet, false)
 	one := *head

@@ -11,8 +11,9 @@ import (
 	"smppbridge/store"
 )
 
-// partsTimeout is added to the route's Timeout for a long message. It must be below 10 s,
-// because the bridge stops waiting for a call's result 10 s after the Timeout.
+// partsTimeout is the extra time, beyond the route's Timeout, for submitting a message in
+// several parts. It must be below 10 s, because the bridge gives up on a call after Timeout +
+// 10 s.
 const partsTimeout = 8 * time.Second
 
 // These are values for the type of number (TON) and the numbering plan (NPI) of an address
@@ -106,8 +107,8 @@ func (r *route) toAnswer(resp response) provider.Answer {
 	return accepted(r.bizID(resp.id, r.answerBase()))
 }
 
-// firstPartAnswer converts a late response for the first part to an Answer. Even ESME_ROK means
-// failure, because the other parts were never sent.
+// firstPartAnswer converts a response for the first part that arrived after the timeout. The
+// other parts were never sent, so the message fails even if the status is ESME_ROK.
 func (r *route) firstPartAnswer(resp response) provider.Answer {
 	if resp.status != smpp.StatusOK {
 		return refusal(resp.status)
@@ -115,8 +116,8 @@ func (r *route) firstPartAnswer(resp response) provider.Answer {
 	return answers[codePartial]
 }
 
-// laterPartAnswer converts the response for a later part to an Answer. A temporary error becomes
-// permanent, because a retry would send the earlier parts twice.
+// laterPartAnswer converts the response for any part but the first to an Answer. A temporary
+// error becomes permanent, because a retry would send the earlier parts twice.
 func (r *route) laterPartAnswer(resp response) provider.Answer {
 	a := r.toAnswer(resp)
 	if a.Kind == store.OutcomeRetry {
@@ -152,7 +153,8 @@ func (r *route) parts(to *provider.Recipient) ([]*smpp.SubmitSM, error) {
 	return r.cut(&head, octets)
 }
 
-// signed reports whether text already starts or ends with a signature.
+// signed reports whether text starts or ends with an SMS signature, that is, a sender name in
+// 【】.
 func signed(text string) bool {
 	text = strings.TrimSpace(text)
 	return strings.HasPrefix(text, "【") || strings.HasSuffix(text, "】")

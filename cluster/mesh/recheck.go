@@ -1,7 +1,8 @@
 package mesh
 
-// A node without a cluster may connect to any node. It may later join a different cluster than
-// its peer. So the identities on open connections must be checked again.
+// A node that has not joined a cluster yet passes the handshake with any node. The two nodes
+// may later end up in different clusters. So the cluster identities on open connections must be
+// checked again.
 
 // Recheck closes the connections with nodes from other clusters. Call it regularly, because
 // this node may join a cluster while connections are open.

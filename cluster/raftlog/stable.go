@@ -29,8 +29,8 @@ func (l *Log) SetUint64(key []byte, value uint64) error {
 }
 
 // A runningStable is the stable store that Raft uses while it runs. If writing the term fails,
-// it hides the error from Raft. Otherwise Raft would panic, and the SMPP clients would not get
-// their pending responses.
+// it hides the error from Raft. Otherwise Raft would panic, and the process would die before it
+// has answered its SMPP clients.
 //
 // The error is recorded in Options.Fault, and the node soon stops Raft. Until then Raft uses a
 // term that is not on disk. This is safe, because Set and StoreLogs fail from then on. The node
@@ -44,6 +44,6 @@ func (l *Log) StableStore() raft.StableStore { return runningStable{l} }
 
 // SetUint64 implements raft.StableStore.
 func (s runningStable) SetUint64(key []byte, value uint64) error {
-	_ = s.Log.SetUint64(key, value) // SetUint64 records any error in Options.Fault
+	_ = s.Log.SetUint64(key, value) // The error is not lost: Log.SetUint64 records it in Options.Fault.
 	return nil
 }

@@ -22,7 +22,7 @@ type options struct {
 	maybe    bool // --optional: exit with 0 if the machine cannot run the test
 	nodes    int
 	rounds   int
-	only     string // regular expression for the scenes to run; if empty, all run
+	only     string // regular expression for the fault scenarios (scenes) to run; if empty, all run
 	skip     string // regular expression for the scenes to skip
 	long     bool
 	mix      time.Duration
@@ -86,8 +86,8 @@ func parse() options {
 	return o
 }
 
-// The function "outside" is the part of the program that runs before the sandbox exists. It
-// checks the machine's requirements and starts the sandbox.
+// The function "outside" checks that the machine can run the test. It then starts this program
+// again in a sandbox of Linux namespaces.
 func outside(o options) (int, error) {
 	if os.Geteuid() != 0 {
 		return 0, fmt.Errorf("%w: namespaces, devices and mounts need root", errUnsupportedHost)

@@ -154,7 +154,8 @@ func (r *kannelRun) send(ctx context.Context, m message, smscID string) error {
 		"charset": {"UTF-8"}, "text": {m.Text}, "coding": {"0"}, "smsc": {smscID},
 		"dlr-mask": {strconv.Itoa(dlrEverything)},
 		"dlr-url":  {r.callback + "?name=" + url.QueryEscape(m.Name) + "&" + dlrParameters},
-		// Other providers require this TLV. The daemon ignores it for this account.
+		// Clients may still send a vendor TLV that their previous provider required. The daemon
+		// must ignore it for this account.
 		"meta-data": {"?smpp?entity_id=1101000000000000001"},
 	}
 	if m.Coding == "ucs2" {

@@ -5,8 +5,9 @@ import (
 	"fmt"
 )
 
-// operands holds the text and the phone numbers for the operations other than submit_sm. The
-// scripts run these operations after all receipts have arrived.
+// operands holds the text and the phone numbers for testing SMPP operations other than a plain
+// submit_sm. Each client script runs these operations after it has received the receipts of its
+// ordinary messages.
 type operands struct {
 	Text      string   `json:"text"`      // text for data_sm and submit_multi
 	Data      string   `json:"data"`      // destination of data_sm
@@ -51,7 +52,8 @@ func operations() []operation {
 	}
 }
 
-// checkOperations checks the response to each operation, and the texts that the API sent.
+// checkOperations checks the response to each operation, and the texts that reached the
+// simulated SMS API.
 func (r *report) checkOperations(rec record, sent map[string][]string) {
 	if !rec.client.operates {
 		return

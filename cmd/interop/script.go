@@ -16,7 +16,7 @@ import (
 //go:embed clients
 var files embed.FS
 
-// unpack writes a file of clients/ into dir and returns its path.
+// unpack copies the embedded file clients/<name> into dir and returns the path of the copy.
 func unpack(name, dir string) (string, error) {
 	b, err := files.ReadFile("clients/" + name)
 	if err != nil {
@@ -63,8 +63,8 @@ func scripted(interpreter, name, dir, env string) func(context.Context, job, fun
 	}
 }
 
-// readEvents emits the events of a script. It continues after an invalid line, so that the
-// script never blocks on its output.
+// readEvents parses a script's output and calls emit for each event. It keeps reading after an
+// invalid line, because the script would otherwise block on a full pipe.
 func readEvents(out io.Reader, emit func(event)) (err error) {
 	lines := bufio.NewScanner(out)
 	for lines.Scan() {

@@ -9,7 +9,7 @@ import (
 	"strings"
 )
 
-// The command_ids that are counted in the capture (SMPP 3.4, 5.1.2.1).
+// These command_ids are counted in the packet capture (SMPP 3.4, 5.1.2.1).
 const (
 	bindReceiver    = 0x01
 	bindTransmitter = 0x02
@@ -26,7 +26,7 @@ const (
 	response        = 0x80000000 // set in the command_id of every response
 )
 
-// commandNames returns the names of the commands that a run uses.
+// commandNames returns the names of the SMPP commands that the interoperability test uses.
 func commandNames() map[int64]string {
 	return map[int64]string{
 		bindReceiver: "bind_receiver", bindTransmitter: "bind_transmitter", bindTransceiver: "bind_transceiver",
@@ -74,8 +74,9 @@ type wire struct {
 	faults []string // problems that tshark reported
 }
 
-// Severities of tshark's expert notes. A warning fails the run only if the daemon sent the
-// packet. Warnings about client packets are ignored, because even a NUL in a text causes one.
+// These are severity levels of tshark's diagnostics ("expert notes"). A warning fails the test
+// only if the daemon sent the packet. Warnings about client packets are ignored, because tshark
+// warns even about a NUL byte in a message text.
 const (
 	severityWarn  = 0x00600000
 	severityError = 0x00800000
@@ -119,7 +120,7 @@ func (w *wire) add(packet *node, port string) {
 // problem is malformed data, or an expert note of at least the given severity. Notes about TCP
 // are ignored, because retransmissions are normal on a busy machine.
 func (w *wire) complain(packet *node, limit int64) (frame int64) {
-	note := "" // an expert note's message comes before its severity
+	note := "" // text of the latest expert note; tshark prints the text before the severity
 	look := func(n *node) {
 		var fault string
 		switch {

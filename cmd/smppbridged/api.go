@@ -88,8 +88,9 @@ func watchHTTPCertificates(srv *http.Server, c *certs.Server, reg prometheus.Reg
 	go func() { _ = c.Run(ctx) }() // Run returns only when ctx is cancelled.
 }
 
-// drainAtStop closes the port when the node begins to stop, and lets running requests finish.
-// The SMPP sessions drain in parallel, so the total wait is at most drain_time.
+// drainAtStop closes the port when the node begins to stop, and gives running requests up to
+// drain_time to finish. The SMPP sessions drain during the same period, so the two waits do not
+// add up.
 func (a *apiListener) drainAtStop(srv *http.Server) {
 	n, drainTime := a.node, a.node.opts.DrainTime.Std()
 	drained := make(chan error, 1)

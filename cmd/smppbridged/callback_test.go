@@ -16,11 +16,10 @@ func (s *system) spooled() int {
 	return len(files)
 }
 
-// While the cluster has no majority, a node still answers Alibaba Cloud's URL check. It stores
-// a pushed incoming message on disk, but does not acknowledge it. It commits the message when
-// the majority is back.
-//
-// The message is stored only once, even if the push is repeated or another node has a copy.
+// Alibaba Cloud checks the callback URL with GET, and pushes incoming SMS to it with POST.
+// While the cluster has no majority, a node still answers the GET. It saves a pushed SMS in its
+// spool directory, but responds with 503. It commits the SMS when the majority is back. The SMS
+// is committed only once, even if the push is repeated or another node's spool has a copy.
 func TestCallbackWithoutLeader(t *testing.T) {
 	t.Parallel()
 	const (

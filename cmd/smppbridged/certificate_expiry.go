@@ -41,7 +41,7 @@ func (n *node) watchExpiry(context.Context) error {
 // check updates the list of warnings. It logs the warnings when they change, and repeats them
 // once a day.
 func (w *expiryWatch) check(n *node) {
-	now := time.Now() // TLS uses the machine's clock, not the cluster's corrected time.
+	now := time.Now() // Use the machine's own clock, because TLS checks expiry against that clock.
 	warnings := expiringCertificates(n, now)
 	if slices.Equal(warnings, w.warnings()) && now.Sub(w.logged) < expiryLogEvery {
 		return

@@ -83,8 +83,9 @@ func TestNoClusterCertificates(t *testing.T) {
 	}
 }
 
-// clusterTLS configures both server and client, and checks the allowed names. Its errors name
-// the configuration key.
+// clusterTLS sets up TLS for both incoming and outgoing cluster connections. It fails if the
+// list of allowed certificate names omits the node's own name. Its errors mention the key
+// "cluster.tls".
 func TestClusterTLSReachesTheCluster(t *testing.T) {
 	t.Parallel()
 	files := clusterFiles(t, t.TempDir(), newClusterCA(t), time.Hour)

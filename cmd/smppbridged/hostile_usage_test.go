@@ -65,8 +65,8 @@ func (h *attackTarget) get(path string) ([]byte, error) {
 	return io.ReadAll(resp.Body)
 }
 
-// stacks returns the node's goroutine stacks that contain the given function name. Failure
-// messages include them.
+// stacks returns the node's goroutine stacks that contain the given function name, for use in a
+// test failure message.
 func (h *attackTarget) stacks(function string) string {
 	body, err := h.get("/debug/pprof/goroutine?debug=1")
 	if err != nil {
@@ -124,7 +124,7 @@ func (w *watcher) look() {
 	w.peak, w.failed = w.peak.maxWith(u), errors.Join(w.failed, err)
 }
 
-// take adds one sample, returns the peak usage and resets it.
+// take samples the usage once more. It then returns the peak usage and resets the peak.
 func (w *watcher) take() usage {
 	w.look()
 	w.mu.Lock()
@@ -143,8 +143,8 @@ func (w *watcher) end(t *testing.T) {
 	}
 }
 
-// settle waits until the attackers have disconnected, and returns the node's usage after a
-// garbage collection.
+// settle waits until the test's hostile clients have disconnected, and returns the node's usage
+// after a garbage collection.
 func (h *attackTarget) settle(t *testing.T) usage {
 	t.Helper()
 	var u usage

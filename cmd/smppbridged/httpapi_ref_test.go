@@ -11,11 +11,11 @@ import (
 
 const smsWithRef = `{"phone":"13800138000","content":"private","ref":"private-1"}`
 
-// startThreeWithAPI starts three nodes and returns an application for each node.
+// startThreeWithAPI starts three nodes and returns an HTTP API client for each node.
 func startThreeWithAPI(t *testing.T) (f *testCluster, apps []application) {
 	f = startThree(t, devAccounts(t))
 	for _, s := range f.nodes {
-		s.eventually("the cluster version is raised", func() bool { return s.store.ClusterVersion() == store.Version })
+		s.eventually("the cluster has switched to the newest version", func() bool { return s.store.ClusterVersion() == store.Version })
 		apps = append(apps, newApplication(s, "test"))
 	}
 	return f, apps
@@ -38,7 +38,7 @@ func TestHTTPRefOnThreeNodes(t *testing.T) {
 	r := apps[1].send(otherText+",13900139000").is(200, 0)
 	want(t, "accepted and refused recipients", r.summary(), "1 [{+8613800138000 19}]")
 	want(t, "states on another node", apps[2].awaitFinal(r.id()).states(), "[{13900139000 delivered }]")
-	want(t, "another account gets the same id", newApplication(f.nodes[2], "slow").send(smsWithRef).id() == id, false)
+	want(t, "the same request from another account returns the same id", newApplication(f.nodes[2], "slow").send(smsWithRef).id() == id, false)
 	wantSMS(f.nodes[0], 3)
 }
 
@@ -84,9 +84,9 @@ func TestHTTPWithoutAMajority(t *testing.T) {
 	wantSMS(s, 0)
 }
 
-// The leader appends the message to its Raft log before it notices that the followers are down.
-// The outcome is then unknown, so it responds with 504. A repeated request must not send a
-// second SMS.
+// The test stops both followers and at once submits a message. The leader appends it to its
+// Raft log, but cannot commit it. The outcome is unknown, so the leader responds with 504. A
+// repeated request with the same ref (idempotency key) must not send a second SMS.
 //
 // On a slow machine, the leader may notice the outage first and respond with 503. The test then
 // tries again.

@@ -47,7 +47,8 @@ func TestHTTPAcceptedRequests(t *testing.T) {
 	wantSMS(s, len(tests))
 }
 
-// shippedSMS returns a request for the template with the variables "name" and "order".
+// shippedSMS returns a request body for the shipping notice template. That template has the
+// variables "name" and "order".
 func shippedSMS(params string) string {
 	return `{"phone":"13800138000","template":"SMS_100000002","params":{` + params + "}}"
 }
@@ -146,7 +147,8 @@ func TestHTTPMethodsPathsAndBrowsers(t *testing.T) {
 	wantSMS(s, 0)
 }
 
-// The examples for Java and PHP send this request.
+// The Java and PHP example programs send the same request as this test, so the development
+// account must accept it.
 func TestHTTPDevWebAccountSendsCodes(t *testing.T) {
 	t.Parallel()
 	app := newApplication(startSystem(t, devAccounts(t)), devWebAccount)

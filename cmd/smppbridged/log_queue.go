@@ -24,7 +24,7 @@ type logQueue struct {
 	last  chan string   // passes the final line from q.close to q.run; capacity 1
 	done  chan struct{} // closed when q.run has returned
 	bytes atomic.Int64  // total size of the queued lines
-	lost  atomic.Int64  // number of lines dropped since the last warning
+	lost  atomic.Int64  // number of lines dropped since the last "log lines lost" warning
 
 	lostTotal atomic.Int64 // number of lines dropped since the start
 	broken    atomic.Bool  // true if the last write failed

@@ -12,7 +12,7 @@ import (
 	"smppbridge/store"
 )
 
-// startAll starts stopped nodes together.
+// startAll starts the stopped nodes concurrently, and waits until all have started.
 func startAll(t *testing.T, nodes []*system) {
 	var started []<-chan result
 	for _, s := range nodes {
@@ -32,9 +32,9 @@ func stopAll(nodes []*system) {
 	stopped.Wait()
 }
 
-// The test copies the data directories while messages are waiting. After the messages were
-// sent, it restores the old copies. No SMS may be sent again, and all receipts must arrive. No
-// message_id or OutId may be used twice.
+// The test copies the data directories while messages are waiting. After the messages have been
+// sent, it restarts the nodes from the old copies. No SMS may be sent again, and all receipts
+// must arrive. The nodes must not reuse a message_id or an OutId (their ID for an API call).
 func TestOldStateSendsNothingTwice(t *testing.T) {
 	one := func(t *testing.T) []*system {
 		return []*system{startSystem(t, withoutBatching, func(o *options) { o.HTTP.Listen = freeAddr(t) })}
@@ -53,7 +53,7 @@ func TestOldStateSendsNothingTwice(t *testing.T) {
 func testOldState(t *testing.T, nodes []*system, beforeStart func()) {
 	const waiting = 40
 	s := nodes[0]
-	s.eventually("the cluster version is raised", func() bool { return s.store.ClusterVersion() == store.Version })
+	s.eventually("the cluster has switched to the newest version", func() bool { return s.store.ClusterVersion() == store.Version })
 	s.eventually("all nodes are paused", func() bool { code, _ := s.ask(http.MethodPost, "/v1/pause", ""); return code == http.StatusOK })
 	c := s.bind("test", smpp.Transmitter)
 	var ids, copies []string

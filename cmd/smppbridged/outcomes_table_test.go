@@ -27,7 +27,8 @@ type apiCase struct {
 	route     string // YAML that overrides a setting of the route
 }
 
-// business returns a case for a service error, which has HTTP status 200.
+// business returns a case for an error of the SMS service itself. The API reports such errors
+// with HTTP status 200.
 func business(code string, f treatment, st smpp.Status, err string) apiCase {
 	return apiCase{code, f, st, err, aliyunsim.Fault{Kind: aliyunsim.FaultBusiness, Code: code, Message: "about " + phone}, ""}
 }
@@ -96,7 +97,7 @@ func serviceCases() []apiCase {
 		business("SIGNATURE_BLACKLIST", treatRejected, badSrc, "032"),
 		business("isv.SIGN_SOURCE_ILLEGAL", treatRejected, badSrc, "032"),
 		business("isv.SMS_SIGN_EMOJI_ILLEGAL", treatRejected, badSrc, "032"),
-		business("isv.SMS_SIGNATURE_SCENE_ILLEGAL", treatRejected, badSrc, "032"), // Codes with the same receipt error have the same status.
+		business("isv.SMS_SIGNATURE_SCENE_ILLEGAL", treatRejected, badSrc, "032"), // The command_status is derived from the receipt's err value, so codes that share an err share a status.
 		business("isv.TEMPLATE_MISSING_PARAMETERS", treatRejected, fail, "035"),
 		business("isv.TEMPLATE_PARAMS_ILLEGAL", treatRejected, fail, "037"),
 		business("isv.INVALID_PARAMETERS", treatRejected, fail, "036"),
@@ -152,7 +153,7 @@ func gatewayCases() []apiCase {
 		gateway(400, "InvalidSecurityToken.Expired", treatRetry, sysErr, "060"),
 		gateway(400, "InvalidSecurityToken.MismatchWithAccessKey", treatRetry, sysErr, "060"),
 		gateway(400, "MissingSignName", treatRejected, fail, "036"),
-		gateway(400, "InvalidVersion", treatRetry, fail, "036"), // Codes with the same receipt error have the same status.
+		gateway(400, "InvalidVersion", treatRetry, fail, "036"), // The command_status is derived from the receipt's err value, so codes that share an err share a status.
 		gateway(404, "InvalidAction.NotFound", treatRetry, fail, "036"),
 		gateway(400, "SomethingNew", treatRetry, fail, "199"),
 		gateway(500, "InternalError", treatUncertain, ok, "021"),

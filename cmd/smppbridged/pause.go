@@ -9,13 +9,13 @@ import (
 	"time"
 )
 
-// /v1/pause applies to the whole cluster, because any member may become the leader and start to
-// send. The member that gets the request forwards it to all other members. A starting node
-// queries the other members to learn whether they are paused.
+// /v1/pause stops the sending of SMS. It applies to the whole cluster, because any member may
+// become the leader and start to send. The member that gets the request forwards it to all
+// other members. A starting node queries the other members to learn whether they are paused.
 //
 // This pause is not in the replicated state, so it ends if all nodes are down at the same time.
-// A member that missed the request will send messages if it becomes the leader. The response
-// lists such members.
+// A member that missed the request will send messages if it becomes the leader. The HTTP
+// response lists the members that were not reached.
 
 // subjectPause identifies pause requests between nodes. A request is a single byte: pauseOff,
 // pauseOn or pauseAsk. The response is the node's state after the request, pauseOn or pauseOff.

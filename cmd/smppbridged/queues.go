@@ -10,9 +10,9 @@ import (
 
 // setQueues tells the queue reader which Alibaba Cloud message queues to read.
 //
-// This restarts the reader, so it is skipped if the queues are unchanged. A restart delays
-// messages that the reader has received but not yet deleted, because the queue hides such
-// messages for a while.
+// It does nothing if the queues are unchanged, because setting them restarts the reader. A
+// restart delays the messages that the reader was processing: a queue offers a received message
+// again only after a timeout.
 func (n *node) setQueues(p *configs.Policy) error {
 	if n.queuesRead != nil && slices.Equal(p.Queues, n.queuesRead) {
 		return nil

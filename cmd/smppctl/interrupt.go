@@ -24,7 +24,7 @@ var errInterrupted = errors.New("interrupted")
 type finishesKey struct{}
 
 // finishAfterInterrupt allows the running command to complete its work after the first Ctrl-C.
-// It has the same effect as the annotation above.
+// It is the run-time equivalent of the annotation finishesAfterInterrupt.
 func finishAfterInterrupt(ctx context.Context) {
 	if finishes, ok := ctx.Value(finishesKey{}).(*atomic.Bool); ok {
 		finishes.Store(true)
@@ -32,8 +32,8 @@ func finishAfterInterrupt(ctx context.Context) {
 }
 
 // execute runs the command line in args. A signal cancels the command's context. The command
-// might ignore the cancellation, for example while it reads standard input. In that case,
-// execute returns without waiting for it to finish.
+// might not notice, for example while it reads standard input. So execute waits only for
+// cleanupTime, unless the command is allowed to finish. A second signal always ends the wait.
 func execute(root *cobra.Command, args []string, signals <-chan os.Signal) error {
 	var finishes atomic.Bool
 	ctx, cancel := context.WithCancel(context.WithValue(context.Background(), finishesKey{}, &finishes))

@@ -33,7 +33,7 @@ func TestMigrationPage(t *testing.T) {
 			m.run(s)
 		}
 	}
-	lint, _ := m.shell("smppctl template lint --policy policy.yaml --ask").CombinedOutput() // An error is expected, because the simulator has no template SMS_OTHER.
+	lint, _ := m.shell("smppctl template lint --policy policy.yaml --ask").CombinedOutput() // Only the output matters. It must report that the simulator lacks the template SMS_OTHER.
 	if !strings.Contains(string(lint), "is absent in account") || strings.Contains(string(lint), "has another text") {
 		t.Errorf("lint must report the missing template, and must not report a text difference for the reworded template:\n%s", lint)
 	}
@@ -111,8 +111,8 @@ func (m *migration) reservePort() string {
 }
 
 // startSimulator starts a simulated Alibaba Cloud API and returns its address. The simulator
-// starts without templates or signatures. It drops its first response to CreateSmsTemplate, and
-// it rejects templates that contain the word 小二.
+// starts without templates or SMS signatures (sender names). It drops its first response to
+// CreateSmsTemplate, and it rejects templates that contain the word 小二.
 func (m *migration) startSimulator() string {
 	cfg := aliyunsim.DevConfig()
 	account := &cfg.Accounts[0]

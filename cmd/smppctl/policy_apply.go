@@ -95,7 +95,7 @@ func (f *applyFlags) add(cmd *cobra.Command) {
 }
 
 func (f *applyFlags) run(cmd *cobra.Command, path string) error {
-	if cmd.Flags().Changed("first") && f.request.First == "" { // An empty --first, for example from an unset shell variable, would change all accounts at once.
+	if cmd.Flags().Changed("first") && f.request.First == "" { // An unset shell variable can make --first empty. Refuse this, because the change would apply to all accounts instead of one.
 		return errors.New("--first needs a system_id")
 	}
 	doc, err := readPolicyText(path)
@@ -192,7 +192,7 @@ func (f *applyFlags) post(cmd *cobra.Command, req adminapi.PolicyRequest) (answe
 	defer cancel()
 	err = f.node.Post(ctx, "/v1/policy", req, &answer)
 	switch {
-	case adminapi.HasStatus(err, http.StatusConflict): // Status 409 can have other causes, so check whether the version has changed.
+	case adminapi.HasStatus(err, http.StatusConflict): // A concurrent policy change is only one cause of status 409. The history shows whether there was such a change.
 		var h adminapi.PolicyHistory
 		if req.Base != nil && f.node.Ask(ctx, http.MethodGet, "/v1/policy/history", nil, &h) == nil &&
 			len(h.Versions) > 0 && h.Versions[0].Version != *req.Base {
@@ -207,7 +207,7 @@ func (f *applyFlags) post(cmd *cobra.Command, req adminapi.PolicyRequest) (answe
 // confirm asks a question and reports whether the answer is "yes".
 func confirm(cmd *cobra.Command, question string) bool {
 	fmt.Fprint(cmd.OutOrStdout(), question, " (yes) ")
-	line, _ := bufio.NewReader(cmd.InOrStdin()).ReadString('\n') // A missing answer counts as "no".
+	line, _ := bufio.NewReader(cmd.InOrStdin()).ReadString('\n') // The error is ignored, because a missing answer counts as "no".
 	return strings.TrimSpace(line) == "yes"
 }
 

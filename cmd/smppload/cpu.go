@@ -8,8 +8,8 @@ import (
 	"time"
 )
 
-// cpuTime returns the CPU time that this process has used. The results include it, because
-// smppload and the server may compete for the same CPUs.
+// cpuTime returns the CPU time that this process has used. The load test reports this time,
+// because smppload and the server may compete for the same CPUs.
 func cpuTime() time.Duration {
 	var u syscall.Rusage
 	if err := syscall.Getrusage(syscall.RUSAGE_SELF, &u); err != nil {

@@ -71,8 +71,8 @@ func (f *watcher) Run(ctx context.Context) error {
 	}
 }
 
-// Reload reads the files and reports whether they have changed since the previous call.
-// Unusable files cause an error even if they have not changed.
+// Reload reads the files and starts to use them if they are valid. It reports whether they have
+// changed since the previous call. Invalid files cause an error on every call.
 func (f *watcher) Reload() (changed bool, err error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -83,7 +83,7 @@ func (f *watcher) Reload() (changed bool, err error) {
 	}
 	if fault == nil {
 		if fault = f.use(pems); fault != nil {
-			is[0] ^= 1 // A wrong hash makes the next call validate the files again.
+			is[0] ^= 1 // Store a deliberately wrong hash, so that the next call does not skip the invalid files as unchanged.
 		} else {
 			f.inUse = pems
 		}

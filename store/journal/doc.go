@@ -2,32 +2,35 @@
 // is one event of a message, such as an API call or a receipt. A message is open until it has a
 // final state.
 //
-// Before each commit, the store passes the new steps to Append, which syncs them to a steps file.
-// So the journal never lags the state. The import later moves the steps into SQLite files. Each of
-// these day files has one row for each message accepted on that day (UTC+8).
+// Before each commit, the store passes the new steps to Append, which syncs them to a steps
+// file. So a crash cannot lose the steps of a committed change. An import later moves the steps
+// into SQLite files, one per day. A day file has one row for each message accepted on that day
+// (UTC+8).
 //
 //	000017.steps    for each commit: length, CRC-32 and a store.StepBatch; deleted after its import
 //	2026-01-05.db   see schema.go; other programs may read it at any time
 //	progress.json   the last imported entry, and the gaps
 //
-// Each step has the index and the lineage (see store.Lineage) of its Raft log entry. Both are the
-// same on all nodes. A day file records its last imported entry in the same transaction as the
-// rows. So a repeated import changes nothing, and a node can continue another node's file.
+// Each step has the index of its Raft log entry and the id of that log (store.Lineage). Both
+// are the same on all nodes. A day file records its last imported entry in the same transaction
+// as the rows. So a repeated import changes nothing, and a node can import into a day file that
+// it copied from another node.
 //
-// If indices are missing, the journal records a gap: a period whose messages may be incomplete.
+// If the steps of some log entries are missing, the journal records a gap: a period whose
+// messages may be incomplete.
 //
 // # Files of this package
 //
 //	journal.go         opens and runs the journal
 //	steps_files.go     writes and reads the steps files
-//	import.go          imports a steps file into its days
+//	import.go          imports a steps file into the day files
 //	message_row.go     applies a step to a message's row
 //	step_lines.go      formats and parses the "steps" column
 //	row_writer.go      writes rows, and updates the counts table
 //	minutes.go         updates the table of sums by minute
 //	schema.go          defines the tables and the days
 //	day_files.go       creates, opens and swaps day files
-//	hold.go            lets callers change days while the import waits
+//	hold.go            pauses the import while a caller changes day files
 //	erase.go           erases the records of forgotten phone numbers
 //	progress.go        records the last entry and detects gaps
 //	gaps.go            computes the periods that are missing
@@ -42,7 +45,7 @@
 //	backup.go          writes and restores backups
 //	filter.go          defines the queries
 //	record.go          defines the query results
-//	search.go          translates a filter to SQL, and collects the gaps of an answer
+//	search.go          translates a filter to SQL, and finds the gaps in the searched period
 //	filter_phone.go    reads a phone number as people type it
 //	filter_id.go       resolves message_ids and the ids of providers
 //	filter_ref.go      names exactly one message, and finds its phone
@@ -52,7 +55,7 @@
 //	find_one.go        returns one message with its steps
 //	count.go           sums messages by columns
 //	count_carrier.go   derives the carrier from a phone number
-//	count_quality.go   groups by time to the phone, and compares delivered shares
-//	count_minutes.go   reads a part of a day through the sums by minute
-//	catch_up.go        runs the import for readers, within a time limit
+//	count_quality.go   groups by delivery time, and compares delivery rates
+//	count_minutes.go   counts part of a day from the per-minute sums
+//	catch_up.go        runs the import before a query, within a time limit
 package journal

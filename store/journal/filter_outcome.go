@@ -31,7 +31,8 @@ func (s *search) addSlower(duration string) error {
 	return nil
 }
 
-// addReceipt implements Filter.Receipt. A long message matches if one of its parts matches.
+// addReceipt limits the search to messages whose receipt is in the state f.Receipt. A
+// concatenated message matches if one of its parts matches.
 func (s *search) addReceipt(f Filter) error {
 	const owners = "number IN (SELECT iif(whole, whole, number) FROM messages WHERE "
 	switch result := strings.ToLower(f.Receipt); result {
@@ -48,7 +49,8 @@ func (s *search) addReceipt(f Filter) error {
 	return nil
 }
 
-// waitingReceipts returns the messages with a receipt in an outbox. An empty account means all accounts.
+// waitingReceipts returns the numbers of the account's messages whose receipts still wait for
+// delivery. If account is "", it searches all accounts.
 func waitingReceipts(o Outboxes, account string) (numbers []store.Number, err error) {
 	if o == nil {
 		return nil, nil

@@ -6,14 +6,14 @@ import (
 	"time"
 )
 
-// StatusGone marks a deleted signature or template. The list APIs omit it.
+// StatusGone marks a deleted template or SMS signature (sender name). The list APIs omit
+// deleted entries.
 const StatusGone Status = "GONE"
 
 var errNoEntry = errors.New("no such template or signature")
 
 // An Audit is the result of Alibaba Cloud's review of a template or a signature. Set either
-// Template or Sign. The value "*" selects all templates or all signatures whose review is
-// pending.
+// Template or Sign. The value "*" selects every entry of that kind that is still under review.
 type Audit struct {
 	Account  string `json:"account"`
 	Template string `json:"template,omitempty"` // template code
@@ -85,7 +85,7 @@ func (v Audit) rejection() rejection {
 	return rejection{RejectDate: listDate, RejectInfo: "文案内容不规范", RejectSubInfo: "请修改后重新提交"}
 }
 
-// number returns the state in the format of GetSmsTemplate and GetSmsSign.
+// number returns the numeric code that GetSmsTemplate and GetSmsSign use for the state.
 func (s Status) number() int {
 	return map[Status]int{StatusInit: 0, StatusPass: 1, StatusNotPass: 2, StatusCancel: 10}[s]
 }

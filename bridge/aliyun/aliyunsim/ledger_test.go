@@ -108,7 +108,8 @@ func TestLedgerSince(t *testing.T) {
 	}
 }
 
-// Duplicates are found even if their parameters are encoded differently.
+// Summary must detect a duplicate SMS even if the two calls encode the same template parameters
+// as different JSON.
 func TestSummaryFindsRepeats(t *testing.T) {
 	s := newServer(t, nil)
 	send := func(number, params, outID string) {

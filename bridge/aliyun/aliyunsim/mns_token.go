@@ -7,7 +7,8 @@ import (
 	"time"
 )
 
-// Values of MessageType in QueryTokenForMnsQueue.
+// These are the values of the parameter MessageType of QueryTokenForMnsQueue. MNS is Alibaba
+// Cloud's message queue service.
 const (
 	kindReports = "SmsReport"
 	kindUp      = "SmsUp"

@@ -108,7 +108,8 @@ func TestOutages(t *testing.T) {
 	}
 }
 
-// Waiting calls fail when an OutageBlackHole ends. OutageRefuse closes open connections.
+// An OutageBlackHole leaves calls without a response, and these calls fail when the outage
+// ends. An OutageRefuse closes the open connections when it begins.
 func TestOutageEndsCalls(t *testing.T) {
 	s := newServer(t, nil)
 	host, _ := runTwo(t, s)
@@ -129,7 +130,7 @@ func TestOutageEndsCalls(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer conn.Close()
-	sendOverTCP(newConnClient(), host, "13900000002") // After this call, the server has also accepted the earlier connection.
+	sendOverTCP(newConnClient(), host, "13900000002") // Connections are accepted in order, so a response here proves that the server has accepted conn.
 	if err := s.BeginOutage(Outage{Kind: OutageRefuse}); err != nil {
 		t.Fatal(err)
 	}
@@ -138,9 +139,9 @@ func TestOutageEndsCalls(t *testing.T) {
 	}
 }
 
-// An outage ends when its duration (for_ms) has passed, or on DELETE /sim/outages. OutageRefuse
-// closes all connections, but only after the PUT request that starts it has received a
-// response.
+// An outage ends when its duration (for_ms) has passed, or on DELETE /sim/outages. The PUT
+// request that starts an OutageRefuse must get its response, although this outage closes all
+// connections of the endpoint.
 func TestOutageForATime(t *testing.T) {
 	s := newServer(t, nil)
 	first, second := runTwo(t, s)
@@ -162,7 +163,7 @@ func TestOutageForATime(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer conn.Close()
-	sendOverTCP(newConnClient(), first, "13900000000") // After this call, the server has also accepted the earlier connection.
+	sendOverTCP(newConnClient(), first, "13900000000") // Connections are accepted in order, so a response here proves that the server has accepted conn.
 	if code := put(first, fmt.Sprintf(`[{"kind":"refuse","endpoint":%q,"for_ms":50},{"kind":"html502","endpoint":%q}]`, first, second)); code != 204 {
 		t.Errorf("PUT status = %d, want 204", code)
 	}

@@ -25,7 +25,8 @@ func (l *language) templateFuncs() template.FuncMap {
 	}
 }
 
-// formatNumber formats an integer of any type, such as "19,806".
+// formatNumber formats an integer of any type with thousands separators: 19806 becomes
+// "19,806".
 func formatNumber(n any) string {
 	s := fmt.Sprintf("%d", n)
 	for i := len(s) - 3; i > 0 && s[i-1] != '-'; i -= 3 {
@@ -34,7 +35,7 @@ func formatNumber(n any) string {
 	return s
 }
 
-// formatPercent formats a number from 0 to 100, such as "97.2%".
+// formatPercent formats a percentage with one decimal: 97.24 becomes "97.2%".
 func formatPercent(percent float64) string { return fmt.Sprintf("%.1f%%", percent) }
 
 // formatClock returns a text such as "10:05:12".

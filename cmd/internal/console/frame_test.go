@@ -65,9 +65,9 @@ func TestViewersShareQueries(t *testing.T) {
 		check("after the maximum age", 2)
 		cache.clear()
 		failure = errors.New("no leader")
-		check("after a change", 3)
+		check("after the cache was cleared", 3)
 		failure = nil
-		check("after an error", 4)
+		check("after a failed query", 4)
 		for i := range 2 * maxCachedQueries {
 			_, _ = cache.get(queryKey{path: fmt.Sprint(i), maxAge: time.Hour}, time.Now(), load)
 		}

@@ -7,7 +7,8 @@ import (
 	"smppbridge/store/journal"
 )
 
-// overviewRows is the maximum number of accounts, and of routes, on the Overview.
+// overviewRows limits the rows in the account table and in the route table of the Overview
+// page.
 const overviewRows = 5
 
 type overviewView struct {
@@ -22,8 +23,8 @@ type overviewView struct {
 	Routes        routeTable
 }
 
-// overviewPage shows the problems and nodes even if the other queries fail, because users need
-// the page most during an outage.
+// overviewPage renders the Overview page. Users need it most during an outage, so it shows the
+// problems and nodes even if the traffic, accounts or routes cannot be loaded.
 func overviewPage(r *request) (err error) {
 	v := overviewView{Updated: formatClock(r.now), Stopped: r.FormValue("updates") == "off", Problems: r.problems()}
 	if v.Nodes, err = r.nodeTable(v.Problems); err != nil {
@@ -53,8 +54,8 @@ func overviewPage(r *request) (err error) {
 	return r.render(p)
 }
 
-// markFigures colours the figures for delivered and open messages. Each figure gets the colour
-// of its most serious problem.
+// markFigures highlights the figures for delivered and for unfinished messages if a related
+// alert is active. The most serious alert decides the colour.
 func (t traffic) markFigures(list problemList) {
 	class := func(names ...string) string {
 		return list.where(func(p *problemRow) bool { return slices.Contains(names, p.Name) }).Class()

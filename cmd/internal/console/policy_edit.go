@@ -12,7 +12,8 @@ import (
 	"smppbridge/cmd/internal/adminapi"
 )
 
-// A policyForm is a change that is being edited or reviewed. The browser holds all of its state.
+// A policyForm is a policy change that is being edited or reviewed. The server keeps no draft:
+// the browser posts the whole form at each step.
 type policyForm struct {
 	adminapi.PolicyRequest
 	Error    string
@@ -51,14 +52,14 @@ func submitPolicy(r *request) error {
 	return f.review(r, nil)
 }
 
-// edit shows the editor with the user's document and an optional error. So the user's edits are
-// not lost if the change is refused.
+// edit shows the editor and an optional error. The editor contains the submitted document, so
+// the user's edits survive a refused change.
 func (f *policyForm) edit(r *request, err error) error {
 	if conflict := policyRefusalOf(err); conflict.Version != 0 {
 		f.Conflict, err = true, r.refuse(http.StatusConflict, "policy.conflict", conflict.By, conflict.Version)
 	}
 	if err != nil {
-		if f.Version != 0 { // a rollback has no document
+		if f.Version != 0 { // The request is a rollback to f.Version, so there is no document to edit.
 			return err
 		}
 		f.Error = err.Error()
@@ -86,8 +87,9 @@ func (f *policyForm) review(r *request, applyErr error) error {
 	return r.render(page{Template: "policy_review.html", Title: r.t("policy.review_title"), Status: statusOf(applyErr), View: f})
 }
 
-// apply commits the change. If it would end more waiting messages than the user has confirmed, the
-// user must confirm again.
+// apply commits the change. A change can make waiting messages unsendable, and the user
+// confirms their number on the review page. If the number has grown since then, apply shows the
+// review page again.
 func (f *policyForm) apply(r *request) error {
 	var change adminapi.PolicyChange
 	err := r.change(http.MethodPost, "/v1/policy", f.PolicyRequest, &change)
@@ -112,7 +114,7 @@ func (f *policyForm) apply(r *request) error {
 // policyRefusalOf returns the details of a refused change, or the zero value.
 func policyRefusalOf(err error) (refusal adminapi.PolicyRefusal) {
 	if e, ok := errors.AsType[*statusError](err); ok {
-		_ = json.Unmarshal(e.Body, &refusal) // other errors have no details
+		_ = json.Unmarshal(e.Body, &refusal) // If the body is not JSON, the result stays zero.
 	}
 	return refusal
 }

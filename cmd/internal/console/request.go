@@ -14,7 +14,8 @@ import (
 	"smppbridge/cmd/internal/adminapi"
 )
 
-// These are the update intervals of pages, and the maximum ages of shared query results.
+// Pages refresh themselves at one of these intervals. The same values limit the age of cached
+// query results.
 const (
 	statusInterval = 10 * time.Second
 	everyMinute    = time.Minute
@@ -35,15 +36,17 @@ type request struct {
 // canOperate reports whether the user is allowed to make changes.
 func (r *request) canOperate() bool { return r.caller.Role >= access.Operate }
 
-// query reads from the admin API. It sends a GET if the body is nil, and otherwise a POST with the
-// body as JSON. [statusOf] returns the status of a refusal.
+// query reads from the admin API. It sends a GET if the body is nil, and otherwise a POST with
+// the body as JSON. If the API responds with an error, [statusOf] extracts the HTTP status from
+// the returned error.
 func (r *request) query(path string, body, answer any) error {
 	return r.call(queryMethod(body), path, body, answer)
 }
 
-// shared is like query, but caches the result for up to maxAge for all users with the same
-// role. Callers should round the times in a query, so that later queries hit the cache. Do not
-// use this method for queries that the audit log records.
+// shared is like query, but caches the result for up to maxAge. All users with the same role
+// share the cached result. Callers should round any timestamps in the query, so that later
+// queries hit the cache. Do not use this method for audited queries, because a cache hit would
+// be missing from the audit log.
 func (r *request) shared(maxAge time.Duration, path string, body, answer any) error {
 	encoded, err := encodeBody(body)
 	if err != nil {
@@ -57,7 +60,7 @@ func (r *request) shared(maxAge time.Duration, path string, body, answer any) er
 		return r.exchange(ctx, queryMethod(body), path, encoded)
 	})
 	if e, ok := errors.AsType[*statusError](err); ok && e.Body != nil {
-		return r.apiRefusal(e.Status, e.Body) // the viewer who started the query may use another language
+		return r.apiRefusal(e.Status, e.Body) // Translate the error again, because it may be in the language of another viewer.
 	}
 	if err != nil {
 		return err
@@ -65,8 +68,8 @@ func (r *request) shared(maxAge time.Duration, path string, body, answer any) er
 	return json.Unmarshal(result, answer)
 }
 
-// change sends a change to the admin API. It discards the shared results, so that the next page
-// shows the effect. The body and the answer can be nil.
+// change sends a modifying request to the admin API. It clears the query cache, so that the
+// next page shows the effect. The body and the answer can be nil.
 func (r *request) change(method, path string, body, answer any) error {
 	defer r.console.cache.clear()
 	return r.call(method, path, body, answer)
@@ -105,7 +108,7 @@ func (r *request) exchange(ctx context.Context, method, path string, body []byte
 
 func (r *request) apiRefusal(status int, body []byte) error {
 	var refusal adminapi.Error
-	_ = json.Unmarshal(body, &refusal) // the mux's own responses are not JSON
+	_ = json.Unmarshal(body, &refusal) // Some error bodies are not JSON, such as the 404 of http.ServeMux. The status text is used then.
 	return &statusError{status, r.apiError(status, cmp.Or(refusal.Error, http.StatusText(status))), body}
 }
 

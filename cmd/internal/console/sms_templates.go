@@ -49,7 +49,7 @@ func templatesPage(r *request) error {
 	return r.render(page{Template: "sms_templates.html", Title: r.t("nav.templates"), Refresh: everyMinute, View: v})
 }
 
-// A templateApproval is the state of a template in one Alibaba Cloud account.
+// A templateApproval is the review state of a template in one Alibaba Cloud account.
 type templateApproval struct {
 	provider.CatalogTemplate
 	CloudAccount string
@@ -81,8 +81,8 @@ func templateName(approvals []templateApproval) (name string) {
 	return name
 }
 
-// templateStatus returns a translation key that says why the template cannot be used, or "" if
-// it can be used.
+// templateStatus returns "" if the template can be used. Otherwise it returns the translation
+// key of the reason: paused or not approved.
 func templateStatus(pause *policy.Pause, approvals []templateApproval) (status string) {
 	if pause != nil {
 		return "pause.state"
@@ -148,8 +148,8 @@ type explainView struct {
 	Result        adminapi.Explanation
 }
 
-// explainPage shows which template matches an SMS text. It does not redirect after the POST,
-// because the text must not appear in a URL.
+// explainPage shows which template matches an SMS text. It renders the result directly in
+// response to the POST. A redirect would have to put the private text into a URL.
 func explainPage(r *request) error {
 	// Browsers send each line break of a textarea as CR LF.
 	v := explainView{Text: strings.ReplaceAll(r.PostFormValue("text"), "\r\n", "\n"), Account: strings.TrimSpace(r.PostFormValue("account"))}

@@ -8,7 +8,7 @@ import (
 	"smppbridge/store/journal"
 )
 
-// The sizes are in the units of the SVG's viewBox.
+// The height and the width are in the units of the SVG's viewBox.
 const (
 	barChartHeight = 400
 	minuteWidth    = 10
@@ -19,14 +19,15 @@ const (
 type barChart struct {
 	Y, X    []string // axis labels
 	Layers  []barLayer
-	Missing string // SVG path of the minutes with missing records
+	Missing string // SVG path that marks the minutes for which the message history is incomplete
 	Rows    []barRow
 }
 
-// A barLayer is the part of all bars that shows one state.
+// A barLayer draws one message state, such as "failed", in all bars of the chart.
 type barLayer struct{ State, Class, Path string }
 
-// A barRow covers five minutes. It is both a link in the drawing and a row of the table.
+// A barRow covers five minutes. It is shown twice: as a clickable area of the chart, and as a
+// row of the chart's data table.
 type barRow struct {
 	tally
 	Label      string
@@ -74,7 +75,8 @@ func axisTop(n int64) int64 {
 	return max((n+step-1)/step, 1) * step
 }
 
-// stackBars draws the failed messages at the bottom, where their heights are easy to compare.
+// stackBars returns one layer for each message state. The failed messages form the bottom
+// layer, so that their heights are easy to compare.
 func stackBars(minutes []journal.Sums, top int64) []barLayer {
 	layers := []barLayer{
 		{State: journal.StateFailed, Class: "f-f"}, {State: journal.StateUnknown, Class: "f-u"},

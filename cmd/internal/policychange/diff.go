@@ -17,9 +17,9 @@ var passwordHash = regexp.MustCompile(`\$argon2[A-Za-z0-9+/$=,]*`)
 // diffWithheld is shown instead of a diff that could reveal a password hash.
 const diffWithheld = "The difference is not shown, because a password_hash is written with escapes or on several lines.\n"
 
-// Diff returns a unified diff of two documents. It replaces each distinct password hash
-// with a number. The diff therefore shows that a password has changed without revealing the
-// hash. It hides the URLs of webhooks in the same way.
+// Diff returns a unified diff of two policy documents. It replaces each distinct password hash
+// with a placeholder such as "(hidden hash 1)". The diff therefore shows that a password has
+// changed, but does not reveal the hash. Webhook URLs are hidden in the same way.
 func Diff(oldText, nextText string, old, next *configs.Policy) string {
 	if !hashesArePlain(oldText, old) || !hashesArePlain(nextText, next) {
 		return diffWithheld
@@ -56,13 +56,14 @@ func webhookHider(accounts []configs.Account) *strings.Replacer {
 	return strings.NewReplacer(pairs...)
 }
 
-// webhooksArePlain is like hashesArePlain, for the URLs of webhooks.
+// webhooksArePlain reports whether each account's webhook URL appears literally in the text, so
+// that Diff can find and hide it.
 func webhooksArePlain(text string, p *configs.Policy) bool {
 	return !slices.ContainsFunc(p.Accounts, func(a configs.Account) bool { return !strings.Contains(text, a.Webhook) })
 }
 
-// hashesArePlain reports whether each account's hash appears literally in the text. Only then
-// can Diff hide the hashes.
+// hashesArePlain reports whether each account's password hashes appear literally in the text.
+// Diff cannot find and hide a hash that is written with YAML escapes or line breaks.
 func hashesArePlain(text string, p *configs.Policy) bool {
 	found := map[string]bool{"": true}
 	for _, hash := range passwordHash.FindAllString(text, -1) {

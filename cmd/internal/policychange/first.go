@@ -12,15 +12,16 @@ import (
 	"smppbridge/store"
 )
 
-// Trial answers GET /v1/policy/trial.
+// Trial answers GET /v1/policy/trial. In a trial, a policy change applies to one account for a
+// while before it applies to the others.
 func (s *Service) Trial(r *http.Request) (any, error) {
 	s.newestVersion(r.Context())
 	return s.Trials.Status(r.Context())
 }
 
-// changesNothing reports whether a request would have no effect. Normally, this means that its
-// document equals the current policy. During a trial, it means that the request repeats that
-// trial. Any other request ends the trial, so it counts as a change.
+// changesNothing reports whether a request would have no effect. If no trial is running, it
+// compares doc with the current policy. During a trial, only a request for the same trial has
+// no effect.
 func changesNothing(cur store.Policy, req adminapi.PolicyRequest, doc []byte) bool {
 	if len(cur.Trial) > 0 {
 		t, err := trial.NewPlan(req.First, req.For, doc)
@@ -29,8 +30,9 @@ func changesNothing(cur store.Policy, req adminapi.PolicyRequest, doc []byte) bo
 	return bytes.Equal(cur.Doc, doc) || req.Version == 0 && Same(cur.Doc, doc)
 }
 
-// withTrial limits a checked change to the account req.First, if that field is set. The diff still
-// shows the whole change, because the operator confirms all of it.
+// withTrial turns the validated change p into a trial for the account req.First, if that field
+// is set. The diff still shows the changes to all accounts, because they are applied without
+// another confirmation if the trial passes.
 func (s *Service) withTrial(p plan, cur store.Policy, req adminapi.PolicyRequest) (plan, error) {
 	if req.First == "" && req.For == "" {
 		if len(cur.Trial) > 0 {
@@ -49,7 +51,7 @@ func (s *Service) withTrial(p plan, cur store.Policy, req adminapi.PolicyRequest
 		return p, refuse(http.StatusConflict, "a trial cannot begin until all members are upgraded and none has cluster.hold_version")
 	case s.Trials.Journal == nil:
 		return p, refuse(http.StatusConflict, "%v", trial.ErrNoJournal)
-	case len(cur.Trial) > 0: // undoing a second trial would restore the first trial's policy, which has not passed
+	case len(cur.Trial) > 0: // Trials cannot be nested. A rollback of the second trial would restore the unproven policy of the first.
 		return p, refuse(http.StatusConflict, "another trial is running: wait for its end, or roll it back")
 	}
 	mixed, err := trial.Mix(cur.Doc, t.Document, t.Account)

@@ -9,14 +9,16 @@ import (
 	"smppbridge/store/journal"
 )
 
-// usualPeriod is the period before a trial over which the account's normal failure rate is
-// measured.
+// A trial tests a policy change on one account, and compares the account's failure rate with
+// its usual rate. The usual rate is measured over the usualPeriod before the trial.
 const usualPeriod = 24 * time.Hour
 
-// ErrNoJournal is returned by a node that cannot count results.
+// ErrNoJournal means that the node keeps no message history (journal), so it cannot count the
+// results of a trial.
 var ErrNoJournal = errors.New("a trial needs the journal, but journal.enabled is false")
 
-// A baseline caches the results of the messages before a trial. Counting a whole day is slow.
+// A baseline holds the account's results for the day before a trial. They are cached, because
+// counting a whole day is slow.
 type baseline struct {
 	version uint64
 	results adminapi.TrialResults
@@ -30,8 +32,8 @@ func (m *Monitor) count(ctx context.Context, t *adminapi.Trial) error {
 	dayBefore := t.Since.Add(-usualPeriod)
 	usual := m.baseline.Load()
 	if usual == nil || usual.version != t.Version {
-		// A journal gap is harmless here, because the rest of the day is enough to estimate the
-		// failure rate.
+		// The result "complete" is ignored, because part of a day is enough to estimate the
+		// usual failure rate.
 		results, _, err := m.countMessages(ctx, t.Account, dayBefore, t.Since)
 		if err != nil {
 			return err

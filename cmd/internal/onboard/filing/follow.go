@@ -13,8 +13,9 @@ import (
 	"smppbridge/configs"
 )
 
-// Refresh queries Alibaba Cloud and saves the states of the drafts and signatures. It returns the
-// account's lists.
+// Refresh asks Alibaba Cloud for the review (audit) state of each draft template and SMS
+// signature (sender name), and saves the states in the drafts file. It returns all templates
+// and signatures of the Alibaba Cloud account.
 func (f *Filer) Refresh(ctx context.Context, file *drafts.File) (provider.Catalog, error) {
 	if err := f.checkEndpoint(&file.Content); err != nil {
 		return provider.Catalog{}, err
@@ -35,14 +36,15 @@ func (f *Filer) Refresh(ctx context.Context, file *drafts.File) (provider.Catalo
 			return account, fmt.Errorf("draft %d: %w", d.ID, explain(err))
 		}
 		if d.Code != "" && file.Calls.Last.IsZero() {
-			f.recordCall(&file.Content, 0) // Record whether the template code comes from the simulator.
+			f.recordCall(&file.Content, 0) // The drafts file must record whether its template codes come from the simulator. recordCall stores that.
 		}
 	}
 	return account, file.Save()
 }
 
-// findCode looks for an existing template with the draft's text. If overdue is true, the last
-// API call is so old that its template would be listed by now.
+// findCode searches the account for a template with the draft's text, and copies its code and
+// state to the draft. Alibaba Cloud lists a new template only after a delay. The parameter
+// overdue is true if that delay has passed since the draft was submitted.
 func (f *Filer) findCode(c *drafts.Content, d *drafts.Draft, account provider.Catalog, overdue bool) {
 	text := d.Text
 	if unanswered(d) {
@@ -75,14 +77,15 @@ func (f *Filer) refreshFiled(ctx context.Context, d *drafts.Draft, account provi
 	if err != nil {
 		return err
 	}
-	// The UpdateSmsTemplate call got no response. If the OrderId is unchanged, this rejection
-	// is from before that call.
+	// A corrected text was submitted with UpdateSmsTemplate, but the call got no response. Each
+	// submission gets a new OrderId. If the OrderId is unchanged, the rejection belongs to the
+	// previous submission.
 	if unanswered(d) && t.State == provider.AuditRejected && (t.Order == d.Order || d.Order == "") {
 		if !overdue {
 			return nil
 		}
 		if t.Text != d.FiledText {
-			d.State = drafts.Rejected // Alibaba Cloud never received the new text, so d.Agreed stays set.
+			d.State = drafts.Rejected // Alibaba Cloud never received the new text. Setting the state here keeps setState from clearing the user's confirmation, d.Agreed.
 		}
 	}
 	setState(d, t.CatalogTemplate)
@@ -90,7 +93,8 @@ func (f *Filer) refreshFiled(ctx context.Context, d *drafts.Draft, account provi
 	return nil
 }
 
-// FollowCatalog copies the audit results from a node's catalog, which was read at listedAt.
+// FollowCatalog updates the drafts and signatures in c without calling the API. It uses the
+// lists that a node fetched from Alibaba Cloud at listedAt.
 func FollowCatalog(c *drafts.Content, account provider.Catalog, listedAt time.Time) {
 	followSignatures(c, account, listedAt)
 	for _, d := range c.Drafts {
@@ -98,7 +102,8 @@ func FollowCatalog(c *drafts.Content, account provider.Catalog, listedAt time.Ti
 		if d.Code == "" && unanswered(d) {
 			t = findText(account, cmp.Or(d.FiledText, d.Text), d)
 		}
-		// The catalog may still show the rejection of an earlier application.
+		// If the draft was submitted again, the list may still show the rejection of the
+		// previous submission.
 		earlier := listedAt.Before(d.FiledAt) || t.Text != "" && t.Text != cmp.Or(d.FiledText, d.Text) || unanswered(d) && d.Code != ""
 		if t.Code != "" && !outdated(d.State, t.State, earlier) {
 			setState(d, t)
@@ -106,7 +111,8 @@ func FollowCatalog(c *drafts.Content, account provider.Catalog, listedAt time.Ti
 	}
 }
 
-// outdated reports whether a listed state may be older than the state in the file.
+// outdated reports whether the state in Alibaba Cloud's list may be older than the known state
+// from the drafts file.
 func outdated(known drafts.State, listed provider.AuditState, earlierApplication bool) bool {
 	if listed == provider.AuditPending {
 		return known != drafts.Unfiled && known != drafts.Filing
@@ -138,7 +144,8 @@ func setState(d *drafts.Draft, t provider.CatalogTemplate) {
 	}
 }
 
-// stateOf converts an audit state. An unknown state counts as an unfinished audit.
+// stateOf converts Alibaba Cloud's review state to a draft state. An unknown state counts as
+// still under review.
 func stateOf(s provider.AuditState) drafts.State {
 	states := map[provider.AuditState]drafts.State{
 		provider.AuditPassed: drafts.Approved, provider.AuditRejected: drafts.Rejected, provider.AuditWithdrawn: drafts.Cancelled,

@@ -49,8 +49,8 @@ func (r *reader) jasminMessage(fields, content string) {
 	}
 }
 
-// jasminContent decodes the value at the start of s. The value is either a Python 2 or Python 3
-// string literal, or unquoted text.
+// jasminContent decodes the "content" field of a Jasmin log line. The value starts at s[0]. It
+// is a string literal of Python 2 or 3, or unquoted text.
 func jasminContent(s string) (string, bool) {
 	isUnicode := hasPrefix(s, `u'`, `u"`)
 	if isUnicode || hasPrefix(s, `b'`, `b"`) {
