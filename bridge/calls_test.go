@@ -10,10 +10,10 @@ import (
 	"smppbridge/store"
 )
 
-// TestCallsStartSoonOrNotAtAll checks the deadline for starting an API call. The deadline is
-// the earlier of two times: one second after the Begin command is committed, and two seconds
-// after it is proposed. A later call could send a duplicate, because a new leader might also
-// send the message.
+// TestCallsStartSoonOrNotAtAll checks the deadline for starting an API call. Before each call,
+// the leader commits a store.Begin command. The call must start within one second of the
+// commit, and within two seconds of the proposal. A later call could send a duplicate, because
+// a new leader might also send the message.
 func TestCallsStartSoonOrNotAtAll(t *testing.T) {
 	for commit, want := range map[time.Duration]time.Duration{
 		0:                       time.Second,
@@ -42,9 +42,9 @@ func TestCallsStartSoonOrNotAtAll(t *testing.T) {
 	}
 }
 
-// TestWorkersComeBackFromCallsPutOff postpones calls through the rate limit per phone number. A
-// postponed call must release its worker. Otherwise a few such calls would block the route for
-// all accounts.
+// In TestWorkersComeBackFromCallsPutOff, the rate limit per phone number postpones API calls. A
+// postponed call must release its worker. Otherwise a few such calls would occupy all workers
+// of the route, and block other accounts.
 func TestWorkersComeBackFromCallsPutOff(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		r.putPolicy(strings.Replace(promisePolicy, "validity: 5m,", "validity: 5m, phone_limits: [{per: day, limit: 1}],", 1))

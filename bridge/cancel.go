@@ -22,8 +22,9 @@ const (
 const errCodeDeleted = "000"
 
 // cancelSM handles a cancel_sm (SMPP 3.4, 4.9). The request selects messages by message_id, or
-// by source and destination address. The store ignores a cancellation if the message has
-// changed since it was read. So a message cannot be both cancelled and sent.
+// by source and destination address. cancelSM reads the messages and then commits their
+// cancellation. If sending starts in between, the store ignores the cancellation. So a message
+// cannot be both cancelled and sent.
 func (o *operations) cancelSM(ctx context.Context, account string, c *smpp.CancelSM) error {
 	if c.MessageID == "" {
 		return o.cancelBetween(ctx, account, c)
@@ -92,8 +93,9 @@ func (o *operations) cancelBetween(ctx context.Context, account string, c *smpp.
 // this call or by an earlier call. If some messages are already being sent, it cancels the
 // others and returns ESME_RCANCELFAIL.
 //
-// If the outcome of a commit is unknown, cancel reads the messages again. If some are still
-// waiting, it returns the commit's error. That commit can still take effect later.
+// A commit can return an error and still take effect. So after such an error, cancel reads the
+// messages again. If some are still waiting, it returns the error, although the commit may yet
+// cancel them.
 func (o *operations) cancel(ctx context.Context, numbers []store.Number) error {
 	var unknown error
 	for range cancelTries {
@@ -148,8 +150,8 @@ func (o *operations) secondCanceller() secondway.Canceller {
 	return secondway.Canceller{Node: o.state, Policy: o.policy.Load()}
 }
 
-// cancelSecondsMatching prevents second_way from resending the account's matching one-time
-// codes. It returns the number of affected messages.
+// cancelSecondsMatching prevents the second SMS (see cancelLate) for each message of the
+// account that the function "match" selects. It returns the number of affected messages.
 func (o *operations) cancelSecondsMatching(ctx context.Context, account string, match func(*store.DueItem) bool) (int, error) {
 	seconds := o.secondCanceller()
 	numbers, err := seconds.Find(ctx, account, match)
@@ -177,16 +179,16 @@ func (o *operations) commitCancel(ctx context.Context, items []store.CloseItem) 
 	return done, nil
 }
 
-// cancelItem returns an item that cancels message n if the message still has the given
-// revision.
+// cancelItem returns an entry for a store.Close command. The entry cancels message n if the
+// message still has the given revision.
 func cancelItem(n store.Number, revision uint32) store.CloseItem {
 	return store.CloseItem{Number: n, Revision: revision, Ending: store.EndDeleted, Err: errCodeDeleted}
 }
 
-// cancelItems returns the items that cancel the given messages. The result "late" is true if
-// some messages can no longer be cancelled. Cancelling one part cancels the whole long message,
-// because the message cannot be sent with a missing part. If second_way has queued a copy of a
-// message, the copy is cancelled too.
+// cancelItems returns the store.Close entries that cancel the given messages. The result "late"
+// is true if some messages can no longer be cancelled. Cancelling one part cancels the whole
+// long message, because the message cannot be sent with a missing part. If a second SMS (see
+// cancelLate) is already queued for a message, it is cancelled too.
 func (o *operations) cancelItems(numbers []store.Number) (items []store.CloseItem, late bool, err error) {
 	seen := make(map[store.Number]bool, len(numbers))
 	for queue := slices.Clone(numbers); len(queue) > 0; queue = queue[1:] {

@@ -11,8 +11,9 @@ import (
 	"smppbridge/store"
 )
 
-// capsPolicy has one cap of each kind. A cap limits the number of messages per minute, hour or
-// day. The account "limited" also has its own limits.
+// capsPolicy has a global cap, and caps for a phone prefix, a template and an account. A cap
+// limits the number of messages per minute, hour or day. The account "limited" has a daily
+// quota in addition to the caps.
 var capsPolicy = strings.NewReplacer("notice: {", "notice: {numbers: any, ", "accounts:\n", `caps:
   - {name: ample, per: day, limit: 1000}
   - {name: abroad, prefix: "+44", per: day, limit: 3}
@@ -28,7 +29,7 @@ func inCaps(t *testing.T, f func(*testing.T, *rig), change ...func(*Config)) {
 		r.putPolicy(capsPolicy)
 		pass(time.Second)
 		now := r.node.Now()
-		r.node.Ahead.Add(int64(now.Truncate(24 * time.Hour).Add(26 * time.Hour).Sub(now))) // 10:00 in UTC+8
+		r.node.Ahead.Add(int64(now.Truncate(24 * time.Hour).Add(26 * time.Hour).Sub(now))) // Move the clock to 10:00 in UTC+8, far from the daily reset.
 		f(t, r)
 	}, append(change, func(c *Config) { c.Paused, c.Session.EnquireLink = true, 10000*time.Hour })...)
 }
@@ -95,8 +96,8 @@ func TestCaps(t *testing.T) {
 	}, func(c *Config) { c.Registerer = reg })
 }
 
-// TestCapBesideLimits checks that a message refused by one limit is not charged to the other
-// limits.
+// TestCapBesideLimits checks that a message does not count against a cap if the account's daily
+// quota refuses the message.
 func TestCapBesideLimits(t *testing.T) {
 	reg := prometheus.NewRegistry()
 	inCaps(t, func(t *testing.T, r *rig) {
@@ -105,7 +106,7 @@ func TestCapBesideLimits(t *testing.T) {
 		for range 3 { // the account's quota is 1
 			got = append(got, e.statusOf("hello", number("447700900001")))
 		}
-		for range 3 { // the cap allows two more messages
+		for range 3 { // the cap "abroad" allows 3 messages, and only 1 is used
 			got = append(got, other.statusOf("hello", number("447700900001")))
 		}
 		want := []smpp.Status{smpp.StatusOK, smpp.StatusThrottled, smpp.StatusThrottled, smpp.StatusOK, smpp.StatusOK, smpp.StatusThrottled}
@@ -131,9 +132,9 @@ func TestCapOfMulti(t *testing.T) {
 	})
 }
 
-// TestCapOverNodes submits to three nodes while leaders change and proposals are lost. In
-// total, the nodes must accept exactly as many messages as the cap allows. A repeated proposal
-// must not be counted twice.
+// TestCapOverNodes submits to three nodes while leaders change and Raft proposals are lost. In
+// total, the nodes must accept exactly as many messages as the cap allows. If a node retries a
+// proposal, its messages must count only once.
 func TestCapOverNodes(t *testing.T) {
 	inStorm(t, func(t *testing.T, s *storm) {
 		const limit = 40

@@ -23,7 +23,7 @@ import (
 	"smppbridge/store"
 )
 
-// A fate is the simulated outcome of a proposal.
+// A fate is the simulated outcome of proposing a command to Raft.
 type fate = statetest.Fate
 
 const (
@@ -81,7 +81,7 @@ func (a *api) asked() int {
 }
 
 // A rig is a test fixture with a bridge, an in-memory SMPP server and a real store. It runs in
-// fake time. Only the API and the outcomes of proposals are simulated.
+// fake time. Only the provider's API and the Raft cluster are simulated.
 type rig struct {
 	*Bridge
 	t        testing.TB
@@ -145,9 +145,9 @@ func inRigAt(t *testing.T, version uint64, f func(*testing.T, *rig), change ...f
 			}
 			r.logs.check(t)
 		}()
-		// Let the leader start before the first message arrives. If it finds messages at
-		// startup, it assumes that it was restarted and may skip message numbers (see
-		// store.Skip).
+		// Let the leader's goroutines start before the test submits a message. A leader that
+		// finds stored messages at startup assumes a restart, and may leave a gap in the
+		// message numbers (see store.Skip). The tests expect consecutive numbers.
 		synctest.Wait()
 		f(t, r)
 	})

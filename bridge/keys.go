@@ -8,7 +8,8 @@ import (
 	"smppbridge/bridge/policy"
 )
 
-// NewAccountKey creates a key for an account of the policy. See [accountkey.New].
+// NewAccountKey creates a key for signing an account's webhooks and HTTP requests. The account
+// must exist in the policy. See [accountkey.New].
 func NewAccountKey(ctx context.Context, b *Bridge, account string) (accountkey.Key, error) {
 	if err := b.state.CatchUp(ctx); err != nil {
 		return nil, err
@@ -34,6 +35,6 @@ func DisableAccountKeys(ctx context.Context, b *Bridge, account string) error {
 // hasAccount reports whether the policy contains the account. It reloads the policy first,
 // because the account may have just been added.
 func hasAccount(b *Bridge, account string) bool {
-	_ = b.policy.Reload() // after an error, the previous policy stays in force
+	_ = b.policy.Reload() // The error is ignored, because the previous policy then stays in force.
 	return b.policy.Load().Accounts[account] != nil
 }

@@ -6,8 +6,9 @@ import (
 	"smppbridge/bridge/policy"
 )
 
-// pauseGauges counts the pauses and the waiting messages of paused accounts. It computes its
-// values at each scrape.
+// pauseGauges exports the number of paused accounts, templates and routes. It also exports the
+// number of messages that wait because their account is paused. It computes its values at each
+// scrape.
 type pauseGauges struct {
 	b *Bridge
 
@@ -40,12 +41,12 @@ func (g *pauseGauges) Collect(ch chan<- prometheus.Metric) {
 	}
 	waiting := 0
 	list, err := g.b.Brakes()
-	if err != nil { // the store is closing
+	if err != nil { // The store is closing, so there is nothing to report.
 		return
 	}
 	for _, x := range list {
-		// A newer version may store other kinds or modes. Skip them to keep the set of label
-		// values fixed.
+		// A node with a newer release may store pauses of other kinds or modes. Skip them to
+		// keep the set of label values fixed.
 		if _, known := counts[labels{x.Kind, x.Mode}]; known {
 			counts[labels{x.Kind, x.Mode}]++
 		}

@@ -78,7 +78,9 @@ func TestCounterpartsAreNotBatched(t *testing.T) {
 	})
 }
 
-// bizIDQuerier is a fake provider that finds a call only by its BizID and full phone number.
+// bizIDQuerier is a fake provider that answers status queries. It reports a delivery only if
+// the query has a BizID (the provider's id of the API call) and a phone number with country
+// code.
 type bizIDQuerier struct{}
 
 func (bizIDQuerier) Query(_ context.Context, q provider.Query) (provider.Found, error) {
@@ -107,7 +109,8 @@ func TestQuerierPollsByBizIDAndNeverCausesAResend(t *testing.T) {
 	}
 }
 
-// oneTemplateCatalogs maps a route to the only template id that its fake provider lists.
+// oneTemplateCatalogs fakes the providers' lists of approved templates. It maps each route name
+// to the id of the route's only approved template.
 type oneTemplateCatalogs map[string]string
 
 func (c oneTemplateCatalogs) Catalog(_ context.Context, route string) (provider.Catalog, error) {

@@ -15,8 +15,8 @@ const (
 	// maxClockSkew is the maximum clock skew between nodes.
 	maxClockSkew = 2 * time.Second
 
-	// maxClockStep is the maximum jump of the leader's wall clock that is accepted without a
-	// check.
+	// If the wall clock jumps by more than maxClockStep, the new time is checked against the
+	// other voters' clocks.
 	maxClockStep = 500 * time.Millisecond
 
 	// clockMaxAge is how long a reading of another node's clock stays valid.
@@ -32,18 +32,18 @@ const (
 // errClockOff means that a new leader must not accept commands because its clock is wrong.
 var errClockOff = errors.New("this node's clock is off: a majority of the voters agrees on another time")
 
-// A steadyClock provides the timestamps of commands. It usually follows the wall clock, which
-// it reads through the node's checkedClock. A wrong timestamp is hard to undo, because only a
-// store.Rewind command can move the state's time back. So the steadyClock ignores the wall
+// A steadyClock provides the timestamps of commands. It usually follows the wall clock. But the
+// store keeps the highest timestamp as its current time, and only a store.Rewind command can
+// lower it. A wrong timestamp is therefore hard to undo, and the steadyClock ignores the wall
 // clock in two cases:
 //
 //   - The wall clock jumps, and a majority of the voters disagrees with it. The steadyClock
 //     then follows the monotonic clock until the wall clock is right again or this node has
 //     handed leadership over.
-//   - The leader's wall clock is set back, and the voters do not contradict it. The steadyClock
-//     then waits for the wall clock to catch up. For a small difference, it stands still. For a
-//     large difference, it runs at half speed, because rate limits and retries need the time to
-//     advance.
+//   - The leader's wall clock is set back, and no majority disagrees with the new time. The
+//     steadyClock then waits for the wall clock to catch up. For a small difference, the
+//     steadyClock stands still. For a large difference, it runs at half speed, because a
+//     stopped clock would block rate limits and retries.
 type steadyClock struct {
 	wall     func() time.Time
 	outvoted func() bool
@@ -99,12 +99,15 @@ type clockView struct {
 	agreed   bool          // true if this node belongs to a majority whose clocks agree
 }
 
-// compareWithVoters compares this node's clock with the median of the other voters' clocks. If there
-// are two middle values, it uses the value nearer to this node's clock.
+// compareWithVoters compares this node's clock with the median of the other voters' clocks. If
+// there are two middle values, it uses the value nearer to this node's clock.
 //
-// A clock is outvoted only if a majority of all voters agrees on another time. Without a
-// majority it is unknown which clock is wrong, and two nodes could pass leadership back and
-// forth forever. The majority is ignored if its time differs from the time of the SMS API.
+// This node's clock counts as wrong ("outvoted") only if a majority of all voters agrees on
+// another time. With a weaker rule, two nodes that disagree could pass leadership back and
+// forth forever.
+//
+// The responses of the SMS provider's API also carry a time. If the majority's time is far from
+// both the API's time and this node's time, the majority is ignored.
 func (n *Node) compareWithVoters() clockView {
 	others, quorum := n.otherVoters()
 	now, wall := time.Now(), n.cfg.Now()
@@ -172,9 +175,9 @@ func (n *Node) watchClock() {
 	n.log.Error("this node's clock is off", "node", n.cfg.NodeID, "ahead_ms", view.offset.Milliseconds())
 }
 
-// checkClock makes a new leader hand over if a majority disagrees with its clock. It first
-// waits until this node has tried to read every other voter's clock. A failed attempt is
-// enough, because the previous leader is often down.
+// checkClock makes a new leader hand leadership over if a majority disagrees with its clock. It
+// first waits until this node has tried to read every other voter's clock. It does not wait for
+// those reads to succeed, because the previous leader is often down.
 func (n *Node) checkClock(r *leaderTerm) error {
 	ctx, cancel := n.termContext(context.Background(), r)
 	defer cancel()

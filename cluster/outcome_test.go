@@ -10,8 +10,9 @@ import (
 	"smppbridge/store"
 )
 
-// The leader encodes the result or error of a forwarded command, and the follower decodes the
-// same value. Only ErrShutdown changes: it becomes ErrNotLeader.
+// A follower forwards a command to the leader, which sends back an encoded result or error.
+// Decoding must give the original value. The exception is the leader's ErrShutdown, which the
+// follower sees as ErrNotLeader.
 func TestOutcomesTravel(t *testing.T) {
 	unknown := errors.New("outcome unknown: leadership lost")
 	tests := []struct {
@@ -69,7 +70,8 @@ func TestOutcomesTravel(t *testing.T) {
 	}
 }
 
-// Forwarded commands that are malformed or leader-only are refused and never enter the log.
+// The leader refuses a command from a follower if the command is malformed, or if only a leader
+// may propose it. Such a command never enters the Raft log.
 func TestForeignCommandsAreChecked(t *testing.T) {
 	t.Parallel()
 	s := newTestNode(t, nil)
@@ -101,8 +103,8 @@ func TestForeignCommandsAreChecked(t *testing.T) {
 	}
 }
 
-// A request to the leader is cancelled when another node leads. It is not cancelled while the
-// leader is unknown.
+// A pending request to the leader is cancelled when a different node becomes the leader. A
+// period without a known leader does not cancel the request.
 func TestLeadersEndWaits(t *testing.T) {
 	l := newKnownLeader()
 	l.set("n1")
@@ -133,8 +135,8 @@ func TestLeadersEndWaits(t *testing.T) {
 	}
 }
 
-// Sync calls are batched into rounds. All calls that arrive during a round share the next
-// round.
+// Concurrent Sync calls are served together, in a batch called a round. All calls that arrive
+// while one round is running must join the next round.
 func TestSyncsShareRounds(t *testing.T) {
 	s := newSyncRounds()
 	first := s.join()
@@ -181,8 +183,9 @@ func TestProgressWakes(t *testing.T) {
 	}
 }
 
-// Sync must return even if the log ends with Raft's internal entries, which the store never
-// applies.
+// Raft writes entries of its own, such as barriers, which the store never applies. If the log
+// ends with such entries, the store's applied index stays below the commit index. Sync must not
+// wait for these entries.
 func TestSyncPassesRaftsOwnEntries(t *testing.T) {
 	t.Parallel()
 	s := newTestNode(t, nil)

@@ -20,8 +20,10 @@ func TestDirectoryOfAnotherNodeIsRefused(t *testing.T) {
 	s.start()
 }
 
-// The cluster's first node has lost its data and restarts while catching up. Its partial log
-// lists it as the only voter. It must not elect itself.
+// The node that founded a cluster has lost its data, and restarts while it copies the log back.
+// The start of that log lists the node as the only voter, so the node could elect itself. To
+// prevent this, the node votes only for candidates whose log has reached the position
+// guardRecord.Floor.
 func TestNoVoteBelowTheFloor(t *testing.T) {
 	t.Parallel()
 	s := newTestNode(t, nil)

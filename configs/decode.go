@@ -14,14 +14,15 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-// maxDocument is the maximum size of a document in bytes. A policy must fit into one Raft log
-// entry. 10,000 templates need about 2 MiB.
+// maxDocument is the maximum size of a YAML document in bytes. The size is limited because a
+// policy document must fit into one Raft log entry. A policy with 10,000 templates needs about
+// 2 MiB.
 const maxDocument = 8 << 20
 
 const emptyDocument = "the document is empty"
 
-// A defaulter is a struct with non-zero defaults. setDefaults replaces only zero fields, so it
-// also works for a struct that was built in Go.
+// A defaulter is a struct with non-zero defaults. setDefaults fills only the fields that are
+// zero, so it can be called on a struct that already has some values.
 type defaulter interface{ setDefaults() }
 
 // A hinter gives advice for unknown keys that users often write.
@@ -73,8 +74,8 @@ var (
 	unknownName = regexp.MustCompile(`^yaml: unknown anchor '(.*)' referenced$`)
 )
 
-// syntax records a YAML syntax error. YAML reads an unquoted password that begins with * as an
-// alias, so the error never shows the name of an alias.
+// syntax records a YAML syntax error. It omits the name of an unknown alias, because that name
+// may be a password: YAML reads any unquoted value that begins with * as an alias.
 func (c *checker) syntax(b []byte, err error) {
 	msg, line := "cannot be read", 0
 	if m := unknownName.FindStringSubmatch(err.Error()); m != nil {
@@ -136,8 +137,9 @@ func (c *checker) fields(key string, n *yaml.Node, v reflect.Value) {
 	})
 }
 
-// entries decodes a mapping into the map v. It merges into existing entries, so a policy can
-// change one field of a built-in class.
+// entries decodes a mapping into the map v. If v already has an entry for a key, the decoded
+// fields are merged into that entry. So a policy can change one field of a built-in traffic
+// class and keep the other fields.
 func (c *checker) entries(key string, n *yaml.Node, v reflect.Value) {
 	if v.IsNil() {
 		v.Set(reflect.MakeMap(v.Type()))

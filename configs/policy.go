@@ -161,8 +161,8 @@ type VarRule struct {
 	Max  int    `yaml:"max"`  // maximum length in characters; default 35, or 1000 with "kind: free"
 }
 
-// Sync controls how often the policy is compared with the templates and signatures in the
-// Alibaba Cloud accounts.
+// Sync controls how often the policy is compared with the templates and SMS signatures (sender
+// names) in the Alibaba Cloud accounts.
 type Sync struct {
 	Every Duration `yaml:"every"` // how often templates and signatures are fetched; 0 = never; default 10m
 }
@@ -187,8 +187,9 @@ type Class struct {
 	WaitAfterRefusal bool `yaml:"wait_after_refusal"` // always wait for resend_after before resending the messages of a rejected batch; default false
 }
 
-// ResendsRefusedBatch reports whether the unsent messages of a rejected batch may be sent again
-// before resend_after.
+// ResendsRefusedBatch applies when the provider has rejected an API call with a batch of
+// messages. It reports whether the unsent messages of the batch may be retried without waiting
+// for resend_after.
 func (c Class) ResendsRefusedBatch() bool { return c.OnUncertain == "resend" && !c.WaitAfterRefusal }
 
 // A PhoneLimit is a frequency limit per phone number. It uses the same windows as Alibaba
@@ -284,7 +285,8 @@ type Cap struct {
 	Limit    int    `yaml:"limit"`    // maximum number of messages in the window; each part of a long message counts as one
 }
 
-// An Outcome overrides the handling of one API code. Empty fields keep their built-in values.
+// An Outcome overrides how the bridge handles one error code of the provider's API. Empty
+// fields keep their built-in values.
 type Outcome struct {
 	Class  string `yaml:"class"`  // retry, throttle, permanent, account, phone or uncertain; empty = the built-in value
 	Status string `yaml:"status"` // command_status for accounts with "ack: submitted", such as ESME_RSUBMITFAIL; empty = the built-in value

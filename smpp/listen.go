@@ -13,8 +13,8 @@ type Transport struct {
 	Proxy Proxies     // trusted load balancers, which send a PROXY header before the TLS handshake
 }
 
-// Proxies are the load balancers that may send a PROXY protocol header, v1 or v2. A header from
-// any other address is a protocol error.
+// Proxies lists the addresses of the load balancers that may send a PROXY protocol header, v1
+// or v2. A header from any other address is a protocol error.
 type Proxies struct {
 	From     []netip.Prefix
 	Required bool // if true, a connection from these addresses is closed unless it sends a header

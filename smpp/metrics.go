@@ -14,7 +14,7 @@ type metrics struct {
 	buffered    prometheus.Gauge
 	windowWaits prometheus.Counter
 	unexpected  prometheus.Counter
-	refused     [refusals]prometheus.Counter // indexed by the reason for the refusal; the entry "admitted" is unused
+	refused     [refusals]prometheus.Counter // indexed by the reason for refusing a connection; the index "admitted" is unused
 
 	statusSmall [int(StatusInvDCS) + 1]uint8 // maps a status to its index in responses[i]
 }
@@ -91,7 +91,7 @@ func (m *metrics) resolveResponses(v *prometheus.CounterVec) {
 	}
 }
 
-// in counts one PDU received from the ESME.
+// The method "in" counts one PDU received from the ESME.
 func (m *metrics) in(h *Header) {
 	m.received[h.ID.index()].Inc()
 	if h.ID.IsResponse() {
@@ -99,7 +99,7 @@ func (m *metrics) in(h *Header) {
 	}
 }
 
-// out counts one PDU sent to the ESME. The status is used only for responses.
+// The method "out" counts one PDU sent to the ESME. The status is used only for responses.
 func (m *metrics) out(id CommandID, st Status) {
 	m.sent[id.index()].Inc()
 	if id.IsResponse() {

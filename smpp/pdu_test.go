@@ -8,8 +8,8 @@ import (
 	"testing"
 )
 
-// samples lists PDUs with their encoded bodies. The encodings were derived by hand from the
-// SMPP specification.
+// samples lists PDUs with their encoded bodies. The encodings were derived from the SMPP
+// specification, not from this package's encoder.
 var samples = []struct {
 	name string
 	pdu  PDU
@@ -185,7 +185,8 @@ func TestBindWithFieldsLeftOut(t *testing.T) {
 	}
 }
 
-// If an invalid field is encoded, the other fields stay readable.
+// The encoder truncates a field that is too long or contains a NUL. The fields after it must
+// still decode correctly.
 func TestABadFieldNeverShiftsOthers(t *testing.T) {
 	m := &SubmitSM{SourceAddr: "a\x00b", DestinationAddr: "86", ShortMessage: strings.Repeat("x", 300)}
 	if err := m.Check(); StatusOf(err, StatusOK) != StatusInvMsgLen {

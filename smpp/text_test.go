@@ -95,7 +95,7 @@ func TestTextFaults(t *testing.T) {
 		{"GBK, half a character", 15, 0, "ab\xC4", StatusInvDCS, 2},
 		{"GBK, no second octet", 15, 0, "\xC4\x7F", StatusInvDCS, 0},
 		{"GBK, three octets of four", 15, 0, "\x81\x30\x81", StatusInvDCS, 0},
-		{"GBK, invalid second octet that the library accepts", 15, 0, "a\x81\x3A\x81\x30", StatusInvDCS, 1},
+		{"GBK, invalid second octet that golang.org/x/text accepts", 15, 0, "a\x81\x3A\x81\x30", StatusInvDCS, 1},
 		{"GBK, fourth octet is not a digit", 15, 0, "\x81\x30\x81\x40", StatusInvDCS, 0},
 		{"GBK, no such character", 15, 0, "\xC4\xFA\xFE\x39\xFE\x39", StatusInvDCS, 2},
 		{"Hebrew, no such character", 7, 0, "a\xA1", StatusInvDCS, 1},

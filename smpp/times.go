@@ -62,8 +62,8 @@ func FormatTime(t time.Time) string {
 	return t.UTC().Format("060102150405") + "000+"
 }
 
-// Expiry returns the end of m's validity_period, or the zero time if the field is empty. The
-// error is a *StatusError with ESME_RINVEXPIRY.
+// Expiry returns the end of m's validity_period, or the zero time if the field is empty. If the
+// field is invalid, Expiry returns a *StatusError with ESME_RINVEXPIRY.
 func (m *SubmitSM) Expiry(now time.Time) (time.Time, error) {
 	t, err := ParseTime(m.ValidityPeriod, now)
 	if err != nil {
@@ -72,8 +72,8 @@ func (m *SubmitSM) Expiry(now time.Time) (time.Time, error) {
 	return t, nil
 }
 
-// Schedule returns m's schedule_delivery_time, or the zero time if the field is empty. The
-// error is a *StatusError with ESME_RINVSCHED.
+// Schedule returns m's schedule_delivery_time, or the zero time if the field is empty. If the
+// field is invalid, Schedule returns a *StatusError with ESME_RINVSCHED.
 func (m *SubmitSM) Schedule(now time.Time) (time.Time, error) {
 	t, err := ParseTime(m.ScheduleDeliveryTime, now)
 	if err != nil {

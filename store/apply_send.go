@@ -23,7 +23,7 @@ func (t *txn) beginAttempt(a *BeginAttempt, sets []chargeSet) BegunAttempt {
 		begun.Members[i].Limit = -1
 	}
 	if t.cluster == "" {
-		return begun // an OutId cannot be built until Genesis has set the cluster id
+		return begun // An attempt's OutId contains the cluster id, which the Genesis command has not set yet.
 	}
 	if a.Charges >= 0 {
 		if limit, at := sets[a.Charges].room(t.at); limit >= 0 {
@@ -39,7 +39,7 @@ func (t *txn) beginAttempt(a *BeginAttempt, sets []chargeSet) BegunAttempt {
 	}
 	if len(record.members) > 0 {
 		if a.Charges >= 0 {
-			sets[a.Charges].add(t) // the call still fits its limits, because its messages count against different limits
+			sets[a.Charges].add(t) // The limit check above still holds, because beginMember updates different counters.
 		}
 		t.meta.nextAttempt = uint64(id)
 		t.put(bktAttempts, key8(uint64(id)), record.encodeIn(t.arena))
@@ -58,7 +58,7 @@ func (t *txn) beginMember(a *BeginAttempt, m *BeginMember, id AttemptID, record 
 		return refused
 	}
 	if status.Alone && len(a.Members) > 1 || record.hasPhone(m.Phone) {
-		return refused // a later call will send the message
+		return refused // The message cannot share this API call, so a later call will send it.
 	}
 	_, v := t.message(m.Number)
 	account := string(v.account) // copy the name, because a write to the bucket may invalidate v
@@ -78,7 +78,7 @@ func (t *txn) beginMember(a *BeginAttempt, m *BeginMember, id AttemptID, record 
 		class: m.Class, signName: m.SignName,
 	})
 	if status.Attempt != 0 {
-		t.bizDone(status.Attempt) // a late response may have added the previous attempt to the BizID index
+		t.bizDone(status.Attempt) // Update the previous attempt's count of unfinished messages, if it has one.
 	}
 	next := status
 	next.State, next.Attempt, next.Tries = StateSending, id, min(status.Tries, 254)+1
@@ -88,16 +88,16 @@ func (t *txn) beginMember(a *BeginAttempt, m *BeginMember, id AttemptID, record 
 	return BegunMember{Granted: true, Limit: -1}
 }
 
-// chargeIndex converts the index of a charge to the type used in results.
+// chargeIndex converts the index of an exceeded limit to the int8 used in results.
 func chargeIndex(i int) int8 { return int8(min(i, 127)) }
 
-// blockedRetryDelay is the retry delay, in ms, for a message that the current limits will never allow.
-// The operator might raise the limits before the retry. The delay applies only to messages
-// without an expiry time.
+// blockedRetryDelay is the retry delay, in ms, for a message that the current limits will never
+// allow. A retry is still useful, because the operator might raise the limits. The delay
+// applies only to messages without an expiry time.
 const blockedRetryDelay = 3600 * 1000
 
-// postpone delays a message that exceeds a limit until the given time. If the message expires
-// earlier, it becomes due at its expiry time.
+// postpone reschedules a message that exceeds a limit. The message becomes due at the time
+// "at", or at its expiry time if that is earlier.
 func (t *txn) postpone(n Number, was *Status, at, expires int64) int64 {
 	next := *was
 	next.DueAt = t.again(at, expires)
@@ -106,9 +106,9 @@ func (t *txn) postpone(n Number, was *Status, at, expires int64) int64 {
 	return next.DueAt
 }
 
-// again returns the retry time for a message that exceeds a limit. The argument "at" is the
-// time when the limit will allow the message, or the constant "never". The result is capped at
-// the message's expiry time.
+// The method "again" returns the retry time for a message that exceeds a limit. The argument
+// "at" is the time when the limit will allow the message, or the constant "never". The result
+// is capped at the message's expiry time.
 func (t *txn) again(at, expires int64) int64 {
 	if at >= never {
 		at = t.at + blockedRetryDelay
@@ -135,9 +135,9 @@ func (t *txn) finish(c *Finish) *FinishResult {
 	return r
 }
 
-// outcome applies the outcome of an API call to the call's messages in StateSending. A late
-// response also applies to messages in StateUncertain. The method reports whether anything
-// changed.
+// outcome applies the outcome of an API call to the call's messages in StateSending. If the
+// provider's response arrives late, the messages may already be in StateUncertain. A definite
+// outcome applies to those too. The method reports whether anything changed.
 func (t *txn) outcome(o *Outcome) bool {
 	a, ok := t.attempt(o.Attempt)
 	if !ok {
@@ -150,7 +150,7 @@ func (t *txn) outcome(o *Outcome) bool {
 		status, ok := t.status(m.number)
 		awaited := status.State == StateSending || status.State == StateUncertain && o.Kind != OutcomeUncertain
 		if ok && recorded && (!awaited || status.Attempt != o.Attempt) {
-			t.steps.answer(m.number, o, &status) // record the late response, because it supplies the BizID
+			t.steps.answer(m.number, o, &status) // The response is late, but the message's history needs its BizID.
 		}
 		if !ok || status.Attempt != o.Attempt {
 			continue
@@ -208,8 +208,8 @@ func (t *txn) retry(n Number, at int64) (Action, int64) {
 	return v.send(), at
 }
 
-// refundMember removes a message from the usage counted for its phone number. It is used when
-// the provider certainly did not send the message.
+// refundMember makes a message stop counting against the rate limits of its phone number. It is
+// used when the provider certainly did not send the message.
 func (t *txn) refundMember(a *attemptRecord, m *memberRecord) {
 	for i := range m.sends {
 		t.refundCharge(a.begun, m.firstSend+i)
@@ -290,5 +290,6 @@ func (t *txn) statusAfterQuery(it *FoundItem, was *Status) Status {
 	return next
 }
 
-// polls reports whether the item only schedules the next poll of a sent message.
+// polls reports whether the item leaves a sent message in StateSent, and only sets the time of
+// its next status query.
 func (it *FoundItem) polls(s *Status) bool { return s.State == StateSent && !it.Sent && !it.Retry }

@@ -7,13 +7,13 @@ import (
 	bolt "go.etcd.io/bbolt"
 )
 
-// AttemptsTo returns the most recent API calls for a phone number, newest first. The argument
-// limit is the maximum number of results. Unlike SentTo, it includes the calls of failed
-// messages.
+// AttemptsTo returns the ids of the most recent API calls for a phone number, newest first. The
+// argument limit is the maximum number of results. Unlike SentTo, AttemptsTo includes the calls
+// of failed messages.
 func (s *Store) AttemptsTo(phone string, limit int) (ids []AttemptID, err error) {
 	hash := phoneHash(phone)
 	s.mu.RLock()
-	full := s.view.phones[:max(len(s.view.phones)-1, 0)] // full index blocks never change, so they can be read without the lock
+	full := s.view.phones[:max(len(s.view.phones)-1, 0)] // Only the last block of the phone index changes. The others can be read after the unlock.
 	ranges := s.view.phones[len(full):].ranges(hash)
 	s.mu.RUnlock()
 	ranges = append(ranges, full.ranges(hash)...)

@@ -80,7 +80,8 @@ func TestLifeOfAMessage(t *testing.T) {
 	}
 }
 
-// TestOutcomes applies every kind of outcome in StateSending and in StateUncertain.
+// TestOutcomes applies every possible outcome of an API call to a message. The message is in
+// StateSending or, after a leader change, in StateUncertain.
 func TestOutcomes(t *testing.T) {
 	tests := []struct {
 		name      string
@@ -143,7 +144,8 @@ func TestRetriedAttemptLeavesNewOneAlone(t *testing.T) {
 		t.Errorf("result of the first attempt's report = %d, want ReportApplied", code)
 	}
 	h.want(n, StateFinal, 0)
-	// The response to the second attempt only records its BizID.
+	// The message is already final. So the outcome of the second attempt changes only that
+	// attempt's BizID (the provider's id of the call).
 	h.finish(Outcome{Attempt: second.ID, Kind: OutcomeAccepted, BizID: "b2", DueAt: t0})
 	h.want(n, StateFinal, 0)
 	if a, err := h.Attempt(second.ID); err != nil || a.BizID != "b2" {
@@ -174,7 +176,7 @@ func TestBeginGrantsOnlyWhatItNames(t *testing.T) {
 		}
 	}
 	if r.Attempts[1].ID != 0 || r.Attempts[1].OutID != "" {
-		t.Errorf("ID of an attempt in which no message may be sent = %d, want 0", r.Attempts[1].ID)
+		t.Errorf("attempt ID = %d, want 0 because Begin refused all messages of the attempt", r.Attempts[1].ID)
 	}
 	if got, _ := h.Attempt(r.Attempts[0].ID); len(got.Members) != 1 {
 		t.Errorf("messages in the stored attempt = %d, want 1", len(got.Members))
@@ -182,9 +184,10 @@ func TestBeginGrantsOnlyWhatItNames(t *testing.T) {
 	h.want(n[1], StateAccepted, ActionSend)
 }
 
-// A leader whose clock has jumped forward must not expire messages early. So the store checks
-// the expiry time itself. It cannot check this for a long message, because the message's class
-// may set an earlier expiry that the store does not know.
+// A leader whose clock has jumped forward might try to expire a message early. The store
+// therefore ignores such a Close command before the message's expiry time. The exception is a
+// message that was joined from parts. Its traffic class may set an earlier expiry time, which
+// the store does not know.
 func TestExpiredIsNotBeforeItsTime(t *testing.T) {
 	h := newHarness(t)
 	m := message("shop")
@@ -378,7 +381,7 @@ func TestOrphans(t *testing.T) {
 		t.Fatalf("Orphans = %+v, %v; want the early report", got, err)
 	}
 	r := got[0]
-	if code := h.report(r); code != ReportOrphaned { // the report still has no message number
+	if code := h.report(r); code != ReportOrphaned {
 		t.Errorf("result of a stored report without a message number = %d, want ReportOrphaned", code)
 	}
 	if f := h.Figures(); f.Orphans != 1 {

@@ -5,12 +5,13 @@ import (
 	"testing"
 )
 
-// utc8 is the offset of China Standard Time.
+// utc8 is the UTC offset of China Standard Time, in ms.
 const utc8 = 8 * 3600 * 1000
 
 // TestPhoneWindows checks the limits per phone number at the boundaries of their time windows.
-// The provider counts a message slightly later than the store does. Rule.Guard adds a safety
-// margin of one second for this delay. The time t0 is the start of an hour in UTC+8.
+// A charge counts a message against a limit. The provider enforces the same limits, but sees
+// each message slightly later than the store. Rule.Guard adds a safety margin of one second for
+// this delay. The time t0 is the start of an hour in UTC+8.
 func TestPhoneWindows(t *testing.T) {
 	minute := Rule{Kind: RuleWindow, Limit: 1, Period: 60_000, Offset: utc8, Guard: 1000}
 	hour := Rule{Kind: RuleWindow, Limit: 5, Period: 3_600_000, Offset: utc8, Guard: 1000}
@@ -28,9 +29,9 @@ func TestPhoneWindows(t *testing.T) {
 		{"same minute", minute, []int64{10_000}, 20_000, 1, 61_000},
 		{"next minute, within the guard", minute, []int64{10_000}, 60_500, 1, 61_000},
 		{"next minute", minute, []int64{10_000}, 61_000, 1, 61_000},
-		{"charged at :59.5, so in both minutes", minute, []int64{59_500}, 61_000, 1, 121_000},
-		{"charged at :00.5, so in both minutes", minute, []int64{60_500}, 30_000, 1, 121_000},
-		{"charged at :58.9, in its own minute", minute, []int64{58_900}, 61_000, 1, 61_000},
+		{"charged at :59.5, which counts in this minute and the next", minute, []int64{59_500}, 61_000, 1, 121_000},
+		{"charged at :00.5, which counts in this minute and the previous one", minute, []int64{60_500}, 30_000, 1, 121_000},
+		{"charged at :58.9, which counts only in this minute", minute, []int64{58_900}, 61_000, 1, 61_000},
 		{"charged at :59.0, so the guard reaches the next minute", minute, []int64{59_000}, 61_000, 1, 121_000},
 		{"hour not full", hour, []int64{1000, 2000, 3000, 4000}, 5000, 1, 5000},
 		{"hour full", hour, []int64{1000, 2000, 3000, 4000, 5000}, 6000, 1, 3_601_000},
@@ -56,7 +57,8 @@ func TestPhoneWindows(t *testing.T) {
 	}
 }
 
-// The types meter and phone give the same results for a RuleWindow.
+// RuleWindow has two implementations: phoneAllowsAt for limits per phone number, and the type
+// meter for all other limits. Both must give the same results.
 func TestMeterAgreesWithPhone(t *testing.T) {
 	for seed := range uint64(200) {
 		rnd := rand.New(rand.NewPCG(seed, 1))
@@ -81,8 +83,8 @@ func TestMeterAgreesWithPhone(t *testing.T) {
 	}
 }
 
-// After the initial burst, a token bucket allows exactly Rule.Limit charges per period. How
-// often it is checked makes no difference.
+// After the initial burst, a token bucket allows exactly Rule.Limit charges per period. Extra
+// calls of meter.room must not change this rate.
 func TestBucketIsExact(t *testing.T) {
 	for seed := range uint64(100) {
 		rnd := rand.New(rand.NewPCG(seed, 2))
@@ -103,9 +105,10 @@ func TestBucketIsExact(t *testing.T) {
 			m.add(tx, &c)
 			passed++
 		}
-		// The expected count is Burst plus the tokens that were added in the elapsed time. Each
-		// token was taken immediately, so none was lost to a full bucket. The exception is a
-		// bucket that fills up within 1 ms. For such a bucket, only the upper bound is checked.
+		// The loop takes each token as soon as it appears, so the bucket normally never
+		// overflows. The count must then be Burst plus the tokens that were added in the
+		// elapsed time. But time advances in whole milliseconds, so a bucket that fills up
+		// within 1 ms can overflow. For such a bucket, only the upper bound is checked.
 		want := uint64(r.Burst) + uint64(now-t0)*uint64(r.Limit)/uint64(r.Period)
 		perMs := uint64(r.Limit)/uint64(r.Period) + 1
 		roomy := uint64(r.Burst) > perMs
@@ -143,7 +146,8 @@ func TestBucketAtItsBounds(t *testing.T) {
 	}
 }
 
-// A rolling meter rounds times. It must never allow a charge earlier than an exact count would.
+// For a RuleRolling, a meter groups the charges into time slots instead of keeping their exact
+// times. This rounding may delay a charge, but must never allow it too early.
 func TestRollingNeverLetsMorePass(t *testing.T) {
 	for seed := range uint64(100) {
 		rnd := rand.New(rand.NewPCG(seed, 3))
@@ -194,7 +198,8 @@ func TestMeterSurvivesItsRecord(t *testing.T) {
 	}
 }
 
-// phoneBegin begins an attempt for one message, with the given rules for its phone number.
+// phoneBegin applies a Begin command, which asks to start an API call for message n. The given
+// rules are the limits for the message's phone number.
 func (h *harness) phoneBegin(n Number, rules ...Rule) BegunMember {
 	h.t.Helper()
 	r := h.apply(&Begin{
@@ -233,7 +238,7 @@ func TestPhoneLimitPostpones(t *testing.T) {
 	if got := h.phoneBegin(n[0], minute); !got.Granted {
 		t.Errorf("Begin after a call that was not executed = %+v, want it granted", got)
 	}
-	// The same applies if a query shows that the message was not sent.
+	// A call does not count either if a later status query shows that the message was not sent.
 	h.finish(Outcome{Attempt: 2, Kind: OutcomeUncertain, DueAt: h.now})
 	h.apply(&Found{Items: []FoundItem{{Number: n[0], Revision: h.status(n[0]).Revision, Retry: true, DueAt: h.now}}})
 	if got := h.phoneBegin(n[0], minute); !got.Granted {

@@ -37,8 +37,9 @@ func TestOrphansAfter(t *testing.T) {
 	}
 }
 
-// OrphansAnswered returns a report's BizID only after an API call has received that BizID, and
-// only until the report is applied.
+// A delivery report names its API call by BizID, the provider's id of the call. The report can
+// arrive before the API response that contains this id. OrphansAnswered must list the BizID
+// once that response is recorded, and until the report is applied.
 func TestOrphansAnswered(t *testing.T) {
 	h := newHarness(t)
 	n := h.accept(message("bank"))[0]

@@ -28,7 +28,7 @@ func (h *harness) offer(m Message, window uint32) bool {
 	return h.apply(&Accept{Charges: open, Messages: []Submission{{Message: m}}}).(*AcceptResult).Items[0].Code == AcceptOK
 }
 
-// endJoined makes all complete long messages final, and returns their texts.
+// endJoined cancels all long messages whose parts have been joined, and returns their texts.
 func (h *harness) endJoined() (texts []string) {
 	items, err := h.due(ActionSend, "shop", maxTime, 1000)
 	if err != nil {
@@ -41,8 +41,9 @@ func (h *harness) endJoined() (texts []string) {
 	return texts
 }
 
-// wantNoPartsAfter advances the clock by ms and expires the due parts. It then checks that the
-// parts bucket is empty and that the account has no open messages.
+// wantNoPartsAfter advances the clock by ms and expires the parts that have timed out. It then
+// checks that the bbolt bucket for parts is empty, and that all messages of the account are
+// final.
 func (h *harness) wantNoPartsAfter(ms int64) {
 	h.t.Helper()
 	h.now += ms
@@ -124,8 +125,10 @@ func TestLeftoverPartsLeaveRoomInTheWindow(t *testing.T) {
 	}
 }
 
-// A long message that was started before an upgrade can be completed afterwards. Parts of a
-// later message are not added to it. It expires if it stays incomplete.
+// The cluster is upgraded from version 3 while two long messages are incomplete. The first
+// message gets its remaining parts after the upgrade, and must be joined. The second message
+// must expire. It must not be joined with the parts of a later message that reuses its
+// reference number.
 func TestSetsOfVersion3(t *testing.T) {
 	h := newHarness(t)
 	h.apply(&Raise{Version: 3})
@@ -133,7 +136,7 @@ func TestSetsOfVersion3(t *testing.T) {
 	h.restart()
 	h.apply(&Raise{Version: PartsVersion})
 	h.now += 20_000
-	h.accept(timedPart(1, 4, 2, "a2"), part(1, 4, 3, "a3"), timedPart(1, 4, 4, "a4")) // part 3 comes from a node that has not seen the new version yet
+	h.accept(timedPart(1, 4, 2, "a2"), part(1, 4, 3, "a3"), timedPart(1, 4, 4, "a4")) // Part 3 has no PartsTimeout, as if its node had not seen the upgrade yet.
 	h.accept(timedPart(2, 2, 1, "c1"), timedPart(2, 2, 2, "c2"))
 	if got := h.endJoined(); !slices.Equal(got, []string{"a1a2a3a4", "c1c2"}) {
 		t.Errorf("joined texts = %q, want a1a2a3a4 and c1c2", got)
@@ -173,8 +176,9 @@ func TestHistoryIsBounded(t *testing.T) {
 	}
 }
 
-// newestSet must find the waiting parts of a long message even if the same transaction has
-// emptied the bbolt pages after their record.
+// newestSet uses a bbolt cursor to find the stored parts of an incomplete long message. Here
+// one transaction completes 300 messages in descending key order. This leaves empty bbolt pages
+// directly after the record that newestSet needs, and the cursor must step back over them.
 func TestNewestSetBeforeEmptiedPages(t *testing.T) {
 	h := newHarness(t)
 	h.apply(&Raise{Version: PartsVersion})

@@ -5,11 +5,11 @@ import (
 	"strconv"
 )
 
-// A Shape is a format for writing a message number as a message_id. Parse converts the
+// A Shape is a format for writing a message's serial number as a message_id. Parse converts the
 // message_id back to the number.
 type Shape uint8
 
-// The shapes. The values are stored, so never reuse one.
+// These are the values of Shape. They are stored on disk, so never give a value a new meaning.
 const (
 	ShapeHex10 Shape = 0 // at least 10 lower-case hexadecimal digits
 	ShapeHex8  Shape = 1 // 8 lower-case hexadecimal digits: the number modulo 2^32
@@ -47,8 +47,9 @@ func zeroPadded(v uint64, base, width int) string {
 	return string(b[min(len(zeros), len(b)-width):])
 }
 
-// Parse is the inverse of Spell. If several numbers have the same message_id, it returns the
-// highest number <= latest.
+// Parse is the inverse of Spell. In ShapeHex8 and ShapeDec10 the ids wrap around, so several
+// numbers can have the same message_id. Parse then returns the highest of them that does not
+// exceed the argument "latest".
 func (s Shape) Parse(id string, latest Number) (Number, error) {
 	base, digits := 16, 10
 	switch s {

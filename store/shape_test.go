@@ -17,7 +17,7 @@ func TestShapes(t *testing.T) {
 		{ShapeHex10, 1 << 44, "100000000000", 1 << 44},
 		{ShapeHex8, 0xabc, "00000abc", 0xabc},
 		{ShapeHex8, 3<<32 + 0xabc, "00000abc", 3<<32 + 0xabc},
-		{ShapeHex8, 3<<32 + 0xabc, "00000abc", 4<<32 + 0xabb}, // just before the message_id repeats
+		{ShapeHex8, 3<<32 + 0xabc, "00000abc", 4<<32 + 0xabb}, // the next number after "latest" would reuse this message_id
 		{ShapeHex8, 1<<32 - 1, "ffffffff", 1<<32 - 1},
 		{ShapeDec10, 42, "0000000042", 1e10 + 41},
 		{ShapeDec10, 2e10 + 42, "0000000042", 2e10 + 42},
@@ -43,7 +43,8 @@ func TestShapes(t *testing.T) {
 	}
 }
 
-// A short message_id stays unique after the numbers wrap around.
+// In ShapeHex8 and ShapeDec10, message_ids wrap around. After a wraparound, the store must skip
+// each message number whose message_id is still in use.
 func TestIdInUseIsNotGiven(t *testing.T) {
 	for _, shape := range []Shape{ShapeHex8, ShapeDec10} {
 		m := message("shop")
@@ -52,7 +53,7 @@ func TestIdInUseIsNotGiven(t *testing.T) {
 		h.accept(m, m, m, m, m) // numbers 1 to 5
 		group := multi("1", "2")
 		group[0].Shape, group[1].Shape = shape, shape
-		h.accept(group...) // numbers 6 and 7
+		h.accept(group...) // numbers 6 and 7; one submit_multi, so both have message_id 6
 		h.machine.meta.nextNumber = 10
 		h.accept(m) // number 11
 		h.machine.meta.nextNumber = 12
@@ -62,7 +63,7 @@ func TestIdInUseIsNotGiven(t *testing.T) {
 		}
 		h.apply(&Delivered{Account: "shop", Seqs: []uint64{1, 2}})
 		h.now += 10
-		h.apply(&Purge{Before: h.now}) // deletes 2 and 6, but id 6 stays in use by message 7 of the same submit_multi
+		h.apply(&Purge{Before: h.now}) // deletes messages 2 and 6, but message 7 still uses message_id 6
 		mod := shape.modulus()
 		h.machine.meta.nextNumber = 3*mod - 1
 		var got []uint64

@@ -5,25 +5,27 @@ import (
 	"fmt"
 )
 
-// keptStepsBuffer is the maximum size of a buffer that is reused for the next commit. A larger
-// buffer is freed. This can happen after a recovery with many waiting messages.
+// keptStepsBuffer is the maximum size of a step buffer that is reused for the next commit. A
+// larger buffer is freed. Buffers grow that large, for example, when a cluster with many
+// waiting messages is recovered.
 const keptStepsBuffer = 16 << 20
 
 // A stepRecorder collects the steps of one transaction. A step is an event in a message's
-// history. The recorder never changes the state. The methods that Apply calls do nothing on a
-// nil recorder.
+// history. The recorder never changes the replicated state. If recording is off, the recorder
+// is nil, and Apply can still call its methods.
 type stepRecorder struct {
 	*stepsReporter
 	t       *txn
 	batch   StepBatch
-	earlier []StepBatch // batches that ended because the Lineage changed
+	earlier []StepBatch // completed batches of this transaction; see endEntry
 	index   uint64      // index of the log entry that is being applied
 	start   int         // offset of that entry's steps in the batch
-	account string      // the last account, kept to save allocations
-	member  int         // index at which the method "owner" found its last match
+	account string      // account name of the previous step, reused to save an allocation
+	member  int         // index in a submit_multi at which the method "owner" found its last match
 
-	// Consecutive messages usually belong to the same attempt, so the last attempt is cached.
-	// The cache is cleared for each log entry, and when an API response supplies a BizID.
+	// Consecutive messages usually belong to the same attempt (API call), so the last attempt
+	// is cached. The cache is cleared at the start of each log entry. It is also cleared when
+	// an API response adds the provider's id (BizID) to an attempt.
 	attempt attemptRecord
 }
 
@@ -44,8 +46,9 @@ func (r *stepRecorder) beginEntry(index uint64) {
 	}
 }
 
-// endEntry adds the log entry to the batch. An entry that creates or recovers the cluster
-// changes the Lineage, and therefore begins a new batch.
+// endEntry adds the current log entry to the batch. All entries of a batch must have the same
+// Lineage, an id that changes when the cluster is created or recovered. So an entry that
+// changes the Lineage begins a new batch.
 func (r *stepRecorder) endEntry() {
 	if r == nil {
 		return
@@ -137,7 +140,8 @@ func (r *stepRecorder) answer(n Number, o *Outcome, status *Status) {
 	r.add(&Step{Kind: StepAnswer, Attempt: o.Attempt, Outcome: o.Kind, RequestID: o.RequestID, BizID: o.BizID, Err: o.Err, Code: o.Code}, n, status)
 }
 
-// change records a StepChange. The message's record must be up to date.
+// change records a StepChange. It may read the stored message, so the caller must write any
+// change to the message first.
 func (r *stepRecorder) change(n Number, why Reason, was, status *Status) {
 	if r == nil {
 		return
@@ -181,7 +185,8 @@ func (r *stepRecorder) endedStep(n Number, raw []byte, status *Status, e *end) S
 	return s
 }
 
-// receipt records that the outbox entry c.Seqs[i] is removed.
+// receipt records a StepReceipt for the receipt c.Seqs[i], which is being removed from the
+// account's delivery queue.
 func (r *stepRecorder) receipt(c *Delivered, i int, entry []byte) {
 	if r == nil || incomingEntry(entry) {
 		return
@@ -193,8 +198,9 @@ func (r *stepRecorder) receipt(c *Delivered, i int, entry []byte) {
 	r.add(&s, r.owner(&e), &Status{State: StateFinal, AcceptedAt: e.AcceptedAt})
 }
 
-// owner returns the message that a receipt belongs to. All receipts of a submit_multi carry the
-// number of its first message. In that case, owner searches all messages of the submit_multi.
+// owner returns the message that a receipt belongs to. This is usually e.Number. But a
+// submit_multi is stored as one message per destination, and all its receipts carry the number
+// of the first message. For such a receipt, owner searches all messages of the submit_multi.
 func (r *stepRecorder) owner(e *Receipt) Number {
 	group := groupList(r.t.get(bktGroups, headKey(e.Number)))
 	for i := range group.len() {

@@ -8,19 +8,19 @@ import (
 )
 
 // A view is the in-memory state that readers see. It is updated atomically after each commit,
-// so it only shows durable changes. Apply never depends on it.
+// so it only shows durable changes. The results of Store.Apply never depend on the view.
 type view struct {
 	cluster       string // the cluster id
 	meta          meta
 	configuration []byte
 	policy        Policy            // the current policy
-	nodes         map[string]uint64 // id of each node's current run
+	nodes         map[string]uint64 // each node's incarnation, an id that changes when the node restarts
 	binds         map[string][]Bind // each account's binds, sorted by sessionKey
 	bindCount     int
-	outbox        map[string]int          // size of each account's outbox, if not empty
+	outbox        map[string]int          // size of each account's outbox (queue of receipts and incoming messages), if not empty
 	incoming      int                     // number of incoming messages in all outboxes
-	biz           *multimap.Map[bizEntry] // API calls with unfinished messages, keyed by BizID
-	orphans       map[string][]uint64     // ids of the unmatched delivery reports for each BizID, in ascending order
+	biz           *multimap.Map[bizEntry] // API calls with unfinished messages, keyed by BizID (the provider's id of the call)
+	orphans       map[string][]uint64     // for each BizID, the sorted ids of delivery reports that match no API call yet
 	due           dueCounts
 	registry      registry
 	phones        phoneIndex
@@ -44,7 +44,7 @@ type changes struct {
 	biz           []bizChange
 	orphans       []orphanChange
 	due           dueCounts // amounts to add to view.due
-	records       []Record  // an empty value means removal
+	records       []Record  // changed registry records; a record with an empty value is removed
 	phones        []phoneEntry
 	oldestAttempt AttemptID // lowest attempt id that still exists after a Purge, or 0
 	topics        uint16    // bit mask of the topics whose watchers must be notified
@@ -59,7 +59,7 @@ type nodeChange struct {
 type outboxChange struct {
 	account  string
 	by       int
-	incoming int // the part of the change that is due to incoming messages
+	incoming int // how much of the field "by" is due to incoming messages
 }
 
 // A bizChange updates the BizID index. The field "open" selects the operation:

@@ -17,15 +17,15 @@ const MaxDrafts = 200
 
 // A Result reports whether [Acceptor.Submit] accepted a message.
 type Result struct {
-	Number    store.Number // number of the new message; for a duplicate, number of the original message
+	Number    store.Number // serial number of the new message; for a duplicate, that of the original message
 	Shape     store.Shape  // format of the message_id
 	Duplicate bool
 	Err       error // a *smpp.StatusError with the reason for the refusal
 	OverLimit bool  // a limit caused the refusal, so a later retry can succeed
 }
 
-// direct holds messages that were submitted without an SMPP session. After they have entered
-// the queue, only the results field is modified.
+// direct holds messages that were submitted without an SMPP session. Once the struct is in the
+// batcher's queue, only its results field may be modified.
 type direct struct {
 	client   Client // set only by SubmitList
 	messages []directMessage
@@ -36,9 +36,9 @@ type direct struct {
 
 type directMessage struct {
 	store.Message
-	caps   uint64 // bit mask of the caps that apply
+	caps   uint64 // bit mask of the policy's caps (volume limits) that apply
 	result int    // index in direct.results
-	probe  bool   // true for a placeholder that only detects duplicates; see probeCharges
+	probe  bool   // the entry is not sent, but only checks for an earlier duplicate; see probeCharges
 }
 
 // A commit holds the result of the Accept command for a submission without a session.
@@ -72,8 +72,8 @@ func (a *Acceptor) Submit(ctx context.Context, account string, drafts []policy.D
 }
 
 // submitDirect creates a submission and calls the decide function to add messages to it. It
-// then commits the messages and fills in the results. It starts again if the policy has
-// changed. The timeout channel is optional.
+// then commits the messages and fills in the results. If the policy changes before the commit,
+// submitDirect repeats these steps with the new policy. The timeout channel may be nil.
 func (a *Acceptor) submitDirect(ctx context.Context, account string, timeout <-chan struct{}, decide func(*submission)) (*submission, error) {
 	for at := a.arrivals.now(a.node.Now); ctx.Err() == nil; {
 		sub := &submission{account: a.policy.Load().Accounts[account], at: at, direct: &direct{done: make(chan commit, 1)}}
@@ -146,8 +146,9 @@ func (q *batcher) commitDirect(s *submission, timeout <-chan struct{}) commit {
 	}
 }
 
-// appendDirect adds the messages of s.direct to cmd. Their Origin names no session, so their
-// receipts do not wait for a submit_sm_resp.
+// appendDirect adds the messages of s.direct to cmd. A receipt normally waits until the session
+// in the message's Origin has sent the submit_sm_resp. These messages have no session, so their
+// receipts do not wait.
 func (s *submission) appendDirect(cmd *store.Accept, sets map[chargeKey]int) {
 	for _, m := range s.direct.messages {
 		m.Origin = store.Origin{Node: cmd.Token.Node, Incarnation: cmd.Token.Incarnation}
@@ -161,8 +162,9 @@ func (s *submission) appendDirect(cmd *store.Accept, sets map[chargeKey]int) {
 	}
 }
 
-// fillResults copies the store's decisions into the results of s. If the store refuses a
-// placeholder (see probeCharges), the result keeps the error from the policy check.
+// fillResults copies the store's decisions into the results of s. A probe (see probeCharges)
+// stands for a message that the policy has already refused. If the store refuses the probe too,
+// the result keeps the policy's error.
 func (a *Acceptor) fillResults(s *submission, items []store.AcceptItem) {
 	for i, item := range items {
 		m := &s.direct.messages[i]

@@ -24,8 +24,9 @@ type submission struct {
 	memBytes int64   // bytes counted against the queue's limit
 	order    uint64  // position in the order of arrival; set by fairQueue.add
 
-	// The refused field lists refused parts of long messages, which must be reported to the
-	// store (see parts.go). If it is set, the request and message fields are empty.
+	// If refused is set, the submission is not a client's request. It only tells the store
+	// which parts of long messages were refused (see parts.go). The request and message fields
+	// are then empty.
 	refused []store.Message
 }
 
@@ -42,9 +43,9 @@ func (s *submission) estimateMemory() {
 	}
 }
 
-// dropTexts clears all fields that the response does not need. This frees memory while s waits
-// for the API's answer. Even one remaining string from the PDU would keep the whole PDU in
-// memory.
+// dropTexts clears all fields that the SMPP response does not need. This frees memory while the
+// response waits for the provider's answer. The strings of a decoded PDU share one buffer, so
+// keeping any of them would keep the whole PDU in memory.
 func (s *submission) dropTexts() {
 	m := &s.message
 	s.pdu, s.message = smpp.SubmitSM{}, store.Message{Shape: m.Shape, AnswerBy: m.AnswerBy, Origin: m.Origin, Phone: strings.Clone(m.Phone)}
@@ -61,7 +62,7 @@ func (s *submission) messages() int {
 	return max(1, len(s.refused))
 }
 
-// isPart reports whether s holds a part of a long message. Refused parts count too.
+// isPart reports whether s holds a part of a long message, or a list of refused parts.
 func (s *submission) isPart() bool {
 	if s.multi != nil {
 		return len(s.multi.messages) > 0 && s.multi.messages[0].Segment.Total > 0
@@ -88,7 +89,7 @@ func memoryOf(list []*submission) (memBytes int64) {
 	return memBytes
 }
 
-// accepted sends a response with ESME_ROK and the message_id.
+// The method "accepted" sends a response with ESME_ROK and the message_id.
 func (s *submission) accepted(messageID string) {
 	s.session.Answer(func(wire uint64) {
 		s.session.Respond(s.request, smpp.StatusOK, messageID, wire)

@@ -16,7 +16,7 @@ import (
 // A failure is the part of a call's result that is safe to log. It holds no data
 // from the request.
 type failure struct {
-	code   string // code from the API or from this package; it may be missing from the outcome Table
+	code   string // result code from the API or from this package; not necessarily listed in Table
 	status int    // HTTP status; 0 if it is unknown or 200
 	detail string // a constant from this package, or the text of a system error
 
@@ -35,11 +35,11 @@ func foreignCode(code string) string {
 	return code
 }
 
-// xmlContentType is the Content-Type of gateway errors in XML.
+// xmlContentType is the Content-Type of XML error responses from Alibaba Cloud's API gateway.
 const xmlContentType = "text/xml;charset=utf-8"
 
-// A reply is the result of an API call. Only the embedded failure struct is safe to log. That
-// struct is set even after a successful call, with the code codeOK.
+// A reply is the result of an API call. Only the embedded failure struct is safe to log.
+// Despite its name, that struct is also set after a successful call, with the code codeOK.
 type reply struct {
 	failure
 	httpcall.Response
@@ -99,7 +99,7 @@ func jsonFields(body []byte) map[string]any {
 	decoder := json.NewDecoder(bytes.NewReader(body))
 	decoder.UseNumber()
 	var value any
-	_ = decoder.Decode(&value) // After an error, the value stays nil.
+	_ = decoder.Decode(&value) // The error is ignored: value stays nil, so the function returns nil.
 	fields, _ := value.(map[string]any)
 	return fields
 }
@@ -149,8 +149,9 @@ func (t *Table) unknownCode(code string, to []provider.Recipient) string {
 	return code
 }
 
-// revealsParam reports whether the name contains a parameter value or is part of a parameter
-// value. To be safe, it also returns true if the parameters cannot be decoded.
+// revealsParam reports whether logging the name of an error code could reveal the value of a
+// template parameter. That is the case if either string contains the other. To be safe,
+// revealsParam also returns true if the parameters cannot be decoded.
 func revealsParam(name, params string) bool {
 	var values map[string]string
 	if err := json.Unmarshal([]byte(params), &values); err != nil {

@@ -23,7 +23,8 @@ import (
 
 const pushSecret = "correct-horse-battery-staple"
 
-// reporter is a sink that records the arguments of each call.
+// reporter is a fake provider.Sink. It records the delivery reports and incoming messages that
+// the handler passes to it.
 type reporter struct {
 	calls    [][]provider.IncomingReport
 	messages [][]provider.IncomingMessage
@@ -40,8 +41,8 @@ func (r *reporter) Report(_ context.Context, reports []provider.IncomingReport) 
 	return r.err
 }
 
-// pushTo sends one request to a handler. It checks that the log and the response contain no
-// secrets.
+// pushTo sends one callback request to a new PushHandler. It checks that the log and the
+// response contain no secrets.
 func pushTo(t *testing.T, r provider.Sink, reg prometheus.Registerer, req *http.Request) *httptest.ResponseRecorder {
 	t.Helper()
 	var logged bytes.Buffer
@@ -61,7 +62,8 @@ func post(path, body string) *http.Request {
 
 const reportPath = "/callback/" + pushSecret + "/smsreport"
 
-// The handler accepts the documented format and its variants.
+// The handler accepts delivery reports in the format that Alibaba Cloud documents, and
+// tolerates small deviations from it.
 func TestPushReports(t *testing.T) {
 	done := time.Date(2026, 3, 5, 0, 0, 37, 0, beijing)
 	delivered := provider.IncomingReport{
@@ -202,7 +204,7 @@ type failingReader struct{}
 
 func (failingReader) Read([]byte) (int, error) { return 0, io.ErrUnexpectedEOF }
 
-// With an empty secret, all pushes are refused.
+// If the handler is configured with an empty secret, it refuses all requests.
 func TestPushWithoutSecret(t *testing.T) {
 	r := &reporter{}
 	for _, path := range []string{"/callback//smsreport", "/callback/smsreport", "/callback/x/smsreport"} {

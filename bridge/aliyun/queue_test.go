@@ -27,7 +27,8 @@ func queueAt(t *testing.T, h http.HandlerFunc) *queueClient {
 		now: func() time.Time { return time.Date(2012, 3, 7, 18, 49, 58, 0, time.UTC) }}
 }
 
-// The expected signature was computed with openssl, following the service's documentation.
+// The expected Authorization header was computed with openssl, following the documentation of
+// Alibaba Cloud's message queue service (MNS).
 func TestQueueSignature(t *testing.T) {
 	keys, err := newKeys("STS.id", "secret", "token")
 	if err != nil {
@@ -47,7 +48,8 @@ func TestQueueSignature(t *testing.T) {
 	}
 }
 
-// A response can contain private data, so errors must include only its status and error code.
+// A response from the queue service can contain private data. An error may therefore quote only
+// the HTTP status and the error code of the response.
 func TestQueueAnswers(t *testing.T) {
 	keys, err := newKeys(testKeyID, testSecret, "")
 	if err != nil {
@@ -172,8 +174,8 @@ func TestQueueTokenIsRenewed(t *testing.T) {
 	}
 }
 
-// An invalid response causes an error. The error must not include any part of the response
-// except the error code.
+// readQueueToken rejects an invalid response to a request for credentials. Its error may quote
+// the API's error code, but no other part of the response.
 func TestQueueTokenAnswers(t *testing.T) {
 	const good = `"AccessKeyId":"a","AccessKeySecret":"b","SecurityToken":"c"`
 	for body, want := range map[string]string{
@@ -235,14 +237,14 @@ func readerOf(t *testing.T, c *queueClient) *queueReader {
 		token: &queueToken{now: time.Now, last: session{keys, time.Now().Add(time.Hour)}}}
 }
 
-// A receiver does not poll in a busy loop if the service fails or immediately returns no
-// messages.
+// The queue service may fail, or may answer a long poll immediately with no messages. In both
+// cases, the queueReader must pause before it polls again.
 func TestQueueIsNotAskedInALoop(t *testing.T) {
 	for name, status := range map[string]int{"empty at once": 404, "failing": 500} {
 		var asked atomic.Int32
 		ctx, cancel := context.WithCancel(t.Context())
 		c := queueAt(t, func(w http.ResponseWriter, _ *http.Request) {
-			if asked.Add(1) == 1 { // Start the timer only now, because the first request can be delayed.
+			if asked.Add(1) == 1 { // Measure the 1.5 s from the first request, which can be late on a busy machine.
 				time.AfterFunc(1500*time.Millisecond, cancel)
 			}
 			w.WriteHeader(status)
@@ -260,8 +262,8 @@ func TestQueueIsNotAskedInALoop(t *testing.T) {
 	}
 }
 
-// stoppingSink stops the receiver while the receiver is committing a report. The commit fails
-// only if the context passed to Report is cancelled.
+// stoppingSink is a fake consumer of delivery reports. Its Report method stops the queueReader,
+// to simulate a shutdown during a commit. Report fails only if its own context has ended.
 type stoppingSink struct {
 	stop  func()
 	hangs bool // if true, Report blocks until its context ends
@@ -279,8 +281,8 @@ func (s *stoppingSink) Report(ctx context.Context, _ []provider.IncomingReport) 
 
 func (s *stoppingSink) Incoming(context.Context, []provider.IncomingMessage) error { return nil }
 
-// A stopping receiver still commits and deletes the messages that it has received. If the
-// commit times out, nothing is deleted.
+// During shutdown, a queueReader still commits the messages that it has already received, and
+// then deletes them from the queue. If the commit times out, the messages stay in the queue.
 func TestQueueEndsWithWhatItHas(t *testing.T) {
 	body := base64.StdEncoding.EncodeToString([]byte(`{"phone_number":"1","out_id":"x","success":true}`))
 	for _, hangs := range []bool{false, true} {

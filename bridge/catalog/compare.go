@@ -11,13 +11,13 @@ import (
 	"smppbridge/configs"
 )
 
-// A KnownCatalog is this node's copy of the list of templates and signatures in a provider
-// account.
+// A KnownCatalog is this node's copy of a catalog. A catalog lists the templates and SMS
+// signatures (sender names) in a provider account.
 type KnownCatalog struct {
 	provider.Catalog
-	Seen time.Time `json:"seen"` // time of the last successful sync
-	// Heeds reports whether the catalog affects routing. It is false if the policy disables the
-	// sync, or if Seen is older than maxCatalogAge.
+	Seen time.Time `json:"seen"` // when the catalog was last fetched from the provider
+	// Heeds reports whether the catalog affects routing. It is false if the policy disables
+	// fetching catalogs, or if Seen is older than maxCatalogAge.
 	Heeds bool `json:"heeds"`
 }
 
@@ -58,9 +58,10 @@ func (a *Accounts) List(pol *policy.Policy) (list []Status) {
 	return list
 }
 
-// missing returns the policy's templates and signatures that the account cannot send. It
-// ignores an empty list of templates or signatures in the catalog. The API may have returned
-// the empty list by mistake, and using it would block all messages.
+// missing returns the policy's templates and signatures that the account cannot send. If the
+// catalog lists no templates at all, the check of templates is skipped, and likewise for
+// signatures. The API may have returned an empty list by mistake, and trusting that list would
+// block all messages.
 func (k *KnownCatalog) missing(doc *configs.Policy) *policy.Missing {
 	m := &policy.Missing{Templates: map[string]provider.AuditState{}, Signatures: map[string]provider.AuditState{}}
 	if !k.Heeds {
@@ -93,8 +94,9 @@ func (k *KnownCatalog) missing(doc *configs.Policy) *policy.Missing {
 	return m
 }
 
-// addMissing looks up the provider's id of a template or signature in the second map. Unless
-// the item is approved, addMissing adds its name and state to the first map.
+// addMissing records a template or signature in the map "missing" unless the provider has
+// approved it. The map "present" holds the approval states, keyed by the provider's id. The
+// argument "name" is the item's name in the policy.
 func addMissing(missing, present map[string]provider.AuditState, name, id string) {
 	if len(present) == 0 {
 		return

@@ -10,9 +10,10 @@ import (
 	"smppbridge/store"
 )
 
-// A mark is the position of a submit within its session. The mark of a response that was
-// written out of order is cached individually. It must be removed after all earlier responses
-// are written, even if no receipt has used it.
+// A receipt must not overtake its submit_sm_resp, so a node asks other nodes which responses
+// they have written. Each submit is identified by its mark, which is its position in the
+// session. The node caches the answers as "all marks up to N", plus individual marks above N.
+// When N grows, the individual marks that it covers must be removed.
 func TestSingleMarksAreForgotten(t *testing.T) {
 	rn := new(remoteNodes)
 	n := &remoteNode{node: "n2", sessions: make(map[sessionRef]*answeredMarks)}
@@ -35,7 +36,8 @@ func TestSingleMarksAreForgotten(t *testing.T) {
 	}
 }
 
-// The time limit is longer for an account whose submit_sm_resp waits for the API.
+// answeredWithin returns the longest time that a submit_sm_resp can take. That time is longer
+// for an account whose responses wait for the provider's API.
 func TestAnsweredWithin(t *testing.T) {
 	c, _ := newCourier(t)
 	soon := state.AcceptTimeout + state.AnswerMargin
@@ -50,7 +52,7 @@ func TestAnsweredWithin(t *testing.T) {
 	}
 }
 
-// The marks of closed sessions on other nodes are eventually removed.
+// After a session on another node has closed, its cached marks are eventually removed.
 func TestClosedSessionsAreForgotten(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		there := r.bindElsewhere("n2", "any", 1)
@@ -69,7 +71,8 @@ func TestClosedSessionsAreForgotten(t *testing.T) {
 	})
 }
 
-// A large number of messages is split into several requests, each within the size limit.
+// If a node must ask another node about many submits, it sends several requests with at most
+// maxQueries submits each.
 func TestQuestionsAreBounded(t *testing.T) {
 	const all = 2*maxQueries + 1
 	n := &remoteNode{wanted: make(map[store.Origin]*mailbox)}
@@ -93,7 +96,8 @@ func TestQuestionsAreBounded(t *testing.T) {
 	}
 }
 
-// An individual mark is removed after use. A failed request does not discard earlier answers.
+// hasWritten removes an individual mark from the cache when it finds the mark. A failed request
+// to the other node must not clear the rest of the cache.
 func TestUsedMarkIsForgotten(t *testing.T) {
 	o := store.Origin{Node: "n2", Incarnation: 1, Session: 1, Mark: 7}
 	rn, n := &remoteNodes{}, &remoteNode{sessions: make(map[sessionRef]*answeredMarks)}

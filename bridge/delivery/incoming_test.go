@@ -8,7 +8,7 @@ import (
 )
 
 // An ESME can use the source_addr of an incoming message as the destination of its reply. This
-// must work for every country_code.
+// must work regardless of the account's default country code (country_code).
 func TestIncomingSourceCanBeAnswered(t *testing.T) {
 	for _, country := range []string{"86", "852"} {
 		for _, phone := range []string{upPhone, "85261234567", "4915112345678"} {

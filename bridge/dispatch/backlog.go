@@ -14,7 +14,7 @@ import (
 const (
 	maxRead      = 128              // maximum number of messages per read
 	backlogReads = 1024             // maximum number of messages read from one backlog per round
-	rewindAge    = 2 * time.Second  // how far backlog.readTo moves back from the current time, once per second
+	rewindAge    = 2 * time.Second  // once per second, the messages that became due this recently are read again
 	rewindAll    = 30 * time.Second // interval at which all messages are read again, in case one was missed
 )
 
@@ -24,13 +24,14 @@ const (
 // other routes.
 //
 // Messages are read in the order of their due times, with two kinds of cursors. The cursor
-// readTo marks how far all messages have been read. In addition, waiting messages are grouped
-// by the routes that they can use. Each group has a cursor at its first message.
+// readTo separates the messages that were already read from the unread ones. Messages that were
+// read but not sent are grouped by the routes that they can use. Each group has its own cursor,
+// which points at the group's first message.
 //
-// A message can be inserted at a position that readTo has already passed. This happens if its
-// command is applied late, or if it fails over to another route. To find such messages, readTo
-// moves back to the due time of each recorded retry. It also moves back periodically; see
-// rewindAge and rewindAll.
+// A message can appear at a position that readTo has already passed. This happens if the store
+// applies the message's Raft command late, or if the message is retried on another route. So
+// when a retry is recorded, readTo moves back to the retry's due time. It also moves back
+// periodically; see rewindAge and rewindAll.
 type backlog struct {
 	name     string // account name
 	lane     store.Action
@@ -55,7 +56,7 @@ type source struct {
 	at     store.DueCursor
 }
 
-// before returns the cursor directly before a message.
+// The function "before" returns the cursor position directly before a message.
 func before(it *store.DueItem) store.DueCursor {
 	return store.DueCursor{At: it.DueAt, Number: it.Number - 1}
 }
@@ -102,9 +103,9 @@ func (q *backlog) startRound(pl *planner, acct *policy.Account, now time.Time) {
 	q.done = len(q.sources) == 0
 }
 
-// canSend reports whether messages from a source can be sent now. It is called before each read,
-// because routes can run out of capacity during a round. Messages of a removed account are
-// always read, so that they can get a final state.
+// canSend reports whether messages from a source can be sent now. It is called before each
+// read, because routes can run out of capacity during a round. If the account was removed from
+// the policy, its messages must still be read in order to fail them.
 func (pl *planner) canSend(s *source, acct *policy.Account, now time.Time) bool {
 	if s.routes != nil {
 		return pl.routes.hasRoom(*s.routes, now)
@@ -131,8 +132,9 @@ func (q *backlog) endRound() {
 	}
 }
 
-// read reads up to limit more messages into q.ready. It reports whether it found a sendable
-// message. Messages that can never be sent are added to dr.closing.
+// read loads more messages from the store into q.ready. The argument "limit" is the maximum
+// number per store query. The result reports whether a sendable message was found. Messages
+// that can never be sent are added to dr.closing.
 func (pl *planner) read(dr *roundPlan, q *backlog, limit int) (bool, error) {
 	for i := 0; i < len(q.sources); {
 		s := &q.sources[i]
@@ -145,7 +147,7 @@ func (pl *planner) read(dr *roundPlan, q *backlog, limit int) (bool, error) {
 			return false, nil
 		}
 		limit = min(limit, maxRead, backlogReads-q.reads)
-		if s.at.At < pl.unchecked { // after a restore, older messages may already have been sent; skip them so that they do not delay new messages
+		if s.at.At < pl.unchecked { // Skip messages restored from a backup, which may already have been sent. Reading them would delay new messages.
 			s.at = store.DueCursor{At: pl.unchecked}
 		}
 		items, next, err := pl.node.Store.DueOf(q.lane, q.name, s.at, dr.now.UnixMilli(), limit)

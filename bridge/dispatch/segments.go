@@ -22,7 +22,7 @@ const (
 
 // segments returns the number of billed segments on a route. The number depends on the route,
 // because routes send different texts. An SMPP route sends the client's text. An API route
-// sends the template text and signature that the provider has approved.
+// sends the template text and SMS signature (sender name) that the provider has approved.
 func (p *plannedMessage) segments(r *policy.Route) int {
 	a, t := p.routes.Account, p.template
 	c := t.Counterpart(r.Kind)
@@ -39,10 +39,10 @@ func (p *plannedMessage) segments(r *policy.Route) int {
 	return segmentsWith(counterpart.Wording(r.Kind, &t.Template), a, t, &m)
 }
 
-// Segments returns how many segments the API bills for the message. Mainland messages are
-// measured in characters. For international messages the size depends on the alphabet. The
-// signature and its brackets always count. A Chinese signature makes an international message
-// UCS-2.
+// Segments returns how many segments the API bills for the message. The length includes the SMS
+// signature and its brackets. Messages to mainland China are measured in characters.
+// International messages are measured in GSM septets if possible, and otherwise in UCS-2 units.
+// So a Chinese signature forces UCS-2 for the whole message.
 func Segments(a *policy.Account, t *policy.Template, m *store.Message) int {
 	return segmentsWith(t.Approved(), a, t, m)
 }
@@ -61,7 +61,7 @@ func segmentsWith(wording string, a *policy.Account, t *policy.Template, m *stor
 		text = filled(wording, m)
 	}
 	if m.SignName != "" {
-		text = "[" + m.SignName + "]" + text // in UCS-2, [] and 【】 have the same length
+		text = "[" + m.SignName + "]" + text // A Chinese signature uses 【】, but in UCS-2 that is as long as [].
 	}
 	return segmentsAbroad(text)
 }

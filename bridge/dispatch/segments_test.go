@@ -41,11 +41,11 @@ func TestSegments(t *testing.T) {
 		code, phone, sign, unit string
 		n, want                 int
 	}{
-		{"SMS_3", home, "测试", "x", 65, 1}, {"SMS_3", home, "测试", "x", 66, 2}, // 哪 and 【测试】 add 5 characters
+		{"SMS_3", home, "测试", "x", 65, 1}, {"SMS_3", home, "测试", "x", 66, 2}, // the template's 哪 and the sender name 【测试】 add 5 characters
 		{"SMS_3", home, "测试", "x", 129, 2}, {"SMS_3", home, "测试", "x", 130, 3},
 		{"SMS_3", abroad, "测试", "中", 65, 1}, {"SMS_3", abroad, "测试", "中", 66, 2},
-		{"SMS_2", abroad, "测试", "x", 63, 1}, {"SMS_2", abroad, "测试", "x", 64, 2}, // the Chinese signature requires UCS-2
-		{"SMS_2", abroad, "Bank", "x", 149, 1}, {"SMS_2", abroad, "Bank", "x", 150, 2}, // [Bank] has 8 septets
+		{"SMS_2", abroad, "测试", "x", 63, 1}, {"SMS_2", abroad, "测试", "x", 64, 2}, // the Chinese sender name requires UCS-2
+		{"SMS_2", abroad, "Bank", "x", 149, 1}, {"SMS_2", abroad, "Bank", "x", 150, 2}, // [Bank] has 8 septets, because each bracket needs two
 		{"SMS_2", abroad, "Bank", "x", 295, 2}, {"SMS_2", abroad, "Bank", "x", 296, 3},
 		{"SMS_2", abroad, "Bank", "€", 74, 1}, {"SMS_2", abroad, "Bank", "€", 75, 2}, // each € needs two septets
 		{"SMS_2", abroad, "Bank", "中", 61, 1}, {"SMS_2", abroad, "Bank", "中", 62, 2},
@@ -84,7 +84,7 @@ func TestSegmentsFollowTheCounterpart(t *testing.T) {
 		fits         int // longest variable value for which the message fits into one segment
 	}{
 		{"main", home, 65}, {"qq", home, 1}, {"qq", abroad, 1}, {"globe", home, 62},
-		{"globe", abroad, 69}, // The submitted text is sent without a signature.
+		{"globe", abroad, 69}, // For numbers abroad, this route sends the client's text without a sender name.
 	} {
 		for length, want := range map[int]int{tt.fits: 1, tt.fits + 1: 2} {
 			value := strings.Repeat("x", length)

@@ -27,7 +27,7 @@ func newLog(t testing.TB) *Log {
 func wantField(t *testing.T, l *Log, field string, want ...string) {
 	t.Helper()
 	l.flush()
-	b, _ := os.ReadFile(l.file.path) // the file does not exist if no line was written
+	b, _ := os.ReadFile(l.file.path) // The error is ignored, because the file is created only with its first line.
 	var got []string
 	for line := range bytes.Lines(b) {
 		var fields map[string]any
@@ -41,8 +41,8 @@ func wantField(t *testing.T, l *Log, field string, want ...string) {
 	}
 }
 
-// A rig holds the store and the Log of the leader n1. It records the Raft log, so that tests
-// can replay it on other nodes.
+// A rig holds the store and the message log of node n1, which is the Raft leader. The rig keeps
+// the Raft entries that it applies, so that tests can replay them on other nodes.
 type rig struct {
 	t       testing.TB
 	store   *store.Store
@@ -59,7 +59,8 @@ func newRig(t testing.TB) *rig {
 	return r
 }
 
-// replay applies the Raft log to an empty node.
+// replay creates a store and a message log for a node with the given start time, and applies
+// all recorded Raft entries to the store.
 func (r *rig) replay(node string, started int64) (*store.Store, *Log) {
 	s, l := statetest.OpenStore(r.t), newLog(r.t)
 	r.t.Cleanup(func() { s.Close() })
@@ -103,7 +104,8 @@ func (r *rig) cancel(items []store.DueItem) {
 	}
 }
 
-// send sends one message, and returns its delivery report.
+// send records one message in the store as accepted and sent. It returns the command that
+// reports the delivery, but does not apply that command.
 func (r *rig) send() *store.Report {
 	r.accept(store.Message{})
 	it := r.waiting()[0]

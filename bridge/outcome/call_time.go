@@ -7,11 +7,13 @@ import (
 	"smppbridge/store"
 )
 
-// outageGrace is the maximum extra time for queries after a cluster outage.
+// After a cluster outage, failed status queries are retried for longer. outageGrace is the
+// maximum extension.
 const outageGrace = time.Hour
 
-// callTime returns the start time of an attempt, for Sender.Find. It returns the zero time if
-// the stored time may be wrong.
+// callTime returns the start time of an API call. Status queries use this time to choose which
+// days to search at the provider. callTime returns the zero time if the stored time may be
+// wrong.
 func (o *Outcomes) callTime(a *store.Attempt) time.Time {
 	switch {
 	case a.Route == configs.RouteDryRun:
@@ -22,9 +24,10 @@ func (o *Outcomes) callTime(a *store.Attempt) time.Time {
 	return o.searchTime(a.Begun)
 }
 
-// searchTime converts a stored time for an API query. After a clock jump, store.Rewind may have
-// changed the stored time. searchTime then returns the zero time, so that all days are
-// searched. Searching the wrong day would miss the SMS, and it would be sent twice.
+// searchTime converts a stored timestamp to the time for a status query. After a clock jump,
+// store.Rewind may have changed the timestamp. searchTime then returns the zero time, so that
+// the query searches all days. A query for the wrong day would not find the SMS, and the bridge
+// would send the SMS again.
 func (o *Outcomes) searchTime(at int64) time.Time {
 	if store.Redated(o.node.Store, at) {
 		return time.Time{}

@@ -21,15 +21,16 @@ const (
 	pollPage       = 256 // messages per page; each round reads two pages (see pollOnce)
 	minPollBackoff = time.Minute
 	maxPollBackoff = time.Hour
-	pollAgeDivisor = 8              // the backoff after a failed query is the attempt's age divided by this number
+	pollAgeDivisor = 8              // the backoff after a failed query is the time since sending, divided by this number
 	maxGroupSize   = 100            // maximum number of messages per query
-	queryWindow    = time.Second    // a route can save up unused queries for at most this time
+	queryWindow    = time.Second    // burst of a route's query rate limit, as a duration at the full rate
 	queryDay       = 24 * time.Hour // one query covers the SMS to one phone number on one calendar day (UTC+8)
 )
 
-// pollAfter lists the ages at which an attempt without a report is polled. Most reports arrive
-// within a minute. If neither HTTP push nor a report queue is configured, all results come from
-// these polls.
+// pollAfter lists when to query the provider about a message without a delivery report. Each
+// age is measured from the attempt, which is the API call that sent the message. Most reports
+// arrive within a minute. If the provider is not set up to send reports, these queries are the
+// only source of results.
 var pollAfter = [...]struct {
 	age   time.Duration
 	label string // metric label
@@ -53,11 +54,11 @@ func retryPoll(age time.Duration) time.Duration {
 	return min(max(age/pollAgeDivisor, minPollBackoff), maxPollBackoff)
 }
 
-// A poller queries the API about messages that have no delivery report. After reportWithin, it
-// gives them the final state "unknown".
+// A poller queries the API about messages that have no delivery report. A message that still
+// has no result after the time reportWithin gets the final state "unknown".
 type poller struct {
 	outcomes *Outcomes
-	cursor   store.DueCursor // start of the next round's second page
+	cursor   store.DueCursor // where the next pollOnce starts its second page
 }
 
 // poll runs a poller while this node leads.
@@ -75,7 +76,7 @@ type unreported struct {
 	store.DueItem
 	attempt store.Attempt
 	age     time.Duration
-	waited  time.Duration // age minus the time of cluster outages
+	waited  time.Duration // the age, without the time during which the cluster was down
 }
 
 // Messages with the same queryKey share one query.
@@ -85,16 +86,17 @@ type queryKey struct {
 	single       store.Number // set if the message needs a query of its own
 }
 
-// A pollRound holds the messages of one round and their query results.
+// A pollRound holds the messages and the query results of one call of pollOnce.
 type pollRound struct {
 	findings
 	order  []queryKey // keys of the groups; the group that has waited longest is first
 	groups map[queryKey][]unreported
 }
 
-// pollOnce polls two pages of due messages. The first page holds the oldest messages. These may
-// all belong to a route that has reached its query limit. So the second page moves through the
-// remaining messages, one page per round.
+// pollOnce polls two pages of due messages. The first page always holds the oldest messages. If
+// their route has reached its query limit, they stay at the front and would block the messages
+// of other routes. So the second page starts where the previous call's second page ended, and
+// cycles through all remaining messages.
 func (p *poller) pollOnce(ctx context.Context) error {
 	pol, ok := p.outcomes.policy.LoadLatest()
 	if !ok {
@@ -143,7 +145,7 @@ func (p *poller) addToGroup(r *pollRound, it *store.DueItem) error {
 	}
 	key := queryKey{route: a.Route, phone: it.Message.Phone, day: (a.Begun + policy.ChinaOffsetMillis) / queryDay.Milliseconds()}
 	if a.Route == configs.RouteDryRun || p.outcomes.querierOf(a.Route) != nil || p.outcomes.callTime(&a).IsZero() {
-		key.single = it.Number // the route cannot list its SMS, or the call's date is unknown
+		key.single = it.Number // A shared query needs a known date, and a provider that can list a day's SMS.
 	}
 	if len(r.groups[key]) == 0 {
 		r.order = append(r.order, key)
@@ -195,8 +197,9 @@ func (p *poller) askGroup(ctx context.Context, r *pollRound, key queryKey) error
 	return nil
 }
 
-// find queries the calls of a group and returns the results by OutId. If the API has no record
-// of a call, the map has no entry for it.
+// find queries the provider about the attempts of a group. The results are keyed by OutId, the
+// id that the bridge gives to each attempt. If the provider has no record of an attempt,
+// looking it up in the map gives the zero value.
 func (p *poller) find(ctx context.Context, pol *policy.Policy, key queryKey, group []unreported) (map[string]provider.Found, error) {
 	first, last := group[0].attempt.Begun, group[0].attempt.Begun
 	if len(group) == 1 {
@@ -221,8 +224,9 @@ func (p *poller) find(ctx context.Context, pol *policy.Policy, key queryKey, gro
 	return found, err
 }
 
-// decide records the next step for a message after a query. The message is never sent again,
-// because the API has accepted it. The caller must hold r.mu.
+// decide records the next step for a message after a query. Even if the query found nothing,
+// the message is not sent again, because the provider has already accepted it. The caller must
+// hold r.mu.
 func (p *poller) decide(r *pollRound, u *unreported, found provider.Found, err error) {
 	item := store.FoundItem{Number: u.Number, Revision: u.Status.Revision}
 	wait := NextPoll(u.age)

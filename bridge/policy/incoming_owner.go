@@ -7,15 +7,15 @@ import (
 	"smppbridge/configs"
 )
 
-// IncomingOwners says which account owns an incoming message.
+// IncomingOwners finds the account that receives an incoming message (MO).
 type IncomingOwners struct {
-	byNumber    map[string]*Account   // the key is a complete dest_code
+	byNumber    map[string]*Account   // the key is a complete dest_code (the number that the MO was sent to)
 	byPrefix    map[string]*Account   // the key is a dest_code without its trailing "*"
-	bySignature map[string]*Account   // a nil value means that several accounts may use the signature
+	bySignature map[string]*Account   // the key is an SMS signature (sender name); the value is nil if several accounts may use it
 	byWords     map[string][]*Account // accounts with opt-outs enabled, grouped by their keywords
 }
 
-// newIncomingOwners compiles the incoming sections of all accounts.
+// newIncomingOwners builds the lookup tables from the settings of all accounts.
 func newIncomingOwners(p *Policy, doc *configs.Policy) IncomingOwners {
 	in := IncomingOwners{byNumber: map[string]*Account{}, byPrefix: map[string]*Account{}, bySignature: map[string]*Account{}}
 	in.byWords = map[string][]*Account{}
@@ -64,13 +64,14 @@ func (in *IncomingOwners) Find(dest, sign string) *Account {
 	return in.bySignature[sign]
 }
 
-// commonWords holds the keywords that have the same meaning for every account.
+// commonWords holds the opt-out and opt-in keywords that have the same meaning for every
+// account.
 var commonWords = newOptOutRule(&configs.OptOut{Words: []string{"R", "TD", "T", "退订", "STOP"}, In: []string{"START"}})
 
-// chooseUnowned handles a text that is not a reply to a known promotion. It passes each opt-out
-// and opt-in to the callback. Standard keywords such as STOP (see commonWords) apply to all
-// accounts. A custom opt-out keyword applies to the accounts that define it. Custom opt-in
-// keywords are ignored.
+// chooseUnowned looks for an opt-out or opt-in keyword in an incoming text that cannot be
+// linked to a promotional SMS. It calls choose for the affected accounts. Standard keywords
+// such as STOP (see commonWords) affect all accounts. A custom opt-out keyword affects the
+// accounts that define it. Custom opt-in keywords are ignored.
 func (in *IncomingOwners) chooseUnowned(text string, choose func(account string, out bool)) {
 	commonOut, common := commonWords.Match(text)
 	for _, accounts := range in.byWords {

@@ -15,9 +15,10 @@ import (
 	"smppbridge/store"
 )
 
-// addCharges sets the account's rate limit, window and daily quota. The window is the maximum
-// number of messages without a final state. Exceeding the window gives ESME_RMSGQFUL. Exceeding
-// the rate limit or the quota gives ESME_RTHROTTLED.
+// addCharges creates the charges for the account's rate limit, window and daily quota. A charge
+// tells the store to count a message against one limit. The window is the maximum number of
+// messages without a final state. Exceeding the window gives ESME_RMSGQFUL. Exceeding the rate
+// limit or the quota gives ESME_RTHROTTLED.
 func (a *Account) addCharges() {
 	if a.Rate > 0 {
 		burst := a.Burst
@@ -48,7 +49,7 @@ func (a *Account) charge(over *smpp.StatusError, key string, r store.Rule) {
 // fraud in which an attacker triggers many SMS.
 type compiledCap struct {
 	configs.Cap
-	digits string // the prefix without "+"
+	digits string // the cap's phone number prefix, without "+"
 	charge store.Charge
 }
 
@@ -89,8 +90,8 @@ func (c accountCaps) forAccount(account string) accountCaps {
 }
 
 // capsOf returns the caps that apply to a message, as a bit set. Bit i stands for
-// a.caps.all[i]. A cap for a single template does not apply to the parts of a long message if
-// their template is still unknown.
+// a.caps.all[i]. A part of a long message may have no template yet. Caps that name a template
+// do not apply to such a part.
 func (a *Account) capsOf(m *store.Message) (set uint64) {
 	phone := m.Phone
 	if len(a.caps.own) > 0 && !a.isMainland(m) {
@@ -105,9 +106,9 @@ func (a *Account) capsOf(m *store.Message) (set uint64) {
 	return set
 }
 
-// hasPrefix reports whether a phone number starts with the prefix digits. The prefix includes
-// the country code, but mainland numbers are stored without it. A number with "+" is never
-// treated as a mainland number.
+// hasPrefix reports whether a phone number starts with the given digits, which begin with a
+// country code. Mobile numbers of mainland China are stored without their country code 86, so
+// "13912340000" matches "86139". A number that begins with "+" already has its country code.
 func hasPrefix(phone, digits string) bool {
 	if digits == "" || !provider.IsMainlandMobile(phone) {
 		return strings.HasPrefix(strings.TrimPrefix(phone, "+"), digits)
@@ -132,8 +133,8 @@ func (a *Account) ChargesWithCaps(caps uint64) []store.Charge {
 }
 
 // VolumeCharges returns the charges that count a message against the daily quota and the caps.
-// It omits the rate limit and the window, because they only control how fast the client
-// submits.
+// It omits the rate limit and the limit on unfinished messages, because those only control how
+// fast the client submits.
 func VolumeCharges(a *Account, m *store.Message) []store.Charge {
 	all := slices.Clone(a.ChargesWithCaps(a.capsOf(m)))
 	return slices.DeleteFunc(all, func(c store.Charge) bool { return c.Rules[0].Kind != store.RuleWindow })

@@ -13,19 +13,21 @@ import (
 )
 
 const (
-	maxReplays    = 16                     // number of concurrent replays; they can share one Raft log write
+	maxReplays    = 16                     // number of files committed concurrently, so that they can share one Raft log write
 	replayTimeout = 10 * time.Second       // timeout of one attempt to commit a file
 	replayPause   = 200 * time.Millisecond // delay after a failure
-	// staleAfter is how long the store can detect a duplicate of an incoming message.
+	// staleAfter is how long the store remembers an incoming message in order to detect
+	// duplicates.
 	staleAfter = 72 * time.Hour
-	// replayedWithin is the uptime after which the cluster can be assumed to have committed a
-	// spooled push. A running cluster always has a copy of the push, because a majority of the
-	// nodes has stored it.
+	// If the cluster has run for replayedWithin since a file was written, another node is
+	// assumed to have committed its copy of the file. The copies are on a majority of the
+	// nodes, so a running cluster always includes a node with a copy.
 	replayedWithin = time.Hour
 )
 
-// Run commits the spooled pushes until ctx ends. A failed commit does not block the other
-// files. After Run returns, the Spool writes no more files.
+// Run commits the spool's files to the Raft log until ctx ends. Each file holds one push, which
+// is an HTTP request with delivery reports or incoming messages. A failed commit does not block
+// the other files. After Run returns, the Spool writes no more files.
 func (s *Spool) Run(ctx context.Context) {
 	defer s.files.close()
 	warned := false
@@ -93,9 +95,10 @@ func (s *Spool) replay(ctx context.Context, path string) error {
 	return s.files.remove(path)
 }
 
-// stale reports whether committing a file would deliver its messages twice. This happens if
-// other nodes committed their copies long ago, because the store detects only recent
-// duplicates. In a single-node cluster there are no other copies, so no file is stale.
+// stale reports whether a file is too old to commit safely. Other nodes hold copies of the
+// file, and may have committed them long ago. The store detects only recent duplicates, so
+// another commit would deliver the messages twice. In a single-node cluster there are no other
+// copies, so no file is stale.
 func (s *Spool) stale(ctx context.Context, path string) (bool, error) {
 	info, err := os.Stat(path)
 	if err != nil || time.Since(info.ModTime()) <= staleAfter || len(s.cfg.Voters()) <= 1 {

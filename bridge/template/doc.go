@@ -1,9 +1,10 @@
 // Package template converts the free text of an SMS to the SignName, TemplateCode and
-// TemplateParam that Dysmsapi requires.
+// TemplateParam that Alibaba Cloud's SMS API (Dysmsapi) requires. The SignName, or signature,
+// is the sender's name, which appears in brackets in the SMS.
 //
-// A template consists of variables and literals. A literal is a fixed text before, between or
-// after the variables. A split is one way to divide an SMS into the literals and the values of
-// the variables.
+// A template consists of variables and literals (fixed texts). For example, "Your code is
+// ${code}." has one variable between two literals. A split is one way to divide an SMS into the
+// literals and the values of the variables.
 //
 // [New] compiles the approved templates and signatures into a [Set], which is safe for
 // concurrent use. [Set.Match] works in four steps:
@@ -46,8 +47,9 @@
 //   - Full stops and exclamation marks at the end are removed.
 //   - All variants of a promotion's opt-out notice are equal.
 //
-// The values are still taken from the client's original text (value.go). The constant
-// splitBudget limits the work for one candidate.
+// The normal form is used only for comparing. The values of the variables come from the
+// client's original text (value.go). The constant splitBudget limits the search for a split of
+// one candidate.
 //
 // If no template matches, [Set.Nearest] finds the most similar template (nearest.go). It also
 // detects phrases that are typical of promotions and one-time codes (phrases.go). [Set.Explain]

@@ -53,7 +53,8 @@ func TestExplain(t *testing.T) {
 	}
 }
 
-// For each candidate, Explain must agree with a Match that is restricted to that template.
+// Explain lists candidate templates, and gives a reason for each one that does not match the
+// text. Match must reach the same verdict when that candidate is the only allowed template.
 func TestExplainAgrees(t *testing.T) {
 	set := explained(t)
 	for _, text := range []string{"", "x", "系统维护中。", "通知：一；二；三", "通知：；", "您的验证码是1234，5分钟内有效。", "\xff\xe5", "您的\xe9"} {

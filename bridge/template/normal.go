@@ -9,8 +9,8 @@ import (
 	"smppbridge/configs/textfile"
 )
 
-// A normalText is a normalized text. Normalization removes differences in spacing, character
-// width and style of punctuation.
+// A normalText holds an SMS text in its original and its normalized form. Normalization removes
+// differences in spacing, character width and style of punctuation.
 type normalText struct {
 	raw     string  // the client's original text
 	text    string  // the normalized text
@@ -110,7 +110,8 @@ func (n *normalText) endBefore(at int) int {
 	return begin + size
 }
 
-// original returns text[from:to] as the client wrote it, without blanks around it.
+// original returns the part of n.raw that corresponds to n.text[from:to], without surrounding
+// white space.
 func (n *normalText) original(from, to int) string {
 	if from == to {
 		return ""
@@ -127,7 +128,7 @@ const (
 	lineBreak
 )
 
-// gapAt returns the white space that the client wrote before text[at].
+// gapAt returns the kind of white space that normalization removed directly before n.text[at].
 func (n *normalText) gapAt(at int) gap {
 	switch blanks := n.raw[n.endBefore(at):n.offsets[at]]; {
 	case blanks == "":

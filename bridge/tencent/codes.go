@@ -34,12 +34,13 @@ const (
 	codeMarketingHours = "FailedOperation.MarketingSendTimeConstraint"
 )
 
-// apiCodeShape allows no digits, so a logged code cannot contain a phone number or one-time code.
+// apiCodeShape matches the error codes that are safe to log. It allows no digits, so a match
+// cannot contain a phone number or a one-time password.
 var apiCodeShape = regexp.MustCompile(`^[A-Z][A-Za-z.]{2,63}$`)
 
-// apiError converts a Tencent error code to a callError. After an unknown code, the SMS counts
-// as possibly sent. The exceptions are authentication and rate limit errors, which are
-// recognized by their prefix.
+// apiError converts a Tencent error code to a callError. If the code is unknown, the SMS counts
+// as possibly sent. But if its prefix shows an authentication or rate limit error, the SMS
+// counts as not sent.
 func apiError(code string) *callError {
 	code = apiCodeShape.FindString(strings.TrimSuffix(code, "."))
 	if _, known := rules[code]; known {
@@ -52,7 +53,8 @@ func apiError(code string) *callError {
 	return &callError{code: codeOther, apiCode: code}
 }
 
-// lacksPermission reports whether the key or the account is not allowed to call the action.
+// lacksPermission reports whether the error means "permission denied" for the API key or the
+// Tencent account.
 func (e *callError) lacksPermission() bool { return rules[e.code].err == "055" }
 
 // rules maps each result code to its class and to the value of the receipt's err field. The
@@ -112,7 +114,7 @@ var rules = map[string]struct {
 	"UnsupportedOperation.GlobalTemplateToChineseMainlandPhone": {classRejected, "090"},
 	"LimitExceeded.AppCountryOrRegionInBlacklist":               {classRejected, "090"},
 
-	// Tencent rejected the template, the signature or a variable's value.
+	// Tencent rejected the template, the SMS signature (sender name) or a variable's value.
 	"FailedOperation.TemplateIncorrectOrUnapproved":                  {classRejected, "031"},
 	"FailedOperation.TemplateUnapprovedOrNotExist":                   {classRejected, "031"},
 	"FailedOperation.SignatureIncorrectOrUnapproved":                 {classRejected, "032"},

@@ -68,7 +68,7 @@ func (r *response) serialNumber() (string, *callError) {
 		return idShape.FindString(status.SerialNo), nil
 	}
 	failure := apiError(status.Code)
-	if status.SerialNo != "" { // Tencent assigns no serial number to a rejected SMS. So this SMS may have been sent despite the error.
+	if status.SerialNo != "" { // The response has both an error and a serial number. A rejected SMS gets no serial number, so this SMS may have been sent.
 		failure = &callError{code: codeOther, detail: "the answer has a serial number and the error " + failure.Error()}
 	}
 	return "", failure
@@ -84,8 +84,8 @@ func (c *Client) failedAnswer(e *callError) provider.Answer {
 	case classRejected:
 		a.Kind, a.Ending = store.OutcomeRejected, store.EndRejected
 	case classUncertain:
-		// An unknown error code may concern only this message. It therefore does not count as
-		// an outage, which could open the route's circuit breaker.
+		// Outages can open the route's circuit breaker. An unknown error code does not count as
+		// an outage, because it may concern only this message.
 		a.Kind, a.Outage = store.OutcomeUncertain, e.code != codeOther
 	case classDelayed:
 		a.After, a.LimitEnding = retryDelay(e.code, c.now()), store.EndRejected

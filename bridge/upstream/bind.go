@@ -119,8 +119,9 @@ func printable(s string) string {
 	return s
 }
 
-// classifyBindError classifies a bind error. The first result is the Answer.Code for all calls until
-// the next bind attempt. The second result is a metric label.
+// classifyBindError maps a bind error to two strings. Until the next bind attempt, every send
+// on the route fails with the first string as its Answer.Code. The second string is the
+// "result" label for the bind metric.
 func classifyBindError(err error) (code, result string) {
 	var refused *smpp.StatusError
 	var unknown x509.UnknownAuthorityError

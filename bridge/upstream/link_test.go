@@ -14,7 +14,8 @@ import (
 	"smppbridge/store"
 )
 
-// If the route is not bound, Send tells the caller to retry. Answer.Code names the cause.
+// If the client has no bind to the upstream message centre, Send tells the caller to retry.
+// Answer.Code names the cause.
 func TestNotBound(t *testing.T) {
 	refuse := func(st smpp.Status) func(*centre) {
 		return func(c *centre) {
@@ -38,7 +39,7 @@ func TestNotBound(t *testing.T) {
 		{"bound already", refuse(smpp.StatusAlyBnd), codeNotBound, false},
 		{"nothing is answered", func(c *centre) {
 			c.does(func(*wire, smpp.Header, smpp.PDU) bool { return true })
-		}, codeNotBound, false}, // the call's deadline passes while the first bind hangs
+		}, codeNotBound, false}, // Send gives up while the bind still waits for its response
 	} {
 		t.Run(tt.name, func(t *testing.T) {
 			inRigAfter(t, tt.centre, func(t *testing.T, r *rig) {
@@ -97,7 +98,7 @@ func TestEnquireLinkAnswered(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		pass(time.Second)
 		r.centre.last().send(smpp.StatusOK, 77, new(smpp.EnquireLink))
-		r.centre.last().send(smpp.StatusOK, 78, new(smpp.QuerySM)) // only an ESME may send query_sm
+		r.centre.last().send(smpp.StatusOK, 78, new(smpp.QuerySM)) // a centre must not send query_sm, so this gets a generic_nack
 		pass(time.Second)
 		if n := r.centre.count(smpp.EnquireLinkRespID); n != 1 {
 			t.Errorf("%d enquire_link_resp, want 1", n)
@@ -108,7 +109,8 @@ func TestEnquireLinkAnswered(t *testing.T) {
 	})
 }
 
-// A stopping client starts no new calls. It unbinds after the calls in flight are answered.
+// During shutdown, the client sends no new submit_sm. It unbinds only after the pending
+// submit_sm have been answered.
 func TestEndsInOrder(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		pass(time.Second)
@@ -144,8 +146,8 @@ func TestEndsInOrder(t *testing.T) {
 	})
 }
 
-// A centre may still send responses after its unbind. The client accepts them and then binds
-// again.
+// A message centre may send an unbind and only then answer a pending submit_sm. The client
+// accepts that response, and binds again afterwards.
 func TestCentreUnbinds(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		pass(time.Second)
@@ -168,7 +170,8 @@ func TestCentreUnbinds(t *testing.T) {
 	})
 }
 
-// An unchanged route keeps its bind, a removed route unbinds, and a new route binds.
+// After SetRoutes, an unchanged route keeps its bind, a removed route unbinds, and a new route
+// binds.
 func TestRoutesChange(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		pass(time.Second)
@@ -237,7 +240,8 @@ func TestManyAtOnce(t *testing.T) {
 	})
 }
 
-// Memory use stays bounded if a centre never responds.
+// After a timeout, the link keeps the request in case a late response arrives. It keeps at most
+// maxLateResponses such requests, so memory use stays bounded if a centre never responds.
 func TestLateAnswersAreBounded(t *testing.T) {
 	l := &link{pending: make(map[uint32]*pending), late: maxLateResponses}
 	wait := &pending{answered: make(chan response, 1)}

@@ -16,8 +16,9 @@ import (
 
 func acceptAll(post) int { return 204 }
 
-// failBad makes events fail if their text is "bad". The arguments set the HTTP status and how
-// long the failures last.
+// failBad returns a fake webhook receiver. It answers with the given HTTP status if the request
+// body contains "bad", and with 200 otherwise. Once the test has run for the duration "until",
+// it always answers with 200.
 func failBad(status int, until time.Duration) func(post) int {
 	return func(p post) int {
 		if strings.Contains(p.body, "bad") && p.at < until {
@@ -112,7 +113,7 @@ func TestPolicyChangesLoseNothing(t *testing.T) {
 		r.after(9 * time.Minute)
 		r.setURL("")
 		r.queue("web", "good", 1)
-		r.apply(&store.Delivered{Account: "web", Seqs: []uint64{2}}) // event 2 is delivered over SMPP
+		r.apply(&store.Delivered{Account: "web", Seqs: []uint64{2}}) // Simulate that an ESME has received event 2 over SMPP.
 		r.want("POSTs without a webhook", len(r.after(time.Minute)), 0)
 		r.setURL(webURL + "2")
 		posts := r.after(2 * time.Second)
@@ -136,7 +137,9 @@ func TestFailedRemovalRepeatsNoEvent(t *testing.T) {
 	}
 }
 
-// One backup is restored twice, so two different events get the same Seq.
+// The test simulates restoring the same backup twice, and queues a new event after each
+// restore. Both new events get the same sequence number in the store, but their webhook-id
+// headers must differ.
 func TestIDsAfterRecovery(t *testing.T) {
 	ids := make(map[string]bool)
 	for _, delay := range []time.Duration{time.Second, time.Minute} {

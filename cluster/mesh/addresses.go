@@ -6,8 +6,9 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// An addressBook resolves node ids to addresses. Options.Peers overrides Raft's configuration.
-// This lets a node change its address even if there is no leader to record the change.
+// An addressBook resolves node ids to addresses. An address in Options.Peers overrides the
+// address in Raft's configuration. So a node can move to a new address even if there is no
+// leader to update Raft's configuration.
 type addressBook struct {
 	self  raft.ServerID
 	port  *port
@@ -41,12 +42,12 @@ func (m *Mesh) AddrOf(node string) string {
 
 // nodeAt returns the id of the node expected at addr, or "" if it is unknown.
 func (b *addressBook) nodeAt(addr string) string {
-	for _, s := range b.servers() { // check the members first, because Options.Peers may list an old owner of addr
+	for _, s := range b.servers() { // Raft's members come first, because Options.Peers may still list a removed node at addr.
 		if at, err := b.ServerAddr(s.ID); err == nil && s.ID != b.self && string(at) == addr {
 			return string(s.ID)
 		}
 	}
-	if addr == b.port.Addr().String() { // checked after the members, because this node may be misconfigured with a member's address
+	if addr == b.port.Addr().String() { // If this node is misconfigured with another member's address, the loop above has returned that member.
 		return string(b.self)
 	}
 	for id, at := range b.peers {

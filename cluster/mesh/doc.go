@@ -28,14 +28,15 @@
 //
 // # Rules and bounds
 //
-// Nodes of different clusters must never share a log, because Raft treats entries with the same
-// index and term as equal. So such nodes refuse each other. The same holds for nodes from
-// before and after a recovery, and for nodes that were recovered separately. A node without a
-// cluster may connect to any node, because it may be about to join.
+// Raft treats log entries with the same index and term as equal, so nodes with unrelated logs
+// must never exchange entries. Nodes of different clusters therefore refuse each other's
+// connections. Disaster recovery starts a new log, so a recovered node also refuses nodes from
+// before the recovery, and nodes that were recovered separately. A node without a cluster may
+// connect to any node, because it may be about to join.
 //
 // A request fails with ErrNotSent only if no part of it can have reached the other node. After
-// any other error the outcome is unknown, so a proposer must not tell its client that the
-// message was refused.
+// any other error, the other node may have executed the request. For example, a node that
+// forwarded a submit_sm to the leader must then not tell the ESME that the message was refused.
 //
 // A connection is closed if it is silent for two heartbeat timeouts. TCP itself would wait for
 // minutes. A node handles at most 256 concurrent requests from each peer. The default size limit

@@ -20,8 +20,9 @@ func ended(t *testing.T, c net.Conn) bool {
 	return err != nil && !isTimeout(err)
 }
 
-// A node without a cluster connects and later joins one. The connection is closed only if the
-// two nodes are then in different clusters.
+// Node n2 connects to n1 before n1 belongs to a cluster. When a node later joins a cluster, n1
+// checks the connection again. It closes the connection only if n1 and n2 are now in different
+// clusters.
 func TestConnectionsAreLookedAtAgain(t *testing.T) {
 	ours := Identity{"n1", "abc", 2, store.Lineage{1}}
 	theirs := Identity{"n2", "abc", 2, store.Lineage{2}}
@@ -68,8 +69,9 @@ func TestConnectionsAreLookedAtAgain(t *testing.T) {
 	}
 }
 
-// A node of another version may not know the handshake format, and answers in its own format.
-// The error must still name the version as the cause.
+// A peer that runs another version of the program may not understand our handshake, and then
+// answers in its own format. The error from sendHello must name the version difference as the
+// cause.
 func TestAnotherVersionsAnswer(t *testing.T) {
 	short := appendName(appendName([]byte{helloUnknown}, "n1"), "abc")
 	_, err := sendHello(&duplex{Reader: bytes.NewReader(short)}, streamMesh, Identity{Node: "n2"}, "n1")

@@ -8,7 +8,8 @@ import (
 	"testing"
 )
 
-// A length beyond the limit is refused before memory is allocated for it.
+// If the length prefix of a body exceeds the size limit, readBody must fail before it allocates
+// memory for the body.
 func TestOctetsAreBounded(t *testing.T) {
 	in := strings.NewReader("\xff\xff\xff\xff")
 	if _, err := readBody(in, 100); err == nil || errors.Is(err, io.ErrUnexpectedEOF) {

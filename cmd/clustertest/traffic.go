@@ -34,7 +34,7 @@ type traffic struct {
 	sessions sessionLog
 }
 
-// A sessionLog lists all sessions of a round.
+// A sessionLog lists all SMPP sessions of one run of a fault scenario.
 type sessionLog struct {
 	mu   sync.Mutex
 	list []*session // guarded by mu
@@ -46,8 +46,9 @@ func (l *sessionLog) add(s *session) {
 	l.list = append(l.list, s)
 }
 
-// An esme keeps one session open. It starts at its home node and moves to the next node after a
-// failure. It never submits a message twice.
+// An esme is a test client that keeps one session open. It first connects to the node with
+// index esme.home, and moves to the next node after a failure. It never submits a message
+// twice.
 type esme struct {
 	traffic *traffic
 	account string
@@ -56,8 +57,8 @@ type esme struct {
 	rate    float64                        // submit_sm per second; 0 = receive only
 	source  func() (*part, *smpp.SubmitSM) // returns the next submit_sm, or nil
 	window  int
-	last    time.Time // time of the last call of esme.due; owned by esme.run
-	owed    float64   // number of submit_sm that are due but not sent; owned by esme.run
+	last    time.Time // time of the last call of esme.due; used only by the goroutine of esme.run
+	owed    float64   // number of submit_sm that are due but not sent; used only by the same goroutine
 }
 
 // startTraffic starts ESMEs of several accounts on every node.
@@ -89,7 +90,7 @@ func startTraffic(ctx context.Context, c *cluster, b *book, s scene, load float6
 	return t
 }
 
-// fleet returns the ESMEs of one node.
+// fleet returns the ESMEs that first connect to the given node.
 func (t *traffic) fleet(home int) []*esme {
 	trx := func(account string, rate float64, source func() (*part, *smpp.SubmitSM)) *esme {
 		return &esme{traffic: t, account: account, kind: smpp.Transceiver, home: home, rate: rate * t.load,
@@ -155,7 +156,7 @@ func (c *capped) next() (*part, *smpp.SubmitSM) {
 	c.mu.Unlock()
 	m := c.book.compose(c.account, to, fmt.Sprintf("%06d", n%1_000_000), 1)
 	sm := submits(m, fmt.Sprintf(c.text, m.content), smpp.DataCodingUCS2)[0]
-	sm.ValidityPeriod = "000000000004000R" // 4 s (SMPP 3.4, 7.1.1), so that codes above the limit expire soon
+	sm.ValidityPeriod = "000000000004000R" // valid for 4 s (SMPP 3.4, 7.1.1), so that codes delayed by the limit expire soon
 	return m.parts[0], sm
 }
 
@@ -216,7 +217,7 @@ func (e *esme) run(ctx context.Context) {
 		e.traffic.sessions.add(s)
 		e.last, e.owed = time.Now(), 0
 		gone := make(chan struct{})
-		go func() { // ends when the node or s.keep closes the connection
+		go func() { // This goroutine ends when either side closes the connection.
 			defer close(gone)
 			s.read(r)
 			_ = s.conn.Close()
@@ -227,14 +228,14 @@ func (e *esme) run(ctx context.Context) {
 	}
 }
 
-// stop stops the submits. The ESMEs still accept receipts.
+// stop makes the ESMEs stop submitting. They still accept receipts.
 func (t *traffic) stop() { t.stopped.Store(true) }
 
 // resume restarts the submits after traffic.stop.
 func (t *traffic) resume() { t.stopped.Store(false) }
 
-// answered reports whether every submit_sm has received its response. While the traffic is
-// stopped, the result cannot change back to false.
+// answered reports whether every submit_sm has received its response. After traffic.stop there
+// are no new submits, so a true result stays true.
 func (t *traffic) answered() bool {
 	t.sessions.mu.Lock()
 	defer t.sessions.mu.Unlock()

@@ -31,7 +31,7 @@ func startServer(ctx context.Context, cmd *exec.Cmd, port int) (*server, error) 
 	if err := s.cmd.Start(); err != nil {
 		return nil, err
 	}
-	go func() { // This goroutine ends when the program exits.
+	go func() {
 		defer close(s.ended)
 		s.err = s.cmd.Wait()
 	}()
@@ -56,7 +56,7 @@ func startServer(ctx context.Context, cmd *exec.Cmd, port int) (*server, error) 
 
 // stop sends SIGTERM and waits for the program to exit.
 func (s *server) stop() error {
-	s.ending.Do(func() { _ = s.cmd.Process.Signal(syscall.SIGTERM) }) // Wait reports any failure.
+	s.ending.Do(func() { _ = s.cmd.Process.Signal(syscall.SIGTERM) }) // The error is ignored, because the program may have exited already.
 	<-s.ended
 	return s.err
 }
@@ -115,7 +115,8 @@ func freePorts(ports ...*int) error {
 	return nil
 }
 
-// render fills a template of clients/ with values, writes it into dir and returns its path.
+// render executes the named template from the directory clients/. It writes the result to a
+// file in dir, and returns the file's path.
 func render(name, dir string, values any) (path string, err error) {
 	t, err := template.ParseFS(files, "clients/"+name)
 	if err != nil {

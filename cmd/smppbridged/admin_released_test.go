@@ -9,9 +9,10 @@ import (
 	"smppbridge/cmd/internal/adminapi"
 )
 
-// testdata/released_admin_api.json holds requests and responses that were recorded from
-// "smppbridged dev" at commit bb5631d. Only the structure of each response is kept: all values
-// are zero, and lists have at most one element.
+// The admin API must stay compatible with an earlier release. testdata/released_admin_api.json
+// holds requests and responses that were recorded from "smppbridged dev" at commit bb5631d.
+// Only the structure of each response is kept: all values are zero, and lists have at most one
+// element.
 func TestReleasedAdminRequestsWorkWithoutUsers(t *testing.T) {
 	t.Parallel()
 	text, err := os.ReadFile("testdata/released_admin_api.json")
@@ -45,7 +46,8 @@ func TestReleasedAdminRequestsWorkWithoutUsers(t *testing.T) {
 	}
 }
 
-// wantReleasedFields checks that got has every field of the released value, with the same JSON type.
+// wantReleasedFields compares a response with the one recorded from the earlier release. Every
+// recorded field must still exist and have the same JSON type.
 func wantReleasedFields(t *testing.T, path string, got, released any) {
 	if reflect.TypeOf(got) != reflect.TypeOf(released) {
 		t.Errorf("%s has the type %T, want %T", path, got, released)

@@ -11,8 +11,8 @@ import (
 	"smppbridge/smpp"
 )
 
-// An esmeGroup records the responses and receipts of all ESMEs of one account. They share this
-// record, because a receipt may arrive on any of their binds.
+// An esmeGroup records the responses and receipts of all ESMEs of one account. The ESMEs share
+// one record, because one ESME may get the receipt for another ESME's message.
 type esmeGroup struct {
 	addr, account string
 	window        int
@@ -49,7 +49,7 @@ func (f *esmeGroup) stop() {
 	f.stopped = true
 }
 
-// missing returns the accepted messages without a receipt.
+// missing returns the message_ids of the accepted messages that have no receipt yet.
 func (f *esmeGroup) missing() (list []string) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -124,7 +124,7 @@ func (e *esme) session(ctx context.Context) error {
 	}
 }
 
-// fill submits as many messages as the window allows.
+// fill appends submit_sm PDUs to out until the window is full.
 func (e *esme) fill(out []byte, seq *uint32, pending map[uint32]int) []byte {
 	e.mu.Lock()
 	defer e.mu.Unlock()

@@ -70,8 +70,9 @@ func idleUnbound(t *testing.T, h *attackTarget) {
 	}
 }
 
-// tooManyUnbound checks that connections above max_unbound are refused, and that binds work
-// again after bind_timeout.
+// tooManyUnbound opens more unbound connections than the setting max_unbound allows. The node
+// must refuse the excess. Once bind_timeout has closed the others, a new connection must be
+// able to bind.
 func tooManyUnbound(t *testing.T, h *attackTarget) {
 	before := h.refusals(t, "max_unbound")
 	h.openConnections(t, 2900, h.addr, nil)
@@ -124,10 +125,12 @@ func oneAddress(t *testing.T, h *attackTarget) {
 	}
 }
 
-// stalledHandshakes opens connections to the TLS port that send at most a few bytes.
+// stalledHandshakes opens 300 connections to the TLS port, and sends at most six bytes of a
+// handshake on each. Another client must still be able to bind over TLS.
 func stalledHandshakes(t *testing.T, h *attackTarget) {
 	for i, a := range h.openConnections(t, 300, h.tls, nil) {
-		// On a busy machine, the first connections may time out before the last ones are open.
+		// A closed connection is not a failure. On a busy machine, the first connections may
+		// time out before the last ones are open.
 		if err := a.raw([]byte("\x16\x03\x01\x00\x80\x01")[:i%7]); err != nil && !isClosed(err) {
 			t.Fatal(err)
 		}

@@ -67,7 +67,8 @@ func framingCases() []hostileCase {
 	)
 }
 
-// shortened returns the PDU with a command_length that is one too small.
+// shortened returns the PDU with a command_length that is one too small. It appends four zero
+// octets, so that the node has enough data to read another command_length after the PDU.
 func shortened(b []byte) []byte {
 	b = append([]byte(nil), b...)
 	b[3]--
@@ -116,7 +117,8 @@ func thousandAtOnce(t *testing.T, h *attackTarget) {
 	}
 }
 
-// cutEverywhere sends every prefix of a submit_sm body as a complete PDU.
+// cutEverywhere truncates a submit_sm body at every position. It sends each truncated body as a
+// PDU with a matching command_length.
 func cutEverywhere() func(*testing.T, *attackTarget) {
 	body := encodePDU(0, validSubmit())[16:]
 	return variants(uint32(len(body)), func(i uint32) []byte { return withBody(smpp.SubmitSMID, i, string(body[:i])) },

@@ -101,7 +101,7 @@ func badIDRequest(i uint32) []byte {
 // message_ids must get exactly the same response as unknown ids.
 func strangersIDs(t *testing.T, h *attackTarget) {
 	owner, stranger := h.attackAs(t, "mark", smpp.Transceiver), h.attackAs(t, "mallory", smpp.Transceiver)
-	if err := owner.send(1, validSubmit(func(m *smpp.SubmitSM) { m.ScheduleDeliveryTime = "000000010000000R" })); err != nil { // The message is scheduled for one hour later.
+	if err := owner.send(1, validSubmit(func(m *smpp.SubmitSM) { m.ScheduleDeliveryTime = "000000010000000R" })); err != nil {
 		t.Fatal(err)
 	}
 	hd, body, err := owner.next()
@@ -170,8 +170,9 @@ func cancelConcurrently(t *testing.T, h *attackTarget) {
 	}
 }
 
-// manyDestinations sends 20 submit_multi PDUs with 254 valid destinations each. Together they
-// exceed the account's window of 1,000 messages.
+// manyDestinations sends 20 submit_multi PDUs with 254 valid destinations each. The account may
+// have only 1,000 unfinished messages, so some PDUs may get ESME_RMSGQFUL. The session must
+// stay open.
 func manyDestinations(t *testing.T, h *attackTarget) {
 	a := h.attackAs(t, "mallory", smpp.Transmitter)
 	for k := range uint32(20) {

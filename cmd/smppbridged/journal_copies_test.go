@@ -12,8 +12,9 @@ import (
 	"smppbridge/store/journal"
 )
 
-// A member that lost its journal copies it from the other members. An operator can then
-// download the journal from that member.
+// The journal is a node's on-disk history of all messages. If a cluster member loses its
+// journal, it copies the journal from the other members. An operator can then download the
+// restored journal.
 func TestMemberCopiesTheJournal(t *testing.T) {
 	t.Parallel()
 	f := startThree(t)

@@ -9,9 +9,9 @@ import (
 	"smppbridge/configs"
 )
 
-// The policy is stored without a byte order mark and without leading zeros in numbers. Nodes of
-// the first release would refuse a byte order mark, and would read 020 as an octal number. See
-// configs.PolicyDocument.
+// Before a node stores a policy file, it removes the byte order mark and the leading zeros of
+// numbers. Older nodes in the same cluster would refuse a byte order mark, and would read 020
+// as an octal number. See configs.PolicyDocument.
 func TestPolicyFileIsStoredInPlainForm(t *testing.T) {
 	cfg := configs.DefaultNode()
 	cfg.Callback.Listen, cfg.Credentials = "", nil

@@ -9,7 +9,9 @@ import (
 	"smppbridge/smpp"
 )
 
-// Each leader sees too few messages for a pause. Only their sum exceeds the limit.
+// SMS pumping is fraud that sends many messages to one phone number prefix. The leader detects
+// it and pauses the prefix. In this test, the leader changes after 400 of 800 messages. Neither
+// half alone exceeds the limit, so the new leader must continue the old leader's count.
 func TestPumpingAcrossLeaders(t *testing.T) {
 	t.Parallel()
 	f := startThree(t, func(o *options) {
@@ -17,7 +19,7 @@ func TestPumpingAcrossLeaders(t *testing.T) {
 		o.Policy = bytes.Replace(o.Policy, []byte("phone_limit: false,"), []byte("phone_limit: false, numbers: international,"), 1)
 	})
 	_, s := f.leader()
-	s.eventually("the read position is saved", func() bool { return s.store.RecordCount("pumping_position") == 1 })
+	s.eventually("the pumping detector has saved its start position", func() bool { return s.store.RecordCount("pumping_position") == 1 })
 	c := s.bind("test", smpp.Transmitter)
 	for i := range 800 {
 		if i == 400 {

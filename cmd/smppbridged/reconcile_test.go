@@ -12,7 +12,8 @@ import (
 	"smppbridge/smpp"
 )
 
-// Today's messages are counted by route and template. The counts match the API's statistics.
+// The node counts today's messages by route and template. POST /v1/reconcile compares these
+// counts with the statistics of the simulated provider, and must find no difference.
 func TestReconcileAnswers(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)
@@ -61,8 +62,8 @@ func TestReconcileAnswers(t *testing.T) {
 	}
 }
 
-// If the policy sets a reconcile time, the node compares yesterday's counts with the API's
-// statistics. It exports the result as metrics.
+// The policy key "reconcile" sets a time of day. After that time, the node compares yesterday's
+// message counts with the provider's statistics, and exports the result as metrics.
 func TestReconcileDaily(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t, func(o *options) {

@@ -10,14 +10,15 @@ import (
 	"smppbridge/cluster"
 )
 
-// These are the timeouts of all shutdown steps except the drain. Their sum must not exceed
-// stopBudget. TimeoutStopSec in the systemd unit must be at least drain_time plus stopBudget.
+// These are the timeouts of the shutdown steps. Their sum must not exceed stopBudget. Draining
+// the SMPP sessions has a separate timeout, the setting drain_time. TimeoutStopSec in the
+// systemd unit must be at least drain_time plus stopBudget.
 const (
 	stepDownWithin = 3 * time.Second  // handing leadership over
 	httpWithin     = 2 * time.Second  // finishing the requests of one HTTP listener
 	bridgeWithin   = 10 * time.Second // finishing the last API calls and committing their results
 	leaveWithin    = 8 * time.Second  // leaving the cluster, if requested
-	raftWithin     = 3 * time.Second  // finishing proposals; Raft then has teardownWithin to stop
+	raftWithin     = 3 * time.Second  // finishing pending Raft proposals; teardownWithin then limits stopping Raft
 	teardownWithin = 5 * time.Second
 	closeWithin    = time.Second // quick steps; closing the store may take an additional readersWithin
 	readersWithin  = 4 * time.Second
@@ -25,8 +26,8 @@ const (
 	faultWithin    = 5 * time.Second // the whole shutdown after a fatal error; short, so that ESMEs soon bind to another node
 )
 
-// wait blocks until ctx ends, a component fails, or the node's membership ends. Then it stops
-// the node.
+// wait blocks until ctx ends, a component fails, or the node leaves or is removed from its
+// cluster. Then it stops the node.
 func (n *node) wait(ctx context.Context) error {
 	go releaseIdleMemory(ctx, n) // exits when ctx is cancelled
 	if err := n.awaitEnd(ctx); err != nil {
@@ -93,9 +94,10 @@ func (n *node) stopWithin(most time.Duration) {
 	n.undo.run(hurry)
 }
 
-// abortStart stops a partly started node. If the start failed, it also closes the ports that
-// systemd keeps open. Otherwise clients could wait there forever while systemd retries the
-// start. After a requested stop, those ports stay open.
+// abortStart stops a partly started node. systemd can keep the node's listening ports open
+// between restarts. If the start failed, abortStart closes those ports, so that clients do not
+// hang while systemd retries the start. If a stop request interrupted the start, the ports stay
+// open.
 func (n *node) abortStart(ctx context.Context) {
 	if ctx.Err() == nil {
 		n.systemd.listeners.ClosePorts()
@@ -103,8 +105,9 @@ func (n *node) abortStart(ctx context.Context) {
 	n.stop()
 }
 
-// unlessStopped returns the startup error err, or nil if a requested stop caused it. Stopping a
-// node that waits for its cluster is not a failure.
+// unlessStopped returns the startup error err, or nil if a stop request caused the error. For
+// example, an operator may stop a node that is still waiting for its cluster, and that is not a
+// failure.
 func unlessStopped(ctx context.Context, err error) error {
 	if ctx.Err() != nil && errors.Is(err, ctx.Err()) {
 		return nil
@@ -112,5 +115,5 @@ func unlessStopped(ctx context.Context, err error) error {
 	return err
 }
 
-// errLeave is wrapped by the error of a failed attempt to leave the cluster.
+// errLeave means that the node tried to leave its cluster and failed.
 var errLeave = errors.New("this node is still a member of its cluster, even after a restart: run `smppctl cluster remove` on another node")

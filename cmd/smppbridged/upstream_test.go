@@ -60,8 +60,8 @@ func startChain(t *testing.T, account string, secure bool, long string) *chain {
 	return &chain{node, centre}
 }
 
-// A message is sent through another message centre. The receipt has the message_id that our
-// node assigned, not the centre's id.
+// The node sends messages through an upstream message centre. Each receipt for the ESME must
+// have the message_id that the node assigned, not the centre's id.
 func TestByAnotherCentre(t *testing.T) {
 	t.Parallel()
 	for _, tt := range []struct {
@@ -103,8 +103,9 @@ func withPayload(t *testing.T, text string) func(*smpp.SubmitSM) {
 	}
 }
 
-// While the message centre is down, messages use the next route. Messages without another route
-// wait. When the centre is back, messages use it again.
+// While the message centre is down, messages use the fallback route. The account "bound" may
+// use only the centre, so its messages wait. When the centre is back, both accounts use it
+// again.
 func TestCentreIsAway(t *testing.T) {
 	t.Parallel()
 	c := startChain(t, "test", false, configs.LongParts)
@@ -135,7 +136,7 @@ func TestCentreRefuses(t *testing.T) {
 	t.Parallel()
 	c := startChain(t, "otp", false, configs.LongParts)
 	e := c.node.bind("test", smpp.Transceiver)
-	id := e.mustSubmit("13912345678", "private hello") // The message centre accepts only one-time codes from this account.
+	id := e.mustSubmit("13912345678", "private hello") // At the message centre, the account "otp" may send only one-time codes.
 	r := e.receipt(id)
 	want(t, "receipt state", r.State, smpp.StateRejected)
 	want(t, "err field of the receipt", r.Err, "031")

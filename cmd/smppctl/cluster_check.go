@@ -63,8 +63,8 @@ func checkCluster(ctx context.Context, node adminapi.Client, c *adminapi.Cluster
 	return nil
 }
 
-// estimateReadiness estimates the readiness of each member from the cluster status. It is
-// needed for nodes of the first release, which do not serve /v1/cluster/readiness.
+// estimateReadiness estimates the readiness of each member from the cluster status. It is the
+// fallback for older nodes, which do not serve /v1/cluster/readiness.
 func estimateReadiness(c *adminapi.Cluster) (list []adminapi.Readiness) {
 	for _, m := range c.Members {
 		r := adminapi.Readiness{Node: m.ID, Ready: "ready", Applied: m.Applied}

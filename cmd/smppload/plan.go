@@ -29,9 +29,10 @@ type stage struct {
 	first, end    int64 // range of message numbers: [first, end)
 }
 
-// A stage can contain a fraction of a message, so a plan counts in units of 1/2000 message. A
-// stage has (start rate + end rate) / 2 * milliseconds / 1000 messages. That equals (start rate
-// + end rate) * milliseconds units, which is always an integer.
+// A stage's number of messages need not be whole: 1 message per second for 1.5 s gives 1.5
+// messages. So a plan counts in units of 1/2000 message. A stage has (start rate + end rate) /
+// 2 * milliseconds / 1000 messages. In units, that is (start rate + end rate) * milliseconds,
+// which is always an integer.
 const unitsPerMessage = 2000
 
 // These limits ensure that the number of units in a plan cannot overflow an int64.
@@ -110,7 +111,7 @@ func (p *plan) sendTime(n int64) time.Duration {
 	return s.start + s.sliceIndex(n)*timeSlice
 }
 
-// length returns the plan's duration without trailing pauses.
+// length returns the plan's duration, without any final stages that send no messages.
 func (p *plan) length() time.Duration {
 	last := &p.stages[len(p.stages)-1]
 	return last.start + last.length
@@ -141,12 +142,13 @@ func (p *plan) stageOf(n int64) *stage {
 	return &p.stages[i]
 }
 
-// bySlice reports whether one bind sends all messages of a time slice (one millisecond).
-// Otherwise the sending bind changes after each message.
+// bySlice reports whether the binds take turns after each time slice (one millisecond), as they
+// do at high rates. At low rates, they take turns after each message.
 func (s *stage) bySlice() bool { return max(s.from, s.to) > int64(time.Second/timeSlice) }
 
-// bindSelector returns a number that, modulo the number of binds, selects the bind for message n. At
-// high rates, the result is the index of the message's time slice. At low rates, it is n.
+// bindSelector returns the turn in which message n is sent. The index of the sending bind is
+// the turn modulo the number of binds. At high rates, the turn is the index of the message's
+// time slice. At low rates, it is n.
 func (s *stage) bindSelector(n int64) int64 {
 	if s.bySlice() {
 		return int64(s.start/timeSlice) + int64(s.sliceIndex(n))

@@ -29,8 +29,8 @@ func TestMain(m *testing.M) {
 // session instead.
 type fakeSMSC struct {
 	password string
-	// decide returns how to handle message n. The first message has n = 1. With a zero result,
-	// the message is accepted and delivered.
+	// decide returns how to handle the nth message, counting from 1. The zero reaction means
+	// that the message is accepted and delivered.
 	decide func(n int) reaction
 
 	forced    bool // if true, send receipts even if they were not requested

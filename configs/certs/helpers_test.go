@@ -82,7 +82,8 @@ func loadPeers(t testing.TB, files certs.PeerFiles) *certs.Peers {
 	return p
 }
 
-// loadNode returns the Peers of a node with a certificate from the given CA.
+// loadNode issues a certificate for a node from the given CA, and loads it with
+// certs.LoadPeers.
 func loadNode(t testing.TB, a *certs.Authority, node string, names ...string) *certs.Peers {
 	t.Helper()
 	files := peerFiles(t, a, issue(t, a, node, 0, hour))

@@ -130,7 +130,7 @@ func TestMaskedPDUsKeepTheirForm(t *testing.T) {
 	}
 }
 
-// An unmasked trace hides only passwords.
+// Even with masking turned off, a trace hides passwords. It changes nothing else.
 func TestUnmaskedHidesPasswords(t *testing.T) {
 	for _, tt := range maskCases() {
 		pdu := smpp.Append(nil, smpp.StatusOK, 7, tt.pdu)

@@ -7,8 +7,8 @@ import (
 	"smppbridge/store"
 )
 
-// A Record is one message of the journal. A long message has a single Record. A submit_multi
-// has one Record for each destination.
+// A Record describes one message in the journal (the message history). A long message has a
+// single Record. A submit_multi has one Record for each destination.
 type Record struct {
 	Number     store.Number   `json:"number"`          // unique internal number of the message
 	MessageID  string         `json:"message_id"`      // id that the ESME received; for a long message, the id of its first part
@@ -52,7 +52,7 @@ type Event struct {
 	Err       string    `json:"err,omitempty"`
 	DoneAt    time.Time `json:"done_at,omitzero"`         // the time in the delivery report
 	Status    string    `json:"command_status,omitempty"` // set if the ESME refused the receipt
-	OtherSMS  string    `json:"other_sms,omitempty"`      // if second_way sent the code twice, the id of the other SMS
+	OtherSMS  string    `json:"other_sms,omitempty"`      // id of the other SMS, if the option second_way sent a one-time code through two providers
 }
 
 // A Page is the answer to a Query.
@@ -80,7 +80,8 @@ type Sums struct {
 	Seconds float64 `json:"seconds"`
 }
 
-// A Group holds the sums of messages with equal values in the columns of CountQuery.By.
+// A Group is one row in the result of a CountQuery. It holds the totals of the messages that
+// have the same values in the columns listed in CountQuery.By, as in SQL's GROUP BY.
 type Group struct {
 	Key map[string]string `json:"key"` // the value of each column
 	Sums
@@ -109,7 +110,7 @@ type Gap struct {
 func (g Gap) Rounded() Gap {
 	g.From = g.From.Truncate(time.Second)
 	g.Until = g.Until.Add(time.Second - 1).Truncate(time.Second)
-	if !g.Until.IsZero() && !g.Until.After(g.From) { // the two times can come from different clocks
+	if !g.Until.IsZero() && !g.Until.After(g.From) { // Until can even precede From, because they can come from different clocks.
 		g.Until = g.From.Add(time.Second)
 	}
 	return g

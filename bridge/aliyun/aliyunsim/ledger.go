@@ -5,7 +5,8 @@ import (
 	"time"
 )
 
-// A State tells whether a report or an incoming message has been pushed to its receiver.
+// A State tells whether a delivery report or an incoming message has been pushed (posted by
+// HTTP) to the callback URL.
 type State uint8
 
 // These are the values of State.
@@ -25,7 +26,8 @@ func (s State) String() string {
 // MarshalText returns the same text as String.
 func (s State) MarshalText() ([]byte, error) { return []byte(s.String()), nil }
 
-// An Entry records one sent message. An executed call has one Entry per phone number.
+// An Entry records one sent message. An API call that sends to several phone numbers has one
+// Entry for each number.
 type Entry struct {
 	Seq      int64     `json:"seq"` // sequence number, starting at 1
 	Time     time.Time `json:"time"`
@@ -165,8 +167,9 @@ func (l *ledger) ofPhone(p phone, keep func(*record) (take, more bool)) []record
 	return out
 }
 
-// since returns copies of up to limit records, starting at sequence number seq. It also returns
-// the sequence number of the first returned record.
+// The method "since" returns copies of the records from sequence number seq onwards. The
+// argument "limit" is the maximum number of records. The second result is the sequence number
+// of the first returned record.
 func (l *ledger) since(seq int64, limit int) ([]record, int64) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -182,8 +185,8 @@ func (l *ledger) since(seq int64, limit int) ([]record, int64) {
 	return out, seq
 }
 
-// each calls f for every record. It copies one chunk at a time, so that it blocks API calls
-// only briefly.
+// The method "each" calls f for every record. It holds the lock only while it copies one chunk
+// of records, so that API calls are not blocked for long.
 func (l *ledger) each(f func(seq int64, r *record)) {
 	for seq := int64(1); ; {
 		list, first := l.since(seq, chunkSize)

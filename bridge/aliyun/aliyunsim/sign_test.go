@@ -12,8 +12,9 @@ import (
 	"time"
 )
 
-// TestACS3Vector checks the verification of V3 signatures. The signed text is written out by
-// hand.
+// TestACS3Vector checks that the simulator accepts a request that is signed with Alibaba
+// Cloud's V3 method (ACS3-HMAC-SHA256). The test spells out the text to sign, so it does not
+// depend on the simulator's signing code.
 func TestACS3Vector(t *testing.T) {
 	const wire = "/?OutId=a%2Fb&PhoneNumbers=13900000001&SignName=%E9%80%9F%E9%80%9A%E9%93%B6%E8%A1%8C&" +
 		"TemplateCode=SMS_100000002&TemplateParam=%7B%22name%22%3A%22a+b%2A~%22%2C%22order%22%3A%221%22%7D"
@@ -53,8 +54,9 @@ func TestACS3Vector(t *testing.T) {
 	}
 }
 
-// TestRPCv1Vector checks the verification of RPC v1 signatures. The signed text is written out
-// by hand. The request has parameters in both the URL and the body.
+// TestRPCv1Vector checks that the simulator accepts a request that is signed with the older RPC
+// v1 method. The test spells out the text to sign. The request has parameters in both the URL
+// and the body.
 func TestRPCv1Vector(t *testing.T) {
 	const toSign = "POST&%2F&AccessKeyId%3Dsim-key%26Action%3DSendSms%26Format%3DJSON%26" +
 		"PhoneNumbers%3D13900000001%26SignName%3D%25E9%2580%259F%25E9%2580%259A%25E9%2593%25B6%25E8%25A1%258C%26" +
@@ -143,8 +145,9 @@ func changed(change func(*http.Request), sign func(testRequest) *http.Request) f
 	}
 }
 
-// Like the real gateway, the simulator puts private data in the SignatureDoesNotMatch error.
-// Client tests need this to detect leaks.
+// Like Alibaba Cloud, the simulator quotes the signed request, including the phone number, in a
+// SignatureDoesNotMatch error. Tests of the API client rely on this to check that the client
+// does not leak private data from errors.
 func TestMismatchEchoesWhatWasSigned(t *testing.T) {
 	s := newServer(t, nil)
 	q := sendSms(otp("13900000001"))

@@ -1,8 +1,8 @@
-// Package audit records the changes that users make through the admin listener. README.md
-// describes the entries.
+// Package audit keeps the audit log, which records the changes that users make through a node's
+// admin HTTP port. README.md describes the log's entries.
 //
 // The entries are part of the replicated state (store.Audit). So a new node receives them in
-// its snapshot, and they do not depend on the journal.
+// its Raft snapshot. They are kept even if the journal (the message history) is disabled.
 //
 //	log.go       commits entries, and queues them while commits fail
 //	handler.go   decides which requests get an entry, and which must wait for its commit

@@ -17,8 +17,8 @@ const (
 	exportHeader   = "accepted (UTC+8),message_id,account,phone,template,state,err,code,meaning,sign,class,route,segments,cost"
 )
 
-// exportMessages streams all matching messages as CSV, with masked phone numbers. If records are
-// missing, the last lines say so.
+// exportMessages streams all messages that match the request's filter as CSV, with masked phone
+// numbers. If the stored message history has gaps, notes about them follow the last message.
 func exportMessages(r *request) error {
 	f, err := readFilter(r)
 	if err != nil {
@@ -31,7 +31,7 @@ func exportMessages(r *request) error {
 	}
 	r.w.Header().Set("Content-Type", "text/csv; charset=utf-8")
 	r.w.Header().Set("Content-Disposition", `attachment; filename="messages.csv"`)
-	write := func(line string) { _, _ = io.WriteString(r.w, line) } // if the client has disconnected, the next query fails and ends the export
+	write := func(line string) { _, _ = io.WriteString(r.w, line) } // Write errors are ignored. If the client has disconnected, the next findMessages fails.
 	write(spreadsheet.BOM + spreadsheet.Line(strings.Split(exportHeader, ",")))
 	var gaps []journal.Gap
 	for {
@@ -43,7 +43,7 @@ func exportMessages(r *request) error {
 			break
 		}
 		if found, err = findMessages(r, q); err != nil {
-			panic(http.ErrAbortHandler) // the browser must not save a partial file as complete
+			panic(http.ErrAbortHandler) // Abort the response, so that the browser reports a failed download.
 		}
 	}
 	for _, note := range missingRecordNotes(r, gaps) {

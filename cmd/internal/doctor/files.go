@@ -40,7 +40,9 @@ func (d *doctor) checkConfiguration() bool {
 	d.cfg.ResolveFiles(filepath.Dir(d.File))
 	d.checkServiceAccess()
 	if os.Getenv("CREDENTIALS_DIRECTORY") == "" {
-		// The systemd unit loads its credentials from the directory of the configuration file.
+		// Outside systemd, $CREDENTIALS_DIRECTORY is not set. The systemd unit fills that
+		// directory with files from the configuration file's directory, so look for the files
+		// there.
 		content = bytes.ReplaceAll([]byte(credfile.Text(content)), []byte("$CREDENTIALS_DIRECTORY/"), []byte("./"))
 		if cfg, err := configs.ParseNode(d.File, content); err == nil {
 			cfg.ResolveFiles(filepath.Dir(d.File))
@@ -50,8 +52,8 @@ func (d *doctor) checkConfiguration() bool {
 	return true
 }
 
-// failFile reports an unusable file. If the cause is the file's permissions, it gives its own
-// advice instead of the caller's.
+// failFile reports an unusable file, with advice on how to fix it. If the cause is the file's
+// permissions, advice about permissions replaces the given advice.
 func (d *doctor) failFile(check string, err error, advice string) {
 	switch {
 	case errors.Is(err, fs.ErrPermission):
@@ -62,8 +64,9 @@ func (d *doctor) failFile(check string, err error, advice string) {
 	d.add(Fail, check, err.Error(), advice)
 }
 
-// checkServiceAccess finds files that the service's user cannot read. It skips unresolved paths
-// in $CREDENTIALS_DIRECTORY, because systemd reads those files as root.
+// checkServiceAccess warns about configured files that the user of the systemd service cannot
+// read. It skips paths that still contain "$CREDENTIALS_DIRECTORY", because systemd reads those
+// files as root.
 func (d *doctor) checkServiceAccess() {
 	if d.User == nil {
 		return
@@ -75,10 +78,10 @@ func (d *doctor) checkServiceAccess() {
 	for _, cred := range c.Credentials {
 		files = append(files, cred.File, cred.CAFile)
 	}
-	policy, _ := configs.ReadPolicySource(c.Policy.File) // checkPolicy reports the error
+	policy, _ := configs.ReadPolicySource(c.Policy.File) // The error is ignored here, because checkPolicy reports it.
 	files = append(files, policy.Files...)
 	slices.Sort(files)
-	groups, _ := d.User.GroupIds() // after an error, only the primary group counts
+	groups, _ := d.User.GroupIds() // If this lookup fails, only the user's primary group is used.
 	groups = append(groups, d.User.Gid)
 	for _, file := range slices.Compact(files) {
 		var s syscall.Stat_t
@@ -92,7 +95,7 @@ func (d *doctor) checkServiceAccess() {
 	}
 }
 
-// checkPolicy validates the policy file and returns its endpoints.
+// checkPolicy validates the policy file and returns the remote endpoints that the policy uses.
 func (d *doctor) checkPolicy() []adminapi.Endpoint {
 	file := d.cfg.Policy.File
 	if file == "" {
@@ -166,25 +169,27 @@ func (d *doctor) reportCertificates(key string, set certificateSet, err error) {
 	}
 }
 
-// A keyChain holds one entry of "credentials" and the entries that it is based on, by name.
+// A keyChain maps names to entries of the configuration section "credentials". It holds one
+// entry, and all entries that it depends on through the key "base".
 type keyChain map[string]aliyun.Credentials
 
-// joinServiceGroups adds this process to the groups of the service's user. Package credfile
-// then accepts secret files that root shares with those groups. This works only if the process
-// runs as root.
+// joinServiceGroups adds this process to the groups of the service's user, so that the checks
+// accept the same secret files as the service. Package credfile accepts a group-readable file
+// of root only if the process is in the file's group. Joining the groups requires root
+// privileges.
 func (d *doctor) joinServiceGroups() (leave func()) {
 	own, err := os.Getgroups()
 	if d.User == nil || err != nil {
 		return func() {}
 	}
 	groups := slices.Clone(own)
-	ids, _ := d.User.GroupIds() // after an error, only the primary group counts
+	ids, _ := d.User.GroupIds() // If this lookup fails, only the user's primary group is used.
 	for _, id := range append(ids, d.User.Gid) {
 		if group, err := strconv.Atoi(id); err == nil {
 			groups = append(groups, group)
 		}
 	}
-	_ = syscall.Setgroups(groups) // after an error, the checks use the caller's groups
+	_ = syscall.Setgroups(groups) // If this fails, the process keeps its own groups.
 	return func() { _ = syscall.Setgroups(own) }
 }
 

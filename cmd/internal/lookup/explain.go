@@ -13,8 +13,10 @@ import (
 	"smppbridge/store/journal"
 )
 
-// Explain sets WaitedFor and ReceiptWaits in a result of Where. It reads the audit log, an earlier
-// policy and the account's outbox. It omits a fact if its source cannot be read.
+// Explain adds two facts to a message that [Messages.Where] returned: why the message was
+// delayed (WaitedFor), and whether its receipt is still queued (ReceiptWaits). It reads the
+// audit log, an earlier policy and the account's queue of receipts. If one of these cannot be
+// read, the corresponding fact is omitted.
 func (m Messages) Explain(ctx context.Context, a *adminapi.Message) {
 	if a.Progress == journal.StateWaiting || len(a.Steps) == 0 {
 		return
@@ -28,8 +30,9 @@ func (m Messages) Explain(ctx context.Context, a *adminapi.Message) {
 	}
 }
 
-// hoursAt returns the sending hours that a class had at a time. It returns the whole day if the
-// policy of that time is not available.
+// hoursAt returns the hours of the day in which a traffic class was allowed to send. It uses
+// the policy that was in force at the given time. If that policy is not available, it returns
+// the whole day.
 func (m Messages) hoursAt(class string, at time.Time) (hours configs.Hours) {
 	stored := m.Store.Policy()
 	for stored.At > at.UnixMilli() {
@@ -44,8 +47,9 @@ func (m Messages) hoursAt(class string, at time.Time) (hours configs.Hours) {
 	return hours
 }
 
-// waitedFor names the pauses and sending hours that applied between the acceptance of a message
-// and its last call. For a message without a call, the period lasts until the message ended.
+// waitedFor returns the reasons why a message was delayed: sending was paused, or the time was
+// outside the sending hours. It examines the period from the acceptance of the message to its
+// last API call. If there was no call, the period lasts until the message's final state.
 func waitedFor(a *adminapi.Message, pauses []audit.Pause, hours func() configs.Hours) (reasons []string) {
 	var called, ended time.Time
 	for _, e := range a.Steps {
@@ -62,8 +66,9 @@ func waitedFor(a *adminapi.Message, pauses []audit.Pause, hours func() configs.H
 		if name, known := names[p.Kind]; !known || name != p.Name || !p.From.Before(until) {
 			continue
 		}
-		resumed := p.Until.After(a.AcceptedAt) && p.Until.Before(until.Add(time.Second)) // the second covers clock differences
-		// A restart can end a pause of all sending without an audit entry, so that pause needs a known end.
+		resumed := p.Until.After(a.AcceptedAt) && p.Until.Before(until.Add(time.Second)) // The extra second allows for clock differences.
+		// A pause without a recorded end normally counts as still active. A global pause (empty
+		// Kind) does not, because a restart can end it without an audit entry.
 		endedInPause := called.IsZero() && (p.Until.After(until) || p.Until.IsZero() && p.Kind != "")
 		if reason := cmp.Or(p.Kind, "sending") + "_paused"; (resumed || endedInPause) && !slices.Contains(reasons, reason) {
 			reasons = append(reasons, reason)

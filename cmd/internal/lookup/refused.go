@@ -8,7 +8,9 @@ import (
 	"smppbridge/store/journal/refused"
 )
 
-// Refused is like log.Find, but also supports q.SamePhone.
+// Refused searches the log of refused submits. Unlike log.Find, it supports q.SamePhone. That
+// field holds the message_id of an accepted message, and selects the refusals for that
+// message's phone number.
 func (m Messages) Refused(ctx context.Context, log *refused.Log, q refused.Query) (refused.Page, error) {
 	switch {
 	case q.SamePhone == "":

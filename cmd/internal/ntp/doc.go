@@ -1,2 +1,2 @@
-// Package ntp reads whether NTP has synchronised the clock of this machine.
+// Package ntp reports whether NTP has synchronised the clock of this machine.
 package ntp

@@ -14,11 +14,11 @@ import (
 	"smppbridge/store"
 )
 
-// errWaiting is returned if some waiting messages could not be sent under the changed policy
-// file.
+// errWaiting means that a changed policy file is refused, because it would make some queued
+// messages impossible to send.
 var errWaiting = errors.New("waiting messages need an account, template or route that the file removes")
 
-// watchState describes the last reading of the file.
+// watchState holds the result of the last read of the policy file.
 type watchState struct {
 	source  configs.PolicySource
 	doc     []byte // the checked document; nil until two reads in a row return the same content
@@ -34,7 +34,8 @@ func NewBlockedGauge(reg prometheus.Registerer) prometheus.Gauge {
 	return g
 }
 
-// Due returns a channel that signals the time of the next Poll. It is nil without policy.watch.
+// Due returns a channel that fires when Poll should be called next. It returns nil if the
+// setting policy.watch is off.
 func (f *Follower) Due() <-chan time.Time {
 	if f.Config.Policy.Watch == 0 {
 		return nil
@@ -60,7 +61,7 @@ func (f *Follower) Poll(ctx context.Context) {
 	switch {
 	case err == nil:
 		f.Blocked.Set(0)
-	case ctx.Err() != nil, f.Store.Policy().Version != version: // this node is stopping, or another node has changed the policy first
+	case ctx.Err() != nil, f.Store.Policy().Version != version: // Not a failure: this node is stopping, or another node changed the policy first.
 	case err.Error() != f.watch.logged:
 		f.watch.logged = err.Error()
 		f.Blocked.Set(1)
@@ -80,7 +81,7 @@ func (f *Follower) applyWatched(ctx context.Context) error {
 	}
 	if policychange.Same(f.handled, w.doc) {
 		if cur := f.Store.Policy(); cur.Version != f.version && !byOperator(cur) && policychange.Same(cur.Doc, w.doc) {
-			f.version = cur.Version // other nodes applied and reverted a change that this node never saw in its file
+			f.version = cur.Version // Other nodes changed the policy and changed it back, so it matches this node's file again.
 		}
 		return nil
 	}
@@ -102,9 +103,10 @@ func (f *Follower) applyWatched(ctx context.Context) error {
 	}
 }
 
-// appliedMeanwhile returns the policy version in which a node has already applied this change,
-// or 0. A change reaches each node's file at a different time. Applying it again could undo a
-// rollback or a newer change.
+// appliedMeanwhile checks whether another node has already stored doc as the policy. It returns
+// that policy version, or 0. Each node watches its own copy of the policy file, and an edit can
+// reach one copy late. If that node applied the edit again, it could undo a rollback or a newer
+// change.
 func (f *Follower) appliedMeanwhile(cur store.Policy, doc []byte) (uint64, error) {
 	if policychange.Same(cur.Doc, doc) {
 		return cur.Version, nil

@@ -9,17 +9,18 @@ import (
 	"smppbridge/cmd/internal/adminapi"
 )
 
-// A rule is one condition of an alert.
+// A rule is one condition of a Prometheus alert, in a form that a node can evaluate without
+// Prometheus.
 type rule struct {
-	name    string // the alert's name without "Smppbridge"
+	name    string // the alert's name without the prefix "Smppbridge"
 	variant string // distinguishes the conditions of one alert
-	kind    string // kind of object; for routes, accounts and templates, it is also the name of the metric label
+	kind    string // kind of the affected object; "route", "account" and "template" are also metric label names
 	serious bool
 	wait    time.Duration // the alert's "for" duration
 	keep    time.Duration // the alert's "keep_firing_for" duration
 	cause   string        // name of another alert; if that alert fires for the same object, this one is hidden
 
-	value, base measure // base is optional; for a share, it is the denominator
+	value, base measure // base is optional; the test shareAbove uses value/base
 	test        test
 	limit       float64
 	atLeast     float64 // the rule fires only if the value for the whole cluster reaches this number
@@ -27,7 +28,8 @@ type rule struct {
 	en, zh string // descriptions in English and Chinese; the function "sentence" fills in the placeholders
 }
 
-// A measure selects the series of a metric. The series of one object are added up.
+// A measure selects time series of a metric. Series that belong to the same object, such as a
+// route, are added up.
 type measure struct {
 	metric  string        // metric name without the prefix "smppbridge_"
 	window  time.Duration // if not 0, the measure is the increase during this time
@@ -54,7 +56,7 @@ func without(label, pattern string) filter {
 	return filter{label, with(label, pattern).pattern, false}
 }
 
-// A test compares a reading with a rule's limit.
+// A test is the way in which a rule compares the measured value with its limit.
 type test int
 
 const (
@@ -64,7 +66,7 @@ const (
 	shareAbove
 	aboveWithBase    // the value exceeds the limit, and the base is positive
 	aboveWithoutBase // the value exceeds the limit, and the base is 0
-	aboveOtherNode   // the value exceeds the limit and the value of at least one other node
+	aboveOtherNode   // the value exceeds the limit, and another node has a lower value
 )
 
 func (r *rule) id() string { return r.name + "/" + r.variant }
@@ -92,7 +94,8 @@ type finding struct {
 	seen time.Time // time of the last evaluation in which the condition was true
 }
 
-// found returns a finding about an object. The start time is zero if it is unknown.
+// The method "found" builds the finding for an object that meets the rule's condition. The
+// argument "start" is when the problem began, or zero if that is unknown.
 func (r *rule) found(object string, value float64, start time.Time) finding {
 	p := adminapi.Problem{
 		Name: "Smppbridge" + r.name, Severity: adminapi.SeverityWarning, Kind: r.kind, Object: object,

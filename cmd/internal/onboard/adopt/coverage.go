@@ -8,9 +8,11 @@ import (
 	"smppbridge/cmd/internal/onboard/drafts"
 )
 
-// Coverage estimates which percentage of the logged texts the policy matches, and returns one
-// line of output. It tests the sample texts of each draft and scales the result to the draft's
-// number of texts. For a draft without samples, it tests a generated example.
+// Coverage estimates the percentage of logged SMS texts that match the policy's templates, and
+// returns it as one line of output. The estimate uses the drafts. A draft is a proposed
+// template that stands for a group of logged texts. Coverage tests the sample texts of each
+// draft, and weights the result by the size of the group. For a draft without samples, it tests
+// a generated example.
 func Coverage(x *policy.Explainer, content *drafts.Content) string {
 	total, matched := 0, 0.0
 	for _, d := range content.Drafts {

@@ -27,13 +27,15 @@ type account struct {
 	source *section
 }
 
-// keyDigest is the setting that holds the MD5 digest of a password from Jasmin's store.
+// keyDigest names the setting that holds the MD5 digest of a user's password. The digest comes
+// from the saved configuration of the Jasmin SMS gateway.
 const keyDigest = "password digest"
 
-// maxPassword is the maximum length of a password in a bind that the bridge accepts.
+// maxPassword is the length of the longest password that the bridge accepts in a bind.
 const maxPassword = 64
 
-// placeholder matches variables of deployment scripts and masked values.
+// placeholder matches strings that only stand in for a real value, such as ${PASSWORD},
+// <password> or ****.
 var placeholder = regexp.MustCompile(`^(\$\{.*\}|\$[A-Z_]{4,}|\{\{.*\}\}|<.*>|\[.*\]|%[A-Z_]+%|\*+)$`)
 
 func isPassword(s string) bool {
@@ -47,7 +49,8 @@ func newAccount(s *section) *account {
 	return &account{SystemID: s.name, source: s}
 }
 
-// addAccount adds a valid account to the policy. It reports whether the account was added.
+// addAccount adds the account to the policy, unless the account is invalid or its name is
+// already taken. It reports whether the account was added.
 func (c *conversion) addAccount(a *account) bool {
 	if i := slices.IndexFunc(c.accounts, func(b *account) bool { return b.SystemID == a.SystemID }); i >= 0 {
 		c.skip(a.source, fmt.Sprintf("the user at %s has the same name", c.accounts[i].source.at))

@@ -47,8 +47,9 @@ func (a *account) fault() string {
 	return ""
 }
 
-// document returns the policy as YAML. A comment at the top warns reviewers of each case in
-// which the policy allows more than the old gateway.
+// document returns the imported policy as YAML. The policy may give clients more access than
+// the old gateway's configuration did. A comment at the top of the document lists each such
+// case.
 func (c *conversion) document() ([]byte, error) {
 	body, err := policy{c.accounts, c.routes}.encode()
 	if err != nil {
