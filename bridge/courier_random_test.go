@@ -31,7 +31,7 @@ func TestReceiptsUnderRandomEvents(t *testing.T) {
 						}
 					}()
 					c.run()
-				}, func(c *Config) { c.Session.EnquireLink = 1000 * time.Hour }) // the senders would not answer an enquire_link in time
+				}, func(c *Config) { c.Session.EnquireLink = 1000 * time.Hour }) // disable enquire_link, because the submitting ESMEs read too rarely to answer it
 			})
 		}
 	}
@@ -78,7 +78,7 @@ func (c *chaos) run() {
 	for _, m := range c.f.members {
 		c.l.terminal(m, "any", takesAll)
 	}
-	pass(3 * time.Minute) // leave time for receipts that were sent to unresponsive receivers
+	pass(3 * time.Minute) // unanswered receipts need this time to time out and be sent again
 	for term := range c.receivers {
 		term.unbind()
 	}
@@ -96,7 +96,7 @@ func (c *chaos) step() {
 			for range 1 + c.rnd.IntN(5) {
 				s.submit("hello")
 			}
-			pass(time.Duration(c.rnd.IntN(3000)) * time.Millisecond) // the sender does not read meanwhile
+			pass(time.Duration(c.rnd.IntN(3000)) * time.Millisecond) // leave the submit_sm_resp unread for a while
 			c.read(s)
 		}
 	case n < 11:
@@ -226,8 +226,8 @@ func (c *chaos) outage(m *member) {
 	c.l.mu.Unlock()
 }
 
-// The method "meanwhile" applies another random event and waits for d. A nested call only
-// waits.
+// The method "meanwhile" is called while a node lags or is down. It applies one more random
+// event and waits for d. If that event calls the method again, the inner call only waits.
 func (c *chaos) meanwhile(d time.Duration) {
 	if !c.busy {
 		c.busy = true

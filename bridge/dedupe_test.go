@@ -7,9 +7,9 @@ import (
 	"smppbridge/smpp"
 )
 
-// TestDuplicates repeats a submit within the dedupe window. The duplicate must get the original
-// message_id, appear in the metrics, and cause no second SMS. After the window, the same submit
-// is a new message.
+// TestDuplicates repeats a submit within the period of the account's "dedupe" setting. The
+// duplicate must get the original message_id, appear in the metrics, and cause no second SMS.
+// After that period, the same submit counts as a new message.
 func TestDuplicates(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		r.putPolicy(fieldPolicy)
@@ -33,7 +33,7 @@ func TestDuplicates(t *testing.T) {
 		}
 		r.jump(1, time.Minute)
 		if again := a.accepted("hello"); again == first {
-			t.Error("the message still counts as a duplicate after the window")
+			t.Error("the message still counts as a duplicate after the dedupe period")
 		}
 	})
 }

@@ -28,8 +28,8 @@ func TestQPSHolds(t *testing.T) {
 
 // TestPhoneWindowEdges checks the rate limits per phone number. Alibaba Cloud counts one-time
 // codes per calendar minute, per calendar hour, and in any 24 hours. Its clock can differ from
-// the bridge's clock. So a call within one second of a boundary must count in the periods on
-// both sides.
+// the bridge's clock. So a call within one second of the boundary between two periods must
+// count in both periods.
 func TestPhoneWindowEdges(t *testing.T) {
 	const text = "您的验证码是4711。"
 	tests := []struct {
@@ -89,8 +89,8 @@ func TestBindLimit(t *testing.T) {
 	})
 }
 
-// TestBindIsCommitted checks that the bind_resp follows the commit. If the commit times out,
-// the bind fails and leaves no record.
+// TestBindIsCommitted checks that a bind is committed to the store before the bind_resp is
+// sent. If the commit times out, the bind fails and leaves no record.
 func TestBindIsCommitted(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		r.node.Decide(first[*store.BindOpen](lost, 3))
@@ -125,7 +125,7 @@ func TestBindIsRefused(t *testing.T) {
 	for _, tt := range tests {
 		t.Run(tt.name, func(t *testing.T) {
 			inRig(t, func(t *testing.T, r *rig) {
-				r.bind("any", smpp.Transmitter) // This bind puts the correct password into the cache.
+				r.bind("any", smpp.Transmitter) // Cache the correct password first. The cache must not let a wrong one pass.
 				if st := r.dial().Bind(smpp.Transceiver, tt.account, tt.password); st != tt.want {
 					t.Errorf("response status = %v, want %v", st, tt.want)
 				}

@@ -12,8 +12,9 @@ import (
 	"smppbridge/store"
 )
 
-// stepDetails starts recording the store's message events (steps). The returned function
-// formats one line per step, with the fields that depend on the cluster version.
+// stepDetails starts recording steps, which are the events in a message's history. The returned
+// function lists the recorded API answers, final states and receipts. Each line includes the
+// details that only newer cluster versions record.
 func (r *rig) stepDetails() func() []string {
 	var mu sync.Mutex
 	var lines []string // guarded by mu
@@ -41,8 +42,9 @@ func (r *rig) stepDetails() func() []string {
 	}
 }
 
-// A long message is sent at the second attempt. One of its three receipts is delivered, one is
-// refused, and one expires.
+// Steps include details, such as the RequestId, only from cluster version store.StepsVersion
+// on. To produce a variety of steps, the test submits a message in three parts and fails the
+// first API call. The ESME accepts one receipt, refuses the second, and lets the third expire.
 func TestStepsHaveDetailsAfterTheUpgrade(t *testing.T) {
 	for version, want := range map[uint64][]string{
 		store.FirstReleaseVersion: {"answer busy/", "answer OK/", "ended SMS_2//", "receipt /0x0/", "receipt /0x0/", "receipt /0x0/"},

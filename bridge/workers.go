@@ -17,9 +17,10 @@ type job struct {
 	run func(ctx context.Context, syncErr error)
 }
 
-// workers runs jobs. Each job first waits until this node has caught up with the leader. The
-// jobs wait in parallel, each in its own goroutine, so that they can share one request to the
-// leader. After that, the number of running jobs is limited, per account and in total.
+// workers runs jobs. Each job first waits until this node's store has caught up with the
+// leader. The jobs wait in parallel, each in its own goroutine, so that they can share one
+// request to the leader. Only a limited number of jobs may then run at once, per account and in
+// total.
 type workers struct {
 	node       *state.Node
 	running    chan struct{} // semaphore for jobs that read or commit
@@ -36,7 +37,7 @@ type accountJobs struct {
 	large   chan struct{} // large jobs
 	running chan struct{} // jobs that read or commit
 
-	changes map[string]chan struct{} // guarded by workers.mu; maps a message_id to a channel that is closed after its last queued change
+	changes map[string]chan struct{} // guarded by workers.mu; per message_id, closed when the newest job that changes the message ends
 }
 
 func newWorkers(node *state.Node, total, perAccount int, ended chan struct{}) *workers {

@@ -8,16 +8,17 @@ import (
 )
 
 const (
-	// commitGap is the minimum time between two commits of the store. It does not apply when a
-	// caller is waiting for the commit. Without the gap, a busy node would commit every few
-	// milliseconds, and each commit costs two disk syncs.
+	// In this file, a commit is a write of applied Raft entries to the state file. commitGap is
+	// the minimum time between two commits, unless a caller is waiting for the commit. Without
+	// this gap, a busy node would commit every few milliseconds, and each commit costs two disk
+	// syncs.
 	commitGap = 20 * time.Millisecond
 
-	// A small commit costs almost as much CPU time as a large commit. So while the uncommitted
-	// commands are small, the gap grows with their number, up to maxCommitGap.
-	//
-	// A leader that is sending messages commits their results (store.Finish) more often than
-	// maxCommitGap. The small commands become part of those commits.
+	// A small commit costs almost as much CPU time as a large commit, so small entries are
+	// collected for longer. While the uncommitted entries total at most smallCommitBytes, the
+	// gap is gapPerEntry for each entry, but between commitGap and maxCommitGap. A leader that
+	// is sending SMS commits the results of its API calls more often than that, and those
+	// commits include the small entries.
 	gapPerEntry      = 8 * time.Millisecond
 	maxCommitGap     = 70 * time.Millisecond
 	smallCommitBytes = 16 << 10
@@ -72,7 +73,7 @@ func (f *fsm) commitLoop(stop <-chan struct{}) {
 			return
 		}
 		for left := f.gapLeft(); left > 0 && f.progress.waiting.Load() == 0; left = f.gapLeft() {
-			gap.Reset(min(left, commitGap)) // a new entry can shorten the gap
+			gap.Reset(min(left, commitGap)) // check again soon, because a new entry can make the commit due earlier
 			select {
 			case <-gap.C:
 			case <-f.progress.trigger:

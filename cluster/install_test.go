@@ -29,10 +29,11 @@ const (
 	installAt   = "SMPPBRIDGE_CLUSTER_TEST_INSTALL_AT"
 )
 
-// placeRenamed is a crash point inside the store, right after the received file is renamed.
+// placeRenamed is the crash point right after the store has renamed the received snapshot to
+// become its state file.
 const placeRenamed = "renamed"
 
-// secondConfig returns the configuration of n2, which receives the snapshots.
+// secondConfig returns the configuration of the second node, n2, which receives the snapshots.
 func secondConfig(dir, addr string) Config {
 	return Config{
 		NodeID: "n2", Dir: filepath.Join(dir, "raft"), Addr: addr, SegmentBytes: 64 << 10, MaxLogBytes: 256 << 10,
@@ -203,7 +204,7 @@ func TestKilledAtEachStepOfInstall(t *testing.T) {
 			p.votes()
 			p.remove()
 			p.other.stop()
-			p.add(150) // the leader deletes old entries, so n2 will need a snapshot
+			p.add(150) // so many entries make the leader trim its log, and n2 will need a snapshot
 			p.dieAt(at)
 			checkInstalled(t, p, at)
 
@@ -242,7 +243,7 @@ func (p *nodePair) dieAt(at string) {
 	}
 	p.join()
 	done := make(chan error, 1)
-	go func() { done <- cmd.Wait() }() // the goroutine ends when the process exits
+	go func() { done <- cmd.Wait() }()
 	select {
 	case err = <-done:
 	case <-time.After(waitTimeout):
@@ -253,8 +254,8 @@ func (p *nodePair) dieAt(at string) {
 	}
 }
 
-// checkInstalled checks the state file after the crash. The snapshot must be installed if the
-// received file was renamed before the crash, and not otherwise.
+// checkInstalled checks n2's state file after a crash. The file must hold the snapshot if the
+// crash came at or after placeRenamed. Otherwise it must hold the old data.
 func checkInstalled(t *testing.T, p *nodePair, at string) {
 	t.Helper()
 	p.other.openStore()

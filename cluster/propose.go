@@ -51,8 +51,9 @@ func (n *Node) Propose(ctx context.Context, cmd store.Command) (store.Result, er
 	}
 }
 
-// A route says how a command may be proposed. The field "accept" marks an Accept command, which
-// is refused first under load. The field "own" marks a command that must not be forwarded.
+// A route says how a command may be proposed. The field "accept" marks a store.Accept, which
+// adds new messages and is the first command to be refused under load. The field "own" marks a
+// command that a follower must not forward to the leader.
 type route struct{ accept, own bool }
 
 func (n *Node) proposeOnce(ctx context.Context, seen leaderView, encoded []byte, how route) (store.Result, error) {
@@ -67,8 +68,8 @@ func (n *Node) proposeOnce(ctx context.Context, seen leaderView, encoded []byte,
 	return n.forward(ctx, seen.leader, encoded)
 }
 
-// allowed returns an error if cmd needs a higher cluster version. It also refuses Accept
-// commands when the disk is nearly full.
+// allowed returns an error if cmd needs a higher cluster version. It also refuses new messages
+// (store.Accept) when the disk is nearly full.
 func (n *Node) allowed(cmd store.Command) error {
 	if _, accept := cmd.(*store.Accept); accept && n.diskLow() {
 		return ErrDiskFull

@@ -36,7 +36,7 @@ func newReachRig(t *testing.T, version uint64) *reachRig {
 	r.Cluster = clustertest.New(t, 1, func(cfg *cluster.Config) {
 		id, dial := cfg.NodeID, cfg.Dial
 		cfg.Peers, cfg.Insecure, cfg.Version = nil, true, version
-		cfg.PulseInterval, cfg.ReapAfter = 100*time.Millisecond, 3*time.Second // a node is ready only if the leader answers within a third of ReapAfter
+		cfg.PulseInterval, cfg.ReapAfter = 100*time.Millisecond, 3*time.Second // ReapAfter is long, because Ready needs an answer from the leader within ReapAfter/3
 		cfg.Log = slog.New(slog.NewTextHandler(r, nil))
 		if addr := r.advertise[id]; addr != "" {
 			cfg.Addr, cfg.Listen = addr, cfg.Addr
@@ -97,8 +97,8 @@ func (r *reachRig) block(to int, from ...int) {
 	}
 }
 
-// restartAs restarts n3 with another advertised address. The flag says whether that address
-// resolves to n3.
+// restartAs restarts node n3 with addr as its advertised address. If the argument "works" is
+// true, addr resolves to n3's real address.
 func (r *reachRig) restartAs(addr string, works bool) {
 	r.Stop(2)
 	r.advertise["n3"] = addr

@@ -7,9 +7,9 @@ import (
 	"smppbridge/store"
 )
 
-// The leader keeps the SMPP binds of reachable nodes. It checks nodes in the order of their
-// ids, so the non-member "zz" comes last. When the binds of "zz" are gone, the test knows that
-// all other nodes have been checked.
+// The leader removes the SMPP bind records of dead nodes, but must keep those of reachable
+// nodes. The test adds a record for "zz", which is not a member. The leader checks nodes in
+// alphabetical order, so when that record is gone, all real nodes have been checked.
 func TestBindsOfTheLivingStay(t *testing.T) {
 	t.Parallel()
 	c := clustertest.New(t, 3, fastPolling)

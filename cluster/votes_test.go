@@ -25,17 +25,18 @@ func startWithNonvoter(t *testing.T, version uint64) *testNode {
 	return s
 }
 
-// heard records p as a status report of n2 with the given age.
+// heard pretends that node n2 reported the status p. The argument "ago" is the age of that
+// report.
 func (s *testNode) heard(ago time.Duration, p nodeStatus) {
 	s.node.peers.done("n2", &peerState{heard: time.Now().Add(-ago), status: p})
 }
 
-// A node does not become a voter if it lags, does not answer or runs an old version. Such a
-// voter could block all commits.
+// A node must not become a voter if it lags, does not answer or runs an old version. The leader
+// could need that node for a majority, and then nothing could be committed.
 func TestWhoGetsAVote(t *testing.T) {
 	t.Parallel()
 	s := startWithNonvoter(t, store.Version)
-	s.heard(0, nodeStatus{version: store.Version}) // n2 has no data, but the log is so short that n2 is within maxLag
+	s.heard(0, nodeStatus{version: store.Version}) // n2 has no data, so it must not vote, even though its lag is below maxLag
 	if err := s.node.promote(t.Context(), s.node.lead.current()); err != nil {
 		t.Error(err)
 	}
@@ -43,7 +44,7 @@ func TestWhoGetsAVote(t *testing.T) {
 		t.Fatal("an empty node became a voter")
 	}
 	var wg sync.WaitGroup
-	for lane := range 50 { // more entries than maxLag
+	for lane := range 50 { // make the log longer than maxLag
 		wg.Go(func() {
 			for i := range maxLag/50 + 2 {
 				if _, err := s.node.Propose(t.Context(), &store.NodeUp{Node: fmt.Sprint("lane", lane), Incarnation: uint64(i + 1)}); err != nil {
@@ -64,14 +65,14 @@ func TestWhoGetsAVote(t *testing.T) {
 		{"n2 lags", 0, nodeStatus{applied: own - maxLag - 1, version: store.Version}, false},
 		{"n2 is unreachable", fresh + time.Minute, nodeStatus{applied: own, version: store.Version}, false},
 		{"n2 has an older version", 0, nodeStatus{applied: own, version: store.Version - 1}, false},
-		{"n2 has caught up", 0, nodeStatus{applied: own - maxLag, version: store.Version}, true}, // this case must be last, because the leader loses its majority
+		{"n2 has caught up", 0, nodeStatus{applied: own - maxLag, version: store.Version}, true}, // must be last: once the unreachable n2 is a voter, the leader has no majority
 	}
 	for _, test := range tests {
 		s.heard(test.ago, test.status)
 		ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 		err := s.node.promote(ctx, s.node.lead.current())
 		cancel()
-		if test.votes { // a slow disk may finish the change after the timeout
+		if test.votes { // with a slow disk, the promotion may complete after promote has timed out
 			eventually(t, "n2 to become a voter", func() bool { m, ok := s.node.server("n2"); return !ok || m.Suffrage == raft.Voter })
 		}
 		if m, ok := s.node.server("n2"); !ok || (m.Suffrage == raft.Voter) != test.votes {
@@ -80,9 +81,9 @@ func TestWhoGetsAVote(t *testing.T) {
 	}
 }
 
-// The cluster version is not raised while any member might not support the new version. Such a
-// member stops when it receives a command of the new version. The cluster could then lose its
-// majority.
+// The cluster version determines which commands the Raft log may contain. It must not be raised
+// until every member is known to support the new version. A member stops when it receives an
+// unsupported command, so the cluster could lose its majority.
 func TestVersionIsRaisedForAll(t *testing.T) {
 	t.Parallel()
 	s := startWithNonvoter(t, store.Version-1)

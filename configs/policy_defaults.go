@@ -6,15 +6,16 @@ import (
 	"time"
 )
 
-// These constants limit the length of a template variable's value, in characters. Alibaba
-// Cloud's general limit is 35. A variable with "kind: free" can hold a whole message.
+// These constants are the default maximum lengths of a template variable's value, in
+// characters. Alibaba Cloud normally allows 35. A variable with "kind: free" has a higher
+// limit, because it can hold a whole message.
 const (
 	varMax     = 35
 	varFreeMax = 1000
 )
 
-// SetDefaults fills in the defaults of a policy that was built in Go. A result of [ParsePolicy]
-// already has them.
+// SetDefaults fills in the defaults of a policy that was constructed in code. A policy from
+// [ParsePolicy] already has its defaults.
 func (p *Policy) SetDefaults() {
 	for i := range p.Accounts {
 		p.Accounts[i].setDefaults()
@@ -54,7 +55,7 @@ func (p *Policy) setDefaults() {
 	}
 }
 
-// Names of the built-in classes.
+// Names of the built-in message classes.
 const (
 	ClassOTP           = "otp"           // one-time codes, which must be neither late nor duplicated
 	ClassNotice        = "notice"        // notifications, such as order updates
@@ -74,20 +75,21 @@ const (
 	NumbersAny           = "any"
 )
 
-// The class key "on_withdrawn" accepts these values. It decides what happens to a message if
-// its template and signature are not available at any provider account.
+// Values of the class setting "on_withdrawn". The setting applies when no provider account
+// offers both the template and the SMS signature (sender name) that a message needs.
 const (
 	WithdrawnPark   = "park"   // The message is accepted and waits, at most until it expires.
 	WithdrawnRefuse = "refuse" // New messages are refused. Messages that were already accepted wait.
 )
 
-// Values of the class key "off_hours", which applies outside the sending hours.
+// Values of the class setting "off_hours". The setting applies when a message must wait for the
+// hours in which sending is allowed.
 const (
 	OffHoursExtend = "extend" // The waiting time is added to the message's validity period.
-	OffHoursCount  = "count"  // The validity is not extended. A promotion that is rejected at night is not retried.
+	OffHoursCount  = "count"  // The validity is not extended. If the provider rejects a promotion at night, there is no retry.
 )
 
-// The class key "on_limit" accepts these values. It decides what happens if a limit would delay
+// Values of the class setting "on_limit". The setting applies when a sending limit would delay
 // a message beyond its validity period.
 const (
 	LimitEnd  = "end"  // The message fails immediately.

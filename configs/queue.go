@@ -21,7 +21,7 @@ func (q *Queue) hint(key string) string {
 	return (&Route{}).hint(key)
 }
 
-// queueShape matches the queue names that the message service allows.
+// queueShape matches the queue names that Alibaba Cloud's Message Service (MNS) allows.
 var queueShape = regexp.MustCompile(`^[A-Za-z0-9][A-Za-z0-9-]{0,119}$`)
 
 // maxReceivers is the maximum number of connections to a queue.

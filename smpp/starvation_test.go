@@ -40,7 +40,7 @@ type floodingESME struct {
 	each time.Duration // delay before each read of up to 8 KiB
 
 	mu     sync.Mutex
-	sentAt map[string]time.Time // guarded by mu; maps the text of each deliver_sm to the time when it was first tried
+	sentAt map[string]time.Time // guarded by mu; time of the first attempt to send each deliver_sm, keyed by its text
 	took   []time.Duration      // guarded by mu; latency of each deliver_sm
 
 	answers   chan []byte
@@ -69,8 +69,8 @@ func (f *floodingESME) submit() {
 	}
 }
 
-// deliver sends the given number of deliver_sm, one every 10 ms. It retries while the window is
-// full.
+// deliver makes the server's session s send the given number of deliver_sm PDUs, one every 10
+// ms. It retries while the window is full.
 func (f *floodingESME) deliver(s *smpp.Session, many int) {
 	for i := range many {
 		m := &smpp.DeliverSM{SourceAddr: "86", ShortMessage: strconv.Itoa(i)}
@@ -159,8 +159,9 @@ func TestReceiptsAreNotStarved(t *testing.T) {
 	})
 }
 
-// This test runs in real time, and the ESME reads at full speed. It checks the median, because
-// a busy machine may delay single receipts.
+// A flood of submits must not delay receipts over a real TCP connection. Here the ESME reads at
+// full speed and the clock is real. The test checks the median latency, because a busy machine
+// may delay individual receipts.
 func TestReceiptsAreNotStarvedOverTCP(t *testing.T) {
 	b := &acceptingBackend{sessions: make(chan *smpp.Session, 1)}
 	_, addr := startTCP(t, smpp.Config{}, b)

@@ -5,8 +5,9 @@ import (
 	"fmt"
 )
 
-// A log entry starts with a header, the envelope. It holds the format (1 byte), the kind (1
-// byte) and the time (8 bytes). The command's body follows.
+// A Raft log entry starts with a header, called the envelope. The envelope holds the format
+// version (1 byte), the kind of command (1 byte) and the time (8 bytes). The command's body
+// follows.
 const (
 	commandFormat = 1
 	envelopeSize  = 10
@@ -52,7 +53,7 @@ var newCommand = [...]func() Command{
 // Encode encodes a log entry. The argument "at" is the leader's time in Unix ms.
 //
 // Encode truncates overlong strings and clamps times, because an entry that cannot be decoded
-// would stop every node. It panics on programming errors, such as a missing charge set, an
+// would stop every node. It panics on programming errors, such as an index out of range, an
 // unknown kind or an invalid charge. The panic keeps the bad entry out of the log, so only the
 // proposing node is affected.
 func Encode(at int64, cmd Command) []byte {
@@ -129,7 +130,7 @@ func decodeCommand(kind Kind, body []byte) (Command, error) {
 		return nil, fmt.Errorf("command of unknown kind %d: %w", kind, errCodec)
 	}
 	cmd, c := newCommand[kind](), codec{in: decoder{b: body}, emptyIsNil: true}
-	if kind != KindAccept { // an Accept needs no copy here, because decodeMessage copies each message
+	if kind != KindAccept { // decoded strings share one copy of body, but an Accept copies each message separately
 		c.in.s = string(body)
 	}
 	cmd.walk(&c)
@@ -156,8 +157,9 @@ func (t *Token) walk(c *codec) {
 	c.uint64(&t.Lowest)
 }
 
-// setIndex encodes or decodes an index into the charge sets. The index -1 (none) is written as
-// 0.
+// setIndex encodes or decodes an index into sets. Each set lists the amounts that a message or
+// call counts against rate limits and quotas. The index is stored plus 1, so that -1 (no set)
+// becomes 0.
 func (c *codec) setIndex(v *int, sets [][]Charge) {
 	if c.writes {
 		c.guard(*v >= -1 && *v < len(sets), "charge set index out of range")

@@ -2,10 +2,10 @@ package store
 
 import "encoding/binary"
 
-// A FinalMessage describes a message that has become final. A long message is one FinalMessage,
-// even if some of its parts never arrived.
+// A FinalMessage describes a message that has reached a final state, such as delivered or
+// expired. A multipart message is one FinalMessage, even if some of its parts never arrived.
 type FinalMessage struct {
-	Step             // the message's last step (StepEnded); OutID is filled in too
+	Step             // the event that ended the message (StepEnded), with Step.OutID set
 	MessageID string // the id that the client received; for a long message, the id of its first part
 }
 
@@ -19,11 +19,11 @@ type FinalReceiver interface {
 	Receive([]FinalMessage)
 }
 
-// keptFinals limits the reuse of finalReporter.messages. A slice with a larger capacity is
-// freed after the commit.
+// keptFinals is the largest capacity at which the slice finalReporter.messages is reused for
+// the next commit. A larger slice is freed.
 const keptFinals = 8192
 
-// A finalReporter collects the messages for a FinalReceiver. It only reads the state. Its
+// A finalReporter collects the messages for a FinalReceiver. It never changes the store. Its
 // methods do nothing on a nil reporter.
 type finalReporter struct {
 	to       FinalReceiver
@@ -31,7 +31,7 @@ type finalReporter struct {
 	started  int64
 	live     bool         // true when the replay of old log entries has finished
 	leads    bool         // true if this node was the leader at the current log entry
-	steps    stepRecorder // builds the steps, but does not encode them
+	steps    stepRecorder // used only to build FinalMessage.Step
 	messages []FinalMessage
 }
 
@@ -58,15 +58,17 @@ func (r *finalReporter) beginEntry(t *txn, index uint64, leaders *beginWatches) 
 	r.steps.beginEntry(index)
 }
 
-// endEntry detects when the replay of old log entries has finished. After that, final messages
-// are reported even if the clock is set back.
+// endEntry sets r.live at the first log entry that is not older than the process. The flag is
+// never cleared, so reporting continues even if the clock is set back.
 func (r *finalReporter) endEntry(at int64) {
 	if r != nil && at >= r.started {
 		r.live = true
 	}
 }
 
-// add collects message n if the receiver wants it. It omits the unneeded SMS of a pair.
+// add collects message n if the receiver wants it. A one-time code can have two SMS, for
+// different providers (see SecondWay). If one of them is cancelled as unnecessary, add omits
+// it.
 func (r *finalReporter) add(n Number, raw []byte, status *Status, e *end) {
 	if r == nil || !r.leads || !r.live || e.parts && n != e.incomplete || e.code == CodeNotNeeded {
 		return
@@ -78,7 +80,7 @@ func (r *finalReporter) add(n Number, raw []byte, status *Status, e *end) {
 	m := FinalMessage{Step: r.steps.endedStep(n, raw, status, e)}
 	m.Index, m.At, m.Number = r.steps.index, t.at, n
 	m.AcceptedAt, m.State, m.Tries = status.AcceptedAt, status.State, status.Tries
-	if m.Route != "" { // an attempt without a route is a placeholder from a recovery and has no OutId
+	if m.Route != "" { // a cluster recovery creates placeholder API calls, which have no route and no OutId
 		m.OutID = outID(t.cluster, t.epochOf(m.Attempt), m.Attempt)
 	}
 	m.MessageID = t.clientID(&m.Step, raw)
@@ -91,8 +93,8 @@ func (r *finalReporter) add(n Number, raw []byte, status *Status, e *end) {
 	r.messages = append(r.messages, m)
 }
 
-// epochOf returns the epoch in which an attempt began. Each cluster recovery starts a new
-// epoch.
+// epochOf returns the epoch in which an attempt (an API call) began. Each cluster recovery
+// starts a new epoch.
 func (t *txn) epochOf(id AttemptID) uint64 {
 	epoch := t.meta.epoch
 	for ; epoch > 1; epoch-- {

@@ -72,7 +72,8 @@ func (m *model) acceptOne(c *Accept, s Submission) AcceptItem {
 	return AcceptItem{Code: AcceptOK, Number: n}
 }
 
-// bucketHas refills the token bucket of a charge and reports whether it holds a token.
+// bucketHas refills the token bucket for the rate limit c, and reports whether the bucket holds
+// a token.
 func (m *model) bucketHas(c Charge) bool {
 	r := c.Rules[0]
 	if m.tokens[c.Key] == nil {
@@ -87,8 +88,8 @@ func (m *model) bucketHas(c Charge) bool {
 	return level.Cmp(big.NewRat(1, 1)) >= 0
 }
 
-// bucketAgain returns the earliest time at which the charge's token bucket holds a token. It
-// searches in steps of 1 ms.
+// bucketAgain returns the earliest time at which the bucket for the rate limit c holds a token.
+// It searches in steps of 1 ms.
 func (m *model) bucketAgain(c Charge) int64 {
 	r, short := c.Rules[0], new(big.Rat).Sub(big.NewRat(1, 1), m.tokens[c.Key])
 	for at := m.now; ; at++ {
@@ -119,7 +120,8 @@ func (m *model) create(msg Message, counted bool) Number {
 	return Number(m.numbers)
 }
 
-// due returns the first due time of a message.
+// due returns the time at which a new message must first be processed: its send time, or its
+// expiry time if that is earlier.
 func (m *model) due(msg *Message) int64 {
 	if due := max(m.now, msg.SendAt); msg.Expires == 0 || due < msg.Expires {
 		return due
@@ -134,7 +136,7 @@ func (m *model) part(n Number) {
 	var set *modelSet
 	for _, s := range m.sets {
 		if s.like.Account == like.Account && s.like.Source == like.Source && s.like.Dest == like.Dest && s.like.Segment == like.Segment {
-			set = s // the last match is the newest set
+			set = s // no break: if several incomplete messages match, the part joins the newest
 		}
 	}
 	if set == nil || set.parts[x.Segment.Seq] != 0 {

@@ -6,12 +6,13 @@ import (
 	"testing"
 )
 
-// SentTo finds messages across index blocks and after a restart. It returns the newest first
-// and omits failed messages. A purge frees old blocks.
+// SentTo returns the messages that were sent to a phone number, newest first, and omits failed
+// messages. The test sends enough messages to use two blocks of the phone index, and repeats
+// its lookups after a restart. Purging the old messages must free the older block.
 func TestSentTo(t *testing.T) {
 	h := newest(t)
 	var calls []AttemptID
-	for i := range 10 { // each call goes to the same 1,000 phone numbers
+	for i := range 10 { // each API call goes to the same 1,000 phone numbers
 		calls = append(calls, h.begin(h.accept(slices.Repeat([]Message{message(fmt.Sprint(i))}, 1000)...)...).ID)
 	}
 	reject := func(id AttemptID) { h.finish(Outcome{Attempt: id, Kind: OutcomeRejected, Ending: EndRejected}) }

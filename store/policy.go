@@ -8,13 +8,15 @@ import (
 const (
 	// KeptPolicies is the minimum number of policy versions that are kept.
 	KeptPolicies = 100
-	// policyGrace is the minimum time for which a replaced version is kept, in ms. The journal
-	// computes costs with a delay, so it may still need that version's prices.
+	// policyGrace is the minimum time for which a replaced version is kept, in ms. A policy
+	// contains the SMS prices. The message journal computes costs some time after sending, so
+	// it may still need the old prices.
 	policyGrace = 7 * 24 * 3600 * 1000
 )
 
-// ChangePolicy is the command that adds a policy version, like PutPolicy. It also stores a
-// reason and deletes old versions. It requires cluster version 4. Its result is a PolicyResult.
+// ChangePolicy is a command that adds a policy version. Unlike PutPolicy, it also stores the
+// reason for the change and deletes old policy versions. It requires cluster version 4. Its
+// result is a PolicyResult.
 type ChangePolicy struct {
 	PutPolicy
 	Reason string

@@ -6,10 +6,10 @@ import (
 	"smppbridge/store/internal/multimap"
 )
 
-// redateLimits corrects the times in rate limits, day counts and duplicate detection after the
-// clock was set back. Expired entries can become valid again at the earlier time. Each node may
-// have dropped different expired entries from memory. So the entries are reloaded from the
-// file, which has the same records on all nodes.
+// redateLimits corrects the times in rate limits, daily counts and duplicate detection after
+// the clock was set back. Entries that had expired can be valid again at the earlier time. The
+// nodes may have dropped different expired entries from memory. So redateLimits reloads the
+// entries from the state file, which has the same records on all nodes.
 func (r rewinder) redateLimits() {
 	r.flushMeters()
 	r.each(bktMeters, "", r.redateMeter)
@@ -43,8 +43,8 @@ func (r rewinder) redateMeter(k, _ []byte) {
 	r.touch(m)
 }
 
-// redateDay adds the counts of a future day to today's counts. This matches the API calls of
-// that day, which Rewind also moves to today.
+// redateDay handles the counts of a day that now lies in the future. It adds them to today's
+// counts, because the Rewind command also moves that day's API calls to today.
 func (r rewinder) redateDay(k, raw []byte) {
 	later, err := decodeDay(k, raw)
 	if r.fail(err); later.Day <= dayName(r.at) {
@@ -60,8 +60,9 @@ func (r rewinder) redateDay(k, raw []byte) {
 	r.del(bktDays, k)
 }
 
-// redateDigest moves the end of a message's duplicate detection back by the same amount as its
-// acceptance time. If two entries have the same digest, the later one is kept.
+// redateDigest corrects a record that detects duplicates of a message. If the message's
+// acceptance time moves back, the record's expiry time moves back by the same amount. If two
+// records have the same digest, the later record is kept.
 func (r rewinder) redateDigest(k, raw []byte) {
 	d := decoder{b: raw}
 	dig, account := d.recent()
@@ -82,11 +83,11 @@ func (r rewinder) redateDigest(k, raw []byte) {
 }
 
 // redateSend corrects the time of a charge, which counts one message against a phone number's
-// limits. The charge keeps its age. Otherwise a whole day's charges would fall into one hour
-// and exhaust the hourly limit.
+// limits. A charge that was three hours old before the clock change stays three hours old. If
+// all charges got the current time instead, they could exhaust the hourly limit.
 //
-// A very recent charge is an exception, because its API call may still fail. The charge would
-// then be looked up by the call's start time and removed. So it gets the same time as the call.
+// A very recent charge is an exception, because its API call may still fail. The charge is then
+// refunded, and the refund finds it by the call's start time. So it must get the call's new time.
 func (r rewinder) redateSend(k, raw []byte) {
 	at := int64(binary.BigEndian.Uint64(k))
 	if at <= r.at {

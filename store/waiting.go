@@ -10,7 +10,7 @@ import (
 
 // A WaitCursor is the position at which Waiting continues. The zero WaitCursor is the start.
 type WaitCursor struct {
-	list int    // current list: one for each send action, then the incomplete long messages
+	list int    // index into sendingActions; len(sendingActions) means the list of incomplete long messages
 	last string // the last key read from that list
 }
 
@@ -51,8 +51,8 @@ func (s *Store) Waiting(
 	return items, next, more, nil
 }
 
-// read returns up to limit message numbers from the current list, and advances c. In both the
-// due bucket and the parts bucket, a key ends with a message number.
+// read returns up to limit message numbers from the current list, and advances c. The same loop
+// can read bktDue and bktParts, because the keys of both buckets end with a message number.
 func (c *WaitCursor) read(tx *bolt.Tx, account string, limit int) (numbers []Number) {
 	bucket, prefix := bktParts, namePrefix(account, 0)
 	if c.list < len(sendingActions) {

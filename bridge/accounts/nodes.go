@@ -32,8 +32,9 @@ func (r *Reporter) localBinds(_ context.Context, account string) (binds []Bind, 
 	return binds, nil
 }
 
-// localProblems returns an account's problems on this node. If account is "", it returns the
-// problems of all accounts, without the details of the latest events.
+// localProblems returns an account's problems on this node, such as refused binds and submits.
+// Each problem includes details of its latest occurrence. If account is "", the result covers
+// all accounts and omits those details.
 func (r *Reporter) localProblems(_ context.Context, account string) (problems []Problem, _ error) {
 	for _, t := range r.opts.Sessions.Tally.Totals(account, r.opts.Node.Now()) {
 		e := t.Last
@@ -52,8 +53,8 @@ func (r *Reporter) localProblems(_ context.Context, account string) (problems []
 	return problems, nil
 }
 
-// mergeProblems adds up the problems of all nodes, and groups them by account. The problems must
-// be sorted by key.
+// mergeProblems combines the problems from all nodes and groups them by account. Problems with
+// the same Key become one entry, and their counts are added. The input must be sorted by Key.
 func mergeProblems(problems []Problem) map[string][]Problem {
 	merged := make(map[string][]Problem)
 	for _, p := range problems {

@@ -53,7 +53,8 @@ func (s *keyService) count() int {
 	return s.fetches
 }
 
-// runKeys starts a Temporary that runs until the test ends. It also returns the log buffer.
+// runKeys returns Temporary credentials that fetch keys from s until the test ends. The buffer
+// receives their log output.
 func runKeys(t *testing.T, s *keyService) (*Temporary, *bytes.Buffer) {
 	t.Helper()
 	logged := new(bytes.Buffer)
@@ -164,13 +165,13 @@ func TestRefreshBringsNewKeys(t *testing.T) {
 		s := &keyService{life: time.Hour}
 		c, _ := runKeys(t, s)
 		wantKeyID(t, c, "i1")
-		c.Refresh() // ignored, because the keys are new
+		c.Refresh() // has no effect, because the key was fetched less than refreshEvery ago
 		wantKeyID(t, c, "i1")
 		time.Sleep(refreshEvery)
 		c.Refresh()
 		c.Refresh()
 		wantKeyID(t, c, "i2")
-		c.Refresh() // simulates a late error from a call that used key i1
+		c.Refresh() // a call that used key i1 fails late; this must not replace key i2
 		wantKeyID(t, c, "i2")
 		s.set(func(s *keyService) { s.down = true })
 		time.Sleep(refreshEvery)

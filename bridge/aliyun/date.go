@@ -97,9 +97,9 @@ func (c *Client) noteDate(header http.Header) {
 	}
 }
 
-// searchNow returns the current time for searches of sent messages. It applies the same clock
-// correction as request signing. With the uncorrected time, a search would cover the wrong
-// days, and the API would not report an error.
+// searchNow returns the current time for queries about sent messages. It prefers
+// Config.Corrected to the local clock. With a wrong local clock, a query could cover the wrong
+// days and silently find nothing.
 func (c *Client) searchNow() time.Time {
 	if c.corrected != nil {
 		if now := c.corrected(); !now.IsZero() {

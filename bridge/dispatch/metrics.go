@@ -68,8 +68,8 @@ func (m *dispatchMetrics) outcome(route string, k store.OutcomeKind, messages in
 	m.batches.Observe(float64(messages))
 }
 
-// deferred counts a call postponed by the route's rate limit, and messages postponed by
-// per-phone limits.
+// deferred updates the counter of postponed sends. It adds 1 if the route's rate limit
+// postponed the call, and 1 for each message that a per-phone limit postponed.
 func (m *dispatchMetrics) deferred(route string, a *store.BegunAttempt) {
 	if a.Limit >= 0 {
 		m.limited.WithLabelValues(route, "qps").Inc()

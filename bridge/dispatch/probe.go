@@ -10,9 +10,10 @@ import (
 	"smppbridge/store"
 )
 
-// A probe is a real message that tests whether a failed route works again. It may be delayed or
-// lost, so the least important message is chosen. These constants limit the search for that
-// message.
+// A probe is a real message that tests whether a failed route works again. It is sent when the
+// route's circuit breaker is half-open. A probe may be delayed or lost, so the planner searches
+// for the least important message. It searches the backlogs, each holding one account's waiting
+// messages in one lane (priority level). These constants limit the search.
 const (
 	probeReads       = 64               // maximum number of messages read per backlog
 	probeBacklogs    = 32               // maximum number of backlogs searched per lane
@@ -42,7 +43,8 @@ func (pl *planner) planProbes(dr *roundPlan) error {
 	return nil
 }
 
-// wantsProbe reports whether a route is half-open, has no probe in flight, and has room for one.
+// wantsProbe reports whether a route is half-open, has no probe in flight, and has the capacity
+// for an API call.
 func (s *routeStates) wantsProbe(r *policy.Route, now time.Time) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -52,18 +54,16 @@ func (s *routeStates) wantsProbe(r *policy.Route, now time.Time) bool {
 
 // probeCandidate returns a message for probing route r, or nil. It prefers messages that may be
 // batched, then other non-urgent messages. Urgent messages, such as one-time codes, come last;
-// see mayProbe.
-//
-// If the provider has already refused all waiting messages, one of them is used. Without a
-// probe, they would wait forever. If that message is refused again, the refusal is not counted
-// as a failure of the route.
+// see mayProbe. A message that the provider has refused before is used only if there is no
+// other candidate, because without a probe the route would never recover. If that message is
+// refused again, the refusal does not count as a failure of the route.
 func (pl *planner) probeCandidate(dr *roundPlan, r *policy.Route) (*plannedMessage, error) {
 	var second, retry *plannedMessage
 	turn := pl.routes.searchTurn(r)
 	for i := len(Lanes) - 1; i >= 0; i-- {
 		for _, q := range dr.backlogsFor(i, r, turn) {
 			from := q.waitsFor(r)
-			if from.At < pl.unchecked { // skip messages that may have been sent before a restore
+			if from.At < pl.unchecked { // after a restore from a backup, older messages may already have been sent
 				from = store.DueCursor{At: pl.unchecked}
 			}
 			items, _, err := pl.node.Store.DueOf(q.lane, q.name, from, dr.now.UnixMilli(), probeReads)
@@ -93,8 +93,8 @@ func (pl *planner) probeCandidate(dr *roundPlan, r *policy.Route) (*plannedMessa
 	return cmp.Or(second, retry), nil
 }
 
-// searchTurn counts a probe search for r and returns the number of earlier searches. The
-// searches use this number to rotate through all backlogs.
+// searchTurn returns the number of earlier probe searches for r, and increments it. backlogsFor
+// uses this number to give each search different backlogs.
 func (s *routeStates) searchTurn(r *policy.Route) int {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -19,8 +19,8 @@ var (
 	nonceUsed    = provider.Answer{Kind: store.OutcomeRetry, Code: "SignatureNonceUsed", Err: "062", Whole: true}
 )
 
-// While calls to 40 phone numbers fail in the same way, messages to other numbers are sent
-// without delay.
+// The API calls for 40 phone numbers keep failing with the same error. Messages to other
+// numbers must still be sent without delay.
 func TestManyRefusedPhones(t *testing.T) {
 	for _, tt := range []struct {
 		name, prefix, text string
@@ -48,7 +48,8 @@ func TestManyRefusedPhones(t *testing.T) {
 	}
 }
 
-// Many failures for one phone number count as one failure.
+// Repeated failures for the same phone number count only once, so they do not open the route's
+// circuit breaker.
 func TestOnePhoneOpensNoCircuit(t *testing.T) {
 	for _, a := range []provider.Answer{noCredit, centreError, serverError} {
 		inRefusingRig(t, a.Code, refusalPolicy, func(_ *testing.T, r *refusingRig) {
@@ -75,9 +76,9 @@ func TestRefusedPhoneLeavesItsBatch(t *testing.T) {
 	}
 }
 
-// While the provider account has no credit, the dispatcher makes few calls. When the credit is
-// restored, retries of the waiting messages must close the circuit. This must work even if the
-// API still refuses the oldest messages.
+// While the provider account has no credit, the circuit breakers of its routes are open and the
+// dispatcher makes few calls. When the credit is restored, the route must recover by retrying
+// the waiting messages. This must work even if the API still refuses the oldest messages.
 func TestRefusedAccountRestsAndRecovers(t *testing.T) {
 	inRefusingRig(t, "no credit", refusalPolicy, func(_ *testing.T, r *refusingRig) {
 		r.fail(noCredit, allCalls)
@@ -114,8 +115,8 @@ func TestSingleMessageOutlastsAFault(t *testing.T) {
 	}
 }
 
-// If only international calls have failed, mainland messages may bypass the open circuit. This
-// exemption ends when a mainland message fails too.
+// If international calls alone have opened a route's circuit breaker, messages to mainland
+// China may still use the route. This exemption ends when a mainland message fails too.
 func TestOutageAbroadAndOnTheMainland(t *testing.T) {
 	inRefusingRig(t, "5xx", refusalPolicy, func(_ *testing.T, r *refusingRig) {
 		r.fail(serverError, allCalls)
@@ -128,7 +129,8 @@ func TestOutageAbroadAndOnTheMainland(t *testing.T) {
 	})
 }
 
-// A new message probes the route, even if a refused message has waited longer.
+// After an outage, the dispatcher tests the route with one message, the probe. It must choose a
+// new message rather than an older one that the API has already refused.
 func TestRefusedMessageIsNotTheProbe(t *testing.T) {
 	inRefusingRig(t, "after an outage", refusalPolicy, func(_ *testing.T, r *refusingRig) {
 		r.fail(noCredit, callsTo("137"))
@@ -141,7 +143,8 @@ func TestRefusedMessageIsNotTheProbe(t *testing.T) {
 	})
 }
 
-// An error that concerns only the probe's message does not reopen the circuit.
+// The probe fails with an error that says nothing about the route's health. The circuit breaker
+// must not open again, and another message becomes the probe.
 func TestPostponedProbeIsReplaced(t *testing.T) {
 	inRefusingRig(t, "retry", refusalPolicy, func(_ *testing.T, r *refusingRig) {
 		r.trip("a1")
@@ -150,8 +153,9 @@ func TestPostponedProbeIsReplaced(t *testing.T) {
 	})
 }
 
-// Retries of refused messages do not use up a route's qps. Retries of a throttled message do
-// not lower the rate again.
+// Retries of refused messages must leave enough of a route's qps for other messages. When the
+// API throttles a message, the dispatcher lowers the route's rate. Throttled retries of that
+// message must not lower it again.
 func TestRetriesLeaveTheRateToOthers(t *testing.T) {
 	inRefusingRig(t, "refused", strings.ReplaceAll(refusalPolicy, "qps: 1000", "qps: 20"), func(_ *testing.T, r *refusingRig) {
 		r.fail(noCredit, callsTo("852"))
@@ -185,8 +189,8 @@ func TestRestAtOnce(t *testing.T) {
 	})
 }
 
-// Without permission for batches, messages are sent one by one, and one warning is logged.
-// Batches resume after the permission is granted.
+// If the AccessKey may not call SendBatchSms, messages are sent one by one, and one warning is
+// logged. Batches resume after the permission is granted.
 func TestKeysWithoutBatches(t *testing.T) {
 	const line = "may not call SendBatchSms"
 	batches := func(c provider.Call) bool { return len(c.Recipients) > 1 }
@@ -232,7 +236,7 @@ func TestRefusedBatchStopsBatches(t *testing.T) {
 		partly := noCredit
 		partly.Whole = false
 		r.fail(partly, allCalls)
-		waiting := r.accept("main", "批hello", 100)[40:] // skip the first 40 messages, which the 4 workers have already sent in batches
+		waiting := r.accept("main", "批hello", 100)[40:] // the first 40 messages go into refused batches, one for each of the 4 workers
 		pass(time.Second)
 		r.wantOpen("a1", true)
 		r.fail(partly, noCalls)

@@ -2,7 +2,7 @@
 // limits and guarantees are the same as for SMPP. bridge.NewHTTPHandler returns the handler.
 //
 //	types.go     defines the requests and answers
-//	handler.go   routes a request, reads its body and has it authenticated
+//	handler.go   routes, reads and authenticates a request
 //	body.go      decodes JSON and forms strictly
 //	fields.go    checks the fields of a send request
 //	send.go      submits the messages and builds the answer

@@ -32,8 +32,8 @@ type Client interface {
 type Kind struct {
 	Name   string // value of a route's "kind" setting in the policy
 	Client Client
-	// HasCredentials reports whether the named credentials exist on this node and suit this
-	// kind.
+	// HasCredentials reports whether this node has credentials with the given name for this
+	// type of provider.
 	HasCredentials func(name string) bool
 	// SetRoutes receives the routes of this kind whenever a policy is loaded.
 	SetRoutes func([]configs.Route) error

@@ -10,14 +10,15 @@ import (
 )
 
 const (
-	// After maxUnanswered consecutive unanswered queries, a route is skipped for skipPeriod.
-	// Otherwise its slow queries would delay the queries on other routes. skipPeriod is shorter
-	// than queryRetry, so the route is available again when the failed queries are retried.
+	// After maxUnanswered consecutive status queries without an answer, a route gets no queries
+	// for skipPeriod. Otherwise its slow queries would delay the queries on other routes.
+	// Failed queries are retried after queryRetry. skipPeriod is shorter, so that those retries
+	// are not skipped.
 	maxUnanswered = findParallel
 	skipPeriod    = queryRetry / 2
 
-	// A failed query counts as unanswered if it took at least slowQuery. A faster failure
-	// does not delay other queries.
+	// A failed query counts as unanswered if it took at least slowQuery. Faster failures are
+	// not counted, because they do not delay other queries.
 	slowQuery = time.Second
 )
 
@@ -63,7 +64,7 @@ func (q *queryBudget) spend(route string, qps int) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
 	b := q.fill(route, qps)
-	b.left = max(b.left-1, -float64(qps)) // a negative budget returns to 0 within a second
+	b.left = max(b.left-1, -float64(qps)) // limit the deficit, so that one second of refill clears it
 }
 
 // responsive reports whether a route may be queried. It returns false while the route is
@@ -104,8 +105,8 @@ func (q *queryBudget) fill(route string, qps int) *queryBucket {
 	return b
 }
 
-// queryQPS returns how many queries per second a route may make. A route that the policy no longer has gets the
-// default.
+// queryQPS returns how many queries per second a route may make. If the route was removed from
+// the policy, the result is defaultQueryQPS.
 func queryQPS(p *policy.Policy, route string) int {
 	if r := p.Routes[route]; r != nil && r.QueryQPS > 0 {
 		return r.QueryQPS

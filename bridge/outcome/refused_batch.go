@@ -14,14 +14,15 @@ import (
 )
 
 // The API can refuse a batch because of one member (one message of the batch). It does not name
-// that member, and it may have sent the others. If a member is missing from the query results,
-// either it was not sent or the results are delayed. Two patterns show that it was not sent:
+// that member, and it may have sent the others. The leader therefore queries the API for each
+// member. If a member is missing from the query results, either it was not sent or the results
+// are delayed. Two patterns show that it was not sent:
 //
 //   - All other members were sent. So the missing member caused the refusal.
 //   - No member appears in the results or has a delivery report, but another call from about
 //     the same time does appear (see reference_call.go). So the API refused the whole batch. If
-//     the account has no credit, no other call succeeds. It is then enough that a single
-//     message was refused with the same error.
+//     the account has no credit, there is no successful call to compare with. In that case, a
+//     single-message call that failed with the same error serves as the evidence.
 //
 // The pattern is checked again after a short wait, the safety margin. If the pattern is
 // unchanged, each missing member is sent again in its own call. The member that caused the
@@ -50,10 +51,10 @@ const (
 type refusedBatch struct {
 	attempt   store.Attempt
 	answered  time.Time       // latest possible time of the API's answer, on the store's clock
-	forgetAt  time.Time       // when the batch stops being tracked, according to Node.Steady
-	reference store.AttemptID // 0 = none yet
+	forgetAt  time.Time       // when the batch stops being tracked, on the monotonic clock
+	reference store.AttemptID // another call that is used to test whether query results are up to date; 0 if none yet
 	pattern   batchPattern
-	confirmAt time.Time // end of the safety margin, according to Node.Steady
+	confirmAt time.Time // end of the safety margin, on the monotonic clock
 	released  bool      // whether the missing members were scheduled for a retry
 }
 
@@ -67,8 +68,8 @@ func (all refusedBatches) forgetDone(now time.Time) {
 	maps.DeleteFunc(all, func(_ store.AttemptID, b *refusedBatch) bool { return b.released || !now.Before(b.forgetAt) })
 }
 
-// refusedBatchOf returns the refused batch of an uncertain message. It returns nil if the
-// message must be resolved individually.
+// refusedBatchOf takes a message whose outcome is uncertain, and returns the refused batch that
+// contained it. It returns nil if the message must be resolved individually.
 func (o *Outcomes) refusedBatchOf(it *store.DueItem, pol *policy.Policy, all refusedBatches) *refusedBatch {
 	class := pol.ClassOf(it.Message)
 	if !it.Status.Alone || it.Status.Held || !class.ResendsRefusedBatch() {
@@ -77,11 +78,11 @@ func (o *Outcomes) refusedBatchOf(it *store.DueItem, pol *policy.Policy, all ref
 	if b := all[it.Status.Attempt]; b != nil || len(all) >= maxBatches {
 		return b
 	}
-	// The message has the flag Status.Alone, which excludes it from batches. If its last call
-	// was a batch anyway, the flag was set after that call. This happens only if the batch was
-	// refused.
+	// Status.Alone is set, so the message may not be put into a batch. If its last call was a
+	// batch, the flag must have been set after that call. Only the refusal of a batch does
+	// that.
 	a, err := o.node.Store.Attempt(it.Status.Attempt)
-	if err != nil || len(a.Members) == 1 { // resolveOne reports the error
+	if err != nil || len(a.Members) == 1 { // err is dropped, because resolveOne repeats the lookup and reports the error
 		return nil
 	}
 	left := class.ResendAfter.Std() - o.node.Age(store.FromMillis(a.Begun))
@@ -132,11 +133,12 @@ func (o *Outcomes) beginMargin(ctx context.Context, pol *policy.Policy, b *refus
 		b.pattern = patternNone
 		return
 	}
-	behind := max(0, b.answered.Sub(listed)) // a member may have been sent this much later than the listed call
+	behind := max(0, b.answered.Sub(listed)) // the batch may be this much newer than that call, so wait longer for it to appear
 	b.pattern, b.confirmAt = p, o.node.Steady().Add(behind+max(batchMargin, o.node.Age(listed)/2))
 }
 
-// askMembers queries the uncertain members of a batch, and counts all members.
+// askMembers queries the API for the uncertain members of a batch. The returned count also
+// includes the members that needed no query.
 func (o *Outcomes) askMembers(ctx context.Context, pol *policy.Policy, a *store.Attempt) (queries []query, count memberCount, err error) {
 	for _, member := range a.Members {
 		m, st, err := o.node.Store.Lookup(member.Number)
@@ -180,8 +182,8 @@ type memberCount struct {
 	missing int // members that a successful query did not find
 }
 
-// addKnown counts a known member. e is 0 while delivery is pending. A rejected member does not
-// count as sent, because it may have caused the refusal.
+// addKnown counts a known member with the final state e, which is 0 while delivery is pending.
+// A rejected member does not count as sent, because it may have caused the refusal.
 func (c *memberCount) addKnown(e store.Ending) {
 	c.known++
 	if e == 0 || e == store.EndDelivered || e == store.EndUndeliverable {
@@ -193,7 +195,7 @@ func (c *memberCount) pattern(members int) batchPattern {
 	switch {
 	case c.sent == members-1:
 		return patternOneRefused
-	case c.known == 0 && c.missing > members/2: // a few failed queries must not delay the other members
+	case c.known == 0 && c.missing > members/2: // a majority is enough, so that a few failed queries do not delay the batch
 		return patternAllRefused
 	}
 	return patternNone

@@ -65,7 +65,8 @@ func TestFallbackIsNoWayAroundRules(t *testing.T) {
 	checkVerdicts(t, "lax", "SMS_4", append(codes, promotions...)...)
 }
 
-// The API rejects full-width digits in a one-time code, but accepts them in ordinary text.
+// The API rejects full-width digits in a one-time code, so they must be converted to ASCII. In
+// ordinary text the API accepts them, and they must stay unchanged.
 func TestFullWidthCodeIsSentInHalfWidth(t *testing.T) {
 	a := compile1(t, fallbackPolicy, "all")
 	for text, want := range map[string]string{

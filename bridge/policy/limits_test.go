@@ -23,7 +23,9 @@ func TestQuotaIsOfTheDayInChina(t *testing.T) {
 	t.Error("the account has no quota")
 }
 
-// A cap's prefix includes the country code, but mainland numbers are stored without it.
+// A sending limit (cap) can apply to a phone number prefix, which includes the country code.
+// Numbers of mainland China are stored without their code 86, but must still match such a
+// prefix.
 func TestCapPrefix(t *testing.T) {
 	tests := []struct {
 		phone, digits string
@@ -48,8 +50,8 @@ func TestCapPrefix(t *testing.T) {
 	}
 }
 
-// Each limit must have the right status, because clients treat "throttled" and "queue full"
-// differently.
+// A submit that exceeds a rate limit or a quota must be refused with the SMPP status for that
+// limit. Clients treat "throttled" and "queue full" differently.
 func TestChargeStatus(t *testing.T) {
 	a := compiled(t).Accounts["otp"]
 	want := []smpp.Status{smpp.StatusThrottled, smpp.StatusMsgQFul, smpp.StatusThrottled}

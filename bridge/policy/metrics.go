@@ -45,8 +45,9 @@ func newPolicyMetrics(reg prometheus.Registerer, pauseKinds, choosers []string) 
 	return m
 }
 
-// start initializes the counter of each cap to 0. If the policy enables idle_metrics, it also
-// initializes the counters of each account.
+// start creates counters with the value 0, so that they are exported before their first
+// increment. It does so for each cap (sending limit) in the policy. If the policy enables
+// idle_metrics, it does so for each account too.
 func (m *policyMetrics) start(p *Policy) {
 	for _, name := range p.capNames() {
 		m.capped.WithLabelValues(name)

@@ -8,7 +8,8 @@ import (
 	"smppbridge/smpp"
 )
 
-// errBadNumber refuses a destination that is not a mobile number. Errors never contain the number.
+// errBadNumber is the error for a destination that is not a mobile number. For privacy, it does
+// not quote the number.
 var errBadNumber = errors.New("destination is not a mobile number")
 
 // TONInternational is the type of number (TON) of addresses that begin with the country code (SMPP
@@ -25,8 +26,9 @@ func NormalizePhone(addr string, ton uint8, countryCode string) (string, error) 
 	return phone, err
 }
 
-// readPhone does the work of NormalizePhone. It also reports whether the number belongs to mainland
-// China, because numbers of other countries can have the same form.
+// readPhone does the work of NormalizePhone, and reports whether the number belongs to mainland
+// China. The digits alone do not show this: a North American number also has 11 digits and
+// starts with 1.
 func readPhone(addr string, ton uint8, countryCode string) (phone string, mainland bool, err error) {
 	digits, plus, ok := stripSeparators(addr)
 	if !ok {
@@ -43,8 +45,9 @@ func readPhone(addr string, ton uint8, countryCode string) (phone string, mainla
 	if rest, found := strings.CutPrefix(digits, "86"); found && provider.IsMainlandMobile(rest) {
 		return rest, true, nil
 	}
-	// Old clients set TON 1 even on mainland numbers without a country code.
-	// Account.readAddress handles the clients that use TON 1 correctly.
+	// The TON is ignored here, because old clients set TON 1 (international) even on mainland
+	// numbers without a country code. Account.readAddress handles the clients that use TON 1
+	// correctly.
 	if provider.IsMainlandMobile(digits) && !plus && countryCode == "86" {
 		return digits, true, nil
 	}

@@ -7,15 +7,16 @@ import (
 	"smppbridge/smpp"
 )
 
-// sm_default_msg_id selects a template from the account's table. short_message then holds the
-// full text, the value of the template's only variable, or nothing.
+// An account can map values of sm_default_msg_id to templates. If a submit selects a template
+// in this way, short_message holds the full text, the value of the template's only variable, or
+// nothing.
 func TestDefaultMsgID(t *testing.T) {
 	tests := []struct {
 		name   string
 		id     uint8
 		text   string
 		status smpp.Status
-		want   string // code and parameters
+		want   string // template code and parameters
 	}{
 		{"no variable", 1, "", smpp.StatusOK, "SMS_3 {}"},
 		{"no variable, full text", 1, "系统维护中。", smpp.StatusOK, "SMS_3 {}"},
@@ -49,7 +50,8 @@ func TestDefaultMsgID(t *testing.T) {
 // The constant "none" marks a TLV that the test omits.
 const none = "\x01"
 
-// vendorTests are combinations of template, parameters and signature that an ESME names.
+// vendorTests lists combinations of the three vendor TLVs, which hold the template code, the
+// template parameters and the SMS signature (sender name).
 var vendorTests = []struct {
 	name, code, params, sign, text string
 	status                         smpp.Status
@@ -77,8 +79,8 @@ var vendorTests = []struct {
 	{"not JSON", "SMS_1", `code=4711`, none, "", smpp.StatusInvOptParamVal, ""},
 }
 
-// With the option vendor_tlvs, an ESME can specify the template, parameters and signature. Its
-// account must be allowed to use them.
+// With the option vendor_tlvs, an ESME can send the template, parameters and signature in TLVs.
+// The ESME's account must be allowed to use that template and signature.
 func TestVendorParameters(t *testing.T) {
 	acct := compile1(t, fieldPolicy, "named")
 	for _, tt := range vendorTests {

@@ -8,8 +8,8 @@ func IsMainlandMobile(s string) bool {
 	return len(s) == 11 && s[0] == '1' && s[1] >= '3'
 }
 
-// BareNumber returns a phone number in the format used in calls. It removes a leading "+" or
-// "00", and the country code of a mainland China number.
+// BareNumber returns a phone number in the format used in API calls. It removes a leading "+"
+// or "00". From a number in mainland China, it also removes the country code.
 func BareNumber(s string) string {
 	s = strings.TrimPrefix(strings.TrimPrefix(s, "+"), "00")
 	if rest, ok := strings.CutPrefix(s, "86"); ok && IsMainlandMobile(rest) {

@@ -11,8 +11,9 @@ import (
 	"smppbridge/store"
 )
 
-// Decisions are stored as JSON in these namespaces of the registry, the replicated key-value
-// store.
+// A Decision divides messages among routes. Decisions are stored as JSON in two namespaces of
+// the replicated key-value store. One holds the current decisions, and the other archives the
+// decisions that they replaced.
 const (
 	spaceCurrent  = "quality"
 	spaceReplaced = "quality-replaced" // Record.At is the time when the decision was replaced.
@@ -26,8 +27,8 @@ const (
 
 func (s Scope) key() string { return s.Account + "\x00" + s.Template + "\x00" + s.Carrier + "\x00" }
 
-// replacedKey returns the key for a replaced decision. The keys of one scope sort from the
-// newest decision to the oldest.
+// replacedKey returns the archive key of a decision that took effect at the given time. Within
+// one Scope, the keys sort from the newest decision to the oldest.
 func (s Scope) replacedKey(since time.Time) string {
 	return fmt.Sprintf("%s%016x", s.key(), math.MaxInt64-since.UnixMilli())
 }
@@ -80,7 +81,8 @@ func replace(old, next Decision) []store.PutItem {
 	}
 }
 
-// encode returns d as JSON, or nil if d has no shares. Storing a nil value deletes the record.
+// encode returns d as JSON, or nil if d.Shares is empty. Storing a nil value deletes the
+// record.
 func encode(d Decision) []byte {
 	if len(d.Shares) == 0 {
 		return nil
@@ -89,8 +91,8 @@ func encode(d Decision) []byte {
 	return value
 }
 
-// expired returns the store writes that delete replaced decisions beyond the age limit or the
-// count limit.
+// expired returns the store writes that trim the archive to the limits keepReplaced and
+// maxReplaced.
 func expired(st *store.Store, now time.Time) (items []store.PutItem, err error) {
 	records, err := st.Records(spaceReplaced, "", math.MaxInt)
 	slices.SortFunc(records, func(a, b store.Record) int { return cmp.Compare(b.At, a.At) })

@@ -31,12 +31,12 @@ func TestLockoutIsBounded(t *testing.T) {
 	now = now.Add(trustedFor)
 	l.prune()
 	if n := len(l.pairs.byKey) + len(l.addresses.byKey) + len(l.accounts.byKey) + len(l.trusted); n != 0 {
-		t.Errorf("entries after all should have expired = %d, want 0", n)
+		t.Errorf("entries left after the expiry time = %d, want 0", n)
 	}
 }
 
-// TestLockedTalliesAreKept overflows the table of wrong-password counters. A counter with an
-// active lock must not be evicted.
+// TestLockedTalliesAreKept overflows the table of wrong-password counters. A counter that is
+// currently locking a client out must not be evicted.
 func TestLockedTalliesAreKept(t *testing.T) {
 	now := time.Unix(1e9, 0)
 	ts := newTallies[int](5, time.Minute, time.Hour)
@@ -79,8 +79,8 @@ func TestGuessesDoNotPushRightPasswordsOut(t *testing.T) {
 	}
 }
 
-// TestGuessThatWaitedIsAskedAgain checks that a new lock also applies to a password that is
-// already waiting for verification.
+// TestGuessThatWaitedIsAskedAgain simulates a client that is locked out while its password
+// waits for verification. The password must be refused without being hashed.
 func TestGuessThatWaitedIsAskedAgain(t *testing.T) {
 	p := newPasswords(1)
 	p.compare = func(string, string) (bool, error) {
@@ -93,8 +93,9 @@ func TestGuessThatWaitedIsAskedAgain(t *testing.T) {
 	}
 }
 
-// TestGuessesUnderWayDoNotLengthenALock checks that wrong passwords during a lock do not extend
-// it. A wrong password after the lock doubles the next lock's duration.
+// TestGuessesUnderWayDoNotLengthenALock checks that wrong passwords during a lockout do not
+// extend the lockout. After it has ended, the next wrong password starts a lockout that is
+// twice as long.
 func TestGuessesUnderWayDoNotLengthenALock(t *testing.T) {
 	now := time.Unix(1e9, 0)
 	ts := newTallies[int](5, time.Second, time.Hour)

@@ -2,8 +2,9 @@ package template
 
 import "errors"
 
-// Fill uses the whole text as the value of a template's only variable. Fallback templates work
-// this way. Fill finds the signature in the same way as Match. The error is a *NoMatch.
+// Fill uses the whole text as the value of a template's only variable. It is used for fallback
+// templates, which carry texts that match no other template. Fill determines the SMS signature
+// (sender name) in the same way as Match. The error is a *NoMatch.
 func (s *Set) Fill(code, text string, opts Options) (Match, error) {
 	r := s.read(text, opts.Allowed, 0)
 	sign, miss := s.signName(r, opts)

@@ -52,8 +52,8 @@ func newSpan(id ids, parent string, start, end int64) *span {
 	return s
 }
 
-// set adds an attribute unless its value is empty. It copies the value, because a substring
-// could keep a large command in memory.
+// set adds an attribute unless its value is empty. The value may be a substring of a large Raft
+// log entry. It is copied so that the span does not keep that entry in memory.
 func (s *span) set(key, v string) {
 	if v != "" {
 		s.Attributes = append(s.Attributes, attribute{key, value{String: strings.Clone(v)}})
@@ -65,7 +65,7 @@ func (s *span) fail(errorType string) {
 	s.set("error.type", errorType)
 }
 
-// encode returns an ExportTraceServiceRequest.
+// encode returns the spans as an OTLP ExportTraceServiceRequest in JSON.
 func encode(node string, spans []*span) ([]byte, error) {
 	type object = map[string]any
 	return json.Marshal(object{"resourceSpans": []object{{

@@ -10,16 +10,16 @@ import (
 )
 
 const (
-	maxTexts       = 20_000   // applies to each account, and to the result of Collect
-	maxTextBytes   = 2048     // A longer text cannot fit a template, which has at most 500 characters.
-	maxSampleBytes = 8 << 20  // applies to each account, and to the result of Collect
-	maxNodeBytes   = 64 << 20 // total for all accounts, which get equal parts
+	maxTexts       = 20_000   // limit for one account's sample, and for the merged sample from Recorder.Collect
+	maxTextBytes   = 2048     // Longer texts are not sampled, because a template has at most 500 characters.
+	maxSampleBytes = 8 << 20  // limit for one account's sample, and for the merged sample from Recorder.Collect
+	maxNodeBytes   = 64 << 20 // limit for all samples on a node, divided equally among the accounts
 	entryOverhead  = 64       // approximate size in bytes of an entry without its text
 )
 
 // An entry is a sampled text.
 type entry struct {
-	Rank uint64 `json:"rank"` // random value that also identifies the message
+	Rank uint64 `json:"rank"` // random number; entries with the same rank count as the same message
 	At   int64  `json:"at"`   // Unix seconds
 	Text string `json:"text"`
 }

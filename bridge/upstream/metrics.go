@@ -8,8 +8,8 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 )
 
-// metrics holds the metrics for routes of kind smpp. Route labels come from the policy, and
-// code labels from outcome.go.
+// metrics holds the metrics for routes of kind smpp. The label "route" is a route name from the
+// policy. The values of the label "code" are defined in outcome.go.
 type metrics struct {
 	submits    *prometheus.CounterVec
 	seconds    *prometheus.HistogramVec

@@ -37,7 +37,7 @@ type Cluster struct {
 
 type member struct {
 	dir   string
-	alone bool // the node was added or emptied, so it starts without bootstrap and peers
+	alone bool // set by Add and Empty; the node starts without peers and waits to be joined
 	net   *network
 	node  *cluster.Node // nil while the node is down
 	store *store.Store  // nil while the node is down
@@ -88,8 +88,8 @@ func (c *Cluster) settle() int {
 // usedAddrs is the set of all node addresses in this process.
 var usedAddrs sync.Map
 
-// listenAtNewPort listens on a port that no other node has used. A stopped node of a parallel
-// test needs its old port to restart.
+// listenAtNewPort listens on a port that no other node has used. A port that looks free may
+// belong to a stopped node in a parallel test, and that node needs the port to restart.
 func listenAtNewPort() (l net.Listener, err error) {
 	for try := 0; ; try++ {
 		if l, err = net.Listen("tcp", host+":0"); err != nil {
@@ -104,7 +104,8 @@ func listenAtNewPort() (l net.Listener, err error) {
 	}
 }
 
-// Add starts a new node and returns its index. The node waits to be joined.
+// Add starts a new node and returns its index. The node is not a member until the test calls
+// Join for it.
 func (c *Cluster) Add() int {
 	c.t.Helper()
 	i := c.settle()
@@ -143,7 +144,7 @@ func (c *Cluster) Start(i int) {
 		Listener: l, Dial: m.net.dial, Fatal: m.fail,
 		// Long timeouts keep a slow leader from losing leadership on a busy machine.
 		HeartbeatTimeout: time.Second, ElectionTimeout: time.Second, LeaderLeaseTimeout: time.Second,
-		SegmentBytes: 4 << 20, // a small segment speeds up the start, which fills one segment with zeros
+		SegmentBytes: 4 << 20, // a new node fills one Raft log segment with zeros, so small segments start faster
 	}
 	if m.alone {
 		cfg.Peers, cfg.Bootstrap = nil, false
@@ -184,7 +185,8 @@ func (c *Cluster) Stop(i int) {
 }
 
 // Crash cuts the network of node i and then stops the node, so the other nodes get no notice.
-// The node still closes its files cleanly. To test files after a crash, kill a real process.
+// The node still closes its files cleanly. A test that needs half-written files must kill a
+// real process instead.
 func (c *Cluster) Crash(i int) {
 	c.nodes[i].net.cut()
 	c.Stop(i)
@@ -240,8 +242,8 @@ func (c *Cluster) Propose(cmd store.Command) store.Result {
 	}
 }
 
-// Agree waits until the state files of all running nodes are at the same index. The files then
-// contain every command that was answered before the call.
+// Agree waits until the state files of all running nodes are at the same Raft index. The files
+// then contain every command that was proposed successfully before Agree was called.
 func (c *Cluster) Agree() {
 	c.t.Helper()
 	leader := c.Leader()

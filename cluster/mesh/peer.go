@@ -32,7 +32,8 @@ const (
 	callGivenUp
 )
 
-// newCall copies the request, because the call may still need it after Ask has returned.
+// newCall returns a call with its own copy of the request. The copy is needed because the call
+// may still be running after Mesh.Ask has returned.
 func (m *Mesh) newCall(subject string, request []byte) *call {
 	return &call{request: encodeRequest(subject, request), limit: m.opts.limit(subject), done: make(chan struct{})}
 }
@@ -86,9 +87,9 @@ func (p *peer) exchange(ctx context.Context, c *call) {
 	c.answer, c.err = readAnswer(stream, c.limit)
 }
 
-// connect returns the session with the peer. If there is none, it dials or waits for the
-// running dial. During the backoff after a failed dial, connect fails at once, so that the
-// caller can decide whether to wait.
+// connect returns the session with the peer. If there is no session, it starts a dial or waits
+// for the dial in progress. After a failed dial there is a backoff period. During that period,
+// connect fails at once and leaves retrying to the caller.
 func (p *peer) connect(ctx context.Context) (*yamux.Session, error) {
 	session, dialing, err := p.current()
 	if session != nil || err != nil {

@@ -19,7 +19,7 @@ import (
 // segmentFiles creates the files of raft-wal's segments. It prepares them so that a sync writes
 // no metadata.
 //
-// If a file is only allocated, each sync must also record the newly used blocks. On ext4 that
+// If a file is allocated but unwritten, each sync must also record the newly used blocks. On ext4 that
 // needs a journal transaction, which doubles the time of a sync. So the next segment is filled
 // with zeros in the background, and appends are synced with fdatasync. If a segment is needed
 // before it is ready, raft-wal allocates it as usual.
@@ -29,16 +29,16 @@ type segmentFiles struct {
 	size int64
 	log  *slog.Logger
 
-	wanted   chan struct{} // capacity 1; signals that half a segment was appended
+	wanted   chan struct{} // capacity 1; requests the next segment's file when half a segment has been appended
 	stopping chan struct{}
 	stopped  chan struct{}
 
 	mu    sync.Mutex
-	ready bool // guarded by mu; true if the spare file is complete and not in use
+	ready bool // guarded by mu; true if the file for the next segment (see spareName) is ready
 }
 
-// spareName is the name of the spare file, which will become the next segment. raft-wal ignores
-// this name.
+// spareName is the name of the spare file, which is filled with zeros and will become the next
+// segment. raft-wal ignores a file with this name.
 const spareName = "next-segment"
 
 // The zeros are written and synced in pieces, at 16 MiB/s at most, so that they do not delay appends.
@@ -49,9 +49,9 @@ const (
 
 var errStopping = errors.New("the log is being closed")
 
-// openSegmentFiles returns the segmentFiles for dir, which no other process may be using. It
-// removes an old spare file, because a crash may have damaged it. For a new log it prepares the
-// first segment at once.
+// openSegmentFiles returns the segmentFiles for dir. No other process may be using dir. An
+// existing spare file is removed, because a crash may have damaged it. If the Raft log is new,
+// the file for its first segment is prepared at once.
 func openSegmentFiles(dir string, size int64, log *slog.Logger) (*segmentFiles, error) {
 	f := &segmentFiles{FS: fs.New(), dir: dir, size: size, log: log,
 		wanted: make(chan struct{}, 1), stopping: make(chan struct{}), stopped: make(chan struct{})}

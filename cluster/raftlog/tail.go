@@ -22,7 +22,7 @@ import (
 // As in plain Raft, an entry therefore takes effect only when a majority has it on disk. A
 // crash of the leader loses only entries that had no effect.
 //
-// Only a leader's commands go through the tail. For any other entry, StoreLogs waits until that
+// Only command entries on a leader use the tail. For any other entry, StoreLogs waits until that
 // entry and all earlier ones are on disk. This includes the first entry of each term, which a
 // new leader must commit before anything else (dissertation, 3.6.2). Elections treat the tail
 // as part of the log, because a running process does not lose it.

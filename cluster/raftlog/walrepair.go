@@ -17,8 +17,8 @@ import (
 // repairTail repairs a log that raft-wal 0.4.2 can no longer append to. It reports whether a
 // repair was needed.
 //
-// When a segment file is full, raft-wal "seals" it, which makes it read-only. It then records
-// this and the next segment in its metadata database, the meta store. After a crash between
+// When a segment file is full, raft-wal "seals" it, which makes it read-only. It then updates
+// its metadata database, the meta store, and adds the next segment there. After a crash between
 // these steps, the segment is sealed but the meta store lists it as open. Every further append
 // fails. A crash during the last append can have the same effect.
 //

@@ -17,7 +17,8 @@ import (
 )
 
 // A step is a maintenance procedure from cluster/README.md or cluster/RECOVERY.md. Some steps
-// make an operator's mistake and then repair it. Each step acts on a random member.
+// simulate an operator's mistake and its repair. Each step acts on a random node, which the
+// step's name calls "it".
 type step struct {
 	name string
 	play func(*operator, context.Context, *node) error
@@ -55,9 +56,9 @@ func (o *operator) replaceNode(ctx context.Context, n *node) error {
 	return inOrder(ctx, start(fresh), o.join(member, fresh), leave, kill(n), o.swap(n))
 }
 
-// emptyNode joins a node that has the id of n but no data. It chooses one of three variants at
-// random: remove n from the cluster first, keep n as a member, or start the empty node on
-// another host.
+// emptyNode replaces n with a node that has the same id but no data. It chooses one of three
+// variants at random: remove n from the cluster first, keep n as a member, or start the empty
+// node on another host.
 func (o *operator) emptyNode(ctx context.Context, n *node) error {
 	member, fresh := o.others(n)[0], o.spare
 	switch o.choices.IntN(3) {
@@ -108,13 +109,14 @@ func (o *operator) revertNode(ctx context.Context, n *node) error {
 		o.stop(n), putBack(n), start(n), o.join(o.others(n)[0], n))
 }
 
-// electionTime is how long loseDisk checks that no leader is elected. On a slow machine the
-// check may miss a bug, but it never fails without a bug.
+// electionTime is how long loseDisk watches for an election that must not succeed. On a slow
+// machine this time may be too short to reveal a bug, but it cannot cause a false failure.
 const electionTime = 4 * time.Second
 
 // loseDisk stops a minority of the nodes, so that they miss some messages. It then stops the
-// other nodes and wipes n. Next, it restarts only n and the minority. These nodes must not
-// elect a leader until an up-to-date node returns.
+// other nodes and wipes n. Next, it restarts only n and the minority. Together they are a
+// majority, but none of them has all messages. So they must not elect a leader until an
+// up-to-date node returns.
 func (o *operator) loseDisk(ctx context.Context, n *node) error {
 	others := o.others(n)
 	behind, current := others[:len(others)/2], others[len(others)/2:]
@@ -130,8 +132,8 @@ func (o *operator) loseDisk(ctx context.Context, n *node) error {
 		start(n), start(behind...), awaitRunning(n), awaitRunning(behind...), noLeader, start(current...), o.join(behind[0], n))
 }
 
-// recoverSurvivor kills all nodes, wipes n and recovers the cluster. Each accepted message is
-// still on at least one other disk.
+// recoverSurvivor kills all nodes, wipes n and recovers the cluster from another node. No
+// accepted message is lost, because each one is on at least one disk other than n's.
 func (o *operator) recoverSurvivor(ctx context.Context, n *node) error {
 	return inOrder(ctx, kill(o.cluster.nodes...), empty(n), o.recoverNewest(o.others(n)))
 }
@@ -150,9 +152,9 @@ func (o *operator) restoreCopies(ctx context.Context, _ *node) error {
 	return inOrder(ctx, o.buildBacklog, kill(all...), keepCopy(all...), o.sendSome(start(all...)), putBack(all...), o.recoverNewest(all))
 }
 
-// buildBacklog pauses sending and waits until a backlog exists. It then stops the ESMEs from
-// submitting, because the restore would lose any message accepted after the backup. sendSome
-// lets the ESMEs continue.
+// buildBacklog prepares for a backup. It pauses sending and waits until unsent messages have
+// accumulated. It then stops the ESMEs from submitting, because restoring the backup would lose
+// any message accepted later. sendSome lets the ESMEs continue.
 func (o *operator) buildBacklog(ctx context.Context) error {
 	if err := inOrder(ctx, post("/v1/pause", o.cluster.nodes[0]), o.awaitTraffic, o.awaitTraffic); err != nil {
 		return err
@@ -166,8 +168,8 @@ func (o *operator) buildBacklog(ctx context.Context) error {
 	})
 }
 
-// sendSome runs the given action to resume sending. It kills all nodes as soon as some of the
-// backlog is sent. The backup still lists those messages as unsent.
+// sendSome makes a backup outdated. It runs the given action to resume sending, and kills all
+// nodes as soon as some messages are sent. The backup still lists those messages as unsent.
 func (o *operator) sendSome(resume action) action {
 	return func(ctx context.Context) error {
 		defer o.traffic.resume()
@@ -195,8 +197,8 @@ func post(path string, nodes ...*node) action {
 // optional, because the previous release does not print it.
 var lastEntry = regexp.MustCompile(`(?m)^(?:term +(\d+)\n)?index +(\d+)`)
 
-// recoverNewest recovers the node with the newest Raft log. It compares terms first, then
-// indexes.
+// recoverNewest recovers the cluster from the node with the newest Raft log. It compares terms
+// first, then indexes.
 func (o *operator) recoverNewest(nodes []*node) action {
 	return func(ctx context.Context) error {
 		best, highest := nodes[0], []int{0, 0}

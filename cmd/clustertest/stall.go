@@ -10,10 +10,9 @@ import (
 	"time"
 )
 
-// If the test machine is unresponsive for this long, the test tolerates refusals and
-// disconnects. An election needs about six disk syncs in a row. If each sync takes this long,
-// the election takes more than two seconds. After two seconds without a leader, a node refuses
-// submits.
+// If the test machine is unresponsive for this long, the test tolerates refused submits and
+// disconnects. A Raft election needs about six disk syncs in a row, so at 400 ms per sync it
+// takes more than two seconds. After two seconds without a leader, a node refuses submits.
 const stalled = 400 * time.Millisecond
 
 // A probe detects periods in which the test machine is unresponsive. It measures how late a

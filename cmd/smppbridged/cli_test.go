@@ -22,8 +22,9 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 )
 
-// waitTimeout is the maximum time that a test waits for an event. The node's SMPP timeouts use
-// this long value too, because test clients do not read continuously.
+// waitTimeout is the maximum time that a test waits for an event. The tests also use it for the
+// node's SMPP timeouts. Test clients do not read continuously, so a shorter timeout could
+// disconnect them.
 const waitTimeout = time.Minute
 
 // TestCommandLine runs testdata/cli/*.txtar against the built program. The scripts check
@@ -68,7 +69,7 @@ func scriptExits(ts *testscript.TestScript, neg bool, args []string) {
 
 // scriptAddr implements `addr VARIABLE...`. It sets each variable to a free loopback address.
 func scriptAddr(ts *testscript.TestScript, _ bool, args []string) {
-	syscall.ForkLock.RLock() // freeAddr explains this lock.
+	syscall.ForkLock.RLock() // The lock keeps the child processes of other tests from inheriting the sockets.
 	defer syscall.ForkLock.RUnlock()
 	for _, name := range args {
 		l, err := listenLow()
@@ -199,8 +200,8 @@ func TestFaultyFiles(t *testing.T) {
 	}
 }
 
-// checkFaults compares the program's output with the "# want:" lines at the top of an invalid
-// file.
+// checkFaults checks the program's output for an invalid configuration file. The file lists the
+// expected errors at its top, in lines that start with "# want:".
 func checkFaults(t *testing.T, file, said, name string) {
 	t.Helper()
 	located := regexp.MustCompile(regexp.QuoteMeta(name) + `(:\d+)?: \S`)
@@ -255,7 +256,7 @@ func startDev(t *testing.T, binary string, args ...string) *devProcess {
 	if err := cmd.Start(); err != nil {
 		t.Fatal(err)
 	}
-	go func() { // This goroutine exits when the program exits.
+	go func() {
 		defer close(d.ended)
 		d.read(out)
 		d.err = cmd.Wait()

@@ -13,7 +13,8 @@ import (
 	"smppbridge/store"
 )
 
-// handleDeadNumbers adds the routes for the lists of phone numbers that do not exist.
+// handleDeadNumbers registers the HTTP handlers for each account's list of dead numbers. A dead
+// number is a phone number that does not exist.
 func (n *node) handleDeadNumbers(mux *http.ServeMux) {
 	encrypted := access.EncryptedCursors()
 	mux.HandleFunc("GET /v1/dead-numbers", n.started(func(w http.ResponseWriter, r *http.Request) { n.deadNumbers(w, r, encrypted) }))
@@ -42,7 +43,8 @@ func (n *node) deadNumbers(w http.ResponseWriter, r *http.Request, encrypted acc
 	writeJSON(w, http.StatusOK, adminapi.DeadNumbers{Numbers: list, Next: q.cursors.Encode(next)})
 }
 
-// removeDeadNumbers changes nothing if one of the phone numbers is invalid.
+// removeDeadNumbers removes phone numbers from an account's list. If any number in the request
+// is invalid, it removes none.
 func (n *node) removeDeadNumbers(w http.ResponseWriter, r *http.Request) {
 	var req adminapi.DeadNumbersRequest
 	if readRequest(r, "", &req) != nil || len(req.Remove) == 0 || len(req.Remove) > 100 {

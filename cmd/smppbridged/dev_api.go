@@ -23,12 +23,13 @@ curl      curl -u %[2]s:secret http://%[1]s/api/sms/send -d phone=13800138000 -d
 `, n.apiAddr, devWebAccount, devKey(ctx, n))
 }
 
-// devKey returns the signing key of devWebAccount, or an error text. It reuses an existing key,
-// so the key stays the same after a restart and on all nodes of a cluster.
+// devKey returns the key that signs the webhooks and requests of devWebAccount. On failure, it
+// returns a message to print instead. It reuses an existing key, so the key stays the same
+// after a restart and on all nodes of a cluster.
 func devKey(ctx context.Context, n *node) string {
 	ctx, cancel := context.WithTimeout(ctx, announceWithin)
 	defer cancel()
-	_ = n.cluster.Sync(ctx) // Another node may have created the key. If the error persists, NewAccountKey reports it.
+	_ = n.cluster.Sync(ctx) // Another node may have created the key. Ignore errors: NewAccountKey below reports an unavailable cluster.
 	if keys := accountkey.Valid(n.store, devWebAccount, time.Now()); len(keys) > 0 {
 		return keys[0].Text()
 	}

@@ -167,7 +167,8 @@ func (l *linxESME) message(t *testing.T, to, text string) *linxpdu.SubmitSM {
 	return m
 }
 
-// send splits a text into parts if necessary, and submits them.
+// send submits a text, in several parts if necessary, and returns the number of parts. The
+// gosmpp library gives all parts the same sequence_number.
 func (l *linxESME) send(t *testing.T, to, text string) (n int) {
 	t.Helper()
 	parts, err := l.message(t, to, text).Split()
@@ -175,7 +176,7 @@ func (l *linxESME) send(t *testing.T, to, text string) (n int) {
 		t.Fatal(err)
 	}
 	for _, p := range parts {
-		if err := l.tx.Transmitter().Submit(p); err != nil { // This library gives all parts the same sequence_number.
+		if err := l.tx.Transmitter().Submit(p); err != nil {
 			t.Fatal(err)
 		}
 	}

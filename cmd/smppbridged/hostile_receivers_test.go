@@ -36,8 +36,8 @@ func receiverCases() []hostileCase {
 	}
 }
 
-// misrespond returns a test that submits n messages. It answers each receipt with the bytes
-// that f returns. The session must stay open.
+// misrespond returns a test that submits n messages and answers each receipt with the bytes
+// from f. The node must keep the session open.
 func misrespond(n int, f func(seq uint32, k int) []byte) func(*testing.T, *attackTarget) {
 	return func(t *testing.T, h *attackTarget) {
 		a := h.attackAs(t, "victim", smpp.Transceiver)
@@ -64,8 +64,8 @@ func (a *attacker) submitForReceipts(n int) error {
 	return a.raw(b)
 }
 
-// receipts reads n deliver_sm PDUs and the given number of submit_sm_resp PDUs. It calls the
-// function for each deliver_sm.
+// receipts reads n deliver_sm PDUs and the given number of submit_sm_resp PDUs. It passes the
+// sequence_number and the index of each deliver_sm to the callback.
 func (a *attacker) receipts(n, submits int, do func(seq uint32, k int) error) error {
 	for k, answers := 0, 0; k < n || answers < submits; {
 		if err := a.extend(); err != nil {
@@ -111,7 +111,8 @@ func neverAnswers(t *testing.T, h *attackTarget) {
 	}
 }
 
-// goneUnanswered resets 20 sessions that have receipts in flight.
+// goneUnanswered opens 20 sessions, and resets each TCP connection while a receipt is
+// unacknowledged.
 func goneUnanswered(t *testing.T, h *attackTarget) {
 	err := inParallel(20, func(int) error {
 		a, err := dialFrom(h.source(), h.addr)

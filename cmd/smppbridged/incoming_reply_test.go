@@ -9,7 +9,8 @@ import (
 	"smppbridge/smpp"
 )
 
-// pushIncoming pushes incoming messages to the node.
+// pushIncoming posts incoming messages to the node's callback URL, as Alibaba Cloud does. The
+// argument is a comma-separated list of JSON objects.
 func (s *system) pushIncoming(elements string) {
 	s.t.Helper()
 	url := "http://" + s.callbackAddr.String() + "/callback/" + callbackSecret + "/smsup"
@@ -19,17 +20,17 @@ func (s *system) pushIncoming(elements string) {
 	})
 }
 
-// A recipient opts out with a reply in the format that Alibaba Cloud documents. The reply must
-// reach the account that sent the original message, although that account has no dest_codes.
-// This must work after a restart, and after another account has sent a one-time code to the
-// same phone.
+// A recipient opts out by replying "R". The reply arrives in the JSON format from Alibaba
+// Cloud's documentation. No account owns its destination number, so it must reach the account
+// that sent the original message. This must work after a restart, and after another account has
+// sent a one-time code to the same phone.
 func TestDocumentedReplyOptsOut(t *testing.T) {
 	t.Parallel()
 	const payload = `{"phone_number":%q,"send_time":"2017-09-01 00:00:00","content":"R","dest_code":"1234","sequence_id":%s}`
 	for _, source := range []string{"push", "queue"} {
 		t.Run(source, func(t *testing.T) {
 			sim, addr := newQueueSimulator(t)
-			s := newSystem(t, sim, addr, readsQueues(addr), func(o *options) { // Use the class "notice", because its messages are sent at any time of day.
+			s := newSystem(t, sim, addr, readsQueues(addr), func(o *options) { // Apply opt-outs to notices. Unlike promotions, the test can send notices at any hour.
 				o.Policy = bytes.Replace(o.Policy, []byte("system_id: test,"), []byte("system_id: test, opt_out: {classes: [notice]},"), 1)
 			})
 			s.start()
@@ -53,8 +54,8 @@ func TestDocumentedReplyOptsOut(t *testing.T) {
 	}
 }
 
-// Incoming messages that belong to no account survive a restart. The list shows their phone
-// numbers and texts only with full=true.
+// Incoming messages that belong to no account survive a restart. GET /v1/incoming masks their
+// phone numbers and omits their texts, unless the request has full=true.
 func TestIncomingList(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)

@@ -10,8 +10,8 @@ import (
 	"smppbridge/store/journal"
 )
 
-// startCopies starts a goroutine that fills gaps in the journal with data from other members.
-// It runs until the node stops.
+// startCopies starts a goroutine that copies missing messages from the journals of other nodes
+// into this node's journal. The goroutine runs until the node stops.
 func (n *node) startCopies(context.Context) error {
 	if n.journal == nil {
 		return nil

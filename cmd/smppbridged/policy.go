@@ -40,7 +40,7 @@ func (n *node) commitPolicy(ctx context.Context, put *store.PutPolicy) error {
 		return fmt.Errorf("put policy: %w", errPolicyRaced)
 	}
 	auditPolicyFile(ctx, n, put, "")
-	// The result may come from the leader before this node has applied the command.
+	// Propose returns when the leader has applied the command. Wait for this node's store too.
 	return n.cluster.Sync(ctx)
 }
 

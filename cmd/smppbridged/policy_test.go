@@ -20,10 +20,10 @@ func (n *node) putPolicy(ctx context.Context, doc []byte) error {
 	return n.policyFile.Commit(ctx, &store.PutPolicy{Base: cur.Version, Doc: doc, Author: n.opts.NodeID})
 }
 
-// The outcome of an API call is unknown. Then the route is moved to another Alibaba Cloud
-// account, so the node can no longer find out whether the SMS was sent. To avoid a duplicate,
-// it does not resend the message and reports the state UNKNOWN. The next message uses the new
-// account.
+// The response to an API call is lost, so the node does not know whether the SMS was sent. The
+// test then moves the route to another Alibaba Cloud account, so the node cannot query the old
+// account. To avoid a duplicate, the node must report the state UNKNOWN instead of resending.
+// The next message uses the new account.
 func TestRouteMovedToAnotherAccount(t *testing.T) {
 	t.Parallel()
 	sim, addr := newSimulator(t)

@@ -22,7 +22,8 @@ func watching(path string) func(*options) {
 	}
 }
 
-// mountConfigMap replaces the content of dir in the same way as Kubernetes.
+// mountConfigMap writes the policy doc to dir in the way that Kubernetes updates a mounted
+// ConfigMap. It fills a new subdirectory and then points the symlink "..data" at it.
 func mountConfigMap(t *testing.T, dir, doc string) {
 	t.Helper()
 	data, err := os.MkdirTemp(dir, "..version")

@@ -16,14 +16,15 @@ const (
 	upQueue     = "Alicom-Queue-1-SmsUp"
 )
 
-// newQueueSimulator starts a simulator with queues for delivery reports and incoming messages.
-// A received message reappears soon unless it is deleted.
+// newQueueSimulator starts an Alibaba Cloud simulator with one queue for delivery reports and
+// one for incoming messages. If the node reads a message but does not delete it, the message
+// reappears in its queue after 3 seconds.
 func newQueueSimulator(t *testing.T, faults ...aliyunsim.Fault) (*aliyunsim.Server, string) {
 	t.Helper()
 	cfg := aliyunsim.DevConfig()
 	cfg.Reports = aliyunsim.ReportConfig{Delay: 20 * time.Millisecond, Window: 5 * time.Millisecond}
 	cfg.Accounts[0].ReportQueue, cfg.Accounts[0].UpQueue = reportQueue, upQueue
-	cfg.Queues.Visibility = 3 * time.Second // This gives the node enough time to commit and delete a message.
+	cfg.Queues.Visibility = 3 * time.Second
 	cfg.Faults = faults
 	sim, err := aliyunsim.New(cfg)
 	if err != nil {
@@ -41,7 +42,8 @@ func readsQueues(addr string) func(*options) {
 	}
 }
 
-// drainQueues reads from c until the queues and the node's outbox are empty.
+// drainQueues waits until the simulator's queues are empty. It then reads from c until the node
+// has no receipts or incoming messages left to deliver.
 func (s *system) drainQueues(c *client) {
 	s.t.Helper()
 	for _, queue := range []string{reportQueue, upQueue} {
@@ -92,9 +94,9 @@ func TestReceiptsFromTheQueue(t *testing.T) {
 	s.eventually("an empty queue", func() bool { return sim.Queues()[reportQueue].Left == 0 })
 }
 
-// An incoming message in the queue reaches only the account that owns its dest_code. It arrives
-// exactly once, despite duplicates and restarts. Messages that are invalid or belong to no
-// account do not block the queue.
+// An incoming message in the queue reaches only the account that owns its destination number
+// (dest_code). The message arrives exactly once, despite duplicates and restarts. Messages that
+// are invalid or belong to no account do not block the queue.
 func TestIncomingFromTheQueue(t *testing.T) {
 	t.Parallel()
 	sim, addr := newQueueSimulator(t, aliyunsim.Fault{Kind: aliyunsim.FaultReset, Action: "BatchDeleteMessage", Probability: 0.3})

@@ -11,8 +11,8 @@ import (
 	"smppbridge/cmd/internal/adminapi"
 )
 
-// subjectRoutes identifies the cluster request for the state of the SMS routes. Only the leader
-// can answer it. The request is empty. The response is adminapi.Routes as JSON.
+// subjectRoutes names the request with which a node asks the leader for the state of the SMS
+// routes. The request has no body. The response is adminapi.Routes as JSON.
 const subjectRoutes = "routes"
 
 // routesWithin is the timeout for the leader's response.
@@ -42,7 +42,7 @@ func (n *node) routes(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	answer, err := n.cluster.Ask(ctx, leader, subjectRoutes, nil)
-	if err != nil { // The leader may be changing.
+	if err != nil {
 		writeError(w, http.StatusServiceUnavailable, err)
 		return
 	}

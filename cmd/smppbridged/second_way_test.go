@@ -17,7 +17,9 @@ import (
 	"smppbridge/store/journal"
 )
 
-// prepareSecondWay starts a message centre, and prepares three nodes that use it for second SMS.
+// prepareSecondWay starts a message centre (SMSC) and prepares three nodes with the setting
+// second_way. If a one-time code is not reported as delivered within 3 seconds, the nodes send
+// it again through the message centre. This copy is called the second SMS.
 func prepareSecondWay(t *testing.T, change func(*options)) (centre *system, nodes *testCluster) {
 	centre = startSystem(t)
 	file := filepath.Join(t.TempDir(), "login")
@@ -35,16 +37,17 @@ func prepareSecondWay(t *testing.T, change func(*options)) (centre *system, node
 	})
 }
 
-// Alibaba Cloud sends no report, so a message centre sends the second SMS. The leader changes
-// after each SMS.
+// Alibaba Cloud sends no delivery report for the first SMS, so the second SMS goes through the
+// message centre. The test changes the leader after each SMS.
 func TestSecondWayOverThreeNodes(t *testing.T) {
 	t.Parallel()
 	centre, f := prepareSecondWay(t, func(*options) {})
 	f.start()
 	_, s := f.leader()
 	s.fault(aliyunsim.Fault{Kind: aliyunsim.FaultReportWithhold, Count: 1})
-	// The pause keeps the second call out of the handover, even on a slow machine.
-	want(t, "error of the pause", s.bridge.SetBrake(t.Context(), bridge.Brake{Kind: bridge.BrakeRoute, Name: "centre", Mode: bridge.BrakeHold}), nil)
+	// Pause the route to the message centre. Otherwise, on a slow machine, the second SMS could
+	// be sent during the leader change.
+	want(t, "error from pausing the route", s.bridge.SetBrake(t.Context(), bridge.Brake{Kind: bridge.BrakeRoute, Name: "centre", Mode: bridge.BrakeHold}), nil)
 	e := s.bind("test", smpp.Transceiver)
 	id := e.mustSubmit(phone, "hello")
 	s.eventually("the first SMS is sent", func() bool { return s.state(id) == store.StateSent })
@@ -67,7 +70,9 @@ func TestSecondWayOverThreeNodes(t *testing.T) {
 	want(t, "SMS through the message centre", centre.smsCount(phone), 1)
 }
 
-// The second SMS of one code is cancelled. The second SMS of another code is delivered.
+// The test submits two one-time codes, and a second SMS is queued for each. One of these SMS is
+// cancelled and the other is delivered. The webhook and the message log must report the
+// delivery under the ID of the original message.
 func TestSecondWayInWebhooksLogAndJournal(t *testing.T) {
 	h, dir := newHookReceiver(t), t.TempDir()
 	_, f := prepareSecondWay(t, h.option)
@@ -76,7 +81,7 @@ func TestSecondWayInWebhooksLogAndJournal(t *testing.T) {
 	s.start()
 	newHookKey(s)
 	s.fault(aliyunsim.Fault{Kind: aliyunsim.FaultReportWithhold, Count: 2})
-	want(t, "error of the pause", s.bridge.SetBrake(t.Context(), bridge.Brake{Kind: bridge.BrakeRoute, Name: "centre", Mode: bridge.BrakeHold}), nil)
+	want(t, "error from pausing the route", s.bridge.SetBrake(t.Context(), bridge.Brake{Kind: bridge.BrakeRoute, Name: "centre", Mode: bridge.BrakeHold}), nil)
 	e := s.bind("test", smpp.Transmitter)
 	unneeded := awaitSecondSMS(s, e.mustSubmit(phone, "cancelled"))
 	s.mustRequest("POST", "/v1/cancel", `{"account":"test"}`, 200, nil)
@@ -86,7 +91,7 @@ func TestSecondWayInWebhooksLogAndJournal(t *testing.T) {
 	id := e.mustSubmit(phone, "hello")
 	second := awaitSecondSMS(s, id)
 	_, err := s.bridge.ReleaseBrake(t.Context(), bridge.BrakeRoute, "centre")
-	want(t, "error of the release", err, nil)
+	want(t, "error from resuming the route", err, nil)
 	h.await(s, 1, fmt.Sprintf(`{"id":%q,"phone":%q,"state":"delivered"}`, id, phone), true)
 	n, _ := store.ParseNumber(id)
 	_, first, _ := s.store.Lookup(n)

@@ -17,7 +17,7 @@ import (
 func (n *node) startSender(context.Context) error {
 	var list []kinds.Kind
 	for _, newKind := range []func(*node) (kinds.Kind, error){
-		newDysmsapiKind, // must be first; see kinds.NewTable
+		newDysmsapiKind, // must be first, because kinds.NewTable makes the first kind the default
 		newTencentKind,
 		newAliyunIntlKind,
 		newSMPPKind,
@@ -105,7 +105,8 @@ func newTencentKind(n *node) (kinds.Kind, error) {
 	}, nil
 }
 
-// leadKinds runs the clients' background work while this node is the leader.
+// leadKinds runs the background work of the provider clients, such as polling for delivery
+// reports. It runs only on the leader.
 func (n *node) leadKinds(ctx context.Context) error { return n.kinds.Lead(ctx, n.bridge) }
 
 // setRoutes configures the clients with a policy's routes, error code mappings and message

@@ -170,7 +170,9 @@ credentials: {default: {source: file, file: %[1]s/key}}
 log: {level: warn, format: text}
 `
 
-// The leader n1 is a separate process, so that the test can kill it.
+// The leader is killed while webhook events are undelivered. The remaining nodes must deliver
+// them with the same webhook-id. The leader, n1, runs as a separate process so that the test
+// can kill it.
 func TestWebhookSurvivesKilledLeader(t *testing.T) {
 	t.Parallel()
 	h, dir := newHookReceiver(t), t.TempDir()

@@ -58,7 +58,7 @@ func (n *tracingNode) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 }
 
-// The command starts a trace, waits for its end and downloads the file.
+// "smppctl trace" starts a trace, waits for its end and downloads the pcap file.
 func TestTrace(t *testing.T) {
 	for _, tt := range []struct {
 		name  string
@@ -105,8 +105,8 @@ func wantFile(t *testing.T, path string) {
 	}
 }
 
-// Ctrl-C stops only the trace that this command started. The command still downloads the file,
-// and uses the node's name for it.
+// After Ctrl-C, the command stops its own trace and still downloads the pcap file. Without -o,
+// the local file gets the same name as the file on the node.
 func TestTraceInterrupted(t *testing.T) {
 	n := &tracingNode{pollsLeft: 1000, polled: make(chan struct{})}
 	srv := httptest.NewServer(n)

@@ -60,7 +60,7 @@ func summaryLines(m adminapi.Message, lang string) ([]string, error) {
 		return nil, err
 	}
 	first := describe.Message(&m)
-	if m.Progress == "" { // Nodes of the first release do not send this field.
+	if m.Progress == "" { // A node that runs the first release of smppbridge does not send Progress.
 		return []string{first}, nil
 	}
 	if lang == english {

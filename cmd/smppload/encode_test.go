@@ -106,7 +106,7 @@ func TestNumbersCrossParts(t *testing.T) {
 			o := messageOptions{text: strings.Repeat(letter, lead) + "{n}" + letter + "{code}" + strings.Repeat(letter, 90), long: longUDH8, destPrefix: "138"}
 			all := mustTexts(t, o)
 			want := strings.NewReplacer("{n}", "123456789", "{code}", fmt.Sprint(codeOf(n))).Replace(o.text)
-			decodeParts(t, all, 999_999_999) // The digits of this message must not remain in the next message.
+			decodeParts(t, all, 999_999_999) // Build another message first, to detect leftover digits in a reused buffer.
 			got, _ := decodeParts(t, all, n)
 			if got != want {
 				t.Fatalf("with %d characters before the number: text = %q\nwant %q", lead, got, want)

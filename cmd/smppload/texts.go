@@ -25,7 +25,8 @@ type textSet struct {
 	phones uint64 // number of different destinations
 }
 
-// newTexts encodes all texts of o. The second argument is the number of the first message.
+// newTexts encodes all texts of o. Messages are numbered consecutively, starting at the
+// argument "first".
 func newTexts(o messageOptions, first int64) (*textSet, error) {
 	if err := checkPrefix(o.destPrefix); err != nil {
 		return nil, err
@@ -106,7 +107,7 @@ func (t *textSet) phoneOf(p submitKey) uint64 { return uint64(t.first+p.number()
 
 // phoneIn returns the phone number in a receipt, without the digits of --dest-prefix. A receipt
 // must have the addresses of its submit_sm, with source and destination swapped. The second
-// result is false if the addresses have any other format.
+// result is false if no submit_sm of this load test could have those addresses.
 func (t *textSet) phoneIn(m *smpp.DeliverSM) (uint64, bool) {
 	digits, ok := strings.CutPrefix(m.SourceAddr, t.prefix)
 	if !ok || len(m.SourceAddr) != phoneDigits || m.SourceAddrTON != destTON || m.SourceAddrNPI != destNPI ||

@@ -24,8 +24,8 @@ type user struct {
 }
 
 func (u user) mayShare(owner, group int, mode fs.FileMode) bool {
-	// A file that root creates has group 0 by default, so group 0 does not show that the file
-	// was shared on purpose. If this process runs as root, the file must have another group.
+	// Files that root creates have group 0 by default. A root process is in that group anyway,
+	// so for such a process group 0 does not count as deliberate sharing.
 	chosen := u.id != 0 || group != 0
 	return owner == 0 && mode.Perm()&0o037 == 0 && chosen && slices.Contains(u.groups, group)
 }

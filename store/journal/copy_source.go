@@ -11,8 +11,9 @@ import (
 	"github.com/ncruces/go-sqlite3"
 )
 
-// These constants name the types of requests between nodes. The format of a row depends on
-// storedColumns. If the columns change, subjectRows must get a new value.
+// These constants name the types of requests between nodes. A response to subjectRows holds
+// database rows with the columns in storedColumns. If those columns change, subjectRows must
+// get a new value, so that nodes of different versions do not misread the rows.
 const (
 	subjectInventory = "journal.days"
 	subjectRows      = "journal.rows1"
@@ -24,24 +25,25 @@ const (
 	importTimeout = 5 * time.Second
 )
 
-// A copySource supplies missing data. It is another cluster member's journal or a backup.
+// A copySource supplies the messages that are missing from this node's journal. The source is
+// either a backup or the journal of another node.
 type copySource interface {
 	inventory(context.Context, copyRequest) (Inventory, error)
 	rows(context.Context, copyRequest) (rowPage, error)
 }
 
 type copyRequest struct {
-	AtLeast Position `json:"at_least,omitzero"` // the member must import up to this log entry before it responds
+	AtLeast Position `json:"at_least,omitzero"` // the queried node must import the Raft log up to this entry before it responds
 	Day     Day      `json:"day,omitzero"`
 	After   int64    `json:"after,omitzero"` // the last message number of the previous page
 }
 
-// A rowPage holds consecutive rows of a day. Pages are read independently, so the sender keeps
-// no state.
+// A rowPage holds consecutive rows from the database of one day. Each request says where its
+// page starts, so the responding node keeps no state between pages.
 type rowPage struct {
 	Rows     []byte            `json:"rows"`
 	Next     int64             `json:"next"`     // copyRequest.After for the next page, or 0 on the last page
-	Imported map[string]uint64 `json:"imported"` // for each Raft log (lineage), the last index imported into this day
+	Imported map[string]uint64 `json:"imported"` // maps the ID of a Raft log to the last index that the day's database has imported
 	Missing  []Gap             `json:"missing"`
 }
 

@@ -9,7 +9,7 @@ import (
 var ErrBadQuery = errors.New("invalid query")
 
 // DefaultPeriod is the length of the searched period if Filter.Since is zero. The period ends
-// at Filter.Before or at the current time.
+// at Filter.Before, or at the current time if Before is zero too.
 const DefaultPeriod = 7 * 24 * time.Hour
 
 // StateOpen is a value of Filter.State. It selects both StateWaiting and StateSent.
@@ -26,19 +26,19 @@ type Filter struct {
 	Err      string `json:"err,omitempty"`   // the err field of the receipt
 	Code     string `json:"code,omitempty"`  // the provider's code for the final state
 	Phone    string `json:"phone,omitempty"` // in any common format, or masked like 138****8000
-	ID       string `json:"id,omitempty"`    // a message_id, BizId, OutId or RequestId
+	ID       string `json:"id,omitempty"`    // an SMPP message_id, or the BizId, OutId or RequestId of an API call
 
 	SamePhone string `json:"same_phone,omitempty"` // a message_id; selects all messages to the phone of that message
-	Slower    string `json:"slower,omitempty"`     // a duration such as 30s; selects delivered messages that took longer
+	Slower    string `json:"slower,omitempty"`     // a duration such as 30s; selects messages whose delivery took longer than that
 	Receipt   string `json:"receipt,omitempty"`    // waiting, delivered, refused or expired
 
 	// FirstTries excludes retried messages. It also excludes the second SMS that is sent when a
 	// one-time code gets no delivery report.
 	FirstTries bool `json:"-"`
 
-	// If ExactID is true, an ambiguous ID is an error. An ID is ambiguous if several accounts
-	// have received it. It is also ambiguous if it matches only after a conversion, for example
-	// from decimal to hexadecimal.
+	// If ExactID is true, a search for an ambiguous ID returns an error. An ID is ambiguous if
+	// it was issued to several accounts. An ID that needs a conversion to match, for example
+	// from decimal to hexadecimal, also counts as ambiguous.
 	ExactID bool `json:"-"`
 
 	// A message matches if Since <= its time of acceptance < Before. If Since is zero, a search
@@ -63,7 +63,7 @@ type Query struct {
 	Remote   string `json:"-"`                  // identifies the caller in the log
 }
 
-// A CountQuery asks Journal.Count for sums.
+// A CountQuery asks Journal.Count for the totals of the messages that match Filter.
 type CountQuery struct {
 	Filter
 	// By lists the columns to group by: account, template, sign, class, route, err, code, state,

@@ -65,7 +65,7 @@ func isForm(h http.Header) bool {
 }
 
 // appendParams parses URL-encoded parameters and appends them to the list. It sorts the list by
-// name and then by value, because both signature algorithms require that order.
+// name and then by value, because request signatures are computed in that order.
 func appendParams(list []param, raw string) ([]param, error) {
 	for raw != "" {
 		var pair string

@@ -45,8 +45,9 @@ func actions() map[string]*action {
 	return all
 }
 
-// admit runs the gateway's checks in the order that Alibaba Cloud appears to use: action,
-// required parameters, AccessKey, timestamp, nonce, signature and quota.
+// admit simulates the checks of Alibaba Cloud's API gateway, in the order that the real gateway
+// appears to use: action, required parameters, AccessKey, timestamp, nonce, request signature
+// and rate limit.
 func (s *Server) admit(c *call) (*action, *apiError) {
 	a, bad := s.route(c)
 	if bad != nil {

@@ -70,8 +70,8 @@ func run(t testing.TB, s *Server) string {
 	return ln.Addr().String()
 }
 
-// A testRequest builds a signed API request. It shares no signing code with the simulator, so
-// it can reveal mistakes in that code.
+// A testRequest builds a signed API request. It has its own signing code, so that the tests can
+// find mistakes in the simulator's signature check.
 type testRequest struct {
 	method string // defaults to POST
 	host   string

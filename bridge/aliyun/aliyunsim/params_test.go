@@ -25,8 +25,9 @@ func checkParseParams(t *testing.T, s string) {
 		t.Fatalf("parseParams accepted the invalid input %q", s)
 	}
 	if ok && !gotOK {
-		// The results can differ if a key is repeated. The JSON package sees only the last
-		// value, but parseParams checks all values. More colons than keys indicate this case.
+		// If a key is repeated, encoding/json keeps only the last value, but parseParams may
+		// refuse an earlier value. Such an input has more colons than distinct keys, so
+		// tolerate the difference in that case.
 		if strings.Count(s, ":") <= len(raw) {
 			t.Fatalf("parseParams refused the valid input %q", s)
 		}

@@ -16,7 +16,7 @@ import (
 	"github.com/santhosh-tekuri/jsonschema/v6"
 )
 
-// ErrNoOperation is returned if the document has no operation for a method and path.
+// ErrNoOperation is returned if the OpenAPI document has no operation for a method and path.
 var ErrNoOperation = errors.New("the OpenAPI document has no such operation")
 
 // documentURL identifies the document in the schema compiler.
@@ -31,7 +31,8 @@ type Validator struct {
 	schemas *jsonschema.Compiler // guarded by mu
 }
 
-// An operation holds the headers and media types of an operation's responses, by HTTP status.
+// An operation describes the documented responses of one endpoint. It holds the headers and
+// media types for each HTTP status.
 type operation struct {
 	Responses map[string]struct {
 		Headers map[string]struct{ Required bool }
@@ -68,7 +69,7 @@ func (v *Validator) Operations() []string {
 	return all
 }
 
-// Request validates the JSON body of a request. The path has no query.
+// Request validates the JSON body of a request. The path must not include a query string.
 func (v *Validator) Request(method, path string, body []byte) error {
 	method, template, err := v.find(method, path)
 	if err != nil {
@@ -112,7 +113,8 @@ func (v *Validator) Webhook(name string, body []byte) error {
 	return v.validate(body, "webhooks", name, "post", "requestBody")
 }
 
-// find returns the keys of an operation in the document.
+// find returns the method and path under which the document lists a request, for example "get"
+// and "/messages/{id}".
 func (v *Validator) find(method, path string) (methodKey, template string, err error) {
 	_, pattern := v.routes.Handler(&http.Request{Method: method, URL: &url.URL{Path: path}})
 	template, ok := strings.CutPrefix(pattern, method+" ")

@@ -18,7 +18,7 @@ func TestFrozenWithAConnection(t *testing.T) {
 			x := &writeGuard{by: time.Now().Add(time.Hour), now: func() time.Time { return time.Now().Add(time.Duration(ahead.Load())) }}
 			var got *Failure
 			ctx := httptrace.WithClientTrace(t.Context(), &httptrace.ClientTrace{
-				GotConn: func(httptrace.GotConnInfo) { // runs after the writeGuard's hook
+				GotConn: func(httptrace.GotConnInfo) { // at this point the writeGuard knows the connection, but nothing is written yet
 					if timedOut {
 						got = x.judge(&Failure{Code: Timeout})
 					} else {

@@ -16,7 +16,8 @@ const (
 	largeBacklog  = 5000 // number of waiting messages at which countWaiting starts to use a cached count
 )
 
-// cancelPanel offers to cancel the messages that are waiting. If there are none, the panel has no URL.
+// cancelPanel returns the confirmation panel for cancelling an account's waiting messages. If
+// no messages are waiting, the panel has no form to submit.
 func cancelPanel(r *request, a *accounts.Account) panel {
 	p := panel{Label: r.t("cancel.label"), Allowed: r.canOperate(), Danger: true}
 	if !p.Allowed {
@@ -35,8 +36,8 @@ func cancelPanel(r *request, a *accounts.Account) panel {
 	return p
 }
 
-// countWaiting counts the messages that can be cancelled. The count reads each of them, so a large
-// backlog is counted only once a minute.
+// countWaiting counts the messages that can be cancelled. Counting reads every waiting message,
+// so for a large backlog the result is cached for a minute.
 func countWaiting(r *request, systemID string) (waiting bridge.Cancelled, err error) {
 	dryRun := adminapi.CancelRequest{Selection: bridge.Selection{Account: systemID}, DryRun: true}
 	if err = r.shared(everyMinute, "/v1/cancel", dryRun, &waiting); err == nil && waiting.Messages < largeBacklog {
@@ -64,7 +65,7 @@ func cancelWaiting(r *request) error {
 }
 
 // hiddenTime reads a required time from a hidden form field. It refuses the zero time, which
-// would select more messages than the user confirmed.
+// means "no limit" in a filter and would select more messages than the user confirmed.
 func hiddenTime(r *request, name string) (time.Time, error) {
 	t, err := time.Parse(time.RFC3339Nano, r.PostFormValue(name))
 	if err != nil || t.IsZero() {
@@ -92,7 +93,8 @@ func startRecording(r *request) error {
 	}
 }
 
-// latestRecording returns the node's latest trace if it is a masked trace of the account.
+// latestRecording returns the node's latest SMPP trace. It returns nil if that trace belongs to
+// another account or contains unmasked private data.
 func latestRecording(r *request, systemID string) *smpptrace.Status {
 	var s smpptrace.Status
 	if r.query("/v1/trace", nil, &s) != nil || s.SystemID != systemID || s.Unmasked {

@@ -32,7 +32,7 @@ func auditPage(r *request) error {
 		return r.refuse(http.StatusBadRequest, "audit.bad_time")
 	}
 	view := auditView{Since: formatTime(since, time.DateTime), By: strings.TrimSpace(r.PostFormValue("by"))}
-	below, _ := strconv.ParseUint(r.FormValue("below"), 10, 64) // 0 selects the first page
+	below, _ := strconv.ParseUint(r.FormValue("below"), 10, 64) // a missing or invalid value gives 0, which selects the first page
 	if r.Method == http.MethodPost && view.By == "" && below == 0 {
 		return r.redirect("/audit?since=" + url.QueryEscape(view.Since))
 	}
@@ -49,7 +49,9 @@ func auditPage(r *request) error {
 	return r.render(page{Template: "audit.html", Title: r.t("nav.audit"), View: view})
 }
 
-// add keeps the newest entries below a sequence number. The entries arrive oldest first.
+// add adds entries to the page. They must be passed oldest first. If the argument "below" is
+// not 0, only entries with a lower sequence number are added. The page keeps the newest
+// auditRows entries.
 func (v *auditView) add(entries []adminapi.AuditEntry, below uint64) {
 	v.Total += len(entries)
 	for _, e := range entries {

@@ -8,7 +8,8 @@ import (
 	"smppbridge/cmd/internal/adminapi"
 )
 
-// A registrationRow shows the state of one signature at each carrier.
+// A registrationRow shows whether one SMS signature (sender name) is registered with each
+// carrier.
 type registrationRow struct {
 	Signature    string
 	CloudAccount string // empty if there is only one account
@@ -21,7 +22,7 @@ func registrationRows(r *request) (rows []registrationRow, omitted int, err erro
 	var catalogs adminapi.Catalogs
 	err = r.shared(statusInterval, "/v1/catalog", nil, &catalogs)
 	for _, c := range catalogs.Accounts {
-		if c.Kind != "" { // Only Alibaba Cloud lists carrier registrations.
+		if c.Kind != "" { // An empty Kind means Alibaba Cloud, the only provider that lists registrations.
 			continue
 		}
 		for _, s := range c.Signatures {

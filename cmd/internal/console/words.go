@@ -54,7 +54,8 @@ func readWords() (map[string][2]string, error) {
 	return pairs, nil
 }
 
-// languageOf returns the language of the cookie, or else the browser's first supported language.
+// languageOf returns the language that the user chose, which is stored in a cookie. Without
+// that cookie, it returns the first supported language in Accept-Language, or English.
 func (c *Console) languageOf(r *http.Request) *language {
 	for tag := range strings.SplitSeq(preference(r, "lang")+","+r.Header.Get("Accept-Language"), ",") {
 		tag, _, _ = strings.Cut(strings.ToLower(strings.TrimSpace(tag)), ";")
@@ -94,8 +95,8 @@ func (l *language) word(key, fallback string) string {
 	return fallback
 }
 
-// apiError translates an error of the admin API with words/api_errors.yaml. The English text
-// follows the translation, because it has the names and limits.
+// apiError translates an error of the admin API, using words/api_errors.yaml. The translations
+// omit details such as names and limits, so the English original is appended.
 func (l *language) apiError(status int, text string) string {
 	if l.code == "en" {
 		return text

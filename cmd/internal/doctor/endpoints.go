@@ -19,7 +19,7 @@ import (
 )
 
 const (
-	probePhone  = "13800138000" // a China Mobile service number; used in a query, and never gets an SMS
+	probePhone  = "13800138000" // a China Mobile service number; the probe queries its history and sends no SMS
 	clockAdvice = "Start chrony, or run: timedatectl set-ntp true"
 	reachAdvice = "Check the endpoint in the policy, the firewall and the security group."
 
@@ -27,7 +27,8 @@ const (
 	failClockOffset = 15 * time.Minute // maximum clock skew that the API accepts
 )
 
-// A probe checks one endpoint. It stops at the first failure, so that it reports only the cause.
+// A probe runs the checks for one endpoint. It stops at the first failure, because the later
+// checks would fail for the same reason.
 type probe struct {
 	Options
 	report
@@ -108,8 +109,9 @@ func (p *probe) run(ctx context.Context) {
 	}
 }
 
-// checkConnection only opens a connection. A bind could displace the node's session, and reading
-// a queue would delay its delivery reports.
+// checkConnection checks that an SMPP server or a message queue accepts TCP connections. It
+// sends nothing, so that it does not disturb the running node. An SMPP bind could displace the
+// node's session, and a read from a queue would delay delivery reports.
 func (p *probe) checkConnection(ctx context.Context, target *url.URL) {
 	addr := net.JoinHostPort(target.Hostname(), cmp.Or(target.Port(), p.defaultPort(target.Scheme)))
 	conn, err := (&net.Dialer{Timeout: p.Timeout}).DialContext(ctx, "tcp", addr)
@@ -139,7 +141,7 @@ func (p *probe) checkAPI(ctx context.Context) {
 	if keys == nil {
 		keys, _ = aliyun.Static("unused", "unused", "") // dummy keys are enough, because the query for the API's time is not signed
 	}
-	var apiTime time.Time // used to sign the query, so that a wrong local clock is not reported as a wrong key
+	var apiTime time.Time // The client signs with the API's time. Otherwise a wrong local clock would look like a wrong key.
 	client, err := aliyun.New(aliyun.Config{
 		Corrected: func() time.Time { return apiTime },
 		Routes:    []aliyun.Route{{Name: p.Name, Endpoint: p.Addr, Plain: p.Plain, Credentials: keys, Workers: 1, Timeout: p.Timeout}},
@@ -181,7 +183,8 @@ func (p *probe) checkClock(offset, limit time.Duration) {
 	}
 }
 
-// awaitKey waits until a role's temporary AccessKey has been fetched.
+// awaitKey waits until the AccessKey is available, and returns false on a timeout. The wait is
+// needed for RAM roles, whose temporary keys are fetched in the background.
 func (p *probe) awaitKey(ctx context.Context) bool {
 	ctx, cancel := context.WithTimeout(ctx, p.Timeout)
 	defer cancel()

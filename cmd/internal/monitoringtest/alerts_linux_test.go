@@ -13,7 +13,8 @@ import (
 	"time"
 )
 
-// All durations in the shipped monitoring files are divided by speedup.
+// To make alerts fire sooner, the tests divide the durations in the Prometheus and Alertmanager
+// configuration by speedup.
 const speedup = 15
 
 var (
@@ -23,8 +24,8 @@ var (
 	machineAlerts = regexp.MustCompile(`Smppbridge(\w+Slow|ClockOff|LeadershipUnstable|ProposalsUnknown|SubmitsUnsettled)`)
 )
 
-// install copies a file from configs/ and shortens its durations. The further arguments are
-// pairs of a text and its replacement.
+// install copies a file from configs/ and shortens the durations in the copy. It also applies
+// pairs, a list of old and new strings as for strings.NewReplacer.
 func (s *site) install(name string, pairs ...string) (path string) {
 	shipped, err := os.ReadFile(configs + name)
 	s.must(err)
@@ -42,10 +43,11 @@ func (s *site) install(name string, pairs ...string) (path string) {
 	return s.write(name, strings.NewReplacer(pairs...).Replace(text))
 }
 
-// startMonitoring starts Prometheus and then Alertmanager. The order avoids a false
-// notification, because Prometheus reports a missing leader until its first scrape.
+// startMonitoring starts Prometheus and then Alertmanager. Until its first scrape, Prometheus
+// reports that the cluster has no leader. Alertmanager starts later so that it does not send
+// this false alert.
 func (s *site) startMonitoring() {
-	s.install("alerts.yml", "for: 2000ms", "for: 15s") // these alerts depend on an election, which the test does not speed up
+	s.install("alerts.yml", "for: 2000ms", "for: 15s") // alerts with this delay must wait out a Raft election, which runs at normal speed
 	nodes := s.addr(adminPort) + ", " + s.addr(adminPort+1) + ", " + s.addr(adminPort+2)
 	s.start("prometheus", "--web.listen-address", s.addr(prometheusPort), "--storage.tsdb.path=prometheus", "--rules.alert.resend-delay=4s",
 		"--config.file", s.install("prometheus.yml", "127.0.0.1:9775", nodes, "127.0.0.1:9093", s.addr(alertmanagerPort)))
@@ -59,7 +61,8 @@ func (s *site) startMonitoring() {
 	s.await("readiness of Alertmanager", func() bool { return get(s.url(alertmanagerPort, "/-/ready")) == "OK" })
 }
 
-// serveWeCom answers requests for a token, and records messages.
+// serveWeCom simulates the chat service WeCom. It issues access tokens and records the messages
+// from Alertmanager.
 func (s *site) serveWeCom(w http.ResponseWriter, r *http.Request) {
 	var message struct{ Text struct{ Content string } }
 	if json.NewDecoder(r.Body).Decode(&message) == nil {
@@ -71,7 +74,8 @@ func (s *site) serveWeCom(w http.ResponseWriter, r *http.Request) {
 	_, _ = fmt.Fprint(w, `{"errcode": 0, "access_token": "token"}`)
 }
 
-// notifications returns the received messages with the status "firing" or "resolved".
+// notifications returns the received messages that have the given status, which is "firing" or
+// "resolved".
 func (s *site) notifications(status string) (list []string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()

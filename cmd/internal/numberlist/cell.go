@@ -34,9 +34,11 @@ var (
 	// numbers have a fixed length.
 	completeForeign = regexp.MustCompile(`^(?:\+|00)(?:(?:1|7|20|44|63|81|9[012])0?[1-9]\d{9}|` +
 		`(?:27|3[1-4]|4[168]|6[16]|84|886|966|971)0?[1-9]\d{8}|(?:4[57]|65|85[23])0?[1-9]\d{7})$`)
-	// trailingGroup matches a last group of digits that may be a separate value, such as a count.
+	// trailingGroup matches a number that ends with a short group of digits, as in "13512340000
+	// 3". That group may be a separate value, such as a count.
 	trailingGroup = regexp.MustCompile(`^(.*\d{5}) \d{1,4}$|^(.*\d{4}) \d\d$|^(.*\d\d) \d$`)
-	// remark matches the opening bracket of a remark after a number.
+	// remark matches the start of a remark in brackets after a number, as in
+	// "13512340000(home)".
 	remark = regexp.MustCompile(`(\d)\((\pL)`)
 	// damaged matches a mainland number with a wrong length, an exponent, or hidden or mistyped digits.
 	damaged = regexp.MustCompile(`^(?:\+?86)?1(?:[3-9][\d*xXoOl]{8,10}|[.,][3-9]\d*[eE]\+?10)$|^\+\d{7}`)
@@ -89,7 +91,8 @@ func countDigits(s string) (n int) {
 	return n
 }
 
-// A cell is the result of reading one field. The zero value stands for an empty field, a word, a date or a small number.
+// A cell is the result of parsing one field of a phone number list. A field without a phone
+// number, such as a word, a date or a small number, gives the zero cell.
 type cell struct {
 	numbers []string
 	err     error
@@ -143,7 +146,8 @@ func splitValues(field, country string) (values []string) {
 	return values
 }
 
-// continues reports whether a group of digits belongs to the incomplete phone number before it.
+// continues reports whether the digits in group belong to the phone number that begins with
+// start. For example, "0000" continues "135 1234".
 func continues(start, group, country string) bool {
 	const whole = 10 // a group with this many digits is a separate number
 	digits := withoutSeparators(start)

@@ -34,7 +34,7 @@ func OpenWorkbook(data []byte) (*excelize.File, error) {
 	return book, nil
 }
 
-// readWorkbook returns the numbers of one sheet of an .xlsx file.
+// readWorkbook returns the phone numbers in one sheet of an .xlsx file.
 func readWorkbook(data []byte, opts Options) (*List, error) {
 	book, err := OpenWorkbook(data)
 	if err != nil {
@@ -53,8 +53,9 @@ func readWorkbook(data []byte, opts Options) (*List, error) {
 	return list, nil
 }
 
-// chooseSheet returns the only sheet with phone numbers. If no sheet has any, it returns the
-// first non-empty sheet.
+// chooseSheet returns the sheet that opts.Sheet names, or else the sheet that has phone
+// numbers. If several sheets have phone numbers, it returns an error. If none has any, it
+// returns the first non-empty sheet.
 func chooseSheet(book *excelize.File, opts Options) (chosen string, rows table, err error) {
 	names := book.GetSheetList()
 	if opts.Sheet != "" {
@@ -83,7 +84,8 @@ func chooseSheet(book *excelize.File, opts Options) (chosen string, rows table, 
 	return chosen, rows, nil
 }
 
-// splitSheet returns the rows of a sheet. It reads the stored values, because a cell's format can hide digits.
+// splitSheet returns the rows of a sheet. It reads the stored values instead of the displayed
+// values, because a cell's format can hide digits.
 func splitSheet(book *excelize.File, name, country string) (table, error) {
 	lines, err := storedValues(book, name)
 	var rows table
@@ -101,8 +103,9 @@ func storedValues(book *excelize.File, name string) ([][]string, error) {
 	}
 	for y, fields := range lines {
 		for x, field := range fields {
-			// Some programs store numeric cells in scientific notation. Such a value is exact.
-			// In a text cell, the same notation may have lost digits.
+			// Some programs store numeric cells in scientific notation. Such a value is exact,
+			// so convert it to plain digits. Do not convert a text cell, where the same
+			// notation may have lost digits.
 			if exponent.MatchString(field) && isNumeric(book, name, x+1, y+1) {
 				if value, err := strconv.ParseFloat(field, 64); err == nil {
 					fields[x] = strconv.FormatFloat(value, 'f', -1, 64)
@@ -114,7 +117,7 @@ func storedValues(book *excelize.File, name string) ([][]string, error) {
 }
 
 func isNumeric(book *excelize.File, sheet string, column, line int) bool {
-	name, _ := excelize.CoordinatesToCellName(column, line) // after an error, GetCellType fails too
+	name, _ := excelize.CoordinatesToCellName(column, line) // on an error, name is empty and GetCellType below rejects it
 	kind, err := book.GetCellType(sheet, name)
 	return err == nil && (kind == excelize.CellTypeNumber || kind == excelize.CellTypeUnset)
 }

@@ -23,8 +23,8 @@ import (
 	"smppbridge/store"
 )
 
-// OperatorPrefix is the prefix of a policy version's author if an operator applied that
-// version. Such an author cannot be confused with a node_id, which never contains a slash.
+// OperatorPrefix marks the author of a policy version as an operator, as in "user/alice". An
+// author can also be a node_id, but a node_id never contains a slash.
 const OperatorPrefix = "user/"
 
 const (
@@ -45,7 +45,7 @@ type Options struct {
 // A Service reads and changes the cluster's policy.
 type Service struct {
 	Options
-	mu sync.Mutex // allows one check at a time, because a check needs a lot of memory
+	mu sync.Mutex // serializes policy validation, which needs a lot of memory
 }
 
 // New returns a Service and registers its handler for requests from other members.
@@ -67,14 +67,14 @@ func refuse(status int, format string, args ...any) *Refusal {
 	return &Refusal{status, adminapi.PolicyRefusal{Error: fmt.Sprintf(format, args...)}}
 }
 
-// A plan is a checked change.
+// A plan is a policy change that has been validated but not yet committed.
 type plan struct {
 	command store.ChangePolicy
 	answer  adminapi.PolicyChange // its Diff is empty if nothing changes
 }
 
-// Apply checks a requested change on behalf of the caller in ctx. Unless the request is a dry
-// run, Apply commits the document and waits until all reachable members use it.
+// Apply validates a policy change for the authenticated user in ctx. Unless the request is a
+// dry run, Apply commits the new policy and waits until all reachable nodes use it.
 func (s *Service) Apply(ctx context.Context, req adminapi.PolicyRequest) (adminapi.PolicyChange, error) {
 	switch {
 	case (strings.TrimSpace(req.Document) == "") == (req.Version == 0):
@@ -100,7 +100,7 @@ func (s *Service) Apply(ctx context.Context, req adminapi.PolicyRequest) (admina
 	return p.answer, nil
 }
 
-// sync waits until this node's store has all committed versions.
+// sync waits until this node's store has all committed policy versions.
 func (s *Service) sync(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, stepWithin)
 	defer cancel()
@@ -122,7 +122,7 @@ func (s *Service) check(ctx context.Context, req adminapi.PolicyRequest) (p plan
 	p.answer = adminapi.PolicyChange{Version: cur.Version, Warnings: append([]string{}, next.Warnings()...)}
 	switch key := adminKey(old, next); {
 	case changesNothing(cur, req, doc):
-		return p, nil // a repeated request succeeds, although its base version is outdated
+		return p, nil // checked before req.Base, so that repeating a successful request is not a conflict
 	case req.Base != nil && *req.Base != cur.Version:
 		return p, s.conflict()
 	case key != "" && caller.Role < access.Admin:
@@ -151,8 +151,8 @@ func (s *Service) check(ctx context.Context, req adminapi.PolicyRequest) (p plan
 	return s.withTrial(p, cur, req)
 }
 
-// document returns the requested policy and the bytes to store. If req.Base is not set, it is
-// taken from the document's version line.
+// document returns the requested policy and the bytes to store. A downloaded policy has a
+// comment line with its version number. If req.Base is nil, document sets it to that number.
 func (s *Service) document(req *adminapi.PolicyRequest) (*configs.Policy, []byte, error) {
 	if req.Version != 0 {
 		return s.oldDocument(req.Version)
@@ -161,12 +161,13 @@ func (s *Service) document(req *adminapi.PolicyRequest) (*configs.Policy, []byte
 	if err != nil {
 		return nil, nil, refuse(http.StatusBadRequest, "%v", err)
 	}
-	text, base := CutVersionLine(string(doc)) // removed only after the check, so that errors have the right line numbers
+	text, base := CutVersionLine(string(doc)) // cut this line after CheckPolicy, so that errors have the right line numbers
 	req.Base = cmp.Or(req.Base, base)
 	return next, []byte(text), nil
 }
 
-// oldDocument returns a stored document. It is not normalised, because that could change its meaning.
+// oldDocument returns an earlier policy version for a rollback. It returns the bytes exactly as
+// stored, because normalising them could change their meaning.
 func (s *Service) oldDocument(version uint64) (*configs.Policy, []byte, error) {
 	stored, err := s.version(version)
 	if err != nil {
@@ -190,8 +191,8 @@ func (s *Service) version(version uint64) (store.Policy, error) {
 	return p, err
 }
 
-// Parse parses a stored document. It returns an empty policy for a document that this program
-// cannot read, so that the document can still be compared and replaced.
+// Parse parses a stored policy document. If parsing fails, it returns an empty policy instead
+// of an error, so that an operator can still replace the unreadable document.
 func Parse(doc []byte) *configs.Policy {
 	p, err := configs.ParseStoredPolicy("policy", doc)
 	if err != nil {
@@ -200,8 +201,8 @@ func Parse(doc []byte) *configs.Policy {
 	return p
 }
 
-// adminKey returns the name of a changed policy key that requires the admin role, or "" if
-// there is none. Such keys control where message texts are sent.
+// adminKey checks whether next changes a setting that controls where message texts are sent.
+// Such a change requires the admin role. adminKey returns the name of the setting, or "".
 func adminKey(old, next *configs.Policy) string {
 	webhooks := make(map[string]string)
 	for i := range old.Accounts {
@@ -222,8 +223,9 @@ func (s *Service) upgraded() bool {
 	return s.Store.ClusterVersion() >= store.Since(&store.ChangePolicy{})
 }
 
-// Commit commits a checked document and waits until this node's store has it. Until all members
-// are upgraded, only c.PutPolicy is stored. An outdated base causes a [Refusal] with status 409.
+// Commit commits a validated policy and waits until this node's store has it. If the cluster
+// version is too old for ChangePolicy, Commit stores only c.PutPolicy. If c.Base is not the
+// current policy version, it returns a [Refusal] with status 409.
 func (s *Service) Commit(ctx context.Context, c *store.ChangePolicy) error {
 	ctx, cancel := context.WithTimeout(ctx, stepWithin)
 	defer cancel()

@@ -1,10 +1,10 @@
 // Package policychange reads, checks and commits versions of the policy for an operator.
 //
-//	change.go    checks a new or an old document and commits it
-//	first.go     turns a change into a trial with one account
-//	waiting.go   counts the waiting messages that a change would end
-//	members.go   checks the credentials of all members, and waits until they use a version
+//	change.go    checks and commits a new policy, or a return to an earlier version
+//	first.go     applies a change to only one account first, as a trial
+//	waiting.go   counts the waiting messages that could not be sent after a change
+//	members.go   checks the credentials of all nodes, and waits until they load the new policy
 //	http.go      serves /v1/policy and /v1/policy/history
-//	text.go      compares documents, and handles the comment with the version
-//	diff.go      shows the difference between documents without their secrets
+//	text.go      compares documents, and handles the YAML comment that names the version
+//	diff.go      shows the difference between two documents, with secrets hidden
 package policychange

@@ -148,7 +148,7 @@ func TestProblemBeginsAndEnds(t *testing.T) {
 		if !first.Pending || first.English != "Route r: 75.0% of the calls fail" {
 			t.Errorf("new problem = %+v, want a pending problem with 75%%", first)
 		}
-		w.run(12) // the failures are now older than the rule's window, but keep_firing_for keeps the problem listed
+		w.run(12) // the alert's condition has ended by now, but keep_firing_for keeps the problem listed
 		if p := w.expect("RouteFails:r").Problems[0]; p.Pending || !p.Since.Equal(first.Since) {
 			t.Errorf("after 12 minutes: Pending = %v, Since = %v; want false and %v", p.Pending, p.Since, first.Since)
 		}
@@ -193,7 +193,8 @@ func TestMembersThatDoNotAnswer(t *testing.T) {
 	})
 }
 
-// BenchmarkSample measures one sample of a node with 5,000 active accounts.
+// BenchmarkSample measures how long it takes to read the metrics of a node with 5,000 active
+// accounts.
 func BenchmarkSample(b *testing.B) {
 	w := newNetwork(b)
 	for i := range 5000 {

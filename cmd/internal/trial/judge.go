@@ -10,13 +10,15 @@ import (
 const (
 	minFailures = 10 // the failure rate is judged only after this many failures
 	maxPercent  = 5  // failure rate in percent that is always tolerated
-	minResults  = 50 // minimum number of results for a trial to pass
+	minResults  = 50 // a trial can pass only if this many messages have succeeded or failed
 
-	// journalWait is the maximum time by which an incomplete journal extends a trial.
+	// Results are counted in the message journal. If the journal is incomplete when a trial
+	// should end, the trial continues for at most journalWait.
 	journalWait = 5 * time.Minute
 )
 
-// A verdict is the state of a trial. Its text appears in the policy's history.
+// A verdict is the state of a trial, which tests a policy change on one account. The verdict
+// appears in the policy's history.
 type verdict string
 
 const (
@@ -28,7 +30,8 @@ const (
 // Limit returns the maximum share of failures that a trial tolerates, in percent.
 func Limit(t *adminapi.Trial) float64 { return max(maxPercent, 2*t.Usual.Percent()) }
 
-// judge decides whether a trial ends, and returns the reason.
+// judge returns the state of a trial at the given time. If the trial has ended, judge also
+// returns the reason.
 func judge(t *adminapi.Trial, now time.Time) (verdict, string) {
 	r := t.Current
 	counts := fmt.Sprintf("%d of %d results are failures (%.1f%%, usually %.1f%%)", r.Failures, r.Results, r.Percent(), t.Usual.Percent())

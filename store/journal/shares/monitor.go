@@ -56,7 +56,8 @@ func (m *Monitor) Run(ctx context.Context) error {
 	}
 }
 
-// update sets the gauge. If a day is unreadable, it uses the other days and returns the error.
+// update sets the gauge. The journal has one file per day. If a file is unreadable, update uses
+// the other files and returns the read error.
 func (m *Monitor) update(ctx context.Context, now time.Time) error {
 	templates, err := read(ctx, m.journal, now)
 	fallen := map[string]bool{}

@@ -23,7 +23,7 @@ func TestNothingIsFiledWithoutApproval(t *testing.T) {
 	r.wantError(r.run(), "not confirmed")
 	r.wantError(r.Signature(t.Context(), nil, aliyun.SignApplication{Name: "青禾书店"}), "not confirmed")
 	r.want(0, ",,,")
-	r.Confirm = func() bool { // A person edits drafts 1 and 2 after the plan was printed.
+	r.Confirm = func() bool { // Edit drafts 1 and 2 while the confirmation prompt is open.
 		b, err := os.ReadFile(r.path)
 		r.must(err)
 		b = bytes.Replace(b, []byte("agreed: true"), []byte("agreed: false"), 1)
@@ -68,7 +68,7 @@ func TestQuotaAndIntervalHoldAcrossRuns(t *testing.T) {
 		r.must(r.run())
 	}
 	r.want(2, "in_audit,in_audit,")
-	r.advance(4 * time.Hour) // It is now past midnight in UTC+8, but not in UTC.
+	r.advance(4 * time.Hour) // This passes midnight in UTC+8, when the daily quota resets.
 	r.must(r.run())
 	r.want(3, "in_audit,in_audit,in_audit")
 	if calls := r.sim.Counters().Calls[create]; len(calls) != 1 {
@@ -117,8 +117,8 @@ func TestCrashDuringACallFilesNothingTwice(t *testing.T) {
 	r.wantError(r.withFile(func(f *drafts.File) error { return r.Templates(ctx, f) }), "interrupted")
 	r.want(1, "in_audit,")
 	r.onCall.Store(nil)
-	r.must(os.WriteFile(r.path, <-duringCall, 0o600)) // Restore the file as a crash during the call would have left it.
-	_ = r.run()                                       // This run fails, because the result for draft 1 is still unknown.
+	r.must(os.WriteFile(r.path, <-duringCall, 0o600)) // Simulate a crash: restore the drafts file as it was during the call.
+	_ = r.run()                                       // An error is expected, because the API does not list draft 1 yet.
 	r.want(2, "filing,in_audit")
 	r.advance(time.Minute)
 	r.must(r.run())
@@ -206,7 +206,7 @@ func TestSignatureIsFiledOnceAndAgainAfterARejection(t *testing.T) {
 func TestSimulatorCodesAreNotUsedAtAlibabaCloud(t *testing.T) {
 	r := newRig(t, 1, aliyunsim.FilingConfig{})
 	r.must(r.run())
-	r.Simulator, r.Website = false, "https://books.example" // The client stays connected to the simulator.
+	r.Simulator, r.Website = false, "https://books.example" // Pretend that the simulator is the real Alibaba Cloud.
 	r.wantError(r.run(), "--end-rehearsal")
 	r.must(r.withFile(EndRehearsal))
 	r.want(1, "")

@@ -29,7 +29,8 @@ func (o *pyObject) PySetState(state any) error {
 var (
 	errStore = errors.New("the Jasmin store file is damaged, is too large or has an unknown format")
 
-	// jcliNames maps Python attributes to the keys of jcli.
+	// jcliNames maps Python attribute names to the setting names in jcli, Jasmin's management
+	// console.
 	jcliNames = map[string]string{
 		"id": "cid", "systemType": "systype", "bindOperation": "bind", "useSSL": "ssl",
 		"enquireLinkTimerSecs": "elink_interval", "submit_sm_throughput": "submit_throughput", "dlr_msg_id_bases": "dlr_msgid",
@@ -42,7 +43,8 @@ var (
 	}
 )
 
-// readStore reads a file that jcli's "persist" wrote: one line of text, and then a Python pickle.
+// readStore reads a file written by the jcli command "persist". The file has one line of text,
+// followed by a Python pickle.
 func (c *conversion) readStore(path string, content []byte) error {
 	_, body, _ := bytes.Cut(content, []byte("\n"))
 	root, err := unpickle(body)
@@ -58,7 +60,7 @@ func (c *conversion) readStore(path string, content []byte) error {
 		}
 		return nil
 	}
-	for name, item := range fieldsOf(root) { // named filters and HTTP connectors
+	for name, item := range fieldsOf(root) { // a top-level dictionary holds filters or HTTP connectors, which are not imported
 		c.note(Omitted, at, "%s %q", classOf(item), name)
 	}
 	for _, item := range itemsOf(root) {
@@ -78,8 +80,8 @@ func (c *conversion) readStore(path string, content []byte) error {
 	return nil
 }
 
-// unpickle decodes a Python pickle. It replaces the library's errors with errStore, because
-// they can contain passwords.
+// unpickle decodes a Python pickle. The errors of the pickle library can quote passwords from
+// the file, so unpickle returns errStore instead.
 func unpickle(body []byte) (root any, err error) {
 	defer func() {
 		if recover() != nil { // the library panics on some damaged files
