@@ -7,8 +7,9 @@ import (
 	"smppbridge/smpp"
 )
 
-// TestCallStartsSoonAfterItsBegin checks a call's start deadline after a fast commit. The
-// deadline must be at most one second after the commit of the Begin command.
+// Before each API call, the bridge commits a Begin command. The call must then start before a
+// deadline, Call.Before. If the commit was fast, the deadline must be at most one second after
+// it.
 func TestCallStartsSoonAfterItsBegin(t *testing.T) {
 	inFleet(t, 1, func(t *testing.T, f *fleet) {
 		f.at(1).bind("any", smpp.Transmitter).accepted("hello")

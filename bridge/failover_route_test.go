@@ -13,8 +13,9 @@ import (
 	"smppbridge/store"
 )
 
-// TestOutageMovesTraffic takes the preferred route down. New messages and retries must move to
-// the next route at once. They must use the preferred route again after it has recovered.
+// TestOutageMovesTraffic makes the preferred route fail. New messages and retries must move to
+// the next route immediately. After the preferred route has recovered, new messages must use it
+// again.
 func TestOutageMovesTraffic(t *testing.T) {
 	inWays(t, func(t *testing.T, r *rig) {
 		var down atomic.Bool
@@ -42,7 +43,7 @@ func TestOutageMovesTraffic(t *testing.T) {
 			t.Errorf("%d calls on the last route, want 0 while a preferred route works", got)
 		}
 		down.Store(false)
-		for range 6 { // The dispatcher uses these messages to probe the route.
+		for range 6 { // The dispatcher needs messages to test whether route a1 works again.
 			e.accepted("知hello")
 			pass(2 * time.Second)
 		}
@@ -104,8 +105,9 @@ func TestHopsAreBounded(t *testing.T) {
 	})
 }
 
-// TestProbeIsNoCode checks which message is used to probe a failed route. The dispatcher must
-// not risk a one-time code while less urgent messages are waiting.
+// To find out whether a failed route works again, the dispatcher sends a real message on it,
+// called a probe. A probe may fail and be delayed. So it must not be a one-time code while less
+// urgent messages are waiting.
 func TestProbeIsNoCode(t *testing.T) {
 	inWays(t, func(t *testing.T, r *rig) {
 		var down atomic.Bool
@@ -192,8 +194,9 @@ func TestWeights(t *testing.T) {
 	})
 }
 
-// TestThrottling checks that a throttling error halves a route's rate. Errors from concurrent
-// calls count as one error. Every second, the rate then rises by 10% of the configured qps.
+// TestThrottling checks that a throttling error from the provider halves a route's rate. If
+// several concurrent calls are throttled, the rate is halved only once. It then rises by 10% of
+// the configured qps every second.
 func TestThrottling(t *testing.T) {
 	inWays(t, func(t *testing.T, r *rig) {
 		var throttled atomic.Bool
@@ -264,7 +267,8 @@ func TestExpiresOnARouteThatRests(t *testing.T) {
 	})
 }
 
-// TestHours checks that a message waits for the sending hours of its class.
+// TestHours submits a promotion and a notice at night. Promotions may be sent only during
+// certain hours, so the promotion must wait until the morning.
 func TestHours(t *testing.T) {
 	inWays(t, func(t *testing.T, r *rig) {
 		night := r.node.Now().Truncate(24 * time.Hour).Add(24*time.Hour + 20*time.Hour) // 4:00 in UTC+8

@@ -23,8 +23,9 @@ func submitForID(e *esme) string {
 	return p.(*smpp.SubmitSMResp).MessageID
 }
 
-// TestOldBinds checks that the bind's SMPP version determines the optional parameters and the
-// message_id format. A message_id must also be valid on a bind with another version.
+// TestOldBinds checks that the bind's SMPP version determines the message_id format and whether
+// the node sends optional parameters. A query_sm must find the message even if it comes from a
+// bind with another version.
 func TestOldBinds(t *testing.T) {
 	for _, tt := range []struct {
 		keys                  string
@@ -100,8 +101,8 @@ func expectReceiptOf(t *testing.T, e *esme, id string) *smpp.DeliverSM {
 	return m
 }
 
-// TestOldBindsReplaceAndCancel checks that a short message_id stays valid after a replace_sm,
-// even from an SMPP 3.4 bind.
+// Binds older than SMPP 3.4 get short message_ids of 8 characters. Such an id must stay valid
+// after a replace_sm, even if the replace_sm comes from an SMPP 3.4 bind.
 func TestOldBindsReplaceAndCancel(t *testing.T) {
 	for _, version := range []byte{0, 0x33} {
 		inRig(t, func(t *testing.T, r *rig) {
@@ -155,9 +156,9 @@ func TestReceiptOnAnotherVersion(t *testing.T) {
 	}
 }
 
-// TestDuplicateOnLaggingFollower sends a duplicate to a lagging node that does not have the
-// original yet. The response must wait for the original and return its message_id. Meanwhile,
-// new messages must not be delayed.
+// TestDuplicateOnLaggingFollower submits a message to one node, and a duplicate to a lagging
+// node that has not stored the original yet. The lagging node must wait for the original and
+// then respond with the original's message_id. It must answer other messages in the meantime.
 func TestDuplicateOnLaggingFollower(t *testing.T) {
 	for first, second := range map[byte]byte{0x33: 0x34, 0x34: 0} {
 		inFleet(t, 3, func(t *testing.T, f *fleet) {
@@ -199,8 +200,9 @@ func TestDuplicateOnLaggingFollower(t *testing.T) {
 	}
 }
 
-// TestDefaultsDuringUpgrade checks that clients see the first release's behaviour until all
-// nodes are upgraded. After that, policy settings can restore this behaviour.
+// The first release has other defaults for the message_id length, vendor TLVs and the time zone
+// of receipts. A cluster must keep these old defaults until all nodes are upgraded. After the
+// upgrade, an account can get the old behaviour through its settings.
 func TestDefaultsDuringUpgrade(t *testing.T) {
 	for _, tt := range []struct {
 		version      uint64

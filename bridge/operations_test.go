@@ -31,8 +31,8 @@ func (e *esme) query(n store.Number) smpp.MessageState {
 	return resp.(*smpp.QuerySMResp).MessageState
 }
 
-// The helper "refuses" sends a request and checks the status of the response. The expected
-// status can also be ESME_ROK.
+// The helper "refuses" sends a request and checks that the response has the status want.
+// Despite its name, it is also used to expect ESME_ROK.
 func (e *esme) refuses(what string, p smpp.PDU, want smpp.Status) {
 	e.r.t.Helper()
 	if st, _ := e.ask(p); st != want {
@@ -161,7 +161,8 @@ func TestCancelLosesAgainstBegin(t *testing.T) {
 	})
 }
 
-// TestCancelIsSettled checks that a cancel_sm succeeds although its first proposals fail.
+// TestCancelIsSettled makes the first two attempts to commit a cancellation fail. The node must
+// try again, so that the cancel_sm succeeds.
 func TestCancelIsSettled(t *testing.T) {
 	for name, what := range map[string]fate{"refused": refused, "fails": lost, "applied but result lost": hidden} {
 		t.Run(name, func(t *testing.T) {
@@ -276,8 +277,8 @@ func TestPartIsCancelledWithItsWhole(t *testing.T) {
 	}
 }
 
-// TestOperationsTakeTurns checks that an account with too many pending operations blocks only
-// its own sessions. Another account's session is still read, and its operation is executed.
+// TestOperationsTakeTurns lets one account fill its queue with cancel_sm requests. The node
+// must keep reading from another account's session, and must execute that account's cancel_sm.
 func TestOperationsTakeTurns(t *testing.T) {
 	address := func(i int) string { return fmt.Sprintf("138001%05d", i) }
 	flood := map[string]func(int, store.Number) smpp.PDU{
@@ -332,9 +333,9 @@ func TestOperationsTakeTurns(t *testing.T) {
 	}
 }
 
-// TestReplaceHappenedBeforeBegin commits a replacement but loses its result. The message is
-// sent before the commit is retried. The replace_sm must succeed, because the new text was
-// sent.
+// In TestReplaceHappenedBeforeBegin, the cluster commits a replace_sm, but the node gets an
+// error and tries again. Before the second try completes, the message is sent with the new
+// text. So the replace_sm must succeed.
 func TestReplaceHappenedBeforeBegin(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		closed, let := r.gate()

@@ -82,7 +82,7 @@ var partTests = []struct {
 }
 
 // TestPartsAreOneSMS checks that the parts of a long message are sent as one SMS. The parts can
-// be marked in any supported way, and can arrive on any bind and in any order.
+// use a UDH or sar_* TLVs, and can arrive on any bind and in any order.
 func TestPartsAreOneSMS(t *testing.T) {
 	for _, tt := range partTests {
 		t.Run(tt.name, func(t *testing.T) {
@@ -113,7 +113,7 @@ func from(source string) func(*smpp.SubmitSM) {
 	return func(m *smpp.SubmitSM) { m.SourceAddr = source }
 }
 
-// TestPartsRefused checks that an invalid part is refused at the submit.
+// TestPartsRefused checks that an invalid part gets an error in its submit_sm_resp.
 func TestPartsRefused(t *testing.T) {
 	tests := []struct {
 		name string

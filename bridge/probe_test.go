@@ -8,14 +8,15 @@ import (
 	"smppbridge/smpp"
 )
 
-// TestDeadSessionOfAnotherNodeIsReplaced binds to an account that has reached its bind limit.
-// The new bind must replace a dead session on another node within two seconds. The account's
-// live session must stay open.
+// TestDeadSessionOfAnotherNodeIsReplaced binds to an account that has reached its limit of two
+// binds. Both sessions are on other nodes, and one is dead: it does not answer enquire_link.
+// The new bind must replace the dead session within two seconds. The live session must stay
+// open.
 func TestDeadSessionOfAnotherNodeIsReplaced(t *testing.T) {
 	inFleet(t, 3, func(t *testing.T, f *fleet) {
 		asked := f.at(2).bind("single", smpp.Transceiver).answering()
 		dead := f.at(3).bind("single", smpp.Transceiver)
-		pass(5 * time.Second) // the dead session's ESME does not read
+		pass(5 * time.Second)
 		began := time.Now()
 		f.at(1).bind("single", smpp.Transceiver)
 		if took := time.Since(began); took > 2*time.Second {
@@ -32,8 +33,9 @@ func TestDeadSessionOfAnotherNodeIsReplaced(t *testing.T) {
 	})
 }
 
-// TestPlaceIsSeenThroughLag sends a bind to a lagging node while the account is at its bind
-// limit. The bind must succeed after another node has closed a dead session.
+// TestPlaceIsSeenThroughLag sends a bind to n2 while dead sessions on n3 use up the account's
+// bind limit. n3 closes a dead session, but n2 learns of this late, because its copy of the
+// cluster state lags. The bind must still succeed.
 func TestPlaceIsSeenThroughLag(t *testing.T) {
 	inFleet(t, 3, func(t *testing.T, f *fleet) {
 		for range 2 {
@@ -53,8 +55,8 @@ func TestPlaceIsSeenThroughLag(t *testing.T) {
 }
 
 // TestUnreachableNodeDoesNotHoldUpABind covers an account that is at its bind limit and has
-// binds on an unreachable node. A new bind must still get a response within two seconds. It
-// succeeds if a third node closes a dead session.
+// binds on an unreachable node. A new bind must still get a response within two seconds. The
+// bind succeeds only if a reachable node has a dead session to close.
 func TestUnreachableNodeDoesNotHoldUpABind(t *testing.T) {
 	tests := []struct {
 		name  string
@@ -105,9 +107,9 @@ func TestUnreachableNodeDoesNotHoldUpABind(t *testing.T) {
 	}
 }
 
-// TestProbesOfAllNodesAreOneASecond sends excess binds to all nodes. Each of them makes the
-// cluster probe the existing sessions with enquire_link. A session must be probed at most once
-// per second.
+// TestProbesOfAllNodesAreOneASecond sends binds to all nodes while the account is at its bind
+// limit. Each such bind asks the cluster to probe the existing sessions with enquire_link. Even
+// so, a session must be probed at most once per second.
 func TestProbesOfAllNodesAreOneASecond(t *testing.T) {
 	inFleet(t, 3, func(t *testing.T, f *fleet) {
 		var asked []func() int

@@ -10,8 +10,8 @@ import (
 	"smppbridge/store"
 )
 
-// textsPolicy has an SMPP route, which sends plain texts, and an API route as its fallback. The
-// account "centre" uses only the SMPP route.
+// textsPolicy has an SMPP route, which sends whole texts instead of template parameters, and an
+// API route as the fallback. The account "centre" uses only the SMPP route.
 const textsPolicy = `
 signatures: [测试]
 classes:
@@ -130,13 +130,14 @@ func TestTextsGoAlone(t *testing.T) {
 	})
 }
 
-// TestUnaskedIsNotResent lets a call time out on a route that does not support queries. Only a
-// late answer can then show whether the message was sent. Without it, the final state is
-// "unknown", even with "on_uncertain: resend".
+// TestUnaskedIsNotResent lets a call time out on an SMPP route, where the bridge cannot query
+// whether the message was sent. Only a late submit_sm_resp can show that. If none arrives, the
+// message must end as "unknown". It must not be resent, although its class has "on_uncertain:
+// resend".
 func TestUnaskedIsNotResent(t *testing.T) {
 	for _, tt := range []struct {
 		name   string
-		then   func(*rig, string) error // called with the OutID
+		then   func(*rig, string) error // delivers the late answer; the string is the call's OutID
 		calls  int
 		state  store.State
 		ending store.Ending
@@ -184,7 +185,8 @@ func TestUnaskedIsNotResent(t *testing.T) {
 	}
 }
 
-// TestLateAnswerOfNobody checks that Settle returns an error for an unknown OutID.
+// TestLateAnswerOfNobody passes Settle a late answer to a call that does not exist. Settle must
+// return an error.
 func TestLateAnswerOfNobody(t *testing.T) {
 	inTexts(t, func(t *testing.T, r *rig) {
 		if err := r.Settle(t.Context(), "sms-1-999", provider.Answer{Kind: store.OutcomeAccepted, BizID: "x"}); err == nil ||

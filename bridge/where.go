@@ -30,19 +30,19 @@ type Where struct {
 	ChangedAt  time.Time `json:"changed_at"`
 	DueAt      time.Time `json:"due_at,omitzero"`
 	WaitsFor   string    `json:"waits_for,omitempty"` // Reason field of the first element in Waits
-	Waits      *[]Wait   `json:"waits,omitempty"`     // all reasons for the delay; this is a pointer so that the struct is comparable
+	Waits      *[]Wait   `json:"waits,omitempty"`     // all reasons why the message is not sent yet; a pointer, so that the struct is comparable
 	ExpiresAt  time.Time `json:"expires_at,omitzero"`
 	DoneAt     time.Time `json:"done_at,omitzero"`
 	PartOf     string    `json:"part_of,omitempty"`    // id of the whole long message, if this message is one of its parts
-	SecondSMS  string    `json:"second_sms,omitempty"` // id of the copy that the option second_way sent through another provider
+	SecondSMS  string    `json:"second_sms,omitempty"` // id of the copy that was sent through another provider because the delivery report was late (second_way)
 	SecondOf   string    `json:"second_of,omitempty"`  // id of the original message, if this message is such a copy
-	// AsOf is set only if this node could not reach the leader. It is the time of the node's
-	// last update. The other fields may have changed after that time.
+	// AsOf is set only if this node could not reach the leader. The other fields then show the
+	// message as it was at this time, and may be out of date.
 	AsOf time.Time `json:"as_of,omitzero"`
 }
 
-// errLeaderUnreachable means that this node's store may be stale. A message can exist even if
-// it is not in this store.
+// errLeaderUnreachable means that a message was not found, but that this node's store may be
+// out of date. The message may exist on other nodes.
 var errLeaderUnreachable = errors.New("not known to this node, which cannot reach the leader")
 
 // syncTimeout is the maximum time that an operator's query waits for the leader.
@@ -78,8 +78,8 @@ func (b *Bridge) Where(ctx context.Context, messageID string) (Where, error) {
 	return w, nil
 }
 
-// where describes a message from this node's store. For a waiting message, it also queries the
-// leader for the reasons for the delay.
+// where describes a message from this node's store. If the message is waiting, it also asks the
+// leader why.
 func (b *Bridge) where(ctx context.Context, found storedMessage) Where {
 	n, m, st := found.number, found.Message, found.status
 	w := Where{

@@ -63,8 +63,9 @@ func (r *repairRig) accept() {
 	r.Agree()
 }
 
-// awaitSeenBy commits a message. It then waits until the member with the given id has reported
-// the new applied index to the node with the given number.
+// awaitSeenBy commits a message. It then waits until one node knows that another node has
+// applied the message. For example, awaitSeenBy(2, "n2") waits until n3, which has the index 2,
+// knows this about n2.
 func (r *repairRig) awaitSeenBy(place int, id string) {
 	r.accept()
 	index, _ := r.Store(place).Applied()
@@ -128,7 +129,7 @@ func TestEmptiedNodeGrantsNoVote(t *testing.T) {
 			r.Start(0)
 			r.join("n2", 1)
 			r.hasAll(1)
-			r.Crash(0) // the next leader needs the vote of n2
+			r.Crash(0) // without n1, an election succeeds only if n2 may vote again
 			r.hasAll(2)
 		})
 	}
@@ -154,8 +155,9 @@ func TestEmptiedNodeWaitsToBeJoined(t *testing.T) {
 }
 
 // n3 is stopped and misses a message. n2 loses the same message, because its data is replaced
-// by an old copy. If n2 voted for n3, the message would be lost. n3 remembers the earlier log
-// index of n2, so n2 detects its data loss and does not vote.
+// by an old copy. If n2 voted for n3, the message would be lost. But n3 remembers that n2 once
+// reported a higher log index than it has now. From this, n2 learns that it has lost data, and
+// does not vote.
 func TestOldCopyGrantsNoVote(t *testing.T) {
 	r := newRepairRig(t, store.Version).grow()
 	old := r.save(1)
@@ -177,7 +179,7 @@ func TestOldCopyGrantsNoVote(t *testing.T) {
 	}
 	r.Start(2)
 	r.Start(0)
-	r.hasAll(1) // no manual join is needed
+	r.hasAll(1) // n2 catches up without a call of Join
 	awaitVote(t, r.Node(r.Leader()), "n2")
 }
 

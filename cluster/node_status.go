@@ -25,9 +25,9 @@ type nodeStatus struct {
 	epoch   uint64
 	lineage store.Lineage
 	version uint64 // highest cluster version that the node supports
-	applied uint64 // index of the last entry in its state file
+	applied uint64 // index of the last Raft entry that the node has applied
 	clock   int64  // the node's wall clock in Unix nanoseconds
-	mark    uint64 // log index at which the node last computed the state hash below
+	mark    uint64 // log index at which the node last hashed its state; the field hash holds the result
 	hash    uint64
 
 	founded      bool // the node has a Raft configuration
@@ -266,7 +266,7 @@ func (ps *peerStates) done(id string, p *peerState) {
 	ps.known[id] = *p
 }
 
-// keep deletes the states of all nodes that are no longer members.
+// keep keeps the states of the current members and deletes all others.
 func (ps *peerStates) keep(member func(id string) bool) {
 	ps.mu.Lock()
 	defer ps.mu.Unlock()
@@ -372,5 +372,6 @@ func (n *Node) otherVoters() (others []raft.Server, quorum int) {
 	return others, voters/2 + 1
 }
 
-// statusMaxAge returns the maximum age of a status report that is used for decisions about a member.
+// statusMaxAge returns the age at which a member's status report becomes too old to base
+// decisions on.
 func (n *Node) statusMaxAge() time.Duration { return max(3*n.cfg.PulseInterval, n.cfg.ReapAfter) }

@@ -31,8 +31,8 @@ func cpuTime(b *testing.B) time.Duration {
 	return time.Duration(u.Utime.Nano() + u.Stime.Nano())
 }
 
-// BenchmarkProposeOfThree measures durable proposals of 200 messages each in a local three-node
-// cluster. It varies the concurrency, and proposes on the leader and on a follower.
+// BenchmarkProposeOfThree measures how fast a local three-node cluster commits commands of 200
+// messages each. It calls Propose on the leader and on a follower, from 1, 2 and 8 goroutines.
 func BenchmarkProposeOfThree(b *testing.B) {
 	for _, on := range []string{"leader", "follower"} {
 		for _, lanes := range []int{1, 2, 8} {

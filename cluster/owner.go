@@ -14,7 +14,8 @@ import (
 // lastVoteTermKey is where Raft keeps the term of its last vote in the stable store.
 const lastVoteTermKey = "LastVoteTerm"
 
-// ID returns the node's id. See Config.PreferStoredID.
+// ID returns the node's id. If Config.PreferStoredID is set, the id can come from the node's
+// data instead of Config.NodeID.
 func (n *Node) ID() string { return n.cfg.NodeID }
 
 // nodeData gives access to a node's log and state file while Raft is not running.
@@ -39,7 +40,8 @@ func (d *nodeData) nodeID(cfg Config) (string, error) {
 	}
 }
 
-// owner returns the id of the node that wrote the data, or "" if it is not known.
+// owner returns the id of the node that wrote the Raft log and the state file, or "" if that
+// node is unknown.
 func (d *nodeData) owner(cfg Config) (string, error) {
 	if d.state.last == 0 && d.state.applied == 0 {
 		return "", nil
@@ -77,7 +79,7 @@ func (d *nodeData) ownerAmongMembers(cfg Config) (string, error) {
 	if err != nil {
 		return "", fmt.Errorf("raft's stable store: %w", err)
 	}
-	if index == 1 && len(ids) == 1 && voted > 0 { // the cluster never had another voter
+	if index == 1 && len(ids) == 1 && voted > 0 { // the cluster never had a second member, and only members vote
 		return ids[0], nil
 	}
 	cfg.Log.Warn("this node is not among the members in its data: if it was renamed, set node_id to its old name",

@@ -13,9 +13,9 @@ import (
 	"smppbridge/store"
 )
 
-// Leadership never goes to a node whose status report shows a problem. This is true even if the
-// caller names that node, or if it has the newest data. If no healthy voter exists, the leader
-// does not change.
+// Leadership is never transferred to a node whose status report shows a problem. This holds
+// even if that node is the requested target or has the newest data. If no healthy voter exists,
+// the leader does not change.
 func TestUnfitNodesAreNotHandedTheLead(t *testing.T) {
 	tests := []struct {
 		name, says string
@@ -63,7 +63,8 @@ func TestUnfitNodesAreNotHandedTheLead(t *testing.T) {
 	}
 }
 
-// The most up-to-date voter is preferred, because any other voter would have to catch up first.
+// A leader that steps down chooses the most up-to-date voter as its successor, because any
+// other voter would have to catch up first.
 func TestTheMostUpToDateIsHandedTheLead(t *testing.T) {
 	t.Parallel()
 	for _, best := range []int{1, 2} {

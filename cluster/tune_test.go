@@ -23,7 +23,7 @@ func stableLeader(cfg *cluster.Config) {
 }
 
 // firstLeads is like stableLeader, but only n1 starts elections. Other nodes can become leader
-// only through a handover.
+// only through a leadership transfer.
 func firstLeads(cfg *cluster.Config) {
 	stableLeader(cfg)
 	if cfg.NodeID != "n1" {

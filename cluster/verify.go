@@ -13,12 +13,13 @@ import (
 // An auditor compares the states of all members every Config.MarkInterval. The leader proposes
 // a Mark command, which makes each node record a hash of its state. The leader polls these
 // hashes and proposes a Verify command with the majority's hash. A node with a different hash
-// stops when it applies that command. This includes the leader, and nodes that catch up later.
+// stops when it applies the Verify command, even if it is the leader or applies the command
+// much later.
 type auditor struct {
 	node     *Node
 	mark     uint64    // index of the current Mark command; 0 if no comparison is running
 	at       time.Time // when the last Mark was proposed
-	compared uint64    // applied index up to which everything has been compared
+	compared uint64    // log index up to which the states are known to have been compared
 }
 
 // audit starts or continues a comparison. It runs periodically on the leader.
@@ -48,7 +49,7 @@ func (a *auditor) audit(_ context.Context, r *leaderTerm) error {
 func (a *auditor) countVotes(r *leaderTerm, others []raft.Server, quorum int) error {
 	n := a.node
 	mark, own := n.store.Marked()
-	if mark != a.mark { // a delayed Mark command of an earlier leader has replaced this one
+	if mark != a.mark { // a delayed Mark of an earlier leader has overwritten the hashes for a.mark
 		a.mark = 0
 		return nil
 	}
@@ -92,7 +93,7 @@ func (a *auditor) verify(r *leaderTerm, hash uint64, differ int) error {
 		return fmt.Errorf("verify: %w", err)
 	}
 	if applied, _ := n.store.Applied(); applied == mark+1 {
-		a.compared = applied // no command came between Mark and Verify, so the comparison covers everything
+		a.compared = applied // no command came between Mark and Verify, so an idle cluster needs no new Mark
 	}
 	return nil
 }

@@ -36,8 +36,8 @@ func (cl *Cluster) checkAdvertise(c *checker) {
 }
 
 // checkEncryption requires TLS on non-loopback addresses, unless cluster.insecure is true.
-// Peers are authenticated only by certificates. Without TLS, anyone who reaches the port can
-// change the state.
+// Certificates are the only way in which nodes authenticate each other. Without TLS, any
+// program that reaches the port can change the cluster's data.
 func (cl *Cluster) checkEncryption(c *checker) {
 	if !cl.TLS.Used() {
 		for _, a := range []struct{ key, addr string }{{"cluster.listen", cl.Listen}, {"cluster.advertise", cl.Advertise}} {

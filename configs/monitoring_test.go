@@ -69,8 +69,9 @@ func TestAlerts(t *testing.T) {
 
 const runbookLink = `{{ range query "smppbridge:manual" }}{{ .Labels.url }}/{{ end }}configs/RUNBOOK.md#`
 
-// checkCauses checks that alertmanager.yml has an inhibit rule for each value of the alert's
-// labels "cause" and "follows".
+// checkCauses checks the alert's labels "cause" and "follows". An alert with cause=X is meant
+// to silence the alerts that have X in "follows". So alertmanager.yml needs an inhibit rule for
+// each X.
 func checkCauses(t *testing.T, alert string, labels map[string]string) {
 	t.Helper()
 	for cause := range strings.FieldsSeq(labels["cause"] + " " + labels["follows"]) {
@@ -138,11 +139,12 @@ var (
 	histogram  = regexp.MustCompile(`_(bucket|sum|count)$`)
 )
 
-// metricLists names two files. The first lists the metrics of every node. The second lists the
-// metrics that exist only with certain settings, such as queues, caps or api.tls.
+// metricLists names two files. The first lists the metrics that a node always exports. The
+// second lists the metrics that exist only with certain settings, such as queues, caps or
+// api.tls.
 var metricLists = [...]string{"testdata/metrics.txt", "testdata/metrics_of_policies.txt"}
 
-// checkExpr reports unknown metrics and unbalanced brackets.
+// checkExpr fails the test if a PromQL expression has unknown metrics or unbalanced brackets.
 func checkExpr(t *testing.T, where, expr string) {
 	t.Helper()
 	var known []string

@@ -6,8 +6,8 @@ import (
 )
 
 // ParseNetwork parses a network in CIDR notation, or a single address. It refuses IPv4-mapped
-// IPv6 addresses such as ::ffff:10.0.0.1. The node converts such peer addresses to IPv4 first,
-// so they would never match.
+// IPv6 addresses such as ::ffff:10.0.0.1. They would never match a client, because the node
+// converts a client address of this form to IPv4 before comparing it.
 func ParseNetwork(s string) (netip.Prefix, error) {
 	p, err := netip.ParsePrefix(s)
 	if err != nil {

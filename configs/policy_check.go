@@ -169,8 +169,8 @@ var varKinds = []string{"any", "digits", "alnum", "number", "time", "phone", "na
 	"numberCaptcha", "characterWithNumber2", "verifyTime", "money", "phone_number2", "other_number2", "user_nick", "unit_name",
 	"address", "license_plate_number", "tracking_number", "pick_up_code", "email_address", "link_param", "others"}
 
-// checkText checks a template's text and returns its variables. Ambiguous templates are
-// detected later, when they are compiled.
+// checkText checks a template's text and returns the names of its variables. It does not detect
+// ambiguous templates. That happens later, when the templates are compiled.
 func (c *policyCheck) checkText(key, text string) map[string]bool {
 	trimmed := strings.TrimSpace(text)
 	switch n := utf8.RuneCountInString(text); {
@@ -188,9 +188,9 @@ func (c *policyCheck) checkText(key, text string) map[string]bool {
 	return names
 }
 
-// carriesSignature reports whether a text begins or ends with a signature of the policy. Other
-// names in 【】 are ordinary text. If the policy lists no signatures, every name in 【】
-// counts as a signature.
+// carriesSignature reports whether a text begins or ends with one of the policy's SMS
+// signatures (sender names in 【】). Other names in 【】 are ordinary text. If the policy
+// lists no signatures, every name in 【】 counts as a signature.
 func (c *policyCheck) carriesSignature(text string) bool {
 	if len(c.signatures) == 0 {
 		return strings.HasPrefix(text, "【") || strings.HasSuffix(text, "】")

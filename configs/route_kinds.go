@@ -19,8 +19,8 @@ const (
 // routeKindNames lists the values of the route key "kind".
 var routeKindNames = []string{KindDysmsapi, KindSMPP, KindTencent, KindAliyunIntl}
 
-// These credential sources are specific to one provider. For example, only routes of kind
-// "smpp" can use the source "smpp".
+// These are values of a credential's key "source". Each can be used only by routes whose kind
+// has the same name.
 const (
 	SourceSMPP    = "smpp"
 	SourceTencent = "tencent"
@@ -41,8 +41,8 @@ var routeKinds = map[string]struct {
 	RouteDryRun:    {batches: true},
 }
 
-// kindSources lists the credential sources that are specific to one kind of route. All of them
-// read their secrets from a file.
+// kindSources lists the credential sources that only one kind of route can use, such as
+// SourceSMPP. All of these sources read their secrets from a file.
 func kindSources() []string {
 	return slices.DeleteFunc(slices.Clone(routeKindNames), func(kind string) bool { return routeKinds[kind].source == "" })
 }

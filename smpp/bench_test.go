@@ -118,7 +118,8 @@ func (instantBackend) SubmitSM(s *Session, r Request, _ *SubmitSM) {
 	s.Respond(r, StatusOK, "00000000ab", uint64(r.Sequence))
 }
 
-// BenchmarkSession measures a submit_sm and its response over TCP, including the client.
+// BenchmarkSession measures a submit_sm and its response over TCP. The result includes the
+// client's work.
 func BenchmarkSession(b *testing.B) {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {

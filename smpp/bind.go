@@ -125,7 +125,8 @@ func (m *BindResp) AppendBody(b []byte) []byte {
 	return append(b, m.TLVs...)
 }
 
-// decode also accepts an empty body, because an error response has no body (SMPP 3.4, 4.1.2).
+// decode reads the body of a bind response. It accepts an empty body, because an error response
+// has none (SMPP 3.4, 4.1.2).
 func (m *BindResp) decode(body string) error {
 	if body == "" {
 		return nil

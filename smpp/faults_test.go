@@ -87,7 +87,7 @@ func TestFaultsHaveTheirOwnStatus(t *testing.T) {
 }
 
 // A PDU that passes Check must be unchanged after encoding and decoding. For an invalid PDU,
-// Check must return the same status that a receiver would respond with.
+// Check must return the status with which a server would refuse that PDU.
 func TestChecksAgreeWithDecoding(t *testing.T) {
 	long := strings.Repeat("1", 100)
 	addr20, addr64 := long[:20], long[:64]

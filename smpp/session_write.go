@@ -6,8 +6,8 @@ import (
 )
 
 const (
-	// writeChunk is the maximum size of one Write. The write timeout applies to each chunk, so
-	// a large batch on a slow link does not count as a stall.
+	// writeChunk is the maximum size of one Write. The write timeout applies to each chunk
+	// separately, so a large batch on a slow but working link does not time out.
 	writeChunk = 64 << 10
 )
 
@@ -84,8 +84,8 @@ func (s *Session) closeWrite() {
 }
 
 // queuedLocked wakes the writer. Call it after appending to s.out. It closes the session if the
-// queued output exceeds the hard output limit. This is rare, because the session normally stops
-// reading requests much earlier.
+// queued output exceeds hardOutputLocked. This is rare, because a session stops reading
+// requests long before its output reaches that limit.
 func (s *Session) queuedLocked() {
 	if len(s.out) > s.hardOutputLocked() {
 		s.abortLocked(endSlow, nil)
@@ -130,8 +130,9 @@ func (s *Session) respondPDU(st Status, seq uint32, p PDU) {
 	}
 }
 
-// A progress is a counter that is incremented before and after each I/O call. The ticker uses
-// it to detect blocked calls, so the calls need no timers.
+// A progress is a counter that is incremented before and after each I/O call. A periodic check
+// detects a blocked call by a counter that keeps the same odd value. So the calls need no
+// timers.
 type progress struct{ n atomic.Uint32 } // n is odd while a call is in progress.
 
 func (p *progress) enter() { p.n.Add(1) }

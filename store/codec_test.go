@@ -85,8 +85,8 @@ func TestDecodeIsStrict(t *testing.T) {
 	}
 }
 
-// Encode clamps values that are out of range, because an entry that cannot be decoded would
-// stop every node. It panics on programming errors.
+// A Raft log entry that cannot be decoded would stop every node. So Encode clamps values that
+// are out of range, and panics if the structure of a command is invalid.
 func TestEncodeKeepsPoisonOut(t *testing.T) {
 	long := strings.Repeat("x", maxString+1)
 	for _, c := range []Command{
@@ -128,8 +128,8 @@ func TestEncodeKeepsPoisonOut(t *testing.T) {
 	}
 }
 
-// A messageView has the same values as the decoded message. Erasing the texts preserves all
-// other fields.
+// viewMessage must read the same values as decodeMessage. When the function finished erases a
+// message's Text and Params, it must preserve the other fields.
 func TestViewAgreesWithMessage(t *testing.T) {
 	rnd := rand.New(rand.NewPCG(3, 3))
 	for range 2000 {
@@ -207,8 +207,8 @@ func golden(t *testing.T, name string, got []string) {
 	}
 }
 
-// TestGoldenCommands detects changes in the format of log entries. Existing lines of the golden
-// file must never change.
+// TestGoldenCommands detects changes in the format of Raft log entries. Existing lines of the
+// golden file must never change.
 func TestGoldenCommands(t *testing.T) {
 	var lines []string
 	for _, c := range allCommands() {

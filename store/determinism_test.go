@@ -57,8 +57,8 @@ func TestApplyIsAFunctionOfStateAndCommand(t *testing.T) {
 		}
 	}
 	info := &types.Info{Types: map[ast.Expr]types.TypeAndValue{}, Uses: map[*ast.Ident]types.Object{}}
-	// The test only needs this package's own types, so it saves time by not loading the
-	// imports.
+	// The test needs only this package's own types. To save time, it does not load the imports,
+	// and it ignores the resulting type errors.
 	conf := types.Config{Importer: emptyImporter{}, Error: func(error) {}}
 	if _, err := conf.Check("store", fset, files, info); err == nil {
 		t.Fatal("the type check succeeded without imports, want errors")
@@ -143,8 +143,9 @@ func (emptyImporter) Import(path string) (*types.Package, error) {
 	return p, nil
 }
 
-// TestBatchingDecidesNothing applies the same random commands singly, in batches, and with
-// restarts. The results and the files must be equal.
+// TestBatchingDecidesNothing applies the same random commands to three stores: one at a time,
+// in batches, and in batches with restarts. The results and the contents of the state files
+// must be equal.
 func TestBatchingDecidesNothing(t *testing.T) {
 	rounds := 30
 	if testing.Short() {

@@ -9,8 +9,8 @@ import (
 )
 
 // A groupList is the stored record of a group. A group consists of the accepted messages of one
-// submit_multi. The record lists the numbers of the messages that still exist, in order, with 8
-// bytes each.
+// submit_multi. The record lists the Number (the internal id) of each message that still
+// exists, in the order of the destinations. Each Number takes 8 bytes.
 type groupList []byte
 
 func (g groupList) at(i int) Number { return Number(binary.BigEndian.Uint64(g[8*i:])) }
@@ -25,7 +25,7 @@ func (g groupList) numbers() []Number {
 	return numbers
 }
 
-// A run collects the accepted messages of one submit_multi within an Accept.
+// A run collects the accepted messages of one submit_multi while an Accept command is applied.
 type run struct{ members []Number }
 
 // add records the result of one message. The first accepted message is called the head of the
@@ -34,7 +34,7 @@ func (g *run) add(it *AcceptItem) {
 	switch {
 	case it.Code == AcceptOK:
 		g.members = append(g.members, it.Number)
-	case it.Code == AcceptDuplicate && slices.Contains(g.members, it.Number): // the original is in this submit_multi
+	case it.Code == AcceptDuplicate && slices.Contains(g.members, it.Number): // it repeats a message of the same submit_multi
 		it.Number = g.members[0]
 	}
 }
@@ -54,8 +54,8 @@ func (g *run) end(t *txn) {
 	g.members = g.members[:0]
 }
 
-// head returns the first message of n's group, or n itself if n is not in a group. The ESME
-// knows the message by this number.
+// head returns the first message of n's group, or n itself if n is not in a group. The
+// message_id that the ESME received for n is made from the returned number.
 func (t *txn) head(n Number) Number {
 	v := t.get(bktGroups, memberKey(n))
 	switch len(v) {

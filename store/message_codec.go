@@ -11,11 +11,11 @@ import (
 //	flags                  2 bytes, 3 with hasMore
 //	PolicyVersion, Account
 //	Segment, SendAt, Expires, AnswerBy, Digest and DedupeFor, PartsTimeout and RefusedPart, Resends, AvoidCompany   each only if its flag is set
-//	Params, Text           only if hasTexts is set; removed to erase them
+//	Params, Text           only if hasTexts is set; absent after the texts are erased
 //	the rest
 //
-// An Accept and the messages bucket use the same encoding. Apply decodes the leading fields and
-// only validates the others.
+// A message has the same encoding in an Accept command and in the database. Apply decodes the
+// leading fields and only validates the others.
 const (
 	flagSuccess  = 1 << 0 // WantsSuccess
 	flagFailure  = 1 << 1 // WantsFailure
@@ -27,7 +27,7 @@ const (
 	hasParts     = 1 << 7
 	flagUrgent   = 1 << 8
 	flagPrefer   = 1 << 9
-	shapeShift   = 10 // position of the two bits that hold the Shape
+	shapeShift   = 10 // position of the two bits that hold the Shape (the message_id format)
 	flagShape    = 3 << shapeShift
 	hasAnswerBy  = 1 << 12
 	hasDigest    = 1 << 13 // Digest and DedupeFor are present
@@ -188,7 +188,8 @@ func (d *decoder) address() Address {
 	return Address{TON: d.octet(), NPI: d.octet(), Addr: d.string(maxString)}
 }
 
-// decodeAccepted decodes a message from a command. Such a message must not have a Code.
+// decodeAccepted decodes a message from a command. It fails if the message has a Code, because
+// the provider's result code is added only when a message becomes final.
 func decodeAccepted(b []byte) (Message, error) {
 	d := decoder{b: b}
 	if d.flags()&hasCode != 0 {
@@ -269,9 +270,9 @@ func (d *decoder) kept(m *Message, flags uint32) {
 	}
 }
 
-// The function "finished" appends the final form of the encoded message b to dst. It adds the
-// provider's code, so the message must not have a code yet. If erase is true, it also removes
-// Params and Text.
+// The function "finished" re-encodes the message b when it reaches its final state, and appends
+// the result to dst. It adds the provider's result code, and fails if b already has one. If
+// erase is true, it also removes Params and Text.
 func finished(dst, b []byte, v *messageView, erase bool, code string) ([]byte, error) {
 	d := decoder{b: b, off: v.texts}
 	flags := v.flags

@@ -27,7 +27,8 @@ func (m *model) head(n Number) Number {
 	return n
 }
 
-// forget removes a message's digest, so that the same content can be accepted again.
+// forget removes a message's content hash from duplicate detection, so that the same content
+// can be accepted again.
 func (m *model) forget(n Number) {
 	for content, first := range m.recent {
 		if first.number == n {
@@ -122,7 +123,8 @@ func (m *model) compareWaiting(h *harness) error {
 	return nil
 }
 
-// compareRecent checks the unexpired message digests against the model.
+// compareRecent compares the content hashes for duplicate detection in the store and in the
+// model. It ignores expired hashes.
 func (m *model) compareRecent(h *harness) error {
 	got := map[modelContent]modelFirst{}
 	if err := h.read(func(tx *bolt.Tx) error {
@@ -150,8 +152,8 @@ func (m *model) compareRecent(h *harness) error {
 	return nil
 }
 
-// recover forgets all nodes and binds. It sets Status.Held on every message that may have been
-// sent.
+// recover applies a Recover command to the model. It forgets all nodes and binds, and sets
+// Status.Held on every message that may have been sent.
 func (m *model) recover(c *Recover) {
 	m.epoch++
 	m.numbers += c.Leap

@@ -2,9 +2,10 @@ package store
 
 import "testing"
 
-// Two copies of a state are started at different times. The later copy must skip the attempt
-// numbers that the earlier copy uses. SkippedAttempt reports such a number until a Hold command
-// is applied. A repeated Hold has no effect.
+// Two copies of the same state are started at different times, as when a node is restarted from
+// an old copy of its data. The later copy must skip the attempt ids (ids of API calls) that the
+// earlier copy uses. SkippedAttempt must recognize such an id until a Hold command for it is
+// applied. A second Hold for the same id has no effect.
 func TestCopiesSkipApart(t *testing.T) {
 	startedAfter := func(ms int64) *harness {
 		h := newHarness(t)
@@ -42,8 +43,9 @@ func TestCopiesSkipApart(t *testing.T) {
 	check(lost, 0, false)
 }
 
-// A Skip command jumps over message numbers, which can make short message_ids wrap around.
-// Messages from before and after the Skip must still be found by their message_id.
+// A short message_id is the message number modulo a fixed size. A Skip command makes the
+// numbers jump ahead, so these ids can wrap around. Messages from before and after the Skip
+// must still be found by their message_id.
 func TestShortIDsSurviveASkip(t *testing.T) {
 	for _, shape := range []Shape{ShapeHex8, ShapeDec10} {
 		h := newHarness(t)

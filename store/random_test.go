@@ -18,7 +18,8 @@ func allCommands() []Command {
 	}
 }
 
-// randomCommand fills a command with random values that Encode does not truncate or clamp.
+// randomCommand fills a command with random values. All values are within the limits of Encode,
+// so they survive encoding and decoding unchanged.
 func randomCommand(rnd *rand.Rand, c Command) Command {
 	fill(rnd, reflect.ValueOf(c).Elem())
 	fillDetails(rnd, c)
@@ -134,7 +135,7 @@ func fill(rnd *rand.Rand, v reflect.Value) {
 			m.DedupeFor = 0
 		}
 	case reflect.Array:
-		for i := 0; i < v.Len() && rnd.IntN(8) > 0; i++ { // the remaining elements stay zero
+		for i := 0; i < v.Len() && rnd.IntN(8) > 0; i++ {
 			fill(rnd, v.Index(i))
 		}
 	case reflect.Slice:

@@ -7,19 +7,23 @@ import (
 )
 
 const (
-	// maxPeriod is the maximum Period, Offset and Guard (49 days). It ensures that Burst *
-	// Period fits in 64 bits.
+	// maxPeriod is the upper limit for Rule.Period, Rule.Offset and Rule.Guard, in ms (49
+	// days). It ensures that Burst * Period fits in 64 bits.
 	maxPeriod = 1 << 32
 
-	// The constant "never" is returned as the retry time if a rule can never allow a charge.
+	// The constant "never" is returned as the retry time if waiting cannot help, for example
+	// because an amount is larger than the whole limit.
 	never = int64(maxTime)
 
-	// levelRetryDelay is the retry delay, in ms, for a charge that exceeds a RuleLevel limit. The
-	// delay is fixed, because the store cannot predict when open messages will become final.
+	// levelRetryDelay is the retry delay, in ms, after a RuleLevel limit is reached. Such a
+	// rule limits the number of unfinished messages. The delay is fixed, because the store
+	// cannot predict when a message will finish.
 	levelRetryDelay = 1000
 )
 
-// checkCharges returns an error for an invalid charge set. Both Encode and Decode use it.
+// checkCharges returns an error if a set of charges has an invalid rule or a repeated key. A
+// charge adds an amount to a meter, which is the usage counter of a rate limit or quota. Both
+// Encode and Decode call checkCharges.
 func checkCharges(set []Charge) error {
 	for i := range set {
 		phone := isPhoneKey(set[i].Key)
@@ -40,9 +44,9 @@ func checkCharges(set []Charge) error {
 	return nil
 }
 
-// The method "apart" reports whether an API call and its messages count against different
-// meters. This is required, because they are checked separately. With a shared meter, each
-// check could pass although the sum exceeds the limit.
+// The method "apart" reports whether an API call shares no meter with its messages. Sharing is
+// forbidden, because the store checks the call's charges and the messages' charges separately.
+// With a shared meter, each check could pass although the sum exceeds the limit.
 func (c *Begin) apart(a *BeginAttempt) bool {
 	if a.Charges < 0 {
 		return true
@@ -64,7 +68,9 @@ func shareKey(a, b []Charge) bool {
 // period returns r.Period, but at least 1 ms.
 func (r *Rule) period() int64 { return max(r.Period, 1) }
 
-// guard returns r.Guard, capped at one period. So a charge counts in at most three windows.
+// guard returns r.Guard, capped at one period. A charge within this distance of a window
+// boundary also counts in the neighbouring window. With the cap, it counts in at most three
+// windows.
 func (r *Rule) guard() int64 { return min(r.Guard, r.period()) }
 
 // window returns the number of the calendar window that contains t.
@@ -83,9 +89,9 @@ func (r *Rule) start(w int64) int64 { return w*r.period() - r.Offset }
 // span is how long a charge counts in a rolling window.
 func (r *Rule) span() int64 { return r.period() + r.Guard }
 
-// windowAllowsAt returns the earliest time >= now at which a RuleWindow allows the amount. Near a
-// window boundary, both windows must allow it. The callback returns the current count of a
-// window.
+// windowAllowsAt returns the earliest time >= now at which a RuleWindow allows the amount.
+// Within r.Guard of a window boundary, the windows on both sides must allow it. The function
+// count returns the amount already used in a window.
 func windowAllowsAt(r *Rule, amount uint32, now int64, count func(w int64) uint64) int64 {
 	if amount > r.Limit {
 		return never
@@ -104,8 +110,8 @@ func windowAllowsAt(r *Rule, amount uint32, now int64, count func(w int64) uint6
 	}
 }
 
-// The struct "spent" records an amount that was counted against a limit. If the record is stored in the
-// sends bucket, seq identifies its entry.
+// The struct "spent" records an amount that was counted against a limit. If the record is
+// stored in the database bucket "sends", seq identifies its entry there.
 type spent struct {
 	at     int64
 	seq    uint64

@@ -6,9 +6,10 @@ import (
 	bolt "go.etcd.io/bbolt"
 )
 
-// LookupResult is like Store.Lookup, but returns the state that the client sees. The results
-// differ only for a message that was sent as two SMS (see SecondWay). Such a message is final
-// when one SMS is delivered, or when both SMS are final.
+// LookupResult is like Store.Lookup, but returns the state that the client sees. The two
+// functions differ only for a message that got a second SMS because its delivery report was
+// late (see SecondWay). Such a message is final when one SMS is delivered, or when both SMS are
+// final.
 func LookupResult(s *Store, n Number) (m Message, st Status, err error) {
 	err = s.read(func(tx *bolt.Tx) error {
 		messages := readMessages(tx)
@@ -35,8 +36,8 @@ type AttemptScan struct {
 }
 
 // Read returns the next attempts that began at or before the time "until". It examines at most
-// limit attempts, and reports whether it stopped at that limit. The returned attempts have no
-// OutID.
+// limit attempts, and reports whether it stopped at that limit. It leaves the field
+// Attempt.OutID empty.
 func (scan *AttemptScan) Read(s *Store, until int64, limit int) (list []Attempt, more bool, err error) {
 	err = s.read(func(tx *bolt.Tx) error {
 		c := bktAttempts.find(tx).Cursor()
@@ -63,9 +64,10 @@ func (scan *AttemptScan) Read(s *Store, until int64, limit int) (list []Attempt,
 	return list, limit == 0, err
 }
 
-// firstAttemptSince returns the id at which a scan starts. It uses binary search on the start
-// times. A cluster recovery adds placeholder attempts whose start times are out of order. So
-// the search can miss attempts from before a recovery.
+// firstAttemptSince returns the id of the first attempt that began at or after the given time.
+// Its binary search assumes that start times grow with the ids. A cluster recovery adds
+// placeholder attempts that break this order, so the search can miss attempts from before a
+// recovery.
 func firstAttemptSince(c *bolt.Cursor, since int64) uint64 {
 	low, high := uint64(1), uint64(1<<63)
 	for low < high {

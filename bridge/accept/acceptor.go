@@ -22,8 +22,8 @@ type Options struct {
 	Policy   *policy.Current
 	Sessions *session.Registry
 	// StatusOf maps the "err" field of a receipt to a command_status. It is used for accounts
-	// with "ack: submitted", where the submit_sm_resp reports the provider's result. If
-	// StatusOf is nil or returns ESME_ROK, the status is ESME_RSUBMITFAIL.
+	// with "ack: submitted", whose submit_sm_resp reports a failure at the provider. If
+	// StatusOf is nil or returns ESME_ROK, such a failure is reported as ESME_RSUBMITFAIL.
 	StatusOf func(err string) smpp.Status
 	// OnRefusal is an optional callback for each refused submit. It must not block.
 	OnRefusal func(refusal.Submit)
@@ -69,15 +69,15 @@ func (a *Acceptor) Run(ctx context.Context) error {
 	return g.Wait()
 }
 
-// UsePolicy creates the counters for the accounts of p. Call it whenever a new policy takes
-// effect.
+// UsePolicy creates the Prometheus counters for the accounts of p. Call it whenever a new
+// policy takes effect.
 func (a *Acceptor) UsePolicy(p *policy.Policy) { a.metrics.start(p) }
 
 // SubmitSM handles a submit_sm or data_sm and responds asynchronously. The session's reader
 // goroutine calls it. The call blocks while the queue is full.
 func (a *Acceptor) SubmitSM(s *smpp.Session, r smpp.Request, m *smpp.SubmitSM) {
 	sess, ok := a.sessions.Find(s.ID())
-	if !ok { // not expected: a bound session stays registered until Closed is called
+	if !ok { // should not happen, because a bound session stays registered until it has ended
 		s.Close(session.ErrStopping)
 		return
 	}
@@ -86,7 +86,8 @@ func (a *Acceptor) SubmitSM(s *smpp.Session, r smpp.Request, m *smpp.SubmitSM) {
 
 // An arrivalClock provides the arrival times of submits. Reading the node's clock for every
 // submit would be too slow, because each read takes two locks and checks for clock jumps. So
-// arrivalClock caches the time for maxReadingAge and adds the elapsed monotonic time.
+// arrivalClock reuses one reading for up to maxReadingAge, and adds the time that has passed
+// since that reading.
 type arrivalClock struct{ reading atomic.Pointer[time.Time] }
 
 const maxReadingAge = 500 * time.Microsecond
@@ -106,7 +107,7 @@ func (c *arrivalClock) now(read func() time.Time) time.Time {
 func (a *Acceptor) take(sub *submission) {
 	if a.decideSubmission(sub) {
 		a.batcher.add(sub)
-	} else if parts := a.refusedParts(sub); parts != nil { // the store must learn of refused parts of a long message, in the order of arrival
+	} else if parts := a.refusedParts(sub); parts != nil { // tell the store that a part of a long message was refused; the batcher keeps the order of the parts
 		a.batcher.add(&submission{session: sub.session, at: sub.at, refused: parts})
 	}
 }
@@ -134,9 +135,9 @@ func (a *Acceptor) decideSubmission(sub *submission) bool {
 	return true
 }
 
-// awaitNewerPolicy waits until this node has a newer policy than the version that s was checked
-// against. A follower needs this wait because it receives each policy later than the leader.
-// The wait also delays later submissions, but most of them need the new policy too.
+// awaitNewerPolicy is called when s was checked against an outdated policy. It waits until this
+// node has the newer policy, which reaches a follower later than the leader. The wait also
+// delays later submissions. That is acceptable, because most of them need the new policy too.
 func (a *Acceptor) awaitNewerPolicy(s *submission) {
 	ctx, cancel := context.WithTimeout(context.Background(), state.AcceptTimeout-a.node.Now().Sub(s.at))
 	defer cancel()
@@ -157,7 +158,7 @@ func (a *Acceptor) decideAgain(s *submission) {
 		a.refuseUncommitted(s, smpp.StatusSysErr, err)
 		return
 	}
-	s.session.DropMark(s.message.Origin.Mark) // s gets a new position in the session's response order when it is proposed again
+	s.session.DropMark(s.message.Origin.Mark) // release the place of s in the session's response order; s gets a new place when it is proposed again
 	if !a.decideSubmission(s) {
 		parts := a.refusedParts(s)
 		if parts == nil {

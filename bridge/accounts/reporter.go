@@ -30,7 +30,8 @@ type Options struct {
 	Journal  *journal.Journal // nil if the journal is disabled
 }
 
-// A Reporter describes the accounts and binds of the cluster. It also works without a leader.
+// A Reporter describes the accounts and binds of the cluster. It works even while the cluster
+// has no leader.
 type Reporter struct {
 	opts     Options
 	binds    *gather.List[string, Bind]
@@ -91,7 +92,8 @@ func (r *Reporter) One(ctx context.Context, systemID string) (Report, error) {
 	return r.details(ctx, systemID, true)
 }
 
-// OneWithoutMessages is like One, but does not read the journal. Use it for frequent queries.
+// OneWithoutMessages is like One, but leaves out the message counts, which come from the
+// journal (the message history). It is cheaper, so use it for frequent queries.
 func (r *Reporter) OneWithoutMessages(ctx context.Context, systemID string) (Report, error) {
 	return r.details(ctx, systemID, false)
 }
@@ -133,8 +135,9 @@ func (r *Report) warn(effect string, err error) {
 	}
 }
 
-// summarize reports the problems and the replicated state of accounts. For a report of one
-// account, the parameter "only" is its system_id. Otherwise the parameter is empty.
+// summarize builds a report with the limits, pauses, bind counts and recent problems of the
+// given accounts. To report on a single account, pass its system_id as "only". To report on all
+// accounts, pass "".
 func (r *Reporter) summarize(ctx context.Context, accounts []*policy.Account, only string) Report {
 	report := Report{Accounts: make([]Account, len(accounts))}
 	var all []Problem
@@ -211,8 +214,9 @@ func (a *Account) addLimit(l policy.Limit, u store.Usage) {
 	}
 }
 
-// setBudget records the account's spending. If the budget is used up and the parameter "stops"
-// is true, it also marks the account as blocked.
+// setBudget records the account's spending. The parameter "stops" says whether an exhausted
+// budget stops the account's messages. If so, and if the budget is exhausted, the account is
+// marked as blocked.
 func (a *Account) setBudget(s billing.Spending, stops bool) {
 	a.Budget = &s
 	if stops && s.State == billing.StateSpent {

@@ -17,9 +17,9 @@ import (
 	"smppbridge/store"
 )
 
-// The server copies the request into every response field that the Client reads. This private
-// data must not appear in the Answer, the metrics or the log. An unreadable response must give
-// OutcomeUncertain.
+// The test server copies the request, including its phone number and key id, into the fields of
+// its response. This private data must not appear in the Answer, the metrics or the log. An
+// unreadable response must give OutcomeUncertain.
 func TestHostileAnswers(t *testing.T) {
 	echo := func(format string, status int, contentType string) http.HandlerFunc {
 		return func(w http.ResponseWriter, r *http.Request) {
@@ -112,7 +112,8 @@ func exposition(t *testing.T, reg *prometheus.Registry) string {
 	return w.Body.String()
 }
 
-// An invalid BizId is dropped, but the message still counts as accepted.
+// If a successful response has an invalid BizId (Alibaba Cloud's id for the call), the Client
+// drops the id. The message still counts as accepted.
 func TestOddBizID(t *testing.T) {
 	for id, want := range map[string]string{
 		"1^0": "1^0", strings.Repeat("9", 65): "", "a b": "", "a\nb": "", "号": "",

@@ -18,7 +18,8 @@ import (
 
 // These are the default values for the fields of Queue.
 const (
-	// DefaultQueueEndpoint is the message service for accounts in mainland China.
+	// DefaultQueueEndpoint is the host of Alibaba Cloud's queue service (MNS) for accounts in
+	// mainland China.
 	DefaultQueueEndpoint = "1943695596114318.mns.cn-hangzhou.aliyuncs.com"
 	// DefaultTokenEndpoint issues temporary credentials for the queues.
 	DefaultTokenEndpoint = "dybaseapi.aliyuncs.com"
@@ -30,7 +31,7 @@ const (
 // reports and incoming messages. Queues are an alternative to HTTP callbacks.
 type Queue struct {
 	Name          string // used in metrics and logs
-	Endpoint      string // host[:port] of the message service; defaults to DefaultQueueEndpoint
+	Endpoint      string // host[:port] of the queue service; defaults to DefaultQueueEndpoint
 	TokenEndpoint string // host[:port] of the API that issues queue credentials; defaults to DefaultTokenEndpoint
 	Plain         bool   // use HTTP instead of HTTPS, for simulators
 	Credentials   Credentials
@@ -161,8 +162,8 @@ func (cfg *Queue) scheme() string {
 	return "https"
 }
 
-// Run reads the queues until ctx ends, and then waits for its receivers to stop. Only the
-// leader needs to call Run. It is safe for several nodes to read the same queue.
+// Run reads the queues until ctx ends, and then waits for its goroutines to stop. It is enough
+// that the cluster's leader calls Run, but several nodes can safely read the same queue.
 func (q *Queues) Run(ctx context.Context, sink provider.Sink) error {
 	for ctx.Err() == nil {
 		q.mu.Lock()

@@ -15,7 +15,7 @@ const (
 	outcomeDelivered               // the field is true
 )
 
-// These values of message_state (SMPP 3.4, 5.2.28) supplement the constants of package store.
+// These are the values of message_state (SMPP 3.4, 5.2.28) for DELETED and ACCEPTED.
 const (
 	endDeleted  store.Ending = 4
 	endAccepted store.Ending = 6
@@ -54,7 +54,7 @@ var reportCodes = map[string]receiptFields{
 	"SP_NOT_BY_INTER_SMS":     {store.EndUndeliverable, "115"},
 	"SP_UNKNOWN_ERROR":        {store.EndUndeliverable, "116"},
 	"EXPIRED":                 {store.EndExpired, "117"},
-	"REQUEST_SUCCESS":         {0, pendingErr}, // waiting for the carrier's report
+	"REQUEST_SUCCESS":         {0, pendingErr}, // the provider is still waiting for the carrier's report
 
 	// Some carriers report SMPP states directly.
 	"UNDELIV": {store.EndUndeliverable, "120"},

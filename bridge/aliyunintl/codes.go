@@ -2,13 +2,14 @@ package aliyunintl
 
 import "strings"
 
-// codeNotFound means that a query found no message. The prefix "isp." marks a server-side
-// error. So if a send request ever returns this code, its outcome is treated as unknown.
+// codeNotFound means that a status query found no message. A send request should never return
+// this code. If one does, the prefix "isp." makes it count as a server-side error, after which
+// the SMS may or may not have been sent.
 const codeNotFound = "isp.DATA_NOT_EXIST"
 
-// equivalent translates an error code of the international site to the China site's code. It
-// returns "" if there is no translation. It ignores the prefixes "isv." and "isp.", which
-// appear in older Alibaba Cloud documentation.
+// equivalent translates an error code of Alibaba Cloud's international site to the code of its
+// China site. It returns "" if there is no translation. The argument may have the prefix "isv."
+// or "isp.", as the codes in older documentation do.
 func equivalent(code string) string {
 	return equivalents[strings.TrimPrefix(strings.TrimPrefix(code, "isv."), "isp.")]
 }

@@ -20,7 +20,7 @@ const (
 
 const defaultWarnPercent = 80
 
-// Spending compares an account's spending in the whole cluster with its budgets.
+// Spending holds an account's budgets and the amounts that it has spent on all nodes together.
 type Spending struct {
 	Day   Usage  `json:"day"`
 	Month Usage  `json:"month"`
@@ -56,8 +56,8 @@ type Meter struct {
 	mu      sync.Mutex // guards the fields below
 	budget  configs.Budget
 	byNode  map[string]totals
-	records map[string][]byte // the last loaded record of each node
-	charged bool              // this process has called Charge, so its totals are newer than the stored record
+	records map[string][]byte // the stored totals of each node, as last passed to load
+	charged bool              // true after the first Charge; this node's totals in memory then take precedence over the stored ones
 	dirty   bool              // this node's totals must be saved
 	unsaved Amount            // sum of the charges since the last save
 }
@@ -100,7 +100,8 @@ func (m *Meter) Charge(a Amount, at time.Time) {
 	m.byNode[m.node].add(month, a)
 	m.charged, m.dirty = true, true
 	m.unsaved += a
-	// A crash loses the unsaved charges, so they are saved when they reach 1% of the budget.
+	// A crash loses the unsaved charges. To limit that loss, request a save when they reach 1%
+	// of the budget.
 	if (Usage{Spent: m.unsaved, Budget: AmountOf(cmp.Or(m.budget.Day, m.budget.Month))}).reaches(1) {
 		state.Signal(m.saveNow)
 	}
@@ -136,7 +137,7 @@ func (m *Meter) load(node string, record []byte) error {
 }
 
 // takeUnsaved returns this node's encoded totals and marks them as saved. It returns nil if
-// they have not changed. For an account without a budget, it also returns nil unless the
+// they have not changed. If the account has no budget, it returns the totals only if the
 // parameter "all" is true.
 func (m *Meter) takeUnsaved(all bool) []byte {
 	m.mu.Lock()
@@ -149,7 +150,7 @@ func (m *Meter) takeUnsaved(all bool) []byte {
 	return record
 }
 
-// markUnsaved is called after a failed save.
+// markUnsaved makes takeUnsaved return the totals again. Call it after a failed save.
 func (m *Meter) markUnsaved() {
 	m.mu.Lock()
 	defer m.mu.Unlock()

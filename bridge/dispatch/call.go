@@ -15,7 +15,7 @@ type call struct {
 	members    []plannedMessage // at most one message per phone number, so that each delivery report matches only one message
 	route      *policy.Route
 	key        batchKey
-	probe      bool   // whether the call probes a half-open circuit
+	probe      bool   // whether this is a trial call of the route's half-open circuit breaker
 	generation uint64 // value of circuit.generation when the call was planned
 	planned    time.Time
 }
@@ -34,9 +34,9 @@ func newCall(p *plannedMessage, r *policy.Route) *call {
 	return &call{members: []plannedMessage{*p}, route: r, key: batchKey{p.Message.Account, p.template.Code}}
 }
 
-// nextCall builds a call from the next messages of a backlog. It returns nil if none of them
-// can be sent now. The parameter "share" is the maximum number of calls for this backlog in
-// this round. nextCall reads that many messages at a time.
+// nextCall builds a call from the next waiting messages in q. It returns nil if none of them
+// can be sent now. The parameter "share" is the maximum number of calls that q gets in this
+// planning round. nextCall uses it as the number of messages to read from the store at a time.
 func (pl *planner) nextCall(dr *roundPlan, q *backlog, share int) (*call, error) {
 	for {
 		for ; q.tried < len(q.ready); q.tried++ {
@@ -61,8 +61,8 @@ func (pl *planner) nextCall(dr *roundPlan, q *backlog, share int) (*call, error)
 	}
 }
 
-// fillCall builds a call on route r from q.ready[i] and other matching messages. It returns nil
-// if the batch should wait for more messages.
+// fillCall builds a call on route r from q.ready[i] and the later messages that can share a
+// call with it. It returns nil if the call should wait for more messages.
 func (pl *planner) fillCall(dr *roundPlan, q *backlog, i int, r *policy.Route) (*call, error) {
 	first := q.ready[i] // copy the element, because q.ready may be reallocated below
 	maxCount := min(first.batchSize(), maxRoundMessages-dr.members)
@@ -126,9 +126,9 @@ const smallBatch = 10
 // splitReference reduces a large batch to its first message if no call on the route has
 // succeeded recently. The other messages go into the next call.
 //
-// The single message is called the reference. If the API returns an error for the batch,
-// package outcome must find out whether any message was sent. The reference shows whether the
-// API's query results are up to date, which makes that check faster.
+// If that next call fails, package outcome queries the provider to find out whether any of its
+// messages was sent. But query results lag behind. The single message, called the reference,
+// speeds up this check: its appearance in the results shows how far they have caught up.
 //
 // The parameter "taken" holds the indexes of the batch's messages in q.ready.
 func (pl *planner) splitReference(c *call, q *backlog, taken []int) {

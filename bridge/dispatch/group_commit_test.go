@@ -81,7 +81,7 @@ func TestBacklogIsNotDelayed(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		defer r.dispatchInBackground()()
 		r.acceptSteadily()
-		numbers := r.accept("one", "知x", 20) // the route has one worker, so this takes 20 rounds
+		numbers := r.accept("one", "知x", 20) // the route has one worker, so the 20 calls run one after another
 		pass(3 * groupInterval)
 		r.wantSent(numbers...)
 	})

@@ -13,13 +13,13 @@ import (
 
 const (
 	maxPaddedID     = 64               // maximum length of an id with leading zeros, in characters
-	receiptLookBack = 64               // number of recent calls to a phone that are searched
-	answerExpected  = 10 * time.Second // how long after a call the submit_sm_resp is still expected
+	receiptLookBack = 64               // how many recent calls (submit_sm) to one phone are searched
+	answerExpected  = 10 * time.Second // how long after a submit_sm its response is still expected
 	matchEvery      = 20 * time.Millisecond
 )
 
-// numericID matches ids that are a decimal number, a long hexadecimal number or a UUID. Its
-// input is the result of foldID. In these ids, letter case and leading zeros have no meaning.
+// numericID matches a result of foldID whose message_id is a decimal number, a long hexadecimal
+// number or a UUID. Letter case and leading zeros do not change the value of such an id.
 var numericID = regexp.MustCompile(`/(\d+|[\da-f-]{6,})$`)
 
 // Matches implements provider.ReportMatcher.
@@ -37,13 +37,13 @@ func (o *Outcomes) Matches(ctx context.Context, r provider.IncomingReport) bool 
 	}
 }
 
-// attemptByPhone finds the call that belongs to a message centre's receipt. It searches the
+// attemptByPhone finds the submit_sm (the call) that a receipt refers to. It searches the
 // recent calls to the receipt's phone number, and tries three comparisons in this order:
 //
 //   - The ids are equal. This match wins even if its message already has a final state, so a
 //     repeated receipt is never applied to another message.
 //   - The ids are equal except for letter case and leading zeros.
-//   - The receipt's second id (OtherBizID) matches in the same way.
+//   - The receipt's second id (d.OutID) matches in the same way.
 //
 // The last two comparisons must match exactly one call.
 //
@@ -54,7 +54,7 @@ func (af *attemptFinder) attemptByPhone(d *store.DeliveryReport) (found store.At
 	if id == "" || d.Phone == "" {
 		return found, false
 	}
-	if numericID.MatchString(id) { // the index is much faster than the search below
+	if numericID.MatchString(id) { // openAttempts uses an index, so it is faster than the search below
 		if fits := af.openAttempts(d, d.BizID); len(fits) == 1 {
 			return fits[0], false
 		}
@@ -88,8 +88,9 @@ func (af *attemptFinder) attemptByPhone(d *store.DeliveryReport) (found store.At
 	return fits[0], false
 }
 
-// openAttempts searches the id index for a call to the receipt's phone number that still waits
-// for its report. It tries each id unchanged, in lower case and in upper case.
+// openAttempts looks up the given ids in the store's index of calls that still wait for a
+// delivery report. It tries each id unchanged, in lower case and in upper case. It returns the
+// first call found that went to the receipt's phone number.
 func (af *attemptFinder) openAttempts(d *store.DeliveryReport, bizIDs ...string) []store.Attempt {
 	for _, bizID := range bizIDs {
 		account, id := path.Split(bizID)
@@ -104,10 +105,10 @@ func (af *attemptFinder) openAttempts(d *store.DeliveryReport, bizIDs ...string)
 }
 
 // attemptWithoutPhone finds the unfinished call for a receipt that has no phone number. Letter
-// case is ignored only in numeric ids, because other ids may be case-sensitive.
-//
-// A receipt can have two ids. If both are numbers, the second id is ignored. It may be the
-// first id in another base, and could then equal the id of an unrelated message by chance.
+// case is ignored only in ids that match numericID, because other ids may be case-sensitive. A
+// receipt can have two ids, one in a TLV and one in its text. If both are numbers, the second
+// id is ignored. It may be the first id in another base, and could then equal the id of an
+// unrelated message by chance.
 func (af *attemptFinder) attemptWithoutPhone(d *store.DeliveryReport) store.Attempt {
 	ids := []string{d.BizID}
 	if d.OutID != "" && !(isNumber(d.BizID) && isNumber(d.OutID)) {
@@ -145,8 +146,9 @@ func (af *attemptFinder) attemptByPadding(d *store.DeliveryReport) (found store.
 	return found
 }
 
-// foldID normalizes a message centre's BizID, "account/message_id". It lowercases the
-// message_id and removes leading zeros. It returns "" for other BizIDs.
+// foldID normalizes a BizID, the provider's id for a call. For a message centre, the BizID has
+// the form "account/message_id". foldID lowercases the message_id and removes its leading
+// zeros, so "a/00FF" becomes "a/ff". It returns "" for a BizID without a slash.
 func foldID(bizID string) string {
 	n := strings.LastIndexByte(bizID, '/') + 1
 	if n == 0 {

@@ -15,7 +15,7 @@ import (
 func (o *Outcomes) Report(ctx context.Context, reports []provider.IncomingReport) error {
 	cmd := &store.Report{Reports: make([]store.DeliveryReport, 0, len(reports))}
 	unmatched := 0
-	known := make(map[string]store.Attempt, 8) // cache by OutId; up to 100 reports of one call arrive together
+	known := make(map[string]store.Attempt, 8) // calls by OutId (the bridge's call ID); cached, because one call can have 100 reports
 	for i := range reports {
 		r := &reports[i]
 		if r.Ending == 0 { // this is an interim report; a later report has the final state
@@ -23,8 +23,8 @@ func (o *Outcomes) Report(ctx context.Context, reports []provider.IncomingReport
 			continue
 		}
 		d := store.DeliveryReport{
-			// Receipts from an SMPP message centre have no OutId, so the field is reused for
-			// OtherBizID.
+			// A receipt from an SMPP message centre has no OutId, but can have a second message
+			// id, OtherBizID. That id is stored in the unused OutID field.
 			OutID: cmp.Or(r.OutID, r.OtherBizID), BizID: r.BizID, Phone: r.Phone,
 			Ending: r.Ending, Err: r.Err, Code: r.Code, DoneAt: r.DoneAt.UnixMilli(),
 		}
@@ -48,12 +48,13 @@ func (o *Outcomes) Report(ctx context.Context, reports []provider.IncomingReport
 	return o.CommitReports(ctx, cmd)
 }
 
-// An attemptFinder finds the attempt that a report belongs to. The searches for inexact ids are
-// in receipt_id.go.
+// An attemptFinder finds the attempt (API call) that a delivery report belongs to.
+// receipt_id.go handles ids that differ in letter case or leading zeros.
 type attemptFinder struct{ node *state.Node }
 
-// findAgain catches up with the leader and retries the unmatched reports, because this node may
-// lag. If catching up fails, the store keeps the reports and the leader matches them.
+// findAgain tries again to match the reports for which no call was found. This node may lag, so
+// it first catches up with the leader. If that fails, the reports stay unmatched, and the
+// leader matches them after they are committed.
 func (af *attemptFinder) findAgain(ctx context.Context, cmd *store.Report) {
 	if err := af.node.CatchUp(ctx); err != nil {
 		return
@@ -65,10 +66,10 @@ func (af *attemptFinder) findAgain(ctx context.Context, cmd *store.Report) {
 	}
 }
 
-// CommitReports commits delivery reports. If a report matches no call, the store keeps it for
-// later. The missing call ID may have been committed in the meantime, so CommitReports tries
-// once more to match such reports. The leader handles any reports that remain (see
-// early_report.go).
+// CommitReports commits delivery reports. A report can arrive before the provider's ID for its
+// call is stored. It then matches no call, and the store keeps it for later. The ID may arrive
+// during the commit, so CommitReports afterwards tries once more to match such reports. The
+// leader handles any reports that remain (see early_report.go).
 func (o *Outcomes) CommitReports(ctx context.Context, cmd *store.Report) error {
 	res, err := o.node.Commit(ctx, cmd)
 	if err != nil {
@@ -123,7 +124,8 @@ func (af *attemptFinder) attemptOf(outID, bizID string) (store.Attempt, bool) {
 	return a, err == nil
 }
 
-// memberOf returns the call's message for the given phone number.
+// memberOf finds the message that a call has sent to the given phone number. It returns the ids
+// of the call and the message, or zeros if there is no such message.
 func memberOf(a *store.Attempt, phone string) (store.AttemptID, store.Number) {
 	bare := provider.BareNumber(phone)
 	for i := range a.Members {

@@ -14,7 +14,7 @@ const (
 	periodCount = 36              // number of periods that are kept
 	reportWait  = 3 * time.Minute // time to wait for delivery reports before a finished period is read
 	maxRead     = 100_000         // If a period has more messages, only its last minutes are read.
-	maxScopes   = 500             // maximum number of scopes per account
+	maxScopes   = 500             // maximum number of scopes (pairs of template and carrier) per account
 )
 
 // A Counter returns message statistics. *journal.Journal implements it.
@@ -22,8 +22,8 @@ type Counter interface {
 	Count(context.Context, journal.CountQuery) (journal.Counts, error)
 }
 
-// A meter caches the delivery statistics of recent periods, so that each period is read from
-// the journal only once.
+// A meter caches the delivery statistics of recent periods, so that each period is read only
+// once from the journal (the message history).
 type meter struct {
 	journal  Counter // nil if the journal is disabled
 	accounts []string
@@ -49,9 +49,9 @@ func (m *meter) advance(ctx context.Context, accounts []string, now time.Time) e
 }
 
 // read counts the messages of a period with two queries. The first query is cheap and returns
-// only the total of each minute. The second query returns the details. To limit its cost, read
-// skips the oldest minutes until at most maxRead messages remain. The last minute is never
-// skipped.
+// only the total of each minute. The second query groups the messages by account, template,
+// carrier, route and delivery time. To limit the cost of the second query, read skips the
+// oldest minutes until at most maxRead messages remain. The last minute is never skipped.
 func (m *meter) read(ctx context.Context, f journal.Filter) ([]journal.Group, error) {
 	minutes, err := m.journal.Count(ctx, journal.CountQuery{Filter: f, By: []string{"minute"}})
 	if err != nil || minutes.Total.Accepted == 0 {
@@ -70,7 +70,8 @@ func (m *meter) read(ctx context.Context, f journal.Filter) ([]journal.Group, er
 	return counts.Groups, err
 }
 
-// addPeriod drops the oldest period and adds the groups as the newest period.
+// addPeriod drops the oldest period and adds a new one. The argument holds the counts that read
+// returned for the new period.
 func (m *meter) addPeriod(groups []journal.Group) {
 	m.end = m.end.Add(period)
 	scopes := m.dropOldest()

@@ -1,8 +1,11 @@
 // Package ref handles the "ref" of the HTTP API, which is the caller's own name for a message.
 //
-// The store has no field for a ref. Message.Digest holds a hash of the ref and the phone number,
-// so the store detects a repeated request. Message.Echo holds the ref and a hash of the content
-// in the optional parameter 0x1405.
+// A store.Message has no field for a ref, so two other fields are used:
+//
+//   - Digest holds a hash of the ref and the phone number. The store uses it to detect a
+//     repeated request.
+//   - Echo holds the TLVs that are copied into the message's receipt. This package adds the TLV
+//     0x1405, with a hash of the content and the ref itself.
 //
 // A ref can contain personal data, so it must not appear in logs or metrics.
 package ref
@@ -20,8 +23,8 @@ const (
 	// MaxLength is the maximum length of a ref.
 	MaxLength = 64
 	// Period is how long a ref is remembered after the send time of its message. Callers may
-	// retry for 24 hours. The signature of the last retry stays valid for up to 10 more
-	// minutes.
+	// retry a request for 24 hours. The extra 10 minutes cover the time for which the last
+	// signed request remains valid.
 	Period = 24*time.Hour + 10*time.Minute
 
 	tag smpp.Tag = 0x1405 // this optional parameter holds the content hash, followed by the ref

@@ -11,5 +11,5 @@
 //
 //	watcher.go  finds the codes without a report, and queues their second SMS
 //	decide.go   decides whether a code gets a second SMS
-//	cancel.go   prevents the second SMS of cancelled codes
+//	cancel.go   prevents the second SMS if the message is cancelled
 package secondway

@@ -82,8 +82,9 @@ func TestWhoMayBind(t *testing.T) {
 	})
 }
 
-// TestBindsSayWhoReceives checks that a bind record shows whether the session can receive. The
-// cluster uses this flag to choose the node that delivers receipts.
+// TestBindsSayWhoReceives checks the flag Receives in the stored record of a bind. It must be
+// true only for receivers and transceivers. The cluster uses the flag to choose the node that
+// delivers receipts.
 func TestBindsSayWhoReceives(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		for typ, want := range map[smpp.BindType]bool{smpp.Transmitter: false, smpp.Receiver: true, smpp.Transceiver: true} {
@@ -121,8 +122,8 @@ func TestSessionAsThePolicySays(t *testing.T) {
 	})
 }
 
-// TestNewPolicyEndsSessions checks that a session gets an unbind if a new policy forbids it.
-// Other sessions are not affected.
+// TestNewPolicyEndsSessions changes the account settings so that some existing sessions are no
+// longer allowed. Only those sessions must get an unbind.
 func TestNewPolicyEndsSessions(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		removed := r.bind("192.0.2.7", "any", smpp.Transceiver)
@@ -150,8 +151,8 @@ func TestNewPolicyEndsSessions(t *testing.T) {
 	})
 }
 
-// TestPolicyChangesWhileBinding changes the policy while a bind is being committed. The new
-// policy must apply to that bind.
+// TestPolicyChangesWhileBinding forbids the client's address while the cluster is still
+// committing the client's bind. The bind must fail.
 func TestPolicyChangesWhileBinding(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		passed, open := r.gate()
@@ -215,8 +216,8 @@ smppbridge_bridge_sessions_replaced_total 0
 	})
 }
 
-// TestRefusedBindsAreLoggedOnce checks that only the first refused bind of each kind is logged.
-// A count of further refusals follows every minute. The log must not contain a password.
+// TestRefusedBindsAreLoggedOnce repeats binds that are refused. Only the first of several equal
+// refusals is logged. The others are counted, and the count is logged once a minute.
 func TestRefusedBindsAreLoggedOnce(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		for range 30 {

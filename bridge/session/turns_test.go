@@ -36,9 +36,9 @@ func TestLockedAddressLearnsNoSystemIDs(t *testing.T) {
 	})
 }
 
-// TestRightPasswordsUseUpNoTurns lets many accounts bind at once from a locked-out address,
-// which can happen after a node restart. All binds must succeed, because only wrong passwords
-// are rate limited.
+// TestRightPasswordsUseUpNoTurns binds several accounts at the same time, as clients do after a
+// node restart. Their address is locked out, but a lockout only limits the rate of wrong
+// passwords. These binds have the right password, so all must succeed.
 func TestRightPasswordsUseUpNoTurns(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		r.lockAddress("192.0.2.7")
@@ -55,8 +55,9 @@ func TestRightPasswordsUseUpNoTurns(t *testing.T) {
 	})
 }
 
-// TestSustainedGuessing simulates an attacker that opens a connection every second and does not
-// wait for responses.
+// TestSustainedGuessing tries a wrong password every second, without waiting for the responses.
+// The node must check only a few of these passwords, and the legitimate client must still be
+// able to bind.
 func TestSustainedGuessing(t *testing.T) {
 	for strict, most := range map[bool]int{false: 16, true: 1} {
 		inRig(t, func(t *testing.T, r *rig) {

@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-// words are typical words of Chinese notices.
+// words lists typical words of Chinese notification SMS.
 var words = strings.Fields(`您的 账户 订单 验证码 快递 包裹 已发货 已签收 请注意 查收 尊敬的 客户 会员 余额 本次 消费
 	支付 成功 失败 预约 时间 地点 医院 门诊 挂号 提醒 登录 密码 修改 申请 审核 通过 拒绝 退款 到账 银行 尾号 信用卡 账单 还款
 	日期 活动 优惠 积分 兑换 航班 车次 座位 出发 到达 课程 老师 学生 家长 通知 会议 系统 维护 服务 电话 联系 感谢 使用`)
@@ -56,7 +56,7 @@ func texts(templates []Template) (hits, misses []string) {
 	for i := 0; i < len(templates) && len(hits) < 512; i += 7 {
 		text := "【阿里云】" + sample.Replace(templates[i].Text)
 		hits = append(hits, text)
-		misses = append(misses, strings.TrimSuffix(text, "。")+"吗") // Only the last character differs.
+		misses = append(misses, strings.TrimSuffix(text, "。")+"吗")
 	}
 	return hits, misses
 }
@@ -95,7 +95,8 @@ func BenchmarkMatch(b *testing.B) {
 	}
 }
 
-// BenchmarkMatchAlike measures Match for templates that differ in only one fixed part.
+// BenchmarkMatchAlike measures Match for templates that differ only in a few words at the
+// start, in the middle or at the end.
 func BenchmarkMatchAlike(b *testing.B) {
 	for _, set := range []struct{ differ, format string }{
 		{"suffix", "尊敬的客户${a}您好，您的订单${b}，请您%s。"},
@@ -111,8 +112,9 @@ func BenchmarkMatchAlike(b *testing.B) {
 	}
 }
 
-// permutations returns templates that the index cannot distinguish. They consist of the same
-// fixed parts. Only the order of the middle parts differs.
+// permutations returns templates that contain the same n words, in every possible order. A Set
+// uses an index to select candidate templates for a text, and this index cannot distinguish
+// them.
 func permutations(n int) []Template {
 	marks := words[:n]
 	var templates []Template
@@ -145,8 +147,8 @@ func BenchmarkMatchPermuted(b *testing.B) {
 }
 
 // separators returns a template with k comma-separated variables, and a text of n characters.
-// The text can be divided into values in many ways. None is valid, because the last variable
-// accepts only digits.
+// There are many ways to divide the text among the variables. All of them fail, because the
+// last variable accepts only digits.
 func separators(k, n int) (Template, string) {
 	t := Template{Code: "SMS_1", Vars: map[string]VarRule{}}
 	for i := range k {

@@ -21,7 +21,7 @@ const (
 	ForAbroad // international messages; the rules for mainland China do not apply
 )
 
-// A Finding is one possible problem with a template or a signature.
+// A Finding is one possible problem with a template or an SMS signature (sender name).
 type Finding struct {
 	Warning bool   // true for a broken rule or a likely typo; false for a mere risk of rejection
 	Text    string // completes the sentence "The template ...", for example "has a link"
@@ -67,8 +67,8 @@ func (a *audit) note(format string, args ...any) {
 	a.findings = append(a.findings, Finding{false, fmt.Sprintf(format, args...)})
 }
 
-// Lint compares the wording of a template with the rules of Alibaba Cloud's audit. Lengths and adjacent variables
-// are reported by [Set.Lengths] and [Set.Neighbours].
+// Lint checks the wording of a template against the rules of Alibaba Cloud's audit. It does not
+// check lengths or adjacent variables; use [Set.Lengths] and [Set.Neighbours] for those.
 func (s *Set) Lint(code string, purpose Purpose) []Finding {
 	i, ok := s.byCode[code]
 	if !ok {
@@ -129,8 +129,8 @@ func refusedMark(c rune) bool {
 		0x2460 <= c && c <= 0x25FF // numbers in circles, lines and geometric shapes
 }
 
-// checkFixedShare checks that enough of a message is fixed text. It assumes a typical length
-// for each value.
+// checkFixedShare checks that the template's fixed text makes up a large enough share of a
+// message. It assumes a typical length for the value of each variable.
 func (a *audit) checkFixedShare() {
 	const typicalValue = 6
 	total := a.pattern.chars
@@ -210,7 +210,8 @@ func (a *audit) checkSubjects(purpose Purpose) {
 }
 
 func (a *audit) checkCode() {
-	// Alibaba Cloud's preset template has a second variable: the validity period in minutes.
+	// A one-time code template must have exactly one variable. The exception is Alibaba Cloud's
+	// preset template, whose second variable is the code's validity in minutes.
 	preset := len(a.names) == 2 && (a.pattern.rules[1] == attributes["verifyTime"] || strings.HasPrefix(a.pattern.suffix(), "分钟"))
 	switch {
 	case preset:
@@ -231,7 +232,7 @@ var (
 	signatureNeutral = regexp.MustCompile(`(?i)测试|(^|[^a-z])test($|[^a-z])|^(客服|客户|系统|短信|温馨|通知|提示|提醒|验证码)+$`)
 )
 
-// LintSignature compares a SignName with the rules of Alibaba Cloud's audit.
+// LintSignature checks an SMS signature against the rules of Alibaba Cloud's audit.
 func LintSignature(name string) []Finding {
 	var a audit
 	if n := utf8.RuneCountInString(name); n < 2 || n > 12 {
@@ -246,8 +247,8 @@ func LintSignature(name string) []Finding {
 	return a.findings
 }
 
-// Variants finds pairs of templates whose fixed texts differ only in punctuation and white
-// space. It returns their codes.
+// Variants returns the template codes of pairs of templates whose fixed texts differ only in
+// punctuation and white space.
 func (s *Set) Variants() (pairs [][2]string) {
 	first := map[string]*compiled{}
 	for i := range s.templates {

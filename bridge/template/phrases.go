@@ -6,7 +6,8 @@ import (
 	"strings"
 )
 
-// A phrase is a wording that indicates the purpose of a text.
+// A phrase recognizes words that reveal the purpose of an SMS text, such as "your verification
+// code is".
 type phrase struct {
 	hints   []string // lower-case keywords; the slower regexp runs only if the text has a keyword
 	wording *regexp.Regexp
@@ -16,7 +17,7 @@ func newPhrase(hints, wording string) phrase {
 	return phrase{strings.Fields(hints), regexp.MustCompile(wording)}
 }
 
-// phrases is a list of wordings that indicate the same purpose.
+// phrases is a list of alternative phrases for the same purpose.
 type phrases []phrase
 
 // foundIn reports whether the text contains one of the phrases.
@@ -26,8 +27,8 @@ func (ms phrases) foundIn(text string) bool {
 	return slices.ContainsFunc(ms, func(m phrase) bool { return slices.ContainsFunc(m.hints, has) && m.wording.MatchString(text) })
 }
 
-// optOutPhrases match an opt-out notice in a normalized text. They match at any position,
-// because a link or other text can follow the notice.
+// optOutPhrases match an opt-out notice, such as "reply STOP", in a normalized text. The notice
+// need not end the text, because a link or other words can follow it.
 var optOutPhrases = phrases{
 	newPhrase("退 拒 阅", noticeLeave+`,?`+noticeReply+noticeWord+`|`+noticeReply+noticeWord+`([至到]\d+)?,?(即?可)?`+noticeLeave),
 	newPhrase("退订", `退订,?`+noticeReply+`["(]?\w|`+noticeReply+`["(]?\w{1,5}[")]?退订`),

@@ -17,8 +17,8 @@ type Template struct {
 	Vars map[string]VarRule // rules by variable name; a variable without an entry uses DefaultRule
 }
 
-// A Set is a compiled set of templates and signatures. It does not change and is
-// safe for concurrent use.
+// A Set is a compiled set of templates and SMS signatures (sender names). It does not change
+// and is safe for concurrent use.
 type Set struct {
 	templates   []compiled       // in the order passed to New
 	byCode      map[string]int32 // maps a template code to its index in templates
@@ -39,14 +39,14 @@ type compiled struct {
 	pattern *pattern
 	rank    int32    // index in byRank
 	names   []string // variable names, in the order of the text
-	keys    []string // JSON text that precedes each value in TemplateParam; see paramKeys
+	keys    []string // for each variable, the JSON text that precedes its value in the API's TemplateParam; see paramKeys
 }
 
 // A SetOption changes the matching rules for all templates of a Set.
 type SetOption func(*Set)
 
-// AnyCharacter allows signature brackets, emoji, URLs and IP addresses in variables. Use it for
-// Alibaba Cloud accounts where the API accepts them.
+// AnyCharacter allows the brackets 【】, emoji, URLs and IP addresses in the values of
+// variables. Use it only if Alibaba Cloud accepts such values from your account.
 func AnyCharacter() SetOption { return func(s *Set) { s.anyCharacter = true } }
 
 // New compiles a Set. It does not retain the slices. The error lists every problem together
@@ -90,7 +90,8 @@ func New(templates []Template, signatures []string, options ...SetOption) (*Set,
 	return s, nil
 }
 
-// buildIndexes builds one index of the original patterns and one of the normalized patterns.
+// buildIndexes builds the two indexes that select candidate templates for a text. One uses the
+// exact wording of the templates, and the other uses their normalized form (see normalForm).
 func (s *Set) buildIndexes() {
 	exact, work := s.patterns(), new(scratch)
 	normal := make([]*pattern, len(exact))
@@ -167,9 +168,9 @@ func (s *Set) rank() {
 	})
 }
 
-// patterns returns the distinct patterns, and records in each pattern which templates use it.
-// Templates that differ only in their code and variable names share a pattern, so a text is
-// compared with it only once.
+// patterns returns the distinct patterns, and records in each pattern which templates use it. A
+// pattern consists of a template's fixed text and the rules of its variables. Templates that
+// differ only in their code and variable names share one pattern, which saves comparisons.
 func (s *Set) patterns() []*pattern {
 	var distinct []*pattern
 	byKey := make(map[string]*pattern, len(s.templates))

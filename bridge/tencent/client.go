@@ -47,8 +47,8 @@ type route struct {
 	http *httpcall.Client
 }
 
-// routeSettings holds the configuration of a route. If a new policy leaves these settings
-// unchanged, the route keeps its connections.
+// routeSettings holds the configuration of a route. If SetRoutes is called with the same
+// settings again, the route keeps its HTTP connections.
 type routeSettings struct {
 	configs.RouteTencent
 	name    string

@@ -28,7 +28,7 @@ func (l *link) exchange(p smpp.PDU, q request) (resp response, code string) {
 	case errors.As(err, new(errUnwritten)):
 		l.forget(seq)
 		return response{}, codeNotBound
-	} // after any other error the PDU may have been written and even answered
+	} // after any other error, the centre may have received the PDU, so wait for a response
 	timer := time.NewTimer(q.within)
 	defer timer.Stop()
 	select {
@@ -71,8 +71,9 @@ func (l *link) nextLocked() uint32 {
 	}
 }
 
-// giveUp stops waiting and registers the callback for a late response. If the response has just
-// arrived, giveUp returns it instead.
+// giveUp ends the wait for a response. If late is not nil, giveUp registers it as the handler
+// for a response that arrives later. If the response has just arrived, giveUp returns the
+// response instead.
 func (l *link) giveUp(seq uint32, wait *pending, late func(response), code string) (response, string) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -129,7 +130,7 @@ func (l *link) handleResponse(h smpp.Header, body []byte) {
 		if h.ID == smpp.GenericNackID && h.Status == smpp.StatusOK {
 			resp.status = smpp.StatusUnknownErr
 		}
-	default: // An enquire_link_resp needs no action, because l.read has recorded its arrival time.
+	default: // An enquire_link_resp only proves that the link is alive, and l.read has recorded that.
 		return
 	}
 	l.mu.Lock()

@@ -33,7 +33,7 @@ const (
 // centre is a simulated message centre. By default it accepts every request.
 type centre struct {
 	t    *testing.T
-	on   func(c *wire, h smpp.Header, p smpp.PDU) bool // guarded by mu; returns true if it has handled the PDU
+	on   func(c *wire, h smpp.Header, p smpp.PDU) bool // guarded by mu; optional PDU handler; if it returns true, no default response is sent
 	wrap func(net.Conn) net.Conn                       // guarded by mu; wraps the client's end of new connections
 
 	mu      sync.Mutex
@@ -205,18 +205,19 @@ func (c *centre) count(id smpp.CommandID) int {
 	return c.seen[id]
 }
 
-// sink is a Sink that records its input.
+// sink records the delivery reports, incoming messages and late answers that the Client passes
+// to it.
 type sink struct {
 	mu       sync.Mutex
 	err      error         // guarded by mu
-	gate     chan struct{} // guarded by mu; if set, commits wait until it is closed
+	gate     chan struct{} // guarded by mu; if set, Report and Incoming wait until it is closed
 	reports  []provider.IncomingReport
 	incoming []provider.IncomingMessage
 	settled  map[string]provider.Answer
 }
 
-// The method "holds" blocks commits until the returned channel is closed. The commits then
-// return err.
+// The method "holds" blocks calls of Report and Incoming until the returned channel is closed.
+// These calls then return err.
 func (s *sink) holds(err error) (gate chan struct{}) {
 	gate = make(chan struct{})
 	s.mu.Lock()

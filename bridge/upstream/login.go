@@ -9,8 +9,8 @@ import (
 	"smppbridge/configs/credfile"
 )
 
-// Credentials names the login file and the CA file. Both are read at each bind, so changes need
-// no restart.
+// Credentials holds the paths of the login file (system_id and password) and of the CA file.
+// Both are read at each bind, so changes need no restart.
 type Credentials struct{ file, ca string }
 
 // login holds the credentials for a bind. It must never be logged.
@@ -53,7 +53,7 @@ func (c *Credentials) login() (login, error) {
 // Authorities returns the path and the content of ca_file. The content is empty if the file is
 // not configured or cannot be read.
 func (c *Credentials) Authorities() (path string, content []byte) {
-	text, _ := credfile.Read(c.ca, maxFile) // the next bind reports the error
+	text, _ := credfile.Read(c.ca, maxFile) // the error is ignored, because the next bind reads the file and reports it
 	return c.ca, credfile.PEM([]byte(text))
 }
 
@@ -79,8 +79,8 @@ func parseLogin(content string) (l login, err error) {
 	lines := credfile.Lines(credfile.Text([]byte(content)))
 	if len(lines) == 2 && !hasNames(lines[0], lines[1]) {
 		l = login{lines[0].Text, lines[1].Text}
-		// Quotes and "#" can be part of a password. Strip quotes and comments only if the
-		// system_id line also has them.
+		// Quotes and "#" can be part of a password. So they are treated as quoting or as a
+		// comment only if the system_id line is quoted or has a comment too.
 		if id := credfile.Value(l.systemID); id != strings.TrimSpace(l.systemID) {
 			l = login{id, credfile.Value(l.password)}
 		}
@@ -108,7 +108,8 @@ func namesPassword(l credfile.Line) bool {
 	return credfile.NameEndsIn(l.Name, "password", "passwd", "密码")
 }
 
-// namedLogin reads YAML, environment and INI files.
+// namedLogin finds the system_id and the password among the key-value lines of a YAML,
+// environment or INI file.
 func namedLogin(lines []credfile.Line) (login, error) {
 	var id, password credfile.Line
 	for _, line := range lines {
@@ -122,8 +123,8 @@ func namedLogin(lines []credfile.Line) (login, error) {
 		}
 	}
 	l := login{credfile.Value(id.Raw), credfile.Value(password.Raw)}
-	// After "password:", an unquoted password extends to the end of the line and may contain "
-	// #". However, " #" starts a comment if the system_id line also has a comment.
+	// In the line "password: a #b", the password is "a #b". But if the system_id line has a
+	// comment, then "#b" is taken as a comment too.
 	name, _, _ := strings.Cut(password.Text, ":")
 	whole := credfile.Unquote(password.Raw)
 	if strings.TrimSpace(name) == "password" && l.systemID == credfile.Unquote(id.Raw) && strings.HasPrefix(whole, l.password) {

@@ -41,17 +41,18 @@ type route struct {
 	c        *Client
 	alphabet smpp.Alphabet
 	pacer    pacer
-	tails    map[partKey]string // first bytes of characters that are split between parts; used only by the reader goroutine
+	tails    map[partKey]string // for incoming long messages: the first bytes of a character that continues in the next part; used only by the reader goroutine
 	tried    chan struct{}      // closed when the first bind has succeeded or failed
 
 	mu     sync.Mutex
 	known  bool   // guarded by mu; true after r.tried is closed
 	link   *link  // guarded by mu; nil if the route is not bound
-	why    string // guarded by mu; the Answer.Code for calls while link is nil
+	why    string // guarded by mu; while link is nil, calls fail with this Answer.Code
 	lastID uint8  // guarded by mu; last concatenation reference
 }
 
-// alphabets maps the policy's names to the alphabets for data_coding 0.
+// alphabets maps the values of the route setting "alphabet" to the character sets for
+// data_coding 0.
 var alphabets = map[string]smpp.Alphabet{
 	"gsm":    smpp.AlphabetGSM7,
 	"ascii":  smpp.AlphabetASCII,
@@ -114,7 +115,8 @@ func (r *route) session(ctx context.Context) (lasted time.Duration, err error) {
 	return time.Since(since), err
 }
 
-// set stores the route's link, or the reason why there is no link.
+// set stores the route's bound connection l. If l is nil, why is the error code that explains
+// the missing connection.
 func (r *route) set(l *link, why string) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -125,9 +127,10 @@ func (r *route) set(l *link, why string) {
 	}
 }
 
-// acquireLink registers a call on the route's connection and returns the connection. If the
-// route is not bound, it returns nil and the Answer for the failed call. While the route's
-// first bind is in progress, it waits for that bind until the call's deadline.
+// acquireLink returns the route's connection for sending one message, and marks it as in use.
+// If the route is not bound, it returns nil and an Answer that describes the failure. If the
+// route's first bind is still in progress, it waits for that bind, at most until the time
+// "before".
 func (r *route) acquireLink(ctx context.Context, before time.Time) (*link, provider.Answer) {
 	select {
 	case <-r.tried:
@@ -181,8 +184,8 @@ func sleep(ctx context.Context, d time.Duration) bool {
 	}
 }
 
-// A pacer limits the rate at which the parts of long messages are sent. It is needed because
-// the cluster's rate limit counts a long message as only one call.
+// A pacer limits the rate at which the parts of long messages are sent. The cluster's rate
+// limit counts a long message only once, but each part is a separate submit_sm.
 type pacer struct {
 	every time.Duration
 

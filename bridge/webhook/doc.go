@@ -1,9 +1,11 @@
 // Package webhook posts receipts and incoming messages to the URL of their account, in the format
-// of Standard Webhooks 1.0. Only the leader posts. It reads the same outboxes as package delivery,
-// which skips the accounts that have a webhook.
+// of Standard Webhooks 1.0. Each receipt or message is one event. Only the cluster's leader posts.
+//
+// Events wait in their account's outbox, a stored queue. Package delivery sends the contents of
+// outboxes over SMPP, but skips the accounts that have a webhook.
 //
 //	poster.go   starts and wakes one worker for each account
-//	worker.go   limits the concurrent POSTs, and removes received events from the outbox
+//	worker.go   limits the concurrent POSTs, and removes acknowledged events from the outbox
 //	queue.go    chooses the next event, and schedules retries
 //	event.go    builds the id and the body of an event
 //	post.go     signs and sends one request, and classifies its result

@@ -20,7 +20,8 @@ import (
 
 const (
 	postTimeout = 15 * time.Second
-	// The response body is read only so that the connection can be reused.
+	// bodyTimeout limits the time for reading a response body. The body is discarded, but
+	// reading it allows the connection to be reused.
 	bodyTimeout = 100 * time.Millisecond
 	maxResponse = 64 << 10 // maximum number of header bytes, and of body bytes, that are read from a response
 )
@@ -33,19 +34,21 @@ const (
 	resultConnection = "connection"
 )
 
-// A target holds an account's URL and valid keys.
+// A target holds an account's webhook URL and the keys that sign its requests.
 type target struct {
 	url  string
 	keys []accountkey.Key
 }
 
-// A failure describes a failed POST. It contains no part of the URL and no text from the receiver.
+// A failure describes a failed POST. It never quotes the URL or the server's response, because
+// they can contain secrets.
 type failure struct{ reason, detail string }
 
 func newClient() *http.Client {
 	return &http.Client{
 		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
-		// The Transport continues to connect after a request has timed out, so it needs its own timeouts.
+		// If a request times out while the Transport is connecting, the Transport keeps trying
+		// in the background. So dialing and the TLS handshake need their own timeouts.
 		Transport: &http.Transport{
 			Proxy: http.ProxyFromEnvironment, DialContext: (&net.Dialer{Timeout: postTimeout}).DialContext, TLSHandshakeTimeout: postTimeout,
 			MaxIdleConns: 1000, MaxIdleConnsPerHost: 1000, IdleConnTimeout: 30 * time.Second,
@@ -54,7 +57,8 @@ func newClient() *http.Client {
 	}
 }
 
-// post sends one event. It returns nil if the receiver has answered with 2xx.
+// post sends one receipt or incoming message to a webhook. It returns nil if the server has
+// answered with 2xx.
 func (p *Poster) post(ctx context.Context, to target, entry *store.Receipt) *failure {
 	ctx, cancel := context.WithTimeout(ctx, postTimeout)
 	defer cancel()
@@ -67,7 +71,7 @@ func (p *Poster) post(ctx context.Context, to target, entry *store.Receipt) *fai
 		return classify(err)
 	}
 	defer resp.Body.Close()
-	if resp.StatusCode >= http.StatusOK { // after HTTP 101, cancelling the context would not interrupt a read of the body
+	if resp.StatusCode >= http.StatusOK { // skip the body of HTTP 101, because cancel could not interrupt that read
 		defer time.AfterFunc(bodyTimeout, cancel).Stop()
 		_, _ = io.CopyN(io.Discard, resp.Body, maxResponse)
 	}
@@ -98,7 +102,8 @@ func (p *Poster) newRequest(ctx context.Context, to target, entry *store.Receipt
 	return req, nil
 }
 
-// classify describes an error of the HTTP client without repeating its text.
+// classify describes an error of the HTTP client. It does not use the error's text, which
+// contains the URL.
 func classify(err error) *failure {
 	var netErr net.Error
 	var errno syscall.Errno

@@ -15,11 +15,13 @@ import (
 
 // The checks use these timing tolerances.
 const (
-	// If a session or node fails within ackLossPeriod after a receipt, the ESME's acknowledgement can
-	// be lost. The value is long enough for a response timeout and an election.
+	// If a session or node fails within ackLossPeriod after a receipt, the ESME's
+	// deliver_sm_resp can be lost. The cluster may then send the receipt again. The value is
+	// long enough for a response timeout and an election.
 	ackLossPeriod = 6 * time.Second
-	// readSlack is the tolerance for comparing read times of two connections, because a busy
-	// machine can delay a read. Reads from one connection need no tolerance.
+	// readSlack is the tolerance for checking the order of two PDUs that arrived on different
+	// connections. A busy machine can delay the read of either PDU. PDUs on the same connection
+	// need no tolerance.
 	readSlack = 200 * time.Millisecond
 )
 
@@ -40,16 +42,16 @@ type tally struct {
 	errorsOthers, cutOther int // refused and unanswered submit_sm on nodes without a fault
 	overRate, overPhone    int
 	callsPerSecond         int           // peak rate of API calls
-	slack                  time.Duration // the larger of readSlack and the longest machine stall
-	delivered, unknown     int           // number of submit_sm whose first receipt has this state
+	slack                  time.Duration // readSlack, or the longest freeze of the test machine if that was longer
+	delivered, unknown     int           // numbers of submit_sm whose first receipt says DELIVERED or UNKNOWN
 	examples               []string
 }
 
-// bad returns the number of violations. If its argument is true, refusals and disconnects on
-// nodes without a fault count too.
+// bad returns the number of violated delivery guarantees. If errors is true, it also counts
+// refused and unanswered submit_sm on nodes that had no fault.
 func (t *tally) bad(errors bool) int {
 	n := t.lost + t.doubled + t.ghosts + t.missing + t.extra + t.early + t.wrong + t.overRate + t.overPhone
-	if t.callsPerSecond > 2*apiQPS+apiQPS/10 { // calls may start up to a second late, so the API may see twice its rate limit
+	if t.callsPerSecond > 2*apiQPS+apiQPS/10 { // a call may start a second late, so the calls of two seconds can arrive in one
 		n++
 	}
 	if errors {
@@ -92,7 +94,8 @@ func (b *book) judge(round int, sent map[string][]aliyunsim.Entry, disturbances 
 	return t
 }
 
-// message counts m if it was lost, duplicated, or sent despite a refusal.
+// message counts m if it was lost, duplicated, or sent despite a refusal. The argument times
+// says how often the API sent m.
 func (t *tally) message(m *message, times int) {
 	if times > 0 {
 		t.sent++
@@ -157,8 +160,8 @@ func (t *tally) part(p *part, disturbances []disturbance) {
 	t.receipts(p, disturbances)
 }
 
-// mayBeRefused reports whether a refusal is expected, because of the account's rate limit or an
-// API error.
+// mayBeRefused reports whether the submit_sm may be refused even on a healthy node. The account
+// "rated" has a rate limit. The account "mix-submitted" gets API errors in its submit_sm_resp.
 func (p *part) mayBeRefused() bool {
 	return p.of.account == "rated" && p.status == smpp.StatusThrottled || p.of.account == "mix-submitted"
 }
@@ -186,7 +189,9 @@ func (t *tally) checkState(p *part, sent []aliyunsim.Entry) {
 	}
 }
 
-// reportUncertain returns the accounts whose class has "on_uncertain: report".
+// reportUncertain returns the accounts whose class has "on_uncertain: report". If the result of
+// an API call cannot be determined, they get an UNKNOWN receipt, and the message is not sent
+// again.
 func reportUncertain() []string { return []string{"otp", "capped", "mix-code", "mix-capped"} }
 
 // share returns the fraction of accepted submit_sm that were delivered.
@@ -222,15 +227,16 @@ func (t *tally) receipts(p *part, disturbances []disturbance) {
 	}
 }
 
-// agree reports whether two receipts of a message are consistent. After a restore, UNKNOWN may
-// follow EXPIRED. The restored cluster has no record of the expiry, and cannot prove that the
-// message was never sent.
+// agree reports whether two receipts of a message are consistent. Their states must be equal,
+// except that UNKNOWN may follow EXPIRED after a restore from a backup. The restored cluster
+// has no record of the expiry, and cannot prove that the message was never sent.
 func agree(first, later receipt) bool {
 	return later.state == first.state ||
 		later.restores > first.restores && first.state == smpp.StateExpired && later.state == smpp.StateUnknown
 }
 
-// excused reports whether the acknowledgement of an earlier receipt may have been lost.
+// excused reports whether a repeated receipt is allowed. It is allowed if the deliver_sm_resp
+// to one of the earlier receipts may have been lost.
 func excused(before []receipt, disturbances []disturbance) bool {
 	return slices.ContainsFunc(before, func(r receipt) bool {
 		if end := r.session.end(); !end.IsZero() && end.Sub(r.at) < ackLossPeriod {
@@ -277,9 +283,9 @@ func (t *tally) strays(b *book, round int, sent map[string][]aliyunsim.Entry) {
 	}
 }
 
-// overRate returns how many accepted messages exceeded the rate limit of the account "rated". A
-// message counts towards a time interval only if it was both submitted and answered in that
-// interval.
+// overRate returns how many accepted messages exceeded the rate limit of the account "rated".
+// It checks every interval from a submit_sm to a later response, and returns the largest
+// excess. A message belongs to an interval only if it was both submitted and answered in it.
 func overRate(messages []*message, round int) int {
 	var list []*part
 	for _, m := range messages {
@@ -363,7 +369,8 @@ func (t *tally) add(o tally) {
 }
 
 // longestWait returns the length and start of the longest wait for an ESME_ROK on a node
-// without a fault. It ignores accounts with "ack: submitted", because they wait for the API.
+// without a fault. It ignores accounts with "ack: submitted", because they get their
+// submit_sm_resp only after the API call.
 func (b *book) longestWait(round int, disturbances []disturbance) (longest time.Duration, from time.Time) {
 	b.mu.Lock()
 	defer b.mu.Unlock()

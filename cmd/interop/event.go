@@ -12,7 +12,7 @@ const (
 	eventRefusedBind = "refused_bind" // the answer to a wrong password: Status
 	eventResp        = "resp"         // a submit_sm_resp: Name of the message, Status, ID
 	eventReceipt     = "receipt"      // a deliver_sm: ESMClass, Source, Dest, Text, TLVID, TLVState
-	eventOperation   = "operation"    // another response: Name of the operation, Status, ID, State, Text
+	eventOperation   = "operation"    // any other response: Name of the operation, Status, ID, State, Text
 )
 
 // An event describes a PDU that a client received, as reported by the client's library.
@@ -101,7 +101,8 @@ func (t *tracker) open() (n int) {
 	return n
 }
 
-// receipts waits for all receipts. After a timeout, checkMessage reports each missing receipt.
+// receipts waits until every accepted message has its receipt, or until ctx ends. The error
+// does not name the missing receipts, because checkMessage reports them later.
 func (t *tracker) receipts(ctx context.Context) error {
 	for t.open() > 0 {
 		select {

@@ -40,9 +40,9 @@ const (
 // source is the source_addr of every message.
 const source = "1069"
 
-// messages returns the test messages. Each multipart text has a double-length character near
-// the end of its first part (153 or 134 octets). Such a character needs two septets or two
-// UTF-16 units.
+// messages returns the test messages. Each multipart text has a character that needs two
+// septets or two UTF-16 units. This character is near the end of the first part (153 or 134
+// octets), where a client might split it.
 func messages() []message {
 	long := "Long " + strings.Repeat("a", 146) + "€" + strings.Repeat("{b}", 50)
 	return []message{

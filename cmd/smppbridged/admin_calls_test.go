@@ -7,16 +7,17 @@ type adminCall struct {
 	request string // "METHOD TARGET [BODY]"
 }
 
-// refusalsOnly means that the test only checks that unauthorized requests are refused. It is
-// used for the profilers, which cannot run twice at the same time. TestPprof checks that they
-// work.
+// refusalsOnly marks a request that is sent only by unauthorized users, to check that they are
+// refused. It is used for the pprof routes that allow only one running profile per process.
+// TestPprof checks that these routes work.
 const refusalsOnly = 0
 
-// adminCalls has at least one request for each route. The test sends the requests in this
-// order.
+// adminCalls has at least one request for each route of the admin API. The requests are sent in
+// this order.
 //
-// The first request for a route must have the role that the OpenAPI document lists as x-role.
-// The roles are repeated here so that the test does not depend on the table in package access.
+// If a route has several entries, the first must have the role that the OpenAPI document lists
+// as the route's x-role. The roles deliberately duplicate the table in package access, so that
+// a mistake in that table fails a test.
 var adminCalls = []adminCall{
 	{"none", 200, `GET /metrics`},
 	{"none", 200, `GET /healthz`},

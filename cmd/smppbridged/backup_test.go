@@ -69,7 +69,7 @@ func TestDamagedBackupIsRefused(t *testing.T) {
 	if out := s.mustRecover("--backup", backup); strings.Contains(out, "no checksum") {
 		t.Errorf("the recover command warns about an intact backup:\n%s", out)
 	}
-	plain := filepath.Join(s.opts.DataDir, stateName) // A state file has no checksums, just like a backup from the first release.
+	plain := filepath.Join(s.opts.DataDir, stateName) // The state file has no checksums, so it can serve as a backup in the old format.
 	s.opts.DataDir = t.TempDir()
 	if out := s.mustRecover("--backup", plain); !strings.Contains(out, "no checksum") {
 		t.Errorf("the recover command does not warn that the backup has no checksums:\n%s", out)

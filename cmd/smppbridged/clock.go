@@ -25,7 +25,7 @@ func (n *node) clockSources(cfg *cluster.Config) error {
 		}
 		cfg.Now = func() time.Time { return time.Now().Add(offset) }
 	}
-	if cfg.Now == nil { // The NTP status says nothing about a test clock.
+	if cfg.Now == nil { // The NTP status describes the system clock, so use it only with that clock.
 		cfg.Synchronized = ntp.Synchronized
 	}
 	// The closure is needed because n.sender is still nil here. It is set before the cluster
@@ -37,8 +37,8 @@ func (n *node) clockSources(cfg *cluster.Config) error {
 // clockCheckWithin is the maximum time that startup waits for the first clock check.
 const clockCheckWithin = 5 * time.Second
 
-// awaitClock waits for the first clock check. Otherwise a wrong clock could give the first
-// messages a wrong expiry time.
+// awaitClock waits until the node has checked its clock for the first time. Without this wait,
+// a wrong clock could give the first messages a wrong expiry time.
 func (n *node) awaitClock(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, clockCheckWithin)
 	defer cancel()

@@ -53,8 +53,8 @@ func TestClockAfterAStopWithoutDate(t *testing.T) {
 	}
 }
 
-// API requests are signed with the node's corrected time. In this test, the machine's clock is
-// two days behind the API's clock.
+// A signed API request contains a timestamp, which the API checks. Here the machine's clock is
+// two days behind the API's clock. The node must detect this and sign with the corrected time.
 func TestClockOfTheMachineDoesNotSign(t *testing.T) {
 	t.Parallel()
 	cfg, right := aliyunsim.DevConfig(), new(settableClock)
@@ -75,8 +75,8 @@ func TestClockOfTheMachineDoesNotSign(t *testing.T) {
 	s.eventually("the SMS is sent", func() bool { return s.smsCount(phone) == 1 })
 }
 
-// A message class can limit sending to certain hours. If the node's clock wrongly jumps into
-// these hours, the messages keep waiting.
+// A message class can limit sending to certain hours of the day. If the node's clock jumps to a
+// wrong time within these hours, the messages must keep waiting.
 func TestClockLeapsIntoTheHours(t *testing.T) {
 	t.Parallel()
 	for _, leap := range []time.Duration{8 * time.Hour, -16 * time.Hour, tenYears + 8*time.Hour} {
@@ -95,7 +95,7 @@ func TestClockLeapsIntoTheHours(t *testing.T) {
 			awaitRightTime(s)
 			ids["13900139002"] = c.mustSubmit("13900139002", "after the leap")
 			otp := s.bind("otp", smpp.Transceiver)
-			otp.receipt(otp.mustSubmit(phone, "您的验证码是471147，5分钟内有效，请勿泄露。")) // This receipt proves that the leader is sending again.
+			otp.receipt(otp.mustSubmit(phone, "您的验证码是471147，5分钟内有效，请勿泄露。")) // One-time codes may be sent at any hour, so this shows that sending works after the jump.
 			for to, id := range ids {
 				if got := s.state(id); got != store.StateAccepted {
 					t.Fatalf("state of the message to %s = %v, want accepted", to, got)

@@ -13,8 +13,9 @@ import (
 	"smppbridge/store"
 )
 
-// failThirdTime stores two earlier failures of a phone number. It then sends a message to the
-// number and reports that the number does not exist.
+// failThirdTime makes a phone number count as dead, which takes three failed deliveries. It
+// writes two earlier failures directly to the store. It then sends a message and posts a
+// delivery report that says that the number does not exist.
 func (s *system) failThirdTime(c *client, to string) {
 	s.t.Helper()
 	record := deadnumbers.Removal("test", to)

@@ -13,8 +13,9 @@ import (
 	"smppbridge/smpp"
 )
 
-// withRefusingRoute adds the route "poor", which refuses every message. It also sets
-// "quality: prefer" on the account "test".
+// withRefusingRoute adds the route "poor", which refuses every message. It also sets "quality:
+// prefer" on the account "test", so that the account's traffic moves to the route that delivers
+// better.
 func withRefusingRoute(t *testing.T, updates <-chan time.Time) func(*options) {
 	sim, addr := newSimulator(t)
 	want(t, "SetFaults error", sim.SetFaults(aliyunsim.Faults{{Kind: aliyunsim.FaultBusiness, Code: "isv.MOBILE_NUMBER_ILLEGAL"}}), nil)
@@ -25,7 +26,8 @@ func withRefusingRoute(t *testing.T, updates <-chan time.Time) func(*options) {
 	}
 }
 
-// sendToPrefix sends 80 messages. It returns the last id and the number of messages on route "poor".
+// sendToPrefix sends 80 messages to phone numbers with the given prefix. It returns the last
+// message_id and the number of messages that used the route "poor".
 func sendToPrefix(s *system, prefix string) (id string, poor int) {
 	c := s.bind("test", smpp.Transceiver)
 	defer c.Close()

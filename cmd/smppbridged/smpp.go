@@ -60,7 +60,8 @@ func (n *node) startSMPP(context.Context) error {
 	return nil
 }
 
-// bindsWithin is the maximum time that a stopping node waits for accepted connections to bind.
+// bindsWithin is how long a stopping node waits, at most, for clients that have connected but
+// have not bound yet.
 const bindsWithin = 2 * time.Second
 
 // drainSMPP answers the binds in progress, and then drains all sessions.
@@ -133,7 +134,8 @@ func (n *node) certificateExpiry() float64 {
 	return float64(n.certificates.NotAfter().Unix())
 }
 
-// reloadCertificates reloads all certificates without waiting for the periodic check.
+// reloadCertificates reloads all TLS certificates now. Otherwise the node notices changed
+// certificate files only at its next periodic check.
 func (n *node) reloadCertificates(ctx context.Context) {
 	if n.certificates != nil {
 		n.reloadNow(ctx, n.certificates)

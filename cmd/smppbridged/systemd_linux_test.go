@@ -20,8 +20,8 @@ import (
 	"smppbridge/smpp/smpptest"
 )
 
-// A fakeSystemd runs the real program like systemd does. It receives the program's
-// notifications and keeps its listening sockets open across restarts.
+// A fakeSystemd runs the smppbridged binary as systemd would. It receives the daemon's
+// sd_notify messages and keeps the daemon's listening sockets open across restarts.
 type fakeSystemd struct {
 	t      *testing.T
 	dir    string
@@ -42,7 +42,7 @@ func newFakeSystemd(t *testing.T) *fakeSystemd {
 		plain: freeAddr(t), secure: freeAddr(t), api: freeAddr(t), admin: freeAddr(t), cluster: freeAddr(t),
 	}
 	writePair(t, d.dir+"/tls.crt", d.dir+"/tls.key")
-	write(t, d.dir+"/callback_secret", "missing") // This placeholder is an error only if the callback listener is enabled.
+	write(t, d.dir+"/callback_secret", "missing") // "missing" stands for an absent secret; it matters only if callback.listen is set.
 	var err error
 	if d.socket, err = net.ListenUnixgram("unixgram", &net.UnixAddr{Name: "@smppbridge-test-" + d.admin}); err != nil {
 		t.Fatal(err)
@@ -142,7 +142,7 @@ func TestSystemdRestartRefusesNoConnection(t *testing.T) {
 	d.await("READY=1")
 	for _, sig := range []syscall.Signal{syscall.SIGTERM, syscall.SIGKILL} {
 		early := d.dial(d.plain)
-		d.bind(d.dial(d.plain)) // This bind proves that the node has accepted the earlier connection too.
+		d.bind(d.dial(d.plain)) // Connections are accepted in order, so the node has now accepted "early" too.
 		if _ = d.cmd.Process.Signal(sig); sig == syscall.SIGTERM {
 			d.await("STOPPING=1")
 			d.bind(early)

@@ -16,8 +16,8 @@ import (
 	"smppbridge/smpp/smpptrace"
 )
 
-// startTracer starts the recorder of PDU traces. While no trace runs, the recorder only removes
-// old files.
+// startTracer starts the recorder of PDU traces. Until a trace is requested, the recorder only
+// removes old trace files.
 func (n *node) startTracer(context.Context) error {
 	n.tracer = smpptrace.NewRecorder(n.server, filepath.Join(n.opts.DataDir, "traces"), n.log)
 	ctx, cancel := context.WithCancel(context.Background())
@@ -63,8 +63,8 @@ func (n *node) traceStart(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	s, err := n.tracer.Start(smpptrace.Filter{SystemID: req.SystemID, Number: req.Number}, smpptrace.Options{
-		// Clamp the value so that the multiplication cannot overflow. A clamped value is still
-		// out of range, so Start refuses it.
+		// Clamp req.Seconds so that the multiplication cannot overflow. Both bounds are outside
+		// the range that Start accepts, so an invalid value stays invalid.
 		Time:     time.Duration(min(max(req.Seconds, -1), 1e6)) * time.Second,
 		Unmasked: req.Unmasked,
 	})
@@ -116,8 +116,8 @@ func (n *node) traceFile(w http.ResponseWriter, r *http.Request) {
 	}
 	defer f.Close()
 	name := filepath.Base(f.Name())
-	// Unmasked traces need the admin role. Older traces need it too, because the node does not
-	// remember whether they were masked.
+	// Only admins may download a trace with unmasked private data. The node knows only for the
+	// latest trace whether it is masked, so all older traces need the admin role too.
 	if s, _ := n.tracer.Status(); (s.File != name || s.Unmasked) && !access.Permit(w, r, access.Admin) {
 		return
 	}

@@ -208,7 +208,7 @@ func (t *certsTask) files(name string, p certs.Pair) []outFile {
 
 // write replaces the file atomically. A crash leaves either the old or the new content.
 func (f outFile) write() (err error) {
-	tmp, err := os.CreateTemp(filepath.Dir(f.path), "."+filepath.Base(f.path)+".*") // CreateTemp uses mode 0600.
+	tmp, err := os.CreateTemp(filepath.Dir(f.path), "."+filepath.Base(f.path)+".*") // CreateTemp uses mode 0600, so other users can never read a key.
 	if err != nil {
 		return err
 	}

@@ -68,8 +68,8 @@ func (e *esme) watch(status <-chan gosmpp.ConnStatus) {
 func (e *esme) close() { _ = e.tc.Close() }
 
 // newMessage builds the message and encodes its text. It assumes that the node decodes
-// data_coding 0 as GSM 7-bit. The account's policy key "default_alphabet" can change that
-// decoding.
+// data_coding 0 as GSM 7-bit. This assumption is wrong if the account sets "default_alphabet"
+// to another alphabet.
 func newMessage(f sendFlags) (*gosmpp.ShortMessage, error) {
 	_, err := encoding.GSM7(false).NewEncoder().String(f.text)
 	gsm := err == nil

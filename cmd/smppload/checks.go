@@ -16,7 +16,7 @@ type receiptChecker struct {
 	expect states
 
 	early          uint64 // receipts that arrived before their submit_sm_resp on the same connection
-	overtook       uint64 // receipts that arrived early on a different connection, which is allowed
+	overtook       uint64 // like early, but on a different connection; this is not an error
 	wrongAddresses uint64
 	wrongState     uint64
 	interim        uint64 // receipts with a non-final state, which the client never requests
@@ -75,9 +75,10 @@ func (c *receiptChecker) recordResponse(id messageID, p submitKey, conn uint32) 
 // recordUnanswered records a submit_sm that got no response.
 func (c *receiptChecker) recordUnanswered(p submitKey) { c.lost[c.texts.phoneOf(p)]++ }
 
-// countForLostResponses counts the receipts that belong to a submit_sm whose response was lost. The
-// client never learned the message_id of such a submit, so it matches by phone number. Each
-// submit matches at most one receipt. Call this method only once, at the end of the load test.
+// countForLostResponses counts the receipts that belong to a submit_sm whose response was lost.
+// The client never learned the message_id of such a submit, so receipts are matched by phone
+// number. Each submit matches at most one receipt. Call this method only once, at the end of
+// the load test.
 func (c *receiptChecker) countForLostResponses() uint64 {
 	var n uint64
 	for _, r := range c.held {
@@ -89,14 +90,14 @@ func (c *receiptChecker) countForLostResponses() uint64 {
 	return n
 }
 
-// The server may notice a broken connection earlier than this client. maxDetectionLag is the
-// maximum difference that the checks tolerate.
+// The server may notice a broken connection before this client does. maxDetectionLag is how
+// much later the client is allowed to notice it.
 const maxDetectionLag = time.Second
 
-// countRedelivered counts the duplicate receipts that were caused by a broken connection. The server
-// sends a receipt again if the deliver_sm_resp was lost. The two copies arrive on different
-// connections, and the client cannot tell which copy was sent first. So it is enough that one
-// of the two connections broke.
+// countRedelivered counts the duplicate receipts that were caused by a broken connection. The
+// server sends a receipt again if the deliver_sm_resp was lost. The two copies arrive on
+// different connections, and the client cannot tell which copy was sent first. So a duplicate
+// is counted if either connection broke.
 func (c *receiptChecker) countRedelivered() uint64 {
 	var n uint64
 	for _, r := range c.duplicates {
@@ -112,7 +113,8 @@ func (c *receiptChecker) brokeBy(conn uint32, when time.Duration) bool {
 	return ok && at <= when
 }
 
-// states is a set of final message states. The zero value contains only DELIVRD.
+// states is a set of final message states. The zero value stands for the default set, which
+// contains only DELIVRD.
 type states uint16
 
 const deliveredOnly = states(1) << smpp.StateDelivered

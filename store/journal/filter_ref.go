@@ -18,7 +18,8 @@ import (
 // Accounts with different id formats can also receive the same id.
 func (r Record) Ref() string { return fmt.Sprintf("%s.%d", r.MessageID, uint64(r.Number)) }
 
-// SplitRef reverses Record.Ref. For any other text, it returns that text and 0.
+// SplitRef splits a result of Record.Ref into the message_id and the message number. If ref
+// does not have that form, SplitRef returns ref and 0.
 func SplitRef(ref string) (messageID string, number store.Number) {
 	messageID, digits, _ := strings.Cut(ref, ".")
 	if n, err := strconv.ParseUint(digits, 10, 63); err == nil && n != 0 {
@@ -32,9 +33,10 @@ func withNumber(rows []foundRow, n store.Number) []foundRow {
 	return slices.DeleteFunc(rows, func(r foundRow) bool { return n != 0 && n != cmp.Or(r.whole, r.Number) })
 }
 
-// PhoneOf returns the whole phone number of a message. It accepts a message_id or a Record.Ref.
-// If messages share the id, it prefers the default id format and the first destination.
-// The error wraps ErrBadQuery if the journal has no such message.
+// PhoneOf returns the unmasked phone number of a message. It accepts a message_id or a
+// Record.Ref. If several messages have that id, it prefers a message whose id is in the default
+// format. For a submit_multi, it uses the first destination. The error wraps ErrBadQuery if the
+// journal has no such message.
 func (j *Journal) PhoneOf(ctx context.Context, ref string) (string, error) {
 	id, number := SplitRef(cleanID(ref))
 	rows, err := (&search{journal: j}).rowsWithID(ctx, exactIDs(id))

@@ -1,8 +1,10 @@
-// Package openapitest helps tests to generate an OpenAPI 3.1 document from Go types (generate.go)
-// and to validate HTTP messages against such a document (validate.go). It works for any JSON API.
-// patterns.go lists the routes of a mux, for a comparison with the document.
+// Package openapitest helps tests to generate an OpenAPI 3.1 document from Go types
+// (generate.go) and to validate HTTP messages against such a document (validate.go). It works
+// for any JSON API. patterns.go lists the routes of an HTTP mux, so that a test can compare
+// them with the document.
 //
-// Only tests import this package, so its libraries are not part of the programs.
+// Only tests import this package, so its dependencies are not linked into the released
+// binaries.
 package openapitest
 
 import (
@@ -53,7 +55,7 @@ func Schema[T any](t testing.TB, doc *huma.OpenAPI, descriptions map[string]stri
 	return ref, schema
 }
 
-// JSON returns the content of a request or response whose body is JSON.
+// JSON returns the OpenAPI "content" object for a JSON body with the given schema.
 func JSON(schema *huma.Schema) map[string]*huma.MediaType {
 	return map[string]*huma.MediaType{jsonType: {Schema: schema}}
 }

@@ -28,13 +28,13 @@ var (
 type SMS struct {
 	SerialNo       string    `json:"serial_no"`
 	Phone          string    `json:"phone"` // starts with "+" and the country code
-	Text           string    `json:"text"`  // includes the SMS signature
+	Text           string    `json:"text"`  // includes the SMS signature (the sender name in 【】)
 	SenderID       string    `json:"sender_id,omitempty"`
 	SessionContext string    `json:"session_context"`
 	Code           string    `json:"code"` // the carrier's status code in the delivery report
 	SentAt         time.Time `json:"sent_at"`
 
-	listedAt time.Time // time at which queries begin to return the report
+	listedAt time.Time // from this time on, status queries return the delivery report
 }
 
 // Ledger returns the most recently sent messages, oldest first.

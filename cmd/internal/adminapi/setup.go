@@ -6,7 +6,8 @@ import (
 	"smppbridge/configs"
 )
 
-// Names is the response to GET /v1/names. Its keys are account, template, route and node.
+// Names is the response to GET /v1/names. It maps each of the keys "account", "template",
+// "route" and "node" to the existing names of that kind.
 type Names map[string][]string
 
 // LogLevelRequest is the body of POST /v1/loglevel.
@@ -20,14 +21,14 @@ type LogLevel struct {
 	Node       string    `json:"node"`
 	Level      string    `json:"level"`
 	Configured string    `json:"configured"`
-	Until      time.Time `json:"until,omitzero"` // when the configured level applies again
+	Until      time.Time `json:"until,omitzero"` // time at which Level reverts to Configured
 }
 
 // Setup is the response to GET /v1/setup. It holds the settings of the running node, which can
 // differ from the configuration files.
 type Setup struct {
 	DataDir   string            `json:"data_dir"`
-	Listeners map[string]string `json:"listeners"`  // addresses by configuration key
+	Listeners map[string]string `json:"listeners"`  // maps a configuration key, such as "smpp.listen", to its address
 	FileLimit uint64            `json:"file_limit"` // maximum number of open files; 0 = unknown
 	Endpoints []Endpoint        `json:"endpoints"`  // empty until the node has a policy
 }
@@ -41,11 +42,12 @@ type Endpoint struct {
 	Kind        string `json:"kind"`        // a route's kind, or KindQueue
 	Addr        string `json:"addr"`        // host[:port]
 	Plain       bool   `json:"plain"`       // true if the connection does not use TLS
-	Credentials string `json:"credentials"` // name of an entry in the node's configuration
+	Credentials string `json:"credentials"` // name of an entry under "credentials" in the node's configuration
 	Connections int    `json:"connections"` // maximum number of concurrent calls
 }
 
-// ListenersOf returns the listen addresses by configuration key. Unused addresses are empty.
+// ListenersOf maps configuration keys, such as "smpp.listen", to their addresses. A disabled
+// listener has an empty address.
 func ListenersOf(n *configs.Node) map[string]string {
 	return map[string]string{
 		"smpp.listen": n.SMPP.Listen, "smpp.tls.listen": n.SMPP.TLS.Listen, "http.listen": n.HTTP.Listen,

@@ -9,11 +9,11 @@ import (
 	"smppbridge/cluster/gather"
 )
 
-// UnmatchedTexts is the response to GET /v1/unmatched. It is a random sample of the texts that
-// matched no template, from the accounts that have the option "learn".
+// UnmatchedTexts is the response to GET /v1/unmatched. It is a random sample of the SMS texts
+// that matched no template. Texts are collected only for accounts that have the option "learn".
 type UnmatchedTexts struct {
 	Texts      []string            `json:"texts"`      // at most 20,000, in random order
-	Unanswered []gather.Unanswered `json:"unanswered"` // nodes whose texts are missing
+	Unanswered []gather.Unanswered `json:"unanswered"` // nodes that did not answer; Texts lacks their texts
 }
 
 // UnmatchedTexts fetches the sample of one account, or of all accounts if the name is empty. It

@@ -19,8 +19,7 @@ type Login struct {
 	Expires time.Time `json:"expires"`
 }
 
-// PasswordRequest is the body of POST /v1/password. That route and POST /v1/logout respond with
-// an empty object.
+// PasswordRequest is the body of POST /v1/password. The response is an empty JSON object.
 type PasswordRequest struct {
 	Old string `json:"old"`
 	New string `json:"new"`
@@ -48,7 +47,7 @@ type User struct {
 	Role    string    `json:"role"`
 	Token   bool      `json:"token"`            // true if the user has a token instead of a password
 	Expires time.Time `json:"expires,omitzero"` // expiry time of the newest token
-	Secret  string    `json:"secret,omitempty"` // the password or token that this request created
+	Secret  string    `json:"secret,omitempty"` // the password or token; set only in the response to the request that created it
 }
 
 // Users is the response to GET /v1/users. DELETE /v1/users/{name} and DELETE /v1/users?all=true

@@ -14,13 +14,14 @@ import (
 )
 
 const (
-	maxBody  = 32 << 20 // maximum size of a request body of any route, in bytes
+	maxBody  = 32 << 20 // maximum size of a request body in the admin API, in bytes
 	maxField = 500      // maximum bytes per field, so that a whole entry fits in store.MaxAuditEntry
 )
 
 // A requestBody lists the request fields that are allowed in an audit entry. Other fields are
-// never recorded. Like the handlers, the audit log decodes the body into a struct. Both
-// therefore see the same values, even if a JSON key is repeated or in upper case.
+// never recorded. It is a struct and not a map, because the HTTP handlers also decode into
+// structs. So the audit log and the handler see the same values, even if a JSON key is repeated
+// or in upper case.
 type requestBody struct {
 	By, Reason string
 
@@ -60,7 +61,7 @@ func target(pattern string, u *url.URL, b *requestBody) string {
 	path := strings.Split(u.EscapedPath(), "/")
 	for i, part := range strings.Split(pattern, "/") {
 		if strings.HasPrefix(part, "{") && i < len(path) {
-			value, _ := url.PathUnescape(path[i]) // EscapedPath is always valid
+			value, _ := url.PathUnescape(path[i]) // cannot fail, because EscapedPath returns valid escapes
 			add(strings.Trim(part, "{}."), value)
 		}
 	}
@@ -86,8 +87,9 @@ func target(pattern string, u *url.URL, b *requestBody) string {
 	return strings.Join(pairs, " ")
 }
 
-// numericMessageID matches a message_id that has only digits, and an optional message number.
-// The leading zero distinguishes it from an international phone number of ten digits.
+// numericMessageID matches a message_id of ten digits, optionally followed by a dot and the
+// internal message number. The leading zero distinguishes such an id from an international
+// phone number.
 var numericMessageID = regexp.MustCompile(`^0\d{9}(\.\d{1,10})?$`)
 
 // maskField is like maskNumbers, but does not mask a message_id in the fields "id" and
@@ -99,7 +101,8 @@ func maskField(key, value string) string {
 	return maskNumbers(value)
 }
 
-// phones returns the first number of a list, masked, and the count of the others.
+// phones formats a list of phone numbers. It returns the first number, masked, followed by the
+// count of the others, such as "(+2)".
 func phones(list ...string) string {
 	switch {
 	case len(list) > 1:
@@ -110,9 +113,10 @@ func phones(list ...string) string {
 	return provider.MaskNumber(list[0])
 }
 
-// digitRuns finds possible phone numbers. Its subexpression captures ten or more digits, with
-// optional separators. Template codes, dates and timestamps of trace files match without being
-// captured, so they are not masked.
+// digitRuns finds possible phone numbers. Its last alternative captures ten or more digits,
+// with optional separators. The other alternatives match template codes, dates and the
+// timestamps in trace file names. They capture nothing, so maskNumbers leaves their matches
+// unchanged.
 var digitRuns = regexp.MustCompile(`SMS_\d+|\b20\d\d-\d\d-\d\d|\b20\d{6}-\d{6}\b|(\p{Nd}(?:[ ()-]{0,2}\p{Nd}){9,})`)
 
 // maskNumbers masks the phone numbers in text that an operator typed.

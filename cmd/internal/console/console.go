@@ -20,13 +20,13 @@ const contentPolicy = "default-src 'none'; style-src 'self'; script-src 'self'; 
 
 const (
 	maxFormBytes       = 64 << 10
-	maxPolicyFormBytes = 32 << 20    // URL encoding can triple the size of a document
+	maxPolicyFormBytes = 32 << 20    // large, because URL encoding can triple the size of a policy
 	readFormWithin     = time.Minute // time limit for receiving a form
 )
 
 // Config holds the dependencies of a Console.
 type Config struct {
-	API     http.Handler // the admin API; it reads the caller from the request's context
+	API     http.Handler // the admin API; it takes the logged-in user from the request's context
 	Guard   *access.Guard
 	OIDC    bool // true if the login page offers OpenID Connect
 	Node    string
@@ -35,7 +35,7 @@ type Config struct {
 	Now     func() time.Time
 }
 
-// A Console serves the pages of one node.
+// A Console serves the web interface of one node.
 type Console struct {
 	cfg       Config
 	mux       *http.ServeMux
@@ -88,7 +88,8 @@ func (c *Console) handle(pattern string, need access.Role, serve func(*request) 
 	})
 }
 
-// admit sets the caller and checks the role.
+// admit identifies the user and stores the result in r.caller. It returns an error if the user
+// lacks the needed role.
 func (r *request) admit(need access.Role) (err error) {
 	if need == access.None {
 		r.caller = r.console.cfg.Guard.Visitor(r.Request)
@@ -110,7 +111,8 @@ func (r *request) readForm() error {
 			limit = maxPolicyFormBytes
 		}
 		r.Body = http.MaxBytesReader(r.w, r.Body, limit)
-		// Not every writer supports deadlines. The server clears the deadline at the end of the body.
+		// The error is ignored, because some ResponseWriters do not support deadlines. The
+		// deadline needs no reset, because net/http clears it when the body has been read.
 		_ = http.NewResponseController(r.w).SetReadDeadline(time.Now().Add(readFormWithin))
 	}
 	if r.ParseForm() != nil {

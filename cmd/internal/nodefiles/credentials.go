@@ -10,9 +10,9 @@ import (
 	"smppbridge/configs"
 )
 
-// Credentials opens the configured sources of AccessKeys. If a source refers to another source
-// in its Base field, the other source is opened first. All such references in cfg must be valid
-// and must not form a cycle.
+// Credentials opens the configured sources of Alibaba Cloud AccessKeys. If a source names
+// another source in its Base field, the other source is opened first. The caller must ensure
+// that every Base exists in cfg, and that these references form no cycle.
 func Credentials(cfg map[string]configs.Credential, log *slog.Logger) (map[string]aliyun.Credentials, error) {
 	m := make(map[string]aliyun.Credentials, len(cfg))
 	var open func(name string) error
@@ -34,7 +34,7 @@ func Credentials(cfg map[string]configs.Credential, log *slog.Logger) (map[strin
 		return nil
 	}
 	for name, c := range cfg {
-		if !c.Suits(configs.KindDysmsapi) { // the entry holds no keys of Alibaba Cloud
+		if !c.Suits(configs.KindDysmsapi) { // the entry is for a provider other than Alibaba Cloud
 			continue
 		}
 		if err := open(name); err != nil {
@@ -111,8 +111,8 @@ func TencentKeys(cfg map[string]configs.Credential) (map[string]*tencent.KeyFile
 	return m, nil
 }
 
-// CallbackSecret returns the secret part of the callback URLs, or "" if there is no callback
-// listener.
+// CallbackSecret returns the secret part of the URLs to which providers post delivery reports.
+// It returns "" if the node has no listener for these callbacks.
 func CallbackSecret(c configs.Callback) (string, error) {
 	secret, err := c.ReadSecret()
 	if err != nil {

@@ -14,8 +14,8 @@ import (
 
 const waitingPage = 1000 // maximum number of messages in one read transaction
 
-// checkWaiting refuses a change after which some waiting messages could not be sent. If the
-// operator has allowed this, it returns a warning instead.
+// checkWaiting refuses a policy change that would leave waiting messages without their account,
+// template or route. If allowed is true (--end-waiting), it returns a warning instead.
 func (s *Service) checkWaiting(ctx context.Context, old, next *configs.Policy, allowed bool) (warnings []string, err error) {
 	ends, err := policy.EndsMessage(old, next)
 	if err != nil {
@@ -71,8 +71,9 @@ func (s *Service) countWaiting(ctx context.Context, account string, match func(*
 	return n, ctx.Err()
 }
 
-// CheckWaiting returns a [Refusal] if some waiting messages could not be sent under the new
-// document. It needs only the store, so a node can call it during startup.
+// CheckWaiting returns a [Refusal] if replacing the policy old with next would make some
+// waiting messages impossible to send. It needs no running Service, so a node can call it
+// during startup.
 func CheckWaiting(ctx context.Context, st *store.Store, old, next []byte) error {
 	s := Service{Options: Options{Store: st}}
 	_, err := s.checkWaiting(ctx, Parse(old), Parse(next), false)

@@ -1,7 +1,8 @@
 // Package policyfile applies a node's policy file or directory to the cluster. follower.go does
 // this at startup and on SIGHUP. watch.go does it when the file changes.
 //
-// The last change wins. An unchanged file never replaces an operator's version.
+// An operator can also apply a policy directly, for example with `smppctl policy apply`. The
+// later change wins. So the file replaces an operator's policy only if the file has changed.
 package policyfile
 
 import (
@@ -34,15 +35,16 @@ type Follower struct {
 	Commit func(context.Context, *store.PutPolicy) error // returns after this node has applied the command
 
 	handled []byte // the last document from the file that was applied or deliberately skipped
-	version uint64 // appliedMeanwhile searches only the policy versions after this one
+	version uint64 // policy version at which the file was last handled; appliedMeanwhile searches the later versions
 	watch   watchState
 }
 
-// Seed runs at startup. It applies the file's document if the cluster has no policy yet.
+// Seed runs at startup. It applies doc, the content of the policy file, if the cluster has no
+// policy yet.
 //
-// With policy.follow, Seed also replaces the current version if this node applied that version.
-// So a restart applies edits to the file. But a node that was down cannot replace another
-// node's newer policy.
+// If policy.follow is set and the current policy came from this node, Seed replaces it with
+// doc. So a restart applies edits to the file. Seed never replaces a policy from another node,
+// because that policy may be newer than this node's file.
 func (f *Follower) Seed(ctx context.Context, doc []byte) error {
 	if err := f.Cluster.Sync(ctx); err != nil {
 		return err
@@ -62,13 +64,14 @@ func (f *Follower) Seed(ctx context.Context, doc []byte) error {
 		if err := f.replace(ctx, cur, doc); !errors.Is(err, errWaiting) {
 			return err
 		}
-		f.handled = cur.Doc // Poll reports the waiting messages and tries again
+		f.handled = cur.Doc // Poll then sees the file as changed, and tries to apply it again
 	}
 	return nil
 }
 
-// Reload handles SIGHUP with the newly read settings. An unchanged file does not replace an
-// operator's version. Otherwise a SIGHUP for a new certificate would undo `smppctl policy apply`.
+// Reload handles SIGHUP. The argument settings comes from the newly read node configuration. If
+// the policy file has not changed, it does not replace a policy that an operator applied.
+// Otherwise a SIGHUP that is sent to load a new certificate would undo `smppctl policy apply`.
 func (f *Follower) Reload(ctx context.Context, settings configs.NodePolicy) error {
 	before := f.Config.Policy
 	f.Config.Policy = settings
@@ -114,7 +117,7 @@ func (f *Follower) replace(ctx context.Context, cur store.Policy, doc []byte) er
 		var refusal *policychange.Refusal
 		switch err := policychange.CheckWaiting(ctx, f.Store, cur.Doc, doc); {
 		case errors.As(err, &refusal):
-			return errWaiting // omit the changing message count, so that Poll logs the error only once
+			return errWaiting // unlike err, it has a constant text, so Poll logs it only once
 		case err != nil:
 			return err
 		}
@@ -130,8 +133,8 @@ func (f *Follower) replace(ctx context.Context, cur store.Policy, doc []byte) er
 	return nil
 }
 
-// byOperator reports whether an operator applied p. The author of any other version is a
-// node_id, which never contains a slash.
+// byOperator reports whether an operator applied p. In that case, p.Author contains a slash. If
+// p came from a node's file, p.Author is the node_id, which never contains one.
 func byOperator(p store.Policy) bool { return strings.Contains(p.Author, "/") }
 
 // warnIfIgnored is called for a document that is not applied. It logs a warning if the document

@@ -14,8 +14,8 @@ import (
 	"smppbridge/cmd/internal/spreadsheet"
 )
 
-// reasonColumn is the header of the extra column in the file of failures. That column says why
-// each line failed.
+// Input lines that were not sent are written to a CSV file, the file of failures. It has an
+// extra column that says why each line failed. reasonColumn is the header of that column.
 const reasonColumn = "smppctl_failure"
 
 const (
@@ -30,7 +30,8 @@ func (l *List) counts() (counts [lineStates]int) {
 	return counts
 }
 
-// PrintPreview prints the faulty lines, three examples, and the cost of the pending lines.
+// PrintPreview prints the first invalid lines of the list, three example messages, and the cost
+// of the messages that remain to be sent.
 func (l *List) PrintPreview(out io.Writer) {
 	fmt.Fprintf(out, "round %q: %d lines, numbers in column %d\n", l.progress.round, len(l.lines), l.records.Column)
 	if s := l.records.Skipped; len(s) > 0 {
@@ -78,8 +79,8 @@ func (l *List) Finish(out io.Writer) error {
 		}
 		return nil
 	}
-	// The file of failures may also be the input of this run, so a failed write must leave it
-	// intact.
+	// Write to a temporary file first. The old file of failures may be the input of this run,
+	// and a failed write must not destroy it.
 	if err := os.WriteFile(path+".tmp", l.failures(), 0o600); err != nil {
 		return err
 	}
@@ -119,8 +120,9 @@ func (l *List) failures() []byte {
 	return file
 }
 
-// restoreFailures lets a file of failures serve as input. It removes the column of reasons and
-// the spreadsheet escapes from such a file.
+// restoreFailures lets a file of failures serve as input. If the list has the column
+// reasonColumn, restoreFailures removes that column and undoes the escaping of
+// spreadsheet.Text.
 func restoreFailures(list *numberlist.Records) {
 	column := slices.Index(list.Header, reasonColumn)
 	if column < 0 {

@@ -22,12 +22,12 @@ import (
 type Query struct {
 	Account   string    `json:"account,omitempty"`
 	Phone     string    `json:"phone,omitempty"`      // in any common format, or masked like 138****8000
-	SamePhone string    `json:"same_phone,omitempty"` // a message_id; the admin API replaces it with that message's phone number
+	SamePhone string    `json:"same_phone,omitempty"` // a message_id; the admin API looks up that message and searches for its phone number
 	Reason    string    `json:"reason,omitempty"`
 	Since     time.Time `json:"since,omitzero"`
 	Before    time.Time `json:"before,omitzero"`
 	After     string    `json:"after,omitempty"`    // Page.Next from the previous page
-	Limit     int       `json:"limit,omitempty"`    // see journal.Query.Limit
+	Limit     int       `json:"limit,omitempty"`    // maximum number of records on the page; 0 means journal.DefaultLimit
 	Unmasked  bool      `json:"unmasked,omitempty"` // if true, full phone numbers are returned, and the query is logged
 	Remote    string    `json:"-"`                  // identifies the caller in the log
 }
@@ -49,8 +49,8 @@ type Record struct {
 }
 
 // A Loss reports that a node has dropped some records. The field Until is the time of the
-// newest dropped record. Records are dropped if there are too many refusals or if the file is
-// damaged.
+// newest dropped record. A node drops records if there are too many refusals or if its SQLite
+// file is damaged.
 type Loss struct {
 	Node    string    `json:"node"`
 	Account string    `json:"account,omitempty"` // empty if all accounts are affected
@@ -78,7 +78,8 @@ type item struct {
 	Loss   *Loss   `json:"loss,omitempty"`
 }
 
-// Key implements gather.Item. The key of a record is the text of its cursor.
+// Key implements gather.Item. For a record, the key has the form "time-id-node", and also
+// serves as the cursor in Page.Next.
 func (it item) Key() string {
 	if it.Loss != nil {
 		return "lost " + it.Loss.Account
@@ -111,7 +112,7 @@ func (l *Log) Find(ctx context.Context, q Query) (Page, error) {
 	sentences := refusal.Sentences()
 	for _, it := range records {
 		r := *it.Record
-		if l.opts.Hidden(r.Phone, r.At) { // the sending node may not know yet that the number is hidden
+		if l.opts.Hidden(r.Phone, r.At) { // the phone number was erased, but the record's node may not know that yet
 			continue
 		}
 		r.Sentence = sentences[r.Reason]
@@ -142,8 +143,9 @@ func newSearch(q Query, now time.Time) (search, error) {
 	return s, err
 }
 
-// phoneCondition is like journal.PhoneCondition, but accepts any number of digits. A number that
-// is too short or too long is a common reason for a refusal.
+// phoneCondition returns an SQL condition that selects a phone number. Unlike
+// journal.PhoneCondition, it accepts digit strings of any length, because submits are often
+// refused for a number that is too short or too long.
 func phoneCondition(typed string) (string, error) {
 	if typed == "" {
 		return "", nil
@@ -168,7 +170,7 @@ func (l *Log) findLocal(ctx context.Context, s search) (items []item, err error)
 	}
 	err = l.withFile(func() error {
 		items = nil
-		if ctx.Err() != nil { // the request ended while it waited for the file
+		if ctx.Err() != nil { // the request ended while withFile waited for its lock
 			return nil
 		}
 		if err := l.write(); err != nil || l.file.conn == nil {

@@ -15,22 +15,23 @@ const (
 	retention  = 7 * 24 * time.Hour
 	maxRecords = 1_000_000
 
-	// The queue accepts all records until it holds maxQueued records. After that, it accepts a
-	// record only if the account has fewer than reservedQueued records in the queue. The
-	// absolute limit is 2*maxQueued.
+	// Refusals wait in a queue until they are written. Once the queue holds maxQueued records,
+	// it accepts more only from accounts that have fewer than reservedQueued records in it. So
+	// one account cannot crowd out the others. The absolute limit is 2*maxQueued.
 	maxQueued      = 50_000
 	reservedQueued = 1000
 
 	writeEvery  = time.Second
-	pauseFactor = 19 // after a write, Run pauses this many times as long as the write took
+	pauseFactor = 19 // ratio of the pause after a write to the write's duration, so writing takes 5% of the time
 	maxPause    = 30 * time.Second
 )
 
 // Options configures a Log.
 type Options struct {
-	Path  string // path of the file in an existing directory; "" disables the Log
+	Path  string // path of the SQLite file, whose directory must exist; "" disables the Log
 	Nodes gather.Nodes
-	// Hidden reports whether searches must omit a record; see package forget.
+	// Hidden reports whether searches must omit a record because its phone number was erased
+	// (see package forget).
 	Hidden func(phone string, at time.Time) bool
 	Log    *slog.Logger
 	Now    func() time.Time
@@ -54,7 +55,7 @@ type Log struct {
 type batch struct {
 	submits []refusal.Submit
 	counts  map[string]int       // number of submits of each account
-	lost    map[string]time.Time // time of each account's last dropped submit
+	lost    map[string]time.Time // for each account, the time of the newest refusal that could not be recorded
 }
 
 func newBatch() batch { return batch{counts: map[string]int{}, lost: map[string]time.Time{}} }
@@ -65,7 +66,8 @@ func (b *batch) drop(account string, at time.Time) {
 	}
 }
 
-// New returns a Log. It opens the file on first use, so a bad file cannot stop the node.
+// New returns a Log. The file is opened only on first use, so a damaged file cannot prevent the
+// node from starting.
 func New(o Options) *Log {
 	l := &Log{opts: o, queue: newBatch(), file: file{path: o.Path, capacity: maxRecords}}
 	l.lists = gather.NewList(o.Nodes, "refused", l.findLocal)
@@ -73,7 +75,7 @@ func New(o Options) *Log {
 	return l
 }
 
-// Add queues a refusal. It never waits for the file.
+// Add queues a refusal, or drops it if the queue is full. It never waits for disk I/O.
 func (l *Log) Add(s refusal.Submit) {
 	if l.opts.Path == "" {
 		return
@@ -112,9 +114,9 @@ func (l *Log) Run(ctx context.Context) error {
 	return errors.Join(err, l.file.close())
 }
 
-// withFile runs the callback while the file is locked. An error closes the file, which rolls
-// back an open transaction. If the file is damaged, withFile replaces it and runs the callback
-// again.
+// withFile runs the callback while it holds fileMu. If the callback fails, withFile closes the
+// file, which rolls back an open transaction. If the file is damaged, withFile replaces it with
+// an empty file and runs the callback again.
 func (l *Log) withFile(use func() error) error {
 	l.fileMu.Lock()
 	defer l.fileMu.Unlock()
@@ -125,7 +127,7 @@ func (l *Log) withFile(use func() error) error {
 	if err == nil {
 		return nil
 	}
-	_ = l.file.close() // the first error is more useful
+	_ = l.file.close() // the callback's error is more useful than an error from close
 	if !isDamage(err) {
 		return err
 	}

@@ -83,9 +83,11 @@ func (c *Change) Diff() string {
 	return b.String()
 }
 
-// Write replaces the changed files. They keep their mode, owner and line ends.
+// Write replaces the changed policy files. Each file keeps its permissions, owner and line
+// endings.
 func (c *Change) Write() error {
-	// Write the signatures and templates first, because accounts and routes refer to them.
+	// Accounts and routes refer to SMS signatures and templates. So write the files that define
+	// the signatures and templates first.
 	for _, f := range slices.Concat([]*policyFile{c.fileFor("signatures"), c.fileFor("templates")}, c.files) {
 		if err := f.write(); err != nil {
 			return fmt.Errorf("write %s: %w", f.path, err)

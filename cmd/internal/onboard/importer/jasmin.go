@@ -52,7 +52,7 @@ func (c *conversion) mergeObject(s *section) *section {
 		id = "0"
 	}
 	object := c.object(s.kind, id, s.at)
-	if s.kind == "mtrouter" { // a route replaces the route with the same order
+	if s.kind == "mtrouter" { // in Jasmin, a new route replaces an earlier route with the same "order" value
 		clear(object.settings)
 	}
 	maps.Copy(object.settings, s.settings)
@@ -97,14 +97,15 @@ func (c *conversion) convertConnector(s *section) {
 	}
 }
 
-// keyComplete marks an object whose full definition was read. Objects that appear only in a
-// jcli table lack this key.
+// keyComplete is a pseudo setting that marks an object whose full definition was read. An
+// object lacks it if the input mentions the object only in one of jcli's summary tables.
 const keyComplete = "complete definition"
 
 func (s *section) markComplete() { s.settings[keyComplete] = &setting{used: true} }
 func (s *section) partial() bool { return s.settings[keyComplete] == nil }
 
-// convertJasminUser returns nil if the user is skipped.
+// convertJasminUser converts a Jasmin user to an account. It returns nil if the user is
+// disabled or is not allowed to connect.
 func (c *conversion) convertJasminUser(s *section) *account {
 	a := newAccount(s)
 	group := c.findObject("group", s.use("gid"))
@@ -177,8 +178,9 @@ func restrictsNothing(key, value string) bool {
 	return isUnset(value)
 }
 
-// jasminRoutes finds the first MT (outgoing) route that matches all messages of the user. It
-// returns the names of that route's connectors.
+// jasminRoutes returns the names of the bridge routes that a user may use. It finds the first
+// entry of Jasmin's MT (outgoing) routing table that matches all messages of the user. Each
+// connector of that entry corresponds to one bridge route.
 func (c *conversion) jasminRoutes(user *section, table []*section) (names []string) {
 	if len(table) == 0 {
 		for _, r := range c.routes {
@@ -225,7 +227,8 @@ func (c *conversion) filtersMatch(entry, user *section) bool {
 	return matches
 }
 
-// addInlineFilter adds a filter without a name to a route. The owner is a uid or a gid.
+// addInlineFilter adds a filter without a name to an MT route. The argument owner is the uid or
+// gid that the filter selects.
 func (c *conversion) addInlineFilter(entry *section, class, owner string) {
 	filter := c.object("filter", class+":"+owner, entry.at)
 	filter.skipped = true

@@ -19,14 +19,15 @@ const (
 	maxTextLength  = 1000 // maximum number of characters in an analysed text; longer texts are only counted
 )
 
-// A Corpus collects texts. It keeps a bounded sample in memory, and all texts in a temporary file.
+// A Corpus collects the SMS texts from which templates are inferred. It keeps a bounded random
+// sample in memory, and all texts in a temporary file.
 type Corpus struct {
 	file   *os.File
 	writer *bufio.Writer
 	texts  int
 
 	random      *rand.Rand
-	sample      []string // texts without their signatures
+	sample      []string // texts without their SMS signatures (sender names)
 	sampleBytes int
 	capacity    int // maximum number of texts in the sample; reduced if the texts are long
 }
@@ -51,7 +52,8 @@ func (c *Corpus) Close() error { return c.file.Close() }
 // Len returns the number of texts.
 func (c *Corpus) Len() int { return c.texts }
 
-// Add adds a text. If the temporary file cannot be written, Infer returns the error.
+// Add adds a text. It does not report errors from writing the temporary file. Infer returns
+// them later.
 func (c *Corpus) Add(text string) {
 	c.texts++
 	c.writer.Write(binary.AppendUvarint(c.writer.AvailableBuffer(), uint64(len(text))))

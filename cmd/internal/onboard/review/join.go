@@ -63,8 +63,8 @@ func commonText(first, second string) string {
 	for head+tail < limit && a[len(a)-1-tail] == b[len(b)-1-tail] {
 		tail++
 	}
-	// Two variables must not be adjacent, so the new variable also replaces a neighbouring
-	// variable.
+	// Two variables must not be adjacent. If a variable would stand next to the new one, drop
+	// it from the prefix or suffix.
 	if head > 0 && drafts.Placeholder.MatchString(a[head-1]) {
 		head--
 	}
@@ -78,8 +78,9 @@ func commonText(first, second string) string {
 	return strings.Join(a[:head], "") + variable + strings.Join(a[len(a)-tail:], "")
 }
 
-// joinVariables returns the variables of d with merged rules. Each rule allows the values that
-// the variable has in either of the two lists.
+// joinVariables returns the variables of the merged draft d. The lists a and b hold the
+// variables of the two original drafts. If a variable is in both lists, its new rule allows the
+// values of both old rules.
 func joinVariables(d *drafts.Draft, a, b []drafts.Variable) []drafts.Variable {
 	joined := d.UsedVariables()
 	for i := range joined {
@@ -93,7 +94,7 @@ func joinVariables(d *drafts.Draft, a, b []drafts.Variable) []drafts.Variable {
 				v.Attribute = drafts.ChooseAttribute(d.Class, nil)
 			}
 			if v.Kind != o.Kind || v.Max == 0 || o.Max == 0 {
-				v.Kind, v.Min, v.Max = "", 0, 0 // The limits of the attribute apply.
+				v.Kind, v.Min, v.Max = "", 0, 0 // Use the default limits for the variable's type, v.Attribute.
 			} else {
 				v.Min, v.Max = min(v.Min, o.Min), max(v.Max, o.Max)
 			}

@@ -15,9 +15,9 @@ import (
 // These are the byte order marks of UTF-16.
 const littleEndian, bigEndian = "\xff\xfe", "\xfe\xff"
 
-// prepareLines detects the encoding and the line terminator. UTF-16 input is converted to UTF-8
-// here. With other encodings, each text is decoded separately later, because one log can mix
-// encodings.
+// prepareLines detects the input's encoding and line terminator. If the input is UTF-16,
+// prepareLines converts all of it to UTF-8. Other input is decoded later, one SMS text at a
+// time, because a log file can mix encodings.
 func (r *reader) prepareLines() {
 	if mark := r.utf16Mark(); mark != "" {
 		r.utf16 = true
@@ -85,7 +85,8 @@ func fromUTF16(in *bufio.Reader, mark string) io.Reader {
 	}}
 }
 
-// A chunkReader is an io.Reader for the strings that a function returns. It never reads ahead.
+// A chunkReader is an io.Reader for the strings that the function next returns. It calls next
+// only after the previous string has been read completely.
 type chunkReader struct {
 	next func() (string, error)
 	rest string
