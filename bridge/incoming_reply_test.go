@@ -12,8 +12,8 @@ import (
 	"smppbridge/store"
 )
 
-// In replyPolicy, neither the destination number nor the signature of a reply identifies an
-// account.
+// replyPolicy assigns no incoming numbers or SMS signatures (sender names) to its accounts. So
+// the bridge must find a reply's account from the messages that were sent to the phone earlier.
 const replyPolicy = `
 signatures: [测试, 商店]
 templates:
@@ -40,7 +40,8 @@ func inReplyRig(t *testing.T, f func(*testing.T, *rig), change ...func(*Config))
 	}, append(change, func(c *Config) { c.Session.EnquireLink = 1000 * time.Hour })...)
 }
 
-// reply returns a message from upPhone with a dest_code that Alibaba Cloud has generated.
+// reply returns an incoming message from upPhone. Its DestCode (the extension that the phone
+// replied to) was chosen by Alibaba Cloud and identifies no account.
 func (r *rig) reply(text string) provider.IncomingMessage {
 	return provider.IncomingMessage{Phone: upPhone, DestCode: "2493559", Text: text, SentAt: r.node.Now()}
 }
@@ -71,9 +72,9 @@ func (r *rig) sendsToPhone(account, kind string) {
 	pass(time.Second)
 }
 
-// wantOptedOut checks the opt-outs of the accounts "bank", "shop" and "old". The argument names
-// the accounts from which upPhone should have opted out. These accounts must list the number
-// and refuse a promotion to it. The other accounts must accept the promotion.
+// wantOptedOut checks the accounts "bank", "shop" and "old". Each account named in want must
+// have upPhone on its opt-out list, and must refuse a promotion to that number. The other
+// accounts must accept the promotion.
 func (r *rig) wantOptedOut(want string) {
 	r.t.Helper()
 	for _, account := range []string{"bank", "shop", "old"} {
@@ -149,9 +150,9 @@ func TestReplyWithoutDestCode(t *testing.T) {
 	})
 }
 
-// TestOptOutWithoutOwner checks that an opt-out that belongs to no account does not block
-// one-time codes. The most recent opt-out or opt-in applies, whether it comes from the phone or
-// from an operator.
+// TestOptOutWithoutOwner sends an opt-out reply that the bridge cannot attribute to an account.
+// It blocks the promotions of all accounts, but not their one-time codes. A later opt-in by the
+// phone or by an operator overrides it.
 func TestOptOutWithoutOwner(t *testing.T) {
 	inReplyRig(t, func(t *testing.T, r *rig) {
 		r.Pause() // no SMS is sent, so replies cannot be assigned to an account
@@ -164,7 +165,7 @@ func TestOptOutWithoutOwner(t *testing.T) {
 				t.Errorf("SetOptOuts = %d, %v; want 1, nil", n, err)
 			}
 			pass(time.Second)
-			r.comes(m) // the provider sends the same message again
+			r.comes(m) // a duplicate of the old opt-out must not undo the operator's opt-in
 			r.wantOptedOut("bank old")
 		}
 		r.comes(r.reply("1")) // "1" is an opt-in word only for the account "shop"
@@ -174,8 +175,9 @@ func TestOptOutWithoutOwner(t *testing.T) {
 	})
 }
 
-// TestIncomingWithoutOwnerIsKept covers an incoming message that belongs to no account. It is
-// kept for 72 hours and counted once. The backlog metrics do not include it.
+// TestIncomingWithoutOwnerIsKept covers incoming messages that belong to no account. Each is
+// kept for 72 hours, and is counted once even if the provider repeats it. The metrics of
+// messages waiting for delivery do not include them.
 func TestIncomingWithoutOwnerIsKept(t *testing.T) {
 	reg := prometheus.NewRegistry()
 	inReplyRig(t, func(t *testing.T, r *rig) {

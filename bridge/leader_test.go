@@ -13,8 +13,9 @@ import (
 	"smppbridge/store"
 )
 
-// TestWorkersComeBackAfterAFailedClose makes the Close command for an expired message fail. The
-// dispatcher must release the worker that it has reserved for the next message.
+// TestWorkersComeBackAfterAFailedClose queues an expired message and a valid one on a route
+// with one worker. The Close command that should end the expired message fails. The dispatcher
+// must then release the worker that it reserved, or the valid message would never be sent.
 func TestWorkersComeBackAfterAFailedClose(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		e := r.bind("single", smpp.Transmitter)
@@ -31,8 +32,9 @@ func TestWorkersComeBackAfterAFailedClose(t *testing.T) {
 	})
 }
 
-// TestBacklogAboveQPSIsAskedForOnce gives a route a backlog far above its rate limit (qps). The
-// dispatcher must not keep proposing attempts that the limit would refuse.
+// TestBacklogAboveQPSIsAskedForOnce queues far more messages than a route's rate limit (qps)
+// allows. Each send attempt is first proposed to Raft in a Begin command. The dispatcher must
+// not keep proposing attempts that the limit would refuse.
 func TestBacklogAboveQPSIsAskedForOnce(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		e := r.bind("slow", smpp.Transmitter)
@@ -72,8 +74,8 @@ func TestReceiptsNobodyComesForExpire(t *testing.T) {
 	}, func(c *Config) { c.Session.EnquireLink = 10000 * time.Hour })
 }
 
-// TestLongMessageHasItsClassValidity checks that a long message is not sent after the validity
-// period of its class.
+// TestLongMessageHasItsClassValidity submits a one-time code in two parts. The joined message
+// must expire after the validity period that the policy sets for one-time codes.
 func TestLongMessageHasItsClassValidity(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		e := r.bind("otp", smpp.Transmitter)
@@ -93,9 +95,9 @@ func TestLongMessageHasItsClassValidity(t *testing.T) {
 	}, func(c *Config) { c.Session.EnquireLink = 10000 * time.Hour })
 }
 
-// TestRestDoublesOncePerRest makes several concurrent calls fail with an account error. The
-// route's circuit breaker must count them as one failure, and must not double its backoff for
-// each call.
+// TestRestDoublesOncePerRest makes several concurrent calls fail because of a problem with the
+// provider account. The route's circuit breaker must count them as one failure, and must not
+// double its backoff for each call.
 func TestRestDoublesOncePerRest(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		var good atomic.Bool
@@ -120,8 +122,8 @@ func TestRestDoublesOncePerRest(t *testing.T) {
 	})
 }
 
-// TestHugePartIsRefused checks the size limit of a part. Without it, 255 parts could form a
-// message of 16 MiB.
+// TestHugePartIsRefused checks the size limit for one part of a concatenated message. Without
+// this limit, 255 parts could form a message of 16 MiB.
 func TestHugePartIsRefused(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		e := r.bind("any", smpp.Transmitter)
@@ -163,8 +165,8 @@ func TestIdleBridgeCommitsLittle(t *testing.T) {
 	})
 }
 
-// TestCodesOvertakeABacklog checks that a backlog of notices does not delay another account's
-// one-time code.
+// TestCodesOvertakeABacklog checks that a backlog of ordinary messages does not delay another
+// account's one-time code.
 func TestCodesOvertakeABacklog(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		r.api.send = func(c provider.Call) provider.Answer {

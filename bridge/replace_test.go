@@ -8,7 +8,8 @@ import (
 )
 
 // TestReplaceByDefaultMsgID checks that a replace_sm can select a template with
-// sm_default_msg_id. An id that is not in the account's table is refused.
+// sm_default_msg_id. The account has a table that maps these ids to templates. An id that is
+// not in the table is refused.
 func TestReplaceByDefaultMsgID(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		r.putPolicy(fieldPolicy)

@@ -12,15 +12,16 @@ import (
 )
 
 // The tests send these destinations with type of number (TON) 1, which means "international".
-// Some clients also use TON 1 for national numbers. The bridge detects this from an account's
-// earlier messages.
+// Some clients also use TON 1 for national numbers. The account option ton_1 says which format
+// a client uses. Without the option, the bridge infers the format from the account's earlier
+// messages.
 const (
 	twoCountries = "13105550123" // a valid number in both California and mainland China
 	onlyMainland = "13800138000"
 	with86       = "8613800138000"
 )
 
-// tonPolicy returns numbersPolicy with a value of ton_1 for the account "any".
+// tonPolicy returns numbersPolicy with the option ton_1 of the account "any" set to value.
 func tonPolicy(value string) string {
 	return strings.Replace(numbersPolicy, "system_id: any,", `system_id: any, ton_1: "`+value+`",`, 1)
 }
@@ -90,13 +91,13 @@ func TestTON1EvidenceIsSharedAndKept(t *testing.T) {
 	inFleet(t, 3, func(t *testing.T, f *fleet) {
 		f.putPolicy(numbersPolicy + `  - {system_id: other, password_hash: "HASH", sign_name: 测试}`)
 		pass(time.Second)
-		before := proposals[*store.Put](f) // route names are also stored with Put commands
+		before := proposals[*store.Put](f) // the Put commands so far stored route names, not number formats
 		bind := func(node int) *esme { return f.at(node).bind("any", smpp.Transmitter) }
 		bind(2).reaches(t, onlyMainland, "mainland")
 		pass(time.Second)
 		bind(3).reaches(t, twoCountries, "mainland")
 		f.at(3).bind("other", smpp.Transmitter).reaches(t, twoCountries, "abroad")
-		bind(3).statusOf("to x", number(with86)) // This message is refused and not stored, but its number format must be remembered.
+		bind(3).statusOf("to x", number(with86)) // The submit is refused, but still shows that the account also uses 86.
 		pass(time.Second)
 		f.at(3).crash()
 		f.at(3).start()
@@ -110,7 +111,8 @@ func TestTON1EvidenceIsSharedAndKept(t *testing.T) {
 }
 
 // TestTON1EvidenceFromStoredMessages starts a node whose store has messages but no record of
-// the account's number format. This happens after an upgrade.
+// the account's number format, as after an upgrade. The node must infer the format from the
+// stored messages.
 func TestTON1EvidenceFromStoredMessages(t *testing.T) {
 	inFleet(t, 3, func(t *testing.T, f *fleet) {
 		f.putPolicy(tonPolicy("national"))
@@ -149,8 +151,8 @@ func TestTON1InEveryPDU(t *testing.T) {
 		if st, resp := e.multi(submitMulti("家x", twoCountries, onlyMainland)); st != smpp.StatusOK || len(resp.Failed) != 0 {
 			t.Errorf("submit_multi whose last destination shows the number format: status = %v, refused = %s; want ESME_ROK and none", st, failures(resp))
 		}
-		// For this account, TON 1 now means a national number. The waiting message must keep
-		// its original recipient.
+		// The submit_multi above made the bridge read this account's TON 1 numbers as national.
+		// The scheduled message to California must still count as a foreign message.
 		m, _, _ := r.state.Store.Lookup(abroad)
 		e.refuses("replace_sm", &smpp.ReplaceSM{MessageID: abroad.String(), SourceAddr: m.Source.Addr, ShortMessage: text.ShortMessage}, smpp.StatusInvDstAdr)
 		e.ask(&smpp.CancelSM{SourceAddr: m.Source.Addr, DestinationAddr: "+" + twoCountries})

@@ -10,8 +10,8 @@ import (
 	"smppbridge/store"
 )
 
-// classPolicy is a format string. Its argument holds the settings for the classes "promotion"
-// and "own".
+// classPolicy is a format string for a policy. Its argument holds the settings for both
+// template classes, which are named "promotion" and "own".
 const classPolicy = `
 signatures: [测试]
 classes: {promotion: {%[1]s}, own: {%[1]s}}
@@ -22,9 +22,9 @@ routes: [{name: main, endpoint: "127.0.0.1:1"}]
 accounts: [{system_id: any, password_hash: "HASH", sign_name: 测试}]
 `
 
-// inClass runs f twice at the given time of day in UTC+8. The first run uses single messages,
-// and the second run uses two-part messages. In the second run, submit() returns the number of
-// the joined message.
+// inClass runs f twice, with classPolicy and the class settings in keys. The clock starts at
+// the given time of day in UTC+8. In the first run, submit sends each text in one submit_sm. In
+// the second run, it sends two parts and returns the number of the joined message.
 func inClass(t *testing.T, name, keys string, at time.Duration, f func(t *testing.T, r *rig, submit submitText)) {
 	for _, parts := range []bool{false, true} {
 		t.Run(fmt.Sprintf("%s/parts=%v", name, parts), func(t *testing.T) {
@@ -184,7 +184,7 @@ func TestWaitingMessagesUseUpTheNextDay(t *testing.T) {
 		r.jump(1, 3*time.Hour)
 		r.wantAfter(submit("知"), 0, "sent")
 		first := submit("知")
-		r.wantAfter(submit("知"), 0, "rejected 040") // this message would expire before the limit allows it
+		r.wantAfter(submit("知"), 0, "rejected 040") // the next free slot is taken by "first", and the slot after that is too late
 		r.jump(1, time.Hour)
 		second := submit("知")
 		r.wantAfter(submit("知"), 0, "rejected 040")

@@ -41,9 +41,9 @@ func (s *testNode) stamps() (list []int64, cmd store.Command) {
 	return list, cmd
 }
 
-// A new leader has unapplied entries whose timestamps are ahead of its clock. It must apply
-// them before it creates new timestamps or calls the work function of Node.Lead. Otherwise
-// timestamps would decrease, and the work function would read an outdated state.
+// A node becomes leader while its log has unapplied entries with timestamps ahead of its clock.
+// It must apply these entries first. Otherwise its new commands would get earlier timestamps,
+// and the function passed to Node.Lead would read an outdated state.
 func TestLeaderBeginsBehindItsPredecessors(t *testing.T) {
 	t.Parallel()
 	var ahead time.Duration
@@ -70,7 +70,7 @@ func TestLeaderBeginsBehindItsPredecessors(t *testing.T) {
 	}
 	wg.Wait()
 	s.stop()
-	if err := os.WriteFile(s.file(), old, 0o600); err != nil { // simulates a crash that loses unsynced data
+	if err := os.WriteFile(s.file(), old, 0o600); err != nil { // the old state file lacks the entries above, as after a power loss
 		t.Fatal(err)
 	}
 	ahead = 0
@@ -95,7 +95,7 @@ func TestLeaderBeginsBehindItsPredecessors(t *testing.T) {
 		})
 	}()
 	if got := <-applied; got != lanes {
-		t.Errorf("the work function saw the last command of %d proposers, want %d", got, lanes)
+		t.Errorf("the function passed to Lead saw the last command of %d goroutines, want %d", got, lanes)
 	}
 	cancel()
 	if err := <-ended; err != nil {

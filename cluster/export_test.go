@@ -11,7 +11,8 @@ func (n *Node) ForceTransfer(id, addr string) error {
 	return n.raft.LeadershipTransferToServer(raft.ServerID(id), raft.ServerAddress(addr)).Error()
 }
 
-// StartElection makes n start an election at once, as in a handover.
+// StartElection makes n start an election at once, as if the leader had transferred leadership
+// to it.
 func (n *Node) StartElection() error {
 	id, addr := raft.ServerID(n.cfg.NodeID), n.trans.LocalAddr()
 	req := &raft.TimeoutNowRequest{RPCHeader: raft.RPCHeader{
@@ -41,8 +42,8 @@ func (c *Config) BeforeAppend(f func()) {
 // BreakLog makes all further appends to n's log fail.
 func (n *Node) BreakLog() error { return n.wal.WAL.Close() }
 
-// Heartbeat sends a heartbeat to another node, with an offset added to n's term. It reports
-// whether the node accepted the heartbeat.
+// Heartbeat sends a Raft heartbeat to another node, and reports whether that node accepted it.
+// The heartbeat's term is the current term of n plus the last argument.
 func (n *Node) Heartbeat(id, addr string, later uint64) (accepted bool, err error) {
 	req := raft.AppendEntriesRequest{Term: n.raft.CurrentTerm() + later, RPCHeader: raft.RPCHeader{
 		ProtocolVersion: raft.ProtocolVersionMax, ID: []byte(n.cfg.NodeID), Addr: n.trans.EncodePeer(raft.ServerID(n.cfg.NodeID), n.trans.LocalAddr()),

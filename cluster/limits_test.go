@@ -17,13 +17,13 @@ import (
 	"smppbridge/store"
 )
 
-// Clients on all nodes share the same rate limits and quotas during handovers, partitions and
-// crashes. The results must be linearizable: executing the requests one by one, in some order,
-// must give the same results. In that order, each request takes effect once, between its start
-// and its end.
+// Clients on all nodes share the same rate limits and quotas during leader changes, partitions
+// and crashes. The results must be linearizable: executing the requests one by one, in some
+// order, must give the same results. In that order, each request takes effect once, between its
+// start and its end.
 //
-// If the outcome of a proposal is unknown, the client either retries or gives up. At the end,
-// the test reads the missing outcomes from the store.
+// If the outcome of a proposal is unknown, the client either retries or gives up. For the
+// proposals that were given up, the test reads the outcomes from the store at the end.
 func TestLimitsAreLinearizable(t *testing.T) {
 	t.Parallel()
 	c := clustertest.New(t, 3, func(cfg *cluster.Config) {
@@ -68,7 +68,7 @@ type request struct {
 	budgetRequest
 	budget     *budget
 	lane       int
-	text       string // prefix of the message texts; empty unless it is an Accept
+	text       string // prefix of the message texts; set only for an Accept command
 	of         int    // number of messages requested
 	subject    store.Number
 	begin      bool
@@ -131,13 +131,13 @@ func (s *limitsRun) disturb() {
 		what(c.LeaderOf(0, 1, 2))
 	}
 	s.progress(60)
-	for extra := 0; extra < 30 && !s.allRefused(); extra++ { // a slow machine reaches a rate limit less often
+	for extra := 0; extra < 30 && !s.allRefused(); extra++ { // a slow machine needs more requests to hit each limit often enough
 		s.progress(60)
 	}
 }
 
-// minRefused is the minimum number of refusals for each set of limits. With fewer refusals, the
-// test would prove little.
+// minRefused is how often each budget (a set of limits) must refuse a request during the test.
+// With fewer refusals, the test would prove little.
 const minRefused = 5
 
 // allRefused reports whether each set of limits has refused at least minRefused messages or API
@@ -175,7 +175,7 @@ type lane struct {
 func (l *lane) run(ctx context.Context) {
 	l.open = make(map[*budget][]store.Number)
 	for ctx.Err() == nil {
-		b := l.budgets[l.rand.IntN(len(l.budgets)-1)] // skip the last set of limits, which applies to API calls
+		b := l.budgets[l.rand.IntN(len(l.budgets)-1)] // the last budget limits API calls; only lane.begin uses it
 		open := l.open[b]
 		if n := len(open); n > 0 && l.rand.IntN(10) < 4 {
 			k := l.rand.IntN(n)
@@ -214,8 +214,8 @@ func (l *lane) note(r *request) {
 // errLost simulates an answer that never reached the client.
 var errLost = errors.New("the answer got lost")
 
-// propose retries cmd on random nodes until its outcome is known. At random, it discards some
-// results and gives up on some commands.
+// propose retries cmd on random nodes until its outcome is known. To simulate an unreliable
+// client, it sometimes discards a result and sometimes gives up early.
 func (l *lane) propose(cmd store.Command) (store.Result, outcome) {
 	unknown := false
 	for {
@@ -305,7 +305,8 @@ func (l *lane) finish(b *budget, n store.Number) {
 	l.note(r)
 }
 
-// look reads a message's status on a random node after a Sync.
+// look reads a message's status on a random node, after that node has caught up with the
+// leader.
 func (l *lane) look(n store.Number) (store.Status, bool) {
 	nodeHandle := l.nodeHandle()
 	ctx, cancel := context.WithTimeout(context.Background(), 3*time.Second)

@@ -13,8 +13,8 @@ import (
 // These errors concern membership changes. If Join, Remove, Transfer or Leave returns any other
 // error, the outcome is unknown and the call can be retried.
 var (
-	// ErrRefused means that nothing was changed and that a retry will not help. Join, Remove,
-	// Transfer and Leave wrap it. The error text says what to do first.
+	// ErrRefused means that nothing was changed and that a retry alone will not help. Join,
+	// Remove, Transfer and Leave wrap it in an error that tells the operator what to fix.
 	ErrRefused = errors.New("refused")
 
 	// ErrLeft is returned by Ready after Leave.
@@ -43,21 +43,21 @@ type membership struct {
 	clock *steadyClock
 
 	checked     *checkedClock
-	dateDiffers atomic.Bool // true if the date of an SMS API response differed from the wall clock
+	dateDiffers atomic.Bool // true if a provider's Date header disagreed with this node's clock
 
-	dataGuard *dataGuard // set when the log is open
+	dataGuard *dataGuard // nil until the Raft log is open
 
 	left    atomic.Bool // true after Leave has succeeded
 	removed atomic.Bool // true if the leader reports that this node is not a member
 
 	changing chan struct{} // capacity 1; serializes membership changes
 
-	clockOffset  atomic.Int64 // how far this node's clock is ahead of the other clocks, in ns
+	clockOffset  atomic.Int64 // how far this node's clock is ahead of the other members' clocks, in ns
 	clockAlarmed time.Time    // when clock skew was last logged; only pollLoop uses it
 
-	reaped    atomic.Uint64 // number of times that a node's binds were removed
+	reaped    atomic.Uint64 // how often the SMPP binds of a node were removed from the store
 	diverged  atomic.Int64  // number of members whose state hash differs from the majority's hash
-	undecided atomic.Uint64 // number of state comparisons in which no majority had the same hash
+	undecided atomic.Uint64 // number of state hash comparisons that found no majority
 }
 
 func newMembership(n *Node) *membership {
@@ -73,8 +73,8 @@ func newMembership(n *Node) *membership {
 }
 
 // gone returns an error if this node knows that it has left the cluster, was removed or has
-// outdated data. A node that was down during its removal learns about the removal from the
-// leader. Until then, Raft's pre-vote keeps the node from disturbing elections.
+// outdated data. A node that was removed while it was down does not know this until the leader
+// tells it. In the meantime, Raft's pre-vote keeps the node from disturbing elections.
 func (n *Node) gone() error {
 	_, member := n.server(n.cfg.NodeID)
 	switch {
@@ -170,8 +170,9 @@ func (n *Node) Transfer(ctx context.Context, id string) error {
 	return nil
 }
 
-// Leave removes this node from the cluster, and returns when that is committed. A leader hands over first. Afterwards
-// Ready returns ErrLeft. The last voter cannot leave.
+// Leave removes this node from the cluster, and returns when the removal is committed. If this
+// node is the leader, it transfers leadership first. Afterwards Ready returns ErrLeft. The last
+// voter cannot leave.
 func (n *Node) Leave(ctx context.Context) error {
 	if err := n.requestChange(ctx, change{op: opRemove, node: n.cfg.NodeID}); err != nil {
 		return fmt.Errorf("leave: %w", err)
@@ -180,8 +181,9 @@ func (n *Node) Leave(ctx context.Context) error {
 	return nil
 }
 
-// StepDown hands leadership over if this node leads and there is another voter. It returns when another node is known
-// to lead, or when ctx ends. Its error says why this node still leads.
+// StepDown transfers leadership if this node is the leader and there is another voter. It
+// retries until another node is the leader. If ctx ends first, the error says why the transfer
+// did not complete.
 func (n *Node) StepDown(ctx context.Context) error {
 	for n.lead.current() != nil {
 		if others, _ := n.otherVoters(); len(others) == 0 {
@@ -203,7 +205,7 @@ func (n *Node) StepDown(ctx context.Context) error {
 	return nil
 }
 
-// stepDownLimit is the timeout of the handover during Shutdown.
+// stepDownLimit is the timeout for transferring leadership during Shutdown.
 const stepDownLimit = 3 * time.Second
 
 // stepDownToStop hands leadership over before the node stops. If the handover fails, the other

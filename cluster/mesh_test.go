@@ -65,8 +65,8 @@ func TestNodesAskEachOther(t *testing.T) {
 	}
 }
 
-// Cancelling a request cancels the handler's context. Requests beyond the concurrency limit
-// wait.
+// Cancelling a request cancels the handler's context on the other node. At most 256 requests to
+// that node run at a time, and further requests wait.
 func TestWhoAsksCanLeave(t *testing.T) {
 	t.Parallel()
 	c := clustertest.New(t, 3, nil)
@@ -124,7 +124,7 @@ func TestDeadPeerIsNoticed(t *testing.T) {
 	})
 	c.Node(1).Answer("echo", func(_ context.Context, _ string, request []byte) ([]byte, error) { return request, nil })
 	asked := make(chan error, 1)
-	go func() { // the goroutine ends when the connection is closed
+	go func() {
 		_, err := c.Node(0).Ask(context.Background(), "n2", "wait", nil)
 		asked <- err
 	}()
@@ -135,10 +135,10 @@ func TestDeadPeerIsNoticed(t *testing.T) {
 		t.Error("a request to an isolated node succeeded")
 	}
 	t.Logf("detecting the dead peer took %v", time.Since(at).Round(time.Millisecond))
-	if d := time.Since(at); d > waitTimeout { // TCP itself would time out after 15 minutes
+	if d := time.Since(at); d > waitTimeout { // without the node's own check, TCP would take 15 minutes
 		t.Errorf("detecting the dead peer took %v", d)
 	}
-	<-hold // the handler's context is cancelled, too
+	<-hold // wait until the isolated node cancels the handler's context
 	c.Heal()
 	c.Eventually("a request to succeed again", func() bool {
 		ctx, cancel := context.WithTimeout(context.Background(), time.Second)

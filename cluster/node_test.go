@@ -74,7 +74,7 @@ func TestFirstAcceptIsQuick(t *testing.T) {
 
 func TestRestartKeepsStateAndAppliesNothingAgain(t *testing.T) {
 	t.Parallel()
-	addr := freeAddr(t) // a changed address would add an entry to the log
+	addr := freeAddr(t) // fixed address: a restart with a new one would add a Raft log entry
 	s := newTestNode(t, func(c *Config) { c.Addr = addr })
 	s.start()
 	s.accepts(1, 50)
@@ -123,7 +123,7 @@ func TestLogThatEndsBelowTheFileIsEmptied(t *testing.T) {
 	index, _ := s.store.Applied()
 	s.stop()
 	editLog(t, s, func(w *wal.WAL) error { return w.DeleteRange(index-5, lastIndex(t, w)) })
-	for range 2 { // the second start finds a log that begins after the deleted entries
+	for range 2 { // the node must also start a second time, after it has emptied the log
 		s.start()
 		s.check(1, 20)
 		s.accept(21, text(21))
@@ -135,8 +135,8 @@ func TestLogThatEndsBelowTheFileIsEmptied(t *testing.T) {
 	}
 }
 
-// The log and the state file have different terms at the applied index. The node must keep the
-// state file and empty the log.
+// The log and the state file disagree about the Raft term of the last applied entry. The node
+// must keep the state file and empty the log.
 func TestLogOfAnotherHistoryIsEmptied(t *testing.T) {
 	t.Parallel()
 	s := newTestNode(t, nil)
@@ -213,8 +213,8 @@ func TestLogAloneRebuildsTheFile(t *testing.T) {
 	s.check(1, 20)
 }
 
-// This simulates a crash after Raft has written the term, but before it has written the first
-// configuration.
+// The test simulates a crash during bootstrap: Raft has written its term, but not the first
+// cluster configuration. The next start must bootstrap again.
 func TestInterruptedBootstrapIsRepeated(t *testing.T) {
 	t.Parallel()
 	s := newTestNode(t, nil)
@@ -243,7 +243,7 @@ func TestNodeWithoutBootstrapWaitsToBeJoined(t *testing.T) {
 
 func TestChangedAddressIsWrittenDown(t *testing.T) {
 	t.Parallel()
-	s := newTestNode(t, nil) // port 0 gives a new port at each start
+	s := newTestNode(t, nil) // listens on port 0, so each start gets a new port
 	s.start()
 	was := s.node.Addr()
 	s.accept(1, "one")
@@ -328,8 +328,8 @@ func writeFile(t *testing.T, path string, b []byte) {
 	}
 }
 
-// freeAddr returns an address that a node can reuse across restarts. Few other tests use this
-// host, so the port is likely to stay free.
+// freeAddr returns an address that a node can reuse across restarts. Few other tests listen on
+// 127.0.0.3, so the port is likely to stay free.
 func freeAddr(t *testing.T) string {
 	t.Helper()
 	l, err := net.Listen("tcp", "127.0.0.3:0")

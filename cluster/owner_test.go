@@ -12,7 +12,7 @@ func TestStoredID(t *testing.T) {
 	t.Parallel()
 	for _, tt := range []struct {
 		name        string
-		without     []string // keys to delete from the stable store
+		without     []string // keys to delete from Raft's StableStore before the restart
 		sameAddress bool
 		want        string
 	}{

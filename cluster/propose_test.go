@@ -25,8 +25,9 @@ func (f fakeFuture) Error() error  { return f.err }
 func (f fakeFuture) Index() uint64 { return f.index }
 func (f fakeFuture) Response() any { return f.response }
 
-// ErrNotProposed is allowed only for a command that never entered the log. Every other Raft
-// error means an unknown outcome.
+// ErrNotProposed promises that a command will never be applied. So the outcome function may
+// return it only if the command never entered the Raft log. After any other error, the command
+// may or may not be applied.
 func TestOutcomesAreSureOrUnknown(t *testing.T) {
 	tests := []struct {
 		name string
@@ -106,8 +107,9 @@ func TestBacklogRefusesAcceptsFirst(t *testing.T) {
 	}
 }
 
-// withFullDisk calls a function while the node's disk appears nearly full. The node measures
-// the real disk once a second. If that happens during the call, the call is repeated.
+// withFullDisk calls a function while the node has a fake, low value for its free disk space.
+// Once a second, the node overwrites this value with a real measurement. If that happens during
+// the call, the call is repeated.
 func (s *testNode) withFullDisk(what func() error) (err error) {
 	s.t.Helper()
 	eventually(s.t, "a call while the disk appears full", func() bool {
@@ -162,8 +164,9 @@ func TestEndedContextIsNotProposed(t *testing.T) {
 	}
 }
 
-// If the caller gives up after its command has left the queue, the outcome is unknown. A retry
-// of the same command does not store the message twice.
+// A proposal that is cancelled while it is still queued fails with ErrNotProposed. If it is
+// cancelled after leaving the queue, its outcome is unknown. Retrying it must then not store
+// the message twice.
 func TestAbandonedProposalIsUnknown(t *testing.T) {
 	t.Parallel()
 	s := newTestNode(t, nil)
@@ -174,7 +177,7 @@ func TestAbandonedProposalIsUnknown(t *testing.T) {
 	hold := make(chan struct{})
 	blocked := func() raft.Future { return slowFuture{hold} }
 	r := s.node.lead.current()
-	for range roundsInFlight { // fill every slot for a batch, so that new proposals stay in the queue
+	for range roundsInFlight { // reach the limit of unfinished batches, so that new proposals stay queued
 		p := &proposal{call: blocked, term: r, done: make(chan struct{})}
 		if err := s.node.queue.add(p, false); err != nil {
 			t.Fatal(err)
@@ -196,7 +199,7 @@ func TestAbandonedProposalIsUnknown(t *testing.T) {
 	ctx, cancel = context.WithCancel(context.Background())
 	defer cancel()
 	gaveUp := make(chan error, 1)
-	go func() { // the goroutine ends when ctx ends
+	go func() {
 		_, err := propose(ctx, s.node, 2, "two")
 		gaveUp <- err
 	}()
@@ -266,7 +269,7 @@ func TestConcurrentProposals(t *testing.T) {
 			t.Errorf("proposal %d: the returned message number belongs to the text %q (error: %v)", seq, m.Text, err)
 		}
 	}
-	eventually(t, "no proposals to be pending", func() bool { return s.node.Figures().Waiting == 0 }) // the count decreases shortly after Propose returns
+	eventually(t, "no proposals to be pending", func() bool { return s.node.Figures().Waiting == 0 }) // Waiting can lag behind the return of Propose
 	f := s.node.Figures()
 	t.Logf("%d entries in %d appends and %d transactions", f.AppendedEntries, f.Appends, f.Batches)
 	if f.Batches > lanes*each/2 || f.Waiting != 0 || f.WaitingBytes != 0 {
@@ -286,8 +289,8 @@ func startWithBrokenLog(t *testing.T) *testNode {
 	return s
 }
 
-// After a failed append the proposal may be in the log, so its outcome is unknown. The node
-// stops.
+// After a failed write to the Raft log, the proposal may or may not be in the log. So Propose
+// must report an unknown outcome, and the node must stop.
 func TestAppendErrorIsFatal(t *testing.T) {
 	s := startWithBrokenLog(t)
 	_, err := propose(context.Background(), s.node, 2, "two")
@@ -309,7 +312,8 @@ func TestTermThatCannotBeWritten(t *testing.T) {
 	}
 }
 
-// An undecodable entry stops the node before its state can diverge. No later entry is applied.
+// A log entry that cannot be decoded must stop the node, and no later entry may be applied.
+// Skipping the entry could make this node's state differ from that of the other nodes.
 func TestApplyErrorIsFatal(t *testing.T) {
 	t.Parallel()
 	s := newTestNode(t, nil)

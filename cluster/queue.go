@@ -20,8 +20,8 @@ import (
 // own store transaction.
 const roundsInFlight = 2
 
-// maxRoundBytes is the maximum size of a round. Applying 512 KiB of messages delays the next
-// command by about 10 ms.
+// maxRoundBytes is the maximum size of a round. It limits how long a round delays later
+// commands: applying 512 KiB of messages takes about 10 ms.
 const maxRoundBytes = 512 << 10
 
 // A queue passes proposals to Raft in timestamp order, and delivers their outcomes. It has two
@@ -35,7 +35,7 @@ type queue struct {
 	mu         sync.Mutex
 	pending    []*proposal // guarded by mu; proposals that were not passed to Raft yet
 	closed     bool        // guarded by mu; if true, new proposals are refused
-	forwarding int         // guarded by mu; number of forwarded commands without an answer
+	forwarding int         // guarded by mu; commands forwarded to the leader and not yet answered
 
 	handedMu sync.Mutex
 	handed   map[*byte]*proposal // guarded by handedMu; commands passed to Raft, keyed by &encoded[0]
@@ -50,7 +50,7 @@ type queue struct {
 
 	waiting      atomic.Int64 // number of proposals that are waiting for their result
 	waitingBytes atomic.Int64
-	oldest       atomic.Int64 // when Raft got the oldest pending proposal, in Unix ns; 0 if there is none
+	oldest       atomic.Int64 // when the oldest unanswered proposal was passed to Raft, in Unix ns, or 0
 	taken        atomic.Uint64
 	refused      atomic.Uint64
 	unknown      atomic.Uint64
@@ -61,11 +61,11 @@ type queue struct {
 type proposal struct {
 	encoded []byte             // encoded command, without a timestamp yet
 	call    func() raft.Future // Raft call to make if encoded is nil
-	term    *leaderTerm        // the term in which it was proposed
+	term    *leaderTerm        // the Raft term in which the proposal was made
 
 	handed bool // guarded by queue.mu; if true, the proposal is in a round and cannot be withdrawn
 
-	// queue.pump writes these fields, and deliverOutcomes then reads them.
+	// queue.pump writes the next three fields, and deliverOutcomes then reads them.
 	refused error       // reason why the proposal was not passed to Raft
 	future  raft.Future // set if Raft got the proposal
 	at      time.Time   // when the proposal was passed to Raft
@@ -99,8 +99,8 @@ func newQueue(cfg Config, st *store.Store) *queue {
 	}
 }
 
-// propose waits until the term r is ready, and adds an encoded command to the next round. If it returns an error,
-// nothing was added.
+// propose waits until this node is ready to act as leader in term r. Then it adds an encoded
+// command to the queue. If it returns an error, nothing was added.
 func (q *queue) propose(ctx context.Context, r *leaderTerm, encoded []byte, accept bool) (*proposal, error) {
 	if len(encoded) > maxCommandBytes {
 		return nil, fmt.Errorf("%w: %d bytes", ErrTooLarge, len(encoded))
@@ -147,8 +147,8 @@ func (q *queue) add(p *proposal, accept bool) error {
 	return nil
 }
 
-// beginForward adds a forwarded command to the count of waiting proposals. endForward removes
-// it again.
+// beginForward counts a command that is forwarded to the leader as a waiting proposal.
+// endForward removes it from the count.
 func (q *queue) beginForward(size int64) error {
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -178,8 +178,9 @@ func (q *queue) checkReturned() {
 	}
 }
 
-// room returns an error if too many proposals are waiting. Accept commands have a lower limit,
-// because they add new messages. Other commands are needed to finish existing messages.
+// room returns an error if too many proposals are waiting. Accept commands add new messages, so
+// they are refused first. Other commands have twice the limit, so that messages already
+// accepted can still be completed.
 func (q *queue) room(accept bool) error {
 	factor := int64(2)
 	if accept {
@@ -271,9 +272,9 @@ func (q *queue) gathered() []*proposal {
 	return batch
 }
 
-// handToRaft adds a timestamp to p and passes it to Raft. It refuses p if this node has lost
-// leadership after p was queued. Another leader may have issued later timestamps in the
-// meantime.
+// handToRaft adds a timestamp to p and passes it to Raft. It refuses p if this node lost
+// leadership after p was queued. Timestamps in the log must not go back, and another leader may
+// have written later ones in the meantime.
 func (q *queue) handToRaft(p *proposal) {
 	p.at = time.Now()
 	select {
@@ -293,9 +294,10 @@ func (q *queue) handToRaft(p *proposal) {
 	p.future = q.raft.Apply(p.encoded, q.cfg.EnqueueTimeout)
 }
 
-// decided receives the result of each entry before the store commits it. It handles only this
-// node's proposals. It answers Accept, Report and Delivered commands at once. For other
-// commands it returns true, which means that the proposer waits for the commit.
+// decided is called with the result of each log entry, before the store commits its
+// transaction. It ignores entries that other nodes proposed. The proposer of an Accept, Report
+// or Delivered command gets the result at once. For other commands, decided returns true: the
+// proposer waits for the store's commit.
 //
 // Raft does not copy a command's bytes, so their address identifies the proposal.
 func (q *queue) decided(l *raft.Log, r store.Result) (awaited bool) {
@@ -380,7 +382,8 @@ func (q *queue) awaitRaft(limit time.Duration) {
 	}
 }
 
-// stuck returns how long deliverOutcomes has been waiting for the same proposal.
+// stuck returns how long ago the oldest unanswered proposal was passed to Raft, or 0 if there
+// is none.
 func (q *queue) stuck() time.Duration {
 	since := q.oldest.Load()
 	if since == 0 {

@@ -33,8 +33,8 @@ func (n *Node) raise(_ context.Context, r *leaderTerm) error {
 	return nil
 }
 
-// checkVersion returns an error if the cluster version is too high for this program. The log
-// could then contain unknown commands.
+// checkVersion returns an error if the cluster version is higher than this program supports.
+// The Raft log of such a cluster may contain commands that this program cannot apply.
 func (n *Node) checkVersion() error {
 	if v := n.store.ClusterVersion(); v > n.cfg.Version {
 		return fmt.Errorf("%w: the cluster is at version %d, this program supports versions up to %d: install a later one",

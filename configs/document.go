@@ -14,8 +14,8 @@ import (
 )
 
 // readText converts b to UTF-8 and stores it in c.text. On failure, it records an error and
-// returns false. Plain UTF-8 is not changed, because YAML has its own rules for line ends in a
-// value.
+// returns false. UTF-8 without a byte order mark skips the conversion. The conversion also
+// normalizes line ends, which could change a YAML value.
 func (c *checker) readText(b []byte) bool {
 	plain := utf8.Valid(b) && bytes.IndexByte(b, 0) < 0 && !bytes.HasPrefix(b, []byte("\uFEFF"))
 	if !plain && len(b) <= maxDocument {
@@ -40,7 +40,8 @@ var (
 	// yamlLine matches one line, using the same line ends as the YAML parser.
 	yamlLine     = regexp.MustCompile(`.*?(?:\r\n|[\r\n\x{85}\x{2028}\x{2029}]|$)`)
 	leadingZeros = regexp.MustCompile(`^([-+]?)0[0_]*([0-9][0-9_]*)$`)
-	// freeText matches the parts of a line in which every character is allowed.
+	// freeText matches quoted strings, comments and template texts. They may contain any
+	// character, so nameLookalikes skips them.
 	freeText = regexp.MustCompile(`"[^"]*"|'[^']*'|(?:^|\s)#.*|\btext: .*`)
 )
 
@@ -75,10 +76,10 @@ func (c *checker) withoutLeadingZeros() []byte {
 	return append(out, c.text[done:]...)
 }
 
-// nameLookalikes reports characters that look like YAML punctuation, such as a full-width
-// colon. It checks each line that has an error. It also checks the next line, because the value
-// may begin there. After a syntax error it checks all lines, because the parser often reports
-// the wrong line.
+// nameLookalikes adds an error for characters that look like YAML punctuation, such as a
+// full-width colon. It checks each line that already has an error. It also checks the next
+// line, because a key's value may begin there. After a syntax error it checks all lines,
+// because the parser often reports the wrong line.
 func (c *checker) nameLookalikes() {
 	errorLines := map[int]bool{}
 	for _, f := range c.faults {

@@ -5,7 +5,8 @@ import (
 	"time"
 )
 
-// Hours are in UTC+8 and may span midnight.
+// Hours.Wait returns the time until sending is allowed. The allowed hours are in UTC+8 and may
+// span midnight.
 func TestHours(t *testing.T) {
 	at := func(clock string) time.Time {
 		when, err := time.Parse(time.RFC3339, "2026-11-21T"+clock+"+08:00")

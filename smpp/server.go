@@ -60,12 +60,12 @@ type Server struct {
 
 	unlisted unlistedProxies
 
-	share    atomic.Int64 // limit of unwritten bytes per session
-	buffered atomic.Int64 // total buffered bytes of all sessions, updated at each tick
+	share    atomic.Int64 // maximum bytes that one session may buffer for writing
+	buffered atomic.Int64 // total buffered bytes of all sessions; updated periodically
 
 	mu        sync.Mutex
 	sessions  map[*Session]netip.Addr // guarded by mu; maps each open session to its key in unboundBy
-	unbound   int                     // guarded by mu; number of unbound connections
+	unbound   int                     // guarded by mu; number of connections that have not bound yet
 	unboundBy map[netip.Addr]int      // guarded by mu; number of unbound connections per address
 	draining  bool                    // guarded by mu
 	drain     chan struct{}           // closed when draining becomes true
@@ -150,7 +150,7 @@ func (r refusal) String() string { return refusalNames[r] }
 // add registers a new session, or returns the reason for refusing it.
 func (s *Server) add(sess *Session) refusal {
 	var from netip.Addr
-	if proxyLayer(sess.conn) == nil { // Behind a load balancer, the client's address is not known yet.
+	if proxyLayer(sess.conn) == nil { // Sessions from a load balancer get the per-address check later, in admitProxied.
 		from = addressKey(sess.conn.RemoteAddr())
 	}
 	s.mu.Lock()

@@ -12,8 +12,9 @@ const (
 )
 
 // decodeUCS2 decodes the input as UTF-16, because clients send emoji as surrogate pairs. The
-// default byte order is big-endian. Each part of a multipart message can have a byte order
-// mark. So a mark is accepted at any position: it sets the byte order and is removed.
+// default byte order is big-endian. The input can be the joined parts of a multipart message,
+// and each part can start with a byte order mark. So a mark is accepted at any position: it
+// sets the byte order and is removed.
 func decodeUCS2(octets string) (string, error) {
 	if err := checkEvenLength(octets); err != nil {
 		return "", err

@@ -8,8 +8,9 @@ import (
 )
 
 // recover starts a new epoch after the cluster has lost a majority of its nodes. An epoch is
-// the period between two recoveries. The method records the last known attempt number of the
-// old epoch. If a higher number of that epoch appears later, it must come from the lost nodes.
+// the period between two recoveries. The method records the number of the old epoch's last
+// known attempt (API call). If a delivery report later names a higher attempt of that epoch,
+// one of the lost nodes made that call.
 func (t *txn) recover(c *Recover) None {
 	m := &t.meta
 	t.put(bktMeta, epochKey(m.epoch), append(key8(m.nextAttempt), key8(uint64(t.at))...))
@@ -24,8 +25,8 @@ func (t *txn) recover(c *Recover) None {
 	return None{}
 }
 
-// epochKey returns a key in the meta bucket. Its value holds the epoch's last attempt number
-// and end time.
+// epochKey returns the key under which the meta bucket stores an ended epoch's last attempt
+// number and end time.
 func epochKey(epoch uint64) []byte {
 	return binary.BigEndian.AppendUint64([]byte(metaEpoch), epoch)
 }
@@ -49,14 +50,15 @@ func (s *Store) Recovered() (at int64, err error) {
 	return at, err
 }
 
-// LostOutID reports whether an OutId belongs to a lost API call. A call is lost if this cluster
-// made it but the state has no record of it. Messages marked with Status.Held may have been
-// sent by such a call.
+// LostOutID reports whether an OutId (the bridge's id for an API call) belongs to a lost call.
+// A call is lost if this cluster made it but the store has no record of it. Messages marked
+// with Status.Held may have been sent by such a call.
 //
-// The OutId contains an epoch and an attempt number. The call is lost in two cases:
+// The OutId contains an epoch and an attempt number. The call is lost in either of these cases:
 //
-//   - A Skip command skipped the attempt number.
-//   - The epoch has ended, and the attempt number is higher than its last known number.
+//   - The attempt number is in a range that a Skip command left unused.
+//   - The epoch has ended, and the attempt number is higher than the last one recorded for that
+//     epoch.
 func (s *Store) LostOutID(outID string) (lost bool, err error) {
 	cluster, epoch, id, err := ParseOutID(outID)
 	if err != nil {
@@ -72,8 +74,8 @@ func (s *Store) LostOutID(outID string) (lost bool, err error) {
 	return lost, err
 }
 
-// forgetNodes removes all nodes with their proposal tokens and binds. The surviving nodes
-// register again later.
+// forgetNodes deletes the records of all nodes, their SMPP binds, and the tokens that detect
+// their repeated commands. The surviving nodes register again later.
 func (t *txn) forgetNodes() {
 	for k, _ := t.bucket(bktNodes).Cursor().First(); k != nil; k, _ = t.bucket(bktNodes).Cursor().First() {
 		d := decode(k)
@@ -130,9 +132,9 @@ func (t *txn) sendable() []Number {
 	return numbers
 }
 
-// hold makes a message uncertain, because the lost nodes may have sent it. If the message has
-// no attempt, a placeholder attempt is created in the current epoch. The placeholder has no
-// route, and its start time is the message's AcceptedAt.
+// hold puts a message into StateUncertain, because the lost nodes may have sent it. That state
+// requires an attempt. If the message has none, hold creates a placeholder in the current
+// epoch. The placeholder has no route, and its start time is the message's AcceptedAt.
 func (t *txn) hold(n Number, dueAt int64) {
 	was, ok := t.status(n)
 	_, v := t.message(n)
@@ -154,6 +156,6 @@ func (t *txn) hold(n Number, dueAt int64) {
 	t.steps.change(n, ReasonHeld, &was, &next)
 }
 
-// clockMargin is the maximum assumed clock skew of a lost leader, in ms. If a message is
+// clockMargin is how far the clock of a lost leader may have been ahead, in ms. If a message is
 // scheduled later than now + clockMargin, that leader cannot have sent it.
 const clockMargin = 60_000

@@ -5,9 +5,10 @@ import (
 	"testing"
 )
 
-// BenchmarkLifecycle measures Accept, Begin, Finish, Report and Delivered, with one API call
-// for each message. The result includes building and encoding the commands. It excludes fsync
-// and the journal's files.
+// BenchmarkLifecycle measures the five commands in the life of a message: Accept, Begin,
+// Finish, Report and Delivered. Each message is recorded as a separate call to the provider.
+// The result includes building and encoding the commands. It excludes fsync and writing the
+// journal's files.
 func BenchmarkLifecycle(b *testing.B) {
 	b.Run("plain", lifeLoad{messages: 100}.run)
 	b.Run("steps", lifeLoad{messages: 100, steps: true}.run)

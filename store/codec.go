@@ -6,17 +6,18 @@ import (
 	"fmt"
 )
 
-// These are the limits of encoded values. Decode refuses larger values. A log entry that cannot
-// be decoded would stop every node, even after a restart. So Encode truncates values to these
-// limits. SMPP and the policy have much lower limits.
+// These are the limits of encoded values. Decode refuses larger values, and a Raft log entry
+// that cannot be decoded would stop every node, even after a restart. To prevent that, Encode
+// truncates values to these limits. Real values are much smaller, because SMPP and the policy
+// restrict them.
 const (
 	maxErr       = 8                  // length of a receipt's err field
-	maxCode      = 64                 // length of the provider's code
+	maxCode      = 64                 // length of the provider's result code
 	maxString    = 4096               // length of a name, address or key
 	maxSubmitted = 1 << 18            // length of a submitted text; 65,535 octets of GSM 7-bit fit after conversion to UTF-8
 	maxText      = 255 * maxSubmitted // length of a long message after its parts are joined
 	maxDocument  = 1 << 26            // length of a policy document
-	maxLeap      = 1 << 40            // numbers that one recovery may skip (Recover.Leap); a counter survives 2^23 such recoveries
+	maxLeap      = 1 << 40            // ids that one Recover command may skip; a counter has room for 2^23 such skips
 	maxTime      = 1 << 47            // latest time in Unix ms, which is in the year 6429
 )
 

@@ -8,7 +8,8 @@ import (
 	"testing"
 )
 
-// DueOf returns only the given account's messages, even if one name is a prefix of another.
+// DueOf returns only the given account's messages, even if one account name is a prefix of
+// another.
 func TestDueIsByAccount(t *testing.T) {
 	h := newHarness(t)
 	names := []string{"", "a", "aa", "ab", "b", "\x00", "\x01a", "\xff\xff", strings.Repeat("n", 300)}
@@ -16,7 +17,7 @@ func TestDueIsByAccount(t *testing.T) {
 	for i := range 4 * len(names) {
 		m := message(names[i%len(names)])
 		m.SendAt = t0 + int64(100-i)
-		want[m.Account] = append([]Number{h.accept(m)[0]}, want[m.Account]...) // each message is due before the previous one
+		want[m.Account] = append([]Number{h.accept(m)[0]}, want[m.Account]...) // prepend, because each new message has an earlier SendAt
 	}
 	check := func() {
 		t.Helper()
@@ -103,7 +104,7 @@ func TestDueOfGoesOn(t *testing.T) {
 	if c != (DueCursor{t0, n[1]}) {
 		t.Errorf("cursor = %+v, want the position of the second message", c)
 	}
-	h.begin(n[1]) // the cursor stays valid although its message is no longer due
+	h.begin(n[1]) // the message at the cursor stops being due; the cursor must still work
 	c = read(c, t0, 2, n[2])
 	if next := read(c, t0, 2); next != c {
 		t.Errorf("an empty read moved the cursor from %+v to %+v", c, next)
@@ -141,7 +142,7 @@ func TestUnresolved(t *testing.T) {
 		h.now++
 		a := h.begin(n...)
 		if i%3 == 0 {
-			h.finish(Outcome{Attempt: a.ID, Kind: OutcomeUncertain, DueAt: h.now + int64(1000-7*i)}) // each call is due before the previous one
+			h.finish(Outcome{Attempt: a.ID, Kind: OutcomeUncertain, DueAt: h.now + int64(1000-7*i)}) // due times descend, so sorting by due time would fail the test
 			want = append(want, n...)
 		}
 	}

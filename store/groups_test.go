@@ -34,7 +34,7 @@ func (h *harness) wantGroup(head Number, want ...Number) {
 	}
 }
 
-// reject makes a message final with EndRejected.
+// reject gives message n the final state "rejected".
 func (h *harness) reject(n Number) {
 	h.t.Helper()
 	c := &Close{Items: []CloseItem{{Number: n, Revision: h.status(n).Revision, Ending: EndRejected}}}
@@ -78,8 +78,8 @@ func TestGroupGoesByTheFirstAccepted(t *testing.T) {
 	}
 }
 
-// A group never continues in the next Accept command, even if that command's first message has
-// Grouped set.
+// Message.Grouped adds a message to the group of the previous message. On the first message of
+// an Accept command it has no effect, because a group cannot span two commands.
 func TestGroupBeginsWithItsAccept(t *testing.T) {
 	h := newHarness(t)
 	first := h.accept(multi("1", "2")...)
@@ -121,8 +121,8 @@ func TestGroupOutlivesItsHead(t *testing.T) {
 	}
 }
 
-// A long message to several destinations forms one group per part. Each part's receipt has the
-// message_id of its own group.
+// A long message to several destinations arrives as one submit_multi per part, so each part
+// forms a group. The receipt for a part has the message_id of that part's submit_multi.
 func TestPartsOfGroups(t *testing.T) {
 	h := newHarness(t)
 	var heads, second []Number

@@ -6,14 +6,17 @@ import (
 	"strings"
 )
 
-// outID formats the OutId of an attempt: "<cluster id>-<epoch>-<attempt in hexadecimal>".
+// outID formats the OutId of an attempt: "<cluster id>-<epoch>-<attempt in hexadecimal>". An
+// attempt is one API call. The bridge sends the OutId with the call, and the provider returns
+// it in delivery reports.
 func outID(cluster string, epoch uint64, id AttemptID) string {
 	b := append(make([]byte, 0, 64), cluster...)
 	b = strconv.AppendUint(append(b, '-'), epoch, 10)
 	return string(strconv.AppendUint(append(b, '-'), uint64(id), 16))
 }
 
-// OutID returns the OutId of an attempt in the current epoch.
+// OutID returns the OutId of an attempt, using the current epoch. The epoch increases each time
+// the cluster is recovered (see Recover).
 func (s *Store) OutID(id AttemptID) string {
 	s.mu.RLock()
 	defer s.mu.RUnlock()

@@ -21,7 +21,8 @@ func (h *harness) first(id bucketID) (k, v []byte) {
 	return k, v
 }
 
-// withDigest returns a message whose duplicates are detected for one second.
+// withDigest returns a message with a digest (content hash). For one second after the store
+// accepts it, the account's messages with the same digest count as duplicates.
 func withDigest(account string, content byte) Message {
 	m := message(account)
 	m.Digest, m.DedupeFor = [16]byte{content, 15: 1}, 1000
@@ -139,8 +140,9 @@ func TestFailedMessageMayComeAgain(t *testing.T) {
 	}
 }
 
-// A second message with the same digest is accepted after the duplicate check for the first has
-// expired. If the first message then fails, duplicates of the second must still be detected.
+// Two messages have the same digest. Both are accepted, because the second arrives after the
+// DedupeFor period of the first. If the first message then fails, duplicates of the second must
+// still be detected.
 func TestLateEndLeavesTheSecondAlone(t *testing.T) {
 	h := newHarness(t)
 	first := h.accept(withDigest("shop", 1))[0]
@@ -152,8 +154,9 @@ func TestLateEndLeavesTheSecondAlone(t *testing.T) {
 	}
 }
 
-// A duplicate of any message in a submit_multi gets the number of the first message. The ESME
-// knows only that message_id.
+// A submit_multi is stored as one message per destination, but the ESME gets only the
+// message_id of the first. So a duplicate of any of these messages must get the number of the
+// first.
 func TestDuplicateOfAGroupGoesByItsHead(t *testing.T) {
 	h := newHarness(t)
 	group := func() []Message {
@@ -171,7 +174,7 @@ func TestDuplicateOfAGroupGoesByItsHead(t *testing.T) {
 	if got, want := h.items(group()...), []AcceptItem{{dup, 1, 0}, {dup, 1, 0}, {dup, 1, 0}, {dup, 1, 0}}; !reflect.DeepEqual(got, want) {
 		t.Fatalf("repeated submit_multi = %+v, want %+v", got, want)
 	}
-	h.reject(1) // after this failure, the first destination is no longer a duplicate
+	h.reject(1) // message 1 fails, so its destination can be submitted again
 	if got, want := h.items(group()...), []AcceptItem{{ok, 4, 0}, {dup, 1, 0}, {dup, 1, 0}, {dup, 1, 0}}; !reflect.DeepEqual(got, want) {
 		t.Fatalf("submit_multi after the first message failed = %+v, want %+v", got, want)
 	}
@@ -229,13 +232,13 @@ func TestForgottenDigestIsTheSameAfterRestart(t *testing.T) {
 		h := newHarness(t)
 		h.now = t0
 		var burst []Message
-		for i := byte(1); i <= 8; i++ { // these digests expire together, and one Accept cannot delete them all
+		for i := byte(1); i <= 8; i++ {
 			burst = append(burst, withDigest("shop", i))
 		}
 		n := h.accept(burst...)
 		h.apply(&Raise{Version: 2})
 		first := n[7]
-		h.now = t0 + 2000 // all digests have expired; the next Accept deletes two
+		h.now = t0 + 2000 // all eight digests have expired, but the next Accept cleans up only two
 		second := h.accept(withDigest("shop", 8))[0]
 		end := func(n Number) {
 			h.apply(&Close{Items: []CloseItem{{Number: n, Revision: h.status(n).Revision, Ending: EndDeleted}}})

@@ -11,7 +11,8 @@ import (
 	"testing"
 )
 
-// newest makes a harness at the highest cluster version.
+// newest returns a harness whose store has the highest cluster version, so that all commands
+// are available.
 func newest(t testing.TB) *harness {
 	t.Helper()
 	h := newNamed(t)
@@ -80,7 +81,8 @@ func TestRegistry(t *testing.T) {
 	}
 }
 
-// Pages of records are sorted by key and contain only the requested namespace.
+// Store.Records returns pages that are sorted by key. They contain only records of the
+// requested Space, even if other spaces have similar names.
 func TestRecordsInOrder(t *testing.T) {
 	h := newest(t)
 	var items []PutItem
@@ -112,7 +114,8 @@ func TestRecordsInOrder(t *testing.T) {
 	}
 }
 
-// The registry's watchers are notified when a record changes and when a snapshot is restored.
+// The registry is the store's key-value table. Its watchers are notified when a record changes
+// and when a snapshot is restored.
 func TestRegistryWakes(t *testing.T) {
 	h, source := newest(t), newest(t)
 	wake, cancel := h.Watch(WatchRegistry)

@@ -51,7 +51,8 @@ func TestRewindMovesDeadlines(t *testing.T) {
 	}
 }
 
-// The effect of a Rewind does not depend on restarts or batching.
+// A Rewind sets the store's clock back. The resulting state must be the same on a node that
+// restarts at random, and on a node that applies the whole log in one batch.
 func TestRewindIsTheSameOnAllNodes(t *testing.T) {
 	for seed := range uint64(8) {
 		h, restarted, batched := newHarness(t), newHarness(t), newHarness(t)

@@ -25,7 +25,7 @@ type outcomeCase struct {
 	label  string // expected Answer.Code; defaults to the code field
 }
 
-// businessCases lists codes that Dysmsapi returns with HTTP 200.
+// businessCases lists codes that Alibaba Cloud's SMS API returns with HTTP 200.
 var businessCases = []outcomeCase{
 	{"OK", accepted, "", 0x00, ""},
 	{"isp.SYSTEM_ERROR", uncertain, "021", 0x08, ""},
@@ -69,12 +69,13 @@ var businessCases = []outcomeCase{
 	{"isv.SMS_TEST_NUMBER_LIMIT", rejected, "058", 0x45, ""},
 	{"isv.SMS_TEST_TEMPLATE_PARAMS_ILLEGAL", rejected, "058", 0x45, ""},
 	{"isv.SOMETHING_NEW", rejected, "199", 0x45, "other"},
-	// "unreachable" is one of the bridge's own codes. If a server sends it, it counts as an
-	// unknown code.
+	// The bridge itself uses the code "unreachable" when it cannot connect. In a server's
+	// response, the same word counts as an unknown code.
 	{"unreachable", rejected, "199", 0x45, "other"},
 }
 
-// Account errors are retried and have Answer.Account set.
+// accountCases lists problems with the Alibaba Cloud account. The call is retried, and
+// Answer.Account is set.
 var accountCases = []outcomeCase{
 	{"isv.DAY_LIMIT_CONTROL", retry, "048", 0x58, ""},
 	{"isv.MONTH_LIMIT_CONTROL", retry, "049", 0x58, ""},
@@ -89,7 +90,7 @@ var accountCases = []outcomeCase{
 	{"isp.RAM_PERMISSION_DENY", retry, "055", 0x08, ""},
 }
 
-// gatewayCases lists gateway errors with their HTTP status.
+// gatewayCases lists the errors of Alibaba Cloud's API gateway, with their HTTP status.
 var gatewayCases = []struct {
 	status int
 	outcomeCase
@@ -165,8 +166,9 @@ func TestOutcomes(t *testing.T) {
 	for _, tt := range gatewayCases {
 		try(tt.status, gateway(tt.code, "server string to sign is:POST&%2F&AccessKeyId%3D"+testKeyID+"%26PhoneNumbers%3D"+testPhone), tt.outcomeCase, tt.account)
 	}
-	// Check that every code in the built-in table was tested. The bridge's own codes and the
-	// limits per phone number have separate tests.
+	// Check that every code in the built-in table was tested. Two groups have separate tests:
+	// the codes that the bridge generates itself, and the codes for the limits per phone
+	// number.
 	for code := range builtin.byCode {
 		if !covered[code] && foreignCode(code) == code && !strings.HasPrefix(code, codePhoneLimit) {
 			t.Errorf("code %s has no test case", code)
@@ -179,8 +181,9 @@ func TestOutcomes(t *testing.T) {
 	}
 }
 
-// The API limits the messages to a phone number per minute, per hour and per day. The first two
-// limits delay the message until the next minute or hour. The daily limit makes it fail.
+// The API limits the messages to a phone number per minute, per hour and per day. A message
+// that exceeds one of the first two limits is retried in the next minute or hour. A message
+// that exceeds the daily limit fails.
 func TestPhoneLimits(t *testing.T) {
 	now := time.Date(2026, 3, 4, 23, 58, 20, 500e6, beijing)
 	tests := []struct {
@@ -237,7 +240,8 @@ func TestCommandStatusOfOwnCodes(t *testing.T) {
 	}
 }
 
-// An unknown code is shown to the operator only if it cannot contain message data.
+// An unknown error code could echo a phone number or a template parameter. The operator sees
+// the code only if it contains no such data.
 func TestUnknownCodeInCause(t *testing.T) {
 	tests := []struct {
 		code, params string

@@ -13,11 +13,11 @@ import (
 	"smppbridge/bridge/provider"
 )
 
-// incomingSink returns an error for the first push. It sends the messages of later pushes to a
-// channel.
+// incomingSink receives the incoming messages that the simulator pushes by HTTP. It fails the
+// first push, and sends the messages of later pushes to a channel.
 type incomingSink struct {
 	got    chan []provider.IncomingMessage
-	missed chan struct{} // holds one value until the first push has failed
+	missed chan struct{} // starts with one value; the push that takes the value fails
 }
 
 func (u incomingSink) Report(context.Context, []provider.IncomingReport) error {
@@ -38,7 +38,8 @@ func (u incomingSink) Incoming(ctx context.Context, list []provider.IncomingMess
 	}
 }
 
-// The handler decodes the simulator's incoming messages. A failed push is retried unchanged.
+// PushHandler must decode an incoming message from the simulator. The first push fails, so the
+// message arrives with the simulator's retry.
 func TestSimulatorIncoming(t *testing.T) {
 	const secret = "correct-horse-battery-staple"
 	sink := incomingSink{got: make(chan []provider.IncomingMessage, 4), missed: make(chan struct{}, 1)}

@@ -9,17 +9,19 @@ import (
 	"smppbridge/bridge/provider"
 )
 
-// A Site describes how another site of Alibaba Cloud differs from the China site. A Client with a
-// Site calls the API only through Send and QueryAction.
+// A Site describes how the SMS API of another Alibaba Cloud site, such as the international
+// one, differs from the API in China. A Client with a Site calls the API only through Send and
+// QueryAction.
 type Site struct {
-	Version   string // the version of Dysmsapi
-	CodeField string // name of the answer's field with the result code
-	IDField   string // name of the answer's field with the message's id
+	Version   string // version of the SMS API
+	CodeField string // name of the response field that holds the result code
+	IDField   string // name of the response field that holds the message id
 	// Action returns the name of the action for a call.
 	Action func(provider.Call) string
 	// Params returns the parameters of a call. Its errors must be safe to log.
 	Params func(provider.Call) (acs.Params, error)
-	// Equivalent returns the China site's error code with the same meaning, or "".
+	// Equivalent translates an error code of this site to the China site's code with the same
+	// meaning. It returns "" if there is none.
 	Equivalent func(code string) string
 }
 
@@ -31,8 +33,8 @@ func (c *Client) requestFor(call provider.Call) (request, error) {
 	return request{action: c.site.Action(call), query: params}, err
 }
 
-// siteAnswer returns the Answer for a call to another site. An unknown code makes the call
-// uncertain, because the list of that site's codes is incomplete.
+// siteAnswer converts a reply from c.site to an Answer. The bridge does not know all codes of
+// such a site. So an unknown code gives an uncertain outcome: the SMS may have been sent.
 func (c *Client) siteAnswer(call provider.Call, got reply) provider.Answer {
 	table, f, said := c.table.Load(), got.failure, ""
 	_, hasRow := table.byCode[f.code]
@@ -41,7 +43,8 @@ func (c *Client) siteAnswer(call provider.Call, got reply) provider.Answer {
 	case equivalent != "":
 		f.code, said = equivalent, f.code
 	case table.lookup(f.code, f.status).code == codeOther && f.status != http.StatusTooManyRequests:
-		// unknownCode checks that the code is safe to log. It expects a prefix.
+		// unknownCode checks that the code is safe to log. It accepts only codes that start
+		// with "isv." or "isp.", so a prefix is added for the check.
 		if table.unknownCode("isp."+strings.TrimPrefix(f.code, "isv."), call.Recipients) != "" {
 			said, f.detail = f.code, "unknown code "+f.code
 		}

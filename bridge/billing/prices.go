@@ -14,7 +14,7 @@ import (
 // cachedVersions is the maximum number of price lists in memory.
 const cachedVersions = 32
 
-// missingGrace is the minimum time before Cost treats a missing policy version as lost.
+// missingGrace is how long Cost expects a missing policy version to still arrive in the store.
 const missingGrace = 5 * time.Minute
 
 // Prices reads the prices of past policy versions from the store. Its methods may be called
@@ -41,17 +41,18 @@ func NewPrices(s *store.Store) *Prices {
 	return &Prices{store: s, lists: map[uint64]priceList{}, missing: map[uint64]firstMiss{}}
 }
 
-// Cost returns the cost of segments that a provider has accepted. It uses the route's price. If
-// the route has no price, it uses the price of the template's class. Pass the policy version
-// that was current when the bridge accepted the message. Dry runs are free.
+// Cost returns the cost of SMS segments that a provider has accepted. It uses the route's
+// price, or else the price of the template's class (such as "otp"). Pass the policy version
+// that was current when the bridge accepted the message. The dry-run route, which sends
+// nothing, is free.
 //
 // The template of a long message is chosen only when the message is sent. So the template may
 // be newer than the given version. Cost then uses the first later version that has the
 // template.
 //
-// If the store does not have the given version yet, Cost returns an error and the caller must
-// try again. This happens when the journal is ahead of the store. If the version is permanently
-// lost, for example after a restore from a backup, the cost is 0.
+// The message journal can ask for a version that the store has not committed yet. Cost then
+// returns an error, and the caller must try again. If the version is permanently lost, for
+// example after a restore from a backup, the cost is 0.
 func (p *Prices) Cost(version uint64, template, route string, segments int) (Amount, error) {
 	if route == configs.RouteDryRun || template == "" || segments == 0 {
 		return 0, nil

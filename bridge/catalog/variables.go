@@ -10,13 +10,13 @@ import (
 
 var variablePattern = regexp.MustCompile(`\$\{([^{}]+)\}`)
 
-// A mismatch describes a template whose approved version at the provider has a variable that
-// the policy's version lacks. The bridge never sends that variable, so the API rejects every
-// message with this template.
+// A mismatch lists the variables of a template in the policy and in the provider account. It is
+// recorded if the provider's approved text has a variable that the policy's text lacks. The
+// bridge never sends that variable, so the API rejects every message with this template.
 type mismatch struct{ inPolicy, inAccount []string }
 
-// mismatches returns the account's mismatches, keyed by TemplateCode. It checks only templates
-// that are routed to this account.
+// mismatches returns the mismatches of a provider account, keyed by TemplateCode. It checks
+// only templates that the policy sends through this account.
 func (k *KnownCatalog) mismatches(doc *configs.Policy, account string) map[string]mismatch {
 	if !k.Heeds {
 		return nil

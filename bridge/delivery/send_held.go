@@ -2,8 +2,9 @@ package delivery
 
 import "time"
 
-// sendHeld sends the ready entries to the receivers, in order. It returns the time until the
-// next round.
+// sendHeld sends the entries of m.held (receipts and incoming messages) to the receivers, in
+// order. It skips entries that must still wait. It returns the time until it should be called
+// again.
 func (m *mailbox) sendHeld(receivers []*receiver, began time.Time) time.Duration {
 	form := m.courier.forms(m.account)
 	m.round++
@@ -13,7 +14,8 @@ func (m *mailbox) sendHeld(receivers []*receiver, began time.Time) time.Duration
 	for i, p := range m.held {
 		may := m.decide(p, now)
 		if may == deliverNow && time.Since(began) > maxContactGap {
-			// The process has stalled for so long that the leader may have removed its binds.
+			// This process has stalled. In the meantime, the leader may have removed this
+			// node's binds from the store, so another node may now be delivering these entries.
 			m.truncateHeld(append(rest, m.held[i:]...))
 			return 0
 		}
@@ -55,11 +57,11 @@ type decision uint8
 
 const (
 	deliverNow    decision = iota
-	retryLater             // the backoff is not over
+	retryLater             // the entry's retry delay has not passed yet
 	awaitResponse          // a session of this node has not written the submit_sm_resp yet
-	awaitRoom              // the submitting bind has a full window; a response will wake the mailbox
-	awaitNode              // another node must answer a request first
-	notOurs                // another node owns the entry, or it was removed from the outbox
+	awaitRoom              // the bind that submitted the message has a full window
+	awaitNode              // this node is waiting for an answer from another node
+	notOurs                // another node delivers the entry, or the entry was deleted
 )
 
 // decide returns deliverNow, or the reason why p cannot be delivered now.

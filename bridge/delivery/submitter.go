@@ -2,16 +2,18 @@ package delivery
 
 import "smppbridge/bridge/session"
 
-// A submitter identifies the session that submitted the message of a receipt. Many clients
-// track their messages per connection, and drop a receipt that arrives on another connection.
+// A submitter identifies the session that submitted a message, so that the receipt can go to
+// the same session. Many clients track their messages per connection, and drop a receipt that
+// arrives on another connection.
 type submitter struct {
 	lookedUp bool
-	known    bool // whether this process knows the session, which may have ended
+	known    bool // whether this process has a record of the session, open or closed
 	client   session.Client
 	bind     *receiver // nil if the session is a transmitter or had already ended
 }
 
-// A rank is the priority of a receiver for an outbox entry. Lower ranks are preferred.
+// A rank says how suitable a receiver is for a receipt or incoming message. Lower ranks are
+// preferred.
 type rank uint8
 
 const (
@@ -40,9 +42,9 @@ func (m *mailbox) submitterOf(p *pending, receivers []*receiver) submitter {
 	return p.submitter
 }
 
-// rank rates a receiver for an entry, given the number of failed attempts. A receipt's first
-// attempt goes to the submitting bind even if that bind is unresponsive. This lets the mailbox
-// detect that the bind has recovered.
+// rank returns the rank of a receiver, given the number of failed delivery attempts. A
+// receipt's first attempt goes to the submitting bind even if that bind is unresponsive. A
+// response to this attempt shows that the bind has recovered.
 func (s *submitter) rank(to *receiver, tries int) rank {
 	switch {
 	case to == s.bind && (!to.unresponsive() || tries == 0):
@@ -57,7 +59,8 @@ func (s *submitter) rank(to *receiver, tries int) rank {
 	return otherBind
 }
 
-// windowFull reports whether the submitting bind is responsive but was full in this round.
+// windowFull reports whether the submitting bind had a full deliver_sm window in the given
+// delivery round. It returns false for an unresponsive bind.
 func (s *submitter) windowFull(round uint64) bool {
 	return s.bind != nil && s.bind.fullIn == round && !s.bind.unresponsive()
 }

@@ -17,21 +17,21 @@ const (
 	maxFailed  = 10_000      // maximum number of messages in routeStates.failed
 )
 
-// planRetry schedules the retry of a call that was definitely not executed.
+// planRetry schedules the retry of an API call that the provider definitely did not execute.
 func (s *routeStates) planRetry(o *store.Outcome, c *call, a *provider.Answer, now time.Time) {
 	o.Alone = c.mustSplit(a)
 	if o.Alone && isRefusal(a) {
-		// It is unknown which message of the batch caused the refusal, so no error code is
-		// recorded.
+		// The provider refused a batch, so its messages are retried one by one. No error code
+		// is recorded, because it is unknown which message caused the refusal.
 		o.Err, o.DueAt = "", now.Add(a.After).UnixMilli()
 		return
 	}
 	o.DueAt = now.Add(s.retryAfter(c, a)).UnixMilli()
 }
 
-// retryAfter returns the delay before the retry of a call that was definitely not executed. The
-// delay is 0 if the route caused the failure and the messages can fail over. A backoff applies
-// only after the messages have tried all their healthy routes.
+// retryAfter returns the delay before a failed call is retried. If the failure was a problem of
+// the route, and the messages have another healthy route to try, the delay is 0. Otherwise the
+// delay is Answer.After if that is set, or else an exponential backoff.
 func (s *routeStates) retryAfter(c *call, a *provider.Answer) time.Duration {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -48,7 +48,7 @@ func (s *routeStates) retryAfter(c *call, a *provider.Answer) time.Duration {
 	return cmp.Or(a.After, backoff(tries))
 }
 
-// forgetFailures removes the messages of a call from s.failed.
+// forgetFailures deletes the record of the routes on which a call's messages have failed.
 func (s *routeStates) forgetFailures(c *call) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -68,7 +68,7 @@ func (s *routeStates) moveToOtherRoute(c *call, a *provider.Answer) bool {
 	affectedRoutes := s.affectedRoutes(c, a)
 	for i := range c.members {
 		before := s.failed[c.members[i].Number]
-		if slices.Contains(before, c.route.Name) { // the message had already failed on this route, and the other routes were full
+		if slices.Contains(before, c.route.Name) { // The message failed on this route before, and used it again because the other routes were full.
 			return false
 		}
 		failed := slices.Concat(before, affectedRoutes)
@@ -83,7 +83,7 @@ func (s *routeStates) moveToOtherRoute(c *call, a *provider.Answer) bool {
 		}
 	}
 	if len(s.failed)+len(c.members) > maxFailed {
-		clear(s.failed) // at worst, a message fails on the same route once more
+		clear(s.failed) // bounds the memory; at worst, a message retries a route that just failed
 	}
 	for i := range c.members {
 		n := c.members[i].Number

@@ -15,8 +15,8 @@ func (p *plannedMessage) validity() policy.Validity {
 	return p.template.ValidityOf(&p.Message, &p.Status)
 }
 
-// postponed returns the messages that the store postponed because of a per-phone limit. DueAt
-// is updated in the returned messages.
+// postponed returns the messages that the store postponed because their phone number has
+// reached its SMS limit. Their DueAt is set to the time of the next try.
 func postponed(calls []*call, begun []store.BegunAttempt) (list []plannedMessage) {
 	for i, c := range calls {
 		for j, b := range begun[i].Members {
@@ -35,20 +35,21 @@ const (
 	maxQueueLength = 100  // maximum number of messages per queue
 )
 
-// phoneQueues lists, per phone number, the messages that wait until the daily limit resets. The
-// lists are used to fail a message early if it cannot be sent before it expires. A new leader
-// starts with empty lists. The only effect is that some messages fail later.
+// phoneQueues lists, per phone number, the messages that are waiting because of the number's
+// daily SMS limit. If the messages ahead in the list will use up the limit until a message
+// expires, that message is rejected at once. The lists are not replicated, so a new leader
+// starts with empty ones. Some messages then wait longer before they fail.
 type phoneQueues map[string][]store.Number
 
-// admit reports whether a postponed message can be sent in time. It assumes that older messages
-// to the same phone number are sent first.
+// admit reports whether a postponed message can be sent before it expires. It assumes that
+// older messages to the same phone number are sent first.
 func (all phoneQueues) admit(st *store.Store, p *plannedMessage, now time.Time) bool {
 	free := store.FromMillis(p.DueAt)
 	if ends := p.validity().EndsByPhoneLimit(free, now); ends || free.Sub(now) <= time.Hour {
 		return !ends
 	}
 	charge := p.phoneCharges()[0]
-	key := charge.Key + "/" + p.template.Class // one queue per class, because messages of different classes are not sent in order of arrival
+	key := charge.Key + "/" + p.template.Class // messages are sent in order only within a template class, so each class has its own queue
 	if all[key] == nil && len(all) >= maxQueues {
 		clear(all)
 	}
@@ -66,9 +67,9 @@ func (all phoneQueues) admit(st *store.Store, p *plannedMessage, now time.Time) 
 	return true
 }
 
-// endOverLimit rejects the postponed messages that cannot be sent in time. Each message gets
-// the error code of the limit that blocks it. If the commit fails or the node crashes, the
-// messages stay postponed until they expire.
+// endOverLimit rejects the postponed messages that cannot be sent before they expire. Each
+// message gets the error code of the limit that blocks it. If the rejection is not committed,
+// for example because the node crashes, the messages stay postponed until they expire.
 func (l *leadership) endOverLimit(ctx context.Context, waiting []plannedMessage, now time.Time) error {
 	over := slices.DeleteFunc(waiting, func(p plannedMessage) bool { return l.queues.admit(l.node.Store, &p, now) })
 	if len(over) == 0 {
@@ -89,9 +90,12 @@ func (l *leadership) endOverLimit(ctx context.Context, waiting []plannedMessage,
 	return err
 }
 
-// waitOrEnd decides whether the messages of a failed call wait or fail. They fail if all of
-// them would expire before the provider's limit resets. A promotional message that the API
-// rejects at night is retried in the morning.
+// waitOrEnd changes the answer to a failed call in two cases:
+//
+//   - The call hit a limit at the provider, and all its messages would expire before that limit
+//     resets. The retry becomes a rejection.
+//   - The provider rejected a promotional message at night, when promotions may be forbidden.
+//     The rejection becomes a retry in the morning.
 func (c *call) waitOrEnd(a *provider.Answer, now time.Time) {
 	switch {
 	case a.Kind == store.OutcomeRetry && a.LimitEnding != 0:

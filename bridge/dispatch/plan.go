@@ -18,8 +18,8 @@ const (
 	laneReads        = 4096 // maximum number of messages read per priority level
 )
 
-// planner decides what a round does: which messages are sent, by which routes, and which of them share a call.
-// Only the goroutine of leadership.loop uses it.
+// planner decides which messages a round sends, which routes they take, and which messages
+// share an API call. Only the goroutine of leadership.loop uses it.
 type planner struct {
 	node    *state.Node
 	current *policy.Current
@@ -33,9 +33,10 @@ type planner struct {
 	unchecked int64 // result of Outcomes.UncheckedBefore in the previous round
 }
 
-// usePolicy discards the read positions of all backlogs if the policy or a pause has changed.
-// It also does so when the result of Outcomes.UncheckedBefore changes. All due messages are
-// then read again.
+// usePolicy checks whether the policy, the pauses or Outcomes.UncheckedBefore have changed
+// since the last round. Such a change affects which messages may be sent. So usePolicy then
+// discards the backlogs (each account's queue of due messages), and all due messages are read
+// from the store again.
 func (pl *planner) usePolicy(pol *policy.Policy, now *policy.Pauses) {
 	unchecked := pl.results.UncheckedBefore()
 	if pl.inForce == pol && pl.pauses == now && pl.unchecked == unchecked {
@@ -46,8 +47,9 @@ func (pl *planner) usePolicy(pol *policy.Policy, now *policy.Pauses) {
 	pl.routes.dropRemoved(pol)
 }
 
-// rewind makes the backlogs read the messages of failed calls again. The new due time of such a
-// message may be before the backlog's cursor.
+// rewind moves the read positions of the backlogs back after failed calls. A backlog reads
+// messages in the order of their due times, and may already have passed the time at which a
+// retry is due.
 func (pl *planner) rewind(retries []endedCall) {
 	for _, e := range retries {
 		p := &e.call.members[0]
@@ -62,9 +64,9 @@ type plannedMessage struct {
 	store.DueItem
 	template  *policy.Template
 	routes    policy.RouteChoice
-	assigned  *policy.Route // see assignedRoute
-	preferred *policy.Route // see PreferFunc
-	from      *backlog      // backlog to which an unsent message returns
+	assigned  *policy.Route // the route chosen by the route option "percent", or nil
+	preferred *policy.Route // the result of planner.prefer, or nil
+	from      *backlog      // the message is put back here if this round does not send it
 	state     roundState
 	refused   bool // whether the provider refused the previous attempt
 	size      int  // number of segments; set when the call begins
@@ -82,8 +84,8 @@ const (
 	inCall              // was added to a call
 )
 
-// examine checks whether the policy still allows a due message to be sent. If ok is false, the
-// returned CloseItem holds the message's final state.
+// examine checks whether the policy still allows a due message to be sent. If not, ok is false,
+// and closing holds the final state that the message must get.
 func examine(current *policy.Current, pol *policy.Policy, it *store.DueItem, now time.Time) (p plannedMessage, closing store.CloseItem, ok bool) {
 	p.DueItem = *it
 	t, routes, end := current.MaySend(pol, &p.Message, &p.Status, now)
@@ -116,14 +118,14 @@ type roundPlan struct {
 	reads   int                   // number of messages read
 	more    bool                  // a read limit was reached, so the next round starts at once
 	wait    time.Duration         // time until a partly filled batch must be sent
-	served  [len(Lanes)]int       // number of calls per lane
+	served  [len(Lanes)]int       // number of calls per priority level
 	lanes   [len(Lanes)]laneQueue
 }
 
-// full reports whether the round can begin no further call.
+// full reports whether the round has reached its limit of calls or messages.
 func (dr *roundPlan) full() bool { return len(dr.calls) >= dr.free || dr.members >= maxRoundMessages }
 
-// wakeIn limits the wait before the next round to d.
+// wakeIn makes the next round start after d at the latest.
 func (dr *roundPlan) wakeIn(d time.Duration) { dr.wait = min(dr.wait, max(d, time.Millisecond)) }
 
 // endRound puts the unsent messages of this round back into their backlogs.

@@ -13,7 +13,8 @@ import (
 	"smppbridge/store"
 )
 
-// namedClient accepts every call and returns its own name as the BizID.
+// namedClient accepts every call. It returns its own name as the provider's message id (BizID),
+// so that a test can see which client got the call.
 type namedClient string
 
 func (c namedClient) Send(context.Context, provider.Call) provider.Answer {

@@ -8,7 +8,8 @@ import (
 	"smppbridge/store"
 )
 
-// newQuery builds the provider.Query for the call that sent message m.
+// newQuery builds the query that asks the provider about attempt a, an earlier API call for
+// message m.
 func newQuery(pol *policy.Policy, a *store.Attempt, m *store.Message, begun time.Time) provider.Query {
 	q := provider.Query{Route: a.Route, BizID: a.BizID, OutID: a.OutID, International: m.Phone, Begun: begun}
 	if account := pol.Accounts[m.Account]; account != nil {
@@ -19,8 +20,9 @@ func newQuery(pol *policy.Policy, a *store.Attempt, m *store.Message, begun time
 	return q
 }
 
-// requireKnown converts a Querier's result "not found" to ErrCannotAsk. The provider may have sent
-// the SMS anyway, so the message must not be sent again.
+// requireKnown converts a Querier's result "not found" to ErrCannotAsk. A Querier's results can
+// be incomplete, so the provider may have sent the SMS anyway. ErrCannotAsk prevents the bridge
+// from sending the message again.
 func requireKnown(found provider.Found, err error) (provider.Found, error) {
 	if err == nil && !found.Known {
 		err = provider.ErrCannotAsk

@@ -16,14 +16,15 @@ import (
 // in mainland China. The account option ton_1 selects the interpretation. If the option is not
 // set, the bridge infers it from the account's other addresses; see ton_evidence.go.
 
-// errMixedTON refuses an ambiguous address of an account that uses TON 1 in both ways.
+// errMixedTON is the error for an ambiguous address if the account has sent TON 1 addresses
+// both with and without a country code.
 var errMixedTON = errors.New("destination with TON 1 may be in mainland China or North America, and the account has no ton_1")
 
 // A tonForm classifies an address with TON 1. Forms are bits and can be combined into a set.
 type tonForm uint32
 
 const (
-	formNational      tonForm = 1 << iota // a mainland number without 86 that is not valid in another country
+	formNational      tonForm = 1 << iota // a mainland number without 86 that cannot be read as North American
 	formInternational                     // a mainland number with 86
 	formAmbiguous                         // either a mainland number without 86, or a North American number with country code 1
 
@@ -51,17 +52,18 @@ func (a *Account) formOf(to store.Address) tonForm {
 }
 
 // fitsNorthAmerica reports whether a mainland mobile number is also valid in the North American
-// Numbering Plan. It checks the plan's rules instead of a list of area codes. A list would
-// become outdated, and messages for a new area code would go to China.
+// Numbering Plan. It checks the plan's rules instead of a list of area codes. With an outdated
+// list, a number with a new American area code would be mistaken for a Chinese one.
 func fitsNorthAmerica(digits string) bool {
 	area, exchange := digits[1:4], digits[4:7]
 	reserved := area[1] == '9' || area[1:] == "11" || area[:2] == "37" || area[:2] == "96"
 	return !reserved && exchange[0] >= '2'
 }
 
-// readAddress is like readPhone, but uses the account's interpretation of TON 1. This comes
-// from the option ton_1 or from earlier addresses. If neither exists, an ambiguous address is
-// international, as the standard says. Such a number needs an international template; see
+// readAddress is like readPhone, but uses the account's interpretation of TON 1. The
+// interpretation comes from the option ton_1, or else from the addresses that the account
+// submitted earlier. Without either, an ambiguous address is read as international, as SMPP
+// specifies. It can then be used only with a template for international numbers; see
 // [AllowedNumbers.check].
 func (a *Account) readAddress(to store.Address) (phone string, mainland bool, err error) {
 	abroad := false
@@ -81,10 +83,10 @@ func (a *Account) readAddress(to store.Address) (phone string, mainland bool, er
 	return phone, mainland && !abroad, err
 }
 
-// isMainland reports whether an accepted message is for mainland China. It avoids using the
-// account's settings, because they may have changed after the submit. It first tries the stored
-// address. If the address is ambiguous, the template decides, because each template accepts
-// such an address for only one region.
+// isMainland reports whether an accepted message is for mainland China. It first looks at the
+// stored address. If that is ambiguous, it looks at the message's template: an international
+// template means a foreign number. The account's settings are the last resort, because they may
+// have changed since the submit.
 func (a *Account) isMainland(m *store.Message) bool {
 	if mainland, certain := storedAsMainland(m); certain {
 		return mainland
@@ -92,12 +94,13 @@ func (a *Account) isMainland(m *store.Message) bool {
 	if t := a.templateByCode[m.TemplateCode]; t != nil {
 		return t.AllowedNumbers != numbersInternational
 	}
-	_, mainland, _ := a.readAddress(m.Dest) // after an error, callers use the stored number unchanged
+	_, mainland, _ := a.readAddress(m.Dest) // an invalid address counts as not mainland
 	return mainland
 }
 
-// storedAsMainland derives a message's region from its stored fields, without the policy. The
-// result is not certain if the client submitted 11 digits that look like a mainland number.
+// storedAsMainland reports whether a message is for mainland China, using only its stored
+// fields. The result is not certain if the client submitted 11 digits that look like a mainland
+// number.
 func storedAsMainland(m *store.Message) (mainland, certain bool) {
 	if !provider.IsMainlandMobile(m.Phone) {
 		return false, true
@@ -114,8 +117,8 @@ func countryInDoubt(a *Account, t *Template, m *store.Message) bool {
 	return !certain && t.AllowedNumbers == numbersInternational && m.Dest.TON != TONInternational && a.CountryCode == "86"
 }
 
-// InternationalNumber returns a message's number with its country code. The API's form of a
-// mainland number lacks the code.
+// InternationalNumber returns a message's phone number with its country code. Message.Phone
+// holds mainland numbers without the code 86.
 func (a *Account) InternationalNumber(m *store.Message) string {
 	if a.isMainland(m) {
 		return "86" + m.Phone
@@ -123,8 +126,8 @@ func (a *Account) InternationalNumber(m *store.Message) string {
 	return m.Phone
 }
 
-// IsRecipient reports whether an address is the recipient of a message, even if the two numbers
-// have different formats.
+// IsRecipient reports whether an address is the destination of m. The two numbers may be
+// written differently, for example with and without +86.
 func (a *Account) IsRecipient(to store.Address, m *store.Message) bool {
 	if to.Addr == m.Dest.Addr && to.TON == m.Dest.TON {
 		return true

@@ -15,14 +15,14 @@ const maxDetail = 200
 type Submit struct {
 	At      time.Time `json:"at"`
 	Account string    `json:"account"`
-	Phone   string    `json:"phone"`  // normalized; for an invalid destination, only its digits
+	Phone   string    `json:"phone"`  // the normalized destination; if it is invalid, only its digits
 	Status  string    `json:"status"` // the name of the command_status
 	Reason  string    `json:"reason"` // a Reason's name
 	Detail  string    `json:"detail,omitempty"`
 }
 
-// Detail returns the text of an error without its command_status. It names the field, limit or
-// template that caused a refusal.
+// Detail returns the text of err without its command_status. This text names the field, limit
+// or template that caused the refusal.
 func Detail(err error) string {
 	for {
 		status, ok := errors.AsType[*smpp.StatusError](err)

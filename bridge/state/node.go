@@ -18,26 +18,25 @@ import (
 // Several packages share these time limits.
 const (
 	// AcceptTimeout is the maximum time that a submit_sm waits for its commit. After the
-	// timeout, the ESME gets an error if the message is definitely not in the Raft log.
-	// Otherwise the session is closed. The value is below the 10 to 60 s after which ESMEs
-	// usually resubmit.
+	// timeout, the ESME gets an error if the message is definitely not in the Raft log. If the
+	// message may be in the log, no response would be reliable, so the session is closed. The
+	// timeout is shorter than the 10 to 60 s after which ESMEs usually resubmit.
 	AcceptTimeout = 8 * time.Second
 
-	// AnswerMargin is added to the deadline for writing a submit_sm_resp. It covers clock skew
-	// between nodes. It also covers a blocked write: if an ESME stops reading, its session is
-	// closed only after 10 s.
+	// AnswerMargin is extra time to wait before assuming that a node can no longer write a
+	// submit_sm_resp. It covers clock skew between nodes. It also covers a blocked write: if an
+	// ESME stops reading, its session is closed only after 10 s.
 	AnswerMargin = 15 * time.Second
 
 	// CatchUpTimeout limits how long CatchUp waits. It is long enough for an election.
 	CatchUpTimeout = AcceptTimeout / 2
 
 	// MaxProposePause is the maximum backoff before a command is proposed again. Retries are
-	// needed when the queue is full or an outcome is unknown. Cluster.Propose already waits for
-	// a leader.
+	// needed when the proposal queue is full or an outcome is unknown. The backoff need not
+	// cover an election, because Cluster.Propose itself waits for a leader.
 	MaxProposePause = 200 * time.Millisecond
 
-	// IdleScanInterval is the interval at which a loop looks for work even if no change was
-	// signalled.
+	// IdleScanInterval is how often background loops look for work if no change was signalled.
 	IdleScanInterval = time.Second
 
 	// ShutdownGrace is the time that running tasks get to finish when the bridge stops.
@@ -50,10 +49,11 @@ var ErrTooOld = errors.New("a member of the cluster runs an earlier program")
 
 // Cluster commits commands. *cluster.Node implements it.
 type Cluster interface {
-	// Propose waits until cmd is applied, and returns the result of Apply. An Accept that is
-	// repeated with the same token gets the original result. store.ErrNotProposed means that
-	// cmd is definitely not in the Raft log. After any other error the outcome is unknown.
-	// The caller can reuse the memory of cmd after Propose returns.
+	// Propose waits until the store has applied cmd, and returns the result. An Accept command
+	// that is repeated with the same idempotency token gets the original result.
+	// store.ErrNotProposed means that cmd is definitely not in the Raft log. After any other
+	// error the outcome is unknown. The caller can reuse the memory of cmd after Propose
+	// returns.
 	Propose(ctx context.Context, cmd store.Command) (store.Result, error)
 	// Lead runs the given function while this node leads. When leadership ends, Lead cancels
 	// the function's context and waits until the function returns.
@@ -62,7 +62,8 @@ type Cluster interface {
 	// the call.
 	Sync(ctx context.Context) error
 	// InTouch reports whether this node is the leader or has recently had contact with the
-	// leader. If so, the leader has not removed this node's binds.
+	// leader. The leader deletes the SMPP binds of unreachable nodes from the store. While
+	// InTouch is true, that has not happened to this node.
 	InTouch() bool
 	// Ask sends a request to the bridge on a node, which may be this node. After an error, the
 	// node may or may not have handled the request.
@@ -94,7 +95,7 @@ type Node struct {
 	uptime  uptimeMeter
 
 	Incarnation atomic.Uint64 // identifies this run of the node's process; 0 until Announce has returned
-	Superseded  chan struct{} // capacity 1; signals that another process has announced itself as this node
+	Superseded  chan struct{} // capacity 1; signals that another process has started with this node's ID
 
 	wake  chan struct{} // capacity 1; signals new tasks
 	mu    sync.Mutex
@@ -138,7 +139,7 @@ func (n *Node) Announce(ctx context.Context) error {
 			n.Incarnation.Store(up.Incarnation)
 			return nil
 		}
-		last = r.Incarnation // An earlier process used a higher number because its clock was ahead.
+		last = r.Incarnation // An earlier run, whose clock was ahead, used a higher number. Retry above it.
 	}
 }
 
@@ -156,9 +157,10 @@ func (n *Node) awaitCluster(ctx context.Context) error {
 	}
 }
 
-// Commit proposes a command repeatedly until it is committed or ctx ends. The command must
-// therefore be idempotent. Most commands achieve this with a revision or attempt number. An
-// Accept command needs an idempotency token.
+// Commit proposes a command repeatedly until it is committed or ctx ends. The command may be
+// applied more than once, so it must be idempotent. Most commands name a message revision or an
+// attempt number, which lets the store ignore a repetition. An Accept command needs an
+// idempotency token.
 func (n *Node) Commit(ctx context.Context, cmd store.Command) (store.Result, error) {
 	for wait := 5 * time.Millisecond; ; wait = min(2*wait, MaxProposePause) {
 		res, err := n.Cluster.Propose(ctx, cmd)
@@ -186,8 +188,9 @@ func (n *Node) CatchUp(ctx context.Context) error {
 	return nil
 }
 
-// CatchUpAfter is like CatchUp, but also works after ctx has ended. Use it when ctx ended during a
-// proposal: then the store shows whether the proposal was committed.
+// CatchUpAfter is like CatchUp, but also works after ctx has ended. If ctx ended during a
+// proposal, call CatchUpAfter and then read the store to see whether the proposal was
+// committed.
 func (n *Node) CatchUpAfter(ctx context.Context) error { return n.CatchUp(context.WithoutCancel(ctx)) }
 
 // PutRecord commits a record to the store's key-value registry. It returns false if the record
@@ -208,9 +211,10 @@ func (n *Node) PutRecord(ctx context.Context, it store.PutItem) (changed bool, e
 	return r.Changed[0], nil
 }
 
-// Upgrading reports whether an upgrade from the first release is still in progress. During that
-// time, callers keep the first release's defaults, because the policy cannot contain the new
-// settings yet. For a newly created cluster, Upgrading returns false.
+// Upgrading reports whether the cluster is still being upgraded from the first release of
+// smppbridge. Until that is done, the policy cannot contain newer settings, so operators cannot
+// override newer defaults. Callers therefore keep the first release's defaults. For a newly
+// created cluster, Upgrading returns false.
 func (n *Node) Upgrading() bool { return n.Store.ClusterVersion() == store.FirstReleaseVersion }
 
 // Clock returns the time that decides whether messages are due. It is the later of Node.Now and
@@ -224,12 +228,12 @@ func (n *Node) Clock() time.Time {
 	return now
 }
 
-// Age returns the real age of a timestamp from the state clock. Jumps of that clock do not
-// count.
+// Age returns the time that has really passed since a timestamp of [Node.Clock]. It excludes
+// jumps of that clock.
 func (n *Node) Age(begun time.Time) time.Duration { return n.jumps.since(begun) }
 
-// Go runs f in a goroutine that RunTasks waits for. When the bridge stops, the context of f ends a
-// little later, so that f can still release binds and commit answers.
+// Go runs f in a goroutine that RunTasks waits for. When the bridge stops, the context of f
+// stays valid for ShutdownGrace, so that f can still commit its last changes.
 func (n *Node) Go(f func(context.Context)) {
 	n.mu.Lock()
 	n.tasks = append(n.tasks, f)

@@ -2,10 +2,10 @@ package template
 
 import "unicode/utf8"
 
-// backtrack splits a text so that the value of every variable has the right kind and length. It
-// prefers the shortest first value, then the shortest second value, and so on. On success, it
-// stores the end offsets of the values in *ends and returns true. The caller must first check
-// the text with pattern.fits.
+// backtrack splits a text into the values of p's variables, so that every value has the allowed
+// characters and length. It prefers the shortest first value, then the shortest second value,
+// and so on. On success, it stores the end offsets of the values in *ends and returns true. The
+// caller must first check the text with pattern.fits.
 //
 // The algorithm uses dynamic programming, from the last variable to the first. For each
 // variable, markEnds finds the positions where the value can end so that the rest of the text
@@ -51,12 +51,12 @@ func (s *scratch) measure(text string) {
 	s.offsets = append(s.offsets, int32(len(text)))
 }
 
-// find records in s.found every position where the literal begins in text. It uses the
-// Knuth-Morris-Pratt algorithm, which takes linear time even for repetitive texts. A literal is
-// valid UTF-8, so it matches only at character boundaries.
+// find records in s.found every position in text where the literal (a fixed part of the
+// template) begins. It uses the Knuth-Morris-Pratt algorithm, which takes linear time even for
+// repetitive texts. A literal is valid UTF-8, so it matches only at character boundaries.
 func (s *scratch) find(text, literal string) {
 	s.found = resize(s.found, len(s.offsets))
-	if literal == "" { // The variables are adjacent.
+	if literal == "" { // The empty literal between two adjacent variables matches everywhere.
 		for at := range s.found {
 			s.found[at] = true
 		}
@@ -99,9 +99,10 @@ func (s *scratch) extend(literal string, matched int, c byte) int {
 	return matched
 }
 
-// markEnds sets next[i] to the first position at or after i where the current value can end, or
-// to -1. A value can end at a position if two conditions are met. The literal must begin there,
-// and the following variable must be able to begin after the literal.
+// markEnds finds the positions where the current variable's value can end. The literal that
+// follows the variable must begin at such a position, and the next variable must be able to
+// begin after that literal. markEnds sets next[i] to the first such position at or after i, or
+// to -1.
 func (s *scratch) markEnds(text, literal string, next []int32) {
 	s.find(text, literal)
 	chars := utf8.RuneCountInString(literal)

@@ -7,9 +7,9 @@ import (
 	"unicode/utf8"
 )
 
-// hasURL reports whether v contains a URL or an IP address, which the API rejects in variables
-// (isv.PARAM_NOT_SUPPORT_URL). It skips Free variables, and kinds that allow neither dots nor
-// colons.
+// hasURL reports whether the value v contains a URL or an IP address. Alibaba Cloud's API
+// rejects both in template variables (isv.PARAM_NOT_SUPPORT_URL). The result is always false
+// for the kind Free, and for kinds that allow neither dots nor colons.
 func (r VarRule) hasURL(v string) bool {
 	switch r.Kind {
 	case Free, Digits, Alnum, Phone:
@@ -50,7 +50,8 @@ func emailAround(v string, i int) (end int, ok bool) {
 	return end, isEmail(strings.TrimRight(v[start:end], "."))
 }
 
-// isEmail reports whether v is a name, one @ and a domain that ends with a letter.
+// isEmail reports whether v has the form name@domain. The domain must contain a dot and end
+// with a letter.
 func isEmail(v string) bool {
 	name, domain, _ := strings.Cut(v, "@")
 	return name != "" && strings.IndexByte(domain, '.') > 0 && !strings.Contains(domain, "@") && isLetter(domain[len(domain)-1])
@@ -111,10 +112,10 @@ func urlAt(v string, i int) bool {
 	return Digits.hasASCII(v[i-1]) && threeNumbers(rest)
 }
 
-// endsHost reports whether label is the top-level domain of a link. The label consists of the
-// letters after a dot. Brand names and abbreviations can look like links (A.O.Brook/X1,
-// T.TEST/结核感染, No.CN2026). They usually have upper-case letters, so an upper-case label
-// is checked more strictly.
+// endsHost reports whether label, the run of letters after a dot, is the top-level domain of a
+// link. The argument after is the rest of the text. Brand names and abbreviations can look like
+// links (A.O.Brook/X1, T.TEST/结核感染, No.CN2026). They usually have upper-case letters,
+// so a label with upper-case letters counts as a domain in fewer cases.
 func endsHost(label, after string) bool {
 	small := !strings.ContainsFunc(label, unicode.IsUpper)
 	if commonDomain(label) {

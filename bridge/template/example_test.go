@@ -7,8 +7,9 @@ import (
 	"smppbridge/bridge/template"
 )
 
-// A bank's legacy system sends free text. Two templates were approved for its messages. A third
-// template accepts any text and serves as a fallback.
+// A bank's legacy system sends complete texts, but the provider accepts only approved
+// templates. Match finds the template and the values for each text. The set has two templates
+// for the bank's messages, and a third that accepts any text.
 func Example() {
 	set, err := template.New([]template.Template{
 		{
@@ -29,8 +30,8 @@ func Example() {
 		return
 	}
 
-	// This account may use only the first two templates. Its default signature is the bank's
-	// name.
+	// The bank may use only the first two templates. Its default SMS signature (sender name) is
+	// the bank's name.
 	allowed, err := set.Subset([]string{"SMS_1001", "SMS_1002"}, nil)
 	if err != nil {
 		fmt.Println(err)
@@ -77,7 +78,8 @@ func ExampleSet_Explain() {
 	// - SMS_1001 "您的验证码是${code}，5分钟内有效。": at character 6 the template has "是", but the text has "为493021，5分钟内"…
 }
 
-// A client can specify the template and send only the values.
+// If a client names the template and supplies the values of its variables, no matching is
+// needed. Params checks the values and encodes them as JSON.
 func ExampleSet_Params() {
 	set, err := template.New([]template.Template{{Code: "SMS_1001", Text: "您的验证码是${code}，5分钟内有效。"}}, nil)
 	if err != nil {

@@ -16,9 +16,10 @@
 //
 // # Outcomes
 //
-// A query needs the message_id from the submit_sm_resp, so an unanswered submit_sm cannot be
-// queried. The bridge waits for a late response or a receipt. If neither arrives, it reports the
-// message's state as unknown. It never sends that message again, regardless of its class.
+// A query_sm needs the message_id from the submit_sm_resp, so an unanswered submit_sm cannot be
+// queried. The bridge waits for a late response or a receipt. If neither arrives, it reports
+// the message's state as unknown. It never sends that message again, even if the policy allows
+// resending.
 //
 // If a PDU is not written completely, the connection is closed. The centre never gets the rest of
 // the PDU, so the message was definitely not sent. Any status other than ESME_ROK also means that
@@ -31,14 +32,15 @@
 //
 // # Only the leader binds
 //
-// Only the leader sends, so only the leader binds. When its leadership ends, it waits for calls in
-// flight before it unbinds. These calls would otherwise become uncertain. Receipts wait at the
-// centre until the next leader has bound. A receipt is committed before it is answered. If the
-// commit fails, the response is ESME_RX_T_APPN and the centre resends the receipt.
+// Only the leader sends, so only the leader binds. When its leadership ends, it waits for
+// outstanding submit_sm_resp PDUs before it unbinds. Otherwise the outcome of those submits
+// would be unknown. Receipts wait at the centre until the next leader has bound. A receipt is
+// committed to the store before it is answered. If the commit fails, the response is
+// ESME_RX_T_APPN and the centre resends the receipt.
 //
-// The bridge identifies a message by the route's account and the centre's message_id. The
-// message_id alone is not enough, because different centres may use the same IDs. The route's name
-// is not used, because a receipt can arrive on any route with the same system_id.
+// The bridge identifies a message by the route's provider account and the centre's message_id.
+// The message_id alone is not enough, because different centres may use the same IDs. The
+// route's name is not used, because a receipt can arrive on any route with the same system_id.
 //
 // # Why not go-smpp's Transceiver
 //

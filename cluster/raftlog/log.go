@@ -23,23 +23,24 @@ type Options struct {
 	Fault        *Fault // receives the first write error
 	Log          *slog.Logger
 
-	// The functions below are required while Raft runs. They may be nil if the log is only read
-	// or emptied.
+	// Applied, Replicates, Room and Held are required while Raft runs. They may be nil if the
+	// log is opened only to read or empty it.
 
-	Applied    func() uint64 // returns the index of the last entry in the state file
+	Applied    func() uint64 // returns the index of the last entry that was applied to the state file
 	Replicates func() bool   // reports whether this node is the leader and has followers
 	Room       func() bool   // reports whether the disk has space for more than MaxBytes
 
-	// Held returns the lowest index that other nodes still need. Its arguments are the first
-	// and the last index that would be deleted.
+	// Held is called before the entries from first to cut are deleted. It returns the lowest
+	// index that other nodes still need.
 	Held func(first, cut uint64) (index uint64, ok bool)
 
-	// Step is called at the places BeforeAppend, BeforeCut and AfterCut, so that tests can end the process there. It may
-	// be nil.
+	// Step is a test hook for simulating crashes. It is called with BeforeAppend, BeforeCut or
+	// AfterCut, and may be nil.
 	Step func(place string)
 }
 
-// The log calls Options.Step at these crash points. Each point leaves different data on disk.
+// These are the arguments of Options.Step. A crash at each of these points leaves different
+// data on disk.
 const (
 	BeforeAppend = "append"   // entries are about to be added
 	BeforeCut    = "cut"      // entries are about to be deleted
@@ -53,7 +54,7 @@ type Log struct {
 	opts    Options
 	tail    *tail
 	files   *segmentFiles
-	keep    int64         // minimum size of the log after old entries are deleted
+	keep    int64         // bytes of recent entries to keep when old entries are deleted
 	growth  chan struct{} // capacity 1; returned by Grown
 	grownBy int64         // number of appended bytes that triggers a Grown signal
 	kept    atomic.Bool   // set by KeepOnce
@@ -105,12 +106,13 @@ func (l *Log) Close() error {
 // StoreLog implements raft.LogStore.
 func (l *Log) StoreLog(e *raft.Log) error { return l.StoreLogs([]*raft.Log{e}) }
 
-// StoreLogs implements raft.LogStore. If this node is a leader with followers, commands are
-// written in the background (see tail.go). All other entries are on disk when StoreLogs
-// returns.
+// StoreLogs implements raft.LogStore. Normally the entries are on disk when it returns. On a
+// leader with followers, a batch that holds only commands is written in the background (see
+// tail.go).
 //
 // A crash during the write may lose some or all of the entries. This is safe, because they were
-// not acknowledged yet. If a proposer retries, the store detects the duplicate by its token.
+// not acknowledged yet. If an entry survives and its command is proposed again, the store
+// recognizes the duplicate by its store.Token.
 func (l *Log) StoreLogs(es []*raft.Log) error {
 	if err := l.opts.Fault.Get(); err != nil {
 		return err
@@ -192,8 +194,9 @@ func (l *Log) GetLog(index uint64, e *raft.Log) error {
 }
 
 // LastIndex implements raft.LogStore. It includes buffered entries that are not on disk yet.
-// FirstIndex needs no such handling. The first entry of a term is always written at once, so
-// the log never begins with a buffered entry.
+//
+// Log does not override FirstIndex, because the log never begins with a buffered entry. The
+// first entry of a term always goes straight to disk.
 func (l *Log) LastIndex() (uint64, error) {
 	if last := l.tail.last(); last != 0 {
 		return last, nil
@@ -208,7 +211,8 @@ func (l *Log) Synced() uint64 { return l.tail.synced() }
 // failed.
 func (l *Log) AwaitSynced(index uint64) error { return l.tail.await(index) }
 
-// Grown returns a channel that signals whenever about half a segment has been appended.
+// Grown returns a channel that signals each time the log has grown by about half of
+// Options.SegmentBytes.
 func (l *Log) Grown() <-chan struct{} { return l.growth }
 
 // Figures holds the counters of a log since it was opened.

@@ -23,7 +23,8 @@ func openTestSegments(t *testing.T, dir string, size int64) *segmentFiles {
 	return f
 }
 
-// written reports whether all blocks of a file were written, and not only allocated.
+// written reports whether all blocks of a file were written. A block that is merely allocated
+// does not count.
 func written(t *testing.T, path string) bool {
 	t.Helper()
 	file, err := os.Open(path)
@@ -45,9 +46,10 @@ func written(t *testing.T, path string) bool {
 	return hole == info.Size()
 }
 
-// A "spare file" is filled with zeros in advance and becomes the next segment. The first
-// segment is always made this way. If no spare file is ready, a segment is only allocated.
-// Every segment must have the right size and contain no old data.
+// The log fills a "spare file" with zeros in advance, and later uses it as the next segment.
+// The first segment is always made this way. If no spare file is ready, a new segment's blocks
+// are allocated without being written. Every segment must have the right size and contain no
+// old data.
 func TestSegmentsArePrepared(t *testing.T) {
 	const size = 1<<20 + 7
 	dir := t.TempDir()
@@ -58,7 +60,7 @@ func TestSegmentsArePrepared(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if prepared && !written(t, filepath.Join(dir, name)) { // check before reading, because cached pages count as written
+		if prepared && !written(t, filepath.Join(dir, name)) { // This check comes before ReadFile, because SEEK_HOLE treats cached pages as written.
 			t.Errorf("%s was not filled with zeros in advance", name)
 		}
 		b, err := os.ReadFile(filepath.Join(dir, name))
@@ -77,7 +79,7 @@ func TestSegmentsArePrepared(t *testing.T) {
 	f.want()
 	eventually(t, "a spare file", func() bool { f.mu.Lock(); defer f.mu.Unlock(); return f.ready })
 	create("2.wal", true)
-	create("3.wal", false) // no spare was requested
+	create("3.wal", false) // f.want was not called again, so there is no spare file
 	if _, err := f.Create(dir, "3.wal", size); !errors.Is(err, os.ErrExist) {
 		t.Errorf("Create of an existing segment = %v, want ErrExist", err)
 	}
@@ -96,7 +98,8 @@ func TestSegmentsArePrepared(t *testing.T) {
 }
 
 // A spare file that is left after a crash must not be used. It may be incomplete. It may even
-// contain entries, if it had become a segment but the rename was not synced.
+// contain log entries: a spare file becomes a segment by a rename, and a crash can undo that
+// rename.
 func TestSpareOfACrashIsNotUsed(t *testing.T) {
 	dir := t.TempDir()
 	for _, name := range []string{spareName, "00000000000000000001-0000000000000001.wal"} {

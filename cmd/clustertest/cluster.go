@@ -16,7 +16,8 @@ import (
 	"time"
 )
 
-// defaultTimeout is long because one disk sync can take half a second on a busy machine.
+// defaultTimeout limits most waits for the cluster. It is long, because one disk sync can take
+// half a second on a busy machine.
 const defaultTimeout = 90 * time.Second
 
 // joinTimeout is the timeout for a new node to catch up.
@@ -72,8 +73,8 @@ func newLab(ctx context.Context, o options, dir string) (*lab, error) {
 	return l, os.WriteFile(filepath.Join(dir, "policy.yaml"), []byte(l.api.policy()), 0o600)
 }
 
-// certify creates a certificate for each node id. Each certificate is valid on all hosts, so
-// that nodes can move between hosts.
+// certify creates a certificate for each node id. Each certificate lists the IP addresses of
+// all namespaces, so that a node can move to another address.
 func (l *lab) certify(ctx context.Context, ids ...string) error {
 	var hosts []string
 	for i := range l.spaces {
@@ -89,7 +90,7 @@ func (l *lab) certify(ctx context.Context, ids ...string) error {
 	return nil
 }
 
-// wait waits for the lab's goroutines. Cancel their context first.
+// wait waits for the lab's goroutines. First cancel the context that was passed to newLab.
 func (l *lab) wait() {
 	<-l.probed
 	l.api.wait()

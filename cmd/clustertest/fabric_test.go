@@ -20,7 +20,8 @@ func packet(from, to net.IP, mark byte) []byte {
 	return p
 }
 
-// newWire returns a fabric with one receiver.
+// newWire returns a simulated network (fabric), and a pipe that receives the packets for node
+// 1.
 func newWire(t *testing.T) (f *fabric, received *os.File) {
 	t.Helper()
 	ctx, cancel := context.WithCancel(context.Background())
@@ -82,7 +83,7 @@ func TestFabricDelaysInOrder(t *testing.T) {
 	for i := range byte(20) {
 		f.carry(packet(nodeIP(0), nodeIP(1), i+1))
 	}
-	f.clear() // new packets must not overtake queued ones
+	f.clear() // removes the delay; packet 21 must still arrive after the delayed packets
 	f.carry(packet(nodeIP(0), nodeIP(1), 21))
 	for i := range byte(21) {
 		if got := next(t, r, 10*time.Second); got != i+1 {

@@ -57,7 +57,8 @@ func scenes() []scene {
 	}
 }
 
-// The function "nothing" injects no fault. It shows the results of a healthy cluster.
+// The scenario "nothing" injects no fault. Its results are the baseline for the other
+// scenarios.
 func nothing(ctx context.Context, _ *round) error { return pause(ctx, 2*time.Second) }
 
 // onLeader applies the fault f to the leader.
@@ -126,8 +127,9 @@ func killAll(ctx context.Context, r *round) error {
 	return err
 }
 
-// powerLoss kills a node and drops its unsynced writes. The process is suspended first, so that
-// it cannot respond after its disk has stopped.
+// powerLoss kills a node, drops its unsynced writes and restarts it. The process is suspended
+// before its disk is switched off. Otherwise it could still answer clients, which is impossible
+// in a real power loss.
 func powerLoss(ctx context.Context, r *round, n *node) error {
 	r.beginFault(n)
 	if err := unplug(n); err != nil {
@@ -159,7 +161,7 @@ func diskErrors(ctx context.Context, r *round, n *node) error {
 	}) != nil {
 		return fmt.Errorf("%s did not exit after its disk failed: %w", n.id, errRunning)
 	}
-	n.proc.kill() // stop the automatic restarts before the disk is remounted
+	n.proc.kill() // kill also disables automatic restarts, which would disturb remounting the disk
 	return plug(ctx, n)
 }
 
@@ -245,9 +247,10 @@ func frozen(d time.Duration) func(context.Context, *round, *node) error {
 	}
 }
 
-// freezeCalling suspends the leader for longer than resend_after. It first slows the link to
-// the API. As a result, the leader stops in the middle of some API calls: it has recorded their
-// start, but has not sent their requests.
+// freezeCalling suspends the leader in the middle of its API calls. It first slows the link to
+// the API, so that some calls are recorded in the store but not sent yet. The suspension lasts
+// longer than resend_after, the time after which a message with an unknown outcome may be sent
+// again.
 func freezeCalling(ctx context.Context, r *round) error {
 	n, err := r.cluster.leader(ctx)
 	if err != nil {

@@ -14,9 +14,10 @@ import (
 	"time"
 )
 
-// capture is a dumpcap process that records the daemon's port on the loopback interface. A
-// marker datagram is sent at the start and at the end. When the first marker appears in the
-// file, dumpcap is running. When the second appears, all packets are written.
+// capture is a dumpcap process that records the traffic on smppbridged's SMPP port. To
+// synchronize with dumpcap, this program sends a UDP marker to that port at the start and at
+// the end. When the first marker appears in the capture file, dumpcap is running. When the
+// second appears, all earlier packets are in the file.
 type capture struct {
 	cmd   *exec.Cmd
 	said  bytes.Buffer // stderr of dumpcap; read only after it exits
@@ -71,7 +72,7 @@ func (c *capture) kill() {
 // received matches dumpcap's counts of received and dropped packets.
 var received = regexp.MustCompile(`Packets received/dropped on interface 'Loopback: lo': (\d+)/(\d+)`)
 
-// finish ends the capture and dissects it.
+// finish ends the capture and decodes its packets with tshark.
 func (c *capture) finish(ctx context.Context) (*wire, error) {
 	if err := c.mark(ctx, "smppbridge interop: the capture ends"); err != nil {
 		return nil, fmt.Errorf("end of the capture: %w", err)

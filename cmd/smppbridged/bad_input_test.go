@@ -37,8 +37,9 @@ func (b *bystander) check(t *testing.T) {
 	}
 }
 
-// blockedAfter is the delay after which a session counts as blocked. It is longer than any
-// delay on a busy machine, but shorter than the node's timeouts (see newSystem).
+// blockedAfter is how long a session may wait for the node before the test considers it
+// blocked. It is longer than any delay on a busy machine, but shorter than the node's timeouts
+// (see newSystem).
 const blockedAfter = 20 * time.Second
 
 // newBystander binds a healthy session. At the end of the test, it checks that the provider
@@ -156,8 +157,8 @@ func udh(sm string) func(*smpp.SubmitSM) {
 	return func(m *smpp.SubmitSM) { m.ESMClass, m.ShortMessage = smpp.ESMClassUDHI, sm }
 }
 
-// An invalid message gets an error status and no message_id, and never reaches the API. All
-// sessions continue.
+// An invalid submit_sm gets an error status and no message_id, and never reaches the provider.
+// Both the sender's session and other sessions keep working.
 func TestBadSubmitEndsNoSession(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)
@@ -253,7 +254,7 @@ func makeNoise(addr string, random *rand.Rand) error {
 		}
 		b = b[:len(b)-random.IntN(len(b))]
 	}
-	// The node may either respond or close the connection.
+	// Errors are ignored, because the node may close the connection at any time.
 	_, _ = conn.Write(b)
 	if random.IntN(2) == 0 {
 		_ = conn.SetReadDeadline(time.Now().Add(20 * time.Millisecond))

@@ -20,10 +20,10 @@ type catalogCluster struct {
 	otp, ship, test []*client // Each of the three accounts has one ESME per node.
 	phones          int       // count of phone numbers used so far
 	sent            int       // expected number of sent messages
-	parked          []string  // ids of the messages that must wait
+	parked          []string  // ids of the accepted messages whose template is withdrawn
 }
 
-// These texts match the withdrawn templates.
+// These texts match the two templates that the provider withdraws during the test.
 const (
 	codeText = "您的验证码是471153，5分钟内有效，请勿泄露。"
 	shipText = "尊敬的private，您的订单4711已发货，请注意查收。"
@@ -67,7 +67,7 @@ func TestCatalogOfThreeNodes(t *testing.T) {
 	if err := sim.SetFaults(nil); err != nil {
 		t.Fatal(err)
 	}
-	w.handOver() // A new leader queries the API immediately. The old leader would wait for its backoff.
+	w.handOver() // The leader is backing off after its failed queries. A new leader fetches the template list at once.
 	for _, s := range w.nodes {
 		s.eventually(s.opts.NodeID+" knows that the template was withdrawn", func() bool {
 			doc := decoded[adminapi.Catalogs](s, "/v1/catalog")

@@ -12,8 +12,9 @@ import (
 	"smppbridge/store"
 )
 
-// chunkWithin is the timeout for writing one chunk of a snapshot. A stalled download would make
-// the state file grow, because freed pages cannot be reused while a snapshot is open.
+// chunkWithin is the timeout for sending one chunk of a snapshot. While a snapshot is open, the
+// database cannot reuse freed pages. Without a timeout, a stalled download would therefore make
+// the state file grow.
 const chunkWithin = 30 * time.Second
 
 var errStopping = errors.New("the node is stopping")
@@ -50,8 +51,8 @@ func (n *node) clusterSnapshot(w http.ResponseWriter, r *http.Request) {
 	n.log.InfoContext(r.Context(), "snapshot sent", "index", snap.Index, "octets", snap.BackupSize())
 }
 
-// sendSnapshot writes the snapshot. It gives up if the client stalls or the node stops, because
-// the state file cannot be closed while a snapshot is open.
+// sendSnapshot writes the snapshot to w. It gives up if the client stalls. It also gives up
+// when the node shuts down, because an open snapshot would prevent closing the state file.
 func (n *node) sendSnapshot(w http.ResponseWriter, snap *store.Snapshot) error {
 	rc := http.NewResponseController(w)
 	ctx, cancel := context.WithCancel(context.Background())
@@ -81,7 +82,7 @@ func (w deadlineWriter) Write(b []byte) (int, error) {
 	if err := w.rc.SetWriteDeadline(time.Now().Add(chunkWithin)); err != nil {
 		return 0, err
 	}
-	select { // Check for shutdown only now, because the call above may have overwritten the deadline that shutdown set.
+	select { // On shutdown, sendSnapshot aborts writes by setting an expired deadline. The call above may have overwritten that deadline, so the check for shutdown must come after it.
 	case <-w.ending:
 		return 0, errStopping
 	default:

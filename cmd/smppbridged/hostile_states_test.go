@@ -155,7 +155,7 @@ func hangUpInFlight(t *testing.T, h *attackTarget) {
 func oneTooMany(t *testing.T, h *attackTarget) {
 	first := h.attackAs(t, "single", smpp.Transceiver)
 	answering := make(chan error, 1)
-	go func() { // Answer enquire_link. Otherwise the node would replace this session with the new one.
+	go func() { // At the bind limit, the node probes the existing session with enquire_link, and replaces the session if it stays silent. first.next answers the probe.
 		_, _, err := first.next()
 		answering <- err
 	}()

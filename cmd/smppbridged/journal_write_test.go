@@ -46,8 +46,8 @@ func TestStepsDiskFails(t *testing.T) {
 	c.receipt(c.mustSubmit(phone, "private"))
 	dir := filepath.Join(s.opts.DataDir, journalName)
 	want(t, "rename error", os.Rename(dir, dir+".away"), nil)
-	_ = s.journal.Sync(t.Context()) // This closes the journal's current file, so the next commit must create a new one.
-	s.hangUp()                      // The disconnect causes a commit.
+	_ = s.journal.Sync(t.Context()) // Sync closes the current file, so the next write needs the missing directory.
+	s.hangUp()                      // The store records the disconnect, which triggers that write.
 	<-s.done
 	if s.err == nil || !strings.Contains(s.err.Error(), "write steps") {
 		t.Errorf("the node's exit error = %v, want a journal write error", s.err)
@@ -60,8 +60,9 @@ func TestStepsDiskFails(t *testing.T) {
 	want(t, "gaps in the journal", len(s.journal.Missing(time.Time{}, time.Time{})), 0)
 }
 
-// The test resets the state file and the journal, so the second message exists only in the Raft
-// log. `smppbridged recover` must add that message to the journal.
+// After two messages, the test replaces the state file and the journal with copies made after
+// the first message. So the second message exists only in the Raft log. `smppbridged recover`
+// must add that message to the journal.
 func TestRecoverKeepsTheJournal(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)

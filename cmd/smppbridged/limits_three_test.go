@@ -61,7 +61,8 @@ func (f *testCluster) handOverTo(other *system) {
 	})
 }
 
-// postToAllMembers repeats a POST request until the node has forwarded it to all members.
+// postToAllMembers sends a POST request that the node forwards to all cluster members. It
+// retries until all members were reached.
 func (s *system) postToAllMembers(path string) {
 	s.t.Helper()
 	s.eventually(path, func() bool {
@@ -132,7 +133,8 @@ func (f *testCluster) hangUp() {
 	}
 }
 
-// testSharedWindow checks that the account "narrow" has at most three unfinished messages.
+// testSharedWindow checks that the account "narrow" cannot exceed its limit of three unfinished
+// messages by submitting to different nodes.
 func (f *testCluster) testSharedWindow(t *testing.T) {
 	clients := f.bindAll("narrow")
 	f.nodes[0].postToAllMembers("/v1/pause")
@@ -168,8 +170,9 @@ func (f *testCluster) testSharedWindow(t *testing.T) {
 	f.hangUp()
 }
 
-// testBindStorm lets twelve ESMEs bind and disconnect on three nodes during leader changes. At
-// most five may be bound at a time. Afterwards, all bind slots must be free.
+// testBindStorm lets twelve ESMEs bind and disconnect on three nodes during leader changes.
+// Their account allows five binds, so at most five may be bound at a time. Afterwards, no bind
+// may remain in the store.
 func (f *testCluster) testBindStorm(t *testing.T) {
 	var storm bindStorm
 	var esmes sync.WaitGroup
@@ -244,8 +247,8 @@ func (b *bindStorm) bindBriefly(addr string, unbind bool) {
 }
 
 // testSharedQPS checks that the rate of API calls stays within the route's qps during leader
-// changes. The check tolerates a delay of one second between the rate limiter and the API. On a
-// busy machine, it tolerates more.
+// changes. Calls can be delayed after the rate limiter, and then reach the API in a burst. The
+// check allows for a delay of one second, or more on a busy machine.
 func (f *testCluster) testSharedQPS(t *testing.T) {
 	const messages = 60
 	before, machine := len(f.sim.Ledger()), watchMachine(t, t.TempDir())
@@ -277,8 +280,8 @@ func (f *testCluster) testSharedQPS(t *testing.T) {
 }
 
 // testSharedPhone checks that a phone number gets at most one verification code per minute.
-// This must hold for submits to different nodes and after leader changes. The provider must
-// never reject a call because of its own limit.
+// This must hold for submits to different nodes and after leader changes. The provider has the
+// same limit, but the nodes must enforce it first, so that the provider rejects no call.
 func (f *testCluster) testSharedPhone(t *testing.T) {
 	awayFromMinuteEdge(t)
 	const to = "13912349999"

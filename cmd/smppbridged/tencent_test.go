@@ -18,7 +18,8 @@ import (
 	"smppbridge/store"
 )
 
-// tencentPolicy allows resending, so that the tests can show that no uncertain call is repeated.
+// tencentPolicy allows resending a message whose API call has an unknown outcome (on_uncertain:
+// resend). The tests check that the node never resends through Tencent, even with this setting.
 const tencentPolicy = `
 signatures: [速通银行]
 classes:
@@ -99,8 +100,9 @@ func TestTencentCatalogShowsAMissingTemplate(t *testing.T) {
 	userAt(t, s.httpAddr.String()).browse(200, "/templates").shows("!Carrier registration")
 }
 
-// The node's files come from the first two YAML examples of Tencent's page. As the page says, a node
-// without Alibaba Cloud gives Tencent's key the name "default".
+// The node's configuration and policy are the first two YAML examples in
+// bridge/tencent/README.md. The test renames the Tencent credentials to "default", as the
+// README advises for a node without Alibaba Cloud.
 func TestTencentOnlyNodeFromTheManual(t *testing.T) {
 	t.Parallel()
 	page, err := os.ReadFile("../../bridge/tencent/README.md")
@@ -142,8 +144,9 @@ func TestTencentLostAnswerIsQueriedAfterARestart(t *testing.T) {
 	want(t, "SMS sent", len(sim.Ledger()), 1)
 }
 
-// Every code gets a receipt, and no phone gets two SMS. An unsent code must end as UNKNOWN. That
-// result is unavoidable if a call vanishes before Tencent executes it.
+// The test submits one-time codes while the simulator injects every kind of fault. Every code
+// must get a receipt, and no phone may get two SMS. If a call is lost before Tencent executes
+// it, the node cannot tell whether the SMS was sent. The receipt must then say UNKNOWN.
 func TestTencentUnderAllFaults(t *testing.T) {
 	t.Parallel()
 	s, sim := startTencentSystem(t, "pull: false", "pull: true", "timeout: 20s", "timeout: 5s")
@@ -177,8 +180,8 @@ func TestTencentUnderAllFaults(t *testing.T) {
 			t.Errorf("message %s: receipt state = %v, SMS sent = %d; want DELIVRD and 1, or UNKNOWN and 0", id, state, sent[to])
 		}
 	}
-	// Nine kinds of faults can each hide one unexecuted call. The kinds black_hole and idle_close can
-	// each hide two.
+	// At most 13 calls can be lost before they are executed: two each for the faults black_hole
+	// and idle_close, and one each for nine other faults.
 	if unknown == 0 || unknown > 13 {
 		t.Errorf("codes with an unknown result = %d, want 1 to 13", unknown)
 	}

@@ -14,7 +14,7 @@ import (
 	"smppbridge/cmd/internal/adminapi"
 )
 
-// A testCluster holds three nodes that share one simulator.
+// A testCluster holds three nodes that share one simulated Alibaba Cloud API.
 type testCluster struct {
 	t     *testing.T
 	sim   *aliyunsim.Server
@@ -66,13 +66,14 @@ func (f *testCluster) start() {
 	}
 }
 
-// result holds the return values of the start function.
+// result holds the node and the error that startLater's goroutine gets from start.
 type result struct {
 	node *node
 	err  error
 }
 
-// startLater starts a node in the background, because it may wait for other nodes.
+// startLater starts a node in a goroutine, because startup can block until other nodes are
+// running.
 func (s *system) startLater() <-chan result {
 	started := make(chan result, 1)
 	go func() { // This goroutine exits when startup finishes or the test ends.

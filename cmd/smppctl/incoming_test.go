@@ -11,7 +11,8 @@ import (
 	"smppbridge/cmd/internal/adminapi"
 )
 
-// The command reads all pages and escapes control characters in message texts.
+// `smppctl incoming` fetches all pages of the list, and escapes control characters in message
+// texts.
 func TestIncoming(t *testing.T) {
 	srv := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		after, _ := strconv.Atoi(r.FormValue("after"))

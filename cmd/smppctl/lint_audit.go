@@ -60,9 +60,10 @@ func smppFallbacks(p *configs.Policy) map[string]bool {
 	return works
 }
 
-// approvedSet returns a template.Set that contains t with the text that the provider approved.
-// That text can differ from t.Text, which clients submit. If the approved text does not
-// compile, the result contains t.Text instead.
+// approvedSet returns the template.Set in which to check t against the approval rules. A
+// template can have two texts: clients submit t.Text, and the provider has approved
+// t.ApprovedText. The returned set uses t.ApprovedText, unless that text is empty or does not
+// compile.
 func (l *linter) approvedSet(t *configs.Template) *template.Set {
 	if t.ApprovedText == "" {
 		return l.set

@@ -9,9 +9,9 @@ import (
 	"smppbridge/cmd/internal/adminapi"
 )
 
-// loginShell starts a node and returns a function that runs smppctl. That function appends the
-// error to the output and checks that the result contains the string want. To check only for
-// success, pass "<nil>".
+// loginShell starts a node and returns a function that runs smppctl. That function appends
+// smppctl's error to its output, and checks that the result contains want. A nil error prints
+// as "<nil>", so that value of want checks only for success.
 func loginShell(t *testing.T) (*devNode, func(stdin, args, want string) string) {
 	n := startDevNode(t)
 	t.Setenv(httpEnv, n.addrs["HTTP"])

@@ -119,11 +119,11 @@ func nextPlaceholder(text string) (piece, rest string, p placeholder) {
 // split splits the text into segments, one for each submit_sm.
 func (e *encodedText) split(f longForm) ([]segment, error) {
 	coding := e.coding
-	if coding >= 0x10 { // If data_coding includes a message class, use the size limits of 8-bit text, even for GSM text.
+	if coding >= 0x10 { // Values from 0x10 up can include a message class. They all get the size limits of 8-bit text, even if the text is in GSM 7-bit.
 		coding = smpp.DataCodingLatin1
 	}
-	// The SMSC converts sar_* TLVs to a user data header with a 16-bit reference. So parts with
-	// these TLVs must leave room for that header.
+	// Parts with sar_* TLVs get the same size as with longUDH16. The SMSC converts these TLVs
+	// to a user data header with a 16-bit reference, which needs room in each SMS.
 	alone, size := smpp.SMSSize(coding, smpp.AlphabetGSM7, f != longUDH8)
 	if f == longPayload || len(e.octets) <= alone {
 		return []segment{{octets: e.octets, places: e.places}}, nil

@@ -161,8 +161,8 @@ func TestInterruptWhileReconnecting(t *testing.T) {
 	}
 }
 
-// bindOnceThen answers the first bind and closes its connection. At the second bind, it calls
-// the given function instead of answering. It returns the error that ends the second
+// bindOnceThen answers the first bind and closes that connection. When the client binds again,
+// bindOnceThen calls interrupt and sends no response. It returns the error that ends the second
 // connection.
 func bindOnceThen(l net.Listener, interrupt func()) error {
 	for first := true; ; first = false {
@@ -189,9 +189,9 @@ func bindOnceThen(l net.Listener, interrupt func()) error {
 	}
 }
 
-// The connection breaks while the last three submits have no response. The test stores these
-// submits in reverse order. After the reconnect, they must be sent again in their original
-// order.
+// The connection breaks while the last three submits have no response. After the reconnect,
+// they must be sent again in the order of their message numbers. The test puts them into the
+// window in reverse order, so the client has to sort them.
 func TestBreakKeepsTheOrder(t *testing.T) {
 	var now time.Duration
 	b := clockedBind(t, &now)

@@ -21,10 +21,10 @@ type seriesRow struct {
 	Accepted  uint64  `json:"accepted"`
 	Refused   uint64  `json:"refused"`
 	Receipts  uint64  `json:"receipts"` // number of messages that got their final receipt
-	RespP50   float64 `json:"resp_p50"` // milliseconds from the intended send time to the submit_sm_resp
+	RespP50   float64 `json:"resp_p50"` // milliseconds from the submit's scheduled time to its submit_sm_resp
 	RespP99   float64 `json:"resp_p99"`
 	RespMax   float64 `json:"resp_max"`
-	DoneP50   float64 `json:"done_p50"` // milliseconds from the intended send time to the receipt
+	DoneP50   float64 `json:"done_p50"` // milliseconds from the submit's scheduled time to its receipt
 	DoneP99   float64 `json:"done_p99"`
 }
 
@@ -32,8 +32,8 @@ func newSeries() *series {
 	return &series{rows: []seriesRow{{}}, resp: new(histogram), receipt: new(histogram)}
 }
 
-// advance adds rows until the last row covers the given time. It never returns to an earlier
-// row, so results that are recorded late go into the last row.
+// advance adds rows until the last row covers the given time. If the time belongs to an earlier
+// row, advance does nothing, and the caller's result is counted in the last row.
 func (s *series) advance(now time.Duration) {
 	for len(s.rows) <= int(now/time.Second) {
 		s.finish()

@@ -17,8 +17,7 @@ import (
 	"smppbridge/configs/credfile"
 )
 
-// A new certificate is valid from clockSkew before its creation, because a peer's clock may be
-// slow.
+// New certificates are backdated by clockSkew, so that a peer with a slow clock accepts them.
 const clockSkew = time.Hour
 
 var errNotAuthority = errors.New("the certificate is not a CA certificate")
@@ -77,8 +76,8 @@ func ReadAuthority(p Pair) (*Authority, error) {
 // Pair returns the authority's own certificate and key.
 func (a *Authority) Pair() (Pair, error) { return newPair(a.cert.Raw, a.key) }
 
-// NotAfter returns the time when the CA expires. Its certificates expire at that time or
-// earlier.
+// NotAfter returns the time when the CA expires. The certificates that it issues expire at that
+// time or earlier.
 func (a *Authority) NotAfter() time.Time { return a.cert.NotAfter }
 
 // Issue creates a node's certificate for use as both server and client. The certificate expires

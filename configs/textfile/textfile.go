@@ -59,8 +59,8 @@ func toUTF8(data []byte) (text string, complete bool) {
 }
 
 // damagedUTF8 reports whether data is UTF-8 with a few invalid bytes, and returns the offset of
-// the first invalid byte. Such data is often valid GB18030 too, but would decode to wrong
-// characters.
+// the first invalid byte. Without this check, such data would often pass as valid GB18030 and
+// decode to wrong characters.
 func damagedUTF8(data []byte) (offset int, damaged bool) {
 	var wide, invalid int
 	for i := 0; i < len(data); {
@@ -78,9 +78,9 @@ func damagedUTF8(data []byte) (offset int, damaged bool) {
 	return offset, wide > invalid || bytes.HasPrefix(data, []byte(byteOrderMark))
 }
 
-// utf16Order returns the byte order of UTF-16 text, and nil for other data. In UTF-16, each
-// ASCII character has one zero byte. If there is no byte order mark, the position of these zero
-// bytes decides.
+// utf16Order returns the byte order of UTF-16 text, and nil for other data. Without a byte
+// order mark, it uses the zero byte that each ASCII character has in UTF-16. Zeros at odd
+// offsets mean little-endian, and zeros at even offsets mean big-endian.
 func utf16Order(data []byte) binary.ByteOrder {
 	switch {
 	case bytes.HasPrefix(data, []byte{0xFF, 0xFE}):

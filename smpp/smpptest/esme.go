@@ -44,7 +44,7 @@ func Dial(t testing.TB, addr string) *ESME {
 // Conn returns the underlying connection.
 func (e *ESME) Conn() net.Conn { return e.conn }
 
-// Send sends p with status 0 and the next sequence_number, which it returns.
+// Send sends p with status 0 and the next sequence_number. It returns that sequence_number.
 func (e *ESME) Send(p smpp.PDU) uint32 {
 	e.t.Helper()
 	e.seq++
@@ -85,8 +85,8 @@ func (e *ESME) Next() (smpp.Header, smpp.PDU) {
 }
 
 func (e *ESME) next(timeout time.Duration) (smpp.Header, smpp.PDU, error) {
-	// This call can fail on a closed connection. Ignore the error, because buffered PDUs can
-	// still be read.
+	// SetReadDeadline can fail on a closed connection. The error is ignored, because buffered
+	// PDUs can still be read.
 	_ = e.conn.SetReadDeadline(time.Now().Add(timeout))
 	h, body, err := e.frames.Next()
 	if err != nil {

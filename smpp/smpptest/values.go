@@ -58,9 +58,9 @@ func setByte(b *byte, name, value string) error {
 	return nil
 }
 
-// Field returns a field of p as it is written in a dialogue file. Numbers are decimal, and the
-// items of a list are separated by spaces. It returns an error if p has no such field or
-// parameter.
+// Field returns a field of p in the notation of dialogue files (scripted SMPP exchanges).
+// Numbers are decimal, and the items of a list are separated by spaces. It returns an error if
+// p has no such field or parameter.
 func Field(p smpp.PDU, name string) (string, error) {
 	where := fields(p)
 	if parameter, ok := strings.CutPrefix(name, "tlv:"); ok {
@@ -143,8 +143,8 @@ func join[T any](list []T, format func(T) string) string {
 	return strings.Join(words, " ")
 }
 
-// sameValue compares a field with its expected value, which may be hexadecimal or contain
-// asterisks.
+// sameValue compares a field with its expected value. The expected value may be a hexadecimal
+// number such as 0x45, or contain * as a wildcard.
 func sameValue(got, want string) bool {
 	if want == "*" || want == "any" || got == want {
 		return true
@@ -171,8 +171,8 @@ func matches(s string, parts []string) bool {
 	return ok && strings.HasSuffix(s, parts[last])
 }
 
-// parseRaw parses the argument of a "> raw" line, which is a quoted string or hexadecimal
-// digits.
+// parseRaw parses the argument of a "> raw" line in a dialogue file. The argument is a quoted
+// string or hexadecimal digits.
 func parseRaw(s string) ([]byte, error) {
 	if strings.HasPrefix(s, `"`) {
 		text, err := strconv.Unquote(s)

@@ -12,9 +12,10 @@ import (
 	"smppbridge/store"
 )
 
-// importFiles moves the steps (message events) from the given files into the SQLite day files.
-// After each file it calls the callback, which may sleep. If a day file cannot be written, all
-// later steps of that day wait for the next call. This keeps the steps of each day in order.
+// importFiles moves the steps (message events) from the given files into the day files, which
+// are one SQLite database per day. After each file it calls rest, which may sleep. If a day
+// file cannot be written, all later steps of that day wait for the next call to importFiles.
+// This keeps the steps of each day in order.
 func importFiles(ctx context.Context, j *Journal, files []*stepsFile, rest func(worked time.Duration)) error {
 	failed := map[Day]bool{}
 	for _, f := range files {
@@ -45,11 +46,12 @@ type fileImport struct {
 
 	days  map[Day][]*store.StepBatch      // for each day, the batches that contain its steps
 	parts map[store.Number][]store.Number // the parts of each long message
-	moved map[[2]Day][]store.Number       // messages whose date a clock correction changed, by old and new day
+	moved map[[2]Day][]store.Number       // messages that a clock correction moved to another day; the key is {old day, new day}
 }
 
 // run writes the day files, saves the progress and removes the steps file, in this order. After
-// a crash, the steps file is imported again. Entries that a day file already has are skipped.
+// a crash, the steps file is imported again. That is safe, because steps that a day file
+// already has are skipped.
 func (im *fileImport) run() error {
 	batches, unread, err := im.file.read()
 	if err != nil {
@@ -62,8 +64,8 @@ func (im *fileImport) run() error {
 		return err
 	}
 	left := []Day{}
-	// Import the newest day first, because a clock correction (store.Rewind) moves rows from
-	// newer days to older days.
+	// Import the newest day first. A clock correction (store.Rewind) copies rows from a newer
+	// day to an older day, so the newer day's rows must be complete by then.
 	for _, d := range slices.Backward(slices.Sorted(maps.Keys(im.days))) {
 		if im.failed[d] || !im.importDay(d) {
 			left = append(left, d)
@@ -163,8 +165,8 @@ func (im *fileImport) applyStep(w *rowWriter, s *store.Step) error {
 		return err
 	}
 	if changesDay(s) {
-		// Errors are ignored. If the old row cannot be read, the step has enough fields to
-		// build a new row.
+		// Copy the message's row from its old day. If that fails, the step has enough fields to
+		// build a new row, so the error is ignored.
 		_ = im.j.Read(context.Background(), dayAt(s.OldAcceptedAt), r.copyFrom)
 	}
 	r.apply(s)
@@ -177,8 +179,8 @@ func (im *fileImport) applyStep(w *rowWriter, s *store.Step) error {
 	return nil
 }
 
-// removeMoved deletes the old rows of messages whose date was corrected. It keeps a row if the
-// new day could not be written.
+// removeMoved deletes messages from their old day file after a clock correction has moved them
+// to another day. It keeps them if the new day's file could not be written.
 func (im *fileImport) removeMoved() {
 	for move, numbers := range im.moved {
 		if im.failed[move[1]] || !im.j.hasDay(move[0]) {

@@ -54,7 +54,8 @@ func (r *importRig) restart() {
 	r.open(r.cfg)
 }
 
-// batch returns the next batch, with one log entry for each step.
+// batch wraps the steps in a batch that follows the previous batch. Each step gets its own Raft
+// log index.
 func (r *importRig) batch(steps ...store.Step) *store.StepBatch {
 	b := store.StepBatch{Lineage: store.Lineage{1}, Previous: r.last.Lineage, First: r.last.Last + 1, Last: r.last.Last, From: r.last.Until, Until: r.last.Until}
 	for _, s := range steps {
@@ -73,8 +74,8 @@ func (r *importRig) feed(steps ...store.Step) {
 	r.must(r.Sync(r.t.Context()))
 }
 
-// query runs SQL on the day that contains the given time. It returns all result values,
-// separated by spaces.
+// query runs SQL on the database of the day that contains the given time. It returns all result
+// values, separated by spaces.
 func (r *importRig) query(at int64, sql string) string {
 	r.t.Helper()
 	var values []string
@@ -93,8 +94,8 @@ func (r *importRig) query(at int64, sql string) string {
 	return strings.Join(values, " ")
 }
 
-// expect checks the result of a query. It also checks that the day's counts and minutes tables
-// agree with its messages table.
+// expect checks the result of a query. It also checks that the summary tables "counts" and
+// "minutes" agree with the table "messages".
 func (r *importRig) expect(at int64, sql, want string) {
 	r.t.Helper()
 	if got := r.query(at, sql); got != want {
@@ -116,8 +117,8 @@ func (r *importRig) expect(at int64, sql, want string) {
 	}
 }
 
-// expectGaps checks the journal's gaps. The arguments are the start and end of each gap, in
-// Unix ms.
+// expectGaps checks the periods that are missing from the journal. The arguments are the start
+// and end of each period, in Unix ms.
 func (r *importRig) expectGaps(want ...int64) {
 	r.t.Helper()
 	var got []int64

@@ -19,12 +19,15 @@ import (
 const (
 	defaultRetention = 155 * 24 * time.Hour
 
-	// importEvery is the interval at which new steps (message events) are imported into SQLite.
-	// Most messages become final within this time, so their rows are written only once.
+	// importEvery is the interval between imports. Steps (events of a message) are first
+	// appended to log files. An import copies them into SQLite, with one database file per day.
+	// Most messages reach their final state within one interval, so their rows are written only
+	// once.
 	importEvery = time.Minute
 
-	// After each file, the import pauses pauseFactor times as long as it worked. So it uses at
-	// most 5% of one CPU. It does not pause if the backlog has reached maxBacklog bytes.
+	// After each log file, the import pauses for pauseFactor times the time that the file took.
+	// So the import uses at most 5% of one CPU. It does not pause if at least maxBacklog bytes
+	// are waiting.
 	pauseFactor = 19
 	maxBacklog  = 10 << 30
 )
@@ -32,21 +35,22 @@ const (
 // Config configures a Journal. Only Dir is required.
 type Config struct {
 	Dir       string        // created with mode 0700; only one process may use it
-	Retention time.Duration // how long a day is kept after its end; the default is 155 days
+	Retention time.Duration // how long a day file is kept after the day ends; default 155 days
 
 	// Cost returns the cost of the SMS segments that a provider has accepted. If it returns an
 	// error, the day's import is retried later.
 	Cost func(policyVersion uint64, template, route string, segments int) (int64, error)
 	// Text returns the SMS text to store for a step. If the function is nil, no text is stored.
 	Text func(*store.Step) string
-	// Hidden reports whether searches must omit a message; see package forget. It is called for
-	// each message found, so it must be fast.
+	// Hidden reports whether searches must omit a message because its phone number was erased
+	// (see package forget). It is called for each message found, so it must be fast.
 	Hidden func(phone string, accepted time.Time) bool
-	// Outboxes supplies the waiting receipts for Filter.Receipt.
+	// Outboxes gives access to the receipts that clients have not received yet. Searches with
+	// Filter.Receipt need it.
 	Outboxes Outboxes
 
 	Now        func() time.Time
-	ClockFault func() error // returns an error if the clock is wrong; no day is removed in that case
+	ClockFault func() error // if it reports a wrong clock, old day files are not removed
 	Log        *slog.Logger
 	Registerer prometheus.Registerer
 }
@@ -65,7 +69,8 @@ type Journal struct {
 	faults sync.Map      // maps a Day to the error of its last import
 }
 
-// Open opens the journal in cfg.Dir. It reads no day file, so a damaged day cannot prevent a start.
+// Open opens the journal in cfg.Dir. It reads no day file, so a damaged day file cannot prevent
+// the node from starting.
 func Open(cfg Config) (_ *Journal, err error) {
 	cfg.Retention = cmp.Or(cfg.Retention, defaultRetention)
 	cfg.Log = cmp.Or(cfg.Log, slog.New(slog.DiscardHandler))
@@ -135,11 +140,11 @@ func (j *Journal) Run(ctx context.Context) error {
 	}
 }
 
-// Sync imports all steps that were appended before the call. It works without Run. When ctx
-// ends, it still finishes the current steps file. After an error, Pending returns the period
-// that is not imported.
+// Sync imports all steps that were appended before the call. Run does not have to be running.
+// If ctx ends, Sync first finishes the log file that it is importing. After an error, Pending
+// returns the period that is not imported yet.
 //
-// Sync does not fail if a day cannot be written. Faults and Missing report such a day.
+// Sync does not fail if a day file cannot be written. Faults and Missing report such a day.
 func (j *Journal) Sync(ctx context.Context) error {
 	return importFiles(ctx, j, j.steps.cut(true), func(time.Duration) {})
 }

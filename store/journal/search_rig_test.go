@@ -52,8 +52,9 @@ func (r *searchRig) step(m store.Step, kind store.StepKind, state store.State, a
 	r.batch.Add(&m)
 }
 
-// add adds the steps of one message. If m has a Route, the message is sent. If m has an Ending,
-// the message also becomes final.
+// add adds the steps of one message, starting with its acceptance. If m has a Route, it also
+// adds the API call and the answer. If m has an Ending, it also adds the final state and the
+// receipt.
 func (r *searchRig) add(m store.Step) {
 	m.AcceptedAt, m.Phone = cmp.Or(m.AcceptedAt, searchDay.Start().UnixMilli()), cmp.Or(m.Phone, "13900000000")
 	m.Node, m.Sent, m.Outcome, m.Result = "a", m.Route != "", store.OutcomeAccepted, store.ReceiptDelivered
@@ -94,7 +95,8 @@ func (r *searchRig) count(f Filter, by ...string) Counts {
 	return counts
 }
 
-// numbers reads all pages, and formats the numbers of their messages like "[3 1]".
+// numbers reads all pages of a search, and returns the message numbers in a form such as "[3
+// 1]".
 func (r *searchRig) numbers(f Filter, limit int) string {
 	r.tb.Helper()
 	var numbers []store.Number

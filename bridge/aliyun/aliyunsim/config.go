@@ -10,7 +10,8 @@ import (
 type Config struct {
 	// Accounts lists the simulated Alibaba Cloud accounts.
 	Accounts []Account
-	// International simulates the international site (Dysmsapi 2018-05-01) instead of the China site.
+	// International simulates Alibaba Cloud's international SMS API (Dysmsapi 2018-05-01)
+	// instead of the API for China.
 	International bool
 	// ReportURL receives the delivery reports. If it is empty, reports are not pushed.
 	// SetReportURL changes it.
@@ -29,7 +30,8 @@ type Config struct {
 	// Outcomes maps phone number suffixes to the outcomes of messages. The longest matching
 	// suffix wins. Without a match, a message is DELIVERED.
 	Outcomes map[string]Outcome
-	// Filing configures the quota and the review for new templates and signatures.
+	// Filing configures how many new templates and SMS signatures (sender names) an account may
+	// request, and how they are reviewed.
 	Filing FilingConfig
 	// Limits holds the rate limits per phone number.
 	Limits Limits
@@ -37,7 +39,7 @@ type Config struct {
 	// "*" matches all unlisted actions. A negative number means no limit. The default is
 	// Alibaba Cloud's published quota.
 	QPS map[string]int
-	// Partial controls a call with several phone numbers when one number is rejected. If
+	// Partial applies to a call with several phone numbers in which one number is rejected. If
 	// Partial is true, the Server sends to the other numbers and then returns the error.
 	// Otherwise it sends nothing. The behaviour of the real API is unknown.
 	Partial bool
@@ -63,7 +65,7 @@ type Config struct {
 	// Faults lists the initial injected faults. SetFaults replaces them.
 	Faults Faults
 	// Now provides the time for timestamps, rate limits and the ledger. It defaults to
-	// time.Now. Delays do not use this clock.
+	// time.Now. Timers, such as the delay before a report is pushed, always use the real clock.
 	Now func() time.Time
 	// AnyTime disables the check of request timestamps. Use it when the client's clock differs
 	// from Config.Now.
@@ -83,8 +85,9 @@ type Account struct {
 	Templates []Template `json:"templates"`
 	// Qualifications lists the companies in whose name the account can request SMS signatures.
 	Qualifications []Qualification `json:"qualifications,omitempty"`
-	// ReportQueue and UpQueue name optional message queues for the account's reports and
-	// incoming messages. If ReportQueue is set, reports are not pushed.
+	// ReportQueue and UpQueue name optional message queues. ReportQueue gets the account's
+	// delivery reports, which are then not pushed to ReportURL. UpQueue gets its incoming
+	// messages.
 	ReportQueue string `json:"report_queue,omitempty"`
 	UpQueue     string `json:"up_queue,omitempty"`
 	// QPS overrides Config.QPS for this account.
@@ -101,8 +104,8 @@ type Key struct {
 	Inactive      bool      `json:"inactive,omitempty"`
 }
 
-// A Status is the result of Alibaba Cloud's review of a signature or template, in the format of
-// the list APIs.
+// A Status is the result of Alibaba Cloud's review of an SMS signature or template. The values
+// are those that QuerySmsSignList and QuerySmsTemplateList return.
 type Status string
 
 // These are the review states. An empty Status is treated as StatusPass.
@@ -255,9 +258,9 @@ func (r ReportConfig) withDefaults() ReportConfig {
 	return r
 }
 
-// DevConfig returns a configuration for development. It is used by `smppbridged dev`, by the
-// demo, and by default by the aliyunsim command. It also suits load tests, because it has no
-// API rate limit and keeps a limited number of sent messages.
+// DevConfig returns a configuration for development. `smppbridged dev` and the demo use it, and
+// it is the default of the aliyunsim command. It also suits load tests: it has no API rate
+// limit, and LedgerLimit bounds its memory use.
 func DevConfig() Config {
 	return Config{
 		Accounts: []Account{{

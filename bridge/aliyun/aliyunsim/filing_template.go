@@ -16,7 +16,8 @@ var (
 	linkStart    = regexp.MustCompile(`https?://|www\.`)
 )
 
-// fileTemplate answers CreateSmsTemplate and UpdateSmsTemplate.
+// fileTemplate answers CreateSmsTemplate and UpdateSmsTemplate, which submit a template for
+// review.
 func fileTemplate(s *Server, c *call) (answer, *apiError) {
 	t, bad := parseTemplate(c)
 	if bad != nil {
@@ -81,8 +82,8 @@ func parseTemplate(c *call) (*template, *apiError) {
 	return t, nil
 }
 
-// allowedIn reports whether the variable has a valid name, and an attribute that the given
-// template type allows.
+// allowedIn reports whether v may appear in a template of the given type. The name must be
+// valid, and the template type must allow v's attribute (the kind of value, such as "money").
 func (v *variable) allowedIn(kind TemplateType) bool {
 	const (
 		code      = "numberCaptcha characterWithNumber2 "
@@ -93,8 +94,8 @@ func (v *variable) allowedIn(kind TemplateType) bool {
 	return variableName.MatchString(v.name) && slices.Contains(strings.Fields(allowed[kind]), v.rule.Attribute)
 }
 
-// contentProblem returns the reason why the API refuses the text immediately, without a review.
-// It returns "" for an acceptable text.
+// contentProblem checks the rules that the API enforces before a template goes to review. It
+// returns the error message for the first broken rule, or "" if the text is acceptable.
 func (t *template) contentProblem() string {
 	text := t.Content
 	switch {

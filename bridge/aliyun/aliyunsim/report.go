@@ -37,8 +37,8 @@ type pusher struct {
 	ledger *ledger
 	log    *slog.Logger
 	wake   chan struct{} // wakes pusher.run when the next due time changes
-	// enqueue puts a report into its account's queue. It returns false if the account has no
-	// queue.
+	// enqueue puts a report into the message queue that its account polls. It returns false if
+	// the account has no such queue; the report is then posted instead.
 	enqueue func(report) bool
 	encode  func([]byte, []report) []byte // appends the encoded reports to a buffer
 	counts  pushCounts
@@ -90,7 +90,7 @@ func (p *pusher) release() int {
 	p.withheld = nil
 	p.mu.Unlock()
 	for i := range released {
-		p.ledger.setState(released[i].seq, StatePending) // Do this before p.add, or it could overwrite StatePushed.
+		p.ledger.setState(released[i].seq, StatePending) // Set the state first: after p.add, a worker may set StatePushed at any time.
 		p.add(released[i], 0)
 	}
 	return len(released)
@@ -173,8 +173,8 @@ func pause(now, a, b time.Time) time.Duration {
 	return a.Sub(now)
 }
 
-// collect adds the reports that are due to the unfinished batch. It returns the batches to
-// retry now, and the time when the next report or retry is due.
+// collect adds the reports that are due to *open, the batch that is being filled. It returns
+// the batches to retry now, and the time when the next report or retry is due.
 func (p *pusher) collect(open *batch, now time.Time) (again []batch, next time.Time) {
 	p.mu.Lock()
 	defer p.mu.Unlock()

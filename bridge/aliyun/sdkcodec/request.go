@@ -14,7 +14,7 @@ import (
 	"smppbridge/bridge/aliyun/acs"
 )
 
-// SendSms returns the parameters for the URL.
+// SendSms converts r to URL query parameters.
 func SendSms(r *dysms.SendSmsRequest) acs.Params {
 	query := acs.Params{}
 	setText(query, "OutId", r.OutId)
@@ -29,7 +29,7 @@ func SendSms(r *dysms.SendSmsRequest) acs.Params {
 	return query
 }
 
-// SendBatchSms returns the parameters for the URL and for the body.
+// SendBatchSms converts r to URL query parameters and to form fields for the request body.
 func SendBatchSms(r *dysms.SendBatchSmsRequest) (query, form acs.Params) {
 	query, form = acs.Params{}, acs.Params{}
 	setText(query, "OutId", r.OutId)
@@ -44,7 +44,7 @@ func SendBatchSms(r *dysms.SendBatchSmsRequest) (query, form acs.Params) {
 	return query, form
 }
 
-// QuerySendDetails returns the parameters for the URL.
+// QuerySendDetails converts r to URL query parameters.
 func QuerySendDetails(r *dysms.QuerySendDetailsRequest) acs.Params {
 	query := acs.Params{}
 	setText(query, "BizId", r.BizId)
@@ -58,7 +58,7 @@ func QuerySendDetails(r *dysms.QuerySendDetailsRequest) acs.Params {
 	return query
 }
 
-// QuerySendStatistics returns the parameters for the URL.
+// QuerySendStatistics converts r to URL query parameters.
 func QuerySendStatistics(r *dysms.QuerySendStatisticsRequest) acs.Params {
 	query := acs.Params{}
 	setText(query, "EndDate", r.EndDate)
@@ -74,7 +74,7 @@ func QuerySendStatistics(r *dysms.QuerySendStatisticsRequest) acs.Params {
 	return query
 }
 
-// QuerySmsTemplateList returns the parameters for the URL.
+// QuerySmsTemplateList converts r to URL query parameters.
 func QuerySmsTemplateList(r *dysms.QuerySmsTemplateListRequest) acs.Params {
 	query := acs.Params{}
 	setNumber(query, "OwnerId", r.OwnerId)
@@ -85,7 +85,7 @@ func QuerySmsTemplateList(r *dysms.QuerySmsTemplateListRequest) acs.Params {
 	return query
 }
 
-// QuerySmsSignList returns the parameters for the URL.
+// QuerySmsSignList converts r to URL query parameters.
 func QuerySmsSignList(r *dysms.QuerySmsSignListRequest) acs.Params {
 	query := acs.Params{}
 	setNumber(query, "OwnerId", r.OwnerId)

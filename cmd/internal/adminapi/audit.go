@@ -2,7 +2,8 @@ package adminapi
 
 import "time"
 
-// Audit is the response to GET /v1/audit: a page of the audit log, in the order of commits.
+// Audit is the response to GET /v1/audit. It is one page of the audit log, with the entries in
+// the order in which they were stored.
 type Audit struct {
 	Entries []AuditEntry `json:"entries"`
 	Next    uint64       `json:"next,omitempty"`    // pass as ?after to get the next page; absent on the last page
@@ -16,7 +17,7 @@ type AuditEntry struct {
 	By      string    `json:"by"` // the caller's name; in brackets if the caller was not logged in
 	Address string    `json:"address"`
 	Node    string    `json:"node"`
-	Action  string    `json:"action"` // "login", or a route such as "POST brakes"
+	Action  string    `json:"action"` // "login", or an API endpoint such as "POST brakes"
 	Target  string    `json:"target,omitempty"`
 	Reason  string    `json:"reason,omitempty"`
 	Failed  string    `json:"failed,omitempty"` // the HTTP status of a failed action, such as "409 Conflict"

@@ -10,7 +10,8 @@ import (
 	"smppbridge/store/journal/refused"
 )
 
-// The node writes these responses from maps, and smppctl does not decode them.
+// The node builds these responses from maps, so package adminapi has no types for them. The
+// types below exist only to describe them in the OpenAPI document.
 type (
 	health struct {
 		Status  string `json:"status"`

@@ -28,7 +28,7 @@ func loginPage(r *request) error {
 }
 
 func renderLogin(r *request, status int, problem string) error {
-	if r.console.cfg.Guard.Exposed(r.Request) { // a form would send the password unencrypted
+	if r.console.cfg.Guard.Exposed(r.Request) { // show no form, because the password would cross the network unencrypted
 		return r.refuse(http.StatusForbidden, "login.plain")
 	}
 	view := loginView{Name: r.PostFormValue("name"), Next: localPath(r.FormValue("next")), Error: problem, OIDC: r.console.cfg.OIDC}

@@ -28,7 +28,7 @@ func TestMessageSummaryNamesTheCause(t *testing.T) {
 			"Delivered after 56 seconds|49 seconds in the bridge: this phone|at 10:03:07. Several|48.6 s|0.1 s|7.3 s"},
 		{"delivered", "", "3 call\n90 answer retry\n50000 call\n50100 answer accepted", nil, "50 seconds in the bridge: a call"},
 		{"delivered", "", "3 call\n1000 answer accepted", nil, "carrier took 55 seconds|mobile network"},
-		{"delivered", "", "0 accepted", nil, "56 seconds []"}, // the journal lacks the call, so no cause is known
+		{"delivered", "", "0 accepted", nil, "56 seconds []"}, // without a "call" step, the delay has no known cause
 		{"sent", "", "1000 call", nil, "Sent 4 seconds ago, no report yet"},
 		{"unknown", "099", "3 call\n90 answer uncertain", nil, "provider f-o 5.0 s"},
 		{"failed", "102", "", nil, "Not delivered: number does not exist|correct number"},
@@ -47,6 +47,6 @@ func TestMessageSummaryNamesTheCause(t *testing.T) {
 	}
 	v := newSearchView(r, journal.Page{Missing: []journal.Gap{{From: at, Until: r.now}}}, journal.Page{})
 	if !strings.Contains(v.Heading, "missing") || !strings.Contains(fmt.Sprint(v.Notes), "10:02:11 to 01-05 10:02:16") {
-		t.Errorf("heading = %q, notes = %q; want them to name the gap", v.Heading, v.Notes)
+		t.Errorf("heading = %q, notes = %q; want them to name the period that is missing from the journal", v.Heading, v.Notes)
 	}
 }

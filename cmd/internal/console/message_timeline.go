@@ -11,7 +11,7 @@ import (
 
 const (
 	placeBridge = "bridge"
-	spansWidth  = 1000 // the width of the viewBox in message.html
+	spansWidth  = 1000 // the width of the SVG viewBox in message.html
 )
 
 // A timeSpan is the time that a message spent in the bridge, at the provider or at the carrier.
@@ -21,7 +21,7 @@ type timeSpan struct {
 	length             time.Duration
 }
 
-// A timelineEntry is one step of a message.
+// A timelineEntry is one step (event) in the history of a message.
 type timelineEntry struct {
 	journal.Event
 	Title, Clock string
@@ -33,19 +33,20 @@ type timelineEntry struct {
 }
 
 // timeSpans splits a message's lifetime into the time in the bridge, at the provider and at the
-// carrier. An open message is measured up to now. All time before the last API call counts as
-// time in the bridge.
+// carrier. If the message has no final state yet, its lifetime runs until now. All time before
+// the last API call counts as time in the bridge.
 func timeSpans(r *request, m journal.Record) (spans []timeSpan) {
 	total := cmp.Or(m.EndedAt, r.now).Sub(m.AcceptedAt)
 	if m.State == journal.StateDelivered && (total-deliveryTime(m)).Abs() > time.Second {
-		total = deliveryTime(m) // the report arrived late, so use the delivery time in it, although that has only whole seconds
+		total = deliveryTime(m) // the report came late; its own delivery time is closer, despite being in whole seconds
 	}
 	called, answered := lastStepAt(m, store.StepCall), lastStepAt(m, store.StepAnswer)
 	if total <= 0 || len(m.Steps) == 0 || called.IsZero() && m.State == journal.StateDelivered {
 		return nil
 	}
 	ends := [3]time.Duration{total, total, total}
-	// A message that expired between two attempts spent the remaining time in the bridge.
+	// If the message is waiting for a retry, or expired while waiting, all its time counts as
+	// time in the bridge.
 	if !called.IsZero() && m.State != journal.StateWaiting && (m.Reason != "expired" || m.Segments > 0) {
 		if ends[0] = called.Sub(m.AcceptedAt); !answered.Before(called) && !unconfirmed(m) {
 			ends[1] = answered.Sub(m.AcceptedAt)

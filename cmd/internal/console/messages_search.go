@@ -18,12 +18,13 @@ const maxMessageIDLength = 10
 type searchView struct {
 	messageList
 	Heading, Period string
-	Input           string // the search text; empty if the search already covered all days
+	Input           string // the search text, for repeating the search over all days; empty if all days were searched
 	More            bool
 }
 
-// searchMessages handles the search field. It redirects to the result if possible. If the
-// result's URL would contain a phone number, it shows the result directly.
+// searchMessages handles the console's search form. It normally redirects to the page of a
+// message or to a filtered list. Phone numbers must not appear in URLs, so it renders the
+// results itself if the redirect would need one.
 func searchMessages(r *request) (err error) {
 	input := strings.TrimSpace(textfile.Fold(r.PostFormValue("q")))
 	if input == "" {
@@ -38,8 +39,9 @@ func searchMessages(r *request) (err error) {
 	if notPhone == nil {
 		byPhone, err = findMessages(r, journal.Query{Filter: journal.Filter{Phone: input, Since: since}})
 	}
-	// Searching for a provider's id reads all messages. So that search is usually skipped if
-	// the input is a phone number.
+	// The input could also be a message id. A search for a provider's message id is slow,
+	// because it reads all messages. So it is usually skipped if the input looks like a phone
+	// number.
 	mayBeID := notPhone != nil || len(input) <= maxMessageIDLength ||
 		len(byPhone.Messages) == 0 && (!since.IsZero() || !provider.IsMainlandMobile(input))
 	if err == nil && mayBeID {
@@ -68,8 +70,9 @@ func searchMessages(r *request) (err error) {
 	return r.render(page{Template: "messages_search.html", Title: r.t("nav.messages"), View: v})
 }
 
-// isOnePhone reports whether a search found exactly one phone. A masked input can match several
-// phones that look the same in the results.
+// isOnePhone reports whether all found messages went to the same phone number. It returns false
+// for an input with wildcards, such as 138****0000. Such an input can match different numbers,
+// which look equal because the results are masked.
 func isOnePhone(input string, found []journal.Record) bool {
 	return len(found) > 0 && !strings.ContainsAny(input, "*xX×•●") &&
 		!slices.ContainsFunc(found, func(m journal.Record) bool { return m.Phone != found[0].Phone })

@@ -11,7 +11,7 @@ import (
 	"smppbridge/store/journal/refused"
 )
 
-// Wording provides the console's sentences about messages to smppctl.
+// Wording lets smppctl describe messages with the same sentences as the web console.
 type Wording struct{ language *language }
 
 // NewWording returns the wording of the language "en" or "zh".
@@ -23,8 +23,8 @@ func NewWording(code string) (Wording, error) {
 	return Wording{languages[code]}, err
 }
 
-// Summary returns the sentences at the top of a message's page. The last detail is the sentence
-// for the customer.
+// Summary returns the sentences that the console shows at the top of a message's page. The last
+// element of details is a sentence that support staff can pass on to the customer.
 func (w Wording) Summary(m adminapi.Message, now time.Time) (heading string, details []string) {
 	var v messageView
 	v.copyState(m)
@@ -36,7 +36,7 @@ func (w Wording) Summary(m adminapi.Message, now time.Time) (heading string, det
 	return r.t("message.title", m.MessageID) + " (" + m.Phone + ") " + s.Heading, append(s.Details, r.t("customer.label")+" "+s.Customer)
 }
 
-// Outcome returns the state of a message as the list of messages shows it.
+// Outcome returns the state of a message, in the words of the console's message list.
 func (w Wording) Outcome(m journal.Record) string { return w.language.outcome(m) }
 
 // Refusal explains why a submit was refused.

@@ -30,17 +30,17 @@ func TestAPIOutage(t *testing.T) {
 	s.wantOneNotification("RouteFails", "route main")
 }
 
-// First the API rejects the messages. Later the node's catalog sync also finds that the
-// template is blocked.
+// The node notices a blocked template twice: the API rejects its messages, and later the
+// provider's template list shows it as blocked. The operator must get only one notification.
 func TestBlockedTemplate(t *testing.T) {
 	s := startSite(t, 12000)
 	s.must(s.sim.SetAudit(aliyunsim.Audit{Account: "dev", Template: template, Status: aliyunsim.StatusNotPass}))
 	s.awaitInhibited("TemplateWithdrawn", "MessagesWait")
-	s.awaitEvaluations(12) // wait until the refusals are older than the alert's five-minute window
+	s.awaitEvaluations(12) // wait until the rejected messages have left the alert rule's five-minute window
 	s.wantOneNotification("TemplateBlocked", template)
 }
 
-// The first leader's disk fills up until the node stops.
+// The disk of node 0, the initial leader, fills up until the node stops.
 func TestFullDisk(t *testing.T) {
 	s := startSite(t, 13000)
 	s.leaveFree(0, 100<<20)
@@ -53,7 +53,8 @@ func TestFullDisk(t *testing.T) {
 	s.wantOneNotification("DiskFull", s.addr(adminPort))
 }
 
-// TestShippedFiles checks the files with their original durations.
+// TestShippedFiles validates the unmodified Prometheus and Alertmanager files. The other tests
+// use copies with shorter durations.
 func TestShippedFiles(t *testing.T) {
 	needPrograms(t)
 	for _, args := range [][]string{

@@ -11,11 +11,11 @@ import (
 	"smppbridge/configs/textfile"
 )
 
-// Options say how to read a list.
+// Options say how to read a file with phone numbers.
 type Options struct {
 	CountryCode string // default country code; 86 if empty
 	Columns     []int  // columns with the phone numbers, counted from 1; detected automatically if empty
-	Sheet       string // name of the sheet to read; if empty, only one sheet may hold phone numbers
+	Sheet       string // name of the .xlsx sheet to read; required if several sheets hold phone numbers
 }
 
 // A List holds the numbers of a file, in the file's order.
@@ -28,7 +28,7 @@ type List struct {
 
 // A Number is a phone number and its place in the file.
 type Number struct {
-	Phone string // digits, with a "+" if the file has one
+	Phone string // digits, with a leading "+" if the number was written with one
 	Line  int
 }
 
@@ -41,7 +41,8 @@ var (
 	totalLabel    = regexp.MustCompile(`(?i)^(?:合计|总计|小计|合計|總計|共|total\b|sum\b)`)
 )
 
-// Read returns the numbers of a file. An empty file, or one with only a header, gives an empty list.
+// Read returns the phone numbers in a text or .xlsx file. An empty file, or one with only a
+// header, gives an empty list.
 func Read(data []byte, opts Options) (*List, error) {
 	opts.CountryCode = cmp.Or(opts.CountryCode, "86")
 	switch {
@@ -64,7 +65,7 @@ type row struct {
 	cells  []cell // parsed form of each field
 }
 
-// at returns the field and the cell of a column. The first column is 1.
+// at returns the text in a column, and its parsed form. The first column is 1.
 func (r row) at(column int) (string, cell) {
 	if column > len(r.cells) {
 		return "", cell{}
@@ -120,8 +121,9 @@ func (t table) list(opts Options) (*List, error) {
 	return list, nil
 }
 
-// checkSkipped returns an error if a skipped row has a phone number in another column. This
-// happens when a comma in a name shifts the columns.
+// checkSkipped returns an error if a row was skipped although it has a phone number outside the
+// detected column. This happens when an unquoted comma in a person's name shifts the row's
+// columns.
 func (t table) checkSkipped(list *List) error {
 	width := len(t.header())
 	for _, r := range t {
@@ -166,7 +168,7 @@ func (t table) collect(columns []int) (*List, error) {
 		total := totalLabel.MatchString(cmp.Or(r.fields...))
 		for _, column := range columns {
 			field, c := r.at(column)
-			if total && !c.certain { // the value is a count or a sum in a row of totals
+			if total && !c.certain { // a number in a "total" row is a sum, not a phone number
 				continue
 			}
 			if c.isText() && field != "" && (!label || lostValue.MatchString(field)) {
@@ -191,7 +193,8 @@ func (t table) collect(columns []int) (*List, error) {
 	return list, nil
 }
 
-// header returns the fields of the last row before the numbers, or nil.
+// header returns the fields of the row above the first phone number, or nil if there is no such
+// row.
 func (t table) header() (fields []string) {
 	for _, r := range t {
 		if !r.isText() {
@@ -209,7 +212,7 @@ func (t table) findColumns() ([]int, error) {
 	isNamed := func(column int) bool {
 		return len(header) > 1 && column <= len(header) && phoneHeader.MatchString(header[column-1])
 	}
-	// The most reliable test comes first.
+	// Try four ways to recognize a phone column, starting with the most reliable.
 	for _, test := range []func(int, cell) bool{
 		func(column int, c cell) bool { return isNamed(column) && (c.certain || len(c.numbers) > 0) },
 		func(_ int, c cell) bool { return c.certain },
@@ -234,7 +237,8 @@ func (t table) findColumns() ([]int, error) {
 }
 
 // holdsTimes reports whether a column has several Unix timestamps and no phone number. One
-// timestamp is not enough, because it could be a mainland number with a missing digit.
+// timestamp is not enough: ten digits that start with 1 could also be a Chinese mobile number
+// with a missing digit.
 func (t table) holdsTimes(column int) bool {
 	times := 0
 	for _, r := range t {
@@ -247,8 +251,8 @@ func (t table) holdsTimes(column int) bool {
 	return times > 1
 }
 
-// columnsWith returns the columns in which a cell passes the test. It also returns the line
-// number at which it found the second such column.
+// columnsWith returns the columns in which at least one cell passes the test. For the error
+// about ambiguous columns, it also returns the line at which it found a second column.
 func (t table) columnsWith(test func(column int, c cell) bool) (columns []int, line int) {
 	seen := map[int]bool{}
 	for _, r := range t {

@@ -23,10 +23,10 @@ type Records struct {
 // A Record is the line of one recipient.
 type Record struct {
 	Line   int
-	Phone  string   // digits, with a "+" if the file has one
+	Phone  string   // digits, with a leading "+" if the number was written with one
 	Values []string // the cells as a spreadsheet displays them
 	Err    error    // the reason why the line is unusable
-	stored []string // the cells without their number formats, after textfile.Fold
+	stored []string // the raw cell values, without display formatting; normalized by textfile.Fold
 }
 
 var (
@@ -36,8 +36,8 @@ var (
 )
 
 // ReadRecords reads a file of recipients. Unlike [Read], it does not stop at an invalid line,
-// but sets Record.Err. It uses only the first entry of opts.Columns. If that entry is missing
-// or 0, it detects the column.
+// but sets Record.Err. The first entry of opts.Columns selects the column with the phone
+// numbers. If that entry is missing or 0, the column is detected.
 func ReadRecords(data []byte, opts Options) (*Records, error) {
 	opts.CountryCode = cmp.Or(opts.CountryCode, "86")
 	split := textRecords
@@ -118,7 +118,8 @@ func textRecords(data []byte, opts Options) (lines []Record, err error) {
 	return lines, err
 }
 
-// numberRows returns a table of the header and the lines that may hold phone numbers.
+// numberRows builds the table in which the phone column is detected. The table has the header,
+// followed by each line that may hold a phone number.
 func numberRows(header []string, lines []Record, country string) table {
 	rows := table{{fields: header, cells: make([]cell, len(header))}}
 	for _, r := range lines {
@@ -133,8 +134,9 @@ func numberRows(header []string, lines []Record, country string) table {
 	return rows
 }
 
-// cutHeader finds the header above the first phone number, and returns the lines below the header.
-// It prefers a line that names a phone column, and then the line with the most cells.
+// cutHeader finds the header above the first phone number, and returns the lines below the
+// header. If there are several candidates, it prefers a line with a column name such as
+// "phone", and then the line with the most cells.
 func (list *Records) cutHeader(lines []Record, country string) []Record {
 	header, best, width := -1, 0, 0
 	for i, r := range lines {
@@ -149,7 +151,7 @@ func (list *Records) cutHeader(lines []Record, country string) []Record {
 		score := r.filled()
 		named := slices.ContainsFunc(r.stored, phoneHeader.MatchString)
 		if !named && slices.ContainsFunc(r.stored, func(s string) bool { return readCell(s, country).certain }) {
-			continue // this line is not a header, because it has a phone number with a remark
+			continue // not a header: a cell has a phone number together with other text
 		}
 		if named && score > 1 {
 			score += 1 << 16
@@ -173,7 +175,7 @@ func (list *Records) add(r *Record, country string) {
 	var c cell
 	if i := list.Column - 1; i < len(r.stored) {
 		if c = readCell(r.stored[i], country); len(c.numbers) > 0 && r.stored[i] != textfile.Fold(r.Values[i]) {
-			r.Values[i] = r.stored[i] // the cell's format may hide digits
+			r.Values[i] = r.stored[i] // use the raw value, because the display format may hide digits
 		}
 	}
 	first := cmp.Or(r.stored...)
@@ -219,7 +221,7 @@ func workbookRecords(data []byte, opts Options) (lines []Record, err error) {
 		}
 		r := newRecord(y+1, append(cells, make([]string, width-len(cells))...), stored[y])
 		for x, s := range r.stored {
-			if longInteger.MatchString(s) && isNumeric(book, name, x+1, y+1) { // a numeric cell keeps only 15 digits
+			if longInteger.MatchString(s) && isNumeric(book, name, x+1, y+1) { // A numeric cell keeps only 15 digits, so this value was rounded. Write it with an exponent, so that Record.Value reports it as damaged.
 				value, _ := strconv.ParseFloat(s, 64)
 				r.Values[x] = strconv.FormatFloat(value, 'E', 5, 64)
 			} else if roundedID.MatchString(r.Values[x]) {

@@ -13,7 +13,8 @@ const versionPrefix = "# smppbridge policy version "
 
 var versionLine = regexp.MustCompile(`^` + versionPrefix + `([0-9]{1,18})[ \t\r]*\n`)
 
-// VersionLine returns the comment that `smppctl policy show` prints before a document.
+// VersionLine returns the YAML comment that `smppctl policy show` prints above a policy
+// document.
 func VersionLine(version uint64) string { return versionPrefix + strconv.FormatUint(version, 10) }
 
 // CutVersionLine removes the version line from a text. The version is nil if there is no such line.
@@ -30,7 +31,7 @@ func CutVersionLine(text string) (rest string, version *uint64) {
 // encoding and all other bytes.
 func ReplaceVersionLine(file []byte, from, to uint64) []byte {
 	old, next := VersionLine(from), VersionLine(to)
-	if !bytes.Contains(file, []byte(old)) { // try UTF-16, which has a zero byte between ASCII characters in both byte orders
+	if !bytes.Contains(file, []byte(old)) { // The file may be in UTF-16. In both byte orders, a zero byte then separates the ASCII characters.
 		old, next = strings.Join(strings.Split(old, ""), "\x00"), strings.Join(strings.Split(next, ""), "\x00")
 	}
 	return bytes.Replace(file, []byte(old), []byte(next), 1)

@@ -11,17 +11,19 @@ import (
 
 const (
 	defaultDuration = 10 * time.Minute
-	maxDuration     = 72 * time.Hour // refused submits are kept for only seven days
+	maxDuration     = 72 * time.Hour // a trial counts refused submits, and their records are deleted after seven days
 )
 
-// A Plan is the content of store.Policy.Trial: one line of JSON, followed by the document.
+// A Plan describes a trial, which tests a new policy on one account before all accounts get it.
+// The plan is stored in store.Policy.Trial as one line of JSON, followed by Document.
 type Plan struct {
 	Account  string        `json:"account"`
 	For      time.Duration `json:"for"`
 	Document []byte        `json:"-"` // the complete new policy, which is applied if the trial passes
 }
 
-// NewPlan validates the fields "first" and "for" of a request. An empty duration means 10 minutes.
+// NewPlan validates its arguments and returns a Plan. In the admin API request, the account is
+// the field "first" and the duration is the field "for". An empty duration means 10 minutes.
 func NewPlan(account, duration string, document []byte) (p Plan, err error) {
 	p = Plan{account, defaultDuration, document}
 	if account == "" {

@@ -7,7 +7,8 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-// encode converts the content to YAML nodes, with one line per variable.
+// encode converts c to YAML nodes. It sets their style so that each template variable is
+// printed on one line.
 func encode(c *Content) (*yaml.Node, error) {
 	// The YAML package corrupts leading white space in block scalars. Encoding in flow style
 	// avoids block scalars.
@@ -35,8 +36,9 @@ func setStyle(n *yaml.Node) {
 	}
 }
 
-// merge performs a three-way merge. It finds the changes from the base node to the current
-// node, and applies them to the node that was read from disk. The base is nil for a new node.
+// merge performs a three-way merge of YAML nodes, so that saving keeps the user's own edits. It
+// finds the program's changes by comparing base with current, and applies them to disk, the
+// node read from the file. If the program added the node, base is nil.
 func merge(disk, base, current *yaml.Node) {
 	if base == nil {
 		base = &yaml.Node{}
@@ -71,8 +73,9 @@ func mergeFields(disk, base, current *yaml.Node) {
 	}
 }
 
-// mergeItems merges lists. If the user deleted an entry that the command has changed, the entry
-// is restored. It may be the only record of an API call.
+// mergeItems merges lists. If the user deleted an entry from the file while the program changed
+// it, the entry is restored. The change may be the only record that a template was submitted to
+// the provider.
 func mergeItems(disk, base, current *yaml.Node) {
 	onDisk, before, after := byIdentity(disk), byIdentity(base), byIdentity(current)
 	disk.Content = slices.DeleteFunc(disk.Content, func(n *yaml.Node) bool {
@@ -95,8 +98,8 @@ func byIdentity(list *yaml.Node) map[string]*yaml.Node {
 	return items
 }
 
-// identity returns the key that identifies a list entry. Drafts use their ID, variables and
-// signatures use their name, and scalars use their value.
+// identity returns the key that identifies a list entry. The key is the id of a template draft,
+// the name of a variable or SMS signature, or the value of a scalar.
 func identity(n *yaml.Node) string {
 	for _, key := range []string{"id", "name"} {
 		if value := field(n, key); value != nil {

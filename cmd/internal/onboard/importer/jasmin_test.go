@@ -42,7 +42,7 @@ func TestJasminFormatsGiveTheSamePolicy(t *testing.T) {
 			a, route := r.policy.Accounts[0], r.policy.Routes[0]
 			want(t, "account", "shop 3 2.5 [transmitter receiver transceiver] [old]", a.SystemID, a.Binds, a.Rate, a.Bind.Types, a.Routes)
 			want(t, "route", "127.0.0.1:2776 40 true", route.Endpoint, route.QPS, route.SMPP.TLS)
-			want(t, "notes about wider access", "1", strings.Count(string(r.Policy), "# Wider"))
+			want(t, "notes about Jasmin restrictions that the policy does not enforce", "1", strings.Count(string(r.Policy), "# Wider"))
 			r.wantNotes(t, Wider, "valuefilter dst_addr is not enforced")
 			r.wantNotes(t, Action, `"gone" is not imported`)
 		})

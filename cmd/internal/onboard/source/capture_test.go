@@ -75,7 +75,8 @@ func submissions(r *rand.Rand, texts []string) (b []byte) {
 	return b
 }
 
-// split cuts a stream into segments, adds overlapping retransmissions and changes the order.
+// split cuts a stream into TCP segments, adds overlapping retransmissions and shuffles the
+// segments.
 func split(r *rand.Rand, seq uint32, data []byte) (segments []segment) {
 	for start := 0; start < len(data); {
 		end := min(len(data), start+1+r.IntN(100))
@@ -96,7 +97,7 @@ func TestCaptureRoundTrip(t *testing.T) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			r := rand.New(rand.NewPCG(uint64(seed), 0))
 			texts := randomTexts(uint64(seed), 300, "\n")
-			data, seq := submissions(r, texts), -r.Uint32N(20000) // The sequence numbers wrap around.
+			data, seq := submissions(r, texts), -r.Uint32N(20000) // seq starts just below 2^32, so that it wraps around.
 			segments := []segment{{seq: seq - 1}}
 			if seed >= 16 { // The capture starts inside a PDU.
 				segments, data = nil, append(submit(8, ucs2(code))[1+r.IntN(50):], data...)
