@@ -14,7 +14,9 @@ import (
 	"smppbridge/store"
 )
 
-// incomingPolicy has accounts that are matched to incoming messages in different ways.
+// incomingPolicy is the policy for tests of incoming messages (messages from phones). Its
+// accounts claim such messages by exact destination number, by prefix, or by SMS signature
+// (sender name).
 const incomingPolicy = `
 signatures: [测试, 商店]
 templates:
@@ -44,7 +46,8 @@ func up(text string, change ...func(*provider.IncomingMessage)) provider.Incomin
 	return m
 }
 
-// inIncomingRig is inRig with incomingPolicy.
+// inIncomingRig runs f on a test node that uses incomingPolicy. Afterwards it checks that the
+// log contains no private data.
 func inIncomingRig(t *testing.T, f func(*testing.T, *rig), change ...func(*Config)) {
 	t.Helper()
 	inRig(t, func(t *testing.T, r *rig) {
@@ -67,7 +70,7 @@ func (r *rig) comes(list ...provider.IncomingMessage) {
 	}
 }
 
-// incoming reads an incoming message without acknowledging it.
+// The helper "incoming" reads an incoming message without acknowledging it.
 func (e *esme) incoming() (seq uint32, m *smpp.DeliverSM) {
 	e.r.t.Helper()
 	for asked := 0; ; {
@@ -160,9 +163,9 @@ func TestIncomingComesTwice(t *testing.T) {
 		if got := r.state.Store.Figures().Incoming; got != 6 {
 			t.Errorf("messages in the outbox = %d, want 6", got)
 		}
-		r.jump(2, 30*time.Hour) // duplicates are detected for only 72 h
+		r.jump(2, 30*time.Hour) // after 72 h, the node no longer recognizes m as a duplicate
 		r.comes(m)
-		if got := r.state.Store.Figures().Incoming; got != 6 { // The duplicate was added, but the original has expired.
+		if got := r.state.Store.Figures().Incoming; got != 6 { // The count is unchanged: m was added again, and its first copy has expired.
 			t.Errorf("messages in the outbox = %d, want 6 (5 distinct messages and the late duplicate)", got)
 		}
 	})

@@ -12,11 +12,11 @@ import (
 )
 
 // These constants limit operations, which are query_sm, cancel_sm and replace_sm requests. When
-// an account reaches a limit, the node stops reading from its sessions until an operation ends.
-// Other accounts are not affected.
+// an account reaches a limit, the node stops reading from that account's sessions until an
+// operation ends. Other accounts are not affected.
 //
-// Operations spend most of their time waiting for the leader, and many of them share one round
-// trip. The queue size therefore limits the throughput when the leader is slow.
+// Each operation waits for a round trip to the cluster's leader, and many queued operations can
+// share one round trip. So when the leader is slow, a longer queue gives a higher throughput.
 const (
 	operationWorkers  = 128
 	operationsRunning = operationWorkers / 2 // maximum running operations per account; leaves workers for other accounts
@@ -32,8 +32,8 @@ var (
 	errNotReplaced   = errors.New("parts of long messages and messages to several destinations cannot be replaced")
 )
 
-// operations handles query_sm, cancel_sm and replace_sm. These requests read the state file and
-// wait for commits, so they must not run on the goroutine that reads a session.
+// The operations type handles query_sm, cancel_sm and replace_sm. These requests read from disk
+// and wait for Raft commits, so they must not run on the goroutine that reads a session's PDUs.
 type operations struct {
 	state   *state.Node
 	policy  *policy.Current
@@ -53,8 +53,8 @@ func newOperations(node *state.Node, current *policy.Current) *operations {
 	}
 }
 
-// run allows new operations until ctx ends. The caller drains the sessions before it cancels
-// ctx, so no operation is pending when run returns.
+// run blocks until ctx ends, and then makes the workers refuse new operations. No operation is
+// pending at that point, because the caller drains the sessions before it cancels ctx.
 func (o *operations) run(ctx context.Context) error {
 	defer close(o.ended)
 	<-ctx.Done()
@@ -70,8 +70,8 @@ type operation struct {
 	run     func(context.Context) (smpp.PDU, error) // returns the response body, or nil for an empty body
 }
 
-// do passes op to a worker, which runs op and sends the response. If this node's store cannot
-// catch up, the response is ESME_RSYSERR.
+// The do method passes op to a worker, which runs op and sends the response. If this node's
+// store cannot catch up with the leader, the response is ESME_RSYSERR.
 func (o *operations) do(w *workers, s *session.Session, op operation) {
 	j := &job{account: s.Account, changes: op.changes, large: op.size > largeOperation}
 	j.run = func(ctx context.Context, syncErr error) {
@@ -128,7 +128,8 @@ func (b *Bridge) Handle(s *smpp.Session, r smpp.Request, p smpp.PDU) {
 	}
 }
 
-// detach copies fields of a decoded PDU, so that they do not keep the whole PDU in memory.
+// detach replaces each string with a copy. The strings of a decoded PDU share its memory, so
+// without the copies the whole PDU would stay allocated.
 func detach(fields ...*string) {
 	for _, f := range fields {
 		*f = strings.Clone(*f)

@@ -27,7 +27,9 @@ accounts:
   - {system_id: quick, password_hash: "HASH", sign_name: 测试, second_way: 1s}
 `
 
-// inSecondWay runs f under secondWayPolicy. The edits are pairs of old and new policy text.
+// inSecondWay runs f under secondWayPolicy. With the setting second_way, a one-time code that
+// is not delivered in time is sent again through another provider. The edits are pairs of old
+// and new text to replace in the policy.
 func inSecondWay(t *testing.T, f func(*testing.T, *rig, *esme), edits ...string) {
 	t.Helper()
 	inRig(t, func(t *testing.T, r *rig) {
@@ -148,7 +150,9 @@ func TestSecondWayIsCancelledWithItsMessage(t *testing.T) {
 	})
 }
 
-// Both calls are uncertain, and the first SecondWay command fails before or after it is applied.
+// The second SMS must be sent exactly once despite two problems. No API call has a known
+// outcome. In addition, the command that creates the second SMS fails once, either before or
+// after it is applied.
 func TestSecondWayIsSentOnceDespiteFailures(t *testing.T) {
 	for _, failure := range []fate{lost, hidden} {
 		inSecondWay(t, func(t *testing.T, r *rig, e *esme) {
@@ -184,7 +188,7 @@ func TestSecondWayIsPreventedByCancelSM(t *testing.T) {
 
 func TestSecondWayDoesNotUseUpPhoneLimits(t *testing.T) {
 	inSecondWay(t, func(t *testing.T, r *rig, e *esme) {
-		for i := range 5 { // The default limits are one code per minute and five per hour.
+		for i := range 5 { // By default, a phone may get one code per minute and five per hour. A second SMS must not count.
 			e.accepted("码1234", to(1))
 			pass(22 * time.Second)
 			wantRecipients(t, r.api, 2*(i+1))
@@ -193,7 +197,8 @@ func TestSecondWayDoesNotUseUpPhoneLimits(t *testing.T) {
 	})
 }
 
-// One SMS fails. The other SMS is open at first, and is then delivered.
+// One of a code's two SMS fails, while the other is pending and later delivered. Neither a
+// repeated HTTP request nor Resend may then create a third SMS.
 func TestSecondWayGetsNoThirdCopy(t *testing.T) {
 	for _, pair := range [][2]store.Number{{1, 2}, {2, 1}} {
 		inSecondWay(t, func(t *testing.T, r *rig, _ *esme) {
@@ -216,7 +221,7 @@ func TestSecondWayGetsNoThirdCopy(t *testing.T) {
 	}
 }
 
-// loseAnswers makes all calls of a route uncertain.
+// loseAnswers makes every API call on the route end with an unknown outcome.
 func (r *rig) loseAnswers(route string) {
 	r.onCall(func(c provider.Call) provider.Answer {
 		if c.Route == route {
@@ -238,7 +243,7 @@ func TestSecondWayWithAShorterResendAfter(t *testing.T) {
 func TestSecondSMSDoesNotProbeAFailedRoute(t *testing.T) {
 	inSecondWay(t, func(t *testing.T, r *rig, e *esme) {
 		r.loseAnswers("other")
-		for i := range 5 { // The second SMS of these codes open the circuit of the route "other".
+		for i := range 5 { // Each code's second SMS fails on the route "other", which opens its circuit breaker.
 			e.accepted("码1234", to(i))
 		}
 		pass(23 * time.Second)

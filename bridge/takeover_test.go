@@ -37,9 +37,9 @@ func (e *esme) answering() (asked func() int) {
 	return func() int { mu.Lock(); defer mu.Unlock(); return n }
 }
 
-// TestChurn lets two ESMEs bind, submit and disconnect 200 times each, with a bind limit of
-// two. Every bind must succeed, because a new bind waits until the previous session is removed
-// from the store.
+// TestChurn lets two ESMEs bind, submit and disconnect 200 times each. Their account allows
+// only two binds, and a closed session counts until it is removed from the store. A new bind
+// must wait for that removal instead of being refused.
 func TestChurn(t *testing.T) {
 	for name, unbinds := range map[string]bool{"unbind": true, "hang up": false} {
 		t.Run(name, func(t *testing.T) {

@@ -45,7 +45,8 @@ accounts:
   - {system_id: mixed, password_hash: "HASH", sign_name: 测试, routes: [part, rest]}
 `
 
-// inWays runs f under waysPolicy. Sending is paused until Resume.
+// inWays runs f on a test node that uses waysPolicy. The node sends no messages until f calls
+// Resume.
 func inWays(t *testing.T, f func(*testing.T, *rig), change ...func(*Config)) {
 	t.Helper()
 	inRig(t, func(t *testing.T, r *rig) {
@@ -75,7 +76,7 @@ func (e *esme) submits(text string, n int) (numbers []store.Number) {
 	return numbers
 }
 
-// callsOn counts the calls of a route.
+// callsOn counts the API calls that were made on a route.
 func (r *rig) callsOn(route string) (n int) {
 	for _, c := range r.api.called() {
 		if c.Route == route {

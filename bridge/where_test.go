@@ -10,8 +10,8 @@ import (
 	"smppbridge/store"
 )
 
-// TestWaitsFor checks that Bridge.Where gives the reason for a delay, but only while the
-// message waits.
+// TestWaitsFor checks that Bridge.Where says why a message is waiting. After the message is
+// sent, the reason must be empty.
 func TestWaitsFor(t *testing.T) {
 	const text = "您的验证码是4711。"
 	inRig(t, func(t *testing.T, r *rig) {

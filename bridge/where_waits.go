@@ -22,7 +22,7 @@ type Wait struct {
 	Reason string    `json:"reason"`
 	Detail string    `json:"detail"` // a sentence for operators
 	Route  string    `json:"route,omitempty"`
-	Code   string    `json:"code,omitempty"` // for an open circuit, the API's error code; for a missing template or signature, its approval state
+	Code   string    `json:"code,omitempty"` // the API's error code if the route is failing, or the approval state of an unusable template or sender name
 	Until  time.Time `json:"until,omitzero"`
 }
 
@@ -35,7 +35,8 @@ type waitExplainer struct {
 }
 
 // explain returns all reasons why a message is not sent yet. A waiting message has at least one
-// reason. If m was joined from parts, explain also sets its template and class.
+// reason. A long message is not matched to a template until it is sent, so explain matches it
+// and sets the template and class in m.
 func (x *waitExplainer) explain(ctx context.Context, m *store.Message, st *store.Status) []Wait {
 	if st.State == store.StatePart {
 		return []Wait{{Reason: "parts", Detail: "Other parts of the long message have not arrived."}}
@@ -74,15 +75,15 @@ func notDue(m *store.Message, st *store.Status) Wait {
 		return Wait{Reason: "retry", Until: until, Detail: "The last attempt sent nothing and will be repeated."}
 	case st.DueAt <= m.SendAt:
 		return Wait{Reason: "schedule", Until: until, Detail: "The schedule_delivery_time has not come."}
-	default: // only a per-phone limit can postpone an unscheduled message before its first attempt
+	default: // the message is neither retried nor scheduled, so a per-phone limit must have postponed it
 		return Wait{Reason: "phone_limit", Until: until, Detail: "The phone has reached its limit per minute, hour or day."}
 	}
 }
 
 // policyWaits returns the pauses, budgets, sending hours and route problems that delay a
-// message at the given time. leader may be nil.
+// message at the given time. The argument "leader" is nil if no leader has answered.
 func (x *waitExplainer) policyWaits(m *store.Message, at time.Time, leader *senderState) (list []Wait) {
-	pauses, _ := x.policy.LoadPauses() // on error, LoadPauses returns the last known pauses; FollowPauses logs the error
+	pauses, _ := x.policy.LoadPauses() // The error is ignored: the last known pauses are still returned, and FollowPauses logs it.
 	if pauses.Has(policy.PauseAccount, m.Account) {
 		list = append(list, Wait{Reason: "account_paused", Detail: "An operator has paused the account."})
 	}
@@ -112,7 +113,7 @@ func (x *waitExplainer) policyWaits(m *store.Message, at time.Time, leader *send
 			continue
 		}
 		reasons := routeWaits(r, m, pauses, leader)
-		if len(reasons) == 0 && choice.Includes(r.Name) { // one working route is enough
+		if len(reasons) == 0 && choice.Includes(r.Name) { // this route works, so problems of other routes do not delay the message
 			return list
 		}
 		blocked = append(blocked, reasons...)
@@ -161,7 +162,7 @@ type senderState struct {
 	Paused          bool                   `json:"paused"`
 	PolicyUnusable  bool                   `json:"policy_unusable"`
 	UncheckedBefore int64                  `json:"unchecked_before"`
-	Broken          []dispatch.RouteStatus `json:"broken"` // routes whose circuit is not closed
+	Broken          []dispatch.RouteStatus `json:"broken"` // routes whose circuit breaker has tripped
 }
 
 // ownSenderState returns this node's senderState, or nil if this node is not the leader.
@@ -184,8 +185,9 @@ func (x *waitExplainer) answerSender(context.Context, string, []byte) ([]byte, e
 	return nil, errNotLeading
 }
 
-// askLeader returns the leader's state, or nil if no leader answers. It queries all nodes in
-// parallel, so that an unreachable follower causes no delay.
+// askLeader returns the leader's senderState, or nil if no leader answers. It asks all nodes,
+// and only the leader returns a result. The requests run in parallel, so an unreachable
+// follower causes no delay.
 func (x *waitExplainer) askLeader(ctx context.Context) *senderState {
 	if s := x.ownSenderState(); s != nil {
 		return s

@@ -10,26 +10,26 @@ import (
 )
 
 const (
-	// apiTimeout is the timeout of a query for the API's time. It also limits how old the
-	// returned time can be.
+	// A node checks its clock against the time of the SMS provider's API. apiTimeout is the
+	// timeout of that query. An answer that takes longer is discarded as outdated.
 	apiTimeout = 10 * time.Second
 
-	// These are the intervals between queries for the API's time, as multiples of
-	// Config.PulseInterval.
+	// These are the intervals between such queries, as multiples of Config.PulseInterval. The
+	// shorter one applies while the node's clock seems wrong.
 	askWhenWrong = 5
 	askWhenRight = 600
 )
 
 // NoteAPIDate compares the Date header of an SMS API response with the wall clock. If they
-// differ, the node soon calls Config.APITime.
+// differ, the node checks its clock with Config.APITime earlier than usual.
 func (n *Node) NoteAPIDate(date time.Time) {
 	if n.checked.hint(date) {
 		n.dateDiffers.Store(true)
 	}
 }
 
-// CorrectedTime returns the API's time if this node uses it instead of the wall clock.
-// Otherwise it returns the zero time.
+// CorrectedTime returns the current time according to the API, if this node uses that time
+// because its wall clock is wrong. Otherwise it returns the zero time.
 func (n *Node) CorrectedTime() time.Time {
 	if n.checked.status().source != sourceAPI {
 		return time.Time{}
@@ -38,7 +38,7 @@ func (n *Node) CorrectedTime() time.Time {
 }
 
 // ClockFault returns an error if this node's clock is wrong, or if the timestamp of the last
-// command is in the future.
+// applied Raft command is in the future.
 func (n *Node) ClockFault() error {
 	if err := n.checked.status().fault(); err != nil {
 		return err
@@ -52,8 +52,8 @@ func (n *Node) ClockFault() error {
 	return nil
 }
 
-// AwaitClock blocks after a clock jump until the other time sources have been queried or ctx
-// ends. Without a clock jump it returns at once. Node.Lead must be running.
+// AwaitClock returns at once unless the wall clock has jumped. After a jump, it waits until the
+// node has queried its other time sources, or until ctx ends. Node.Lead must be running.
 func (n *Node) AwaitClock(ctx context.Context) {
 	for n.checked.status().unasked {
 		if !pause(ctx, retryPause) {
@@ -68,7 +68,8 @@ func (n *Node) stateLead() time.Duration {
 	return store.FromMillis(n.store.Clock()).Sub(n.checked.now())
 }
 
-// A clockWatch queries the time sources for a node's checkedClock, and logs clock errors.
+// A clockWatch compares a node's clock with the API and the other voters. It passes the results
+// to the node's checkedClock, and logs clock errors.
 type clockWatch struct {
 	node    *Node
 	asked   time.Time // time of the last API query
@@ -119,8 +120,9 @@ func (w *clockWatch) gather(ctx context.Context) clockEvidence {
 	return e
 }
 
-// askAPI returns the API's time minus this node's uptime, or zero if the query fails. The
-// second result is true if no API provides the time.
+// askAPI queries the API's time and subtracts this node's uptime. The result is the node's
+// start time according to the API, or zero if the query fails. The result "none" is true if no
+// configured API provides the time.
 func (w *clockWatch) askAPI(ctx context.Context) (origin time.Time, none bool) {
 	n := w.node
 	if n.cfg.APITime == nil {
@@ -131,7 +133,7 @@ func (w *clockWatch) askAPI(ctx context.Context) (origin time.Time, none bool) {
 	began := time.Now()
 	now, err := n.cfg.APITime(ctx)
 	origin = n.checked.originOf(now)
-	if err != nil || time.Since(began) > apiTimeout { // after a long delay, such as a suspension of this process, the time is outdated
+	if err != nil || time.Since(began) > apiTimeout { // the answer is outdated if, for example, this process was suspended meanwhile
 		n.log.DebugContext(ctx, "time of the SMS API not known", "err", err)
 		return time.Time{}, errors.Is(err, errors.ErrUnsupported)
 	}
@@ -154,20 +156,20 @@ func (w *clockWatch) log() {
 	}
 }
 
-// mustRewind reports whether the state's clock is known to be ahead and the cluster supports
-// store.Rewind.
+// mustRewind reports whether the state's clock must be set back. That is the case if it is
+// certainly in the future, and the cluster version supports the command store.Rewind.
 func (n *Node) mustRewind() bool {
 	return n.stateLead() > maxJump && n.store.ClusterVersion() >= store.Since(&store.Rewind{}) && n.checked.sure()
 }
 
-// awaitTime waits until the time is reliable enough to call the work function of Node.Lead. If
-// the state's clock is ahead, awaitTime first sets it back with a Rewind command. The work
-// function starts only afterwards, so it never sees the old timestamps.
+// awaitTime delays the leader's work (the function passed to Node.Lead) until the time is
+// reliable. If the state's clock is in the future, awaitTime first sets it back with a Rewind
+// command. So the leader's work never sees the wrong timestamps.
 //
 // The stop function must cancel ctx. awaitTime returns false if ctx has ended.
 func (n *Node) awaitTime(ctx context.Context, r *leaderTerm, stop context.CancelFunc) bool {
 	if n.stateLead() > maxJump {
-		_ = n.raise(ctx, r) // Rewind needs a recent cluster version; if raising it fails, the leader retries later
+		_ = n.raise(ctx, r) // Raise the cluster version, so that Rewind is available. After an error, the leader retries later.
 	}
 	for {
 		if n.mustRewind() {
@@ -179,13 +181,14 @@ func (n *Node) awaitTime(ctx context.Context, r *leaderTerm, stop context.Cancel
 			return false
 		}
 	}
-	if !withinMaxJump(n.clock.now().Round(0), n.checked.now()) { // the steadyClock still shows the wrong time
+	if !withinMaxJump(n.clock.now().Round(0), n.checked.now()) { // n.clock has not followed the correction yet
 		n.clock.reset(store.FromMillis(n.store.Clock()))
 	}
 	return ctx.Err() == nil
 }
 
-// rewind commits a Rewind. If that fails, the state is still ahead, and awaitTime tries again.
+// rewind sets the state's clock back to the current time. If the commit fails, awaitTime tries
+// again.
 func (n *Node) rewind(r *leaderTerm) {
 	lead, to := n.stateLead(), n.checked.now()
 	if !n.checked.sure() { // the clock has just jumped again

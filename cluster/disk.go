@@ -7,8 +7,9 @@ import (
 	"smppbridge/cluster/raftlog"
 )
 
-// diskInterval is how often the free space is measured. Even a log that grows by 40 MB/s uses
-// only a small part of DefaultMinFreeBytes in one interval.
+// diskInterval is how often the free disk space is measured. This is frequent enough: even at
+// 40 MB/s, the Raft log uses only a small part of the reserve (DefaultMinFreeBytes) between two
+// measurements.
 const diskInterval = time.Second
 
 // watchDisk keeps diskFree up to date until stop is closed.
@@ -70,7 +71,8 @@ func (n *Node) roomElsewhere() bool {
 	return false
 }
 
-// openDisk locks the directory, opens the log, and checks that the log matches the state file.
+// openDisk locks the data directory, opens the Raft log, and checks that the log is consistent
+// with the state file.
 func (n *Node) openDisk() (held state, err error) {
 	if n.lock, err = lockDir(n.cfg.Dir); err != nil {
 		return held, err

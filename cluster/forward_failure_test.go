@@ -53,14 +53,14 @@ func (c breakingConn) Write(p []byte) (int, error) {
 	return n, err
 }
 
-// A forwarded command may reach the leader even if the write returns an error. Propose must
-// then report an unknown outcome. Otherwise the ESME would get a refusal for an accepted
-// message.
+// A follower forwards commands to the leader. A command may arrive even if the write to the
+// connection returns an error, so Propose must report that the outcome is unknown. Otherwise
+// the ESME would get a refusal for an accepted message.
 func TestForwardThatFailedMayHaveHappened(t *testing.T) {
 	t.Parallel()
 	var ways [3]connBreaker
 	c := startWithLeader(t, func(cfg *cluster.Config) {
-		firstLeads(cfg) // no other node may become leader
+		firstLeads(cfg) // keep the same leader throughout the test
 		cfg.EnqueueTimeout = 500 * time.Millisecond
 		ways[index(cfg)].tune(cfg)
 	})

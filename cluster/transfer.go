@@ -16,12 +16,13 @@ import (
 // the leader.
 const maxLag = 1000
 
-// handOver hands leadership to the given voter. An empty id selects the most up-to-date voter.
-// handOver returns when this node no longer leads. If the transfer fails, this node keeps
-// leading.
+// handOver transfers leadership to the given voter. An empty id selects the most up-to-date
+// voter. On success, handOver returns when this node is no longer the leader. If the transfer
+// fails, this node stays the leader.
 //
-// The successor is polled first. Raft accepts no proposals during a transfer, so a dead or
-// lagging successor would block the cluster for a long time.
+// Before the transfer, handOver checks that the successor responds and is up to date. Raft
+// accepts no proposals during a transfer, so a dead or lagging successor would block the
+// cluster for a long time.
 func (n *Node) handOver(ctx context.Context, id string) error {
 	r := n.lead.current()
 	if r == nil {
@@ -56,19 +57,19 @@ func (n *Node) handOver(ctx context.Context, id string) error {
 	return errors.Join(errs...)
 }
 
-// yield hands leadership over. The leader's periodic tasks call it. It does not use the task's
-// context, because that context is cancelled when leadership ends. A successful transfer would
-// then look like a failure.
+// yield transfers leadership on behalf of one of the leader's periodic tasks. The context of
+// such a task is cancelled when leadership ends, which would make a successful transfer look
+// like a failure. So yield uses its own context.
 //
-// yield also returns if the node stops, because Raft 1.7.3 never completes a transfer after its
-// shutdown.
+// That context is cancelled when the node stops. Otherwise yield could wait forever, because
+// hashicorp/raft 1.7.3 never completes a transfer after a shutdown.
 func (n *Node) yield(r *leaderTerm) error { return n.yieldTo(r, "") }
 
 // yieldTo is like yield, but hands over to the given voter.
 func (n *Node) yieldTo(r *leaderTerm, id string) error {
 	ctx, cancel := context.WithCancel(context.Background())
 	defer cancel()
-	go func() { // the goroutine ends when ctx ends
+	go func() {
 		select {
 		case <-n.queue.stopping:
 			cancel()
@@ -128,8 +129,8 @@ func (n *Node) successors(ctx context.Context, id string) ([]raft.Server, error)
 // answered.
 const successorDelay = 200 * time.Millisecond
 
-// askSuccessors polls the voters. The result has a zero value for each voter that does not
-// answer.
+// askSuccessors asks each voter for its status. The result has a zero value for each voter that
+// does not answer.
 func (n *Node) askSuccessors(ctx context.Context, voters []raft.Server) []peerState {
 	ctx, cancel := context.WithTimeout(ctx, successorTimeout)
 	defer cancel()
@@ -146,8 +147,9 @@ func (n *Node) askSuccessors(ctx context.Context, voters []raft.Server) []peerSt
 	return asked
 }
 
-// awaitStatus polls a member until it answers. It retries because a node that has just restarted
-// may not be connected yet. It returns the zero value if ctx ends first.
+// awaitStatus asks a member for its status until the member answers. Retries are needed because
+// a node that has just restarted may not be connected yet. awaitStatus returns the zero value
+// if ctx ends first.
 func (n *Node) awaitStatus(ctx context.Context, id string) peerState {
 	for {
 		if p, err := n.queryStatus(ctx, id); err == nil {

@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// credentialSources lists the values of the key "source".
+// credentialSources lists the allowed values of a credential's "source" setting.
 var credentialSources = append([]string{"env", "file", "profile", "instance", "oidc", "assume_role", "chain"}, kindSources()...)
 
 var (
@@ -97,7 +97,8 @@ func (cred *Credential) checkRole(c *checker, key string) {
 	}
 }
 
-// isSTSEndpoint reports whether endpoint is valid and uses either TLS or a loopback address.
+// isSTSEndpoint reports whether endpoint is a valid address for STS. Plain HTTP is allowed only
+// with a loopback address.
 func isSTSEndpoint(endpoint string) bool {
 	if plain, ok := strings.CutPrefix(endpoint, "http://"); ok {
 		_, _, valid := splitAddr(plain)
@@ -107,21 +108,21 @@ func isSTSEndpoint(endpoint string) bool {
 	return endpoint == "" || IsHost(endpoint) || valid && host != ""
 }
 
-// checkBase checks the key "base" of a credential with the source "assume_role". That key names
-// another credential, which must exist and provide an AccessKey. The references must not form a
-// cycle.
+// checkBase checks a credential whose source is "assume_role". Its "base" setting names the
+// credential that authenticates the AssumeRole call. That credential must exist and provide an
+// AccessKey. A chain of "base" settings must not form a cycle.
 func (n *Node) checkBase(c *checker, name string) {
 	key := "credentials." + name + ".base"
 	for at, left := name, len(n.Credentials); n.Credentials[at].Source == "assume_role"; left-- {
 		next := n.Credentials[at].Base
 		switch _, ok := n.Credentials[next]; {
 		case next == "":
-			return // checkUse reports the missing key.
+			return // checkUse reports that "base" is missing.
 		case !ok && at == name:
 			c.addf(key, "%s is not among the credentials; there are: %s", quote(next), strings.Join(sortedKeys(n.Credentials), ", "))
 			return
 		case !ok:
-			return // The check of the other entry reports this error.
+			return // A later credential in the chain has an unknown base. Its own check reports that.
 		case ok && at == name && n.Credentials[next].Source == SourceSMPP:
 			c.addf(key, "%s has a system_id, and no keys of Alibaba Cloud", quote(next))
 			return

@@ -9,7 +9,7 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-// A Fault is one error in a document.
+// A Fault is one error in a YAML document, such as a node configuration or a policy.
 type Fault struct {
 	File string // name of the document; empty for a struct built in Go
 	Line int    // line number; 0 = unknown
@@ -87,7 +87,8 @@ func (c *checker) addAt(line int, key, msg string) {
 	c.faults = append(c.faults, Fault{File: c.file, Line: line, Key: key, Msg: msg})
 }
 
-// line returns the line of key. For a missing key, it returns the line of the nearest parent.
+// The line method returns the line number of key. If the document lacks the key, it returns the
+// line of the nearest enclosing key.
 func (c *checker) line(key string) int {
 	for {
 		if line, ok := c.lines[key]; ok {
@@ -118,7 +119,7 @@ func (c *checker) oneOf(key, value string, allowed ...string) {
 	}
 }
 
-// between reports an error unless lo <= value <= hi.
+// The between method records an error unless lo <= value <= hi.
 func (c *checker) between(key string, value, lo, hi int) {
 	if value < lo || value > hi {
 		c.addf(key, "%d is out of range; allowed: %d to %d", value, lo, hi)

@@ -44,7 +44,7 @@ func (c *policyCheck) checkRoute(key string, r *Route) {
 	c.checkShare(key, r)
 }
 
-// checkShare checks the keys that decide which messages use a route.
+// checkShare checks the settings that decide which messages use a route.
 func (c *policyCheck) checkShare(key string, r *Route) {
 	if !nameShape.MatchString(r.Account) && !c.faulty[key+".credentials"] {
 		c.addf(key+".account", "%s is not a name; allowed: 1 to 32 letters, digits, \".\", \"_\" and \"-\"", quote(r.Account))
@@ -90,9 +90,9 @@ func (c *policyCheck) checkAccountRoutes() {
 	}
 }
 
-// checkPercentages checks the "percent" values of an account that has several routes with that
-// key. The sum must be 100. It can be lower if a route without "percent" takes the remaining
-// messages.
+// checkPercentages checks how an account's messages are split among its routes. If several of
+// the routes have a "percent" setting, the values must add up to 100. The sum can be lower if a
+// route without "percent" takes the remaining messages.
 func (c *policyCheck) checkPercentages(key string, a *Account) {
 	var names []string
 	sum, hasOthers := 0, false

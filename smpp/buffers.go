@@ -37,9 +37,9 @@ func (s *Session) heldLocked() int { return len(s.out) + s.writing + len(s.early
 // overShareLocked reports whether the unwritten output exceeds the session's share.
 func (s *Session) overShareLocked() bool { return int64(s.heldLocked()) > s.srv.share.Load() }
 
-// held returns the number of the session's bytes that count towards MaxBuffered. It returns 0
-// for a closed session, because that memory will soon be free. Counting it would make the
-// server close more sessions than necessary.
+// The held method returns how many of the session's bytes count towards MaxBuffered. It returns
+// 0 for a closed session, whose buffers will soon be freed. Counting those buffers would make
+// the server close more sessions than necessary.
 func (s *Session) held() int64 {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -74,7 +74,7 @@ func (s *Server) closeLargest(v *serving) (ours int64) {
 	sessions := s.snapshotLocked()
 	s.mu.Unlock()
 	holders := make([]holder, 0, len(sessions))
-	over := -int64(s.cfg.MaxBuffered) // Count again, because s.buffered may be out of date.
+	over := -int64(s.cfg.MaxBuffered) // The loop adds up the buffers again, because s.buffered may be out of date.
 	for _, sess := range sessions {
 		h := holder{sess, sess.held()}
 		over += h.size

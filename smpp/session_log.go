@@ -5,13 +5,13 @@ import (
 	"log/slog"
 )
 
-// received counts a PDU from the ESME and logs its header.
+// The received method counts a PDU from the ESME in the metrics and logs its header.
 func (s *Session) received(h *Header) {
 	s.metrics.in(h)
 	s.logPDU("pdu received", h.ID, h.Status, h.Sequence)
 }
 
-// sent counts a PDU to the ESME and logs its header.
+// The sent method counts a PDU to the ESME in the metrics and logs its header.
 func (s *Session) sent(id CommandID, st Status, seq uint32) {
 	s.metrics.out(id, st)
 	s.logPDU("pdu sent", id, st, seq)
@@ -28,8 +28,8 @@ func (s *Session) logPDU(msg string, id CommandID, st Status, seq uint32) {
 		slog.Uint64("seq", uint64(seq)), slog.String("status", st.String()))
 }
 
-// logEnd counts and logs the end of the session. Connections that never bound are mostly health
-// checks and port scans, so they are logged at debug level.
+// logEnd counts and logs the end of the session. Connections that end without a bind are mostly
+// health checks and port scans, so they are logged at debug level.
 func (s *Session) logEnd(bound bool) {
 	s.mu.Lock()
 	why, err := s.end, s.endErr

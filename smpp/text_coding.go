@@ -43,9 +43,9 @@ func alphabetOf(dataCoding byte, defaultAlphabet Alphabet) (Alphabet, error) {
 // GSM's other coding groups: compressed text (0x20 to 0x3F), automatic deletion (0x40 to 0x7F)
 // and message waiting (0xC0 to 0xEF).
 //
-// Clients follow the GSM standard for these values, so the account's alphabet for data_coding 0
-// does not apply. The message class, such as 0 for a flash SMS, is ignored. Alibaba Cloud's API
-// does not support message classes.
+// In these values, "default alphabet" always means GSM 7-bit, even if the account uses another
+// alphabet for data_coding 0. The message class, such as 0 for a flash SMS, is ignored because
+// Alibaba Cloud's API does not support it.
 func gsmAlphabet(dataCoding byte) (a Alphabet, ok bool) {
 	switch dataCoding >> 4 {
 	case 0x1:

@@ -6,8 +6,9 @@ import (
 	"golang.org/x/text/encoding/simplifiedchinese"
 )
 
-// gbkReplacement is the GB 18030 encoding of U+FFFD. The decoder also returns U+FFFD for
-// invalid input, so decodeGBK checks for these bytes to tell the two cases apart.
+// gbkReplacement is the GB 18030 encoding of U+FFFD. The decoder returns U+FFFD both for these
+// bytes and for invalid input. decodeGBK compares the input with this constant to tell the two
+// cases apart.
 const gbkReplacement = "\x84\x31\xA4\x37"
 
 // decodeGBK decodes GB 18030 and refuses invalid sequences. It validates the input itself,
@@ -29,7 +30,7 @@ func decodeGBK(octets string) (string, error) {
 		return "", characterError(AlphabetGBK, 0)
 	}
 	i = 0
-	for _, r := range text { // Until the first error, each rune corresponds to one input sequence.
+	for _, r := range text { // Step through the input in parallel; each valid sequence has produced one rune.
 		n := gbkLength(octets[i:])
 		if r == utf8.RuneError && octets[i:i+n] != gbkReplacement || !gbkHas(r) {
 			return "", characterError(AlphabetGBK, i)

@@ -31,8 +31,8 @@ func TestAttemptsTo(t *testing.T) {
 }
 
 // BenchmarkAttemptsTo measures the lookup of API calls by phone number. The bridge uses this
-// lookup when the id in a delivery report has an unexpected format. The benchmark runs with one
-// index block and with four.
+// lookup when the id in a delivery report has an unexpected format. The index of phone numbers
+// is stored in blocks, and the benchmark runs with one block and with four.
 func BenchmarkAttemptsTo(b *testing.B) {
 	h, phones := newHarness(b), make([]int, blockPhones)
 	for i := range phones {

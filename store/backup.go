@@ -10,13 +10,14 @@ import (
 	"os"
 )
 
-// A backup is a state file with two additions. bbolt ignores both, so a backup also opens as a
-// state file.
+// A backup is a copy of the state file (a bbolt database) with two additions. bbolt ignores
+// both, so a backup also opens as a state file.
 //
-//   - Each meta page has a label in its unused space. The label holds backupMagic, the size of
-//     the state (8 bytes), the page size (4 bytes) and a CRC-32 of these fields. So a backup is
-//     still recognized if it is truncated or one label is damaged.
-//   - The state is followed by the CRC-32 of each backupBlock, and by the CRC-32 of that list.
+//   - Each of bbolt's two meta pages has a label in its unused space. The label holds
+//     backupMagic, the size of the database (8 bytes), the page size (4 bytes) and a CRC-32 of
+//     these fields. So a backup is still recognized if it is truncated or one label is damaged.
+//   - A list of checksums follows the database, with one CRC-32 for every backupBlock bytes.
+//     The file ends with the CRC-32 of that list.
 const (
 	backupMagic = "smppbridge backup 1\n"
 	backupBlock = 64 << 10
@@ -145,8 +146,8 @@ func UnpackBackup(path string) (err error) {
 	return f.Truncate(l.stateSize)
 }
 
-// readLabel returns the first valid label. If there is none and the first label's position
-// holds only zeros, it returns ErrNoChecksum.
+// readLabel returns the first valid label. A plain state file has zeros in place of the first
+// label. For such a file, readLabel returns ErrNoChecksum.
 func readLabel(r io.ReaderAt) (backupLabel, error) {
 	missing := ErrNoChecksum
 	for _, at := range (backupLabel{pageSize: int64(os.Getpagesize())}).offsets() {

@@ -11,7 +11,7 @@ import (
 	"testing"
 )
 
-// unnamed opens a store without a cluster id.
+// The helper "unnamed" opens a store without a cluster id.
 func unnamed(t *testing.T) *harness {
 	t.Helper()
 	h := newHarness(t)
@@ -25,8 +25,9 @@ func unnamed(t *testing.T) *harness {
 	return h
 }
 
-// The Genesis command sets the cluster id. After that, all nodes build the same OutIds and
-// ignore Options.ClusterID. This includes nodes that join from a snapshot.
+// The Genesis command sets the cluster id, which is the prefix of every OutId (our id for an
+// API call). After Genesis, all nodes must use that id and ignore Options.ClusterID, even if
+// they join from a snapshot.
 func TestGenesisNamesTheCluster(t *testing.T) {
 	plain, named := unnamed(t), newHarness(t) // Options.ClusterID is "" for the first store and "test" for the second
 	if got := plain.ClusterID() + named.ClusterID(); got != "" || plain.Lineage() != (Lineage{}) {
@@ -86,7 +87,7 @@ func TestNodeUpInOrder(t *testing.T) {
 	}{
 		{5, NodeUpResult{true, 5}},
 		{5, NodeUpResult{true, 5}},  // the node repeats the command after a lost response
-		{4, NodeUpResult{false, 5}}, // this incarnation is an earlier run of the node
+		{4, NodeUpResult{false, 5}}, // a delayed command from an earlier run of the node
 		{9, NodeUpResult{true, 9}},
 		{5, NodeUpResult{false, 9}},
 	} {
@@ -113,8 +114,9 @@ func TestNodeUpInOrder(t *testing.T) {
 	}
 }
 
-// A node that the leader has declared down may still be running. It must be able to repeat its
-// proposals and to register its binds again.
+// NodeDown removes the binds of an unreachable node, but that node may still be running. It
+// must then be able to register its binds again. If it repeats a command, it must get the
+// original result.
 func TestNodeDownTakesBindsOnly(t *testing.T) {
 	h := newHarness(t)
 	h.apply(&Raise{Version: 2})
@@ -133,7 +135,7 @@ func TestNodeDownTakesBindsOnly(t *testing.T) {
 	accept := &Accept{Token: Token{Node: "n1", Incarnation: 5, Seq: 1, Lowest: 1}, Messages: []Submission{{Message: message("shop"), Charges: -1}}}
 	first := h.apply(accept)
 
-	h.apply(&NodeDown{Node: "n1", Incarnation: 4}) // this incarnation is an earlier run of the node
+	h.apply(&NodeDown{Node: "n1", Incarnation: 4}) // a delayed command from an earlier run of the node
 	if got := len(h.NodeBinds("n1")); got != 4 {
 		t.Fatalf("binds of n1 after a NodeDown for an earlier incarnation = %d, want 4", got)
 	}
@@ -176,8 +178,8 @@ func TestNodeDownTakesBindsOnly(t *testing.T) {
 	}
 }
 
-// A command fails if it requires a higher cluster version. A Raise to an unsupported version
-// also fails.
+// A command must fail if the cluster's current version is too low for it. Raise must fail if
+// this program does not support the new version.
 func TestVersionGates(t *testing.T) {
 	for _, c := range allCommands() {
 		h := newHarness(t)
@@ -249,7 +251,8 @@ func TestFileOfALaterVersionIsRefused(t *testing.T) {
 	follower.applyRandom(3, 5)
 }
 
-// randomEntries returns realistic random log entries. The last entry is a Mark command.
+// randomEntries returns realistic random log entries. The last entry is a Mark command, which
+// records the hash of the state.
 func randomEntries(t *testing.T, seed uint64, n int) []Entry {
 	t.Helper()
 	h := newHarness(t)
@@ -315,8 +318,9 @@ func TestHashIsOfTheEntries(t *testing.T) {
 	}
 }
 
-// If a node writes, deletes or returns anything different from the majority, its state hash
-// differs too. The Verify command then stops the node, also after a restart.
+// Each fault makes one node apply commands differently from the majority, so its state hash
+// differs. Mark records the hash, and Verify compares it with the majority's. Verify must stop
+// the faulty node, and must do so again after a restart.
 func TestDivergedNodeStops(t *testing.T) {
 	faults := map[string]func(h *harness, n Number){
 		"none":                  func(*harness, Number) {},

@@ -9,8 +9,8 @@ import (
 // midnight is the beginning of 2026-03-02 at UTC+8.
 const midnight = t0 + 12*3600*1000
 
-// call begins a call with the given route and template. Each message has 3 segments and uses
-// its current revision.
+// The call helper records the start of an API call that sends the messages with the given route
+// and template. Each message counts as 3 SMS segments.
 func (h *harness) call(route, template string, numbers ...Number) AttemptID {
 	h.t.Helper()
 	a := BeginAttempt{Route: route, Template: template, CallBy: h.now + 30_000, Charges: -1}
@@ -19,7 +19,7 @@ func (h *harness) call(route, template string, numbers ...Number) AttemptID {
 	}
 	id := h.apply(&Begin{Attempts: []BeginAttempt{a}}).(*BeginResult).Attempts[0].ID
 	if id == 0 {
-		h.t.Fatal("Begin granted no message")
+		h.t.Fatal("Begin refused all messages of the call")
 	}
 	return id
 }
@@ -32,7 +32,8 @@ func (h *harness) wantDays(what string, want ...DayCount) {
 	}
 }
 
-// A message counts for the day, route and template of the attempt that sent it.
+// The daily statistics count a message under the day, route and template of the API call that
+// sent it.
 func TestDays(t *testing.T) {
 	h := newNamed(t)
 	h.now = midnight - 1
@@ -67,8 +68,8 @@ func TestDays(t *testing.T) {
 	}
 }
 
-// A sent message counts once, whether a response, a query or a report confirms it. An unsent
-// message does not count.
+// An API response, a status query and a delivery report can each confirm that a message was
+// sent. The message must be counted only once. An unsent message must not be counted as sent.
 func TestDaysCountOnce(t *testing.T) {
 	day := func(c DayCount) DayCount {
 		c.Day, c.Route, c.Template, c.Segments = "20260301", "main", "SMS_1", 3*c.Sent
@@ -164,7 +165,8 @@ func TestDaysOfALongText(t *testing.T) {
 	h.wantDays("reported", DayCount{Day: "20260301", Route: "main", Template: "SMS_1", Sent: 1, Segments: 3, Delivered: 1})
 }
 
-// Day counts are purged after 40 days, even if they changed in the same transaction.
+// The counts of a day are purged after 40 days. This must work even if a late report changes
+// them in the same transaction as the purge.
 func TestDaysAreForgotten(t *testing.T) {
 	h := newNamed(t)
 	n := h.accept(message("shop"))[0]

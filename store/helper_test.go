@@ -11,9 +11,9 @@ import (
 	bolt "go.etcd.io/bbolt"
 )
 
-// testMmap is the size of the memory map, which must exceed every test file. To grow the map,
-// bbolt waits until all snapshots are closed. A test with an open snapshot would then block
-// forever.
+// testMmap is the size of bbolt's memory map. It must be larger than any state file in the
+// tests. Otherwise bbolt would grow the map, which blocks forever if the test has an open
+// snapshot.
 const testMmap = 16 << 20
 
 // t0 is the time at which tests begin: 2026-03-01 12:00:00 at UTC+8.
@@ -91,7 +91,8 @@ func (h *harness) accept(messages ...Message) []Number {
 	return numbers
 }
 
-// begin begins an attempt for the messages, using their current revisions.
+// The begin helper records the start of one API call (an attempt) that sends the given
+// messages.
 func (h *harness) begin(numbers ...Number) BegunAttempt {
 	h.t.Helper()
 	a := BeginAttempt{Route: "main", CallBy: h.now + 30_000, Charges: -1}
@@ -102,13 +103,13 @@ func (h *harness) begin(numbers ...Number) BegunAttempt {
 	return h.apply(&Begin{Attempts: []BeginAttempt{a}}).(*BeginResult).Attempts[0]
 }
 
-// due returns the first due messages of an account.
+// The due helper returns up to limit messages of an account that are due for action a.
 func (h *harness) due(a Action, account string, until int64, limit int) ([]DueItem, error) {
 	items, _, err := h.DueOf(a, account, DueCursor{}, until, limit)
 	return items, err
 }
 
-// finish ends an attempt and reports whether that had an effect.
+// finish records the outcome of an attempt, and reports whether the store applied it.
 func (h *harness) finish(o Outcome) bool {
 	h.t.Helper()
 	return h.apply(&Finish{Outcomes: []Outcome{o}}).(*FinishResult).Applied == 1
@@ -128,7 +129,7 @@ func (h *harness) status(n Number) Status {
 	return st
 }
 
-// want checks the state and action of a message.
+// The want helper checks the state of a message and the next action that is scheduled for it.
 func (h *harness) want(n Number, state State, action Action) Status {
 	h.t.Helper()
 	st := h.status(n)
@@ -148,7 +149,7 @@ func (h *harness) outbox(account string) []Receipt {
 	return r
 }
 
-// sum returns a hash of all buckets, including meta.
+// The sum helper returns a hash of all bbolt buckets, including the metadata.
 func (h *harness) sum() uint64 {
 	h.t.Helper()
 	sum := fnv.New64a()

@@ -29,9 +29,9 @@ type Address struct {
 	Addr     string
 }
 
-// Origin identifies the session that submitted a message. A receipt must not reach the client
-// before the submit_sm_resp. So the receipt waits until this session has written the response,
-// or until the session has ended.
+// Origin identifies the session that submitted a message. It is needed because a receipt must
+// not reach the client before the submit_sm_resp. The receipt waits until this session has
+// written the response or has ended.
 type Origin struct {
 	Node        string
 	Incarnation uint64 // identifies the run of the node's process; see NodeUp
@@ -56,9 +56,9 @@ type Segment struct {
 	Seq   uint8  // number of this part, from 1 to Total
 }
 
-// A Message is an accepted message. Until it is final, only the commands Replace and Rewind
-// change it. When it becomes final, the store sets Code. It also erases Text and Params, unless
-// KeepText is true.
+// A Message is an accepted message. Until it reaches a final state, only the commands Replace
+// and Rewind change it. In the final state, the store sets Code and erases Text and Params
+// (unless KeepText is true).
 type Message struct {
 	Account string
 	Origin  Origin
@@ -73,18 +73,18 @@ type Message struct {
 
 	Phone        string // normalised destination; used to match delivery reports and to apply limits
 	Class        string // message class in the policy, e.g. "otp"
-	SignName     string // empty for a long message, whose template is selected when it is sent
+	SignName     string // sender name; empty for a long message, whose template is not chosen until it is sent
 	TemplateCode string
 	Params       string // the template's variables, sent as TemplateParam
-	Text         string // UTF-8, except that a long message and its parts keep the submitted bytes
+	Text         string // UTF-8; for a long message and its parts, the bytes as submitted
 
 	Wants         Wants
 	Urgent        bool // sent before all other messages
 	Preferred     bool // sent after urgent messages, before all others
 	OneReceipt    bool // if true, a long message gets one receipt instead of one per part
-	Grouped       bool // belongs to the same submit_multi as the previous message in the Accept
+	Grouped       bool // true if the previous message in the Accept command is from the same submit_multi
 	Shape         Shape
-	KeepText      bool // do not erase Text and Params when final
+	KeepText      bool // if true, Text and Params are not erased in the final state
 	PolicyVersion uint64
 	SendAt        int64 // earliest send time in Unix ms; 0 means immediately
 	Expires       int64 // deadline for sending in Unix ms; 0 means no deadline
@@ -94,19 +94,20 @@ type Message struct {
 	// duplicate if a message with the same Digest was accepted within the last DedupeFor ms.
 	// The duplicate is not stored, and gets the number of the original.
 	//
-	// This period ends early if the original is replaced or has certainly failed. A message has
-	// certainly failed if Status.Refused is set, or if its Ending is neither EndDelivered nor
-	// EndUnknown.
+	// A submit is not a duplicate if the original was replaced or has certainly failed. A
+	// message has certainly failed if Status.Refused is set, or if its Ending is neither
+	// EndDelivered nor EndUnknown.
 	Digest    [16]byte
 	DedupeFor int64
 
-	// Resends is the number of the original message if an operator resends it, and 0 otherwise.
-	// A message can be resent only once. Further copies are refused as duplicates. The field
-	// requires cluster version AgainVersion.
+	// Resends is set if this message is a copy that an operator resent. It holds the number of
+	// the original. A message can be resent only once, and further copies are refused as
+	// duplicates. The cluster version must be at least AgainVersion.
 	Resends Number
 
 	// AvoidCompany is set if this SMS repeats a message that got no delivery report (see
-	// SecondWay). It names the provider that sent the first SMS.
+	// SecondWay). It names the provider of the first SMS, so that this SMS is sent through a
+	// different provider.
 	AvoidCompany string
 
 	Echo string // encoded optional parameters (TLVs) to copy into the receipt
@@ -114,17 +115,18 @@ type Message struct {
 	Segment Segment  // set if the message is a part of a long message
 	Parts   []Number // set if the message was joined from parts; lists them in order
 
-	// PartsTimeout is the maximum time to wait for the next part of a long message, in ms. It
-	// requires cluster version PartsVersion.
+	// PartsTimeout is the maximum time to wait for the next part of a long message, in ms. The
+	// cluster version must be at least PartsVersion.
 	//
-	// If PartsTimeout is 0, a simpler rule applies. The part joins the newest incomplete long
-	// message with the same reference number. That message waits for its parts until Expires,
-	// or for 24 hours if Expires is 0.
+	// If PartsTimeout is 0, a part joins the newest incomplete long message with the same
+	// reference number. That message waits for its parts until Expires, or for 24 hours if
+	// Expires is 0.
 	PartsTimeout int64
-	// RefusedPart is the PartDigest of a part that the node has already refused, or zero. It
-	// requires a PartsTimeout. Accept does not store such a part. It only reserves the part's
-	// position in the long message, so that a different part cannot fill it. The caller should
-	// ignore the AcceptItem.
+	// RefusedPart is nonzero if this is a part of a long message that the node has already
+	// refused. It holds the part's PartDigest, and PartsTimeout must be set too. Accept does
+	// not store such a part. It only reserves the part's position in the long message, so that
+	// a different part cannot fill it. The caller should ignore the result of Accept for this
+	// part.
 	RefusedPart uint64
 
 	// Code is the provider's code for the final state, such as DELIVERED or MK:0001. Accept and
@@ -144,7 +146,7 @@ const (
 	StateUncertain State = 5 // it is unknown whether the last attempt sent the message
 	StateFinal     State = 6
 	StatePart      State = 7 // a part that waits for the other parts of its long message
-	StateJoined    State = 8 // a part of a complete long message that is not final yet
+	StateJoined    State = 8 // a part whose long message is complete, but has no final state yet
 )
 
 // String returns the name of the state for metrics and operator output.
@@ -184,7 +186,8 @@ const (
 	EndRejected      Ending = 8
 )
 
-// An AttemptID identifies an API call. It is part of the OutId that is sent with the call.
+// An AttemptID identifies one call of a provider's API. It is part of the OutId, the reference
+// that the bridge sends with the call.
 type AttemptID uint64
 
 // A Status is the small record that tracks the progress of a message.
@@ -199,9 +202,9 @@ type Status struct {
 	Action   Action // what the leader must do at DueAt, or 0 for nothing
 	Whole    Number // for a part in StateJoined, the number of the complete long message
 	Receipt  uint64 // Receipt.Seq of the message's receipt, even after delivery; 0 if there is none
-	// Refused means that the submit_sm_resp carries the error, and there is no receipt. It is
-	// set if the message fails before Message.AnswerBy and was certainly never sent. A message
-	// that is closed in StateUncertain may have been sent, so it is not marked as Refused.
+	// Refused means that the failure is reported in the submit_sm_resp instead of a receipt. It
+	// is set if the message fails while that response is still delayed (see Message.AnswerBy).
+	// It is never set for a message that may have been sent, such as one in StateUncertain.
 	Refused bool
 
 	// Held is set if the message became uncertain because the cluster lost part of its state
@@ -209,8 +212,8 @@ type Status struct {
 	// lost.
 	Held bool
 
-	// Alone is set if a call with several messages failed, possibly because of another message.
-	// Retries send this message in a call of its own.
+	// Alone is set if this message was in a batch call that failed, possibly because of another
+	// message in the batch. Retries send this message in a call of its own.
 	Alone bool
 
 	// Booked is set if the last attempt is already counted in the daily statistics
@@ -220,9 +223,11 @@ type Status struct {
 	// Resent is set if a copy of the message was accepted. See Message.Resends.
 	Resent bool
 
-	// NoSecond is set if the second SMS of this message was cancelled. See SecondWay.Cancel.
+	// A message without a delivery report may be repeated through another provider (see
+	// SecondWay). NoSecond is set if that second SMS was cancelled.
 	NoSecond bool
-	// Decisive is set for the SMS of a pair whose final state is the client's result.
+	// If a message was sent twice, Decisive marks the SMS whose final state is reported to the
+	// client.
 	Decisive bool
 	// Partner is the number of the other SMS if the message was sent twice, and 0 otherwise.
 	// The first SMS has the lower number.
@@ -241,7 +246,7 @@ type Action uint8
 const (
 	ActionSend    Action = 1 // send a waiting message, or end it if it has expired
 	ActionCall    Action = 2 // mark the message as uncertain, because its API call has timed out
-	ActionResolve Action = 3 // query the provider about an uncertain message, then apply on_uncertain
+	ActionResolve Action = 3 // ask the provider about an uncertain message, then follow the policy's on_uncertain setting
 	ActionReport  Action = 4 // query the provider about a late delivery report, or end with EndUnknown
 	ActionParts   Action = 5 // expire all parts of an incomplete long message
 	ActionUrgent  Action = 6 // like ActionSend, for an urgent message
@@ -279,7 +284,7 @@ type Receipt struct {
 	Incoming bool
 	Text     string // text of an incoming message, in UTF-8
 
-	Number Number // source of the message_id; for a submit_multi, the number of its first message
+	Number Number // determines the message_id; for a submit_multi, the number of its first message
 	Shape  Shape  // format of the message_id
 	Echo   string // TLVs copied from the submit
 	Origin Origin

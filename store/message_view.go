@@ -1,7 +1,7 @@
 package store
 
-// A messageView holds the message fields that Apply reads. Its slices point into the encoded
-// message.
+// A messageView holds the fields at the start of an encoded Message, which are those that
+// Store.Apply needs. Its slices point into the encoded bytes.
 type messageView struct {
 	flags     uint32
 	policy    uint64
@@ -20,7 +20,7 @@ type messageView struct {
 	avoidCompany []byte
 }
 
-// send returns the send action for the message's priority.
+// The send method returns the Action that sends the message at its priority.
 func (v *messageView) send() Action {
 	switch {
 	case v.flags&flagUrgent != 0:
@@ -85,8 +85,8 @@ func (d *decoder) view() messageView {
 	return v
 }
 
-// nonzeroTime reads a time and fails if it is 0. The encoder omits such a field instead of writing
-// 0.
+// nonzeroTime reads an optional time field. The value 0 is an error, because the encoder omits
+// the field in that case.
 func (d *decoder) nonzeroTime() int64 {
 	t := d.time()
 	if t == 0 {
@@ -111,7 +111,7 @@ func (d *decoder) skipToTemplate(flags uint32) {
 	d.skipToPhone()
 	d.skip(maxString) // phone
 	d.skip(maxString) // class
-	d.skip(maxString) // signature
+	d.skip(maxString) // sender name (SignName)
 }
 
 // skipToPhone advances from the end of the texts to the field Phone. It returns two of the
@@ -132,7 +132,8 @@ func (d *decoder) skipToPhone() (node []byte, dataCoding uint8) {
 	return node, dataCoding
 }
 
-// viewMessage validates an encoded message from an Accept and returns its leading fields.
+// viewMessage validates an encoded message from an Accept command and returns its leading
+// fields.
 func viewMessage(b []byte) (messageView, error) {
 	d := decoder{b: b}
 	v := d.view()

@@ -4,18 +4,19 @@ import (
 	"strings"
 )
 
-// A counter checks usage (a Charge) against rate limits and quotas, and records it. The types
-// meter and phone implement it.
+// A counter checks usage (a Charge) against rate limits and quotas, and records that usage. The
+// types "meter" and "phone" implement this interface.
 type counter interface {
-	// room returns the earliest time >= now at which the limits may allow the charge, or
-	// the constant "never". It must not change the counter. Such a change would not be stored,
-	// so a restarted node would differ from the other nodes.
+	// The room method returns the earliest time >= now at which the limits may allow the
+	// charge, or the constant "never". It must not modify the counter. A modification here
+	// would not be written to disk, so after a restart this node would differ from the other
+	// nodes.
 	room(c *Charge, now int64) int64
-	// add records the charge with the time t.at.
+	// add records the charge at the time of the transaction (t.at).
 	add(t *txn, c *Charge)
 }
 
-// A meter is a counter that is stored as one record in the meters bucket.
+// A meter is a counter that is stored as one record in the bbolt bucket "meters".
 type meter struct {
 	key   string
 	rules []ruleState // one state for each element of Charge.Rules
@@ -27,7 +28,7 @@ type ruleState struct {
 	kind   RuleKind
 	bucket bucket  // used for RuleBucket
 	level  uint64  // used for RuleLevel
-	rule   Rule    // the rule's last Period and Offset, to detect a change
+	rule   Rule    // the Period and Offset that the counts are based on, to detect a changed rule
 	counts []spent // usage by window number (RuleWindow) or by time (RuleRolling)
 }
 
@@ -62,7 +63,7 @@ func (x *ruleState) room(r *Rule, amount uint32, now int64) int64 {
 	case RuleRolling:
 		return rollingAllowsAt(r, amount, now, x.counts)
 	}
-	if x.level+uint64(amount) > uint64(r.Limit) { // used for RuleLevel
+	if x.level+uint64(amount) > uint64(r.Limit) { // the remaining kind is RuleLevel
 		if amount > r.Limit {
 			return never
 		}
@@ -106,8 +107,8 @@ func (m *meter) add(t *txn, c *Charge) {
 	t.touch(m)
 }
 
-// addWindows adds amount to every window between now - Guard and now + Guard. It drops older
-// windows.
+// addWindows adds amount to the current time window, and drops expired windows. If another
+// window is within r.Guard of the current time, the amount counts in that window too.
 func (x *ruleState) addWindows(r *Rule, amount uint32, now int64) {
 	first, last := r.window(now-r.guard()), r.window(now+r.guard())
 	for len(x.counts) > 0 && x.counts[0].at < first {
@@ -125,9 +126,9 @@ func (x *ruleState) addWindows(r *Rule, amount uint32, now int64) {
 	}
 }
 
-// rollingSlots is the number of time slots in the period of a RuleRolling. All charges within a
-// slot are merged, which keeps the meter small. Their time is rounded up to the end of the
-// slot. So they expire slightly late, and the limit is never exceeded.
+// rollingSlots is the number of time slots in the period of a RuleRolling. To keep the meter
+// small, all charges within a slot are merged and dated at the end of the slot. A charge may
+// therefore expire slightly late but never early, so the limit is never exceeded.
 const rollingSlots = 1024
 
 func (x *ruleState) addRolling(r *Rule, amount uint32, now int64) {
@@ -143,8 +144,8 @@ func (x *ruleState) addRolling(r *Rule, amount uint32, now int64) {
 	x.counts = append(x.counts, spent{at: at, amount: amount})
 }
 
-// release decrements the count of each RuleLevel rule. It is called when a message becomes
-// final.
+// release is called when a message reaches a final state. It decrements the number of
+// unfinished messages in each RuleLevel rule.
 func (m *meter) release(t *txn) {
 	for i := range m.rules {
 		if x := &m.rules[i]; x.kind == RuleLevel && x.level > 0 {

@@ -25,7 +25,8 @@
 // the responses. parts.go informs the store when a part of a long message is refused.
 //
 // direct.go has [Acceptor.Submit], the entry point for messages without an SMPP session.
-// list.go has [Acceptor.SubmitList], which accepts one text for several numbers and handles refs.
+// list.go has [Acceptor.SubmitList], which accepts one text for several numbers. It detects
+// a repeated request by the reference that the client gave it.
 // traces.go passes submits to package tracing.
 //
 // # Guarantees

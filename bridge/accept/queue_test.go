@@ -21,7 +21,7 @@ func addAsync(q *queue, n int64, timeout time.Duration) <-chan error {
 	return result
 }
 
-// got returns the result from c, or errPending if there is none yet.
+// The helper "got" returns the result from c, or errPending if there is none yet.
 func got(c <-chan error) error {
 	synctest.Wait()
 	select {
@@ -66,8 +66,8 @@ func TestRoomComesInTurn(t *testing.T) {
 	})
 }
 
-// TestRoomIsWaitedForInPatience checks that a blocked reader times out, and then no longer
-// delays the next readers.
+// TestRoomIsWaitedForInPatience checks that a submission times out if the queue has no room for
+// it. A smaller submission that waited behind it must then enter the queue.
 func TestRoomIsWaitedForInPatience(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		q := newQueue(1000)
@@ -110,8 +110,8 @@ func TestQueueCloses(t *testing.T) {
 	})
 }
 
-// TestGroupsAreBounded checks the limits on the messages and bytes of a group. A submit_multi
-// is not split.
+// TestGroupsAreBounded checks that takeGroup limits the number of messages and bytes that it
+// returns at once. The messages of a submit_multi must stay in the same group.
 func TestGroupsAreBounded(t *testing.T) {
 	plain := func(text int) *submission {
 		return &submission{session: new(session.Session), message: store.Message{Text: strings.Repeat("x", text)}}
@@ -173,7 +173,7 @@ func TestConcurrentRequestsOfAnAccountDoNotStarveASession(t *testing.T) {
 			synctest.Wait()
 		}
 		if err := got(other); err != nil {
-			t.Errorf("add of the session's submission = %v, want nil after space was freed twice", err)
+			t.Errorf("add for the SMPP session = %v, want nil after space was freed twice", err)
 		}
 		q.release(1000)
 		admitted := 0

@@ -20,7 +20,7 @@ type Repeater struct {
 	Acceptor *accept.Acceptor
 }
 
-// Options modify a request.
+// Options holds the options of Resend and Redeliver.
 type Options struct {
 	DryRun bool `json:"dry_run,omitempty"` // count the messages, but change nothing
 	// Messages that reached their final state after EndedBy are skipped. To process exactly the
@@ -30,7 +30,8 @@ type Options struct {
 	Copies  bool      `json:"copies,omitempty"` // also resend messages that are themselves copies from an earlier Resend
 }
 
-// A Result reports what a request did. Resend counts messages, and Redeliver counts receipts.
+// A Result reports what Resend or Redeliver did. The counted items are messages for Resend, and
+// receipts for Redeliver.
 type Result struct {
 	EndedBy  time.Time      `json:"ended_by"`
 	Count    int            `json:"count"` // number of items that were sent again, or would be sent in a dry run
@@ -95,7 +96,8 @@ type request struct {
 	result  Result
 }
 
-// begin brings this node's state, policy and pauses up to date.
+// begin starts a request. It first makes this node catch up with the leader, and reloads the
+// policy and the pauses that operators have set.
 func (r *Repeater) begin(ctx context.Context, o Options) (*request, error) {
 	if err := r.Node.CatchUp(ctx); err != nil {
 		return nil, err

@@ -7,8 +7,8 @@ import (
 	"smppbridge/store"
 )
 
-// A Table says how the bridge handles each result code of the API. It combines the built-in
-// rows with a policy's overrides, and is immutable.
+// A Table says how the bridge handles each result code of Alibaba Cloud's SMS API. It combines
+// the built-in rows with the operator's overrides from the policy. A Table is immutable.
 type Table struct {
 	rows         []row // rows that match a code exactly
 	byCode       map[string]row
@@ -62,7 +62,8 @@ func mustCompile(rows, families []row) *Table {
 	return t
 }
 
-// lookup returns the row for a code and HTTP status. Status 0 means 200 or no response.
+// lookup returns the row for a result code and an HTTP status. The status is 0 if the response
+// had status 200, or if there was no response.
 func (t *Table) lookup(code string, status int) row {
 	found, known := t.byCode[code]
 	if !known {
@@ -70,8 +71,8 @@ func (t *Table) lookup(code string, status int) row {
 	}
 	switch {
 	case status >= 500 && (!known || found.class != classThrottle):
-		// Only a 4xx status proves that the gateway rejected the call. After a 5xx, the call
-		// may have been executed, regardless of the code.
+		// After a 5xx status, the call may have been executed, whatever the result code says.
+		// Only a 4xx status proves that Alibaba Cloud's API gateway rejected the call.
 		server := unknownServer
 		if known {
 			server.code = found.code
@@ -84,8 +85,8 @@ func (t *Table) lookup(code string, status int) row {
 	case status == 408 || status == 499: // a proxy timed out
 		return requestTimeout
 	case status >= 400:
-		// The gateway rejected the call, so it was not executed. Retry it, because the unknown
-		// error may be temporary.
+		// The API gateway rejected the call, so it was not executed. Retry it, because the
+		// unknown error may be temporary.
 		return unknownGateway
 	}
 	return unknownBusiness
@@ -101,11 +102,11 @@ func (t *Table) lookupPrefix(code string) (row, bool) {
 	return row{}, false
 }
 
-// commandStatus maps an Answer.Code to a command_status. See StatusOfErr for its use.
+// commandStatus maps a result code of the API to the command_status for a submit_sm_resp.
 func (t *Table) commandStatus(code string) uint32 { return t.lookup(code, 0).status }
 
-// StatusOfErr maps the "err" field of a receipt to a command_status. The bridge uses the status
-// in a submit_sm_resp that waits for the API's response. Unknown values map to
+// StatusOfErr maps the "err" field of a receipt to a command_status. The bridge needs this when
+// it delays a submit_sm_resp until the API has answered. Unknown values map to
 // ESME_RSUBMITFAIL. If several rows have the same "err" field, the first row is used. The
 // policy's rows precede the built-in rows.
 func (t *Table) StatusOfErr(err string) uint32 {
@@ -115,9 +116,9 @@ func (t *Table) StatusOfErr(err string) uint32 {
 	return csFail
 }
 
-// appliesToAll reports whether the result of a batch call applies to all recipients. If a
-// single recipient can have caused the error, the other messages may have been sent, so the
-// result is false. A rejection by the API gateway applies to all recipients, because the call
+// appliesToAll reports whether the outcome of a batch call applies to all recipients. It
+// returns false for an error that a single recipient can cause, because the other messages may
+// have been sent. A rejection by the API gateway applies to all recipients, because the call
 // never reached the SMS service.
 func (t *Table) appliesToAll(r row, status int) bool {
 	switch {
@@ -129,9 +130,9 @@ func (t *Table) appliesToAll(r row, status int) bool {
 	return false
 }
 
-// isPerRecipient reports whether a single recipient of a batch can cause r's code. This includes
-// account errors with the prefix "isv.". For example, the balance may cover only some of the
-// recipients.
+// isPerRecipient reports whether the error in r may affect only some recipients of a batch.
+// Even account errors with the prefix "isv." can do so. For example, the account's balance may
+// run out in the middle of the batch.
 func (r row) isPerRecipient() bool {
 	return (r.class == classPermanent || r.class == classPhone || strings.HasPrefix(r.code, "isv.")) && r.code != codeCountOver
 }

@@ -45,7 +45,7 @@ const (
 	codePanic          = "sdk_panic"
 
 	codePhoneLimit   = "isv.BUSINESS_LIMIT_CONTROL" // a phone number's daily limit, or an unrecognised limit
-	codePhoneMinute  = codePhoneLimit + ".minute"   // phoneLimitCode adds the suffix
+	codePhoneMinute  = codePhoneLimit + ".minute"   // the API does not send this suffix; phoneLimitCode adds it
 	codePhoneHour    = codePhoneLimit + ".hour"
 	codeCountOver    = "isv.MOBILE_COUNT_OVER_LIMIT"
 	codeTokenExpired = "InvalidSecurityToken.Expired"
@@ -58,10 +58,10 @@ type row struct {
 	class  class
 	ending store.Ending // final state in the receipt, if no retry is possible
 	err    string       // err field of that receipt
-	status uint32       // command_status for a submit_sm_resp that waits for the API's response
+	status uint32       // command_status, if the submit_sm_resp is delayed until the API answers
 }
 
-// Values of command_status in the table (SMPP 3.4, 5.1.3).
+// These are the command_status values that the rows use (SMPP 3.4, 5.1.3).
 const (
 	csOK       = 0x00
 	csMsgLen   = 0x01 // ESME_RINVMSGLEN
@@ -125,8 +125,9 @@ func outage(code string, status int) bool {
 	return status >= 500 || status == 408 || status == 499
 }
 
-// phoneLimitCode returns the code for a phone number's minute, hour or daily limit. Only the
-// API's Message says which limit was reached, for example "触发分钟级流控Permits:1".
+// phoneLimitCode returns the code for a phone number's minute, hour or daily limit. The API
+// uses one code for all three limits, so only its error message tells them apart. For example,
+// "触发分钟级流控Permits:1" means the minute limit.
 func phoneLimitCode(message string) string {
 	switch {
 	case strings.Contains(message, "分钟级"):
@@ -137,13 +138,13 @@ func phoneLimitCode(message string) string {
 	return codePhoneLimit
 }
 
-// windowGuard is added to the delay until the next rate limit window. If the API's clock is
-// slightly behind this node's clock, the retry would otherwise arrive too early.
+// windowGuard is an extra delay for a retry that waits for the next rate limit window. Without
+// it, the retry would arrive too early if the API's clock is slightly behind this node's clock.
 const windowGuard = time.Second
 
 // untilWindow returns the delay until the next rate limit window. For codePhoneMinute, the
-// window starts at the next full minute. For other codes, it starts at the next full hour.
-// These times are the same in UTC and UTC+8.
+// window starts at the next full minute. For other codes, it starts at the next full hour. The
+// API uses UTC+8, but full hours there are also full hours in UTC.
 func untilWindow(code string, now time.Time) time.Duration {
 	window := time.Hour
 	if code == codePhoneMinute {

@@ -6,23 +6,25 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 )
 
-// reportDropped is the result label for an invalid message that was deleted from a queue.
+// reportDropped is the value of the metric label "result" for a queue message that was deleted
+// because it is invalid.
 const reportDropped = "dropped"
 
-// Values of the request label.
+// These are the values of the metric label "request".
 const (
 	requestToken   = "token"
 	requestReceive = "receive"
 	requestDelete  = "delete"
 )
 
-// Values of the result label for requests.
+// These are the values of the label "result" in the metric that counts requests.
 const (
 	requestOK     = "ok"
 	requestFailed = "failed"
 )
 
-// queueMetrics counts queue requests and received messages.
+// queueMetrics counts the requests to Alibaba Cloud's message queues, and the messages received
+// from them.
 type queueMetrics struct {
 	messages *prometheus.CounterVec
 	requests *prometheus.CounterVec

@@ -26,7 +26,7 @@ func TestTotals(t *testing.T) {
 		}
 		today := time.Now()
 		for _, day := range []time.Time{today, today.AddDate(0, 0, -1)} {
-			want := int64(0) // Yesterday's count is 0, unless the test runs across midnight.
+			want := int64(0)
 			for _, e := range sim.Ledger() {
 				if dayOf(e.Time) == dayOf(day) {
 					want++

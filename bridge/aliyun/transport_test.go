@@ -55,8 +55,8 @@ func readRequest(conn net.Conn) {
 	}
 }
 
-// closedAddress returns an address without a listener. The port is fixed, because another
-// process could take a recently freed port.
+// closedAddress returns an address that refuses connections. It uses port 1 instead of opening
+// and closing a random port, because another process could take the freed port.
 func closedAddress(t *testing.T) string {
 	t.Helper()
 	return "127.0.0.1:1"
@@ -249,8 +249,8 @@ func TestRedirects(t *testing.T) {
 	}
 }
 
-// Calls use the configured proxy. If the proxy is unreachable or rejects CONNECT, the call was
-// not sent.
+// Calls must use the configured proxy. If the proxy is unreachable or rejects CONNECT, the
+// request cannot have reached the API, so the outcome must be a retry.
 func TestProxy(t *testing.T) {
 	forwarding := serve(t, func(w http.ResponseWriter, r *http.Request) {
 		if r.Method == http.MethodConnect {
@@ -289,8 +289,8 @@ func TestProxy(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			// Set the proxy directly, because Go reads the proxy variables only once per
-			// process.
+			// Set the proxy directly, because Go reads environment variables such as HTTP_PROXY
+			// only once per process.
 			c.route("main").http = httpcall.New(httpcall.Config{Proxy: proxy, Timeout: route.Timeout})
 			if a := send(t, c, testCall()); a.Kind != tt.kind || a.Code != tt.code {
 				t.Errorf("answer = %+v, want kind %d and code %s", a, tt.kind, tt.code)

@@ -22,7 +22,7 @@ import (
 const (
 	reconcileInterval = time.Minute      // how often the leader checks whether a comparison is due
 	reconcileRetry    = 10 * time.Minute // retry delay after a failure
-	resultsKept       = 40               // days to keep results; equals the retention of the store's daily counts
+	resultsKept       = 40               // days to keep results; the store keeps its daily counts equally long
 )
 
 // spaceReconcile is the store namespace for comparison results. Each key is DAY/ACCOUNT, and
@@ -56,7 +56,7 @@ func NewReconciler(node *state.Node, current *policy.Current, totals provider.To
 // on the leader until ctx ends.
 func (r *Reconciler) Run(ctx context.Context) error {
 	r.tried = map[string]time.Time{}
-	defer r.metrics.reset() // Only the current leader exports these gauges.
+	defer r.metrics.reset() // Clear the gauges when leadership ends, because only the leader should export them.
 	return state.Every(ctx, reconcileInterval, nil, func() {
 		r.compareYesterday(ctx)
 	})
@@ -124,8 +124,9 @@ func (r *Reconciler) record(ctx context.Context, key string, result *Reconciled)
 	return nil
 }
 
-// log logs a result. Messages whose API call had an unknown outcome can explain a difference
-// between the counts. Any other difference is logged as a warning.
+// The log method logs the result of a comparison. If an API call had an unknown outcome,
+// Alibaba Cloud may have counted a message that the bridge did not. A difference that such
+// calls cannot explain is logged as a warning.
 func (r *Reconciler) log(ctx context.Context, result *Reconciled) {
 	all := &result.Kinds[0]
 	level, msg := slog.LevelInfo, "counts agree with the account's"
@@ -192,7 +193,7 @@ func (r *Reconciler) catalogKinds(account string) map[string]string {
 	}
 	c, err := decodeCatalog(rec.Value)
 	if err != nil {
-		return nil // Accounts.read logs this error
+		return nil // The error is dropped, because Accounts.read decodes the same record and logs it.
 	}
 	kinds := make(map[string]string, len(c.Templates))
 	for _, t := range c.Templates {

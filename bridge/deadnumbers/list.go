@@ -14,8 +14,8 @@ import (
 )
 
 const (
-	// space is the registry namespace that holds the lists. Each key consists of the account, a
-	// NUL byte and the phone number.
+	// The constant "space" names the part of the registry (the cluster's key-value store) that
+	// holds the lists. Each key consists of the account, a NUL byte and the phone number.
 	space = "dead"
 
 	// SpaceForgotten is the registry namespace that holds the phone numbers passed to "smppctl
@@ -25,8 +25,8 @@ const (
 	dayMillis      = 24 * 3600 * 1000
 	failuresNeeded = 3
 	refusedFor     = 30 * dayMillis
-	failureKeptFor = 100 * dayMillis // long enough to collect three failures at one message per month
-	pageSize       = 1000            // records per read and per command
+	failureKeptFor = 100 * dayMillis // long enough that a number with only one message per month can reach three failures
+	pageSize       = 1000            // maximum number of records to read or change at once
 )
 
 func key(account, phone string) string { return account + "\x00" + phone }
@@ -43,8 +43,8 @@ func (f failures) refused(now int64) bool {
 	return f.count() >= failuresNeeded && now < f.last()+refusedFor
 }
 
-// unexpired returns the failures that have not expired. After three failures, a phone number is
-// refused for 30 days. At the end of that time, all its failures expire together.
+// The unexpired method returns the failures that still count. After three failures, messages to
+// the phone number are refused for 30 days, and then all three failures expire together.
 func (f failures) unexpired(now int64) failures {
 	if f.refused(now) {
 		return f

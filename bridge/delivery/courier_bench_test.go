@@ -6,8 +6,8 @@ import (
 	"smppbridge/store"
 )
 
-// BenchmarkMailbox measures how a mailbox queues an outbox entry, checks it and builds its
-// deliver_sm.
+// BenchmarkMailbox measures the work for one receipt or incoming message. The account's mailbox
+// queues the entry, decides that it can be delivered, and builds the deliver_sm.
 func BenchmarkMailbox(b *testing.B) {
 	for _, kind := range []string{"receipt", "incoming"} {
 		b.Run(kind, func(b *testing.B) {

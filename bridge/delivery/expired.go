@@ -8,12 +8,12 @@ import (
 	"smppbridge/store"
 )
 
-// expireBatchSize is the maximum number of entries that DropExpired checks in each outbox. Removing
-// more entries in one command would delay submits.
+// expireBatchSize is the maximum number of entries that DropExpired checks in each account's
+// outbox. Removing more entries in one Raft command would delay submits.
 const expireBatchSize = 1000
 
-// DropExpired removes receipts and incoming messages that have waited in their outbox for too
-// long (keepFor). Cluster downtime does not count as waiting time. The leader calls
+// DropExpired removes receipts and incoming messages that no ESME has fetched within the time
+// that keepFor allows. Cluster downtime does not count towards that time. Only the leader calls
 // DropExpired.
 func (c *Courier) DropExpired(ctx context.Context) error {
 	uptime := c.node.Uptime()
@@ -40,7 +40,7 @@ func (c *Courier) DropExpired(ctx context.Context) error {
 			return fmt.Errorf("drop %d receipts: %w", len(old), err)
 		}
 		if account == store.NoOwner {
-			continue // These messages belong to no account, and the metrics counted them on arrival.
+			continue // Messages that belong to no account were already counted in the metrics when they arrived.
 		}
 		c.node.Log.WarnContext(ctx, "dropped receipts or incoming messages that were not fetched in time",
 			"system_id", account, "count", len(old))
@@ -50,9 +50,9 @@ func (c *Courier) DropExpired(ctx context.Context) error {
 	return nil
 }
 
-// dropped reports whether DropExpired has removed r from the outbox. The age of r does not
-// prove this, because only the leader decides when an entry expires. So if r is old enough,
-// dropped looks it up in the store.
+// The dropped method reports whether DropExpired has removed r from the outbox. Only the leader
+// decides when an entry expires, so an old entry may still be there. The method therefore looks
+// an old entry up in the store.
 func (c *Courier) dropped(r *store.Receipt, now time.Time) bool {
 	if now.Sub(store.FromMillis(r.QueuedAt)) <= c.keepFor(r) {
 		return false

@@ -12,10 +12,11 @@ import (
 	"smppbridge/store"
 )
 
-// subjectInFlight is the name of a request between nodes. Each outbox entry has one owner, the
-// node that delivers it. When a node gets its first receiver of an account, it takes over some
-// entries from the other nodes. It uses this request to ask them which of these entries they
-// are still delivering.
+// subjectInFlight is the name of a request between nodes. An account's receipts and incoming
+// messages wait in its outbox. Each entry has one owner, the node that delivers it. When an
+// account first binds to a node as a receiver, that node takes over some entries from the other
+// nodes. This is called a handover. The new owner uses this request to ask which entries the
+// others are still delivering.
 //
 // The request holds a Raft log index (8 bytes, big endian) and the account. If the first byte
 // of the answer is 0, the other node has not applied that index yet, and the request must be
@@ -28,17 +29,17 @@ const (
 	minHandoverBackoff = 20 * time.Millisecond  // initial backoff between requests; it doubles after each request
 	maxHandoverBackoff = 500 * time.Millisecond // maximum backoff
 	handoverMargin     = 2 * time.Second        // extra wait for an unreachable node, after the response timeout
-	maxHandoverEntries = 1 << 16                // maximum number of entries in an answer; a mailbox holds far fewer
+	maxHandoverEntries = 1 << 16                // maximum number of entries in an answer; real answers are far smaller
 )
 
 var errBadRequest = errors.New("cannot decode the request of another node")
 
 // A pendingHandover tracks a previous owner of this node's receipts. That node may still be
-// delivering some of them. The handover ends when it reports that none is in flight.
+// delivering some of them. The handover ends when that node reports that it has none in flight.
 //
-// An unreachable node could still be running. While it has binds in the store, the handover
-// therefore waits for the response timeout plus handoverMargin. After that time, every
-// deliver_sm of that node is answered or has timed out.
+// A node that is unreachable but still has binds in the store may be running and delivering. In
+// that case the handover waits for the deliver_sm_resp timeout plus handoverMargin. By then,
+// every deliver_sm of that node is answered or has timed out.
 type pendingHandover struct {
 	node         string
 	asking       bool
@@ -46,11 +47,11 @@ type pendingHandover struct {
 	inFlight     []uint64  // sequence numbers of the entries, in ascending order
 	askAt        time.Time // time of the next request
 	pause        time.Duration
-	failingSince time.Time // time of the first failure in a row; zero if the last request succeeded
+	failingSince time.Time // when requests to the node began to fail; zero if the last request succeeded
 }
 
-// blocks reports whether the other node may still be delivering r. The parameter "since" is the
-// time when this node became an owner.
+// The blocks method reports whether r must wait because the other node may still be delivering
+// it. The parameter "since" is the time when this node became an owner.
 func (h *pendingHandover) blocks(r *store.Receipt, since int64) bool {
 	if !h.answered {
 		return r.QueuedAt <= since
@@ -64,7 +65,7 @@ func (h *pendingHandover) blocks(r *store.Receipt, since int64) bool {
 type handoverResult struct {
 	generation uint64 // ownership.generation at the time of the request
 	node       string
-	ready      bool // the other node has applied ownsFromIndex
+	ready      bool // true if the other node has applied the Raft log index in the request
 	seqs       []uint64
 	err        error
 }
@@ -72,8 +73,8 @@ type handoverResult struct {
 // An inFlightQuery is a subjectInFlight request that waits for the mailbox's answer.
 type inFlightQuery struct{ answer chan []uint64 }
 
-// catchUp syncs this node's store with the leader before the node owns receipts. A lagging
-// store could show outdated binds.
+// catchUp syncs this node's store with the leader before the node takes over receipts. Owners
+// are derived from the account's binds, and a lagging store could show outdated binds.
 func (m *mailbox) catchUp() {
 	m.ownership.phase = catchingUp
 	n := m.ownership.generation
@@ -92,9 +93,9 @@ func (m *mailbox) addHandoverResult(h handoverResult) {
 	state.Signal(m.wake)
 }
 
-// takeHandoverResults handles the results that have arrived. It ignores results from an earlier
-// period of ownership (generation), because the other node may have started more deliveries
-// after it answered.
+// takeHandoverResults handles the results that have arrived. It ignores a result if this node
+// gave up ownership after sending the request (the generation differs). The other node may have
+// started more deliveries in the meantime.
 func (m *mailbox) takeHandoverResults(list []handoverResult, now time.Time) {
 	for _, n := range list {
 		switch {
@@ -174,9 +175,9 @@ func (m *mailbox) askForHandovers(now time.Time) time.Duration {
 	return wait
 }
 
-// askInFlight queries one node and then catches up with the leader. This order prevents
-// duplicates. An entry that the other node has delivered is either listed in the result or
-// already removed from this node's outbox.
+// askInFlight queries one node and then catches up with the leader. In this order, every entry
+// that the other node has delivered is either listed in the result or already removed from this
+// node's outbox. So no entry is delivered twice.
 func (c *Courier) askInFlight(ctx context.Context, h handoverResult, request []byte) handoverResult {
 	ctx, cancel := context.WithTimeout(ctx, handoverTimeout)
 	defer cancel()
@@ -241,7 +242,8 @@ func (c *Courier) answerInFlight(ctx context.Context, _ string, request []byte) 
 }
 
 // inFlightOfOthers returns the entries that this mailbox is still delivering although other
-// nodes own them. It includes answered entries that are still in the outbox.
+// nodes now own them. An entry that the ESME has answered still counts until it is removed from
+// the outbox.
 func (m *mailbox) inFlightOfOthers() []uint64 {
 	var seqs []uint64
 	for seq, p := range m.known {

@@ -13,25 +13,24 @@ import (
 const (
 	limitEvery    = 50 * time.Millisecond
 	minCallLimit  = 8                    // number of concurrent calls that is always allowed
-	limitSlow     = 500                  // calls per second; below this rate, sending is not the cause of the load
+	limitSlow     = 500                  // calls per second; a lower rate cannot be the cause of high CPU load
 	limitQuiet    = time.Second          // after this time without new messages, sending is no longer slowed down
 	waitTooLong   = 3 * time.Millisecond // the limit is lowered if the scheduling latency (90th percentile) reaches this value
 	waitGoodAgain = 1 * time.Millisecond // the limit is raised if the scheduling latency falls to this value
 )
 
-// cpuLimit limits the number of concurrent calls based on the scheduling latency of goroutines.
-// It does not limit calls while processors are idle. When they are busy, accepting messages has
-// priority, because a late submit_sm_resp makes ESMEs resubmit.
-//
-// The limit never slows sending below limitSlow calls a second. Otherwise another busy program
-// could block sending for hours.
+// cpuLimit limits the number of concurrent API calls when goroutines have to wait long for a
+// processor. On a busy machine, accepting messages has priority over sending them, because a
+// late submit_sm_resp makes ESMEs resubmit. The limit is lowered only while the node makes more
+// than limitSlow calls a second. Otherwise the CPU load of another program could block sending
+// for hours.
 type cpuLimit struct {
 	limit    float64
 	maxCount float64
 	started  int       // number of calls started after the last measurement
 	at       time.Time // time of the last measurement
 
-	accepted store.Number // number of the most recently accepted message
+	accepted store.Number // sequence number of the most recently accepted message
 	quiet    time.Time    // time when the field "accepted" last changed
 
 	next  time.Time // time of the next measurement

@@ -10,16 +10,17 @@ import (
 	"smppbridge/store"
 )
 
-// Lanes lists the priority levels of due messages, highest first. Priorities ensure that a
-// backlog of notices does not delay one-time codes. A lower lane with due messages still gets
-// an eighth of the calls, so a busy higher lane cannot block it. Within a lane, the accounts
-// take turns with one call each.
+// Lanes lists the priority levels (lanes) of messages that are due to be sent, highest first.
+// Priorities keep a large number of notices from delaying one-time codes. A lower lane with due
+// messages still gets an eighth of the API calls, so a busy higher lane cannot block it. Within
+// a lane, the accounts take turns with one call each.
 var Lanes = [3]store.Action{store.ActionUrgent, store.ActionPrefer, store.ActionSend}
 
 // A lower lane gets at least 1/laneShare of the calls.
 const laneShare = 8
 
-// fairShare divides the calls among lanes and accounts, over many rounds.
+// fairShare divides the API calls among lanes and accounts. Calls are planned in rounds, and
+// fairShare keeps its counts from one round to the next.
 type fairShare struct {
 	// The field "owed" holds each lane's deficit. The deficit is the number of calls that the
 	// lane should still get, multiplied by laneShare. Calls for other lanes increase the
@@ -29,8 +30,8 @@ type fairShare struct {
 	turn     uint64 // counter that increases each time a backlog is served
 }
 
-// A laneQueue holds the accounts that have due messages in one lane. The least recently served
-// account is first.
+// A laneQueue holds the backlogs of one lane. A backlog is one account's due messages in that
+// lane. The least recently served backlog is first.
 type laneQueue struct {
 	backlogs []*backlog
 	next     int // index of the backlog whose turn it is
@@ -94,7 +95,7 @@ func (pl *planner) planCalls(dr *roundPlan) error {
 func (pl *planner) serveLane(dr *roundPlan, lane, maxCount int) error {
 	l, looked := &dr.lanes[lane], dr.reads
 	for left := maxCount; left > 0 && l.waiting > 0 && !dr.full(); {
-		if dr.reads-looked >= laneReads { // the limit is per lane, so a long search does not delay other lanes
+		if dr.reads-looked >= laneReads { // each lane has its own limit on store reads, so one lane cannot delay the others
 			dr.more = true
 			return nil
 		}
@@ -113,7 +114,7 @@ func (pl *planner) serveLane(dr *roundPlan, lane, maxCount int) error {
 		if c == nil && q.reads < backlogReads {
 			continue
 		}
-		pl.share.turn++ // a backlog that reached its read limit also uses up its turn
+		pl.share.turn++ // the turn also counts if the backlog reached its read limit without finding a message to send
 		q.lastTurn = pl.share.turn
 		if c == nil {
 			continue

@@ -7,14 +7,15 @@ import (
 	"smppbridge/store"
 )
 
-// accountMargin is the minimum wait before a refused batch is considered unsent, if the API
-// refuses all calls of the account. Normally an accepted call shows whether the API's query
-// results are up to date, but here no call is accepted. Instead, the wait gives delivery
-// reports time to arrive.
+// If the API refuses a batch, it may still have sent some of the messages. So the bridge
+// queries the API before it retries them. Query results can lag, and the bridge normally
+// detects the lag by looking up a message that the API accepted. That is impossible while the
+// API refuses all calls of the account. The bridge then waits at least accountMargin for
+// delivery reports before it treats the batch as unsent.
 const accountMargin = 10 * time.Second
 
-// An AccountRefusal is an account error from the API, such as missing credit. It may apply only
-// to some phone numbers.
+// An AccountRefusal is an API error that concerns the provider account, such as missing credit.
+// The error may affect only some destinations.
 type AccountRefusal struct {
 	Route, Code string
 	Abroad      bool // whether the call was international; such calls have separate credit and permissions
@@ -44,7 +45,9 @@ func (o *Outcomes) NoteAccountRefusal(why AccountRefusal, id store.AttemptID, me
 	}
 }
 
-// confirmed reports whether a single message got the same refusal as a batch, at about the same time or later.
+// The confirmed method reports whether a call with a single message was refused with the same
+// error as the batch. That call must have been made at about the same time as the batch, or
+// later.
 func (r *accountRefusals) confirmed(batch *store.Attempt) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()

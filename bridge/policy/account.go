@@ -19,7 +19,7 @@ type Account struct {
 	Access     Access        // bind restrictions
 	Alphabet   smpp.Alphabet // alphabet of data_coding 0
 	Shape      store.Shape   // message_id format
-	OptOutRule OptOutRule    // opt-out keywords, and the classes that an opt-out blocks
+	OptOutRule OptOutRule    // opt-out keywords, and the message classes that an opt-out blocks
 	evidence   *tonEvidence  // tracks whether the clients include a country code in numbers with TON 1
 
 	ReceiptZone *time.Location // time zone of the dates in receipts
@@ -27,8 +27,8 @@ type Account struct {
 	// These fields are used for template matching.
 	TemplateSet    *template.Set        // all templates of the policy
 	templateByCode map[string]*Template // the same templates, with the rules of their classes
-	matchOptions   template.Options     // limits matching to the account's templates and signatures
-	fallback       *Template            // template for texts that match no other; nil = such texts are refused
+	matchOptions   template.Options     // limits matching to the account's templates and SMS signatures (sender names)
+	fallback       *Template            // used for texts that match no other template; if nil, such texts are refused
 	defaultMsgs    map[uint8]string     // TemplateCode by sm_default_msg_id
 	maxText        int                  // length in bytes of the longest text that any template can match
 
@@ -36,7 +36,7 @@ type Account struct {
 	Charges      []store.Charge      // the account's limits, and the amount that one message uses; see addCharges
 	chargeErrors []*smpp.StatusError // error for exceeding each limit in Charges
 	Meter        *billing.Meter      // the account's spending; set when the policy takes effect
-	caps         accountCaps         // the policy's caps, which apply in addition to Charges
+	caps         accountCaps         // message limits from the policy's "caps" section; they apply in addition to Charges
 
 	AllowedRoutes []*Route // routes that the account may use, by ascending priority value
 	hasMissing    bool     // whether a template or signature is unavailable on one of these routes
@@ -44,7 +44,8 @@ type Account struct {
 
 // These constants are values of account options in the policy.
 const (
-	// AckSubmitted is the ack value that delays the submit_sm_resp until the API has answered.
+	// AckSubmitted is a value of the option "ack". It delays the submit_sm_resp until the
+	// provider's API has answered.
 	AckSubmitted = "submitted"
 
 	priorityIgnore = "ignore"
@@ -113,8 +114,8 @@ func (p *Policy) newAccount(c *configs.Account, doc *configs.Policy) (a *Account
 }
 
 // ShapeFor returns the message_id format for a bind. The parameter "short" is true if the id
-// must fit into 8 characters, as in SMPP 3.3. The format dec10 is never shortened, because its
-// clients cannot read hexadecimal ids.
+// must fit into 8 characters, as in SMPP 3.3. The only short format is hexadecimal. An account
+// with decimal ids (dec10) keeps its format, because its clients cannot read hexadecimal ids.
 func (a *Account) ShapeFor(short bool) store.Shape {
 	if short && a.Shape == store.ShapeHex10 {
 		return store.ShapeHex8
@@ -135,8 +136,8 @@ func (a *Account) nameDefaults() error {
 	return nil
 }
 
-// listed returns nil for an empty list. For template.Set.Subset, nil means all names and an
-// empty list means none.
+// The function "listed" converts an empty list to nil. For template.Set.Subset, nil means all
+// names and an empty list means none.
 func listed(names []string) []string {
 	if len(names) == 0 {
 		return nil

@@ -9,16 +9,16 @@ import (
 	"smppbridge/configs/textfile"
 )
 
-// People rarely opt out with only the keyword. They copy the whole instruction (回T退订,
-// "reply T to unsubscribe") or add polite words ("Stop. Thank you"). A reply matches if it
-// contains only the account's keywords and the phrases below. A reply with any other word, such
-// as a negation, is an ordinary message.
+// An opt-out reply often contains more than the keyword. People copy the whole instruction
+// (回T退订, "reply T to unsubscribe") or add polite words ("Stop. Thank you"). So a reply
+// counts as an opt-out if it contains only the account's keywords and the phrases below. A
+// reply with any other word, such as "not", is an ordinary message.
 var (
-	// leadIns may precede a keyword.
+	// leadIns lists the phrases that may precede a keyword.
 	leadIns = phrasesOf("回", "回复", "发送", "请", "麻烦", "我", "要", "想", "申请", "确认", "确定", "帮我", "帮忙", "给我",
 		"全部", "立即", "马上", "短信", "你好", "您好",
 		"reply", "text", "please", "pls", "plz", "just", "to", "i want to", "i would like to")
-	// closings may follow a keyword.
+	// closings lists the phrases that may follow a keyword.
 	closings = phrasesOf("谢谢", "谢谢你", "谢谢您", "多谢", "感谢", "吧", "啊", "一下", "全部", "所有", "此", "此类", "短信",
 		"信息", "消息", "广告", "营销", "别发了", "别再发了", "不要发了", "不要再发了", "请勿再发",
 		"please", "pls", "plz", "thanks", "thank you", "thankyou", "thx", "very much", "all", "now", "it", "me",
@@ -29,8 +29,8 @@ var (
 		spaceWords("退订"):   phrasesOf("拒收", "退定", "取消订阅", "拒绝接收", "tuiding"),
 		spaceWords("stop"): phrasesOf("stopall", "unsubscribe", "opt out", "optout"),
 	}
-	// simplified converts the traditional Chinese characters of these phrases to simplified
-	// characters.
+	// The replacer "simplified" converts traditional Chinese to simplified Chinese. It covers
+	// only the characters needed for the phrases above.
 	simplified = strings.NewReplacer("訂", "订", "復", "复", "覆", "复", "複", "复", "請", "请", "謝", "谢", "發", "发",
 		"煩", "烦", "確", "确", "認", "认", "幫", "帮", "給", "给", "馬", "马", "類", "类", "廣", "广", "營", "营", "銷", "销",
 		"別", "别", "閱", "阅", "絕", "绝", "簡訊", "短信", "短訊", "短信", "訊息", "信息")
@@ -56,9 +56,9 @@ func (p phrases) withSynonyms() phrases {
 	return all
 }
 
-// normalizeWord returns the form in which opt-out words are compared. People write them in upper or
-// lower case, with punctuation around them, and in the full-width Latin letters of Chinese
-// keyboards.
+// normalizeWord prepares an opt-out word for comparison. It converts the word to lower case and
+// trims spaces and punctuation. It also converts full-width Latin letters, which Chinese
+// keyboards produce, to ASCII.
 func normalizeWord(text string) string {
 	narrow := strings.ToLower(strings.Map(textfile.HalfWidth, text))
 	return strings.TrimFunc(narrow, func(r rune) bool { return unicode.IsSpace(r) || unicode.IsPunct(r) })
@@ -81,13 +81,13 @@ func spaceWords(text string) string {
 	return strings.Join(append(strings.Fields(b.String()), ""), " ")
 }
 
-// makeUp reports whether a reply consists of one or more of the phrases. The reply can also
-// contain leadIns and closings.
+// makeUp reports whether a reply consists of one or more of the keywords in p. The reply may
+// also contain phrases from leadIns and closings.
 func (p phrases) makeUp(reply string) bool {
 	if strings.ContainsAny(reply, "?？") {
 		return false
 	}
-	var letters, words int // counts of the matched keywords: single characters, and longer words
+	var letters, words int // number of one-character keywords and of longer keywords found
 	complete := false
 	for rest := spaceWords(reply); rest != ""; {
 		word, leadIn, closing := p.longestPrefix(rest), leadIns.longestPrefix(rest), 0
@@ -105,7 +105,7 @@ func (p phrases) makeUp(reply string) bool {
 		}
 		complete, rest = n == word || n == closing, rest[n:]
 	}
-	return complete && (words > 0 || letters == 1) // a reply of several single letters does not match, because "T_T" is an emoticon
+	return complete && (words > 0 || letters == 1) // "T" is an opt-out, but the emoticon "T_T" is not
 }
 
 // longestPrefix returns the length of the longest phrase at the start of the text, or 0.

@@ -20,7 +20,8 @@ import (
 // "kind/name".
 const SpacePause = "brake"
 
-// Kinds and modes of pauses.
+// The kind of a pause names the thing that is paused. The mode says what happens to its
+// messages.
 const (
 	PauseAccount  = "account"
 	PauseTemplate = "template"
@@ -28,13 +29,14 @@ const (
 	PausePrefix   = "prefix" // a phone number prefix of one account; see PrefixName
 
 	PauseHold   = "hold"   // submits are accepted, but messages are not sent
-	PauseRefuse = "refuse" // accepted messages are not sent, and submits are refused
+	PauseRefuse = "refuse" // new submits are refused, and messages accepted earlier are not sent
 )
 
 // maxPauses is the maximum number of pauses that a node reads. Further pauses are ignored.
 const maxPauses = 10_000
 
-// A Pause says that an account, a template, a route or a prefix is paused.
+// A Pause stops the sending of messages for an account, a template, a route or a phone number
+// prefix.
 type Pause struct {
 	Kind    string    `json:"kind"`
 	Name    string    `json:"name"`
@@ -45,7 +47,7 @@ type Pause struct {
 	Waiting int       `json:"waiting,omitempty"` // number of waiting messages of a paused account
 }
 
-// A pauseRecord is the value of a pause's record, as JSON.
+// A pauseRecord is the JSON form in which a pause is stored.
 type pauseRecord struct {
 	Mode   string `json:"mode"`
 	By     string `json:"by,omitempty"`
@@ -76,7 +78,8 @@ func SplitPrefixName(name string) (account, digits string) {
 	return "", ""
 }
 
-// PrefixMode returns the strictest mode of the prefix pauses that apply to a message, or "".
+// PrefixMode returns the mode in which a message's destination is paused, or "" if no paused
+// prefix matches it. If several prefixes match, PauseRefuse takes precedence over PauseHold.
 func (s *Pauses) PrefixMode(a *Account, m *store.Message) (mode string) {
 	if s == nil || len(s.prefixes[a.SystemID]) == 0 {
 		return ""
@@ -101,8 +104,8 @@ func (s *Pauses) mode(kind, name string) string {
 // Has reports whether an account, a template or a route is paused, in either mode.
 func (s *Pauses) Has(kind, name string) bool { return s.mode(kind, name) != "" }
 
-// LoadPauses reads the pauses from this node's state and puts them into force. On an error it
-// also returns the previous pauses.
+// LoadPauses reads the pauses from this node's store and applies them. If reading fails, it
+// returns the previous pauses together with the error.
 func (c *Current) LoadPauses() (*Pauses, error) {
 	c.pausesMu.Lock()
 	defer c.pausesMu.Unlock()
@@ -133,8 +136,8 @@ func (c *Current) LoadPauses() (*Pauses, error) {
 	return next, nil
 }
 
-// parsePause parses a record. An unreadable value counts as PauseHold, because the operator
-// intended to pause sending.
+// parsePause parses a stored pause. If the value is unreadable, the mode is PauseHold, because
+// the existence of the record shows that an operator wanted to stop sending.
 func parsePause(r *store.Record) Pause {
 	var v pauseRecord
 	if json.Unmarshal(r.Value, &v) != nil || v.Mode != PauseRefuse {
@@ -180,7 +183,7 @@ func (c *Current) checkPause(kind, name string) error {
 	return err
 }
 
-// pauseError is like checkPause, but does not count the refusal.
+// pauseError is like checkPause, but does not count the refusal in the metrics.
 func (c *Current) pauseError(kind, name string) error {
 	if c.paused.Load().mode(kind, name) != PauseRefuse {
 		return nil

@@ -9,12 +9,12 @@ import (
 	"smppbridge/bridge/template"
 )
 
-// These per-account limits apply to the logging of refused texts. The metric counts every
-// refusal.
+// A text is refused if, for example, it matches no template. These constants limit the logging
+// of such refusals for each account. The metrics still count every refusal.
 const (
-	refusalLogInterval   = time.Minute // minimum time between two equal lines
+	refusalLogInterval   = time.Minute // minimum time between two identical log lines
 	maxRefusalLines      = 100         // maximum number of different lines per refusalLogInterval
-	maxSearchesPerSecond = 100         // limits searches for the most similar template, which are much slower than a match
+	maxSearchesPerSecond = 100         // a search for the most similar template is much slower than normal matching
 )
 
 // A TextRefusal says why a text was refused. It contains no part of the text, so it is safe to
@@ -23,8 +23,8 @@ type TextRefusal struct {
 	Reason   string `json:"reason"`                  // a template.Reason, no_text, too_long or withdrawn
 	Template string `json:"template_code,omitempty"` // the most similar template, if there is one
 	Variable string `json:"variable,omitempty"`      // name of the template variable that has an invalid value
-	// Nearest is the most similar template other than the fallback template. It is set only if
-	// the Template field holds the fallback template.
+	// If Template names the account's catch-all (fallback) template, Nearest is the most
+	// similar of the other templates. Otherwise Nearest is empty.
 	Nearest string `json:"nearest,omitempty"`
 }
 
@@ -57,7 +57,7 @@ func (a *Account) refuseText(err error, text, namedCode string) error {
 }
 
 // refusalOf converts an error to a TextRefusal. Reason is empty if the error is not about a
-// text. If the returned function is not nil, calling it adds the most similar template to r.
+// text. If addNearest is not nil, the caller can use it to add the most similar template to r.
 func refusalOf(err error) (r TextRefusal, addNearest func(*TextRefusal)) {
 	switch miss, ok := errors.AsType[*template.NoMatch](err); {
 	case ok:
@@ -149,7 +149,8 @@ func (l *refusalLimiter) mayLog(r TextRefusal, now time.Time) bool {
 	return true
 }
 
-// advance resets the search count and removes old lines, once a second. The caller holds l.mu.
+// advance resets the search count and removes expired entries from l.logged, at most once a
+// second. The caller holds l.mu.
 func (l *refusalLimiter) advance(now time.Time) {
 	if now.Sub(l.second) < time.Second {
 		return

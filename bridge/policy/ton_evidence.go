@@ -11,8 +11,11 @@ import (
 	"smppbridge/store"
 )
 
-// These namespaces in the store's registry record how accounts write mainland numbers with TON
-// 1: without the country code (national) or with it (international). The key is the system_id.
+// TON 1 means "international", but some clients use it for mainland Chinese numbers without the
+// country code 86. Such a number can look like a North American one. So the node learns which
+// form each account uses: national (without 86) or international (with 86).
+//
+// These namespaces in the store's registry record the observed forms. The key is the system_id.
 // Each form has its own record, so that two nodes never overwrite each other's observations.
 const (
 	spaceTONNational      = "ton1-national"
@@ -23,11 +26,11 @@ const (
 // accounts use TON 1.
 const recallMessages = 20_000
 
-// End users type their own numbers, so a client occasionally sends an address that differs from
-// its usual form. A score, tonEvidence.lead, is used to tolerate such stray addresses. Each
-// usual address adds 1, and each stray address subtracts strayWeight. Stray addresses are
-// ignored while the score is at least strayWeight. The score is capped at maxScore, so four
-// stray addresses in a row always reduce it to 0.
+// End users type their own numbers, so a client occasionally sends a number in the other form.
+// The score tonEvidence.lead tells such exceptions from a real change. Each number in the usual
+// form adds 1, and each exception subtracts strayWeight. Exceptions are ignored while the score
+// is at least strayWeight. The score is capped at maxScore, so four exceptions in a row always
+// reduce it to 0.
 const (
 	strayWeight = 50
 	maxScore    = 4 * strayWeight
@@ -62,9 +65,9 @@ func (c *Current) attachEvidence(p *Policy) {
 	}
 }
 
-// recallEvidence examines the newest stored messages to learn how each account uses TON 1. This
-// information can be missing from the registry after a crash, or after an upgrade from the
-// first release. Without it, valid numbers could be refused.
+// recallEvidence examines the newest stored messages to learn how each account uses TON 1. The
+// registry can lack this information after a crash, or after an upgrade from a version that did
+// not record it. Valid numbers could then be refused.
 func (c *Current) recallEvidence(p *Policy) {
 	numbers, err := store.NewestNumbers(c.node.Store, recallMessages)
 	if err != nil {
@@ -78,8 +81,8 @@ func (c *Current) recallEvidence(p *Policy) {
 	}
 }
 
-// LearnTON records a destination as evidence of how the account uses TON 1. It does nothing for
-// an account with the key ton_1.
+// LearnTON records a destination as evidence of how the account uses TON 1. It does nothing if
+// the account's option ton_1 already specifies the form.
 func (a *Account) LearnTON(to store.Address, templateCode string) {
 	if a.TON1 != "" || a.evidence == nil {
 		return
@@ -92,13 +95,13 @@ func (a *Account) LearnTON(to store.Address, templateCode string) {
 		return
 	}
 	if t := a.templateByCode[templateCode]; form == formNational && t != nil && t.AllowedNumbers == numbersInternational {
-		return // with an international template, this is a mistyped North American number
+		return // the template is only for foreign numbers, so this must be a mistyped North American number
 	}
 	a.evidence.add(form)
 }
 
-// add records the form of an address. It logs one warning if evidence is missing, and one
-// warning if the evidence is contradictory.
+// add records the form of an address. It warns once if the account's form is still unknown, and
+// once if the account uses both forms.
 func (e *tonEvidence) add(form tonForm) {
 	switch form {
 	case formNational:
@@ -135,8 +138,8 @@ func (e *tonEvidence) weigh(sign int32) {
 	}
 }
 
-// The method reading is like [tonEvidence.shown], but ignores rare deviations from the
-// account's usual form.
+// The method "reading" returns the form to assume for the account's numbers. Unlike
+// [tonEvidence.shown], it ignores rare exceptions from the usual form.
 func (e *tonEvidence) reading() tonForm {
 	shown := e.shown()
 	switch {
@@ -165,7 +168,7 @@ func (e *tonEvidence) commit(form tonForm) {
 		it.Space = spaceTONInternational
 	}
 	e.node.Go(func(ctx context.Context) {
-		if _, err := e.node.PutRecord(ctx, it); err != nil { // PutRecord retries until the node stops
+		if _, err := e.node.PutRecord(ctx, it); err != nil { // PutRecord retries by itself, until the node stops
 			e.node.Log.WarnContext(ctx, "use of TON 1 not recorded", "system_id", e.account, "err", err)
 		}
 	})
@@ -182,12 +185,12 @@ func (e *tonEvidence) recorded() (forms tonForm) {
 	return forms
 }
 
-// shown returns the forms that any node has seen: formNational, formInternational, both or
-// none.
+// The method "shown" returns the forms that any node has seen: formNational, formInternational,
+// both (formsMixed) or none.
 //
-// An account that has sent a number with +1 needs more evidence. It may have a second client
-// that sends North American numbers without the "+". So the result for such an account is
-// formsMixed instead of formNational until the score reaches strayWeight.
+// An account that has sent a number with +1 may also send North American numbers without the
+// "+", so assuming formNational is risky. For such an account, the result is formsMixed instead
+// of formNational until the score reaches strayWeight.
 func (e *tonEvidence) shown() tonForm {
 	if e == nil {
 		return 0
@@ -199,13 +202,13 @@ func (e *tonEvidence) shown() tonForm {
 	return forms
 }
 
-// isAmbiguous reports whether the account needs the option ton_1. It does if it has used both
-// forms, or if it has sent only ambiguous addresses.
+// isAmbiguous reports whether the operator must set the account's option ton_1. That is the
+// case if the account has used both forms, or has sent only ambiguous addresses.
 func (e *tonEvidence) isAmbiguous(shown tonForm) bool {
 	return shown == formsMixed || shown == 0 && tonForm(e.seen.Load())&formAmbiguous != 0
 }
 
-// A tonGauge has a series for each account that needs the key ton_1.
+// A tonGauge is a metric with one series for each account that needs the option ton_1.
 type tonGauge struct {
 	current *Current
 	desc    *prometheus.Desc

@@ -48,7 +48,7 @@ func TestOldPasswordWorksUntilItIsRemoved(t *testing.T) {
 		setOldHash("")
 		wantBind(rigPassword, smpp.StatusInvPaswd)
 		r.wantRequest(rigPassword, policy.RefusedPassword)
-		setOldHash(old) // a password that was cached as wrong must work again after a policy rollback
+		setOldHash(old) // restore the old password; it must work again, although it was just cached as wrong
 		r.wantRequest(rigPassword, nil)
 	})
 }

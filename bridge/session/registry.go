@@ -21,7 +21,9 @@ import (
 // ErrStopping is the reason for closing a session when this node is shutting down.
 var ErrStopping = errors.New("bridge is stopping")
 
-// Session is a bound SMPP session, with the state that the bridge keeps for it.
+// Session is a bound SMPP session, with the state that the bridge keeps for it. Each session
+// also has a bind record: an entry in the replicated state that tells the other nodes about the
+// session.
 type Session struct {
 	*smpp.Session
 	Account  string
@@ -29,23 +31,24 @@ type Session struct {
 	ShortIDs bool // true if the client's message_ids are limited to 8 characters
 
 	bindLock chan struct{} // capacity 1; a lock that is held while the bind record is replaced or removed
-	evicted  bool          // guarded by bindRecords.mu; true if the session is being unbound because its record could not be restored
+	evicted  bool          // guarded by bindRecords.mu; true if the session must end because its lost bind record could not be recreated
 	released chan struct{} // closed when its bind record has been removed
 	answered answerMarks
 	boundAt  int64 // time of the bind, in Unix milliseconds
 
 	suspended  atomic.Bool
-	recordSeen uint64 // guarded by bindRecords.mu; number of the last comparison that found the bind record
+	recordSeen uint64 // guarded by bindRecords.mu; number of the last periodic check that found the bind record in the store
 
 	passwordHash string // the hash that the bind's password matched
 }
 
-// SuspendReceiving(true) clears the Receives flag in the session's bind record.
-// SuspendReceiving(false) restores the flag. The record is updated asynchronously (see
-// rebind.go). The cluster version must be store.SubmitterVersion or later.
+// SuspendReceiving(true) tells the other nodes that the session cannot receive deliver_sm, by
+// clearing the Receives flag in its bind record. SuspendReceiving(false) restores the flag. The
+// record is updated asynchronously (see rebind.go). The cluster version must be
+// store.SubmitterVersion or later.
 func (s *Session) SuspendReceiving(on bool) { s.suspended.Store(on) }
 
-// receives returns the correct value of Receives for the bind record.
+// The receives method returns the value that the bind record's Receives flag should have.
 func (s *Session) receives() bool { return s.CanReceive() && !s.suspended.Load() }
 
 // Receivers is the component that delivers receipts and incoming messages. The Registry tells
@@ -56,9 +59,9 @@ type Receivers interface {
 	// Leave removes a session. Its unacknowledged messages are redelivered when another session
 	// is available.
 	Leave(s *Session)
-	// Settled waits until the messages that s has acknowledged are removed from the outbox, or
-	// ctx ends. The bind record of s must stay until then. Otherwise another node could take
-	// over the account's receipts and deliver them again.
+	// Settled waits until the messages that s has acknowledged are removed from the account's
+	// outbox, or ctx ends. The bind record of s must not be deleted before then. Otherwise
+	// another node could take over the outbox and deliver those messages again.
 	Settled(ctx context.Context, s *Session) error
 }
 
@@ -101,8 +104,9 @@ func NewRegistry(node *state.Node, current *policy.Current, options smpp.Options
 // DeliverTo sets the Receivers to which the Registry adds receiver and transceiver sessions.
 func (r *Registry) DeliverTo(receivers Receivers) { r.receivers = receivers }
 
-// Run reconciles sessions with bind records and removes expired lockouts, until ctx ends. It
-// returns ErrSucceeded if another process has started with this node's id.
+// Run keeps the bind records consistent with the open sessions and removes expired login
+// lockouts, until ctx ends. It returns ErrSucceeded if a newer process has taken over this
+// node's id.
 func (r *Registry) Run(ctx context.Context) error {
 	g, ctx := errgroup.WithContext(ctx)
 	g.Go(func() error { return r.pruneRefused(ctx) })
@@ -150,7 +154,7 @@ func (r *Registry) All() (sessions []*Session) {
 func (r *Registry) UsePolicy(p *policy.Policy) {
 	r.passwords.retain(p)
 	for name, a := range p.Accounts {
-		if a.OldPasswordHash != "" { // Create the series with the value 0, so that Prometheus sees the first use as an increase.
+		if a.OldPasswordHash != "" { // Create the counter at 0. Otherwise Prometheus would not see the first use of the old password as an increase.
 			r.metrics.oldPassword.WithLabelValues(name)
 		}
 	}
@@ -185,9 +189,9 @@ func (r *Registry) Closed(s *smpp.Session) {
 	r.records.release(v.(*Session))
 }
 
-// Written reports whether the receipt for a message with origin o can be sent. It returns true
-// after the submit_sm_resp has been written. It also returns true if the session has ended or
-// belongs to another process.
+// Written reports whether the submit_sm_resp for the submit with origin o has been written, so
+// that the receipt may follow. If the session has ended or belongs to another process, there is
+// nothing to wait for and the result is true.
 func (r *Registry) Written(o store.Origin) bool {
 	if o.Node != r.node.ID || o.Incarnation != r.node.Incarnation.Load() {
 		return true

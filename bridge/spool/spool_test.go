@@ -30,8 +30,8 @@ func refuses(context.Context) error   { return errors.New("refused") }
 func hangs(ctx context.Context) error { <-ctx.Done(); return ctx.Err() }
 func slow(context.Context) error      { time.Sleep(400 * time.Millisecond); return nil }
 
-// A recorder is a sink that records pushes. Its link simulates the commit, and failed pushes
-// are not recorded.
+// A recorder is a provider.Sink that records the reports and messages pushed to it. It first
+// calls its link to simulate the commit, and records nothing if that call fails.
 type recorder struct {
 	link link
 	mu   sync.Mutex
@@ -56,7 +56,8 @@ func (r *recorder) note(ctx context.Context, p push) error {
 	return nil
 }
 
-// open returns the Spool of a node that has one link to each other voter.
+// The open helper returns the Spool of node n1. Each element of peers simulates one other
+// voting node.
 func open(t *testing.T, dir string, sink provider.Sink, peers ...link) *Spool {
 	t.Helper()
 	voters := []string{"n1", "n2", "n3", "n4", "n5"}[:1+len(peers)]
@@ -80,8 +81,9 @@ func runFor(t *testing.T, s *Spool, d time.Duration) {
 	s.Run(ctx)
 }
 
-// Alibaba Cloud's callback (push) must be answered within 700 ms. It is acknowledged only if it
-// is committed, or if a majority of the nodes has saved it.
+// Alibaba Cloud pushes reports and messages by HTTP, and needs an answer within 700 ms. The
+// node may acknowledge a push only if the data is committed, or if a majority of the nodes has
+// saved it in a file.
 func TestAnswerWithin700ms(t *testing.T) {
 	for _, tt := range []struct {
 		name         string
@@ -123,8 +125,8 @@ func TestAnswerWithin700ms(t *testing.T) {
 	}
 }
 
-// Acknowledged pushes survive failed commits and a restart. A truncated file does not block
-// them.
+// Acknowledged pushes must be committed eventually, even after failed commits and a restart. A
+// truncated file in the spool directory must not prevent that.
 func TestReplayAfterRestart(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		dir := t.TempDir()
@@ -151,8 +153,9 @@ func TestReplayAfterRestart(t *testing.T) {
 	})
 }
 
-// A member that was down for over 72 hours drops its copies, to avoid duplicates. A single-node
-// cluster commits its old files, because no other copies exist.
+// A cluster member must drop spool files that are over 72 hours old. Another node has probably
+// committed the same data, and the duplicate would no longer be detected. A single node must
+// commit its old files, because no other copies exist.
 func TestOldFiles(t *testing.T) {
 	for _, tt := range []struct {
 		age   time.Duration
@@ -176,8 +179,8 @@ func TestOldFiles(t *testing.T) {
 	}
 }
 
-// An old file must not be dropped if the whole cluster was down, because no other node can have
-// committed its copy. The file is committed when there is a leader again.
+// If the whole cluster was down, no other node can have committed the data of an old spool
+// file. So the file must be kept, and committed when there is a leader again.
 func TestFilesOutlastOutage(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		sink := &recorder{link: works}

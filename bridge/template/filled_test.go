@@ -9,7 +9,8 @@ import (
 	"golang.org/x/text/encoding/traditionalchinese"
 )
 
-// JSON escapes must not affect the text or its length.
+// Text and Characters get the values of the variables as JSON. Escape sequences in that JSON
+// must not affect the resulting text or its length.
 func TestFilledTemplate(t *testing.T) {
 	s := mustSet(t, []Template{{"A", "甲${a}乙${b}", map[string]VarRule{"a": {Kind: Free}, "b": {Kind: Free}}}, {"B", "无变量", nil}})
 	for _, value := range []string{"1", "中文", `"quoted" \ and	tab`, "é🙂𠀀", strings.Repeat("长", 500), "\x01\x1f", `\u0041`} {

@@ -8,9 +8,9 @@ import (
 	"smppbridge/configs/textfile"
 )
 
-// A Resemblance describes a text that matches no template. Similarity to a template is measured
-// by shared pairs of consecutive words. A Resemblance contains no part of the text, so it is
-// safe to log.
+// A Resemblance describes a text that matches no template, and names the most similar template.
+// Similarity is measured by counting the pairs of consecutive words that occur in both. A
+// Resemblance contains no part of the text, so it is safe to log.
 type Resemblance struct {
 	Code        string // code of the most similar template; empty if none is similar at all
 	Close       bool   // true if the text contains at least half of that template's word pairs
@@ -46,7 +46,8 @@ func (s *Set) Nearest(text string, opts Options) (r Resemblance) {
 	return r
 }
 
-// A wordIndex finds patterns by pairs of consecutive words. Each Chinese character counts as a word.
+// A wordIndex finds the patterns (parsed template texts) that contain a given pair of
+// consecutive words. Each Chinese character counts as a word.
 type wordIndex struct {
 	patterns []*pattern         // sorted from most to least specific
 	sizes    []int              // number of distinct pairs in each pattern
@@ -57,7 +58,7 @@ func newWordIndex(patterns []*pattern) *wordIndex {
 	x := &wordIndex{patterns: patterns, sizes: make([]int, len(patterns)), byPair: make(map[uint64][]int32)}
 	for i, p := range patterns {
 		var pairs []uint64
-		for _, literal := range p.normal.spellings { // The spellings omit the opt-out notice, which would make all promotions similar.
+		for _, literal := range p.normal.spellings { // This is the fixed text without the opt-out notice. With the notice, all promotions would look similar.
 			pairs = addPairs(pairs, literal.text)
 		}
 		x.sizes[i] = len(pairs)

@@ -9,8 +9,9 @@ import (
 	"testing"
 )
 
-// reference is a slow and simple matcher. For each template, it tries every way to split the
-// text into values. It shares only the parser and the value checks with the real matcher.
+// A reference is a slow and simple matcher that the tests compare with the real one. For each
+// template, it tries every way to split the text into values. The two matchers share only the
+// parser and the value checks.
 type reference struct {
 	templates []Template // sorted from most to least specific
 }
@@ -131,7 +132,8 @@ func splitSlowly(text string, literals []string, rules []VarRule, values []strin
 	return nil
 }
 
-// choices turns fuzz input into decisions, so that similar inputs give similar test cases.
+// A choices value supplies the random decisions of a test, one per byte of fuzz input. Similar
+// inputs therefore give similar test cases.
 type choices []byte
 
 func (c *choices) pick(n int) int {
@@ -172,7 +174,7 @@ func (c *choices) template(code string, sameEnds bool) Template {
 	return t
 }
 
-// value makes a value that a rule accepts.
+// The value method generates a variable value that rule r accepts.
 func (c *choices) value(r VarRule) string {
 	r, _ = r.withDefaults()
 	parts := map[Kind][]string{
@@ -205,7 +207,7 @@ func FuzzMatch(f *testing.F) {
 	f.Fuzz(checkSet)
 }
 
-// TestMatchAsReference runs checkSet on random sets.
+// TestMatchAsReference compares Match with the reference matcher on random sets of templates.
 func TestMatchAsReference(t *testing.T) {
 	r := rand.New(rand.NewPCG(3, 4))
 	for range 400 {
@@ -222,7 +224,7 @@ func TestMatchAsReference(t *testing.T) {
 // the given text and one generated text for each template.
 func checkSet(t *testing.T, data []byte, text string) {
 	if len(text) > 40 || strings.ContainsAny(text, "【】[［(（8.") || strings.ContainsFunc(text, isBlank) {
-		return // Unlike the reference, Match removes signatures, spaces, full stops and the country code 86.
+		return // Skip texts that Match cleans up: it removes sender names, spaces, full stops and the country code 86.
 	}
 	c := choices(data)
 	var templates []Template
@@ -241,7 +243,7 @@ func checkSet(t *testing.T, data []byte, text string) {
 	if err != nil {
 		t.Fatalf("New accepts each template separately, but fails for all together: %v", err)
 	}
-	set.normalIndex = bucket{} // The reference supports only exact matches. tolerant_test.go tests the normal form.
+	set.normalIndex = bucket{} // Turn off matching of normalized texts, because the reference supports only exact matches.
 	ref := newReference(templates)
 	compare(t, set, ref, strings.TrimSpace(text), allowed)
 	for _, one := range templates {
@@ -261,8 +263,8 @@ func checkSet(t *testing.T, data []byte, text string) {
 	}
 }
 
-// compare checks one match against the reference, and checks that the values reproduce the
-// text.
+// The compare helper checks that Match and the reference agree on text. It also checks that
+// filling the template with the matched values gives text again.
 func compare(t *testing.T, set *Set, ref *reference, text string, allowed []string) {
 	t.Helper()
 	sub, err := set.Subset(allowed, nil)

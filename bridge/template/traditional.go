@@ -2,9 +2,10 @@ package template
 
 import "strings"
 
-// RefuseTraditional refuses values with traditional Chinese characters, which the API does not
-// support (isv.UNSUPPORTED_CONTENT). The API's list of such characters is not documented. Here,
-// a character is traditional if it is a common (level 1) Big5 character and is not in GB 2312.
+// RefuseTraditional makes a Set refuse variable values that contain traditional Chinese
+// characters. Alibaba Cloud rejects such values with isv.UNSUPPORTED_CONTENT, but does not
+// document the exact characters. Here, a character is traditional if it is a common (level 1)
+// Big5 character and is not in GB 2312.
 func RefuseTraditional() SetOption { return func(s *Set) { s.simplifiedOnly = true } }
 
 // traditional reports whether c is a traditional Chinese character.
@@ -16,14 +17,14 @@ func traditional(c rune) bool {
 	return traditionalBits[(c-first)/64]&(1<<((c-first)%64)) != 0
 }
 
-// hasTraditional reports whether v contains a traditional character. It always returns false
-// for the kind Free, which is not checked, and for kinds such as Digits.
+// hasTraditional reports whether v contains a traditional character. Only variables that hold
+// names or general text are checked. The kind Free is exempt: it allows every character.
 func (r VarRule) hasTraditional(v string) bool {
 	return (r.Kind == Any || r.Kind == Name || r.Kind == unitName) && strings.ContainsFunc(v, traditional)
 }
 
-// hasForbidden reports whether v contains a URL or a traditional character that the set's
-// options forbid.
+// hasForbidden reports whether v contains a URL or a traditional character. Each of the two
+// checks depends on an option of the set.
 func (s *Set) hasForbidden(r VarRule, v string) bool {
 	return !s.anyCharacter && r.hasURL(v) || s.simplifiedOnly && r.hasTraditional(v)
 }

@@ -14,7 +14,8 @@ const (
 	pullGrace    = 500 * time.Millisecond // extra time to commit the last page after the node loses leadership
 )
 
-// Pull reads the report queue and the reply queue of each route with "pull: true" until ctx ends.
+// Pull fetches delivery reports and replies from Tencent's queues until ctx ends. It does so
+// for each route that has the setting "pull: true".
 func (c *Client) Pull(ctx context.Context, sink provider.Sink) error {
 	var readers sync.WaitGroup
 	defer readers.Wait()
@@ -54,10 +55,10 @@ func (c *Client) readQueue(ctx context.Context, r *route, action string, sink pr
 	}
 }
 
-// readPage reads and commits one page of a queue, and returns the number of entries. Tencent
-// returns each entry only once, so a failed commit is retried until ctx ends. If the node
-// crashes before the commit, the page's replies are lost. Its delivery reports can still be
-// fetched with Query.
+// readPage reads one page of a queue, commits its entries to the sink, and returns their
+// number. Tencent returns each entry only once, so a failed commit is retried until ctx ends.
+// If the node crashes before the commit, the replies in the page are lost. Delivery reports are
+// not lost, because Query can still fetch them.
 func (c *Client) readPage(ctx context.Context, r *route, action string, sink provider.Sink) (int, *callError) {
 	resp, failure := c.call(ctx, r, request{action: action, params: map[string]any{"SmsSdkAppId": r.AppID, "Limit": pageSize}})
 	if failure != nil {

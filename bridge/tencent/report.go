@@ -50,7 +50,7 @@ func (r *report) result(now time.Time) provider.Found {
 	return f
 }
 
-// failedDelivery returns the receipt's state and err field for a carrier's code.
+// failedDelivery maps a carrier's error code to the state and the "err" field of a receipt.
 func failedDelivery(code string) (store.Ending, string) {
 	switch code {
 	case "MK:0000", "MK:0001", "MK00001", "MK:0012": // The number does not exist.

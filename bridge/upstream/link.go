@@ -14,7 +14,7 @@ import (
 // These are the timeouts and limits of a connection.
 const (
 	writeTimeout     = 5 * time.Second  // write timeout, after which the connection is closed
-	answerTimeout    = 10 * time.Second // timeout for enquire_link_resp, and for pending responses after the centre unbinds
+	answerTimeout    = 10 * time.Second // how long to wait for an enquire_link_resp, or for outstanding responses after the SMSC sends unbind
 	unbindTimeout    = time.Second
 	tickEvery        = 500 * time.Millisecond
 	maxLateResponses = 4096 // maximum number of timed-out submits that wait for a late response
@@ -27,12 +27,12 @@ var (
 	errUnbound = errors.New("the message centre has unbound")
 )
 
-// A link is one bound connection to a message centre. One goroutine reads PDUs, and another
-// commits the receipts and incoming messages (deliver.go). Both exit when the connection
-// closes.
+// A link is one bound connection to a message centre (SMSC). One goroutine reads PDUs, and
+// another commits the receipts and incoming messages (deliver.go). Both exit when the
+// connection closes. In this file, a "call" is one attempt to send a message over the link.
 //
-// Any goroutine can write. Each PDU is sent with a single Write call, so a short write proves
-// that the centre did not get the whole PDU.
+// Any goroutine can write. Each PDU is sent with a single Write, so a short write proves that
+// the centre did not get the whole PDU.
 type link struct {
 	r      *route
 	conn   net.Conn
@@ -60,7 +60,7 @@ type link struct {
 type pending struct {
 	unbind   bool           // the request is an unbind, not a submit_sm
 	answered chan response  // capacity 1
-	late     func(response) // guarded by link.mu; set after the request has timed out
+	late     func(response) // guarded by link.mu; handles a late response; nil until the request times out
 }
 
 // response is the answer to a submit_sm.
@@ -224,7 +224,7 @@ func (l *link) write(before time.Time, b []byte) error {
 	if err == nil {
 		return nil
 	}
-	// The stream is unusable after a partial PDU.
+	// Part of the PDU may have been written, so the connection cannot be used again.
 	l.broken = err
 	l.conn.Close()
 	if n < len(b) {

@@ -32,7 +32,8 @@ type Nodes struct {
 
 // An Item is an element of a list. It is encoded as JSON.
 type Item interface {
-	// Key orders the items. It is not empty, and it is unique among the items of one node.
+	// Key returns the string by which items are sorted. It must not be empty, and it must be
+	// unique among the items of one node.
 	Key() string
 }
 

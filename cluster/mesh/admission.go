@@ -6,16 +6,16 @@ import "fmt"
 // "hello"). The decision is based on short messages, called notes, that the two nodes exchange.
 // The dialling node sends its note first.
 type Admission interface {
-	// UsesNotes reports whether this node sends a note when it dials. Older versions do not
-	// support notes and refuse such a connection.
+	// UsesNotes reports whether this node sends a note when it dials. Older versions of the
+	// program refuse a connection that uses notes.
 	UsesNotes() bool
 
 	// Note returns the note to send to the other node. The maximum size is 255 bytes.
 	Note(l Link) []byte
 
-	// Admit returns an error to refuse the connection. The note is nil if the connection does
-	// not use notes. The listening node calls Admit before Note. It sends its note even if it
-	// refuses the connection.
+	// Admit checks the other node's note, and returns an error to refuse the connection. The
+	// note is nil if the connection does not use notes. The listening node calls Admit before
+	// Note, and sends its own note even if Admit fails.
 	Admit(l Link, note []byte) error
 }
 
@@ -24,7 +24,7 @@ type Link struct {
 	Node    string // id of the other node
 	Remote  string // remote address of the connection
 	Dialled bool   // true for an outgoing connection
-	Probe   bool   // true for a temporary connection that carries one AskAt request
+	Probe   bool   // true for a temporary connection that carries a single request (see Mesh.AskAt)
 }
 
 // These connection kinds indicate that the nodes exchange notes after the hello. Each note has

@@ -20,9 +20,8 @@ var (
 	errElsewhere = errors.New("the request is no longer needed")
 )
 
-// A failingConn simulates a partial write. If the data starts with the prefix in the field
-// "begins", Write sends only the number of bytes in the field "after". It then returns an
-// error.
+// A failingConn simulates a partial write. If the data starts with c.begins, Write sends only
+// the first c.after bytes and returns an error.
 type failingConn struct {
 	net.Conn
 	begins string
@@ -101,8 +100,8 @@ func (l *testLink) arrived() string {
 	return l.read
 }
 
-// ErrNotSent is allowed only if no byte of the request can have reached the other node. Callers
-// rely on this when they tell a client that its message was refused.
+// A failed request may return ErrNotSent only if it is certain that the other node received no
+// part of it. Callers rely on this when they tell a client that its message was refused.
 func TestNotSentIsSure(t *testing.T) {
 	const request = "the octets"
 	whole := string(encodeRequest("x", []byte(request)))
@@ -177,7 +176,7 @@ func TestNotSentIsSure(t *testing.T) {
 			if err == nil || errors.Is(err, ErrNotSent) != test.sure {
 				t.Errorf("error = %v, want a non-nil error with errors.Is(err, ErrNotSent) = %t", err, test.sure)
 			}
-			<-c.done // nothing can be sent after this point
+			<-c.done // wait until the call has stopped writing
 			l.peer.drop()
 			<-l.session.CloseChan()
 			if got := l.arrived(); got == whole != test.arrives {
@@ -186,7 +185,7 @@ func TestNotSentIsSure(t *testing.T) {
 				t.Errorf("%q arrived despite ErrNotSent", got)
 			}
 			if len(l.peer.slots) != 0 {
-				t.Error("the call's slot was not freed")
+				t.Error("the finished call still counts as in progress in peer.slots")
 			}
 		})
 	}

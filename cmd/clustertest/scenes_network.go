@@ -15,8 +15,8 @@ func both() cut      { return cut{out: true, in: true} }
 func sending() cut   { return cut{out: true} }
 func receiving() cut { return cut{in: true} }
 
-// apply drops packets between n and its peers. The node can still reach the ESMEs and the API,
-// so a bug could make it send duplicates.
+// apply drops packets between n and the other nodes. The node can still reach the ESMEs and the
+// SMS API, so the test can detect an isolated node that sends duplicates.
 func (c cut) apply(r *round, n *node) {
 	for _, o := range without(r.cluster.nodes, n) {
 		r.cluster.lab.fabric.set(n.ip, o.ip, condition{down: c.out})
@@ -35,9 +35,9 @@ func partition(d time.Duration, c cut) func(context.Context, *round, *node) erro
 	}
 }
 
-// unplugged disconnects a node completely, for less time than the policy's resend_after. After
-// that time, another node could resend a message. The kernel would still retransmit the
-// original API request later, so the message would be sent twice.
+// The scenario "unplugged" disconnects a node completely. The outage must be shorter than the
+// policy's resend_after. Otherwise another node could resend a message while this node's kernel
+// still retransmits the original API request, and the SMS would be sent twice.
 func unplugged(ctx context.Context, r *round, n *node) error {
 	r.beginFault(n)
 	set := func(down bool) {
@@ -50,7 +50,8 @@ func unplugged(ctx context.Context, r *round, n *node) error {
 	return err
 }
 
-// atEdge applies c to the node's links to the ESMEs and the API.
+// atEdge applies the network condition c between node n and the ESMEs, and between n and the
+// SMS API.
 func atEdge(r *round, n *node, c condition) {
 	for _, ip := range []net.IP{esmeIP(), apiIP()} {
 		r.cluster.lab.fabric.set(n.ip, ip, c)
@@ -75,7 +76,8 @@ func flapping(ctx context.Context, r *round, n *node) error {
 	return nil
 }
 
-// The function "between" applies c to all links between nodes for the duration d.
+// The function "between" applies the network condition c to all links between nodes for the
+// duration d.
 func between(d time.Duration, c condition) func(context.Context, *round) error {
 	return func(ctx context.Context, r *round) error {
 		r.beginFault(r.cluster.nodes...)

@@ -5,8 +5,8 @@ import (
 	"fmt"
 )
 
-// checkCounts checks that the capture has at least as many PDUs as the clients reported. An
-// empty capture fails this check.
+// checkCounts checks that the packet capture has at least as many PDUs as the test clients
+// reported. An empty capture fails this check.
 func (w *wire) checkCounts(records []record) error {
 	want := map[int64]int{}
 	expect := func(id int64, n int) { want[id] += n; want[id|response] += n }
@@ -72,7 +72,8 @@ func (w *wire) checkAnswers() error {
 	return nil
 }
 
-// checkMessages checks that each message was submitted in the requested form and coding.
+// checkMessages checks that each client submitted its messages as the test requested, for
+// example in several parts or in UCS-2.
 func (w *wire) checkMessages(records []record) error {
 	to := map[string][]*wirePDU{}
 	for i := range w.pdus {
@@ -83,7 +84,7 @@ func (w *wire) checkMessages(records []record) error {
 	}
 	for _, rec := range records {
 		for _, m := range rec.messages {
-			if m.status != statusOK { // Refused messages share one address, so they cannot be told apart.
+			if m.status != statusOK { // PDUs are matched by destination, and all refused messages have the same one.
 				continue
 			}
 			if err := checkForm(m, to[m.To]); err != nil {
@@ -123,11 +124,11 @@ func checkForm(m message, got []*wirePDU) error {
 }
 
 // checkReceipts checks that each requested receipt arrives exactly once, after its
-// submit_sm_resp. The text and the TLV must carry the message_id. Any other receipt is an
-// error.
+// submit_sm_resp. Both the receipt's text and its receipted_message_id TLV must contain the
+// message_id. A receipt that was not requested is an error.
 func (w *wire) checkReceipts() error {
 	type request struct{ stream, seq int64 }
-	asked := map[request][]bool{} // whether each pending request wants a receipt; gosmpp can have several with one sequence number
+	asked := map[request][]bool{} // whether each pending request wants a receipt; a list, because the client gosmpp reuses sequence numbers
 	waiting := map[string]bool{}
 	version := map[int64]int64{} // interface_version by connection
 	for i := range w.pdus {
@@ -169,8 +170,9 @@ func (w *wire) checkReceipts() error {
 	return nil
 }
 
-// receipt returns the message_id of a receipt, and checks that the text and the TLV agree. SMPP
-// 3.3 has no TLVs.
+// The receipt method returns the message_id in the text of a receipt. For an SMPP 3.4 client,
+// receipted_message_id must have the same value. For an older client, the receipt must have no
+// TLVs.
 func (p *wirePDU) receipt(version int64) (id string, err error) {
 	f := appendixB.FindStringSubmatch(p.text("smpp.message"))
 	if f == nil {

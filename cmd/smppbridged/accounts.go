@@ -11,7 +11,8 @@ import (
 	"smppbridge/store/journal/refused"
 )
 
-// newRefusedLog returns the log of refused submits. It keeps nothing if the journal is disabled.
+// newRefusedLog creates the log of refused submits. If the journal (the message history) is
+// disabled, the log stores nothing.
 func (n *node) newRefusedLog() *refused.Log {
 	o := refused.Options{Nodes: n.allNodes(), Hidden: n.isForgotten, Log: n.log, Now: n.cluster.Now}
 	if n.journal != nil {
@@ -44,7 +45,8 @@ func (n *node) allNodes() gather.Nodes {
 	}}
 }
 
-// handleAccounts adds the routes of accounts, binds, unmatched texts and refused submits.
+// handleAccounts registers the HTTP handlers that list accounts, binds, refused submits, and
+// texts that matched no template.
 func (n *node) handleAccounts(mux *http.ServeMux) {
 	mux.HandleFunc("GET /v1/accounts", n.started(func(w http.ResponseWriter, r *http.Request) {
 		writeJSON(w, http.StatusOK, n.accounts.All(r.Context()))

@@ -64,8 +64,9 @@ func (s *system) journalContains(text string) bool {
 	return false
 }
 
-// wantVisible checks three totals, which are separated by spaces: the messages in
-// /v1/messages/find, the messages in /v1/messages/count, and the billed segments.
+// wantVisible checks three totals: the messages in /v1/messages/find, the messages in
+// /v1/messages/count, and the billed segments. The argument lists the expected totals, such as
+// "1 2 2".
 func (s *system) wantVisible(numbers string) {
 	s.t.Helper()
 	s.importAll()
@@ -101,7 +102,7 @@ func TestForgetReachesAllNodes(t *testing.T) {
 	down.mustRequest("GET", "/v1/messages/"+id, "", 404, nil)
 	down.hangUp()
 	down.stop()
-	want(t, "the phone number is on disk after it was hidden", down.journalContains(phone), true)
+	want(t, "the phone number is on disk after a forget request that only hides it", down.journalContains(phone), true)
 
 	s.mustRequest("POST", "/v1/messages/forget", `{"phone":"`+phone+`","now":true}`, 200, nil)
 	want(t, "the phone number is on disk after it was erased", s.journalContains(phone), false)
@@ -111,7 +112,7 @@ func TestForgetReachesAllNodes(t *testing.T) {
 
 	var optOuts struct{ Changed int }
 	s.mustRequest("POST", "/v1/optouts", `{"account":"test","remove":["`+phone+`"]}`, 200, &optOuts)
-	want(t, "opt-outs that were kept", optOuts.Changed, 1)
+	want(t, "opt-outs that survived the forget request", optOuts.Changed, 1)
 	s.sync()
 	c = s.bind("test", smpp.Transceiver)
 	c.receipt(c.mustSubmit(phone, "later"))

@@ -22,9 +22,9 @@ const (
 	maxMembersDoc = 4 << 10          // maximum size of a request in bytes
 )
 
-// handleCluster adds the routes for membership and leadership. They work as soon as the cluster
-// port is open, so an operator can inspect a node that is not a member yet. Only
-// /v1/cluster/leave requires a fully started node.
+// handleCluster registers the HTTP handlers for cluster membership and leadership. They work as
+// soon as the cluster port is open, so an operator can inspect a node that is not a member yet.
+// Only /v1/cluster/leave requires a fully started node.
 func (n *node) handleCluster(mux *http.ServeMux) {
 	mux.HandleFunc("GET /v1/cluster", n.whenOpen(n.clusterStatus))
 	mux.HandleFunc("GET /v1/cluster/snapshot", n.whenOpen(n.clusterSnapshot))
@@ -101,7 +101,7 @@ func (n *node) clusterRemove(w http.ResponseWriter, r *http.Request) {
 	n.change(w, r, false, func(ctx context.Context, node, _ string) error { return n.cluster.Remove(ctx, node) })
 }
 
-// change handles a request to add or remove a member.
+// The change method handles a request to add or remove a member.
 func (n *node) change(w http.ResponseWriter, r *http.Request, needsAddr bool, do func(ctx context.Context, node, addr string) error) {
 	req, err := readMember(r, true, needsAddr)
 	if err != nil {
@@ -171,8 +171,9 @@ func (n *node) clusterLeave(w http.ResponseWriter, r *http.Request) {
 	writeJSON(w, http.StatusOK, adminapi.Left{Left: n.opts.NodeID})
 }
 
-// clusterCode returns the HTTP status for a failed membership change. 409 means that the
-// operator must act first. 503 means that a retry may succeed.
+// clusterCode returns the HTTP status for a failed membership change. Status 409 means that the
+// cluster refused the change, so the operator must fix the cause first. Status 503 means that a
+// retry may succeed.
 func clusterCode(err error) int {
 	if errors.Is(err, cluster.ErrRefused) {
 		return http.StatusConflict

@@ -62,8 +62,8 @@ func loadCredentials(t *testing.T, config string) map[string]configs.Credential 
 	return cfg.Credentials
 }
 
-// While STS is down, a node starts and accepts messages. It sends them when it gets
-// credentials. No credentials appear in the log.
+// A node must start and accept messages even while STS is down. It must send the messages once
+// STS issues credentials, and must not log those credentials.
 func TestStartsWithoutSTS(t *testing.T) {
 	t.Parallel()
 	cfg := aliyunsim.DevConfig()
@@ -92,7 +92,7 @@ func TestStartsWithoutSTS(t *testing.T) {
 		t.Errorf("SMS sent without credentials = %d, want 0", n)
 	}
 	sts.available.Store(true)
-	s.eventually("the message is sent", func() bool { return s.smsCount(phone) > 0 }) // The node retries the route only after a backoff.
+	s.eventually("the message is sent", func() bool { return s.smsCount(phone) > 0 })
 	if r := c.receipt(id); r.State != smpp.StateDelivered {
 		t.Errorf("receipt state = %v, want delivered", r.State)
 	}

@@ -8,11 +8,11 @@ import (
 	"time"
 )
 
-// machineEvery is the interval between measurements.
+// machineEvery is the interval between the measurements of a delayMonitor.
 const machineEvery = 50 * time.Millisecond
 
-// A delayMonitor measures how much other load slows down the test machine. It syncs a small
-// file at regular intervals and records the delay of each sync.
+// A delayMonitor measures how much the test machine is slowed down by other programs. It syncs
+// a small file at regular intervals and records how late each sync finishes.
 type delayMonitor struct {
 	file *os.File
 	halt chan struct{}
@@ -88,8 +88,9 @@ func (m *delayMonitor) maxDelay() time.Duration {
 // waits for the test process, the node process, an earlier disk write and its own disk write.
 const delaysPerSubmit = 4
 
-// extendLimit extends a time limit in proportion to the machine's measured delay. With the -judge
-// flag, it returns the limit unchanged.
+// extendLimit relaxes a test's time limit on a busy machine. The parameter "delay" is the
+// limit, and "late" is the delay that a delayMonitor measured. With the -judge flag, the limit
+// stays unchanged.
 func extendLimit(delay, late time.Duration) time.Duration {
 	if *judge {
 		return delay

@@ -25,8 +25,8 @@ func slowCases() []hostileCase {
 	}
 }
 
-// bufferLimitCases returns cases that exceed max_buffered. They must run last, because their
-// garbage stays in the node's heap for a while.
+// bufferLimitCases returns test cases that exceed max_buffered. They must run last, because
+// they leave garbage in the node's heap that would distort later memory checks.
 func bufferLimitCases() []hostileCase {
 	return []hostileCase{{"unfinished PDUs above max_buffered", exceedBufferLimit}}
 }
@@ -62,8 +62,8 @@ func trickle(to string, b []byte) func(*testing.T, *attackTarget) {
 	}
 }
 
-// unfinished makes 50 sessions stop in the middle of a long PDU. Each session must get its
-// response when it completes the PDU.
+// The case "unfinished" makes 50 sessions stop in the middle of a long PDU. Each session must
+// get its response when it completes the PDU.
 func unfinished(t *testing.T, h *attackTarget) {
 	b := withBody(smpp.EnquireLinkID, 5, string(repeat(60<<10, []byte("x"))))
 	var sessions []*attacker
@@ -87,7 +87,7 @@ func unfinished(t *testing.T, h *attackTarget) {
 
 // exceedBufferLimit makes 800 sessions stop in the middle of a 72 KiB PDU. Each session then
 // needs a 128 KiB buffer. The total exceeds max_buffered, so the node must close some sessions.
-// This is not immediate, because the node checks the limit only four times a second.
+// The node checks the limit only four times a second, so the test polls for the result.
 func exceedBufferLimit(t *testing.T, h *attackTarget) {
 	const sessions = 800
 	b := withBody(smpp.EnquireLinkID, 5, string(repeat(smpp.MaxPDU-16, []byte("x"))))
@@ -121,7 +121,8 @@ func exceedBufferLimit(t *testing.T, h *attackTarget) {
 	}
 }
 
-// unreadReceipts checks that unread receipts block no other session and are delivered later.
+// unreadReceipts lets an ESME request receipts and never read them. Other sessions must not be
+// blocked, and the account's next session must get the receipts.
 func unreadReceipts(t *testing.T, h *attackTarget) {
 	const n = 300
 	a := h.attackAs(t, "lazy", smpp.Transceiver)
@@ -161,7 +162,7 @@ func readSlowly(t *testing.T, h *attackTarget) {
 	}
 }
 
-// silent checks that the node closes 20 sessions that ignore enquire_link.
+// The case "silent" checks that the node closes 20 sessions that ignore enquire_link.
 func silent(t *testing.T, h *attackTarget) {
 	began := time.Now()
 	err := inParallel(20, func(int) error {
@@ -180,8 +181,8 @@ func silent(t *testing.T, h *attackTarget) {
 	}
 }
 
-// stalled fills the session's window and stops in the middle of the next PDU. The responses
-// must still arrive.
+// The case "stalled" fills the session's window with submits and stops in the middle of the
+// next PDU. The complete submits must still get their responses.
 func stalled(t *testing.T, h *attackTarget) {
 	a := h.attackAs(t, "mark", smpp.Transmitter)
 	if err := a.raw(join(repeat(1000, encodePDU(1, validSubmit())), encodePDU(2, validSubmit())[:17])); err != nil {

@@ -63,7 +63,7 @@ func TestServiceOutlivesTheLogsReader(t *testing.T) {
 				code, _ := request(t, http.MethodGet, "http://"+addr+"/readyz", "")
 				return code == http.StatusOK
 			})
-			_ = cmd.Process.Signal(syscall.SIGTERM) // If the process has already died, Wait reports that.
+			_ = cmd.Process.Signal(syscall.SIGTERM) // The error is ignored, because Wait reports a process that has already died.
 			if err := cmd.Wait(); err != nil {
 				t.Errorf("the process did not exit cleanly after SIGTERM: %v", err)
 			}

@@ -7,8 +7,9 @@ import (
 	"smppbridge/smpp"
 )
 
-// TestFromOneNodeToThree follows the manual to add two nodes to a single-node cluster. The
-// first node keeps its node_id, although its host name and address change.
+// TestFromOneNodeToThree adds two nodes to a single-node cluster, as the manual describes. The
+// node_id defaults to the host name. The first node must keep its original node_id even when
+// its host name and address change.
 func TestFromOneNodeToThree(t *testing.T) {
 	t.Parallel()
 	f := prepareThree(t)

@@ -25,7 +25,7 @@ var (
 	errOptOutBody = errors.New("the body must be a JSON object with account, and either add or remove")
 )
 
-// handleOptOuts adds the routes for opt-out lists.
+// handleOptOuts registers the HTTP handlers for opt-out lists.
 func (n *node) handleOptOuts(mux *http.ServeMux) {
 	encrypted := access.EncryptedCursors()
 	mux.HandleFunc("GET /v1/optouts", n.started(func(w http.ResponseWriter, r *http.Request) { n.optOuts(w, r, encrypted) }))
@@ -36,7 +36,7 @@ func (n *node) handleOptOuts(mux *http.ServeMux) {
 type numberQuery struct {
 	account, after string
 	limit          int
-	full           bool // the numbers are not masked
+	full           bool // if true, the phone numbers are not masked
 	cursors        access.Cursors
 }
 
@@ -53,9 +53,9 @@ func readNumberQuery(w http.ResponseWriter, r *http.Request, encrypted access.Cu
 	}
 	var cursors access.Cursors
 	if !full && access.CallerOf(r.Context()).LoggedIn {
-		cursors = encrypted // A plain cursor would reveal an unmasked phone number.
+		cursors = encrypted // The cursor contains a full phone number, so it must not be readable.
 	}
-	limit, _ := strconv.Atoi(cmp.Or(q.Get("limit"), strconv.Itoa(optOutPage))) // An invalid number fails the range check below.
+	limit, _ := strconv.Atoi(cmp.Or(q.Get("limit"), strconv.Itoa(optOutPage))) // The error is ignored, because an invalid limit fails the range check below.
 	after, err := cursors.Decode(q.Get("after"))
 	if err != nil || limit < 1 || limit > maxOptOutPage {
 		writeError(w, http.StatusBadRequest, errOptOutPage)
@@ -79,7 +79,8 @@ func (n *node) optOuts(w http.ResponseWriter, r *http.Request, encrypted access.
 	}
 	doc := adminapi.OptOuts{Account: q.account, OptOuts: make([]adminapi.OptOut, len(list)), Next: q.cursors.Encode(next)}
 	var known bool
-	// An account's opt-outs can still be listed after the account was removed from the policy.
+	// An account that was removed from the policy can still have opt-outs. So an unknown
+	// account is an error only if its list is empty.
 	if doc.CountryCode, known = n.bridge.CountryCode(q.account); !known && len(list) == 0 {
 		writeError(w, http.StatusNotFound, bridge.ErrNoAccount)
 		return

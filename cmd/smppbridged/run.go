@@ -56,7 +56,7 @@ func run(ctx context.Context, file string, stderr io.Writer) error {
 	if err != nil {
 		return unlessStopped(ctx, err)
 	}
-	go reloadOn(ctx, hangups, n, file, level) // This goroutine exits when ctx is cancelled.
+	go reloadOn(ctx, hangups, n, file, level)
 	return n.wait(ctx)
 }
 
@@ -103,7 +103,7 @@ func newLogger(out io.Writer, cfg configs.Log, level *slog.LevelVar) *slog.Logge
 
 func setLevel(level *slog.LevelVar, name string) {
 	var l slog.Level
-	if err := l.UnmarshalText([]byte(name)); err == nil { // The configs package has already validated the name.
+	if err := l.UnmarshalText([]byte(name)); err == nil { // An error is not expected, because package configs has validated the name.
 		level.Set(l)
 	}
 }

@@ -57,7 +57,7 @@ NODE is its node_id. ADDR is its cluster.advertise, or its cluster.listen if adv
 The node receives the cluster's state and gets a vote when it has caught up. The command waits for
 the vote. Ctrl-C ends only the wait; the node continues to join.
 
-Join a member again in these cases:
+Run this command for an existing member in these cases:
   - Its address has changed. The command is refused while a node with the same node_id runs at the
     old address.
   - Its data_dir was emptied. The member has no vote until you join it again.`,
@@ -90,8 +90,8 @@ func runJoin(cmd *cobra.Command, f joinFlags, id, addr string) error {
 
 // awaitVote polls the cluster status until the new member is a voter. Every 10 seconds, it
 // prints how far the member lags. It retries failed requests, because the polled node may be
-// restarting. The --within timeout does not interrupt a request, so the error always shows the
-// result of the last poll.
+// restarting. The --within timeout is checked only between requests, so the timeout error can
+// always include the result of the last request.
 func awaitVote(ctx context.Context, f joinFlags, id string, out io.Writer) error {
 	over, tick := time.NewTimer(f.within), time.NewTicker(votePollInterval)
 	defer over.Stop()
@@ -132,7 +132,7 @@ func newClusterRemove() *cobra.Command {
 		Long: `Remove a member that is down or will not come back. For a running node, use "smppctl cluster leave",
 which drains its sessions first.
 
-The binds of the removed node become invalid at once. If you start the node again, it only waits.
+The binds of the removed node become invalid at once. A restart does not make it a member again.
 Empty its data_dir before you join it again.`,
 		Args: cobra.ExactArgs(1),
 		RunE: func(cmd *cobra.Command, args []string) error {

@@ -37,8 +37,8 @@ func TestPlanPlaysItsRates(t *testing.T) {
 		{"100/s:1s,1000/s:2s,0:2s,50/s:1s", []int{100, 1000, 1000, 0, 0, 50}},
 		{"0:1s,7:1s,0:1s", []int{0, 7}},
 		{"5000/s:1s,3/s:2s", []int{5000, 3, 3}},
-		// If a stage ends with a fraction of a message, the next stage continues from that
-		// fraction.
+		// At 1/s, a stage of 1250 ms has 1.25 messages. The fraction carries over to the next
+		// stage.
 		{"1/s:1250ms,1/s:1250ms,1/s:1500ms", []int{1, 1, 1, 1}},
 		{"1/s:1500ms", []int{1, 1}},
 		{"0-100/s:2s", []int{25, 75}},

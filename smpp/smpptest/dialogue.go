@@ -20,7 +20,8 @@ type Dialogue struct {
 	lines []string
 }
 
-// Actions maps the names in a dialogue's "!" lines to functions of the test.
+// Actions holds the test functions that a dialogue can call. The line "! name a b" calls the
+// function with the key "name".
 type Actions map[string]func(args []string) error
 
 // ReadDialogue reads the file at path.
@@ -123,7 +124,7 @@ func (p *player) send(words []string, rest string) error {
 	}
 	pdu := smpp.NewPDU(id)
 	if bind, ok := pdu.(*smpp.Bind); ok {
-		bind.InterfaceVersion = 0x34 // The line can override this default.
+		bind.InterfaceVersion = 0x34 // This is a default; the dialogue can set another version.
 	}
 	h := smpp.Header{ID: id, Sequence: p.nextSeq(id)}
 	for _, word := range words {
@@ -273,8 +274,8 @@ func getHeader(h smpp.Header, name string) (string, bool) {
 	return "", false
 }
 
-// split divides a line into words. A word can end with a Go string literal, which is replaced
-// with its value.
+// split divides a line into words. A word can end with a Go string literal, as in name="a b".
+// The literal is unquoted.
 func split(s string) ([]string, error) {
 	var words []string
 	for s = strings.TrimSpace(s); s != ""; s = strings.TrimSpace(s) {

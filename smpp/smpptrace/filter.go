@@ -53,7 +53,7 @@ type selector struct {
 	waiting atomic.Int64 // len(awaited), readable without the lock
 
 	mu       sync.Mutex
-	awaited  map[responseKey]struct{} // guarded by mu; the responses to traced requests that have not been seen yet
+	awaited  map[responseKey]struct{} // guarded by mu; responses that are still expected for traced requests
 	accounts map[string]struct{}      // guarded by mu; accounts that have used the phone number
 }
 
@@ -74,8 +74,8 @@ func newSelector(f Filter) *selector {
 	}
 }
 
-// wants reports whether to trace a PDU. The second result is true if too many responses are
-// pending. In that case, the response to this PDU will not be traced.
+// The wants method reports whether to trace a PDU. The result "lost" is true if this request is
+// traced but its response will not be, because too many responses are already awaited.
 func (f *selector) wants(p peer, sent bool, pdu []byte) (wanted, lost bool) {
 	h := headerOf(pdu)
 	body := pdu[smpp.HeaderLen:]

@@ -44,8 +44,8 @@ type flow struct {
 	clientNext, sentNext uint32 // next TCP sequence numbers of the ESME and of the server
 }
 
-// A pcap writes PDUs as TCP segments. Each stream has a handshake and no gaps, so Wireshark
-// reassembles it without warnings.
+// A pcap writes PDUs to a capture file as TCP segments. Each TCP stream has a handshake and
+// continuous sequence numbers, so Wireshark reassembles it without warnings.
 type pcap struct {
 	w     io.Writer
 	limit int64 // maximum file size in bytes
@@ -106,8 +106,9 @@ func (p *pcap) flush() error {
 	return err
 }
 
-// open starts a flow with a TCP handshake. If there are too many flows, it first discards all
-// of them. Each active session then gets a new handshake with its next PDU.
+// open starts a flow with a TCP handshake. To limit memory use, it forgets all earlier flows
+// when their number reaches maxFlows. A session that is still active then gets a new flow with
+// its next PDU.
 func (p *pcap) open(r *record) *flow {
 	if len(p.flows) >= maxFlows {
 		clear(p.flows)

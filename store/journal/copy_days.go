@@ -10,19 +10,19 @@ import (
 	"github.com/ncruces/go-sqlite3"
 )
 
-// A copyRun copies the periods that this journal lacks (its gaps) from one source. It merges
-// rows instead of replacing files. So the import can continue, and the node keeps its own data.
-// Two incomplete journals can also complete each other.
-//
-// A gap is closed only after its rows are copied, so an interrupted run is safe to repeat.
+// A copyRun fills the gaps of this journal from another journal, the source. A gap is a period
+// whose records are missing. The run merges rows instead of replacing files, so the node keeps
+// its own rows and can import new events at the same time. Merging also lets two incomplete
+// journals complete each other. A gap is closed only after its rows are copied, so an
+// interrupted run is safe to repeat.
 type copyRun struct {
 	j      *Journal
 	name   string
 	source copySource
 
-	// tried holds, for each copied day, the gaps that both journals had afterwards. The day is
-	// copied again only if these gaps change. Otherwise a gap that both journals share would
-	// cause a new copy in every run.
+	// The map "tried" records the gaps that remained in each journal after a day was copied.
+	// The day is copied again only if these gaps change. Otherwise every run would try to fill
+	// a gap that the source has too.
 	tried map[Day]string
 
 	own, theirs Inventory
@@ -40,8 +40,9 @@ func (r *copyRun) run(ctx context.Context) (err error) {
 	if len(r.withoutMessages()) == 0 && !slices.ContainsFunc(r.theirs.Days, r.wanted) {
 		return nil
 	}
-	// Query the source again, and make it import all entries that this journal lacks. The first
-	// query did not force an import, because that slows a busy node.
+	// The source may not have imported its latest events yet. Ask for its inventory again, and
+	// this time make it catch up with this journal's position. The first request did not do
+	// that, because a forced import slows a busy node.
 	if r.theirs, err = r.source.inventory(ctx, copyRequest{AtLeast: r.own.Position}); err != nil {
 		return err
 	}
@@ -54,8 +55,8 @@ func (r *copyRun) run(ctx context.Context) (err error) {
 	return err
 }
 
-// withoutMessages returns the missing periods in which the source has no messages. There is
-// nothing to copy for them.
+// withoutMessages returns the gaps of this journal during which, according to the source, no
+// messages arrived. These gaps can be closed without copying.
 func (r *copyRun) withoutMessages() []Gap {
 	periods := subtractGaps(r.own.Missing, r.theirs.lacks(Gap{Until: lastDay.End()}))
 	for _, s := range r.theirs.Days {
@@ -81,9 +82,10 @@ func (r *copyRun) copyDay(ctx context.Context, s DaySummary) error {
 		began := time.Now()
 		page, outdated, err := r.copyPage(ctx, request)
 		if err == nil && outdated {
-			// The local import is ahead of the page. It may have dropped a receipt because the
-			// message's row did not exist yet. Copy a newer version of the page to get that
-			// receipt. One repetition is enough, because the rows exist now.
+			// This journal has imported events that are newer than the page. If one of them was
+			// a receipt for a message that had no row here yet, the receipt was dropped. Copy a
+			// newer version of the page to get that receipt. Once is enough, because the rows
+			// exist now.
 			request.AtLeast = r.j.Position()
 			page, _, err = r.copyPage(ctx, request)
 		}
@@ -118,8 +120,8 @@ func (r *copyRun) copyPage(ctx context.Context, request copyRequest) (page rowPa
 	if page, err = r.source.rows(ctx, request); err != nil {
 		return page, false, err
 	}
-	// The local import must first reach the last log entry that the page covers. Otherwise it
-	// would later add steps that were already copied.
+	// First import this node's own events up to the last Raft log entry that the page covers.
+	// Otherwise a later import would duplicate events that the copied rows already contain.
 	lineage := r.own.Position.Lineage
 	if err := importUpTo(ctx, r.j, Position{Lineage: lineage, Index: page.Imported[lineage]}); err != nil {
 		return page, false, err
@@ -143,7 +145,7 @@ func (r *copyRun) write(ctx context.Context, d Day, change func(*sqlite3.Conn) e
 	defer hold.Release()
 	defer r.j.noteDamage(d, &err)
 	if err := r.j.Faults()[d]; err != nil {
-		return err // the local import of this day has failed and must succeed first
+		return err // do not copy into a day whose local import is failing
 	}
 	return r.j.writeDay(d, change)
 }

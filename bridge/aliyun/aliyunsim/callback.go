@@ -13,7 +13,8 @@ import (
 	"time"
 )
 
-// PushTimeout is Alibaba Cloud's timeout for pushes and for callback URL checks.
+// PushTimeout is how long Alibaba Cloud waits for a customer's callback URL to respond. It
+// applies both to pushed data, such as delivery reports, and to the initial check of the URL.
 const PushTimeout = 700 * time.Millisecond
 
 // pushRetries returns the delays after which Alibaba Cloud retries a failed push.
@@ -62,7 +63,7 @@ func (c *callback) putURL(w http.ResponseWriter, r *http.Request) {
 	w.WriteHeader(http.StatusNoContent)
 }
 
-// check sends a GET request to a callback URL. The response must have code 0.
+// check sends a GET request to a callback URL. The "code" field of the JSON response must be 0.
 func (c *callback) check(ctx context.Context, url string) error {
 	if c.skipCheck || url == "" {
 		return nil
@@ -101,7 +102,7 @@ func (c *callback) request(ctx context.Context, method, url string, pushed []byt
 	req.Header.Set("Content-Type", "application/json;charset=UTF-8")
 	res, err := c.client.Do(req)
 	if err != nil {
-		if inner := errors.Unwrap(err); inner != nil { // *url.Error contains the secret URL
+		if inner := errors.Unwrap(err); inner != nil { // drop the outer *url.Error, because it contains the secret URL
 			err = inner
 		}
 		return 0, err

@@ -9,11 +9,11 @@ import (
 	"time"
 )
 
-// FilingConfig says how the Server treats templates and signatures that clients submit for
-// approval.
+// FilingConfig says how the Server treats the templates and SMS signatures (sender names) that
+// clients submit for approval.
 type FilingConfig struct {
-	// If Approve is true, applications are approved immediately, and new signatures are
-	// registered at all carriers. Otherwise the test must call SetAudit and SetRegistration.
+	// If Approve is true, submissions are approved immediately, and new signatures are
+	// registered with all carriers. Otherwise the test must call SetAudit and SetRegistration.
 	Approve bool
 	// RejectWords lists forbidden words. A template or signature that contains one is rejected
 	// immediately.

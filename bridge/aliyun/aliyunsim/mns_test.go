@@ -43,7 +43,8 @@ func withQueues(t *testing.T, f func(t *testing.T, s *Server), change ...func(*C
 	})
 }
 
-// An mnsKey holds the credentials from QueryTokenForMnsQueue.
+// An mnsKey holds temporary credentials for a queue of Alibaba Cloud's Message Service (MNS).
+// QueryTokenForMnsQueue issues them.
 type mnsKey struct {
 	AccessKeyID     string `json:"AccessKeyId"`
 	AccessKeySecret string
@@ -77,8 +78,8 @@ type mnsAnswer struct {
 	Errors   []mnsUndeleted `xml:"Error"`
 }
 
-// request sends a signed request to a queue. It shares no signing code with the simulator, so
-// it can reveal mistakes in that code.
+// The request helper sends a signed request to a queue. It computes the signature without the
+// simulator's code, so it can reveal mistakes in that code.
 func (k mnsKey) request(t *testing.T, s *Server, method, target, body string, change ...func(*http.Request)) mnsAnswer {
 	t.Helper()
 	r := httptest.NewRequest(method, target, strings.NewReader(body))
@@ -171,7 +172,8 @@ func TestQueueReport(t *testing.T) {
 	})
 }
 
-// A message that is not deleted in time is delivered again, with a new receipt handle.
+// If the client does not delete a received message in time, the queue delivers it again. The
+// message then has a new ReceiptHandle (the token for deleting it).
 func TestQueueAgain(t *testing.T) {
 	withQueues(t, func(t *testing.T, s *Server) {
 		if err := s.Enqueue(testUpQueue, []byte("{}")); err != nil {
@@ -192,7 +194,7 @@ func TestQueueAgain(t *testing.T) {
 		if a := k.remove(t, s, testUpQueue, again.Messages[0].ReceiptHandle); a.status != 204 {
 			t.Errorf("delete with the latest handle = %+v, want 204", a)
 		}
-	}, func(c *Config) { c.Queues.Visibility = 20 * time.Second }) // This timeout expires during the third receive request.
+	}, func(c *Config) { c.Queues.Visibility = 20 * time.Second }) // The message becomes visible again while the third receive request waits.
 }
 
 func TestQueueRefusals(t *testing.T) {

@@ -22,7 +22,7 @@ type account struct {
 	signList      []*Sign  // in the order of creation
 	templateList  []string // template codes, in the order of creation
 	audits        map[auditKey]Audit
-	listedFrom    map[auditKey]time.Time // time at which a new template or signature appears in list queries
+	listedFrom    map[auditKey]time.Time // time at which a new template or SMS signature (sender name) appears in list queries
 	registrations map[registrationKey]Registration
 	applications  []Application
 }
@@ -139,7 +139,7 @@ func (v Variable) withDefaults() Variable {
 	return v
 }
 
-// maxContent returns the maximum length of signature plus text.
+// maxContent returns the maximum combined length of the SMS signature and the text.
 func (t *template) maxContent() int {
 	if t.MaxContent > 0 {
 		return t.MaxContent
@@ -171,7 +171,7 @@ func find(params []param, name string) (string, bool) {
 	return "", false
 }
 
-// parts returns the number of billed SMS for a text of the given length.
+// The parts function returns the number of SMS that are billed for a text of the given length.
 func parts(characters int) int {
 	if characters <= 70 {
 		return 1

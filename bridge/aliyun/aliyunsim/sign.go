@@ -11,7 +11,8 @@ import (
 	"strings"
 )
 
-// acs3 names the V3 signature algorithm in the Authorization header.
+// acs3 is the name of Alibaba Cloud's V3 request signature algorithm, as it appears in the
+// Authorization header.
 const acs3 = "ACS3-HMAC-SHA256"
 
 // An authorization is a decoded Authorization header of the V3 algorithm.
@@ -85,8 +86,8 @@ func verifyACS3(c *call, a authorization, cred *credential) (toSign string, ok b
 }
 
 // appendSignedHeaders appends the canonical form of the named headers. It also reports whether
-// the list is sorted and contains each required header exactly once. The required headers are
-// Host, Content-Type (if present) and all x-acs- headers.
+// the names are sorted and include each required header exactly once. The required headers are
+// Host, Content-Type (if present) and all headers that begin with "x-acs-".
 func appendSignedHeaders(buf []byte, r *http.Request, names string) (_ []byte, complete bool) {
 	host, contentType, acs := false, r.Header["Content-Type"] == nil, 0
 	last := ""

@@ -2,7 +2,8 @@ package adminapi
 
 import "time"
 
-// Incoming is the response to GET /v1/incoming: the incoming messages that no account owns, oldest first.
+// Incoming is the response to GET /v1/incoming. It lists the messages from phones that could
+// not be assigned to an account, oldest first.
 type Incoming struct {
 	Total    int               `json:"total"` // number of messages on all pages
 	Messages []IncomingMessage `json:"messages"`
@@ -10,7 +11,7 @@ type Incoming struct {
 
 // An IncomingMessage is a message from a phone.
 type IncomingMessage struct {
-	Seq        uint64    `json:"seq"` // pass as ?after to get the next page
+	Seq        uint64    `json:"seq"` // to get the next page, pass the last Seq as the query parameter "after"
 	ReceivedAt time.Time `json:"received_at"`
 	Phone      string    `json:"phone"` // masked unless the request has full=true
 	DestCode   string    `json:"dest_code"`

@@ -29,8 +29,8 @@ type accountsTable struct {
 	Unanswered []gather.Unanswered
 }
 
-// accountSummaries has the fields of an accounts.Report that the table needs. This shortens the
-// decoding of thousands of accounts.
+// accountSummaries is the subset of accounts.Report that the table needs. With thousands of
+// accounts, decoding only these fields is faster.
 type accountSummaries struct {
 	Accounts []struct {
 		SystemID string        `json:"system_id"`
@@ -43,7 +43,8 @@ type accountSummaries struct {
 }
 
 // newAccountsTable lists the accounts whose names contain the search text. Accounts with
-// problems come first. In the period filter, only Since and Before may be set.
+// problems come first. The argument "period" selects the time range of the message counts, and
+// only its fields Since and Before may be set.
 func newAccountsTable(r *request, period journal.Filter, problems []adminapi.Problem, search string, limit int) (accountsTable, error) {
 	var report accountSummaries
 	if err := r.shared(everyMinute, "/v1/accounts", nil, &report); err != nil {

@@ -24,7 +24,8 @@ type cachedQuery struct {
 	size   int                    // size of the query and its result in bytes; guarded by queryCache.mu
 }
 
-// A queryCache holds the query results that viewers share. Errors are not cached.
+// A queryCache holds results of admin API queries, so that console users with the same role can
+// share them. Errors are not cached.
 type queryCache struct {
 	mu      sync.Mutex
 	queries map[queryKey]*cachedQuery // guarded by mu

@@ -14,7 +14,8 @@ const (
 	maxRefusedRows = 20
 )
 
-// A messageList holds search results, and notes about the records that may be missing.
+// A messageList holds the results of a message search. Its notes warn the user if the results
+// may be incomplete.
 type messageList struct {
 	Rows    []messageRow
 	Notes   []string
@@ -38,7 +39,7 @@ func newMessageList(r *request, found journal.Page) messageList {
 	if len(found.Messages) == 0 {
 		return list
 	}
-	approvals, _ := templateApprovals(r) // on error, the list shows TemplateCodes instead of names
+	approvals, _ := templateApprovals(r) // The error is ignored: the list then shows template codes instead of names.
 	for _, m := range found.Messages {
 		row := messageRow{Record: m, URL: messageURL(m), Outcome: r.outcome(m), Took: "–"}
 		row.TemplateName = templateName(approvals[m.Template])
@@ -56,7 +57,8 @@ func newMessageList(r *request, found journal.Page) messageList {
 	return list
 }
 
-// addRefused adds the refused submits of a phone. A failed query only adds a note.
+// addRefused adds the refused submits that match q to the list. If the query fails or is
+// incomplete, it adds a warning to l.Notes.
 func (l *messageList) addRefused(r *request, q refused.Query) {
 	q.Limit = maxRefusedRows
 	if err := r.query("/v1/messages/refused", q, &l.Refused); err != nil || len(l.Refused.Lost)+len(l.Refused.Unanswered) > 0 {

@@ -18,8 +18,8 @@ const (
 	desktopWidth = 1280
 )
 
-// inspect checks the layout of the current page at all widths. Because axe-core is slow, it runs
-// at only one width for each language.
+// inspect checks the layout of the current page at several screen widths. The accessibility
+// checker axe-core is slow, so it runs at only one width for each language.
 func (b *browser) inspect() {
 	b.t.Helper()
 	b.see("html:lang("+b.say("en", "zh")+") h1", "")
@@ -37,8 +37,9 @@ func (b *browser) inspect() {
 
 func (b *browser) layoutFaults() []string { return eval[[]string](b, "%s", layoutScript) }
 
-// accessibilityFaults returns the serious and critical findings of axe-core. It repeats the check
-// if the page updated itself in the meantime, because removed elements cause false findings.
+// accessibilityFaults returns the serious and critical findings of axe-core. If the page
+// refreshes itself during the check, the removed elements cause false findings. In that case
+// the check is repeated.
 func (b *browser) accessibilityFaults() []string {
 	axe, err := os.ReadFile(*axeFile)
 	must(b.t, err)

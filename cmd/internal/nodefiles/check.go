@@ -12,8 +12,9 @@ import (
 	"smppbridge/configs"
 )
 
-// Check opens all files that a node needs, and returns all errors. Some settings can
-// be checked only in the environment of the service. Check returns a warning for each of them.
+// Check opens all files that a node needs, and returns all errors. Some settings depend on
+// environment variables that only the running service has. If Check cannot verify such a
+// setting, it returns a warning.
 func Check(cfg *configs.Node) (warnings []string, err error) {
 	log := slog.New(slog.DiscardHandler)
 	var c checker
@@ -62,8 +63,8 @@ func (c *checker) canRead(key string, files ...string) bool {
 }
 
 func (c *checker) credential(name string, cred configs.Credential, log *slog.Logger) {
-	// An entry with Base has no file to check. The entry that Base refers to is checked
-	// separately.
+	// A credential with Base is derived from another credential, which is checked separately.
+	// It has no file of its own.
 	if cred.Base != "" || !c.canRead("credentials."+name, cred.File, cred.CAFile) {
 		return
 	}

@@ -10,7 +10,7 @@ import (
 )
 
 // describeRecords formats the result of ReadRecords. It shows the header, and then each line's
-// phone number and second cell. An error replaces the cell.
+// phone number and second cell. If a line has an error, the error is shown instead of the cell.
 func describeRecords(file string) string {
 	list, err := ReadRecords([]byte(file), Options{})
 	if err != nil {

@@ -1,14 +1,15 @@
-// Package problems evaluates alerts of configs/alerts.yml without Prometheus.
+// Package problems evaluates alert rules from configs/alerts.yml inside the gateway, so it
+// needs no Prometheus server. A problem is an alert whose condition is true.
 //
-// Each node samples its own metrics. Any node can combine the samples of all reachable members,
-// so the evaluation works without a leader or a majority. A problem is listed as soon as its
-// condition is true. It is marked as pending until the alert's "for" duration has passed.
+// Each node samples its own metrics. Any node can combine the samples of all reachable cluster
+// members, so the evaluation works without a leader or a majority. A problem is listed
+// immediately. It is marked as pending until the duration in the rule's "for" field has passed.
 //
 // # Files of this package
 //
-//	monitor.go  combines the members' readings and tracks when each problem began
-//	sampler.go  computes this node's readings from its metrics
+//	monitor.go  combines the members' samples and tracks when each problem began
+//	sampler.go  samples this node's metrics
 //	state.go    finds problems in the member list and the replicated state
-//	rule.go     defines the types of a rule
+//	rule.go     defines the Go types that describe a rule
 //	rules.go    lists all rules with their conditions and descriptions
 package problems

@@ -6,8 +6,8 @@ import (
 	"sync"
 )
 
-// A listener can close and reopen its port. Accept blocks while the port is closed, so the
-// server sees no error.
+// A listener is a net.Listener that can close and reopen its port. Accept blocks while the port
+// is closed, so the server sees no error.
 type listener struct {
 	systemd  Notifier
 	name     string // name in systemd's file descriptor store; see storeName
@@ -23,10 +23,11 @@ type listener struct {
 	closed  bool             // guarded by mu
 }
 
-// listenLocked opens a socket and gives systemd a copy.
+// listenLocked opens a listening socket. It passes a copy of the file descriptor to systemd,
+// which keeps the port open during a restart.
 func (l *listener) listenLocked(addr string) error {
 	var config net.ListenConfig
-	config.SetMultipathTCP(false) // Notifier.discard relies on how shutdown(2) works for plain TCP
+	config.SetMultipathTCP(false) // Notifier.discard closes the port with shutdown(2), and assumes plain TCP
 	socket, err := config.Listen(context.Background(), "tcp", addr)
 	if err != nil {
 		return err
@@ -70,7 +71,7 @@ func (l *listener) awaitSocket() *net.TCPListener {
 
 func (l *listener) markIdle() { l.idleOnce.Do(func() { close(l.idle) }) }
 
-// suspend closes the port, including systemd's copy.
+// suspend closes the port. It closes both this process's socket and systemd's copy.
 func (l *listener) suspend() {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -88,7 +89,7 @@ func (l *listener) resume() error {
 	return l.listenLocked(l.addr.String())
 }
 
-// stop closes only this process's copy of the socket.
+// stop closes this process's copy of the socket. The copy in systemd stays open.
 func (l *listener) stop() {
 	l.mu.Lock()
 	defer l.mu.Unlock()

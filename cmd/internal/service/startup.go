@@ -11,7 +11,7 @@ const (
 	progressEvery = 2 * time.Second
 	busyCPU       = progressEvery / 20 // minimum CPU time per interval that counts as progress
 	extendBy      = time.Minute
-	maxStart      = time.Hour // extensions end after this time, because an endless loop also looks like progress
+	maxStart      = time.Hour // upper limit for extending the start timeout; an endless loop would otherwise extend it forever
 )
 
 // usage is the work that the process has done so far.
@@ -21,13 +21,14 @@ type usage struct {
 }
 
 // ExtendStart extends systemd's start timeout while the process makes progress, until ctx ends.
-// Progress means disk I/O or CPU use, because bbolt and Raft do not report their progress. A
-// hanging disk or a deadlock causes neither.
+// bbolt and Raft do not report their progress, so disk I/O or CPU use counts as progress. If
+// the disk hangs or the process deadlocks, both stop and the timeout expires.
 func (n Notifier) ExtendStart(ctx context.Context) {
 	onProgress(ctx, processUsage, func() { n.Notify(fmt.Sprint("EXTEND_TIMEOUT_USEC=", extendBy.Microseconds())) })
 }
 
-// onProgress calls extend immediately, and then after each interval with progress.
+// onProgress calls extend immediately, and again after each interval in which the process made
+// progress.
 func onProgress(ctx context.Context, measure func() usage, extend func()) {
 	ctx, cancel := context.WithTimeout(ctx, maxStart)
 	defer cancel()

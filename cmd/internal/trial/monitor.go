@@ -28,13 +28,15 @@ const (
 	Name = "[trial]"
 )
 
-// A Monitor reports the status of the running trial, and ends the trial when it has a verdict.
-// The fields Journal and Every are optional.
+// A Monitor watches a trial, in which a policy change is tried on one account first. It reports
+// the trial's status, and finally applies or undoes the change. The fields Journal and Every
+// are optional.
 type Monitor struct {
 	Store   *store.Store
 	Journal *journal.Journal
 	Refused *refused.Log
-	// Commit sets the author, writes an audit entry and commits. It fails if Base is outdated.
+	// Commit stores a new policy version with its author and an audit entry. It fails if the
+	// policy has changed since the version given in Base.
 	Commit func(context.Context, *store.ChangePolicy) error
 	Now    func() time.Time
 	Log    *slog.Logger
@@ -48,8 +50,8 @@ func UndoneBy(p store.Policy) bool {
 	return strings.HasSuffix(p.Author, "/"+Name) && strings.Contains(p.Reason, " "+string(undone)+": ")
 }
 
-// Metric returns the gauge that reports an undone trial. Its value comes from the stored policy,
-// so it is the same on all nodes and survives restarts.
+// Metric returns a gauge that is 1 if a trial was undone recently. Its value comes from the
+// stored policy, so it is the same on all nodes and survives restarts.
 func (m *Monitor) Metric() prometheus.Collector {
 	return prometheus.NewGaugeFunc(prometheus.GaugeOpts{
 		Name: "smppbridge_policy_trial_undone", Help: "1 for 24 hours after a policy trial was undone, or until the policy changes again.",
@@ -83,8 +85,8 @@ func (m *Monitor) Status(ctx context.Context) (adminapi.TrialStatus, error) {
 	return adminapi.TrialStatus{Trial: t}, err
 }
 
-// current returns the running trial and the document to apply if it passes. It returns nil if
-// no trial is running.
+// The current method returns the running trial, and the policy document to apply if the trial
+// succeeds. It returns nil if no trial is running.
 func (m *Monitor) current(ctx context.Context) (*adminapi.Trial, []byte, error) {
 	p := m.Store.Policy()
 	if len(p.Trial) == 0 {
@@ -105,7 +107,7 @@ func (m *Monitor) current(ctx context.Context) (*adminapi.Trial, []byte, error) 
 }
 
 func (m *Monitor) check(ctx context.Context) error {
-	now := m.Now() // read before counting, so that a final verdict covers the whole period
+	now := m.Now() // Read the clock first, so that the counts below cover all messages up to this time.
 	t, doc, err := m.current(ctx)
 	if t == nil || ctx.Err() != nil {
 		return err
@@ -131,7 +133,7 @@ func (m *Monitor) check(ctx context.Context) error {
 	}
 	ctx, cancel := context.WithTimeout(ctx, commitWithin)
 	defer cancel()
-	// After an error, the next check sees whether the trial is still in force.
+	// If the commit fails and the trial is still running, the next check tries again.
 	put := store.PutPolicy{Base: t.Version, Doc: doc}
 	if err := m.Commit(ctx, &store.ChangePolicy{PutPolicy: put, Reason: reason}); err != nil {
 		return err

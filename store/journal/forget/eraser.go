@@ -19,8 +19,8 @@ import (
 // checkEvery is how often an Eraser looks for new requests and changed files.
 const checkEvery = 5 * time.Second
 
-// An Eraser handles requests to forget a phone number on one node. All exported fields must be
-// set.
+// An Eraser removes phone numbers from one node's files after a request to forget those
+// numbers. All exported fields must be set.
 type Eraser struct {
 	Store        *store.Store
 	Cluster      state.Cluster
@@ -29,12 +29,13 @@ type Eraser struct {
 	Log          *slog.Logger
 
 	mu    sync.Mutex
-	until map[string]int64       // guarded by mu; for each phone number, the time up to which it was erased
-	clean map[journal.Day]string // guarded by mu; the fileVersion of each day at its last successful check
+	until map[string]int64       // guarded by mu; each phone number's records are erased up to this time
+	clean map[journal.Day]string // guarded by mu; the fileVersion of each day's file before it was last cleaned
 }
 
-// Run erases records until ctx ends. It checks a day's file again whenever the file changes. A
-// late event or a copy from another node can bring an erased phone number back.
+// Run erases records until ctx ends. The journal has one file per day, and Run checks a file
+// again whenever it changes. This is needed because a late event, or rows copied from another
+// node, can bring an erased phone number back.
 func (e *Eraser) Run(ctx context.Context) {
 	for pause := time.Duration(0); state.Sleep(ctx, pause); {
 		pause = checkEvery
@@ -60,8 +61,8 @@ func (e *Eraser) erase(ctx context.Context) error {
 	}
 	if !maps.Equal(until, e.until) {
 		e.clean = nil
-		// The files that wait for import also contain phone numbers. Sync imports and deletes
-		// these files.
+		// New events wait in separate files until the journal imports them, and these files
+		// contain phone numbers too. Sync imports and deletes them.
 		if err = errors.Join(e.Journal.Sync(ctx), e.EraseRefused(until)); err == nil {
 			e.until = until
 		}

@@ -13,8 +13,9 @@ import (
 	"github.com/ncruces/go-sqlite3"
 )
 
-// schema creates the tables. Times are in Unix ms. The table "lost" holds, for each account,
-// the time of the newest record that was dropped.
+// schema creates the tables for the log of refused submits. Times are in Unix ms. Records can
+// be dropped, for example when the file is full. The table "lost" holds the time of each
+// account's newest dropped record.
 const schema = `
 PRAGMA busy_timeout = 1000;
 PRAGMA journal_mode = WAL;
@@ -27,7 +28,8 @@ CREATE INDEX IF NOT EXISTS by_account ON refused (system_id, at);
 CREATE INDEX IF NOT EXISTS by_phone ON refused (phone, at);
 CREATE TABLE IF NOT EXISTS lost (system_id TEXT PRIMARY KEY, until INTEGER);`
 
-// allAccounts is the system_id of a Loss that affects every account.
+// allAccounts is used as the system_id in the table "lost" if records of all accounts were
+// lost.
 const allAccounts = ""
 
 // A file is the SQLite database of a Log.
@@ -100,8 +102,8 @@ func (f *file) write(b batch, now time.Time) error {
 	if err := f.insert(b); err != nil {
 		return err
 	}
-	// Delete only a limited number of records, to keep the transaction small. Searches skip the
-	// remaining expired records.
+	// Delete only some of the expired records, to keep the transaction small. The others do no
+	// harm, because searches skip them.
 	if _, err := f.delete("at < ? LIMIT ?", now.Add(-retention), maxQueued); err != nil {
 		return err
 	}
@@ -151,8 +153,9 @@ func (f *file) trim(b *batch) error {
 	return nil
 }
 
-// fairShare returns the highest limit per account that keeps the sum of the counts within
-// capacity. The counts must be in ascending order.
+// fairShare returns how many records each account may keep, so that the total stays within
+// capacity. For example, the counts 10, 80 and 90 with a capacity of 100 give 45. The counts
+// must be in ascending order.
 func fairShare(counts []int, capacity int) int {
 	left := capacity
 	for i, n := range counts {
@@ -191,7 +194,8 @@ func (f *file) query(sql string, args []any, row func(*sqlite3.Stmt) bool) error
 	return stmt.Err()
 }
 
-// bind sets the parameters of a statement. Each is a string, an int, an int64 or a time.
+// bind sets the parameters of an SQL statement. Each argument must be a string, an int, an
+// int64 or a time.Time.
 func bind(stmt *sqlite3.Stmt, args ...any) (err error) {
 	for i := 0; i < len(args) && err == nil; i++ {
 		switch v := args[i].(type) {

@@ -7,16 +7,16 @@ import (
 	"strings"
 )
 
-// A section is a block of settings: a Kannel configuration group, or a Jasmin object such as a
-// user.
+// A section is a block of settings from another SMS gateway: a Kannel configuration group, or a
+// Jasmin object such as a user.
 type section struct {
-	kind     string // Kannel's group name, or jcli's command name
+	kind     string // Kannel's group name, or the command name in jcli (Jasmin's console)
 	id       string // the uid, gid, cid, fid or order of a Jasmin object
-	name     string // identifies the section in notes; may be empty
+	name     string // identifies the section in the import report; may be empty
 	at       Position
 	settings map[string]*setting
-	parent   *section // for a login of opensmppbox, the group that names the logins file
-	shown    bool     // the section comes from the output of "-s" in jcli
+	parent   *section // for an entry in opensmppbox's logins file, the group that refers to that file
+	shown    bool     // true if the section was read from the output of a jcli "-s" (show) command
 	imported bool     // the section became an account or a route
 	skipped  bool     // true if the report should not list the section's unused settings
 }
@@ -55,7 +55,8 @@ func (s *section) set(key, value string, at Position) {
 	s.settings[key] = &setting{value: value, at: at}
 }
 
-// use returns the value of a key and marks the setting as used. A missing key has the value "".
+// The use method returns the value of a key and marks the setting as used. A missing key has
+// the value "".
 func (s *section) use(key string) string {
 	v := s.settings[key]
 	if v == nil {
@@ -73,8 +74,8 @@ func (s *section) position(key string) Position {
 	return s.at
 }
 
-// allows reports whether a boolean setting is true. A missing setting counts as true, and an
-// invalid value counts as false.
+// The allows method reports whether a boolean setting is true. A missing setting counts as
+// true, and an invalid value counts as false.
 func (s *section) allows(key string) bool { return s.use(key) == "" || isTrue(s.use(key)) }
 
 func isTrue(value string) bool {

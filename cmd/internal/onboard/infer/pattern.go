@@ -6,8 +6,8 @@ import (
 	"strings"
 )
 
-// A pattern is a sequence of tokens that can contain gaps. A gap is a wildcard that matches one
-// or more tokens.
+// A pattern describes a group of similar SMS texts. It is a sequence of tokens that can contain
+// gaps. A gap is a wildcard that matches one or more tokens within a clause.
 type pattern []token
 
 func (p pattern) weight() (sum float32) {
@@ -17,7 +17,8 @@ func (p pattern) weight() (sum float32) {
 	return sum
 }
 
-// letters returns the weight of the fixed words, without punctuation and placeholders.
+// The letters method measures the amount of fixed text in p. It adds up the weights of all
+// tokens except punctuation and placeholders.
 func (p pattern) letters() (sum float32) {
 	for _, t := range p {
 		if t.isLetter() {
@@ -27,7 +28,8 @@ func (p pattern) letters() (sum float32) {
 	return sum
 }
 
-// variables returns the number of variables. Adjacent placeholders are one variable.
+// The variables method counts the template variables in p. Adjacent placeholders count as one
+// variable.
 func (p pattern) variables() (n int) {
 	for i, t := range p {
 		if t.isPlaceholder() && (i == 0 || !p[i-1].isPlaceholder()) {
@@ -46,8 +48,9 @@ func (p pattern) key() string {
 	return string(b)
 }
 
-// match reports whether the tokens fit the pattern. If starts is not nil, it must have len(p)+1
-// elements. Then p[i] corresponds to tokens[starts[i]:starts[i+1]] after a match.
+// match reports whether the tokens fit the pattern. If the slice "starts" is not nil, match
+// records in it where each element matched: p[i] covers tokens[starts[i]:starts[i+1]]. The
+// slice must have len(p)+1 elements.
 func (p pattern) match(tokens []token, starts []int) bool {
 	lastGap, gapEnd := -1, 0
 	for i, j := 0, 0; ; {
@@ -72,26 +75,27 @@ func (p pattern) match(tokens []token, starts []int) bool {
 }
 
 const (
-	gapCost    = 0.7 // penalty for a gap; it is below 1, so that keeping one character between two gaps improves the score
+	gapCost    = 0.7 // penalty per gap; below 1, so that one common character is enough to split a gap in two
 	impossible = -1e9
 	// maxAlignment is the maximum cost of aligning two clauses. The cost is the product of
 	// their lengths.
 	maxAlignment = 100 * 100
-	// An alignment that costs more than shortAlignment is charged to longBudget, which limits
-	// the total CPU time. After the budget is used up, long clauses can still match known
-	// patterns, but they create no new patterns.
+	// An alignment is long if it costs more than shortAlignment. To limit CPU time, all long
+	// alignments together may cost about longBudget. After that, long clauses can still match
+	// known patterns, but they create no new patterns.
 	shortAlignment = 30 * 30
 	longBudget     = 150_000_000
 )
 
-// An aligner finds the common pattern of two patterns. It reuses its tables.
+// An aligner merges two patterns into one that matches both. It reuses its score tables between
+// calls.
 type aligner struct {
 	// These tables hold the best alignment score for each pair of prefixes. The first table is
 	// for alignments that end with a common token. The second is for alignments that end with a
 	// gap.
 	equal, gapped []float32
 
-	spent int // total cost charged to longBudget so far
+	spent int // total cost of the long alignments so far; see longBudget
 }
 
 // common returns the most specific pattern that matches both a and b. It compares them clause
@@ -177,9 +181,9 @@ var nameEndings = func() (endings []pattern) {
 	return append(endings, pattern{number, '号'})
 }()
 
-// widenGaps extends each gap over neighbouring tokens that are really part of the variable.
-// Such tokens look like fixed text because all observed values contain them. They are name
-// suffixes, unpaired closing brackets, and the * in masked names.
+// widenGaps extends each gap over neighbouring tokens that are really part of the variable. For
+// example, if all observed company names end in 公司, that suffix looks like fixed text. The
+// same happens with unpaired closing brackets, and with the * in masked names.
 func (p pattern) widenGaps() pattern {
 	out := make(pattern, 0, len(p))
 	for i := 0; i < len(p); i++ {
@@ -198,7 +202,8 @@ func (p pattern) widenGaps() pattern {
 	return out
 }
 
-// endingSize returns the number of tokens at the start of p that belong to a preceding value.
+// endingSize is called with the tokens that follow a gap. It returns how many of the leading
+// tokens should become part of that gap.
 func (p pattern) endingSize(inBrackets bool) int {
 	if len(p) > 0 && (p[0] == '*' || p[0] == ')' && !inBrackets) {
 		return 1

@@ -26,7 +26,7 @@ var (
 	phoneOrDate = regexp.MustCompile(`^['="]*(?:\+?\d[\d* -]{6,}|\d\.\d+E\+\d+|\d{1,4}[-/.]\d\d?[-/.]\d{1,4}(?:[ T][\d:.+Z]+)?)"?$`)
 )
 
-// A table describes where the texts are in a CSV file or a sheet.
+// A table describes where the SMS texts are in a CSV file or a spreadsheet.
 type table struct {
 	header    []string // nil if the table has no header
 	start     int      // index of the first row below the header
@@ -50,8 +50,9 @@ func filledCells(row []string) (n int) {
 	return n
 }
 
-// findTable finds the header and the text column in the first rows of a table. The column
-// argument is a column name or number. If it is empty, the column is detected.
+// findTable finds the header and the text column in the first rows of a table. The argument
+// "column" gives the name or number of the text column. If the argument is empty, findTable
+// picks the most likely column.
 func findTable(rows [][]string, column string) (table, error) {
 	number, err := strconv.Atoi(column)
 	byName := column != "" && err != nil
@@ -159,8 +160,8 @@ func (t table) scoreColumn(rows [][]string, column int) (score int) {
 	return score
 }
 
-// readTable emits the texts of the sample rows, and then calls next() for each remaining row. A
-// nil row marks the end.
+// readTable emits the text of every row. It starts with the rows in sample, which were already
+// read to detect the layout. It then calls next for more rows until next returns nil.
 func (r *reader) readTable(t table, sample [][]string, next func() []string) {
 	r.summary.Column = t.column + 1
 	if t.header != nil {
@@ -183,7 +184,7 @@ func (r *reader) readRow(t table, row []string) {
 			r.skip(skipWide)
 			return
 		}
-		row[t.column] = strings.Join(row[t.column:], t.delimiter) // An unquoted text was split at its delimiters.
+		row[t.column] = strings.Join(row[t.column:], t.delimiter) // Rejoin a text that contained the delimiter but was not quoted.
 	}
 	switch {
 	case t.column >= len(row) || row[t.column] == "NULL" || row[t.column] == `\N`:
@@ -193,7 +194,7 @@ func (r *reader) readRow(t table, row []string) {
 	case !utf8.ValidString(row[t.column]):
 		r.skip(skipEncoding)
 	default:
-		r.emit(spreadsheet.Unescape(strings.Trim(row[t.column], " \x00"))) // Databases pad fixed-width columns.
+		r.emit(spreadsheet.Unescape(strings.Trim(row[t.column], " \x00"))) // Database exports pad fixed-width columns with spaces or NULs.
 	}
 }
 
