@@ -33,8 +33,8 @@ func (e *esme) nothing() {
 	e.Expect(smpp.EnquireLinkRespID)
 }
 
-// TestAckWaitsForTheAPI checks that with "ack: submitted" the submit_sm_resp is sent right
-// after the API's answer, and not before.
+// An account with "ack: submitted" gets its submit_sm_resp only after the SMS API has answered.
+// TestAckWaitsForTheAPI checks that the response is neither early nor late.
 func TestAckWaitsForTheAPI(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		answer := r.silence()
@@ -100,20 +100,22 @@ func TestAckRefused(t *testing.T) {
 	}
 }
 
-// statusOf033 maps the error code 033 to ESME_RINVDSTADR. It also maps 000 to ESME_ROK, so that
-// tests can check that a refusal never has this status.
+// statusOf033 configures the bridge to answer the error code 033 with ESME_RINVDSTADR. It
+// deliberately maps 000 to ESME_ROK: a rejected message must get an error status despite that
+// mapping.
 func statusOf033(c *Config) {
 	c.StatusOf = func(err string) smpp.Status {
 		return map[string]smpp.Status{"033": smpp.StatusInvDstAdr, "000": smpp.StatusOK, "199": smpp.StatusSubmitFail}[err]
 	}
 }
 
-// TestAckTimesOut covers calls that have no definite result when ack_within has passed. The
-// ESME must then get ESME_ROK, and later a receipt with the final state.
+// The setting ack_within limits how long a submit_sm_resp waits for the API. TestAckTimesOut
+// covers calls that have no definite result by then. The ESME must get ESME_ROK, and later a
+// receipt with the final state.
 func TestAckTimesOut(t *testing.T) {
 	rejected := provider.Answer{Kind: store.OutcomeRejected, Ending: store.EndRejected, Err: "033"}
 	for name, answer := range map[string]provider.Answer{
-		"no answer": {Kind: store.OutcomeUncertain}, // not used, because in this case the API answers after the timeout
+		"no answer": {Kind: store.OutcomeUncertain}, // a placeholder; in this case, the API rejects the message after ack_within
 		"uncertain": {Kind: store.OutcomeUncertain},
 		"retry":     {Kind: store.OutcomeRetry, After: 30 * time.Second},
 	} {
@@ -196,8 +198,9 @@ func TestAckOfARepetition(t *testing.T) {
 	}, statusOf033)
 }
 
-// TestAckUnsettled checks that the session is closed without a response if nothing can be
-// committed. The node then cannot know whether the message will be refused.
+// TestAckUnsettled makes all commits fail while a submit waits for the API. The node then
+// cannot know whether the message will be refused, so it must close the session without a
+// response.
 func TestAckUnsettled(t *testing.T) {
 	for name, what := range map[string]fate{"refused": refused, "fails": lost} {
 		t.Run(name, func(t *testing.T) {
@@ -218,9 +221,9 @@ func TestAckUnsettled(t *testing.T) {
 	}
 }
 
-// TestAckFailsButHappened checks that the response is on time even if commit results are lost.
-// The node commits empty Close commands to advance the store's clock, and the test drops their
-// results.
+// When ack_within has passed, the node commits an empty Close command to advance the store's
+// clock. In TestAckFailsButHappened, that command is applied, but the node is told that it
+// failed. The submit_sm_resp must still be on time.
 func TestAckFailsButHappened(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		r.silence()
@@ -249,7 +252,7 @@ func TestAckBeforeUnbind(t *testing.T) {
 		e.Send(&smpp.Unbind{})
 		pass(time.Second)
 		answer()
-		frames := smpp.NewReader(e.Conn(), smpp.MaxPDU) // the connection may close right after the two responses
+		frames := smpp.NewReader(e.Conn(), smpp.MaxPDU)
 		for _, want := range []smpp.CommandID{smpp.SubmitSMRespID, smpp.UnbindRespID} {
 			if h, _, err := frames.Next(); err != nil || h.ID != want || h.Status != smpp.StatusOK {
 				t.Fatalf("got %v, %v (%v), want %v", h.ID, h.Status, err, want)
@@ -381,7 +384,8 @@ func TestAckMetrics(t *testing.T) {
 }
 
 // TestAckHoldsNoTexts checks that the PDU of a submit is freed while the submit waits for the
-// API. This matters because the queue's memory limit no longer covers such a submit.
+// API. Such a submit has left the queue of incoming submits, so that queue's memory limit would
+// not bound the PDUs.
 func TestAckHoldsNoTexts(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		answer := r.silence()
@@ -394,8 +398,9 @@ func TestAckHoldsNoTexts(t *testing.T) {
 			e.submit("hello", func(m *smpp.SubmitSM) { m.TLVs = m.TLVs.With(0x3FFF, strings.Repeat("x", size)) })
 		}
 		pass(time.Second)
-		r.node.ForgetProposals() // frees the messages that the recorded proposals keep in memory
-		// The fixed overhead of the messages and the state is about n*size/4.
+		r.node.ForgetProposals() // the test node records all commands, which would count as heap growth
+		// Keeping the PDUs would take n*size bytes. Without them, the heap grows by about
+		// n*size/4.
 		if grown := heap() - before; grown > n*size/2 {
 			t.Errorf("%d waiting submits use too much memory: %d KiB", n, grown>>10)
 		}
@@ -407,9 +412,10 @@ func TestAckHoldsNoTexts(t *testing.T) {
 	})
 }
 
-// TestAckIsNotRepeatedAtOnce sends a submit_multi while an equal submit_sm waits for the API.
-// The two must be separate messages. The submit_multi gets ESME_ROK at once and therefore needs
-// a receipt. The submit_sm gets an error response and no receipt.
+// TestAckIsNotRepeatedAtOnce sends a submit_multi while a submit_sm with the same text and
+// recipient waits for the API. The API rejects both. The submit_multi must not count as a
+// duplicate: it gets ESME_ROK at once, so it needs a receipt to report the failure. The
+// submit_sm gets an error response and no receipt.
 func TestAckIsNotRepeatedAtOnce(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		r.api.send = func(provider.Call) provider.Answer {

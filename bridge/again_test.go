@@ -27,8 +27,9 @@ func (e *esme) failed(text string, change ...func(*smpp.SubmitSM)) store.Number 
 	return n
 }
 
-// wantResend calls Resend and checks the result. The string "want" lists the expected Count,
-// Skipped and Left.
+// wantResend calls Resend and checks the result. The string "want" holds the expected fields
+// Count, Skipped and Left. For example, "1 map[purged:2] map[]" means that one message was
+// resent, and two were skipped because they had been purged.
 func (r *rig) wantResend(o again.Options, want string, numbers ...store.Number) again.Result {
 	r.t.Helper()
 	res, err := r.Again.Resend(r.t.Context(), numbers, o)
@@ -39,7 +40,8 @@ func (r *rig) wantResend(o again.Options, want string, numbers ...store.Number) 
 	return res
 }
 
-// loseFirstResult applies the next command of type C, but reports its outcome as unknown.
+// loseFirstResult makes the next command of type C take effect, while its caller is told that
+// the outcome is unknown.
 func loseFirstResult[C store.Command](r *rig) {
 	var done atomic.Bool
 	r.node.Decide(func(c store.Command) fate {
@@ -55,7 +57,7 @@ func TestResendSendsOnce(t *testing.T) {
 		n := r.bind("keep", smpp.Transmitter).failed("hello")
 		r.wantResend(again.Options{DryRun: true}, "1 map[] map[]", n)
 		loseFirstResult[*store.Accept](r)
-		r.node.ShowLate(time.Second) // The node lags, so a request cannot see the copy that another request has created.
+		r.node.ShowLate(time.Second) // Commits become visible late, so no Resend call sees that another has already resent the message.
 		var requests sync.WaitGroup
 		for range 3 {
 			requests.Go(func() {

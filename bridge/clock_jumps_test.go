@@ -12,8 +12,9 @@ import (
 )
 
 // TestLeapDoublesNothing moves the clock forward by ten minutes during an API call. The call
-// then seems to have timed out long ago, and a query does not find it yet. The bridge must
-// neither resend the message nor mark it as unknown.
+// then seems to have timed out long ago, so the bridge asks the API whether the message was
+// sent. The API does not list it yet. The bridge must neither resend the message nor give it
+// the final state UNKNOWN.
 func TestLeapDoublesNothing(t *testing.T) {
 	for name, account := range map[string]string{"resent": "any", "given up": "otp"} {
 		t.Run(name, func(t *testing.T) {
@@ -43,8 +44,9 @@ func TestLeapDoublesNothing(t *testing.T) {
 	}
 }
 
-// TestLeapOfTheLeaderBefore moves the leader's clock forward, so that a recent call seems old.
-// The next leader must not send the message again.
+// TestLeapOfTheLeaderBefore moves the leader's clock forward, so that a recent API call with an
+// unknown outcome seems old enough for a resend. Then another node becomes the leader. It must
+// not resend the message.
 func TestLeapOfTheLeaderBefore(t *testing.T) {
 	inFleet(t, 3, func(t *testing.T, f *fleet) {
 		var sent []provider.Call
@@ -55,7 +57,7 @@ func TestLeapOfTheLeaderBefore(t *testing.T) {
 		f.at(2).bind("any", smpp.Transmitter).accepted("hello")
 		pass(time.Second)
 		f.at(1).node.Ahead.Add(int64(10 * time.Minute))
-		f.at(3).bind("any", smpp.Transmitter).accepted("hello") // advances the store's clock
+		f.at(3).bind("any", smpp.Transmitter).accepted("hello") // this commit carries the wrong time into the store's clock
 		pass(time.Second)
 		f.at(1).node.Ahead.Store(0)
 		f.lead(f.at(2))
@@ -66,8 +68,9 @@ func TestLeapOfTheLeaderBefore(t *testing.T) {
 	})
 }
 
-// TestLeapEndsNothing moves the leader's clock forward while the store's clock stays correct. A
-// waiting message must not expire, and the leader must not propose its expiry in a busy loop.
+// TestLeapEndsNothing moves the leader's clock forward while the store's clock stays correct.
+// The leader then considers a waiting message expired and proposes a Close command. The store
+// must keep the message, and the leader must not repeat the command in a busy loop.
 func TestLeapEndsNothing(t *testing.T) {
 	var leap atomic.Int64
 	inRig(t, func(t *testing.T, r *rig) {

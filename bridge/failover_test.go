@@ -43,8 +43,8 @@ func TestAcceptOverALeaderChange(t *testing.T) {
 	}
 }
 
-// TestUnknownIsRepeatedAtOnce checks that a proposal whose result was lost is retried without a
-// backoff.
+// TestUnknownIsRepeatedAtOnce checks that a Raft proposal whose result was lost is retried
+// without a backoff.
 func TestUnknownIsRepeatedAtOnce(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		r.node.Decide(first[*store.Accept](hidden, 1))
@@ -57,9 +57,10 @@ func TestUnknownIsRepeatedAtOnce(t *testing.T) {
 	})
 }
 
-// TestUnknownThenFull loses the result of a submit's first proposal, and makes the retries fail
-// with ErrFull. The message could already be stored, so it must not be refused. Either a retry
-// succeeds, or the session is closed without a response.
+// In TestUnknownThenFull, the node never learns whether its first attempt to commit a submit
+// succeeded. The retries fail with ErrFull (the cluster is overloaded). The message could
+// already be stored, so it must not be refused. Either a later retry succeeds, or the session
+// is closed without a response.
 func TestUnknownThenFull(t *testing.T) {
 	then := func(first fate, full int32) func(store.Command) fate {
 		var tries atomic.Int32
@@ -77,7 +78,7 @@ func TestUnknownThenFull(t *testing.T) {
 		}
 	}
 	inRig(t, func(t *testing.T, r *rig) {
-		r.node.Decide(then(hidden, 60)) // ErrFull lasts so long that a new submit would be refused.
+		r.node.Decide(then(hidden, 60)) // 60 failures last longer than the node would normally wait before refusing a submit.
 		e := r.bind("any", smpp.Transmitter)
 		if n := e.accepted("hello"); n != 1 || r.stored() != 1 {
 			t.Errorf("message number = %d, stored messages = %d; want 1 and 1", n, r.stored())
@@ -91,8 +92,9 @@ func TestUnknownThenFull(t *testing.T) {
 	})
 }
 
-// A freezer wraps a node's cluster to simulate a frozen process. It commits the node's first
-// Begin command, and then blocks instead of returning the result.
+// A freezer wraps a node's cluster to simulate a process that freezes just before an API call.
+// It commits the node's first Begin command, which announces that call, and then blocks instead
+// of returning the result.
 type freezer struct {
 	state.Cluster
 	frozen atomic.Bool
@@ -114,7 +116,7 @@ func TestFrozenLeaderDoesNotCall(t *testing.T) {
 	z := &freezer{}
 	inFleet(t, 3, func(t *testing.T, f *fleet) {
 		var calls, late atomic.Int32
-		f.api.send = func(c provider.Call) provider.Answer { // Like a real Sender, this function checks the call's start deadline.
+		f.api.send = func(c provider.Call) provider.Answer { // Like a real Sender, this fake does not start a call after its deadline, c.Before.
 			if !time.Now().Before(c.Before) {
 				late.Add(1)
 				return provider.Answer{Kind: store.OutcomeRetry}
@@ -147,8 +149,9 @@ func TestFrozenLeaderDoesNotCall(t *testing.T) {
 	})
 }
 
-// TestCallsOutliveTheReign checks that a running call is not cancelled when leadership ends.
-// The calling node commits the outcome, and the next leader does not resend.
+// TestCallsOutliveTheReign checks that a running API call is not cancelled when its node loses
+// leadership. That node still commits the outcome, so the next leader does not resend the
+// message.
 func TestCallsOutliveTheReign(t *testing.T) {
 	inFleet(t, 3, func(t *testing.T, f *fleet) {
 		answered, answer := f.at(1).gate()
@@ -160,14 +163,14 @@ func TestCallsOutliveTheReign(t *testing.T) {
 		pass(time.Second)
 		f.lead(nil)
 		pass(500 * time.Millisecond)
-		answer() // there is no leader now
+		answer() // the API answers while there is no leader
 		pass(500 * time.Millisecond)
 		f.lead(f.at(2))
-		pass(3 * time.Second) // too short for the new leader to query the API
+		pass(3 * time.Second) // the new leader does not query the API this early, so the outcome must come from node 1
 		if st := f.at(3).status(n); st.State != store.StateSent {
 			t.Errorf("message state = %v, want sent", st.State)
 		}
-		f.lead(f.at(1)) // the first node becomes the leader again
+		f.lead(f.at(1))
 		m := f.at(2).bind("any", smpp.Transmitter).accepted("hello")
 		pass(3 * time.Second)
 		if st := f.at(1).status(m); st.State != store.StateSent {

@@ -5,9 +5,9 @@ import (
 	"time"
 )
 
-// TestNewOwnerThatLags lets a lagging node take over the delivery of receipts. The previous
-// node has delivered and removed them, but the lagging node has not applied the removal yet. It
-// must not deliver them again.
+// In TestNewOwnerThatLags, n1 delivers an account's receipts and removes them from the
+// replicated store. Then n2 takes over the delivery. Its copy of the store lags and still
+// contains the receipts, but it must not deliver them again.
 func TestNewOwnerThatLags(t *testing.T) {
 	inLedger(t, 3, func(t *testing.T, f *fleet, l *ledger) {
 		const n = 20

@@ -8,8 +8,9 @@ import (
 	"smppbridge/store"
 )
 
-// TestBrakesOverNodes checks that a pause set on any node applies on all nodes within a second.
-// It survives leader changes and restarts. After the pause, each waiting message is sent once.
+// TestBrakesOverNodes pauses the sending for an account and for a template. A pause that is set
+// on any node must apply on all nodes within a second, and must survive leader changes and
+// restarts. After the pause ends, each waiting message is sent once.
 func TestBrakesOverNodes(t *testing.T) {
 	inFleet(t, 3, func(t *testing.T, f *fleet) {
 		f.at(2).halt(BrakeAccount, "any", BrakeHold)
@@ -69,8 +70,8 @@ func TestBrakesOverNodes(t *testing.T) {
 	}, func(c *Config) { c.Session.EnquireLink = 1000 * time.Hour })
 }
 
-// TestBrakeOfLeaderThatLags checks that a new leader obeys a pause that was set while it
-// lagged.
+// TestBrakeOfLeaderThatLags pauses an account while one node lags behind the Raft log. That
+// node then becomes the leader, and must obey the pause.
 func TestBrakeOfLeaderThatLags(t *testing.T) {
 	inFleet(t, 3, func(t *testing.T, f *fleet) {
 		e := f.at(3).bind("any", smpp.Transmitter)

@@ -13,10 +13,11 @@ import (
 	"smppbridge/store"
 )
 
-// TestResolvedIsNotAskedAgain covers calls with an unknown outcome. After a query has found the
-// final state of a message, the API must not be queried again, even if the local store lags.
+// If an API call has an unknown outcome, the leader queries the API about its message.
+// TestResolvedIsNotAskedAgain checks that the queries stop once one has found the final state,
+// even if the local store shows that state late.
 func TestResolvedIsNotAskedAgain(t *testing.T) {
-	const messages = 100 // more messages than one round can query
+	const messages = 100 // the leader queries in rounds, and this many messages need several
 	inRig(t, func(t *testing.T, r *rig) {
 		var asked atomic.Int64
 		r.api.send = func(provider.Call) provider.Answer { return provider.Answer{Kind: store.OutcomeUncertain, Whole: true} }
@@ -40,8 +41,8 @@ func TestResolvedIsNotAskedAgain(t *testing.T) {
 }
 
 // TestDeafRouteHoldsUpNobody creates many calls with an unknown outcome on a route that does
-// not answer queries. They must not delay the queries of another route. They must get their
-// final states when their route responds again.
+// not answer queries. This backlog must not delay the queries on another route. When the first
+// route responds again, its messages must get their final states.
 func TestDeafRouteHoldsUpNobody(t *testing.T) {
 	const deaf = 1280 // enough messages for 20 query rounds
 	inRig(t, func(t *testing.T, r *rig) {

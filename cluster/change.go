@@ -16,7 +16,7 @@ import (
 // subjectMembers is the request type for membership changes. These requests go to the leader.
 const subjectMembers = "members"
 
-// These are the kinds of change. The numbers are part of the protocol, so never change or reuse
+// These are the values of change.op. They are sent between nodes, so never renumber or reuse
 // one.
 const (
 	opJoin     byte = 1
@@ -56,13 +56,14 @@ const (
 	changeTimeout    = 10 * time.Second       // timeout of one request to the leader
 	changePause      = 100 * time.Millisecond // delay before a retry
 	probeTimeout     = 3 * time.Second        // maximum wait for a joining node to answer
-	successorTimeout = time.Second            // maximum wait for possible successors to answer
+	successorTimeout = time.Second            // maximum wait for the candidates of a leadership transfer to answer
 )
 
 var errNoLeader = errors.New("no leader is known")
 
 // requestChange asks the current leader to execute c. It retries until it has a final answer or
-// ctx ends. If a request succeeds but its answer is lost, the retry also succeeds.
+// ctx ends. A request may succeed although its answer is lost. The retry then finds the change
+// already made, which counts as success.
 func (n *Node) requestChange(ctx context.Context, c change) error {
 	for try := 0; ; try++ {
 		status, err := n.requestChangeOnce(ctx, c)
@@ -126,7 +127,7 @@ func (n *Node) change(ctx context.Context, c change) error {
 	r := n.readyTerm()
 	if r == nil {
 		if c.op == opTransfer && n.lead.current() == nil && c.addr == n.cfg.NodeID {
-			return nil // this node has already handed over
+			return nil // this node has already given up leadership
 		}
 		return ErrNotLeader
 	}
@@ -143,7 +144,7 @@ func (n *Node) change(ctx context.Context, c change) error {
 		return n.remove(ctx, r, c.node)
 	default:
 		if c.addr != "" && c.addr != n.cfg.NodeID || c.node == n.cfg.NodeID {
-			return nil // the old leader has handed over, or this node is the target
+			return nil // the old leader no longer leads, or this node is the requested leader
 		}
 		return n.handOver(ctx, c.node)
 	}
@@ -176,7 +177,7 @@ func (n *Node) join(ctx context.Context, id, addr string) error {
 	if err := n.probe(ctx, id, addr); err != nil {
 		return err
 	}
-	n.peers.done(id, &peerState{}) // clear the cached status, so that an old value cannot make the node a voter too early
+	n.peers.done(id, &peerState{}) // Forget any cached status for this id. It could get the node promoted to voter before it has caught up.
 	if err := n.await(ctx, n.raft.AddNonvoter(raft.ServerID(id), raft.ServerAddress(addr), 0, n.cfg.EnqueueTimeout)); err != nil {
 		return err
 	}
@@ -185,7 +186,8 @@ func (n *Node) join(ctx context.Context, id, addr string) error {
 	return nil
 }
 
-// maxNodeID is the maximum length of a node id. The id is part of store keys and messages.
+// maxNodeID is the maximum length of a node id. The id is part of store keys and of requests
+// between nodes.
 const maxNodeID = min(64, mesh.MaxID)
 
 // probe queries the status of the node at addr. It returns an error if that node cannot join.
@@ -208,11 +210,12 @@ func (n *Node) probe(ctx context.Context, id, addr string) error {
 	switch {
 	case p.node != id:
 		return refused("the node at %s is %s", addr, p.node)
-	case stranger != nil: // the node joined another cluster after the handshake
+	case stranger != nil: // the node joined another cluster after this connection was opened
 		return refused("node %s at %s: %w", id, addr, stranger)
 	case p.cluster != "" && (p.leads || p.alone) && id != n.cfg.NodeID:
-		// A copy of this cluster has written its own log entries. They may have the same index
-		// and term as this cluster's entries, so Raft would not notice the difference.
+		// The node runs a separate copy of this cluster and has written its own log entries.
+		// Those entries may have the same index and term as this cluster's entries, so Raft
+		// would not notice the difference.
 		return refused("node %s leads a copy of this cluster: stop it, empty its data directory, start it without bootstrap", id)
 	case p.cluster == "" && p.founded:
 		return refused("node %s is about to begin a cluster of its own: stop it, empty its data directory, start it without bootstrap", id)
@@ -236,7 +239,7 @@ func (n *Node) remove(ctx context.Context, r *leaderTerm, id string) error {
 		if err := n.handOver(ctx, ""); err != nil {
 			return err
 		}
-		return ErrNotLeader // the next leader removes this node
+		return ErrNotLeader // the sender retries, and the new leader then removes this node
 	}
 	if err := n.await(ctx, n.raft.RemoveServer(s.ID, 0, n.cfg.EnqueueTimeout)); err != nil {
 		return err
@@ -249,7 +252,7 @@ func (n *Node) remove(ctx context.Context, r *leaderTerm, id string) error {
 // the outcome is unknown.
 func (n *Node) await(ctx context.Context, f raft.Future) error {
 	done := make(chan error, 1)
-	go func() { done <- f.Error() }() // the goroutine ends when Raft answers
+	go func() { done <- f.Error() }()
 	select {
 	case err := <-done:
 		return err

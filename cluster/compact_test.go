@@ -2,8 +2,8 @@ package cluster
 
 import "testing"
 
-// The log stays within MaxLogBytes although far more is written. The node can restart
-// afterwards.
+// The Raft log stays within MaxLogBytes, although the test writes about ten times as much. The
+// node can restart from the shortened log.
 func TestLogIsBounded(t *testing.T) {
 	t.Parallel()
 	s := newTestNode(t, func(c *Config) { c.SegmentBytes, c.MaxLogBytes = 64<<10, 1<<20 })
@@ -15,7 +15,8 @@ func TestLogIsBounded(t *testing.T) {
 	}
 	peak := int64(0)
 	for seq := uint64(1); seq <= n; seq++ {
-		// Old entries are deleted in the background, and a busy machine may delay that.
+		// Old entries are deleted in the background. Wait for that, because a busy machine may
+		// delay it.
 		eventually(t, "the log to have room for another segment", func() bool { return s.node.Figures().LogBytes <= 1<<20-64<<10 })
 		s.accept(seq, text(seq)+string(filler))
 		peak = max(peak, s.node.Figures().LogBytes)
@@ -32,7 +33,7 @@ func TestLogIsBounded(t *testing.T) {
 	index, _ := s.store.Applied()
 	s.stop()
 	s.start()
-	if got, _ := s.store.Applied(); got < index { // the node may have appended an entry to record its new address
+	if got, _ := s.store.Applied(); got < index { // a higher index is fine, because the restart itself may append an entry
 		t.Errorf("applied index after the restart = %d, want at least %d", got, index)
 	}
 	if got := count(t, s.store); len(got) != n {

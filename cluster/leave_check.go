@@ -24,7 +24,7 @@ func (n *Node) CheckLeave(ctx context.Context) error {
 	if judge == "" {
 		return fmt.Errorf("leave: %w", errNoLeader)
 	}
-	if n.peers.get(judge).status.version < reachVersion { // check locally if this node leads or the leader does not support the request
+	if n.peers.get(judge).status.version < reachVersion { // Decide locally if the leader is too old for subjectLeave. The version is 0 if this node leads.
 		judge = n.cfg.NodeID
 	}
 	reason, err := n.Ask(ctx, judge, subjectLeave, nil)
@@ -49,9 +49,9 @@ func (n *Node) answerLeave(ctx context.Context, from string, _ []byte) ([]byte, 
 	return nil, err
 }
 
-// checkRemainingVoters checks that a majority of the voters would be reachable without the
-// given node. Raft needs that majority to commit the removal. The voters are polled again,
-// because a node may have failed after the last regular poll.
+// checkRemainingVoters checks that a majority of the remaining voters would be reachable after
+// the removal of the given node. Raft needs that majority to commit the removal. The method
+// contacts the voters instead of using their cached status, because one may have just failed.
 func (n *Node) checkRemainingVoters(ctx context.Context, id string) error {
 	probe, cancel := context.WithTimeout(ctx, probeTimeout)
 	defer cancel()

@@ -321,7 +321,8 @@ func TestRemoveRefuses(t *testing.T) {
 	}
 }
 
-// A node is removed while it is down. After its restart it still believes that it is a voter.
+// A node is removed while it is down. After its restart, it still believes that it is a voter
+// and may start an election. That must not depose the leader.
 func TestRemovedNodeDoesNotDisturb(t *testing.T) {
 	t.Parallel()
 	var log nodeLog
@@ -348,8 +349,9 @@ func TestRemovedNodeDoesNotDisturb(t *testing.T) {
 	clustertest.Eventually(t, "the node to know that it was removed", func() bool {
 		return errors.Is(c.Node(away).Ready(), cluster.ErrRemoved)
 	})
-	// The node is a candidate too briefly to observe, so check its log messages. If it has
-	// already received the entry that removes it, it skips the election.
+	// The removed node is a candidate too briefly for polling to notice, so check its log
+	// output. It starts no election if it has already received the Raft entry about its
+	// removal.
 	clustertest.Eventually(t, "the node to start or skip an election", func() bool {
 		return log.has("entering candidate state") || log.has("not part of stable configuration")
 	})
@@ -382,7 +384,7 @@ func TestTransferBackAndForth(t *testing.T) {
 	l.more(t, 50)
 	for range 20 {
 		next := (leader + 1) % 3
-		via := c.Node((leader + 2) % 3) // Transfer works on any node
+		via := c.Node((leader + 2) % 3) // request the transfer through the third node, which must forward it
 		handTo(t, via, c.Peer(next).ID)
 		clustertest.Eventually(t, "the next node to lead", func() bool { return c.Node(next).IsLeader() })
 		l.more(t, 20)
@@ -450,7 +452,8 @@ func TestShutdownHandsOver(t *testing.T) {
 	number(t, c.Propose(acceptCommand("x", 1, "under the next leader")))
 }
 
-// The leader hands over before it leaves, so the followers need not wait for a timeout.
+// A leader that leaves the cluster first hands over leadership, so the followers need not wait
+// for the election timeout.
 func TestLeaveOfTheLeader(t *testing.T) {
 	t.Parallel()
 	c := startWithLeader(t, firstLeads)

@@ -16,11 +16,12 @@ import (
 // currentTermKey is where Raft keeps its term in the stable store.
 const currentTermKey = "CurrentTerm"
 
-// A state describes the data on the node's disk at its start.
+// A state describes the data that a starting node finds on its disk: the Raft log, and the
+// state file, which holds the result of the applied log entries.
 type state struct {
 	first, last          uint64 // index range of the log; both are 0 if the log is empty
 	term                 uint64 // current term in the stable store
-	applied, appliedTerm uint64 // last entry in the state file
+	applied, appliedTerm uint64 // index and term of the last entry applied to the state file
 }
 
 // fresh reports whether the node has never been in a cluster.
@@ -45,9 +46,9 @@ func checkState(l *raftlog.Log, applied func() (index, term uint64), log *slog.L
 	if err != nil || !stale {
 		return s, err
 	}
-	// The node crashed after installing a snapshot but before emptying the log. The next entry
-	// would leave a gap in the log, which raft-wal does not allow. Emptying the log is safe,
-	// because the snapshot contains all its committed entries.
+	// The node crashed after installing a snapshot but before emptying the log. Appending the
+	// next entry would leave a gap in the log, which the raft-wal library does not allow.
+	// Emptying the log is safe, because the snapshot covers every committed entry of the log.
 	log.Warn("raft log emptied: the store's file is newer", "index", s.applied, "term", s.appliedTerm,
 		"log_first", s.first, "log_last", s.last)
 	if err := l.Empty(); err != nil {
@@ -122,8 +123,8 @@ func (n *Node) bootstrap(conf *raft.Config, s state) error {
 	return nil
 }
 
-// errInUse means that another process has locked the directory. Without that lock, a second
-// process would block forever in raft-wal.
+// errInUse means that another process has locked the cluster directory. The lock makes a second
+// process fail at once. Otherwise it would block forever while opening the Raft log.
 var errInUse = errors.New("another process uses this directory")
 
 // lockDir creates dir and locks it for this process until the returned file is closed.

@@ -9,7 +9,8 @@ import (
 	"smppbridge/store"
 )
 
-// A node may join only if its status report matches the cluster.
+// Before the leader adds a node, it asks for that node's status. It must refuse a node whose
+// id, data or version does not fit the cluster.
 func TestWhoMayJoin(t *testing.T) {
 	t.Parallel()
 	s := newTestNode(t, nil)

@@ -10,9 +10,9 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// After a failed AppendEntries request, the next request waits until the peer answers a
-// heartbeat. This keeps Raft's backoff short. The wait ends early if the request is no longer
-// needed.
+// Raft backs off longer after each failed AppendEntries request. To avoid repeated failures,
+// the transport holds the next request until the peer answers a heartbeat. The wait ends early
+// if the request is no longer needed.
 func TestEntriesWaitForAPeerThatIsAway(t *testing.T) {
 	from, err := raft.NewTCPTransport("127.0.0.1:0", nil, 1, waitTimeout, nil)
 	if err != nil {
@@ -69,7 +69,7 @@ func answering(t *testing.T, addr raft.ServerAddress) {
 	}
 	over := make(chan struct{})
 	t.Cleanup(func() { close(over); _ = to.Close() })
-	go func() { // the goroutine runs until the test ends
+	go func() {
 		for {
 			select {
 			case r := <-to.Consumer():
@@ -81,8 +81,9 @@ func answering(t *testing.T, addr raft.ServerAddress) {
 	}()
 }
 
-// The commit index sent to a follower covers only entries that match the leader's log and are
-// on the leader's disk.
+// The leader caps the commit index that it sends to a follower. The index must not exceed the
+// last entry of the request, because the follower's later entries may differ from the leader's.
+// It must not exceed the last entry on the leader's disk either.
 func TestCommitIndexIsProven(t *testing.T) {
 	entries := []*raft.Log{{Index: 8}, {Index: 9}}
 	tests := []struct {
@@ -144,7 +145,7 @@ func recordingPeer(t *testing.T, got chan<- uint64) (from *raft.NetworkTransport
 	}
 	over := make(chan struct{})
 	t.Cleanup(func() { close(over) })
-	go func() { // the goroutine runs until the test ends
+	go func() {
 		for {
 			select {
 			case r := <-pair[1].Consumer():
@@ -158,5 +159,6 @@ func recordingPeer(t *testing.T, got chan<- uint64) (from *raft.NetworkTransport
 	return pair[0], pair[1].LocalAddr()
 }
 
-// allSynced reports that the whole log is on disk.
+// allSynced stands in for the function that returns the last log index on disk. Its result
+// means that the whole log is on disk.
 func allSynced() uint64 { return math.MaxUint64 }

@@ -30,7 +30,8 @@ routes:
   - name: r
 `
 
-// Every secret in testdata/bad contains marker, so that tests can detect a secret in an error.
+// marker is part of every secret in testdata/bad, so that tests can detect a secret that leaks
+// into an error.
 const marker = "SEKRET"
 
 func TestBadFiles(t *testing.T) {
@@ -75,7 +76,8 @@ func TestBadFiles(t *testing.T) {
 	}
 }
 
-// wantedErrors returns the errors that the "# want:" lines at the top of the file expect.
+// wantedErrors returns the expected errors of a test file. They are listed at its top, in lines
+// that begin with "# want:".
 func wantedErrors(b []byte) []string {
 	var wants []string
 	for line := range bytes.Lines(bytes.TrimPrefix(b, []byte("\xef\xbb\xbf"))) {

@@ -24,7 +24,7 @@ func (t NodeTraces) check(c *checker) {
 }
 
 func (t Traces) check(c *checker) {
-	if !(t.Percent >= 0 && t.Percent <= 100) { // This form also refuses NaN.
+	if !(t.Percent >= 0 && t.Percent <= 100) { // The condition is negated so that it refuses NaN.
 		c.addf("traces.percent", "%v is out of range; allowed: 0 to 100", t.Percent)
 	}
 	c.between("traces.client_rate", t.ClientRate, 0, 10000)

@@ -7,7 +7,7 @@ func DecodeDelivery(h Header, body []byte) (*DeliverSM, error) {
 	p, err := Decode(h, body)
 	if err != nil && StatusOf(err, StatusSysErr) == StatusInvOptParStream {
 		p = NewPDU(h.ID)
-		_ = p.decode(string(body)) // Decoding fails again here, but it sets the mandatory fields before it fails.
+		_ = p.decode(string(body)) // The error is the same as above. Only the mandatory fields are needed, and decode sets them first.
 		end := min(len(p.AppendBody(nil)), len(body))
 		for tag, value := range TLVs(body[end:]).All() {
 			whole := string(TLVs("").With(tag, value))

@@ -46,7 +46,7 @@ type cursor struct {
 // cstring reads a C-octet string. If the string is too long, the error has the field's status.
 // If the body ends inside the string, the status is ESME_RINVCMDLEN.
 func (c *cursor) cstring(f *field) string {
-	if len(c.rest) > 0 && c.rest[0] == 0 { // Most fields are empty.
+	if len(c.rest) > 0 && c.rest[0] == 0 { // Fast path, because most fields are empty.
 		c.rest = c.rest[1:]
 		return ""
 	}
@@ -74,7 +74,8 @@ func (c *cursor) failString(f *field, n int) {
 }
 
 // timeString reads a schedule_delivery_time or validity_period, which is empty or exactly 16
-// octets long (SMPP 3.4, 4.4.1 and 7.1.1). Some clients send "0" instead of an empty value.
+// octets long (SMPP 3.4, 4.4.1 and 7.1.1). It treats "0" as empty, because some clients send
+// that instead.
 func (c *cursor) timeString(f *field) string {
 	s := c.cstring(f)
 	if s == "0" {
@@ -137,8 +138,8 @@ func (c *cursor) tlvs() TLVs {
 	return ""
 }
 
-// fail records the first error. The message must not contain text from the ESME. Inlining this
-// method would slow down the decoding of valid PDUs.
+// fail records an error, unless one is already recorded. The argument "why" must not contain
+// text from the ESME. Inlining this method would slow down the decoding of valid PDUs.
 //
 //go:noinline
 func (c *cursor) fail(st Status, why string) {

@@ -43,7 +43,8 @@ func TestSlowReaderIsCut(t *testing.T) {
 	})
 }
 
-// Over TCP, a slow reader is disconnected too, after the kernel's buffers are full.
+// Over real TCP, the server's writes block only once the kernel's buffers are full. An ESME
+// that never reads must then be disconnected.
 func TestSlowReaderIsCutOverTCP(t *testing.T) {
 	reg := prometheus.NewRegistry()
 	b := newBackend()
@@ -200,7 +201,7 @@ func floodUntilUnbind(addr string, started func()) (ok, throttled int, err error
 			return ok, throttled, fmt.Errorf("read failed before the server sent unbind: %w", err)
 		case h.ID == smpp.UnbindID:
 			close(stop)
-			wg.Wait() // Otherwise the flood's writes could delay the next write indefinitely.
+			wg.Wait() // Wait until flood has stopped writing, or it could delay the unbind_resp indefinitely.
 			_, err = conn.Write(smpp.Append(nil, 0, h.Sequence, &smpp.UnbindResp{}))
 			return ok, throttled, err
 		case h.ID == smpp.SubmitSMRespID && h.Status == smpp.StatusOK:
@@ -227,8 +228,8 @@ func flood(conn net.Conn, stop <-chan struct{}) {
 	}
 }
 
-// The callback of each queued deliver_sm runs exactly once. All callbacks run before
-// Backend.Closed.
+// A session ends while deliver_sm PDUs are pending. The callback of each one must run exactly
+// once, and before Backend.Closed.
 func TestCloseWhileDelivering(t *testing.T) {
 	for round := range 20 {
 		b := &deliveringBackend{ended: make(chan struct{})}

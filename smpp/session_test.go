@@ -33,7 +33,8 @@ func TestOurSequenceNumbersWrap(t *testing.T) {
 	}
 }
 
-// A deliver_sm times out only after its own deadline. Its window slot then becomes free.
+// Each deliver_sm has its own deadline. A tick must time out only the overdue ones, and free
+// their window slots.
 func TestExpiredRequestsAreForgotten(t *testing.T) {
 	s := boundSession(t)
 	var ended int
@@ -61,9 +62,9 @@ func TestExpiredRequestsAreForgotten(t *testing.T) {
 	}
 }
 
-// The session has no writer, so its output only grows. DeliverSM must fail when the output
-// reaches maxShare. Further responses must close the session when they exceed the hard output
-// limit.
+// The test session has no writer goroutine, so its output buffer never drains. DeliverSM must
+// fail once the buffer holds maxShare bytes. Responses are still queued beyond that size, until
+// the buffer reaches its hard limit and the session closes.
 func TestOutputIsBounded(t *testing.T) {
 	s := boundSession(t)
 	s.opts.DeliverWindow = 1 << 30

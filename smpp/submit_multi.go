@@ -127,7 +127,7 @@ func (m *SubmitMultiResp) AppendBody(b []byte) []byte {
 	return append(b, m.TLVs...)
 }
 
-// decode also accepts an empty body, because an error response has no body.
+// decode parses the body. It accepts an empty body, because an error response has none.
 func (m *SubmitMultiResp) decode(body string) error {
 	if body == "" {
 		return nil

@@ -8,8 +8,8 @@ const AgainVersion = 4
 type Redeliver struct{ Items []RedeliverItem }
 
 // A RedeliverItem names a message and its last receipt. The item has no effect if that receipt
-// is still in the outbox, or if the message has a newer receipt. So the command is safe to
-// repeat.
+// is still queued for the ESME, or if the message has a newer receipt. So the command is safe
+// to repeat.
 type RedeliverItem struct {
 	Number  Number
 	Receipt uint64 // expected value of Status.Receipt
@@ -24,8 +24,8 @@ func (m *Redeliver) walk(c *codec) {
 	}
 }
 
-// applyRedeliver applies a Redeliver. It leaves Revision and ChangedAt unchanged, so it does
-// not extend a message's retention.
+// applyRedeliver applies a Redeliver. It leaves Status.Revision and Status.ChangedAt unchanged,
+// so a redelivery does not delay the purge of the message.
 func applyRedeliver(t *txn, c *Redeliver) None {
 	for _, it := range c.Items {
 		s, ok := t.status(it.Number)
@@ -42,8 +42,8 @@ func applyRedeliver(t *txn, c *Redeliver) None {
 }
 
 // acceptCopy accepts the copy that is created when an operator resends a message. It sets
-// Status.Resent on the original message, so that a second copy is refused. If the original was
-// deleted, that flag cannot be checked, and the copy is refused too.
+// Status.Resent on the original message, so that a second copy is refused. If the original has
+// been deleted, that flag cannot be checked, so every copy is refused.
 func acceptCopy(t *txn, raw []byte, v messageView, set *chargeSet, counted bool) AcceptItem {
 	original := v.resends
 	s, ok := t.status(original)

@@ -123,7 +123,7 @@ func (s *Store) commit() error {
 }
 
 func (t *txn) commit() error {
-	defer t.buffers.detach() // lets the garbage collector free the transaction
+	defer t.buffers.detach() // The buffers outlive the transaction and must not keep it in memory.
 	t.flush()
 	if t.err != nil {
 		return rollback(t.tx, t.err)

@@ -5,9 +5,9 @@ import (
 	"fmt"
 )
 
-// These constants limit the work of one Purge, so that it does not delay other log entries. In
-// each bucket, a Purge stops after about purgeScanFactor * max(Limit, minPurgeScan) records. The
-// next Purge continues at that position.
+// These constants limit the work of one Purge command, so that it does not delay other Raft log
+// entries. In each bucket, a Purge stops after about purgeScanFactor * max(Purge.Limit,
+// minPurgeScan) records. The next Purge continues where this one stopped.
 const (
 	purgeScanFactor = 4
 	minPurgeScan    = 256
@@ -32,9 +32,10 @@ func (t *txn) purge(c *Purge) *PurgeResult {
 	return r
 }
 
-// purgeMessages deletes messages that became final before the given time and have no receipt in
-// the outbox. The scan ends at the first message accepted at or after that time. The next purge
-// then starts from the beginning.
+// purgeMessages deletes messages that became final before the given time, unless their receipt
+// is still queued for the ESME. It scans the messages from oldest to newest. Once it reaches a
+// message accepted at or after the given time, the scan is complete, and the next Purge starts
+// again with the oldest message.
 func (t *txn) purgeMessages(before int64, limit, maxRecords int) (deleted int, more bool) {
 	var gone []Number
 	c := t.bucket(bktStates).Cursor()
@@ -71,7 +72,7 @@ func (t *txn) purgeMessages(before int64, limit, maxRecords int) (deleted int, m
 	return len(gone), more
 }
 
-// receiptWaits reports whether the receipt of a final message is still in the outbox.
+// receiptWaits reports whether the receipt of a final message is still queued for the ESME.
 func (t *txn) receiptWaits(n Number, s *Status) bool {
 	if s.Receipt == 0 {
 		return false
@@ -122,8 +123,8 @@ func (t *txn) purgeAttempts(before int64, maxRecords int) (more bool) {
 	return more
 }
 
-// allEnded reports whether every message of an API call was deleted or became final before the
-// given time.
+// allEnded reports whether every message of an API call became final before the given time. A
+// deleted message counts as such.
 func (t *txn) allEnded(a *attemptRecord, before int64) bool {
 	for i := range a.members {
 		s, ok := t.status(a.members[i].number)
@@ -134,7 +135,8 @@ func (t *txn) allEnded(a *attemptRecord, before int64) bool {
 	return true
 }
 
-// purgeSends deletes the usage records that the limits per phone number no longer need.
+// purgeSends deletes the records of sends that are too old to count towards any limit per phone
+// number.
 func (t *txn) purgeSends(maxRecords int) (more bool) {
 	old := t.meta.clock - chargeRetention
 	return t.purgeFront(bktSends, maxRecords, func(k, raw []byte) bool {
@@ -161,8 +163,8 @@ func (t *txn) purgeOrphans(maxRecords int) (more bool) {
 	})
 }
 
-// purgeFront deletes entries from the start of a bucket until the callback returns false. The
-// argument "maxRecords" is the maximum number of entries to delete.
+// purgeFront deletes at most maxRecords entries from the start of a bucket. It stops at the
+// first entry for which the callback returns false.
 func (t *txn) purgeFront(id bucketID, maxRecords int, gone func(k, raw []byte) bool) (more bool) {
 	if maxRecords <= 0 {
 		return false

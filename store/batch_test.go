@@ -22,14 +22,14 @@ func (h *harness) acceptFor(phones ...int) []Number {
 
 func batchPhone(i int) string { return fmt.Sprintf("138%08d", i) }
 
-// phoneCharge returns a charge that limits a phone number to the given number of messages per
-// minute.
+// phoneCharge returns a Charge that counts one message against a per-minute limit of the phone
+// number.
 func phoneCharge(phone string, limit uint32) []Charge {
 	return []Charge{{Key: PhoneKeyPrefix + phone, Amount: 1, Rules: []Rule{{Kind: RuleWindow, Limit: limit, Period: 60_000, Offset: utc8}}}}
 }
 
-// routeCharge returns charges that allow a burst of two API calls, and then one call per
-// second.
+// routeCharge returns the Charges that count one API call against the route's limits. The
+// limits allow a burst of two calls, and then one call per second.
 func routeCharge() []Charge {
 	return []Charge{
 		{Key: "calls/main", Amount: 1, Rules: []Rule{{Kind: RuleWindow, Limit: 1000, Period: 60_000}}},
@@ -64,8 +64,8 @@ func granted(a BegunAttempt) (which []int) {
 	return which
 }
 
-// An API call counts once against the route's limit, even if it carries several messages. It
-// does not count if none of its messages may be sent.
+// An API call counts once against the route's limit, even if it carries several messages. If
+// the store refuses all of its messages, the call does not count at all.
 func TestCallIsChargedOnce(t *testing.T) {
 	h := newHarness(t)
 	n := h.acceptFor(1, 2, 1, 2, 3)
@@ -83,14 +83,15 @@ func TestCallIsChargedOnce(t *testing.T) {
 		t.Fatalf("call to phone numbers that reached their limit = %+v, want the messages postponed by one minute", late)
 	}
 	h.apply(&Finish{Outcomes: []Outcome{{Attempt: first.ID, Kind: OutcomeRetry, DueAt: h.now}}})
-	if second := h.beginCall(n[0], n[1]); len(granted(second)) != 2 { // the failed call no longer counts for the phone numbers, and the route allows a second call
+	if second := h.beginCall(n[0], n[1]); len(granted(second)) != 2 { // The first call failed, so it no longer counts against the limits of its phone numbers.
 		t.Fatalf("second call = %+v, want both messages granted", second)
 	}
 
 	was := h.status(n[4])
 	sum := h.machine.meta.nextSend
 	refused := h.beginCall(n[4])
-	want := BegunAttempt{Limit: 1, Again: t0 + 1000, Members: []BegunMember{{Limit: -1}}} // the failed call still counts against the route's limit
+	// The route's burst of two is used up, because a route counts failed calls too.
+	want := BegunAttempt{Limit: 1, Again: t0 + 1000, Members: []BegunMember{{Limit: -1}}}
 	if !reflect.DeepEqual(refused, want) {
 		t.Errorf("call above the route's rate limit = %+v, want %+v", refused, want)
 	}
@@ -108,8 +109,8 @@ func TestCallIsChargedOnce(t *testing.T) {
 	}
 }
 
-// A call is retried later even if the current limit can never allow it, because the operator
-// might raise the limit.
+// A rate limit of 0 never allows a call. The store must still give a retry time, because the
+// operator might raise the limit.
 func TestCallThatNeverFits(t *testing.T) {
 	h := newHarness(t)
 	n := h.accept(message("shop"))[0]
@@ -122,8 +123,8 @@ func TestCallThatNeverFits(t *testing.T) {
 	}
 }
 
-// The messages of a batch call (its members) share one BizId. But each message has its own
-// delivery report, query and receipt.
+// The messages of a batch call (its members) share one BizId, the provider's id for the call.
+// But each message has its own delivery report, status query and receipt.
 func TestBatchIsResolvedOneByOne(t *testing.T) {
 	h := newHarness(t)
 	n := h.acceptFor(0, 1, 2, 3, 4)
@@ -163,7 +164,8 @@ func TestBatchIsResolvedOneByOne(t *testing.T) {
 	}
 	h.want(n[4], StateUncertain, ActionResolve)
 
-	// The late response resolves the members that are still uncertain, and records the BizId.
+	// The API's response to the call arrives late. It marks the members that are still
+	// uncertain as sent, and records the BizId.
 	h.finish(Outcome{Attempt: a.ID, Kind: OutcomeAccepted, BizID: "b^0", DueAt: h.now + 500})
 	h.want(n[3], StateSent, ActionReport)
 	h.want(n[4], StateSent, ActionReport)
@@ -188,7 +190,7 @@ func TestBatchIsResolvedOneByOne(t *testing.T) {
 		t.Errorf("messages with receipts = %v, want %v", receipts, want)
 	}
 
-	again := h.beginCall(n[1]) // the first call no longer counts against this phone number's limit
+	again := h.beginCall(n[1]) // The first call did not send n[1], so the limit of its phone number allows this call.
 	if len(granted(again)) != 1 {
 		t.Fatalf("retry of a single member = %+v, want it granted", again)
 	}

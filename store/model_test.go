@@ -33,7 +33,7 @@ type model struct {
 	recent      map[modelContent]modelFirst
 	records     map[[2]string]Record // keyed by space and key
 	incoming    map[uint64]modelIncoming
-	heard       map[[16]byte]int64 // when duplicate detection ends for each incoming message
+	heard       map[[16]byte]int64 // by digest of an incoming message: until when a repeat counts as a duplicate
 	days        map[[3]string]*DayCount
 
 	modelSkips
@@ -63,7 +63,7 @@ type modelAttempt struct {
 	members  []Number
 	phones   []string
 	segments map[Number]uint8
-	charges  map[Number]modelCharge // what each message counts against its phone number's limit
+	charges  map[Number]modelCharge // each message's entry in the send history of its phone number
 	bizID    string
 }
 
@@ -74,7 +74,7 @@ type modelCharge struct {
 }
 
 type modelSet struct {
-	like  Message // the fields that parts have in common
+	like  Message // the fields that all parts of the long message share
 	first Number
 	parts map[uint8]Number
 }
@@ -280,8 +280,8 @@ func (m *model) beginOne(c *Begin, a BeginAttempt, att *modelAttempt, member Beg
 	return BegunMember{Granted: true, Limit: -1}
 }
 
-// phoneFits returns the earliest time at which a phone number's limits allow the charge. It
-// tests every time at which a count could drop.
+// phoneFits returns the earliest time at which the limits in c allow one more message to a
+// phone number. It tries every time at which an earlier message could stop counting.
 func (m *model) phoneFits(c Charge) int64 {
 	window, rolling := c.Rules[0], c.Rules[1]
 	times := []int64{m.now}
@@ -293,7 +293,7 @@ func (m *model) phoneFits(c Charge) int64 {
 		times = append(times, s.at+rolling.Period+rolling.Guard)
 	}
 	slices.Sort(times)
-	// Check each rule separately. The message is retried at the later of the two times.
+	// Find the earliest time for each of the two rules. The result is the later one.
 	var fits [2]int64
 	for i, r := range []Rule{window, rolling} {
 		for _, at := range times {

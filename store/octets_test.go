@@ -16,7 +16,7 @@ type format struct {
 	name   string
 	random func(*rand.Rand) any // returns a pointer
 	encode func(any) []byte
-	decode func([]byte, any) (any, error) // the second argument is the original value
+	decode func([]byte, any) (any, error) // The second argument is the original value. It supplies fields that are not encoded.
 }
 
 // recordOf builds a format from a record's encode and decode functions.
@@ -40,7 +40,7 @@ func recordOf[T any](name string, fix func(*rand.Rand, *T), encode func([]byte, 
 	}
 }
 
-// formats lists every command, result and record.
+// formats returns a format for every type of command, result and stored record.
 func formats() []format {
 	var all []format
 	for _, c := range allCommands() {

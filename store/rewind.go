@@ -18,16 +18,16 @@ func (*Rewind) kind() Kind      { return KindRewind }
 func (m *Rewind) walk(c *codec) { c.time(&m.To) }
 
 const (
-	// rewindGrace keeps deadlines from expiring immediately. A moved deadline is at least this
-	// many ms in the future.
+	// rewindGrace is the minimum time, in ms, that remains until a deadline after a Rewind has
+	// moved it. It keeps deadlines from expiring immediately.
 	rewindGrace = 60_000
 
 	// maxScheduleDelay is the maximum delay that an ESME is expected to request for a scheduled
 	// message, in ms.
 	maxScheduleDelay = 31 * 24 * 3600 * 1000
 
-	// This registry record describes the last Rewind. Its time is Rewind.To, and its value is
-	// the state clock before the Rewind.
+	// These constants name the Record that describes the last Rewind. Record.At is Rewind.To,
+	// and Record.Value is the state clock before the Rewind.
 	rewindSpace, rewindKey = "clock", "rewind"
 )
 
@@ -71,12 +71,13 @@ func (r rewinder) each(id bucketID, prefix string, f func(k, v []byte)) {
 	for k, v := c.Seek([]byte(prefix)); k != nil && bytes.HasPrefix(k, []byte(prefix)) && r.err == nil; k, v = c.Seek(next) {
 		next = append(append(next[:0], k...), 0)
 		f(k, v)
-		c = r.bucket(id).Cursor() // the next Seek must see the changes that f made
+		c = r.bucket(id).Cursor() // a new cursor is needed to see the changes that f made
 	}
 }
 
-// deadline moves a deadline back by clockError, in ms. The deadline might be correct, if a node
-// with a correct clock has set it. So it is kept at least rewindGrace in the future.
+// deadline moves a deadline back by clockError, in ms. That is a mistake if a node with a
+// correct clock has set the deadline. To limit the harm, a moved deadline stays at least
+// rewindGrace in the future.
 func (r rewinder) deadline(at, clockError int64) int64 {
 	if at <= r.at+clockError { // the deadline is too early to come from the wrong clock
 		return at
@@ -95,7 +96,7 @@ func (r rewinder) redateStatus(k, raw []byte) {
 	}
 	next.AcceptedAt, next.DoneAt = min(was.AcceptedAt, r.at), min(was.DoneAt, r.at)
 	switch clockError := was.ChangedAt - r.at; {
-	case was.Action.Sends(): // the leader decides again whether the message must wait
+	case was.Action.Sends(): // make the message due as early as possible; the leader postpones it again if necessary
 		_, v := r.message(n)
 		next.DueAt = sendDue(r.at, &v)
 	case was.Action == ActionParts:
@@ -107,9 +108,10 @@ func (r rewinder) redateStatus(k, raw []byte) {
 	r.steps.change(n, ReasonClock, &was, &next)
 }
 
-// redateMessage moves a message's deadlines back by clockError, in ms. The ESME may have
-// scheduled the message for an absolute time, and the message must not be sent early. So a
-// scheduled message is changed only if the error is at least maxScheduleDelay.
+// redateMessage moves a message's deadlines back by clockError, in ms. A scheduled message
+// needs care: its ESME may have given a correct absolute time, and moving that time would send
+// the message early. So a scheduled message is changed only if clockError is at least
+// maxScheduleDelay.
 func (r rewinder) redateMessage(n Number, clockError int64) {
 	raw, _ := r.message(n)
 	m, err := decodeMessage(raw)
@@ -181,8 +183,9 @@ func (r rewinder) redateEpoch(k, raw []byte) {
 	}
 }
 
-// redateGaps corrects the stored times of Skip and Hold commands. This matters because the age
-// of a message with Status.Held is measured from the time of the Hold.
+// redateGaps corrects the stored times of Skip and Hold commands, which guard against resending
+// after a restore from an old copy. The times matter because the age of a message with
+// Status.Held is measured from its Hold command.
 func (r rewinder) redateGaps() {
 	gaps, err := readGaps(r.bucket(bktMeta))
 	r.fail(err)

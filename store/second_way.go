@@ -3,15 +3,18 @@ package store
 // SecondWayVersion is the minimum cluster version for the SecondWay command.
 const SecondWayVersion = 4
 
-// SecondWay creates a second SMS for messages that have no delivery report yet. Result:
-// AcceptResult. Its code is AcceptDuplicate if the message already has a second SMS, has
-// expired, has Status.NoSecond, or no longer waits for a report on the given attempt.
+// SecondWay is the command that sends messages again through another provider, because their
+// delivery reports are late. The original message is called the first SMS, and its copy the
+// second SMS. The two form a pair, and the client gets one result for the pair. The command's
+// result is an AcceptResult. An item gets AcceptDuplicate if its message already has a second
+// SMS, has expired, has Status.NoSecond set, or no longer waits for the report of the given
+// attempt.
 type SecondWay struct {
 	PolicyVersion uint64
 	Items         []SecondWayItem
 
-	// Cancel lists messages whose second SMS must not be sent, whether it already exists or not.
-	// It does not depend on PolicyVersion.
+	// Cancel lists messages whose second SMS must not be sent, whether or not that SMS already
+	// exists. The cancellations apply even if PolicyVersion is outdated.
 	Cancel []Number
 }
 
@@ -21,7 +24,7 @@ type SecondWayItem struct {
 	Attempt AttemptID
 	Company string // the provider that sent the first SMS
 	Expires int64
-	Charges []Charge // limits for the second SMS; the key must not come from OpenKey
+	Charges []Charge // limits that the second SMS counts against; must not include the account's window (OpenKey)
 
 	// These fields are the content of the second SMS. They cannot be copied from the first SMS,
 	// because a long message is stored without its template.
@@ -93,7 +96,7 @@ func createSecond(t *txn, it *SecondWayItem) AcceptItem {
 	t.create(n, raw, &v, second)
 	t.steps.paired(n, ReasonSecondOf, &second)
 	first.Partner = n
-	t.writeStatus(it.Number, &first) // keep the revision, so that the result of a running query still applies
+	t.writeStatus(it.Number, &first) // Revision is not incremented, because that would invalidate the result of a running provider query.
 	t.steps.paired(it.Number, ReasonSecondWay, &first)
 	return AcceptItem{Code: AcceptOK, Number: n}
 }
@@ -112,9 +115,10 @@ type pairedSMS struct {
 	Status
 }
 
-// settlePair must run after message n has become final or has returned to the send queue. It
-// gives the client the pair's result if that result is known. It also cancels a waiting SMS that
-// is no longer needed. It does nothing if partner is 0.
+// settlePair must run after message n has become final or has returned to the send queue. If
+// the result of the pair is now known, settlePair reports it to the client. It also cancels a
+// queued SMS of the pair that is no longer needed. It does nothing if partner, the other SMS of
+// the pair, is 0.
 func settlePair(t *txn, n, partner Number) {
 	if partner == 0 {
 		return
@@ -138,8 +142,8 @@ func settlePair(t *txn, n, partner Number) {
 const CodeNotNeeded = "NOT_NEEDED"
 
 // decisiveSMS returns the SMS whose final state is reported to the client, or nil if that is
-// not decided yet. If one SMS failed and the other has an unknown outcome, the unknown outcome
-// is reported. That SMS may have arrived.
+// not decided yet. An SMS with an unknown outcome takes precedence over a failed one, because
+// it may have arrived.
 func decisiveSMS(first, second *pairedSMS) *pairedSMS {
 	switch {
 	case first.Ending == EndDelivered:
@@ -201,8 +205,9 @@ func (s Status) withResultOf(second *Status) Status {
 	return s
 }
 
-// neededByPartner reports whether Purge must keep the final message n. A first SMS is kept until
-// the second SMS is old enough too. A second SMS is kept until the first SMS is deleted.
+// neededByPartner reports whether Purge must keep the final message n because it belongs to a
+// pair. A first SMS is kept until its second SMS is final and old enough to purge. A second SMS
+// is kept until its first SMS is deleted.
 func neededByPartner(t *txn, n Number, s *Status, before int64) bool {
 	if s.Partner == 0 {
 		return false

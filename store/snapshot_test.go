@@ -84,7 +84,7 @@ func TestRestore(t *testing.T) {
 
 	follower := newHarness(t)
 	follower.applyRandom(3, 20)
-	old, err := follower.Snapshot() // Restore must wait for this reader of the old file
+	old, err := follower.Snapshot() // an open snapshot reads the old file, so Restore cannot return until it is closed
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -94,7 +94,7 @@ func TestRestore(t *testing.T) {
 	defer cancel2()
 	done := make(chan error)
 	go func() { done <- follower.Restore(bytes.NewReader(raw)) }()
-	<-wake // the signal means that the new file is installed
+	<-wake // Restore wakes the watchers once it has installed the new file
 	if i, _ := follower.Applied(); i != h.index {
 		t.Errorf("applied index = %d, want %d", i, h.index)
 	}
@@ -142,7 +142,7 @@ func TestRestoreOfOwnPastChangesNothing(t *testing.T) {
 	h.applyRandom(3, 10)
 }
 
-// After a bad snapshot, the old state is unchanged and still usable.
+// If Restore refuses a bad snapshot, the old state is unchanged and still usable.
 func TestRestoreThatFails(t *testing.T) {
 	source := newHarness(t)
 	source.applyRandom(1, 300)
@@ -202,7 +202,8 @@ func TestRestoreThatFails(t *testing.T) {
 	}
 }
 
-// Restore checks every used page before it installs the file.
+// Restore checks every used bbolt page of a snapshot before it installs the file. The test
+// damages each page in turn.
 func TestRestoreLooksAtEveryPage(t *testing.T) {
 	source := newHarness(t)
 	source.applyRandom(1, 60)
@@ -234,7 +235,7 @@ func TestRestoreLooksAtEveryPage(t *testing.T) {
 	}
 }
 
-// A failed rename leaves the state unchanged.
+// If RestoreFile cannot rename the snapshot file, the state stays unchanged.
 func TestRestoreFileThatCannotBeMoved(t *testing.T) {
 	source := newHarness(t)
 	source.applyRandom(1, 50)
@@ -266,7 +267,7 @@ func (h *harness) writeReceived(octets []byte) (path string) {
 	return path
 }
 
-// RestoreFile renames the file instead of copying it, and sets its mode to 0600.
+// RestoreFile renames the snapshot file instead of copying it, and sets its mode to 0600.
 func TestRestoreFileMoves(t *testing.T) {
 	source := newHarness(t)
 	source.applyRandom(1, 300)
@@ -361,7 +362,7 @@ func TestCrashWhileMoving(t *testing.T) {
 		h := newHarness(t)
 		h.applyRandom(5, 20)
 		want := h.sum()
-		h.Store.Close() // before the rename, RestoreFile has changed nothing, so closing simulates the crash
+		h.Store.Close() // simulates the crash; RestoreFile changes nothing before its rename
 		path := h.writeReceived(raw)
 		if moved {
 			if err := os.Rename(path, h.path); err != nil {

@@ -11,12 +11,12 @@ import (
 )
 
 // answerGroup responds to a batch of submissions. The parameters res and err are the result of
-// the batch's Accept command.
+// the store.Accept command, which stores the batch's messages.
 func (q *batcher) answerGroup(group []*submission, res *store.AcceptResult, err error) {
 	switch {
 	case errors.Is(err, ErrUnsettled):
-		// The messages may have been accepted. An error would make the ESMEs submit them again,
-		// so no response is sent.
+		// The messages may have been stored. An error response would make the ESMEs submit them
+		// again, so the sessions are closed without a response.
 		q.acceptor.node.Log.Error("outcome of a commit is unknown, closing the submitting sessions", "err", err)
 		for _, s := range group {
 			if s.refused != nil {
@@ -80,7 +80,7 @@ func (q *batcher) answerOne(s *submission, item store.AcceptItem, now time.Time)
 			q.acceptor.metrics.duplicate(s.account.SystemID)
 			q.acceptor.keepFirstShape(s, item.Number)
 		}
-		if s.message.AnswerBy != 0 { // the account has "ack: submitted"
+		if s.message.AnswerBy != 0 { // with "ack: submitted", the response waits for the SMS API's answer
 			q.acceptor.acks.await(s, item.Number)
 			return
 		}
@@ -96,17 +96,18 @@ func (q *batcher) answerOne(s *submission, item store.AcceptItem, now time.Time)
 	}
 }
 
-// keepFirstShape copies the message_id format from the original message n to the duplicate,
-// because the receipt uses that format. The formats can differ if the two binds use different
-// SMPP versions. If message n is not in this node's store, sub is not changed.
+// keepFirstShape gives a duplicate submission the message_id format (the Shape) of its
+// original, message n. The id in the response then matches the id in the receipt. The formats
+// can differ if the two were submitted with different SMPP versions. If message n is not in
+// this node's store, sub is not changed.
 func (a *Acceptor) keepFirstShape(sub *submission, n store.Number) {
 	if first, _, err := a.node.Store.Lookup(n); err == nil {
 		sub.message.Shape = first.Shape
 	}
 }
 
-// An earlyDuplicate is a duplicate whose original message has not reached this follower's store
-// yet.
+// An earlyDuplicate is a submission that the leader has recognised as a duplicate, before the
+// original message has reached this node's store.
 type earlyDuplicate struct {
 	sub   *submission
 	items []store.AcceptItem
@@ -115,8 +116,8 @@ type earlyDuplicate struct {
 // duplicateTimeout is the maximum time that an earlyDuplicate waits for its original message.
 const duplicateTimeout = 2 * time.Second
 
-// repeatsUnapplied reports whether the items are duplicates of a message that this node has not
-// applied yet. It reads the store only for duplicates.
+// repeatsUnapplied reports whether a submission with these results is an earlyDuplicate. It
+// reads the store only if the results contain a duplicate.
 func (a *Acceptor) repeatsUnapplied(items []store.AcceptItem) bool {
 	var first store.Number
 	for _, item := range items {
@@ -130,14 +131,14 @@ func (a *Acceptor) repeatsUnapplied(items []store.AcceptItem) bool {
 	return first != 0 && first > a.node.Store.LastNumber()
 }
 
-// answerAfterCatchUp responds to duplicates after this node has applied their original
-// messages. Other submissions are not delayed.
+// answerAfterCatchUp responds to duplicates once their original messages are in this node's
+// store. It waits in the background, so other submissions are not delayed.
 func (q *batcher) answerAfterCatchUp(early []earlyDuplicate) {
 	node := q.acceptor.node
 	node.Go(func(ctx context.Context) {
 		ctx, cancel := context.WithTimeout(ctx, duplicateTimeout)
 		defer cancel()
-		_ = node.CatchUp(ctx) // the messages are accepted, so they get ESME_ROK even if this node still lags
+		_ = node.CatchUp(ctx) // The error is ignored: the messages are accepted, and get ESME_ROK in any case.
 		for _, d := range early {
 			q.answerItems(d.sub, d.items, node.Now())
 		}

@@ -1,6 +1,6 @@
 // Package accountkey keeps the keys that sign an account's webhooks and HTTP requests. The keys
-// are registry records in the replicated state. Keys and signatures have the format of Standard
-// Webhooks 1.0.
+// are stored in the registry, the key-value part of the replicated store. Keys and signatures
+// have the format of Standard Webhooks 1.0.
 package accountkey
 
 import (
@@ -27,14 +27,14 @@ const Overlap = 24 * time.Hour
 // webhook request.
 const maxKeys = 10
 
-// These registry spaces have one record for each system_id.
+// These registry namespaces are keyed by system_id.
 const (
 	spaceKeys = "accountkey"     // each record holds a keyRing as JSON
 	spaceOff  = "accountkey-off" // each record holds a random value that every call of Off replaces
 )
 
-// ErrConflict means that no key was created, because the account has too many keys or another
-// request changed them. Test for it with errors.Is.
+// ErrConflict means that no key was created. Either the account has too many keys, or a
+// concurrent request changed its keys. Test for this error with errors.Is.
 var ErrConflict = errors.New("no key was created")
 
 // A Key is the secret of an HMAC.
@@ -53,9 +53,9 @@ func (k Key) Sign(id, timestamp string, payload []byte) string {
 
 // A keyRing holds an account's keys, newest first.
 type keyRing struct {
-	// Off is a copy of the account's spaceOff record, taken when New wrote this ring. The ring
-	// is valid only while the two values match. This prevents a concurrent call of New from
-	// restoring a disabled key.
+	// Off is the value of the account's spaceOff record when New built this ring. Disabling the
+	// keys changes that record, and a ring with an outdated value is invalid. So a call of New
+	// that races with the disabling cannot bring the old keys back.
 	Off  string      `json:"off,omitempty"`
 	Keys []storedKey `json:"keys"`
 }
@@ -77,7 +77,7 @@ func load(s *store.Store, account string, now time.Time) keyRing {
 	return ring
 }
 
-// Valid returns the account's valid keys, newest first. It reads only memory.
+// Valid returns the account's valid keys, newest first. It does not access the disk.
 func Valid(s *store.Store, account string, now time.Time) []Key {
 	var keys []Key
 	for _, k := range load(s, account, now).Keys {
@@ -87,7 +87,7 @@ func Valid(s *store.Store, account string, now time.Time) []Key {
 }
 
 // New creates and commits a random key for the account. Each replaced key stays valid for the
-// duration Overlap. So calling New twice does not disable a key that the receiver still uses.
+// duration Overlap. So even two calls in a row do not disable a key that the client still uses.
 func New(ctx context.Context, n *state.Node, account string) (Key, error) {
 	if err := n.CatchUp(ctx); err != nil {
 		return nil, err

@@ -77,7 +77,7 @@ func benchSimulator(b *testing.B, cfg aliyunsim.Config) string {
 	}
 	ctx, cancel := context.WithCancel(context.Background())
 	ended := make(chan struct{})
-	go func() { // This goroutine exits when ctx is cancelled.
+	go func() {
 		defer close(ended)
 		_ = sim.Run(ctx, l)
 	}()

@@ -23,8 +23,8 @@ func clearEnv(t *testing.T) {
 	t.Setenv("HOME", t.TempDir())
 }
 
-// noMachine is used in place of machineFile. It simulates a machine that does not run on
-// Alibaba Cloud (ECS).
+// noMachine replaces machineFile, the file with the machine's product name. A missing file
+// means that the machine is not an Alibaba Cloud ECS instance.
 const noMachine = "/nonexistent"
 
 // Each step configures another source of credentials. The new source must take priority over
@@ -93,7 +93,7 @@ func homeProfile(t *testing.T, text string) {
 	}
 }
 
-// FromChain finds the default profile file, and fails if there is no source.
+// FromChain finds the default profile file. It fails if no source of credentials is configured.
 func TestFromChain(t *testing.T) {
 	clearEnv(t)
 	t.Setenv(envMetadataOff, "true") // The test itself could be running on an ECS instance.

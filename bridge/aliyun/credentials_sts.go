@@ -57,12 +57,12 @@ type Role struct {
 type OIDCRole struct {
 	Role
 	Provider  string // the provider's ARN: acs:ram::ACCOUNT:oidc-provider/NAME
-	TokenFile string // read before each fetch, because tokens expire
+	TokenFile string // file with the OIDC token; read before each STS request, because tokens expire
 }
 
 // AssumeRole uses the base credentials to get temporary credentials for a role. Nothing is
-// fetched until Temporary.Run is called. If base is also a Temporary, the caller must call Run
-// on both.
+// fetched until Temporary.Run is called. If base is itself a *Temporary, the caller must call
+// Run on base as well.
 func AssumeRole(base Credentials, role Role, log *slog.Logger) (*Temporary, error) {
 	if base == nil {
 		return nil, errors.New("assume role: no base credentials")
@@ -244,8 +244,8 @@ func (o *oidc) fetch(ctx context.Context) (session, error) {
 	return got, nil
 }
 
-// readToken reads the current token. It does not check the file's mode or type, because
-// Kubernetes controls them.
+// readToken reads the current OIDC token from a file. It does not check the file's permissions
+// or type, because Kubernetes chooses them.
 func readToken(path string) (string, error) {
 	file, err := os.Open(path)
 	if err != nil {

@@ -23,7 +23,8 @@ const (
 	testToken    = "sTsTokensTsToken+/="
 )
 
-// stsResponse returns an STS response with keys that expire at the given time.
+// stsResponse returns a response of Alibaba Cloud's Security Token Service (STS), with
+// temporary keys that expire at the given time.
 func stsResponse(id string, expires time.Time) string {
 	b, _ := json.Marshal(map[string]any{
 		"RequestId": "964E0EC5-575B-4FF5-8FD0-D4BD8025602A",
@@ -35,7 +36,7 @@ func stsResponse(id string, expires time.Time) string {
 	return string(b)
 }
 
-// inAnHour returns an expiry time in whole seconds.
+// inAnHour returns the time one hour from now, truncated to whole seconds.
 func inAnHour() time.Time { return time.Now().Add(time.Hour).Truncate(time.Second) }
 
 // testTimeout is a test timeout that is long enough for a busy machine.
@@ -72,7 +73,8 @@ func wantSession(t *testing.T, got session, id string, expires time.Time) {
 	}
 }
 
-// checkSignature verifies a request's signature as documented, without the SDK.
+// checkSignature verifies a request's signature. It follows Alibaba Cloud's documentation and
+// does not use the SDK.
 func checkSignature(t *testing.T, r *http.Request, secret string) {
 	t.Helper()
 	algorithm, rest, _ := strings.Cut(r.Header.Get("Authorization"), " ")
@@ -144,7 +146,7 @@ func TestAssumeRole(t *testing.T) {
 	}
 }
 
-// The token is read again for each fetch, and never appears in the URL.
+// The OIDC token is read from its file for each request, and never appears in the URL.
 func TestAssumeRoleWithOIDC(t *testing.T) {
 	clearEnv(t)
 	expires := inAnHour()

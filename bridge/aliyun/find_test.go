@@ -22,7 +22,7 @@ import (
 type detailServer struct {
 	mu    sync.Mutex
 	days  map[string][]string // maps a SendDate to its JSON rows
-	asked []string            // "SendDate/CurrentPage" of each request; an invalid request adds an error text
+	asked []string            // "SendDate/CurrentPage" of each request, followed by an error text if the request is invalid
 }
 
 func (d *detailServer) handle(w http.ResponseWriter, r *http.Request) {
@@ -87,7 +87,9 @@ func TestFindMeaning(t *testing.T) {
 	}
 }
 
-// Find queries the expected days and pages, and stops at the first match.
+// QuerySendDetails lists messages by day, in pages. Find reads the pages of the day on which
+// the message was sent, and stops at the first match. Near midnight, it also searches the
+// adjacent day.
 func TestFindSearches(t *testing.T) {
 	many := func(n int, last string) []string {
 		rows := make([]string, n)
@@ -176,7 +178,8 @@ func TestFindFailures(t *testing.T) {
 	}
 }
 
-// Find returns an error if it cannot send the query. The metrics count every result.
+// Find returns an error if it cannot send the query. Every call of Find is counted in a metric,
+// by route and result.
 func TestFindWithoutAnswer(t *testing.T) {
 	reg := prometheus.NewRegistry()
 	dead := plainRoute(t, "http://"+closedAddress(t))

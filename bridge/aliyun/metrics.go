@@ -64,11 +64,11 @@ func (m *callMetrics) observe(route string, took time.Duration) {
 	m.seconds.WithLabelValues(route).Observe(took.Seconds())
 }
 
-// Values of the result label for pushed reports.
+// Values of the result label for the delivery reports that Alibaba Cloud pushes over HTTP.
 const (
-	reportTaken     = "taken"     // committed, or saved for a later commit
+	reportTaken     = "taken"     // committed to the store, or saved for a later commit
 	reportPending   = "pending"   // a report without a final state
-	reportBad       = "bad"       // an element that is not a report
+	reportBad       = "bad"       // an element of the pushed JSON array that is not a report
 	reportRefused   = "refused"   // not committed; Alibaba Cloud is told to retry
 	reportForbidden = "forbidden" // the request URL lacks the correct secret
 	reportMalformed = "malformed" // a request with an unreadable body

@@ -22,8 +22,8 @@ import (
 
 const (
 	maxPushBody = 4 << 20
-	// pushAccepted is the response that acknowledges a push. Alibaba Cloud requires a numeric
-	// "code" field.
+	// pushAccepted is the response that acknowledges a push (an HTTP callback from Alibaba
+	// Cloud). Alibaba Cloud requires a numeric "code" field.
 	pushAccepted = `{"code":0,"msg":"接收成功"}`
 	// checkPassed is the response that Alibaba Cloud expects when it tests a callback URL.
 	checkPassed = `{"code":0,"msg":"成功"}`
@@ -73,7 +73,7 @@ func newPush(s provider.Sink, secret string, log *slog.Logger, reg prometheus.Re
 type push struct {
 	sink    provider.Sink
 	enabled bool
-	secret  [sha256.Size]byte // Hashing keeps the comparison time independent of the secret's length.
+	secret  [sha256.Size]byte // Hashes are compared, so that the comparison time does not reveal the secret's length.
 	log     *slog.Logger
 	metrics *pushMetrics
 	now     func() time.Time
@@ -125,8 +125,8 @@ func (p *push) authorize(path string) (what string, ok bool) {
 	return what, found && match && p.enabled
 }
 
-// take decodes and commits one push. Invalid input is counted in pathCounter, the metric for the
-// request's URL path.
+// take decodes one push and passes its content to the sink. Invalid input may be neither a
+// report nor an incoming message, so it is counted by URL path, in pathCounter.
 func (p *push) take(w http.ResponseWriter, req *http.Request, pathCounter *prometheus.CounterVec) {
 	ctx := req.Context()
 	d, status := p.read(w, req)
@@ -199,7 +199,7 @@ func decodeElements[T any](body []byte) (elements []T, ok bool) {
 	if json.Unmarshal(body, &elements) == nil {
 		return elements, true
 	}
-	var each []json.RawMessage // Decode each element separately, so that the valid elements are kept.
+	var each []json.RawMessage // An element may be invalid. Decode them one by one to keep the valid ones.
 	if err := json.Unmarshal(body, &each); err != nil {
 		return nil, false
 	}
@@ -217,7 +217,7 @@ func decodeElements[T any](body []byte) (elements []T, ok bool) {
 type pushedReport struct {
 	Phone      looseString `json:"phone_number"`
 	ReportTime looseString `json:"report_time"`
-	Success    looseString `json:"success"` // Alibaba Cloud documents this field as a boolean.
+	Success    looseString `json:"success"` // documented as a boolean; 1 and 0 are accepted too
 	ErrCode    looseString `json:"err_code"`
 	BizID      looseString `json:"biz_id"`
 	OutID      looseString `json:"out_id"`

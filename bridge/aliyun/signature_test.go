@@ -122,8 +122,8 @@ func TestDocumentedSignatures(t *testing.T) {
 	}
 }
 
-// The expected signature was computed by hand. The request contains characters that are often
-// encoded incorrectly.
+// The expected signature was computed with command-line tools, independently of this code. The
+// request contains characters that are often encoded incorrectly.
 func TestHandComputedSignature(t *testing.T) {
 	c := captured{"POST", "/?OutId=a+b%2Bc~*&TemplateCode=SMS_1", map[string]string{
 		"host": "dysmsapi.aliyuncs.com", "content-type": "application/x-www-form-urlencoded", "x-acs-action": "SendBatchSms",
@@ -140,7 +140,8 @@ func TestHandComputedSignature(t *testing.T) {
 	}
 }
 
-// capture starts a raw listener that answers OK and sends each request to the returned channel.
+// capture starts a TCP server that reads HTTP requests without net/http. It answers each
+// request with OK and sends the request to the returned channel.
 func capture(t *testing.T) (addr string, requests <-chan captured) {
 	t.Helper()
 	l, err := net.Listen("tcp", "127.0.0.1:0")

@@ -15,13 +15,13 @@ import (
 // These constants control the scan for expired messages.
 const (
 	expireEvery    = time.Second
-	maxExpireReads = 5000            // approximate maximum number of messages per round
-	expireAge      = 2 * time.Second // a message is checked only after it has been due for this long; most are sent earlier
+	maxExpireReads = 5000            // approximate limit on the messages read by one call of expirer.round
+	expireAge      = 2 * time.Second // messages that became due more recently are skipped, because most are about to be sent
 )
 
-// An expirer marks messages as expired. It scans all due messages, one account after another.
-// This separate scan is needed because the planner does not read messages whose routes are full
-// or unusable.
+// An expirer marks messages as expired. It scans all messages that are due to be sent, one
+// account after another. The planner, which picks the messages to send, does not find all
+// expired messages, because it skips those whose routes are busy or unusable.
 type expirer struct {
 	node    *state.Node
 	current *policy.Current
@@ -29,7 +29,7 @@ type expirer struct {
 	paused  *atomic.Bool // see Dispatcher.Pause
 
 	lane    int
-	account string // account that is being scanned; "" at the start of a lane
+	account string // account that is being scanned; "" at the start of a lane (a send queue, see Lanes)
 	at      store.DueCursor
 }
 
@@ -51,8 +51,9 @@ func (s *expirer) run(ctx context.Context) error {
 	}
 }
 
-// round reads about maxExpireReads messages. The next round continues after them. If the policy
-// changes during a round, that round expires no messages.
+// round reads about maxExpireReads messages and closes the expired ones. The next round
+// continues after the last message read. If the policy changes during a round, that round
+// closes nothing, because its decisions may be outdated.
 func (s *expirer) round(ctx context.Context) error {
 	pol, now := s.current.Load(), s.node.Clock()
 	var closing []store.CloseItem

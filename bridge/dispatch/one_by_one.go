@@ -9,8 +9,8 @@ import (
 	"smppbridge/store"
 )
 
-// batchDeniedFor is how long a route sends single messages after the API denied permission for
-// a batch.
+// batchDeniedFor is how long a route sends one message per API call, after the API has denied
+// it permission for batch calls.
 const batchDeniedFor = 10 * time.Minute
 
 // A batchDenial records that a route's access key lacks permission to send batches.
@@ -20,8 +20,8 @@ type batchDenial struct {
 	confirmed bool // whether a single message was accepted after the denial
 }
 
-// learnBatchDenial detects that a route's access key has permission for single messages but not
-// for batches. The caller must hold s.mu.
+// learnBatchDenial updates d from the API's answer to a call. A denied batch starts a denial,
+// and an accepted single message then confirms it. The caller must hold s.mu.
 func (s *routeStates) learnBatchDenial(d *batchDenial, c *call, a *provider.Answer, now time.Time) {
 	switch denied := now.Before(d.until); {
 	case len(c.members) > 1:
@@ -33,7 +33,7 @@ func (s *routeStates) learnBatchDenial(d *batchDenial, c *call, a *provider.Answ
 		d.confirmed = true
 		s.node.Log.Warn("the keys may not call SendBatchSms, so messages are sent one by one; allow dysms:SendBatchSms in their RAM policy",
 			"route", c.route.Name, "code", d.code, "next_try_in", batchDeniedFor)
-	case a.Code == d.code: // single messages are denied, too
+	case a.Code == d.code: // a single message gets the same error, so avoiding batches does not help
 		*d = batchDenial{}
 	}
 }
@@ -49,10 +49,10 @@ func (s *routeStates) takesBatches(r *policy.Route, p *plannedMessage) bool {
 	return x.circuit.closed() && !x.singly[p.template.Code] && !s.node.Steady().Before(x.batchDenial.until)
 }
 
-// mustSplit reports whether a failed batch must be split, because a single message may have
-// caused the failure. This applies if the batch was refused or has failed twice in the same
-// way. Batches are not split during an outage or throttling, because more calls would increase
-// the load.
+// mustSplit reports whether the messages of a failed batch must be retried separately. If a
+// batch is refused, or fails twice with the same error, one bad message may be the cause.
+// Batches are not split during an outage or throttling, because more calls would increase the
+// load.
 func (c *call) mustSplit(a *provider.Answer) bool {
 	if len(c.members) == 1 || a.Outage || a.Throttled || c.opensImmediately(a) {
 		return false

@@ -18,7 +18,8 @@ const (
 	callMargin  = 10 * time.Second // extra time, after a call's timeout, for committing its outcome
 )
 
-// A recorder commits the outcomes of calls, and tells the planner which messages must be sent again.
+// A recorder commits the outcomes of SMS API calls to the store. It also collects the calls
+// whose messages must be sent again, so that the planner can schedule new calls.
 type recorder struct {
 	node     *state.Node
 	results  *outcome.Outcomes
@@ -28,21 +29,21 @@ type recorder struct {
 	finishRate commandRate // used only by recorder.run
 
 	mu      sync.Mutex
-	retries []endedCall // guarded by mu; calls whose messages are due again
+	retries []endedCall // guarded by mu; calls whose messages must be sent again
 }
 
-// run commits outcomes in batches until the channel is closed.
+// run commits outcomes in batches until r.outcomes is closed.
 func (r *recorder) run(ctx context.Context) {
 	for first := range r.outcomes {
 		r.record(ctx, r.nextBatch(first))
 	}
 }
 
-// record commits a batch of outcomes. It retries the commit, because an outcome may be the only
-// record of a sent SMS. After a timeout, it keeps retrying in the background. If the outcomes
-// are not committed in time, the leader queries the API to find out what was sent.
+// record commits a batch of outcomes. It retries a failed commit, because an outcome may be the
+// only record of a sent SMS. After callMargin, the retries continue in the background. By then,
+// the leader treats the outcomes as unknown and queries the API to find out what was sent.
 func (r *recorder) record(ctx context.Context, batch []endedCall) {
-	ctx, cancel := context.WithTimeout(ctx, callMargin) // after this time, the leader treats the outcomes as unknown anyway
+	ctx, cancel := context.WithTimeout(ctx, callMargin)
 	defer cancel()
 	cmd := &store.Finish{Outcomes: make([]store.Outcome, len(batch)), Detailed: r.node.Detailed()}
 	var bizIDs []string
@@ -51,7 +52,7 @@ func (r *recorder) record(ctx context.Context, batch []endedCall) {
 		switch o := &cmd.Outcomes[i]; {
 		case o.Kind == store.OutcomeAccepted:
 			r.results.NoteAccepted(batch[i].call.route.Name, o.Attempt)
-		case o.Kind == store.OutcomeUncertain && o.Alone: // the API has answered the batch with an error, so it can be queried early
+		case o.Kind == store.OutcomeUncertain && o.Alone: // The API answered a batch call with an error. The call is over, so its result can be queried early.
 			o.DueAt = r.node.Now().Add(outcome.FirstBatchQuery).UnixMilli()
 		}
 		if id := batch[i].outcome.BizID; id != "" {
@@ -72,8 +73,8 @@ func (r *recorder) record(ctx context.Context, batch []endedCall) {
 	}
 }
 
-// noteRetries saves the calls whose messages must be sent again, and wakes leadership.loop. See
-// planner.rewind.
+// noteRetries saves the calls whose messages must be sent again, and wakes leadership.loop to
+// plan new calls. See planner.rewind.
 func (r *recorder) noteRetries(batch []endedCall) {
 	r.mu.Lock()
 	for i := range batch {
@@ -112,8 +113,9 @@ func collect[T any](first T, ch <-chan T, n int) []T {
 	return list
 }
 
-// reportDry creates and commits delivery reports for dry-run calls, which get no reports from
-// an API. If the commit fails, the messages are polled later.
+// reportDry creates and commits delivery reports for dry-run calls, which send nothing and so
+// get no real reports. If the commit fails, the bridge later polls for the state of these
+// messages.
 func (r *recorder) reportDry(ctx context.Context, batch []endedCall) error {
 	cmd := &store.Report{}
 	now := r.node.Now().UnixMilli()

@@ -13,12 +13,13 @@ import (
 
 // Messages finds and cancels accepted messages. Package bridge implements it.
 type Messages interface {
-	// Find returns the id in its original format, and the account's messages with that id. It
-	// first waits until this node has caught up with the leader. If no message is found, the
-	// error has the status ESME_RINVMSGID.
+	// Find returns the account's messages with the given id. It also returns the id, spelled as
+	// it was when the messages were accepted. It first waits until this node has caught up with
+	// the leader. If no message is found, the error has the status ESME_RINVMSGID.
 	Find(ctx context.Context, account, id string) (string, []Message, error)
-	// Cancel cancels the messages that are still waiting. If any message is no longer waiting,
-	// the error has ESME_RCANCELFAIL. After any other error the result is unknown.
+	// Cancel cancels those of the messages that are still waiting to be sent. If any message is
+	// no longer waiting, the error has the status ESME_RCANCELFAIL. After any other error, it
+	// is unknown whether the messages were cancelled.
 	Cancel(ctx context.Context, numbers []store.Number) error
 }
 
@@ -46,8 +47,9 @@ func (h *handler) message(ctx context.Context, c Caller, r *http.Request, _ []by
 	return Answer[any]{Message: "ok", Data: progress(id, found)}, nil
 }
 
-// cancel cancels the waiting messages and returns the new states. It also succeeds if an earlier
-// request has cancelled them, so a caller can repeat a DELETE whose answer was lost.
+// cancel cancels the waiting messages and returns their new states. It succeeds even if an
+// earlier request has already cancelled the messages, so a client can repeat a DELETE whose
+// response was lost.
 func (h *handler) cancel(ctx context.Context, account, id string, found []Message) ([]Message, error) {
 	numbers := make([]store.Number, len(found))
 	for i := range found {

@@ -57,7 +57,9 @@ func (h *handler) send(ctx context.Context, c Caller, r *http.Request, body []by
 	return Answer[any]{Message: fmt.Sprintf("%d accepted, %d refused", sent.Accepted, len(sent.Refused)), Data: sent}, nil
 }
 
-// checkQuery refuses optional fields in the URL. Ignoring them could send an SMS early or twice.
+// checkQuery refuses a request that has optional body fields in its query string. Silently
+// ignoring them would be harmful: without send_at, the SMS is sent too early, and without ref,
+// a retry sends it twice.
 func checkQuery(r *http.Request) *Error {
 	if r.URL.RawQuery == "" {
 		return nil
@@ -79,11 +81,11 @@ func commitError(err error) *Error {
 	case errors.Is(err, policy.ErrUnknownAccount):
 		return &Error{Code: smpp.StatusBindFail, Message: "the account is no longer in the policy"}
 	}
-	return &Error{Code: refusal.Of(err).Status, Message: "the node cannot commit now; this request was not accepted"}
+	return &Error{Code: refusal.Of(err).Status, Message: "the gateway cannot store messages now; this request was not accepted"}
 }
 
-// messageID returns the id of the first new message. If there is none, it returns the id of the
-// first accepted duplicate.
+// messageID returns the id of the first newly accepted message. If every accepted message is a
+// duplicate of an earlier one, it returns the id of the first duplicate.
 func messageID(results []accept.Result) (id string) {
 	for _, r := range results {
 		switch {

@@ -6,7 +6,8 @@ import (
 	"smppbridge/smpp"
 )
 
-// The paths of the API. A message id follows PathMessages.
+// These are the URL paths of the API. The path of a message is PathMessages plus the message
+// id.
 const (
 	PathSend     = "/api/sms/send"
 	PathMessages = "/api/sms/messages/"
@@ -17,8 +18,9 @@ const (
 // MaxBody is the maximum size of a request body, in bytes.
 const MaxBody = 64 << 10
 
-// A SendRequest is the body of a POST to PathSend, in the form that Go clients write. The server
-// also accepts forms, a single phone number, and JSON numbers in place of strings.
+// A SendRequest is the JSON body of a POST to PathSend, for use by Go clients. The server is
+// more lenient than this type. It accepts form-encoded bodies, a single phone number in place
+// of the list, and JSON numbers in place of strings.
 type SendRequest struct {
 	Phone    []string          `json:"phone"`
 	Content  string            `json:"content,omitempty"`
@@ -37,7 +39,7 @@ type Answer[T any] struct {
 	Data    T           `json:"data"`
 }
 
-// Sent is the data of the answer to a SendRequest. ID is empty if all numbers were refused.
+// Sent is the Answer.Data for a SendRequest. ID is empty if all phone numbers were refused.
 type Sent struct {
 	ID       string    `json:"id,omitempty"`
 	Accepted int       `json:"accepted"`
@@ -51,13 +53,14 @@ type Refused struct {
 	Message string      `json:"message"`
 }
 
-// Conflict is the data of the answer to a request that reuses a ref for another text.
+// Conflict is the Answer.Data for a request whose ref (idempotency key) was already used with a
+// different text.
 type Conflict struct {
 	ID string `json:"id"` // id of the message that already uses the ref
 }
 
-// Progress is the data of the answer to GET and DELETE. It counts the phone numbers in each
-// state.
+// Progress is the Answer.Data for a GET or DELETE of a message. It counts the message's
+// recipients in each state.
 type Progress struct {
 	ID        string       `json:"id"`
 	Waiting   int          `json:"waiting"`

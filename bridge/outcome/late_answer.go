@@ -8,9 +8,9 @@ import (
 	"smppbridge/store"
 )
 
-// Settle records an answer that arrived after Send had already returned with an unknown
-// outcome. It does not change messages whose outcome has been determined in the meantime. It
-// implements provider.Settler.
+// Settle records a provider's late answer to an API call. An answer is late if
+// provider.Sender.Send has already returned with an unknown outcome. Settle does not change
+// messages whose outcome has been determined in the meantime. It implements provider.Settler.
 func (o *Outcomes) Settle(ctx context.Context, outID string, a provider.Answer) error {
 	at, err := o.node.Store.AttemptByOutID(outID)
 	if err != nil {

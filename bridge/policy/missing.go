@@ -12,8 +12,8 @@ import (
 	"smppbridge/configs"
 )
 
-// errWithdrawn means that no provider account has both the message's template and its
-// signature.
+// errWithdrawn means that no provider account has both the message's template and its SMS
+// signature (sender name).
 var errWithdrawn = errors.New("no provider account has both the template and the signature")
 
 // Missing lists the templates and signatures that a provider account cannot send, with their
@@ -26,8 +26,8 @@ func (l *Missing) equal(other *Missing) bool {
 	return maps.Equal(l.Templates, other.Templates) && maps.Equal(l.Signatures, other.Signatures)
 }
 
-// setMissing stores the missing templates and signatures in p. It must be called before p comes
-// into force.
+// setMissing records in p the templates and signatures that each provider account lacks. It
+// must be called before p becomes the active policy.
 func (p *Policy) setMissing(missing map[string]*Missing) {
 	p.Missing = missing
 	for _, r := range p.Routes {
@@ -40,9 +40,9 @@ func (p *Policy) setMissing(missing map[string]*Missing) {
 	}
 }
 
-// withdrawn reports whether the providers have made a template or signature unusable for this
-// account. It checks the account's routes that are configured for both. The result is true if
-// there is such a route, and each of them lacks the template or the signature.
+// withdrawn reports whether the providers have made a template or signature unusable for
+// account a. That is the case if the policy allows the two on at least one of the account's
+// routes, but the provider of every such route lacks one of them.
 func (a *Account) withdrawn(code, sign string) bool {
 	if !a.hasMissing {
 		return false
@@ -57,8 +57,9 @@ func (a *Account) withdrawn(code, sign string) bool {
 	return offered
 }
 
-// checkWithdrawn refuses a message with a withdrawn template or signature if its class has the
-// option "on_withdrawn: refuse". Otherwise the message is accepted and waits.
+// checkWithdrawn refuses a message whose template or signature is withdrawn, if the template's
+// class has the option "on_withdrawn: refuse". Without that option, the message is accepted and
+// waits.
 func (a *Account) checkWithdrawn(t *Template, sign string) error {
 	if a.hasMissing && t.ClassRules.OnWithdrawn == configs.WithdrawnRefuse && a.withdrawn(t.Code, sign) {
 		return refusal.Withdrawn.Because(errWithdrawn)

@@ -11,12 +11,12 @@ import (
 	"smppbridge/store"
 )
 
-// A Route is a way to send messages: one SMS API account or message centre, with the templates and
-// signatures that it may send.
+// A Route is a way to send messages: one SMS API account or message centre. It can be
+// restricted to certain templates and SMS signatures (sender names).
 type Route struct {
 	configs.Route
-	templates, signatures map[string]bool // nil = all
-	missing               *Missing        // templates and signatures that its provider account lacks; nil = none
+	templates, signatures map[string]bool // those that the policy allows on this route; nil = all
+	missing               *Missing        // templates and signatures that the account at the provider lacks; nil = none
 	ownSignature          map[string]bool // codes of the templates that use a different signature with this provider
 }
 
@@ -72,15 +72,15 @@ func (r *Route) has(code, sign string) bool {
 
 // Reaches reports whether the route can send template t to the phone number of message m.
 func (r *Route) Reaches(a *Account, t *Template, m *store.Message) bool {
-	if r.Kind != configs.KindDysmsapi && countryInDoubt(a, t, m) { // All other providers need to know the country code.
+	if r.Kind != configs.KindDysmsapi && countryInDoubt(a, t, m) { // Only Alibaba Cloud's Dysmsapi can send to a number whose country code is uncertain.
 		return false
 	}
 	return !counterpart.DependsOnNumber(&r.Route) || counterpart.Reaches(&r.Route, &t.Template, a.InternationalNumber(m))
 }
 
 // routesOf returns the routes that an account lists. If it lists none, routesOf returns all
-// routes except those with the option only_named. The result is sorted by ascending priority
-// value, then by position in the policy.
+// routes except those with the option only_named. The routes are sorted by ascending priority
+// value, then by their position in the policy.
 func (p *Policy) routesOf(c *configs.Account, doc *configs.Policy) []*Route {
 	if c.DryRun {
 		return []*Route{p.Routes[configs.RouteDryRun]}
@@ -102,18 +102,19 @@ type RouteChoice struct {
 	routes   uint64 // bit i stands for the account's i-th route; there are at most configs.MaxRoutes
 	hours    configs.Hours
 	paused   bool // whether the template or the phone number prefix is paused
-	budgeted bool // whether the message must wait when the budget is used up
+	budgeted bool // whether the message must wait once the account's budget is spent
 }
 
-// MustWait reports whether the message must wait even if a route is available. It must wait if
-// its template or prefix is paused, the time is outside its sending hours, or its account's budget is
-// spent.
+// MustWait reports whether the message must wait even though a route is available. There are
+// three reasons to wait: the template or phone number prefix is paused, the time is outside the
+// sending hours, or the account's budget is spent.
 func (w RouteChoice) MustWait(now time.Time) bool {
 	return w.paused || w.hours.Wait(now) > 0 || w.OverBudget(now)
 }
 
-// routesFor returns the routes that the account can use for a message. The result "offered" is
-// true if the policy allows any route, even one whose provider lacks the template or signature.
+// routesFor returns the routes that the account can use for a message. A route is left out if
+// its provider lacks the template or signature. The result "offered" ignores this condition: it
+// is true if the policy allows at least one route.
 func (a *Account) routesFor(t *Template, m *store.Message) (w RouteChoice, offered bool) {
 	w = RouteChoice{Account: a, hours: t.hours, budgeted: a.budgetStops(t)}
 	for i, r := range a.AllowedRoutes {

@@ -8,7 +8,8 @@ import (
 	"smppbridge/smpp"
 )
 
-// By default, all templates of a signature share one per-phone limit.
+// The number of messages to one phone number is limited. By default, messages with the same SMS
+// signature (sender name) count against one limit, whatever their template.
 func TestCodesOfASignatureCountTogether(t *testing.T) {
 	p := compiled(t)
 	a, b := *p.Templates["SMS_1"], *p.Templates["SMS_1"]
@@ -25,8 +26,9 @@ func TestCodesOfASignatureCountTogether(t *testing.T) {
 	}
 }
 
-// A submit_sm is refused if its template does not allow the phone number. A North American
-// number that looks like a mainland number needs an international template.
+// A template can be restricted to numbers inside or outside mainland China. A submit_sm to any
+// other number is refused. The digits of a North American number such as +13105551234 also form
+// a mainland number, so only a template for international numbers accepts it.
 func TestNumbersOfTemplates(t *testing.T) {
 	const ambiguous = "+13105551234"
 	tests := []struct {

@@ -14,7 +14,7 @@ type simulation struct {
 	traffic   *traffic
 	daily     float64 // number of messages on a normal day
 	abroad    float64 // fraction of the messages that go to usualCountries
-	blocks    int     // number of blocks (10,000 mainland phone numbers each) that contain customers
+	blocks    int     // number of blocks with customers; a block is 10,000 consecutive mainland phone numbers
 	dayFactor float64
 
 	attackSent int
@@ -66,7 +66,8 @@ func (s *simulation) ordinary(factor float64) {
 	s.repeat(mean*s.abroad, s.toAbroad)
 }
 
-// A scene is a test scenario: either an attack or a legitimate traffic peak.
+// A scene is a test scenario: either a legitimate traffic peak or an SMS pumping attack, which
+// floods some phone number prefixes with messages.
 type scene struct {
 	minutes int
 	targets []string // the attacked prefixes

@@ -30,10 +30,11 @@ type bindRecords struct {
 	// A session enters this map before its BindOpen is proposed. It leaves the map after its
 	// BindClose is committed.
 	sessions    map[uint64]*Session // guarded by mu; the key is the session id
-	comparisons uint64              // guarded by mu; counts the calls of compare
+	comparisons uint64              // guarded by mu; how often the records were compared with the sessions
 }
 
-// accountBinds are the binds of one account on this node. They are guarded by bindRecords.mu.
+// accountBinds holds the binds of one account on this node. Its fields are guarded by
+// bindRecords.mu.
 type accountBinds struct {
 	bound    map[*Session]struct{} // sessions that have a record
 	ended    []endedSession        // up to maxEndedSessions recently ended sessions, oldest first
@@ -44,14 +45,14 @@ type accountBinds struct {
 }
 
 const (
-	bindSlotWait   = 500 * time.Millisecond // how long a bind waits while its account is at the limit; longer during a probe
+	bindSlotWait   = 500 * time.Millisecond // how long a bind waits while its account is at the limit; a running probe extends the wait
 	bindPoll       = 100 * time.Millisecond // how often a waiting bind checks whether other nodes have removed records
 	bindTries      = 2                      // maximum number of BindOpen commands per bind
 	releaseTimeout = 2 * time.Second        // how long a probe waits until the records of dead sessions are removed
 )
 
 // maxClosing is the maximum number of BindClose commands in flight. Without this limit, a mass
-// disconnect would fill the queue of proposals, which submits need too.
+// disconnect would fill the queue of Raft proposals and leave no room for submits.
 const maxClosing = 256
 
 func newBindRecords(r *Registry) *bindRecords {
@@ -93,9 +94,9 @@ func (b *bindRecords) open(ctx context.Context, s *Session, cmd *store.BindOpen)
 		ok = ok && r.OK
 		b.opened(s, ok)
 		if err != nil {
-			// The outcome is unknown. If cmd is applied later, keepBinds removes the record.
-			// Proposing a BindClose here would be harmful: while there is no leader, these
-			// proposals would pile up with each bind attempt.
+			// The command may still be applied later. The background task keepBinds then
+			// removes the stale record. Proposing a BindClose here would be harmful: while
+			// there is no leader, every failed bind would leave one more proposal waiting.
 			b.untrack(s)
 			return err
 		}
@@ -107,8 +108,8 @@ func (b *bindRecords) open(ctx context.Context, s *Session, cmd *store.BindOpen)
 	return policy.RefusedLimit
 }
 
-// track registers a session before its BindOpen is proposed, so that keepBinds does not remove
-// the new record.
+// track registers a session before its BindOpen is proposed. Otherwise keepBinds, which removes
+// records that have no session, could remove the new record.
 func (b *bindRecords) track(s *Session) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -187,8 +188,8 @@ func (b *bindRecords) reserve(cmd *store.BindOpen) (changed <-chan struct{}, ok 
 }
 
 // release removes the record of an ended session in the background. If this node crashes first,
-// the record is removed when the node restarts. A BindOpen with an unknown outcome may be
-// applied after the BindClose. keepBinds then removes that record.
+// the record is removed when the node restarts. If a delayed BindOpen recreates the record
+// after its removal, keepBinds removes it again.
 func (b *bindRecords) release(s *Session) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -199,11 +200,11 @@ func (b *bindRecords) release(s *Session) {
 	delete(a.bound, s)
 	a.rememberLocked(s)
 	b.node.Go(func(ctx context.Context) {
-		_ = b.registry.receivers.Settled(ctx, s) // Commit the acknowledged receipts first, so that no other node resends them.
-		s.bindLock <- struct{}{}                 // a BindOpen from b.rebind must not be applied after the BindClose
+		_ = b.registry.receivers.Settled(ctx, s) // First commit which receipts the ESME has acknowledged, or another node could resend them.
+		s.bindLock <- struct{}{}                 // Keep b.rebind from recreating the record after the BindClose.
 		cmd := &store.BindClose{Node: b.node.ID, Incarnation: b.node.Incarnation.Load(), Session: s.ID()}
 		b.closing <- struct{}{}
-		_, _ = b.node.Commit(ctx, cmd) // fails only when this node stops; the next start removes its records
+		_, _ = b.node.Commit(ctx, cmd) // Commit fails only if this node is stopping. Its next start removes the record.
 		<-b.closing
 		<-s.bindLock
 		close(s.released)

@@ -12,7 +12,7 @@ import (
 // passwordTimeout limits the wait for a password verification on a busy node.
 const passwordTimeout = 8 * time.Second
 
-// A Request holds the credentials of an HTTP request: a password, a signature, or both.
+// A Request holds the credentials of an HTTP request: a password, an HMAC signature, or both.
 type Request struct {
 	Peer     *policy.Peer
 	From     net.Addr // the client's address; recorded if the request is refused
@@ -49,12 +49,14 @@ func (r *Registry) checkRequest(ctx context.Context, pol *policy.Policy, acct *p
 		r.lockout.unknownAccount(from.network)
 		return policy.RefusedUnknown
 	case req.Signature != nil && req.Password == "":
-		// Lockouts do not apply, because a random key cannot be guessed.
+		// Lockouts protect against password guessing. They do not apply here, because the
+		// signing key is random and cannot be guessed.
 		err = acct.Access.Check(req.Peer)
 	default:
-		// During a lockout, a request from an untrusted address is refused immediately. A
-		// request from a trusted address waits for a rate-limited password check, like a bind.
-		// The legitimate client then keeps working, but guessing stays slow.
+		// Too many wrong passwords cause a lockout. During a lockout, a request from an
+		// untrusted address is refused immediately. A request from a trusted address waits for
+		// a rate-limited password check, as a bind does. So the legitimate client keeps
+		// working, while guessing stays slow.
 		trusted := r.lockout.trusts(from) || acct.Access.ListsAddress(req.Peer.Addr)
 		// Unlike a bind, a successful request does not reset the count of wrong passwords. A
 		// legitimate client would reset it so often that an attacker at the same address would

@@ -14,16 +14,16 @@ import (
 const (
 	uptimeSpace, uptimeKey = "uptime", "cluster" // key of the uptime record in the store
 
-	saveUptimeEvery = time.Minute // a leader change can lose up to this much uptime
+	saveUptimeEvery = time.Minute // uptime since the last save is lost when the leader changes
 	leaderStalled   = time.Minute // a longer gap between two measurements counts as an outage
 	minOutage       = time.Second
 	minSetBack      = time.Minute // smaller backward clock jumps are ignored
-	maxOutages      = 64          // maximum number of stored outages; the oldest outages are merged
+	maxOutages      = 64          // maximum number of stored outages; beyond it, the two oldest are merged
 )
 
-// An Uptime records when the cluster had a working leader. Times are Unix milliseconds from
-// Node.Clock. A forward clock jump counts as an outage. All time before the first measurement
-// also counts as an outage.
+// An Uptime records when the cluster had a working leader. The leader extends the record by
+// measuring the elapsed time every few seconds. Times are Unix milliseconds from Node.Clock. A
+// forward clock jump counts as an outage, and so does all time before the first measurement.
 type Uptime struct {
 	Until   int64    `json:"until"`   // time of the last measurement
 	Outages []Outage `json:"outages"` // oldest first
@@ -65,7 +65,7 @@ func (u Uptime) advance(now int64, ran time.Duration) Uptime {
 		u.Outages = append(slices.Clone(u.Outages), Outage{From: from, To: now})
 		if first := u.Outages[0]; len(u.Outages) > maxOutages {
 			u.Outages = u.Outages[1:]
-			u.Outages[0].From -= first.To - first.From // Merging can only make an uptime shorter, so nothing expires too early.
+			u.Outages[0].From -= first.To - first.From // The merge moves the oldest outage to a later time, so Since can only underestimate.
 		}
 	}
 	u.Until = now
@@ -76,8 +76,8 @@ func (u Uptime) advance(now int64, ran time.Duration) Uptime {
 type uptimeMeter struct {
 	mu      sync.Mutex // guards the fields below
 	last    Uptime
-	steady  time.Time // Node.Steady at that measurement
-	expires time.Time // after this time (time.Now), the next measurement starts from the stored record
+	steady  time.Time // value of Node.Steady at the last measurement
+	expires time.Time // once time.Now passes this, the field "last" is stale and the stored record is used
 }
 
 // StoredUptime returns the Uptime in this node's store. It returns the zero value if the record
@@ -90,7 +90,7 @@ func (n *Node) StoredUptime() Uptime {
 	return u
 }
 
-// Uptime measures the uptime until now. Only the leader may call it.
+// Uptime takes a measurement and returns the updated Uptime. Only the leader may call it.
 func (n *Node) Uptime() Uptime {
 	m := &n.uptime
 	m.mu.Lock()
@@ -105,7 +105,8 @@ func (n *Node) Uptime() Uptime {
 	return m.last
 }
 
-// SaveUptime measures the uptime, and commits it if the record is out of date. The leader calls it every few seconds.
+// SaveUptime measures the uptime. It commits the result if the stored record is at least
+// saveUptimeEvery out of date. The leader calls it every few seconds.
 func (n *Node) SaveUptime(ctx context.Context) error {
 	u := n.Uptime()
 	if age := u.Until - n.StoredUptime().Until; max(age, -age) < saveUptimeEvery.Milliseconds() {

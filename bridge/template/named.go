@@ -8,9 +8,9 @@ import "unicode/utf8"
 //   - the value of the template's only variable;
 //   - empty, for a template without variables.
 //
-// The signature is found as in Match. Options.Allowed restricts only the signature, so the
-// caller must check that the client may use the template. The error is a *NoMatch, which
-// contains no part of the text.
+// The SMS signature (sender name) is found as in Match. Options.Allowed restricts only the
+// signature, so the caller must check that the client may use the template. The error is a
+// *NoMatch, which contains no part of the text.
 func (s *Set) Named(code, text string, opts Options) (Match, error) {
 	if !opts.Allowed.belongsTo(s) {
 		return Match{}, ErrForeignSubset
@@ -30,15 +30,15 @@ func (s *Set) Named(code, text string, opts Options) (Match, error) {
 		return Match{}, miss
 	}
 	if r := s.read(text, opts.Allowed, 0); r.body == "" && len(t.names) == 0 {
-		sign, _ := s.signName(r, opts) // s.match has already checked the signature.
+		sign, _ := s.signName(r, opts) // The error is ignored, because s.match has already checked the signature.
 		return Match{SignName: sign, Code: t.Code, Params: t.params(nil), Index: int(i)}, nil
 	}
 	return Match{}, &NoMatch{Reason: NoTemplate, Code: t.Code}
 }
 
 // LongestText returns an upper bound for the size, in UTF-8 bytes, of the texts that Match,
-// Named and Fill accept. The bound includes the longest template with its longest values, two
-// signatures and some white space.
+// Named and Fill accept. The bound allows for the longest template with its longest values, an
+// SMS signature at each end, and some white space.
 func (s *Set) LongestText() int {
 	const padding = 256 // extra bytes for white space around the text
 	sign, body := 0, 0

@@ -13,8 +13,8 @@ import (
 
 const fileSuffix = ".jsonl"
 
-// path returns the path of the account's sample file. The file name is the hex-encoded
-// system_id, because a system_id can contain a slash.
+// path returns the path of the file that holds the account's sample of unmatched texts. The
+// file name is the hex-encoded system_id, because a system_id can contain a slash.
 func (r *Recorder) path(account string) string {
 	return filepath.Join(r.opts.Dir, hex.EncodeToString([]byte(account))+fileSuffix)
 }
@@ -59,7 +59,7 @@ func readFile(path string, s *sample) error {
 	return lines.Err()
 }
 
-// deleteFilesExcept deletes all sample files and temporary files whose paths are not in the map.
+// deleteFilesExcept deletes all sample files and temporary files, except for the paths in keep.
 func (r *Recorder) deleteFilesExcept(keep map[string]bool) error {
 	files, err := os.ReadDir(r.opts.Dir)
 	if errors.Is(err, fs.ErrNotExist) {

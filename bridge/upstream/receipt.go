@@ -25,7 +25,7 @@ const maxID = 128 // maximum length of a message_id in octets; SMPP 3.4 allows o
 const maxCodeLength = 64 // maximum length of a report's Code, in bytes
 
 // isReceipt reports whether m is a receipt. Some message centres do not set the receipt type in
-// esm_class, so the receipted_message_id TLV also counts.
+// esm_class. Their receipts are recognised by the receipted_message_id TLV.
 func isReceipt(m *smpp.DeliverSM) bool {
 	switch m.ESMClass & typeMask {
 	case smpp.ESMClassReceipt, typeInterim:
@@ -62,14 +62,15 @@ func (r *route) readReceipt(m *smpp.DeliverSM) (report provider.IncomingReport, 
 	return report, true
 }
 
-// receiptIDs converts the IDs from a receipt's TLV and text to BizIDs. The second result is set
-// only if there are two different IDs.
+// receiptIDs converts the message_ids in a receipt's TLV and in its text to BizIDs (see
+// route.bizID). The second result is set only if the two name different messages.
 func (r *route) receiptIDs(param, text string) (first, second string) {
 	if len(param) > maxID || len(text) > maxID {
 		return "", ""
 	}
 	first, second = r.bizID(param, r.receiptBase()), r.bizID(text, r.receiptBase())
-	// Some centres convert the id to another base in the text, but not in the TLV.
+	// The TLV and the text may hold the same id in different bases, for example hexadecimal and
+	// decimal.
 	if first == "" || first == second || r.bizID(param, r.answerBase()) == second {
 		return second, ""
 	}
@@ -90,8 +91,8 @@ func codeText(stat, err string) string {
 // receiptField matches a field of a receipt's text.
 var receiptField = regexp.MustCompile(`(?i)(?:^|[\s,;])(id|stat|err|text):([^\s,;\x00]*)`)
 
-// spacedField matches an "id" or "stat" field with spaces after the colon. It does not match an
-// empty field that is followed by another field.
+// spacedField matches an "id" or "stat" field with spaces after the colon, as in "id: 123". It
+// does not match "id: sub:001", where the id is empty.
 var spacedField = regexp.MustCompile(`(?i)\b(id:|stat:) +([\w-]+(?:[\s\x00]|$))`)
 
 // receiptFields parses the fields of a receipt's text. The fields and their order vary between
@@ -108,7 +109,7 @@ func receiptFields(m *smpp.DeliverSM) map[string]string {
 	fields := make(map[string]string)
 	for _, match := range receiptField.FindAllStringSubmatch(text, -1) {
 		name := strings.ToLower(match[1])
-		if name == "text" { // the rest is the sender's text, in any alphabet
+		if name == "text" { // the rest quotes the original SMS, and must not be parsed as fields
 			break
 		}
 		if fields[name] == "" {
@@ -202,8 +203,9 @@ func phoneOf(addr string) string {
 }
 
 // bizID converts a centre's message_id to a BizID, the key by which the bridge matches receipts
-// to messages. It prepends the account, because different centres may use the same ids. If base
-// is not 0, it parses id in that base and converts it to hexadecimal.
+// to messages. It prepends the name of the route's account at the centre, because different
+// centres may use the same ids. If base is not 0, it parses id in that base and converts it to
+// hexadecimal.
 func (r *route) bizID(id string, base int) string {
 	if id == "" {
 		return ""

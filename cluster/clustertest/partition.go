@@ -33,9 +33,9 @@ func (c *Cluster) Heal() {
 	})
 }
 
-// Lag delays every read by d. It also simulates packet loss: with the given probability, a read
-// is delayed by the additional duration "stall". One read returns at most about 64 KiB, so Lag
-// also limits throughput.
+// Lag delays every read on a connection between nodes by d. To simulate packet loss, it delays
+// a random fraction of the reads (chance) by an additional time (stall). One read returns at
+// most about 64 KiB, so Lag also limits throughput.
 func (c *Cluster) Lag(d time.Duration, chance float64, stall time.Duration) {
 	c.net.change(func() { c.net.delay, c.net.stalls, c.net.stall = d, chance, stall })
 }

@@ -13,8 +13,8 @@ type word string
 
 func (w word) Key() string { return string(w) }
 
-// A network is a Transport with the same size limit as cluster.Node. The node "frozen" never
-// answers.
+// A network is a fake Transport. Like cluster.Node, it limits an answer to 1 MiB. The node
+// named "frozen" never answers.
 type network struct {
 	handle func(context.Context, string, []byte) ([]byte, error)
 }

@@ -20,7 +20,8 @@ import (
 //	answer  status (1)             node (1+n)  cluster id (1+n)  epoch (8)  lineage (16)
 //
 // The kind says whether the connection carries Raft's messages or other requests. It also says
-// whether the check in admission.go follows. If the port uses TLS, the hello is encrypted too.
+// whether a second exchange follows the hello (see Admission). Identity explains epoch and
+// lineage. If the port uses TLS, the hello is sent after the TLS handshake.
 const (
 	streamRaft byte = 'R'
 	streamMesh byte = 'M'
@@ -57,8 +58,8 @@ var ErrForeign = errors.New("connection refused")
 type Identity struct {
 	Node    string
 	Cluster string        // cluster id; "" if the node has not joined or created a cluster yet
-	Epoch   uint64        // incremented at each recovery of the cluster
-	Lineage store.Lineage // random value, generated at bootstrap and at each recovery
+	Epoch   uint64        // incremented each time an operator recovers the cluster
+	Lineage store.Lineage // random value that tells clusters with the same id apart; renewed at each recovery
 }
 
 func (id Identity) append(b []byte) []byte {
@@ -155,7 +156,7 @@ func sendHello(c io.ReadWriter, kind byte, self Identity, wantNode string) (Iden
 	if status[0] == tlsAlert {
 		return Identity{}, fmt.Errorf("%w: the cluster port there speaks TLS, this node does not", ErrForeign)
 	}
-	if status[0] == helloUnknown { // the rest of the answer may have another format
+	if status[0] == helloUnknown { // return early, because another version may encode the rest of the answer differently
 		return Identity{}, fmt.Errorf("%w: the other node runs another version of the program, with an incompatible handshake", ErrForeign)
 	}
 	peer, err := readIdentity(c)
@@ -183,7 +184,7 @@ func explainTLS(err error) error {
 }
 
 // alertPlain sends a TLS alert if an unencrypted hello arrives at a TLS port. Package
-// crypto/tls would send no answer.
+// crypto/tls sends nothing in this case, so the dialling node would not learn why it failed.
 func alertPlain(err error) error {
 	if header := (tls.RecordHeaderError{}); errors.As(err, &header) && header.Conn != nil {
 		_, _ = header.Conn.Write([]byte{tlsAlert, 3, 3, 0, 2, 2, 10}) // the fatal alert unexpected_message (RFC 8446, section 6)

@@ -59,7 +59,8 @@ func tool(ctx context.Context, name string, args ...string) error {
 	return nil
 }
 
-// ext4Shutdown is EXT4_IOC_SHUTDOWN. Its flag noLogFlush discards unflushed journal entries.
+// ext4Shutdown is the ioctl EXT4_IOC_SHUTDOWN, which stops a file system at once. With the flag
+// noLogFlush, ext4 discards the unflushed part of its journal.
 const (
 	ext4Shutdown = 0x8004587d
 	noLogFlush   = 2
@@ -137,7 +138,7 @@ func (d *disk) fill() error {
 	}
 	defer func() { _ = f.Close() }()
 	at := int64(0)
-	for step := int64(1 << 30); step >= 1<<12; { // halve the size until not even one block fits
+	for step := int64(1 << 30); step >= 1<<12; { // halve the step whenever it does not fit, down to one 4 KiB block
 		switch err := unix.Fallocate(int(f.Fd()), 0, at, step); {
 		case err == nil:
 			at += step

@@ -65,12 +65,13 @@ func (s *story) receipt(m *message, on *session, at int, state smpp.MessageState
 
 func (s *story) execute(m *message) { s.end(m, "DELIVERED") }
 
-// end records that the API sent m and reported errCode.
+// end records that the SMS API sent m, and that the delivery report had the code errCode.
 func (s *story) end(m *message, errCode string) {
 	s.sent = append(s.sent, aliyunsim.Entry{Phone: "86" + m.phone, Params: `{"content":"` + m.content + `"}`, ErrCode: errCode})
 }
 
-// told records a message with the given API result and receipt state.
+// told records a sent message. The SMS API reports errCode for it, and the ESME gets a receipt
+// with the given state.
 func (s *story) told(account, errCode string, state smpp.MessageState) {
 	m := s.ok(s.submit(account, s.session(0, 0), 0, 1), 10)
 	s.end(m, errCode)
@@ -85,7 +86,8 @@ func (s *story) good(on *session) *message {
 	return m
 }
 
-// expiredThenUnknown records a message with two different receipts.
+// expiredThenUnknown records a message that gets an EXPIRED receipt and then an UNKNOWN
+// receipt. The callback runs between the two.
 func (s *story) expiredThenUnknown(between func()) {
 	m := s.ok(s.submit("otp", s.session(0, 0), 0, 1), 10)
 	s.receipt(m, s.session(0, 600), 500, smpp.StateExpired)
@@ -93,7 +95,8 @@ func (s *story) expiredThenUnknown(between func()) {
 	s.receipt(m, s.session(1, 0), 900, smpp.StateUnknown)
 }
 
-// verdicts lists event sequences and the counter that each must increase.
+// verdicts lists the cases of TestVerdicts. Each has a sequence of events, the tally counter
+// that the events must increase, and whether they are a violation.
 var verdicts = []struct {
 	name string
 	tell func(s *story)
@@ -190,7 +193,8 @@ var verdicts = []struct {
 	}, func(t *tally) int { return t.overRate }, true},
 }
 
-// Every violation is detected, and similar but allowed cases pass.
+// book.judge detects each violation, such as a lost or duplicate message. It accepts similar
+// sequences of events that are legitimate.
 func TestVerdicts(t *testing.T) {
 	for _, tt := range verdicts {
 		t.Run(tt.name, func(t *testing.T) {
@@ -204,8 +208,8 @@ func TestVerdicts(t *testing.T) {
 	}
 }
 
-// Errors and disconnects are violations only on nodes without a fault, and only if the argument
-// of tally.bad is true.
+// tally.bad(true) counts error responses and disconnects as violations, except on a node with
+// an injected fault. tally.bad(false) ignores them on all nodes.
 func TestQuiet(t *testing.T) {
 	s := newStory(t)
 	for _, node := range []int{0, 1} {
@@ -222,7 +226,8 @@ func TestQuiet(t *testing.T) {
 	}
 }
 
-// The check over all rounds finds a sent message that was never submitted.
+// With round number 0, book.judge checks all rounds of a run. That check must detect a message
+// that the SMS API sent although no ESME submitted it.
 func TestSentButNeverSubmitted(t *testing.T) {
 	s := newStory(t)
 	s.good(s.session(0, 0))

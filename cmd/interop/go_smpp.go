@@ -48,7 +48,8 @@ func playGoSMPP(ctx context.Context, j job, emit func(event)) error {
 	return f.events.receipts(ctx)
 }
 
-// conns returns all connections of a job, and the connection that submits.
+// conns creates the connections that f.job needs. The second result is the one to use for
+// submits.
 func (f *fiorix) conns() ([]smpp.ClientConn, submitter) {
 	addr := fmt.Sprintf("%s:%d", f.job.Host, f.job.Port)
 	user, pass := f.job.SystemID, f.job.Password
@@ -108,7 +109,7 @@ func (f *fiorix) submit(tx submitter, m message) error {
 	switch m.Form {
 	case "parts":
 		return f.submitParts(tx, m.Name, sm)
-	case "payload": // The library takes data_coding from sm.Text, so set an empty UCS-2 text.
+	case "payload": // The text goes in the TLV. The library takes data_coding from sm.Text, so that becomes an empty UCS-2 text.
 		sm.TLVFields = pdutlv.Fields{pdutlv.TagMessagePayload: sm.Text.Encode()}
 		sm.Text = pdutext.UCS2("")
 	}

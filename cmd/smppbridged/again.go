@@ -15,9 +15,9 @@ import (
 
 type repeatFunc func(*again.Repeater, context.Context, []store.Number, again.Options) (again.Result, error)
 
-// repeat returns the handler for a resend or redeliver request. The handler responds after it
-// has processed all selected messages. It stops early if the client disconnects or the node
-// stops.
+// repeat returns the handler for a request to resend messages or to redeliver their receipts.
+// The handler responds after it has processed all selected messages. It stops early if the
+// client disconnects or the node stops.
 func (h messageRoutes) repeat(repeat repeatFunc) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		var req adminapi.AgainRequest
@@ -31,7 +31,7 @@ func (h messageRoutes) repeat(repeat repeatFunc) http.HandlerFunc {
 		}
 		ctx, cancel := context.WithCancel(r.Context())
 		defer cancel()
-		go func() { // This goroutine exits when the request ends.
+		go func() {
 			select {
 			case <-h.node.ending:
 				cancel()
@@ -61,8 +61,8 @@ func (h messageRoutes) forget(w http.ResponseWriter, r *http.Request) {
 	h.answer(w, result, err)
 }
 
-// startEraser starts the goroutine that erases phone numbers from the journal after a forget
-// request. It does nothing if the node has no journal.
+// startEraser starts the goroutine that erases a phone number's records from the journal when
+// an operator asks for it ("smppctl forget"). It does nothing if the node has no journal.
 func startEraser(n *node) (stop func()) {
 	if n.journal == nil {
 		return func() {}

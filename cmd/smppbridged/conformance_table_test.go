@@ -26,11 +26,11 @@ var (
 	testFunc   = regexp.MustCompile(`(?m)^func (Test\w+)\(`)
 )
 
-// A tableRow is one row of a table in the manual. It names an SMPP feature, the node's
-// behaviour and the tests for that behaviour.
+// A tableRow is one row of a table in smpp/README.md or smpp/CLIENTS.md (the manual). It names
+// an SMPP feature, the node's behaviour and the tests for that behaviour.
 type tableRow struct {
 	what, done string
-	shown      []string // names of the tests and dialogues in the last cell
+	shown      []string // names of the tests and dialogues (scripted SMPP exchanges) in the last cell
 	last       string
 }
 
@@ -146,8 +146,8 @@ func TestConformanceTable(t *testing.T) {
 	}
 }
 
-// The tables cover every operation of the standard, every mandatory field of submit_sm and
-// every optional parameter.
+// The conformance tables must cover every SMPP operation, every mandatory field of submit_sm
+// and every optional parameter.
 func TestConformanceIsComplete(t *testing.T) {
 	rows, _ := readTables(t)
 	var have []string

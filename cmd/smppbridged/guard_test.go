@@ -6,8 +6,9 @@ import (
 	"testing"
 )
 
-// The admin listener refuses cross-site changes and DNS rebinding. It still serves smppctl,
-// curl, health checks and Prometheus.
+// The admin listener must be safe from web pages in an operator's browser. It refuses
+// cross-site requests that change state, and requests with a foreign Host header (DNS
+// rebinding). It still serves smppctl, curl, health checks and Prometheus.
 func TestAdminGuard(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)
@@ -58,7 +59,7 @@ func TestAdminGuard(t *testing.T) {
 	want(t, "the node is paused after the last request", s.bridge.Paused(), false)
 }
 
-// The host in http.listen and an empty Host header are accepted.
+// isOwnHost accepts a Host header that is empty or names the host in the setting http.listen.
 func TestOwnHost(t *testing.T) {
 	tests := []struct {
 		host, own string
@@ -78,7 +79,8 @@ func TestOwnHost(t *testing.T) {
 	}
 }
 
-// A client outside callback.from is refused, even with the right secret.
+// The listener for delivery reports refuses a client whose address is not in the setting
+// callback.from, even if the URL has the right secret.
 func TestCallbackFrom(t *testing.T) {
 	for from, want := range map[string]int{"127.0.0.0/8": http.StatusOK, "192.0.2.0/24": http.StatusForbidden} {
 		s := startSystem(t, func(o *options) { o.Callback.From = []string{from} })

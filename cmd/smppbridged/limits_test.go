@@ -7,7 +7,7 @@ import (
 	"smppbridge/smpp"
 )
 
-// Submits above the account's burst limit are throttled. A restart does not reset the limit.
+// Submits above the account's burst limit are throttled. A restart does not grant a new burst.
 func TestRateHolds(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)
@@ -88,7 +88,8 @@ func TestPhoneWindowHolds(t *testing.T) {
 }
 
 // awayFromMinuteEdge waits for the next minute if less than 25 s of the current minute remain.
-// The test then has enough time for restarts on a slow disk.
+// A test of a per-minute limit can then finish within one minute, even if it restarts the node
+// on a slow disk.
 func awayFromMinuteEdge(t *testing.T) {
 	t.Helper()
 	awayFromEdge(t, time.Now(), time.Minute, 25*time.Second)

@@ -84,8 +84,9 @@ func (c *client) mustSubmitBurst(phones []string) {
 	}
 }
 
-// A rollback restores an old policy byte for byte. This matters for policies from the first
-// release, which stored files unchanged and read numbers with a leading zero as octal.
+// A rollback must restore an old policy byte for byte. A cluster may still hold policies that
+// the first release stored exactly as in the file, for example in UTF-16. Converting such a
+// policy could change its meaning, because that release read a number like 010 as octal.
 func TestRollbackRestoresStoredBytes(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)
@@ -118,7 +119,8 @@ func TestPolicyChangeProtectsWaitingMessages(t *testing.T) {
 	edit := func(old, next string) adminapi.PolicyRequest {
 		return adminapi.PolicyRequest{Document: strings.ReplaceAll(string(s.opts.Policy), old, next)}
 	}
-	postPolicy(s, edit("[SMS_100000001]", "[SMS_100000003]"), http.StatusOK) // This is allowed, because the template is still defined.
+	// Allowed: the account loses the template of its waiting messages, but the template still exists.
+	postPolicy(s, edit("[SMS_100000001]", "[SMS_100000003]"), http.StatusOK)
 	noAccount := edit("system_id: otp", "system_id: other")
 	for _, req := range []adminapi.PolicyRequest{noAccount, edit("SMS_100000001", "SMS_100000002")} {
 		_, body := postPolicy(s, req, http.StatusConflict)

@@ -191,9 +191,10 @@ func TestRefusedReceipt(t *testing.T) {
 	}
 }
 
-// A receipt always follows its submit_sm_resp, even if the delivery report arrives before the
-// API's response. An early report may lack the OutId that identifies its message. The node then
-// keeps the report until the API's response arrives.
+// A receipt always follows its submit_sm_resp, even if the provider's delivery report arrives
+// before the provider has answered the API call. Such an early report may lack the OutId (the
+// node's id for the call). The node then cannot match the report to a message, and keeps it
+// until the call is answered.
 func TestReceiptAfterResponse(t *testing.T) {
 	t.Parallel()
 	for _, kinds := range [][]aliyunsim.FaultKind{
@@ -260,7 +261,8 @@ func TestNothingAcceptedIsLostByARestart(t *testing.T) {
 }
 
 // A client may send a password or phone number as its system_id by mistake. The node must not
-// log that value. endWithTest checks the log.
+// log that value. The log is searched for both values during the test's cleanup, by
+// endWithTest.
 func TestSwappedCredentialsAreNotLogged(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)
@@ -336,7 +338,7 @@ func TestDrain(t *testing.T) {
 			}
 		}
 	}
-	c.Send(&smpp.EnquireLink{}) // Its response proves that the node has read all submits.
+	c.Send(&smpp.EnquireLink{}) // The enquire_link_resp proves that the node has read all submits.
 	readUntil(smpp.EnquireLinkRespID)
 	stopped := make(chan struct{})
 	go func() { defer close(stopped); s.stop() }()
@@ -355,9 +357,9 @@ func TestDrain(t *testing.T) {
 	}
 }
 
-// An OutId identifies a message to the provider. A node with a new data directory uses
-// different OutIds, so that old delivery reports cannot match its messages. After a restart
-// with the same directory, the OutIds stay the same.
+// The node labels each API call with an OutId, which the provider repeats in delivery reports.
+// A node with a new data directory must use different OutIds, so that old reports cannot match
+// its messages. After a restart with the same directory, the OutIds stay the same.
 func TestNewDataHasItsOwnOutIDs(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)

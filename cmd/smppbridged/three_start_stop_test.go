@@ -69,13 +69,14 @@ func TestStopOfOneIsNotSeen(t *testing.T) {
 		}
 	}
 	ids = append(ids, theirs.mustSubmit("13900000000", "private"))
-	// The simulator retries the reports that it pushed to the stopped node.
+	// The simulator may be pushing delivery reports to the stopped node. Redirect them,
+	// including the retries, to a running node.
 	f.sim.SetReportURL("http://" + other.callbackAddr.String() + "/callback/" + callbackSecret + "/smsreport")
 	for _, id := range ids {
 		want(t, "receipt state", theirs.receipt(id).State, smpp.StateDelivered)
 	}
 	want(t, "SMS sent", len(f.sim.Ledger()), len(ids)+1)
-	other.hangUp() // Otherwise the old client could get the new client's receipts.
+	other.hangUp() // Disconnect the client "theirs", or it could get the receipt that c expects below.
 	leader.hangUp()
 	leader.start()
 	want(t, "members", len(leader.clusterDoc().Members), 3)
@@ -108,8 +109,8 @@ func TestAllStopAndStart(t *testing.T) {
 	want(t, "SMS sent", f.nodes[0].smsCount(phone), 1)
 }
 
-// After a leave request, the leader drains its sessions, leaves the cluster and exits. A node
-// also exits if an operator removes it. The last member cannot leave.
+// When the leader is asked to leave, it drains its sessions, leaves the cluster and exits. A
+// node that an operator removes exits too. The last member cannot leave.
 func TestNodeLeaves(t *testing.T) {
 	t.Parallel()
 	f := startThree(t)
@@ -150,7 +151,7 @@ func (f *testCluster) testRemoved(t *testing.T, gone, stays *system) {
 	want(t, "remove: "+body, code, http.StatusOK)
 	mustReceive(t, third.done, "shutdown of the removed node")
 	want(t, "exit code of the removed node", exitCode(third.err), exitData)
-	third.end = func() {} // Skip the usual check, because the exit error is expected.
+	third.end = func() {} // The default cleanup would report the exit error, which is expected here.
 	code, body = stays.ask(http.MethodPost, "/v1/cluster/leave", "{}")
 	if code != http.StatusConflict || !strings.Contains(body, "stop it instead") {
 		t.Errorf("leave request to the last member = %d %s, want 409", code, body)
@@ -160,9 +161,9 @@ func (f *testCluster) testRemoved(t *testing.T, gone, stays *system) {
 	want(t, "receipt state", c.receipt(c.mustSubmit("13912345670", "private")).State, smpp.StateDelivered)
 }
 
-// Two nodes have policy.follow enabled, but different policy files. They must not overwrite
-// each other's policy. At startup, a node applies its file only if the current policy also came
-// from that node.
+// With policy.follow, a node applies its policy file to the cluster at startup. Here two nodes
+// have that option, but different files, and they must not overwrite each other's policy. So a
+// node applies its file only if it is the author of the current policy.
 func TestFollowersOfDifferentFiles(t *testing.T) {
 	t.Parallel()
 	f := prepareThree(t, func(o *options) { o.Policy = nil })
@@ -189,8 +190,8 @@ func TestFollowersOfDifferentFiles(t *testing.T) {
 	if !strings.Contains(second.logs.String(), "the policy in force comes from another node") {
 		t.Error("the second node logged no warning about its ignored policy file")
 	}
-	// After an explicit change, the second node is the author of the policy. So it applies its
-	// file at the next start.
+	// Changing the policy through the second node makes that node the author. So it applies its
+	// file at its next start.
 	if err := second.putPolicy(t.Context(), policy(3)); err != nil {
 		t.Fatal(err)
 	}

@@ -77,8 +77,9 @@ var doctorCases = []struct {
 	{skew: -10 * time.Minute, want: "warn clock", detail: "differs"},
 }
 
-// The test runs the checks for a node that has never started. Each setup problem must fail at
-// most one check. Each warning or failure must include advice.
+// The test runs the checks of "smppctl doctor" on the files of a node that has never started.
+// One setup problem must not cause several checks to fail. Each warning or failure must include
+// advice.
 func TestDoctorNamesTheCause(t *testing.T) {
 	for _, c := range doctorCases {
 		cfg := aliyunsim.DevConfig()

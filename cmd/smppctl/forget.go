@@ -38,9 +38,9 @@ standard input, and needs --yes.`,
 	return cmd
 }
 
-// runForget counts the messages, asks for confirmation and sends the request. It continues even
-// if it counts no messages. The node may still store refused submits or hidden messages for the
-// phone number, and the count does not include them.
+// runForget counts the messages to the phone number, asks for confirmation and sends the
+// request. It continues even if the count is 0, because the count omits refused submits and
+// messages that are already hidden. The node may still store those.
 func runForget(cmd *cobra.Command, flags *actionFlags, req forget.Request) error {
 	var r forget.Result
 	req.DryRun = true

@@ -69,8 +69,8 @@ func fetchIncoming(ctx context.Context, node adminapi.Client, limit int, full bo
 	return all, nil
 }
 
-// printIncoming prints incoming messages as a table. Anyone can send such a message, so the
-// function escapes control characters.
+// printIncoming prints incoming messages as a table. It escapes control characters, because the
+// texts come from untrusted senders.
 func printIncoming(out io.Writer, a *adminapi.Incoming, full bool) error {
 	if len(a.Messages) == 0 {
 		_, err := fmt.Fprintln(out, "none")

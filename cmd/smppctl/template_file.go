@@ -96,7 +96,7 @@ func (f *filingFlags) run(cmd *cobra.Command, args []string) (err error) {
 // Ctrl-C after answering, smppctl finishes the current API call before it exits.
 func confirmFiling(cmd *cobra.Command) bool {
 	fmt.Fprint(cmd.OutOrStdout(), "Go on? [y/N] ")
-	line, _ := bufio.NewReader(cmd.InOrStdin()).ReadString('\n') // A missing answer counts as "no".
+	line, _ := bufio.NewReader(cmd.InOrStdin()).ReadString('\n') // The error is ignored, because empty input counts as "no".
 	fmt.Fprintln(cmd.OutOrStdout())
 	finishAfterInterrupt(cmd.Context())
 	return slices.Contains([]string{"y", "yes"}, strings.ToLower(strings.TrimSpace(line)))

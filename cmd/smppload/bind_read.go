@@ -16,9 +16,9 @@ var (
 	errUnbindResp = errors.New("the server answered unbind")
 )
 
-// An input is the io.Reader from which a session reads its PDUs. Each Read call first adds the
-// PDUs from the previous call to the results. Then it releases the session's lock and reads
-// from the connection.
+// An input is the io.Reader from which a session reads its PDUs. Before Read blocks on the
+// connection, it adds the PDUs handled so far to the results of the load test. It releases b.mu
+// while it is blocked.
 type input struct{ b *bind }
 
 func (in input) Read(p []byte) (int, error) {

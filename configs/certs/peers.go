@@ -50,7 +50,7 @@ type identity struct {
 }
 
 // LoadPeers reads the files and fails if one is missing or invalid. An expired certificate only
-// causes a warning, because a single node has no peer that would refuse it.
+// causes a warning, because a cluster of one node still works with it.
 func LoadPeers(files PeerFiles, log *slog.Logger) (*Peers, error) {
 	p := &Peers{names: slices.Clone(files.Names)}
 	p.watcher = watcher{
@@ -65,8 +65,9 @@ func LoadPeers(files PeerFiles, log *slog.Logger) (*Peers, error) {
 	return p, nil
 }
 
-// build activates the certificate only if this node would accept it from a peer. This check
-// detects a wrong CA or a misspelt name before other nodes refuse the certificate.
+// build parses the files and activates this node's certificate. First it verifies the
+// certificate as a peer would. This detects a wrong CA or a misspelt name before other nodes
+// refuse to connect.
 func (p *Peers) build(pems [][]byte) error {
 	pair, err := p.pair(pems)
 	if err != nil {
@@ -129,8 +130,8 @@ func parse(ders [][]byte) ([]*x509.Certificate, error) {
 	return certs, nil
 }
 
-// Server returns the configuration for incoming connections. It always uses the active
-// certificates.
+// Server returns the configuration for incoming connections. The configuration picks up
+// reloaded certificates.
 func (p *Peers) Server() *tls.Config {
 	return &tls.Config{
 		MinVersion: tls.VersionTLS13,

@@ -19,8 +19,8 @@ import (
 	"smppbridge/configs/certs"
 )
 
-// sign creates a certificate and signs it with the given pair. The function argument modifies
-// the certificate first.
+// sign creates a certificate whose issuer is the pair "by". The callback can modify the
+// certificate before it is signed.
 func sign(t testing.TB, by certs.Pair, change func(*x509.Certificate)) certs.Pair {
 	t.Helper()
 	signer, err := tls.X509KeyPair(by.Cert, by.Key)
@@ -60,8 +60,8 @@ func ownPair(t testing.TB, a *certs.Authority) certs.Pair {
 	return p
 }
 
-// presenting returns configurations that trust every peer. They present the certificate p
-// unless p is nil.
+// presenting returns TLS configurations that present the certificate p and trust every peer. If
+// p is nil, the client has no certificate and the server configuration is nil.
 func presenting(t testing.TB, p *certs.Pair) (server, client *tls.Config) {
 	t.Helper()
 	client = &tls.Config{InsecureSkipVerify: true}
@@ -152,8 +152,8 @@ func TestNodesShakeHands(t *testing.T) {
 	}
 }
 
-// A company's CA may also sign certificates for other services. The list of allowed names keeps
-// those services out.
+// A company's CA may also sign certificates for other services. To keep those services out of
+// the cluster, a node can require that a peer's certificate has one of a list of names.
 func TestNamesAreAllowed(t *testing.T) {
 	ours := newAuthority(t)
 	restricted, n2 := loadNode(t, ours, "n1", "n1", "Node Two"), loadNode(t, ours, "n2")
@@ -216,7 +216,7 @@ func TestRotation(t *testing.T) {
 	old, next := newAuthority(t), newAuthority(t)
 	ids := []string{"n1", "n2", "n3"}
 	files, nodes := make([]certs.PeerFiles, 3), make([]*certs.Peers, 3)
-	servers, clients := make([]*tls.Config, 3), make([]*tls.Config, 3) // A real node also keeps these across reloads.
+	servers, clients := make([]*tls.Config, 3), make([]*tls.Config, 3) // Created only once, as in a real node, so they must pick up reloaded files.
 	for i, id := range ids {
 		files[i] = peerFiles(t, old, issue(t, old, id, 0, hour))
 		nodes[i] = loadPeers(t, files[i])
@@ -258,7 +258,8 @@ func TestRotation(t *testing.T) {
 	}
 }
 
-// A node does not load files that its peers would refuse.
+// LoadPeers fails if a file is missing or unsafe, or if other nodes would refuse the
+// certificate.
 func TestPeerFilesThatCannotBeUsed(t *testing.T) {
 	ours, other := newAuthority(t), newAuthority(t)
 	for _, tt := range []struct {
@@ -296,8 +297,8 @@ func must(t testing.TB, err error) {
 	}
 }
 
-// A node starts with an expired certificate and logs a warning. A running node does not replace
-// a valid certificate with an expired one.
+// An expired certificate does not prevent a node from starting, but causes a warning. A running
+// node does not replace a valid certificate with an expired one.
 func TestExpiredCertificate(t *testing.T) {
 	ours, log := newAuthority(t), new(logBuffer)
 	expired := issue(t, ours, "n1", 3*hour, -2*hour)
@@ -324,8 +325,9 @@ func TestExpiredCertificate(t *testing.T) {
 	}
 }
 
-// The error for an expired certificate contains the current time, so its text differs at each
-// check. The error must still be logged only once.
+// Peers.Run checks the certificate files periodically. The error for an expired certificate
+// contains the current time, so its text differs at each check. The error must still be logged
+// only once.
 func TestExpiredCertificateIsToldOnce(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		ours, log := newAuthority(t), new(logBuffer)

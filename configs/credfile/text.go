@@ -12,7 +12,7 @@ import (
 
 // Text returns the content of a file that may hold a password. It decodes UTF-16, removes a
 // byte order mark, and converts line ends to LF. It does not convert other encodings such as
-// GBK, because the peer compares passwords byte by byte.
+// GBK. That would change the bytes of a password, and the remote system compares those bytes.
 func Text(data []byte) string {
 	text := strings.TrimPrefix(string(data), "\uFEFF")
 	if bytes.IndexByte(data, 0) >= 0 {
@@ -36,8 +36,8 @@ func Folded(content string) string {
 	return textfile.Fold(content)
 }
 
-// PEM returns a certificate or key file in the form that encoding/pem reads.
-// The file is PEM in any text encoding, or one certificate in DER.
+// PEM converts a certificate or key file to the form that encoding/pem reads. The input is
+// either PEM in any text encoding, or one certificate in DER.
 func PEM(data []byte) []byte {
 	if _, err := x509.ParseCertificate(data); err == nil {
 		return pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: data})
@@ -60,8 +60,9 @@ var (
 	nameNoise  = strings.NewReplacer("_", "", "-", "", " ", "", `"`, "")
 )
 
-// Lines splits text into lines. It omits empty lines, "---" and lines that begin with "#". It
-// keeps lines that begin with ";" or an indented "#", because they could be passwords.
+// Lines splits text into lines. It omits empty lines, "---" and lines with "#" in the first
+// column. Lines that begin with ";" or an indented "#" look like comments, but are kept because
+// they could be passwords.
 func Lines(text string) []Line {
 	var lines []Line
 	for i, s := range strings.Split(text, "\n") {

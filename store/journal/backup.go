@@ -20,11 +20,11 @@ import (
 const (
 	inventoryFile = "inventory.json" // file in the backup directory, next to the day files
 	exportFile    = "export.new"     // temporary file that Export creates in the journal's directory
-	restoreDir    = "restore"        // subdirectory of the journal where an operator puts a backup to restore
+	restoreDir    = "restore"        // subdirectory of the journal; an operator restores a backup by putting it there
 )
 
-// Export returns a consistent copy of a day's file. The copy is a temporary file that
-// disappears when it is closed.
+// Export returns a consistent copy of the journal file of day d. The copy is a temporary file
+// that disappears when it is closed.
 func (c *Copies) Export(ctx context.Context, d Day) (*os.File, error) {
 	c.exporting.Lock()
 	defer c.exporting.Unlock()
@@ -48,7 +48,7 @@ type Backup struct {
 
 	// Update sets these fields.
 	Copied, Unchanged int
-	Superseded        string // directory for older backup files that may hold messages missing from the journal
+	Superseded        string // directory to which Update moved old backup files that may hold messages the journal lacks
 }
 
 // Update copies the days that changed since the last backup. If copying a day fails, its old
@@ -77,8 +77,9 @@ func (b *Backup) Update(now Inventory) error {
 	return errors.Join(failures, saveInventory(b.Dir, &saved))
 }
 
-// inherit creates the new inventory of the backup. It keeps the days that the journal no longer
-// has. For these days, it also keeps the recorded gaps (periods with missing data).
+// inherit starts the backup's new inventory (its list of days). From the old inventory, it
+// copies the days that the journal no longer has, together with their gaps (periods with
+// missing data).
 func (b *Backup) inherit(old, now *Inventory) Inventory {
 	saved := Inventory{Position: now.Position, Missing: now.lacks(Gap{Until: lastDay.End()})}
 	for _, s := range old.Days {
@@ -125,8 +126,9 @@ func (b *Backup) updateDay(s DaySummary, old, now *Inventory) error {
 	return err
 }
 
-// lacksLineage reports whether the old file has data from a Raft log (a lineage) that s has no
-// data from. If so, the old file may come from another cluster.
+// lacksLineage reports whether the old backup of a day has data from a Raft log (a lineage)
+// that is absent from s, the journal's current version of that day. If so, the old backup may
+// come from another cluster.
 func lacksLineage(s, old DaySummary) bool {
 	for lineage := range old.Imported {
 		if s.Imported[lineage] == 0 {
@@ -136,8 +138,8 @@ func lacksLineage(s, old DaySummary) bool {
 	return false
 }
 
-// supersede moves an old file to b.Superseded, because it may be the last copy of some
-// messages.
+// supersede moves an old backup file to b.Superseded. The file must not be overwritten, because
+// it may hold the last copy of some messages.
 func (b *Backup) supersede(path string, old *Inventory) (err error) {
 	if b.Superseded == "" {
 		if b.Superseded, err = os.MkdirTemp(b.Dir, "superseded-"); err != nil {
@@ -227,9 +229,10 @@ func (c *Copies) restore(ctx context.Context) error {
 // A backupSource reads the directory of a Backup.
 type backupSource struct{ files *dayFiles }
 
-// inventory returns the backup's inventory, with two kinds of additional gaps. Each deleted day
-// file is a gap. The time after the backup is also a gap. That gap starts at the oldest message
-// that was not yet final.
+// inventory returns the backup's inventory, with more periods marked as gaps. A day whose file
+// was deleted from the backup is a gap. So is all time since the backup was made. This last gap
+// extends back to the oldest message that was not final then, because that message may have
+// changed since.
 func (b backupSource) inventory(ctx context.Context, _ copyRequest) (Inventory, error) {
 	inv, err := loadInventory(b.files.dir)
 	if err != nil {

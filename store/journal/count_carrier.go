@@ -23,7 +23,8 @@ var carrierPrefixes = [...]struct {
 // Carrier returns the carrier in mainland China that a phone number's prefix belongs to. The
 // names are Alibaba Cloud's operator codes, plus "broadnet" for China Broadnet. For a virtual
 // operator, it returns the carrier that owns the network. For a ported number, it returns the
-// original carrier. It returns "other" for foreign, erased and unknown numbers.
+// original carrier. It returns "other" for a foreign number, an unknown prefix, or a number
+// that was erased from the journal.
 func Carrier(phone, class string) string {
 	if len(phone) != 11 || class == "international" {
 		return "other"

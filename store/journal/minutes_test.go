@@ -12,8 +12,9 @@ import (
 	"smppbridge/store"
 )
 
-// Counts by minute must be exact with and without the minutes table. The acceptance times are
-// random, so they are not in the order of the message numbers.
+// A journal file has a table "minutes" with precomputed counts, unless the file has the older
+// format 1. Counts by minute must be exact in both formats. The test uses random acceptance
+// times, so a higher message number does not imply a later time.
 func TestMinutesAreExactInBothFileFormats(t *testing.T) {
 	r, random := newSearchRig(t, t.TempDir()), rand.New(rand.NewPCG(3, 4))
 	randomTime := func() time.Time { return searchDay.Start().Add(time.Duration(random.IntN(60)-30) * 10 * time.Second) }

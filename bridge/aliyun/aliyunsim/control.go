@@ -6,7 +6,8 @@ import (
 	"strconv"
 )
 
-// ledgerPage is the default number of entries that /sim/ledger returns.
+// ledgerPage is the default page size of /sim/ledger, which lists the messages that the
+// simulator has sent.
 const ledgerPage = 10_000
 
 // A ledgerPageBody is the response of /sim/ledger.
@@ -81,8 +82,8 @@ func (s *Server) putFaults(w http.ResponseWriter, r *http.Request) {
 	writeJSON(w, f)
 }
 
-// putOutages replaces the outages. It responds first, because a new outage may close this
-// connection.
+// putOutages replaces the list of simulated outages. It responds before the new outages start,
+// because one of them may close this connection.
 func (s *Server) putOutages(w http.ResponseWriter, r *http.Request) {
 	var list []Outage
 	if !decodeStrictly(w, r, &list) {
@@ -144,5 +145,5 @@ func decodeStrictly(w http.ResponseWriter, r *http.Request, v any) bool {
 
 func writeJSON(w http.ResponseWriter, v any) {
 	w.Header().Set("Content-Type", "application/json;charset=utf-8")
-	_ = json.NewEncoder(w).Encode(v) // the client may have disconnected
+	_ = json.NewEncoder(w).Encode(v) // the error is ignored, because a disconnected client cannot be told
 }

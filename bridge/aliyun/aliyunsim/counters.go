@@ -17,7 +17,7 @@ type Counters struct {
 	Reports  ReportCounters              `json:"reports"`
 }
 
-// ReportCounters holds the totals for pushed reports.
+// ReportCounters holds the totals for the delivery reports that the Server pushes over HTTP.
 type ReportCounters struct {
 	Pushed   int64 `json:"pushed"` // reports that the receiver acknowledged
 	Posts    int64 `json:"posts"`  // number of POST requests

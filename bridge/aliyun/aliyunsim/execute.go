@@ -6,8 +6,9 @@ import (
 	"time"
 )
 
-// execute records the messages of a call under one BizId and schedules their reports. The
-// messages count as sent even if the response is lost.
+// execute simulates sending the messages of an API call. It records them under one BizId
+// (Alibaba Cloud's id for the call) and schedules their delivery reports. The messages count as
+// sent even if the response is lost.
 func (s *Server) execute(c *call, list []checked, outID string, biz int64, now time.Time) {
 	outID = strings.Clone(outID) // Without a copy, the string would keep the whole request in memory.
 	params := ""
@@ -61,9 +62,9 @@ func (s *Server) firstState(a *account, f reportFault) State {
 	return StatePending
 }
 
-// schedule queues a delivery report. It also queues a duplicate if an injected fault requires
-// one. With f.early, the original report is not queued, because Server.execute sends it before
-// the API response.
+// schedule queues a delivery report, and applies the injected faults in f. For example,
+// f.duplicate queues a second copy. With f.early, the original report is not queued, because
+// Server.execute sends it before the API response.
 func (s *Server) schedule(r report, f reportFault, wait time.Duration) {
 	switch {
 	case f.early:

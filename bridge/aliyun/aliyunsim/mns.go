@@ -145,8 +145,8 @@ type mnsReceived struct {
 	Priority         int
 }
 
-// receiveMessages returns the visible messages. If there are none, it waits. The parameter
-// "waitseconds" limits the wait.
+// receiveMessages returns the queue's visible messages. If there are none, it waits for at most
+// the time in the request parameter "waitseconds".
 func (s *Server) receiveMessages(c *call) (answer, *apiError) {
 	most, err := strconv.Atoi(c.get("numOfMessages"))
 	wait := 0
@@ -183,8 +183,8 @@ type mnsUndeleted struct {
 	ReceiptHandle string
 }
 
-// deleteMessages deletes the messages with valid handles. The response lists the invalid
-// handles.
+// deleteMessages deletes the queue messages whose ReceiptHandle is in the request. The response
+// lists any invalid handles.
 func (s *Server) deleteMessages(c *call) (answer, *apiError) {
 	var asked struct {
 		XMLName xml.Name `xml:"ReceiptHandles"`

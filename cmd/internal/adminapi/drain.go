@@ -2,7 +2,7 @@ package adminapi
 
 // DrainRequest is the body of POST /v1/drain.
 type DrainRequest struct {
-	GraceMS int64 `json:"grace_ms"` // delay between reporting "not ready" on /readyz and moving the clients
+	GraceMS int64 `json:"grace_ms"` // delay between reporting "not ready" on /readyz and disconnecting the clients
 	Force   bool  `json:"force"`    // drain the node even if no other node is ready
 }
 

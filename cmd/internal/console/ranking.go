@@ -19,7 +19,7 @@ type ranking struct {
 	Total      int    // number of all rows, including rows that do not match the search
 	Matches    int    // number of rows that match the search, including rows beyond the limit
 	Troubled   int    // number of rows with a Status, including rows that do not match the search
-	CountError error  // why the rows have no message counts
+	CountError error  // set if the message counts could not be read
 	Missing    []journal.Gap
 }
 

@@ -64,7 +64,8 @@ func startCluster(t *testing.T) (nodes []*node) {
 	return nodes
 }
 
-// portsTried gives parallel tests different ports.
+// portsTried counts the ports that freeAddress has tried, so that parallel tests get different
+// ports.
 var portsTried atomic.Int32
 
 // freeAddress returns an unused port below the ephemeral range, so that no outgoing connection
@@ -119,7 +120,7 @@ func (n *node) tryCtl(args ...string) (string, error) {
 	return string(out), err
 }
 
-// await repeats check until it returns nil.
+// await calls the function until it returns nil. The test fails on a timeout.
 func await(t *testing.T, check func() error) {
 	t.Helper()
 	deadline := time.Now().Add(*timeout)

@@ -116,7 +116,8 @@ func TestOperatorChangesThePolicyAndRollsItBack(t *testing.T) {
 	})
 }
 
-// A page that is already open must show that the leader is down, without a reload.
+// The test kills the leader while the browser shows the list of nodes. The page must report the
+// failure without a reload.
 func TestOperatorRecognisesADeadNode(t *testing.T) {
 	inBothLanguages(t, func(t *testing.T, b *browser) {
 		nodes := startCluster(t)

@@ -6,8 +6,9 @@ import (
 	"github.com/chromedp/chromedp"
 )
 
-// The policy page updates itself during a trial. The test calls the script's update function, so
-// that it does not wait for the timer.
+// In a trial, a policy change first applies to only one account. During a trial, the policy
+// page refreshes itself on a timer. To avoid waiting, the test calls the page's JavaScript
+// function update directly.
 func TestUpdatesKeepAnOpenPanelAndShowTheirAge(t *testing.T) {
 	inBothLanguages(t, func(t *testing.T, b *browser) {
 		n := startNode(t, t.TempDir())

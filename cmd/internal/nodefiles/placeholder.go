@@ -11,15 +11,16 @@ import (
 	"smppbridge/configs"
 )
 
-// The systemd unit loads credentials from secretsDir. If a file does not exist there, the
-// unit's SetCredential line supplies the placeholder as its content.
+// The systemd unit copies secret files from secretsDir to $CREDENTIALS_DIRECTORY. If a file is
+// absent from secretsDir, systemd creates the copy anyway, with a placeholder as its content.
+// The unit's SetCredential lines define that placeholder.
 const (
 	secretsDir  = "/etc/smppbridge"
 	placeholder = "missing"
 )
 
-// CheckPlaceholders returns an error that names each missing systemd credential that cfg uses.
-// The argument dir is the value of $CREDENTIALS_DIRECTORY.
+// CheckPlaceholders returns an error if cfg uses a file that contains only the placeholder. The
+// error names each such file. The argument dir is the value of $CREDENTIALS_DIRECTORY.
 func CheckPlaceholders(cfg *configs.Node, dir string) error {
 	var faults []error
 	used := usedFiles(cfg)
@@ -28,7 +29,7 @@ func CheckPlaceholders(cfg *configs.Node, dir string) error {
 			if dir == "" || filepath.Dir(file) != filepath.Clean(dir) {
 				continue
 			}
-			if content, _ := os.ReadFile(file); string(content) == placeholder { // the file's loader reports read errors
+			if content, _ := os.ReadFile(file); string(content) == placeholder { // a read error is ignored here, and reported when the file is loaded
 				faults = append(faults, fmt.Errorf("%s: %s is missing: create it with mode 0600, then run `systemctl restart smppbridged`",
 					key, filepath.Join(secretsDir, filepath.Base(file))))
 			}

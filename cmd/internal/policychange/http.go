@@ -61,7 +61,7 @@ func (s *Service) History(r *http.Request) (any, error) {
 func (s *Service) newestVersion(ctx context.Context) uint64 {
 	ctx, cancel := context.WithTimeout(ctx, catchUpWithin)
 	defer cancel()
-	_ = s.sync(ctx) // without a majority, an operator can still read this node's copy
+	_ = s.sync(ctx) // The error is ignored, so that operators can read the local policy while the cluster has no majority.
 	return s.Store.Policy().Version
 }
 

@@ -2,8 +2,9 @@ package service
 
 import "errors"
 
-// SetDrained closes all ports, including systemd's copies, or opens them again. The Watchdog does
-// not reopen drained ports. Accepted connections stay open.
+// SetDrained(true) stops listening on all ports, even on sockets that systemd also holds open.
+// Accepted connections stay open. Only SetDrained(false) reopens the ports; the Watchdog leaves
+// them closed.
 func (s *Listeners) SetDrained(drained bool) (err error) {
 	for _, l := range s.all() {
 		l.mu.Lock()

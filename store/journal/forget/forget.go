@@ -1,7 +1,8 @@
 // Package forget hides or erases the journal's records of one phone number.
 //
-// A request becomes a record in the replicated registry. So it reaches every node, including nodes
-// that are down or join later. It covers the messages that were accepted up to its commit.
+// A request to forget a number is stored in the registry, the key-value part of the replicated
+// store. So the request reaches every node, including nodes that are down or join later. It
+// covers the messages that were accepted up to the time of its commit.
 //
 //	forget.go  commits requests, and tells searches which records are hidden
 //	eraser.go  erases the records from this node's files
@@ -23,8 +24,8 @@ import (
 	"smppbridge/store/journal"
 )
 
-// The keys in these registry namespaces are phone numbers. Only the time of a record is used,
-// not its value.
+// These registry namespaces hold the requests, keyed by phone number. The value of an entry is
+// ignored. Only its modification time is used.
 const (
 	spaceHidden = deadnumbers.SpaceForgotten
 	spaceErased = "erased"
@@ -41,7 +42,7 @@ func Hidden(s *store.Store) func(phone string, at time.Time) bool {
 
 // A Request names the phone number to forget.
 type Request struct {
-	Phone  string `json:"phone"`             // unmasked; a non-mainland number needs "+" and the country code
+	Phone  string `json:"phone"`             // the whole number; outside mainland China, it needs "+" and the country code
 	Now    bool   `json:"now,omitempty"`     // erase the records instead of hiding them
 	DryRun bool   `json:"dry_run,omitempty"` // count the messages, but change nothing
 }
@@ -49,12 +50,12 @@ type Request struct {
 // A Result is the answer to a Request.
 type Result struct {
 	Phone    string        `json:"phone"`    // the masked phone number
-	Messages int64         `json:"messages"` // matches in this node's journal that were not already hidden
+	Messages int64         `json:"messages"` // messages to the number in this node's journal, except those already hidden
 	Missing  []journal.Gap `json:"missing"`
 }
 
 // Forget counts the messages to a phone number and commits the request. If r.Now is true, it
-// waits until this node has erased them. It is safe to repeat after an error.
+// waits until this node has erased the messages. It is safe to repeat after an error.
 func (e *Eraser) Forget(ctx context.Context, r Request) (Result, error) {
 	typed := strings.TrimSpace(textfile.Fold(r.Phone))
 	phone, err := policy.NormalizePhone(typed, 0, "86")
@@ -85,7 +86,7 @@ func (e *Eraser) Forget(ctx context.Context, r Request) (Result, error) {
 func (e *Eraser) commit(ctx context.Context, phone string, erase bool) error {
 	ctx, cancel := context.WithTimeout(ctx, state.AcceptTimeout)
 	defer cancel()
-	value := []byte(rand.Text()) // the registry updates a record's time only if the value changes
+	value := []byte(rand.Text()) // A repeated request needs a new value, or the registry would keep the old time.
 	removals, err := deadnumbers.Removals(e.Store, phone)
 	if err != nil {
 		return err

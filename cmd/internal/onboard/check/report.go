@@ -10,14 +10,16 @@ import (
 	"smppbridge/cmd/internal/onboard/drafts"
 )
 
-// Report prints the findings of all drafts. It returns an error if an agreed draft has an error.
-// The optional function "approved" reports whether Alibaba Cloud has
-// approved a signature. Without it, Report uses the states in the file.
+// Report checks all drafts (proposed templates) in c and prints the errors and warnings. It
+// fails if there is an error in a draft that the operator has marked as agreed. The callback
+// reports whether Alibaba Cloud has approved an SMS signature (sender name). If the callback is
+// nil, Report uses the approval states recorded in c.
 func Report(out io.Writer, path string, c *drafts.Content, approved func(signature string) bool) error {
 	if approved == nil {
 		approved = func(name string) bool {
 			s := c.Signature(name)
-			return s == nil || s.State == drafts.Unfiled || s.State == drafts.Approved // A signature that we never submitted may already exist in the account.
+			// A signature that smppctl never submitted may have been approved earlier, so it passes.
+			return s == nil || s.State == drafts.Unfiled || s.State == drafts.Approved
 		}
 	}
 	var b strings.Builder

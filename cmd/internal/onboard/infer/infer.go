@@ -18,12 +18,12 @@ const DefaultMinPercent = 0.05
 
 const (
 	maxSamples    = 3
-	maxSignatures = 1000 // maximum number of distinct signatures; texts with any other signature count as unsigned
+	maxSignatures = 1000 // limit on distinct SMS signatures (sender names); further signatures are treated as absent
 )
 
 // Options holds the settings for [Corpus.Infer].
 type Options struct {
-	MinPercent float64           // minimum percentage of the texts that a new draft must match
+	MinPercent float64           // minimum percentage of the texts that a new draft (proposed template) must match
 	NoSamples  bool              // omit real texts and values from new drafts
 	Existing   []*drafts.Draft   // drafts from an earlier run; texts that match them produce no new draft
 	Rest       func(text string) // optional callback for each text that matches no draft
@@ -40,13 +40,13 @@ type Result struct {
 	Omitted    []Omitted
 }
 
-// Omitted is a frequent wording that is not usable as a template.
+// Omitted describes a frequent text pattern that is not usable as a template.
 type Omitted struct {
 	Text, Reason string
-	Texts        int // number of texts, estimated from the sample
+	Texts        int // number of texts with this pattern, estimated from a sample of the corpus
 }
 
-// Infer proposes drafts for the texts that were added.
+// Infer proposes drafts for the texts in c.
 func (c *Corpus) Infer(o Options) (*Result, error) {
 	r := &Result{Texts: c.texts}
 	for _, d := range o.Existing {
@@ -74,8 +74,8 @@ func (c *Corpus) Infer(o Options) (*Result, error) {
 	return r, nil
 }
 
-// propose returns a draft for each cluster of similar texts that is large enough. Wordings that
-// cannot be templates go to r.Omitted instead.
+// propose groups similar texts and returns a draft for each group that is large enough. If a
+// group's pattern cannot be a template, it goes to r.Omitted instead.
 func (c *Corpus) propose(r *Result, needed int) (list []*drafts.Draft) {
 	known := map[string]bool{}
 	for _, d := range r.Drafts {
@@ -106,9 +106,10 @@ func (c *Corpus) propose(r *Result, needed int) (list []*drafts.Draft) {
 // formalWord matches words that are typical of a company's messages.
 var formalWord = regexp.MustCompile(`(?i)您|尊敬|成功|失败|通知|提醒|告警|码|\b(your|dear|code)\b`)
 
-// whyUnusable returns the reason why d cannot be a template, or "" if it can. Short phrases
-// also repeat in handwritten messages. A short draft is therefore accepted only if it looks
-// machine-generated: it must contain a number, a time, a formal word or punctuation.
+// whyUnusable returns the reason why d cannot be a template, or "" if it can. A short phrase
+// can be frequent even in messages that people type. A short draft is therefore accepted only
+// if it looks machine-generated: it must contain a number, a time, a match of formalWord, or
+// punctuation.
 func (c cluster) whyUnusable(d *drafts.Draft) string {
 	withNumbers := slices.DeleteFunc(slices.Clone(c.entries), func(e *entry) bool { return !slices.ContainsFunc(e.tokens, token.isPlaceholder) })
 	var needed float32 = 12

@@ -9,8 +9,9 @@ import (
 	"testing"
 )
 
-// inferForms generates 600 texts from the given patterns and infers drafts from them. In a
-// pattern, # stands for a random digit, and <a|b> stands for either a or b.
+// inferForms generates 600 texts from the given patterns and infers drafts (proposed templates)
+// from the texts. In a pattern, # stands for a random digit, and <a|b> stands for either a or
+// b.
 func inferForms(t *testing.T, forms ...string) *Result {
 	t.Helper()
 	random, choice, c := rand.New(rand.NewPCG(1, 2)), regexp.MustCompile(`<.*?>`), newCorpus(t)
@@ -111,7 +112,7 @@ func TestSampleIsBoundedAndEven(t *testing.T) {
 		}
 		n, late := len(c.sample), frequencies(c.sample)["1"+strings.Repeat("x", tt.size)]
 		if n > maxSampleTexts || n*tt.size > maxSampleBytes || late < n*45/100 || late > n*55/100 {
-			t.Errorf("%+v: sample size = %d, of which %d are from the second half of the input; want a size within the limits and about 50%% from each half", tt, n, late)
+			t.Errorf("%+v: sample size = %d, with %d texts from the second half of the input; want a size within the limits and about 50%% from each half", tt, n, late)
 		}
 	}
 }

@@ -8,27 +8,29 @@ import (
 
 const (
 	minTexts    = 3    // minimum number of texts for a pattern
-	maxRounds   = 6    // maximum number of times that an entry is clustered
+	maxRounds   = 6    // maximum number of clustering rounds
 	maxSplits   = 48   // maximum number of splits of one cluster
-	maxClusters = 3000 // maximum number of clusters that are compared with each other
+	maxClusters = 3000 // maximum number of clusters that are kept for the final, pairwise comparison
 	voteTries   = 12   // number of attempts that miner.vote makes to build a pattern
 	voteLength  = 64   // maximum number of random entries used in one attempt
 	maxVoters   = 1500 // maximum number of texts used to score a pattern
 )
 
-// A miner finds the patterns of texts.
+// A miner derives patterns from SMS texts. A pattern is fixed text with wildcards, such as
+// "Dear *, your parcel has arrived". The miner works on entries: an entry holds all texts that
+// have the same tokens. A cluster is a group of entries that share a pattern.
 type miner struct {
 	aligner
 	random     *rand.Rand
 	found      []cluster
-	unmatched  []*entry // entries for the next round
+	unmatched  []*entry // entries without a pattern so far; the next round clusters them again
 	splitsLeft int
 }
 
 // mine groups the texts by template. It returns one cluster for each template that it finds.
 func mine(texts []string) []cluster {
 	m := miner{random: rand.New(rand.NewPCG(1, 1)), unmatched: newEntries(texts)}
-	var clustering aligner // A separate aligner keeps clustering from using up the CPU budget of m.vote.
+	var clustering aligner // Each aligner has a CPU budget. Clustering must not use up the one that m.vote needs.
 	for range maxRounds {
 		clusters := clusterEntries(m.unmatched, &clustering)
 		m.unmatched = nil
@@ -47,7 +49,8 @@ func sortBySize(clusters []cluster) {
 	slices.SortStableFunc(clusters, func(a, b cluster) int { return cmp.Compare(countTexts(b.entries), countTexts(a.entries)) })
 }
 
-// refine finds the best pattern for similar entries, and splits them if they have several templates.
+// refine finds the best pattern for a group of similar entries. It splits the group if its
+// texts come from several templates.
 func (m *miner) refine(entries []*entry) {
 	if countTexts(entries) < minTexts {
 		return
@@ -71,9 +74,10 @@ func (m *miner) refine(entries []*entry) {
 	m.found = append(m.found, c)
 }
 
-// setAside saves the entries that do not match c for the next round of clustering. The
-// exception is rare texts that differ from c only by an empty variable. They are marked as
-// damaged, because clustering them would produce a pattern that is too general.
+// setAside handles the entries that do not match the pattern of c. Most are saved for the next
+// round of clustering. But some texts would match if one of their variables were not empty. If
+// such texts are rare, they form a separate cluster that is marked as damaged. Clustering them
+// again would produce a pattern that is too general.
 func (m *miner) setAside(c cluster, others []*entry) {
 	var damaged []cluster
 	for _, e := range others {
