@@ -33,7 +33,7 @@ func (h httpMessages) Find(ctx context.Context, account, id string) (string, []h
 	ctx, cancel := context.WithTimeout(ctx, syncTimeout)
 	defer cancel()
 	list := make([]httpapi.Message, len(found.messages))
-	var shared string // All due messages in the list wait for the same reason, so the leader is queried only once.
+	var shared string // the wait reason of all due messages; cached to avoid asking the leader for each
 	for i, m := range found.messages {
 		if m.status.State == store.StateJoined {
 			if m, err = h.lookupWhole(m.number); err != nil {
@@ -56,8 +56,8 @@ func (h httpMessages) Find(ctx context.Context, account, id string) (string, []h
 
 func (h httpMessages) Cancel(ctx context.Context, numbers []store.Number) error {
 	if deadline, ok := ctx.Deadline(); ok {
-		// Reserve some time. After a failed commit, h.cancel waits for the store to catch up with
-		// the leader.
+		// Shorten the deadline. If the commit times out, h.cancel needs the remaining time to
+		// catch up with the leader.
 		var stop context.CancelFunc
 		ctx, stop = context.WithDeadline(ctx, deadline.Add(-state.CatchUpTimeout))
 		defer stop()

@@ -20,8 +20,8 @@ var sharedPolicy = strings.NewReplacer(
   - {system_id: quota, password_hash: "HASH", sign_name: 测试, templates: [SMS_2], daily_quota: 40}
   - {system_id: any,`).Replace(promisePolicy)
 
-// inStorm runs test with three nodes and sharedPolicy. The test injects faults with
-// storm.trouble.
+// inStorm runs a test on a cluster of three nodes with sharedPolicy. The test can inject faults
+// by calling storm.trouble.
 func inStorm(t *testing.T, test func(*testing.T, *storm)) {
 	inFleet(t, 3, func(t *testing.T, f *fleet) {
 		f.putPolicy(sharedPolicy)
@@ -67,8 +67,8 @@ func (s *storm) submitAll(text string, meanwhile func(), change ...func(*smpp.Su
 	return accepted, others
 }
 
-// trouble injects a fault on three of every eight calls. It drops proposals, drops their
-// results, or replaces the leader.
+// trouble injects a fault on three of every eight calls. The three faults are lost Raft
+// proposals, lost results of committed proposals, and a change of leader.
 func (s *storm) trouble() {
 	s.turn++
 	switch s.turn % 8 {
@@ -77,7 +77,7 @@ func (s *storm) trouble() {
 		if s.turn%8 == 5 {
 			what = lost
 		}
-		s.decide(func(_ *member, c store.Command) fate { // This function runs concurrently, and s.mu is not held.
+		s.decide(func(_ *member, c store.Command) fate {
 			if _, ok := c.(*store.Accept); !ok {
 				return applied
 			}
@@ -95,12 +95,12 @@ func (s *storm) trouble() {
 	}
 }
 
-// TestAccountRateOverNodes checks that ESMEs on three nodes share an account's rate limit. The
-// limit must hold in every time interval, measured with the store's clock. The average rate
-// must reach the limit.
+// TestAccountRateOverNodes checks that ESMEs on three nodes share one account's rate limit.
+// Together, they must not exceed the limit in any interval of the store's clock. Over the whole
+// test, they must get the full permitted rate.
 func TestAccountRateOverNodes(t *testing.T) {
 	inStorm(t, func(t *testing.T, s *storm) {
-		const rate, burst = 5, 5 // The burst is large enough to make up for the pause during a leader change.
+		const rate, burst = 5, 5 // The burst lets the ESMEs catch up after a change of leader.
 		s.bindAll("rate")
 		var times []int64
 		var last int64
@@ -165,9 +165,9 @@ func TestQuotaOverNodes(t *testing.T) {
 	})
 }
 
-// TestOpenWindowOverNodes checks an account's window, which limits its unfinished messages.
-// Together, the nodes must reach the limit but never exceed it. Each delivery report frees one
-// slot, on any node.
+// TestOpenWindowOverNodes checks the account setting "window", which limits the number of open
+// (unfinished) messages. Together, the nodes must reach the limit but never exceed it. Each
+// delivery report makes room for one more message, whichever node receives the report.
 func TestOpenWindowOverNodes(t *testing.T) {
 	inStorm(t, func(t *testing.T, s *storm) {
 		s.bindAll("open")
@@ -203,17 +203,17 @@ func (s *storm) settle(t *testing.T, numbers []store.Number) {
 		}) {
 			return
 		}
-		pass(10 * time.Second) // gives a new leader time to resolve uncertain attempts
+		pass(10 * time.Second) // A new leader needs time to resolve the old leader's unanswered API calls.
 	}
 	t.Fatalf("timed out waiting for messages %v to be sent", numbers)
 }
 
-// TestQPSOverLeaders changes the leader repeatedly. The call rate must never exceed the route's
-// qps, and must average at least 70% of it.
+// TestQPSOverLeaders changes the leader repeatedly. The rate of API calls must never exceed the
+// route's limit (qps), and must average at least 70% of that limit.
 func TestQPSOverLeaders(t *testing.T) {
 	inStorm(t, func(t *testing.T, s *storm) {
 		at := s.callTimes()
-		s.bindAll("slow") // qps = 2, burst = 1
+		s.bindAll("slow") // This account's route allows 2 calls per second, with a burst of 1.
 		for range 80 {
 			s.submitAll("hello", func() {})
 		}
@@ -238,7 +238,8 @@ func TestQPSOverLeaders(t *testing.T) {
 	})
 }
 
-// callTimes starts recording the time of each API call. The messages get no delivery reports.
+// callTimes starts recording the time of each API call. The returned function gives the times
+// recorded so far.
 func (s *storm) callTimes() func() []time.Time {
 	var at []time.Time
 	s.api.mu.Lock()
@@ -257,14 +258,15 @@ func (s *storm) callTimes() func() []time.Time {
 }
 
 // TestPhoneWindowsOverLeaders checks the rate limits per phone number across nodes and leader
-// changes. A phone must get five one-time codes per hour, and at most one per minute. The
-// limits must hold even if Alibaba Cloud's clock differs by up to a second.
+// changes. The limits are one message per minute and five per hour, and the hourly limit must
+// be reached. Alibaba Cloud counts by its own clock, so the limits must also hold on a clock
+// that is up to a second off.
 func TestPhoneWindowsOverLeaders(t *testing.T) {
 	inStorm(t, func(t *testing.T, s *storm) {
 		at := s.callTimes()
 		s.bindAll("otp")
 		now := s.at(1).node.Now()
-		pass(now.Truncate(time.Minute).Add(time.Minute + 59500*time.Millisecond).Sub(now)) // codes arrive just before the minute ends
+		pass(now.Truncate(time.Minute).Add(time.Minute + 59500*time.Millisecond).Sub(now)) // Start half a second before a minute ends.
 		began := time.Now()
 		for i := range 150 { // The loop runs for 75 minutes.
 			s.submitAll(fmt.Sprintf("您的验证码是%04d。", i), func() {})
@@ -291,9 +293,9 @@ func TestPhoneWindowsOverLeaders(t *testing.T) {
 	})
 }
 
-// TestBindLimitOverNodes lets many clients bind at once on different nodes. The account's limit
-// is two, so exactly two must be bound. Meanwhile leaders change, nodes crash, and proposals
-// get lost. At the end, the store must have no bind records.
+// TestBindLimitOverNodes lets many clients bind at once on different nodes. The account allows
+// two binds, so exactly two clients must be bound. Meanwhile leaders change, nodes crash, and
+// Raft proposals get lost. After all clients have disconnected, the store must list no binds.
 func TestBindLimitOverNodes(t *testing.T) {
 	inStorm(t, func(t *testing.T, s *storm) {
 		const limit = 2
@@ -355,7 +357,7 @@ func (s *storm) bindTrouble(t *testing.T, round int, held map[*esme]*member) {
 			delete(held, e)
 			break
 		}
-	case 2: // the proposals that add or remove binds have unknown outcomes
+	case 2: // All ESMEs disconnect, and the next three proposals have unknown outcomes.
 		left := 3
 		s.decide(func(_ *member, c store.Command) fate {
 			if _, ok := c.(*store.Accept); ok {
@@ -369,11 +371,11 @@ func (s *storm) bindTrouble(t *testing.T, round int, held map[*esme]*member) {
 			return []fate{hidden, lost, hidden}[left]
 		})
 		leave(nil)
-	case 3: // a node restarts at once, which removes its old binds
+	case 3: // A node crashes and restarts at once. The restart removes its old binds.
 		leave(other)
 		s.crashed(other)
 		other.start()
-	case 4: // a node stays down until the leader removes its binds
+	case 4: // A node crashes and stays down until the leader has removed that node's binds.
 		leave(other)
 		s.crashed(other)
 		pass(reapAfter)

@@ -82,8 +82,8 @@ func TestSegmentsAreCounted(t *testing.T) {
 	})
 }
 
-// TestWhyTextsAreRefused checks that the reason for a refusal is counted and logged, without
-// the text.
+// TestWhyTextsAreRefused checks that the reason for a refusal appears in a metric and in the
+// log. The log must not contain the SMS text.
 func TestWhyTextsAreRefused(t *testing.T) {
 	var out bytes.Buffer
 	log := slog.New(slog.NewTextHandler(&out, &slog.HandlerOptions{Level: slog.LevelDebug}))

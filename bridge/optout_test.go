@@ -37,16 +37,16 @@ func (e *esme) refused(text, phone string) {
 
 const advert, notice = "特价水果。拒收请回复R", "通知hello。"
 
-// TestOptOut checks that an opt-out reply blocks an account's promotions to a phone, until the
-// phone opts in again. Other message classes, accounts and numbers are not affected. Both
-// replies are also delivered to the account.
+// TestOptOut checks that a subscriber's opt-out reply blocks an account's promotions to that
+// phone, until the subscriber opts in again. Other message classes, accounts and numbers are
+// not affected. The account receives both the opt-out and the opt-in as incoming messages.
 func TestOptOut(t *testing.T) {
 	reg := prometheus.NewRegistry()
 	inIncomingRig(t, func(t *testing.T, r *rig) {
 		hears := r.bind("shop", smpp.Receiver)
 		e := r.bind("shop", smpp.Transmitter)
 		e.accepted(advert, toPhone(upPhone))
-		pass(time.Second) // send the message now; the opt-out would reject a waiting message
+		pass(time.Second) // Let the promotion go out first. If it were still queued, the opt-out would stop it.
 		r.comes(shopUp("r "))
 		if got := hears.hears(smpp.StatusOK); got != "r " {
 			t.Errorf("the account received %q, want the unchanged opt-out text", got)
@@ -113,8 +113,9 @@ func TestOptOutAfterAccept(t *testing.T) {
 	})
 }
 
-// TestOptOutOfParts sends a long promotion to a number that has opted out. The message must be
-// rejected after reassembly, when it can be recognized as a promotion.
+// TestOptOutOfParts sends a promotion in two parts to a number that has opted out. Each part is
+// accepted, because a single part cannot be recognized as a promotion. The message must be
+// rejected after reassembly.
 func TestOptOutOfParts(t *testing.T) {
 	inIncomingRig(t, func(t *testing.T, r *rig) {
 		r.comes(shopUp("退订"))
@@ -151,8 +152,8 @@ func TestOptOutOfDestinations(t *testing.T) {
 	})
 }
 
-// TestOptOutCommit checks that the commit of an opt-out is retried. If all retries fail,
-// Incoming returns an error, so that the provider sends the message again.
+// TestOptOutCommit checks that a failed commit of an opt-out is retried. If all retries fail,
+// Bridge.Incoming returns an error, so that the provider delivers the subscriber's reply again.
 func TestOptOutCommit(t *testing.T) {
 	for name, what := range map[string]fate{"refused": refused, "fails": lost, "applied but result lost": hidden} {
 		t.Run(name, func(t *testing.T) {
@@ -244,8 +245,8 @@ func TestOptOutList(t *testing.T) {
 	})
 }
 
-// TestPartIsNoOptOut checks that a part of a long incoming message is delivered, but never
-// counts as an opt-out word.
+// TestPartIsNoOptOut receives a part of a long incoming message whose text is the opt-out
+// keyword "R". The part must be delivered to the account, but must not opt the subscriber out.
 func TestPartIsNoOptOut(t *testing.T) {
 	inIncomingRig(t, func(t *testing.T, r *rig) {
 		hears, e := r.bind("shop", smpp.Receiver), r.bind("shop", smpp.Transmitter)

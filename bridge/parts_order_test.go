@@ -10,9 +10,9 @@ import (
 	"smppbridge/store"
 )
 
-// A client submits two long messages with the same reference, and does not wait for responses.
-// The commit of the very first part is slow or fails. The later parts must not reach the store
-// before it, because parts of different messages could then be joined.
+// A client submits two long messages, a1+a2 and b1+b2, with the same concatenation reference.
+// It does not wait for responses. The commit of a1 is slow or fails. The other parts must not
+// overtake a1, because the store could then join parts of different messages.
 func TestPartsOfASessionAreCommittedInOrder(t *testing.T) {
 	tests := []struct {
 		name      string
@@ -69,9 +69,9 @@ func TestWaitingPartDoesNotDelayOtherSessions(t *testing.T) {
 	})
 }
 
-// delayNextGroup blocks the next Accept command until resume is called. The command then gets
-// the given outcome for the given number of attempts, and succeeds after that. Other commands
-// are applied at once.
+// delayNextGroup blocks the commit of the next group of submits (a store.Accept command) until
+// resume is called. The command then fails "attempts" times with the given outcome, and
+// succeeds after that. Other commands are applied at once.
 func (r *rig) delayNextGroup(outcome fate, attempts int64) (resume func()) {
 	resumed, resume := r.gate()
 	var token atomic.Uint64

@@ -11,9 +11,9 @@ import (
 	"smppbridge/store"
 )
 
-// There are two kinds of pause. Pause stops all sending on one node. SetBrake pauses an
-// account, a template or a route on all nodes. Exported names, commands and metrics use the
-// word "brake" for the second kind.
+// There are two kinds of pause. The method Pause stops all sending on one node. The method
+// SetBrake pauses an account, a template or a route on all nodes. The second kind is also
+// called a "brake".
 
 // Pause stops sending on this node. Messages are still accepted and queued.
 func (b *Bridge) Pause() { b.dispatcher.Pause() }
@@ -66,8 +66,8 @@ func (b *Bridge) countWaiting(account string) (count int) {
 }
 
 // SetBrake pauses an account, a template or a route, or updates an existing pause. It returns
-// when the pause is committed. The pause takes effect on each node when that node has applied
-// it. Running API calls are not stopped.
+// when the pause is committed, so other nodes may apply the pause slightly later. API calls
+// that are already running continue.
 func (b *Bridge) SetBrake(ctx context.Context, x Brake) error {
 	if err := b.checkPause(&x); err != nil {
 		return err
@@ -99,7 +99,7 @@ func (b *Bridge) checkPause(x *Brake) error {
 		if account == "" {
 			return fmt.Errorf("%w; write the account and the prefix like shop:+234", ErrBadBrake)
 		}
-		if !b.state.Detailed() { // An older node would ignore the pause.
+		if !b.state.Detailed() { // The cluster may have older nodes, which would ignore a prefix pause.
 			return ErrTooOld
 		}
 		known = pol.Accounts[account] != nil
@@ -113,7 +113,7 @@ func (b *Bridge) checkPause(x *Brake) error {
 		return fmt.Errorf("mode refuse for a route: %w; use hold, because the route is chosen after the submit", ErrBadBrake)
 	case len(x.Reason) > maxPauseReason || len(x.By) > maxPauseBy:
 		return fmt.Errorf("\"reason\" is longer than %d bytes or \"by\" is longer than %d bytes: %w", maxPauseReason, maxPauseBy, ErrBadBrake)
-	case !known: // a misspelt name would pause nothing, and the operator would not notice
+	case !known: // Without this check, a misspelt name would silently pause nothing.
 		return fmt.Errorf("%s %q: %w", x.Kind, x.Name, ErrUnknownName)
 	}
 	return nil

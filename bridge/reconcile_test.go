@@ -19,7 +19,7 @@ import (
 	"smppbridge/store"
 )
 
-// statistics fakes the API's daily totals.
+// The type "statistics" is a fake of the provider's API for daily message counts.
 type statistics struct {
 	mu    sync.Mutex
 	sent  map[string]int64 // guarded by mu; number of sent messages by route
@@ -86,7 +86,8 @@ func inReconcile(t *testing.T, f func(t *testing.T, r *rig, s *statistics, reg *
 	})
 }
 
-// difference returns an account's difference metric, or "none" if the metric is missing.
+// difference reads the metric that shows how much the provider's message count for an account
+// differs from the bridge's count. It returns "none" if the metric is missing.
 func difference(t *testing.T, reg *prometheus.Registry, account string) string {
 	t.Helper()
 	all, err := reg.Gather()
@@ -110,7 +111,7 @@ func TestReconcile(t *testing.T) {
 	inReconcile(t, func(t *testing.T, r *rig, s *statistics, reg *prometheus.Registry) {
 		r.jump(2, 2*time.Hour)
 		pass(time.Minute)
-		s.was() // discard the queries about the previous day
+		s.was() // Discard the queries about 1999-12-31.
 		r.jump(11, 2*time.Hour)
 		pass(time.Minute)
 		if got, want := s.was(), "a1 20000101, b1 20000101, one 20000101"; got != want {
@@ -139,8 +140,8 @@ func TestReconcile(t *testing.T) {
 	})
 }
 
-// TestReconcileNextLeader checks that a new leader exports the stored result without querying
-// again.
+// TestReconcileNextLeader checks that a new leader takes the metric from the stored result, and
+// does not query the provider again.
 func TestReconcileNextLeader(t *testing.T) {
 	inReconcile(t, func(t *testing.T, r *rig, s *statistics, _ *prometheus.Registry) {
 		r.jump(13, 2*time.Hour)
@@ -165,8 +166,8 @@ func TestReconcileNextLeader(t *testing.T) {
 	})
 }
 
-// TestReconcileFails checks that a failed query is tried on the account's next route. If all
-// routes fail, the account is retried later.
+// TestReconcileFails checks that a failed query is repeated on another route to the same
+// Alibaba Cloud account. If all its routes fail, that account is queried again later.
 func TestReconcileFails(t *testing.T) {
 	inReconcile(t, func(t *testing.T, r *rig, s *statistics, _ *prometheus.Registry) {
 		r.jump(2, 2*time.Hour)
@@ -196,8 +197,9 @@ func TestReconcileFails(t *testing.T) {
 	})
 }
 
-// TestReconcileByCatalog uses a class whose name does not reveal the kind of its messages, such
-// as notice or promotion. The kind must then come from Alibaba Cloud's template list.
+// Counts are compared for each kind of message, such as notice or promotion. In
+// TestReconcileByCatalog, the name of the message class in the policy does not reveal the kind.
+// The kind must then come from Alibaba Cloud's list of templates (the catalog).
 func TestReconcileByCatalog(t *testing.T) {
 	inReconcile(t, func(t *testing.T, r *rig, s *statistics, _ *prometheus.Registry) {
 		c := provider.Catalog{Account: "a", Templates: []provider.CatalogTemplate{{Code: "SMS_2", Type: provider.KindPromotion}, {Code: "SMS_3", Type: "other"}}}

@@ -37,8 +37,9 @@ func (e *esme) textRefused(text string) {
 	}
 }
 
-// This test also checks that the texts are not logged. They contain 4711, and every test fails
-// if that number appears in the log.
+// A refusal is logged once a minute for each account, reason and template. The SMS text itself
+// must not be logged. To detect a leak, the texts contain 4711, and the test fixture searches
+// the log for that number.
 func TestRefusedTextIsLoggedOnceAMinute(t *testing.T) {
 	inCatalog(t, refusedTextsPolicy, func(t *testing.T, r *rig, _ *fakeCatalogs) {
 		for round, times := range []int{1, 1, 2} {

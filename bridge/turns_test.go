@@ -26,8 +26,8 @@ accounts:
 `
 
 // lanesOf queues n messages for each letter in mix. Each letter names a priority level (lane):
-// u is urgent, p is preferred, and s is standard. lanesOf then starts sending and returns one
-// letter for each call, in order.
+// u is urgent, p is preferred, and s is standard. lanesOf then starts sending. It returns the
+// letters of the messages in the order in which they were sent.
 func lanesOf(t *testing.T, workers, n int, mix string) string {
 	t.Helper()
 	var order strings.Builder
@@ -82,8 +82,8 @@ func TestLanes(t *testing.T) {
 					t.Fatalf("API calls = %d, want %d", len(order), n*len(tt.mix))
 				}
 				for lane, want := range map[string]int{"u": tt.urgent, "p": tt.preferred, "s": tt.others} {
-					// The calls of one round start in any order, so the counts need a
-					// tolerance.
+					// Concurrent calls reach the API in any order, so the tolerance grows with
+					// the number of workers.
 					if got := strings.Count(order[:first], lane); got < want-7-workers/2 || got > want+7+workers/2 {
 						t.Errorf("%d of the first %d calls have priority %s, want about %d; order: %s", got, first, lane, want, order[:first])
 					}
@@ -93,7 +93,8 @@ func TestLanes(t *testing.T) {
 	}
 }
 
-// TestLanesWithoutABacklog checks that a few urgent messages are among the first calls.
+// TestLanesWithoutABacklog queues 40 messages, including only five urgent ones. The urgent
+// messages must be among the first calls.
 func TestLanesWithoutABacklog(t *testing.T) {
 	order := lanesOf(t, 1, 5, "sssspppu")
 	if got := strings.LastIndexByte(order, 'u'); got > 6 {

@@ -27,7 +27,7 @@ func TestRespAfterCommit(t *testing.T) {
 		e.submit("hello")
 		await(t, "the proposal", proposing)
 		e.Send(&smpp.EnquireLink{})
-		e.Expect(smpp.EnquireLinkRespID) // the submit_sm_resp must not arrive first
+		e.Expect(smpp.EnquireLinkRespID) // This fails if the submit_sm_resp arrives first.
 		commit()
 		if n := e.number(); r.status(n).State == 0 {
 			t.Errorf("message %s got ESME_ROK but is not in the store", n)
@@ -35,8 +35,8 @@ func TestRespAfterCommit(t *testing.T) {
 	})
 }
 
-// TestUnknownAcceptIsSettled lets the first proposals fail in various ways. The message must be
-// stored once and get one message_id.
+// TestUnknownAcceptIsSettled makes the first Raft proposals for a submit fail in various ways.
+// The node retries them. The message must be stored once and get one message_id.
 func TestUnknownAcceptIsSettled(t *testing.T) {
 	tests := []struct {
 		name  string
@@ -75,9 +75,9 @@ func TestUnknownAcceptIsSettled(t *testing.T) {
 	}
 }
 
-// TestUnknownAcceptBesideOthers loses the result of a submit's commit, and commits another
-// submit before the retry. The retry must still get the original result instead of storing the
-// message twice.
+// In TestUnknownAcceptBesideOthers, a submit is committed, but the node does not learn the
+// result. A second submit is committed before the node retries the first. The retry must return
+// the original result, and must not store the first message again.
 func TestUnknownAcceptBesideOthers(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		first := make(chan struct{})
@@ -111,8 +111,9 @@ func TestUnknownAcceptBesideOthers(t *testing.T) {
 	})
 }
 
-// TestUnsettledIsNotAnswered checks that a submit gets an error only if it is certainly not in
-// the Raft log. If the outcome is unknown, the session is closed without a response.
+// TestUnsettledIsNotAnswered checks the response when a commit keeps failing. The ESME gets an
+// error status only if the message is certainly not in the Raft log. If the message may be in
+// the log, the session is closed without a response.
 func TestUnsettledIsNotAnswered(t *testing.T) {
 	tests := []struct {
 		name   string
@@ -123,7 +124,7 @@ func TestUnsettledIsNotAnswered(t *testing.T) {
 		{"never proposed", refused, refused, false},
 		{"unknown", lost, lost, true},
 		{"applied, but all results lost", hidden, hidden, true},
-		{"unknown, then refused", lost, refused, true}, // a failed retry does not resolve an unknown outcome
+		{"unknown, then refused", lost, refused, true}, // The first proposal may still have been committed.
 		{"applied with a lost result, then refused", hidden, refused, true},
 		{"refused, then unknown", refused, lost, true},
 	}
@@ -173,9 +174,9 @@ func expectClosedUnanswered(t *testing.T, e *esme) {
 	}
 }
 
-// TestAnsweredOnceGoneIsNotAnError submits to a process after a newer process has taken its
-// node id. The proposal's outcome is then unknown, and SMPP has no status for that. So the
-// session must be closed without a response.
+// In TestAnsweredOnceGoneIsNotAnError, a newer process has taken over the node id, and an ESME
+// submits to the old process. The old process cannot tell whether the message was stored, and
+// SMPP has no status for that. So it must close the session without a response.
 func TestAnsweredOnceGoneIsNotAnError(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		e := r.bind("any", smpp.Transmitter)
@@ -185,12 +186,13 @@ func TestAnsweredOnceGoneIsNotAnError(t *testing.T) {
 		}
 		e.submit("hello")
 		expectClosedUnanswered(t, e)
-		pass(0) // Let Run return its own error before the test's cleanup cancels it.
+		pass(0) // Let Bridge.Run return ErrSucceeded before the cleanup cancels its context.
 	})
 }
 
-// TestPolicyChangedOnTheWay checks that a message is checked again if the policy changes before
-// the commit. The ESME notices nothing.
+// TestPolicyChangedOnTheWay changes the policy between a submit's validation and its commit.
+// The node must validate the message again under the new policy. The ESME gets a normal
+// response.
 func TestPolicyChangedOnTheWay(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		e := r.bind("any", smpp.Transmitter)

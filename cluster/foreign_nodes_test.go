@@ -17,8 +17,9 @@ import (
 	"smppbridge/store"
 )
 
-// A node without a cluster accepts connections from any cluster. After it joins one, it closes
-// and refuses connections from other clusters.
+// A new node, which belongs to no cluster yet, accepts connections from nodes of any cluster.
+// After it joins a cluster, it closes the existing connections from other clusters and refuses
+// new ones.
 func TestStrangersAreLeftOnceJoined(t *testing.T) {
 	s, other := pair(t)
 	stranger, err := mesh.Listen(mesh.Options{
@@ -43,7 +44,7 @@ func TestStrangersAreLeftOnceJoined(t *testing.T) {
 	if err := s.node.Join(ctx, "n2", other.node.Addr()); err != nil {
 		t.Fatal(err)
 	}
-	// If n2 kept the old connection open, the request would still succeed.
+	// The request fails only if n2 has also closed the connection of the first request.
 	eventually(t, "n2 to refuse the node of the other cluster", func() bool { return errors.Is(ask(), mesh.ErrForeign) })
 	eventually(t, "n2 to store the same Lineage value as n1", func() bool { return other.store.Lineage() == s.store.Lineage() })
 	if s.store.Lineage() == (store.Lineage{}) {
@@ -51,8 +52,9 @@ func TestStrangersAreLeftOnceJoined(t *testing.T) {
 	}
 }
 
-// The lineage is a random value that distinguishes clusters with the same id. A status report
-// with a different lineage is ignored, and all connections with its sender are closed.
+// The lineage is a random value that distinguishes clusters with the same id. If a peer's
+// periodic status report has a different lineage, the node ignores the report and closes all
+// connections with that peer.
 func TestPulseOfAnotherLineage(t *testing.T) {
 	s, other := pair(t)
 	ctx, cancel := context.WithTimeout(t.Context(), waitTimeout)
@@ -111,7 +113,7 @@ func (s *diallingNode) dialled(addr string) []*dialledConn {
 	return slices.Clone(s.conns[addr])
 }
 
-// pair starts two nodes. n1 is a single-node cluster, and n2 waits to be joined.
+// pair starts two nodes. n1 is a single-node cluster, and n2 belongs to no cluster yet.
 func pair(t *testing.T) (*diallingNode, *testNode) {
 	t.Helper()
 	quick := func(c *Config) { c.PulseInterval = 50 * time.Millisecond }

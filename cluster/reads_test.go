@@ -21,8 +21,8 @@ func (d fixedTermLog) GetLog(index uint64, l *raft.Log) error {
 }
 
 // A leader does not know the commit index until it has committed an entry in its own term.
-// readIndex must check this on every call, because Raft may have lost and regained leadership
-// before the Node is notified.
+// readIndex must check for such an entry on every call. A single check after the election is
+// not enough, because Raft can lose and regain leadership before it notifies the Node.
 func TestReadsWaitForAnEntryOfTheTerm(t *testing.T) {
 	t.Parallel()
 	s := newTestNode(t, nil)

@@ -56,7 +56,7 @@ func (o *OptOut) setDefaults() {
 	}
 }
 
-// destShape matches a destination number in the API's format, or a prefix followed by *.
+// destShape matches an entry of dest_codes: a number, or a prefix followed by *.
 var destShape = regexp.MustCompile(`^[0-9]{1,20}\*?$`)
 
 // maxOptWord is the maximum length of an opt-out word in characters.

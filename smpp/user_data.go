@@ -51,8 +51,9 @@ func beginsWithHeader(octets string) bool {
 }
 
 // checkLanguage refuses a text that needs a national language table, because the default tables
-// would decode it wrongly. The header must include its length octet. Language tables apply only
-// to GSM 7-bit. ASCII is checked too, because some clients send GSM 7-bit as data_coding 1.
+// would decode it wrongly. The argument "header" is the user data header, including its length
+// octet. Language tables apply only to GSM 7-bit. A text with data_coding 1 (ASCII) is checked
+// too, because some clients use that value for GSM 7-bit.
 func checkLanguage(dataCoding byte, header, text string) error {
 	if header == "" {
 		return nil

@@ -5,13 +5,15 @@ import (
 	"math/bits"
 )
 
-// Nodes compare a rolling hash to detect disk errors, memory errors and bugs. The hash does not
-// protect against tampering. For each command, it covers the log index, the time, all writes
-// and deletions, and the result.
+// Each node keeps a running hash of the commands that it has applied. Nodes compare their
+// hashes to detect disk errors, memory errors and bugs. The hash does not protect against
+// tampering. For each command, it covers the log index, the time, all writes and deletions, and
+// the result.
 //
-// Meters, day counts and counters are written only once per transaction. Nodes group log
-// entries into transactions differently, so these writes differ between nodes. Their values are
-// therefore hashed only when a Mark command is applied.
+// Meters (the usage of limits), daily counts and other counters are an exception. They are
+// written once per database transaction, and each node groups commands into transactions
+// differently. Hashing these writes would give each node a different hash. So their current
+// values are hashed instead, whenever the special command Mark is applied.
 
 // These arbitrary odd constants come from the fractional parts of the square roots of 2, 3 and
 // 5.
@@ -45,7 +47,8 @@ func fold(h uint64, b []byte) uint64 {
 	return mix(rest^hashC, h^hashA)
 }
 
-// The kinds of change to a key. They are hashed together with the bucket id.
+// These constants distinguish a write from a deletion in the hash. hashChange combines them
+// with the bucket id.
 const (
 	hashPut = 0
 	hashDel = 1 << 8
@@ -61,8 +64,8 @@ func (t *txn) hashChange(how int, id bucketID, key, value []byte) {
 	t.meta.hash = h
 }
 
-// hashEntry adds an entry's index, time and kind to the hash. It runs before the command is
-// applied, and hashResult runs afterwards.
+// hashEntry adds a Raft log entry's index, time and command kind to the hash. It runs before
+// the command is applied, and hashResult runs afterwards.
 func (t *txn) hashEntry(index uint64, k Kind) {
 	t.meta.hash = mix(t.meta.hash^index, uint64(t.at)<<8^uint64(k)^hashB)
 }
@@ -72,7 +75,7 @@ func (t *txn) hashResult(r Result) {
 	t.meta.hash = fold(t.meta.hash, t.encoded)
 }
 
-// hashRest hashes the meters, day counts and counters, which hashChange does not cover.
+// hashRest hashes the meters, daily counts and other counters, which hashChange does not cover.
 func (t *txn) hashRest() {
 	t.flushMeters()
 	t.flushDays()
@@ -84,6 +87,6 @@ func (t *txn) hashRest() {
 		}
 	}
 	m := t.meta
-	m.index, m.term, m.confIndex = 0, 0, 0 // these may differ on a node that was restored from a snapshot
+	m.index, m.term, m.confIndex = 0, 0, 0 // Exclude these fields, because they can differ after a restore from a snapshot.
 	t.meta.hash = fold(h, m.encode(nil))
 }

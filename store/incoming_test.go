@@ -18,7 +18,8 @@ func (h *harness) hear(items ...IncomingItem) []bool {
 	return h.apply(&Incoming{Items: items}).(*IncomingResult).Taken
 }
 
-// Incoming messages and receipts wait in the same queue. The Delivered command removes both.
+// Incoming (mobile-originated) messages and receipts wait in the same queue, the account's
+// outbox. The Delivered command removes both kinds of entry.
 func TestIncomingEntersTheOutbox(t *testing.T) {
 	h := newest(t)
 	wake, cancel := h.Watch(WatchOutbox)
@@ -69,8 +70,9 @@ func TestIncomingEntersTheOutbox(t *testing.T) {
 	}
 }
 
-// An incoming message that is repeated within KeepFor is ignored, even for another account or
-// after a restart. After KeepFor, it counts as a new message.
+// An incoming message is ignored if a message with the same digest arrived within the period
+// KeepFor. This holds across accounts and restarts. After that period, the repeat counts as a
+// new message.
 func TestIncomingComesAgain(t *testing.T) {
 	h := newest(t)
 	if got := h.hear(heard("shop", 1, 1000), heard("shop", 1, 1000), heard("bank", 1, 1000), heard("shop", 0, 1000), heard("shop", 0, 1000)); !slices.Equal(got, []bool{true, false, false, true, true}) {
@@ -91,7 +93,8 @@ func TestIncomingComesAgain(t *testing.T) {
 	}
 }
 
-// Both Purge and Incoming remove expired digests from memory and from the file.
+// The store keeps a digest of each incoming message to detect duplicates. The commands Purge
+// and Incoming both remove expired digests, from memory and from the database file.
 func TestIncomingIsForgotten(t *testing.T) {
 	h := newest(t)
 	for i := range byte(20) {

@@ -6,15 +6,17 @@ import (
 	"slices"
 )
 
-// The store remembers refused parts of long messages in partsHistory records. A refused part
-// does not count against its account's limits. So this separate rate limit keeps a client from
-// creating too many records.
+// The store remembers the recent parts of long messages in partsHistory records, even if the
+// parts were refused. Refused parts do not count against an account's normal limits, so a
+// client could create any number of records. These constants define a rate limit that prevents
+// this.
 const (
 	refusalsPerSecond = 500
 	refusalsBurst     = 100_000
 )
 
-// A partSubmission holds the working data for accepting one part that has a PartsTimeout.
+// A partSubmission holds the working data for accepting one part of a long message. It is used
+// only if the part's Message.PartsTimeout is set.
 type partSubmission struct {
 	t       *txn
 	raw     []byte
@@ -33,7 +35,7 @@ func (s *partSubmission) apply() AcceptItem {
 		t.fail(err)
 		return AcceptItem{}
 	}
-	dropHistories(t, 2) // each part adds at most one record, so deleting up to two is enough
+	dropHistories(t, 2) // Delete up to two expired records. A part adds at most one, so this keeps up.
 	h, p := loadHistory(t, &s.message), newArrival(t, &s.message, t.at)
 	i, duplicateOf := s.findMessage(h, p)
 	x := &h.messages[i]
@@ -44,7 +46,7 @@ func (s *partSubmission) apply() AcceptItem {
 		item, n = AcceptItem{Code: AcceptDuplicate, Number: t.head(seen.number)}, seen.number
 	case s.message.RefusedPart != 0:
 		item.Code = AcceptOverLimit
-	case duplicateOf != 0 && x.set == 0: // if x has waiting parts, the equal digest only means that two messages share a part
+	case duplicateOf != 0 && x.set == 0: // If x has waiting parts, this part belongs to x even if an earlier message had an equal part.
 		item = AcceptItem{Code: AcceptDuplicate, Number: duplicateOf}
 	default:
 		item = s.admit(x)
@@ -56,8 +58,9 @@ func (s *partSubmission) apply() AcceptItem {
 	return item
 }
 
-// findMessage returns the index of the part's long message in h.messages. If a recent message has the
-// same Digest as the part, it also returns that message's number.
+// findMessage returns the index of the part's long message in h.messages. If the part looks
+// like a duplicate, because a recent message has the same Digest, duplicateOf is that message's
+// number.
 func (s *partSubmission) findMessage(h *partsHistory, p *arrival) (i int, duplicateOf Number) {
 	if s.view.digest != nil {
 		duplicateOf = s.t.duplicate(&s.view)
@@ -74,8 +77,8 @@ func (s *partSubmission) findMessage(h *partsHistory, p *arrival) (i int, duplic
 	return h.match(p), duplicateOf
 }
 
-// admit checks the part against the limits. If they allow it, the part is stored and added to
-// the long message x.
+// admit stores the part and adds it to the long message x, unless that would exceed one of the
+// account's limits.
 func (s *partSubmission) admit(x *longMessage) AcceptItem {
 	t, m := s.t, &s.message
 	if s.charges != nil {
@@ -118,16 +121,16 @@ func (s *partSubmission) deadline(expires int64) int64 {
 	return min(s.t.at+s.message.PartsTimeout, expires)
 }
 
-// limits returns the part's charges with an adjusted window. The window is the account's limit
-// on messages that are not final. Each part uses one slot of the window.
+// limits returns the limits to check for this part. One of them is the account's window: its
+// maximum number of unfinished messages, in which each part takes one slot. The window is
+// adjusted in two cases.
 //
-// After one part of a long message is accepted, the window does not apply to the other parts.
-// No part frees its slot until all have arrived, so a full window would block the message until
-// it expires.
+// If another part of x is already waiting, the window is ignored. Waiting parts keep their
+// slots until all parts have arrived, so a full window would block x until it expires.
 //
-// If all parts so far were refused, the long message might never be completed. Its parts would
-// then waste their slots. So a new part is accepted only while the window is at most half full.
-// A resubmitted part can use the whole window.
+// If all earlier parts of x were refused, x might never be completed, and further parts would
+// waste their slots. So a further part is accepted only while the window is at most half full.
+// A retry of a refused part may use the whole window.
 func (s *partSubmission) limits(x *longMessage) *chargeSet {
 	damaged := x.part(s.message.Segment.Seq) == nil && slices.ContainsFunc(x.parts, func(p seenPart) bool { return p.refused })
 	if x.set == 0 && !damaged {
@@ -149,8 +152,8 @@ func (s *partSubmission) limits(x *longMessage) *chargeSet {
 	return &chargeSet{charges: charges, counters: s.charges.counters}
 }
 
-// mayNoteRefusal reports whether the account's rate limit allows a new partsHistory for a
-// refused part. If so, it counts the part against that limit.
+// mayNoteRefusal reports whether a new partsHistory record may be created for a refused part.
+// It enforces refusalsPerSecond for each account.
 func (s *partSubmission) mayNoteRefusal() bool {
 	c := Charge{Amount: 1, Rules: []Rule{{Kind: RuleBucket, Limit: refusalsPerSecond, Period: 1000, Burst: refusalsBurst}}}
 	m := s.t.meter("refused-parts/" + s.message.Account)

@@ -5,9 +5,10 @@ import (
 	"slices"
 )
 
-// The parts bucket also holds keys with these two prefixes. They cannot collide with the keys
-// of partSet records, because no encoded account name starts with these bytes. An arrow
-// separates the rest of the key from the value.
+// The bucket bktParts mainly holds partSet records, which list the waiting parts of a long
+// message. Their keys start with an encoded account name. The records of this file share that
+// bucket, with prefixes that no encoded account name has. The comments below have the form
+// "rest of the key → value".
 const (
 	historyPrefix = "\xff\xff\xffh" // account, addresses, reference number, total parts → partsHistory
 	expiryPrefix  = "\xff\xff\xffx" // partsHistory.until, partsHistory.key → empty value
@@ -15,12 +16,13 @@ const (
 
 const (
 	maxHistoryParts  = 512           // maximum number of parts in a partsHistory; the oldest long messages are dropped first
-	historyRetention = 5 * 60 * 1000 // how long a partsHistory without waiting parts is kept, in ms
+	historyRetention = 5 * 60 * 1000 // lifetime in ms of a partsHistory in which no part is waiting
 )
 
-// A partsHistory lists the long messages that were recently submitted with one reference
-// number. It holds the digests of their accepted and refused parts, but no content. It is used
-// to decide which long message a new part belongs to (parts_match.go).
+// A partsHistory lists the long messages that were recently submitted with the same
+// concatenation reference. Clients reuse references, so the store needs this list to decide
+// which long message a new part belongs to (parts_match.go). It holds digests of the accepted
+// and refused parts, but no texts.
 type partsHistory struct {
 	key      []byte
 	until    int64         // expiry time; 0 if the history is not stored
@@ -44,11 +46,11 @@ type longMessage struct {
 	joined    bool
 }
 
-// A seenPart records a submitted part. Its position in the long message is reserved for parts
-// with the same digest.
+// A seenPart records a submitted part. A later part with the same part number can belong to the
+// same long message only if it has the same digest.
 type seenPart struct {
 	seq     uint8
-	digest  uint64 // 0 blocks the position for all parts
+	digest  uint64 // hash of the content; 0 matches no part
 	number  Number // message number, or 0 if the part was not accepted
 	refused bool
 }
@@ -62,7 +64,7 @@ func PartDigest(octets string) uint64 {
 	return max(sum, 1)
 }
 
-// part returns the part at position seq, or nil.
+// part returns the part with the part number seq, or nil.
 func (x *longMessage) part(seq uint8) *seenPart {
 	for i := range x.parts {
 		if x.parts[i].seq == seq {
@@ -99,8 +101,8 @@ func (h *partsHistory) expiryKey() []byte {
 	return slices.Concat([]byte(expiryPrefix), key8(uint64(h.until)), h.key)
 }
 
-// loadHistory reads the partsHistory for m's reference number, and updates it to match the
-// stored partSet records.
+// loadHistory reads the partsHistory for m's concatenation reference. It drops long messages
+// that have timed out, and checks which of the others still have waiting parts.
 func loadHistory(t *txn, m *Message) *partsHistory {
 	key := partsKey(m, 0)
 	h := &partsHistory{key: append([]byte(historyPrefix), key[:len(key)-8]...)}
@@ -122,9 +124,9 @@ func loadHistory(t *txn, m *Message) *partsHistory {
 	return h
 }
 
-// adoptSet adds the parts of the newest partSet to h if they were accepted before cluster
-// version 4. Older versions kept no partsHistory. This lets a client complete a long message
-// that it started before an upgrade.
+// adoptSet lets a client complete a long message that it started before an upgrade. Before
+// cluster version 4, the store kept no partsHistory. If the newest partSet holds parts from
+// that time, adoptSet adds them to h.
 func (h *partsHistory) adoptSet(t *txn, m *Message) {
 	key, set := t.newestSet(m)
 	if set == nil {
@@ -154,7 +156,7 @@ func (h *partsHistory) save(t *txn, i int, timeout int64) {
 	last := h.messages[i]
 	h.messages = slices.DeleteFunc(slices.Delete(h.messages, i, i+1), func(x longMessage) bool {
 		_, bound := t.sessions[x.lastFrom]
-		return last.joined && x.joined && (x.lastFrom == last.lastFrom || !bound) // of the completed messages, keep only the last one of each active session
+		return last.joined && x.joined && (x.lastFrom == last.lastFrom || !bound) // Keep only the newest completed message of each bound session.
 	})
 	h.messages = append(h.messages, last)
 	kept, parts := int64(historyRetention), 0

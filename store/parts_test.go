@@ -62,12 +62,13 @@ func TestPartsAreJoined(t *testing.T) {
 	for _, r := range h.outbox("shop") {
 		receipts = append(receipts, r.Number)
 	}
-	if !slices.Equal(receipts, []Number{n2, n3}) { // only parts get receipts, and part 1 requested one only for a failure
+	if !slices.Equal(receipts, []Number{n2, n3}) { // Receipts are per part. Part 1 asked for a receipt only on failure.
 		t.Errorf("messages with receipts = %v, want parts 2 and 3", receipts)
 	}
 }
 
-// Clients reuse reference numbers quickly, so a repeated part number starts a new long message.
+// Clients reuse concatenation references quickly. So if a part repeats both the reference and
+// the part number of a waiting part, it starts a new long message.
 func TestRepeatedPartOpensNewSet(t *testing.T) {
 	h := newHarness(t)
 	a1 := h.accept(part(1, 2, 1, "a1"))[0]
@@ -117,8 +118,8 @@ func TestIncompleteSetIsClosed(t *testing.T) {
 	if got := len(h.outbox("shop")); got != 2 {
 		t.Errorf("%d receipts, want 2", got)
 	}
-	// The two closed parts no longer count against the account's limit. The next part starts a
-	// new long message.
+	// The two expired parts no longer count against the account's limit of two unfinished
+	// messages. So the same parts can be submitted again, and they start a new long message.
 	items = h.apply(c).(*AcceptResult).Items
 	if items[0].Code != AcceptOK || items[1].Code != AcceptOK {
 		t.Errorf("results after the Close = %+v, want the first two accepted", items)
@@ -126,8 +127,8 @@ func TestIncompleteSetIsClosed(t *testing.T) {
 	h.want(items[0].Number, StatePart, ActionParts)
 }
 
-// The bridge should refuse a part with an invalid Segment. If such a part still reaches the
-// store, it is treated as a single message.
+// Package bridge refuses invalid part numbers, such as part 3 of 2. If such a part still
+// reaches the store, it is treated as a complete message.
 func TestSegmentOutsideItsSetStandsAlone(t *testing.T) {
 	h := newHarness(t)
 	for _, s := range []Segment{{Ref: 1, Total: 2}, {Ref: 1, Total: 2, Seq: 3}, {Ref: 1, Total: 1, Seq: 1}, {Ref: 5}} {

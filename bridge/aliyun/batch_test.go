@@ -72,7 +72,7 @@ func TestBatchOnTheWire(t *testing.T) {
 			t.Fatal(err)
 		}
 		if phones[i] != to.Phone || signs[i] != to.SignName || params[i]["code"] != want["code"] {
-			t.Errorf("recipient %d was changed", i)
+			t.Errorf("the request has the wrong phone number, SignName or parameters for recipient %d", i)
 		}
 	}
 	if strings.Contains(form.Get("TemplateParamJson"), `\u003c`) {
@@ -80,8 +80,8 @@ func TestBatchOnTheWire(t *testing.T) {
 	}
 }
 
-// A recipient without parameters gets an empty object. If no recipient has parameters, the
-// array is omitted.
+// In the array TemplateParamJson, a recipient without template parameters gets an empty object.
+// If no recipient has parameters, the array is omitted.
 func TestBatchWithoutParameters(t *testing.T) {
 	var form, query url.Values
 	c := newClient(t, nil, plainRoute(t, serve(t, recordRequest(&form, &query)).URL))
@@ -98,8 +98,9 @@ func TestBatchWithoutParameters(t *testing.T) {
 	}
 }
 
-// An invalid batch is not sent. Answer.Whole is false, because some of its messages may be
-// valid when they are sent separately.
+// An invalid batch is not sent. Some of its messages may still be valid when they are sent
+// separately. So Answer.Whole, which means that the result applies to every recipient, is
+// false.
 func TestBatchNotCalled(t *testing.T) {
 	c := newClient(t, nil, plainRoute(t, serve(t, func(http.ResponseWriter, *http.Request) { t.Error("an invalid batch reached the server") }).URL))
 	for name, change := range map[string]func(*provider.Call){
@@ -162,7 +163,7 @@ func TestBatchScope(t *testing.T) {
 	}
 }
 
-// An Answer also reports whether the route is throttled or down.
+// The fields Throttled and Outage of an Answer report whether the API is rate-limiting or down.
 func TestAnswerOfTheRoute(t *testing.T) {
 	for _, tt := range []struct {
 		status            int

@@ -32,8 +32,8 @@ func newKeysClient(proxy *url.URL) *http.Client {
 	}
 }
 
-// A refusal is an error response from a service. It omits the message, which may quote the
-// signed request.
+// A refusal is an error response from an Alibaba Cloud service. The service's error message is
+// not kept, because it may quote the signed request.
 type refusal struct {
 	status int
 	code   string // empty if missing or unsafe to log
@@ -52,7 +52,8 @@ func (r *refusal) Error() string {
 var codeShape = regexp.MustCompile(`^[A-Za-z][A-Za-z0-9._-]{0,63}$`)
 
 // exchange sends a request and returns the response body. For a status other than 200, the
-// error is a *refusal. Errors never contain the URL or the response body, only the error code.
+// error is a *refusal. Errors never contain the URL. From the response body, they contain only
+// the error code.
 func exchange(client *http.Client, request *http.Request) ([]byte, error) {
 	status, body, err := roundTrip(client, request, maxKeysAnswer)
 	if err != nil {
@@ -87,8 +88,8 @@ func roundTrip(client *http.Client, request *http.Request, limit int64) (status 
 	return response.StatusCode, body, nil
 }
 
-// plainError returns the text of a transport error without the URL. It does not wrap err, which
-// may hold private data.
+// plainError returns a new error with the text of err, but without the URL. It does not wrap
+// err, which may hold private data.
 func plainError(err error) error {
 	if errors.Is(err, context.DeadlineExceeded) {
 		return errors.New("the request timed out")

@@ -8,9 +8,9 @@ import (
 )
 
 // Alibaba Cloud pushes three kinds of data to the same callback URL: delivery reports, incoming
-// messages, and results of template or signature reviews (audits). A push is a JSON array. Its
-// elements have no type field, so the kind of an element is inferred from the fields that it
-// has.
+// messages and audit results. An audit is Alibaba Cloud's review of a template or an SMS
+// signature (sender name). A push is a JSON array. Its elements have no type field, so the kind
+// of an element is inferred from the fields that it has.
 
 // A pushedElement is one element of a push. It is decoded as a delivery report, which is the
 // most common kind. The additional fields only serve to recognize the other kinds.
@@ -54,8 +54,9 @@ type decodedPush struct {
 	bad      int // number of unrecognised elements
 }
 
-// decodePush groups the elements of a JSON array by kind. It parses the body only once if all
-// elements are reports for mainland China. It returns false if the body is not an array.
+// decodePush groups the elements of a JSON array by kind. One pass decodes the reports for
+// mainland China. The body is parsed again if it has incoming messages or international
+// reports. decodePush returns false if the body is not an array.
 func decodePush(body []byte, now func() time.Time) (d decodedPush, ok bool) {
 	elements, ok := decodeElements[pushedElement](body)
 	d = decodedPush{elements: len(elements), reports: make([]provider.IncomingReport, 0, len(elements))}

@@ -16,7 +16,7 @@ func TestMeaning(t *testing.T) {
 	}{
 		{"DELIVERED", yes, store.EndDelivered, "000"},
 		{"DELIVERED", unsaid, store.EndDelivered, "000"},
-		{"DELIVERED", no, store.EndUndeliverable, "199"}, // The field "success" is false, which overrides DELIVERED.
+		{"DELIVERED", no, store.EndUndeliverable, "199"}, // The report says success=false, which overrides the code DELIVERED.
 		{"DELIVRD", yes, store.EndDelivered, "000"},
 		{"0", yes, store.EndDelivered, "000"},
 		{"", yes, store.EndDelivered, "000"},
@@ -28,7 +28,7 @@ func TestMeaning(t *testing.T) {
 		{"MOBILE_TERMINAL_ERROR", no, store.EndUndeliverable, "104"},
 		{"MOBILE_SEND_LIMIT", no, store.EndRejected, "105"},
 		{"MOBILE_IN_BLACK", no, store.EndRejected, "106"},
-		{"MOBILE_IN_BLACK", yes, store.EndRejected, "106"}, // A known failure code overrides the field "success".
+		{"MOBILE_IN_BLACK", yes, store.EndRejected, "106"}, // A known failure code overrides success=true.
 		{"USER_REJECT", no, store.EndRejected, "107"},
 		{"CONTENT_KEYWORD", no, store.EndRejected, "108"},
 		{"CONTENT_ERROR", no, store.EndRejected, "109"},
@@ -65,7 +65,7 @@ func TestMeaning(t *testing.T) {
 		{"", no, store.EndUndeliverable, "199"},
 		{"", unsaid, store.EndUndeliverable, "199"},
 		{"OK", yes, store.EndDelivered, "000"},
-		{"timeout", no, store.EndUndeliverable, "199"}, // The bridge's own codes count as unknown in a report.
+		{"timeout", no, store.EndUndeliverable, "199"}, // The bridge uses this code internally. In a report, it is an unknown code.
 	}
 	covered := map[string]bool{}
 	for _, tt := range tests {

@@ -23,7 +23,7 @@ const space = "spending"
 
 const (
 	saveInterval    = time.Second
-	saveAllInterval = time.Minute           // accounts without a budget are saved at this interval, in case they get a budget later
+	saveAllInterval = time.Minute           // Accounts without a budget are saved only this often. They may get a budget later.
 	minPause        = 20 * time.Millisecond // minimum time between two saves or two loads
 	saveTimeout     = time.Second
 )
@@ -31,7 +31,7 @@ const (
 // Budgets tracks the spending of all accounts, with one Meter for each account.
 type Budgets struct {
 	node    *state.Node
-	saveNow chan struct{} // capacity 1
+	saveNow chan struct{} // requests an immediate save; capacity 1
 
 	mu     sync.Mutex
 	meters map[string]*Meter // guarded by mu; the key is the system_id
@@ -68,8 +68,8 @@ func (b *Budgets) all() []*Meter {
 	return slices.Collect(maps.Values(b.meters))
 }
 
-// UsePolicy takes the budgets from doc. It clears the budget of each removed account, so that
-// alerts for that account stop firing.
+// UsePolicy sets each account's budget from the policy document. If an account was removed from
+// the policy, its budget is cleared, so that its alerts stop firing.
 func (b *Budgets) UsePolicy(doc *configs.Policy) {
 	budgets := make(map[*Meter]configs.Budget, len(doc.Accounts))
 	for i := range doc.Accounts {
@@ -97,7 +97,8 @@ func (b *Budgets) Run(ctx context.Context) error {
 	})
 }
 
-// save commits this node's changed totals. After a failure, the next save includes them again.
+// save commits this node's changed spending totals. If the commit fails, the next call retries
+// them.
 func (b *Budgets) save(ctx context.Context, all bool) {
 	var put store.Put
 	var saving []*Meter
@@ -120,11 +121,12 @@ func (b *Budgets) save(ctx context.Context, all bool) {
 	}
 }
 
-// follow loads the totals of other nodes and logs warnings, until ctx ends.
+// follow loads the spending totals of other nodes, and logs a warning when a budget is nearly
+// or fully spent. It runs until ctx ends.
 func (b *Budgets) follow(ctx context.Context) {
 	changed, stop := b.node.Store.Watch(store.WatchRegistry)
 	defer stop()
-	_ = state.Every(ctx, saveInterval, changed, func() { // Every fails only when ctx ends
+	_ = state.Every(ctx, saveInterval, changed, func() { // state.Every returns an error only when ctx ends.
 		if err := b.load(); err != nil {
 			b.node.Log.ErrorContext(ctx, "budgets are out of date", "err", err)
 		}

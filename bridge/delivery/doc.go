@@ -1,22 +1,24 @@
 // Package delivery sends receipts and incoming messages (MO) to the ESMEs as deliver_sm.
 //
-// Both kinds of entries wait in their account's outbox, which is part of the replicated state
-// (package store). This package chooses the node, the bind and the time for each entry, and
-// builds the deliver_sm. It skips accounts with a webhook, which package webhook serves.
+// Each receipt or incoming message is an entry in its account's outbox, a queue in the
+// replicated state (package store). This package chooses the node, the bind and the time for
+// each entry, and builds the deliver_sm. Accounts with a webhook are served by package webhook
+// instead.
 //
-// Package bridge starts a [Courier] on every node. Package session reports this node's
-// receivers by calling Join, Leave and Settled. Sources of incoming messages call Incoming. The
-// leader calls DropExpired.
+// Package bridge starts a [Courier] on every node. Package session tells the Courier about this
+// node's receivers by calling Join, Leave and Settled. Sources of incoming messages call
+// Incoming. The leader calls DropExpired.
 //
 // # How a receipt is delivered
 //
-// The command that ends a message also puts its receipt into the outbox. These steps follow:
+// When a message reaches its final state, the store puts its receipt into the outbox. These
+// steps follow:
 //
 //	courier.go   wakes the account's mailbox (its delivery goroutine) on each node that has one
 //	owner.go     chooses the node that delivers: preferably the node that accepted the message, otherwise by hash
-//	handover.go  after a new bind, waits until other nodes have stopped delivering this node's entries
+//	handover.go  if a new bind moves entries to this node, waits until other nodes have stopped delivering them
 //	outbox.go    reads this node's entries from the outbox
-//	answered.go  waits until the message's submit_sm_resp is written, and queries another node if necessary
+//	answered.go  waits until the message's submit_sm_resp is written, which may happen on another node
 //	mailbox.go   keeps entries until they can be sent, handles deliver_sm_resp, and schedules retries
 //	send_held.go decides which of these entries can be sent
 //	forms.go     chooses the account's format: see receipt.go for receipts and incoming_sm.go for MO
@@ -41,9 +43,13 @@
 //   - All parts of a long incoming message go to one bind. If that bind is lost, all parts are
 //     delivered again.
 //
-// Three rules prevent duplicates. A node waits for a handover before it delivers. A bind stays
-// in the store until its answered entries are removed (Settled). A node that has lost contact
-// with the leader sends no new deliver_sm.
+// Three rules keep two nodes from delivering the same entry:
+//
+//   - A node that takes over entries waits until their previous node has stopped delivering
+//     them.
+//   - When a bind closes, its answered entries are first removed from the outbox (see Settled).
+//     Only then do other nodes learn that the bind is gone.
+//   - A node that has lost contact with the leader sends no new deliver_sm.
 //
 // After a crash, entries whose removal was not committed are still in the outbox. They are
 // delivered again.
@@ -56,6 +62,6 @@
 // entry is dropped. If a bind is lost, another bind gets the entry immediately.
 //
 // Only the outbox is persistent. Each mailbox has one goroutine, which runs until the Courier
-// stops. A mailbox keeps up to about 4096 entries in memory. This limit doubles while the
-// mailbox reads ahead to bypass a slow bind.
+// stops. A mailbox keeps up to about 4096 entries in memory. If those entries wait for a slow
+// bind, the mailbox may hold twice as many, so that it finds entries for other binds.
 package delivery

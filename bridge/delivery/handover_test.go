@@ -6,7 +6,8 @@ import (
 	"time"
 )
 
-// A malformed answer from another node is an error.
+// decodeInFlight reads another node's list of deliveries in progress. It must refuse a
+// malformed list.
 func TestDecodeInFlight(t *testing.T) {
 	for _, bad := range [][]byte{nil, {}, {2}, {0, 0}, {1, 2}, make([]byte, 10+8*maxHandoverEntries)} {
 		if _, _, err := decodeInFlight(bad); !errors.Is(err, errBadRequest) {
@@ -18,9 +19,10 @@ func TestDecodeInFlight(t *testing.T) {
 	}
 }
 
-// A node can lose the ownership of receipts and get it back, which starts a new generation. It
-// must ignore answers from an earlier generation, because the other node may have started more
-// deliveries after it answered.
+// Before a node takes over the delivery of receipts, it asks the other nodes which receipts
+// they are still delivering. Each takeover has a new generation number. A late answer from an
+// earlier generation must be ignored, because the other node may have started more deliveries
+// since.
 func TestLateHandoverResult(t *testing.T) {
 	now := time.Now()
 	m := &mailbox{ownership: ownership{self: "n1", generation: 2, phase: owning, handovers: []*pendingHandover{{node: "n2", asking: true}}}}

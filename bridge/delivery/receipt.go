@@ -18,12 +18,13 @@ import (
 // only the TLVs. So by default a receipt has both.
 type receiptForm struct {
 	text, tlvs bool
-	vendor     bool           // whether to send tagCode; some clients crash on unknown tags
+	vendor     bool           // whether to send the vendor TLV tagCode; some clients crash on unknown tags
 	zone       *time.Location // time zone of the dates in the text; nil = UTC+8
 }
 
-// newReceiptForm returns an account's receipt format. While the cluster is being upgraded, it
-// uses the defaults of the first release. Old and new nodes then send the same receipts.
+// newReceiptForm returns an account's receipt format. During a cluster upgrade, old and new
+// nodes must send the same receipts. So the defaults of the first release apply until the
+// upgrade ends: the vendor TLV is sent, and dates are in local time.
 func newReceiptForm(a *policy.Account, upgrading bool) receiptForm {
 	c := a.Receipt
 	f := receiptForm{
@@ -39,8 +40,9 @@ func newReceiptForm(a *policy.Account, upgrading bool) receiptForm {
 }
 
 // deliverSM builds the deliver_sm of a receipt. It swaps the addresses of the submit_sm. The
-// message_id has the same form as in the submit_sm_resp, even after a policy change. The
-// message text is not included, because it has been erased.
+// message_id is spelled as in the submit_sm_resp, even if the account's id format has changed
+// since. The receipt does not quote the message text, because the store has already erased that
+// text.
 func (f receiptForm) deliverSM(r *store.Receipt) *smpp.DeliverSM {
 	zone := cmp.Or(f.zone, configs.ChinaTime)
 	receipt := smpp.Receipt{
@@ -85,8 +87,8 @@ func (f receiptForm) deliverSM(r *store.Receipt) *smpp.DeliverSM {
 // maxAddress is the maximum length of source_addr (SMPP 3.4, 4.6.1).
 const maxAddress = 20
 
-// fitAddress removes the separators from a phone number that is too long for a deliver_sm. The
-// HTTP API accepts such numbers.
+// fitAddress removes the separators from a phone number that is too long for a deliver_sm. Such
+// a number can come from a message that was submitted over HTTP.
 func fitAddress(addr string) string {
 	if len(addr) <= maxAddress {
 		return addr
@@ -94,13 +96,13 @@ func fitAddress(addr string) string {
 	return strings.Join(strings.FieldsFunc(addr, func(r rune) bool { return strings.ContainsRune(" -.()", r) }), "")
 }
 
-// tagCode is the optional parameter that holds the API's own status code. The tag is in the
-// vendor range (SMPP 3.4, 5.3.2), next to the tags that select a template in a submit_sm.
+// tagCode is the TLV that holds the provider's original status code. The tag is in the vendor
+// range (SMPP 3.4, 5.3.2).
 const tagCode smpp.Tag = 0x1403
 
-// codeText returns the receipt's "text:" field, which holds the API's error code. A code that
-// contains "DELIV" is omitted. Some clients search the whole receipt for that word, and would
-// treat the failed message as delivered.
+// codeText returns the receipt's "text:" field, which holds the provider's error code. A code
+// that contains "DELIV", such as UNDELIV, is omitted. Some clients search the whole receipt for
+// "DELIV", and would treat the failed message as delivered.
 func codeText(code string) string {
 	if strings.Contains(code, "DELIV") {
 		return ""
@@ -109,8 +111,8 @@ func codeText(code string) string {
 }
 
 // networkCentre is the network type in network_error_code. It means that the message centre has
-// set the error code (SMPP 5.0, 4.8.4.42). SMPP 3.4 (5.3.2.31) has no such type. Its type 3 is
-// not suitable, because clients would mistake the bridge's codes for GSM error codes (TS
+// set the error code (SMPP 5.0, 4.8.4.42). SMPP 3.4 (5.3.2.31) has no such type. With type 3
+// (GSM) from SMPP 3.4, clients would mistake the bridge's codes for GSM error codes (TS
 // 29.002).
 const networkCentre = 8
 

@@ -13,7 +13,8 @@ import (
 	"smppbridge/smpp"
 )
 
-// A kind is the JSON type of a value. All values of a form are strings.
+// A kind is the JSON type of a request field. If the body is an HTML form, all fields have
+// kindText.
 type kind uint8
 
 const (
@@ -36,8 +37,9 @@ func badBody(problem string) *Error {
 	return &Error{Code: smpp.StatusInvOptParStream, Message: "the body " + problem}
 }
 
-// decodeBody detects the format from the first bytes, because many clients send a wrong
-// Content-Type. It skips a byte order mark and leading white space.
+// decodeBody reads a JSON object, a multipart form or a urlencoded form. It detects the format
+// from the first bytes, because many clients send a wrong Content-Type. It skips a byte order
+// mark and leading white space.
 func decodeBody(body []byte) (fields, *Error) {
 	body = bytes.TrimLeft(bytes.TrimPrefix(body, []byte("\uFEFF")), " \t\r\n")
 	switch {
@@ -153,14 +155,15 @@ func decodeMultipart(body []byte) (fields, *Error) {
 	const problem = "is not a valid multipart form"
 	line, _, _ := bytes.Cut(body[len("--"):], []byte("\n"))
 	boundary := strings.TrimRight(string(line), " \t\r")
-	// Package multipart accepts some truncated forms. Such a form could lack its send_at or ref.
+	// Require the closing boundary, because package multipart accepts some truncated forms. A
+	// truncated form could silently lose an optional field, such as send_at.
 	if !bytes.HasSuffix(bytes.TrimSpace(body), []byte("\n--"+boundary+"--")) {
 		return nil, badBody(problem)
 	}
 	f, parts := fields{}, multipart.NewReader(bytes.NewReader(body), boundary)
 	for {
 		part, err := parts.NextPart()
-		if err == io.EOF { // a wrapped io.EOF means that the form is incomplete
+		if err == io.EOF { // Do not use errors.Is: a wrapped io.EOF means that the form is incomplete.
 			return f, nil
 		}
 		if err != nil || part.FormName() == "" {
@@ -176,7 +179,8 @@ func decodeMultipart(body []byte) (fields, *Error) {
 	}
 }
 
-// decodeForm reads a urlencoded form. Unlike url.ParseQuery, it allows ";" and requires "=".
+// decodeForm reads a urlencoded form. Unlike url.ParseQuery, it treats ";" as an ordinary
+// character, and refuses a field without "=".
 func decodeForm(body string) (fields, *Error) {
 	f := fields{}
 	for pair := range strings.SplitSeq(body, "&") {

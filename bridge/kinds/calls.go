@@ -12,7 +12,7 @@ import (
 // Send implements provider.Sender.
 func (t *Table) Send(ctx context.Context, c provider.Call) provider.Answer {
 	k := t.of(c.Route)
-	if c.Kind != "" && c.Kind != k.Name { // A new policy changed the route's kind after the call was prepared.
+	if c.Kind != "" && c.Kind != k.Name { // After the call was prepared, a new policy moved the route to another kind of provider.
 		return provider.Answer{Kind: store.OutcomeRetry, Code: "RouteChanged", Whole: true}
 	}
 	return k.Client.Send(ctx, c)
@@ -24,9 +24,9 @@ func (t *Table) QuerierOf(route string) provider.Querier {
 	return q
 }
 
-// senderOf returns the route's client if it is a provider.Sender but not a provider.Querier.
-// Callers treat an empty query result from a Sender as proof that nothing was sent. A Querier
-// does not give that guarantee.
+// senderOf returns the route's client if Find and Sent may use it. The callers of Find and Sent
+// treat an empty result as proof that nothing was sent. A client that implements
+// provider.Querier cannot give that proof, so senderOf returns false for it.
 func (t *Table) senderOf(route string) (provider.Sender, bool) {
 	client := t.of(route).Client
 	_, isQuerier := client.(provider.Querier)

@@ -21,8 +21,8 @@ func (c *Current) attachMeters(p *Policy) {
 	}
 }
 
-// Price returns the price that the account pays for one segment of a template, on a route without
-// its own price.
+// Price returns the account's default price for one SMS segment with template t. A route can
+// override the price; see PriceOn.
 func (a *Account) Price(t *Template) billing.Amount {
 	if a.DryRun {
 		return 0
@@ -30,7 +30,7 @@ func (a *Account) Price(t *Template) billing.Amount {
 	return billing.AmountOf(t.ClassRules.Cost)
 }
 
-// PriceOn returns the price that the account pays for one segment of a template on a route.
+// PriceOn returns the account's price for one SMS segment with template t on route r.
 func (a *Account) PriceOn(r *Route, t *Template) billing.Amount {
 	if r.Cost > 0 {
 		return billing.AmountOf(r.Cost)
@@ -38,15 +38,15 @@ func (a *Account) PriceOn(r *Route, t *Template) billing.Amount {
 	return a.Price(t)
 }
 
-// budgetStops reports whether a spent budget blocks messages with this template. Messages that
-// cost nothing are never blocked.
+// budgetStops reports whether messages with template t are blocked once the account's budget is
+// used up. Messages that cost nothing are never blocked.
 func (a *Account) budgetStops(t *Template) bool {
 	return a.Budget.Stops(t.ClassRules.Urgent) && slices.ContainsFunc(a.AllowedRoutes, func(r *Route) bool { return a.PriceOn(r, t) > 0 })
 }
 
-// checkBudget refuses a submit if the account's budget is used up. A part of a long message is
-// accepted if its template is still unknown. That message could be a one-time code, and budgets
-// can exempt such codes.
+// checkBudget refuses a submit if the account's budget is used up. A budget can exempt one-time
+// codes. So checkBudget accepts a part of a long message whose template is not known yet,
+// because the whole message could be such a code.
 func (a *Account) checkBudget(m *store.Message, now time.Time) error {
 	if !a.Budget.Limited() {
 		return nil

@@ -11,7 +11,7 @@ import (
 	"smppbridge/store"
 )
 
-// A Policy is one version of the policy document, compiled. It never changes.
+// A Policy is the compiled form of one version of the policy document. It is immutable.
 type Policy struct {
 	Version        uint64
 	Doc            *configs.Policy // source document
@@ -19,8 +19,8 @@ type Policy struct {
 	Templates      map[string]*Template // by TemplateCode
 	Classes        map[string]configs.Class
 	Routes         map[string]*Route
-	IncomingOwners IncomingOwners      // which account owns an incoming message
-	Missing        map[string]*Missing // missing templates and signatures, by Alibaba Cloud account
+	IncomingOwners IncomingOwners      // decides which account receives an incoming message
+	Missing        map[string]*Missing // templates and SMS signatures (sender names) that each Alibaba Cloud account lacks
 	ReconcileAt    time.Duration       // time of day for comparing the daily message counts with the provider's; negative = never
 
 	templateSet *template.Set
@@ -32,23 +32,23 @@ type Policy struct {
 // hours and days by UTC+8.
 const ChinaOffsetMillis = int64(8 * time.Hour / time.Millisecond)
 
-// Check compiles a valid policy document and returns any error. Some errors appear only when
-// the templates are compiled. Call Check before a policy is committed.
+// Check finds the errors that appear only when a policy and its templates are compiled. The
+// document must already have passed validation. Call Check before a policy is committed.
 func Check(doc *configs.Policy) error {
 	_, err := compile(0, doc)
 	return err
 }
 
-// EndsMessage returns a function that reports whether a policy change would make a waiting
-// message fail. This happens if the change removes the message's account, template or last
-// route.
+// EndsMessage returns a predicate for waiting messages. The predicate is true if the change
+// from policy "old" to policy "next" would make the message fail. This happens if the change
+// removes the message's account, its template, or all routes that can send it.
 func EndsMessage(old, next *configs.Policy) (func(*store.Message) bool, error) {
-	before := sync.OnceValue(func() *Policy { // most changes never need the old policy
-		p, _ := compile(0, old) // nil if the old policy is unusable
+	before := sync.OnceValue(func() *Policy { // The old policy is rarely needed, so it is compiled on demand.
+		p, _ := compile(0, old) // p is nil if the old policy does not compile.
 		return p
 	})
 	after, err := compile(0, next)
-	sendable := func(p *Policy, m store.Message) bool { // use a copy, because template matching modifies the message
+	sendable := func(p *Policy, m store.Message) bool { // m is passed by value, because TemplateAndRoutes modifies it.
 		_, _, err := p.TemplateAndRoutes(&m)
 		return err == nil
 	}

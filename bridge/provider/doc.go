@@ -3,18 +3,19 @@
 //
 // To support a new provider, implement these interfaces:
 //
-//   - [Sender] makes calls, and queries the outcome of a call whose response was lost. Only
-//     this interface is required.
-//   - [Querier] replaces the queries of Sender if the provider cannot prove that a call was
-//     not executed.
-//   - [CatalogSource] lists the templates and signatures that the provider has approved.
+//   - [Sender] sends messages through API calls. If the response to a call is lost, Sender.Find
+//     asks the provider whether it executed the call. Only this interface is required.
+//   - [Querier] is for a provider whose queries cannot prove that a call was not executed. The
+//     bridge then uses it instead of Sender's query methods.
+//   - [CatalogSource] lists the templates and SMS signatures (sender names) that the provider
+//     has approved.
 //   - [Totaller] counts the messages that the provider sent on one day.
 //
 // Package bridge/aliyun implements all except Querier for Alibaba Cloud's SMS API. Package
-// bridge/upstream implements Sender for another message centre.
+// bridge/upstream implements Sender for an upstream SMPP message centre.
 //
-// Pass delivery reports and incoming messages to a [Sink], and late responses to a [Settler].
-// The bridge implements both.
+// Pass delivery reports and incoming messages to a [Sink]. If a response arrives after its call
+// has timed out, pass it to a [Settler]. The bridge implements both.
 //
 // Start with the example of Sender (example_test.go). The main rule is that a Sender never
 // guesses. If it cannot know whether the provider has executed a call, it returns
@@ -25,8 +26,8 @@
 //
 //	sender.go, query.go          calls, answers and queries
 //	incoming.go                  delivery reports and messages from phones
-//	catalog.go, registration.go  the states of templates and signatures
+//	catalog.go, registration.go  the approval states of templates and signatures
 //	totals.go                    the provider's daily counts
 //	phone.go                     phone numbers
-//	dryrun.go                    accounts with dry_run
+//	dryrun.go                    accounts with dry_run, whose messages are not really sent
 package provider

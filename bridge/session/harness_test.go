@@ -32,7 +32,7 @@ const rigPassword = "secret"
 
 func wrongPassword(i int) string { return fmt.Sprintf("no%d", i) }
 
-// rigPolicy has an account for each rule about binds.
+// rigPolicy is the test policy. It has one account for each kind of bind restriction.
 const rigPolicy = `
 signatures: [测试]
 templates:
@@ -54,7 +54,7 @@ accounts:
 `
 
 // A rig is a test fixture with a Registry, an in-memory SMPP server and a real store. It runs
-// in fake time. It answers submits itself and sends no receipts.
+// in fake time. A stub backend answers the submits, and no receipts are sent.
 type rig struct {
 	*Registry
 	t        *testing.T
@@ -369,7 +369,8 @@ func (l *logs) String() string {
 	return l.buf.String()
 }
 
-// check fails the test if a password, a text or a phone number was logged. It does not print the line.
+// check fails the test if the log contains a password, an SMS text or a phone number. The
+// failure message does not repeat the private data.
 func (l *logs) check(t *testing.T) {
 	t.Helper()
 	for i, line := range strings.Split(l.String(), "\n") {

@@ -6,8 +6,9 @@ import (
 	"smppbridge/bridge/policy"
 )
 
-// notePassword takes a correct password and returns the matching hash, which is the account's
-// current or old hash. It counts each use of the old password.
+// notePassword is called after a password was verified. While a password is being changed, an
+// account accepts both the old and the new one. notePassword returns the hash of the one that
+// was used, and counts uses of the old one in a metric.
 func (r *Registry) notePassword(acct *policy.Account, password string) (hash string) {
 	if acct.OldPasswordHash == "" || r.passwords.known(acct.PasswordHash, password) {
 		return acct.PasswordHash
@@ -16,13 +17,14 @@ func (r *Registry) notePassword(acct *policy.Account, password string) (hash str
 	return acct.OldPasswordHash
 }
 
-// oldPasswordSessions counts the open sessions that were bound with an old password. Counting
-// only new binds would miss some of these clients, because a session can last for months.
+// oldPasswordSessions is a gauge of the open sessions that were bound with an old password. A
+// counter of binds alone would miss some clients that still use it, because a client can stay
+// bound for months.
 type oldPasswordSessions struct{ registry *Registry }
 
 func (oldPasswordSessions) desc() *prometheus.Desc {
 	return prometheus.NewDesc("smppbridge_bridge_old_password_sessions",
-		"Sessions on this node that were not bound with the current password, for each account with an old_password_hash.", []string{"account"}, nil)
+		"Open sessions on this node that used an old password to bind. Only accounts with an old_password_hash are listed.", []string{"account"}, nil)
 }
 
 // Describe implements prometheus.Collector.

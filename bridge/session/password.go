@@ -13,13 +13,13 @@ import (
 	"smppbridge/bridge/policy"
 )
 
-// passwords verifies passwords against argon2id hashes. By design, one verification needs tens
-// of milliseconds and megabytes of memory. So only a few verifications run at a time, and many
-// simultaneous binds cannot use all CPU time. Results are cached, so a repeated wrong password
-// costs almost nothing.
+// The type "passwords" verifies passwords against argon2id hashes. By design, one verification
+// needs tens of milliseconds and megabytes of memory. A semaphore with a few slots limits
+// concurrent verifications, so that a flood of binds cannot use all CPU time. Results are
+// cached, so a repeated password costs almost nothing.
 //
-// One extra verification slot is reserved for trusted addresses (see lockout). So a legitimate
-// client does not have to wait for an attacker's guesses.
+// One extra slot is reserved for trusted IP addresses, as defined in lockout.go. So a
+// legitimate client does not have to queue behind an attacker's guesses.
 type passwords struct {
 	secret   [sha256.Size]byte // random per process, so that an attacker cannot compute digests
 	common   chan struct{}     // semaphore for verifications
@@ -31,15 +31,16 @@ type passwords struct {
 	wrong map[digest]struct{} // guarded by mu; digests of failed attempts
 }
 
-// A digest is the cache key for a pair of a hash and a password.
+// A digest is a cache key. It is the SHA-256 of the process's secret, an argon2id hash and a
+// password.
 type digest [sha256.Size]byte
 
-// maxWrong is the maximum number of cached wrong passwords. That cache is cleared when it is
-// full. Correct passwords have a separate cache, so guesses cannot evict them. It needs no
-// limit, because it has at most one entry per hash in the policy.
+// maxWrong is the size of the cache of wrong passwords, which is cleared when it is full.
+// Correct passwords are cached separately, so guesses cannot evict them. The policy has one
+// correct password per hash, so the cache of correct passwords needs no limit.
 const maxWrong = 10_000
 
-// newPasswords returns a verifier with the given number of common slots, and one extra slot for
+// newPasswords returns a verifier with "common" slots for all clients, and one extra slot for
 // trusted addresses.
 func newPasswords(common int) *passwords {
 	p := &passwords{
@@ -56,15 +57,15 @@ func newPasswords(common int) *passwords {
 // An attempt is a password that an ESME has sent.
 type attempt struct {
 	hash, password string
-	oldHash        string       // optional second hash that is also accepted
+	oldHash        string       // optional hash of the previous password, which is also accepted
 	unlocks        bool         // true if a correct password resets the count of wrong passwords
 	deadline       time.Time    // optional deadline for getting a verification slot
 	trusted        bool         // true if the client's address is trusted
-	allowed        func() error // checks for a lockout that began while the attempt waited for a slot
+	allowed        func() error // returns an error if the client was locked out while it waited for a slot
 }
 
 // verify returns nil if the password is correct, and policy.RefusedPassword if it is wrong. Any
-// other error means that the password was not verified. The result "fresh" is false if the
+// other error means that the password could not be checked. The result "fresh" is false if the
 // answer came from the cache.
 func (p *passwords) verify(ctx context.Context, a attempt) (fresh bool, err error) {
 	if right, ok := p.cached(a); ok {
@@ -100,8 +101,8 @@ func (p *passwords) matches(hash, password string) (bool, error) {
 	return right, err
 }
 
-// cached returns the cached result of an attempt. Results are cached per hash, so a password
-// stops working when its hash leaves the policy.
+// cached returns the cached result of an attempt. The cache key includes the hash. So once a
+// hash is removed from the policy, the cache cannot keep its password working.
 func (p *passwords) cached(a attempt) (right, ok bool) {
 	right, ok = p.recall(a.hash, p.digest(a.hash, a.password))
 	if right || a.oldHash == "" {

@@ -8,9 +8,9 @@
 // The local store may lag behind the committed commands. So call CatchUp before you read the
 // store to answer a request.
 //
-// CatchUp is not needed if you read the store only to build a command. The command includes the
-// revision, attempt or policy version that you have read. It has no effect if that value is
-// outdated.
+// CatchUp is not needed if you read the store only to build a command. A command names the
+// version of the data that you have read, such as a message's revision. If that version is
+// outdated, the command has no effect.
 //
 // # Which clock to use
 //
@@ -18,19 +18,19 @@
 //
 //   - Node.Now is the wall clock, corrected if it is known to be wrong. The leader uses it for
 //     the timestamps of commands.
-//   - Node.Clock decides whether a message is due. It is the maximum of Node.Now and the state
-//     clock. The state clock is the latest timestamp of any applied command. So Node.Clock does
-//     not go back when the wall clock is set back. Only store.Rewind sets it back, and the
-//     leader then restarts its work.
-//   - Node.Age returns the age of a stored event, such as an API call. It excludes clock jumps.
-//     Otherwise a jump would make a running call look finished, and its message could be sent
-//     twice.
+//   - Node.Clock decides whether a message is due. It returns Node.Now or the latest timestamp
+//     of any applied command, whichever is later. So Node.Clock does not go back when the wall
+//     clock is set back. Only the command store.Rewind sets it back, and the leader then
+//     restarts its work.
+//   - Node.Age returns the age of a stored event, such as the start of an API call. Clock jumps
+//     do not count towards the age. Otherwise a running call could seem to have timed out, and
+//     its message could be sent twice.
 //   - Node.Steady is monotonic. It measures durations on this node, such as how long a route's
-//     circuit has been open.
+//     circuit breaker has been open.
 //   - time.Now is for deadlines of network calls, and for detecting that the process was
 //     frozen. Tests replace the four clocks above, but not time.Now.
 //
 // Node.Uptime (uptime.go) measures how long the cluster has been running. The age of a waiting
-// receipt is measured in uptime, so that an outage cannot make it expire. The leader stores the
-// uptime in the registry.
+// receipt is measured in uptime, so that receipts do not expire while the cluster is down. The
+// leader saves the uptime in the store.
 package state

@@ -6,9 +6,9 @@ import (
 	"unicode/utf8"
 )
 
-// Characters returns the length of a filled-in template without its signature. It counts
-// characters in the same way as the API. The params argument is the JSON from Match.Params. The
-// second result is false if the template code is unknown.
+// Characters returns the length of a filled-in template, not counting the SMS signature (sender
+// name). It counts characters as Alibaba Cloud's API does. The params argument is the JSON from
+// Match.Params. The second result is false if the template code is unknown.
 func (s *Set) Characters(code, params string) (n int, ok bool) {
 	i, ok := s.byCode[code]
 	if !ok {
@@ -18,9 +18,10 @@ func (s *Set) Characters(code, params string) (n int, ok bool) {
 	return t.pattern.chars + valueCharacters(params), true
 }
 
-// valueCharacters counts the characters in the values of a JSON object whose values are all
-// strings. It runs for every message, so it avoids the cost of decoding the JSON. Instead, it
-// treats every second string as a value. Each escape sequence counts as one character.
+// valueCharacters returns the total length of the values in a JSON object of strings. For
+// {"a":"xy","b":"z"} it returns 3. An escape sequence counts as one character. The function
+// runs for every message, so it avoids a JSON decoder, and relies on keys and values
+// alternating.
 func valueCharacters(params string) (n int) {
 	inside, value := false, false
 	for i := 0; i < len(params); {

@@ -2,9 +2,9 @@ package template
 
 import "strings"
 
-// Params builds the TemplateParam for a given template, such as the account's fallback
-// template. The keys of the map must be exactly the template's variables. The values are
-// checked as in Match. The error is a *NoMatch.
+// Params builds TemplateParam, the JSON object with a template's values that the SMS API
+// expects. The argument "code" selects the template. The keys of the map must be exactly the
+// template's variables. The values are checked as in Match. The error is a *NoMatch.
 func (s *Set) Params(code string, values map[string]string) (string, error) {
 	i, ok := s.byCode[code]
 	if !ok {
@@ -35,7 +35,7 @@ func (s *Set) Params(code string, values map[string]string) (string, error) {
 	return closeParams(&b), nil
 }
 
-// params builds TemplateParam from the values of a split.
+// params builds TemplateParam from the values that were extracted from a message text.
 func (t *compiled) params(v *values) string {
 	size := len(`"}`)
 	for i, key := range t.keys {
@@ -50,8 +50,8 @@ func (t *compiled) params(v *values) string {
 	return closeParams(&b)
 }
 
-// paramKeys returns the JSON text that precedes each value in TemplateParam. Names consist of
-// ASCII letters, digits and _, so they need no escaping.
+// paramKeys returns the JSON text that precedes each value in TemplateParam. Variable names
+// consist of ASCII letters, digits and _, so they need no escaping.
 func paramKeys(names []string) []string {
 	keys := make([]string, len(names))
 	for i, name := range names {

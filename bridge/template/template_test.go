@@ -7,7 +7,8 @@ import (
 	"testing"
 )
 
-// mustNew compiles a Set. If no signatures are given, it uses two default signatures.
+// mustNew compiles a Set. If no SMS signatures (sender names) are given, it uses two default
+// ones.
 func mustNew(t testing.TB, templates []Template, signs ...string) *Set {
 	t.Helper()
 	if len(signs) == 0 {

@@ -44,7 +44,7 @@ type response struct {
 // A callError describes a failed call. It is safe to log.
 type callError struct {
 	code    string // error code; always a key of the map "rules"
-	apiCode string // Tencent's original error code; set only if it is missing from "rules"
+	apiCode string // Tencent's original error code; set only for a code that "rules" does not list
 	detail  string
 }
 
@@ -106,8 +106,8 @@ func (r *route) signedRequest(req request, k key, now time.Time) (*http.Request,
 }
 
 // decodeResponse parses an API response. The API uses HTTP status 200 even for errors. Any
-// other status may come from a proxy that has already forwarded the request, so the outcome is
-// unknown.
+// other status may come from a proxy that has already forwarded the request. In that case it is
+// unknown whether Tencent executed the request.
 func decodeResponse(got httpcall.Response) (response, *callError) {
 	if got.Status != http.StatusOK {
 		return response{}, &callError{code: httpcall.BadAnswer, detail: "HTTP status " + strconv.Itoa(got.Status)}

@@ -15,8 +15,8 @@ import (
 	"smppbridge/bridge/provider"
 )
 
-// A Sink receives delivery reports, incoming messages and late responses from message centres.
-// *bridge.Bridge implements it.
+// A Sink receives delivery reports and incoming messages from upstream message centres. It also
+// receives each submit_sm_resp that arrives after its timeout. *bridge.Bridge implements Sink.
 type Sink interface {
 	provider.Sink
 	provider.Settler
@@ -72,8 +72,8 @@ func New(cfg Config) (*Client, error) {
 // Deliver sets the Sink. It must be called before Run.
 func (c *Client) Deliver(sink Sink) { c.sink.Store(&sink) }
 
-// SetRoutes replaces all routes. Unchanged routes stay bound. Calls in flight finish on their
-// original route. On an error, nothing changes.
+// SetRoutes replaces all routes. A route whose settings are unchanged keeps its SMPP session.
+// Submits in flight finish on their old session. On an error, nothing changes.
 func (c *Client) SetRoutes(routes []Route) error {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -154,13 +154,15 @@ func (c *Client) Send(ctx context.Context, call provider.Call) provider.Answer {
 	return a
 }
 
-// Find always returns provider.ErrCannotAsk. A query_sm needs the message_id, which is unknown
-// if the submit_sm got no response.
+// Find always returns provider.ErrCannotAsk. Callers use Find to learn the outcome of a
+// submit_sm that got no response. SMPP has no query for that, because query_sm needs the
+// message_id from the response.
 func (c *Client) Find(context.Context, string, string, string, time.Time) (provider.Found, error) {
 	return provider.Found{}, provider.ErrCannotAsk
 }
 
-// Sent returns provider.ErrCannotAsk.
+// Sent always returns provider.ErrCannotAsk, because SMPP cannot list the messages sent to a
+// phone.
 func (c *Client) Sent(context.Context, string, string, time.Time, time.Time) ([]provider.SentSMS, error) {
 	return nil, provider.ErrCannotAsk
 }

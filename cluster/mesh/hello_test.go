@@ -15,9 +15,9 @@ import (
 	"smppbridge/store"
 )
 
-// Nodes of different clusters refuse each other. So do nodes with data from before and after a
-// recovery. Both nodes log the refusal once a minute. A node without a cluster may connect to
-// any node.
+// Two nodes refuse each other if they belong to different clusters, or if one has data from
+// before a disaster recovery and the other from after it. Each of them logs the refusal once a
+// minute. A new node, which has not joined a cluster yet, may connect to any node.
 func TestWhoMayConnect(t *testing.T) {
 	none, old, recovered, elsewhere := store.Lineage{}, store.Lineage{1}, store.Lineage{2}, store.Lineage{2, 15: 1}
 	abc1 := Identity{"n1", "abc", 1, old}
@@ -57,7 +57,7 @@ func TestWhoMayConnect(t *testing.T) {
 						t.Fatalf("connect: %v, want %q", err, test.want)
 					}
 				}
-				_, _ = l.Close(), d.Close() // waits for the goroutines that log
+				_, _ = l.Close(), d.Close() // After Close, no goroutine writes to the logs.
 				want := min(len(test.want), 1)
 				for _, log := range []*bytes.Buffer{&logs, &dialLogs} {
 					if got := strings.Count(log.String(), "level=WARN"); got != want {
@@ -69,8 +69,8 @@ func TestWhoMayConnect(t *testing.T) {
 	}
 }
 
-// Refusals are logged once a minute per host. A limit per node name would not work, because a
-// client can send a new name each time.
+// A refused connection is logged at most once a minute per remote host. A limit per node name
+// would not work, because the remote host can send a new name each time.
 func TestStrangersAreLoggedOnce(t *testing.T) {
 	var logs bytes.Buffer
 	l := openPortLogging(t, Identity{Node: "n1", Cluster: "ours"}, &logs)
@@ -111,8 +111,8 @@ func checkConnected(t *testing.T, l *port, kind byte, out *portConn, err error) 
 	}
 }
 
-// n1 listens at the address configured for n3. The connection must fail. Otherwise Raft would
-// count the acknowledgements of n1 as coming from n3.
+// Node n2 dials the address that is configured for n3, but n1 listens there. The connection
+// must fail. Otherwise Raft would count the acknowledgements of n1 as coming from n3.
 func TestRaftReachesTheNodeItMeans(t *testing.T) {
 	l := openPort(t, Identity{Node: "n1"})
 	d := openPort(t, Identity{Node: "n2"})
@@ -139,8 +139,8 @@ func TestRaftReachesTheNodeItMeans(t *testing.T) {
 	}
 }
 
-// Connections that send nothing cannot block the port. The port closes the oldest of them, so a
-// real node can connect at once.
+// The cluster port limits the number of unfinished handshakes. If silent connections reach that
+// limit, the port closes the oldest one, so a real node can still connect at once.
 func TestSilenceDoesNotShutOut(t *testing.T) {
 	l := openPort(t, Identity{Node: "n1"})
 	d := openPort(t, Identity{Node: "n2"})

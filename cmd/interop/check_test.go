@@ -7,9 +7,10 @@ import (
 	"testing"
 )
 
-// TestClientFaultsAreFound corrupts a client's events to make each check fail.
+// TestClientFaultsAreFound starts from the record of a correct SMPP conversation, and damages
+// one detail at a time. checkMessage must report the damage.
 func TestClientFaultsAreFound(t *testing.T) {
-	const resp, receipt = 2, 4 // indexes in the events of conversationRecord
+	const resp, receipt = 2, 4 // indexes of the submit_sm_resp and the receipt in conversationRecord().events
 	spoil := func(i int, change func(*event)) func(*record, *[]string) {
 		return func(rec *record, _ *[]string) { change(&rec.events[i]) }
 	}
@@ -52,7 +53,8 @@ func TestClientFaultsAreFound(t *testing.T) {
 	}
 }
 
-// An invalid message must get the right status and must not be sent.
+// For an invalid message, checkMessage passes only if the node refused the message and sent no
+// SMS.
 func TestRefusedIsRefused(t *testing.T) {
 	rec := conversationRecord()
 	refused := rec.messages[1]
@@ -68,7 +70,7 @@ func TestRefusedIsRefused(t *testing.T) {
 	}
 }
 
-// A run without checks must fail.
+// An interop run succeeds only if at least one check passed and none failed.
 func TestVerdict(t *testing.T) {
 	for r, ok := range map[report]bool{{}: false, {passed: 1}: true, {passed: 9, failed: 1}: false} {
 		if err := r.verdict(); (err == nil) != ok {
@@ -77,7 +79,8 @@ func TestVerdict(t *testing.T) {
 	}
 }
 
-// Message names and phone numbers must be unique. Each name in a client's skip list must exist.
+// Each test message needs its own name and phone number. A client's list of skipped messages
+// may name only messages that exist.
 func TestMessagesAreTold(t *testing.T) {
 	names := map[string]bool{}
 	for _, m := range messages() {
@@ -102,7 +105,8 @@ func TestMessagesAreTold(t *testing.T) {
 	}
 }
 
-// Each operation needs a successful response with the expected fields.
+// checkOperation must report an operation, such as query_sm, whose response is missing, is an
+// error, or has wrong fields.
 func TestOperationFaultsAreFound(t *testing.T) {
 	query, data := operations()[0], operations()[7]
 	good := event{Event: eventOperation, Name: query.name, ID: "000000000a", State: stateDelivered, Text: "final"}

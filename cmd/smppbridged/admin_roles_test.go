@@ -24,7 +24,7 @@ type apiSite struct {
 	*system
 	document  []byte
 	validator *openapitest.Validator
-	values    []string          // placeholders and their values, for strings.NewReplacer
+	values    []string          // pairs of a placeholder in test requests, such as PHONE, and its value
 	tokens    map[string]string // login token for each role
 }
 
@@ -35,7 +35,7 @@ func startAPISite(t *testing.T) *apiSite {
 	c.receipt(id)
 	accepted := awaitSteps(s.system, id, "accepted call answer ended receipt").AcceptedAt
 	s.values = []string{"MESSAGE", id, "DAY", accepted.In(beijing()).Format("2006-01-02"), "PHONE", phone}
-	s.bind("otp", smpp.Transmitter).submit(phone, "private") // The node refuses this submit, because no template matches.
+	s.bind("otp", smpp.Transmitter).submit(phone, "private") // Also create a refused submit. No template of this account matches the text.
 	s.document = decoded[json.RawMessage](s.system, "/v1/openapi.json")
 	var err error
 	if s.validator, err = openapitest.NewValidator(s.document); err != nil {
@@ -112,7 +112,8 @@ func answerTo[T any](s *apiSite, role, line string) (v T) {
 	return v
 }
 
-// asOperation adds GET to a mux pattern that has no method.
+// asOperation converts a ServeMux pattern to the form "METHOD /path". The default method is
+// GET.
 func asOperation(pattern string) string {
 	if strings.HasPrefix(pattern, "/") {
 		return "GET " + pattern

@@ -30,7 +30,7 @@ func request(t *testing.T, method, url, body string) (int, string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	client := &http.Client{Transport: &http.Transport{DisableKeepAlives: true}} // Idle connections would delay the shutdown.
+	client := &http.Client{Transport: &http.Transport{DisableKeepAlives: true}} // Idle connections would delay the node's shutdown.
 	resp, err := client.Do(req)
 	if err != nil {
 		return 0, err.Error()
@@ -49,7 +49,8 @@ func (s *system) admin(method, path string) (int, string) {
 	return request(s.t, method, "http://"+s.httpAddr.String()+path, "")
 }
 
-// push posts to the callback listener. It repeats the push after a 503, which a busy machine can cause.
+// push posts to the callback listener, as a provider does with delivery reports. On a busy
+// machine the node can answer 503, so push retries.
 func (s *system) push(path, body string) (code int, answer string) {
 	s.t.Helper()
 	s.eventually("an answer other than 503", func() bool {
@@ -72,7 +73,7 @@ func decoded[T any](s *system, path string) (v T) {
 	return v
 }
 
-// /healthz succeeds during startup and shutdown too, but /readyz does not.
+// During startup and shutdown, /healthz succeeds but /readyz fails.
 func TestReadyOnlyWhenReady(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t, func(o *options) { // Long timeouts give testStopping time to inspect the draining node.
@@ -89,8 +90,8 @@ func TestReadyOnlyWhenReady(t *testing.T) {
 // testStarting starts a second node on the data directory that s has locked. While the second
 // node waits for the lock, it must be alive but not ready.
 //
-// The second node exits after two seconds. On a busy machine this can happen before the last
-// request, so the test tolerates refused connections.
+// The second node gives up after two seconds. On a busy machine, the test may not have finished
+// its requests by then, so it tolerates refused connections.
 func testStarting(t *testing.T, s *system) {
 	opts := s.opts
 	opts.HTTP.Listen = freeAddr(t)
@@ -172,7 +173,8 @@ func TestStatusPauseResume(t *testing.T) {
 	want(t, "accepted messages", d.Messages["accepted"], uint64(1))
 	want(t, "binds", len(d.Binds), 1)
 
-	// If the pause did not work, the node would send the first message during these submits.
+	// These submits take some time. If the pause did not work, the node would send the first
+	// message meanwhile.
 	for range 20 {
 		c.mustSubmit(phone, "private")
 	}
@@ -238,7 +240,8 @@ func TestWhereIsMySMS(t *testing.T) {
 	}
 }
 
-// Only a valid delivery report with the right secret makes a message final.
+// A pushed delivery report finishes a message only if the report is valid and the callback URL
+// contains the right secret.
 func TestPushedReport(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)
@@ -287,9 +290,9 @@ func TestPushedReport(t *testing.T) {
 	want(t, "receipts", len(c.receipts), 1)
 }
 
-// All documented metrics exist and pass the linter. Values from an ESME or from the provider
-// never become label values. Otherwise the number of series could grow until the node runs out
-// of memory.
+// All documented metrics exist and pass the Prometheus linter. Values from an ESME or from the
+// provider never become label values. With such labels, the number of series could grow until
+// the node runs out of memory.
 func TestMetrics(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)
@@ -343,8 +346,8 @@ func TestMetrics(t *testing.T) {
 	}
 }
 
-// privateLabel matches forbidden label values: five or more digits, and the words that
-// hostileTraffic sends.
+// privateLabel matches a forbidden label value. Such a value has five digits in a row, like a
+// phone number, or a word that hostileTraffic sends.
 var privateLabel = regexp.MustCompile(`\{.*(\d{5}|hostile|NEW|private).*\}`)
 
 // templateLabel matches the label "template". This label is allowed, because its values come

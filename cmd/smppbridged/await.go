@@ -46,7 +46,7 @@ func (n *node) await(ctx context.Context, what string, try func(context.Context)
 			logged = time.Now()
 			n.log.WarnContext(ctx, "waiting", "for", what, "err", err)
 			if member, _ := n.membership(); !member {
-				n.systemd.listeners.CloseInherited() // The wait may be long, because an operator must add the node.
+				n.systemd.listeners.CloseInherited() // The node cannot serve until it joins, so let clients try another node.
 			}
 			n.systemd.ready(reason)
 		}
@@ -69,8 +69,9 @@ func (n *node) alone() bool {
 	return len(members) == 1 && members[0].ID == n.opts.NodeID
 }
 
-// awaitMembership waits until the cluster has a leader, this node is a voter, and it has
-// applied all committed entries. The components that start later need an up-to-date store.
+// awaitMembership waits until the cluster has a leader and this node is a voter that has
+// applied all committed entries. The components that start after this call need an up-to-date
+// store.
 func (n *node) awaitMembership(ctx context.Context) error {
 	return n.await(ctx, "the cluster", func(ctx context.Context) error {
 		member, voter := n.membership()

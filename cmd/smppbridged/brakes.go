@@ -23,9 +23,9 @@ const (
 	maxUncertainPage     = 1000
 )
 
-// handleBrakes adds the routes that pause traffic and cancel waiting messages. The admin API
-// calls a pause a "brake". Another route lists uncertain messages, for which the outcome of the
-// API call is unknown.
+// handleBrakes registers the admin API endpoints that pause traffic, cancel waiting messages
+// and list uncertain messages. A pause is called a "brake". A message is uncertain if the node
+// does not know whether the provider accepted it.
 func (n *node) handleBrakes(mux *http.ServeMux) {
 	mux.HandleFunc("GET /v1/brakes", n.started(n.brakes))
 	mux.HandleFunc("POST /v1/brakes", n.started(n.setBrake))
@@ -37,7 +37,7 @@ func (n *node) handleBrakes(mux *http.ServeMux) {
 func (n *node) brakes(w http.ResponseWriter, r *http.Request) {
 	ctx, cancel := context.WithTimeout(r.Context(), brakeWithin)
 	defer cancel()
-	if err := n.cluster.Sync(ctx); err != nil { // Sync makes pauses visible that another node has just set.
+	if err := n.cluster.Sync(ctx); err != nil { // Another node may have just set a pause, so catch up first.
 		writeError(w, http.StatusServiceUnavailable, err)
 		return
 	}
@@ -125,8 +125,9 @@ func (n *node) cancelMany(w http.ResponseWriter, r *http.Request) {
 	writeJSON(w, http.StatusOK, done)
 }
 
-// uncertain lists the messages whose API call has an unknown outcome. The query parameter
-// "limit" is the page size. The page starts after the message number in the parameter "after".
+// uncertain lists the messages whose call to the provider has an unknown outcome. The query
+// parameter "limit" is the page size. The parameter "after" is the last message number of the
+// previous page.
 func (n *node) uncertain(w http.ResponseWriter, r *http.Request) {
 	limit, after := uint64(defaultUncertainPage), uint64(0)
 	for key, into := range map[string]*uint64{"limit": &limit, "after": &after} {

@@ -32,8 +32,8 @@ const moreAccounts = `
   - {system_id: narrow, password_hash: "HASH", sign_name: 阿里云测试, templates: [SMS_100000003], window: 1}
 `
 
-// startConforming starts a node with the accounts of `smppbridged dev`. A developer can
-// therefore repeat a dialogue manually against that command.
+// startConforming starts a node with the accounts of `smppbridged dev`, plus moreAccounts. So a
+// developer can replay most dialogues by hand against a dev node.
 func startConforming(t *testing.T) *system {
 	t.Helper()
 	endpoint := regexp.MustCompile(`endpoint: "([^"]+)"`)
@@ -170,8 +170,8 @@ func (s *system) sentActions() smpptest.Actions {
 	}
 }
 
-// lastSent waits until a field of the last SMS to args[0] equals args[1]. The function argument
-// extracts that field.
+// lastSent waits until the last SMS to the phone number args[0] has the value args[1]. The
+// function "tell" extracts the value to compare from the SMS.
 func (s *system) lastSent(args []string, tell func(aliyunsim.Entry) (string, error)) error {
 	return retryUntilOK(func() error {
 		err := errors.New("nothing was sent")

@@ -22,9 +22,9 @@ import (
 	"smppbridge/bridge/aliyun/aliyunsim"
 )
 
-// crashPolicy sets a short resend_after, so that the test covers the resending of messages
-// whose API call had an unknown outcome. Each message has a unique text, so duplicates are easy
-// to find.
+// crashPolicy is the policy of the crash test. A crash leaves API calls with an unknown
+// outcome. Their messages can be sent again after the delay resend_after, so the policy keeps
+// that delay short.
 const crashPolicy = `
 signatures: [阿里云测试]
 classes:
@@ -39,7 +39,7 @@ accounts:
 
 // TestKilledAtRandomMoments repeatedly kills a node under load and restarts it on the same
 // data. Every accepted message must be sent exactly once and get its receipt. A refused message
-// must never be sent. These are promises 1 to 4 in bridge/README.md.
+// must never be sent. These are promises 1 to 4 in bridge/PROMISES.md.
 func TestKilledAtRandomMoments(t *testing.T) {
 	t.Parallel()
 	rounds := 100
@@ -107,7 +107,8 @@ func newCrashRig(t *testing.T) *crashRig {
 	if err != nil {
 		t.Fatal(err)
 	}
-	// Some API responses are lost even without a crash.
+	// In addition to the crashes, the simulator drops or throttles some calls, and sends some
+	// reports early or twice.
 	if err := sim.SetFaults(aliyunsim.Faults{
 		{Kind: aliyunsim.FaultDrop, Executed: true, Probability: 0.01},
 		{Kind: aliyunsim.FaultDrop, Probability: 0.01},
@@ -232,7 +233,8 @@ func (c *crashRig) where(id string) string {
 	return string(v)
 }
 
-// check compares the ESMEs' responses and receipts with the SMS that the simulator has sent.
+// check compares the responses and receipts that the ESMEs got with the SMS that the simulator
+// sent. It identifies each message by its unique text.
 func (c *crashRig) check(t *testing.T) {
 	t.Helper()
 	executed := make(map[string]int)
@@ -263,7 +265,7 @@ func (c *crashRig) check(t *testing.T) {
 			doubled++
 		}
 	}
-	for id, e := range f.early { // A receipt may precede the submit_sm_resp only if it arrives on another bind.
+	for id, e := range f.early { // A receipt before its submit_sm_resp is an error only if both came on the same bind.
 		if f.byID[id] == e {
 			early++
 		}
@@ -309,8 +311,8 @@ func freeAddr(t *testing.T) string {
 
 var ports sync.Map // ports that listenLow has already tried
 
-// listenLow listens on a port below the ephemeral range. Outgoing connections therefore cannot
-// take the port after the listener is closed.
+// listenLow listens on a port below the ephemeral range. After the listener is closed, the
+// kernel will not give that port to an outgoing connection, so a node can still use it.
 func listenLow() (l net.Listener, err error) {
 	for range 1000 {
 		port := 12_000 + rand.IntN(16_000)

@@ -29,7 +29,7 @@ type devFlags struct {
 	smpp, tls, http, callback, cluster, sim, data string
 	node                                          int // node number in a local cluster, starting at 1; 0 for a single node
 	api, webhook                                  string
-	apiAnyPort                                    bool // true if --api was not given
+	apiAnyPort                                    bool // true if --api was not given; a free port then replaces a busy default port
 	paused                                        bool
 	logLevel                                      string
 }
@@ -137,7 +137,7 @@ func devOptions(f devFlags, sim string) (options, error) {
 	cfg.SMPP.Listen, cfg.HTTP.Listen, cfg.Callback.Listen, cfg.Cluster.Listen = f.smpp, f.http, f.callback, f.cluster
 	cfg.SMPP.TLS.Listen = f.tls
 	cfg.API = configs.API{Listen: f.api, Insecure: true} // Allow plain HTTP on any address, so that the node can run in a container.
-	cfg.SMPP.MaxUnboundPerAddress = cfg.SMPP.MaxUnbound  // All clients have the same IP address.
+	cfg.SMPP.MaxUnboundPerAddress = cfg.SMPP.MaxUnbound  // Lift the limit per IP address, because all local clients share one.
 	cfg.Policy = configs.NodePolicy{Follow: true}        // The policy is built in, so there is no policy file.
 	cfg.DrainTime = configs.Duration(5 * time.Second)
 	return options{
@@ -160,8 +160,9 @@ type simulator struct {
 func startSimulator(ctx context.Context, listen string, log *slog.Logger) (*simulator, error) {
 	cfg := aliyunsim.DevConfig()
 	cfg.Log = log
-	// Pushes can be slow, because the simulator shares the CPUs with the node and the load
-	// generator. Use a long timeout, because a failed push delays its receipts by a minute.
+	// The simulator pushes delivery reports to the node over HTTP. In a load test, the node can
+	// be slow to answer. Use a long timeout, because a failed push is retried only after a
+	// minute.
 	cfg.Reports.Timeout, cfg.Incoming.Timeout = 5*time.Second, 5*time.Second
 	srv, err := aliyunsim.New(cfg)
 	if err != nil {

@@ -14,18 +14,19 @@ import (
 	"smppbridge/configs"
 )
 
-// openPaths accept any Host header, because health checks and Prometheus may use any name for
-// the node. This is safe, because these paths reveal no messages and change nothing. The pages
-// of the manual also accept any Host header.
+// openPaths are exempt from guardAdmin's check of the Host header, because health checks and
+// Prometheus may use any name for the node. This is safe, because these paths reveal no
+// messages and change nothing. The built-in manual is exempt too.
 var openPaths = []string{"/healthz", "/readyz", "/metrics"}
 
 var errOtherSite = errors.New("requests from a page of another site are not allowed")
 
-// guardAdmin protects the admin listener from web pages in an operator's browser.
+// guardAdmin stops a malicious web page from using an operator's browser to reach the admin
+// API.
 //
 // It refuses cross-origin requests that would change anything. It also checks the Host header
-// to prevent DNS rebinding. The host must be an IP address, "localhost", or a name from
-// http.listen or http.names.
+// to prevent DNS rebinding. The host must be an IP address, "localhost", or a name from the
+// settings http.listen or http.names.
 func guardAdmin(cfg configs.HTTP, h http.Handler) http.Handler {
 	own, _, _ := net.SplitHostPort(cfg.Listen)
 	names := append([]string{own}, cfg.HostNames()...)

@@ -6,8 +6,9 @@ import (
 	"smppbridge/store"
 )
 
-// The option cluster.hold_version keeps the cluster at the first release's version. It does not
-// lower a version that has already been raised.
+// A cluster normally raises its version once all nodes support a newer one. With the option
+// cluster.hold_version, it stays at the version of the first release. Setting the option later
+// does not lower the version again.
 func TestHoldVersion(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t, func(o *options) { o.Cluster.HoldVersion = true })

@@ -109,8 +109,8 @@ func randomParams(i uint32) []byte {
 	return encodePDU(i, validSubmit(params(string(b))))
 }
 
-// neverComplete sends only the first part of 5,000 long messages. If the account's window fills
-// up, further submits get ESME_RMSGQFUL.
+// neverComplete starts 5,000 long messages, but sends only the first part of each. Once the
+// account reaches its limit of unfinished messages, further submits get ESME_RMSGQFUL.
 func neverComplete(t *testing.T, h *attackTarget) {
 	a := h.attackAs(t, "parts", smpp.Transmitter)
 	const n = 5000
@@ -183,7 +183,9 @@ func textCases() []hostileCase {
 			func(i uint32) []byte {
 				return encodePDU(i, validSubmit(func(m *smpp.SubmitSM) { m.ESMClass = byte(i) }))
 			},
-			func(i uint32, h smpp.Header) bool { // The node refuses any message type, the transaction mode, and UDHI without a header.
+			func(i uint32, h smpp.Header) bool {
+				// The node refuses a message type other than the default, and the transaction mode.
+				// It also refuses UDHI, because this message has no user data header.
 				bad := i&0x3C != 0 || i&3 == 2 || i&0x40 != 0
 				return bad && h.Status == smpp.StatusInvEsmClass || !bad && h.Status == 0
 			})},
@@ -212,8 +214,8 @@ func fieldsUpTo(field int) string {
 		"\x00\x00\x00\x00\x00\x0013700000000\x00\x00\x00\x00\x00"}[field]
 }
 
-// flagged returns a submit_sm with one changed single-octet field. The field's index is i/256,
-// and its value is i%256.
+// flagged returns a submit_sm in which one of five single-octet fields is changed. i/256
+// selects the field, and i%256 is the new value.
 func flagged(i uint32) []byte {
 	return encodePDU(i, validSubmit(func(m *smpp.SubmitSM) {
 		*[]*byte{&m.PriorityFlag, &m.RegisteredDelivery, &m.ReplaceIfPresent, &m.SMDefaultMsgID, &m.ProtocolID}[i>>8] = byte(i)

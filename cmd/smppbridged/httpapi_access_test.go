@@ -52,12 +52,12 @@ func TestHTTPBindRestrictions(t *testing.T) {
 	proxied := startSystem(t, accounts, trustLoopbackProxy)
 	for _, tt := range []struct {
 		account, header string
-		status, code    int // expected response from the node that trusts the proxy
+		status, code    int // expected HTTP status and error code from the node that trusts the proxy
 	}{
 		{"esme", "", 403, 13},
 		{"office", "", 403, 13},
 		{"office", "X-Forwarded-For: 192.0.2.7", 200, 0},
-		{"office", "X-Forwarded-For: 192.0.2.7, 192.0.2.8", 403, 13}, // The client could have forged the first address.
+		{"office", "X-Forwarded-For: 192.0.2.7, 192.0.2.8", 403, 13}, // Only the last address counts, because a client can forge the others.
 		{"secure", "", 403, 13},
 		{"secure", "X-Forwarded-Proto: https", 200, 0},
 	} {
@@ -70,7 +70,8 @@ func TestHTTPBindRestrictions(t *testing.T) {
 	wantSMS(proxied, 2)
 }
 
-// signatureHeaders returns the signature headers for a request to /api/sms/send.
+// signatureHeaders returns the headers that authenticate a request to /api/sms/send with an
+// HMAC.
 func signatureHeaders(key, nonce string, at time.Time, body string) []string {
 	secret, _ := base64.StdEncoding.DecodeString(strings.TrimPrefix(key, "whsec_"))
 	mac := hmac.New(sha256.New, secret)

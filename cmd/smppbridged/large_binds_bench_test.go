@@ -25,7 +25,7 @@ import (
 )
 
 // BenchmarkLargePolicy applies a policy with two templates per account, and then changes one
-// account. The admin API answers when the policy is in force.
+// account. Each measurement lasts until the new policy is in force.
 func BenchmarkLargePolicy(b *testing.B) {
 	for _, accounts := range []int{2500, 10_000} {
 		b.Run(fmt.Sprint(accounts), func(b *testing.B) {
@@ -41,8 +41,10 @@ func BenchmarkLargePolicy(b *testing.B) {
 }
 
 // BenchmarkLargeBinds binds transceivers, leaves them idle, and closes them all at once. The
-// connections are in memory, so the benchmark works with any limit on open files.
-// No account reaches its bind limit, because the clients would not answer the resulting probes.
+// connections are in memory, so they need no file descriptors.
+//
+// All accounts stay below their bind limits. At the limit, the node would probe the existing
+// sessions with enquire_link, and these clients never answer.
 func BenchmarkLargeBinds(b *testing.B) {
 	for _, size := range []struct{ binds, accounts int }{{12_500, 2500}, {50_000, 10_000}, {50_000, 10}} {
 		b.Run(fmt.Sprintf("%d_of_%d_accounts", size.binds, size.accounts), func(b *testing.B) {
@@ -51,7 +53,7 @@ func BenchmarkLargeBinds(b *testing.B) {
 				n.applyDocument(n.largePolicy(size.accounts))
 				before, conns := liveMemory(), make([]net.Conn, size.binds)
 				reportTimes(b, "bind", func() { n.bindAll(conns, size.accounts) })
-				time.Sleep(time.Second) // idle sessions free their buffers
+				time.Sleep(time.Second) // Give the idle sessions time to free their buffers.
 				b.ReportMetric((liveMemory()-before)/1024/float64(size.binds), "KiB/bind")
 				const idle = 3 * time.Second
 				b.ReportMetric(100*processorTime(b, func() { time.Sleep(idle) }).Seconds()/idle.Seconds(), "%cpu-idle")

@@ -20,14 +20,16 @@ import (
 const (
 	validBriefly    = "000000000001000R" // 1 s
 	validForOneCall = "000000000010000R" // 10 s, which is enough for one API call even on a slow machine
-	validPastAck    = "000000000004000R" // 4 s, which ends after ack_within but before the node queries the provider
+	validPastAck    = "000000000004000R" // 4 s: after the submit_sm_resp is due, but before the node asks about a lost call
 )
 
-// An outcomeRun tests one apiCase with two messages.
+// An outcomeRun tests one kind of API failure (an apiCase) with two messages.
 //
-// The first message uses "ack: stored", so the node responds as soon as it is stored. Only its
-// first API call fails. The second message uses "ack: submitted", so the response waits for the
-// API. All its API calls fail.
+// The first message's account has "ack: stored", so the node responds as soon as the message is
+// stored. Only the first API call for this message fails.
+//
+// The second message's account has "ack: submitted". The submit_sm_resp then waits for the
+// API's answer, at most for the time ack_within. All API calls for this message fail.
 type outcomeRun struct {
 	apiCase
 	n                 int
@@ -76,7 +78,7 @@ func runOutcomeCases(t *testing.T, cases []apiCase) {
 		faults = append(faults, once, always)
 	}
 	s.fault(faults...)
-	awayFromMinuteEdge(t) // A new minute would reset the per-phone limit and cause retries.
+	awayFromMinuteEdge(t) // Per-phone limits reset each minute, which would cause unexpected retries.
 	for _, w := range runs {
 		w.begin(s)
 	}
@@ -108,9 +110,9 @@ func outcomePolicy(t *testing.T, addr string, cases []apiCase) []byte {
 		}
 		fmt.Fprintf(&routes, "  - {name: r%03d, %s, %s, account: x%03d, only_named: true, workers: 2, timeout: 1s}\n", i, endpoint, plain, i)
 		const form = "  - {system_id: %c%03d, password_hash: \"HASH\", sign_name: 阿里云测试, templates: [SMS_100000003], route: r%03d, ack: %s, ack_within: %s}\n"
-		within := "20s" // This is long enough on any machine.
+		within := "20s" // Even a slow machine gets the API's answer within this time.
 		if c.treatment == treatUncertain {
-			within = "2s" // If the outcome of a call is unknown, the response takes the full ack_within.
+			within = "2s" // The node will wait for the full ack_within here, so keep it short.
 		}
 		fmt.Fprintf(&accounts, form, 's', i, i, "stored", within)
 		fmt.Fprintf(&accounts, form, 'w', i, i, "submitted", within)
@@ -161,8 +163,9 @@ func (w *outcomeRun) validity(m *smpp.SubmitSM) {
 	}
 }
 
-// secondValidity returns the validity period of the second message. The period is short if the node
-// would retry the message until it expires.
+// secondValidity returns the validity period of the second message. In some cases the node
+// retries the message until it expires. The period is then short, so that the test finishes
+// quickly.
 func (w *outcomeRun) secondValidity() string {
 	switch w.treatment {
 	case treatPhoneLimit:
@@ -186,7 +189,7 @@ func (w *outcomeRun) awaitAnswer() {
 	}
 }
 
-// check compares the results of both messages with the case.
+// check compares the results of both messages with the expectations in w.apiCase.
 func (w *outcomeRun) check(t *testing.T, s *system) {
 	r := w.stored.receipt(w.id)
 	state, err, sent := w.wantStored()
@@ -277,7 +280,8 @@ outcomes:
 	}
 }
 
-// Package smpp knows every command_status that package configs accepts.
+// A policy can name a command_status, such as ESME_RSYSERR. Each name that package configs
+// accepts must map to the status of that name in package smpp.
 func TestOutcomeStatusesAreTheStandards(t *testing.T) {
 	for _, name := range []string{"ESME_RSUBMITFAIL", "ESME_RSYSERR", "ESME_RTHROTTLED", "ESME_RMSGQFUL", "ESME_RINVSRCADR",
 		"ESME_RINVDSTADR", "ESME_RINVMSGLEN", "ESME_RINVNUMDESTS", "ESME_RINVDFTMSGID", "ESME_RINVSYSTYP", "ESME_RINVSERTYP",

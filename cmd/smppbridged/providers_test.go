@@ -10,7 +10,8 @@ import (
 	"smppbridge/configs"
 )
 
-// The other two providers have the preferred routes.
+// Each of three providers is tested in turn. The policy prefers the other two, but they refuse
+// all calls. The tested provider must then deliver every one-time code.
 func TestEachProviderAloneWhileOthersRefuse(t *testing.T) {
 	t.Parallel()
 	forEachProvider(t, "priority: 0", func(t *testing.T, r *providersRig) {
@@ -25,8 +26,9 @@ func TestEachProviderAloneWhileOthersRefuse(t *testing.T) {
 	})
 }
 
-// The other two providers have the preferred routes, and get codes until their circuits open. Only
-// the codes that they got can end as UNKNOWN.
+// The policy prefers two providers that never answer. They get one-time codes until their
+// circuit breakers open, and those codes can end as UNKNOWN. The third provider must deliver
+// all other codes.
 func TestEachProviderAloneWhileOthersAreSilent(t *testing.T) {
 	t.Parallel()
 	forEachProvider(t, "priority: 0, timeout: 500ms", func(t *testing.T, r *providersRig) {
@@ -48,7 +50,8 @@ func TestEachProviderAloneWhileOthersAreSilent(t *testing.T) {
 	})
 }
 
-// sendCodes submits codes without second_way, and waits for their calls.
+// sendCodes submits one-time codes and waits for their API calls. It uses the account "once".
+// Unlike the account "twice", that account never sends a code through a second provider.
 func (r *providersRig) sendCodes(firstIndex, count int) (codes []*testCode) {
 	for i := range count {
 		codes = append(codes, newTestCode("once", firstIndex+i))
@@ -69,7 +72,8 @@ func (r *providersRig) wantResult(c *testCode, allowed ...string) {
 	}
 }
 
-// wantResultOfUncertainCall checks the table "Calls without an answer" of bridge/PROMISES.md.
+// wantResultOfUncertainCall checks the result of a code whose API call got no usable answer.
+// The expected results come from the table "Calls without an answer" in bridge/PROMISES.md.
 func (r *providersRig) wantResultOfUncertainCall(c *testCode) {
 	r.t.Helper()
 	switch {
@@ -77,9 +81,9 @@ func (r *providersRig) wantResultOfUncertainCall(c *testCode) {
 		r.wantDelivered(c)
 	case !c.fault.Executed:
 		r.wantResult(c, "UNKNOWN with 0 SMS")
-	case r.tested.kind == configs.KindAliyunIntl: // A report for a mainland number has no OutId.
+	case r.tested.kind == configs.KindAliyunIntl: // Reports for mainland numbers lack OutId, so the node cannot match them.
 		r.wantResult(c, "UNKNOWN with 1 SMS")
-	default: // On a busy machine, the report can arrive after resend_after.
+	default: // On a busy machine, the node may give up before the delivery report arrives.
 		r.wantResult(c, "DELIVRD with 1 SMS", "UNKNOWN with 1 SMS")
 	}
 }
@@ -93,8 +97,9 @@ func (r *providersRig) wantDelivered(c *testCode) {
 	}
 }
 
-// codesWithFaults returns one code for each account and fault. It also returns the faults for the
-// simulator, each limited to one call for its code.
+// codesWithFaults returns a one-time code for each combination of account and fault. It also
+// returns the faults to set in the simulator. Each fault affects only the first call to its
+// code's phone number.
 func codesWithFaults(faults ...aliyunsim.Fault) (codes []*testCode, limited aliyunsim.Faults) {
 	for _, f := range faults {
 		for _, account := range []string{"once", "twice"} {
@@ -127,7 +132,7 @@ func TestEachProviderUnderFaults(t *testing.T) {
 				r.submit(c)
 				r.awaitCall(c)
 			}
-			codes = append(codes, r.sendCodes(len(codes), 1)...) // A successful call keeps the circuit closed.
+			codes = append(codes, r.sendCodes(len(codes), 1)...) // A success between the faults keeps the circuit breaker closed.
 		}
 		want(t, "all faults have occurred", r.tested.faultsUsed(len(limited)), true)
 		for _, c := range codes {
@@ -140,7 +145,8 @@ func TestEachProviderUnderFaults(t *testing.T) {
 	})
 }
 
-// The leader gets SIGKILL during four calls. The provider has executed two of them.
+// The leader is killed while it waits for the answers to four API calls. The provider has
+// already executed two of these calls.
 func TestEachProviderWhenTheLeaderIsKilled(t *testing.T) {
 	t.Parallel()
 	forEachProvider(t, "priority: 2, timeout: 1m", func(t *testing.T, r *providersRig) {

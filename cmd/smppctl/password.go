@@ -14,7 +14,8 @@ import (
 )
 
 // hashParams returns the argon2id parameters that OWASP recommends for low memory use.
-// Verifying one password takes about 20 ms and 19 MiB. A node caches successful verifications.
+// Verifying one password takes about 20 ms and 19 MiB. Most binds avoid this cost, because a
+// node caches successful verifications.
 func hashParams() *argon2id.Params {
 	return &argon2id.Params{Memory: 19 * 1024, Iterations: 2, Parallelism: 1, SaltLength: 16, KeyLength: 32}
 }

@@ -19,7 +19,8 @@ import (
 	"smppbridge/configs"
 )
 
-// policyHead is the start of a new policy. The signatures and templates follow it.
+// policyHead is the start of a new policy. The approved SMS signatures (sender names) and
+// templates are appended to it.
 const policyHead = `# Alibaba Cloud does not report which values a variable accepts. Add "vars" to the templates.
 accounts:
   - system_id: %s

@@ -14,8 +14,8 @@ import (
 )
 
 // An echo is a minimal SMPP server. It accepts every bind, and responds to each submit_sm
-// immediately without storing the message. A real node on the same machine cannot be faster
-// than this server.
+// immediately without storing the message. Its throughput is an upper bound for a real node on
+// the same machine.
 type echo struct {
 	window int
 	last   atomic.Uint64 // last assigned message number

@@ -175,8 +175,8 @@ func clockedBind(t *testing.T, now *time.Duration) *bind {
 	return b
 }
 
-// Pending requests are stored in a ring buffer. New requests must not overwrite an old request
-// that never gets a response.
+// A bind keeps its pending requests in a ring buffer, indexed by sequence_number. If an old
+// request is still unanswered, new requests must skip its slot.
 func TestSequenceNumbersPassAnOverdueAnswer(t *testing.T) {
 	b := newBind(&run{window: 2, ledger: newLedger(nil, nil), schedule: schedule{binds: 1}}, smpp.Transceiver, 0)
 	b.seq = 0x7FFFFFFF - 100
@@ -237,7 +237,7 @@ func TestSilentServerEndsTheRun(t *testing.T) {
 	t.Parallel()
 	c := &fakeSMSC{password: "secret", decide: func(n int) reaction { return reaction{silent: n > 100} }}
 	o := optionsFor(c.serve(t))
-	o.timeout = 3 * time.Second // This must be long enough for a busy machine.
+	o.timeout = 3 * time.Second // A shorter timeout could expire on a busy machine while the server still answers.
 	o.schedule = schedule{}     // Send without a limit on messages or time.
 	s := mustLoad(t, t.Context(), o)
 	if s.OK != 100 || s.Unanswered != 80 || s.SessionsLost != 0 {

@@ -10,10 +10,10 @@ import (
 // A receiptMatcher links each accepted message to its receipt by message_id.
 //
 // Servers usually assign ascending ids, so the matcher stores them in pages of 1024 consecutive
-// ids. Each message then needs about 4 bytes, or 20 bytes if receipts are checked. Random
-// numeric ids need much more memory, because each of them allocates a new page.
+// ids. Each message then needs about 4 bytes, or 20 bytes if the field "tracking" is set.
+// Random numeric ids need much more memory, because each of them allocates a new page.
 type receiptMatcher struct {
-	tracking bool // if true, store the origin of each id
+	tracking bool // if true, remember which submit_sm each id belongs to; see the type origin
 	pages    map[uint64]*page
 	last     *page // most recently used page; lastKey is its key in the map
 	lastKey  uint64
@@ -39,8 +39,8 @@ type entry struct {
 }
 
 // A mark is the state of one message_id. The top bit is set when a receipt arrives. The other
-// 31 bits hold the intended send time, in units of the constant "tick". The time is stored plus
-// 1, because 0 means that no submit_sm_resp has arrived.
+// 31 bits are 0 until the submit_sm_resp arrives. After that, they hold 1 plus the message's
+// scheduled send time, in units of the constant "tick".
 type mark uint32
 
 const (
@@ -149,8 +149,8 @@ func (m *receiptMatcher) missing() uint64 { return m.accepted - m.both }
 // unknown returns the number of ids with a receipt but no submit_sm_resp.
 func (m *receiptMatcher) unknown() uint64 { return m.receipted - m.both }
 
-// missingIDs returns some ids of accepted messages that have no receipt, lowest first. The
-// argument limits their number. The user can look up these ids on the server.
+// missingIDs returns the ids of up to "most" accepted messages that have no receipt, lowest
+// first. The user can look up these ids on the server.
 func (m *receiptMatcher) missingIDs(most int) []string {
 	var ids []string
 	open := func(k mark) bool { return k != 0 && k&receiptMark == 0 && len(ids) < most }

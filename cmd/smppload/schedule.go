@@ -19,9 +19,9 @@ const forever = time.Duration(math.MaxInt64)
 // late, not skipped. Its latency is measured from the intended send time, so it includes the
 // delay.
 //
-// Up to 1000 messages per second, the sending bind changes after each message. At higher rates,
-// it changes after each time slice. One Write call can then carry several messages, which
-// leaves more CPU time for a server on the same machine.
+// The binds take turns. At rates up to 1000 messages per second, a turn is one message. At
+// higher rates, a turn is one time slice, so that one Write call can carry several messages.
+// This leaves more CPU time for a server on the same machine.
 type schedule struct {
 	rate     int64         // messages per second; 0 means as fast as the SMPP windows allow
 	duration time.Duration // 0 means no limit
@@ -44,7 +44,7 @@ func (s schedule) first(bindIndex int64) int64 {
 	return bindIndex
 }
 
-// next returns the number of the next message for the bind that sends message n.
+// next returns the number of the message that follows message n on the same bind.
 func (s schedule) next(n int64) int64 {
 	if s.plan != nil {
 		return s.plan.nextMessage(n+1, s.plan.bindOf(n, s.binds), s.binds)

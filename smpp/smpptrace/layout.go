@@ -7,7 +7,8 @@ import (
 	"smppbridge/smpp"
 )
 
-// A kind is the type of a field. It determines how the field is parsed and masked.
+// A kind is the type of a PDU field. It determines how the field is parsed, and how private
+// data in it is masked in a trace.
 type kind uint8
 
 const (
@@ -23,7 +24,7 @@ const (
 	failures                      // failed destinations of a submit_multi_resp, with their count
 	parameters                    // optional parameters, which fill the rest of the body
 	mayEnd                        // marks a position at which the body is allowed to end
-	rest                          // trailing bytes of a body without optional parameters
+	rest                          // any extra bytes at the end, for a PDU type that has no optional parameters
 	lengthOctet                   // sm_length, which precedes short_message
 	statusOctets                  // error_status_code of a failed destination
 	strayOctets                   // extra NULs after short_message, not counted in sm_length
@@ -183,7 +184,8 @@ func (w *walker) destinations() {
 const tlvHead = 4
 
 // parameters reads the optional parameters in the rest of the body. Some clients add NULs after
-// short_message that sm_length does not include. Like package smpp, this method tolerates them.
+// short_message without counting them in sm_length. Like package smpp, this method tolerates
+// those NULs.
 func (w *walker) parameters() {
 	switch b := w.rest; {
 	case wholeParameters(b):

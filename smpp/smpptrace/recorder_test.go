@@ -93,8 +93,8 @@ func (s *system) files() (names []string) {
 	return names
 }
 
-// Only the owner can read a trace file, and its name contains no unsafe characters. Only the
-// newest 20 trace files are kept.
+// A trace file has mode 0600. Its name contains the system_id, with unsafe characters replaced.
+// Only the newest 20 trace files are kept.
 func TestFiles(t *testing.T) {
 	s := startSystem(t)
 	st := s.start(Filter{SystemID: "../b a\x00nk"}, Options{})
@@ -145,8 +145,8 @@ type idleServer struct{ tracer smpp.Tracer }
 
 func (q *idleServer) SetTracer(t smpp.Tracer) { q.tracer = t }
 
-// Expired files are removed within an hour, even if no new trace starts. Stopping the recorder
-// also stops its trace.
+// An hourly sweep removes trace files that are older than a day, even if no new trace starts.
+// When Recorder.Run ends, a running trace is stopped.
 func TestOldFilesGo(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := &system{t: t, dir: t.TempDir()}
@@ -184,7 +184,7 @@ func TestOldFilesGo(t *testing.T) {
 	})
 }
 
-// Start fails if the directory cannot be created.
+// Start fails if the directory for trace files cannot be created.
 func TestNoFileNoTrace(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "file")
 	if err := os.WriteFile(dir, nil, 0o600); err != nil {

@@ -9,12 +9,13 @@ import (
 	"github.com/ncruces/go-sqlite3"
 )
 
-// noLevel means that the minutes table lacks a column that the query needs.
+// noLevel means that a query cannot use the SQL table "minutes", because it needs a column that
+// the table lacks.
 const noLevel = -1
 
-// minutesLevel returns the least detailed level of the minutes table that can answer q, or
-// noLevel. The table holds sums per minute at three levels: in total, by template and by
-// account.
+// minutesLevel chooses the rows of the "minutes" table that q reads. The table holds sums per
+// minute at three levels of detail: in total, by template and by account. The result is the
+// least detailed level that can answer q, or noLevel.
 func minutesLevel(q CountQuery) int {
 	if q.Filter != (Filter{Account: q.Account, Template: q.Template, State: q.State, Err: q.Err, Since: q.Since, Before: q.Before}) {
 		return noLevel
@@ -39,7 +40,7 @@ func minutesLevel(q CountQuery) int {
 	return levelTotal
 }
 
-// millisOf returns the part of the searched period that lies in d, in Unix ms.
+// millisOf returns the start and end of the searched period, limited to day d, in Unix ms.
 func (s *search) millisOf(d Day) (since, before int64) {
 	since, before = d.Start().UnixMilli(), d.End().UnixMilli()
 	if s.since.After(d.Start()) {
@@ -51,9 +52,9 @@ func (s *search) millisOf(d Day) (since, before int64) {
 	return since, before
 }
 
-// narrow speeds up a condition for the messages table. It adds the range of message numbers
-// that were accepted in the searched period. The result matches the same rows, but SQLite has
-// fewer rows to read.
+// narrow makes a WHERE condition on the "messages" table faster. It restricts the condition to
+// the range of message numbers that were assigned in the searched period. The same rows match,
+// but SQLite has fewer rows to read.
 func (s *search) narrow(conn *sqlite3.Conn, d Day, where condition) (condition, error) {
 	if s.personal || len(s.period(d).terms) == 0 {
 		return where, nil
@@ -65,8 +66,9 @@ func (s *search) narrow(conn *sqlite3.Conn, d Day, where condition) (condition, 
 	return where.and(numbersWithin(since/minuteMillis, (before-1)/minuteMillis)), nil
 }
 
-// addPeriod adds a day for which the counts table is not detailed enough. It prefers the minutes
-// table to the messages table.
+// addPeriod counts the messages of day d when the sums in the "counts" table are not detailed
+// enough for the query. It reads the "minutes" table if possible, and otherwise the individual
+// messages.
 func (c *groupCounter) addPeriod(conn *sqlite3.Conn, d Day) error {
 	switch has, err := hasMinutes(conn); {
 	case err != nil:
@@ -112,6 +114,7 @@ func (c *groupCounter) addMinutes(conn *sqlite3.Conn, d Day) error {
 		sql, _ := groupColumn(name, d)
 		what += ", " + sql
 	}
-	// The added columns make the expressions for the messages table valid here.
+	// The SQL expressions above were written for the "messages" table. The subquery adds the
+	// columns of that table that "minutes" lacks.
 	return where.each(conn, what+" FROM (SELECT *, minute * 60000 AS accepted, 0 AS whole, '' AS code FROM minutes)", "", c.addRow)
 }

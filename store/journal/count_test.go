@@ -11,7 +11,8 @@ import (
 	"smppbridge/store"
 )
 
-// A modelMessage has the values that queries must show for a message.
+// A modelMessage is the test's own record of a message. The expected query results are computed
+// from these records.
 type modelMessage struct {
 	number  store.Number
 	at      time.Time

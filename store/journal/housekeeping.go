@@ -10,14 +10,16 @@ import (
 	"time"
 )
 
-// expireEvery is how often old days are removed.
+// expireEvery is how often expired files are removed. The journal has one database file per
+// day.
 const expireEvery = time.Hour
 
 // FirstDay returns the oldest day within the retention period.
 func (j *Journal) FirstDay() Day {
 	first := DayOf(j.progress.get().Trusted.Add(-j.cfg.Retention))
-	// The trusted time (see expire) can lag behind the real time. The number of files gives a
-	// second bound: if there are more files than days to keep, the oldest files have expired.
+	// The calculation above uses the trusted time (see expire), which can lag behind the real
+	// time. So also count the files. If there are more files than days to keep, the oldest
+	// files have expired.
 	if days, kept := j.Days(), j.cfg.keptDays(); len(days) > kept {
 		first = max(first, days[len(days)-kept-1])
 	}
@@ -30,7 +32,7 @@ func (c *Config) keptDays() int { return int((c.Retention.Milliseconds()+dayMill
 // housekeeping removes old days and watches the disk. Only Journal.Run uses it.
 type housekeeping struct {
 	j            *Journal
-	last         time.Time // when expire last ran; only the monotonic clock is used
+	last         time.Time // when expire last ran
 	started      bool
 	free         int64 // free disk space in bytes
 	diskTooSmall bool  // true if the disk is too small for the retention period
@@ -50,10 +52,10 @@ func (h *housekeeping) run(ctx context.Context) {
 
 // expire removes the days before FirstDay.
 //
-// A wall clock that jumps forward must not remove days too early. So expiry uses a stored
-// "trusted time". The trusted time follows the wall clock, but advances at most twice as fast
-// as the process's running time. As a result, days that expired during a downtime are removed
-// gradually.
+// If the wall clock jumps forward, days must not be removed too early. So expiry uses a stored
+// "trusted time". The trusted time follows the wall clock, but advances by at most two hours
+// for each hour that the process runs. As a result, days that expired during a downtime are
+// removed gradually.
 func (h *housekeeping) expire(ctx context.Context) error {
 	j, ran := h.j, time.Since(h.last)
 	h.last = time.Now()
@@ -79,9 +81,9 @@ func (h *housekeeping) expire(ctx context.Context) error {
 	return errors.Join(err, readErr)
 }
 
-// remove deletes a day's file and records that the day is missing. If the retention is raised
-// later, searches then report the missing day. The file is deleted first, because a full disk
-// would have no space for the record.
+// remove deletes a day's file and then records that the day is missing. In this order, it also
+// works on a full disk. If the retention period is extended later, the record lets searches
+// report the missing day.
 func (h *housekeeping) remove(hold Hold, d Day) error {
 	j, day := h.j, Gap{From: d.Start(), Until: d.End()}
 	err := j.swapDay(d, false, func() error { return errors.Join(os.RemoveAll(j.Path(d)), os.RemoveAll(j.Path(d)+damagedSuffix)) })

@@ -11,9 +11,9 @@ import (
 
 const minuteMillis = 60_000
 
-// The minutes table holds sums per minute, at three levels of detail. A query reads the least
-// detailed level that has the columns it needs. So a query for totals stays fast even with many
-// accounts.
+// The SQL table "minutes" holds message counts and other sums per minute, at three levels of
+// detail. A query reads the least detailed level that has the columns it needs. So a query for
+// totals stays fast even with many accounts.
 const (
 	levelTotal    = 0 // sums over all accounts and templates
 	levelTemplate = 1 // sums for each template, over all accounts
@@ -95,7 +95,8 @@ func (c minutesChange) write(conn *sqlite3.Conn) error {
 	return nil
 }
 
-// hasMinutes reports whether a day file has the minutes table. A file of format 1 does not.
+// hasMinutes reports whether a day's database file has the minutes table. The table exists from
+// schema version 2 on.
 func hasMinutes(conn *sqlite3.Conn) (bool, error) {
 	version, err := selectInt(conn, "PRAGMA user_version")
 	return version > 1, err
@@ -126,9 +127,10 @@ func ensureMinutes(conn *sqlite3.Conn) error {
 	return change.write(conn)
 }
 
-// numbersWithin returns an SQL condition for a range of message numbers. The range includes all
-// messages that were accepted from the minute "first" to the minute "last". The "accepted"
-// column has no index, so without this condition SQLite would scan the whole day.
+// numbersWithin returns an SQL condition that speeds up a search by time in the "messages"
+// table. That table is indexed by message number, but not by time. The condition selects a
+// range of numbers that includes all messages accepted from the minute "first" to the minute
+// "last".
 func numbersWithin(first, last int64) string {
 	rows := fmt.Sprintf("FROM minutes WHERE level = %d AND minute BETWEEN %d AND %d", levelTotal, first, last)
 	return "number BETWEEN (SELECT min(lowest) " + rows + ") AND (SELECT max(highest) " + rows + ")"

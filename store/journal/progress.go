@@ -23,15 +23,16 @@ type Position struct {
 
 func lineageKey(l store.Lineage) string { return hex.EncodeToString(l[:]) }
 
-// Position returns the last imported log entry. A day whose import has failed (see Faults) may
-// still lack earlier entries.
+// Position returns the last Raft log entry that the journal has imported. The journal has one
+// file per day. If the import into one of them has failed (see Faults), that file may still
+// lack earlier entries.
 func (j *Journal) Position() Position { return j.progress.get().Last }
 
-// A progressRecord is the content of progress.json. It includes the gaps, which are periods
-// with missing data. The gaps cannot be stored in the day files, because a day within a gap
-// often has no file.
+// A progressRecord is the content of progress.json, which records how far the import has come.
+// It also lists the gaps, which are periods with missing data. A gap cannot be stored in its
+// day's file, because that file often does not exist.
 type progressRecord struct {
-	File     uint64            `json:"file"` // sequence number of the last imported steps file
+	File     uint64            `json:"file"` // sequence number of the last imported file of steps (message events)
 	Last     Position          `json:"last"`
 	Lineages map[string]uint64 `json:"lineages"` // last imported index of each Raft log
 	Gaps     []Gap             `json:"gaps"`     // sorted, without overlaps
@@ -39,14 +40,14 @@ type progressRecord struct {
 	Trusted  time.Time         `json:"trusted"`  // the time used to expire days; see housekeeping.expire
 }
 
-// end returns the first moment after the imported steps.
+// end returns the time just after the last imported log entry.
 func (p progressRecord) end() time.Time { return time.UnixMilli(p.Last.Clock + 1).UTC() }
 
 var errOtherCluster = errors.New("the journal has the messages of another cluster")
 
-// startsOtherCluster reports whether b is the start of another cluster's log while the journal
-// already has messages. A new cluster numbers its messages from 1, so it would overwrite
-// existing rows.
+// startsOtherCluster reports whether b is the first batch of a new cluster, while the journal
+// holds messages of an earlier cluster. A new cluster numbers its messages from 1, so its
+// messages would overwrite the earlier ones.
 func (p progressRecord) startsOtherCluster(b *store.StepBatch) bool {
 	genesis := b.Previous == store.Lineage{} && b.Lineage != b.Previous
 	return genesis && len(p.Days) > 0 && len(p.Lineages) > 0 && p.Last.Lineage != lineageKey(b.Previous) &&
@@ -60,16 +61,16 @@ func (p *progressRecord) advance(b *store.StepBatch) (gaps []Gap) {
 		gaps = append(gaps, Gap{From: time.UnixMilli(min(from, until)).UTC(), Until: time.UnixMilli(until + 1).UTC()})
 	}
 	if b.First > p.Lineages[lineageKey(b.Previous)]+1 && b.From != 0 {
-		add(p.Last.Clock, b.From) // entries were skipped because of a snapshot, a disabled journal or a damaged file
+		add(p.Last.Clock, b.From) // The entries before b are missing, because of a snapshot, a disabled journal or a damaged file.
 	}
 	if b.Previous != b.Lineage && b.Previous != (store.Lineage{}) {
-		add(p.Last.Clock, b.Until) // after a recovery, entries of the lost nodes may be missing
+		add(p.Last.Clock, b.Until) // A disaster recovery began a new log. The end of the old log may be lost.
 	}
 	switch key := lineageKey(b.Lineage); {
 	case b.Last > p.Lineages[key]:
 		p.Lineages[key], p.Last = b.Last, Position{key, b.Last, b.Until}
 	case b.Until > p.Last.Clock:
-		add(p.Last.Clock, b.Until) // log indexes repeat, because the node started from an old copy of the state
+		add(p.Last.Clock, b.Until) // The node started from an old copy of its data, so b reuses imported indexes.
 	}
 	return gaps
 }

@@ -11,7 +11,9 @@ import (
 	"smppbridge/store"
 )
 
-// appendStepLine appends one line to the "steps" column. Times are milliseconds after acceptance.
+// appendStepLine appends one line to a message's "steps" column. Each line describes one event
+// in the life of the message. Times, such as AT, are milliseconds since the message was
+// accepted.
 //
 //	AT accepted NODE
 //	AT call     ROUTE OUT_ID SEGMENTS
@@ -20,8 +22,9 @@ import (
 //	AT ended    STATE ERR CODE DONE_AT BIZ_ID
 //	AT receipt  OUTCOME NODE COMMAND_STATUS
 //
-// One space separates the fields. An empty field is "-", or is omitted at the end of the line. An
-// "ended" line has a BizId only if no earlier line has it.
+// One space separates the fields. An empty field is written as "-". Empty fields at the end of
+// a line are omitted. BIZ_ID is the provider's message id. An "ended" line omits it if an
+// earlier line already has it.
 func appendStepLine(lines []byte, s *store.Step) []byte {
 	l := stepLine(strconv.AppendInt(lines, s.At-s.AcceptedAt, 10)).words(s.Kind.String())
 	switch s.Kind {
@@ -77,8 +80,9 @@ func stateAfter(e store.Ending) string {
 
 type stepLine []byte
 
-// words appends fields. It percent-encodes spaces and all bytes outside printable ASCII, so
-// that a provider's code cannot add a field or a line.
+// words appends fields to the line. It percent-encodes spaces and all bytes outside printable
+// ASCII. Otherwise a space or newline in a provider's error code would start a new field or
+// line.
 func (l stepLine) words(words ...string) stepLine {
 	for _, word := range words {
 		if l = append(l, ' '); word == "" {

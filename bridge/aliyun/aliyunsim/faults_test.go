@@ -124,7 +124,8 @@ func TestCallFaults(t *testing.T) {
 	}
 }
 
-// TestFaultTimes checks when delayed calls are executed and when they are answered.
+// A fault can delay the sending of the SMS, the HTTP response, or both. TestFaultTimes checks
+// both times.
 func TestFaultTimes(t *testing.T) {
 	tests := []struct {
 		name      string
@@ -158,7 +159,8 @@ func TestFaultTimes(t *testing.T) {
 	}
 }
 
-// TestFaultChoice checks the filters Count, Suffix and Action.
+// TestFaultChoice checks that a Fault's fields Count, Suffix and Action select the calls that
+// fail.
 func TestFaultChoice(t *testing.T) {
 	s := newServer(t, nil)
 	send := func(number string) string { return do(t, s, sendSms(freeText(number, "a")).v3()).Code }
@@ -230,7 +232,8 @@ func TestFaultsRepeat(t *testing.T) {
 	}
 }
 
-// A call that fails authentication does not reduce Fault.Count.
+// Fault.Count is the number of calls that a fault still affects. A call that fails
+// authentication does not use up one of them.
 func TestFaultsBehindTheGateway(t *testing.T) {
 	s := newServer(t, func(c *Config) { c.Faults = Faults{{Kind: FaultBusiness, Count: 1}} })
 	q := sendSms(freeText("13900000001", "a"))
@@ -288,7 +291,8 @@ func TestIdleClose(t *testing.T) {
 	}
 }
 
-// Run returns even if calls hang. Calls that are still waiting are not executed.
+// Server.Run returns on cancellation even while a fault delays a call. If that call's SMS was
+// not sent yet, it is never sent.
 func TestRunStopsWhileHanging(t *testing.T) {
 	for name, executed := range map[FaultKind]int{FaultHang: 1, FaultLatency: 0, FaultIdleClose: 1} {
 		t.Run(string(name), func(t *testing.T) {
@@ -300,9 +304,9 @@ func TestRunStopsWhileHanging(t *testing.T) {
 				c := &http.Client{Transport: &http.Transport{DisableKeepAlives: true}}
 				go func() { answered <- sendOverTCP(c, host, "13900000001") }()
 				for s.Counters().Faults[string(name)] == 0 { // wait until the fault is injected
-					_ = sendOverTCP(c, host, "1") // The phone number is invalid, so no message is sent.
+					_ = sendOverTCP(c, host, "1") // This call only passes time. Its phone number is invalid, so no SMS is sent.
 				}
-			}) // the subtest's cleanup stops Run
+			}) // The end of the subtest stops the simulator.
 			if v := <-answered; name != FaultIdleClose && v.err == nil {
 				t.Errorf("client result = %+v, want an error", v)
 			}

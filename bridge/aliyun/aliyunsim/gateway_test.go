@@ -12,7 +12,9 @@ import (
 	"time"
 )
 
-// TestGatewayChecks covers each gateway error and the order of the checks.
+// Alibaba Cloud's API gateway validates and authenticates each request before the SMS service
+// sees it. TestGatewayChecks covers each error of the simulated gateway, and the order of its
+// checks.
 func TestGatewayChecks(t *testing.T) {
 	good := func() testRequest { return sendSms(otp("13900000001")) }
 	header := func(change func(http.Header)) *http.Request {
@@ -100,7 +102,8 @@ func TestGatewayChecks(t *testing.T) {
 	}
 }
 
-// checkForm checks the RequestId, the headers and the fields that only gateway errors have.
+// checkForm checks the RequestId and the headers of a response. The fields HostId and Recommend
+// must be present in gateway errors only.
 func checkForm(t *testing.T, a testAnswer) {
 	t.Helper()
 	if !regexp.MustCompile(`^[0-9A-F]{8}-[0-9A-F]{4}-4[0-9A-F]{3}-[89AB][0-9A-F]{3}-[0-9A-F]{12}$`).MatchString(a.RequestId) {
@@ -118,7 +121,7 @@ func checkForm(t *testing.T, a testAnswer) {
 	}
 }
 
-// A nonce cannot be reused within 15 minutes, even if its call failed.
+// A nonce cannot be reused within 15 minutes, even if the first call with that nonce failed.
 func TestNonce(t *testing.T) {
 	clock := newClock()
 	s := newServer(t, func(c *Config) { c.Now = clock.now })

@@ -13,16 +13,18 @@ import (
 
 const (
 	internationalVersion = "2018-05-01"
-	internationalPerDay  = 20 // maximum number of messages to one phone number
+	internationalPerDay  = 20 // maximum number of messages to one phone number per day
 	maxTaskID            = 255
 )
 
 var senderIDShape = regexp.MustCompile(`^([ -~]{0,11}|[0-9]{1,15})$`)
 
-// freeTextTemplate is the template with which the ledger records the texts of SendMessageToGlobe.
+// freeTextTemplate is a placeholder template. SendMessageToGlobe sends free text, but the
+// simulator's list of sent messages needs a template for each record.
 var freeTextTemplate = &template{Template: &Template{Type: TypeInternational}, literals: []string{"", ""}, variables: []variable{{name: "text"}}}
 
-// internationalCodes holds the error codes that have another name at the international site.
+// internationalCodes maps error codes of Alibaba Cloud's China site to those of its
+// international site.
 var internationalCodes = map[string]string{
 	"isv.SMS_TEMPLATE_ILLEGAL":        "SMS_CONTENT_CODE_ILLEGAL",
 	"isv.SMS_SIGNATURE_ILLEGAL":       "SMS_SIGN_NAME_ILLEGAL",
@@ -33,7 +35,8 @@ var internationalCodes = map[string]string{
 	"isv.MOBILE_NUMBER_ILLEGAL":       "MOBILE_NUMBER_ILLEGAL",
 }
 
-// useInternationalSite replaces the actions and the report format of the China site.
+// useInternationalSite switches the simulator to the API actions and the report format of the
+// international site.
 func (s *Server) useInternationalSite() {
 	s.version, s.pusher.encode, s.ledger.byID = internationalVersion, appendInternationalReports, map[int64]int64{}
 	clear(s.actions)
@@ -91,7 +94,8 @@ func (s *Server) sendInternational(c *call, m checked, taskID string) (answer, *
 	}), nil
 }
 
-// takeDaily counts a message at the international site. It returns false if the limit is reached.
+// takeDaily counts a message against the phone number's daily limit. It returns false if the
+// limit is already reached.
 func (f *frequency) takeDaily(key windowKey, ms int64) bool {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -107,7 +111,7 @@ func (f *frequency) takeDaily(key windowKey, ms int64) bool {
 }
 
 func (s *Server) queryMessage(c *call) (answer, *apiError) {
-	id, _ := strconv.ParseInt(c.get("MessageId"), 10, 64) // An invalid id matches no record.
+	id, _ := strconv.ParseInt(c.get("MessageId"), 10, 64) // The error is ignored, because the lookup below fails for an invalid id.
 	r, now := s.ledger.withID(id), s.now().UnixMilli()
 	if r == nil || r.account != c.account || r.listed > now {
 		return answer{}, businessError("DATA_NOT_EXIST", "No message has this id.")
@@ -119,7 +123,8 @@ func (s *Server) queryMessage(c *call) (answer, *apiError) {
 	return internationalAnswer(c, codeOK, codeOK, fields), nil
 }
 
-// internationalFields returns the fields that reports and answers to QueryMessage have in common.
+// internationalFields returns the fields that appear both in a delivery report and in a
+// QueryMessage response.
 func (r *record) internationalFields(final bool) map[string]string {
 	date := func(ms int64) string { return time.UnixMilli(ms).In(time.FixedZone("", 8*60*60)).Format(time.RFC1123Z) }
 	fields := map[string]string{"MessageId": strconv.FormatInt(r.biz, 10), "To": r.phone.String(), "SendDate": date(r.at), "Status": "3"}

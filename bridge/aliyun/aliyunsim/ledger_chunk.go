@@ -17,7 +17,7 @@ type chunk struct {
 	states  []State
 
 	shared      []sharedFields
-	sharedIndex map[sharedFields]int // positions in the field "shared"
+	sharedIndex map[sharedFields]int // index of each element of the slice "shared"
 }
 
 // sharedFields are the fields that have the same values in many records.

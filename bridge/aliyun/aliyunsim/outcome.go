@@ -9,7 +9,8 @@ import (
 // codeDelivered is the err_code of a delivered message.
 const codeDelivered = "DELIVERED"
 
-// outcomes maps the last digits of a phone number to the configured result for its messages.
+// The type "outcomes" selects the simulated result of a message by the last digits of its phone
+// number.
 type outcomes struct {
 	lengths  []int // suffix lengths, longest first
 	bySuffix map[string]Outcome

@@ -6,8 +6,9 @@ import (
 	"strconv"
 )
 
-// An Object is a decoded JSON object. Like the SDK, the decoders accept a number in place of a
-// string, and the reverse. A missing or null field becomes nil.
+// An Object is a parsed JSON object from which this package's decoders read fields. Like
+// Alibaba Cloud's SDK, they accept a number where a string is expected, and vice versa. A
+// missing or null field becomes nil.
 type Object struct {
 	Fields  map[string]any // numbers must have the type json.Number
 	Invalid bool           // set by a decoder if a field cannot be converted

@@ -41,7 +41,7 @@ func (g *Guard) login(w http.ResponseWriter, r *http.Request) (any, error) {
 		return nil, err
 	}
 	return g.issue(w, r, token{Name: req.Name}, func(t *table) error {
-		if t.Users[req.Name].Password != hash { // the user was removed, or got a new password, during the login
+		if t.Users[req.Name].Password != hash { // The user was removed or got a new password after g.verify ran.
 			return errPassword
 		}
 		return nil
@@ -58,7 +58,7 @@ func (g *Guard) auditFailure(r *http.Request, name string) {
 	g.Audit.LoginFailed(name, CallerOf(r.Context()).Address)
 }
 
-// verify checks a user's password and returns its hash.
+// verify checks a user's password. It returns the stored hash that the password matched.
 func (g *Guard) verify(r *http.Request, name, password string) (string, error) {
 	if !validName.MatchString(name) {
 		return "", errPassword
@@ -94,8 +94,8 @@ func (g *Guard) LogInExternal(w http.ResponseWriter, r *http.Request, name strin
 	})
 }
 
-// ExternalLoginFailed records a failed login through an identity provider. The name must be empty
-// unless the provider has confirmed it.
+// ExternalLoginFailed records a failed login through an identity provider. Pass the user's name
+// only if the provider has confirmed it. Otherwise pass "".
 func (g *Guard) ExternalLoginFailed(r *http.Request, name string) {
 	if !validExternalName(name) {
 		name = ""
@@ -105,13 +105,15 @@ func (g *Guard) ExternalLoginFailed(r *http.Request, name string) {
 	}
 }
 
-// validExternalName reports whether a name is printable and cannot belong to a local user.
+// validExternalName reports whether a name from an identity provider is acceptable. The name
+// must be printable, and must not have the form of a local user's name.
 func validExternalName(name string) bool {
 	unprintable := strings.ContainsFunc(name, func(c rune) bool { return !unicode.IsPrint(c) })
 	return name != "" && name[0] != '[' && len(name) <= maxExternalName && !unprintable && !validName.MatchString(name)
 }
 
-// issue commits a login token and sets the cookie, if the check function returns nil.
+// issue stores a new login token and sets the cookie. If the function "check" returns an error,
+// no token is issued.
 func (g *Guard) issue(w http.ResponseWriter, r *http.Request, k token, check func(*table) error) (adminapi.Login, error) {
 	s, secret := g.state.Load(), newToken()
 	k.Hash, k.Expires = hashToken(secret), s.now().Add(loginValidity).Unix()
@@ -135,7 +137,8 @@ func setCookie(w http.ResponseWriter, r *http.Request, secret string, maxAge int
 		HttpOnly: true, SameSite: http.SameSiteLaxMode, Secure: CallerOf(r.Context()).Encrypted})
 }
 
-// logout revokes the request's login token. The token of a script stays valid.
+// logout revokes the token of an interactive login. If the request uses an API token that was
+// created for a script, that token stays valid.
 func (g *Guard) logout(w http.ResponseWriter, r *http.Request) (any, error) {
 	setCookie(w, r, "", -1)
 	if tokenOf(r) == "" {

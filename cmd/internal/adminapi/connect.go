@@ -17,7 +17,7 @@ import (
 	"smppbridge/configs/credfile"
 )
 
-// These are the addresses of a node with the default configuration.
+// These are the default addresses of a node's admin API.
 const (
 	DefaultAddr   = "127.0.0.1:9775"
 	DefaultSocket = "/var/lib/smppbridge/" + SocketName
@@ -39,8 +39,8 @@ func (c Client) Address() string {
 	return c.Socket
 }
 
-// isSocket reports whether addr is the path of a socket. An address such as "host:port/prefix"
-// is not.
+// isSocket reports whether addr is the path of a Unix socket. A slash alone does not decide
+// this: "host:port/prefix" is a network address.
 func isSocket(addr string) bool {
 	return strings.HasPrefix(addr, "/") || strings.HasPrefix(addr, ".") || strings.HasSuffix(addr, ".sock") && !strings.Contains(addr, ":")
 }
@@ -66,7 +66,8 @@ func (c Client) AskSecret(ctx context.Context, method, path string, body, answer
 	return c.Ask(ctx, method, path, body, answer)
 }
 
-// send adds the token to req, and sends it to c.Addr.
+// send sends req to c.Addr. It adds the login token only if the connection uses TLS or
+// loopback.
 func (c Client) send(req *http.Request) (*http.Response, error) {
 	switch {
 	case isSocket(c.Addr): // the admin socket needs no token
@@ -79,7 +80,7 @@ func (c Client) send(req *http.Request) (*http.Response, error) {
 			req.Header.Set("Authorization", "Bearer "+token)
 			c.secret = true
 		}
-	case c.secret || c.Tokens.explicit(): // a saved token causes no error; it is just omitted, because the node may need no login
+	case c.secret || c.Tokens.explicit(): // A token that `smppctl login` saved is omitted without an error, as the node may not need it.
 		return nil, ErrUnencrypted
 	}
 	client, err := c.httpClient()

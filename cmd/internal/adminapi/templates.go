@@ -28,7 +28,7 @@ func TemplatesOf(p *configs.Policy) Templates {
 	return Templates{list}
 }
 
-// TemplateOf returns one template of a policy, with its accounts.
+// TemplateOf returns one template of a policy, with the accounts that may use it.
 func TemplateOf(p *configs.Policy, code string) (_ Template, found bool) {
 	at := slices.IndexFunc(p.Templates, func(t configs.Template) bool { return t.Code == code })
 	if at < 0 {

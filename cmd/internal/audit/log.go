@@ -18,8 +18,8 @@ import (
 )
 
 const (
-	commitWithin = 5 * time.Second // commit timeout for an entry that must be stored before its action runs
-	tryWithin    = time.Second     // commit timeout for an entry that can be queued after a failure
+	commitWithin = 5 * time.Second // commit timeout if the audited action must wait for its entry
+	tryWithin    = time.Second     // commit timeout if a failed commit can be retried from the queue
 	retryEvery   = time.Second
 
 	maxQueued       = 4096    // maximum number of queued entries; failed logins can fill at most half of the queue
@@ -98,7 +98,7 @@ func (l *Log) commit(ctx context.Context, c *store.Audit, timeout time.Duration)
 	switch {
 	case r == nil:
 		return store.ErrNotProposed
-	case r.store.ClusterVersion() < store.AuditVersion: // checked here, because Propose would count the refusal in its metrics
+	case r.store.ClusterVersion() < store.AuditVersion: // Propose would fail too, but would count the failure in its metrics.
 		return cluster.ErrVersion
 	}
 	ctx, cancel := context.WithTimeout(ctx, timeout)
@@ -118,23 +118,23 @@ func (l *Log) now() time.Time {
 func (l *Log) command(e adminapi.AuditEntry) *store.Audit {
 	e.At, e.Node = l.now().UTC().Truncate(time.Millisecond), l.cfg.Node
 	if r := l.replica.Load(); r != nil {
-		e.Node = r.cluster.ID() // the data directory can override the configured id
+		e.Node = r.cluster.ID() // The id stored in the data directory can differ from cfg.Node.
 	}
 	e.By, e.Address, e.Target, e.Reason = shorten(e.By), shorten(e.Address), shorten(e.Target), shorten(maskNumbers(e.Reason))
-	entry, _ := json.Marshal(e) // cannot fail for strings and the current time
+	entry, _ := json.Marshal(e) // Encoding these fields cannot fail.
 	return &store.Audit{ID: rand.Uint64(), Entry: entry, KeepFor: l.cfg.Retention.Milliseconds()}
 }
 
-// Record commits an entry. If the commit fails or is slow, Record queues the entry. It sets the
-// fields At and Node.
+// Record sets an entry's fields At and Node, and commits the entry. If the commit fails or
+// times out, Record queues the entry for a retry.
 func (l *Log) Record(ctx context.Context, e adminapi.AuditEntry) {
 	if c := l.command(e); l.commit(ctx, c, tryWithin) != nil {
 		l.enqueue(c)
 	}
 }
 
-// enqueue queues an entry for a later commit. It also writes the entry to the node's log,
-// because the queue does not survive a restart.
+// enqueue queues an entry for a later commit. The queue does not survive a restart, so enqueue
+// also writes the entry to the node's ordinary log.
 func (l *Log) enqueue(c *store.Audit) {
 	l.mu.Lock()
 	fits := len(l.queue) < maxQueued
@@ -145,7 +145,8 @@ func (l *Log) enqueue(c *store.Audit) {
 	l.cfg.Log.Info("audit entry not committed", "entry", string(c.Entry), "queued", fits)
 }
 
-// Login commits the entry of a successful login. If it fails, the login must be refused.
+// Login commits the audit entry for a successful login. If Login returns an error, the caller
+// must refuse the login.
 func (l *Log) Login(ctx context.Context, name, address string) error {
 	return l.commit(ctx, l.command(adminapi.AuditEntry{By: name, Address: address, Action: "login"}), commitWithin)
 }
@@ -169,7 +170,7 @@ func (l *Log) LoginFailed(name, address string) {
 	}
 	l.failed[name] = true
 	c := l.command(adminapi.AuditEntry{By: "[" + name + "]", Address: address, Action: "login", Failed: statusText(http.StatusUnauthorized)})
-	id := fnv.New64a() // all nodes compute the same id, so the cluster stores one entry
+	id := fnv.New64a() // The same name and minute give the same id on all nodes, so only one entry is stored.
 	id.Write([]byte(name + "/" + strconv.FormatInt(minute, 10)))
 	c.ID, c.Cap = id.Sum64(), maxFailedLogins
 	l.queue = append(l.queue, c)

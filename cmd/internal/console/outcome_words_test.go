@@ -33,7 +33,8 @@ func TestWordsCoverStatesErrsAndSteps(t *testing.T) {
 	for _, advice := range customerAdvice {
 		need("customer.advice.", advice)
 	}
-	// These names have no exported list, so the test reads them from the source.
+	// Other packages define more names that need a translation. They export no list of these
+	// names, so the test searches their source files.
 	for _, c := range []struct{ prefix, file, pattern string }{
 		{"state.", "store/journal/schema.go", `State\w+ += "(\w+)"`},
 		{"message.", "store/journal/schema.go", `State\w+ += "(\w+)"`},

@@ -16,13 +16,17 @@ const (
 	codeTemplate    = "SMS_100000001"
 	failingTemplate = "SMS_100000004"
 	customerPhone   = "13800138000"
-	signatureErrors = 75 // number of recent messages with err 111
+	signatureErrors = 75 // number of recent messages whose SMS signature (sender name) was rejected
 )
 
-// startNodeWithPast starts a node with simulated messages in its journal. They cover the last
-// 70 minutes, and the same period on each of the previous seven days. In the last 25 minutes,
-// the carrier has rejected the signature of failingTemplate. A rate limit delayed the newest
-// message to customerPhone by 49 seconds, and it arrived after 56 seconds.
+// startNodeWithPast starts a node whose journal (message history) holds simulated messages.
+// They cover the last 70 minutes, and the same period on each of the previous seven days. The
+// history contains two incidents:
+//
+//   - In the last 25 minutes, most messages with failingTemplate failed with err 111, because
+//     the carrier rejected their SMS signature.
+//   - A rate limit delayed the newest message to customerPhone by 49 seconds. The message
+//     arrived after 56 seconds.
 //
 // Do not submit to this node, because it would reuse the message numbers of the simulated
 // messages.
@@ -45,13 +49,13 @@ func startNodeWithPast(t *testing.T) *node {
 	must(t, j.Append(&p.batch))
 	must(t, j.Sync(t.Context()))
 	must(t, j.Close())
-	// This file says that the journal belongs to another cluster. Remove it, so that the new
-	// node accepts the journal.
+	// progress.json ties the journal to the simulated cluster. Remove the file, so that the new
+	// node adopts the journal as its own.
 	must(t, os.Remove(filepath.Join(data, "journal", "progress.json")))
 	return startNode(t, data)
 }
 
-// The type past collects the journal steps of simulated messages.
+// The type "past" collects the events (steps) of simulated messages for the journal.
 type past struct {
 	random *rand.Rand
 	batch  store.StepBatch
@@ -77,7 +81,8 @@ func (p *past) addMinute(at int64, rejected bool) {
 	}
 }
 
-// add adds all steps of the message s. A limit delays its API call by waitMS.
+// add records all steps of one message, from acceptance to receipt. If waitMS is positive, a
+// rate limit delays the message's API call by that many milliseconds.
 func (p *past) add(s store.Step, waitMS int64) {
 	p.last++
 	s.Number, s.PolicyVersion, s.Node, s.Route, s.Class, s.SignName = p.last, 1, "dev", "simulator", "otp", "速通银行"

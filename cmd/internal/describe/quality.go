@@ -15,10 +15,11 @@ var verdicts = map[string]string{
 	quality.FewReports:   "too few reports",
 }
 
-// Verdict explains why a route has its share.
+// Verdict says how a route's delivery quality compares with that of other routes. This
+// comparison determines the route's share of the traffic.
 func Verdict(s quality.Share) string { return cmp.Or(verdicts[s.Verdict], s.Verdict) }
 
-// Choice explains why a call used its route.
+// Choice returns a text that explains why a message was sent through a particular route.
 func Choice(c quality.Choice) string {
 	switch c.Why {
 	case quality.ByShare:

@@ -9,7 +9,9 @@ import (
 	"smppbridge/bridge/provider"
 )
 
-// checkAliyunIntl checks the endpoint. It then checks the key by querying a message that does not exist.
+// checkAliyunIntl checks that a route's endpoint at Alibaba Cloud's international site is
+// reachable. It then tests the AccessKey without sending an SMS, by querying a made-up message
+// id.
 func (p *probe) checkAliyunIntl(ctx context.Context) {
 	p.checkHTTP(ctx, failClockOffset)
 	failed := slices.ContainsFunc(p.findings, func(f Finding) bool { return f.Result == Fail })

@@ -1,4 +1,6 @@
-// Package lookup finds messages in a node's replicated state and in its journal.
+// Package lookup finds messages in a node's store and in its journal. The store holds the
+// current state of recent messages. The journal is a history of each message's events
+// ("steps"), and keeps them after the store has purged the message.
 package lookup
 
 import (
@@ -28,7 +30,7 @@ type Messages struct {
 	Bridge  *bridge.Bridge
 	Store   *store.Store
 	Journal *journal.Journal            // nil if the journal is disabled
-	Sync    func(context.Context) error // see cluster.Node.Sync
+	Sync    func(context.Context) error // waits until this node has caught up with the leader
 }
 
 // Find is like Journal.Find, but includes the messages that other nodes have just accepted.
@@ -58,8 +60,8 @@ func (m Messages) Count(ctx context.Context, q journal.CountQuery) (journal.Coun
 	return counts, err
 }
 
-// keptFrom returns the start of the journal's retention period if the search period begins
-// before it. Otherwise it returns the zero time.
+// keptFrom detects a search that reaches further back than the journal does. In that case it
+// returns the start of the journal's oldest day. Otherwise it returns the zero time.
 func (m Messages) keptFrom(since time.Time) time.Time {
 	if first := m.Journal.FirstDay().Start(); !since.IsZero() && since.Before(first) {
 		return first
@@ -82,9 +84,9 @@ func (m Messages) sinceLastEntry() journal.Gap {
 	return journal.Gap{From: store.FromMillis(m.Store.Clock()).UTC(), Until: time.Now().UTC()}
 }
 
-// Where is like Bridge.Where, but adds the journal's steps and also finds purged messages. The
-// result lists the journal's gaps even if the message is not found. See journal.StepsQuery for
-// the parameter "wait".
+// Where returns a message's state from Bridge.Where, together with its steps from the journal.
+// It also finds purged messages. Even if the message is not found, the result lists the periods
+// for which the journal is incomplete. See journal.StepsQuery for the parameter "wait".
 func (m Messages) Where(ctx context.Context, messageID string, wait bool) (adminapi.Message, error) {
 	where, stateErr := m.Bridge.Where(ctx, messageID)
 	switch {
@@ -104,7 +106,8 @@ func (m Messages) Where(ctx context.Context, messageID string, wait bool) (admin
 	switch {
 	case stateErr == nil:
 		answer.Progress = m.progress(where)
-		// The state does not store the template of a long message.
+		// The store does not record the template of a long message, so take it from the
+		// journal.
 		answer.Template, answer.Class = cmp.Or(where.Template, t.Template), cmp.Or(where.Class, t.Class)
 	case t.Number == 0, t.Ending == 0 && !errors.Is(stateErr, store.ErrNotFound):
 		return answer, cmp.Or(err, stateErr)
@@ -139,8 +142,8 @@ func (m Messages) identify(w bridge.Where) (newest store.Number, phone string) {
 	return newest, phone
 }
 
-// progress derives a message's progress from the store, because the journal may lack the latest
-// steps.
+// progress returns a message's state in the journal's terms, such as "waiting" or "delivered".
+// It derives the state from the store, because the journal may lack the latest steps.
 func (m Messages) progress(w bridge.Where) string {
 	state, ending := w.State, store.Ending(w.Ending)
 	if whole, err := store.ParseNumber(w.PartOf); err == nil {
@@ -162,8 +165,8 @@ func (m Messages) progress(w bridge.Where) string {
 }
 
 // purgedWhere describes a message that remains only in the journal. Such a message is always
-// final. Its outcome is unknown if its last steps are missing, which can happen after a journal
-// gap or a restore.
+// final. The journal can lack its last steps, for example after a restore from a backup. The
+// outcome is then reported as unknown.
 func purgedWhere(messageID string, t journal.Timeline) bridge.Where {
 	w := bridge.Where{
 		MessageID: strings.ToLower(messageID), SystemID: t.Account, Phone: t.Phone, Class: t.Class, Template: t.Template,
@@ -182,8 +185,9 @@ func purgedWhere(messageID string, t journal.Timeline) bridge.Where {
 	return w
 }
 
-// addSecondWay adds the id of the other SMS to a purged message. If the second SMS gave the client
-// its result, that result replaces the outcome of the first SMS.
+// addSecondWay handles a purged message that was sent as two SMS because of the setting
+// second_way. It adds the id of the other SMS to a. If the client was told the outcome of the
+// second SMS, a gets that outcome too.
 func (m Messages) addSecondWay(ctx context.Context, a *adminapi.Message) error {
 	delivered := false
 	for _, e := range a.Steps {

@@ -14,15 +14,16 @@ import (
 // time.
 const maxNumbers = 2_000_000
 
-// Numbers returns the store.Number of each matching message, oldest first. It also returns the
-// journal's gaps, in which further matches may be missing. Like Find, it waits for recent steps
-// to be imported into the journal.
+// Numbers searches the journal (the node's message history) and returns the store.Number of
+// each match, oldest first. It also returns the periods for which the journal is incomplete.
+// Like Find, it first waits for recent events to reach the journal.
 //
-// After a recovery or in a new cluster, the same number can refer to different messages in the
-// store and in the journal. Numbers returns 0 for such a message, and for a purged message.
+// Numbers returns 0 for a match that the store does not have. Either the message was purged, or
+// its number was reused after a recovery or in a new cluster.
 //
-// The two SMS of second_way are one message with the number of the first SMS. A filter on the
-// outcome must match the SMS that gave the client its result.
+// With the setting second_way, one message can be sent as two SMS. Numbers then returns only the
+// number of the first SMS. A filter on the state or error is applied to the SMS whose result was
+// reported to the client.
 func (m Messages) Numbers(ctx context.Context, f journal.Filter) (numbers []store.Number, missing []journal.Gap, err error) {
 	missing, f.ExactID = []journal.Gap{}, true
 	var gone []store.Number

@@ -1,9 +1,9 @@
 // Package importer converts the configuration of Kannel or Jasmin into a policy.
 //
-// The readers parse each file format into sections of settings. The converters turn sections into
-// accounts and routes, and mark each setting that they use. All unmarked settings are reported, so
-// an unknown key is never lost silently. Notes name keys but not their values, because a value can
-// contain a password.
+// An import has two steps. First, each file is parsed into sections of settings. Then the
+// sections are converted into accounts and routes. Each setting that the conversion did not use
+// gets a note in the import report, so no setting is lost silently. A note names the key but
+// not its value, because a value can contain a password.
 //
 //	import.go         Import, and the detection of file formats
 //	section.go        sections and settings

@@ -15,7 +15,7 @@ import (
 // Options control an import.
 type Options struct {
 	Hash      func(password string) (string, error) // computes a password_hash
-	Passwords map[string]string                     // passwords by user name; they override those in the files
+	Passwords map[string]string                     // passwords by user name; they override those in the imported files
 	AllowSMPP bool                                  // let Kannel's HTTP users also bind with SMPP
 }
 
@@ -49,8 +49,8 @@ var (
 	cfgFile    = regexp.MustCompile(`(?m)^\[(smpp-server|http-api|jcli|amqp-broker|redis-client|router)\]`)
 )
 
-// Import converts the given files, and the files in the given directories, into one policy.
-// It opens no network connection.
+// Import converts Kannel and Jasmin configuration files into one policy. Each path names a file
+// or a directory. Import opens no network connection.
 func Import(paths []string, options Options) (*Result, error) {
 	c := &conversion{Options: options}
 	for _, path := range paths {
@@ -135,7 +135,8 @@ func (c *conversion) readDirectory(dir string) error {
 	return nil
 }
 
-// isBackup matches copies of configuration files. They can contain users that were deleted.
+// isBackup matches the names of backup files, such as kannel.conf.bak. readDirectory skips
+// them, because they can contain users that were deleted since.
 var isBackup = regexp.MustCompile(`~$|\.(bak|old|orig)$|\.(conf|cfg)[._-][^/\\]+$`)
 
 func isDirectory(path string) bool {

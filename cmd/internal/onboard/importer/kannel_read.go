@@ -9,15 +9,17 @@ import (
 	"smppbridge/configs/credfile"
 )
 
-// kindLogin is the section kind for one line of opensmppbox's logins file.
+// kindLogin marks a section that comes from one line of the logins file of opensmppbox,
+// Kannel's SMPP server.
 const kindLogin = "smpp-login"
 
-// A kannelReader parses one main file and the files that it names.
+// A kannelReader parses a main configuration file, such as kannel.conf, and the files that it
+// refers to.
 type kannelReader struct {
 	*conversion
 	root  string   // directory of the main file
 	group *section // the group that receives the next setting
-	ended bool     // an empty line follows the group's last setting
+	ended bool     // true if an empty line has followed the group's last setting
 	depth int      // number of nested includes
 	count int      // number of includes so far
 }
@@ -56,8 +58,8 @@ func (r *kannelReader) parse(path, text string) {
 	}
 }
 
-// hasGroupLine reports whether there is a "group =" line before the next empty line. Without
-// such a line, the settings belong to the previous group.
+// hasGroupLine reports whether the block of lines up to the next empty line contains "group =".
+// A block without that line continues the previous group.
 func hasGroupLine(lines []string) bool {
 	for _, line := range lines {
 		if strings.TrimSpace(line) == "" {
@@ -102,8 +104,8 @@ func (r *kannelReader) add(key, value string, at Position) {
 }
 
 // locate finds a file that the configuration refers to. The path can be wrong if the
-// configuration was copied from another machine. The function therefore also tries shorter and
-// shorter suffixes of the path in the configuration's directory.
+// configuration was copied from another machine. So for /etc/kannel/a.conf, locate also tries
+// etc/kannel/a.conf, kannel/a.conf and a.conf in the configuration's directory.
 func (r *kannelReader) locate(name string, at Position) string {
 	var candidates []string
 	if filepath.IsAbs(name) {
@@ -132,8 +134,9 @@ func (r *kannelReader) include(path string, at Position) {
 	}
 }
 
-// includeFile parses an included file. A file that defines groups is parsed only the first
-// time. Other files hold shared settings and are parsed each time.
+// includeFile parses an included file. The same file can be included several times. If it
+// defines groups, it is parsed only once. Otherwise it holds settings that several groups
+// share, and is parsed each time.
 func (r *kannelReader) includeFile(path string, at Position) {
 	content, err := readFile(path)
 	switch text := credfile.Text(content); {

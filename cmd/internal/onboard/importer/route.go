@@ -12,7 +12,7 @@ import (
 	"smppbridge/configs"
 )
 
-// A route holds the keys of configs.Route that an import can set.
+// A route holds those fields of configs.Route that can be imported from Kannel or Jasmin.
 type route struct {
 	Name        string `yaml:"name"`
 	Kind        string `yaml:"kind"`
@@ -31,16 +31,16 @@ type route struct {
 
 	Countries []string `yaml:"countries,flow,omitempty"`
 
-	source *section // nil for the route to Alibaba Cloud
+	source *section // where the route was imported from; nil for the route that addFallbackRoute adds
 }
 
-// A Login holds the credentials of a route to an old message centre.
+// A Login holds the credentials with which an imported route binds to its message centre.
 type Login struct {
 	Name    string // name of the route and of its credentials; safe as a file name
 	Content []byte // the login file, which contains the password
 }
 
-// routeKeys holds a gateway's names for the settings of a route.
+// routeKeys holds the names that Kannel or Jasmin uses for the settings of a route.
 type routeKeys struct{ qps, workers, tls, systemType, enquireLink, receiptIDs, alphabet string }
 
 const (
@@ -51,12 +51,14 @@ const (
 var (
 	notInName = regexp.MustCompile(`[^A-Za-z0-9_-]+`)
 
-	// Kannel's msg-id-type and Jasmin's dlr_msgid use the same numbers.
+	// receiptIDs translates Kannel's msg-id-type and Jasmin's dlr_msgid, which have the same
+	// values. They say how the message id is written in a receipt.
 	receiptIDs = map[string]string{"": configs.ReceiptSame, "1": configs.ReceiptDecimal, "2": configs.ReceiptHex, "3": configs.ReceiptSame}
 	alphabets  = map[string]string{"iso88591": "latin1", "usascii": "ascii", "gb2312": "gbk"}
 )
 
-// addRoute adds a route to the message centre of s. It returns nil if the section is skipped.
+// addRoute adds a route to the message centre that the configuration section s describes. It
+// returns nil if the section cannot be imported.
 func (c *conversion) addRoute(s *section, systemID, password string) *route {
 	name := c.routeName(s.name)
 	r := &route{Name: name, Kind: configs.KindSMPP, Credentials: name, Workers: defaultWindow, source: s,
@@ -65,7 +67,7 @@ func (c *conversion) addRoute(s *section, systemID, password string) *route {
 	case !r.valid():
 		c.skip(s, "its host or port is invalid")
 		return nil
-	case len(c.routes) == configs.MaxRoutes-1: // one route is reserved for Alibaba Cloud
+	case len(c.routes) == configs.MaxRoutes-1: // Leave room for the route that addFallbackRoute may add.
 		c.skip(s, "the policy has the maximum number of routes")
 		return nil
 	case systemID != "" && isPassword(password):
@@ -93,8 +95,8 @@ func (c *conversion) routeName(id string) string {
 	return name
 }
 
-// tuneRoute copies the optional settings to the route. It adds a note to the report for each
-// unsupported value.
+// tuneRoute copies the optional settings from r.source to r. For each unsupported value, it
+// adds a note to the import report.
 func (c *conversion) tuneRoute(r *route, keys routeKeys) {
 	s := r.source
 	apply := func(key string, ifInvalid Kind, change func(value string)) {
@@ -137,8 +139,9 @@ func (c *conversion) noteTransceiver(s *section) {
 	c.note(Action, s.at, "%s: the bridge binds as a transceiver; check that the message centre allows this", s.label())
 }
 
-// addFallbackRoute assigns an Alibaba Cloud route to each account that has no route. Leaving
-// the list empty would let the account use all routes.
+// addFallbackRoute assigns an Alibaba Cloud route to each account that has no imported route.
+// In a policy, an account with an empty list of routes may use all routes, so the list must not
+// stay empty.
 func (c *conversion) addFallbackRoute() {
 	needed := false
 	for _, a := range c.accounts {

@@ -37,7 +37,8 @@ func countTexts(entries []*entry) (n int) {
 	return n
 }
 
-// A cluster is a group of similar texts, together with a pattern that matches all of them.
+// A cluster is a group of similar texts that probably come from one template. Its pattern
+// consists of the fixed text that they all share, with gaps where they differ.
 type cluster struct {
 	pattern pattern
 	entries []*entry
@@ -45,8 +46,8 @@ type cluster struct {
 }
 
 const (
-	minTextShare    = 0.42 // minimum fraction of a text that must equal the fixed parts of its cluster
-	minPatternShare = 0.55 // minimum fraction of a cluster's pattern that must remain after a text is added
+	minTextShare    = 0.42 // A text can join a cluster only if the merged pattern keeps this fraction of the text.
+	minPatternShare = 0.55 // The merged pattern must also keep this fraction of the cluster's old pattern.
 	maxCandidates   = 5    // maximum number of clusters that one text is compared with
 	maxPerKey       = 24   // maximum number of clusters for one key of the index
 	maxIndexKeys    = 1 << 19
@@ -101,8 +102,8 @@ func (x *clusterIndex) add(c cluster) {
 	x.clusters, x.shared = append(x.clusters, c), append(x.shared, 0)
 }
 
-// minWeight limits how much fixed text c can lose in a merge. It returns the minimum weight of
-// the merged pattern.
+// minWeight returns the minimum weight (amount of fixed text) that c's pattern must keep in a
+// merge.
 func (c *cluster) minWeight() float32 {
 	if len(c.entries) == 1 {
 		return minTextShare * c.pattern.weight()

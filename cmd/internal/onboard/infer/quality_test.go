@@ -72,8 +72,9 @@ func inferDay(t testing.TB, g *textgen.Generator, day textgen.Options) *Result {
 	return mustInfer(t, c)
 }
 
-// TestQuality infers templates from one day's texts and checks how many of the next day's texts
-// they match. With -v, it prints the results.
+// TestQuality generates one day's SMS texts from known templates, and infers draft templates
+// from those texts. The drafts must match most of the next day's texts. With -v, the test
+// prints the results.
 func TestQuality(t *testing.T) {
 	clean := measure(t, 0)
 	if clean < 95 {
@@ -86,7 +87,8 @@ func TestQuality(t *testing.T) {
 	}
 }
 
-// measure checks the drafts of one day, and returns the percentage of the next day's texts that match.
+// measure infers draft templates from one day's texts, and returns the percentage of the next
+// day's texts that they match. The argument "dirt" is the fraction of damaged texts.
 func measure(t *testing.T, dirt float64) float64 {
 	g, templates := newGenerator(t)
 	day := textgen.Options{Count: *textsFlag, Chatter: textgen.UsualChatter, Dirt: dirt}
@@ -106,7 +108,7 @@ func measure(t *testing.T, dirt float64) float64 {
 	}
 	percent, ratio := 100*float64(matched)/float64(day.Count), float64(len(r.Drafts))/float64(len(templates))
 	exact := countExact(t, r, templates)
-	status, _ := os.ReadFile("/proc/self/status") // This file exists only on Linux.
+	status, _ := os.ReadFile("/proc/self/status") // Peak memory use is logged only on Linux.
 	t.Logf("dirt %g: %d drafts for %d templates (%.2f), %d exact; same day %.2f%%, next day %.2f%%; lint errors %d; %v; %s",
 		dirt, len(r.Drafts), len(templates), ratio, exact, 100*float64(r.Matched)/float64(r.Texts), percent,
 		lint(t, r), elapsed, regexp.MustCompile(`VmHWM.*`).Find(status))
@@ -127,7 +129,8 @@ func lint(t *testing.T, r *Result) (refused int) {
 	return refused
 }
 
-// countExact counts the drafts that have the same fixed text as a template.
+// countExact counts the inferred drafts that have the same fixed text as one of the original
+// templates.
 func countExact(t *testing.T, r *Result, templates []string) (exact int) {
 	variables := regexp.MustCompile(`(` + drafts.Placeholder.String() + `)+`)
 	wanted := map[string]bool{}

@@ -10,22 +10,22 @@ import (
 	"strings"
 )
 
-// noDelimiter is used as the delimiter if a file has only one column. This character does not
-// occur in texts, so no line is split.
+// noDelimiter is used as the delimiter if a file has only one column. This control character
+// does not occur in SMS texts, so no line is split.
 const noDelimiter = '\x1f'
 
 func (r *reader) newCSV(in io.Reader, delimiter rune) *csv.Reader {
 	c := csv.NewReader(in)
 	c.Comma, c.FieldsPerRecord, c.LazyQuotes = delimiter, -1, true
-	// A space after a comma may belong to an unquoted text. Trim such spaces only if the file
-	// also has spaces between delimiters and opening quotes.
+	// A space after a delimiter may be padding, or part of an unquoted SMS text. Treat it as
+	// padding only if the file also has a space before a quoted cell, as in: 1, "text".
 	c.TrimLeadingSpace = delimiter != '\t' && strings.Contains(r.head, string(delimiter)+` "`)
 	return c
 }
 
 // findDelimiter returns the most likely delimiter and reports whether the file is certainly a
-// table. Commas alone do not prove that, because message texts contain commas too. The file
-// must also have a header, or a column of phone numbers, dates or row numbers.
+// table. A plain list of SMS texts contains commas too. So "certain" is true only if the file
+// has a header, or a column of phone numbers, dates or row numbers.
 func (r *reader) findDelimiter() (delimiter rune, certain bool) {
 	lines := r.headLines()
 	lines = lines[:min(len(lines), sampleRows)]
@@ -97,7 +97,7 @@ func (r *reader) csvRows(delimiter rune) func() []string {
 			lines++
 		}
 		quotes += strings.Count(line, `"`)
-		line, _ = r.decode(line) // If decoding fails, readRow skips the text later.
+		line, _ = r.decode(line) // The error is ignored here, because readRow skips undecodable texts.
 		return line + "\n", nil
 	}}, delimiter)
 	return func() []string {

@@ -9,7 +9,8 @@ import (
 	"time"
 )
 
-// A form generates the values of one kind of variable.
+// A form generates random values for one kind of template variable, such as a date or an
+// amount.
 type form func(*rand.Rand) string
 
 // oneOf chooses a random entry from a "|"-separated list. All entries are equally likely.
@@ -29,7 +30,8 @@ func either(choices ...form) form {
 	return func(r *rand.Rand) string { return choices[r.IntN(len(choices))](r) }
 }
 
-// compose replaces the nth "_" in the layout with a value from the nth generator.
+// compose returns a form that fills in a layout. The nth "_" is replaced with a value from the
+// nth form.
 func compose(layout string, values ...form) form {
 	p := pattern{fixed: strings.Split(layout, "_"), variables: values}
 	return func(r *rand.Rand) string { return strings.Join(p.fill(make([]string, 0, 12), r), "") }
