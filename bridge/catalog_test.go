@@ -18,7 +18,8 @@ import (
 	"smppbridge/store"
 )
 
-// fakeCatalogs serves the templates and signatures of two Alibaba Cloud accounts.
+// fakeCatalogs serves the templates and SMS signatures (sender names) of the two Alibaba Cloud
+// accounts "a" and "b".
 type fakeCatalogs struct {
 	mu     sync.Mutex
 	states map[string]provider.AuditState // guarded by mu; the key is "account/name"; the default is AuditPassed
@@ -57,7 +58,8 @@ func (s *fakeCatalogs) state(account, name string) provider.AuditState {
 	return provider.AuditPassed
 }
 
-// set changes the audit state of a template or signature, and waits for the next sync.
+// set changes the approval state of a template or signature, and waits until the bridge has
+// fetched the change.
 func (s *fakeCatalogs) set(account, name string, state provider.AuditState) {
 	s.mu.Lock()
 	s.states[account+"/"+name] = state
@@ -111,7 +113,8 @@ func inCatalog(t *testing.T, policy string, f func(*testing.T, *rig, *fakeCatalo
 	}, func(c *Config) { c.Catalog, c.Registerer = s, prometheus.NewPedanticRegistry() })
 }
 
-// lastRoute returns the route of the last call, or "" if there were at most n calls.
+// lastRoute returns the route of the latest API call. The argument n is the number of calls
+// that the test has already seen. If there is no newer call, lastRoute returns "".
 func (r *rig) lastRoute(n int) string {
 	if calls := r.api.called(); len(calls) > n {
 		return calls[len(calls)-1].Route
@@ -181,8 +184,8 @@ func TestWithdrawnSignature(t *testing.T) {
 	})
 }
 
-// TestWithdrawnIsRefused checks that "on_withdrawn: refuse" refuses a submit if none of its
-// routes can send the template.
+// TestWithdrawnIsRefused checks the setting "on_withdrawn: refuse". A submit must be refused if
+// its template is not approved on any route that the client may use.
 func TestWithdrawnIsRefused(t *testing.T) {
 	inCatalog(t, catalogPolicy, func(t *testing.T, r *rig, s *fakeCatalogs) {
 		s.set("a", "SMS_3", provider.AuditWithdrawn)
@@ -242,7 +245,7 @@ func TestCatalogsThatDoNotCount(t *testing.T) {
 				t.Fatal("a message with a withdrawn template was sent")
 			}
 			s.fail("a1", errors.New("down"))
-			s.set("a", "SMS_2", provider.AuditPassed) // the sync uses the account's other route
+			s.set("a", "SMS_2", provider.AuditPassed) // a1 is down, so the bridge must fetch this change through a2
 			if !sends(t, r) {
 				t.Error("the sync did not use the account's other route")
 			}

@@ -14,7 +14,8 @@ func TestOtherVariableNames(t *testing.T) {
 		"码${otp}": 1, "码${Code}": 1, "码1234": 1, "验证码${code}。": 0, "码${code}，${minutes}": 0,
 	} {
 		t.Run(text, func(t *testing.T) {
-			// Only the Alibaba Cloud account "a" is used for this template.
+			// Limit the only_named route to SMS_2, so that only the Alibaba Cloud account "a"
+			// sends the changed template.
 			doc := strings.NewReplacer("码${code}", text, "only_named: true", "only_named: true, templates: [SMS_2]").Replace(catalogPolicy)
 			inCatalog(t, doc, func(t *testing.T, r *rig, _ *fakeCatalogs) {
 				check := func(when string, gauge int) {

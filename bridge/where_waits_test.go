@@ -26,8 +26,8 @@ func (r *rig) wantWaits(n store.Number, want string) {
 	}
 }
 
-// lateAdsPolicy returns a policy whose sending hours for promotions start at 09:00. Tests begin
-// at 08:00 in UTC+8.
+// lateAdsPolicy returns a policy that allows promotions only from 09:00. The test clock starts
+// at 08:00 (UTC+8), so promotions have to wait.
 func lateAdsPolicy() string { return strings.Replace(waysPolicy, "08:00-21:00", "09:00-21:00", 1) }
 
 func TestWhereExplainsOnEachNode(t *testing.T) {
@@ -48,7 +48,7 @@ func TestWhereExplainsOnEachNode(t *testing.T) {
 		is(long, "parts")
 		e.accepted("b", sar(1, 2, 2))
 		is(long, "hours")
-		leader.halt(policy.PauseRoute, "part", policy.PauseHold) // must not be listed, because the template does not use this route
+		leader.halt(policy.PauseRoute, "part", policy.PauseHold) // Where must not report this pause, because the message's template does not use this route
 		leader.halt(policy.PauseRoute, "rest", policy.PauseHold)
 		is(ad, "hours, route_paused rest")
 		leader.halt(policy.PauseTemplate, "SMS_5", policy.PauseHold)
@@ -66,7 +66,7 @@ func TestWhereExplainsOnEachNode(t *testing.T) {
 		is(stuck, "circuit_open one unreachable")
 		leader.Pause()
 		shared := f.at(3).bind("shared", smpp.Transmitter).accepted("知a")
-		is(shared, "sending_paused") // a failed route is not listed while another route works
+		is(shared, "sending_paused") // Where omits the failed route "one" as long as the message can use route "two"
 		leader.halt(policy.PauseRoute, "two", policy.PauseHold)
 		is(shared, "circuit_open one unreachable, route_paused two, sending_paused")
 

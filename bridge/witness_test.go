@@ -11,9 +11,10 @@ import (
 	"smppbridge/store"
 )
 
-// TestQuestionAboutAnEarlierLife asks a node whether a session from before its restart has
-// written a submit_sm_resp. Session ids are reused after a restart. The node must not confuse
-// that session with a current session that has the same id.
+// A receipt must not overtake its submit_sm_resp, so a node asks the submitting session's node
+// whether that response was written. TestQuestionAboutAnEarlierLife asks about a session from
+// before a restart. Session ids are reused after a restart, so the node must not confuse that
+// session with a current one.
 func TestQuestionAboutAnEarlierLife(t *testing.T) {
 	inLedger(t, 2, func(t *testing.T, f *fleet, l *ledger) {
 		l.unread(f.at(2), "any", 3)
@@ -42,8 +43,8 @@ func TestQuestionAboutAnEarlierLife(t *testing.T) {
 	})
 }
 
-// TestStrangeAnswers checks that a malformed response from another node is ignored, and that
-// the request is retried.
+// TestStrangeAnswers gives a malformed answer to a node that asks whether a submit_sm_resp was
+// written. The node must keep the receipts back and ask again.
 func TestStrangeAnswers(t *testing.T) {
 	for name, answer := range map[string][]byte{
 		"empty": nil, "cut short": make([]byte, answerOctets-1), "too long": append([]byte{1}, make([]byte, 4*answerOctets)...),
@@ -74,8 +75,9 @@ func TestStrangeAnswers(t *testing.T) {
 	}
 }
 
-// TestNewsOfAnswersComesSoon checks that a receipt is delivered as soon as another node has
-// written its submit_sm_resp. The receipt must not wait for the next periodic check.
+// TestNewsOfAnswersComesSoon submits on n1 and receives the receipts on n2. As soon as n1 has
+// written a submit_sm_resp, n2 must deliver the receipt, without waiting for its next periodic
+// check.
 func TestNewsOfAnswersComesSoon(t *testing.T) {
 	inLedger(t, 2, func(t *testing.T, f *fleet, l *ledger) {
 		const n = 10
@@ -92,8 +94,9 @@ func TestNewsOfAnswersComesSoon(t *testing.T) {
 	})
 }
 
-// TestNodeThatCannotHandOver moves receipts between two nodes that cannot reach each other. The
-// new node must wait until all deliveries on the old node have timed out. It must then deliver
+// In TestNodeThatCannotHandOver, a new bind makes n3 responsible for some receipts that
+// belonged to n2. The two nodes cannot reach each other, so n3 cannot ask which receipts n2 is
+// still delivering. Node n3 must wait for the deliver_sm response timeout, and then deliver
 // without further delay.
 func TestNodeThatCannotHandOver(t *testing.T) {
 	inLedger(t, 3, func(t *testing.T, f *fleet, l *ledger) {

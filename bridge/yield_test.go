@@ -10,9 +10,10 @@ import (
 	"smppbridge/store"
 )
 
-// TestLeadershipGoesWithACallUnderWay transfers leadership during an API call. The next leader
-// sees the committed attempt. It must not repeat the call, although the API does not list the
-// call yet. The late answer must still be recorded.
+// TestLeadershipGoesWithACallUnderWay transfers leadership while the leader waits for the API's
+// answer to a send. The new leader sees in the store that a send has begun, but its queries to
+// the API find no such message yet. It must not send the message again. When the old leader
+// gets the answer, that answer must still be recorded.
 func TestLeadershipGoesWithACallUnderWay(t *testing.T) {
 	for name, stops := range map[string]bool{"the node goes on": false, "the node stops": true} {
 		t.Run(name, func(t *testing.T) {
@@ -43,7 +44,7 @@ func TestLeadershipGoesWithACallUnderWay(t *testing.T) {
 				if st := f.at(2).status(n); st.State != store.StateSent {
 					t.Errorf("message state after the answer = %v, want sent", st.State)
 				}
-				pass(10 * time.Minute) // beyond resend_after
+				pass(10 * time.Minute) // longer than resend_after, so a wrong resend would have happened by now
 				if got := len(f.api.called()); got != 1 {
 					t.Errorf("API calls = %d, want 1", got)
 				}

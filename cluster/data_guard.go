@@ -29,10 +29,12 @@ import (
 var ErrOutdated = errors.New("this node's data are an old copy, or a second node runs under its node_id: it has no vote until " +
 	"it is joined again; stop it if it is a second node; if the others have no majority without it, start them or use recover")
 
-// ErrOtherNode is wrapped by Start's error if the directory belongs to a node with another id.
+// ErrOtherNode means that the data directory belongs to a node with another id. Start returns
+// an error that wraps it.
 var ErrOtherNode = errors.New("the data directory belongs to another node")
 
-// A condition says whether a node's data can be trusted. The numbers are part of the protocol.
+// A condition says whether a node's data can be trusted. Nodes send these values to each other,
+// so the values must not change.
 type condition byte
 
 const (
@@ -124,10 +126,11 @@ func (s *dataGuard) update(change func(*guardRecord)) error {
 	return nil
 }
 
-// lastIndex returns the highest index among the log, the state file and the floor. Even after a
-// crash, the result is at least as high as any applied index that the node has reported.
+// lastIndex returns the highest of three indexes: the last entry of the Raft log, the last
+// entry applied to the state file, and the floor. Even after a crash, the result is at least as
+// high as any applied index that the node has reported.
 func (s *dataGuard) lastIndex() uint64 {
-	last, _ := s.node.wal.LastIndex() // fails only after the log is closed
+	last, _ := s.node.wal.LastIndex() // the error is ignored, because it occurs only after the log is closed
 	applied, _ := s.node.store.Applied()
 	return max(last, applied, s.get().Floor.Index)
 }

@@ -31,7 +31,7 @@ func (n *Node) AnswerStatus(change func(p *ReportedStatus)) {
 	})
 }
 
-// AnswerTerm makes n add an offset to the term that it reports.
+// AnswerTerm makes n report a Raft term that is too high by the given amount.
 func (n *Node) AnswerTerm(later uint64) {
 	n.Answer(subjectTerm, func(context.Context, string, []byte) ([]byte, error) {
 		return binary.BigEndian.AppendUint64(nil, n.raft.CurrentTerm()+later), nil

@@ -7,8 +7,10 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// A heartbeat reaches Raft only on a follower whose term is at least the heartbeat's term. The
-// transport answers all other heartbeats itself.
+// hashicorp/raft has a race when a heartbeat changes a node's term or role (see
+// SetHeartbeatHandler). The transport must therefore pass a heartbeat to Raft only if the node
+// is a follower and the heartbeat's term is not newer than its own. The transport answers all
+// other heartbeats itself.
 func TestHeartbeatsChangeNothing(t *testing.T) {
 	tests := []struct {
 		name    string

@@ -25,7 +25,8 @@ func TestExampleNodeIsTheDefault(t *testing.T) {
 	}
 }
 
-// The example must also show keys whose default is the zero value.
+// The example file smppbridged.yaml must show every key, even one whose default is the zero
+// value.
 func TestExampleNodeShowsEveryKey(t *testing.T) {
 	checkKeys(t, "smppbridged.yaml", reflect.TypeFor[Node]())
 }
@@ -52,7 +53,8 @@ func TestExamplePolicyIsValid(t *testing.T) {
 	}
 }
 
-// The field comments are the operator's documentation, so the example files must contain them.
+// The comments on the struct fields in node.go and policy.go document the settings for
+// operators. The example YAML files must repeat them word for word.
 func TestExamplesCarryTheFieldsComments(t *testing.T) {
 	for file, example := range map[string]string{"node.go": "smppbridged.yaml", "policy.go": "policy.yaml"} {
 		text := words(strings.ReplaceAll(string(read(t, example)), "#", " "))

@@ -128,7 +128,7 @@ var receiptKeys = [...]string{"id:", " sub:", " dlvrd:", " submit date:", " done
 // "text" are optional. Times are accepted with or without seconds.
 func ParseReceipt(text string, loc *time.Location) (Receipt, error) {
 	var values [len(receiptKeys)]string
-	lower := lowerASCII(text) // strings.ToLower could change the byte offsets.
+	lower := lowerASCII(text) // Unlike strings.ToLower, this keeps the length, so offsets in lower are valid in text.
 	last, at := -1, 0
 	for i, key := range receiptKeys {
 		n := strings.Index(lower[at:], key)

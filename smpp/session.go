@@ -14,9 +14,9 @@ import (
 // Errors of DeliverSM.
 var (
 	// ErrWindowFull is returned by DeliverSM if the deliver window or the output buffer is
-	// full. The caller should retry on a timer. It must not wait only for the next DeliverSM
-	// callback. If responses have filled the buffer, there may be no pending deliver_sm and
-	// therefore no callback.
+	// full. The caller should retry on a timer. Waiting for the callback of an earlier
+	// DeliverSM is not enough: the buffer can be full of responses while no deliver_sm is
+	// pending, and then no callback comes.
 	ErrWindowFull = errors.New("deliver window full")
 	// ErrClosed is returned by DeliverSM, or passed to its callback, if the session is ending
 	// or has ended.
@@ -126,7 +126,7 @@ func (s *Session) run(ctx context.Context) {
 	s.cancel = cancel
 	s.mu.Unlock()
 
-	go s.write() // run waits for it on s.writerDone.
+	go s.write() // This goroutine closes s.writerDone when it ends.
 	if s.open() {
 		s.read(ctx)
 	}

@@ -92,11 +92,10 @@ func (s *Session) congestionLocked() byte {
 	return byte(min(max(load, 0), 100))
 }
 
-// Speaks33 reports whether the ESME bound with an interface_version below 0x34. The server
-// sends no optional parameters to such an ESME.
-//
-// By default there are two exceptions: bind_resp still contains sc_interface_version, and
-// version 0 is treated as 3.4. EnforceVersion removes both exceptions.
+// Speaks33 reports whether the ESME bound with an interface_version below 0x34. Version 0
+// counts as 3.4, unless EnforceVersion was called. The server sends no optional parameters to
+// an SMPP 3.3 ESME, except sc_interface_version in the bind response. After EnforceVersion, it
+// omits that one too.
 func (s *Session) Speaks33() bool {
 	return s.version < interfaceVersion && (s.version != 0 || s.strict)
 }
@@ -129,7 +128,7 @@ func (s *Session) deliverable(m *DeliverSM) (*DeliverSM, error) {
 		plain := *m
 		plain.TLVs = ""
 		if payload, ok := m.TLVs.Get(TagMessagePayload); ok && m.ShortMessage == "" {
-			plain.ShortMessage = payload // Check refuses a text that is too long.
+			plain.ShortMessage = payload // If the payload is too long for short_message, m.Check below fails.
 		}
 		m = &plain
 	}

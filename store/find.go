@@ -32,9 +32,9 @@ func NewestNumbers(s *Store, limit int) (numbers []Number, err error) {
 	return numbers, err
 }
 
-// SetOf returns the first received part of the incomplete long message that the given part
-// belongs to. A Close command needs that number to end all the parts. The error wraps
-// ErrNotFound if the message is not in StatePart.
+// SetOf takes one part of a multipart message that is still incomplete, and returns the part of
+// that message that arrived first. A Close command for the returned number ends all the parts.
+// The error wraps ErrNotFound if the given part is not in StatePart.
 func (s *Store) SetOf(part Number) (first Number, err error) {
 	err = s.read(func(tx *bolt.Tx) error {
 		m, st, err := readMessages(tx).read(part)
@@ -52,8 +52,8 @@ func (s *Store) SetOf(part Number) (first Number, err error) {
 	return first, err
 }
 
-// setOf returns the first received part of the long message that m belongs to, or 0. It
-// searches backwards, because that part cannot be newer than m.
+// setOf implements SetOf for the part m, and returns 0 if it finds nothing. It searches
+// backwards from m, because the part that arrived first cannot have a higher number.
 func setOf(c *bolt.Cursor, m *Message, part Number) Number {
 	key := partsKey(m, part)
 	k, v := c.Seek(key)
@@ -83,8 +83,8 @@ func (s *Store) ByMessageID(account string, shape Shape, id string) (n Number, e
 	err = s.read(func(tx *bolt.Tx) error {
 		messages, groups := bktMessages.find(tx), bktGroups.find(tx)
 		oldest := oldestNumber(messages.Cursor(), groups.Cursor())
-		// Short message_ids wrap around, so several numbers can match the id. The newest one
-		// may belong to another account. In that case, try the older ones.
+		// Short message_id formats wrap around, so several message numbers can have the same
+		// id. Try them from newest to oldest, until one belongs to the account.
 		for m := Number(shape.modulus()); ; n -= m {
 			raw := messages.Get(key8(uint64(n)))
 			if list := groups.Get(headKey(n)); raw == nil && len(list) > 0 {
@@ -106,8 +106,8 @@ func (s *Store) ByMessageID(account string, shape Shape, id string) (n Number, e
 }
 
 // oldestNumber returns the lowest number that identifies a stored message or submit_multi. It
-// returns the maximum Number if there is none. The first cursor can be on the messages bucket
-// or the states bucket.
+// returns the maximum Number if there is none. The cursor "messages" may belong to bktMessages
+// or bktStates, because both are keyed by message number.
 func oldestNumber(messages, groups *bolt.Cursor) Number {
 	oldest := ^Number(0)
 	if k, _ := messages.First(); len(k) == 8 {

@@ -2,7 +2,8 @@ package store
 
 import "testing"
 
-// Any difference in a write, an entry or a result gives a different hash.
+// The store hashes every database write, Raft log entry and command result. Any difference in
+// one of them must give a different hash.
 func TestHashSeesWhatIsChanged(t *testing.T) {
 	change := func(how int, id bucketID, key, value string) func(*txn) {
 		return func(x *txn) { x.hashChange(how, id, []byte(key), []byte(value)) }

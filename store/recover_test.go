@@ -10,7 +10,8 @@ import (
 
 const leap = 1 << 20
 
-// A recoveryHarness is a harness with one message in each state, ready for a Recover command.
+// A recoveryHarness is a harness with one message in each state. It is used to test Recover,
+// the command that lets a node continue after the majority of its cluster was lost.
 type recoveryHarness struct {
 	*harness
 	accepted, scheduled, soon, sending, sent, retry, uncertain, final Number
@@ -56,9 +57,9 @@ func newRecoveryHarness(t *testing.T) *recoveryHarness {
 	return h
 }
 
-// Recover sets Status.Held on every message that is not final, because the lost nodes may have
-// sent it. There are two exceptions: parts of long messages, and messages that are scheduled
-// far in the future.
+// The lost nodes may have sent any message that is not final. Recover therefore sets
+// Status.Held on these messages, so that they are not sent twice. There are two exceptions:
+// parts of multipart messages, and messages that are scheduled far in the future.
 func TestRecoverHoldsWhatMayHaveBeenSent(t *testing.T) {
 	h := newRecoveryHarness(t)
 	h.apply(&Accept{Token: Token{Node: "n1", Incarnation: 5, Seq: 1, Lowest: 1}})
@@ -107,9 +108,9 @@ func TestRecoverHoldsWhatMayHaveBeenSent(t *testing.T) {
 	}
 }
 
-// Status.Held is cleared when a query or a delivery report shows whether the message was sent.
-// The report can refer to the original attempt. If there was none, it refers to the placeholder
-// attempt that Recover created.
+// Status.Held is cleared when a query to the provider or a delivery report shows whether the
+// message was sent. A report always names an attempt (a recorded API call). If a message had no
+// attempt before the recovery, the report names the placeholder attempt that Recover created.
 func TestHeldIsResolved(t *testing.T) {
 	h := newRecoveryHarness(t)
 	h.apply(&Recover{Leap: leap, DueAt: h.now})

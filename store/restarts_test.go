@@ -20,7 +20,7 @@ type history struct {
 	files   map[int][]byte // snapshots, keyed by the number of entries applied before them
 	sum     uint64
 	figures Figures
-	seen    string // summary of the final state that readers see
+	seen    string // result of harness.seen after the last entry
 }
 
 // newHistory applies random commands on a node that never restarts. It adds Mark commands and
@@ -57,7 +57,8 @@ func newHistory(t *testing.T, seed uint64, n int) *history {
 	return x
 }
 
-// The method "seen" summarises the state that is visible to readers.
+// The method "seen" returns the results of the Store's read methods as one string, for
+// comparing nodes.
 func (h *harness) seen(t *testing.T) string {
 	t.Helper()
 	answered := h.OrphansAnswered()
@@ -69,10 +70,11 @@ func (h *harness) seen(t *testing.T) string {
 		h.Clock(), h.LastNumber(), h.Policy(), answered, orphans)
 }
 
-// nextWithDigests is like driver.next, but its commands test the digests that detect
-// duplicates. First it accepts many messages and lets all their digests expire together. The
-// store deletes these digests gradually. During that time, the commands resubmit messages and
-// end them in random order.
+// nextWithDigests returns a random command, like driver.next, but concentrates on duplicate
+// detection. The store detects duplicates by a digest of each message, and deletes expired
+// digests a few at a time. Each cycle of commands first accepts many messages and lets all
+// their digests expire at once. While the store is still deleting them, the remaining commands
+// resubmit and close messages in random order.
 func (d *driver) nextWithDigests(step int) Command {
 	const cycle, full = 60, 15
 	digest := func() [16]byte { return [16]byte{9: byte(1 + d.pick(30))} }
@@ -114,7 +116,7 @@ func (x *history) follow(t *testing.T, h *harness, rnd *rand.Rand, between func(
 	t.Helper()
 	for at := 0; at < len(x.entries); {
 		n := min(1+rnd.IntN(12), len(x.entries)-at)
-		for i := at; i < at+n; i++ { // end the batch at a Mark, so that the next Mark does not overwrite its hash
+		for i := at; i < at+n; i++ { // end the batch after a Mark command, because the store remembers only the hash of the latest Mark
 			if _, cmd, err := Decode(x.entries[i].Command); err != nil {
 				t.Fatal(err)
 			} else if _, ok := cmd.(*Mark); ok {
@@ -137,8 +139,9 @@ func (x *history) follow(t *testing.T, h *harness, rnd *rand.Rand, between func(
 	return marks
 }
 
-// recovers reports whether entries[from:to] contains a Recover. A node that has not applied the
-// Recover refuses later snapshots.
+// recovers reports whether entries[from:to] contains a Recover command. A node cannot skip such
+// entries by restoring a snapshot: until it has applied the Recover, it refuses snapshots that
+// were taken afterwards.
 func (x *history) recovers(t *testing.T, from, to int) bool {
 	t.Helper()
 	return slices.ContainsFunc(x.entries[from:to], func(e Entry) bool {

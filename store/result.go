@@ -24,7 +24,7 @@ const (
 	AcceptOK          AcceptCode = 1
 	AcceptOverLimit   AcceptCode = 2 // a limit would be exceeded; see AcceptItem.Limit
 	AcceptStalePolicy AcceptCode = 3 // the message was checked against an outdated policy
-	AcceptTokenGone   AcceptCode = 4 // the Token is outdated, or belongs to another run of the node
+	AcceptTokenGone   AcceptCode = 4 // the command's Token (its idempotency key) is outdated, or is not from the proposing node's current process
 	AcceptDuplicate   AcceptCode = 5 // duplicate of a recent message; see Message.Digest
 )
 
@@ -34,15 +34,16 @@ type AcceptResult struct{ Items []AcceptItem }
 // An AcceptItem is the result of one message.
 type AcceptItem struct {
 	Code AcceptCode
-	// For AcceptOK, Number is the message's own number, even within a submit_multi. For
-	// AcceptDuplicate, Number identifies the original message. If the original belongs to a
-	// submit_multi, Number is the first accepted message of that submit_multi. The ESME knows
-	// only that number.
+	// For AcceptOK, Number is the number assigned to the message. Each destination of a
+	// submit_multi gets its own. For AcceptDuplicate, Number identifies the original message.
+	// If the original was part of a submit_multi, Number identifies the first accepted message
+	// of that PDU, because the ESME received only that message_id.
 	Number Number
 	Limit  uint8 // for AcceptOverLimit, the index of the Charge whose limit was exceeded
 }
 
-// BeginResult is the result of Begin, with one item per attempt.
+// BeginResult is the result of Begin, with one item per attempt. An attempt is one call to a
+// provider's API.
 type BeginResult struct{ Attempts []BegunAttempt }
 
 // A BegunAttempt permits the leader to make an API call. The call must contain only the
@@ -64,7 +65,7 @@ type BegunMember struct {
 
 // FinishResult is the result of Finish.
 type FinishResult struct {
-	Applied int // number of outcomes that changed their attempt
+	Applied int // number of call outcomes that were recorded in their attempts
 	Late    int // number of outcomes that arrived too late to have an effect
 }
 
@@ -74,7 +75,7 @@ type ReportResult struct{ Codes []ReportCode }
 // A ReportCode describes the effect of a report.
 type ReportCode uint8
 
-// The possible result codes.
+// These are the possible result codes.
 const (
 	ReportApplied   ReportCode = 1 // the report made the message final
 	ReportDuplicate ReportCode = 2 // the message was already final
@@ -95,7 +96,7 @@ type ReplaceResult struct{ Code ReplaceCode }
 // A ReplaceCode says whether a message was replaced.
 type ReplaceCode uint8
 
-// The possible result codes.
+// These are the possible result codes.
 const (
 	ReplaceOK          ReplaceCode = 1
 	ReplaceLate        ReplaceCode = 2 // the message does not exist, has a different revision, or is not waiting to be sent
@@ -106,7 +107,8 @@ const (
 // same value again changes nothing, not even the record's time.
 type PutResult struct{ Changed []bool }
 
-// IncomingResult is the result of Incoming. Taken is false for duplicates.
+// IncomingResult is the result of Incoming. Taken has one element per message, which is false
+// if the message was a duplicate.
 type IncomingResult struct{ Taken []bool }
 
 // BindResult is the result of BindOpen.
@@ -118,7 +120,7 @@ type BindResult struct {
 // NodeUpResult is the result of NodeUp.
 type NodeUpResult struct {
 	OK          bool
-	Incarnation uint64 // the node's incarnation after the command
+	Incarnation uint64 // the node's start counter after the command
 }
 
 // PolicyResult is the result of PutPolicy.
@@ -133,7 +135,8 @@ type PurgeResult struct {
 	More     bool // the Purge stopped at its limit, so more work may remain
 }
 
-// None is the result of commands that return nothing, and of entries that were already applied.
+// None is the result of commands that return nothing. It is also returned when Raft replays a
+// log entry that was already applied.
 type None struct{}
 
 func (*AcceptResult) kind() byte    { return resultAccept }

@@ -148,8 +148,8 @@ func (s *Store) installSnapshot(path string) error {
 	return s.swap(l)
 }
 
-// foreign reports whether a file belongs to another cluster. A new node does not know its
-// cluster id yet, and takes it from its first snapshot.
+// foreign reports whether the snapshot with header h belongs to another cluster. A new node has
+// no cluster id yet, so it accepts its first snapshot and adopts the id from there.
 func (s *Store) foreign(h *header) bool {
 	m := &s.machine.meta
 	if h.cluster == s.machine.cluster || m.index == 0 {
@@ -172,7 +172,7 @@ func receive(r io.Reader, path string) error {
 
 // swap makes a loaded file the current one. It closes the old file when its readers are done.
 func (s *Store) swap(l *loadedState) error {
-	s.begins.setLeader("") // the leader may have changed in the entries that the snapshot covers
+	s.begins.setLeader("") // forget the known leader, because the log entries that the snapshot skips may include a leader change
 	s.mu.Lock()
 	old := s.file
 	s.machine, s.file, s.view = l.machine, l.file, l.view

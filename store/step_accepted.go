@@ -2,8 +2,9 @@ package store
 
 import "encoding/binary"
 
-// The method "accepted" records a StepAccepted for an encoded message. It must produce the same
-// bytes as Step.walk. For speed, it copies the encoded fields instead of building a Step.
+// The method "accepted" records the journal event (a Step) that says that a message was
+// accepted. For speed, it builds no Step value, but copies fields from raw, the encoded
+// message. It must produce the same bytes as the ordinary encoder, Step.walk.
 func (r *stepRecorder) accepted(n Number, raw []byte, v *messageView, status *Status) {
 	if r == nil {
 		return
@@ -38,7 +39,8 @@ type encodedFields struct {
 	dataCoding, part, parts uint8
 }
 
-// find reads the fields from a valid message. See appendKept for their order.
+// find fills f from raw, which must be a valid encoded message. The encoder appendKept defines
+// the order of the fields.
 func (f *encodedFields) find(raw []byte, v *messageView, texts bool) {
 	d := decoder{b: raw, off: v.texts}
 	if v.flags&hasTexts != 0 {
@@ -55,7 +57,7 @@ func (f *encodedFields) find(raw []byte, v *messageView, texts bool) {
 	switch {
 	case v.concatenated():
 		f.part, f.parts = v.segment.Seq, v.segment.Total
-	case v.flags&hasParts != 0: // a joined message has no Echo, so the next field is the number of parts
+	case v.flags&hasParts != 0: // a message that was joined from parts is encoded without the Echo field, so the number of parts comes next
 		f.parts = uint8(d.uvarint())
 	}
 }

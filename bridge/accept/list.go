@@ -50,9 +50,9 @@ func (a *Acceptor) SubmitList(ctx context.Context, c Client, d policy.Draft, to 
 }
 
 // decideList adds a message to s for each destination that the policy allows. If the draft has
-// an idempotency key (ref), decideList also adds a probe for each valid phone number that the
-// policy refuses. A probe is a placeholder message that only detects duplicates; see
-// probeCharges.
+// an idempotency key (ref), a refused destination may have been accepted in an earlier request.
+// To find out, decideList adds a placeholder message for it, provided that the phone number is
+// valid. See probeCharges.
 func (s *submission) decideList(p *policy.Current, draft policy.Draft, to []string) {
 	if s.account.Webhook != "" {
 		draft.Wants = store.WantsSuccess | store.WantsFailure
@@ -92,8 +92,10 @@ func probeCharges(cmd *store.Accept, sets map[chargeKey]int) int {
 	return set
 }
 
-// compareOriginals compares each duplicate with its original message and completes its result.
-// If the original was purged, the contents are assumed to match.
+// compareOriginals completes the results of the messages that the store reported as duplicates.
+// A duplicate succeeds if its content equals that of the original message, and is refused
+// otherwise. If the original has been deleted from the store, the contents are assumed to be
+// equal.
 func (a *Acceptor) compareOriginals(ctx context.Context, d *direct) error {
 	caughtUp := false
 	for i := range d.messages {

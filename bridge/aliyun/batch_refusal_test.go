@@ -6,9 +6,10 @@ import (
 	"time"
 )
 
-// When a batch fails with an "isv." error, the API may still have sent some of its messages.
-// Answer.Whole must therefore be false. Otherwise the bridge could retry the whole batch and
-// send duplicates.
+// When a batch fails with an error code that starts with "isv.", the API may still have sent
+// some of its messages. Answer.Whole says that an error applies to every message of the batch,
+// so it must be false here. Otherwise the bridge could retry the whole batch and send
+// duplicates.
 func TestNoBusinessRefusalHoldsForAWholeBatch(t *testing.T) {
 	table, err := NewTable(map[string]Outcome{"isv.NEW_QUOTA": {Class: "account"}, "isv.NEW_RATE": {Class: "throttle"}})
 	if err != nil {

@@ -40,9 +40,9 @@ var _ provider.Sender = (*Client)(nil)
 
 // Config configures a Client.
 type Config struct {
-	// UniqueOutIDs states that no earlier installation of the bridge can have used the same
-	// OutIds. An OutId is the ID that the bridge gives to a call. If UniqueOutIDs is true,
-	// Client.Find matches calls by OutId alone and ignores their send time.
+	// An OutId is the ID that the bridge gives to an API call. Set UniqueOutIDs if no earlier
+	// installation of the bridge can have used the same OutIds. Client.Find then matches calls
+	// by OutId alone and ignores their send time.
 	UniqueOutIDs bool
 
 	Routes     []Route

@@ -32,8 +32,8 @@ func remoteSources(t *testing.T) map[string]func(url string) (*Temporary, error)
 	}
 }
 
-// unusedURL returns a URL on which no server listens. An open client connection occupies the
-// port, so no other program can start to listen there.
+// unusedURL returns a URL on which no server listens. Its port is the local port of an outgoing
+// connection that stays open during the test, so no other program can start to listen there.
 func unusedURL(t *testing.T) string {
 	t.Helper()
 	conn, err := net.Dial("tcp", serve(t, respond(200, "")).Listener.Addr().String())
@@ -47,7 +47,8 @@ func unusedURL(t *testing.T) string {
 // Each credential source returns an error for every kind of server failure. The error can
 // include the server's error code, but no other data from the request or response.
 func TestSourcesFail(t *testing.T) {
-	// This response is valid for both STS and the metadata service.
+	// The token service (STS) nests the keys under "Credentials", and the instance metadata
+	// service puts them at the top level. The response "good" has both forms.
 	flat := `"AccessKeyId":"STS.i","AccessKeySecret":"` + testSecret + `","SecurityToken":"` + testToken +
 		`","Expiration":"` + inAnHour().UTC().Format(time.RFC3339) + `"`
 	good := `{"Code":"Success",` + flat + `,"Credentials":{` + flat + `}}`
@@ -73,7 +74,7 @@ func TestSourcesFail(t *testing.T) {
 		{"keys with a line break", respond(200, strings.ReplaceAll(good, "STS.i", `i\nX: y`)), errNoSession.Error()},
 		{"oversized answer", respond(200, `{"X":"`+strings.Repeat("x", maxKeysAnswer)+`"}`), "too long"},
 		{"hangs", func(_ http.ResponseWriter, r *http.Request) {
-			_, _ = io.Copy(io.Discard, r.Body) // the server detects a disconnect only after reading the body
+			_, _ = io.Copy(io.Discard, r.Body) // net/http cancels r.Context on a disconnect only if the body has been read
 			<-r.Context().Done()
 		}, "the request timed out"},
 		{"cut", func(http.ResponseWriter, *http.Request) { panic(http.ErrAbortHandler) }, "EOF"},

@@ -70,7 +70,7 @@ func TestFrozenWhileDialling(t *testing.T) {
 			if got := served.Load(); got != tt.served {
 				t.Errorf("the server received %d requests, want %d", got, tt.served)
 			}
-			// The old deadline does not affect the next call.
+			// The first call's deadline must not affect the next call.
 			call.Before = c.now().Add(20 * time.Second)
 			if a := send(t, c, call); a.Kind != store.OutcomeAccepted {
 				t.Errorf("next call: answer = %+v, want accepted", a)

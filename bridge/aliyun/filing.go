@@ -16,11 +16,11 @@ type TemplateApplication struct {
 	Class         string // otp, notice or promotion
 	International bool
 	Attributes    map[string]string // type of each variable, such as "numberCaptcha"
-	Signature     string            // an approved signature
+	Signature     string            // an approved SMS signature (sender name) to use with the template
 	Remark        string            // note for the reviewer, with the purpose and a complete example
 	Website       string            // sent as the parameter ApplySceneContent
 	Contacts      []Contact         // sent as the parameter TrafficDriving
-	Proofs        []string          // object keys of uploaded documents; sent as the parameter MoreData
+	Proofs        []string          // storage keys of supporting documents that were uploaded earlier; sent as the parameter MoreData
 }
 
 // A Contact names the owner of a phone number that appears in a template's fixed text.
@@ -98,8 +98,9 @@ type SignApplication struct {
 	Update        bool   // true if the account already has the signature
 }
 
-// FileSign calls CreateSmsSign or UpdateSmsSign, and returns the OrderId. The signature is valid
-// for all classes of templates.
+// FileSign submits an SMS signature for approval, and returns the OrderId. It calls
+// CreateSmsSign or UpdateSmsSign. It always asks for a general-purpose signature, which all
+// classes of templates can use.
 func (c *Client) FileSign(ctx context.Context, route string, a SignApplication) (order string, err error) {
 	action, source := "CreateSmsSign", "0"
 	if a.Update {
@@ -127,7 +128,7 @@ type SignDetails struct {
 
 // A SignRegistration is the state of a signature at one carrier.
 type SignRegistration struct {
-	OperatorCode string // mobile, unicom or telecom
+	OperatorCode string // "mobile", "unicom" or "telecom" (China Mobile, China Unicom, China Telecom)
 	// RegisterStatus is -2 (not submitted), -1 (in progress), 0 (refused), 1 (registered, but not
 	// verified), 2 (lapsed) or 3 (registered). It is nil if the answer omits it.
 	RegisterStatus        *int

@@ -12,9 +12,9 @@ import (
 	"smppbridge/bridge/provider"
 )
 
-// A FilingError describes a failed call that submits a template or signature for approval, or
-// queries such an application. If a permission is missing, the error wraps
-// provider.ErrCatalogDenied.
+// A FilingError is the error of a call to Alibaba Cloud's approval API. Such calls submit
+// templates and SMS signatures (sender names) for approval, or query the result. If a
+// permission is missing, the error wraps provider.ErrCatalogDenied.
 type FilingError struct {
 	Code string
 	// Message is the API's explanation of the error. It can quote the request, so the Error
@@ -58,11 +58,11 @@ func (c *Client) callJSON(ctx context.Context, routeName, action string, params 
 	}
 	maps.DeleteFunc(params, func(_, value string) bool { return value == "" })
 	if strings.HasPrefix(action, "Create") || strings.HasPrefix(action, "Update") {
-		ctx = context.WithoutCancel(ctx) // After a cancellation, the caller would not know whether the change was made.
+		ctx = context.WithoutCancel(ctx) // Never interrupt a call that changes something: the caller would not know whether the change was made.
 	}
 	got := r.call(ctx, keys, request{action: action, query: params})
 	switch {
-	case got.Status != http.StatusOK: // Omit the gateway's message, because it can quote the credentials.
+	case got.Status != http.StatusOK: // Such errors come from Alibaba Cloud's API gateway. Omit their Message, because it can quote the credentials.
 		return filingError(action, got.failure, "")
 	case got.code != codeOK:
 		return filingError(action, got.failure, got.text("Message"))

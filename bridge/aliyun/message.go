@@ -25,8 +25,9 @@ type pushedMessage struct {
 	SequenceID looseString `json:"sequence_id"` // can be a JSON number or a string
 }
 
-// usable reports whether m is a valid incoming message. A phone number is not enough, because
-// delivery reports also have one.
+// usable reports whether m is a valid incoming message. A delivery report also decodes into a
+// pushedMessage with a phone number. To rule that out, m must have a DestCode, a Content or a
+// SequenceID.
 func (m *pushedMessage) usable() bool {
 	if m.DestCode == "" && m.Content == "" && m.SequenceID == "" {
 		return false

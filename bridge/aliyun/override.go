@@ -24,11 +24,12 @@ var stats = map[store.Ending]string{
 	store.EndUnknown: "UNKNOWN", store.EndRejected: "REJECTD",
 }
 
-// An Outcome describes how the bridge handles a result code of the API. In an override, an
-// empty field keeps the built-in value.
+// An Outcome describes how the bridge handles a result code of the API. The policy can override
+// the built-in Outcome of a code. Fields that the policy leaves empty keep their built-in
+// values.
 type Outcome struct {
 	Class  string  // retry, throttle, permanent, account, phone or uncertain
-	Status *uint32 // command_status for a submit_sm_resp that waits for the API's response
+	Status *uint32 // command_status of the submit_sm_resp, if the bridge delays that PDU until the API has answered
 	Stat   string  // value of this field in the SMPP receipt
 	Err    string  // value of this field in the SMPP receipt
 }
@@ -106,9 +107,9 @@ func override(code string, o Outcome) (row, error) {
 	return r, nil
 }
 
-// keepScopes records which of the policy's codes can concern a single recipient of a batch. A
-// built-in code keeps its built-in setting, because an override does not change how the API
-// behaves. A new code is marked if isPerRecipient returns true or if its class is "retry".
+// keepScopes fills t.perRecipient for the codes that the policy lists. That map says whether an
+// error code can be caused by a single recipient of a batch. A built-in code keeps its built-in
+// value, because the policy cannot change how the API behaves.
 func (t *Table) keepScopes(lists ...[]row) {
 	for _, list := range lists {
 		for _, r := range list {

@@ -30,8 +30,8 @@ type Route struct {
 	Workers     int           // maximum number of concurrent calls; 0 = DefaultWorkers
 	Timeout     time.Duration // time limit for a whole call; 0 = DefaultTimeout
 	// ConnectTimeout is the dial timeout, rounded up to whole seconds. It defaults to
-	// DefaultConnectTimeout. Keep it below Timeout, so that a hanging dial is reported as a
-	// dial error.
+	// DefaultConnectTimeout. Keep it below Timeout. A hanging dial is then reported as a dial
+	// error, which proves that nothing was sent.
 	ConnectTimeout time.Duration
 }
 
@@ -63,8 +63,9 @@ func newRoute(cfg Route, now func() time.Time) (*route, error) {
 	return &route{Route: cfg, url: target, http: client, busy: make(chan struct{}, cfg.Workers)}, nil
 }
 
-// reuseConnections passes the connections of each old route to the new route with the same name.
-// It closes them if the route was removed, or if its endpoint or timeouts have changed.
+// reuseConnections passes the connections of each old route to the new route with the same
+// name. If the route was removed, or its endpoint or timeouts have changed, its idle
+// connections are closed instead.
 func reuseConnections(previous, next map[string]*route) {
 	for name, old := range previous {
 		if r := next[name]; r != nil && *r.url == *old.url && r.Timeout == old.Timeout && r.ConnectTimeout == old.ConnectTimeout {

@@ -14,13 +14,13 @@ import (
 // Client.Sent reads every result page for the requested days. It skips days that the API no
 // longer stores.
 func TestSentLists(t *testing.T) {
-	now := time.Date(2026, 3, 6, 0, 3, 0, 0, beijing) // So soon after midnight, the previous day is also searched.
+	now := time.Date(2026, 3, 6, 0, 3, 0, 0, beijing) // Just after midnight, a search for today's messages also reads the previous day.
 	many := make([]string, 51)
 	for i := range many {
 		many[i] = detailRow(fmt.Sprintf("sb-1-%d", i), 1, "")
 	}
 	days := map[string][]string{
-		"20260304": {detailRow("sb-1-a", 3, "DELIVERED")}, // detailRow always sets SendDate to 5 March
+		"20260304": {detailRow("sb-1-a", 3, "DELIVERED")}, // the row's SendDate is still 5 March, because detailRow uses a fixed date
 		"20260305": many,
 		"20260306": {strings.ReplaceAll(detailRow("sb-1-b", 2, "MOBILE_NOT_ON_SERVICE"), "2026-03-05 00:00:06", "")},
 	}

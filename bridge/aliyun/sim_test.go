@@ -75,7 +75,7 @@ func TestUncertainIsResolved(t *testing.T) {
 		{aliyunsim.FaultHTML502, true}, {aliyunsim.FaultHTML502, false},
 		{aliyunsim.FaultEmpty503, true}, {aliyunsim.FaultEmpty503, false},
 		{aliyunsim.FaultTruncated, true}, {aliyunsim.FaultGarbage, true},
-		{aliyunsim.FaultBusiness, true}, {aliyunsim.FaultBusiness, false}, // The default code is isp.SYSTEM_ERROR.
+		{aliyunsim.FaultBusiness, true}, {aliyunsim.FaultBusiness, false}, // FaultBusiness answers isp.SYSTEM_ERROR by default.
 	}
 	for _, rpcV1 := range []bool{false, true} {
 		sim, client := startSim(t, nil, rpcV1)
@@ -179,8 +179,9 @@ func TestSimulatorRefusals(t *testing.T) {
 		c.Template, c.Recipients[0].Params = "SMS_100000001", `{"code":"482913"}`
 		return c
 	}
-	// The limit is one call per calendar minute. Even if the minute changes during the loop,
-	// two of the three calls share a minute. So at least one call is rejected.
+	// The simulator allows one one-time code per phone number and calendar minute. Even if the
+	// minute changes during the loop, two of the three calls share a minute. So at least one
+	// call is refused.
 	var refused provider.Answer
 	for i := range 3 {
 		if a := client.Send(context.Background(), otp(i)); a.Kind == store.OutcomeRetry {
@@ -236,7 +237,7 @@ func TestSimulatorReports(t *testing.T) {
 	t.Cleanup(hook.Close)
 	_, client := startSim(t, func(c *aliyunsim.Config) {
 		c.ReportURL = hook.URL + "/callback/" + secret + "/smsreport"
-		c.SkipURLCheck = true // Otherwise the simulator's URL check would receive the 503 response.
+		c.SkipURLCheck = true // Otherwise the simulator would probe ReportURL first, and the probe would use up the single 503 response.
 		c.Reports.Retries = []time.Duration{time.Millisecond}
 		c.Outcomes = map[string]aliyunsim.Outcome{"2222": {ErrCode: "MOBILE_NOT_ON_SERVICE"}}
 	}, false)

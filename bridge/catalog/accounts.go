@@ -18,18 +18,20 @@ import (
 )
 
 const (
-	// maxCatalogAge is how long a catalog stays in use if syncs fail. After that, the bridge
-	// assumes that all templates and signatures are approved. The API still rejects messages
-	// that it cannot send.
+	// maxCatalogAge is how long a catalog (see Accounts) stays in use if it cannot be fetched
+	// again. After that, the bridge assumes that the provider has approved all templates and
+	// SMS signatures (sender names). If one is not approved, the provider's API rejects the
+	// message.
 	maxCatalogAge = 24 * time.Hour
 
 	// recheckInterval is how often a node checks whether a catalog has become older than maxCatalogAge.
 	recheckInterval = time.Minute
 )
 
-// Accounts holds a catalog of templates and signatures for each provider account in the policy.
-// On the leader, [Accounts.Sync] fetches the catalogs from the API and writes them to the
-// replicated store. On every node, [Accounts.Follow] reads them from that store.
+// Accounts holds a catalog for each provider account in the policy. A catalog lists the
+// templates and SMS signatures that are registered with the provider. On the leader,
+// [Accounts.Sync] fetches the catalogs from the API and writes them to the replicated store. On
+// every node, [Accounts.Follow] reads them from that store.
 type Accounts struct {
 	node    *state.Node
 	source  provider.CatalogSource // nil disables the sync
@@ -54,9 +56,9 @@ func NewAccounts(node *state.Node, source provider.CatalogSource, reg prometheus
 	return a
 }
 
-// Missing reads the catalogs from this node's store. For each account, it returns the policy's
-// templates and signatures that the account cannot send. Package policy calls it before a
-// policy takes effect. Calls must not be concurrent.
+// Missing reads the catalogs from this node's store. It returns, by provider account, the
+// templates and SMS signatures that are in the policy but that the account cannot use. Package
+// policy calls Missing before a policy takes effect. Calls must not be concurrent.
 func (a *Accounts) Missing(doc *configs.Policy) map[string]*policy.Missing {
 	a.metrics.init(doc)
 	known := a.read(doc, a.known.Load())
@@ -118,7 +120,7 @@ func (a *Accounts) Follow(ctx context.Context, current *policy.Current) error {
 		if err != nil {
 			a.node.Log.ErrorContext(ctx, "policy not compared with the catalogs", "err", err)
 		}
-		if done || err != nil { // After an error, retry at the next change or after recheckInterval.
+		if done || err != nil { // An error counts as a finished check, so that the retry waits for the next change or for recheckInterval.
 			checkedVersion, checkedAt = version, a.node.Steady()
 		}
 	})

@@ -144,7 +144,7 @@ func (r *rig) apply(cmd store.Command) store.Result {
 	return res
 }
 
-// bindElsewhere binds a receiver to another node.
+// bindElsewhere records in the store that a receiver is bound at another node.
 func (r *rig) bindElsewhere(node, account string, id uint64) store.Bind {
 	r.t.Helper()
 	b := store.Bind{Node: node, Incarnation: 1, Session: id, Account: account, Receives: true}
@@ -154,8 +154,9 @@ func (r *rig) bindElsewhere(node, account string, id uint64) store.Bind {
 	return b
 }
 
-// queue puts the receipts of n new messages into an account's outbox. The messages appear to be
-// from before a restart of this node, so the receipts do not wait for a submit_sm_resp.
+// queue puts the receipts of n new messages into an account's outbox. A receipt normally waits
+// until the message's submit_sm_resp has been sent. To avoid that wait, the messages look as if
+// they were submitted before this node restarted.
 func (r *rig) queue(account string, n int) {
 	r.t.Helper()
 	r.queueFrom(store.Origin{Node: r.node.ID}, account, n)
@@ -265,7 +266,7 @@ func (e *esme) respond(after time.Duration, seq uint32, resp smpp.PDU) {
 	time.AfterFunc(after, func() {
 		e.writing.Lock()
 		defer e.writing.Unlock()
-		_, _ = e.conn.Write(smpp.Append(nil, smpp.StatusOK, seq, resp)) // esme.read detects a broken connection
+		_, _ = e.conn.Write(smpp.Append(nil, smpp.StatusOK, seq, resp)) // the error is ignored, because esme.read detects a broken connection
 	})
 }
 
@@ -295,7 +296,8 @@ func (e *esme) receipts() int {
 	return len(e.heard)
 }
 
-// inFlightAnswer encodes the answer of a node that is still delivering these entries.
+// inFlightAnswer encodes the answer with which another node reports that it is still delivering
+// the outbox entries seqs.
 func inFlightAnswer(seqs []uint64) []byte {
 	answer := []byte{1}
 	for _, seq := range seqs {

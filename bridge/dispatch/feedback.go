@@ -8,7 +8,8 @@ import (
 	"smppbridge/store"
 )
 
-// learn uses the answer to a call to update the route's circuit and rate.
+// learn updates a route's circuit breaker and sending rate from the provider's answer to a
+// call.
 func (s *routeStates) learn(c *call, a *provider.Answer) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -17,7 +18,7 @@ func (s *routeStates) learn(c *call, a *provider.Answer) {
 	if a.Kind == store.OutcomeAccepted {
 		delete(x.singly, c.key.template)
 	}
-	if a.Throttled && !c.repeats(a) { // each message lowers the route's rate only once
+	if a.Throttled && !c.repeats(a) { // a message that is throttled again on a retry does not lower the rate again
 		x.rate.halve(c.route.QPS, now)
 	}
 	switch {
@@ -39,7 +40,7 @@ func (s *routeStates) learn(c *call, a *provider.Answer) {
 func (s *routeStates) learnSuccess(x *routeState, c *call, a *provider.Answer, now time.Time) {
 	x.outages, x.refusals = nil, nil
 	switch {
-	case x.circuit.exempt == exemptUnrefused && a.Kind == store.OutcomeAccepted: // this success shows that the provider does not refuse all messages
+	case x.circuit.exempt == exemptUnrefused && a.Kind == store.OutcomeAccepted: // The circuit opened because the provider refused messages. This one was accepted, so the route works.
 		x.circuit.close(now)
 		s.logCircuit(c.route.Name, x)
 	case (c.probe || x.circuit.closed()) && x.circuit.success(c.generation, now):
@@ -47,9 +48,10 @@ func (s *routeStates) learnSuccess(x *routeState, c *call, a *provider.Answer, n
 	}
 }
 
-// learnOutage counts a call that got no usable answer as a failure of the route. A failure to
-// connect always counts. But if the request was sent, one bad message could be the cause. Such
-// failures therefore count only once for each phone number. The caller must hold s.mu.
+// learnOutage handles a call that got no usable answer. A failure to connect always counts
+// against the route's circuit breaker. If the request was sent, the cause could be one bad
+// message instead of the route. Such failures therefore count only once for each phone number.
+// The caller must hold s.mu.
 func (s *routeStates) learnOutage(x *routeState, c *call, a *provider.Answer, now time.Time) {
 	p, written := &c.members[0], a.Kind != store.OutcomeRetry
 	counts := x.outages.add(p.phone()) || !written
@@ -69,7 +71,7 @@ func (s *routeStates) learnOutage(x *routeState, c *call, a *provider.Answer, no
 	}
 }
 
-// logCircuit logs a change of a circuit. The caller must hold s.mu.
+// logCircuit logs the new state of a route's circuit breaker. The caller must hold s.mu.
 func (s *routeStates) logCircuit(route string, x *routeState) {
 	switch x.circuit.state {
 	case circuitOpen:

@@ -11,7 +11,8 @@ import (
 	"smppbridge/store"
 )
 
-// request returns the call in the form that its route's provider needs.
+// request converts c to a provider.Call. Which fields it fills depends on the provider of c's
+// route.
 func (c *call) request(outID string, before time.Time) provider.Call {
 	t := c.members[0].template
 	req := provider.Call{OutID: outID, Route: c.route.Name, Kind: c.route.Kind, Template: t.Code, Before: before,
@@ -45,7 +46,8 @@ func (p *plannedMessage) original() *provider.Original {
 	return o
 }
 
-// filled inserts the message's parameters into a template text, in the same way as the API.
+// filled replaces each ${name} in a template text with the message's value for that variable,
+// as Alibaba Cloud would.
 func filled(wording string, m *store.Message) string {
 	var params map[string]string
 	if json.Unmarshal([]byte(m.Params), &params) != nil { // the message has no parameters

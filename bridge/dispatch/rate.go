@@ -10,10 +10,10 @@ import (
 // When the provider throttles a call, the route's rate is halved. The rate then grows each
 // second by a tenth of the configured qps.
 const (
-	rateScale        = 1000                   // the store's unit is 1/1000 call per second
+	rateScale        = 1000                   // the store needs integer limits, so rates are given to it in calls per 1,000 seconds
 	rateIncrease     = 0.1                    // increase per second, as a fraction of qps
 	minRate          = 0.01                   // lowest rate, as a fraction of qps; a lower rate would recover too slowly
-	throttleTogether = 500 * time.Millisecond // throttled calls within this time count only once
+	throttleTogether = 500 * time.Millisecond // after the rate is halved, further throttled calls are ignored for this long
 )
 
 // rate is the number of calls per second that a route may make. It drops below the route's qps

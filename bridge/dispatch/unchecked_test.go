@@ -5,8 +5,9 @@ import (
 	"time"
 )
 
-// If the state file was restored from an old copy, its messages may have been sent already.
-// They must not be used to probe a route before they have been checked.
+// A probe is a real message that is sent to test whether a failed route works again. If the
+// state file was restored from an old copy, its waiting messages may have been sent already.
+// Such a message must not become a probe until the provider has been asked about it.
 func TestProbeSkipsUncheckedMessages(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		r.accept("main", "知hello", probeReads+1)

@@ -30,8 +30,8 @@ type Config struct {
 // A Caller is the authenticated sender of a request.
 type Caller struct {
 	Account string
-	From    net.Addr // the caller's address, which is recorded with each refusal
-	Nonce   string   // id of a signed request; used as the ref if the body has no ref
+	From    net.Addr // the caller's address, which is recorded if one of its messages is refused
+	Nonce   string   // unique id of a signed request; serves as the idempotency key if the body has no "ref" field
 	Done    func()   // optional; called after the answer is written
 }
 
@@ -103,8 +103,8 @@ func (h *handler) serveReady(w http.ResponseWriter) {
 	writeAnswer(w, http.StatusOK, Answer[any]{Message: "ready"})
 }
 
-// serve authenticates a request and runs its operation. The operation continues if the caller
-// disconnects, so that its messages are counted.
+// serve authenticates a request and runs op. A disconnecting caller does not cancel op: its
+// messages may be accepted anyway, and op must then count them in the metrics.
 func (h *handler) serve(w http.ResponseWriter, r *http.Request, op operation) {
 	body, err := readBody(w, r)
 	if err != nil {

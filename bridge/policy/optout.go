@@ -22,8 +22,8 @@ import (
 // Records are never removed.
 const SpaceOptOut = "optout"
 
-// errCodeOptedOut is the receipt error code for an opted-out phone number. The API's
-// USER_REJECT maps to the same code.
+// errCodeOptedOut is the err field of a receipt for a phone number that has opted out. Receipts
+// have the same value when the provider reports USER_REJECT.
 const errCodeOptedOut = "107"
 
 var errOptedOut = errors.New("the number has opted out of the account's messages of this class")
@@ -34,8 +34,9 @@ const (
 	ChosenByOperator = "operator" // an operator's command
 )
 
-// An OptOutRule is an account's compiled opt_out section: its keywords, and the classes that an
-// opt-out blocks. The zero value disables opt-outs.
+// An OptOutRule is the compiled form of an account's opt_out section in the policy. It holds
+// the keywords, such as STOP, and the message classes that an opt-out blocks. The zero value
+// disables opt-outs.
 type OptOutRule struct {
 	words   map[string]bool // true for opt-out keywords, false for opt-in keywords
 	classes map[string]bool // classes that an opt-out blocks
@@ -99,7 +100,7 @@ func (c *Current) checkOptOut(a *Account, class, phone string) error {
 	return err
 }
 
-// optOutError is like checkOptOut, but does not count the refusal.
+// optOutError is like checkOptOut, but does not update the metrics.
 func (c *Current) optOutError(a *Account, class, phone string) error {
 	if !a.OptOutRule.classes[class] || !c.optedOut(a.SystemID, class, phone) {
 		return nil
@@ -115,7 +116,7 @@ type OptOutChoice struct {
 	By  string // ChosenByOperator, or "" for an incoming message
 }
 
-// value returns the value of the choice's record.
+// value encodes the choice in the format described at [SpaceOptOut].
 func (c *OptOutChoice) value() []byte {
 	word := "in "
 	if c.Out {

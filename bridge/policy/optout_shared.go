@@ -8,16 +8,17 @@ import (
 	"smppbridge/store"
 )
 
-// AllAccounts is the account name for an opt-out whose account is unknown. Such a shared
-// opt-out applies to every account, unless the recipient later opts in to that account. It
-// never blocks one-time codes.
+// AllAccounts is used in place of an account name when a recipient opts out and the bridge
+// cannot tell from which account. This "shared" opt-out blocks the messages of every account,
+// except one-time codes. If the recipient later opts in to one account, that account may send
+// again.
 const AllAccounts = ""
 
 // HeedsOptOuts reports whether an opt-out stops any messages of the account.
 func (a *Account) HeedsOptOuts() bool { return len(a.OptOutRule.classes) > 0 }
 
 // optedOut reports whether an opt-out blocks an account's message to a phone number. The caller
-// must first check that opt-outs apply to the class.
+// must first check that the account applies opt-outs to this class of message.
 func (c *Current) optedOut(account, class, phone string) bool {
 	if r, _ := c.node.Store.Record(SpaceOptOut, OptOutKey(account, phone)); isOut(r.Value) {
 		return true
@@ -36,9 +37,10 @@ func (c *Current) SharedOptOut(account, phone string) bool {
 	return !ok || chosenAt(own).Before(chosenAt(shared))
 }
 
-// chosenAt returns the time of a stored opt-out or opt-in. If that time is more than a minute
-// after the record was written, it comes from a wrong clock. chosenAt then returns the write
-// time instead, because the store corrects write times after a clock jump.
+// chosenAt returns the time at which a recipient opted out or in. A record holds both that time
+// and the time at which it was written. A choice dated more than a minute after the write comes
+// from a wrong clock, so chosenAt returns the write time instead. The write time is more
+// reliable, because the store corrects it after a clock jump.
 func chosenAt(r store.Record) time.Time {
 	_, at, _ := ParseOptOutChoice(r.Value)
 	if put := store.FromMillis(r.At); at.Sub(put) > time.Minute {
@@ -55,7 +57,7 @@ func (c *Current) needsRecord(x *OptOutChoice) bool {
 	case ok && chosenAt(r).After(x.At):
 		return false
 	case account == AllAccounts, !x.Out && c.SharedOptOut(account, phone):
-		return true // the time must be updated, because SharedOptOut compares the times of two records
+		return true // store even an unchanged choice, because SharedOptOut needs its latest time
 	case ok:
 		return isOut(r.Value) != x.Out
 	}

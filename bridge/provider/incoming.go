@@ -24,8 +24,9 @@ type IncomingReport struct {
 // A ReportMatcher distinguishes delivery reports from incoming messages that look like reports.
 // *Bridge implements it.
 type ReportMatcher interface {
-	// Matches reports whether r has the id of a message that was sent to r.Phone. It waits for
-	// the answers to calls in flight, unless ctx ends first.
+	// Matches reports whether r has the id of a message that was sent to r.Phone. A report can
+	// arrive before the provider's answer that assigns the id. Matches therefore waits until
+	// the running send calls are answered, or until ctx ends.
 	Matches(ctx context.Context, r IncomingReport) bool
 }
 
@@ -41,17 +42,17 @@ type Reporter interface {
 type IncomingMessage struct {
 	Phone    string    // the sender's number, in the source's format
 	DestCode string    // the destination number with its extension; "" = unknown
-	SignName string    // signature of the SMS that this message replies to; "" = unknown
-	Text     string    // the whole text; not for logs
+	SignName string    // SMS signature (sender name) of the message that this one replies to; "" = unknown
+	Text     string    // the whole text; must not be logged
 	SentAt   time.Time // send time according to the source; zero = unknown
 	ID       string    // the source's id for the message (sequence_id); "" = none
 
-	Part bool `json:",omitempty"` // whether Text is one part of a long message; a part is never an opt-out or opt-in
+	Part bool `json:",omitempty"` // whether Text is one part of a multipart message; parts are not checked for keywords such as STOP
 }
 
 // These limits apply to incoming messages.
 const (
-	maxIncomingText  = 16 << 10 // bytes; fits into 255 parts in any alphabet
+	maxIncomingText  = 16 << 10 // in bytes; a text of this size fits into 255 SMS parts in any alphabet
 	maxIncomingPhone = 18       // digits; leaves space for a country code in an SMPP address
 )
 
@@ -65,8 +66,8 @@ func (m *IncomingMessage) Deliverable() bool {
 // An Inbox accepts incoming messages. *Bridge implements it.
 type Inbox interface {
 	// Incoming returns after the messages are committed, including messages that belong to no
-	// account. If it returns an error, the source must deliver all messages again. Duplicates
-	// are detected.
+	// account. If it returns an error, the source must deliver all messages again. That is
+	// safe, because Incoming detects duplicates.
 	Incoming(ctx context.Context, messages []IncomingMessage) error
 }
 

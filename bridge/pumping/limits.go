@@ -8,11 +8,10 @@ import (
 	"strings"
 )
 
-// README.md explains these constants. After changing one, measure the error rates again with
-// TestErrorRates.
-//
-// A block is a range of 10,000 phone numbers. The baseline is an account's usual traffic. An
-// account is "learning" until it has a baseline.
+// These constants define how much traffic to one prefix is suspected to be SMS pumping fraud. A
+// prefix is a country code or a block of 10,000 phone numbers. The baseline is an account's
+// usual traffic. An account is "learning" until it has a baseline. README.md explains the
+// values. After changing one, measure the error rates again with TestErrorRates.
 const (
 	shortMargin = 100 // number of messages per prefix that is always allowed in 15 minutes
 	longMargin  = 200 // number of messages per prefix that is always allowed in 6 hours
@@ -20,13 +19,13 @@ const (
 
 	peerRank      = 12 // Each block is compared with the account's 12th busiest block.
 	peerFactor    = 5
-	activeMinutes = 3 // Shorter bursts to a block are ignored, because sorted mailing lists cause them.
+	activeMinutes = 3 // A block is checked only if it had traffic in this many recent minutes, because a mailing list sorted by number causes harmless short bursts.
 
 	learningDays   = 3
 	learningFactor = 5    // The margins of a learning account are multiplied by this factor.
-	learningShare  = 0.25 // extra margin per country while learning, as a fraction of the main country's traffic
+	learningShare  = 0.25 // while an account is learning, each country's margin grows by this fraction of the busiest country's traffic
 
-	trustMinutes = dayMinutes // time during which a resumed prefix is not checked
+	trustMinutes = dayMinutes // how long a prefix is exempt from checks after its pause ends
 )
 
 // A suspect is a prefix whose traffic exceeds its limit.
@@ -42,9 +41,10 @@ type comparison struct {
 	learning bool    // true if the account has no baseline yet
 }
 
-// suspects returns the prefixes that exceed their limits. In the account's home country and in
-// its main (busiest) country, only single blocks can be suspects. For any other country, the
-// traffic of its suspected blocks is subtracted before the country is checked.
+// suspects returns the prefixes that exceed their limits. The account's home country and its
+// main (busiest) country are never suspected as a whole, but their blocks can be. Any other
+// country is suspected if it still exceeds its limit without the traffic of its suspected
+// blocks.
 func (t *traffic) suspects(home string) (list []suspect) {
 	var busy []*prefix
 	for _, p := range t.Prefixes {
@@ -55,7 +55,7 @@ func (t *traffic) suspects(home string) (list []suspect) {
 	if len(busy) == 0 {
 		return nil
 	}
-	slices.SortStableFunc(busy, func(a, b *prefix) int { return len(b.Digits) - len(a.Digits) }) // Blocks come first.
+	slices.SortStableFunc(busy, func(a, b *prefix) int { return len(b.Digits) - len(a.Digits) }) // Check blocks before countries.
 	c, explained := t.compare(home), map[*prefix]level{}
 	for _, p := range busy {
 		country := t.prefix(countryOf(p.Digits))
@@ -131,9 +131,10 @@ func (t *traffic) pause(p *prefix) {
 	p.Paused = true
 }
 
-// resume marks a prefix as no longer paused and exempts it from checks for a day. The resumed
-// traffic could cause a pause of the whole country, so the country is exempted too. This is
-// unnecessary for the home country and the main country, which are never paused.
+// resume ends the pause of a prefix and exempts the prefix from checks for a day. The traffic
+// of a resumed block could push its whole country over the limit, so the country is exempted
+// too. The home country and the main (busiest) country need no exemption, because they are
+// never paused as a whole.
 func (t *traffic) resume(p *prefix, home string) {
 	p.Paused, p.TrustedUntil = false, t.Minute+trustMinutes
 	if country := t.prefix(countryOf(p.Digits)); country.Digits != home && country != t.compare(home).main {

@@ -7,9 +7,9 @@ import (
 	"smppbridge/smpp"
 )
 
-// TestMarksOfLateAnswers covers a session with out-of-order responses. Each submit has a
-// sequence number, called its mark. The session must keep each mark until the response is
-// written, and then remove it.
+// TestMarksOfLateAnswers answers a session's submits out of order. The session numbers the
+// submits, and calls these numbers marks. Wrote(mark) must become true only when the response
+// to that submit has been written. Afterwards, the session must not keep the mark in memory.
 func TestMarksOfLateAnswers(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		e := r.bind("192.0.2.7", "any", smpp.Transmitter)
@@ -58,9 +58,9 @@ func TestMarksOfLateAnswers(t *testing.T) {
 	})
 }
 
-// TestMarksInFlightWhenLateOnesBegin switches a session to out-of-order responses while earlier
-// submits are unanswered. Wrote must return false for each submit until its own response is
-// written.
+// TestMarksInFlightWhenLateOnesBegin calls NextMark(true), which announces an out-of-order
+// response, while two earlier submits are unanswered. Session.Wrote must return false for each
+// submit until its own response is written.
 func TestMarksInFlightWhenLateOnesBegin(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		e := r.bind("192.0.2.7", "any", smpp.Transmitter)

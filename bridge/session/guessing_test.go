@@ -14,8 +14,8 @@ import (
 )
 
 // TestGuessingIsSlowedDown checks that an attacker can try only about one password every four
-// seconds (turnEvery). A correct password from the same address must still work, even on its
-// first use.
+// seconds (turnEvery). A client at the attacker's address must still be able to bind with the
+// correct password, even if it has never bound before.
 func TestGuessingIsSlowedDown(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		began := time.Now()
@@ -53,9 +53,9 @@ func TestParallelGuessesShareTheTurns(t *testing.T) {
 	})
 }
 
-// TestSameWrongPasswordIsNotLongerEachTime lets a client retry an old password. The retries do
-// not count as guesses. The password is hashed once, and another client at the same address can
-// bind.
+// TestSameWrongPasswordIsNotLongerEachTime lets a client retry an outdated password 600 times.
+// Repeating the same password must not count as further guesses. The server must hash it only
+// once, and must still accept the correct password from the same address.
 func TestSameWrongPasswordIsNotLongerEachTime(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		hashed := r.countHashes()
@@ -87,8 +87,9 @@ func (r *rig) countHashes() func() int {
 }
 
 // TestAccountUnderAttack lets 200 addresses try different passwords for one account. After 50
-// guesses, only passwords from trusted addresses are verified. The policy lists the legitimate
-// client's address, so even its first bind must not be delayed.
+// wrong guesses, the server refuses binds from untrusted addresses without checking the
+// password. The legitimate client's address is trusted because the policy lists it, so even its
+// first bind must not be delayed.
 func TestAccountUnderAttack(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		passed, open := r.gate()
@@ -167,7 +168,8 @@ func TestOwnerBehindTheAttackersAddress(t *testing.T) {
 }
 
 // TestAddressIsLockedOut checks that 20 failed binds lock an address, even with different
-// system_ids. An IPv6 /64 counts as one address.
+// system_ids. Further bad binds from that address get ESME_RBINDFAIL, but correct credentials
+// still work. An IPv6 /64 counts as one address.
 func TestAddressIsLockedOut(t *testing.T) {
 	for name, addrs := range map[string]struct{ from, other string }{
 		"IPv4": {"192.0.2.7", "192.0.2.8"}, "IPv6": {"2001:db8:1:2::%d", "2001:db8:1:3::1"},

@@ -14,9 +14,10 @@ import (
 // variables appear.
 type values [maxVariables]string
 
-// tidy cleans up v, the value of variable i in an exact match. It removes white space around
-// the value. If the text ends with two full stops, it removes the extra one. If the cleaned
-// value would break the variable's rule, tidy returns v unchanged.
+// tidy cleans up v, the value of variable i, after a text has matched the template exactly. It
+// removes white space around the value. If both the last value and the template end with a full
+// stop, it removes the one in the value. If the cleaned value would break the variable's rule,
+// tidy returns v unchanged.
 func (p *pattern) tidy(i int, v string) string {
 	clean := v
 	if i == len(p.rules)-1 && (p.suffix() == "。" || p.suffix() == ".") {
@@ -74,8 +75,8 @@ func cutSecondStop(v, stop string) string {
 }
 
 // national converts a phone number to the format that the API accepts. It removes white space,
-// and removes the country code from a mobile number in mainland China. It leaves values of
-// other kinds unchanged.
+// and removes the country code from a mobile number in mainland China. If the rule is not for
+// phone numbers, it returns v unchanged.
 func (r VarRule) national(v string) string {
 	if !r.Kind.isPhone() {
 		return v
@@ -117,8 +118,9 @@ func (r VarRule) refusal(v string) Reason {
 }
 
 // checkContent returns the index of the first value that has a URL, a traditional Chinese
-// character or a wrong format. It returns fitsAll if all values are valid. These checks run
-// after the text is split into values. A failure does not cause another split to be tried.
+// character or a wrong format. If all values are valid, the index is the constant fitsAll.
+// These checks run after the matcher has divided the text among the variables. If a check
+// fails, the matcher does not try to divide the text differently.
 func (s *Set) checkContent(p *pattern, v *values) (reason Reason, variable int) {
 	for i, rule := range p.rules {
 		if s.hasForbidden(rule, v[i]) {

@@ -10,7 +10,7 @@ import (
 	"smppbridge/store"
 )
 
-// Tag is the optional parameter of a submit that holds a W3C traceparent.
+// Tag identifies the SMPP optional parameter in which a client can submit a W3C traceparent.
 const Tag smpp.Tag = 0x1404
 
 const (
@@ -41,7 +41,8 @@ func parseParent(s string) Parent {
 	return Parent(b[2:])
 }
 
-// Echo returns the optional parameter to append to Message.Echo.
+// Echo encodes p as an optional parameter for store.Message.Echo. That field holds the optional
+// parameters that are stored with a message and copied into its receipt.
 func (p Parent) Echo() string { return store.TraceTLV + string(p) }
 
 func fromEcho(echo string) Parent {
@@ -60,15 +61,16 @@ func Strip(echo string) string {
 	return echo
 }
 
-// A clientLimit counts the messages that joined a client's trace in the current second.
+// A clientLimit counts the messages whose traceparent was accepted in the current second.
 type clientLimit struct {
 	mu     sync.Mutex
 	second int64          // guarded by mu
 	counts map[string]int // number of messages per account; guarded by mu
 }
 
-// Admit returns the Parent for one message. The result is empty if the traceparent is invalid or
-// not sampled, or if the account has reached traces.client_rate.
+// Admit returns the Parent for one message. The result is empty if the traceparent is invalid
+// or lacks the "sampled" flag. It is also empty if the account has reached traces.client_rate,
+// its limit of traced messages per second.
 func (t *Tracer) Admit(account, traceparent string, now time.Time) Parent {
 	p := parseParent(traceparent)
 	if p == "" {

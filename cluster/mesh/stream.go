@@ -158,7 +158,7 @@ func (m *Mesh) answer(ctx context.Context, from string, stream *yamux.Stream) {
 	defer cancel()
 	var wg sync.WaitGroup
 	defer wg.Wait()
-	wg.Go(func() { // this read returns when the peer closes the stream, or when this method returns
+	wg.Go(func() { // The peer sends nothing after its request. This read therefore blocks until the peer closes the stream, or until the deferred call below sets an expired deadline.
 		_, _ = stream.Read(make([]byte, 1))
 		cancel()
 	})

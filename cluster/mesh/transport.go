@@ -22,9 +22,9 @@ const (
 	rpcTimeout   = 5 * time.Second // timeout of a Raft request, or of each 256 KiB of a snapshot
 )
 
-// maxPending is the maximum number of incoming connections that have not sent their first
-// message, the "hello". At the limit, the oldest connection is closed. It is probably not from
-// a node, because nodes send the hello within milliseconds.
+// maxPending is the maximum number of incoming connections that have not yet sent their first
+// message, the "hello". At the limit, the oldest of them is closed. This is unlikely to hit a
+// real node, because nodes send the hello within milliseconds.
 const maxPending = 64
 
 // A port is the node's cluster port. It holds the TCP listener and all connections with other
@@ -35,7 +35,7 @@ type port struct {
 	dial     func(addr string, timeout time.Duration) (net.Conn, error)
 	nodeAt   func(addr string) string // returns the node expected at addr, or "" if unknown
 	raft     chan net.Conn            // accepted connections that carry Raft's messages
-	mesh     chan *portConn           // accepted connections that carry requests
+	mesh     chan *portConn           // accepted connections that carry all other requests between nodes
 	closed   chan struct{}
 	wg       sync.WaitGroup // tracks the acceptLoop and receive goroutines, which Close ends
 	refusals logLimiter
@@ -117,7 +117,7 @@ func (p *port) receive(c net.Conn) {
 		conn.Conn = tls.Server(c, p.opts.ServerTLS)
 	}
 	kind, peer, err := answerHello(conn, p.opts.Self())
-	admitted := err == nil && p.admit(conn, kind, Link{Node: peer.Node}) == nil // Options.Admission logs its own refusals
+	admitted := err == nil && p.admit(conn, kind, Link{Node: peer.Node}) == nil // the error of admit is dropped, because Options.Admission has already logged it
 	p.identified(conn, peer)
 	if err != nil {
 		p.logRefusal("refused a connection to the cluster port", c.RemoteAddr(), err)
@@ -140,8 +140,9 @@ func (p *port) receive(c net.Conn) {
 	}
 }
 
-// logRefusal logs a refused or closed connection, at most once a minute per host and message.
-// The limit is not per node name, because a client could send a new name each time.
+// logRefusal logs a refused or closed connection, at most once a minute for each remote host
+// and msg. The limit does not use the node name from the hello, because a client could evade it
+// by changing that name.
 func (p *port) logRefusal(msg string, addr net.Addr, err error) {
 	if addr == nil || errors.Is(err, net.ErrClosed) || errors.Is(err, io.EOF) {
 		return // the client probably only tested whether the port is open
@@ -314,12 +315,13 @@ type portConn struct {
 	net.Conn
 	tcp   net.Conn // the TCP connection; if TLS is off, it is the same as Conn
 	port  *port
-	probe bool     // true for a temporary connection of AskAt; set before the peer field
+	probe bool     // true if Mesh.AskAt opened the connection for a single request; must be set before peer
 	peer  Identity // identity from the hello; set under port.mu before the connection is used
 }
 
 // Close implements net.Conn. It skips the TLS close_notify alert, which could block if the peer
-// is unreachable. Truncation is still detected, because all messages include their length.
+// is unreachable. The peer does not need that alert to detect a truncated message, because all
+// messages include their length.
 func (c *portConn) Close() error {
 	c.port.mu.Lock()
 	delete(c.port.conns, c)

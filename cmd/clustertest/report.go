@@ -78,7 +78,8 @@ func (w *row) enter(number int, r *round, t tally, err error) {
 	}
 }
 
-// close records violations that were found only by the final check of all rounds.
+// close counts the duplicate or unexpected sends that the final check found after all rounds
+// had ended. It does nothing if a round has already reported such sends.
 func (w *row) close(late int) {
 	if late > 0 && w.sum.doubled+w.sum.ghosts == 0 {
 		w.sum.doubled += late

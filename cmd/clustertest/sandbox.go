@@ -14,14 +14,15 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// insideEnv is set for the process inside the sandbox.
+// insideEnv names the environment variable that tells the program that it already runs inside
+// the sandbox.
 const insideEnv = "SMPPBRIDGE_CLUSTERTEST_INSIDE"
 
 // enter reruns the program in new network, mount and PID namespaces, and returns its exit code.
 // When the new process exits or crashes, the kernel removes its devices, mounts and child
 // processes.
 func enter() (int, error) {
-	runtime.LockOSThread() // keep this thread alive, because its end would trigger Pdeathsig in the child
+	runtime.LockOSThread() // Linux sends Pdeathsig when the thread that started the child ends, so keep this thread alive
 	defer runtime.UnlockOSThread()
 	cmd := exec.Command("/proc/self/exe", os.Args[1:]...)
 	cmd.Env = append(os.Environ(), insideEnv+"=1")
@@ -29,7 +30,7 @@ func enter() (int, error) {
 	cmd.SysProcAttr = &syscall.SysProcAttr{
 		Cloneflags: syscall.CLONE_NEWNET | syscall.CLONE_NEWNS | syscall.CLONE_NEWPID,
 		Pdeathsig:  syscall.SIGKILL,
-		Setpgid:    true, // otherwise the child would get Ctrl-C from both the terminal and the loop below
+		Setpgid:    true, // the goroutine below forwards Ctrl-C, so the child must not also get it from the terminal
 	}
 	signals := make(chan os.Signal, 1)
 	signal.Notify(signals, os.Interrupt, syscall.SIGTERM)
@@ -43,7 +44,7 @@ func enter() (int, error) {
 		for {
 			select {
 			case s := <-signals:
-				_ = cmd.Process.Signal(s) // the process may have exited already
+				_ = cmd.Process.Signal(s) // the error is ignored, because the child may have exited already
 			case <-done:
 				return
 			}

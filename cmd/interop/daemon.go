@@ -81,7 +81,8 @@ func (d *daemon) stop() error {
 	return nil
 }
 
-// job returns the job that a client runs against this daemon.
+// job returns the instructions for the SMPP client in rec: how to bind to this daemon, and what
+// to send.
 func (d *daemon) job(rec record) job {
 	host, port, _ := net.SplitHostPort(d.smpp)
 	n, _ := strconv.Atoi(port)
@@ -122,7 +123,7 @@ func (d *daemon) executed(ctx context.Context) (map[string][]string, error) {
 	return sent, nil
 }
 
-// checkLog checks that the debug log contains no text, phone number or password of the run.
+// checkLog checks that the daemon's debug log leaks no message text, phone number or password.
 func (d *daemon) checkLog(records []record) error {
 	b, err := os.ReadFile(d.log)
 	if err != nil {

@@ -11,11 +11,11 @@ import (
 	"testing"
 )
 
-// frame returns a TCP segment for port 2775. tshark associates its source port, 44818, with
-// another protocol.
+// frame returns an Ethernet frame with a TCP segment to port 2775. By default, tshark assigns
+// the source port 44818 to another protocol. The segment must be decoded as SMPP nevertheless.
 func frame(seq uint32, payload []byte) []byte {
 	b := make([]byte, 12, 66+len(payload))
-	b = append(b, 0x08, 0x00, 0x45, 0x00) // Ethernet's type, IPv4
+	b = append(b, 0x08, 0x00, 0x45, 0x00) // EtherType IPv4, then the start of the IP header
 	b = binary.BigEndian.AppendUint16(b, uint16(40+len(payload)))
 	b = append(b, 0, 1, 0x40, 0, 64, 6, 0, 0, 127, 0, 0, 1, 127, 0, 0, 1)
 	b = binary.BigEndian.AppendUint16(b, 44818)
@@ -25,7 +25,8 @@ func frame(seq uint32, payload []byte) []byte {
 	return append(b, payload...)
 }
 
-// pcap returns a capture file with these segments. A repeated payload becomes a retransmission.
+// pcap returns a capture file with one TCP segment per payload. A payload that equals the
+// previous one is written as a TCP retransmission.
 func pcap(payloads ...[]byte) []byte {
 	b := binary.LittleEndian.AppendUint32(nil, 0xA1B2C3D4)
 	b = append(b, 2, 0, 4, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 4, 0, 1, 0, 0, 0)

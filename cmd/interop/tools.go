@@ -17,7 +17,7 @@ type tools struct {
 	python            string // empty if smpplib is not installed
 	haproxy           string
 	dumpcap, tshark   string
-	cache             string // directory of the npm package
+	cache             string // directory in which the npm package "smpp" is installed
 }
 
 // nodePath returns the environment variable that lets Node.js find the npm package.
@@ -30,7 +30,7 @@ func findTools(ctx context.Context, cache string) (tools, error) {
 	for _, p := range []struct {
 		path         *string
 		name, pkg    string
-		version, out string // arguments of a test run, and its expected output
+		version, out string // arguments that check the installation, and a text that the output must contain
 	}{
 		{&t.bearerbox, "bearerbox", "kannel", "", ""},
 		{&t.smsbox, "smsbox", "kannel", "", ""},

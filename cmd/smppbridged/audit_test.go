@@ -26,8 +26,9 @@ func auditLines(t *testing.T, body string) (lines []string) {
 	return lines
 }
 
-// Audited routes work while the cluster still has the version of the first release. After the
-// upgrade to the latest cluster version, audit entries are stored and survive a restart.
+// Admin requests that normally write an audit entry must also succeed while the cluster version
+// is too old to store such entries. After the upgrade to the latest cluster version, the
+// entries are stored and survive a restart.
 func TestAuditLogAcrossUpgrade(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t, func(o *options) { o.Cluster.HoldVersion = true })
@@ -53,7 +54,7 @@ func TestAuditLogNamesUsers(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)
 	s.eventually("the cluster reaches the expected version", func() bool { return s.store.ClusterVersion() == store.Version })
-	var secrets struct{ Secret, Token any } // Each response is decoded into this struct.
+	var secrets struct{ Secret, Token any } // ask saves the generated password and the login token here, for later requests.
 	ask := func(method, path, body string) string {
 		req, _ := http.NewRequest(method, "http://"+s.httpAddr.String()+path, strings.NewReader(body))
 		req.Header.Set("Authorization", fmt.Sprint("Bearer ", secrets.Token))
@@ -67,7 +68,7 @@ func TestAuditLogNamesUsers(t *testing.T) {
 		return string(answer)
 	}
 	ask("POST", "/v1/users", `{"name":"duty1","role":"admin"}`)
-	ask("POST", "/v1/pause", "") // This request is refused, so it creates no audit entry.
+	ask("POST", "/v1/pause", "") // This request has no valid token yet. It is refused and creates no audit entry.
 	ask("POST", "/v1/login", fmt.Sprintf(`{"name":"duty1","password":%q}`, secrets.Secret))
 	ask("POST", "/v1/resume", `{"by":"duty2"}`)
 	ask("POST", "/v1/login", `{"name":"duty1","password":"wrong"}`)

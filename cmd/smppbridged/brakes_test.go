@@ -29,8 +29,8 @@ func (s *system) mustRequest(method, path, body string, want int, into any) {
 	}
 }
 
-// A pause survives a restart. The paused messages can be counted and cancelled. Sending
-// continues when the pause is removed.
+// A pause of an account (a "brake" in the admin API) survives a restart. The waiting messages
+// can be counted and cancelled. Sending continues when the pause is removed.
 func TestBrakesAnswer(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)
@@ -81,7 +81,8 @@ func TestBrakesAnswer(t *testing.T) {
 	}
 }
 
-// /v1/uncertain lists a message whose API response was lost. The list contains no private data.
+// If the provider's response to a send is lost, /v1/uncertain lists the message. The list must
+// not contain the text or the full phone number.
 func TestUncertainAnswer(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)
@@ -93,7 +94,7 @@ func TestUncertainAnswer(t *testing.T) {
 	s.fault(aliyunsim.Fault{Kind: aliyunsim.FaultDrop})
 	id := s.bind("test", smpp.Transceiver).mustSubmit(phone, "private")
 	var text string
-	s.eventually("/v1/uncertain lists the message", func() bool { // The list changes, because the node retries the message every second.
+	s.eventually("/v1/uncertain lists the message", func() bool { // The node retries the message every second, so the message keeps leaving and re-entering the list. The test must therefore poll.
 		var code int
 		code, text = s.admin(http.MethodGet, "/v1/uncertain?limit=10")
 		return code == http.StatusOK && strings.Contains(text, id)
@@ -110,7 +111,7 @@ func TestBrakeOnThreeNodes(t *testing.T) {
 		t.Skip("starts three nodes")
 	}
 	f := startThree(t)
-	for _, s := range f.nodes { // Pauses work only after the new cluster has raised its version.
+	for _, s := range f.nodes { // A new cluster starts with an old cluster version that does not support pauses. Wait until it has upgraded itself.
 		s.eventually("the cluster version is raised", func() bool { return s.store.ClusterVersion() >= store.Version })
 	}
 	refuses := func(c *client) bool {
@@ -139,7 +140,7 @@ func TestBrakeOnThreeNodes(t *testing.T) {
 	id := c.mustSubmit(phone, "private")
 	f.nodes[1].bind("otp", smpp.Transmitter).mustSubmit("13900000077", "您的验证码是4711，5分钟内有效，请勿泄露。")
 	f.nodes[1].eventually("another account's message is sent", func() bool { return f.nodes[1].smsCount("13900000077") > 0 })
-	want(t, "total SMS sent, which must not grow during the pause", f.smsCount(), before)
+	want(t, "SMS sent to the paused account's recipient", f.smsCount(), before)
 	f.nodes[0].mustRequest(http.MethodDelete, "/v1/brakes/account/test", "", http.StatusOK, nil)
 	want(t, "receipt state", c.receipt(id).State, smpp.StateDelivered)
 }

@@ -50,9 +50,9 @@ func TestProblemsOfOtherNodesAndWithoutMajority(t *testing.T) {
 	expectOnPage(viewer, "/routes", "no leader answers")
 }
 
-// sevenHoursLater wraps a cluster node and adds seven hours to its clock. Its Answer method
-// does nothing, so that a second problem monitor cannot replace the handlers of the node's own
-// monitor.
+// sevenHoursLater wraps a cluster node and adds seven hours to its clock. The test builds a
+// second problem monitor on it. A monitor registers its request handlers with Answer. Here
+// Answer does nothing, so the handlers of the node's real monitor stay in place.
 type sevenHoursLater struct{ *cluster.Node }
 
 func (c sevenHoursLater) Now() time.Time { return c.Node.Now().Add(7 * time.Hour) }

@@ -18,7 +18,8 @@ import (
 func (s *system) recover(args ...string) (out string, err error) {
 	s.t.Helper()
 	config := filepath.Join(s.t.TempDir(), "node.yaml")
-	// The credential files are missing on purpose: systemd provides them only to the service.
+	// The configuration names credential files that do not exist. The command must work without
+	// them, because systemd provides them only to the running service.
 	write(s.t, config, fmt.Sprintf("node_id: %s\ndata_dir: %s\ncluster: {listen: %q}\n"+
 		"callback: {secret_file: $CREDENTIALS_DIRECTORY/callback}\ncredentials: {default: {source: file, file: $CREDENTIALS_DIRECTORY/key}}\n",
 		s.opts.NodeID, s.opts.DataDir, s.opts.Cluster.Listen))
@@ -75,7 +76,7 @@ func TestLostMajorityIsNotSentTwice(t *testing.T) {
 		t.Fatal(err)
 	}
 	f.sim.SetReportURL("http://" + freeAddr(t) + "/nowhere")
-	leader.ask(http.MethodPost, "/v1/resume", "") // The response reports the stopped node as an error, which is expected.
+	leader.ask(http.MethodPost, "/v1/resume", "") // The response is ignored: it reports an error for the stopped node.
 	leader.eventually("half of the messages are sent", func() bool { return len(f.sim.Ledger()) == len(sent) })
 	for _, s := range f.nodes {
 		if s != left {
@@ -132,7 +133,8 @@ func (s *system) backUp() string {
 }
 
 // A node that is restored from a backup has all messages that were accepted before the backup.
-// It sends no message twice. The recover command keeps the replaced files.
+// It sends no message twice. With --replace, the recover command moves the node's old data
+// aside instead of deleting it.
 func TestBackupAndBack(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t, func(o *options) { o.HTTP.Listen = freeAddr(t) })
@@ -164,7 +166,7 @@ func TestBackupAndBack(t *testing.T) {
 	s.wantRecoverError(exitData, damaged, "--backup", damaged, "--replace", "--yes")
 	s.mustRecover("--backup", backup, "--replace")
 	names, err := filepath.Glob(filepath.Join(s.opts.DataDir, "*"))
-	if err != nil || len(names) != 6 || !strings.Contains(names[3], replacedName) { // The other five entries are journal, log, raft, spool and state.db.
+	if err != nil || len(names) != 6 || !strings.Contains(names[3], replacedName) { // The six entries are journal, log, raft, the old data, spool and state.db.
 		t.Errorf("data directory = %q, %v; want six entries, including the replaced data", names, err)
 	}
 	s.start()

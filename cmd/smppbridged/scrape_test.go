@@ -9,9 +9,9 @@ import (
 	"smppbridge/smpp"
 )
 
-// /metrics stays small for 5,000 accounts, because only the 200 active accounts get series.
-// Each active account uses two templates and has one refused submit. All accounts have a
-// budget.
+// /metrics must stay small with 5,000 accounts. Only the 200 accounts that send messages may
+// get time series. To create many kinds of series, every account has a budget, and each of the
+// 200 uses two templates and has one submit refused.
 func TestScrapeOfManyAccountsIsSmall(t *testing.T) {
 	t.Parallel()
 	const accounts, active, limit = 5000, 200, 10_000

@@ -68,7 +68,7 @@ Gaps in the journal are reported on standard error.` + timesHelp,
 	formatFlag(cmd, &f.format)
 	cmd.Flags().UintVar(&f.limit, "limit", 0, "maximum number of messages; 0 means all (default: 100 in a table, otherwise all)")
 	cmd.Flags().BoolVar(&f.unmasked, "unmasked", false, "show whole phone numbers, and export stored texts; the node logs the request")
-	cmd.Flags().BoolVar(&f.steps, "steps", false, "add the steps of each message")
+	cmd.Flags().BoolVar(&f.steps, "steps", false, "add the processing steps of each message")
 	return cmd
 }
 
@@ -105,7 +105,7 @@ func (f *findFlags) run(cmd *cobra.Command, filter journal.Filter) error {
 		}
 		found += uint(len(page.Messages))
 		gaps = mergeGaps(append(gaps, page.Missing...))
-		query.After, query.Since = page.Next, page.Since // All pages must use the same search period.
+		query.After, query.Since = page.Next, page.Since // The node may have chosen a default start time. Reuse it, so that all pages cover the same period.
 	}
 	if err := out.close(); err != nil {
 		return err

@@ -37,8 +37,8 @@ func newTemplateUsers(accounts []configs.Account) *templateUsers {
 	return u
 }
 
-// allShared reports whether all pairs of templates must be compared. This is necessary if an
-// account may use all templates, or if there are no accounts.
+// allShared reports whether every pair of templates is assumed to have a common user. That is
+// the case if one account may use all templates, or if the policy has no accounts.
 func (u *templateUsers) allShared() bool { return len(u.accounts) == 0 || len(u.unrestricted) > 0 }
 
 // share reports whether any account may use both templates.

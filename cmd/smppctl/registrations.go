@@ -8,8 +8,8 @@ import (
 	"smppbridge/bridge/provider"
 )
 
-// printRegistrations prints whether each approved SMS signature is registered with each of
-// China's three mobile carriers.
+// printRegistrations prints a table of the approved SMS signatures (sender names). It shows
+// their registration state at China's three mobile carriers.
 func printRegistrations(out io.Writer, accounts []catalog.Status) error {
 	table := newTable(out)
 	for i := range accounts {

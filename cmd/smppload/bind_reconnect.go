@@ -16,7 +16,7 @@ const maxBackoff = 5 * time.Second
 // A backoff computes the wait before a reconnect. The zero value is ready to use.
 type backoff struct {
 	wait  time.Duration
-	since time.Duration // when the last connection was made
+	since time.Duration // time of the last successful reconnect, measured from the start of the load test
 }
 
 // next returns the time to wait. The time starts at the given initial value and doubles with
@@ -93,7 +93,7 @@ func (b *bind) reconnectLocked(ctx context.Context) bool {
 		}
 		if err := b.connectLocked(ctx); err != nil {
 			b.addrIndex++
-			continue // Drop this error, so that the original error in b.err is reported.
+			continue // Ignore this error. The report shows b.err, the error that first broke the connection.
 		}
 		b.retry.since = b.run.clock()
 		if b.phase >= unbinding {

@@ -57,7 +57,8 @@ const (
 	EndedFailed  Reason = "file cannot be written"
 )
 
-// A Status describes a running or finished trace. Number is masked.
+// A Status describes a running or finished trace. Number is the traced phone number, in masked
+// form.
 type Status struct {
 	Running  bool      `json:"running"`
 	File     string    `json:"file"`
@@ -168,14 +169,14 @@ func (t *Trace) Run(ctx context.Context) error {
 	return nil
 }
 
-// run writes batches of PDUs until the trace ends. After each batch, it sleeps as long as the
-// writing took, so it uses at most half of one CPU core. If it cannot keep up, the queue fills
-// and drops PDUs.
+// run writes batches of PDUs until the trace ends. After each batch, it sleeps for the same
+// time that the batch took to write. It therefore uses at most half of one CPU core. If it
+// cannot keep up, the queue fills and drops PDUs.
 func (t *Trace) run(ctx context.Context, timeUp <-chan time.Time) (Reason, error) {
 	var spare batch
 	rest := time.NewTimer(0)
 	defer rest.Stop()
-	var wake <-chan struct{} // It is nil during the sleep, which disables its select case.
+	var wake <-chan struct{} // nil while the loop sleeps, which disables the case <-wake
 	for {
 		select {
 		case <-ctx.Done():
@@ -199,7 +200,7 @@ func (t *Trace) run(ctx context.Context, timeUp <-chan time.Time) (Reason, error
 // takes about 50 µs.
 const yieldEvery = 16
 
-// writeWaiting writes the queued PDUs. The optional argument is the previous batch, whose
+// writeWaiting writes the queued PDUs. If spare is not nil, it holds the previous batch, whose
 // memory is reused.
 func (t *Trace) writeWaiting(spare *batch) error {
 	if spare == nil {
@@ -219,7 +220,7 @@ func (t *Trace) writeWaiting(spare *batch) error {
 		written++
 		octets = octets[r.octets:]
 		if i%yieldEvery == yieldEvery-1 {
-			runtime.Gosched() // Let the sessions run. The Go scheduler would preempt this goroutine only after 10 ms.
+			runtime.Gosched() // Let the SMPP sessions run. Without this call, they could wait 10 ms for the scheduler to preempt this goroutine.
 		}
 	}
 	t.mu.Lock()
@@ -262,7 +263,7 @@ func (t *Trace) end(s *Status) {
 	t.status.Octets = t.pcap.size
 }
 
-// note returns the summary for the file's last packet.
+// note returns a summary of the trace, which is written as the last packet of the pcap file.
 func (s *Status) note() string {
 	masking := "masked"
 	if s.Unmasked {

@@ -5,9 +5,9 @@ import (
 	"math"
 )
 
-// TimeLimits lists the values of the column "within", in seconds. The column shows the smallest
-// limit within which a message was delivered. It is empty if the message took longer or was not
-// delivered.
+// TimeLimits lists the possible values of the column "within", in seconds. That column rounds a
+// message's delivery time up to the next limit: 7 seconds become 10. It is empty if the
+// delivery took longer than the last limit, or if the message was not delivered.
 var TimeLimits = [...]int{5, 10, 30, 60}
 
 func withinSQL() string {
@@ -18,7 +18,9 @@ func withinSQL() string {
 	return sql + " ELSE '' END"
 }
 
-// firstTriesSQL implements Filter.FirstTries. See appendStepLine for the format of the steps.
+// firstTriesSQL implements Filter.FirstTries: it excludes retried messages and the second SMS
+// of a one-time code. The column "steps" holds a message's events, in the format of
+// appendStepLine.
 const firstTriesSQL = "NOT instr(steps, ' retry') AND NOT instr(steps, ' second_of')"
 
 // DeliversLess reports whether a has a significantly lower delivery rate than b. The difference

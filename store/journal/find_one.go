@@ -9,15 +9,16 @@ import (
 
 // A StepsQuery names one message for Journal.Steps.
 type StepsQuery struct {
-	MessageID string // the id exactly as the ESME received it; the newest match is used
+	MessageID string // the id exactly as the ESME received it; if several messages have it, the newest is used
 
 	// Number and AcceptedAt can be given instead of MessageID. Then only one day has to be
 	// searched.
 	Number     store.Number
 	AcceptedAt time.Time
 
-	// If Wait is true, Journal.Steps waits for recent steps to be imported into the journal,
-	// with the same timeout as Find. Otherwise it waits briefly or not at all.
+	// The journal imports events in the background, so it can lack the newest ones. If Wait is
+	// true, Journal.Steps waits up to searchWait for the import. Otherwise it waits briefly or
+	// not at all.
 	Wait bool
 }
 
@@ -26,7 +27,7 @@ type Timeline struct {
 	Record               // the message, with a masked phone number; Number is 0 if it was not found
 	Ending  store.Ending // final state, or 0 if the message is not final
 	Carrier string       // mobile network of the phone number
-	IsPart  bool         // true if the query named a part; Record then describes the whole long message
+	IsPart  bool         // true if the query named one part of a multipart message; Record describes the whole message
 	Missing []Gap
 }
 

@@ -15,7 +15,8 @@ import (
 	"smppbridge/store"
 )
 
-// reasonSQL computes Record.Reason. The endings 3 and 4 are store.EndExpired and store.EndDeleted.
+// reasonSQL computes Record.Reason. In the column "ending", 3 is store.EndExpired and 4 is
+// store.EndDeleted.
 const reasonSQL = `CASE WHEN state NOT IN ('failed', 'unknown') THEN '' WHEN ending = 3 THEN 'expired'
 	WHEN ending = 4 AND code <> '` + store.CodeNotNeeded + `' THEN 'cancelled' WHEN code <> '' THEN code ELSE err END`
 
@@ -64,9 +65,9 @@ func (r Record) masked() Record {
 	return r
 }
 
-// rowsNear returns the rows with the given numbers. The parts of a long message may have
-// arrived on different days, so it searches all days. It starts with the days closest to the
-// given time.
+// rowsNear returns the rows with the given message numbers. The journal is stored by day, and
+// the parts of a multipart message may have arrived on different days. rowsNear therefore
+// searches all days, starting with those closest to the given time.
 func (s *search) rowsNear(ctx context.Context, near time.Time, numbers ...store.Number) (rows []foundRow, err error) {
 	if len(numbers) == 0 {
 		return nil, nil
@@ -76,7 +77,8 @@ func (s *search) rowsNear(ctx context.Context, near time.Time, numbers ...store.
 	return s.rowsOf(ctx, days, numbers...)
 }
 
-// rowsOf reads the days in order, until it has the rows with the given numbers.
+// rowsOf searches the given days of the journal in order, until it has found a row for each
+// message number.
 func (s *search) rowsOf(ctx context.Context, days []Day, numbers ...store.Number) (rows []foundRow, err error) {
 	for i := 0; i < len(days) && len(rows) < len(numbers) && err == nil; i++ {
 		err = s.read(ctx, days[i], func(conn *sqlite3.Conn) error {

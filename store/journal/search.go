@@ -44,7 +44,8 @@ func (c condition) each(conn *sqlite3.Conn, what, order string, visit func(*sqli
 	return stmt.Err()
 }
 
-// inCounts reports whether c matches a row of the counts table.
+// inCounts reports whether c matches a row of the table "counts", which holds totals for groups
+// of messages.
 func (c condition) inCounts(conn *sqlite3.Conn) (found bool, err error) {
 	err = c.each(conn, "1 FROM counts", "", func(*sqlite3.Stmt) bool { found = true; return false })
 	return found, err
@@ -56,16 +57,16 @@ type search struct {
 	journal       *Journal
 	since, before time.Time // a zero time means no limit
 	state         string
-	keys          condition // tests the columns that both tables (messages and counts) have
-	details       condition // tests the other columns, except "state" and "accepted"
+	keys          condition // condition on the columns that exist in both the table "messages" and the table "counts"
+	details       condition // condition on the other columns of "messages", except "state" and "accepted"
 	personal      bool      // the filter has a phone number or an id
 	byID          bool      // the filter has an id
 	providerID    string    // if set, only messages with this OutId, BizId or RequestId match
 	gaps          []Gap     // periods whose data is unreadable or not imported yet
 }
 
-// newSearch validates and translates f. If catchUp is true, it waits until recent changes are
-// imported.
+// newSearch validates f and translates it to SQL. The journal imports events in the background.
+// If catchUp is true, newSearch waits up to searchWait for the newest ones.
 func newSearch(ctx context.Context, j *Journal, f Filter, catchUp bool) (*search, error) {
 	s := &search{journal: j, since: f.Since, before: f.Before, state: strings.ToLower(f.State), personal: f.Phone+f.SamePhone+f.ID != ""}
 	switch {
@@ -110,7 +111,7 @@ func (s *search) addColumns(f Filter) error {
 		}
 	}
 	if f.Err != "" {
-		padded := fmt.Sprintf("%03s", f.Err) // spreadsheets drop the leading zeros
+		padded := fmt.Sprintf("%03s", f.Err) // a code copied from a spreadsheet may have lost its leading zeros
 		s.keys = s.keys.and("err IN (?, ?)", f.Err, padded)
 		if padded > "000" && !s.personal {
 			s.keys = s.keys.and("err > '000'") // this redundant term lets SQLite use the index messages_err
@@ -126,12 +127,13 @@ func (s *search) addColumns(f Filter) error {
 		return nil
 	}
 	phone, err := PhoneCondition(f.Phone)
-	// With a subquery, even a masked number needs only a scan of the index, not of the table.
+	// A masked phone number such as 138****8000 needs a scan. The subquery makes SQLite scan
+	// the index instead of the whole table.
 	s.details = s.details.and("number IN (SELECT number FROM messages INDEXED BY messages_phone WHERE " + phone + ")")
 	return err
 }
 
-// days returns the stored days that overlap the period, newest first.
+// days returns the stored days that overlap the searched period, newest first.
 func (s *search) days() (days []Day) {
 	for _, d := range slices.Backward(s.journal.Days()) {
 		if d.End().After(s.since) && (s.before.IsZero() || d.Start().Before(s.before)) {
@@ -141,7 +143,8 @@ func (s *search) days() (days []Day) {
 	return days
 }
 
-// period returns the condition on the time of acceptance. It is empty if the period covers all of d.
+// period returns the condition that a message was accepted within the searched period. The
+// condition is empty if that period covers the whole day d.
 func (s *search) period(d Day) (c condition) {
 	roundUp := func(t time.Time) int64 { return t.Add(time.Millisecond - 1).UnixMilli() }
 	if s.since.After(d.Start()) {
@@ -167,8 +170,8 @@ func (s *search) messages(d Day) condition {
 	return c.with(s.details).and(CountedSQL)
 }
 
-// countRows returns a condition for the counts table. It selects the rows that may include
-// matching messages.
+// countRows returns a condition for the table "counts". It selects the rows whose totals may
+// include matching messages.
 func (s *search) countRows() condition {
 	switch s.state {
 	case "":
@@ -198,9 +201,9 @@ func (s *search) read(ctx context.Context, d Day, read func(*sqlite3.Conn) error
 // stepsWithin is the time after acceptance within which a message normally has its last event.
 const stepsWithin = 72 * time.Hour
 
-// addPending reports the period that is not imported yet as a gap. Events in that period can
-// belong to older messages. So the gap is omitted only if the searched period ended at least
-// stepsWithin earlier.
+// addPending adds a gap for the newest events, which the journal has not imported yet. These
+// events can belong to messages that were accepted up to stepsWithin earlier. If the searched
+// period ends even before that, no gap is added.
 func (s *search) addPending() {
 	if g := s.journal.Pending(); s.before.IsZero() || g.From.Sub(s.before) < stepsWithin {
 		s.gaps = append(s.gaps, g)
@@ -220,7 +223,8 @@ func (s *search) admits(phone string, accepted time.Time, steps string) bool {
 	return !s.journal.Hides(phone, accepted)
 }
 
-// Hides reports whether searches omit a message; see Config.Hidden.
+// Hides reports whether searches must omit a message because its phone number was erased. See
+// Config.Hidden.
 func (j *Journal) Hides(phone string, accepted time.Time) bool {
 	return j.cfg.Hidden != nil && j.cfg.Hidden(phone, accepted)
 }

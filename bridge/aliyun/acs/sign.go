@@ -115,8 +115,8 @@ func (c Call) request(query, body string) *http.Request {
 	if body != "" {
 		req.Header["content-type"] = []string{"application/x-www-form-urlencoded"}
 		req.ContentLength = int64(len(body))
-		// With GetBody, net/http can retry on another connection if nothing was written to the
-		// first.
+		// GetBody lets net/http retry the request if a connection fails before any byte was
+		// written.
 		req.GetBody = func() (io.ReadCloser, error) { return io.NopCloser(strings.NewReader(body)), nil }
 		req.Body, _ = req.GetBody()
 	}
@@ -140,7 +140,8 @@ func (p Params) encode() string {
 	return strings.TrimPrefix(string(b), "&")
 }
 
-// escapeSpaces converts an encoded query to the format that is signed, in which a space is %20.
+// escapeSpaces replaces "+" with "%20" in an encoded query, as the signature algorithms
+// require.
 func escapeSpaces(query string) string { return strings.ReplaceAll(query, "+", "%20") }
 
 func hexSHA256(b []byte) string {

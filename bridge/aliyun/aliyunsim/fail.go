@@ -118,7 +118,7 @@ func sendHTML(w http.ResponseWriter, status int, page string) {
 }
 
 // send writes the first n bytes of the body, but sets Content-Length to the full size. If the
-// body stays incomplete, net/http closes the connection.
+// caller does not write the rest, net/http closes the connection.
 func send(w http.ResponseWriter, c *call, a answer, n int) {
 	a.setHeader(w.Header(), c.id)
 	w.Header().Set("Content-Length", fmt.Sprint(len(a.body)))

@@ -29,9 +29,9 @@ const (
 	OutageEmpty503 OutageKind = "empty503"
 )
 
-// An Outage makes an endpoint unavailable. The control API under /sim/ keeps working, except
-// with OutageRefuse. To end an OutageRefuse, set ForMS, use the control API of another
-// endpoint, or call Server.EndOutages.
+// An Outage makes an endpoint unavailable. The endpoint's control API under /sim/ keeps
+// working, except with OutageRefuse. An OutageRefuse must therefore be ended in another way: by
+// ForMS, through the control API of another endpoint, or with Server.EndOutages.
 type Outage struct {
 	Kind OutageKind `json:"kind"`
 	// Endpoint is the affected host:port; empty means all endpoints.
@@ -282,9 +282,9 @@ func (o *outages) list() []Outage {
 	return out
 }
 
-// replace ends all outages and starts the listed ones. The last argument is a callback that
-// sends the HTTP response. An OutageRefuse starts only after that callback, because it can
-// close the connection that the response needs.
+// replace ends all outages and starts the listed ones, for a request to the control API. It
+// calls answered() to send the response to that request. An OutageRefuse starts only
+// afterwards, because it could close the request's connection.
 func (o *outages) replace(list []Outage, failed func(error), answered func()) error {
 	o.mu.Lock()
 	for _, out := range list {

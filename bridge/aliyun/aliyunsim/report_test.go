@@ -38,7 +38,7 @@ type receiver struct {
 	t     *testing.T
 	begin time.Time
 
-	waiting atomic.Int32 // number of pushes that wait for a silent receiver
+	waiting atomic.Int32 // number of pushes that are blocked because the field "silent" is true
 
 	mu     sync.Mutex
 	pushes []push                                // guarded by mu
@@ -129,7 +129,7 @@ func withReceiver(t *testing.T, change func(*Config), f func(t *testing.T, s *Se
 	})
 }
 
-// sendTo sends one message per digit. The phone number is 1390000000 followed by that digit.
+// sendTo sends one message for each digit in n. For example, 3 sends to 13900000003.
 func sendTo(t *testing.T, s *Server, n ...int) {
 	t.Helper()
 	for _, n := range n {
@@ -362,7 +362,8 @@ func TestReportWithoutOutID(t *testing.T) {
 		})
 }
 
-// Nothing is pushed without a URL. The URL can be set later.
+// No reports are pushed while the report URL is empty. SetReportURL can change it while the
+// Server runs.
 func TestReportURL(t *testing.T) {
 	withReceiver(t, func(c *Config) { c.ReportURL = "" }, func(t *testing.T, s *Server, r *receiver) {
 		sendTo(t, s, 1)

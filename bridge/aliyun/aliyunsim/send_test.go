@@ -8,8 +8,8 @@ import (
 	"testing"
 )
 
-// richConfig adds the signatures and templates that the tests need to trigger each "isv."
-// error.
+// richConfig adds the SMS signatures (sender names) and templates that the tests need to
+// trigger the API's error codes, such as isv.SMS_TEMPLATE_ILLEGAL.
 func richConfig(c *Config) {
 	a := &c.Accounts[0]
 	a.Signs = append(a.Signs, Sign{Name: "待审", Status: StatusInit}, Sign{Name: "验证专用", CodeOnly: true})
@@ -48,8 +48,8 @@ func TestSendSmsChecks(t *testing.T) {
 		{"empty number", withParams(code, "PhoneNumbers", n+","), "isv.MOBILE_NUMBER_ILLEGAL"},
 		{"error configured for the number's last digits", withParams(code, "PhoneNumbers", "+8613900009999"), "isv.AMOUNT_NOT_ENOUGH"},
 		{"unknown signature", withParams(code, "SignName", "别人"), "isv.SMS_SIGNATURE_ILLEGAL"},
-		{"signature being audited", withParams(code, "SignName", "待审"), "isv.SMS_SIGNATURE_ILLEGAL"},
-		{"signature for codes", withParams(code, "SignName", "验证专用"), "OK"},
+		{"signature under review", withParams(code, "SignName", "待审"), "isv.SMS_SIGNATURE_ILLEGAL"},
+		{"verification code with a CodeOnly signature", withParams(code, "SignName", "验证专用"), "OK"},
 		{"notice with a CodeOnly signature", withParams(notice, "SignName", "验证专用"), "isv.SMS_SIGNATURE_SCENE_ILLEGAL"},
 		{"unknown template", withParams(code, "TemplateCode", "SMS_1"), "isv.SMS_TEMPLATE_ILLEGAL"},
 		{"rejected template", withParams(code, "TemplateCode", "SMS_200000001"), "isv.SMS_TEMPLATE_ILLEGAL"},
@@ -158,7 +158,7 @@ func TestSendBatchSmsChecks(t *testing.T) {
 			})
 		}
 	}
-	hundred := s.Ledger()[2:102] // skip the two entries of the case "one"
+	hundred := s.Ledger()[2:102] // the case "one" ran twice and added the first two entries
 	for _, e := range hundred {
 		if e.BizID != hundred[0].BizID || e.OutID != "o" || e.API != "SendBatchSms" || e.Params != param {
 			t.Fatalf("unexpected ledger entry for the batch: %+v", e)
@@ -170,7 +170,7 @@ func TestSendBatchSmsChecks(t *testing.T) {
 // numbers still get their messages.
 func TestPartial(t *testing.T) {
 	s := newServer(t, func(c *Config) { c.Partial = true })
-	numbers := "13900000001,1,13900000001,13900000002" // The third number repeats the first, so it exceeds the limit per minute.
+	numbers := "13900000001,1,13900000001,13900000002" // The third number repeats the first. The per-phone rate limit blocks its message.
 	a := do(t, s, sendSms(withParams(otp(""), "PhoneNumbers", numbers)).v3())
 	if a.Code != "isv.MOBILE_NUMBER_ILLEGAL" || a.BizId != "" {
 		t.Errorf("code = %s, BizId = %q; want isv.MOBILE_NUMBER_ILLEGAL and no BizId", a.Code, a.BizId)

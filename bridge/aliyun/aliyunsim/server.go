@@ -90,9 +90,9 @@ func New(cfg Config) (*Server, error) {
 	return s, nil
 }
 
-// Run serves the API on all given listeners and pushes reports until ctx ends. It waits for its
-// goroutines before it returns. Reports that were not pushed stay pending in the ledger. Call
-// Run only once.
+// Run serves the API on all given listeners and pushes delivery reports until ctx ends. It
+// waits for its goroutines before it returns. Reports that were not pushed by then remain
+// marked as pending in [Server.Ledger]. Call Run only once.
 func (s *Server) Run(ctx context.Context, ln net.Listener, more ...net.Listener) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -191,7 +191,8 @@ func (s *Server) Handler() http.Handler {
 	})
 }
 
-// serve answers one API call. It injects faults only after the gateway's checks have passed.
+// serve answers one API call. It injects faults only into calls that pass Server.admit, which
+// includes authentication.
 func (s *Server) serve(w http.ResponseWriter, r *http.Request) {
 	c, err := s.readCall(r)
 	if err != nil {
@@ -242,8 +243,8 @@ func (s *Server) write(w http.ResponseWriter, c *call, a answer) {
 	_, _ = w.Write(a.body) // The error is ignored, because the client may have disconnected.
 }
 
-// wait sleeps for d and returns true. It returns false early if the channel is closed or Run
-// stops.
+// wait sleeps for d and returns true. It returns false early if the given channel is closed or
+// Run stops.
 func (s *Server) wait(d time.Duration, gone <-chan struct{}) bool {
 	t := time.NewTimer(d)
 	defer t.Stop()
@@ -256,7 +257,7 @@ func (s *Server) wait(d time.Duration, gone <-chan struct{}) bool {
 	return false
 }
 
-// hold blocks until the channel is closed or Run stops.
+// hold blocks until the given channel is closed or Run stops.
 func (s *Server) hold(gone <-chan struct{}) {
 	select {
 	case <-gone:
@@ -274,7 +275,8 @@ func (s *Server) SetFaults(f Faults) error {
 	return nil
 }
 
-// Faults returns the active injected faults. Each Count is the number of remaining occurrences.
+// Faults returns the active injected faults. In the result, Fault.Count says how many more
+// times the fault will occur.
 func (s *Server) Faults() Faults { return s.faults.get() }
 
 // SetReportURL changes the URL for future and pending reports. An empty URL stops the pushes.

@@ -24,8 +24,9 @@ func (p Proxies) ClientOf(r *http.Request) Client {
 		c.Exposed = !c.Encrypted && !c.Addr.Addr().IsLoopback()
 		return c
 	}
-	// Each proxy appends its peer's address. The last address that is not a proxy is the
-	// client. The client can forge all earlier entries.
+	// Each proxy appends the address from which it received the request. The client is
+	// therefore the last entry that is not a trusted proxy. Earlier entries are ignored,
+	// because the client can forge them.
 	for _, entry := range slices.Backward(headerList(r, "X-Forwarded-For")) {
 		if c.Addr = parseAddr(entry); !p.contain(c.Addr) {
 			break

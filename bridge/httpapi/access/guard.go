@@ -56,8 +56,9 @@ func NewGuard(node *state.Node, sessions *session.Registry, cfg configs.API, reg
 	return g
 }
 
-// Authenticate identifies the caller, or returns an [*httpapi.Error]. The request counts towards
-// the account's session.window until Caller.Done is called.
+// Authenticate identifies the caller, or returns an [*httpapi.Error]. The policy setting
+// session.window limits an account's unanswered requests. This request counts as unanswered
+// until Caller.Done is called.
 func (g *Guard) Authenticate(r *http.Request, body []byte) (httpapi.Caller, error) {
 	client, sig := g.proxies.ClientOf(r), signatureOf(r)
 	signed := sig != signature{}
@@ -116,7 +117,8 @@ func (g *Guard) refuse(reason string, code smpp.Status, message string) (httpapi
 	return httpapi.Caller{}, &httpapi.Error{Code: code, Message: message}
 }
 
-// acquire takes a slot in the account's window. It returns false if the window is full.
+// acquire counts one more unanswered request for the account. It returns false if the account
+// has already reached its limit, session.window.
 func (g *Guard) acquire(acct *policy.Account) bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()

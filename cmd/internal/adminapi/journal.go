@@ -20,12 +20,12 @@ type Message struct {
 	Progress string          `json:"progress"` // waiting, sent, delivered, failed or unknown
 	Steps    []journal.Event `json:"steps"`
 	Missing  []journal.Gap   `json:"missing"`          // periods for which the journal may lack steps
-	Purged   bool            `json:"purged,omitempty"` // true if the message remains only in the journal
+	Purged   bool            `json:"purged,omitempty"` // true if the message was deleted from the replicated store and remains only in the journal
 
-	Choices []quality.Choice `json:"choices,omitempty"` // with "quality: prefer": why each call used its route
+	Choices []quality.Choice `json:"choices,omitempty"` // why each API call used its route; set if the policy has "quality: prefer"
 
-	// These fields are set only with explain=true.
-	WaitedFor    []string `json:"waited_for,omitempty"`    // the pauses and sending hours that delayed the message, named as in Waits
+	// These fields are set only if the request has the parameter explain=true.
+	WaitedFor    []string `json:"waited_for,omitempty"`    // the pauses and sending hours that delayed the message, as values of bridge.Wait.Reason
 	ReceiptWaits bool     `json:"receipt_waits,omitempty"` // true if the client has not collected the receipt yet
 }
 
@@ -35,7 +35,8 @@ type MessageNotFound struct {
 	Missing []journal.Gap `json:"missing,omitempty"` // gaps in the journal; the message may have been accepted during one of them
 }
 
-// NoMessage returns a MessageNotFound. Its error text mentions the gaps, for tools that print only that text.
+// NoMessage returns a MessageNotFound. It repeats the journal's gaps in the Error field,
+// because some tools print only that field.
 func NoMessage(err error, missing []journal.Gap) MessageNotFound {
 	text := err.Error()
 	if n := len(missing); n > 0 {

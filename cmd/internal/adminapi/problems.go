@@ -19,9 +19,9 @@ const (
 
 // Problems is the response to GET /v1/problems.
 type Problems struct {
-	At         time.Time `json:"at"`                   // time of the evaluation
+	At         time.Time `json:"at"`                   // time at which the alert conditions were evaluated
 	Problems   []Problem `json:"problems"`             // serious problems first
-	Unanswered []string  `json:"unanswered,omitempty"` // members whose metrics are missing from the evaluation
+	Unanswered []string  `json:"unanswered,omitempty"` // nodes that did not answer, so their metrics were not evaluated
 }
 
 // A Problem is an alert of configs/alerts.yml whose condition is true for one object.
@@ -31,8 +31,8 @@ type Problem struct {
 	Kind     string    `json:"kind"`             // "cluster", "node", "route", "account" or "template"
 	Object   string    `json:"object,omitempty"` // name of the node, route, account or template
 	Since    time.Time `json:"since"`
-	Value    float64   `json:"value"`   // the measured share, count, seconds or bytes
-	Pending  bool      `json:"pending"` // true if the problem is newer than the alert's "for" duration
+	Value    float64   `json:"value"`   // the measured value: a ratio, a count, seconds or bytes, depending on the alert
+	Pending  bool      `json:"pending"` // true until the problem has lasted as long as the "for" clause of its alert requires
 	English  string    `json:"en"`      // description in one sentence, without a final period
 	Chinese  string    `json:"zh"`
 }

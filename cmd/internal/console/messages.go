@@ -34,7 +34,7 @@ type stateLink struct {
 	Count      int64
 }
 
-// A filterForm shows the filter of a list.
+// A filterForm is the search form of the message list.
 type filterForm struct {
 	journal.Filter
 	From, Until  string
@@ -42,19 +42,20 @@ type filterForm struct {
 	Chips        []filterChip
 }
 
-// A filterChip shows a condition that has no input field. Its URL removes the condition.
+// A filterChip is a label for an active search condition that has no input field in the form.
+// Its URL leads to the same search without that condition.
 type filterChip struct{ Name, Value, Text, URL string }
 
 func messagesPage(r *request) error {
 	f, err := readFilter(r)
 	if err == nil && (r.FormValue("since") != filterTime(f.Since) || r.FormValue("before") != filterTime(f.Before)) {
-		return r.redirect(messagesURL(f)) // use absolute times in the URL, so that the link can be shared
+		return r.redirect(messagesURL(f)) // replace relative times in the URL with absolute ones, so that a shared link shows the same period
 	}
 	var v messagesView
 	if err == nil {
 		err = v.load(r, f)
 	}
-	if statusOf(err) == http.StatusBadRequest { // keep the form, so that the user can correct it
+	if statusOf(err) == http.StatusBadRequest { // the filter is invalid; show the form again, so that the user can correct it
 		v = messagesView{Heading: r.t("messages.bad_filter"), Error: err.Error(), Form: newFilterForm(r, f, "")}
 		v.Form.From, v.Form.Until = r.FormValue("since"), r.FormValue("before")
 	} else if err != nil {
@@ -158,7 +159,7 @@ func stateLinks(f journal.Filter, sums journal.Sums) (links []stateLink) {
 func newFilterForm(r *request, f journal.Filter, phone string) filterForm {
 	typed := func(t time.Time) string { return strings.Replace(filterTime(t), "T", " ", 1) }
 	form := filterForm{Filter: f, From: typed(f.Since), Until: typed(f.Before), States: filterStates}
-	errs := map[string]bool{f.Err: true} // the policy can define further codes
+	errs := map[string]bool{f.Err: true} // always offer the selected error code: a code defined in the policy is not in r.words
 	for key := range r.words {
 		if code, ok := strings.CutPrefix(key, "err."); ok && len(code) == 3 && code != "000" {
 			errs[code] = true

@@ -12,14 +12,15 @@ import (
 	"smppbridge/cmd/internal/adminapi"
 )
 
-// A pausePanel pauses or resumes an account, a template or a route. The block "pause" shows it.
+// A pausePanel is the form that pauses or resumes an account, a template or a route. The HTML
+// template block "pause" renders it.
 type pausePanel struct {
 	panel
 	CanRefuse bool // if true, the user can choose whether new messages wait or are refused
 }
 
-// newPausePanel returns a panel that pauses the object, or resumes it if it is already paused.
-// The kind is "account", "template" or "route".
+// newPausePanel returns the form that pauses the named account, template or route. If pause is
+// not nil, the form ends that pause instead.
 func newPausePanel(r *request, kind, name string, pause *policy.Pause) pausePanel {
 	p := panel{Hidden: map[string]string{"kind": kind, "name": name}, Allowed: r.canOperate()}
 	if pause != nil {
@@ -31,7 +32,8 @@ func newPausePanel(r *request, kind, name string, pause *policy.Pause) pausePane
 	return pausePanel{panel: p, CanRefuse: kind != policy.PauseRoute}
 }
 
-// pausesOf returns the pauses of one kind by name. It fails while the cluster has no leader.
+// pausesOf returns the pauses of one kind, keyed by the name of the paused object. It fails
+// while the cluster has no leader.
 func pausesOf(r *request, kind string) (map[string]*policy.Pause, error) {
 	var answer adminapi.Brakes
 	err := r.shared(statusInterval, "/v1/brakes", nil, &answer)

@@ -30,7 +30,7 @@ type policyView struct {
 
 type policyTrial struct {
 	*adminapi.Trial
-	Limit float64 // maximum percentage of failures; above it, the trial is rolled back
+	Limit float64 // maximum percentage of failures during the trial; above it, the new policy is rolled back
 	Left  time.Duration
 }
 
@@ -72,23 +72,27 @@ func policyUndoPanel(r *request, current uint64) *panel {
 	}
 }
 
-// loadPolicyTrial returns nil if no trial is running.
+// loadPolicyTrial returns the running trial, or nil. A trial is a period in which a new policy
+// is rolled back if too many messages fail.
 func loadPolicyTrial(r *request, version uint64) (*policyTrial, error) {
 	var status adminapi.TrialStatus
-	// The URL fragment gives each policy version its own cache entry.
+	// r.shared caches responses by URL. The fragment after "#" gives each policy version its
+	// own cache entry.
 	if err := r.shared(statusInterval, fmt.Sprint("/v1/policy/trial#", version), nil, &status); err != nil || status.Trial == nil {
 		return nil, err
 	}
 	return &policyTrial{status.Trial, trial.Limit(status.Trial), status.Trial.Until.Sub(r.now)}, nil
 }
 
-// comparePolicies returns a unified diff without password hashes and webhook URLs.
+// comparePolicies returns a unified diff of two policy versions. Password hashes and webhook
+// URLs are hidden.
 func comparePolicies(r *request, from, to uint64) ([]byte, error) {
 	var old, next adminapi.PolicyDocument
 	if err := cmp.Or(r.query(fmt.Sprint("/v1/policy?version=", from), nil, &old), r.query(fmt.Sprint("/v1/policy?version=", to), nil, &next)); err != nil {
 		return nil, err
 	}
-	// Parsing a large policy is slow, so it is done only if the diff might show a webhook.
+	// Diff needs the parsed policies to hide their webhook URLs. Parsing a large policy is
+	// slow, so try without parsing first, and parse only if the diff contains a URL.
 	diff := policychange.Diff(old.Document, next.Document, new(configs.Policy), new(configs.Policy))
 	if strings.Contains(diff, "://") {
 		diff = policychange.Diff(old.Document, next.Document, policychange.Parse([]byte(old.Document)), policychange.Parse([]byte(next.Document)))

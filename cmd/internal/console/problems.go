@@ -11,7 +11,7 @@ import (
 
 const maxShownProblems = 20
 
-// A problemList is the data for the template block "problems".
+// A problemList is the data for the HTML template block "problems".
 type problemList struct {
 	Rows       []problemRow // serious problems first
 	Unanswered string       // nodes that are up but sent no metrics
@@ -68,12 +68,13 @@ func problemURL(p adminapi.Problem) string {
 	return "/accounts"
 }
 
-// about returns the problems of one object.
+// about returns the problems of one account, template, node or route.
 func (l problemList) about(kind, object string) problemList {
 	return l.where(func(p *problemRow) bool { return p.Kind == kind && p.Object == object })
 }
 
-// under returns the problems of a navigation entry, such as "/nodes".
+// under returns the problems that link to the given page, such as "/nodes", or to one of its
+// subpages.
 func (l problemList) under(path string) problemList {
 	return l.where(func(p *problemRow) bool { return p.URL == path || strings.HasPrefix(p.URL, path+"/") })
 }
@@ -100,10 +101,10 @@ func (l problemList) rank() int {
 // Class returns the CSS class of the worst problem.
 func (l problemList) Class() string { return []string{"", "warn", "bad"}[l.rank()] }
 
-// Shown returns the problems that the block lists.
+// Shown returns the problems to display, at most maxShownProblems.
 func (l problemList) Shown() []problemRow { return l.Rows[:min(len(l.Rows), maxShownProblems)] }
 
-// More returns the number of problems that the block omits.
+// More returns the number of problems that Shown omits.
 func (l problemList) More() int { return len(l.Rows) - len(l.Shown()) }
 
 // countProblems adds the number of problems to each navigation entry.

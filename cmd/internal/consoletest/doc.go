@@ -1,8 +1,10 @@
 // Package consoletest tests the web console in headless Chromium, against real dev nodes. Run it
 // with "make console-test". Without the flag -bin, its tests are skipped.
 //
-// Each task runs in English with the light theme, and in Chinese with the dark theme. Its pages
-// must have no browser errors, no clipped or overlapping text, and no serious axe-core findings.
+// The tests perform typical tasks of the console's users. Each task runs twice: in English with
+// the light theme, and in Chinese with the dark theme. The visited pages must have no browser
+// errors, no clipped or overlapping text, and no serious findings of the accessibility checker
+// axe-core.
 //
 // # Files of this package
 //

@@ -18,7 +18,7 @@ const (
 	headerTimeout = 5 * time.Second  // also limits the TLS handshake
 	readTimeout   = 15 * time.Second // time limit for reading the whole request
 	writeTimeout  = 30 * time.Second // time limit from the end of the request's headers to the end of the response
-	idleTimeout   = 2 * time.Minute  // proxies usually close idle connections after 60 s, and they should close first
+	idleTimeout   = 2 * time.Minute  // longer than the usual 60 s of proxies, so that a proxy does not reuse a connection that the server is closing
 	maxHeader     = 16 << 10
 )
 
@@ -59,8 +59,8 @@ func New(h http.Handler, o Options) *http.Server {
 // ErrorLog returns a logger for http.Server.ErrorLog.
 func ErrorLog(to *slog.Logger) *log.Logger { return log.New(errorLog{to}, "", 0) }
 
-// errorLog passes the errors of package http to a logger. Failed TLS handshakes get the level
-// debug, because every TCP health check causes one.
+// errorLog passes the errors of package http to a logger. It logs failed TLS handshakes at
+// debug level, because every TCP health check causes one.
 type errorLog struct{ log *slog.Logger }
 
 func (e errorLog) Write(line []byte) (int, error) {

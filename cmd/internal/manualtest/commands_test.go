@@ -18,7 +18,7 @@ var (
 	makeTarget  = regexp.MustCompile(`(?m)^(?:\$ |sudo )?make ([a-z-]+)`)
 )
 
-// snippets returns the code blocks and code spans of a page as lines.
+// snippets returns the code blocks and inline code of a Markdown page, joined by newlines.
 func snippets(page string) string {
 	all := append(matches(codeBlock, page), matches(codeSpan, withoutBlocks(page))...)
 	return strings.ReplaceAll(strings.Join(all, "\n"), "\\\n", " ")
@@ -45,8 +45,8 @@ func buildPrograms(t *testing.T) programs {
 func (p programs) help(words []string) string {
 	key := strings.Join(words, " ")
 	if p.helps[key] == "" {
-		// The exit code of --help differs between programs, so it is ignored. If there is no
-		// help text, the checks fail later.
+		// The error is ignored, because some programs exit with a non-zero code after --help.
+		// If a program prints no help text, unknownWord reports its flags as unknown.
 		out, _ := exec.Command(filepath.Join(p.dir, words[0]), slices.Concat(words[1:], []string{"--help"})...).CombinedOutput()
 		p.helps[key] = string(out)
 	}

@@ -13,15 +13,15 @@ import (
 	"smppbridge/cmd/internal/numberlist"
 )
 
-// Options describe a list and its message.
+// Options describe a file of recipients and the message to send to them.
 type Options struct {
 	File, Sheet          string
 	Column               int               // column of the phone numbers, counted from 1; detected automatically if 0
 	Text, Template, Sign string            // either Text or Template is set
 	Vars                 map[string]string // maps a variable to the header or number of its column
 	EachLine             bool              // if true, one phone number can get several different texts
-	Round                string            // name of this mailing; the default is the latest round in the progress file
-	Progress             string            // path of the progress file; by default, it is in the same directory as File
+	Round                string            // name of this mailing; defaults to the last name recorded in the progress file
+	Progress             string            // path of the file that records which messages were sent; by default in the same directory as File
 
 	Account, Password string
 	API               string // host:port or URL of the HTTP API
@@ -30,7 +30,7 @@ type Options struct {
 	Now               func() time.Time
 }
 
-// A List is a file that is ready to be sent.
+// A List holds the checked lines of a recipient file, ready for sending.
 type List struct {
 	opts     Options
 	records  *numberlist.Records
@@ -65,8 +65,8 @@ var (
 	errUnknown   = errors.New("the message may have been sent; check with smppctl find --phone")
 )
 
-// Open reads the content of opts.File, checks each line with the node, and locks the progress
-// file. It sends nothing.
+// Open parses data, the content of opts.File. It asks the smppbridge node to check each line's
+// message, and locks the progress file. It sends no SMS.
 func Open(ctx context.Context, data []byte, opts Options) (*List, error) {
 	l := &List{opts: opts}
 	account, err := l.explain(ctx, nil)
@@ -109,8 +109,10 @@ func (l *List) pendingLines() []*line {
 	return slices.DeleteFunc(slices.Clone(l.lines), func(n *line) bool { return n.state != pending })
 }
 
-// applyProgress gives each line its ref, and marks the lines that must not be sent. A line is
-// identified by its phone number and text, so its position does not matter.
+// applyProgress compares the lines with the progress file, and marks those that must not be
+// sent. It also gives each line a ref, the idempotency key by which the node detects a repeated
+// request. A line is identified by its phone number and text, so the file may be reordered
+// between runs.
 func (l *List) applyProgress() {
 	var unrecorded []*line
 	seen, taken := map[string]bool{}, map[string]bool{} // "seen" is keyed by entry.Message, and "taken" by entry.Number
@@ -135,7 +137,7 @@ func (l *List) applyProgress() {
 		case l.opts.EachLine:
 		case taken[n.entry.Number], len(earlier) > 1, len(earlier) == 1 && earlier[0].State != stateStarted:
 			n.fail(errOtherText)
-		case len(earlier) == 1: // reuse the ref, so that the node refuses the new text if it accepted the old one
+		case len(earlier) == 1: // An earlier run may have sent a different text to this number. Reuse its ref: if the node accepted that text, it refuses the new one.
 			n.entry.Ref, n.entry.State, n.entry.At = earlier[0].Ref, stateStarted, earlier[0].At
 		}
 		taken[n.entry.Number] = true
@@ -152,7 +154,8 @@ func (l *List) applyProgress() {
 	}
 }
 
-// refExpired reports whether the node may have forgotten a ref. The node keeps refs for 24
-// hours, and refExpired subtracts one hour in case a clock has changed. It uses the wall clock,
-// which keeps running while a laptop sleeps.
+// refExpired reports whether the node may have forgotten the ref of e, so that a retry could
+// send a duplicate. The node keeps refs for 24 hours. The limit here is 23 hours, in case a
+// clock has changed. The age is measured by the wall clock, because the monotonic clock can
+// stop while a laptop sleeps.
 func (l *List) refExpired(e entry) bool { return l.opts.Now().Sub(time.Unix(e.At, 0)) > 23*time.Hour }

@@ -20,12 +20,13 @@ import (
 const (
 	stateStarted   = "started" // a request was started, and its result is unknown
 	stateAccepted  = "accepted"
-	stateOtherText = "other_text" // the node has accepted another text with this ref
+	stateOtherText = "other_text" // the node has already accepted a different text with the same entry.Ref
 	stateNotSent   = "not_sent"
 )
 
-// An entry is one JSON line of the progress file. It replaces earlier entries with the same
-// ref.
+// An entry is one JSON line of the progress file, and records the state of one message. Ref is
+// the idempotency key that is sent with the message. An entry replaces earlier entries with the
+// same Ref. Round names one mailing to the list.
 type entry struct {
 	Round   string `json:"round"`
 	Number  string `json:"number"`  // digest of round and phone number
@@ -40,7 +41,8 @@ func digest(a, b string) string {
 	return hex.EncodeToString(sum[:12])
 }
 
-// progress is the locked, append-only progress file.
+// progress is the locked, append-only file that lets an interrupted mailing continue without
+// sending duplicates.
 type progress struct {
 	file     *os.File
 	round    string
@@ -93,8 +95,8 @@ func (p *progress) load() error {
 }
 
 // record sets the state of e and appends e to the file. It syncs the file only for
-// stateStarted. Losing a later state in a power failure is safe, because the message's result
-// then counts as unknown.
+// stateStarted. If a power failure loses a later state, the next run finds stateStarted and
+// assumes that the message may have been sent.
 func (p *progress) record(e *entry, state string) error {
 	e.State = state
 	p.mu.Lock()

@@ -1,12 +1,12 @@
 // Package service implements the daemon's side of systemd's service protocol. Without systemd,
 // it sends nothing, and its listeners are ordinary TCP listeners.
 //
-//	notify.go     messages to systemd
-//	listeners.go  the listeners that systemd keeps during a restart (file descriptor store)
-//	listener.go   one listener, which can close and reopen its port
-//	drain.go      closed ports while the node is drained
-//	startup.go    more time for a start that makes progress
-//	watchdog.go   the watchdog, and closed ports while a commit hangs
+//	notify.go     sends messages to systemd
+//	listeners.go  lets systemd keep the listeners during a restart (file descriptor store)
+//	listener.go   defines a listener that can close and reopen its port
+//	drain.go      closes the ports while the node is drained (out of service)
+//	startup.go    extends the start timeout while the start makes progress
+//	watchdog.go   pings the watchdog, and closes the ports while a commit hangs
 package service
 
 import (
@@ -31,7 +31,7 @@ func (n Notifier) Notify(state string, fds ...int) {
 	}
 }
 
-// send uses system calls, because go-systemd cannot send file descriptors.
+// send calls sendmsg(2) directly, because the go-systemd library cannot send file descriptors.
 func (n Notifier) send(state string, fds []int) error {
 	socket, err := syscall.Socket(syscall.AF_UNIX, syscall.SOCK_DGRAM, 0)
 	if err != nil {

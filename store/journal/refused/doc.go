@@ -1,16 +1,17 @@
-// Package refused stores the submits that this node has refused. A search covers all nodes. Refused
-// submits never reach the replicated state, so they are not in the journal's day files.
+// Package refused stores the submits that this node has refused. The journal does not contain
+// them, because it records only messages that reach the replicated state. Each node has its own
+// file of refusals, so a search asks all nodes.
 //
 //	log.go    queues refusals in memory, and writes them in the background
 //	file.go   holds the SQLite file, and removes old and surplus records
 //	find.go   searches all nodes
 //	count.go  counts an account's records on all nodes
-//	erase.go  deletes the records of forgotten phones
+//	erase.go  deletes the records of phone numbers that must be erased
 //
-// No client waits for the file. A crash loses the queue, which usually holds the refusals of one
-// second.
+// A client gets its response without waiting for the refusal to be written. A crash therefore
+// loses the queued refusals, usually those of the last second.
 //
-// The queue and the file have size limits. At a limit, the accounts with the most records lose
-// some. So one account cannot displace the records of other accounts. Search results report these
-// losses.
+// The queue and the file have size limits. When one is reached, records are dropped from the
+// accounts that have the most, so that one account cannot displace the others. Search results
+// report that records were dropped.
 package refused

@@ -18,8 +18,9 @@ func uncertain(err error) bool {
 	return ok && e.Uncertain
 }
 
-// concernsEntry reports whether the error applies only to the submitted template or signature.
-// Other errors, such as a suspended account, would make the next call fail too.
+// concernsEntry reports whether the error applies only to the one template or SMS signature
+// (sender name) that was submitted for approval. Other errors, such as a suspended account,
+// would make the next submission fail too.
 func concernsEntry(err error) bool {
 	code := aliyun.ErrorCode(err)
 	ofAccount := []string{codeQuota, "isv.INTERFACE_OFFLINE", "isv.OUT_OF_SERVICE", "isv.AMOUNT_NOT_ENOUGH", "isv.DENY_IP_RANGE",

@@ -7,7 +7,8 @@ import (
 	"slices"
 )
 
-// A Position is a place in an input file. Line is 0 for binary files and for whole files.
+// A Position is a place in an input file. Line is 0 if the file is binary, or if the Position
+// refers to the file as a whole.
 type Position struct {
 	File string
 	Line int
@@ -25,9 +26,9 @@ type Kind int
 
 // The kinds are ordered by importance.
 const (
-	Wider   Kind = iota // the policy allows more than the old gateway
+	Wider   Kind = iota // the generated policy allows more than the imported gateway configuration did
 	Action              // the operator must check or complete the policy
-	Omitted             // a setting has no counterpart
+	Omitted             // an imported setting has no equivalent in the policy
 )
 
 // String returns the kind's heading in the report.
@@ -54,7 +55,8 @@ func (c *conversion) skip(s *section, reason string) {
 }
 
 var (
-	// gatewayRestriction matches the keys that restrict messages or clients in any section.
+	// gatewayRestriction matches the old gateway's settings that restrict messages or clients,
+	// whichever section they appear in.
 	gatewayRestriction = regexp.MustCompile(`^(white-list|black-list|sendsms-(chars|interface|port-ssl))`)
 	// ownRestriction matches the keys that restrict one user or one message centre.
 	ownRestriction = regexp.MustCompile(`allow|den(y|ied)|forced|faked|max-|_cred|balance|quota|throughput|^system-type`)
@@ -66,7 +68,7 @@ var (
 	}
 )
 
-// noteUnused reports all settings that no converter has used.
+// noteUnused adds a Note for each setting of the old gateway that was not converted.
 func (c *conversion) noteUnused() {
 	for _, s := range c.sections {
 		if s.kind == "mtinterceptor" {

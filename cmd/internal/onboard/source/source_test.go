@@ -67,7 +67,8 @@ func check(t *testing.T, file string, o Options, want []string, skipped skips) S
 	return s
 }
 
-// randomTexts returns texts that contain the quotes and delimiters of all formats.
+// randomTexts returns SMS texts that are hard to parse: they contain the quotes and delimiters
+// of all supported file formats.
 func randomTexts(seed uint64, count int, lineBreak string) []string {
 	return must(textgen.New([]string{
 		"[商城] [udh:0:]${name}的验证码是${code}", `${nick}说"好",金额${sum};备注|'无'\`, "${address}'" + lineBreak + "${datetime}见😀",
