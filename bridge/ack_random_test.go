@@ -27,7 +27,7 @@ func (f *randomAPI) roll(n int) int {
 }
 
 func (f *randomAPI) send(c provider.Call) provider.Answer {
-	time.Sleep(time.Duration(f.roll(7000)) * time.Millisecond) // some calls take longer than ack_within, which is 5 s
+	time.Sleep(time.Duration(f.roll(7000)) * time.Millisecond) // can exceed the 5 s for which a submit_sm_resp waits (ack_within)
 	if f.roll(3) == 0 {                                        // send the delivery report before the call returns
 		f.report(c.OutID)
 	}
@@ -58,18 +58,19 @@ func (f *randomAPI) report(outID string) {
 	}
 }
 
-// TestAckOrReceipt uses an API with random behaviour and checks that each submit gets exactly
-// one response. A receipt follows each ESME_ROK, and no receipt follows an error. The test runs
-// with and without skew between the node's clock and the store's clock.
+// TestAckOrReceipt uses an account whose submit_sm_resp waits for the SMS API, and an API that
+// behaves randomly. Each submit must get exactly one response. A receipt must follow each
+// ESME_ROK, but never an error. The test runs with and without skew between the node's clock
+// and the store's clock.
 func TestAckOrReceipt(t *testing.T) {
 	for _, ahead := range []time.Duration{-1200 * time.Millisecond, 0, 1200 * time.Millisecond} {
 		t.Run(fmt.Sprint("ahead ", ahead), func(t *testing.T) {
 			inRig(t, func(t *testing.T, r *rig) {
 				seed := rand.Uint64()
 				t.Logf("seed %d", seed)
-				// Disable retries if the node's clock is ahead, because the node would start
-				// them too early. This cannot happen in production, where the store takes its
-				// time from the leader's clock.
+				// If the node's clock is ahead, the node would start retries before the store
+				// considers them due. So that case runs without retries. Production does not
+				// have this problem, because the store takes its time from the leader's clock.
 				r.api.send = (&randomAPI{r: r, retries: ahead <= 0, Rand: rand.New(rand.NewPCG(seed, 0))}).send
 				r.api.find = func(string) (provider.Found, error) {
 					return provider.Found{Known: true, Final: true, Ending: store.EndUnknown, Err: "099"}, nil

@@ -30,7 +30,8 @@ func (b *Bridge) Congestion() int { return b.acceptor.Congestion() }
 // Closed implements smpp.Backend.
 func (b *Bridge) Closed(s *smpp.Session) { b.sessions.Closed(s) }
 
-// Incoming commits incoming messages to the outboxes of the accounts that own them. It implements Inbox.
+// Incoming queues mobile-originated messages for the accounts that own them. It implements
+// Inbox.
 func (b *Bridge) Incoming(ctx context.Context, messages []provider.IncomingMessage) error {
 	return b.courier.Incoming(ctx, messages)
 }
@@ -46,8 +47,8 @@ func (b *Bridge) Matches(ctx context.Context, r provider.IncomingReport) bool {
 	return b.outcomes.Matches(ctx, r)
 }
 
-// Settle commits an answer that arrived after Send had stopped waiting for it. It implements
-// Settler.
+// Settle records a provider's late answer, which arrived after provider.Sender.Send had stopped
+// waiting. It implements Settler.
 func (b *Bridge) Settle(ctx context.Context, outID string, a provider.Answer) error {
 	return b.outcomes.Settle(ctx, outID, a)
 }
@@ -56,17 +57,17 @@ func (b *Bridge) Settle(ctx context.Context, outID string, a provider.Answer) er
 // is false on other nodes.
 func (b *Bridge) Routes() (list []dispatch.RouteStatus, ok bool) { return b.dispatcher.Routes() }
 
-// Catalogs returns this node's view of the templates and signatures of each Alibaba Cloud
-// account, sorted by account.
+// Catalogs returns the templates and SMS signatures (sender names) of each provider account, as
+// this node knows them. The list is sorted by account.
 func (b *Bridge) Catalogs() []catalog.Status { return b.catalogs.List(b.policy.Load()) }
 
-// Explainer returns an explainer for an account's texts under the current policy. See
-// [policy.Policy.Explainer].
+// Explainer returns an Explainer, which shows how the current policy matches an account's texts
+// to templates. See [policy.Policy.Explainer].
 func (b *Bridge) Explainer(account, sign string) (*policy.Explainer, error) {
 	return b.policy.Load().Explainer(account, sign)
 }
 
 // Announce tells the cluster that this node has started. The cluster then drops the binds and
-// idempotency tokens from before the restart. Announce returns after the commit, or when ctx
-// ends.
+// idempotency tokens of the node's previous run. Announce returns when the announcement is
+// committed, or when ctx ends.
 func (b *Bridge) Announce(ctx context.Context) error { return b.state.Announce(ctx) }

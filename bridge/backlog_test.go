@@ -11,8 +11,9 @@ import (
 )
 
 // TestMovedAtOnceBesideWhatWaits checks that a message moves to another route right after its
-// call fails. Two things must not delay it: older messages that wait for their sending hours,
-// and a newer message that arrives before the failure is committed.
+// API call fails. The account's other messages must not delay the move. Three of them are older
+// promotions, which may not be sent at night. Another one arrives just before the failure is
+// committed.
 func TestMovedAtOnceBesideWhatWaits(t *testing.T) {
 	inWays(t, func(t *testing.T, r *rig) {
 		night := r.node.Now().Truncate(24 * time.Hour).Add(24*time.Hour + 20*time.Hour) // 4:00 in UTC+8
@@ -46,8 +47,9 @@ func TestMovedAtOnceBesideWhatWaits(t *testing.T) {
 	})
 }
 
-// TestCloseThatFailsKeepsNoWorkers makes the Close command for an expired message fail. The
-// dispatcher must release the workers that it has reserved for the other messages.
+// The dispatcher plans calls for three messages, and also tries to end an expired message with
+// a store.Close command. That command fails. The dispatcher must release the workers that it
+// reserved for the calls, so that the three messages can be sent later.
 func TestCloseThatFailsKeepsNoWorkers(t *testing.T) {
 	inWays(t, func(t *testing.T, r *rig) {
 		e := r.bind("main", smpp.Transmitter)
@@ -75,8 +77,8 @@ func TestCloseThatFailsKeepsNoWorkers(t *testing.T) {
 	})
 }
 
-// TestBatchKeepsToTheRoutesSignatures checks that messages with different signatures share a
-// call only if they have the same routes.
+// Each of two routes allows only one SMS signature (sender name). Batching must not put a
+// message into a call on the route for the other signature.
 func TestBatchKeepsToTheRoutesSignatures(t *testing.T) {
 	inWays(t, func(t *testing.T, r *rig) {
 		head, tail, _ := strings.Cut(waysPolicy, "accounts:")

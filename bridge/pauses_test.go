@@ -16,7 +16,7 @@ import (
 	"smppbridge/store"
 )
 
-// halt sets a pause and waits until it takes effect.
+// halt sets a pause (a Brake) and waits until it takes effect.
 func (r *rig) halt(kind, name, mode string) {
 	r.t.Helper()
 	if err := r.SetBrake(r.t.Context(), Brake{Kind: kind, Name: name, Mode: mode, By: "ops", Reason: "test"}); err != nil {
@@ -34,7 +34,7 @@ func (r *rig) letGo(kind, name string) {
 	pass(time.Second)
 }
 
-// callsOf returns the number of messages that were sent with a template.
+// callsOf returns the number of messages that were sent with the given template.
 func (r *rig) callsOf(template string) (n int) {
 	for _, c := range r.api.called() {
 		if c.Template == template {
@@ -126,8 +126,8 @@ func TestBrakeOfRoute(t *testing.T) {
 	})
 }
 
-// TestBrakeOfRouteThatRests pauses a route whose circuit breaker is open. The dispatcher must
-// not send probe calls through it.
+// TestBrakeOfRouteThatRests pauses a route whose circuit breaker is open. The dispatcher
+// normally probes such a route with trial calls, but must not do so during the pause.
 func TestBrakeOfRouteThatRests(t *testing.T) {
 	inWays(t, func(t *testing.T, r *rig) {
 		r.Resume()
@@ -144,8 +144,8 @@ func TestBrakeOfRouteThatRests(t *testing.T) {
 	})
 }
 
-// TestBrakeRefuses sets pauses with the mode "refuse". Only submits for the paused account or
-// template may be refused.
+// TestBrakeRefuses sets pauses with the mode "refuse". Submits for the paused account or
+// template must be refused, and all others accepted.
 func TestBrakeRefuses(t *testing.T) {
 	reg := prometheus.NewRegistry()
 	inWays(t, func(t *testing.T, r *rig) {
@@ -225,8 +225,8 @@ func TestBrakeBetweenTries(t *testing.T) {
 	})
 }
 
-// TestBrakeThatCannotBe checks that SetBrake fails for an invalid pause, and if the cluster
-// version is too old.
+// TestBrakeThatCannotBe checks that SetBrake rejects invalid pauses. It must also reject a
+// valid pause if the cluster version is too old to support pauses.
 func TestBrakeThatCannotBe(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		for _, tt := range []struct {

@@ -19,7 +19,7 @@ import (
 type detailsAPI struct {
 	*api
 	mu    sync.Mutex
-	ended map[string]bool // guarded by mu; OutIDs of the calls with a final state
+	ended map[string]bool // guarded by mu; send calls whose SMS has a final state, by OutID (the bridge's id of a call)
 	err   error           // guarded by mu; error that queries return
 	slow  time.Duration   // guarded by mu; delay before err is returned
 	asked []string        // guarded by mu; route and phone of each query
@@ -37,7 +37,7 @@ func (a *detailsAPI) ask(route, phone string) error {
 	return err
 }
 
-// say returns the API's status of a call.
+// say returns the delivery status that the fake API reports for the send call with this OutID.
 func (a *detailsAPI) say(outID string) provider.Found {
 	if !a.ended[outID] {
 		return provider.Found{Known: true}
@@ -80,7 +80,8 @@ func (a *detailsAPI) queries() []string {
 	return asked
 }
 
-// end gives a final state to the calls with these indexes.
+// end makes the API report some SMS as undeliverable. The arguments are indexes into the list
+// of send calls.
 func (a *detailsAPI) end(which ...int) {
 	calls := a.called()
 	a.mu.Lock()
@@ -99,8 +100,8 @@ func (a *detailsAPI) fail(err error, after ...time.Duration) {
 	}
 }
 
-// inPolls is like inRig, but uses a detailsAPI. The optional arguments are pairs of old and new
-// strings to replace in promisePolicy.
+// inPolls runs a test with a bridge that sends through a detailsAPI. The optional arguments
+// edit the test policy. They are pairs of old and new strings, as in strings.NewReplacer.
 func inPolls(t *testing.T, f func(*testing.T, *rig, *detailsAPI), replace ...string) {
 	a := &detailsAPI{ended: make(map[string]bool)}
 	inRig(t, func(t *testing.T, r *rig) {
@@ -135,8 +136,8 @@ func TestPollSchedule(t *testing.T) {
 				break
 			}
 		}
-		// Polls are also due after 2 and 10 minutes. The first clock jump skips both times, so
-		// there is one poll at 30 minutes instead.
+		// The schedule begins with polls after 2 and 10 minutes. The test advances the clock by
+		// 30 minutes at a time, so these two polls become one poll at 30 minutes.
 		want := []time.Duration{time.Hour / 2, time.Hour, 6 * time.Hour, 24 * time.Hour, 48 * time.Hour}
 		if !slices.Equal(ages, want) {
 			t.Errorf("message ages at the queries = %v, want %v", ages, want)
@@ -228,7 +229,7 @@ func TestPollTogether(t *testing.T) {
 		a.end(0, 2, 4)
 		r.jump(1, 3*time.Minute)
 		if got := a.queries(); calls != 6 || len(got) != 1 {
-			t.Errorf("queries = %d, API calls = %d; want 1 and 6", len(got), calls)
+			t.Errorf("queries = %d, send calls = %d; want 1 and 6", len(got), calls)
 		}
 		for i, n := range numbers {
 			want := store.StateSent
@@ -247,7 +248,7 @@ func TestPollTogether(t *testing.T) {
 func TestPollBudget(t *testing.T) {
 	inPolls(t, func(t *testing.T, r *rig, a *detailsAPI) {
 		e := r.bind("any", smpp.Transmitter)
-		for i := range 562 { // enough messages to need more than two scans
+		for i := range 562 { // more messages than the poller reads in two scans of the store
 			e.accepted("hello", phoneOf(i))
 		}
 		pass(time.Second)

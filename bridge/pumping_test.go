@@ -14,7 +14,8 @@ import (
 	"smppbridge/store"
 )
 
-// floodBlock submits 600 messages to the block +861380013 within three minutes.
+// floodBlock imitates SMS pumping fraud. Within three minutes, it submits messages to 600 phone
+// numbers that begin with +861380013.
 func (r *rig) floodBlock() {
 	for minute := range 3 {
 		r.skip(time.Minute)
@@ -74,7 +75,7 @@ func TestPausedPrefixDelaysOnlyItsMessages(t *testing.T) {
 			}
 		}
 		r.halt(policy.PausePrefix, "any:+86170", policy.PauseHold)
-		r.halt(policy.PausePrefix, "any:+1", policy.PauseRefuse) // Mainland numbers also begin with 1.
+		r.halt(policy.PausePrefix, "any:+1", policy.PauseRefuse) // +1 must not match Chinese numbers such as 17000000001.
 		e := r.bind("any", smpp.Transmitter)
 		n := e.accepted("first", toPhone("17000000001"))
 		e.accepted("second")

@@ -34,8 +34,8 @@ func (o *operations) replaceSM(ctx context.Context, account string, r *smpp.Repl
 		return &smpp.StatusError{Status: smpp.StatusReplaceFail, Err: errNotReplaced}
 	}
 	if ref.FromEcho(m.Echo) != "" {
-		// A ref is the idempotency key of an HTTP request. A replacement would disable it, so
-		// repeating the request could send a second SMS.
+		// A ref is the idempotency key of an HTTP request. After a replacement, a retry of that
+		// request would not be recognized, and could send a second SMS.
 		return &smpp.StatusError{Status: smpp.StatusReplaceFail, Err: errHasRef}
 	}
 	var proposed store.Message
@@ -44,8 +44,8 @@ func (o *operations) replaceSM(ctx context.Context, account string, r *smpp.Repl
 		if _, refused := errors.AsType[*smpp.StatusError](err); done || refused {
 			return err
 		}
-		// Either the outcome of the commit is unknown, or another change was committed first.
-		// That change can be a dispatcher command, another replace_sm, or a new policy.
+		// Either the outcome of the commit is unknown, or the message or the policy changed
+		// first. Catch up with the leader and read the message again to find out.
 		if e := errors.Join(o.state.CatchUpAfter(ctx), o.policy.Reload()); e != nil {
 			return errors.Join(err, e)
 		}
@@ -103,8 +103,8 @@ func (o *operations) replaceOnce(ctx context.Context, m *storedMessage, r *smpp.
 
 // replacement builds a message from the new text and the other fields of the old message. It
 // treats the result like a new submit. If the replace_sm omits the schedule or the validity,
-// the old value stays (SMPP 3.4, 4.10.1). However, the class of the new text can shorten the
-// validity.
+// the old value stays (SMPP 3.4, 4.10.1). However, the validity is shortened if the policy
+// allows less for the new text, as for a one-time code.
 //
 // The store preserves the fields that must not change: the original session, the addresses, and
 // the fields that are copied into the receipt.
@@ -112,7 +112,7 @@ func replacement(a *policy.Account, m *storedMessage, r *smpp.ReplaceSM, now tim
 	msg, err := a.NewMessage(&smpp.SubmitSM{
 		ServiceType:   m.ServiceType,
 		SourceAddrTON: m.Source.TON, SourceAddrNPI: m.Source.NPI, SourceAddr: m.Source.Addr,
-		DestinationAddr: "+" + a.InternationalNumber(&m.Message), // the "+" prevents a newer policy from reading the number differently
+		DestinationAddr: "+" + a.InternationalNumber(&m.Message), // with "+", the number keeps its meaning even if the account's country_code has changed
 		ESMClass:        m.ESMClass &^ smpp.ESMClassUDHI, ProtocolID: m.ProtocolID, PriorityFlag: m.Priority,
 		ScheduleDeliveryTime: r.ScheduleDeliveryTime, ValidityPeriod: r.ValidityPeriod,
 		RegisteredDelivery: r.RegisteredDelivery, DataCoding: m.DataCoding,

@@ -13,8 +13,9 @@ import (
 	"smppbridge/smpp"
 )
 
-// TestRoutesAreShown checks that Routes and the metrics show an open circuit, and count the
-// messages without a usable route.
+// The provider is unreachable, so the circuit breaker of route a1 opens. Routes and the metrics
+// must show this state. The metrics must also count the seven messages that now have no usable
+// route.
 func TestRoutesAreShown(t *testing.T) {
 	reg := prometheus.NewRegistry()
 	inWays(t, func(t *testing.T, r *rig) {
@@ -52,7 +53,7 @@ func TestRoutesAreShown(t *testing.T) {
 		}
 		r.stopRun()
 		if _, ok := r.Routes(); ok {
-			t.Error("Routes returned a status on a node that is not the leader")
+			t.Error("Routes returned ok = true after the bridge stopped")
 		}
 	}, func(c *Config) { c.Registerer = reg })
 }

@@ -45,9 +45,9 @@ func newLedger(f *fleet) *ledger {
 	return &ledger{f: f, receipts: make(map[string][]*seenReceipt), answered: make(map[string]time.Time)}
 }
 
-// The method "risked" reports whether the node that sent a deliver_sm had an outage at about
-// that time. The acknowledgement could then be lost, so a duplicate is allowed. The caller must
-// hold l.mu.
+// The method "risked" reports whether the node that sent h had an outage at about that time.
+// The outage can lose the deliver_sm_resp, so the cluster is allowed to send the receipt again.
+// The caller must hold l.mu.
 func (l *ledger) risked(h *seenReceipt) bool {
 	for _, o := range l.outages {
 		if o.node == h.by.node && (o.to.IsZero() || o.to.After(h.at)) && o.from.Before(h.at.Add(smpp.DefaultResponseTimeout)) {
@@ -57,7 +57,7 @@ func (l *ledger) risked(h *seenReceipt) bool {
 	return false
 }
 
-// inFlight reports whether the node may still be waiting for the response.
+// inFlight reports whether the node may still be waiting for the deliver_sm_resp.
 func (h *seenReceipt) inFlight() bool {
 	return !h.accepted && !h.refused && !h.lost && time.Since(h.at) < smpp.DefaultResponseTimeout
 }
@@ -97,7 +97,7 @@ func (l *ledger) terminal(m *member, account string, answer func(string) (time.D
 		conn.Close()
 		return nil
 	}
-	go term.read(frames) // this goroutine exits when the connection closes
+	go term.read(frames)
 	return term
 }
 
@@ -125,11 +125,11 @@ func (term *terminal) read(frames *smpp.Reader) {
 func (term *terminal) write(pdu []byte) {
 	term.writing.Lock()
 	defer term.writing.Unlock()
-	_, _ = term.conn.Write(pdu) // term.read detects a broken connection
+	_, _ = term.conn.Write(pdu) // The error is ignored, because term.read notices a broken connection.
 }
 
-// hear records a deliver_sm and schedules the response. It fails the test if the receipt is
-// already in flight.
+// hear records a deliver_sm and schedules the response. It fails the test if an earlier copy of
+// the same receipt still awaits its response.
 func (term *terminal) hear(h smpp.Header, body []byte) {
 	var m smpp.DeliverSM
 	if err := m.Decode(body); err != nil {
@@ -244,8 +244,8 @@ func (l *ledger) once(n int) {
 	}
 }
 
-// The helper "reports" makes the API report each call as delivered. The report goes to a random
-// running node after a delay.
+// The helper "reports" makes the fake SMS API accept every message. After a delay, the API
+// sends a report of successful delivery to a random running node.
 func (l *ledger) reports(after func() time.Duration) {
 	l.f.api.send = func(c provider.Call) provider.Answer {
 		l.running.Go(func() {
@@ -282,7 +282,7 @@ func (l *ledger) submitted(m *member, account string, n int) {
 	pass(200 * time.Millisecond)
 }
 
-// inLedger is like inFleet, but also passes a new ledger to the test.
+// inLedger runs a test with a new cluster and an empty ledger.
 func inLedger(t *testing.T, nodes int, test func(*testing.T, *fleet, *ledger), change ...func(*Config)) {
 	t.Helper()
 	inFleet(t, nodes, func(t *testing.T, f *fleet) {

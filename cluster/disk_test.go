@@ -30,7 +30,7 @@ func smallDisk(t *testing.T, size int) string {
 	return dir
 }
 
-// onDisk puts the given node's log into dir, and configures small segments for all nodes.
+// onDisk puts the given node's Raft log into dir, and makes the log files of all nodes small.
 func onDisk(id, dir string, minFree int64) func(*cluster.Config) {
 	return func(cfg *cluster.Config) {
 		fastPolling(cfg)
@@ -89,7 +89,7 @@ func TestSnapshotThatDoesNotFit(t *testing.T) {
 	tune := onDisk("n3", dir, 1)
 	c := clustertest.New(t, 2, func(cfg *cluster.Config) { tune(cfg); cfg.MaxLogBytes = 512 << 10 })
 	l := startLoad(t, 4, 16<<10, c.Node(0), c.Node(1))
-	l.more(t, 150) // write more than MaxLogBytes
+	l.more(t, 150) // Exceed MaxLogBytes, so that a new node needs a snapshot.
 	i := c.Add()
 	if err := c.Node(c.Leader()).Join(timeoutContext(t), c.Peer(i).ID, c.Peer(i).Addr); err != nil {
 		t.Fatal(err)
@@ -107,11 +107,11 @@ func TestSnapshotThatDoesNotFit(t *testing.T) {
 	l.stop(t, c.Store(0), c.Store(1))
 }
 
-// A leader with a nearly full disk hands leadership over to a node with free space. A request
-// to make the first node leader again is refused.
+// The leader n1 has a nearly full disk, so it hands the leadership over to a node with free
+// space. A transfer back to n1 must be refused.
 func TestLowDiskHandsOver(t *testing.T) {
 	t.Parallel()
-	const low = 90 << 20 // the disk must not fill up completely between two checks
+	const low = 90 << 20 // a high MinFreeBytes, so that n1 reacts long before its disk is full
 	small := onDisk("n1", smallDisk(t, 96<<20), low)
 	c := startWithLeader(t, func(cfg *cluster.Config) { stableLeader(cfg); small(cfg) })
 	l := startLoad(t, 8, 32<<10, c.Node(0), c.Node(1), c.Node(2)) // large messages fill the disk with few syncs
@@ -128,7 +128,7 @@ func TestLowDiskHandsOver(t *testing.T) {
 		if !errors.Is(err, cluster.ErrRefused) {
 			t.Fatal("transfer back to n1: want ErrRefused, got", err)
 		}
-		return strings.Contains(err.Error(), "disk") // another reason, such as a slow answer from n1, causes a retry
+		return strings.Contains(err.Error(), "disk") // Retry if the refusal had another reason, such as a slow answer from n1.
 	})
 	c.Agree()
 	l.stop(t, c.Store(0), c.Store(1), c.Store(2))

@@ -19,10 +19,10 @@ const subjectPropose = "propose"
 // errLeaderChanged cancels a request whose target is no longer the leader.
 var errLeaderChanged = errors.New("another node leads now")
 
-// leaderOnly reports whether a command must never be forwarded. Such a command is harmful if it
-// comes from a former leader. For example, it could record an API call that never happens, or
-// remove the binds of a running node. Recover is included because it may only be applied while
-// the node is stopped.
+// leaderOnly reports whether a command must never be forwarded. Otherwise a former leader could
+// still commit its outdated decisions through the new leader. For example, it could record an
+// API call that never happens, or remove the binds of a running node. Recover is listed for
+// another reason: it may only be applied while the node is stopped.
 func leaderOnly(cmd store.Command) bool {
 	switch cmd.(type) {
 	case *store.Begin, *store.Lead, *store.Genesis, *store.NodeDown, *store.Raise, *store.Mark, *store.Verify, *store.Recover,
@@ -32,8 +32,9 @@ func leaderOnly(cmd store.Command) bool {
 	return false
 }
 
-// forward asks the leader to propose a command. If the leader changes, the answer may never
-// arrive. In that case forward returns at once, and the outcome is unknown.
+// forward asks the leader to propose a command. If the leader changes meanwhile, forward stops
+// waiting, because the answer may never arrive. It is then unknown whether the command was
+// committed.
 func (n *Node) forward(ctx context.Context, leader string, encoded []byte) (store.Result, error) {
 	if err := n.queue.beginForward(int64(len(encoded))); err != nil {
 		return nil, notProposed(err)
@@ -97,7 +98,7 @@ var refusals = []struct {
 	{3, ErrDiskFull},
 	{4, ErrTooLarge},
 	{5, ErrVersion},
-	{6, store.ErrFull}, // listed last, because ErrBacklog and ErrDiskFull also match it
+	{6, store.ErrFull}, // must be last, because errors.Is also finds ErrFull in ErrBacklog and ErrDiskFull
 }
 
 // encodeOutcome encodes the answer to a forwarded command. It sends ErrShutdown as
@@ -146,9 +147,9 @@ func decodeOutcome(b []byte) (store.Result, error) {
 	return nil, errors.New("propose: outcome unknown: malformed answer of the leader")
 }
 
-// awaitLeader delays a retry until the leader changes. If a leader is known, it waits at most
-// retryPause. It returns false if the deadline has passed, ctx has ended or the node is
-// stopping.
+// awaitLeader waits before a proposal is retried. It returns when the leader changes. If seen
+// already names a leader, it waits at most retryPause. It returns false if the deadline has
+// passed, ctx has ended or the node is stopping.
 func (n *Node) awaitLeader(ctx context.Context, seen leaderView, until time.Time) bool {
 	left := time.Until(until)
 	if left <= 0 {
@@ -193,7 +194,7 @@ type knownLeader struct {
 	mu      sync.Mutex
 	id      string                              // guarded by mu; empty if no leader is known
 	changed chan struct{}                       // guarded by mu; closed and replaced when id changes
-	calls   map[*string]context.CancelCauseFunc // guarded by mu; the key points to the id of the request's target
+	calls   map[*string]context.CancelCauseFunc // guarded by mu; running requests; each key points to the id of the node that was asked
 }
 
 func newKnownLeader() *knownLeader {

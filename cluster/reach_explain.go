@@ -7,9 +7,9 @@ import (
 	"time"
 )
 
-// AddressFault returns an error if another voter cannot reach this node, or if the node's
-// recorded address differs from its advertised address. The node may still be ready. The error
-// names the address and the remedy.
+// AddressFault returns an error if another voter cannot reach this node, or if the cluster
+// knows this node at an address other than the advertised one. The error names the address and
+// the remedy. A node with this fault may still be ready to serve clients.
 func (n *Node) AddressFault() error {
 	if l, ok := n.reach.find(func(l link) bool { return l.steady && l.advertisedErr != "" }); ok {
 		return fmt.Errorf("%s cannot reach this node at %s (%s): check cluster.advertise, name resolution and firewalls",
@@ -26,9 +26,9 @@ func (n *Node) AddressFault() error {
 		"with `smppctl cluster join %s %s` at another member", n.Addr(), recorded, n.cfg.NodeID, n.Addr())
 }
 
-// explain returns the reason why this node has no contact with a leader. It uses the error of
-// Node.AddressFault if there is one, and the given error otherwise. It adds the voters that
-// this node cannot reach to the error text.
+// explain returns an error that says why this node has no contact with a leader. The error
+// wraps the result of Node.AddressFault, or symptom if that result is nil. Its text also lists
+// the voters that this node cannot reach.
 func (r *reachability) explain(symptom error) error {
 	err := r.node.AddressFault()
 	if err == nil {

@@ -9,9 +9,10 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// announce records the leader's new address in Raft's configuration. It runs periodically. It
-// acts only if a majority can connect to the new address and no voter reports a failure. This
-// keeps a mistyped address from replacing a working address.
+// announce runs periodically on the leader. If the leader's address has changed, announce
+// records the new address in Raft's configuration. A mistyped address must not replace a
+// working one. So a majority must be able to connect to the new address, and no voter may
+// report a failure.
 func (r *reachability) announce(_ context.Context, term *leaderTerm) error {
 	n := r.node
 	was, moved := r.moved()
@@ -45,8 +46,8 @@ func (r *reachability) announce(_ context.Context, term *leaderTerm) error {
 // with the most working links.
 //
 // That voter must reach enough nodes to win the election. It must also have more working links
-// than this node, so that leadership cannot go back and forth. If there is no such voter, this
-// node stays leader. It can then at least serve its own clients.
+// than this node, so that leadership cannot go back and forth. If no voter qualifies, this node
+// stays leader, so that it can at least serve its own clients.
 func (r *reachability) guard(_ context.Context, term *leaderTerm) error {
 	n := r.node
 	blocked, ok := r.blockedLink()
@@ -77,8 +78,9 @@ func (r *reachability) guard(_ context.Context, term *leaderTerm) error {
 	return nil
 }
 
-// objection returns the connectivity problem that prevents a handover to the given node, or "".
-// A problem matters only if that node has fewer working links than this node.
+// objection describes the network problem that makes the given node unsuitable as the next
+// leader. It returns "" if there is none, or if that node has at least as many working links as
+// this node.
 func (r *reachability) objection(id string) string {
 	if l, ok := r.link(id); ok && l.links < r.workingLinks() {
 		return l.blocked

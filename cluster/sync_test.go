@@ -21,7 +21,9 @@ func TestSyncSeesWhatWasAnswered(t *testing.T) {
 	c.LeaderOf((old+1)%3, (old+2)%3)
 	c.Start(old)
 	for i := range 3 {
-		if err := c.Node(i).Sync(timeoutContext(t)); err != nil { // Sync must return although the log ends with Raft's internal entries
+		// The election left a no-op entry at the end of the Raft log. The store never
+		// receives such entries, so Sync would hang if it waited for this one.
+		if err := c.Node(i).Sync(timeoutContext(t)); err != nil {
 			t.Errorf("Sync on n%d: %v", i+1, err)
 		}
 	}
@@ -50,8 +52,9 @@ func TestSyncSeesWhatWasAnswered(t *testing.T) {
 }
 
 // A follower can reach the leader, but does not answer the leader's status polls. The leader
-// will remove the follower's SMPP binds and send receipts to other nodes. InTouch must return
-// false on the follower before that happens.
+// then treats the follower as down: it removes the follower's SMPP binds and lets other nodes
+// send the receipts. The follower must notice first, so its InTouch method must return false
+// before the binds are removed.
 func TestOnlyWhoAnswersIsInTouch(t *testing.T) {
 	t.Parallel()
 	c := clustertest.New(t, 3, fastPolling)
@@ -60,11 +63,11 @@ func TestOnlyWhoAnswersIsInTouch(t *testing.T) {
 	openBind(c, c.Peer(deaf).ID)
 	clustertest.Eventually(t, "InTouch to be true", c.Node(deaf).InTouch)
 	c.Node(deaf).Answer("pulse", func(context.Context, string, []byte) ([]byte, error) {
-		return nil, errors.New("not asked") // has the same effect as an unreachable node
+		return nil, errors.New("simulated failure of the status poll")
 	})
 	clustertest.Eventually(t, "the node's binds to be removed", func() bool {
 		gone := len(c.Store(leader).NodeBinds(c.Peer(deaf).ID)) == 0
-		if gone && c.Node(deaf).InTouch() { // InTouch is read after the binds, because it must change first
+		if gone && c.Node(deaf).InTouch() { // Once the binds are gone, InTouch must already be false.
 			t.Error("the node's binds are gone, but InTouch is true")
 		}
 		return gone

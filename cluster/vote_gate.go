@@ -60,8 +60,9 @@ func (g voteGate) refuses(rpc raft.RPC) bool {
 	case *raft.AppendEntriesRequest:
 		// A node that started without data must not vote for a candidate that lacks committed
 		// entries. guardRecord.Floor holds the log position that a candidate must have reached.
-		// Below cluster version 4, the leader does not send this position. So it is taken from
-		// the leader's first AppendEntries request.
+		// The leader normally announces this position, but not below cluster version 4. As a
+		// fallback, the node uses the position in the first AppendEntries request that it
+		// receives.
 		if s.own() == dataEmpty {
 			if err := s.update(func(r *guardRecord) { r.Floor = position{req.PrevLogEntry, req.PrevLogTerm} }); err != nil {
 				rpc.Respond(nil, err)
@@ -96,8 +97,8 @@ func (g gatedStable) Set(key, value []byte) error {
 	return g.StableStore.Set(key, value)
 }
 
-// logEnd returns the position of the last entry in the log or the state file, whichever is
-// later.
+// logEnd returns the position of the last entry in the Raft log, or of the last entry that the
+// store has applied, whichever is later.
 func (s *dataGuard) logEnd() (end position) {
 	end.Index, end.Term = s.node.store.Applied()
 	var e raft.Log

@@ -8,8 +8,8 @@ import (
 	"time"
 )
 
-// The test policy sets the account keys to non-default values. Many values are the allowed
-// minimum or maximum.
+// The test policy gives an account non-default settings. Many values are the allowed minimum or
+// maximum.
 func TestAccountKeysAreRead(t *testing.T) {
 	doc := strings.Replace(minimalPolicy, `"}`, `",
     bind: {types: [receiver], from: [192.0.2.7, 10.0.0.0/8, "2001:db8::/32"], tls: certificate, certificates: [Bank Core]},

@@ -27,7 +27,7 @@ func (s *RouteSMPP) setDefaults() {
 	s.ReceiptIDs = cmp.Or(s.ReceiptIDs, ReceiptSame)
 }
 
-// checkKind checks the keys that depend on the route's kind.
+// checkKind validates the route settings that depend on the route's kind.
 func (c *policyCheck) checkKind(key string, r *Route) {
 	var none RouteSMPP
 	none.setDefaults()

@@ -71,8 +71,8 @@ func inMemoryRealClock(t *testing.T, cfg smpp.Config, b smpp.Backend) (dial func
 	}
 }
 
-// 500 ESMEs never read, so their buffers fill up. The total must stay within MaxBuffered, and
-// another ESME must still get fast responses.
+// 500 ESMEs never read, so the server's output buffers for them fill up. The total must stay
+// within MaxBuffered, and an ESME that does read must still get fast responses.
 func TestSlowReadersStayWithinTheBound(t *testing.T) {
 	const readers, bound = 500, 16 << 20
 	reg := prometheus.NewRegistry()
@@ -117,8 +117,8 @@ func TestSlowReadersStayWithinTheBound(t *testing.T) {
 	}
 	grown := int64(memory()) - int64(before)
 	t.Logf("buffered bytes = %.0f, memory growth = %d bytes, slowest response = %v", held, grown, took[len(took)-1])
-	// The expected output is half of the bound, but buffers can allocate twice their length.
-	// Each session and its ESME need another 24 KiB.
+	// The buffered data should be about half of MaxBuffered, but a buffer's capacity can be
+	// twice its length. Each session and its ESME need another 24 KiB.
 	if limit := int64(bound + readers*24<<10); grown > limit {
 		t.Errorf("memory growth = %d bytes, want at most %d", grown, limit)
 	}
@@ -303,7 +303,7 @@ func TestIdleBindsAreCheap(t *testing.T) {
 				idleBind(t, addr, tt.tr.TLS != nil)
 			}
 			var each uint64
-			err := eventually(func() error { // The server frees idle buffers after two ticks of its timer.
+			err := eventually(func() error { // Poll, because the server frees idle buffers only after a delay.
 				if each = (memory() - before) / binds; each > tt.limit {
 					return fmt.Errorf("bytes per bind = %d, want at most %d", each, tt.limit)
 				}

@@ -43,7 +43,7 @@ func TestHalfClosedClientIsAnswered(t *testing.T) {
 			if err := conn.(interface{ CloseWrite() error }).CloseWrite(); err != nil {
 				t.Fatal(err)
 			}
-			<-b.results // The pending deliver_sm fails when the session reads EOF.
+			<-b.results // Wait for the unanswered deliver_sm to fail, which shows that the session has read EOF.
 			if err := b.answer(2); err != nil {
 				t.Fatal(err)
 			}

@@ -15,7 +15,7 @@ func TestEveryDataCoding(t *testing.T) {
 	}
 	for class := range byte(4) {
 		want[0x10+class], want[0x18+class] = AlphabetGSM7, AlphabetUCS2
-		want[0xF0+class], want[0xF8+class] = AlphabetGSM7, AlphabetGSM7 // bit 3 has no meaning
+		want[0xF0+class], want[0xF8+class] = AlphabetGSM7, AlphabetGSM7 // in the range 0xF0 to 0xFF, bit 3 is ignored
 	}
 	for dcs := range 256 {
 		got, err := alphabetOf(byte(dcs), AlphabetUTF8)
@@ -48,7 +48,7 @@ func TestEveryCharacterOfUnicodeComesBack(t *testing.T) {
 			}
 		}
 	}
-	const all = 0x110000 - 0x800 // without surrogates
+	const all = 0x110000 - 0x800 // all Unicode code points except the surrogates
 	want := map[byte]int{DataCodingCyrillic: 224, DataCodingHebrew: 188, DataCodingUCS2: all - 2, DataCodingGBK: all - 2068}
 	for coding, n := range want {
 		if had[coding] != n {
@@ -57,8 +57,8 @@ func TestEveryCharacterOfUnicodeComesBack(t *testing.T) {
 	}
 }
 
-// A text can be split inside a character. Both parts must pass CheckPart, and the joined parts
-// must decode correctly.
+// A sender can split a long message in the middle of a character. Both parts must pass
+// CheckPart, and the joined parts must decode correctly.
 func TestTextCutAnywhere(t *testing.T) {
 	for _, tt := range []struct {
 		name   string

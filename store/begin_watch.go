@@ -2,13 +2,14 @@ package store
 
 import "sync"
 
-// A BeginWatch lets a node learn the result of its own Begin command after the proposal has
-// failed. A proposal fails if the node loses leadership before the Begin is committed. But the
-// next leader may still commit the Begin.
+// A BeginWatch lets a node learn the result of its own Begin command after the Raft proposal
+// has failed. A Begin records the API calls that the leader is about to make. A proposal fails
+// if the node loses leadership before the Begin is committed. But the next leader may still
+// commit the Begin.
 //
 // A Begin does not contain the id of the proposing node. However, only leaders propose a Begin,
-// and each leader commits a Lead command first. So the last Lead identifies the proposing node.
-// A Begin matches a watch if both the node and the encoded bytes are equal.
+// and each leader announces itself with a Lead command first. So the last Lead identifies the
+// proposing node. A Begin matches a watch if both the node and the encoded bytes are equal.
 //
 // Watches exist only in memory and do not affect the state.
 type BeginWatch struct {
@@ -28,8 +29,8 @@ type beginWatches struct {
 }
 
 // WatchBegin starts a watch, which the caller must stop. A node must call WatchBegin before
-// every Begin that it proposes. The new watch replaces any earlier watch for an identical
-// Begin. Otherwise the earlier watch would get the result of the new command.
+// every Begin that it proposes. If an identical Begin is already watched, the new watch
+// replaces the old one. So the old watch cannot get the new command's result by mistake.
 func WatchBegin(s *Store, node string, cmd *Begin) *BeginWatch {
 	all := &s.begins
 	w := &BeginWatch{all: all, key: beginKey{node, string(Encode(0, cmd)[envelopeSize:])}}
@@ -59,7 +60,8 @@ func (w *BeginWatch) Stop() {
 	}
 }
 
-// applied is called for each entry that the store has applied, in the order of the log.
+// The method "applied" gives the result of a Begin to its watch, and records the leader that a
+// Lead names. The store calls it for every entry, in log order.
 func (all *beginWatches) applied(e *Entry, r Result) {
 	switch r := r.(type) {
 	case *BeginResult:
@@ -70,7 +72,7 @@ func (all *beginWatches) applied(e *Entry, r Result) {
 			delete(all.waiting, w.key)
 		}
 	case None:
-		_, cmd, _ := Decode(e.Command) // fails only for an entry without a command
+		_, cmd, _ := Decode(e.Command) // Decode fails only for an entry without a command, and cmd is then nil.
 		if lead, ok := cmd.(*Lead); ok {
 			all.setLeader(lead.Node)
 		}

@@ -13,9 +13,10 @@ import (
 	"testing"
 )
 
-// TestCrashAtAnyWrite simulates a crash during a commit by mixing the files from before and
-// after the commit. Only some of the new pages are written. The meta page is either old or torn
-// (partly written). Each such file must open with the old state.
+// TestCrashAtAnyWrite simulates a crash during a commit, by mixing pages of the bbolt file from
+// before and after the commit. Only some of the new data pages are written. The meta page,
+// which bbolt writes last, is either unchanged or partly written. Each such file must open with
+// the state from before the commit.
 func TestCrashAtAnyWrite(t *testing.T) {
 	h, victim := newHarness(t), newHarness(t)
 	for _, h := range []*harness{h, victim} { // keep the files small, because the test copies them often
@@ -70,7 +71,8 @@ func TestCrashAtAnyWrite(t *testing.T) {
 	}
 }
 
-// childEnv makes the test binary run as the child process that gets killed.
+// childEnv is the environment variable that makes the test binary run as TestKilled's child
+// process. Its value is the path of the store file.
 const childEnv = "SMPPBRIDGE_STORE_CRASH_CHILD"
 
 // TestKilled kills a process at random moments while it applies entries with fsync. The file

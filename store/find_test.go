@@ -53,7 +53,7 @@ func TestWaitingLooksAtFew(t *testing.T) {
 	}
 }
 
-// SetOf maps any waiting part to the part that arrived first.
+// Given any part of an incomplete long message, SetOf returns the part that arrived first.
 func TestSetOf(t *testing.T) {
 	h := newHarness(t)
 	a := h.accept(part(1, 3, 2, ""), part(1, 3, 1, ""))
@@ -81,9 +81,9 @@ func TestByMessageID(t *testing.T) {
 	group[0].Shape, group[1].Shape = ShapeHex8, ShapeHex8
 	h.accept(group...)
 	h.machine.meta.nextNumber = 1 << 32
-	h.accept(message("bank")) // shortened to 8 hex digits, this number equals the id of shop's first message
+	h.accept(message("bank")) // gets number 0x100000001, whose last 8 hex digits are the id of shop's first message
 	mine := h.accept(short)[0]
-	if mine != 1<<32+5 { // the message_ids 2 to 4 are still in use, so they are skipped
+	if mine != 1<<32+5 { // 8-digit ids have wrapped around, and the store skips 2 to 4, which are still in use
 		t.Fatalf("shop's first number after the wraparound = %d, want 1<<32 + 5", mine)
 	}
 	h.reject(3)
@@ -123,7 +123,8 @@ func TestByMessageID(t *testing.T) {
 	}
 }
 
-// Preferred messages have their own send action, which Figures counts like the other actions.
+// Preferred messages rank between urgent and ordinary messages. They are scheduled with
+// ActionPrefer, which must work in Watch, Figures, Begin and retries.
 func TestPreferredIsBetweenUrgentAndOthers(t *testing.T) {
 	h := newHarness(t)
 	var numbers []Number

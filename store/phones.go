@@ -8,12 +8,13 @@ import (
 )
 
 // chargeRetention is how long a sent message can count against its phone number's limits, in
-// ms. It is 24 hours for Alibaba Cloud's daily limit, plus a margin of one hour. Older charges
-// are ignored, so it does not matter when they are deleted.
+// ms. It is 24 hours for Alibaba Cloud's daily limit, plus a margin of one hour. Limit checks
+// ignore older records, so it does not matter when those are deleted.
 const chargeRetention = 25 * 3600 * 1000
 
-// A phone counts the messages to one phone number. Each message is recorded as a charge in
-// machine.phones. Open rebuilds that map from the sends bucket.
+// A phone counts the messages sent to one phone number. The record of one such message is
+// called a charge. Charges are stored in bktSends, and Open loads them into the map
+// machine.phones.
 type phone struct {
 	machine *machine
 	key     string // without PhoneKeyPrefix
@@ -55,9 +56,9 @@ func phoneAllowsAt(charges []spent, c *Charge, now int64) int64 {
 	return t
 }
 
-// BlockingRules tells which limits delay messages to phone numbers. For each charge, it returns
-// the rule that causes the longest delay. Each charge must have at least one rule. The call
-// waits while an Apply or Commit is running.
+// BlockingRules explains why messages wait for their phone numbers' limits. For each charge, it
+// returns the rule that causes the longest delay. Each charge must have at least one rule.
+// BlockingRules blocks while Store.Apply or Store.Commit is running.
 func (s *Store) BlockingRules(charges []Charge) []Rule {
 	s.turn.Lock()
 	defer s.turn.Unlock()
@@ -71,8 +72,8 @@ func (s *Store) BlockingRules(charges []Charge) []Rule {
 }
 
 // RoomBehind returns the time at which the limits of a phone number will allow the charge c, in
-// Unix ms. The argument "ahead" is the number of messages to this number that will be sent
-// first. The call waits while an Apply or Commit is running.
+// Unix ms. The argument "ahead" is how many other messages will be sent to that phone first.
+// RoomBehind blocks while Store.Apply or Store.Commit is running.
 func RoomBehind(s *Store, c Charge, ahead int) int64 {
 	s.turn.Lock()
 	charges := slices.Clone(s.machine.phone(c.Key).charges())
@@ -95,7 +96,7 @@ func (p *phone) add(t *txn, c *Charge) {
 	t.put(bktSends, sendKey(s.at, s.seq), v)
 }
 
-// decodeSend reads an entry of the sends bucket. The returned key has no PhoneKeyPrefix.
+// decodeSend decodes a value of bktSends. The returned key has no PhoneKeyPrefix.
 func decodeSend(b []byte) (key []byte, amount uint32, err error) {
 	d := decoder{b: b}
 	amount = d.uint32()

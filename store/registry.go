@@ -78,8 +78,8 @@ func (t *txn) putRecord(it *PutItem) bool {
 	return true
 }
 
-// record notes a changed record, which becomes visible to readers after the commit. An empty
-// value means that the record was removed.
+// The method "record" queues a change of the in-memory registry. Readers see the change after
+// the commit. An empty r.Value removes the record.
 func (c *changes) record(r Record) {
 	r.Space, r.Key = strings.Clone(r.Space), strings.Clone(r.Key)
 	c.records = append(c.records, r)
@@ -125,7 +125,8 @@ func (g *registry) change(r *Record) {
 }
 
 // keep returns the in-memory copy of a record's value and time. Records with the same value and
-// time can share one copy. This saves memory for large imported lists.
+// time can share one copy. This saves memory when, for example, a large opt-out list is
+// imported.
 func (g *registry) keep(r *Record) *sharedValue {
 	if k := g.recent[r.At]; k != nil && bytes.Equal(k.value, r.Value) {
 		return k

@@ -12,7 +12,9 @@ func (h *harness) secondWay(n Number) AcceptItem {
 	return h.apply(&SecondWay{Items: []SecondWayItem{item}}).(*AcceptResult).Items[0]
 }
 
-// A pairTest tests a message that is sent as two SMS. It applies random events to both.
+// A pairTest tests the SecondWay command. If a message has no delivery report yet, this command
+// queues a second SMS for another provider. The test applies random events to both SMS, and the
+// client must see a single result.
 type pairTest struct {
 	*harness
 	rnd  *rand.Rand

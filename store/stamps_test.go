@@ -16,8 +16,8 @@ type oracle struct {
 }
 
 // fits reports whether the store may accept another message at the given time, and whether it
-// must accept it. The two results differ only for a rolling limit, because the store rounds its
-// times.
+// must accept it. For a RuleRolling, the store rounds timestamps, so near the limit both
+// answers are correct. For the other rules, may equals must.
 func (o *oracle) fits(now int64) (may, must bool) {
 	count := func(in func(at int64) bool) (n uint32) {
 		for _, at := range o.times {
@@ -44,9 +44,9 @@ func (o *oracle) fits(now int64) (may, must bool) {
 	return uint32(len(o.open)) < r.Limit, uint32(len(o.open)) < r.Limit
 }
 
-// This test simulates leaders whose clocks are skewed, stop or jump. The store has its own
-// clock, which is the highest timestamp so far. According to that clock, a message must be
-// accepted if and only if its limit allows it.
+// This test simulates leaders whose clocks are skewed, stop or jump. The store's own clock is
+// the highest timestamp of any command so far. The limits must be enforced according to the
+// store's clock.
 func TestLimitsHoldWhateverTheStamps(t *testing.T) {
 	rules := []Rule{
 		{Kind: RuleBucket, Limit: 3, Burst: 5, Period: 1000},
@@ -95,8 +95,9 @@ func TestLimitsHoldWhateverTheStamps(t *testing.T) {
 	}
 }
 
-// try submits a few messages for account i and returns the number of refusals. For a RuleLevel,
-// it sometimes ends an open message first.
+// try submits a few messages for account i and returns the number of refusals. A RuleLevel
+// limits the number of unfinished messages, so for that rule, try sometimes cancels a message
+// first.
 func (o *oracle) try(h *harness, i int, now int64, rnd *rand.Rand) (refused int) {
 	h.t.Helper()
 	account := string(rune('a' + i))

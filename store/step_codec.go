@@ -5,8 +5,8 @@ import (
 	"iter"
 )
 
-// stepsFormat is the first byte of an encoded batch. Stored batches must stay readable after an
-// upgrade, so any change of the encoding needs a new format number.
+// stepsFormat is the first byte of an encoded StepBatch. Stored batches must stay readable
+// after an upgrade, so any change of the encoding needs a new format number.
 const stepsFormat = 1
 
 // AppendHeader appends all fields except Steps to dst. An encoded batch consists of this header
@@ -40,16 +40,17 @@ func (b *StepBatch) walkHeader(c *codec) {
 	c.time(&b.Until)
 }
 
-// Add appends a step. It omits the fields that the step's kind does not have.
+// Add appends a step, which is one event in a message's history. It encodes only the fields
+// that apply to s.Kind.
 func (b *StepBatch) Add(s *Step) {
 	c := codec{writes: true, out: b.Steps}
 	s.walk(&c)
 	b.Steps = c.out
 }
 
-// All iterates over the steps and stops after the first error. Each iteration overwrites the
-// same Step value, but its strings stay valid. The strings of all steps share one copy of
-// b.Steps.
+// All iterates over the steps and stops after the first error. It reuses one Step value, so the
+// caller must not keep the pointer. The caller may keep the Step's strings, which point into a
+// copy of b.Steps.
 func (b *StepBatch) All() iter.Seq2[*Step, error] {
 	return func(yield func(*Step, error) bool) {
 		var s Step
@@ -108,7 +109,8 @@ func (c *codec) relativeTime(v *int64, base int64) {
 	}
 }
 
-// walkAccepted must use the same encoding as stepRecorder.accepted.
+// walkAccepted encodes or decodes the fields of a StepAccepted. stepRecorder.accepted has its
+// own encoder for these fields, and the two must stay identical.
 func (s *Step) walkAccepted(c *codec) {
 	s.walkDescription(c)
 	s.walkTexts(c)

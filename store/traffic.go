@@ -10,8 +10,8 @@ import (
 // is the maximum number of messages to scan. It returns the messages of the wanted accounts and
 // the last number scanned.
 //
-// A long message is returned only after its parts are joined. Extra copies that the bridge
-// itself created for a second delivery are omitted.
+// A long message is returned only after its parts are joined. If the bridge sent a backup copy
+// of a message through another provider, that copy is omitted.
 func ReadAccepted(s *Store, after Number, limit int, wants func(account []byte) bool) (items []DueItem, last Number, err error) {
 	last = after
 	err = s.read(func(tx *bolt.Tx) error {
@@ -46,7 +46,7 @@ type PhoneResult struct {
 // commands are applied. After a crash, it can receive the same result twice. Its methods must
 // not block or call the store.
 type PhoneObserver interface {
-	// Wants reports whether Observe needs the results of an account.
+	// Wants reports whether Observe should be called for the messages of this account.
 	Wants(account []byte) bool
 	// Observe receives one result.
 	Observe(PhoneResult)
@@ -59,12 +59,13 @@ func ObservePhones(s *Store, o PhoneObserver) {
 	s.phoneObserver = o
 }
 
-// observePhone passes a final message to the PhoneObserver. It does not affect the state.
+// observePhone tells the PhoneObserver that a message has reached its final state. It changes
+// nothing in the store.
 func (t *txn) observePhone(raw, account []byte, was *Status, e *end) {
 	if t.phoneObserver == nil || was.Attempt == 0 || !t.phoneObserver.Wants(account) {
 		return
 	}
-	if t.get(bktAttempts, key8(uint64(was.Attempt))) == nil { // Without this record, attemptHead below would fail the transaction.
+	if t.get(bktAttempts, key8(uint64(was.Attempt))) == nil { // attemptHead below would fail the transaction if the attempt's record is missing.
 		return
 	}
 	d := decoder{b: raw}

@@ -9,9 +9,9 @@ type Usage struct {
 	Resets int64  // for a RuleWindow, the start of the next window in Unix ms
 }
 
-// Usages returns the usage of each charge's first rule at the given time (Unix ms). RuleRolling
-// and limits per phone number are not supported. The call waits while an Apply or Commit is
-// running.
+// Usages reports how much of each limit is used at the given time (Unix ms). Each Charge names
+// a counter and its rules, but only the first rule is evaluated. RuleRolling and limits per
+// phone number are not supported. Usages blocks while Store.Apply or Store.Commit is running.
 func Usages(s *Store, charges []Charge, now int64) []Usage {
 	usages := make([]Usage, len(charges))
 	s.turn.Lock()
@@ -34,7 +34,8 @@ func Usages(s *Store, charges []Charge, now int64) []Usage {
 	return usages
 }
 
-// OutboxSize returns the number of entries in an account's outbox.
+// OutboxSize returns the size of an account's outbox, where receipts and incoming messages wait
+// for delivery.
 func OutboxSize(s *Store, account string) int {
 	s.mu.RLock()
 	defer s.mu.RUnlock()

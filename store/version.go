@@ -5,15 +5,16 @@ import (
 	"fmt"
 )
 
-// Version is the highest cluster version that this program supports. The current version is
-// part of the state. It is raised only when all members support the new version, so nodes of
-// different releases always apply a command in the same way.
+// Version is the highest cluster version that this program supports. The cluster version is a
+// replicated number that determines which commands are allowed. It is raised only when all
+// members support the new version, so nodes of different releases always apply a command in the
+// same way.
 const Version = 4
 
 // FirstReleaseVersion is the cluster version of the first release.
 const FirstReleaseVersion = 3
 
-// firstVersion is the cluster version of a new file. Every release supports it.
+// firstVersion is the cluster version of a newly created store. Every release supports it.
 const firstVersion = 1
 
 // ErrVersion means that this program does not support a cluster version, or that a command
@@ -94,17 +95,18 @@ func (s *Store) Lineage() Lineage {
 	return s.view.meta.lineage
 }
 
-// otherLineage reports whether a file comes from a different Raft log than the state. Indexes
-// from different logs cannot be compared. The result is false for an older snapshot from an
-// earlier epoch. Such a snapshot may be an earlier state of this node, and installSnapshot ignores it.
+// otherLineage reports whether the snapshot with header h comes from a different Raft log than
+// this store. The indexes of different logs cannot be compared. There is one exception: a
+// snapshot from an earlier epoch may be this node's own state before a recovery. If its index
+// is not ahead of the store's, the result is false, and installSnapshot ignores the snapshot.
 func (s *Store) otherLineage(h *header) bool {
 	m := &s.machine.meta
 	past := h.meta.epoch < m.epoch && h.meta.index <= m.index
 	return m.named != 0 && h.meta.lineage != m.lineage && !past
 }
 
-// Marked returns the log index and the state hash that the last Mark command recorded. It
-// returns zeros if there was no Mark.
+// Marked returns the log index and the state hash that the last Mark command recorded. Nodes
+// compare these hashes to detect diverged states. Marked returns zeros if there was no Mark.
 func (s *Store) Marked() (index, hash uint64) {
 	s.mu.RLock()
 	defer s.mu.RUnlock()

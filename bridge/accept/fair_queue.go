@@ -23,8 +23,8 @@ type fairQueue struct {
 	length    int                   // total number of queued submissions
 	added     uint64                // number of calls of fairQueue.add
 
-	// partsInFlight maps a session to the unanswered group that contains message parts from
-	// that session.
+	// partsInFlight lists the sessions that have parts of a long message in an unfinished
+	// group. The value is that group.
 	partsInFlight map[any][]*submission
 }
 
@@ -46,7 +46,7 @@ func (l *fairQueue) add(s *submission) {
 	l.added++
 	s.order = l.added
 	own := l.queueOf(s.sender())
-	if own.head > len(own.list)/2 && len(own.list) == cap(own.list) { // compact the slice, or it would grow forever if the queue is never empty
+	if own.head > len(own.list)/2 && len(own.list) == cap(own.list) { // Reuse the popped slots. Otherwise a queue that never empties would grow forever.
 		n := copy(own.list, own.list[own.head:])
 		clear(own.list[n:])
 		own.list, own.head = own.list[:n], 0
@@ -109,9 +109,9 @@ func (n *sessionQueue) reset() {
 	}
 }
 
-// takeGroup removes as many submissions as fit into one Accept command. Submissions that
-// arrived before cutoff are returned separately, in the second result. A submit_multi is never
-// split.
+// takeGroup removes and returns as many submissions as fit into one store.Accept command.
+// Submissions that arrived before cutoff have timed out, and are returned in late instead. A
+// submit_multi is never split between groups.
 func (l *fairQueue) takeGroup(cutoff time.Time) (group, late []*submission) {
 	turn := max(1, maxGroup/max(1, len(l.ring)))
 	group = make([]*submission, 0, min(l.length, maxGroup))
@@ -161,7 +161,8 @@ func (l *fairQueue) begin(group []*submission) {
 	}
 }
 
-// finish records that a group has been answered.
+// finish records that the submissions of a group have been answered. Their sessions can then
+// put message parts into another group.
 func (l *fairQueue) finish(group []*submission) {
 	maps.DeleteFunc(l.partsInFlight, func(_ any, g []*submission) bool { return &g[0] == &group[0] })
 }

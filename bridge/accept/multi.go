@@ -23,8 +23,8 @@ const errorBodyNone = "none"
 type multi struct {
 	pdu          *smpp.SubmitMulti
 	messages     []store.Message // one message for each destination that passed the policy check
-	destinations []int           // the index of each message's destination
-	caps         []uint64        // for each message, the bit mask of the caps that apply
+	destinations []int           // for each message, its index in pdu.Destinations
+	caps         []uint64        // for each message, a bit mask of the sending limits (caps) that apply
 	refusals     []error         // for each destination, the reason for its refusal, or nil
 }
 
@@ -65,8 +65,9 @@ func (m *multi) appendTo(list []store.Submission, charges func(caps uint64) int,
 // the other destinations. If any other field is invalid, the whole request is refused. If no
 // valid destination remains, decideMulti responds and returns false.
 //
-// A submit_multi ignores "ack: submitted", because one response cannot report the outcomes of
-// many destinations.
+// The account option "ack: submitted" normally delays the response until the SMS API has
+// answered. A submit_multi ignores this option, because one response cannot report the outcomes
+// of many destinations.
 func (a *Acceptor) decideMulti(sub *submission) bool {
 	m, acct := sub.multi, sub.account
 	var content store.Message
@@ -80,7 +81,7 @@ func (a *Acceptor) decideMulti(sub *submission) bool {
 	n := len(m.pdu.Destinations)
 	m.messages, m.destinations, m.refusals = make([]store.Message, 0, n), make([]int, 0, n), make([]error, n)
 	m.caps = make([]uint64, 0, n)
-	for _, d := range m.pdu.Destinations { // first learn from all destinations how this client formats phone numbers
+	for _, d := range m.pdu.Destinations { // Learn the client's phone number format from all destinations before parsing any of them.
 		acct.LearnTON(store.Address{TON: d.TON, Addr: d.Addr}, content.TemplateCode)
 	}
 	seen := make(map[string]bool, n)
@@ -155,8 +156,8 @@ func (a *Acceptor) answerMulti(sub *submission, items []store.AcceptItem, now ti
 	}, sub.message.Origin.Mark)
 }
 
-// failed returns the refused destinations (SMPP 3.4, 4.5.2.1). It also records each refusal and
-// updates the metrics.
+// The method "failed" returns the refused destinations (SMPP 3.4, 4.5.2.1). It also records
+// each refusal and updates the metrics.
 func (a *Acceptor) failed(sub *submission) (list []smpp.Unsuccess) {
 	for i, err := range sub.multi.refusals {
 		if err == nil {
@@ -176,9 +177,9 @@ func (a *Acceptor) failed(sub *submission) (list []smpp.Unsuccess) {
 }
 
 // refuseMulti responds to a submit_multi whose destinations were all refused. The standard does
-// not specify the command_status (SMPP 3.4, 4.5.2). An error is used, so that no ESME mistakes
-// the response for a success. The body lists the status of each destination, unless the
-// account's error_body is none.
+// not specify a command_status for this case (SMPP 3.4, 4.5.2). refuseMulti sends an error
+// status, so that no ESME mistakes the response for a success. The body lists the status of
+// each destination, unless the account sets "error_body: none".
 func (a *Acceptor) refuseMulti(sub *submission) {
 	sub.session.DropMark(sub.message.Origin.Mark)
 	failed := a.failed(sub)
@@ -194,9 +195,9 @@ func (a *Acceptor) refuseMulti(sub *submission) {
 	sub.session.RespondPDU(sub.request, st, &smpp.SubmitMultiResp{Failed: failed}, 0)
 }
 
-// CommonStatus returns one status for all refused destinations. It prefers a temporary error,
-// because an ESME drops messages after a permanent error. Otherwise it returns the status that
-// all destinations share, or ESME_RSUBMITFAIL if they differ.
+// CommonStatus returns one status for all refused destinations. If any status is a temporary
+// error, it returns that status, so that the ESME retries. If all errors are permanent, it
+// returns their shared status, or ESME_RSUBMITFAIL if they differ.
 func CommonStatus(statuses []smpp.Status) smpp.Status {
 	same := true
 	for _, st := range statuses {

@@ -55,9 +55,10 @@ func newQueue(limit int64) *queue {
 // add puts s into the queue. If the queue is full, add waits for space, up to the given
 // timeout.
 //
-// Requests without an SMPP session need an extra limit, because one account can have a thousand
-// of them in progress. Only one such request per account waits in q.blocked, so other accounts
-// are not starved. The account's other requests wait for its semaphore in q.gates.
+// Requests without an SMPP session, such as HTTP requests, need an extra limit, because one
+// account can have a thousand of them in progress. Only one such request per account waits in
+// q.blocked, so other accounts are not starved. The account's other requests wait for its
+// semaphore in q.gates.
 func (q *queue) add(s *submission, timeout time.Duration) error {
 	if s.direct == nil {
 		return q.addOrBlock(s, timeout)
@@ -73,7 +74,7 @@ func (q *queue) add(s *submission, timeout time.Duration) error {
 	return q.addOrBlock(s, time.Until(deadline))
 }
 
-// addOrBlock puts s into the queue. If necessary, it waits as a blocked reader.
+// addOrBlock puts s into the queue. If the queue is full, it waits in q.blocked.
 func (q *queue) addOrBlock(s *submission, timeout time.Duration) error {
 	q.mu.Lock()
 	switch {
@@ -96,7 +97,7 @@ func (q *queue) addOrBlock(s *submission, timeout time.Duration) error {
 	}
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	q.memBytes.Add(-s.memBytes) // undo the reservation, because q.push adds these bytes again
+	q.memBytes.Add(-s.memBytes) // admitBlocked reserved these bytes, and q.push counts them again
 	if q.closed {
 		return session.ErrStopping
 	}
@@ -117,7 +118,7 @@ func (q *queue) awaitRoom(r *blockedReader, timeout time.Duration) error {
 	defer q.mu.Unlock()
 	if i := slices.Index(q.blocked, r); i >= 0 {
 		q.blocked = slices.Delete(q.blocked, i, i+1)
-		q.admitBlocked() // the next submissions may be small enough to fit
+		q.admitBlocked() // the readers that waited behind r may need less space
 		return errNoRoom
 	}
 	return <-r.room // r was admitted or refused just as the timer fired
@@ -150,7 +151,8 @@ func (q *queue) admitBlocked() {
 }
 
 // addAgain puts a submission back into the queue, possibly with a new size. It ignores the size
-// limit. Waiting would deadlock, because the caller itself frees the space later.
+// limit. Its caller is the goroutine that frees space in the queue, so waiting for space would
+// deadlock.
 func (q *queue) addAgain(s *submission) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -159,7 +161,7 @@ func (q *queue) addAgain(s *submission) {
 	q.length.Store(int64(q.waiting.length))
 }
 
-// begin records that a group is in flight.
+// begin records that the commit of a group has started.
 func (q *queue) begin(group []*submission) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
@@ -182,8 +184,9 @@ func (q *queue) release(memBytes int64) {
 	q.admitBlocked()
 }
 
-// takeGroup removes the next group from the queue. The result "late" holds submissions that
-// arrived before cutoff. The result "more" is true if another group can be formed.
+// takeGroup removes the next group from the queue. Submissions that arrived before cutoff have
+// timed out, and are returned in late. The result "more" is true if another group can be
+// formed.
 func (q *queue) takeGroup(cutoff time.Time) (group, late []*submission, more bool) {
 	q.mu.Lock()
 	defer q.mu.Unlock()

@@ -34,7 +34,7 @@ func TestAssumeRoleWithTemporaryKeys(t *testing.T) {
 			t.Errorf("base of type %T: error = %v, want an error about the base credentials", keyless, err)
 		}
 	}
-	// Use an instance's role to assume a second role.
+	// Use the temporary credentials of an ECS instance to assume a second role.
 	meta := &metadata{role: "ecs", expires: expires}
 	first, err := FromInstance(InstanceRole{Endpoint: serve(t, meta.serve).URL}, nil)
 	if err != nil {
@@ -112,7 +112,8 @@ func TestKeysOverTheWire(t *testing.T) {
 			return
 		}
 		given++
-		// The response drops fractions of a second, so the lifetime is 2 to 3 seconds.
+		// The expiry time is truncated to whole seconds, so the AccessKey is valid for 2 to 3
+		// seconds.
 		respond(200, stsResponse(fmt.Sprintf("STS.%d", given), time.Now().Add(3*time.Second)))(w, r)
 	})
 	var logged bytes.Buffer

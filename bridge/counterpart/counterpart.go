@@ -38,8 +38,9 @@ func SendsText(kind, number string) bool {
 	return SendsOnlyText(kind) || sendsTextAbroad(kind) && !strings.HasPrefix(number, mainlandCode)
 }
 
-// Usable reports whether routes of the given kind can send a template to at least one
-// destination that the template allows.
+// Usable reports whether routes of the given kind can ever send template t. This is true if the
+// provider has an ID for t. It is also true if the provider sends plain text abroad and t is
+// allowed outside mainland China.
 func Usable(doc *configs.Policy, kind string, t *configs.Template) bool {
 	return ID(kind, t) != "" || sendsTextAbroad(kind) && cmp.Or(t.Numbers, doc.Classes[t.Class].Numbers) != configs.NumbersMainland
 }
@@ -58,8 +59,8 @@ func Reaches(r *configs.Route, t *configs.Template, number string) bool {
 }
 
 // Translate changes a call so that it uses the counterpart of template t. It sets the template
-// ID and the signature, and lists the variable values in the provider's order. It does nothing
-// if the provider needs no counterparts.
+// ID and the SMS signature (sender name), and lists the variable values in the provider's
+// order. It does nothing if the provider needs no counterparts.
 func Translate(call *provider.Call, t *configs.Template) {
 	c := t.Counterpart(call.Kind)
 	if c == nil {

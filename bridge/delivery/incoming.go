@@ -22,8 +22,9 @@ const (
 
 var errPolicyBehind = errors.New("the policy is not in force on this node yet")
 
-// Incoming commits incoming messages to the outboxes of their accounts. Messages without an
-// owner go to the outbox of [store.NoOwner]. Incoming implements provider.Inbox.
+// Incoming stores mobile-originated messages. Each goes to the outbox (the deliver_sm queue) of
+// the account that owns it. Messages without an owner go to the outbox of [store.NoOwner].
+// Incoming implements provider.Inbox.
 func (c *Courier) Incoming(ctx context.Context, messages []provider.IncomingMessage) error {
 	pol, err := c.policyOf(ctx, messages)
 	if err != nil {
@@ -39,7 +40,7 @@ func (c *Courier) Incoming(ctx context.Context, messages []provider.IncomingMess
 			continue
 		}
 		reply := *m
-		if m.Part { // A single part must not count as an opt-out. The last part of "please do not stop" could be "stop".
+		if m.Part { // Hide the text of a partial message from the opt-out check. The last part of "please do not stop" could be "stop".
 			reply.Text = ""
 		}
 		to, err := c.policy.Assign(pol, &reply, sentTime(m, c.node.Now()))
@@ -61,8 +62,9 @@ func (c *Courier) Incoming(ctx context.Context, messages []provider.IncomingMess
 }
 
 // policyOf returns the policy that decides which account receives each message. If no account
-// matches a message, this node first catches up with the leader. The node could be missing a
-// newer policy, or the recent SMS that the message replies to.
+// matches a message, this node may be lagging. It could lack a newer policy, or the recent SMS
+// that the message replies to. In that case, policyOf first waits until the node has caught up
+// with the leader.
 func (c *Courier) policyOf(ctx context.Context, messages []provider.IncomingMessage) (*policy.Policy, error) {
 	pol, ok := c.policy.LoadLatest()
 	for i := range messages {
@@ -83,7 +85,7 @@ func (c *Courier) policyOf(ctx context.Context, messages []provider.IncomingMess
 	return pol, nil
 }
 
-// commitIncoming proposes incoming messages and counts the results.
+// commitIncoming commits cmd through Raft, and counts each message's result in the metrics.
 func (c *Courier) commitIncoming(ctx context.Context, cmd *store.Incoming) error {
 	res, err := c.node.Commit(ctx, cmd)
 	if err != nil {
@@ -167,8 +169,7 @@ func sentTime(m *provider.IncomingMessage, now time.Time) time.Time {
 	return m.SentAt
 }
 
-// incomingDigest identifies a message for duplicate detection. Each field is prefixed with its
-// length.
+// incomingDigest returns a hash of m for duplicate detection.
 func incomingDigest(m *provider.IncomingMessage) [16]byte {
 	b := make([]byte, 0, 256)
 	if !m.SentAt.IsZero() {

@@ -9,8 +9,9 @@ import (
 	"smppbridge/store"
 )
 
-// queueOnFullRoute makes the planner read five messages of the account "mixed" while all workers of
-// their route are busy. The account's other route has free workers.
+// queueOnFullRoute leaves five messages waiting for a busy route. The account "mixed" has two
+// routes, named "part" and "rest". The planner reads the five messages while all four workers
+// of "part" are busy.
 func (r *rig) queueOnFullRoute() {
 	r.t.Helper()
 	r.accept("mixed", "知hello", 5)
@@ -18,9 +19,9 @@ func (r *rig) queueOnFullRoute() {
 	r.planRound(64)
 }
 
-// A long backlog waits for a route that has one free worker. The planner must stop reading that
-// backlog when the worker is taken. In the same round, it must find the account's message for
-// another route.
+// A long backlog waits for a route that has one free worker. Once the planner has a call for
+// that worker, it must stop reading the backlog. The same account has a newer message for
+// another route, and the planner must find it in the same round.
 func TestFullRouteIsNotSearched(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		for range 5 {
@@ -39,8 +40,9 @@ func TestFullRouteIsNotSearched(t *testing.T) {
 	})
 }
 
-// Messages for a route with an open circuit are read only once. They are not read at all if
-// their account has no usable route.
+// While a route's circuit breaker is open, the planner reads the route's messages only once,
+// not in every round. If an account has no usable route, the planner does not read its messages
+// at all.
 func TestWaitingIsNotReadAgain(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		r.accept("main", "知hello", 200)
@@ -64,7 +66,8 @@ func TestWaitingIsNotReadAgain(t *testing.T) {
 	})
 }
 
-// Messages that were read to fill a batch, but did not fit, are sent in the next call.
+// While it fills a batch, the planner also reads messages with another template. It must keep
+// them for the next call.
 func TestReadWhileGatheringIsKept(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		r.queueOnFullRoute()
@@ -111,8 +114,8 @@ func TestRestOfBacklogIsReadOn(t *testing.T) {
 	})
 }
 
-// Messages keep their position in the backlog in three cases: their call is abandoned, the
-// store does not grant the call, or the round's plan is discarded.
+// A planned call may never start: it is abandoned, the store refuses it, or the whole plan is
+// discarded. In each case, the next round must plan the same messages again.
 func TestNotBegunIsDraftedAgain(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		r.queueOnFullRoute()
@@ -134,9 +137,9 @@ func TestNotBegunIsDraftedAgain(t *testing.T) {
 	})
 }
 
-// A retry can place a message at a position that the planner has already read. If the message's
-// due time is recent, the planner finds it within about a second. Otherwise it finds the
-// message within 30 seconds.
+// The planner reads messages in the order of their due times. A retry can give a message a due
+// time that the planner has already passed. If that time is recent, the planner must find the
+// message within about a second, and otherwise within 30 seconds.
 func TestDueBeforeOthersThatWereRead(t *testing.T) {
 	t.Run("recent", func(t *testing.T) { dueBefore(t, 300*time.Millisecond, state.IdleScanInterval) })
 	t.Run("long", func(t *testing.T) { dueBefore(t, 10*time.Second, 30*time.Second) })

@@ -8,7 +8,9 @@ import (
 	"smppbridge/store"
 )
 
-// The answer to a call does not affect a circuit that has changed since the call began.
+// Routes a1 and a2 share a provider account, so an account error normally opens both circuit
+// breakers. Here the breaker of a2 becomes half-open after the failing calls began. Their
+// errors are out of date for a2, and must not open its breaker again.
 func TestOldAccountFault(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		r.accept("main", "知hello", circuitFailures)

@@ -5,8 +5,9 @@ import (
 	"time"
 )
 
-// A call with an unknown outcome is queried after 5, 15, 45 and 120 s, then every two minutes.
-// It is also queried when its age reaches resend_after.
+// If the outcome of an API call is unknown, the bridge asks the provider about it after 5, 15,
+// 45 and 120 s, then every two minutes. An extra query is made at resend_after (maxAge in the
+// table), the age at which the message may be sent again.
 func TestNextQuery(t *testing.T) {
 	tests := []struct {
 		name        string

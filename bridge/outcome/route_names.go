@@ -15,8 +15,9 @@ import (
 )
 
 // spaceRoutes is a namespace in the store's key-value registry. For each route name, it records
-// the route's identity: its kind and its provider account. Calls made before the record was
-// written may have used another account.
+// the route's identity: its kind and its provider account. A new policy can point the same name
+// at another account. The time of the record then shows which API calls may have used the old
+// account.
 const spaceRoutes = "routes"
 
 // reusedSuffix marks the record of a route whose identity has changed.
@@ -26,9 +27,10 @@ const reusedSuffix = " anew"
 // yet.
 var errNotRecorded = errors.New("the route's kind and account are not recorded yet")
 
-// identityOf returns a route's identity, which consists of its kind and account. Routes with
-// the same identity can query each other's calls, even with different endpoints and access
-// keys. SMPP routes cannot be queried, so their identity has no account.
+// identityOf returns a route's identity, which consists of its kind and account. While the
+// identity stays the same, the provider can be asked about the route's earlier calls, even if
+// the endpoint or access key changes. SMPP routes do not support such queries, so their
+// identity omits the account.
 func identityOf(r *configs.Route) string {
 	if r.Kind == configs.KindSMPP {
 		return r.Kind
@@ -44,9 +46,9 @@ type routeNames struct {
 
 // recordRoutes updates the route identities while this node is the leader.
 //
-// A new record is always written after the start of the last call under the old policy. This
-// holds because only the leader makes calls, and its Sender switches to a new policy before
-// recordRoutes does.
+// Only the leader makes API calls, and its API clients switch to a new policy before
+// recordRoutes sees that policy. So every call that starts after a record's time uses the
+// recorded account.
 func (rn *routeNames) recordRoutes(ctx context.Context) error {
 	changed, stop := rn.node.Store.Watch(store.WatchPolicy)
 	defer stop()
@@ -112,9 +114,9 @@ func (rn *routeNames) checkRoute(pol *policy.Policy, route string, begun int64) 
 	return nil
 }
 
-// policyChanged reports whether the store has a newer policy than pol. If so, the last query
-// may have used another account. Checking the store is enough, because a Sender uses only
-// stored policies.
+// policyChanged reports whether the store has a newer policy than pol. If so, a query that just
+// went to the provider may have used a different account than pol names. The API clients get
+// their policy from the store, so they are never ahead of it.
 func (rn *routeNames) policyChanged(pol *policy.Policy) bool {
 	return rn.node.Store.Policy().Version != pol.Version
 }

@@ -17,8 +17,7 @@ import (
 // ESME sees only the status.
 //
 // Clients treat ESME_RINVPASWD and ESME_RINVSYSID as permanent and do not reconnect. So
-// temporary refusals use another status, usually ESME_RBINDFAIL. That status also hides the
-// reason from the ESME.
+// temporary refusals use another status, usually the unspecific ESME_RBINDFAIL.
 type Refusal struct {
 	reason string
 	status smpp.StatusError
@@ -36,8 +35,8 @@ func refuse(reason string, st smpp.Status, err error) *Refusal {
 // The refusals are listed in the order of the checks. Cheap checks come before the password
 // check.
 //
-// An unknown system_id has its own status, as the standard requires. A generic status would
-// hide nothing, because the response time also shows that the account does not exist.
+// An unknown system_id has its own status, as the standard requires. This reveals which
+// accounts exist, but the response time reveals that anyway.
 var (
 	RefusedNoPolicy      = refuse("no_policy", smpp.StatusSysErr, errors.New("no policy yet"))
 	RefusedAddressLocked = refuse("address_locked", smpp.StatusBindFail, errors.New("address is locked out"))
@@ -63,7 +62,8 @@ var (
 // disconnected or a commit failed.
 const refusedOther = "other"
 
-// RefusalReasons lists the results of RefusalReason for binds. They are metric label values.
+// RefusalReasons lists every value that RefusalReason can return for a bind. The values are
+// used as metric labels.
 var RefusalReasons = []string{
 	RefusedNoPolicy.reason, RefusedAddressLocked.reason, RefusedUnknown.reason, refusedFrom.reason, refusedType.reason,
 	refusedTLS.reason, refusedCertificate.reason, RefusedPairLocked.reason, RefusedAccountLocked.reason,
@@ -130,15 +130,15 @@ func (a *Access) Check(p *Peer) error {
 	return nil
 }
 
-// ListsAddress reports whether the account's bind.from lists exactly this address. A network
-// that contains the address does not count. When wrong passwords lock an account, a listed
-// address may still bind.
+// ListsAddress reports whether the account's bind.from lists addr as a single address, and not
+// just as part of a network. Such an address may still bind while the account is locked after
+// too many wrong passwords.
 func (a *Access) ListsAddress(addr netip.Addr) bool {
 	return slices.ContainsFunc(a.from, func(n netip.Prefix) bool { return n.IsSingleIP() && n.Addr() == addr })
 }
 
-// hasCertificate reports whether the client's certificate was verified and has one of the account's
-// names.
+// hasCertificate reports whether the client's certificate was verified and has a name that the
+// account's bind.certificates allows.
 func (a *Access) hasCertificate(c *tls.ConnectionState) bool {
 	if len(c.VerifiedChains) == 0 || len(c.PeerCertificates) == 0 {
 		return false

@@ -22,8 +22,8 @@ var (
 // make one message of 16 MiB.
 const maxPart = 1024
 
-// NewMessage converts a submit_sm to a message. Unlike [Current.MaySubmit], it ignores pauses,
-// opt-outs and caps. An error is a *smpp.StatusError.
+// NewMessage converts a submit_sm to a message. Unlike [Current.MaySubmit], it does not check
+// pauses, opt-outs or sending limits. Every error that it returns is a *smpp.StatusError.
 func (a *Account) NewMessage(m *smpp.SubmitSM, now time.Time) (msg store.Message, err error) {
 	if err := a.fillMessage(&msg, m, now); err != nil {
 		return store.Message{}, err
@@ -36,8 +36,9 @@ func (a *Account) fillMessage(msg *store.Message, m *smpp.SubmitSM, now time.Tim
 	if err := a.fillContent(msg, m, now); err != nil {
 		return err
 	}
-	// With the option "ack: submitted", the response waits for the API. This does not apply to
-	// parts and scheduled messages, because they are not sent immediately.
+	// With the option "ack: submitted", the submit_sm_resp is delayed until the SMS API has
+	// answered. Scheduled messages and parts of long messages are exempt, because they are not
+	// sent immediately.
 	if a.Ack == AckSubmitted && msg.SendAt == 0 && msg.Segment.Total == 0 {
 		msg.AnswerBy = now.Add(a.AckWithin.Std()).UnixMilli()
 	}
@@ -86,22 +87,22 @@ func (a *Account) fillText(msg *store.Message, m *smpp.SubmitSM, n namedContent)
 	if err != nil {
 		return nil, err
 	}
-	if part { // the template and its validity are unknown until the parts are joined
+	if part { // The text is matched to a template only after all parts have arrived.
 		msg.Segment = store.Segment{Ref: concat.Ref, Total: concat.Total, Seq: concat.Seq}
 		return nil, a.fillPart(msg, payload, n)
 	}
 	return a.fillWhole(msg, payload, n)
 }
 
-// fillDestination sets the destination, the normalized phone number and the dedupe digest of
-// msg.
+// fillDestination records which phone number format the client uses, and then calls
+// setDestination.
 func (a *Account) fillDestination(msg *store.Message, to store.Address, scheduled string) error {
 	a.LearnTON(to, msg.TemplateCode)
 	return a.setDestination(msg, to, scheduled)
 }
 
-// setDestination is like fillDestination, but does not record which number format the client
-// uses.
+// setDestination sets the destination and the normalized phone number of msg. If the account
+// filters duplicate submits, it also sets the digest that identifies duplicates.
 func (a *Account) setDestination(msg *store.Message, to store.Address, scheduled string) (err error) {
 	msg.Dest = to
 	var mainland bool
@@ -119,7 +120,8 @@ func (a *Account) setDestination(msg *store.Message, to store.Address, scheduled
 	return nil
 }
 
-// fillWhole sets the template, signature and parameters of a single-part message.
+// fillWhole sets the template, SMS signature (sender name) and parameters of a single-part
+// message.
 func (a *Account) fillWhole(msg *store.Message, payload string, n namedContent) (t *Template, err error) {
 	if n.params != nil {
 		t, err = a.fillFromParams(msg, n)
@@ -136,8 +138,8 @@ func (a *Account) fillWhole(msg *store.Message, payload string, n namedContent) 
 	return t, a.checkWithdrawn(t, msg.SignName)
 }
 
-// fillPart stores one part of a long message in msg, with any template and signature that the
-// ESME named.
+// fillPart stores one part of a long message in msg. If the ESME specified a template or a
+// signature, fillPart stores those too.
 func (a *Account) fillPart(msg *store.Message, payload string, n namedContent) error {
 	switch {
 	case n.params != nil:
@@ -257,11 +259,11 @@ type Draft struct {
 	SignName     string // "" = use the signature in Text, or the account's sign_name
 	Params       string // JSON object; requires TemplateCode; "" = extract the parameters from Text
 	Wants        store.Wants
-	Resends      store.Number   // number of the failed message that this message repeats, or 0
+	Resends      store.Number   // store number of the failed message that is being resent, or 0
 	SendAt       time.Time      // zero = at once
-	TTL          time.Duration  // optional limit on the validity, measured from SendAt or else from the submit
+	TTL          time.Duration  // optional limit on the validity; counts from SendAt if set, otherwise from now
 	Ref          string         // the client's idempotency key; see package ref
-	Original     *store.Message // the failed message that this message repeats, or nil
+	Original     *store.Message // the failed message that is being resent, or nil
 }
 
 // fillDraft overwrites msg with the content and the times of a draft. It sets no destination.
@@ -314,7 +316,8 @@ func (a *Account) setDraftTimes(msg *store.Message, d *Draft, now time.Time, t *
 	return nil
 }
 
-// IsTemplateError reports whether a message was refused because of the template that it names.
+// IsTemplateError reports whether err means that the account cannot use the requested template
+// code.
 func IsTemplateError(err error) bool { return errors.Is(err, errTemplateCode) }
 
 // IsSignatureError reports whether a message was refused because its SMS signature is missing

@@ -2,8 +2,8 @@ package policy
 
 import "testing"
 
-// checkReplies matches each reply with the given opt_out settings. The expected result is
-// "out", "in" or "none".
+// checkReplies checks how an account with the given opt_out section classifies each reply. want
+// is "out" for an opt-out, "in" for an opt-in, or "none".
 func checkReplies(t *testing.T, section, want string, replies ...string) {
 	t.Helper()
 	a := compile1(t, replaceOne(t, fieldPolicy, "system_id: any,", "system_id: any, opt_out: "+section+","), "any")

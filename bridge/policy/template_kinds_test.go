@@ -10,7 +10,8 @@ import (
 	"smppbridge/configs"
 )
 
-// compileKind compiles a policy whose only variable has this kind.
+// compileKind compiles a policy with one template. The template has one variable, of the given
+// kind.
 func compileKind(t *testing.T, kind string) (*template.Set, error) {
 	t.Helper()
 	doc, err := configs.ParsePolicy("policy", fmt.Appendf(nil, `

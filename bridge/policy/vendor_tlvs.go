@@ -12,17 +12,18 @@ import (
 	"smppbridge/store"
 )
 
-// These optional parameters (TLVs) let an ESME specify the template, its parameters and the
-// signature. They are read only for accounts with the option vendor_tlvs, because other vendors
-// use the tags differently (SMPP 3.4, 5.3.2). A trailing NUL is removed.
+// These TLVs let an ESME specify the template, its parameters and the SMS signature (sender
+// name). The tags are vendor-specific (SMPP 3.4, 5.3.2), so an ESME may use them for something
+// else. They are therefore read only if the account has the option vendor_tlvs. A trailing NUL
+// in a value is ignored.
 const (
 	tagTemplateCode  smpp.Tag = 0x1400 // TemplateCode
 	tagTemplateParam smpp.Tag = 0x1401 // TemplateParam, a JSON object of strings and numbers
 	tagSignName      smpp.Tag = 0x1402 // SignName in UTF-8, without 【】
 )
 
-// These errors explain why a named template, signature or parameter is refused. They never
-// contain the values.
+// These errors explain why the template, signature or parameters that an ESME specified are
+// refused. They never quote the submitted values.
 var (
 	errDefaultMsgID = errors.New("sm_default_msg_id is not in the account's table")
 	errTwoNames     = errors.New("template named by sm_default_msg_id and by a parameter")
@@ -80,7 +81,7 @@ func (a *Account) readNamedContent(m *smpp.SubmitSM) (n namedContent, err error)
 	return n, nil
 }
 
-// MayUseTemplate reports whether the policy has a template and the account may use it.
+// MayUseTemplate reports whether a template with this code exists and the account may use it.
 func (a *Account) MayUseTemplate(code string) bool {
 	return a.templateByCode[code] != nil && (a.matchOptions.Allowed == nil || a.matchOptions.Allowed.HasTemplate(code))
 }
@@ -120,8 +121,9 @@ func (a *Account) fillFromParams(msg *store.Message, n namedContent) (*Template,
 // maxParams is the maximum size of the parameters, in bytes. No template needs more.
 const maxParams = 16 << 10
 
-// parseParams reads a JSON object of strings and numbers. It refuses everything else: a repeated
-// name, text after the object, invalid Unicode. A number is kept as it was written.
+// parseParams reads a JSON object whose values are strings or numbers. It refuses other value
+// types, repeated names, text after the object, and invalid Unicode. Numbers keep their
+// spelling: 1.50 becomes "1.50".
 func parseParams(s string) (map[string]string, error) {
 	bad := &smpp.StatusError{Status: smpp.StatusInvOptParamVal, Err: errParams}
 	if len(s) > maxParams || !utf8.ValidString(s) {
@@ -151,7 +153,7 @@ func parseParams(s string) (map[string]string, error) {
 		default:
 			return nil, bad
 		}
-		key := name.(string) // the decoder allows only strings here
+		key := name.(string) // JSON object keys are always strings
 		if _, twice := values[key]; twice || strings.ContainsRune(text, utf8.RuneError) {
 			return nil, bad
 		}

@@ -9,16 +9,17 @@ import (
 	"smppbridge/store"
 )
 
-// A Call is one request to an SMS API. It sends one or more messages. They can differ only in
-// phone number, signature and parameters.
+// A Call is one request to an SMS API. It sends one or more messages. The messages of a call
+// can differ only in phone number, SMS signature (sender name) and template parameters.
 type Call struct {
 	OutID      string
 	Route      string
 	Recipients []Recipient
 	// Template is the provider's id of the template.
 	Template string
-	// Before is the deadline for starting the call. After the deadline, the Sender must return
-	// OutcomeRetry without making the call, because another attempt may have replaced this one.
+	// Before is the deadline for starting the call. After the deadline, the bridge may send the
+	// same messages in another call. To avoid duplicates, a Sender that is late must skip the
+	// call and return OutcomeRetry.
 	Before time.Time // includes a monotonic clock reading
 	// Kind is the route's provider type, such as "dysmsapi", at the time when the call was
 	// planned.
@@ -29,7 +30,7 @@ type Call struct {
 type Recipient struct {
 	Phone    string
 	SignName string
-	Params   string // TemplateParam: a JSON object with string values
+	Params   string // the values of the template's variables, as a JSON object of strings
 	// Original is set if the route sends texts instead of templates. Such a call has one recipient.
 	Original *Original
 
@@ -42,7 +43,7 @@ type Recipient struct {
 
 // An Original is a message as its ESME submitted it.
 type Original struct {
-	Text       string // the whole text, in UTF-8; not for logs
+	Text       string // the whole text, in UTF-8; must not be logged
 	DataCoding uint8  // the submitted data_coding; Text is already decoded
 
 	International string // the phone number with its country code; Recipient.Phone omits the code for mainland China
@@ -67,12 +68,12 @@ type Answer struct {
 	// invalid credentials or a missing permission. Even so, the problem might affect only this
 	// message. The message is retried, with another account if possible.
 	Account bool
-	// LimitEnding is set together with OutcomeRetry if the message has reached a limit at the
-	// provider. Answer.After is then the time until the limit resets. If the message would
-	// expire before the reset, it immediately gets LimitEnding as its final state.
+	// LimitEnding is set together with OutcomeRetry if one of the provider's sending limits
+	// blocked the message. Answer.After is then the time until the limit resets. If the message
+	// would expire before the reset, it immediately gets LimitEnding as its final state.
 	LimitEnding store.Ending
-	// BatchDenied is true if a call with several recipients lacked a permission. Account is
-	// then also true. Calls with one recipient may still be allowed.
+	// BatchDenied is true if the provider denied permission for a call with several recipients.
+	// Answer.Account is then also true. Calls with one recipient may still be allowed.
 	BatchDenied bool
 	// Throttled is true if the call exceeded the account's rate limit. The route then slows
 	// down.
@@ -95,7 +96,8 @@ type Answer struct {
 	RequestID string
 }
 
-// Outcome converts the answer to the outcome of an attempt. The caller sets its due time.
+// Outcome converts the answer to the form that the store records. The caller must set DueAt in
+// the result.
 func (a *Answer) Outcome(id store.AttemptID) store.Outcome {
 	return store.Outcome{Attempt: id, Kind: a.Kind, BizID: a.BizID, RequestID: a.RequestID, Ending: a.Ending, Err: a.Err, Code: cmp.Or(a.Said, a.Code)}
 }
@@ -111,9 +113,9 @@ type Sender interface {
 	// Send makes the call and returns how it ended. It returns only when it knows the outcome or
 	// has given up. If ctx ends while the request is being written, the answer is uncertain.
 	Send(ctx context.Context, c Call) Answer
-	// Find queries whether the provider executed the call with this OutID for this phone
-	// number. The parameter "begun" is the start time of the call, or zero if that time is
-	// unknown.
+	// Find asks the provider whether an earlier call sent an SMS to this phone number. outID is
+	// the bridge's id of that call (Call.OutID). The parameter "begun" is the start time of the
+	// call, or zero if that time is unknown.
 	Find(ctx context.Context, route, outID, phone string, begun time.Time) (Found, error)
 	// Sent lists all messages that the route's account sent to a phone number within a time
 	// range, including messages from other applications. A zero start time means no lower
@@ -143,6 +145,6 @@ type Found struct {
 type SentSMS struct {
 	OutID    string
 	Template string
-	Content  string // the text with its signature; not for logs
+	Content  string // the text, including the SMS signature; must not be logged
 	Found    Found
 }

@@ -9,8 +9,9 @@ import (
 	"smppbridge/bridge/policy"
 )
 
-// Logins verifies the passwords of operators. It uses the same lockout rules as SMPP binds. It
-// has separate counters and a separate concurrency limit, so logins cannot delay a bind.
+// Logins verifies the passwords of operators. Repeated wrong passwords cause a lockout, as with
+// SMPP binds. Logins has its own failure counters and concurrency limit, so an operator's login
+// cannot delay a bind.
 type Logins struct {
 	lockout   *lockout
 	passwords *passwords
@@ -21,8 +22,9 @@ func NewLogins(now func() time.Time) *Logins {
 	return &Logins{lockout: newLockout(now), passwords: newPasswords(1)}
 }
 
-// Verify returns nil if the password matches the argon2id hash. The error is
-// policy.RefusedPassword for a wrong password, and policy.RefusedPairLocked during any lockout.
+// Verify returns nil if the password matches the argon2id hash. It returns
+// policy.RefusedPassword for a wrong password. It returns policy.RefusedPairLocked for every
+// kind of lockout, whether of the user, the address or both.
 func (l *Logins) Verify(ctx context.Context, name string, addr netip.Addr, hash, password string) error {
 	from := source{account: name, network: policy.NewHTTPPeer(addr, false).Network()}
 	trusted := l.lockout.trusts(from)

@@ -55,9 +55,9 @@ func validName(s string) bool {
 	return s != ""
 }
 
-// checkVariables returns the rules in the order of the variables. It reports repeated names,
-// impossible rules, rules for unknown variables, and adjacent variables with an ambiguous
-// boundary.
+// checkVariables returns the rule of each variable, in the order of names. A rule limits the
+// characters and the length of a value. The errors report repeated names, invalid rules, rules
+// for unknown variables, and adjacent variables with an ambiguous boundary.
 func checkVariables(t Template, literals, names []string) ([]VarRule, []error) {
 	var faults []error
 	rules := make([]VarRule, len(names))
@@ -89,8 +89,8 @@ func checkVariables(t Template, literals, names []string) ([]VarRule, []error) {
 	return rules, faults
 }
 
-// separable reports whether two adjacent values can be separated by their rules alone. This is true
-// if the kinds share no character, or if one value has a fixed length.
+// separable reports whether the boundary between two adjacent variables, as in ${a}${b}, is
+// unambiguous. This is true if no character is allowed in both, or if one has a fixed length.
 func separable(a, b VarRule) bool {
 	return a.Kind.disjoint(b.Kind) || a.Min == a.Max || b.Min == b.Max
 }

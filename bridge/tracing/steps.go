@@ -9,16 +9,17 @@ import (
 	"smppbridge/store"
 )
 
-// maxLinks is the maximum number of links from one span to other messages of its batch.
+// maxLinks limits the links of a span. If one API call sends several traced messages, their
+// spans link to each other.
 const maxLinks = 8
 
 // A message holds the data that is needed to build the later spans of a traced message.
 type message struct {
-	root    store.Number // number of the message with the submit span; a long message uses a traced part, or 0 if no part is traced
+	root    store.Number // message that owns the submit span (for a long message, one of its parts); 0 = not traced
 	parent  Parent
 	account string
 	call    *call // the latest API call, or nil
-	since   int64 // Unix ms when the message began to wait for its report or for the delivery of its receipt
+	since   int64 // start of the current wait, for the delivery report or for the deliver_sm_resp; Unix ms
 }
 
 // A call is an API call with at least one traced message.
@@ -72,9 +73,9 @@ func (t *Tracer) Observe(s store.Step) {
 	switch {
 	case m.root == 0:
 	case s.Kind == store.StepAccepted && s.Parts > 0 && s.Part == 0:
-		m.root = 0 // a joined message has no submit span; it is traced only if one of its parts is traced
+		m.root = 0 // A reassembled long message has no submit span. It takes over the trace of a part below.
 	case s.Reason == store.ReasonSecondOf:
-		m.root = 0 // A second SMS has no submit span, so it is not traced.
+		m.root = 0 // The bridge created this SMS as a backup for a slow one, so there is no submit span.
 	case s.Reason == store.ReasonJoined:
 		if whole := t.remember(s.Whole); whole.root == 0 || whole.root == s.Whole {
 			*whole = *m
@@ -102,7 +103,7 @@ func (t *Tracer) beginCall(m *message, s *store.Step) {
 	}
 }
 
-// exportStep exports the span that a step completes, if there is one.
+// exportStep exports a span if s is an API answer, a final state or the result of a receipt.
 func (t *Tracer) exportStep(m *message, s *store.Step) {
 	switch {
 	case s.Kind == store.StepAnswer && m.call != nil && m.call.attempt == s.Attempt:

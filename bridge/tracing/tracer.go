@@ -34,9 +34,9 @@ type Tracer struct {
 	mu           sync.Mutex
 	newer, older map[store.Number]*message // records of traced messages; guarded by mu; see Tracer.remember
 
-	// known is a bit filter for the remembered messages. The bit index is the message number
-	// modulo the filter size. If a bit is clear, readers can skip the lock and the map lookups.
-	// Writers must hold mu.
+	// The field "known" is a bit filter for the two maps. Message number n uses bit n modulo the
+	// filter size. A clear bit means that neither map has the message, so readers can skip the
+	// lock. Writers must hold mu.
 	known [1 << 15]atomic.Uint64
 }
 
@@ -84,8 +84,8 @@ func (t *Tracer) TraceID(n store.Number) string {
 	return ""
 }
 
-// spanID derives the ids of one span of message n. The role and the serial number distinguish the
-// spans of that message.
+// spanID derives the trace id and span id for one span of message n. The role, such as "submit"
+// or "call", and the serial number distinguish the spans of that message.
 func (t *Tracer) spanID(p Parent, n store.Number, role string, serial uint64) ids {
 	b := binary.BigEndian.AppendUint64(append(make([]byte, 0, 96), t.rules.Load().cluster...), uint64(n))
 	trace := sha256.Sum256(b)
@@ -97,9 +97,9 @@ func (t *Tracer) spanID(p Parent, n store.Number, role string, serial uint64) id
 // generation is the maximum number of entries in Tracer.newer, and also in Tracer.older.
 const generation = 1 << 15
 
-// remember returns the record of a message, and creates it if necessary. Records are kept in
-// two maps to limit memory. When the newer map is full, it replaces the older map. The caller
-// must hold t.mu.
+// remember returns the record of a message, and creates it if necessary. To limit memory, old
+// records are dropped: when t.newer is full, it replaces t.older, and a new map is started. The
+// caller must hold t.mu.
 func (t *Tracer) remember(n store.Number) *message {
 	if m := t.find(n); m != nil {
 		return m

@@ -24,7 +24,7 @@ const (
 	codeOther       = "other"
 )
 
-// These are the error codes for a receipt's "err" field. Other kinds of routes use the same
+// These are the error codes for a receipt's "err" field. Routes to cloud APIs use the same
 // codes, so an ESME does not need to know which route was used.
 const (
 	errSystem      = "021"
@@ -43,10 +43,10 @@ const (
 	errOther       = "199"
 )
 
-// answers holds the result for each way in which a call can fail without a response from the
-// message centre.
+// The map "answers" holds the Answer for each failure that has no command_status, such as a
+// timeout.
 var answers = map[string]provider.Answer{
-	codeNoRoute:     retry(codeNoRoute, errNotMade, provider.Answer{}), // the route was removed from the policy; not an account error
+	codeNoRoute:     retry(codeNoRoute, errNotMade, provider.Answer{}), // the route was removed from the policy
 	codeNotBound:    retry(codeNotBound, errUnreachable, provider.Answer{Outage: true}),
 	codeUnreachable: retry(codeUnreachable, errUnreachable, provider.Answer{Outage: true}),
 	codeTLS:         retry(codeTLS, errUnreachable, provider.Answer{Outage: true}),

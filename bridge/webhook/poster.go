@@ -14,10 +14,10 @@ import (
 	"smppbridge/store"
 )
 
-// scanInterval is the minimum time between two scans of the outboxes.
+// scanInterval is the minimum time between two checks of the store for new events.
 const scanInterval = 20 * time.Millisecond
 
-// A Poster posts the events of all accounts that have a webhook.
+// A Poster posts events (receipts and incoming messages) to the webhooks of all accounts.
 type Poster struct {
 	node    *state.Node
 	policy  *policy.Current
@@ -35,7 +35,8 @@ func NewPoster(node *state.Node, current *policy.Current, tally *refusal.Tally, 
 	return p
 }
 
-// Lead posts events until ctx ends, and then waits for its goroutines.
+// Lead runs on the leader and posts events until ctx ends. It returns after all its workers
+// have stopped.
 func (p *Poster) Lead(ctx context.Context) error {
 	changed, stop := p.node.Store.Watch(store.WatchOutbox)
 	defer stop()
@@ -43,7 +44,8 @@ func (p *Poster) Lead(ctx context.Context) error {
 	var running sync.WaitGroup
 	defer running.Wait()
 	workers := make(map[string]*worker)
-	// The periodic scan also lets the workers notice a new key or policy.
+	// Wake the workers when an event arrives. Also wake them periodically, so that they notice
+	// a new signing key or policy.
 	return state.Every(ctx, state.IdleScanInterval, changed, func() {
 		for _, account := range p.waitingAccounts() {
 			if workers[account] == nil {

@@ -12,7 +12,8 @@ import (
 	"smppbridge/store"
 )
 
-// intlPolicy allows resends. The tests check that an uncertain call is still not repeated.
+// intlPolicy sets on_uncertain: resend. On an aliyun-intl route, a call with an unknown outcome
+// must not be repeated even with this setting.
 const intlPolicy = `
 signatures: [阿里云测试]
 classes:
@@ -65,7 +66,7 @@ func TestAliyunIntlCarriesCodesAlone(t *testing.T) {
 		{"85291239991", "UNDELIV", 1},
 		{"85291239992", "EXPIRED", 1},
 		{"85291239993", "REJECTD", 0},
-		{"85291239994", "DELIVRD", 1}, // The answer is lost, so only the report's TaskId identifies the call.
+		{"85291239994", "DELIVRD", 1}, // The API response is dropped, so the node must match the delivery report by its TaskId.
 	} {
 		r := c.receipt(c.mustSubmit("+"+tt.number, intlText))
 		if r.State.String() != tt.state || s.smsCount(tt.number) != tt.sent {
@@ -77,8 +78,8 @@ func TestAliyunIntlCarriesCodesAlone(t *testing.T) {
 	}
 }
 
-// intlFaults returns a mix of faults. If loseRequests is true, it has every kind, including those
-// after which a client cannot know that nothing was sent.
+// intlFaults returns a mix of simulator faults. With loseRequests, it adds faults in which no
+// SMS is sent, but the node cannot tell this from the response.
 func intlFaults(loseRequests bool) aliyunsim.Faults {
 	faults := aliyunsim.Faults{{Kind: aliyunsim.FaultGateway, Code: "SignatureNonceUsed", Status: 400}, {Kind: aliyunsim.FaultBusiness, Code: "QPS_LIMIT_CONTROL"}}
 	for kind := range strings.FieldsSeq(`latency hang throttle slow_body report_duplicate report_late report_withhold
@@ -100,8 +101,9 @@ func intlFaults(loseRequests bool) aliyunsim.Faults {
 	return faults
 }
 
-// sendThroughFaults submits codes until every fault has occurred. It then restarts the node with a
-// later clock, so that the queries for missing reports are due. It returns the number of each id.
+// sendThroughFaults submits one-time codes until every fault has occurred. It then restarts the
+// node with its clock 3 minutes ahead, so that the node polls for the missing delivery reports.
+// It returns a map from message_id to phone number.
 func sendThroughFaults(s *system) map[string]string {
 	c, numbers := s.bind("otp", smpp.Transmitter), map[string]string{}
 	for len(s.sim.Faults()) > 0 {
@@ -118,7 +120,7 @@ func sendThroughFaults(s *system) map[string]string {
 		}
 	}
 	s.sim.ReleaseReports()
-	s.eventually("all pushes", func() bool { return s.sim.Summary().States["pending"] == 0 })
+	s.eventually("the simulator to push all delivery reports", func() bool { return s.sim.Summary().States["pending"] == 0 })
 	s.opts.Now = func() time.Time { return time.Now().Add(3 * time.Minute) }
 	s.restart()
 	return numbers

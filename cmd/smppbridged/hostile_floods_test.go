@@ -52,19 +52,18 @@ const maxUnreadBytes = 2 << 20
 // waits 5 s before it responds to a locked-out client.
 const hostileBindTimeout = 7 * time.Second
 
-// maxWrittenBytes is the maximum number of bytes that a client can send without reading. The
-// node must stop reading long before this limit, because the unread responses fill the kernel's
-// send buffer.
+// maxWrittenBytes is how much a client that never reads may send before the test fails. Its
+// unread responses fill the node's send buffer, so the node should stop reading much earlier.
 const maxWrittenBytes = 64 << 20
 
 // unread returns a test that sends b repeatedly and never reads. The node must stop reading and
-// then close the session. The test watches the metrics for this, because a client with a full
-// receive window might not get the RST.
+// then close the session. The test detects the close in the node's metrics, because a client
+// with a full receive window might not get the RST.
 //
 // The test times out only when there is no progress. A successful write counts as progress.
 // However, a blocked write continues only after the node has read about 300 KiB. That takes a
-// long time if the node handles the requests slowly. For such requests, pass the name of their
-// SMPP command. Each request that the node reads then also counts as progress.
+// long time if the node handles the requests slowly. For slow requests, set command to their
+// name, such as "query_sm". Each request that the node reads then also counts as progress.
 //
 // The client's kernel may run out of memory and drop TCP acknowledgements. Both directions then
 // stall before the node's buffers are full. In that case the enquire_link timeout closes the
@@ -97,7 +96,7 @@ func unread(b []byte, command string) func(*testing.T, *attackTarget) {
 }
 
 // writeFor sends b repeatedly for the duration d, and returns the number of bytes written. It
-// starts at the given offset, so that PDUs stay intact across calls.
+// starts at b[from], so that it can finish a PDU that the previous call wrote only in part.
 func (a *attacker) writeFor(b []byte, from int, d time.Duration) (written int) {
 	until := time.Now().Add(d)
 	if err := a.SetWriteDeadline(until); err != nil {
@@ -266,8 +265,8 @@ func bindWith(account, password string) *smpp.Bind {
 }
 
 // refusedOrClosed is like refusedBind, but also allows a disconnect at bind_timeout. The node
-// checks passwords one at a time, so a bind may time out on a busy machine. Only explicit
-// refusals increment the counter.
+// checks passwords one at a time, so a bind may time out on a busy machine. A disconnect is not
+// counted in *refused.
 func (h *attackTarget) refusedOrClosed(refused *atomic.Int32, from net.IP, b *smpp.Bind, statuses ...smpp.Status) error {
 	began := time.Now()
 	err := h.refusedBind(from, b, statuses...)
@@ -319,8 +318,8 @@ func refusedBinds(bind func(i int) *smpp.Bind, statuses ...smpp.Status) func(*te
 	}
 }
 
-// manyBinds checks that the first wrong password closes the connection, so that later binds are
-// ignored.
+// manyBinds sends 1,000 binds with wrong passwords over one connection. The node must refuse
+// the first bind and then close the connection.
 func manyBinds(t *testing.T, h *attackTarget) {
 	a := h.attack(t)
 	var b []byte

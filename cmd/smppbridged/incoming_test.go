@@ -39,15 +39,15 @@ func (s *system) requestJSON(method, path, body string, answer any) int {
 	return status
 }
 
-// ownsNumbers sets dest_codes for the account "test". It also makes the account's opt-outs
-// apply to the class "notice".
+// ownsNumbers makes the account "test" receive the incoming messages for numbers that begin
+// with 1069. It also makes opt-outs block the account's messages of the class "notice".
 func ownsNumbers(o *options) {
 	o.Policy = []byte(strings.Replace(string(o.Policy), "system_id: test,",
 		`system_id: test, incoming: {dest_codes: ["1069*"]}, opt_out: {classes: [notice]},`, 1))
 }
 
-// An incoming message reaches the account's ESME, even if the ESME binds only after a restart.
-// A duplicate push is delivered once.
+// An incoming message reaches the account's ESME, even if the node restarts before the ESME
+// binds. If the provider pushes a message twice, the ESME gets it once.
 func TestIncomingMessages(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t, ownsNumbers)
@@ -59,7 +59,7 @@ func TestIncomingMessages(t *testing.T) {
 	if from, dest, text := s.bind("test", smpp.Receiver).nextIncoming(); from != phone || dest != up.DestCode || text != incomingText {
 		t.Errorf("unexpected incoming message: source length = %d, destination = %s, text length = %d", len(from), dest, len(text))
 	}
-	s.eventually("the first message is acknowledged", func() bool { return s.store.Figures().Incoming == 0 }) // Otherwise the node would deliver it again.
+	s.eventually("the first message is acknowledged", func() bool { return s.store.Figures().Incoming == 0 }) // Disconnecting earlier would cause a second delivery.
 	s.hangUp()
 	s.eventually("no ESME is bound", func() bool { return len(s.store.Binds("test")) == 0 })
 	up.Content, up.SequenceID = "second", 8

@@ -26,8 +26,8 @@ const journalName = "journal"
 // attachJournal opens the node's journal, which keeps the history of each message. The store
 // then reports every step of a message, such as an API call or a receipt, to the journal.
 //
-// It returns nil if the journal is disabled. The caller must have checked that no other process
-// uses the data directory.
+// attachJournal returns nil if the journal is disabled. The caller must have checked that no
+// other process uses the data directory.
 func attachJournal(node *configs.Node, st *store.Store, cfg journal.Config) (*journal.Journal, error) {
 	if !node.Journal.Enabled {
 		return nil, nil
@@ -41,8 +41,8 @@ func attachJournal(node *configs.Node, st *store.Store, cfg journal.Config) (*jo
 }
 
 // startJournal opens the journal and starts importing the recorded steps into its database. The
-// returned function imports as many remaining steps as its context allows, and then closes the
-// journal. Call it before closing the store.
+// returned stop function imports the remaining steps until its context ends, and then closes
+// the journal. Call stop before closing the store.
 func (n *node) startJournal() (stop func(context.Context) error, err error) {
 	if n.journal, err = attachJournal(&n.opts.Node, n.store, n.journalConfig()); n.journal == nil {
 		return func(context.Context) error { return nil }, err
@@ -96,7 +96,7 @@ func (n *node) journalConfig() journal.Config {
 type journalTexts struct {
 	store     *store.Store
 	version   uint64
-	alphabets map[string]smpp.Alphabet // default alphabet of each system_id, from that policy version
+	alphabets map[string]smpp.Alphabet // default alphabet of each system_id, cached for one policy version
 }
 
 // text returns the message's text. If there is none, it returns the template parameters. Long

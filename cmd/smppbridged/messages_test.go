@@ -13,8 +13,9 @@ import (
 	"smppbridge/store/journal"
 )
 
-// searchMessages posts to /v1/messages/{verb} until the response reports no gap in the journal. A
-// busy machine can cause a temporary gap.
+// searchMessages posts a query to /v1/messages/{verb}. On a busy machine, the journal (the
+// message history) can lag, and the response then lists a missing period. So the query is
+// repeated until nothing is missing.
 func searchMessages[T any](s *system, verb, body string) (v T) {
 	s.t.Helper()
 	s.eventually("a response that reports no gap in the journal", func() bool {

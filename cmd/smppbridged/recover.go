@@ -129,8 +129,8 @@ func (r *recoverer) recoverData() error {
 	return errors.Join(err, st.Close())
 }
 
-// begin prints the recovery plan. With --yes, it also creates the new single-node cluster,
-// which gets the next epoch number.
+// begin prints the recovery plan. With --yes, it also creates the new single-node cluster. Each
+// recovery increments the cluster's epoch number.
 func (r *recoverer) begin(st *store.Store, dir string) error {
 	cfg := cluster.Config{
 		NodeID:   r.cfg.NodeID,
@@ -151,7 +151,7 @@ func (r *recoverer) begin(st *store.Store, dir string) error {
 	if !r.yes {
 		return usageError{errors.New("nothing was changed; add --yes to recover")}
 	}
-	j, err := attachJournal(r.cfg, st, journal.Config{Log: r.log}) // The node imports the new journal entries at its next start.
+	j, err := attachJournal(r.cfg, st, journal.Config{Log: r.log}) // Recovery changes messages, and the journal must record those changes.
 	if err != nil {
 		return err
 	}
@@ -181,10 +181,9 @@ func (r *recoverer) print(p *cluster.RecoverReport) {
 }
 
 // recoverBackup recovers from a backup. It prepares all files in the folder "recovering" and
-// then moves them into place. The recovery takes effect when the state file is moved.
-//
-// A crash before that point leaves the folder behind. The node then refuses to start until the
-// recovery is repeated. Otherwise it could bootstrap an empty cluster.
+// then moves them into place. The recovery takes effect when the state file is moved. After a
+// crash, the folder can exist while the state file is missing. The node then refuses to start
+// until the recovery is repeated, so that it cannot bootstrap an empty cluster by mistake.
 func (r *recoverer) recoverBackup() error {
 	if err := r.checkDataDir(); err != nil {
 		return err

@@ -8,7 +8,8 @@ import (
 	"smppbridge/smpp"
 )
 
-// everyHundredth returns a function that makes the fake server apply v to every hundredth message.
+// everyHundredth returns a function for fakeSMSC.decide. Every hundredth message gets the
+// reaction v, and the others are handled normally.
 func everyHundredth(v reaction) func(int) reaction {
 	return func(n int) reaction {
 		if n%100 == 7 {
@@ -18,8 +19,8 @@ func everyHundredth(v reaction) func(int) reaction {
 	}
 }
 
-// In each case, the server makes the same mistake in 20 of 2,000 receipts. Only the counters
-// for that mistake must change.
+// In each case, the server makes the same mistake in 20 of 2,000 receipts. The mistake must
+// show in its own counters and in no others.
 func TestEachFaultOfAReceiptIsCounted(t *testing.T) {
 	t.Parallel()
 	tests := []struct {

@@ -9,10 +9,10 @@ import (
 	"smppbridge/smpp"
 )
 
-// variable matches a reference to a variable.
+// variable matches a reference to a variable, such as $id.
 var variable = regexp.MustCompile(`\$[a-z][a-z0-9_]*`)
 
-// variables maps the names of a dialogue's variables to their values.
+// variables holds the variables of a dialogue (a scripted exchange of PDUs), by name.
 type variables map[string]string
 
 func newVariables(given map[string]string) variables {

@@ -20,8 +20,8 @@ func TestCountByCarrier(t *testing.T) {
 			t.Errorf("Carrier(%q) = %s, want %s", phone, got, want)
 		}
 		n++
-		// The phone number is also used as the template code, so that each number gets its own
-		// group.
+		// Count groups by template below. Using the phone number as the template code gives
+		// each number its own group.
 		r.add(store.Step{Number: n, AcceptedAt: searchDay.Start().UnixMilli(), Account: "shop", Phone: phone,
 			TemplateCode: phone, Route: "main", Ending: store.EndDelivered, Err: "000"})
 	}

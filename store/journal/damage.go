@@ -10,8 +10,8 @@ import (
 	"github.com/ncruces/go-sqlite3"
 )
 
-// isDamage reports whether err means that the day's file is damaged or deleted. A temporary
-// failure, such as a full disk, is not damage.
+// isDamage reports whether err means that the SQLite file of day d is damaged or deleted. A
+// temporary failure, such as a full disk, is not damage.
 func (f *dayFiles) isDamage(d Day, err error) bool {
 	if err == nil || !f.hasDay(d) {
 		return false
@@ -38,7 +38,7 @@ func checkPages(conn *sqlite3.Conn) error {
 	return err
 }
 
-// knownDamage returns the days in which a reader or the import has found damage.
+// knownDamage returns the days whose files were found to be damaged during a read or a write.
 func knownDamage(j *Journal) map[Day]error {
 	for d, err := range j.Faults() {
 		j.noteDamage(d, &err)
@@ -68,10 +68,10 @@ func setDamagedAside(ctx context.Context, j *Journal) error {
 	return nil
 }
 
-// daysSetAside returns the days whose damaged file is still kept.
+// daysSetAside returns the days that still have a file that setDamagedAside renamed.
 func daysSetAside(j *Journal) []Day {
 	days := []Day{}
-	entries, _ := os.ReadDir(j.cfg.Dir) // the periodic cleanup (housekeeping.go) reports an unreadable directory
+	entries, _ := os.ReadDir(j.cfg.Dir) // The error is ignored, because housekeeping.go reads the same directory and reports it.
 	for _, e := range entries {
 		name, isAside := strings.CutSuffix(e.Name(), ".db"+damagedSuffix)
 		if d, err := ParseDay(name); isAside && err == nil {
@@ -81,7 +81,8 @@ func daysSetAside(j *Journal) []Day {
 	return days
 }
 
-// removeRepaired deletes the damaged files of the days that are complete again.
+// removeRepaired deletes the renamed, damaged file of each day whose data has since been
+// restored.
 func removeRepaired(j *Journal) (err error) {
 	for _, d := range daysSetAside(j) {
 		if len(j.Missing(d.Start(), d.End())) == 0 {

@@ -31,8 +31,8 @@ func (j *Journal) Missing(from, until time.Time) []Gap {
 	return gapsWithin(mergeGaps(gaps), Gap{From: from, Until: until})
 }
 
-// Pending returns the period that is not imported yet. It runs from the last imported log entry
-// to the current time.
+// Pending returns the period whose events have not reached the journal yet. It runs from the
+// time of the last imported Raft log entry to now.
 func (j *Journal) Pending() Gap {
 	from := max(j.Position().Clock, j.FirstDay().Start().UnixMilli())
 	return Gap{From: time.UnixMilli(from).UTC(), Until: time.UnixMilli(max(from, j.cfg.Now().UnixMilli()) + 1).UTC()}
@@ -89,9 +89,10 @@ func recordLostDays(saved *progress, f *dayFiles) error {
 	return saved.save(p)
 }
 
-// widenGap moves the start of g back to the oldest message that is not final. That message may
-// have become final during the gap. Messages within known gaps are ignored, because their final
-// state may never arrive.
+// widenGap extends g backwards. A message that was accepted before g may have reached its final
+// state during g, so its record may be incomplete too. The new start is the acceptance time of
+// the oldest message without a final state. Messages from the gaps in known are ignored,
+// because the journal may never learn their final state.
 func widenGap(f *dayFiles, g Gap, known []Gap) Gap {
 	for _, d := range f.Days() {
 		day := gapsWithin([]Gap{{From: d.Start(), Until: d.End()}}, Gap{Until: g.From})
@@ -108,9 +109,9 @@ func widenGap(f *dayFiles, g Gap, known []Gap) Gap {
 	return g
 }
 
-// oldestOpen returns the acceptance time of the period's first message that is not final, or 0.
-// It also returns 0 if the day's file is unreadable. Other readers of the file report that
-// error.
+// oldestOpen finds the period's first message without a final state, and returns its acceptance
+// time. It returns 0 if there is no such message, or if the file of day d is unreadable.
+// Reporting read errors is left to the other users of that file.
 func oldestOpen(f *dayFiles, d Day, period Gap) (at int64) {
 	_ = f.Read(context.Background(), d, func(conn *sqlite3.Conn) error {
 		open, err := selectInt(conn, "SELECT sum(accepted - ended) FROM counts")

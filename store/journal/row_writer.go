@@ -16,15 +16,16 @@ const maxCachedRows = 50_000
 
 const selectStoredRow = "SELECT " + storedColumns + " FROM messages WHERE number = ?"
 
-// A rowWriter collects changed rows within a transaction, so that each is written only once. It
-// also keeps the sums in the counts and minutes tables correct. It subtracts a row's values
-// when it reads the row, and adds the new values when it writes the row.
+// A rowWriter caches the changed rows of the table "messages" during a transaction, so that
+// each row is written only once. It also maintains the totals in the tables "counts" and
+// "minutes". It subtracts a row from the totals when it reads the row, and adds the changed row
+// when it writes it.
 type rowWriter struct {
 	conn                          *sqlite3.Conn
 	cfg                           *Config
 	load, insert, replace, update *sqlite3.Stmt
 
-	highest int64 // highest message number in the file
+	highest int64 // highest message number in the database
 	rows    map[store.Number]*messageRow
 	counts  countsChange
 	minutes minutesChange
@@ -35,8 +36,8 @@ func newRowWriter(conn *sqlite3.Conn, cfg *Config) (*rowWriter, error) {
 	marks := func(n int) string { return "(?" + strings.Repeat(",?", n-1) + ")" }
 	var errs [5]error
 	w.load, _, errs[0] = conn.Prepare(selectStoredRow)
-	// OR FAIL is faster than the default, because SQLite does not prepare to undo each
-	// statement. An error rolls back the whole transaction anyway.
+	// OR FAIL is faster than the default, OR ABORT, because SQLite keeps no undo data for each
+	// statement. That data is not needed, because any error rolls back the whole transaction.
 	w.insert, _, errs[1] = conn.Prepare("INSERT OR FAIL INTO messages (" + storedColumns + ") VALUES " + marks(storedCount))
 	w.replace, _, errs[2] = conn.Prepare("REPLACE INTO messages (" + storedColumns + ") VALUES " + marks(storedCount))
 	w.update, _, errs[3] = conn.Prepare("UPDATE OR FAIL messages SET (" + updatedColumns + ") = " + marks(storedCount-2) + " WHERE number = ?")
@@ -83,7 +84,7 @@ func (w *rowWriter) flush() error {
 
 func (w *rowWriter) write(r *messageRow) (err error) {
 	if r.state == "" {
-		return nil // only a late event such as a receipt is known, which is not enough for a row
+		return nil // The journal missed this message and saw only a late event, such as its receipt.
 	}
 	if r.unpriced && w.cfg.Cost != nil {
 		if r.cost, err = w.cfg.Cost(uint64(r.policy), r.template, r.route, int(r.segments)); err != nil {
@@ -103,7 +104,7 @@ func (w *rowWriter) write(r *messageRow) (err error) {
 	return execFields(w.insert, fields[:]...)
 }
 
-// load reads r from the file. The statement s must be prepared from selectStoredRow.
+// load reads r from the database. The statement s must be prepared from selectStoredRow.
 func (r *messageRow) load(s *sqlite3.Stmt) (found bool, err error) {
 	if err := s.BindInt64(1, r.number); err != nil {
 		return false, err
@@ -114,7 +115,8 @@ func (r *messageRow) load(s *sqlite3.Stmt) (found bool, err error) {
 	return found, s.Reset()
 }
 
-// copyFrom fills r from the file of another day.
+// copyFrom reads r through conn. The journal has one database per day, and conn belongs to a
+// different day than the one being written.
 func (r *messageRow) copyFrom(conn *sqlite3.Conn) error {
 	s, _, err := conn.Prepare(selectStoredRow)
 	if err != nil {

@@ -6,8 +6,8 @@ import (
 	"testing"
 )
 
-// Changing the approval state of a template or signature affects SendSms and the list queries.
-// Deleted entries are not listed.
+// Changing the approval state of a template or an SMS signature (sender name) affects SendSms
+// and the list queries. Deleted entries are not listed.
 func TestAudit(t *testing.T) {
 	s := newServer(t, nil)
 	account := s.cfg.Accounts[0].Name
@@ -51,7 +51,7 @@ func TestAudit(t *testing.T) {
 	if got := list("QuerySmsTemplateList"); got.TotalCount != before-1 || got.SmsTemplateList[0].TemplateCode == code {
 		t.Errorf("the deleted template is still listed: %+v", got)
 	}
-	// Use another phone number, because the first has reached its minute limit.
+	// Use another phone number, because the first has reached its limit of SMS per minute.
 	send = func() string {
 		return do(t, s, sendSms(withParams(otp("13900000002"), "TemplateCode", code, "SignName", sign)).v3()).Code
 	}

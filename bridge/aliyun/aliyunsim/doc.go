@@ -5,20 +5,22 @@
 //
 // # Features
 //
-// The gateway accepts GET and POST, and merges query and form parameters. It checks
-// ACS3-HMAC-SHA256 (V3) and RPC v1 (HMAC-SHA1) signatures, temporary credentials, nonces and QPS
-// quotas. It allows 15 minutes of clock skew. Gateway errors have an HTTP error status and the
-// fields HostId and Recommend. Answers are always JSON.
+// Like the real API, the simulator has two layers: an API gateway, and the SMS service behind
+// it. The gateway accepts GET and POST, and merges query and form parameters. It checks
+// ACS3-HMAC-SHA256 (V3) and RPC v1 (HMAC-SHA1) signatures, temporary credentials, nonces and
+// QPS quotas. It allows 15 minutes of clock skew. Gateway errors have an HTTP error status and
+// the fields HostId and Recommend. Answers are always JSON.
 //
 // The service implements SendSms, SendBatchSms, QuerySendDetails, QuerySendStatistics,
-// QuerySmsTemplateList and QuerySmsSignList. Errors of the service have HTTP status 200. Each phone
-// number has limits per minute, hour and day (see Limits). Each call gets one BizId. Reports are
-// pushed in batches.
+// QuerySmsTemplateList and QuerySmsSignList. Errors of the service have HTTP status 200. Each
+// phone number has limits per minute, hour and day (see Limits). Each call gets one BizId,
+// which identifies it in delivery reports. Reports are pushed in batches.
 //
-// Clients submit templates and SMS signatures for review with CreateSmsTemplate, UpdateSmsTemplate,
-// CreateSmsSign and UpdateSmsSign. They query the results with GetSmsTemplate, GetSmsSign and
-// QuerySmsQualificationRecord. FilingConfig configures the quota and the review. Registration
-// describes a signature's state at the carriers.
+// Clients submit templates and SMS signatures (sender names) for review with CreateSmsTemplate,
+// UpdateSmsTemplate, CreateSmsSign and UpdateSmsSign. They query the results with
+// GetSmsTemplate, GetSmsSign and QuerySmsQualificationRecord. FilingConfig configures the quota
+// and the review. Registration describes whether the mobile carriers have registered a
+// signature.
 //
 // The Server checks each callback URL with a GET request, and expects "code":0 in the response. The
 // check and each push time out after 700 ms. A failed push is retried after 1, 5 and 10 minutes,

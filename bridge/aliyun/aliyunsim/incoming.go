@@ -21,7 +21,7 @@ type SmsUp struct {
 	Phone    string `json:"phone_number"`
 	Content  string `json:"content"`
 	DestCode string `json:"dest_code"`           // assigned by the Server if empty
-	SignName string `json:"sign_name,omitempty"` // undocumented field; omitted if empty
+	SignName string `json:"sign_name,omitempty"` // missing from Alibaba Cloud's documentation; omitted if empty
 	SendTime string `json:"send_time,omitempty"` // in the API's time format; empty means now
 	// SequenceID is assigned by the Server if it is 0. Reuse an ID to simulate a repeated
 	// delivery.
@@ -29,7 +29,8 @@ type SmsUp struct {
 	// Queue names the message queue that receives the message. If it is empty, the message is
 	// pushed to the callback URL.
 	Queue string `json:"queue,omitempty"`
-	// State is the delivery state, which the Server sets. A message in a queue has StatePushed.
+	// State is the delivery state, which the Server sets. A message gets StatePushed as soon as
+	// it is put into a queue.
 	State State `json:"state"`
 }
 
@@ -132,7 +133,7 @@ func (u *ups) notify() {
 	}
 }
 
-// run pushes until ctx ends.
+// run posts each batch when it is due, until ctx ends.
 func (u *ups) run(ctx context.Context) {
 	timer := time.NewTimer(time.Hour)
 	defer timer.Stop()
@@ -198,8 +199,8 @@ func appendUps(b []byte, list []*SmsUp) []byte {
 	return append(b, ']')
 }
 
-// appendJSON appends m in the API's format. sequence_id is a string in a push, and a number in
-// a queue.
+// appendJSON appends m in the API's format. sequence_id is a JSON string in an HTTP callback,
+// but a JSON number in a queue message.
 func (m *SmsUp) appendJSON(b []byte) []byte {
 	b = appendJSON(append(b, `{"phone_number":`...), m.Phone)
 	b = appendJSON(append(b, `,"send_time":`...), m.SendTime)
@@ -239,7 +240,8 @@ func (s *Server) Incoming() []SmsUp {
 // SetIncomingURL changes where incoming messages are pushed; "" stops pushing.
 func (s *Server) SetIncomingURL(url string) { s.ups.setURL(url) }
 
-// handleIncoming adds the control endpoints.
+// handleIncoming registers the /sim/incoming endpoints, which let tests create and list
+// incoming messages.
 func (s *Server) handleIncoming(mux *http.ServeMux) {
 	mux.HandleFunc("GET /sim/incoming", func(w http.ResponseWriter, _ *http.Request) { writeJSON(w, s.Incoming()) })
 	mux.HandleFunc("POST /sim/incoming", func(w http.ResponseWriter, r *http.Request) {

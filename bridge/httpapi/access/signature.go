@@ -28,7 +28,8 @@ func signatureOf(r *http.Request) signature {
 }
 
 // verify returns nil if the request has a recent signature from one of the keys. It checks the
-// HMAC first. So a caller without a key always gets the same error.
+// HMAC before the timestamp and the nonce, so a client without a valid key learns nothing from
+// the error.
 func (s signature) verify(r *http.Request, body []byte, keys []accountkey.Key, now time.Time) error {
 	payload := append([]byte(r.Method+" "+r.URL.RequestURI()+"\n"), body...)
 	if !slices.ContainsFunc(keys, func(k accountkey.Key) bool { return s.contains(k.Sign(s.nonce, s.timestamp, payload)) }) {

@@ -69,8 +69,8 @@ func (c Client) exchange(ctx context.Context, method, path string, body, answer 
 	return nil
 }
 
-// Do sends a request. Any status except 200 and 202 is an error that includes the node's
-// reason.
+// Do sends a request. For any status except 200 and 202, it returns an error that includes the
+// node's error message.
 func (c Client) Do(ctx context.Context, method, path string, body any) (*http.Response, error) {
 	c.Addr = c.Address()
 	var octets []byte
@@ -90,7 +90,7 @@ func (c Client) Do(ctx context.Context, method, path string, body any) (*http.Re
 	}
 	if resp.StatusCode != http.StatusOK && resp.StatusCode != http.StatusAccepted {
 		defer resp.Body.Close()
-		b, _ := io.ReadAll(io.LimitReader(resp.Body, maxAnswer)) // a partial body is enough for the error
+		b, _ := io.ReadAll(io.LimitReader(resp.Body, maxAnswer)) // A read error is ignored, because the body only adds detail to the status.
 		return nil, statusError{fmt.Errorf("the node answers %s%s", resp.Status, reason(b)+c.refusalAdvice(req, resp.StatusCode, string(b))), resp.StatusCode}
 	}
 	return resp, nil

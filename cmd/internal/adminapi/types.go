@@ -14,10 +14,11 @@ import (
 // Error is the response to a request that failed.
 type Error struct {
 	Error             string `json:"error"`
-	*smpptrace.Status        // status of the running trace, if a second trace was refused
+	*smpptrace.Status        // describes the running PDU trace, if the request tried to start a second one
 }
 
-// Brakes is the response to GET /v1/brakes, which lists the pauses.
+// Brakes is the response to GET /v1/brakes. A brake pauses part of the traffic, such as the
+// messages of one account.
 type Brakes struct {
 	Paused bool           `json:"paused"` // true if all sending is paused on this node; see /v1/pause
 	Brakes []bridge.Brake `json:"brakes"`
@@ -61,7 +62,7 @@ type Outcome struct {
 	Status string `json:"command_status"`
 	Stat   string `json:"stat,omitempty"`
 	Err    string `json:"err"`
-	Policy bool   `json:"policy"` // true if the policy defines this entry
+	Policy bool   `json:"policy"` // true if the handling comes from the policy, and is not built in
 }
 
 // Routes is the response to GET /v1/routes.
@@ -69,7 +70,7 @@ type Routes struct {
 	Leader string                 `json:"leader"` // the node that reported the routes
 	Routes []dispatch.RouteStatus `json:"routes"`
 
-	Quality []quality.Decision `json:"quality,omitempty"` // the shares of accounts with "quality: prefer"
+	Quality []quality.Decision `json:"quality,omitempty"` // how traffic is divided among routes, for accounts with "quality: prefer"
 }
 
 // Days is the response to GET /v1/days.

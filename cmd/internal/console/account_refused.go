@@ -21,7 +21,8 @@ func refusedURL(r *request, systemID, reason string) string {
 	return accountURL(systemID) + "/refused?" + url.Values{"reason": {reason}, "since": {filterTime(since)}}.Encode()
 }
 
-// refusedPage lists refused submits. They are not messages, so the Messages page does not have them.
+// refusedPage lists an account's refused submits. A refused submit creates no stored message,
+// so it does not appear on the Messages page.
 func refusedPage(r *request) (err error) {
 	q := refused.Query{Account: r.PathValue("id"), Reason: r.FormValue("reason"), After: r.FormValue("after"), Limit: maxRankedRows}
 	if since := r.FormValue("since"); since != "" {

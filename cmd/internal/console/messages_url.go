@@ -10,8 +10,9 @@ import (
 	"smppbridge/store/journal"
 )
 
-// messagesURL returns the address of the list of messages that match f. It omits f.Phone,
-// because a phone number must not appear in a URL. Use f.SamePhone instead.
+// messagesURL returns the URL of the page that lists the messages matching f. It omits f.Phone,
+// because a phone number must not appear in a URL. To filter by phone, set f.SamePhone to the
+// id of any message to that number.
 func messagesURL(f journal.Filter) string {
 	return strings.TrimSuffix("/messages?"+filterValues(f).Encode(), "?")
 }
@@ -50,7 +51,8 @@ func filterTime(t time.Time) string {
 	return t.Format("2006-01-02T15:04")
 }
 
-// readFilter reverses filterValues. It also accepts the times that "smppctl find" accepts.
+// readFilter parses the URL parameters that filterValues produces. Times can also have any
+// format that "smppctl find" accepts.
 func readFilter(r *request) (f journal.Filter, err error) {
 	for name, field := range filterFields(&f) {
 		*field = strings.TrimSpace(r.FormValue(name))

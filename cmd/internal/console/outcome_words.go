@@ -10,7 +10,8 @@ import (
 // errText explains the err field of a receipt. It returns an unknown code unchanged.
 func (l *language) errText(code string) string { return l.word("err."+cmp.Or(code, "000"), code) }
 
-// errClause is like errText, but begins an English text in lower case, for use after a colon.
+// errClause is like errText, but for use after a colon. In English, it lowercases the first
+// letter.
 func (l *language) errClause(code string) string {
 	text := l.errText(code)
 	if l.code != "en" || text == code {
@@ -22,7 +23,7 @@ func (l *language) errClause(code string) string {
 // failureOf returns the code that explains why a message was not delivered. errText translates
 // this code.
 func failureOf(m journal.Record) string {
-	if m.Reason == "cancelled" && m.Err <= "000" { // an err code would mean that the carrier deleted the message
+	if m.Reason == "cancelled" && m.Err <= "000" { // With an error code, it was the carrier that deleted the message.
 		return m.Reason
 	}
 	return m.Err

@@ -13,8 +13,8 @@ import (
 	"smppbridge/store/journal"
 )
 
-// Message describes the state of a message and the reason for that state. It does not use
-// m.Steps, so it works even if the journal has a gap.
+// Message describes the state of a message and the reason for that state. It does not use the
+// event history in m.Steps, which can be incomplete.
 func Message(m *adminapi.Message) string {
 	subject := fmt.Sprintf("Message %s to %s ", m.MessageID, m.Phone)
 	switch {
@@ -50,7 +50,7 @@ func ending(m *adminapi.Message) string {
 		if m.Code == store.CodeNotNeeded {
 			return "was not sent, because " + Reason("", m.Code) + "."
 		}
-		if Reason(m.Err, "") == "" { // an err value would mean that the carrier deleted the message
+		if Reason(m.Err, "") == "" { // A deletion by the carrier would have a known error code in m.Err.
 			return "was cancelled by the ESME or an operator."
 		}
 	case store.EndRejected, store.EndUndeliverable:
@@ -93,7 +93,7 @@ func Step(e *journal.Event) string {
 	}
 	outcome := e.Outcome
 	if e.Step == store.StepReceipt.String() && outcome == store.ReceiptDelivered.String() {
-		outcome += " to the client" // makes clear that the receipt was delivered, not the SMS
+		outcome += " to the client" // "delivered" alone would suggest that the SMS reached the phone.
 	}
 	return list(state, cmp.Or(changes[e.Why], e.Why), outcome, e.Code, labelled("err", errCode),
 		labelled("command_status", e.Status), labelled("part", e.Part), labelled("node", e.Node), labelled("other SMS", e.OtherSMS),

@@ -37,7 +37,8 @@ const (
 	transferTimeout = 10 * time.Second
 )
 
-// Config holds the parts of a node that exist before it serves clients.
+// Config holds the dependencies of a Drainer. The servers start later, and are passed to
+// Attach.
 type Config struct {
 	Cluster *cluster.Node
 	Store   *store.Store
@@ -57,19 +58,21 @@ type Drainer struct {
 	cfg     Config
 	clients Clients
 
-	// Start sets the field "claimed" before it queries the other members. If two nodes start to
-	// drain at the same time, they therefore cannot both see the other node as ready.
+	// The field "claimed" makes this node tell other members that it is not ready. Start sets
+	// it before asking whether another member is ready. So two nodes that start to drain
+	// together cannot each rely on the other.
 	claimed  atomic.Bool
 	draining atomic.Bool
-	moving   atomic.Bool            // true after the grace period
-	problem  atomic.Pointer[string] // why the last handover failed, or nil
+	moving   atomic.Bool            // true once the clients have been told to move
+	problem  atomic.Pointer[string] // why the last leadership transfer failed, or nil
 	mustLead atomic.Bool            // true during a forced drain if no other node can take over the leadership
 
 	mu     sync.Mutex
 	cancel func() // guarded by mu; stops the drain's goroutines and waits for them; nil if there is no drain
 }
 
-// New returns a Drainer, which answers the queries of other members from now on.
+// New returns a Drainer. It also registers the handler that tells other members whether this
+// node is ready.
 func New(cfg Config) *Drainer {
 	d := &Drainer{cfg: cfg}
 	cfg.Cluster.Answer(subjectReady, d.answerReady)
@@ -127,7 +130,8 @@ func (d *Drainer) moveClients(ctx context.Context, grace time.Duration) {
 	if !sleep(ctx, grace) {
 		return
 	}
-	// A refused connection tells a client that nothing was received, so it can try another node.
+	// Close the ports. If a connection is refused, the client knows that it has submitted
+	// nothing, and can safely try another node.
 	_ = d.clients.Ports.SetDrained(true) // closing the ports cannot fail
 	d.clients.SMPP.MoveClients(true)
 	if d.clients.HTTP != nil {

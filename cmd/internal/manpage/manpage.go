@@ -22,8 +22,9 @@ func Command() *cobra.Command {
 	}
 }
 
-// prepare hides the completion commands and keeps the layout of the help texts. The generator
-// reads Markdown, and would otherwise join table rows and drop the stars of masked numbers.
+// prepare hides the completion commands, and wraps each help text in a code block. Cobra's man
+// page generator parses help texts as Markdown. Without the block, it would join table rows and
+// drop the asterisks in a number like 138****8000.
 func prepare(cmd *cobra.Command) {
 	cmd.DisableAutoGenTag = true
 	cmd.Hidden = cmd.Hidden || cmd.Name() == "completion"

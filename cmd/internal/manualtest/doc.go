@@ -1,3 +1,4 @@
-// Package manualtest checks the manual against the product: links, commands, flags, keys, metric
-// names and test names in all Markdown files. It contains only tests.
+// Package manualtest checks that the Markdown files agree with the product. It verifies their
+// links, commands, flags, configuration keys, metric names and test names. It contains only
+// tests.
 package manualtest

@@ -18,8 +18,8 @@ var (
 	testFunc    = regexp.MustCompile(`(?m)^func (Test\w+)`)
 )
 
-// keyPaths returns the dotted paths of all keys in a YAML text. The paths omit keys that the
-// user chooses, such as the name of a class.
+// keyPaths returns the dotted paths of all keys in a YAML text. Names that the user chooses are
+// left out: classes.otp.priority becomes classes.priority.
 func keyPaths(t *testing.T, name, text string) (paths []string) {
 	t.Helper()
 	var walk func(n *yaml.Node, prefix string, named bool)
@@ -47,7 +47,8 @@ var namedEntries = map[string]bool{
 	"credentials": true, "classes": true, "vars": true, "outcomes": true, "default_msg_ids": true, "roles": true,
 }
 
-// referenceKeys returns the key paths of the two reference files, and all their suffixes.
+// referenceKeys returns the key paths in policy.yaml and smppbridged.yaml. For a path a.b.c, it
+// also returns b.c and c.
 func referenceKeys(t *testing.T) map[string]bool {
 	t.Helper()
 	files, keys := readFiles(t, ".yaml"), make(map[string]bool)

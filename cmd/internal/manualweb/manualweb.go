@@ -12,7 +12,8 @@ import (
 	"smppbridge/configs"
 )
 
-// Prefix is the URL path of the manual. A file's path in the repository follows it.
+// Prefix is the URL path of the manual. A page's URL adds the file's path in the repository, as
+// in /manual/configs/RUNBOOK.md.
 const Prefix = "/manual/"
 
 const page = `<!doctype html>
@@ -32,7 +33,8 @@ const extensions = blackfriday.NoIntraEmphasis | blackfriday.Tables | blackfrida
 // fileLink matches a Markdown link to another file. Its groups are the text and the path.
 var fileLink = regexp.MustCompile(`\[([^\[\]]+)\]\(([^#:)]+)(?:#[^)]*)?\)`)
 
-// Serve answers with the runbook as HTML. It replaces links to other pages with their installed paths.
+// Serve responds with the runbook as HTML. The other pages of the manual are not served, so
+// each link to one is replaced with the path of the installed file.
 func Serve(w http.ResponseWriter, r *http.Request) {
 	if r.URL.Path != Prefix && r.URL.Path != Prefix+"configs/RUNBOOK.md" {
 		http.NotFound(w, r)

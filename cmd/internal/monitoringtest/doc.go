@@ -1,4 +1,4 @@
-// Package monitoringtest tests the files of configs/MONITORING.md with Prometheus, Alertmanager
-// and real nodes. Run it with "make monitoring-test", which gives it its own network, mount and
-// PID namespaces. Without the flag -bin, its tests are skipped.
+// Package monitoringtest tests the monitoring setup that configs/MONITORING.md describes, using
+// Prometheus, Alertmanager and real nodes. Run "make monitoring-test", which starts the tests
+// in their own network, mount and PID namespaces. The tests are skipped without the flag -bin.
 package monitoringtest

@@ -29,7 +29,7 @@ import (
 
 // Path is the URL path that starts a login. It is also the path of the redirect URI. The
 // optional parameter "next" names the console page to show after the login. Without that
-// parameter, the browser shows a token for smppctl.
+// parameter, the login ends on a page with a token for the command-line tool smppctl.
 const Path = "/login/oidc"
 
 const (
@@ -50,7 +50,7 @@ To use smppctl, run "smppctl login --token" and paste this token:
 type Handler struct {
 	Config configs.HTTP
 	Log    *slog.Logger
-	// LogIn issues a token and sets its cookie.
+	// LogIn issues a session token for the user and stores it in a cookie.
 	LogIn func(w http.ResponseWriter, r *http.Request, name string, role access.Role) (adminapi.Login, error)
 	// Failed records a failed login. The name is empty unless a valid ID token has arrived.
 	Failed func(r *http.Request, name string)
@@ -141,7 +141,7 @@ func (h *Handler) finish(w http.ResponseWriter, r *http.Request) (name string, o
 		access.WriteError(w, err)
 		return claims.name(), false
 	}
-	if next != "" { // the console's login page checks that the target is on this site
+	if next != "" { // This is not an open redirect: /login checks that next is on this site.
 		http.Redirect(w, r, "/login?next="+next, http.StatusSeeOther)
 		return login.Name, true
 	}
@@ -150,8 +150,8 @@ func (h *Handler) finish(w http.ResponseWriter, r *http.Request) (name string, o
 	return login.Name, true
 }
 
-// fail responds with a general error. The details go only to the log, because the caller is not
-// logged in.
+// fail responds with a generic error. The client is not logged in, so the details go only to
+// the node's log.
 func (h *Handler) fail(w http.ResponseWriter, err error) {
 	h.Log.Warn("OpenID Connect login failed", "err", fmt.Sprintf("%.300s", err))
 	status := http.StatusBadGateway

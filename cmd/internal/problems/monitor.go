@@ -33,12 +33,12 @@ type Cluster interface {
 	Now() time.Time
 }
 
-// Options holds the sources of a Monitor.
+// Options holds the data sources that a Monitor reads.
 type Options struct {
 	Cluster Cluster
 	Store   *store.Store
 	Metrics prometheus.Gatherer
-	Pauses  func() ([]bridge.Brake, error) // a pause of all sending has the kind "cluster"
+	Pauses  func() ([]bridge.Brake, error) // lists the active pauses; Kind "cluster" means that all sending is paused
 }
 
 // A Monitor lists the problems of the cluster.
@@ -72,15 +72,15 @@ func (m *Monitor) memberIDs(silent bool) (ids []string) {
 	return ids
 }
 
-// Run evaluates the rules regularly until the stop channel is closed. So counters are sampled
-// and start times are recorded even if no user requests the list.
+// Run evaluates the alert rules every minute, until stop is closed. This samples the counters
+// and records when each problem began, even while no user requests the list of problems.
 func (m *Monitor) Run(stop <-chan struct{}) {
 	for {
 		select {
 		case <-stop:
 			return
 		case <-time.After(interval):
-			_, _ = m.List(context.Background()) // if the error persists, the next request reports it
+			_, _ = m.List(context.Background()) // The error is ignored. If it persists, the next caller of List gets it too.
 		}
 	}
 }
@@ -108,9 +108,10 @@ func (m *Monitor) evaluate(ctx context.Context) (adminapi.Problems, error) {
 	return adminapi.Problems{At: now, Problems: m.sorted(), Unanswered: unanswered}, nil
 }
 
-// collect returns the members' readings by rule id. The first query finds the objects that have
-// a problem on any node. The second query fetches these objects from all nodes. So the readings
-// of healthy accounts are never sent.
+// collect fetches metric readings from the members, and groups them by alert rule. It uses two
+// queries to avoid transferring the readings of healthy accounts and routes. The first query
+// finds the objects, such as accounts, that have a problem on any node. The second fetches the
+// readings of those objects from all nodes.
 func (m *Monitor) collect(ctx context.Context) (byRule map[string][]reading, failed []string) {
 	ask := func(q query) []reading {
 		ctx, cancel := context.WithTimeout(ctx, answerWithin)
@@ -160,7 +161,8 @@ func (r *rule) combine(readings []reading, nodes int) (list []finding) {
 	return list
 }
 
-// track replaces the active problems. A problem that continues keeps its start time.
+// track updates m.active with the latest findings. A problem that continues keeps its start
+// time.
 func (m *Monitor) track(found []finding, now time.Time) {
 	active := map[problemKey]finding{}
 	maps.Copy(active, m.active)

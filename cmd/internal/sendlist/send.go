@@ -20,9 +20,9 @@ import (
 )
 
 const (
-	parallel       = 8 // maximum number of open requests
+	parallel       = 8 // maximum number of concurrent HTTP requests
 	requestTimeout = 15 * time.Second
-	maxRetryAfter  = time.Minute // a line fails if the node requests a longer delay
+	maxRetryAfter  = time.Minute // a longer Retry-After makes the message fail
 )
 
 // A sender holds the state of one call of Send.
@@ -34,11 +34,12 @@ type sender struct {
 
 	mu                sync.Mutex // guards the fields below, and writes to out
 	done              int
-	finished, printed time.Time // when a recipient's line was last completed, and when progress was last printed
+	finished, printed time.Time // times of the last completed message and of the last progress output
 }
 
-// Send sends the pending lines and prints its progress. After ctx ends, it waits for the answers to
-// open requests. An error means that it stopped early.
+// Send submits one message for each pending line of the recipient list, and prints its
+// progress. After ctx ends, it still waits for the running requests. An error means that Send
+// stopped before the end of the list.
 func (l *List) Send(ctx context.Context, out io.Writer) error {
 	lines := l.pendingLines()
 	if len(lines) == 0 {
@@ -63,7 +64,8 @@ func (l *List) Send(ctx context.Context, out io.Writer) error {
 	return group.Wait()
 }
 
-// sendLine repeats a request until the line is accepted or has failed.
+// sendLine submits the message of one line, and retries until the message is accepted or has
+// failed.
 func (s *sender) sendLine(ctx context.Context, n *line) error {
 	for ctx.Err() == nil {
 		a, err := s.attempt(context.WithoutCancel(ctx), n)
@@ -103,7 +105,8 @@ func (s *sender) showProgress(n *line, a answer) time.Duration {
 	return now.Sub(s.finished)
 }
 
-// attempt makes one request and records its result. An error stops the whole list.
+// attempt makes one request and records its result. It returns an error only if sending must
+// stop for all lines.
 func (s *sender) attempt(ctx context.Context, n *line) (a answer, err error) {
 	uncertain := n.entry.State == stateStarted // an earlier request may have been accepted
 	if !uncertain {
@@ -140,7 +143,7 @@ type answer struct {
 	status     int  // HTTP status; 0 if the node did not answer
 	unknown    bool // true if it is unknown whether the message was accepted
 	retryAfter time.Duration
-	err        error // describes the answer; never nil
+	err        error // the answer as text; not nil even after a success
 }
 
 func (s *sender) post(ctx context.Context, n *line) answer {

@@ -16,7 +16,7 @@ type Listeners struct {
 	systemd Notifier
 
 	mu        sync.Mutex
-	inherited map[string]*net.TCPListener // guarded by mu; sockets of the previous process that are not in use yet, by storeName
+	inherited map[string]*net.TCPListener // guarded by mu; the previous process's sockets, until Listen takes them; keyed by storeName
 	open      []*listener                 // guarded by mu
 }
 
@@ -26,7 +26,7 @@ func NewListeners(systemd Notifier, files []*os.File, addrs ...string) *Listener
 	s := &Listeners{systemd: systemd, inherited: make(map[string]*net.TCPListener)}
 	for _, file := range files {
 		name := file.Name()
-		l, _ := net.FileListener(file) // an unusable file is discarded below
+		l, _ := net.FileListener(file) // On error, l is nil and the else branch below runs.
 		file.Close()
 		socket, _ := l.(*net.TCPListener)
 		if socket != nil && isListening(socket) && slices.ContainsFunc(addrs, func(a string) bool { return storeName(a) == name }) {
@@ -38,8 +38,9 @@ func NewListeners(systemd Notifier, files []*os.File, addrs ...string) *Listener
 	return s
 }
 
-// storeName returns the name of an address in the descriptor store, which forbids colons. It
-// returns "" for an address without a fixed port. Such a listener is not stored.
+// storeName returns the name under which systemd's file descriptor store keeps the socket for
+// addr. Such names cannot contain colons. If addr has no fixed port, the result is "" and the
+// socket is not stored.
 func storeName(addr string) string {
 	tcp, err := net.ResolveTCPAddr("tcp", addr)
 	if err != nil || tcp.Port == 0 {
@@ -95,8 +96,9 @@ func (s *Listeners) Listen(addr string) (net.Listener, error) {
 	return l, nil
 }
 
-// StopAccepting leaves all further connections to the next process. Without systemd, they are
-// refused. Accept then blocks until its listener is closed.
+// StopAccepting stops accepting on all listeners, so Accept blocks until its listener is
+// closed. Under systemd, new connections wait for the next process. Without systemd, they are
+// refused.
 func (s *Listeners) StopAccepting() {
 	for _, l := range s.all() {
 		l.stop()
@@ -133,8 +135,9 @@ func (n Notifier) discard(name string, socket *net.TCPListener) {
 	}
 }
 
-// isListening reports whether an inherited socket still accepts connections. It does not if the
-// previous process crashed while discarding the socket.
+// isListening reports whether an inherited socket still accepts connections. The previous
+// process may have shut the socket down, and then crashed before it told systemd to drop the
+// socket.
 func isListening(socket *net.TCPListener) bool {
 	var on int
 	withFD(socket, func(fd int) { on, _ = syscall.GetsockoptInt(fd, syscall.SOL_SOCKET, syscall.SO_ACCEPTCONN) })

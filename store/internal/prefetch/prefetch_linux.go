@@ -6,7 +6,8 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// requestSize is the default readahead size of Linux. The kernel can shorten larger requests.
+// requestSize is the number of bytes per fadvise call. It equals Linux's default readahead
+// size, because the kernel may read only part of a larger range.
 const requestSize = 128 << 10
 
 // minSize is the size below which a file is not prefetched. A small file can be mostly empty,

@@ -23,7 +23,8 @@ type step struct {
 	application aliyun.TemplateApplication
 }
 
-// due reports whether the user has agreed to a draft that still has to be submitted.
+// due reports whether a draft should be submitted to Alibaba Cloud. The user must have agreed
+// to it, and it must be new, rejected or cancelled.
 func due(d *drafts.Draft) bool {
 	return d.Agreed && slices.Contains([]drafts.State{drafts.Unfiled, drafts.Rejected, drafts.Cancelled}, d.State)
 }
@@ -91,12 +92,12 @@ func (f *Filer) checkApplication(a aliyun.TemplateApplication, account provider.
 	return nil
 }
 
-// application builds the API request for a draft. The request contains no sample texts or real
+// application builds the API request for a draft. The request reveals no real message texts or
 // variable values.
 func (f *Filer) application(d *drafts.Draft, defaultSignature string) aliyun.TemplateApplication {
 	a := aliyun.TemplateApplication{Name: templateName(d.Text, d), Text: d.Text, Class: d.Class, International: d.International,
 		Signature: cmp.Or(d.Signature, defaultSignature), Website: f.Website, Remark: remark(d), Attributes: map[string]string{}}
-	if d.State != drafts.Cancelled { // A cancelled template cannot be updated.
+	if d.State != drafts.Cancelled { // With a Code, the request updates an existing template. A cancelled one must be created anew.
 		a.Code = d.Code
 	}
 	for _, v := range d.UsedVariables() {
@@ -111,7 +112,8 @@ func (f *Filer) application(d *drafts.Draft, defaultSignature string) aliyun.Tem
 	return a
 }
 
-// templateName returns different names for a mainland and an international template with the same text.
+// templateName derives a template's name from its text. International templates get a suffix,
+// because a mainland template can have the same text.
 func templateName(text string, d *drafts.Draft) string {
 	if d.International {
 		return drafts.TemplateName(text) + "-intl"
@@ -134,7 +136,8 @@ var (
 	phoneNumber = regexp.MustCompile(`\b(400(-?\d){7}|95\d{3,6}|0\d{2,3}-?\d{7,8})\b`)
 )
 
-// contacts returns the phone numbers in a text.
+// contacts returns the hotline and landline numbers in a text. They must be declared with the
+// template, or carriers may block it.
 func (f *Filer) contacts(text string) (list []aliyun.Contact) {
 	for _, number := range phoneNumber.FindAllString(text, -1) {
 		kind := map[byte]string{'4': "400_PHONE", '9': "95_PHONE", '0': "FIXED_PHONE"}[number[0]]

@@ -12,9 +12,9 @@ import (
 type jcliReader struct {
 	*conversion
 	pending *section // the object that is being added, updated or shown
-	shown   bool     // true if the pending object comes from "-s" output, which has no final "ok"
-	listing string   // kind of object that the last "-l" command listed
-	table   string   // the kind of the objects in the current table
+	shown   bool     // true if pending comes from the output of --show, which does not end with "ok"
+	listing string   // object kind of the last --list command, such as "user"
+	table   string   // object kind of the table that is being read; "" outside a table
 }
 
 var (
@@ -104,7 +104,8 @@ func (r *jcliReader) run(kind, option, id string, at Position) {
 	}
 }
 
-// parseRow reads one row of a table that "-l" printed. A "!" marks a disabled user or group.
+// parseRow reads one row of a table that a --list command printed. A leading "!" marks a
+// disabled user or group.
 func (r *jcliReader) parseRow(cells []string, at Position) {
 	if len(cells) > 1 && (cells[1] == "id" || cells[0] == "Order") {
 		r.table = cmp.Or(tableKinds[cells[0]], r.listing)

@@ -7,13 +7,13 @@ import (
 )
 
 const (
-	damagedRatio       = 15 // A cluster counts as damaged only if the intact cluster is this many times larger.
+	damagedRatio       = 15 // minimum size ratio of an intact cluster to its damaged version; see markDamaged
 	minTruncatedLength = 30 // Texts with fewer characters are assumed to be complete.
 )
 
-// markDamaged marks each cluster (group of similar texts) that is only a damaged version of a
-// much larger cluster. A text is damaged if it is truncated or has an empty variable. The
-// largest clusters must come first.
+// markDamaged marks each cluster (group of similar texts) whose texts are damaged versions of
+// those in a much larger cluster. A text is damaged if it is truncated or has an empty
+// variable. The clusters must be sorted by size, largest first.
 func markDamaged(clusters []cluster) {
 	sizes := make([]int, len(clusters))
 	for i := range clusters {
@@ -26,8 +26,8 @@ func markDamaged(clusters []cluster) {
 	}
 }
 
-// isDamagedIn reports whether e fails to match p only because e is truncated or has an empty
-// variable.
+// isDamagedIn reports whether e looks like a damaged text of pattern p. Such a text does not
+// match p, but matches the beginning of p, or p with one variable removed.
 func (p pattern) isDamagedIn(e *entry) bool {
 	if p.match(e.tokens, nil) {
 		return false
@@ -66,8 +66,8 @@ func mayBeTruncated(text string) bool {
 }
 
 // mergeSpecialCases merges each cluster into a more general cluster of the same template, if
-// there is one. Such special cases arise when one value of a variable is so frequent that it
-// looks like fixed text.
+// there is one. A very frequent value of a variable looks like fixed text, and so gets its own
+// cluster. For example, "Shipped from Beijing" is a special case of "Shipped from ${city}".
 func mergeSpecialCases(clusters []cluster) []cluster {
 	for i := range clusters {
 		special := &clusters[i]
@@ -83,7 +83,7 @@ func mergeSpecialCases(clusters []cluster) []cluster {
 	return clusters
 }
 
-// absorb adds the entries of the other cluster to c if that cluster is a special case of c. It
+// absorb adds the entries of special to c, if c's pattern is a suitable generalization. It
 // reports whether it added them.
 func (c *cluster) absorb(special cluster) bool {
 	if c.damaged || special.damaged || !c.pattern.match(special.pattern, nil) {
@@ -95,8 +95,9 @@ func (c *cluster) absorb(special cluster) bool {
 	if tooGeneral || kept < all && 50*size < specialSize {
 		return false
 	}
-	// The merge would combine two variables and lose the fixed words between them. A few
-	// unusual texts in c do not justify that.
+	// If c has fewer variables, one of them spans several variables of special and the fixed
+	// words between them. A merge would lose those words, so it is refused if c is much smaller
+	// than special.
 	if c.pattern.variables() < special.pattern.variables() && 5*size < specialSize {
 		return false
 	}

@@ -26,7 +26,7 @@ type Options struct {
 	Column   string // name or number of the column that has the texts
 	Sheet    string // name of the sheet of an .xlsx file
 	Null     bool   // true if texts end with a NUL byte instead of a line break
-	Alphabet string // alphabet of captured messages with data_coding 0; see alphabetNames
+	Alphabet string // alphabet of data_coding 0 in a packet capture; see alphabetNames
 
 	// Damaged is an optional callback for plain text files. It receives each line that cannot
 	// be decoded. If it is nil, such lines are skipped.
@@ -90,7 +90,8 @@ type reader struct {
 	partBytes int                          // estimated memory use of the stored parts
 }
 
-// Read passes every text of the input to the callback. Blank texts are omitted.
+// Read extracts the SMS texts from the input, and passes each to the callback. Blank texts are
+// omitted.
 func Read(in io.Reader, o Options, each func(text string)) (Summary, error) {
 	r := &reader{opts: o, each: each, summary: Summary{Skipped: map[string]int{}}, parts: map[partKey]map[uint8]string{}}
 	if _, known := alphabets[o.Alphabet]; !known && o.Alphabet != "" {
@@ -127,7 +128,7 @@ func (r *reader) setInput(in io.Reader) {
 	head, err := r.in.Peek(headSize)
 	r.head = string(head)
 	if err == io.EOF {
-		r.in.Reset(strings.NewReader(r.head)) // Do not read again: a terminal would wait for more input.
+		r.in.Reset(strings.NewReader(r.head)) // head holds the whole input. Reading a terminal again after EOF would block.
 	} else {
 		r.err = cmp.Or(r.err, err)
 	}

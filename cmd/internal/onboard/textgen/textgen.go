@@ -44,8 +44,8 @@ type Generator struct {
 	ranks     zipf
 }
 
-// A pattern is a parsed template. Fixed parts and variables alternate, and the first and last
-// elements are fixed parts.
+// A pattern is a parsed template. Its text is fixed[0], variables[0], fixed[1] and so on, and
+// ends with a fixed part.
 type pattern struct {
 	fixed     []string
 	variables []form
@@ -123,8 +123,8 @@ func (g *Generator) Strings(o Options) []string {
 	return texts
 }
 
-// fill generates a value for each variable. It appends the fixed parts and the values to the
-// slice alternately, starting with a fixed part.
+// fill appends the pieces of one text to parts: a fixed part, a generated value, the next fixed
+// part, and so on.
 func (p pattern) fill(parts []string, r *rand.Rand) []string {
 	for i, value := range p.variables {
 		parts = append(parts, p.fixed[i], value(r))
