@@ -90,7 +90,7 @@ func BenchmarkSubmit(b *testing.B) {
 	}
 }
 
-// forgetful is a statetest.Cluster that does not record proposals.
+// forgetful is a statetest.Cluster that applies commands without keeping a list of them.
 type forgetful struct{ *statetest.Cluster }
 
 // Propose implements Cluster.

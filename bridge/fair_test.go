@@ -143,14 +143,15 @@ func TestNoRoundWithoutAReason(t *testing.T) {
 			}
 			return unreachable
 		}
-		r.bind("one", smpp.Transmitter).submits("知hello", 50)  // all workers are busy
-		r.bind("main", smpp.Transmitter).submits("知hello", 50) // the circuit is open
-		r.bind("slow", smpp.Transmitter).submits("推hello", 50) // rate limited, or outside the sending hours
+		r.bind("one", smpp.Transmitter).submits("知hello", 50)  // These messages wait because all workers of their route are busy.
+		r.bind("main", smpp.Transmitter).submits("知hello", 50) // These wait because the circuit breaker is open.
+		r.bind("slow", smpp.Transmitter).submits("推hello", 50) // These wait for the rate limit or for the permitted sending hours.
 		r.Resume()
 		pass(20 * time.Second)
 		before := r.metric("dispatch_rounds_total")
 		pass(20 * time.Second)
-		// There is one periodic round per second, plus some for calls, probes and retries.
+		// A round is one pass of the dispatcher's loop. The limit allows one round per second,
+		// plus the rounds that calls, probes and retries cause.
 		if got := r.metric("dispatch_rounds_total") - before; got > 20*12 {
 			t.Errorf("dispatch rounds in 20 s = %v, want at most 240", got)
 		}

@@ -11,9 +11,9 @@ import (
 	"smppbridge/store"
 )
 
-// TestIncomingOnAnyNode checks that the nodes with receivers share the incoming messages, and
-// deliver each message once. When a node loses its receivers, another node delivers the
-// unacknowledged messages.
+// TestIncomingOnAnyNode binds a receiver to each of two nodes. The nodes must split the
+// incoming messages between them and deliver each message once. When one receiver disconnects,
+// the other node must deliver that receiver's unacknowledged messages.
 func TestIncomingOnAnyNode(t *testing.T) {
 	inFleet(t, 3, func(t *testing.T, f *fleet) {
 		f.putPolicy(incomingPolicy)
@@ -64,9 +64,9 @@ func TestIncomingOnAnyNode(t *testing.T) {
 	})
 }
 
-// TestIncomingNeedsThePolicy passes an incoming message to a lagging node. Only the newest
-// policy assigns that message to an account. The node must catch up or return an error, instead
-// of storing the message without an account.
+// TestIncomingNeedsThePolicy passes an incoming message to a node that has not yet applied the
+// newest policy. Only that policy assigns the message to an account. The node must catch up or
+// return an error. It must not store the message without an account.
 func TestIncomingNeedsThePolicy(t *testing.T) {
 	inFleet(t, 3, func(t *testing.T, f *fleet) {
 		f.at(3).hold()

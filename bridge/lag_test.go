@@ -56,8 +56,9 @@ func TestOperationsWaitForTheLeader(t *testing.T) {
 	}
 }
 
-// TestOutcomeIsReadWhenItIsThere checks that a lagging node waits until it has applied its own
-// command, instead of proposing the command repeatedly.
+// TestOutcomeIsReadWhenItIsThere commits a cancel_sm or replace_sm, but hides the result from
+// the node and makes the node's store lag. After one retry, the node must wait for its store to
+// catch up instead of proposing the command again.
 func TestOutcomeIsReadWhenItIsThere(t *testing.T) {
 	for _, p := range []smpp.PDU{
 		&smpp.CancelSM{MessageID: store.Number(1).String()},
@@ -166,9 +167,9 @@ func TestWhatBecameOfAnOperation(t *testing.T) {
 	}
 }
 
-// TestWhereOnANodeThatIsCutOff calls Where on a disconnected node. The result must show the
-// node's local state, and AsOf must give the time of that state. The node must never claim that
-// a message does not exist.
+// TestWhereOnANodeThatIsCutOff looks up messages with Bridge.Where on a disconnected node. The
+// result must show the node's local state, and AsOf must give the time of that state. The node
+// must never claim that a message does not exist, because another node may have accepted it.
 func TestWhereOnANodeThatIsCutOff(t *testing.T) {
 	inFleet(t, 3, func(t *testing.T, f *fleet) {
 		e := f.at(2).bind("any", smpp.Transmitter)
@@ -198,9 +199,9 @@ func TestWhereOnANodeThatIsCutOff(t *testing.T) {
 	})
 }
 
-// TestAnswerOfTheAPIOnANodeThatLags submits with "ack: submitted" to a lagging node. The new
-// message is not in that node's store yet. The node must not conclude that it was purged, and
-// must wait for the API's answer as usual.
+// TestAnswerOfTheAPIOnANodeThatLags uses the option "ack: submitted", which delays the
+// submit_sm_resp until the SMS API has answered. The node lags, so the new message is not in
+// its store yet. The node must wait as usual, and not conclude that the message was deleted.
 func TestAnswerOfTheAPIOnANodeThatLags(t *testing.T) {
 	inFleet(t, 3, func(t *testing.T, f *fleet) {
 		n3 := f.at(3)

@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-// logs collects the log output of a rig's bridge and server.
+// logs collects the log output of the bridge and the SMPP server under test.
 type logs struct {
 	mu  sync.Mutex
 	buf bytes.Buffer // guarded by mu
@@ -31,8 +31,8 @@ func (l *logs) String() string {
 	return l.buf.String()
 }
 
-// check fails the test if the log contains a text, a password, or a phone number in any format.
-// It does not print the private data.
+// check fails the test if the log contains an SMS text, a password, or a phone number in any
+// format. The failure message does not repeat the private data.
 func (l *logs) check(t *testing.T) {
 	t.Helper()
 	l.mu.Lock()

@@ -9,8 +9,8 @@ import (
 	"smppbridge/store"
 )
 
-// down commits a NodeDown, which removes the node's binds. The leader does this after it has
-// lost contact with a node.
+// down commits a NodeDown command, which removes the records of m's SMPP binds from the store.
+// The leader does this after it has lost contact with a node.
 func (f *fleet) down(m *member) {
 	f.t.Helper()
 	for _, c := range []store.Command{
@@ -85,8 +85,8 @@ func TestReapedSessionsGiveWay(t *testing.T) {
 }
 
 // TestCutOffSessionsStay checks that a node keeps its sessions while it is disconnected from
-// the cluster. It refuses a submit that was certainly not stored. If the outcome is unknown, it
-// closes that session without a response.
+// the cluster. If a submitted message was certainly not stored, the node refuses the submit. If
+// the message may have been stored, the node closes the submitting session without a response.
 func TestCutOffSessionsStay(t *testing.T) {
 	for name, what := range map[string]fate{"surely not accepted": refused, "unknown": lost} {
 		t.Run(name, func(t *testing.T) {
@@ -111,8 +111,9 @@ func TestCutOffSessionsStay(t *testing.T) {
 	}
 }
 
-// TestLateBindOpenIsSwept commits the record of a bind after its session has ended. The node
-// must remove that record. It must not remove the record of a bind that is still in progress.
+// TestLateBindOpenIsSwept commits a bind's record late. While the client still waits for its
+// bind_resp, the node must keep the record. After the session has ended, the node must remove
+// the record.
 func TestLateBindOpenIsSwept(t *testing.T) {
 	inFleet(t, 3, func(t *testing.T, f *fleet) {
 		n2 := f.at(2)
@@ -139,7 +140,7 @@ func TestLateBindOpenIsSwept(t *testing.T) {
 		if got := len(f.book.Binds("single")); got != 0 {
 			t.Fatalf("%d binds after the session's end, want none", got)
 		}
-		if _, err := f.commit(late); err != nil { // The command is committed very late, as by a leader that was frozen.
+		if _, err := f.commit(late); err != nil { // Simulate a frozen leader that resumes and commits the old command.
 			t.Fatal(err)
 		}
 		pass(2 * time.Second)
@@ -202,8 +203,9 @@ func TestLaggingNodeKeepsQuiet(t *testing.T) {
 }
 
 // TestAnnouncePassesOtherIncarnations checks the incarnation number, which identifies one
-// process of a node. Announce must choose a higher number than all earlier processes. The test
-// includes an earlier process whose clock was ahead, and processes that start at the same time.
+// process of a node. Announce derives the number from the clock, and the number must exceed
+// those of all earlier processes. The test includes an earlier process whose clock was ahead,
+// and processes that start at the same time.
 func TestAnnouncePassesOtherIncarnations(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		up := func(incarnation uint64) {

@@ -29,8 +29,9 @@ func (r *rig) rewindAfterOutage(f func()) {
 	r.afterOutage(false, f)
 }
 
-// A datedList is a fake API that has sent one SMS. The store has no record of that SMS. A query
-// finds it only if the query's time range includes the sending time.
+// A datedList is a fake API whose list of sent messages holds one SMS. The store has no record
+// of the call that sent this SMS. A query finds the SMS only if the query's time range includes
+// the sending time.
 type datedList struct {
 	*api
 	at time.Time
@@ -45,8 +46,8 @@ func (a *datedList) Sent(_ context.Context, _, _ string, from, _ time.Time) ([]p
 }
 
 // A Rewind command sets the store's clock back. A message's stored time can then be later than
-// the time at which its SMS was sent. The node must still find that SMS, even if the record of
-// the call was lost.
+// the time at which its SMS was sent. Here the store has lost the record of the API call. The
+// node must find the SMS in the provider's list instead of sending it again.
 func TestRewindHidesNoLostCall(t *testing.T) {
 	for name, recovered := range map[string]bool{"recovered": true, "old copy": false} {
 		t.Run(name, func(t *testing.T) {
@@ -69,9 +70,10 @@ func TestRewindHidesNoLostCall(t *testing.T) {
 	}
 }
 
-// The node must find a call that was recorded while the clock was a year ahead. In this test,
-// the uptime record never gets the wrong time. So the node cannot learn from that record that
-// the clock was set back.
+// An API call is recorded while the clock is a year ahead, so its stored date is wrong. After a
+// Rewind command, the node must still find the call at the provider. The cluster's stored
+// uptime could reveal the clock jump, so the test blocks updates of the uptime while the clock
+// is wrong.
 func TestRewindHidesNoUncertainCall(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		r.Pause()

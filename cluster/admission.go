@@ -11,7 +11,7 @@ import (
 	"smppbridge/cluster/mesh"
 )
 
-// notesSince is the first cluster version in which all members understand the note type below.
+// notesSince is the first cluster version in which nodes exchange notes; see the type note.
 const notesSince = 4
 
 // A note is a short message that helps a node detect that it has lost data. Two nodes exchange
@@ -19,8 +19,8 @@ const notesSince = 4
 // cannot check the sender's log, which may have grown after the note was written.
 type note struct {
 	sender condition
-	seen   uint64   // the highest applied index that the receiver has reported to the sender
-	floor  position // set by the leader; the receiver may vote again when its log reaches this position
+	seen   uint64   // the highest applied index that the receiver has reported earlier; if its log now ends before this index, it has lost data
+	floor  position // set by the leader; a receiver that lost data may vote again when its log reaches this position
 }
 
 func (t note) encode() []byte {
@@ -49,15 +49,15 @@ func (s *dataGuard) UsesNotes() bool { return s.node.store.ClusterVersion() >= n
 // Note implements mesh.Admission.
 func (s *dataGuard) Note(l mesh.Link) []byte {
 	t := note{sender: s.own(), seen: s.seen(l.Node)}
-	if l.Dialled && !l.Probe { // only an outgoing connection is sure to reach the real member and not a clone
+	if l.Dialled && !l.Probe { // Send the floor only on outgoing connections. An incoming one could come from a clone with the member's id.
 		t.floor = s.floorFor(l.Node)
 	}
 	return t.encode()
 }
 
-// floorFor returns the log position that a member must reach before it votes again. It returns
-// zero if this node is not the leader, or if the member is a voter in the committed
-// configuration.
+// floorFor returns the log position that a member must reach before it may vote again after a
+// loss of data. It returns zero if this node is not the leader, or if the member is a voter in
+// the committed configuration.
 func (s *dataGuard) floorFor(id string) (floor position) {
 	n := s.node
 	if m, ok := n.server(id); !ok || m.Suffrage == raft.Voter || n.readyTerm() == nil || !n.InTouch() {
@@ -80,7 +80,7 @@ func (s *dataGuard) Admit(l mesh.Link, encoded []byte) error {
 		if s.own() == dataOutdated {
 			return ErrOutdated
 		}
-		return nil // voteGate.refuses still prevents a node without data from voting
+		return nil // The other node sent no note. If this node has no data, voteGate.refuses still keeps it from voting.
 	}
 	t, err := decodeNote(encoded)
 	if err != nil {
@@ -114,9 +114,9 @@ func (s *dataGuard) applyNote(l mesh.Link, t note) error {
 	return nil
 }
 
-// cutOff closes all connections after this node has found that its data is outdated. If the
-// node is its cluster's only voter, it could keep working without connections. In that case
-// cutOff also stops the node.
+// cutOff closes all connections after this node has found that its data is outdated. The
+// outdated data may list this node as the only voter. The node could then keep committing
+// without any connection, so cutOff also stops it.
 func (s *dataGuard) cutOff() {
 	n := s.node
 	n.mesh.Hangup("", ErrOutdated)

@@ -33,12 +33,13 @@ const (
 	DefaultMarkInterval       = 10 * time.Second
 )
 
-// maxAppendEntries is the maximum number of entries per log append, per request to a follower
-// and per store transaction. Each entry already holds a group of messages.
+// maxAppendEntries is the maximum number of Raft entries per log append, per request to a
+// follower and per store transaction. A small number is enough, because one entry can hold many
+// messages.
 const maxAppendEntries = 64
 
-// maxCommandBytes is the maximum size of a command. An Accept command has up to about 128 KiB,
-// but a policy document may be larger.
+// maxCommandBytes is the maximum size of a command. An Accept command, which stores new
+// messages, has up to about 128 KiB. A command with a policy document may be larger.
 const maxCommandBytes = 16 << 20
 
 // A Peer is an initial voter of the cluster.
@@ -147,9 +148,9 @@ type Config struct {
 	// Now is the clock for the timestamps of commands.
 	Now func() time.Time
 
-	// APITime queries the time of the SMS API while Lead runs. Its error wraps
+	// APITime queries the clock of the SMS API. It is used only on the leader. Its error wraps
 	// errors.ErrUnsupported if no API provides the time. Synchronized reports whether NTP has
-	// synchronized the clock. Both may be nil.
+	// synchronized the local clock. Both functions may be nil.
 	APITime      func(context.Context) (time.Time, error)
 	Synchronized func() bool
 
@@ -246,8 +247,8 @@ func (c Config) validate(st *store.Store) error {
 func (c Config) anyHost() bool { return c.Insecure || c.ServerTLS != nil && c.ClientTLS != nil }
 
 // checkAddr refuses an address that other nodes cannot dial. If the argument "open" is false,
-// it also refuses non-loopback addresses. This prevents SMS texts and phone numbers from
-// crossing a network unencrypted.
+// it also refuses non-loopback addresses. Callers use that to keep unencrypted SMS texts and
+// phone numbers off the network.
 func checkAddr(addr string, open bool) error {
 	host, _, err := net.SplitHostPort(addr)
 	if err != nil {

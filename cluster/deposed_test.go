@@ -34,8 +34,9 @@ func TestDeposedLeaderAnswersNoReads(t *testing.T) {
 	}
 }
 
-// A heartbeat must not change a node's term or role. Otherwise a leader could append entries in
-// another leader's term. Followers still accept heartbeats of their own term.
+// Raft handles heartbeats concurrently with its main loop. If a heartbeat changed a leader's
+// term, that leader could append entries in another leader's term. So nodes must reject
+// heartbeats from a later term. Followers still accept heartbeats of their own term.
 func TestHeartbeatDeposesNobody(t *testing.T) {
 	t.Parallel()
 	c := startWithLeader(t, firstLeads)

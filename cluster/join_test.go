@@ -11,9 +11,9 @@ import (
 	"smppbridge/store"
 )
 
-// Two nodes are bootstrapped separately with the same cluster_id. They store different messages
-// under the same message numbers. So one node must not join the other, even if it is not a
-// leader at the moment.
+// Two nodes are bootstrapped separately with the same cluster_id, and store different messages
+// under the same message numbers. Join must refuse to add the second node, whether or not that
+// node currently leads its own cluster.
 func TestFounderIsNotJoined(t *testing.T) {
 	t.Parallel()
 	for _, leads := range []bool{true, false} {
@@ -38,8 +38,9 @@ func TestFounderIsNotJoined(t *testing.T) {
 	}
 }
 
-// Node.promote first reads the member list and then makes members voters. If a node were
-// removed between these steps, it would be added back as a voter.
+// Node.promote first reads the member list and then turns non-voters into voters. If a node
+// were removed between these steps, it would be added back as a voter. So promote must do
+// nothing during another membership change.
 func TestNobodyIsPromotedDuringAChange(t *testing.T) {
 	t.Parallel()
 	s := newTestNode(t, func(c *Config) { c.PulseInterval = time.Hour })
@@ -52,13 +53,13 @@ func TestNobodyIsPromotedDuringAChange(t *testing.T) {
 	now := time.Now()
 	n.peers.done("n2", &peerState{heard: now, status: nodeStatus{applied: 1 << 40, version: store.Version}})
 	votes := func() bool { m, _ := n.server("n2"); return m.Suffrage == raft.Voter }
-	n.changing <- struct{}{} // simulates a running removal
+	n.changing <- struct{}{} // Take the lock for membership changes, as a removal in progress would.
 	ctx, cancel := context.WithTimeout(t.Context(), time.Second)
 	defer cancel()
 	if err := n.promote(ctx, n.lead.current()); err != nil || votes() {
 		t.Errorf("promote during a membership change: error = %v, voter = %t; want nil and false", err, votes())
 	}
 	<-n.changing
-	_ = n.promote(ctx, n.lead.current()) // this change is never committed, because n2 does not exist
+	_ = n.promote(ctx, n.lead.current()) // The error is ignored: n2 does not exist, so its promotion cannot be committed.
 	eventually(t, "n2 to become a voter after the change", votes)
 }

@@ -26,7 +26,7 @@ type budget struct {
 // A budgetRequest is a client's request to a budget. The timestamp of its log entry lies in the
 // interval [from, until].
 type budgetRequest struct {
-	end         bool // true if the request finishes a message, which releases one unit
+	end         bool // true if the request finishes a message, which frees one unit of the limit on unfinished messages
 	from, until int64
 }
 
@@ -36,7 +36,8 @@ type answer struct {
 	units []unit
 }
 
-// A unit is either granted or refused. A granted unit has a number and a time.
+// A unit is the outcome for one message or API call: granted or refused. Only a granted unit
+// has a number and a time.
 type unit struct {
 	number uint64
 	at     int64
@@ -45,7 +46,7 @@ type unit struct {
 
 const unknownLimit = -2
 
-// A ledger is the state of a budget. Each step works on a copy.
+// A ledger is the state of a budget. Each step of the model works on a copy of the ledger.
 type ledger struct {
 	now  int64   // earliest possible timestamp of the next entry
 	last uint64  // highest number granted so far
@@ -71,7 +72,7 @@ func (b *budget) model() porcupine.Model {
 	}
 }
 
-// step applies one log entry to s, and reports whether its answer is possible.
+// step applies request w to s, and reports whether the store could have given the answer a.
 func (b *budget) step(s *ledger, w budgetRequest, a answer) bool {
 	at := b.when(s, w, a)
 	if at < max(s.now, w.from) || at > w.until {
@@ -97,13 +98,13 @@ func (b *budget) step(s *ledger, w budgetRequest, a answer) bool {
 	return true
 }
 
-// The "when" method returns the timestamp of a log entry. If a unit was granted, the store has
-// recorded the timestamp.
+// The "when" method returns the timestamp of a request's log entry. If a unit was granted, the
+// store has recorded that timestamp.
 //
-// Otherwise the timestamp is unknown. The method then chooses the earliest possible time,
-// because this leaves the most choices for later entries. The store checks the limits in order
-// and reports the first limit that is full. So all earlier limits must have had capacity at
-// that time. Capacity only grows with time, so a binary search finds the earliest such time.
+// Otherwise the method chooses the earliest time at which the refusal is possible, because this
+// leaves the most choices for later entries. The store checks the limits in order, so a refusal
+// by limit 2 means that limits 0 and 1 had capacity. Capacity only grows with time, so a binary
+// search finds the earliest such time.
 func (b *budget) when(s *ledger, w budgetRequest, a answer) int64 {
 	earliest := max(s.now, w.from)
 	first := 0 // index of the limit that refused the request
@@ -296,10 +297,10 @@ func TestHistoriesOfLimits(t *testing.T) {
 	}
 }
 
-// script parses a list of requests separated by "/". Each request has a time range and a list
-// of units. A granted unit is written as its number. A refused unit is "x", followed by the
-// index of the limit. Consecutive requests are concurrent if they have the same time range and
-// its length is not zero.
+// script parses a list of requests separated by "/". For example, "0-10 7 x1" is a request
+// between 0 and 10 ms for two units. The first unit was granted with the number 7, and the
+// second was refused by the limit with index 1. Consecutive requests with the same time range
+// are concurrent, unless the range is a single instant.
 func script(t *testing.T, text string) (history []porcupine.Operation) {
 	t.Helper()
 	calm := int64(0)

@@ -38,8 +38,8 @@ type Node struct {
 	lead  *leadership
 	reach *reachability
 
-	// The field "running" holds the same pointer as the field "raft", or nil before Raft has
-	// started. Other goroutines can read it safely during startup.
+	// The field "running" is an atomic copy of the field "raft", for goroutines that may read
+	// it during startup. It is nil until Raft has started.
 	running atomic.Pointer[raft.Raft]
 
 	known     *knownLeader
@@ -59,7 +59,8 @@ type Node struct {
 	*membership
 }
 
-// Start opens the node's log, checks that it belongs to st, and starts Raft. The caller closes st after Shutdown.
+// Start opens the node's Raft log, checks that the log is consistent with st, and starts Raft.
+// The caller closes st after Shutdown.
 func Start(cfg Config, st *store.Store) (*Node, error) {
 	cfg = cfg.withDefaults()
 	if err := cfg.validate(st); err != nil {
@@ -163,8 +164,9 @@ func (n *Node) replicates() bool {
 	return r != nil && r.State() == raft.Leader && len(r.GetConfiguration().Configuration().Servers) > 1
 }
 
-// identity returns this node's identity. The node may be joining a cluster concurrently, so the
-// cluster id is read first. If the id is set, the other fields are already valid.
+// identity returns this node's id and the identity of its cluster. The stored values change
+// when the node joins a cluster, which can happen during this call. The cluster id is read
+// first, because the epoch and the lineage are valid once that id is set.
 func (n *Node) identity() mesh.Identity {
 	id := mesh.Identity{Node: n.cfg.NodeID, Cluster: n.store.ClusterID()}
 	id.Epoch, id.Lineage = n.store.Epoch(), n.store.Lineage()
@@ -185,7 +187,7 @@ func (n *Node) raftConfig() *raft.Config {
 	conf.NoSnapshotRestoreOnStart = true
 	conf.SnapshotThreshold = math.MaxUint64
 	conf.SnapshotInterval = time.Hour
-	conf.TrailingLogs = 1 // raftlog.Log.DeleteRange decides how many entries to keep
+	conf.TrailingLogs = 1 // Raft may ask to delete almost all entries, because raftlog.Log.DeleteRange decides how many to keep.
 	conf.NoLegacyTelemetry = true
 	return conf
 }
@@ -222,7 +224,7 @@ func (n *Node) run(notices <-chan bool) {
 		case <-n.fault.Done():
 			n.lead.set(false)
 			n.queue.awaitRaft(faultGrace)
-			n.stopRaft() // otherwise Raft would keep starting elections
+			n.stopRaft() // Otherwise this failed node would keep starting elections.
 		case <-n.stop:
 		}
 	})
@@ -290,8 +292,8 @@ func (n *Node) Ready() error {
 }
 
 // Stuck returns the age of the oldest unfinished operation, or 0 if there is none. It considers
-// proposals, log writes and commits of the state file. The last two reveal a hanging disk on a
-// follower.
+// proposals, log writes and commits of the state file. Log writes and commits are included to
+// detect a hanging disk on a follower.
 func (n *Node) Stuck() time.Duration { return max(n.queue.stuck(), n.wal.Stuck(), n.fsm.stuck()) }
 
 // whyNotFollowing returns the reason why this node cannot forward messages to the leader, or

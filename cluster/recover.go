@@ -33,7 +33,7 @@ type RecoverReport struct {
 	Index, Term uint64        // log position at which the recovered cluster begins
 	Epoch       uint64        // counter that each recovery increments
 	Lineage     store.Lineage // random value that identifies this recovery; PlanRecovery leaves it zero
-	Leap        uint64        // how many message numbers are skipped
+	Leap        uint64        // how many message numbers are skipped, because the lost nodes may have used them
 	Uncertain   uint64        // number of messages that may or may not have been sent
 }
 
@@ -141,8 +141,9 @@ func decodeConfiguration(encoded []byte) (conf raft.Configuration, err error) {
 	return raft.DecodeConfiguration(encoded), nil
 }
 
-// check refuses the data of another node. It also refuses a single-node cluster, which needs no
-// recovery unless Config.Restored is set.
+// check returns an error if this node is not a member of the stored cluster. It also returns an
+// error if this node is the only member, because such a node can simply be started. The
+// exception is Config.Restored, which says that the data are an old copy.
 func (r *recovery) check() error {
 	if r.report.Backup {
 		return nil
@@ -163,8 +164,8 @@ func (r *recovery) check() error {
 }
 
 // carryOut performs the recovery. The switch to the new cluster is a single transaction in
-// beginEpoch. If the process crashes before it, the node still belongs to the old cluster,
-// possibly with a higher term. If it crashes afterwards, the next start empties the old log.
+// beginEpoch. After a crash before that transaction, the node still belongs to the old cluster,
+// possibly with a higher term. After a later crash, the next start empties the old log.
 func (r *recovery) carryOut() error {
 	if err := r.replay(); err != nil {
 		return err
@@ -173,7 +174,7 @@ func (r *recovery) carryOut() error {
 	if err := r.wal.SetUint64([]byte(currentTermKey), r.report.Term); err != nil {
 		return err
 	}
-	record, err := json.Marshal(guardRecord{Owner: r.cfg.NodeID}) // reset the other fields, which describe the old cluster
+	record, err := json.Marshal(guardRecord{Owner: r.cfg.NodeID}) // Set only Owner, because the other stored fields describe the old cluster.
 	if err != nil {
 		return err
 	}
@@ -209,7 +210,7 @@ func (r *recovery) replay() error {
 		switch l.Type {
 		case raft.LogCommand:
 			e.Command = l.Data
-			if _, cmd, _ := store.Decode(l.Data); isVerify(cmd) { // a Verify command may fail, so commit the earlier entries first
+			if _, cmd, _ := store.Decode(l.Data); isVerify(cmd) { // Verify fails if the state has diverged. Commit the earlier entries first, so that they are kept.
 				if err := apply(); err != nil {
 					return err
 				}
@@ -245,7 +246,7 @@ func (r *recovery) beginEpoch() error {
 	at := max(now.UnixMilli(), r.store.Clock())
 	cmd := &store.Recover{Leap: rep.Leap, DueAt: at + r.cfg.ResolveDelay.Milliseconds(), Lineage: newLineage()}
 	var entries []store.Entry
-	if need := store.Since(cmd); need > r.store.ClusterVersion() { // raising the version is safe, because the old nodes are no longer members
+	if need := store.Since(cmd); need > r.store.ClusterVersion() { // The Recover command needs a higher cluster version. Raising it is safe, because no other member remains.
 		raise := store.Encode(at, &store.Raise{Version: need})
 		entries = append(entries, store.Entry{Index: rep.Index, Term: rep.Term, Command: raise})
 		rep.Index++
@@ -265,18 +266,19 @@ func (r *recovery) beginEpoch() error {
 	return nil
 }
 
-// newLineage returns a random lineage. A command replicates it to all nodes.
+// newLineage returns a random value that distinguishes a new or recovered cluster from all
+// other clusters.
 func newLineage() (l store.Lineage) {
 	_, _ = rand.Read(l[:]) // rand.Read never returns an error
 	return l
 }
 
 // A recovery skips message numbers that the lost nodes may have used. It skips leapPerMilli
-// numbers for each millisecond that has passed after the state file's last entry. That is far
-// more than a cluster can use.
+// numbers for each millisecond since the state file's last entry. That is far more than a
+// cluster can use.
 //
-// The step is limited to maxLeap. A message_id of 8 or 10 digits wraps around, so a larger step
-// could repeat a recent id.
+// At most maxLeap numbers are skipped: a message_id of 8 or 10 digits wraps around, so skipping
+// more could repeat a recent id.
 const (
 	leapPerMilli = 100
 	minLeap      = 1 << 24

@@ -117,8 +117,8 @@ func TestOlderSnapshotIsRefused(t *testing.T) {
 	}
 }
 
-// A node that crashed after installing a snapshot receives it again. The node confirms the
-// snapshot without installing it, and keeps its log.
+// A node that crashed after installing a snapshot can receive the same snapshot again. The node
+// must report success without installing it a second time, and must keep its log.
 func TestSameSnapshotIsConfirmed(t *testing.T) {
 	t.Parallel()
 	s := newTestNode(t, nil)
@@ -154,7 +154,8 @@ func TestSameSnapshotIsConfirmed(t *testing.T) {
 	s.check(1, 6)
 }
 
-// Raft may ask the node to restore its own state file. This must change nothing.
+// The node's state file serves as its snapshot, so Raft may ask the node to restore from its
+// own state file. This must change nothing.
 func TestOwnFileRestoresToItself(t *testing.T) {
 	t.Parallel()
 	s := newTestNode(t, nil)

@@ -11,7 +11,7 @@ import (
 	"smppbridge/store"
 )
 
-// A slowDisk lets a test block appends.
+// A slowDisk lets a test block a node's writes to its Raft log.
 type slowDisk struct {
 	mu   sync.Mutex
 	held chan struct{} // guarded by mu; appends wait until it is closed
@@ -44,11 +44,11 @@ func withSlowDisks(t *testing.T, tune func(*cluster.Config)) (c *clustertest.Clu
 	disks = new([3]slowDisk)
 	c = startWithLeader(t, func(cfg *cluster.Config) {
 		tune(cfg)
-		cfg.MarkInterval = time.Hour // only the test proposes commands
+		cfg.MarkInterval = time.Hour // Prevent the leader's periodic commands from adding log entries.
 		cfg.BeforeAppend(disks[cfg.NodeID[1]-'1'].append)
 	})
 	leader = c.Leader()
-	awaitVersion(t, c.Store(leader), store.Version) // a new leader proposes one command of its own, to raise the cluster version
+	awaitVersion(t, c.Store(leader), store.Version) // A new leader adds a log entry to raise the cluster version. Wait for that entry.
 	c.Propose(acceptText(1))
 	c.Agree()
 	return c, disks, leader, (leader + 1) % 3, (leader + 2) % 3
@@ -62,7 +62,7 @@ func acceptText(seq uint64) store.Command {
 // proposed proposes message 2 in the background, and returns a channel for the error.
 func proposed(t *testing.T, node *cluster.Node) <-chan error {
 	answer := make(chan error, 1)
-	go func() { // ends at the latest when the context times out
+	go func() {
 		_, err := node.Propose(timeoutContext(t), acceptText(2))
 		answer <- err
 	}()
@@ -106,8 +106,8 @@ func TestLeadersDiskIsWaitedFor(t *testing.T) {
 	c.Agree()
 }
 
-// With one follower unreachable, a commit needs the entry on the other follower's disk. Sending
-// it is not enough.
+// If one follower is unreachable, an entry is committed only when the other follower has
+// written it to disk.
 func TestFollowersDiskIsWaitedFor(t *testing.T) {
 	t.Parallel()
 	c, disks, leader, a, b := withSlowDisks(t, stableLeader)
@@ -143,7 +143,7 @@ func TestLeaderLosesItsTail(t *testing.T) {
 	c.Isolate(b, clustertest.Reset)
 	release := disks[leader].hold()
 	defer release()
-	before := c.Node(leader).Figures() // the disk is blocked, so LastIndex is the last entry on it
+	before := c.Node(leader).Figures() // Writes are blocked, so the log on the leader's disk ends at before.LastIndex.
 	lost := proposed(t, c.Node(leader))
 	c.Eventually("a follower to store the entry", func() bool { return c.Node(a).Figures().LastIndex > before.LastIndex })
 	time.Sleep(commitNotices)

@@ -38,7 +38,7 @@ func (n *Node) verifyLeader(ctx context.Context) (term uint64, err error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	answers := make(chan error, len(others))
-	asked := term // the goroutines need a copy, because a return statement writes the named result
+	asked := term // The goroutines read a copy, because reading the named result "term" would race with a return statement.
 	for _, id := range others {
 		if !n.mesh.Go(func() { answers <- n.askTerm(ctx, id, asked) }) {
 			return 0, ErrShutdown

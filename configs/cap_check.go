@@ -5,7 +5,8 @@ import (
 	"regexp"
 )
 
-// MaxCaps is the maximum number of caps in a policy.
+// MaxCaps is the maximum number of caps in a policy. A cap limits the number of messages per
+// minute, hour or day.
 const MaxCaps = 64
 
 // RouteDryRun is a reserved route name. It marks the messages of accounts that have the option

@@ -146,7 +146,7 @@ func TestClientCertificates(t *testing.T) {
 				}
 				return
 			}
-			e.SendRaw(make([]byte, 100_000)) // Closing with unread input could cause a TCP reset, which would discard the TLS alert.
+			e.SendRaw(make([]byte, 100_000)) // Give the server unread input. A careless close would then cause a TCP reset, and the client would miss the TLS alert.
 			if err := e.Conn().SetDeadline(time.Now().Add(smpptest.DefaultTimeout)); err != nil {
 				t.Fatal(err)
 			}
@@ -192,7 +192,7 @@ func TestTLSVersions(t *testing.T) {
 		{0, tls.VersionTLS11, false},
 		{0, tls.VersionTLS12, true},
 		{0, tls.VersionTLS13, true},
-		{tls.VersionTLS10, tls.VersionTLS11, false}, // The server raises a lower minimum to TLS 1.2.
+		{tls.VersionTLS10, tls.VersionTLS11, false}, // The server requires TLS 1.2 even if the configured minimum is lower.
 		{tls.VersionTLS13, tls.VersionTLS12, false},
 		{tls.VersionTLS13, tls.VersionTLS13, true},
 	} {

@@ -15,8 +15,9 @@ func (t *txn) genesis(c *Genesis) None {
 	return None{}
 }
 
-// nodeDown removes the binds of an unreachable node. The node may still be running, so the id
-// of its process (the incarnation) stays valid. The node can then register its binds again.
+// nodeDown removes the bind records of an unreachable node. It does not invalidate the node's
+// incarnation, which identifies the node's process. That process may still be running, and can
+// record its binds again when it reconnects.
 func (t *txn) nodeDown(c *NodeDown) None {
 	t.dropBinds(c.Node, func(incarnation uint64) bool { return incarnation == c.Incarnation })
 	return None{}
@@ -41,8 +42,9 @@ func (t *txn) mark(index uint64) None {
 	return None{}
 }
 
-// verify compares this node's state hash with the hash of the majority. The node remembers only
-// the hash at the latest Mark command, so a Verify for any other Mark is ignored.
+// verify compares this node's state hash with the hash of the majority. Each node records its
+// hash when it applies a Mark command, and keeps only the latest one. So a Verify that refers
+// to an earlier Mark is ignored.
 func (t *txn) verify(c *Verify) (None, error) {
 	if t.meta.markIndex == c.Mark && t.meta.markHash != c.Hash {
 		return None{}, fmt.Errorf("%w at an entry before %d: this node has hash %016x, the majority has %016x",

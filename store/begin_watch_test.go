@@ -6,9 +6,10 @@ import (
 	"testing"
 )
 
-// A watch must receive only the result of its own Begin command. With the result of another
-// Begin, the node could wrongly report that the other API call was never made. The SMS would
-// then be sent twice.
+// A Begin command records an API call before the call is made. A BeginWatch must receive only
+// the result of the Begin that it watches. If it received the result of another Begin, the node
+// could wrongly report that the other call was never made. That call's SMS would then be sent
+// twice.
 func TestBeginWatchGetsOnlyItsOwnResult(t *testing.T) {
 	tests := []struct {
 		name   string

@@ -24,7 +24,7 @@ func (t *txn) duplicate(v *messageView) Number {
 	return t.head(first.number)
 }
 
-// note records the digest of an accepted message, in memory and in the file.
+// note records the digest of an accepted message, in memory and in the database.
 func (t *txn) note(n Number, v *messageView) {
 	until := min(t.at+v.dedupeFor, maxTime)
 	t.recent.Set(digestKey(v.account, digest(v.digest)), recentMessage{number: n, until: until})
@@ -51,17 +51,17 @@ func (m *machine) dropDigestFromMemory(account []byte, dig digest, n Number) {
 	}
 }
 
-// forget removes a message's digest, so that the same message can be accepted again. All nodes
-// must delete the same keys, but a restart can change which digests are in memory. So the
-// stored record is deleted even if the digest is not in memory.
+// forget removes a message's digest, so that the same message can be accepted again. It deletes
+// the database record even if the digest is not in memory. Which digests are in memory can
+// depend on a node's restarts, but all nodes must make the same database changes.
 func (t *txn) forget(n Number, v *messageView, accepted int64) {
 	t.dropDigestFromMemory(v.account, digest(v.digest), n)
 	t.del(bktRecent, recentKey(min(accepted+v.dedupeFor, maxTime), n))
 }
 
-// dropRecent deletes expired digests. The argument "maxRecords" is the maximum number to delete.
-// Every Accept deletes up to twice as many digests as it adds, so expired digests do not
-// accumulate even without a Purge.
+// dropRecent deletes up to maxRecords expired digests. Every Accept command calls it with twice
+// the number of digests that the command adds. So expired digests do not accumulate between
+// Purge commands.
 func (t *txn) dropRecent(maxRecords int) (more bool) {
 	return t.purgeFront(bktRecent, maxRecords, func(k, raw []byte) bool {
 		if int64(binary.BigEndian.Uint64(k)) > t.at {

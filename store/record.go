@@ -5,8 +5,8 @@ import (
 )
 
 // statusSize is the size of an encoded Status. The size is fixed, so that an update never
-// forces bbolt to split a page. The only exception is a status with a Partner, which is
-// partnerSize bytes longer.
+// forces bbolt to split a page. As the only exception, the encoding grows by partnerSize bytes
+// if Status.Partner is set.
 const statusSize = 9 + 7*8 + 1 + maxErr
 
 // statusAttemptOffset is the position of Status.Attempt in the record.
@@ -129,10 +129,10 @@ type attemptRecord struct {
 	members  []memberRecord
 }
 
-// A memberRecord is one message of an attempt. It also locates the entries in the sends bucket
-// that count the message against its phone number's limits. The field "sends" is the number of
-// these entries. Their keys consist of the attempt's start time and consecutive numbers that
-// begin at firstSend.
+// A memberRecord describes one message of an API call. The call counts against the limits of
+// the message's phone number, and the bucket "sends" has entries for that count. The fields
+// sends and firstSend locate these entries. For example, with firstSend 7 and sends 2, the keys
+// are the call's start time followed by 7 or 8.
 type memberRecord struct {
 	number    Number
 	phone     string
@@ -140,7 +140,7 @@ type memberRecord struct {
 	sends     uint64
 	firstSend uint64 // valid if sends > 0
 
-	class, signName string // see BeginMember
+	class, signName string // the message's class and SMS signature (sender name); see BeginMember
 }
 
 func (a *attemptRecord) walk(c *codec) {
@@ -184,7 +184,7 @@ func decodeAttempt(b []byte) (a attemptRecord, err error) {
 	return a, c.in.end()
 }
 
-// member returns the record of message n, or nil if n is not a member.
+// member returns the record of message n, or nil if the call did not include n.
 func (a *attemptRecord) member(n Number) *memberRecord {
 	for i := range a.members {
 		if a.members[i].number == n {
@@ -194,7 +194,7 @@ func (a *attemptRecord) member(n Number) *memberRecord {
 	return nil
 }
 
-// hasPhone reports whether any member has the given phone number.
+// hasPhone reports whether any message of the call has the given phone number.
 func (a *attemptRecord) hasPhone(phone string) bool {
 	for i := range a.members {
 		if a.members[i].phone == phone {
@@ -204,7 +204,7 @@ func (a *attemptRecord) hasPhone(phone string) bool {
 	return false
 }
 
-// appendOrphan appends an unmatched report and its arrival time.
+// appendOrphan encodes a delivery report that matches no message yet, with its arrival time.
 func appendOrphan(b []byte, r *DeliveryReport, at int64) []byte {
 	c := codec{writes: true, out: appendTime(b, at)}
 	r.walk(&c)
@@ -222,7 +222,7 @@ func (p *Policy) walk(c *codec) {
 	c.time(&p.At)
 	c.string(&p.Author, maxString)
 	c.octets(&p.Doc, maxDocument)
-	if p.Reason != "" || len(p.Trial) > 0 || !c.writes && c.in.left() > 0 { // only ChangePolicy sets these fields
+	if p.Reason != "" || len(p.Trial) > 0 || !c.writes && c.in.left() > 0 { // These fields are optional in the encoding, because only a ChangePolicy command sets them.
 		c.string(&p.Reason, maxString)
 		c.octets(&p.Trial, maxDocument)
 		c.check(p.Reason != "" || len(p.Trial) > 0, "reason")
@@ -262,8 +262,8 @@ func decodeBind(b []byte) (v Bind, err error) {
 	return v, c.in.end()
 }
 
-// appendAcceptResult encodes the result of an Accept. The result is stored in case the command
-// is repeated.
+// appendAcceptResult encodes the result of an Accept command. The result is stored so that a
+// retry of the command gets the same result.
 func appendAcceptResult(b []byte, r *AcceptResult) []byte {
 	c := codec{writes: true, out: b}
 	r.walk(&c)

@@ -3,7 +3,7 @@ package store
 import "bytes"
 
 // TraceTLV is the header (tag and length) of the TLV that holds a client's trace id and span
-// id. The TLV is stored in Message.Echo.
+// id. A message keeps this TLV among the encoded TLVs in Message.Echo.
 const TraceTLV = "\x14\x04\x00\x18"
 
 // A StepSampler observes the steps (events) of selected messages, for tracing. Its methods run
@@ -12,15 +12,17 @@ const TraceTLV = "\x14\x04\x00\x18"
 type StepSampler interface {
 	// Selects is called for every step. It reports whether Observe needs the step.
 	Selects(kind StepKind, n Number, attempt AttemptID) bool
-	// Observe receives a selected step. In a StepAccepted, only the fields Step.Kind to
-	// Step.Whole are set.
+	// Observe receives a selected step. A StepAccepted is incomplete: the fields that are
+	// declared after Step.Whole are not set.
 	Observe(Step)
-	// Adopt receives a Message.Echo that probably contains a TraceTLV. It is called before the
-	// message's StepAccepted, and again before its StepEnded.
+	// Adopt receives the Echo field of a message whose encoding contains the bytes of TraceTLV.
+	// Those bytes can also occur by chance. Adopt is called before the message's StepAccepted,
+	// and again before its StepEnded.
 	Adopt(n Number, echo string)
 }
 
-// SampleSteps registers a sampler. Call it after ReportSteps and before the first Stage.
+// SampleSteps registers a sampler. Call it after ReportSteps and before the store receives its
+// first log entry.
 func SampleSteps(s *Store, sampler StepSampler) {
 	s.turn.Lock()
 	defer s.turn.Unlock()

@@ -10,7 +10,8 @@ import (
 	"testing"
 )
 
-// A stepLog holds the batches and steps that a store has reported.
+// A stepLog collects the steps that a store has reported, and the batches that contained them.
+// A step records one event in the history of a message.
 type stepLog struct {
 	batches []StepBatch
 	steps   []Step
@@ -43,8 +44,8 @@ func (l *stepLog) take() (steps []Step) {
 	return steps
 }
 
-// nextWithSteps is like driver.next, but also generates the commands and fields of
-// StepsVersion.
+// nextWithSteps returns a random command, like driver.next. It also uses the commands and
+// fields that require the cluster version StepsVersion.
 func (d *driver) nextWithSteps() Command {
 	switch {
 	case d.h.index == 0:
@@ -71,7 +72,8 @@ func (d *driver) nextWithSteps() Command {
 	return c
 }
 
-// allStatuses returns the status of each message, and the message of each waiting receipt.
+// allStatuses returns the status of each message. It also returns a map from the Seq of each
+// undelivered receipt to the number of its message.
 func (h *harness) allStatuses() (statuses map[Number]Status, owners map[uint64]Number) {
 	statuses, owners = map[Number]Status{}, map[uint64]Number{}
 	waiting := append(h.outbox("shop"), h.outbox("bank")...)
@@ -135,7 +137,7 @@ func checkSteps(c Command, steps []Step, was, is Status, receiptLeft bool) error
 	}
 	_, query := c.(*Found)
 	switch changes := int(is.Revision - was.Revision); {
-	case query && was.State == is.State: // only the time of the next query has changed
+	case query && was.State == is.State: // The command only rescheduled the next status query, so no step is required.
 	case len(steps) < changes || len(steps)-count[StepAnswer]-count[StepReceipt] > changes:
 		return fmt.Errorf("steps = %d, want one for each of %d changes", len(steps), changes)
 	case len(steps) > 0 && steps[len(steps)-1].State != is.State:
@@ -144,7 +146,8 @@ func checkSteps(c Command, steps []Step, was, is Status, receiptLeft bool) error
 	return nil
 }
 
-// Steps do not depend on commits, restarts or replayed entries, and do not affect the state.
+// A replica must report the same steps as the original store, even if it commits in different
+// batches, restarts and replays entries. Reporting steps must not change a store's state.
 func TestStepsAreTheSameOnAllNodes(t *testing.T) {
 	for seed := range uint64(4) {
 		h, replica, silent := newHarness(t), newHarness(t), newHarness(t)
@@ -175,7 +178,7 @@ func TestStepsAreTheSameOnAllNodes(t *testing.T) {
 
 func TestStepsDiskFails(t *testing.T) {
 	h := newNamed(t)
-	var written []byte // the data is written, but the callback still returns an error
+	var written []byte // The callback simulates a write that stores the data but returns an error.
 	ReportSteps(h.Store, false, func(b *StepBatch) error {
 		written = bytes.Clone(b.Steps)
 		return syscall.ENOSPC
@@ -263,7 +266,8 @@ func TestAcceptedStepHasTextsOnlyOnRequest(t *testing.T) {
 	}
 }
 
-// A delivery report may arrive before the API's response is recorded.
+// A delivery report may arrive before the API's response is recorded. The late response must
+// produce exactly one step, even if it is applied twice.
 func TestLateAnswerHasOneStep(t *testing.T) {
 	h := newNamed(t)
 	n := h.accept(message("shop"))[0]

@@ -12,9 +12,9 @@ import (
 // httpSpan is the span name for messages that arrive through SubmitList.
 const httpSpan = "POST /api/sms/send"
 
-// attachParents copies each client's trace context into the Echo field of its messages. It does
-// nothing if the cluster version is below 4, because older nodes would copy the context into
-// receipts.
+// attachParents stores each client's trace context in the Echo field of its messages. Echo also
+// holds the TLVs that are copied into receipts, and older nodes would copy the trace context
+// too. So attachParents does nothing if the cluster version is below 4.
 func (a *Acceptor) attachParents(group []*submission, messages []store.Submission) {
 	if a.tracer == nil || !a.node.Detailed() {
 		return

@@ -17,19 +17,19 @@ import (
 )
 
 // If a message class has a validity of codeValidity or less, its messages are treated as
-// one-time codes.
+// one-time codes and are not resent.
 const codeValidity = 30 * time.Minute
 
 // A message is not resent if its ref (the client's idempotency key) expires within refMargin.
-// Otherwise the ref could expire before the copy is committed.
+// Otherwise the ref could expire before the resent message is committed.
 const refMargin = time.Minute
 
 // codeWords matches typical words of one-time codes. It detects codes whose message class does
 // not identify them, such as the class "international".
 var codeWords = regexp.MustCompile(`(?i)验证码|驗證碼|校验码|动态码|动态密码|动态口令|\b(otp|passcode|(verification|security|login|your) code|one.time (code|password))\b`)
 
-// A candidate is a copy of a failed message. The copy has passed the checks of the current
-// policy.
+// A candidate is a copy of a failed message, prepared for resending. The copy has passed the
+// checks of the current policy.
 type candidate struct {
 	account  string
 	draft    policy.Draft
@@ -101,7 +101,7 @@ func (r *request) decide(p *policy.Policy, e *finalMessage) (*candidate, string)
 	switch {
 	case err != nil:
 		return nil, refusal.Of(err).Name
-	case mayBeCode(p, &m): // check again: a long message has no stored class, and the template may have changed
+	case mayBeCode(p, &m): // whyNotResend can miss a code: a long message has no stored class, and the copy may use another template.
 		return nil, skipCode
 	case m.Phone != e.message.Phone:
 		return nil, skipNumber
@@ -112,8 +112,9 @@ func (r *request) decide(p *policy.Policy, e *finalMessage) (*candidate, string)
 }
 
 // cameByHTTP reports whether m was submitted without an SMPP session. If m is a resent copy,
-// cameByHTTP checks the original message instead. If the original was purged, the result is
-// true, because the new copy then keeps the SMS signature of m.
+// cameByHTTP checks the original message instead. If the original was purged, its origin is
+// unknown. The result is then true, so that the new copy keeps the SMS signature (sender name)
+// of m.
 func (r *request) cameByHTTP(m store.Message) bool {
 	for m.Resends != 0 {
 		var err error

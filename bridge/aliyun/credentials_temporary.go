@@ -10,7 +10,8 @@ import (
 )
 
 const (
-	// fetchTimeout is the total timeout for all requests of one fetch.
+	// fetchTimeout is the total timeout for all requests that are needed to fetch one temporary
+	// AccessKey.
 	fetchTimeout = 5 * time.Second
 	// maxKeysWait is the maximum time that Keys waits for a fetch in progress.
 	maxKeysWait = 500 * time.Millisecond
@@ -66,8 +67,8 @@ type Temporary struct {
 	pending chan struct{} // closed when the next fetch ends; nil if Keys should not wait
 }
 
-// newTemporary does not fetch keys yet, because a node must be able to start while the service
-// is down.
+// newTemporary does not fetch a key yet, because a node must be able to start while the
+// credentials service is down.
 func newTemporary(from fetcher, log *slog.Logger) *Temporary {
 	if log == nil {
 		log = slog.New(slog.DiscardHandler)
@@ -104,7 +105,7 @@ func (t *Temporary) cached() (Keys, <-chan struct{}, error) {
 			return t.current.keys, nil, nil
 		}
 		t.current = session{}
-		if t.err == nil { // No renewal has failed, so the timer in Run is late. This happens after a suspend.
+		if t.err == nil { // The key expired although no renewal failed. So the timer in Run is late, as happens after the machine was suspended.
 			t.triggerFetch()
 		}
 	}
@@ -124,8 +125,8 @@ func (t *Temporary) triggerFetch() {
 }
 
 // Refresh drops the AccessKey and starts a fetch. Call it when the API reports that the key has
-// expired. Refresh does nothing if the key is new, because the error may come from a call that
-// used the previous key.
+// expired. Refresh does nothing if the key was just fetched, because the API's error may refer
+// to the previous key.
 func (t *Temporary) Refresh() {
 	t.mu.Lock()
 	defer t.mu.Unlock()

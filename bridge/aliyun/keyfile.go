@@ -105,8 +105,7 @@ var (
 type keyLines [len(keyNames)]credfile.Line
 
 // parseKeys parses a key file in any supported format. It returns an error for an ambiguous
-// file instead of guessing. With a wrong key, the node would accept messages but fail to send
-// them.
+// file, because after a wrong guess the node would accept messages but fail to send them.
 func parseKeys(content string) (Keys, error) {
 	found, err := findKey(slices.DeleteFunc(credfile.Lines(credfile.Folded(content)), credfile.Line.IsComment))
 	if err != nil {
@@ -144,8 +143,8 @@ func findKey(lines []credfile.Line) (found keyLines, err error) {
 				return tableKey(header, lines[i+1:], comma)
 			}
 		}
-		// A base64 value may end in "=". A line with any other "=" or ":" is probably an
-		// unknown setting.
+		// Each line must now be a value without a name. A base64 value may end in "=", but any
+		// other "=" or ":" suggests an unknown setting.
 		if i >= len(found) || strings.ContainsAny(strings.TrimRight(credfile.Value(line.Text), "="), "=:") {
 			return found, fmt.Errorf("line %d: %w", line.Number, errKeyForm)
 		}

@@ -45,7 +45,7 @@ func TestOutcomesOfThePolicy(t *testing.T) {
 		{200, "isv.AMOUNT_NOT_ENOUGH", rejected, "", "045", store.EndRejected, false},
 		{200, "isp.ANY", retry, "isp.", "021", 0, false},
 		{200, "isp.OTHER.ANY", rejected, "isp.OTHER.", "072", store.EndUndeliverable, false},
-		{200, "isp.SYSTEM_ERROR", uncertain, "", "021", 0, false}, // an exact match takes priority over a prefix
+		{200, "isp.SYSTEM_ERROR", uncertain, "", "021", 0, false}, // The built-in entry for this exact code takes priority over the override for the prefix "isp.".
 		{400, "SomethingNew", retry, "", "199", 0, false},
 		{500, "isp.ANY", uncertain, "isp.", "021", 0, false}, // HTTP 5xx always gives OutcomeUncertain, despite the override.
 	} {

@@ -17,7 +17,8 @@ import (
 
 const upPath = "/callback/" + pushSecret + "/smsup"
 
-// The handler accepts the documented format and its variants.
+// Alibaba Cloud posts incoming SMS to the callback handler. The handler must accept the
+// documented body format and its variants.
 func TestPushIncoming(t *testing.T) {
 	first := provider.IncomingMessage{Phone: testPhone, DestCode: "10690000", SignName: "速通银行", Text: " 退订 ",
 		SentAt: time.Date(2026, 3, 5, 0, 0, 1, 0, beijing), ID: "1234567890"}

@@ -49,7 +49,8 @@ type queueClient struct {
 	now    func() time.Time
 }
 
-// newQueueTransport returns an HTTP client that keeps one connection per receiver.
+// newQueueTransport returns an HTTP client that keeps one connection open for each goroutine
+// that polls the queue.
 func newQueueTransport(proxy *url.URL, receivers int) *http.Client {
 	return &http.Client{
 		Transport: &http.Transport{
@@ -126,7 +127,7 @@ func (c *queueClient) do(ctx context.Context, method string, target *url.URL, bo
 }
 
 // mnsCode returns the code of an error response. A batch deletion can return one code per
-// message. In that case, any other code takes priority over the harmless mnsEmpty.
+// message. The result is then the harmless mnsEmpty only if no message has another code.
 func mnsCode(answer []byte) string {
 	var response struct {
 		Code   string

@@ -24,8 +24,8 @@ func (c *Client) Registrations(ctx context.Context, route, signature string) ([]
 	return registrationsFrom(details), err
 }
 
-// registrationsFrom returns the registration state of a signature at each mobile carrier. It
-// omits entries with a missing or unknown status.
+// registrationsFrom returns the registration state of an SMS signature (sender name) at each
+// mobile carrier. It omits entries with a missing or unknown status.
 func registrationsFrom(details SignDetails) (list []provider.Registration) {
 	states := map[int]provider.RegistrationState{
 		-2: provider.RegistrationNotSubmitted, -1: provider.RegistrationPending, 0: provider.RegistrationRefused,

@@ -16,9 +16,8 @@ func periodsAt(t time.Time) (day, month period) {
 	return 100*month + period(d), month
 }
 
-// keptPeriods is the maximum number of days in a totals map, and also the maximum number of
-// months. Keeping several periods protects against clock jumps. Otherwise a brief jump to
-// another day would delete today's total.
+// keptPeriods limits a totals map to this many days and this many months. If the map kept only
+// the current day, a brief clock jump to another day would delete today's total.
 const keptPeriods = 3
 
 // totals holds the amounts that one node has charged to one account. It is stored as JSON.

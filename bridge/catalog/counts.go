@@ -21,7 +21,8 @@ type Counts struct {
 	Uncertain int64 `json:"uncertain,omitempty"` // messages that may have been sent; not included in Sent
 }
 
-// A KindCount holds the bridge's and Alibaba Cloud's counts for one kind of template.
+// A KindCount holds the bridge's and Alibaba Cloud's counts for one kind of template, such as
+// notices or promotions.
 type KindCount struct {
 	Kind   string `json:"kind"`
 	Ours   Counts `json:"ours"`   // counted by the bridge
@@ -38,8 +39,9 @@ func (k *KindCount) Difference() int64 {
 	return k.Theirs.Sent - k.Ours.Sent
 }
 
-// explained reports whether uncertain messages can account for the difference. Alibaba Cloud
-// may have sent and counted them, while the bridge does not count them as sent.
+// explained reports whether messages with an unknown outcome can account for k.Difference.
+// Alibaba Cloud may have sent and counted such messages, but the bridge does not count them as
+// sent.
 func (k *KindCount) explained() bool {
 	d := k.Difference()
 	return d >= 0 && d <= k.Ours.Uncertain
@@ -54,7 +56,8 @@ type Reconciled struct {
 	Kinds   []KindCount `json:"kinds"` // the first entry is the total (provider.KindAll)
 }
 
-// kindUnknown is used if neither the catalog nor the policy gives a template's kind.
+// kindUnknown is used if neither Alibaba Cloud's template list nor the policy gives a
+// template's kind.
 const kindUnknown = "unknown"
 
 // compareCounts lists the bridge's counts for one day next to Alibaba Cloud's counts. The list

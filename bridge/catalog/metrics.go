@@ -11,7 +11,8 @@ import (
 	"smppbridge/configs"
 )
 
-// syncMetrics counts the leader's catalog syncs.
+// syncMetrics counts the leader's attempts to read a catalog. A catalog lists the templates and
+// SMS signatures (sender names) of a provider account.
 type syncMetrics struct {
 	syncs *prometheus.CounterVec
 }
@@ -36,9 +37,8 @@ func (m *syncMetrics) init(doc *configs.Policy) {
 
 func (m *syncMetrics) count(account, result string) { m.syncs.WithLabelValues(account, result).Inc() }
 
-// gauges exports the differences between the policy and the catalogs. A catalog lists the
-// templates and signatures of a provider account. Every node computes the values at each
-// scrape.
+// gauges exports the differences between the policy and the catalogs. Every node computes the
+// values at each scrape.
 type gauges struct {
 	accounts *Accounts
 	current  *policy.Current
@@ -127,8 +127,8 @@ func countRegistrations(s *Status, doc *configs.Policy) map[carrierState]int {
 	return counts
 }
 
-// reconcileMetrics exports the result of the latest daily comparison. Only the leader sets
-// these metrics.
+// reconcileMetrics exports the result of the daily comparison between the bridge's SMS counts
+// and Alibaba Cloud's counts. Only the leader sets these metrics.
 type reconcileMetrics struct {
 	difference *prometheus.GaugeVec
 	uncertain  *prometheus.GaugeVec

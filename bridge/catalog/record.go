@@ -33,8 +33,9 @@ const maxDecodedBytes = 64 << 20
 
 var errCatalogSize = errors.New("too large for a record")
 
-// encodeCatalog encodes c as a record value. If the value is too large, it omits the name, text
-// and reason of each template that the policy does not use.
+// encodeCatalog encodes a provider account's list of templates and SMS signatures for the
+// store. If the result is too large, encodeCatalog omits the name, text and rejection reason of
+// each template that the policy does not use.
 func encodeCatalog(c *provider.Catalog, inPolicy func(code string) bool) ([]byte, error) {
 	b, err := compress(c)
 	if err != nil || len(b) <= store.MaxRecordValue {

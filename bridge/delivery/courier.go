@@ -17,15 +17,16 @@ import (
 	"smppbridge/store"
 )
 
-// Mailboxes check for work at these intervals.
+// The delivery worker of each account checks for work at these intervals.
 const (
 	courierTick = 5 * time.Millisecond   // interval under load
 	courierIdle = 200 * time.Millisecond // interval while nothing changes
 )
 
-// A Courier delivers receipts and incoming messages to the sessions of this node. It starts one
-// worker for each account, called a mailbox, when the account's first receiver binds. Courier
-// implements session.Receivers and provider.Inbox.
+// A Courier delivers receipts and incoming messages to the sessions of this node. Until they
+// are acknowledged, they are stored in their account's outbox. When an account's first receiver
+// binds, the Courier starts a worker for that account, called a mailbox. Courier implements
+// session.Receivers and provider.Inbox.
 type Courier struct {
 	node            *state.Node
 	policy          *policy.Current
@@ -40,7 +41,7 @@ type Courier struct {
 	contact atomic.Pointer[contactPeriod] // the latest period of contact with the leader; nil before the first contact
 
 	wake        chan struct{} // signals new mailboxes; capacity 1
-	remoteNodes remoteNodes   // caches which submits the other nodes have responded to
+	remoteNodes remoteNodes   // tracks the submit_sm_resp PDUs that other nodes have sent, because a receipt must not precede its response
 }
 
 // NewCourier makes a Courier for the sessions of a registry.
@@ -71,9 +72,9 @@ func (c *Courier) Join(s *session.Session) {
 	state.Signal(c.wake)
 }
 
-// Leave removes a receiver. Its unanswered receipts are sent to another receiver as soon as one
-// is available. The mailbox stays, because it must still remove answered receipts from the
-// outbox.
+// Leave removes a receiver. Receipts that it has not acknowledged go to another receiver as
+// soon as one is available. The account's mailbox keeps running, because it must still remove
+// acknowledged receipts from the outbox.
 func (c *Courier) Leave(s *session.Session) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -82,8 +83,8 @@ func (c *Courier) Leave(s *session.Session) {
 	}
 }
 
-// Settled waits until the receipts that s has answered are removed from the outbox, or until
-// ctx ends. The bind of s must stay in the store until then. Otherwise another node would take
+// Settled waits until the receipts that s has acknowledged are removed from the outbox, or
+// until ctx ends. The store must list s as bound until then. Otherwise another node would take
 // over these receipts and deliver them again.
 func (c *Courier) Settled(ctx context.Context, s *session.Session) error {
 	c.mu.Lock()

@@ -9,9 +9,9 @@ import (
 	"smppbridge/store"
 )
 
-// chargeBudgets adds the cost of each planned message to its account's spending. If an
-// account's budget runs out, its remaining messages return to the backlog. Calls that have no
-// messages left are dropped.
+// chargeBudgets adds the cost of each message in the planned API calls to its account's
+// spending. If an account's budget runs out, its remaining messages are removed from the calls
+// and go back to waiting. Calls that have no messages left are dropped.
 func (l *leadership) chargeBudgets(dr *roundPlan) {
 	dr.calls = slices.DeleteFunc(dr.calls, func(c *call) bool {
 		charged := c.members[:0]
@@ -35,7 +35,7 @@ func (l *leadership) chargeBudgets(dr *roundPlan) {
 func (p *plannedMessage) charge(r *policy.Route, now time.Time) {
 	p.size = p.segments(r)
 	if s := &p.Status; s.Alone && s.State == store.StateRetry && s.Err == "" {
-		return // p was charged in an earlier batch; that batch had an unknown outcome, so the charge was kept
+		return // Do not charge p twice. It was charged for an earlier batch call, and not refunded because that call's outcome was unknown.
 	}
 	p.cost, p.chargedAt = p.routes.Account.PriceOn(r, p.template)*billing.Amount(p.size), now
 	p.routes.Account.Meter.Charge(p.cost, now)

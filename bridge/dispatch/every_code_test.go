@@ -13,8 +13,8 @@ import (
 	"smppbridge/store"
 )
 
-// apiAnswer returns the real client's answer to a call for which the API returns the given
-// code.
+// apiAnswer makes a fake API respond with the given code. It returns the provider.Answer that
+// the real Alibaba Cloud client derives from that response.
 func apiAnswer(t *testing.T, code string, status, recipients int) provider.Answer {
 	t.Helper()
 	api := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
@@ -39,9 +39,9 @@ func apiAnswer(t *testing.T, code string, status, recipients int) provider.Answe
 	return client.Send(t.Context(), c)
 }
 
-// answerOfLine returns the answer for one row of the error code table. Some codes are generated
-// by the client, so the API cannot return them. For these codes, the answer is built from the
-// row's fields.
+// answerOfLine returns the provider.Answer for one row of the error code table. Some codes,
+// such as "unreachable", come from the HTTP client and never from the API. For these codes, the
+// answer is built from the row's fields.
 func answerOfLine(t *testing.T, line aliyun.Line) provider.Answer {
 	t.Helper()
 	code := strings.TrimSuffix(line.Code, "*")

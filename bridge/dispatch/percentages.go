@@ -10,8 +10,8 @@ import (
 )
 
 // goldenRatio is 2^64 divided by the golden ratio (Fibonacci hashing). Its multiples spread
-// evenly over all uint64 values. So the percentages are accurate even for a small number of
-// messages.
+// evenly over all uint64 values. So assignedRoute divides even a small number of messages
+// accurately among the routes.
 const goldenRatio = 0x9E3779B97F4A7C15
 
 // assignedRoute implements the route option "percent", which gives a route a fixed share of the
@@ -34,8 +34,9 @@ func assignedRoute(routes policy.RouteChoice, n store.Number) *policy.Route {
 	return nil
 }
 
-// priorityOf returns a route's priority value for the messages that are not assigned to it. A route
-// with a percentage comes last, so it gets additional messages only if the other routes fail.
+// priorityOf returns the priority of r for messages that assignedRoute has not assigned to r.
+// Lower values are tried first. A route with a percentage comes last, so it gets more than its
+// share only if the other routes fail.
 func priorityOf(r *policy.Route) int {
 	if r.Percent != nil {
 		return configs.MaxPriority + 1 + r.Priority
@@ -43,12 +44,13 @@ func priorityOf(r *policy.Route) int {
 	return r.Priority
 }
 
-// A PreferFunc returns the preferred route of a message, or nil. The preference is weaker than
-// the result of assignedRoute. It does not override route priorities, and the message uses
-// another route if the preferred route is busy.
+// A PreferFunc returns the preferred route of a message, or nil. Both assignedRoute and the
+// route priorities take precedence over this preference. If the preferred route is busy, the
+// message uses another route.
 type PreferFunc func(routes policy.RouteChoice, t *policy.Template, n store.Number, phone string) *policy.Route
 
-// canUsePreferred reports whether a message's preferred route is healthy and has room. The caller must hold s.mu.
+// canUsePreferred reports whether a message's preferred route is healthy and can take another
+// call now. The caller must hold s.mu.
 func (s *routeStates) canUsePreferred(p *plannedMessage, failed []string, now time.Time) bool {
 	for r, x := range s.healthy(p.group(), failed) {
 		if r == p.preferred {

@@ -17,12 +17,12 @@ type RouteStatus struct {
 	Priority int       `json:"priority"`
 	Weight   int       `json:"weight"`
 	Percent  *int      `json:"percent,omitempty"` // the route's fixed share of the messages
-	Circuit  string    `json:"circuit"`           // closed, open or half-open
+	Circuit  string    `json:"circuit"`           // state of the circuit breaker: closed, open or half-open
 	Since    time.Time `json:"since"`
 	Until    time.Time `json:"until,omitzero"` // time when an open circuit becomes half-open
 	Code     string    `json:"code,omitempty"` // API error code that opened the circuit
 	QPS      int       `json:"qps"`
-	Rate     float64   `json:"rate"` // allowed calls per second; less than QPS after throttling
+	Rate     float64   `json:"rate"` // allowed calls per second; less than QPS after the provider has throttled the route
 	Workers  int       `json:"workers"`
 	Running  int       `json:"running"`           // calls in flight
 	Stopped  bool      `json:"stopped,omitempty"` // whether an operator has paused the route
@@ -110,8 +110,8 @@ func (f *routeGauges) Collect(ch chan<- prometheus.Metric) {
 	gauge(f.stranded, float64(f.dispatcher.stranded()))
 }
 
-// stranded counts the due messages of accounts that have no usable route. A route is unusable
-// if it is paused or its circuit is not closed.
+// stranded counts the messages that are due to be sent, but whose account has no usable route.
+// A route is unusable if it is paused or its circuit breaker is not closed.
 func (d *Dispatcher) stranded() (count int) {
 	sending, pol := d.leading.Load(), d.policy.Load()
 	if sending == nil {

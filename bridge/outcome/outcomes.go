@@ -28,7 +28,8 @@ type Options struct {
 	Node   *state.Node
 	Policy *policy.Current
 	Sender provider.Sender
-	// QuerierOf is optional. It returns a route's Querier, or nil if Sender queries the route.
+	// QuerierOf is optional. It returns the Querier that looks up the status of a route's
+	// messages. If it returns nil, Sender is used for these queries.
 	QuerierOf func(route string) provider.Querier
 	// Retention is how long messages are kept after they reach a final state.
 	Retention time.Duration
@@ -54,8 +55,8 @@ type Outcomes struct {
 	refusals   accountRefusals
 }
 
-// NewOutcomes returns a new Outcomes. Every node uses it to handle reports and late answers.
-// The leader also runs Lead.
+// NewOutcomes returns a new Outcomes. Every node uses it to handle delivery reports, and
+// provider responses that arrive after their timeout. The leader also runs Lead.
 func NewOutcomes(o Options) *Outcomes {
 	if o.QuerierOf == nil {
 		o.QuerierOf = func(string) provider.Querier { return nil }

@@ -19,11 +19,11 @@ import (
 // An attempt is one API call. It is uncertain if the bridge does not know whether the provider
 // executed it. These constants control the queries about uncertain attempts.
 const (
-	maxResolved     = 64               // maximum number of due messages read per round
+	maxResolved     = 64               // maximum number of messages that one call of resolveOnce handles
 	findParallel    = 8                // maximum number of concurrent queries
 	giveUp          = 72 * time.Hour   // age at which a message gets the final state "unknown"
 	queryRetry      = 30 * time.Second // backoff after a failed query
-	foundAgeDivisor = 4                // after a call was found, the minimum query interval is its age divided by this number
+	foundAgeDivisor = 4                // if the provider has a record of the call, queries are at least (age of the call)/foundAgeDivisor apart
 )
 
 // queryAfter lists the ages at which an uncertain attempt is queried. Further queries follow
@@ -58,7 +58,7 @@ func (o *Outcomes) resolve(ctx context.Context) error {
 
 // findings are the results of queries. They are committed together.
 type findings struct {
-	policy *policy.Policy // loaded after the messages, so it is not older than any of them
+	policy *policy.Policy // loaded after the messages were read, so it is at least as new as the policy that accepted them
 
 	mu      sync.Mutex
 	found   []store.FoundItem
@@ -148,8 +148,8 @@ func (o *Outcomes) decide(ctx context.Context, q *query, a *store.Attempt, f *fi
 	}
 }
 
-// ask queries a route about one call. It fails immediately if the route is unresponsive, or if
-// the route's kind or account has changed.
+// ask queries the provider about one call. It fails immediately if the call's route is
+// unresponsive, or now uses a different provider or provider account.
 func (o *Outcomes) ask(ctx context.Context, pol *policy.Policy, a *store.Attempt, m *store.Message) (found provider.Found, err error) {
 	if err := o.routes.checkRoute(pol, a.Route, a.Begun); err != nil {
 		return provider.Found{}, err
@@ -176,12 +176,13 @@ func (o *Outcomes) ask(ctx context.Context, pol *policy.Policy, a *store.Attempt
 // A reply says whether the API has answered a query, and whether it has a record of the call.
 type reply struct{ answered, known bool }
 
-// decideOpen handles a query that gave no final status. Either the query failed, the API has no
-// record of the call, or delivery is still pending. The caller must hold f.mu.
+// decideOpen handles a query that gave no final status: the query failed, the API has no record
+// of the call, or delivery is still pending.
 //
-// If the API has a record of the call, the call is not repeated. It is polled until it has a
-// final status. Waiting for a delivery report is not enough. Some reports identify the call
-// only by its BizId, and the answer with that ID was lost.
+// If the API has a record of the call, the message is not sent again, and queries continue
+// until the status is final. Waiting for a delivery report is not enough. Some reports identify
+// the call only by the provider's ID (BizId), and the response with that ID was lost. The
+// caller must hold f.mu.
 func (o *Outcomes) decideOpen(it *store.DueItem, age time.Duration, api reply, f *findings) {
 	if api.known && age < giveUp {
 		item := store.FoundItem{Number: it.Number, Revision: it.Status.Revision}
@@ -192,8 +193,9 @@ func (o *Outcomes) decideOpen(it *store.DueItem, age time.Duration, api reply, f
 	o.decideUnknown(it, age, api.answered && !api.known, f)
 }
 
-// decideUnknown handles a call that was not found. The parameter "asked" is true if the query
-// succeeded, so the API has no record of the call. The caller must hold f.mu.
+// decideUnknown resends a message, gives it the final state "unknown", or schedules another
+// query. The parameter "asked" is true if the API has confirmed that it has no record of the
+// call. The caller must hold f.mu.
 func (o *Outcomes) decideUnknown(it *store.DueItem, age time.Duration, asked bool, f *findings) {
 	class := f.policy.ClassOf(it.Message)
 	item := store.FoundItem{Number: it.Number, Revision: it.Status.Revision}
@@ -267,7 +269,7 @@ func (o *Outcomes) commitFindings(ctx context.Context, f *findings) error {
 		if err := o.CommitReports(ctx, &store.Report{Reports: f.reports}); err != nil {
 			return err
 		}
-		if err := o.node.CatchUp(ctx); err != nil { // otherwise the next round would query the same messages again
+		if err := o.node.CatchUp(ctx); err != nil { // Wait until the store shows the reports. Otherwise resolveOnce would query the same messages again.
 			return err
 		}
 	}

@@ -9,16 +9,16 @@ import (
 	"smppbridge/store"
 )
 
-// MatchText returns the template, signature and parameters for a text of this account. The
-// error is a *template.NoMatch.
+// MatchText returns the template, the SMS signature (sender name) and the template parameters
+// for a text of this account. The error is a *template.NoMatch.
 func (a *Account) MatchText(text string) (template.Match, error) {
 	return a.matchOrFallBack(text, a.matchOptions)
 }
 
 // matchOrFallBack returns the template that matches the text. If none matches, it uses the
-// account's fallback template. The fallback is refused for texts that resemble a promotion or a
-// one-time code. This check also applies if the text matches the fallback template directly, as
-// any text matches "${content}".
+// account's fallback template, such as "${content}". A text that resembles a promotion or a
+// one-time code may not use the fallback template; see bypassesRules. That rule applies even if
+// the ordinary search returns the fallback template.
 func (a *Account) matchOrFallBack(text string, opts template.Options) (template.Match, error) {
 	match, err := a.TemplateSet.Match(text, opts)
 	if a.fallback == nil || err == nil && match.Code != a.fallback.Code {
@@ -38,9 +38,9 @@ func (a *Account) matchOrFallBack(text string, opts template.Options) (template.
 	return match, nil
 }
 
-// bypassesRules reports whether sending a text with the fallback template would bypass the
-// rules of its proper class. A promotion would be sent regardless of opt-outs and sending
-// hours. A one-time code would not expire quickly.
+// bypassesRules reports whether the fallback template would let a text avoid the rules for
+// promotions or for one-time codes. For example, a promotion would be sent regardless of
+// opt-outs and sending hours, and a one-time code would not expire quickly.
 func (a *Account) bypassesRules(like template.Resemblance) bool {
 	promotion, code := like.OptOut, like.OneTimeCode
 	if nearest := a.templateByCode[like.Code]; like.Close {
@@ -55,8 +55,9 @@ func (a *Account) isPromotion(t *Template) bool {
 	return t.promotion || t.Class == configs.ClassPromotion || slices.Contains(a.OptOut.Classes, t.Class)
 }
 
-// ReportFreeText passes the text of a due message to Hooks.Unmatched if its template accepts any
-// text. Such a template is the account's fallback template, or consists of one variable.
+// ReportFreeText collects texts that have no template of their own. It passes the message's
+// text to Hooks.Unmatched if t is the account's fallback template or consists of a single
+// variable.
 func (c *Current) ReportFreeText(a *Account, t *Template, it *store.DueItem) {
 	if a.Learn == 0 || c.hooks.Unmatched == nil {
 		return

@@ -12,21 +12,21 @@ import (
 )
 
 const (
-	refreshAfter = time.Hour // After this time, an unchanged decision is saved with new statistics.
-	itemsPerPut  = 256       // This must be even, so that each pair from replace is committed together.
+	refreshAfter = time.Hour // After this time, a Decision is saved again to update its statistics, even if its percentages are unchanged.
+	itemsPerPut  = 256       // This must be even, because the function replace returns two items that must be committed together.
 )
 
 // Options configures a Controller.
 type Options struct {
-	Journal Counter // If it is nil, nothing is measured, and traffic returns to the configured weights.
+	Journal Counter // If Journal is nil, delivery results are not measured, and traffic returns to the configured route weights.
 
 	// Updates lets tests trigger additional updates. The update uses the received value as the
 	// current time.
 	Updates <-chan time.Time
 }
 
-// A Controller periodically decides which share of the traffic each route gets. It works only
-// while its node is the leader.
+// A Controller periodically decides which share of the traffic each route gets, and stores the
+// results as Decision values. It works only while its node is the leader.
 type Controller struct {
 	opts      Options
 	node      *state.Node
@@ -136,8 +136,8 @@ func (c *Controller) changes(pol *policy.Policy, m *meter, now time.Time) (items
 	return items, err
 }
 
-// commit stores the items. They contain the new percentages and not differences, so committing
-// them twice is harmless.
+// commit stores the items. They contain absolute percentages, so committing them twice is
+// harmless.
 func (c *Controller) commit(ctx context.Context, items []store.PutItem) error {
 	if len(items) == 0 {
 		return nil

@@ -26,7 +26,7 @@ type lockout struct {
 	mu        sync.Mutex
 	pairs     tallies[source]                       // guarded by mu
 	addresses tallies[netip.Prefix]                 // guarded by mu
-	accounts  tallies[string]                       // guarded by mu; ignores repeated passwords and trusted addresses
+	accounts  tallies[string]                       // guarded by mu; does not count repeats of a wrong password, or attempts from trusted addresses
 	trusted   map[string]map[netip.Prefix]time.Time // guarded by mu; time of the last bind, by account and address
 }
 
@@ -73,8 +73,8 @@ func (l *lockout) addressLocked(n netip.Prefix) bool {
 	return l.addresses.locked(n, l.now())
 }
 
-// check returns nil if no lock applies to s. The parameter "trusted" is true for a trusted
-// address.
+// check returns nil if no lock applies to s. For a trusted address, only the lock of the pair
+// applies.
 func (l *lockout) check(s source, trusted bool) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -106,7 +106,7 @@ func (l *lockout) takeTurn(s source) *tally {
 	if e == nil { // the counter has expired or was evicted
 		e = new(tally)
 	}
-	if wait := e.turn.Sub(now); wait > 0 && wait <= turnEvery { // a longer wait means that the clock was set back
+	if wait := e.turn.Sub(now); wait > 0 && wait <= turnEvery { // A wait longer than turnEvery is ignored, because it means that the clock was set back.
 		return nil
 	}
 	e.turn = now.Add(turnEvery)
@@ -150,7 +150,7 @@ func earliest(known map[netip.Prefix]time.Time) (first netip.Prefix) {
 	return first
 }
 
-// failed counts a new wrong password from s.
+// failed counts a wrong password from s that has not been tried before.
 func (l *lockout) failed(s source, trusted bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -261,9 +261,9 @@ func (t *tallies[K]) expired(e *tally, now time.Time) bool {
 	return now.Sub(e.until) > t.last
 }
 
-// makeRoom evicts one counter if the map is full. It examines up to 16 counters and prefers an
-// unlocked counter. An attacker with many addresses can cause evictions, but the per-account
-// counter still stops the attack.
+// makeRoom evicts one counter if the map is full. It examines up to 16 counters and evicts the
+// first unlocked one, or else the last. An attacker with many addresses can cause evictions,
+// but the per-account counter still stops the attack.
 func (t *tallies[K]) makeRoom(now time.Time) {
 	if len(t.byKey) < maxTallies {
 		return

@@ -12,14 +12,14 @@ import (
 )
 
 const (
-	compareEvery  = 500 * time.Millisecond // how often sessions and bind records are compared
-	maxRebinds    = 64                     // maximum number of concurrent proposals; the cluster commits them together
-	rebindTimeout = 2 * time.Second        // timeout of a proposal; the next comparison retries it
+	compareEvery  = 500 * time.Millisecond // how often the sessions are compared with their records in the replicated store
+	maxRebinds    = 64                     // maximum number of record corrections in progress; the cluster commits them together
+	rebindTimeout = 2 * time.Second        // timeout of one correction; the next comparison retries it
 )
 
-// ErrSucceeded means that another process has started with the same node id and has replaced
-// this process. This process can no longer accept binds or messages. Do not restart it while
-// the other process runs, because the restart would stop the other process.
+// ErrSucceeded means that this process has a successor: another process has started with the
+// same node id. This process can no longer accept binds or messages. Do not restart it while
+// the successor runs, because the restart would stop the successor.
 var ErrSucceeded = errors.New("another process has started with this node's id")
 
 // keepBinds reconciles the sessions of this node with their bind records in the replicated
@@ -48,7 +48,7 @@ func (r *Registry) keepBinds(ctx context.Context) error {
 		}
 		own := r.node.Incarnation.Load()
 		switch {
-		case own == 0: // Announce has not finished yet
+		case own == 0: // This process has not yet registered its start with the cluster.
 		case r.node.Store.Incarnation(r.node.ID) > own:
 			return ErrSucceeded
 		default:
@@ -65,7 +65,7 @@ func (b *bindRecords) correct(ctx context.Context) {
 	syncing, cancel := context.WithTimeout(ctx, state.CatchUpTimeout)
 	defer cancel()
 	if err := b.node.Cluster.Sync(syncing); err != nil {
-		return // the local records may be stale, so keep all sessions
+		return // This node's copy of the records may be stale, so correct nothing.
 	}
 	lost, outdated, orphans := b.compare()
 	if len(lost) > 0 {
@@ -120,10 +120,10 @@ func (b *bindRecords) compare() (lost, outdated []*Session, orphans []store.Bind
 	return lost, outdated, orphans
 }
 
-// rebind replaces the lost or outdated record of a session. If the account is at its limit, the
-// session is unbound.
+// rebind replaces the lost or outdated record of a session. If the account has reached its bind
+// limit, rebind unbinds the session instead.
 func (b *bindRecords) rebind(ctx context.Context, s *Session, lost bool) {
-	s.bindLock <- struct{}{} // if the session ends meanwhile, its BindClose is proposed after this BindOpen
+	s.bindLock <- struct{}{} // If the session ends now, this lock delays the record's removal until the write below has finished.
 	defer func() { <-s.bindLock }()
 	acct := b.registry.policy.Load().Accounts[s.Account]
 	if acct == nil || !b.isBound(s) {

@@ -11,8 +11,9 @@ import (
 	"smppbridge/bridge/refusal"
 )
 
-// A refusalLog logs the first refused bind of each kind immediately. After that it logs only a
-// count, every minute. So an attacker cannot flood the log.
+// A refusalLog keeps an attacker from flooding the log with refused binds. It logs the first
+// refusal of each refusalKind immediately. For further refusals of that kind, it logs only a
+// count once a minute.
 type refusalLog struct {
 	log *slog.Logger
 	now func() time.Time
@@ -25,7 +26,7 @@ type refusalLog struct {
 // A refusalKind is the key by which refusals are grouped in the log.
 type refusalKind struct {
 	operation string // refusal.OpBind or refusal.OpHTTP
-	account   string // empty for an unknown system_id, which could be a password in the wrong field
+	account   string // empty for an unknown system_id, because the client may have put its password in that field
 	network   netip.Prefix
 	reason    string
 }

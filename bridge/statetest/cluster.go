@@ -108,22 +108,23 @@ func (c *Cluster) Decide(f func(store.Command) Fate) {
 	c.fate = f
 }
 
-// ShowLate delays the moment at which readers see the effect of an Accept, Report or Delivered.
+// ShowLate sets a delay for the commands Accept, Report and Delivered. They still return
+// immediately, but readers of the store see their effect only after the delay.
 func (c *Cluster) ShowLate(late time.Duration) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.late = late
 }
 
-// PlayOthers sets the handler for requests to other nodes. If f is nil, they are unreachable.
+// PlayOthers sets the handler for requests to other nodes. If f is nil, all such requests fail.
 func (c *Cluster) PlayOthers(f OtherNodes) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.other = f
 }
 
-// Proposals lists the commands that were proposed, in their order.
-// The messages of an answered Accept are not valid, because their memory is reused.
+// Proposals lists the commands that were proposed, in order. Do not read the messages of an
+// Accept command that has returned, because the proposer reuses their memory.
 func (c *Cluster) Proposals() []store.Command {
 	c.mu.Lock()
 	defer c.mu.Unlock()

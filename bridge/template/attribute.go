@@ -6,9 +6,10 @@ import (
 	"strings"
 )
 
-// attributes maps each attribute to its rule. An attribute is a variable type of Alibaba
-// Cloud's SMS API (Dysmsapi). Alibaba Cloud documents the limits for one-time codes, times and
-// phone numbers. The other limits were reported by users of the API.
+// attributes maps each attribute to its allowed characters and lengths. An attribute is the
+// type of a template variable in Alibaba Cloud's SMS API (Dysmsapi). Alibaba Cloud documents
+// the limits for one-time codes, times and phone numbers. The other limits were reported by
+// users of the API.
 var attributes = map[string]VarRule{
 	"numberCaptcha":        {Digits, 4, 6},
 	"characterWithNumber2": {Alnum, 4, 6},

@@ -10,10 +10,10 @@ import (
 	"unicode/utf8"
 )
 
-// An Explanation says why a text matched or did not match. It contains parts of the text and
-// must not be logged.
+// An Explanation says why an SMS text did or did not match a template. It contains parts of the
+// text and must not be logged.
 type Explanation struct {
-	SignName   string // the chosen signature, or empty
+	SignName   string // the chosen SMS signature (sender name), or empty
 	Body       string // the text without its signature
 	Match      *Match // the result of Set.Match, or nil
 	Err        error  // the error of Set.Match

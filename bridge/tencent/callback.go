@@ -10,9 +10,9 @@ import (
 	"smppbridge/bridge/provider"
 )
 
-// Callback returns the HTTP handler for the delivery reports and replies that Tencent pushes.
-// The handler acknowledges a request only after the sink has accepted its entries. The caller
-// must authenticate requests and limit their size.
+// Callback returns the HTTP handler for the delivery reports and SMS replies that Tencent
+// pushes. The handler acknowledges a request only after the sink has accepted the reports and
+// replies in it. The caller must authenticate requests and limit their size.
 func (c *Client) Callback(sink provider.Sink) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, req *http.Request) {
 		status, result := http.StatusOK, 0

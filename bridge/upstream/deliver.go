@@ -9,7 +9,7 @@ import (
 )
 
 const (
-	maxDeliveries  = 1024            // maximum number of queued deliveries per connection
+	maxDeliveries  = 1024            // maximum number of received PDUs per connection that wait to be committed
 	maxCommitBatch = 128             // maximum number of deliver_sm per commit
 	commitTimeout  = 5 * time.Second // commit timeout; a message centre waits about 10 s for the response
 )
@@ -41,12 +41,12 @@ func (l *link) queueDelivery(h smpp.Header, body []byte) error {
 	d, ok := delivery{header: h, kind: kindUnreadable}, false
 	switch {
 	case m == nil:
-	case isReceipt(m): // a receipt may be usable despite a truncated TLV
+	case isReceipt(m): // Ignore err, because a receipt may be usable despite a truncated TLV.
 		d.kind = kindReceipt
 		d.report, ok = l.r.readReceipt(m)
 	case err == nil:
 		d.kind = kindIncoming
-		d.report, _ = l.r.readReceipt(m) // some receipts are not marked in esm_class; see recognise
+		d.report, _ = l.r.readReceipt(m) // Some receipts are not marked in esm_class. The function recognise decides later whether this is one.
 		if d.incoming, ok = l.r.readIncoming(m); !ok && d.report.BizID != "" {
 			d.kind, ok = kindUnreadable, true
 			if m.SourceAddr == "" { // A PDU without a sender cannot come from a phone, so it must be a receipt.
@@ -163,9 +163,9 @@ func (l *link) commit(ctx context.Context, batch []delivery) {
 	}
 }
 
-// lateResponseHandler returns the callback for a response that arrives after its timeout. The
-// callback runs in the reader goroutine. It converts the response to a provider.Answer and
-// queues it. If the queue is full, the response is dropped, and the call's outcome stays
+// lateResponseHandler returns the callback for a submit_sm_resp that arrives after its timeout.
+// The callback runs in the reader goroutine. It converts the response to a provider.Answer and
+// queues it. If the queue is full, the response is dropped, and the outcome of the submit stays
 // unknown.
 func (l *link) lateResponseHandler(outID string, toAnswer func(response) provider.Answer) func(response) {
 	return func(resp response) {
@@ -177,7 +177,7 @@ func (l *link) lateResponseHandler(outID string, toAnswer func(response) provide
 	}
 }
 
-// settle commits the late answers of a batch.
+// settle commits the results of the batch's late submit_sm_resp PDUs.
 func (l *link) settle(ctx context.Context, sink Sink, batch []delivery) {
 	for i := range batch {
 		d := &batch[i]

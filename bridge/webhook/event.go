@@ -16,7 +16,7 @@ const (
 	TypeReceived = "sms.received"
 )
 
-// An Event is the body of a POST.
+// An Event is the JSON body that is posted to an account's webhook.
 type Event[T Result | Received] struct {
 	Type      string    `json:"type"`
 	Timestamp time.Time `json:"timestamp"`
@@ -27,7 +27,7 @@ type Event[T Result | Received] struct {
 type Result struct {
 	ID     string `json:"id"`
 	Ref    string `json:"ref,omitempty"`
-	Phone  string `json:"phone"` // phone number, exactly as written in the request
+	Phone  string `json:"phone"` // phone number, exactly as the client submitted it
 	State  string `json:"state"`
 	Reason string `json:"reason,omitempty"`
 }
@@ -39,15 +39,15 @@ type Received struct {
 	Content string `json:"content,omitempty"`
 }
 
-// eventID returns the webhook-id of an outbox entry. The id must be unique, because receivers
-// ignore repeated ids. Two events can have the same Seq, for example if one backup is restored
-// twice. So the id also depends on the time when the event was queued. A recovery does not
-// change that time.
+// eventID returns the value of the webhook-id header for a queued event. The id must be unique,
+// because receivers ignore repeated ids. Two events can have the same Seq, for example if one
+// backup is restored twice. So the id also contains the time when the event was queued. That
+// time stays the same after a recovery of the cluster.
 func eventID(clusterID string, e *store.Receipt) string {
 	return fmt.Sprintf("%s-%x-%x", clusterID, e.Seq, e.QueuedAt)
 }
 
-// eventOf returns the Event for an outbox entry.
+// eventOf converts a stored receipt or incoming message to an Event.
 func eventOf(e *store.Receipt) any {
 	at := func(ms int64) time.Time { return store.FromMillis(cmp.Or(ms, e.QueuedAt)).UTC().Truncate(time.Second) }
 	if e.Incoming {

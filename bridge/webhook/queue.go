@@ -13,18 +13,19 @@ import (
 const (
 	firstBackoff = time.Second // delay before the first retry; doubles after each failure
 	maxBackoff   = 5 * time.Minute
-	// minAge is the minimum time between the acceptance of a message and its event. It lets the
-	// caller receive the message's id first.
+	// minAge is the minimum time between the acceptance of a message and its webhook event. The
+	// delay lets the client receive the message's id before an event mentions that id.
 	minAge = time.Second
 	// maxRetries is the maximum length of queue.retries.
 	maxRetries = 4096
 )
 
-// A queue chooses the next entry of one outbox. It reads each entry just before its POST, so it
-// skips entries that have expired or were delivered over SMPP.
+// A queue chooses the next entry to post from an account's outbox, which stores undelivered
+// receipts and incoming messages. Each entry is read just before its POST, so entries that have
+// expired or were delivered over SMPP are skipped.
 //
-// Failed entries never block newer entries, and memory use is bounded. If queue.retries is
-// full, further failed entries are not kept in memory. A rescan of the outbox finds them again.
+// Failed entries wait in queue.retries and never block newer entries. If that list is full,
+// further failed entries are not kept in memory, and a rescan of the outbox finds them again.
 // The delay between rescans is at most maxBackoff.
 type queue struct {
 	node    *state.Node
@@ -33,7 +34,7 @@ type queue struct {
 	cursor  uint64          // highest Seq for which a POST was started
 	retries []retry         // failed entries, sorted by the time of their next attempt
 	taken   map[uint64]bool // Seqs that are being posted, retried or removed
-	nextDue time.Time       // earliest future due time that the last call of queue.next found; zero if it found none
+	nextDue time.Time       // when the next entry becomes due, according to the last call of queue.next; zero if none is waiting
 
 	rescanAt     time.Time // start time of the next or current rescan; zero if no rescan is needed
 	rescanCursor uint64    // last Seq that the current rescan has read
@@ -76,8 +77,8 @@ func (q *queue) nextNew() (*attempt, error) {
 		return nil, err
 	}
 	e := list[0]
-	// If the wait is longer than 2*minAge, the clock was set back. Skip such a wait, because it
-	// would block the queue.
+	// A result must wait until its message is minAge old. A wait of more than 2*minAge means
+	// that the clock was set back. Skip such a wait, because it would block the queue.
 	wait := store.FromMillis(e.AcceptedAt + 1).Add(minAge).Sub(q.node.Now()) // add 1 ms, because AcceptedAt is rounded down
 	if !e.Incoming && wait <= 2*minAge && !q.isDue(time.Now().Add(wait)) {
 		return nil, nil
@@ -162,7 +163,7 @@ func (q *queue) endBackoffs() {
 // release forgets entries whose removal from the outbox is committed.
 func (q *queue) release(ctx context.Context, seqs []uint64) {
 	if !q.rescanAt.IsZero() {
-		_ = q.node.CatchUp(ctx) // if this fails, the rescan may post these events again
+		_ = q.node.CatchUp(ctx) // Wait until the local store has applied the removal. After an error, the rescan may post these events again.
 	}
 	for _, seq := range seqs {
 		delete(q.taken, seq)

@@ -9,7 +9,8 @@ import (
 )
 
 func TestCutAt(t *testing.T) {
-	// The segments have 100 bytes each, and begin at the indexes 1, 11, 21, 31 and 41.
+	// The log has five segment files of 100 bytes each. They begin at the Raft indexes 1, 11,
+	// 21, 31 and 41.
 	const keep, limit = 200, 10_000
 	tests := []struct {
 		name              string

@@ -73,9 +73,9 @@ func (b *book) allowLosses() {
 	b.gapsUntil, b.lossesUntil = time.Now(), time.Now()
 }
 
-// allowGaps permits journals to report gaps that begin before the current time, but no message
-// may actually be missing. This is needed after a recovery. A recovered node cannot know
-// whether the lost nodes had newer entries, so it always reports a gap.
+// allowGaps permits journals to report gaps that begin before the current time. Unlike
+// allowLosses, it still requires every message to be present. A recovered node always reports a
+// gap, because it cannot know whether the lost nodes had newer entries.
 func (b *book) allowGaps() {
 	b.mu.Lock()
 	defer b.mu.Unlock()

@@ -116,8 +116,9 @@ func (p *player) scene(ctx context.Context, s scene) error {
 	return nil
 }
 
-// late checks all messages of the cluster again. It counts duplicates and refused messages that
-// the API sent, even if they were sent after their round had ended.
+// late checks all messages of the cluster again, to find SMS that were sent after their round
+// had ended. It counts two violations: an SMS that was sent twice, and an SMS that was sent
+// although its submit was refused.
 func (p *player) late() int {
 	if p.cluster == nil {
 		return 0

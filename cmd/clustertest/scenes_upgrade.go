@@ -50,7 +50,7 @@ func upgrade(ctx context.Context, r *round, n *node) error {
 	defer r.endFault(n)
 	if n.index == 0 {
 		n.proc.kill()
-		r.book.allowLosses() // the previous release keeps no message journal
+		r.book.allowLosses() // The previous release keeps no message journal, so the journal may lack earlier messages.
 	} else if err := n.proc.terminate(ctx, stopTimeout); err != nil {
 		return err
 	}
@@ -114,8 +114,9 @@ func (b *book) allAccepted(round int) error {
 	return nil
 }
 
-// upgradeFleet returns the ESMEs of one node. Three nodes get 250 messages per second at --load 1.
-// No account has a rate limit, so there is no valid reason for a refusal.
+// upgradeFleet returns the test ESMEs that bind to one node. At --load 1, a three-node cluster
+// gets 250 messages per second in total. The rate-limited account is left out, so there is no
+// valid reason to refuse a submit.
 func (t *traffic) upgradeFleet(home int) []*esme {
 	rates := map[string]float64{"notice": 29, "pair": 15, "otp": 5, "submitted": 2, "long": 3, "capped": 0.4}
 	fleet := slices.DeleteFunc(t.fleet(home), func(e *esme) bool { return e.account == "rated" })

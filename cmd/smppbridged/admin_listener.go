@@ -14,7 +14,7 @@ import (
 	"smppbridge/configs/certs"
 )
 
-// An adminListener serves the admin API and the web console on a TCP port and on the admin socket.
+// An adminListener serves the admin API and the web console on a TCP port and on a Unix socket.
 type adminListener struct {
 	node         *node
 	guard        *access.Guard
@@ -46,8 +46,8 @@ func (a *adminListener) serve(mux *http.ServeMux, h http.Handler) (err error) {
 	return err
 }
 
-// openSocket opens the admin socket. It only logs a failure, because the node can send messages
-// without the socket.
+// openSocket opens the Unix socket. A failure is logged and not returned, because the node can
+// send messages without this socket.
 func (a *adminListener) openSocket(ctx context.Context) error {
 	l, err := access.ListenSocket(ctx, a.node.opts.DataDir)
 	if err != nil {
@@ -62,7 +62,7 @@ func (a *adminListener) openSocket(ctx context.Context) error {
 	return nil
 }
 
-// awaitsVote reports whether the node follows a leader, but has no vote yet.
+// awaitsVote reports whether the node follows a leader, but is not yet a Raft voter.
 func (a *adminListener) awaitsVote() bool {
 	_, voter := a.node.membership()
 	return !voter && a.node.cluster.LeaderID() != ""

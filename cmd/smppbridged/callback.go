@@ -14,13 +14,14 @@ import (
 )
 
 const (
-	// subjectSpool identifies the cluster request that stores a copy of an Alibaba Cloud push
-	// on another node. The response is empty.
+	// subjectSpool identifies the request that asks another node to store a copy of a push. A
+	// push is a provider's HTTP request with delivery reports or incoming messages. The other
+	// node's response is empty.
 	subjectSpool = "spool"
 	// callbackRead is the timeout for reading a push. It prevents a slow sender from keeping a
 	// connection open.
 	callbackRead = 15 * time.Second
-	// spoolWithin is the maximum time that shutdown waits for spool writes to finish.
+	// spoolWithin is the maximum time that shutdown waits for pushes to be written to disk.
 	spoolWithin = 500 * time.Millisecond
 )
 

@@ -11,9 +11,9 @@ import (
 	"smppbridge/cmd/internal/service"
 )
 
-// inheritedWithin limits how long clients wait during a restart. Until the new process is
-// ready, their connections wait on the sockets that systemd has kept open. The limit is long
-// enough for a normal start with an election.
+// inheritedWithin limits how long clients wait during a restart. systemd keeps the listening
+// sockets open, and the new process inherits them. Connections wait on these sockets until the
+// process is ready. The limit is long enough for a normal start, including a Raft election.
 const inheritedWithin = 10 * time.Second
 
 // A systemdUnit reports a node's state to systemd. Without systemd, it sends nothing.
@@ -59,8 +59,8 @@ func (u *systemdUnit) ready(status string) {
 	}
 }
 
-// The stopping method tells systemd that the node is stopping. New connections then wait for
-// the next process.
+// The stopping method tells systemd that the node is stopping. New connections then wait until
+// the node has been restarted.
 func (u *systemdUnit) stopping() {
 	u.listeners.StopAccepting()
 	u.notifier.Notify(daemon.SdNotifyStopping)

@@ -20,8 +20,9 @@ import (
 	"smppbridge/store"
 )
 
-// providersPolicy gets one route for each provider. It allows resends, so that the tests can show
-// that only the China site repeats an uncertain call.
+// providersPolicy is a policy to which prepareProviders appends one route per provider. It
+// allows a resend after a call with an unknown outcome. The tests show that such a resend
+// happens only with Alibaba Cloud's China site.
 const providersPolicy = `
 signatures: [阿里云测试]
 classes:
@@ -41,14 +42,14 @@ routes:
 // A simulatedProvider gives the simulators of all providers one interface.
 type simulatedProvider struct {
 	kind, addr string
-	routeKeys  string // the route's keys that depend on the kind
+	routeKeys  string // provider-specific YAML settings of the route
 
 	setFaults      func(aliyunsim.Faults) error
 	releaseReports func()
 	refuse         func()                 // closes the listener and all connections
 	pushTo         func(baseURL string)   // baseURL ends with the callback secret
 	smsCount       func(phone string) int // phone has no country code
-	faultsUsed     func(total int) bool   // reports whether all faults have occurred; each must have Count 1
+	faultsUsed     func(total int) bool   // reports whether all injected faults have occurred; assumes that each fault has Count 1
 }
 
 func simulateAliyun(t *testing.T, kind, callbackPath string) *simulatedProvider {
@@ -126,8 +127,9 @@ type providersRig struct {
 	clients map[string]*client
 }
 
-// forEachProvider runs a subtest for each provider, with nodes that are not started yet. The tested
-// provider's route has priority 1. The routes of the other two providers get otherRouteKeys.
+// forEachProvider runs a subtest for each provider, with nodes that are not started yet. The
+// tested provider's route has priority 1. The argument otherRouteKeys holds YAML settings for
+// the other two routes.
 func forEachProvider(t *testing.T, otherRouteKeys string, test func(*testing.T, *providersRig)) {
 	for _, kind := range []string{configs.KindDysmsapi, configs.KindAliyunIntl, configs.KindTencent} {
 		t.Run(kind, func(t *testing.T) {
@@ -170,8 +172,8 @@ func (r *providersRig) connect() {
 	r.clients = map[string]*client{"once": r.entry.bind("once", smpp.Transceiver), "twice": r.entry.bind("twice", smpp.Transceiver)}
 }
 
-// startWithLeaderProcess starts the cluster. The first node runs as a process, so that it can be
-// killed.
+// startWithLeaderProcess starts the cluster and makes the first node the leader. That node runs
+// in a separate process, so that the test can kill it.
 func (r *providersRig) startWithLeaderProcess() *exec.Cmd {
 	first := r.nodes[0]
 	process := first.startProcess(filepath.Dir(r.keyFile), "credentials: {default: {source: file, file: key}, tencent: {source: tencent, file: key}}")
@@ -180,7 +182,7 @@ func (r *providersRig) startWithLeaderProcess() *exec.Cmd {
 		first.join(s)
 		r.awaitStart(s, started)
 	}
-	first.eventually("the process is the leader", func() bool { // A busy machine may have caused an election.
+	first.eventually("the process is the leader", func() bool { // On a busy machine, another node may have been elected.
 		if first.clusterDoc().Leader == "n1" {
 			return true
 		}
@@ -190,8 +192,8 @@ func (r *providersRig) startWithLeaderProcess() *exec.Cmd {
 	return process
 }
 
-// startProcess writes the configuration and the policy to dir, starts the daemon, and waits until it
-// is ready. The parameter "credentials" is that section of the configuration.
+// startProcess writes the configuration and the policy to dir, starts the daemon, and waits
+// until it is ready. The argument "credentials" is YAML that is appended to the configuration.
 func (s *system) startProcess(dir, credentials string) *exec.Cmd {
 	s.t.Helper()
 	rig, o := &crashRig{binary: buildDaemon(s.t), config: filepath.Join(dir, "node.yaml")}, &s.opts
@@ -215,17 +217,18 @@ log: {level: error, format: text}
 	return process
 }
 
-// A testCode is a one-time code with a phone number of its own.
+// A testCode is an SMS with a one-time code. Each testCode goes to a different phone number.
 type testCode struct {
 	account, phone, id string
-	fault              aliyunsim.Fault // the fault of its first call, if any
+	fault              aliyunsim.Fault // fault to inject into its first API call, if any
 }
 
 func newTestCode(account string, index int) *testCode {
 	return &testCode{account: account, phone: fmt.Sprintf("139%08d", index)}
 }
 
-// submit repeats a refused submit, because a busy machine can cause an election.
+// submit submits c until it is accepted. On a busy machine, a submit can be refused during an
+// unplanned election.
 func (r *providersRig) submit(c *testCode) {
 	r.entry.eventually("the code is accepted", func() bool {
 		status, id := r.clients[c.account].submit(c.phone, tencentCodeText)
@@ -234,7 +237,7 @@ func (r *providersRig) submit(c *testCode) {
 	})
 }
 
-// awaitCall waits until a call of the code has succeeded or is uncertain.
+// awaitCall waits until the API call for c has succeeded or has ended with an unknown outcome.
 func (r *providersRig) awaitCall(c *testCode) {
 	r.entry.eventually("the call of message "+c.id, func() bool {
 		state := r.entry.state(c.id)
@@ -242,8 +245,8 @@ func (r *providersRig) awaitCall(c *testCode) {
 	})
 }
 
-// result waits for the receipt of a code. It returns the receipt's state, and the number of SMS that
-// each company has sent.
+// result waits for the receipt of c. It returns the receipt's state, and the number of SMS that
+// Alibaba Cloud and Tencent have each sent to c.phone.
 func (r *providersRig) result(c *testCode) (state string, alibaba, tencent int) {
 	state = r.clients[c.account].receipt(c.id).State.String()
 	for _, p := range append(r.others, r.tested) {

@@ -12,7 +12,8 @@ import (
 	"smppbridge/configs/textfile"
 )
 
-// reconcileWithin is the timeout for querying one day's counts from all Alibaba Cloud accounts.
+// reconcileWithin is the timeout for querying one day's SMS counts from all Alibaba Cloud
+// accounts.
 const reconcileWithin = time.Minute
 
 // maxDays is the maximum number of days in a request to /v1/days. The store keeps fewer days

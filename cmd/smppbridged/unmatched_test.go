@@ -18,7 +18,7 @@ func TestUnmatchedTextsOfThreeNodes(t *testing.T) {
 		o.Policy = bytes.Replace(o.Policy, []byte("system_id: otp,"), []byte("system_id: otp, learn: 24h,"), 1)
 	})
 	wrongCode := strings.Replace(codeText, "471153", "private", 1)
-	for _, account := range []string{"otp", "shop", "bank"} { // Only "shop" may send arbitrary texts.
+	for _, account := range []string{"otp", "shop", "bank"} {
 		c := f.nodes[0].bind(account, smpp.Transmitter)
 		for _, text := range []string{codeText, wrongCode, "private SMPP"} {
 			c.submit(phone, text)

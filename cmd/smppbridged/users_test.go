@@ -178,8 +178,9 @@ func TestUsersNeedTLS(t *testing.T) {
 	}
 }
 
-// removeUser removes a user and returns the HTTP status. It repeats a request that has timed out
-// with status 503. If that request has already removed the user, the result is 200.
+// removeUser removes a user and returns the HTTP status. It retries after status 503, which
+// means a timeout. The request that timed out may have removed the user, so a 404 on a retry is
+// returned as 200.
 func removeUser(c userClient, name string) int {
 	code := c.try("DELETE /v1/users/" + name).code
 	for deadline := time.Now().Add(waitTimeout); code == 503 && time.Now().Before(deadline); {

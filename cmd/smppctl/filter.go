@@ -29,8 +29,8 @@ type filterFlags struct {
 	since, before string
 }
 
-// A nonEmpty is a string flag that refuses an empty value. An empty filter selects all
-// messages, so --account "$NAME" would be dangerous if NAME were unset.
+// A nonEmpty is a string flag that refuses an empty value. Otherwise --account "$NAME" would
+// select the messages of all accounts if NAME were unset.
 type nonEmpty string
 
 func (v *nonEmpty) String() string { return string(*v) }

@@ -109,7 +109,7 @@ func (r *listRig) daysLater() {
 	r.loseAnswer(2, nil)
 	r.run("--text late --wait 0s", 1, "1 accepted", "1 remaining")
 	r.write("password", "wrong")
-	r.run("--text late --password-file password", 1, "code 14") // This failed run must not change the unknown result of line 2.
+	r.run("--text late --password-file password", 1, "code 14") // The response for line 2 was lost. After this failed login, its result must still be unknown.
 	// Simulate a run many days later: make the entries in the progress file old. Also change
 	// their deduplication keys, as if the node had forgotten them.
 	old := regexp.MustCompile(`"at":\d+`).ReplaceAllString(r.read("a.progress"), `"at":1000`)
@@ -126,7 +126,7 @@ func (r *listRig) refusals() {
 	r.run("--template SMS_100000002", 1, "no such template")
 	r.run("--text hi --system-id otp", 1, "7 failed")
 	r.run("--text hi --progress a.csv", 1, "line 1 is damaged")
-	r.run("--text hi --system-id slow", 0, "7 accepted") // This account is limited to 5 messages per second.
+	r.run("--text hi --system-id slow", 0, "7 accepted") // This account allows only 5 messages per second, but all 7 must be accepted in the end.
 	r.wantMessages(7)
 	r.write("b.csv", strings.Join(listOfNumbers(1000), "\n"))
 	r.run("--list b.csv --dry-run --text "+strings.Repeat("长", 70), 0, "segments: 2000, cost: 80.00")

@@ -55,8 +55,8 @@ type answer struct {
 	status smpp.Status
 	id     messageID // set only if the status is ESME_ROK
 	key    submitKey
-	at     time.Duration // intended send time of the submit_sm
-	late   time.Duration // delay between the intended and the actual send time
+	at     time.Duration // time at which the submit_sm was scheduled to be sent
+	late   time.Duration // delay between the scheduled and the actual send time
 }
 
 // A receipt holds the fields of a delivery receipt that smppload checks.
@@ -68,7 +68,7 @@ type receipt struct {
 	validAddrs    bool   // true if the addresses have the format that this load test uses
 	phone         uint64 // phone number without --dest-prefix; set only if validAddrs is true
 	conn          uint32 // ID of the connection on which the receipt arrived
-	after         int    // number of responses before this receipt in the batch
+	after         int    // number of submit_sm_resp PDUs that the same Read call returned before this receipt
 }
 
 // A batch holds the PDUs that one Read call returned. They are added to the results together.
@@ -97,9 +97,9 @@ type ledger struct {
 	matches      receiptMatcher
 	statuses     map[smpp.Status]uint64
 	states       map[smpp.MessageState]uint64 // number of receipts by state, including duplicates
-	latency      histogram                    // time from the intended send time to the submit_sm_resp
-	late         histogram                    // time from the intended send time to the actual send time
-	delay        histogram                    // time from the intended send time to the receipt
+	latency      histogram                    // time from the scheduled send time to the submit_sm_resp
+	late         histogram                    // time from the scheduled send time to the actual send time
+	delay        histogram                    // time from the scheduled send time to the receipt
 	lastOK       time.Duration
 	gap          time.Duration // longest time between two ESME_ROK responses
 	lastDone     time.Duration // last time at which a receipt was matched with its response

@@ -55,7 +55,7 @@ func benchmarkSubmits(b *testing.B, f Filter, log *slog.Logger) {
 		if tr, err = New(f, Options{}, io.Discard, "", log); err != nil {
 			b.Fatal(err)
 		}
-		tr.pcap.limit = 1 << 50 // Disable the size limit.
+		tr.pcap.limit = 1 << 50 // Disable the size limit of the capture file.
 		srv.SetTracer(tr)
 		go func() { traced <- tr.Run(tctx) }()
 	}

@@ -9,9 +9,9 @@ import (
 	"smppbridge/smpp"
 )
 
-// These vendor-specific parameters hold the template code and the signature, which are not
-// private. All other vendor-specific parameters are masked, including the template's variables
-// in tag 0x1401.
+// These vendor-specific parameters hold the template code and the SMS signature (sender name),
+// which are not private. All other vendor-specific parameters are masked, including the
+// template's variables in tag 0x1401.
 const (
 	tagTemplateCode smpp.Tag = 0x1400
 	tagSignName     smpp.Tag = 0x1402
@@ -146,8 +146,9 @@ func isUCS2(dataCoding byte) bool {
 	return dataCoding == smpp.DataCodingUCS2 || dataCoding>>4 == 1 && dataCoding>>2&3 == 2
 }
 
-// maskUDH overwrites the elements of a valid user data header, which could hold private data.
-// It keeps the elements for concatenation, ports and languages (3GPP TS 23.040, 9.2.3.24).
+// maskUDH overwrites the elements of a user data header, because they could hold private data.
+// It keeps the elements for concatenation, ports and languages (3GPP TS 23.040, 9.2.3.24). The
+// header must be valid.
 func maskUDH(header []byte) {
 	for len(header) >= 2 {
 		id, value := header[0], header[2:2+int(header[1])]

@@ -6,8 +6,8 @@ import (
 	"os"
 )
 
-// A Hold is an exclusive lock for changing the journal's SQLite files. It blocks all imports,
-// including Sync. It does not block Append or Read.
+// A Hold is an exclusive lock for changing the journal's SQLite files. It blocks imports, which
+// copy appended records into these files. So it also blocks Sync, but not Append or Read.
 type Hold struct{ j *Journal }
 
 // Hold acquires the lock. A running import finishes its current file first. The caller must
@@ -35,12 +35,12 @@ func (h Hold) SetMissing(period Gap, missing []Gap) error {
 	return h.j.progress.save(p)
 }
 
-// damagedSuffix is appended to the name of a damaged file. The file is deleted when its day is
-// repaired or expires.
+// damagedSuffix is appended to the name of a damaged SQLite file. Each file holds one day of
+// records. The damaged file is deleted when that day's records are repaired or expire.
 const damagedSuffix = ".damaged"
 
-// SetAside renames a damaged file and records that its day is missing. The next import creates
-// a new file.
+// SetAside renames the damaged file of day d, and marks that day's records as missing. The next
+// import creates a new file.
 func (h Hold) SetAside(d Day) error {
 	j := h.j
 	if err := h.SetMissing(Gap{From: d.Start(), Until: d.End()}, []Gap{{From: d.Start(), Until: j.progress.get().end()}}); err != nil {

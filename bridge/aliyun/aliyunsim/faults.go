@@ -8,12 +8,12 @@ import (
 	"time"
 )
 
-// A FaultKind is a type of injected fault for a call or a report.
+// A FaultKind is a type of injected fault for an API call or a delivery report.
 type FaultKind string
 
-// These faults affect API calls that have passed the gateway's checks, such as authentication.
-// Unless stated otherwise, Fault.Executed decides whether the call takes effect despite the
-// fault. The delay of a fault is Fault.DelayMS plus a random duration of less than
+// These faults affect calls that have passed the checks of the simulated API gateway, such as
+// authentication. Unless stated otherwise, Fault.Executed decides whether the call takes effect
+// despite the fault. The delay of a fault is Fault.DelayMS plus a random duration of less than
 // Fault.JitterMS.
 const (
 	// FaultLatency delays the execution of the call.

@@ -5,9 +5,10 @@
 //	client.go     finds the client's address and protocol behind proxies
 //	signature.go  verifies signed requests
 //
-// Package session checks the password and the account's bind section. So HTTP and SMPP share
-// lockouts and the cache of verified passwords.
+// Package session checks the password and the "bind" section of the account's policy. So HTTP
+// and SMPP share lockouts and the cache of verified passwords.
 //
-// This package does not remember nonces. A signed request always has a ref: its own, or its
-// nonce. The replicated state detects the repeated ref on every node, also after a restart.
+// This package does not remember nonces, because the replicated store detects replays. Every
+// signed request has an idempotency key, called its ref, which defaults to the nonce. Every
+// node recognises a repeated ref, even after a restart.
 package access

@@ -52,7 +52,8 @@ func New(cfg Config) *Client {
 	if cfg.Now == nil {
 		cfg.Now = time.Now
 	}
-	// HTTP/2 is disabled, because a writeGuard needs a connection that no other call is using.
+	// A writeGuard stops a late request by closing its connection. HTTP/2 is disabled, because
+	// other calls would share that connection.
 	var protocols http.Protocols
 	protocols.SetHTTP1(true)
 	return &Client{cfg, &http.Transport{

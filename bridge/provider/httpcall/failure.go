@@ -36,8 +36,8 @@ func (f *Failure) NotSent() bool {
 	return f.Code == Unreachable || f.Code == TLS || f.Code == TooLate || f.Code == Unsupported
 }
 
-// classify decides whether the request may have been written. A request counts as
-// unwritten only if the error's type proves it. All other errors become timeouts or lost
+// classify converts a transport error to a Failure. The Failure says that the request was not
+// sent only if the error's type proves it. All other errors become timeouts or lost
 // connections.
 func classify(err error) *Failure {
 	var (
@@ -48,7 +48,7 @@ func classify(err error) *Failure {
 	switch {
 	case errors.As(err, &untrusted):
 		return &Failure{Code: TLS, Detail: "certificate not verified"}
-	case errors.As(err, &record) && record.Conn != nil: // Conn is set only if the first TLS record was invalid
+	case errors.As(err, &record) && record.Conn != nil: // Conn is set only if the server's first TLS record was invalid, so no request was sent.
 		return &Failure{Code: TLS, Detail: "the endpoint does not speak TLS"}
 	case errors.As(err, &operation):
 		return classifyOperation(operation)
@@ -94,8 +94,8 @@ func isHandshakeAlert(err error) bool {
 	return false
 }
 
-// errnoText returns the text of the syscall.Errno in err, or "" if there is none. The text
-// contains no address.
+// errnoText returns the text of the syscall.Errno in err, or "" if there is none. Unlike
+// err.Error, the text contains no network address.
 func errnoText(err error) string {
 	var number syscall.Errno
 	if errors.As(err, &number) {

@@ -7,9 +7,9 @@ import (
 	"time"
 )
 
-// A writeGuard prevents a request from being written after its deadline. Checking the deadline
-// once is not enough, because the process can be suspended after the check. When it resumes,
-// another node may already have sent the message.
+// A writeGuard prevents an HTTP request to an SMS API from being written after its deadline.
+// One check of the deadline is not enough, because the process can be suspended after the
+// check. When the process resumes, another node may already have sent the same SMS.
 type writeGuard struct {
 	by  time.Time // deadline for writing the request; zero means none
 	now func() time.Time
@@ -18,7 +18,7 @@ type writeGuard struct {
 	conn    net.Conn // guarded by mu
 	begun   bool     // guarded by mu; writing began in time, so the API may get the request
 	refused bool     // guarded by mu; the guard closed the connection to prevent a late write
-	judged  bool     // guarded by mu; the result was already returned, so the request must not be written
+	judged  bool     // guarded by mu; judge has returned the call's result, so it is too late to write
 }
 
 func (x *writeGuard) trace() *httptrace.ClientTrace {
@@ -65,9 +65,10 @@ func (x *writeGuard) wroteRequest(httptrace.WroteRequestInfo) {
 	}
 }
 
-// judge returns the call's final result. A timeout or lost connection normally leaves the
-// outcome unknown. But if the request was never written, judge returns a failure that is safe
-// to retry. f is nil if a response was read.
+// judge returns the call's final result. The argument f is the transport's failure, or nil if a
+// response was read. After a timeout or a lost connection, it is normally unknown whether the
+// API executed the request. But if the request was never written, judge returns a failure that
+// is safe to retry.
 func (x *writeGuard) judge(f *Failure) *Failure {
 	x.mu.Lock()
 	defer x.mu.Unlock()

@@ -43,8 +43,8 @@ func (g *Guard) serve(h func(http.ResponseWriter, *http.Request) (any, error)) h
 	}
 }
 
-// available returns nil if Attach has been called and the connection is secure enough for
-// passwords.
+// available returns an error if the connection is not secure enough for passwords, or if the
+// node is still starting and has not called Attach.
 func (g *Guard) available(r *http.Request) error {
 	switch {
 	case g.Exposed(r):
@@ -57,7 +57,7 @@ func (g *Guard) available(r *http.Request) error {
 
 // readRequest decodes the body. Its error does not quote the body, which can hold a password.
 func readRequest(w http.ResponseWriter, r *http.Request, fields string, into any) error {
-	_ = http.NewResponseController(w).SetReadDeadline(time.Now().Add(readWithin)) // not every writer supports deadlines
+	_ = http.NewResponseController(w).SetReadDeadline(time.Now().Add(readWithin)) // The error is ignored, because not every ResponseWriter supports deadlines.
 	d := json.NewDecoder(http.MaxBytesReader(w, r.Body, maxRequest))
 	d.DisallowUnknownFields()
 	if d.Decode(into) != nil {
@@ -121,7 +121,8 @@ func (g *Guard) putUser(r *http.Request, name string, req adminapi.UserChange, i
 	return doc, nil
 }
 
-// newUpdate validates a request and creates its secret.
+// newUpdate validates a request to change a user, and generates the requested password or
+// token.
 func newUpdate(req adminapi.UserChange) (u update, err error) {
 	if req.Role != "" {
 		if u.role, err = ParseRole(req.Role); err != nil {
@@ -159,8 +160,9 @@ func (g *Guard) removeAll(_ http.ResponseWriter, r *http.Request) (any, error) {
 	}))
 }
 
-// changeAsAdmin edits the table after checking that the caller is still an admin. Without this
-// check, an admin who was removed during a slow request could still add a new admin.
+// changeAsAdmin edits the user table after checking that the caller is still an admin. An admin
+// can be removed while their request is in progress. Without the check, that request could
+// still add a new admin.
 func (g *Guard) changeAsAdmin(r *http.Request, edit func(*table) error) (*table, error) {
 	s := g.state.Load()
 	return s.change(r.Context(), func(t *table) error {

@@ -11,7 +11,7 @@ const DefaultCandidates = 3
 // ExplainRequest is the body of POST /v1/explain. The text is in the body because proxies log URLs.
 type ExplainRequest struct {
 	Text       string `json:"text"`
-	Account    string `json:"account,omitempty"`   // a system_id; if empty, all templates and signatures are allowed
+	Account    string `json:"account,omitempty"`   // a system_id; if empty, all templates and SMS signatures (sender names) are allowed
 	SignName   string `json:"sign_name,omitempty"` // used if the text has no signature; defaults to the account's sign_name
 	Candidates int    `json:"candidates"`          // maximum number of similar templates to list
 
@@ -20,7 +20,8 @@ type ExplainRequest struct {
 	Template string           `json:"template,omitempty"` // TemplateCode for all Messages; if empty, each text is matched against the templates
 }
 
-// A PlannedMessage has a text, or the parameters of the request's template.
+// A PlannedMessage is a message to preview. It has either a text or the parameters for
+// ExplainRequest.Template.
 type PlannedMessage struct {
 	Phone  string            `json:"phone"`
 	Text   string            `json:"text,omitempty"`

@@ -7,7 +7,7 @@ type TrialStatus struct {
 	Trial *Trial `json:"trial,omitempty"` // absent if no trial is running
 }
 
-// A Trial is a policy change that applies to only one account so far.
+// A Trial tests a policy change on one account before the change applies to all accounts.
 type Trial struct {
 	Version uint64       `json:"version"` // the policy version that began the trial
 	Account string       `json:"account"`
@@ -16,7 +16,7 @@ type Trial struct {
 	Current TrialResults `json:"current"`
 	Usual   TrialResults `json:"usual"` // results of the 24 hours before the trial
 
-	Unanswered []string `json:"unanswered,omitempty"` // nodes whose refused submits are not counted
+	Unanswered []string `json:"unanswered,omitempty"` // nodes that did not respond; the results lack the submits that these nodes refused
 	Incomplete string   `json:"incomplete,omitempty"` // reason why some messages may not be counted
 }
 

@@ -10,17 +10,18 @@ import (
 
 const shareInterval = 10 * time.Minute // one unit of the chart's x axis
 
-// A shareChart shows how a template's delivery rate has changed today. Each y coordinate is the
-// percentage of final messages that were not delivered.
+// A shareChart shows how a template's delivery rate has changed today. The rate counts only
+// messages that have a final state. SVG's y axis points down, so each y coordinate is the
+// percentage that was not delivered.
 type shareChart struct {
 	tally
 	Err                 error
 	Missing             []journal.Gap
 	Width               int
-	Curve               string  // SVG path; it omits intervals without ended messages
+	Curve               string  // SVG path; it omits intervals in which no message has a final state
 	BandTop, BandHeight float64 // band that shows the range of the previous days' rates; the height is 0 if those days have no data
 	X                   []string
-	Rows                []barRow // one for each hour, for the block "bars-table"
+	Rows                []barRow // one row per hour, for the HTML template "bars-table"
 }
 
 func newShareChart(r *request, code string) shareChart {
@@ -39,7 +40,7 @@ func newShareChart(r *request, code string) shareChart {
 	}
 	c.Curve = shareCurve(intervals)
 	f.Since, f.Before = f.Since.AddDate(0, 0, -usualDays), f.Since
-	days, _ := r.sharedCounts(usualEvery, f, "day") // after an error, the chart has no band
+	days, _ := r.sharedCounts(usualEvery, f, "day") // After an error, the chart is drawn without the previous days' range.
 	top, bottom := 100.0, 0.0
 	for _, day := range days.Groups {
 		if day.Ended > 0 {

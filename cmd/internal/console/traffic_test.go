@@ -17,7 +17,8 @@ import (
 	"smppbridge/store/journal"
 )
 
-// trafficRequest returns a request whose counts come from a journal with these messages.
+// trafficRequest writes the messages to a new journal. It returns that journal and a console
+// request that reads its traffic counts from there.
 func trafficRequest(t *testing.T, now time.Time, messages []store.Step) (*request, *journal.Journal) {
 	j, err := journal.Open(journal.Config{Dir: t.TempDir(), Log: slog.New(slog.DiscardHandler), Now: func() time.Time { return now }})
 	if err != nil {
@@ -56,7 +57,8 @@ func trafficHTML(t *testing.T, r *request) string {
 	return out.String()
 }
 
-// The hour crosses midnight, so it covers two day files.
+// The page shows the last hour, which crosses midnight here. The journal has one file per day,
+// so the counts come from two files.
 func TestTrafficLinksListExactlyTheCountedMessages(t *testing.T) {
 	now := time.Date(2026, 1, 5, 0, 12, 40, 0, chinaTime)
 	kinds := []store.Step{

@@ -62,7 +62,8 @@ func (d *doctor) checkFreePort(key, addr string) {
 	d.add(Fail, "ports", key+": "+err.Error(), advice)
 }
 
-// checkDisk checks data_dir. Before the first start, it checks the nearest existing parent.
+// checkDisk checks that data_dir is usable and has enough free space. If the directory does not
+// exist yet, checkDisk examines its nearest existing parent.
 func (d *doctor) checkDisk() {
 	dir := d.cfg.DataDir
 	info, err := os.Stat(dir)
@@ -102,7 +103,7 @@ func (d *doctor) checkFileLimit(endpoints []adminapi.Endpoint) {
 	process, limit := "the running node", d.running.FileLimit
 	if limit == 0 {
 		var own syscall.Rlimit
-		_ = syscall.Getrlimit(syscall.RLIMIT_NOFILE, &own) // an error leads to the warning below
+		_ = syscall.Getrlimit(syscall.RLIMIT_NOFILE, &own) // If this fails, the limit stays 0, which causes the warning below.
 		process, limit = "a node started from this shell", own.Cur
 	}
 	text := fmt.Sprintf("%s can open %d files, and needs about %d at full load", process, limit, needed)

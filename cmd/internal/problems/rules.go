@@ -55,8 +55,9 @@ var (
 	}}
 )
 
-// metricRules are evaluated on the metrics of all members. If two conditions of one alert are
-// true, the description of the first is shown.
+// metricRules are evaluated on the metrics of all cluster members. Rules with the same name are
+// alternative conditions of one alert. If several of them are true, the alert shows the text of
+// the first.
 var metricRules = []*rule{{
 	name: "DiskFull", kind: adminapi.KindNode, serious: true, keep: 10 * time.Minute,
 	value: gauge("cluster_disk_free_bytes"), test: below, limit: 256 << 20,

@@ -119,7 +119,7 @@ func TestOldRecordsAreDeleted(t *testing.T) {
 	r.now = r.now.Add(retention)
 	r.add(1, "shop", phone)
 	r.find(Query{}, 1)
-	r.now = r.now.Add(-retention) // set the clock back to check that the old records are really deleted
+	r.now = r.now.Add(-retention) // If the old records were only hidden, setting the clock back would show them again.
 	r.find(Query{}, 1)
 }
 

@@ -15,7 +15,7 @@ import (
 	"smppbridge/configs/textfile"
 )
 
-// A document is a parsed drafts file.
+// A document is a parsed drafts file. A draft is a proposed SMS template.
 type document struct {
 	node     yaml.Node
 	content  Content
@@ -75,8 +75,8 @@ func (doc *document) decode(text string) error {
 	return err
 }
 
-// checkNodes returns an error for an invalid time or an empty list entry. It also rejects the
-// YAML features that File.Save cannot merge.
+// checkNodes returns an error for an invalid time or an empty list entry. It also rejects YAML
+// aliases and merge keys, because File.Save cannot update a file that uses them.
 func checkNodes(n *yaml.Node) error {
 	if at := field(n, "filed_at"); at != nil && at.Decode(&new(Draft).FiledAt) != nil {
 		return fmt.Errorf("line %d: filed_at must be a time such as 2026-01-02T09:30:00Z", at.Line)

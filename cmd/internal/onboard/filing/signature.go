@@ -13,7 +13,7 @@ import (
 	"smppbridge/cmd/internal/onboard/drafts"
 )
 
-const maxSignRemark = 200 // maximum length of a signature's description, in characters
+const maxSignRemark = 200 // maximum number of characters in the description of an SMS signature (sender name)
 
 // Signature submits a new or rejected signature to Alibaba Cloud, after the user has confirmed.
 // An approved signature is submitted again only if a.Update is set. The file argument can be
@@ -67,8 +67,8 @@ func (f *Filer) fileSignature(ctx context.Context, a aliyun.SignApplication, bef
 }
 
 // querySignature looks up a signature. If the account does not have it, the returned state is
-// AuditAbsent. Alibaba Cloud documents no error code for a missing signature. When the lookup
-// is rejected, the function therefore searches the account's signature list.
+// AuditAbsent. Alibaba Cloud documents no error code for a missing signature. So if the API
+// rejects the lookup, querySignature searches the list of all the account's signatures.
 func (f *Filer) querySignature(ctx context.Context, name string) (aliyun.SignDetails, error) {
 	known, err := f.api.Sign(ctx, route, name)
 	if err != nil && !uncertain(err) && !errors.Is(err, provider.ErrCatalogDenied) {
@@ -79,8 +79,9 @@ func (f *Filer) querySignature(ctx context.Context, name string) (aliyun.SignDet
 	return known, explain(err)
 }
 
-// planSignature validates and prints the application. It also chooses the qualification, which
-// is the verified company record that the signature belongs to.
+// planSignature validates and prints the application for a signature. It also chooses the
+// qualification, which is Alibaba Cloud's verified record of the company that owns the
+// signature.
 func (f *Filer) planSignature(ctx context.Context, a *aliyun.SignApplication) error {
 	for _, finding := range template.LintSignature(a.Name) {
 		if finding.Warning {

@@ -58,7 +58,8 @@ func (r *dialogue) edit(d *drafts.Draft, text string) error {
 		next.ClientText = ""
 	case dropped:
 		// The user must confirm the removal of a variable, because it can change the meaning.
-		// For example, a fixed "paid in" would also be sent when the client wrote "paid out".
+		// Suppose "paid ${direction}" becomes "paid in". The phone would then get "paid in"
+		// even if the client wrote "paid out".
 		r.say("The new text leaves out a variable of the clients' texts.")
 		switch r.ask("Send it for [a]ll these texts, or [o]nly for texts that match it") {
 		case "a", "all":
@@ -98,7 +99,7 @@ func (r *dialogue) matchOnlyNewText(d *drafts.Draft) {
 }
 
 // clientTexts returns example messages that the draft matches. It always adds one generated
-// example, because a draft can have no samples.
+// example, because d.Samples may be empty.
 func clientTexts(d *drafts.Draft) []string {
 	client := d.ForClients()
 	return append(check.Matching(client, d.Samples), check.Example(client))
@@ -126,8 +127,8 @@ func setAttribute(d *drafts.Draft, name, attribute string) error {
 	if _, ok := drafts.LookupAttribute(d.Class, attribute); !ok {
 		return fmt.Errorf("the class %s does not allow the attribute %q", d.Class, attribute)
 	}
-	// Reset the variable's kind and length limits. They could allow values that the API rejects
-	// for the new attribute.
+	// The attribute is the variable's type at Alibaba Cloud. Reset the variable's kind and
+	// length limits, because they could allow values that the API rejects for the new type.
 	next := drafts.Variable{Name: name, Attribute: attribute}
 	if i := slices.IndexFunc(d.Variables, func(v drafts.Variable) bool { return v.Name == name }); i >= 0 {
 		next.Seen, next.Values = d.Variables[i].Seen, d.Variables[i].Values
