@@ -12,9 +12,9 @@ import (
 	"smppbridge/store"
 )
 
-// The helper "first" returns a hook that injects the given outcome into the first commands of
-// type C. The parameter "times" is the number of such commands. All other commands are applied
-// normally.
+// The helper "first" returns a hook that injects commit failures. For example,
+// first[*store.Begin](lost, 2) loses the first two Begin commands. All other commands are
+// applied normally.
 func first[C store.Command](what fate, times int32) func(store.Command) fate {
 	var n atomic.Int32
 	return func(cmd store.Command) fate {
@@ -25,9 +25,9 @@ func first[C store.Command](what fate, times int32) func(store.Command) fate {
 	}
 }
 
-// TestNoCallWithoutGrantedBegin checks that the node calls the API only after it has recorded
-// the attempt with a Begin command. If the result of that command is lost, the node must cancel
-// the attempt and record a new attempt.
+// TestNoCallWithoutGrantedBegin checks that the node calls the SMS API only after a Begin
+// command has recorded the attempt. If the Begin is applied but the node never gets its result,
+// the node must cancel that attempt and record a new one.
 func TestNoCallWithoutGrantedBegin(t *testing.T) {
 	for name, what := range map[string]fate{"refused": refused, "fails": lost, "applied but result lost": hidden} {
 		t.Run(name, func(t *testing.T) {
@@ -137,8 +137,8 @@ func TestUncertainIsResolvedFirst(t *testing.T) {
 	}
 }
 
-// TestKnownLateIsNotSentAgain uses an API whose query results show a call only after several
-// minutes.
+// TestKnownLateIsNotSentAgain leaves a call's outcome unknown, and the API lists the call only
+// after four minutes. The bridge must wait that long instead of sending the message again.
 func TestKnownLateIsNotSentAgain(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		begun := r.node.Now()
@@ -154,9 +154,9 @@ func TestKnownLateIsNotSentAgain(t *testing.T) {
 	})
 }
 
-// TestKnownIsAskedForUntilItHasEnded loses the API's answer to a call. The bridge never learns
-// the BizID, so it cannot match a delivery report that has only a BizID. It must poll the API
-// until the message has a final state.
+// In TestKnownIsAskedForUntilItHasEnded, the API's answer to a call is lost. That answer held
+// the BizID, the provider's id for the call. So the bridge cannot match a delivery report that
+// has only a BizID. It must poll the API until the message has a final state.
 func TestKnownIsAskedForUntilItHasEnded(t *testing.T) {
 	for name, after := range map[string]time.Duration{"soon": 10 * time.Second, "in a day": 24 * time.Hour, "never": 100 * time.Hour} {
 		t.Run(name, func(t *testing.T) {
@@ -250,8 +250,9 @@ func TestSilentAttemptBecomesUncertain(t *testing.T) {
 	}, func(c *Config) { c.Retention = 100 * time.Hour })
 }
 
-// TestReportOvertakesAnswer commits a call's answer while a report without an OutID is being
-// proposed. The report must still be matched to its message.
+// In TestReportOvertakesAnswer, a delivery report arrives before its BizID is known, so the
+// node proposes to store it as unmatched. The API's answer with that BizID is committed while
+// the proposal is pending. The report must still be matched to its message.
 func TestReportOvertakesAnswer(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		reporting, report := r.gate()
@@ -326,8 +327,9 @@ func TestStopRecordsOutcomes(t *testing.T) {
 	})
 }
 
-// TestEarlyReport sends a report that has only a BizID before the API has answered the call.
-// The report takes effect as soon as the answer is committed.
+// In TestEarlyReport, a delivery report is committed before the API has answered the call. Only
+// the BizID in that answer can link the report to its message. The report must take effect as
+// soon as the answer is committed.
 func TestEarlyReport(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		answered, answer := r.gate()
@@ -349,8 +351,8 @@ func TestEarlyReport(t *testing.T) {
 	})
 }
 
-// TestReportOfAnotherPhone checks that a report with the right OutID but a different phone
-// number does not match the message.
+// TestReportOfAnotherPhone checks that a report with the right call id (OutID) but a different
+// phone number does not match the message.
 func TestReportOfAnotherPhone(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		n := r.bind("any", smpp.Transmitter).accepted("hello")

@@ -15,7 +15,7 @@ import (
 type Selection struct {
 	Account  string    `json:"account"` // required
 	Template string    `json:"template,omitempty"`
-	Route    string    `json:"route,omitempty"` // selects messages that can use only this route
+	Route    string    `json:"route,omitempty"` // selects a message if this is its only possible route
 	Class    string    `json:"class,omitempty"`
 	Before   time.Time `json:"before,omitzero"` // selects messages accepted at or before this time; the default is the current time
 }
@@ -30,12 +30,14 @@ type Cancelled struct {
 // ErrBadSelection means that a Selection has no account.
 var ErrBadSelection = errors.New("invalid selection of messages")
 
-// CancelMany cancels the selected messages. The ESME gets the receipts that it requested, the
-// same as for a cancel_sm. If dry is true, CancelMany only counts the messages. A message that
-// is already being sent is not cancelled. Its future second SMS counts as a waiting message.
+// CancelMany cancels the selected messages, except those that are already being sent. The ESME
+// gets the receipts that it requested, the same as for a cancel_sm. If dry is true, CancelMany
+// only counts the messages.
 //
-// After an error, the result reports the progress so far. A repeated call cancels the remaining
-// messages.
+// A one-time code without a delivery report may be sent again later, as a "second SMS".
+// CancelMany treats such a planned SMS as a waiting message.
+//
+// After an error, the result reports the progress so far. A repeated call cancels the rest.
 func (b *Bridge) CancelMany(ctx context.Context, s Selection, dry bool) (Cancelled, error) {
 	// Catch up with the leader first, because this node may not have the newest messages yet.
 	// If that fails, a dry run continues with the messages that this node has.
@@ -47,7 +49,7 @@ func (b *Bridge) CancelMany(ctx context.Context, s Selection, dry bool) (Cancell
 		return Cancelled{}, err
 	}
 	result := Cancelled{Before: s.Before}
-	for try := range cancelTries { // Scan repeatedly, because a message returns to the queue if its call fails.
+	for try := range cancelTries { // A message that was being sent returns to the queue if its API call fails, so scan again.
 		selected, cancelled, err := b.cancelMatching(ctx, s.Account, match, dry)
 		if try == 0 {
 			result.Messages = selected
@@ -60,7 +62,7 @@ func (b *Bridge) CancelMany(ctx context.Context, s Selection, dry bool) (Cancell
 			break
 		}
 	}
-	if dry { // The loop above has counted each second SMS that already exists.
+	if dry { // The loop above counts only queued messages, so add each planned second SMS.
 		planned, err := b.operations.secondCanceller().Find(ctx, s.Account, func(it *store.DueItem) bool { return it.Status.Partner == 0 && match(it) })
 		result.Messages += len(planned)
 		return result, err

@@ -10,7 +10,8 @@ import (
 func TestDeadNumbers(t *testing.T) {
 	const day = 24 * time.Hour
 	inRig(t, func(t *testing.T, r *rig) {
-		// The function sends one message per day. Each must be accepted, and ends with the given err.
+		// daily sends one message per day to the same number, and expects each to be accepted.
+		// Each argument is the error code in one delivery report; "000" means delivered.
 		daily := func(errs ...string) {
 			t.Helper()
 			for _, err := range errs {

@@ -68,8 +68,9 @@ func (e *esme) take(st smpp.Status) smpp.Receipt {
 
 func (r *rig) waiting() int { return int(r.state.Store.Figures().Outbox) }
 
-// TestReceiptLeavesWhenAnswered checks that a receipt stays in the outbox until it is
-// acknowledged. It is delivered again after a timeout, or after its session ends.
+// TestReceiptLeavesWhenAnswered checks that a receipt stays in the account's queue (the outbox)
+// until the ESME acknowledges it. An unacknowledged receipt is delivered again after a timeout,
+// or after the session ends.
 func TestReceiptLeavesWhenAnswered(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		e := r.bind("any", smpp.Transceiver)
@@ -124,8 +125,9 @@ func TestReceiptIsKeptWithoutReceiver(t *testing.T) {
 	}, func(c *Config) { c.Session.EnquireLink = 1000 * time.Hour })
 }
 
-// TestReceiptRemovalIsRepeated checks that the removal of an acknowledged receipt is retried.
-// The receipt is not delivered again meanwhile.
+// TestReceiptRemovalIsRepeated injects failures into the command that removes an acknowledged
+// receipt from the outbox. The node must retry the command, and must not deliver the receipt
+// again meanwhile.
 func TestReceiptRemovalIsRepeated(t *testing.T) {
 	for name, what := range map[string]fate{"refused": refused, "fails": lost, "applied but result lost": hidden} {
 		t.Run(name, func(t *testing.T) {
@@ -209,8 +211,9 @@ func TestReceiptsThroughAFullWindow(t *testing.T) {
 	})
 }
 
-// TestTemporaryRefusals checks that a receipt is retried after the statuses that other message
-// centres treat as temporary. Any other error drops the receipt.
+// TestTemporaryRefusals answers a receipt with various error statuses. The node must retry
+// after a status that SMSCs commonly treat as temporary. After any other error, it must drop
+// the receipt.
 func TestTemporaryRefusals(t *testing.T) {
 	tests := map[smpp.Status]bool{
 		0x08: true, 0x14: true, 0x45: true, 0x58: true, 0x64: true, 0x67: true, 0xFE: true, 0xFF: true,
@@ -236,8 +239,8 @@ func TestTemporaryRefusals(t *testing.T) {
 	}
 }
 
-// TestReceiptWaitsForTheResponse uses a transmitter that does not read its submit_sm_resp.
-// Until that response is written, no other session gets the receipt.
+// TestReceiptWaitsForTheResponse uses a transmitter that does not read, so the node cannot
+// write the submit_sm_resp. Until that write completes, no other session may get the receipt.
 func TestReceiptWaitsForTheResponse(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		sender, receiver := r.bind("any", smpp.Transmitter), r.bind("any", smpp.Receiver)
@@ -274,9 +277,9 @@ func TestReceiptsGoToAnyReceiver(t *testing.T) {
 	})
 }
 
-// TestOneReceiptForAllParts checks "parts: last". A long message gets one receipt with the
-// message_id of its last part. Any part can request the receipt, and the parts can arrive in
-// any order.
+// TestOneReceiptForAllParts checks the receipt option "parts: last". A long message gets one
+// receipt with the message_id of its last part. Any part can request the receipt, and the parts
+// can arrive in any order.
 func TestOneReceiptForAllParts(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		e := r.bind("last", smpp.Transceiver)

@@ -11,15 +11,15 @@
 //	session   checks an ESME's bind and records it in the cluster
 //	accept    checks and commits a submit_sm, and then writes the submit_sm_resp
 //	policy    decides whether to accept the message (MaySubmit), and later whether to send it (MaySend)
-//	dispatch  commits an attempt for due messages, calls the SMS API, and commits the API's answer
+//	dispatch  commits an attempt (a record of the planned call), calls the SMS API, and commits the answer
 //	outcome   sets the final state from the delivery report, or queries the API if no report arrives
 //	delivery  sends the receipt from the account's outbox to a receiver session, in a deliver_sm
 //	webhook   posts the receipt instead, if the account has a webhook
 //
 // Package state holds this node's store, cluster and clocks. Package provider defines the
-// interface to an SMS API, and packages aliyun, aliyunintl, tencent and upstream are its clients.
-// Package kinds selects the client for a route. Package catalog
-// tracks the templates and signatures of the Alibaba Cloud accounts. Package template matches
+// interface to an SMS API, and packages aliyun, aliyunintl, tencent and upstream implement it.
+// Package kinds selects the implementation for a route. Package catalog tracks the templates
+// and SMS signatures (sender names) of the Alibaba Cloud accounts. Package template matches
 // texts against templates.
 //
 // # Files of this package
@@ -57,14 +57,15 @@
 // can remove the node's bind records. So the node records its binds again when it reconnects.
 //
 // A node that loses leadership starts no more API calls. Running calls continue until they
-// finish or time out, and the next leader commits their outcomes. The node may have committed
-// attempts for which it has not called the API yet. It reports these attempts to the next
-// leader.
+// finish or time out, and the next leader commits their outcomes. An attempt is committed
+// before its API call, so some calls may never start. The node reports those attempts to the
+// next leader.
 //
 // # Effects of a crash
 //
-// Accept, Begin and Finish are commands of package store. The effect depends on when the node
-// crashes:
+// Accept, Begin and Finish are commands of package store. Accept stores a message, Begin
+// records an attempt before the API call, and Finish records the API's answer. The effect of a
+// crash depends on when it happens:
 //
 //   - Before Accept is committed: the message is not stored, and the ESME gets no response.
 //   - Between the commit and the submit_sm_resp: the message is sent, but the ESME gets no

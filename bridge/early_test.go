@@ -10,8 +10,8 @@ import (
 	"smppbridge/store"
 )
 
-// biz returns a delivery report that has the provider's id for the call (BizID), but not the
-// bridge's id (OutID).
+// biz returns a delivery report that identifies its API call only by the provider's id (BizID).
+// The bridge's own id for the call (OutID) is missing.
 func (f *fleet) biz(bizID string) []provider.IncomingReport {
 	return []provider.IncomingReport{{BizID: bizID, Phone: "13800138000", Ending: store.EndDelivered, Err: "000", DoneAt: time.Now()}}
 }
@@ -50,8 +50,9 @@ func TestReportToANodeThatLags(t *testing.T) {
 	})
 }
 
-// TestEarlyReportsAreFound checks that the leader matches a report to its call. The report and
-// the call's answer can be committed in any order, even by lagging nodes.
+// TestEarlyReportsAreFound checks that the leader matches a delivery report to the API call
+// that sent the message. The match needs the BizID from the API's answer. It must work whether
+// the report or the answer is committed first, and also if a lagging node commits them.
 func TestEarlyReportsAreFound(t *testing.T) {
 	t.Run("a lagging node commits the report after the answer", func(t *testing.T) {
 		inFleet(t, 3, func(t *testing.T, f *fleet) {
@@ -80,7 +81,7 @@ func TestEarlyReportsAreFound(t *testing.T) {
 			if err := f.at(3).Report(t.Context(), f.biz("biz^1")); err != nil {
 				t.Fatal(err)
 			}
-			pass(2 * time.Second) // the leader has checked the report by now
+			pass(2 * time.Second) // lets the leader try to match the report before the answer arrives
 			answer()
 			pass(12 * time.Second)
 			f.ended(n)
@@ -129,8 +130,8 @@ func TestKeptReportNamesItsCall(t *testing.T) {
 	})
 }
 
-// TestForeignReportsCostNothing checks that a stored report for another system's message causes
-// no further proposals.
+// TestForeignReportsCostNothing stores a report for a message that another system sent. The
+// report can never be matched, so the leader must not propose Raft commands for it.
 func TestForeignReportsCostNothing(t *testing.T) {
 	inFleet(t, 3, func(t *testing.T, f *fleet) {
 		f.keep("", "biz^of others")

@@ -16,7 +16,7 @@ func TestReceiptsFlowBesideSubmits(t *testing.T) {
 		e := r.bind("any", smpp.Transceiver)
 		next := make(chan []byte, 4*receipts)
 		written := make(chan struct{})
-		go func() { // this goroutine exits when the channel is closed
+		go func() {
 			defer close(written)
 			for b := range next {
 				if _, err := e.Conn().Write(b); err != nil {
@@ -37,7 +37,7 @@ func TestReceiptsFlowBesideSubmits(t *testing.T) {
 			}()
 			<-written
 		}()
-		seq := uint32(48000) // Start above 4711, because the test fails if that one-time code appears in the log.
+		seq := uint32(48000) // Avoid the sequence number 4711: the test rig treats 4711 in the log as a leaked one-time code.
 		submit := func() {
 			seq++
 			next <- smpp.Append(nil, smpp.StatusOK, seq, submitSM("hello"))

@@ -17,8 +17,8 @@ func (a *api) Sent(context.Context, string, string, time.Time, time.Time) ([]pro
 	return nil, nil
 }
 
-// A lostAPI is a fake API. It lists the messages that a node sent through the route "main"
-// before the node was permanently lost.
+// A lostAPI is a fake SMS API for tests in which a node is permanently lost. Its Sent method
+// lists the messages that the lost node sent through the route "main".
 type lostAPI struct {
 	*api
 	asked atomic.Int32
@@ -118,9 +118,9 @@ func (r *rig) recover() {
 	}
 }
 
-// TestHeldWithAnAttempt covers messages that already had an attempt before a recovery. If the
-// API accepted the message, it is never resent. An uncertain message is resent only if the API
-// lists no call for it.
+// TestHeldWithAnAttempt covers messages whose API call was recorded before the recovery. If the
+// API accepted the message, it is never resent. If the call's outcome is unknown, the message
+// is resent only if the API does not list the call.
 func TestHeldWithAnAttempt(t *testing.T) {
 	tests := []struct {
 		name   string
@@ -154,7 +154,7 @@ func TestHeldWithAnAttempt(t *testing.T) {
 					t.Errorf("API calls = %d, want %d", got, tt.calls)
 				}
 				st := r.status(n)
-				if asks := tt.name == "uncertain, shown"; st.State != tt.want || st.Held != asks { // in this case the node keeps polling for the final state
+				if asks := tt.name == "uncertain, shown"; st.State != tt.want || st.Held != asks { // only this case stays Held, because the node still polls for the final state
 					t.Errorf("unexpected status %+v, want state %v", st, tt.want)
 				}
 				a, err := r.state.Store.AttemptByOutID(r.api.called()[0].OutID)
@@ -173,10 +173,10 @@ func TestHeldWithAnAttempt(t *testing.T) {
 	}
 }
 
-// TestHeldOnUnaskedRoute recovers a cluster in which one route does not support queries. The
-// bridge cannot find out whether a lost node has sent a message through that route. So the
-// message gets the final state "unknown" and is never resent. Messages that cannot use that
-// route are not affected.
+// TestHeldOnUnaskedRoute recovers a cluster in which one route does not support queries. If a
+// waiting message can use that route, the bridge cannot find out whether a lost node has
+// already sent it. So the message gets the final state "unknown" and is not sent. Other
+// messages are not affected.
 func TestHeldOnUnaskedRoute(t *testing.T) {
 	for _, tt := range []struct {
 		mute  string

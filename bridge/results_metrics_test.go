@@ -10,8 +10,9 @@ import (
 	"smppbridge/store"
 )
 
-// TestResultsCountOnceInACluster checks that each result is counted once, although the leader
-// changes, a node lags, and each report reaches two nodes.
+// TestResultsCountOnceInACluster checks that the metrics of all nodes together count each
+// message's final state once. To provoke double counting, the test changes the leader, lets a
+// node lag, and sends each delivery report to two nodes.
 func TestResultsCountOnceInACluster(t *testing.T) {
 	inFleet(t, 3, func(t *testing.T, f *fleet) {
 		e := f.at(2).bind("any", smpp.Transmitter)

@@ -15,8 +15,8 @@ import (
 	"smppbridge/store"
 )
 
-// TestJobsAreBounded checks an account's limits for queued, large and running jobs. Another
-// account's job still runs at once.
+// TestJobsAreBounded fills one account's job queue, and checks the limits for queued, large and
+// running jobs. The full queue must not delay another account's job.
 func TestJobsAreBounded(t *testing.T) {
 	for large, want := range map[bool]int32{false: operationsQueued, true: operationsLarge} {
 		t.Run(fmt.Sprintf("large %v", large), func(t *testing.T) {
@@ -71,7 +71,8 @@ func (n *slowSync) Sync(ctx context.Context) error {
 	return n.fails
 }
 
-// inSlowRig is inRig with the given delay in Sync.
+// inSlowRig runs f with a test bridge, like inRig. Each Sync (catching up with the leader)
+// takes the given time.
 func inSlowRig(t *testing.T, takes time.Duration, f func(*testing.T, *rig, *slowSync)) {
 	t.Helper()
 	var n *slowSync
@@ -110,8 +111,8 @@ func (e *esme) flood(n int, request func(i int) smpp.PDU) []smpp.Status {
 	return got
 }
 
-// TestOperationsShareSyncs makes Sync, which catches up with the leader, slow. Many requests
-// must wait for it in parallel, so that they can share one round trip.
+// TestOperationsShareSyncs sends many requests to a node whose Sync is slow. Each request needs
+// a Sync, so the requests finish in time only if many of them share one.
 func TestOperationsShareSyncs(t *testing.T) {
 	tests := map[string]func(store.Number) smpp.PDU{
 		"query_sm":  func(n store.Number) smpp.PDU { return &smpp.QuerySM{MessageID: n.String()} },
@@ -154,7 +155,7 @@ func TestQueryIsNoOlderThanItself(t *testing.T) {
 		n3.hold()
 		first := other.accepted("hello", inAnHour)
 		behind := func() int { f.mu.Lock(); defer f.mu.Unlock(); return len(f.entries) - n3.applied }()
-		early.Send(&smpp.QuerySM{MessageID: first.String()}) // its Sync waits only for the entries committed so far
+		early.Send(&smpp.QuerySM{MessageID: first.String()}) // this query's Sync waits only for the log entries committed so far
 		pass(time.Second)
 		second := other.accepted("hello", inAnHour)
 		e.Send(&smpp.QuerySM{MessageID: second.String()})

@@ -11,8 +11,8 @@ import (
 	"smppbridge/smpp"
 )
 
-// The helper "unread" submits n texts on a node without reading the responses. It then waits
-// until the receipts are in the outbox.
+// The helper "unread" submits n texts without reading the responses, so the node cannot finish
+// writing them. It then waits until the receipts are queued for delivery (in the outbox).
 func (l *ledger) unread(m *member, account string, n int) *esme {
 	l.f.t.Helper()
 	l.reports(func() time.Duration { return 0 })
@@ -27,8 +27,9 @@ func (l *ledger) unread(m *member, account string, n int) *esme {
 	return e
 }
 
-// TestReceiptWaitsForTheResponseOfAnotherNode checks that a receipt is delivered as soon as
-// another node has written its submit_sm_resp, and not before.
+// TestReceiptWaitsForTheResponseOfAnotherNode submits on one node and receives receipts on
+// another. A receipt must wait until the first node has written the submit_sm_resp, and must
+// then follow promptly.
 func TestReceiptWaitsForTheResponseOfAnotherNode(t *testing.T) {
 	inLedger(t, 3, func(t *testing.T, f *fleet, l *ledger) {
 		const n = 20
@@ -46,8 +47,9 @@ func TestReceiptWaitsForTheResponseOfAnotherNode(t *testing.T) {
 	})
 }
 
-// TestReceiptWaitsForALateResponseOfAnotherNode checks that receipts also wait for their
-// responses with "ack: submitted", where responses can be written out of order.
+// TestReceiptWaitsForALateResponseOfAnotherNode uses an account with "ack: submitted". Each
+// submit_sm_resp then waits for the SMS API, so responses can be written out of order. A
+// receipt must still wait for its own response.
 func TestReceiptWaitsForALateResponseOfAnotherNode(t *testing.T) {
 	inLedger(t, 2, func(t *testing.T, f *fleet, l *ledger) {
 		const n = 12
@@ -100,9 +102,10 @@ func TestReceiptOfASessionThatIsGone(t *testing.T) {
 	}
 }
 
-// TestNodeThatCannotBeAsked disconnects the node that accepted the messages from the node that
-// delivers their receipts. The second node cannot find out whether the responses were written.
-// It must wait until the connection is restored or the response deadline has passed.
+// TestNodeThatCannotBeAsked cuts the connection between node 2, which accepts the messages, and
+// node 3, which delivers their receipts. Node 3 cannot find out whether the submit_sm_resp PDUs
+// were written. It must hold the receipts until the connection is restored or the response
+// deadline has passed.
 func TestNodeThatCannotBeAsked(t *testing.T) {
 	for name, heals := range map[string]bool{"heals": true, "does not heal": false} {
 		t.Run(name, func(t *testing.T) {
@@ -136,8 +139,9 @@ func TestNodeThatCannotBeAsked(t *testing.T) {
 	}
 }
 
-// TestNodesAreAskedInGroups checks that many receipts of several sessions need only a few
-// requests between nodes.
+// Before delivering a receipt, a node asks the accepting node whether the submit_sm_resp was
+// written. TestNodesAreAskedInGroups checks that these questions are batched into a few
+// requests.
 func TestNodesAreAskedInGroups(t *testing.T) {
 	inLedger(t, 2, func(t *testing.T, f *fleet, l *ledger) {
 		questions := 0

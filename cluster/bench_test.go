@@ -11,8 +11,8 @@ import (
 	"smppbridge/store"
 )
 
-// BenchmarkPropose measures durable proposals on one node. A proposal of 100 KiB matches a
-// batch of about 400 messages.
+// BenchmarkPropose measures how fast one node commits proposals to disk. A proposal of 100 KiB
+// holds about 400 messages.
 func BenchmarkPropose(b *testing.B) {
 	for _, size := range []struct {
 		name     string

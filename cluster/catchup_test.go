@@ -8,8 +8,9 @@ import (
 	"smppbridge/cluster/clustertest"
 )
 
-// The log grows far beyond its limit while a restarted node receives a snapshot. The leader
-// must keep the entries until the node has caught up, and then delete them.
+// A restarted node receives a snapshot while writes continue. It will need all log entries
+// after the snapshot, so the leader must keep them, even far beyond MaxLogBytes. After the node
+// has caught up, the leader must delete them.
 func TestCatchUpUnderLoad(t *testing.T) {
 	t.Parallel()
 	const limit = 512 << 10

@@ -8,16 +8,16 @@ import (
 )
 
 const (
-	// maxJump is the maximum tolerated jump of the wall clock. It is also the maximum tolerated
-	// skew between the wall clock and the API's clock.
+	// maxJump is the largest jump of the wall clock that is tolerated. The same limit applies
+	// to the difference between the wall clock and the time in the SMS API's responses.
 	maxJump = time.Minute
 
-	// maxDowntime is the maximum gap between the stored time and the wall clock at startup. A
-	// larger gap is treated as a possible clock jump.
+	// At startup, the wall clock may be up to maxDowntime later than the last timestamp in the
+	// store. A larger gap is treated as a possible clock jump.
 	maxDowntime = 5 * time.Minute
 
-	// If no other time source is available, a clock jump is accepted after these delays. The
-	// delay for a forward jump is shorter, because the leader sends no messages while it waits.
+	// If no other time source is available, a clock jump is accepted after these delays. An
+	// unconfirmed forward jump stops the leader from sending messages, so its delay is shorter.
 	forwardJumpDelay  = time.Minute
 	backwardJumpDelay = 5 * time.Minute
 
@@ -77,8 +77,8 @@ type clockEvidence struct {
 	voters       clockView
 }
 
-// newCheckedClock returns a clock for a node. The last argument is the time of the node's
-// stored state in Unix milliseconds.
+// newCheckedClock returns a clock for a node. The argument "stored" is the last timestamp in
+// the node's store, in Unix milliseconds.
 func newCheckedClock(wall func() time.Time, uptime func() time.Duration, stored int64) *checkedClock {
 	c := &checkedClock{wall: wall, uptime: uptime, wake: make(chan struct{}, 1), stopWork: func() {}}
 	c.origin = c.originOf(wall())
@@ -140,9 +140,9 @@ func (c *checkedClock) settleLocked(origin time.Time, source string) {
 	c.believed, c.source, c.doubt, c.sureUntil = origin, source, nil, c.uptime()+maxJump
 }
 
-// judge decides which time source is right. Suppose that the wall clock was confirmed earlier
-// and has not jumped. If the API's time then differs, the API's clock must have jumped, so the
-// wall clock stays in use.
+// judge decides which time source is right. If the API and the wall clock disagree, the API
+// normally wins. The exception is a wall clock that NTP keeps synchronized, or that was
+// confirmed earlier and has not jumped since.
 func (c *checkedClock) judge(e clockEvidence) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -161,7 +161,7 @@ func (c *checkedClock) judge(e clockEvidence) {
 	case answered && (!c.confirmed || c.doubt != nil):
 		c.confirmed = false
 		c.settleLocked(e.api, sourceAPI)
-	case c.source == sourceAPI && c.doubt == nil: // keep the source until the API answers again
+	case c.source == sourceAPI && c.doubt == nil: // the API did not answer this time; keep following its last known time
 	case outvoted:
 		c.settleLocked(c.origin.Add(-e.voters.offset), sourceVoters)
 	case c.doubt != nil:
@@ -196,9 +196,12 @@ func (c *checkedClock) sure() bool {
 	return c.doubt == nil
 }
 
-// admit reports whether the leader may start sending messages. If it may, the clock saves the
-// stop function and calls it when sending must end. A backward jump that no source can verify
-// does not block sending. The leader then continues from the timestamp of the last command.
+// admit reports whether the leader may start sending messages. If so, the clock will call stop
+// when sending must end.
+//
+// A clock in doubt blocks sending, with one exception: it jumped backwards, and the other
+// sources were asked but did not know the time. The leader then continues from the timestamp of
+// the last command.
 func (c *checkedClock) admit(stop context.CancelFunc) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -216,9 +219,9 @@ func (c *checkedClock) interrupt() {
 	c.stopWork()
 }
 
-// hint reports whether the date of an API response differs from the wall clock. A matching date
-// confirms the wall clock. A different date proves nothing, because the response may have been
-// delayed.
+// hint reports whether the Date header of an API response differs from the wall clock. If they
+// match, the wall clock counts as confirmed. A difference proves nothing, because the response
+// may have been delayed.
 func (c *checkedClock) hint(date time.Time) (differs bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -7,13 +7,13 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// compactInterval is how often the size of the log is checked when nothing is appended.
+// compactInterval is how often compactLoop checks the size of an idle Raft log.
 const compactInterval = 5 * time.Second
 
-// compactLoop deletes old log entries when fewer than two more segments would fit into
-// Config.MaxLogBytes. Raft deletes entries only after a snapshot, so the loop requests a
-// snapshot. This copies no data. Raft then calls raftlog.Log.DeleteRange, which chooses the
-// entries to delete. The loop ends when stop is closed.
+// compactLoop deletes old log entries when the log's size comes within two segment files of
+// Config.MaxLogBytes. Raft deletes entries only after a snapshot, so the loop requests one.
+// Taking the snapshot copies no data. Raft then calls raftlog.Log.DeleteRange, which chooses
+// the entries to delete. The loop ends when stop is closed.
 func (n *Node) compactLoop(stop <-chan struct{}) {
 	high := n.cfg.MaxLogBytes - 2*n.cfg.SegmentBytes
 	tick := time.NewTicker(compactInterval)

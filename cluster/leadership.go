@@ -36,8 +36,8 @@ func (r *leaderTerm) awaitReady(ctx context.Context) error {
 	return ctx.Err()
 }
 
-// The leadership type tracks whether this node is the leader. Raft sends each change in order
-// and blocks until it is received. So even a very short term is noticed.
+// The leadership type tracks whether this node is the leader. It never misses a term, however
+// short, because Raft reports each change on a channel and blocks until the change is received.
 type leadership struct {
 	mu      sync.Mutex
 	term    *leaderTerm   // guarded by mu; nil if this node is not the leader
@@ -117,8 +117,8 @@ func (l *leadership) wait(ctx context.Context, stop <-chan struct{}) *leaderTerm
 // Lead also checks this node's clock. A clock jump cancels the context. The function is called
 // again when the right time is known.
 //
-// A former leader may still make late proposals. They either fail or are treated like proposals
-// from a follower.
+// The function may still propose commands just after leadership is lost. These proposals either
+// fail or are treated like proposals from a follower.
 //
 // Lead returns nil when ctx ends or the node is shut down. If the function fails while this
 // node leads, Lead returns that error. If the function returns nil, it is called again in this
@@ -164,14 +164,14 @@ func (n *Node) leadOnce(outer context.Context, r *leaderTerm, work func(ctx cont
 		if ctx.Err() != nil {
 			return nil
 		}
-		// A retry is safe after an unknown outcome, because a second Lead command finds no
-		// unfinished attempts.
+		// The failed Lead command may have been committed anyway. A retry is still safe,
+		// because a second Lead command finds no unfinished attempts.
 		n.log.WarnContext(ctx, "lead command not committed", "err", err)
 		if !pause(ctx, retryPause) {
 			return nil
 		}
 	}
-	if n.mustRewind() { // an earlier command had a wrong timestamp
+	if n.mustRewind() { // the store's time is in the future; the next call of leadOnce corrects it
 		return nil
 	}
 	n.log.InfoContext(ctx, "leading", "node", n.cfg.NodeID, "term", n.raft.CurrentTerm())
@@ -254,14 +254,15 @@ func (n *Node) retryStep(r *leaderTerm, step func(*leaderTerm) error) bool {
 			return false
 		case <-time.After(retryPause):
 		}
-		if !errors.Is(err, ErrNotLeader) && !errors.Is(err, errClockOff) { // watchClock logs clock errors
+		if !errors.Is(err, ErrNotLeader) && !errors.Is(err, errClockOff) { // errClockOff is already logged by watchClock
 			n.log.Warn("new leader not ready yet", "err", err)
 		}
 	}
 }
 
-// barrier waits until the store has applied all commands of earlier leaders. The new leader
-// needs the last timestamp, because timestamps must not decrease.
+// barrier waits until the store has applied all commands of earlier leaders. Each command has a
+// timestamp, and these must not decrease. So a new leader must know the last one before it
+// proposes anything.
 func (n *Node) barrier(r *leaderTerm) error {
 	if err := n.queue.do(r, func() raft.Future { return n.raft.Barrier(n.cfg.EnqueueTimeout) }); err != nil {
 		return err
@@ -289,8 +290,9 @@ func (n *Node) genesis(r *leaderTerm) error {
 	return nil
 }
 
-// commit proposes a command in the term r, even if the term is not ready yet. The command is
-// never forwarded to another leader, because it may be outdated by then.
+// commit proposes a command in the term r, even if the term is not ready yet. If this node
+// loses leadership, the command is not forwarded to the new leader, because the command may be
+// outdated by then.
 func (n *Node) commit(r *leaderTerm, cmd store.Command) (store.Result, error) {
 	p := &proposal{encoded: store.Encode(0, cmd), term: r, done: make(chan struct{})}
 	if err := n.queue.add(p, false); err != nil {

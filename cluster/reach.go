@@ -23,15 +23,16 @@ const reachVersion = 4
 // the next check, even if every dial runs into its timeout.
 const unreachedRetention = 5 * probeTimeout
 
-// A dialBack is the answer to a dial-back request. An empty error text means that the address
-// works.
+// A dialBack is the answer to a dial-back request. The answering node tests two addresses of
+// the sender: the one it already knows, and the advertised one. An empty error text means that
+// the address works.
 type dialBack struct {
 	addr          string // the sender's address as known to the answering node
 	addrErr       string
-	advertisedErr string // error for the address in the request
+	advertisedErr string // error from dialling the advertised address
 
 	links   uint64 // number of voters that can reach the answering node and be reached by it
-	blocked string // names a voter that cannot reach the answering node; "" if there is none
+	blocked string // an error text if some voter cannot reach the answering node; otherwise ""
 }
 
 func (d dialBack) encode() []byte {
@@ -58,7 +59,7 @@ type link struct {
 	dialBack       // the voter's answer
 
 	since  time.Time // time at which the connectivity last changed
-	steady bool      // true if this state has lasted longer than a quick restart would take
+	steady bool      // true if the connectivity has been unchanged for longer than a quick restart takes
 }
 
 func (l link) failures() [3]bool {
@@ -107,8 +108,9 @@ func (r *reachability) check(ctx context.Context, id string) link {
 	return l
 }
 
-// ask sends a dial-back request to a voter. Older versions do not support this request. In that
-// case this node dials its own advertised address instead, but only if the address has changed.
+// ask sends a dial-back request to a voter. If the voter's version is too old for this request,
+// this node dials its own advertised address instead. It skips that dial if Raft's
+// configuration already has this address.
 func (r *reachability) ask(ctx context.Context, id string) (dialBack, error) {
 	n := r.node
 	ctx, cancel := context.WithTimeout(ctx, 3*probeTimeout)
@@ -127,8 +129,8 @@ func (r *reachability) ask(ctx context.Context, id string) (dialBack, error) {
 	return decodeDialBack(answer)
 }
 
-// answer is the Handler of subjectReach. It skips the dial if the sender has recently answered
-// a status poll, because the address then works.
+// answer handles a dial-back request. If the sender has recently answered a status poll from
+// this node, its known address works and is not dialled again.
 func (r *reachability) answer(ctx context.Context, from string, request []byte) ([]byte, error) {
 	n := r.node
 	if _, member := n.server(from); !member {
@@ -194,7 +196,8 @@ func (r *reachability) blockedLink() (link, bool) {
 	return r.find(func(l link) bool { return l.steady && l.addrErr != "" })
 }
 
-// unreachedLink returns a link that works only from the voter to this node.
+// unreachedLink returns a link to a voter that can reach this node, although this node cannot
+// reach the voter.
 func (r *reachability) unreachedLink() (link, bool) {
 	return r.find(func(l link) bool {
 		r.mu.Lock()

@@ -10,13 +10,14 @@ import (
 	"smppbridge/store"
 )
 
-// The leader of three nodes compares their state hashes. It proposes a Verify command only if a
-// majority has the same hash.
+// A Mark command makes each of three nodes record a hash of its state, and the leader compares
+// the hashes. Only if a majority agrees does the leader propose a Verify command, which
+// announces the correct hash.
 func TestMajorityOfAMark(t *testing.T) {
 	t.Parallel()
 	tests := []struct {
 		name             string
-		second, third    int // 0 = no hash yet, 1 = the leader's hash, 2 and 3 = different hashes
+		second, third    int // hashes of n2 and n3: 0 = none yet, 1 = same as the leader's, 2 or 3 = another value
 		late             bool
 		named, undecided bool
 		diverged         int64

@@ -9,7 +9,8 @@ import (
 	"smppbridge/store"
 )
 
-// The reason codes must not change, because nodes of different versions exchange them.
+// When the leader refuses a forwarded command, it sends a numeric reason code. These codes must
+// not change, because nodes of different versions exchange them.
 func TestRefusalsKeepTheirNumbers(t *testing.T) {
 	for code, reason := range []error{1: ErrNotLeader, 2: ErrBacklog, 3: ErrDiskFull, 4: ErrTooLarge, 5: ErrVersion, 6: store.ErrFull} {
 		if reason == nil {
@@ -26,8 +27,8 @@ func TestRefusalsKeepTheirNumbers(t *testing.T) {
 	}
 }
 
-// TestWhoseCommands checks which commands are leader-only, and that the leader refuses them
-// from other nodes.
+// TestWhoseCommands checks which commands only the leader may propose. The leader must refuse
+// such a command if another node forwards it.
 func TestWhoseCommands(t *testing.T) {
 	t.Parallel()
 	everyones := []store.Command{
@@ -63,8 +64,9 @@ func TestWhoseCommands(t *testing.T) {
 	}
 }
 
-// A removal with an unknown outcome is retried. On a retry, the answer "no such member" counts
-// as success, because the first attempt may have worked. On the first attempt it is an error.
+// Remove retries if it does not learn whether the member was removed. On a retry, the answer
+// "no such member" counts as success, because the first attempt may have worked. The same
+// answer to the first attempt is an error.
 func TestRepeatedOrderIsDone(t *testing.T) {
 	t.Parallel()
 	tests := []struct {
@@ -96,7 +98,8 @@ func TestRepeatedOrderIsDone(t *testing.T) {
 	}
 }
 
-// A leader with a full disk also refuses Accept commands that followers have forwarded.
+// A leader with a full disk refuses new messages (Accept) that a follower forwards. It still
+// records the results of API calls (Finish).
 func TestFullDiskOfTheLeader(t *testing.T) {
 	t.Parallel()
 	s := newTestNode(t, nil)
@@ -119,7 +122,7 @@ func TestFullDiskOfTheLeader(t *testing.T) {
 	}
 }
 
-// FuzzOutcome checks that any answer decodes to a result or an error.
+// FuzzOutcome checks that decodeOutcome returns either a result or an error for every input.
 func FuzzOutcome(f *testing.F) {
 	f.Add(encodeOutcome(nil, notProposed(ErrBacklog)))
 	f.Add(encodeOutcome(nil, errors.New("unknown")))

@@ -19,7 +19,7 @@ func (m *MessageLog) check(c *checker) {
 	if m.File != "" && !filepath.IsAbs(m.File) {
 		c.addf("message_log.file", "%s is not an absolute path", quote(m.File))
 	}
-	if !(m.Sample >= 0 && m.Sample <= 1) { // This form also refuses NaN.
+	if !(m.Sample >= 0 && m.Sample <= 1) { // The negated condition also catches NaN.
 		c.addf("message_log.sample", "%v is out of range; allowed: 0 to 1", m.Sample)
 	}
 	c.between("message_log.max_rate", m.MaxRate, 0, 1_000_000)

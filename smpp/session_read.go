@@ -89,8 +89,9 @@ func (s *Session) readFailed(h *Header, err error) {
 		s.abortUnlessClosing(err)
 		return
 	}
-	// Other protocols, such as TLS or HTTP, get no response. An SMPP peer with a wrong length
-	// gets generic_nack (SMPP 3.4, 4.3).
+	// An SMPP peer that sends a wrong command_length gets generic_nack (SMPP 3.4, 4.3). A huge
+	// length before the bind suggests another protocol, such as TLS or HTTP, and gets no
+	// response.
 	if h.Length < notSMPP || !s.isOpen() {
 		s.respond(GenericNackID, StatusInvCmdLen, h.Sequence)
 	} else {
@@ -106,9 +107,9 @@ func mayBeHalfClosed(conn net.Conn, err error) bool {
 	return can && (errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF))
 }
 
-// abortUnlessClosing closes the connection after a read error. Session.finish interrupts the
-// read on purpose. In that case the connection stays open, so that the writer can send the
-// remaining output.
+// abortUnlessClosing closes the connection after a read error, unless the session is already
+// closing. In that case Session.finish has interrupted the read on purpose, and the writer
+// still needs the connection for the remaining output.
 func (s *Session) abortUnlessClosing(err error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -140,7 +141,7 @@ func (s *Session) awaitAnswers() {
 	}
 	s.state = stateUnbinding
 	s.mu.Unlock()
-	s.failPending() // Reading has stopped. Fail the pending deliver_sm now, so that the backend can use another session.
+	s.failPending() // No deliver_sm_resp will be read now. Fail each pending deliver_sm, so that the backend can use another session.
 	s.mu.Lock()
 	s.wakeAt = 0
 	for s.inflight > 0 && s.state == stateUnbinding && !s.timers.unbindOver {

@@ -18,7 +18,8 @@ func (v *Bind) key() sessionKey {
 }
 
 // nodeUp registers a new incarnation of a node, that is, a new run of its process. It removes
-// the binds and proposal tokens of the earlier runs.
+// the binds of earlier runs, and the tokens that were kept to detect duplicates of their
+// proposals.
 func (t *txn) nodeUp(c *NodeUp) *NodeUpResult {
 	if current, up := t.nodes[c.Node]; up && c.Incarnation <= current {
 		return &NodeUpResult{OK: c.Incarnation == current, Incarnation: current}
@@ -74,9 +75,9 @@ func (t *txn) setBinds(account string, binds []Bind) {
 	t.view.bindsChanged(account)
 }
 
-// after returns the smallest key that is greater than all keys with the prefix. Such a key
-// exists unless the prefix consists only of 0xff bytes. That cannot happen, because every
-// prefix starts with a name.
+// after returns the smallest key that is greater than all keys with the prefix. The prefix must
+// contain a byte other than 0xff. All callers meet this condition, because their prefixes start
+// with an encoded name.
 func after(prefix []byte) []byte {
 	k := slices.Clone(prefix)
 	for k[len(k)-1] == 0xff {

@@ -38,8 +38,8 @@
 // call times out (Finish). An uncertain message is not sent again while its outcome is unknown.
 // The outcome comes from a delivery report (Report), a query result (Found) or a late API
 // response (Finish). If the delivery report of a sent message is late, the message becomes due
-// for a query (ActionReport). The provider's code is kept with the final message and in its
-// receipt (Message.Code).
+// for a query (ActionReport). The provider's result code is kept with the final message and in
+// its receipt (Message.Code).
 //
 // Close ends a waiting message that is cancelled, has expired or has no template. It can also
 // end a sent message whose delivery report never arrived. It never ends a message during an API
@@ -87,17 +87,19 @@
 // An operator can resend a failed message as a copy (Message.Resends), and queue a receipt again
 // (Redeliver). Neither changes the revision of the final message (again.go).
 //
-// SecondWay creates a second SMS for a message without a report. The two messages form a pair
-// (Status.Partner). Each has its own attempts, final state and day counts. The client gets one
-// result for the pair, which LookupResult returns (second_way.go).
+// If a message gets no delivery report in time, the SecondWay command creates a second SMS to
+// try another route. The two messages form a pair (Status.Partner). Each has its own attempts,
+// final state and day counts. The client gets one result for the pair, which LookupResult
+// returns (second_way.go).
 //
 // # Steps
 //
-// Each change of a message is reported as a Step. The only exception is a Found command that
-// just schedules the next query. Steps are not part of the state. Commit passes them to the
-// callback registered with ReportSteps, and then writes the state file. So the journal, which
-// stores the steps, never lags behind the state. A snapshot contains no steps. If a node
-// restores a snapshot, it reports no steps for the log entries that it skipped.
+// Each change of a message is reported as a Step. The only exception is a query result that
+// changes nothing but the time of the next query. Steps are not part of the state. Commit
+// passes them to the callback registered with ReportSteps, and then writes the state file. So
+// the journal (the searchable history of all steps) never lags behind the state. A snapshot
+// contains no steps. If a node restores a snapshot, it reports no steps for the log entries
+// that it skipped.
 //
 //	step.go          the types, and ReportSteps
 //	step_codec.go    their encoding
@@ -114,7 +116,7 @@
 // # Other data
 //
 // Put sets records in the registry, such as pauses and opt-outs. All records are kept in memory
-// for readers. They never affect how messages are applied.
+// for readers. Commands that change messages never read these records.
 //
 // PutPolicy and ChangePolicy add a version of the policy (policy.go).
 //
@@ -157,16 +159,16 @@
 // ahead. Each message that the lost nodes may have sent becomes uncertain and is marked with
 // Status.Held.
 //
-// The state does not show which call carried a held message. So the leader queries all calls to
-// the message's phone number, and LostOutID recognises the calls of the lost nodes. A delivery
-// report can only be applied through an attempt. So Recover creates a placeholder attempt,
-// without a route, for each held message that has no attempt.
+// A lost node may have sent a held message in a call that this state has no record of. So the
+// leader queries all calls to the message's phone number, and LostOutID recognises the calls of
+// the lost nodes. A delivery report can only be applied through an attempt. So Recover creates
+// a placeholder attempt, without a route, for each held message that has no attempt.
 //
 // An operator might start a node from an old copy of the state without running a recovery. The
-// Skip command skips a range of attempt numbers, so that the node does not reuse the OutIds of
-// the newer copy. If the provider later reports a skipped OutId, the state must be an old copy.
-// The Hold command then sets Status.Held on the messages that were waiting before the Skip
-// (old_state.go).
+// node would then reuse OutIds that were sent after the copy was made. To prevent that, the
+// Skip command skips a range of attempt numbers. If the provider later reports a skipped OutId,
+// the state must be an old copy. The Hold command then sets Status.Held on the messages that
+// were waiting before the Skip (old_state.go).
 //
 // Genesis and Recover carry a random id, the Lineage. Two files can have the same cluster id
 // and epoch but come from separate recoveries. Their lineages then differ. A snapshot of a
@@ -209,9 +211,9 @@
 // is updated after each commit. They read all other data from the file, in short transactions
 // that run concurrently with Apply.
 //
-// A transaction collects its changes in one write buffer per bucket (write_buffer.go). It
-// passes them to bbolt at the commit, before it iterates over the bucket, or when the buffer is
-// full.
+// A transaction collects its changes in one write buffer per bucket (write_buffer.go). A buffer
+// is flushed to bbolt in three cases: the transaction commits, it needs to iterate over the
+// bucket, or the buffer is full.
 //
 // Store.mu guards the view and the pointer to the current file. No callback runs while this
 // lock is held. After a failed Stage, memory may contain changes that are not in the file. The

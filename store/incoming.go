@@ -2,13 +2,13 @@ package store
 
 import "encoding/binary"
 
-// NoOwner is the name of the outbox for incoming messages that belong to no account. Only
-// operators read this outbox.
+// NoOwner is the account name under which incoming messages are queued if they belong to no
+// account. Only operators read this queue (outbox).
 const NoOwner = ""
 
-// A heardMessage is used to detect duplicates of an incoming message. It holds the message's
-// Seq in the outbox and the time at which duplicate detection ends. Expired records are
-// ignored, so it does not matter when they are deleted.
+// A heardMessage is stored under the digest of an incoming message, to detect duplicates. It
+// holds the message's sequence number in the outbox and the record's expiry time. Expired
+// records are ignored, so they can be deleted at any time.
 type heardMessage struct {
 	seq   uint64
 	until int64

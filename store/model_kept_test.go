@@ -10,7 +10,8 @@ import (
 	"time"
 )
 
-// A modelIncoming is an incoming message in an outbox.
+// A modelIncoming is a queued incoming message in the model, the simple reference
+// implementation that tests compare the store with.
 type modelIncoming struct {
 	IncomingItem
 	queued int64
@@ -102,7 +103,7 @@ func (m *model) compareHeard(h *harness) error {
 	return nil
 }
 
-// compareDays checks the day counts against the model.
+// compareDays checks the store's daily counts of sent messages against the model.
 func (m *model) compareDays(h *harness) error {
 	got, err := h.Days("00000000", "99999999")
 	if err != nil {
@@ -126,7 +127,7 @@ func (m *model) compareDays(h *harness) error {
 	return nil
 }
 
-// day returns the counts for an attempt's day in UTC+8.
+// day returns the daily counts that an API call (attempt) belongs to. Days are in UTC+8.
 func (m *model) day(id AttemptID) *DayCount {
 	a := m.attempts[id]
 	day := time.UnixMilli(a.begun).In(time.FixedZone("", 8*3600)).Format("20060102")
@@ -158,7 +159,7 @@ func (m *model) unsent(n Number) {
 		return
 	}
 	x.Booked = false
-	if c := m.day(x.Attempt); c.Sent > 0 { // Sent is 0 if the day was purged and then recreated
+	if c := m.day(x.Attempt); c.Sent > 0 { // Sent can be 0, because m.day recreates purged counts as empty
 		c.Sent--
 		c.Segments -= min(c.Segments, uint64(m.attempts[x.Attempt].segments[n]))
 	}

@@ -69,22 +69,23 @@ func (s *Store) Attempt(id AttemptID) (Attempt, error) {
 	return a, err
 }
 
-// AttemptByOutID returns the call with the given OutId. The error wraps ErrNotFound if this
-// cluster did not make the call or has purged it.
+// AttemptByOutID looks up an API call by its OutId, the id that the bridge sent with the call.
+// The error wraps ErrNotFound if this cluster did not make the call or has purged it.
 func (s *Store) AttemptByOutID(outID string) (Attempt, error) {
 	_, _, id, err := ParseOutID(outID)
 	if err != nil {
 		return Attempt{}, fmt.Errorf("attempt by OutId: %w", ErrNotFound)
 	}
 	a, err := s.Attempt(id)
-	if err == nil && a.OutID != outID { // the attempt number matches, but the rest of the OutId differs
+	if err == nil && a.OutID != outID { // the same attempt number, but from another cluster or epoch
 		return Attempt{}, fmt.Errorf("attempt by OutId: %w", ErrNotFound)
 	}
 	return a, err
 }
 
-// AttemptByBizID returns the API call whose response had the given BizID. It finds a call only
-// while some of its messages are not final. The error wraps ErrNotFound if no call is found.
+// AttemptByBizID looks up an API call by its BizID, the id that the provider returned. A call
+// is no longer found once all its messages are final. The error wraps ErrNotFound if no call is
+// found.
 func (s *Store) AttemptByBizID(bizID string) (Attempt, error) {
 	s.mu.RLock()
 	var id AttemptID
@@ -136,9 +137,10 @@ func (s *Store) OutboxAccounts() []string {
 	return accounts
 }
 
-// Orphans returns the unmatched delivery reports with the given BizID, with their Orphan field
-// set. A report can arrive before the API response that contains its BizID. The caller should
-// apply the reports again when that response arrives.
+// Orphans returns the unmatched delivery reports with the given BizID. A report stays unmatched
+// if it arrives before the API response that contains its BizID. The caller should apply the
+// reports again when that response arrives. In each report, the field Orphan identifies the
+// stored copy.
 func (s *Store) Orphans(bizID string) ([]DeliveryReport, error) {
 	var ids []uint64
 	s.mu.RLock()
@@ -194,8 +196,8 @@ func (s *Store) PolicyVersion(version uint64) (Policy, error) {
 	return p, err
 }
 
-// Binds returns the binds of an account on all nodes, in order of node, incarnation and session.
-// The slice must not be changed.
+// Binds returns the binds of an account on all nodes, sorted by node, incarnation (process run)
+// and session. The slice must not be changed.
 func (s *Store) Binds(account string) []Bind {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
@@ -231,7 +233,7 @@ func (s *Store) NodeBinds(node string) []Bind {
 }
 
 // Nodes returns the current incarnation of every registered node. An incarnation identifies one
-// run of the node's process. A Recover command clears this list.
+// run of the node's process. A Recover command unregisters all nodes.
 func (s *Store) Nodes() map[string]uint64 {
 	s.mu.RLock()
 	defer s.mu.RUnlock()

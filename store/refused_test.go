@@ -2,9 +2,9 @@ package store
 
 import "testing"
 
-// The submit_sm_resp can wait until Message.AnswerBy. If the message fails before that time and
-// was never sent, the response carries the error. The message then has Status.Refused and gets
-// no receipt.
+// Some accounts get their submit_sm_resp only after the SMS API has answered, or at the
+// deadline Message.AnswerBy. If such a message fails before the deadline and was never sent,
+// the response carries the error. The message then has Status.Refused and gets no receipt.
 func TestRefused(t *testing.T) {
 	finish := func(k OutcomeKind, e Ending) func(h *harness, n Number) {
 		return func(h *harness, n Number) {
@@ -83,7 +83,7 @@ func TestPartsAreNeverRefused(t *testing.T) {
 }
 
 // If the submit_sm_resp carried an error (Status.Refused), the ESME can submit the message
-// again. That submit is not a duplicate.
+// again. The store must not treat that submit as a duplicate.
 func TestRefusedMessageMayComeAgain(t *testing.T) {
 	h := newHarness(t)
 	m := withDigest("shop", 1)

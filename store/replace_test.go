@@ -5,7 +5,7 @@ import (
 	"testing"
 )
 
-// Replace changes the content and the times, but not the account or the addresses.
+// Replace changes a message's content, send time and expiry, but not its account or addresses.
 func TestReplace(t *testing.T) {
 	h := newHarness(t)
 	old := withDigest("shop", 1)
@@ -46,8 +46,8 @@ func TestReplace(t *testing.T) {
 	}
 }
 
-// If a Replace and a Begin expect the same revision of a message, only the first of the two
-// commands takes effect.
+// A Replace can race with a Begin, the command that starts sending a message. Both name the
+// revision that they expect, so only the first takes effect.
 func TestReplaceOrBegin(t *testing.T) {
 	replace := func(h *harness, n Number, revision uint32) ReplaceCode {
 		m := message("shop")
@@ -77,10 +77,10 @@ func TestReplaceOrBegin(t *testing.T) {
 		t.Errorf("Replace after a Begin = %d, want ReplaceLate", code)
 	}
 	if code := replace(h, n[1], 2); code != ReplaceLate {
-		t.Errorf("Replace during the call = %d, want ReplaceLate", code)
+		t.Errorf("Replace during the API call = %d, want ReplaceLate", code)
 	}
 	if m, _, _ := h.Lookup(n[1]); m.Text != "your code is 1" {
-		t.Error("the text was replaced during the call")
+		t.Error("the text was replaced during the API call")
 	}
 }
 

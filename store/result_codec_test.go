@@ -10,7 +10,8 @@ import (
 	"testing"
 )
 
-// allResults returns an empty result of each kind, in order of kind.
+// allResults returns an empty value of each Result type, ordered by the "kind" byte that
+// identifies the type in the encoding.
 func allResults() []Result {
 	return []Result{
 		None{}, &AcceptResult{}, &BeginResult{}, &FinishResult{}, &ReportResult{}, &FoundResult{}, &CloseResult{},

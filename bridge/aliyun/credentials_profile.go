@@ -19,7 +19,8 @@ const (
 	defaultProfile = "default"
 )
 
-// profilePath returns the path of the profile file, and whether the environment set it.
+// profilePath returns the path of the credentials file. The result "given" is true if the path
+// comes from $ALIBABA_CLOUD_CREDENTIALS_FILE.
 func profilePath() (path string, given bool) {
 	if path := os.Getenv(envProfileFile); path != "" {
 		return path, true

@@ -51,8 +51,8 @@ func run(m *testing.M) int {
 		log.Fatal(err)
 	}
 	defer os.RemoveAll(dir)
-	// A Route has no option for root certificates, so replace the system roots before their
-	// first use.
+	// A Route cannot be given its own root certificates. So make the test certificate a system
+	// root, before crypto/x509 loads the roots.
 	roots := filepath.Join(dir, "roots.pem")
 	if err := makeCertificate(roots); err != nil {
 		log.Fatal(err)
@@ -117,7 +117,8 @@ func respond(status int, body string) http.HandlerFunc {
 	}
 }
 
-// business returns the body of a Dysmsapi business error.
+// business returns an error body as the SMS service writes it. Errors from the API gateway in
+// front of that service have more fields.
 func business(code, message string) string {
 	return fmt.Sprintf(`{"Message":%q,"RequestId":"C0A0BE93-B44F-4350-BCC8-B677F78C3802","Code":%q}`, message, code)
 }
@@ -193,7 +194,7 @@ func checkAnswer(t *testing.T, a provider.Answer) {
 		return
 	}
 	if !isTableCode(a.Code) {
-		t.Errorf("code %q is not from the table", a.Code)
+		t.Errorf("code %q is not a valid value of Answer.Code", a.Code)
 	}
 	if (a.Kind == store.OutcomeRejected || a.Kind == store.OutcomeRetry) && len(a.Err) != 3 {
 		t.Errorf("Err = %q for kind %v, want 3 characters", a.Err, a.Kind)

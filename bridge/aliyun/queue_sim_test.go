@@ -27,8 +27,8 @@ const (
 	upQueue     = "Alicom-Queue-1-SmsUp"
 )
 
-// sink records reports and incoming messages. Set the field "refuse" to make that number of
-// Report calls fail.
+// sink records delivery reports and incoming messages. If the field "refuse" is n, the next n
+// calls of Report fail.
 type sink struct {
 	mu       sync.Mutex
 	refuse   int                                  // guarded by mu
@@ -233,8 +233,8 @@ func TestQueueBadMessages(t *testing.T) {
 	r.waitFor(t, "the valid reports", func() bool { return len(r.sink.reports) == 5 })
 	r.waitFor(t, "an empty queue", func() bool { return r.sim.Queues()[reportQueue].Left == 0 })
 	r.stop()
-	// The queue redelivers a message if its deletion is slow. The counters can therefore be
-	// higher than the number of messages.
+	// The queue redelivers a message if its deletion is slow. The counters can therefore exceed
+	// the number of messages, so 40, 5 and 1 are only lower bounds.
 	count := func(result string) int {
 		return int(queueMessages(t, r.reg, "SmsReport", result))
 	}
@@ -342,8 +342,8 @@ func TestQueueKeysAreRenewed(t *testing.T) {
 
 // Set stops the receivers of removed queues and starts receivers for new queues.
 func TestQueuesAreReplaced(t *testing.T) {
-	// The queue can still assign a message to the open request of a stopped receiver. With a
-	// short visibility timeout, that message is redelivered soon.
+	// A stopped receiver can leave a long poll open, and the queue may hand a message to it.
+	// The short visibility timeout makes the queue redeliver such a message soon.
 	r := readQueues(t, func(c *aliyunsim.Config) { c.Queues.Visibility = time.Second })
 	both := r.set
 	if err := r.queues.Set([]aliyun.Queue{{Name: "a"}}); err == nil {
@@ -367,7 +367,7 @@ func TestQueuesAreReplaced(t *testing.T) {
 	up(1)
 	r.send(t, 3)
 	r.waitFor(t, "reports in the queue", func() bool { return r.sim.Queues()[reportQueue].Put == 3 })
-	up(2) // If a report receiver were still running, it would read the reports during this call.
+	up(2) // This wait gives a report receiver that failed to stop the time to read the reports.
 	r.sink.mu.Lock()
 	if got := len(r.sink.reports); got != 0 {
 		t.Errorf("received %d reports from a removed queue", got)

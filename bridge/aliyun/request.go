@@ -22,7 +22,7 @@ const (
 // maxBatch is the maximum number of recipients in one SendBatchSms.
 const maxBatch = 100
 
-// These errors mean that the caller passed an invalid call.
+// newRequest returns these errors for an invalid provider.Call.
 var (
 	errNoRecipient    = errors.New("no recipient")
 	errTooMany        = errors.New("more recipients than SendBatchSms takes")

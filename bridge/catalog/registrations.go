@@ -16,7 +16,8 @@ import (
 
 const (
 	registrationInterval = time.Hour
-	// maxUnusedSignatures limits the queries for signatures that the policy does not use yet.
+	// maxUnusedSignatures limits how many SMS signatures (sender names) of an account are
+	// queried in addition to those that the policy uses.
 	maxUnusedSignatures = 100
 )
 
@@ -53,8 +54,9 @@ func MainlandSignatures(doc *configs.Policy, account string) (names []string) {
 	return names
 }
 
-// SyncRegistrations queries the carrier registrations every hour, and whenever the list of approved
-// signatures changes. It runs on the leader until ctx ends. The results never affect routing.
+// SyncRegistrations asks the provider which carriers have registered each approved signature.
+// It does so every hour, and whenever the list of approved signatures changes. It runs on the
+// leader until ctx ends. The results never affect routing.
 func (a *Accounts) SyncRegistrations(ctx context.Context, current *policy.Current) error {
 	source, supported := a.source.(provider.RegistrationSource)
 	queriedAt, queried := map[string]time.Time{}, map[string][]string{} // Both maps are keyed by account.
@@ -64,7 +66,7 @@ func (a *Accounts) SyncRegistrations(ctx context.Context, current *policy.Curren
 			return
 		}
 		for account, k := range a.known.Load().byAccount {
-			if k.Kind != "" { // Only Alibaba Cloud lists carrier registrations.
+			if k.Kind != "" { // Only Alibaba Cloud, whose Kind is empty, lists carrier registrations.
 				continue
 			}
 			names := k.signaturesToQuery(doc)

@@ -80,8 +80,8 @@ func isShortNumber(r configs.VarRule) bool {
 }
 
 // variableProblem compares the variables of t with the variables in a provider's text. It
-// describes the first difference, or returns "" if there is none. If the text is empty, it
-// checks the counterpart's variable list from the policy instead.
+// describes the first difference, or returns "" if there is none. If the provider's text is
+// empty, it uses the variables that the policy lists for that provider.
 func variableProblem(kind string, t *configs.Template, text string) string {
 	ours, theirs := configs.VariableNames(t.Text), t.Counterpart(kind).Order(t)
 	if text != "" {

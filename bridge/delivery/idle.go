@@ -18,8 +18,9 @@ import (
 // longer than maxContactGap.
 type contactPeriod struct{ from, until time.Time }
 
-// watchContact updates c.contact until ctx ends. When contact returns after an interruption, it
-// wakes all mailboxes. They must check whether other nodes have taken over their receipts.
+// watchContact updates c.contact until ctx ends. While this node has no contact with the
+// leader, other nodes may take over its receipts. So when contact returns, watchContact wakes
+// all mailboxes to check for that.
 func (c *Courier) watchContact(ctx context.Context) error {
 	var period contactPeriod
 	for {
@@ -45,8 +46,8 @@ func (c *Courier) wakeAll() {
 	}
 }
 
-// extendContact advances the time of the last contact to the end of p. It does nothing if p is
-// nil, or if contact was interrupted before p began.
+// extendContact advances o.lastContact to the end of period p. It does nothing if p is nil, or
+// if contact was interrupted between o.lastContact and the start of p.
 func (o *ownership) extendContact(p *contactPeriod) {
 	if p != nil && p.from.Sub(o.lastContact) <= maxContactGap && p.until.After(o.lastContact) {
 		o.lastContact = p.until

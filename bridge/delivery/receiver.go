@@ -10,17 +10,17 @@ import (
 	"smppbridge/smpp"
 )
 
-// After maxTimeouts timeouts in a row, a receiver has the lowest priority. It gets only one
-// deliver_sm at a time until it answers.
+// After maxTimeouts response timeouts in a row, a receiver is chosen last. It gets only one
+// deliver_sm at a time until it answers again.
 const maxTimeouts = 3
 
-// A receiver is a session that accepts deliver_sm. Only the mailbox's goroutine uses the
-// counters.
+// A receiver is a session that accepts deliver_sm. Its counters need no lock, because only the
+// account's delivery goroutine (the mailbox) uses them.
 type receiver struct {
 	*session.Session
 	inFlight int    // number of deliver_sm without a response
 	silent   int    // number of consecutive response timeouts
-	fullIn   uint64 // last mailbox.round in which the window was full
+	fullIn   uint64 // the last delivery pass (mailbox.round) that found this session's window full
 }
 
 // unresponsive reports whether the receiver has stopped responding. An ESME can hang while its
@@ -61,13 +61,14 @@ func (c *Courier) tallyFailure(r deliverResult, now time.Time) {
 	})
 }
 
-// An offerResult says whether a receiver has taken an entry.
+// An offerResult says whether a receiver has taken an outbox entry (a receipt or an incoming
+// message).
 type offerResult uint8
 
 const (
 	taken   offerResult = iota
 	full                // all receivers are full; a response will wake the mailbox
-	blocked             // a receiver is full without any deliver_sm in flight, which means that its ESME has stopped reading
+	blocked             // a receiver has no room although no deliver_sm is in flight: its ESME has stopped reading
 	busy                // the entry's preferred receivers are full, but others may have room
 )
 
@@ -110,7 +111,8 @@ func (m *mailbox) offer(receivers []*receiver, form forms, p *pending) offerResu
 	return full
 }
 
-// send begins the deliver_sm of p. It returns false if the receiver has no room, or is closing.
+// send queues a deliver_sm for p, without waiting for the response. It returns false if the
+// receiver has no room, or is closing.
 func (m *mailbox) send(to *receiver, form forms, p *pending) bool {
 	if to.fullIn == m.round {
 		return false

@@ -14,7 +14,7 @@ type group struct {
 	policy.RouteChoice
 	refused  bool // whether the provider refused the previous attempt to send these messages
 	abroad   bool
-	assigned *policy.Route // see assignedRoute
+	assigned *policy.Route // the route that a split by percentage assigns to these messages, or nil
 }
 
 func (p *plannedMessage) group() group {
@@ -29,7 +29,7 @@ func (p *plannedMessage) abroad() bool { return !provider.IsMainlandMobile(p.pho
 // These ranks say how well a route suits a message. A lower rank is better.
 const (
 	rankClosed = iota
-	rankExempt // the circuit is open or half-open, but the message may still use the route; see the type exemption
+	rankExempt // the route's circuit breaker is not closed, but does not apply to this message (see exemption)
 	rankFailed // the message has just failed on the route
 	rankUnusable
 )
@@ -47,9 +47,9 @@ func (s *routeStates) rank(r *policy.Route, w group, failed []string) int {
 	return rankClosed
 }
 
-// healthy yields the best routes for a message, even if they have no free capacity. These are
-// the routes with the best rank and, among them, the best priority. If w.assigned has the best
-// rank, healthy yields only that route. The caller must hold s.mu.
+// healthy yields the best routes for a message, even if they have no free capacity. Routes are
+// compared by rank, and then by their configured priority. If w.assigned has the best rank,
+// healthy yields only that route. The caller must hold s.mu.
 func (s *routeStates) healthy(w group, failed []string) iter.Seq2[*policy.Route, *routeState] {
 	best, priority := rankUnusable, 0
 	for r := range w.All() {
@@ -70,9 +70,9 @@ func (s *routeStates) healthy(w group, failed []string) iter.Seq2[*policy.Route,
 	}
 }
 
-// paced reports whether group w must wait before it uses a route. Only messages that the
-// provider has refused must wait, because their retries are rate limited. The caller must hold
-// s.mu.
+// paced reports whether group w must wait before it uses route x. After the provider refuses
+// messages, their retries are rate limited. Other messages are not affected. The caller must
+// hold s.mu.
 func (s *routeStates) paced(x *routeState, w group) bool {
 	return w.refused && s.node.Steady().Before(x.refusedUntil)
 }
@@ -92,8 +92,8 @@ func (s *routeStates) hasRoom(w group, now time.Time) bool {
 	return false
 }
 
-// accountHasRoom reports whether any message of an account could be sent now, possibly as a
-// probe.
+// accountHasRoom reports whether any message of an account could be sent now. A trial call
+// through a half-open circuit breaker counts too.
 func (s *routeStates) accountHasRoom(a *policy.Account, now time.Time) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()

@@ -5,8 +5,8 @@ import (
 	"time"
 )
 
-// Failures in a row open the circuit, and the open period doubles each time. Successful probes
-// in a row close the circuit.
+// Consecutive failures open a route's circuit breaker. Each time it reopens, it stays open
+// twice as long, up to a minute. Two successful trial calls (probes) in a row close it.
 func TestCircuit(t *testing.T) {
 	now := time.Date(2026, 11, 21, 8, 0, 0, 0, time.UTC)
 	var c circuit
@@ -22,7 +22,7 @@ func TestCircuit(t *testing.T) {
 		want *= time.Second
 		late := c.generation
 		for range circuitFailures {
-			c.failure(late, now, "timeout") // a half-open circuit opens at the first failure
+			c.failure(late, now, "timeout") // after cycle 0 the circuit is half-open, so one failure already opens it
 		}
 		if c.state != circuitOpen || c.until.Sub(now) != want || c.code != "timeout" {
 			t.Fatalf("cycle %d: state = %v, open period = %v, code = %q; want open, %v, timeout", i, c.state, c.until.Sub(now), c.code, want)

@@ -35,7 +35,7 @@ type Dispatcher struct {
 	leading  atomic.Pointer[leadership] // nil while this node does not lead
 }
 
-// NewDispatcher makes a Dispatcher. It does nothing until Lead is called.
+// NewDispatcher returns a Dispatcher that is idle until Lead is called.
 func NewDispatcher(o Options) *Dispatcher {
 	d := &Dispatcher{node: o.Node, policy: o.Policy, sender: o.Sender, outcomes: o.Outcomes, prefer: o.Prefer, metrics: newDispatchMetrics(o.Registerer)}
 	if o.Registerer != nil {
@@ -44,8 +44,9 @@ func NewDispatcher(o Options) *Dispatcher {
 	return d
 }
 
-// Lead sends due messages until ctx ends. The node calls it whenever it becomes the leader.
-// Before it returns, Lead waits for all calls in flight and tries to commit their outcomes.
+// Lead sends due messages until ctx ends. A node calls Lead each time the node becomes the
+// leader. Before returning, Lead waits for all API calls in flight and tries to commit their
+// outcomes.
 func (d *Dispatcher) Lead(ctx context.Context) error {
 	l := newLeadership(d)
 	d.leading.Store(l)
@@ -57,7 +58,7 @@ func (d *Dispatcher) Lead(ctx context.Context) error {
 	return g.Wait()
 }
 
-// UsePolicy creates the counters for a new policy.
+// UsePolicy creates the Prometheus counters that a new policy needs.
 func (d *Dispatcher) UsePolicy(p *policy.Policy) { d.metrics.start(p) }
 
 // Pause stops sending on this node. New messages are still accepted, but they wait until Resume

@@ -8,12 +8,14 @@ import (
 	"smppbridge/store"
 )
 
-// errCodeNotCalled is the receipt error code of a message whose call was not made.
+// errCodeNotCalled is the receipt error code for a message whose API call was planned but never
+// made.
 const errCodeNotCalled = "098"
 
-// withdraw cancels a Begin command whose commit has an unknown result. This node made none of
-// the command's API calls, but other nodes cannot know that. So if the Begin was committed,
-// withdraw records its attempts as not executed. The messages can then safely be retried.
+// withdraw undoes a Begin command that may or may not have been committed. A Begin records API
+// calls (attempts) before they are made. This node made none of these calls, but other nodes
+// cannot know that. So if the Begin was committed, withdraw records its attempts as not
+// executed. The messages can then safely be retried.
 //
 // withdraw first tries synchronously for a short time, even if ctx has ended, because the
 // process may exit soon. If that fails, it retries in the background, even after the node has
@@ -32,8 +34,8 @@ func (l *leadership) withdraw(ctx context.Context, watch *store.BeginWatch) {
 // not executed.
 func recordNotCalled(ctx context.Context, node *state.Node, watch *store.BeginWatch) error {
 	if watch.Result() == nil {
-		// The empty command is a barrier. If the Begin is not committed before the barrier, it
-		// is never committed.
+		// Commit an empty command to settle the question. Once this command is committed, the
+		// earlier Begin either is committed too or never will be.
 		if _, err := node.Commit(ctx, &store.Finish{}); err != nil {
 			return fmt.Errorf("wait for the result of a Begin: %w", err)
 		}
@@ -64,10 +66,10 @@ func (r *recorder) recordLater(outcomes []store.Outcome) {
 	retryInBackground(r.node, func(ctx context.Context) error { return finishLate(ctx, r.node, outcomes) })
 }
 
-// finishLate proposes outcomes, without retries. The outcomes do not change messages that have
-// a final state or a later attempt. Due times in the past are replaced by the current time.
-// Otherwise the leader would find the messages late, because it rarely rereads the older part
-// of a backlog.
+// finishLate proposes outcomes once, without retries. The store ignores an outcome for a
+// message that is already final or has a newer attempt. A due time in the past is moved to now.
+// The leader reads the queue in order of due time and rarely goes back, so it would be slow to
+// find such a message.
 func finishLate(ctx context.Context, node *state.Node, outcomes []store.Outcome) error {
 	cmd := &store.Finish{Detailed: node.Detailed()}
 	now := node.Clock().UnixMilli()
@@ -81,9 +83,9 @@ func finishLate(ctx context.Context, node *state.Node, outcomes []store.Outcome)
 	return nil
 }
 
-// retryInBackground calls the step function in a goroutine until it succeeds or the node stops.
-// These goroutines cannot accumulate. A node that cannot commit loses leadership, and then
-// makes no more calls.
+// retryInBackground calls step in a goroutine until it succeeds or the node stops. The number
+// of these goroutines stays bounded: if commits keep failing, the node loses leadership and
+// starts no more API calls.
 func retryInBackground(node *state.Node, step func(context.Context) error) {
 	node.Go(func(ctx context.Context) {
 		for err := step(ctx); err != nil; err = step(ctx) {

@@ -10,19 +10,21 @@ import (
 	"smppbridge/store"
 )
 
-// If the outcome of a call is unknown, the provider is first queried after firstQuery.
+// firstQuery is how long to wait before asking the provider about a call whose outcome is
+// unknown.
 const firstQuery = 5 * time.Second
 
-// send makes a call and passes its outcome to the recorder. A crash during the call leaves an
-// attempt without an outcome; see leadership.begin.
+// send calls the SMS API and passes the outcome to the recorder, which commits it. After a
+// crash during the call, the store has a record of the call but no outcome; see
+// leadership.begin.
 func (l *leadership) send(ctx context.Context, c *call, a store.BegunAttempt, before time.Time) {
 	defer l.calls.Done()
 	answer := l.sender.Send(ctx, c.request(a.OutID, before))
 	alone := len(c.members) > 1 && !answer.Whole && answer.Kind != store.OutcomeAccepted && !c.opensImmediately(&answer)
 	if alone {
-		// The error may concern only one recipient, and the API does not say which. The other
-		// recipients may have received their SMS. So each message is resolved separately, and
-		// each unsent message is retried in its own call.
+		// A call with several recipients has failed. The error may concern only one of them,
+		// and the others may have received their SMS. So treat the outcome as unknown. Each
+		// message is then checked separately, and retried in its own call if it was not sent.
 		answer.Kind = store.OutcomeUncertain
 	}
 	switch answer.Kind {
@@ -50,7 +52,7 @@ func (l *leadership) logAnswer(ctx context.Context, c *call, id store.AttemptID,
 		return
 	}
 	level := slog.LevelInfo
-	if a.Kind == store.OutcomeRetry { // an outage would otherwise fill the log
+	if a.Kind == store.OutcomeRetry { // at level Info, the retries during an outage would flood the log
 		level = slog.LevelDebug
 	}
 	recorded := *a

@@ -30,7 +30,8 @@ func TestOpenAPIFileIsCurrent(t *testing.T) {
 // statuses maps HTTP statuses to their descriptions.
 type statuses = map[string]string
 
-// responses builds the responses of an operation from the schemas for status 200 and for errors.
+// responses builds the OpenAPI responses of an operation. Status 200 uses the schema "ok", and
+// every error uses the schema "other".
 func responses(ok, other *huma.Schema, descriptions statuses) map[string]*huma.Response {
 	all := make(map[string]*huma.Response)
 	for status, description := range descriptions {

@@ -33,7 +33,7 @@ func TestSamplingKeepsFailures(t *testing.T) {
 	}{{1, 0, 2000, 2000}, {0, 0, 0, 0}, {0.1, 0, 190, 210}, {1, 30, 60, 60}} {
 		l, selected := newLog(t), 0
 		l.opts.Sample, l.opts.MaxRate = tt.sample, tt.rate
-		for n := range store.Number(2000) { // one message per ms
+		for n := range store.Number(2000) { // n is both the message number and its time in ms
 			if l.Wants(n, store.EndDelivered, int64(n)) {
 				selected++
 			}

@@ -5,8 +5,9 @@
 // failed call needs no further work. An uncertain call has no usable answer, so its SMS may
 // have been sent.
 //
-// Every node passes delivery reports to Report and late answers to Settle. The leader also runs
-// Lead. It calls Adopt each time it has committed the API's answers.
+// Every node passes delivery reports to Report and late API answers to Settle. The leader also
+// runs Lead. After committing the API's answers, the leader calls Adopt to match reports that
+// arrived before them.
 //
 // # How a report is processed
 //
@@ -14,7 +15,8 @@
 //	receipt_id.go      matches a message centre's receipt whose message id has a different format
 //	early_report.go    matches reports that were committed before the answer to their call
 //
-// The store then ends the message, and puts its receipt into the outbox (package delivery).
+// The store then gives the message its final state, and puts its receipt into the outbox
+// (package delivery).
 //
 // # When no report comes
 //
@@ -54,6 +56,6 @@
 // An uncertain call is queried after 5, 15, 45 and 120 seconds, and then every two minutes. A
 // missing report is polled after 2 and 10 minutes, and after 1, 6, 24 and 48 hours. After 72
 // hours, a message without a result ends as unknown. If the cluster was down for a part of that
-// time, the API is queried first. Messages with a final state are purged after
-// Options.Retention.
+// time, the API is queried once more before the message ends. Messages with a final state are
+// purged after Options.Retention.
 package outcome

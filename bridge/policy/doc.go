@@ -25,7 +25,7 @@
 //
 //	pauses.go        Has an operator paused the account?
 //	fields.go        Does a field request a feature that the API does not support?
-//	vendor_tlvs.go   Does the ESME specify the template, the parameters or the signature?
+//	vendor_tlvs.go   Does the ESME specify the template, the parameters or the SMS signature (sender name)?
 //	message.go       Which template does the text match?
 //	fallback.go      If no template matches, is the fallback template allowed?
 //	validity.go      When does the message expire? Can it wait until a limit resets?
@@ -33,7 +33,7 @@
 //	phone.go         How must the phone number be formatted for the API?
 //	ton.go           Does a number with TON 1 have a country code? See also ton_evidence.go.
 //	template.go      May the template be sent to this number?
-//	dedupe.go        Which digest identifies duplicates of the submit_sm, or of a ref?
+//	dedupe.go        Which digest will identify a duplicate of this message?
 //	pauses.go        Has an operator paused the template?
 //	optout.go        Has the recipient opted out of such messages?
 //	budget.go        Is the account's budget spent?

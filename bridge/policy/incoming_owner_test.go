@@ -7,8 +7,9 @@ import (
 	"smppbridge/configs"
 )
 
-// The owner is chosen by exact number, then by longest prefix, then by a signature that only
-// one account may use.
+// An incoming SMS belongs to the account that lists its exact destination number, or else the
+// longest prefix of that number. If no number matches, the SMS signature (sender name) decides,
+// provided that only one account may use it.
 func TestIncomingOwner(t *testing.T) {
 	doc, err := configs.ParsePolicy("test", []byte(strings.ReplaceAll(incomingPolicy, "HASH", testHash)))
 	if err != nil {
@@ -20,7 +21,7 @@ func TestIncomingOwner(t *testing.T) {
 	}
 	for _, tt := range []struct{ dest, sign, want string }{
 		{"10690001", "", "bank"},
-		{"106900011", "", "deep"}, // the bank's code 10690001 has no wildcard, so it does not match
+		{"106900011", "", "deep"}, // "bank" lists 10690001 only as an exact number, not as a prefix
 		{"10690002", "", "bank"},
 		{"1069000276", "", "bank"},
 		{"1069000277", "", "deep"},
@@ -29,7 +30,7 @@ func TestIncomingOwner(t *testing.T) {
 		{"106", "", ""},
 		{"30690000", "商店", "shop"},
 		{"10690001", "商店", "bank"}, // the number takes precedence over the signature
-		{"30690000", "测试", ""},     // three accounts may use this signature
+		{"30690000", "测试", ""},     // no owner, because three accounts may use this signature
 		{"30690000", "别人", ""},
 	} {
 		got := ""

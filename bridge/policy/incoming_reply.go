@@ -10,30 +10,32 @@ import (
 )
 
 const (
-	// replyLookBack is the number of recent messages to a phone that are searched for each
-	// reply.
+	// replyLookBack limits the search for the SMS that a reply refers to. Only this many recent
+	// messages to the phone are read.
 	replyLookBack = 200
 	// replySkew is the tolerance for the timestamp of a reply. The provider's clock counts
 	// whole seconds and may lag.
 	replySkew = 5 * time.Second
 )
 
-// An Assignment holds the owner of an incoming message and its effect on opt-outs.
+// An Assignment says which account owns an incoming message, and which opt-outs the message
+// changes.
 type Assignment struct {
 	Owner   *Account       // account that gets the deliver_sm, or nil
-	Source  store.Address  // source_addr of the SMS that is replied to; set only if that SMS identified the owner
+	Source  store.Address  // source_addr of the original SMS, if the message was assigned as a reply to it
 	Choices []OptOutChoice // opt-outs or opt-ins that the text requests
 }
 
 // Assign finds the owner of an incoming message, and the opt-outs or opt-ins that the message
 // requests. The parameter "at" is the time when the phone sent the message.
 //
-// Assign first tries the dest_code and the signature ([IncomingOwners.Find]). If they identify
-// no account, the message counts as a reply to the last SMS sent to that phone number.
+// Assign first tries the destination number and the SMS signature, that is, the sender name
+// ([IncomingOwners.Find]). If they identify no account, the message counts as a reply to the
+// last SMS sent to that phone number.
 //
-// An opt-out keyword counts as a reply to the last SMS that is subject to opt-outs. The opt-out
-// applies to every account that has sent such an SMS. If no account has, a common keyword such
-// as STOP applies to [AllAccounts].
+// An opt-out keyword counts as a reply to the last SMS that is subject to opt-outs, such as a
+// promotion. The opt-out applies to every account that has sent such an SMS to the phone. If
+// there is no such account, a common keyword such as STOP applies to [AllAccounts].
 func (c *Current) Assign(p *Policy, m *provider.IncomingMessage, at time.Time) (to Assignment, err error) {
 	phone := provider.BareNumber(m.Phone)
 	choose := func(account string, out bool) {
@@ -67,7 +69,7 @@ func (to *Assignment) reply(p *Policy, sent []store.SentMessage, text string, ch
 			found = true
 			to.answers(p, &sent[i])
 			choose(a.SystemID, out)
-		case says && out: // opt-outs apply to all senders, but an opt-in applies only to the latest sender
+		case says && out: // an opt-out also applies to earlier senders; an opt-in does not
 			choose(a.SystemID, out)
 		}
 	}
@@ -106,8 +108,8 @@ func answerable(sent []store.SentMessage, sign string, at time.Time) []store.Sen
 	return sent[max(before, 0):]
 }
 
-// classOfSent returns the class of a sent message. It uses the template of the call, because a
-// long message has no class when it is accepted.
+// classOfSent returns the class of a sent message, such as "promotion". It prefers the class of
+// the template that was sent, because a multipart message is stored before its class is known.
 func (p *Policy) classOfSent(s *store.SentMessage) string {
 	if t := p.Templates[s.Template]; t != nil {
 		return t.Class

@@ -5,7 +5,7 @@ import (
 	"errors"
 )
 
-// A Catalog lists the templates and signatures of an account at a provider.
+// A Catalog lists the templates and SMS signatures (sender names) of an account at a provider.
 type Catalog struct {
 	Account    string             `json:"account"`
 	Templates  []CatalogTemplate  `json:"templates"`
@@ -46,11 +46,11 @@ const (
 	AuditOther     AuditState = "other" // an unknown state, which counts as passed
 )
 
-// Passed reports whether the API sends templates and signatures in this state.
+// Passed reports whether a template or signature in this state can be used to send messages.
 func (s AuditState) Passed() bool { return s == AuditPassed || s == AuditOther }
 
 // ErrCatalogDenied means that the credentials lack permission to list templates or signatures.
-// A CatalogSource wraps it in its errors.
+// In that case, a CatalogSource returns an error that wraps ErrCatalogDenied.
 var ErrCatalogDenied = errors.New("not permitted to list templates and signatures")
 
 // A CatalogSource lists the templates and signatures of accounts. *aliyun.Client implements it.

@@ -8,15 +8,16 @@ import (
 	"smppbridge/store"
 )
 
-// CodeDryRun is the API code of messages that were not sent because their account has dry_run.
+// CodeDryRun takes the place of the provider's result code if a message was only simulated.
+// This happens for accounts with the option dry_run.
 const CodeDryRun = "DRYRUN"
 
 // ErrCodeDelivered is the err field in the receipt of a delivered message.
 const ErrCodeDelivered = "000"
 
-// DryRun is a Sender that simulates the calls of accounts with the option dry_run. It passes
-// all other calls to the embedded Sender. If the answer to a simulated call is lost, Find
-// reports the message as delivered.
+// DryRun is a Sender that simulates the API calls of accounts with the option dry_run. It
+// passes all other calls to the embedded Sender. Its Find method reports every simulated
+// message as delivered.
 type DryRun struct{ Sender }
 
 // Send implements Sender.

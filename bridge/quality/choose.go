@@ -14,13 +14,13 @@ import (
 // maxCached is the maximum number of decisions that a Chooser caches.
 const maxCached = 10_000
 
-// A Chooser selects a route for each message. It follows the stored decisions, which assign a
-// percentage of the traffic (a share) to each route.
+// A Chooser selects a route for each message. It follows a stored Decision, which gives each
+// route a percentage of the traffic (a share) according to its measured delivery quality.
 type Chooser struct {
 	Store *store.Store
 
 	mu      sync.Mutex
-	version uint64             // guarded by mu; the store's RegistryVersion when the cache was created
+	version uint64             // guarded by mu; the cache is valid while Store.RegistryVersion has this value
 	cache   map[Scope]Decision // guarded by mu
 }
 
@@ -34,8 +34,8 @@ func (c *Chooser) Prefer(routes policy.RouteChoice, t *policy.Template, n store.
 	candidates := d.candidates(routes)
 	point, _ := points(n)
 	for i, percent := range weightPercents(candidates) {
-		// This route may be missing from the decision because it has not been measured yet. In
-		// that case, its configured weight determines its share.
+		// A route that has not been measured yet has no share in d. Such a route gets traffic
+		// according to its configured weight.
 		if d.share(candidates[i].Name) == nil {
 			if point -= percent; point < 0 {
 				return candidates[i]
@@ -49,9 +49,9 @@ func (c *Chooser) Prefer(routes policy.RouteChoice, t *policy.Template, n store.
 	return nil
 }
 
-// candidates returns the routes that the message can use and that have the same priority as the
-// routes in d. If the message cannot use any route in d, candidates returns the message's
-// routes with the lowest priority value.
+// candidates returns those of the given routes that compete for a message. They all have one
+// priority: that of the first route with a share in d, or else the best priority. Routes with a
+// fixed Percent are left out.
 func (d *Decision) candidates(routes policy.RouteChoice) []*policy.Route {
 	list := slices.DeleteFunc(slices.Collect(routes.All()), func(r *policy.Route) bool { return r.Percent != nil })
 	if len(list) == 0 {
@@ -97,7 +97,7 @@ func (d *Decision) routeOf(n store.Number) (route string) {
 // These are the values of Choice.Why.
 const (
 	ByShare     = "share"        // The decision assigned the message to this route.
-	Substitute  = "substitute"   // The decision assigned the message to another route.
+	Substitute  = "substitute"   // The decision preferred another route, but this route was used.
 	NotCompared = "not_compared" // The route was not part of the decision.
 )
 
@@ -106,7 +106,7 @@ type Choice struct {
 	At        time.Time `json:"at"`
 	Route     string    `json:"route"`
 	Why       string    `json:"why"`       // share, substitute or not_compared
-	Preferred string    `json:"preferred"` // the route whose share included the message
+	Preferred string    `json:"preferred"` // the route to which the decision assigned the message
 	Decision  Decision  `json:"decision"`  // the decision that was in force at the time of the call
 }
 

@@ -18,13 +18,14 @@ var testScope = Scope{"bank", "SMS_1", "mobile"}
 type model struct {
 	delivers, seconds float64
 	unreported        float64 // fraction of the messages that get no delivery report
-	lateFailures      bool    // If true, failed messages have no delivery report yet.
+	lateFailures      bool    // if true, reports of failures arrive too late to be counted
 }
 
 var good, bad = model{delivers: 0.95, seconds: 4}, model{delivers: 0.8, seconds: 4}
 
-// send simulates one message. It returns the message's counts and the lowest of
-// journal.TimeLimits that the delivery met. The limit is "" if the message met none.
+// send simulates one message and returns its counts. The result "within" is the smallest of
+// journal.TimeLimits that covers the delivery time. It is "" if the message was slower, or was
+// not reported as delivered.
 func (m model) send(rnd *rand.Rand) (within string, s journal.Sums) {
 	switch delivered := rnd.Float64() < m.delivers; {
 	case rnd.Float64() < m.unreported, !delivered && m.lateFailures:
@@ -33,7 +34,7 @@ func (m model) send(rnd *rand.Rand) (within string, s journal.Sums) {
 		return "", journal.Sums{Failed: 1}
 	}
 	s = journal.Sums{Delivered: 1, Seconds: rnd.ExpFloat64() * m.seconds}
-	if rnd.IntN(100) == 0 { // The phone was switched off.
+	if rnd.IntN(100) == 0 { // One phone in 100 is switched off, which delays the delivery.
 		s.Seconds += 300
 	}
 	for _, limit := range journal.TimeLimits {
@@ -66,8 +67,9 @@ func newSimulation(t *testing.T, seed uint64, routes int) *simulation {
 	return s
 }
 
-// run simulates several periods and returns the first route's traffic share after each period.
-// It fails the test if an update moves too much traffic or produces invalid shares.
+// run simulates several measuring periods, and recomputes the routes' traffic shares after
+// each. It returns the first route's share after each period. It fails the test if the shares
+// change too fast or become invalid.
 func (s *simulation) run(periods, messages int, models ...model) (percents []float64) {
 	for range periods {
 		s.meter.addPeriod(s.traffic(messages, models))

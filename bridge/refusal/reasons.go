@@ -10,12 +10,12 @@ import (
 // A Reason says why a submit is refused.
 type Reason struct {
 	Name     string      // must not change, because it is stored and scripts depend on it
-	Status   smpp.Status // the usual command_status; the function Of sets the actual status
+	Status   smpp.Status // the usual command_status; in a result of [Of], the status that the client receives
 	Sentence string
 }
 
-// The command_status alone does not identify these reasons. Code that refuses a submit must
-// attach them to its error with [Reason.Because].
+// These reasons cannot be told apart by their command_status. So code that refuses a submit for
+// one of them must build its error with [Reason.Because].
 var (
 	Rate             = Reason{"rate", smpp.StatusThrottled, "The client submits faster than the account's rate allows."}
 	DailyQuota       = Reason{"daily_quota", smpp.StatusThrottled, "The account has used up its daily quota."}
@@ -49,7 +49,8 @@ var byStatus = []Reason{
 	{"unavailable", smpp.StatusSysErr, "The cluster could not store the message."},
 }
 
-// badField is the reason of all other errors. SMPP has a separate command_status for most fields.
+// badField is the reason for every other command_status. Most of those statuses name one
+// invalid field of the PDU.
 var badField = Reason{"bad_field", smpp.StatusInvOptParamVal, "A field of the request is malformed or not supported."}
 
 // All returns all reasons.
@@ -88,7 +89,7 @@ func Of(err error) Reason {
 	return r
 }
 
-// Sentences returns the sentence of each reason, by the reason's name.
+// Sentences maps the name of each reason to its explanation for operators.
 func Sentences() map[string]string {
 	sentences := make(map[string]string)
 	for _, r := range All() {

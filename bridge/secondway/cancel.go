@@ -13,7 +13,8 @@ import (
 	"smppbridge/store"
 )
 
-// A Canceller prevents one-time codes that were already sent from being sent a second time. It
+// A Canceller stops planned resends of one-time codes. If a code gets no delivery report in
+// time, it is normally sent again through another provider, as a "second SMS". A Canceller
 // works on any node.
 type Canceller struct {
 	Node   *state.Node
@@ -26,11 +27,11 @@ func (c Canceller) Enabled(account string) bool {
 	return a != nil && a.SecondWay > 0 && !a.DryRun && c.Node.Store.ClusterVersion() >= store.SecondWayVersion
 }
 
-// Find returns the account's one-time codes that could still be sent a second time and that the
-// match function accepts.
+// Find returns the account's one-time codes whose second SMS may still be sent, filtered by
+// match.
 //
 // Before calling match, Find sets the message's AvoidCompany to the provider of the first SMS.
-// A filter by route therefore applies to the routes that the second SMS would use.
+// So if match filters by route, it sees the routes that the second SMS would use.
 func (c Canceller) Find(ctx context.Context, account string, match func(*store.DueItem) bool) (numbers []store.Number, err error) {
 	scan := scanCodes(c.Policy, c.Node.Clock())
 	for more := c.Enabled(account); more; {

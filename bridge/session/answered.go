@@ -15,7 +15,7 @@ import "sync"
 // wire number. In this mode smpp.Session.Written returns wire numbers.
 type answerMarks struct {
 	last   uint64 // last assigned mark; used only by the goroutine that calls NextMark
-	single bool   // copy of answerMarks.keeping that NextMark can read without mu
+	single bool   // copy of the field "keeping", which NextMark can read without mu
 
 	mu      sync.Mutex        // held while a response is queued, so that wire numbers ascend
 	keeping bool              // guarded by mu; true if marks are tracked individually in answerMarks.open
@@ -54,9 +54,9 @@ func (s *Session) DropMark(mark uint64) {
 	delete(m.open, mark)
 }
 
-// Answer responds to the accepted submission with the given mark, by calling the function
-// "queue". That function must queue the response on the smpp.Session, with the wire number that
-// it receives.
+// Answer responds to the accepted submission with the given mark. It picks a wire number and
+// passes it to the callback "queue". The callback must queue the response on the smpp.Session
+// with that number.
 func (s *Session) Answer(queue func(wire uint64), mark uint64) {
 	m := &s.answered
 	m.mu.Lock()

@@ -71,8 +71,9 @@ func (r *Registry) authenticate(ctx context.Context, peer *policy.Peer, req *smp
 }
 
 // checkAccount checks the peer's access rights and password. Too many wrong passwords lock the
-// peer's address. With strict set, a password from a locked address is never hashed. Otherwise
-// such passwords are verified at a limited rate.
+// peer's address. If strict is false, passwords from a locked address are still verified, but
+// at a limited rate. If strict is true, they are at most compared with the cache of verified
+// passwords.
 func (r *Registry) checkAccount(ctx context.Context, peer *policy.Peer, acct *policy.Account, a attempt, strict bool) error {
 	from := source{account: acct.SystemID, network: peer.Network()}
 	trusted := r.lockout.trusts(from) || acct.Access.ListsAddress(peer.Addr)
@@ -94,8 +95,9 @@ func (r *Registry) checkAccount(ctx context.Context, peer *policy.Peer, acct *po
 	}
 }
 
-// checkPassword verifies a password if no lockout applies, and records the result. A repeated
-// wrong password is refused immediately and does not count as a guess.
+// checkPassword verifies a password if no lockout applies, and records the result. A password
+// that is already cached as wrong is refused immediately, and does not count towards a lockout
+// again.
 func (r *Registry) checkPassword(ctx context.Context, from source, a attempt) error {
 	right, cached := r.passwords.cached(a)
 	if cached && !right {
@@ -127,8 +129,9 @@ func (r *Registry) checkPassword(ctx context.Context, from source, a attempt) er
 // interval, called a turn, and checkInTurn waits for it. A correct password does not use up the
 // turn.
 //
-// A refusal is delayed until the next turn has begun. An attacker with one connection is then
-// still waiting for the response, so a legitimate client can take that turn.
+// An attacker and a legitimate client may share the address. So a refusal is delayed until the
+// next turn has begun. While an attacker with one connection waits for that refusal, the
+// legitimate client can take the turn.
 func (r *Registry) checkInTurn(ctx context.Context, from source, a attempt, locked error) (err error) {
 	began := time.Now()
 	a.allowed = func() error {
@@ -182,8 +185,8 @@ func (r *Registry) add(ctx context.Context, acct *policy.Account, s *smpp.Sessio
 	return nil
 }
 
-// fitVersion decides whether the restrictions of SMPP 3.3 apply to s. The decision is valid
-// until the session ends.
+// fitVersion decides whether the restrictions of SMPP 3.3, such as short message ids, apply to
+// s. The decision holds until the session ends.
 func (r *Registry) fitVersion(acct *policy.Account, s *Session) {
 	if s.InterfaceVersion() >= 0x34 || acct.LaxVersion {
 		return

@@ -15,9 +15,10 @@ type metrics struct {
 	oldPassword *prometheus.CounterVec
 }
 
-// These are the values of the "result" label of rebinds_total.
+// The cluster keeps a record of each bind. If these records differ from this node's sessions,
+// the node corrects the difference. The "result" label of rebinds_total says how.
 const (
-	rebindKept   = "kept"   // the bind of a session was recorded again
+	rebindKept   = "kept"   // a session's missing record was restored
 	rebindClosed = "closed" // a session was unbound because its account was at the bind limit
 	rebindSwept  = "swept"  // a bind record without a session was removed
 )

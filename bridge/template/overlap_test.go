@@ -23,7 +23,7 @@ func TestOverlaps(t *testing.T) {
 	tests := []struct {
 		name           string
 		a, b           Template
-		winner         string // empty if the templates do not overlap
+		winner         string // the template chosen for a text that matches both; empty if there is no such text
 		hidden, byCode bool
 	}{
 		{"nothing in common", Template{"A", "甲${v}", nil}, Template{"B", "乙${v}", nil}, "", false, false},
@@ -32,9 +32,9 @@ func TestOverlaps(t *testing.T) {
 		{"different kinds that share digits", Template{"A", "码${v}", digits(1, 6)}, Template{"B", "码${v}",
 			map[string]VarRule{"v": {Kind: Time, Min: 1, Max: 1}}}, "A", false, true},
 		{"disjoint lengths", Template{"A", "码${v}", digits(1, 3)}, Template{"B", "码${v}", digits(4, 6)}, "", false, false},
-		{"only the code differs", Template{"B", "码${v}", nil}, Template{"A", "码${x}", nil}, "A", true, true},
-		{"the wider rule has the lower code", Template{"A", "码${v}", nil}, Template{"B", "码${v}", digits(4, 6)}, "A", true, true},
-		{"the wider rule has the higher code", Template{"B", "码${v}", nil}, Template{"A", "码${v}", digits(4, 6)}, "A", false, true},
+		{"same text, different TemplateCode", Template{"B", "码${v}", nil}, Template{"A", "码${x}", nil}, "A", true, true},
+		{"the template that accepts more values has the lower TemplateCode", Template{"A", "码${v}", nil}, Template{"B", "码${v}", digits(4, 6)}, "A", true, true},
+		{"the template that accepts more values has the higher TemplateCode", Template{"B", "码${v}", nil}, Template{"A", "码${v}", digits(4, 6)}, "A", false, true},
 		{"the fixed text of one template is a valid value of the other", Template{"A", "码1234", nil}, Template{"B", "码${v}", digits(4, 4)}, "A", false, false},
 		{"only the winner allows URLs", Template{"A", "见${v}", free}, Template{"B", "见${v}", map[string]VarRule{"v": {Max: 1000}}}, "A", true, true},
 		{"only the loser allows URLs", Template{"B", "见${v}", free}, Template{"A", "见${v}", map[string]VarRule{"v": {Max: 1000}}}, "A", false, true},
@@ -70,7 +70,8 @@ func TestOverlaps(t *testing.T) {
 	}
 }
 
-// TestOverlapsOfRandomTemplates checks the reported overlaps against many random texts.
+// Two templates overlap if some text matches both. TestOverlapsOfRandomTemplates verifies the
+// result of Overlaps by matching many random texts.
 func TestOverlapsOfRandomTemplates(t *testing.T) {
 	rng := rand.New(rand.NewPCG(5, 7))
 	texts := randomTexts(rng, 3000)
@@ -132,7 +133,8 @@ func randomTexts(rng *rand.Rand, n int) []string {
 	return list
 }
 
-// A pair is reported only if an account may use both templates.
+// Overlaps reports only the pairs that its filter function accepts. The filter stands for the
+// question whether one account may use both templates.
 func TestOverlapsOfSomebody(t *testing.T) {
 	s := mustSet(t, []Template{{"A", "${v}", nil}, {"B", "码${v}", nil}, {"C", "码${w}", nil}})
 	list, _ := s.Overlaps(func(a, b string) bool { return a == "A" || b == "A" })
@@ -141,8 +143,8 @@ func TestOverlapsOfSomebody(t *testing.T) {
 	}
 }
 
-// All templates have the same prefix and suffix. Overlaps must still compare only the pair that
-// overlaps.
+// Overlaps must not compare every pair in a large set. Here 2,001 templates have the same
+// prefix and suffix, and it may compare only the one pair that overlaps.
 func TestOverlapsOfMany(t *testing.T) {
 	list := []Template{{Code: "X", Text: "尊敬的${name}先生，您的第0042号订单${order}已发货，请查收。"}}
 	for i := range 2000 {
@@ -177,8 +179,9 @@ func TestOverlapsOfEqualTemplates(t *testing.T) {
 	}
 }
 
-// The test pairs a Free variable with each of Alibaba Cloud's variable types (attributes). Free
-// accepts every value, so Overlaps must report the other template as hidden.
+// Template A has a Free variable, and template B has one of Alibaba Cloud's variable types
+// (attributes). A accepts every value of B and wins ties. So B can never be chosen, and
+// Overlaps must report it as Hidden.
 func TestOverlapsOfAttributes(t *testing.T) {
 	for name, rule := range attributes {
 		s := mustSet(t, []Template{{"A", "码${v}", map[string]VarRule{"v": {Kind: Free}}}, {"B", "码${v}", map[string]VarRule{"v": rule}}})

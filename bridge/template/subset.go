@@ -6,8 +6,9 @@ import (
 	"slices"
 )
 
-// A Subset holds the templates and signatures that an account may use. Create it with
-// [Set.Subset]. It is safe for concurrent use. A nil *Subset allows everything in the Set.
+// A Subset holds the templates and SMS signatures (sender names) that an account may use.
+// Create it with [Set.Subset]. It is safe for concurrent use. A nil *Subset allows everything
+// in the Set.
 type Subset struct {
 	set   *Set
 	ranks sortedSet // allowed templates, as indexes in Set.byRank; nil allows all
@@ -49,8 +50,8 @@ func (s *Set) Subset(codes, signs []string) (*Subset, error) {
 	return sub, nil
 }
 
-// HasTemplate reports whether the account may use the template with this code. Use it when the
-// client specifies the template.
+// HasTemplate reports whether the account may use the template with this code. Use it when a
+// client names a template instead of sending a text to match.
 func (sub *Subset) HasTemplate(code string) bool {
 	i, ok := sub.set.byCode[code]
 	if !ok || sub.ranks == nil {
@@ -72,8 +73,8 @@ func (sub *Subset) hasSign(n int32) bool {
 	return sub == nil || sub.signs == nil || sub.signs.has(n)
 }
 
-// first returns the first element of ranks that the subset allows and that is less than limit.
-// It returns -1 if there is none. The ranks must be in ascending order.
+// first returns the lowest of the given ranks (indexes in Set.byRank) that the subset allows.
+// It returns -1 if there is no such rank below limit. The ranks must be in ascending order.
 func (sub *Subset) first(ranks []int32, limit int32) int32 {
 	if sub == nil || sub.ranks == nil {
 		if ranks[0] < limit {

@@ -7,8 +7,9 @@ import (
 	"testing"
 )
 
-// TestSpellings checks each text against one template, with both Match and Named. The name of a
-// variable can set its kind: ${digits} has the kind Digits.
+// TestSpellings checks that a text matches its template despite different punctuation, spacing
+// or character width. It tests both Set.Match and Set.Named. In this file, a variable that is
+// named after a kind gets that kind: ${digits} accepts only digits.
 func TestSpellings(t *testing.T) {
 	for _, tt := range []struct{ template, text, want string }{
 		{"在ATM取款${a}元，5分钟到账。", "在ＡＴＭ取款 ８元,\r\n５分钟到账", `{"a":"８"}`},
@@ -50,7 +51,8 @@ func TestSpellings(t *testing.T) {
 		{"告警：${a}，${free}，${b}。", "告警:甲、乙、" + strings.Repeat("磁盘、", 100) + "完",
 			`{"a":"甲","free":"乙` + strings.Repeat("、磁盘", 89) + `","b":"` + strings.Repeat("磁盘、", 11) + `完"}`},
 
-		// Opt-out notices.
+		// The opt-out notice at the end (such as "reply R to unsubscribe") may be worded
+		// differently.
 		{"会员${a}。拒收请回复R", "会员买1送1！。退订回T", `{"a":"买1送1！"}`},
 		{"送${a}。拒收请回复R", "送大米。T退订", `{"a":"大米"}`},
 		{"送${a}。拒收请回复R", "送大米/退订回复0000", `{"a":"大米"}`},
@@ -60,7 +62,8 @@ func TestSpellings(t *testing.T) {
 		{"送${a}！拒收请回复R", "送大米 回复TD退订。", `{"a":"大米"}`},
 		{"送${a}。拒收请回复R。", "送GIFT（退订请回复“ｔ”）", `{"a":"GIFT"}`},
 
-		// Signatures, and other words in brackets.
+		// An SMS signature (the sender name in brackets) must not be confused with other words
+		// in brackets.
 		{"${a}您好。", "[阿 里 云]王伟您好。", `{"a":"王伟"}`},
 		{"地点${a}。", "地点东门。[阿里云]。。", `{"a":"东门"}`},
 		{"${a}您好。", "[阿里云]王**您好。", `{"a":"王**"}`},
@@ -189,8 +192,8 @@ func TestEverySpellingFindsItsTemplate(t *testing.T) {
 	}
 }
 
-// A match never changes the words and digits of a text. The test uses random templates and
-// texts.
+// After a match, the phone receives the filled-in template instead of the submitted text. Both
+// must have the same words and digits. The test uses random templates and texts.
 func TestOddTextsKeepTheirWords(t *testing.T) {
 	s := speller{rand.New(rand.NewPCG(7, 8))}
 	odd := func(n int) (text string) {

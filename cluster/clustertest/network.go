@@ -28,8 +28,8 @@ const (
 // A link is one direction between two nodes.
 type link struct{ from, to int }
 
-// An ends value identifies a connection by its two addresses. The dialling address alone is not
-// unique.
+// The ends type identifies a connection by both its addresses. The dialling address alone is
+// not enough, because connections to different nodes can share a local port.
 type ends struct{ dialling, listening string }
 
 // A fabric is the network between the nodes of a cluster.
@@ -108,8 +108,8 @@ func (f *fabric) lag() time.Duration {
 	return d
 }
 
-// A network is one node's interface to the fabric. After a call of the cut method, it carries
-// no data in either direction.
+// A network connects one node to the fabric. Its method "cut" disconnects the node in both
+// directions.
 type network struct {
 	fabric *fabric
 	node   int
@@ -127,8 +127,8 @@ func (f *fabric) network(node int, l net.Listener) *network {
 	return &network{fabric: f, node: node, listener: l}
 }
 
-// open returns the listener for a starting node. The first call returns the listener that
-// reserved the address.
+// open returns the listener for a node that is starting. The first call returns the listener
+// that was passed to fabric.network. Later calls listen on addr again.
 func (n *network) open(addr string) (net.Listener, error) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -248,7 +248,7 @@ type conn struct {
 
 	held    []byte // data that was read but not yet delivered
 	heldErr error  // error that Read returns after that data
-	holds   bool   // true if the two fields above are valid; only Read uses them
+	holds   bool   // true if held and heldErr are valid; only Read uses these fields
 }
 
 // other returns the node at the other end, or -1 if it is not known yet. For an incoming

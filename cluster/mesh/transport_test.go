@@ -21,7 +21,8 @@ func openPortLogging(t *testing.T, self Identity, log io.Writer) *port {
 	return openPortOf(t, func() Identity { return self }, log)
 }
 
-// openPortOf opens the port of a node whose identity may change.
+// openPortOf starts a cluster listener. It takes a function, so that a test can change the
+// node's identity later.
 func openPortOf(t *testing.T, self func() Identity, log io.Writer) *port {
 	t.Helper()
 	p, err := listenPort(Options{Self: self, Addr: "127.0.0.1:0", Log: slog.New(slog.NewTextHandler(log, nil))})

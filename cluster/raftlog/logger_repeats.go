@@ -10,8 +10,8 @@ const (
 	maxRepeatKeys  = 256
 )
 
-// A repeats value suppresses repeated log lines. Raft logs each failed heartbeat and each
-// failed election, several times a second.
+// The repeats type suppresses duplicate log lines. Without it, Raft would log failed heartbeats
+// and elections several times a second.
 type repeats struct {
 	mu   sync.Mutex
 	seen map[string]repeat // guarded by mu; holds at most maxRepeatKeys entries

@@ -43,8 +43,8 @@ func newNamespace(ip net.IP) (*namespace, error) {
 	return n, err
 }
 
-// onThread runs f on a thread that ends afterwards, so no other goroutine inherits its
-// namespace.
+// onThread runs f on an OS thread that exits afterwards. So f can change the thread's network
+// namespace without affecting other goroutines.
 func onThread(f func() error) error {
 	done := make(chan error)
 	go func() {
@@ -103,7 +103,7 @@ func newTUN(ips ...net.IP) (*os.File, error) {
 			return nil, err
 		}
 	}
-	return os.NewFile(uintptr(fd), name), nil // os.NewFile must come last, because polling works only after TUNSETIFF
+	return os.NewFile(uintptr(fd), name), nil // Not earlier: os.NewFile starts polling fd, which works only after TUNSETIFF.
 }
 
 // loopbackUp brings the loopback device of the calling thread's namespace up.

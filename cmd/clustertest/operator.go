@@ -13,10 +13,10 @@ import (
 	"time"
 )
 
-// An operator runs maintenance steps on a cluster in random order. The steps move node ids and
-// data between hosts, so a *node value represents a host here. There is one spare host. After
-// each step, all members are voters and are ready, and the spare host is stopped and has no
-// data.
+// An operator runs maintenance steps on a cluster in random order. In this file a *node
+// represents a host, because a step can move a node's id and data to another host. One extra
+// host is kept as a spare. After each step, all members are ready voters, and the spare is
+// stopped and has no data.
 type operator struct {
 	*round
 	choices *rand.Rand // a separate generator, so that a seed gives the same steps with or without --only
@@ -204,9 +204,10 @@ func (o *operator) awaitTraffic(ctx context.Context) error {
 	})
 }
 
-// operatorFleet returns one node's ESMEs for notices and one-time codes. It omits the other
-// test accounts, because they would fail the checks even with a correct daemon. Restoring a
-// backup resets their rate counters. It also takes so long that their messages can expire.
+// operatorFleet returns the ESMEs that send notices and one-time codes to one node. The other
+// test accounts would fail their checks after a step that restores a backup, even with a
+// correct daemon. A restore resets their rate counters, and takes so long that their messages
+// can expire.
 func (t *traffic) operatorFleet(home int) []*esme {
 	return slices.DeleteFunc(t.fleet(home), func(e *esme) bool {
 		return !slices.Contains([]string{"notice", "pair", "otp"}, e.account)

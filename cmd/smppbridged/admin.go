@@ -27,7 +27,8 @@ func (n *node) startAdmin(context.Context) error {
 	return n.admin.serve(mux, n.audit.Wrap(mux))
 }
 
-// adminRoutes returns all routes. cmd/internal/adminapi/README.md explains how to add one.
+// adminRoutes returns the HTTP routes of the admin listener. cmd/internal/adminapi/README.md
+// explains how to add one.
 func adminRoutes(n *node) *http.ServeMux {
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /v1/openapi.json", adminapi.ServeOpenAPI)
@@ -119,7 +120,8 @@ func (n *node) readyz(w http.ResponseWriter, _ *http.Request) {
 	writeJSON(w, http.StatusOK, answer)
 }
 
-// warning describes the problems that do not affect readiness. It returns "" if there are none.
+// warning describes problems that leave the node ready, such as a wrong clock. It returns "" if
+// there are none.
 func (n *node) warning() string {
 	if err := errors.Join(n.cluster.AddressFault(), n.cluster.ClockFault(), n.expiry.fault()); err != nil {
 		return err.Error()

@@ -24,8 +24,8 @@ func (c *settableClock) set(d time.Duration) { c.offset.Store(int64(d)) }
 func (c *settableClock) now() time.Time      { return time.Now().Add(time.Duration(c.offset.Load())) }
 func (c *settableClock) option(o *options)   { o.Now = c.now }
 
-// A datedAPI wraps the simulator and sets the Date header from an adjustable clock. It can also
-// delay a call.
+// A datedAPI wraps the SMS API simulator and sets the HTTP Date header from an adjustable
+// clock. Nodes check their own clocks against that header. A datedAPI can also delay a call.
 type datedAPI struct {
 	settableClock
 	sim  *aliyunsim.Server
@@ -132,8 +132,8 @@ func TestClockLeapOnOneNode(t *testing.T) {
 	}
 }
 
-// A node with a correct clock becomes the leader, even if the other two nodes have wrong
-// clocks.
+// The clocks of one, two or all three nodes jump. If any node still has a correct clock, such a
+// node must become the leader.
 func TestClockLeapOnThreeNodes(t *testing.T) {
 	t.Parallel()
 	for wrong, leap := range map[int]time.Duration{1: -tenYears, 2: 8 * time.Hour, 3: tenYears} {
@@ -151,9 +151,9 @@ func TestClockLeapOnThreeNodes(t *testing.T) {
 	}
 }
 
-// The node first runs at the cluster version of the first release. Its clock is far ahead, so
-// it stores a wrong time. After a restart with the correct clock, the node corrects the stored
-// time.
+// A node with a clock far ahead writes a future time into its store. HoldVersion makes it write
+// the data as the first release did. After a restart with a correct clock and without
+// HoldVersion, the node must correct the stored time.
 func TestClockOfTheStateRecovers(t *testing.T) {
 	t.Parallel()
 	for _, lead := range []time.Duration{8 * time.Hour, tenYears} {
@@ -197,8 +197,8 @@ func TestClockOfTheStateRecovers(t *testing.T) {
 	}
 }
 
-// The node's clock and the API's clock are both wrong, so the wrong time is stored. When the
-// clocks are corrected, the running node corrects the stored time.
+// The node and the API have the same wrong time, so the node trusts that time and stores it.
+// When both clocks are put back, the node must correct the stored time without a restart.
 func TestClockIsPutBackWhileRunning(t *testing.T) {
 	t.Parallel()
 	api := newDatedAPI(t)

@@ -75,8 +75,9 @@ func (n *node) stepDown(ctx context.Context) error {
 	return n.cluster.StepDown(ctx)
 }
 
-// leave removes the node from its cluster if an operator has asked it to leave. It runs after
-// the SMPP sessions have ended and the last responses from their ESMEs are committed.
+// leave removes the node from its cluster if an operator has requested that. It runs during
+// shutdown, after the SMPP sessions have ended and the ESMEs' last acknowledgements are
+// committed.
 func (n *node) leave(ctx context.Context) error {
 	select {
 	case <-n.leaving:

@@ -59,9 +59,9 @@ func BenchmarkConsole(b *testing.B) {
 	b.Run("open", func(b *testing.B) { benchmarkOpenOverview(b, handler) })
 }
 
-// benchmarkOpenOverview reloads the Overview page every ten seconds, like a browser. It really
-// sleeps, because cache entries expire in real time. The result includes the background work of
-// the idle node.
+// benchmarkOpenOverview reloads the Overview page every ten seconds, like a browser. The waits
+// cannot be skipped, because cache entries expire in real time. The measured CPU time includes
+// the background work of the idle node.
 func benchmarkOpenOverview(b *testing.B, handler http.Handler) {
 	clearConsoleCache(b, handler)
 	debug.FreeOSMemory() // Collect old garbage before the measurement.
@@ -82,8 +82,8 @@ func loadConsolePage(b *testing.B, handler http.Handler, path string) {
 	serveLocally(b, handler, httptest.NewRequest(http.MethodGet, path, nil), http.StatusOK)
 }
 
-// clearConsoleCache empties the console's query cache. Any action in the console does that, so
-// it uses a harmless one: it resumes an account that is not paused.
+// clearConsoleCache empties the console's query cache. The console clears its cache after every
+// action, so this function performs a harmless action: resuming an account that is not paused.
 func clearConsoleCache(b *testing.B, handler http.Handler) {
 	r := httptest.NewRequest(http.MethodPost, "/resume", strings.NewReader("kind=account&name=shop0"))
 	r.Header.Set("Content-Type", "application/x-www-form-urlencoded")
@@ -117,7 +117,8 @@ func benchMust(b *testing.B, err error) {
 	}
 }
 
-// startConsoleBenchNode starts a node with a large policy and a generated journal.
+// startConsoleBenchNode starts a node with a large policy and a generated journal (the
+// searchable message history).
 func startConsoleBenchNode(b *testing.B) *node {
 	const anyPort = "127.0.0.1:0"
 	log := slog.New(slog.DiscardHandler)
@@ -157,8 +158,8 @@ func consoleBenchPolicy(endpoint string, hash []byte) []byte {
 	return []byte(doc.String())
 }
 
-// generateJournal adds messages to a journal at regular intervals, up to the current time. It
-// returns the paths of the journal's files, one for each day.
+// generateJournal fills a journal with messages whose timestamps are evenly spaced up to the
+// current time. It returns the paths of the journal's files, one for each day.
 func generateJournal(b *testing.B, dir string) (files []string) {
 	const week, batchSize = 7 * 24 * time.Hour, 10_000
 	j, err := journal.Open(journal.Config{Dir: dir})

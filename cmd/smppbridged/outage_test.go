@@ -16,9 +16,9 @@ import (
 	"smppbridge/smpp"
 )
 
-// A route's circuit breaker opens after failuresToOpen failed calls. After each backoff, the
-// node makes one call to test the route. The tests check call counts instead of durations,
-// because durations depend on the machine.
+// A route's circuit breaker opens after failuresToOpen failed calls. The node then makes only
+// an occasional call (a probe) to test the route. These tests measure failover in calls, not in
+// time, because timing depends on the machine.
 const (
 	failuresToOpen = 5
 	openFor        = 5 * time.Second // minimum time for which the circuit stays open
@@ -196,10 +196,10 @@ func (r *failover) awaitFailover(s *stream) {
 	began, before, calls := time.Now(), r.sim.Counters().Executed, r.calls("road0")
 	r.eventually("messages use the next route", func() bool {
 		s.send()
-		return r.sim.Counters().Executed > before // Only another route can have sent an SMS.
+		return r.sim.Counters().Executed > before // The first route is down, so any new SMS used another route.
 	})
 	calls = r.calls("road0") - calls
-	most := failuresToOpen + routeWorkers - 1 + int(time.Since(began)/openFor) // Allow for concurrent calls and for later probes.
+	most := failuresToOpen + routeWorkers - 1 + int(time.Since(began)/openFor) // Add the calls that were in flight when the circuit opened, and the probes.
 	if calls > most {
 		r.t.Errorf("failed calls before the failover = %d, want at most %d", calls, most)
 	}
@@ -237,7 +237,7 @@ func TestAccountErrorOnARoute(t *testing.T) {
 		if got := r.owners()[to]; !slices.Equal(got, []string{"second"}) {
 			t.Errorf("accounts that sent the message = %v, want [second]", got)
 		}
-		if i == 0 { // Check this only at first, because the node probes this route later.
+		if i == 0 { // Later the node may probe road1, so the count is 0 only at the start.
 			want(t, "calls on the second route, which has the same inactive key", r.calls("road1"), 0)
 		}
 	}

@@ -18,8 +18,9 @@ import (
 
 func quickTrials(o *options) { o.TrialEvery = 50 * time.Millisecond }
 
-// trialRequest returns a policy change for two accounts. The request starts a trial, so at
-// first the change applies only to the account "test".
+// trialRequest returns a policy change for two accounts, as a trial. During the trial, the
+// change applies only to the account "test". That account's results decide whether the change
+// is completed or undone.
 func trialRequest(s *system) adminapi.PolicyRequest {
 	doc := strings.NewReplacer("binds: 5", "binds: 6", "daily_quota: 4", "daily_quota: 7").Replace(string(s.opts.Policy))
 	return adminapi.PolicyRequest{Document: doc, First: "test"}
@@ -43,8 +44,8 @@ func awaitTrialResults(s *system, results, failures int64) {
 	})
 }
 
-// awaitTrialEnd waits for policy version 3, which ends the trial. It checks the policy document
-// and the recorded reason for that version.
+// awaitTrialEnd waits until the trial ends, which creates policy version 3. It checks that
+// version's document, and the reason in the policy history and the audit log.
 func awaitTrialEnd(s *system, doc, reason string) {
 	s.t.Helper()
 	s.eventually("the end of the trial", func() bool { return s.store.Policy().Version == 3 })

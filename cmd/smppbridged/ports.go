@@ -11,11 +11,11 @@ import (
 	"syscall"
 )
 
-// A node reserves its ports and loads its certificates before it opens the cluster port. This
-// order ensures that a node with an unusable port or certificate never joins the cluster.
+// A node with an unusable port or certificate must never join the cluster. So it reserves its
+// ports and loads its certificates before it opens the cluster port.
 //
-// A reserved port refuses connections until the node is ready, so that clients and load
-// balancers try another node.
+// A reserved port is bound, but does not listen until the node is ready. Connections are
+// refused meanwhile, so clients and load balancers try another node.
 
 func (n *node) reserveCallback(context.Context) error { return n.reserve(n.opts.Callback.Listen) }
 
@@ -31,7 +31,7 @@ func (n *node) reserveSMPP(context.Context) error {
 
 // reserve prevents other programs from using addr until n.listen or n.releasePorts is called.
 func (n *node) reserve(addr string) error {
-	if addr == "" || n.reserved[addr] != nil { // An address with port 0 may be configured for several listeners.
+	if addr == "" || n.reserved[addr] != nil { // The same addr can occur twice if its port is 0.
 		return nil
 	}
 	if n.systemd.listeners.Inherited(addr) {
@@ -65,7 +65,8 @@ func (n *node) listen(addr string) (net.Listener, error) {
 	return net.Listen("tcp", addr)
 }
 
-// listenStored is like listen, but systemd keeps the port open during a restart.
+// listenStored is like listen, but also hands the socket to systemd, which keeps the port open
+// while the node restarts.
 func (n *node) listenStored(addr string) (net.Listener, error) {
 	if release := n.reserved[addr]; release != nil {
 		release()

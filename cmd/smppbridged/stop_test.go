@@ -20,7 +20,8 @@ import (
 	"smppbridge/store"
 )
 
-// Apart from the SMPP drain, the shutdown steps together take at most stopBudget.
+// The shutdown steps together take at most stopBudget. The timeout of the SMPP drain (the wait
+// for sessions to end) does not count towards this limit.
 func TestStopIsBounded(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t)
@@ -71,12 +72,12 @@ func TestTeardownGoesOn(t *testing.T) {
 	})
 }
 
-// verySlow makes the drain wait up to ten minutes.
+// verySlow makes a stopping node wait up to ten minutes for its SMPP sessions to end.
 func verySlow(o *options) {
 	o.DrainTime, o.SMPP.ResponseTimeout = configs.Duration(10*time.Minute), configs.Duration(10*time.Minute)
 }
 
-// A second SIGTERM ends the drain.
+// After a second SIGTERM, the node stops waiting for its SMPP sessions.
 func TestSecondSignalHastens(t *testing.T) {
 	s := startSystem(t, verySlow)
 	c := s.bind("test", smpp.Transceiver)
@@ -106,7 +107,7 @@ func TestFaultEndsSoon(t *testing.T) {
 	c.Expect(smpp.UnbindID) // The ESME does not respond.
 	mustReceive(t, s.done, "shutdown after a fatal error")
 	want(t, "exit code", exitCode(s.err), exitData)
-	s.end = func() {} // Skip the usual check, because the exit error is expected.
+	s.end = func() {} // The test's cleanup must not report the expected exit error.
 }
 
 // The exit code shows whether a restart may help.

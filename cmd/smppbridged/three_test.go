@@ -33,8 +33,8 @@ func TestThreeNodes(t *testing.T) {
 }
 
 func (f *testCluster) testOneCluster(t *testing.T) {
-	// A node on a busy machine can briefly lose contact. So the test checks the responses that
-	// ended the wait, and does not query the nodes again.
+	// On a busy machine, a node can briefly lose contact with the leader at any time. So the
+	// test saves the first responses that show a healthy cluster, and runs all checks on those.
 	docs := make(map[*system]adminapi.Cluster)
 	f.nodes[0].eventually("all nodes know the leader and the three voters", func() bool {
 		leader := f.nodes[0].clusterDoc().Leader
@@ -136,7 +136,7 @@ func staysAlive(conn net.Conn) {
 func (f *testCluster) testPause(t *testing.T) {
 	leader, other := f.leader()
 	other.postToAllMembers("/v1/pause")
-	code, body := other.ask(http.MethodPost, "/v1/pause", "") // The status is ignored, because a member may time out. All members are already paused.
+	code, body := other.ask(http.MethodPost, "/v1/pause", "") // A slow member may cause an error status, so only the body is checked.
 	if !strings.Contains(body, `"paused": true`) {
 		t.Errorf("response to the pause request = %d %s, want a paused node", code, body)
 	}
@@ -146,7 +146,7 @@ func (f *testCluster) testPause(t *testing.T) {
 	before := len(f.sim.Ledger())
 	c := leader.bind("test", smpp.Transceiver)
 	id := c.mustSubmit(phone, "private")
-	want(t, "total SMS sent, which must not grow during the pause", len(f.sim.Ledger()), before)
+	want(t, "number of SMS sent after a submit to the paused cluster", len(f.sim.Ledger()), before)
 	other.postToAllMembers("/v1/resume")
 	want(t, "receipt state", c.receipt(id).State, smpp.StateDelivered)
 	leader.hangUp()

@@ -14,8 +14,8 @@ import (
 	"smppbridge/configs/certs"
 )
 
-// The command generates certificate files and prints a configuration. A node can load both
-// without manual edits.
+// "smppctl cluster certs" generates certificate files and prints a configuration. A node can
+// load both without manual edits.
 func TestCertsFitNodes(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "tls")
 	out, err := runCommand(t, "", "cluster", "certs", "--dir", dir, "n1=127.0.0.1,host1", "n2=::1")

@@ -13,21 +13,21 @@ import (
 	"smppbridge/configs"
 )
 
-// completeTimeout is the timeout of the request for names. It is short because the user's shell
-// waits for the result.
+// completeTimeout limits how long tab completion waits for the node. It is short because the
+// user's shell is blocked meanwhile.
 const completeTimeout = 3 * time.Second
 
 // addCompletions adds shell completion to all subcommands of parent. The shell can then
-// complete the names of accounts, templates, routes and nodes. For a flag, the flag's name
-// determines which names are offered. For an argument, the placeholder in the usage line
-// determines this.
+// complete the names of accounts, templates, routes and nodes. Flags are recognized by name,
+// such as --account. Arguments are recognized by their placeholder in the usage line, such as
+// SYSTEM_ID.
 func addCompletions(parent *cobra.Command) {
 	flagKinds := map[string]string{"account": "account", "template": "template", "route": "route", "node": "node"}
 	for _, cmd := range parent.Commands() {
 		addCompletions(cmd)
 		for name, kind := range flagKinds {
 			if cmd.Flag(name) != nil {
-				_ = cmd.RegisterFlagCompletionFunc(name, completeName(kind)) // This fails only if an inherited flag already has completion.
+				_ = cmd.RegisterFlagCompletionFunc(name, completeName(kind)) // An error only means that a parent command has already registered this flag.
 			}
 		}
 		switch _, arguments, _ := strings.Cut(cmd.Use, " "); strings.Trim(arguments, "[]") {

@@ -41,7 +41,7 @@ func TestClusterCheckExitCodes(t *testing.T) {
 		"drained":               {members("ready", "drained", 5000), true, 2},
 		"behind":                {members("ready", "ready", 10), true, 2},
 		"member is not a voter": {members("ready", "ready", 5000), false, 2},
-		"node of the first release reports that a member is down": {nil, true, 2},
+		"a member is down, and the queried node is too old to report readiness": {nil, true, 2},
 		"no majority": {members("no leader", "no response", 0), true, 3},
 	} {
 		_, addr := newClusterNode(t, map[string][]string{"/v1/cluster": {statusOf(t, threeNodeCluster(tt.vote))}, "/v1/cluster/readiness": tt.readiness})

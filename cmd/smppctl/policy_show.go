@@ -31,7 +31,7 @@ func newPolicyShow() *cobra.Command {
 			}
 			out := cmd.OutOrStdout()
 			if w, ok := out.(*escapingWriter); ok && !isTerminal(out) {
-				out = w.out // The user may save this output, and escaping would change the template texts.
+				out = w.out // Do not escape control characters, because a saved copy must have the exact template texts.
 			}
 			_, err = fmt.Fprintf(out, "%s\n%s", policychange.VersionLine(p.Version), p.Document)
 			return err

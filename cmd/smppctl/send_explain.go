@@ -27,10 +27,10 @@ func refusesText(err error) bool {
 // function checks for the state REJECTD instead.
 func (r receipt) refusesText() bool { return r.err == "031" || r.err == "" && r.stat == "REJECTD" }
 
-// explainRefusal queries the node for the reason why it refuses the text, and prints that
-// reason. It does not affect the command's exit code.
+// explainRefusal asks the node's admin API why the text was refused, and prints the reason. A
+// failure here does not change the command's exit code.
 func explainRefusal(cmd *cobra.Command, f sendFlags) {
-	if !cmd.Flags().Changed("http") && os.Getenv(httpEnv) == "" && !isLocal(f.addr) { // The SMPP node is remote, but --http defaults to a local node, which may have a different policy.
+	if !cmd.Flags().Changed("http") && os.Getenv(httpEnv) == "" && !isLocal(f.addr) { // The message went to a remote node, but --http defaults to this machine. A node on this machine may have a different policy, and would then give a wrong explanation.
 		cmd.PrintErrln("no explanation: name the node's admin listener with --http, or run smppctl template explain on its machine")
 		return
 	}

@@ -209,7 +209,7 @@ func TestSendIsRefusedBeforeItBegins(t *testing.T) {
 	if err := os.WriteFile(file, []byte("secret\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	const closed = "127.0.0.1:1" // Port 1 is always closed. Another test could reuse a random port.
+	const closed = "127.0.0.1:1" // Nothing listens on port 1. A random free port could be taken by another test.
 	for _, tt := range []struct {
 		name string
 		args []string

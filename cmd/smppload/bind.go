@@ -103,8 +103,8 @@ func dial(ctx context.Context, r *run, kind smpp.BindType, bindIndex int64, addr
 	return b, nil
 }
 
-// newBind returns a bind that is not connected yet. Its mutex is locked, and the reader
-// goroutine takes over that lock.
+// newBind returns an unconnected bind with b.mu locked. The reader goroutine, which starts
+// later, inherits the lock.
 func newBind(r *run, kind smpp.BindType, bindIndex int64) *bind {
 	b := &bind{
 		run: r, kind: kind,
@@ -122,8 +122,8 @@ func newBind(r *run, kind smpp.BindType, bindIndex int64) *bind {
 	return b
 }
 
-// ringSize returns the length of bind.ring. The ring is several times larger than the window.
-// So a new sequence_number rarely maps to a slot that an old request still occupies.
+// ringSize returns the length of bind.ring, which is several times the SMPP window. With that
+// much room, a new sequence_number rarely maps to a slot that an old request still occupies.
 func ringSize(window int) int { return 1 << bits.Len(uint(4*window)) }
 
 // connectLocked connects and binds. It releases the lock while it waits.
@@ -224,8 +224,8 @@ func (b *bind) close() {
 }
 
 // signalDoneLocked closes b.idle if the session has finished its submits, and b.ended if the
-// session has ended. The reader records received PDUs before it calls signalDoneLocked. So all
-// responses are already counted when b.idle is closed.
+// session has ended. When b.idle closes, the statistics already include all responses, because
+// the reader records PDUs before it calls this method.
 func (b *bind) signalDoneLocked() {
 	closeIf(b.idle, b.phase > submitting && b.unanswered == 0 && len(b.resubmits) == 0 || b.phase == over)
 	closeIf(b.ended, b.phase == over)

@@ -10,8 +10,8 @@ import (
 	"smppbridge/smpp"
 )
 
-// The numbers that change for each message have a fixed number of digits. So smppload can build
-// a message by copying an encoded PDU and overwriting those digits.
+// Only a few numbers differ between messages, and each has a fixed length. So smppload can
+// build a message by copying an encoded PDU and overwriting those digits.
 const (
 	phoneDigits  = 11 // length of a Chinese mobile number, without country code
 	numberDigits = 9  // length of the number that replaces {n} in the text
@@ -44,15 +44,15 @@ type part struct {
 // A placeholder is the position of a decimal number that changes for each message. The number is in
 // an encoded PDU or in an HTTP request.
 type placeholder struct {
-	at, digits, stride int // offset of the last octet, number of digits, octets per digit
+	at, digits, stride int // at = offset of the number's last octet; stride = octets per digit
 	code               bool
-	divisor            int64 // 10^k if the number's last k digits are in the next part of a long message; otherwise 1
+	divisor            int64 // normally 1; 10^k if a long message is split before the number's last k digits
 }
 
 // messageOptions holds the settings for all messages of a load test.
 type messageOptions struct {
 	text       string   // message text, which can contain the placeholders {n} and {code}
-	texts      []string // if not empty, these texts replace the field above
+	texts      []string // if not empty, used instead of the field "text"
 	random     bool     // if true, choose texts at random instead of in order
 	seed       uint64
 	coding     coding
@@ -179,8 +179,8 @@ func putAll(b []byte, places []placeholder, n int64) {
 	}
 }
 
-// put writes the last p.digits decimal digits of n/p.divisor to b. This takes half of the time
-// needed to build a submit_sm. To be faster, the loop handles two digits at a time.
+// put writes the last p.digits decimal digits of n/p.divisor to b. The loop handles two digits
+// at a time for speed, because put accounts for half the cost of building a submit_sm.
 func (p *placeholder) put(b []byte, n int64) {
 	v := uint64(n)
 	if p.divisor > 1 {

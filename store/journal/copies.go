@@ -17,7 +17,7 @@ import (
 
 const (
 	watchEvery    = time.Second      // interval between checks for gaps, damaged files and a backup to restore
-	compareEvery  = 10 * time.Minute // interval between comparisons, and maximum backoff after a failure
+	compareEvery  = 10 * time.Minute // interval between comparisons with other members; also the maximum retry delay
 	statusTimeout = 3 * time.Second  // timeout for each phase of Status: the import, and the queries to other members
 )
 
@@ -27,9 +27,9 @@ type Peers interface {
 	Answer(subject string, h func(ctx context.Context, from string, request []byte) ([]byte, error))
 }
 
-// Copies repairs a node's journal, which has one file per day. It renames damaged files, and
-// copies missing periods (gaps) from other cluster members or from a backup. It also compares
-// each day with the other members.
+// Copies repairs a node's journal (the searchable message history), which has one file per day.
+// It renames damaged files, and copies missing periods (gaps) from other cluster members or
+// from a backup. It also checks that the other members have the same counts for each day.
 type Copies struct {
 	j         *Journal
 	cluster   Peers
@@ -65,9 +65,9 @@ func NewCopies(j *Journal, cluster Peers, others func() []string) *Copies {
 	}
 }
 
-// Run repairs and compares the journal until ctx ends. It logs errors and tries again. The
-// journal notices missing log entries only when it receives a later entry. So call Run after
-// the node has committed an entry.
+// Run repairs the journal and compares it with the other members until ctx ends. It logs errors
+// and tries again. Call Run only after the node has committed a Raft entry: the journal detects
+// a gap only when it receives an entry from after the gap.
 func (c *Copies) Run(ctx context.Context) error {
 	watch, compare := time.NewTicker(watchEvery), time.NewTicker(compareEvery)
 	defer watch.Stop()
@@ -98,8 +98,8 @@ func (c *Copies) Run(ctx context.Context) error {
 	}
 }
 
-// situation summarizes the gaps, damage, backup and members. When the result changes, Run
-// starts a repair immediately.
+// situation returns a string that changes when gaps, damaged files, a backup to restore or
+// members appear or disappear. After such a change, Run starts a repair immediately.
 func (c *Copies) situation() string {
 	return fmt.Sprint(c.j.progress.get().Gaps, len(knownDamage(c.j)), hasRestore(c.j), c.others())
 }
@@ -110,7 +110,7 @@ func (c *Copies) situation() string {
 func (c *Copies) checkOneDay(ctx context.Context, now time.Time) {
 	if days := c.j.Days(); len(days) > 0 {
 		turn := uint64(now.UnixNano() / int64(compareEvery))
-		_ = c.j.Read(ctx, days[turn%uint64(len(days))], checkPages) // Read records any damage
+		_ = c.j.Read(ctx, days[turn%uint64(len(days))], checkPages) // the error can be ignored, because Read itself records any damage
 	}
 }
 
@@ -131,8 +131,8 @@ func (c *Copies) round(ctx context.Context) error {
 	return errors.Join(c.restore(ctx), c.copyFromMembers(ctx), removeRepaired(c.j))
 }
 
-// copyFromMembers fills gaps from the other members and compares the days. It returns their
-// errors only if this journal still has a gap.
+// copyFromMembers fills gaps from the other members, and counts the days that differ from
+// theirs. It ignores errors if no gap remains afterwards.
 func (c *Copies) copyFromMembers(ctx context.Context) (err error) {
 	others, differing := c.others(), map[Day]bool{}
 	maps.DeleteFunc(c.tried, func(node string, _ map[Day]string) bool { return !slices.Contains(others, node) })
@@ -174,8 +174,8 @@ type Comparison struct {
 	Error     string `json:"error,omitempty"`   // set if the member is down or runs a release without a journal
 }
 
-// Status imports the pending message changes. It then lists the days and compares them with the
-// other members.
+// Status first brings the journal up to date. It then lists the journal's days and compares
+// them with those of the other members.
 func (c *Copies) Status(ctx context.Context) (Status, error) {
 	importing, cancel := context.WithTimeout(ctx, statusTimeout)
 	defer cancel()

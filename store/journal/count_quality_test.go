@@ -12,7 +12,7 @@ func TestCountFirstTries(t *testing.T) {
 		{Kind: store.StepAnswer, Outcome: store.OutcomeAccepted},
 		{Kind: store.StepAnswer, Outcome: store.OutcomeRetry},
 		{Kind: store.StepChange, Reason: store.ReasonRetry},
-		{Kind: store.StepChange, Reason: store.ReasonSecondWay, Partner: 5}, // The first SMS of a pair counts.
+		{Kind: store.StepChange, Reason: store.ReasonSecondWay, Partner: 5}, // Counted: this is the original message, not its resend.
 		{Kind: store.StepChange, Reason: store.ReasonSecondOf, Partner: 4},
 	} {
 		extra.Number, extra.AcceptedAt = store.Number(i+1), searchDay.Start().UnixMilli()
@@ -34,7 +34,7 @@ func TestUnneededSMSIsFoundOnlyByID(t *testing.T) {
 	second.Ending, second.Err, second.Code = store.EndDeleted, "000", store.CodeNotNeeded
 	r.step(second, store.StepEnded, store.StateFinal, 5000)
 	r.commitAndImport()
-	for _, by := range []string{"account", "minute", "carrier"} { // Each column is read from a different table.
+	for _, by := range []string{"account", "minute", "carrier"} { // Each grouping reads a different database table.
 		if got := r.count(Filter{Since: searchDay.Start()}, by).Total; got.Accepted != 1 || got.Ended != 1 || got.Failed != 0 {
 			t.Errorf("total by %s = %+v, want only the delivered message", by, got)
 		}

@@ -16,8 +16,9 @@ import (
 	"smppbridge/store"
 )
 
-// maxStepsFile is the size at which a new steps file is started. The import reads one file at a
-// time. So this size limits the import's memory use and the time for which it holds its lock.
+// maxStepsFile is the size at which a stepsFile is closed and a new one begins. The import into
+// SQLite reads one whole file at a time, so this size bounds its memory use and how long it
+// holds its lock.
 const maxStepsFile = 8 << 20
 
 // frameHeader is the size of the header before each batch. The header holds the batch's length
@@ -36,8 +37,8 @@ type stepsFile struct {
 	left []Day // guarded by Journal.turn
 }
 
-// stepsFiles is the queue of steps files. Each restart begins a new file, so only the last
-// batch of a file can be partly written.
+// stepsFiles is the queue of files that wait for import. A restarted node never appends to an
+// old file. So a crash can leave a partly written batch only at the end of a file.
 type stepsFiles struct {
 	dir string
 
@@ -45,7 +46,7 @@ type stepsFiles struct {
 	complete    []*stepsFile
 	current     stepsFile
 	file        *os.File // the current file; nil before its first batch
-	needsImport bool     // true if the current file has steps, or if log entries were skipped
+	needsImport bool     // true if the current file has steps, or reveals a gap in the Raft log indexes
 	next        uint64   // log index at which the next batch should start
 	header      []byte
 	failed      error
@@ -96,8 +97,9 @@ func (q *stepsFiles) create() (err error) {
 	return store.SyncDir(q.dir)
 }
 
-// write appends a batch and syncs the file. Even a batch without steps must be synced. If it
-// were lost in a power failure, the journal would wrongly report missing data.
+// write appends a batch and syncs the file. Even a batch without steps must be synced, because
+// it records which Raft log entries were seen. If a power failure lost it, the journal would
+// report those entries as missing.
 func (q *stepsFiles) write(b *store.StepBatch) error {
 	h := b.AppendHeader(append(q.header[:0], make([]byte, frameHeader)...))
 	binary.BigEndian.PutUint32(h, uint32(len(h)-frameHeader+len(b.Steps)))
@@ -166,8 +168,8 @@ func (q *stepsFiles) close() error {
 	return err
 }
 
-// read returns the batches up to the first damaged one, and the number of bytes that follow them.
-// A deleted file has no batches.
+// read returns the batches before the first damaged one, and the number of bytes left unread.
+// If the file does not exist, it returns no batches and no error.
 func (f *stepsFile) read() (batches []store.StepBatch, unread int, err error) {
 	raw, err := os.ReadFile(f.path)
 	if err != nil && !errors.Is(err, os.ErrNotExist) {

@@ -9,7 +9,8 @@ import (
 	"time"
 )
 
-// ids generates RequestIds and BizIds.
+// ids generates the ids in API responses: a RequestId for each request, and a BizId for each
+// call that sends SMS.
 type ids struct {
 	mu   sync.Mutex
 	rand *rand.ChaCha8 // guarded by mu

@@ -6,7 +6,8 @@ import (
 	"unicode/utf8"
 )
 
-// These constants limit the number of recipients in one call and the length of an OutId.
+// These constants limit the number of recipients in one call and the length of an OutId (the
+// caller's own id for the call).
 const (
 	maxPhones = 1000
 	maxBatch  = 100
@@ -32,7 +33,7 @@ type checked struct {
 	params   string
 	template *template
 	outcome  Outcome
-	length   int // number of characters, including the signature
+	length   int // number of characters, including the SMS signature (sender name)
 }
 
 // sendSms sends the same message to at most 1,000 phone numbers.
@@ -162,7 +163,7 @@ func (s *Server) check(a *account, m message) (checked, *apiError) {
 		return out, businessError("isv.SMS_SIGNATURE_SCENE_ILLEGAL", "签名的适用场景与短信类型不匹配")
 	case p.mainland() && t.Type == TypeInternational:
 		return out, businessError("isv.DOMESTIC_NUMBER_NOT_SUPPORTED", "国际/港澳台消息模板不支持发送境内号码")
-	case !p.mainland() && t.Type != TypeInternational: // This error code is a guess.
+	case !p.mainland() && t.Type != TypeInternational: // The real API may return a different code here.
 		return out, businessError("isv.MOBILE_NUMBER_ILLEGAL", "非法手机号")
 	case t.Type == TypePromotion && s.cfg.NightCode != "" && s.now().UTC().Hour() >= 12: // 20:00 to 8:00 in UTC+8
 		return out, businessError(s.cfg.NightCode, messageOf(s.cfg.NightCode))

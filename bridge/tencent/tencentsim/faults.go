@@ -15,8 +15,8 @@ import (
 	"smppbridge/bridge/aliyun/aliyunsim"
 )
 
-// This simulator reuses the injected faults of package aliyunsim. At most one fault from each
-// of these lists affects a call.
+// This simulator uses the fault kinds of package aliyunsim, in three groups. A call gets at
+// most one fault from each group.
 var (
 	latencyFaults = []aliyunsim.FaultKind{aliyunsim.FaultLatency}
 	answerFaults  = []aliyunsim.FaultKind{
@@ -114,7 +114,7 @@ func (f *chosenFault) executes() bool {
 	return f.Executed
 }
 
-// replace returns the error response that the fault injects. For other kinds of faults, it
+// replace returns an error response if f is a fault that simulates an API error. Otherwise it
 // returns the given response unchanged.
 func (f *chosenFault) replace(c *call, response object) object {
 	switch f.Kind {

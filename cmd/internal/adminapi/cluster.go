@@ -3,7 +3,7 @@ package adminapi
 // Headers of GET /v1/cluster/snapshot.
 const (
 	HeaderIndex = "Smppbridge-Index" // index of the last Raft log entry in the snapshot
-	HeaderStale = "Smppbridge-Stale" // why the snapshot may lack the last commits
+	HeaderStale = "Smppbridge-Stale" // set if the snapshot may lack the latest commits; the value is the reason
 )
 
 // Cluster is the response to GET /v1/cluster: the cluster as the node sees it.
@@ -13,8 +13,8 @@ type Cluster struct {
 	Ready     string   `json:"ready"` // "ready", or the reason why the node is not ready
 	ClusterID string   `json:"cluster_id"`
 	Epoch     uint64   `json:"epoch"`
-	Lineage   string   `json:"lineage"`   // prefix of the id that distinguishes this cluster from all others
-	Version   uint64   `json:"version"`   // cluster version in force, which all members support
+	Lineage   string   `json:"lineage"`   // first characters of the cluster's random id, which is unique even if ClusterID is reused
+	Version   uint64   `json:"version"`   // version of the data format and features in use; all members support it
 	Supported uint64   `json:"supported"` // highest cluster version that this node supports
 	Leader    string   `json:"leader"`
 	Term      uint64   `json:"term"`

@@ -16,7 +16,7 @@ import (
 // A page is the content that [request.render] puts into the layout.
 type page struct {
 	Template string        // name of a file in templates/
-	Title    string        // translated title; must not contain a phone number, because browsers store titles
+	Title    string        // translated title; must not contain a phone number, because titles stay in the browser history
 	Refresh  time.Duration // update interval; 0 means no updates
 	Status   int           // HTTP status; 0 means 200
 	View     any           // data for the template
@@ -86,7 +86,8 @@ func (r *request) redirect(path string) error {
 	return nil
 }
 
-// returnPath returns the URL of the current page. For a form, it returns the page that had the form.
+// returnPath returns the URL of the current page. For a POST request, it returns the URL of the
+// page that submitted the form.
 func (r *request) returnPath() string {
 	if r.Method != http.MethodPost {
 		return r.URL.RequestURI()

@@ -15,12 +15,12 @@ const (
 	usualEvery     = 10 * time.Minute // how often the averages of the previous days are recomputed
 )
 
-// A traffic value describes the messages of the last 60 minutes. It is the data for two
-// template blocks. "traffic" shows the figures and the chart, and "reasons" shows the table of
+// The traffic type summarizes the messages of the last 60 minutes. Two HTML template blocks
+// display it: "traffic" shows the figures and the chart, and "reasons" shows the table of
 // failure reasons.
 type traffic struct {
 	tally
-	Unavailable string // why the journal did not answer
+	Unavailable string // error text if the journal (the message history) could not be queried
 	Missing     []journal.Gap
 	Usual       usualTraffic
 	Figures     []figure // in this order: delivered, failed, open, delivery time, accepted; a page can replace entries
@@ -28,7 +28,8 @@ type traffic struct {
 	Reasons     []failureReason // most frequent first
 }
 
-// A figure is a key number that a page shows in large type. All its texts are translated.
+// A figure is an important number that a page shows in a large font. Its texts are already
+// translated.
 type figure struct {
 	Label, Value, URL, Note string
 	Class                   string // CSS class: "bad", "warn" or empty
@@ -41,8 +42,9 @@ type failureReason struct {
 }
 
 // lastHour limits f to the last 60 minutes, including the current minute. The period changes
-// only once a minute, so that viewers can share cached results. It never ends in the future.
-// Otherwise a link could list messages that arrived after the count.
+// only once a minute, so that viewers can share cached results. Each count links to a list of
+// its messages. The period never ends in the future, because the list could then show more
+// messages than were counted.
 func (r *request) lastHour(f journal.Filter) journal.Filter {
 	end, err := r.console.cache.get(queryKey{path: "end of the last hour", maxAge: everyMinute}, r.now,
 		r.now.Truncate(time.Millisecond).MarshalText)
@@ -59,8 +61,9 @@ func (r *request) sharedCounts(maxAge time.Duration, f journal.Filter, by ...str
 	return counts, err
 }
 
-// traffic counts the messages of the last 60 minutes that match f. It reports a failure in the
-// field Unavailable, so that the rest of a page works without a journal.
+// traffic counts the messages of the last 60 minutes that match f. If the query fails, it sets
+// the field Unavailable instead of returning an error, so that the rest of the page is still
+// shown.
 func (r *request) traffic(f journal.Filter) traffic {
 	f = r.lastHour(f)
 	counts, err := r.sharedCounts(everyMinute, f, "minute", "err")
@@ -128,9 +131,9 @@ type usualTraffic struct {
 	failedByErr map[string]int64
 }
 
-// usual adds up the messages of the same hour on each of the last 7 days. That hour begins at
-// about the time of day of f.Since. Days with missing records and days before the first message
-// are omitted, because they would lower the mean.
+// usual adds up the messages of the same hour on each of the last 7 days. For example, if
+// f.Since is 14:03, it counts 14:00 to 15:00. Days with missing records and days before the
+// first message are omitted, because they would lower the mean.
 func (r *request) usual(f journal.Filter) usualTraffic {
 	u, start := usualTraffic{failedByErr: map[string]int64{}}, f.Since.Round(usualEvery)
 	for ago := usualDays; ago > 0; ago-- {

@@ -1,5 +1,6 @@
-// Package describe explains messages, their steps and their errors to operators in plain English.
-// The wording may change, so programs must use the fields of the admin API.
+// Package describe explains the history and the errors of messages to operators in plain
+// English. The wording may change, so programs must not parse it. They should use the fields of
+// the admin API.
 package describe
 
 import "smppbridge/store"

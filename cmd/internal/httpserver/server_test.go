@@ -24,8 +24,9 @@ func (l pipeListener) Accept() (net.Conn, error) {
 	return nil, net.ErrClosed
 }
 
-// closeTimes opens a connection for each text, one per second, to a server that allows two
-// connections. It returns the second at which the server closed each connection.
+// closeTimes starts a server that allows two connections. Every second, it opens a new
+// connection and sends the next text. It returns the times at which the server closed the
+// connections, in seconds since the start.
 func closeTimes(texts []string) []int {
 	l, began := make(pipeListener), time.Now()
 	srv := New(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {

@@ -2,5 +2,6 @@
 
 package ntp
 
-// Synchronized returns false: the status of NTP is only read on Linux.
+// Synchronized always returns false here, because reading the NTP status is implemented only
+// for Linux.
 func Synchronized() bool { return false }

@@ -15,15 +15,16 @@ import (
 )
 
 const (
-	// A sample is reused for a time that grows with the number of series. This limits the
-	// processor time on a node with thousands of accounts.
+	// Gathering all Prometheus metrics is expensive on a node with thousands of accounts. So a
+	// sample is reused: the more series it has, the longer.
 	reusePer1000Series = 2 * time.Second
 	maxReuse           = 30 * time.Second
 
 	maxObjects = 500 // maximum number of problems that a node reports for one rule
 )
 
-// A reading holds a rule's measures for one object on one node.
+// A reading holds the metric values that an alert rule needs for one object, such as an account
+// or a route, on one node.
 type reading struct {
 	Rule   string  `json:"rule"`
 	Object string  `json:"object"`
@@ -34,14 +35,14 @@ type reading struct {
 // Key implements gather.Item.
 func (r reading) Key() string { return r.Rule + "/" + r.Object }
 
-// A query lists the requested objects by rule id. An empty query selects all readings that
-// indicate a problem on the queried node.
+// A query maps a rule's id to the objects whose readings are wanted. An empty query selects all
+// readings that indicate a problem on the queried node.
 type query map[string][]string
 
-// A series holds the values of a measure by object.
+// A series holds the current and past values of one metric, for each object.
 type series struct {
 	current map[string]float64
-	past    []sample // oldest first; the first one is the start of the window
+	past    []sample // oldest first; increases are measured from past[0]
 }
 
 type sample struct {
@@ -134,8 +135,8 @@ func label(m *dto.Metric, name string) string {
 	return ""
 }
 
-// add stores a sample. Only about six samples are kept per window. So an increase can be
-// measured over a period that is up to one third longer than the window.
+// add stores a sample. The window is the period over which a counter's increase is measured.
+// Only about six samples are kept per window, so the real period can be up to one third longer.
 func (s *series) add(x sample, window time.Duration) {
 	s.current = x.values
 	if window == 0 {

@@ -10,13 +10,14 @@ import (
 )
 
 const (
-	maxWaiting      = 512      // maximum number of segments that wait for a missing segment in one stream
+	maxWaiting      = 512      // maximum number of out-of-order segments buffered for one stream
 	maxStreams      = 100_000  // maximum number of streams in memory
 	maxBuffered     = 64 << 20 // maximum memory for the data of all streams
 	segmentOverhead = 128      // estimated memory of a waiting segment, without its data
 )
 
-// An assembler sorts TCP segments and removes retransmitted bytes.
+// An assembler rebuilds TCP streams from a packet capture. It sorts the segments and removes
+// retransmitted bytes.
 type assembler struct {
 	reader   *reader
 	streams  map[streamKey]*stream
@@ -61,7 +62,7 @@ func (a *assembler) add(hosts gopacket.Flow, tcp *layers.TCP) {
 	}
 	seq := tcp.Seq
 	if tcp.SYN {
-		if seq++; !s.started || s.initial != seq { // A new connection can reuse the ports.
+		if seq++; !s.started || s.initial != seq { // This SYN is not a retransmission, so a new connection starts on these ports.
 			a.finish(s)
 			*s = stream{hosts: s.hosts, started: true, initial: seq, next: seq}
 		}
