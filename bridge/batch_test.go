@@ -9,15 +9,15 @@ import (
 	"smppbridge/store"
 )
 
-// TestBatch checks that messages with the same account, template and route share a call, up to
-// the class's batch size. A call never has the same phone number twice. Without batching, each
-// message has its own call.
+// TestBatch checks that messages with the same account, template and route share an API call,
+// up to the configured batch size. A call never has the same phone number twice. The first
+// character of each text selects its template. Only 批 (SMS_3) and 众 (SMS_4) are batched.
 func TestBatch(t *testing.T) {
 	inWays(t, func(t *testing.T, r *rig) {
 		e := r.bind("main", smpp.Transmitter)
 		e.submits("批hello", 25)
 		e.submits("众hello", 5)
-		e.submits("批again", 5) // repeats phone numbers from above
+		e.submits("批again", 5) // these go to the same phone numbers as the first five messages
 		e.submits("码4711", 3)
 		e.submits("知hello", 3)
 		r.bind("any", smpp.Transmitter).submits("批hello", 5)
@@ -41,9 +41,9 @@ func TestBatch(t *testing.T) {
 		if count["SMS_1"] != 3 || count["SMS_2"] != 3 || count["SMS_3"] != 35 || count["SMS_4"] != 5 {
 			t.Errorf("unexpected message counts by template: %v", count)
 		}
-		// The first account's 30 SMS_3 messages need three full calls, plus at most two for
-		// repeated numbers. The second account and SMS_4 need one call each. Six messages are
-		// not batched.
+		// The 30 SMS_3 messages of the account "main" need three calls, plus at most two for
+		// repeated phone numbers. The SMS_4 messages need one call, and so does the account
+		// "any". The six unbatched messages need one call each.
 		if got := len(r.api.called()); got > 3+2+1+1+6 {
 			t.Errorf("API calls = %d, want at most 13", got)
 		}
@@ -119,8 +119,9 @@ func TestBatchInDoubt(t *testing.T) {
 	})
 }
 
-// TestBatchLost loses a batch call before any SMS is sent. The messages must be retried
-// together. Otherwise an outage would turn each batch into up to a hundred calls.
+// In TestBatchLost, a batch call gets no answer, and none of its SMS are sent. The messages
+// must be retried together. Otherwise an outage would turn each batch into up to a hundred
+// calls.
 func TestBatchLost(t *testing.T) {
 	inWays(t, func(t *testing.T, r *rig) {
 		lost := true
@@ -146,8 +147,8 @@ func TestBatchLost(t *testing.T) {
 	})
 }
 
-// TestBatchAnsweredAsAWhole checks that an answer about the whole call applies to all its
-// messages.
+// If Answer.Whole is set, the API's answer concerns the whole batch. All messages of the batch
+// must then get the same state.
 func TestBatchAnsweredAsAWhole(t *testing.T) {
 	for _, tt := range []struct {
 		name   string

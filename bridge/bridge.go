@@ -39,12 +39,14 @@ type Config struct {
 	Cluster state.Cluster
 	Store   *store.Store
 	Sender  provider.Sender
-	// QuerierOf is optional. It returns a route's Querier, or nil if Sender queries the route.
+	// QuerierOf returns the client that queries the status of a route's sent messages. If
+	// QuerierOf is nil or returns nil, Sender makes these queries.
 	QuerierOf func(route string) provider.Querier
-	// Catalog lists the templates and signatures of the Alibaba Cloud accounts. If it is nil,
-	// the accounts are not queried.
+	// Catalog lists the templates and SMS signatures (sender names) of the Alibaba Cloud
+	// accounts. If it is nil, these lists are not fetched.
 	Catalog provider.CatalogSource
-	// Session holds the default session options. An account's policy overrides them.
+	// Session holds the default session options. The policy (the cluster's accounts, routes and
+	// templates) can override them for each account.
 	Session smpp.Options
 	// StatusOf maps the "err" field of a receipt to a command_status. It is used for accounts
 	// with "ack: submitted", where the submit_sm_resp reports the provider's result. If
@@ -58,10 +60,12 @@ type Config struct {
 	// Unmatched is an optional recorder for samples of texts that match no template. Bridge.Run
 	// starts the recorder.
 	Unmatched *unmatched.Recorder
-	// Quality configures the measurement of routes for accounts with "quality: prefer".
+	// Quality configures how the delivery rate and speed of routes are measured. Accounts with
+	// "quality: prefer" use the results to choose a route.
 	Quality quality.Options
 	// HandOver transfers leadership to another node. It is called if this node is the leader
-	// and cannot use the policy. If HandOver is nil or fails, this node stays the leader.
+	// and cannot use the policy, for example because it lacks a route's credentials. If
+	// HandOver is nil or fails, this node stays the leader.
 	HandOver func(ctx context.Context, node string) error
 	// Leading lists additional functions to run while this node is the leader. Each function
 	// must run until its context ends, and then return.
@@ -76,7 +80,7 @@ type Config struct {
 	Paused     bool
 	Log        *slog.Logger
 	Registerer prometheus.Registerer // nil = no metrics
-	Now        func() time.Time      // clock for the leader's command timestamps; nil = time.Now
+	Now        func() time.Time      // wall clock, from which the leader timestamps replicated commands; nil = time.Now
 	Steady     func() time.Time      // monotonic clock for measuring durations; nil = time.Now
 }
 

@@ -11,7 +11,8 @@ import (
 	"smppbridge/store"
 )
 
-// A listener is a receiver that reads in the background and records each deliver_sm.
+// A listener is an ESME that is bound as a receiver. It reads in the background and records
+// each deliver_sm.
 type listener struct {
 	conn net.Conn
 
@@ -116,8 +117,9 @@ func (r *rig) reported(account string, n int) {
 	pass(100 * time.Millisecond)
 }
 
-// TestSilentReceiverIsServedLast checks that a receiver with several timeouts gets no receipts
-// while another receiver has room. The working receiver gets every receipt exactly once.
+// An account has two receivers, and one never answers deliver_sm. After several timeouts, that
+// receiver must get no more receipts while the other has room in its window. The working
+// receiver gets every receipt exactly once.
 func TestSilentReceiverIsServedLast(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		stuck := r.listen("any", silent)
@@ -157,9 +159,9 @@ func once(t *testing.T, ids []string, n int) {
 	}
 }
 
-// TestSilentReceiverIsProbed covers an account whose only receiver does not respond. That
-// receiver gets one deliver_sm per timeout. It gets all receipts after it starts to respond
-// again.
+// TestSilentReceiverIsProbed covers an account whose only receiver does not answer deliver_sm.
+// The bridge then sends one receipt at a time and waits for its response timeout. When the
+// receiver answers again, it gets all receipts.
 func TestSilentReceiverIsProbed(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		const n = 50

@@ -96,13 +96,13 @@ func TestSubmitMulti(t *testing.T) {
 		}
 		for _, want := range []string{"13800138001", "8613800138002", "13800138003"} {
 			if sources[want] != 1 {
-				t.Errorf("receipts for a destination = %d, want 1 (distinct source addresses = %d)", sources[want], len(sources))
+				t.Errorf("got %d receipts for one of the destinations, want 1; the receipts name %d different phone numbers", sources[want], len(sources))
 			}
 		}
 	})
 }
 
-// good is a destination that is accepted.
+// good is a valid phone number.
 const good = "13800138001"
 
 // multiTests lists submit_multi requests that are partly or fully refused.
@@ -224,7 +224,7 @@ func TestSubmitMultiUnderAChangedPolicy(t *testing.T) {
 	})
 }
 
-// The helper "firstly" returns a hook that runs f before the first Accept command is applied.
+// firstly returns a hook that runs f before the first Accept command is applied.
 func firstly(f func()) func(store.Command) fate {
 	var once sync.Once
 	return func(cmd store.Command) fate {
@@ -235,9 +235,9 @@ func firstly(f func()) func(store.Command) fate {
 	}
 }
 
-// TestSubmitMultiUnsettled makes the commit of a submit_multi fail. If the outcome is unknown,
-// the session is closed without a response. If the commit has certainly failed, the ESME gets
-// an error response.
+// TestSubmitMultiUnsettled makes the commit of a submit_multi return an error. If the messages
+// may have been stored anyway, the session is closed without a response. If they were certainly
+// not stored, the ESME gets an error response.
 func TestSubmitMultiUnsettled(t *testing.T) {
 	for name, what := range map[string]fate{"unknown": hidden, "never proposed": refused, "no room": noRoom} {
 		t.Run(name, func(t *testing.T) {
@@ -280,8 +280,9 @@ func TestSubmitMultiRepeated(t *testing.T) {
 	})
 }
 
-// TestSubmitMultiIsNotAnsweredLate checks that a submit_multi is answered right after its
-// commit, even with "ack: submitted".
+// With the account setting "ack: submitted", the response to a submit_sm waits for the
+// provider's answer. A submit_multi must ignore this setting and get its response as soon as it
+// is stored.
 func TestSubmitMultiIsNotAnsweredLate(t *testing.T) {
 	inMultiRig(t, func(t *testing.T, r *rig) {
 		answer, give := r.gate()

@@ -13,7 +13,8 @@ import (
 	"smppbridge/store"
 )
 
-// A listingAPI is a fake API whose Sent result depends only on the phone number.
+// A listingAPI is a fake provider API. Its Sent method lists the SMS that were sent to a phone
+// number, and ignores the other arguments.
 type listingAPI struct {
 	*api
 	list func(phone string) ([]provider.SentSMS, error)
@@ -47,9 +48,9 @@ func startedOn(t *testing.T, count int, list func(string) ([]provider.SentSMS, e
 	}
 }
 
-// TestRestartDelaysLittle covers the startup check that detects a state file restored from an
-// old copy. New messages never wait for this check. Messages from before the start wait for one
-// API query, or for a short timeout if the API does not respond.
+// At startup, the bridge queries the provider's API to detect whether its store was restored
+// from an old copy. New messages never wait for this check. Messages that were stored before
+// the start wait for one query, or for a short timeout if the API does not respond.
 func TestRestartDelaysLittle(t *testing.T) {
 	for _, tt := range []struct {
 		name         string
@@ -71,7 +72,7 @@ func TestRestartDelaysLittle(t *testing.T) {
 					t.Errorf("states during the check: code = %v, notice = %v, backlog = %v; want sent, sent, accepted", c, n, old)
 				}
 				if code < 120_000 {
-					t.Errorf("number of the first new message = %d, want at least 120000 to avoid reusing a number", code)
+					t.Errorf("message number of the first new message = %d, want at least 120000 so that no earlier message number is reused", code)
 				}
 				pass(tt.waits)
 				if got := r.status(1).State; got != store.StateSent {
@@ -85,9 +86,9 @@ func TestRestartDelaysLittle(t *testing.T) {
 	}
 }
 
-// TestMessagesBeforeASkipAreRead restarts a node after some message numbers were skipped. At
-// startup, the node scans stored messages to learn how each account uses the address type TON
-// 1. The scan must not stop at the skipped numbers.
+// At startup, a node scans the stored messages to learn whether each account sends national
+// numbers with TON 1 (international). The command store.Skip leaves a gap in the sequence of
+// message numbers. The scan must also read the messages before that gap.
 func TestMessagesBeforeASkipAreRead(t *testing.T) {
 	inFleet(t, 3, func(t *testing.T, f *fleet) {
 		f.putPolicy(tonPolicy("national"))
@@ -107,13 +108,14 @@ func TestMessagesBeforeASkipAreRead(t *testing.T) {
 }
 
 // TestOldStateSendsTheRest starts a bridge on an old copy of its store. The bridge detects this
-// because the API lists a call that the store does not contain. Any waiting message could then
-// have been sent already, so all are marked as uncertain. Messages that the API does not list
-// are sent later. Calls from other systems must not trigger this.
+// because the provider lists a message as sent that is still waiting in the store. Other
+// waiting messages could have been sent too, so the bridge marks them all as uncertain. Later
+// it sends those that the provider does not list. If the listed SMS comes from another cluster
+// or has another text, the bridge must send as usual.
 func TestOldStateSendsTheRest(t *testing.T) {
 	for _, tt := range []struct {
 		name, outID, content string
-		soon, last           store.State // expected states of the first message and of the listed message
+		soon, last           store.State // expected states of messages 1 and 30 after 4 minutes; the provider lists an SMS only for the phone of message 30
 	}{
 		{"old state", "sms-1-7", "hello", store.StateUncertain, store.StateFinal},
 		{"another cluster", "abc-1-7", "hello", store.StateSent, store.StateSent},

@@ -13,10 +13,10 @@ import (
 	"smppbridge/bridge/state"
 )
 
-// subjectPolicy identifies a request that checks whether another node can use the policy. A
-// leader sends this request if it cannot use the policy itself. The request contains the policy
-// version (8 bytes, big endian). The response is one byte: 1 if the node uses this version or a
-// newer version, and 0 otherwise.
+// subjectPolicy identifies a request that asks another node whether it can use the policy (the
+// cluster's accounts, routes and templates). A leader sends this request if it cannot use the
+// policy itself. The request contains the policy version (8 bytes, big endian). The response is
+// one byte: 1 if the node uses this version or a newer version, and 0 otherwise.
 const subjectPolicy = "policy"
 
 var errPolicyRequest = errors.New("cannot decode the request from another node")
@@ -41,7 +41,7 @@ func (b *Bridge) yieldUnusable(ctx context.Context) error {
 func (b *Bridge) yield(ctx context.Context, reason error) {
 	version := b.state.Store.Policy().Version
 	for _, node := range slices.Sorted(maps.Keys(b.state.Store.Nodes())) {
-		if uses, _ := b.UsesPolicy(ctx, node, version); !uses || node == b.state.ID { // a node that does not respond is skipped
+		if uses, _ := b.UsesPolicy(ctx, node, version); !uses || node == b.state.ID { // The error is ignored, so that a node that does not respond is skipped.
 			continue
 		}
 		b.state.Log.WarnContext(ctx, "handing over leadership because this node cannot use the policy", "node", node, "err", reason)

@@ -21,10 +21,10 @@ type batchRefusal struct {
 	messages  int
 	class     string                        // extra policy settings for the messages' class
 	route     string                        // extra policy settings for the routes
-	arrears   bool                          // if true, the error is "balance too low", and route b1 rejects nothing
+	arrears   bool                          // if true, the API rejects with "balance too low" instead, and only on routes other than b1
 	sendsRest bool                          // the API still sends the other messages of a rejected batch
-	refuses   func(phone int) bool          // reports whether a number is blacklisted; by default, one in a hundred is
-	lag       func(phone int) time.Duration // optional delay until queries find a sent message
+	refuses   func(phone int) bool          // reports whether a number is blacklisted; nil blacklists one number in a hundred
+	lag       func(phone int) time.Duration // optional; delay until a sent message is listed in the API's query results
 	noAnswer  func(phone int) bool          // optional; reports whether queries about a number fail
 }
 
@@ -84,9 +84,9 @@ func (a *refusingAPI) Find(_ context.Context, _, outID, phone string, _ time.Tim
 	return provider.Found{Known: true, Final: true, Ending: store.EndDelivered, Err: "000", DoneAt: at}, nil
 }
 
-// play queues all messages, starts sending, and runs f. f gets a function that checks the
-// numbers of sent and rejected messages. That function also fails the test if a phone got two
-// SMS.
+// play queues all messages, starts sending, and runs f. The function check, which is passed to
+// f, verifies how many messages were sent and rejected so far. It also fails the test if a
+// phone got two SMS.
 func (c batchRefusal) play(t *testing.T, f func(r *rig, check func(sent, rejected int))) {
 	t.Helper()
 	if c.refuses == nil {
@@ -168,10 +168,10 @@ func TestRefusedBatchWithFailingQueries(t *testing.T) {
 	})
 }
 
-// TestRefusedBatchWaitsForAReference rejects a small batch. Queries do not find its messages,
-// but query results can lag. So the bridge waits for a later successful call on the route, the
-// reference. When a query finds the reference, it would also find any earlier message that was
-// sent.
+// The API rejects a small batch, and queries do not find its messages. This does not prove that
+// they were not sent, because query results can lag. So the bridge waits for a later successful
+// call on the same route (the reference call). When queries find that call, their results are
+// up to date, and the bridge can resend the messages.
 func TestRefusedBatchWaitsForAReference(t *testing.T) {
 	batchRefusal{messages: 8}.play(t, func(r *rig, check func(int, int)) {
 		pass(12 * time.Second)
@@ -186,7 +186,7 @@ func TestRefusedBatchFollowsItsClass(t *testing.T) {
 	for class, want := range map[string][2]int{", wait_after_refusal: true": {19, 1}, ", on_uncertain: report": {0, 0}} {
 		batchRefusal{messages: 20, class: class}.play(t, func(r *rig, check func(int, int)) {
 			pass(time.Second)
-			r.bind("any", smpp.Transmitter).accepted("知hello", to(50)) // This successful call shows that the query results are up to date.
+			r.bind("any", smpp.Transmitter).accepted("知hello", to(50)) // When queries find this message, the bridge knows that the query results are up to date.
 			r.jump(8, 30*time.Second)
 			check(1, 0)
 			r.jump(4, 30*time.Second)
@@ -195,9 +195,9 @@ func TestRefusedBatchFollowsItsClass(t *testing.T) {
 	}
 }
 
-// TestBatchesLeaveAnAccountInArrears covers an Alibaba Cloud account without credit. Before it
-// resends a rejected batch, the bridge normally waits for a successful call on the same route.
-// No call succeeds here, but the batches must still move to another account.
+// TestBatchesLeaveAnAccountInArrears covers an Alibaba Cloud account without credit. The bridge
+// normally resends a rejected batch only after another call on the same route has succeeded.
+// Without credit, no call can succeed. The bridge must still resend the batches, on route b1.
 func TestBatchesLeaveAnAccountInArrears(t *testing.T) {
 	for route, within := range map[string]time.Duration{"": 15 * time.Second, " rest_at_once: true,": 3 * time.Second} {
 		batchRefusal{messages: 150, arrears: true, route: route, refuses: func(int) bool { return true }}.play(t, func(_ *rig, check func(int, int)) {
@@ -207,8 +207,9 @@ func TestBatchesLeaveAnAccountInArrears(t *testing.T) {
 	}
 }
 
-// TestAccountRefusalOfSomeMembers uses an account-level error code that affects only a few
-// phones.
+// The API rejects a batch with "balance too low", which normally applies to all its messages.
+// Here the error applies to only a few phones, so the API may have sent the other messages.
+// Every phone must get exactly one SMS.
 func TestAccountRefusalOfSomeMembers(t *testing.T) {
 	for name, c := range map[string]batchRefusal{
 		"small batch, listed late": {messages: 8, lag: lagOf(4 * time.Minute)},
@@ -230,9 +231,9 @@ func TestAccountRefusalOfSomeMembers(t *testing.T) {
 	})
 }
 
-// TestTwoRefusedNumbersInOneBatch rejects a batch, but sends all its messages except two. The
-// rejection proves only that one message was not sent. The other message could still appear in
-// a later query. So neither of the two is retried at once.
+// The API rejects a batch, but sends all its messages except two. Queries do not find those
+// two. The rejection proves that at least one of them was not sent, but either one could still
+// appear in a later query. So the bridge must wait before it retries them.
 func TestTwoRefusedNumbersInOneBatch(t *testing.T) {
 	batchRefusal{messages: 20, sendsRest: true, refuses: func(i int) bool { return i%10 == 7 }}.play(t, func(r *rig, check func(int, int)) {
 		pass(15 * time.Second)

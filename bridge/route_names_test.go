@@ -18,10 +18,10 @@ import (
 // movedPolicy moves the route "main" to another Alibaba Cloud account.
 var movedPolicy = strings.Replace(promisePolicy, "{name: main,", "{name: main, account: another,", 1)
 
-// TestNameGivenAway moves a route to another Alibaba Cloud account while the outcome of a call
-// is unknown. The new account has no record of that call. If the node queried it, the node
-// would wrongly conclude that the SMS was not sent, and send it again. So the new account must
-// be queried only about later calls.
+// TestNameGivenAway moves a route to another Alibaba Cloud account while the outcome of an API
+// call is unknown. The new account has no record of that call. A query there would suggest that
+// the SMS was not sent, and the node would send it again. So the node must query the new
+// account only about calls made after the move.
 func TestNameGivenAway(t *testing.T) {
 	without := strings.Replace(promisePolicy, "{name: main,", "{name: other,", 1)
 	tests := []struct {
@@ -74,15 +74,15 @@ func TestNameGivenAway(t *testing.T) {
 	})
 }
 
-// TestNameGivenAwayMeanwhile checks that a query's result is ignored if the route moves to
-// another account during the query.
+// The node queries the API about a call with an unknown outcome. During the query, the route
+// moves to another Alibaba Cloud account. The node must ignore the result.
 func TestNameGivenAwayMeanwhile(t *testing.T) {
 	for _, held := range []bool{false, true} {
 		t.Run(fmt.Sprintf("held %v", held), func(t *testing.T) {
 			asked := &lostAPI{}
 			inRig(t, func(t *testing.T, r *rig) {
 				r.onCall(func(provider.Call) provider.Answer { return provider.Answer{Kind: store.OutcomeUncertain, Whole: true} })
-				var last atomic.Bool // the next query is the last, because resend_after has passed
+				var last atomic.Bool // if true, the next query moves the route; that query is the last before the node would resend
 				give := sync.OnceFunc(func() { r.putPolicy(movedPolicy) })
 				ask := func() {
 					if last.Load() {
@@ -112,9 +112,9 @@ func TestNameGivenAwayMeanwhile(t *testing.T) {
 	}
 }
 
-// TestSenderIsFirst checks that the Sender gets a new policy before the bridge uses it.
-// Otherwise a call could go to a route's old Alibaba Cloud account after the bridge has
-// recorded the new account.
+// TestSenderIsFirst checks that the API client (Sender) gets a new policy through OnPolicy
+// before the bridge uses that policy. Otherwise a call could go to a route's old Alibaba Cloud
+// account after the bridge has recorded the new account.
 func TestSenderIsFirst(t *testing.T) {
 	var node *Bridge
 	told := 0

@@ -66,8 +66,9 @@ func TestReceiptGoesToItsBind(t *testing.T) {
 	}
 }
 
-// TestReceiptGoesToItsClient checks that a transmitter's receipts go to the same client's
-// receiver. After a reconnect, receipts go to the client's new session.
+// Two clients share an account and differ in their system_type. A transmitter's receipts must
+// go to the receiver of the same client. If a transceiver reconnects, its receipts must go to
+// its new session.
 func TestReceiptGoesToItsClient(t *testing.T) {
 	for from, to := range map[smpp.BindType]smpp.BindType{smpp.Transmitter: smpp.Receiver, smpp.Transceiver: smpp.Transceiver} {
 		t.Run(fmt.Sprint(from), func(t *testing.T) {
@@ -87,7 +88,8 @@ func TestReceiptGoesToItsClient(t *testing.T) {
 	}
 }
 
-// TestReceiptsOfPartsGoToTheirBinds submits the parts of a long message on two binds.
+// The parts of a long message are submitted on two binds. Each part's receipt must go to the
+// bind that submitted that part.
 func TestReceiptsOfPartsGoToTheirBinds(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		a, b := r.bind("any", smpp.Transceiver), r.bind("any", smpp.Transceiver)
@@ -105,8 +107,9 @@ func TestReceiptsOfPartsGoToTheirBinds(t *testing.T) {
 	})
 }
 
-// TestReceiptsLeaveASilentBind checks that receipts move from an unresponsive bind to another
-// bind, on any node. The first bind gets receipts again after it starts to respond.
+// A bind submits messages but does not answer their receipts. The receipts must then go to
+// another bind, even on another node. The submitting bind must get its receipts again after it
+// starts to answer.
 func TestReceiptsLeaveASilentBind(t *testing.T) {
 	for _, node := range []int{1, 3} {
 		t.Run(fmt.Sprint(node), func(t *testing.T) {
@@ -129,8 +132,9 @@ func TestReceiptsLeaveASilentBind(t *testing.T) {
 	}
 }
 
-// TestAnyBindTakesTurns checks that receipt.any_bind spreads receipts over all nodes and binds.
-// The setting also applies to sessions that are already bound.
+// A receipt normally goes to the bind that submitted the message. With the setting
+// receipt.any_bind, receipts are spread over all nodes and binds. The setting must also apply
+// to sessions that are already bound.
 func TestAnyBindTakesTurns(t *testing.T) {
 	inLedger(t, 2, func(t *testing.T, f *fleet, l *ledger) {
 		const n = 40

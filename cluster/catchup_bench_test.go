@@ -21,8 +21,8 @@ import (
 const catchUpMiB = 64
 
 // BenchmarkCatchUp measures the latency of proposals while a restarted node catches up. The
-// load is 10,000 messages a second in groups of 50. The three phases are before the restart,
-// during the snapshot, and during the log transfer.
+// load is 10,000 messages a second in groups of 50. It reports three phases: before the
+// restart, while the node receives a snapshot, and while it receives the remaining log entries.
 func BenchmarkCatchUp(b *testing.B) {
 	mib := catchUpMiB
 	if s := os.Getenv("SMPPBRIDGE_CATCHUP_MIB"); s != "" {

@@ -15,20 +15,20 @@ func TestClockVerdicts(t *testing.T) {
 		evidence          clockEvidence
 		works, fault      bool
 	}{
-		"small step":                    {jump: time.Second, shown: time.Second, works: true},
-		"API contradicts":               {jump: year, evidence: api(0), works: true, fault: true},
-		"API agrees":                    {jump: h, shown: h, evidence: api(h), works: true},
-		"API's own clock jumps":         {evidence: api(year), works: true, fault: true},
-		"NTP agrees":                    {jump: -h, shown: -h, evidence: clockEvidence{synchronized: true}, works: true},
-		"voters agree":                  {jump: h, shown: h, evidence: clockEvidence{voters: clockView{agreed: true}}, works: true},
-		"voters contradict":             {jump: -h, evidence: clockEvidence{voters: clockView{offset: -h, outvoted: true}}, works: true, fault: true},
-		"forward jump, no time source":  {jump: h, shown: h, fault: true},
-		"forward jump, after the wait":  {jump: h, shown: h, wait: forwardJumpDelay, works: true},
-		"backward jump, no time source": {jump: -h, shown: -h, wait: forwardJumpDelay, works: true, fault: true},
-		"backward jump, after the wait": {jump: -h, shown: -h, wait: backwardJumpDelay, works: true},
-		"empty battery":                 {jump: -50 * year, shown: -50 * year, wait: h, restart: true, works: true, fault: true},
-		"restart, API unreachable":      {jump: h, shown: h, restart: true, fault: true},
-		"restart, no API":               {jump: h, shown: h, restart: true, evidence: clockEvidence{noAPI: true}, works: true},
+		"small step":                          {jump: time.Second, shown: time.Second, works: true},
+		"API contradicts":                     {jump: year, evidence: api(0), works: true, fault: true},
+		"API agrees":                          {jump: h, shown: h, evidence: api(h), works: true},
+		"API's own clock jumps":               {evidence: api(year), works: true, fault: true},
+		"NTP agrees":                          {jump: -h, shown: -h, evidence: clockEvidence{synchronized: true}, works: true},
+		"voters agree":                        {jump: h, shown: h, evidence: clockEvidence{voters: clockView{agreed: true}}, works: true},
+		"voters contradict":                   {jump: -h, evidence: clockEvidence{voters: clockView{offset: -h, outvoted: true}}, works: true, fault: true},
+		"forward jump, no time source":        {jump: h, shown: h, fault: true},
+		"forward jump, after the wait":        {jump: h, shown: h, wait: forwardJumpDelay, works: true},
+		"backward jump, no time source":       {jump: -h, shown: -h, wait: forwardJumpDelay, works: true, fault: true},
+		"backward jump, after the wait":       {jump: -h, shown: -h, wait: backwardJumpDelay, works: true},
+		"restart with an empty clock battery": {jump: -50 * year, shown: -50 * year, wait: h, restart: true, works: true, fault: true},
+		"restart, API unreachable":            {jump: h, shown: h, restart: true, fault: true},
+		"restart, no API":                     {jump: h, shown: h, restart: true, evidence: clockEvidence{noAPI: true}, works: true},
 	}
 	for name, test := range tests {
 		var up, off time.Duration
@@ -38,7 +38,7 @@ func TestClockVerdicts(t *testing.T) {
 		c.admit(func() { stopped = true })
 		off = test.jump
 		if c.now(); stopped != (off.Abs() > maxJump) {
-			t.Errorf("%s: stop function called = %t, want the opposite", name, stopped)
+			t.Errorf("%s: the jump called the function passed to admit = %t, want the opposite", name, stopped)
 		}
 		if test.restart {
 			c = newCheckedClock(wall, uptime, start.UnixMilli())

@@ -92,9 +92,9 @@ func (o *outcomes) note(text string, cmd *store.Accept, err error) {
 	}
 }
 
-// lanes starts eight goroutines that propose commands until their first error. The returned
-// function warm waits for the given number of acknowledgements, or until all goroutines have
-// ended. The returned function wait blocks until all goroutines have ended.
+// lanes starts eight goroutines that propose commands until their first error. It returns two
+// functions. warm(n) blocks until n commands are acknowledged or all goroutines have ended.
+// wait() blocks until all goroutines have ended.
 func (o *outcomes) lanes(ctx context.Context, node *cluster.Node) (warm func(acks int), wait func()) {
 	var wg sync.WaitGroup
 	acks := make(chan struct{}, 1000)
@@ -121,7 +121,7 @@ func (o *outcomes) lanes(ctx context.Context, node *cluster.Node) (warm func(ack
 		for range n {
 			select {
 			case <-acks:
-			case <-ended: // leadership was lost already
+			case <-ended: // all goroutines have ended early, so no more acknowledgements will come
 			}
 		}
 	}
@@ -167,8 +167,8 @@ func TestLeaderLossClassifiesOutcomes(t *testing.T) {
 	}
 }
 
-// When the leader crashes, the function passed to Lead is cancelled there and started on
-// another node.
+// Node.Lead runs a function while its node is the leader. When the leader crashes, that
+// function must be cancelled and start on another node.
 func TestLeaderWorkMovesWithLeadership(t *testing.T) {
 	t.Parallel()
 	c := clustertest.New(t, 3, nil)
@@ -223,7 +223,7 @@ func TestFollowerThatWasAwayGetsTheFile(t *testing.T) {
 	c.Start(away)
 	c.Agree()
 	c.Eventually("the follower to receive a snapshot", func() bool { return c.Node(away).Figures().SnapshotsReceived > 0 })
-	add(10) // these messages need no snapshot
+	add(10)
 	c.Agree()
 	c.Stop(away)
 	add(5)

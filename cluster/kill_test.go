@@ -18,11 +18,12 @@ import (
 	"smppbridge/store"
 )
 
-// childDir is an environment variable. If it is set, the test binary runs a node that proposes
-// until it is killed.
+// childDir names an environment variable that holds a data directory. If it is set, the test
+// binary runs a node that proposes messages until it is killed.
 const childDir = "SMPPBRIDGE_CLUSTER_TEST_CHILD"
 
-// killRounds is the number of kills. The first rounds kill the node during startup.
+// killRounds is the number of times that the test kills the node. Early rounds are more likely
+// to kill it during startup.
 const killRounds = 36
 
 // child runs a node in dir and proposes messages from two goroutines. It reads the first
@@ -111,7 +112,7 @@ func TestKilledNodeLosesNothingAccepted(t *testing.T) {
 		after := time.Duration(rnd.IntN(2000)) * time.Microsecond
 		last := killOnce(t, s.dir, killPlan{first: next, acks: rnd.IntN(4 + 4*round), after: after}, acked)
 		s.start()
-		found := count(t, s.store) // a ready node must be up to date without a Sync
+		found := count(t, s.store) // Sync is deliberately not called, because a node that reports ready must already be up to date.
 		for seq := range acked {
 			if found[paddedText(seq)] != 1 {
 				t.Errorf("copies of acknowledged message %d after the restart = %d, want 1", seq, found[paddedText(seq)])
@@ -168,7 +169,7 @@ func killOnce(t *testing.T, dir string, how killPlan, acked map[uint64]bool) uin
 	var kill *time.Timer
 	scheduleKill := func() { kill = time.AfterFunc(how.after, func() { _ = cmd.Process.Kill() }) }
 	if how.acks == 0 {
-		how.after *= 20 // kill the child during startup
+		how.after *= 20 // The kill should happen during startup, so spread the delay over a longer time.
 		scheduleKill()
 	}
 	last := how.first - 1
@@ -189,8 +190,8 @@ func killOnce(t *testing.T, dir string, how killPlan, acked map[uint64]bool) uin
 	if kill == nil || kill.Stop() {
 		t.Fatalf("the child exited before it was killed: %v\n%s", err, stderr.String())
 	}
-	// Each of the two goroutines may have one unprinted acknowledgement and one pending
-	// proposal.
+	// The child may be up to 4 numbers ahead of its output. Each of its two goroutines may have
+	// one acknowledgement that is not printed yet, and one pending proposal.
 	return last + 4
 }
 

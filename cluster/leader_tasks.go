@@ -35,7 +35,7 @@ func (n *Node) runLeaderTasks(r *leaderTerm) {
 	defer tick.Stop()
 	for {
 		for _, d := range tasks {
-			if err := d.do(ctx, r); err != nil && ctx.Err() == nil && !errors.Is(err, errClockOff) { // watchClock logs clock errors
+			if err := d.do(ctx, r); err != nil && ctx.Err() == nil && !errors.Is(err, errClockOff) { // errClockOff is skipped here, because watchClock already logs it.
 				n.log.Warn("periodic task of the leader failed", "duty", d.name, "err", err)
 			}
 		}
@@ -47,9 +47,9 @@ func (n *Node) runLeaderTasks(r *leaderTerm) {
 	}
 }
 
-// promote makes each member a voter after it has caught up. A lagging or unreachable voter
-// would make a majority harder to reach. promote does nothing during a membership change,
-// because it could add back a node that is being removed.
+// promote turns non-voting members into voters after they have caught up with the log. An
+// earlier promotion would make a majority harder to reach. promote does nothing during a
+// membership change, because AddVoter could add back a node that is being removed.
 func (n *Node) promote(ctx context.Context, _ *leaderTerm) error {
 	select {
 	case n.changing <- struct{}{}:

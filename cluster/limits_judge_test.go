@@ -9,8 +9,9 @@ import (
 	"smppbridge/store"
 )
 
-// judge compares the clients' results with the stored messages. It also checks the results
-// against a sequential model of each rate limit.
+// judge runs at the end of the test. It compares the results that the test's clients received
+// with the stored messages. It also checks that the results are linearizable against a model of
+// each rate limit.
 func (s *limitsRun) judge() {
 	s.t.Helper()
 	s.cluster.LeaderOf(0, 1, 2)
@@ -42,13 +43,13 @@ func (s *limitsRun) judge() {
 		}
 		b.check(s.t, history)
 	}
-	s.t.Logf("%d outcomes were unknown at first", s.doubts.Load())
+	s.t.Logf("%d requests had an unknown outcome at first", s.doubts.Load())
 	for text, ns := range found {
 		s.t.Errorf("%q is stored as message %v, but matches no request", text, ns)
 	}
 }
 
-// found maps each message text to the numbers of the messages with that text.
+// found maps each stored text to the message numbers (IDs) under which it is stored.
 func (s *limitsRun) found(st *store.Store) map[string][]store.Number {
 	s.t.Helper()
 	found := make(map[string][]store.Number)
@@ -131,8 +132,9 @@ func (s *limitsRun) settleBegin(r *request, st *store.Store) bool {
 	return true
 }
 
-// operation converts a request for the linearizability checker porcupine. If the client got no
-// result, the request may take effect at any later time.
+// operation converts a request to an input of the linearizability checker porcupine. If the
+// client got no result, the request may take effect at any later time, so the operation never
+// ends.
 func (r *request) operation() porcupine.Operation {
 	op := porcupine.Operation{ClientId: r.lane, Input: r.budgetRequest, Output: r.answer, Call: int64(r.call), Return: int64(r.back)}
 	if r.outcome != told {

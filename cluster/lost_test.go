@@ -22,7 +22,7 @@ func TestLostMajority(t *testing.T) {
 	l.more(t, 50)
 	first, last := (leader+1)%3, (leader+2)%3
 	c.Crash(first)
-	l.more(t, 50) // with only two nodes running, both store every acknowledged message
+	l.more(t, 50) // The two running nodes must both store these messages, so node "last" is now up to date.
 	c.Crash(leader)
 	c.Stop(last)
 	rep := recoverNode(t, c, last)
@@ -35,7 +35,8 @@ func TestLostMajority(t *testing.T) {
 	}
 	l.stop(t, c.Store(last))
 
-	// The two lost nodes return and form a majority of the old cluster.
+	// The two crashed nodes restart with their old data, and form a majority of the old
+	// cluster.
 	c.Start(leader)
 	c.Start(first)
 	c.Eventually("the old nodes to elect a leader", func() bool { return c.Node(leader).IsLeader() || c.Node(first).IsLeader() })
@@ -70,9 +71,10 @@ func TestLostMajority(t *testing.T) {
 	}
 }
 
-// Two surviving nodes are recovered separately, which creates two clusters with the same id.
-// They must refuse each other with an error that names the cause and the remedy. Both refuse
-// the third node, which was not recovered. A node can join after its data is deleted.
+// An operator runs Recover on two of three nodes, which creates two clusters with the same id.
+// Neither node may join the other, and the error must name the cause and the remedy. Both
+// clusters refuse the third node, which was not recovered. A refused node can join after its
+// data is deleted.
 func TestSurvivorsRecoveredApart(t *testing.T) {
 	t.Parallel()
 	c := clustertest.New(t, 3, fastPolling)
@@ -89,7 +91,7 @@ func TestSurvivorsRecoveredApart(t *testing.T) {
 	if a.Epoch != b.Epoch || a.ClusterID != b.ClusterID || a.Lineage == b.Lineage || a.Lineage == lineage || b.Lineage == lineage {
 		t.Fatalf("recovery reports = %+v and %+v; want the same Epoch and ClusterID, and a new Lineage in each", a, b)
 	}
-	for i := range 3 { // the third node was not recovered
+	for i := range 3 {
 		c.Start(i)
 	}
 	for i := range 2 {

@@ -9,8 +9,8 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// Raft stops reading from a pipeline when the follower rejects entries or reports a later term.
-// The sender must then get an error instead of blocking forever.
+// Raft stops reading a pipeline's responses when the follower rejects entries or reports a
+// later term. AppendEntries must then return an error instead of blocking forever.
 func TestPipelineEndsWithItsReader(t *testing.T) {
 	tests := []struct {
 		name   string
@@ -67,8 +67,8 @@ func TestPipelinePassesAnswersOn(t *testing.T) {
 	}
 }
 
-// New entries and commit indexes are sent at once. An unchanged request is repeated only after
-// resendInterval.
+// The pipeline sends a request at once if it has new entries or a new commit index. It drops
+// other requests, unless resendInterval has passed since it last sent one.
 func TestPipelineTellsNewsOnly(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		sent := new(sentPipeline)
@@ -85,7 +85,7 @@ func TestPipelineTellsNewsOnly(t *testing.T) {
 			{0, 7, 7, 2, true},                   // entries 8 and 9
 			{0, 9, 7, 0, false},                  // nothing new
 			{0, 9, 8, 0, true},                   // entry 8 is committed
-			{0, 9, 12, 0, true},                  // the commit index is capped at entry 9
+			{0, 9, 12, 0, true},                  // the commit index advances to 9, the last entry that was sent
 			{0, 9, 13, 0, false},                 //
 			{resendInterval - 1, 9, 9, 0, false}, //
 			{1, 9, 9, 0, true},

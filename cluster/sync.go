@@ -14,8 +14,8 @@ import (
 
 // Followers send these types of request to the leader.
 const (
-	subjectIndex = "index" // requests the index that a store must reach to be up to date
-	subjectLease = "lease" // requests the age of the leader's lease
+	subjectIndex = "index" // requests the Raft log index that a store must reach to be up to date
+	subjectLease = "lease" // requests the time since a majority last confirmed the leader
 )
 
 // Sync waits until this node's store has every command that the cluster committed before the
@@ -41,8 +41,8 @@ func (n *Node) Sync(ctx context.Context) error {
 	}
 }
 
-// A syncRound is one request to the leader. All Sync calls that are waiting when the round
-// begins share it.
+// A syncRound asks the leader once for its log index, and waits until the store reaches that
+// index. One round serves all Sync calls that were waiting when it began.
 type syncRound struct {
 	done chan struct{} // closed when err and seen are set
 	err  error
@@ -50,7 +50,7 @@ type syncRound struct {
 }
 
 // syncRounds collects Sync calls for the next round. A new call cannot join the running round,
-// because that round's answer may be older than the call.
+// because the leader may have answered that round's request before the call began.
 type syncRounds struct {
 	wake chan struct{} // capacity 1: signals that there is a next round
 
@@ -138,9 +138,9 @@ func (n *Node) answerIndex(ctx context.Context, _ string, _ []byte) ([]byte, err
 	return binary.BigEndian.AppendUint64(nil, index), err
 }
 
-// readIndex returns the index that a store must reach to hold all committed commands. It waits
-// until this leader has applied all earlier commands, and reads the commit index. Then a
-// majority must confirm that this node is still the leader.
+// readIndex returns the log index that a store must reach to hold all committed commands. It
+// runs on the leader. It waits until the commands of earlier terms are applied, and reads the
+// commit index. Then it asks a majority to confirm that this node is still the leader.
 func (n *Node) readIndex(ctx context.Context, r *leaderTerm) (uint64, error) {
 	if err := r.awaitReady(ctx); err != nil {
 		return 0, err
@@ -154,19 +154,19 @@ func (n *Node) readIndex(ctx context.Context, r *leaderTerm) (uint64, error) {
 	if err := n.cache.GetLog(index, &last); err != nil {
 		return 0, fmt.Errorf("read entry %d: %w", index, err)
 	}
-	if last.Term != term { // a new term has begun and has no committed entry yet
+	if last.Term != term {
 		return 0, fmt.Errorf("%w: term %d has no committed entry yet", ErrNotLeader, term)
 	}
 	return n.reachable(last)
 }
 
-// committed returns the index of the last committed entry on this node's disk. Later entries
-// must not take effect yet.
+// committed returns the index of the last entry that is both committed and synced to this
+// node's disk. Later entries must not take effect yet.
 func (n *Node) committed() uint64 { return min(n.raft.CommitIndex(), n.wal.Synced()) }
 
-// reachable returns the index of the last entry up to l that the store will apply. The store
-// never receives Raft's internal entries, such as the first entry of a term. Waiting for the
-// index of such an entry could block forever.
+// reachable returns the log index that a caller should wait for instead of l.Index. The store
+// never receives Raft's internal entries, such as the no-op at the start of a term, so waiting
+// for one could block forever. reachable therefore steps back from l over such entries.
 func (n *Node) reachable(l raft.Log) (uint64, error) {
 	for {
 		applied, _ := n.store.Applied()
@@ -215,8 +215,8 @@ func (p *progress) wake() {
 	}
 }
 
-// wait blocks until the given function returns true. It calls the function after each commit.
-// While it waits, commitLoop commits without delay.
+// wait blocks until the given function returns true. It calls the function after each commit of
+// the store. While any caller waits, commitLoop does not postpone these commits.
 func (p *progress) wait(ctx context.Context, reached func() bool) error {
 	p.waiting.Add(1)
 	defer p.waiting.Add(-1)
@@ -237,9 +237,10 @@ func (p *progress) wait(ctx context.Context, reached func() bool) error {
 	}
 }
 
-// A lease records when this node last confirmed its contact with a leader that has a majority.
-// It stores the time of the request, not of the answer. Otherwise a suspended process could
-// resume and extend its lease with old answers.
+// A lease records when this node last confirmed that it can reach a leader with a majority. A
+// confirmation is a request and its answer, and the lease uses the time of the request.
+// Otherwise a suspended process could resume, read an old answer, and treat it as a new
+// confirmation.
 type lease struct{ at atomic.Pointer[time.Time] }
 
 func (l *lease) renew(at time.Time) { l.at.Store(&at) }
@@ -252,9 +253,10 @@ func (l *lease) age() time.Duration {
 	return time.Duration(1<<63 - 1)
 }
 
-// InTouch reports whether this node has had recent contact with the leader. Recent means within
-// one third of Config.ReapAfter. On the leader, it reports recent contact with a majority.
-// While InTouch returns true, the leader has not removed this node's SMPP binds.
+// InTouch reports whether this node had contact with the leader within one third of
+// Config.ReapAfter. On the leader, it reports contact with a majority instead. The leader
+// removes the SMPP binds of an unreachable node from the store. A true result means that this
+// has not happened to this node.
 func (n *Node) InTouch() bool { return n.lease.age() < n.cfg.ReapAfter/3 }
 
 // leaseLoop renews the lease every ReapAfter/12 and whenever the leader changes. It runs until

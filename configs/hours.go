@@ -9,8 +9,8 @@ import (
 	"time"
 )
 
-// Hours is the part of each day (UTC+8) in which messages of a class may be sent. The zero
-// value is the whole day.
+// Hours is the daily period (in UTC+8) in which a class of messages, such as promotions, may be
+// sent. The zero value is the whole day.
 type Hours struct {
 	From, To time.Duration // times since midnight; if To < From, the period includes midnight
 }
@@ -80,9 +80,9 @@ func (h Hours) OpenFor(now time.Time) time.Duration {
 // pause returns the length of the daily pause, in which sending is not allowed.
 func (h Hours) pause() time.Duration { return (h.From - h.To + day) % day }
 
-// FirstPause returns the length of the first pause that overlaps the interval from start to
-// start+d, or 0 if there is none. A pause is the daily period outside the sending hours. If
-// start is inside a pause, only the rest of that pause counts.
+// FirstPause looks for the first pause between start and start+d, and returns its length, or 0
+// if there is none. A pause is the daily period outside the sending hours. If start is inside a
+// pause, only the rest of that pause counts.
 func (h Hours) FirstPause(start time.Time, d time.Duration) time.Duration {
 	if wait := h.Wait(start); wait > 0 {
 		return wait
@@ -103,9 +103,9 @@ func (h Hours) within(outer Hours) bool {
 // mainland.
 func PromotionHours() Hours { return Hours{From: 8 * time.Hour, To: 20 * time.Hour} }
 
-// IsPromotion reports whether [PromotionHours] apply to a template. They apply to the class
-// "promotion". In a custom class, they apply if the text ends with Alibaba Cloud's opt-out
-// notice for promotions. They never apply to international templates.
+// IsPromotion reports whether [PromotionHours] apply to a template. They apply to templates of
+// the class "promotion". They also apply to a template of a user-defined class if its text ends
+// with the opt-out notice 拒收请回复R. They never apply to international templates.
 func (p *Policy) IsPromotion(t *Template) bool {
 	if t.Class == ClassOTP || t.Class == ClassNotice || cmp.Or(t.Numbers, p.Classes[t.Class].Numbers) == NumbersInternational {
 		return false

@@ -25,7 +25,7 @@ type backend struct {
 	results  chan error // results of DeliverSM; nil means ESME_ROK
 }
 
-// longPassword has the maximum accepted length.
+// longPassword has 64 octets, the most that the server accepts. SMPP 3.4 allows 8.
 const longPassword = "a_password_of_64_octets_which_is_eight_times_as_long_as_it_may__"
 
 func newBackend() *backend { return &backend{results: make(chan error, 1000)} }
@@ -79,8 +79,8 @@ func (b *backend) SubmitSM(s *smpp.Session, r smpp.Request, m *smpp.SubmitSM) {
 // lastIDLocked returns the message_id of the most recently accepted message.
 func (b *backend) lastIDLocked() string { return fmt.Sprintf("%08x", b.answered) }
 
-// answerLater responds immediately if b.hold is false. Otherwise the response stays pending
-// until the test calls b.answer.
+// answerLater queues a function that sends a response. If b.hold is false, the function runs
+// immediately. Otherwise it runs when the test calls b.answer.
 func (b *backend) answerLater(give func()) {
 	b.waiting = append(b.waiting, give)
 	if !b.hold {

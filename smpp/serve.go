@@ -66,8 +66,8 @@ func (s *Server) Serve(ctx context.Context, l net.Listener) error {
 	return err
 }
 
-// accept starts a session for each connection until the listener is closed. After other errors,
-// such as too many open files, it retries with backoff.
+// accept starts a session for each connection until the listener is closed. If Accept fails for
+// another reason, such as too many open files, it retries with backoff.
 func (v *serving) accept(ctx context.Context, l net.Listener) error {
 	const maxBackoff = time.Second
 	wait := 5 * time.Millisecond
@@ -159,8 +159,8 @@ func (v *serving) tick(stop <-chan struct{}) {
 		case <-ticker.C:
 		}
 		now := time.Now()
-		// If this process was suspended, the clients are not to blame for the delay. Limit the
-		// elapsed time, so that their sessions do not time out.
+		// If this process was suspended, it could not read from its clients, so they all appear
+		// silent. Limit the elapsed time, so that their sessions do not time out.
 		elapsed := min(now.Sub(last), 4*every)
 		last = now
 		sessions = v.snapshot(sessions[:0])

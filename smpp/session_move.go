@@ -7,7 +7,7 @@ import (
 )
 
 const (
-	moveIdleWait = 2 * time.Second // maximum wait for a session to become idle before its move starts
+	moveIdleWait = 2 * time.Second // during MoveClients, maximum wait for a session to become idle before it is unbound
 	maxHeldBytes = maxShare        // maximum total size of the requests in move.held; further requests are refused
 )
 
@@ -30,7 +30,7 @@ func (s *Server) MoveClients(on bool) { s.moving.Store(on) }
 type move struct {
 	waited    time.Duration // time spent waiting for an idle moment
 	started   bool          // true if this move has set Session.draining
-	holding   bool          // true if new requests are added to held
+	holding   bool          // true if new requests are queued in move.held
 	accepting bool          // true if new requests go to the backend although the session is draining
 	revoked   bool          // true after Drain was called; all submits must then be refused
 	probing   bool          // true from sending the enquire_link until the held requests are handled
@@ -87,8 +87,9 @@ func (m *move) advanceLocked(s *Session) {
 	}
 }
 
-// release empties move.held. If the ESME is still reading (esmeReads), the requests go to the
-// backend, and the caller must be the reader goroutine. Otherwise the requests are refused.
+// release empties move.held. If esmeReads is true, the ESME has answered enquire_link, and the
+// requests go to the backend. Only the session's reader goroutine may pass true. If esmeReads
+// is false, the requests are refused.
 func (m *move) release(s *Session, esmeReads bool) {
 	s.mu.Lock()
 	held := m.held

@@ -10,7 +10,8 @@ import (
 	"smppbridge/smpp/smpptest"
 )
 
-// A moveRig is a server with one bound ESME. MoveClients has just been called.
+// A moveRig is a server with one bound ESME. The test has just called Server.MoveClients, which
+// unbinds clients so that they connect again.
 type moveRig struct {
 	*smpptest.ESME
 	t       *testing.T
@@ -27,7 +28,7 @@ func (r moveRig) wantResponse(want smpp.Status) {
 }
 
 // submitAfterUnbind sends a submit_sm after the server has sent unbind. The server then sends
-// enquire_link to check that the ESME is still reading. The result is the header of that
+// enquire_link to check that the ESME is still reading. The method returns the header of that
 // enquire_link.
 func (r moveRig) submitAfterUnbind() (probe smpp.Header) {
 	unbind, _ := r.Expect(smpp.UnbindID)

@@ -12,7 +12,9 @@ func tokenAccept(incarnation, seq, lowest uint64) *Accept {
 	}
 }
 
-// A node may propose the same Accept command twice. Its messages must be stored only once.
+// A node may propose the same Accept command twice. The store must recognize the repeat by its
+// Token, store nothing, and return the first result. Token.Incarnation identifies one run of
+// the node's process.
 func TestRepeatedTokenHasFirstResult(t *testing.T) {
 	h := newHarness(t)
 	h.apply(&NodeUp{Node: "n1", Incarnation: 7})
@@ -74,8 +76,9 @@ func TestAllChargesOrNone(t *testing.T) {
 	check(AcceptItem{Code: AcceptOK, Number: 1}, AcceptItem{Code: AcceptOK, Number: 2}, AcceptItem{Code: AcceptOK, Number: 3}, over, over)
 	h.restart()
 	check(over, over, over, over, over)
-	// Closing one message makes room for one more open message. Only accepted messages use
-	// tokens of the rate limit, so 6 of the 10 tokens remain after the next Accept.
+	// The account may have 3 unfinished messages, so closing one makes room for another.
+	// Refused messages take nothing from the token bucket, so 6 of its 10 tokens remain after
+	// the next Accept.
 	h.apply(&Close{Items: []CloseItem{{Number: 2, Revision: 1, Ending: EndRejected}}})
 	check(AcceptItem{Code: AcceptOK, Number: 4}, over, over, over, over)
 	c.Charges[0][1].Rules[0].Limit = 100
@@ -170,7 +173,8 @@ func TestBinds(t *testing.T) {
 	}
 }
 
-// NodeUp does not remove the binds and tokens of other nodes.
+// A node commits NodeUp when it starts, which removes its old binds and the saved results of
+// its Accept commands. Other nodes must keep theirs.
 func TestNodeUpLeavesOthersAlone(t *testing.T) {
 	h := newHarness(t)
 	for _, node := range []string{"n1", "n10", "n2"} {

@@ -82,7 +82,7 @@ func BenchmarkApplyAccept(b *testing.B) {
 					spent += time.Since(start)
 				}
 				b.ReportMetric(float64(spent.Nanoseconds())/float64(b.N)/float64(n), "ns/message")
-				b.ReportMetric(float64(cpuTime(b)-cpu)/float64(b.N)/float64(n), "cpu-ns/message") // this time includes Encode
+				b.ReportMetric(float64(cpuTime(b)-cpu)/float64(b.N)/float64(n), "cpu-ns/message") // unlike ns/message, this includes Encode
 			})
 		}
 	}
@@ -103,8 +103,8 @@ func BenchmarkHash(b *testing.B) {
 	b.ReportMetric(float64(b.Elapsed().Nanoseconds())/float64(b.N), "ns/message")
 }
 
-// BenchmarkApplyAcceptDedupe accepts 200,000 messages per simulated second. Duplicates are
-// detected for 2 s.
+// BenchmarkApplyAcceptDedupe accepts 200,000 messages per simulated second. The store remembers
+// each message for 2 s to detect duplicates.
 func BenchmarkApplyAcceptDedupe(b *testing.B) {
 	s, err := Open(filepath.Join(b.TempDir(), "state"), Options{ClusterID: "bench", NoSync: true})
 	if err != nil {
@@ -266,7 +266,8 @@ func BenchmarkOpen1M(b *testing.B) {
 }
 
 // BenchmarkRecover1M applies a Recover command to 1,000,000 unfinished messages, with fsync.
-// Only the first iteration sets Status.Held. Later iterations find it already set.
+// Recover sets Status.Held on each message. The iterations share one store, so only the first
+// one starts with that flag unset.
 func BenchmarkRecover1M(b *testing.B) {
 	path := filepath.Join(b.TempDir(), "state")
 	l := openMillion(b, path)

@@ -87,7 +87,7 @@ func BenchmarkCodecLife(b *testing.B) {
 	})
 }
 
-// BenchmarkViewMessage measures how Apply validates an accepted message.
+// BenchmarkViewMessage measures viewMessage, which Apply uses to validate an encoded message.
 func BenchmarkViewMessage(b *testing.B) {
 	m := benchMessage(1)
 	raw := appendMessage(nil, &m)

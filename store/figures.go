@@ -11,20 +11,20 @@ import (
 // the counts.
 type Figures struct {
 	Messages [stateCount]uint64  // number of messages in each State
-	Due      [actionCount]uint64 // number of messages for each next Action, including future actions
+	Due      [actionCount]uint64 // number of messages by their next Action, whether or not it is due yet
 
 	OldestSend   int64 // earliest send time of any waiting message, in Unix ms; 0 if none waits
-	Outbox       int   // number of receipts in the outboxes
+	Outbox       int   // number of receipts in the outboxes, which are the accounts' queues of deliver_sm
 	Incoming     int   // number of incoming messages in the outboxes
 	OldestOutbox int64 // when the oldest outbox entry was queued; 0 if all outboxes are empty
 	Unowned      int   // number of incoming messages without an account; the other fields exclude them
 	Orphans      int
-	OpenAttempts int // number of API calls that have a BizID and messages that are not final
+	OpenAttempts int // number of API calls that have a provider's ID (BizID) and at least one unfinished message
 	Binds        int
 
 	Index, Term uint64 // position of the last applied Raft log entry
 	Clock       int64
-	NextNumber  Number // number of the next accepted message
+	NextNumber  Number // message number that the next accepted message will get
 	Policy      uint64 // current policy version
 	FileSize    int64  // bytes in use, including free pages between used pages
 }
@@ -62,7 +62,8 @@ func (s *Store) Figures() Figures {
 	return f
 }
 
-// oldestReceipt returns the earliest QueuedAt among the first outbox entries of the accounts.
+// oldestReceipt reads the first outbox entry of each account, and returns the earliest
+// QueuedAt.
 func oldestReceipt(tx *bolt.Tx, accounts []string) (int64, error) {
 	var oldest int64
 	c := bktOutbox.find(tx).Cursor()
@@ -73,7 +74,7 @@ func oldestReceipt(tx *bolt.Tx, accounts []string) (int64, error) {
 		prefix := namePrefix(account, 0)
 		k, raw := c.Seek(prefix)
 		if !bytes.HasPrefix(k, prefix) {
-			continue // the outbox was emptied in the meantime
+			continue // the outbox was emptied after the caller listed the accounts
 		}
 		r, err := decodeReceipt(account, 0, raw)
 		if err != nil {

@@ -1,10 +1,10 @@
 package store
 
-// A FinalCount counts messages that ended in the same way. A long message counts once, even if
-// some of its parts never arrived.
+// A FinalCount counts finished messages that have the same account, template and result. A long
+// message counts once, even if some of its parts never arrived.
 type FinalCount struct {
 	Account  string
-	Template string // TemplateCode; "" for a long message that ended before its first attempt
+	Template string // TemplateCode; "" for a long message that ended before its first API call
 	Ending   Ending
 	Err      string
 	Count    int
@@ -29,8 +29,8 @@ func ObserveFinals(s *Store, node string, observe func(FinalCount)) {
 	s.finals = finalsObserver{node, observe}
 }
 
-// countFinal counts a message that has become final, for the callback of ObserveFinals. It does
-// not affect the state.
+// countFinal counts a message that has reached a final state, for the callback of
+// ObserveFinals. It does not change the replicated state.
 func (t *txn) countFinal(raw []byte, last AttemptID, e *end) {
 	if !t.observed {
 		return
@@ -39,10 +39,10 @@ func (t *txn) countFinal(raw []byte, last AttemptID, e *end) {
 	v := d.view()
 	d.skipToTemplate(v.flags)
 	template := d.octets(maxString)
-	if len(template) == 0 && last != 0 { // a long message's template is stored only with its API call
+	if len(template) == 0 && last != 0 { // A long message is stored without a template, so take the template from its last API call.
 		template = []byte(t.attemptHead(last).template)
 	}
-	if n := len(t.finals); n > 0 { // try to reuse the last count, because a batch usually has equal results
+	if n := len(t.finals); n > 0 { // Consecutive messages usually have the same result, so try to add this one to the last entry.
 		f := &t.finals[n-1]
 		if f.Account == string(v.account) && f.Template == string(template) && f.Ending == e.ending && f.Err == e.err {
 			f.Count++

@@ -5,11 +5,13 @@ import (
 	"slices"
 )
 
-// modelSkips records the effects of the commands Skip and Hold in the model.
+// modelSkips is the part of the store's reference model for the commands Skip and Hold. Skip
+// jumps over IDs that may have been used before the store was restored from a backup. Hold is
+// applied if a provider reports a skipped ID, and marks the waiting messages as possibly sent.
 type modelSkips struct {
 	skippedNumbers, skippedAttempts []modelRange
 
-	gaps        []*modelGap // skipped ranges of attempt numbers that the store still remembers
+	gaps        []*modelGap // the ranges of skippedAttempts (IDs of API calls) that the store still remembers
 	recoveredAt int64
 }
 
@@ -77,8 +79,8 @@ func (m *model) holdOld(c *Hold) Result {
 	return None{}
 }
 
-// compareGaps checks SkippedAttempt. It must report a skipped attempt number until a Hold
-// command is applied for that range.
+// compareGaps compares the store with the model. SkippedAttempt must recognize each ID in a
+// skipped range, until a Hold command is applied for that range.
 func (m *model) compareGaps(h *harness) error {
 	for _, r := range m.skippedAttempts {
 		for _, id := range r.edges() {

@@ -2,9 +2,9 @@ package store
 
 import "slices"
 
-// StepsVersion is the minimum cluster version for setting the Detailed field in the commands
-// Begin, Finish and Delivered. Such a command has its own Kind and carries additional fields
-// for the journal.
+// StepsVersion is the first cluster version in which the commands Begin, Finish and Delivered
+// may set their Detailed field. A detailed command is encoded with a different Kind. It carries
+// additional fields for the journal, which records the history of each message.
 const StepsVersion = 4
 
 func (m *Begin) kind() Kind {
@@ -36,7 +36,8 @@ func (m *Delivered) walkDetails(c *codec) {
 	}
 }
 
-// result returns the reason why the entry Seqs[i] is removed.
+// result returns the reason why the command removes the outbox entry Seqs[i]. If the client
+// refused the entry, commandStatus is the status of its response.
 func (m *Delivered) result(i int) (result ReceiptResult, commandStatus uint32) {
 	switch {
 	case !m.Detailed:

@@ -1,4 +1,4 @@
-// Package systemd_test checks the unit file that is shipped.
+// Package systemd_test checks the systemd unit file of smppbridged.
 package systemd_test
 
 import (
@@ -16,8 +16,8 @@ import (
 
 const unitFile = "smppbridged.service"
 
-// maxExposure limits the exposure score of systemd-analyze security, on a scale from 0
-// (isolated) to 100.
+// maxExposure is the highest acceptable score from `systemd-analyze security`. The scale runs
+// from 0 (isolated) to 100.
 const maxExposure = 15
 
 // parseUnit returns the settings of the unit, by key. A key may be set several times.
@@ -106,12 +106,12 @@ func TestUnitLeavesTimeToDrain(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	const rest = 45 * time.Second // time for the other shutdown steps: stopBudget in cmd/smppbridged
+	const rest = 45 * time.Second // time that a shutdown needs besides drain_time; see stopBudget in cmd/smppbridged
 	if stop := seconds(t, s, "TimeoutStopSec"); stop < drain+rest {
 		t.Errorf("TimeoutStopSec is %v, want at least drain_time %v plus %v", stop, drain, rest)
 	}
 	if codes := strings.Fields(one(t, s, "RestartPreventExitStatus")); !slices.Equal(codes, []string{"78", "65"}) {
-		t.Errorf("RestartPreventExitStatus=%q, want exitUsage and exitData of cmd/smppbridged", codes)
+		t.Errorf("RestartPreventExitStatus=%q, want 78 and 65 (exitUsage and exitData in cmd/smppbridged)", codes)
 	}
 	if dog := seconds(t, s, "WatchdogSec"); dog < 10*time.Second {
 		t.Errorf("WatchdogSec = %v, want at least 10s, so that a slow disk does not trigger the watchdog", dog)

@@ -17,7 +17,7 @@ func TestRouteStoppedHasAllAccountFaults(t *testing.T) {
 	}
 	found := regexp.MustCompile(`(?s)SmppbridgeRouteStopped.*?code=~"(.*?)"`).FindStringSubmatch(string(rules))
 	if found == nil {
-		t.Fatal("the alert is missing")
+		t.Fatal("alerts.yml has no alert SmppbridgeRouteStopped with a pattern for the label code")
 	}
 	alert := regexp.MustCompile("^(" + strings.ReplaceAll(found[1], `\\`, `\`) + ")$")
 	for _, r := range slices.Concat(rows, families) {

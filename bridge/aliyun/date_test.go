@@ -46,9 +46,9 @@ func TestDateIsReadWithAWrongClock(t *testing.T) {
 	}
 }
 
-// Client.Time returns different errors for an endpoint that does not respond and an endpoint
-// that is unreachable. A node retries only an unreachable endpoint, because the machine's
-// network may still be starting.
+// Client.Time must return errors.ErrUnsupported if the endpoint accepts the connection but
+// never responds, and another error if the connection fails. A node retries only in the second
+// case, because the machine's network may still be starting.
 func TestDateOfASilentEndpoint(t *testing.T) {
 	ctx, giveUp := context.WithCancel(t.Context())
 	defer giveUp()

@@ -52,7 +52,7 @@ func TestFiledTemplateIsSentWhereTheSignatureIsRegistered(t *testing.T) {
 	}
 	sign, err := c.Sign(t.Context(), "r", "青禾书店")
 	if r := sign.Registrations; err != nil || sign.State != provider.AuditPassed || len(r) != 3 || *r[0].RegisterStatus != 3 || *r[2].RegisterStatus != -1 {
-		t.Errorf("Sign = %+v, %v; want an approved signature, registered at China Mobile and pending at China Telecom", sign, err)
+		t.Errorf("Sign = %+v, %v; want an approved SMS signature (sender name), registered at China Mobile and pending at China Telecom", sign, err)
 	}
 }
 

@@ -24,9 +24,9 @@ const specialText = "a b+c*~%7E/é&=\"<张>😀\n\x00\xff\xfe"
 // Cloud's SDK. Responses are ignored.
 type requestPair struct{ client, sdk func() }
 
-// The test makes the SDK reuse the timestamp and the nonce of the Client's request. The two
-// requests must then have the same URL, body, signature and headers. Only User-Agent can
-// differ.
+// Each request is made first with the Client and then with the SDK, which is given the same
+// timestamp and nonce. The two requests must have the same URL, body, signature and headers,
+// except for User-Agent.
 func TestRequestsEqualTheSDKs(t *testing.T) {
 	for _, v1 := range []bool{false, true} {
 		for _, token := range []string{"", "a-token+/="} {
@@ -116,8 +116,8 @@ func queryPairs(ctx context.Context, c *Client, sdk *dysms.Client) []requestPair
 	}
 }
 
-// filingPairs returns the requests that manage templates and signatures. The SDK has no methods
-// for them, so its generic CallApi is used.
+// filingPairs returns the requests that manage templates and SMS signatures (sender names). The
+// SDK has no methods for these requests, so its generic CallApi is used.
 func filingPairs(ctx context.Context, c *Client, sdk *dysms.Client) []requestPair {
 	type params = map[string]string
 	callAPI := func(action string, query params) func() {

@@ -12,7 +12,7 @@ import "smppbridge/store"
 var rows = []row{
 	{codeOK, classOK, store.EndDelivered, "000", csOK},
 
-	// Internal codes for calls that were certainly not executed.
+	// Codes that this package generates for calls that were certainly not executed.
 	{codeUnreachable, classRetry, store.EndRejected, "097", csSysErr},
 	{codeTLS, classRetry, store.EndRejected, "097", csSysErr},
 	{codeTooLate, classRetry, store.EndRejected, "098", csSysErr},
@@ -21,7 +21,7 @@ var rows = []row{
 	{codeNoCredentials, classAccount, store.EndRejected, "060", csSysErr},
 	{codeUnsupported, classPermanent, store.EndRejected, "034", csNumDests},
 
-	// Internal codes for calls that may have been executed.
+	// Codes that this package generates for calls that may have been executed.
 	{codeTimeout, classUncertain, store.EndUnknown, "099", csSysErr},
 	{codeConnectionLost, classUncertain, store.EndUnknown, "099", csSysErr},
 	{codeRedirected, classUncertain, store.EndUnknown, "099", csSysErr},
@@ -29,7 +29,8 @@ var rows = []row{
 	{codePanic, classUncertain, store.EndUnknown, "099", csSysErr},
 	{codeServerError, classUncertain, store.EndUndeliverable, "021", csSysErr},
 
-	// Platform errors. The documentation advises a retry, but that could send a duplicate.
+	// Internal errors of Alibaba Cloud. Its documentation advises a retry, but a retry could
+	// send a duplicate, so these calls count as uncertain.
 	{"isp.SYSTEM_ERROR", classUncertain, store.EndUndeliverable, "021", csSysErr},
 	{"isp.GATEWAY_ERROR", classUncertain, store.EndUndeliverable, "024", csSysErr},
 	{"isp.UNKNOWN", classUncertain, store.EndUndeliverable, "022", csSysErr},
@@ -52,7 +53,7 @@ var rows = []row{
 	{"isv.BLACK_KEY_CONTROL_LIMIT", classPermanent, store.EndRejected, "043", csFail},
 	{"isv.CUSTOMER_REFUSED", classPermanent, store.EndRejected, "107", csFail},
 
-	// Template and signature errors.
+	// Errors in the template or the SMS signature (sender name).
 	{"isv.SMS_TEMPLATE_ILLEGAL", classPermanent, store.EndRejected, "031", csFail},
 	{"isv.SMS_SIGNATURE_ILLEGAL", classPermanent, store.EndRejected, "032", csSrcAddr},
 	{"isv.SMS_SIGN_ILLEGAL", classPermanent, store.EndRejected, "032", csSrcAddr},
@@ -84,8 +85,8 @@ var rows = []row{
 	{"isv.CODE_EXCEED_LIMIT", classPermanent, store.EndRejected, "053", csSrcAddr},
 	{"isv.CODE_ERROR", classPermanent, store.EndRejected, "053", csSrcAddr},
 
-	// Account errors. The message is valid, so it is retried while the operator fixes the
-	// account.
+	// Problems with the Alibaba Cloud account. The message is valid, so it is retried while the
+	// operator fixes the account.
 	{"isv.AMOUNT_NOT_ENOUGH", classAccount, store.EndRejected, "045", csSysErr},
 	{"isv.OUT_OF_SERVICE", classAccount, store.EndRejected, "027", csSysErr},
 	{"isv.PRODUCT_UN_SUBSCRIPT", classAccount, store.EndRejected, "057", csSysErr},
@@ -113,8 +114,8 @@ var rows = []row{
 	{"Throttling.Api", classThrottle, store.EndRejected, "096", csThrottle},
 }
 
-// families classifies codes that are not in rows by their prefix. The first matching prefix is
-// used, and Answer.Code is set to that prefix.
+// families classifies a code by its prefix, if the table above does not list the code. The
+// first matching prefix is used, and Answer.Code is set to that prefix.
 var families = []row{
 	{"isp.", classUncertain, store.EndUndeliverable, "021", csSysErr},
 	{"Throttling", classThrottle, store.EndRejected, "096", csThrottle},

@@ -9,7 +9,8 @@ import (
 	"smppbridge/store"
 )
 
-// If a catalog exceeds store.MaxRecordValue, the texts of unused templates are omitted.
+// The provider's list of templates (the catalog) is stored as one record. If the record would
+// exceed store.MaxRecordValue, encodeCatalog must omit the texts of unused templates.
 func TestLargeCatalog(t *testing.T) {
 	var c provider.Catalog
 	for i := range 20_000 {

@@ -8,9 +8,9 @@ import (
 	"smppbridge/store"
 )
 
-// Each part of a long message must fit into one SMS and have the right header. All parts must
-// have the same reference number. Together they must give the original text, and no character
-// may be split between two parts.
+// A long message from a phone is delivered to the ESME in parts. Each part must fit into one
+// SMS and have the right UDH, with the same reference number. The joined parts must equal the
+// original text, and no character may be split between two parts.
 func TestIncomingParts(t *testing.T) {
 	euro, emoji := strings.Repeat("€", 100), strings.Repeat("好😀", 60)
 	for _, tt := range []struct {
@@ -62,7 +62,8 @@ func TestIncomingParts(t *testing.T) {
 	}
 }
 
-// A text is sent as UCS-2 if it would need the GSM escape character (0x1B).
+// By default, a text is delivered as UCS-2 if its GSM encoding would need the escape character
+// (0x1B).
 func TestIncomingAvoidsEscape(t *testing.T) {
 	for _, tt := range []struct {
 		text     string

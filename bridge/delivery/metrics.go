@@ -7,9 +7,9 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promauto"
 )
 
-// These are the possible results of receiving an incoming message.
+// These are the values of the "result" label for incoming messages (MO).
 const (
-	incomingTaken    = "taken"    // stored in its account's outbox
+	incomingTaken    = "taken"    // queued for delivery to its account
 	incomingRepeated = "repeated" // duplicate of an earlier message
 	incomingNobody   = "nobody"   // belongs to no account; stored so that operators can inspect it
 	incomingBad      = "bad"      // cannot be encoded as a deliver_sm
@@ -77,7 +77,7 @@ func (m *deliveryMetrics) receipt(result string, lag time.Duration) {
 	}
 }
 
-// countIncoming counts received incoming messages.
+// countIncoming counts n messages from phones that had the given result.
 func (m *deliveryMetrics) countIncoming(result string, n int) {
 	m.incoming.WithLabelValues(result).Add(float64(n))
 }
@@ -91,8 +91,8 @@ func (m *deliveryMetrics) countQuery(subject string, err error) {
 	m.asks.WithLabelValues(subject, result).Inc()
 }
 
-// setWaiting updates one mailbox's share of the gauge of entries that wait for another node. It
-// replaces the previous count, *was, with n.
+// setWaiting updates the gauge of receipts that wait for another node. The gauge is a sum over
+// all accounts. *was is one account's previous count, and n is its new count.
 func (m *deliveryMetrics) setWaiting(was *int, n int) {
 	m.waiting.Add(float64(n - *was))
 	*was = n

@@ -11,11 +11,11 @@ import (
 	"smppbridge/store"
 )
 
-// A call is dropped if it does not start within these times, because another leader may have
-// taken over its messages.
+// A call to the provider's API must start within both of these times, or it is dropped. After a
+// longer delay, another leader may have taken over its messages.
 const (
 	callWithin  = time.Second     // measured from the commit of the Begin command
-	beginWithin = 2 * time.Second // measured from the proposal, in case the process is suspended while it waits for the commit
+	beginWithin = 2 * time.Second // measured from the proposal of Begin, because a suspended process learns of the commit late
 )
 
 // begin commits a Begin command, which records each planned call as an attempt. It then starts
@@ -30,7 +30,7 @@ func (l *leadership) begin(ctx context.Context, dr *roundPlan) (time.Duration, e
 	}
 	cmd := l.command(dr.calls)
 	watch := store.WatchBegin(l.node.Store, l.node.ID, cmd)
-	before := time.Now().Add(beginWithin) // uses the monotonic clock, which does not jump
+	before := time.Now().Add(beginWithin) // time.Now is used instead of the node's clock, because it is monotonic
 	res, err := l.node.Cluster.Propose(ctx, cmd)
 	if after := time.Now().Add(callWithin); after.Before(before) {
 		before = after
@@ -50,7 +50,7 @@ func (l *leadership) begin(ctx context.Context, dr *roundPlan) (time.Duration, e
 	}
 	l.updatePace(dr.calls, begun.Attempts)
 	waiting := postponed(dr.calls, begun.Attempts)
-	wait := errorDelay // avoids a busy loop if the store's clock lags and the store allows no call
+	wait := errorDelay // If the store allows no call because its clock lags, this delay prevents a busy loop.
 	for i := range begun.Attempts {
 		a, c := begun.Attempts[i], dr.calls[i]
 		l.metrics.deferred(c.route.Name, &a)
@@ -106,7 +106,7 @@ func (l *leadership) command(calls []*call) *store.Begin {
 
 // keepGranted removes from c the messages that the store did not allow to be sent. If the store
 // postponed a message because of a limit, the message waits for its new due time. The other
-// removed messages return to their backlog.
+// removed messages return to their account's queue, so that a later round can plan them again.
 func (c *call) keepGranted(begun []store.BegunMember) {
 	granted := c.members[:0]
 	for i := range c.members {
@@ -148,9 +148,9 @@ func (l *leadership) updatePace(calls []*call, begun []store.BegunAttempt) {
 	}
 }
 
-// phoneCharges returns the charges that count message p against the per-phone limits. The
-// option second_way sends a one-time code again through another provider. That second SMS has
-// no charges, because the first SMS was already counted.
+// phoneCharges returns the charges that count message p against the limits per phone number.
+// The policy option second_way sends a one-time code again through another provider. That
+// second SMS, which has AvoidCompany set, is not counted again.
 func (p *plannedMessage) phoneCharges() []store.Charge {
 	if len(p.template.PhoneLimits) == 0 || p.Message.AvoidCompany != "" {
 		return nil

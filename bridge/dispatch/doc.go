@@ -20,7 +20,7 @@
 //	leadership.go    starts a round after each change, and computes how many calls can start
 //	cpu_limit.go     allows fewer calls while the processors are busy, because accepting messages has priority
 //	plan.go          defines the round's plan: the calls to make and the messages that can never be sent
-//	probe.go         plans one call for each half-open route, to find out whether the route works again
+//	probe.go         plans one trial call (probe) for each route whose circuit breaker is half-open
 //	fair_share.go    divides the calls among priority levels (lanes) and among accounts
 //	backlog.go       reads an account's due messages and skips messages whose routes are full
 //	choose_route.go  chooses a healthy route with free capacity, by priority and weight
@@ -29,14 +29,14 @@
 //	budget.go        charges messages to their accounts, and delays them if the budget is spent
 //	commit.go        commits the Begin command, which checks the limits of routes and phone numbers
 //	send.go          makes the calls concurrently
-//	feedback.go      uses the answer to update the route's circuit (circuit.go) and rate (rate.go)
+//	feedback.go      uses the answer to update the circuit breaker (circuit.go) and rate (rate.go)
 //	refusal.go       decides whether refusals affect only some messages or the whole Alibaba Cloud account
-//	one_by_one.go    splits refused batches, and disables batches if the access key lacks the permission
+//	one_by_one.go    splits refused batches, and disables batches if the access key may not send them
 //	failover.go      schedules retries and moves failed messages to another route
 //	limits.go        fails messages that would expire before a limit resets, and postpones promotions at night
 //	record.go        commits the outcomes with the Finish command
 //	group_commit.go  collects messages for up to 60 ms under a steady load, so that fewer commits are needed
-//	late_outcome.go  cancels attempts if the result of Begin is unknown, and retries failed commits of outcomes
+//	late_outcome.go  cancels attempts whose Begin may not have been committed, and retries a failed Finish
 //
 // route_state.go holds the leader's state of each route. expire.go finds messages that expire
 // while they wait. original.go converts a call to the form that its provider needs. segments.go

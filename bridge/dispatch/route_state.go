@@ -9,7 +9,9 @@ import (
 	"smppbridge/store"
 )
 
-// routeState is the leader's in-memory state of one route. A new leader starts without it.
+// routeState is the leader's in-memory state of one route. It is not replicated, so a new
+// leader starts with an empty state. A round is one pass of the dispatcher's loop, which plans
+// API calls.
 type routeState struct {
 	running int // calls in flight
 	circuit circuit
@@ -20,14 +22,14 @@ type routeState struct {
 	paceUntil time.Time // time when the rate limit allows the next call
 	pace      int       // maximum number of calls per round; 0 = limited only by the workers
 	planned   int       // number of calls planned in this round
-	searches  int       // number of searches for a probe message
+	searches  int       // how often the dispatcher has searched for a message to send in the circuit breaker's trial call
 
 	outages      failedPhones // phone numbers whose calls got no usable answer
 	refusals     failedPhones // phone numbers whose calls were refused with refusalCode
 	refusalCode  string
 	refusedUntil time.Time // earliest time for the next retry of a refused message
 	batchDenial  batchDenial
-	singly       map[string]bool // templates whose batch was refused; they are not batched until a call succeeds
+	singly       map[string]bool // templates for which the provider refused a batch call; their messages are sent singly until a call succeeds
 }
 
 // routeStates holds the state of all routes. It is shared by the dispatcher's loop and the
@@ -41,7 +43,7 @@ type routeStates struct {
 	states  map[string]*routeState    // guarded by mu; the key is the route name
 	running int                       // guarded by mu; number of calls in flight on all routes
 	batches map[batchKey]int          // guarded by mu; number of calls in flight per key
-	failed  map[store.Number][]string // guarded by mu; the routes on which messages have just failed
+	failed  map[store.Number][]string // guarded by mu; for each message, the routes on which it has just failed
 
 	refusalErrs map[string]bool // guarded by mu; set of the error codes with which the provider has refused calls
 }
@@ -68,10 +70,10 @@ func (s *routeStates) get(r *policy.Route) *routeState {
 	return x
 }
 
-// usable reports whether the route's circuit is closed and the route is not paused.
+// usable reports whether the route's circuit breaker is closed and the route is not paused.
 func (x *routeState) usable() bool { return x.circuit.closed() && !x.paused }
 
-// room returns how many more calls may begin on the route. It ignores the circuit.
+// room returns how many more calls may begin on the route. It ignores the circuit breaker.
 func (x *routeState) room(r *policy.Route, now time.Time) int {
 	if now.Before(x.paceUntil) {
 		return 0
@@ -86,7 +88,7 @@ func (x *routeState) room(r *policy.Route, now time.Time) int {
 // capacity describes the free capacity of the routes at the start of a round.
 type capacity struct {
 	room    int // total number of calls that can start
-	probes  int // number of half-open routes that need a probe
+	probes  int // number of routes whose circuit breaker is half-open and needs a trial call
 	workers int // total number of workers
 	running int // calls in flight
 }
@@ -126,8 +128,9 @@ func (s *routeStates) dropRemoved(pol *policy.Policy) {
 	}
 }
 
-// untilRoom returns the time until a rate limit allows a call, a refused message may be
-// retried, or a circuit becomes half-open. The result is at most state.IdleScanInterval.
+// untilRoom returns how long the dispatcher may sleep, at most state.IdleScanInterval. Three
+// events end the sleep earlier: a rate limit allows a call, a refused message is due for a
+// retry, or a circuit breaker becomes half-open.
 func (s *routeStates) untilRoom() time.Duration {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -147,9 +150,10 @@ func (s *routeStates) untilRoom() time.Duration {
 	return wait
 }
 
-// setPace limits the number of calls that the next rounds plan for a route. The limit follows
-// the number of calls that the store's rate limit granted, because planning more would waste
-// work. The parameter "again" is the time when the rate limit allows the next call.
+// setPace limits the number of calls that the next rounds plan for a route. The store enforces
+// the route's rate limit, and may grant fewer calls than a round asked for. The next round then
+// plans only as many calls as were granted, to avoid wasted work. The parameter "again" is the
+// time when the rate limit allows the next call.
 func (s *routeStates) setPace(route string, granted, asked int, again time.Time) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -189,7 +193,8 @@ func (s *routeStates) release(c *call) {
 	state.Signal(s.freed)
 }
 
-// abandon frees the worker of a call that was not begun. If it was a probe, the next round plans another one.
+// abandon frees the worker of a call that was planned but not made. If it was the circuit
+// breaker's trial call, the next round plans another one.
 func (s *routeStates) abandon(c *call) {
 	s.mu.Lock()
 	s.states[c.route.Name].circuit.skip(c)

@@ -10,7 +10,8 @@ import (
 	"smppbridge/smpp"
 )
 
-// An Error is an answer with a code other than 0. The code determines the HTTP status.
+// An Error is an error response of the HTTP API. Its Code is a nonzero SMPP command_status,
+// which also determines the HTTP status.
 type Error struct {
 	Code       smpp.Status
 	Message    string // may contain field names, but never field values
@@ -64,5 +65,5 @@ func WriteError(w http.ResponseWriter, err error) {
 func writeAnswer(w http.ResponseWriter, status int, a Answer[any]) {
 	w.Header().Set("Content-Type", "application/json")
 	w.WriteHeader(status)
-	_ = json.NewEncoder(w).Encode(a) // the write fails only if the caller has disconnected
+	_ = json.NewEncoder(w).Encode(a) // The error is ignored, because the write fails only if the client has disconnected.
 }

@@ -14,10 +14,10 @@ import (
 )
 
 const (
-	maxQueued          = 40_000 // maximum number of messages that wait for the writer
+	maxQueued          = 40_000 // maximum number of messages that wait for Run to write them
 	maxQueuedDelivered = 30_000 // queue limit for delivered messages; the remaining space is reserved for failures
 	keptQueue          = 8192   // a queue slice with a larger capacity is not reused
-	flushAt            = 1024   // the writer wakes early when this many messages are queued
+	flushAt            = 1024   // Run wakes early when this many messages are queued
 	flushEvery         = 500 * time.Millisecond
 	chunkSize          = 128 << 10 // approximate size of one write, in bytes
 	warnEvery          = time.Minute
@@ -27,24 +27,25 @@ const (
 type Options struct {
 	configs.MessageLog // the field File is required
 
-	// TraceID returns the trace id of a message, or "" if the message is not traced. It runs in
-	// the writer's goroutine and may be nil.
+	// TraceID returns the trace id of a message, or "" if the message is not traced. It is
+	// called by Run. TraceID may be nil.
 	TraceID func(*store.FinalMessage) string
 
 	Log        *slog.Logger
 	Registerer prometheus.Registerer // may be nil
 }
 
-// A Log writes the lines of final messages. It implements [store.FinalReceiver].
+// A Log writes one line to a file for each message that reaches a final state. It implements
+// [store.FinalReceiver].
 type Log struct {
 	opts Options
 	wake chan struct{}
 
 	written, sampledOut, overRate, queueFull, writeError prometheus.Counter
 
-	// Only Wants uses these fields.
-	second   int64 // Unix time of the current rate window
-	inSecond int   // number of delivered messages that were selected in that window
+	// Wants uses these fields to enforce MaxRate. No other method accesses them.
+	second   int64 // the current second, as Unix time
+	inSecond int   // number of delivered messages that were selected for the log in that second
 
 	mu    sync.Mutex
 	queue []store.FinalMessage // guarded by mu
@@ -82,7 +83,8 @@ func (l *Log) Wants(n store.Number, e store.Ending, at int64) bool {
 	if e != store.EndDelivered {
 		return true
 	}
-	// Fibonacci hashing spreads consecutive numbers evenly over [0, 1).
+	// Hash the message number to a value in [0, 1) and compare it with the sampling rate.
+	// Fibonacci hashing spreads consecutive numbers evenly.
 	if float64(uint64(n)*0x9e3779b97f4a7c15>>11)/(1<<53) >= l.opts.Sample {
 		l.sampledOut.Inc()
 		return false

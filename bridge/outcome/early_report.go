@@ -31,10 +31,10 @@ const (
 // adoptEarly matches early reports with their messages while this node leads.
 func (o *Outcomes) adoptEarly(ctx context.Context) error {
 	seen, n := uint64(0), 0 // a new leader starts at the oldest report
-	var marks [3]uint64     // scan positions at the last three full scans, oldest first
+	var marks [3]uint64     // values of seen at the last three scans of older reports, oldest first
 	return state.Every(ctx, earlyEvery, nil, func() {
 		n++
-		if n%earlyAll == 0 { // reread recent reports, because Adopt finds only exact BizId matches
+		if n%earlyAll == 0 { // Go back and reread recent reports. Adopt, which is called below, misses a report unless its BizId matches exactly.
 			seen, marks = marks[0], [3]uint64{marks[1], marks[2], seen}
 		}
 		var err error

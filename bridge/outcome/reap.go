@@ -15,8 +15,8 @@ const (
 	reapEvery  = time.Second
 	maxReaped  = 500
 	purgeEvery = 10 * time.Second
-	maxPurged  = 1000 // maximum number of messages per command; a larger command would delay submits
-	purgeRound = 100  // maximum number of commands per purge
+	maxPurged  = 1000 // maximum number of messages that one Purge command deletes; more would delay submits
+	purgeRound = 100  // maximum number of Purge commands in one call of purgeAll
 )
 
 // A reaper handles timeouts and deletes old messages.
@@ -26,11 +26,12 @@ type reaper struct {
 	expire    func(ctx context.Context) error // see Options
 }
 
-// reap runs while this node is the leader. It marks calls as uncertain if no outcome was
-// recorded in time. It expires long messages with missing parts. It also deletes finished
-// messages after their retention period.
+// reap runs while this node is the leader. If a call to the provider's API has no recorded
+// outcome in time, reap marks it as uncertain: its SMS may or may not have been sent. reap also
+// expires long messages with missing parts, and deletes finished messages after their retention
+// period.
 func (rp *reaper) reap(ctx context.Context) error {
-	rp.node.Uptime() // starts the uptime measurement of this leader
+	rp.node.Uptime() // The result is not needed. The call starts measuring the uptime that purgeAll saves.
 	purged := rp.node.Steady()
 	return state.Every(ctx, reapEvery, nil, func() {
 		if err := rp.reapOnce(ctx); err != nil && ctx.Err() == nil {
@@ -43,7 +44,7 @@ func (rp *reaper) reap(ctx context.Context) error {
 	})
 }
 
-// purgeAll deletes expired receipts, and final messages whose retention is over.
+// purgeAll deletes expired receipts, and finished messages whose retention period is over.
 func (rp *reaper) purgeAll(ctx context.Context) {
 	if err := rp.node.SaveUptime(ctx); err != nil && ctx.Err() == nil {
 		rp.node.Log.WarnContext(ctx, "cannot record the uptime", "err", err)
@@ -88,7 +89,8 @@ func (rp *reaper) markLostCalls(ctx context.Context) error {
 	return nil
 }
 
-// closeDue sets the given final state on all messages for which the action is due.
+// closeDue finds messages whose next scheduled action is the given one and is due. It gives up
+// to maxReaped of them the given final state.
 func (rp *reaper) closeDue(ctx context.Context, a store.Action, end store.Ending, errCode string) error {
 	items, err := rp.node.Store.Due(a, rp.node.Clock().UnixMilli(), maxReaped)
 	if err != nil || len(items) == 0 {

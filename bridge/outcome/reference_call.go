@@ -10,11 +10,12 @@ import (
 	"smppbridge/store"
 )
 
-// After the API has refused a batch, the bridge queries which of its messages were sent. But a
-// sent message appears in the query results only after an undocumented delay. A reference call
-// shows when that delay has passed. It is a call that the same route accepted shortly before
-// the batch, or after it. When the reference call appears in the results, the sent messages of
-// the batch should appear too.
+// The provider's API may refuse a batch but still send some of its messages, so the bridge
+// queries which ones were sent. A sent message appears in the query results only after an
+// undocumented delay. To learn when that delay has passed, the bridge watches a reference call.
+// This is another API call that succeeded on the same route, shortly before the batch or after
+// it. When the reference call appears in the results, the sent messages of the batch should
+// appear too.
 const (
 	referenceFresh = 2 * time.Second    // minimum interval between two reference calls on a route
 	referenceLead  = 2 * referenceFresh // maximum time by which a reference call can precede its batch
@@ -29,7 +30,7 @@ type referenceCalls struct {
 
 type referenceCall struct {
 	attempt store.AttemptID // 0 = none yet
-	at      time.Time       // when a call was last accepted or requested, according to Node.Steady
+	at      time.Time       // Node.Steady time when the route last accepted a call, or RequestReference last returned true
 }
 
 // NoteAccepted notes that a route has accepted a call.
@@ -41,7 +42,8 @@ func (o *Outcomes) NoteAccepted(route string, id store.AttemptID) {
 }
 
 // RequestReference reports whether a route needs a reference call. If so, the caller must send
-// a call with a single message. Further requests within the period referenceFresh return false.
+// a call with a single message. After a true result, RequestReference returns false for this
+// route until referenceFresh has passed.
 func (o *Outcomes) RequestReference(route string) bool {
 	r, now := &o.references, o.node.Steady()
 	r.mu.Lock()
@@ -69,10 +71,10 @@ func (r *referenceCalls) last(route string) store.AttemptID {
 	return r.routes[route].attempt
 }
 
-// listedReference returns the start time of a reference call for b, if the API's query results
-// include such a call. It queries the route's latest call, and also the first candidate that it
-// saw for b. The older candidate is needed on a busy route, where the latest call is always too
-// new to appear in the results.
+// listedReference looks for a reference call for b in the API's query results, and returns the
+// start time of that call. It tries the route's latest accepted call, and b.reference, where it
+// remembers the first call that it tried. On a busy route only b.reference can be found,
+// because the latest call is always too new to appear in the results.
 func (o *Outcomes) listedReference(ctx context.Context, pol *policy.Policy, b *refusedBatch) (begun time.Time, ok bool) {
 	candidates := []store.AttemptID{b.reference}
 	if last := o.references.last(b.attempt.Route); last != b.reference {

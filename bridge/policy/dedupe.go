@@ -16,10 +16,10 @@ import (
 //
 //   - The submitted schedule_delivery_time. Two equal reminders for different times are not
 //     duplicates.
-//   - Whether the response waits for the API ("ack: submitted"). If such a message fails, the
-//     response reports the error and no receipt is sent. But a submit_multi never waits for the
-//     API. If it counted as a duplicate of such a message, its ESME would never learn of the
-//     failure.
+//   - Whether the SMPP response waits for the provider's answer ("ack: submitted"). Such a
+//     response reports a failure itself, and no receipt follows. A submit_multi never waits,
+//     so it relies on the receipt. If it counted as a duplicate of a waiting submit_sm, its
+//     ESME would never learn of a failure.
 //
 // Each field is prefixed with its length, so that the encoding is unambiguous.
 func dedupeDigest(m *store.Message, schedule string) [16]byte {
@@ -39,7 +39,8 @@ func dedupeDigest(m *store.Message, schedule string) [16]byte {
 	return [16]byte(sum[:16])
 }
 
-// schedule returns the requested send time for digests. It does not depend on the time zone.
+// schedule formats the requested send time as an input for hashing. The result does not depend
+// on the time zone.
 func (d *Draft) schedule() string {
 	if d.SendAt.IsZero() {
 		return ""
@@ -47,9 +48,10 @@ func (d *Draft) schedule() string {
 	return strconv.FormatInt(d.SendAt.UnixMilli(), 10)
 }
 
-// setRef derives the dedupe digest from d.Ref, the client's idempotency key, if that key is
-// set. It also stores a hash of the content in msg.Echo. The hash is computed from the request
-// and not from the matched template, so a policy change does not affect it.
+// setRef applies d.Ref, the client's optional idempotency key. With a key, duplicates are
+// detected by the key and the phone number instead of the content. setRef also stores a hash of
+// the content in msg.Echo. That hash uses the request's fields and not the matched template, so
+// a policy change does not affect it.
 func (d *Draft) setRef(msg *store.Message, now time.Time) {
 	if d.Ref == "" {
 		return
@@ -59,12 +61,13 @@ func (d *Draft) setRef(msg *store.Message, now time.Time) {
 	msg.Echo = ref.Echo(d.Ref, d.Text, d.TemplateCode, d.Params, d.SignName, d.schedule(), strconv.FormatInt(d.TTL.Milliseconds(), 10))
 }
 
-// inheritDigest gives a resent copy the digest of its original message. If the client also
-// resubmits the failed message, the store then detects the duplicate.
+// inheritDigest is used when an operator resends a failed message. It gives the copy (msg) the
+// digest of the original. If the client resubmits the message too, the store then detects the
+// duplicate.
 //
-// There is one exception. A dedupe digest includes the template and signature, and a new policy
-// may have changed them. The copy then keeps its own digest, because a resubmitted message
-// would use the new template and signature too.
+// There is one exception. A digest of the content includes the template and the SMS signature
+// (sender name). If a new policy has changed these, the copy keeps its own digest, because the
+// client's resubmit would get the new values too.
 func inheritDigest(msg, original *store.Message) {
 	switch {
 	case original == nil || original.DedupeFor == 0:
@@ -75,9 +78,10 @@ func inheritDigest(msg, original *store.Message) {
 	}
 }
 
-// Probe returns an empty message that is used only to detect a duplicate. Its digest is
-// computed from the ref and the destination. ok is false if the draft has no ref, or if the
-// destination is not a phone number.
+// Probe returns a message without content, which is used only to find out whether the request
+// is a duplicate. Its digest is computed from the idempotency key (Draft.Ref) and the
+// destination. ok is false if the request has no such key, or if the destination is not a phone
+// number.
 func (l *List) Probe(to string) (m store.Message, ok bool) {
 	phone, _, err := l.account.readAddress(store.Address{Addr: to})
 	if err != nil || l.draft.Ref == "" {

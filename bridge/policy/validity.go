@@ -9,19 +9,20 @@ import (
 	"smppbridge/store"
 )
 
-// These receipt error codes mean that a message would expire before a limit resets. Per-phone
-// limits use the same codes as the API's own rejections.
+// These receipt error codes mean that a limit would delay a message beyond its expiry time. The
+// codes for the limits per phone number are the same as when Alibaba Cloud enforces those
+// limits.
 const (
 	errCodePhoneMinute = "038"
 	errCodePhoneHour   = "039"
 	errCodePhoneDay    = "040"
-	errCodeHours       = "095" // the sending hours of the class begin too late
+	errCodeHours       = "095" // the message would expire before its allowed sending hours begin
 )
 
-// validUntil returns the expiry time that the class sets for a message with the given due time.
-// The result is in Unix ms, and 0 means never. By default, the validity is extended by the
-// first gap in the class's sending hours. So a message that waits overnight is still valid in
-// the morning.
+// validUntil returns the expiry time of a message that is due at start, according to the
+// template's class (such as "otp" or "promotion"). The result is in Unix ms, and 0 means never.
+// A class can limit sending to certain hours of the day. By default, the first period outside
+// those hours does not count, so a message that waits overnight is still valid in the morning.
 func (t *Template) validUntil(start time.Time) int64 {
 	v := t.ClassRules.Validity.Std()
 	if v == 0 {
@@ -53,8 +54,8 @@ func (a *Account) expires(t *Template, start time.Time) (at int64) {
 // earlier returns the earlier of two expiry times, where 0 is never.
 func earlier(a, b int64) int64 { return min(cmp.Or(a, b), cmp.Or(b, a)) }
 
-// A Validity is the validity period of an accepted message. Its methods decide whether the
-// message waits until a limit resets, or fails immediately.
+// A Validity is the validity period of an accepted message. If a rate limit blocks the message,
+// these methods decide whether it waits or fails immediately.
 type Validity struct {
 	template    *Template
 	from, until int64 // Unix ms; an end time of 0 means no expiry
@@ -63,7 +64,7 @@ type Validity struct {
 // ValidityOf returns the validity of a message with this template.
 func (t *Template) ValidityOf(m *store.Message, s *store.Status) Validity {
 	v := Validity{template: t, from: max(s.AcceptedAt, m.SendAt), until: m.Expires}
-	if len(m.Parts) > 0 { // the class of a long message was unknown at submit time, so apply its validity now
+	if len(m.Parts) > 0 { // A long message gets its class only after reassembly, so m.Expires does not include the validity of the class.
 		v.until = earlier(v.until, t.validUntil(store.FromMillis(v.from)))
 	}
 	return v
@@ -75,8 +76,8 @@ func (v Validity) Until() int64 { return v.until }
 // over reports whether the message has expired at the given time.
 func (v Validity) over(at time.Time) bool { return v.until != 0 && at.UnixMilli() >= v.until }
 
-// misses reports whether the message would expire if it waited until the given time and then
-// for its sending hours.
+// misses reports whether the message expires before it can be sent, if it must wait until the
+// given time. It includes any further wait for the sending hours.
 func (v Validity) misses(at time.Time) bool { return v.over(at.Add(v.template.hours.Wait(at))) }
 
 // EndsByLimit reports whether the message should fail now instead of waiting until a limit
@@ -109,8 +110,8 @@ func PhoneLimitErr(r store.Rule) string {
 	return errCodePhoneDay
 }
 
-// clockSkew is the tolerated difference between the API's clock and ours, at the start and end
-// of the promotion hours.
+// clockSkew is the tolerated difference between the API's clock and this node's clock. It
+// matters at the start and end of the daytime hours in which Alibaba Cloud accepts promotions.
 const clockSkew = 2 * time.Minute
 
 // UntilMorning returns how long to postpone a message after the API rejected it. It returns 0

@@ -8,16 +8,18 @@ import (
 // Carriers returns the names of the three carriers of mainland China.
 func Carriers() []string { return []string{"mobile", "unicom", "telecom"} }
 
-// A Registration is the state of a signature's real-name registration (实名报备) at one carrier.
+// A Registration says whether an SMS signature (sender name) is registered at one carrier.
+// Chinese carriers require this real-name registration (实名报备).
 type Registration struct {
 	Signature string            `json:"signature"`
 	Carrier   string            `json:"carrier"` // see Carriers
 	State     RegistrationState `json:"state"`
 	Reason    string            `json:"reason,omitempty"` // Alibaba Cloud's explanation of a failed registration
-	Seen      time.Time         `json:"seen"`             // time of the query
+	Seen      time.Time         `json:"seen"`             // when this state was fetched from the provider
 }
 
-// A RegistrationState says whether a carrier delivers messages with a signature.
+// A RegistrationState says whether a carrier delivers messages that have a certain SMS
+// signature.
 type RegistrationState string
 
 // These are the registration states.
@@ -31,7 +33,8 @@ const (
 	RegistrationLapsed       RegistrationState = "lapsed" // for example, after six months without messages
 )
 
-// Failed reports whether the carrier blocks the signature until an operator acts.
+// Failed reports whether the carrier blocks the signature until its owner submits a new
+// registration.
 func (s RegistrationState) Failed() bool {
 	return s == RegistrationNotSubmitted || s == RegistrationRefused || s == RegistrationLapsed
 }
@@ -39,6 +42,7 @@ func (s RegistrationState) Failed() bool {
 // A RegistrationSource is an optional extension of a CatalogSource. *aliyun.Client implements it.
 type RegistrationSource interface {
 	// Registrations returns the known registrations of a signature. It does not set
-	// Registration.Seen. If a permission is missing, the error matches ErrCatalogDenied.
+	// Registration.Seen. If the route's credentials lack the permission, the error matches
+	// ErrCatalogDenied.
 	Registrations(ctx context.Context, route, signature string) ([]Registration, error)
 }

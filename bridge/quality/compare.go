@@ -2,8 +2,8 @@ package quality
 
 import "smppbridge/store/journal"
 
-// A route counts as worse only if the difference is statistically significant and reaches these
-// minimum values.
+// One route counts as worse than another only if their difference is statistically significant.
+// The following minimums must also be reached.
 const (
 	minResults      = 20   // number of delivered or failed messages that each route needs
 	minDeliveredGap = 0.01 // difference between the delivery rates
@@ -47,8 +47,8 @@ func sum(periods []tally) (total tally) {
 }
 
 // deliversLess reports whether route a has a lower delivery rate than route b. Missing delivery
-// reports must not cause a wrong verdict. So they count as successes for route a and as
-// failures for route b.
+// reports must not make route a look worse. So messages without a report count as delivered for
+// route a, and as failed for route b.
 func deliversLess(a, b tally) bool {
 	best := journal.Sums{Ended: a.sent(), Delivered: a.delivered + a.unreported}
 	worst := journal.Sums{Ended: b.sent(), Delivered: b.delivered}
@@ -78,15 +78,16 @@ func isLower(a, b journal.Sums, gap float64) bool {
 	return ratio(a.Delivered, a.Ended)+gap <= ratio(b.Delivered, b.Ended) && journal.DeliversLess(a, b)
 }
 
-// worseWindow returns the shortest window in which route a is worse than route b, or 0 if there
-// is none. Both routes are compared over the same periods, so a carrier outage affects both.
+// worseWindow returns the shortest entry of windows over which route a is worse than route b,
+// or 0 if there is none. Both routes are measured over the same periods, so a carrier outage
+// does not count against only one of them.
 func worseWindow(a, b *series, worse func(a, b tally) bool) int {
 	for _, n := range windows {
 		recent, other := sum(a[:n]), sum(b[:n])
 		switch {
 		case worse(recent, other):
 			return n
-		case worse(other, recent), worse(sum(a[n:]), recent): // Route a has recently done better than route b, or better than before. Its older results are therefore out of date.
+		case worse(other, recent), worse(sum(a[n:]), recent): // Route a has recently done better than route b, or better than in its own earlier periods. Stop here, because longer windows would judge it by outdated results.
 			return 0
 		}
 	}

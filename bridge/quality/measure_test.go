@@ -8,8 +8,9 @@ import (
 	"smppbridge/store/journal"
 )
 
-// A busyJournal is a fake journal with 30,000 messages per minute. It adds up the time ranges
-// of all detailed queries, which are queries that group by several columns.
+// A busyJournal is a fake message journal that reports 30,000 messages per minute. A query that
+// groups by several columns counts as detailed. The field read adds up the time ranges that
+// detailed queries cover.
 type busyJournal struct{ read time.Duration }
 
 func (j *busyJournal) Count(_ context.Context, q journal.CountQuery) (c journal.Counts, _ error) {

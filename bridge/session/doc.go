@@ -12,10 +12,10 @@
 //	password.go     verifies a few passwords at a time, and caches the results
 //	old_password.go shows in metrics whether clients still use an old_password_hash
 //	logins.go       applies the same lockout to the logins of operators
-//	records.go      commits a bind record to the replicated state; at the bind limit it waits until a record is removed
+//	records.go      records the bind in the replicated state; if the account is at its bind limit, it waits for a free slot
 //	probe.go        closes the account's dead sessions on all nodes while a bind waits at the limit
 //	registry.go     registers the session so that it gets receipts, and removes it when it ends
-//	client.go       remembers which program a session belongs to, so that receipts go to that program
+//	client.go       tells apart ESMEs that share an account, so that each gets its own receipts
 //	refusal_log.go  logs refused binds, one line per minute for each kind; metrics.go counts them
 //
 // request.go applies the same checks to a request of the HTTP API, except for the bind limit.
@@ -31,15 +31,15 @@
 //     a node keeps its sessions open when it loses contact with the cluster. So an account can
 //     temporarily have more sessions than records.
 //   - If an ESME's connections break without being closed, the ESME can bind again within about
-//     two seconds. A session is never closed for a new bind if it answers an enquire_link
-//     within one second.
+//     two seconds. To make room for the new bind, the node closes only sessions that do not
+//     answer an enquire_link within one second.
 //   - The correct password still works while another client repeats a wrong password. It also
 //     works while an attacker guesses passwords on one connection at a time. The policy setting
 //     strict_lockout disables this guarantee.
 //   - A client at a locked address cannot find out which system_ids exist.
 //   - An attacker cannot lock out a client at a known address. An address is known if the
-//     account has bound from it in the last 30 days. That bind must have reached this process
-//     and used the same password.
+//     account has bound from it in the last 30 days. Only binds to this node since its last
+//     restart count, and only if the password has not changed since.
 //
 // # Lifetimes
 //

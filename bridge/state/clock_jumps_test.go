@@ -5,7 +5,8 @@ import (
 	"time"
 )
 
-// A jump of the state clock does not add to the age of earlier events.
+// The state clock is the cluster's wall clock, and it can jump. The age of an event must not
+// include forward jumps that happened after the event.
 func TestClockJumps(t *testing.T) {
 	const s, m = time.Second, time.Minute
 	begin := time.Unix(1_900_000_000, 0)
@@ -37,8 +38,8 @@ func TestClockJumps(t *testing.T) {
 	}
 }
 
-// When too many jumps are recorded, the oldest jumps are merged. This must not increase any
-// age.
+// clockJumps stores at most maxJumps jumps, and merges the oldest ones to make room. Merging
+// must not make any event appear older.
 func TestMergedClockJumps(t *testing.T) {
 	begin := time.Unix(1_900_000_000, 0)
 	clock, steady := begin, begin
@@ -52,8 +53,8 @@ func TestMergedClockJumps(t *testing.T) {
 	}
 }
 
-// After a forward jump has been corrected, it must no longer be subtracted from ages. Otherwise
-// the age of an earlier event would stay 0 for hours.
+// The clock jumps forward by hours and is then set back to the right time. From then on, the
+// jump must not be subtracted from an event's age. Otherwise the age would stay 0 for hours.
 func TestAgeAfterAJumpIsTakenBack(t *testing.T) {
 	begun := time.Unix(1_800_000_000, 0)
 	now, lead := begun, time.Duration(0)

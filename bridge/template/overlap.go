@@ -15,9 +15,9 @@ type Overlap struct {
 	Hidden        bool   // true if Winner matches every text that Loser matches
 }
 
-// Thousands of equal templates would produce millions of overlaps, so the list is limited. Each
-// template gets an equal share of overlapBudget, but at least minOverlaps entries. The limit
-// applies separately to each severity.
+// Thousands of equal templates would produce millions of overlaps, so Set.Overlaps limits its
+// result. Each template may be listed as Loser overlapBudget/len(templates) times, or
+// minOverlaps times if that is more. This limit applies separately to each severity.
 const (
 	overlapBudget = 50_000
 	minOverlaps   = 2
@@ -33,7 +33,8 @@ const (
 	severities // number of severities
 )
 
-// A conflict describes a pattern that overlaps with another pattern.
+// A conflict describes a pattern that overlaps with another pattern. A pattern is the compiled
+// form of a template's text and variables.
 type conflict struct {
 	ranks    []int32 // templates that use the pattern, as indexes in Set.byRank
 	text     string
@@ -55,8 +56,9 @@ func (s *Set) Overlaps(both func(a, b string) bool) (list []Overlap, undecided i
 	})
 }
 
-// OverlapsWithin is like [Set.Overlaps], but reports a pair only if both TemplateCodes are in
-// the same list. It is faster than Overlaps if many accounts have equal templates.
+// OverlapsWithin is like [Set.Overlaps], but takes lists of template codes, such as one list
+// per account. It reports a pair only if some list contains both codes. It is faster than
+// Overlaps if many accounts have equal templates.
 func (s *Set) OverlapsWithin(lists [][]string) (list []Overlap, undecided int) {
 	listsOf := make([][]bits, len(s.templates)) // for each template, the lists that contain it
 	for _, codes := range lists {
@@ -81,9 +83,8 @@ func (s *Set) OverlapsWithin(lists [][]string) (list []Overlap, undecided int) {
 	})
 }
 
-// overlaps lists, for each template, the overlapping templates that take priority over it. It
-// calls partners once for each template. The returned filter selects the other templates to
-// compare.
+// overlaps lists, for each template, the overlapping templates that take priority over it.
+// partners(t) must return a filter that selects the templates to compare with t.
 func (s *Set) overlaps(partners func(loser *compiled) func(rank int32) bool) (list []Overlap, omitted int) {
 	conflicts := s.conflicts()
 	byWinner := make([][]Overlap, len(s.templates))
@@ -155,8 +156,8 @@ func (p *pattern) conflictWith(loser *pattern, text string) conflict {
 	return r
 }
 
-// Neighbours names two adjacent variables. Only their kinds and lengths decide where the first
-// value ends.
+// Neighbours names two variables with no fixed text between them, as in "${a}${b}". The matcher
+// can separate their values only by the allowed characters and lengths.
 type Neighbours struct{ Code, First, Second string }
 
 // Neighbours lists the pairs of adjacent variables.
@@ -172,8 +173,8 @@ func (s *Set) Neighbours() (list []Neighbours) {
 	return list
 }
 
-// Lengths returns the minimum and maximum number of characters of a filled-in template without
-// its signature. ok is false if the code is not in the set.
+// Lengths returns the minimum and maximum number of characters of a filled-in template, without
+// the SMS signature (sender name). ok is false if no template has this code.
 func (s *Set) Lengths(code string) (least, most int, ok bool) {
 	i, ok := s.byCode[code]
 	if !ok {

@@ -2,8 +2,8 @@ package template
 
 import "fmt"
 
-// A Reason says why a text or a set of values was refused. The set of reasons is fixed, so
-// String can serve as a metric label.
+// A Reason says why an SMS text, or the values for a template's variables, were refused. The
+// set of reasons is fixed, so String can serve as a metric label.
 type Reason uint8
 
 // These are the possible values of Reason.
@@ -13,14 +13,15 @@ const (
 	// VariableRefused means that the fixed parts of a template match, but a value has the wrong
 	// kind or length.
 	VariableRefused
-	// BadCharacter means that the fixed parts of a template match, but the API would reject a
-	// value. For example, the value contains signature brackets, an emoji, a URL or an IP
-	// address.
+	// BadCharacter means that the fixed parts of a template match, but the provider's API would
+	// reject a value. For example, the value contains the brackets 【】, an emoji, a URL or
+	// an IP address.
 	BadCharacter
-	// NoSignature means that the text has no signature and the caller gave no default.
+	// NoSignature means that the text has no SMS signature (a sender name in 【】), and the
+	// caller gave no default signature.
 	NoSignature
-	// UnknownSignature means that the Set does not contain the text's signature or the default
-	// signature.
+	// UnknownSignature means that the signature is not in the Set. The signature can come from
+	// the text or be the default.
 	UnknownSignature
 	// SignatureNotAllowed means that the signature is known, but the account is not allowed to
 	// use it.
@@ -33,7 +34,8 @@ const (
 	// not have.
 	UnknownVariable
 	// FallbackRefused means that the text matches no template and looks like a promotion or a
-	// one-time code. Such texts must not be sent with the account's fallback template.
+	// one-time code. An account can have a fallback template for unmatched texts, but must not
+	// use it for these two kinds.
 	FallbackRefused
 
 	reasons // number of reasons
@@ -61,8 +63,8 @@ func Reasons() []Reason {
 	return all
 }
 
-// A NoMatch is the error for a text or for values that match no template. It contains no part
-// of the text, so it may be logged.
+// A NoMatch is the error that says why a text or a set of values was refused. It contains no
+// part of the text, so it may be logged.
 type NoMatch struct {
 	Reason Reason
 	// Code identifies a template. For VariableRefused and BadCharacter, it is the most specific

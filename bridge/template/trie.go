@@ -14,8 +14,8 @@ type trie struct {
 }
 
 type node struct {
-	label, size uint32 // position and length in trie.text of the label of the edge from the parent
-	next        uint32 // position in trie.text of a list with one lookup byte per child
+	label, size uint32 // trie.text[label:label+size] labels the edge from the parent
+	next        uint32 // trie.text[next+i] is the input byte that leads to child i
 	children    uint32
 	first       int32 // index of the first child; its siblings follow
 	value       int32 // index of the key that ends here, or -1
@@ -145,8 +145,8 @@ func (t *trie) suffix(text string) int32 {
 	}
 }
 
-// nearestKey returns the index of n if a key ends at n. Otherwise it returns n.up. The argument
-// must be the index of n.
+// nearestKey returns the index of the nearest node at which a key ends: n itself or an
+// ancestor. It returns -1 if there is none. The argument must be the index of n.
 func (n *node) nearestKey(at int32) int32 {
 	if n.value >= 0 {
 		return at

@@ -77,8 +77,8 @@ func (c *Client) listReports(ctx context.Context, r *route, q *provider.Query, s
 	case failure == nil:
 		return resp.PullSmsSendStatusSet, nil
 	case q.BizID == "" && (failure.lacksPermission() || rules[failure.code].class == classRejected):
-		// This error is permanent. Retrying the query would only delay the message's receipt
-		// for days.
+		// The query would fail in the same way every time. ErrCannotAsk stops the retries,
+		// which would delay the message's receipt for days.
 		return nil, fmt.Errorf("%w: %w", provider.ErrCannotAsk, failure)
 	}
 	return nil, fmt.Errorf("%s: %w", queryAction, failure)

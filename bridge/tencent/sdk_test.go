@@ -22,8 +22,9 @@ func (r *recordingTransport) RoundTrip(req *http.Request) (*http.Response, error
 	return http.DefaultTransport.RoundTrip(req)
 }
 
-// Tencent's official SDK sends its requests to the simulator. So this test also checks that the
-// simulator accepts correctly signed requests.
+// This package and Tencent's official SDK must build identical signed requests. The SDK sends
+// its requests to the simulator, which shows that the simulator accepts correctly signed
+// requests.
 func TestRequestsEqualThoseOfTheSDK(t *testing.T) {
 	r := newRig(t, func(c *tencentsim.Config) { c.Now = time.Now })
 	route := r.Client.route("r")
@@ -40,7 +41,7 @@ func TestRequestsEqualThoseOfTheSDK(t *testing.T) {
 
 		unix, err := strconv.ParseInt(sdk.last.Header.Get("X-TC-Timestamp"), 10, 64)
 		check(t, err)
-		otherDate := time.FixedZone("", 24*3600) // The signature must use the date in UTC.
+		otherDate := time.FixedZone("", 24*3600) // In this zone the date is always a day ahead, but the signature must use the date in UTC.
 		ours, err := route.signedRequest(request{action: "SendSms", params: params}, key{"sim-key", "sim-secret", token}, time.Unix(unix, 0).In(otherDate))
 		check(t, err)
 		sdk.last.Header.Del("X-TC-RequestClient")

@@ -112,7 +112,8 @@ func TestIsReceipt(t *testing.T) {
 	}
 }
 
-// A deliver_sm is answered only after its commit. A failed commit gives a temporary error.
+// A deliver_sm from the SMSC is answered only after the cluster has stored (committed) it. If
+// the commit fails, the response has a temporary error status.
 func TestAnsweredAfterCommit(t *testing.T) {
 	for _, tt := range []struct {
 		name string
@@ -145,15 +146,16 @@ func TestAnsweredAfterCommit(t *testing.T) {
 					t.Fatalf("responses = %+v, want one with status %s and sequence_number 41", got, tt.want)
 				}
 				if n := len(r.sink.reports) + len(r.sink.incoming); (n == 1) != (tt.err == nil) {
-					t.Errorf("committed deliveries = %d, want 1 after success and 0 after failure", n)
+					t.Errorf("committed deliver_sm = %d, want 1 if the commit succeeds and 0 if it fails", n)
 				}
 			})
 		})
 	}
 }
 
-// An incoming message arrives with its decoded text and addresses. A second message with the
-// same text is not a duplicate.
+// A message from a phone must be passed on with its decoded text and its addresses. Each
+// message must get its own SentAt time, so that a repeated text is not discarded as a
+// duplicate.
 func TestIncoming(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		pass(time.Second)
@@ -214,7 +216,8 @@ func TestUnreadable(t *testing.T) {
 	})
 }
 
-// If the queue is full, receipts are refused with a temporary error. The connection stays open.
+// Receipts from the SMSC wait in a queue until they are committed. If the queue is full,
+// further receipts are refused with a temporary error. The connection stays open.
 func TestFloodOfReceipts(t *testing.T) {
 	inRig(t, func(t *testing.T, r *rig) {
 		pass(time.Second)

@@ -10,7 +10,7 @@ import (
 )
 
 const (
-	maxTail  = 3    // maximum size in bytes of an incomplete character at a part's boundary
+	maxTail  = 3    // a part of a long message can begin or end with at most this many bytes of a split character
 	maxTails = 4096 // maximum number of entries in route.tails
 )
 
@@ -54,11 +54,11 @@ func (r *route) decode(coding byte, octets string) (string, bool) {
 	return strings.TrimRight(octets, "\x00"), coding == smpp.DataCodingDefault && utf8.ValidString(octets)
 }
 
-// decodePart decodes one part of a long message. A character can be split between two parts.
-// Its first bytes are then saved and prepended to the next part. If those bytes are missing,
-// for example after a restart, the character becomes U+FFFD.
+// decodePart decodes one part of a long message. If the part ends inside a character,
+// decodePart saves the incomplete bytes and prepends them to the next part. If the saved bytes
+// are lost, for example in a restart, the character becomes U+FFFD.
 func (r *route) decodePart(key partKey, coding byte, octets string) (string, bool) {
-	octets = r.tails[key] + octets // keep the map entry, because the centre may resend this part
+	octets = r.tails[key] + octets // The saved bytes stay in r.tails, because the SMSC may resend this part.
 	step, heads, tails := 1, maxTail, maxTail
 	if coding == smpp.DataCodingUCS2 {
 		step = 2

@@ -35,7 +35,7 @@ func (s *slogSink) Accept(_ string, level hclog.Level, msg string, args ...any) 
 		to = slog.LevelWarn
 	case hclog.Error:
 		to = slog.LevelError
-		if closedByUs(args) { // the transport logs this when the node stops
+		if closedByUs(args) { // Raft's transport logs net.ErrClosed during a normal shutdown.
 			to = slog.LevelDebug
 		}
 	case hclog.Trace:

@@ -19,8 +19,9 @@ func commandsAt(from, to uint64) (es []*raft.Log) {
 	return es
 }
 
-// Added entries can be read at once, but await blocks until they are written. Entries that
-// arrive during a write form the next batch.
+// The tail holds Raft log entries until they are on disk. Added entries can be read at once,
+// but tail.await blocks until they are written. Entries that arrive during a write form the
+// next batch.
 func TestTail(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		writes, goOn := make(chan []*raft.Log, 1), make(chan error)
@@ -74,7 +75,7 @@ func TestTail(t *testing.T) {
 		if rest := <-writes; len(rest) != 3 || rest[0].Index != 7 {
 			t.Errorf("entries in the second write = %d, want 3 starting at index 7", len(rest))
 		}
-		tl.add(commandsAt(10, 10)) // settle does not wait for this later entry
+		tl.add(commandsAt(10, 10)) // The running call of tl.settle began before entry 10 was added, so it must not wait for that entry.
 		goOn <- nil
 		want("during the third write", 4, 6, 7, 9)
 		<-writes
@@ -118,8 +119,8 @@ func TestTailThatCannotBeWritten(t *testing.T) {
 	})
 }
 
-// Only a leader's commands are written in the background. For any other entry, StoreLogs waits
-// until the whole log is on disk.
+// StoreLogs may return before the disk write only for command entries on the leader. In all
+// other cases, it must wait until the whole log is on disk.
 func TestOnlyALeadersCommandsAreWrittenLate(t *testing.T) {
 	hold, held := make(chan struct{}), make(chan struct{}, 1)
 	sends := false
@@ -148,7 +149,8 @@ func TestOnlyALeadersCommandsAreWrittenLate(t *testing.T) {
 		}
 	}()
 	limit := time.After(waitTimeout)
-	// This helper runs a log operation and checks whether it returns before the disk write.
+	// late runs a log operation while disk writes are blocked. If want is true, the operation
+	// must return anyway. Otherwise it must wait for the write.
 	late := func(what string, want bool, do func() error) {
 		t.Helper()
 		done := make(chan error, 1)

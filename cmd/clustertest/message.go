@@ -53,7 +53,7 @@ type receipt struct {
 	at      time.Time
 	session *session
 
-	restores int // number of cluster restores before this receipt
+	restores int // how often the cluster had been restored from a backup when this receipt arrived
 }
 
 // whole reports whether all parts were accepted.
@@ -76,7 +76,7 @@ type book struct {
 	messages []*message           // guarded by mu
 	byKey    map[string]*message  // guarded by mu
 	byID     map[string]*part     // guarded by mu
-	stray    map[string][]receipt // guarded by mu; receipts whose message_id is not known yet
+	stray    map[string][]receipt // guarded by mu; receipts whose message_id has not appeared in a submit_sm_resp yet
 	restores int                  // guarded by mu
 	open     int                  // guarded by mu; number of parts that wait for a response
 	oks      []okay               // guarded by mu
@@ -182,8 +182,8 @@ func (b *book) received(r receipt) {
 	b.stray[r.id] = append(b.stray[r.id], r)
 }
 
-// waiting counts the missing responses and receipts. It expects receipts only if all parts of a
-// message were accepted.
+// waiting counts the responses and receipts that have not arrived yet. It expects receipts for
+// a message only if all its parts were accepted.
 func (b *book) waiting() (answers, receipts int) {
 	b.mu.Lock()
 	defer b.mu.Unlock()

@@ -70,7 +70,7 @@ func joinAndLeave(ctx context.Context, r *round) error {
 	if n == nil {
 		return err
 	}
-	defer func() { // clean up after errors too
+	defer func() {
 		c.nodes = c.nodes[:size]
 		c.lab.api.pushTo(c.nodes)
 		n.close(ctx)
@@ -158,10 +158,10 @@ func rejoin(ctx context.Context, r *round, member *node, empty []*node) error {
 	return nil
 }
 
-// recoverTwo is like loseMajority, but a second node is also recovered by mistake. This creates
-// two clusters, and each must refuse the node of the other. The second node can join after it
-// is wiped. Until then it is disconnected from the ESMEs and the API, because it would send
-// duplicates.
+// recoverTwo is like loseMajority, but the operator also recovers a second node by mistake.
+// This creates two clusters of one node each, and neither node may join the other. The second
+// node can join after it is wiped. Until then, the test disconnects it from the ESMEs and the
+// provider's API, because it would send duplicates.
 func recoverTwo(ctx context.Context, r *round) error {
 	leader, err := r.cluster.leader(ctx)
 	if err != nil {
@@ -199,7 +199,8 @@ func refuses(ctx context.Context, member, n *node) error {
 	return nil
 }
 
-// unsoundAPI injects many kinds of API faults and kills the leader.
+// unsoundAPI injects many kinds of faults into the simulated provider API, and kills the
+// leader.
 func unsoundAPI(ctx context.Context, r *round) error {
 	sim := r.cluster.lab.api.sim
 	if err := sim.SetFaults(aliyunsim.Faults{
@@ -213,7 +214,7 @@ func unsoundAPI(ctx context.Context, r *round) error {
 		{Kind: aliyunsim.FaultLatency, Probability: 0.2, DelayMS: 100, JitterMS: 300},
 		{Kind: aliyunsim.FaultReportEarly, Probability: 0.1},
 		{Kind: aliyunsim.FaultReportNoOutID, Probability: 0.05},
-		{Kind: aliyunsim.FaultReportLate, Probability: 0.3, DelayMS: 4500}, // the report comes after resend_after, so the node must query the status
+		{Kind: aliyunsim.FaultReportLate, Probability: 0.3, DelayMS: 4500}, // longer than the policy's resend_after, so the node must query the message's status
 		{Kind: aliyunsim.FaultReportDuplicate, Probability: 0.1, DelayMS: 50},
 	}); err != nil {
 		return err

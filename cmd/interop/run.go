@@ -14,7 +14,8 @@ import (
 // others.
 const clientLimit = 45 * time.Second
 
-// run starts a daemon and a capture, runs every client, and then checks the capture.
+// run starts smppbridged and a packet capture, runs every client, and then checks the captured
+// packets.
 func run(ctx context.Context, o options, t tools) (err error) {
 	dir, cleanup, err := runDirectory(o.keep)
 	if err != nil {
@@ -45,7 +46,7 @@ func run(ctx context.Context, o options, t tools) (err error) {
 	if strings.Contains(haproxyName, o.only) {
 		r.check(haproxyName, "ran", r.playHAProxy(ctx, t, d, dir))
 		if len(records) == 0 {
-			return r.verdict() // The capture does not include the node behind HAProxy.
+			return r.verdict() // Only the HAProxy test ran. It uses its own node, so there are no captured packets to check.
 		}
 	}
 	if len(records) == 0 {
@@ -75,8 +76,8 @@ type client struct {
 	name  string
 	binds []string          // transmitter and receiver, or transceivers
 	skips map[string]string // names of the messages that the client cannot send, with the reasons
-	// coarse is true if the client's events omit bind_resp and the individual parts of a
-	// message.
+	// coarse is true if the client reports no events for bind_resp or for the individual parts
+	// of a long message.
 	coarse   bool
 	operates bool   // true if the client also runs operations other than submit_sm
 	version  string // interface_version in hexadecimal, if the client makes it configurable

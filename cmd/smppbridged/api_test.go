@@ -87,7 +87,8 @@ func TestAPIListenerFinishesRequestsAtStop(t *testing.T) {
 	expect(http.StatusOK)
 }
 
-// runDevInProcess returns the output of the dev command, and a function that stops the command.
+// runDevInProcess runs `smppbridged dev` inside the test process and waits until it is ready.
+// It returns the output so far, and a function that stops the command.
 func runDevInProcess(t *testing.T, f devFlags) (output string, stop func()) {
 	t.Helper()
 	ctx, cancel := context.WithCancel(t.Context())

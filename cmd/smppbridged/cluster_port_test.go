@@ -7,7 +7,8 @@ import (
 	"time"
 )
 
-// The cluster port uses the configured certificate and refuses clients without one.
+// The port for traffic between nodes must present the configured certificate, and require a
+// client certificate.
 func TestClusterPortSpeaksTLS(t *testing.T) {
 	t.Parallel()
 	dir, ca := t.TempDir(), newClusterCA(t)

@@ -10,7 +10,8 @@ import (
 	"smppbridge/cmd/internal/drain"
 )
 
-// drainRoutes connects package drain to the node and its admin listener.
+// drainRoutes serves the admin endpoints that drain the node, which means moving its clients to
+// other nodes. Package drain does the work.
 type drainRoutes struct{ *node }
 
 // attach tells the drainer which servers and ports it must drain. The servers must be running.

@@ -43,8 +43,8 @@ func TestForeignClients(t *testing.T) {
 	d.stop()
 }
 
-// awaitOutbox waits until the node has committed all receipt acknowledgements. Otherwise the
-// next client would get those receipts again.
+// awaitOutbox waits until the node has removed all acknowledged receipts from its outbox.
+// Otherwise the next client would get those receipts again.
 func (d *devProcess) awaitOutbox() {
 	d.t.Helper()
 	if err := retryUntilOK(func() error {
@@ -107,8 +107,8 @@ func (f *thirdPartySuite) testTexts(t *testing.T, e foreignESME) {
 		{"private [a] {b} ~^|\\ 5€ @£$¥ Ñüà", smpp.StateDelivered},
 		{"您的验证码在哪里？", smpp.StateDelivered},
 		{"private 𠮷野家 𝄞 ÿ", smpp.StateDelivered}, // This text needs surrogate pairs.
-		// The simulator's template accepts any text. Alibaba Cloud's real API rejects emoji in
-		// template variables.
+		// The simulator accepts emoji in this template, although Alibaba Cloud's real API
+		// rejects them.
 		{"private 😀👍🏽", smpp.StateDelivered},
 	} {
 		to := f.phone()
@@ -175,9 +175,9 @@ func (f *thirdPartySuite) testNotice(t *testing.T, e foreignESME) {
 	want(t, "the SMS", f.sentOnce(t, to), sms{to, "速通银行", "SMS_100000002", `{"name":"王女士","order":"A1042"}`})
 }
 
-// testSpeed checks that the median receipt latency is at most one second. On a machine with a
-// slow disk, the limit grows with the submit latency. This works because a submit needs one
-// disk write, and a receipt needs about four.
+// testSpeed checks that the median receipt latency is at most one second, plus an allowance for
+// a slow disk. A submit needs one disk write, and a receipt needs about four. The allowance is
+// therefore a multiple of the submit latency.
 func (f *thirdPartySuite) testSpeed(t *testing.T) {
 	e := f.d.bindLinx(t, "test")
 	var answered, took []time.Duration
@@ -327,7 +327,7 @@ func (d *devProcess) testHundredBinds(t *testing.T) {
 			t.Fatalf("bind %d: %v", len(bound)+1, err)
 		}
 		c := bound[len(bound)-1]
-		go answerLinks(c) // If this session did not answer, the node would close it to make room for bind 101.
+		go answerLinks(c) // At the bind limit, the node closes sessions that ignore enquire_link. Bind 101 would then succeed.
 	}
 	refused, ok := errors.AsType[linx.BindError](connect())
 	if !ok || refused.CommandStatus != linxdata.ESME_RBINDFAIL {

@@ -27,8 +27,8 @@ type attacker struct {
 	r *smpp.Reader
 }
 
-// source returns an unused loopback address. The node may lock out an address after failed
-// binds, so test cases must not share addresses.
+// source returns a new loopback IP address to connect from. The node may lock out an address
+// after failed binds, so test cases must not share addresses.
 func (h *attackTarget) source() net.IP {
 	n := h.sources.Add(1)
 	return net.IPv4(127, byte(16+n>>16), byte(n>>8), byte(n))
@@ -246,9 +246,9 @@ func casesOf(rows []row) []hostileCase {
 	return list
 }
 
-// variants returns a test that sends n variants of a PDU in one session. The variants are
-// numbered from 0. The check function must accept each response, and the session must stay
-// open.
+// variants returns a test that sends n variants of a PDU in one session. build(i) must return a
+// PDU with sequence_number i. The test fails if check returns false for a response, or if the
+// node closes the session.
 func variants(n uint32, build func(i uint32) []byte, check func(i uint32, h smpp.Header) bool) func(*testing.T, *attackTarget) {
 	return func(t *testing.T, h *attackTarget) {
 		a := h.attackAs(t, "mark", smpp.Transceiver)
@@ -290,7 +290,6 @@ func statusesOf(list ...smpp.Status) func(uint32, smpp.Header) bool {
 	return func(_ uint32, h smpp.Header) bool { return slices.Contains(list, h.Status) }
 }
 
-// encodePDU encodes a PDU.
 func encodePDU(seq uint32, p smpp.PDU) []byte { return smpp.Append(nil, 0, seq, p) }
 
 // pduOf builds a PDU with an arbitrary header.

@@ -10,8 +10,8 @@ import (
 	"smppbridge/cmd/internal/adminapi"
 )
 
-// handleKeys adds the routes that create and disable account keys. These keys sign webhooks and
-// HTTP API requests.
+// handleKeys adds the admin endpoints that create and disable account keys. These keys sign
+// webhooks and HTTP API requests.
 func handleKeys(n *node, mux *http.ServeMux) {
 	mux.HandleFunc("POST /v1/accounts/{id}/keys", n.started(func(w http.ResponseWriter, r *http.Request) {
 		key, err := bridge.NewAccountKey(r.Context(), n.bridge, r.PathValue("id"))

@@ -84,11 +84,12 @@ func TestNodeLimitsConnections(t *testing.T) {
 	refused("127.0.0.4", "max_sessions")
 }
 
-// The unit of smpp.max_buffered is MiB.
+// This test covers smpp.max_buffered, which limits the total buffer size of all sessions, in
+// MiB.
 func TestNodeBoundsWhatSessionsHold(t *testing.T) {
 	t.Parallel()
 	s := startSystem(t, func(o *options) { o.SMPP.MaxBuffered = 1 })
-	begun := make([]byte, smpp.MaxPDU-1) // all but the last octet of a PDU
+	begun := make([]byte, smpp.MaxPDU-1) // This PDU lacks its last octet, so the node must keep it in a buffer.
 	copy(begun, smpp.AppendHeader(nil, smpp.EnquireLinkID, smpp.StatusOK, 5))
 	begun[1], begun[2], begun[3] = byte(smpp.MaxPDU>>16), byte(smpp.MaxPDU>>8&0xFF), byte(smpp.MaxPDU&0xFF)
 	for range 5 {
@@ -108,7 +109,7 @@ func TestNodeBoundsWhatSessionsHold(t *testing.T) {
 func TestNodeSetsTimers(t *testing.T) {
 	t.Parallel()
 	const short = configs.Duration(200 * time.Millisecond)
-	const most = 9 * time.Second // This is shorter than all default timeouts.
+	const most = 9 * time.Second // All default timeouts are longer, so the test fails if the node ignores the setting.
 	for _, tt := range []struct {
 		name, reason string
 		set          func(*configs.SMPP)
@@ -136,11 +137,13 @@ func TestNodeSetsTimers(t *testing.T) {
 }
 
 // neverRead sends requests and reads no responses, until the node closes the connection. It
-// returns the time when the last write began. The test measures the timeout from that moment,
-// because filling the buffers can take long on a slow machine.
+// returns the time when the last write began. The caller measures write_timeout from that
+// moment, because the earlier writes only fill the TCP buffers, which can take long on a slow
+// machine.
 func (s *system) neverRead() (silent time.Time) {
 	conn := s.connectFrom("127.0.0.1")
-	// With a much smaller buffer, the kernel drops incoming TCP acknowledgements.
+	// A small receive buffer fills quickly. It must not be much smaller than this, or the
+	// kernel drops incoming TCP acknowledgements.
 	if err := conn.(*net.TCPConn).SetReadBuffer(64 << 10); err != nil {
 		s.t.Fatal(err)
 	}
@@ -171,8 +174,8 @@ func TestNodeTellsOfItself(t *testing.T) {
 	e.Send(&smpp.SubmitSM{DestinationAddr: phone, ShortMessage: "private"})
 	_, p := e.Expect(smpp.SubmitSMRespID)
 	state, ok := p.(*smpp.SubmitSMResp).TLVs.Get(smpp.TagCongestionState)
-	// The session's window is almost empty. So a value above 0 must reflect the load of the
-	// whole node.
+	// congestion_state depends on the session's window and on the node's load. The window is
+	// almost empty, so a value above 0 shows that the load is included.
 	if !ok || len(state) != 1 || state[0] == 0 {
 		t.Errorf("congestion_state = %q, want a value above 0", state)
 	}
@@ -193,7 +196,8 @@ func TestNodeRequiresPROXYHeaders(t *testing.T) {
 	smpptest.New(t, conn).MustBind(smpp.Transmitter, "test", password)
 }
 
-// writeClient writes the certificate of a client to file, and returns it with its key.
+// writeClient creates a self-signed client certificate and writes it to the given file. It
+// returns the certificate with its key.
 func writeClient(t *testing.T, file, name string) tls.Certificate {
 	t.Helper()
 	key, err := ecdsa.GenerateKey(elliptic.P256(), rand.Reader)
@@ -302,9 +306,9 @@ func TestNodeFollowsCertificates(t *testing.T) {
 	})
 }
 
-// The node uses the same clock to set and to check a message's expiry time. Here the node's
-// clock is two hours ahead of the machine's clock. If the node mixed the two clocks, this
-// one-time code would expire before it is sent.
+// The node must use the same clock to set and to check a message's expiry time. Here the node's
+// clock is two hours ahead of the machine's clock. If the node mixed the two clocks, the
+// submitted one-time code would expire before it is sent.
 func TestNodeHasOneClock(t *testing.T) {
 	t.Parallel()
 	api := newDatedAPI(t)

@@ -8,8 +8,9 @@ import (
 	"testing"
 )
 
-// The command reads all pages of the audit log. It escapes the "reason" field, so that the
-// field cannot add a line to the table or a formula to the CSV file.
+// `smppctl audit` must read all pages of the audit log. It must escape the "reason" field.
+// Otherwise a crafted reason could add a line to the table, or a spreadsheet formula to the CSV
+// output.
 func TestAuditLogFormats(t *testing.T) {
 	pages := map[string]string{
 		"by=duty1&since=today":         `{"entries":[{"at":"2026-01-05T01:00:00Z"}],"next":1}`,

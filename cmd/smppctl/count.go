@@ -70,15 +70,15 @@ func newCount() *cobra.Command {
 	return cmd
 }
 
-// print runs a query, prints one row for each group of messages, and returns the total. It
-// prints the total only in the table format. In a CSV file, a user who sums a column would add
-// the total row too.
+// print runs a query, prints one row for each group of messages, and returns the total. Only
+// the table format gets a row with the total. In a CSV file, such a row would double the sum of
+// each column.
 func (f *countFlags) print(cmd *cobra.Command, query journal.CountQuery, figures []column[groupRow]) (journal.Sums, error) {
 	if i := slices.Index(query.By, "error"); i >= 0 {
 		query.By[i] = "err"
 	}
 	if slices.Contains(query.By, "reason") && !slices.Contains(query.By, "err") {
-		query.By = append(query.By, "err") // describe.Reason needs the "err" value too.
+		query.By = append(query.By, "err") // The column "meaning" is derived from both "reason" and "err".
 	}
 	var counts journal.Counts
 	if err := f.node.Post(cmd.Context(), "/v1/messages/count", query, &counts); err != nil {

@@ -197,6 +197,6 @@ func (v *validity) Set(s string) error {
 	if d, ok := humantime.Duration(s); ok {
 		s = d.String()
 	}
-	*v = validity(s) // The node validates the value.
+	*v = validity(s) // An invalid value is passed on unchanged, and the node rejects it.
 	return nil
 }

@@ -55,8 +55,8 @@ const (
 	exitUsage  = 2
 )
 
-// passwordEnv is the environment variable that holds the password. It is safer than a flag,
-// because all users of a machine can see command arguments.
+// passwordEnv is the environment variable that holds the password. A variable is safer than a
+// flag, because all users of a machine can see command arguments.
 const passwordEnv = "SMPP_PASSWORD"
 
 // usageError marks an error in the command line.

@@ -13,8 +13,8 @@ const (
 	maxNamed   = 5 // maximum number of warnings per file; a CA bundle may hold many expired certificates
 )
 
-// Expiring returns a warning for each active certificate that has expired or expires within 30
-// days. It also checks intermediate and CA certificates.
+// Expiring returns a warning for each loaded certificate that has expired or expires within 30
+// days. This includes intermediate and CA certificates.
 func (f *watcher) Expiring(now time.Time) []string {
 	f.mu.Lock()
 	defer f.mu.Unlock()

@@ -25,7 +25,8 @@ func (r *recorder) Fatalf(format string, a ...any) {
 	panic(r)
 }
 
-// play runs a dialogue against a minimal server, and returns the failure message.
+// play runs a dialogue (a script of PDUs to send and to expect) against a minimal server. It
+// returns the failure message, or "" if the dialogue passes.
 func play(t *testing.T, text string) (failure string) {
 	t.Helper()
 	path := filepath.Join(t.TempDir(), "dialogue.txt")

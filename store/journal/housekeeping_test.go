@@ -27,7 +27,7 @@ func TestRetentionIgnoresAWrongClock(t *testing.T) {
 			c.Retention, c.ClockFault = 24*time.Hour, func() error { return fault }
 			c.Now = func() time.Time { return time.Now().AddDate(int(years.Load()), 0, 0) }
 		})
-		r.must(r.Append(r.batch(deliveredSteps(1, time.Now().UnixMilli())...))) // the day ends in 16 hours and expires 24 hours later
+		r.must(r.Append(r.batch(deliveredSteps(1, time.Now().UnixMilli())...))) // The journal keeps one file per day (UTC+8). This message's day ends in 16 hours, so its file expires in 40 hours.
 		for _, period := range []struct {
 			years, hours, days int
 			fault              error
@@ -51,7 +51,7 @@ func TestIdleJournalImportsNothing(t *testing.T) {
 		r.must(r.Append(r.batch()))
 		r.runFor(5 * time.Minute)
 		if files := r.progress.get().File; files != 1 {
-			t.Errorf("imported steps files = %d, want 1", files)
+			t.Errorf("number of imported files = %d, want 1", files)
 		}
 	})
 }
@@ -59,10 +59,10 @@ func TestIdleJournalImportsNothing(t *testing.T) {
 func TestDiskShortfallIsMeasured(t *testing.T) {
 	r := newImportRig(t, func(c *Config) { c.Retention = 100 * 365 * 24 * time.Hour })
 	r.feed(deliveredSteps(1, importNoon)...)
-	for size, want := range map[int64]bool{1: false, 1 << 36: true} { // the file is sparse, so it uses no disk space
+	for size, want := range map[int64]bool{1: false, 1 << 36: true} { // Truncate creates a sparse file, so even 64 GiB use no disk space.
 		r.must(errors.Join(os.Truncate(r.Path(dayAt(importNoon)), size), (&housekeeping{j: r.Journal}).measure()))
 		if got := testutil.ToFloat64(r.metrics.shortfall); (got > 0) != want {
-			t.Errorf("missing disk space = %v bytes for %d bytes per day; expected to be positive: %v", got, size, want)
+			t.Errorf("predicted lack of disk space = %v bytes, with a journal of %d bytes per day; want above 0: %v", got, size, want)
 		}
 	}
 }

@@ -8,7 +8,8 @@ import (
 	"smppbridge/store"
 )
 
-// BenchmarkImport imports delivered messages of one day. An operation is one message.
+// BenchmarkImport measures how fast the journal imports recorded message events into the
+// database of one day. One benchmark operation is one delivered message.
 func BenchmarkImport(b *testing.B) {
 	r := newImportRig(b)
 	var steps []store.Step

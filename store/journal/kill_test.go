@@ -15,9 +15,10 @@ import (
 
 const killedDirVariable = "SMPPBRIDGE_KILLED_JOURNAL"
 
-// A child process applies log entries and imports them into the journal until it is killed.
-// Like Raft, the next child continues after the last applied entry. In the end, the journal
-// must have every message exactly once.
+// A child process applies Raft log entries to a store, and records their messages in the
+// journal. The test kills and restarts it 40 times. Each new child continues after the last
+// applied entry, as a real node does. In the end, the journal must have every message exactly
+// once.
 func TestJournalSurvivesKill(t *testing.T) {
 	if dir := os.Getenv(killedDirVariable); dir != "" {
 		acceptUntilKilled(newImportRig(t, func(c *Config) { c.Dir = dir }))
@@ -71,7 +72,8 @@ func (r *importRig) openState() *store.Store {
 	return st
 }
 
-// applyNextEntry applies a command that depends only on its index.
+// applyNextEntry applies the next log entry. The command depends only on the entry's index, so
+// a restarted child repeats an interrupted entry exactly.
 func (r *importRig) applyNextEntry(st *store.Store) {
 	index, _ := st.Applied()
 	var cmd store.Command = &store.NodeUp{Node: "a", Incarnation: 1}

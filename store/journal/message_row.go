@@ -20,12 +20,12 @@ type messageRow struct {
 	phone, state, code, parts, text         string
 	steps                                   []byte
 
-	indexed  bool // true if the row is already stored with the same phone number
+	indexed  bool // true if the database already has this row, and its phone column needs no update
 	unpriced bool // true if the cost must be computed again
 }
 
-// These constants list the columns in the order of messageRow.fields. An update omits the phone
-// column, so that SQLite does not rewrite its index.
+// These constants list the columns in the order of messageRow.fields. updatedColumns omits
+// "phone", so that an UPDATE does not rewrite the index on that column.
 const (
 	updatedColumns = "accepted, ended, ending, segments, call_segments, cost, handset_ms, whole, head, shape, policy, " +
 		"system_id, template_code, sign_name, class, route, err, state, code, parts, text, steps"
@@ -41,8 +41,8 @@ func (r *messageRow) fields() [storedCount]any {
 	}
 }
 
-// apply updates the row with a step, which is one event of the message. The first step can be
-// of any kind, because the journal may have missed the earlier steps.
+// apply updates the row with a step, which is one event in the message's history. A row does
+// not always begin with StepAccepted, because the journal may have missed the earlier steps.
 func (r *messageRow) apply(s *store.Step) {
 	if s.Kind == store.StepAccepted {
 		*r = messageRow{number: r.number, steps: make([]byte, 0, 208)}
@@ -76,8 +76,9 @@ func (r *messageRow) apply(s *store.Step) {
 	}
 }
 
-// describe copies the account, template and similar fields from a step. The template of a long
-// message is not known until its API call.
+// describe copies the account, template and similar fields from a step. Later steps can fill in
+// empty fields. For example, a long message gets its template only from the step of its API
+// call.
 func (r *messageRow) describe(s *store.Step) {
 	r.template, r.sign, r.class = cmp.Or(s.TemplateCode, r.template), cmp.Or(s.SignName, r.sign), cmp.Or(s.Class, r.class)
 	if s.Describes() {
@@ -87,15 +88,16 @@ func (r *messageRow) describe(s *store.Step) {
 	}
 }
 
-// end records the final state. A cluster restored from a backup may end a message again without
-// a new call. The second final state replaces the first only if it is "delivered".
+// end records the final state. After a restore from a backup, a message can reach a final state
+// a second time without a new API call. The second final state replaces the first only if it is
+// "delivered".
 func (r *messageRow) end(s *store.Step) {
 	if r.ended != 0 && s.Ending != store.EndDelivered {
 		return
 	}
 	r.ended, r.ending, r.err, r.code, r.route = s.At, int64(s.Ending), s.Err, s.Code, cmp.Or(s.Route, r.route)
 	if r.state = stateAfter(s.Ending); r.state == StateDelivered {
-		// Keep the delivery time between the acceptance and this step. The reported time can be
+		// Clamp the delivery time to the range from s.AcceptedAt to s.At. s.DoneAt can be
 		// outside that range, because it has only whole seconds and comes from the provider's
 		// clock.
 		r.handsetMS = max(min(cmp.Or(s.DoneAt, s.At), s.At)-s.AcceptedAt, 0)
@@ -109,8 +111,10 @@ func (r *messageRow) charge(segments int64) {
 	r.segments, r.cost, r.unpriced = segments, 0, segments > 0
 }
 
-// CountedSQL selects the rows of the messages table that count as messages. It omits the parts of
-// long messages, and an SMS of second_way that was cancelled before it was sent.
+// CountedSQL is the SQL condition for the rows that count as messages in statistics. It
+// excludes the individual parts of long messages. With the policy option second_way, a one-time
+// code has two SMS, and one may be cancelled as unnecessary. That SMS is also excluded, unless
+// it was sent.
 const CountedSQL = "whole = 0 AND (code <> '" + store.CodeNotNeeded + "' OR segments > 0)"
 
 // counted reports whether CountedSQL selects the row.

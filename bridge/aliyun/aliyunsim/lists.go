@@ -7,7 +7,7 @@ import (
 	"strconv"
 )
 
-// listDate is the submission date of all simulated templates and signatures.
+// listDate is the submission date of all simulated templates and SMS signatures (sender names).
 const listDate = "2024-01-01 10:00:00"
 
 // A listAnswer is the response of QuerySmsTemplateList or QuerySmsSignList. Only one of its
@@ -27,7 +27,7 @@ type templateItem struct {
 	TemplateCode      string
 	TemplateName      string
 	TemplateContent   string
-	TemplateType      int // numbered differently from OuterTemplateType; see TemplateType.inList
+	TemplateType      int // the same type as OuterTemplateType, but in another numbering; see TemplateType.inList
 	OuterTemplateType int
 	AuditStatus       Status
 	CreateDate        string
@@ -85,7 +85,7 @@ func (s *Server) querySmsSignList(c *call) (answer, *apiError) {
 	for i := range pageBounds(len(all), page, size) {
 		g := all[(page-1)*size+i]
 		audit := a.audits[auditKey{sign: g.Name}]
-		if g != a.signs[g.Name] { // The Config lists this name twice. Only the last entry can change its status.
+		if g != a.signs[g.Name] { // The Config lists this name more than once. a.audits applies only to the last entry, so this one keeps its configured status.
 			audit = Audit{Status: g.Status}
 		}
 		business := "通用"

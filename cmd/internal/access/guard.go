@@ -40,8 +40,9 @@ type Guard struct {
 	caughtUp atomic.Bool           // true after the store has caught up with the leader for the first time
 }
 
-// NewGuard returns a Guard that refuses protected routes until [Guard.Attach] is called. The
-// function "starting" returns an error that describes the node's startup progress.
+// NewGuard returns a Guard. Until [Guard.Attach] is called, it refuses all endpoints that need
+// a role. The refusal uses the error from the function "starting", which describes the node's
+// startup progress.
 func NewGuard(cfg configs.HTTP, starting func() error, reg prometheus.Registerer) *Guard {
 	g := &Guard{proxies: cfg.Proxies(), insecure: cfg.Insecure, starting: starting, logins: session.NewLogins(time.Now)}
 	promauto.With(reg).NewGaugeFunc(prometheus.GaugeOpts{
@@ -51,23 +52,24 @@ func NewGuard(cfg configs.HTTP, starting func() error, reg prometheus.Registerer
 	return g
 }
 
-// Attach gives the Guard the replicated state and the clock for tokens. The function "joining"
-// reports whether a starting node still has to receive the state from its cluster.
+// Attach gives the Guard the replicated state, which holds the users, and the clock by which
+// tokens expire. The function "joining" reports whether a starting node still has to receive
+// the state from its cluster.
 func (g *Guard) Attach(st *store.Store, c Cluster, now func() time.Time, joining func() bool) {
 	g.state.Store(&state{store: st, cluster: c, now: now, joining: joining, changing: make(chan struct{}, 1)})
 }
 
-// CaughtUp tells the Guard that the store is up to date. Until then, a store without users does
-// not prove that the cluster has no users.
+// CaughtUp tells the Guard that the store is up to date. A cluster without users needs no
+// login. Before this call, the store may lack users only because they are not replicated yet.
 func (g *Guard) CaughtUp() { g.caughtUp.Store(true) }
 
 // Wrap returns a handler that checks the caller's role and then calls next. It uses mux to find
-// the request's route, which determines the required role.
+// the request's endpoint, which determines the required role.
 func (g *Guard) Wrap(mux *http.ServeMux, next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		_, pattern := mux.Handler(r)
 		need := RoleOf(pattern)
-		if pattern == "" { // the mux responds with 404 or 405
+		if pattern == "" { // No endpoint matches, so any user may see the mux's 404 or 405.
 			need = View
 		}
 		c, err := g.identify(r, pattern)
@@ -95,7 +97,7 @@ func (g *Guard) identify(r *http.Request, pattern string) (Caller, error) {
 	attached := g.state.Load() != nil
 	t, err := g.latest(r)
 	switch secret := tokenOf(r); {
-	case !attached && pattern == "": // the response for an unknown route contains no data
+	case !attached && pattern == "": // No endpoint matches. The mux's 404 or 405 reveals nothing, so it is allowed during startup.
 		c.Role = View
 		return c, nil
 	case err != nil:
@@ -120,8 +122,9 @@ func (g *Guard) identify(r *http.Request, pattern string) (Caller, error) {
 	return c, nil
 }
 
-// awaitsUsers reports whether a route must be refused because the users may not be replicated
-// yet. A joining node can receive the cluster's messages before it receives the users.
+// awaitsUsers reports whether a request must be refused although the store has no users, which
+// normally means that no login is needed. A joining node can receive the cluster's SMS data
+// before it receives the users. It must not serve that data without a login.
 func (g *Guard) awaitsUsers(pattern string) bool {
 	if g.caughtUp.Load() || describesStart(pattern) || pattern == "" {
 		return false
@@ -129,14 +132,14 @@ func (g *Guard) awaitsUsers(pattern string) bool {
 	return strings.Contains(pattern, " /v1/users") || g.state.Load().joining()
 }
 
-// describesStart reports whether a route helps to diagnose a starting node. An operator needs
-// these routes while adding a new node, before that node has received the users.
+// describesStart reports whether an endpoint helps to diagnose a starting node. An operator
+// needs these endpoints while adding a new node, before that node has received the users.
 func describesStart(pattern string) bool {
 	return pattern == "GET /v1/cluster" || pattern == "GET /v1/cluster/readiness" || pattern == "GET /v1/setup"
 }
 
-// latest returns the up-to-date table of users. If no majority is reachable, it returns this
-// node's copy.
+// latest returns the up-to-date table of users. If a majority of the nodes is unreachable, it
+// returns this node's copy, which may be stale.
 func (g *Guard) latest(r *http.Request) (*table, error) {
 	s := g.state.Load()
 	if s == nil {
@@ -148,7 +151,7 @@ func (g *Guard) latest(r *http.Request) (*table, error) {
 	return s.local()
 }
 
-// tokenOf returns the bearer token, or else the value of the cookie.
+// tokenOf returns the request's bearer token, or else the token in its login cookie.
 func tokenOf(r *http.Request) string {
 	if scheme, secret, _ := strings.Cut(r.Header.Get("Authorization"), " "); strings.EqualFold(scheme, "Bearer") {
 		return strings.TrimSpace(secret)
@@ -159,8 +162,9 @@ func tokenOf(r *http.Request) string {
 	return ""
 }
 
-// crossSite reports whether another website caused a request to the API. It also checks GET
-// requests, because a browser sends the cookie when it follows a link.
+// crossSite reports whether another website caused a request to the API. A browser sends the
+// login cookie even when it only follows a link, but http.CrossOriginProtection allows every
+// GET. So crossSite checks each request as if it were a POST.
 func (g *Guard) crossSite(r *http.Request) bool {
 	api := strings.HasPrefix(r.URL.Path, "/v1/") || strings.HasPrefix(r.URL.Path, "/debug/")
 	return api && g.sites.Check(&http.Request{Method: http.MethodPost, URL: r.URL, Host: r.Host, Header: r.Header}) != nil

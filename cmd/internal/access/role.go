@@ -8,8 +8,8 @@ import (
 // A Role is a set of permissions. Each role includes the lower roles.
 type Role int
 
-// These are the roles, lowest first. A route with the role None needs no login. The numeric
-// values are stored, so they must not change.
+// These are the roles, lowest first. An HTTP endpoint with the role None needs no login. The
+// numeric values are stored, so they must not change.
 const (
 	None Role = iota
 	View
@@ -21,7 +21,7 @@ var roleNames = []string{"none", "view", "operate", "admin"}
 
 func (r Role) String() string { return roleNames[r] }
 
-// ParseRole parses a role that a user can have.
+// ParseRole parses the name of a user's role. It rejects "none".
 func ParseRole(name string) (Role, error) {
 	if i := slices.Index(roleNames, name); i > 0 {
 		return Role(i), nil
@@ -29,8 +29,9 @@ func ParseRole(name string) (Role, error) {
 	return None, errors.New("the role must be view, operate or admin")
 }
 
-// RoleOf returns the minimum role for a pattern of the admin listener's mux. A pattern that is
-// not listed needs Admin. A handler can require a higher role with [Permit].
+// RoleOf returns the minimum role for an endpoint of the admin API, given as a ServeMux
+// pattern. A pattern that is not listed needs Admin. A handler can require a higher role with
+// [Permit].
 func RoleOf(pattern string) Role {
 	switch pattern {
 	case "GET /metrics", "GET /healthz", "GET /readyz", "GET /manual/", "POST /v1/login", "GET /login/oidc":

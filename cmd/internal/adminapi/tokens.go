@@ -18,8 +18,9 @@ const (
 	// TokenHeader precedes the token in a token file, so that `curl -H @FILE` can read the file.
 	TokenHeader = "Authorization: Bearer "
 
-	// originLine begins the second line of a saved token's file. The line names the address of the
-	// login. It has the form of a header, so that curl can still read the file.
+	// originLine begins the second line of the file that `smppctl login` writes. The line holds
+	// the URL of the node that issued the token. It looks like an HTTP header, so that curl can
+	// still read the file.
 	originLine = "\nSmppctl-Login: "
 
 	maxTokenFile = 4096 // maximum size of a token file, in bytes
@@ -57,12 +58,13 @@ func (t Tokens) explicit() bool { return t.File != "" || t.Value != "" }
 
 // SavedAddr returns the URL at which the saved token was obtained, or "" if it is unknown.
 func (t Tokens) SavedAddr() string {
-	text, _ := credfile.Read(t.Saved, maxTokenFile) // an unreadable file names no address
+	text, _ := credfile.Read(t.Saved, maxTokenFile) // The error is ignored, because an unreadable file gives the result "".
 	_, addr, _ := strings.Cut(text, originLine)
 	return strings.TrimSpace(addr)
 }
 
-// sameListener reports whether two addresses are spellings of one admin listener's URL.
+// sameListener reports whether two addresses have the same base URL. It ignores case, and
+// treats localhost as 127.0.0.1.
 func sameListener(a, b string) bool {
 	normal := func(addr string) string {
 		return strings.Replace(strings.ToLower(baseURL(strings.TrimSpace(addr))), "//localhost:", "//127.0.0.1:", 1)
@@ -70,8 +72,9 @@ func sameListener(a, b string) bool {
 	return normal(a) == normal(b)
 }
 
-// read returns the token for the node at addr, or "" if there is none. A saved token is used only
-// for the address of its login, because another address may belong to another cluster.
+// read returns the token for the node at addr, or "" if there is none. The token from `smppctl
+// login` is sent only to the address where the user logged in, because another address may
+// belong to another cluster.
 func (t Tokens) read(addr string) (token string, err error) {
 	source, text := TokenEnv, t.Value
 	if t.File != "" || t.Value == "" {
@@ -90,10 +93,10 @@ func (t Tokens) read(addr string) (token string, err error) {
 	return token, nil // if the saved token is unreadable, the user is treated as logged out
 }
 
-// Save writes the token and the address of its login to the file t.Saved, with mode 0600.
-// It replaces an existing file.
+// Save writes the token and the address of the node that issued it to the file t.Saved, with
+// mode 0600. It replaces an existing file.
 func (t Tokens) Save(token, addr string) error {
-	if isSocket(addr) { // the socket itself needs no token
+	if isSocket(addr) { // Requests on the Unix socket need no token, so save the token for the default TCP address.
 		addr = DefaultAddr
 	}
 	if t.Saved == "" {

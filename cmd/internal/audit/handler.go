@@ -12,8 +12,9 @@ import (
 	"smppbridge/store"
 )
 
-// Wrap returns a handler that commits an audit entry for a request and then calls mux. The
-// handler must run after the role check, so that unauthorized callers cannot fill the log.
+// Wrap returns a handler that records a request in the replicated audit log and then calls mux.
+// The handler must run after the caller's role is checked, so that unauthorized callers cannot
+// fill the log.
 func (l *Log) Wrap(mux *http.ServeMux) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		_, pattern := mux.Handler(r)
@@ -33,7 +34,7 @@ func (l *Log) Wrap(mux *http.ServeMux) http.Handler {
 		if urgent(pattern) || !l.cfg.Required(r) {
 			l.Record(r.Context(), e)
 		} else if err := l.commit(r.Context(), l.command(e), commitWithin); err != nil {
-			if !errors.Is(err, store.ErrNotProposed) { // the entry may still be committed
+			if !errors.Is(err, store.ErrNotProposed) { // The entry may still be committed, so add a second entry that says the request failed.
 				e.Failed = statusText(http.StatusServiceUnavailable)
 				l.enqueue(l.command(e))
 			}
@@ -44,13 +45,13 @@ func (l *Log) Wrap(mux *http.ServeMux) http.Handler {
 	})
 }
 
-// inspect reports whether a request needs an audit entry. By default, all requests need an
-// entry unless their HTTP method is read-only.
+// inspect reports whether a request needs an audit entry. GET and HEAD requests need none, and
+// all other requests need one. The function lists the exceptions to both rules.
 func inspect(pattern string, r *http.Request) (b requestBody, audited bool) {
 	switch pattern {
 	case "", "POST /v1/explain", "POST /v1/messages/count", "/debug/pprof/symbol":
 		return b, false
-	case "POST /v1/login": // see Log.Login
+	case "POST /v1/login": // Log.Login records logins separately.
 		return b, false
 	case "GET /v1/cluster/snapshot", "GET /v1/journal/days/{day}", "GET /v1/trace/file", "GET /v1/unmatched":
 		return b, true
@@ -63,12 +64,13 @@ func inspect(pattern string, r *http.Request) (b requestBody, audited bool) {
 	case "POST /v1/messages/find", "POST /v1/messages/refused":
 		return b, b.Unmasked || err != nil
 	case "POST /v1/policy", "POST /v1/cancel", "POST /v1/messages/resend", "POST /v1/messages/redeliver", "POST /v1/messages/forget":
-		return b, !b.DryRun // only these routes are known to support dry runs
+		return b, !b.DryRun // A dry run changes nothing. Other endpoints may ignore DryRun, so it is trusted only here.
 	}
 	return b, true
 }
 
-// urgent reports whether a route must work without a majority.
+// urgent reports whether an endpoint must work even if the cluster has no majority to commit
+// the audit entry.
 func urgent(pattern string) bool {
 	switch pattern {
 	case "POST /v1/pause", "POST /v1/resume", "POST /v1/trace", "DELETE /v1/trace", "GET /v1/trace/file":
@@ -77,14 +79,14 @@ func urgent(pattern string) bool {
 	return false
 }
 
-// serve calls h, and adds a second entry if h fails. That entry has only the status, because an
-// error text may quote the request.
+// serve calls h. If h fails, serve adds a second audit entry for the request. That entry gives
+// the HTTP status but no error text, because the text may quote private data from the request.
 func (l *Log) serve(h http.Handler, w *statusWriter, r *http.Request, e adminapi.AuditEntry) {
 	e.Failed = "aborted" // this value is recorded if h panics, for example to abort a download
 	defer func() {
 		switch {
 		case e.Failed == "":
-		case len(l.queued()) > 0: // do not wait for a majority a second time
+		case len(l.queued()) > 0: // Earlier entries are still waiting for a majority, so queue this one instead of blocking.
 			l.enqueue(l.command(e))
 		default:
 			l.Record(r.Context(), e)

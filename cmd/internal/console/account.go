@@ -16,7 +16,7 @@ type accountView struct {
 	Account        *accounts.Account
 	Report         accounts.Report
 	Heading        string
-	Done           string // the result of the previous action
+	Done           string // confirmation of the user's last action, such as cancelling messages
 	Problems       problemList
 	Traffic        traffic
 	Refusals       []refusalRow
@@ -47,7 +47,7 @@ func accountPage(r *request) error {
 	v.Heading = objectHeading(r, title, accountStatus(a.Pause, a.Blocked), v.Problems)
 	v.Traffic = r.traffic(journal.Filter{Account: id})
 	v.Traffic.markFigures(v.Problems)
-	v.Traffic.Figures[2], v.Traffic.Figures[3] = accountFigures(r, a, v.Problems) // replaces the figures for open messages and delivery time
+	v.Traffic.Figures[2], v.Traffic.Figures[3] = accountFigures(r, a, v.Problems) // This page shows the outbox and the refusals instead of the unfinished messages and the delivery time.
 	for _, p := range a.Problems {
 		if p.Operation == refusal.OpSubmit {
 			v.Refusals = append(v.Refusals, refusalRow{p, refusedURL(r, id, p.Reason)})

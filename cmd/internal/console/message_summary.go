@@ -15,7 +15,7 @@ import (
 type messageSummary struct {
 	Heading  string
 	Details  []string
-	Customer string // explanation for the customer, without template, account or carrier code
+	Customer string // text that support staff can pass on to the customer; it names no template, account or carrier code
 }
 
 // customerAdvice maps a receipt's err code to the suffix of a translation key
@@ -29,7 +29,7 @@ func summarizeMessage(r *request, m journal.Record, live adminapi.Message) messa
 	accepted := formatTime(m.AcceptedAt, "01-02 15:04")
 	advice := r.t("customer.advice." + cmp.Or(customerAdvice[m.Err], "other"))
 	s := messageSummary{Heading: r.t("message."+m.State, r.errClause(failureOf(m))), Customer: r.t("customer."+m.State, accepted, advice)}
-	if live.SecondOf != "" && m.State != journal.StateDelivered { // The first SMS may have arrived.
+	if live.SecondOf != "" && m.State != journal.StateDelivered { // This message is the second SMS for a one-time code. The first may have arrived, so offer no text for the customer.
 		s.Details, s.Customer = []string{r.t("message.second_of", live.SecondOf)}, ""
 	}
 	switch {
@@ -39,7 +39,7 @@ func summarizeMessage(r *request, m journal.Record, live adminapi.Message) messa
 		s.Heading, s.Customer = r.t("message.dry_run"), r.t("customer.failed", accepted, advice)
 	case m.State == journal.StateDelivered:
 		s.Heading = r.t("message.delivered", r.duration(deliveryTime(m)))
-		if deliveryTime(m) < time.Second { // delivery reports have only whole seconds
+		if deliveryTime(m) < time.Second { // Delivery reports have a resolution of one second, so show no duration below that.
 			s.Heading = r.t("message.delivered_at_once")
 		}
 		s.Customer = r.t("customer.delivered", accepted, clockOnDay(m.AcceptedAt.Add(deliveryTime(m)), m.AcceptedAt))
@@ -63,8 +63,8 @@ func summarizeMessage(r *request, m journal.Record, live adminapi.Message) messa
 	return s
 }
 
-// explainWaits adds the reasons why a message is waiting. The heading shows an end time only if
-// the end of every wait is known.
+// explainWaits adds the reasons why a message is waiting. If every reason has a known end time,
+// the heading shows the latest of these times.
 func (s *messageSummary) explainWaits(r *request, live adminapi.Message) {
 	var ends []time.Time
 	for _, w := range *live.Waits {
@@ -94,7 +94,7 @@ func (s *messageSummary) explainDelay(r *request, m journal.Record, causeKnown b
 	switch {
 	case cause != placeBridge:
 	case causeKnown && !limited:
-		cause = "known" // summarizeMessage adds the causes
+		cause = "known" // summarizeMessage lists the causes from live.WaitedFor after this sentence
 	case limited:
 		cause = "limit"
 	case slices.ContainsFunc(m.Steps, func(e journal.Event) bool { return e.Outcome == "retry" || e.Why == store.ReasonRetry.String() }):

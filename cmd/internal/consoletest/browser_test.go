@@ -13,7 +13,7 @@ import (
 	"github.com/chromedp/chromedp"
 )
 
-// chromium is the process that all tests share.
+// chromium is the context of the browser process that all tests share.
 var chromium context.Context
 
 func TestMain(m *testing.M) {
@@ -21,10 +21,10 @@ func TestMain(m *testing.M) {
 		var stop context.CancelFunc
 		chromium, stop = chromedp.NewContext(context.Background(), chromedp.WithAllocatorOptions(
 			chromedp.DisableGPU, chromedp.Flag("disable-lcd-text", true), chromedp.Flag("disable-software-rasterizer", true),
-			// These features start extra processes for each window or page.
+			// Disable features that start extra processes for each window or page.
 			chromedp.Flag("disable-features", "Translate,BackForwardCache,RenderDocument,SpareRendererForSitePerProcess,"+
 				"InitialWebUI,WebUIReloadButton,WebUIOmniboxPopup,WebUIOmniboxAimPopup"),
-			// Chromium must reach no other host.
+			// Chromium must not contact any host except 127.0.0.1.
 			chromedp.Flag("disable-component-update", true), chromedp.Flag("no-proxy-server", true),
 			chromedp.Flag("host-resolver-rules", "MAP * ~NOTFOUND, EXCLUDE 127.0.0.1")))
 		defer stop()
@@ -65,7 +65,8 @@ func startBrowser(t *testing.T, language string) *browser {
 	messages := chromedp.Console(tab)
 	watching.Go(func() {
 		for m, err := range messages {
-			// The nodes stop at the end of the test, so later requests of the page fail.
+			// Ignore errors after the end of the test. The nodes stop then, so the page's
+			// requests fail.
 			if err == nil && t.Context().Err() == nil && (m.Type == chromedp.ConsoleError || m.IsException()) {
 				t.Errorf("browser %v (%s)", m, m.URL)
 			}
@@ -119,7 +120,8 @@ func (b *browser) open(url string) {
 // selector and contains a text.
 const visible = `[...document.querySelectorAll(%q)].find(e => e.checkVisibility() && (e.innerText ?? '').includes(%q))`
 
-// see waits for a visible element that matches selector and contains text. It does not reload.
+// see waits for a visible element that matches selector and contains text. It does not reload
+// the page.
 func (b *browser) see(selector, text string) {
 	b.t.Helper()
 	await(b.t, func() error { return b.find(selector, text) })
@@ -133,8 +135,9 @@ func (b *browser) find(selector, text string) error {
 	return fmt.Errorf("no element %q contains %q on %s", selector, text, strings.Join(strings.Fields(page), " "))
 }
 
-// focus moves the keyboard focus to an element. Automatic updates do not replace a focused
-// element, so the next key press always reaches it.
+// focus moves the keyboard focus to an element. The console refreshes parts of a page
+// automatically, but never replaces the focused element. So the next key press always reaches
+// it.
 func (b *browser) focus(selector, text string) {
 	b.t.Helper()
 	b.see(selector, text)

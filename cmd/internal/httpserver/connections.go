@@ -13,10 +13,10 @@ import (
 	"github.com/prometheus/client_golang/prometheus/promauto"
 )
 
-// connections limits the number of open connections. At the limit, a new connection replaces the
-// one that has been idle for the longest time. A connection counts as idle until its request is
-// complete. So a client that leaks connections or sends slowly cannot block other clients. If all
-// connections are handling requests, the new connection is closed.
+// connections limits the number of open connections. At the limit, a new connection replaces
+// the one that has been idle for the longest time. A connection counts as idle until the server
+// has read a whole request from it. So a client that leaks connections or sends slowly cannot
+// block other clients. If all connections are handling requests, the new connection is closed.
 type connections struct {
 	limit   int
 	gauge   prometheus.Gauge
@@ -37,7 +37,8 @@ func newConnections(limit int, metrics promauto.Factory, prefix string) *connect
 	}
 }
 
-// stateComplete follows http.StateActive when the request's body has been read.
+// stateComplete is an additional connection state. A connection moves from http.StateActive to
+// stateComplete when the request's body has been read.
 const stateComplete http.ConnState = -1
 
 type connKey struct{}
@@ -55,7 +56,7 @@ func (c *connections) watchBody(r *http.Request) *http.Request {
 		complete()
 		return r
 	}
-	watched := *r // package http needs the original Body in r
+	watched := *r // Change a copy, because net/http expects to find its own Body in r.
 	watched.Body = watchedBody{r.Body, complete}
 	return &watched
 }
@@ -79,7 +80,7 @@ func (c *connections) track(conn net.Conn, state http.ConnState) {
 	if excess == nil {
 		return
 	}
-	if t, ok := excess.(*tls.Conn); ok { // tls.Conn.Close writes to the client and could block
+	if t, ok := excess.(*tls.Conn); ok { // Close the underlying connection, because tls.Conn.Close writes to the client and could block.
 		excess = t.NetConn()
 	}
 	c.dropped.Inc()

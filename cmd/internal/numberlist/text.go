@@ -18,7 +18,8 @@ var (
 	firstDigits = regexp.MustCompile(`(?m)^[1-9]\d+  `)
 	commentLine = regexp.MustCompile(`(?m)^[ \t]*#.*`)
 	// noDelimiters matches the text that findDelimiter ignores: quoted fields, and tabs next to
-	// a comma. Some programs export such tabs to mark a value as text.
+	// a comma. Some programs put a tab next to a CSV value, so that spreadsheets treat the
+	// value as text.
 	noDelimiters = regexp.MustCompile(`"[^"]*"|\t*(,)\t*`)
 )
 
@@ -69,9 +70,10 @@ func eachRecord(text, country string, add func(line int, fields []string)) error
 	}
 }
 
-// decode returns the text of a list. It tolerates bytes in an unknown encoding, such as in
-// people's names. If the list is output of `smppctl optout list`, decode adds a "+" to each
-// number. Otherwise the account's country code would be added to the numbers later.
+// decode converts a file of phone numbers to UTF-8. It tolerates bytes in an unknown encoding,
+// such as in people's names. If the file is output of `smppctl optout list`, decode rewrites
+// each number in international form, with a "+". Without the "+", the number would later be
+// treated as national and get the account's country code.
 func decode(data []byte) (string, error) {
 	lines, err := textfile.DecodeLines(data)
 	if err != nil {

@@ -8,11 +8,11 @@ import (
 	"smppbridge/store"
 )
 
-// SilentAfter is how long a member can fail to answer before it counts as down.
+// SilentAfter is how long a cluster member can fail to answer before it counts as down.
 const SilentAfter = 5 * time.Second
 
-// silent reports whether a member is down. After this node starts, each member has the time
-// SilentAfter to send its first answer.
+// silent reports whether a member is down. If the member has never answered (Heard < 0), its
+// silence is measured from the start of this node.
 func (m *Monitor) silent(member cluster.Member) bool {
 	return member.Heard > SilentAfter || member.Heard < 0 && time.Since(m.started) > SilentAfter
 }
@@ -41,7 +41,8 @@ func (m *Monitor) memberFindings(members []cluster.Member, now time.Time) (list 
 	return list
 }
 
-// pauseFindings lists every pause, even if the pause delays no message.
+// pauseFindings returns a finding for each active pause of sending, even if no message is
+// waiting because of it.
 func pauseFindings(pauses []bridge.Brake) (list []finding) {
 	for _, p := range pauses {
 		for _, r := range pauseRules {
@@ -53,8 +54,8 @@ func pauseFindings(pauses []bridge.Brake) (list []finding) {
 	return list
 }
 
-// receiptFindings lists the accounts whose receipts have waited too long. It reads the store,
-// because the alert's metric does not name the account.
+// receiptFindings lists the accounts whose receipts have waited too long. It reads the store
+// instead of the metrics, because the metric for waiting receipts has no account label.
 func receiptFindings(st *store.Store, now time.Time) (list []finding, err error) {
 	for _, account := range st.OutboxAccounts() {
 		oldest, err := st.Outbox(account, 0, 1)

@@ -12,9 +12,10 @@ import (
 	"smppbridge/configs"
 )
 
-// Mix returns a copy of the current document in which one account's entry is taken from the
-// next document. The documents must differ only in their accounts, and the next document must
-// not remove an account.
+// Mix builds the policy for a trial, which tests a policy change on one account first. The
+// arguments current and next are YAML documents. The result is a copy of current, with that
+// account's entry taken from next. The documents may differ only in their accounts, and next
+// must not remove an account.
 func Mix(current, next []byte, account string) ([]byte, error) {
 	old, err := parseDocument("policy in force", current)
 	if err != nil {
@@ -32,7 +33,8 @@ func Mix(current, next []byte, account string) ([]byte, error) {
 	want.Accounts = slices.Clone(want.Accounts)
 	want.Accounts[to] = file.policy.Accounts[from]
 
-	// Replacing lines keeps the layout, so that the versions are easy to compare.
+	// First try to replace the account's lines in the text. This keeps the layout, so a diff of
+	// the two policy versions stays small.
 	entry := file.lines[file.line(from):file.line(from+1)]
 	mixed := bytes.Join(slices.Concat(old.lines[:old.line(to)], entry, old.lines[old.line(to+1):]), nil)
 	if checkMixture(mixed, &want) == nil {
@@ -69,7 +71,7 @@ func checkChange(old, file *document, account string) error {
 		}
 	}
 	to, ok := old.index[account]
-	if !ok { // undoing the trial would remove the account and end its waiting messages
+	if !ok { // A new account is refused, because undoing the trial would remove it, and its waiting messages would fail.
 		return fmt.Errorf("account %s is new; a trial needs an existing account", account)
 	}
 	if reflect.DeepEqual(old.policy.Accounts[to], file.policy.Accounts[from]) {
@@ -122,7 +124,8 @@ func parseDocument(name string, text []byte) (_ *document, err error) {
 	return d, nil
 }
 
-// line returns the index of the first line of account i, or d.end after the last account.
+// line returns the index of the first line of account i. If i is the number of accounts, it
+// returns d.end.
 func (d *document) line(i int) int {
 	if i == len(d.accounts.Content) {
 		return d.end

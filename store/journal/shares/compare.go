@@ -7,11 +7,11 @@ import (
 )
 
 const (
-	minWeek       = 200  // minimum number of final messages in the last seven days
-	minRecent     = 50   // minimum number of messages in a recent period
-	minExtraLost  = 10   // minimum number of additional undelivered messages
+	minWeek       = 200  // a template is checked only if this many of its messages finished in the last seven days
+	minRecent     = 50   // a recent period is compared with that week only if it has this many messages
+	minExtraLost  = 10   // a drop of the delivery rate must amount to at least this many undelivered messages
 	minDeviations = 4    // minimum drop, in standard deviations
-	minDrop       = 0.05 // minimum drop of the delivery rate that is reported
+	minDrop       = 0.05 // minimum drop, as a fraction of all messages
 	maxSeries     = 100
 )
 
@@ -20,8 +20,8 @@ type sample struct{ messages, lost int64 }
 
 func (s sample) share() float64 { return 1 - float64(s.lost)/float64(s.messages) }
 
-// samples holds the counts of one template. Except for the week, all periods end at the current
-// time.
+// samples holds the message counts of one template. The week is the baseline. The other three
+// periods end at the current time.
 type samples struct{ week, tenMinutes, hour, sixHours sample }
 
 // drop returns how far the delivery rate has fallen, or 0. The ten-minute sample detects a

@@ -49,14 +49,15 @@ var (
 )
 
 // insertText inserts the entries by editing the YAML text. It supports only the common list
-// formats. It assumes that a missing or empty list is at the top level.
+// formats, so the caller must verify the result. If the list is missing or empty, insertText
+// assumes that its key belongs at the top level.
 func insertText(text, key string, list *yaml.Node, entries []string) string {
 	text = strings.TrimSuffix(text, "\n") + "\n"
 	lines := strings.SplitAfter(text, "\n")
 	switch {
 	case list == nil:
 		return text + "\n" + key + ":\n" + blockEntries(entries, 2)
-	case lastNode(list).Line > len(lines): // YAML counted line breaks other than \n, so the line numbers are unusable.
+	case lastNode(list).Line > len(lines): // The YAML parser also counted line breaks other than \n, so its line numbers do not match. Leave the text unchanged.
 	case len(list.Content) == 0:
 		lines[list.Line-1] = emptyList.ReplaceAllString(lines[list.Line-1], "$1") + blockEntries(entries, 2)
 	case list.Style&yaml.FlowStyle != 0:
@@ -101,8 +102,8 @@ func parse(text string) *yaml.Node {
 	return doc.Content[0]
 }
 
-// removeLayout removes comments and normalizes strings and nulls. The YAML encoder does not
-// always write their original forms correctly.
+// removeLayout removes comments, puts all strings in double quotes, and spells all nulls as
+// "null". The YAML encoder does not always write the other styles correctly.
 func removeLayout(n *yaml.Node) {
 	n.HeadComment, n.LineComment, n.FootComment = "", "", ""
 	switch n.Tag {

@@ -1,5 +1,5 @@
-// Package check predicts why Alibaba Cloud would reject a draft (a proposed template). The word
-// lists for the audit are in package template.
+// Package check predicts why Alibaba Cloud would reject a draft (a proposed SMS template).
+// Package template has the lists of words that can cause a rejection.
 package check
 
 import (
@@ -16,8 +16,8 @@ import (
 const (
 	maxContent = 500 // maximum number of characters in a template
 	oneSMS     = 70  // maximum number of characters that are billed as one SMS
-	fewValues  = 3   // a variable with at most this many values could be fixed text
-	manyTexts  = 8   // minimum number of texts before the fewValues warning applies
+	fewValues  = 3   // a variable with at most this many distinct values gets a warning, because fixed text could replace it
+	manyTexts  = 8   // that warning is given only if the draft covers at least this many SMS texts
 )
 
 // A Finding is one problem of a draft.
@@ -49,7 +49,8 @@ func (fs *Findings) warn(format string, args ...any) {
 	*fs = append(*fs, Finding{false, fmt.Sprintf(format, args...)})
 }
 
-// All checks each draft and compares the drafts with each other. It does not check signatures.
+// All checks each draft and compares the drafts with each other. It does not check SMS
+// signatures (sender names).
 func All(list []*drafts.Draft) map[*drafts.Draft]Findings {
 	found, byCode := map[*drafts.Draft]Findings{}, map[string]*drafts.Draft{}
 	var valid []template.Template
@@ -64,7 +65,7 @@ func All(list []*drafts.Draft) map[*drafts.Draft]Findings {
 	warn := func(code, format, other string) {
 		found[byCode[code]] = append(found[byCode[code]], Finding{Text: fmt.Sprintf(format, byCode[other].ID)})
 	}
-	set, _ := template.New(valid, nil) // Each template has compiled, and the codes are unique.
+	set, _ := template.New(valid, nil) // New cannot fail, because each template has compiled and the codes are unique.
 	overlaps, _ := set.Overlaps(nil)
 	for _, o := range overlaps {
 		warn(o.Winner, "also matches texts of draft %d", o.Loser)
@@ -106,8 +107,8 @@ func Draft(d *drafts.Draft) (fs Findings) {
 var plainQuotes = strings.NewReplacer("“", `"`, "”", `"`, "‘", "'", "’", "'")
 
 func (fs *Findings) wording(d *drafts.Draft) {
-	// Lint would report curly quotes as a typing mistake. A draft copies them from real texts,
-	// so replace them before the check.
+	// Lint would report curly quotes as a typing mistake. In a draft they come from real SMS
+	// texts and are intended, so Lint gets a copy with straight quotes.
 	plain := *d
 	plain.Text = plainQuotes.Replace(d.Text)
 	set, err := compile(&plain)

@@ -15,7 +15,7 @@ import (
 // Options describes a comparison.
 type Options struct {
 	By            []string                  // columns to group by, such as "carrier"; routes are compared within each group
-	Prices        map[string]billing.Amount // segment price for each route; an unlisted route uses the cost from the journal
+	Prices        map[string]billing.Amount // price of one SMS segment, by route; a route without a price uses the cost recorded in the journal
 	SameTemplates bool                      // ignore templates that only one route has sent
 }
 
@@ -69,8 +69,8 @@ func (o Options) Rows(groups []journal.Group) (rows []Row) {
 	return rows
 }
 
-// sumByRoute merges groups that differ only in their template. The input must be sorted by
-// route.
+// sumByRoute returns one sum for each route, by adding up the groups of its templates. The
+// input must be sorted by route.
 func (o Options) sumByRoute(groups []journal.Group) (routes []journal.Group) {
 	routeCount := map[string]int{}
 	for _, g := range groups {

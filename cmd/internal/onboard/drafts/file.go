@@ -18,8 +18,8 @@ const emptyFile = `# Proposed templates. You can edit this file and add comments
 drafts: []
 `
 
-// A File is an open drafts file. A lock prevents other commands from opening it, but a user can
-// still change it in an editor.
+// A File is an open YAML file of drafts (proposed SMS templates). A lock prevents other
+// commands from opening it, but a user can still change it in an editor.
 type File struct {
 	Content
 	path   string
@@ -74,8 +74,8 @@ func OpenOrCreate(path string) (*File, error) {
 // Close releases the lock. It does not save.
 func (f *File) Close() error { return f.lock.Close() }
 
-// Reload reads f.Content from disk again, including manual edits. Pointers to drafts and
-// signatures from before the call become stale.
+// Reload reads f.Content from disk again, including manual edits. Pointers into the previous
+// f.Content become stale.
 func (f *File) Reload() error {
 	doc, err := f.read()
 	if err != nil {
@@ -88,8 +88,9 @@ func (f *File) Reload() error {
 	return f.write(doc)
 }
 
-// Save writes the fields that changed after the last Save or Reload. All other fields, the
-// comments and the order stay as they are on disk, even if a person edited them meanwhile.
+// Save writes the fields of f.Content that the caller has changed since the last Save or
+// Reload. It merges them into the current file on disk. Comments, the order of entries and
+// manual edits to other fields are kept.
 func (f *File) Save() error {
 	doc, err := f.read()
 	if err != nil {
@@ -141,7 +142,8 @@ func (f *File) write(doc *document) error {
 }
 
 // ReplaceFile replaces a file atomically and syncs it. After a crash, the file has either the
-// old or the new content. The new file has mode 0600, but the callback can change the mode.
+// old or the new content. The new file is created with mode 0600. The function prepare runs on
+// it before the rename, and can change the mode.
 func ReplaceFile(path string, data []byte, prepare func(*os.File) error) error {
 	path = followLinks(path)
 	dir, err := os.Open(filepath.Dir(path))

@@ -33,7 +33,7 @@ const Help = `  y                     agree: the draft may be filed
 // Options control which drafts are reviewed, and how.
 type Options struct {
 	Rejected  bool // review rejected and cancelled drafts instead of new ones
-	AgreeOver int  // if positive, agree automatically to new drafts with more texts than this and no warning or error
+	AgreeOver int  // if positive, a new draft is agreed without a prompt if it covers more SMS texts than this and passes all checks
 
 	International bool // mark each agreed draft as a template for numbers outside mainland China
 }
@@ -134,9 +134,9 @@ func (r *dialogue) review(d *drafts.Draft, international bool) (done bool, err e
 	}
 }
 
-// save writes the drafts file. If the draft was edited on disk while the prompt was waiting,
-// save writes nothing and returns false. Otherwise the user's answer could apply to a text that
-// the user never saw.
+// save writes the drafts file. If the draft was edited on disk during the prompt, save writes
+// nothing and returns false. This prevents the user from agreeing to a text that was never
+// shown.
 func (r *dialogue) save(original drafts.Draft) (saved bool, err error) {
 	content, err := drafts.Load(r.path)
 	if err != nil {
